@@ -99,10 +99,8 @@ export class DeskAgents {
 
   /** The desk asks for its agents. An agent that has failed since does not get its earlier self's answers. */
   #ask(agent: number, service: string, request: unknown, options: AskOptions | undefined): number {
-    const { context } = this.#dependencies;
-    const { ask } = context();
-    assert(ask !== undefined, "a desk in a run can ask services");
-    const question = ask.call(context(), service, request, options);
+    const question = this.#dependencies.context().ask?.(service, request, options);
+    assert(question !== undefined, "a desk in a run can ask services");
     this.#questions.set(question, { agent, life: this.#supervisor?.lifeOf(agent) });
     return question;
   }
