@@ -104,8 +104,8 @@ export const PROOF_OF_WORK_MUTANTS: readonly Mutant[] = [
     name: "tips are not asked for",
     foundBy,
     file: `${CHAIN}/node.ts`,
-    text: `else if (message.kind === "tip" && this.chain.get(message.id) === undefined) this.#ask(context, from);`,
-    replacement: `else if (message.kind === "tip" && this.chain.get(message.id) !== undefined) this.#ask(context, from);`,
+    text: `else if (message.kind === "tip" && this.chain.get(message.id) === undefined) this.#request(context, from);`,
+    replacement: `else if (message.kind === "tip" && this.chain.get(message.id) !== undefined) this.#request(context, from);`,
     why: "A node that was cut off never learns of the other branch.",
   },
   {

@@ -157,28 +157,28 @@ function everyNth(
 describe("the money checker detects a ledger that", () => {
   test.each([
     ["forgets to release", everyNth("release", 20, () => undefined), /reserved: expected/],
-    ["forgets to reserve", everyNth("reserve", 20, () => undefined), /reserved: expected|more was released/],
+    ["forgets to reserve", everyNth("reserve", 20, () => undefined), /reserved: expected|exceeds the reserved amount/],
     ["forgets to pay", everyNth("transfer", 20, () => undefined), /has -?\d+ of asset/],
     [
       "pays a unit too much",
       everyNth("transfer", 20, (call) => ({ ...call, units: call.units + 1 })),
-      /has -?\d+ of asset|below its limit/,
+      /has -?\d+ of asset|exceeds the payer's free amount/,
     ],
     ["pays the external account", everyNth("transfer", 20, (call) => ({ ...call, to: 0 })), /has -?\d+ of asset/],
     [
       "pays in another asset",
       everyNth("transfer", 20, (call) => ({ ...call, asset: 1 - (call.asset % 2) })),
-      /has -?\d+ of asset|below its limit/,
+      /has -?\d+ of asset|exceeds the payer's free amount/,
     ],
     [
       "releases a unit too much",
       everyNth("release", 20, (call) => ({ ...call, units: call.units + 1 })),
-      /reserved: expected|more was released/,
+      /reserved: expected|exceeds the reserved amount/,
     ],
     [
       "releases for another account",
       everyNth("release", 20, (call) => ({ ...call, account: 5 })),
-      /reserved: expected|more was released/,
+      /reserved: expected|exceeds the reserved amount/,
     ],
     [
       "creates money",

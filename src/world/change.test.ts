@@ -72,11 +72,9 @@ describe("what cannot change", () => {
 });
 
 test("the docs name the parameters that are read once", () => {
-  const page = ["population", "rogue-agents"]
-    .map((name) => readFileSync(new URL(`../../docs/${name}.md`, import.meta.url), "utf8"))
-    .join("\n");
+  const page = readFileSync(new URL("../../docs/population.md", import.meta.url), "utf8");
   for (const { kind, readOnce } of POPULATION_KINDS) {
-    const section = page.split(`\n## ${kind}\n`)[1].split("\n## ")[0];
+    const section = page.split(`\n### ${kind}\n`)[1].split("\n##")[0];
     const documented = [...section.matchAll(/^\| `(\w+)` .*_at the start_ *\|$/gm)].map(([, name]) => name);
     expect([kind, documented]).toEqual([kind, readOnce]);
   }

@@ -329,7 +329,7 @@ describe("broken lines", () => {
       [14, "bad-number"],
       [15, "bad-time"],
     ]);
-    expect(quarantined()[2]?.reason).toBe('"100.005" is no whole number of steps of 0.01');
+    expect(quarantined()[2]?.reason).toBe('"100.005" is not a multiple of 0.01');
     expect(quarantined()[4]?.reason).toContain("is 99999999999 ticks of 0.01, expected 0 to 2147483647");
     expect(quarantined()[1]?.text).toBe(trade.slice(0, 80));
     expect(summary.rows).toBe(14);

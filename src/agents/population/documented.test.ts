@@ -21,9 +21,7 @@ import { defaultMomentumParameters } from "./momentum.ts";
 import { defaultNoiseParameters } from "./noise.ts";
 import { defaultValueParameters } from "./value.ts";
 
-const DOCUMENTS = ["population", "rogue-agents"]
-  .map((page) => readFileSync(fileURLToPath(new URL(`../../../docs/${page}.md`, import.meta.url)), "utf8"))
-  .join("\n");
+const DOCUMENTS = readFileSync(fileURLToPath(new URL("../../../docs/population.md", import.meta.url)), "utf8");
 
 const KINDS = {
   noise: defaultNoiseParameters,
@@ -46,7 +44,7 @@ const KINDS = {
 
 /** Name and default of each row of the table of parameters under a kind's heading. */
 function documented(kind: string): Map<string, number | string> {
-  const section = DOCUMENTS.split(`\n## ${kind}\n`)[1].split("\n## ")[0];
+  const section = DOCUMENTS.split(`\n### ${kind}\n`)[1].split("\n##")[0];
   const rows = [...section.matchAll(/^\| `(\w+)` +\| (\S+) +\|/gm)];
   return new Map(rows.map(([, name, value]) => [name, parseDuration(value) ?? (Number(value) || value)]));
 }

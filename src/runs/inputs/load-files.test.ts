@@ -39,10 +39,10 @@ const AGENT = "export default () => ({});";
 
 test("agents are loaded relative to the scenario, with all files that they import", async () => {
   write({
-    "a.ts": `import { x } from "../../lab/parts/x.ts";\nimport type { Y } from '../../lab/y.ts';\nexport default (): { y?: Y } => ({ ...x });`,
-    "parts/x.ts": `import "../../z.ts";\n// import "../../lab/gone.ts"\nexport const x = {};`,
+    "a.ts": `import { x } from "./parts/x.ts";\nimport type { Y } from './y.ts';\nexport default (): { y?: Y } => ({ ...x });`,
+    "parts/x.ts": `import "../z.ts";\n// import "./gone.ts"\nexport const x = {};`,
     "y.ts": `export interface Y { z: number }`,
-    "z.ts": `export const later = () => import("../../lab/a.ts");`,
+    "z.ts": `export const later = () => import("./a.ts");`,
     "b.ts": AGENT,
   });
   const { factories, files } = await load("./a.ts", "b.ts", "./a.ts");
@@ -59,7 +59,7 @@ test("agents are loaded relative to the scenario, with all files that they impor
 });
 
 test("an agent that another one imports is an agent still", async () => {
-  write({ "a.ts": `import "../../lab/b.ts";\n${AGENT}`, "b.ts": AGENT });
+  write({ "a.ts": `import "./b.ts";\n${AGENT}`, "b.ts": AGENT });
   const { files } = await load("./a.ts", "./b.ts");
   expect(files.map(({ role, path }) => [role, path.replace(folder, "…")])).toEqual([
     ["agent", "…/a.ts"],
@@ -72,7 +72,7 @@ test("every agent that cannot be loaded is reported", async () => {
   write({
     "throws.ts": `throw new RangeError("on loading");`,
     "syntax.ts": `export default (`,
-    "import.ts": `import "../../lab/nowhere.ts";\n${AGENT}`,
+    "import.ts": `import "./nowhere.ts";\n${AGENT}`,
     "none.ts": `export const agent = () => ({});`,
     "number.ts": `export default 3;`,
   });
@@ -92,7 +92,7 @@ test("every agent that cannot be loaded is reported", async () => {
 
 describe("a run's files, loaded again", () => {
   test("must be what they were, those that agents import too", async () => {
-    write({ "a.ts": `import "../../lab/x.ts";\n${AGENT}`, "x.ts": "export {};", "b.ts": AGENT });
+    write({ "a.ts": `import "./x.ts";\n${AGENT}`, "x.ts": "export {};", "b.ts": AGENT });
     const scenario = scenarioOf();
     const { files } = await load("./a.ts", "./b.ts");
     const again = await reloadFiles(scenario, files, undefined);
@@ -134,6 +134,6 @@ describe("recordings", () => {
 });
 
 test("modulesOf follows imports in circles and stops", () => {
-  write({ "a.ts": `export * from "../../lab/b.ts";`, "b.ts": `export * from "../../lab/a.ts";` });
+  write({ "a.ts": `export * from "./b.ts";`, "b.ts": `export * from "./a.ts";` });
   expect(modulesOf(join(folder, "a.ts"))).toEqual([join(folder, "a.ts"), join(folder, "b.ts")]);
 });
