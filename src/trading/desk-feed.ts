@@ -14,7 +14,7 @@ import type { ActorContext } from "../kernel/actor.ts";
 import type { DepthName, FeedModeName } from "../model/market-data.ts";
 import { Depth, FeedMode, LevelChangedWord, QuoteWord, SnapshotWord, SubscribeWord } from "../model/market-data.ts";
 import { RecordKind } from "../model/record.ts";
-import { SimulatedFeed } from "../venues/simulated/simulated-feed.ts";
+import { FeedReader } from "../venues/simulated/feed-reader.ts";
 import { AgentFeed } from "./agents/agent-feed.ts";
 import { DeskEffort } from "./desk-effort.ts";
 import type { DeskIngestDependencies } from "./desk-ingest.ts";
@@ -38,7 +38,7 @@ export class DeskFeed {
   readonly effort: DeskEffort;
   readonly #dependencies: DeskFeedDependencies;
   readonly #markets: readonly Market[];
-  readonly #reader = new SimulatedFeed();
+  readonly #reader = new FeedReader();
   readonly #agents: AgentFeed;
   readonly #intervals: IntervalQuotes;
   /** What the venues were asked for on behalf of agents: a session that is up again needs it anew. */

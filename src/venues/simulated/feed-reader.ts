@@ -50,7 +50,7 @@ const HIDDEN: ReadonlySet<number> = new Set([
  * Reads a simulated venue's market data for a desk. A message is used again for the next one of its kind, so it is valid
  * until then.
  */
-export class SimulatedFeed {
+export class FeedReader {
   readonly #head = {
     market: 0,
     sequence: 0,

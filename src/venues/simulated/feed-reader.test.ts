@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { RandomStream } from "../../core/random.ts";
 import { FeedMode, LevelChangedWord, SequenceWord, SnapshotWord } from "../../model/market-data.ts";
 import { RecordKind } from "../../model/record.ts";
-import { SimulatedFeed } from "./simulated-feed.ts";
+import { FeedReader } from "./feed-reader.ts";
 
 /** The start of a book with one level in the snapshot and five behind it, then a change. */
 function records(): Int32Array[] {
@@ -34,7 +34,7 @@ function records(): Int32Array[] {
   ];
 }
 
-function read(feed: SimulatedFeed, sent: readonly Int32Array[]): string[] {
+function read(feed: FeedReader, sent: readonly Int32Array[]): string[] {
   return sent.flatMap((words) => {
     const message = feed.read(0, words, new Float64Array(words.buffer), 0, 5);
     if (message === undefined) return [];
@@ -45,10 +45,10 @@ function read(feed: SimulatedFeed, sent: readonly Int32Array[]): string[] {
 
 test("a book is whole when all messages that belong to its start have come", () => {
   const whole = ["bookSnapshot 10: 100 99 98 97 96 95", "bookDelta 11: 99"];
-  expect(read(new SimulatedFeed(), records())).toEqual(whole);
+  expect(read(new FeedReader(), records())).toEqual(whole);
   expect(
     read(
-      new SimulatedFeed(),
+      new FeedReader(),
       records().flatMap((words) => [words, words]),
     )[0],
   ).toBe(whole[0]);
@@ -56,7 +56,7 @@ test("a book is whole when all messages that belong to its start have come", () 
 
 test("where one is missing there is none, and the next start is taken as if nothing had been", () => {
   const random = RandomStream.named(1, "test", "loss");
-  const feed = new SimulatedFeed();
+  const feed = new FeedReader();
   for (let round = 0; round < 20; round++) {
     const all = records();
     const lost = random.integer(1, 5);
@@ -70,5 +70,5 @@ test("feeds of snapshots and conflated ones are other people's", () => {
   const [snapshot, , , , , , change] = records();
   snapshot[SnapshotWord.mode] = FeedMode.snapshots;
   change[LevelChangedWord.mode] = FeedMode.conflated;
-  expect(read(new SimulatedFeed(), [snapshot, change])).toEqual([]);
+  expect(read(new FeedReader(), [snapshot, change])).toEqual([]);
 });
