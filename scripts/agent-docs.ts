@@ -64,6 +64,7 @@ const HANDLERS: { readonly [Name in HandlerName]-?: HandlerDoc<Name> } = {
       liquidity: "`maker`, `taker` or, at the end of an auction, `auction`.",
       feeUnits: "Fee in the quote asset's smallest unit; below 0 for a rebate.",
       tradeId: "Number of the trade in its market.",
+      isReversal: "Set if the venue has reverted a provisional fill: this is the opposite trade, with `orderId` 0.",
     },
   },
   onQuote: {

@@ -55,11 +55,11 @@ export const LAYERS: readonly Layer[] = [
     holds: "the agent port, the strategy library, coordination between agents, learning",
   },
   {
-    level: 7,
+    level: 6,
     folder: "trading",
-    holds: "a desk in a run: its stages, its way to the venues, and the agents that it hosts",
+    holds: "a desk in a run: its stages, the agents that it hosts, and the adapter that venues implement",
   },
-  { level: 6, folder: "venues", holds: "exchanges, one folder each: wire format, feed, port, rules, importer" },
+  { level: 7, folder: "venues", holds: "exchanges, one folder each: wire format, feed, port, rules, importer" },
   {
     level: 8,
     folder: "world",

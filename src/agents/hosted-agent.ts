@@ -2,7 +2,7 @@ import { assert } from "../core/assert.ts";
 import type { RandomStream } from "../core/random.ts";
 import type { Nanos, Ticks } from "../core/units.ts";
 import type { Algorithm } from "../desk/model/parent-plan.ts";
-import type { Exits } from "../desk/model/exits.ts";
+import type { IntentTerms } from "../desk/model/intent.ts";
 import type { Leg } from "../desk/model/contingent-order.ts";
 import type { PositionSize } from "../desk/risk/sizing/position-size.ts";
 import type { OrderHandling } from "../desk/model/venue-port.ts";
@@ -14,20 +14,14 @@ import { checkInt32, codeOf } from "./order-command.ts";
 import type { AgentHandlers, AskOptions, FeedOptions, NewOrder, Routing, RunningAgent, SizedOrder } from "./port.ts";
 import type { Market } from "./market.ts";
 
-/** What an agent of a desk wants, in numbers of the desk. */
-export interface OrderRequest {
-  readonly number: number;
-  readonly side: Side;
-  /** How many lots, or how the desk is to reckon them. */
-  readonly qtyLots: number | PositionSize;
-  readonly limitTicks: number | undefined;
-  readonly timeInForce: TimeInForce;
-  readonly postOnly: boolean;
-  readonly reduceOnly: boolean;
-  readonly handling: OrderHandling | undefined;
+/** An agent's order in the desk's numbers: the terms of an intent, and how the desk is to work it. */
+export interface OrderRequest extends IntentTerms {
+  /** The agent's own id of the order. */
+  readonly orderId: number;
+  /** The rule by which the desk computes `qtyLots`, if the agent gave none. */
+  readonly size: PositionSize | undefined;
   readonly algorithm: Algorithm | undefined;
   readonly route: Routing;
-  readonly exits: Exits | undefined;
   /** Where it waits for a price, or has two ways to trade: all of its ways. */
   readonly legs: readonly Leg[] | undefined;
   readonly signal: AgentSignal | undefined;
@@ -44,9 +38,9 @@ export interface AgentHost {
   readonly nowNs: Nanos;
   readonly desk: AgentDesk;
   random(purpose: string): RandomStream;
-  submit(market: Market, submit: OrderRequest): void;
-  cancel(market: Market, submit: number): void;
-  replace(market: Market, submit: number, change: OrderTerms): void;
+  submit(market: Market, request: OrderRequest): void;
+  cancel(market: Market, orderId: number): void;
+  replace(market: Market, orderId: number, change: OrderTerms): void;
   cancelAll(market: Market): void;
   subscribe(market: Market, options: FeedOptions): void;
   unsubscribe(market: Market, options: FeedOptions): void;
@@ -101,11 +95,12 @@ export class HostedAgent implements RunningAgent {
       legs === undefined || (exits ?? algorithm ?? order.route) === undefined,
       () => `${this.name} sends an order that waits for a price, which has no exits, algorithm or route`,
     );
-    const number = ++this.#submitted;
+    const orderId = ++this.#submitted;
     this.#host.submit(market, {
-      number,
+      orderId,
       side: codeOf(Side, side, "side"),
-      qtyLots: "size" in order ? order.size : order.qtyLots,
+      qtyLots: "size" in order ? 0 : order.qtyLots,
+      size: "size" in order ? order.size : undefined,
       limitTicks: limitOf(orderType, priceTicks),
       timeInForce: codeOf(TimeInForce, timeInForce, "timeInForce"),
       postOnly: order.postOnly !== undefined,
@@ -117,7 +112,7 @@ export class HostedAgent implements RunningAgent {
       legs,
       signal: order.signal,
     });
-    return number;
+    return orderId;
   }
 
   commit(): never {

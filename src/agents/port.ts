@@ -254,6 +254,8 @@ export interface Fill {
   /** In the quote asset's smallest unit; negative for a rebate. */
   readonly feeUnits: Units;
   readonly tradeId: number;
+  /** The venue has reverted the fill with this `tradeId`, and this is the opposite trade. */
+  readonly isReversal?: true;
 }
 
 /** What became of an order of the agent's, other than fills. */

@@ -14,7 +14,7 @@ export type { QuarantineReason } from "../desk/model/fill-outcome.ts";
 export { reconcile } from "../desk/portfolio/reconcile.ts";
 export type { ReconcileOptions, WorkingOrder } from "../desk/portfolio/reconcile.ts";
 export type { Reconciliation } from "../desk/model/reconciliation.ts";
-export type { VenueAccount, VenueOrder } from "../desk/model/venue-account.ts";
+export type { AccountCoverage, VenueAccount, VenueOrder } from "../desk/model/venue-account.ts";
 export type { VenueFill } from "../desk/model/venue-fill.ts";
 export type { Intent, IntentBasis } from "../desk/model/intent.ts";
 export type { IntentOutcome } from "../desk/model/intent-outcome.ts";
@@ -66,6 +66,7 @@ export type { OrderPathHost, OrderPathOptions } from "../desk/order-path/order-p
 export type { VenueOrderEvent as OrderEvent } from "../desk/model/venue-port.ts";
 export type {
   VenueOrderEvent,
+  FinalityEvent,
   OutgoingOrder,
   SessionEvent,
   VenueEvent,

@@ -22,7 +22,7 @@ export class DeskActor implements Actor {
 
   constructor(desk: Desk) {
     this.desk = desk;
-    this.#venueActors = desk.ports.map(({ venueActor }) => venueActor);
+    this.#venueActors = desk.venues.map(({ actor }) => actor);
     this.#disk = new DeskDisk(desk);
     this.#operator = new DeskOperator(desk);
   }
@@ -47,7 +47,9 @@ export class DeskActor implements Actor {
   onMessage(context: ActorContext, words: Int32Array, at: number): void {
     const { desk } = this;
     this.#begin(context);
-    this.#take(context, words, at);
+    const venue = context.sender < 0 ? -1 : this.#venueActors.indexOf(context.sender);
+    if (venue < 0) this.#onOtherMessage(context, words, at);
+    else this.#onVenueMessage(venue, words, at);
     desk.settle();
   }
 
@@ -68,18 +70,20 @@ export class DeskActor implements Actor {
     this.#awakeNs = context.nowNs;
   }
 
-  #take(context: ActorContext, words: Int32Array, at: number): void {
+  #onOtherMessage(context: ActorContext, words: Int32Array, at: number): void {
     const { desk } = this;
-    if (desk.feed.onMessage(context, words, at)) return;
     desk.feed.effort.onEvent();
-    if (desk.agents.onMessage(context, words, at)) return;
-    if (context.sender < 0) {
-      if (!this.#disk.onMessage(context, words, at)) this.#operator.onMessage(context, words, at);
-      return;
-    }
-    const venue = this.#venueActors.indexOf(context.sender);
-    if (venue < 0) return;
-    const event = desk.ports[venue].eventOf(words, context.doubles, at);
+    if (desk.agents.onMessage(context, words, at) || context.sender >= 0) return;
+    if (!this.#disk.onMessage(context, words, at)) this.#operator.onMessage(context, words, at);
+  }
+
+  #onVenueMessage(venue: number, words: Int32Array, at: number): void {
+    const { desk } = this;
+    const adapter = desk.venues[venue];
+    desk.feed.effort.onMarketData();
+    if (adapter.feed.receive(words, at, desk.feed)) return;
+    desk.feed.effort.onEvent();
+    const event = adapter.eventOf(words, at);
     if (event === undefined) return;
     desk.path.onVenueEvent(venue, event);
     if (event.kind === "sessionUp") desk.feed.onSessionUp(venue);

@@ -4,10 +4,12 @@ import type { DeskObservers } from "../desk/model/desk-observer.ts";
 import type { ActorContext } from "../kernel/actor.ts";
 import type { DeskOptions } from "./desk-options.ts";
 import type { DeskTimers } from "./desk-timers.ts";
+import type { VenueAdapter } from "./venue-adapter.ts";
 
-/** What every part of a desk in a run stands on. */
+/** Dependencies shared by all parts of a desk. */
 export interface DeskDependencies {
   readonly options: DeskOptions;
+  readonly venues: readonly VenueAdapter[];
   /** The event that the desk handles. */
   readonly context: () => ActorContext;
   readonly nowNs: () => Nanos;

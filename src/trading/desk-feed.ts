@@ -1,48 +1,48 @@
 import type { HostedAgent } from "../agents/hosted-agent.ts";
-import { decodeLevel, decodeOrderChange, decodePhase, decodeSnapshot } from "../agents/decode.ts";
-import type { Received } from "../agents/decode.ts";
-import type { FeedOptions, PhaseEvent, Quote } from "../agents/port.ts";
+import type {
+  BookSnapshot,
+  FeedOptions,
+  Indication,
+  LevelChange,
+  OrderChange,
+  PhaseEvent,
+  Quote,
+} from "../agents/port.ts";
 import type { Market } from "../agents/market.ts";
 import type { Nanos } from "../core/units.ts";
 import type { MarketView } from "../desk/execution/algorithms/parent-order.ts";
-import type { Ingest } from "../desk/ingest/ingest.ts";
+import type { FeedMessage } from "../desk/ingest/feed-message.ts";
+import type { Ingest, IngestOutcome } from "../desk/ingest/ingest.ts";
 import { wholeBook } from "../desk/ingest/whole-book.ts";
 import type { IntentBasis } from "../desk/model/intent.ts";
 import { midHalfTicks } from "../desk/model/reference.ts";
 import type { Scopes } from "../desk/risk/scope.ts";
-import type { ActorContext } from "../kernel/actor.ts";
 import type { DepthName, FeedModeName } from "../model/market-data.ts";
-import { Depth, FeedMode, LevelChangedWord, QuoteWord, SnapshotWord, SubscribeWord } from "../model/market-data.ts";
-import { RecordKind } from "../model/record.ts";
-import { FeedReader } from "../venues/simulated/feed-reader.ts";
 import { AgentFeed } from "./agents/agent-feed.ts";
 import { DeskEffort } from "./desk-effort.ts";
 import type { DeskIngestDependencies } from "./desk-ingest.ts";
 import { openIngest } from "./desk-ingest.ts";
 import { IntervalQuotes } from "./agents/interval-quotes.ts";
+import type { FeedSink, VenueFeed } from "./venue-adapter.ts";
 
-export interface DeskFeedDependencies extends Omit<DeskIngestDependencies, "subscribe" | "isDown" | "emit"> {
+export interface DeskFeedDependencies extends Omit<DeskIngestDependencies, "isDown" | "emit"> {
   /** By number in the roster. */
   readonly members: () => readonly (HostedAgent | undefined)[];
 }
-
-/** By number of a FeedMode. */
-const MODES: readonly FeedModeName[] = ["everyChange", "conflated", "snapshots"];
 
 /**
  * Market data of a desk: everything goes through the ingest, which keeps the risk stage's references and tells the
  * observers, and agents get what they have asked for. The desk subscribes once to what several agents want.
  */
-export class DeskFeed {
+export class DeskFeed implements FeedSink {
   readonly ingest: Ingest;
   readonly effort: DeskEffort;
   readonly #dependencies: DeskFeedDependencies;
   readonly #markets: readonly Market[];
-  readonly #reader = new FeedReader();
   readonly #agents: AgentFeed;
   readonly #intervals: IntervalQuotes;
   /** What the venues were asked for on behalf of agents: a session that is up again needs it anew. */
-  readonly #requested = new Map<string, { readonly market: Market; readonly options: FeedOptions }>();
+  readonly #requested = new Map<string, { readonly market: number; readonly options: FeedOptions }>();
   /** Venues of which a session is down. */
   readonly #down = new Set<number>();
   /** By market: the last phase. */
@@ -68,7 +68,6 @@ export class DeskFeed {
         observers.onMarketEvent(event);
         this.#agents.onMarketEvent(event);
       },
-      subscribe: (market, depth) => send(context(), markets[market], RecordKind.subscribe, { depth }),
       isDown: (venue) => this.#down.has(venue),
     });
   }
@@ -86,9 +85,8 @@ export class DeskFeed {
   onSessionUp(venue: number): void {
     this.#down.delete(venue);
     this.ingest.onUp(venue);
-    const context = this.#dependencies.context();
     for (const { market, options } of this.#requested.values()) {
-      if (market.venueActor === context.sender) send(context, market, RecordKind.subscribe, options);
+      if (this.#venueOf(market) === venue) this.#request(market, options);
     }
   }
 
@@ -127,21 +125,25 @@ export class DeskFeed {
       : { sequence: this.lastQuote(market)?.lastSequence ?? 0, midHalfTicks: midHalfTicks(reference) };
   }
 
-  subscribe(context: ActorContext, agent: number, market: Market, options: FeedOptions): void {
+  /** @returns whether the venue has such a feed */
+  subscribe(agent: number, market: Market, options: FeedOptions): boolean {
     const { depth = "quotes", mode = "everyChange", intervalNs = 0 } = options;
     const number = this.#markets.indexOf(market);
     if (depth === "quotes" && mode !== "everyChange") {
       this.#intervals.add(agent, { market: number, mode, intervalNs });
-      return;
+      return true;
     }
+    const isDirect = mode !== "everyChange" || depth === "orders";
+    if (isDirect && this.#feedOf(number).subscribeDirect === undefined) return false;
     this.#agents.followersOf(number, depth, mode).add(agent);
-    if (mode !== "everyChange" || depth === "orders") this.#request(context, market, options);
+    if (isDirect) this.#request(number, options);
     else if (depth === "levels") this.#followBook(number, agent);
     else {
       // The ingest has quotes and phases of every market.
       if (depth === "trades") this.follow(number, depth);
       this.#sendStart(number, depth, agent);
     }
+    return true;
   }
 
   /** Tells an agent the last quote, after the event at hand; or the first one, as soon as it is here. */
@@ -158,63 +160,28 @@ export class DeskFeed {
       : this.#agents.followersOf(number, depth, mode).delete(agent);
   }
 
-  /** @returns whether the message was market data */
-  onMessage(context: ActorContext, words: Int32Array, at: number): boolean {
-    const number = this.#markets.findIndex(
-      ({ venueActor, index }) => venueActor === context.sender && index === words[at + QuoteWord.instrument],
-    );
-    if (number < 0) return false;
-    this.effort.onMarketData();
-    const received: Received = { market: this.#markets[number], words, doubles: context.doubles, at };
-    const message = this.#reader.read(number, words, context.doubles, at, context.nowNs);
-    const outcome =
-      message === undefined
-        ? "old"
-        : this.ingest.onMessage(this.#dependencies.options.listing.markets[number].venue, message);
-    const mode = MODES[words[at + LevelChangedWord.mode]];
-    switch (words[at]) {
-      case RecordKind.quote:
-      case RecordKind.publicTrade:
-      case RecordKind.ticker:
-      case RecordKind.bar:
-      case RecordKind.markPrice:
-      case RecordKind.fundingRate:
-      case RecordKind.liquidation:
-        return true;
-      case RecordKind.levelChanged:
-        if (mode !== "everyChange") {
-          const level = decodeLevel(received);
-          this.#notify(number, "levels", mode, (agent) => agent.handlers.onLevel?.(agent, level));
-        }
-        return true;
-      case RecordKind.bookSnapshot: {
-        const isOfOrders = words[at + SnapshotWord.isOfOrders] === 1;
-        if (mode !== "everyChange" || isOfOrders) {
-          const snapshot = decodeSnapshot(received);
-          const depth = isOfOrders ? "orders" : "levels";
-          this.#notify(number, depth, mode, (agent) => agent.handlers.onSnapshot?.(agent, snapshot));
-        }
-        return true;
-      }
-      case RecordKind.tradingPhase:
-        if (outcome === "taken") this.#onPhase(number, decodePhase(received));
-        return true;
-      case RecordKind.indication: {
-        const indication = decodePhase(received);
-        this.#notify(number, "auctions", "conflated", (agent) => agent.handlers.onIndication?.(agent, indication));
-        return true;
-      }
-      default: {
-        const change = decodeOrderChange(received);
-        if (change === undefined) return false;
-        this.#notify(number, "orders", "everyChange", (agent) => agent.handlers.onOrderChange?.(agent, change));
-        return true;
-      }
-    }
+  onMessage(message: FeedMessage): IngestOutcome {
+    return this.ingest.onMessage(this.#venueOf(message.market), message);
+  }
+
+  onLevel(market: number, mode: FeedModeName, level: LevelChange): void {
+    this.#notify(market, "levels", mode, (agent) => agent.handlers.onLevel?.(agent, level));
+  }
+
+  onSnapshot(market: number, depth: "levels" | "orders", mode: FeedModeName, snapshot: BookSnapshot): void {
+    this.#notify(market, depth, mode, (agent) => agent.handlers.onSnapshot?.(agent, snapshot));
+  }
+
+  onOrderChange(market: number, change: OrderChange): void {
+    this.#notify(market, "orders", "everyChange", (agent) => agent.handlers.onOrderChange?.(agent, change));
+  }
+
+  onIndication(market: number, indication: Indication): void {
+    this.#notify(market, "auctions", "conflated", (agent) => agent.handlers.onIndication?.(agent, indication));
   }
 
   /** Phases are told at once, however much waits: a halt is no news that can be summed up. */
-  #onPhase(number: number, event: PhaseEvent): void {
+  onPhase(number: number, event: PhaseEvent): void {
     const last = this.#phases[number];
     this.#phases[number] = event;
     // A feed that was begun anew says the same once more.
@@ -254,30 +221,21 @@ export class DeskFeed {
     );
   }
 
-  #request(context: ActorContext, market: Market, options: FeedOptions): void {
+  #request(market: number, options: FeedOptions): void {
     const { depth, mode, levels, intervalNs } = options;
-    this.#requested.set([market.venue, market.index, depth, mode, levels, intervalNs].join(" "), { market, options });
-    send(context, market, RecordKind.subscribe, options);
+    this.#requested.set([market, depth, mode, levels, intervalNs].join(" "), { market, options });
+    this.#feedOf(market).subscribeDirect?.(market, options);
+  }
+
+  #venueOf(market: number): number {
+    return this.#dependencies.options.listing.markets[market].venue;
+  }
+
+  #feedOf(market: number): VenueFeed {
+    return this.#dependencies.venues[this.#venueOf(market)].feed;
   }
 }
 
 function isSamePhase({ phase, auctions, untilNs }: PhaseEvent, last: PhaseEvent | undefined): boolean {
   return phase === last?.phase && auctions === last.auctions && untilNs === last.untilNs;
-}
-
-function send(
-  context: ActorContext,
-  market: Market,
-  kind: number,
-  options: Omit<FeedOptions, "depth"> & { readonly depth?: keyof typeof Depth },
-): void {
-  const message = context.compose();
-  const at = message << 4;
-  context.words[at] = kind;
-  context.words[at + SubscribeWord.instrument] = market.index;
-  context.words[at + SubscribeWord.depth] = Depth[options.depth ?? "quotes"];
-  context.words[at + SubscribeWord.mode] = FeedMode[options.mode ?? "everyChange"];
-  context.words[at + SubscribeWord.levels] = options.levels ?? 0;
-  context.doubles[(at + SubscribeWord.intervalNs) >> 1] = options.intervalNs ?? 0;
-  context.send(market.venueActor, message);
 }

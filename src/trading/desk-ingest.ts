@@ -1,38 +1,23 @@
-import type { FeedStream } from "../desk/ingest/feed-message.ts";
 import { DEFAULT_INGEST_POLICY } from "../desk/ingest/ingest-policy.ts";
 import { Ingest } from "../desk/ingest/ingest.ts";
 import type { MarketEvent } from "../desk/model/market-event.ts";
 import type { Reference } from "../desk/model/reference.ts";
-import { FEED_RULES } from "../model/feed-rules.ts";
-import type { Depth } from "../model/market-data.ts";
 import type { DeskDependencies } from "./desk-dependencies.ts";
-
-/** What the ingest calls a stream, and the venue a depth. */
-const DEPTHS: Partial<Record<FeedStream, keyof typeof Depth>> = {
-  quotes: "quotes",
-  levels: "levels",
-  orders: "orders",
-  trades: "trades",
-  status: "auctions",
-  // One subscription brings all that the venue says beside its book.
-  ticker: "statistics",
-};
 
 export interface DeskIngestDependencies extends DeskDependencies {
   readonly references: readonly Reference[];
   /** Takes a clean event, which is valid during the call only. */
   readonly emit: (event: MarketEvent) => void;
-  readonly subscribe: (market: number, depth: keyof typeof Depth) => void;
   /** Whether a session with the market's venue is known to be down. */
   readonly isDown: (venue: number) => boolean;
 }
 
 /** The ingest of a desk in a run: each venue is its own and only provider, and messages travel over the run's network. */
 export function openIngest(dependencies: DeskIngestDependencies): Ingest {
-  const { options, references, observers, context, timers } = dependencies;
+  const { options, references, observers, context, timers, venues } = dependencies;
   const { listing } = options;
   const ingest: Ingest = new Ingest({
-    venues: options.ageNsMax.map((ageNsMax) => ({ rules: FEED_RULES.simulated, ageNsMax })),
+    venues: venues.map(({ feed }, venue) => ({ rules: feed.rules, ageNsMax: options.ageNsMax[venue] })),
     // Nothing may be sent to a market that is halted, so the risk stage has to hear of it.
     markets: listing.markets.map(({ venue, number }) => ({
       venue,
@@ -56,12 +41,9 @@ export function openIngest(dependencies: DeskIngestDependencies): Ingest {
         if (!dependencies.isDown(venue)) ingest.onUp(venue);
       },
       disconnect: () => undefined,
-      subscribe: (_, market, stream) => {
-        const depth = DEPTHS[stream];
-        if (depth !== undefined) dependencies.subscribe(market, depth);
-      },
-      requestSnapshot: () => undefined,
-      requestTrades: () => undefined,
+      subscribe: (venue, market, stream) => venues[venue].feed.subscribe(market, stream),
+      requestSnapshot: (venue, market) => venues[venue].feed.requestSnapshot?.(market),
+      requestTrades: (venue, market, first, last) => venues[venue].feed.requestTrades?.(market, first, last),
       after: (delayNs, run) => timers.after(delayNs, run),
       cancelTimer: (timer) => timers.cancel(timer),
       write: (entry) => void dependencies.write(entry),

@@ -16,6 +16,7 @@ import type { StrategySetting } from "../desk/strategies/strategies.ts";
 import type { StrategyState } from "../desk/model/strategy-state.ts";
 import type { Roster } from "../desk/model/roster.ts";
 import type { SupervisionPolicy } from "./agents/agent-supervisor.ts";
+import type { OpenVenue } from "./venue-adapter.ts";
 
 /** What a desk in a run is made of. */
 export interface DeskOptions {
@@ -24,6 +25,7 @@ export interface DeskOptions {
   readonly listing: DeskListing;
   /** By the desk's number of the market. */
   readonly markets: readonly Market[];
+  readonly openVenue: OpenVenue;
   readonly roster: Roster;
   readonly reportingAsset: number;
   /** How long it is busy with each event. */

@@ -5,11 +5,9 @@ import type { DeskObserver } from "../desk/model/desk-observer.ts";
 import type { Beat } from "../desk/monitor/heartbeat-watch.ts";
 import { HeartbeatWatch } from "../desk/monitor/heartbeat-watch.ts";
 import type { Actor, ActorContext } from "../kernel/actor.ts";
-import { KillScope, writeKillSwitch } from "../model/command.ts";
-import { RecordKind } from "../model/record.ts";
-import type { SimulatedPort } from "../venues/simulated/simulated-port.ts";
 import type { DeskOptions } from "./desk-options.ts";
-import { openPorts } from "./open-path.ts";
+import { openVenues } from "./open-path.ts";
+import type { VenueAdapter } from "./venue-adapter.ts";
 
 const LOOK_NS = 100 * NS_PER_MILLISECOND;
 /** Any message may get lost: after so long without an answer all is said once more. */
@@ -24,16 +22,16 @@ const CLEAR_ANSWERS = 2;
  */
 export class DeskWatcher implements Actor, DeskObserver {
   readonly #watch: HeartbeatWatch;
-  readonly #ports: readonly SimulatedPort[];
+  readonly #venues: readonly VenueAdapter[];
   #beat: Beat | undefined;
   #context: ActorContext | undefined;
   /** By venue that is being halted: when that was said last, and how often in a row nothing has rested there since. */
   readonly #halts = new Map<number, { readonly saidNs: Nanos; readonly clear: number }>();
 
-  constructor(desk: Pick<DeskOptions, "name" | "listing" | "markets">, hangsAfterNs: Nanos) {
+  constructor(desk: DeskOptions, hangsAfterNs: Nanos) {
     // A desk of a run hangs, and is never gone.
     this.#watch = new HeartbeatWatch({ hangsAfterMs: hangsAfterNs / NS_PER_MILLISECOND, goneAfterMs: Infinity });
-    this.#ports = openPorts(desk, () => this.#acting);
+    this.#venues = openVenues(desk, () => this.#acting);
   }
 
   /** The desk's heart beats whenever it has valued what it holds. */
@@ -48,17 +46,19 @@ export class DeskWatcher implements Actor, DeskObserver {
   onTimer(context: ActorContext): void {
     this.#context = context;
     const reason = this.#watch.look(this.#beat, context.nowNs / NS_PER_MILLISECOND, () => true);
-    if (reason !== undefined) for (const venue of this.#ports.keys()) this.#halt(venue, 0);
+    if (reason !== undefined) for (const venue of this.#venues.keys()) this.#halt(venue, 0);
     for (const [venue, { saidNs }] of this.#halts) if (context.nowNs - saidNs >= ANSWER_NS) this.#halt(venue, 0);
     context.setTimer(context.nowNs + LOOK_NS, 0);
   }
 
   onMessage(context: ActorContext, words: Int32Array, at: number): void {
     this.#context = context;
-    const venue = this.#ports.findIndex(({ venueActor }) => venueActor === context.sender);
-    const event = this.#ports[venue]?.eventOf(words, context.doubles, at);
+    const venue = this.#venues.findIndex(({ actor }) => actor === context.sender);
+    const event = this.#venues[venue]?.eventOf(words, at);
     const halt = this.#halts.get(venue);
     if (event?.kind !== "account" || halt === undefined) return;
+    // An empty list proves nothing at a venue that cannot list all orders: the timer goes on canceling there.
+    if (!this.#venues[venue].port.coverage.orders) return;
     const clear = event.account.orders.length === 0 ? halt.clear + 1 : 0;
     if (clear < CLEAR_ANSWERS) this.#halt(venue, clear);
     else this.#halts.delete(venue);
@@ -66,11 +66,8 @@ export class DeskWatcher implements Actor, DeskObserver {
 
   #halt(venue: number, clear: number): void {
     this.#halts.set(venue, { saidNs: this.#acting.nowNs, clear });
-    const port = this.#ports[venue];
-    const message = this.#acting.compose();
-    const stop = { kind: RecordKind.engageKillSwitch, scope: KillScope.owner };
-    writeKillSwitch(this.#acting.words, message << 4, stop);
-    this.#acting.send(port.venueActor, message);
+    const { port } = this.#venues[venue];
+    port.halt?.();
     port.cancelAll();
     port.requestAccount(this.#acting.nowNs);
   }

@@ -6,6 +6,7 @@ import type { DeskEntry } from "../desk/model/entries/desk-entry.ts";
 import { DeskIdentity } from "../desk/journal/desk-identity.ts";
 import { DeskMemory } from "../desk/journal/desk-memory.ts";
 import { DeskObservers } from "../desk/model/desk-observer.ts";
+import type { VenuePort } from "../desk/model/venue-port.ts";
 import type { Ingest } from "../desk/ingest/ingest.ts";
 import { DeskEquity } from "../desk/monitor/desk-equity.ts";
 import { DeskMonitor } from "../desk/monitor/desk-monitor.ts";
@@ -21,7 +22,6 @@ import { openRiskDesk } from "../desk/risk/risk-desk.ts";
 import { VolatilityWatch } from "../desk/risk/volatility-watch.ts";
 import type { Strategies } from "../desk/strategies/strategies.ts";
 import type { ActorContext } from "../kernel/actor.ts";
-import type { SimulatedPort } from "../venues/simulated/simulated-port.ts";
 import { DeskAgents } from "./agents/desk-agents.ts";
 import { DeskFeed } from "./desk-feed.ts";
 import type { DeskDependencies } from "./desk-dependencies.ts";
@@ -31,8 +31,9 @@ import type { DeskOptions } from "./desk-options.ts";
 import { DeskRecord } from "./desk-record.ts";
 import { DeskSignals } from "./desk-signals.ts";
 import { DeskTimers } from "./desk-timers.ts";
-import { openPath } from "./open-path.ts";
+import { openPath, openVenues } from "./open-path.ts";
 import { openStrategies } from "./open-strategies.ts";
+import type { VenueAdapter } from "./venue-adapter.ts";
 
 /** How often the desk values what it holds. */
 export const VALUE_NS = NS_PER_SECOND;
@@ -59,8 +60,7 @@ export class Desk {
   readonly limits: LimitBook;
   /** The way from an intent to the venues: risk, execution, portfolio. */
   readonly path: OrderPath;
-  /** By venue. */
-  readonly ports: readonly SimulatedPort[];
+  readonly venues: readonly VenueAdapter[];
   readonly equity: DeskEquity;
   readonly kill: KillSwitch;
   readonly windowEnd: WindowEnd;
@@ -79,7 +79,9 @@ export class Desk {
     const { timers, observers } = this;
     const nowNs = (): Nanos => this.acting.nowNs;
     const write = (entry: DeskEntry): number => this.#write(entry);
-    const dependencies: DeskDependencies = { options, context: () => this.acting, nowNs, timers, observers, write };
+    const context = (): ActorContext => this.acting;
+    this.venues = openVenues(options, context);
+    const dependencies: DeskDependencies = { options, venues: this.venues, context, nowNs, timers, observers, write };
     this.memory = new DeskMemory(journal, nowNs);
     this.record = new DeskRecord(roster.agents.length);
     const risk = openRiskDesk({ dayEndNs, listing, roster, reportingAsset });
@@ -94,9 +96,8 @@ export class Desk {
     this.signals = new DeskSignals({ ...options, nowNs, soon: (run) => void timers.after(0, run), feed: this.feed });
 
     this.limits = new LimitBook(risk.scopes, { settings: options.limits, nowNs, write });
-    const { path, ports } = openPath({ ...dependencies, risk, portfolio });
+    const path = openPath({ ...dependencies, risk, portfolio });
     this.path = path;
-    this.ports = ports;
     journal.onDurable = (entry) => this.onDurable(entry);
 
     this.equity = new DeskEquity({ desk: risk, portfolio });
@@ -150,6 +151,11 @@ export class Desk {
     return this.context;
   }
 
+  /** By venue. */
+  get ports(): readonly VenuePort[] {
+    return this.venues.map(({ port }) => port);
+  }
+
   get roster(): DeskOptions["roster"] {
     return this.options.roster;
   }
@@ -191,7 +197,7 @@ export class Desk {
 
   /** Asks all venues for the desk's accounts there, and compares them with its books. */
   reconcile(): void {
-    for (const venue of this.ports.keys()) this.path.requestAccount(venue);
+    for (const venue of this.venues.keys()) this.path.requestAccount(venue);
   }
 
   /** Values what it holds, and does what is done at intervals. */

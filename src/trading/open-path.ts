@@ -4,9 +4,9 @@ import type { Portfolio } from "../desk/portfolio/portfolio.ts";
 import type { RiskDesk } from "../desk/risk/risk-desk.ts";
 import { RiskEngine } from "../desk/risk/risk-engine.ts";
 import type { ActorContext } from "../kernel/actor.ts";
-import { SimulatedPort } from "../venues/simulated/simulated-port.ts";
 import type { DeskDependencies } from "./desk-dependencies.ts";
 import type { DeskOptions } from "./desk-options.ts";
+import type { VenueAdapter } from "./venue-adapter.ts";
 
 export interface DeskPathDependencies extends DeskDependencies {
   readonly risk: RiskDesk;
@@ -14,29 +14,22 @@ export interface DeskPathDependencies extends DeskDependencies {
 }
 
 /** Sessions with all venues on a desk's account. */
-export function openPorts(
-  { name, listing, markets }: Pick<DeskOptions, "name" | "listing" | "markets">,
+export function openVenues(
+  { name, listing, markets, openVenue }: DeskOptions,
   context: () => ActorContext,
-): readonly SimulatedPort[] {
-  return listing.venues.map((of, venue) => {
-    const venueActor = markets.find((market) => market.venue === of)?.venueActor ?? -1;
-    const listed = listing.markets.filter((market) => market.venue === venue);
-    return new SimulatedPort({ desk: name, venue, venueActor, markets: listed, context });
-  });
+): readonly VenueAdapter[] {
+  return listing.venues.map((_, venue) => openVenue({ desk: name, venue, listing, markets, context }));
 }
 
-/** A desk's way to the venues of its run, and its port at each of them. */
-export function openPath({ options, context, timers, observers, write, risk, portfolio }: DeskPathDependencies): {
-  readonly path: OrderPath;
-  readonly ports: readonly SimulatedPort[];
-} {
+/** Joins risk, execution and portfolio to the desk's venues. */
+export function openPath(dependencies: DeskPathDependencies): OrderPath {
+  const { options, venues, context, timers, observers, write, risk, portfolio } = dependencies;
   const { name, rateLimits, reconciliationPolicy } = options;
-  const ports = openPorts(options, context);
   const path: OrderPath = new OrderPath({
     name,
     risk: new RiskEngine(risk),
     portfolio,
-    ports,
+    ports: venues.map(({ port }) => port),
     rateLimits,
     executionPolicy: DEFAULT_EXECUTION_POLICY,
     reconciliationPolicy,
@@ -50,5 +43,5 @@ export function openPath({ options, context, timers, observers, write, risk, por
     },
     observers,
   });
-  return { path, ports };
+  return path;
 }

@@ -5,7 +5,6 @@ import { expect, test } from "vitest";
 
 import { NS_PER_MINUTE, NS_PER_SECOND } from "../../src/core/units.ts";
 import { discardingJournal } from "../../src/kernel/journal-port.ts";
-import { SHADOW_ORDERS_FROM } from "../../src/desk/shadow/shadow-desk.ts";
 import { deskWorld } from "../../src/testing/desk/desk-world.ts";
 import type { Act } from "../../src/testing/desk/scripted-agent.ts";
 import { quote, scripted } from "../../src/testing/desk/scripted-agent.ts";
@@ -70,7 +69,7 @@ test("a strategy goes from money to shadow and back", () => {
   expect(fills()).toBe(before);
   const { score, profitUnits } = desk.strategies.standingOf(making);
   expect(score.fills).toBeGreaterThan(0);
-  const shadow = desk.strategies.pathWith(SHADOW_ORDERS_FROM);
+  const shadow = desk.strategies.shadowPath;
   expect(left(desk, making, shadow).working).toBeGreaterThan(0);
   world.kernel.run(12 * NS_PER_MINUTE);
   expect(left(desk, making, shadow)).toEqual({ lots: 0, working: 0 });
@@ -131,7 +130,7 @@ test("what is held in shadow is closed before the trading window ends, too", () 
   });
   const [desk] = world.desks;
   world.kernel.run(9 * NS_PER_SECOND);
-  const shadow = desk.strategies.pathWith(SHADOW_ORDERS_FROM);
+  const shadow = desk.strategies.shadowPath;
   expect(left(desk, 0, shadow)).toEqual({ lots: 10, working: 0 });
   world.kernel.run(13 * NS_PER_SECOND);
   expect(left(desk, 0, shadow)).toEqual({ lots: 0, working: 0 });

@@ -6,7 +6,7 @@ import { Side } from "../../model/side.ts";
 import type { DeskEntry } from "../model/entries/desk-entry.ts";
 import type { DurableStage } from "../model/durable-stage.ts";
 import type { DeskObserver } from "../model/desk-observer.ts";
-import type { Intent } from "../model/intent.ts";
+import type { Intent, IntentTerms } from "../model/intent.ts";
 import type { IntentOutcome } from "../model/intent-outcome.ts";
 import type { MarketEvent } from "../model/market-event.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
@@ -17,7 +17,7 @@ import type { VenueFill } from "../model/venue-fill.ts";
 import type { OrderPlan, OrderRecord } from "../model/order-record.ts";
 import { ContingentBook } from "./contingent-book.ts";
 import type { ContingentOrder, PartOf } from "../model/contingent-order.ts";
-import { copyOf, isTriggered } from "../model/contingent-order.ts";
+import { copyOf, isBracket, isTriggered } from "../model/contingent-order.ts";
 import type { Touch } from "./leg.ts";
 
 /** Contingent orders that a desk keeps; orders with exits are refused beyond it too. */
@@ -29,11 +29,7 @@ const PAUSE_NS_MAX: Nanos = 10 * NS_PER_SECOND;
 export interface ContingentOrdersHost {
   readonly nowNs: Nanos;
   readonly path: OrderPath;
-  intend(
-    agent: number,
-    market: number,
-    terms: Omit<Intent, "number" | "agent" | "market" | "madeNs" | "expiresNs" | "basis">,
-  ): IntentOutcome;
+  intend(agent: number, market: number, terms: IntentTerms): IntentOutcome;
   write(entry: DeskEntry): number;
   after(delayNs: Nanos, run: () => void): unknown;
   /** A trigger was reached. */
@@ -114,6 +110,10 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     this.#exitsMayChange(order.plan.agent, fill.market);
   }
 
+  onFillReverted({ market }: VenueFill, agent: number): void {
+    this.#exitsMayChange(agent, market);
+  }
+
   onFinal(record: OrderRecord): void {
     const { agent, market, part } = record.plan;
     if (part !== undefined) this.#onPartDone(record, part);
@@ -149,7 +149,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     this.#host.write({ kind: "contingentTriggered", number: order.number, leg });
     this.#book.activate(order, leg);
     // What of an order with exits has not been bought yet need not be any more.
-    if (order.number > 0) this.#host.path.execution.cancel(order.number);
+    if (isBracket(order)) this.#host.path.execution.cancel(order.number);
     this.#host.onTriggered?.(order);
     this.#soon(order);
   }
@@ -211,7 +211,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
 
   /** Exits are over when there is nothing to close; those that stand alone may wait for a position until their trigger. */
   #isOver(order: ContingentOrder): boolean {
-    return order.lots === 0 || ((order.number > 0 || isTriggered(order)) && this.#heldLots(order) <= 0);
+    return order.lots === 0 || ((isBracket(order) || isTriggered(order)) && this.#heldLots(order) <= 0);
   }
 
   /** What the agent holds on the side that the order closes. */

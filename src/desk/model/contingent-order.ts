@@ -25,6 +25,11 @@ export interface ContingentOrder {
   active: number | undefined;
 }
 
+/** Whether it holds the exits of an entry order, whose number it shares. Stored journals rely on this numbering. */
+export function isBracket({ number }: ContingentOrder): boolean {
+  return number > 0;
+}
+
 /** Whether its trigger was reached: it goes to the venue, whatever was there before. */
 export function isTriggered({ active, legs }: ContingentOrder): boolean {
   return active !== undefined && legs[active].triggerTicks !== undefined;

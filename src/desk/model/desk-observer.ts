@@ -22,6 +22,8 @@ export interface DeskObserver {
   onAccepted?(order: OrderRecord): void;
   /** A fill has been booked, kept apart or refused; the order is undefined where none is known. */
   onFill?(fill: VenueFill, order: OrderRecord | undefined, outcome: FillOutcome): void;
+  /** A provisional fill has been taken out of the books again. */
+  onFillReverted?(fill: VenueFill, agent: number): void;
   /** It is known what came of a replace; `reason` is why the order was kept as it was. */
   onReplaced?(order: OrderRecord, outcome: ReplaceOutcome, reason: string): void;
   /** It is known that an order works, and nothing is under way that would change it. */
@@ -79,6 +81,10 @@ export class DeskObservers implements Required<DeskObserver> {
 
   onFill(fill: VenueFill, order: OrderRecord | undefined, outcome: FillOutcome): void {
     for (const observer of this.#observers) observer.onFill?.(fill, order, outcome);
+  }
+
+  onFillReverted(fill: VenueFill, agent: number): void {
+    for (const observer of this.#observers) observer.onFillReverted?.(fill, agent);
   }
 
   onReplaced(order: OrderRecord, outcome: ReplaceOutcome, reason: string): void {

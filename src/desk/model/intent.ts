@@ -54,3 +54,6 @@ export interface Intent {
   readonly confidence?: number | undefined;
   readonly basis: IntentBasis;
 }
+
+/** The part of an intent that its author chooses. The desk adds the rest. */
+export type IntentTerms = Omit<Intent, "number" | "agent" | "market" | "madeNs" | "expiresNs" | "basis">;

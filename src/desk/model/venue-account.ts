@@ -40,3 +40,18 @@ export interface VenueAccount {
   /** Assets that are left out have none. Undefined where the venue does not tell them with the rest. */
   readonly balances: readonly { readonly asset: number; readonly units: bigint }[] | undefined;
 }
+
+/**
+ * Which lists of a `VenueAccount` are complete. From an incomplete list the desk takes the entries, and concludes nothing
+ * about what is missing.
+ */
+export interface AccountCoverage {
+  /** All open orders. */
+  readonly orders: boolean;
+  /** All fills since the requested time. */
+  readonly fills: boolean;
+  readonly positions: boolean;
+  readonly balances: boolean;
+}
+
+export const FULL_COVERAGE: AccountCoverage = { orders: true, fills: true, positions: true, balances: true };

@@ -1,5 +1,5 @@
 import type { Lots, Nanos, Ticks, Units } from "../../core/units.ts";
-import type { Side } from "../../model/side.ts";
+import { Side } from "../../model/side.ts";
 
 /** A trade of ours, as a venue tells of it. Venues may tell of it late, more than once, and in any order. */
 export interface VenueFill {
@@ -16,4 +16,16 @@ export interface VenueFill {
   readonly liquidity: "maker" | "taker";
   /** When the venue says that it happened, in kernel time. */
   readonly venueTimeNs: Nanos;
+  /** The venue may still revert it, as a chain does in a reorganisation. A `FinalityEvent` follows. */
+  readonly isProvisional?: boolean | undefined;
+}
+
+/** The trade that undoes a fill: the other side at the same price, with the fee refunded. */
+export function reversalOf(fill: VenueFill): VenueFill {
+  return {
+    ...fill,
+    side: fill.side === Side.buy ? Side.sell : Side.buy,
+    feeUnits: 0 - fill.feeUnits,
+    isProvisional: false,
+  };
 }

@@ -1,7 +1,7 @@
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import type { TimeInForce } from "../../model/order-flags.ts";
 import type { Side } from "../../model/side.ts";
-import type { VenueAccount } from "./venue-account.ts";
+import type { AccountCoverage, VenueAccount } from "./venue-account.ts";
 import type { VenueFill } from "./venue-fill.ts";
 
 /** How a venue is to treat an order beyond its price, quantity and time in force. One that cannot refuses the order. */
@@ -45,6 +45,8 @@ export interface OrderReplacement {
  * order, more than once, or never: that is for the execution to bear.
  */
 export interface VenuePort {
+  /** What `requestAccount` can report; everything if left out. */
+  readonly coverage?: AccountCoverage;
   submit(order: OutgoingOrder): void;
   cancel(market: number, clientOrderId: string): void;
   /**
@@ -56,6 +58,8 @@ export interface VenuePort {
   query(market: number, clientOrderId: string, query: number): void;
   /** Cancels everything that rests there of ours, known to us or not. */
   cancelAll(): void;
+  /** Makes the venue refuse all further orders of the account. Left out if it has no such switch. */
+  halt?(): void;
   /** Asks for all of the account at once, with the fills that happened since that time. */
   requestAccount(fillsSinceNs: Nanos): void;
 }
@@ -132,4 +136,10 @@ export type SessionEvent =
   | { readonly kind: "sessionUp" }
   | { readonly kind: "sessionDown" };
 
-export type VenueEvent = VenueOrderEvent | SessionEvent;
+/** The fate of a provisional fill. It carries the whole fill, because it may overtake the fill's own report. */
+export interface FinalityEvent {
+  readonly kind: "fillFinalized" | "fillReverted";
+  readonly fill: VenueFill;
+}
+
+export type VenueEvent = VenueOrderEvent | SessionEvent | FinalityEvent;

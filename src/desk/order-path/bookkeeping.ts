@@ -7,6 +7,9 @@ import { HOUSE } from "../model/roster.ts";
 import type { RiskEngine } from "../risk/risk-engine.ts";
 import type { AccountCharge } from "../model/venue-account.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
+import { reversalOf } from "../model/venue-fill.ts";
+import type { FinalityEvent } from "../model/venue-port.ts";
+import type { ProvisionalFill } from "../model/entries/portfolio-entry.ts";
 
 export interface BookkeepingOptions {
   readonly risk: RiskEngine;
@@ -44,6 +47,16 @@ export class Bookkeeping {
     risk.onFill(order ?? 0, outcome.subAccount, market, side, qtyLots);
     this.#reportFunds(fill);
     return outcome;
+  }
+
+  /** Makes a provisional fill final, or reverts it. @returns the booked fill that was reverted, if any */
+  resolve(event: FinalityEvent): ProvisionalFill | undefined {
+    const reverted = this.#options.portfolio.resolve(event);
+    if (reverted === undefined) return undefined;
+    const { market, side, qtyLots } = reversalOf(reverted.fill);
+    this.#options.risk.onFill(0, reverted.subAccount, market, side, qtyLots);
+    this.#reportFunds(reverted.fill);
+    return reverted;
   }
 
   /** Books a quarantined fill for a sub-account. @returns whether there was such a fill */

@@ -83,6 +83,11 @@ export class PathMemory implements DurableStage {
       case "accountCharged":
         books.charge(entry.charge, entry.heldLots);
         break;
+      case "fillFinalized":
+      case "fillReverted":
+        books.resolve(entry);
+        break;
+      case "provisionalKept":
       case "positionKept":
       case "paymentsKept":
       case "balancesKept":

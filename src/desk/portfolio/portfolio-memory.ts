@@ -2,6 +2,7 @@ import { assert } from "../../core/assert.ts";
 import type { Amounts } from "./amounts.ts";
 import type { AssetUnits, PortfolioEntry } from "../model/entries/portfolio-entry.ts";
 import type { Portfolio } from "./portfolio.ts";
+import { fillKey } from "./portfolio.ts";
 
 /** What a portfolio holds, whole. */
 export function* rememberPortfolio(portfolio: Portfolio): IterableIterator<PortfolioEntry> {
@@ -28,6 +29,8 @@ export function* rememberPortfolio(portfolio: Portfolio): IterableIterator<Portf
       if (charge.units !== 0n) yield { kind: "accountCharged", charge, heldLots: undefined };
     }
   }
+  for (const fills of portfolio.provisional)
+    for (const kept of fills.values()) yield { kind: "provisionalKept", ...kept };
   yield { kind: "quarantineKept", quarantine: quarantine.state };
 }
 
@@ -56,6 +59,11 @@ export function restorePortfolio(portfolio: Portfolio, entry: PortfolioEntry): v
     case "fillUnconfirmed":
       portfolio.confirmLater(entry.fill);
       break;
+    case "provisionalKept": {
+      const { fill, subAccount } = entry;
+      portfolio.provisional[fill.market].set(fillKey(fill), { fill, subAccount });
+      break;
+    }
     default:
   }
 }

@@ -4,8 +4,10 @@ import { Side } from "../../model/side.ts";
 import type { DeskListing } from "../model/listing.ts";
 import type { AccountCharge, VenueOrder } from "../model/venue-account.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
+import { reversalOf } from "../model/venue-fill.ts";
+import type { FinalityEvent } from "../model/venue-port.ts";
 import { Balances } from "./balances.ts";
-import type { ExpectedOrder } from "../model/entries/portfolio-entry.ts";
+import type { ExpectedOrder, ProvisionalFill } from "../model/entries/portfolio-entry.ts";
 import type { KnownOrder } from "./known-orders.ts";
 import { KnownOrders } from "./known-orders.ts";
 import { Position } from "./position.ts";
@@ -34,6 +36,8 @@ export class Portfolio {
   readonly balances: readonly Balances[];
   /** By venue: fills that were booked and that no account of the venue's has shown yet, by `fillKey`. */
   readonly unconfirmed: readonly Map<string, VenueFill>[];
+  /** By market: booked fills that the venue may still revert, by `fillKey`. */
+  readonly provisional: readonly Map<string, ProvisionalFill>[];
   /** By market: what the venue has charged so far, apart from trades. */
   readonly charged: readonly Record<AccountCharge["kind"], bigint>[];
   readonly quarantine = new FillQuarantine();
@@ -45,6 +49,7 @@ export class Portfolio {
     const listed = listing.markets.map((market) => market.listed);
     this.subAccounts = ["house", ...subAccounts].map((name) => new SubAccount(name, listed));
     this.positions = listed.map((each) => new Position(each));
+    this.provisional = listed.map(() => new Map());
     this.charged = listed.map(() => ({ funding: 0n, fee: 0n }));
     this.balances = listing.venues.map(() => new Balances());
     this.unconfirmed = listing.venues.map(() => new Map());
@@ -86,6 +91,9 @@ export class Portfolio {
   bookFill(fill: VenueFill): FillOutcome {
     const orders = this.#ordersOf(fill.market);
     const found = orders.find(fill.clientOrderId);
+    // A provisional fill may outlive the memory of its order.
+    const pending = this.provisional[fill.market];
+    if (pending.size > 0 && pending.has(fillKey(fill))) return { kind: "duplicate" };
     if (found?.fillIds?.has(fill.fillId) === true) return { kind: "duplicate" };
     const reason = whyNotBooked(found, fill);
     if (reason !== undefined && this.quarantine.isFull) return { kind: "refused" };
@@ -143,14 +151,35 @@ export class Portfolio {
     this.unconfirmed[this.listing.markets[fill.market].venue].set(fillKey(fill), fill);
   }
 
+  /**
+   * Makes a provisional fill final, or reverts it. The first such event counts, and later ones change nothing.
+   * @returns the booked fill that was reverted, if any
+   */
+  resolve(event: FinalityEvent): ProvisionalFill | undefined {
+    const { market } = event.fill;
+    const key = fillKey(event.fill);
+    const booked = this.provisional[market].get(key);
+    this.provisional[market].delete(key);
+    if (booked === undefined) this.quarantine.resolve(event);
+    if (booked === undefined || event.kind === "fillFinalized") return undefined;
+    this.unconfirmed[this.listing.markets[market].venue].delete(key);
+    this.#post(reversalOf(booked.fill), booked.subAccount);
+    return booked;
+  }
+
   #book(fill: VenueFill, subAccount: number): void {
+    this.confirmLater(fill);
+    if (fill.isProvisional === true) this.provisional[fill.market].set(fillKey(fill), { fill, subAccount });
+    this.#post(fill, subAccount);
+  }
+
+  #post(fill: VenueFill, subAccount: number): void {
     const { market, priceTicks, feeAsset } = fill;
     const lots = fill.side === Side.buy ? fill.qtyLots : 0 - fill.qtyLots;
     const fee = BigInt(fill.feeUnits);
     this.#trade(market, subAccount, lots, priceTicks);
     this.subAccounts[subAccount].fees.add(feeAsset, fee);
     const { venue, listed } = this.listing.markets[market];
-    this.confirmLater(fill);
     this.balances[venue].trade(listed, lots, priceTicks);
     this.balances[venue].add(feeAsset, -fee);
   }

@@ -2,6 +2,7 @@ import { assert } from "../../core/assert.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
 import type { QuarantineReason } from "../model/fill-outcome.ts";
 import type { QuarantinedFill, QuarantineState } from "../model/entries/portfolio-entry.ts";
+import type { FinalityEvent } from "../model/venue-port.ts";
 
 /** Fills that wait for somebody to say whose they are. More of them mean that this is not our account. */
 export const QUARANTINED_FILLS_MAX = 10_000;
@@ -29,6 +30,16 @@ export class FillQuarantine {
     const quarantined = { number: this.#next++, reason, fill };
     this.#fills.set(quarantined.number, quarantined);
     return quarantined;
+  }
+
+  /** Drops a provisional fill that was reverted, or keeps it as a final one. */
+  resolve({ kind, fill: { market, clientOrderId, fillId } }: FinalityEvent): void {
+    for (const { number, reason, fill } of this.#fills.values()) {
+      const isSame = fill.market === market && fill.clientOrderId === clientOrderId && fill.fillId === fillId;
+      if (!isSame || fill.isProvisional !== true) continue;
+      if (kind === "fillReverted") this.#fills.delete(number);
+      else this.#fills.set(number, { number, reason, fill: { ...fill, isProvisional: false } });
+    }
   }
 
   get state(): QuarantineState {

@@ -1,6 +1,6 @@
 import type { Lots } from "../../core/units.ts";
 import { NS_PER_MINUTE } from "../../core/units.ts";
-import type { AccountCharge, VenueAccount } from "../model/venue-account.ts";
+import type { AccountCharge, AccountCoverage, VenueAccount } from "../model/venue-account.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
 import { heldAt } from "./held-at.ts";
 import type { Mismatch, ReconciliationPolicy, Resolution, Reconciliation } from "../model/reconciliation.ts";
@@ -21,6 +21,8 @@ export interface WorkingOrder {
 export interface ReconcileOptions {
   readonly portfolio: Portfolio;
   readonly account: VenueAccount;
+  /** Which of the account's lists are complete; all if left out. */
+  readonly coverage?: AccountCoverage | undefined;
   /** Orders of that venue that are working, or may be, as far as we know. */
   readonly working: readonly WorkingOrder[];
   readonly policy: ReconciliationPolicy;
@@ -82,17 +84,18 @@ function bookCharges({ portfolio, account, charge: book }: ReconcileOptions): vo
 }
 
 /** What we have booked and the venue does not show: it came after the answer was made, or the venue took it back. */
-function unseenFills({ portfolio, account }: ReconcileOptions): Mismatch[] {
+function unseenFills({ portfolio, account, coverage }: ReconcileOptions): Mismatch[] {
   const unconfirmed = portfolio.unconfirmed[account.venue];
   for (const fill of account.fills) unconfirmed.delete(fillKey(fill));
-  // What happened before the time that was asked for could not be shown.
-  for (const [key, { venueTimeNs }] of unconfirmed) if (venueTimeNs < account.fillsSinceNs) unconfirmed.delete(key);
+  // A fill from before the requested time could not be listed, and an incomplete list need not show any.
+  const listedFromNs = coverage?.fills === false ? account.asOfNs : account.fillsSinceNs;
+  for (const [key, { venueTimeNs }] of unconfirmed) if (venueTimeNs < listedFromNs) unconfirmed.delete(key);
   return [...unconfirmed.values()]
     .filter(({ venueTimeNs }) => venueTimeNs + UNSEEN_NS < account.asOfNs)
     .map((fill) => ({ kind: "fillNotAtVenue", fill }));
 }
 
-function differencesOfOrders({ portfolio, account, working, policy }: ReconcileOptions): Mismatch[] {
+function differencesOfOrders({ portfolio, account, working, policy, coverage }: ReconcileOptions): Mismatch[] {
   const found: Mismatch[] = [];
   const atVenue = new Set(account.orders.map((order) => order.clientOrderId));
   const ours = new Set(working.map((order) => order.clientOrderId));
@@ -111,6 +114,7 @@ function differencesOfOrders({ portfolio, account, working, policy }: ReconcileO
       found.push({ kind: "filledDiffers", market, clientOrderId, ours: filled, venues: order.filledLots });
     }
   }
+  if (coverage?.orders === false) return found;
   for (const { market, clientOrderId, qtyLots } of working) {
     const isFilled = portfolio.filledLots(market, clientOrderId) >= qtyLots;
     if (!atVenue.has(clientOrderId) && !isFilled) found.push({ kind: "orderGone", market, clientOrderId });
@@ -118,11 +122,11 @@ function differencesOfOrders({ portfolio, account, working, policy }: ReconcileO
   return found;
 }
 
-function differencesOfPositions({ portfolio, account, policy }: ReconcileOptions): Mismatch[] {
+function differencesOfPositions({ portfolio, account, policy, coverage }: ReconcileOptions): Mismatch[] {
   const found: Mismatch[] = [];
   const reported = new Map(account.positions.map((position) => [position.market, position]));
   for (const { number: market, venue } of portfolio.listing.markets) {
-    if (venue !== account.venue) continue;
+    if (venue !== account.venue || (coverage?.positions === false && !reported.has(market))) continue;
     const ours = portfolio.positions[market].lots;
     const { lots: venues, markTicks } = reported.get(market) ?? { lots: 0, markTicks: undefined };
     if (ours === venues) continue;
@@ -135,12 +139,13 @@ function differencesOfPositions({ portfolio, account, policy }: ReconcileOptions
   return found;
 }
 
-function differencesOfBalances({ portfolio, account, policy }: ReconcileOptions): Mismatch[] {
+function differencesOfBalances({ portfolio, account, policy, coverage }: ReconcileOptions): Mismatch[] {
   if (account.balances === undefined) return [];
   const found: Mismatch[] = [];
   const expected = portfolio.balances[account.venue];
   const reported = new Map(account.balances.map(({ asset, units }) => [asset, units]));
   for (const asset of portfolio.listing.assets.assets.keys()) {
+    if (coverage?.balances === false && !reported.has(asset)) continue;
     const ours = expected.of(asset);
     const venues = reported.get(asset) ?? 0n;
     if (ours === venues) continue;

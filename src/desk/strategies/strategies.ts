@@ -9,7 +9,6 @@ import type { OrderPath } from "../order-path/order-path.ts";
 import { HOUSE } from "../model/roster.ts";
 import type { Roster } from "../model/roster.ts";
 import type { ShadowDesk } from "../shadow/shadow-desk.ts";
-import { SHADOW_ORDERS_FROM } from "../shadow/shadow-desk.ts";
 import type { BrokenCriterion, StrategyCriteria } from "./strategy-criteria.ts";
 import { brokenCriterion } from "./strategy-criteria.ts";
 import { ScoreMemory } from "./score-memory.ts";
@@ -107,12 +106,18 @@ export class Strategies {
 
   /** The way that an agent's orders take now. */
   pathOf(agent: number): OrderPath {
-    return this.#stateOf(agent) === "shadow" ? this.#openShadow().path : this.#dependencies.real;
+    return this.#stateOf(agent) === "shadow" ? this.shadowPath : this.#dependencies.real;
   }
 
-  /** The way that an order has taken. */
+  /** The path of all strategies in shadow. */
+  get shadowPath(): OrderPath {
+    return this.#openShadow().path;
+  }
+
+  /** The path on which an order is working; the real one for an order that is done. */
   pathWith(order: number): OrderPath {
-    return order >= SHADOW_ORDERS_FROM ? this.#openShadow().path : this.#dependencies.real;
+    const shadow = this.#shadowDesk?.path;
+    return shadow?.execution.orders.find(order) === undefined ? this.#dependencies.real : shadow;
   }
 
   /** Throws a strategy's switch because somebody wants it. */

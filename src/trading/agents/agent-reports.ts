@@ -4,6 +4,7 @@ import type { Market } from "../../agents/market.ts";
 import type { Lots } from "../../core/units.ts";
 import type { OrderPlan } from "../../desk/model/order-record.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
+import { reversalOf } from "../../desk/model/venue-fill.ts";
 import { Side, SIDE_NAMES } from "../../model/side.ts";
 import type { DeskTimers } from "../desk-timers.ts";
 import { serve } from "./supervised-handlers.ts";
@@ -16,6 +17,7 @@ export interface ReportedFill {
   /** The agent's own number of the order; 0 where it knows of none, as after a restart. */
   readonly orderId: number;
   readonly leavesLots: Lots;
+  readonly isReversal?: true;
 }
 
 /** What an agent is told, and who it is. */
@@ -87,7 +89,7 @@ export class AgentReports {
     this.order(order, { status: "requestRejected", orderId, qtyLots: 0, leavesLots: 0, filledLots: 0 }, reason);
   }
 
-  fill(fill: VenueFill, { agent: number, orderId, leavesLots }: ReportedFill): void {
+  fill(fill: VenueFill, { agent: number, orderId, leavesLots, isReversal }: ReportedFill): void {
     const agent = this.#members[number];
     if (agent?.handlers.onFill === undefined) return;
     const event: Fill = {
@@ -100,9 +102,15 @@ export class AgentReports {
       liquidity: fill.liquidity,
       feeUnits: fill.feeUnits,
       tradeId: Number(fill.fillId),
+      ...(isReversal && { isReversal }),
     };
     if (this.#isFree) agent.handlers.onFill(agent, event);
     else this.#reportLater({ agent, order: undefined, fill: event });
+  }
+
+  /** Reports the opposite trade, so that an agent which sums its fills keeps the right position. */
+  onFillReverted(fill: VenueFill, agent: number): void {
+    this.fill(reversalOf(fill), { agent, orderId: 0, leavesLots: 0, isReversal: true });
   }
 
   /** Whether no agent is in the midst of a call, and nothing waits that must be told before. */

@@ -5,7 +5,6 @@ import type { Answer, AskOptions, FeedOptions } from "../../agents/port.ts";
 import { assert } from "../../core/assert.ts";
 import type { RandomStream } from "../../core/random.ts";
 import type { DurableStage } from "../../desk/model/durable-stage.ts";
-import type { Algorithm } from "../../desk/model/parent-plan.ts";
 import { isWorkable } from "../../desk/execution/algorithms/plan.ts";
 import { isSoundLeg } from "../../desk/contingent/leg.ts";
 import type { ShadowDesk } from "../../desk/shadow/shadow-desk.ts";
@@ -13,7 +12,6 @@ import { HOUSE } from "../../desk/model/roster.ts";
 import type { ActorContext } from "../../kernel/actor.ts";
 import { channelOf } from "../../market/feed/subscription.ts";
 import { Depth, FeedMode } from "../../model/market-data.ts";
-import { TimeInForce } from "../../model/order-flags.ts";
 import { RecordKind } from "../../model/record.ts";
 import { readStructured } from "../../model/structured.ts";
 import type { MadeAgent } from "../../agents/made-agent.ts";
@@ -52,7 +50,7 @@ export class DeskAgents {
     this.#large = new LargeOrders(dependencies, reports, this.#waiting);
     this.durable = [this.#waiting.contingent, this.#large.parents];
     this.#supervisor = this.#createSupervisor();
-    for (const orders of [this.#waiting, this.#direct, this.#large]) dependencies.toAgents.add(orders);
+    for (const observer of [this.#waiting, this.#direct, this.#large, reports]) dependencies.toAgents.add(observer);
   }
 
   /** Some strategies trade in shadow from now on, or may. */
@@ -113,31 +111,24 @@ export class DeskAgents {
     member?.handlers.onAnswer?.(member, answer);
   }
 
-  #submit(
-    agent: number,
-    market: number,
-    { algorithm, route, number, legs, qtyLots: wanted, ...rest }: OrderRequest,
-  ): void {
+  #submit(agent: number, market: number, submitted: OrderRequest): void {
+    const { algorithm, route, legs, size } = submitted;
     const { intents } = this.#dependencies;
-    const terms = {
-      ...rest,
-      qtyLots: typeof wanted === "number" ? wanted : intents.lotsOf(wanted, agent, market, rest),
-    };
-    const isWhole = Number.isSafeInteger(terms.qtyLots) && terms.qtyLots >= 1;
+    const request =
+      size === undefined ? submitted : { ...submitted, qtyLots: intents.lotsOf(size, agent, market, submitted) };
+    const isWhole = Number.isSafeInteger(request.qtyLots) && request.qtyLots >= 1;
     const isPlain = (legs ?? algorithm ?? route) === undefined;
     const isSound =
       isWhole &&
       (legs ?? []).every(isSoundLeg) &&
       (algorithm === undefined || isWorkable(algorithm)) &&
       // The desk sends the parts of other orders as it must: what nobody can promise is not passed over in silence.
-      (isPlain || rest.handling === undefined);
+      (isPlain || request.handling === undefined);
     // What comes to nothing, or makes no sense, is an intent like any other, so that its denial is on record.
-    if (!isSound) this.#direct.start(agent, market, number, { ...terms, qtyLots: 0 });
-    else if (legs !== undefined) this.#waiting.start({ agent, market, legs, ...terms }, number);
-    else if (algorithm !== undefined) this.#large.start({ agent, market, algorithm, route, ...terms }, number);
-    else if (route !== undefined)
-      this.#large.start({ agent, market, algorithm: sweepOf(terms), route, ...terms }, number);
-    else this.#direct.start(agent, market, number, terms);
+    if (!isSound) this.#direct.start(agent, market, { ...request, qtyLots: 0 });
+    else if (isPlain) this.#direct.start(agent, market, request);
+    else if (legs !== undefined) this.#waiting.start(agent, market, request, legs);
+    else this.#large.start(agent, market, request);
   }
 
   #cancel(agent: number, market: number, orderId: number): void {
@@ -191,14 +182,13 @@ export class DeskAgents {
         streams.set(purpose, stream);
         return stream;
       },
-      submit: (market, orderId) => reports.serve(() => this.#submit(agent, markets.indexOf(market), orderId)),
+      submit: (market, request) => reports.serve(() => this.#submit(agent, markets.indexOf(market), request)),
       cancel: (market, orderId) => reports.serve(() => this.#cancel(agent, markets.indexOf(market), orderId)),
       replace: (market, orderId, change) =>
         reports.serve(() => this.#direct.replace(agent, markets.indexOf(market), orderId, change)),
       cancelAll: (market) => reports.serve(() => this.#cancelAll(agent, markets.indexOf(market))),
       subscribe: (market, feedOptions) => {
-        if (isFeed(feedOptions)) feed.subscribe(context(), agent, market, feedOptions);
-        else refuse(market, "invalidSubscription");
+        if (!isFeed(feedOptions) || !feed.subscribe(agent, market, feedOptions)) refuse(market, "invalidSubscription");
       },
       unsubscribe: (market, feedOptions) => {
         if (!isFeed(feedOptions)) refuse(market, "invalidSubscription");
@@ -226,10 +216,4 @@ export class DeskAgents {
 /** Whether venues have such a feed. */
 function isFeed({ depth = "quotes", mode = "everyChange", levels = 0, intervalNs = 0 }: FeedOptions): boolean {
   return channelOf({ instrument: 0, depth: Depth[depth], mode: FeedMode[mode], levels, intervalNs }) !== undefined;
-}
-
-/** How an order is sent that may go to several venues: at once, and what nobody offers rests where it may. */
-function sweepOf({ limitTicks, timeInForce }: Pick<OrderRequest, "limitTicks" | "timeInForce">): Algorithm {
-  const rests = limitTicks !== undefined && timeInForce === TimeInForce.GTC;
-  return { kind: "sweep", rests };
 }

@@ -1,7 +1,7 @@
 import type { Lots, Ticks } from "../../core/units.ts";
 import type { AgentSignal } from "../../agents/agent-desk.ts";
 import { stopOf } from "../../desk/model/exits.ts";
-import type { Intent } from "../../desk/model/intent.ts";
+import type { Intent, IntentTerms } from "../../desk/model/intent.ts";
 import type { IntentOutcome } from "../../desk/model/intent-outcome.ts";
 import type { PositionSize } from "../../desk/risk/sizing/position-size.ts";
 import { sizedLots } from "../../desk/risk/sizing/sized-lots.ts";
@@ -9,11 +9,6 @@ import { Side } from "../../model/side.ts";
 import type { Strategies } from "../../desk/strategies/strategies.ts";
 import type { DeskFeed } from "../desk-feed.ts";
 import type { DeskDependencies } from "../desk-dependencies.ts";
-
-/** What somebody on the desk wants to trade; the rest of an intent follows from who, where and when. */
-export interface IntentTerms extends Omit<Intent, "number" | "agent" | "market" | "madeNs" | "expiresNs" | "basis"> {
-  readonly signal?: AgentSignal | undefined;
-}
 
 export interface DeskIntentsDependencies extends DeskDependencies {
   readonly strategies: Strategies;
@@ -28,9 +23,8 @@ export class DeskIntents {
     this.#dependencies = dependencies;
   }
 
-  intend(agent: number, market: number, terms: IntentTerms): IntentOutcome {
+  intend(agent: number, market: number, terms: IntentTerms, signal?: AgentSignal): IntentOutcome {
     const { strategies, observers, feed, options } = this.#dependencies;
-    const { signal } = terms;
     const nowNs = this.#dependencies.nowNs();
     observers.stopwatch?.intended();
     // A signal of another market says nothing of the prices of this one.
@@ -63,19 +57,19 @@ export class DeskIntents {
   }
 
   /** How many lots a size comes to for such an order. */
-  lotsOf(size: PositionSize, agent: number, market: number, terms: Omit<IntentTerms, "qtyLots">): Lots {
+  lotsOf(size: PositionSize, agent: number, market: number, terms: IntentTerms): Lots {
     const { side } = terms;
     const order = { market, side, priceTicks: this.#priceOf(market, terms), stopTicks: this.#stopOf(market, terms) };
     return sizedLots(this.#dependencies.strategies.pathOf(agent).risk.desk, size, order);
   }
 
   /** Where an order with exits gets out when it was wrong. */
-  #stopOf(market: number, terms: Omit<IntentTerms, "qtyLots">): Ticks | undefined {
+  #stopOf(market: number, terms: IntentTerms): Ticks | undefined {
     return terms.exits === undefined ? undefined : stopOf(terms.side, this.#priceOf(market, terms), terms.exits);
   }
 
   /** Where it is expected to trade; 0 where nobody is there to trade with. */
-  #priceOf(market: number, { side, limitTicks }: Omit<IntentTerms, "qtyLots">): Ticks {
+  #priceOf(market: number, { side, limitTicks }: IntentTerms): Ticks {
     const { bidTicks, askTicks } = this.#dependencies.feed.viewOf(market, this.#dependencies.nowNs());
     return limitTicks ?? (side === Side.buy ? askTicks : bidTicks);
   }

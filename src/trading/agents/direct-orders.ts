@@ -1,4 +1,4 @@
-import type { OrderTerms } from "../../agents/hosted-agent.ts";
+import type { OrderRequest, OrderTerms } from "../../agents/hosted-agent.ts";
 import type { Lots } from "../../core/units.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import type { OrderRecord, ReplaceOutcome } from "../../desk/model/order-record.ts";
@@ -7,14 +7,13 @@ import type { FillOutcome } from "../../desk/model/fill-outcome.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import type { AgentReports, ReportedOrder } from "./agent-reports.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
-import type { IntentTerms } from "./desk-intents.ts";
 import type { WaitingOrders } from "./waiting-orders.ts";
 import type { AgentOrder } from "./agent-orders.ts";
 import { AgentOrders } from "./agent-orders.ts";
 
 /** An agent's order as it knows it: over all orders of the desk that it has been, where it was replaced. */
 interface DirectOrder extends AgentOrder {
-  readonly terms: IntentTerms;
+  readonly terms: OrderRequest;
   /** What was filled of the orders that it was before; undefined where it is the first one. */
   readonly filledBeforeLots: Lots | undefined;
   /** What it is to become as soon as it is known where it stands, or that it is gone. */
@@ -36,7 +35,8 @@ export class DirectOrders implements DeskObserver {
     this.#waiting = waiting;
   }
 
-  start(agent: number, market: number, orderId: number, terms: IntentTerms): void {
+  start(agent: number, market: number, terms: OrderRequest): void {
+    const { orderId } = terms;
     const reason = this.#send(market, {
       agent,
       orderId,
@@ -180,7 +180,7 @@ export class DirectOrders implements DeskObserver {
     if (!isSettled(order) || order.isUnwanted) return;
     agentOrder.change = undefined;
     const changed = { ...terms, limitTicks: change.priceTicks, qtyLots: leavesLots, replaces: number };
-    const outcome = intents.intend(agent, market, changed);
+    const outcome = intents.intend(agent, market, changed, terms.signal);
     if (outcome.kind === "denied") this.#reports.refused(order.plan, orderId, outcome.reason);
   }
 
@@ -205,7 +205,7 @@ export class DirectOrders implements DeskObserver {
     const { agent, terms } = agentOrder;
     // Who could not be protected is not let in.
     if (terms.exits !== undefined && this.#waiting.isFullFor(agent)) return "tooManyWorking";
-    const outcome = this.#dependencies.intents.intend(agent, market, terms);
+    const outcome = this.#dependencies.intents.intend(agent, market, terms, terms.signal);
     if (outcome.kind === "denied") return outcome.reason;
     const { number, qtyLots } = outcome.order.plan;
     this.#agentOrders.add(number, agentOrder);

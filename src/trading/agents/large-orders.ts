@@ -1,8 +1,8 @@
-import type { Routing } from "../../agents/port.ts";
+import type { OrderRequest } from "../../agents/hosted-agent.ts";
 import type { Ticks } from "../../core/units.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import type { Child } from "../../desk/execution/algorithms/parent-order.ts";
-import type { ParentPlan } from "../../desk/model/parent-plan.ts";
+import type { Algorithm, ParentPlan } from "../../desk/model/parent-plan.ts";
 import type { ParentOrdersHost, Part } from "../../desk/execution/algorithms/parent-orders.ts";
 import { ParentOrders } from "../../desk/execution/algorithms/parent-orders.ts";
 import type { ExecutionReport } from "../../desk/execution/algorithms/shortfall.ts";
@@ -19,13 +19,9 @@ import { DeskRoutes } from "../desk-routes.ts";
 import type { AgentReports } from "./agent-reports.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import type { WaitingOrders } from "./waiting-orders.ts";
-import type { IntentTerms } from "./desk-intents.ts";
 import { AgentOrders } from "./agent-orders.ts";
 
 type PartRoute = Pick<Route, "market" | "lots"> & { readonly limitTicks: Ticks | undefined };
-
-/** An order that is worked off in parts, at its market or at whichever is best. */
-export type LargeOrder = Omit<ParentPlan, "markets"> & Pick<IntentTerms, "signal"> & { readonly route: Routing };
 
 /** Orders of a desk's agents that are worked off in parts: each part is an intent of its agent. */
 export class LargeOrders implements DeskObserver {
@@ -49,9 +45,10 @@ export class LargeOrders implements DeskObserver {
     this.#shadow = this.#open(() => 0, SHADOW_ORDERS_FROM);
   }
 
-  start({ signal, route, ...terms }: LargeOrder, orderId: number): void {
-    const markets = route === "best" ? this.#routes.marketsLike(terms.market) : [terms.market];
-    const plan: ParentPlan = { ...terms, markets };
+  start(agent: number, market: number, request: OrderRequest): void {
+    const { orderId, side, qtyLots, limitTicks, reduceOnly, exits, signal, algorithm = sweepOf(request) } = request;
+    const markets = request.route === "best" ? this.#routes.marketsLike(market) : [market];
+    const plan: ParentPlan = { agent, market, markets, side, qtyLots, limitTicks, algorithm, reduceOnly, exits };
     if (signal !== undefined && signal.expiresNs < this.#dependencies.context().nowNs) {
       this.#reports.denied(plan, orderId, "intentExpired");
       return;
@@ -125,7 +122,7 @@ export class LargeOrders implements DeskObserver {
   }
 
   #with(parent: number): ParentOrders {
-    return parent >= SHADOW_ORDERS_FROM ? this.#shadow : this.parents;
+    return this.#shadow.find(parent) === undefined ? this.parents : this.#shadow;
   }
 
   #cancelWhere(isMeant: (plan: ParentPlan) => boolean): void {
@@ -174,4 +171,10 @@ export class LargeOrders implements DeskObserver {
     if (agentOrder === undefined || qtyLots === 0) return;
     this.#reports.order(plan, { status: "canceled", orderId: agentOrder.orderId, qtyLots, leavesLots: 0, filledLots });
   }
+}
+
+/** How an order is sent that may go to several venues: at once, and what nobody offers rests where it may. */
+function sweepOf({ limitTicks, timeInForce }: OrderRequest): Algorithm {
+  const rests = limitTicks !== undefined && timeInForce === TimeInForce.GTC;
+  return { kind: "sweep", rests };
 }

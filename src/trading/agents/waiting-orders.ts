@@ -1,7 +1,7 @@
-import type { Lots } from "../../core/units.ts";
+import type { OrderRequest } from "../../agents/hosted-agent.ts";
 import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
-import type { ContingentOrder } from "../../desk/model/contingent-order.ts";
+import type { ContingentOrder, Leg } from "../../desk/model/contingent-order.ts";
 import type { ContingentOrdersHost } from "../../desk/contingent/contingent-orders.ts";
 import { ContingentOrders } from "../../desk/contingent/contingent-orders.ts";
 import type { OrderRecord } from "../../desk/model/order-record.ts";
@@ -19,12 +19,8 @@ import { AgentOrders } from "./agent-orders.ts";
 /** An order that waits, as its agent knows it. */
 interface WaitingOrder extends AgentOrder {
   readonly wantedLots: number;
-}
-
-export interface WaitingTerms extends Pick<ContingentOrder, "agent" | "market" | "legs"> {
-  readonly qtyLots: Lots;
-  /** Whether it is an exit. */
-  readonly reduceOnly: boolean;
+  /** Whether it stands for the exits of an entry order. */
+  readonly isBracket: boolean;
 }
 
 /** Orders of a desk's agents that wait for a price, and the exits of those that have some. */
@@ -56,7 +52,12 @@ export class WaitingOrders implements DeskObserver {
     return this.#of(agent).isFull;
   }
 
-  start({ agent, market, legs, qtyLots, reduceOnly }: WaitingTerms, orderId: number): void {
+  start(
+    agent: number,
+    market: number,
+    { orderId, qtyLots, reduceOnly = false }: OrderRequest,
+    legs: readonly Leg[],
+  ): void {
     const contingent = this.#of(agent);
     if (contingent.isFull) {
       const { side, limitTicks } = legs[0];
@@ -64,26 +65,25 @@ export class WaitingOrders implements DeskObserver {
       return;
     }
     const order = contingent.hold({ agent, market, legs, lots: qtyLots, isExit: reduceOnly });
-    this.#agentOrders.add(order.number, { agent, orderId, wantedLots: qtyLots });
+    this.#agentOrders.add(order.number, { agent, orderId, wantedLots: qtyLots, isBracket: false });
     this.#report(order, "accepted");
   }
 
   /** An order with exits has been placed: what closes its position is told under its number. */
   expectExits(order: number, agentOrder: AgentOrder, qtyLots: number): void {
-    this.#agentOrders.add(order, { ...agentOrder, wantedLots: qtyLots });
+    this.#agentOrders.add(order, { ...agentOrder, wantedLots: qtyLots, isBracket: true });
   }
 
   /** @returns whether there was such an order */
   cancel(agent: number, orderId: number): boolean {
     const order = this.#agentOrders.orderOf(agent, orderId);
-    // Whoever cancels an order with exits means what has not been filled yet: what has is protected on.
-    if (order !== undefined && order < 0) this.#with(order)?.cancel(order);
+    if (order !== undefined) this.#cancel(order);
     return order !== undefined;
   }
 
   cancelAll(agent: number, market: number): void {
     for (const order of this.#agentOrders.of(agent)) {
-      if (order < 0 && this.#find(order)?.market === market) this.#with(order)?.cancel(order);
+      if (this.#find(order)?.market === market) this.#cancel(order);
     }
   }
 
@@ -123,19 +123,22 @@ export class WaitingOrders implements DeskObserver {
     return strategies.pathOf(agent) === path ? this.contingent : (this.#shadow ?? this.contingent);
   }
 
-  #with(order: number): ContingentOrders | undefined {
-    return Math.abs(order) >= SHADOW_ORDERS_FROM ? this.#shadow : this.contingent;
+  /** Canceling an entry order leaves its exits in place: they protect what has been filled. */
+  #cancel(order: number): void {
+    if (this.#agentOrders.agentOrderOf(order)?.isBracket !== false) return;
+    this.contingent.cancel(order);
+    this.#shadow?.cancel(order);
   }
 
   #find(order: number): ContingentOrder | undefined {
-    return this.#with(order)?.find(order);
+    return this.contingent.find(order) ?? this.#shadow?.find(order);
   }
 
   #report({ number, agent, market, legs, active = 0, lots }: ContingentOrder, status: "accepted" | "triggered"): void {
     const agentOrder = this.#agentOrders.agentOrderOf(number);
     if (agentOrder === undefined) return;
     const { side, limitTicks } = legs[active];
-    const filledLots = number < 0 ? agentOrder.wantedLots - lots : 0;
+    const filledLots = agentOrder.isBracket ? 0 : agentOrder.wantedLots - lots;
     this.#reports.order(
       { agent, market, side, limitTicks },
       { status, orderId: agentOrder.orderId, qtyLots: lots + filledLots, leavesLots: lots, filledLots },
@@ -145,11 +148,10 @@ export class WaitingOrders implements DeskObserver {
   #onEnded({ number, agent, market, legs, active = 0, lots }: ContingentOrder, reason: string): void {
     const agentOrder = this.#agentOrders.agentOrderOf(number);
     // An order with exits may be filled further, and then have some again.
-    const { execution } = this.#dependencies.strategies.pathWith(Math.abs(number));
+    const { execution } = this.#dependencies.strategies.pathWith(number);
     if (agentOrder === undefined || execution.orders.find(number) !== undefined) return;
     this.#agentOrders.delete(number);
-    if (number > 0) return;
-    if (lots === 0) return;
+    if (agentOrder.isBracket || lots === 0) return;
     const order: ReportedOrder = { agent, market, side: legs[active].side, limitTicks: legs[active].limitTicks };
     const filledLots = agentOrder.wantedLots - lots;
     const status = reason === "none" || reason === "canceledByOwner" ? "canceled" : "denied";

@@ -3,6 +3,7 @@ import type { Nanos } from "../../core/units.ts";
 import { INT32_MAX } from "../../core/units.ts";
 import { ATTEMPTS_MAX, clientOrderIdOf, parseClientOrderId } from "../../desk/execution/client-order-id.ts";
 import type { DeskMarket } from "../../desk/model/listing.ts";
+import { FULL_COVERAGE } from "../../desk/model/venue-account.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import type {
   OrderHandling,
@@ -13,7 +14,15 @@ import type {
 } from "../../desk/model/venue-port.ts";
 import type { ActorContext } from "../../kernel/actor.ts";
 import { OrderState, OrderStatusWord, QueryOrderWord, RequestAccountWord } from "../../model/account-query.ts";
-import { EVERY_INSTRUMENT, writeCancel, writeOwnerCommand, writeReplace, writeSubmit } from "../../model/command.ts";
+import {
+  EVERY_INSTRUMENT,
+  KillScope,
+  writeCancel,
+  writeKillSwitch,
+  writeOwnerCommand,
+  writeReplace,
+  writeSubmit,
+} from "../../model/command.ts";
 import { packFlags, SelfTradePrevention } from "../../model/order-flags.ts";
 import { SessionWord } from "../../model/desk-control.ts";
 import { Reason, reasonName } from "../../model/reason.ts";
@@ -48,14 +57,13 @@ export interface SimulatedPortOptions {
  * venue's answers become events.
  */
 export class SimulatedPort implements VenuePort {
-  readonly venueActor: number;
+  readonly coverage = FULL_COVERAGE;
   readonly #options: SimulatedPortOptions;
   readonly #account: AccountReader;
   #requests = 0;
 
   constructor(options: SimulatedPortOptions) {
     this.#options = options;
-    this.venueActor = options.venueActor;
     this.#account = new AccountReader(options.venue, options.markets, (orderId) => this.#clientOrderId(orderId));
   }
 
@@ -121,6 +129,12 @@ export class SimulatedPort implements VenuePort {
         instrument: EVERY_INSTRUMENT,
         owner: 0,
       }),
+    );
+  }
+
+  halt(): void {
+    this.#send(({ words }, to) =>
+      writeKillSwitch(words, to, { kind: RecordKind.engageKillSwitch, scope: KillScope.owner }),
     );
   }
 
@@ -218,7 +232,7 @@ export class SimulatedPort implements VenuePort {
     const context = this.#options.context();
     const message = context.compose();
     write(context, message << 4);
-    context.send(this.venueActor, message);
+    context.send(this.#options.venueActor, message);
   }
 
   #indexOf(market: number): number {

@@ -14,6 +14,8 @@ import { agentNameOf, groupsOf } from "../scenario/groups.ts";
 import type { Scenario } from "../scenario/schema.ts";
 import type { SupervisionPolicy } from "../../trading/agents/agent-supervisor.ts";
 import { Desk } from "../../trading/desk.ts";
+import type { OpenVenue } from "../../trading/venue-adapter.ts";
+import { openSimulatedVenue } from "../../venues/simulated/simulated-adapter.ts";
 import { amountsOf } from "./desk-accounts.ts";
 import { featureOf } from "./feature-of.ts";
 import { limitValue } from "./limit-value.ts";
@@ -27,13 +29,15 @@ export interface DeskSurroundings {
   readonly assets: AssetTable;
   readonly topics: Topics;
   readonly journal: DeskJournal;
+  /** Venues are simulated ones if left out. */
+  readonly openVenue?: OpenVenue | undefined;
 }
 
 /** Makes a desk of a scenario, without its agents. */
 export function createDesk(
   spec: DeskSpec,
   scenario: Scenario,
-  { markets, assets, topics, journal }: DeskSurroundings,
+  { markets, assets, topics, journal, openVenue = openSimulatedVenue }: DeskSurroundings,
 ): Desk {
   const listing = new DeskListing(
     scenario.venues.map(({ name }) => ({
@@ -56,6 +60,7 @@ export function createDesk(
     name: spec.name,
     listing,
     markets,
+    openVenue,
     roster,
     reportingAsset,
     computeDelayNs: spec.computeDelay,

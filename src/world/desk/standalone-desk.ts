@@ -1,7 +1,6 @@
 import type { AgentFactory } from "../../agents/port.ts";
 import { assert } from "../../core/assert.ts";
 import type { Nanos } from "../../core/units.ts";
-import type { DeskJournal } from "../../desk/journal/desk-journal.ts";
 import type { Actor } from "../../kernel/actor.ts";
 import { Kernel } from "../../kernel/kernel.ts";
 import { ConstantLink } from "../../kernel/links.ts";
@@ -14,15 +13,15 @@ import { groupsOf } from "../scenario/groups.ts";
 import { supervision } from "../scenario/desk-supervision-schema.ts";
 import type { Scenario } from "../scenario/schema.ts";
 import { TopicRegistry } from "../topic-registry.ts";
+import type { DeskSurroundings } from "./create-desk.ts";
 import { createDesk } from "./create-desk.ts";
 import type { Desk } from "../../trading/desk.ts";
 import { DeskActor } from "../../trading/desk-actor.ts";
 
-export interface PrepareDeskOptions {
+export interface PrepareDeskOptions extends Pick<DeskSurroundings, "journal" | "openVenue"> {
   /** Its name in the scenario. */
   readonly name: string;
   readonly factories: ReadonlyMap<string, AgentFactory>;
-  readonly journal: DeskJournal;
 }
 
 /**
@@ -30,7 +29,7 @@ export interface PrepareDeskOptions {
  * all that a standby does.
  * @throws {UserError} when an agent cannot be made
  */
-export function prepareDesk(scenario: Scenario, { name, factories, journal }: PrepareDeskOptions): Desk {
+export function prepareDesk(scenario: Scenario, { name, factories, journal, openVenue }: PrepareDeskOptions): Desk {
   const spec = scenario.desks.find((desk) => desk.name === name);
   assert(spec !== undefined, () => `the scenario has no desk ${name}`);
   const instruments = instrumentsOf(scenario);
@@ -46,6 +45,7 @@ export function prepareDesk(scenario: Scenario, { name, factories, journal }: Pr
     assets: new AssetTable(instruments.flat()),
     topics,
     journal,
+    openVenue,
   });
   const maker = new AgentMaker(scenario, { markets, factories });
   for (const { spec: group } of groupsOf(scenario)) {

@@ -3,6 +3,7 @@ import type { AccountCharge, VenueOrder } from "../venue-account.ts";
 import type { VenueFill } from "../venue-fill.ts";
 import type { QuarantineReason } from "../fill-outcome.ts";
 import type { Side } from "../../../model/side.ts";
+import type { FinalityEvent } from "../venue-port.ts";
 
 export type AssetUnits = readonly (readonly [asset: number, units: bigint])[];
 
@@ -45,8 +46,16 @@ export type PortfolioEntry =
   | { readonly kind: "quarantineKept"; readonly quarantine: QuarantineState }
   /** At that moment the desk knew every fill of a venue, and the venue had shown each that the desk had booked. */
   | { readonly kind: "accountSettled"; readonly venue: number; readonly asOfNs: Nanos }
+  | FinalityEvent
+  | ({ readonly kind: "provisionalKept" } & ProvisionalFill)
   /** A fill that was booked and that no account of the venue's has shown yet. */
   | { readonly kind: "fillUnconfirmed"; readonly fill: VenueFill };
+
+/** A booked fill that the venue may still revert. */
+export interface ProvisionalFill {
+  readonly fill: VenueFill;
+  readonly subAccount: number;
+}
 
 export interface QuarantinedFill {
   /** Its number, by which it is claimed. */

@@ -1,0 +1,157 @@
+import type { Nanos } from "../../core/units.ts";
+import type { Bookkeeping } from "./bookkeeping.ts";
+import type { DeskEntry } from "../model/entries/desk-entry.ts";
+import type { DeskObservers } from "../model/desk-observer.ts";
+import type { Execution } from "../execution/execution.ts";
+import type { ExecutionPolicy } from "../execution/execution-policy.ts";
+import type { OrderRecord } from "../model/order-record.ts";
+import type { Mismatch, ReconciliationPolicy } from "../model/reconciliation.ts";
+import type { Portfolio } from "../portfolio/portfolio.ts";
+import { HOUSE } from "../model/roster.ts";
+import type { SeenAccount } from "./path-memory.ts";
+import { reconcile } from "../portfolio/reconcile.ts";
+import type { RiskEngine } from "../risk/risk-engine.ts";
+import type { VenueAccount } from "../model/venue-account.ts";
+import type { VenuePort } from "../model/venue-port.ts";
+
+/** How often an account is asked for again at once. */
+const STALES_MAX = 10;
+
+/** The first account snapshot sets the opening positions and balances. */
+const OPENING_POLICY = { positionDiffers: "venueWins", balanceDiffers: "venueWins" } as const;
+
+export interface AccountSyncOptions {
+  readonly risk: RiskEngine;
+  readonly portfolio: Portfolio;
+  readonly execution: Execution;
+  readonly books: Bookkeeping;
+  readonly ports: readonly VenuePort[];
+  readonly executionPolicy: ExecutionPolicy;
+  readonly reconciliationPolicy: ReconciliationPolicy;
+  readonly host: { readonly nowNs: Nanos; write(entry: DeskEntry): number };
+  readonly observers: DeskObservers;
+}
+
+/** Reconciles the venues' account snapshots with the desk's books, and blocks new risk while they disagree. */
+export class AccountSync {
+  /** By venue. */
+  readonly seen: readonly SeenAccount[];
+  readonly #options: AccountSyncOptions;
+
+  constructor(options: AccountSyncOptions) {
+    this.#options = options;
+    this.seen = options.ports.map(() => ({ isOpen: false, asOfNs: -Infinity, settledNs: -Infinity, stales: 0 }));
+  }
+
+  /**
+   * Fills from before the last settled account need not be told again, unless one that was booked has not been shown yet.
+   * Messages may have been on their way for as long as any can; where that does not help, for longer.
+   */
+  fillsSinceNs(venue: number): Nanos {
+    const { host, executionPolicy, portfolio } = this.#options;
+    const { settledNs, stales } = this.seen[venue];
+    if (stales > 1) return host.nowNs - executionPolicy.fillsNs;
+    let sinceNs = settledNs;
+    for (const { venueTimeNs } of portfolio.unconfirmed[venue].values()) sinceNs = Math.min(sinceNs, venueTimeNs);
+    return Math.max(host.nowNs - executionPolicy.fillsNs, sinceNs - executionPolicy.arrivalNs);
+  }
+
+  /** Nobody knows what has happened at a venue until its account has been compared. */
+  doubt(venue: number): void {
+    const { risk } = this.#options;
+    risk.desk.isReconciling[venue] = true;
+    risk.desk.arePositionsKnown[venue] = false;
+  }
+
+  #forgetDone(): void {
+    const { host, executionPolicy, books } = this.#options;
+    const closedBeforeNs = host.nowNs - 2 * executionPolicy.fillsNs;
+    if (!books.hasClosedBefore(closedBeforeNs)) return;
+    host.write({ kind: "ordersForgotten", closedBeforeNs });
+    books.forgetClosedBefore(closedBeforeNs);
+  }
+
+  onAccount(account: VenueAccount): void {
+    const { executionPolicy, reconciliationPolicy, risk, portfolio, execution, ports, books, host, observers } =
+      this.#options;
+    const { venue, asOfNs } = account;
+    // An answer that a younger one has overtaken.
+    const seen = this.seen[venue];
+    if (asOfNs <= seen.asOfNs) return;
+    seen.asOfNs = asOfNs;
+    risk.desk.health[venue].isSilent = false;
+    const isEarlier = !seen.isOpen;
+    // An order may have arrived after the venue made its answer, or be done since: it is missed on one side then.
+    const isSettled = ({ plan, status, sentNs }: OrderRecord): boolean =>
+      portfolio.listing.markets[plan.market].venue === venue &&
+      (status === "accepted" || status === "partiallyFilled") &&
+      asOfNs - (sentNs ?? Infinity) > executionPolicy.arrivalNs;
+    const isInDoubt = (order: OrderRecord | undefined): boolean =>
+      order !== undefined && !isSettled(order) && order.closedNs >= asOfNs;
+    const result = reconcile({
+      portfolio,
+      account: {
+        ...account,
+        orders: account.orders.filter(({ clientOrderId }) => !isInDoubt(execution.orders.of(clientOrderId))),
+      },
+      coverage: ports[venue].coverage,
+      working: execution.orders.working
+        .filter(isSettled)
+        .map(({ plan, clientOrderId }) => ({ market: plan.market, qtyLots: plan.qtyLots, clientOrderId })),
+      policy: seen.isOpen ? reconciliationPolicy : { ...reconciliationPolicy, ...OPENING_POLICY },
+      book: (fill) => execution.bookFill(fill),
+      charge: (charge, held) => {
+        // What a venue charged before the desk began is in the balances that the desk began with.
+        const heldLots = isEarlier ? undefined : held;
+        books.charge(charge, heldLots);
+        host.write({ kind: "accountCharged", charge, heldLots });
+      },
+    });
+    if (!result.isStale && !seen.isOpen) {
+      host.write({ kind: "accountOpened", venue });
+      seen.isOpen = true;
+    }
+    for (const { mismatch, resolution } of result.mismatches) {
+      if (resolution === "venueWins") this.#takeOver(venue, mismatch);
+    }
+    if (!result.isStale && !result.isHalted) {
+      seen.settledNs = asOfNs;
+      host.write({ kind: "accountSettled", venue, asOfNs });
+    }
+    seen.stales = result.isStale ? seen.stales + 1 : 0;
+    // Fills have come since the venue made its answer, so it says nothing of positions and balances: once more. A fill that
+    // it never shows is left to the comparisons that come anyway.
+    if (result.isStale && seen.stales <= STALES_MAX) execution.requestAccount(venue);
+    risk.desk.isReconciling[venue] = result.isHalted || result.isStale;
+    risk.desk.arePositionsKnown[venue] =
+      !result.isStale &&
+      result.mismatches.every(
+        ({ mismatch, resolution }) => resolution !== "halt" || mismatch.kind === "balanceDiffers",
+      );
+    this.#forgetDone();
+    // What an account holds when it is first seen is what the desk begins with, and nothing that went wrong.
+    const mismatches = result.mismatches.filter(({ mismatch }) => !isEarlier || !(mismatch.kind in OPENING_POLICY));
+    observers.onReconciled({ ...result, mismatches });
+  }
+
+  /** The venue is believed: whoever else must hear of it does. */
+  #takeOver(venue: number, mismatch: Mismatch): void {
+    const { host, ports, execution, risk } = this.#options;
+    if (mismatch.kind === "orderGone") {
+      execution.onEvent(venue, { kind: "canceled", clientOrderId: mismatch.clientOrderId });
+    } else if (mismatch.kind === "orderNotOurs") {
+      const { market, clientOrderId } = mismatch.order;
+      // One of ours that is done with us has nothing set aside any more, and nobody who would take it back.
+      if (execution.orders.of(clientOrderId) !== undefined) ports[venue].cancel(market, clientOrderId);
+      else host.write({ kind: "orderAdopted", order: mismatch.order });
+    } else if (mismatch.kind === "positionDiffers" && mismatch.markTicks !== undefined) {
+      const { market, markTicks, ours, venues } = mismatch;
+      host.write({ kind: "positionTaken", market, lots: venues, markTicks });
+      risk.desk.exposure.hold(HOUSE, market, venues - ours);
+    } else if (mismatch.kind === "balanceDiffers") {
+      const { asset, venues } = mismatch;
+      host.write({ kind: "balanceTaken", venue, asset, units: venues });
+      risk.desk.funds.setHeld(venue, asset, Number(venues));
+    }
+  }
+}
