@@ -4,7 +4,7 @@ export { ActorFailure } from "../kernel/actor-failure.ts";
 export type { Carrier, CarrierHost } from "../kernel/carrier.ts";
 export type { Clock } from "../kernel/clock.ts";
 export { ClockSkew } from "../kernel/clock-skew.ts";
-export type { DeliveryWitness } from "../kernel/delivery-witness.ts";
+export type { DeliveryListener, DeliveryWitness } from "../kernel/delivery-source.ts";
 export type { Driver, Progress, RunEnd, RunOptions } from "../kernel/driver.ts";
 export type { ExternalInput } from "../kernel/external-input.ts";
 export { CHECKPOINT_EVENTS, discardingJournal } from "../kernel/journal-port.ts";

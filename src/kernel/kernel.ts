@@ -11,7 +11,7 @@ import { isCarrier } from "./carrier.ts";
 import { ComposedMessages } from "./composed-messages.ts";
 import { Context } from "./context.ts";
 import type { ContextHost } from "./context.ts";
-import type { DeliveryWitness } from "./delivery-witness.ts";
+import { DeliverySource } from "./delivery-source.ts";
 import { EventQueue } from "./event-queue.ts";
 import type { JournalPort } from "./journal-port.ts";
 import type { KernelOptions } from "./kernel-options.ts";
@@ -38,7 +38,7 @@ const { freeAtNs: FREE_AT_NS, computeDelayNs: COMPUTE_DELAY_NS, slowness: SLOWNE
  * The deterministic runtime: it owns time, chance, scheduling and delivery. Events happen in order of (time, sequence);
  * the same actors with the same seed and inputs live through the same events on every machine.
  */
-export class Kernel implements ContextHost, CarrierHost {
+export class Kernel extends DeliverySource implements ContextHost, CarrierHost {
   readonly seed: number;
   readonly pool = new MessagePool();
   readonly journal: JournalPort;
@@ -54,7 +54,6 @@ export class Kernel implements ContextHost, CarrierHost {
   messages = 0;
   /** Who sent the message at hand; -1 when it came from outside, and for timers and starts. */
   sender = NOBODY;
-  witness: DeliveryWitness | undefined = undefined;
 
   readonly #link: Link;
   readonly #carrier: Carrier | undefined;
@@ -75,6 +74,7 @@ export class Kernel implements ContextHost, CarrierHost {
   #limitNs: Nanos = 0;
 
   constructor(options: KernelOptions) {
+    super();
     this.seed = options.seed;
     this.nowNs = options.startNs ?? 0;
     this.journal = options.journal ?? discardingJournal;
@@ -305,7 +305,7 @@ export class Kernel implements ContextHost, CarrierHost {
     this.#durationNs = this.#facts[4 * actor + COMPUTE_DELAY_NS];
     this.sender = kind === MESSAGE ? this.pool.senderOf(payload) : NOBODY;
     this.#tapes.record(this.nowNs, this.sender, actor, kind, payload);
-    if (kind === MESSAGE && this.witness !== undefined) this.witness.delivered(this.sender, actor, payload);
+    if (kind === MESSAGE) this.notifyDelivery(this.sender, actor, payload);
     let returned: unknown;
     try {
       const target = this.#actors[actor];

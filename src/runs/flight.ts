@@ -27,6 +27,8 @@ export interface FlightOptions {
   readonly createDriver?: ((world: World, outside: Outside | undefined) => Driver) | undefined;
   /** What answers the questions of the run's agents; nobody does if left out, as in a replay. */
   readonly services?: Services | undefined;
+  /** Called once between two events: before the first one at `beforeNs` or later, or at the end of a shorter run. */
+  readonly breakpoint?: { readonly beforeNs: Nanos; readonly onReached: (world: World) => void } | undefined;
   /** Called when a change has taken effect. */
   readonly onChange?: ((change: Change) => void) | undefined;
 }
@@ -46,13 +48,23 @@ async function flyWith(outside: Outside | undefined, world: World, options: Flig
   const driver = (options.createDriver ?? (({ kernel }) => virtualDriver(kernel, outside, options)))(world, outside);
   const untilNs = Math.min(options.untilNs ?? Infinity, world.endNs);
   const eventsMax = options.eventsMax ?? Infinity;
-  const leg = (legEvents: number): Promise<RunEnd> =>
+  const run = (legNs: Nanos, legEvents: number): Promise<RunEnd> =>
     driver.run({
-      untilNs,
+      untilNs: legNs,
       eventsMax: legEvents,
       ...(signal === undefined ? {} : { signal }),
       ...(onProgress === undefined ? {} : { onProgress }),
     });
+  let { breakpoint } = options;
+  const leg = async (legEvents: number): Promise<RunEnd> => {
+    if (breakpoint !== undefined) {
+      const end = await run(Math.min(untilNs, breakpoint.beforeNs - 1), legEvents);
+      if (end === "stopped" || (end === "events" && legEvents < eventsMax)) return end;
+      breakpoint.onReached(world);
+      breakpoint = undefined;
+    }
+    return run(untilNs, legEvents);
+  };
   for (const change of options.changes ?? []) {
     if (change.events > eventsMax) break;
     if (world.kernel.events < change.events) {

@@ -1,3 +1,4 @@
+import { Listeners } from "../core/listeners.ts";
 import type { Nanos, Units } from "../core/units.ts";
 import type { DeskObserver } from "../desk/model/desk-observer.ts";
 import type { Standings } from "../desk/monitor/standings.ts";
@@ -19,6 +20,7 @@ export interface HistoryPoint {
 /** What a desk has earned and held over time, for charts: of a run of any length so many points. */
 export class DeskHistory implements DeskObserver {
   readonly points: HistoryPoint[] = [];
+  readonly listeners = new Listeners<(point: HistoryPoint) => void>();
   readonly #strategies: readonly Scope[];
   readonly #portfolio: Scope | undefined;
   readonly #standings: Standings;
@@ -38,6 +40,7 @@ export class DeskHistory implements DeskObserver {
       profits: this.#strategies.map((scope) => this.#standings.resultOf(scope).equityUnits),
       exposureUnits: this.#portfolio === undefined ? 0 : this.#standings.exposureOf(this.#portfolio).grossUnits,
     });
+    for (const listener of this.listeners.all) listener(this.points[this.points.length - 1]);
     if (this.points.length < HISTORY_MAX) return;
     const kept = this.points.filter((_, place) => place % 2 === 0);
     this.points.splice(0, Infinity, ...kept);

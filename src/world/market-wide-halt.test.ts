@@ -36,13 +36,12 @@ function live(marketHalt: string, prepare: (world: World) => void = () => {}): s
   const world = new World(scenario, { journal: discardingJournal, factories: new Map([["./crash.ts", crash]]) });
   const heard: string[] = [];
   for (const actor of world.venues) {
-    actor.watcher = {
-      command: () => {},
+    actor.listeners.add({
       report: (nowNs, words, at) => {
         const what = `${PHASE_NAMES[words[at + PhaseChangedWord.phase]]} ${reasonName(words[at + PhaseChangedWord.reason])}`;
         if (words[at] === RecordKind.phaseChanged) heard.push(`${formatDuration(nowNs)} ${actor.venue.name} ${what}`);
       },
-    };
+    });
   }
   prepare(world);
   world.kernel.run(world.endNs);

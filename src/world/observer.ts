@@ -1,3 +1,4 @@
+import { Listeners } from "../core/listeners.ts";
 import type { Nanos } from "../core/units.ts";
 import type { Actor, ActorContext } from "../kernel/actor.ts";
 import { Side } from "../model/side.ts";
@@ -21,6 +22,8 @@ export interface Samples {
 export class Observer implements Actor {
   readonly intervalNs: Nanos;
   readonly samples: readonly Samples[];
+  /** Notified of each new sample. */
+  readonly listeners = new Listeners<(venue: number, instrument: number) => void>();
   readonly #venues: readonly VenueActor[];
   readonly #endNs: Nanos;
 
@@ -50,13 +53,14 @@ export class Observer implements Actor {
 
   onTimer(context: ActorContext): void {
     let place = 0;
-    for (const { venue, statistics } of this.#venues) {
+    for (const [venueIndex, { venue, statistics }] of this.#venues.entries()) {
       venue.books.forEach((book, index) => {
         const samples = this.samples[place++];
         samples.bidTicks.push(book.bestPriceTicks(Side.buy));
         samples.askTicks.push(book.bestPriceTicks(Side.sell));
         samples.volumeLots.push(statistics.turnovers[index].volumeLots);
         samples.trades.push(statistics.turnovers[index].trades);
+        for (const listener of this.listeners.all) listener(venueIndex, index);
       });
     }
     const nextNs = context.nowNs + this.intervalNs;

@@ -240,7 +240,8 @@ export class World {
   #replicate(section: LedgerSection): ReplicatedLedger {
     const { ledger, kernel, venues } = this;
     const replicated = new ReplicatedLedger({ section, ledger, kernel });
-    if (section.settle === "perFill") for (const venue of venues) venue.onTrade = fillsInto(venue.venue, replicated);
+    if (section.settle === "perFill")
+      for (const venue of venues) venue.listeners.add({ trade: fillsInto(venue.venue, replicated) });
     return replicated;
   }
 

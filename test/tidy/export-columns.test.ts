@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 
-import { isKnownKind } from "../../src/runs/compliance-log/record-decoder.ts";
+import { isKnownKind } from "../../src/runs/events/record-decoder.ts";
 import { RecordKind } from "../../src/model/record.ts";
 
 // Here, because it concerns whoever adds a kind of record, far from the export: loading the decoder fails where a field

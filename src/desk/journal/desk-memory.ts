@@ -1,3 +1,4 @@
+import { Listeners } from "../../core/listeners.ts";
 import { exactJson } from "../../core/exact-json.ts";
 import { RollingHash } from "../../core/hash.ts";
 import type { Nanos } from "../../core/units.ts";
@@ -20,8 +21,9 @@ export class DeskMemory {
   readonly #nowNs: () => Nanos;
   readonly #stages: DurableStage[] = [];
   readonly lag = new JournalLag();
-  /** Sees each entry that this desk writes, where somebody looks on. */
-  witness: ((entry: DeskEntry) => void) | undefined = undefined;
+  /** Notified of each entry that this desk writes. */
+  readonly listeners = new Listeners<(entry: DeskEntry) => void>();
+  #witness: ((entry: DeskEntry) => void) | undefined;
   /** When the last entry of an earlier life was written; -Infinity in the first life. */
   lastNs: Nanos = -Infinity;
   /** Whether this desk came to the same as the one that it follows, whenever that one said what it had. */
@@ -32,6 +34,15 @@ export class DeskMemory {
   constructor(journal: DeskJournal, nowNs: () => Nanos) {
     this.#journal = journal;
     this.#nowNs = nowNs;
+  }
+
+  /** @deprecated Use `listeners.add`. */
+  get witness(): ((entry: DeskEntry) => void) | undefined {
+    return this.#witness;
+  }
+
+  set witness(listener: ((entry: DeskEntry) => void) | undefined) {
+    this.#witness = this.listeners.replace(this.#witness, listener);
   }
 
   /** Stages hear of each entry in the order in which they were added. */
@@ -45,7 +56,7 @@ export class DeskMemory {
     const nowNs = this.#nowNs();
     const number = this.#journal.write(entry, nowNs);
     this.lag.onWritten(number, nowNs);
-    this.witness?.(entry);
+    for (const listener of this.listeners.all) listener(entry);
     return number;
   }
 

@@ -41,12 +41,17 @@ export interface DeskObserver {
 export class DeskObservers implements Required<DeskObserver> {
   /** Measures how long the desk takes, where somebody has a clock. */
   stopwatch: DeskStopwatch | undefined = undefined;
-  readonly #observers: DeskObserver[] = [];
+  #observers: DeskObserver[] = [];
   /** How many of them act; they are the last. */
   #acting = 0;
 
   add(observer: DeskObserver): void {
-    this.#observers.splice(this.#observers.length - this.#acting, 0, observer);
+    this.#observers = this.#observers.toSpliced(this.#observers.length - this.#acting, 0, observer);
+  }
+
+  /** Undoes `add`. Both copy the list, so they are safe during a notification. */
+  remove(observer: DeskObserver): void {
+    this.#observers = this.#observers.filter((other) => other !== observer);
   }
 
   /**

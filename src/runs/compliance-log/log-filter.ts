@@ -1,7 +1,5 @@
 import type { Nanos } from "../../core/units.ts";
-import type { Listed } from "../../model/listing.ts";
-import { RecordKind } from "../../model/record.ts";
-import type { VenueActor } from "../../venues/simulated/venue-actor.ts";
+import type { EventHeader, RunEvent } from "../events/run-event.ts";
 
 export type LogSource = "venue" | "delivery" | "desk";
 
@@ -20,12 +18,11 @@ export interface LogQuery {
 
 /** A query in a form that is asked for every event. */
 export class LogFilter {
-  readonly agents: ReadonlySet<string> | undefined;
+  readonly #agents: ReadonlySet<string> | undefined;
   readonly #fromNs: Nanos;
   readonly #toNs: Nanos;
   readonly #source: LogSource | undefined;
-  /** Codes of records, and names of what desks decide. */
-  readonly #kinds: ReadonlySet<number | string> | undefined;
+  readonly #kinds: ReadonlySet<string> | undefined;
   readonly #instruments: ReadonlySet<string> | undefined;
   readonly #venues: ReadonlySet<string> | undefined;
 
@@ -33,37 +30,34 @@ export class LogFilter {
     this.#fromNs = query.fromNs ?? 0;
     this.#toNs = query.toNs ?? Infinity;
     this.#source = query.source;
-    this.agents = setOf(query.agents);
+    this.#agents = setOf(query.agents);
     this.#instruments = setOf(query.instruments);
     this.#venues = setOf(query.venues);
-    this.#kinds = setOf(
-      query.kinds?.map((name) => (name in RecordKind ? RecordKind[name as keyof typeof RecordKind] : name)),
-    );
+    this.#kinds = setOf(query.kinds);
   }
 
-  passes(event: { readonly timeNs: Nanos; readonly source: LogSource; readonly kind: number | string }): boolean {
-    const { timeNs, source, kind } = event;
+  /** The checks that need no decoding. An event about all instruments matches any instrument. */
+  passesHeader(header: EventHeader): boolean {
+    const { timeNs, source } = header;
     return (
       timeNs >= this.#fromNs &&
       timeNs < this.#toNs &&
       (this.#source ?? source) === source &&
-      (this.#kinds?.has(kind) ?? true)
+      allows(this.#kinds, header.kind) &&
+      allows(this.#venues, header.venue) &&
+      (header.allInstruments === true || allows(this.#instruments, header.instrument)) &&
+      (source !== "delivery" || allows(this.#agents, header.sender) || allows(this.#agents, header.receiver))
     );
   }
 
-  /** Whether one of the parties is asked for. */
-  passesAgents(one: number | string | undefined, other: number | string | undefined): boolean {
-    const { agents } = this;
-    if (agents === undefined) return true;
-    return (typeof one === "string" && agents.has(one)) || (typeof other === "string" && agents.has(other));
+  /** The remaining check, for an event whose header has passed. */
+  passesEvent({ source, agent, counterAgent }: RunEvent): boolean {
+    return source === "delivery" || allows(this.#agents, agent) || allows(this.#agents, counterAgent);
   }
+}
 
-  /** Whether the venue and the instrument are asked for. What concerns every instrument concerns the one asked for. */
-  passesPlace(actor: VenueActor | undefined, listed: Listed | undefined, isVenueWide: boolean): boolean {
-    if (this.#venues !== undefined && (actor === undefined || !this.#venues.has(actor.venue.name))) return false;
-    if (this.#instruments === undefined || isVenueWide) return true;
-    return listed !== undefined && this.#instruments.has(listed.instrument.symbol);
-  }
+function allows(wanted: ReadonlySet<string> | undefined, name: string | undefined): boolean {
+  return wanted === undefined || (name !== undefined && wanted.has(name));
 }
 
 function setOf<T>(members: readonly T[] | undefined): ReadonlySet<T> | undefined {

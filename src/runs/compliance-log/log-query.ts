@@ -5,7 +5,7 @@ import { RecordKind } from "../../model/record.ts";
 import { agentNameOf, groupsOf } from "../../world/scenario/groups.ts";
 import { hint, isAgentOf } from "../../world/scenario/name-checks.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
-import { DECISION_KINDS } from "./desk-decisions.ts";
+import { DECISION_KINDS } from "../events/desk-decisions.ts";
 import type { LogQuery, LogSource } from "./log-filter.ts";
 
 /** What a person asks for, as text. */

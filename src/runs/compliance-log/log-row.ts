@@ -1,5 +1,5 @@
 import type { Listed } from "../../model/listing.ts";
-import { COLUMNS, columnPlace } from "./columns.ts";
+import { COLUMNS } from "../events/columns.ts";
 
 /**
  * One row of the log. It is used again for each: what a writer wants to keep, it copies.
@@ -27,29 +27,3 @@ export interface LogWriter {
   /** What was written is worth nothing: whatever can be removed is. */
   discard(): void;
 }
-
-/** The places of the columns that are set by name. */
-export const Place = {
-  sequence: columnPlace("sequence"),
-  event: columnPlace("event"),
-  timeNs: columnPlace("timeNs"),
-  time: columnPlace("time"),
-  source: columnPlace("source"),
-  kind: columnPlace("kind"),
-  venue: columnPlace("venue"),
-  sender: columnPlace("sender"),
-  receiver: columnPlace("receiver"),
-  instrument: columnPlace("instrument"),
-  agent: columnPlace("agent"),
-  account: columnPlace("account"),
-  counterAgent: columnPlace("counterAgent"),
-  counterAccount: columnPlace("counterAccount"),
-  side: columnPlace("side"),
-  orderType: columnPlace("orderType"),
-  timeInForce: columnPlace("timeInForce"),
-  instructions: columnPlace("instructions"),
-  selfTradePrevention: columnPlace("selfTradePrevention"),
-  fee: columnPlace("fee"),
-  feeAsset: columnPlace("feeAsset"),
-  words: columnPlace("words"),
-} as const;

@@ -10,9 +10,9 @@ import type { LogObject } from "../../testing/exported-log.ts";
 import { MemoryByteSink, exportTo, exportedRows } from "../../testing/exported-log.ts";
 import { RunsFolder } from "../../testing/recorded-run.ts";
 import { FEW, VENUE, scenarioOf } from "../../testing/scenario-text.ts";
-import { COLUMNS } from "./columns.ts";
+import { COLUMNS, columnPlace } from "../events/columns.ts";
 import { DecimalScales } from "./decimal-scales.ts";
-import { LogRow, Place } from "./log-row.ts";
+import { LogRow } from "./log-row.ts";
 import { ParquetLogWriter } from "./parquet-writer.ts";
 
 const folder = new RunsFolder();
@@ -78,7 +78,7 @@ test("rows are handed on group by group, so that no export holds all of them", a
   const row = new LogRow();
   const rows = 201;
   for (let sequence = 0; sequence < rows; sequence++) {
-    row.values[Place.sequence] = sequence;
+    row.values[columnPlace("sequence")] = sequence;
     writer.write(row);
     if (sequence === 100) expect(sink.pieces).toHaveLength(1);
   }
@@ -99,7 +99,7 @@ describe("decimals", () => {
     const row = new LogRow();
     row.listed = listed;
     row.values[COLUMNS.findIndex(({ name }) => name === "qty")] = Number.MAX_SAFE_INTEGER;
-    row.values[Place.fee] = -Number.MAX_SAFE_INTEGER;
+    row.values[columnPlace("fee")] = -Number.MAX_SAFE_INTEGER;
     writer.write(row);
     writer.commit();
     const elements = parquetMetadata(sink.bytes.buffer).schema;

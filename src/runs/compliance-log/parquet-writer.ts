@@ -1,8 +1,8 @@
 import type { SchemaElement } from "hyparquet-writer";
 import { ByteWriter, ParquetWriter } from "hyparquet-writer";
 import type { Listed } from "../../model/listing.ts";
-import type { Column } from "./columns.ts";
-import { COLUMNS } from "./columns.ts";
+import type { Column } from "../events/columns.ts";
+import { COLUMNS } from "../events/columns.ts";
 import type { DecimalScales } from "./decimal-scales.ts";
 import type { LogRow, LogWriter } from "./log-row.ts";
 import type { ByteSink } from "./ndjson-writer.ts";

@@ -1,7 +1,7 @@
 import { formatDuration } from "../../core/duration.ts";
 import type { Nanos } from "../../core/units.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
-import type { World } from "../../world/world.ts";
+import type { MarketState, RunState } from "../events/run-state.ts";
 import type { Chart } from "./chart.ts";
 import { POINTS_MAX } from "./chart.ts";
 
@@ -10,15 +10,16 @@ const BAR_LENGTHS: readonly Nanos[] = [1, 5, 15, 60].map((seconds) => seconds * 
 const BARS_MIN = 60;
 
 /** Prices, spread and volume of a market over the run. */
-export function marketCharts(world: World, place: number): readonly Chart[] {
-  const { intervalNs, samples } = world.observer;
-  const { symbol, venue, bidTicks, askTicks, volumeLots } = samples[place];
+export function marketCharts(state: RunState, market: MarketState): readonly Chart[] {
+  const intervalNs = state.sampleIntervalNs;
+  const { symbol, venue, bidTicks, askTicks, volumeLots } = market.samples;
   if (bidTicks.length === 0) return [];
-  const { tick, lot, quote } = world.markets[place].instrument;
+  const { tick, lot } = market;
+  const quote = state.assets[market.quoteAsset].code;
   const step = Math.max(1, Math.ceil(bidTicks.length / POINTS_MAX));
   const picked = Array.from({ length: Math.floor(bidTicks.length / step) }, (_, index) => (index + 1) * step - 1);
-  const secondsOf = (sample: number): number => (world.scenario.start + (sample + 1) * intervalNs) / NS_PER_SECOND;
-  const price = (ticks: number): number | null => (ticks === 0 ? null : ticks * Number(tick.text));
+  const secondsOf = (sample: number): number => (state.startNs + (sample + 1) * intervalNs) / NS_PER_SECOND;
+  const price = (ticks: number): number | null => (ticks === 0 ? null : ticks * Number(tick));
   const perBar = Math.max(step, Math.round(barNs(bidTicks.length * intervalNs) / intervalNs));
   const bars = Array.from({ length: Math.floor(volumeLots.length / perBar) }, (_, index) => (index + 1) * perBar - 1);
   const subject = `${symbol} at ${venue}`;
@@ -55,7 +56,7 @@ export function marketCharts(world: World, place: number): readonly Chart[] {
       fromZero: true,
       labels: ["volume"],
       seconds: bars.map(secondsOf),
-      series: [bars.map((sample) => (volumeLots[sample] - (volumeLots[sample - perBar] ?? 0)) * Number(lot.text))],
+      series: [bars.map((sample) => (volumeLots[sample] - (volumeLots[sample - perBar] ?? 0)) * Number(lot))],
     },
   ];
 }

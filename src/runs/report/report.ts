@@ -1,6 +1,7 @@
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import type { World } from "../../world/world.ts";
+import { eventsOf } from "../events/event-stream.ts";
 import type { Manifest } from "../manifest.ts";
 import type { Summary } from "../summary/summary.ts";
 import { deskCharts } from "./desk-charts.ts";
@@ -13,9 +14,10 @@ import { summarySections } from "./summary-sections.ts";
 
 /** A run as one HTML file that needs nothing else: figures, charts, and how to make the run again. */
 export function renderReport(world: World, summary: Summary, manifest: Manifest): string {
+  const state = eventsOf(world).state();
   const charts = [
-    ...world.markets.flatMap((_, place) => marketCharts(world, place)),
-    ...world.desks.flatMap((desk) => deskCharts(world, desk)),
+    ...state.markets.flatMap((market) => marketCharts(state, market)),
+    ...state.desks.flatMap((desk) => deskCharts(state, desk)),
   ];
   const require = createRequire(import.meta.url);
   const plotScript = readFileSync(require.resolve("uplot/dist/uPlot.iife.min.js"), "utf8");

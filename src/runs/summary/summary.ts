@@ -3,12 +3,13 @@ import { formatOnGrid } from "../../core/decimal.ts";
 import { FEE_ACCOUNT } from "../../market/ledger.ts";
 import type { DropCause, NetworkCounts } from "../../network/network-counts.ts";
 import { DROP_CAUSES } from "../../network/network-counts.ts";
-import { reasonName } from "../../model/reason.ts";
 import { Side } from "../../model/side.ts";
 import type { RecordedFlowCounts } from "../../venues/simulated/recorded-flow.ts";
 import type { Group, World } from "../../world/world.ts";
 import { wholeUnits } from "../../world/scenario/amounts.ts";
 import { groupsOf } from "../../world/scenario/groups.ts";
+import { eventsOf } from "../events/event-stream.ts";
+import type { RunState } from "../events/run-state.ts";
 import type { SurveillanceSummary } from "./alerts.ts";
 import { summarizeAlerts } from "./alerts.ts";
 import type { DeskSummary } from "./desk-summary.ts";
@@ -110,6 +111,7 @@ export function summarize(world: World, ended: Summary["ended"]): Summary {
 }
 
 function summarizeWorld(world: World, ended: Summary["ended"]): Omit<Summary, "expectations"> {
+  const state = eventsOf(world).state();
   return {
     scenario: world.scenario.name,
     seed: world.scenario.seed,
@@ -118,12 +120,14 @@ function summarizeWorld(world: World, ended: Summary["ended"]): Omit<Summary, "e
     events: world.kernel.events,
     messages: world.kernel.messages,
     agents: groupsOf(world.scenario).reduce((sum, { spec }) => sum + spec.count, 0),
-    instruments: world.markets.map((_, place) => summarizeInstrument(world, place)),
-    groups: world.groups.filter(({ accounts }) => accounts.length > 0).map((group) => summarizeGroup(world, group)),
+    instruments: world.markets.map((_, place) => summarizeInstrument(world, state, place)),
+    groups: world.groups
+      .filter(({ accounts }) => accounts.length > 0)
+      .map((group) => summarizeGroup(world, state, group)),
     desks: world.desks.map((desk, place) => summarizeDesk(desk, auditOf(world, place))),
     money: world.assets.assets.map((asset, index) => {
       const sum = world.ledger.total(index);
-      const fees = unitsText(BigInt(world.ledger.balance(FEE_ACCOUNT, index)), asset.decimals);
+      const fees = unitsText(BigInt(state.accounts[FEE_ACCOUNT].balances[index]), asset.decimals);
       return { asset: asset.code, sum: unitsText(sum, asset.decimals), conserved: sum === 0n, fees };
     }),
     recorded: world.recordedFlow?.counts,
@@ -140,46 +144,46 @@ function summarizeNetwork(counts: NetworkCounts): NetworkSummary {
   return { messages: offered, delivered, packets, repeated, duplicated, dropped, givenUp: refused + abandoned };
 }
 
-function summarizeInstrument(world: World, place: number): InstrumentSummary {
+function summarizeInstrument(world: World, state: RunState, place: number): InstrumentSummary {
   const market = world.markets[place];
   const { actor, listed } = world.listing(market);
   const { instrument } = market;
-  const turnover = actor.statistics.turnovers[market.index];
+  const totals = state.markets[place];
   const book = actor.venue.books[market.index];
-  const statistics = marketStatistics(world.observer.samples[place], world.observer.intervalNs);
+  const statistics = marketStatistics(totals.samples, state.sampleIntervalNs);
   const tick = Number(instrument.tick.text);
-  const averageTicks = turnover.volumeLots === 0 ? 0 : Math.round(turnover.tickLots / turnover.volumeLots);
+  const averageTicks = totals.volumeLots === 0 ? 0 : Math.round(totals.tickLots / totals.volumeLots);
   return {
     venue: market.venue,
     symbol: market.symbol,
     quote: instrument.quote,
-    trades: turnover.trades,
-    volume: formatOnGrid(turnover.volumeLots, instrument.lot),
+    trades: totals.trades,
+    volume: formatOnGrid(totals.volumeLots, instrument.lot),
     turnover: unitsText(
-      BigInt(Math.round(turnover.tickLots)) * BigInt(listed.tickLotUnits),
+      BigInt(Math.round(totals.tickLots)) * BigInt(listed.tickLotUnits),
       quoteDecimals(world, listed.quoteAsset),
     ),
-    lastPrice: formatOnGrid(book.lastPriceTicks, instrument.tick),
+    lastPrice: formatOnGrid(totals.lastPriceTicks, instrument.tick),
     averagePrice: formatOnGrid(averageTicks, instrument.tick),
     meanSpread: statistics.meanSpreadTicks * tick,
     volatility1mBps: statistics.volatility1mBps,
     autocorrelation1m: statistics.autocorrelation1m,
-    commands: turnover.commands,
-    rejected: turnover.rejected,
-    rejections: byReason(turnover.refusals, (count) => count),
-    charges: byReason(turnover.charges, (units) => unitsText(BigInt(units), quoteDecimals(world, listed.quoteAsset))),
+    commands: totals.commands,
+    rejected: totals.rejected,
+    rejections: byReason(totals.rejections, (count) => count),
+    charges: byReason(totals.charges, (units) => unitsText(BigInt(units), quoteDecimals(world, listed.quoteAsset))),
     restingOrders: book.orderCount,
-    auctions: turnover.auctions,
-    halts: turnover.halts,
+    auctions: totals.auctions,
+    halts: totals.halts,
   };
 }
 
-function byReason<T>(sums: ReadonlyMap<number, number>, text: (sum: number) => T): Record<string, T> {
-  const sorted = [...sums].sort(([codeA, a], [codeB, b]) => b - a || codeA - codeB);
-  return Object.fromEntries(sorted.map(([code, sum]) => [reasonName(code), text(sum)]));
+function byReason<T>(sums: Readonly<Record<string, number>>, text: (sum: number) => T): Record<string, T> {
+  const sorted = Object.entries(sums).sort(([, a], [, b]) => b - a);
+  return Object.fromEntries(sorted.map(([reason, sum]) => [reason, text(sum)]));
 }
 
-function summarizeGroup(world: World, group: Group): GroupSummary {
+function summarizeGroup(world: World, state: RunState, group: Group): GroupSummary {
   const { listed } = world.listing(group.market);
   const { assets } = world.assets;
   const spec = groupsOf(world.scenario).find(({ spec: { name } }) => name === group.name)?.spec;
@@ -188,7 +192,7 @@ function summarizeGroup(world: World, group: Group): GroupSummary {
   const agents = BigInt(group.accounts.length);
   // What the agents have less what they were given.
   const gained = (asset: number): bigint => {
-    let units = group.accounts.reduce((sum, owner) => sum + BigInt(world.ledger.balance(owner, asset)), 0n);
+    let units = group.accounts.reduce((sum, owner) => sum + BigInt(state.accounts[owner].balances[asset]), 0n);
     if (asset === listed.quoteAsset) units -= agents * BigInt(wholeUnits(cash, assets[asset].decimals));
     if (asset === listed.baseAsset) units -= agents * BigInt(wholeUnits(inventory, assets[asset].decimals));
     return units;

@@ -19,7 +19,7 @@ import type { Execute, OrderFlow } from "./order-flow.ts";
 import type { SpeedBumpOptions } from "./speed-bump.ts";
 import { SpeedBumps } from "./speed-bumps.ts";
 import { VenueStatistics } from "./venue-statistics.ts";
-import type { VenueWatcher, VenueWitness } from "./venue-witness.ts";
+import { VenueSource } from "./venue-source.ts";
 
 const Kind = { ...RecordKind };
 /** Tags of the venue's timers: orders of an instrument expire, orders flow into an instrument, and the feed's own. */
@@ -45,15 +45,10 @@ interface Scheduled {
  * It writes each command down before it executes it, so a crash costs it neither books nor accounts nor subscriptions.
  * What waited for it is lost, and every session has ended.
  */
-export class VenueActor implements Actor {
+export class VenueActor extends VenueSource implements Actor {
   readonly venue: Venue;
   readonly statistics: VenueStatistics;
   readonly others = new OtherVenues();
-  /** Who sees what happens here, where somebody does. */
-  witness: VenueWitness | undefined = undefined;
-  watcher: VenueWatcher | undefined = undefined;
-  /** Told of each trade's report, once it is settled. */
-  onTrade: ((words: Int32Array, doubles: Float64Array, at: number) => void) | undefined = undefined;
   readonly #journal: JournalPort;
   readonly #feed: MarketData;
   readonly #statisticsFeed: StatisticsFeed;
@@ -80,6 +75,7 @@ export class VenueActor implements Actor {
   readonly #scheduled: Scheduled[] = [];
 
   constructor(venue: Venue, journal: JournalPort, options: { readonly waitingMax?: number | undefined } = {}) {
+    super();
     this.venue = venue;
     this.statistics = new VenueStatistics(venue.books.length);
     this.#journal = journal;
@@ -190,9 +186,8 @@ export class VenueActor implements Actor {
     const instrument = words[at + CommandWord.instrument];
     const nowNs = this.#timeOf(context);
     this.#journal.command(nowNs, words, at);
-    this.witness?.happened(words, doubles, at);
+    this.notifyCommand(nowNs, words, doubles, at);
     this.statistics.countCommand(words, at);
-    this.watcher?.command(nowNs, words, at);
     this.venue.apply(words, doubles, at, nowNs);
     this.#sendReports(context);
     this.#publish(context);
@@ -294,11 +289,7 @@ export class VenueActor implements Actor {
 
   /** Tells subscribers, and whoever looks on, what changed in the public book. */
   #publish(context: ActorContext): void {
-    const { deltas } = this.venue;
-    if (this.witness !== undefined) {
-      for (let number = deltas.taken; number !== deltas.written; number = (number + 1) | 0)
-        this.witness.happened(deltas.words, deltas.doubles, deltas.offsetOf(number));
-    }
+    this.notifyDeltas(this.venue.deltas);
     this.#feed.publish(context);
   }
 
@@ -308,11 +299,9 @@ export class VenueActor implements Actor {
       const at = ring.front;
       const words = ring.words;
       this.#histories.onReport(words, ring.doubles, at, context.nowNs);
-      this.witness?.happened(words, ring.doubles, at);
+      this.notifyReport(this.#nowNs, words, ring.doubles, at);
       this.statistics.countReport(words, ring.doubles, at);
-      this.watcher?.report(this.#nowNs, words, at);
       if (words[at] === Kind.trade) {
-        this.onTrade?.(words, ring.doubles, at);
         this.#sendFill(context, { words, doubles: ring.doubles, at }, "taker");
         this.#sendFill(context, { words, doubles: ring.doubles, at }, "maker");
         continue;

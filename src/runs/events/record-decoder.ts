@@ -3,6 +3,7 @@ import { formatOnGrid } from "../../core/decimal.ts";
 import { exactJson } from "../../core/exact-json.ts";
 import { KillScope } from "../../model/command.ts";
 import { HASH_WORDS, SALT_WORDS } from "../../model/commitment.ts";
+import type { Listed } from "../../model/listing.ts";
 import { Depth, FeedMode, SnapshotWord } from "../../model/market-data.ts";
 import {
   FlagBits,
@@ -22,20 +23,20 @@ import { RecordKind, recordKindName, recordLength } from "../../model/record.ts"
 import { SIDE_NAMES } from "../../model/side.ts";
 import { readStructured } from "../../model/structured.ts";
 import { columnPlace } from "./columns.ts";
-import type { LogRow } from "./log-row.ts";
-import { Place } from "./log-row.ts";
+import type { EventDraft } from "./run-event.ts";
 
-/** A record, and who stands behind the accounts in it. */
-export interface DecodedRecord {
+/** A record, and what is needed to decode it. */
+export interface RawRecord {
   readonly words: Int32Array;
   readonly doubles: Float64Array;
   readonly at: number;
-  /** The name of an account's owner; nothing in messages, which name none. */
-  readonly nameOfAccount?: ((account: number) => string | undefined) | undefined;
+  readonly listed: Listed | undefined;
+  /** Owners by account; undefined for messages, which name no account. */
+  readonly names: ReadonlyMap<number, string> | undefined;
 }
 
-/** Fields of a kind, each with the place of its column. */
-type Plan = readonly (RecordField & { readonly place: number })[];
+/** Fields of a kind, each with the name of its column. */
+type Plan = readonly (RecordField & { readonly column: string })[];
 
 const nameOf = (codes: Readonly<Record<string, number>>): ReadonlyMap<number, string> =>
   new Map(Object.entries(codes).map(([name, code]) => [code, name]));
@@ -50,11 +51,10 @@ const KILL_SCOPES = nameOf(KillScope);
 const INSTRUCTIONS = ["postOnly", "slide", "reduceOnly", "hidden"] as const;
 
 /** Columns that are filled from somewhere else than a word of their own name. */
-const SPREAD: Readonly<Record<string, number>> = {
-  instrument: Place.instrument,
-  owner: Place.account,
-  counterOwner: Place.counterAccount,
-  flags: Place.orderType,
+const SPREAD: Readonly<Record<string, string>> = {
+  owner: "account",
+  counterOwner: "counterAccount",
+  flags: "orderType",
 };
 
 const plans: ReadonlyMap<number, Plan> = new Map(
@@ -63,9 +63,9 @@ const plans: ReadonlyMap<number, Plan> = new Map(
 
 function planOf(fields: readonly RecordField[]): Plan {
   return fields.map((field) => {
-    const place = SPREAD[field.name] ?? columnPlace(field.name);
-    assert(place >= 0, () => `the compliance log has no column for ${field.name}`);
-    return { ...field, place };
+    const column = SPREAD[field.name] ?? field.name;
+    assert(columnPlace(column) >= 0, () => `the compliance log has no column for ${field.name}`);
+    return { ...field, column };
   });
 }
 
@@ -79,33 +79,31 @@ export function hasInstrument(kind: number): boolean {
   return plans.get(kind)?.some(({ name }) => name === "instrument") ?? false;
 }
 
-/** Writes what a record says into a row that knows its instrument already. */
-export function decodeRecord(row: LogRow, record: DecodedRecord): void {
+/** Writes the fields of a record into an event. */
+export function decodeRecord(event: EventDraft, record: RawRecord): void {
   const { words, at } = record;
   const kind = words[at];
   const plan = plans.get(kind);
-  row.values[Place.kind] = recordKindName(kind);
-  if (plan === undefined || (row.listed === undefined && plan.some(({ type }) => isAmount(type)))) {
-    row.values[Place.words] = rawWords(words, at);
+  if (plan === undefined || (record.listed === undefined && plan.some(({ type }) => isAmount(type)))) {
+    event["words"] = rawWords(words, at);
   }
-  for (const field of plan ?? []) decodeField(row, field, record);
-  if (row.values[Place.fee] !== undefined) row.values[Place.feeAsset] = row.listed?.instrument.quote;
+  for (const field of plan ?? []) decodeField(event, field, record);
+  if (event["fee"] !== undefined) event["feeAsset"] = record.listed?.instrument.quote;
 }
 
-function decodeField(row: LogRow, field: Plan[number], { words, doubles, at, nameOfAccount }: DecodedRecord): void {
-  const { values, listed } = row;
-  const { type, word, place, absent } = field;
+function decodeField(event: EventDraft, field: Plan[number], { words, doubles, at, listed, names }: RawRecord): void {
+  const { type, word, column, absent } = field;
   // The instrument's name has been written with what it is.
-  if (place === Place.instrument) return;
+  if (column === "instrument") return;
   const value = isDouble(type) ? doubles[(at + word) >> 1] : words[at + word];
   if (value === absent) return;
   if (type === "fraction") {
-    values[place] = String(value);
+    event[column] = String(value);
     return;
   }
   // Whoever sends a command may write anything into it.
   if (!Number.isSafeInteger(value)) {
-    values[Place.words] = rawWords(words, at);
+    event["words"] = rawWords(words, at);
     return;
   }
   switch (type) {
@@ -113,63 +111,63 @@ function decodeField(row: LogRow, field: Plan[number], { words, doubles, at, nam
     case "orderId":
     case "number":
     case "timeNs":
-      values[place] = value;
+      event[column] = value;
       break;
     case "price":
-      if (value !== 0 && listed !== undefined) values[place] = value;
+      if (value !== 0 && listed !== undefined) event[column] = value;
       break;
     case "qty":
     case "qtyTotal":
     case "money":
-      if (listed !== undefined) values[place] = value;
+      if (listed !== undefined) event[column] = value;
       break;
     case "owner":
-      if (nameOfAccount === undefined || value < 0) break;
-      values[place] = value;
-      values[place === Place.account ? Place.agent : Place.counterAgent] = nameOfAccount(value);
+      if (names === undefined || value < 0) break;
+      event[column] = value;
+      event[column === "account" ? "agent" : "counterAgent"] = names.get(value);
       break;
     case "side":
       // At the end of a call there is none.
-      values[place] = SIDE_NAMES[value as 0 | 1];
+      event[column] = SIDE_NAMES[value as 0 | 1];
       break;
     case "flags":
-      decodeFlags(values, value);
+      decodeFlags(event, value);
       break;
     case "reason":
-      if (value !== Reason.none) values[place] = reasonName(value);
+      if (value !== Reason.none) event[column] = reasonName(value);
       break;
     case "recordKind":
-      values[place] = recordKindName(value);
+      event[column] = recordKindName(value);
       break;
     case "depth":
-      values[place] = DEPTHS.get(value) ?? `depth ${value}`;
+      event[column] = DEPTHS.get(value) ?? `depth ${value}`;
       break;
     case "feedMode":
-      values[place] = FEED_MODES.get(value) ?? `mode ${value}`;
+      event[column] = FEED_MODES.get(value) ?? `mode ${value}`;
       break;
     case "hash":
-      values[place] = hexText(words, at + word, HASH_WORDS);
+      event[column] = hexText(words, at + word, HASH_WORDS);
       break;
     case "salt":
-      values[place] = hexText(words, at + word, SALT_WORDS);
+      event[column] = hexText(words, at + word, SALT_WORDS);
       break;
     case "phase":
-      values[place] = PHASE_NAMES[value] ?? `phase ${value}`;
+      event[column] = PHASE_NAMES[value] ?? `phase ${value}`;
       break;
     case "killScope":
-      values[place] = KILL_SCOPES.get(value) ?? `scope ${value}`;
+      event[column] = KILL_SCOPES.get(value) ?? `scope ${value}`;
       break;
     case "liquidity":
-      values[place] = LIQUIDITY[value];
+      event[column] = LIQUIDITY[value];
       break;
     case "structured":
-      values[place] = exactJson(readStructured(words, at));
+      event[column] = exactJson(readStructured(words, at));
       break;
     case "levels":
-      values[place] = levelsText(row, { words, doubles, at, field });
+      event[column] = levelsText(listed, { words, doubles, at, field });
       break;
     case "words":
-      values[place] = rawWords(words, at);
+      event[column] = rawWords(words, at);
       break;
     default:
       unreachable(type, "type of a field");
@@ -177,22 +175,22 @@ function decodeField(row: LogRow, field: Plan[number], { words, doubles, at, nam
 }
 
 /** An order's choices. Whatever a flags word holds that is no choice, the venue refuses, and its number is shown. */
-function decodeFlags(values: LogRow["values"], flags: number): void {
-  values[Place.side] = SIDE_NAMES[sideOf(flags)];
-  values[Place.orderType] = ORDER_TYPES.get(orderTypeOf(flags));
+function decodeFlags(event: EventDraft, flags: number): void {
+  event["side"] = SIDE_NAMES[sideOf(flags)];
+  event["orderType"] = ORDER_TYPES.get(orderTypeOf(flags));
   const timeInForce = timeInForceOf(flags);
-  values[Place.timeInForce] = TIMES_IN_FORCE.get(timeInForce) ?? `time in force ${timeInForce}`;
+  event["timeInForce"] = TIMES_IN_FORCE.get(timeInForce) ?? `time in force ${timeInForce}`;
   const instructions = INSTRUCTIONS.filter((name) => (flags & FlagBits[name]) !== 0);
-  if (instructions.length > 0) values[Place.instructions] = instructions.join(" ");
+  if (instructions.length > 0) event["instructions"] = instructions.join(" ");
   const prevention = selfTradePreventionOf(flags);
   if (prevention !== SelfTradePrevention.none)
-    values[Place.selfTradePrevention] = SELF_TRADE.get(prevention) ?? `prevention ${prevention}`;
+    event["selfTradePrevention"] = SELF_TRADE.get(prevention) ?? `prevention ${prevention}`;
 }
 
 /** Levels stand behind the record, four words each: bids, then asks. */
 function levelsText(
-  { listed }: LogRow,
-  { words, doubles, at, field }: Pick<DecodedRecord, "words" | "doubles" | "at"> & { readonly field: Plan[number] },
+  listed: Listed | undefined,
+  { words, doubles, at, field }: Pick<RawRecord, "words" | "doubles" | "at"> & { readonly field: Plan[number] },
 ): string | undefined {
   if (listed === undefined) return undefined;
   const { tick, lot } = listed.instrument;
@@ -214,7 +212,7 @@ function rawWords(words: Int32Array, at: number): string {
 function hexText(words: Int32Array, from: number, count: number): string {
   const bytes = new DataView(new ArrayBuffer(4 * count));
   for (let word = 0; word < count; word++) bytes.setInt32(4 * word, words[from + word], true);
-  return Buffer.from(bytes.buffer).toString("hex");
+  return Array.from(new Uint8Array(bytes.buffer), (byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
 function isDouble(type: RecordField["type"]): boolean {

@@ -25,19 +25,7 @@ export interface Decision {
   readonly describes: Readonly<Record<string, number | string | undefined>>;
 }
 
-/** Tells of each decision of a desk when it is made. What its shadow decides costs nobody anything, and is left out. */
-export function followDecisions(desk: Desk, write: (decision: Decision) => void): void {
-  desk.observers.add({
-    onDecided: (intent, outcome) => {
-      if (outcome.kind === "denied") write(denialOf(desk, intent, outcome));
-    },
-  });
-  desk.memory.witness = (entry) => {
-    for (const decision of decisionsIn(entry, desk)) write(decision);
-  };
-}
-
-function denialOf(
+export function denialOf(
   { roster, path }: Desk,
   { agent, market, side, qtyLots, limitTicks }: Intent,
   { reason, finding }: Extract<IntentOutcome, { kind: "denied" }>,
@@ -61,7 +49,7 @@ function amountIn(value: number | undefined, max: number): number | undefined {
   return Number.isSafeInteger(value) && Math.abs(value as number) <= max ? value : undefined;
 }
 
-function decisionsIn(entry: DeskEntry, { path }: Desk): readonly Decision[] {
+export function decisionsIn(entry: DeskEntry, { path }: Desk): readonly Decision[] {
   switch (entry.kind) {
     case "killEngaged":
       return [

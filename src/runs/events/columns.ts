@@ -4,16 +4,20 @@
  */
 export type ColumnType = "int" | "text" | "json" | "price" | "qty" | "money";
 
-export interface Column {
-  readonly name: string;
-  readonly type: ColumnType;
+export interface Column<Name extends string = string, Type extends ColumnType = ColumnType> {
+  readonly name: Name;
+  readonly type: Type;
   readonly meaning: string;
 }
 
-const column = (name: string, type: ColumnType, meaning: string): Column => ({ name, type, meaning });
+const column = <Name extends string, Type extends ColumnType>(
+  name: Name,
+  type: Type,
+  meaning: string,
+): Column<Name, Type> => ({ name, type, meaning });
 
 /** Every column of the compliance log, in order. docs/compliance-log.md is generated from this. */
-export const COLUMNS: readonly Column[] = [
+export const COLUMNS = [
   column("sequence", "int", "Number of the row in the whole log, from 0; a filtered export leaves gaps."),
   column("event", "int", "Number of the kernel's event in which it happened: `replay --until` takes it."),
   column("timeNs", "int", "Nanoseconds since the run's start."),
@@ -127,9 +131,16 @@ export const COLUMNS: readonly Column[] = [
   column("firstSequence", "int", "First book change that the record covers (market-data.md)."),
   column("lastSequence", "int", "Last book change that the record covers."),
   column("words", "json", "The record's int32 words, where its fields are not known or its instrument is not listed."),
-];
+] as const;
 
-const places = new Map(COLUMNS.map(({ name }, place) => [name, place]));
+/** The columns as the fields of an event. A `json` field holds JSON text. */
+export type EventFields = {
+  readonly [Field in (typeof COLUMNS)[number] as Field["name"]]?:
+    | (Field["type"] extends "text" | "json" ? string : number)
+    | undefined;
+};
+
+const places = new Map<string, number>(COLUMNS.map(({ name }, place) => [name, place]));
 
 /** Place of a column, or -1. */
 export function columnPlace(name: string): number {

@@ -1,0 +1,20 @@
+/** The listeners of one source of events, in the order in which they were added. */
+export class Listeners<Listener> {
+  /** Replaced on every change, so a loop over it is safe while listeners come and go. */
+  all: readonly Listener[] = [];
+
+  add(listener: Listener): void {
+    this.all = [...this.all, listener];
+  }
+
+  remove(listener: Listener): void {
+    this.all = this.all.filter((other) => other !== listener);
+  }
+
+  /** Removes one listener and adds another; either may be undefined. @returns the one that was added */
+  replace(old: Listener | undefined, next: Listener | undefined): Listener | undefined {
+    if (old !== undefined) this.remove(old);
+    if (next !== undefined) this.add(next);
+    return next;
+  }
+}

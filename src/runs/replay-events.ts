@@ -1,0 +1,37 @@
+import type { Nanos } from "../core/units.ts";
+import { systemClock } from "../kernel/system-clock.ts";
+import type { EventStream } from "./events/event-stream.ts";
+import { eventsOf } from "./events/event-stream.ts";
+import { reloadFiles } from "./inputs/load-files.ts";
+import type { Replayed, ReplayOptions } from "./replay-run.ts";
+import { readOutline, replayRun } from "./replay-run.ts";
+import { RunDirectory } from "./run-directory.ts";
+
+export interface ReplayEventsOptions extends Pick<ReplayOptions, "untilNs" | "signal"> {
+  /** Joins before the first event of this time or later, or at the end of a shorter run. 0 by default. */
+  readonly fromNs?: Nanos;
+  /** The path of a recording that has moved. */
+  readonly data?: string;
+}
+
+/**
+ * Replays a run's folder, checking it against its journal, and calls `join` once with its event stream.
+ * @throws {UserError} if the journal is damaged or a file of the run has changed
+ * @throws {Divergence} at the first difference from the journal
+ */
+export async function replayEvents(
+  run: string,
+  join: (stream: EventStream) => void,
+  { fromNs = 0, data, ...limits }: ReplayEventsOptions = {},
+): Promise<Replayed> {
+  const { journal } = RunDirectory.open(run);
+  const outline = readOutline(journal);
+  const { factories, recording } = await reloadFiles(outline.manifest.scenario, outline.manifest.files, data);
+  return replayRun(journal, outline, {
+    ...limits,
+    factories,
+    recording,
+    clock: systemClock,
+    breakpoint: { beforeNs: fromNs, onReached: (world) => join(eventsOf(world)) },
+  });
+}

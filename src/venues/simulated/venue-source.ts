@@ -1,0 +1,79 @@
+import { Listeners } from "../../core/listeners.ts";
+import type { RecordRing } from "../../core/record-ring.ts";
+import type { Nanos } from "../../core/units.ts";
+import { RecordKind } from "../../model/record.ts";
+
+/** A record is 16 words from `at`, valid during the call only; `doubles` is the same memory as float64. */
+type RecordHandler = (words: Int32Array, doubles: Float64Array, at: number) => void;
+
+/** Receives a venue's raw records as they occur. It must not change the venue. */
+export interface VenueListener {
+  /** Every command, report and change of the public book. */
+  readonly happened?: RecordHandler;
+  /** A command that is about to be executed, with its owner and the time on the venue's clock. */
+  command?(timeNs: Nanos, words: Int32Array, at: number): void;
+  /** A settled report. */
+  report?(timeNs: Nanos, words: Int32Array, at: number): void;
+  /** A settled report of a trade. */
+  readonly trade?: RecordHandler;
+}
+
+/** A venue as a source of records. */
+export class VenueSource {
+  readonly listeners = new Listeners<VenueListener>();
+  #witness: VenueListener | undefined;
+  #watcher: VenueListener | undefined;
+  #onTrade: VenueListener | undefined;
+
+  protected notifyCommand(timeNs: Nanos, words: Int32Array, doubles: Float64Array, at: number): void {
+    const { all } = this.listeners;
+    for (let place = 0; place < all.length; place++) {
+      all[place].happened?.(words, doubles, at);
+      all[place].command?.(timeNs, words, at);
+    }
+  }
+
+  protected notifyReport(timeNs: Nanos, words: Int32Array, doubles: Float64Array, at: number): void {
+    const { all } = this.listeners;
+    for (let place = 0; place < all.length; place++) {
+      all[place].happened?.(words, doubles, at);
+      all[place].report?.(timeNs, words, at);
+      if (words[at] === RecordKind.trade) all[place].trade?.(words, doubles, at);
+    }
+  }
+
+  protected notifyDeltas(deltas: RecordRing): void {
+    const { all } = this.listeners;
+    for (let place = 0; place < all.length; place++) {
+      for (let number = deltas.taken; number !== deltas.written; number = (number + 1) | 0)
+        all[place].happened?.(deltas.words, deltas.doubles, deltas.offsetOf(number));
+    }
+  }
+
+  /** @deprecated Use `listeners.add`. */
+  get witness(): VenueListener | undefined {
+    return this.#witness;
+  }
+
+  set witness(listener: VenueListener | undefined) {
+    this.#witness = this.listeners.replace(this.#witness, listener);
+  }
+
+  /** @deprecated Use `listeners.add`. */
+  get watcher(): VenueListener | undefined {
+    return this.#watcher;
+  }
+
+  set watcher(listener: VenueListener | undefined) {
+    this.#watcher = this.listeners.replace(this.#watcher, listener);
+  }
+
+  /** @deprecated Use `listeners.add({ trade })`. */
+  get onTrade(): RecordHandler | undefined {
+    return this.#onTrade?.trade;
+  }
+
+  set onTrade(trade: RecordHandler | undefined) {
+    this.#onTrade = this.listeners.replace(this.#onTrade, trade && { trade });
+  }
+}
