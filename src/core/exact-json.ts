@@ -1,7 +1,7 @@
 import { assert } from "./assert.ts";
 
 /** A bigint is written as an object with this one key. */
-const BIGINT = "$bigint";
+export const BIGINT = "$bigint";
 
 /**
  * JSON that also supports bigints and reads back exactly what was written; an unsupported value is a bug. Keys keep

@@ -1,5 +1,13 @@
+import { BIGINT } from "./exact-json.ts";
+
 /** Deepest nesting of a structured value: lists and objects inside each other. */
 export const VALUE_DEPTH_MAX = 64;
+
+interface JsonRules {
+  /** Allows bigints, as `exactJson` writes them, and reserves the key that it uses. */
+  readonly bigints?: boolean;
+  readonly depthMax?: number;
+}
 
 /** The first part of a value that JSON does not give back as it was. */
 export interface NotJson {
@@ -11,13 +19,12 @@ export interface NotJson {
 /**
  * Finds what `JSON.stringify` would lose without a word: it turns NaN to null, drops functions, and calls the `toJSON` of a
  * Date. Members that are undefined count as left out.
- * @param options `bigints`: whether they are allowed, as `exactJson` writes them
  */
-export function findNotJson(value: unknown, options: { readonly bigints?: boolean } = {}): NotJson | undefined {
-  return find(value, options.bigints === true ? "bigint" : "", "", 0);
+export function findNotJson(value: unknown, rules: JsonRules = {}): NotJson | undefined {
+  return find(value, rules, "", 0);
 }
 
-function find(value: unknown, alsoAllowed: string, path: string, depth: number): NotJson | undefined {
+function find(value: unknown, rules: JsonRules, path: string, depth: number): NotJson | undefined {
   switch (typeof value) {
     case "string":
     case "boolean":
@@ -26,10 +33,12 @@ function find(value: unknown, alsoAllowed: string, path: string, depth: number):
       return Number.isFinite(value) ? undefined : { path, found: String(value) };
     case "object": {
       if (value === null) return undefined;
-      if (depth >= VALUE_DEPTH_MAX) return { path, found: `more than ${VALUE_DEPTH_MAX} levels` };
+      const { depthMax = VALUE_DEPTH_MAX, bigints = false } = rules;
+      if (depth >= depthMax) return { path, found: `more than ${depthMax} levels` };
+      if (bigints && BIGINT in value) return { path, found: `the reserved key ${BIGINT}` };
       if (Array.isArray(value)) {
         for (let place = 0; place < value.length; place++) {
-          const problem = find(value[place], alsoAllowed, `${path}[${place}]`, depth + 1);
+          const problem = find(value[place], rules, `${path}[${place}]`, depth + 1);
           if (problem !== undefined) return problem;
         }
         return undefined;
@@ -40,12 +49,12 @@ function find(value: unknown, alsoAllowed: string, path: string, depth: number):
         return { path, found: "an object of a class" };
       for (const [key, member] of Object.entries(value)) {
         if (member === undefined) continue;
-        const problem = find(member, alsoAllowed, path === "" ? key : `${path}.${key}`, depth + 1);
+        const problem = find(member, rules, path === "" ? key : `${path}.${key}`, depth + 1);
         if (problem !== undefined) return problem;
       }
       return undefined;
     }
     default:
-      return typeof value === alsoAllowed ? undefined : { path, found: typeof value };
+      return typeof value === "bigint" && rules.bigints === true ? undefined : { path, found: typeof value };
   }
 }

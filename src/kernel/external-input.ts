@@ -12,6 +12,8 @@ export interface MessageInput {
   readonly timeNs: Nanos;
   readonly to: number;
   readonly records: Int32Array;
+  /** Orders the handed inputs of one time; 0 by default. */
+  readonly rank?: number;
 }
 
 /** Something for the carrier itself, such as a fault: a value that JSON can hold, whose meaning is the carrier's affair. */
@@ -101,10 +103,10 @@ export class HandedInputs implements InputSource {
     return this.length === 0 ? Infinity : this.#waiting[this.#taken].timeNs;
   }
 
-  /** Inputs of the same time enter in the order in which they were added. */
+  /** Inputs of the same time enter by rank, then in the order in which they were added. */
   add(input: ExternalInput): void {
     let place = this.#waiting.length;
-    while (place > this.#taken && this.#waiting[place - 1].timeNs > input.timeNs) place--;
+    while (place > this.#taken && entersAfter(this.#waiting[place - 1], input)) place--;
     this.#waiting.splice(place, 0, input);
   }
 
@@ -118,4 +120,12 @@ export class HandedInputs implements InputSource {
     }
     return input;
   }
+}
+
+function entersAfter(one: ExternalInput, other: ExternalInput): boolean {
+  return one.timeNs === other.timeNs ? rankOf(one) > rankOf(other) : one.timeNs > other.timeNs;
+}
+
+function rankOf(input: ExternalInput): number {
+  return "directive" in input ? 0 : (input.rank ?? 0);
 }

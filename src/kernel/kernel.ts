@@ -2,7 +2,6 @@ import { assert } from "../core/assert.ts";
 import { RECORD_WORDS } from "../core/hash.ts";
 import type { RollingHash } from "../core/hash.ts";
 import type { Nanos } from "../core/units.ts";
-import { structuredProblem } from "../model/structured.ts";
 import type { Actor, TimerHandle } from "./actor.ts";
 import { ActorFact, EventKind, TAKES_TURNS } from "./actor-facts.ts";
 import { ActorFailure } from "./actor-failure.ts";
@@ -178,6 +177,7 @@ export class Kernel extends DeliverySource implements ContextHost, CarrierHost {
     this.pool.words.set(records, message << 4);
     this.pool.hold(message);
     this.#queue.push(timeNs, MESSAGE, to, message);
+    this.questions.onInput(records);
     this.journal.input(timeNs, to, records);
   }
 
@@ -240,8 +240,6 @@ export class Kernel extends DeliverySource implements ContextHost, CarrierHost {
   /** For contexts. */
   ask(actor: number, question: Pick<Question, "service" | "request" | "latencyNs">): number {
     assert(actor === this.#acting, "an actor asks only while it handles an event");
-    const problem = structuredProblem(question.request);
-    assert(problem === undefined, () => `a question to ${question.service}: ${problem}`);
     const number = this.questions.ask({ ...question, actor, askedNs: this.nowNs + this.#durationNs });
     this.#limitNs = Math.min(this.#limitNs, this.questions.heldNs - 1);
     return number;

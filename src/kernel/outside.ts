@@ -33,7 +33,8 @@ export class Outside {
       if (known === undefined) found = failed(this.#unknown(service));
       else {
         const signal = AbortSignal.any([this.#closing.signal, AbortSignal.timeout(ANSWER_MS_MAX)]);
-        const answer = await Promise.race([known(request, signal), ended(signal)]);
+        // A service that changed the actor's own object would make the replay differ.
+        const answer = await Promise.race([known(structuredClone(request), signal), ended(signal)]);
         const problem = structuredProblem(content(answer));
         found = problem === undefined ? content(answer) : failed(`the answer of ${service} cannot be used: ${problem}`);
       }

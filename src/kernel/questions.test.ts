@@ -180,3 +180,29 @@ test("a question by the wall clock is answered when the answer comes, and time g
   expect(log[place]).toMatch(/^\d+ -1 true \{"question":1,"answer":"done"\}$/);
   expect(log.slice(0, place)).toContain("500 tick");
 });
+
+test("answers that are due at the same time arrive in the order of their questions", async () => {
+  const { log } = await fly(["slow", "quick"].map((service) => ({ atNs: 5, service, latencyNs: 10 })));
+  expect(log.join(" ").match(/(?<="question":)\d/g)).toEqual(["1", "2"]);
+});
+
+test.each([-1, 0.5, NaN, Infinity])("a question with a latency of %d ns is refused", async (latencyNs) => {
+  await expect(fly([{ atNs: 5, service: "quick", latencyNs }])).rejects.toThrow(
+    `whole nanoseconds, found ${latencyNs}`,
+  );
+});
+
+test("the limit of open questions is the same under any driver, and answers free their places", async () => {
+  const many = Array.from({ length: QUESTIONS_OPEN_MAX }, () => ({ atNs: 5, service: "quick", latencyNs: 10 }));
+  const last = { atNs: 20, service: "quick", latencyNs: 10 };
+  expect(() => stage([...many, last]).kernel.run(UNTIL_NS)).toThrow(`at most ${QUESTIONS_OPEN_MAX} questions`);
+  expect((await fly([...many, last])).journaled).toHaveLength(QUESTIONS_OPEN_MAX + 1);
+});
+
+test("a service cannot change the actor's own copy of a request", async () => {
+  const request = ["hello"];
+  const { kernel } = stage([{ atNs: 5, service: "chat", request, latencyNs: 10 }]);
+  const outside = new Outside({ chat: (messages) => (messages as string[]).push("reply") });
+  await new VirtualDriver(kernel, { clock: new FakeClock(), outside }).run({ untilNs: UNTIL_NS });
+  expect(request).toEqual(["hello"]);
+});

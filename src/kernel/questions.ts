@@ -1,5 +1,7 @@
 import { assert } from "../core/assert.ts";
 import type { Nanos } from "../core/units.ts";
+import { RecordKind } from "../model/record.ts";
+import { structuredProblem } from "../model/structured.ts";
 
 /** What an actor wants to know of a service outside of the run. */
 export interface Question {
@@ -38,24 +40,39 @@ export class Questions {
   onAsked: ((question: Question) => void) | undefined = undefined;
   /** No event may happen from this time on: an answer may arrive then that is not here yet. */
   heldNs: Nanos = Infinity;
-  readonly #open = new Map<number, Nanos>();
+  readonly #holds = new Map<number, Nanos>();
+  #answered = 0;
 
   ask(question: Omit<Question, "number">): number {
-    assert(this.#open.size < QUESTIONS_OPEN_MAX, () => `at most ${QUESTIONS_OPEN_MAX} questions are open at a time`);
+    const { service, request, latencyNs = 0 } = question;
+    const problem =
+      Number.isSafeInteger(latencyNs) && latencyNs >= 0
+        ? structuredProblem(request)
+        : `latencyNs: expected 0 or more whole nanoseconds, found ${latencyNs}`;
+    assert(problem === undefined, () => `a question to ${service}: ${problem}`);
+    assert(
+      this.count - this.#answered < QUESTIONS_OPEN_MAX,
+      () => `at most ${QUESTIONS_OPEN_MAX} questions are open at a time`,
+    );
     const number = ++this.count;
     this.onAsked?.({ ...question, number });
     return number;
   }
 
+  /** A question is open until its answer enters the kernel, which is at the same point in a run and in its replay. */
+  onInput(records: Int32Array): void {
+    if (records[0] === RecordKind.answer) this.#answered++;
+  }
+
   /** Lets no event happen from a time on until the question's answer is here. */
   hold({ number }: Question, fromNs: Nanos): void {
-    this.#open.set(number, fromNs);
+    this.#holds.set(number, fromNs);
     this.heldNs = Math.min(this.heldNs, fromNs);
   }
 
   /** The answer is here: time goes on as far as it gets before the next one. */
   release({ number }: Question): void {
-    this.#open.delete(number);
-    this.heldNs = Math.min(...this.#open.values());
+    this.#holds.delete(number);
+    this.heldNs = Math.min(...this.#holds.values());
   }
 }

@@ -69,7 +69,7 @@ export class VirtualDriver implements Driver {
     const startMs = this.#clock.nowMs();
     const records = await outside.answer(question);
     const tookNs = Math.floor((this.#clock.nowMs() - startMs) * 1e6);
-    this.#handed.add({ timeNs: askedNs + Math.max(1, latencyNs ?? tookNs), to: actor, records });
+    this.#handed.add({ timeNs: askedNs + Math.max(1, latencyNs ?? tookNs), to: actor, records, rank: question.number });
     questions.release(question);
     this.#waiting.end();
   }

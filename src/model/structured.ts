@@ -1,6 +1,6 @@
 import { assert } from "../core/assert.ts";
 import { exactJson, parseExactJson } from "../core/exact-json.ts";
-import { findNotJson } from "../core/json-value.ts";
+import { VALUE_DEPTH_MAX, findNotJson } from "../core/json-value.ts";
 import { RECORD_WORDS, RecordKind } from "./record.ts";
 
 /**
@@ -17,7 +17,8 @@ export const STRUCTURED_BYTES_MAX = (1 << 20) - 4 * StructuredWord.text;
 
 /** @returns why a value cannot be sent, in words; undefined where it can */
 export function structuredProblem(value: unknown): string | undefined {
-  const notJson = findNotJson(value, { bigints: true });
+  // The journal's entry wraps the value, and a bigint becomes an object.
+  const notJson = findNotJson(value, { bigints: true, depthMax: VALUE_DEPTH_MAX - 4 });
   if (notJson !== undefined) {
     const place = notJson.path === "" ? "" : ` at "${notJson.path}"`;
     return `expected a value that JSON can hold, found ${notJson.found}${place}`;

@@ -74,3 +74,18 @@ test("a program hands an agent any value while the run goes on, and the journal 
   await replay(directory.journal, { factories: { reader } });
   expect(inputs[1]).toEqual(inputs[0]);
 });
+
+describe("a run with a service that misbehaves still replays", () => {
+  const scenario = scenarioOf({ agents: ["{ file: asker, name: asker }"], population: [], duration: "1s" });
+  const nested = (levels: number): unknown => (levels === 0 ? 1n : [nested(levels - 1)]);
+
+  test.each([
+    ["the key that encodes bigints", { $bigint: "x" }, { error: expect.stringContaining("$bigint") as unknown }],
+    ["the deepest nesting allowed", nested(59), { answer: nested(59) }],
+    ["deeper nesting", nested(63), { error: expect.stringContaining("more than 60 levels") as unknown }],
+  ])("an answer with %s", async (_, value, expected) => {
+    const { directory } = await folder.record(scenario, { factories: { asker }, services: { model: () => value } });
+    expect((await replay(directory.journal, { factories: { asker } })).proof).toBe("equal");
+    expect(received.at(-1)).toEqual({ question: 1, ...expected });
+  });
+});

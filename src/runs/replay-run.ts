@@ -1,5 +1,6 @@
 import type { AgentFactory } from "../agents/port.ts";
 import { ExitCode, UserError } from "../core/errors.ts";
+import { parseExactJson } from "../core/exact-json.ts";
 import type { Nanos } from "../core/units.ts";
 import { ActorFailure } from "../kernel/actor-failure.ts";
 import type { RunEnd } from "../kernel/driver.ts";
@@ -68,7 +69,7 @@ function messageOf(
 ): Omit<MessageInput, "timeNs"> {
   if ("message" in entry) return { to: entry.message.to, records: Int32Array.from(entry.message.words) };
   const { to, kind, content } = entry.value;
-  return { to, records: structuredRecords(kind, content) };
+  return { to, records: structuredRecords(kind, parseExactJson(JSON.stringify(content))) };
 }
 
 function refuse({ path, tail, entries }: JournalReport): UserError {
