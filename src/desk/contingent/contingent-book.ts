@@ -93,7 +93,7 @@ export class ContingentBook {
     return undefined;
   }
 
-  /** Makes the change that an entry of the journal tells of. */
+  /** Applies a journal entry. */
   follow(entry: DeskEntry): void {
     if (entry.kind === "contingentHeld") {
       this.#next = Math.min(this.#next, entry.order.number - 1);

@@ -50,7 +50,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   readonly #parts = new Map<number, Set<OrderRecord>>();
   /** Those that are to be looked at after the event at hand. */
   readonly #due = new Set<ContingentOrder>();
-  /** Exits that nobody wants now, and how long the next pause is. */
+  /** Exits that are backing off, and the length of the next pause. */
   readonly #pauses = new Map<ContingentOrder, { untilNs: Nanos; nextNs: Nanos }>();
   /** Those that are over but for parts that still work. */
   readonly #ending = new Map<number, { readonly order: ContingentOrder; readonly reason: string }>();
@@ -138,7 +138,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     for (const record of execution.orders.working) {
       const { part, number } = record.plan;
       if (part === undefined) continue;
-      // The earlier life had ended the order, and not the time to take its parts back.
+      // The previous epoch ended the order but stopped before canceling its parts.
       if (this.#book.find(part.number) === undefined) execution.cancel(number);
       else this.#partsOf(part.number).add(record);
     }
@@ -204,7 +204,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     if (leaves > open) this.#cancel(parts);
     else if (leaves < open && this.#host.nowNs >= (this.#pauses.get(order)?.untilNs ?? 0)) {
       if (this.#isClear(order, parts)) this.#send(order, active, open - leaves);
-      // Nobody says when a take-profit may be sent again.
+      // No event signals when a take-profit may be sent again.
       else if (isExit && !isTriggered(order)) this.#pause(order);
     }
   }
@@ -230,8 +230,8 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   }
 
   /**
-   * Whether the next part may be sent. A stop that was reached takes back first whatever else of its agent could close the
-   * position. A take-profit waits meanwhile, and while nothing but closing is allowed, so that it is in nobody's way.
+   * Whether the next part may be sent. A triggered stop first cancels its agent's other orders that could close the
+   * position. A take-profit waits during that time, and while only closing is allowed, so that it blocks no exit.
    */
   #isClear(order: ContingentOrder, parts: ReadonlySet<OrderRecord>): boolean {
     const { path, nowNs } = this.#host;
@@ -300,7 +300,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     this.#host.after(nextNs, () => this.#soon(order));
   }
 
-  /** Looks at an order when the event at hand is over: in the midst of it not everybody has heard of everything. */
+  /** Reviews an order after the current event, once every stage has received that event. */
   #soon(order: ContingentOrder): void {
     if (this.#due.size === 0) this.#host.after(0, () => this.#lookAtDue());
     this.#due.add(order);

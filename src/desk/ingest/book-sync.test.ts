@@ -53,7 +53,7 @@ test.each<[string, keyof typeof FEED_RULES, string, string]>([
   ["Bybit misses one", "bybit", "@50 51-51 53-53 ~ @60 61-61", "50 51 !gap ? 60 61"],
   ["Deribit misses one", "deribit", "@50 50>60 70>80 ~ @90 90>91", "50 60 !gap ? 90 91"],
   ["a change comes twice", "binanceFutures", "@10 10>12 10>12 12>13", "? 10 12 = 13"],
-  ["a late whole book that nobody asked for", "binanceFutures", "@10 10>12 @11 12>13", "? 10 12 = 13"],
+  ["a late, unrequested book snapshot", "binanceFutures", "@10 10>12 @11 12>13", "? 10 12 = 13"],
   ["Bybit starts again at 1", "bybit", "@50 51-51 1-1 @1 2-2", "50 51 !numbers ? 1 2"],
   ["Bybit starts again at 1 while a change waits", "bybit", "@50 51-51 53-53 @1 2-2 ~ 3-3", "50 51 1 2 3"],
   ["Bybit starts again at 1 after a gap", "bybit", "@50 51-51 53-53 ~ @1 2-2 ~ 3-3", "50 51 !gap ? 1 2 3"],
@@ -132,7 +132,7 @@ test("OKX sends 0 where it has no checksum; any other one that is wrong ends the
   expect(notes).toEqual(["10", "!badChecksum", "?"]);
 });
 
-test("where a feed shows so many levels, what falls behind them is forgotten: nobody says what becomes of it", () => {
+test("levels beyond a feed's depth are dropped, since they get no updates", () => {
   const { book, take } = follow(FEED_RULES.bybit, { levelsMax: 2 });
   take(whole(10));
   const updates = [98, 99, 97].map((priceTicks) => ({ side: Side.buy, priceTicks, lots: 1 }));

@@ -143,7 +143,7 @@ export class BookSync {
     const { rules } = this.#options;
     const { sequence } = message;
     if (rules.isUnordered && sequence < this.#sequence) {
-      // One that nobody waits for has been delayed, or comes a second time.
+      // An unrequested snapshot is late or a duplicate.
       const isBelieved = this.#startTimer !== undefined && ++this.#oldStarts > OLD_STARTS_IN_A_ROW_MAX;
       if (!isBelieved) {
         this.#host.onDuplicate();

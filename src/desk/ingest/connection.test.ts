@@ -65,13 +65,13 @@ test("a connection that was good is opened again at once, one that breaks soon i
   expect(againNs()).toBeLessThanOrEqual(reconnectNsMin);
 });
 
-test("an attempt of which nothing is heard has failed", () => {
+test("an unanswered connection attempt counts as failed", () => {
   const { line, attemptsNs } = openConnection();
   line.runUntil(silenceNsMax + reconnectNsMin);
   expect(attemptsNs).toHaveLength(2);
 });
 
-test("silence closes it, a sign of life does not", () => {
+test("silence closes a connection, and traffic keeps it open", () => {
   const { connection } = openConnection();
   expect(connection.closeIfSilent(2 * silenceNsMax)).toBe(false);
   connection.onUp();

@@ -41,14 +41,14 @@ export class Connection {
     return this.#failures > 0;
   }
 
-  /** When something was last heard of it. */
+  /** Time of the last inbound traffic. */
   get receivedNs(): Nanos {
     return this.#receivedNs;
   }
 
   open(): void {
     const attempt = ++this.#attempt;
-    // An attempt of which nothing is heard has failed as well.
+    // An unanswered attempt also counts as failed.
     this.#host.after(this.#policy.silenceNsMax, () => {
       if (attempt === this.#attempt && !this.#isUp) this.onDown();
     });
@@ -61,7 +61,7 @@ export class Connection {
     this.#receivedNs = this.#upNs;
   }
 
-  /** Any sign of life: a message, a heartbeat, a pong. */
+  /** Any inbound traffic: a message, a heartbeat, a pong. */
   onReceived(nowNs: Nanos): void {
     this.#receivedNs = nowNs;
   }

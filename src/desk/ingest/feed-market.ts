@@ -20,7 +20,7 @@ interface Newest {
   eventNs: Nanos;
 }
 
-/** What the ingest knows of one market, whichever provider it comes from, and what it tells the risk stage of it. */
+/** The ingest's state for one market across all providers, which it reports to the risk stage. */
 export class FeedMarket {
   readonly number: number;
   readonly venue: number;
@@ -72,7 +72,7 @@ export class FeedMarket {
     newest.eventNs = eventNs;
   }
 
-  /** The same for bars, of which each is told once. */
+  /** The same for bars: each is delivered once. */
   isNewBar({ openNs, closeNs }: FeedMessage & { readonly kind: "bar" }): boolean {
     const lengthNs = closeNs - openNs;
     if ((this.#bars.get(lengthNs) ?? -Infinity) >= openNs) return false;
@@ -80,7 +80,7 @@ export class FeedMarket {
     return true;
   }
 
-  /** Liquidations have no numbers: after a change of provider those that the other one may have told are left out. */
+  /** Liquidations have no sequence numbers: after a failover, skip those that the old provider may have delivered. */
   isNewLiquidation({ eventNs }: FeedMessage & { readonly kind: "liquidation" }): boolean {
     if (eventNs <= this.#liquidationsToldNs) return false;
     this.#liquidationNs = Math.max(this.#liquidationNs, eventNs);
@@ -118,14 +118,14 @@ export class FeedMarket {
     this.reference.isHalted = status === "halted" || status === "closed";
   }
 
-  /** A trade of it is being told, and may lead to something. */
+  /** Called when a trade is delivered to subscribers, which may act on it. */
   onTradeNotified(): void {
     this.#hasNotified = true;
   }
 
   /**
-   * @param queue where trades wait to be told
-   * @returns what to write down; undefined where nothing new is worth it
+   * @param queue holds the undelivered trades
+   * @returns the state to journal; undefined if no change is worth writing
    */
   takeMemory(queue: Pick<MarketEventQueue, "tradesOf">): IngestEntry | undefined {
     if (!this.#hasNotified) return undefined;
@@ -141,7 +141,7 @@ export class FeedMarket {
     return this.#written;
   }
 
-  /** Takes up what an earlier life, or the leader, has written. */
+  /** Applies an entry written in an earlier epoch or by the leader. */
   follow(entry: IngestEntry): void {
     this.#keep(entry);
     this.trades.restore(entry);

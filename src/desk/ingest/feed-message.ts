@@ -8,15 +8,15 @@ export interface FeedMarks extends SequenceNumbers {
 }
 
 /**
- * What an adapter makes of a venue's message: a market event that nobody has checked yet, with the numbers by which it can
- * be checked. `market` is -1 where the desk does not know the instrument. Numbers may be anything: one between two steps
- * of the grid, or none, is for the ingest to refuse. Numbers that the venue does not give are 0, and
- * a message without a time of its own bears that at which it was received.
+ * A venue's message as decoded by an adapter: an unvalidated market event, with the numbers needed to validate it.
+ * `market` is -1 where the desk does not know the instrument. The ingest refuses off-grid values and NaN. Numbers that
+ * the venue does not give are 0, and a message without a time of its own bears that at which it was received.
  *
- * Real books have orders at prices that no desk counts to, such as a hundred thousand times the market's. Levels beyond
- * `PRICE_TICKS_MAX` are left out by the adapter, and a quantity beyond the safe integers stands as the largest of them.
+ * Real books have orders at prices outside the desk's range, such as a hundred thousand times the market's. Levels
+ * beyond `PRICE_TICKS_MAX` are left out by the adapter, and a quantity beyond the safe integers stands as the largest
+ * of them.
  *
- * What is clean is passed on as it is, so an adapter may use one object again and again: the ingest copies what it keeps.
+ * Valid messages are passed on unchanged, and an adapter may reuse one object: the ingest copies what it keeps.
  */
 export type FeedMessage = MarketEvent & FeedMarks;
 

@@ -17,7 +17,7 @@ export interface ProviderSpec {
   readonly venue: number;
 }
 
-/** How a provider does, as people and metrics are told. */
+/** A provider's health, for operators and metrics. */
 export interface FeedReport extends ProviderReport {
   readonly name: string;
   /** Whether the venue's books are taken from it. */
@@ -158,7 +158,7 @@ export class FeedProvider {
     if (!this.connection.isUp) return;
     for (const market of this.#setup.markets) {
       const refreshedNs = this.#refreshedNs[market.number];
-      // A lost message may have said that the market trades again.
+      // A lost message may have announced that trading resumed.
       const sinceNs = market.status === "trading" ? Math.max(this.#asOfNs[market.number], refreshedNs) : refreshedNs;
       if (nowNs - sinceNs >= this.#setup.policy.refreshNs) this.refresh(market);
     }

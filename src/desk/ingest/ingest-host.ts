@@ -6,8 +6,8 @@ import type { IngestAlarm } from "../model/alarm.ts";
 import type { IngestEntry } from "../model/entries/ingest-entry.ts";
 
 /**
- * What the ingest needs of whoever runs it: adapters of venues, a clock, a journal. Each call returns at once. A provider
- * is one source of a venue's market data, known by its number.
+ * The ingest's dependencies: adapters of venues, a clock, a journal. Each call returns at once. A provider is one
+ * source of a venue's market data, known by its number.
  */
 export interface IngestHost {
   readonly nowNs: Nanos;
@@ -33,6 +33,6 @@ export interface IngestHost {
   /** Appends to the desk's journal. */
   write(entry: IngestEntry): void;
   alarm(alarm: IngestAlarm): void;
-  /** Whether new risk may be taken on the market's data; told when it changes. */
+  /** Whether new risk may be taken on the market's data; called when it changes. */
   onFeedState(market: number, isDegraded: boolean): void;
 }

@@ -12,9 +12,9 @@ export interface IngestPolicy {
   readonly refreshNs: Nanos;
   /** The greatest age of a market's data: beyond it, nothing new is risked on them. */
   readonly ageNsMax: Nanos;
-  /** After so long without a sign of life a connection is closed and opened again. */
+  /** A connection that is silent for this long is closed and reopened. */
   readonly silenceNsMax: Nanos;
-  /** One of several providers that has said nothing for so long, while another talks, counts as degraded: it hangs. */
+  /** A provider that is silent for this long while another is active counts as degraded. */
   readonly behindNsMax: Nanos;
   /** Wait before a lost connection is opened again: at first, and at most. */
   readonly reconnectNsMin: Nanos;
@@ -43,7 +43,7 @@ export const DEFAULT_INGEST_POLICY: IngestPolicy = {
   backAfterNs: NS_PER_MINUTE,
 };
 
-/** Streams that are silent are begun anew so often within the greatest age: a quiet market is none that is not heard. */
+/** Resubscriptions of a silent stream within the maximum data age; they distinguish a quiet market from a dead feed. */
 const REFRESHES_PER_AGE = 3;
 
 /** The policy for a feed whose data may be no older than that. */

@@ -52,7 +52,7 @@ function tradesAfterCrashes(name: "simulated" | "binanceSpot" | "coinbase" | "by
 }
 
 describe("a desk that crashes at any message", () => {
-  test.each(["simulated", "binanceSpot", "coinbase"] as const)("skips no trade of %s, and tells none twice", (name) => {
+  test.each(["simulated", "binanceSpot", "coinbase"] as const)("skips no trade of %s, and delivers none twice", (name) => {
     let all = 0;
     fc.assert(
       fc.property(fc.nat(), (seed) => {
@@ -67,7 +67,7 @@ describe("a desk that crashes at any message", () => {
     expect(all).toBeGreaterThan(RUNS);
   });
 
-  test("tells no trade twice where the venue gives ids but no numbers", () => {
+  test("delivers no trade twice where the venue gives ids but no numbers", () => {
     fc.assert(
       fc.property(fc.nat(), (seed) => {
         const { numbers } = tradesAfterCrashes("bybit", seed);

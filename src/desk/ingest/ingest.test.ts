@@ -69,7 +69,7 @@ test("a provider that gets worse is left before it fails", () => {
   for (let i = 0; i < 400; i++) {
     const message = venue.change(line.nowNs);
     life.publish(message);
-    // The first provider tells a lot of nonsense besides.
+    // The first provider also sends many invalid messages.
     if (i > 200) life.ingest.onMessage(0, { ...message, market: 7 });
     line.runUntil(line.nowNs + 50 * NS_PER_MILLISECOND);
   }
@@ -110,7 +110,7 @@ test("of what says how things stand the newest is true, and crossed prices are r
   expect(take(quote(5, 100, 101))).toBe("old");
   expect(take(quote(6, 102, 101))).toBe("refused");
   expect(life.reference).toMatchObject({ bidTicks: 100, askTicks: 101, isHalted: false });
-  // A side on which nobody is crosses nothing.
+  // An empty side cannot cross.
   expect(take({ ...quote(6, 102, 0), askLots: 0 } as FeedMessage)).toBe("taken");
   expect(take({ ...head(7), kind: "status", status: "auction" })).toBe("taken");
   expect(take(quote(8, 102, 101))).toBe("taken");
@@ -119,7 +119,7 @@ test("of what says how things stand the newest is true, and crossed prices are r
   expect(kinds()).toBe("quote quote quote status quote status");
 });
 
-test("what has no number is told by its time, and two of one moment are both news", () => {
+test("messages without sequence numbers are identified by time, and two of one instant are both new", () => {
   const { take } = listen(["marks"]);
   const mark = (eventNs: number): FeedMessage => ({ ...head(0), eventNs, kind: "markPrice", markTicks: 100 });
   expect([mark(5), mark(5), mark(4), mark(6)].map((message) => take(message))).toEqual([
@@ -138,7 +138,7 @@ test("a crossed quote that was refused is taken once the market is known to be i
   expect(life.reference).toMatchObject({ bidTicks: 102, askTicks: 101 });
 });
 
-test("a venue that was started anew counts from 1 and from another time, and is heard all the same", () => {
+test("a restarted venue is accepted although its sequence numbers and clock were reset", () => {
   const { life, take } = listen(["quotes"]);
   expect(take({ ...quote(1_000_000, 100, 101), eventNs: 1e12 })).toBe("taken");
   life.cut(0);
@@ -148,7 +148,7 @@ test("a venue that was started anew counts from 1 and from another time, and is 
   expect(life.reference).toMatchObject({ bidTicks: 200, updatedNs: receiveNs, isDegraded: false });
 });
 
-test("a market that is halted is asked whether it still is, however much else is heard of it", () => {
+test("a halted market's status is polled even while other data arrives", () => {
   const { life, take } = listen(["status", "marks"]);
   const { line, subscribed } = life;
   const refreshes = (status: "trading" | "halted"): number => {
@@ -162,7 +162,7 @@ test("a market that is halted is asked whether it still is, however much else is
   expect(refreshes("halted")).toBeGreaterThan(4);
 });
 
-test("a bar is told once, and a shorter one beside it as well", () => {
+test("a bar is delivered once, and so is a shorter bar that overlaps it", () => {
   const { take, kinds } = listen(["bars"]);
   const prices = { openTicks: 1, highTicks: 1, lowTicks: 1, closeTicks: 1, volumeLots: 0 };
   const bar = (openNs: number, closeNs: number): FeedMessage => ({
@@ -181,7 +181,7 @@ test("a bar is told once, and a shorter one beside it as well", () => {
   expect(kinds()).toBe("bar bar bar");
 });
 
-test("what was refused can be tried again: a trade that was missing is told late, and once", () => {
+test("a refused message can be retried: a missing trade is delivered late, and once", () => {
   const { life, take, told } = listen(["trades"]);
   const trade = (number: number): FeedMessage => life.venue.trade(life.line.nowNs, number);
   take(trade(1));
@@ -226,7 +226,7 @@ test("a venue that counts all messages shows by any of them that a book may have
   expect(alarms).toEqual([{ kind: "bookLost", provider: 0, market: 0, reason: "frames" }]);
 });
 
-test("a trade that waits to be told is missing to a later life, and what was told is not", () => {
+test("the next epoch treats queued trades as missing, and delivered trades as seen", () => {
   const { life, take, told } = listen(["trades"]);
   const written: IngestEntry[] = [];
   life.onWrite = (entry) => written.push(entry);
@@ -244,7 +244,7 @@ test("a trade that waits to be told is missing to a later life, and what was tol
   expect(written.at(-1)).toMatchObject({ sequence: 4, missing: [] });
 });
 
-test("what waited to be told when the timers were lost is told at the next start, and nothing waits for ever", () => {
+test("events that were queued when the timers were lost are delivered at the next start", () => {
   const { life, take, told } = listen(["trades"]);
   life.isBehind = true;
   for (const number of [1, 2]) take(life.venue.trade(0, number));
@@ -276,7 +276,7 @@ test("a price is as old as its way was longer than the shortest, whatever the cl
   expect(life.reference.updatedNs).toBe(receiveNs - 2 * NS_PER_SECOND);
 });
 
-test("whoever takes over is asked for everything anew, and tells no liquidation that the other one has told", () => {
+test("a failover requests all state again and repeats no liquidation", () => {
   const { life, take } = listen(["liquidations", "quotes"], 2);
   const { line, alarms, isReachable, subscribed } = life;
   const liquidation = (eventNs: number): FeedMessage => {

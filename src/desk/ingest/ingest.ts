@@ -17,7 +17,7 @@ import { ProviderWatch } from "./provider-watch.ts";
 import type { RejectReason } from "./reject-reason.ts";
 import { wholeBook } from "./whole-book.ts";
 
-/** What became of a message: taken in, told nothing new, or refused because something was wrong with it. */
+/** A message's outcome: accepted, already known, or refused as invalid. */
 export type IngestOutcome = "taken" | "old" | "refused";
 
 /**
@@ -70,7 +70,7 @@ export class Ingest implements DurableStage {
 
   /** Opens all connections. */
   start(): void {
-    // Who starts again after a crash has lost its timers, and with them the turn of what waits.
+    // A crash loses the timers, including the one that drains the queue.
     this.#queue.flush();
     for (const provider of this.#providers) provider.start();
   }
@@ -97,7 +97,7 @@ export class Ingest implements DurableStage {
   onUp(provider: number): void {
     const { connection } = this.#providers[provider];
     const wasLost = connection.wasLost;
-    // Whoever answers now may count and measure time otherwise.
+    // The new connection may use other sequence numbers and another clock.
     for (const market of this.#markets) {
       if (this.#watch.activeOf(market.venue).number === provider) market.forgetNumbers();
     }
@@ -156,7 +156,7 @@ export class Ingest implements DurableStage {
         source.ordersOf(market.number)?.take(message);
         return "taken";
       case "trade":
-        // Numbers and ids are the venue's own, so whichever provider is first may tell.
+        // Numbers and ids are the venue's own, so whichever provider is first may deliver the trade.
         if (isActive || message.sequence > 0 || message.tradeId !== "") market.trades.take(message);
         return "taken";
       case "liquidation":
@@ -185,8 +185,8 @@ export class Ingest implements DurableStage {
   }
 
   /**
-   * Writes down how far the trades have been told. Also to be called before anything else is written that may have come
-   * of them: then whatever the journal holds was made of trades that it knows.
+   * Journals how far trades have been delivered. Call it before writing any entry that may result from them, so that
+   * the journal depends only on trades that it has recorded.
    */
   checkpoint(): void {
     for (const market of this.#markets) {
@@ -273,7 +273,7 @@ export class Ingest implements DurableStage {
     this.quarantine.add({ provider, message, reason, refusedNs: this.#options.host.nowNs });
   }
 
-  /** Looks at all providers, and tells which markets can be trusted. */
+  /** Checks all providers and reports which markets can be trusted. */
   #judge(): void {
     this.#watch.judge();
     for (const market of this.#markets) this.#notifyState(market);
@@ -295,7 +295,7 @@ export class Ingest implements DurableStage {
     }
   }
 
-  /** Tells the risk stage, and whoever follows, when a market's data can no longer be trusted, or can again. */
+  /** Notifies the risk stage and subscribers when a market's data can no longer be trusted, or can again. */
   #notifyState(market: FeedMarket): void {
     const { host } = this.#options;
     const source = this.#watch.activeOf(market.venue);
@@ -305,7 +305,7 @@ export class Ingest implements DurableStage {
     host.onFeedState(market.number, isDegraded);
   }
 
-  /** The risk stage may ask what an order would pay, now that there is a book to tell. */
+  /** Lets the risk stage estimate an order's cost, now that there is a book. */
   #priceTaking(market: number): void {
     this.#markets[market].reference.takingCostMillionths = (side, lots) => {
       const book = this.bookOf(market);

@@ -7,8 +7,8 @@ const LOOKED_AT_FIRST = 4;
 const MILLIONTHS = 1_000_000;
 
 /**
- * The levels of a market as its feed tells them. Each side is two arrays in order of price, best last: most changes are
- * there, and move little.
+ * The levels of a market as its feed reports them. Each side is two arrays in order of price, best last: most changes
+ * are there, and move little.
  */
 export class LevelBook {
   readonly #bids = new LevelSide(1);
@@ -30,7 +30,7 @@ export class LevelBook {
     this.#asks.trim(levelsMax);
   }
 
-  /** Whether somebody bids more than another asks. Equal prices are locked, not crossed. */
+  /** Whether the best bid is above the best ask. Equal prices are locked, not crossed. */
   get isCrossed(): boolean {
     return this.#bids.size > 0 && this.#asks.size > 0 && this.#bids.ticksAt(0) > this.#asks.ticksAt(0);
   }
@@ -49,8 +49,8 @@ export class LevelBook {
   }
 
   /**
-   * What taking so many lots would cost beyond the mid, in millionths of it: Infinity where the book does not hold them.
-   * @param side of who takes
+   * The cost of taking this many lots beyond the mid, in millionths of it: Infinity where the book does not hold them.
+   * @param side the taker's side
    */
   takingCostMillionths(side: Side, lots: Lots): number {
     const taken = this.#of(side === Side.buy ? Side.sell : Side.buy);

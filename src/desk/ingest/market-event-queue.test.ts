@@ -43,7 +43,7 @@ test("events go straight through, up to so many of one message", () => {
   expect(told.map(({ sequence }) => sequence)).toEqual(Array.from({ length: EVENTS_PER_TURN + 2 }, (_, i) => i + 1));
 });
 
-test("a follower that is behind hears of the newest quote and of every trade, in a turn that comes by itself", () => {
+test("a slow subscriber receives the latest quote and every trade, in a scheduled turn", () => {
   const { queue, told, host, next } = queueWithFollower();
   const quote = (sequence: number): MarketEvent => {
     const prices = { bidTicks: 1, askTicks: 2, bidLots: 1, askLots: 1 };
@@ -61,7 +61,7 @@ test("a follower that is behind hears of the newest quote and of every trade, in
   expect(told).toHaveLength(4);
 });
 
-test("a turn whose work is done already tells nothing before its time", () => {
+test("a turn whose work is already done delivers nothing early", () => {
   const { queue, told, host, next } = queueWithFollower();
   host.isBehind = true;
   queue.push(trade(1));
@@ -83,7 +83,7 @@ test("trades are never dropped: where no more can wait, the oldest is passed on 
   expect(queue.conflated).toBe(0);
 });
 
-test("whoever follows ends with the same books and quotes, and has every trade in order", () => {
+test("a subscriber ends with the same books and quotes, and has every trade in order", () => {
   fc.assert(
     fc.property(fc.nat(), (seed) => {
       const random = RandomStream.named(seed, "test", "queue");

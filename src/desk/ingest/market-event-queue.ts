@@ -3,7 +3,7 @@ import { copyMessage } from "./copy-message.ts";
 
 /** Events that one message may release at once; the rest waits, so that orders and cancels need not. */
 export const EVENTS_PER_TURN = 1_024;
-/** Most trades and bars that wait. They are never dropped: whoever brings one more passes the oldest on first. */
+/** Capacity for trades and bars. They are never dropped: a full queue delivers its oldest event first. */
 export const EVENTS_WAITING_MAX = 65_536;
 
 /** Changes of one market's levels, or orders, summed up: what each holds in the end. */
@@ -25,12 +25,12 @@ export interface EventQueueHost {
 }
 
 /**
- * Stands between the ingest and those who follow the market. As long as they keep up, events go straight through. When
- * they are behind, trades, liquidations and bars wait in order, and of all that tells how things stand only the newest
- * waits: changes of a book are summed up. What was summed up or replaced is counted.
+ * Buffers events between the ingest and its subscribers. While subscribers keep up, events pass straight through.
+ * Otherwise state updates are conflated to the latest (book deltas are merged); trades, liquidations and bars are
+ * queued. Conflated events are counted.
  */
 export class MarketEventQueue {
-  /** Events that were not passed on by themselves because newer ones said more. */
+  /** Events that were merged into or replaced by newer ones. */
   conflated = 0;
   readonly #host: EventQueueHost;
   readonly #waiting: Waiting[] = [];
@@ -88,7 +88,7 @@ export class MarketEventQueue {
     }
   }
 
-  /** What waits is passed on in turns of its own, so that it is told however busy the followers are. */
+  /** The queue drains in turns of its own, so that busy subscribers cannot starve it. */
   #awaitTurn(): void {
     if (this.#isAwaited) return;
     this.#isAwaited = true;

@@ -4,7 +4,7 @@ import { NS_PER_MILLISECOND, NS_PER_MINUTE, NS_PER_SECOND } from "../../core/uni
 import { DEFAULT_INGEST_POLICY } from "./ingest-policy.ts";
 import { ProviderQuality } from "./provider-quality.ts";
 
-/** Sends a message each 100 ms, delayed as told, from a clock that is `aheadNs` ahead of ours. */
+/** Sends a message each 100 ms, with the given delay, from a clock that is `aheadNs` ahead of ours. */
 function send(
   quality: ProviderQuality,
   { fromNs, count, delayNs, aheadNs = 0 }: { fromNs: number; count: number; delayNs: number; aheadNs?: number },

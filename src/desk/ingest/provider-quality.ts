@@ -21,7 +21,7 @@ export interface FeedCounts {
 export interface ProviderReport extends Readonly<FeedCounts> {
   /** Share of the time since the start in which the connection was up. */
   readonly availability: number;
-  /** Delay beyond the least one that was seen lately: the clocks' difference cannot be told from the shortest way. */
+  /** Delay above the recent minimum, since clock offset cannot be separated from minimum latency. */
   readonly delayNs: { readonly p50: Nanos; readonly p99: Nanos; readonly max: Nanos };
   /** How far the provider's clock is behind ours, the shortest way included; undefined before the first message. */
   readonly clockOffsetNs: Nanos | undefined;
@@ -61,8 +61,8 @@ export class ProviderQuality {
   }
 
   /**
-   * A message has come. One whose two times are the same has none of its own, and tells nothing of delays.
-   * @returns its delay beyond the least one
+   * Records a message. Equal times mean that it has no venue timestamp, so it gives no delay sample.
+   * @returns its delay above the minimum
    */
   onMessage(eventNs: Nanos, receiveNs: Nanos): Nanos {
     const current = this.#current;

@@ -20,7 +20,7 @@ export class ProviderWatch {
   readonly #choices: readonly VenueChoice[];
   readonly #policy: IngestPolicy;
   readonly #host: IngestHost;
-  /** By provider: when it was last heard, and how many messages others had brought by then. */
+  /** By provider: the time of its last message, and the other providers' message count at that time. */
   readonly #received: ({ readonly receivedNs: Nanos; readonly reported: number } | undefined)[] = [];
   readonly #onSwitched: (to: FeedProvider) => void;
 

@@ -44,7 +44,7 @@ test.each([
   expect(told.join(" ")).toBe(expected);
 });
 
-test("what does not come in time is told of, asked for, and passed on when it comes, once", () => {
+test("an overdue trade is reported, requested, and delivered once when it arrives", () => {
   const { line, told, missed, asked, take } = follow();
   take(5, 9);
   line.runUntil(reorderNs - 1);
@@ -89,7 +89,7 @@ test("so many gaps are remembered, and then the oldest is given up", () => {
   expect(told).toEqual(["again", "4"]);
 });
 
-test("without numbers the last ids are remembered, by a later life as well", () => {
+test("without sequence numbers, recent ids are remembered across restarts", () => {
   const first = follow({ goesOn: "unnumbered" });
   first.take(...Array.from({ length: TRADE_IDS_MAX + 1 }, (_, i) => i + 1));
   const second = follow({ goesOn: "unnumbered" });
@@ -104,7 +104,7 @@ test("without numbers the last ids are remembered, by a later life as well", () 
   }
 });
 
-test("trades that were passed on and not told yet are missing to a later life, by number or by id", () => {
+test("the next epoch treats undelivered trades as missing, by number or by id", () => {
   const numbered = follow();
   numbered.take(1, 2, 3, 4);
   expect(numbered.trades.takeMemory([tradeOf(4), tradeOf(2), tradeOf(3)])).toEqual({

@@ -62,8 +62,8 @@ export class TradeSequence {
   }
 
   /**
-   * What a later life must know. Trades that wait for others have not been passed on, so it will find them missing.
-   * @param untold trades that were passed on, and nobody has been told of yet: to a later life they are missing, too
+   * State for the next epoch. Trades held behind a gap have not been passed on, so it will find them missing.
+   * @param untold trades passed on but still queued; the next epoch treats them as missing too
    */
   takeMemory(untold: readonly Pick<TradeMessage, "sequence" | "tradeId">[]): TradeMemory {
     const untoldIds = new Set(untold.map(({ tradeId }) => tradeId));
@@ -73,7 +73,7 @@ export class TradeSequence {
     return { sequence: this.#sequence ?? 0, missing: [...this.#missing, ...rangesOf(numbers)], tradeIds };
   }
 
-  /** Takes up what earlier lives wrote, oldest first. */
+  /** Applies the entries of earlier epochs, oldest first. */
   restore({ sequence, missing, tradeIds }: TradeMemory): void {
     assert(this.#waiting.length === 0, "trades are restored before the first one comes");
     if (sequence > 0) this.#sequence = sequence;

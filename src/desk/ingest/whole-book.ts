@@ -3,7 +3,7 @@ import { Side } from "../../model/side.ts";
 import type { BookSnapshotEvent, PriceLevel } from "../model/market-event.ts";
 import type { BookSync } from "./book-sync.ts";
 
-/** A book that is kept, as an event: for those who have followed another provider's until now. */
+/** A book as a snapshot event, for subscribers that followed another provider's book until now. */
 export function wholeBook(
   market: number,
   { levels, sequence }: Pick<BookSync, "levels" | "sequence">,

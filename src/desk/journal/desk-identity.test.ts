@@ -35,12 +35,12 @@ function problemsOf(run: () => unknown): string {
   return "";
 }
 
-test("a desk writes who is on it, once, and again when that has changed", () => {
+test("a desk journals its roster once, and again when it changes", () => {
   const first = open(["ann", "ben"], []);
   expect(first).toHaveLength(1);
   expect(open(["ben", "ann"], first)).toEqual([]);
   const [second] = open(["cem", "ben"], first);
-  // Who has left keeps the number, and who is new gets the next one.
+  // A removed agent keeps its number, and a new agent gets the next one.
   expect(second.agents).toEqual(["house", "ann", "ben", "cem"]);
   expect(second.strategies.map((name) => name.replace("strategy of ", ""))).toEqual(["ann", "ben", "cem"]);
   expect(open(["ann", "cem"], [...first, second])).toEqual([]);

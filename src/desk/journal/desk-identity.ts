@@ -17,8 +17,8 @@ export interface DeskIdentityOptions {
 }
 
 /**
- * Keeps a desk from taking up what means something else to it. Agents may come and go; who goes must leave nothing behind.
- * Markets must be those of the journal.
+ * Stops a desk from resuming an incompatible journal. Agents may be added or removed, but a removed agent must have no
+ * positions or orders. The markets must match the journal's.
  */
 export class DeskIdentity implements DurableStage {
   readonly #options: DeskIdentityOptions;
@@ -69,7 +69,7 @@ export class DeskIdentity implements DurableStage {
     return this.#written === undefined ? [] : [this.#written];
   }
 
-  /** @throws {UserError} where agents have left the desk who still have something there */
+  /** @throws {UserError} if removed agents still have positions or orders */
   takeOver(): void {
     const { roster, remembered, write } = this.#options;
     const problems = roster.former.size === 0 ? [] : leftBehind(remembered(), roster, this.#own.markets);

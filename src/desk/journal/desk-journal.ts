@@ -10,7 +10,7 @@ export interface JournaledEntry {
   readonly entry: DeskEntry;
 }
 
-/** All that a desk remembers at one moment: whoever follows these entries stands where it stood. */
+/** A desk's durable state at one moment: applying these entries restores it. */
 export interface Checkpoint {
   readonly atNs: Nanos;
   /** The entries, each as `exactJson` writes it. */
@@ -19,9 +19,9 @@ export interface Checkpoint {
 
 /** Where a desk writes down what it must not forget. Nothing leaves the desk before the journal holds it. */
 export interface DeskJournal {
-  /** Who was on the desk when it was last opened; undefined in its first life. */
+  /** The roster when the desk was last opened; undefined in its first epoch. */
   readonly opened?: IdentityEntry | undefined;
-  /** What earlier lives of the desk have written, oldest first. */
+  /** Entries of earlier epochs, oldest first. */
   readonly earlier: Iterable<JournaledEntry>;
   /** Called with an entry's number when everything up to it is durable. */
   onDurable: (entry: number) => void;

@@ -26,7 +26,7 @@ export class DeskMemory {
   #witness: ((entry: DeskEntry) => void) | undefined;
   /** When the last entry of an earlier life was written; -Infinity in the first life. */
   lastNs: Nanos = -Infinity;
-  /** Whether this desk came to the same as the one that it follows, whenever that one said what it had. */
+  /** Whether this desk's state has matched every state that its leader reported. */
   isFaithful = true;
   #sinceCheckpoint = 0;
   #checkpointEntries = CHECKPOINT_ENTRIES_MIN;

@@ -2,9 +2,9 @@ import { expect, test } from "vitest";
 
 import { JournalLag } from "./journal-lag.ts";
 
-test("an entry's time until it is durable is told, and how many wait", () => {
+test("reports an entry's time to durability and the number of pending entries", () => {
   const lag = new JournalLag();
-  // An earlier life has written six.
+  // An earlier epoch has written six.
   lag.onWritten(7, 100);
   lag.onWritten(8, 150);
   expect([lag.waiting, lag.lagNs(160)]).toEqual([2, 60]);

@@ -19,7 +19,7 @@ export class JournalLag {
     return this.#timed > this.#durable ? Math.max(this.#lastNs, nowNs - this.#timedSinceNs) : this.#lastNs;
   }
 
-  /** Entries are written one by one. The first may have any number: those before it are an earlier life's. */
+  /** Entries are written one by one. The first may have any number: those before it are an earlier epoch's. */
   onWritten(entry: number, nowNs: Nanos): void {
     if (this.#written === 0) this.#durable = Math.max(this.#durable, entry - 1);
     this.#written = entry;

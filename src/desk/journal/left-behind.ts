@@ -3,9 +3,9 @@ import type { DeskEntry } from "../model/entries/desk-entry.ts";
 import type { Roster } from "../model/roster.ts";
 
 /**
- * What agents who have left the desk still have there, and nobody would look after: positions and orders. A kill of theirs
- * does no harm, and holds for when they come back.
- * @param entries all that the desk remembers
+ * Positions and orders of removed agents, which would be left unmanaged. Their kills are harmless, and still apply if
+ * they return.
+ * @param entries the desk's durable state
  * @param markets their names
  */
 export function leftBehind(

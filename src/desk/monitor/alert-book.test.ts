@@ -40,7 +40,7 @@ test("what lasts ends when its cause is gone, and what comes and goes is one ale
   expect(book.ended).toMatchObject([{ sinceNs: 0, endedNs: 90 * NS_PER_SECOND, count: 5 }]);
 });
 
-test("what somebody has ended is over at once", () => {
+test("an alert that is ended explicitly resolves at once", () => {
   const book = new AlertBook();
   let isEngaged = true;
   book.raise({ name: "killEngaged", subject: "portfolio", detail: "", isOver: () => !isEngaged, settleNs: 0 }, 0);

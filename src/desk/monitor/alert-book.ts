@@ -13,7 +13,7 @@ export const SETTLE_NS: Nanos = 30 * NS_PER_SECOND;
 /** Something that a person should look at. */
 export interface Alert {
   readonly kind: AlertKind;
-  /** What it is about: a venue, a market, an order. With the kind it tells the alert from all others. */
+  /** A venue, a market or an order. Kind and subject together identify the alert. */
   readonly subject: string;
   /** What was found last. */
   readonly detail: string;
@@ -37,9 +37,9 @@ export interface AlertCause {
   readonly name: AlertName;
   readonly subject: string;
   readonly detail: string;
-  /** Tells whether the cause is gone; left out for what only happens and does not last. */
+  /** Returns whether the cause is gone; omitted for one-off events. */
   readonly isOver?: () => boolean;
-  /** For how long the cause must have been gone: 0 where it does not go by itself, because somebody has ended it. */
+  /** How long the cause must stay away; 0 if it is ended explicitly. */
   readonly settleNs?: Nanos;
 }
 

@@ -8,12 +8,12 @@ type Row = readonly [severity: Severity, meaning: string];
 
 const table = {
   orderUnknown: ["critical", "A venue does not say what became of an order, however often it is asked."],
-  fillsMissing: ["warning", "A venue has filled more of an order than it has told the desk of."],
+  fillsMissing: ["warning", "A venue has filled more of an order than it has reported to the desk."],
   venueExcluded: ["critical", "A venue has refused or lost so many orders in a row that routes avoid it."],
   haltedByVenue: ["critical", "A venue has halted the desk's account: the desk sends nothing there any more."],
   agentFailed: ["critical", "An agent has thrown: its orders are canceled, and it is made anew, or stays out."],
-  strayEvent: ["warning", "A venue tells of an order that the desk does not know."],
-  fillQuarantined: ["critical", "Fills came that fit no order of the desk, and wait for somebody to claim them."],
+  strayEvent: ["warning", "A venue reports an order that the desk does not know."],
+  fillQuarantined: ["critical", "Fills match no order of the desk and have not been claimed."],
   fillsRefused: ["critical", "So many fills fit no order that no more are kept: the desk has halted itself."],
   reconciliationHalted: ["critical", "A venue's account differs from the desk's, so there is no new risk there."],
   venueSilent: ["critical", "A venue has not answered for long what the account there holds."],
@@ -32,9 +32,9 @@ const table = {
   strategySwitched: ["warning", "A strategy has not met its criteria, and is off or in shadow now."],
   journalBehind: ["warning", "The disk is slow: orders wait for long until the journal is durable."],
   journalFailing: ["critical", "The disk takes nothing of the desk's journal: the desk has halted itself."],
-  killEngaged: ["critical", "Somebody has engaged the kill switch."],
+  killEngaged: ["critical", "The kill switch has been engaged."],
   haltedByWatcher: ["critical", "The desk hung, was gone, or its journal was changed: its watcher has halted it."],
-  killUnfinished: ["critical", "Orders that a kill should have canceled are still working, or nobody knows."],
+  killUnfinished: ["critical", "Orders that a kill should have canceled are still working, or their state is unknown."],
 } as const satisfies Readonly<Record<string, Row>> & Readonly<Record<ExecutionAlarm["kind"], Row>>;
 
 export type AlertName = keyof typeof table;

@@ -129,7 +129,7 @@ test("a drawdown counts however slowly it came", () => {
   result.drawdownUnits = 101;
   breakers.tick(1_000 * S);
   expect(kills).toHaveLength(1);
-  // Closing what is held costs something more. From the release on it counts anew, or nobody could ever go on.
+  // Closing positions adds to the loss. The count restarts at the release, or trading could never resume.
   result.drawdownUnits = 120;
   breakers.tick(1_001 * S);
   kills.pop();

@@ -23,10 +23,10 @@ export interface BreakerSpec {
 
 interface Breaker extends BreakerSpec {
   readonly sum: RollingSum;
-  /** Who engages the kill switch. */
+  /** The name under which it engages the kill switch. */
   readonly by: string;
   lastEquity: number | undefined;
-  /** The drawdown with which somebody has let it go on: only what is lost beyond it counts. */
+  /** The drawdown at the last release: only further losses count. */
   forgivenUnits: Units;
   /** Has tripped, and the kill switch is about to be engaged. */
   isTripping: boolean;
@@ -51,8 +51,8 @@ export function isByBreaker(by: string): boolean {
 }
 
 /**
- * Watches what happens at scopes, and engages the kill switch when it is too much. It holds until somebody releases it;
- * until then the breaker counts nothing, so that it starts from nothing after that.
+ * Engages the kill switch when a scope exceeds a threshold. The kill holds until it is released; meanwhile the breaker
+ * does not count, so it restarts from zero.
  */
 export class CircuitBreakers implements DurableStage {
   readonly #dependencies: BreakerDependencies;
@@ -142,7 +142,7 @@ export class CircuitBreakers implements DurableStage {
     }
   }
 
-  /** A kill of a softer grade disarms nobody: what is lost in spite of it must be able to trip the harder one. */
+  /** A softer kill does not disarm a breaker: further losses must be able to trip the harder one. */
   #isArmed({ scope, grade, by, isTripping }: Breaker): boolean {
     const { engaged } = this.#dependencies.kill;
     return !isTripping && !engaged.some((kill) => kill.scope === scope && kill.grade === grade && kill.by === by);

@@ -78,7 +78,7 @@ export class DeskEquity implements DeskObserver {
     this.isOpen = true;
   }
 
-  /** What somebody has paid is a price, where the market has not told any yet. */
+  /** A fill's price serves as the mark until the market provides one. */
   onFill({ market, priceTicks }: VenueFill, _order: unknown, { kind }: FillOutcome): void {
     if (kind === "booked") this.#rates.learn(market, priceTicks);
   }
@@ -128,7 +128,7 @@ export class DeskEquity implements DeskObserver {
     let profit = 0;
     for (const [market, position] of account.positions.entries()) {
       const exitTicks = (position.lots > 0 ? this.#exits.long : this.#exits.short)[market];
-      // Where nobody has ever quoted nothing can be said of an open position.
+      // An open position cannot be valued before its market's first quote.
       if (position.lots !== 0 && exitTicks === 0) continue;
       profit += this.#known(listing.markets[market].listed.quoteAsset, position.profitUnits(exitTicks));
     }
@@ -155,8 +155,8 @@ export class DeskEquity implements DeskObserver {
   }
 
   /**
-   * A desk that goes on from an earlier life keeps the equity that it had until its markets have quoted, because what
-   * cannot be valued for a moment is no loss. A market that stays silent holds it up for so long only.
+   * A restarted desk keeps its last equity until its markets have quoted, because a missing price is not a loss. The
+   * wait for a silent market is bounded.
    */
   #lacksPrices(): boolean {
     const isSilent = this.#desk.references.some(({ bidTicks, askTicks }) => bidTicks === 0 && askTicks === 0);

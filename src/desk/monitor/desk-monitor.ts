@@ -36,7 +36,7 @@ import { Standings } from "./standings.ts";
 import type { VolatilityHaltSpec } from "./volatility-halts.ts";
 import { VolatilityHalts } from "./volatility-halts.ts";
 
-/** From which share of its limit on somebody is told of a loss. */
+/** The share of a loss limit at which an alert is raised. */
 const NEAR = 0.8;
 
 /** How a desk is watched. */
@@ -62,8 +62,8 @@ export interface MonitorDependencies {
 }
 
 /**
- * Watches a desk and stops it where it must: circuit breakers, volatility halts, health, and alerts for people. It hears
- * of everything that happens on the desk, and looks at the rest whenever the desk has valued what it holds.
+ * Watches a desk and stops it where it must: circuit breakers, volatility halts, health, and alerts for people. It
+ * receives every desk event, and runs its other checks after each valuation.
  */
 export class DeskMonitor implements DeskObserver {
   readonly alerts = new AlertBook();
@@ -73,13 +73,13 @@ export class DeskMonitor implements DeskObserver {
   readonly breakers: CircuitBreakers;
   /** Takes notifications to where they are to go; without one they are only counted. */
   notify: ((notification: Notification) => void) | undefined = undefined;
-  /** By kind of channel: how often somebody was told. */
+  /** Notifications sent, by kind of channel. */
   readonly notifications = new Map<string, number>();
   readonly #dependencies: MonitorDependencies;
   readonly #volatilityHalts: VolatilityHalts;
   readonly #escalation: Escalation;
   readonly #feedAlerts: FeedAlerts;
-  /** Orders about which venues owe an answer, by the alert that tells of them. */
+  /** Orders awaiting a venue's answer, by the alert that reports them. */
   readonly #owed = { orderUnknown: new Set<OrderRecord>(), fillsMissing: new Set<OrderRecord>() };
 
   constructor(dependencies: MonitorDependencies, { breakers, volatilityHalts, escalation, health }: MonitorPolicy) {
@@ -189,7 +189,7 @@ export class DeskMonitor implements DeskObserver {
 
   onValued(nowNs: Nanos): void {
     this.predictions.settle(nowNs);
-    // Before the accounts are known, nothing was lost and nothing can be said of limits.
+    // Loss limits cannot be checked before the accounts are known.
     if (this.#dependencies.equity.isOpen) {
       this.breakers.tick(nowNs);
       for (const scope of this.#dependencies.path.risk.desk.scopes.all) this.#lookAtLosses(scope);
@@ -250,7 +250,7 @@ export class DeskMonitor implements DeskObserver {
     });
   }
 
-  /** Engages the kill switch when the present event has been dealt with; once, until somebody releases it. */
+  /** Engages the kill switch after the current event; only once until it is released. */
   #haltItself(kind: ScopeKind, name: string, by: string): void {
     const { path, kill, soon, nowNs } = this.#dependencies;
     const scope = path.risk.desk.scopes.find(kind, name);

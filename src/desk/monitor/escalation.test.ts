@@ -9,7 +9,7 @@ import { DEFAULT_ESCALATION, Escalation } from "./escalation.ts";
 const S = NS_PER_SECOND;
 const rule: EscalationRule = DEFAULT_ESCALATION[0];
 
-/** What is told of an alert that lasts from 10 s to 100 s, as `second: state`. */
+/** Notifications for an alert that lasts from 10 s to 100 s, as `second: state`. */
 function toldOf(name: AlertName, change: Partial<EscalationRule>): string[] {
   const told: string[] = [];
   const escalation = new Escalation([{ ...rule, ...change }], ({ atNs, state }) => told.push(`${atNs / S}: ${state}`));
@@ -41,6 +41,6 @@ test.each([
     rule: { alerts: ["venueSilent", "feedStale"] },
     told: ["10: firing", "130: resolved"],
   },
-] as const)("a rule tells $what", ({ name, rule: change, told }) => {
+] as const)("a rule reports $what", ({ name, rule: change, told }) => {
   expect(toldOf(name, change)).toEqual(told);
 });

@@ -3,7 +3,7 @@ import type { Alert, AlertBook } from "./alert-book.ts";
 import type { AlertName, Severity } from "./alert-kinds.ts";
 import { isAsSevere } from "./alert-kinds.ts";
 
-/** Where an alert is told. What that takes is for the process around the desk to do. */
+/** An alert's destination. The host process does the delivery. */
 export type AlertChannel =
   | { readonly kind: "log" }
   /** Posts JSON to a URL. */
@@ -14,14 +14,14 @@ export type AlertChannel =
 /** The kinds of channels. */
 export const ALERT_CHANNELS = ["log", "webhook", "command"] as const satisfies readonly AlertChannel["kind"][];
 
-/** Who is told of which alerts, and when. */
+/** Selects which alerts go to a channel, and when. */
 export interface EscalationRule {
   /** Only these kinds; all where there is none. */
   readonly alerts: readonly AlertName[];
   readonly severity: Severity;
-  /** Tells only what has lasted for so long: a person is woken when the first one did not help. */
+  /** Notifies only of alerts that have lasted this long, so that a rule can escalate after an earlier one. */
   readonly afterNs: Nanos;
-  /** Tells again at such intervals while it lasts; Infinity for once. */
+  /** Interval between reminders while the alert lasts; Infinity for none. */
   readonly repeatNs: Nanos;
   readonly to: AlertChannel;
 }
@@ -38,11 +38,11 @@ export interface Notification {
   readonly to: AlertChannel;
 }
 
-/** Tells of alerts by rules: each rule tells an alert once, again at its interval, and that it is over if it told it. */
+/** Sends notifications by rule: once for an alert, again at the rule's interval, and when a reported alert resolves. */
 export class Escalation {
   readonly #rules: readonly EscalationRule[];
   readonly #notify: (notification: Notification) => void;
-  /** By alert and rule: when it was last told. */
+  /** By alert and rule: when it was last sent. */
   readonly #notifiedNs = new Map<Alert, (Nanos | undefined)[]>();
 
   constructor(rules: readonly EscalationRule[], notify: (notification: Notification) => void) {

@@ -40,7 +40,7 @@ test.each<Case>([
     wanted: [{ side: sell, qtyLots: 30, limitTicks: 98 }],
   },
   { what: "the best price is the desk's own", held: -30, own: [[sell, ASK_TICKS]], wanted: [] },
-  { what: "nobody is there to trade with", held: 30, reference: { bidTicks: 0 }, wanted: [] },
+  { what: "there is no counterparty", held: 30, reference: { bidTicks: 0 }, wanted: [] },
   {
     what: "one side of the book is empty, and it is not the one that is needed",
     held: 30,

@@ -1,7 +1,7 @@
 import type { Nanos } from "../../core/units.ts";
 import { NS_PER_MILLISECOND, NS_PER_MINUTE, NS_PER_SECOND } from "../../core/units.ts";
 
-/** How long the parts that a desk depends on may be silent or late before somebody is told. */
+/** How long the parts that a desk depends on may be silent or late before an alert is raised. */
 export interface HealthPolicy {
   /** Without a new price of a market. */
   readonly feedAgeNsMax: Nanos;

@@ -12,7 +12,7 @@ import { isByBreaker } from "./circuit-breakers.ts";
 import { scopeText } from "./scope-text.ts";
 import { VOLATILITY_HALT } from "./volatility-halts.ts";
 
-/** Kills that are about something else than somebody's wish, by who engages them. */
+/** Alerts for automatic kills, by the source that engages them. */
 const ALERT_OF: Readonly<Record<string, AlertName>> = {
   [VOLATILITY_HALT]: "volatilityHalt",
   [FAILING_JOURNAL]: "journalFailing",
@@ -50,7 +50,7 @@ export class HealthWatch {
     this.#comparedNs = path.portfolio.listing.venues.map(() => -Infinity);
   }
 
-  /** By venue: for how long nothing was heard of its account. */
+  /** By venue: time since its last account update. */
   silenceNs(venue: number, nowNs: Nanos): Nanos {
     return nowNs - Math.max(this.#comparedNs[venue], this.#startNs ?? nowNs);
   }

@@ -35,13 +35,13 @@ test("where it could not be stopped everywhere, it is tried again while it stays
     const reason = watch.look(beatAt(0), ms, () => true);
     if (reason === undefined) continue;
     found.push(reason);
-    // The first attempt takes five seconds, the second one reaches everybody.
+    // The first attempt takes five seconds, the second one reaches every venue.
     if (found.length === 1) watch.again((ms += 5_000));
   }
   expect(found).toEqual(["process 7 hangs: no heartbeat for 2.0 s", "process 7 hangs: no heartbeat for 9.0 s"]);
 });
 
-test("one that lives, has ended or never began is left alone", () => {
+test("a desk that is alive, has ended or never started is left alone", () => {
   expect(tripsAt((ms) => beatAt(ms), true)).toEqual([]);
   expect(tripsAt(() => beatAt(0, "ended"), false)).toEqual([]);
   expect(tripsAt(() => undefined, false)).toEqual([]);

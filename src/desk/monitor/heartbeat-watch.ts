@@ -1,10 +1,10 @@
-/** A desk's last sign of life. */
+/** A desk's last heartbeat. */
 export interface Beat {
   readonly pid: number;
   readonly life: number;
   /** When it was given, by the desk's clock. */
   readonly atMs: number;
-  /** `ended`: nobody needs to worry that no more beats come. */
+  /** `ended`: no more heartbeats are expected. */
   readonly state: "trading" | "ended";
 }
 
@@ -21,7 +21,7 @@ export class HeartbeatWatch {
   #changedMs = 0;
   #lookedMs = 0;
   #hasTripped = false;
-  /** Since when it waits, after a halt that did not reach everybody. */
+  /** Start of the retry delay after a halt that did not reach every venue. */
   #triedMs = -Infinity;
 
   constructor(policy: WatchPolicy) {
@@ -29,8 +29,8 @@ export class HeartbeatWatch {
   }
 
   /**
-   * Takes a look at the heartbeat. Times are the watcher's own, so that a clock that jumps stops nobody.
-   * @param isAlive whether the process exists that wrote it
+   * Checks the heartbeat. Times are the watcher's own, so that a clock jump cannot stop a desk.
+   * @param isAlive whether the process that wrote it exists
    * @returns why the desk must be stopped
    */
   look(beat: Beat | undefined, nowMs: number, isAlive: (pid: number) => boolean): string | undefined {
@@ -59,7 +59,7 @@ export class HeartbeatWatch {
   again(nowMs: number): void {
     this.#hasTripped = false;
     this.#triedMs = nowMs;
-    // The attempt took its time, in which nobody looked.
+    // The heartbeat was not checked during the attempt.
     this.#lookedMs = nowMs;
   }
 }

@@ -63,7 +63,7 @@ test("it holds until it is released, and only for its scope", () => {
   expect(tryOf(ANN)).toBe("placed");
 });
 
-test("who releases only its own leaves what others have engaged there", () => {
+test("releasing one source's kill leaves the kills of other sources engaged", () => {
   const { life, kill, scope } = stage();
   const ann = scope("agent", "ann");
   for (const by of ["breaker", "person"]) kill.engage(ann, "halt", { by, nowNs: life.line.nowNs });
@@ -102,7 +102,7 @@ test("flatten closes every position when everything has been canceled", () => {
   life.line.runUntil(50 * NS_PER_SECOND);
   const engaged = kill.engage(scope("portfolio", "portfolio"), "flatten", engageBy(life));
   expect(kill.status(engaged).open.length).toBeGreaterThan(0);
-  // What still works may be filled, so that nobody knows how much there is to close.
+  // Working orders may still fill, so the quantity to close is unknown.
   kill.tick(life.line.nowNs);
   expect(life.path.execution.orders.working.map(({ plan }) => plan.number)).toEqual(engaged.orders);
   for (let second = 51; second < 120; second++) {

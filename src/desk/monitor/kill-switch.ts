@@ -12,19 +12,19 @@ import type { KillEntry } from "../model/entries/kill-entry.ts";
 import type { KillGrade } from "../model/kill-grade.ts";
 import { openingOrders } from "./resting-risk.ts";
 
-/** Who engages it when nothing can be written down any more. */
+/** The source of a kill when the journal cannot be written. */
 export const FAILING_JOURNAL = "journal";
 
-/** Who engages it when a venue has halted the desk's account. */
+/** The source of a kill when a venue has halted the desk's account. */
 export const HALTING_VENUE = "venue";
 
 /**
- * Who may engage it from outside of the desk: a person, whoever watches in another process, and the latch on disk, where an
- * earlier life could write nothing else.
+ * External sources of a kill: an operator, a watchdog process, and the latch on disk, left by an earlier epoch that
+ * could write nothing else.
  */
 export const OUTSIDE_HANDS = ["operator", "watcher", FAILING_JOURNAL] as const;
 
-/** Each engaged kill is on record until somebody releases it. */
+/** Each engaged kill is on record until it is released. */
 export interface Kill {
   readonly scope: Scope;
   readonly grade: KillGrade;
@@ -37,7 +37,7 @@ export interface Kill {
 /** How far a kill has come. */
 export interface KillStatus {
   readonly kill: Kill;
-  /** Orders that are known to be gone, those whose cancel is on its way, and those of which nobody knows. */
+  /** Orders known to be gone, orders with a pending cancel, and orders in an unknown state. */
   readonly gone: number;
   readonly pending: number;
   readonly unknown: readonly number[];
@@ -52,8 +52,8 @@ const STATE_OF: Readonly<Record<KillGrade, TradingState>> = {
 };
 
 /**
- * Stops trading at a scope, and does not forget it: a kill holds until it is released by name, over any number of lives
- * of the desk. Where several overlap, the strictest decides.
+ * Stops trading at a scope. A kill holds across restarts until it is released by name. Where kills overlap, the
+ * strictest applies.
  */
 export class KillSwitch implements DurableStage {
   readonly #path: OrderPath;

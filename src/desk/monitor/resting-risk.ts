@@ -60,7 +60,7 @@ function isClosedToRisk(scope: Scope, desk: RiskDesk, nowNs: Nanos): boolean {
   );
 }
 
-/** Said so that an equity which is no number counts as lost, as it does for new orders. */
+/** Written so that a NaN equity counts as lost, as it does for new orders. */
 function isReached(lost: Units, max: Units | undefined): boolean {
   return max !== undefined && !(lost < max);
 }

@@ -7,7 +7,7 @@ import { DeskEquity } from "./desk-equity.ts";
 import type { ScopeExposure, ScopeResult } from "./standings.ts";
 import { Standings } from "./standings.ts";
 
-test("every scope tells what it has earned, lost and holds", () => {
+test("every scope reports what it has earned, lost and holds", () => {
   const { desk } = riskStage();
   const portfolio = new Portfolio({ listing: desk.listing, subAccounts: desk.roster.agents.slice(1) });
   const equity = new DeskEquity({ desk, portfolio });

@@ -16,7 +16,7 @@ export interface VolatilityHaltSpec {
   readonly grade: KillGrade;
 }
 
-/** Who engages the kill switch, and releases it when the pause is over. */
+/** The source of a volatility kill, which is released when the pause ends. */
 export const VOLATILITY_HALT = "volatility halt";
 
 interface Watched {

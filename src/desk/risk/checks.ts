@@ -66,7 +66,7 @@ export const RISK_CHECKS: readonly RiskCheck[] = [
   orderRate,
 ];
 
-/** What is held against orders that rest as well, when somebody has changed a limit. */
+/** Checks that also apply to resting orders after a limit changes. */
 export const AMOUNT_CHECKS: readonly RiskCheck[] = [
   orderSize,
   orderNotional,

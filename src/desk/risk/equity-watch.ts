@@ -10,16 +10,16 @@ export interface EquityPoint {
 }
 
 /**
- * Follows the equity of every scope, by its number. The monitor tells it at each valuation. The peak is what a drawdown is
- * measured from, so it must outlive the process.
+ * Follows the equity of every scope, by its number. The monitor updates it at each valuation. The peak is what a
+ * drawdown is measured from, so it must outlive the process.
  */
 export class EquityWatch {
   readonly #equity: Float64Array;
   readonly #dayStart: Float64Array;
   readonly #peak: Float64Array;
-  /** Whether it goes on from an earlier life of the desk: nothing is opened anew then. */
+  /** Whether it was restored from an earlier epoch, in which case opening values are not reset. */
   isKept = false;
-  /** When it last had something new, in this life or an earlier one. */
+  /** Time of the last change, in this epoch or an earlier one. */
   valuedNs: Nanos = 0;
 
   constructor(scopes: number) {
@@ -51,7 +51,7 @@ export class EquityWatch {
     this.#dayStart.set(this.#equity);
   }
 
-  /** Goes on from where an earlier life ended. */
+  /** Restores the state of an earlier epoch. */
   restore(scope: number, { equity, dayStart, peak }: EquityPoint): void {
     this.isKept = true;
     this.#equity[scope] = equity;

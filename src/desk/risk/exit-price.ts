@@ -8,8 +8,8 @@ import type { RiskDesk } from "./risk-desk.ts";
 const REACH_MILLIONTHS = 50_000;
 
 /**
- * The worst price at which an agent may trade at the market: within the collars of all its scopes, and within what the venue
- * takes. @returns undefined where nobody is there to trade with
+ * The worst price at which an agent may trade at the market: within the collars of all its scopes, and within what the
+ * venue takes. @returns undefined if the opposite side is empty
  */
 export function exitTicks(desk: RiskDesk, market: number, agent: number, side: Side): Ticks | undefined {
   const reference = desk.references[market];

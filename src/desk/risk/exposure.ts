@@ -7,8 +7,8 @@ import { rowsOf } from "./scope.ts";
 const { buy: BUY } = Side;
 
 /**
- * What is held and what could become of it: positions and working orders in lots, by row (an agent, a strategy,
- * everybody) and market. An order counts as working from before it is sent until it is known to be done.
+ * Positions and working orders in lots, by row (an agent, a strategy, the whole desk) and market. An order counts as
+ * working from before it is sent until it is known to be done.
  *
  * The worst case long is every working buy filled and no sell, the worst case short the other way round: whatever the
  * market does, the position lies between them.

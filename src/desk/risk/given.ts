@@ -2,7 +2,7 @@ import type { Ticks, Units } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
 import type { DeskMarket } from "../model/listing.ts";
 
-/** Set aside beyond the price for the fee: 1 %, more than any venue takes. Whoever knows the fees takes theirs. */
+/** Reserved beyond the price for the fee: 1 %, more than any venue takes. Actual fees are used where known. */
 export const FEE_MILLIONTHS_MAX = 10_000;
 
 /** An order, in what decides what it gives. */

@@ -4,8 +4,8 @@ import { unitsOf } from "./reservations.ts";
 import type { RiskDecision, RiskEngine } from "./risk-engine.ts";
 
 /**
- * Orders that have set aside what an exit must pay with: the youngest that could open something, as many as it takes. Who is in
- * must be able to get out, whatever colleagues want with the same account.
+ * The newest opening orders whose reservations must be freed to fund an exit. An agent must be able to close its
+ * position even if other agents have reserved the account's funds.
  */
 export function ordersInTheWay(
   { desk, reservations }: RiskEngine,

@@ -8,7 +8,7 @@ import { LimitBook } from "./limit-book.ts";
 import type { LimitSetting } from "../model/limits.ts";
 import type { RiskEntry } from "../model/entries/risk-entry.ts";
 
-test("a change is on record, with who made it and what held before", () => {
+test("a change is recorded with its author and the previous value", () => {
   const { limits } = riskStage([["agent", "ann", "orderLotsMax", 5]]);
   const setting = { scope: "agent", name: "ann", limit: "orderLotsMax" };
   const change = limits.change([{ ...setting, value: 8 }], { by: "eve", atNs: 3 });
@@ -16,7 +16,7 @@ test("a change is on record, with who made it and what held before", () => {
   expect(limits.changes.map(({ version }) => version)).toEqual([1, 2]);
 });
 
-test("what has changed in the configuration between two lives counts, and is on record", () => {
+test("a configuration change between two epochs applies and is recorded", () => {
   const limit = (name: string, value: number | undefined, scope = "agent"): LimitSetting => ({
     scope,
     name,
@@ -57,7 +57,7 @@ test("a limit can be taken away", () => {
   expect(engine.decide(intentOf(), 0)).toMatchObject({ kind: "allowed", lots: 10 });
 });
 
-test("every problem is told at once, and nothing is changed", () => {
+test("every problem is reported at once, and nothing is changed", () => {
   const { limits, engine } = riskStage();
   const settings = [
     { scope: "agent", name: "ann", limit: "orderLotsMax", value: 1 },

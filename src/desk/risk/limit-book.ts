@@ -10,7 +10,7 @@ import type { Scope } from "../model/scope.ts";
 import type { ScopeKind } from "../model/scope-kind.ts";
 import type { Scopes } from "./scope.ts";
 
-/** Who sets the limits with which a life of the desk begins. */
+/** The author of the limits with which an epoch starts. */
 export const CONFIGURED = "configuration";
 
 export interface ConfiguredLimits {
@@ -69,8 +69,8 @@ export class LimitBook implements DurableStage {
   }
 
   /**
-   * What somebody has changed in the configuration since an earlier life is a change like any other, and the last word. What it
-   * says as before leaves changes that were made on top of it as they are.
+   * A limit that was edited in the configuration since the last epoch overrides runtime changes. An unedited limit
+   * leaves them in place.
    */
   takeOver(): void {
     const { settings, nowNs, write } = this.#configured;

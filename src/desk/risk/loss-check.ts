@@ -15,9 +15,9 @@ export function lossCheck(
       for (const scope of request.scopes) {
         const limit = limitOf(scope.limits);
         if (limit === undefined) continue;
-        // Nobody sees a loss on what cannot be valued.
+        // A loss cannot be detected on a position that cannot be valued.
         const found = request.unitsOfLot < Infinity ? lossIn(desk.equity, scope.number) : Infinity;
-        // Said so that an equity which is no number opens nothing either.
+        // Written so that a NaN equity also blocks new risk.
         if (!(found < limit)) return allowReducing(request, desk, { scope, limit, found });
       }
       return request.lots;

@@ -18,7 +18,7 @@ export function valueOf(lots: number, unitsOfLot: Units): Units {
   return lots === 0 ? 0 : lots * unitsOfLot;
 }
 
-/** How many lots an amount has room for; none where nobody knows what one is worth. */
+/** How many lots fit in an amount; 0 if a lot's value is unknown. */
 export function lotsWithin(units: Units, unitsOfLot: Units): Lots {
   return unitsOfLot === Infinity ? 0 : Math.floor(units / unitsOfLot);
 }

@@ -14,7 +14,7 @@ test("what closes a position already is not closed once more where nothing may b
   expect(engine.decide(intentOf(sale), 0)).toMatchObject({ reason: "reducingOnly" });
 });
 
-test("who is in gets out, though others have as many orders as there may be", () => {
+test("an agent can close its position although other agents have used up the order limit", () => {
   const { engine } = riskStage();
   engine.onFill(0, ANN, 0, Side.buy, 10);
   for (let order = 0; order < WORKING_ORDERS_MAX; order++) engine.decide(intentOf({ agent: BEN, qtyLots: 1 }), 0);

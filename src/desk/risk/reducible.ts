@@ -4,8 +4,8 @@ import type { Reach, RiskRequest } from "./request.ts";
 import { allow } from "./request.ts";
 
 /**
- * How much of an order does nothing but make its agent's position smaller, whatever becomes of the agent's other orders.
- * So much may pass where no new risk may be taken: who is in must be able to get out.
+ * The part of an order that only reduces its agent's position, whatever happens to the agent's other orders. This part
+ * may pass while new risk is blocked, so that a position can always be closed.
  */
 export function reducibleLots({ intent, market }: RiskRequest, { exposure }: RiskDesk): Lots {
   return exposure.reducible(intent.agent, market.number, intent.side);

@@ -25,7 +25,7 @@ export interface RiskRequest {
    * market pays, however little it asks for.
    */
   unitsOfLot: Units;
-  /** What the check at hand found, for whoever asks why. */
+  /** The current check's finding, which explains the decision. */
   readonly finding: Finding;
 }
 

@@ -69,7 +69,7 @@ export class Reservations {
     this.#in.ownPrices[reservation.market].add(reservation.side, reservation.terms.priceTicks);
   }
 
-  /** Leaves an order out of account, for as long as somebody looks at what is to take its place. */
+  /** Excludes an order while its replacement is checked. */
   lift(reservation: Reservation): void {
     this.#release(reservation, lotsOf(reservation), unitsOf(reservation));
     this.#in.ownPrices[reservation.market].remove(reservation.side, reservation.terms.priceTicks);

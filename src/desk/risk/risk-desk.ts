@@ -49,7 +49,7 @@ export interface RiskDeskOptions {
   readonly reportingAsset: number;
 }
 
-/** A desk that has done nothing yet. Venues count as being reconciled until somebody says otherwise. */
+/** A desk that has done nothing yet. Venues count as being reconciled until they are marked as ready. */
 export function openRiskDesk({ dayEndNs, listing, roster, reportingAsset }: RiskDeskOptions): RiskDesk {
   const scopes = new Scopes(listing, roster);
   const assets = listing.assets.assets.length;

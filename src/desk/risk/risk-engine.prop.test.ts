@@ -30,7 +30,7 @@ function limitsAt(rate: number): typeof LIMITS {
   });
 }
 
-/** An order as the model follows it: what an outsider knows who sees decisions, fills and ends. */
+/** An order in the model, built only from decisions, fills and ends. */
 interface Order {
   readonly number: number;
   readonly agent: number;
@@ -38,7 +38,7 @@ interface Order {
   readonly side: Side;
   priceTicks: number;
   leavesLots: number;
-  /** What it may have become, while nobody knows whether it was replaced. */
+  /** Its possible terms while the outcome of a replace is unknown. */
   instead: { readonly priceTicks: number; leavesLots: number } | undefined;
 }
 
@@ -92,7 +92,7 @@ const step = fc.oneof(
     arbitrary: fc.record({
       kind: fc.constant("replace" as const),
       which: fc.nat(),
-      // At times of somebody else's order.
+      // Sometimes another agent's order.
       agent: fc.oneof({ weight: 5, arbitrary: fc.constant(undefined) }, { weight: 1, arbitrary: fc.constant(3) }),
       qtyLots: fc.oneof({ weight: 9, arbitrary: fc.integer({ min: 1, max: 60 }) }, { weight: 1, arbitrary: weird }),
       limitTicks: fc.oneof(

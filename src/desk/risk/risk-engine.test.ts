@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { TimeInForce } from "../../model/order-flags.ts";
 import { intentOf, riskStage } from "../../testing/desk/risk-stage.ts";
 
-test("a denial tells the limit, where it is set, and what was found", () => {
+test("a denial reports the limit, where it is set, and what was found", () => {
   const { engine } = riskStage([["strategy", "makers", "orderLotsMax", 7]]);
   const decision = engine.decide(intentOf({ timeInForce: TimeInForce.FOK }), 0);
   expect(decision.finding).toMatchObject({ limit: 7, found: 10, scope: { kind: "strategy", name: "makers" } });
@@ -11,7 +11,7 @@ test("a denial tells the limit, where it is set, and what was found", () => {
   expect(nonsense.finding).toEqual({ scope: undefined, limit: 0, found: 0 });
 });
 
-test("a smaller order tells which check made it smaller", () => {
+test("a reduced order names the check that reduced it", () => {
   const { engine } = riskStage([["agent", "ann", "positionLotsMax", 3]]);
   expect(engine.decide(intentOf(), 0)).toMatchObject({ kind: "allowed", lots: 3, clampedBy: "position" });
 });
@@ -23,7 +23,7 @@ test("an intent is decided once", () => {
   expect(engine.decide(intent, 0)).toMatchObject({ kind: "denied", reason: "duplicateIntent" });
 });
 
-test("numbers of orders go on where the desk's last life ended", () => {
+test("order numbers continue from the previous epoch", () => {
   const { engine } = riskStage();
   expect(engine.decide(intentOf(), 0)).toMatchObject({ order: 1 });
   expect(engine.decide(intentOf(), 0)).toMatchObject({ order: 2 });

@@ -32,7 +32,7 @@ export type RiskDecision =
     }
   | { readonly kind: "denied"; readonly reason: DeniedReason; readonly finding: Readonly<Finding> };
 
-/** An order that an earlier life of the desk has let through. */
+/** An order that was approved in an earlier epoch. */
 export interface EarlierOrder {
   readonly number: number;
   readonly agent: number;
@@ -60,7 +60,7 @@ export class RiskEngine {
   #clampedBy: DeniedReason | undefined;
   #nextOrder: number;
 
-  /** @param nextOrder the number of the next order: numbers of earlier lives of the desk are not used again */
+  /** @param nextOrder the number of the next order: numbers of earlier epochs are not reused */
   constructor(
     desk: RiskDesk,
     { checks = RISK_CHECKS, nextOrder = 1 }: { checks?: readonly RiskCheck[]; nextOrder?: number } = {},
@@ -99,7 +99,7 @@ export class RiskEngine {
       if (intent.isExit === true && check.sparesExits === true) continue;
       // Once more after each cut, because a check looks no further than the first limit that it meets.
       for (let lots = check.lotsAllowed(request, this.desk); lots !== request.lots;) {
-        // Said so that what is no number is denied too.
+        // Written so that NaN is denied too.
         const isEnough = lots >= market.listed.instrument.qtyLotsMin && !isAllOrNothing(intent);
         if (!isEnough) return check.reason;
         request.lots = lots;
@@ -111,10 +111,7 @@ export class RiskEngine {
     return isMore && this.reservations.isFull ? "tooManyWorking" : undefined;
   }
 
-  /**
-   * Working orders that would not be let through any more, since somebody has changed a limit: of those that are too many
-   * together, the youngest.
-   */
+  /** Working orders that violate a changed limit. Where several exceed it together, the newest are chosen. */
   ordersBeyondLimits(nowNs: Nanos): readonly number[] {
     const { reservations } = this;
     const { all } = reservations;
@@ -201,7 +198,7 @@ export class RiskEngine {
     return isOwn && replaced.instead === undefined && limitTicks !== undefined ? replaced : undefined;
   }
 
-  /** Sets aside again what an order of an earlier life may still cost. */
+  /** Restores the reservation of an order from an earlier epoch. */
   resume(order: EarlierOrder): void {
     this.#nextOrder = Math.max(this.#nextOrder, order.number + 1);
     this.#remember(order.agent, order.intent);
@@ -219,7 +216,7 @@ export class RiskEngine {
     lastIntents[agent] = Math.max(lastIntents[agent], number);
   }
 
-  /** Sets aside what the order that an earlier life has begun to replace may have become. */
+  /** Restores the reservation of a replace that was pending in an earlier epoch. */
   resumeReplace(order: number, { priceTicks, leavesLots }: Pick<EarlierOrder, "priceTicks" | "leavesLots">): void {
     const replaced = this.reservations.find(order);
     if (replaced !== undefined) this.#widen(replaced, priceTicks, leavesLots);
@@ -266,7 +263,7 @@ export class RiskEngine {
     request.scopes = desk.scopes.of(intent.market, intent.agent);
     request.reference = desk.references[intent.market];
     request.lots = intent.qtyLots;
-    // 0 where nobody is there to trade with at the market.
+    // 0 for a market order if the opposite side is empty.
     request.priceTicks = intent.limitTicks ?? takingTicks(desk, intent) ?? 0;
     const dearest = dearestTicks(request.reference, intent.side, request.priceTicks);
     request.unitsOfLot = desk.valuation.unitsOfLot(request.market, dearest);
@@ -283,7 +280,7 @@ function isAllOrNothing({ timeInForce, reduceOnly, isExit }: Intent): boolean {
   return timeInForce === TimeInForce.FOK && reduceOnly !== true && isExit !== true;
 }
 
-/** Whether a request only takes lots away from an order that stands as it is otherwise: nobody can be against that. */
+/** Whether a request only reduces an order's quantity, which is always allowed. */
 function isPartOf({ intent, market }: RiskRequest, replaced: Reservation | undefined): boolean {
   if (replaced === undefined || intent.limitTicks !== replaced.terms.priceTicks) return false;
   const { qtyLots } = intent;

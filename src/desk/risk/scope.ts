@@ -66,7 +66,7 @@ export class Scopes {
   }
 }
 
-/** Rows of `Exposure`: the agents', then the strategies', then everybody's. */
+/** Rows of `Exposure`: the agents', then the strategies', then the desk's. */
 export function rowsOf(roster: Roster): {
   readonly count: number;
   readonly everybody: number;

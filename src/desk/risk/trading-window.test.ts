@@ -35,7 +35,7 @@ test.each([
 });
 
 test.each<[string, (readonly [ScopeKind, string, LimitName, number])[], string | undefined]>([
-  ["nobody says otherwise", [], "15:59"],
+  ["no window is set", [], "15:59"],
   ["all may hold", [["portfolio", "portfolio", "mayHold", 1]], undefined],
   [
     "all may hold but the strategy",

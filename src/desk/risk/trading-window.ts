@@ -7,8 +7,8 @@ import type { Scope } from "../model/scope.ts";
 export const CLOSE_AHEAD_NS: Nanos = NS_PER_MINUTE;
 
 /**
- * How long a scope's window stays open: 0 while it is closed, Infinity where there is none. It opens and closes every day,
- * at midnight where nobody says when, and may last over midnight. Where both times are the same it lasts for the whole day.
+ * How long a scope's window stays open: 0 while it is closed, Infinity where there is none. It opens and closes every
+ * day, at midnight by default, and may last over midnight. Where both times are the same it lasts for the whole day.
  */
 export function openForNs({ limits }: Scope, { dayEndNs }: RiskDesk, nowNs: Nanos): Nanos {
   const { windowOpens, windowCloses } = limits;

@@ -20,7 +20,7 @@ test.each(["grossExposure", "netExposure"] as const)(
 );
 
 test.each(["orderNotionalMax", "tradeRiskMax", "grossExposureMax"] as const)(
-  "%s: a sale that asks for next to nothing is worth what the market pays, or asks where nobody pays",
+  "%s: a sale with a very low limit is valued at the bid, or at the ask if there is no bid",
   (limit) => {
     // A lot at 100 ticks is worth 500.
     const { desk, engine } = riskStage([["agent", "ann", limit, 3_030]]);

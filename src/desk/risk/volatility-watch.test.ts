@@ -22,12 +22,12 @@ test("a market that moves by 0.1 % a second moves by the root of 60 times as muc
   expect(volatilityAfter(600, 0)).toBe(0);
 });
 
-test("nothing is said of a market that is hardly known", () => {
+test("there is no estimate for a market with too little history", () => {
   expect(volatilityAfter(25, 0.001)).toBeUndefined();
   expect(volatilityAfter(35, 0.001)).toBeGreaterThan(0);
 });
 
-test("a market of which nothing is heard does not become calm", () => {
+test("a market without data does not count as calm", () => {
   const reference = { ...unknownReference(), bidTicks: 999, askTicks: 1_001 };
   const watch = new VolatilityWatch([reference]);
   for (let second = 0; second < 600; second++) {

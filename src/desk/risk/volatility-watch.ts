@@ -7,7 +7,7 @@ import { midHalfTicks } from "../model/reference.ts";
 
 /** After so long a return counts for 1 / e of a new one. */
 const MEMORY_NS: Nanos = 5 * NS_PER_MINUTE;
-/** With less than this to go by nothing is said. */
+/** The minimum history for an estimate. */
 const KNOWN_NS: Nanos = 30 * NS_PER_SECOND;
 
 interface Watched {

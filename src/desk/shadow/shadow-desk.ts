@@ -33,13 +33,13 @@ export interface ShadowDeskDependencies {
 }
 
 /**
- * Where strategies in shadow trade: the same stages as for real orders, from the risk checks to the profit, with money
- * that is nobody's and venues that are not there. Nothing of it is in the journal.
+ * Runs shadow strategies: the same stages as for real orders, from the risk checks to the profit, with virtual money
+ * and venues. Nothing of it is in the journal.
  */
 export class ShadowDesk implements DeskObserver {
   readonly path: OrderPath;
   readonly equity: DeskEquity;
-  /** Who hears of shadow orders. */
+  /** Observers of shadow orders. */
   readonly observers = new DeskObservers();
   readonly #venues: readonly ShadowVenue[];
   readonly #windowEnd: WindowEnd;

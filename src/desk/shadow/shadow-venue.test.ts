@@ -73,7 +73,7 @@ test("a taker gets what the best price shows, each lot once, and the rest waits 
   expect(told).toEqual(["accepted", "taker 4 at 102", "accepted", "canceled"]);
   // A part of a unit costs a whole one.
   expect(fees).toEqual([1]);
-  // Quotes that tell of the other side, or of fewer lots, bring nothing new to take.
+  // Quotes that change the other side, or show fewer lots, add no liquidity.
   quote(101, 3, 102, 4);
   quote(101, 3, 102, 2);
   expect(told).toHaveLength(4);
@@ -108,7 +108,7 @@ test("an order behind others is filled when they are, and not before", () => {
   expect(told).toEqual(["accepted"]);
   trade(100, 3, Side.sell);
   expect(told.at(-1)).toBe("maker 2 at 100");
-  // Takers who buy do not meet it, and what is sold below it has met it before.
+  // Aggressive buys do not match it; a sale below its price would have matched it first.
   trade(100, 9, Side.buy);
   expect(told).toHaveLength(2);
   trade(99, 1, Side.sell);
@@ -120,7 +120,7 @@ test("an order behind others is filled when they are, and not before", () => {
   expect(told.slice(-2)).toEqual(["canceled", "cancelRejected"]);
 });
 
-test("those before it who cancel let it advance, and a better price has nobody before it", () => {
+test("cancels ahead of an order advance it, and an order that improves the price is first in the queue", () => {
   submit({ limitTicks: 100, qtyLots: 5 });
   quote(100, 1, 102, 4);
   trade(100, 3, Side.sell);
@@ -130,7 +130,7 @@ test("those before it who cancel let it advance, and a better price has nobody b
   expect(told.at(-1)).toBe("maker 1 at 101");
 });
 
-test("behind the best price nobody knows who is before it until it is the best", () => {
+test("an order's queue position is unknown until its price is the best", () => {
   submit({ limitTicks: 99, qtyLots: 5 });
   trade(99, 50, Side.sell);
   expect(told).toEqual(["accepted"]);

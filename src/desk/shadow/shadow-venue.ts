@@ -27,7 +27,7 @@ export interface ShadowVenueDependencies {
   readonly holdings: () => Pick<VenueAccount, "positions" | "balances">;
 }
 
-/** Best prices as they were last told, and what was taken of them here since; 0 where nothing is known. */
+/** The last reported best prices, and the quantity taken from them here since; 0 if unknown. */
 interface Touch {
   bidTicks: Ticks;
   askTicks: Ticks;
@@ -47,7 +47,7 @@ interface RestingOrder {
   leavesLots: Lots;
   /** Of the last replace that has changed it; 0 before that. */
   readonly revision: number;
-  /** What must trade at its price before it does: Infinity while the price is behind the best, and nobody knows. */
+  /** Lots ahead of it in the queue; Infinity (unknown) while its price is behind the best. */
   aheadLots: number;
 }
 
@@ -60,10 +60,10 @@ export class ShadowVenue implements VenuePort {
   readonly #dependencies: ShadowVenueDependencies;
   /** By client order id, oldest first. */
   readonly #resting = new Map<string, RestingOrder>();
-  /** By market: what its feed tells of the best prices, and what is left of them. */
+  /** By market: the feed's best prices, and the quantity left at them. */
   readonly #feeds: readonly MarketTouch[];
   readonly #touches: readonly Touch[];
-  /** Fills that no account has told of yet. */
+  /** Fills not yet included in an account snapshot. */
   #fills: VenueFill[] = [];
   #lastFill = 0;
 
@@ -96,7 +96,7 @@ export class ShadowVenue implements VenuePort {
     this.#arrive(() => {
       const resting = this.#resting.get(clientOrderId);
       const filledLots = resting === undefined ? 0 : resting.order.qtyLots - resting.leavesLots;
-      // It has told of all that was done, in order, so what does not rest was never here.
+      // Every finished order was reported in sequence, so an order that is not resting never arrived.
       const status = resting === undefined ? "notFound" : "working";
       this.#report({ kind: "status", query, clientOrderId, status, filledLots, revision: resting?.revision ?? 0 });
     });
@@ -215,7 +215,7 @@ export class ShadowVenue implements VenuePort {
     return [...this.#resting.values()].filter(({ order }) => order.market === market);
   }
 
-  /** Nobody can stand behind more than its price shows. */
+  /** The queue ahead cannot exceed the displayed quantity. */
   #lookAtQueue(resting: RestingOrder): void {
     const { bidTicks, askTicks, bidLots, askLots } = this.#touches[resting.order.market];
     const isBuy = resting.order.side === Side.buy;

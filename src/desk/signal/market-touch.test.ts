@@ -20,7 +20,7 @@ function change(sequence: number, side: Side, priceTicks: number, lots: number):
   return { ...HEAD, kind: "bookDelta", sequence, updates: [{ side, priceTicks, lots }] };
 }
 
-test("a book's best levels are quotes, told when they change", () => {
+test("a book's best levels are quotes, reported when they change", () => {
   const touch = new MarketTouch(0);
   const quoted = { kind: "quote", bidTicks: 100, bidLots: 3, askTicks: 102, askLots: 4, sequence: 5, receiveNs: 2 };
   expect(touch.quoteOf(SNAPSHOT)).toMatchObject(quoted);

@@ -3,10 +3,7 @@ import { Side } from "../../model/side.ts";
 import { LevelBook } from "../ingest/level-book.ts";
 import type { LevelUpdate, MarketEvent, PriceLevel, QuoteEvent } from "../model/market-event.ts";
 
-/**
- * The best prices of one market, whatever its feed tells: quotes as they come, or else the best levels of its book. Where
- * there are both, quotes are the ones to go by.
- */
+/** The best prices of one market, from quotes if the feed has them, or else from the top of its book. */
 export class MarketTouch {
   #hasQuotes = false;
   readonly #book = new LevelBook();

@@ -15,7 +15,7 @@ export interface Signal {
   readonly name: string;
   readonly venue: string;
   readonly symbol: string;
-  /** Who made it. */
+  /** The publisher. */
   readonly from: string;
   readonly side: SideName;
   /** How much would be worth trading, and the worst price at which it still is; undefined where it does not say. */

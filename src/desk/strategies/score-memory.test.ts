@@ -16,7 +16,7 @@ const BAD: StrategyScore = {
   valueAtMid: 0,
 };
 
-test("a later life judges a strategy by what was since it was last enabled, as this one does", () => {
+test("a strategy's score since it was last enabled survives a restart", () => {
   const scores = new StrategyScores(ROSTER);
   const orders = { find: () => undefined, of: () => undefined };
   const memory = new ScoreMemory({ scores, roster: ROSTER, orders });

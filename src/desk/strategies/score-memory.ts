@@ -12,9 +12,8 @@ export interface ScoreMemoryOptions {
 }
 
 /**
- * Keeps the scores of strategies over lives of the desk, so that a crash gives nobody a fresh chance. It writes nothing of
- * its own: orders and fills are in the journal, and are counted again. It must hear of an order's end before those who
- * forget the order then.
+ * Keeps strategy scores across restarts, so that a crash does not reset them. It writes no entries: it recounts the
+ * journal's orders and fills. It must receive an order's end before the stages that then discard the order.
  */
 export class ScoreMemory implements DurableStage {
   readonly #options: ScoreMemoryOptions;

@@ -30,7 +30,7 @@ export interface StrategiesDependencies {
   readonly roster: Roster;
   /** By strategy. */
   readonly settings: readonly StrategySetting[];
-  /** The way of real orders, and who hears of them. */
+  /** The path of real orders, and their observers. */
   readonly real: OrderPath;
   readonly observers: DeskObservers;
   readonly openShadow: () => ShadowDesk;
@@ -89,7 +89,7 @@ export class Strategies {
     observers.add(this.#real);
   }
 
-  /** Opens the shadow desk if a strategy needs it. Called when what earlier lives have switched is known. */
+  /** Opens the shadow desk if a strategy needs it. Called after the switches of earlier epochs are restored. */
   start(): void {
     if (this.#dependencies.roster.strategies.some((_, strategy) => this.switches.stateOf(strategy) === "shadow"))
       this.#openShadow();
@@ -120,7 +120,7 @@ export class Strategies {
     return shadow?.execution.orders.find(order) === undefined ? this.#dependencies.real : shadow;
   }
 
-  /** Throws a strategy's switch because somebody wants it. */
+  /** Switches a strategy on request. */
   switch(strategy: number, to: StrategyState, by: string): void {
     if (this.switches.stateOf(strategy) !== to)
       this.#switch(strategy, to, { by, reason: "requested", limit: 0, found: 0 });
@@ -202,7 +202,7 @@ export class Strategies {
   }
 
   #stateOf(agent: number): StrategyState {
-    // Intents may name anybody; the risk stage says what it thinks of that.
+    // An intent may name an unknown agent; the risk stage denies it.
     const strategy = this.#dependencies.roster.strategyOf[agent] ?? -1;
     return agent === HOUSE || strategy < 0 ? "enabled" : this.switches.stateOf(strategy);
   }

@@ -16,7 +16,7 @@ const NOTHING: StrategyScore = {
   valueAtMid: 0,
 };
 
-/** Shares in millionths; undefined while there is nothing to tell them from. */
+/** Shares in millionths; undefined while there is no data. */
 export function fillRateMillionths({ orderedLots, filledLots }: StrategyScore): number | undefined {
   return orderedLots === 0 ? undefined : (filledLots / orderedLots) * 1e6;
 }

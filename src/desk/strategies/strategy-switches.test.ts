@@ -13,7 +13,7 @@ function open(entries: DeskEntry[]): StrategySwitches {
   return new StrategySwitches(ROSTER, ["enabled", "enabled"], (entry) => entries.push(entry));
 }
 
-test("a later life of the desk goes on with what was switched, from the journal or from a checkpoint", () => {
+test("switches are restored from the journal or from a checkpoint", () => {
   const journal: DeskEntry[] = [];
   const first = open(journal);
   const change = { by: "criteria", reason: "loss", limit: 70, found: 80, atNs: 5, profitUnits: -80 } as const;

@@ -6,7 +6,7 @@ import type { Roster } from "../model/roster.ts";
 import type { StrategyEntry } from "../model/entries/strategy-entry.ts";
 import type { StrategyState } from "../model/strategy-state.ts";
 
-/** Whether each strategy trades, over any number of lives of the desk. */
+/** Whether each strategy trades; kept across restarts. */
 export class StrategySwitches implements DurableStage {
   readonly #roster: Roster;
   readonly #write: (entry: StrategyEntry) => number;
@@ -16,7 +16,7 @@ export class StrategySwitches implements DurableStage {
   /** By strategy: what it had earned when it was last enabled. */
   readonly #startUnits: Units[];
 
-  /** @param initial by strategy, where nobody has switched it yet. @param write appends to the journal */
+  /** @param initial by strategy, until it is first switched. @param write appends to the journal */
   constructor(roster: Roster, initial: readonly StrategyState[], write: (entry: StrategyEntry) => number) {
     this.#roster = roster;
     this.#states = [...initial];

@@ -1,6 +1,6 @@
 import { lossCheck } from "../loss-check.ts";
 
-/** Who has lost as much as a day may cost opens nothing more today. */
+/** A scope at its daily loss limit adds no more risk that day. */
 export const dailyLoss = lossCheck(
   "dailyLoss",
   ({ dailyLossMax }) => dailyLossMax,

@@ -1,6 +1,6 @@
 import { lossCheck } from "../loss-check.ts";
 
-/** Who has lost too much of the most that there ever was opens nothing more. */
+/** A scope at its drawdown limit adds no more risk. */
 export const drawdown = lossCheck(
   "drawdown",
   ({ drawdownMax }) => drawdownMax,

@@ -27,7 +27,7 @@ function netWorst({ intent }: RiskRequest, desk: RiskDesk, { row, markets }: Sco
   let net = 0;
   for (const market of markets) {
     const units = valueOf(desk.exposure.worst(row, market, intent.side), lotValue(desk, market));
-    // What holds against it counts for nothing where nobody knows what it is worth.
+    // An offsetting position of unknown value does not count.
     if (units !== -Infinity) net += units;
   }
   return net;

@@ -2,8 +2,8 @@ import { allowReducing } from "../reducible.ts";
 import type { RiskCheck } from "../request.ts";
 
 /**
- * Markets in which a scope holds something or may come to. Where there are more than allowed, since somebody has changed the
- * limit, none of them gets more.
+ * Limits the markets in which a scope has positions or orders. If a lowered limit is already exceeded, no position may
+ * grow.
  */
 export const positionCount: RiskCheck = {
   reason: "positionCount",

@@ -3,8 +3,8 @@ import type { RiskCheck } from "../request.ts";
 import { allow } from "../request.ts";
 
 /**
- * While it is not certain what stands at a venue, nothing is added to it, and nothing taken for certain. Where money alone
- * does not add up, positions are known, and who is in must be able to get out.
+ * Adds no risk at a venue whose state is uncertain. If only balances disagree, positions are known and may still be
+ * closed.
  */
 export const reconciling: RiskCheck = {
   reason: "reconciling",

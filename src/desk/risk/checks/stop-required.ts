@@ -2,7 +2,7 @@ import { Side } from "../../../model/side.ts";
 import { allowReducing } from "../reducible.ts";
 import type { RiskCheck } from "../request.ts";
 
-/** Who opens a position must say where it ends: below the price of a purchase, above that of a sale. */
+/** An entry needs a stop: below the price of a purchase, above that of a sale. */
 export const stopRequired: RiskCheck = {
   reason: "stopRequired",
   lotsAllowed(request, desk) {

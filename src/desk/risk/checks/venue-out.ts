@@ -2,8 +2,8 @@ import { allowReducing } from "../reducible.ts";
 import type { RiskCheck } from "../request.ts";
 
 /**
- * An order that names a venue goes nowhere else. While that one has left the route it would wait for a session, be refused
- * once more or be of unknown fate, too: whoever wants it hears so at once.
+ * An order that names a venue cannot be rerouted. While that venue is out of the route, deny it at once: it would only
+ * wait for a session, be refused, or end in an unknown state.
  */
 export const venueOut: RiskCheck = {
   reason: "venueOut",

@@ -37,7 +37,7 @@ test("one lot more would be too many, and never is what is at risk more than the
   );
 });
 
-test("who has more buys no less, and who risks more a lot no more", () => {
+test("size never falls with more equity, and never rises with more risk per lot", () => {
   fc.assert(
     fc.property(size, facts, fc.integer({ min: 0, max: 1e9 }), (wanted, known, more) => {
       const lots = lotsOf(wanted, known);

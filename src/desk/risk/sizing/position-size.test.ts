@@ -13,7 +13,7 @@ describe("the size of an order", () => {
     // 0.0005 a minute is 0.018974 a day, and 0.94868 of a lot: 1,000 of it are 1,054 lots.
     ["one percent a day", { kind: "volatilityTarget", dailyVolatility: 0.01 }, {}, 1_054],
     [
-      "a volatility that nobody knows",
+      "an unknown volatility",
       { kind: "volatilityTarget", dailyVolatility: 0.01 },
       { volatilityMillionths: 0 },
       0,
@@ -27,7 +27,7 @@ describe("the size of an order", () => {
   ])("%s", (_, size, facts, lots) => expect(lotsOf(size, { ...FACTS, ...facts })).toBe(lots));
 });
 
-test("Kelly's fraction makes wealth grow fastest: nobody who bets another one does better", () => {
+test("Kelly's fraction makes wealth grow fastest: no other fraction does better", () => {
   const growth = (winProbability: number, payoff: number, fraction: number): number =>
     winProbability * Math.log(1 + payoff * fraction) + (1 - winProbability) * Math.log(1 - fraction);
   for (const winProbability of [0.2, 0.5, 0.55, 0.8]) {

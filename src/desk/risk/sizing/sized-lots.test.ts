@@ -11,7 +11,7 @@ test("a size is reckoned from the desk's equity, and never more than the instrum
   desk.equity.open(desk.scopes.portfolio.number, 1_000 * 100 * tickLotUnits);
   expect(sizedLots(desk, { kind: "fixedFraction", fraction: 0.1 }, order)).toBe(100);
   expect(sizedLots(desk, { kind: "fixedFraction", fraction: 0.1 }, { ...order, stopTicks: 80 })).toBe(500);
-  // Whoever asks for next to nothing gets the bid of 99, and sells no hundred times as much.
+  // A sale with a very low limit is sized at the bid of 99, not a hundred times larger.
   const cheap = { ...order, side: Side.sell, priceTicks: 1 };
   expect(sizedLots(desk, { kind: "fixedFraction", fraction: 0.1 }, cheap)).toBe(101);
   desk.equity.open(desk.scopes.portfolio.number, 1e15);

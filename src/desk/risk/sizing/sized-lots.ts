@@ -8,7 +8,7 @@ import { lotsOf } from "./position-size.ts";
 export interface SizingRequest {
   readonly market: number;
   readonly side: Side;
-  /** Where it is expected to trade; 0 where nobody knows. */
+  /** The expected execution price; 0 if unknown. */
   readonly priceTicks: Ticks;
   readonly stopTicks: Ticks | undefined;
 }

@@ -27,7 +27,7 @@ interface FeatureKind {
   readonly reads: "quotes" | "trades" | "statistics";
   readonly unit: "ticks" | "lots" | "share" | "log" | "0-100";
   readonly meaning: string;
-  /** The parameters that it takes, and what they are where nothing is said. */
+  /** Its parameters, with their defaults. */
   readonly takes: Partial<FeatureParameters>;
   readonly create: (parameters: FeatureParameters) => Feature;
 }

@@ -3,7 +3,7 @@ import type { FeatureKindName, FeatureParameters } from "./feature-kinds.ts";
 import { FEATURE_KINDS } from "./feature-kinds.ts";
 import { QUIET_STEPS_MAX } from "./steps.ts";
 
-/** A feature as somebody asks for it; what is left out is as its kind has it. */
+/** A requested feature; omitted parameters take the defaults of its kind. */
 export interface FeatureDeclaration extends Partial<FeatureParameters> {
   readonly name: string;
   readonly kind: FeatureKindName;

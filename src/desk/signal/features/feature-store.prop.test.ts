@@ -87,7 +87,7 @@ function valuesAt(store: FeatureStore, nowNs: number): Record<string, number> {
   return Object.fromEntries(FEATURES.map(({ name }, place) => [name, store.valueAt(0, place, nowNs)]));
 }
 
-test("a value is what the history up to then makes it, cut off there, whoever looked before", () => {
+test("a value depends only on the history up to its time, not on earlier reads", () => {
   fc.assert(
     fc.property(happenings, (all) => {
       const { events, looks } = historyOf(all);

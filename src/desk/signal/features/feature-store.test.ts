@@ -49,7 +49,7 @@ test.each(WINDOWED)("%s says nothing after a restart until its window is full ag
   store.declare({ name: kind, kind });
   const length = FEATURE_KINDS[kind].takes.length ?? 0;
   const known: number[] = [];
-  // The desk begins in the midst of a second, and hears a quote and a trade in each.
+  // The desk begins in the middle of a second, and receives a quote and a trade in each.
   for (let second = 0; second < 2 * length; second++) {
     const nowNs = (1_000.4 + second) * NS_PER_SECOND;
     const head = { market: 0, sequence: second, eventNs: nowNs, receiveNs: nowNs };
@@ -62,8 +62,8 @@ test.each(WINDOWED)("%s says nothing after a restart until its window is full ag
   expect(known.length).toBeGreaterThan(length / 2);
 });
 
-test.each(WINDOWED)("%s goes on after an outage from where it was, whoever looked meanwhile", (kind) => {
-  /** A quote and a trade each second, and between the 75th and the next a time in which nothing can be heard. */
+test.each(WINDOWED)("%s resumes after an outage, whether or not it was read meanwhile", (kind) => {
+  /** A quote and a trade each second, and between the 75th and the next an outage. */
   const valueAfter = (outageSeconds: number, looks: number): number => {
     const store = new FeatureStore(1);
     store.declare({ name: kind, kind });

@@ -11,9 +11,8 @@ import { MarketFeatures } from "./market-features.ts";
 export const FEATURES_MAX = 256;
 
 /**
- * The features of a desk, computed in every market from what the desk hears of it, when it hears of it. What is read at a
- * time depends on nothing that came later, on no other reading, and on whether the market lives or is made again: so a
- * model is trained on exactly what its agent will see.
+ * A desk's features, computed per market from events as they are received. A value does not depend on later events, on
+ * other reads, or on whether the run is live or replayed, so a model is trained on exactly what its agent will see.
  */
 export class FeatureStore {
   readonly #specs: FeatureSpec[] = [];
@@ -57,12 +56,12 @@ export class FeatureStore {
     for (const market of this.#markets) market.add(FEATURE_KINDS[spec.kind], spec.parameters);
   }
 
-  /** @returns its place; undefined where nobody has declared it */
+  /** @returns its index; undefined if it was not declared */
   find(name: string): number | undefined {
     return this.#places.get(name);
   }
 
-  /** Takes in what the desk has heard at that time, which never goes back. */
+  /** Applies an event received at `nowNs`, which never decreases. */
   onMarketEvent(event: MarketEvent, nowNs: Nanos): void {
     const features = this.#markets[event.market];
     switch (event.kind) {

@@ -9,8 +9,7 @@ export interface Bar {
 }
 
 /**
- * One feature of one market, as a state machine. It is told of what happens in the order in which the desk hears of it,
- * and knows nothing else: so its value can hold nothing that came later.
+ * One feature of one market, as a state machine. Its only input is events in order of receipt, so it cannot look ahead.
  */
 export interface Feature {
   /** NaN while too little is known. */

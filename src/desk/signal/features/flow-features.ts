@@ -72,7 +72,7 @@ export class TradeFlow implements Feature {
   }
 }
 
-/** Volume-weighted average price of everybody's trades. */
+/** Volume-weighted average price of all trades. */
 export class Vwap implements Feature {
   readonly #notional: WindowSum;
   readonly #traded: WindowSum;

@@ -2,8 +2,8 @@ import type { Bar, Feature } from "./feature.ts";
 import { ExponentialAverage, WilderAverage } from "./moving-average.ts";
 
 /**
- * Relative strength index (Wilder 1978) of the bars' closes: 100 where they only rose, 0 where they only fell. Books differ on
- * closes that never moved; 50 lets nobody take a quiet market for one that was bought too much.
+ * Relative strength index (Wilder 1978) of the bars' closes: 100 where they only rose, 0 where they only fell.
+ * Textbooks differ on closes that never moved; 50 keeps a quiet market from looking overbought.
  */
 export class Rsi implements Feature {
   readonly #gains: WilderAverage;

@@ -1,7 +1,7 @@
 import type { MarketEvent } from "../../model/market-event.ts";
 import type { Feature } from "./feature.ts";
 
-/** The last thing that the venue has said of an instrument beside its book. */
+/** The latest value of a statistic that the venue publishes for an instrument. */
 export class StatisticsFeature implements Feature {
   value = Number.NaN;
   readonly #read: (event: MarketEvent) => number | undefined;

@@ -9,8 +9,8 @@ import type { Bar, Feature } from "./feature.ts";
 export const QUIET_STEPS_MAX = 1_000;
 
 /**
- * Cuts a market's time into steps of equal length, from the run's start on, for the features that need them. A step ends
- * when somebody looks after its end, or something happens then: which of them it is makes no difference to any feature.
+ * Cuts a market's time into steps of equal length, from the run's start on, for the features that need them. A step is
+ * closed by the first read or event after its end; features are the same either way.
  */
 export class Steps {
   readonly stepNs: Nanos;

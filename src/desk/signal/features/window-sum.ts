@@ -5,7 +5,7 @@ export class WindowSum {
   readonly #ended: LastValues;
   #endedSum = 0;
   #atHand = 0;
-  /** Steps that must end before the window has seen everything. The first may have begun before anybody looked. */
+  /** Steps that must end before the window has seen everything. The first may have begun before observation did. */
   #missing: number;
 
   constructor(length: number) {

@@ -26,7 +26,7 @@ export class LocalSignalPool implements SignalPool {
   /** Signals that had to make room before they had expired. */
   dropped = 0;
   readonly #host: SignalPoolHost;
-  /** By who said what of which market; what was said last comes last. */
+  /** Keyed by publisher, name and market; the latest signal comes last. */
   readonly #signals = new Map<string, Signal>();
   readonly #subscriptions = new Set<Subscription>();
   #lastNs = -1;

@@ -39,7 +39,7 @@ export function describeSignalPool(name: string, open: () => SignalPoolStage): v
       heard = [];
     });
 
-    test("tells followers of the whole signal, once, and never from within the call", () => {
+    test("sends subscribers the whole signal, once, and never from within the call", () => {
       stage.pool.subscribe({}, hear);
       stage.pool.publish(SIGNAL);
       expect(heard).toEqual([]);
@@ -62,7 +62,7 @@ export function describeSignalPool(name: string, open: () => SignalPoolStage): v
       expect(stage.pool.active(filter)).toHaveLength(count);
     });
 
-    test("keeps what each agent said last, the oldest first", () => {
+    test("keeps each agent's latest signal, oldest first", () => {
       const other = { ...SIGNAL, from: "ben" };
       const changed = { ...SIGNAL, side: "sell" } as const;
       for (const signal of [SIGNAL, other, changed]) stage.pool.publish(signal);
@@ -79,7 +79,7 @@ export function describeSignalPool(name: string, open: () => SignalPoolStage): v
       expect(stage.pool.active({})).toEqual([]);
     });
 
-    test("tells nobody of a signal that expired on its way", () => {
+    test("does not deliver a signal that expired in transit", () => {
       stage.pool.subscribe({}, hear);
       stage.pool.publish(SIGNAL);
       stage.nowNs = 101;
@@ -87,7 +87,7 @@ export function describeSignalPool(name: string, open: () => SignalPoolStage): v
       expect(heard).toEqual([]);
     });
 
-    test("tells those no more who have ended their subscription", () => {
+    test("delivers nothing after a subscription ends", () => {
       const end = stage.pool.subscribe({}, hear);
       stage.pool.publish(SIGNAL);
       end();

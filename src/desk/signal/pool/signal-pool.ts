@@ -1,6 +1,6 @@
 import type { Signal } from "../signal.ts";
 
-/** Which signals somebody wants; what is left out may be anything. */
+/** Selects signals; an omitted field matches anything. */
 export interface SignalFilter {
   readonly name?: string | undefined;
   readonly venue?: string | undefined;
@@ -12,9 +12,9 @@ export interface SignalFilter {
  * name of the same market. Every implementation passes `signal-pool.contract.ts`.
  */
 export interface SignalPool {
-  /** Returns at once. Those who follow are told later, never from within the call. */
+  /** Returns at once. Subscribers are notified later, never from within the call. */
   publish(signal: Signal): void;
-  /** From now on each signal that fits is told once, unless it has expired by then. @returns what ends that */
+  /** Delivers each new matching signal once, unless it has expired. @returns a function that unsubscribes */
   subscribe(filter: SignalFilter, listener: (signal: Signal) => void): () => void;
   /** What holds now, the oldest first. */
   active(filter: SignalFilter): readonly Signal[];
