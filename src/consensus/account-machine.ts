@@ -5,8 +5,8 @@ import type { ReplicatedMachine } from "./replica.ts";
 export const NO_NONCE = -1;
 
 /**
- * What a machine answers to a transaction. Whoever is next for its account has used its nonce and paid its fee, whatever
- * became of it, so that it can never come again; `wrongNonce` alone has left no trace.
+ * A machine's result for a transaction. An account's next transaction uses its nonce and pays its fee whatever the
+ * outcome, so it cannot be replayed; only `wrongNonce` changes nothing.
  */
 export const LedgerAnswer = {
   applied: 0,

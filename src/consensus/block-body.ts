@@ -27,8 +27,8 @@ export function writeBody(body: BlockBody, words: Int32Array, at: number): numbe
 }
 
 /**
- * Reads a body of as many transactions as somebody says.
- * @returns undefined when that cannot be: the words may be torn, or come from a liar
+ * Reads a body with the claimed number of transactions.
+ * @returns undefined if it is malformed: the words may be torn, or come from a Byzantine peer
  */
 export function readBody(count: number | undefined, words: Int32Array, at: number): BlockBody | undefined {
   if (count === undefined || count < 0 || count > BLOCK_TRANSACTIONS_MAX) return undefined;

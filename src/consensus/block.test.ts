@@ -64,7 +64,7 @@ test("what cannot be a block is none", () => {
   }
 });
 
-test("a block with too many transactions is a bug of who made it", () => {
+test("a block with too many transactions is a bug of its producer", () => {
   const transactions = [...transfers, transfers[0]];
   expect(() => named({ ...block, transactions })).toThrow("too many transactions");
 });

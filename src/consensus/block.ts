@@ -42,7 +42,7 @@ export function genesisOf(chain: number): NamedBlock {
   return named({ parent, height: 0, epoch: 0, proposer: NOBODY, transactions: [] });
 }
 
-/** A block with its id: the SHA-256 of all of it, signatures included, so that nobody can change it under its id. */
+/** A block with its id: the SHA-256 of all of it, signatures included, so that any change alters the id. */
 export function named(block: Block): NamedBlock {
   const { height, epoch, proposer, transactions } = block;
   const place = (31 * (31 * (31 * epoch + height) + proposer) + transactions.length) & (NAMES_REMEMBERED - 1);

@@ -8,18 +8,18 @@ const Word = { kind: 0, place: 1, length: 2, checksum: 3 } as const;
 /** A mark says that everything before it was brought to safety. */
 const Kind = { record: 1, mark: 2 } as const;
 
-/** What was safe on a disk is not what was written. Whoever starts from it would act on what never happened. */
+/** Synced data differs from what was written. A replica must not start from it. */
 export class DamagedDisk extends Error {
   override readonly name = "DamagedDisk";
 }
 
 /**
- * A disk that notices when its records come back changed. Each has a checksum that covers its place and the record before
- * it; so a record that was altered, lost, or put elsewhere is found when the disk is opened.
+ * A disk that notices when its records come back changed. Each has a checksum that covers its place and the record
+ * before it; so a record that was altered, lost, or put elsewhere is found when the disk is opened.
  *
  * The last record is a special case: a crash while it was written may have torn it, and then it is dropped, as the
- * disk's contract says. What tells such a record from one that was safe and has rotted is the mark that follows every
- * sync: a bad record with anything behind it is damage.
+ * disk's contract says. A mark after every sync distinguishes a torn record from a corrupted one: a bad record with
+ * anything behind it is damage.
  */
 export class CheckedDisk implements ReplicaDisk {
   readonly #disk: ReplicaDisk;
@@ -103,7 +103,7 @@ function checksumOf(words: Int32Array, before: number): number {
   const hash = new RollingHash();
   hash.four(words[Word.kind], words[Word.place], words[Word.length], before);
   for (let at = RECORD_HEADER_WORDS; at < words.length; at += 4) {
-    // Words behind the end count as zeros; the length above tells them from zeros that were written.
+    // Words behind the end count as zeros; the length above distinguishes them from zeros that were written.
     hash.four(words[at], words[at + 1] ?? 0, words[at + 2] ?? 0, words[at + 3] ?? 0);
   }
   return hash.word(0);

@@ -9,14 +9,14 @@ const paid = (sender: number, nonce: number): SignedTransaction =>
   payment({ sender, receiver: 9, amount: 1, fee: 0, nonce });
 const outcome = ({ words }: SignedTransaction, height = 1): Outcome => ({ kind: "outcome", words, height, result: 0 });
 
-test("who waits is told once", () => {
+test("a waiting client is notified once", () => {
   const desk = new ClientDesk();
   desk.register(paid(1, 0), 7);
   expect([desk.take(outcome(paid(1, 1))), desk.take(outcome(paid(2, 0)))]).toEqual([undefined, undefined]);
   expect([desk.take(outcome(paid(1, 0))), desk.take(outcome(paid(1, 0)))]).toEqual([7, undefined]);
 });
 
-test("who asks too late is told of the last one of the account, which stands for all before it", () => {
+test("a late client gets the account's last outcome, which covers all earlier ones", () => {
   const desk = new ClientDesk();
   expect(desk.answerTo(paid(1, 0))).toBeUndefined();
   for (const nonce of [0, 1, 2]) desk.take(outcome(paid(1, nonce), nonce + 5));
@@ -25,7 +25,7 @@ test("who asks too late is told of the last one of the account, which stands for
   expect(desk.answerTo(paid(2, 0))).toBeUndefined();
 });
 
-test("of too many, who has waited longest goes", () => {
+test("the longest-waiting client is evicted when too many wait", () => {
   const desk = new ClientDesk();
   const waiting = paid(1, 0);
   for (let nonce = 0; nonce <= CLIENTS_MAX; nonce++) {

@@ -5,7 +5,7 @@ import { accountOf, nonceOf, TransactionWord, transactionKey } from "./transacti
 /** Clients that wait at once. The one that has waited longest goes; it can ask again. */
 export const CLIENTS_MAX = 65_536;
 
-/** Who waits at a replica for the outcome of which transaction, and what is told to those who ask too late. */
+/** Tracks the clients that await transaction outcomes at a replica, and answers late requests. */
 export class ClientDesk {
   readonly #clients = new Map<string, number>();
   /** By account: of its transaction that became final last. */
@@ -25,7 +25,7 @@ export class ClientDesk {
     }
   }
 
-  /** Keeps an outcome that is final. @returns who waited for it */
+  /** Keeps an outcome that is final. @returns the client that waited for it */
   take(outcome: Outcome): number | undefined {
     this.#last.set(outcome.words[TransactionWord.account], outcome);
     const key = transactionKey(outcome.words);
@@ -35,8 +35,8 @@ export class ClientDesk {
   }
 
   /**
-   * What to tell a client whose transaction's nonce has been used: the outcome of its account's last one, which comes no
-   * earlier. An account's transactions become final in order, so it says as much about those before it.
+   * The answer to a client whose transaction's nonce has been used: the outcome of its account's last one, which comes
+   * no earlier. An account's transactions become final in order, so it also covers those before it.
    */
   answerTo(transaction: SignedTransaction): Outcome | undefined {
     const last = this.#last.get(accountOf(transaction));

@@ -2,7 +2,7 @@ import { TRANSACTION_WORDS } from "./replica.ts";
 import type { SignedTransaction } from "./transaction.ts";
 import { readTransaction, SIGNED_TRANSACTION_WORDS, writeTransaction } from "./transaction.ts";
 
-/** A client, or a replica that heard it from a client, hands in a transaction. */
+/** A transaction submitted by a client or relayed by a replica. */
 export interface Submission {
   readonly kind: "submission";
   readonly transaction: SignedTransaction;

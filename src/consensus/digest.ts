@@ -1,6 +1,6 @@
 import { sha256 } from "@noble/hashes/sha2.js";
 
-/** A SHA-256 as 64 hexadecimal digits: blocks are told apart and found by it. */
+/** A SHA-256 as 64 hexadecimal digits: the id of a block. */
 export type Digest = string;
 
 /** Words of a digest in a record. */

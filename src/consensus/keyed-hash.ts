@@ -8,7 +8,7 @@ import { VerifiedSignatures } from "./verified-signatures.ts";
 
 /**
  * Signatures by BLAKE2s with a secret key (RFC 7693), hundreds of times faster than Ed25519. The verifier holds all
- * secrets, as a notary does; nothing else does, so within a run nobody can sign for somebody else.
+ * secrets, as a notary does; nothing else does, so within a run signatures cannot be forged.
  */
 export function keyedHashKeyring(options: KeyringOptions): Keyring {
   const secrets = Array.from({ length: options.signers }, (_, signer) => signerSecret(options, signer));

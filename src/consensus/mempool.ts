@@ -14,7 +14,7 @@ export interface MempoolLimits {
   readonly accountTransactionsMax?: number;
 }
 
-/** What a pool said to a transaction: `added`, or why it was not. */
+/** A pool's response to a transaction: `added`, or why it was not. */
 export type Admission =
   | "added"
   | "known"
@@ -41,7 +41,7 @@ interface Turn {
   budget: Units;
 }
 
-/** Signed transactions that no final block has yet, by account and nonce. Who adds one has checked its signature. */
+/** Signed transactions that no final block has yet, by account and nonce. The caller verifies signatures. */
 export class Mempool {
   readonly #transactionsMax: number;
   readonly #accountTransactionsMax: number;

@@ -24,14 +24,14 @@ const notes: Codec<Note> = {
   },
 };
 
-/** Writes down what it hears; the one with something to say says it to all others, and again when its timer rings. */
+/** Records received messages. A replica with a payload broadcasts it at the start and when its timer fires. */
 function replica(heard: string[], says?: readonly number[]): Replica<Note> {
   return {
     onStart(context) {
       if (says !== undefined) context.setTimer(100, 1);
     },
     onMessage(context, from, message) {
-      heard.push(`${context.nowNs}: ${context.self} hears ${message.words.length} words of ${from}`);
+      heard.push(`${context.nowNs}: ${context.self} receives ${message.words.length} words of ${from}`);
       context.disk.append(Int32Array.from(message.words));
       context.disk.sync();
     },
@@ -57,14 +57,14 @@ function cluster(says: readonly number[]) {
   return { kernel, heard, disks, actors };
 }
 
-test("replicas hear each other over the kernel's links, by their numbers", () => {
+test("replicas reach each other over the kernel's links, by their numbers", () => {
   const { kernel, heard, disks } = cluster([5, 6]);
   kernel.run(Infinity);
   expect(heard).toEqual([
-    "110: 0 hears 2 words of 1",
-    "110: 2 hears 2 words of 1",
-    "160: 0 hears 2 words of 1",
-    "160: 2 hears 2 words of 1",
+    "110: 0 receives 2 words of 1",
+    "110: 2 receives 2 words of 1",
+    "160: 0 receives 2 words of 1",
+    "160: 2 receives 2 words of 1",
   ]);
   expect(disks[2].records.map((record) => [...record])).toEqual([
     [5, 6],
@@ -95,7 +95,7 @@ test("a replica that crashes is made anew of what its disk kept, without its tim
         disk.append(Int32Array.of(2));
         context.setTimer(100, 1);
       },
-      onMessage: (context, from) => void told.push(`${context.nowNs}: hears of ${from}`),
+      onMessage: (context, from) => void told.push(`${context.nowNs}: receives from ${from}`),
       onTimer(context) {
         told.push(`${context.nowNs}: tick ${++ticks}`);
         if (ticks === 1) context.setTimer(100, 1);
@@ -119,14 +119,14 @@ test("a replica that crashes is made anew of what its disk kept, without its tim
   kernel.run(300);
   kernel.outages.restart(0, 300);
   kernel.run(Infinity);
-  // What was not synced may have been lost or not; what was, is there. The message of 155 found nobody.
+  // Unsynced data may be lost; synced data survives. The message at 155 arrived while the replica was down.
   expect(told).toEqual([
     "0: starts with 0",
     "100: tick 1",
     expect.stringMatching(/^300: starts with [12]$/),
-    "355: hears of 1",
+    "355: receives from 1",
     "400: tick 1",
-    "455: hears of 1",
+    "455: receives from 1",
     "500: tick 2",
   ]);
   expect(actor.restarts).toBe(1);
@@ -152,7 +152,7 @@ test("a replica sees its own clock, and its timers run by it", () => {
   expect(seen).toEqual([100, 100, 1_210, 200, 1_310, 291]);
 });
 
-test("what is no message of the protocol, or comes from a stranger, is counted and not heard", () => {
+test("malformed messages and messages from unknown senders are counted and dropped", () => {
   const { kernel, heard, actors } = cluster([]);
   kernel.inject(0, new Int32Array(16).fill(9), 1);
   const words = new Int32Array(16);

@@ -15,15 +15,18 @@ export interface Replica<Message> {
   onTimer(context: ReplicaContext<Message>, tag: number): void;
 }
 
-/** How a replica acts. `Message` is a union of plain objects, told apart by their `kind`. */
+/** How a replica acts. `Message` is a union of plain objects, discriminated by their `kind`. */
 export interface ReplicaContext<Message> {
   /** The replica's number; replicas are numbered from 0, clients come behind them. */
   readonly self: number;
   readonly nowNs: Nanos;
   readonly disk: ReplicaDisk;
-  /** Sends a message on its way. What it tells of the replica's state must be on the disk by then. */
+  /** Sends a message. Any replica state that it reveals must already be on disk. */
   send(to: number, message: Message): void;
-  /** Calls `onTimer(tag)` once, that much later, unless the replica has crashed by then: its next life is not called. */
+  /**
+   * Calls `onTimer(tag)` once, that much later, unless the replica has crashed by then: timers do not survive a
+   * restart.
+   */
   setTimer(delayNs: Nanos, tag: number): TimerHandle;
   /** @returns false when the timer has come due already */
   cancelTimer(timer: TimerHandle): boolean;
@@ -39,7 +42,7 @@ export interface ReplicatedMachine {
   /**
    * Executes the transaction at `words[at…at+15]`. The same transactions give the same state everywhere, refused ones
    * included.
-   * @returns what its client is told, an int32
+   * @returns the result for its client, an int32
    */
   apply(words: Int32Array, at: number): number;
   /** All of the state, for a replica that has none of it. */

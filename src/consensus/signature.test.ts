@@ -20,7 +20,7 @@ describe.each(SCHEMES)("signatures by %s", (_name, scheme) => {
   const statement = Int32Array.of(1, -2, 3);
   const signature = signers[1].sign(statement);
 
-  test("prove who has said something", () => {
+  test("signatures identify the signer of a message", () => {
     expect(signature).toHaveLength(SIGNATURE_WORDS);
     expect([0, 1, 2].map((signer) => verifier.verify(signer, statement, signature))).toEqual([false, true, false]);
     expect(signers[1].sign(Int32Array.of(1, -2, 3))).toEqual(signature);

@@ -1,22 +1,22 @@
 /** Words of a signature in a record: the 64 bytes of an Ed25519 signature; a shorter one ends in zeros. */
 export const SIGNATURE_WORDS = 16;
 
-/** Proof that a signer has said something: 16 int32 words. */
+/** Proof that a signer has signed a message: 16 int32 words. */
 export type Signature = Int32Array;
 
-/** Says things in one signer's name. Who has not got it cannot. */
+/** Signs for one identity; there is no other way to do so. */
 export interface Signer {
   /** Signs the words of a statement. The same statement always gets the same signature. */
   sign(statement: Int32Array): Signature;
 }
 
-/** Tells whether a signer has said something. Everybody may have it: it cannot sign. */
+/** Verifies signatures. It cannot sign, so it may be shared. */
 export interface Verifier {
   /** False also for a signer that it does not know. */
   verify(signer: number, statement: Int32Array, signature: Signature): boolean;
 }
 
-/** The signers 0, 1, 2 … of a group (the replicas, the accounts), and what tells their signatures. */
+/** The signers 0, 1, 2 … of a group (the replicas, the accounts), and their verifier. */
 export interface Keyring {
   readonly signers: readonly Signer[];
   readonly verifier: Verifier;

@@ -3,8 +3,8 @@ import type { ReplicaDisk } from "./disk.ts";
 
 export interface SimulatedDiskOptions {
   /**
-   * What a crash leaves of the record that was being written: nothing, as if a checksum had told that it is torn, or the
-   * first words of it, for a `CheckedDisk` to find out. `gone` if left out.
+   * What a crash leaves of the record that was being written: nothing, as if a checksum had shown that it is torn, or
+   * the first words of it, for a `CheckedDisk` to find out. `gone` if left out.
    */
   readonly torn?: "gone" | "left";
 }

@@ -41,7 +41,7 @@ describe("replicas that are as late as Delta lets them be", () => {
   test.each([
     [4, [1]],
     [7, [1, 4]],
-  ])("of %d replicas %j: the others agree and go on, and nobody is proven guilty", (replicas, liars) => {
+  ])("of %d replicas %j: the others agree and go on, and no replica is proven guilty", (replicas, liars) => {
     const cluster = late(replicas, liars);
     expect(Math.min(...heightsOf(cluster))).toBeGreaterThan(8);
     expect(evidenceIn(cluster).flat()).toEqual([]);
@@ -62,7 +62,7 @@ describe("a replica whose only connection is a liar's", () => {
   const LIAR = 1;
   const HEALS = 40;
 
-  /** Lets nobody but the liar speak with the victim until an epoch. */
+  /** Lets only the liar reach the victim until an epoch. */
   class Eclipse implements ClusterNetwork {
     readonly #well: ClusterNetwork;
     #epoch = 0;
@@ -94,7 +94,7 @@ describe("a replica whose only connection is a liar's", () => {
     expect(accused).toEqual([]);
   });
 
-  test("has caught up as soon as it hears the others again, and everybody can prove what the liar did", () => {
+  test("the victim catches up once it is reconnected, and every replica can prove the liar's fault", () => {
     cluster.runUntil(epochStartNs(HEALS + 8, DELTA_NS));
     const [caughtUp, ...rest] = heightsOf(cluster);
     expect(caughtUp).toBeGreaterThanOrEqual(Math.min(...rest) - 1);

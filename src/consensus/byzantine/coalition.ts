@@ -24,11 +24,11 @@ export interface CoalitionOptions {
 
 /**
  * The attack that forks Streamlet once a third of the replicas lie. When members lead three epochs in a row, each of
- * them proposes two blocks, one on each of two branches that spend the same money, tells each group of victims one of
+ * them proposes two blocks, one on each of two branches that spend the same money, sends each group of victims one of
  * them, and brings the votes of all members for it. With f + 1 liars, f victims a group are enough for two thirds, so
  * both branches get three adjacent blocks of consecutive epochs, and each group makes another block final.
  *
- * Until then the members behave well. If a group hears of the other group's block first, the attack fails and is tried
+ * Until then the members behave well. If a group receives the other group's block first, the attack fails and is tried
  * again; it always succeeds when the network keeps the groups apart meanwhile.
  */
 export class Coalition {

@@ -6,7 +6,7 @@ import { epochAt } from "../streamlet/rules.ts";
 import { DeviantReplica } from "./deviant-replica.ts";
 import { signedVote } from "./lies.ts";
 
-/** A replica that votes for every proposal that it hears, of whatever epoch and on whatever chain. */
+/** A replica that votes for every proposal that it receives, of whatever epoch and on whatever chain. */
 export function doubleVoter(options: StreamletOptions): DeviantReplica {
   const voted = new Set<string>();
   return new DeviantReplica(new StreamletReplica(options), {

@@ -5,7 +5,7 @@ import { DeviantReplica } from "./deviant-replica.ts";
 
 export interface Eclipse {
   readonly replicas: number;
-  /** Who has the victim's connections to itself. */
+  /** The replicas that control all of the victim's connections. */
   readonly eclipsers: ReadonlySet<number>;
   readonly fromNs: Nanos;
   readonly untilNs: Nanos;

@@ -6,16 +6,16 @@ import type { DoubleSpender } from "./lies.ts";
 import { proposalMessage, signedProposal, signedVote } from "./lies.ts";
 
 export interface EclipserOptions {
-  /** The replica whose connections it has to itself: that nobody else reaches it is the network's part. */
+  /** The eclipsed replica. The network is responsible for isolating it. */
   readonly victim: number;
   readonly spender: DoubleSpender;
 }
 
 /**
- * A replica that tells its victim a story of its own. Of all that is said it passes nothing on; when it leads, the victim
- * hears of another block than the others, which spends the liar's money, and of the liar's vote for it. To everyone else
- * it is honest. The victim lacks two thirds of the votes for anything, so it makes nothing final, true or false; when it
- * hears the others again it has both blocks of each epoch, and with them the proof.
+ * A replica that shows its victim a false chain. It relays nothing; when it leads, the victim receives another block
+ * than the others, which spends the liar's money, and the liar's vote for it. To everyone else it is honest. The victim
+ * lacks two thirds of the votes for anything, so it makes nothing final, true or false; when it is reconnected it has
+ * both blocks of each epoch, and with them the proof.
  */
 export function eclipser(options: StreamletOptions, { victim, spender }: EclipserOptions): DeviantReplica {
   const honest = new StreamletReplica(options);

@@ -9,8 +9,8 @@ import type { DoubleSpender } from "./lies.ts";
 import { proposalMessage, signedProposal, signedVote } from "./lies.ts";
 
 /**
- * A replica that, when it leads, tells every other replica another block: the two spend the same money twice. It votes
- * for both of them, each towards those who have heard of it. Otherwise it is honest.
+ * A replica that, when it leads, sends every other replica another block: the two spend the same money twice. It votes
+ * for both of them, each towards its recipients. Otherwise it is honest.
  */
 export function equivocatingLeader(options: StreamletOptions, spender: DoubleSpender): DeviantReplica {
   const honest = new StreamletReplica(options);

@@ -16,9 +16,9 @@ interface Held {
 }
 
 /**
- * A replica that says nothing false, but all of it at the worst moment that Delta leaves it. Its proposals set out half a
- * Delta before the epoch's end, so that some hear of them in time to vote and others do not; its votes at the very end,
- * so that the next leader does not know of them. What it does cannot be told from a slow line, and proves nothing.
+ * A replica that sends only valid messages, but at the worst moment that Delta allows. Its proposals set out half a
+ * Delta before the epoch's end, so that some receive them in time to vote and others do not; its votes at the very end,
+ * so that the next leader does not know of them. This is indistinguishable from a slow link, and proves nothing.
  */
 export function lateReplica(options: StreamletOptions): DeviantReplica {
   const { deltaNs } = options;

@@ -25,7 +25,7 @@ function clusterWith(replicas: number, liars: readonly [number, LiarKind][]) {
   return { cluster, finalEpochs, ledBy, evidence, refused, heights };
 }
 
-test("nobody lies: nearly every epoch has its block, and nothing is refused", () => {
+test("with honest replicas: nearly every epoch has its block, and nothing is refused", () => {
   const { evidence, refused, heights } = clusterWith(4, []);
   for (const height of heights) expect(height).toBeGreaterThan(EPOCHS - 5);
   expect([evidence.flat(), refused]).toEqual([[], [0, 0, 0, 0]]);
@@ -38,19 +38,19 @@ test("a silent replica leads no block, and the others go on", () => {
   expect(evidence.flat()).toEqual([]);
 });
 
-test("whoever keeps its votes to itself cannot stop the others, and is no proven liar", () => {
+test("a replica that withholds votes cannot stop the others, and is not proven faulty", () => {
   const { heights, evidence } = clusterWith(4, [[1, "withholds votes"]]);
   expect(Math.min(...heights)).toBeGreaterThan(10);
   expect(evidence.flat()).toEqual([]);
 });
 
-test("whoever tells two stories is caught by everyone, for both its proposals and its votes", () => {
+test("an equivocating leader is caught by every replica, for both its proposals and its votes", () => {
   const { heights, evidence } = clusterWith(4, [[1, "equivocates"]]);
   expect(Math.min(...heights)).toBeGreaterThan(10);
   for (const found of evidence) expect(found.toSorted()).toEqual(["1: two proposals", "1: two votes"]);
 });
 
-test("whoever votes for everything is caught when there are two things to vote for", () => {
+test("a double voter is caught when there are two proposals", () => {
   const alone = clusterWith(4, [[1, "votes twice"]]);
   expect(alone.evidence.flat()).toEqual([]);
   const { evidence } = clusterWith(7, [
@@ -69,7 +69,7 @@ describe("a forger", () => {
     expect(Math.min(...heights)).toBeGreaterThan(10);
   });
 
-  test("brings nobody into disrepute by what it forges in their names", () => {
+  test("forged messages incriminate no honest replica", () => {
     expect(evidence.flat().filter((found) => !found.startsWith("1:"))).toEqual([]);
   });
 

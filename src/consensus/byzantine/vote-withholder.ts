@@ -4,7 +4,7 @@ import { DeviantReplica } from "./deviant-replica.ts";
 
 /**
  * A replica that keeps its votes, and what proves that a block is notarised, from all but its confidants, so that only
- * they see a chain grow. Without confidants nobody gets its votes.
+ * they see a chain grow. Without confidants no peer gets its votes.
  */
 export function voteWithholder(options: StreamletOptions, confidants: readonly number[]): DeviantReplica {
   return new DeviantReplica(new StreamletReplica(options), {

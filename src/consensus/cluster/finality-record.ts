@@ -52,7 +52,7 @@ export class FinalityRecord {
     this.#now = now;
   }
 
-  /** After a crash a replica may tell again of what it had told before. */
+  /** After a crash a replica may report a block again. */
   onFinal(replica: number, block: FinalBlock): void {
     const { height, id } = block;
     if (!this.#blocks.has(id)) this.#blocks.set(id, { ...block, atNs: this.#now() });
@@ -81,7 +81,7 @@ export class FinalityRecord {
     const forked = new Set<number>();
     const first: Digest[] = [];
     for (const chain of this.#chains.values()) {
-      // Heights that a replica was never told of, after a crash, are holes.
+      // Heights that a replica never reported, after a crash, are holes.
       chain.forEach((id, height) => {
         if ((first[height] ??= id) !== id) forked.add(height);
       });

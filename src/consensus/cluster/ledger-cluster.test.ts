@@ -53,7 +53,7 @@ interface Submitted {
   readonly transaction: SignedTransaction;
 }
 
-/** Replicas in a kernel, and a client that hands in transactions and hears what became of them. */
+/** Replicas in a kernel, and a client that submits transactions and receives their outcomes. */
 function scene(create: (options: LedgerClusterOptions) => LedgerCluster, submitted: readonly Submitted[]) {
   const kernel = new Kernel({ seed: 4, link: new UniformLink({ seed: 4, lowNs: 1e6, highNs: 20e6 }) });
   const record = new FinalityRecord(() => kernel.nowNs);
@@ -96,7 +96,7 @@ describe.each([
   ["Streamlet", streamlet],
   ["proof of work", proofOfWork],
 ])("a ledger on %s", (_name, create) => {
-  test("takes transfers at any replica, makes them final in order and tells the client", () => {
+  test("takes transfers at any replica, makes them final in order and notifies the client", () => {
     const submitted = Array.from({ length: 40 }, (_, nonce) => {
       return { atNs: 2 * SECOND + nonce * 30e6, to: nonce % 4, transaction: paid(nonce, 1 + nonce) };
     });
@@ -111,7 +111,7 @@ describe.each([
     expect(blocks).toBeGreaterThan(2);
   });
 
-  test("lets no account spend the same twice, whatever it tells whom", () => {
+  test("prevents a double spend, whichever replicas the account submits to", () => {
     const one = paid(0, 900);
     const other = payment({ sender: 1, receiver: 4, amount: 900, fee: 0, nonce: 0 });
     const submitted = [0, 1, 2, 3].map((to) => ({ atNs: 2 * SECOND, to, transaction: to < 2 ? one : other }));

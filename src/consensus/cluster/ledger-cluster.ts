@@ -14,14 +14,14 @@ export interface LedgerClusterOptions {
   readonly clients: readonly string[];
   /** How replicas sign. */
   readonly signatures: SignatureScheme;
-  /** Tells whether an account has signed. */
+  /** Verifies accounts' signatures. */
   readonly accountKeys: Verifier;
   /** Makes the ledger in its first state, the same for all. */
   readonly createLedger: () => AccountLedger;
   readonly mempool: MempoolLimits;
   /** The time that a block takes: Raft's leader makes one so often, an epoch of Streamlet lasts so long, a block is mined so often on average. */
   readonly blockIntervalNs: Nanos;
-  /** Is told what honest replicas make final. */
+  /** Records the blocks that honest replicas finalize. */
   readonly record: FinalityRecord;
 }
 

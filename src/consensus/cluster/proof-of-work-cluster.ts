@@ -42,7 +42,7 @@ const DEPTH_MAX = 128;
 const DIFFICULTY = 1_024;
 const HASHES_PER_STEP = 4;
 
-/** Miners of one chain, each of which tells all others. */
+/** Fully connected miners of one chain. */
 export function proofOfWorkCluster(options: ProofOfWorkClusterOptions): LedgerCluster {
   const { replicas, clients, record, createLedger, liars, confirmations, powers } = options;
   assert(powers.length === replicas.length, "each miner has its part of the power");
@@ -66,7 +66,7 @@ export function proofOfWorkCluster(options: ProofOfWorkClusterOptions): LedgerCl
         confirmations,
         ...(mining === undefined ? {} : { mining }),
         ...(strategy === undefined ? {} : { strategy }),
-        // What a liar believes is nobody's business.
+        // A Byzantine node's view is not recorded.
         ...(lie === undefined
           ? {
               observer: {

@@ -11,9 +11,9 @@ import { SimulatedDisk } from "../simulated-disk.ts";
 import type { LedgerCluster, LedgerClusterOptions, LedgerMember } from "./ledger-cluster.ts";
 
 export interface RaftClusterOptions extends LedgerClusterOptions {
-  /** How often a leader tells that it lives. */
+  /** The interval between a leader's heartbeats. */
   readonly heartbeatNs: Nanos;
-  /** A follower that hears nothing for this long to twice as long stands for election. */
+  /** A follower that receives nothing for this long to twice as long stands for election. */
   readonly electionNs: Nanos;
 }
 

@@ -43,11 +43,11 @@ export interface StreamletClusterOptions extends LedgerClusterOptions {
   readonly liars: ReadonlyMap<number, StreamletLie>;
   /** What liars try to spend twice. */
   readonly money: LiarsMoney;
-  /** When those who eclipse have the victim's connections to themselves. */
+  /** The period in which the attackers control the victim's connections. */
   readonly eclipse: { readonly fromNs: Nanos; readonly untilNs: Nanos };
 }
 
-/** Whom an eclipse hits: the first replica, which is honest, as liars are the last. */
+/** The victim of an eclipse: the first replica, which is honest, as liars are the last. */
 const VICTIM = 0;
 
 /** An epoch is two Delta long: Delta is how long a message takes at most once the network is well. */

@@ -84,7 +84,7 @@ describe("a transfer", () => {
     expectConserved(ledger);
   });
 
-  test("of what is no amount, or to nobody, is a bug of the caller", () => {
+  test("an invalid amount or recipient is a bug of the caller", () => {
     expect(() => transferWords({ account: ANN, to: -1, amount: 1, nonce: 0 })).toThrow("receiver");
     expect(() => transferWords({ account: ANN, to: BOB, amount: 1.5, nonce: 0 })).toThrow("whole units");
     expect(() => transferWords({ account: ANN, to: BOB, amount: 1, nonce: -1 })).toThrow("int32");
@@ -144,7 +144,7 @@ describe("a trade", () => {
 });
 
 describe("clearing", () => {
-  test("takes from those who owe, and gives to those who are owed", () => {
+  test("debits debtors and credits creditors", () => {
     const ledger = ledgerOf();
     const legs = [
       { party: ANN, units: -300 },

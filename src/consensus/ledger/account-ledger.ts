@@ -34,7 +34,7 @@ interface Move {
   readonly units: Units;
 }
 
-/** Fees that are nobody's yet, and what the last mark said. */
+/** Unassigned fees, and the value of the last mark. */
 const HEAD_WORDS = SAFE_INTEGER_WORDS + 1;
 
 /**
@@ -44,7 +44,7 @@ const HEAD_WORDS = SAFE_INTEGER_WORDS + 1;
 export class AccountLedger implements AccountMachine {
   readonly #accounts: Accounts;
   readonly #settler: AccountLedgerOptions["settler"];
-  /** Paid in the block at hand, and nobody's until it ends. */
+  /** Fees of the current block, unassigned until it ends. */
   #fees: Units = 0;
   /** The last batch of which the venue's balances were found to be those here; 0 for none. */
   #settledBatch = 0;
@@ -98,7 +98,7 @@ export class AccountLedger implements AccountMachine {
   }
 
   endBlock(proposer: number, reward: Units): void {
-    // A proposer for whom there is no account any more gets nothing: the fees wait for the next.
+    // If no account can be opened for the proposer, the fees go to the next one.
     if (!this.#accounts.open(proposer)) return;
     this.#accounts.give(proposer, COIN, reward);
     this.#accounts.add(proposer, COIN, this.#fees);

@@ -93,7 +93,7 @@ export class Accounts {
     this.#get(account).balances[asset] += units;
   }
 
-  /** Adds to a balance, or takes from it; who calls it does the contrary elsewhere. */
+  /** Credits or debits a balance; the caller books the opposite entry. */
   add(account: number, asset: number, units: Units): void {
     this.#get(account).balances[asset] += units;
   }
@@ -165,7 +165,7 @@ export class Accounts {
     return found;
   }
 
-  /** In an order that does not tell which was opened first. */
+  /** Sorted independently of the order in which they were opened. */
   #sorted(): number[] {
     return [...this.#accounts.keys()].toSorted((a, b) => a - b);
   }

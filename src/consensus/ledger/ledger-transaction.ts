@@ -8,17 +8,17 @@ import { MACHINE_WORDS, TransactionWord } from "../transaction.ts";
 /** The asset in which fees and rewards are paid. Those of a market come behind it. */
 export const COIN = 0;
 
-/** Word 0 of a transaction. The last three are for the account that settles a market, and nobody else. */
+/** Word 0 of a transaction. The last three are reserved for the account that settles a market. */
 export const LedgerKind = { transfer: 0x4c01, trade: 0x4c02, clear: 0x4c03, mark: 0x4c04 } as const;
 
-/** Who signs a transaction, and in which turn. */
+/** A transaction's signer and its place in the signer's sequence. */
 export interface Turn {
   readonly account: number;
   readonly nonce: number;
   readonly fee?: Units;
 }
 
-/** An amount goes from who signs to another. */
+/** Moves an amount from the signer to another account. */
 export interface Transfer extends Turn {
   readonly to: number;
   readonly amount: Units;
@@ -95,7 +95,7 @@ export function readTrade(words: Int32Array, at: number): Trade {
   };
 }
 
-/** What an account gets from who clears, or, below 0, owes it. */
+/** The amount that an account receives from the clearing account; negative if it pays. */
 export interface Leg {
   readonly party: number;
   readonly units: Units;
@@ -107,7 +107,7 @@ export const LEGS_MAX = 3;
 const LEGS = AMOUNT;
 const LEG_WORDS = 3;
 
-/** Legs of one asset between who signs and others, all or nothing. */
+/** Legs of one asset between the signer and other accounts, all or nothing. */
 export function clearWords(turn: Turn, asset: number, legs: readonly Leg[]): Int32Array<ArrayBuffer> {
   assert(legs.length >= 1 && legs.length <= LEGS_MAX, "a transaction has room for so many legs");
   const words = beginning(LedgerKind.clear, turn);

@@ -45,7 +45,7 @@ describe("double-spend odds", () => {
 
 /** Follows the probabilities of (blocks of the others, lead of the attacker) until nothing is left to decide. */
 function raceOdds(share: number, confirmations: number): number {
-  // From so far behind nobody comes back: with 0.45 of the power, with probability (0.45 / 0.55)^150.
+  // Catching up from so far behind is negligible: with 0.45 of the power, with probability (0.45 / 0.55)^150.
   const behind = 150;
   const width = behind + 100;
   const at = (found: number, lead: number): number => found * width + lead + behind;
@@ -72,7 +72,7 @@ function raceOdds(share: number, confirmations: number): number {
 }
 
 describe("selfish mining", () => {
-  test("pays from a third of the power on when nobody follows, from a quarter when half do, always when all do", () => {
+  test("pays from a third of the power on when no honest miner follows, from a quarter when half do, always when all do", () => {
     expect([selfishThreshold(0), selfishThreshold(0.5), selfishThreshold(1)]).toEqual([1 / 3, 0.25, 0]);
     for (const gamma of [0, 0.25, 0.5, 0.75, 0.99]) {
       const share = selfishThreshold(gamma);

@@ -11,7 +11,7 @@ import { difficultyAfter } from "./tree-block.ts";
 
 /**
  * How a block shows the work in it: by its hash, or not at all. The second is for simulated mining, where waiting takes
- * the place of hashing, and everybody is believed that they waited.
+ * the place of hashing, and miners are trusted to have waited.
  */
 export type Proof = "hashed" | "simulated";
 
@@ -28,7 +28,7 @@ export type BlockFault =
 export interface BlockRules {
   readonly parameters: ChainParameters;
   readonly proof: Proof;
-  /** Tells whether an account has signed. */
+  /** Verifies accounts' signatures. */
   readonly accountKeys: Verifier;
   /** Whether a transaction's signature has been found to be good before. */
   readonly isKnown?: (transaction: SignedTransaction) => boolean;

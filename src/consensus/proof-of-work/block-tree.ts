@@ -52,7 +52,7 @@ export class BlockTree {
     return child;
   }
 
-  /** The block and all above it are out of the choice. They stay known, so that nobody asks for them again. */
+  /** Excludes the block and its descendants from fork choice. They stay known, so they are not requested again. */
   markInvalid(block: TreeBlock): void {
     for (const each of withDescendants(block)) each.invalid = true;
     this.#choose();

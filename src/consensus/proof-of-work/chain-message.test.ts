@@ -67,7 +67,7 @@ test("every message arrives as it was sent, the largest included", () => {
   expect(carried({ kind: "block", block: largest })).toEqual({ kind: "block", block: largest });
 });
 
-test("words that nobody encoded are no message, or one that encodes to them; they never throw", () => {
+test("arbitrary words decode to nothing or to a message that encodes to them, and never throw", () => {
   const words = fc.array(
     fc.oneof(fc.integer({ min: -2, max: 70 }), fc.integer({ min: -(2 ** 31), max: 2 ** 31 - 1 })),
     {

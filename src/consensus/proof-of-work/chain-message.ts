@@ -17,7 +17,7 @@ import { readBlock, writeBlock } from "./block-codec.ts";
 export type ChainMessage =
   | Submission
   | { readonly kind: "block"; readonly block: Block }
-  /** The last block of the sender's chain. Who does not know it asks. */
+  /** The last block of the sender's chain. A peer that lacks it requests it. */
   | { readonly kind: "tip"; readonly id: BlockId }
   /** Asks for the blocks behind the highest of these that the receiver has on its chain: what the sender knows, in any order. */
   | { readonly kind: "locate"; readonly ids: readonly BlockId[] }

@@ -142,7 +142,7 @@ test("after every block the tip is the heaviest valid one that can be reached, a
       const { id } = chain.tip.block;
       expect(checker.workOf(id)).toBe(checker.workOf(checker.heaviest().id));
       expect(chain.tip.work).toBe(checker.workOf(id));
-      // Who was first stays.
+      // On a tie, the first tip stays.
       if (chain.tip !== before) expect(chain.tip.work).toBeGreaterThan(before.work);
       checker.compare(id, ledger);
       expect(ledger.hash()).toBe(replay(checker.branchTo(id)).hash());

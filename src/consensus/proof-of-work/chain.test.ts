@@ -127,7 +127,7 @@ test("a block that spends what is spent is refused with all above it, and the ch
   add("a");
   add("b");
   const before = ledger.hash();
-  // Payment 0 is on a already. Alone x is no heavier than b, so that nobody looks into it before y comes.
+  // Payment 0 is on a already. Alone x is no heavier than b, so it is not validated before y comes.
   expect([add("x").status, add("y").status, add("z").status]).toEqual(["attached", "refused", "refused"]);
   expect([tip(), ledger.hash()]).toEqual(["b", before]);
 });
@@ -199,7 +199,7 @@ test("a payment that is not covered is in the block, uses its nonce, pays its fe
   ]);
 });
 
-test("a block with a fee that nobody can pay is refused", () => {
+test("a block with an unpayable fee is refused", () => {
   const { forge, chain, tip } = scene();
   const transactions = [payment({ sender: 1, receiver: 2, amount: 0, fee: 1_001, nonce: 0 })];
   expect(chain.add(forge.make({ name: "a", parent: GENESIS, timeNs: 1, transactions }), 0).status).toBe("refused");

@@ -8,7 +8,7 @@ import { CHAIN_DEFAULTS } from "./parameters.ts";
 
 const PARAMETERS = { ...CHAIN_DEFAULTS, depthMax: 8, snapshotBlocks: 4, treeBlocksMax: 64 };
 
-/** A chain that hears of blocks `parent name`, and what each makes final with so many confirmations. */
+/** A chain that receives blocks `parent name`, and what each makes final with so many confirmations. */
 function scene(confirmations: number) {
   const forge = new BlockForge(PARAMETERS);
   const chain = new Chain({
@@ -56,7 +56,7 @@ test("goes on while the chain forgets what is deep", () => {
   expect([confirmed.height, confirmed.reverted, chain.root.block.height]).toEqual([19, 0, 16]);
 });
 
-test("what was there at the start is final, and nobody is told again", () => {
+test("blocks confirmed before the start are final and are not reported again", () => {
   const { chain, hear } = scene(1);
   hear("-a ab bc");
   const again = new ConfirmedBlocks(chain, 2);

@@ -15,7 +15,7 @@ export class ConfirmedBlocks {
   readonly #ids = new Map<number, BlockId>();
   #height: number;
 
-  /** Begins with what has its confirmations already: whoever was to be told of it has been. */
+  /** Blocks that are already confirmed count as reported. */
   constructor(chain: Chain, confirmations: number) {
     assert(Number.isSafeInteger(confirmations) && confirmations >= 1, "a block confirms itself");
     this.#confirmations = confirmations;

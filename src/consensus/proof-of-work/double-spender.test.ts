@@ -50,7 +50,7 @@ function attack({ seed, share, confirmations, givesUpBehind, attempts }: Attack)
   net.network.onEvent = () => {
     if (net.nodes[1].chain.tip === before) return;
     before = net.nodes[1].chain.tip;
-    // One attack at a time: whoever has been paid waits for the payment with the next nonce.
+    // One attack at a time: the merchant waits for the payment with the next nonce.
     const words = payment({ sender: ATTACKER, receiver: MERCHANT, amount: AMOUNT, fee: FEE, nonce: due });
     const { tip } = net.nodes[1].chain;
     if (confirmationsOf(words, tip, 2 * confirmations) >= confirmations) {

@@ -68,7 +68,7 @@ test("with every connection of the merchant, a fifth of the power takes what it 
   const { delivered, paid, reorganisations } = attack({ share: 0.2, attempts: 20, connections: [ATTACKER] });
   expect([delivered, paid]).toEqual([20, 0]);
   expect(reorganisations).toBeGreaterThanOrEqual(20);
-  // Who attacks in the open with as much succeeds once in 43.
+  // An attacker with the same power but no eclipse succeeds once in 43.
   expect(doubleSpendOdds(0.2, CONFIRMATIONS)).toBeLessThan(0.024);
 });
 

@@ -23,11 +23,11 @@ export interface EclipseOptions {
 }
 
 /**
- * Has every connection of a merchant's node to itself: the node of this strategy speaks to the victim alone, and the
- * victim to nobody else (Heilman, Kendler, Zohar and Goldberg, "Eclipse attacks on Bitcoin's peer-to-peer network",
- * 2015). It mines a branch that the victim alone sees, with a payment to the merchant in its first block, while the rest
- * of the network is told that the same coins go back to the attacker. It needs no majority and no luck, only the time to
- * find the merchant's confirmations alone; then it lets the victim see what the others know, and begins anew.
+ * Controls every connection of a merchant's node: attacker and victim communicate only with each other (Heilman,
+ * Kendler, Zohar and Goldberg, "Eclipse attacks on Bitcoin's peer-to-peer network", 2015). It mines a branch that the
+ * victim alone sees, with a payment to the merchant in its first block, while the rest of the network sees the same
+ * coins go back to the attacker. It needs no majority and no luck, only the time to find the merchant's confirmations
+ * alone; then it lets the victim see what the others know, and starts again.
  */
 export class EclipseAttacker implements Strategy {
   attempts = 0;

@@ -1,4 +1,4 @@
-/** Proof of work: the heaviest chain, and what miners do who do not follow the rules. */
+/** Proof of work: the heaviest chain, and the strategies of dishonest miners. */
 export { doubleSpendOdds, selfishRevenue, selfishThreshold } from "./attack-odds.ts";
 export type { Block, BlockHeader, BlockId } from "./block.ts";
 export type { Proof } from "./block-rules.ts";

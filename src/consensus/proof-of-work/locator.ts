@@ -2,7 +2,7 @@ import type { BlockId } from "./block.ts";
 import { LOCATOR_IDS_MAX } from "./chain-message.ts";
 import type { TreeBlock } from "./tree-block.ts";
 
-/** Blocks sent in answer to one question. Who needs more asks again. */
+/** Blocks per response. A peer that needs more sends another request. */
 export const CATCH_UP_BLOCKS_MAX = 16;
 
 /** Of each branch, so many blocks stand one by one in a question. */
@@ -10,9 +10,9 @@ const DENSE_IDS = 40;
 const BRANCH_IDS_MAX = LOCATOR_IDS_MAX / 2;
 
 /**
- * Ids by which another finds where its chain leaves what is known here: of the own branch, and of the one last heard of.
- * Without the second, a rival branch that is longer than one answer could never be heard to its end: until it is the
- * heavier one, each question would be the same.
+ * Ids from which a peer finds the fork point: those of this node's branch and of the branch last received. Without the
+ * latter, a rival branch longer than one response could never be fetched in full: every request would be the same until
+ * it became the heavier one.
  */
 export function locatorOf(tip: TreeBlock, lastReceived: TreeBlock | undefined): BlockId[] {
   const ids = new Set(branchIds(tip));

@@ -23,8 +23,8 @@ export interface Mining {
 }
 
 /**
- * Mining power without hashing: the waiting time for a block is exponential, with the mean that so many hashes take.
- * It has no memory, so that work on a block that nobody wants any more is lost without a trace, as in hashing.
+ * Mining power without hashing: the waiting time for a block is exponential, with the mean that so many hashes take. It
+ * has no memory, so that work on a stale block is lost without a trace, as in hashing.
  */
 export class SimulatedMining implements Mining {
   readonly proof = "simulated";

@@ -53,7 +53,7 @@ test("a payment reaches all nodes, a block, and with its fee the miner", () => {
   }
 });
 
-test("a client is told when its payment has its confirmations, and again when it asks again", () => {
+test("a client is notified when its payment has its confirmations, and again when it asks again", () => {
   const net = miningNetwork({ seed: 3, parameters: PARAMETERS, powers: [1_000, 0], delayNs: () => 20e6 });
   const told: unknown[] = [];
   net.network.onSend = (from, to, message) => {
@@ -68,12 +68,12 @@ test("a client is told when its payment has its confirmations, and again when it
   expect(told).toEqual([[0, CLIENT, 1, LedgerAnswer.applied, 6]]);
   submit(0);
   expect(told).toHaveLength(2);
-  // Node 1 has heard of it from node 0, and owes nobody an answer.
+  // Node 1 received it from node 0, so it has no client to answer.
   net.network.run(net.network.nowNs + 100 * SECOND);
   expect(told).toHaveLength(2);
 });
 
-test("a node that has crashed still tells a client what became of its payment", () => {
+test("a node still reports a payment's outcome after a crash", () => {
   const net = miningNetwork({ seed: 3, parameters: PARAMETERS, powers: [1_000, 0], delayNs: () => 20e6 });
   const told: unknown[] = [];
   net.network.onSend = (from, to, message) => {
@@ -82,7 +82,7 @@ test("a node that has crashed still tells a client what became of its payment", 
   const paid = { kind: "submission", transaction: payment({ sender: 1, receiver: 2, amount: 10, fee: 3, nonce: 0 }) };
   net.network.inject(0, CLIENT, paid as ChainMessage);
   net.network.run(1e15, () => told.length > 0);
-  // The answer was lost, and so is the memory of who waited for it.
+  // The answer was lost, and so is the list of waiting clients.
   net.network.crash(0);
   net.network.start(0);
   net.network.inject(0, CLIENT, paid as ChainMessage);
@@ -97,7 +97,7 @@ test("a payment that its account has not signed does not wait", () => {
   expect(net.nodes[0].mempool.size).toBe(0);
 });
 
-test("a payment that was lost on its way is told again", () => {
+test("a payment lost in transit is relayed again", () => {
   const net = network([0, 0]);
   net.network.lossProbability = 1;
   net.network.inject(0, -1, {
@@ -126,7 +126,7 @@ test("a block on another branch than the heaviest holds nothing of the pool, whi
   expect([sizes, net.nodes[0].mempool.size]).toEqual([[1, 0], 1]);
 });
 
-/** Mines on both sides of a cut to these heights, then lets everybody rest and heals. */
+/** Mines on both sides of a cut to these heights, then stops mining and heals. */
 function grownApart(left: number, right: number): MiningNetwork {
   const net = network([1_000, 0, 1_000, 0]);
   net.network.partition([0, 0, 1, 1]);
@@ -167,7 +167,7 @@ test("a node that starts with nothing catches up", () => {
   expect(heights(net)[1]).toBe(heights(net)[0]);
 });
 
-test("a crash takes nothing that others were told", () => {
+test("a crash loses nothing that was announced to peers", () => {
   const net = network([1_000, 0]);
   net.network.run(1e15, () => heights(net)[1] >= 10);
   net.network.crash(0);
@@ -263,7 +263,7 @@ test("a missing block is asked for, once in a while, and at once when the last q
   expect([node.chain.tip.block.height, hear("b"), node.chain.tip.block.height]).toEqual([1, "block to 2", 7]);
 });
 
-test("after a restart a rival branch is heard from where it was left", () => {
+test("after a restart a rival branch is fetched from where it was left", () => {
   const disk = new MemoryDisk();
   const before = alone(PARAMETERS, disk);
   for (const branch of ["m", "x"]) {

@@ -35,19 +35,19 @@ export interface NodeOptions {
   readonly machine: AccountMachine;
   /** Numbers of the replicas to which it speaks by itself. */
   readonly peers: readonly number[];
-  /** Who gets the reward of blocks mined here. */
+  /** The account that is rewarded for blocks mined here. */
   readonly account: number;
   /** Absent for a node that does not mine. It belongs to this node alone, and is made anew after a crash. */
   readonly mining?: Mining;
   readonly strategy?: Strategy;
-  /** Blocks that confirm one, itself included, before clients are told that it is final. */
+  /** Blocks that confirm one, itself included, before clients are notified that it is final. */
   readonly confirmations?: number;
   readonly observer?: ChainObserver;
   /** Time between two announcements of the tip, each to one peer: the way to learn of what was lost. */
   readonly announceNs?: Nanos;
 }
 
-/** Is told what happens to a node. What it finds on its disk after a crash is not told. */
+/** Receives a node's events, except for blocks restored from disk after a crash. */
 export interface ChainObserver {
   /** A block has its confirmations: with what became of its transactions. */
   onFinal?(block: Block, outcomes: readonly Outcome[]): void;
@@ -178,10 +178,10 @@ export class ProofOfWorkNode implements Replica<ChainMessage> {
     this.#mine(context);
   }
 
-  /** What joins the tree is on the disk before anyone hears of it. */
+  /** A block is written to disk before it is announced. */
   #add(context: Context, block: Block): Added {
     const added = this.chain.add(block, context.nowNs);
-    // Every peer tells of the same block: most change nothing.
+    // Every peer announces the same block: most change nothing.
     if (added.attached.length === 0) return added;
     this.#store.append(added.attached, this.chain);
     this.#follow(added);
@@ -198,7 +198,7 @@ export class ProofOfWorkNode implements Replica<ChainMessage> {
     this.mempool.removeFar(undone.flat(), this.#nextNonce);
   }
 
-  /** What was final before a crash: nobody waits yet, but a client that was not told may ask again. */
+  /** Restores the outcomes that were final before a crash, since an unanswered client may retry. */
   #remember(): void {
     for (let height = this.chain.root.block.height + 1; height <= this.#confirmed.height; height++) {
       const final = this.chain.at(height);
@@ -207,7 +207,7 @@ export class ProofOfWorkNode implements Replica<ChainMessage> {
     }
   }
 
-  /** Tells clients what became of a final block's transactions. */
+  /** Notifies clients of the outcomes of a final block's transactions. */
   #settle(context: Context, final: TreeBlock): void {
     const outcomes = outcomesOf(final);
     this.#options.observer?.onFinal?.(final.block, outcomes);

@@ -16,7 +16,7 @@ export interface ChainParameters {
   readonly halvingBlocks: number;
   /** Balances at the genesis block, by account. */
   readonly allocation: ReadonlyMap<number, Units>;
-  /** By how much a block's time may be ahead of the clock of who gets it. */
+  /** By how much a block's time may be ahead of the receiver's clock. */
   readonly clockAheadNsMax: Nanos;
   /** Blocks that a reorganisation can always undo. A branch that leaves the chain deeper may be refused. */
   readonly depthMax: number;

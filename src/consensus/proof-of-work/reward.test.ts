@@ -17,7 +17,7 @@ test("the supply is the allocation and the sum of all rewards, at every height",
   }
 });
 
-test("the reward of the genesis block is nobody's, and a supply that cannot be counted is refused", () => {
-  expect(() => rewardAt(0, RULES)).toThrow("nobody mined");
+test("the genesis block has no reward, and a supply that cannot be counted is refused", () => {
+  expect(() => rewardAt(0, RULES)).toThrow("has no miner");
   expect(() => supplyAt(1e9, { ...RULES, reward: 2 ** 52, halvingBlocks: 1e6 })).toThrow("more money");
 });

@@ -6,7 +6,7 @@ type RewardRules = Pick<ChainParameters, "reward" | "halvingBlocks" | "allocatio
 
 /** What the miner of the block at this height gets beside its fees. */
 export function rewardAt(height: number, rules: RewardRules): Units {
-  assert(height > 0, "nobody mined the genesis block");
+  assert(height > 0, "the genesis block has no miner");
   let reward = rules.reward;
   const halvings = Math.floor((height - 1) / rules.halvingBlocks);
   for (let i = 0; i < halvings && reward > 0; i++) reward = Math.floor(reward / 2);

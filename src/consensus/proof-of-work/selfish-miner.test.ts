@@ -10,8 +10,8 @@ import { SelfishMiner } from "./selfish-miner.ts";
 import type { StrategyActions } from "./strategy.ts";
 
 /**
- * What the miner shows after each block: `+a<-` means it finds a on the genesis block, `x<-` that it hears of x. Answers
- * are the names of what it publishes and, behind the colon, of the block that it mines upon then.
+ * What the miner shows after each block: `+a<-` means it finds a on the genesis block, `x<-` that it receives x.
+ * Answers are the names of what it publishes and, behind the colon, of the block that it mines upon then.
  */
 function play(script: string, miner = new SelfishMiner(), parameters = ATTACK_CHAIN): string {
   const forge = new BlockForge(parameters);
@@ -114,7 +114,7 @@ function attack(seed: number, share: number, delayNs: (isOurs: boolean, uniform:
 }
 
 const MS = 1e6;
-/** Its blocks come late everywhere, so that nobody follows. */
+/** Its blocks come late everywhere, so that no honest miner follows. */
 const slow = (isOurs: boolean): number => (isOurs ? 40 : 10) * MS;
 /** Its blocks overtake those of others, so that all follow but the finder of the rival block. */
 const fast = (isOurs: boolean): number => (isOurs ? 1 : 10) * MS;

@@ -55,7 +55,7 @@ export class SelfishMiner implements Strategy {
     else this.#publishTo(actions, block.block.height);
   }
 
-  /** Shows everything: now our branch is the heaviest, and everybody's. */
+  /** Publishes the private branch, which becomes the heaviest for all miners. */
   #overtake(actions: StrategyActions): void {
     const last = this.#branch[this.#branch.length - 1];
     this.#publishTo(actions, last.block.height);

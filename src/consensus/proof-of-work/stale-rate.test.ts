@@ -27,7 +27,7 @@ function staleRate(seed: number, delayNs: number): number {
 }
 
 // Decker and Wattenhofer, "Information propagation in the Bitcoin network" (2013): a block found while another is under
-// way for D makes a fork, with probability 1 - e^(-D/T). Who found the block hears of it at once, hence the factor.
+// way for D makes a fork, with probability 1 - e^(-D/T). The block's own miner has it at once, hence the factor.
 test.each([
   [0.02, 31],
   [0.1, 32],

@@ -7,7 +7,7 @@ import type { TreeBlock } from "./tree-block.ts";
 /** What a strategy may do. */
 export interface StrategyActions {
   readonly chain: Chain;
-  /** Sends a block to all peers, or to all but the one from whom it came. */
+  /** Sends a block to all peers, or to all but its sender. */
   publish(block: TreeBlock, except?: number): void;
   /** Takes a transaction into the own pool and sends it to all peers. */
   submit(transaction: SignedTransaction): void;
@@ -16,7 +16,7 @@ export interface StrategyActions {
 /** What a miner does with the blocks that it finds, and which block it mines upon. */
 export interface Strategy {
   mineOn(chain: Chain): TreeBlock;
-  /** The end of the branch that others may hear of. */
+  /** The tip that may be announced to peers. */
   publicTip(chain: Chain): TreeBlock;
   /** Transactions for the next block, instead of the pool's best. */
   draft?(chain: Chain): BlockBody | undefined;
@@ -27,13 +27,13 @@ export interface Strategy {
   onHeard(actions: StrategyActions, received: readonly TreeBlock[], from: number): void;
 }
 
-/** Mines upon the heaviest chain, and tells everyone at once. */
+/** Mines upon the heaviest chain, and publishes each block at once. */
 export const honest: Strategy = {
   mineOn: (chain) => chain.tip,
   publicTip: (chain) => chain.tip,
   onMined: (actions, mined) => actions.publish(mined),
   onHeard(actions, received, from) {
-    // A branch that is not the heaviest does not concern the others; if it grows, they will hear of its new end.
+    // A branch that is not the heaviest does not concern the others; if it grows, its new tip is announced.
     const { tip } = actions.chain;
     if (received.includes(tip)) actions.publish(tip, from);
   },

@@ -35,7 +35,7 @@ function mine(liars: number): { readonly intervalSeconds: number; readonly refus
 }
 
 test.each([0, 2, 4])(
-  "%d of 4 miners who lie about the time change nothing of the rate of blocks, and break no rule",
+  "%d of 4 miners that lie about the time do not change the block rate, and break no rule",
   (liars) => {
     const { intervalSeconds, refused } = mine(liars);
     // The mean of 1,000 exponential times is sure within 3.2 %; stale blocks and lies that alternate with truths add some.

@@ -26,7 +26,7 @@ export function answerRequest(service: Service, client: number, message: ClientR
       const { session, sequence, words } = message;
       const known = replicated.answerOf(session, sequence);
       if (known !== undefined && known.outcome !== "session-expired") {
-        // What is applied is committed, so the answer holds whoever leads by now.
+        // An applied entry is committed, so the answer holds under any leader.
         return sendAnswer(context, asker, known.outcome, known.value);
       }
       return awaitEntry(service, asker, node.propose({ kind: "transaction", session, sequence, words }));

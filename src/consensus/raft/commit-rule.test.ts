@@ -29,7 +29,7 @@ test("a majority commits an entry of an earlier term only together with one of t
   }
 });
 
-test("what a majority holds of an earlier term can be replaced, and then nobody has applied it (figure 8 d)", () => {
+test("an earlier term's entry held by a majority can be overwritten, and no replica has applied it (figure 8 d)", () => {
   const terms = [[1, 2], [1, 2], [1, 2], [1], [1, 3]];
   const nodes = new Map(terms.map((log, self) => [self, nodeWith({ self, voters: VOTERS }, { term: 3, terms: log })]));
   for (const node of nodes.values()) settle(node);

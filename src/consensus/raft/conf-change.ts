@@ -12,8 +12,8 @@ export interface MemberChange {
 }
 
 /**
- * What a membership entry asks for. Several changes, or a wish for it, lead through a joint configuration
- * (Ongaro and Ousterhout 2014, section 6), which is left automatically or, when `explicit`, by an entry without changes.
+ * The content of a membership entry. Several changes, or a request for it, lead through a joint configuration (Ongaro
+ * and Ousterhout 2014, section 6), which is left automatically or, when `explicit`, by an entry without changes.
  */
 export interface MembershipChange {
   readonly transition: "auto" | "joint-implicit" | "joint-explicit";
@@ -73,7 +73,7 @@ export function leaveJoint(from: Configuration): Configuration | ChangeProblem {
 function withChanges(from: Configuration, changes: readonly MemberChange[]): Configuration | ChangeProblem {
   let to = from;
   for (const { kind, replica } of changes) {
-    // A change of nobody is a way to propose no change at all, and "update" speaks of what is not kept here.
+    // A change without a replica is a no-op, and "update" concerns metadata that is not kept here.
     if (replica === NO_REPLICA || kind === "update") continue;
     if (kind === "add-voter") to = withVoter(to, replica);
     else if (kind === "add-learner") to = withLearner(to, replica);
@@ -89,7 +89,7 @@ function withVoter(from: Configuration, replica: number): Configuration {
 
 function withLearner(from: Configuration, replica: number): Configuration {
   const to = without(from, replica);
-  // Who still votes in the outgoing set cannot be a learner yet: nobody may be both.
+  // An outgoing voter cannot be a learner yet: no replica may be both.
   if (from.outgoing.includes(replica)) return { ...to, learnersNext: sortedSet([...to.learnersNext, replica]) };
   return { ...to, learners: sortedSet([...to.learners, replica]) };
 }

@@ -1,15 +1,15 @@
 import type { JointVoters } from "./quorum.ts";
 import type { WordReader, WordWriter } from "./word-stream.ts";
 
-/** Stands where no replica is meant: nobody voted for, no leader known. Replicas are numbered from 0. */
+/** No replica: no vote cast, or no leader known. Replicas are numbered from 0. */
 export const NO_REPLICA = -1;
 
 /** Replicas of one cluster, learners and leaving ones included. Messages that carry a configuration rely on it. */
 export const MEMBERS_MAX = 64;
 
 /**
- * Who takes part. While the configuration is joint, `outgoing` holds the voters of the one that is being left. All
- * lists are sorted.
+ * The cluster's membership. While the configuration is joint, `outgoing` holds the voters of the one that is being
+ * left. All lists are sorted.
  */
 export interface Configuration extends JointVoters {
   /** They get the log and have no vote. */
@@ -39,13 +39,13 @@ export function isVoter(configuration: Configuration, replica: number): boolean 
   return configuration.incoming.includes(replica) || configuration.outgoing.includes(replica);
 }
 
-/** Everybody who gets the log, sorted. */
+/** All replicas that receive the log, sorted. */
 export function membersOf(configuration: Configuration): number[] {
   const { incoming, outgoing, learners, learnersNext } = configuration;
   return sortedSet([...incoming, ...outgoing, ...learners, ...learnersNext]);
 }
 
-/** Everybody who has a vote in one of the two sets, sorted. */
+/** The voters of both sets, sorted. */
 export function votersOf(configuration: Configuration): number[] {
   return sortedSet([...configuration.incoming, ...configuration.outgoing]);
 }

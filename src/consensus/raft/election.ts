@@ -8,7 +8,7 @@ import { becomeFollower, enterTerm } from "./roles.ts";
 /** Stands for election, if this replica may. */
 export function standForElection(state: RaftState, cause: VoteRequest["cause"]): void {
   if (state.isLeader || !mayStand(state)) return;
-  // Who is asked to take over stands at once: the leader wants it to disturb its term.
+  // The target of a leadership transfer skips the pre-vote: the leader intends to end its term.
   campaign(state, cause === "timeout" && state.options.preVote === "on" ? "pre-vote" : "vote", cause);
 }
 

@@ -9,7 +9,7 @@ import type { WordReader, WordWriter } from "./word-stream.ts";
 
 /** What an entry of the log does when it is applied. */
 export type Command =
-  /** Nothing. Each leader opens its term with one, because only entries of its own term tell it what is committed. */
+  /** A no-op. Each leader opens its term with one, because only entries of its own term establish what is committed. */
   | { readonly kind: "empty" }
   /** Opens a client's session, whose number is the entry's index. */
   | { readonly kind: "open-session" }

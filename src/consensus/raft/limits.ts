@@ -18,7 +18,7 @@ export const PIECE_WORDS_MAX = MESSAGE_WORDS_MAX - PIECE_HEADER_WORDS;
 /** Words of a whole snapshot: 16 MiB, some 4,200 messages. */
 export const SNAPSHOT_WORDS_MAX = 4_194_304;
 
-/** Entries of a leader that wait for their majority. More are refused, and their clients told to ask again. */
+/** Entries of a leader that wait for their majority. More are refused, and their clients must retry. */
 export const UNCOMMITTED_ENTRIES_MAX = 4096;
 
 /** Reads of a leader that wait for their majority, or for the log to be applied. */

@@ -2,14 +2,17 @@ import type { Outcome, Submission } from "../client-messages.ts";
 import type { MembershipChange } from "./conf-change.ts";
 import type { Entry, EntryId } from "./entry.ts";
 
-/** A pre-vote asks whether a vote would be given: it moves no term, so a replica that was cut off disturbs nobody. */
+/**
+ * A pre-vote asks whether a vote would be given: it moves no term, so a replica that was cut off cannot disrupt the
+ * cluster.
+ */
 export type Ballot = "vote" | "pre-vote";
 
 export type VoteRequest = {
   readonly kind: "vote-request";
   readonly term: number;
   readonly ballot: Ballot;
-  /** A leader that hands over has asked for this election, so nobody need protect it. */
+  /** With `transfer` the leader requested this election, so followers need not protect it. */
   readonly cause: "timeout" | "transfer";
   readonly last: EntryId;
 };
@@ -44,7 +47,7 @@ export type Heartbeat = {
   readonly kind: "heartbeat";
   readonly term: number;
   readonly commit: number;
-  /** Whoever answers the round still took the sender for its leader then. */
+  /** A response to this round confirms that the follower still accepted the sender as leader. */
   readonly round: number;
 };
 
@@ -71,7 +74,7 @@ export type SnapshotResponse = {
 /** The leader hands over: the receiver is to stand for election now. */
 export type TimeoutNow = { readonly kind: "timeout-now"; readonly term: number };
 
-/** What replicas tell each other. */
+/** Messages between replicas. */
 export type PeerMessage =
   | VoteRequest
   | VoteResponse
@@ -119,5 +122,5 @@ export type Answer = {
   readonly value: number;
 };
 
-/** Replicas of a ledger pass on what clients hand in, and tell them what became of it. */
+/** Ledger replicas also relay clients' transactions and report their outcomes. */
 export type RaftMessage = PeerMessage | ClientRequest | Answer | Submission | Outcome;

@@ -9,7 +9,7 @@ export interface SnapshotTransfer {
   readonly words: Int32Array;
   /** Words that have arrived for certain. */
   offset: number;
-  /** Whether nothing was heard of it since the last heartbeat: then the piece under way is taken for lost. */
+  /** Whether the follower has been silent since the last heartbeat; the chunk in flight then counts as lost. */
   quiet: boolean;
 }
 
@@ -27,7 +27,7 @@ export class FollowerProgress {
   #transfer: SnapshotTransfer | undefined;
   /** Nothing more is sent until an answer or a heartbeat's answer comes in. */
   paused = false;
-  /** Heard of since the leader last checked its quorum. */
+  /** Whether it has responded since the leader last checked its quorum. */
   active: boolean;
   /** The last entries of the messages under way, ascending. */
   #inflight: number[] = [];
@@ -93,12 +93,12 @@ export class FollowerProgress {
     this.#sentCommit = commit;
   }
 
-  /** Whether a message would tell the follower of more that is committed among what it has been sent. */
+  /** Whether a message would advance the follower's commit index within the entries sent to it. */
   lacksCommit(commit: number): boolean {
     return commit > this.#sentCommit && this.#sentCommit < this.next - 1;
   }
 
-  /** @returns whether the answer told anything new */
+  /** @returns whether the answer contained anything new */
   accepted(index: number): boolean {
     if (index <= this.match) return false;
     this.match = index;

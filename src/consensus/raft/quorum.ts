@@ -1,4 +1,4 @@
-/** Votes that have been cast so far, by replica. Who is missing has not answered. */
+/** Votes that have been cast so far, by replica. A missing replica has not answered. */
 export type Votes = ReadonlyMap<number, boolean>;
 
 export type VoteResult = "won" | "pending" | "lost";
@@ -37,7 +37,7 @@ export function jointIndex(voters: JointVoters, indexOf: (voter: number) => numb
   return Math.min(majorityIndex(voters.incoming, indexOf), majorityIndex(voters.outgoing, indexOf));
 }
 
-/** Whether a majority has said yes, or cannot any more. */
+/** Whether a majority has voted yes, or cannot any more. */
 export function majorityVote(voters: readonly number[], votes: Votes): VoteResult {
   if (voters.length === 0) return "won";
   const needed = majority(voters.length);

@@ -29,7 +29,7 @@ export interface RaftBlocksOptions {
   readonly observer?: RaftObserver;
 }
 
-/** Is told what happens to a replica. After a crash it is told again of what the log still holds. */
+/** Receives a replica's events. After a crash, entries still in the log are reported again. */
 export interface RaftObserver {
   /** A block is committed and executed, with what became of its transactions. */
   onFinal?(height: number, body: BlockBody, outcomes: readonly Outcome[]): void;
@@ -38,8 +38,8 @@ export interface RaftObserver {
 type Context = ReplicaContext<RaftMessage>;
 
 /**
- * The pool of a replica and the blocks that it makes of it when it leads. Blocks stand in the log as entries, so what is
- * committed is final. Raft believes its replicas, but not their clients: nobody executes what is not signed.
+ * The pool of a replica and the blocks that it makes of it when it leads. Blocks stand in the log as entries, so what
+ * is committed is final. Raft trusts its replicas, but not their clients: unsigned transactions are never executed.
  */
 export class RaftBlocks {
   readonly mempool: Mempool;
@@ -62,7 +62,7 @@ export class RaftBlocks {
     return this.#height;
   }
 
-  /** Takes a transaction from a client, and tells the other members, since any of them may lead next. */
+  /** Takes a transaction from a client, and relays it to the other members, since any of them may lead next. */
   take(context: Context, node: RaftNode, { transaction }: Submission, from: number): void {
     if (!isSigned(transaction, this.#options.accountKeys)) return;
     const admission = this.mempool.add(transaction, this.#executed);
@@ -72,8 +72,8 @@ export class RaftBlocks {
     if (answer !== undefined) context.send(from, answer);
     if (admission !== "added" && admission !== "known") return;
     this.#clients.register(transaction, from);
-    // What is known was told before. While members change, two replicas may not count each other among them: telling it
-    // again would have both answer for ever. Where nobody heard it, the client asks another replica.
+    // A known transaction was already relayed. During a membership change two replicas may not count each other as
+    // members, and would relay it back and forth forever. If the relay was lost, the client tries another replica.
     if (admission === "known") return;
     for (const to of members) if (to !== context.self) context.send(to, { kind: "submission", transaction });
   }
@@ -114,7 +114,9 @@ export class RaftBlocks {
     return 2 + OUTCOME_WORDS * this.#clients.lastOutcomes.size;
   }
 
-  /** What a snapshot needs beside the machine: a client may ask what became of its transaction after all who knew have crashed. */
+  /**
+   * Snapshot state beside the machine's: a client may request an outcome after every replica that knew it has crashed.
+   */
   write(writer: WordWriter): void {
     const { lastOutcomes } = this.#clients;
     writer.word(this.#height);

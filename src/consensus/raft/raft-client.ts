@@ -41,7 +41,7 @@ export class RaftClient implements Replica<RaftMessage> {
   #request: ClientRequest | undefined;
   #requests = 0;
   #target = 0;
-  /** Who is asked next when nobody answers: in turn, whatever replicas say, for they may all name one that is gone. */
+  /** The next replica to try after a timeout. Round robin ignores leader hints, which may all name a dead replica. */
   #turn = 0;
   /** One step to the leader that a replica has named; further ones wait for the timer, so that nothing goes in circles. */
   #mayRedirect = true;

@@ -13,7 +13,7 @@ export class RaftLog {
   #applied: number;
   #saved: number;
 
-  /** A saved log. Entries that a snapshot covers may still be in it, for followers who are not far behind. */
+  /** A saved log. Entries that a snapshot covers may still be in it, for followers that are not far behind. */
   constructor(start: EntryId, entries: readonly Entry[], snapshotIndex: number) {
     this.#start = { index: start.index, term: start.term };
     this.#entries = [...entries];

@@ -39,7 +39,7 @@ test.each(
      -     | 2     | 2/2  | 3    | silence
      -     | -     | 2/2  | 1    | silence`,
   ),
-)("a voter that voted for $voted and hears $hears answers a candidate of term $term, $last: $answer", (row) => {
+)("a voter that voted for $voted and follows $hears answers a candidate of term $term, $last: $answer", (row) => {
   const node = nodeWith({ self: 0, voters: VOTERS }, { term: 2, terms: [1, 2] });
   const ask = (from: number, term: number, index: number, of: number): void => {
     const last = { index, term: of };
@@ -206,14 +206,14 @@ test("one event sends so many messages, and no more", () => {
   expect(() => state.send(1, message)).toThrow("too many messages");
 });
 
-test("a leader whose removal is applied steps down, and its answer to a vote frees those who did not hear of it", () => {
+test("a leader whose removal is applied steps down, and its answer to a vote frees replicas that missed the commit", () => {
   const nodes = new Map([0, 1].map((self) => [self, nodeWith({ self, voters: [0, 1] }, { term: 1, terms: [1] })]));
   const [first, second] = [...nodes.values()];
   first.campaign();
   exchange(nodes);
   first.proposeMembership({ transition: "auto", changes: [{ kind: "remove", replica: 0 }] });
   first.propose({ kind: "empty" });
-  // The other one gets the entry of the removal alone, and never hears that it is committed.
+  // The other one gets the entry of the removal alone, and never learns that it is committed.
   const removal = settle(first).filter(({ message }) => message.kind === "append" && message.entries[0].index === 3);
   for (const { message } of removal) second.step(0, message);
   for (const { message } of settle(second)) first.step(1, message);

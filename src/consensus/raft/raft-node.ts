@@ -20,8 +20,8 @@ import { transferLeadership } from "./transfer.ts";
 const NOTHING: readonly Outgoing[] = [];
 
 /**
- * The protocol of one replica, without disk, network and machine. After each call, whoever owns it saves what is
- * `unsaved`, then sends what `takeOutbox` gives, then calls `saved`, then applies `unapplied`: until nothing is left.
+ * The protocol of one replica, without disk, network and machine. After each call, its owner saves what is `unsaved`,
+ * then sends what `takeOutbox` gives, then calls `saved`, then applies `unapplied`: until nothing is left.
  */
 export class RaftNode {
   readonly #state: RaftState;

@@ -15,7 +15,7 @@ export type Role = "follower" | "pre-candidate" | "candidate" | "leader";
 export interface RaftOptions {
   /** The replica's own number. */
   readonly self: number;
-  /** A follower that hears of no leader for this long to twice as long stands for election. */
+  /** A follower without contact from a leader for this long to twice as long stands for election. */
   readonly electionTicks: number;
   readonly heartbeatTicks: number;
   readonly preVote: "on" | "off";
@@ -63,7 +63,7 @@ export class RaftState {
   heartbeatElapsed = 0;
   /** Ticks without a leader after which to stand for election, drawn anew for each term. */
   electionTimeout = 0;
-  /** To whom the leader is handing over. */
+  /** The target of a leadership transfer. */
   transferee = NO_REPLICA;
   /** There may be a membership entry up to here that is not applied yet, so that no other may follow. */
   pendingChangeIndex = 0;
@@ -73,7 +73,7 @@ export class RaftState {
   /** A snapshot that came from the leader and is not saved yet. */
   received: Snapshot | undefined;
   assembly: SnapshotAssembly | undefined;
-  /** Own votes and entries count once they are saved, as everybody else's do. */
+  /** Own votes and entries count once they are saved, as other replicas' do. */
   unsavedBallot: "vote" | "pre-vote" | undefined;
   outbox: Outgoing[] = [];
 

@@ -25,7 +25,7 @@ export class ReplicatedState {
     this.#sessions = new ClientSessions(sessionsMax);
   }
 
-  /** @returns what the entry's client is told */
+  /** @returns the response to the entry's client */
   apply(context: ReplicaContext<RaftMessage>, { command, index }: Entry): SessionAnswer {
     if (command.kind === "open-session") {
       this.#sessions.open(index);

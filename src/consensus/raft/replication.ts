@@ -14,7 +14,7 @@ export function appendCommand(state: RaftState, command: Command): number {
   return index;
 }
 
-/** @param when whether a message without entries, which tells of the commit index only, is worth sending */
+/** @param when whether a message without entries, which carries the commit index only, is worth sending */
 export function sendAppend(state: RaftState, to: number, when: "always" | "with entries"): boolean {
   const progress = state.progressOf(to);
   if (progress === undefined || progress.isPaused) return false;

@@ -8,7 +8,7 @@ import { SnapshotAssembly } from "./snapshot-assembly.ts";
 
 /** Begins to send the newest snapshot to a follower whose next entry is compacted away. */
 export function sendSnapshot(state: RaftState, to: number, progress: FollowerProgress): boolean {
-  // Who is not heard of would not take it: it is sent on the first sign of life.
+  // An inactive follower would not receive it: send it once the follower responds.
   if (!progress.active) return false;
   progress.becomeSnapshot(state.snapshot.index, encodeSnapshot(state.snapshot));
   sendPiece(state, to, progress);

@@ -93,7 +93,7 @@ function isActive(state: RaftState, member: number): boolean {
   return member === state.self || state.progressOf(member)?.active === true;
 }
 
-/** A follower that hears a leader refuses to help replace it: the candidate may only have been cut off. */
+/** A follower in contact with a leader refuses to help replace it: the candidate may only have been cut off. */
 function hasLeader(state: RaftState): boolean {
   const { checkQuorum: checks, electionTicks } = state.options;
   return checks === "on" && state.leader !== NO_REPLICA && state.electionElapsed < electionTicks;
@@ -117,9 +117,9 @@ function follow(state: RaftState, leader: number, term: number): void {
 }
 
 /**
- * A replica that has moved to a higher term alone makes others follow by asking them for their votes. Those that are no
- * voters by its configuration it will never ask, and with pre-vote or check-quorum nobody listens: so it must tell its
- * term to a leader of an older one, and to a stranger who stands for election, or they would run after it for good.
+ * A replica that reached a higher term alone spreads it through vote requests. These never go to non-voters, and are
+ * ignored under pre-vote or check-quorum. So it must report its term to a stale leader and to a candidate outside its
+ * configuration, or they would never catch up.
  */
 function answerOldTerm(state: RaftState, from: number, message: PeerMessage): void {
   const { term, options, configuration } = state;

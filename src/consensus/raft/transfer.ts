@@ -3,8 +3,8 @@ import type { RaftState } from "./raft-state.ts";
 import { sendAppend } from "./replication.ts";
 
 /**
- * Hands leadership over (Ongaro 2014, section 3.10): the leader takes no more commands, brings the other one's log up to
- * its own, and tells it to stand for election at once. It gives that up after an election timeout.
+ * Hands leadership over (Ongaro 2014, section 3.10): the leader takes no more commands, brings the other one's log up
+ * to its own, and instructs it to stand for election at once. It gives that up after an election timeout.
  * @returns false when the other one cannot lead
  */
 export function transferLeadership(state: RaftState, to: number): boolean {

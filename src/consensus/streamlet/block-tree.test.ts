@@ -95,7 +95,7 @@ describe("forgetting", () => {
     expect(descendants(tree.genesis).map(name).toSorted().join("")).toBe("abcz");
   });
 
-  test("old blocks that nobody notarised, from the last one on", () => {
+  test("old blocks that were never notarised are pruned, newest first", () => {
     const { tree, name } = play("a1<g! x2<a y3<x b4<a!");
     tree.forgetBefore(4);
     tree.forgetBefore(4);

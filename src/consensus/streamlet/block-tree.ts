@@ -6,7 +6,7 @@ import { finalises } from "./rules.ts";
 
 /** A block whose ancestors are all known. */
 export interface TreeBlock extends NamedBlock {
-  /** What proves who proposed it; undefined for the genesis block. */
+  /** The signed proposal; undefined for the genesis block. */
   readonly proposal: NamedProposal | undefined;
   readonly parent: TreeBlock | undefined;
   readonly children: TreeBlock[];
@@ -108,7 +108,7 @@ export class BlockTree {
     if (block.parent?.endsNotarisedChain === true) this.#extendNotarised(block);
   }
 
-  /** Forgets blocks below an epoch that were never notarised; should one have been, others will tell of it again. */
+  /** Forgets blocks below an epoch that were never notarised; should one have been, peers will resend it. */
   forgetBefore(epoch: number): void {
     for (const block of this.#open) if (block.block.epoch < epoch && block.children.length === 0) this.#forget(block);
   }
@@ -123,7 +123,7 @@ export class BlockTree {
   #extendNotarised(from: TreeBlock): void {
     const pending = [from];
     for (let block = pending.pop(); block !== undefined; block = pending.pop()) {
-      // A block that became final meanwhile may have made this one's chain one that nobody builds on.
+      // A block that became final meanwhile may have orphaned this one's chain.
       if (this.#blocks.get(block.id) !== block) continue;
       block.endsNotarisedChain = true;
       if (block.block.height > this.#longestHeight) this.#longestHeight = block.block.height;

@@ -2,7 +2,7 @@ import type { BlockTree } from "./block-tree.ts";
 import type { Status, StreamletMessage } from "./message.ts";
 import type { Statement } from "./statement.ts";
 
-/** Blocks in one answer: who lacks more gets them in the next epochs. */
+/** Blocks in one answer: a replica that lacks more gets them in the next epochs. */
 export const CATCH_UP_BLOCKS_MAX = 64;
 
 /**

@@ -31,7 +31,7 @@ export const EPOCHS_AHEAD_MAX = 8;
 /** For how long proposals and votes are kept without a certificate. */
 export const EPOCHS_KEPT = 64;
 
-/** Is told what a chain has learnt. */
+/** Receives a chain's events. */
 export interface ChainEvents {
   onNotarised(block: TreeBlock): void;
   onFinal(block: NamedBlock, outcomes: readonly Outcome[]): void;
@@ -39,8 +39,8 @@ export interface ChainEvents {
 }
 
 /**
- * What a replica knows of the chain: it takes in signed proposals and votes from whoever brings them, believes only what
- * it can verify, writes down what it must not forget, and executes what is final. It sends nothing.
+ * A replica's view of the chain: it verifies signed proposals and votes from any peer, persists its durable state, and
+ * executes final blocks. It sends nothing.
  */
 export class Chain {
   readonly tree: BlockTree;
@@ -89,7 +89,7 @@ export class Chain {
     return nextNoncesAfter(unfinal, this.ledger.nextNonce);
   }
 
-  /** @returns whether it is new and its leader's, so that others should hear of it */
+  /** @returns whether it is new and its leader's, so that it should be relayed */
   takeProposal(proposal: NamedProposal, currentEpoch: number): boolean {
     const { id, block } = proposal;
     if (this.tree.get(id) !== undefined || this.#orphans.has(id)) return false;
@@ -98,7 +98,7 @@ export class Chain {
     const statement = { ...statementOf(proposal), signature: proposal.signature };
     if (!isSignedBy(block.proposer, "proposal", statement, this.#options.replicaKeys)) return this.#refuse();
     this.#see("proposal", block.proposer, statement);
-    // Nobody builds on what is not above the final block.
+    // Only blocks above the final block can be extended.
     const final = this.tree.finalTip.block;
     if (block.epoch <= final.epoch || block.height <= final.height) return false;
     const isCertified = this.#hasQuorum(proposal);
@@ -122,7 +122,7 @@ export class Chain {
     if (epoch > currentEpoch + EPOCHS_AHEAD_MAX) return;
     const known = this.votes.for(certificate);
     const quorum = quorumOf(this.#options.replicas);
-    // Every replica tells every other one, and has nothing new for most.
+    // Every replica broadcasts its certificates, so most are duplicates.
     if (known.size >= quorum && certificate.votes.every(({ voter }) => known.has(voter))) return;
     const fresh = new Map<number, Vote>();
     for (const { voter, signature } of certificate.votes) {
@@ -222,7 +222,7 @@ export class Chain {
     }
     restore(entry, { tree: this.tree, proposals: this.#proposals, misconduct: this.misconduct });
     this.#executeFinal((_block, outcomes) => {
-      // Nobody waits yet, but a client may ask again.
+      // No client is waiting yet, but one may retry.
       for (const outcome of outcomes) this.clients.take(outcome);
     });
   }

@@ -7,8 +7,9 @@ import { isSignedBy } from "./statement.ts";
  * without a block or a clock.
  *
  * - `two proposals`, `two votes`: different ones in one epoch.
- * - `falling votes`: a vote for a lower block in a later epoch. Who voted at height k had seen a notarised chain of
- *   height k - 1, and may extend none but a longest from then on; so an honest replica's votes never get lower.
+ * - `falling votes`: a vote for a lower block in a later epoch. A replica that voted at height k had seen a notarised
+ *   chain of height k - 1, and may extend none but a longest from then on; so an honest replica's votes never get
+ *   lower.
  *
  * The three are complete: when two replicas have made different blocks final, the votes that made them so contain, for
  * each of n/3 replicas at least, one of the last two.
@@ -20,7 +21,7 @@ export interface Evidence {
   readonly second: SignedStatement;
 }
 
-/** Whether this proves the culprit's guilt, to somebody who believes nobody. */
+/** Whether this proves the culprit's fault without trusting any replica. */
 export function isProof(evidence: Evidence, replicas: Verifier): boolean {
   const { kind, culprit, first, second } = evidence;
   if (!contradict(kind, first, second)) return false;

@@ -66,7 +66,7 @@ function run(scheme: SignatureScheme, linkNs: number) {
 test.each([
   ["Ed25519", ed25519Keyring],
   ["a keyed hash", keyedHashKeyring],
-])("replicas on the kernel agree on a client's transfers, and tell it, signing by %s", (_name, scheme) => {
+])("replicas on the kernel agree on a client's transfers, and notify it, signing by %s", (_name, scheme) => {
   const { hashes, heights, outcomes } = run(scheme, 400);
   expect(new Set(hashes).size).toBe(1);
   for (const final of heights) expect(final).toEqual(Array.from({ length: 11 }, (_, at) => at + 1));

@@ -3,7 +3,7 @@ import type { Outcome, Submission } from "../client-messages.ts";
 import type { Signature } from "../signature.ts";
 import type { Statement } from "./statement.ts";
 
-/** A leader's block for its epoch. Whoever hears it first tells the others. */
+/** A leader's block for its epoch. A replica relays it on first receipt. */
 export interface Proposal {
   readonly kind: "proposal";
   readonly block: Block;
@@ -33,7 +33,7 @@ export interface Ballot {
   readonly signature: Signature;
 }
 
-/** How far its sender has got. Who has a longer notarised chain answers with what the sender lacks. */
+/** How far its sender has got. A peer with a longer notarised chain answers with what the sender lacks. */
 export interface Status {
   readonly kind: "status";
   readonly finalHeight: number;

@@ -75,7 +75,7 @@ describe("a proof", () => {
     ["two votes of one epoch", two("two votes", vote("1.1.a"), vote("1.1.b")), true],
     ["the same vote twice", two("two votes", vote("1.1.a"), vote("1.1.a")), false],
     ["votes of two epochs", two("two votes", vote("1.1.a"), vote("2.1.b")), false],
-    ["votes of somebody else", two("two votes", vote("1.1.a"), vote("1.1.b"), 2), false],
+    ["votes of another replica", two("two votes", vote("1.1.a"), vote("1.1.b"), 2), false],
     ["a vote with a forged signature", two("two votes", vote("1.1.a"), forged), false],
     ["two votes as two proposals", two("two proposals", vote("1.1.a"), vote("1.1.b")), false],
     ["a vote that falls", two("falling votes", vote("1.2.a"), vote("2.1.b")), true],

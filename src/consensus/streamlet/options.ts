@@ -10,7 +10,7 @@ import type { Evidence } from "./evidence.ts";
 export interface StreamletOptions {
   /** n = 3f + 1. They are numbered from 0; clients come behind them. */
   readonly replicas: number;
-  /** Number of the chain, which decides its genesis block and who leads when. */
+  /** Number of the chain, which decides its genesis block and its leader schedule. */
   readonly chain: number;
   /** Delta: how long a message takes at most once the network is well. An epoch lasts twice as long. */
   readonly deltaNs: Nanos;
@@ -25,7 +25,7 @@ export interface StreamletOptions {
   readonly observer?: StreamletObserver;
 }
 
-/** Is told what happens to a replica, each once. What a replica finds again on its disk after a crash is not told. */
+/** Receives each of a replica's events once. State restored from disk after a crash is not reported. */
 export interface StreamletObserver {
   /** A block is final and executed, with what became of its transactions. */
   onFinal?(block: NamedBlock, outcomes: readonly Outcome[]): void;

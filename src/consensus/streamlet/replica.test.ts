@@ -109,7 +109,7 @@ describe("refusing", () => {
     signedTransfer({ account: 1, nonce, to: 2, amount: 1 }, it.accounts);
   const cases: [string, (it: ScriptedReplica, epoch: number) => NamedProposal][] = [
     [
-      "a block of somebody who does not lead",
+      "a block from a replica that is not the leader",
       (it, epoch) => signedProposal({ ...it.propose(it.genesis, epoch).block, proposer: 1 }, it.keys.signers[1]),
     ],
     [
@@ -181,15 +181,15 @@ describe("refusing", () => {
   });
 });
 
-describe("telling on", () => {
+describe("relaying", () => {
   const spend = (it: ScriptedReplica, amount: number) =>
     signedTransfer({ account: 1, nonce: 0, to: 2, amount }, it.accounts);
 
-  /** To whom it sent a block, in order. */
+  /** The recipients of a block, in order. */
   const toldOf = (it: ScriptedReplica, { id }: NamedBlock): number[] =>
     it.sent.filter(({ message }) => message.kind === "proposal" && named(message.block).id === id).map(({ to }) => to);
 
-  test("a new proposal, to all but whom it comes from, and what is notarised, to all", () => {
+  test("a new proposal goes to all peers but its sender, and a notarised block to all", () => {
     const { it, epoch } = listening();
     const proposal = it.propose(it.genesis, epoch);
     it.hearNotarised(proposal);
@@ -199,14 +199,14 @@ describe("telling on", () => {
     expect(certificates.map(({ to }) => to)).toEqual([1, 2, 3]);
   });
 
-  test("not what is old: who lacks it will say so", () => {
+  test("old blocks are not relayed until a peer requests them", () => {
     const { it, epoch } = listening(5);
     const old = it.propose(it.genesis, epoch - 2);
     it.hearProposal(old);
     expect(toldOf(it, old)).toEqual([]);
   });
 
-  test("once more, if its leader has told two stories: others may have kept two more", () => {
+  test("a block is relayed again if its leader equivocated: peers may have kept two others", () => {
     const { it, epoch } = listening();
     const [one, other] = [1, 2].map((amount) => it.propose(it.genesis, epoch, [spend(it, amount)]));
     it.hearProposal(one);
@@ -284,7 +284,7 @@ describe("finality", () => {
     expect(it.disk.records).toHaveLength(records);
   });
 
-  test("tells the client, and a client that asks again", () => {
+  test("answers the client, and a client that retries", () => {
     const it = new ScriptedReplica();
     it.enter(9);
     const blocks = three(it, 3);
@@ -311,7 +311,7 @@ describe("catching up", () => {
     expect(it.said("vote").map(({ block }) => block)).toEqual([child.id]);
   });
 
-  test("who is behind gets the blocks that it lacks with their votes, once per epoch", () => {
+  test("a lagging replica gets the blocks that it lacks with their votes, once per epoch", () => {
     const it = new ScriptedReplica();
     it.enter(2 * CATCH_UP_BLOCKS_MAX + 8);
     let parent: NamedBlock = it.genesis;

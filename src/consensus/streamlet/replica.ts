@@ -26,7 +26,7 @@ export class StreamletReplica implements Replica<StreamletMessage> {
   readonly #options: StreamletOptions;
   readonly #submissions: Submissions;
   #acting: ReplicaContext<StreamletMessage> | undefined;
-  /** By sender: the epoch in which its status was answered last, so that nobody can ask for ever more. */
+  /** By sender: the epoch in which its status was answered last, to limit its requests. */
   readonly #answered = new Map<number, number>();
 
   constructor(options: StreamletOptions) {
@@ -111,7 +111,7 @@ export class StreamletReplica implements Replica<StreamletMessage> {
       return;
     }
     const parent = this.chain.tree.tip;
-    // By a clock that is behind, the chain may have come further than the epoch: nobody takes a block that goes back.
+    // With a slow clock the chain may be ahead of the epoch, and peers reject a block of an earlier epoch.
     if (!this.chain.tree.endsLongest(parent) || parent.block.epoch >= epoch) return;
     const block: Block = {
       parent: parent.id,
@@ -130,7 +130,7 @@ export class StreamletReplica implements Replica<StreamletMessage> {
   #onProposal(from: number, { block, signature }: Proposal): void {
     const proposal: NamedProposal = { ...named(block), signature };
     const isNews = this.chain.takeProposal(proposal, this.#epoch);
-    // Others may have been told another block, or none. Old ones they get when they say what they lack.
+    // Peers may have received another block, or none. They get old blocks by requesting them.
     if (isNews && block.epoch >= this.#epoch - 1) this.#broadcast({ kind: "proposal", block, signature }, from);
   }
 

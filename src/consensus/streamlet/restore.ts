@@ -14,7 +14,7 @@ export interface Restored {
   readonly misconduct: Misconduct;
 }
 
-/** Does again what a record of the disk was written for, other than a vote; nobody is told. */
+/** Replays a disk record other than a vote, without notifying observers. */
 export function restore(entry: Exclude<LogEntry, { readonly kind: "vote" }>, into: Restored): void {
   if (entry.kind === "proposal") restoreProposal(entry, into);
   else restoreCertificate(entry, into);

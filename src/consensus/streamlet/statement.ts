@@ -39,7 +39,7 @@ export function statementKey({ epoch, height, block }: Statement): string {
   return `${epoch}/${height}/${block}`;
 }
 
-/** It is reused: who signs or verifies keeps no statement. */
+/** Reused: signers and verifiers do not retain a statement. */
 const words = new Int32Array(3 + DIGEST_WORDS);
 
 function statementWords(kind: StatementKind, { epoch, height, block }: Statement): Int32Array {

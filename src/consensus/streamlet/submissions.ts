@@ -6,8 +6,8 @@ import type { StreamletMessage } from "./message.ts";
 import type { StreamletOptions } from "./options.ts";
 
 /**
- * Transactions from clients: a replica puts them into its pool, tells the other replicas, and answers when one is final.
- * A client that asks again is answered from what was executed, or makes the replica tell the others again.
+ * Transactions from clients: a replica puts them into its pool, relays them to the other replicas, and answers when one
+ * is final. A client that asks again is answered from what was executed, or makes the replica relay it again.
  */
 export class Submissions {
   readonly #options: StreamletOptions;
