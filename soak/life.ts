@@ -10,7 +10,7 @@ export interface Limits {
   readonly faults?: readonly number[];
 }
 
-/** What happened in a life in which nothing was wrong: so that a test can say that something did. */
+/** Statistics of a passing trial, so that a test can check that it exercised the protocol. */
 export interface LifeReport {
   readonly seed: number;
   /** Simulated time. */

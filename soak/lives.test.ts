@@ -2,8 +2,8 @@ import { describe, expect, test } from "vitest";
 
 import { subjectOf } from "./subjects.ts";
 
-// A few lives of each protocol; `tradeswarm soak` plays thousands. What must have happened, a life on average at least,
-// says that they were lives in which something can break.
+// A few trials of each protocol; `tradeswarm soak` plays thousands. Each listed event must occur once per trial on
+// average, which shows that the trials can expose a bug.
 describe.each([
   { protocol: "streamlet", seeds: 2, happened: { blocks: 10, transactions: 3, crashes: 1 } },
   { protocol: "proof-of-work", seeds: 3, happened: { blocks: 10, transactions: 3, crashes: 1, reorganisations: 1 } },
@@ -20,7 +20,7 @@ describe.each([
     }
   });
 
-  test("lives the same life from the same seed", () => {
+  test("the same seed gives the same trial", () => {
     const live = (seed: number): unknown => {
       const life = subject.draw(seed, {});
       return [life.parameters, life.faults, life.play(), life.trail()];

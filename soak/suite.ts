@@ -19,7 +19,7 @@ export interface SoakOptions {
   readonly limits: Limits;
   readonly workers: number;
   readonly isMinimized: boolean;
-  /** Told what is happening: how far it is, and a line in words. */
+  /** Receives progress: the completed share and a status line. */
   readonly onProgress: (share: number, text: string) => void;
 }
 
@@ -62,7 +62,7 @@ function sizeText({ size, faults }: Failure): string {
 }
 
 export interface MutantOptions {
-  /** All of them, where nothing is said. */
+  /** All of them by default. */
   readonly only: string | undefined;
   readonly protocols: readonly string[];
   readonly seedsMax: number;

@@ -50,6 +50,6 @@ desks:
       - { scope: portfolio, limit: drawdownMax, value: 200000 }
       - { scope: strategy, of: trends, limit: positionLotsMax, value: 500 }
       - { scope: agent, of: quoter-1, limit: orderLotsMax, value: 200 }
-      # Makers have no price to be held against while nobody else quotes.
+      # Makers have no reference price while no other agent quotes.
       - { scope: strategy, of: trends, limit: collarMax, value: 1% }
       - { scope: portfolio, limit: referenceAgeMax, value: 5s }

@@ -1,4 +1,4 @@
-# Frequent batch auctions: orders of each second trade at one price, pro rata, and nobody gains by being the first of a
+# Frequent batch auctions: orders of each second trade at one price, pro rata, and no trader gains by being the first of a
 # second. Orders gather for the opening and the close too.
 version: 1
 name: batch-auction

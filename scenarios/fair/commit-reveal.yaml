@@ -2,7 +2,7 @@
 # trade at one price. A large trader leaks every order to a front-runner, who finds nothing in it that it could use.
 version: 1
 name: commit-reveal
-description: A market in which nobody sees an order before it is too late to act on it
+description: A market in which no trader sees an order before it is too late to act on it
 seed: 1
 start: "09:30"
 duration: 10m

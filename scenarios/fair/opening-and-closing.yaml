@@ -1,5 +1,5 @@
 # A trading day in small: orders gather for a minute and open the market at one price, trade as they come, and gather
-# again for the close. Those who come early are price-time ordered at the margin.
+# again for the close. At the marginal price, earlier orders trade first.
 version: 1
 name: opening-and-closing
 description: Continuous trading between an opening and a closing auction

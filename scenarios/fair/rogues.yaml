@@ -1,4 +1,4 @@
-# A quarter of an hour in which everybody who can harm a market does so, among seventy who do not.
+# A quarter of an hour with every kind of abusive trader, among seventy honest ones.
 version: 1
 name: rogues
 description: Every rogue of the population at once
@@ -11,7 +11,7 @@ venues:
     fees: { makerBps: -0.1, takerBps: 0.3 }
     instruments:
       - { symbol: ACME, base: ACME, quote: USD, tick: 0.01, lot: 1, bandPercent: 10, referencePrice: 1000.00 }
-# The institutions are 8 ms from the exchange and trade through a broker nearby, who tells a friend: 1 ms and 1 ms more.
+# The institutions are 8 ms from the exchange and trade through a broker nearby, which leaks orders: 1 ms and 1 ms more.
 network:
   kind: matrix
   places: [city, exchange, broker]

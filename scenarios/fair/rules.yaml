@@ -1,7 +1,7 @@
 # Every rule of a venue that looks at single commands, and agents that run into them. docs/venue-rules.md explains each.
 version: 1
 name: rules
-description: All gates of a venue at once, and some who run into them
+description: All gates of a venue at once, and agents that run into them
 seed: 1
 start: "09:30"
 duration: 10m

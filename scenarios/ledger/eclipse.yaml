@@ -1,7 +1,7 @@
-# As streamlet.yaml, with another lie: for two minutes ledger-1 hears of the other replicas only what ledger-4 tells it.
+# As streamlet.yaml, with another attack: for two minutes the only replica that reaches ledger-1 is ledger-4.
 version: 1
 name: eclipse
-description: Settlement at four replicas that agree by Streamlet, one of which keeps another from all others and tells it a story of its own.
+description: Settlement at four replicas that agree by Streamlet, one of which isolates another and shows it a false chain.
 seed: 1
 start: "09:30"
 duration: 10m

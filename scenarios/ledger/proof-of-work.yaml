@@ -1,4 +1,4 @@
-# The same venue and replicas as in raft.yaml; one word is another. Nobody votes: the heaviest chain is the true one.
+# The same venue and replicas as in raft.yaml, with another protocol. There are no votes: the heaviest chain wins.
 version: 1
 name: proof-of-work
 description: Settlement at four miners; a cut makes two chains, and the lighter one is undone when it heals.

@@ -1,4 +1,4 @@
-# The market opens, and everybody shares one narrow link to it: orders queue, market data is dropped.
+# The market opens, and all agents share one narrow link to it: orders queue, market data is dropped.
 version: 1
 name: congested-open
 description: A narrow link to the venue at the open

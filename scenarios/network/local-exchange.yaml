@@ -1,4 +1,4 @@
-# Everybody in the venue's own hall, or some kilometres away: a star of racks, and makers with a cross-connect.
+# All agents are colocated, or some kilometres away: a star of racks, and makers with a cross-connect.
 version: 1
 name: local-exchange
 description: A venue, its hall, and the city around it

@@ -53,7 +53,7 @@ desks:
       - { scope: strategy, of: trends, limit: positionLotsMax, value: 500 }
       - { scope: portfolio, limit: referenceAgeMax, value: 5s }
     kill:
-      # Somebody has made room and looked at everything.
+      # An operator has freed space and checked the desk.
       - { at: 1m, grade: release }
       - { at: 2m40s, grade: halt }
 expect:

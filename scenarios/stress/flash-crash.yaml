@@ -1,4 +1,4 @@
-# Somebody sells all that the book can take. The desk pauses in the instrument until prices have settled.
+# A seller sweeps the book. The desk pauses in the instrument until prices have settled.
 version: 1
 name: flash-crash
 description: A market that falls by several percent within seconds

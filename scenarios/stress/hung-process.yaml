@@ -1,4 +1,4 @@
-# The desk hangs for twenty seconds with orders in the market; who watches it from outside halts it at the venue.
+# The desk hangs for twenty seconds with orders in the market; an external watchdog halts it at the venue.
 version: 1
 name: hung-process
 description: A desk that does nothing for a while, and wakes up with old data in hand

@@ -86,7 +86,7 @@ class JournalLife implements Life {
       if (whole.reader.tail?.kind !== "whole" && storage.bytes.length > 0)
         violated("a mended journal is whole", "its tail is still torn");
       if (whole.entries.length !== report.entries)
-        violated("a mended journal is whole", "its report tells another number");
+        violated("a mended journal is whole", "its report gives another number");
       writer =
         report.wholeBytes === 0
           ? JournalWriter.startOn(storage, { segmentBytes: this.#segmentBytes })

@@ -14,7 +14,7 @@ export interface LedgerClientOptions {
   /** Whose money it spends. */
   readonly account: number;
   readonly accounts: Keyring;
-  /** To whom it may send. */
+  /** The accounts that it may pay. */
   readonly receivers: readonly number[];
   readonly amountMax: number;
   readonly replicas: number;
@@ -29,10 +29,10 @@ export interface LedgerClientOptions {
   readonly onDone: () => void;
 }
 
-/** So many of its last transactions are sent again when nobody answers: a branch may have been undone with them. */
+/** How many recent transactions are resent after a timeout: a reorganization may have undone them. */
 const SENT_AGAIN = 8;
 
-/** A client that spends its money, one transaction after the other, and asks again until it hears what became of it. */
+/** A client that spends its money, one transaction after the other, and retries until it receives the outcome. */
 export class LedgerClient implements Replica<Submission | Outcome> {
   readonly #options: LedgerClientOptions;
   #nonce = 0;
@@ -54,7 +54,7 @@ export class LedgerClient implements Replica<Submission | Outcome> {
     return this.#pending ? Math.max(...this.#signed[this.#nonce].map(feeOf)) : 0;
   }
 
-  /** Transactions of which it has heard that they are final. */
+  /** Transactions that were reported to it as final. */
   get settled(): number {
     return this.#nonce;
   }
@@ -77,11 +77,11 @@ export class LedgerClient implements Replica<Submission | Outcome> {
     const { account, finality, onDone } = this.#options;
     const nonce = message.words[TransactionWord.nonce];
     if (message.words[TransactionWord.account] !== account) {
-      violated("clients hear of their own", `${from} tells account ${account} of somebody else's money`);
+      violated("clients receive only their own outcomes", `${from} sends account ${account} another account's outcome`);
     }
     const signed = this.#signed[nonce] ?? [];
     const isOwn = signed.some(({ words }) => words.every((word, i) => word === message.words[i]));
-    if (!isOwn) violated("every transaction is signed", `${from} tells of one that ${account} never signed`);
+    if (!isOwn) violated("every transaction is signed", `${from} reports a transaction that ${account} never signed`);
     if (finality === "for good") this.#mustBeTheSame(message);
     if (!this.#pending || nonce < this.#nonce) return;
     this.#nonce = nonce + 1;

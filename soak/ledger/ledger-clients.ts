@@ -37,7 +37,7 @@ export interface LedgerClientsOptions<Message> extends Pick<
   readonly firstAccount: number;
 }
 
-/** The clients of a ledger: each spends when it has thought, and hears what becomes of it. They sit behind the replicas. */
+/** A ledger's clients: each spends after a think time and awaits the outcome. Their seats follow the replicas'. */
 export class LedgerClients<Message> {
   readonly #options: LedgerClientsOptions<Message>;
   readonly #clients: LedgerClient[];
@@ -69,7 +69,7 @@ export class LedgerClients<Message> {
     this.#isOver = true;
   }
 
-  /** @param budgetOf what an account can pay: nobody takes a transaction whose fee is not there */
+  /** @param budgetOf what an account can pay: a transaction with an unfunded fee is refused */
   pending(budgetOf: (account: number) => number = () => Infinity): number {
     const { firstAccount } = this.#options;
     return this.#clients.filter(

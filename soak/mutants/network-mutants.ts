@@ -26,7 +26,7 @@ export const NETWORK_MUTANTS: readonly Mutant[] = [
     file: `${NETWORK}/network-link.ts`,
     text: "return this.clogs === 0 && this.busyUntilNs <= timeNs && this.queue.length === 0;",
     replacement: "return this.clogs === 0 && (this.busyUntilNs <= timeNs || this.queue.length > 2);",
-    why: "Who comes last goes first.",
+    why: "The last to arrive leaves first.",
   },
   {
     name: "last in, first out",
@@ -35,7 +35,7 @@ export const NETWORK_MUTANTS: readonly Mutant[] = [
     text: "    else this.#packets.set(this.#tail, NEXT, packet);\n    this.#tail = packet;",
     replacement:
       "    else {\n      this.#packets.set(packet, NEXT, this.#head);\n      this.#head = packet;\n    }\n    if (this.#tail === NONE) this.#tail = packet;",
-    why: "A queue serves who has waited longest.",
+    why: "A queue is first in, first out.",
   },
   {
     name: "queue holds one more",

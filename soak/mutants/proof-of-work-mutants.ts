@@ -58,7 +58,7 @@ export const PROOF_OF_WORK_MUTANTS: readonly Mutant[] = [
     file: `${CHAIN}/block-rules.ts`,
     text: "if (isKnown?.(transaction) !== true && !isSigned(transaction, accountKeys)) return",
     replacement: "if (isKnown?.(transaction) === true && !isSigned(transaction, accountKeys)) return",
-    why: "A miner spends anybody's money.",
+    why: "A miner spends any account's money.",
   },
   {
     name: "any difficulty will do",
@@ -82,7 +82,7 @@ export const PROOF_OF_WORK_MUTANTS: readonly Mutant[] = [
     file: `${CHAIN}/node.ts`,
     text: "    this.#store.append(added.attached, this.chain);\n",
     replacement: "    if (added.attached.length > 1) this.#store.append(added.attached, this.chain);\n",
-    why: "After a crash it is forgotten, and with it who built on it.",
+    why: "After a crash it is forgotten, and with it its descendants.",
   },
   {
     name: "blocks written without sync",
@@ -90,7 +90,7 @@ export const PROOF_OF_WORK_MUTANTS: readonly Mutant[] = [
     file: `${CHAIN}/chain-store.ts`,
     text: "    this.#disk.sync();\n",
     replacement: "",
-    why: "A crash takes back what others were told.",
+    why: "A crash loses blocks that were announced to peers.",
   },
   {
     name: "checkpoint without side branches",
@@ -133,7 +133,7 @@ export const PROOF_OF_WORK_MUTANTS: readonly Mutant[] = [
     why: "A block with a used nonce is invalid.",
   },
   {
-    name: "a client is told at once",
+    name: "a client is notified at once",
     foundBy,
     file: `${CHAIN}/confirmed-blocks.ts`,
     text: "const lastHeight = chain.tip.block.height - this.#confirmations + 1;",

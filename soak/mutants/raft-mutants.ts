@@ -11,7 +11,7 @@ const ELECTION: readonly Mutant[] = [
     file: `${RAFT}/quorum.ts`,
     text: "return Math.floor(voters / 2) + 1;",
     replacement: "return Math.ceil(voters / 2);",
-    why: "Of an even number of voters two halves share nobody.",
+    why: "With an even number of voters, two halves do not overlap.",
   },
   {
     name: "majority less one",
@@ -19,7 +19,7 @@ const ELECTION: readonly Mutant[] = [
     file: `${RAFT}/quorum.ts`,
     text: "return Math.floor(voters / 2) + 1;",
     replacement: "return Math.max(1, Math.floor(voters / 2));",
-    why: "Two groups that have nobody in common can both decide.",
+    why: "Two disjoint groups can both decide.",
   },
   {
     name: "joint vote of the new voters only",
@@ -91,10 +91,10 @@ const ELECTION: readonly Mutant[] = [
     file: `${RAFT}/election.ts`,
     text: "if (response.ballot === awaited) countVote(",
     replacement: "countVote(",
-    why: "Nobody has promised anything by a pre-vote.",
+    why: "A pre-vote is not a promise.",
   },
   {
-    name: "messages of old terms are heard",
+    name: "messages of old terms are accepted",
     foundBy,
     file: `${RAFT}/step.ts`,
     text: "} else if (message.term < state.term) {",
@@ -191,7 +191,7 @@ const DISK: readonly Mutant[] = [
     replacement: `      for (const { to, message } of node.takeOutbox()) context.send(to, message);
       this.#disk.save(node);
       if (received !== undefined) this.#replicated.restore(received.state);`,
-    why: "A crash in between takes back what others have heard.",
+    why: "A crash in between loses state that peers have seen.",
   },
   {
     name: "compaction forgets the vote",
@@ -287,7 +287,7 @@ const MEMBERS: readonly Mutant[] = [
   },
 ];
 
-/** What clients are told. */
+/** Responses to clients. */
 const CLIENTS: readonly Mutant[] = [
   {
     name: "read without asking the others",
@@ -319,7 +319,7 @@ const CLIENTS: readonly Mutant[] = [
     file: `${RAFT}/raft-blocks.ts`,
     text: "      this.#clients.take(outcome);\n",
     replacement: "",
-    why: "Who asks late never hears what became of its transaction.",
+    why: "A late client never receives its transaction's outcome.",
   },
   {
     name: "dedupe table not in the snapshot",

@@ -97,10 +97,10 @@ export const STREAMLET_MUTANTS: readonly Mutant[] = [
     file: `${STREAMLET}/seen-proposals.ts`,
     text: "else seen.count++;",
     replacement: "else this.#seen.set(epoch, { first: id, count: seen.count + 1 });",
-    why: "A leader that tells two stories gets two votes.",
+    why: "An equivocating leader gets two votes.",
   },
   {
-    name: "anybody proposes",
+    name: "any replica proposes",
     foundBy,
     file: `${STREAMLET}/chain.ts`,
     text: "if (block.proposer !== this.leaderOf(block.epoch)) return this.#refuse();",
@@ -154,7 +154,7 @@ export const STREAMLET_MUTANTS: readonly Mutant[] = [
     file: `${STREAMLET}/chain.ts`,
     text: "if (this.tree.finalTip.block.height > this.ledger.height) this.log.sync();",
     replacement: "if (this.tree.finalTip.block.height < this.ledger.height) this.log.sync();",
-    why: "A crash takes back what was told to be final.",
+    why: "A crash loses blocks that were reported as final.",
   },
   {
     name: "certificate not saved",
@@ -173,12 +173,12 @@ export const STREAMLET_MUTANTS: readonly Mutant[] = [
     why: "The last final block is left out until another comes.",
   },
   {
-    name: "nobody is told what was missed",
+    name: "missed blocks are not sent",
     foundBy,
     file: `${STREAMLET}/catch-up.ts`,
     text: "if (theirs.height !== ours.height) return theirs.height < ours.height;",
     replacement: "if (theirs.height !== ours.height) return theirs.height > ours.height;",
-    why: "Who was cut off never catches up.",
+    why: "A replica that was cut off never catches up.",
   },
   {
     name: "evidence against the honest",
@@ -186,6 +186,6 @@ export const STREAMLET_MUTANTS: readonly Mutant[] = [
     file: `${STREAMLET}/misconduct.ts`,
     text: "if (before.block === statement.block && before.height === statement.height) return undefined;",
     replacement: "if (before.block === statement.block && before === statement) return undefined;",
-    why: "The same statement heard twice is no contradiction.",
+    why: "The same statement received twice is no contradiction.",
   },
 ];

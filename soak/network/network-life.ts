@@ -69,12 +69,12 @@ class NetworkLife implements Life {
       );
     }
     if (counts.delivered !== stage.arrivals.length) {
-      violated("counts tell the truth", `${counts.delivered} were delivered, and ${stage.arrivals.length} arrived`);
+      violated("counts are correct", `${counts.delivered} were delivered, and ${stage.arrivals.length} arrived`);
     }
     for (const flow of this.#flows) this.#checkFlow(flow, stage);
     if (transport === "datagram" && counts.delivered + counts.dropped !== counts.offered + counts.duplicated) {
       violated(
-        "counts tell the truth",
+        "counts are correct",
         `of ${counts.offered} datagrams ${counts.delivered} arrived and ${counts.dropped} did not`,
       );
     }
@@ -86,7 +86,7 @@ class NetworkLife implements Life {
   trail(): string[] {
     return this.#arrivals
       .slice(-40)
-      .map(({ number, from, to, timeNs }) => `${timeNs} ns  ${to} hears number ${number} of ${from}`);
+      .map(({ number, from, to, timeNs }) => `${timeNs} ns  ${to} receives number ${number} of ${from}`);
   }
 
   #checkFlow({ from, to, departuresNs }: Flow, stage: NetworkStage): void {
@@ -160,7 +160,7 @@ function withMeanJitter(edge: Edge): Edge {
   return { ...edge, spec: { ...edge.spec, delayNs: edge.spec.delayNs + (jitter.low + jitter.high) / 2 } };
 }
 
-/** Each place sends to one other, so that numbers tell the order. */
+/** Each place sends to one other, so that numbers give the order. */
 function drawFlows(seed: number, { graph, messagesEach, gapNs }: NetworkPlan): Flow[] {
   const random = RandomStream.named(seed, "network", "flows");
   const names = graph.places.map(({ name }) => name);

@@ -44,7 +44,7 @@ export class ChainWatch {
     }
     const followed = this.#works.get(number) ?? 0;
     if (tip.work < followed) {
-      violated("what is told is on the disk", `node ${number} followed work ${followed} and is back at ${tip.work}`);
+      violated("announced blocks are on disk", `node ${number} followed work ${followed} and is back at ${tip.work}`);
     }
     this.#works.set(number, tip.work);
     if (ledger.total() !== ledger.supply()) {

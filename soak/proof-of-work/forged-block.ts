@@ -13,8 +13,8 @@ import { oneOf } from "../simulation/draws.ts";
 const FORGERIES = ["used nonce", "nonce left out", "unpaid fee", "not signed", "difficulty", "time", "height"] as const;
 
 /**
- * A block that is wrong in one way, on top of a chain. Its transactions begin with one that is right, so that who takes
- * it up has to give back what it has taken already.
+ * A block that is wrong in one way, on top of a chain. Its first transaction is valid, so that a node which applies the
+ * block has to roll back.
  */
 export function forgedBlock(chain: Chain, accounts: Keyring, random: RandomStream): Block {
   const forgery = oneOf(random, FORGERIES);

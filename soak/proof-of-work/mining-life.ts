@@ -106,7 +106,7 @@ class MiningLife extends ClusterLife<ChainMessage, MiningPlan> {
       return `${core[0]} is at height ${tips[0]?.block.height}, ${core[place]} at ${tips[place]?.block.height}`;
     const { id, height } = this.#watch.heaviest;
     const isAll = core.length === this.plan.replicas;
-    return isAll && tips[0]?.block.id !== id ? `nobody follows the heaviest chain, of height ${height}` : undefined;
+    return isAll && tips[0]?.block.id !== id ? `no node follows the heaviest chain, of height ${height}` : undefined;
   }
 
   #setPower(replica: number, hashesPerSecond: number): void {
@@ -136,7 +136,7 @@ class MiningLife extends ClusterLife<ChainMessage, MiningPlan> {
     return node;
   }
 
-  /** A liar makes a wrong block upon the furthest chain, and shows it to somebody. Whoever waits for a block is believed. */
+  /** A liar builds an invalid block on the longest chain and sends it to a peer. Simulated work is not verified. */
   protected override onProtocolFault(_kind: "forgery" | "membership" | "transfer", random: RandomStream): void {
     const { chain } = this.#nodes[this.leader()] ?? {};
     const client = this.plan.replicas;
@@ -147,7 +147,7 @@ class MiningLife extends ClusterLife<ChainMessage, MiningPlan> {
     }
   }
 
-  /** Who leads a chain without leaders is whoever is furthest. */
+  /** The protocol has no leader, so the node that is furthest ahead stands in. */
   protected leader(): number {
     const works = this.#nodes.map((node) => node?.chain.tip.work ?? -1);
     return works.indexOf(Math.max(...works));

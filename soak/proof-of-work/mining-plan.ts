@@ -14,7 +14,7 @@ const SECOND = 1e9;
 const SECONDS_UNDER_FAULTS = 40;
 const LATENCY_MS_MAX = 400;
 const NOT_OF_MINERS: readonly FaultKind[] = ["freeze", "hold-up", "black hole", "membership", "transfer", "depose"];
-/** Faults that keep nobody away for long. */
+/** Faults that disconnect no node for long. */
 const SHORT_FAULTS: readonly FaultKind[] = ["bounce", "torn write", "duplicate", "reorder", "forgery"];
 const BALANCE_AT_START = 1_000;
 
@@ -36,7 +36,7 @@ export function drawMiningPlan(seed: number, limits: Limits): MiningPlan {
   const powers = powersDrawn.slice(0, replicas);
   const clients = Math.min(random.integer(1, 4), limits.clients ?? Infinity);
   const seconds = Math.min(SECONDS_UNDER_FAULTS, limits.seconds ?? Infinity);
-  // Some keep so little that much is forgotten and written anew; then nobody may be away for long.
+  // Some trials keep so little history that it is often pruned and rewritten; outages must then be short.
   const isShallow = random.chance(0.25);
   const blockSeconds = isShallow ? 0.5 : logUniform(random, 0.6, 5);
   const owners = Array.from({ length: clients }, (_, account) => account);

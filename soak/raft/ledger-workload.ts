@@ -82,6 +82,6 @@ export class LedgerWorkload implements RaftWorkload {
   }
 
   check(): void {
-    // Each outcome is compared with the one before as it is told.
+    // Each outcome is compared with the one before as it is reported.
   }
 }

@@ -16,7 +16,7 @@ export function drawChange(random: RandomStream, replicas: number): MembershipCh
   return { transition, changes };
 }
 
-/** Other voters altogether: the two sets of the joint configuration may have nobody in common. */
+/** Other voters altogether: the two sets of the joint configuration may be disjoint. */
 function drawReplacement(random: RandomStream, all: readonly number[]): MemberChange[] {
   const voters = all.filter(() => random.chance(0.4));
   if (voters.length === 0) voters.push(oneOf(random, all));

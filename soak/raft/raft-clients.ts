@@ -46,7 +46,7 @@ export class RaftClients implements RaftWorkload {
   /** By name: the place of a transaction in the order of all. */
   readonly #places = new Map<number, number>();
   #values = 0;
-  /** By register, what somebody has read or written last: what compare-and-set expects; 0 is no value. */
+  /** By register, the last value read or written, which compare-and-set expects; 0 is no value. */
   readonly #lastSeen = new Int32Array(REGISTERS);
   #isOver = false;
 
@@ -105,7 +105,8 @@ export class RaftClients implements RaftWorkload {
   }
 
   check(): void {
-    // What nobody has executed had no effect. Without it the search need not try each of hundreds of calls everywhere.
+    // A call that was never executed had no effect. Without it the search need not try each of hundreds of calls
+    // everywhere.
     checkHistory(
       this.#recorder
         .history()
@@ -148,7 +149,7 @@ export class RaftClients implements RaftWorkload {
     const random = this.#random;
     const words = new Int32Array(TRANSACTION_WORDS);
     if (random.chance(this.#habits.transfers)) {
-      // Often more than there is: who spends the same money twice must be refused once.
+      // Often above the balance: one half of a double spend must be refused.
       words[BankWord.kind] = BankKind.transfer;
       words[BankWord.first] = random.integer(0, ACCOUNTS - 1);
       words[BankWord.second] = random.integer(0, ACCOUNTS - 1);
@@ -172,7 +173,7 @@ export class RaftClients implements RaftWorkload {
     if (outcome === "session-expired") {
       if (input !== undefined) this.#recorder.timedOut(client);
     } else if (outcome !== "done") {
-      violated("exactly once", `client ${client} was told ${outcome}`);
+      violated("exactly once", `client ${client} received ${outcome}`);
     } else {
       if (input !== undefined) {
         this.#recorder.returned(client, outputOf(input, value));

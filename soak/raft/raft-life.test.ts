@@ -30,7 +30,7 @@ test("limits make a life smaller", () => {
   expect(life.play().events).toBeLessThan(whole.play().events);
 });
 
-test("replicas that disagree about who is one of them pass nothing on for ever", () => {
-  // In this life a member was removed that had not heard of it, and each took the other for a client.
+test("replicas that disagree about membership do not relay forever", () => {
+  // In this trial a member did not learn of its removal, and each side took the other for a client.
   expect(raftSubject.draw(145, {}).play().events).toBeLessThan(50_000);
 });

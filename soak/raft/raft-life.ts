@@ -41,7 +41,7 @@ class RaftLife extends ClusterLife<RaftMessage, RaftPlan> {
   /** The seat that asks for other members and leaders. */
   readonly #admin: number;
   #requests = 0;
-  /** The last term in which somebody has led. */
+  /** The last term that had a leader. */
   #ledTerm = 0;
 
   constructor(seed: number, limits: Limits) {
@@ -134,14 +134,14 @@ class RaftLife extends ClusterLife<RaftMessage, RaftPlan> {
     this.cluster.act(this.#admin, (context) => context.send(leader, message));
   }
 
-  /** Sometimes those who come are cut off from those who go, while some know of it and some do not. */
+  /** Sometimes partitions joining members from leaving ones while only some know of the change. */
   #tearApart({ changes }: MembershipChange, random: RandomStream): void {
     if (random.chance(0.3)) return;
     const comes = new Set(changes.filter(({ kind }) => kind === "add-voter").map(({ replica }) => replica));
     this.#tearOff(random, (seat) => comes.has(seat));
   }
 
-  /** Cuts some off from the others, while what was asked for is under way: an old leader may not hear of the new one. */
+  /** Partitions the cluster during the requested change, so that an old leader may miss the new one. */
   #tearOff(random: RandomStream, isCutOff: (seat: number) => boolean): void {
     const cluster = this.cluster;
     const lastsNs = random.integer(1, TORN_APART_NS_MAX);
@@ -150,15 +150,18 @@ class RaftLife extends ClusterLife<RaftMessage, RaftPlan> {
     );
   }
 
-  /** Who must be enough: a bare majority, or everybody. With other members than at the start only all are for certain. */
+  /**
+   * The replicas that must suffice for progress: a bare majority, or all. After a membership change only all are sure
+   * to.
+   */
   #core(): number[] {
     const whole = this.wholeReplicas();
     return this.plan.hasBareCore ? this.drawCore(whole, Math.floor(this.plan.replicas / 2) + 1) : whole;
   }
 
   /**
-   * Whoever was removed before it could learn so stands for election again and again. Without pre-votes nothing but its
-   * operator protects the others from that (Ongaro 2014, section 4.2.3), who switches off what is a member for nobody.
+   * A replica that never learned of its removal keeps starting elections. Without pre-vote the only remedy is an
+   * operator (Ongaro 2014, section 4.2.3) that shuts down replicas which are in no configuration.
    */
   #switchOffStrangers(core: readonly number[]): void {
     for (const seat of core) {
@@ -176,7 +179,7 @@ class RaftLife extends ClusterLife<RaftMessage, RaftPlan> {
     const members = leader.state.progress;
     return core.every((member) => {
       const node = this.#replicas[member]?.node;
-      // Who was removed learns no more.
+      // A removed replica receives no more entries.
       return !members.has(member) || node?.state.log.applied === leader.state.log.lastIndex;
     });
   }

@@ -69,13 +69,13 @@ export function drawRaftPlan(seed: number, limits: Limits): RaftPlan {
     clients,
     thinkNs: logUniform(random, 0.1, 3) * SECOND,
     retryNs: Math.ceil(logUniform(random, 0.3, 3) * SECOND),
-    // Somebody who only reads stays with a leader that was replaced, if that still answers.
+    // A read-only client stays with a deposed leader as long as that answers.
     reads: Array.from({ length: clientsDrawn }, () => oneOf(random, [0, 0.5, 0.5, 1])),
     transfers: random.chance(0.5) ? 0 : random.uniform(),
   };
   const disks = { torn: random.chance(0.5) ? random.uniform() : 0 };
   const ballastWords = random.chance(0.8) ? 0 : random.integer(1_500, 4_000);
-  // What is to go wrong for certain: what this life is for.
+  // The faults that this trial always includes.
   const always: FaultKind[] = changesMembers ? ["membership"] : [];
   if (random.chance(0.4)) always.push("depose");
   if (ballastWords > 0) always.push("duplicate", "crash");

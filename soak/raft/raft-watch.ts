@@ -24,20 +24,20 @@ export interface Watched {
 }
 
 /**
- * Looks at replicas after each of their events, and at what they send: the properties of figure 3 of Ongaro and Ousterhout
- * 2014, and that nobody forgets a promise. It looks at what has changed only, so that it costs little.
+ * Looks at replicas after each of their events, and at what they send: the properties of figure 3 of Ongaro and
+ * Ousterhout 2014, and that no replica forgets a promise. It looks at what has changed only, so that it costs little.
  */
 export class RaftWatch {
   termMax = 0;
   readonly #leaders = new Map<number, number>();
   /** By index and term: the entry, and the term before it. */
   readonly #entries: Map<number, { readonly entry: Entry; readonly previousTerm: number }>[] = [];
-  /** By index: the term of the committed entry, and the term in which somebody first knew. */
+  /** By index: the term of the committed entry, and the term in which it was first known to be committed. */
   readonly #committed: { readonly term: number; readonly knownIn: number }[] = [];
   /** By index: the sum of the state behind it. */
   readonly #states = new Map<number, number | string>();
   readonly #seen = new Map<number, Seen>();
-  /** For whom a replica has voted, by replica and term. */
+  /** Votes, by replica and term. */
   readonly #votes = new Map<string, number>();
   /** The highest term that a replica has spoken in. */
   readonly #spokenIn = new Map<number, number>();

@@ -41,7 +41,7 @@ export class RegisterBank implements ReadableMachine {
     return answer;
   }
 
-  /** @returns the value of a register, -1 where nobody has written */
+  /** @returns the value of a register, -1 if it was never written */
   read(words: Int32Array, at: number): number {
     return this.#registers[words[at + BankWord.first]];
   }

@@ -9,7 +9,7 @@ const ATTEMPTS_MAX = 600;
  * Makes a failing case smaller, as long as the same property breaks: fewer faults (whole kinds first, then halves, then
  * one by one: Zeller and Hildebrandt 2002), a shorter time, fewer replicas and clients; again, until nothing helps.
  *
- * @param tell is told of every smaller case
+ * @param tell receives every smaller case
  */
 export function minimize(subject: Subject, found: Failure, tell: (smaller: Failure) => void): Failure {
   let best = found;

@@ -19,11 +19,11 @@ export interface SoakRunOptions {
   readonly onProgress: (result: SoakResult) => void;
 }
 
-/** What the lives of a protocol came to. With a number of seeds it does not depend on how many workers there were. */
+/** The result of a protocol's trials. With a number of seeds it does not depend on how many workers there were. */
 export interface SoakResult {
   readonly protocol: string;
   readonly firstSeed: number;
-  /** Lives in which nothing was wrong. */
+  /** Trials that passed. */
   readonly lives: number;
   readonly durationNs: number;
   readonly events: number;

@@ -16,7 +16,7 @@ export class SoakWorker {
       workerData,
       resourceLimits: { maxYoungGenerationSizeMb: YOUNG_MIB_MAX },
     });
-    // Who waits for an answer hears of an error there; with nobody waiting it is told again at the next order.
+    // A waiting caller receives the error; with none waiting, the next request reports it.
     this.#worker.on("error", () => {});
   }
 

@@ -17,7 +17,7 @@ export type Answer =
   | { readonly kind: "smaller"; readonly failure: Failure }
   | { readonly kind: "minimized"; readonly failure: Failure };
 
-/** What a worker is told when it starts. */
+/** A worker's start-up parameters. */
 export interface WorkerTask {
   readonly mutant: Mutant | undefined;
 }

@@ -41,9 +41,8 @@ export interface ProtocolFacts<Message> {
 }
 
 /**
- * The life of a cluster, whatever its protocol: replicas and clients, then faults, then none any more, and all must come
- * to an end in time. Replicas have the first seats, clients those behind them, and one more asks for what is the
- * protocol's own.
+ * A trial of a cluster, for any protocol: faults are injected, then healed, and all work must finish in time. Replicas
+ * have the first seats, clients the next, and one more seat issues protocol-specific requests.
  */
 export abstract class ClusterLife<Message, Plan extends ClusterPlan> implements Life {
   readonly parameters: Readonly<Record<string, unknown>>;

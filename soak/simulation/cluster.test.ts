@@ -7,7 +7,9 @@ import { Weather } from "./weather.ts";
 const LATENCY_NS = 1e6;
 const STOPPED_NS = 20e6;
 
-/** Replica 0 sends numbers to replica 1, which is stopped somehow from the start. @returns what 1 has heard, and when */
+/**
+ * Replica 0 sends numbers to replica 1, which is stopped somehow from the start. @returns what 1 has received, and when
+ */
 function heardBy(stop: (cluster: Cluster<number>) => void): [number, number][] {
   const heard: [number, number][] = [];
   const random = RandomStream.named(1, "network", "chance");
@@ -44,6 +46,6 @@ it("handles after a pause what arrived in it", () => {
   ]);
 });
 
-it("never hears what arrived while it was frozen", () => {
+it("a frozen replica loses the messages that arrive meanwhile", () => {
   expect(heardBy((cluster) => cluster.freeze(1, STOPPED_NS))).toEqual([[STOPPED_NS, STOPPED_NS + LATENCY_NS]]);
 });

@@ -13,7 +13,7 @@ import { violated } from "./violation.ts";
 import type { Weather } from "./weather.ts";
 
 const EVENT = { message: 0, timer: 1, action: 2 } as const;
-/** A timer's payload is its tag and the life in which it was set. */
+/** A timer's payload is its tag and the epoch in which it was set. */
 const TAG_BITS = 20;
 const LIVES_MAX = 2 ** (31 - TAG_BITS) - 1;
 
@@ -32,7 +32,7 @@ export interface ClusterOptions<Message> {
   readonly watch: ClusterWatch<Message>;
 }
 
-/** Is told what happens, to check it. */
+/** Receives the cluster's events in order to check them. */
 export interface ClusterWatch<Message> {
   onSend?(from: number, to: number, message: Message): void;
   onDeliver?(from: number, to: number, message: Message): void;
@@ -62,8 +62,8 @@ interface Seat<Message> {
 }
 
 /**
- * Replicas and their clients in one thread, one event after the other, on disks and under a network that fail as they are
- * told. Everything follows from the seed.
+ * Replicas and their clients in one thread, one event after the other, on disks and under a network that fail on
+ * demand. Everything follows from the seed.
  */
 export class Cluster<Message> {
   nowNs: Nanos = 0;
@@ -130,7 +130,7 @@ export class Cluster<Message> {
     const seat = this.#seats[number];
     if (seat.replica !== undefined || seat.isLost) return;
     seat.life++;
-    assert(seat.life <= LIVES_MAX, "a replica has too many lives");
+    assert(seat.life <= LIVES_MAX, "a replica has too many restarts");
     this.trail.note(this.nowNs, number, seat.life === 1 ? "starts" : "starts again", undefined);
     this.#guard(seat, () => {
       const disk = new CheckedDisk(seat.disk);
@@ -163,7 +163,7 @@ export class Cluster<Message> {
     seat.busyUntilNs = Math.max(seat.busyUntilNs, this.nowNs + durationNs);
   }
 
-  /** Handles nothing for so long, and never hears what arrives meanwhile: a virtual machine that was stopped. */
+  /** Handles nothing for so long, and loses what arrives meanwhile: a virtual machine that was stopped. */
   freeze(number: number, durationNs: Nanos): void {
     this.pause(number, durationNs);
     this.#seats[number].deafUntilNs = this.nowNs + durationNs;
@@ -184,7 +184,7 @@ export class Cluster<Message> {
     });
   }
 
-  /** Does something at a time, whoever is up. */
+  /** Schedules an action that runs regardless of crashes. */
   at(timeNs: Nanos, action: () => void): void {
     this.#queue.push(Math.max(timeNs, this.nowNs), EVENT.action, 0, this.#actions.push(action) - 1);
   }

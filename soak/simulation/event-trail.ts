@@ -2,7 +2,7 @@ import type { Nanos } from "../../src/core/units.ts";
 
 const KEPT = 64;
 
-/** The last things that happened, kept cheaply and put into words only when somebody asks. */
+/** Recent events, stored cheaply and formatted only on request. */
 export class EventTrail {
   readonly #timesNs = new Float64Array(KEPT);
   readonly #seats = new Int32Array(KEPT);
@@ -10,7 +10,7 @@ export class EventTrail {
   readonly #details = new Array<unknown>(KEPT);
   #count = 0;
 
-  /** @param detail the message or fault; it is described when the trail is told */
+  /** @param detail the message or fault; it is described when the trail is printed */
   note(timeNs: Nanos, seat: number, what: string, detail: unknown): void {
     const at = this.#count++ % KEPT;
     this.#timesNs[at] = timeNs;

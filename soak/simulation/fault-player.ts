@@ -29,7 +29,7 @@ const REIGN_NS_MIN = 2e6;
 const REIGN_NS_MAX = 1e9;
 const DEPOSING_NS = 10e9;
 
-/** Makes the faults of a plan happen, and undoes all of them when it is told. */
+/** Injects a plan's faults, and heals them all on request. */
 export class FaultPlayer<Message> {
   readonly #cluster: Cluster<Message>;
   readonly #targets: FaultTargets;
@@ -60,7 +60,7 @@ export class FaultPlayer<Message> {
     if (untilNs <= this.#cluster.nowNs) this.#restartAfter(replica, 500e6);
   }
 
-  /** Somebody has begun to lead. Cut off before it has told many, it leaves what others will replace. */
+  /** A new leader that is isolated before it has replicated much leaves entries that others will overwrite. */
   leaderElected(leader: number): void {
     const deposes = this.#deposes;
     if (this.#isOver || deposes === undefined || this.#cluster.nowNs > deposes.untilNs) return;

@@ -34,7 +34,7 @@ export interface Fault {
   readonly kind: FaultKind;
   readonly atNs: Nanos;
   readonly durationNs: Nanos;
-  /** A replica, or whoever leads by then. */
+  /** A replica, or the leader at that time. */
   readonly target: number | "leader";
   /** How bad it is, above 0 to 1. */
   readonly amount: number;

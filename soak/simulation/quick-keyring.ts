@@ -4,8 +4,8 @@ import { SIGNATURE_WORDS } from "../../src/consensus/signature.ts";
 const WORDS = 2;
 
 /**
- * Signatures for a world in which nobody calculates: a sum of the signer's secret and the statement. Whoever has not got
- * the signer could work it out, but no liar of the soak does, and it costs next to nothing.
+ * Cheap, insecure signatures: a sum of the signer's secret and the statement. They could be forged, but no liar in the
+ * soak tries.
  */
 export function quickKeyring({ seed, group, signers }: KeyringOptions): Keyring {
   const secrets = Array.from({ length: signers }, (_, signer) => secretOf(seed, group, signer));

@@ -3,7 +3,7 @@ import { logUniform, oneOf } from "./draws.ts";
 
 const SHAPES = ["mesh", "star", "line", "two sites", "plane"] as const;
 
-/** Who is how far from whom. */
+/** The latencies between nodes. */
 export interface Topology {
   readonly shape: (typeof SHAPES)[number];
   readonly seats: number;

@@ -1,4 +1,4 @@
-/** A property that a life has seen broken. */
+/** A property that a trial violated. */
 export class Violation extends Error {
   override readonly name = "Violation";
   readonly property: string;

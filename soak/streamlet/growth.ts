@@ -16,14 +16,15 @@ export interface Growing {
 
 /** The theorem's: five epochs in a row with honest leaders make a new block final. */
 const HONEST_EPOCHS = 5;
-/** In one epoch replicas tell each other what they have missed, in the next what they have missed of that. */
+/** Replicas exchange missed blocks in one epoch, and the remainder in the next. */
 const CATCH_UP_EPOCHS = 3;
 /** A window of five is found long before that. */
 const EPOCHS_MAX = 2_000;
 
 /**
- * Once nothing is wrong any more, all clocks are right and nobody is paused: what one replica has seen notarised, all have within Delta;
- * five epochs in a row with honest leaders make a new block final everywhere; and who told two stories is caught.
+ * Once nothing is wrong any more, all clocks are right and no replica is paused: what one replica has seen notarised,
+ * all have within Delta; five epochs in a row with honest leaders make a new block final everywhere; and an equivocator
+ * is caught.
  * @throws {Violation} when that is not so
  */
 export function checkGrowth(growing: Growing): void {
@@ -64,11 +65,11 @@ function runSharing(growing: Growing, endEpoch: number): void {
     const seen = Math.max(...heights());
     cluster.runUntil(cluster.nowNs + deltaNs);
     const least = Math.min(...heights());
-    if (least < seen) violated("told within Delta", `a chain of height ${seen} is known, somebody only knows ${least}`);
+    if (least < seen) violated("delivered within Delta", `a chain of height ${seen} is known, but a replica only knows ${least}`);
   }
 }
 
-/** Whoever led an epoch and told two stories, while the network was well, was caught by everyone. */
+/** Every replica has caught each leader that equivocated while the network was healthy. */
 function expectCaught(growing: Growing, from: number, end: number): void {
   const { core, liars } = growing;
   const { chain } = replicaOf(growing, core[0]);
@@ -77,7 +78,7 @@ function expectCaught(growing: Growing, from: number, end: number): void {
     if (liars.get(leader) !== "equivocates") continue;
     for (const seat of core) {
       if (replicaOf(growing, seat).chain.misconduct.isKnownFor(leader, "two proposals")) continue;
-      violated("liars are caught", `${leader} tells two stories in epoch ${epoch}, and ${seat} does not find out`);
+      violated("liars are caught", `${leader} equivocates in epoch ${epoch}, and ${seat} does not find out`);
     }
   }
 }

@@ -46,7 +46,7 @@ class StreamletLife extends ClusterLife<StreamletMessage, StreamletPlan> {
   readonly #ledgers: AccountLedger[] = [];
   /** By seat: the height of the longest notarised chain that it has seen since it was started. */
   readonly #longest: number[] = [];
-  /** What is told to all is one object, of which once is enough. */
+  /** A broadcast is one object, so it is checked once. */
   #heard: StreamletMessage | undefined;
 
   constructor(seed: number, limits: Limits) {
@@ -152,7 +152,7 @@ class StreamletLife extends ClusterLife<StreamletMessage, StreamletPlan> {
     }
   }
 
-  /** Who has seen a chain never votes as if it had not. */
+  /** A replica that has seen a chain never votes as if it had not. */
   protected afterEvent(seat: number): void {
     const replica = this.#replicas[seat];
     if (replica === undefined) return;
@@ -184,7 +184,7 @@ class StreamletLife extends ClusterLife<StreamletMessage, StreamletPlan> {
     return any?.chain.leaderOf(epochAt(this.cluster.nowNs, this.plan.deltaNs)) ?? -1;
   }
 
-  /** Honest replicas that must be enough: two thirds of all, or everybody whose disk is whole. */
+  /** Honest replicas that must be enough: two thirds of all, or all with an intact disk. */
   #core(): number[] {
     const { replicas, hasBareCore, liars } = this.plan;
     const honest = this.wholeReplicas().filter((replica) => !liars.has(replica));

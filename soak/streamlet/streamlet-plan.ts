@@ -11,7 +11,7 @@ import { drawTopology } from "../simulation/topology.ts";
 
 const SECOND = 1e9;
 const SECONDS_UNDER_FAULTS = 40;
-/** Those who say two things, or what is false, have more to be found out by. */
+/** Liars that equivocate or forge leave more evidence. */
 const LIARS: readonly LiarKind[] = [
   "silent",
   "withholds votes",

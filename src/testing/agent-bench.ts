@@ -32,9 +32,9 @@ const SHORT_LOTS = 400_000_000;
 
 export interface AgentBenchOptions {
   readonly seed?: number;
-  /** No delay where nothing is said. */
+  /** No delay by default. */
   readonly link?: Link;
-  /** When trading ends, as agents are told. An hour where nothing is said. */
+  /** When trading ends, as announced to agents. An hour by default. */
   readonly endNs?: Nanos;
   readonly instrument?: Partial<InstrumentSpec>;
   readonly fees?: FeeSchedule;
@@ -42,7 +42,7 @@ export interface AgentBenchOptions {
   readonly journal?: JournalPort;
   readonly tapes?: KernelOptions["tapes"];
   readonly rules?: RuleOptions;
-  /** When the rules take commits and reveals, as agents are told. */
+  /** When the rules take commits and reveals, as announced to agents. */
   readonly commits?: CommitSchedule;
 }
 
@@ -129,7 +129,7 @@ export class AgentBench {
     return account;
   }
 
-  /** Runs to that time, to the end of trading where nothing is said. */
+  /** Runs to that time, to the end of trading by default. */
   run(untilNs: Nanos = this.endNs): this {
     this.kernel.run(untilNs);
     return this;

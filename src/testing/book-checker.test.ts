@@ -20,8 +20,8 @@ const { orderAccepted, orderRejected, orderCanceled, orderReplaced, requestRejec
 const { owner, orderId, flags, priceTicks, qtyLots, reason, previous } = ReportWord;
 
 /**
- * Words of which a checker that sees reports and deltas only may not tell whether they are right: what an order asked
- * for before anything came of it, what a refused command said, and which of several reasons it was.
+ * Words that cannot be checked from reports and deltas alone: an order's original terms, the content of a refused
+ * command, and which of several reasons applied.
  */
 const UNCHECKED: ReadonlyMap<number, readonly number[]> = new Map([
   [orderAccepted, [flags, priceTicks, reason]],

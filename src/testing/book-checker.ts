@@ -14,15 +14,15 @@ import { waitingRecords } from "./stale-words.ts";
  * - quantity is conserved in every order, at every report: total = filled + canceled + left;
  * - no trade is worse than a limit, none passes over a better or an older order, no post-only order takes, and no
  *   reduce-only order opens or increases a position;
- * - deltas are numbered without a gap, and the levels folded from them are those that they and the book tell;
+ * - deltas are numbered without a gap, and the levels folded from them are those that they and the book report;
  * - the trades of an auction have its one price and add up to its volume, and what would trade next is its surplus;
- * - the book is not crossed, hidden orders included, unless a call is going on, and what may not rest does not.
+ * - the book is not crossed, hidden orders included, unless an auction is going on, and what may not rest does not.
  */
 export class BookChecker {
   readonly #reports = new ReportFold();
   readonly #deltas = new DeltaFold();
 
-  /** Tells the checker of a position that was set from outside. */
+  /** Notifies the checker of a position that was set from outside. */
   positionSet(owner: number, lots: number): void {
     this.#reports.positions.set(owner, lots);
   }

@@ -23,7 +23,7 @@ export interface BookPair {
   readonly rules: BookRules;
   readonly expected: CreateBook;
   readonly found: CreateBook;
-  /** Steps between two comparisons of everything that the books answer; `STEPS_PER_COMPARISON` unless told. */
+  /** Steps between two comparisons of everything that the books answer; `STEPS_PER_COMPARISON` by default. */
   readonly stepsPerComparison?: number;
 }
 

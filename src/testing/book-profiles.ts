@@ -95,7 +95,7 @@ const BASE = {
   },
 };
 
-/** Owners, of the generator's numbers, who belong together. */
+/** Groups of owners, by the generator's numbers. */
 function groupsOf(...groups: readonly (readonly number[])[]): OwnerGroups {
   const made = new OwnerGroups();
   groups.forEach((owners, place) => owners.forEach((owner) => made.join(owner, place + 1)));

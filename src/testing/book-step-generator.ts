@@ -94,7 +94,7 @@ export class BookStepGenerator {
     };
   }
 
-  /** An order that was sent, most often one of the latest; whether it lives nobody knows here. */
+  /** An order that was sent, most often one of the latest; it may no longer be live. */
   #someOrder(): SubmitStep {
     if (this.#latest.length === 0 || this.#random.chance(0.2)) return { ...this.#submit(), ...this.#name() };
     return this.#latest[this.#random.integer(0, this.#latest.length - 1)];

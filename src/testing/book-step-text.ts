@@ -27,7 +27,7 @@ import type { BookStep, SubmitStep } from "./book-steps.ts";
  *     phase auction | phase halted priceBand until 700
  *     position 1 -20 | clock 500 | expire
  *
- * What no sane client sends can be said too: `limit` and `stop-limit` name the type where price and trigger do not
+ * Malformed commands can be written too: `limit` and `stop-limit` name the type where price and trigger do not
  * tell it, `price`, `expires`, `tif`, `stp` and `extra` set a word or bits.
  */
 export function parseStep(line: string): BookStep {

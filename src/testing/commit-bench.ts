@@ -8,7 +8,7 @@ export type TradingStyle = "continuous" | "batches" | "commit and reveal";
 
 const COMMITS_MAX = 10_000;
 
-/** Rules, and what agents are told of them, of a market with batches of a second until a time. */
+/** Rules, and the schedule announced to agents, of a market with batches of a second until a time. */
 export function tradingStyle(
   style: TradingStyle,
   endNs: Nanos,

@@ -22,7 +22,7 @@ export const COMMIT_OPTIONS: CommitRevealOptions = {
 };
 export const ALICE = 2;
 export const BOB = 3;
-/** An account whose owner nobody has named. */
+/** An account without a named owner. */
 export const NOBODY = 4;
 const NAMES = new Map([
   [ALICE, "alice"],

@@ -17,7 +17,7 @@ export interface BookComparison {
 
 /**
  * Compares two books under random commands.
- * @throws {Error} with the shortest list of commands that was found to tell them apart, and how to run it again
+ * @throws {Error} with the shortest list of commands that was found to make them differ, and how to run it again
  */
 export function compareBooks({ profile, seed, commands, expected, found }: BookComparison): void {
   const pair = { rules: { ...PROFILE_RULES, ...profile.rules }, expected, found };

@@ -4,15 +4,15 @@ import type { AddressInfo, Server, Socket } from "node:net";
 
 import type { Address } from "../server/session/open-session.ts";
 
-/** Longer than a sign of life: somebody says something. */
+/** Anything longer than a heartbeat is a message. */
 const MESSAGE_BYTES_MIN = 8;
 
-/** What it takes for the line to break, by who speaks. */
+/** The kind of message that cuts the line. */
 export type CutIn = "request" | "answer";
 
 /** A line over loopback to a server, which can be cut in the midst of a message, fall silent, or be down. */
 export class CuttableLine {
-  /** Whether nobody gets through any more: who tries is turned away. */
+  /** Whether connection attempts are refused. */
   isDown = false;
   /** Whether it takes everything and delivers nothing, as when a cable is pulled. */
   isSilent = false;
@@ -44,7 +44,7 @@ export class CuttableLine {
     return { host, port };
   }
 
-  /** Waits until somebody has tried so many more times to connect. */
+  /** Waits for this many more connection attempts. */
   async attempts(count: number): Promise<void> {
     const wanted = this.#attempts + count;
     while (this.#attempts < wanted) await once(this.#server, "connection");

@@ -18,7 +18,7 @@ export class DeltaFold {
   orderCount = 0;
   /** Executions so far. */
   tradesSeen = 0;
-  /** The phase that was told last. */
+  /** The last reported phase. */
   phase = 0;
   #sequence = 0;
 
@@ -59,7 +59,7 @@ export class DeltaFold {
     );
   }
 
-  /** What happened to the book as a whole tells of no order and of no level. */
+  /** A book-wide event concerns no order and no level. */
   #takeEvent(
     { words, doubles }: { words: Int32Array; doubles: Float64Array },
     at: number,
@@ -112,7 +112,7 @@ export class DeltaFold {
   #checkTrade(words: Int32Array, at: number, trade: ReportedTrade | undefined): void {
     expectEqual(words[at + DeltaWord.tradeId], this.tradesSeen++, "tradeId of an execution");
     if (trade === undefined) fail("an execution without a reported trade");
-    if (trade.isAuction) fail("a trade in an auction is told as an order's execution");
+    if (trade.isAuction) fail("a trade in an auction is reported as an order's execution");
     const isHidden = words[at + DeltaWord.kind] === RecordKind.hiddenExecuted;
     expectEqual(Number(isHidden), Number(trade.isMakerHidden), "is the executed order hidden");
     expectEqual(words[at + DeltaWord.venueOrderId], isHidden ? -1 : trade.makerVenueOrderId, "the executed order");

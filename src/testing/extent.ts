@@ -1,6 +1,6 @@
 /**
- * How much a test tries: the suite as much as finds what a change has broken, the soak more, since nobody waits for it.
- * The test runner sets the variable.
+ * How many cases a test tries: enough to catch regressions in the suite, and more in the soak. The test runner sets the
+ * variable.
  */
 export function extent<Value>({ suite, soak }: { readonly suite: Value; readonly soak: Value }): Value {
   return process.env["MODE"] === "soak" ? soak : suite;

@@ -7,8 +7,8 @@ interface Appointment {
 }
 
 /**
- * A clock that waits for nobody: sleeping moves its hands. What a test wants to happen at a moment is an appointment,
- * kept when a sleep or a yield passes that moment.
+ * A clock that never waits: sleeping advances it. A test schedules appointments, which run when a sleep or a yield
+ * passes their time.
  */
 export class FakeClock implements Clock {
   /** Milliseconds that pass at each yield, as if the slice before it had taken them. */

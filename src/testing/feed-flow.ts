@@ -23,7 +23,7 @@ const WATCHERS = 14;
 const WATCHER_CHANCE = 0.4;
 
 const INTERVALS_NS = [1_000, 3_000, 7_000, 20_000];
-/** All ways to hear of a book. */
+/** All kinds of book subscription. */
 export const WAYS: readonly FeedRequest[] = [
   { depth: "quotes", mode: "everyChange" },
   { depth: "levels", mode: "everyChange" },
@@ -37,7 +37,7 @@ export const WAYS: readonly FeedRequest[] = [
   { depth: "auctions", mode: "conflated" },
 ];
 
-/** Someone who subscribes, listens for a while, and leaves again. */
+/** A subscriber that listens for a while and then leaves. */
 interface Watcher {
   readonly actor: number;
   request: (FeedRequest & { readonly instrument: number }) | undefined;
@@ -45,18 +45,18 @@ interface Watcher {
 }
 
 /**
- * Lets watchers subscribe to feeds and leave them again at random moments, under random commands. What each of them can
- * tell from its messages alone is compared with the book at every change, or at every interval.
+ * Lets watchers subscribe to feeds and leave them again at random moments, under random commands. The book that each
+ * builds from its messages alone is compared with the book at every change, or at every interval.
  */
 export class FeedFlow {
-  /** Messages that the watchers heard. */
+  /** Messages that the watchers received. */
   messages = 0;
   readonly #options: FeedFlowOptions;
   readonly #random: RandomStream;
   readonly #flow: StageFlow;
   readonly #stage: VenueStage;
   readonly #watchers: readonly Watcher[];
-  /** By instrument: hears every change from the start on, each before anybody else does. */
+  /** By instrument: receives every change from the start, before any other subscriber. */
   readonly #recorders: readonly FeedMirror[];
 
   constructor(options: FeedFlowOptions) {
@@ -142,13 +142,13 @@ export class FeedFlow {
 
   #hear({ request, mirror }: Watcher, { words, doubles, at }: Heard): void {
     this.messages++;
-    if (request === undefined) fail("somebody heard a message who had left");
+    if (request === undefined) fail("a message arrived after its subscriber had left");
     mirror.take(words, doubles, at);
     if (!mirror.isWhole) return;
     if (request.mode !== "everyChange") {
       mirror.compare(this.#stage.venue.books[request.instrument], this.#traded(request.instrument));
     } else if (request.depth === "levels" && words[at] === RecordKind.levelChanged) {
-      // The book is at the end of the command already, but the recorder has heard just as much.
+      // The book is at the end of the command already, but the recorder has received just as much.
       this.#compareChange(mirror, this.#recorders[request.instrument], {
         side: words[at + LevelChangedWord.side] === Side.buy ? Side.buy : Side.sell,
         priceTicks: words[at + LevelChangedWord.priceTicks],
@@ -169,7 +169,7 @@ export class FeedFlow {
     expectEqual(mirror.levelCount(side), recorder.levelCount(side), `levels of side ${side}`);
   }
 
-  /** Each change has been heard when its command is over. What is no listed instrument may have meant all of them. */
+  /** Each change has been received when its command is over. An unlisted instrument may have meant all of them. */
   #compareEveryChange(concerned: number): void {
     this.#stage.venue.books.forEach((book, instrument) => {
       if (concerned !== instrument && this.#stage.venue.books[concerned] !== undefined) return;

@@ -35,19 +35,19 @@ interface Records {
 }
 
 /**
- * What a subscriber knows who hears nothing but one feed. It fails when the feed leaves a gap, and can be compared with
- * the real book.
+ * A subscriber's view, built from one feed only. It fails when the feed leaves a gap, and can be compared with the real
+ * book.
  */
 export class FeedMirror {
-  /** Number of the last change that it has heard of. */
+  /** Sequence number of the last change received. */
   lastSequence = 0;
   /** False while messages of the same moment are still to come. */
   isWhole = false;
-  /** Messages heard. */
+  /** Messages received. */
   messages = 0;
   readonly #depth: DepthName;
   readonly #mode: FeedModeName;
-  /** Levels a side that it hears of; Infinity where the feed tells all. */
+  /** Levels per side; Infinity for a full-depth feed. */
   readonly #levelsMax: number;
   /** Messages that must follow before anything else does. */
   #following = 0;
@@ -111,7 +111,7 @@ export class FeedMirror {
   }
 
   /**
-   * Compares all that the feed tells with the real book.
+   * Compares all that the feed reports with the real book.
    * @param traded lots and trades of the instrument since the start
    * @throws {BookCheckError} when something differs
    */
@@ -137,7 +137,7 @@ export class FeedMirror {
     this.lastSequence = last;
   }
 
-  /** Messages that begin at the first change tell everything, so they may come at any time. */
+  /** Messages that begin at the first change are snapshots, so they may come at any time. */
   #restartAt({ doubles }: Records, at: number): void {
     if (doubles[(at + SequenceWord.firstSequence) >> 1] === 1) this.lastSequence = 0;
   }
@@ -156,7 +156,7 @@ export class FeedMirror {
     };
     const isFirst = doubles[(at + SequenceWord.firstSequence) >> 1] === 1;
     if (!isFirst && this.#mode !== "snapshots" && JSON.stringify(quote) === JSON.stringify(this.#quote)) {
-      fail("a quote says what was said before");
+      fail("a quote repeats the previous one");
     }
     this.#quote = quote;
   }
@@ -229,7 +229,7 @@ export class FeedMirror {
     this.#auction = auction;
   }
 
-  /** Each change tells of the phase and its result; at intervals what the call would come to. */
+  /** A per-change feed reports the phase and its result; an interval feed reports the indicative auction. */
   #compareAuction(book: OrderBook): void {
     const { phase, auctions, priceTicks, volumeLots, surplusLots } = this.#auction;
     const expected = this.#mode === "everyChange" ? book.phaseChange : book.indication();

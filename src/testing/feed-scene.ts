@@ -77,7 +77,7 @@ export class FeedScene {
     this.stage.runTo(timeNs);
   }
 
-  /** What a client has heard since the last call. */
+  /** What a client has received since the last call. */
   take(name: string): string[] {
     return this.heard.get(name)?.splice(0) ?? [];
   }

@@ -20,9 +20,9 @@ export interface MiningNetworkOptions {
   readonly delayNs: ReplicaNetworkOptions<ChainMessage>["delayNs"];
   readonly codec?: ReplicaNetworkOptions<ChainMessage>["codec"];
   readonly announceNs?: number;
-  /** To whom a node speaks by itself; to all others where nothing is said. */
+  /** A node's peers; all other nodes by default. */
   readonly peersOf?: (node: number) => readonly number[];
-  /** In a mesh where all are peers of all, everybody hears of a block from its miner: relaying it only costs time. */
+  /** In a full mesh every node receives a block from its miner, so relaying only costs time. */
   readonly relay?: "all" | "own blocks only";
 }
 
@@ -77,7 +77,7 @@ export function miningNetwork(options: MiningNetworkOptions): MiningNetwork {
   };
 }
 
-/** Honest, but tells nobody what it heard. */
+/** Honest, but relays nothing. */
 const silent: Strategy = { ...honest, onHeard: () => {} };
 
 export function minerAccount(node: number): number {

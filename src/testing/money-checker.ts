@@ -33,7 +33,7 @@ interface FollowedMarket {
   readonly orders: Map<string, FollowedOrder>;
 }
 
-/** Checks between two in which every account's reserves are counted anew, not only those of who had a report. */
+/** Checks between full recounts of reserves; other checks recount only the accounts that had a report. */
 const CHECKS_PER_FULL_COUNT = 64;
 
 /**
@@ -91,7 +91,7 @@ export class MoneyChecker {
    * @throws {BookCheckError} when something is wrong
    */
   check(venue: Venue, nowNs: Nanos): void {
-    const markets = this.#markets.get(venue) ?? fail("nobody told the checker of this venue");
+    const markets = this.#markets.get(venue) ?? fail("the checker does not know this venue");
     this.#touched.clear();
     for (const at of waitingRecords(venue.reports)) {
       const market = markets[venue.reports.words[at + ReportWord.instrument]];
@@ -172,7 +172,7 @@ export class MoneyChecker {
       this.#add(owner, listed.quoteAsset, (isBuy ? -notional : notional) - fee);
       this.#add(FEE_ACCOUNT, listed.quoteAsset, fee);
       this.#add(owner, listed.baseAsset, qtyLots * BigInt(listed.lotUnits) * (isBuy ? 1n : -1n));
-      if (!Object.is(feeReported, Number(fee))) fail(`${name} is told a fee of ${feeReported}: expected ${fee}`);
+      if (!Object.is(feeReported, Number(fee))) fail(`${name} is sent a fee of ${feeReported}: expected ${fee}`);
       this.#touched.add(owner);
       this.#shrink(market, name, order, qtyLots, BigInt(leavesLots));
     }
@@ -201,7 +201,7 @@ export class MoneyChecker {
   #shrink(market: FollowedMarket, name: string, order: FollowedOrder, lots: bigint, leavesReported: bigint): void {
     order.leavesLots -= lots;
     if (order.leavesLots !== leavesReported)
-      fail(`${name} has ${order.leavesLots} left, and is told ${leavesReported}`);
+      fail(`${name} has ${order.leavesLots} left, but the report has ${leavesReported}`);
     if (order.leavesLots === 0n) market.orders.delete(name);
   }
 
@@ -242,7 +242,7 @@ export class MoneyChecker {
         const free = (this.#balances.get(key) ?? 0n) + (this.#credits.get(key) ?? 0n) - reserved;
         if (free < 0n) fail(`account ${account} is ${-free} of asset ${asset} below its limit`);
         if (BigInt(this.#ledger.free(account, asset)) !== free)
-          fail(`account ${account} is told the wrong free amount`);
+          fail(`account ${account} is sent the wrong free amount`);
       }
     }
   }

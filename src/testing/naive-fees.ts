@@ -7,7 +7,7 @@ interface NaiveTrade {
   readonly atNs: number;
 }
 
-/** Fees as docs/accounts.md tells them: keeps every trade, adds up anew each time, and counts in bigints. */
+/** Fees as docs/accounts.md describes them: keeps every trade, adds up anew each time, and counts in bigints. */
 export class NaiveFees {
   readonly #areOne: (owner: number, other: number) => boolean;
   readonly #trades: NaiveTrade[] = [];
@@ -25,7 +25,7 @@ export class NaiveFees {
       readonly maker: number;
       readonly notional: bigint;
       readonly atNs: number;
-      /** Then nobody takes: both pay as makers, and no rebate. */
+      /** An auction has no taker: both pay as makers, and no rebate. */
       readonly isAuction: boolean;
     },
   ): { readonly taker: bigint; readonly maker: bigint } {

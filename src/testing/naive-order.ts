@@ -2,7 +2,7 @@ import type { OrderView } from "../market/order-book.ts";
 import { FlagBits, OrderType, TimeInForce, orderTypeOf, timeInForceOf } from "../model/order-flags.ts";
 import { Side } from "../model/side.ts";
 
-/** A live order of the naive book: an `OrderView` whose fields change as it lives. */
+/** A live order of the naive book: an `OrderView` whose fields change over time. */
 export type NaiveOrder = { -readonly [Field in keyof OrderView]: OrderView[Field] } & {
   /** When it joined the queue that it stands in: a count, so no two orders share one. */
   arrival: number;
@@ -86,7 +86,7 @@ export function shownLots(order: NaiveOrder): number {
   return order.displayLots > 0 ? Math.min(order.displayLots, order.leavesLots) : order.leavesLots;
 }
 
-/** A copy without the book's own fields, for whoever looks at the book from outside. */
+/** A copy without the book's own fields, for callers outside the book. */
 export function viewOf(order: NaiveOrder): OrderView {
   const { arrival: _arrival, isHeld: _isHeld, ...view } = order;
   return view;

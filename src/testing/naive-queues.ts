@@ -92,7 +92,7 @@ export class NaiveQueues {
     }
   }
 
-  /** Tells of a trade at the end of a call, of no order. */
+  /** Reports an auction trade, which names no order. */
   executeInAuction(trade: { priceTicks: number; qtyLots: number; tradeId: number }): void {
     const { priceTicks, qtyLots: changeLots, tradeId } = trade;
     this.#write({ kind: RecordKind.auctionExecuted, priceTicks, venueOrderId: -1, changeLots, tradeId });

@@ -10,8 +10,8 @@ import type { BookStep } from "./book-steps.ts";
 type OrderStep = Extract<BookStep, { readonly do: "submit" | "replace" }>;
 
 /**
- * The gates of one instrument, each as its rule is told: they look everything up in the book and in lists of all that
- * has happened, and keep no sums. Owners are never throttled here.
+ * The gates of one instrument, each as its rule is documented: they look everything up in the book and in lists of all
+ * that has happened, and keep no sums. Owners are never throttled here.
  */
 export class NaiveRules {
   readonly #options: Required<

@@ -7,7 +7,7 @@ import { plainLink } from "../network/link-spec.ts";
 import type { NetworkOptions } from "../network/network.ts";
 import { Network } from "../network/network.ts";
 
-/** A message that arrived: its number, who sent it, whom it reached, and when. */
+/** A delivered message: its number, sender, recipient and time. */
 export interface Arrival {
   readonly number: number;
   readonly from: string;
@@ -31,8 +31,8 @@ export function placesInARow(names: readonly string[], spec: LinkSpec): Graph {
 }
 
 /**
- * A kernel on a network, with one actor for each place of the same name. What each hears is written down; who is to
- * send something is told when and to whom.
+ * A kernel on a network, with one actor for each place of the same name. It records arrivals, and sends messages as the
+ * test schedules them.
  */
 export class NetworkStage {
   readonly kernel: Kernel;

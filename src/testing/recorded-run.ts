@@ -26,7 +26,7 @@ export class RunsFolder implements Disposable {
   }
 
   create(): RunDirectory {
-    // One second for each, so that names tell them apart.
+    // One second for each, so that their names differ.
     return RunDirectory.create(this.path, "run", new Date(1_000 * ++this.#runs));
   }
 
@@ -45,7 +45,7 @@ export class RunsFolder implements Disposable {
     });
   }
 
-  /** Writes a journal anew, with other entries: as someone would who knows how to seal it. @returns its path */
+  /** Rewrites a journal with other entries and valid seals, as a forger would. @returns its path */
   rewrite(journal: string, edit: (entries: readonly SampleEntry[]) => readonly SampleEntry[]): string {
     const { entries } = readAll(readFileSync(journal));
     const path = this.create().journal;

@@ -127,7 +127,7 @@ export class ReplicaNetwork<Message> {
   #send(from: number, to: number, message: Message): void {
     assert(to !== from, "a message goes to another");
     this.onSend(from, to, message);
-    // Clients are outside: what they are told shows in `onSend`.
+    // Clients are outside: messages to them appear in `onSend`.
     if (to >= this.#replicas.length) return;
     const carried = this.#carry(message);
     if (this.lossProbability > 0 && this.#random.chance(this.lossProbability)) return;

@@ -6,7 +6,7 @@ import { AuctionLimitWord, IN_AUCTION, ReportWord, TradeWord } from "../model/re
 import { Side } from "../model/side.ts";
 import { expectEqual, fail } from "./check-error.ts";
 
-/** An order as its reports tell it. */
+/** An order as its reports describe it. */
 export interface ReportedOrder {
   readonly owner: number;
   readonly venueOrderId: number;
@@ -238,7 +238,7 @@ export class ReportFold {
   /** One price for all, within every limit. */
   #checkAuction({ buy, sell }: { buy: ReportedOrder; sell: ReportedOrder }, { priceTicks, qtyLots }: Match): void {
     expectEqual(priceTicks, this.#auction.priceTicks, "a trade's price, of its auction's");
-    expectEqual(sideOf(buy.flags), Side.buy, "side of who buys in an auction");
+    expectEqual(sideOf(buy.flags), Side.buy, "side of the buyer in an auction");
     this.#auction.lotsLeft -= qtyLots;
     if (this.#auction.lotsLeft < 0) fail("an auction traded more than its volume");
     if (buy.priceTicks < priceTicks || sell.priceTicks > priceTicks) fail("a trade beyond a limit");

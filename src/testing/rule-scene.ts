@@ -9,8 +9,8 @@ const OWNERS = [2, 3, 4];
 const FUNDS = 1_000_000_000;
 
 /**
- * One venue under rules with rich owners 2 to 4, told what to do at which time. Whatever is due before a time happens
- * first, as the venue's actor would have it.
+ * One venue under rules with rich owners 2 to 4, driven by timed steps. Whatever is due before a time happens first, as
+ * the venue's actor would have it.
  */
 export class RuleScene {
   readonly floor: TradingFloor;
@@ -29,7 +29,7 @@ export class RuleScene {
     return this.floor.venues[0];
   }
 
-  /** Lives up to a time and does the steps, each in the first instrument or, as `1: buy …`, in another. */
+  /** Advances to a time and does the steps, each in the first instrument or, as `1: buy …`, in another. */
   at(nowNs: number, ...steps: string[]): string[] {
     const shown: string[] = [];
     while (this.#venue.nextWakeNs <= nowNs) {
@@ -47,7 +47,7 @@ export class RuleScene {
     return shown;
   }
 
-  /** Lets a trade happen, of one lot unless told, and shows what came of it but the order reports. */
+  /** Makes a trade, of one lot by default, and returns its effects other than order reports. */
   trade(nowNs: number, priceTicks: number, instrument = 0): string[] {
     const id = nowNs * 2;
     const steps = [`sell 2:${id} 1@${priceTicks}`, `buy 3:${id} 1@${priceTicks}`];

@@ -8,7 +8,7 @@ export interface Step {
   readonly act: (agent: Agent, market: Market) => void;
 }
 
-/** An agent that does what it is told. */
+/** An agent that follows a script. */
 export const scripted: AgentFactory<readonly Step[]> = ({ parameters: steps, market }) => ({
   onStart: (agent) => {
     for (const [index, { atNs }] of steps.entries()) agent.setTimer(atNs, index);

@@ -21,7 +21,7 @@ const INSTRUMENTS = [
 const TRADERS = 12;
 const FUNDS = 100_000_000_000_000;
 
-/** Random commands to a venue of two instruments, sent by traders who have funds for all of them. */
+/** Random commands to a venue of two instruments, sent by traders that have funds for all of them. */
 export class StageFlow {
   readonly stage = new VenueStage({ instruments: INSTRUMENTS });
   readonly instruments = INSTRUMENTS.length;
@@ -46,7 +46,7 @@ export class StageFlow {
     return this.#steps * STEP_NS;
   }
 
-  /** Sends the next command and lives through all that comes of it. */
+  /** Sends the next command and processes all its effects. */
   next(): { readonly instrument: number; readonly step: BookStep } {
     this.#steps++;
     const { instrument, step } = this.#generator.next();

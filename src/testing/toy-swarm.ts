@@ -5,7 +5,7 @@ import { UniformLink } from "../kernel/links.ts";
 
 const TICK = 1;
 
-/** Answers each message with a quote and, now and then, tells a quote to everybody. */
+/** Answers each message with a quote and, now and then, broadcasts a quote. */
 class ToyVenue implements Actor {
   readonly #subscribers: readonly string[];
   #mid = 1_000;
@@ -74,7 +74,7 @@ class ToyTrader implements Actor {
   }
 }
 
-/** Hears everything and draws and waits, but sends nothing. */
+/** Receives everything and draws and waits, but sends nothing. */
 class SilentToy implements Actor {
   onStart(context: ActorContext): void {
     context.setTimer(100, TICK);
@@ -93,9 +93,9 @@ class SilentToy implements Actor {
 
 export interface ToySwarmOptions extends Partial<KernelOptions> {
   readonly traders?: number;
-  /** The place among the actors of one that hears everything and says nothing. */
+  /** The place among the actors of one that receives everything and sends nothing. */
   readonly silent?: "first" | "in the middle" | "last";
-  /** The place of one more trader, who says something. */
+  /** The place of one more trader, which does send. */
   readonly loud?: "last";
 }
 

@@ -25,7 +25,7 @@ export interface FloorVenueSpec {
   readonly rules?: readonly RuleOptions[];
 }
 
-/** Where a step goes. An instrument that the venue does not list, and `EVERY_INSTRUMENT`, can be said too. */
+/** Where a step goes. An instrument that the venue does not list, and `EVERY_INSTRUMENT`, are allowed too. */
 export interface StepTarget {
   readonly venue: Venue;
   readonly instrument: number;
@@ -105,7 +105,7 @@ export class TradingFloor {
     this.#money.check(venue, this.nowNs);
   }
 
-  /** Has a venue's operator, or somebody else, send a command to its kill switch. */
+  /** Has a venue's operator, or another owner, send a command to its kill switch. */
   kill(venue: Venue, command: KillSwitchCommand, sender = EXTERNAL_ACCOUNT): void {
     writeKillSwitch(this.#words, AT, command);
     this.#words[AT + KillSwitchWord.owner] = sender;

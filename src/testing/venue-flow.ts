@@ -38,9 +38,9 @@ export interface VenueFlowOptions {
   readonly profile: BookProfile;
   readonly seed: number;
   readonly commands: number;
-  /** What everybody owns, in parts of what lets most orders through; 1 where nothing is said. */
+  /** Each owner's funds, as a multiple of what lets most orders through; 1 by default. */
   readonly wealth?: number;
-  /** Of the two venues; two opposite pairs of rates where nothing is said. */
+  /** Of the two venues; two opposite pairs of rates by default. */
   readonly fees?: readonly [FeeSchedule, FeeSchedule];
   /** Stands between venues and ledger, for tests that plant bugs. */
   readonly wrap?: (ledger: Ledger) => Ledger;
@@ -91,7 +91,7 @@ const WEALTH = { USD: 15_000_000, BTC: 500_000, ETH: 60 };
 const SHARES = [1, 0.3, 3, 0.1, 10, 1, 1, 0.3, 3, 0.1, 10, 1];
 /** Every third owner may borrow this part of what it has. */
 const CREDIT_SHARE = 0.2;
-/** How often an owner who buys at the market has just enough. */
+/** How often an owner that buys at the market has just enough. */
 const SQUEEZE_CHANCE = 0.7;
 
 /** Where prices or quantities lie anywhere in int32, owners need more to get any order through. */
@@ -149,8 +149,8 @@ interface Payment {
 }
 
 /**
- * Takes from who sends a market buy all that the venue should not ask for, or `short` units more: what the venue forgets
- * to ask for is missing then when it comes to pay.
+ * Leaves the sender of a market buy exactly the funds that the venue should reserve, less `short` units, so that an
+ * under-reservation fails at payment.
  */
 function squeeze(
   floor: TradingFloor,

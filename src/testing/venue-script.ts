@@ -123,7 +123,7 @@ function nameOfKind(text: string, kind: string): string {
   return text;
 }
 
-/** A negative 0 must show: it is no fee that anybody should be told. */
+/** A negative 0 must show: it must never be reported as a fee. */
 function renderFee(fee: number): string {
   return Object.is(fee, -0) ? "-0" : String(fee);
 }

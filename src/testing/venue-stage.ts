@@ -27,7 +27,7 @@ export interface Heard {
   readonly at: number;
 }
 
-/** Sends on what it is given from outside, and hands on what it hears. */
+/** Forwards commands from the test, and passes on the messages that it receives. */
 class StageClient implements Actor {
   readonly #hear: (heard: Heard) => void;
 
@@ -112,7 +112,7 @@ export class VenueStage {
     this.kernel.inject(this.kernel.find("venue"), words, timeNs);
   }
 
-  /** Lives through everything up to and at a time. */
+  /** Processes everything up to and at a time. */
   runTo(timeNs: Nanos): void {
     this.kernel.run(timeNs);
   }

@@ -19,7 +19,7 @@ export interface VenueStepOptions {
   readonly accounts: readonly number[];
 }
 
-/** An account that nobody has opened, the outside world's, and the fees'. */
+/** An account that was never opened, the outside world's, and the fees'. */
 const STRANGERS = [1_000_000, -1, 0, 1];
 const STRANGER_CHANCE = 0.003;
 const UNLISTED_CHANCE = 0.003;

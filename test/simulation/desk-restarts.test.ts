@@ -206,5 +206,5 @@ test("agents come and go from one life of a desk to the next, and leave nothing 
   expect(boughtLots(two)).toBe(21);
   expect(path.risk.desk.equity.points().at(-1)?.peak).toBeGreaterThanOrEqual(peak ?? Infinity);
   two.restart(deskScenario(withAgents("cem", "dan")));
-  expect(() => two.run(11 * NS_PER_SECOND)).toThrow("agents have left the desk who still have something there");
+  expect(() => two.run(11 * NS_PER_SECOND)).toThrow("removed agents still have positions or orders");
 });

@@ -52,20 +52,23 @@ function tradesAfterCrashes(name: "simulated" | "binanceSpot" | "coinbase" | "by
 }
 
 describe("a desk that crashes at any message", () => {
-  test.each(["simulated", "binanceSpot", "coinbase"] as const)("skips no trade of %s, and delivers none twice", (name) => {
-    let all = 0;
-    fc.assert(
-      fc.property(fc.nat(), (seed) => {
-        const { crashes, numbers } = tradesAfterCrashes(name, seed);
-        all += crashes;
-        const [first] = numbers;
-        expect(first).toBeLessThan(TRADES);
-        expect(numbers).toEqual(Array.from({ length: TRADES + 2 - first }, (_, i) => first + i));
-      }),
-      { numRuns: RUNS },
-    );
-    expect(all).toBeGreaterThan(RUNS);
-  });
+  test.each(["simulated", "binanceSpot", "coinbase"] as const)(
+    "skips no trade of %s, and delivers none twice",
+    (name) => {
+      let all = 0;
+      fc.assert(
+        fc.property(fc.nat(), (seed) => {
+          const { crashes, numbers } = tradesAfterCrashes(name, seed);
+          all += crashes;
+          const [first] = numbers;
+          expect(first).toBeLessThan(TRADES);
+          expect(numbers).toEqual(Array.from({ length: TRADES + 2 - first }, (_, i) => first + i));
+        }),
+        { numRuns: RUNS },
+      );
+      expect(all).toBeGreaterThan(RUNS);
+    },
+  );
 
   test("delivers no trade twice where the venue gives ids but no numbers", () => {
     fc.assert(

@@ -75,7 +75,7 @@ export class DeskIdentity implements DurableStage {
     const problems = roster.former.size === 0 ? [] : leftBehind(remembered(), roster, this.#own.markets);
     if (problems.length > 0)
       throw new UserError(
-        "agents have left the desk who still have something there: bring them back, close what they have " +
+        "removed agents still have positions or orders: bring them back, close what they have " +
           "(tradeswarm kill --grade flatten --scope agent --of NAME), and take them out then",
         { problems },
       );

@@ -23,7 +23,7 @@ export interface DeskLifeOptions {
 
 /** A desk in a process of its own, which a test can kill, stop and wake up. */
 export class DeskLifeProcess {
-  /** What it has said on stderr. */
+  /** Its output on stderr. */
   said = "";
   /** Its exit code, or the signal that ended it, when all is here that it had to say. */
   ended: number | NodeJS.Signals | undefined;
@@ -45,7 +45,7 @@ export class DeskLifeProcess {
     this.#journal = join(folder, "journal.db");
   }
 
-  /** Whether it has said that. @throws {Error} where it has ended and never will */
+  /** Whether it has printed that. @throws {Error} where it has ended and never will */
   hasSaid(text: string): boolean {
     if (this.said.includes(text)) return true;
     if (this.ended !== undefined) throw new Error(`a desk ended with ${this.ended}: ${this.said}`);
@@ -79,7 +79,7 @@ export class DeskLifeProcess {
   }
 }
 
-/** Whether somebody writes a journal at this moment. */
+/** Whether a process is writing the journal. */
 function isLocked(path: string): boolean {
   const database = connect(path);
   try {

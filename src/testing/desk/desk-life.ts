@@ -32,7 +32,7 @@ const DELAY_NS_MAX: Nanos = DEFAULT_EXECUTION_POLICY.arrivalNs;
 const SYNC_NS = 5 * NS_PER_MILLISECOND;
 const RECONCILE_NS = 10 * NS_PER_SECOND;
 
-/** One life of a desk, or its standby. */
+/** One epoch of a desk, or its standby. */
 interface LivingDesk {
   readonly path: OrderPath & { readonly roster: Roster };
   readonly kill: KillSwitch;
@@ -44,15 +44,15 @@ interface LivingDesk {
 }
 
 /**
- * A desk at two rough venues, which crashes as often as it is told to, in the middle of what it does. Another one takes its
- * place: a new one that reads the journal, or the standby, which has followed it.
+ * A desk at two rough venues, which crashes on demand, in mid-operation. Another one takes its place: a new one that
+ * reads the journal, or the standby, which has followed it.
  */
 export class DeskLife {
   readonly line = new EventLine();
   readonly venues: readonly RoughVenue[];
   readonly journal: SimulatedJournal;
   readonly alarms: ExecutionAlarm[] = [];
-  /** Whom the desk believes where accounts differ. */
+  /** Which side prevails when accounts differ. */
   readonly policy: Record<MismatchKind, Resolution> = { ...CAUTIOUS_POLICY };
   /** What reconciliations halted for. */
   readonly halts: Mismatch[] = [];
@@ -60,7 +60,7 @@ export class DeskLife {
   readonly handedOver: { readonly durable: number; readonly writtenAs: number; readonly isUnwanted: boolean }[] = [];
   /** What `compareOrders` has found. */
   readonly differences: string[] = [];
-  /** By large order: what it is said to have come to. */
+  /** Execution reports by parent order. */
   readonly reports = new Map<number, ExecutionReport>();
   crashes = 0;
   readonly #luck: RandomStream;
@@ -135,7 +135,7 @@ export class DeskLife {
     this.reconcile();
   }
 
-  /** Writes down everything at once, so that later lives begin from there. */
+  /** Writes a checkpoint from which later epochs start. */
   keepCheckpoint(): void {
     this.live(() => this.memory.keepNow());
   }

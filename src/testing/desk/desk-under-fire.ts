@@ -31,12 +31,12 @@ const hasty = (name: string, desk: string): string =>
   `{ kind: value, name: ${name}, count: 4, ${desk} parameters: { meanInterval: 40ms, aggression: 0.4, typicalLots: 10 } }`;
 
 /**
- * How a life of a desk ends. One that is stopped in the midst of a commit keeps its journal locked, and its successor
- * ends it. One that is stopped at any other moment stays so, or is woken up when another one has its place.
+ * How an epoch of a desk ends. One that is stopped in the middle of a commit keeps its journal locked, and its
+ * successor ends it. One that is stopped at any other moment stays so, or is woken up when another one has its place.
  */
 export type DeskEnd = "killed" | "stoppedInCommit" | "stopped" | "woken";
 
-/** Who comes next: one that has followed, or one that starts from what is on the disk. */
+/** The successor: a standby, or a new process that starts from disk. */
 export type Successor = "standby" | "restart";
 
 /** A market by the clock in this process, and a desk in others, which are killed and stopped in the midst of their work. */
@@ -44,7 +44,7 @@ export class DeskUnderFire implements AsyncDisposable {
   readonly world: World;
   /** Orders of the desk that reached the venue, by the number that it gives them: how often each came. */
   readonly submitted = new Map<number, number>();
-  /** Where its next life finds the market: a test may lay another line there. */
+  /** The market's address for the next epoch; a test may change it. */
   address: Address;
   readonly #scenario: Scenario;
   readonly #folder = mkdtempSync(join(tmpdir(), "desk-under-fire-"));
@@ -83,7 +83,7 @@ export class DeskUnderFire implements AsyncDisposable {
   }
 
   /**
-   * Lets a desk trade for a while and ends that life of it.
+   * Lets a desk trade for a while and ends that epoch.
    * @returns how long it took until the successor's first order was at the venue
    */
   async endAfter(delayMs: number, end: DeskEnd, successor: Successor): Promise<number> {
@@ -129,7 +129,7 @@ export class DeskUnderFire implements AsyncDisposable {
   }
 
   /**
-   * The desk's last life, in this process: it cancels everything, compares its account once more, and is looked at.
+   * The desk's last epoch, in this process: it cancels everything, compares its account once more, and is inspected.
    * @returns what is wrong, by the venue's own records
    */
   async finish(): Promise<readonly string[]> {
@@ -148,7 +148,7 @@ export class DeskUnderFire implements AsyncDisposable {
       },
       stop.signal,
     );
-    if (process === undefined) throw new Error("nobody has stopped it");
+    if (process === undefined) throw new Error("it was not stopped");
     const ended = process.run(stop.signal);
     const { desk, actor } = process.standalone;
     await until(() => desk.record.reconciliations > 0);

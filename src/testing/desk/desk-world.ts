@@ -22,7 +22,7 @@ export interface DeskWorldOptions {
 
 const RICH = "account: { cash: 100000000, inventory: 100000, inventoryCredit: 100000 }";
 
-/** A market in which nobody is but those that a test puts there, one millisecond away from each other. */
+/** A market with only the test's participants, one millisecond apart. */
 export function deskWorld(options: DeskWorldOptions): World {
   return new World(deskScenario(options), { journal: discardingJournal, factories: factoriesOf(options) });
 }

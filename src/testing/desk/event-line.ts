@@ -23,7 +23,7 @@ export class EventLine {
     this.#planned = this.#planned.filter((planned) => planned.number !== number);
   }
 
-  /** Nothing that was planned happens any more: whoever planned it has crashed. */
+  /** Drops all scheduled events, as a crash does. */
   clear(): void {
     this.#planned = [];
   }

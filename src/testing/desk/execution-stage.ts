@@ -15,7 +15,7 @@ import { twoVenueListing } from "./two-venue-listing.ts";
 
 type WithoutId<Event> = Event extends { readonly clientOrderId: string } ? Omit<Event, "clientOrderId"> : never;
 
-/** An execution at a venue that says nothing unless it is told to. */
+/** An execution stage whose venue responds only when the test makes it. */
 export class ExecutionStage {
   readonly line = new EventLine();
   /** Everything that left, as text. */

@@ -41,7 +41,7 @@ interface Session {
   frame: number;
 }
 
-/** So many a venue gives where nobody says which. */
+/** How many trades a venue returns if no range is requested. */
 const LATEST_TRADES = 50;
 const WAY_NS = 5 * NS_PER_MILLISECOND;
 
@@ -60,9 +60,9 @@ export class FeedLife {
   readonly subscribed: string[] = [];
   reference = unknownReference();
   ingest: Ingest;
-  /** Hears of each clean event. */
+  /** Receives each clean event. */
   onEvent: (event: MarketEvent) => void = () => undefined;
-  /** Hears of each entry when it is written. */
+  /** Receives each entry when it is written. */
   onWrite: (entry: IngestEntry) => void = () => undefined;
   readonly #options: FeedLifeOptions;
   /** By provider. */
@@ -113,7 +113,7 @@ export class FeedLife {
     this.ingest.onDown(provider);
   }
 
-  /** From now on nothing is lost, and everybody can be reached. */
+  /** From now on nothing is lost, and every provider can be reached. */
   calmDown(): void {
     Object.assign(this.faults, { lost: 0, doubled: 0, lateNs: 0, damaged: 0 });
     this.isReachable.fill(true);
@@ -211,7 +211,7 @@ export class FeedLife {
   }
 }
 
-/** As an adapter does: who still holds the message now has nonsense. */
+/** Overwrites the message as an adapter would, which exposes any retained reference. */
 function useAgain(message: FeedMessage): void {
   Object.assign(message, { sequence: -1, tradeId: "" });
   if (message.kind === "bookDelta") for (const update of message.updates) Object.assign(update, { lots: 1_000 });

@@ -2,15 +2,15 @@ import type { Lots } from "../../core/units.ts";
 import { parseClientOrderId } from "../../desk/execution/client-order-id.ts";
 import type { DeskLife } from "./desk-life.ts";
 
-/** What the venues have filled of a large order, over all lives of the desk. */
+/** What the venues have filled of a large order, over all epochs of the desk. */
 interface Filled {
   lots: Lots;
   tickLots: number;
 }
 
 /**
- * What is wrong with a desk's large orders when their time is over and the venues were willing: each that nobody canceled
- * must be filled whole and no further, and be reported as the venues have it. Empty where nothing is.
+ * What is wrong with a desk's large orders when their time is over and the venues were willing: each that was not
+ * canceled must be filled whole and no further, and be reported as the venues have it. Empty where nothing is.
  */
 export function parentFaults({ journal, venues, reports }: DeskLife): readonly string[] {
   const parentOf = new Map<number, number>();
@@ -41,10 +41,10 @@ export function parentFaults({ journal, venues, reports }: DeskLife): readonly s
     if (lots > qtyLots || (lots < qtyLots && !canceled.has(number)))
       faults.push(`large order ${number} was filled ${lots} of ${qtyLots} lots`);
     const report = reports.get(number);
-    // A desk that dies right after the end of one has told nobody of it.
+    // A desk that crashes right after a parent order ends has not reported it.
     if (report === undefined) continue;
     if (report.filledLots !== lots || report.averageTicks !== (lots === 0 ? 0 : tickLots / lots))
-      faults.push(`large order ${number} is said to have ${report.filledLots} lots at ${report.averageTicks}`);
+      faults.push(`large order ${number} is reported with ${report.filledLots} lots at ${report.averageTicks}`);
     if (report.arrivalTicks !== 100) faults.push(`large order ${number} is measured from ${report.arrivalTicks}`);
   }
   return faults;

@@ -46,7 +46,7 @@ export function liveRoughDay({ seed, roughNs, crashesAfter = [], alsoAct }: Roug
   life.calmDown();
   life.line.runUntil(roughNs + CALM_NS);
   life.compareOrders();
-  // Whoever wants something while the desk crashes sees that it has not happened, and wants it again.
+  // A request that is lost in a crash is retried.
   for (let time = 0; time <= crashesAfter.length; time++) {
     life.live(() => {
       for (const { scope } of life.kill.engaged) life.kill.release(scope);
@@ -123,7 +123,7 @@ function act(life: DeskLife, random: RandomStream): void {
     case 8:
     case 9:
     case 10: {
-      // Parts of large orders are nobody's to change.
+      // Child orders cannot be changed directly.
       const settled = path.execution.orders.working.filter(
         (order) => isSettled(order) && !order.isUnwanted && order.plan.parent === undefined,
       );

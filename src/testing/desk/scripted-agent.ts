@@ -15,7 +15,7 @@ export function scripted(acts: Readonly<Record<number, Act>>, handlers: AgentHan
   });
 }
 
-/** Notes down all that an agent hears of its orders. */
+/** Records an agent's order events. */
 export function hearing(told: string[]): AgentHandlers {
   return {
     onOrder: (_, { orderId, status, priceTicks, leavesLots, filledLots, reason }) => {

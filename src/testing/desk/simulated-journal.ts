@@ -30,7 +30,7 @@ export class SimulatedJournal {
     this.#crashesAfter = crashesAfter;
   }
 
-  /** For one life of a desk, or for a standby, which reads on as often as it looks at `earlier`. */
+  /** For one epoch of a desk, or for a standby, which reads on as often as it looks at `earlier`. */
   open(): DeskJournal {
     let read = 0;
     const journal: DeskJournal = {
@@ -69,7 +69,7 @@ export class SimulatedJournal {
     for (const text of last?.checkpoint.texts ?? [])
       yield { entry: parseExactJson(text) as DeskEntry, atNs: last?.checkpoint.atNs ?? 0 };
     yield* this.entries.slice(last?.after ?? from, end);
-    assert(end === this.durable, "nothing is written while somebody reads");
+    assert(end === this.durable, "nothing is written during a read");
     onRead(end);
   }
 }

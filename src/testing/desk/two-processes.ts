@@ -16,10 +16,13 @@ interface Mail {
   readonly records: Int32Array;
 }
 
-/** A market and a desk of the same scenario as two runs, which take turns; what one sends the other hears a turn later. */
+/**
+ * A market and a desk of the same scenario as two runs, which take turns; what one sends the other receives a turn
+ * later.
+ */
 export class TwoProcesses {
   readonly market: World;
-  /** The desk's present life. */
+  /** The desk's current epoch. */
   standalone: StandaloneDesk;
   /** Whether messages get through. */
   isCut = false;

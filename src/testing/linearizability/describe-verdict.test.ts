@@ -34,7 +34,7 @@ const STALE = registerHistory([
   "1 :ok :cas [2 3]",
 ]);
 
-test("a history that has an order is told by its last calls", () => {
+test("a history that has an order is described by its last calls", () => {
   const history = registerHistory(Array.from({ length: 12 }, () => ["0 :invoke :read nil", "0 :ok :read nil"]).flat());
   const verdict = checkLinearizability(REGISTER_MODEL, history);
   expect(describeVerdict(REGISTER_MODEL, verdict).split("\n").slice(0, 3)).toEqual([
@@ -44,7 +44,7 @@ test("a history that has an order is told by its last calls", () => {
   ]);
 });
 
-test("a history without an order is told by the call that has no place, and what could be placed", () => {
+test("a history without an order is described by the call that has no place, and what could be placed", () => {
   const verdict = checkLinearizability(REGISTER_MODEL, IMPOSSIBLE);
   expect(describeVerdict(REGISTER_MODEL, verdict)).toBe(
     [
@@ -59,7 +59,7 @@ test("a history without an order is told by the call that has no place, and what
   );
 });
 
-test("calls that were under way are told, too", () => {
+test("pending calls are described too", () => {
   const verdict = checkLinearizability(REGISTER_MODEL, STALE);
   expect(describeVerdict(REGISTER_MODEL, verdict).split("\n").slice(1)).toEqual([
     "no place was found for process 2: read, answer nothing (events 6 to 9)",

@@ -2,7 +2,7 @@ import type { LongestPrefix, Verdict } from "./check-linearizability.ts";
 import type { Call } from "./history.ts";
 import type { Model } from "./model.ts";
 
-/** How many of the calls in order, and of those under way, are told. */
+/** How many of the calls in order, and of those under way, are shown. */
 const CALLS_TOLD_MAX = 10;
 
 /** The verdict and its witness in words: what could be put in order, and which call could not. */

@@ -3,7 +3,7 @@ import type { Problem } from "../../core/errors.ts";
 import { HistoryRecorder } from "./history.ts";
 import type { History } from "./history.ts";
 
-/** What one line of a recorded history tells. */
+/** One line of a recorded history. */
 export type HistoryEvent<Input, Output> = { readonly process: number } & (
   | { readonly kind: "called"; readonly input: Input }
   | { readonly kind: "returned"; readonly output: Output }

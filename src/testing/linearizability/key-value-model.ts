@@ -9,7 +9,7 @@ export type KeyValueInput =
 export type KeyValueOutput = { readonly text: string } | "done";
 
 /**
- * A store of texts by key that are got, put and appended to; a key that nobody has written holds the empty text. Every
+ * A store of texts by key that are got, put and appended to; a key that was never written holds the empty text. Every
  * call touches one key, so the state is the text of one key and each key is checked by itself.
  */
 export const KEY_VALUE_MODEL: Model<string, KeyValueInput, KeyValueOutput> = {

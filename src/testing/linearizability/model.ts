@@ -1,4 +1,4 @@
-/** The outcome of a call whose answer nobody saw: it may have taken effect, may do so later, or never. */
+/** The outcome of an unanswered call: it may have taken effect, may do so later, or never. */
 export const UNKNOWN: unique symbol = Symbol("unknown outcome");
 
 /** What `Model.step` gives where no call of this kind can have this answer. */

@@ -51,7 +51,7 @@ test("every kind of line is read, between tabs and between blanks", () => {
   ]);
 });
 
-describe("what is wrong is told with file and line", () => {
+describe("errors are reported with file and line", () => {
   const call = `${PREFIX}0\t:invoke\t:cas\t[1 2]`;
 
   test.each([

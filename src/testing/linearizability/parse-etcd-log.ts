@@ -12,9 +12,9 @@ const TIMED_OUT = ":timed-out";
 /**
  * Reads the log that Jepsen wrote when it tested one register of etcd.
  *
- * `:info` is a call whose outcome nobody knows. `:fail` means for a compare-and-set that the register held another
- * value, which is an answer like any other; with `:timed-out`, which only reads have there, that no answer came: a
- * read has no effect, so that one is left out.
+ * `:info` is a call whose outcome is unknown. `:fail` means for a compare-and-set that the register held another value,
+ * which is an answer like any other; with `:timed-out`, which only reads have there, that no answer came: a read has no
+ * effect, so that one is left out.
  *
  * @param options.file named in errors.
  * @throws {UserError} with the line and the reason of everything that is wrong

@@ -8,8 +8,8 @@ const LINE =
   /^\{:process (?<process>\d+), :type :(?<type>invoke|ok|fail|info), :f :(?<call>get|put|append), :key "(?<key>[^"\\]*)", :value (?:nil|"(?<text>[^"\\]*)")\}\s*$/;
 
 /**
- * Reads a log of calls to a key-value store, one EDN map on each line. `:fail` is a call that had no effect, `:info` one
- * whose outcome nobody knows.
+ * Reads a log of calls to a key-value store, one EDN map on each line. `:fail` is a call that had no effect, `:info`
+ * one whose outcome is unknown.
  *
  * @param options.file named in errors.
  * @throws {UserError} with the line and the reason of everything that is wrong

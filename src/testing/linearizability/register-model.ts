@@ -1,7 +1,7 @@
 import { ILLEGAL, UNKNOWN } from "./model.ts";
 import type { Model } from "./model.ts";
 
-/** Null is a register that nobody has written yet. */
+/** Null is a register that was never written. */
 export type RegisterValue = number | null;
 
 export type RegisterInput =

@@ -50,7 +50,7 @@ export const SIMULATED_STORE: SimulatedObject<KeyValueInput, KeyValueOutput> = {
   },
 };
 
-/** What happens next, and to whom. */
+/** The next step, and its client. */
 interface Tick<Input> {
   readonly process: number;
   /** What the process asks for, if it has nothing under way. */

@@ -3,7 +3,7 @@ import type { Model } from "./model.ts";
 
 /**
  * The same object without its parts: one state that holds the state of each part, to test that parts are enough. A part
- * in its initial state is left out, so that one which nobody touched does not make two states differ.
+ * in its initial state is left out, so that an untouched one does not make two states differ.
  */
 export function wholeObject<State, Input, Output>(
   part: Model<State, Input, Output>,

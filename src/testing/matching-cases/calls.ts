@@ -1,6 +1,6 @@
 import type { BookCase } from "./book-case.ts";
 
-/** How a call ends: at which price, and who trades how much. */
+/** How an auction ends: its price and its allocation. */
 export const CALL_CASES: readonly BookCase[] = [
   {
     title: "In a call orders gather and do not trade; all that can does so at one price when it ends",

@@ -22,7 +22,7 @@ export const CANCEL_AND_EXPIRY_CASES: readonly BookCase[] = [
     `,
   },
   {
-    title: "A cancel tells what was filled",
+    title: "A cancel reports what was filled",
     script: `
       given buy 1:1 5@5000
       given sell 2:1 2@5000

@@ -103,7 +103,7 @@ export const ORDER_ADMISSION_CASES: readonly BookCase[] = [
     `,
   },
   {
-    title: "duplicateOrderId: while the order lives, whatever its kind; ids are free again when it is done",
+    title: "duplicateOrderId: while the order is live, whatever its kind; ids are free again when it is done",
     script: `
       buy 1:1 5@5000
         accepted 1:1 #0 buy 5@5000 left 5

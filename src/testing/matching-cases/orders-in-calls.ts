@@ -74,7 +74,7 @@ export const ORDERS_IN_CALLS_CASES: readonly BookCase[] = [
     `,
   },
   {
-    title: "Post-only and self-trade prevention have no meaning in a call: nobody takes",
+    title: "Post-only and self-trade prevention have no meaning in an auction: there is no taker",
     script: `
       phase auction
         phase auction was continuous, auctions 0

@@ -116,7 +116,7 @@ export const PHASE_CASES: readonly BookCase[] = [
     `,
   },
   {
-    title: "Orders without choices go the short way again after a call",
+    title: "Plain orders take the fast path again after an auction",
     showDeltas: true,
     script: `
       phase auction

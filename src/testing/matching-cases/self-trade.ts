@@ -273,7 +273,7 @@ export const SELF_TRADE_CASES: readonly BookCase[] = [
     `,
   },
   {
-    title: "accounts of one group are one owner, where the book is told of groups",
+    title: "accounts of one group are one owner, if the book is given groups",
     rules: { groups: GROUPS },
     script: `
       given sell 1:1 4@5000

@@ -1,6 +1,6 @@
 import type { BookCase } from "./book-case.ts";
 
-/** Limit and market orders and times in force: who trades with whom, and what is left. */
+/** Limit and market orders and times in force: which orders match, and what is left. */
 export const TRADING_CASES: readonly BookCase[] = [
   {
     title: "Best price first, and at one price first come first",

@@ -14,7 +14,7 @@ export class RaftChecker {
   readonly #leaders = new Map<number, number>();
   /** By index and term: what the entry is, and the term before it. */
   readonly #entries = new Map<string, { readonly text: string; readonly previousTerm: number }>();
-  /** By index: the term of the committed entry, and the term in which somebody first knew. */
+  /** By index: the term of the committed entry, and the term in which it was first known to be committed. */
   readonly #committed: { readonly term: number; readonly knownIn: number }[] = [];
   readonly #states = new Map<number, string>();
   readonly #seen = new Map<number, Seen>();

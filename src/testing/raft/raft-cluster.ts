@@ -33,11 +33,11 @@ interface Seat {
   readonly create: (disk: MemoryDisk) => Replica<RaftMessage>;
   readonly streams: Map<string, RandomStream>;
   replica: Replica<RaftMessage> | undefined;
-  /** Timers of an earlier life do not ring. */
+  /** Timers of an earlier epoch do not fire. */
   life: number;
 }
 
-/** Replicas and clients in one thread, under a network and disks that fail as the test tells them to. */
+/** Replicas and clients in one thread, under a network and disks that fail on demand. */
 export class RaftCluster {
   readonly weather: Weather = { lossProbability: 0, doubleProbability: 0, delayMin: 1, delayMax: 1 };
   now = 0;

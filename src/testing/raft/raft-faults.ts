@@ -58,7 +58,7 @@ export class RaftFaults {
     this.#apply(this.#mix[this.#random.integer(0, this.#mix.length - 1)]);
   }
 
-  /** Somebody has begun to lead. Cut off before it has told many, it leaves entries that others will replace. */
+  /** A new leader that is isolated before it has replicated much leaves entries that others will overwrite. */
   leaderElected(leader: number): void {
     if (this.#isOver || !this.#mix.includes("depose") || this.#random.chance(0.3)) return;
     this.#cluster.at(this.#cluster.now + this.#random.integer(0, DEPOSED_AFTER_MAX), () => {
@@ -93,7 +93,7 @@ export class RaftFaults {
         if (!this.#cluster.isUp(target)) this.#cluster.start(target);
         return;
       case "depose":
-        // Happens by itself, whenever somebody begins to lead.
+        // Triggered by each election instead.
         return;
       case "restart":
         for (const replica of this.#all()) if (!this.#cluster.isUp(replica)) this.#cluster.start(replica);
@@ -142,7 +142,7 @@ export class RaftFaults {
     return { transition, changes };
   }
 
-  /** Other voters altogether: the two sets of the joint configuration may have nobody in common. */
+  /** Other voters altogether: the two sets of the joint configuration may be disjoint. */
   #drawReplacement(): MemberChange[] {
     const voters = this.#all().filter(() => this.#random.chance(0.4));
     if (voters.length === 0) voters.push(this.#any());

@@ -41,7 +41,7 @@ export function nodeWith(
   );
 }
 
-/** Saves, applies, and gives what leaves; nobody answers. */
+/** Saves, applies, and returns the outgoing messages without delivering them. */
 export function settle(node: RaftNode): { to: number; message: PeerMessage }[] {
   const sent = [];
   while (node.hasWork) {
@@ -64,7 +64,7 @@ export function elect(node: RaftNode, voters: readonly number[]): void {
   settle(node);
 }
 
-/** Delivers everything among nodes until all is quiet. Nodes that are left out hear nothing. */
+/** Delivers everything among nodes until all is quiet. Nodes that are left out receive nothing. */
 export function exchange(
   nodes: ReadonlyMap<number, RaftNode>,
   letters: { from: number; to: number; message: PeerMessage }[] = [],

@@ -49,7 +49,7 @@ class Run {
   readonly #workload: RaftWorkload;
   readonly #faults: RaftFaults;
   #termMax = 0;
-  /** The last term in which somebody has led. */
+  /** The last term that had a leader. */
   #ledTerm = 0;
 
   constructor(seed: number) {

@@ -99,7 +99,7 @@ export class RaftWorkload {
     const known = client.knownAtBegin.get(task) ?? 0;
     client.knownAtBegin.delete(task);
     if (outcome === "session-expired") return;
-    if (outcome !== "done") broken(`a client was told ${outcome}`);
+    if (outcome !== "done") broken(`a client received ${outcome}`);
     if (task.kind === "query") {
       if (value < known) broken(`linearizable reads: a query saw ${value} transactions, ${known} were known before`);
       if (value > this.transactions) broken("linearizable reads: a query saw what was not executed");

@@ -104,7 +104,7 @@ describe("a vote of an honest replica", () => {
 });
 
 describe("a final block", () => {
-  test("must be final by what was said", () => {
+  test("a final block must be justified by the messages sent", () => {
     const { checker, propose } = scene();
     expect(() => checker.onFinal(0, propose(1), spendingLedger())).toThrow("that is not");
   });
@@ -164,7 +164,7 @@ describe("evidence", () => {
 
   test("against an honest replica, or without proof, is a bug", () => {
     const { checker } = scene();
-    expect(() => checker.onEvidence(0, against(1, "good"))).toThrow("who is honest");
+    expect(() => checker.onEvidence(0, against(1, "good"))).toThrow("which is honest");
     expect(() => checker.onEvidence(0, against(LIAR, "forged"))).toThrow("without proof");
   });
 });

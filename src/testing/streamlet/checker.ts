@@ -62,7 +62,7 @@ export class StreamletChecker {
   readonly #finals = new Map<number, Final[]>();
   /** By height: what the first replica there made final. */
   readonly #first: Final[] = [];
-  /** What honest replicas have said, by replica, kind and epoch. */
+  /** What honest replicas have sent, by replica, kind and epoch. */
   readonly #said = new Map<string, string>();
   readonly #told = new Set<string>();
 
@@ -78,13 +78,13 @@ export class StreamletChecker {
     const text = statementKey(said);
     const before = this.#said.get(key);
     if (before !== undefined && before !== text)
-      fail("one statement an epoch", `${from}, who is honest, says two things: ${message.kind} ${text}`);
-    // A proposal may be told again, to those who missed it. A vote comes once, also when a crash came after it.
+      fail("one statement an epoch", `${from}, which is honest, says two things: ${message.kind} ${text}`);
+    // A proposal may be resent to replicas that missed it. A vote comes once, also when a crash came after it.
     if (before !== undefined && message.kind === "vote")
-      fail("one vote an epoch", `${from}, who is honest, votes twice: ${text}`);
+      fail("one vote an epoch", `${from}, which is honest, votes twice: ${text}`);
     this.#said.set(key, text);
     const complaint = message.kind === "vote" ? this.#options.voteRules.complaint(message, epoch) : undefined;
-    if (complaint !== undefined) fail("the rule of votes", `${from}, who is honest, ${complaint}`);
+    if (complaint !== undefined) fail("the rule of votes", `${from}, which is honest, ${complaint}`);
     if (!disk.holds(message)) fail("durable votes", `${from} sends a ${message.kind} that it would forget in a crash`);
   }
 
@@ -93,7 +93,7 @@ export class StreamletChecker {
     const finals = this.#finals.get(replica) ?? [];
     this.#finals.set(replica, finals);
     if (block.height !== finals.length + 1)
-      fail("final blocks in order", `${replica} tells of height ${block.height} after ${finals.length}`);
+      fail("final blocks in order", `${replica} reports height ${block.height} after ${finals.length}`);
     if (!this.#options.oracle.isFinal(id))
       fail("final by three consecutive epochs", `${replica} made a block final that is not: height ${block.height}`);
     if (!block.transactions.every((transaction) => isSigned(transaction, this.#options.accounts))) {
@@ -123,7 +123,7 @@ export class StreamletChecker {
     }
     const last = told.at(-1);
     if (restored.length > told.length || last === undefined) {
-      // What became safe on the disk just before the crash was never told; of these only the last state is known.
+      // What became safe on the disk just before the crash was never reported; of these only the last state is known.
       for (const { id } of restored.slice(told.length)) told.push({ id, hash: UNKNOWN });
     } else if (last.hash !== UNKNOWN && last.hash !== machine.hash()) {
       fail("equal states at equal height", `${replica} has another state at height ${told.length} after a crash`);
@@ -136,27 +136,27 @@ export class StreamletChecker {
   onEvidence(finder: number, evidence: Evidence): void {
     const { culprit, kind } = evidence;
     if (!this.#options.isLiar(culprit))
-      fail("only the guilty are accused", `${finder} accuses ${culprit}, who is honest, of ${kind}`);
+      fail("only the guilty are accused", `${finder} accuses ${culprit}, which is honest, of ${kind}`);
     if (!isProof(evidence, this.#options.keys))
       fail("evidence is proof", `${finder} accuses ${culprit} of ${kind} without proof`);
     const key = `${finder}/${culprit}/${kind}`;
-    if (this.#told.has(key)) fail("evidence is told once", `${finder} accuses ${culprit} of ${kind} twice`);
+    if (this.#told.has(key)) fail("evidence is reported once", `${finder} accuses ${culprit} of ${kind} twice`);
     this.#told.add(key);
     this.culprits.add(culprit);
   }
 
-  /** A replica that crashed has forgotten what it told. */
+  /** A replica that crashed has forgotten what it reported. */
   onCrash(replica: number): void {
     for (const key of this.#told) if (key.startsWith(`${replica}/`)) this.#told.delete(key);
   }
 
-  /** A client is told that a transaction is final. */
+  /** A client is notified that a transaction is final. */
   onOutcome(from: number, outcome: Outcome, account: number): void {
     if (this.#options.isLiar(from)) return;
     if (outcome.words[TransactionWord.account] !== account)
-      fail("clients hear of their own", `${from} tells a client of somebody else's money`);
+      fail("clients receive only their own outcomes", `${from} sends a client another account's outcome`);
     if (outcome.height > this.finalHeight(from))
-      fail("clients hear of what is final", `${from} told a client before it was final`);
+      fail("clients receive only final outcomes", `${from} notified a client before it was final`);
   }
 
   finalHeight(replica: number): number {

@@ -37,7 +37,7 @@ interface Node {
   /** Undefined for liars. */
   honest: StreamletReplica | undefined;
   isUp: boolean;
-  /** Rises with every restart: timers of an earlier life do not ring. */
+  /** Rises with every restart: timers set before it do not fire. */
   life: number;
 }
 
@@ -198,7 +198,7 @@ export class StreamletCluster {
 
   #send(from: number, to: number, message: StreamletMessage): void {
     this.messages++;
-    // What is told to all is one object, of which once is enough.
+    // A broadcast is one object, so it is checked once.
     if (message !== this.#heard) {
       this.#heard = message;
       this.#oracle.hear(message);

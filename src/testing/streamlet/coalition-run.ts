@@ -9,13 +9,13 @@ import { doubleSpender } from "./spending.ts";
 
 /** Epochs in which the attack must succeed. */
 const EPOCHS_MAX = 300;
-/** Epochs after the fork in which the groups hear of each other. */
+/** Epochs after the fork in which the groups are reconnected. */
 const EPOCHS_AFTER = 6;
 
 export interface CoalitionResult {
   readonly replicas: number;
   readonly forkEpoch: number;
-  /** Whom the honest replicas can prove guilty. */
+  /** The replicas that honest ones can prove faulty. */
   readonly culprits: ReadonlySet<number>;
 }
 

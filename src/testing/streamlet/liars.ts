@@ -12,7 +12,7 @@ import type { StreamletMessage } from "../../consensus/streamlet/message.ts";
 import type { StreamletOptions } from "../../consensus/streamlet/options.ts";
 import type { LiarKind } from "./plan.ts";
 
-/** Whom an eclipse hits. */
+/** The victim of an eclipse. */
 export const ECLIPSED = 0;
 
 export interface LiarsMeans {

@@ -6,7 +6,7 @@ import type { ClusterPlan } from "./plan.ts";
 import { DELTA_NS, drawPlan, planText } from "./plan.ts";
 import { RoughNetwork } from "./rough-network.ts";
 
-/** Epochs after the global stabilisation time in which replicas tell each other what they have missed. */
+/** Epochs after the global stabilisation time in which replicas exchange missed blocks. */
 const CATCH_UP_EPOCHS = 1;
 /** The theorem's: five epochs in a row with honest leaders make a new block final. */
 const HONEST_EPOCHS = 5;
@@ -69,13 +69,13 @@ function runSharing(cluster: StreamletCluster, firstEpoch: number, endEpoch: num
     const least = Math.min(...longestHeights(cluster));
     if (least < seen)
       throw new StreamletCheckError(
-        "told within Delta",
-        `not told within Delta: a chain of height ${seen}, only ${least}`,
+        "delivered within Delta",
+        `not delivered within Delta: a chain of height ${seen}, only ${least}`,
       );
   }
 }
 
-/** Whoever led an epoch and told two stories, while the network was well, was caught by everyone. */
+/** Every replica has caught each leader that equivocated while the network was healthy. */
 function expectEvidence(cluster: StreamletCluster, plan: ClusterPlan, endEpoch: number): void {
   for (let epoch = plan.gstEpoch + CATCH_UP_EPOCHS; epoch < endEpoch; epoch++) {
     const leader = cluster.honest[0].chain.leaderOf(epoch);

@@ -21,7 +21,7 @@ export interface Sent {
   readonly message: StreamletMessage;
 }
 
-/** One replica of four, number 0, whose world is the test: it hears what it is told, and what it sends is kept. */
+/** Replica 0 of four, in isolation: the test delivers its input and records its output. */
 export class ScriptedReplica implements ReplicaContext<StreamletMessage> {
   readonly self = 0;
   readonly replicas = 4;
@@ -78,7 +78,7 @@ export class ScriptedReplica implements ReplicaContext<StreamletMessage> {
     this.hear(this.certificate(proposal));
   }
 
-  /** Goes on to an epoch, whose beginning the replica's timer tells it. */
+  /** Advances to an epoch by firing the replica's timer. */
   enter(epoch: number): void {
     this.nowNs = epochStartNs(epoch, DELTA_NS);
     this.replica.onTimer(this, 1);

@@ -14,14 +14,14 @@ interface Heard {
 }
 
 /**
- * Knows what was delivered to whom, and says whether a vote keeps the paper's rule: for the first proposal of the
- * epoch's leader that the replica has heard, on a chain that is notarised.
+ * Tracks deliveries and checks whether a vote keeps the paper's rule: for the first proposal of the epoch's leader that
+ * the replica has received, on a chain that is notarised.
  */
 export class VoteRules {
   readonly #options: { readonly replicas: number; readonly oracle: WireOracle; readonly keys: Verifier };
   /** By replica and epoch, in order of delivery. */
   readonly #heard = new Map<string, Heard[]>();
-  /** By replica: the epoch of its last restart. What it heard up to then it may know from its disk or not. */
+  /** By replica: the epoch of its last restart. Earlier messages may or may not have survived on disk. */
   readonly #restarts = new Map<number, number>();
 
   constructor(options: { readonly replicas: number; readonly oracle: WireOracle; readonly keys: Verifier }) {
@@ -46,7 +46,7 @@ export class VoteRules {
     const { oracle } = this.#options;
     if (vote.epoch !== epoch) return `votes in epoch ${epoch} for one of epoch ${vote.epoch}`;
     if (oracle.proposerOf(vote.block) !== leaderOf(epoch, oracle.genesis, this.#options.replicas)) {
-      return `votes for a block of somebody who does not lead`;
+      return `votes for a block of a replica that does not lead`;
     }
     if (!oracle.isOnNotarisedChain(vote.block)) return `votes for a block on a chain that is not notarised`;
     if ((this.#restarts.get(vote.voter) ?? 0) >= epoch - 1) return undefined;

@@ -7,9 +7,9 @@ import type { Statement } from "../../consensus/streamlet/statement.ts";
 import { isSignedBy } from "../../consensus/streamlet/statement.ts";
 
 /**
- * Reads every message that anybody sends, and says by the letter of the paper which blocks may be final: those on a
- * chain with three adjacent blocks of consecutive epochs, each with the votes of two thirds. It keeps everything,
- * looks at everything, and shares only signatures and hashes with the replicas.
+ * Reads every message and decides by the letter of the paper which blocks may be final: those on a chain with three
+ * adjacent blocks of consecutive epochs, each with the votes of two thirds. It keeps everything, looks at everything,
+ * and shares only signatures and hashes with the replicas.
  */
 export class WireOracle {
   readonly #replicas: number;
@@ -51,13 +51,13 @@ export class WireOracle {
     return votes * 3 >= this.#replicas * 2;
   }
 
-  /** Whether all ancestors of a block are notarised, by what was said up to now. */
+  /** Whether all ancestors of a block are notarised, by the messages so far. */
   isOnNotarisedChain(id: Digest): boolean {
     const block = this.#blocks.get(id);
     return block !== undefined && this.#chainIsNotarised(block.parent);
   }
 
-  /** Whether what was said up to now makes the block final. */
+  /** Whether the messages so far make the block final. */
   isFinal(id: Digest): boolean {
     if (this.#proven.has(id)) return true;
     const found = this.#isMiddleOrBelow(id);

@@ -225,7 +225,7 @@ export const RESERVING_CASES: readonly VenueCase[] = [
   },
   {
     title:
-      "an order that would cost more than money can count is refused by the book, and one that nobody could pay by the venue",
+      "an order that would cost more than money can count is refused by the book, and an unaffordable one by the venue",
     script: `
       deposit 2 USD 9007199254740991
       deposit 3 BTC 2147483647

@@ -1,7 +1,7 @@
 import type { VenueCase } from "./venue-case.ts";
 import { BTC, ETH } from "./venue-case.ts";
 
-/** Who may do what where, in which order reasons come, and what concerns several instruments or venues. */
+/** Permissions, in which order reasons come, and what concerns several instruments or venues. */
 export const VENUE_RULE_CASES: readonly VenueCase[] = [
   {
     title: "unknown owners come first, then unknown instruments",
@@ -25,7 +25,7 @@ export const VENUE_RULE_CASES: readonly VenueCase[] = [
     `,
   },
   {
-    title: "nobody trades on the account of the outside world or of the fees",
+    title: "no owner trades on the account of the outside world or of the fees",
     script: `
       buy 0:1 1@1
         rejected 0:1 buy 1@1 unknownOwner
@@ -171,7 +171,7 @@ export const VENUE_RULE_CASES: readonly VenueCase[] = [
     `,
   },
   {
-    title: "the end of a session cancels where the account asked for it, and nobody else's",
+    title: "the end of a session cancels where the account asked for it, and no other account's orders",
     venues: [{ instruments: [BTC, ETH] }],
     script: `
       deposit 2 USD 100

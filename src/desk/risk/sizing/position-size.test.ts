@@ -12,12 +12,7 @@ describe("the size of an order", () => {
     ["one percent invested, without a stop", { kind: "fixedFraction", fraction: 0.01 }, { riskOfLot: undefined }, 20],
     // 0.0005 a minute is 0.018974 a day, and 0.94868 of a lot: 1,000 of it are 1,054 lots.
     ["one percent a day", { kind: "volatilityTarget", dailyVolatility: 0.01 }, {}, 1_054],
-    [
-      "an unknown volatility",
-      { kind: "volatilityTarget", dailyVolatility: 0.01 },
-      { volatilityMillionths: 0 },
-      0,
-    ],
+    ["an unknown volatility", { kind: "volatilityTarget", dailyVolatility: 0.01 }, { volatilityMillionths: 0 }, 0],
     // Kelly says 0.6 - 0.4 / 2 = 0.4.
     ["a good bet", { kind: "kelly", winProbability: 0.6, payoff: 2, fractionMax: 1 }, {}, 20_000],
     ["a good bet, capped", { kind: "kelly", winProbability: 0.6, payoff: 2, fractionMax: 0.02 }, {}, 1_000],
