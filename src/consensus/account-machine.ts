@@ -1,7 +1,7 @@
 import type { Units } from "../core/units.ts";
 import type { ReplicatedMachine } from "./replica.ts";
 
-/** What no transaction has: the next nonce of an account that does not exist. */
+/** The next nonce of an unknown account; no transaction has it. */
 export const NO_NONCE = -1;
 
 /**
@@ -28,8 +28,8 @@ export const LedgerAnswer = {
 export interface AccountMachine extends ReplicatedMachine {
   /** The nonce that the account's next transaction must have, or `NO_NONCE`. */
   nextNonce(account: number): number;
-  /** What the account could pay in fees. */
+  /** The balance available for fees. */
   feeBudget(account: number): Units;
-  /** Ends a block: its proposer gets the fees of its transactions, and what the block is worth beside them. */
+  /** Ends a block: its proposer gets the fees of its transactions, and the block reward. */
   endBlock(proposer: number, reward: Units): void;
 }

@@ -4,10 +4,10 @@ import { digestOf } from "./digest.ts";
 import type { SignedTransaction } from "./transaction.ts";
 import { readTransaction, SIGNED_TRANSACTION_WORDS, writeTransaction } from "./transaction.ts";
 
-/** What a block of any protocol is for: transactions, to be executed one after the other. */
+/** A block's payload in any protocol: transactions in execution order. */
 export type BlockBody = readonly SignedTransaction[];
 
-/** So that a block, what its protocol says about it and a signature fill no more than one message. */
+/** Keeps a block, its protocol's header and a signature within one message. */
 export const BLOCK_TRANSACTIONS_MAX = 30;
 
 /** Words of the largest body. */

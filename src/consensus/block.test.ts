@@ -52,7 +52,7 @@ test("a block survives being words, and one with the most transactions leaves ro
   }
 });
 
-test("what cannot be a block is none", () => {
+test("a malformed block is rejected", () => {
   const words = new Int32Array(100);
   const length = writeBlock(block, words, 0);
   expect(readBlock(words.subarray(0, length), 0)).toEqual(block);

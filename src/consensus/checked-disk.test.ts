@@ -35,7 +35,7 @@ function written(records: readonly Int32Array[] = RECORDS): OpenDisk {
   return inner;
 }
 
-test("what was written comes back, and is gone on with", () => {
+test("written records are read back, and can be appended to", () => {
   const inner = written();
   const again = new CheckedDisk(inner);
   expect(again.records).toEqual(RECORDS);
@@ -55,7 +55,7 @@ test("a record that comes back is a copy", () => {
   expect(disk.records).toEqual([Int32Array.of(1)]);
 });
 
-test("a last record that was torn before it was safe is dropped, and what follows is whole", () => {
+test("a torn, unsynced last record is dropped, and later records are intact", () => {
   for (let words = 0; words < 8; words++) {
     const inner = written();
     const disk = new CheckedDisk(inner);
@@ -89,7 +89,7 @@ test("a record that is missing, or stands elsewhere, is found", () => {
   expect(() => new CheckedDisk(swapped)).toThrow(DamagedDisk);
 });
 
-test("what a crash has left is safe once the disk is open", () => {
+test("records that survive a crash are synced on opening", () => {
   const inner = written();
   new CheckedDisk(inner).append(Int32Array.of(9));
   inner.synced = 0;

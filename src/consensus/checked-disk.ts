@@ -5,7 +5,7 @@ import type { ReplicaDisk } from "./disk.ts";
 /** Words in front of each record: kind, place in the log, words behind the header, checksum. */
 export const RECORD_HEADER_WORDS = 4;
 const Word = { kind: 0, place: 1, length: 2, checksum: 3 } as const;
-/** A mark says that everything before it was brought to safety. */
+/** A mark certifies that all records before it were synced. */
 const Kind = { record: 1, mark: 2 } as const;
 
 /** Synced data differs from what was written. A replica must not start from it. */
@@ -41,12 +41,12 @@ export class CheckedDisk implements ReplicaDisk {
       }
       this.rewrite(recordsIn(records.slice(0, whole)));
     } else if (records.length > 0) {
-      // What a crash has left may not be safe yet, and from now on it is relied upon.
+      // Records that survived a crash may be unsynced, and are relied on from here.
       this.sync();
     }
   }
 
-  /** They are looked up anew each time: a replica reads them once, when it starts. */
+  /** Not cached: a replica reads them once, when it starts. */
   get records(): readonly Int32Array[] {
     return recordsIn(this.#disk.records);
   }
@@ -93,7 +93,7 @@ export class CheckedDisk implements ReplicaDisk {
 
 const NOTHING = new Int32Array(0);
 
-/** What was written, without the headers. */
+/** The records without their headers. */
 function recordsIn(framed: readonly Int32Array[]): Int32Array[] {
   return framed.filter((words) => words[Word.kind] === Kind.record).map((words) => words.subarray(RECORD_HEADER_WORDS));
 }

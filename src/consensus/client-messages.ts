@@ -14,7 +14,7 @@ export interface Outcome {
   readonly words: Int32Array;
   /** Of the block that holds it. */
   readonly height: number;
-  /** What the machine answered. */
+  /** The machine's result. */
   readonly result: number;
 }
 

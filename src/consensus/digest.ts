@@ -28,7 +28,10 @@ interface Hashed {
   readonly digest: Digest;
 }
 
-/** What was hashed last. Replicas of one process hash the same blocks one after the other, and again from their disks. */
+/**
+ * A cache of recent hashes. Replicas of one process hash the same blocks one after the other, and again from their
+ * disks.
+ */
 const hashes = new Array<Hashed | undefined>(HASHES_REMEMBERED);
 
 /** The SHA-256 of int32 words, each as four bytes, the lowest first, whatever the machine. */
@@ -59,7 +62,7 @@ export function bytesOf(words: Int32Array): Uint8Array {
   return bytes;
 }
 
-/** Bytes, a multiple of four, as int32 words: what `bytesOf` undoes. */
+/** Bytes, a multiple of four, as int32 words: the inverse of `bytesOf`. */
 export function wordsOf(bytes: Uint8Array): Int32Array {
   const words = new Int32Array(bytes.length / 4);
   for (let i = 0; i < words.length; i++) {

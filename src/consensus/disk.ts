@@ -1,6 +1,6 @@
 /**
- * A replica's disk: records that are appended to a log, each whole or not there. Only what was synced outlives a crash
- * for certain; what was not may be lost from the end on, and the last of it torn.
+ * A replica's disk: an append-only log of atomic records. Only synced records are sure to survive a crash; the unsynced
+ * tail may be lost, and its last record torn.
  */
 export interface ReplicaDisk {
   /** Appends the words. They may be reused afterwards, unless the disk says that it keeps them. */

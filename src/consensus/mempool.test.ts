@@ -61,7 +61,7 @@ describe("selecting", () => {
     expect(names(poolOf(pool).select(countMax, none))).toBe(selected);
   });
 
-  test("goes on where the chain is, and takes nothing out", () => {
+  test("selection continues from the chain's nonces, and removes nothing", () => {
     const pool = poolOf("1/0 1/1 1/2");
     expect(names(pool.select(10, () => 1))).toBe("1/1 1/2");
     expect(pool.size).toBe(3);
@@ -102,7 +102,7 @@ describe("fees", () => {
   });
 });
 
-test("what left a chain waits again, and what is too far ahead then waits no more", () => {
+test("reverted transactions return to the pool, and those now too far ahead are dropped", () => {
   const pool = new Mempool({ accountTransactionsMax: 3 });
   const body = [0, 1, 2].map((nonce) => transfer(1, nonce));
   for (const transaction of body) pool.add(transaction, none);

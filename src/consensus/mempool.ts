@@ -34,7 +34,7 @@ interface Waiting {
   readonly arrival: number;
 }
 
-/** An account's turn in a block: what it could put in next, and what it has put in. */
+/** An account's progress in a block: its next candidate, and the transactions already included. */
 interface Turn {
   next: Waiting;
   taken: number;
@@ -112,7 +112,7 @@ export class Mempool {
     return selected;
   }
 
-  /** What left a chain waits again. Of a branch's blocks the lowest comes first. */
+  /** Returns reverted transactions to the pool. The branch's lowest block comes first. */
   putBack(bodies: readonly BlockBody[], next: NextNonces): void {
     for (const body of bodies) for (const transaction of body) this.add(transaction, next);
   }
@@ -177,7 +177,7 @@ function goesBefore(one: Turn, other: Turn): boolean {
   return one.taken === other.taken ? one.next.arrival < other.next.arrival : one.taken < other.taken;
 }
 
-/** Says whether one goes before the other: it pays more, or came first. */
+/** Whether a transaction has priority: it pays more, or came first. */
 function pays(one: Waiting, other: Waiting): boolean {
   return one.fee === other.fee ? one.arrival < other.arrival : one.fee > other.fee;
 }

@@ -80,11 +80,11 @@ test("a message may fill the kernel's largest, and no more", () => {
   expect(() => cluster([...largest, 1]).kernel.run(Infinity)).toThrow();
 });
 
-test("a replica that crashes is made anew of what its disk kept, without its timers", () => {
+test("a crashed replica is rebuilt from its disk, without its timers", () => {
   const told: string[] = [];
   const [names, link] = [["amy", "zoe"], new ConstantLink(10)];
   const kernel = new Kernel({ seed: 1, link });
-  /** Says how many records it finds, writes two more of which one is safe, and counts its ticks. */
+  /** Reports how many records it finds, writes two more of which one is safe, and counts its ticks. */
   const create = (disk: SimulatedDisk): Replica<Note> => {
     let ticks = 0;
     return {

@@ -6,7 +6,7 @@ import type { Actor, ActorContext, TimerHandle } from "../kernel/actor.ts";
 import type { Codec, Replica, ReplicaContext } from "./replica.ts";
 import type { SimulatedDisk } from "./simulated-disk.ts";
 
-/** The largest message: what one of the kernel's holds. */
+/** The largest message: the capacity of a kernel message. */
 export const MESSAGE_WORDS_MAX = 64 * RECORD_WORDS;
 
 export interface ReplicaActorOptions<Message> {
@@ -21,9 +21,9 @@ export interface ReplicaActorOptions<Message> {
 }
 
 /**
- * Carries a replica in the kernel: its messages travel as records over the kernel's links, and enter the run's hash. When
- * the kernel crashes the actor, its timers and what waited for it are gone; when it starts it again, the disk has lost
- * what was not safe, and the replica is made anew of the rest. Its clock is the actor's, which may be off.
+ * Carries a replica in the kernel: its messages travel as records over the kernel's links, and enter the run's hash.
+ * When the kernel crashes the actor, its timers and queued messages are gone; when it starts it again, the disk has
+ * lost its unsynced records, and the replica is rebuilt from the rest. Its clock is the actor's, which may be off.
  */
 export class ReplicaActor<Message> implements Actor, ReplicaContext<Message> {
   readonly self: number;

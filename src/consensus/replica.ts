@@ -5,7 +5,7 @@ import type { ReplicaDisk } from "./disk.ts";
 
 /**
  * One of the replicas that agree on an order of transactions, as a state machine: it is called with one event at a time
- * and acts through its context. What it must not forget in a crash stands on its disk, from which it is made anew.
+ * and acts through its context. After a crash it is rebuilt from the durable state on its disk.
  */
 export interface Replica<Message> {
   /** Called once, when the replica is made, for the first time or after a crash. */
@@ -37,7 +37,7 @@ export interface ReplicaContext<Message> {
 /** Words of a transaction: one record, as a command to a venue is. */
 export const TRANSACTION_WORDS = 16;
 
-/** What is replicated: takes transactions one by one, in the order on which the replicas have agreed. */
+/** The replicated state machine: takes transactions one by one, in the order on which the replicas have agreed. */
 export interface ReplicatedMachine {
   /**
    * Executes the transaction at `words[at…at+15]`. The same transactions give the same state everywhere, refused ones

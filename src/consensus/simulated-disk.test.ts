@@ -8,7 +8,7 @@ function numbers({ records }: SimulatedDisk): number[] {
   return records.map(([number]) => number);
 }
 
-/** What is left after a crash, for many seeds. */
+/** The records that survive a crash, for many seeds. */
 function leftOf(write: (disk: SimulatedDisk) => void): string[] {
   const left = new Set<string>();
   for (let seed = 0; seed < 60; seed++) {
@@ -16,7 +16,7 @@ function leftOf(write: (disk: SimulatedDisk) => void): string[] {
     write(disk);
     disk.crash(RandomStream.named(seed, "disk", "crash"));
     left.add(numbers(disk).join(""));
-    // What a crash left is safe from the next one.
+    // Records that survived one crash survive the next.
     const before = numbers(disk);
     disk.crash(RandomStream.named(seed, "disk", "again"));
     expect(numbers(disk)).toEqual(before);

@@ -41,7 +41,7 @@ export function nonceOf(transaction: SignedTransaction): number {
   return transaction.words[TransactionWord.nonce];
 }
 
-/** What its account pays to have it in a block: of those that wait, the highest fee goes first. */
+/** The fee for inclusion in a block; the highest pending fee goes first. */
 export function feeOf(transaction: SignedTransaction): Units {
   return transaction.words[TransactionWord.fee];
 }

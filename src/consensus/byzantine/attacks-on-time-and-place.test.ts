@@ -88,7 +88,7 @@ describe("a replica whose only connection is a liar's", () => {
   const [victim, ...others] = heightsOf(cluster);
   const accused = evidenceIn(cluster).flat();
 
-  test("makes nothing final, neither the liar's story nor the truth, while the others go on", () => {
+  test("the victim finalizes neither the false chain nor the true one, while the others continue", () => {
     expect(victim).toBe(0);
     expect(Math.min(...others)).toBeGreaterThan(10);
     expect(accused).toEqual([]);

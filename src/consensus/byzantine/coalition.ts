@@ -15,7 +15,7 @@ import { proposalMessage, signedProposal, signedVote } from "./lies.ts";
 const EPOCHS_NEEDED = 3;
 
 export interface CoalitionOptions {
-  /** Its replicas with their signers: what one of them knows, all know. */
+  /** Its replicas with their signers: they share all knowledge. */
   readonly members: ReadonlyMap<number, Signer>;
   /** The honest replicas in two groups, each of which is to believe another chain. */
   readonly victims: readonly [readonly number[], readonly number[]];

@@ -5,7 +5,7 @@ import type { ReplicaDisk } from "../disk.ts";
 import type { Replica, ReplicaContext } from "../replica.ts";
 import type { StreamletMessage } from "../streamlet/message.ts";
 
-/** What a liar does otherwise than an honest replica. */
+/** How a liar deviates from an honest replica. */
 export interface Deviation {
   /** Called in the place of each message that the honest replica would send. */
   send(context: ReplicaContext<StreamletMessage>, to: number, message: StreamletMessage): void;

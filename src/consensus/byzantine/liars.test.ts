@@ -63,7 +63,7 @@ test("a double voter is caught when there are two proposals", () => {
 describe("a forger", () => {
   const { finalEpochs, ledBy, heights, evidence, refused, cluster } = clusterWith(4, [[1, "forges"]]);
 
-  test("is refused by everyone", () => {
+  test("is refused by every replica", () => {
     for (const count of refused) expect(count).toBeGreaterThan(EPOCHS);
     expect(ledBy(1).filter((epoch) => finalEpochs.includes(epoch))).toEqual([]);
     expect(Math.min(...heights)).toBeGreaterThan(10);

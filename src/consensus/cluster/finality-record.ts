@@ -18,7 +18,7 @@ interface Kept extends FinalBlock {
   readonly atNs: Nanos;
 }
 
-/** What has become final over all, as an honest replica that has got as far as any has it. */
+/** The final chain of the most advanced honest replica. */
 export interface FinalChain {
   readonly blocks: number;
   readonly transactions: number;
@@ -31,8 +31,8 @@ export interface FinalChain {
 }
 
 /**
- * Writes down what each honest replica makes final, from outside. In Raft and Streamlet what is final stays; in proof of
- * work it may be undone, and is counted then.
+ * Records the blocks that each honest replica finalizes. Finality is permanent in Raft and Streamlet; in proof of work
+ * it can be reverted, and reversals are counted.
  */
 export class FinalityRecord {
   /** Blocks that a replica had made final and that left its chain. */

@@ -5,7 +5,7 @@ import type { MempoolLimits } from "../mempool.ts";
 import type { Keyring, SignatureScheme, Verifier } from "../signature.ts";
 import type { FinalityRecord } from "./finality-record.ts";
 
-/** What replicas of a ledger have in common, whatever their protocol. */
+/** Options common to all ledger protocols. */
 export interface LedgerClusterOptions {
   readonly seed: number;
   /** Names of the replicas' actors. */
@@ -25,7 +25,7 @@ export interface LedgerClusterOptions {
   readonly record: FinalityRecord;
 }
 
-/** Whatever is sent to a client, and what it sends: see `client-messages.ts`. */
+/** Encodes messages to and from clients: see `client-messages.ts`. */
 export interface ClientCodec {
   encode(
     message: { readonly kind: "submission"; readonly transaction: { words: Int32Array; signature: Int32Array } },
@@ -39,7 +39,7 @@ export interface ClientCodec {
 export interface LedgerCluster {
   readonly codec: ClientCodec;
   readonly members: readonly LedgerMember[];
-  /** Replicas that must say so before a client believes that something is final: one more than may lie. */
+  /** Confirmations that a client needs to accept finality: one more than the number of replicas that may lie. */
   readonly witnesses: number;
   /** The member that leads at the moment, if the protocol has leaders. */
   leader(nowNs: Nanos): number | undefined;

@@ -30,7 +30,7 @@ export interface ProofOfWorkClusterOptions extends LedgerClusterOptions {
   readonly powers: readonly number[];
   /** Account of each replica's rewards. */
   readonly minerAccount: (replica: number) => number;
-  /** Coins that there are at the start, by account: what the ledgers begin with. */
+  /** Initial coin balances, by account. */
   readonly allocation: ReadonlyMap<number, Units>;
   readonly liars: ReadonlyMap<number, MiningLie>;
   readonly money: LiarsMoney;
@@ -104,7 +104,7 @@ function parametersOf({
   };
 }
 
-/** So much power that all together take the interval for a block of the first difficulty. */
+/** Scales the miners' power so that together they find one block per interval at the initial difficulty. */
 function miningOf({ proof, powers, blockIntervalNs }: ProofOfWorkClusterOptions, number: number): Mining | undefined {
   const share = powers[number] / powers.reduce((sum, power) => sum + power, 0);
   if (share === 0) return undefined;

@@ -22,7 +22,7 @@ const TICKS_PER_HEARTBEAT = 2;
 const COMPACT_ENTRIES = 1_000;
 const RETAIN_ENTRIES = 200;
 
-/** Replicas that agree by Raft. They believe each other. */
+/** Replicas that agree by Raft. They trust each other. */
 export function raftCluster(options: RaftClusterOptions): LedgerCluster {
   const { replicas, clients, record, createLedger, heartbeatNs } = options;
   const names = [...replicas, ...clients];

@@ -41,7 +41,7 @@ export type StreamletLie = (typeof STREAMLET_LIES)[number];
 export interface StreamletClusterOptions extends LedgerClusterOptions {
   /** By replica; the others are honest. */
   readonly liars: ReadonlyMap<number, StreamletLie>;
-  /** What liars try to spend twice. */
+  /** The funds that liars try to spend twice. */
   readonly money: LiarsMoney;
   /** The period in which the attackers control the victim's connections. */
   readonly eclipse: { readonly fromNs: Nanos; readonly untilNs: Nanos };

@@ -59,7 +59,7 @@ describe("a transfer", () => {
     expect(nameOf(ledger.apply(transferWords(transfer), 0))).toBe(answer);
     expect([holdings(ledger, ANN), holdings(ledger, BOB)]).toEqual([ann, bob]);
     expectConserved(ledger);
-    // Whatever became of it, it was its account's next, and never comes again.
+    // It used its nonce regardless of the outcome, so it cannot be replayed.
     const after = [ledger.hash(), ledger.nextNonce(transfer.account)];
     if (answer === "wrongNonce") expect(after).toEqual(before);
     else expect([after[0] === before[0], after[1]]).toEqual([false, Number(before[1]) + 1]);

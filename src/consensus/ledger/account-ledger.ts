@@ -38,8 +38,8 @@ interface Move {
 const HEAD_WORDS = SAFE_INTEGER_WORDS + 1;
 
 /**
- * The ledger that replicas keep: signed transfers between accounts, and what a market's venue settles. What one account
- * gets another gives, in the same step; only the end of a block makes money, by the protocol's schedule.
+ * The ledger that replicas keep: signed transfers between accounts, and what a market's venue settles. Every credit has
+ * a debit in the same step; only the end of a block makes money, by the protocol's schedule.
  */
 export class AccountLedger implements AccountMachine {
   readonly #accounts: Accounts;
@@ -70,12 +70,12 @@ export class AccountLedger implements AccountMachine {
     return this.#accounts.balance(account, asset);
   }
 
-  /** All that there is of an asset: what was given out, and nothing else. */
+  /** The sum of an asset's balances, which must equal its supply. */
   total(asset = COIN): Units {
     return this.#accounts.total(asset) + (asset === COIN ? this.#fees : 0);
   }
 
-  /** What was given out of an asset. */
+  /** The issued amount of an asset. */
   supply(asset = COIN): Units {
     return this.#accounts.supply(asset);
   }

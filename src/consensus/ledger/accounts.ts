@@ -3,10 +3,10 @@ import { RECORD_WORDS, RollingHash } from "../../core/hash.ts";
 import type { Units } from "../../core/units.ts";
 import { readSafeInteger, SAFE_INTEGER_WORDS, writeSafeInteger } from "../safe-integer.ts";
 
-/** Accounts that a ledger may have. What would open one more is refused. */
+/** The maximum number of accounts. A transaction that would exceed it is refused. */
 export const ACCOUNTS_MAX = 1 << 20;
 
-/** What an account begins with. */
+/** An account's opening state. */
 export interface Opening {
   readonly account: number;
   /** By asset. */
@@ -32,7 +32,7 @@ const HEAD_WORDS = 1;
 export class Accounts {
   readonly assets: number;
   #accounts = new Map<number, Account>();
-  /** By asset: what was given out, and is somewhere still. */
+  /** By asset: the amount in circulation. */
   readonly #supply: Float64Array;
 
   constructor(assets: number, openings: Iterable<Opening>) {
@@ -78,7 +78,7 @@ export class Accounts {
     return this.#accounts.get(account)?.balances[asset] ?? 0;
   }
 
-  /** What the account may still use. */
+  /** The account's available balance. */
   free(account: number, asset: number): Units {
     const found = this.#accounts.get(account);
     return found === undefined ? 0 : found.balances[asset] + found.credits[asset];

@@ -120,7 +120,7 @@ export function clearWords(turn: Turn, asset: number, legs: readonly Leg[]): Int
   return words;
 }
 
-/** @returns undefined when the words say a number of legs that cannot be */
+/** @returns undefined if the number of legs is invalid */
 export function readClear(words: Int32Array, at: number): { asset: number; legs: Leg[] } | undefined {
   const count = words[at + TO];
   if (count < 1 || count > LEGS_MAX) return undefined;

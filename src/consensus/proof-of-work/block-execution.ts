@@ -4,7 +4,7 @@ import type { Block } from "./block.ts";
 import type { ChainParameters } from "./parameters.ts";
 import { rewardAt } from "./reward.ts";
 
-/** What became of a block's transactions, one by one. */
+/** The result of each of a block's transactions. */
 export type Answers = readonly number[];
 
 /**

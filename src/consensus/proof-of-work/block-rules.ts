@@ -15,7 +15,7 @@ import { difficultyAfter } from "./tree-block.ts";
  */
 export type Proof = "hashed" | "simulated";
 
-/** What can be wrong with a block before the ledger looks at it. */
+/** Faults that are detected before a block is executed. */
 export type BlockFault =
   | "wrong height"
   | "no later than its parent"

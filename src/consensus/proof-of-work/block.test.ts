@@ -44,7 +44,7 @@ test.each`
   expect(meetsDifficulty(bytesOfId(String(leading).padEnd(64, "0")), Number(difficulty))).toBe(expected);
 });
 
-test("one hash in as many as the difficulty says meets it", () => {
+test("one in `difficulty` hashes meets the target", () => {
   const random = RandomStream.named(5, "block", "hashes");
   const hasher = new HeaderHasher(genesisBlock(1));
   const [hashes, difficulty] = [100_000, 37];

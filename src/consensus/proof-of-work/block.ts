@@ -22,7 +22,7 @@ export interface BlockHeader {
   readonly timeNs: Nanos;
   /** The account that gets reward and fees. */
   readonly miner: number;
-  /** What a miner varies until the header's hash is small enough. An int32. */
+  /** The value that a miner varies until the header's hash is small enough. An int32. */
   readonly nonce: number;
 }
 
@@ -57,7 +57,7 @@ export function hashHeader(header: BlockHeader): BlockId {
   return digestOf(words);
 }
 
-/** The first block of every chain. Its parent is no block. */
+/** The first block of every chain. It has no parent. */
 export function genesisBlock(difficulty: number): Block {
   const body = digestOfBody([]);
   const parent = "0".repeat(8 * DIGEST_WORDS);
@@ -86,8 +86,8 @@ export class HeaderHasher {
 const LEADING_RANGE = 0x10_0000_0000_0000;
 
 /**
- * Says whether a hash is rare enough: one of `difficulty` hashes is. Its first 52 bits decide, which a double holds
- * exactly; at the low difficulties of a simulation the others would decide one case in millions.
+ * Whether a hash is rare enough: one of `difficulty` hashes is. Its first 52 bits decide, which a double holds exactly;
+ * at the low difficulties of a simulation the others would decide one case in millions.
  */
 export function meetsDifficulty(hash: Uint8Array, difficulty: number): boolean {
   const view = new DataView(hash.buffer, hash.byteOffset);

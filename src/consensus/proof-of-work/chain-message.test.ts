@@ -86,7 +86,7 @@ test("arbitrary words decode to nothing or to a message that encodes to them, an
   );
 });
 
-test("a block whose transactions are not those of its header is no message", () => {
+test("a block whose transactions are not those of its header is rejected", () => {
   const body = filled(2, 3);
   const sent = makeBlock({ ...genesisBlock(1), body: digestOfBody(body) }, body);
   const words = new Int32Array(MESSAGE_WORDS_MAX);
@@ -96,7 +96,7 @@ test("a block whose transactions are not those of its header is no message", () 
   expect(chainCodec.decode(words, 0)).toBeUndefined();
 });
 
-test("a block that is cut off is no message", () => {
+test("a truncated block is rejected", () => {
   const body = filled(1, 0);
   const sent = makeBlock({ ...genesisBlock(1), body: digestOfBody(body) }, body);
   const words = new Int32Array(MESSAGE_WORDS_MAX);

@@ -13,13 +13,15 @@ import type { Codec } from "../replica.ts";
 import type { Block, BlockId } from "./block.ts";
 import { readBlock, writeBlock } from "./block-codec.ts";
 
-/** What nodes of a chain say to each other. */
+/** Messages between a chain's nodes. */
 export type ChainMessage =
   | Submission
   | { readonly kind: "block"; readonly block: Block }
   /** The last block of the sender's chain. A peer that lacks it requests it. */
   | { readonly kind: "tip"; readonly id: BlockId }
-  /** Asks for the blocks behind the highest of these that the receiver has on its chain: what the sender knows, in any order. */
+  /**
+   * Requests the blocks after the highest of these ids on the receiver's chain. The ids are known blocks, in any order.
+   */
   | { readonly kind: "locate"; readonly ids: readonly BlockId[] }
   | Outcome;
 

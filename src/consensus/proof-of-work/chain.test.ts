@@ -49,7 +49,7 @@ function scene(changed: Partial<ChainParameters> = {}) {
   return { parameters, forge, ledger, chain, tip, make, add };
 }
 
-/** Makes all blocks, adds them in the order given, and says the tip after each. */
+/** Makes all blocks, adds them in the order given, and returns the tip after each. */
 function tips(blocks: string, order = blocks.replaceAll(/<\S+/g, ""), changed: Partial<ChainParameters> = {}): string {
   const { make, add, tip, forge, chain, ledger } = scene(changed);
   for (const text of blocks.split(" ")) make(text);
@@ -107,7 +107,7 @@ describe("rollback", () => {
     expect([[1, 2, 99].map((account) => ledger.balanceOf(account)), ledger.nextNonce(1)]).toEqual([balances, nonce]);
   });
 
-  test("says which blocks left and which joined", () => {
+  test("reports which blocks left and which joined", () => {
     const { make, add, forge } = scene();
     for (const text of ["a<-@1", "b<a@2", "x<-@1", "y<x@2", "z<y@3"]) make(text);
     for (const name of ["a", "b", "x", "z"]) add(name);
@@ -132,7 +132,7 @@ test("a block that spends what is spent is refused with all above it, and the ch
   expect([tip(), ledger.hash()]).toEqual(["b", before]);
 });
 
-test("what is built upon a refused block is refused without another look", () => {
+test("descendants of a refused block are refused without validation", () => {
   const { make, add, ledger } = scene();
   for (const text of ["a<-@1+1", "x<a@2+1", "y<x@3", "z<y@4"]) make(text);
   for (const name of ["a", "x", "y"]) add(name);
@@ -231,7 +231,7 @@ describe("limits", () => {
     expect([[...statuses], tip()]).toEqual([["attached"], "x8"]);
   });
 
-  test("a deeper one is not: what it would need has been forgotten", () => {
+  test("a reorganisation deeper than the retained history is refused", () => {
     const { statuses, tip, chain } = branchFrom(11);
     expect([[...statuses], tip(), chain.root.block.height, chain.orphans]).toEqual([
       ["stranded", "orphan"],

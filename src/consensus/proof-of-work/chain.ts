@@ -19,7 +19,7 @@ export interface ChainOptions extends BlockRules {
   readonly root: TreeBlock;
 }
 
-/** What became of a block. */
+/** The outcome of adding a block. */
 export interface Added {
   /** `stranded`: it leaves the chain below everything that is kept. `refused`: it is wrong, and so is all above it. */
   readonly status: "attached" | "known" | "orphan" | "stranded" | "refused";
@@ -93,7 +93,7 @@ export class Chain {
     return this.at(block.block.height) === block;
   }
 
-  /** What a restart needs: the state at the root, and all blocks above it, in order of arrival. */
+  /** The data for a restart: the state at the root, and all blocks above it, in order of arrival. */
   checkpoint(): { root: TreeBlock; state: Snapshot; above: readonly TreeBlock[] } {
     const { root } = this;
     const state = this.#history.dropBelow(root.block.height);
@@ -138,7 +138,7 @@ export class Chain {
     const before = this.tip;
     // Each turn either arrives, or finds a block invalid and leaves one branch less to choose from.
     for (let turns = 0; this.#tree.heaviest !== this.tip; turns++) {
-      assert(turns <= this.#tree.size, "the choice of a branch comes to an end");
+      assert(turns <= this.#tree.size, "fork choice terminates");
       this.#moveTo(this.#tree.heaviest);
     }
     const fork = forkPoint(before, this.tip);

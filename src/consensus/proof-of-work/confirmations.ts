@@ -2,7 +2,7 @@ import type { SignedTransaction } from "../transaction.ts";
 import { sameTransaction } from "../transaction.ts";
 import type { TreeBlock } from "./tree-block.ts";
 
-/** How many blocks of the branch that ends here say that a transaction happened: 1 for the one that holds it. */
+/** A transaction's confirmations on the branch that ends here; its own block counts as 1. */
 export function confirmationsOf(transaction: SignedTransaction, tip: TreeBlock, depthMax: number): number {
   let each: TreeBlock | undefined = tip;
   for (let confirmations = 1; confirmations <= depthMax && each !== undefined; confirmations++) {

@@ -49,7 +49,7 @@ test.each`
   },
 );
 
-test("goes on while the chain forgets what is deep", () => {
+test("confirmation continues while the chain prunes old blocks", () => {
   const { confirmed, chain, hear } = scene(8);
   const names = "abcdefghijklmnopqrstuvwxyz";
   hear([...names].map((name, i) => `${i === 0 ? "-" : names[i - 1]}${name}`).join(" "));

@@ -71,7 +71,7 @@ test.each`
   ${2} | ${0.2} | ${6}          | ${10}         | ${800}
   ${3} | ${0.3} | ${6}          | ${14}         | ${500}
 `(
-  "with $share of the power, $confirmations confirmations are undone as often as Rosenfeld says",
+  "with $share of the power, $confirmations confirmations are undone as often as Rosenfeld predicts",
   ({ seed, share, confirmations, givesUpBehind, attempts }) => {
     const setup = { seed: Number(seed), share: Number(share), confirmations: Number(confirmations) };
     const found = attack({ ...setup, givesUpBehind: Number(givesUpBehind), attempts: Number(attempts) });
@@ -79,7 +79,7 @@ test.each`
     const odds = doubleSpendOdds(Number(share), Number(confirmations));
     const rate = spender.successes / (spender.attempts - 1);
     expect(Math.abs(rate - odds)).toBeLessThan(SIGMAS * Math.sqrt((odds * (1 - odds)) / Number(attempts)));
-    // What the merchant lost is what the attacker won: the ledger of an honest node says so.
+    // On an honest node's ledger, the merchant's loss equals the attacker's gain.
     expect(delivered - paid).toBe(spender.successes);
     expect(spender.successes).toBeGreaterThan(8);
   },

@@ -25,7 +25,7 @@ export interface DoubleSpenderOptions {
 /**
  * Pays a merchant, and mines in secret a branch on which the same coins go back to itself; when the merchant has
  * delivered and the secret branch is heavier, it shows it. It pays only when it has mined the first secret block, as in
- * Rosenfeld, "Analysis of hashrate-based double-spending" (2014). Then it begins anew.
+ * Rosenfeld, "Analysis of hashrate-based double-spending" (2014). Then it starts again.
  */
 export class DoubleSpender implements Strategy {
   attempts = 0;
@@ -50,12 +50,12 @@ export class DoubleSpender implements Strategy {
 
   draft(chain: Chain): BlockBody {
     const { account } = this.#options;
-    // The first block alone says where the coins go. The others need only be there.
+    // Only the first block carries the double spend; the others just add work.
     return this.#secret.length > 0 ? [] : [this.#payTo(account, chain.machine.nextNonce(account))];
   }
 
   onMined(actions: StrategyActions, mined: TreeBlock): void {
-    // Until now everything was public, so what was mined upon is the public tip.
+    // Until now everything was public, so the parent is the public tip.
     this.#public ??= mined.parent;
     this.#secret.push(mined);
     if (this.#secret.length === 1) this.#begin(actions, mined);

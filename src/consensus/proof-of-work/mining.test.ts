@@ -106,7 +106,7 @@ test("the difficulty follows the power, so that blocks keep their interval", () 
   expect(chain.tip.block.difficulty).toBeLessThan(6_000);
 });
 
-test("hashing finds a nonce that meets the difficulty, after as many hashes as it says", () => {
+test("hashing finds a nonce that meets the difficulty, after the expected number of hashes", () => {
   const { context, timers } = recorder(5);
   const mining = new HashMining({ hashesPerStep: 10, stepNs: 7 });
   const header = { ...genesisBlock(1), difficulty: 40 };

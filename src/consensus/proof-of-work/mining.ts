@@ -7,7 +7,7 @@ import type { BlockHeader } from "./block.ts";
 import { HeaderHasher, meetsDifficulty } from "./block.ts";
 import type { Proof } from "./block-rules.ts";
 
-/** What mining needs of a replica's context. */
+/** The part of a replica's context that mining uses. */
 export type MiningContext = Pick<ReplicaContext<never>, "setTimer" | "cancelTimer" | "random">;
 
 /** Tag of the timer by which a miner works. */

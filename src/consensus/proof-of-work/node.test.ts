@@ -177,7 +177,7 @@ test("a crash loses nothing that was announced to peers", () => {
   expect(heights(net)[0]).toBeGreaterThan(10);
 });
 
-/** A node alone, and what it says. */
+/** An isolated node and its outgoing messages. */
 function alone(parameters: ChainParameters = PARAMETERS, disk = new MemoryDisk()) {
   const said: string[] = [];
   const asked: string[][] = [];
@@ -230,7 +230,7 @@ test("a block that becomes the tip is passed on, but not to where it came from; 
   ]);
 });
 
-test("what a reorganisation undoes waits again, and is in the next block that has not got it", () => {
+test("transactions reverted by a reorganisation return to the pool and are mined again", () => {
   const { forge, hear, node } = alone();
   const paid = payment({ sender: 1, receiver: 2, amount: 10, fee: 3, nonce: 0 });
   forge.make({ name: "a", parent: GENESIS, timeNs: 1, transactions: [paid] });

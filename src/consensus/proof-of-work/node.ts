@@ -31,13 +31,13 @@ export interface NodeOptions {
   readonly parameters: ChainParameters;
   readonly proof: Proof;
   readonly accountKeys: Verifier;
-  /** New: what the disk holds is applied to it. */
+  /** A fresh machine, to which the disk's records are applied. */
   readonly machine: AccountMachine;
   /** Numbers of the replicas to which it speaks by itself. */
   readonly peers: readonly number[];
   /** The account that is rewarded for blocks mined here. */
   readonly account: number;
-  /** Absent for a node that does not mine. It belongs to this node alone, and is made anew after a crash. */
+  /** Absent for a node that does not mine. It belongs to this node alone, and is recreated after a crash. */
   readonly mining?: Mining;
   readonly strategy?: Strategy;
   /** Blocks that confirm one, itself included, before clients are notified that it is final. */
@@ -49,7 +49,7 @@ export interface NodeOptions {
 
 /** Receives a node's events, except for blocks restored from disk after a crash. */
 export interface ChainObserver {
-  /** A block has its confirmations: with what became of its transactions. */
+  /** Called when a block is confirmed, with its transactions' outcomes. */
   onFinal?(block: Block, outcomes: readonly Outcome[]): void;
   /** Blocks left the main chain. */
   onReorganisation?(disconnected: readonly Block[]): void;
@@ -62,7 +62,7 @@ const ANNOUNCE_NS = 5e9;
 const ANNOUNCE_TRANSACTIONS = 4;
 /** A question that brought nothing in this time is asked again when there is a reason. */
 const ASK_AGAIN_NS = 2e9;
-/** Records of the disk, by blocks of the tree, before they are written anew without what has been forgotten. */
+/** The disk is compacted when it holds this many records per block of the tree. */
 const DISK_RECORDS_PER_TREE_BLOCK = 2;
 
 type Context = ReplicaContext<ChainMessage>;
@@ -189,7 +189,7 @@ export class ProofOfWorkNode implements Replica<ChainMessage> {
     return added;
   }
 
-  /** What left the chain waits again, what is on it waits no more. */
+  /** Returns reverted transactions to the pool, and removes included ones. */
   #follow({ disconnected, connected }: Added): void {
     const undone = disconnected.map(({ transactions }) => transactions).toReversed();
     if (undone.length > 0) this.#options.observer?.onReorganisation?.(disconnected);
@@ -202,7 +202,7 @@ export class ProofOfWorkNode implements Replica<ChainMessage> {
   #remember(): void {
     for (let height = this.chain.root.block.height + 1; height <= this.#confirmed.height; height++) {
       const final = this.chain.at(height);
-      assert(final !== undefined, "what is final is on the chain");
+      assert(final !== undefined, "a final block is on the chain");
       for (const outcome of outcomesOf(final)) this.#clients.take(outcome);
     }
   }

@@ -1,7 +1,7 @@
 import { assert } from "../../core/assert.ts";
 import type { Nanos, Units } from "../../core/units.ts";
 
-/** What all nodes of a chain must have in common. */
+/** Parameters that all nodes of a chain must share. */
 export interface ChainParameters {
   /** Mean time between blocks at which the retarget aims. */
   readonly blockIntervalNs: Nanos;
@@ -11,7 +11,7 @@ export interface ChainParameters {
   readonly retargetBlocks: number;
   /** By what factor one retarget may change the difficulty at most, up or down. */
   readonly retargetFactorMax: number;
-  /** What the miner of a block gets beside the fees, halved every `halvingBlocks`. */
+  /** The block reward, excluding fees, halved every `halvingBlocks`. */
   readonly reward: Units;
   readonly halvingBlocks: number;
   /** Balances at the genesis block, by account. */

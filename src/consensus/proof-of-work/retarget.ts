@@ -5,7 +5,7 @@ import { DIFFICULTY_MAX } from "./parameters.ts";
 
 type RetargetRules = Pick<ChainParameters, "blockIntervalNs" | "retargetBlocks" | "retargetFactorMax">;
 
-/** Says whether the block after the one at this height gets another difficulty. */
+/** Whether the block after the one at this height gets another difficulty. */
 export function isRetarget(parentHeight: number, rules: RetargetRules): boolean {
   return parentHeight > 0 && parentHeight % rules.retargetBlocks === 0;
 }

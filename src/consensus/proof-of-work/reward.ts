@@ -4,7 +4,7 @@ import type { ChainParameters } from "./parameters.ts";
 
 type RewardRules = Pick<ChainParameters, "reward" | "halvingBlocks" | "allocation">;
 
-/** What the miner of the block at this height gets beside its fees. */
+/** The block reward at this height, excluding fees. */
 export function rewardAt(height: number, rules: RewardRules): Units {
   assert(height > 0, "the genesis block has no miner");
   let reward = rules.reward;
@@ -13,7 +13,7 @@ export function rewardAt(height: number, rules: RewardRules): Units {
   return reward;
 }
 
-/** All money there is after the block at this height: what was allocated, and every reward since. */
+/** The supply after the block at this height: the initial allocation plus all rewards. */
 export function supplyAt(height: number, rules: RewardRules): Units {
   let supply = 0;
   for (const units of rules.allocation.values()) supply += units;

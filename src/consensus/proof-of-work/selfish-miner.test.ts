@@ -129,7 +129,7 @@ test.each`
   ${3} | ${"fast"}  | ${0.3}  | ${fast}  | ${0.68}  | ${0.82}   | ${true}
   ${4} | ${"mixed"} | ${0.33} | ${mixed} | ${0.3}   | ${0.5}    | ${true}
 `(
-  "with $share of the power on a $network network, a selfish miner gets what Eyal and Sirer say",
+  "with $share of the power on a $network network, a selfish miner gets what Eyal and Sirer predict",
   ({ seed, share, delays, gammaLow, gammaHigh, pays }) => {
     const { revenue, error, gamma, races } = attack(Number(seed), Number(share), delays as typeof mixed);
     expect(races).toBeGreaterThan(250);

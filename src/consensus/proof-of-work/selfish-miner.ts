@@ -26,7 +26,7 @@ export class SelfishMiner implements Strategy {
   }
 
   onMined(actions: StrategyActions, mined: TreeBlock): void {
-    // Until now everything was public, so what was mined upon is the public tip.
+    // Until now everything was public, so the parent is the public tip.
     this.#public ??= mined.parent;
     this.#branch.push(mined);
     // Both branches were equal and public, and this block decides.

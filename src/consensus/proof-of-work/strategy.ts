@@ -4,7 +4,7 @@ import type { SignedTransaction } from "../transaction.ts";
 import type { Chain } from "./chain.ts";
 import type { TreeBlock } from "./tree-block.ts";
 
-/** What a strategy may do. */
+/** The actions available to a strategy. */
 export interface StrategyActions {
   readonly chain: Chain;
   /** Sends a block to all peers, or to all but its sender. */
@@ -13,14 +13,14 @@ export interface StrategyActions {
   submit(transaction: SignedTransaction): void;
 }
 
-/** What a miner does with the blocks that it finds, and which block it mines upon. */
+/** A miner's policy: when to publish its blocks, and which block to extend. */
 export interface Strategy {
   mineOn(chain: Chain): TreeBlock;
   /** The tip that may be announced to peers. */
   publicTip(chain: Chain): TreeBlock;
   /** Transactions for the next block, instead of the pool's best. */
   draft?(chain: Chain): BlockBody | undefined;
-  /** What it claims to be the time of the next block, instead of its clock's. It must be later than the parent's. */
+  /** The timestamp that it claims for the next block, instead of its clock's. It must be later than the parent's. */
   claimedTimeNs?(parent: TreeBlock, nowNs: Nanos): Nanos;
   onMined(actions: StrategyActions, mined: TreeBlock): void;
   /** Blocks of others joined the tree, parents first. */

@@ -7,16 +7,16 @@ import { isRetarget, retarget } from "./retarget.ts";
 /** A block in the tree of all branches, with what follows from its ancestors. */
 export interface TreeBlock {
   readonly block: Block;
-  /** Undefined for the tree's root: what is below it has been forgotten. */
+  /** Undefined for the tree's root, whose ancestors were pruned. */
   parent: TreeBlock | undefined;
-  /** The difficulties of the block and all its ancestors, summed: what a branch weighs. */
+  /** The difficulties of the block and all its ancestors, summed: the branch's weight. */
   readonly work: number;
   /** When the last block below this one was found that ended a window of the retarget. */
   readonly windowStartNs: Nanos;
   readonly children: TreeBlock[];
   /** The ledger refused it, or an ancestor of it. */
   invalid: boolean;
-  /** What became of its transactions, since it was last on the main chain. */
+  /** Its transactions' results from when it was last on the main chain. */
   answers: Answers;
 }
 

@@ -6,7 +6,7 @@ import type { ReplicatedState } from "./replicated-state.ts";
 import type { Asker, WaitingClients } from "./waiting-clients.ts";
 import { sendAnswer } from "./waiting-clients.ts";
 
-/** What a replica needs to answer its clients. */
+/** A replica's dependencies for answering clients. */
 export interface Service {
   readonly context: ReplicaContext<RaftMessage>;
   readonly node: RaftNode;
@@ -14,7 +14,7 @@ export interface Service {
   readonly waiting: WaitingClients;
 }
 
-/** Takes a client's request up, or says at once why not. */
+/** Accepts a client's request, or refuses it at once with a reason. */
 export function answerRequest(service: Service, client: number, message: ClientRequest): void {
   const { context, node, replicated, waiting } = service;
   const asker: Asker = { client, request: message.request };

@@ -51,7 +51,7 @@ test("one session more than there may be closes the oldest", () => {
   expect([1, 2].map((session) => sessions.answerOf(session, 1)?.outcome)).toEqual(["session-expired", undefined]);
 });
 
-test("what is known can be asked for without executing anything", () => {
+test("a cached result is returned without executing anything", () => {
   const sessions = new ClientSessions();
   sessions.open(3);
   expect(sessions.answerOf(3, 1)).toBeUndefined();

@@ -17,9 +17,9 @@ export interface SessionAnswer {
 }
 
 /**
- * What makes a transaction take effect once, however often its client has to send it (Ongaro 2014, section 6.3): each
- * session's last transaction and what came of it. The table is part of the replicated state: every replica changes it
- * alike, by entries of the log only, and it is in every snapshot.
+ * Makes a transaction take effect once, however often its client has to send it (Ongaro 2014, section 6.3): each
+ * session's last transaction and its result. The table is part of the replicated state: every replica changes it alike,
+ * by entries of the log only, and it is in every snapshot.
  */
 export class ClientSessions {
   /** In the order of last use, which is the order of the log. */
@@ -38,7 +38,7 @@ export class ClientSessions {
     this.#sessions.set(session, { sequence: 0, result: 0 });
   }
 
-  /** What a transaction has come to already; undefined if it is new. */
+  /** A transaction's cached result; undefined if it is new. */
   answerOf(session: number, sequence: number): SessionAnswer | undefined {
     const last = this.#sessions.get(session);
     // A transaction of a closed session may have taken effect or not: executing it could be the second time.

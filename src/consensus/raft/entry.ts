@@ -7,7 +7,7 @@ import type { MembershipChange } from "./conf-change.ts";
 import { CHANGES_MAX } from "./conf-change.ts";
 import type { WordReader, WordWriter } from "./word-stream.ts";
 
-/** What an entry of the log does when it is applied. */
+/** The command that a log entry applies. */
 export type Command =
   /** A no-op. Each leader opens its term with one, because only entries of its own term establish what is committed. */
   | { readonly kind: "empty" }

@@ -17,8 +17,8 @@ export type MembershipProblem =
   | "the change leads to no configuration";
 
 /**
- * Checks a change against the configuration in force. A change takes effect when it is applied, and none is taken before
- * that, so what is checked here is what it will meet.
+ * Checks a change against the configuration in force. A change takes effect when it is applied, and no other is
+ * accepted until then, so it applies to this same configuration.
  */
 export function membershipProblem(state: RaftState, change: MembershipChange): MembershipProblem | undefined {
   const leaves = change.changes.length === 0;
@@ -57,7 +57,7 @@ function switchTo(state: RaftState, configuration: Configuration): void {
   state.configuration = configuration;
   state.progress = progressFor(state, configuration);
   if (!state.isLeader) return;
-  // A leader that has no vote any more has done its last duty: the entry that says so is committed.
+  // A leader that is no longer a voter steps down now that its removal is committed.
   if (!isVoter(configuration, state.self)) return becomeFollower(state, state.term, NO_REPLICA);
   if (advanceCommit(state)) broadcastAppend(state);
   else {

@@ -37,9 +37,9 @@ export type Append = {
 export type AppendResponse = {
   readonly kind: "append-response";
   readonly term: number;
-  /** When accepted, what is known to agree up to; when rejected, the `previous` that was missing. */
+  /** When accepted, the last matching index; when rejected, the `previous` that was missing. */
   readonly index: number;
-  /** Where the logs may agree. */
+  /** A hint of where the logs may agree. */
   readonly rejected: EntryId | undefined;
 };
 
@@ -86,7 +86,7 @@ export type PeerMessage =
   | SnapshotResponse
   | TimeoutNow;
 
-/** What clients ask. `request` is the client's own number for it, and comes back in the answer. */
+/** A client's request. `request` is the client's own number for it, and comes back in the answer. */
 export type ClientRequest =
   | { readonly kind: "open-session"; readonly request: number }
   | {

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { textTable } from "../../testing/text-table.ts";
 import { FollowerProgress } from "./progress.ts";
 
-/** What happens to a follower's progress, step by step; a window of two messages. */
+/** Transitions of a follower's progress, step by step; a window of two messages. */
 const STEPS = textTable(
   ["step", "told", "state", "match", "next", "paused", "inflight"],
   `step             | told | state     | match | next | paused | inflight

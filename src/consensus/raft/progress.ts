@@ -14,7 +14,7 @@ export interface SnapshotTransfer {
 }
 
 /**
- * What a leader knows of a follower's log, and how it sends: `probe` seeks the place where the two logs agree with one
+ * A leader's view of a follower's log, and how it sends: `probe` seeks the place where the two logs agree with one
  * message at a time, `replicate` streams ahead of the answers, `snapshot` waits until a snapshot has arrived.
  */
 export class FollowerProgress {

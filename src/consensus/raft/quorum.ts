@@ -17,7 +17,7 @@ export function majority(voters: number): number {
   return Math.floor(voters / 2) + 1;
 }
 
-/** Where the voters are, the furthest first. It is reused, since a leader counts at each answer. */
+/** The voters' match indexes, highest first. It is reused, since a leader counts at each answer. */
 const reached: number[] = [];
 
 /** The highest index that a majority of the voters has reached. Infinity without voters. */

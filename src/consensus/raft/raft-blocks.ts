@@ -18,7 +18,7 @@ import type { RaftMessage } from "./messages.ts";
 import type { RaftNode } from "./raft-node.ts";
 import type { WordReader, WordWriter } from "./word-stream.ts";
 
-/** What makes replicas of Raft keep a ledger: they order blocks of its transactions. */
+/** Options for Raft replicas that keep a ledger by ordering blocks of its transactions. */
 export interface RaftBlocksOptions {
   /** The replicas' machine, which is one with accounts. */
   readonly machine: AccountMachine;
@@ -31,7 +31,7 @@ export interface RaftBlocksOptions {
 
 /** Receives a replica's events. After a crash, entries still in the log are reported again. */
 export interface RaftObserver {
-  /** A block is committed and executed, with what became of its transactions. */
+  /** A block is committed and executed, with the outcomes of its transactions. */
   onFinal?(height: number, body: BlockBody, outcomes: readonly Outcome[]): void;
 }
 
@@ -99,7 +99,7 @@ export class RaftBlocks {
     const outcomes: Outcome[] = [];
     for (const { words } of signed) {
       const result = machine.apply(words, 0);
-      // What came out of turn has left no trace, and may come again in its turn.
+      // A transaction with a wrong nonce changed nothing, and may be resubmitted.
       if (result !== LedgerAnswer.wrongNonce) outcomes.push({ kind: "outcome", words, height, result });
     }
     this.mempool.removeUsed(signed, this.#executed);

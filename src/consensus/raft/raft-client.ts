@@ -37,7 +37,7 @@ export class RaftClient implements Replica<RaftMessage> {
   #tasks: ClientTask[] = [];
   #session: number | undefined;
   #sequence = 0;
-  /** What is asked for at the moment. */
+  /** The pending request. */
   #request: ClientRequest | undefined;
   #requests = 0;
   #target = 0;

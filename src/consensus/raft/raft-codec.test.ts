@@ -56,7 +56,7 @@ test.each(MESSAGES)("$kind comes back from its words as it was", (message) => {
   expect(raftCodec.decode(encoded(message), 0)).toEqual(message);
 });
 
-test.each(MESSAGES)("$kind with its last word missing is no message", (message) => {
+test.each(MESSAGES)("$kind with its last word missing is rejected", (message) => {
   expect(raftCodec.decode(encoded(message).slice(0, -1), 0)).toBeUndefined();
 });
 

@@ -17,7 +17,7 @@ const PROMISE_WORDS = 3;
 const ENTRY_HEADER_WORDS = 3;
 const SNAPSHOT_HEADER_WORDS = 3;
 
-/** What a replica must not forget, as records on its disk. */
+/** A replica's durable state, as records on its disk. */
 export class RaftDisk {
   readonly #disk: ReplicaDisk;
   #term: number;
@@ -29,7 +29,7 @@ export class RaftDisk {
     this.#vote = durable.vote;
   }
 
-  /** Saves term, vote, log and a snapshot that came in: what is sent from here on may speak of it. */
+  /** Saves term, vote, log and a snapshot that came in: later messages may depend on them. */
   save(node: RaftNode): void {
     const { term, vote } = node.state;
     const isPromised = term === this.#term && vote === this.#vote;

@@ -84,13 +84,13 @@ test.each(
   expect(`${found.index}/${found.term}`).toBe(row.agreement);
 });
 
-test("what is committed is neither replaced nor taken back", () => {
+test("committed entries are never replaced or removed", () => {
   const log = new RaftLog(START, entriesOf([1, 1, 2]), 0);
   log.commitTo(2);
   log.commitTo(1);
   expect(log.committed).toBe(2);
   const other = { term: 3, index: 2, command: { kind: "empty" } as const };
-  expect(() => log.appendAfter({ index: 1, term: 1 }, [other])).toThrow("never taken back");
+  expect(() => log.appendAfter({ index: 1, term: 1 }, [other])).toThrow("never removed");
   expect(() => log.commitTo(4)).toThrow("must be in the log");
 });
 

@@ -35,14 +35,14 @@ export class RaftLog {
     return this.#entries.at(-1) ?? this.#start;
   }
 
-  /** The index up to which a majority has the log: what stands there never changes. */
+  /** The index up to which a majority has the log: these entries never change. */
   get committed(): number {
     return this.#committed;
   }
 
   get lastCommitted(): EntryId {
     const term = this.termAt(this.#committed);
-    assert(term !== undefined, "what is committed is in the log, or the last that was compacted");
+    assert(term !== undefined, "the last committed entry is in the log, or the last that was compacted");
     return { index: this.#committed, term };
   }
 
@@ -77,7 +77,7 @@ export class RaftLog {
     if (!this.holds(previous)) return undefined;
     for (const entry of entries) {
       if (this.holds(entry)) continue;
-      // Only from the first difference on: what came in before, in another order, must not be lost by an old message.
+      // Truncate only from the first conflict, so that a delayed message cannot remove newer entries.
       if (entry.index <= this.lastIndex) this.#truncate(entry.index);
       this.append(entry);
     }
@@ -115,7 +115,7 @@ export class RaftLog {
   }
 
   commitTo(index: number): void {
-    assert(index <= this.lastIndex, "what is committed must be in the log");
+    assert(index <= this.lastIndex, "committed entries must be in the log");
     this.#committed = Math.max(this.#committed, index);
   }
 
@@ -124,7 +124,7 @@ export class RaftLog {
   }
 
   savedTo(index: number): void {
-    assert(index <= this.lastIndex, "what is saved must be in the log");
+    assert(index <= this.lastIndex, "saved entries must be in the log");
     this.#saved = index;
   }
 
@@ -137,20 +137,20 @@ export class RaftLog {
   }
 
   appliedTo(index: number): void {
-    assert(index >= this.#applied && index <= this.#committed, "what is applied must be committed");
+    assert(index >= this.#applied && index <= this.#committed, "applied entries must be committed");
     this.#applied = index;
   }
 
   /** Drops the entries up to `index`: a snapshot stands for them. */
   compactTo(index: number): void {
-    assert(index <= this.#applied, "what is compacted must be applied");
+    assert(index <= this.#applied, "compacted entries must be applied");
     const term = this.termAt(index);
     if (term === undefined || index === this.#start.index) return;
     this.#entries = this.#entries.slice(index - this.#start.index);
     this.#start = { index, term };
   }
 
-  /** Begins anew behind a leader's snapshot. */
+  /** Restarts the log after a leader's snapshot. */
   restartAfter(snapshot: EntryId): void {
     assert(snapshot.index > this.#committed, "a snapshot never takes back what is committed");
     this.#start = { index: snapshot.index, term: snapshot.term };
@@ -161,7 +161,7 @@ export class RaftLog {
   }
 
   #truncate(from: number): void {
-    assert(from > this.#committed, "what is committed is never taken back");
+    assert(from > this.#committed, "committed entries are never removed");
     this.#entries.length = from - this.firstIndex;
     this.#saved = Math.min(this.#saved, from - 1);
   }

@@ -65,7 +65,7 @@ test("a follower vouches for what agrees with the leader, and not for the rest o
   expect(settle(node)).toEqual([{ to: 0, message: { kind: "append-response", term: 3, index: 2, rejected } }]);
 });
 
-test("an answer from an earlier term says nothing about the log of today", () => {
+test("a response from an earlier term is ignored", () => {
   const node = leader();
   node.step(1, { kind: "append-response", term: 1, index: 2, rejected: undefined });
   node.step(1, { kind: "heartbeat-response", term: 1, round: 99 });

@@ -30,7 +30,7 @@ export class RaftNode {
     this.#state = new RaftState(options, durable);
   }
 
-  /** What the replica knows, for tests and displays to look at. */
+  /** The replica's state, for tests and displays. */
   get state(): Readonly<RaftState> {
     return this.#state;
   }
@@ -48,7 +48,7 @@ export class RaftNode {
     standForElection(this.#state, "timeout");
   }
 
-  /** Appends a command. @returns its index; undefined when this is no leader, or it takes no more at the moment */
+  /** Appends a command. @returns its index; undefined when this is not the leader, or it takes no more at the moment */
   propose(command: Exclude<Command, { kind: "membership" }>): number | undefined {
     if (!this.takesCommands) return undefined;
     return appendAndSend(this.#state, command);

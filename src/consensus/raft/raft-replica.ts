@@ -39,7 +39,7 @@ export interface RaftReplicaOptions {
   readonly compactEntries: number;
   /** Of which so many stay, for followers that are a little behind. */
   readonly retainEntries: number;
-  /** For a ledger: what orders its signed transactions in blocks. Without it, clients use sessions. */
+  /** For a ledger: orders its signed transactions in blocks. Without it, clients use sessions. */
   readonly blocks?: RaftBlocksOptions;
 }
 

@@ -29,7 +29,7 @@ export interface RaftOptions {
   readonly draw: (low: number, high: number) => number;
 }
 
-/** What a replica must find again after a crash. */
+/** The state that must survive a crash. */
 export interface DurableState {
   readonly term: number;
   readonly vote: number;
@@ -45,7 +45,7 @@ export interface Outgoing {
   readonly message: PeerMessage;
 }
 
-/** All that a replica knows. The rules stand in the files around it, one subject each. */
+/** A replica's whole state. The rules are in the neighbouring files, one subject each. */
 export class RaftState {
   readonly options: RaftOptions;
   readonly self: number;
@@ -61,7 +61,7 @@ export class RaftState {
   votes = new Map<number, boolean>();
   electionElapsed = 0;
   heartbeatElapsed = 0;
-  /** Ticks without a leader after which to stand for election, drawn anew for each term. */
+  /** Ticks without a leader after which to stand for election, redrawn for each term. */
   electionTimeout = 0;
   /** The target of a leadership transfer. */
   transferee = NO_REPLICA;

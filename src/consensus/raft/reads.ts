@@ -5,7 +5,7 @@ import { broadcastHeartbeat } from "./replication.ts";
 
 const NONE: readonly ConfirmedRead[] = [];
 
-/** @returns false when this is no leader, or too many reads wait already */
+/** @returns false when this is not the leader, or too many reads wait already */
 export function askRead(state: RaftState, ticket: number): boolean {
   if (!state.isLeader || state.reads.pending >= READS_MAX) return false;
   state.reads.request(ticket);

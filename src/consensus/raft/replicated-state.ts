@@ -12,7 +12,7 @@ export interface ReadableMachine extends ReplicatedMachine {
   read(words: Int32Array, at: number): number;
 }
 
-/** What the log's entries lead to: the machine, and the sessions by which each transaction takes effect once. */
+/** The state built from the log: the machine, and the sessions by which each transaction takes effect once. */
 export class ReplicatedState {
   readonly #machine: ReadableMachine;
   readonly #sessions: ClientSessions;

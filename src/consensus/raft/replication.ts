@@ -101,7 +101,7 @@ export function handleAppendResponse(state: RaftState, from: number, message: Ap
 function followerAgrees(state: RaftState, from: number, progress: FollowerProgress, index: number): void {
   if (progress.state === "replicate") progress.arrived(index);
   else if (progress.state === "probe" || progress.match + 1 >= state.log.firstIndex) progress.becomeReplicate();
-  // It has the snapshot, but what should follow was compacted away meanwhile: a newer snapshot is due.
+  // It has the snapshot, but the following entries were compacted away meanwhile: a newer snapshot is due.
   else if (progress.transfer !== undefined && progress.match >= progress.transfer.index) progress.becomeProbe();
   if (advanceCommit(state)) broadcastAppend(state);
   else if (progress.lacksCommit(state.log.committed)) sendAppend(state, from, "always");

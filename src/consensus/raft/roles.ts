@@ -9,7 +9,7 @@ export function becomeFollower(state: RaftState, term: number, leader: number): 
   state.leader = leader;
 }
 
-/** Begins a term, or begins again in the same one: what a leader or candidate knew is void. */
+/** Enters a term, or re-enters the current one, and clears leader and candidate state. */
 export function enterTerm(state: RaftState, term: number): void {
   if (term !== state.term) {
     state.term = term;

@@ -5,7 +5,7 @@ import type { EntryId } from "./entry.ts";
 import { SNAPSHOT_WORDS_MAX } from "./limits.ts";
 import { UnreadableWords, WordReader, WordWriter } from "./word-stream.ts";
 
-/** What all entries up to an index have led to: it stands for them once they are compacted away. */
+/** The state after all entries up to an index; it replaces them once they are compacted. */
 export interface Snapshot extends EntryId {
   /** The configuration in force there. */
   readonly configuration: Configuration;

@@ -24,7 +24,7 @@ function sendPiece(state: RaftState, to: number, progress: FollowerProgress): vo
   state.send(to, { kind: "snapshot-piece", term: state.term, index, total: transfer.words.length, offset, words });
 }
 
-/** Sends a piece again that no answer has come to for a heartbeat's interval. */
+/** Resends a chunk that has gone unanswered for a heartbeat interval. */
 export function resendQuietPieces(state: RaftState): void {
   for (const [to, progress] of state.progress) {
     if (progress.transfer?.quiet === true) sendPiece(state, to, progress);
@@ -38,13 +38,13 @@ export function handleSnapshotResponse(state: RaftState, from: number, message: 
   progress.active = true;
   const { transfer } = progress;
   if (transfer?.index !== message.index || message.offset > transfer.words.length) return;
-  // What goes back means that the follower has lost what it had, for example in a crash: then all begins anew.
+  // A lower offset means that the follower lost its chunks, as in a crash: the transfer restarts.
   if (message.offset === transfer.offset) return;
   transfer.offset = message.offset;
   sendPiece(state, from, progress);
 }
 
-/** A piece of the leader's snapshot. Once all are there, the log begins anew behind them. */
+/** A piece of the leader's snapshot. Once all are there, the log restarts after it. */
 export function handleSnapshotPiece(state: RaftState, from: number, piece: SnapshotPiece): void {
   const { term } = state;
   const respond = (index: number): void =>

@@ -71,7 +71,7 @@ function tickLeader(state: RaftState): void {
   if (state.electionElapsed >= state.options.electionTicks) {
     state.electionElapsed = 0;
     if (state.options.checkQuorum === "on") checkQuorum(state);
-    // One that has not taken over by now never will, and commands have waited for long enough.
+    // The transfer has timed out: abort it, so that commands are accepted again.
     state.transferee = NO_REPLICA;
   }
   if (!state.isLeader || state.heartbeatElapsed < state.options.heartbeatTicks) return;

@@ -25,7 +25,7 @@ export class WaitingClients {
     this.#term = term;
   }
 
-  /** The leader's term: what waits was written in it. */
+  /** The leader's term, in which all pending entries were written. */
   get term(): number {
     return this.#term;
   }

@@ -17,7 +17,7 @@ export class WordWriter {
   }
 
   word(value: number): void {
-    assert((value | 0) === value, () => `a word of the Raft protocol is no int32: ${value}`);
+    assert((value | 0) === value, () => `a word of the Raft protocol is not an int32: ${value}`);
     assert(this.at < this.words.length, "a Raft message or record is too large");
     this.words[this.at++] = value;
   }
@@ -35,7 +35,7 @@ export class WordWriter {
   }
 }
 
-/** Why a `WordReader` gave up: the words were no message. They may come from a liar, so this is no bug. */
+/** Thrown by a `WordReader` on a malformed message. It may come from a Byzantine peer, so this is not a bug. */
 export class UnreadableWords extends Error {
   override readonly name = "UnreadableWords";
 }

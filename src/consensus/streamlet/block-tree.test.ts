@@ -90,7 +90,7 @@ describe("the longest notarised chain", () => {
 });
 
 describe("forgetting", () => {
-  test("blocks beside a final one, and what was built on them", () => {
+  test("siblings of a final block and their descendants", () => {
     const { tree, name } = play("x1<g y2<x! a3<g! b4<a! c5<b! z6<b");
     expect(descendants(tree.genesis).map(name).toSorted().join("")).toBe("abcz");
   });

@@ -24,7 +24,7 @@ export interface TreeBlock extends NamedBlock {
 export class BlockTree {
   readonly genesis: TreeBlock;
   readonly #blocks = new Map<Digest, TreeBlock>();
-  /** Those that are not notarised. */
+  /** Blocks that are not notarised. */
   readonly #open = new Set<TreeBlock>();
   #longestHeight = 0;
   #tip: TreeBlock;

@@ -6,8 +6,8 @@ import type { Statement } from "./statement.ts";
 export const CATCH_UP_BLOCKS_MAX = 64;
 
 /**
- * What the sender of a status lacks of the longest notarised chain: its blocks from above the sender's last final block
- * on, the votes before the block that they are for. Empty when the sender has got as far.
+ * The part of the longest notarised chain that a status's sender lacks: its blocks from above the sender's last final
+ * block on, the votes before the block that they are for. Empty when the sender has got as far.
  */
 export function answerTo(status: Status, tree: BlockTree): StreamletMessage[] {
   const { block } = tree.tip;

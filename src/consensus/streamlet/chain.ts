@@ -52,7 +52,7 @@ export class Chain {
   readonly log: StreamletLog;
   /** The replica's last vote, also of before a crash. */
   lastVote: Vote | undefined;
-  /** Proposals and certificates that were not believed. */
+  /** Proposals and certificates that were rejected. */
   refused = 0;
   readonly #options: StreamletOptions;
   readonly #events: ChainEvents;
@@ -183,7 +183,7 @@ export class Chain {
     this.log.certificate(certificate);
     this.tree.notarise(block, certificate);
     this.#events.onNotarised(block);
-    // What has been executed cannot be taken back, so what makes it final must be safe first.
+    // Execution cannot be undone, so the proof of finality must be synced first.
     if (this.tree.finalTip.block.height > this.ledger.height) this.log.sync();
     this.#executeFinal((final, outcomes) => this.#events.onFinal(final, outcomes));
   }

@@ -65,7 +65,7 @@ describe.each(MESSAGES)("a $kind", (message) => {
   });
 });
 
-test("what is no message is none", () => {
+test("malformed messages are rejected", () => {
   for (const word of [0, 0x5300, 0x5307, -1])
     expect(streamletCodec.decode(new Int32Array(64).fill(word), 0)).toBeUndefined();
 });

@@ -7,10 +7,10 @@ import type { Certificate, NamedProposal, Proposal, Vote } from "./message.ts";
 /** A record of the disk: a proposal that was accepted, a vote of the replica's own, or the votes that notarise a block. */
 export type LogEntry = Proposal | Vote | Certificate;
 
-/** Where a record is written before the disk takes it; zeros otherwise. */
+/** The buffer in which a record is built; all zeros between writes. */
 const words = new Int32Array(MESSAGE_WORDS_MAX);
 
-/** What a replica must not forget, in the order in which it came about, as records of its disk. */
+/** A replica's durable state, as disk records in order of occurrence. */
 export class StreamletLog {
   readonly #disk: ReplicaDisk;
 
@@ -18,7 +18,7 @@ export class StreamletLog {
     this.#disk = disk;
   }
 
-  /** What is on the disk. */
+  /** The entries on disk. */
   entries(): LogEntry[] {
     return this.#disk.records.map((record) => {
       const entry = streamletCodec.decode(record, 0);

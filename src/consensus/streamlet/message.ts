@@ -43,7 +43,7 @@ export interface Status {
 
 export type StreamletMessage = Proposal | Vote | Certificate | Status | Submission | Outcome;
 
-/** What a proposer states about its block. */
+/** The statement that a proposer signs for its block. */
 export function statementOf({ id, block }: NamedBlock): Statement {
   return { epoch: block.epoch, height: block.height, block: id };
 }

@@ -1,7 +1,7 @@
 import type { Evidence } from "./evidence.ts";
 import type { SignedStatement, StatementKind } from "./statement.ts";
 
-/** Statements of each replica and kind that are remembered, the latest: what contradicts an older one goes unseen. */
+/** Recent statements retained per replica and kind. A conflict with an older one goes undetected. */
 export const STATEMENTS_REMEMBERED = 512;
 
 /** Compares what replicas sign with what they signed before, and keeps one piece of evidence of each kind for each. */

@@ -27,7 +27,7 @@ export interface StreamletOptions {
 
 /** Receives each of a replica's events once. State restored from disk after a crash is not reported. */
 export interface StreamletObserver {
-  /** A block is final and executed, with what became of its transactions. */
+  /** A block is final and executed, with the outcomes of its transactions. */
   onFinal?(block: NamedBlock, outcomes: readonly Outcome[]): void;
   /** A replica was caught: proof that anyone can check. */
   onEvidence?(evidence: Evidence): void;

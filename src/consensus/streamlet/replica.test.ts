@@ -154,7 +154,7 @@ describe("refusing", () => {
     expect(it.replica.chain.votes.for(statement).size).toBe(1);
   });
 
-  test("what is too far in the future, or too old to matter", () => {
+  test("messages too far in the future, or too old to matter", () => {
     const it = new ScriptedReplica();
     it.enter(100);
     const taken = (epoch: number): boolean => {
@@ -318,7 +318,7 @@ describe("catching up", () => {
     // Without an epoch left out the first of them would be final.
     for (let height = 1; height <= CATCH_UP_BLOCKS_MAX + 1; height++) {
       const proposal = it.propose(parent, 2 * height);
-      // Old blocks are believed when their votes have come before them.
+      // Old blocks are accepted when their votes have come before them.
       it.hear(it.certificate(proposal));
       it.hearProposal(proposal);
       parent = proposal;

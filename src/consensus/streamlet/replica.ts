@@ -122,7 +122,7 @@ export class StreamletReplica implements Replica<StreamletMessage> {
     };
     const unsigned = named(block);
     const signature = signStatement("proposal", statementOf(unsigned), this.#options.signer);
-    assert(this.chain.takeProposal({ ...unsigned, signature }, epoch), "a leader believes its own proposal");
+    assert(this.chain.takeProposal({ ...unsigned, signature }, epoch), "a leader accepts its own proposal");
     this.chain.log.sync();
     this.#broadcast({ kind: "proposal", block, signature });
   }
@@ -153,7 +153,7 @@ export class StreamletReplica implements Replica<StreamletMessage> {
     chain.takeVote(vote, epoch);
   }
 
-  /** What one replica has seen notarised, all must see within Delta: some votes may have been sent to this one only. */
+  /** A notarisation must reach all replicas within Delta: some votes may have been sent to this one only. */
   #announceNotarised(block: TreeBlock): void {
     if (block.certificate !== undefined) this.#broadcast(block.certificate);
     // Of a leader that made several proposals others may have thrown this one away.

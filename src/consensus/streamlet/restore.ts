@@ -7,7 +7,7 @@ import { statementOf } from "./message.ts";
 import type { Misconduct } from "./misconduct.ts";
 import type { SeenProposals } from "./seen-proposals.ts";
 
-/** What the disk's proposals and certificates are read into. */
+/** The state restored from the disk's proposals and certificates. */
 export interface Restored {
   readonly tree: BlockTree;
   readonly proposals: SeenProposals;
@@ -26,7 +26,7 @@ function restoreProposal({ block, signature }: Proposal, { tree, proposals, misc
   proposals.add(block.epoch, proposal.id);
   const parent = tree.get(block.parent);
   assert(parent !== undefined, "a block of the disk stands behind its parent");
-  // One that was forgotten, and came again, stands on the disk twice.
+  // A block that was pruned and received again is on disk twice.
   if (tree.get(proposal.id) === undefined) tree.add(proposal, parent);
 }
 

@@ -3,8 +3,8 @@ import { DIGEST_WORDS, writeDigest } from "../digest.ts";
 import type { Signature, Signer, Verifier } from "../signature.ts";
 
 /**
- * What replicas sign: that they propose a block, or vote for it. The height stands beside the block's id, so that votes
- * alone, without the blocks, show a replica that voted for a shorter chain than it had before.
+ * A replica's signed proposal of a block, or vote for it. The height stands beside the block's id, so that votes alone,
+ * without the blocks, show a replica that voted for a shorter chain than it had before.
  */
 export interface Statement {
   readonly epoch: number;
@@ -34,7 +34,7 @@ export function isSignedBy(
   return replicas.verify(signer, statementWords(kind, statement), statement.signature);
 }
 
-/** Equal for equal statements: what votes are counted by. */
+/** The key by which votes are counted; equal for equal statements. */
 export function statementKey({ epoch, height, block }: Statement): string {
   return `${epoch}/${height}/${block}`;
 }

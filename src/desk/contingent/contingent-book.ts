@@ -8,11 +8,11 @@ import { exitLegs } from "../model/exits.ts";
 import type { Calm, Touch } from "./leg.ts";
 import { allCalm, isCalm, isReached, narrow, trailed } from "./leg.ts";
 
-/** What a new price does to a leg: its trigger is reached, or moves. */
+/** A price's effect on a leg: its trigger is reached or moved. */
 export interface LegEvent {
   readonly order: ContingentOrder;
   readonly leg: number;
-  /** Where the trigger stands now; undefined where it was reached. */
+  /** The new trigger price; undefined if the trigger was reached. */
   readonly movedTo: Ticks | undefined;
 }
 
@@ -23,7 +23,7 @@ export class ContingentBook {
   readonly #byMarket: readonly Set<ContingentOrder>[];
   /** By agent and market: its exits there. Each order of an agent's looks here, however many others have some. */
   readonly #exits = new Map<number, Set<ContingentOrder>>();
-  /** By market; undefined where it must be found anew. */
+  /** By market; undefined if it must be recomputed. */
   readonly #calm: (Calm | undefined)[];
   #next: number;
 
@@ -46,7 +46,7 @@ export class ContingentBook {
     return this.#orders.get(number);
   }
 
-  /** What closes positions of an agent in a market. */
+  /** An agent's exit orders in a market. */
   exitsOf(agent: number, market: number): ReadonlySet<ContingentOrder> {
     return this.#exits.get(this.#keyOf(agent, market)) ?? NO_ORDERS;
   }
@@ -107,7 +107,7 @@ export class ContingentBook {
     else if (entry.kind === "contingentEnded") this.remove(order);
   }
 
-  /** What a market's best prices do to its orders. Most of them do nothing, and cost four comparisons. */
+  /** Checks a market's orders against its best prices. Most quotes trigger nothing and cost four comparisons. */
   look(market: number, touch: Touch): readonly LegEvent[] {
     const calm = this.#calm[market];
     if (calm !== undefined && isCalm(calm, touch)) return NOTHING;

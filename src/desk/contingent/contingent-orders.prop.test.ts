@@ -17,7 +17,7 @@ const CALM_STEP_NS = NS_PER_SECOND;
 const CALM_STEPS = 200;
 const MARKETS = [0, 1, 2];
 
-/** What the venues say that is held, in each market. */
+/** The position in each market according to the venues. */
 function heldAt(life: DeskLife): readonly number[] {
   const held = MARKETS.map(() => 0);
   for (const { market, side, qtyLots } of life.venues.flatMap(({ fills }) => fills)) {
@@ -48,7 +48,7 @@ const EXITS: readonly Exits[] = [
  */
 function live(seed: number): { readonly life: DeskLife; readonly least: number; readonly most: number } {
   const random = RandomStream.named(seed, "test", "steps");
-  // Five times the process dies right after a write, in the midst of whatever it does.
+  // Five times the process dies right after a write, in mid-operation.
   const writes = Array.from({ length: 5 }, () => random.integer(1, 2_000)).toSorted((a, b) => a - b);
   const life = new DeskLife(seed, writes);
   const bids = MARKETS.map(() => 99);
@@ -82,7 +82,7 @@ function live(seed: number): { readonly life: DeskLife; readonly least: number; 
   return { life, least, most };
 }
 
-test("what was bought is sold again, all of it and no more, through lost messages and crashes", () => {
+test("exits close exactly the position, despite lost messages and crashes", () => {
   let bought = 0;
   fc.assert(
     fc.property(fc.nat(), (seed) => {

@@ -22,7 +22,7 @@ import type { Touch } from "./leg.ts";
 
 /** Contingent orders that a desk keeps; orders with exits are refused beyond it too. */
 export const CONTINGENT_ORDERS_MAX = 10_000;
-/** What cannot be closed now is wanted again after this pause, and then after twice as long, up to the second. */
+/** Initial and maximum delay before an exit is retried; the delay doubles each time. */
 const PAUSE_NS: Nanos = 100 * NS_PER_MILLISECOND;
 const PAUSE_NS_MAX: Nanos = 10 * NS_PER_SECOND;
 
@@ -48,11 +48,11 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   readonly #book: ContingentBook;
   /** Parts that work, by the desk's number of the order. */
   readonly #parts = new Map<number, Set<OrderRecord>>();
-  /** Those that are to be looked at after the event at hand. */
+  /** Orders to review after the current event. */
   readonly #due = new Set<ContingentOrder>();
   /** Exits that are backing off, and the length of the next pause. */
   readonly #pauses = new Map<ContingentOrder, { untilNs: Nanos; nextNs: Nanos }>();
-  /** Those that are over but for parts that still work. */
+  /** Ended orders that still have working parts. */
   readonly #ending = new Map<number, { readonly order: ContingentOrder; readonly reason: string }>();
 
   /** @param next the number of the first order that waits, from which others are counted down */
@@ -171,7 +171,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     else this.#soon(order);
   }
 
-  /** Ends an order: nothing more of it is sent, and what works is taken back. */
+  /** Ends an order: nothing more of it is sent, and its working parts are canceled. */
   #end(order: ContingentOrder, reason: string): void {
     this.#host.write({ kind: "contingentEnded", number: order.number });
     this.#book.remove(order);
@@ -214,13 +214,13 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     return order.lots === 0 || ((isBracket(order) || isTriggered(order)) && this.#heldLots(order) <= 0);
   }
 
-  /** What the agent holds on the side that the order closes. */
+  /** The agent's position on the side that the order closes. */
   #heldLots({ agent, market, legs, active }: ContingentOrder): Lots {
     const held = this.#host.path.risk.desk.exposure.held(agent, market);
     return legs[active ?? 0].side === Side.sell ? held : 0 - held;
   }
 
-  /** What an exit may close: what is held, less what others of the agent's orders may close, unless they must yield. */
+  /** The lots that an exit may close: the position, less the agent's other closing orders unless they must yield. */
   #closableLots(order: ContingentOrder): Lots {
     const held = this.#heldLots(order);
     if (isTriggered(order)) return held;
@@ -309,7 +309,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   #lookAtDue(): void {
     const due = [...this.#due];
     this.#due.clear();
-    // The price may have come there before the order was there, and a quiet market does not say so again.
+    // The trigger may have been reached before the order existed, and a quiet market sends no new quote.
     const { references } = this.#host.path.risk.desk;
     for (const market of new Set(due.map((order) => order.market))) this.#look(market, references[market]);
     for (const order of due) this.#step(order);

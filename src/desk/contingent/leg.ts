@@ -15,15 +15,15 @@ export interface Touch {
 }
 
 /**
- * Whether the price has come to a leg's trigger: what it would trade with now is there or beyond. A sale is triggered by
- * bids that have fallen, a purchase by offers that have risen.
+ * Whether the opposite best price is at or beyond a leg's trigger. A sale is triggered by bids that have fallen, a
+ * purchase by offers that have risen.
  */
 export function isReached({ side, triggerTicks }: Leg, { bidTicks, askTicks }: Touch): boolean {
   if (triggerTicks === undefined) return false;
   return side === Side.sell ? bidTicks > 0 && bidTicks <= triggerTicks : askTicks >= triggerTicks;
 }
 
-/** Where the trigger of a leg that follows the price stands now. @returns undefined where it stays */
+/** A trailing leg's new trigger. @returns undefined if it is unchanged */
 export function trailed({ side, triggerTicks, trailTicks }: Leg, { bidTicks, askTicks }: Touch): Ticks | undefined {
   if (triggerTicks === undefined || trailTicks === undefined) return undefined;
   if (side === Side.sell) return bidTicks - trailTicks > triggerTicks ? bidTicks - trailTicks : undefined;

@@ -10,7 +10,7 @@ import type { BookMessage } from "./book-sync.ts";
 import { BookSync, CHANGES_WAITING_MAX, OLD_STARTS_IN_A_ROW_MAX, SEEN_IN_A_ROW_MAX } from "./book-sync.ts";
 import { DEFAULT_INGEST_POLICY } from "./ingest-policy.ts";
 
-/** Writes down what comes of messages: `12` taken in, `=` seen before, `!gap` lost, `?` a whole book is asked for. */
+/** Records each message's outcome: `12` applied, `=` duplicate, `!gap` lost, `?` snapshot requested. */
 function follow(rules: FeedRules, options: { mayCross?: boolean; levelsMax?: number; wire?: WireNumbers } = {}) {
   const line = new EventLine();
   const notes: string[] = [];
@@ -58,10 +58,10 @@ test.each<[string, keyof typeof FEED_RULES, string, string]>([
   ["Bybit starts again at 1 while a change waits", "bybit", "@50 51-51 53-53 @1 2-2 ~ 3-3", "50 51 1 2 3"],
   ["Bybit starts again at 1 after a gap", "bybit", "@50 51-51 53-53 ~ @1 2-2 ~ 3-3", "50 51 !gap ? 1 2 3"],
   ["Bybit sends a new whole book by itself", "bybit", "@50 51-51 @1 2-2", "50 51 1 2"],
-  ["OKX has nothing to say", "okx", "@50 50>50 50>60", "50 50 60"],
+  ["OKX sends an empty update", "okx", "@50 50>50 50>60", "50 50 60"],
   ["OKX falls after maintenance", "okx", "@50 50>5 5>9", "50 5 9"],
   ["OKX misses one", "okx", "@50 50>60 70>80 ~ @90 90>91", "50 60 !gap ? 90 91"],
-  ["a run's venue: what covers nothing follows", "simulated", "@9 10-9 10-12 13-13", "9 9 12 13"],
+  ["a simulated venue: an empty update is in sequence", "simulated", "@9 10-9 10-12 13-13", "9 9 12 13"],
 ])("%s (%s): %s", (_, rules, script, expected) => {
   const { line, notes, take } = follow(FEED_RULES[rules]);
   for (const step of script.split(" ")) {
@@ -89,7 +89,7 @@ test("more changes than may wait for one are a gap", () => {
   expect(notes).toEqual(["10", "!gap", "?"]);
 });
 
-test("so many changes wait for a whole book, and then the older half is forgotten", () => {
+test("when the buffer of deltas awaiting a snapshot is full, its older half is dropped", () => {
   const { notes, take } = follow(FEED_RULES.simulated);
   for (let i = 1; i <= CHANGES_WAITING_MAX + 1; i++) take(change(100 + i, 100 + i));
   take(whole(100 + CHANGES_WAITING_MAX / 2));

@@ -11,11 +11,13 @@ import { LevelBook } from "./level-book.ts";
 
 /** Most changes that wait for the whole book; then the older half is forgotten. */
 export const CHANGES_WAITING_MAX = 10_000;
-/** So many old messages in a row mean that our own number is wrong, by one damaged digit: as when importing. */
+/**
+ * This many stale messages in a row mean that the local sequence number is corrupt. The importer uses the same rule.
+ */
 export const SEEN_IN_A_ROW_MAX = 500;
 /** The same for whole books, which are asked for and therefore rarely old. */
 export const OLD_STARTS_IN_A_ROW_MAX = 3;
-/** Levels a side that are kept where the feed does not say how many it shows. */
+/** Levels kept per side if the feed states no depth. */
 export const BOOK_LEVELS_MAX = 65_536;
 /** A line that is mended must not be noticed much later than that: eight times the first wait. */
 const WAIT_DOUBLINGS_MAX = 3;
@@ -48,8 +50,8 @@ export interface BookSyncOptions {
 }
 
 /**
- * Keeps one market's book in step with one provider's feed by the venue's sequence rules. At any time the book is either
- * the venue's as of `sequence`, or not whole, and then it is asked for anew.
+ * Keeps one market's book in step with one provider's feed by the venue's sequence rules. At any time the book is
+ * either the venue's as of `sequence`, or incomplete, in which case a snapshot is requested.
  */
 export class BookSync {
   readonly levels = new LevelBook();
@@ -97,7 +99,7 @@ export class BookSync {
     if (wasWhole) this.#host.onLost("disconnected", undefined);
   }
 
-  /** Begins the feed anew though nothing seems to be missing: it may have been the last message. */
+  /** Resubscribes without a visible gap, since the loss of the last message leaves none. */
   refresh(): void {
     this.#awaitStart(true);
   }
@@ -151,7 +153,7 @@ export class BookSync {
       }
     }
     this.#oldStarts = 0;
-    // Where the stream is in order, what came before the whole book is in it, even if the venue has begun to count anew.
+    // On an ordered stream a snapshot includes all earlier deltas, even after a sequence reset.
     this.#waiting = rules.isUnordered ? this.#waiting.filter((change) => change.sequence > sequence) : [];
     const isTooOld = this.#waiting.length > 0 && goesOnFrom(rules.book, this.#waiting[0]) > sequence;
     // A whole book that was asked for too early; the next one is asked for when the time for this one is over.
@@ -218,7 +220,7 @@ export class BookSync {
     if (++this.#seenInARow > SEEN_IN_A_ROW_MAX) this.#restart();
   }
 
-  /** The venue counts anew, or we have counted wrong: what we have says nothing about what comes. */
+  /** Discards the book after a sequence reset or a corrupt sequence number. */
   #restart(): void {
     this.#seenInARow = 0;
     this.#sequence = 0;

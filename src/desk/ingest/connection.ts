@@ -2,7 +2,7 @@ import type { RandomStream } from "../../core/random.ts";
 import type { Nanos } from "../../core/units.ts";
 import type { IngestPolicy } from "./ingest-policy.ts";
 
-/** Beyond this the wait does not grow any more, whatever the policy says. */
+/** Caps the backoff regardless of the policy. */
 const DOUBLINGS_MAX = 16;
 
 export interface ConnectionHost {
@@ -24,7 +24,7 @@ export class Connection {
   #failures = 0;
   #upNs = 0;
   #receivedNs = 0;
-  /** Counts the attempts: timers of earlier ones have nothing to say. */
+  /** Counts the attempts: timers of earlier ones are ignored. */
   #attempt = 0;
 
   constructor(policy: IngestPolicy, host: ConnectionHost) {
@@ -69,7 +69,7 @@ export class Connection {
   /** The connection is gone, or could not be opened. */
   onDown(): void {
     const { nowNs, random } = this.#host;
-    // One that held for longer than the longest wait was a good one.
+    // A connection that outlasted the longest backoff counts as healthy.
     if (this.#isUp && nowNs - this.#upNs > this.#policy.reconnectNsMax) this.#failures = 0;
     this.#isUp = false;
     const { reconnectNsMin, reconnectNsMax } = this.#policy;

@@ -11,7 +11,7 @@ import type { LevelBook } from "./level-book.ts";
 import type { TradeSequenceHost } from "./trade-sequence.ts";
 import { TRADE_IDS_MAX, TradeSequence } from "./trade-sequence.ts";
 
-/** Kinds of events that say how something stands: the newest is true, whatever was missed. */
+/** State updates: the latest is valid regardless of missed ones. */
 type StateKind = "quote" | "ticker" | "markPrice" | "fundingRate" | "status";
 export type StateMessage = FeedMessage & { readonly kind: StateKind };
 
@@ -40,7 +40,7 @@ export class FeedMarket {
   #liquidationNs: Nanos = -Infinity;
   #liquidationsToldNs: Nanos = -Infinity;
   #hasNotified = false;
-  /** What was written last, with the ids of entries before it. */
+  /** The last entry written, with the ids of entries before it. */
   #written: IngestEntry | undefined;
 
   constructor(
@@ -58,14 +58,14 @@ export class FeedMarket {
     this.trades = new TradeSequence(setup.rule, setup.policy, setup.host);
   }
 
-  /** Whether a message says something newer than the last of its kind, by the venue's numbers or else its clock. */
+  /** Whether a message is newer than the last of its kind, by the venue's numbers or else its clock. */
   isNews({ kind, sequence, eventNs }: StateMessage): boolean {
     const newest = this.#newest[kind];
     const isNumbered = sequence > 0 && newest.sequence > 0;
     return isNumbered ? sequence > newest.sequence : eventNs >= newest.eventNs;
   }
 
-  /** It has been taken in: what comes after it must be newer. */
+  /** Records an accepted message; later ones must be newer. */
   onNews({ kind, sequence, eventNs }: StateMessage): void {
     const newest = this.#newest[kind];
     newest.sequence = sequence;
@@ -93,7 +93,7 @@ export class FeedMarket {
     this.forgetNumbers();
   }
 
-  /** What comes next is news, whatever its number and its time: they may be another's. */
+  /** Accepts the next message regardless of its sequence number and time, which may come from another source. */
   forgetNumbers(): void {
     for (const kind of ["quote", "ticker", "markPrice", "fundingRate", "status"] as const) {
       this.#newest[kind].sequence = 0;
@@ -136,7 +136,7 @@ export class FeedMarket {
     return entry;
   }
 
-  /** The entry that says all that was written; undefined where nothing was. */
+  /** One entry that sums up all those written; undefined if there were none. */
   get remembered(): IngestEntry | undefined {
     return this.#written;
   }

@@ -1,7 +1,7 @@
 import type { SequenceNumbers } from "../../model/feed-rules.ts";
 import type { MarketEvent } from "../model/market-event.ts";
 
-/** What a message of a feed says beyond the market event that may come of it. */
+/** A feed message's metadata, beyond its market event. */
 export interface FeedMarks extends SequenceNumbers {
   /** The venue's checksum of the book after this message; undefined where it sends none. */
   readonly checksum: number | undefined;
@@ -20,7 +20,7 @@ export interface FeedMarks extends SequenceNumbers {
  */
 export type FeedMessage = MarketEvent & FeedMarks;
 
-/** What can be subscribed to, market by market. */
+/** The streams that can be subscribed to for each market. */
 export const FEED_STREAMS = [
   "quotes",
   "levels",

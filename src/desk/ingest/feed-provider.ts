@@ -55,7 +55,7 @@ export class FeedProvider {
   /** By number of the market. */
   readonly #levels: (BookSync | undefined)[] = [];
   readonly #orders: (BookSync | undefined)[] = [];
-  /** By number of the market: as of when its data are, and when its streams were begun anew. */
+  /** By market: the time of its data, and of its last resubscription. */
   readonly #asOfNs: Nanos[] = [];
   readonly #refreshedNs: Nanos[] = [];
   #frame = -1;
@@ -111,7 +111,7 @@ export class FeedProvider {
     return this.#orders[market];
   }
 
-  /** As of when a market's data are: what came last, less its delay. */
+  /** The time of a market's data: the last message's arrival less its delay. */
   asOfNs(market: number): Nanos {
     return this.#asOfNs[market];
   }
@@ -153,7 +153,7 @@ export class FeedProvider {
     }
   }
 
-  /** Begins the streams of silent markets anew: nothing else can say whether their last message was lost. */
+  /** Resubscribes to silent markets, which is the only way to detect a lost last message. */
   refreshSilent(nowNs: Nanos): void {
     if (!this.connection.isUp) return;
     for (const market of this.#setup.markets) {

@@ -11,7 +11,7 @@ import type { IngestEntry } from "../model/entries/ingest-entry.ts";
  */
 export interface IngestHost {
   readonly nowNs: Nanos;
-  /** Whether more has come already than what is at hand: what can wait then does, and is summed up. */
+  /** Whether there is a backlog of messages; events are then queued and conflated. */
   readonly isBehind: boolean;
   /** For the jitter of reconnects. */
   readonly random: RandomStream;
@@ -21,7 +21,7 @@ export interface IngestHost {
   connect(provider: number): void;
   /** Closes a connection that has gone silent; nothing follows. */
   disconnect(provider: number): void;
-  /** Subscribes, or subscribes again: the stream begins anew, with the whole book where that comes in the stream. */
+  /** Subscribes, or subscribes again: the stream restarts, with a snapshot if it carries snapshots. */
   subscribe(provider: number, market: number, stream: FeedStream): void;
   /** Asks for the whole book apart from the stream, as some venues want it; it comes as a `bookSnapshot`. */
   requestSnapshot(provider: number, market: number): void;

@@ -7,7 +7,7 @@ import type { ProviderSpec } from "./feed-provider.ts";
 import type { IngestHost } from "./ingest-host.ts";
 import type { IngestPolicy } from "./ingest-policy.ts";
 
-/** What an ingest is made of. */
+/** An ingest's configuration. */
 export interface IngestOptions {
   /** By number of the venue. */
   readonly venues: readonly {

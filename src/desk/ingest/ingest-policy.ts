@@ -8,7 +8,7 @@ export interface IngestPolicy {
   readonly reorderMax: number;
   /** How long a whole book may take to come before it is asked for again; twice as long each time. */
   readonly startWaitNs: Nanos;
-  /** After so long without a message a market's streams are begun anew: the last message may have been lost. */
+  /** A market that is silent for this long is resubscribed, since its last message may have been lost. */
   readonly refreshNs: Nanos;
   /** The greatest age of a market's data: beyond it, nothing new is risked on them. */
   readonly ageNsMax: Nanos;

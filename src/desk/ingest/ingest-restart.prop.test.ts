@@ -10,7 +10,7 @@ const RUNS = 30;
 const TRADES = 200;
 const STEP_NS = 20 * NS_PER_MILLISECOND;
 
-/** What is on disk after a write: the entry, and what a follower had made of the trades by then. */
+/** The disk after a write: the entry, and the state that a subscriber had derived from the trades. */
 interface Written {
   readonly entry: IngestEntry;
   readonly trades: readonly string[];
@@ -75,7 +75,7 @@ describe("a desk that crashes at any message", () => {
       fc.property(fc.nat(), (seed) => {
         const { numbers } = tradesAfterCrashes("bybit", seed);
         expect(new Set(numbers).size).toBe(numbers.length);
-        // What was missed while the desk was down it has from the venue's latest ones.
+        // Trades missed during downtime are recovered from the venue's recent trades.
         expect(numbers.length).toBeGreaterThan(TRADES / 2);
       }),
       { numRuns: RUNS },

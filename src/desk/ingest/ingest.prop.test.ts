@@ -12,7 +12,7 @@ import { LevelBook } from "./level-book.ts";
 const RUNS = 12;
 const ROUGH_STEPS = 400;
 const STEP_NS = 10 * NS_PER_MILLISECOND;
-/** What was bad is forgotten after two minutes, and one later the first provider is gone back to. */
+/** Faults age out after two minutes, and failback to the first provider takes one more. */
 const CALM_NS = 200 * NS_PER_SECOND;
 
 /** A follower that knows nothing but clean events. */
@@ -49,7 +49,7 @@ describe.each(VENUES)("a feed numbered as %s", (name) => {
         const life = new FeedLife({ rules, seed, providers: 2, policy });
         const { venue, random, faults, line } = life;
         Object.assign(faults, { lost: 0.05, doubled: 0.05, damaged: 0.01 });
-        // Where a venue says that it keeps the order, messages do not overtake one another.
+        // Messages are not reordered if the venue guarantees their order.
         if (rules.isUnordered) faults.lateNs = 30 * NS_PER_MILLISECOND;
         const follower = new Follower();
         life.onEvent = (event) => {

@@ -101,7 +101,7 @@ test("a provider that hangs is left as soon as another one shows that there is n
   expect(life.reference.isDegraded).toBe(false);
 });
 
-test("of what says how things stand the newest is true, and crossed prices are refused while the market trades", () => {
+test("the latest state update wins, and crossed prices are refused while the market trades", () => {
   const { life, take, kinds } = listen(["quotes", "status"]);
   // Locked, not crossed.
   expect(take(quote(3, 101, 101))).toBe("taken");
@@ -265,7 +265,7 @@ test("a standby that follows remembers the same", () => {
   expect(standby.life.ingest.remembered()).toEqual(leader.life.ingest.remembered());
 });
 
-test("a price is as old as its way was longer than the shortest, whatever the clocks say", () => {
+test("a price's age is its delay above the minimum, regardless of clock offset", () => {
   const { life, take } = listen(["quotes"]);
   const receiveNs = life.line.nowNs;
   // The venue's clock is an hour ahead.

@@ -83,7 +83,7 @@ export class Ingest implements DurableStage {
     return this.#markets.flatMap(({ remembered }) => remembered ?? []);
   }
 
-  /** Subscribes to one more stream of a market. What it has already stays as it is. */
+  /** Subscribes to one more stream of a market. Existing subscriptions are unchanged. */
   subscribe(market: number, stream: FeedStream): void {
     const { streams, venue } = this.#markets[market];
     if (streams.includes(stream)) return;

@@ -21,7 +21,7 @@ test("it holds what a map of each side holds, best first, however far it grows",
     const [bids, asks] = [[...maps[0]].sort(([a], [b]) => b - a), [...maps[1]].sort(([a], [b]) => a - b)];
     expect(textOfBook(book)).toBe(textOf(bids, asks));
     if (step !== 10_000) continue;
-    // A feed of so many levels never says that those behind them are gone.
+    // A depth-limited feed never deletes levels beyond its depth.
     book.trim(100);
     expect(textOfBook(book)).toBe(textOf(bids.slice(0, 100), asks.slice(0, 100)));
     for (const [price] of bids.slice(100)) maps[0].delete(price);

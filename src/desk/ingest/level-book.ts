@@ -113,7 +113,7 @@ class LevelSide {
     this.size = levelsMax;
   }
 
-  /** Where a key stands, or would. */
+  /** A key's index, or its insertion point. */
   #find(key: number): number {
     const keys = this.#keys;
     let high = this.size;

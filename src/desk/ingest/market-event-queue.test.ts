@@ -22,7 +22,7 @@ const trade = (number: number): MarketEvent => ({
   aggressor: undefined,
 });
 
-/** A follower that is behind when it says so, and gets to what waits when `next` is called. */
+/** A subscriber whose backlog flag the test sets, and which drains the queue when `next` is called. */
 function queueWithFollower() {
   const told: MarketEvent[] = [];
   const turns: (() => void)[] = [];
@@ -52,7 +52,7 @@ test("a slow subscriber receives the latest quote and every trade, in a schedule
   host.isBehind = true;
   for (const event of [quote(1), trade(2), quote(3), trade(4), quote(5)]) queue.push(event);
   host.isBehind = false;
-  // What comes now is newer than what waits, and waits with it.
+  // A new event must queue behind the older ones.
   queue.push(quote(6));
   expect([told.length, queue.conflated]).toEqual([0, 3]);
   next();

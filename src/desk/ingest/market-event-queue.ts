@@ -6,18 +6,18 @@ export const EVENTS_PER_TURN = 1_024;
 /** Capacity for trades and bars. They are never dropped: a full queue delivers its oldest event first. */
 export const EVENTS_WAITING_MAX = 65_536;
 
-/** Changes of one market's levels, or orders, summed up: what each holds in the end. */
+/** Merged changes of one market's levels or orders: the final quantity of each. */
 interface SummedUp {
   readonly kind: "summedUp";
   last: MarketEvent & { readonly kind: "bookDelta" | "orderDelta" };
   readonly updates: Map<string, OrderUpdate>;
 }
 
-/** Something that waits. What was overtaken by newer news of the same stands as undefined until its turn. */
+/** A queued event. A superseded one stays in the queue as undefined. */
 type Waiting = { event: MarketEvent | SummedUp | undefined };
 
 export interface EventQueueHost {
-  /** Whether the followers are behind: more has come already than what is at hand. */
+  /** Whether the subscribers have a backlog. */
   readonly isBehind: boolean;
   deliver(event: MarketEvent): void;
   /** Calls back when everything that has come by now has had its turn. */
@@ -50,7 +50,7 @@ export class MarketEventQueue {
     return this.#waiting.length - this.#next;
   }
 
-  /** The next message is at hand, and may release as much as any. */
+  /** Starts the next message with a full delivery budget. */
   begin(): void {
     this.#left = EVENTS_PER_TURN;
   }

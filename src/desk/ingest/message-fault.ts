@@ -8,7 +8,7 @@ import type { RejectReason } from "./reject-reason.ts";
 /** Most levels, or orders, that a message may have: more than any venue publishes of one market. */
 export const MESSAGE_LEVELS_MAX = 131_072;
 
-/** What is wrong with a message by itself, whatever came before it; undefined where nothing is. */
+/** Validates a message in isolation; undefined if it is valid. */
 export function faultOf(message: FeedMessage, markets: number): RejectReason | undefined {
   const { market, eventNs, receiveNs } = message;
   if (!(market >= 0 && market < markets)) return "unknownInstrument";

@@ -26,7 +26,7 @@ test("it keeps the latest ones and counts all", () => {
   expect(quarantine.take(3)).toBeUndefined();
 });
 
-test("what is kept stays as it was, and of a long text the beginning", () => {
+test("quarantined messages are copied, and long texts truncated", () => {
   const quarantine = new MessageQuarantine();
   const update = { side: Side.buy, priceTicks: -1, lots: 1 };
   const head = { market: 0, eventNs: 0, receiveNs: 0, sequence: 1, firstSequence: 1, previousSequence: 0 };

@@ -16,7 +16,7 @@ export interface RefusedMessage {
   readonly provider: number;
   readonly refusedNs: Nanos;
   readonly reason: RejectReason;
-  /** What the adapter made of it, or the text of which it could make nothing. */
+  /** The decoded message, or the raw text if decoding failed. */
   readonly message: FeedMessage | string;
 }
 
@@ -40,7 +40,7 @@ export class MessageQuarantine {
     this.counts.set(reason, (this.counts.get(reason) ?? 0) + 1);
   }
 
-  /** Those that are still kept, oldest first. */
+  /** The retained messages, oldest first. */
   list(): RefusedMessage[] {
     return this.#kept.filter((refused) => refused !== undefined).sort((a, b) => a.number - b.number);
   }

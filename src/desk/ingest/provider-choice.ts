@@ -1,6 +1,6 @@
 import type { Nanos } from "../../core/units.ts";
 
-/** What the choice of a provider depends on. */
+/** The inputs to provider selection. */
 export interface Candidate {
   readonly isUp: boolean;
   /** Up, and within its limits. */

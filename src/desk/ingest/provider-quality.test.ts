@@ -21,7 +21,7 @@ function newQuality(): ProviderQuality {
   return quality;
 }
 
-test("delays are measured from the shortest one, whatever the clocks say", () => {
+test("delays are measured from the shortest one, regardless of clock offset", () => {
   for (const aheadNs of [0, 1_270 * NS_PER_MILLISECOND, -NS_PER_MINUTE]) {
     const quality = newQuality();
     send(quality, { fromNs: 0, count: 90, delayNs: 10 * NS_PER_MILLISECOND, aheadNs });
@@ -34,7 +34,7 @@ test("delays are measured from the shortest one, whatever the clocks say", () =>
   }
 });
 
-test("a message without a time of its own says nothing of how late the others are", () => {
+test("a message without a timestamp does not affect measured delays", () => {
   const quality = newQuality();
   const behindNs = 2 * NS_PER_SECOND;
   expect(quality.onMessage(NS_PER_SECOND, NS_PER_SECOND)).toBe(0);
@@ -42,7 +42,7 @@ test("a message without a time of its own says nothing of how late the others ar
   expect(quality.report(NS_PER_MINUTE).delayNs.max).toBe(0);
 });
 
-test("a clock that is set anew makes everything late, until what came before is forgotten", () => {
+test("a clock step makes all messages look late until older samples expire", () => {
   const quality = newQuality();
   send(quality, { fromNs: 0, count: 200, delayNs: 0, aheadNs: 1 });
   const aheadNs = -2 * NS_PER_SECOND;

@@ -3,17 +3,17 @@ import type { Nanos } from "../../core/units.ts";
 import { NS_PER_MINUTE } from "../../core/units.ts";
 import type { IngestPolicy } from "./ingest-policy.ts";
 
-/** What is judged, and the clocks' difference, are of the last one to two of these. */
+/** Quality and clock offset are measured over the last one to two such windows. */
 const WINDOW_NS = NS_PER_MINUTE;
 /** Of fewer messages no share is taken. */
 const MESSAGES_TO_JUDGE = 100;
 
-/** What has come from a provider, counted since the start. */
+/** A provider's counters since the start. */
 export interface FeedCounts {
   messages: number;
   rejected: number;
   duplicates: number;
-  /** Books that had to be begun anew, for whatever reason. */
+  /** Book resynchronizations, for any reason. */
   gaps: number;
 }
 

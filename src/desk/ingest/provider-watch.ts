@@ -44,7 +44,7 @@ export class ProviderWatch {
     });
   }
 
-  /** Where a venue's data come from now. */
+  /** A venue's active provider. */
   activeOf(venue: number): FeedProvider {
     const { providers, active } = this.#choices[venue];
     return providers[active];
@@ -65,7 +65,10 @@ export class ProviderWatch {
     for (const choice of this.#choices) this.#choose(choice);
   }
 
-  /** A connection may look open for a minute after its other end has gone. What others say meanwhile shows that there is news. */
+  /**
+   * A connection may look open for a minute after its other end has gone. Traffic from other providers shows that the
+   * market is not quiet.
+   */
   #silenceOf({ number, venue, connection }: FeedProvider): string | undefined {
     const others = this.#choices[venue].providers.filter((provider) => provider.number !== number);
     const reported = others.reduce((sum, { quality }) => sum + quality.total.messages, 0);

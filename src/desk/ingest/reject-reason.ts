@@ -3,7 +3,7 @@ const table = {
   unreadable: [1, "The adapter could not make anything of it."],
   unknownInstrument: [2, "It names an instrument that the desk does not trade."],
   badTime: [3, "A time is missing or no number."],
-  badSequence: [4, "A sequence number is no whole number."],
+  badSequence: [4, "A sequence number is not a whole number."],
   badPrice: [5, "A price is missing, not above 0, or between two ticks."],
   badQuantity: [6, "A quantity is missing, not above 0, or between two lots."],
   badField: [7, "Another field is missing, or none of the values that it may have."],

@@ -34,7 +34,7 @@ function tradeOf(sequence: number, eventNs = 0): TradeMessage {
 
 test.each([
   ["in order", [5, 6, 7], "5 6 7"],
-  ["the first one says where the count begins", [7, 8], "7 8"],
+  ["the first trade sets the starting number", [7, 8], "7 8"],
   ["twice", [5, 6, 6, 5, 7], "5 6 again again 7"],
   ["late within the window", [5, 7, 8, 6, 9], "5 6 7 8 9"],
   ["late and twice", [5, 7, 7, 6], "5 again 6 7"],
@@ -56,7 +56,7 @@ test("an overdue trade is reported, requested, and delivered once when it arrive
   expect(told.join(" ")).toBe("5 9 7 again 6 8 again 10");
 });
 
-test("so many may wait for one, and no more", () => {
+test("the number of trades held behind a gap is bounded", () => {
   const { told, take } = follow();
   take(1, ...Array.from({ length: reorderMax }, (_, i) => i + 3));
   expect(told).toEqual(["1"]);
@@ -77,7 +77,7 @@ test("missing trades are asked for so many times, ever less often", () => {
   expect(asked.filter(({ first }) => first === 4)).toHaveLength(1 + ASKS_MAX);
 });
 
-test("so many gaps are remembered, and then the oldest is given up", () => {
+test("the oldest gap is abandoned when there are too many", () => {
   const { line, told, take } = follow();
   take(1);
   for (let gap = 1; gap <= MISSING_RANGES_MAX + 1; gap++) {
@@ -118,7 +118,7 @@ test("the next epoch treats undelivered trades as missing, by number or by id", 
   expect(named.trades.takeMemory([]).tradeIds).toEqual(["3"]);
 });
 
-test("a venue that counts anew is believed after so many trades, one that repeats old ones never", () => {
+test("a sequence reset is accepted after enough trades, but repeated old trades never are", () => {
   const { told, trades } = follow();
   trades.take(tradeOf(5_000, 1));
   for (let i = 1; i <= 2 * RENUMBERED_IN_A_ROW; i++) trades.take(tradeOf(i, 1));

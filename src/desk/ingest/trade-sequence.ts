@@ -12,8 +12,8 @@ export const MISSING_RANGES_MAX = 64;
 /** How often missing trades are asked for before the venue is taken to have none, with twice as many ticks between. */
 export const ASKS_MAX = 6;
 /**
- * So many trades in a row that have an old number but are the newest by the venue's clock: the venue counts anew. More than
- * a venue gives at once where trades are asked for again.
+ * This many consecutive trades with old numbers but new timestamps indicate a sequence reset. It exceeds the size of a
+ * venue's response to a backfill request.
  */
 export const RENUMBERED_IN_A_ROW = 2_000;
 /** Ids of the last trades, where a venue does not number them. */
@@ -48,7 +48,7 @@ export class TradeSequence {
   #timer: number | undefined;
   /** In order of arrival: a set gives its members back so. */
   readonly #ids = new Set<string>();
-  /** Those of them that no memory has yet. */
+  /** The ids not yet journaled. */
   #newIds: string[] = [];
   #asks = 0;
   #ticks = 0;
@@ -178,7 +178,7 @@ export class TradeSequence {
     });
   }
 
-  /** Goes on behind the first gap, and remembers it. */
+  /** Skips the first gap and records it. */
   #giveUp(): void {
     const last = goesOnFrom(this.#rule, this.#waiting[0]);
     const range = { first: (this.#sequence ?? 0) + 1, last };

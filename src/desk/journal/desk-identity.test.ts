@@ -10,7 +10,7 @@ import { Roster } from "../model/roster.ts";
 
 const LISTING = twoVenueListing();
 
-/** A desk that takes up what the one before has written. @returns what it has written itself */
+/** Opens a desk on its predecessor's entries. @returns the entries that it wrote */
 function open(names: readonly string[], earlier: readonly IdentityEntry[], remembered: readonly DeskEntry[] = []) {
   const written: IdentityEntry[] = [];
   const agents = names.map((name) => ({ name, strategy: `strategy of ${name}` }));
@@ -69,7 +69,7 @@ test("a journal of other markets is refused, and they are named", () => {
   });
   expect(problemsOf(() => other.follow(first[0]))).toBe(
     [
-      "the desk is not the one that has written its journal: bring back what it had, or begin anew",
+      "the desk is not the one that has written its journal: restore its configuration, or start a new journal",
       "  markets: BTC-USD at ALPHA in ticks of 0.5 and lots of 0.001 is gone",
       "  markets: BTC-USD at BETA in ticks of 0.5 and lots of 0.001 is gone",
     ].join("\n"),

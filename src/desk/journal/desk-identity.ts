@@ -10,7 +10,7 @@ import type { Roster } from "../model/roster.ts";
 export interface DeskIdentityOptions {
   readonly roster: Roster;
   readonly listing: DeskListing;
-  /** All that the desk remembers. */
+  /** The desk's durable state. */
   readonly remembered: () => Iterable<DeskEntry>;
   /** Appends to the journal. */
   readonly write: (entry: IdentityEntry) => number;
@@ -59,7 +59,7 @@ export class DeskIdentity implements DurableStage {
       problems.push({ path: "markets", message: `expected them in this order: ${entry.markets.join(", ")}` });
     if (problems.length > 0)
       throw new UserError(
-        "the desk is not the one that has written its journal: bring back what it had, or begin anew",
+        "the desk is not the one that has written its journal: restore its configuration, or start a new journal",
         { problems },
       );
     this.#written = entry;

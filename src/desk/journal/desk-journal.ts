@@ -17,7 +17,7 @@ export interface Checkpoint {
   readonly texts: readonly string[];
 }
 
-/** Where a desk writes down what it must not forget. Nothing leaves the desk before the journal holds it. */
+/** A desk's write-ahead log. Nothing leaves the desk before the journal holds it. */
 export interface DeskJournal {
   /** The roster when the desk was last opened; undefined in its first epoch. */
   readonly opened?: IdentityEntry | undefined;
@@ -32,13 +32,13 @@ export interface DeskJournal {
 }
 
 /**
- * For a desk inside a run, whose own journal holds everything that entered: what is written need not be kept, and is durable
- * as soon as the disk takes it.
+ * For a desk inside a run, whose own journal holds all inputs: an entry need not be kept, and is durable as soon as the
+ * disk takes it.
  */
 export class RunDeskJournal implements DeskJournal, Disk {
   readonly earlier: readonly JournaledEntry[] = [];
   onDurable: (entry: number) => void = () => undefined;
-  /** What the disk has not taken. */
+  /** Entries that the disk has not accepted. */
   readonly waiting: DeskEntry[] = [];
   #entries = 0;
   #isFailing = false;

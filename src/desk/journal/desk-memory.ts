@@ -9,13 +9,13 @@ import type { DurableStage } from "../model/durable-stage.ts";
 
 /** Entries after which a checkpoint is worth its while, however little there is to remember. */
 export const CHECKPOINT_ENTRIES_MIN = 10_000;
-/** A checkpoint writes down everything: so many times as much must have been written since the last one. */
+/** A checkpoint is due once this many times its size has been written since the last one. */
 const CHECKPOINT_SPACING = 4;
 
-/** What only the desk that trades knows: no harm comes of it when its successor does not. */
+/** Entries that only the leader needs; a successor can do without them. */
 const LEADERS_OWN: ReadonlySet<DeskEntry["kind"]> = new Set(["fillUnconfirmed", "intentsKept"]);
 
-/** What a desk remembers: every stage's part of it, and the one journal for all. */
+/** A desk's durable state: that of every stage, and their shared journal. */
 export class DeskMemory {
   readonly #journal: DeskJournal;
   readonly #nowNs: () => Nanos;
@@ -65,14 +65,14 @@ export class DeskMemory {
     this.lag.onDurable(entry, this.#nowNs());
   }
 
-  /** Takes up an entry that this desk has not written. */
+  /** Applies an entry that this desk has not written. */
   follow({ entry, atNs }: JournaledEntry): void {
     this.lastNs = atNs;
     if (entry.kind === "hashed" && entry.hash !== this.hash()) this.isFaithful = false;
     for (const stage of this.#stages) stage.follow(entry, atNs);
   }
 
-  /** Takes up what the journal has from before, and acts from now on. */
+  /** Replays the journal, then becomes active. */
   takeOver(): void {
     for (const journaled of this.#journal.earlier) this.follow(journaled);
     for (const stage of this.#stages) stage.takeOver?.();
@@ -96,7 +96,7 @@ export class DeskMemory {
     return this.#remembered().hash;
   }
 
-  /** All that the stages remember. */
+  /** The durable state of all stages. */
   *entries(): IterableIterator<DeskEntry> {
     for (const stage of this.#stages) yield* stage.remembered();
   }

@@ -23,7 +23,7 @@ test("a disk that takes nothing is further behind by the moment", () => {
   expect([lag.waiting, lag.lagNs(100_000)]).toEqual([98, 98_000]);
 });
 
-test("what is durable as it is written, as in a run, is not behind", () => {
+test("an entry that is durable at once, as in a run, has no lag", () => {
   const lag = new JournalLag();
   for (let entry = 1; entry < 10; entry++) {
     lag.onDurable(entry, entry * 1_000);

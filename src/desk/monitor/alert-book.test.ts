@@ -26,7 +26,7 @@ test("alerts about different things, and of different kinds, are different alert
   expect(book.activeCount).toBe(3);
 });
 
-test("what lasts ends when its cause is gone, and what comes and goes is one alert", () => {
+test("an alert resolves when its cause is gone, and a flapping cause is one alert", () => {
   const book = new AlertBook();
   let isStale = true;
   const cause = { name: "feedStale", subject: "ACME", detail: "", isOver: () => !isStale } as const;

@@ -3,7 +3,7 @@ import { NS_PER_SECOND } from "../../core/units.ts";
 import type { AlertKind, AlertName } from "./alert-kinds.ts";
 import { alertKind } from "./alert-kinds.ts";
 
-/** Alerts that last at once. More of them say nothing new: they are counted and not kept. */
+/** The maximum of active alerts. Further ones are counted and dropped. */
 export const ALERTS_ACTIVE_MAX = 1_000;
 /** Alerts that are over and can still be looked at: the latest. */
 export const ALERTS_ENDED_MAX = 1_000;
@@ -15,7 +15,7 @@ export interface Alert {
   readonly kind: AlertKind;
   /** A venue, a market or an order. Kind and subject together identify the alert. */
   readonly subject: string;
-  /** What was found last. */
+  /** The latest finding. */
   readonly detail: string;
   readonly sinceNs: Nanos;
   /** How often its cause came. */
@@ -49,10 +49,10 @@ export class AlertBook {
   readonly #ended: Alert[] = [];
   /** How many there were of each kind. */
   readonly counts = new Map<AlertName, number>();
-  /** Those that came when there were too many to keep. */
+  /** Alerts dropped because too many were active. */
   unkept = 0;
 
-  /** Those that last, oldest first. */
+  /** Active alerts, oldest first. */
   get active(): IterableIterator<Alert> {
     return this.#active.values();
   }
@@ -71,7 +71,7 @@ export class AlertBook {
     const known = this.#active.get(key);
     const clearedNs = isOver === undefined ? nowNs : undefined;
     if (known !== undefined) {
-      // What lasts is found anew at each look, and is still one cause.
+      // A lasting cause is found at each check, but counts once.
       if (known.clearedNs !== undefined) known.count++;
       Object.assign(known, { detail, clearedNs, isOver });
       return;

@@ -7,11 +7,11 @@ export type Severity = (typeof SEVERITIES)[number];
 type Row = readonly [severity: Severity, meaning: string];
 
 const table = {
-  orderUnknown: ["critical", "A venue does not say what became of an order, however often it is asked."],
+  orderUnknown: ["critical", "A venue does not report an order's status despite repeated queries."],
   fillsMissing: ["warning", "A venue has filled more of an order than it has reported to the desk."],
   venueExcluded: ["critical", "A venue has refused or lost so many orders in a row that routes avoid it."],
   haltedByVenue: ["critical", "A venue has halted the desk's account: the desk sends nothing there any more."],
-  agentFailed: ["critical", "An agent has thrown: its orders are canceled, and it is made anew, or stays out."],
+  agentFailed: ["critical", "An agent has thrown: its orders are canceled, and it is restarted, or stays out."],
   strayEvent: ["warning", "A venue reports an order that the desk does not know."],
   fillQuarantined: ["critical", "Fills match no order of the desk and have not been claimed."],
   fillsRefused: ["critical", "So many fills fit no order that no more are kept: the desk has halted itself."],
@@ -22,7 +22,7 @@ const table = {
   providerDown: ["warning", "The connection to a provider of market data is lost."],
   providerDegraded: ["warning", "A provider's gaps, rejects or delays have passed their limits, though it delivers."],
   feedFailedOver: ["warning", "A venue's market data comes from another provider than the one that is preferred."],
-  bookLost: ["notice", "A book has missed something and was asked for anew."],
+  bookLost: ["notice", "A book has a sequence gap, and a snapshot was requested."],
   tradesMissed: ["warning", "There were trades that no provider has brought."],
   deskBehind: ["warning", "The desk comes late to its own timers: it has more to do than it can."],
   lossNearLimit: ["warning", "A loss has used up four fifths of its limit."],
@@ -43,7 +43,7 @@ export interface AlertKind {
   readonly name: AlertName;
   readonly severity: Severity;
   readonly meaning: string;
-  /** The page that says what to do, from the project's root. */
+  /** The runbook's path from the project's root. */
   readonly runbook: string;
 }
 

@@ -12,8 +12,8 @@ interface Way {
 }
 
 /**
- * What assets are worth in the one in which the desk reports: by the mids of the markets that lead there, over as few of
- * them as possible. Where none of an asset's markets has a mid that can be trusted, its last rate holds.
+ * Converts assets to the reporting asset, by the mids along the shortest chain of markets. Where none of an asset's
+ * markets has a mid that can be trusted, its last rate holds.
  */
 export class AssetRates {
   readonly #listing: DeskListing;
@@ -36,7 +36,7 @@ export class AssetRates {
     for (const { asset, ways } of this.#assets) {
       for (const way of ways) {
         const reference = references[way.market];
-        // Of a venue that has died the last price stays, while others go on. It is better than none.
+        // A dead venue's price goes stale, so it is used only for lack of a better one.
         if (reference.isDegraded && this.#rates[asset] > 0) continue;
         if (this.#take(asset, this.#rateBy(way, midHalfTicks(reference)))) break;
       }

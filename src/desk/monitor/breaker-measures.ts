@@ -1,4 +1,4 @@
-/** What a circuit breaker may watch at a scope. */
+/** A measure that a circuit breaker may watch at a scope. */
 export interface BreakerMeasure {
   readonly name: BreakerMeasureName;
   /** Money is of the asset in which the desk reports; distances are in millionths. */
@@ -9,12 +9,12 @@ export interface BreakerMeasure {
 }
 
 const table = {
-  loss: ["money", "windowed", "What was lost within the window."],
-  drawdown: ["money", "momentary", "What is missing to the highest equity ever; after a release, what was lost since."],
+  loss: ["money", "windowed", "The loss within the window."],
+  drawdown: ["money", "momentary", "The drawdown from peak equity; after a release, the loss since then."],
   orders: ["count", "windowed", "Orders that the risk stage let through: a runaway strategy."],
   denials: ["count", "windowed", "Intents that the risk stage denied."],
   rejects: ["count", "windowed", "Orders that a venue rejected."],
-  unknownOrders: ["count", "windowed", "Orders of which a venue did not say what became of them."],
+  unknownOrders: ["count", "windowed", "Orders whose status a venue did not report."],
   strayFills: ["count", "windowed", "Fills that fit no order of the desk."],
   offMarket: ["millionths", "momentary", "How far a fill's price was from the mid when it came, on the losing side."],
 } as const satisfies Readonly<

@@ -17,13 +17,13 @@ interface Stage {
   readonly desk: RiskDesk;
   readonly breakers: CircuitBreakers;
   readonly kills: Kill[];
-  /** What it would find in its journal after a restart. */
+  /** The entries that a restart would replay. */
   readonly written: KillEntry[];
-  /** What the scope has earned, and is missing to its peak. */
+  /** The scope's profit and drawdown. */
   readonly result: { -readonly [Key in keyof ScopeResult]: number };
 }
 
-/** A breaker of Ann's and Ben's strategy. What the kill switch does is another test's. */
+/** A breaker of Ann's and Ben's strategy. The kill switch is tested elsewhere. */
 function stage(
   measure: BreakerMeasureName,
   limit: number,
@@ -59,7 +59,7 @@ function stage(
 
 const MAKERS = ["strategy", "makers"] as const;
 
-describe("what is counted", () => {
+describe("a breaker's count", () => {
   test("trips beyond the limit, within the window", () => {
     const { breakers, kills } = stage("orders", 3, MAKERS);
     // Never more than three in ten seconds.
@@ -78,7 +78,7 @@ describe("what is counted", () => {
     expect(kills).toHaveLength(1);
   });
 
-  test("begins anew when the kill switch is released, and not before", () => {
+  test("restarts when the kill switch is released, and not before", () => {
     const { breakers, kills } = stage("rejects", 2, ["venue", "ALPHA"]);
     for (let reject = 0; reject < 10; reject++) breakers.count("rejects", 0, CEM, 0);
     expect(kills).toHaveLength(1);
@@ -143,7 +143,7 @@ test("a drawdown counts however slowly it came", () => {
   expect(kills).toHaveLength(1);
 });
 
-test("what was forgiven of a drawdown stays so after a restart, for the grade that had tripped", () => {
+test("a forgiven drawdown survives a restart, for the grade that had tripped", () => {
   const harder = [{ limit: 200, grade: "flatten" }] as const;
   const earlier = stage("drawdown", 100, MAKERS, harder);
   earlier.result.drawdownUnits = 150;

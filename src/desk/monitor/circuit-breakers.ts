@@ -16,7 +16,7 @@ export interface BreakerSpec {
   readonly scope: Scope;
   /** Beyond it the breaker trips. */
   readonly limit: number;
-  /** What is counted together; of no meaning to what is as it is now. */
+  /** The counting window; ignored by instantaneous measures. */
   readonly windowNs: Nanos;
   readonly grade: KillGrade;
 }
@@ -32,7 +32,7 @@ interface Breaker extends BreakerSpec {
   isTripping: boolean;
 }
 
-/** What a circuit breaker needs of the desk. */
+/** A circuit breaker's dependencies. */
 export interface BreakerDependencies {
   readonly desk: Pick<RiskDesk, "scopes">;
   readonly kill: KillSwitch;

@@ -74,7 +74,7 @@ test("a profit's parts add up to it, in every asset and by either cost basis", (
   const { realizedUnits, realizedFifoUnits, unrealizedUnits, feeUnits, fundingUnits } = equity.partsOf(1);
   // A euro is 1.10 dollars. Ten at an average of 925 were sold at 980, and ten are held that bring 1,000.
   expect([realizedUnits, unrealizedUnits, feeUnits, fundingUnits]).toEqual([605, 825, 70, -110]);
-  // Those that were bought first had cost 900.
+  // The lots bought first had cost 900.
   expect(realizedFifoUnits).toBe(880);
   expect(equity.profitOf(1)).toBe(realizedUnits + unrealizedUnits - feeUnits + fundingUnits);
 });
@@ -90,7 +90,7 @@ test("the equity is all that the accounts hold, of every asset, in the reporting
   expect(desk.equity.drawdown(desk.scopes.portfolio.number)).toBe(5_000);
 });
 
-test("a profit in another currency counts at today's rate, and what is held two markets away has a value", () => {
+test("a profit in another currency counts at today's rate, and an asset two markets away has a value", () => {
   const { desk, portfolio, equity, quote, total } = opened();
   const { assets } = portfolio.listing;
   const order = { clientOrderId: "a", market: ACME_EUR, side: Side.buy, qtyLots: 10 } as const;
@@ -127,7 +127,7 @@ test("a side of the book that is empty for a moment makes no profit and no peak"
   expect(desk.equity.drawdown(0)).toBe(5_500);
 });
 
-test("what is bought before its market has ever been quoted on both sides is no loss", () => {
+test("a purchase before the market's first two-sided quote is not a loss", () => {
   const { desk, portfolio, equity, quote, total } = opened();
   const { assets } = portfolio.listing;
   const order = { clientOrderId: "a", market: ACME_EUR, side: Side.buy, qtyLots: 10 } as const;
@@ -143,7 +143,7 @@ test("what is bought before its market has ever been quoted on both sides is no 
   expect([total(), desk.equity.drawdown(everybody)]).toEqual([155_000, 0]);
 });
 
-test("what could not be valued when the desk opened is no profit when it can be", () => {
+test("an opening asset that gets its first price later is not a profit", () => {
   const { desk, equity, quote, total } = opened({ ACME: 10n });
   equity.update(1);
   expect(total()).toBe(155_000);
@@ -171,7 +171,7 @@ test("losses of a day are counted from midnight on", () => {
   expect([desk.equity.dailyLoss(everybody), desk.equity.drawdown(everybody)]).toEqual([0, 10_000]);
 });
 
-test("a day that began before a restart goes on after it, and one that began meanwhile does so with what was known last", () => {
+test("a trading day continues across a restart, and one that began during downtime opens with the last known equity", () => {
   const dayStart = 160_000;
   const lossAt = (restartNs: number): number => {
     const { desk, portfolio, equity, quote } = stage();
@@ -189,7 +189,7 @@ test("a day that began before a restart goes on after it, and one that began mea
   expect(lossAt(3 * NS_PER_DAY + 6 * NS_PER_HOUR)).toBe(10_000);
 });
 
-test("after a restart the equity stays as it was until all markets have quoted, and then goes on", () => {
+test("after a restart the equity stays as it was until all markets have quoted, and then updates", () => {
   const { desk, portfolio, equity, quote, total } = stage();
   const row = desk.scopes.portfolio.number;
   desk.equity.restore(row, { equity: 150_000, dayStart: 160_000, peak: 170_000 });

@@ -19,11 +19,11 @@ export interface DeskEquityOptions {
   readonly portfolio: Portfolio;
 }
 
-/** Where a profit came from: what is realized and unrealized, less fees, with funding. All in the reporting asset. */
+/** A profit's components in the reporting asset: realized, unrealized, fees and funding. */
 export interface ProfitParts {
   /** At the average cost of what was held. */
   readonly realizedUnits: Units;
-  /** Where what was bought first is sold first; as much more is unrealized where it is less. */
+  /** Realized profit under FIFO; any difference moves to the unrealized part. */
   readonly realizedFifoUnits: Units;
   readonly unrealizedUnits: Units;
   readonly feeUnits: Units;
@@ -41,7 +41,7 @@ export class DeskEquity implements DeskObserver {
   readonly #rates: AssetRates;
   /** By market: the last prices at which one could get out of a long and of a short position; 0 before there were any. */
   readonly #exits: { readonly long: Ticks[]; readonly short: Ticks[] };
-  /** By venue: what it held of assets without a rate when the equity began. */
+  /** By venue: opening holdings of assets that had no rate. */
   readonly #unvalued: readonly Map<number, bigint>[];
   /** By venue. */
   readonly #venues: readonly Scope[];
@@ -121,7 +121,7 @@ export class DeskEquity implements DeskObserver {
     equity.update(scopes.portfolio.number, all);
   }
 
-  /** What an agent has earned, as if it got out now, less its fees, in the reporting asset. */
+  /** An agent's profit at exit prices, net of fees, in the reporting asset. */
   profitOf(agent: number): Units {
     const { listing } = this.#desk;
     const account = this.#portfolio.subAccounts[agent];
@@ -167,7 +167,7 @@ export class DeskEquity implements DeskObserver {
     return Math.floor((timeNs - this.#desk.dayEndNs) / NS_PER_DAY);
   }
 
-  /** What the desk has earned in an instrument, before fees; without a mid nothing changes. */
+  /** The desk's profit in an instrument, before fees; without a mid nothing changes. */
   #earnedIn({ number, markets }: Scope): Units {
     const { listing, references, valuation, equity } = this.#desk;
     let profit = 0;
@@ -182,7 +182,7 @@ export class DeskEquity implements DeskObserver {
     return profit;
   }
 
-  /** What an account is worth, and how much of that is of assets that could not be valued before: it was not earned. */
+  /** An account's value, and the part from newly priced assets, which is not profit. */
   #valueOf(venue: number, balances: Balances): { readonly units: Units; readonly cameToLight: Units } {
     const unvalued = this.#unvalued[venue];
     let units = 0;

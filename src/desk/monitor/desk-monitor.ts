@@ -106,7 +106,7 @@ export class DeskMonitor implements DeskObserver {
 
   onDecided(intent: Intent, { kind }: IntentOutcome): void {
     const { market, agent } = intent;
-    // What names nothing of the desk belongs to no scope.
+    // An unknown agent or market belongs to no scope.
     const { listing, roster } = this.#dependencies.path.risk.desk;
     if (!(market in listing.markets && agent in roster.agents)) return;
     this.predictions.add(intent);
@@ -199,7 +199,7 @@ export class DeskMonitor implements DeskObserver {
     this.#escalation.tick(this.alerts, nowNs);
   }
 
-  /** Says where a loss is near the limit from which on positions may only be reduced, as the risk stage counts it. */
+  /** Warns when a loss, as the risk stage counts it, nears the limit that makes a scope reduce-only. */
   #lookAtLosses(scope: Scope): void {
     const { equity } = this.#dependencies.path.risk.desk;
     const looks = [

@@ -36,7 +36,7 @@ test.each([
   { what: "nothing of too little weight", name: "feedStale", rule: { severity: "critical" }, told: [] },
   { what: "nothing of other kinds", name: "feedStale", rule: { alerts: ["venueSilent"] }, told: [] },
   {
-    what: "what the rule names",
+    what: "the alerts that it names",
     name: "feedStale",
     rule: { alerts: ["venueSilent", "feedStale"] },
     told: ["10: firing", "130: resolved"],

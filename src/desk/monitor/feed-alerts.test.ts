@@ -21,7 +21,7 @@ test.each<{ name: string; begins: IngestAlarm; ends: IngestAlarm }>([
     begins: { kind: "failedOver", from: 1, to: 2, isBack: false },
     ends: { kind: "failedOver", from: 2, to: 1, isBack: true },
   },
-])("$name lasts until the ingest stage says otherwise", ({ name, begins, ends }) => {
+])("$name lasts until the ingest stage clears it", ({ name, begins, ends }) => {
   const causes: AlertCause[] = [];
   const alerts = new FeedAlerts(twoVenueListing(), (cause) => causes.push(cause));
   alerts.onAlarm(begins);
@@ -32,7 +32,7 @@ test.each<{ name: string; begins: IngestAlarm; ends: IngestAlarm }>([
   expect(causes).toHaveLength(1);
 });
 
-test("what only happens names the market", () => {
+test("a one-off alert names the market", () => {
   const causes: AlertCause[] = [];
   const alerts = new FeedAlerts(twoVenueListing(), (cause) => causes.push(cause));
   alerts.onAlarm({ kind: "bookLost", provider: 0, market: 2, reason: "gap" });

@@ -2,7 +2,7 @@ import type { IngestAlarm } from "../model/alarm.ts";
 import type { DeskListing } from "../model/listing.ts";
 import type { AlertCause } from "./alert-book.ts";
 
-/** Makes alerts of what the ingest stage says of its providers: what begins with one alarm ends with another. */
+/** Turns the ingest's provider alarms into alerts: one alarm raises an alert, and another resolves it. */
 export class FeedAlerts {
   readonly #listing: DeskListing;
   readonly #raise: (cause: AlertCause) => void;

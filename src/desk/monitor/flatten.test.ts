@@ -15,7 +15,7 @@ interface Case {
   /** Working orders of the desk's own. */
   readonly own?: readonly (readonly [side: Side, priceTicks: number])[];
   readonly reference?: Partial<Reference>;
-  /** What closes the position. */
+  /** The order that closes the position. */
   readonly wanted: readonly { readonly side: Side; readonly qtyLots: number; readonly limitTicks: number }[];
 }
 
@@ -67,7 +67,7 @@ test.each<Case>([
   const intents = scope === undefined ? [] : flattenIntents(scope, path, 0);
   expect(intents.map(({ side, qtyLots, limitTicks }) => ({ side, qtyLots, limitTicks }))).toEqual(wanted);
   expect(intents.filter((intent) => intent.agent !== ANN || intent.market !== 0)).toEqual([]);
-  // What it wants passes the risk stage as it is.
+  // Its intents pass the risk stage unchanged.
   for (const intent of intents) {
     desk.exposure.hold(ANN, 0, held);
     expect(engine.decide(intent, 0)).toMatchObject({ kind: "allowed", lots: intent.qtyLots });

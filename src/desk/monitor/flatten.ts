@@ -8,7 +8,10 @@ import { midHalfTicks } from "../model/reference.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
 import type { Scope } from "../model/scope.ts";
 
-/** What closes every position of a scope at the market, as far as that is possible now: one order for each agent and market. */
+/**
+ * Intents that close every position of a scope at the market, as far as that is possible now: one order for each agent
+ * and market.
+ */
 export function flattenIntents(scope: Scope, path: OrderPath, nowNs: Nanos): readonly Intent[] {
   const { desk } = path.risk;
   const intents: Intent[] = [];
@@ -23,8 +26,8 @@ export function flattenIntents(scope: Scope, path: OrderPath, nowNs: Nanos): rea
 }
 
 /**
- * What closes an agent's position at the market. It passes the risk stage like any other intent, which lets through what
- * only reduces, so it stays within its limits of price and size. What cannot be closed now is wanted again at the next try.
+ * The intent that closes an agent's position at the market. It goes through the risk stage as a reducing order, so it
+ * stays within the price and size limits. Any remainder is left for the next attempt.
  */
 export function closingIntent(
   { risk, portfolio }: OrderPath,

@@ -7,7 +7,7 @@ export interface HealthPolicy {
   readonly feedAgeNsMax: Nanos;
   /** Without an account of a venue's that could be compared. */
   readonly venueSilenceNsMax: Nanos;
-  /** How late the desk may come to its own timers. */
+  /** How late the desk's timers may fire. */
   readonly lagNsMax: Nanos;
   /** How long an entry of the journal may take until it is durable. */
   readonly journalLagNsMax: Nanos;

@@ -28,7 +28,7 @@ test("a desk that comes back may fall silent again", () => {
   expect(tripsAt(beats, true)).toEqual([2_000, 12_000]);
 });
 
-test("where it could not be stopped everywhere, it is tried again while it stays silent", () => {
+test("an incomplete halt is retried while the desk stays silent", () => {
   const watch = new HeartbeatWatch(POLICY);
   const found: (string | undefined)[] = [];
   for (let ms = 0; ms <= 15_000; ms += 100) {

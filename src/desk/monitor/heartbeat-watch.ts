@@ -34,7 +34,8 @@ export class HeartbeatWatch {
    * @returns why the desk must be stopped
    */
   look(beat: Beat | undefined, nowMs: number, isAlive: (pid: number) => boolean): string | undefined {
-    // While the watcher itself stood still, as on a machine that slept, the desk may have too: that is no silence.
+    // A pause of the watcher, as when the machine sleeps, may have paused the desk too, so it does not count as
+    // silence.
     const pauseMs = nowMs - this.#lookedMs;
     if (pauseMs > this.#policy.hangsAfterMs / 2) this.#changedMs += pauseMs;
     this.#lookedMs = nowMs;

@@ -70,7 +70,7 @@ export class KillSwitch implements DurableStage {
     return this.#kills;
   }
 
-  /** Engages it, and asks the venues to cancel what the grade says. */
+  /** Engages a kill, and cancels the orders that its grade covers. */
   engage(scope: Scope, grade: KillGrade, { by, nowNs }: { readonly by: string; readonly nowNs: Nanos }): Kill {
     const { orders } = this.#path.execution;
     const inScope =
@@ -115,7 +115,7 @@ export class KillSwitch implements DurableStage {
     return this.#kills.map(entryOf);
   }
 
-  /** Goes on with what takes more than one step. Called at intervals. */
+  /** Advances kills that take several steps. Called periodically. */
   tick(nowNs: Nanos): void {
     for (const { scope, grade } of this.#kills) {
       // Only when nothing works any more is it certain how much is left to close.

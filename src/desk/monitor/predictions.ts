@@ -6,9 +6,9 @@ import type { Reference } from "../model/reference.ts";
 import { midHalfTicks } from "../model/reference.ts";
 import type { Roster } from "../model/roster.ts";
 
-/** Predictions that may wait for their outcome at once. What comes when there are so many is not scored. */
+/** The maximum of pending predictions; further ones are not scored. */
 export const PREDICTIONS_PENDING_MAX = 10_000;
-/** What an intent that names no horizon is held to. */
+/** The default horizon. */
 const HORIZON_NS: Nanos = NS_PER_MINUTE;
 
 interface Prediction {
@@ -34,13 +34,13 @@ export interface PredictionScore {
 }
 
 /**
- * Holds intents to what they say: that the price will move their way within their horizon. All are scored, also those
- * that the risk stage denied, since they were no worse for that.
+ * Scores each intent as a prediction that the price will move its way within its horizon. Denied intents count too,
+ * since a denial does not affect the prediction.
  */
 export class Predictions {
   /** By strategy. */
   readonly scores: readonly PredictionScore[];
-  /** Those that came when too many were waiting. */
+  /** Predictions dropped because too many were pending. */
   unscored = 0;
   readonly #roster: Roster;
   readonly #references: readonly Reference[];

@@ -35,7 +35,7 @@ export class RestingRisk {
     if (this.#version === this.#limits.version || !this.#isValued()) return;
     const orders = risk.ordersBeyondLimits(nowNs);
     for (const order of orders) execution.cancel(order);
-    // What is filled before its cancel arrives takes room from the others: so once more, until all that is left has some.
+    // A fill that beats its cancel uses up headroom, so repeat until all remaining orders fit.
     if (orders.length === 0) this.#version = this.#limits.version;
   }
 }

@@ -1,6 +1,6 @@
 import type { Nanos } from "../../core/units.ts";
 
-/** Slots that a window is cut into: what counts as within it is exact to a 64th of the window. */
+/** Slots per window: the window's edge is exact to a 64th of its length. */
 const SLOTS = 64;
 
 /** The sum of what came within a window of time that moves along. O(1) amortised, in constant memory. */

@@ -39,7 +39,7 @@ test("every scope reports what it has earned, lost and holds", () => {
     return { ...standings.resultOf(scope), ...standings.exposureOf(scope) };
   };
   const lots = (units: number): number => units / tickLotUnits;
-  // What Ann would get: the bid.
+  // Ann would sell at the bid.
   expect(lots(of("agent", "ann").equityUnits)).toBe(30 * -11);
   expect(lots(of("agent", "ann").netUnits)).toBe(30 * 90);
   expect(lots(of("agent", "ben").equityUnits)).toBe(-10);

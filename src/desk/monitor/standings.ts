@@ -3,18 +3,18 @@ import { lotValue, valueOf } from "../risk/market-value.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
 import type { Scope } from "../model/scope.ts";
 
-/** What came of a scope's trading, in the reporting asset. */
+/** The result of a scope's trading, in the reporting asset. */
 export interface ScopeResult {
   /**
-   * Of the portfolio and of a venue: what the accounts are worth. Of an agent and a strategy: what they have earned. Of an
-   * instrument: the same, before fees.
+   * Account value for the portfolio or a venue; profit for an agent or a strategy; profit before fees for an
+   * instrument.
    */
   readonly equityUnits: Units;
   readonly dailyLossUnits: Units;
   readonly drawdownUnits: Units;
 }
 
-/** What a scope holds, at the mids, in the reporting asset; Infinity where something of it has no price. */
+/** A scope's holdings at the mids, in the reporting asset; Infinity if any has no price. */
 export interface ScopeExposure {
   readonly grossUnits: Units;
   /** Long less short. */

@@ -7,7 +7,7 @@ import { VOLATILITY_HALT, VolatilityHalts } from "./volatility-halts.ts";
 
 const S = NS_PER_SECOND;
 
-test("a pause ends by itself and alone, and prices are compared anew from then on", () => {
+test("a pause expires without releasing other kills, and restarts the price comparison", () => {
   const { desk } = riskStage();
   const instrument = desk.scopes.all.find(({ kind, markets }) => kind === "instrument" && markets.includes(0))!;
   let kills: Kill[] = [{ scope: instrument, grade: "halt", by: "ann", atNs: 0, orders: [] }];

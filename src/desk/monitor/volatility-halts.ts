@@ -26,7 +26,7 @@ interface Watched {
 
 /**
  * Pauses the trading of an instrument that has moved too far in a short time, at whichever venue. Unlike any other kill
- * it ends by itself, and prices are compared anew from then on.
+ * it ends by itself, and the price comparison then restarts.
  */
 export class VolatilityHalts {
   readonly #desk: RiskDesk;

@@ -5,8 +5,8 @@ import { isClosing } from "../risk/trading-window.ts";
 import { closingIntent } from "./flatten.ts";
 
 /**
- * Closes positions before the trading window of their strategy ends, unless it may hold them: first what works is taken
- * back, and when that is known to be gone, what is held is closed at the market, as often as it takes.
+ * Closes positions before the trading window of their strategy ends, unless it may hold them: it cancels working
+ * orders, waits for confirmation, then closes at the market, retrying as needed.
  */
 export class WindowEnd {
   readonly #path: OrderPath;
@@ -15,7 +15,7 @@ export class WindowEnd {
     this.#path = path;
   }
 
-  /** Goes on with what is due. Called at intervals. */
+  /** Takes the steps that are due. Called periodically. */
   tick(nowNs: Nanos): void {
     const { desk } = this.#path.risk;
     for (const agent of desk.roster.agents.keys()) {
@@ -29,7 +29,7 @@ export class WindowEnd {
   #close(agent: number, market: number, nowNs: Nanos): void {
     const { execution } = this.#path;
     const working = execution.orders.working.filter(({ plan }) => plan.agent === agent && plan.market === market);
-    // What is taken at once or not at all ends by itself.
+    // Immediate orders need no cancel.
     for (const { plan } of working) if (plan.timeInForce !== TimeInForce.IOC) execution.cancel(plan.number);
     const intent = working.length > 0 ? undefined : closingIntent(this.#path, agent, market, nowNs);
     if (intent !== undefined) this.#path.onIntent(intent);

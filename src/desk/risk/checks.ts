@@ -30,9 +30,9 @@ import { venueOut } from "./checks/venue-out.ts";
 import type { RiskCheck } from "./request.ts";
 
 /**
- * All checks in the order in which they are made: what is wrong with the intent itself, whether one may trade at all,
- * whether the market is as it should be, and then amounts. Checks that may take away lots come in an order in which
- * each one's answer still holds for fewer lots, so every later check sees the order as it would be sent.
+ * All checks in order: the intent's validity, permission to trade, market conditions, then amounts. Checks that may
+ * take away lots come in an order in which each one's answer still holds for fewer lots, so every later check sees the
+ * order as it would be sent.
  */
 export const RISK_CHECKS: readonly RiskCheck[] = [
   invalidIntent,

@@ -7,7 +7,7 @@ import type { RiskEntry } from "../model/entries/risk-entry.ts";
 
 const { scopes } = riskStage().desk;
 
-test("no restart forgives a loss: drawdown and the day's loss go on from what was written", () => {
+test("drawdown and daily loss survive a restart", () => {
   const written: RiskEntry[] = [];
   const watch = new EquityWatch(scopes.all.length);
   const memory = new EquityMemory(watch, scopes, (entry) => written.push(entry));

@@ -6,12 +6,12 @@ import type { EquityPoint, EquityWatch } from "./equity-watch.ts";
 import type { EquityMark, RiskEntry } from "../model/entries/risk-entry.ts";
 import type { Scopes } from "./scope.ts";
 
-/** Writes down each valuation with what losses and drawdowns are measured from, so that no restart forgives a loss. */
+/** Journals each valuation with the baselines for loss and drawdown, so that a restart cannot reset them. */
 export class EquityMemory implements DeskObserver, DurableStage {
   readonly #equity: EquityWatch;
   readonly #scopes: Scopes;
   readonly #write: (entry: RiskEntry) => number;
-  /** By scope: what was written last. */
+  /** By scope: the last point written. */
   readonly #written: EquityPoint[];
 
   /** @param write appends to the journal */

@@ -40,7 +40,7 @@ export class EquityWatch {
     this.#peak[scope] = Math.max(this.#peak[scope], equity);
   }
 
-  /** So much came in, or went out, without being earned or lost. */
+  /** Books an inflow or outflow that is not profit or loss. */
   shift(scope: number, units: Units): void {
     this.#equity[scope] += units;
     this.#dayStart[scope] += units;
@@ -63,7 +63,7 @@ export class EquityWatch {
     return this.#equity[scope];
   }
 
-  /** What was lost since the day's start; 0 after a gain. */
+  /** The loss since the day's start; 0 after a gain. */
   dailyLoss(scope: number): Units {
     return Math.max(0, this.#dayStart[scope] - this.#equity[scope]);
   }

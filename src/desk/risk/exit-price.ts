@@ -4,7 +4,7 @@ import type { Intent } from "../model/intent.ts";
 import { midHalfTicks } from "../model/reference.ts";
 import type { RiskDesk } from "./risk-desk.ts";
 
-/** How far from the mid anything is taken at the market where no collar says less: beyond it the book is empty, or wrong. */
+/** A market order's maximum distance from the mid, unless a collar is tighter: beyond it the book is empty or wrong. */
 const REACH_MILLIONTHS = 50_000;
 
 /**

@@ -39,7 +39,7 @@ export class Exposure {
     return this.#working[side][row * this.#markets + market];
   }
 
-  /** The most that may come to be held on a side: for sells, what is short counts as positive. */
+  /** The worst-case position on a side; for sells, a short position is positive. */
   worst(row: number, market: number, side: Side): Lots {
     const held = this.held(row, market);
     return (side === BUY ? held : 0 - held) + this.working(row, market, side);
@@ -55,7 +55,7 @@ export class Exposure {
     return Math.max(0, side === BUY ? 0 - this.held(row, market) : this.held(row, market));
   }
 
-  /** How many lots an order of that side only reduces what is held, whatever becomes of the working ones. */
+  /** The lots that an order on this side can trade while only reducing the position, even if working orders fill. */
   reducible(row: number, market: number, side: Side): Lots {
     return Math.max(0, 0 - this.worst(row, market, side));
   }
@@ -65,7 +65,7 @@ export class Exposure {
     this.#addTo(this.#working[side], agent, market, lots);
   }
 
-  /** So much of an order will not be filled any more, or has been filled. */
+  /** Releases lots that were filled or can no longer fill. */
   release(agent: number, market: number, side: Side, lots: Lots): void {
     assert(this.working(agent, market, side) >= lots, "no more can be released than was reserved");
     this.#addTo(this.#working[side], agent, market, 0 - lots);

@@ -2,8 +2,8 @@ import { assert } from "../../core/assert.ts";
 import type { Units } from "../../core/units.ts";
 
 /**
- * What the desk's account at each venue can pay with: what it holds, what the venue lends, and less what is set aside
- * for working orders. One number of units per venue and asset.
+ * Buying power at each venue: holdings plus credit, less reservations for working orders. One number of units per venue
+ * and asset.
  */
 export class Funds {
   readonly #assets: number;
@@ -18,7 +18,7 @@ export class Funds {
     this.#reserved = new Float64Array(venues * assets);
   }
 
-  /** What the account holds now, as the portfolio has it. */
+  /** Sets the account's balance from the portfolio. */
   setHeld(venue: number, asset: number, units: Units): void {
     this.#held[venue * this.#assets + asset] = units;
   }

@@ -13,7 +13,7 @@ export interface Giving {
   readonly priceTicks: Ticks;
 }
 
-/** What an order gives: a purchase the quote asset, a sale the base asset. */
+/** The asset that an order spends: quote for a purchase, base for a sale. */
 export function assetGiven({ side, market }: Giving): number {
   return side === Side.buy ? market.listed.quoteAsset : market.listed.baseAsset;
 }

@@ -3,7 +3,7 @@ import type { Limits } from "../model/limits.ts";
 import { allowReducing } from "./reducible.ts";
 import type { RiskCheck } from "./request.ts";
 
-/** Lets positions only be reduced where a scope has lost as much as its limit says. */
+/** Makes a scope reduce-only once it reaches a loss limit. */
 export function lossCheck(
   reason: "dailyLoss" | "drawdown",
   limitOf: (limits: Limits) => number | undefined,

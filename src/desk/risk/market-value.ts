@@ -4,8 +4,8 @@ import type { RiskDesk } from "./risk-desk.ts";
 import type { Scope } from "../model/scope.ts";
 
 /**
- * What one lot counts for in exposures: its value at the mid in the reporting asset. Infinity where no
- * price is known, for what cannot be valued passes no limit.
+ * One lot's exposure: its value at the mid in the reporting asset. Infinity without a price, so that it passes no
+ * limit.
  */
 export function lotValue({ listing, references, valuation }: RiskDesk, market: number): Units {
   const { listed } = listing.markets[market];
@@ -23,7 +23,7 @@ export function lotsWithin(units: Units, unitsOfLot: Units): Lots {
   return unitsOfLot === Infinity ? 0 : Math.floor(units / unitsOfLot);
 }
 
-/** What a scope could come to hold in all its markets but one, long and short alike. */
+/** A scope's worst-case gross exposure in all its markets but one. */
 export function grossElsewhere(desk: RiskDesk, scope: Scope, market: number): Units {
   let gross = 0;
   for (const other of scope.markets) {

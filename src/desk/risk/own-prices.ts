@@ -36,8 +36,8 @@ class PriceCounts {
 }
 
 /**
- * Prices of the desk's own working orders in one market, so that a new order can be kept from meeting them. What an order
- * costs here depends on how many prices there are, and not on how many orders.
+ * Prices of the desk's own working orders in one market, so that a new order can be kept from meeting them. The cost
+ * per order depends on how many prices there are, and not on how many orders.
  */
 export class OwnPrices {
   readonly #buys = new PriceCounts();

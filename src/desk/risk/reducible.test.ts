@@ -4,7 +4,7 @@ import { Side } from "../../model/side.ts";
 import { ANN, BEN, intentOf, riskStage } from "../../testing/desk/risk-stage.ts";
 import { WORKING_ORDERS_MAX } from "./reservations.ts";
 
-test("what closes a position already is not closed once more where nothing may be opened", () => {
+test("while only reducing is allowed, lots that a working order closes cannot be closed again", () => {
   const { desk, engine } = riskStage();
   engine.onFill(0, ANN, 0, Side.buy, 10);
   const sale = { side: Side.sell, limitTicks: 102, qtyLots: 7 };
@@ -35,7 +35,7 @@ test("an exit passes beyond a gross limit though a colleague sells, too, because
   expect(engine.decide(intentOf({ ...sale, isExit: true }), 0)).toMatchObject({ lots: 10 });
 });
 
-test("where more positions are open than allowed by now, they are closed, and none is opened anew by what rested beside it", () => {
+test("positions above a lowered count limit can be closed, and resting orders do not reopen them", () => {
   const { engine, limits } = riskStage();
   engine.onFill(0, ANN, 0, Side.buy, 10);
   expect(engine.decide(intentOf({ limitTicks: 90 }), 0)).toMatchObject({ order: 1, lots: 10 });

@@ -12,8 +12,8 @@ export function reducibleLots({ intent, market }: RiskRequest, { exposure }: Ris
 }
 
 /**
- * Where nothing may be opened: lets through what only makes the position smaller, and writes down why the rest stays. How
- * much that is does not depend on the scope, so the first one that is met decides.
+ * Allows only the reducing part of an order, and records why the rest is denied. That part is the same for every scope,
+ * so the first scope decides.
  */
 export function allowReducing(request: RiskRequest, desk: RiskDesk, why: Partial<Reach> = {}): Lots {
   const lots = reducibleLots(request, desk);

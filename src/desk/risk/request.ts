@@ -8,7 +8,7 @@ import type { RiskDesk } from "./risk-desk.ts";
 import type { Scope } from "../model/scope.ts";
 import type { Finding } from "../model/intent-outcome.ts";
 
-/** An intent on its way through the checks. There is one of it, filled anew for each intent. */
+/** An intent on its way through the checks. One instance is reused for all intents. */
 export interface RiskRequest {
   intent: Intent;
   side: Side;
@@ -16,7 +16,7 @@ export interface RiskRequest {
   market: DeskMarket;
   scopes: readonly Scope[];
   reference: Reference;
-  /** What is left of the intent's quantity after the checks so far. */
+  /** The remainder of the intent's quantity after the checks so far. */
   lots: Lots;
   /** The worst price at which the order would trade: its limit, or as far as a market order may reach. */
   priceTicks: Ticks;
@@ -41,7 +41,7 @@ export interface RiskCheck {
   lotsAllowed(request: RiskRequest, desk: RiskDesk): Lots;
 }
 
-/** What was found at which limit, and where that is set. */
+/** A measured value, its limit, and the scope that sets the limit. */
 export interface Reach {
   readonly scope?: Scope;
   readonly limit: number;

@@ -9,7 +9,7 @@ import type { OwnPrices } from "./own-prices.ts";
 /** Orders that may be working at once, all venues together, beside exits: there are no more of those than positions. */
 export const WORKING_ORDERS_MAX = 100_000;
 
-/** What an order may still cost. */
+/** The terms that bound an order's remaining cost. */
 export interface ReservedTerms {
   readonly priceTicks: Ticks;
   /** How much it gives for one lot. */
@@ -17,16 +17,16 @@ export interface ReservedTerms {
   leavesLots: Lots;
 }
 
-/** What is set aside for one order: as if it were to be filled whole, at its worst price. */
+/** The reservation for one order, assuming a complete fill at its worst price. */
 export interface Reservation {
   readonly agent: number;
   readonly venue: number;
   readonly market: number;
   readonly side: Side;
-  /** What it gives. */
+  /** The asset that it spends. */
   readonly asset: number;
   terms: ReservedTerms;
-  /** What it may have become already, while it is being replaced: the worse of both counts. */
+  /** The terms of a pending replace; the worse of old and new counts. */
   instead: ReservedTerms | undefined;
 }
 
@@ -36,7 +36,7 @@ export interface ReservedIn {
   readonly ownPrices: readonly OwnPrices[];
 }
 
-/** What is set aside for the orders that may be working, by the desk's number of the order. */
+/** Reservations for the orders that may be working, by the desk's number of the order. */
 export class Reservations {
   readonly #in: ReservedIn;
   readonly #orders = new Map<number, Reservation>();
@@ -106,7 +106,7 @@ export class Reservations {
     this.#forgetIfDone(order, reservation);
   }
 
-  /** So many lots of the order have been filled, or will not be. What is not reserved any more is left as it is. */
+  /** Releases lots that were filled or can no longer fill. An order without a reservation is ignored. */
   reduce(order: number, filledLots: Lots): void {
     const reservation = this.#orders.get(order);
     if (reservation === undefined) return;

@@ -379,7 +379,7 @@ const cases: readonly Case[] = [
     expected: "dailyLoss",
   },
   {
-    what: "an equity that is no number",
+    what: "a NaN equity",
     limits: [["agent", "ann", "dailyLossMax", 100]],
     before: ({ desk }) => desk.equity.update(ANN, Number.NaN),
     expected: "dailyLoss",

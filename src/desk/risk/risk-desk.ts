@@ -13,7 +13,7 @@ import { unknownReference } from "../model/reference.ts";
 import { Scopes } from "./scope.ts";
 import { Valuation } from "./valuation.ts";
 
-/** What the checks look at. */
+/** The state that the checks read. */
 export interface RiskDesk {
   /** When a day ends, in time of the run: midnight. Losses of a day are counted from there, and times of day. */
   readonly dayEndNs: Nanos;

@@ -7,7 +7,7 @@ import type { LimitName } from "../model/limits.ts";
 import type { Scope } from "../model/scope.ts";
 import type { ScopeKind } from "../model/scope-kind.ts";
 
-/** Mid of every market in half ticks, which stays as it is: what limits promise, they promise at one price. */
+/** Every market's mid in half ticks. It is constant, since limits hold only at a given price. */
 const MID_HALF_TICKS = 200;
 const LIMITS: readonly (readonly [ScopeKind, string, LimitName, number])[] = [
   ["agent", "ann", "positionLotsMax", 25],
@@ -20,7 +20,7 @@ const LIMITS: readonly (readonly [ScopeKind, string, LimitName, number])[] = [
   ["portfolio", "portfolio", "positionsMax", 2],
 ];
 const CREDIT_UNITS = 40_000;
-/** What a unit of the quote asset is worth in the reporting one: the same, or so little that a lot is less than a unit. */
+/** Rates from the quote asset to the reporting asset: par, or so low that a lot is worth less than a unit. */
 const RATES = [1, 0.0013];
 
 /** The limits of a desk that reports in an asset of which a unit is worth more. */
@@ -42,12 +42,12 @@ interface Order {
   instead: { readonly priceTicks: number; leavesLots: number } | undefined;
 }
 
-/** So many lots of an order may still be filled, whichever it is. */
+/** The most lots that may still fill, under the old or the new terms. */
 function mostLots({ leavesLots, instead }: Order): number {
   return Math.max(leavesLots, instead?.leavesLots ?? 0);
 }
 
-/** What an order may take of an asset at a venue, before fees: that of the dearer of what it may be. */
+/** The most that an order may spend of an asset at a venue before fees, under the old or the new terms. */
 function mostUnits(desk: RiskDesk, order: Order, venue: number, asset: number): number {
   const { listed, venue: where } = desk.listing.markets[order.market];
   const isBuy = order.side === Side.buy;
@@ -127,7 +127,7 @@ const step = fc.oneof(
   },
 );
 
-test("what is held and what may still come never pass a limit, whatever agents want and venues do", () => {
+test("positions plus working orders never exceed a limit, whatever agents want and venues do", () => {
   let replaced = 0;
   let takenBack = 0;
   fc.assert(
@@ -154,7 +154,7 @@ test("what is held and what may still come never pass a limit, whatever agents w
         } else if (each.kind === "quote") {
           desk.references[each.market].askTicks = each.askTicks;
         } else if (each.kind === "intent") {
-          // What is bought where there is no price counts for what is paid, and not at the mid.
+          // Without a market price, a purchase is valued at cost.
           if (desk.references[each.market]?.askTicks === 0) continue;
           const { kind: _, ...wanted } = each;
           const decision = engine.decide(intentOf(wanted), 0);
@@ -209,10 +209,7 @@ test("what is held and what may still come never pass a limit, whatever agents w
   expect(takenBack).toBeGreaterThan(20);
 });
 
-/**
- * Counts everything anew from the orders and fills alone, order by order. What is held already when a limit is lowered is all
- * that may be beyond it.
- */
+/** Recomputes exposure from orders and fills alone. Only a position held before a limit was lowered may exceed it. */
 function expectWithinLimits(desk: RiskDesk, known: Known): void {
   const { working } = known;
   for (const [kind, name, limit] of LIMITS) {
@@ -236,7 +233,7 @@ interface Known {
   readonly rate: number;
 }
 
-/** The worst that a scope may come to, as one of its limits counts it. */
+/** A scope's worst case, as one of its limits measures it. */
 function measure(desk: RiskDesk, { kind, name, row }: Scope, limit: LimitName, { working, held, rate }: Known): number {
   const isInScope = (agent: number, market: number): boolean => {
     const { venue, listed } = desk.listing.markets[market];

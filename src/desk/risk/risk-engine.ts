@@ -16,7 +16,7 @@ import type { RiskDesk } from "./risk-desk.ts";
 import type { RiskEntry } from "../model/entries/risk-entry.ts";
 import { rowsOf } from "./scope.ts";
 
-/** What is decided about an intent. It is valid until the next decision. */
+/** The decision on an intent. It is valid until the next decision. */
 export type RiskDecision =
   | {
       readonly kind: "allowed";
@@ -77,7 +77,7 @@ export class RiskEngine {
       return { kind: "denied", reason: "invalidIntent", finding: { scope: undefined, limit: 0, found: 0 } };
     const request = this.#fill(intent, nowNs);
     const replaced = this.#replacedBy(intent);
-    // The order that it changes makes room for it: what is looked at is the difference.
+    // Exclude the replaced order, so that only the difference is checked.
     if (replaced !== undefined) this.reservations.lift(replaced);
     const reason = isPartOf(request, replaced) ? undefined : this.#reasonAgainst(request);
     if (replaced !== undefined) this.reservations.lower(replaced);
@@ -158,7 +158,7 @@ export class RiskEngine {
     }
   }
 
-  /** What follows from no order that is remembered. */
+  /** The state that cannot be derived from retained orders. */
   get state(): RiskState {
     const { listing, roster, exposure, rates, scopes } = this.desk;
     const { everybody } = rowsOf(roster);
@@ -173,7 +173,7 @@ export class RiskEngine {
     return { kind: "riskKept", nextOrder: this.#nextOrder, working, rates: sent };
   }
 
-  /** What works follows from the orders, which are taken up one by one. */
+  /** Working exposure is restored separately, order by order. */
   restore({ nextOrder, rates }: RiskState): void {
     this.#nextOrder = Math.max(this.#nextOrder, nextOrder);
     for (const [kind, name, fullNs] of rates) {
@@ -182,7 +182,7 @@ export class RiskEngine {
     }
   }
 
-  /** Agents may say anything: what names no agent, market or side of the desk finds no limits to be held against. */
+  /** Intents are untrusted: one with an unknown agent, market or side has no limits to be checked against. */
   #isOfDesk(intent: Intent): boolean {
     const { agent, market, side, qtyLots, replaces } = intent;
     const { roster, listing } = this.desk;
@@ -191,7 +191,7 @@ export class RiskEngine {
     return isKnown && (replaces === undefined || this.#replacedBy(intent) !== undefined);
   }
 
-  /** What is set aside for the order that an intent changes, where that is one of its agent's, and rests at a price. */
+  /** The reservation of the order that an intent replaces, if it is the same agent's resting limit order. */
   #replacedBy({ replaces, agent, market, side, limitTicks }: Intent): Reservation | undefined {
     const replaced = replaces === undefined ? undefined : this.reservations.find(replaces);
     const isOwn = replaced?.agent === agent && replaced.market === market && replaced.side === side;
@@ -275,7 +275,7 @@ export class RiskEngine {
   }
 }
 
-/** Whether a part is of no use. What only closes a position is cut down to that first, as at a venue. */
+/** Whether a partial quantity is useless. A reduce-only order is first cut to the position, as at a venue. */
 function isAllOrNothing({ timeInForce, reduceOnly, isExit }: Intent): boolean {
   return timeInForce === TimeInForce.FOK && reduceOnly !== true && isExit !== true;
 }

@@ -4,7 +4,7 @@ import type { RiskRequest } from "./request.ts";
 import type { RiskDesk } from "./risk-desk.ts";
 import type { Scope } from "../model/scope.ts";
 
-/** What one lot of the order counts for: the dearer of its own price and the mid. */
+/** The value of one lot at the higher of the order's price and the mid. */
 export function lotValueOfRequest(request: RiskRequest, desk: RiskDesk): Units {
   const atMid = lotValue(desk, request.market.number);
   return atMid === Infinity ? request.unitsOfLot : Math.max(request.unitsOfLot, atMid);

@@ -3,7 +3,7 @@ import { NS_PER_DAY, NS_PER_MINUTE } from "../../core/units.ts";
 import type { RiskDesk } from "./risk-desk.ts";
 import type { Scope } from "../model/scope.ts";
 
-/** How long before the end of a window positions are closed, where no limit says. */
+/** How long before the end of a window positions are closed, by default. */
 export const CLOSE_AHEAD_NS: Nanos = NS_PER_MINUTE;
 
 /**
@@ -19,8 +19,8 @@ export function openForNs({ limits }: Scope, { dayEndNs }: RiskDesk, nowNs: Nano
 }
 
 /**
- * Whether an order's positions are closed because a window ends or is over, and they may not be held beyond it. Of whether
- * they may and how long before, the narrowest of the scopes decides that says anything.
+ * Whether an order's positions are closed because a window ends or is over, and they may not be held beyond it. For
+ * both settings, the narrowest scope that sets one decides.
  */
 export function isClosing(scopes: readonly Scope[], desk: RiskDesk, nowNs: Nanos): boolean {
   let openNs = Infinity;

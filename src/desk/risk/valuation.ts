@@ -20,13 +20,13 @@ export class Valuation {
     if (asset !== this.reportingAsset) this.#rates[asset] = rate;
   }
 
-  /** @returns Infinity where no rate is known: what cannot be valued passes no limit */
+  /** @returns Infinity without a rate, so that the amount passes no limit */
   unitsOf(asset: number, units: Units): Units {
     const rate = this.#rates[asset];
     return units === 0 ? 0 : units * (rate > 0 ? rate : Infinity);
   }
 
-  /** What an amount is worth, to the nearest unit: for what is owned, not for what is risked. Undefined without a rate. */
+  /** An amount's value to the nearest unit, for holdings rather than risk. Undefined without a rate. */
   worthOf(asset: number, units: Units): Units | undefined {
     const rate = this.#rates[asset];
     return rate > 0 || units === 0 ? Math.round(units * rate) : undefined;

@@ -44,7 +44,7 @@ test("a market without data does not count as calm", () => {
   expect(reference.volatilityMillionths).toBeCloseTo((0.1 / Math.sqrt(30)) * 1e6, -3);
 });
 
-test("what is long past is forgotten", () => {
+test("old returns decay", () => {
   const calmNs = 20 * NS_PER_MINUTE;
   const seconds = 600 + calmNs / NS_PER_SECOND;
   // Both are means over what is remembered: of 2 memories before, and of 6 now, of which the last 4 had no returns.

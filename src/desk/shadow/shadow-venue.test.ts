@@ -139,7 +139,7 @@ test("an order's queue position is unknown until its price is the best", () => {
   expect(told.at(-1)).toBe("maker 1 at 99");
 });
 
-test("an order that is replaced keeps its place for less at its price, and comes anew otherwise", () => {
+test("a replaced order keeps priority only if it shrinks at the same price", () => {
   submit({ limitTicks: 100 });
   const replace = (revision: number, limitTicks: number, qtyLots: number): void => {
     venue.replace(0, "a", { revision, limitTicks, qtyLots });

@@ -8,7 +8,7 @@ import type { VenueFill } from "../model/venue-fill.ts";
 import type { OrderReplacement, OutgoingOrder, VenueEvent, VenuePort, VenueRefusal } from "../model/venue-port.ts";
 import { MarketTouch } from "../signal/market-touch.ts";
 
-/** What a venue takes of a trade's value, in millionths; negative for a rebate. */
+/** Fees as a share of a trade's value, in millionths; negative for a rebate. */
 export interface ShadowFees {
   readonly makerMillionths: number;
   readonly takerMillionths: number;
@@ -23,7 +23,7 @@ export interface ShadowVenueDependencies {
   readonly nowNs: () => Nanos;
   readonly after: (delayNs: Nanos, run: () => void) => void;
   readonly emit: (event: VenueEvent) => void;
-  /** What the account there is to have. */
+  /** The holdings that the account reports. */
   readonly holdings: () => Pick<VenueAccount, "positions" | "balances">;
 }
 
@@ -52,9 +52,9 @@ interface RestingOrder {
 }
 
 /**
- * A venue that is not there: it takes the orders of strategies that send nothing, and fills them as the real market would
- * have at the least. A taker gets what the best price shows, each lot once. A resting order stands behind all that its
- * price shows when it comes, and only trades let it advance; what trades through its price, or offers to, fills it.
+ * A virtual venue that fills shadow strategies' orders conservatively against real market data. A taker gets the
+ * quantity displayed at the best price, each lot once. A resting order queues behind the displayed quantity and
+ * advances with trades; a trade or a quote through its price fills it.
  */
 export class ShadowVenue implements VenuePort {
   readonly #dependencies: ShadowVenueDependencies;
@@ -150,7 +150,7 @@ export class ShadowVenue implements VenuePort {
     this.#rest({ order, limitTicks, leavesLots, revision: 0, aheadLots: Infinity });
   }
 
-  /** An order keeps its place where it becomes smaller at the same price; otherwise it comes anew. */
+  /** An order keeps priority only if it shrinks at the same price. */
   #onReplace(resting: RestingOrder, { revision, limitTicks, qtyLots }: OrderReplacement): void {
     const { clientOrderId } = resting.order;
     const order = { ...resting.order, limitTicks, qtyLots };
@@ -181,7 +181,7 @@ export class ShadowVenue implements VenuePort {
 
   #onQuote({ market, bidTicks, askTicks, bidLots, askLots }: QuoteEvent): void {
     const touch = this.#touches[market];
-    // What was taken here still stands in the real market, and shows for as long as its price shows as much.
+    // Lots taken here remain in the real market, so they count as taken while the level still shows that many.
     touch.takenBidLots = bidTicks === touch.bidTicks ? Math.min(touch.takenBidLots, bidLots) : 0;
     touch.takenAskLots = askTicks === touch.askTicks ? Math.min(touch.takenAskLots, askLots) : 0;
     touch.bidTicks = bidTicks;
@@ -226,7 +226,7 @@ export class ShadowVenue implements VenuePort {
       resting.aheadLots = Math.min(resting.aheadLots, isBuy ? bidLots : askLots);
   }
 
-  /** What the other side's best price still offers to an order. */
+  /** The lots still available to an order at the opposite best price. */
   #shownTo({ market, side, limitTicks }: OutgoingOrder): Lots {
     const { bidTicks, askTicks, bidLots, askLots, takenBidLots, takenAskLots } = this.#touches[market];
     const priceTicks = side === Side.buy ? askTicks : bidTicks;

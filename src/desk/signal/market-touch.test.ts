@@ -30,7 +30,7 @@ test("a book's best levels are quotes, reported when they change", () => {
   expect(touch.quoteOf(SNAPSHOT)).toMatchObject(quoted);
 });
 
-test("where quotes come by themselves the book is passed over", () => {
+test("the book is ignored if the feed has quotes", () => {
   const touch = new MarketTouch(0);
   const quote: MarketEvent = { ...HEAD, kind: "quote", sequence: 1, bidTicks: 1, askTicks: 2, bidLots: 3, askLots: 4 };
   expect(touch.quoteOf(quote)).toBe(quote);

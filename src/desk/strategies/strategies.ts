@@ -22,7 +22,7 @@ import { StrategySwitches } from "./strategy-switches.ts";
 export interface StrategySetting {
   readonly state: StrategyState;
   readonly criteria: StrategyCriteria | undefined;
-  /** What becomes of it when it does not meet them. */
+  /** The state that it enters when it fails them. */
   readonly otherwise: Exclude<StrategyState, "enabled">;
 }
 
@@ -35,14 +35,14 @@ export interface StrategiesDependencies {
   readonly observers: DeskObservers;
   readonly openShadow: () => ShadowDesk;
   readonly nowNs: () => Nanos;
-  /** What an agent has earned with money. */
+  /** An agent's profit from real orders. */
   readonly profitOf: (agent: number) => Units;
   /** Whether it is known what everything is worth, as it is not right after a restart. */
   readonly isValued: () => boolean;
   readonly write: (entry: StrategyEntry) => number;
 }
 
-/** What a strategy has come to since it was last enabled, or, in shadow, since it went there. */
+/** A strategy's results since it was last enabled or moved to shadow. */
 export interface StrategyStanding {
   readonly state: StrategyState;
   readonly score: StrategyScore;
@@ -51,7 +51,7 @@ export interface StrategyStanding {
   readonly last: StrategyEntry | undefined;
 }
 
-/** What becomes of an intent whose strategy trades no more. */
+/** The outcome of a disabled strategy's intent. */
 export const DISABLED: IntentOutcome = {
   kind: "denied",
   reason: "strategyDisabled",
@@ -70,7 +70,7 @@ export class Strategies {
   readonly #dependencies: StrategiesDependencies;
   readonly #real: StrategyScores;
   readonly #shadow: StrategyScores;
-  /** By strategy: what it had earned in shadow when it last went there. */
+  /** By strategy: its shadow profit when it last moved to shadow. */
   readonly #shadowStartUnits: Units[];
   #shadowDesk: ShadowDesk | undefined;
 
@@ -137,7 +137,7 @@ export class Strategies {
     return { state, last, score: this.#shadow.of(strategy), profitUnits };
   }
 
-  /** Looks at the criteria, and goes on with what a switch began. Called after each valuation. */
+  /** Checks the criteria and advances pending switches. Called after each valuation. */
   tick(): void {
     for (const [strategy, { criteria, otherwise }] of this.#dependencies.settings.entries()) {
       const broken = criteria === undefined ? undefined : this.#brokenBy(strategy, criteria);
@@ -149,7 +149,7 @@ export class Strategies {
   #brokenBy(strategy: number, criteria: StrategyCriteria): BrokenCriterion | undefined {
     if (this.switches.stateOf(strategy) !== "enabled") return undefined;
     const { score, profitUnits } = this.standingOf(strategy);
-    // What cannot be valued for a moment is no loss.
+    // A missing price is not a loss.
     return brokenCriterion(criteria, score, this.#dependencies.isValued() ? profitUnits : Infinity);
   }
 
@@ -176,7 +176,7 @@ export class Strategies {
     const { roster, nowNs } = this.#dependencies;
     const working = path.execution.orders.working.filter(({ plan }) => roster.strategyOf[plan.agent] === strategy);
     for (const { plan } of working) {
-      // What is taken at once or not at all ends by itself, as do the orders that close positions.
+      // Immediate orders, including those that close positions, need no cancel.
       if (plan.timeInForce !== TimeInForce.IOC) path.execution.cancel(plan.number);
     }
     if (working.length > 0) return;

@@ -31,7 +31,7 @@ test.each([
   }
 });
 
-test("shares say nothing of a few orders, and losses do at once", () => {
+test("ratios need a minimum of orders, but losses count at once", () => {
   const criteria = { lossMax: 70, fillRateMin: 900_000, ordersMin: 51 };
   expect(brokenCriterion(criteria, SCORE, 0)).toBeUndefined();
   expect(brokenCriterion(criteria, SCORE, -70)?.reason).toBe("loss");

@@ -3,14 +3,14 @@ import type { StrategyScore } from "../model/entries/score-entry.ts";
 import { errorRateMillionths, fillRateMillionths, slippageMillionths } from "./strategy-score.ts";
 import type { SwitchReason } from "../model/switch-reason.ts";
 
-/** What a strategy must keep to while it is enabled; what is left out may be anything. Shares are in millionths. */
+/** Criteria that an enabled strategy must meet; omitted ones are not checked. Shares are in millionths. */
 export interface StrategyCriteria {
   /** In the reporting asset, since the strategy was last enabled. */
   readonly lossMax?: Units | undefined;
   readonly fillRateMin?: number | undefined;
   readonly slippageMax?: number | undefined;
   readonly errorRateMax?: number | undefined;
-  /** How many orders must be done before shares say anything. */
+  /** How many orders must be done before shares are checked. */
   readonly ordersMin: number;
 }
 

@@ -44,7 +44,7 @@ export class StrategyScores implements DeskObserver {
     return this.#scores[strategy];
   }
 
-  /** What was until now counts no more. @param from what it begins with */
+  /** Resets a strategy's score. @param from the initial counts */
   reset(strategy: number, from = NOTHING): void {
     this.#scores[strategy] = from;
   }

@@ -13,7 +13,7 @@ export class StrategySwitches implements DurableStage {
   /** By strategy. */
   readonly #states: StrategyState[];
   readonly #last: (StrategyEntry | undefined)[];
-  /** By strategy: what it had earned when it was last enabled. */
+  /** By strategy: its profit when it was last enabled. */
   readonly #startUnits: Units[];
 
   /** @param initial by strategy, until it is first switched. @param write appends to the journal */
@@ -34,7 +34,7 @@ export class StrategySwitches implements DurableStage {
     return this.#last[strategy];
   }
 
-  /** What the strategy had earned when it was last enabled: its profits and losses count from there. */
+  /** The strategy's profit when it was last enabled: its profits and losses count from there. */
   startUnitsOf(strategy: number): Units {
     return this.#startUnits[strategy];
   }

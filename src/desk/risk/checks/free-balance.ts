@@ -2,7 +2,7 @@ import type { RiskCheck } from "../request.ts";
 import { allow } from "../request.ts";
 import { assetGiven, unitsGivenForLot } from "../given.ts";
 
-/** What the order gives must be there, besides what is set aside for others. */
+/** The balance, less other orders' reservations, must cover the order. */
 export const freeBalance: RiskCheck = {
   reason: "freeBalance",
   lotsAllowed(request, desk) {

@@ -13,7 +13,7 @@ export const invalidIntent: RiskCheck = {
       return allow(request, 0, { limit: qtyLotsMin, found: qtyLots });
     }
     const { displayLots = 0, expireTimeNs = 0 } = handling ?? {};
-    // What is no number would be shown whole, or never end.
+    // NaN would display the whole order, or never expire.
     if (!Number.isInteger(displayLots) || displayLots < 0) return allow(request, 0, { limit: 0, found: displayLots });
     if (!Number.isFinite(expireTimeNs)) return allow(request, 0, { limit: 0, found: expireTimeNs });
     if (qtyLots > qtyLotsMax) return allow(request, 0, { limit: qtyLotsMax, found: qtyLots });

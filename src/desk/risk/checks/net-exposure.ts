@@ -22,7 +22,7 @@ export const netExposure: RiskCheck = {
   },
 };
 
-/** Of a purchase how far long the scope may come to be, of a sale how far short. */
+/** The scope's worst-case net exposure: long for a purchase, short for a sale. */
 function netWorst({ intent }: RiskRequest, desk: RiskDesk, { row, markets }: Scope): number {
   let net = 0;
   for (const market of markets) {

@@ -11,7 +11,7 @@ export const outsideWindow: RiskCheck = {
     if (reference.isHalted) return allow(request, 0, { limit: 0, found: request.lots });
     for (const scope of scopes) {
       const openNs = openForNs(scope, desk, nowNs);
-      // What would be closed at once need not be opened.
+      // Do not open a position that would be closed at once.
       if (openNs === Infinity || (openNs > 0 && !isClosing(scopes, desk, nowNs))) continue;
       return allowReducing(request, desk, { scope });
     }

@@ -1,7 +1,7 @@
 import { allowReducing } from "../reducible.ts";
 import type { RiskCheck } from "../request.ts";
 
-/** What is on the restricted list may be sold off, and not bought. */
+/** A position in a restricted instrument may only be reduced. */
 export const restricted: RiskCheck = {
   reason: "restricted",
   lotsAllowed(request, desk) {

@@ -3,7 +3,7 @@ import { reducibleLots } from "../reducible.ts";
 import type { RiskCheck } from "../request.ts";
 import { allow } from "../request.ts";
 
-/** What would be lost if the stop were reached. An intent without a stop on its losing side risks all that it costs. */
+/** Limits the loss at the stop. An intent without a stop on its losing side risks all that it costs. */
 export const riskPerTrade: RiskCheck = {
   reason: "riskPerTrade",
   lotsAllowed(request, desk) {

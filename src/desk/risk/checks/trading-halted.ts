@@ -1,7 +1,7 @@
 import type { RiskCheck } from "../request.ts";
 import { allow } from "../request.ts";
 
-/** The kill switch or a circuit breaker says that nothing may be sent. */
+/** Denies orders while the kill switch or a circuit breaker halts trading. */
 export const tradingHalted: RiskCheck = {
   reason: "tradingHalted",
   lotsAllowed(request, desk) {

@@ -5,9 +5,9 @@ import type { Lots, Units } from "../../../core/units.ts";
  * percent.
  */
 export type PositionSize =
-  /** So much is lost if the stop is reached; without a stop, so much is invested. */
+  /** Risks this fraction at the stop; without a stop, invests it. */
   | { readonly kind: "fixedFraction"; readonly fraction: number }
-  /** What is bought makes the equity swing by so much a day: one standard deviation. */
+  /** Targets this daily standard deviation of equity. */
   | { readonly kind: "volatilityTarget"; readonly dailyVolatility: number }
   /**
    * The share that makes wealth grow fastest (Kelly 1956) in a bet that is won with that probability, and then brings
@@ -15,10 +15,10 @@ export type PositionSize =
    */
   | { readonly kind: "kelly"; readonly winProbability: number; readonly payoff: number; readonly fractionMax: number };
 
-/** What a size is reckoned from. Money is in the unit in which the desk reports. */
+/** The inputs to sizing. Money is in the reporting asset. */
 export interface SizingFacts {
   readonly equity: Units;
-  /** Value of one lot, and what of it is lost between the price and the stop; undefined where there is none. */
+  /** One lot's value, and its loss at the stop (undefined without a stop). */
   readonly unitsOfLot: Units;
   readonly riskOfLot: Units | undefined;
   /** One standard deviation of a minute's returns, in millionths; 0 where it is not known yet. */

@@ -13,7 +13,7 @@ export interface SizingRequest {
   readonly stopTicks: Ticks | undefined;
 }
 
-/** How many lots a size comes to now, by what the risk stage knows; never more than the instrument takes in one order. */
+/** Converts a size to lots from the risk stage's current state, capped at the instrument's maximum order size. */
 export function sizedLots(
   desk: RiskDesk,
   size: PositionSize,

@@ -47,7 +47,7 @@ const PEERS: readonly (readonly [FeatureKindName, Peer, firstBar: number])[] = [
   ["atr", ({ highTicks, lowTicks, closeTicks }) => atr.add({ high: highTicks, low: lowTicks, close: closeTicks }), 14],
 ];
 
-test.each(PEERS)("%s is what trading-signals says, to the last bit", (kind, peer, firstBar) => {
+test.each(PEERS)("%s matches trading-signals to the last bit", (kind, peer, firstBar) => {
   const feature = FEATURE_KINDS[kind].create(settleFeature({ name: kind, kind }).parameters);
   for (const [number, bar] of BARS.entries()) {
     feature.onBar?.(bar);

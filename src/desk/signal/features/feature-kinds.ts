@@ -9,7 +9,7 @@ import { Return, Volatility } from "./return-features.ts";
 import { StatisticsFeature } from "./statistics-feature.ts";
 import { imbalanceOf, micropriceOf, midOf, spreadOf, TouchFeature } from "./touch-feature.ts";
 
-/** What a feature is made with. Each kind takes some of them. */
+/** Feature parameters; each kind takes a subset. */
 export interface FeatureParameters {
   /** How long a step, or a bar, is. */
   readonly everyNs: Nanos;
@@ -23,7 +23,7 @@ export interface FeatureParameters {
 }
 
 interface FeatureKind {
-  /** What it is computed from. */
+  /** Its input. */
   readonly reads: "quotes" | "trades" | "statistics";
   readonly unit: "ticks" | "lots" | "share" | "log" | "0-100";
   readonly meaning: string;
@@ -66,14 +66,14 @@ const table = {
   orderFlow: {
     reads: "quotes",
     unit: "lots",
-    meaning: "Order-flow imbalance: what came to the best bid or left the best ask, less the opposite.",
+    meaning: "Order-flow imbalance: lots added to the best bid or removed from the best ask, less the opposite.",
     takes: steps(10),
     create: ({ length }) => new OrderFlow(length),
   },
   tradeFlow: {
     reads: "trades",
     unit: "share",
-    meaning: "What takers bought less what they sold, over all that was traded: from -1 to 1.",
+    meaning: "Taker buys less taker sells, over total volume: from -1 to 1.",
     takes: steps(10),
     create: ({ length }) => new TradeFlow(length),
   },
@@ -94,7 +94,7 @@ const table = {
   volatility: {
     reads: "quotes",
     unit: "log",
-    meaning: "What a minute's return deviates by: the root mean square of the steps' returns, scaled to a minute.",
+    meaning: "Volatility per minute: the root mean square of the steps' returns, scaled to a minute.",
     takes: steps(60),
     create: ({ length, everyNs }) => new Volatility(length, everyNs),
   },
@@ -164,14 +164,14 @@ const table = {
   fundingRate: {
     reads: "statistics",
     unit: "share",
-    meaning: "What longs pay shorts at the next funding, of the position's value.",
+    meaning: "The next funding rate: the share of a position's value that longs pay shorts.",
     takes: {},
     create: () => new StatisticsFeature((event) => (event.kind === "fundingRate" ? event.rate : undefined)),
   },
   dayVolume: {
     reads: "statistics",
     unit: "lots",
-    meaning: "What was traded within 24 hours, as the venue has it.",
+    meaning: "The 24-hour volume that the venue reports.",
     takes: {},
     create: () => new StatisticsFeature((event) => (event.kind === "ticker" ? event.volumeLots : undefined)),
   },

@@ -21,7 +21,7 @@ const UNUSED: FeatureParameters = { everyNs: 0, length: 0, fast: 0, signal: 0, d
 
 const PARAMETER_NAMES = Object.keys(UNUSED) as readonly (keyof FeatureParameters)[];
 
-/** All that a declaration may say. */
+/** The fields allowed in a declaration. */
 export const DECLARED: ReadonlySet<string> = new Set(["name", "kind", ...PARAMETER_NAMES]);
 
 export function settleFeature({ name, kind, ...given }: FeatureDeclaration): FeatureSpec {

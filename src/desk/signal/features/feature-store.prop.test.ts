@@ -32,7 +32,7 @@ const FEATURES: readonly FeatureDeclaration[] = FEATURE_KIND_NAMES.map((kind) =>
 
 type Event = QuoteEvent | TradeEvent | TickerEvent | MarkPriceEvent | FundingRateEvent;
 
-/** A quote, a trade, something else that the venue says, or a look at the features, some time after what was before it. */
+/** A quote, a trade, a statistic or a read of the features, after a delay. */
 const happening = fc.record({
   waitNs: fc.oneof(
     { weight: 8, arbitrary: fc.integer({ min: 0, max: 2.5 * NS_PER_SECOND }) },
@@ -51,7 +51,7 @@ const happening = fc.record({
 const happenings = fc.array(happening, { minLength: 1, maxLength: 40 });
 type Happening = typeof happening extends fc.Arbitrary<infer Value> ? Value : never;
 
-/** What happened until each look, and when that was. */
+/** The events before each read, and its time. */
 function historyOf(all: readonly Happening[]): { events: Event[]; looks: { atNs: number; events: number }[] } {
   const events: Event[] = [];
   const looks: { atNs: number; events: number }[] = [];
@@ -108,7 +108,7 @@ test("a value depends only on the history up to its time, not on earlier reads",
   );
 });
 
-test("each feature is what its definition says, computed from the whole history at once", () => {
+test("each feature matches its definition, computed from the whole history at once", () => {
   fc.assert(
     fc.property(happenings, (all) => {
       const { events, looks } = historyOf(all);
@@ -125,7 +125,7 @@ test("each feature is what its definition says, computed from the whole history 
   );
 });
 
-/** Events by step of time, from the first one's step on; the last is the step at hand. */
+/** Events by step of time, from the first one's step on; the last is the current step. */
 function byStep(events: readonly Event[], nowNs: number): Event[][] {
   const steps: Event[][] = [[]];
   let before: number | undefined;

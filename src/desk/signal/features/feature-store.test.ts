@@ -44,7 +44,7 @@ test("a declaration of words that are none is refused: an agent's types are gone
 
 const WINDOWED = FEATURE_KIND_NAMES.filter((kind) => FEATURE_KINDS[kind].takes.length !== undefined);
 
-test.each(WINDOWED)("%s says nothing after a restart until its window is full again", (kind) => {
+test.each(WINDOWED)("%s has no value after a restart until its window is full again", (kind) => {
   const store = new FeatureStore(1);
   store.declare({ name: kind, kind });
   const length = FEATURE_KINDS[kind].takes.length ?? 0;

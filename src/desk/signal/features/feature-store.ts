@@ -87,7 +87,7 @@ export class FeatureStore {
     this.#markets[market].setBlind(isDegraded, nowNs);
   }
 
-  /** What a feature is at that time, which is not before the last event. @returns NaN while too little is known */
+  /** A feature's value at that time, which is not before the last event. @returns NaN while too little is known */
   valueAt(market: number, place: number, nowNs: Nanos): number {
     return this.#markets[market].valueAt(place, nowNs);
   }

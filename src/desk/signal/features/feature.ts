@@ -1,7 +1,7 @@
 import type { Ticks } from "../../../core/units.ts";
 import type { MarketEvent, QuoteEvent, TradeEvent } from "../../model/market-event.ts";
 
-/** What the mid did in a step of time; in ticks, so that a mid may end in a half. */
+/** The mid's bar for a step of time; in ticks, so that a mid may end in a half. */
 export interface Bar {
   readonly highTicks: Ticks;
   readonly lowTicks: Ticks;
@@ -16,7 +16,7 @@ export interface Feature {
   readonly value: number;
   onQuote?(quote: QuoteEvent): void;
   onTrade?(trade: TradeEvent): void;
-  /** What the venue says beside its book: a ticker, a bar, a mark price, a funding rate, a liquidation. */
+  /** Receives a venue's statistics: a ticker, a bar, a mark price, a funding rate, a liquidation. */
   onStatistics?(event: MarketEvent): void;
   /** A step of its length has ended. Where a mid is known, `onBar` comes first. */
   onStepEnd?(): void;

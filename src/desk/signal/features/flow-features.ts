@@ -4,8 +4,8 @@ import type { Feature } from "./feature.ts";
 import { WindowSum } from "./window-sum.ts";
 
 /**
- * Order-flow imbalance at the best prices (Cont, Kukanov, Stoikov 2014): what came to the bid or left the ask, less what
- * left the bid or came to the ask.
+ * Order-flow imbalance at the best prices (Cont, Kukanov, Stoikov 2014): lots added to the bid or removed from the ask,
+ * less the opposite.
  */
 export class OrderFlow implements Feature {
   readonly #lots: WindowSum;
@@ -46,7 +46,7 @@ export class OrderFlow implements Feature {
   }
 }
 
-/** What takers bought less what they sold, as a share of all that was traded. */
+/** Taker buys less taker sells, as a share of total volume. */
 export class TradeFlow implements Feature {
   readonly #taken: WindowSum;
   readonly #traded: WindowSum;

@@ -24,7 +24,7 @@ export class LastValues {
     if (this.#count < this.#values.length) this.#count++;
   }
 
-  /** Added up anew, oldest first, so that no rounding is carried on from one sum to the next. */
+  /** Recomputed oldest first, so that rounding errors do not accumulate. */
   sum(): number {
     let sum = 0;
     for (let place = 0; place < this.#count; place++) sum += this.#at(place);

@@ -29,7 +29,7 @@ export class Return implements Feature {
   }
 }
 
-/** What a minute's return would deviate by, were all minutes like the last steps: their root mean square, scaled up. */
+/** Volatility per minute: the root mean square of recent steps' returns, scaled to a minute. */
 export class Volatility implements Feature {
   value = Number.NaN;
   readonly #squares: LastValues;

@@ -6,7 +6,7 @@ export class StatisticsFeature implements Feature {
   value = Number.NaN;
   readonly #read: (event: MarketEvent) => number | undefined;
 
-  /** @param read undefined for events that say nothing of it */
+  /** @param read undefined for events that lack the statistic */
   constructor(read: (event: MarketEvent) => number | undefined) {
     this.#read = read;
   }

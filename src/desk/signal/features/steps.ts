@@ -15,13 +15,13 @@ export const QUIET_STEPS_MAX = 1_000;
 export class Steps {
   readonly stepNs: Nanos;
   readonly #features: Feature[] = [];
-  /** Those that begin with the next event: a step that had begun before is none of theirs, whenever it is looked at. */
+  /** Features that start with the next event; they never see a step that began earlier. */
   readonly #joining: Feature[] = [];
-  /** The step at hand, and how many have ended since the last event. */
+  /** The current step, and how many have ended since the last event. */
   #step = -1;
   #quiet = QUIET_STEPS_MAX;
   #isBlind: boolean;
-  /** The mid's bar of the step at hand; 0 before there was a mid. */
+  /** The mid's bar of the current step; 0 before there was a mid. */
   readonly #bar = { highTicks: 0, lowTicks: 0, closeTicks: 0 } satisfies Bar;
 
   constructor(stepNs: Nanos, isBlind: boolean) {
@@ -53,7 +53,7 @@ export class Steps {
     this.#isBlind = isBlind;
   }
 
-  /** Something has happened in the step at hand. */
+  /** Notes an event in the current step. */
   onEvent(): void {
     this.#quiet = 0;
     if (this.#joining.length > 0) this.#features.push(...this.#joining.splice(0));

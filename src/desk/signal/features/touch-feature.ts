@@ -1,7 +1,7 @@
 import type { QuoteEvent } from "../../model/market-event.ts";
 import type { Feature } from "./feature.ts";
 
-/** What the best prices and their sizes say by themselves. */
+/** A feature of the best prices and sizes alone. */
 export class TouchFeature implements Feature {
   value = Number.NaN;
   readonly #valueOf: (quote: QuoteEvent) => number;

@@ -1,6 +1,6 @@
 import { LastValues } from "./last-values.ts";
 
-/** A sum over the last so many steps, the one at hand included. */
+/** A sum over a fixed number of recent steps, including the current one. */
 export class WindowSum {
   readonly #ended: LastValues;
   #endedSum = 0;

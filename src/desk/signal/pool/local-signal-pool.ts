@@ -7,12 +7,12 @@ import { fits } from "./signal-pool.ts";
 /** How many signals are kept. One more takes the place of the oldest. */
 export const SIGNALS_MAX = 4_096;
 export const SUBSCRIPTIONS_MAX = 4_096;
-/** Agents that answer each other's signals without end would never let time go on. */
+/** Stops an endless exchange of signals at one instant. */
 export const SIGNALS_AT_ONCE_MAX = 10_000;
 
 export interface SignalPoolHost {
   readonly nowNs: Nanos;
-  /** Calls it when what goes on now is over. */
+  /** Runs the callback after the current event. */
   soon(run: () => void): void;
 }
 

@@ -3,7 +3,7 @@ import { beforeEach, describe, expect, test } from "vitest";
 import type { Signal } from "../signal.ts";
 import type { SignalPool } from "./signal-pool.ts";
 
-/** What the suite needs to run a pool: a clock that it sets, and a way to let everything arrive that is on its way. */
+/** A pool's test fixture: a settable clock, and a way to deliver all signals in transit. */
 export interface SignalPoolStage {
   readonly pool: SignalPool;
   nowNs: number;
@@ -25,7 +25,7 @@ export const SIGNAL: Signal = {
   basis: { sequence: 5, midHalfTicks: 201, features: ["flow"] },
 };
 
-/** What every signal pool does, whatever carries it. */
+/** The contract of every signal pool, for any transport. */
 export function describeSignalPool(name: string, open: () => SignalPoolStage): void {
   describe(name, () => {
     let stage: SignalPoolStage;

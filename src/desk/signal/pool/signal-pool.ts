@@ -8,15 +8,15 @@ export interface SignalFilter {
 }
 
 /**
- * Where signals are shared. A signal holds until it expires, or until the same agent says something else under the same
- * name of the same market. Every implementation passes `signal-pool.contract.ts`.
+ * Shares signals between agents. A signal holds until it expires, or until the same agent publishes another with the
+ * same name and market. Every implementation passes `signal-pool.contract.ts`.
  */
 export interface SignalPool {
   /** Returns at once. Subscribers are notified later, never from within the call. */
   publish(signal: Signal): void;
   /** Delivers each new matching signal once, unless it has expired. @returns a function that unsubscribes */
   subscribe(filter: SignalFilter, listener: (signal: Signal) => void): () => void;
-  /** What holds now, the oldest first. */
+  /** The unexpired signals, oldest first. */
   active(filter: SignalFilter): readonly Signal[];
 }
 
