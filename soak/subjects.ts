@@ -1,9 +1,9 @@
-import type { Subject } from "./life.ts";
-import { journalSubject } from "./journal/journal-life.ts";
-import { networkSubject } from "./network/network-life.ts";
-import { miningSubject } from "./proof-of-work/mining-life.ts";
-import { raftSubject } from "./raft/raft-life.ts";
-import { streamletSubject } from "./streamlet/streamlet-life.ts";
+import type { Subject } from "./trial.ts";
+import { journalSubject } from "./journal/journal-trial.ts";
+import { networkSubject } from "./network/network-trial.ts";
+import { miningSubject } from "./proof-of-work/mining-trial.ts";
+import { raftSubject } from "./raft/raft-trial.ts";
+import { streamletSubject } from "./streamlet/streamlet-trial.ts";
 
 /** Everything that the soak can test, by name. */
 export const SUBJECTS: readonly Subject[] = [

@@ -1,5 +1,5 @@
 import { UserError } from "../src/core/errors.ts";
-import type { Limits } from "./life.ts";
+import type { Limits } from "./trial.ts";
 import { MUTANTS } from "./mutants/mutants.ts";
 import type { Failure } from "./run/failure.ts";
 import type { MutantResult } from "./run/mutant-run.ts";
@@ -23,7 +23,7 @@ export interface SoakOptions {
   readonly onProgress: (share: number, text: string) => void;
 }
 
-/** Plays lives of each protocol in turn. */
+/** Plays trials of each protocol in turn. */
 export async function soak(options: SoakOptions): Promise<SoakResult[]> {
   const { protocols, seeds, minutes, onProgress } = options;
   const results: SoakResult[] = [];
@@ -37,7 +37,7 @@ export async function soak(options: SoakOptions): Promise<SoakResult[]> {
       protocol,
       mayGoOn: () => performance.now() < endMs,
       onProgress: (sofar) =>
-        onProgress((place + shareOf(sofar)) / protocols.length, `${protocol}: ${sofar.lives} lives`),
+        onProgress((place + shareOf(sofar)) / protocols.length, `${protocol}: ${sofar.lives} trials`),
     });
     results.push(await minimized(result, options));
   }

@@ -114,10 +114,10 @@ export class LedgerClient implements Replica<Submission | Outcome> {
   /** Of what is final for good there is one story. */
   #mustBeTheSame({ words, height, result }: Outcome): void {
     const key = transactionKey(words);
-    const told = `${words.join(" ")} at height ${height}, answer ${result}`;
+    const reported = `${words.join(" ")} at height ${height}, answer ${result}`;
     const before = this.#outcomes.get(key);
-    if (before !== undefined && before !== told)
-      violated("exactly once", `${key} was final as ${before}, then as ${told}`);
-    this.#outcomes.set(key, told);
+    if (before !== undefined && before !== reported)
+      violated("exactly once", `${key} was final as ${before}, then as ${reported}`);
+    this.#outcomes.set(key, reported);
   }
 }

@@ -2,7 +2,7 @@ import type { RaftMessage } from "../../src/consensus/raft/messages.ts";
 import type { RaftReplicaOptions } from "../../src/consensus/raft/raft-replica.ts";
 import type { Replica } from "../../src/consensus/replica.ts";
 
-/** What the replicas of a life keep, and the clients that use it. */
+/** What the replicas of a trial keep, and the clients that use it. */
 export interface RaftWorkload {
   /** In its first state, for a replica that is made anew. */
   machineOf(replica: number): Pick<RaftReplicaOptions, "machine" | "blocks">;

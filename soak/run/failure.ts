@@ -1,13 +1,13 @@
-import type { Life, Limits, Subject } from "../life.ts";
+import type { Trial, Limits, Subject } from "../trial.ts";
 
-/** A life that broke a property, with all that is needed to understand it and to see it again. */
+/** A trial that broke a property, with all that is needed to understand it and to see it again. */
 export interface Failure {
   readonly protocol: string;
   readonly seed: number;
   readonly limits: Limits;
   readonly property: string;
   readonly message: string;
-  readonly size: Life["size"];
+  readonly size: Trial["size"];
   readonly parameters: Readonly<Record<string, unknown>>;
   /** Those that were to happen, with their places in the drawn list. */
   readonly faults: readonly { readonly place: number; readonly text: string }[];
@@ -18,8 +18,8 @@ export interface Failure {
 /** What an error of the program itself counts as. */
 export const INVARIANT = "invariants of the program";
 
-export function failureOf(subject: Subject, seed: number, limits: Limits, life: Life, error: unknown): Failure {
-  const places = limits.faults ?? life.faults.map((_, place) => place);
+export function failureOf(subject: Subject, seed: number, limits: Limits, trial: Trial, error: unknown): Failure {
+  const places = limits.faults ?? trial.faults.map((_, place) => place);
   const property = propertyOf(error);
   return {
     protocol: subject.name,
@@ -27,10 +27,10 @@ export function failureOf(subject: Subject, seed: number, limits: Limits, life: 
     limits,
     property: property ?? INVARIANT,
     message: messageOf(error, property === undefined ? "with its stack" : "alone"),
-    size: life.size,
-    parameters: life.parameters,
-    faults: places.map((place) => ({ place, text: life.faults[place] })),
-    trail: life.trail(),
+    size: trial.size,
+    parameters: trial.parameters,
+    faults: places.map((place) => ({ place, text: trial.faults[place] })),
+    trail: trial.trail(),
     rerun: rerunCommand(subject.name, seed, limits),
   };
 }
@@ -46,7 +46,7 @@ function messageOf(error: unknown, how: "alone" | "with its stack"): string {
   return how === "alone" ? error.message : (error.stack ?? error.message);
 }
 
-/** The command that shows a life again. */
+/** The command that shows a trial again. */
 export function rerunCommand(protocol: string, seed: number, limits: Limits): string {
   const { replicas, clients, seconds, faults } = limits;
   const options = [

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 
-import type { Life, Limits, Subject } from "../life.ts";
+import type { Trial, Limits, Subject } from "../trial.ts";
 import { violated } from "../simulation/violation.ts";
 import { minimize } from "./minimize.ts";
 import { playSeed } from "./play-seeds.ts";
@@ -24,22 +24,22 @@ const subject: Subject = {
         return { seed, durationNs: 0, events: 0, counts: {} };
       },
       trail: () => [],
-    } satisfies Life;
+    } satisfies Trial;
   },
 };
 
 test("a failing case is made as small as it fails in the same way", () => {
   const found = playSeed(subject, 5, {});
   if (!("property" in found)) throw new Error("the case fails");
-  const told: Limits[] = [];
-  const smallest = minimize(subject, found, ({ limits }) => told.push(limits));
+  const reported: Limits[] = [];
+  const smallest = minimize(subject, found, ({ limits }) => reported.push(limits));
   expect(smallest.property).toBe("a");
   expect(smallest.faults.map(({ place }) => place)).toEqual([12, 30]);
   expect(smallest.size).toMatchObject({ replicas: 3, clients: 1, seconds: 21 });
   expect(smallest.rerun).toBe(
     "tradeswarm soak --protocol fragile --seed 5 --replicas 3 --clients 1 --seconds 21 --faults 12,30",
   );
-  expect(told.at(-1)).toEqual(smallest.limits);
+  expect(reported.at(-1)).toEqual(smallest.limits);
   // What it says can be played again.
   expect(playSeed(subject, 5, smallest.limits)).toEqual(smallest);
 });

@@ -1,17 +1,17 @@
-import type { Limits, Subject } from "../life.ts";
+import type { Limits, Subject } from "../trial.ts";
 import type { Failure } from "./failure.ts";
 import { playSeed } from "./play-seeds.ts";
 
-/** Lives that a search for a smaller case may play. */
+/** Trials that a search for a smaller case may play. */
 const ATTEMPTS_MAX = 600;
 
 /**
  * Makes a failing case smaller, as long as the same property breaks: fewer faults (whole kinds first, then halves, then
  * one by one: Zeller and Hildebrandt 2002), a shorter time, fewer replicas and clients; again, until nothing helps.
  *
- * @param tell receives every smaller case
+ * @param report receives every smaller case
  */
-export function minimize(subject: Subject, found: Failure, tell: (smaller: Failure) => void): Failure {
+export function minimize(subject: Subject, found: Failure, report: (smaller: Failure) => void): Failure {
   let best = found;
   let attempts = 0;
   const fails = (limits: Limits): boolean => {
@@ -19,7 +19,7 @@ export function minimize(subject: Subject, found: Failure, tell: (smaller: Failu
     const played = playSeed(subject, found.seed, limits);
     if (!("property" in played) || played.property !== found.property) return false;
     best = played;
-    tell(played);
+    report(played);
     return true;
   };
   for (let before = Infinity; attempts < before;) {

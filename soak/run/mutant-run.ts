@@ -9,7 +9,7 @@ export interface MutantResult {
   readonly mutant: Mutant;
   /** Undefined for a bug that was not found. */
   readonly failure: Failure | undefined;
-  /** Lives that were played, the failing one included. */
+  /** Trials that were played, the failing one included. */
   readonly lives: number;
   readonly elapsedMs: number;
 }

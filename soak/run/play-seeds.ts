@@ -1,4 +1,4 @@
-import type { LifeReport, Limits, Subject } from "../life.ts";
+import type { TrialReport, Limits, Subject } from "../trial.ts";
 import type { Failure } from "./failure.ts";
 import { failureOf } from "./failure.ts";
 
@@ -18,7 +18,7 @@ export interface RangeResult extends SeedRange {
 }
 
 export function playSeeds(subject: Subject, { first, count }: SeedRange, limits: Limits): RangeResult {
-  const reports: LifeReport[] = [];
+  const reports: TrialReport[] = [];
   let failure: Failure | undefined;
   for (let seed = first; seed < first + count && failure === undefined; seed++) {
     const played = playSeed(subject, seed, limits);
@@ -28,18 +28,18 @@ export function playSeeds(subject: Subject, { first, count }: SeedRange, limits:
   return { first, count, ...sumOf(reports), failure };
 }
 
-export function playSeed(subject: Subject, seed: number, limits: Limits): LifeReport | Failure {
-  const life = subject.draw(seed, limits);
+export function playSeed(subject: Subject, seed: number, limits: Limits): TrialReport | Failure {
+  const trial = subject.draw(seed, limits);
   try {
-    return life.play();
+    return trial.play();
   } catch (error) {
-    return failureOf(subject, seed, limits, life, error);
+    return failureOf(subject, seed, limits, trial, error);
   }
 }
 
 type Sum = Pick<RangeResult, "lives" | "durationNs" | "events" | "counts">;
 
-function sumOf(reports: readonly LifeReport[]): Sum {
+function sumOf(reports: readonly TrialReport[]): Sum {
   return reports.reduce<Sum>(
     (sum, { durationNs, events, counts }) => addSums(sum, { lives: 1, durationNs, events, counts }),
     {

@@ -1,4 +1,4 @@
-import type { Limits } from "../life.ts";
+import type { Limits } from "../trial.ts";
 import type { Failure } from "./failure.ts";
 import type { RangeResult } from "./play-seeds.ts";
 import { addSums } from "./play-seeds.ts";

@@ -6,7 +6,7 @@ const TRAIL_LINES = 24;
 
 /** A line for a protocol: how much was played, and what happened in it. */
 export function resultText({ protocol, lives, durationNs, events, counts, failure }: SoakResult): string {
-  const played = `${lives} lives, ${(durationNs / 1e9).toFixed(0)} simulated seconds, ${events} events`;
+  const played = `${lives} trials, ${(durationNs / 1e9).toFixed(0)} simulated seconds, ${events} events`;
   const each = Object.entries(counts).map(([name, count]) => `${(count / Math.max(lives, 1)).toFixed(1)} ${name}`);
   const text = `${protocol}: ${played}; in each ${each.join(", ")}`;
   return failure === undefined ? text : `${text}\n\n${failureText(failure)}`;
@@ -50,7 +50,7 @@ export function mutantTable(results: readonly MutantResult[]): string {
 function foundText(results: readonly MutantResult[]): string {
   const found = results.flatMap(({ failure, lives }) => (failure === undefined ? [] : [lives]));
   const median = found.toSorted((a, b) => a - b).at(Math.floor(found.length / 2));
-  return `${found.length} of ${results.length} planted bugs found, after a median of ${median ?? "-"} lives.`;
+  return `${found.length} of ${results.length} planted bugs found, after a median of ${median ?? "-"} trials.`;
 }
 
 function indented(lines: readonly string[]): string {

@@ -3,10 +3,10 @@ import { Worker } from "node:worker_threads";
 import type { Mutant } from "../mutants/mutant.ts";
 import type { Answer, Order, WorkerTask } from "./worker.ts";
 
-/** A life leaves nothing behind: with room for all of it, little is copied when memory is cleared. */
+/** A trial leaves nothing behind: with room for all of it, little is copied when memory is cleared. */
 const YOUNG_MIB_MAX = 64;
 
-/** A thread that plays lives, one order after the other. */
+/** A thread that plays trials, one order after the other. */
 export class SoakWorker {
   readonly #worker: Worker;
 
@@ -20,8 +20,8 @@ export class SoakWorker {
     this.#worker.on("error", () => {});
   }
 
-  /** @param hear is given every answer but the last */
-  ask(order: Order, hear: (answer: Answer) => void = () => {}): Promise<Answer> {
+  /** @param receive is given every answer but the last */
+  ask(order: Order, receive: (answer: Answer) => void = () => {}): Promise<Answer> {
     const worker = this.#worker;
     return new Promise((resolve, reject) => {
       const settle = (): void => {
@@ -30,7 +30,7 @@ export class SoakWorker {
         worker.off("exit", onExit);
       };
       const onMessage = (answer: Answer): void => {
-        if (answer.kind === "smaller") return hear(answer);
+        if (answer.kind === "smaller") return receive(answer);
         settle();
         resolve(answer);
       };

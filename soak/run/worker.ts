@@ -1,7 +1,7 @@
 import { enableCompileCache } from "node:module";
 import { parentPort, workerData } from "node:worker_threads";
 
-import type { Limits } from "../life.ts";
+import type { Limits } from "../trial.ts";
 import { plant } from "../mutants/plant.ts";
 import type { Mutant } from "../mutants/mutant.ts";
 import type { Failure } from "./failure.ts";

@@ -10,12 +10,12 @@ const STOPPED_NS = 20e6;
 /**
  * Replica 0 sends numbers to replica 1, which is stopped somehow from the start. @returns what 1 has received, and when
  */
-function heardBy(stop: (cluster: Cluster<number>) => void): [number, number][] {
-  const heard: [number, number][] = [];
+function receivedBy(stop: (cluster: Cluster<number>) => void): [number, number][] {
+  const received: [number, number][] = [];
   const random = RandomStream.named(1, "network", "chance");
   const listener: Replica<number> = {
     onStart: () => {},
-    onMessage: (_context, _from, message) => heard.push([message, cluster.nowNs]),
+    onMessage: (_context, _from, message) => received.push([message, cluster.nowNs]),
     onTimer: () => {},
   };
   const cluster = new Cluster<number>({
@@ -35,11 +35,11 @@ function heardBy(stop: (cluster: Cluster<number>) => void): [number, number][] {
     cluster.at(atNs, () => cluster.act(0, (context) => context.send(1, atNs)));
   }
   cluster.runUntil(1e9);
-  return heard;
+  return received;
 }
 
 it("handles after a pause what arrived in it", () => {
-  expect(heardBy((cluster) => cluster.pause(1, STOPPED_NS))).toEqual([
+  expect(receivedBy((cluster) => cluster.pause(1, STOPPED_NS))).toEqual([
     [0, STOPPED_NS],
     [5e6, STOPPED_NS],
     [STOPPED_NS, STOPPED_NS + LATENCY_NS],
@@ -47,5 +47,5 @@ it("handles after a pause what arrived in it", () => {
 });
 
 it("a frozen replica loses the messages that arrive meanwhile", () => {
-  expect(heardBy((cluster) => cluster.freeze(1, STOPPED_NS))).toEqual([[STOPPED_NS, STOPPED_NS + LATENCY_NS]]);
+  expect(receivedBy((cluster) => cluster.freeze(1, STOPPED_NS))).toEqual([[STOPPED_NS, STOPPED_NS + LATENCY_NS]]);
 });

@@ -15,7 +15,7 @@ import type { Weather } from "./weather.ts";
 const EVENT = { message: 0, timer: 1, action: 2 } as const;
 /** A timer's payload is its tag and the epoch in which it was set. */
 const TAG_BITS = 20;
-const LIVES_MAX = 2 ** (31 - TAG_BITS) - 1;
+const EPOCHS_MAX = 2 ** (31 - TAG_BITS) - 1;
 
 export interface ClusterOptions<Message> {
   readonly seed: number;
@@ -50,7 +50,7 @@ interface Seat<Message> {
   readonly streams: Map<string, RandomStream>;
   context: ReplicaContext<Message> | undefined;
   replica: Replica<Message> | undefined;
-  life: number;
+  epoch: number;
   /** It handles nothing before this time. */
   busyUntilNs: Nanos;
   /** What arrives before this time is lost. */
@@ -95,7 +95,7 @@ export class Cluster<Message> {
       streams: new Map<string, RandomStream>(),
       context: undefined,
       replica: undefined,
-      life: 0,
+      epoch: 0,
       busyUntilNs: 0,
       deafUntilNs: 0,
       slowNs: 0,
@@ -129,9 +129,9 @@ export class Cluster<Message> {
   start(number: number): void {
     const seat = this.#seats[number];
     if (seat.replica !== undefined || seat.isLost) return;
-    seat.life++;
-    assert(seat.life <= LIVES_MAX, "a replica has too many restarts");
-    this.trail.note(this.nowNs, number, seat.life === 1 ? "starts" : "starts again", undefined);
+    seat.epoch++;
+    assert(seat.epoch <= EPOCHS_MAX, "a replica has too many restarts");
+    this.trail.note(this.nowNs, number, seat.epoch === 1 ? "starts" : "starts again", undefined);
     this.#guard(seat, () => {
       const disk = new CheckedDisk(seat.disk);
       const replica = this.#options.create(number, disk);
@@ -232,8 +232,8 @@ export class Cluster<Message> {
       }
       return;
     }
-    const life = payload >>> TAG_BITS;
-    if (replica === undefined || context === undefined || life !== seat.life) return;
+    const epoch = payload >>> TAG_BITS;
+    if (replica === undefined || context === undefined || epoch !== seat.epoch) return;
     if (seat.busyUntilNs > this.nowNs) {
       this.#queue.push(seat.busyUntilNs, kind, target, payload);
       return;
@@ -307,7 +307,7 @@ export class Cluster<Message> {
   #makeContext(seat: Seat<Message>, disk: ReplicaDisk): ReplicaContext<Message> {
     const nowNs = (): Nanos => seat.clock.at(this.nowNs);
     const { number, clock, streams } = seat;
-    const lifeBits = seat.life << TAG_BITS;
+    const epochBits = seat.epoch << TAG_BITS;
     return {
       self: number,
       get nowNs() {
@@ -321,7 +321,7 @@ export class Cluster<Message> {
           this.nowNs + clock.trueDelayNs(this.nowNs, delayNs),
           EVENT.timer,
           number,
-          lifeBits | tag,
+          epochBits | tag,
         );
       },
       cancelTimer: (timer) => this.#queue.cancel(timer),

@@ -29,7 +29,7 @@ export const FAULT_KINDS = [
 ] as const;
 export type FaultKind = (typeof FAULT_KINDS)[number];
 
-/** One thing that goes wrong, drawn before the life begins, so that a smaller case can leave it out. */
+/** One thing that goes wrong, drawn before the trial begins, so that a smaller case can leave it out. */
 export interface Fault {
   readonly kind: FaultKind;
   readonly atNs: Nanos;
@@ -43,14 +43,14 @@ export interface Fault {
 }
 
 export interface FaultPlan {
-  /** What was drawn for each kind that this life has: faults a minute, mean duration. */
+  /** What was drawn for each kind that this trial has: faults a minute, mean duration. */
   readonly mix: readonly { readonly kind: FaultKind; readonly perMinute: number; readonly meanMs: number }[];
   readonly faults: readonly Fault[];
 }
 
 export interface FaultDraw {
   readonly kinds: readonly FaultKind[];
-  /** Of them, what every life has. */
+  /** Of them, what every trial has. */
   readonly always?: readonly FaultKind[];
   readonly replicas: number;
   readonly endNs: Nanos;

@@ -65,7 +65,8 @@ function runSharing(growing: Growing, endEpoch: number): void {
     const seen = Math.max(...heights());
     cluster.runUntil(cluster.nowNs + deltaNs);
     const least = Math.min(...heights());
-    if (least < seen) violated("delivered within Delta", `a chain of height ${seen} is known, but a replica only knows ${least}`);
+    if (least < seen)
+      violated("delivered within Delta", `a chain of height ${seen} is known, but a replica only knows ${least}`);
   }
 }
 

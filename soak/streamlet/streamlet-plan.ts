@@ -3,9 +3,9 @@ import { RandomStream } from "../../src/core/random.ts";
 import type { LiarKind } from "../../src/testing/streamlet/plan.ts";
 import type { LedgerHabits } from "../ledger/ledger-clients.ts";
 import { drawLedgerHabits } from "../ledger/ledger-clients.ts";
-import type { Limits } from "../life.ts";
+import type { Limits } from "../trial.ts";
 import { logUniform, oneOf } from "../simulation/draws.ts";
-import type { ClusterPlan } from "../simulation/cluster-life.ts";
+import type { ClusterPlan } from "../simulation/cluster-trial.ts";
 import { drawFaults, FAULT_KINDS } from "../simulation/fault.ts";
 import { drawTopology } from "../simulation/topology.ts";
 

@@ -227,11 +227,11 @@ export function createProgram(exitWith: (code: number) => void): Command {
     });
 
   command("soak")
-    .description("test the ledgers' protocols, the journal and the network by simulated lives full of faults")
+    .description("test the ledgers' protocols, the journal and the network by simulated trials full of faults")
     .option("--protocol <name>", "one of them; all if left out")
     .option("--seed <number>", "the first seed, and the only one without --seeds", wholeNumber)
-    .option("--seeds <number>", "lives of each protocol, 500 if left out; with --mutants the most for each", aboveZero)
-    .option("--minutes <number>", "as many lives as fit into so many minutes", positive)
+    .option("--seeds <number>", "trials of each protocol, 500 if left out; with --mutants the most for each", aboveZero)
+    .option("--minutes <number>", "as many trials as fit into so many minutes", positive)
     .option("--replicas <number>", "no more replicas than these", aboveZero)
     .option("--clients <number>", "no more clients than these", wholeNumber)
     .option("--seconds <number>", "no more simulated seconds under faults than these", aboveZero)

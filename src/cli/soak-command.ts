@@ -74,12 +74,12 @@ export async function soakCommand(options: SoakCommandOptions): Promise<number> 
   const { user, system } = process.cpuUsage(startCpu);
   const cpuMs = (user + system) / 1000 / Math.max(lives, 1);
   const pace = `${((1000 * lives) / ms).toFixed(1)} a second on ${workers} workers`;
-  terminal.say(`${lives} lives in ${seconds(ms)}, ${pace}, each ${cpuMs.toFixed(1)} ms of a processor's time`);
+  terminal.say(`${lives} trials in ${seconds(ms)}, ${pace}, each ${cpuMs.toFixed(1)} ms of a processor's time`);
   return results.every(({ failure }) => failure === undefined) ? ExitCode.ok : ExitCode.failed;
 }
 
 async function loadSuite(): Promise<SoakSuite> {
-  // The lives, their checkers and the planted bugs are no part of the published package.
+  // The trials, their checkers and the planted bugs are no part of the published package.
   const suiteUrl = new URL("../../soak/suite.ts", import.meta.url);
   if (!existsSync(suiteUrl)) throw new UserError("soak runs in a checkout of tradeswarm: it tests the program itself");
   return (await import(suiteUrl.href)) as SoakSuite;
@@ -90,7 +90,7 @@ function protocolsOf({ protocol, seed }: SoakCommandOptions, known: readonly str
     throw new UserError(`--protocol: expected one of ${known.join(", ")}, found ${protocol}`);
   }
   if (protocol === undefined && seed !== undefined) {
-    throw new UserError("--seed: a seed means another life for each protocol, so it needs --protocol");
+    throw new UserError("--seed: a seed means another trial for each protocol, so it needs --protocol");
   }
   return protocol === undefined ? known : [protocol];
 }

@@ -28,7 +28,7 @@ const TRANSACTIONS = 3;
 const PARENT = 4;
 const HEADER_WORDS = PARENT + DIGEST_WORDS;
 
-const NOBODY = -1;
+const NO_PROPOSER = -1;
 
 /** A power of two. */
 const NAMES_REMEMBERED = 1024;
@@ -39,7 +39,7 @@ const names = new Array<NamedBlock | undefined>(NAMES_REMEMBERED);
 /** The block from which a chain starts. Chains with different numbers have no block in common. */
 export function genesisOf(chain: number): NamedBlock {
   const parent = digestOf(Int32Array.of(chain));
-  return named({ parent, height: 0, epoch: 0, proposer: NOBODY, transactions: [] });
+  return named({ parent, height: 0, epoch: 0, proposer: NO_PROPOSER, transactions: [] });
 }
 
 /** A block with its id: the SHA-256 of all of it, signatures included, so that any change alters the id. */

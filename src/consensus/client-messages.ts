@@ -32,10 +32,10 @@ export function readSubmission(words: Int32Array, at: number): Submission | unde
   return { kind: "submission", transaction: readTransaction(words, at) };
 }
 
-export function writeOutcome({ height, result, words: told }: Outcome, words: Int32Array, at: number): void {
+export function writeOutcome({ height, result, words: reported }: Outcome, words: Int32Array, at: number): void {
   words[at] = height;
   words[at + 1] = result;
-  words.set(told, at + 2);
+  words.set(reported, at + 2);
 }
 
 /** @returns undefined when the words end before it does */

@@ -25,13 +25,13 @@ const notes: Codec<Note> = {
 };
 
 /** Records received messages. A replica with a payload broadcasts it at the start and when its timer fires. */
-function replica(heard: string[], says?: readonly number[]): Replica<Note> {
+function replica(received: string[], says?: readonly number[]): Replica<Note> {
   return {
     onStart(context) {
       if (says !== undefined) context.setTimer(100, 1);
     },
     onMessage(context, from, message) {
-      heard.push(`${context.nowNs}: ${context.self} receives ${message.words.length} words of ${from}`);
+      received.push(`${context.nowNs}: ${context.self} receives ${message.words.length} words of ${from}`);
       context.disk.append(Int32Array.from(message.words));
       context.disk.sync();
     },
@@ -45,22 +45,22 @@ function replica(heard: string[], says?: readonly number[]): Replica<Note> {
 }
 
 function cluster(says: readonly number[]) {
-  const heard: string[] = [];
+  const received: string[] = [];
   const names = ["zoe", "amy", "bob"];
   const disks = names.map(() => new MemoryDisk());
   const kernel = new Kernel({ seed: 1, link: new ConstantLink(10) });
   const actors = names.map((_, number) => {
-    const create = (): Replica<Note> => replica(heard, number === 1 ? says : undefined);
+    const create = (): Replica<Note> => replica(received, number === 1 ? says : undefined);
     return new ReplicaActor<Note>({ number, names, codec: notes, disk: disks[number], create });
   });
   for (const [number, name] of names.entries()) kernel.add(name, actors[number]);
-  return { kernel, heard, disks, actors };
+  return { kernel, received, disks, actors };
 }
 
 test("replicas reach each other over the kernel's links, by their numbers", () => {
-  const { kernel, heard, disks } = cluster([5, 6]);
+  const { kernel, received, disks } = cluster([5, 6]);
   kernel.run(Infinity);
-  expect(heard).toEqual([
+  expect(received).toEqual([
     "110: 0 receives 2 words of 1",
     "110: 2 receives 2 words of 1",
     "160: 0 receives 2 words of 1",
@@ -74,14 +74,14 @@ test("replicas reach each other over the kernel's links, by their numbers", () =
 
 test("a message may fill the kernel's largest, and no more", () => {
   const largest = Array.from({ length: MESSAGE_WORDS_MAX - 2 }, (_, i) => i);
-  const { kernel, heard } = cluster(largest);
+  const { kernel, received } = cluster(largest);
   kernel.run(Infinity);
-  expect(heard).toHaveLength(4);
+  expect(received).toHaveLength(4);
   expect(() => cluster([...largest, 1]).kernel.run(Infinity)).toThrow();
 });
 
 test("a crashed replica is rebuilt from its disk, without its timers", () => {
-  const told: string[] = [];
+  const reported: string[] = [];
   const [names, link] = [["amy", "zoe"], new ConstantLink(10)];
   const kernel = new Kernel({ seed: 1, link });
   /** Reports how many records it finds, writes two more of which one is safe, and counts its ticks. */
@@ -89,15 +89,15 @@ test("a crashed replica is rebuilt from its disk, without its timers", () => {
     let ticks = 0;
     return {
       onStart(context) {
-        told.push(`${context.nowNs}: starts with ${disk.records.length}`);
+        reported.push(`${context.nowNs}: starts with ${disk.records.length}`);
         disk.append(Int32Array.of(1));
         disk.sync();
         disk.append(Int32Array.of(2));
         context.setTimer(100, 1);
       },
-      onMessage: (context, from) => void told.push(`${context.nowNs}: receives from ${from}`),
+      onMessage: (context, from) => void reported.push(`${context.nowNs}: receives from ${from}`),
       onTimer(context) {
-        told.push(`${context.nowNs}: tick ${++ticks}`);
+        reported.push(`${context.nowNs}: tick ${++ticks}`);
         if (ticks === 1) context.setTimer(100, 1);
       },
     };
@@ -120,7 +120,7 @@ test("a crashed replica is rebuilt from its disk, without its timers", () => {
   kernel.outages.restart(0, 300);
   kernel.run(Infinity);
   // Unsynced data may be lost; synced data survives. The message at 155 arrived while the replica was down.
-  expect(told).toEqual([
+  expect(reported).toEqual([
     "0: starts with 0",
     "100: tick 1",
     expect.stringMatching(/^300: starts with [12]$/),
@@ -153,11 +153,11 @@ test("a replica sees its own clock, and its timers run by it", () => {
 });
 
 test("malformed messages and messages from unknown senders are counted and dropped", () => {
-  const { kernel, heard, actors } = cluster([]);
+  const { kernel, received, actors } = cluster([]);
   kernel.inject(0, new Int32Array(16).fill(9), 1);
   const words = new Int32Array(16);
   words[0] = NOTE;
   kernel.inject(0, words, 2);
   kernel.run(50);
-  expect([heard, actors[0].undecodable]).toEqual([[], 2]);
+  expect([received, actors[0].undecodable]).toEqual([[], 2]);
 });

@@ -19,7 +19,7 @@ interface Event {
   readonly sequence: number;
   readonly to: number;
   /** A timer belongs to the replica that set it, and not to the one that comes after a crash. */
-  readonly life: number | undefined;
+  readonly epoch: number | undefined;
   readonly happen: () => void;
 }
 
@@ -34,7 +34,7 @@ export class ReplicaNetwork<Message> {
   readonly #options: ReplicaNetworkOptions<Message>;
   readonly #random: RandomStream;
   readonly #replicas: (Replica<Message> | undefined)[];
-  readonly #lives: number[];
+  readonly #epochs: number[];
   readonly #contexts: readonly ReplicaContext<Message>[];
   readonly #streams = new Map<string, RandomStream>();
   readonly #events: Event[] = [];
@@ -51,7 +51,7 @@ export class ReplicaNetwork<Message> {
     this.disks = numbers.map(() => new MemoryDisk());
     this.#contexts = numbers.map((number) => this.#makeContext(number));
     this.#replicas = numbers.map(() => undefined);
-    this.#lives = numbers.map(() => 0);
+    this.#epochs = numbers.map(() => 0);
     this.#parts = numbers.map(() => 0);
     for (const number of numbers) this.start(number);
   }
@@ -71,7 +71,7 @@ export class ReplicaNetwork<Message> {
   /** The replica and all that was not safe on its disk are gone. */
   crash(number: number): void {
     this.#replicas[number] = undefined;
-    this.#lives[number]++;
+    this.#epochs[number]++;
     this.disks[number].crash(this.#random);
   }
 
@@ -97,7 +97,7 @@ export class ReplicaNetwork<Message> {
       popEvent(this.#events);
       this.nowNs = event.atNs;
       if (this.#canceled.delete(event.sequence)) continue;
-      const isDue = event.life === undefined || event.life === this.#lives[event.to];
+      const isDue = event.epoch === undefined || event.epoch === this.#epochs[event.to];
       if (isDue && this.isUp(event.to)) this.#act(event.to, event.happen);
     }
     if (!isDone()) this.nowNs = untilNs;
@@ -113,10 +113,10 @@ export class ReplicaNetwork<Message> {
     this.onEvent(number);
   }
 
-  #schedule(to: number, life: number | undefined, delayNs: Nanos, happen: () => void): number {
+  #schedule(to: number, epoch: number | undefined, delayNs: Nanos, happen: () => void): number {
     assert(Number.isSafeInteger(delayNs) && delayNs >= 0, "a delay is a whole number of nanoseconds");
     const sequence = ++this.#sequence;
-    pushEvent(this.#events, { atNs: this.nowNs + delayNs, sequence, to, life, happen });
+    pushEvent(this.#events, { atNs: this.nowNs + delayNs, sequence, to, epoch, happen });
     return sequence;
   }
 
@@ -158,7 +158,7 @@ export class ReplicaNetwork<Message> {
       disk: this.disks[number],
       send: (to, message) => this.#send(number, to, message),
       setTimer: (delayNs, tag) =>
-        this.#schedule(number, this.#lives[number], delayNs, () =>
+        this.#schedule(number, this.#epochs[number], delayNs, () =>
           this.#replicas[number]?.onTimer(this.#contexts[number], tag),
         ),
       cancelTimer: (timer) => this.#cancel(timer),

@@ -133,7 +133,7 @@ test("whatever a swarm of agents gone wrong wants, no limit is passed at any eve
   });
   const [desk] = world.desks;
   const { exposure, roster } = desk.path.risk.desk;
-  const { everybody } = rowsOf(roster);
+  const { total } = rowsOf(roster);
   let events = 0;
   const worst = { agent: 0, desk: 0, beyondFor: 0 };
   let beyondFor = 0;
@@ -143,7 +143,7 @@ test("whatever a swarm of agents gone wrong wants, no limit is passed at any eve
       for (const side of [Side.buy, Side.sell]) {
         for (let agent = 1; agent <= AGENTS; agent++)
           worst.agent = Math.max(worst.agent, exposure.worst(agent, market, side));
-        worst.desk = Math.max(worst.desk, exposure.worst(everybody, market, side));
+        worst.desk = Math.max(worst.desk, exposure.worst(total, market, side));
       }
     }
   };
@@ -153,7 +153,7 @@ test("whatever a swarm of agents gone wrong wants, no limit is passed at any eve
     for (const market of [0, 1]) {
       for (const side of [Side.buy, Side.sell]) {
         // What is held already may be beyond it, and nothing that is still wanted: but until the desk has looked.
-        const held = exposure.held(everybody, market) * (side === Side.buy ? 1 : -1);
+        const held = exposure.held(total, market) * (side === Side.buy ? 1 : -1);
         const wanted = wantedLots(desk.path.execution.orders.working, market, side);
         isBeyond ||= held + wanted > Math.max(LOWERED.lots, held);
       }

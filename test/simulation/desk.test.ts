@@ -50,12 +50,12 @@ function worldOf(text: string, seed: number): World {
 
 function expectAsInTheLedger(world: World, desk: Desk): void {
   const { portfolio, risk } = desk.path;
-  const { everybody } = rowsOf(desk.roster);
+  const { total } = rowsOf(desk.roster);
   for (const [number, { listed }] of portfolio.listing.markets.entries()) {
     const account = desk.accounts[portfolio.listing.markets[number].venue];
     const { lots } = portfolio.positions[number];
     expect(BigInt(world.ledger.balance(account, listed.baseAsset))).toBe(BigInt(lots) * BigInt(listed.lotUnits));
-    expect(risk.desk.exposure.held(everybody, number)).toBe(lots);
+    expect(risk.desk.exposure.held(total, number)).toBe(lots);
     const shared = portfolio.subAccounts.reduce((sum, { positions }) => sum + positions[number].lots, 0);
     expect(shared).toBe(lots);
   }

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 
-import { mineUnderFaults } from "../../src/testing/mining-life.ts";
+import { mineUnderFaults } from "../../src/testing/mining-trial.ts";
 import { soakSettings } from "./soak-settings.ts";
 
 /**

@@ -68,12 +68,12 @@ function scene(create: (options: LedgerClusterOptions) => LedgerCluster, submitt
     blockIntervalNs: 200e6,
     record,
   });
-  const told: Outcome[] = [];
+  const reported: Outcome[] = [];
   const client: Actor = {
     onStart: (context) => submitted.forEach(({ atNs }, i) => context.setTimer(atNs, i)),
     onMessage(_context, words, at) {
       const message = cluster.codec.decode(words, at);
-      if (message?.kind === "outcome") told.push(message as Outcome);
+      if (message?.kind === "outcome") reported.push(message as Outcome);
     },
     onTimer(context, i) {
       const { to, transaction } = submitted[i];
@@ -85,7 +85,7 @@ function scene(create: (options: LedgerClusterOptions) => LedgerCluster, submitt
   for (const { name, actor } of cluster.members) kernel.add(name, actor);
   kernel.add("client", client);
   const ledgers = () => cluster.members.map(({ ledger }) => ledger());
-  return { kernel, record, cluster, told, ledgers };
+  return { kernel, record, cluster, reported, ledgers };
 }
 
 const paid = (nonce: number, amount = 1, sender = 1): SignedTransaction =>
@@ -100,11 +100,11 @@ describe.each([
     const submitted = Array.from({ length: 40 }, (_, nonce) => {
       return { atNs: 2 * SECOND + nonce * 30e6, to: nonce % 4, transaction: paid(nonce, 1 + nonce) };
     });
-    const { kernel, record, told, ledgers } = scene(create, submitted);
+    const { kernel, record, reported, ledgers } = scene(create, submitted);
     kernel.run(20 * SECOND);
-    const nonces = told.map(({ words }) => words[TransactionWord.nonce]).toSorted((a, b) => a - b);
+    const nonces = reported.map(({ words }) => words[TransactionWord.nonce]).toSorted((a, b) => a - b);
     expect(nonces).toEqual(submitted.map(({ transaction }) => nonceOf(transaction)));
-    expect(told.every(({ result }) => result === LedgerAnswer.applied)).toBe(true);
+    expect(reported.every(({ result }) => result === LedgerAnswer.applied)).toBe(true);
     expect(ledgers().map((ledger) => ledger.balanceOf(3))).toEqual([820, 820, 820, 820]);
     const { blocks, transactions, refused, spentTwice } = record.finalChain();
     expect([transactions, refused, spentTwice, record.forks(), record.reverted]).toEqual([40, 0, [], [], 0]);

@@ -19,7 +19,7 @@ function scene(confirmations: number) {
     root: forge.tree(GENESIS),
   });
   const confirmed = new ConfirmedBlocks(chain, confirmations);
-  const hear = (blocks: string): string =>
+  const receive = (blocks: string): string =>
     blocks
       .split(" ")
       .map((text) => {
@@ -29,7 +29,7 @@ function scene(confirmations: number) {
         return final.map(({ block }) => forge.nameOf(block.id)).join("") || ".";
       })
       .join(" ");
-  return { chain, confirmed, hear };
+  return { chain, confirmed, receive };
 }
 
 test.each`
@@ -44,21 +44,21 @@ test.each`
 `(
   "with $confirmations confirmations, $blocks make final: $final, and undo $reverted",
   ({ confirmations, blocks, final, reverted }) => {
-    const { confirmed, hear } = scene(Number(confirmations));
-    expect([hear(String(blocks)), confirmed.reverted]).toEqual([final, reverted]);
+    const { confirmed, receive } = scene(Number(confirmations));
+    expect([receive(String(blocks)), confirmed.reverted]).toEqual([final, reverted]);
   },
 );
 
 test("confirmation continues while the chain prunes old blocks", () => {
-  const { confirmed, chain, hear } = scene(8);
+  const { confirmed, chain, receive } = scene(8);
   const names = "abcdefghijklmnopqrstuvwxyz";
-  hear([...names].map((name, i) => `${i === 0 ? "-" : names[i - 1]}${name}`).join(" "));
+  receive([...names].map((name, i) => `${i === 0 ? "-" : names[i - 1]}${name}`).join(" "));
   expect([confirmed.height, confirmed.reverted, chain.root.block.height]).toEqual([19, 0, 16]);
 });
 
 test("blocks confirmed before the start are final and are not reported again", () => {
-  const { chain, hear } = scene(1);
-  hear("-a ab bc");
+  const { chain, receive } = scene(1);
+  receive("-a ab bc");
   const again = new ConfirmedBlocks(chain, 2);
   expect([again.height, again.advance(chain)]).toEqual([2, []]);
 });

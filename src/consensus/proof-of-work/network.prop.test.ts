@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 
-import { mineUnderFaults } from "../../testing/mining-life.ts";
+import { mineUnderFaults } from "../../testing/mining-trial.ts";
 
 const SEEDS = 12;
 

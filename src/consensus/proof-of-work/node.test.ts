@@ -55,38 +55,38 @@ test("a payment reaches all nodes, a block, and with its fee the miner", () => {
 
 test("a client is notified when its payment has its confirmations, and again when it asks again", () => {
   const net = miningNetwork({ seed: 3, parameters: PARAMETERS, powers: [1_000, 0], delayNs: () => 20e6 });
-  const told: unknown[] = [];
+  const reported: unknown[] = [];
   net.network.onSend = (from, to, message) => {
     if (message.kind === "outcome")
-      told.push([from, to, message.height, message.result, net.nodes[from].chain.tip.block.height]);
+      reported.push([from, to, message.height, message.result, net.nodes[from].chain.tip.block.height]);
   };
   const paid = (nonce: number) => payment({ sender: 1, receiver: 2, amount: 10, fee: 3, nonce });
   const submit = (nonce: number): void =>
     net.network.inject(0, CLIENT, { kind: "submission", transaction: paid(nonce) });
   submit(0);
-  net.network.run(1e15, () => told.length > 0);
-  expect(told).toEqual([[0, CLIENT, 1, LedgerAnswer.applied, 6]]);
+  net.network.run(1e15, () => reported.length > 0);
+  expect(reported).toEqual([[0, CLIENT, 1, LedgerAnswer.applied, 6]]);
   submit(0);
-  expect(told).toHaveLength(2);
+  expect(reported).toHaveLength(2);
   // Node 1 received it from node 0, so it has no client to answer.
   net.network.run(net.network.nowNs + 100 * SECOND);
-  expect(told).toHaveLength(2);
+  expect(reported).toHaveLength(2);
 });
 
 test("a node still reports a payment's outcome after a crash", () => {
   const net = miningNetwork({ seed: 3, parameters: PARAMETERS, powers: [1_000, 0], delayNs: () => 20e6 });
-  const told: unknown[] = [];
+  const reported: unknown[] = [];
   net.network.onSend = (from, to, message) => {
-    if (message.kind === "outcome") told.push([from, to, message.height, message.result]);
+    if (message.kind === "outcome") reported.push([from, to, message.height, message.result]);
   };
   const paid = { kind: "submission", transaction: payment({ sender: 1, receiver: 2, amount: 10, fee: 3, nonce: 0 }) };
   net.network.inject(0, CLIENT, paid as ChainMessage);
-  net.network.run(1e15, () => told.length > 0);
+  net.network.run(1e15, () => reported.length > 0);
   // The answer was lost, and so is the list of waiting clients.
   net.network.crash(0);
   net.network.start(0);
   net.network.inject(0, CLIENT, paid as ChainMessage);
-  expect(told).toEqual(Array.from({ length: 2 }, () => [0, CLIENT, 1, LedgerAnswer.applied]));
+  expect(reported).toEqual(Array.from({ length: 2 }, () => [0, CLIENT, 1, LedgerAnswer.applied]));
 });
 
 test("a payment that its account has not signed does not wait", () => {
@@ -179,7 +179,7 @@ test("a crash loses nothing that was announced to peers", () => {
 
 /** An isolated node and its outgoing messages. */
 function alone(parameters: ChainParameters = PARAMETERS, disk = new MemoryDisk()) {
-  const said: string[] = [];
+  const stated: string[] = [];
   const asked: string[][] = [];
   const machine = coinLedger(parameters.allocation);
   const accountKeys = COIN_ACCOUNTS.verifier;
@@ -199,29 +199,29 @@ function alone(parameters: ChainParameters = PARAMETERS, disk = new MemoryDisk()
       return nowNs;
     },
     send(to: number, message: ChainMessage) {
-      said.push(`${message.kind} to ${to}`);
+      stated.push(`${message.kind} to ${to}`);
       if (message.kind === "locate") asked.push([...message.ids]);
     },
     setTimer: () => 1,
     cancelTimer: () => true,
   } as unknown as ReplicaContext<ChainMessage>;
   const forge = new BlockForge(parameters);
-  const hear = (name: string, from = 1): string => {
-    said.length = 0;
+  const receive = (name: string, from = 1): string => {
+    stated.length = 0;
     node.onMessage(context, from, { kind: "block", block: forge.block(name) });
-    return said.join(", ");
+    return stated.join(", ");
   };
   const pass = (durationNs: number): void => {
     nowNs += durationNs;
   };
-  return { node, forge, hear, pass, said, asked, context };
+  return { node, forge, receive, pass, stated, asked, context };
 }
 
 test("a block that becomes the tip is passed on, but not to where it came from; others are not", () => {
-  const { forge, hear } = alone();
+  const { forge, receive } = alone();
   for (const [name, parent] of ["a-", "xa", "ya", "zy"])
     forge.make({ name, parent, timeNs: forge.tree(parent).block.timeNs + 1 });
-  expect(["a", "a", "x", "y", "z"].map((name) => hear(name))).toEqual([
+  expect(["a", "a", "x", "y", "z"].map((name) => receive(name))).toEqual([
     "block to 2",
     "",
     "block to 2",
@@ -231,36 +231,36 @@ test("a block that becomes the tip is passed on, but not to where it came from; 
 });
 
 test("transactions reverted by a reorganisation return to the pool and are mined again", () => {
-  const { forge, hear, node } = alone();
+  const { forge, receive, node } = alone();
   const paid = payment({ sender: 1, receiver: 2, amount: 10, fee: 3, nonce: 0 });
   forge.make({ name: "a", parent: GENESIS, timeNs: 1, transactions: [paid] });
   forge.make({ name: "x", parent: GENESIS, timeNs: 1 });
   forge.make({ name: "y", parent: "x", timeNs: 2 });
   const waiting = (): number => node.mempool.size;
-  hear("a");
-  hear("x");
+  receive("a");
+  receive("x");
   expect(waiting()).toBe(0);
-  hear("y");
+  receive("y");
   expect([waiting(), node.mempool.has(paid)]).toEqual([1, true]);
   forge.make({ name: "z", parent: "y", timeNs: 3, transactions: [paid] });
-  hear("z");
+  receive("z");
   expect(waiting()).toBe(0);
 });
 
 test("a missing block is asked for, once in a while, and at once when the last question helped", () => {
-  const { forge, hear, pass, node } = alone();
+  const { forge, receive, pass, node } = alone();
   for (const [name, parent] of ["a-", "ba", "cb", "dc"])
     forge.make({ name, parent, timeNs: forge.tree(parent).block.timeNs + 1 });
-  expect([hear("c"), hear("d", 2)]).toEqual(["locate to 1", ""]);
+  expect([receive("c"), receive("d", 2)]).toEqual(["locate to 1", ""]);
   pass(2e9);
-  expect(hear("d", 2)).toBe("");
+  expect(receive("d", 2)).toBe("");
   forge.make({ name: "e", parent: "d", timeNs: 50 });
   forge.make({ name: "f", parent: "e", timeNs: 51 });
   forge.make({ name: "g", parent: "f", timeNs: 52 });
-  expect([hear("e", 2), hear("f", 2)]).toEqual(["locate to 2", ""]);
-  hear("a");
-  expect(hear("g", 2)).toBe("locate to 2");
-  expect([node.chain.tip.block.height, hear("b"), node.chain.tip.block.height]).toEqual([1, "block to 2", 7]);
+  expect([receive("e", 2), receive("f", 2)]).toEqual(["locate to 2", ""]);
+  receive("a");
+  expect(receive("g", 2)).toBe("locate to 2");
+  expect([node.chain.tip.block.height, receive("b"), node.chain.tip.block.height]).toEqual([1, "block to 2", 7]);
 });
 
 test("after a restart a rival branch is fetched from where it was left", () => {
@@ -272,13 +272,14 @@ test("after a restart a rival branch is fetched from where it was left", () => {
       before.forge.make({ name: `${branch}${i}`, parent, timeNs: i });
     }
   }
-  for (let i = 1; i <= 50; i++) before.hear(`m${i}`);
-  for (let i = 1; i <= CATCH_UP_BLOCKS_MAX; i++) before.hear(`x${i}`);
+  for (let i = 1; i <= 50; i++) before.receive(`m${i}`);
+  for (let i = 1; i <= CATCH_UP_BLOCKS_MAX; i++) before.receive(`x${i}`);
   const { node, asked, pass, context } = alone(PARAMETERS, disk);
-  const hear = (name: string): void => node.onMessage(context, 1, { kind: "block", block: before.forge.block(name) });
-  hear("x60");
+  const receive = (name: string): void =>
+    node.onMessage(context, 1, { kind: "block", block: before.forge.block(name) });
+  receive("x60");
   // The other does not know what is known here, and answers with the beginning.
-  for (let i = 1; i <= CATCH_UP_BLOCKS_MAX; i++) hear(`x${i}`);
+  for (let i = 1; i <= CATCH_UP_BLOCKS_MAX; i++) receive(`x${i}`);
   pass(10e9);
   node.onMessage(context, 1, { kind: "tip", id: before.forge.block("x60").id });
   const last = before.forge.block(`x${CATCH_UP_BLOCKS_MAX}`).id;
@@ -286,43 +287,43 @@ test("after a restart a rival branch is fetched from where it was left", () => {
 });
 
 test("wrong blocks are counted and not passed on", () => {
-  const { forge, node, context, said } = alone();
+  const { forge, node, context, stated } = alone();
   forge.make({ name: "a", parent: GENESIS, timeNs: 1 });
   const wrong = { ...forge.block("a"), difficulty: 999, id: "1".repeat(64) };
   node.onMessage(context, 1, { kind: "block", block: wrong });
-  expect([node.refused, said, node.chain.tip.block.height]).toEqual([1, [], 0]);
+  expect([node.refused, stated, node.chain.tip.block.height]).toEqual([1, [], 0]);
 });
 
 test("a question is answered by what comes next, up to a limit, and by nothing when there is nothing", () => {
-  const { forge, hear, node, context, said } = alone();
+  const { forge, receive, node, context, stated } = alone();
   const names = Array.from({ length: 40 }, (_, i) => `m${i + 1}`);
   for (const [i, name] of names.entries()) {
     forge.make({ name, parent: i === 0 ? GENESIS : names[i - 1], timeNs: i + 1 });
-    hear(name);
+    receive(name);
   }
   const answer = (...ids: string[]): number => {
-    said.length = 0;
+    stated.length = 0;
     node.onMessage(context, 2, { kind: "locate", ids });
-    return said.filter((text) => text === "block to 2").length;
+    return stated.filter((text) => text === "block to 2").length;
   };
   const idOf = (name: string): string => forge.block(name).id;
   expect(answer(idOf("m1"), idOf("m38"))).toBe(2);
   expect(answer(idOf("m38"), idOf("m1"))).toBe(2);
-  expect(said.at(-1)).toBe("tip to 2");
+  expect(stated.at(-1)).toBe("tip to 2");
   expect(answer(idOf("m1"))).toBe(CATCH_UP_BLOCKS_MAX);
-  expect([answer(idOf("m40")), said.length]).toEqual([0, 0]);
+  expect([answer(idOf("m40")), stated.length]).toEqual([0, 0]);
   expect(answer("e".repeat(64))).toBe(CATCH_UP_BLOCKS_MAX);
 });
 
 test("a chain that left this one below all that is kept is not followed, and counted", () => {
   const small = { ...PARAMETERS, depthMax: 4, snapshotBlocks: 2, treeBlocksMax: 64 };
-  const { forge, hear, node } = alone(small);
+  const { forge, receive, node } = alone(small);
   for (const branch of ["m", "x"]) {
     for (let i = 1; i <= 20; i++) {
       forge.make({ name: `${branch}${i}`, parent: i === 1 ? GENESIS : `${branch}${i - 1}`, timeNs: i });
     }
   }
-  for (let i = 1; i <= 10; i++) hear(`m${i}`);
-  for (let i = 1; i <= 20; i++) hear(`x${i}`);
+  for (let i = 1; i <= 10; i++) receive(`m${i}`);
+  for (let i = 1; i <= 20; i++) receive(`x${i}`);
   expect([node.stranded, forge.nameOf(node.chain.tip.block.id), node.chain.orphans]).toEqual([6, "m10", 14]);
 });

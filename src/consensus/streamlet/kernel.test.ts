@@ -70,8 +70,8 @@ test.each([
   const { hashes, heights, outcomes } = run(scheme, 400);
   expect(new Set(hashes).size).toBe(1);
   for (const final of heights) expect(final).toEqual(Array.from({ length: 11 }, (_, at) => at + 1));
-  const told = outcomes.map(({ words, result }) => [words[TransactionWord.nonce], result]);
-  expect(told.toSorted(([nonce], [other]) => nonce - other)).toEqual([
+  const reported = outcomes.map(({ words, result }) => [words[TransactionWord.nonce], result]);
+  expect(reported.toSorted(([nonce], [other]) => nonce - other)).toEqual([
     [0, LedgerAnswer.applied],
     [1, LedgerAnswer.applied],
     [2, LedgerAnswer.applied],

@@ -36,9 +36,9 @@ describe("votes", () => {
     ["each kind once only", "1.2.a 1.2.b 1.2.c 3.1.c 4.1.d", "two votes, falling votes"],
   ])("%s: %s", (_what, votes, kinds) => {
     const misconduct = new Misconduct();
-    const told = votes.split(" ").map((text) => misconduct.see("vote", 1, statement(text, "vote")));
+    const reported = votes.split(" ").map((text) => misconduct.see("vote", 1, statement(text, "vote")));
     expect(misconduct.evidence.map(({ kind }) => kind).join(", ")).toBe(kinds);
-    expect(told.filter((evidence) => evidence !== undefined)).toEqual(misconduct.evidence);
+    expect(reported.filter((evidence) => evidence !== undefined)).toEqual(misconduct.evidence);
     for (const evidence of misconduct.evidence) expect(isProof(evidence, verifier)).toBe(true);
   });
 });

@@ -23,8 +23,8 @@ describe("voting", () => {
   test("for the leader's first proposal on a longest notarised chain", () => {
     const { it, epoch } = listening();
     const proposal = it.propose(it.genesis, epoch);
-    it.hearProposal(proposal);
-    expect(it.said("vote")).toEqual([signedVote(statementOf(proposal), 0, it.keys.signers[0])]);
+    it.receiveProposal(proposal);
+    expect(it.stated("vote")).toEqual([signedVote(statementOf(proposal), 0, it.keys.signers[0])]);
     expect(it.sent.filter(({ message }) => message.kind === "vote").map(({ to }) => to)).toEqual([1, 2, 3]);
   });
 
@@ -34,58 +34,58 @@ describe("voting", () => {
     const second = it.propose(it.genesis, epoch, [
       signedTransfer({ account: 1, nonce: 0, to: 2, amount: 1 }, it.accounts),
     ]);
-    for (const proposal of [first, second, first]) it.hearProposal(proposal);
-    expect(it.said("vote").map(({ block }) => block)).toEqual([first.id]);
+    for (const proposal of [first, second, first]) it.receiveProposal(proposal);
+    expect(it.stated("vote").map(({ block }) => block)).toEqual([first.id]);
     expect(it.evidence.map(({ kind, culprit }) => `${culprit}: ${kind}`)).toEqual(["2: two proposals"]);
   });
 
   test("not for the second proposal, when the first one cannot be voted for", () => {
     const { it, epoch } = listening(4);
     const unknown = it.propose(it.propose(it.genesis, 1), epoch);
-    it.hearProposal(unknown);
-    it.hearProposal(it.propose(it.genesis, epoch));
-    expect(it.said("vote")).toEqual([]);
+    it.receiveProposal(unknown);
+    it.receiveProposal(it.propose(it.genesis, epoch));
+    expect(it.stated("vote")).toEqual([]);
   });
 
   test("not for a chain that is shorter than one it has seen notarised", () => {
     const { it, epoch } = listening(3);
-    it.hearNotarised(it.propose(it.genesis, 1));
-    it.hearProposal(it.propose(it.genesis, epoch));
-    expect(it.said("vote")).toEqual([]);
+    it.receiveNotarised(it.propose(it.genesis, 1));
+    it.receiveProposal(it.propose(it.genesis, epoch));
+    expect(it.stated("vote")).toEqual([]);
   });
 
   test("not for a chain that is not notarised, until it is", () => {
     const { it, epoch } = listening(3);
     const parent = it.propose(it.genesis, 1);
     const proposal = it.propose(parent, epoch);
-    it.hearProposal(parent);
-    it.hearProposal(proposal);
-    expect(it.said("vote")).toEqual([]);
-    it.hear(it.certificate(parent));
-    expect(it.said("vote").map(({ block }) => block)).toEqual([proposal.id]);
+    it.receiveProposal(parent);
+    it.receiveProposal(proposal);
+    expect(it.stated("vote")).toEqual([]);
+    it.receive(it.certificate(parent));
+    expect(it.stated("vote").map(({ block }) => block)).toEqual([proposal.id]);
   });
 
   test("in the proposal's epoch only", () => {
     const { it, epoch } = listening();
-    it.hearProposal(it.propose(it.genesis, it.epochOf(1, epoch + 1)));
-    expect(it.said("vote")).toEqual([]);
+    it.receiveProposal(it.propose(it.genesis, it.epochOf(1, epoch + 1)));
+    expect(it.stated("vote")).toEqual([]);
     it.enter(it.epochOf(1, epoch + 1));
-    expect(it.said("vote")).toHaveLength(1);
+    expect(it.stated("vote")).toHaveLength(1);
     const late = listening(5);
-    late.it.hearProposal(late.it.propose(late.it.genesis, late.epoch - 1));
-    expect(late.it.said("vote")).toEqual([]);
+    late.it.receiveProposal(late.it.propose(late.it.genesis, late.epoch - 1));
+    expect(late.it.stated("vote")).toEqual([]);
   });
 
   test("not again in an epoch in which it has voted before a crash", () => {
     const { it, epoch } = listening();
     const proposal = it.propose(it.genesis, epoch);
-    it.hearProposal(proposal);
+    it.receiveProposal(proposal);
     it.restart();
-    it.hearProposal(proposal);
-    it.hearProposal(
+    it.receiveProposal(proposal);
+    it.receiveProposal(
       it.propose(it.genesis, epoch, [signedTransfer({ account: 1, nonce: 0, to: 2, amount: 1 }, it.accounts)]),
     );
-    expect(it.said("vote")).toHaveLength(1);
+    expect(it.stated("vote")).toHaveLength(1);
   });
 
   test("not for a shorter chain after a crash either", () => {
@@ -93,14 +93,14 @@ describe("voting", () => {
     const parent = it.propose(it.genesis, 1);
     const voted = it.propose(parent, it.epochOf(2, 2));
     it.enter(voted.block.epoch);
-    it.hearNotarised(parent);
-    it.hearProposal(voted);
-    expect(it.said("vote")).toHaveLength(1);
+    it.receiveNotarised(parent);
+    it.receiveProposal(voted);
+    expect(it.stated("vote")).toHaveLength(1);
     it.restart();
     const epoch = it.epochOf(1, voted.block.epoch + 1);
     it.enter(epoch);
-    it.hearProposal(it.propose(it.genesis, epoch));
-    expect(it.said("vote")).toHaveLength(1);
+    it.receiveProposal(it.propose(it.genesis, epoch));
+    expect(it.stated("vote")).toHaveLength(1);
   });
 });
 
@@ -129,26 +129,26 @@ describe("refusing", () => {
   ];
   test.each(cases)("%s", (_what, make) => {
     const { it, epoch } = listening();
-    it.hearProposal(make(it, epoch));
-    expect([it.said("vote"), it.replica.chain.refused]).toEqual([[], 1]);
+    it.receiveProposal(make(it, epoch));
+    expect([it.stated("vote"), it.replica.chain.refused]).toEqual([[], 1]);
     expect(it.disk.records).toEqual([]);
   });
 
   test("a nonce that an ancestor has used, final or not", () => {
     const { it, epoch } = listening(4);
     const parent = it.propose(it.genesis, 1, [transfer(it, 0)]);
-    it.hearNotarised(parent);
-    it.hearProposal(it.propose(parent, epoch, [transfer(it, 0)]));
-    expect([it.said("vote"), it.replica.chain.refused]).toEqual([[], 1]);
+    it.receiveNotarised(parent);
+    it.receiveProposal(it.propose(parent, epoch, [transfer(it, 0)]));
+    expect([it.stated("vote"), it.replica.chain.refused]).toEqual([[], 1]);
   });
 
   test("a certificate without two thirds of good votes, whole", () => {
     const { it, epoch } = listening();
     const proposal = it.propose(it.genesis, epoch);
-    it.hearProposal(proposal);
+    it.receiveProposal(proposal);
     const statement = statementOf(proposal);
     const forged = [2, 3].map((voter) => signedVote(statement, voter, it.keys.signers[1]));
-    it.hear({ kind: "certificate", ...statement, votes: [signedVote(statement, 1, it.keys.signers[1]), ...forged] });
+    it.receive({ kind: "certificate", ...statement, votes: [signedVote(statement, 1, it.keys.signers[1]), ...forged] });
     // The replica's own vote and two more would have been enough.
     expect(it.replica.chain.tree.longestHeight).toBe(0);
     expect(it.replica.chain.votes.for(statement).size).toBe(1);
@@ -159,7 +159,7 @@ describe("refusing", () => {
     it.enter(100);
     const taken = (epoch: number): boolean => {
       const proposal = it.propose(it.genesis, epoch);
-      it.hearProposal(proposal);
+      it.receiveProposal(proposal);
       return it.replica.chain.tree.get(proposal.id) !== undefined;
     };
     const last = 100 + EPOCHS_AHEAD_MAX;
@@ -172,11 +172,11 @@ describe("refusing", () => {
     const proposals = [1, 2, 3].map((account) =>
       it.propose(it.genesis, epoch, [signedTransfer({ account, nonce: 0, to: 0, amount: 1 }, it.accounts)]),
     );
-    for (const proposal of proposals) it.hearProposal(proposal);
+    for (const proposal of proposals) it.receiveProposal(proposal);
     const known = (): boolean[] => proposals.map(({ id }) => it.replica.chain.tree.get(id) !== undefined);
     expect(known()).toEqual([true, true, false]);
-    it.hear(it.certificate(proposals[2]));
-    it.hearProposal(proposals[2]);
+    it.receive(it.certificate(proposals[2]));
+    it.receiveProposal(proposals[2]);
     expect(known()).toEqual([true, true, true]);
   });
 });
@@ -186,15 +186,15 @@ describe("relaying", () => {
     signedTransfer({ account: 1, nonce: 0, to: 2, amount }, it.accounts);
 
   /** The recipients of a block, in order. */
-  const toldOf = (it: ScriptedReplica, { id }: NamedBlock): number[] =>
+  const recipientsOf = (it: ScriptedReplica, { id }: NamedBlock): number[] =>
     it.sent.filter(({ message }) => message.kind === "proposal" && named(message.block).id === id).map(({ to }) => to);
 
   test("a new proposal goes to all peers but its sender, and a notarised block to all", () => {
     const { it, epoch } = listening();
     const proposal = it.propose(it.genesis, epoch);
-    it.hearNotarised(proposal);
-    it.hearNotarised(proposal);
-    expect(toldOf(it, proposal)).toEqual([1, 3]);
+    it.receiveNotarised(proposal);
+    it.receiveNotarised(proposal);
+    expect(recipientsOf(it, proposal)).toEqual([1, 3]);
     const certificates = it.sent.filter(({ message }) => message.kind === "certificate");
     expect(certificates.map(({ to }) => to)).toEqual([1, 2, 3]);
   });
@@ -202,18 +202,18 @@ describe("relaying", () => {
   test("old blocks are not relayed until a peer requests them", () => {
     const { it, epoch } = listening(5);
     const old = it.propose(it.genesis, epoch - 2);
-    it.hearProposal(old);
-    expect(toldOf(it, old)).toEqual([]);
+    it.receiveProposal(old);
+    expect(recipientsOf(it, old)).toEqual([]);
   });
 
   test("a block is relayed again if its leader equivocated: peers may have kept two others", () => {
     const { it, epoch } = listening();
     const [one, other] = [1, 2].map((amount) => it.propose(it.genesis, epoch, [spend(it, amount)]));
-    it.hearProposal(one);
-    it.hearProposal(other);
+    it.receiveProposal(one);
+    it.receiveProposal(other);
     it.sent.length = 0;
-    it.hear(it.certificate(other));
-    expect([toldOf(it, one), toldOf(it, other)]).toEqual([[], [1, 2, 3]]);
+    it.receive(it.certificate(other));
+    expect([recipientsOf(it, one), recipientsOf(it, other)]).toEqual([[], [1, 2, 3]]);
   });
 });
 
@@ -222,31 +222,31 @@ describe("proposing", () => {
     const it = new ScriptedReplica();
     const parent = it.propose(it.genesis, it.epochOf(1));
     it.enter(parent.block.epoch);
-    it.hearNotarised(parent);
+    it.receiveNotarised(parent);
     const transaction = signedTransfer({ account: 1, nonce: 0, to: 2, amount: 1 }, it.accounts);
-    it.hear({ kind: "submission", transaction }, 4);
+    it.receive({ kind: "submission", transaction }, 4);
     const epoch = it.epochOf(0, parent.block.epoch + 1);
     it.enter(epoch);
-    const own = it.said("proposal").filter(({ block }) => block.proposer === 0);
+    const own = it.stated("proposal").filter(({ block }) => block.proposer === 0);
     expect(own.map(({ block }) => block)).toEqual([
       { parent: parent.id, height: 2, epoch, proposer: 0, transactions: [transaction] },
     ]);
-    expect(it.said("vote").filter((vote) => vote.epoch === epoch)).toHaveLength(1);
+    expect(it.stated("vote").filter((vote) => vote.epoch === epoch)).toHaveLength(1);
   });
 
   test("the same block again after a crash, also when a transaction has come meanwhile", () => {
     const it = new ScriptedReplica();
     it.enter(it.epochOf(0));
     it.restart();
-    it.hear(
+    it.receive(
       { kind: "submission", transaction: signedTransfer({ account: 1, nonce: 0, to: 2, amount: 1 }, it.accounts) },
       4,
     );
     it.restart();
-    const proposals = it.said("proposal");
+    const proposals = it.stated("proposal");
     expect(proposals).toHaveLength(3);
     expect(new Set(proposals.map(({ block }) => JSON.stringify(block))).size).toBe(1);
-    expect(it.said("vote")).toHaveLength(1);
+    expect(it.stated("vote")).toHaveLength(1);
   });
 });
 
@@ -265,8 +265,8 @@ describe("finality", () => {
   test("hands transactions to the machine in order, once, and again to a new one after a crash", () => {
     const it = new ScriptedReplica();
     it.enter(9);
-    for (const proposal of three(it, 3)) it.hearNotarised(proposal);
-    for (const proposal of three(it, 3)) it.hearNotarised(proposal);
+    for (const proposal of three(it, 3)) it.receiveNotarised(proposal);
+    for (const proposal of three(it, 3)) it.receiveNotarised(proposal);
     const state = it.machine.hash();
     expect([it.final, it.replica.chain.ledger.height]).toEqual([[1, 2], 2]);
     it.restart();
@@ -276,10 +276,10 @@ describe("finality", () => {
   test("takes in no block that is not above the final one, however late its epoch", () => {
     const it = new ScriptedReplica();
     it.enter(9);
-    for (const proposal of three(it, 3)) it.hearNotarised(proposal);
+    for (const proposal of three(it, 3)) it.receiveNotarised(proposal);
     const records = it.disk.records.length;
     const beside = it.propose(it.genesis, 9);
-    it.hearProposal(beside);
+    it.receiveProposal(beside);
     expect(it.replica.chain.tree.get(beside.id)).toBeUndefined();
     expect(it.disk.records).toHaveLength(records);
   });
@@ -289,9 +289,9 @@ describe("finality", () => {
     it.enter(9);
     const blocks = three(it, 3);
     const [transaction] = blocks[1].block.transactions;
-    it.hear({ kind: "submission", transaction }, 5);
-    for (const proposal of blocks) it.hearNotarised(proposal);
-    it.hear({ kind: "submission", transaction }, 6);
+    it.receive({ kind: "submission", transaction }, 5);
+    for (const proposal of blocks) it.receiveNotarised(proposal);
+    it.receive({ kind: "submission", transaction }, 6);
     const outcome = { kind: "outcome", words: transaction.words, height: 2, result: LedgerAnswer.applied };
     expect(it.sent.filter(({ message }) => message.kind === "outcome")).toEqual([
       { to: 5, message: outcome },
@@ -306,9 +306,9 @@ describe("catching up", () => {
     const { it, epoch } = listening(5);
     const parent = it.propose(it.genesis, 2);
     const child = it.propose(parent, epoch);
-    it.hearProposal(child);
-    it.hearNotarised(parent);
-    expect(it.said("vote").map(({ block }) => block)).toEqual([child.id]);
+    it.receiveProposal(child);
+    it.receiveNotarised(parent);
+    expect(it.stated("vote").map(({ block }) => block)).toEqual([child.id]);
   });
 
   test("a lagging replica gets the blocks that it lacks with their votes, once per epoch", () => {
@@ -319,15 +319,15 @@ describe("catching up", () => {
     for (let height = 1; height <= CATCH_UP_BLOCKS_MAX + 1; height++) {
       const proposal = it.propose(parent, 2 * height);
       // Old blocks are accepted when their votes have come before them.
-      it.hear(it.certificate(proposal));
-      it.hearProposal(proposal);
+      it.receive(it.certificate(proposal));
+      it.receiveProposal(proposal);
       parent = proposal;
     }
     const behind = { kind: "status", finalHeight: 0, tip: statementOf(it.genesis) } as const;
     const { tree } = it.replica.chain;
     const answer = (from: number, finalHeight: number): string[] => {
       it.sent.length = 0;
-      it.hear({ ...behind, finalHeight }, from);
+      it.receive({ ...behind, finalHeight }, from);
       return it.sent.map(({ to, message }) => `${to} ${message.kind}`);
     };
     expect(tree.tip.block.height).toBe(CATCH_UP_BLOCKS_MAX + 1);
@@ -338,8 +338,8 @@ describe("catching up", () => {
     expect(answer(3, tree.tip.block.height - 1)).toEqual(["3 certificate", "3 proposal"]);
     it.enter(2 * CATCH_UP_BLOCKS_MAX + 9);
     it.sent.length = 0;
-    it.hear({ ...behind, tip: statementOf(tree.tip) }, 2);
-    it.hear(behind, 4);
+    it.receive({ ...behind, tip: statementOf(tree.tip) }, 2);
+    it.receive(behind, 4);
     expect(it.sent).toEqual([]);
   });
 });

@@ -38,7 +38,7 @@ export class FeedMarket {
   /** By length of the bars: when the last one began. */
   readonly #bars = new Map<Nanos, Nanos>();
   #liquidationNs: Nanos = -Infinity;
-  #liquidationsToldNs: Nanos = -Infinity;
+  #liquidationsDeliveredNs: Nanos = -Infinity;
   #hasNotified = false;
   /** The last entry written, with the ids of entries before it. */
   #written: IngestEntry | undefined;
@@ -82,14 +82,14 @@ export class FeedMarket {
 
   /** Liquidations have no sequence numbers: after a failover, skip those that the old provider may have delivered. */
   isNewLiquidation({ eventNs }: FeedMessage & { readonly kind: "liquidation" }): boolean {
-    if (eventNs <= this.#liquidationsToldNs) return false;
+    if (eventNs <= this.#liquidationsDeliveredNs) return false;
     this.#liquidationNs = Math.max(this.#liquidationNs, eventNs);
     return true;
   }
 
   /** Another provider is used from now on. */
   onSwitched(): void {
-    this.#liquidationsToldNs = this.#liquidationNs;
+    this.#liquidationsDeliveredNs = this.#liquidationNs;
     this.forgetNumbers();
   }
 
@@ -130,8 +130,8 @@ export class FeedMarket {
   takeMemory(queue: Pick<MarketEventQueue, "tradesOf">): IngestEntry | undefined {
     if (!this.#hasNotified) return undefined;
     this.#hasNotified = false;
-    const untold = queue.tradesOf(this.number);
-    const entry: IngestEntry = { kind: "marketIngested", market: this.number, ...this.trades.takeMemory(untold) };
+    const undelivered = queue.tradesOf(this.number);
+    const entry: IngestEntry = { kind: "marketIngested", market: this.number, ...this.trades.takeMemory(undelivered) };
     this.#keep(entry);
     return entry;
   }

@@ -63,13 +63,13 @@ export class TradeSequence {
 
   /**
    * State for the next epoch. Trades held behind a gap have not been passed on, so it will find them missing.
-   * @param untold trades passed on but still queued; the next epoch treats them as missing too
+   * @param undelivered trades passed on but still queued; the next epoch treats them as missing too
    */
-  takeMemory(untold: readonly Pick<TradeMessage, "sequence" | "tradeId">[]): TradeMemory {
-    const untoldIds = new Set(untold.map(({ tradeId }) => tradeId));
-    const tradeIds = this.#newIds.filter((id) => !untoldIds.has(id));
-    this.#newIds = this.#newIds.filter((id) => untoldIds.has(id));
-    const numbers = untold.map(({ sequence }) => sequence).filter((sequence) => sequence > 0);
+  takeMemory(undelivered: readonly Pick<TradeMessage, "sequence" | "tradeId">[]): TradeMemory {
+    const undeliveredIds = new Set(undelivered.map(({ tradeId }) => tradeId));
+    const tradeIds = this.#newIds.filter((id) => !undeliveredIds.has(id));
+    this.#newIds = this.#newIds.filter((id) => undeliveredIds.has(id));
+    const numbers = undelivered.map(({ sequence }) => sequence).filter((sequence) => sequence > 0);
     return { sequence: this.#sequence ?? 0, missing: [...this.#missing, ...rangesOf(numbers)], tradeIds };
   }
 

@@ -38,7 +38,7 @@ function expectToAddUp({ path }: DeskLife): void {
   const { exposure, funds } = path.risk.desk;
   for (const [market, { lots }] of positions.entries()) {
     expect(subAccounts.reduce((sum, account) => sum + account.positions[market].lots, 0)).toBe(lots);
-    expect(exposure.held(rowsOf(path.roster).everybody, market)).toBe(lots);
+    expect(exposure.held(rowsOf(path.roster).total, market)).toBe(lots);
     for (const [agent, account] of subAccounts.entries()) {
       expect(exposure.held(agent, market)).toBe(account.positions[market].lots);
       // No order can have more taken from what was set aside for it than there was.

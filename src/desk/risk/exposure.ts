@@ -15,7 +15,7 @@ const { buy: BUY } = Side;
  */
 export class Exposure {
   readonly #roster: Roster;
-  readonly #everybody: number;
+  readonly #total: number;
   readonly #markets: number;
   readonly #held: Float64Array;
   readonly #working: readonly [buys: Float64Array, sells: Float64Array];
@@ -23,7 +23,7 @@ export class Exposure {
   constructor(roster: Roster, markets: number) {
     const rows = rowsOf(roster);
     this.#roster = roster;
-    this.#everybody = rows.everybody;
+    this.#total = rows.total;
     this.#markets = markets;
     const cells = rows.count * markets;
     this.#held = new Float64Array(cells);
@@ -80,6 +80,6 @@ export class Exposure {
     cells[agent * this.#markets + market] += lots;
     const strategy = this.#roster.strategyOf[agent];
     if (strategy >= 0) cells[(this.#roster.agents.length + strategy) * this.#markets + market] += lots;
-    cells[this.#everybody * this.#markets + market] += lots;
+    cells[this.#total * this.#markets + market] += lots;
   }
 }

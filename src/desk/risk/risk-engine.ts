@@ -161,10 +161,9 @@ export class RiskEngine {
   /** The state that cannot be derived from retained orders. */
   get state(): RiskState {
     const { listing, roster, exposure, rates, scopes } = this.desk;
-    const { everybody } = rowsOf(roster);
+    const { total } = rowsOf(roster);
     const working = listing.markets.map(
-      ({ number }) =>
-        [exposure.working(everybody, number, Side.buy), exposure.working(everybody, number, Side.sell)] as const,
+      ({ number }) => [exposure.working(total, number, Side.buy), exposure.working(total, number, Side.sell)] as const,
     );
     const sent = rates.state.map(([scope, fullNs]) => {
       const { kind, name } = scopes.all[scope];

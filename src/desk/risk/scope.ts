@@ -29,7 +29,7 @@ export class Scopes {
       return add(
         "venue",
         name,
-        rows.everybody,
+        rows.total,
         markets.map(({ number }) => number),
       );
     });
@@ -39,11 +39,11 @@ export class Scopes {
       return add(
         "instrument",
         symbol,
-        rows.everybody,
+        rows.total,
         markets.map(({ number }) => number),
       );
     });
-    const portfolio = add("portfolio", "portfolio", rows.everybody, every);
+    const portfolio = add("portfolio", "portfolio", rows.total, every);
     this.all = all;
     this.portfolio = portfolio;
     this.#agents = roster.agents.length;
@@ -69,10 +69,10 @@ export class Scopes {
 /** Rows of `Exposure`: the agents', then the strategies', then the desk's. */
 export function rowsOf(roster: Roster): {
   readonly count: number;
-  readonly everybody: number;
+  readonly total: number;
   strategy(number: number): number;
 } {
   const agents = roster.agents.length;
-  const everybody = agents + roster.strategies.length;
-  return { count: everybody + 1, everybody, strategy: (number) => agents + number };
+  const total = agents + roster.strategies.length;
+  return { count: total + 1, total, strategy: (number) => agents + number };
 }

@@ -26,14 +26,14 @@ export function deskFaults(life: DeskLife): readonly string[] {
 function venueFaults({ path, venues }: DeskLife): readonly string[] {
   const faults: string[] = [];
   const { exposure, isReconciling } = path.risk.desk;
-  const { everybody } = rowsOf(path.roster);
+  const { total } = rowsOf(path.roster);
   for (const [number, venue] of venues.entries()) {
     const resting = [...venue.orders.values()].filter(({ isDone }) => !isDone).length;
     if (resting > 0) faults.push(`${resting} orders rest at venue ${number}, and the desk holds them to be gone`);
     const ids = venue.submitted.map((order) => order.clientOrderId);
     if (new Set(ids).size < ids.length) faults.push(`an order was sent to venue ${number} twice`);
     for (const { market, lots } of venue.account().positions) {
-      const ours = [path.portfolio.positions[market].lots, exposure.held(everybody, market)];
+      const ours = [path.portfolio.positions[market].lots, exposure.held(total, market)];
       if (ours.some((held) => held !== lots)) faults.push(`market ${market}: ${ours.join(" and ")}, not ${lots} lots`);
     }
     if (isReconciling[number]) faults.push(`venue ${number} is being reconciled for ever`);

@@ -3,7 +3,7 @@ import type { Call } from "./history.ts";
 import type { Model } from "./model.ts";
 
 /** How many of the calls in order, and of those under way, are shown. */
-const CALLS_TOLD_MAX = 10;
+const CALLS_SHOWN_MAX = 10;
 
 /** The verdict and its witness in words: what could be put in order, and which call could not. */
 export function describeVerdict<State, Input, Output>(
@@ -43,8 +43,10 @@ function lastOf<State, Input, Output>(
   model: Model<State, Input, Output>,
   calls: readonly Call<Input, Output>[],
 ): string[] {
-  const told = calls.slice(-CALLS_TOLD_MAX).map((call) => `  ${tell(model, call)}`);
-  return calls.length > told.length ? [`  … ${calls.length - told.length} calls before these`, ...told] : told;
+  const reported = calls.slice(-CALLS_SHOWN_MAX).map((call) => `  ${tell(model, call)}`);
+  return calls.length > reported.length
+    ? [`  … ${calls.length - reported.length} calls before these`, ...reported]
+    : reported;
 }
 
 function tell<State, Input, Output>(

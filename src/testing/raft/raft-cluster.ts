@@ -34,7 +34,7 @@ interface Seat {
   readonly streams: Map<string, RandomStream>;
   replica: Replica<RaftMessage> | undefined;
   /** Timers of an earlier epoch do not fire. */
-  life: number;
+  epoch: number;
 }
 
 /** Replicas and clients in one thread, under a network and disks that fail on demand. */
@@ -69,7 +69,7 @@ export class RaftCluster {
   /** @returns the number of the new seat */
   add(create: (disk: MemoryDisk) => Replica<RaftMessage>): number {
     const number = this.#seats.length;
-    this.#seats.push({ number, disk: new MemoryDisk(), create, streams: new Map(), replica: undefined, life: 0 });
+    this.#seats.push({ number, disk: new MemoryDisk(), create, streams: new Map(), replica: undefined, epoch: 0 });
     return number;
   }
 
@@ -85,7 +85,7 @@ export class RaftCluster {
   start(number: number): void {
     const seat = this.#seats[number];
     seat.replica = seat.create(seat.disk);
-    seat.life++;
+    seat.epoch++;
     this.#act(seat, (replica, context) => replica.onStart(context));
   }
 
@@ -148,9 +148,9 @@ export class RaftCluster {
       send: (to, message) => this.#send(seat.number, to, message),
       setTimer: (delayNs, tag) => {
         const timer = ++this.#timers;
-        const { life } = seat;
+        const { epoch } = seat;
         this.at(this.now + delayNs, () => {
-          if (this.#cancelled.delete(timer) || seat.life !== life) return;
+          if (this.#cancelled.delete(timer) || seat.epoch !== epoch) return;
           this.#act(seat, (replica, context) => replica.onTimer(context, tag));
         });
         return timer;

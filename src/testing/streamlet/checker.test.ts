@@ -35,11 +35,11 @@ function scene(forks: "are a bug" | "are expected" = "are a bug") {
     const proposer = leaderOf(epoch, genesis.id, 4);
     const block = { parent: parent.id, height: parent.height + 1, epoch, proposer, transactions };
     const proposal = signedProposal(block, signers[proposer]);
-    oracle.hear({ kind: "proposal", block, signature: proposal.signature });
+    oracle.receive({ kind: "proposal", block, signature: proposal.signature });
     return proposal;
   };
   const notarise = (proposal: NamedProposal): NamedProposal => {
-    for (const voter of [0, 1, 2]) oracle.hear(signedVote(statementOf(proposal), voter, signers[voter]));
+    for (const voter of [0, 1, 2]) oracle.receive(signedVote(statementOf(proposal), voter, signers[voter]));
     return proposal;
   };
   /** Two blocks that are final, on another branch for another epoch. */
@@ -85,7 +85,7 @@ describe("a vote of an honest replica", () => {
     const { propose, voteRules, oracle } = scene();
     const { block } = propose(2);
     const usurping = signedProposal({ ...block, proposer: (block.proposer + 1) % 4 }, signers[0]);
-    oracle.hear({ kind: "proposal", block: usurping.block, signature: usurping.signature });
+    oracle.receive({ kind: "proposal", block: usurping.block, signature: usurping.signature });
     expect(voteRules.complaint(voteFor(usurping), 2)).toContain("does not lead");
   });
 

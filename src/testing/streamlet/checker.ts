@@ -63,8 +63,8 @@ export class StreamletChecker {
   /** By height: what the first replica there made final. */
   readonly #first: Final[] = [];
   /** What honest replicas have sent, by replica, kind and epoch. */
-  readonly #said = new Map<string, string>();
-  readonly #told = new Set<string>();
+  readonly #stated = new Map<string, string>();
+  readonly #reported = new Set<string>();
 
   constructor(options: CheckerOptions) {
     this.#options = options;
@@ -72,17 +72,17 @@ export class StreamletChecker {
 
   /** An honest replica sends something. */
   onSend(from: number, message: StreamletMessage, { disk, epoch }: Sender): void {
-    const said = ownStatement(from, message);
-    if (said === undefined) return;
-    const key = `${from}/${message.kind}/${said.epoch}`;
-    const text = statementKey(said);
-    const before = this.#said.get(key);
+    const stated = ownStatement(from, message);
+    if (stated === undefined) return;
+    const key = `${from}/${message.kind}/${stated.epoch}`;
+    const text = statementKey(stated);
+    const before = this.#stated.get(key);
     if (before !== undefined && before !== text)
       fail("one statement an epoch", `${from}, which is honest, says two things: ${message.kind} ${text}`);
     // A proposal may be resent to replicas that missed it. A vote comes once, also when a crash came after it.
     if (before !== undefined && message.kind === "vote")
       fail("one vote an epoch", `${from}, which is honest, votes twice: ${text}`);
-    this.#said.set(key, text);
+    this.#stated.set(key, text);
     const complaint = message.kind === "vote" ? this.#options.voteRules.complaint(message, epoch) : undefined;
     if (complaint !== undefined) fail("the rule of votes", `${from}, which is honest, ${complaint}`);
     if (!disk.holds(message)) fail("durable votes", `${from} sends a ${message.kind} that it would forget in a crash`);
@@ -109,11 +109,11 @@ export class StreamletChecker {
 
   /** A replica was made anew from its disk. */
   onRestart(replica: number, { chain }: StreamletReplica, machine: AccountLedger): void {
-    const told = this.#finals.get(replica) ?? [];
+    const reported = this.#finals.get(replica) ?? [];
     const restored = chain.tree.final.slice(1);
-    if (restored.length < told.length)
-      fail("no final block is reverted", `${replica} forgot final blocks: ${restored.length} of ${told.length}`);
-    for (const [place, { id }] of told.entries()) {
+    if (restored.length < reported.length)
+      fail("no final block is reverted", `${replica} forgot final blocks: ${restored.length} of ${reported.length}`);
+    for (const [place, { id }] of reported.entries()) {
       if (restored[place].id !== id)
         fail("no final block is reverted", `${replica} has another final block at height ${place + 1} after a crash`);
     }
@@ -121,16 +121,17 @@ export class StreamletChecker {
       if (!this.#options.oracle.isFinal(id))
         fail("final by three consecutive epochs", `${replica} restored a final block that is not: ${block.height}`);
     }
-    const last = told.at(-1);
-    if (restored.length > told.length || last === undefined) {
+    const last = reported.at(-1);
+    if (restored.length > reported.length || last === undefined) {
       // What became safe on the disk just before the crash was never reported; of these only the last state is known.
-      for (const { id } of restored.slice(told.length)) told.push({ id, hash: UNKNOWN });
+      for (const { id } of restored.slice(reported.length)) reported.push({ id, hash: UNKNOWN });
     } else if (last.hash !== UNKNOWN && last.hash !== machine.hash()) {
-      fail("equal states at equal height", `${replica} has another state at height ${told.length} after a crash`);
+      fail("equal states at equal height", `${replica} has another state at height ${reported.length} after a crash`);
     }
-    if (told.length > 0) told[told.length - 1] = { id: told[told.length - 1].id, hash: machine.hash() };
-    this.#finals.set(replica, told);
-    for (const [place, final] of told.entries()) this.#compare(replica, place + 1, final);
+    if (reported.length > 0)
+      reported[reported.length - 1] = { id: reported[reported.length - 1].id, hash: machine.hash() };
+    this.#finals.set(replica, reported);
+    for (const [place, final] of reported.entries()) this.#compare(replica, place + 1, final);
   }
 
   onEvidence(finder: number, evidence: Evidence): void {
@@ -140,14 +141,14 @@ export class StreamletChecker {
     if (!isProof(evidence, this.#options.keys))
       fail("evidence is proof", `${finder} accuses ${culprit} of ${kind} without proof`);
     const key = `${finder}/${culprit}/${kind}`;
-    if (this.#told.has(key)) fail("evidence is reported once", `${finder} accuses ${culprit} of ${kind} twice`);
-    this.#told.add(key);
+    if (this.#reported.has(key)) fail("evidence is reported once", `${finder} accuses ${culprit} of ${kind} twice`);
+    this.#reported.add(key);
     this.culprits.add(culprit);
   }
 
   /** A replica that crashed has forgotten what it reported. */
   onCrash(replica: number): void {
-    for (const key of this.#told) if (key.startsWith(`${replica}/`)) this.#told.delete(key);
+    for (const key of this.#reported) if (key.startsWith(`${replica}/`)) this.#reported.delete(key);
   }
 
   /** A client is notified that a transaction is final. */

@@ -38,7 +38,7 @@ interface Node {
   honest: StreamletReplica | undefined;
   isUp: boolean;
   /** Rises with every restart: timers set before it do not fire. */
-  life: number;
+  incarnation: number;
 }
 
 interface UnderWay {
@@ -71,7 +71,7 @@ export class StreamletCluster {
   readonly #random: RandomStream;
   readonly #nonces = new Int32Array(ACCOUNTS);
   readonly #coalition: Coalition | undefined;
-  #heard: StreamletMessage | undefined;
+  #received: StreamletMessage | undefined;
 
   constructor(options: ClusterOptions) {
     const { plan } = options;
@@ -119,7 +119,7 @@ export class StreamletCluster {
     else {
       const node = this.#nodes[target];
       const tag = payload % 8;
-      if (node.isUp && node.life === (payload - tag) / 8) {
+      if (node.isUp && node.incarnation === (payload - tag) / 8) {
         this.#act(node, () => node.replica.onTimer(node.context, tag));
       }
     }
@@ -189,7 +189,7 @@ export class StreamletCluster {
   #restart(node: Node): void {
     if (node.isUp) return;
     node.isUp = true;
-    node.life++;
+    node.incarnation++;
     this.#make(node);
     this.#voteRules.onRestart(node.number, epochAt(this.nowNs, DELTA_NS));
     if (node.honest !== undefined) this.checker.onRestart(node.number, node.honest, node.machine);
@@ -199,9 +199,9 @@ export class StreamletCluster {
   #send(from: number, to: number, message: StreamletMessage): void {
     this.messages++;
     // A broadcast is one object, so it is checked once.
-    if (message !== this.#heard) {
-      this.#heard = message;
-      this.#oracle.hear(message);
+    if (message !== this.#received) {
+      this.#received = message;
+      this.#oracle.receive(message);
       const epoch = epochAt(this.nowNs, DELTA_NS);
       if (this.#nodes[from]?.honest !== undefined) {
         this.checker.onSend(from, message, { disk: this.#nodes[from].disk, epoch });
@@ -213,7 +213,7 @@ export class StreamletCluster {
     }
   }
 
-  #contextOf(node: Pick<Node, "number" | "disk" | "random" | "life">): ReplicaContext<StreamletMessage> {
+  #contextOf(node: Pick<Node, "number" | "disk" | "random" | "incarnation">): ReplicaContext<StreamletMessage> {
     const now = (): number => this.nowNs;
     return {
       self: node.number,
@@ -222,7 +222,8 @@ export class StreamletCluster {
       },
       disk: node.disk,
       send: (to, message) => this.#send(node.number, to, message),
-      setTimer: (delayNs, tag) => this.#queue.push(this.nowNs + delayNs, EVENT.timer, node.number, 8 * node.life + tag),
+      setTimer: (delayNs, tag) =>
+        this.#queue.push(this.nowNs + delayNs, EVENT.timer, node.number, 8 * node.incarnation + tag),
       cancelTimer: (timer) => this.#queue.cancel(timer),
       random: () => node.random,
     };
@@ -232,9 +233,15 @@ export class StreamletCluster {
     const disk = new WatchedDisk();
     const random = RandomStream.named(this.#plan.seed, `replica ${number}`, "own");
     const machine = spendingLedger();
-    const life = { number, disk, random, life: 0 };
-    const context = this.#contextOf(life);
-    const node: Node = Object.assign(life, { context, machine, replica: silentReplica, honest: undefined, isUp: true });
+    const incarnation = { number, disk, random, incarnation: 0 };
+    const context = this.#contextOf(incarnation);
+    const node: Node = Object.assign(incarnation, {
+      context,
+      machine,
+      replica: silentReplica,
+      honest: undefined,
+      isUp: true,
+    });
     this.#make(node);
     return node;
   }

@@ -64,18 +64,18 @@ export class ScriptedReplica implements ReplicaContext<StreamletMessage> {
     };
   }
 
-  hear(message: StreamletMessage, from = 1): void {
+  receive(message: StreamletMessage, from = 1): void {
     this.replica.onMessage(this, from, message);
   }
 
-  hearProposal({ block, signature }: NamedProposal, from = block.proposer): void {
-    this.hear({ kind: "proposal", block, signature }, from);
+  receiveProposal({ block, signature }: NamedProposal, from = block.proposer): void {
+    this.receive({ kind: "proposal", block, signature }, from);
   }
 
   /** Lets it see a block notarised. */
-  hearNotarised(proposal: NamedProposal): void {
-    this.hearProposal(proposal);
-    this.hear(this.certificate(proposal));
+  receiveNotarised(proposal: NamedProposal): void {
+    this.receiveProposal(proposal);
+    this.receive(this.certificate(proposal));
   }
 
   /** Advances to an epoch by firing the replica's timer. */
@@ -93,7 +93,7 @@ export class ScriptedReplica implements ReplicaContext<StreamletMessage> {
   }
 
   /** The messages of a kind that it has sent, each once. */
-  said<Kind extends StreamletMessage["kind"]>(kind: Kind): Extract<StreamletMessage, { readonly kind: Kind }>[] {
+  stated<Kind extends StreamletMessage["kind"]>(kind: Kind): Extract<StreamletMessage, { readonly kind: Kind }>[] {
     const all = new Set(this.sent.map(({ message }) => message));
     return [...all].filter((message) => message.kind === kind) as Extract<StreamletMessage, { readonly kind: Kind }>[];
   }

@@ -20,7 +20,7 @@ interface Heard {
 export class VoteRules {
   readonly #options: { readonly replicas: number; readonly oracle: WireOracle; readonly keys: Verifier };
   /** By replica and epoch, in order of delivery. */
-  readonly #heard = new Map<string, Heard[]>();
+  readonly #received = new Map<string, Heard[]>();
   /** By replica: the epoch of its last restart. Earlier messages may or may not have survived on disk. */
   readonly #restarts = new Map<number, number>();
 
@@ -31,10 +31,10 @@ export class VoteRules {
   onDelivery(to: number, message: StreamletMessage): void {
     if (message.kind !== "proposal") return;
     const key = `${to}/${message.block.epoch}`;
-    const heard = this.#heard.get(key) ?? [];
-    this.#heard.set(key, heard);
+    const received = this.#received.get(key) ?? [];
+    this.#received.set(key, received);
     const { id } = named(message.block);
-    if (!heard.some((earlier) => earlier.id === id)) heard.push({ id, proposal: message });
+    if (!received.some((earlier) => earlier.id === id)) received.push({ id, proposal: message });
   }
 
   onRestart(replica: number, epoch: number): void {
@@ -50,7 +50,7 @@ export class VoteRules {
     }
     if (!oracle.isOnNotarisedChain(vote.block)) return `votes for a block on a chain that is not notarised`;
     if ((this.#restarts.get(vote.voter) ?? 0) >= epoch - 1) return undefined;
-    for (const { id, proposal } of this.#heard.get(`${vote.voter}/${vote.epoch}`) ?? []) {
+    for (const { id, proposal } of this.#received.get(`${vote.voter}/${vote.epoch}`) ?? []) {
       if (id === vote.block) return undefined;
       if (this.#isLeaders(proposal)) return `votes for a proposal that was not the first`;
     }

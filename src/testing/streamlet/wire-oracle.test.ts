@@ -21,10 +21,10 @@ function play(script: string): (name: string) => { isNotarised: boolean; isFinal
     const block = { parent: parent.id, height, epoch: Number(epoch), proposer: 0, transactions: [] };
     const proposal = signedProposal(block, keys.signers[0]);
     blocks.set(name, proposal);
-    oracle.hear({ kind: "proposal", block, signature: proposal.signature });
+    oracle.receive({ kind: "proposal", block, signature: proposal.signature });
     for (const voter of voters) {
       const signer = voter === "x" ? 0 : Number(voter);
-      oracle.hear(signedVote(statementOf(proposal), voter === "x" ? 3 : signer, keys.signers[signer]));
+      oracle.receive(signedVote(statementOf(proposal), voter === "x" ? 3 : signer, keys.signers[signer]));
     }
   }
   return (name) => {

@@ -30,10 +30,10 @@ export class WireOracle {
     this.#proven.add(genesis.id);
   }
 
-  hear(message: StreamletMessage): void {
-    if (message.kind === "proposal") this.#hearBlock(message.block);
-    if (message.kind === "vote") this.#hearBallot(message, message);
-    if (message.kind === "certificate") for (const ballot of message.votes) this.#hearBallot(message, ballot);
+  receive(message: StreamletMessage): void {
+    if (message.kind === "proposal") this.#receiveBlock(message.block);
+    if (message.kind === "vote") this.#receiveBallot(message, message);
+    if (message.kind === "certificate") for (const ballot of message.votes) this.#receiveBallot(message, ballot);
   }
 
   proposerOf(id: Digest): number | undefined {
@@ -65,7 +65,7 @@ export class WireOracle {
     return this.#proven.has(id);
   }
 
-  #hearBlock(block: Block): void {
+  #receiveBlock(block: Block): void {
     const { id } = named(block);
     if (this.#blocks.has(id)) return;
     this.#blocks.set(id, block);
@@ -74,7 +74,7 @@ export class WireOracle {
     else siblings.push(id);
   }
 
-  #hearBallot({ epoch, height, block }: Statement, { voter, signature }: Ballot): void {
+  #receiveBallot({ epoch, height, block }: Statement, { voter, signature }: Ballot): void {
     let votes = this.#votes.get(block);
     if (votes === undefined) this.#votes.set(block, (votes = []));
     for (const known of votes) {

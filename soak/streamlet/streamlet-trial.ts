@@ -13,8 +13,8 @@ import { doubleSpender, spendingLedger, ACCOUNTS } from "../../src/testing/strea
 import { VoteRules } from "../../src/testing/streamlet/vote-rules.ts";
 import { WireOracle } from "../../src/testing/streamlet/wire-oracle.ts";
 import { LedgerClients } from "../ledger/ledger-clients.ts";
-import type { Limits, Subject } from "../life.ts";
-import { ClusterLife } from "../simulation/cluster-life.ts";
+import type { Limits, Subject } from "../trial.ts";
+import { ClusterTrial } from "../simulation/cluster-trial.ts";
 import { quickKeyring } from "../simulation/quick-keyring.ts";
 import { violated } from "../simulation/violation.ts";
 import { holds } from "./durable-messages.ts";
@@ -30,11 +30,11 @@ const ANSWERED_WITHIN_SECONDS = 120;
 
 export const streamletSubject: Subject = {
   name: "streamlet",
-  draw: (seed, limits) => new StreamletLife(seed, limits),
+  draw: (seed, limits) => new StreamletTrial(seed, limits),
 };
 
 /** Replicas of Streamlet, liars among them, under faults; then all is well, and the chain must grow as the paper says. */
-class StreamletLife extends ClusterLife<StreamletMessage, StreamletPlan> {
+class StreamletTrial extends ClusterTrial<StreamletMessage, StreamletPlan> {
   readonly #keys: Keyring;
   readonly #accounts = quickKeyring({ seed: 1, group: "accounts", signers: ACCOUNTS });
   readonly #oracle: WireOracle;
@@ -47,7 +47,7 @@ class StreamletLife extends ClusterLife<StreamletMessage, StreamletPlan> {
   /** By seat: the height of the longest notarised chain that it has seen since it was started. */
   readonly #longest: number[] = [];
   /** A broadcast is one object, so it is checked once. */
-  #heard: StreamletMessage | undefined;
+  #received: StreamletMessage | undefined;
 
   constructor(seed: number, limits: Limits) {
     super(seed, drawStreamletPlan(seed, limits), { codec: streamletCodec, replicasMin: 4 });
@@ -134,9 +134,9 @@ class StreamletLife extends ClusterLife<StreamletMessage, StreamletPlan> {
   }
 
   protected override onSend(from: number, _to: number, message: StreamletMessage): void {
-    if (message === this.#heard) return;
-    this.#heard = message;
-    this.#oracle.hear(message);
+    if (message === this.#received) return;
+    this.#received = message;
+    this.#oracle.receive(message);
     if (from >= this.plan.replicas || this.plan.liars.has(from)) return;
     const disk = this.cluster.diskOf(from);
     const epoch = this.#epochAt(from);

@@ -6,8 +6,8 @@ import { RaftReplica } from "../../src/consensus/raft/raft-replica.ts";
 import type { ReplicaDisk } from "../../src/consensus/disk.ts";
 import type { Replica } from "../../src/consensus/replica.ts";
 import { RandomStream } from "../../src/core/random.ts";
-import type { Limits, Subject } from "../life.ts";
-import { ClusterLife } from "../simulation/cluster-life.ts";
+import type { Limits, Subject } from "../trial.ts";
+import { ClusterTrial } from "../simulation/cluster-trial.ts";
 import type { ProtocolFault } from "../simulation/fault-player.ts";
 import { logUniform } from "../simulation/draws.ts";
 import { violated } from "../simulation/violation.ts";
@@ -27,11 +27,11 @@ const LIVENESS_STEP_NS = SECOND / 5;
 
 export const raftSubject: Subject = {
   name: "raft",
-  draw: (seed, limits) => new RaftLife(seed, limits),
+  draw: (seed, limits) => new RaftTrial(seed, limits),
 };
 
 /** A replicated log under faults; then a core of it is healed, and every client must get its answers. */
-class RaftLife extends ClusterLife<RaftMessage, RaftPlan> {
+class RaftTrial extends ClusterTrial<RaftMessage, RaftPlan> {
   readonly #workload: RaftWorkload;
   readonly #watch = new RaftWatch({
     stateOf: (replica) => this.#workload.stateOf(replica),

@@ -11,7 +11,7 @@ export interface Limits {
 }
 
 /** Statistics of a passing trial, so that a test can check that it exercised the protocol. */
-export interface LifeReport {
+export interface TrialReport {
   readonly seed: number;
   /** Simulated time. */
   readonly durationNs: Nanos;
@@ -20,8 +20,8 @@ export interface LifeReport {
   readonly counts: Readonly<Record<string, number>>;
 }
 
-/** A life of a protocol, drawn from a seed. */
-export interface Life {
+/** A trial of a protocol, drawn from a seed. */
+export interface Trial {
   /** All that was drawn, by name, for people to read. */
   readonly parameters: Readonly<Record<string, unknown>>;
   /** What was to go wrong, in words, in the order of the list. */
@@ -34,7 +34,7 @@ export interface Life {
     readonly seconds: number;
   };
   /** @throws {Violation} when a property is broken; anything else that is thrown is a broken property, too */
-  play(): LifeReport;
+  play(): TrialReport;
   /** The last that happened, the newest last. */
   trail(): string[];
 }
@@ -42,6 +42,6 @@ export interface Life {
 /** Something that the soak tests: a protocol, the journal, the network. */
 export interface Subject {
   readonly name: string;
-  /** Makes the life of a seed. Nothing happens before `play`. */
-  draw(seed: number, limits: Limits): Life;
+  /** Makes the trial of a seed. Nothing happens before `play`. */
+  draw(seed: number, limits: Limits): Trial;
 }

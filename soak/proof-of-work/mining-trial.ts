@@ -9,8 +9,8 @@ import type { Replica } from "../../src/consensus/replica.ts";
 import { RandomStream } from "../../src/core/random.ts";
 import { coinOpenings } from "../../src/testing/coins.ts";
 import { LedgerClients } from "../ledger/ledger-clients.ts";
-import type { Limits, Subject } from "../life.ts";
-import { ClusterLife } from "../simulation/cluster-life.ts";
+import type { Limits, Subject } from "../trial.ts";
+import { ClusterTrial } from "../simulation/cluster-trial.ts";
 import { quickKeyring } from "../simulation/quick-keyring.ts";
 import { violated } from "../simulation/violation.ts";
 import { forgedBlock } from "./forged-block.ts";
@@ -28,11 +28,11 @@ const ALONE_SECONDS = 20;
 
 export const miningSubject: Subject = {
   name: "proof-of-work",
-  draw: (seed, limits) => new MiningLife(seed, limits),
+  draw: (seed, limits) => new MiningTrial(seed, limits),
 };
 
 /** Miners under faults; then all is well, one of them goes on, and all must follow the heaviest chain there is. */
-class MiningLife extends ClusterLife<ChainMessage, MiningPlan> {
+class MiningTrial extends ClusterTrial<ChainMessage, MiningPlan> {
   readonly #accounts = quickKeyring({ seed: 1, group: "accounts", signers: 8 });
   readonly #watch: ChainWatch;
   readonly #clients: LedgerClients<ChainMessage>;

@@ -10,7 +10,7 @@ import { truncateTornTail } from "../../src/store/journal/recovery.ts";
 import { EntryKind } from "../../src/store/journal/entry-kind.ts";
 import { appendSample, readAll } from "../../src/testing/journal-samples.ts";
 import type { SampleEntry } from "../../src/testing/journal-samples.ts";
-import type { Life, LifeReport, Limits, Subject } from "../life.ts";
+import type { Trial, TrialReport, Limits, Subject } from "../trial.ts";
 import { logUniform } from "../simulation/draws.ts";
 import { EventTrail } from "../simulation/event-trail.ts";
 import { violated } from "../simulation/violation.ts";
@@ -21,17 +21,17 @@ const SESSIONS = 6;
 
 export const journalSubject: Subject = {
   name: "journal",
-  draw: (seed, limits) => new JournalLife(seed, limits),
+  draw: (seed, limits) => new JournalTrial(seed, limits),
 };
 
 /**
  * A journal whose writer is stopped again and again by a power cut in the middle of a write, and goes on from what is
  * left. Nothing that was synced is ever lost, nothing is ever read that was not written, and rotten bytes are found.
  */
-class JournalLife implements Life {
+class JournalTrial implements Trial {
   readonly parameters: Readonly<Record<string, unknown>>;
   readonly faults: readonly string[];
-  readonly size: Life["size"];
+  readonly size: Trial["size"];
   readonly #seed: number;
   readonly #random: RandomStream;
   readonly #sessions: number;
@@ -55,7 +55,7 @@ class JournalLife implements Life {
     this.parameters = { sessions: this.#sessions, segmentBytes: this.#segmentBytes, entriesEach: this.#entriesEach };
   }
 
-  play(): LifeReport {
+  play(): TrialReport {
     const folder = mkdtempSync(join(tmpdir(), "tradeswarm-soak-"));
     try {
       this.#live(join(folder, "journal.tsj"));

@@ -2,7 +2,7 @@ import { RandomStream } from "../../src/core/random.ts";
 import { wireBytes } from "../../src/network/transport/wire-size.ts";
 import { NetworkStage } from "../../src/testing/network-stage.ts";
 import type { Arrival } from "../../src/testing/network-stage.ts";
-import type { Life, LifeReport, Limits, Subject } from "../life.ts";
+import type { Trial, TrialReport, Limits, Subject } from "../trial.ts";
 import { violated } from "../simulation/violation.ts";
 import { leastDelaysNs } from "./least-delays.ts";
 import type { NetworkPlan } from "./network-plan.ts";
@@ -15,7 +15,7 @@ const ROUNDING_NS = 16;
 
 export const networkSubject: Subject = {
   name: "network",
-  draw: (seed, limits) => new NetworkLife(seed, limits),
+  draw: (seed, limits) => new NetworkTrial(seed, limits),
 };
 
 interface Flow {
@@ -25,10 +25,10 @@ interface Flow {
 }
 
 /** A network of places and links, rough or plain, over which each place sends to another. */
-class NetworkLife implements Life {
+class NetworkTrial implements Trial {
   readonly parameters: Readonly<Record<string, unknown>>;
   readonly faults: readonly string[];
-  readonly size: Life["size"] = { replicas: 1, replicasMin: 1, clients: 1, seconds: NETWORK_END_NS / 1e9 };
+  readonly size: Trial["size"] = { replicas: 1, replicasMin: 1, clients: 1, seconds: NETWORK_END_NS / 1e9 };
   readonly #seed: number;
   readonly #plan: NetworkPlan;
   readonly #flows: readonly Flow[];
@@ -47,7 +47,7 @@ class NetworkLife implements Life {
     this.#flows = drawFlows(seed, plan);
   }
 
-  play(): LifeReport {
+  play(): TrialReport {
     const { graph, transport, faults } = this.#plan;
     const stage = new NetworkStage({
       graph,
@@ -79,8 +79,8 @@ class NetworkLife implements Life {
       );
     }
     const { events } = stage.kernel;
-    const told = { delivered: counts.delivered, dropped: counts.dropped, repeated: counts.repeated };
-    return { seed: this.#seed, durationNs: NETWORK_END_NS, events, counts: told };
+    const reported = { delivered: counts.delivered, dropped: counts.dropped, repeated: counts.repeated };
+    return { seed: this.#seed, durationNs: NETWORK_END_NS, events, counts: reported };
   }
 
   trail(): string[] {

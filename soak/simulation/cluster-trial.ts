@@ -1,7 +1,7 @@
 import type { ReplicaDisk } from "../../src/consensus/disk.ts";
 import type { Codec, Replica } from "../../src/consensus/replica.ts";
 import { RandomStream } from "../../src/core/random.ts";
-import type { Life, LifeReport } from "../life.ts";
+import type { Trial, TrialReport } from "../trial.ts";
 import { Cluster } from "./cluster.ts";
 import type { Fault } from "./fault.ts";
 import { faultText } from "./fault.ts";
@@ -44,10 +44,10 @@ export interface ProtocolFacts<Message> {
  * A trial of a cluster, for any protocol: faults are injected, then healed, and all work must finish in time. Replicas
  * have the first seats, clients the next, and one more seat issues protocol-specific requests.
  */
-export abstract class ClusterLife<Message, Plan extends ClusterPlan> implements Life {
+export abstract class ClusterTrial<Message, Plan extends ClusterPlan> implements Trial {
   readonly parameters: Readonly<Record<string, unknown>>;
   readonly faults: readonly string[];
-  readonly size: Life["size"];
+  readonly size: Trial["size"];
   protected readonly seed: number;
   protected readonly plan: Plan;
   protected readonly cluster: Cluster<Message>;
@@ -91,7 +91,7 @@ export abstract class ClusterLife<Message, Plan extends ClusterPlan> implements 
     });
   }
 
-  play(): LifeReport {
+  play(): TrialReport {
     const { cluster, plan } = this;
     for (let replica = 0; replica < plan.replicas; replica++) cluster.start(replica);
     this.startClients();

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 
-import { raftSubject } from "./raft-life.ts";
+import { raftSubject } from "./raft-trial.ts";
 
 const SEEDS = [1, 2, 3, 4];
 
@@ -13,21 +13,21 @@ test("Raft keeps its promises under faults, and answers all once a core is heale
   expect(mean("terms")).toBeGreaterThan(5);
 });
 
-test("a seed gives the same life again, and another seed another one", () => {
+test("a seed gives the same trial again, and another seed another one", () => {
   const live = (seed: number): unknown => {
-    const life = raftSubject.draw(seed, {});
-    return [life.parameters, life.play(), life.trail()];
+    const trial = raftSubject.draw(seed, {});
+    return [trial.parameters, trial.play(), trial.trail()];
   };
   expect(live(3)).toEqual(live(3));
   expect(live(3)).not.toEqual(live(4));
 });
 
-test("limits make a life smaller", () => {
-  const life = raftSubject.draw(2, { replicas: 3, clients: 1, seconds: 5, faults: [0, 1] });
-  expect(life.size).toMatchObject({ replicas: 3, clients: 1, seconds: 5 });
+test("limits make a trial smaller", () => {
+  const trial = raftSubject.draw(2, { replicas: 3, clients: 1, seconds: 5, faults: [0, 1] });
+  expect(trial.size).toMatchObject({ replicas: 3, clients: 1, seconds: 5 });
   const whole = raftSubject.draw(2, {});
-  expect(life.faults).toEqual(whole.faults);
-  expect(life.play().events).toBeLessThan(whole.play().events);
+  expect(trial.faults).toEqual(whole.faults);
+  expect(trial.play().events).toBeLessThan(whole.play().events);
 });
 
 test("replicas that disagree about membership do not relay forever", () => {

@@ -22,8 +22,8 @@ describe.each([
 
   test("the same seed gives the same trial", () => {
     const live = (seed: number): unknown => {
-      const life = subject.draw(seed, {});
-      return [life.parameters, life.faults, life.play(), life.trail()];
+      const trial = subject.draw(seed, {});
+      return [trial.parameters, trial.faults, trial.play(), trial.trail()];
     };
     expect(live(3)).toEqual(live(3));
     expect(live(3)).not.toEqual(live(4));

@@ -37,7 +37,7 @@ export interface Hardships {
   payments: number;
 }
 
-interface Life {
+interface Trial {
   readonly net: MiningNetwork;
   readonly checker: ChainChecker;
   readonly random: RandomStream;
@@ -49,25 +49,25 @@ interface Life {
  * @throws {BookCheckError} when a node's state is ever not that of its chain, or when not all end upon the heaviest one
  */
 export function mineUnderFaults(seed: number): Hardships {
-  const life = born(seed);
-  const { net, checker, seen } = life;
+  const trial = born(seed);
+  const { net, checker, seen } = trial;
   for (let second = 1; second <= FAULTS_SECONDS; second++) {
     net.network.run(second * SECOND);
-    disturb(life);
-    for (let i = 0; i < 3; i++) pay(life);
+    disturb(trial);
+    for (let i = 0; i < 3; i++) pay(trial);
   }
-  healAll(life);
+  healAll(trial);
   // One goes on mining, or two branches of the same weight could stay for ever.
   for (const number of net.nodes.keys()) net.setPower(number, number === 0 ? 1_000 : 0);
   net.network.run((FAULTS_SECONDS + 60) * SECOND);
   net.setPower(0, 0);
   net.network.run((FAULTS_SECONDS + 90) * SECOND);
-  checkAgreement(life, seed);
+  checkAgreement(trial, seed);
   for (const account of ACCOUNTS) seen.payments += checker.nonceAt(checker.heaviest().id, account);
   return seen;
 }
 
-function checkAgreement({ net, checker }: Life, seed: number): void {
+function checkAgreement({ net, checker }: Trial, seed: number): void {
   const { id } = checker.heaviest();
   for (const [number, { chain }] of net.nodes.entries()) {
     const { tip } = chain;
@@ -79,7 +79,7 @@ function checkAgreement({ net, checker }: Life, seed: number): void {
 }
 
 /** Draws a cluster, and lets the checker follow the tip of every node after every event. */
-function born(seed: number): Life {
+function born(seed: number): Trial {
   const random = RandomStream.named(seed, "life", "draws");
   const nodes = random.integer(3, 6);
   const delayNsMax = random.integer(10, 800) * 1e6;
@@ -116,7 +116,7 @@ function follow(checker: ChainChecker, tip: TreeBlock): void {
   for (const block of missing.toReversed()) checker.add(block);
 }
 
-function pay({ net, random }: Life): void {
+function pay({ net, random }: Trial): void {
   const to = random.integer(0, net.nodes.length - 1);
   if (!net.network.isUp(to)) return;
   const sender = ACCOUNTS[random.integer(0, ACCOUNTS.length - 1)];
@@ -127,7 +127,7 @@ function pay({ net, random }: Life): void {
 }
 
 /** Something bad, or the end of it. */
-function disturb({ net: { network, nodes }, random, seen }: Life): void {
+function disturb({ net: { network, nodes }, random, seen }: Trial): void {
   const number = random.integer(0, nodes.length - 1);
   const fate = random.uniform();
   if (!network.isUp(number)) network.start(number);
@@ -144,7 +144,7 @@ function disturb({ net: { network, nodes }, random, seen }: Life): void {
   } else if (cut < 0.2) network.heal();
 }
 
-function healAll({ net: { network, nodes } }: Life): void {
+function healAll({ net: { network, nodes } }: Trial): void {
   network.lossProbability = 0;
   network.heal();
   for (const number of nodes.keys()) {
