@@ -21,7 +21,7 @@ network:
     maker: [newYork, london]
     trader: [newYork, london, frankfurt, singapore]
     clearing: newYork
-# The venue matches and settles provisionally at once; a batch of a second is final when the replicas say so.
+# The venue matches and settles provisionally at once; a batch of a second is final when the replicas confirm it.
 ledger:
   protocol: streamlet
   replicas: 4

@@ -24,7 +24,7 @@ network:
   faults:
     - { kind: crash, at: 2m, for: 1m, who: [ledger-2] }
     - { kind: split, at: 5m, for: 1m, sides: [[newYork, london, frankfurt], [singapore]] }
-# The venue matches and settles provisionally at once; a batch of a second is final when the replicas say so.
+# The venue matches and settles provisionally at once; a batch of a second is final when the replicas confirm it.
 ledger:
   protocol: raft
   replicas: 4

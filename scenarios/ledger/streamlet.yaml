@@ -23,7 +23,7 @@ network:
     clearing: newYork
   faults:
     - { kind: split, at: 5m, for: 1m, sides: [[newYork, frankfurt, singapore], [london]] }
-# The venue matches and settles provisionally at once; a batch of a second is final when the replicas say so.
+# The venue matches and settles provisionally at once; a batch of a second is final when the replicas confirm it.
 ledger:
   protocol: streamlet
   replicas: 4

@@ -16,7 +16,7 @@ network:
   topology: { kind: star, places: [edge, core, east, west, north, south] }
   link: { delay: 200us, bandwidth: 1Gbit }
   links:
-    # What all share. Towards the agents CoDel keeps the queue short.
+    # The shared link. Towards the agents CoDel keeps the queue short.
     - between: [core, edge]
       delay: 500us
       bandwidth: 100kbit
@@ -25,7 +25,7 @@ network:
   at: { XSIM: core, maker: core, noise: [east, west, north, south], value: [east, west], momentum: [north, south] }
   access: { maker: colocated }
   faults:
-    # A minute in, half of what little there is is taken away.
+    # A minute in, the bandwidth is halved.
     - { kind: collapse, at: 60s, for: 60s, links: [[core, edge]], bandwidth: 50kbit }
 fundamentals:
   - { symbol: ACME, mean: 1000.00, kappaPerNs: 1.67e-16, sigmaTicksPerSqrtNs: 4.0e-5 }

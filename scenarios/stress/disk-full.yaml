@@ -1,4 +1,4 @@
-# The disk under the desk's journal takes nothing for half a minute, and says so only after three seconds.
+# The disk under the desk's journal fails writes for half a minute, and reports that only after three seconds.
 version: 1
 name: disk-full
 description: A desk that cannot write down what it does

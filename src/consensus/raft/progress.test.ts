@@ -5,8 +5,8 @@ import { FollowerProgress } from "./progress.ts";
 
 /** Transitions of a follower's progress, step by step; a window of two messages. */
 const STEPS = textTable(
-  ["step", "told", "state", "match", "next", "paused", "inflight"],
-  `step             | told | state     | match | next | paused | inflight
+  ["step", "news", "state", "match", "next", "paused", "inflight"],
+  `step             | news | state     | match | next | paused | inflight
    sent 1           |      | probe     | 0     | 10   | yes    | 0
    rejected 8 at 3  | no   | probe     | 0     | 10   | yes    | 0
    rejected 9 at 3  | yes  | probe     | 0     | 4    | no     | 0
@@ -31,11 +31,11 @@ const STEPS = textTable(
 test("a follower's progress goes from probing to streaming and back", () => {
   const progress = new FollowerProgress({ match: 0, next: 10, inflightMax: 2, active: true });
   for (const row of STEPS) {
-    const told = play(progress, row.step);
+    const news = play(progress, row.step);
     const { state, match, next, isPaused, inflight } = progress;
     expect({
       step: row.step,
-      told: told === undefined ? "" : yesNo(told),
+      news: news === undefined ? "" : yesNo(news),
       state,
       match: String(match),
       next: String(next),
@@ -62,9 +62,9 @@ function play(progress: FollowerProgress, step: string): boolean | undefined {
       progress.sent(index, 0);
       return undefined;
     case "accepted": {
-      const told = progress.accepted(index);
+      const news = progress.accepted(index);
       progress.arrived(index);
-      return told;
+      return news;
     }
     case "rejected":
       return progress.rejected(index, Number(second));

@@ -56,7 +56,7 @@ describe("proposals", () => {
     expect(misconduct.isKnownFor(2, "two proposals")).toBe(false);
   });
 
-  test("and votes of one epoch, and those of different replicas, do not contradict each other", () => {
+  test("votes of one epoch, and those of different replicas, do not contradict each other", () => {
     const misconduct = new Misconduct();
     misconduct.see("proposal", 1, statement("1.1.a", "proposal"));
     misconduct.see("vote", 1, statement("1.1.b", "vote"));

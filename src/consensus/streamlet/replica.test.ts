@@ -39,7 +39,7 @@ describe("voting", () => {
     expect(it.evidence.map(({ kind, culprit }) => `${culprit}: ${kind}`)).toEqual(["2: two proposals"]);
   });
 
-  test("not for the second proposal, when the first one cannot be voted for", () => {
+  test("does not vote for the second proposal, when the first one cannot be voted for", () => {
     const { it, epoch } = listening(4);
     const unknown = it.propose(it.propose(it.genesis, 1), epoch);
     it.receiveProposal(unknown);
@@ -47,14 +47,14 @@ describe("voting", () => {
     expect(it.stated("vote")).toEqual([]);
   });
 
-  test("not for a chain that is shorter than one it has seen notarised", () => {
+  test("does not vote for a chain that is shorter than one it has seen notarised", () => {
     const { it, epoch } = listening(3);
     it.receiveNotarised(it.propose(it.genesis, 1));
     it.receiveProposal(it.propose(it.genesis, epoch));
     expect(it.stated("vote")).toEqual([]);
   });
 
-  test("not for a chain that is not notarised, until it is", () => {
+  test("does not vote for a chain that is not notarised, until it is", () => {
     const { it, epoch } = listening(3);
     const parent = it.propose(it.genesis, 1);
     const proposal = it.propose(parent, epoch);
@@ -76,7 +76,7 @@ describe("voting", () => {
     expect(late.it.stated("vote")).toEqual([]);
   });
 
-  test("not again in an epoch in which it has voted before a crash", () => {
+  test("does not vote again in an epoch in which it has voted before a crash", () => {
     const { it, epoch } = listening();
     const proposal = it.propose(it.genesis, epoch);
     it.receiveProposal(proposal);
@@ -88,7 +88,7 @@ describe("voting", () => {
     expect(it.stated("vote")).toHaveLength(1);
   });
 
-  test("not for a shorter chain after a crash either", () => {
+  test("does not vote for a shorter chain after a crash either", () => {
     const { it } = listening();
     const parent = it.propose(it.genesis, 1);
     const voted = it.propose(parent, it.epochOf(2, 2));
