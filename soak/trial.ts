@@ -16,7 +16,7 @@ export interface TrialReport {
   /** Simulated time. */
   readonly durationNs: Nanos;
   readonly events: number;
-  /** What the protocol made of it, by name: blocks, terms, transactions … */
+  /** The protocol's counters by name: blocks, terms, transactions … */
   readonly counts: Readonly<Record<string, number>>;
 }
 
@@ -24,7 +24,7 @@ export interface TrialReport {
 export interface Trial {
   /** All that was drawn, by name, for people to read. */
   readonly parameters: Readonly<Record<string, unknown>>;
-  /** What was to go wrong, in words, in the order of the list. */
+  /** Descriptions of the planned faults, in order. */
   readonly faults: readonly string[];
   /** Sizes that a smaller case can make smaller. */
   readonly size: {

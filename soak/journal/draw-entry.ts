@@ -25,7 +25,7 @@ export function drawEntry(random: RandomStream): SampleEntry {
   for (let at = 1; at < (isShort ? 7 : RECORD_WORDS); at++) {
     if (random.chance(0.6)) words[at] = random.chance(0.3) ? oneOf(random, EDGES) : random.integer(0, 300);
   }
-  // Whatever stands behind what a command in short has room for.
+  // Sometimes sets a word beyond the short encoding's capacity.
   if (isShort && random.chance(0.1)) words[random.integer(7, RECORD_WORDS - 1)] = random.integer(1, 300);
   return { kind: random.chance(0.9) ? EntryKind.command : EntryKind.checkpoint, timeNs, words };
 }

@@ -129,7 +129,7 @@ class JournalTrial implements Trial {
     }
   }
 
-  /** What is read is the front of what was written, and holds all that was synced. */
+  /** The entries read must be a prefix of those written, and include all synced ones. */
   #mustHold(bytes: Uint8Array, synced: number, when: string): void {
     const { entries, error } = readAll(bytes);
     if (error !== undefined) violated("what was written can be read", `${when}: ${textOf(error)}`);

@@ -44,7 +44,7 @@ export class TornStorage implements JournalSink {
 
   close(): void {}
 
-  /** What a power cut leaves: all that was synced, and of the rest a part, whose end may be zeros or noise. */
+  /** The file after a power cut: all synced bytes and part of the rest, possibly ending in zeros or noise. */
   afterPowerCut(random: RandomStream): Uint8Array {
     const left = this.bytes.slice(0, random.integer(this.syncedBytes, this.bytes.length));
     // The header lies within one sector of the disk, which is written whole or not at all.

@@ -49,7 +49,7 @@ export class LedgerClient implements Replica<Submission | Outcome> {
     return this.#pending;
   }
 
-  /** What it must have to be answered: the fee that it offers, the highest where it spends twice. 0 when nothing is under way. */
+  /** The pending transaction's fee, the higher one for a double spend; 0 if none is pending. */
   get feeOffered(): number {
     return this.#pending ? Math.max(...this.#signed[this.#nonce].map(feeOf)) : 0;
   }

@@ -8,7 +8,7 @@ import { LedgerClient } from "./ledger-client.ts";
 
 const SECOND = 1e9;
 
-/** What clients of a ledger do. */
+/** The behaviour of a ledger's clients. */
 export interface LedgerHabits {
   readonly thinkNs: number;
   readonly retryNs: number;

@@ -19,7 +19,7 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     file,
     text: "at < words.length; at += 4) {",
     replacement: "at < words.length / 2; at += 4) {",
-    why: "What rots behind is not noticed.",
+    why: "Later corruption goes unnoticed.",
   },
   {
     name: "damage is cut off",
@@ -27,7 +27,7 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     file,
     text: "if (whole < records.length - 1) {",
     replacement: "if (whole < 0) {",
-    why: "What was promised is forgotten as if it had never been safe.",
+    why: "Synced data is dropped as if it had never been synced.",
   },
   {
     name: "torn record is damage",
@@ -43,7 +43,7 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     file,
     text: "    this.#places++;\n    this.#checksum = words[Word.checksum];\n    assert(",
     replacement: "    this.#places++;\n    assert(",
-    why: "What is written next does not follow what was read.",
+    why: "New writes do not follow the data that was read.",
   },
   {
     name: "sync does not reach the disk",
@@ -51,6 +51,6 @@ export const DISK_MUTANTS: readonly Mutant[] = [
     file,
     text: "    this.#disk.sync();\n",
     replacement: "",
-    why: "What is relied upon is gone after a crash.",
+    why: "Data that is relied on is lost in a crash.",
   },
 ];

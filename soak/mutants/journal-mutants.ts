@@ -10,7 +10,7 @@ export const JOURNAL_MUTANTS: readonly Mutant[] = [
     file: `${JOURNAL}/segment-reader.ts`,
     text: "return crc === payloadCrc || this",
     replacement: "return crc !== 0 || this",
-    why: "What has rotted is read as if it had been written.",
+    why: "Corrupt data is read as valid.",
   },
   {
     name: "torn segment is read",
@@ -42,7 +42,7 @@ export const JOURNAL_MUTANTS: readonly Mutant[] = [
     file: `${JOURNAL}/recovery.ts`,
     text: "truncateSync(path, report.wholeBytes);",
     replacement: "truncateSync(path, report.wholeBytes + (report.wholeBytes > 100 ? 1 : 0));",
-    why: "What is written next stands behind a piece of what was torn.",
+    why: "New writes land behind a torn fragment.",
   },
   {
     name: "chain begins anew after a restart",

@@ -76,7 +76,7 @@ export const LEDGER_MUTANTS: readonly Mutant[] = [
     text: "for (let asset = 0; asset < assets; asset++) this.#supply[asset] = read();",
     replacement:
       "for (let asset = 0; asset < assets; asset++) this.#supply[asset] = Math.max(this.#supply[asset], read());",
-    why: "What an undone branch has minted still counts.",
+    why: "A reverted branch's rewards still count.",
   },
   {
     name: "pool keeps what is used",

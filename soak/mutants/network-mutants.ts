@@ -115,7 +115,7 @@ export const NETWORK_MUTANTS: readonly Mutant[] = [
     file: `${NETWORK}/transport/stream-receiver.ts`,
     text: "while (this.#head !== NONE && this.#segments.sequence(this.#head) === this.expected) {",
     replacement: "while (this.#head !== NONE && this.#segments.sequence(this.#head) >= this.expected) {",
-    why: "What was lost on the way comes after what was sent later.",
+    why: "A retransmitted message arrives after later ones.",
   },
   {
     name: "stream delivers twice",
@@ -131,7 +131,7 @@ export const NETWORK_MUTANTS: readonly Mutant[] = [
     file: `${NETWORK}/transport/stream-receiver.ts`,
     text: "let { expected } = this;",
     replacement: "let expected = this.expected + (this.waiting > 3 ? 1 : 0);",
-    why: "What was never received is not sent again.",
+    why: "Lost entries are not resent.",
   },
   {
     name: "lost packets are not sent again",

@@ -151,7 +151,7 @@ const LOG: readonly Mutant[] = [
     file: `${RAFT}/progress.ts`,
     text: "this.next += entries;",
     replacement: "this.next += entries;\n        this.match = this.next - 1;",
-    why: "What is lost on the way is committed.",
+    why: "Entries lost in transit are committed.",
   },
   {
     name: "follower that lags is not sent on",
@@ -163,7 +163,7 @@ const LOG: readonly Mutant[] = [
   },
 ];
 
-/** What must outlive a crash. */
+/** Durability. */
 const DISK: readonly Mutant[] = [
   {
     name: "vote not saved",
@@ -179,7 +179,7 @@ const DISK: readonly Mutant[] = [
     file: `${RAFT}/raft-disk.ts`,
     text: "    this.#disk.sync();\n",
     replacement: "",
-    why: "What others rely on is gone after a crash.",
+    why: "State that peers rely on is lost in a crash.",
   },
   {
     name: "sent before it is saved",

@@ -1,7 +1,7 @@
 import type { Graph } from "../../src/network/graph.ts";
 import type { LinkSpec } from "../../src/network/link-spec.ts";
 
-/** What a packet takes over an idle link at least. */
+/** A packet's minimum transit time over an idle link. */
 export function leastLinkNs({ delayNs, bandwidthBps }: LinkSpec, bytes: number): number {
   return delayNs + (bandwidthBps === undefined ? 0 : (bytes * 8e9) / bandwidthBps);
 }

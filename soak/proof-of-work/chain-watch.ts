@@ -92,7 +92,7 @@ export class ChainWatch {
   }
 }
 
-/** What the checker of chains finds is a violation as any other. */
+/** Reports the chain checker's findings as violations. */
 function plainly(check: () => void): void {
   try {
     check();

@@ -83,7 +83,7 @@ class MiningTrial extends ClusterTrial<ChainMessage, MiningPlan> {
     // One goes on mining, or two branches of the same weight could stay for ever.
     const total = this.#powers.reduce((sum, power) => sum + power, 0);
     for (const replica of this.#nodes.keys()) this.#setPower(replica, replica === core[0] ? total : 0);
-    // Its power counts from the next block on, for which it may have to wait for long: it begins anew.
+    // Restart it, since its new power would only apply from the next block, which may be far off.
     cluster.crash(core[0]);
     cluster.start(core[0]);
     const aloneUntilNs = cluster.nowNs + ALONE_SECONDS * SECOND;

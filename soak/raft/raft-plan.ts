@@ -16,7 +16,7 @@ const MILLISECOND = 1e6;
 const LATENCY_MS_MAX = 120;
 const ROUNDS_OF_AN_ELECTION = 3;
 
-/** What the replicas keep. */
+/** The kind of replicated state. */
 export type Kept =
   | { readonly kind: "registers" }
   | { readonly kind: "ledger"; readonly habits: LedgerHabits; readonly blockIntervalNs: number };

@@ -3,7 +3,7 @@ import type { RaftMessage } from "../../src/consensus/raft/messages.ts";
 import type { RaftNode } from "../../src/consensus/raft/raft-node.ts";
 import { violated } from "../simulation/violation.ts";
 
-/** What a replica looked like after its last event. */
+/** A replica's state after its last event. */
 interface Seen {
   isLeader: boolean;
   term: number;

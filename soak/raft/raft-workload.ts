@@ -2,9 +2,9 @@ import type { RaftMessage } from "../../src/consensus/raft/messages.ts";
 import type { RaftReplicaOptions } from "../../src/consensus/raft/raft-replica.ts";
 import type { Replica } from "../../src/consensus/replica.ts";
 
-/** What the replicas of a trial keep, and the clients that use it. */
+/** A trial's state machine, and the clients that use it. */
 export interface RaftWorkload {
-  /** In its first state, for a replica that is made anew. */
+  /** A fresh machine for a starting replica. */
   machineOf(replica: number): Pick<RaftReplicaOptions, "machine" | "blocks">;
   clientAt(seat: number): Replica<RaftMessage>;
   start(): void;

@@ -12,7 +12,7 @@ export const BankWord = { kind: 0, first: 1, second: 2, third: 3, client: 14, nu
 export const BankKind = { write: 1, compareAndSet: 2, transfer: 3 } as const;
 
 /**
- * What the replicas hold: registers to read, write, and compare and set, and accounts that send each other money. It
+ * The replicated state: registers to read, write, and compare and set, and accounts that send each other money. It
  * keeps the name of every transaction, so that a second execution is found at once.
  */
 export class RegisterBank implements ReadableMachine {
@@ -75,7 +75,7 @@ export class RegisterBank implements ReadableMachine {
     return String(this.sum());
   }
 
-  /** What `hash` says, as a number: it is looked at after each transaction. */
+  /** `hash` as a number, since it is checked after each transaction. */
   sum(): number {
     let sum = this.#hash ^ this.#executed.length;
     for (const value of this.#registers) sum = Math.imul(sum, 31) + value;

@@ -9,13 +9,13 @@ export interface Failure {
   readonly message: string;
   readonly size: Trial["size"];
   readonly parameters: Readonly<Record<string, unknown>>;
-  /** Those that were to happen, with their places in the drawn list. */
+  /** The planned faults, with their places in the drawn list. */
   readonly faults: readonly { readonly place: number; readonly text: string }[];
   readonly trail: readonly string[];
   readonly rerun: string;
 }
 
-/** What an error of the program itself counts as. */
+/** The property under which an internal error is reported. */
 export const INVARIANT = "invariants of the program";
 
 export function failureOf(subject: Subject, seed: number, limits: Limits, trial: Trial, error: unknown): Failure {

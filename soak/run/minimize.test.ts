@@ -40,6 +40,6 @@ test("a failing case is made as small as it fails in the same way", () => {
     "tradeswarm soak --protocol fragile --seed 5 --replicas 3 --clients 1 --seconds 21 --faults 12,30",
   );
   expect(reported.at(-1)).toEqual(smallest.limits);
-  // What it says can be played again.
+  // The reported case reproduces.
   expect(playSeed(subject, 5, smallest.limits)).toEqual(smallest);
 });

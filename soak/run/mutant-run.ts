@@ -4,7 +4,7 @@ import type { Failure } from "./failure.ts";
 
 const SEEDS_OF_A_RANGE = 20;
 
-/** What the soak made of a planted bug. */
+/** The soak's result for a planted bug. */
 export interface MutantResult {
   readonly mutant: Mutant;
   /** Undefined for a bug that was not found. */

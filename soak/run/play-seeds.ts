@@ -8,7 +8,7 @@ export interface SeedRange {
   readonly count: number;
 }
 
-/** What came of a range of seeds: it ends with the first failure. */
+/** The result of a range of seeds: it ends with the first failure. */
 export interface RangeResult extends SeedRange {
   readonly lives: number;
   readonly durationNs: number;

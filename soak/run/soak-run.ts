@@ -37,7 +37,7 @@ export async function runSoak(options: SoakRunOptions): Promise<SoakResult> {
   const { protocol, firstSeed, seeds, limits } = options;
   const ranges = new Map<number, RangeResult>();
   let next = firstSeed;
-  // What lies behind a failure is not played; what lies before it still is.
+  // Seeds after a failure are skipped; earlier ones still run.
   let end = firstSeed + seeds;
   const work = async (): Promise<void> => {
     const worker = new SoakWorker();

@@ -7,7 +7,7 @@ import type { Mutant } from "../mutants/mutant.ts";
 import type { Failure } from "./failure.ts";
 import type { RangeResult, SeedRange } from "./play-seeds.ts";
 
-/** What a worker is asked to do. */
+/** A request to a worker. */
 export type Order =
   | { readonly kind: "play"; readonly protocol: string; readonly range: SeedRange; readonly limits: Limits }
   | { readonly kind: "minimize"; readonly failure: Failure };

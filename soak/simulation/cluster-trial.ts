@@ -14,7 +14,7 @@ import { Weather } from "./weather.ts";
 
 const SECOND = 1e9;
 
-/** What is drawn for a cluster of any protocol. */
+/** The random parameters of a cluster, for any protocol. */
 export interface ClusterPlan {
   readonly replicas: number;
   readonly clients: number;
@@ -27,7 +27,7 @@ export interface ClusterPlan {
   /** Replicas whose disks may be damaged. */
   readonly rottenMax: number;
   readonly faults: readonly Fault[];
-  /** Those of them that are to happen. */
+  /** The faults that will be injected. */
   readonly keptFaults: readonly Fault[];
   readonly parameters: Readonly<Record<string, unknown>>;
 }

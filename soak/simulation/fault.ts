@@ -38,7 +38,7 @@ export interface Fault {
   readonly target: number | "leader";
   /** How bad it is, above 0 to 1. */
   readonly amount: number;
-  /** What else is chance in it follows from this. */
+  /** Seeds the fault's other random choices. */
   readonly seed: number;
 }
 

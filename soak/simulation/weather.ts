@@ -2,7 +2,7 @@ import type { RandomStream } from "../../src/core/random.ts";
 import type { Nanos } from "../../src/core/units.ts";
 import { logUniform } from "./draws.ts";
 
-/** What a spell does to messages while it lasts. */
+/** A period of message faults. */
 export interface Spell {
   readonly kind: "loss" | "duplicate" | "reorder" | "slow network" | "hold-up" | "black hole";
   /** A chance, or for a slow network the factor of all delays. A black hole swallows all that is long. */

@@ -106,7 +106,7 @@ export class AgentBench {
     this.kernel.add(name, actor);
   }
 
-  /** What an account has gained since it was opened, with its position valued at a price; in ticks times lots. */
+  /** An account's gain since it was opened, with its position valued at a price; in ticks times lots. */
   gainOf(account: number, priceTicks: number): number {
     const { baseAsset, quoteAsset } = this.venue.listed[0];
     return this.ledger.balance(account, quoteAsset) - CASH_UNITS + this.ledger.balance(account, baseAsset) * priceTicks;

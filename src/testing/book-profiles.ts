@@ -2,7 +2,7 @@ import { INT32_MAX } from "../core/units.ts";
 import { OwnerGroups } from "../market/owner-groups.ts";
 import type { BookRules } from "../market/order-book.ts";
 
-/** What a random stream of steps is made of. Chances are between 0 and 1. */
+/** The mix of a random stream of steps. Chances are between 0 and 1. */
 export interface BookProfile {
   readonly name: string;
   readonly rules: Partial<BookRules>;
@@ -18,7 +18,7 @@ export interface BookProfile {
   readonly jumpChance: number;
   /** Relative frequencies of the steps; what is left out never happens. */
   readonly weights: Partial<Record<StepKind, number>>;
-  /** What new orders are; what is left out, they are not. */
+  /** The probability of each order trait; 0 if omitted. */
   readonly chances: Partial<Record<OrderTrait, number>>;
 }
 

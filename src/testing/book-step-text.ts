@@ -89,7 +89,7 @@ export function renderStep(step: BookStep): string {
   }
 }
 
-/** What an order's flags say beside its side and type: ` ioc post hidden`; empty for a plain order, good till canceled. */
+/** An order's flags beside its side and type: ` ioc post hidden`; empty for a plain order, good till canceled. */
 export function renderChoices(flags: number): string {
   const words: string[] = [];
   const timeInForce = timeInForceOf(flags);

@@ -11,7 +11,7 @@ interface Checked {
   readonly work: number;
   readonly balances: ReadonlyMap<number, number>;
   readonly nonces: ReadonlyMap<number, number>;
-  /** What its miner got, and all the money there is. */
+  /** The miner's reward, and the total supply. */
   readonly reward: number;
   readonly supply: number;
 }
@@ -130,7 +130,7 @@ export class ChainChecker {
       check((balances.get(sender) ?? 0) >= 0, `account ${sender} cannot pay a fee at ${block.height}`);
       fees += feeOf(transaction);
       const { to, amount } = readTransfer(transaction.words, 0);
-      // What is not covered is in the block, and has no effect.
+      // An unfunded transfer stays in the block but has no effect.
       if ((balances.get(sender) ?? 0) < amount) continue;
       add(sender, 0 - amount);
       add(to, amount);

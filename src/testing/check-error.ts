@@ -1,4 +1,4 @@
-/** What a checker found wrong in a book's reports, deltas or answers. */
+/** An error that a checker found in a book's reports, deltas or answers. */
 export class BookCheckError extends Error {
   override readonly name = "BookCheckError";
 }

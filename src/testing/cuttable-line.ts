@@ -10,7 +10,7 @@ const MESSAGE_BYTES_MIN = 8;
 /** The kind of message that cuts the line. */
 export type CutIn = "request" | "answer";
 
-/** A line over loopback to a server, which can be cut in the midst of a message, fall silent, or be down. */
+/** A line over loopback to a server, which can be cut in the middle of a message, fall silent, or be down. */
 export class CuttableLine {
   /** Whether connection attempts are refused. */
   isDown = false;
@@ -83,7 +83,7 @@ export class CuttableLine {
         return;
       }
       this.#cutIn = undefined;
-      // What was written before the end still leaves.
+      // Bytes written before the cut are still sent.
       to.end(chunk.subarray(0, chunk.length >> 1));
       from.destroy();
       this.#onCut();

@@ -101,7 +101,7 @@ export class FeedMirror {
     return (this.#depth === "orders" ? this.#queues : this.#levels)[side].size;
   }
 
-  /** What stands at a price. */
+  /** The level at a price. */
   levelAt(side: Side, priceTicks: number): MirroredLevel {
     if (this.#depth !== "orders") return this.#levels[side].get(priceTicks) ?? { priceTicks, orders: 0, lots: 0 };
     const queue = this.#queues[side].get(priceTicks) ?? [];

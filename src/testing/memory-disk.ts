@@ -1,7 +1,7 @@
 import { SimulatedDisk } from "../consensus/simulated-disk.ts";
 import type { RandomStream } from "../core/random.ts";
 
-/** What a test makes a disk do instead of the next writes. */
+/** Thrown by a disk in place of a write, to simulate a crash. */
 export class DiskCrash extends Error {
   override readonly name = "DiskCrash";
 }

@@ -27,7 +27,7 @@ const PARAMETERS: ChainParameters = {
 };
 const FAULTS_SECONDS = 60;
 
-/** What happened, so that a test can say that it did. */
+/** Counts of faults, so that a test can check that they occurred. */
 export interface Hardships {
   reorganisations: number;
   crashes: number;

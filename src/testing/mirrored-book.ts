@@ -84,7 +84,7 @@ export class MirroredBook {
     return [...queues].map(([level, queue]) => `${level}: ${queue.join(" ")}`);
   }
 
-  /** What the recorded orders of a level stand for. */
+  /** The total lots of a level's recorded orders. */
   recordedLots(side: Side, priceTicks: number): number {
     return this.book
       .orders()

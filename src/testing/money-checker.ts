@@ -270,7 +270,7 @@ function nameOf(owner: number, orderId: number): string {
   return `${owner}:${orderId}`;
 }
 
-/** What an order must have set aside: a sell its lots, a buy its notional and the most that fees on it can come to. */
+/** An order's reservation: a sell its lots, a buy its notional and the most that fees on it can come to. */
 function couldCost({ side, priceTicks, leavesLots }: FollowedOrder, listed: Listed, fees: FeeSchedule): bigint {
   if (side === Side.sell) return leavesLots * BigInt(listed.lotUnits);
   const notional = priceTicks * leavesLots * BigInt(listed.tickLotUnits);

@@ -12,7 +12,7 @@ import { isHidden, isReduceOnly, reaches } from "./naive-order.ts";
 import type { NaiveQueues } from "./naive-queues.ts";
 import type { NaiveReports } from "./naive-reports.ts";
 
-/** What an order trades at the end of a call. */
+/** An order's fill in an auction. */
 interface NaiveFill {
   readonly order: NaiveOrder;
   lots: number;

@@ -32,7 +32,7 @@ export interface NaiveSubmission {
   readonly expireTimeNs: number;
 }
 
-/** What the checks must know of the book. */
+/** The book state that the checks need. */
 export interface NaiveFacts {
   readonly rules: BookRules;
   readonly nowNs: number;

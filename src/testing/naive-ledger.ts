@@ -59,7 +59,7 @@ export class NaiveLedger {
     return sum;
   }
 
-  /** What was given out of an asset, credit lines included. */
+  /** The issued amount of an asset, credit lines included. */
   supply(asset: number): bigint {
     let sum = -this.of(EXTERNAL_ACCOUNT, asset).balance;
     for (const [key, { credit }] of this.#holdings) if (key.endsWith(`:${asset}`)) sum += credit;

@@ -50,7 +50,7 @@ export class ReportFold {
   phase: number = TradingPhase.continuous;
   /** Whether orders wait for the end of a call. */
   isCallOpen = false;
-  /** What the call that ended last has still to trade, and at which price. */
+  /** The last auction's remaining volume and its price. */
   #auction = { priceTicks: 0, lotsLeft: 0 };
   #accepted = 0;
   #reports = 0;

@@ -6,7 +6,7 @@ import type { Script } from "./scripted-actor.ts";
 
 export interface ScriptedKernel {
   readonly kernel: Kernel;
-  /** What happened, in the actors' words. */
+  /** The actors' event log. */
   readonly log: string[];
 }
 

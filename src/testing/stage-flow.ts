@@ -41,7 +41,7 @@ export class StageFlow {
     this.#generator = new VenueStepGenerator(random, { profile, instruments: [INSTRUMENTS.length], accounts });
   }
 
-  /** When the step at hand began. */
+  /** When the current step began. */
   get startNs(): Nanos {
     return this.#steps * STEP_NS;
   }

@@ -118,7 +118,7 @@ export class VenueStage {
   }
 }
 
-/** What of a feed a test asks for. */
+/** A test's feed subscription. */
 export interface FeedRequest {
   readonly instrument?: number;
   readonly depth: DepthName;

@@ -2,10 +2,7 @@ import { rowsOf } from "../../desk/risk/scope.ts";
 import type { DeskLife } from "./desk-life.ts";
 import { parentFaults } from "./parent-faults.ts";
 
-/**
- * What is wrong in the end, when all is canceled and the line is good: the desk must have what the venues have, which know
- * the truth. Empty where nothing is.
- */
+/** Differences between the desk and its venues, once all orders are canceled and the line is healthy. */
 export function deskFaults(life: DeskLife): readonly string[] {
   const { path, halts, handedOver } = life;
   const faults: string[] = [...venueFaults(life), ...fillFaults(life), ...parentFaults(life), ...life.differences];

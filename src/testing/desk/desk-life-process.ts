@@ -56,7 +56,7 @@ export class DeskLifeProcess {
     this.#child.kill("SIGKILL");
   }
 
-  /** Stops it in the midst of a commit, while it keeps its journal locked, or at a moment when it does not. */
+  /** Stops it in the middle of a commit, while it keeps its journal locked, or at a moment when it does not. */
   async stop(moment: "commit" | "idle"): Promise<void> {
     for (;;) {
       this.#child.kill("SIGSTOP");

@@ -54,7 +54,7 @@ export class DeskLife {
   readonly alarms: ExecutionAlarm[] = [];
   /** Which side prevails when accounts differ. */
   readonly policy: Record<MismatchKind, Resolution> = { ...CAUTIOUS_POLICY };
-  /** What reconciliations halted for. */
+  /** The mismatches that caused halts. */
   readonly halts: Mismatch[] = [];
   /** For each order or replace that left: how far the journal was durable, as which entry it was written, and if it was wanted. */
   readonly handedOver: { readonly durable: number; readonly writtenAs: number; readonly isUnwanted: boolean }[] = [];
@@ -113,7 +113,7 @@ export class DeskLife {
     return this.#desk.memory;
   }
 
-  /** Lets the desk do something, in the midst of which it may crash. */
+  /** Runs an action during which the desk may crash. */
   live(act: () => void): void {
     try {
       act();

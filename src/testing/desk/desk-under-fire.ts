@@ -39,7 +39,10 @@ export type DeskEnd = "killed" | "stoppedInCommit" | "stopped" | "woken";
 /** The successor: a standby, or a new process that starts from disk. */
 export type Successor = "standby" | "restart";
 
-/** A market by the clock in this process, and a desk in others, which are killed and stopped in the midst of their work. */
+/**
+ * A market by the clock in this process, and a desk in others, which are killed and stopped in the middle of their
+ * work.
+ */
 export class DeskUnderFire implements AsyncDisposable {
   readonly world: World;
   /** Orders of the desk that reached the venue, by the number that it gives them: how often each came. */
@@ -53,7 +56,7 @@ export class DeskUnderFire implements AsyncDisposable {
   readonly #ended: Promise<unknown>;
   /** The one that trades, and those that follow it. */
   #lives: readonly DeskLifeProcess[] = [];
-  /** Those that were stopped, and never woken up. */
+  /** Processes that were stopped, and never woken up. */
   readonly #asleep: DeskLifeProcess[] = [];
   /** When the first order of the present leader's was at the venue. */
   #firstOrderMs: number | undefined;
@@ -110,7 +113,7 @@ export class DeskUnderFire implements AsyncDisposable {
     await until(() => this.submitted.size >= wanted);
   }
 
-  /** What the desk that trades says of itself. */
+  /** The leader's status. */
   status(): Promise<DeskStatus> {
     return this.#ask({ ask: "status" });
   }
@@ -155,7 +158,7 @@ export class DeskUnderFire implements AsyncDisposable {
     const scope = desk.path.risk.desk.scopes.find("portfolio", "portfolio")?.number ?? -1;
     process.hand(actor, deskOperation(DeskAction.engageKill, { scope, grade: KILL_GRADES.indexOf("halt") }));
     await until(() => desk.kill.engaged.length > 0 && desk.path.execution.orders.working.length === 0);
-    // What was filled on the way of the last cancels comes with the next comparison at the latest.
+    // Fills that raced the last cancels arrive by the next reconciliation.
     const { reconciliations } = desk.record;
     process.hand(actor, deskOperation(DeskAction.reconcile));
     await until(() => desk.record.reconciliations > reconciliations);
@@ -191,7 +194,7 @@ export class DeskUnderFire implements AsyncDisposable {
       return;
     const orderId = words[at + CommandWord.orderId];
     this.submitted.set(orderId, (this.submitted.get(orderId) ?? 0) + 1);
-    // What the one before had sent may still be on its way.
+    // The predecessor's orders may still be in flight.
     if (this.#firstOrderMs === undefined && this.#lives.some(({ said }) => said.includes("trades")))
       this.#firstOrderMs = performance.now();
   }

@@ -21,7 +21,7 @@ export class ExecutionStage {
   /** Everything that left, as text. */
   readonly sent: string[] = [];
   readonly alarms: ExecutionAlarm[] = [];
-  /** What came of replaces. */
+  /** The outcomes of replaces. */
   readonly replaces: string[] = [];
   readonly portfolio: Portfolio;
   readonly execution: Execution;

@@ -15,7 +15,7 @@ import type { FeedRules } from "../../model/feed-rules.ts";
 import { EventLine } from "./event-line.ts";
 import { FeedVenue } from "./feed-venue.ts";
 
-/** What the way from the venue does to messages. */
+/** Faults of the line from the venue. */
 export interface LineFaults {
   lost: number;
   doubled: number;
@@ -54,9 +54,9 @@ export class FeedLife {
   readonly alarms: IngestAlarm[] = [];
   /** By provider: whether it can be reached. */
   readonly isReachable: boolean[];
-  /** Whether more has come already than what is at hand. */
+  /** Whether there is a backlog of messages. */
   isBehind = false;
-  /** What was subscribed to, each time, with whose number. */
+  /** Each subscription, with its provider's number. */
   readonly subscribed: string[] = [];
   reference = unknownReference();
   ingest: Ingest;

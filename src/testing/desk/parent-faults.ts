@@ -2,7 +2,7 @@ import type { Lots } from "../../core/units.ts";
 import { parseClientOrderId } from "../../desk/execution/client-order-id.ts";
 import type { DeskLife } from "./desk-life.ts";
 
-/** What the venues have filled of a large order, over all epochs of the desk. */
+/** A parent order's fills at the venues, over all epochs. */
 interface Filled {
   lots: Lots;
   tickLots: number;

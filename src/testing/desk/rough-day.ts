@@ -27,7 +27,7 @@ export interface RoughDayOptions {
   readonly roughNs: Nanos;
   /** The writes after which the desk's process dies, in rising order. */
   readonly crashesAfter?: readonly number[];
-  /** What else may happen at each step. */
+  /** An extra action at each step. */
   readonly alsoAct?: (life: DeskLife, random: RandomStream) => void;
 }
 

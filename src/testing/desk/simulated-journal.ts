@@ -43,7 +43,7 @@ export class SimulatedJournal {
     return journal;
   }
 
-  /** What is left after a crash. @param luck the part of what was not synced that is there nevertheless, from 0 to 1 */
+  /** Simulates a crash. @param luck the share of unsynced entries that survive, from 0 to 1 */
   lose(luck: number): void {
     const unsynced = this.entries.length - this.durable;
     this.entries.length = this.durable + Math.round(luck * unsynced);
@@ -64,7 +64,7 @@ export class SimulatedJournal {
 
   *#readFrom(from: number, onRead: (end: number) => void): IterableIterator<JournaledEntry> {
     const end = this.durable;
-    // One that stands for entries that may still be lost is not there yet.
+    // A checkpoint is not available until its entries are durable.
     const last = from === 0 ? this.#checkpoints.findLast(({ after }) => after <= end) : undefined;
     for (const text of last?.checkpoint.texts ?? [])
       yield { entry: parseExactJson(text) as DeskEntry, atNs: last?.checkpoint.atNs ?? 0 };

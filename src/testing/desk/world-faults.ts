@@ -4,7 +4,7 @@ import { marketOf } from "../../world/markets.ts";
 import type { World } from "../../world/world.ts";
 
 /**
- * What a desk that has canceled everything has otherwise than the market in which it traded.
+ * Differences between a desk that has canceled all orders and its market.
  * @param submitted how often each of its orders reached the venue
  */
 export function worldFaults(world: World, desk: Desk, submitted: ReadonlyMap<number, number>): readonly string[] {
@@ -33,7 +33,7 @@ export function worldFaults(world: World, desk: Desk, submitted: ReadonlyMap<num
   return faults;
 }
 
-/** What a desk that has canceled everything says of itself that is otherwise in the market in which it trades. */
+/** Differences between the status of a desk that has canceled all orders and its market. */
 export function statusFaults(world: World, { positions, orders, halts, quarantined }: DeskStatus): readonly string[] {
   const faults: string[] = [];
   for (const { venue, symbol, lots } of positions) {

@@ -8,7 +8,7 @@ import type { FurthestOrder, SearchLimits } from "./search-orders.ts";
 /** 64 MiB of configurations, and some seconds. */
 export const DEFAULT_LIMITS: SearchLimits = { stepsMax: 20_000_000, cacheWordsMax: 1 << 24 };
 
-/** What each part gets first: all but the hardest need less. */
+/** Each part's initial search budget; only the hardest need more. */
 const FIRST_EFFORT_STEPS = 1 << 16;
 /** Effort that was too little is lost, so it grows fast. */
 const EFFORT_GROWTH = 8;

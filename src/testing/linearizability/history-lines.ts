@@ -13,7 +13,7 @@ export type HistoryEvent<Input, Output> = { readonly process: number } & (
 /** One line as read, before it is known whether it fits the call under way; or what is wrong with it, in words. */
 export type LineReader<Input, Output> = (
   line: string,
-  /** What the line's process has asked and not been answered yet. */
+  /** The pending call of the line's process. */
   underWay: (process: number) => Input | undefined,
 ) => HistoryEvent<Input, Output> | string;
 

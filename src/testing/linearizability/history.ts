@@ -27,7 +27,7 @@ export class HistoryRecorder<Input, Output> {
   readonly #underWay = new Map<number, number>();
   #events = 0;
 
-  /** What the process has asked and not been answered yet. */
+  /** The process's pending call. */
   inputUnderWay(process: number): Input | undefined {
     const index = this.#underWay.get(process);
     return index === undefined ? undefined : this.#calls[index]?.input;
@@ -57,7 +57,7 @@ export class HistoryRecorder<Input, Output> {
     this.#calls[this.#end(process)] = undefined;
   }
 
-  /** What was taken down so far; calls that are under way have unknown outcomes. */
+  /** The history so far; pending calls have unknown outcomes. */
   history(): History<Input, Output> {
     return this.#calls.filter((call) => call !== undefined);
   }

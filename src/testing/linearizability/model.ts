@@ -1,7 +1,7 @@
 /** The outcome of an unanswered call: it may have taken effect, may do so later, or never. */
 export const UNKNOWN: unique symbol = Symbol("unknown outcome");
 
-/** What `Model.step` gives where no call of this kind can have this answer. */
+/** Returned by `Model.step` if the call cannot have this result. */
 export const ILLEGAL: unique symbol = Symbol("illegal step");
 
 /**

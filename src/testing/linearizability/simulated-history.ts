@@ -53,7 +53,7 @@ export const SIMULATED_STORE: SimulatedObject<KeyValueInput, KeyValueOutput> = {
 /** The next step, and its client. */
 interface Tick<Input> {
   readonly process: number;
-  /** What the process asks for, if it has nothing under way. */
+  /** The process's next call, if it has none pending. */
   readonly input: Input;
   /** Otherwise its call takes effect or returns, or it waits no longer. */
   readonly fate: "goes-on" | "times-out";

@@ -3,7 +3,7 @@ import type { BookRules } from "../../market/order-book.ts";
 /** One test of a book as a script (see book-script.ts) that shows every report that the book must make. */
 export interface BookCase {
   readonly title: string;
-  /** What differs from `CASE_RULES`. */
+  /** Overrides of `CASE_RULES`. */
   readonly rules?: Partial<BookRules>;
   /** The script shows the changes of the public book too. */
   readonly showDeltas?: true;

@@ -1,6 +1,6 @@
 import type { BookCase } from "./book-case.ts";
 
-/** What else a new order must be to be accepted, and the order of the checks. */
+/** Further admission checks for a new order, and their order. */
 export const ORDER_ADMISSION_CASES: readonly BookCase[] = [
   {
     title: "invalidExpiry: a good-till-date order must expire later than now",

@@ -1,6 +1,6 @@
 import type { BookCase } from "./book-case.ts";
 
-/** What each kind of order and each command means while a call is going on. */
+/** Each kind of order and command during an auction. */
 export const ORDERS_IN_CALLS_CASES: readonly BookCase[] = [
   {
     title: "A market order takes part at the worst price at which one may trade, and is over when the call is",

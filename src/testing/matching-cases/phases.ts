@@ -1,6 +1,6 @@
 import type { BookCase } from "./book-case.ts";
 
-/** What each phase lets pass, how they follow one another, and what shows of a call. */
+/** The commands that each phase accepts, phase transitions, and auction market data. */
 export const PHASE_CASES: readonly BookCase[] = [
   {
     title: "The public book stands still in a call, but for cancels; what happened shows when it ends",

@@ -1,6 +1,6 @@
 import type { BookCase } from "./book-case.ts";
 
-/** What a replace must be, and when it ends the order. */
+/** Validation of a replace, and when it ends the order. */
 export const REPLACE_CHECK_CASES: readonly BookCase[] = [
   {
     title: "Refused requests leave the order as it was",

@@ -2,7 +2,7 @@ import type { Entry } from "../../consensus/raft/entry.ts";
 import type { RaftNode } from "../../consensus/raft/raft-node.ts";
 import { RaftCheckError } from "./raft-check-error.ts";
 
-/** What a replica looked like after its last event. */
+/** A replica's state after its last event. */
 interface Seen {
   readonly isLeader: boolean;
   readonly term: number;

@@ -44,7 +44,7 @@ export class RaftFaults {
     this.#random = random;
     this.#targets = targets;
     const chosen = FAULTS.filter(() => random.chance(0.6));
-    // What is broken for good lets nothing happen any more.
+    // Permanent faults would stop all further activity.
     this.#mix = [...new Set<Fault>([...chosen, "restart", "heal"])];
     this.#pauseMax = random.integer(5, 120);
     this.parameters = `faults ${this.#mix.join(", ")}; pause up to ${this.#pauseMax}`;

@@ -35,9 +35,9 @@ interface Final {
   readonly hash: string;
 }
 
-/** What an honest replica has, and when it is, as it sends something. */
+/** An honest replica's state and time when it sends a message. */
 export interface Sender {
-  /** What is safe on its disk. */
+  /** Its synced disk contents. */
   readonly disk: { holds(message: StreamletMessage): boolean };
   readonly epoch: number;
 }
@@ -107,7 +107,7 @@ export class StreamletChecker {
     this.#compare(replica, block.height, final);
   }
 
-  /** A replica was made anew from its disk. */
+  /** A replica was rebuilt from its disk. */
   onRestart(replica: number, { chain }: StreamletReplica, machine: AccountLedger): void {
     const reported = this.#finals.get(replica) ?? [];
     const restored = chain.tree.final.slice(1);
@@ -123,7 +123,7 @@ export class StreamletChecker {
     }
     const last = reported.at(-1);
     if (restored.length > reported.length || last === undefined) {
-      // What became safe on the disk just before the crash was never reported; of these only the last state is known.
+      // Blocks synced just before the crash were never reported; only their last state is known.
       for (const { id } of restored.slice(reported.length)) reported.push({ id, hash: UNKNOWN });
     } else if (last.hash !== UNKNOWN && last.hash !== machine.hash()) {
       fail("equal states at equal height", `${replica} has another state at height ${reported.length} after a crash`);
@@ -180,7 +180,7 @@ export class StreamletChecker {
   }
 }
 
-/** What a replica says in its own name. */
+/** The statement that a replica signs itself. */
 function ownStatement(from: number, message: StreamletMessage): Statement | undefined {
   if (message.kind === "vote") return message.voter === from ? message : undefined;
   if (message.kind !== "proposal" || message.block.proposer !== from) return undefined;

@@ -18,7 +18,7 @@ export type LiarKind =
 
 export type MessageKind = StreamletMessage["kind"];
 
-/** What a seed makes of a cluster: everything that is drawn, so that a failure can print it. */
+/** A cluster's random parameters, kept so that a failure can print them. */
 export interface ClusterPlan {
   readonly seed: number;
   readonly replicas: number;

@@ -3,7 +3,7 @@ import { BTC, ETH, ETH_BTC } from "./venue-case.ts";
 
 const FEES = { makerMillionths: 1_000, takerMillionths: 10_000 };
 
-/** What is set aside, when, and how it comes back. */
+/** When funds are reserved and released. */
 export const RESERVING_CASES: readonly VenueCase[] = [
   {
     title: "a buy sets aside its notional and the higher fee on it, a sell its lots; a cancel gives all back",
