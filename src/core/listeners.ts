@@ -12,7 +12,7 @@ export class Listeners<Listener> {
   }
 
   /** Removes one listener and adds another; either may be undefined. @returns the one that was added */
-  replace(old: Listener | undefined, next: Listener | undefined): Listener | undefined {
+  replace<Next extends Listener | undefined>(old: Listener | undefined, next: Next): Next {
     if (old !== undefined) this.remove(old);
     if (next !== undefined) this.add(next);
     return next;

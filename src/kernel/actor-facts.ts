@@ -1,6 +1,6 @@
 /** Numbers that every event of an actor needs stand together, four to an actor. */
 export const ActorFact = {
-  /** Since when it is free; `TAKES_TURNS` where a READY event says when. */
+  /** Since when it is free; `TAKES_TURNS` where a READY event sets the time. */
   freeAtNs: 0,
   /** How long an event takes it. */
   computeDelayNs: 1,

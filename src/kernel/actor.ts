@@ -23,7 +23,7 @@ export interface ActorContext {
   readonly name: string;
   /** Kernel time of the event at hand. */
   readonly nowNs: Nanos;
-  /** Who sent the message at hand; -1 when it came from outside, and for timers and starts. */
+  /** The sender of the current message; -1 for external inputs, timers and starts. */
   readonly sender: number;
   /** Events that have come for the actor and wait until it is free: it is behind by that much. */
   readonly waiting: number;
@@ -52,7 +52,7 @@ export interface ActorContext {
    */
   random(purpose: string): RandomStream;
   /**
-   * Asks a service outside of the run. The answer comes as a message of the kind `answer` from nobody, with an
+   * Asks a service outside of the run. The answer comes as a message of the kind `answer` from sender -1, with an
    * `AnswerContent` that bears the question's number. Left out by contexts of tests that reach no service.
    * @param request any value that JSON can hold
    * @param options `latencyNs`: how much later the answer arrives in simulated time; as long as it really takes if left out

@@ -4,13 +4,13 @@ import type { MessagePool } from "./message-pool.ts";
 import type { Outages } from "./outages.ts";
 
 /**
- * A network under the kernel. A link says at once how long a message travels; a carrier takes the message over, moves
+ * A network under the kernel. A link returns at once how long a message travels; a carrier takes the message over, moves
  * it in steps at times of its own, and in the end delivers it, delivers it twice, or drops it.
  */
 export interface Carrier {
   /** Introduces an actor, before the run begins. */
   join(actor: number, name: string): void;
-  /** Called once, before anybody joins. */
+  /** Called once, before any actor joins. */
   attach(host: CarrierHost): void;
   /**
    * Takes over a message that leaves at `departureNs`, now or later. The carrier owns one hold of it, which goes to the

@@ -5,7 +5,7 @@ import { ConstantLink, UniformLink } from "./links.ts";
 
 const NAMES = ["venue", "other venue", "near", "far"];
 
-test("messages between who is colocated and whom take their own time, both ways, and no others", () => {
+test("only messages between a colocated pair take the colocation delay, in both directions", () => {
   const link = new ColocatedLink(new ConstantLink(1_000), (name) =>
     name === "near" ? { beside: "venue", delayNs: 5 } : undefined,
   );

@@ -1,7 +1,7 @@
 import type { Nanos } from "../core/units.ts";
 import type { Link } from "./link.ts";
 
-/** Who stands beside whom, by name, and how long a message between the two takes. */
+/** A colocated pair of actors by name, and the delay between them. */
 export interface Colocation {
   readonly beside: string;
   readonly delayNs: Nanos;
@@ -12,7 +12,7 @@ export class ColocatedLink implements Link {
   readonly #link: Link;
   readonly #colocationOf: (name: string) => Colocation | undefined;
   readonly #actors = new Map<string, number>();
-  /** By actor: whom it stands beside, once that one has joined, and the delay. */
+  /** By actor: its colocated peer, once that has joined, and the delay. */
   readonly #besides: (Colocation | undefined)[] = [];
 
   constructor(link: Link, colocationOf: (name: string) => Colocation | undefined) {

@@ -1,6 +1,6 @@
 import { describe, expect, test } from "vitest";
 
-import { say } from "../testing/scripted-actor.ts";
+import { sendValue } from "../testing/scripted-actor.ts";
 import { scriptedKernel } from "../testing/scripted-kernel.ts";
 import { tapesByName, toySwarm } from "../testing/toy-swarm.ts";
 import type { ToySwarmOptions } from "../testing/toy-swarm.ts";
@@ -103,8 +103,8 @@ describe("the tape shows", () => {
 
   function tapeWith({ to = "carol", value = 1, from = "alice", delayNs = 10, timerTag = 5 }: Change): string {
     const script = (name: string): object => ({
-      onStart: (context: Parameters<typeof say>[0]) => {
-        if (name === from) say(context, to, value);
+      onStart: (context: Parameters<typeof sendValue>[0]) => {
+        if (name === from) sendValue(context, to, value);
         if (name === "alice") context.setTimer(50, timerTag);
       },
     });
@@ -117,9 +117,9 @@ describe("the tape shows", () => {
   }
 
   test.each<[string, Change]>([
-    ["what a message said", { value: 2 }],
-    ["to whom it went", { to: "dave" }],
-    ["from whom it came", { from: "bob" }],
+    ["a message's content", { value: 2 }],
+    ["its receiver", { to: "dave" }],
+    ["its sender", { from: "bob" }],
     ["when it came", { delayNs: 11 }],
     ["which timer came due", { timerTag: 6 }],
   ])("%s", (_, change) => {
@@ -139,14 +139,14 @@ describe("adding one silent agent leaves the tape of every other component as it
     }
   });
 
-  test("the silent one lives through a lot meanwhile: quotes, timers, draws, delays", () => {
+  test("the silent agent is busy meanwhile: quotes, timers, draws, delays", () => {
     const without = run({ seed: 1 });
     const withSilent = run({ seed: 1, silent: "first" });
     expect(withSilent.events).toBeGreaterThan(without.events + 1_000);
     expect(withSilent.messages).toBeGreaterThan(without.messages + 250);
   });
 
-  test("an agent that says something does change the others, so that the check above can fail", () => {
+  test("an agent that sends a message does change the others, so that the check above can fail", () => {
     const without = tapesByName(run({ seed: 1 }));
     const withLoud = tapesByName(run({ seed: 1, loud: "last" }));
     withLoud.delete("loud");

@@ -11,7 +11,7 @@ import { VirtualDriver } from "./virtual-driver.ts";
 
 const NS_PER_MS = 1_000_000;
 
-/** Delivers everything after as long as it was last told. */
+/** Delivers each message after the delay of the latest directive. */
 class ObedientCarrier implements Carrier {
   readonly #messages: { to: number; message: number }[] = [];
   #delayNs = 10;
@@ -73,8 +73,8 @@ test("a directive that is handed in takes effect at the clock's time, and replay
     { timeNs: 22 * NS_PER_MS, directive: 500 },
     { timeNs: 32 * NS_PER_MS, directive: 3 },
   ]);
-  const heard = live.log.filter((line) => line.includes("b hears"));
-  expect(heard.map((line) => Number(line.split(" ")[0]) % NS_PER_MS)).toEqual([10, 10, 500, 3]);
+  const received = live.log.filter((line) => line.includes("b receives"));
+  expect(received.map((line) => Number(line.split(" ")[0]) % NS_PER_MS)).toEqual([10, 10, 500, 3]);
 
   const replayed = metronome();
   await new VirtualDriver(replayed.kernel, { clock, inputs: live.directives }).run({ untilNs: 50 * NS_PER_MS });
@@ -106,8 +106,8 @@ test("a directive comes before everything else of its moment, a message at the s
   await new VirtualDriver(kernel, { clock: new FakeClock(), inputs }).run({ untilNs: 11 * NS_PER_MS });
   expect(log.map((line) => line.replace(/^\d+(\d{6}) /, "$1 "))).toEqual([
     "000000 a timer 1",
-    "000000 b hears 9 from outside",
-    "000077 b hears 1 from a",
+    "000000 b receives 9 from outside",
+    "000077 b receives 1 from a",
   ]);
 });
 

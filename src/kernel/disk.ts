@@ -1,6 +1,6 @@
 /**
  * The disk of an actor's machine. The kernel does not know what is written there: it has the disk fail and work again, and
- * brings the actor the record that says so, as from outside.
+ * brings the actor the record that reports it, as from outside.
  */
 export interface Disk {
   /** Takes nothing from now on. */

@@ -24,7 +24,7 @@ const SLEEP_MS_MAX = 1_000;
 const PROGRESS_MS = 250;
 const NS_PER_MS = 1_000_000;
 
-/** A driver's sleep, which whoever has news can end. */
+/** A driver's sleep, which a new input can interrupt. */
 export class Waiting {
   #sleep: AbortController | undefined;
 

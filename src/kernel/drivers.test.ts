@@ -62,7 +62,7 @@ describe.each(DRIVERS)("the driver: %s", (_, make) => {
     expect(kernel.tape.digest()).toBe(plain.tape.digest());
   });
 
-  test("stops between two events when it is told to, and nothing is lost", async () => {
+  test("stops between two events on request, and nothing is lost", async () => {
     const plain = toySwarm({ seed: 5 });
     plain.run(UNTIL_NS);
     const kernel = toySwarm({ seed: 5 });
@@ -82,7 +82,7 @@ describe.each(DRIVERS)("the driver: %s", (_, make) => {
     await expect(make(kernel, clockOf(6)).run({ untilNs: UNTIL_NS })).rejects.toThrow("mailbox is full");
   });
 
-  test("tells how far it is, at most every so many milliseconds", async () => {
+  test("reports progress at most once per interval", async () => {
     const kernel = toySwarm({ seed: 7 });
     const clock = new FakeClock({ yieldMs: () => 40 });
     const seen: (Progress & { atMs: number })[] = [];

@@ -163,7 +163,7 @@ export class EventQueue {
     const meanGapNs = (this.timeNs - this.#fittedAtNs) / this.#popped;
     this.#popped = 0;
     this.#fittedAtNs = this.timeNs;
-    // A burst at one moment says nothing of what follows.
+    // A burst at one moment does not predict what follows.
     if (meanGapNs <= 0) return;
     if (this.#wheel.wouldFit(meanGapNs, this.#slots.used)) return;
     this.#rebuild(() => this.#wheel.fit(meanGapNs, this.#slots.used, this.timeNs));

@@ -10,7 +10,7 @@ const NONE = -1;
 /** Words of a slot: kind, target, payload, and how often the slot was used. */
 export const SlotWord = { kind: 0, target: 1, payload: 2, generation: 3 } as const;
 
-/** What the kind of a slot says that is no kind. */
+/** Special values of a slot's kind. */
 export const CANCELED = -1;
 export const FREE = -2;
 
@@ -18,7 +18,7 @@ const Slot = { ...SlotWord };
 
 /**
  * The events that are pending, each in a slot. A handle names a slot and its generation, so that one that is over is
- * told from the slot's next event. The arrays are replaced when they grow.
+ * distinguished from the slot's next event. The arrays are replaced when they grow.
  */
 export class EventSlots {
   /** By slot: four words. */

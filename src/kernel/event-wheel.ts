@@ -15,7 +15,7 @@ const WIDTH_NS_MAX = 0x100_0000_0000;
 
 /**
  * Events in buckets of equal width, in no order: one turn of buckets ahead of the present one. A bit for each bucket
- * says whether it holds any.
+ * marks whether it holds any.
  */
 export class EventWheel {
   buckets = BUCKETS_MIN;

@@ -1,13 +1,13 @@
 import { describe, expect, test } from "vitest";
 
 import { InvariantError } from "../core/assert.ts";
-import { say } from "../testing/scripted-actor.ts";
+import { sendValue } from "../testing/scripted-actor.ts";
 import type { Actor, ActorContext } from "./actor.ts";
 import { ActorFailure } from "./actor-failure.ts";
 import { Kernel } from "./kernel.ts";
 import { ConstantLink } from "./links.ts";
 
-/** A caller in JavaScript may return anything, whatever the type says. */
+/** A caller in JavaScript may return anything, regardless of the type. */
 function returning(value: unknown): () => void {
   return () => value;
 }
@@ -83,7 +83,7 @@ describe("an actor that returns something stops the run", () => {
 
   test.each([
     ["a promise", () => Promise.resolve()],
-    // Nobody listens to it any more, so it must not come back as an unhandled rejection.
+    // Nothing awaits it any more, so it must not come back as an unhandled rejection.
     ["a promise that fails", () => Promise.reject(new Error("later"))],
   ])("%s, with the reason that handlers are synchronous", (_, promise) => {
     const failure = failureOf({ onMessage: returning(promise()) });
@@ -104,8 +104,8 @@ const ACTS: readonly (readonly [what: string, act: (context: ActorContext) => vo
 ];
 
 describe("an actor that breaks the rules of messages stops the run", () => {
-  test("by writing to nobody", () => {
-    const failure = failureOf({ onMessage: (context) => say(context, "nobody", 1) });
+  test("by writing to an unknown actor", () => {
+    const failure = failureOf({ onMessage: (context) => sendValue(context, "nobody", 1) });
     expect(failure.message).toMatch(/^broken failed at event 3 .*: a message needs a receiver$/);
     expect(failure.cause).toBeInstanceOf(InvariantError);
   });

@@ -1,7 +1,7 @@
-/** Says what a handler returned that should return nothing. */
+/** Describes the value returned by a handler that should return nothing. */
 export function describeReturned(returned: unknown): string {
   if (!isThenable(returned)) return `it returned ${String(returned)}; a handler returns nothing`;
-  // The run stops here, so nobody would be left to hear that the promise failed.
+  // The run stops here, so the promise's rejection would go unhandled.
   returned.then(undefined, () => undefined);
   return "it returned a promise; a handler is synchronous and returns nothing";
 }

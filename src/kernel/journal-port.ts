@@ -16,7 +16,7 @@ export interface JournalPort {
 /** Events between two checkpoints. */
 export const CHECKPOINT_EVENTS = 65_536;
 
-/** Writes nothing: for tests, benches and runs that nobody will replay. */
+/** Writes nothing: for tests, benches and runs that will not be replayed. */
 export const discardingJournal: JournalPort = {
   input: () => undefined,
   directive: () => undefined,

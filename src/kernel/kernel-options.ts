@@ -10,7 +10,7 @@ export interface KernelOptions {
   readonly journal?: JournalPort;
   /** Keeps a hash for each actor of what was delivered to it, besides the run's. */
   readonly tapes?: "of the run" | "of each actor";
-  /** Events that may wait for one busy actor; `MAILBOX_EVENTS_MAX` where nothing is said. */
+  /** Events that may wait for one busy actor; `MAILBOX_EVENTS_MAX` by default. */
   readonly mailboxEventsMax?: number;
   /** Where time begins: later than 0 for a run that joins another one, which is under way. */
   readonly startNs?: Nanos;

@@ -1,7 +1,7 @@
 import { describe, expect, test, vi } from "vitest";
 
 import { InvariantError } from "../core/assert.ts";
-import { recordOf, say } from "../testing/scripted-actor.ts";
+import { recordOf, sendValue } from "../testing/scripted-actor.ts";
 import { scriptedKernel } from "../testing/scripted-kernel.ts";
 import type { ActorContext } from "./actor.ts";
 import { ActorFailure } from "./actor-failure.ts";
@@ -15,37 +15,37 @@ import { ConstantLink } from "./links.ts";
 describe("messages", () => {
   test("travel with the link's delay and arrive with their sender", () => {
     const { kernel, log } = scriptedKernel({
-      alice: { onStart: (context) => say(context, "bob", 7) },
-      bob: { onValue: (context, value) => say(context, "alice", value + 1) },
+      alice: { onStart: (context) => sendValue(context, "bob", 7) },
+      bob: { onValue: (context, value) => sendValue(context, "alice", value + 1) },
     });
     kernel.run(Infinity);
-    expect(log).toEqual(["10 bob hears 7 from alice", "20 alice hears 8 from bob"]);
+    expect(log).toEqual(["10 bob receives 7 from alice", "20 alice receives 8 from bob"]);
     expect(kernel).toMatchObject({ nowNs: 20, events: 4, messages: 2, nextTimeNs: Infinity, actorCount: 2 });
   });
 
-  test("that arrive at one moment are heard in the order in which they were sent", () => {
+  test("that arrive at one moment are received in the order in which they were sent", () => {
     const { kernel, log } = scriptedKernel({
-      zoe: { onStart: (context) => say(context, "bob", 1) },
+      zoe: { onStart: (context) => sendValue(context, "bob", 1) },
       alice: {
         onStart: (context) => {
-          say(context, "bob", 2);
-          say(context, "bob", 3);
+          sendValue(context, "bob", 2);
+          sendValue(context, "bob", 3);
         },
       },
       bob: {},
     });
     kernel.run(Infinity);
-    expect(log).toEqual(["10 bob hears 1 from zoe", "10 bob hears 2 from alice", "10 bob hears 3 from alice"]);
+    expect(log).toEqual(["10 bob receives 1 from zoe", "10 bob receives 2 from alice", "10 bob receives 3 from alice"]);
   });
 
   test("go to many receivers from one memory, which is free again afterwards", () => {
-    const everybody = ["bob", "carol", "dave"];
+    const receivers = ["bob", "carol", "dave"];
     const { kernel, log } = scriptedKernel({
       alice: {
         onStart: (context) => {
           const message = context.compose();
           context.words[(message << 4) + 1] = 5;
-          for (const name of everybody) context.send(context.find(name), message);
+          for (const name of receivers) context.send(context.find(name), message);
         },
       },
       bob: {},
@@ -56,13 +56,13 @@ describe("messages", () => {
     expect(kernel.pool.held).toBe(1);
     kernel.run(Infinity);
     expect(kernel.pool.held).toBe(0);
-    expect(log).toEqual(everybody.map((name) => `10 ${name} hears 5 from alice`));
+    expect(log).toEqual(receivers.map((name) => `10 ${name} receives 5 from alice`));
   });
 
   test("an actor may send to itself", () => {
-    const { kernel, log } = scriptedKernel({ alice: { onStart: (context) => say(context, "alice", 1) } });
+    const { kernel, log } = scriptedKernel({ alice: { onStart: (context) => sendValue(context, "alice", 1) } });
     kernel.run(Infinity);
-    expect(log).toEqual(["10 alice hears 1 from alice"]);
+    expect(log).toEqual(["10 alice receives 1 from alice"]);
   });
 
   test("that are composed and never sent take no memory", () => {
@@ -72,7 +72,7 @@ describe("messages", () => {
         onTimer: (context) => {
           for (let i = 0; i < 100; i++) context.compose(3);
           for (let i = 0; i < 100; i++) context.composeStale();
-          say(context, "alice", 1);
+          sendValue(context, "alice", 1);
           if (context.nowNs < 1_000) context.setTimer(context.nowNs + 1, 1);
         },
       },
@@ -84,11 +84,11 @@ describe("messages", () => {
   });
 
   test("have the words that their sender wrote, and zeros in the records that it did not ask for", () => {
-    const heard: number[] = [];
+    const received: number[] = [];
     const kernel = new Kernel({ seed: 1, link: new ConstantLink(1) });
     const alice = kernel.add("alice", {
       onMessage(_context, words, at) {
-        heard.push(...words.subarray(at, at + 64));
+        received.push(...words.subarray(at, at + 64));
       },
     });
     // Four records of ones, and then three in the same place, which has room for four.
@@ -97,7 +97,7 @@ describe("messages", () => {
     kernel.inject(alice, new Int32Array(48).fill(2), 20);
     kernel.run(Infinity);
     const expected = [...new Int32Array(64).fill(1), ...new Int32Array(48).fill(2), ...new Int32Array(16)];
-    expect(heard).toEqual(expected);
+    expect(received).toEqual(expected);
   });
 
   test("from outside have no sender, and none is left over for a timer", () => {
@@ -108,7 +108,7 @@ describe("messages", () => {
     };
     const bob = kernel.add("bob", { onStart: note, onMessage: note, onTimer: note });
     kernel.add("alice", {
-      onStart: (context) => say(context, "bob", 1),
+      onStart: (context) => sendValue(context, "bob", 1),
       onMessage: () => undefined,
     });
     kernel.add("carol", {
@@ -132,12 +132,12 @@ describe("inputs from outside", () => {
     kernel.run(0);
     kernel.inject(0, recordOf(9), 50);
     kernel.run(Infinity);
-    expect(log).toEqual(["50 alice timer 1", "50 alice hears 9 from outside", "50 alice timer 2"]);
+    expect(log).toEqual(["50 alice timer 1", "50 alice receives 9 from outside", "50 alice timer 2"]);
   });
 
   test.each([
     ["in the past", 0, recordOf(1), 9],
-    ["to nobody", 5, recordOf(1), 20],
+    ["to an unknown actor", 5, recordOf(1), 20],
     ["of half a record", 0, new Int32Array(8), 20],
     ["of one record and a bit", 0, new Int32Array(20), 20],
     ["of nothing", 0, new Int32Array(0), 20],
@@ -154,15 +154,15 @@ describe("computing takes time", () => {
       alice: {
         computeDelayNs: 100,
         onStart: (context) => {
-          say(context, "bob", 1);
+          sendValue(context, "bob", 1);
           context.spend(50);
-          say(context, "bob", 2);
+          sendValue(context, "bob", 2);
         },
       },
       bob: {},
     });
     kernel.run(Infinity);
-    expect(log).toEqual(["110 bob hears 1 from alice", "160 bob hears 2 from alice"]);
+    expect(log).toEqual(["110 bob receives 1 from alice", "160 bob receives 2 from alice"]);
   });
 
   test("a busy actor takes the next message when it is free, in order of arrival, timers among them", () => {
@@ -189,12 +189,12 @@ describe("computing takes time", () => {
     kernel.run(Infinity);
     // Busy from the start until 100, then 100 each, and 1,100 for the second.
     expect(log).toEqual([
-      "100 alice hears 1 from outside",
-      "200 alice hears 2 from outside",
+      "100 alice receives 1 from outside",
+      "200 alice receives 2 from outside",
       "1300 alice timer 1",
-      "1400 alice hears 3 from outside",
-      "1500 alice hears 4 from outside",
-      "5000 alice hears 5 from outside",
+      "1400 alice receives 3 from outside",
+      "1500 alice receives 4 from outside",
+      "5000 alice receives 5 from outside",
     ]);
   });
 
@@ -205,9 +205,9 @@ describe("computing takes time", () => {
     kernel.inject(0, recordOf(3), 200);
     kernel.run(Infinity);
     expect(log).toEqual([
-      "100 alice hears 1 from outside",
-      "200 alice hears 2 from outside",
-      "300 alice hears 3 from outside",
+      "100 alice receives 1 from outside",
+      "200 alice receives 2 from outside",
+      "300 alice receives 3 from outside",
     ]);
   });
 
@@ -245,13 +245,17 @@ describe("computing takes time", () => {
 describe("actors", () => {
   test("start in the order in which they were added, at the time when they were added", () => {
     const { kernel, log } = scriptedKernel({
-      alice: { onStart: (context) => say(context, "bob", 1) },
-      bob: { onStart: (context) => say(context, "alice", 2) },
+      alice: { onStart: (context) => sendValue(context, "bob", 1) },
+      bob: { onStart: (context) => sendValue(context, "alice", 2) },
     });
     kernel.run(5);
-    kernel.add("carol", { onStart: (context) => say(context, "alice", 3), onMessage: () => undefined });
+    kernel.add("carol", { onStart: (context) => sendValue(context, "alice", 3), onMessage: () => undefined });
     kernel.run(Infinity);
-    expect(log).toEqual(["10 bob hears 1 from alice", "10 alice hears 2 from bob", "10 alice hears 3 from carol"]);
+    expect(log).toEqual([
+      "10 bob receives 1 from alice",
+      "10 alice receives 2 from bob",
+      "10 alice receives 3 from carol",
+    ]);
   });
 
   test("need no handler but the one for messages", () => {
@@ -275,7 +279,7 @@ describe("actors", () => {
     const { kernel, log } = scriptedKernel(Object.fromEntries(scripts));
     for (let i = 0; i < names.length; i++) kernel.inject(i, recordOf(i), 0);
     kernel.run(Infinity);
-    expect(log).toEqual(names.map((name, i) => `${i} ${name} hears ${i} from outside`));
+    expect(log).toEqual(names.map((name, i) => `${i} ${name} receives ${i} from outside`));
   });
 
   test("draw from streams of their own, which go on where they stopped", () => {
@@ -293,7 +297,7 @@ describe("actors", () => {
 describe("links", () => {
   test.each([-1, Number.NaN, 0.5])("a delay of %d ns stops the run", (delayNs) => {
     const link: Link = { join: () => undefined, delayNs: () => delayNs };
-    const { kernel } = scriptedKernel({ alice: { onStart: (context) => say(context, "alice", 1) } }, { link });
+    const { kernel } = scriptedKernel({ alice: { onStart: (context) => sendValue(context, "alice", 1) } }, { link });
     expect(() => kernel.run(Infinity)).toThrow(/a link's delay is 0 or more whole nanoseconds/);
   });
 

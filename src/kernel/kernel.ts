@@ -29,7 +29,7 @@ import { Tapes } from "./tapes.ts";
 // V8 folds a module's own constants.
 const { start: START, message: MESSAGE, timer: TIMER, ready: READY, step: STEP } = EventKind;
 
-const NOBODY = -1;
+const NO_ACTOR = -1;
 
 const { freeAtNs: FREE_AT_NS, computeDelayNs: COMPUTE_DELAY_NS, slowness: SLOWNESS } = ActorFact;
 
@@ -51,8 +51,8 @@ export class Kernel extends DeliverySource implements ContextHost, CarrierHost {
   events = 0;
   /** Messages among them. */
   messages = 0;
-  /** Who sent the message at hand; -1 when it came from outside, and for timers and starts. */
-  sender = NOBODY;
+  /** The sender of the current message; -1 for external inputs, timers and starts. */
+  sender = NO_ACTOR;
 
   readonly #link: Link;
   readonly #carrier: Carrier | undefined;
@@ -66,7 +66,7 @@ export class Kernel extends DeliverySource implements ContextHost, CarrierHost {
   /** By actor, four facts each: they stand together because every event needs them. */
   #facts = new Float64Array(4 * 64);
   /** Whose event is at hand, and how long it takes. */
-  #acting = NOBODY;
+  #acting = NO_ACTOR;
   #durationNs = 0;
   readonly #composed = new ComposedMessages();
   /** No event later than this happens in the present `run`. */
@@ -81,7 +81,7 @@ export class Kernel extends DeliverySource implements ContextHost, CarrierHost {
     this.#tapes = new Tapes(this.pool, options.tapes ?? "of the run");
     this.#describeKind = options.describeKind ?? String;
     this.#carrier = isCarrier(options.link) ? options.link : undefined;
-    // Under a carrier nobody asks the link.
+    // The link is unused under a carrier.
     this.#link = isCarrier(options.link) ? new ConstantLink(0) : options.link;
     const start = (actor: number, timeNs: Nanos): void => {
       this.nowNs = timeNs;
@@ -173,7 +173,7 @@ export class Kernel extends DeliverySource implements ContextHost, CarrierHost {
     assert(timeNs >= this.nowNs, "an input cannot arrive in the past");
     assert(to >= 0 && to < this.#actors.length, "an input needs a receiver");
     assert(records.length % RECORD_WORDS === 0, "an input consists of whole records");
-    const message = this.pool.allocate(records.length / RECORD_WORDS, NOBODY, this.events);
+    const message = this.pool.allocate(records.length / RECORD_WORDS, NO_ACTOR, this.events);
     this.pool.words.set(records, message << 4);
     this.pool.hold(message);
     this.#queue.push(timeNs, MESSAGE, to, message);
@@ -253,12 +253,12 @@ export class Kernel extends DeliverySource implements ContextHost, CarrierHost {
   /** For carriers. */
   schedule(atNs: Nanos, step: number): void {
     assert(Number.isSafeInteger(atNs), "a step happens at a whole nanosecond");
-    this.#queue.push(atNs, STEP, NOBODY, step);
+    this.#queue.push(atNs, STEP, NO_ACTOR, step);
   }
 
   /** For carriers. */
   deliver(to: number, message: number, timeNs: Nanos): void {
-    assert(this.#acting === NOBODY, "a carrier delivers during its own steps only");
+    assert(this.#acting === NO_ACTOR, "a carrier delivers during its own steps only");
     this.nowNs = timeNs;
     this.#arrive(to, MESSAGE, message);
   }
@@ -301,7 +301,7 @@ export class Kernel extends DeliverySource implements ContextHost, CarrierHost {
     this.events++;
     this.#acting = actor;
     this.#durationNs = this.#facts[4 * actor + COMPUTE_DELAY_NS];
-    this.sender = kind === MESSAGE ? this.pool.senderOf(payload) : NOBODY;
+    this.sender = kind === MESSAGE ? this.pool.senderOf(payload) : NO_ACTOR;
     this.#tapes.record(this.nowNs, this.sender, actor, kind, payload);
     if (kind === MESSAGE) this.notifyDelivery(this.sender, actor, payload);
     let returned: unknown;
@@ -320,7 +320,7 @@ export class Kernel extends DeliverySource implements ContextHost, CarrierHost {
       throw cause instanceof ActorFailure ? cause : this.#failure(actor, kind, payload, cause);
     }
     if (returned !== undefined) throw this.#failure(actor, kind, payload, describeReturned(returned));
-    this.#acting = NOBODY;
+    this.#acting = NO_ACTOR;
     this.#composed.freeUnsent(this.pool);
     if (kind === MESSAGE) this.pool.release(payload);
     this.#facts[4 * actor + FREE_AT_NS] = this.nowNs + this.#durationNs;

@@ -83,7 +83,7 @@ describe("UniformLink", () => {
     expect(together).toBeGreaterThan(1_000);
   });
 
-  test("gives a pair the same delays whoever else talks, joins or has which number", () => {
+  test("gives a pair the same delays regardless of other actors, their traffic and their numbers", () => {
     const alone = joined(new UniformLink({ seed: 5, ...range }), "a", "b");
     const crowd = joined(new UniformLink({ seed: 5, ...range }), "x", "b", "y", "a", "z");
     const inCrowd = Array.from({ length: 1_000 }, (_, i) => {
@@ -183,7 +183,7 @@ describe("LineLink", () => {
     expect(link.delayNs(5, 5)).toBe(0);
   });
 
-  test("places an actor by the seed and its name, not by who else is there", () => {
+  test("places an actor by the seed and its name, not by the other actors", () => {
     const few = joined(new LineLink({ seed: 1, lengthMetres }), "agent-8", "agent-3");
     expect(few.delayNs(0, 1)).toBe(link.delayNs(8, 3));
     const otherSeed = joined(new LineLink({ seed: 2, lengthMetres }), "agent-8", "agent-3");

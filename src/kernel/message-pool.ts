@@ -12,7 +12,7 @@ const RECORDS_AT_START = 1024;
 const RECORD_DOUBLES = RECORD_WORDS / 2;
 const NONE = -1;
 
-/** Facts of a message: holders, size class (it has 2^class records), who composed it, and during which event. */
+/** Facts of a message: holders, size class (it has 2^class records), and the actor and event that composed it. */
 const HOLDERS = 0;
 const SIZE = 1;
 const SENDER = 2;
@@ -41,7 +41,7 @@ export class MessagePool {
     this.#recordsMax = options.recordsMax ?? RECORDS_IN_FLIGHT_MAX;
   }
 
-  /** A message of zeros that nobody holds yet, composed by an actor during an event. May replace `words` and `doubles`. */
+  /** A message of zeros without a holder, composed by an actor during an event. May replace `words` and `doubles`. */
   allocate(records: number, sender: number, event: number): number {
     assert(
       records === (records | 0) && records >= 1 && records <= MESSAGE_RECORDS_MAX,
@@ -55,7 +55,7 @@ export class MessagePool {
     return message;
   }
 
-  /** The same of one record, but its words are what stood there before: who writes all of them needs no zeros. */
+  /** Allocates one record without clearing it, for a caller that writes every word. */
   allocateStale(sender: number, event: number): number {
     return this.#take(0, sender, event);
   }
@@ -83,7 +83,7 @@ export class MessagePool {
     if (this.#facts[(message << 2) + HOLDERS]++ === 0) this.held++;
   }
 
-  /** Lets go of a message; it is free again once nobody holds it. */
+  /** Releases a message, which is freed with its last holder. */
   release(message: number): void {
     const holders = --this.#facts[(message << 2) + HOLDERS];
     assert(holders >= 0, "a message was released more often than it was held");
@@ -92,7 +92,7 @@ export class MessagePool {
     this.discard(message);
   }
 
-  /** Frees a message that nobody came to hold. */
+  /** Frees a message that was never held. */
   discard(message: number): void {
     const at = message << 2;
     assert(this.#facts[at + HOLDERS] === 0, "a message under way cannot be discarded");

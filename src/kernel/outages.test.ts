@@ -37,7 +37,7 @@ class ToyCarrier implements Carrier {
   }
 }
 
-/** Hears everything, and has a timer every 100 ns. */
+/** Logs every message, and has a timer every 100 ns. */
 function clockwork(log: string[]): Actor {
   return {
     onStart: (context) => {
@@ -156,7 +156,7 @@ test("a crash lets go of the messages that waited", () => {
   expect(kernel.pool.held).toBe(0);
 });
 
-test("who is slowed down takes longer for everything, until it ends", () => {
+test("a slowed actor takes longer for everything until the slowdown ends", () => {
   const leaves: number[] = [];
   const deeds = [
     [1, (host: CarrierHost) => host.outages.slowDown(0, 3)],
@@ -182,14 +182,14 @@ test("who is slowed down takes longer for everything, until it ends", () => {
 });
 
 test.each([
-  { toldNs: 150, hears: ["disk fails 150", "disk works 200"] },
-  // A disk that works again before anybody was told has only been slow.
-  { toldNs: 250, hears: ["disk works 200"] },
-])("whose disk fails hears of it at $toldNs, and when it works again", ({ toldNs, hears }) => {
+  { noticedNs: 150, receives: ["disk fails 150", "disk works 200"] },
+  // A disk that recovers before its failure is noticed has only been slow.
+  { noticedNs: 250, receives: ["disk works 200"] },
+])("an actor is notified of a disk failure at $noticedNs, and of the recovery", ({ noticedNs, receives }) => {
   const log: string[] = [];
   const state = (word: number): Int32Array => new Int32Array(16).fill(64, 0, 1).fill(word, 1, 2);
   const carrier = new ToyCarrier([
-    [110, (host) => host.outages.failDisk(0, toldNs)],
+    [110, (host) => host.outages.failDisk(0, noticedNs)],
     [200, (host, atNs) => host.outages.recoverDisk(0, atNs)],
   ]);
   const kernel = new Kernel({ seed: 1, link: carrier });
@@ -201,7 +201,7 @@ test.each([
   };
   kernel.add("writer", writer, { disk: { fail: () => state(0), recover: () => state(1) } });
   kernel.run(1_000);
-  expect(log).toEqual(hears);
+  expect(log).toEqual(receives);
   expect(kernel.pool.held).toBe(0);
 });
 
@@ -234,7 +234,7 @@ test("a clock that drifts is off by its rate times the time, and its timers come
   for (let shownNs = 2_000_000; shownNs < 2_000_100; shownNs++) {
     for (const clock of [fast, slow, faster]) {
       const kernelNs = clock.kernelTime(shownNs);
-      // Never too early, or who waits for a time would set the same timer for ever.
+      // Never too early, or an actor waiting for a time would set the same timer for ever.
       expect(clock.read(kernelNs)).toBeGreaterThanOrEqual(shownNs);
       expect(clock.read(kernelNs) - shownNs).toBeLessThanOrEqual(1);
     }

@@ -8,7 +8,7 @@ import type { Mailboxes } from "./mailboxes.ts";
 import type { MessagePool } from "./message-pool.ts";
 
 /** Stands for the sender of what comes from outside. */
-const NOBODY = -1;
+const NO_ACTOR = -1;
 
 /** What of a kernel its actors' outages are made of. */
 export interface OutagesHost {
@@ -34,7 +34,7 @@ export class Outages {
   /** Compute delays from before a slow-down. */
   readonly #computeDelaysNs = new Map<number, Nanos>();
   readonly #disks = new Map<number, Disk>();
-  /** By actor: what it is yet to hear of its disk. */
+  /** By actor: pending notifications about its disk. */
   readonly #diskNews = new Map<number, { readonly event: number; readonly message: number }>();
 
   constructor(host: OutagesHost, facts: Float64Array) {
@@ -80,7 +80,7 @@ export class Outages {
     }
   }
 
-  /** For the kernel: until when the actor's next turn must wait; 0 where it need not. It is told once. */
+  /** For the kernel: until when the actor's next turn must wait; 0 where it need not. Reading clears it. */
   takePause(actor: number): Nanos {
     if (this.#pausedUntilNs.size === 0) return 0;
     const untilNs = this.#pausedUntilNs.get(actor) ?? 0;
@@ -90,7 +90,7 @@ export class Outages {
 
   /** Has an actor take `factor` times as long for everything; 1 ends it. */
   slowDown(actor: number, factor: number): void {
-    assert(factor > 0, "who slows down takes a positive number of times as long");
+    assert(factor > 0, "a slowdown factor is positive");
     const computeDelay = 4 * actor + ActorFact.computeDelayNs;
     const ownNs = this.#computeDelaysNs.get(actor) ?? this.facts[computeDelay];
     this.#computeDelaysNs.set(actor, ownNs);
@@ -108,7 +108,7 @@ export class Outages {
     this.#disks.set(actor, disk);
   }
 
-  /** Has an actor's disk take nothing from now on. The actor hears of it at `toldNs`, unless the disk works again by then. */
+  /** Fails an actor's disk. The actor is notified at `noticedNs`, unless the disk has recovered by then. */
   failDisk(actor: number, notifiedNs: Nanos): void {
     this.#notifyOfDisk(actor, this.#diskOf(actor).fail(), notifiedNs);
   }
@@ -119,7 +119,7 @@ export class Outages {
 
   #diskOf(actor: number): Disk {
     const disk = this.#disks.get(actor);
-    assert(disk !== undefined, "only who writes to a disk can lose it");
+    assert(disk !== undefined, "only an actor with a disk can have a disk failure");
     return disk;
   }
 
@@ -127,7 +127,7 @@ export class Outages {
     const { queue, pool } = this.#host;
     const older = this.#diskNews.get(actor);
     if (older !== undefined && queue.cancel(older.event)) pool.release(older.message);
-    const message = pool.allocate(1, NOBODY, 0);
+    const message = pool.allocate(1, NO_ACTOR, 0);
     pool.words.set(record, message << 4);
     pool.hold(message);
     this.#diskNews.set(actor, { event: queue.push(notifiedNs, EventKind.message, actor, message), message });

@@ -23,7 +23,7 @@ export class Outside {
     this.#services = services;
   }
 
-  /** @returns the records of the answer; of one that says why, where the service fails */
+  /** @returns the records of the answer, which holds an error if the service failed */
   async answer({ number, service, request }: Question): Promise<Int32Array> {
     const content = (answer: unknown): AnswerContent => ({ question: number, answer });
     const failed = (error: string): AnswerContent => ({ question: number, error });

@@ -61,7 +61,7 @@ function stage(
   return { kernel, log, inputs };
 }
 
-/** Services on a clock that only moves while somebody sleeps. */
+/** Services on a clock that only moves while the driver sleeps. */
 function slowServices(clock: FakeClock): Services {
   const after = (ms: number, value: unknown): Promise<unknown> =>
     new Promise((resolve) => clock.at(clock.nowMs() + ms, () => resolve(value)));

@@ -31,7 +31,7 @@ export const QUESTIONS_OPEN_MAX = 1_024;
 
 /**
  * The questions that the actors of a kernel have asked. The driver that gets them answered holds the kernel's time before
- * each answer. Without such a driver, as in a replay, nobody waits: the answers are among the recorded inputs.
+ * each answer. Without such a driver, as in a replay, time is not held: the answers are among the recorded inputs.
  */
 export class Questions {
   /** How many were asked so far. */

@@ -6,7 +6,7 @@ import type { MessagePool } from "./message-pool.ts";
 
 const MESSAGE = EventKind.message;
 
-/** Hashes of what was delivered, when, from whom and to whom: of the run, and of each actor where that is wanted. */
+/** Hashes of each delivery's content, time, sender and receiver: for the run, and optionally for each actor. */
 export class Tapes {
   readonly run = new RollingHash();
   readonly #pool: MessagePool;

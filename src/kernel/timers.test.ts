@@ -96,9 +96,9 @@ describe("timers", () => {
     kernel.inject(0, recordOf(8), 30);
     kernel.run(Infinity);
     expect(log).toEqual([
-      "100 alice hears 7 from outside",
+      "100 alice receives 7 from outside",
       "200 alice timer 1",
-      "300 alice hears 8 from outside",
+      "300 alice receives 8 from outside",
       "500 alice timer 2",
     ]);
     expect(canceled).toEqual([false, false]);

@@ -91,7 +91,7 @@ describe("a run as fast as possible", () => {
     expect(await new VirtualDriver(kernel, { clock: new FakeClock() }).run({ untilNs: 100 })).toBe("idle");
   });
 
-  test("of nobody is idle at once", async () => {
+  test("without actors is idle at once", async () => {
     const { kernel } = scriptedKernel({});
     expect(await new VirtualDriver(kernel, { clock: new FakeClock() }).run()).toBe("idle");
   });
@@ -119,11 +119,11 @@ describe("recorded inputs", () => {
     expect(log).toEqual([
       "49 a timer 1",
       "50 a timer 2",
-      "50 a hears 7 from outside",
-      "50 a hears 8 from outside",
+      "50 a receives 7 from outside",
+      "50 a receives 8 from outside",
       "50 a timer 3",
       "50 a timer 3",
-      "900 a hears 9 from outside",
+      "900 a receives 9 from outside",
       "900 a timer 3",
     ]);
   });

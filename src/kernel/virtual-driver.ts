@@ -11,11 +11,11 @@ import type { Question } from "./questions.ts";
 
 export interface VirtualDriverOptions {
   readonly clock: Clock;
-  /** Kernel time per wall time: 1 is real time, 60 a minute a second. As fast as possible where nothing is said. */
+  /** Kernel time per wall time: 1 is real time, 60 a minute a second. As fast as possible by default. */
   readonly pace?: number;
   /** What came in from outside in the run that is replayed, in order of time. */
   readonly inputs?: Iterable<ExternalInput>;
-  /** Answers the questions of actors, but for those whose answers are among the inputs; nobody does if left out. */
+  /** Answers the actors' questions, except those whose answers are among the inputs. */
   readonly outside?: Outside | undefined;
 }
 
@@ -37,7 +37,7 @@ export class VirtualDriver implements Driver {
     this.#kernel = kernel;
     this.#clock = clock;
     this.#pace = pace;
-    // Whoever may hand something in does not keep a run awake in which nothing will happen any more.
+    // The possibility of a later input does not keep an idle run alive.
     this.#handed.isOpen = false;
     const recorded = outside === undefined ? inputs : [...inputs];
     this.#inputs = new JoinedInputs(new RecordedInputs(recorded), this.#handed);

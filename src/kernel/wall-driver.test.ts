@@ -37,14 +37,14 @@ describe("a run against the wall clock", () => {
       { timeNs: 30 * NS_PER_MS, to: 1, records: recordOf(9) },
     ]);
     expect(log).toEqual([
-      "5000000 a hears 7 from outside",
+      "5000000 a receives 7 from outside",
       "20000000 a timer 1",
-      "30000000 b hears 8 from outside",
-      "30000000 b hears 9 from outside",
+      "30000000 b receives 8 from outside",
+      "30000000 b receives 9 from outside",
     ]);
   });
 
-  test("waits for inputs when nothing else is left, until it is told that none will come", async () => {
+  test("waits for inputs when nothing else is left, until it is closed", async () => {
     const { clock, driver, log, inputs } = setup();
     clock.at(3_000, () => driver.hand(1, recordOf(5)));
     // It does not sleep on when an input comes.
@@ -52,7 +52,7 @@ describe("a run against the wall clock", () => {
     clock.at(4_000, () => driver.close());
     expect(await driver.run()).toBe("idle");
     expect(clock.nowMs()).toBe(4_000);
-    expect(log).toEqual(["20000000 a timer 1", "2900000000 b hears 5 from outside"]);
+    expect(log).toEqual(["20000000 a timer 1", "2900000000 b receives 5 from outside"]);
   });
 
   test("handles what was handed in before it is idle", async () => {
@@ -60,20 +60,20 @@ describe("a run against the wall clock", () => {
     driver.hand(1, recordOf(5));
     driver.close();
     expect(await driver.run()).toBe("idle");
-    expect(log).toEqual(["1 b hears 5 from outside", "20000000 a timer 1"]);
+    expect(log).toEqual(["1 b receives 5 from outside", "20000000 a timer 1"]);
   });
 
   test("stamps an input after every event that has happened, even if the clock stands still", async () => {
     const clock = new FakeClock({ startMs: 0 });
-    const heard: string[] = [];
+    const received: string[] = [];
     const heardAtMs: number[] = [];
     const { kernel, log } = scriptedKernel({
       a: {
         onStart: (context) => context.setTimer(NS_PER_MS, 1),
         // In the middle of a slice, at the horizon of the slice.
         onTimer: (context) => {
-          heard.push(`timer at ${context.nowNs}, input at ${driver.hand(1, recordOf(1))}`);
-          if (heard.length < 3) context.setTimer(context.nowNs, 1);
+          received.push(`timer at ${context.nowNs}, input at ${driver.hand(1, recordOf(1))}`);
+          if (received.length < 3) context.setTimer(context.nowNs, 1);
         },
       },
       b: { onValue: () => heardAtMs.push(clock.nowMs()) },
@@ -82,8 +82,8 @@ describe("a run against the wall clock", () => {
     await driver.run({ untilNs: 2 * NS_PER_MS });
     // The nanosecond more is no reason to wait.
     expect(heardAtMs).toEqual([1, 1, 1]);
-    expect(heard).toEqual(Array(3).fill("timer at 1000000, input at 1000001"));
-    expect(log.slice(3)).toEqual(Array(3).fill("1000001 b hears 1 from outside"));
+    expect(received).toEqual(Array(3).fill("timer at 1000000, input at 1000001"));
+    expect(log.slice(3)).toEqual(Array(3).fill("1000001 b receives 1 from outside"));
   });
 
   test("stamps an input after every event that the slice at hand will still handle", async () => {
@@ -104,7 +104,7 @@ describe("a run against the wall clock", () => {
     const driver = new WallDriver(kernel, { clock });
     await driver.run({ untilNs: 2 * NS_PER_MS });
     expect(stamps).toEqual([NS_PER_MS + 1]);
-    expect(log).toEqual(["500000 a timer 1", "1000000 a timer 2", "1000001 a hears 1 from outside"]);
+    expect(log).toEqual(["500000 a timer 1", "1000000 a timer 2", "1000001 a receives 1 from outside"]);
   });
 
   test("keeps the events' times when the machine is behind, and stamps inputs with the clock all the same", async () => {
@@ -118,7 +118,7 @@ describe("a run against the wall clock", () => {
     });
     clock.at(150, () => driver.hand(1, recordOf(3)));
     await driver.run({ untilNs: 60 * NS_PER_MS });
-    expect(log).toEqual(["20000000 a timer 1", "50000000 b hears 3 from outside"]);
+    expect(log).toEqual(["20000000 a timer 1", "50000000 b receives 3 from outside"]);
   });
 
   test("leaves an input that came after its end for the next run", async () => {
@@ -129,7 +129,7 @@ describe("a run against the wall clock", () => {
     expect(await driver.run({ untilNs: 40 * NS_PER_MS })).toBe("time");
     expect(log).toEqual(["20000000 a timer 1"]);
     expect(await driver.run({ untilNs: 60 * NS_PER_MS })).toBe("time");
-    expect(log.at(-1)).toBe("50000000 b hears 4 from outside");
+    expect(log.at(-1)).toBe("50000000 b receives 4 from outside");
   });
 
   test("stops at once when it sleeps", async () => {
@@ -151,7 +151,7 @@ describe("an input", () => {
     driver.hand(1, records);
     driver.close();
     await driver.run();
-    expect(log.slice(0, 2)).toEqual(["1 b hears 1 from outside", "1 b hears 2 from outside"]);
+    expect(log.slice(0, 2)).toEqual(["1 b receives 1 from outside", "1 b receives 2 from outside"]);
   });
 
   test("is not taken when too many wait, and is again when they are through", async () => {
@@ -159,7 +159,7 @@ describe("an input", () => {
     for (let i = 0; i < INPUTS_WAITING_MAX / 2; i++) driver.hand(1, recordOf(i));
     expect(driver.isFallingBehind).toBe(false);
     for (let i = INPUTS_WAITING_MAX / 2; i < INPUTS_WAITING_MAX; i++) driver.hand(1, recordOf(i));
-    // Whoever hands them in hears of it before there is no more room.
+    // The caller is warned before the queue is full.
     expect(driver.isFallingBehind).toBe(true);
     expect(driver.hand(1, recordOf(0))).toBeUndefined();
     await driver.run({ eventsMax: 100 });
@@ -171,7 +171,7 @@ describe("an input", () => {
   });
 
   test.each([
-    ["to nobody", 2, recordOf(1)],
+    ["to an unknown actor", 2, recordOf(1)],
     ["to an actor before the first", -1, recordOf(1)],
     ["of half a record", 0, new Int32Array(8)],
     ["of no record", 0, new Int32Array(0)],

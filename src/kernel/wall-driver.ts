@@ -10,14 +10,14 @@ import { MESSAGE_RECORDS_MAX } from "./message-pool.ts";
 import type { Outside } from "./outside.ts";
 import type { Question } from "./questions.ts";
 
-/** Inputs that may wait for the kernel. More mean that it cannot keep up, and the one who hands them in is told. */
+/** Inputs that may wait for the kernel. Beyond that it cannot keep up, and `hand` refuses them. */
 export const INPUTS_WAITING_MAX = 65_536;
 
 export interface WallDriverOptions {
   readonly clock: Clock;
   /** Wall time at kernel time 0, where another run has set it; the first `run` begins at the kernel's time if left out. */
   readonly originMs?: number;
-  /** Answers the questions of actors; nobody does if left out. */
+  /** Answers the actors' questions, which otherwise stay open. */
   readonly outside?: Outside | undefined;
 }
 
@@ -44,7 +44,7 @@ export class WallDriver implements Driver {
     if (outside !== undefined) kernel.questions.onAsked = (question) => void this.#answer(outside, question);
   }
 
-  /** Kernel time by the clock; 0 before the first `run` where nobody has set the origin. */
+  /** Kernel time by the clock; 0 before the first `run` if no origin was given. */
   get clockNs(): Nanos {
     return this.#clockNs();
   }
@@ -99,7 +99,7 @@ export class WallDriver implements Driver {
     return timeNs;
   }
 
-  /** Says that no more inputs will come: the run ends when nothing is left to happen. */
+  /** Closes the inputs: the run ends when nothing is left to happen. */
   close(): void {
     this.#inputs.isOpen = false;
     this.#waiting.end();

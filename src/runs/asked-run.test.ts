@@ -36,7 +36,7 @@ describe.each([
     }),
   ],
 ])("an agent %s that asks services outside of the run", (_, scenario) => {
-  test("gets answers and errors, which the journal holds, and its replay asks nobody", async () => {
+  test("gets answers and errors, which the journal holds, and its replay calls no service", async () => {
     received.length = 0;
     let calls = 0;
     const services = {

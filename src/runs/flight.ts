@@ -12,7 +12,7 @@ import type { World } from "../world/world.ts";
 
 export interface FlightOptions {
   readonly clock: Clock;
-  /** Kernel time per wall time; as fast as possible where nothing is said. */
+  /** Kernel time per wall time; as fast as possible by default. */
   readonly pace?: number | undefined;
   /** Stops before the first event later than this, or after that many events. */
   readonly untilNs?: Nanos | undefined;
@@ -25,7 +25,7 @@ export interface FlightOptions {
   readonly inputs?: readonly ExternalInput[] | undefined;
   /** Another driver than the virtual one, which then has the inputs and the pace to itself. */
   readonly createDriver?: ((world: World, outside: Outside | undefined) => Driver) | undefined;
-  /** What answers the questions of the run's agents; nobody does if left out, as in a replay. */
+  /** The services that answer the agents' questions. A replay needs none. */
   readonly services?: Services | undefined;
   /** Called once between two events: before the first one at `beforeNs` or later, or at the end of a shorter run. */
   readonly breakpoint?: { readonly beforeNs: Nanos; readonly onReached: (world: World) => void } | undefined;
@@ -33,7 +33,7 @@ export interface FlightOptions {
   readonly onChange?: ((change: Change) => void) | undefined;
 }
 
-/** Lets a world live until its end, or as far as the options say. */
+/** Runs a world to its end, or to a limit in the options. */
 export async function fly(world: World, options: FlightOptions): Promise<RunEnd> {
   const outside = options.services && new Outside(options.services);
   try {

@@ -20,7 +20,7 @@ export type InputEntry =
   | { readonly directive: unknown }
   | { readonly change: Change };
 
-/** What a journal's last entry says. */
+/** The content of a journal's last entry. */
 export interface EndEntry {
   /** Of a `Summary`: `ended`. */
   readonly reason: string;
@@ -36,7 +36,7 @@ export class JournalRecorder implements JournalPort {
   readonly #words = new Int32Array(16);
   readonly #doubles = new Float64Array(this.#words.buffer);
 
-  /** The manifest is brought to the disk at once: whatever happens to the run, it says what was run. */
+  /** The manifest is synced at once, so that even a crashed run records what was run. */
   begin(writer: JournalWriter, manifest: Manifest): void {
     writer.appendJson(EntryKind.manifest, 0, manifest);
     writer.sync();

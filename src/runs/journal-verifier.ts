@@ -9,7 +9,7 @@ import { EntryKind } from "../store/journal/entry-kind.ts";
 import type { JournalReader } from "../store/journal/journal-reader.ts";
 import { checkpointEventsOf, writeCheckpoint } from "./tape-record.ts";
 
-/** Where a replay first did something else than the journal says. */
+/** The first difference between a replay and its journal. */
 export class Divergence extends Error {
   override readonly name = "Divergence";
   /** Number of the journal's entry. */

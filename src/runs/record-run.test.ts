@@ -29,7 +29,7 @@ const OWN = scenarioOf({ population: FEW, agents: ["{ file: ./own.ts, name: own,
 function atThreeMinutes(act: (agent: Agent, market: Market) => unknown): AgentFactory {
   return ({ market }) => ({
     onStart: (agent) => void agent.setTimer(180e9, 7),
-    // What an agent of somebody's own returns, nobody has checked.
+    // The return value of a user's agent is unchecked.
     onTimer: (agent) => act(agent, market) as undefined,
   });
 }
@@ -185,7 +185,7 @@ describe("a run with changes on the way", () => {
     expect(readOutline(changed.directory.journal).changes).toEqual([change]);
     const again = await replay(changed.directory.journal);
     expect([again.proof, again.world.kernel.tape.digest()]).toEqual(["equal", changed.summary.tape]);
-    // The manifest says what the run began with.
+    // The manifest records what the run began with.
     expect(readOutline(changed.directory.journal).manifest.scenario).toEqual(scenario);
   });
 
@@ -216,7 +216,7 @@ test("what cannot be made leaves nothing behind", async () => {
 describe("a run with messages from outside", () => {
   const scenario = scenarioOf({ duration: "1m" });
 
-  /** Follows a clock; at two moments somebody asks the venue something. */
+  /** Follows a clock; at two moments a client sends the venue a request. */
   function recordLive(): Promise<Recorded> {
     const clock = new FakeClock({ startMs: 0 });
     return folder.record(scenario, {

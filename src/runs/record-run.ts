@@ -19,7 +19,7 @@ export interface RecordOptions extends Omit<FlightOptions, "onChange"> {
   readonly manifest: Manifest;
   /** Makes the run's folder. Called when the world stands, so that what cannot be run leaves nothing behind. */
   readonly createDirectory: () => RunDirectory;
-  /** Called with the world before anything happens in it, for whoever wants to follow it. */
+  /** Called before the world's first event, so that listeners can subscribe. */
   readonly onWorld?: ((world: World) => Promise<void>) | undefined;
   readonly factories: ReadonlyMap<string, AgentFactory>;
   readonly recording?: WorldOptions["recording"];

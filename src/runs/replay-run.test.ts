@@ -83,7 +83,7 @@ describe("an untouched run", () => {
     expect(checkpoints).toBe(1);
   });
 
-  test("stops where it is told to", async () => {
+  test("a replay stops at the requested point", async () => {
     const byEvents = await replay(journal, { eventsMax: 500 });
     expect([byEvents.proof, byEvents.world.kernel.events]).toEqual(["partial", 500]);
     const byTime = await replay(journal, { untilNs: 60e9 });
@@ -102,7 +102,7 @@ describe("an untouched run", () => {
   });
 });
 
-describe("a journal that says something else is contradicted", () => {
+describe("a replay detects an altered journal", () => {
   test.each(Object.entries(CommandWord).filter(([field]) => field !== "kind"))(
     "%s of a command",
     async (field, word) => {
@@ -216,7 +216,7 @@ describe("a journal that was cut", () => {
     }
   });
 
-  test("before the manifest was written, cannot be replayed, and says where it ends", () => {
+  test("before the manifest was written, cannot be replayed, and reports where it ends", () => {
     const path = folder.create().journal;
     writeFileSync(path, readFileSync(journal));
     truncateSync(path, 40);
@@ -239,7 +239,7 @@ describe("a journal that was cut", () => {
     expect(() => readOutline(path)).toThrow(/is corrupt at byte 16 \(segment 0, entry 0\)/);
   });
 
-  test("a manifest of somebody else's is refused", () => {
+  test("a foreign manifest is refused", () => {
     for (const json of [{ seed: 7 }, { format: 2 }, { format: 1, scenario: {} }, [], null]) {
       const path = folder.rewrite(journal, () => [{ kind: EntryKind.manifest, timeNs: 0, json }]);
       expect(() => readOutline(path)).toThrow(/was not made by this version of tradeswarm/);

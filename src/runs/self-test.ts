@@ -2,7 +2,7 @@ import { discardingJournal } from "../kernel/journal-port.ts";
 import { parseScenario } from "../world/scenario/parse.ts";
 import { World } from "../world/world.ts";
 
-/** The hash of the scenario below on every machine. A change of it is a change of behaviour: the commit says why. */
+/** The hash of the scenario below on every machine. A change of it is a change of behaviour: the commit must explain it. */
 const EXPECTED_TAPE = "ba342151b7b11f3642a19151202ea932";
 
 const SCENARIO = `

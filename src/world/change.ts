@@ -5,7 +5,7 @@ import { expectation } from "./scenario/expectation.ts";
 import { nearest } from "../core/suggestion.ts";
 import type { Group, World } from "./world.ts";
 
-/** A parameter that takes another value while a world lives. */
+/** A parameter change during a run. */
 export interface Change {
   /** After how many events. */
   readonly events: number;

@@ -17,7 +17,7 @@ const NETWORKS = {
 };
 const COLOCATION = "colocation: { delay: 5us, feePerHour: 90 }";
 
-/** Two agents, one of them colocated, send an order after a second and write down when they hear of it. */
+/** Two agents, one of them colocated, send an order after a second and record when its report arrives. */
 function run(network: string): { readonly world: World; readonly heardNs: ReadonlyMap<string, number> } {
   const heardNs = new Map<string, number>();
   const create: AgentFactory = ({ name, market }) => ({
@@ -33,7 +33,7 @@ function run(network: string): { readonly world: World; readonly heardNs: Readon
 }
 
 describe.each(Object.entries(NETWORKS))("on a network of kind %s", (_, network) => {
-  test("who is colocated hears from the venue after twice its delay, and others as ever", () => {
+  test("a colocated agent's round trip is twice its delay, and other agents are unaffected", () => {
     const { heardNs } = run(network);
     expect(heardNs.get("near-1")).toBeGreaterThanOrEqual(10_000);
     expect(heardNs.get("near-1")).toBeLessThan(11_000);
@@ -60,7 +60,7 @@ function problemsOf(network: string, colocation: string): string {
   return "";
 }
 
-test("a fee that is too fine, and a place for who has one at the venue", () => {
+test("a fee that is too fine, and a place for a colocated agent", () => {
   const network = NETWORKS.routed.replace("XSIM: b", "XSIM: b, near: c }, access: { near-1: wifi");
   const problems = problemsOf(network, "{ feePerHour: 0.005 }");
   expect(problems).toContain("agents[0].colocation.feePerHour: expected at most 2 decimals, found 0.005");

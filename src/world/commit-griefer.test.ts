@@ -13,7 +13,7 @@ const RULES =
   "rules: { auctions: { batch: { window: 1s } }, commitReveal: { reveal: 300ms, collateral: 100, penalty: 25, commitsMax: 64 } }";
 const VENUE = `{ name: XSIM, ${RULES}, instruments: [{ symbol: ACME, base: ACME, quote: USD, tick: 0.01, lot: 1, referencePrice: 1000 }] }`;
 
-/** What the venue tells a griefer in two minutes: how often each thing, and how much the griefer loses by it. */
+/** The reports that a griefer receives in two minutes, counted by kind, and its loss. */
 function griefing(revealChance: number) {
   const griefer = `{ kind: commitGriefer, name: griefer, parameters: { revealChance: ${revealChance}, commits: 3, sizeLots: 1 } }`;
   const scenario = scenarioOf({
@@ -49,7 +49,7 @@ describe("commitGriefer", () => {
     expect(lostUsd).toBe(25 * locked);
   });
 
-  test("reveals some where it is told to", () => {
+  test("a griefer reveals some commits if configured to", () => {
     const { counts } = griefing(0.5);
     const locked = counts.get("collateralLocked") ?? 0;
     const missed = counts.get("notRevealed") ?? 0;
@@ -57,7 +57,7 @@ describe("commitGriefer", () => {
     expect(counts.get("orderAccepted")).toBe(locked - missed);
   });
 
-  test("says where there is nothing to grief", () => {
+  test("reports where there is nothing to grief", () => {
     const bench = new AgentBench();
     expect(() => bench.add("griefer", commitGriefer, defaultCommitGrieferParameters)).toThrow("ABM takes no commits");
   });

@@ -3,7 +3,7 @@ import type { AgentFactory, AgentSetup } from "../agents/port.ts";
 import { formatDuration } from "../core/duration.ts";
 import type { Nanos } from "../core/units.ts";
 
-/** A kind of background agent: what a scenario may say of it, and how one is made. */
+/** A kind of background agent: its scenario parameters and its factory. */
 export interface PopulationKind {
   readonly kind: string;
   readonly parameters: z.ZodObject;
@@ -32,7 +32,7 @@ export function describeKind<Parameters extends object>(options: {
     kind: options.kind,
     parameters: z.strictObject(Object.fromEntries(entries) as z.ZodRawShape),
     readOnce: options.readOnce ?? [],
-    // The schema has checked what the scenario says, so the parameters are the factory's own.
+    // The schema has checked the scenario, so the parameters are the factory's own.
     create: (setup) => options.create(setup as unknown as AgentSetup<Parameters>),
   };
 }

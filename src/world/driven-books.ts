@@ -28,7 +28,7 @@ export function driveByRecording(book: DrivenBook, { rows, tick, lot }: DrivingR
   const { instrument, index } = book.listed;
   const ticksPerTick = gridRatio(decimalGrid(tick), instrument.tick);
   const lotsPerLot = gridRatio(decimalGrid(lot), instrument.lot);
-  assert(ticksPerTick !== undefined && lotsPerLot !== undefined, "who loads a recording checks that its grids fit");
+  assert(ticksPerTick !== undefined && lotsPerLot !== undefined, "a recording's grids are checked when it is loaded");
   const flow = new RecordedFlow({ rows, instrument: index, ...openAccounts(book), ticksPerTick, lotsPerLot, speed });
   book.actor.drive(index, flow);
   return flow;

@@ -30,20 +30,20 @@ describe("every price of a message is raised, and none where there is none", () 
 });
 
 describe("in a market whose data is passed on by gossip", () => {
-  /** Believes nobody: asks the venue after each quote, and compares what bears the same number. */
+  /** Verifies each quote by requesting one from the venue and comparing those of equal sequence. */
   function sceptics(lies: Quote[]): AgentFactory {
     return ({ market }) => {
-      const heard = new Map<number, Quote>();
+      const received = new Map<number, Quote>();
       return {
         onStart: (agent) => agent.subscribe(market),
         onQuote: (agent, quote) => {
           if (quote.firstSequence !== 0) {
-            heard.set(quote.lastSequence, quote);
+            received.set(quote.lastSequence, quote);
             agent.requestQuote(market);
             return;
           }
-          const told = heard.get(quote.lastSequence);
-          if (told !== undefined && told.bidTicks !== quote.bidTicks) lies.push(told);
+          const relayed = received.get(quote.lastSequence);
+          if (relayed !== undefined && relayed.bidTicks !== quote.bidTicks) lies.push(relayed);
         },
       };
     };
@@ -61,7 +61,7 @@ describe("in a market whose data is passed on by gossip", () => {
     return { world, lies };
   }
 
-  test("whoever compares with the venue's own answer finds the lies out; signatures leave none to find", () => {
+  test("comparing with the venue's own answer exposes forged quotes, and signatures prevent them", () => {
     expect(live("forgers: []").lies).toEqual([]);
     const unsigned = live("forgers: [sceptic-1, sceptic-2], forgedTicks: 50");
     expect(unsigned.lies.length).toBeGreaterThan(20);
@@ -71,7 +71,7 @@ describe("in a market whose data is passed on by gossip", () => {
     expect(signed.world.network?.counts.forged).toBeGreaterThan(20);
   });
 
-  test("who is to forge must be somebody, and have something to pass on", () => {
+  test("a forger must exist and relay market data", () => {
     const network = (transport: string): string =>
       `{ kind: routed, topology: { kind: star, places: [a, b] }, transport: { ${transport} } }`;
     expect(() => scenarioOf({ network: network("marketData: gossip, forgers: [noise, nobody]") })).toThrow("1 problem");

@@ -8,20 +8,20 @@ import type { Scenario } from "./scenario/schema.ts";
 const Kind = { ...RecordKind };
 const LEVEL_WORDS = 4;
 
-/** Who forges market data, as the scenario says; undefined where nobody does. */
+/** The scenario's forgers of market data; undefined if there are none. */
 export function forgeryOf(scenario: Scenario, { transport }: RoutedSection): Forgery | undefined {
   const { forgers, forgedTicks, signed } = transport;
   if (forgers.length === 0) return undefined;
   const names = new Set(actorsOf(scenario, forgers));
   return {
-    // Notes between agents have no prices that anybody knows of.
+    // Notes between agents have no known price fields.
     isForger: (name, words, at) => words[at] !== Kind.note && names.has(name),
     forge: (words, at) => raisePrices(words, at, forgedTicks),
     isSigned: signed,
   };
 }
 
-/** Raises every price in a message of market data, but those that say that there is none. */
+/** Raises every price in a market data message, except absent ones. */
 export function raisePrices(words: Int32Array, at: number, ticks: number): void {
   const raise = (word: number): void => {
     if (words[at + word] !== 0) words[at + word] += ticks;

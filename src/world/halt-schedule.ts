@@ -4,7 +4,7 @@ import type { VenueActor } from "../venues/simulated/venue-actor.ts";
 import { ruleOf } from "./scenario/rules-of.ts";
 import type { Scenario } from "./scenario/schema.ts";
 
-/** Has the operator of a venue halt the market when the scenario says so. */
+/** Schedules the scenario's market halts as commands of the venue's operator. */
 export function scheduleMarketHalts(actor: VenueActor, scenario: Scenario, venue: number): void {
   const rules = scenario.venues[venue].instruments.map(
     (_, instrument) => ruleOf(scenario, { venue, instrument }, "marketHalt")?.spec,

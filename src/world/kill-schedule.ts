@@ -4,14 +4,14 @@ import type { VenueActor } from "../venues/simulated/venue-actor.ts";
 import { agentNameOf } from "./scenario/groups.ts";
 import type { Scenario } from "./scenario/schema.ts";
 
-/** Whom a name may stand for. */
+/** The targets that a name may refer to. */
 export interface KillTargets {
   readonly groups: readonly { readonly name: string; readonly accounts: readonly number[] }[];
   /** Names of owners of accounts: the first one is group 1 of the venue's owners. */
   readonly owners: readonly string[];
 }
 
-/** Has the operator of a venue send what the scenario says of its kill switch. */
+/** Schedules the scenario's kill switch actions as commands of the venue's operator. */
 export function scheduleKillSwitch(actor: VenueActor, { rules }: Scenario["venues"][number], known: KillTargets): void {
   if (rules.killSwitch === undefined || !rules.killSwitch.enabled) return;
   for (const { at, action, who } of rules.killSwitch.schedule) {

@@ -34,18 +34,19 @@ function live(marketHalt: string, prepare: (world: World) => void = () => {}): s
   const agents = ["{ file: ./crash.ts, name: crash, symbol: AAA }"];
   const scenario = scenarioOf({ duration: "2m", venues, network: NETWORK, population: [], fundamentals: [], agents });
   const world = new World(scenario, { journal: discardingJournal, factories: new Map([["./crash.ts", crash]]) });
-  const heard: string[] = [];
+  const received: string[] = [];
   for (const actor of world.venues) {
     actor.listeners.add({
       report: (nowNs, words, at) => {
         const what = `${PHASE_NAMES[words[at + PhaseChangedWord.phase]]} ${reasonName(words[at + PhaseChangedWord.reason])}`;
-        if (words[at] === RecordKind.phaseChanged) heard.push(`${formatDuration(nowNs)} ${actor.venue.name} ${what}`);
+        if (words[at] === RecordKind.phaseChanged)
+          received.push(`${formatDuration(nowNs)} ${actor.venue.name} ${what}`);
       },
     });
   }
   prepare(world);
   world.kernel.run(world.endNs);
-  return heard;
+  return received;
 }
 
 describe("a halt of the whole market", () => {
@@ -64,8 +65,8 @@ describe("a halt of the whole market", () => {
   });
 
   test("stays at one venue where that is asked for", () => {
-    const heard = live("{ levels: [{ declinePercent: 7 }], venues: own }");
-    expect(heard).toEqual(["10.001s XSIM halted marketHalt"]);
+    const received = live("{ levels: [{ declinePercent: 7 }], venues: own }");
+    expect(received).toEqual(["10.001s XSIM halted marketHalt"]);
   });
 
   test("is ordered by the operator of one venue, with one command", () => {
@@ -87,12 +88,12 @@ describe("a halt of the whole market", () => {
     const words = new Int32Array(RECORD_WORDS);
     const halt = { untilNs: 4 * NS_PER_SECOND, reopeningNs: 0, venues: "all" } as const;
     writeHaltMarket(words, new Float64Array(words.buffer), 0, halt);
-    const heard = live("{ enabled: false }", ({ kernel }) => {
+    const received = live("{ enabled: false }", ({ kernel }) => {
       kernel.inject(kernel.find("YSIM"), words, 3 * NS_PER_SECOND);
       // One that is over by then halts nothing.
       kernel.inject(kernel.find("ZSIM"), words, 5 * NS_PER_SECOND);
     });
-    expect(heard).toEqual([
+    expect(received).toEqual([
       "3s YSIM halted marketHalt",
       "3.02s XSIM halted marketHalt",
       "3.03s ZSIM halted marketHalt",

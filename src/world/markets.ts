@@ -24,7 +24,7 @@ export function marketsOf(
   );
 }
 
-/** The first market of that symbol and venue, as far as they are said. */
+/** The first market of that symbol and venue, where given. */
 export function marketOf(
   markets: readonly Market[],
   { symbol, venue }: { readonly symbol?: string | undefined; readonly venue?: string | undefined },
@@ -33,6 +33,6 @@ export function marketOf(
     (candidate) =>
       (symbol === undefined || candidate.symbol === symbol) && (venue === undefined || candidate.venue === venue),
   );
-  assert(market !== undefined, () => `${venue ?? "no venue"} lists ${symbol}, the check said`);
+  assert(market !== undefined, () => `${venue ?? "no venue"} lists ${symbol}, according to the scenario check`);
   return market;
 }

@@ -18,7 +18,7 @@ export function transportsOf({ transport }: RoutedSection): (words: Int32Array, 
 }
 
 /**
- * Whether market data answers a request and travels as the request does, since who asked waits for it: a quote that was
+ * Whether market data answers a request and travels as the request does, since the client waits for it: a quote that was
  * asked for, or a book that is too deep for one message. None of those that it takes may be missing, and of hundreds one
  * always is on a line that loses some; so real venues, too, send whole books another way than changes.
  */

@@ -37,7 +37,7 @@ describe("matrix", () => {
   test.each([
     ["an agent stands where its group does", "noise-1", "XSIM", 32],
     ["or at a place of its own", "noise-2", "XSIM", 2],
-    ["who is not placed stands at the first place", "value-1", "XSIM", 12],
+    ["an actor without a place is at the first one", "value-1", "XSIM", 12],
     ["there and back differ", "XSIM", "noise-1", 23],
     ["a name that objects have anyway is no place", "constructor", "toString-1", 1],
   ])("%s", (_name, from, to, expected) => {

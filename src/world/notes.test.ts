@@ -15,8 +15,8 @@ const LATE_NS = FIRST_NS + 49.5 * EVERY_NS;
 const TOPIC = -7;
 const LISTENERS = 12;
 
-/** What an agent has heard, and when. */
-interface Heard {
+/** A note that an agent received, and when. */
+interface Receipt {
   readonly by: string;
   readonly atNs: number;
   readonly note: Note;
@@ -24,11 +24,11 @@ interface Heard {
 
 interface Run {
   readonly world: World;
-  readonly heard: readonly Heard[];
+  readonly received: readonly Receipt[];
   readonly digest: string;
 }
 
-/** Publishes its notes at regular times; it listens too, and must not hear itself. */
+/** Publishes its notes at regular times; it listens too, and must not receive its own. */
 const speaker: AgentFactory = () => ({
   onStart: (agent) => {
     agent.listen(TOPIC);
@@ -36,36 +36,36 @@ const speaker: AgentFactory = () => ({
   },
   onTimer: (agent, note) => agent.publish(TOPIC, [note, 0.1 * note, -1e300, 2 ** -1074, 5].slice(0, 1 + (note % 5))),
   onNote: () => {
-    throw new Error("nobody hears a note of its own");
+    throw new Error("an agent must not receive its own note");
   },
 });
 
-function listeners(heard: Heard[], start: (agent: Agent) => void, late?: (agent: Agent) => void): AgentFactory {
+function listeners(received: Receipt[], start: (agent: Agent) => void, late?: (agent: Agent) => void): AgentFactory {
   return () => ({
     onStart: start,
     ...(late === undefined ? {} : { onTimer: late }),
     onNote: (agent, note) => {
-      heard.push({ by: agent.name, atNs: agent.nowNs, note });
+      received.push({ by: agent.name, atNs: agent.nowNs, note });
     },
   });
 }
 
-function run(network: string, { isTold = true } = {}): Run {
-  const heard: Heard[] = [];
+function run(network: string, { publishes = true } = {}): Run {
+  const received: Receipt[] = [];
   const factories = new Map<string, AgentFactory>([
-    ["speaker", isTold ? speaker : () => ({})],
+    ["speaker", publishes ? speaker : () => ({})],
     [
       "listener",
-      listeners(heard, (agent) => {
+      listeners(received, (agent) => {
         agent.listen(TOPIC);
         agent.listen(TOPIC);
       }),
     ],
-    ["deaf", listeners(heard, (agent) => agent.listen(TOPIC + 1))],
+    ["deaf", listeners(received, (agent) => agent.listen(TOPIC + 1))],
     [
       "late",
       listeners(
-        heard,
+        received,
         (agent) => void agent.setTimer(LATE_NS),
         (agent) => agent.listen(TOPIC),
       ),
@@ -80,10 +80,10 @@ function run(network: string, { isTold = true } = {}): Run {
   const scenario = scenarioOf({ network, agents, population: [], duration: "10m" });
   const world = new World(scenario, { journal: discardingJournal, factories });
   world.kernel.run(world.endNs);
-  return { world, heard, digest: world.kernel.tape.digest() };
+  return { world, received, digest: world.kernel.tape.digest() };
 }
 
-/** Everybody is one millisecond away from everybody. */
+/** All actors are one millisecond apart. */
 function routed(intelligence: string, loss = 0): string {
   const link = `{ delay: 1ms, loss: { kind: bernoulli, probability: ${loss} } }`;
   const at = "{ speaker: a, listener: [b, c, d], late: b, deaf: c }";
@@ -92,14 +92,14 @@ function routed(intelligence: string, loss = 0): string {
 
 const CONSTANT = "{ kind: constant, delay: 1ms }";
 
-/** By listener, the numbers of the notes that it has heard, as they came. */
-function notesOf(heard: readonly Heard[]): Map<string, number[]> {
+/** By listener, the numbers of the notes that it has received, as they came. */
+function notesOf(received: readonly Receipt[]): Map<string, number[]> {
   const notes = new Map<string, number[]>();
-  for (const { by, note } of heard) notes.set(by, [...(notes.get(by) ?? []), note.values[0]]);
+  for (const { by, note } of received) notes.set(by, [...(notes.get(by) ?? []), note.values[0]]);
   return notes;
 }
 
-const delayOf = ({ atNs, note }: Heard): number => atNs - note.sentNs;
+const delayOf = ({ atNs, note }: Receipt): number => atNs - note.sentNs;
 const ALL = Array.from({ length: NOTES }, (_, note) => note);
 
 describe.each([
@@ -107,18 +107,18 @@ describe.each([
   ["streams", routed("intelligence: reliable")],
   ["datagrams", routed("intelligence: datagram")],
 ])("over %s without loss", (_, network) => {
-  const { heard } = run(network);
+  const { received } = run(network);
 
-  test("each note reaches those who listen when it is published, once, in order, and nobody else", () => {
-    const notes = notesOf(heard);
+  test("each note reaches exactly the current subscribers, once and in order", () => {
+    const notes = notesOf(received);
     expect(notes.size).toBe(LISTENERS + 1);
     for (let number = 1; number <= LISTENERS; number++) expect(notes.get(`listener-${number}`)).toEqual(ALL);
     expect(notes.get("late-1")).toEqual(ALL.slice(50));
   });
 
-  test("it takes as long as the link, and says what was said, when and by whom", () => {
-    expect(new Set(heard.map(delayOf))).toEqual(new Set([NS_PER_MILLISECOND]));
-    for (const { note } of heard) {
+  test("a note takes the link's delay and carries its content, time and sender", () => {
+    expect(new Set(received.map(delayOf))).toEqual(new Set([NS_PER_MILLISECOND]));
+    for (const { note } of received) {
       const [number] = note.values;
       const values = [number, 0.1 * number, -1e300, 2 ** -1074, 5].slice(0, 1 + (number % 5));
       expect(note).toEqual({ from: "speaker-1", topic: TOPIC, values, sentNs: FIRST_NS + number * EVERY_NS });
@@ -127,50 +127,50 @@ describe.each([
 });
 
 describe("over a network that loses three packets in ten", () => {
-  test("streams repeat what is lost: all hear everything in order, some of it late; that is what they do unless told", () => {
-    const { heard, digest } = run(routed("intelligence: reliable", 0.3));
-    const notes = notesOf(heard);
+  test("streams, the default, retransmit: every note arrives in order, some late", () => {
+    const { received, digest } = run(routed("intelligence: reliable", 0.3));
+    const notes = notesOf(received);
     for (let number = 1; number <= LISTENERS; number++) expect(notes.get(`listener-${number}`)).toEqual(ALL);
     expect(notes.get("late-1")).toEqual(ALL.slice(50));
-    expect(Math.min(...heard.map(delayOf))).toBe(NS_PER_MILLISECOND);
-    expect(Math.max(...heard.map(delayOf))).toBeGreaterThan(200 * NS_PER_MILLISECOND);
+    expect(Math.min(...received.map(delayOf))).toBe(NS_PER_MILLISECOND);
+    expect(Math.max(...received.map(delayOf))).toBeGreaterThan(200 * NS_PER_MILLISECOND);
     expect(run(routed("orders: reliable", 0.3)).digest).toBe(digest);
   });
 
-  test("datagrams are lost: what is heard comes at once", () => {
-    const { heard, world } = run(routed("intelligence: datagram", 0.3));
+  test("datagrams are either lost or on time", () => {
+    const { received, world } = run(routed("intelligence: datagram", 0.3));
     const sent = LISTENERS * NOTES + NOTES / 2;
-    expect(new Set(heard.map(delayOf))).toEqual(new Set([NS_PER_MILLISECOND]));
-    expect(Math.abs(heard.length - 0.7 * sent)).toBeLessThan(5 * Math.sqrt(0.21 * sent));
-    expect(world.network?.counts.lost).toBe(sent - heard.length);
+    expect(new Set(received.map(delayOf))).toEqual(new Set([NS_PER_MILLISECOND]));
+    expect(Math.abs(received.length - 0.7 * sent)).toBeLessThan(5 * Math.sqrt(0.21 * sent));
+    expect(world.network?.counts.lost).toBe(sent - received.length);
   });
 });
 
 describe("by gossip", () => {
   const network = routed("intelligence: gossip, fanOut: 2");
-  const { heard, world } = run(network);
+  const { received, world } = run(network);
 
-  test("the speaker tells two, and each that hears it two more: hop by hop, and nobody hears it twice", () => {
-    const notes = notesOf(heard);
+  test("each node forwards a note to two more, and none receives it twice", () => {
+    const notes = notesOf(received);
     expect([...notes.keys()].every((by) => by === "late-1" || by.startsWith("listener-"))).toBe(true);
     for (const numbers of notes.values()) expect(new Set(numbers).size).toBe(numbers.length);
     expect(notes.get("late-1")?.every((number) => number >= 50)).toBe(true);
-    const hops = heard.map((one) => delayOf(one) / NS_PER_MILLISECOND);
+    const hops = received.map((one) => delayOf(one) / NS_PER_MILLISECOND);
     expect(hops.every((count) => Number.isInteger(count) && count >= 1)).toBe(true);
     expect(hops.filter((count) => count === 1)).toHaveLength(2 * NOTES);
     expect(Math.max(...hops)).toBeGreaterThan(3);
   });
 
-  test("whoever is never told is counted as missed", () => {
+  test("a subscriber that is never reached counts as missed", () => {
     const missed = world.network?.counts.missed ?? 0;
     expect(missed).toBeGreaterThan(0);
-    expect(missed + heard.length).toBe(LISTENERS * NOTES + NOTES / 2);
+    expect(missed + received.length).toBe(LISTENERS * NOTES + NOTES / 2);
   });
 
   test("forgers of market data leave notes alone, signed or not", () => {
     for (const signed of ["", ", signed: true"]) {
       const forged = run(routed(`marketData: gossip, intelligence: gossip, fanOut: 2, forgers: [listener-1]${signed}`));
-      expect(forged.heard).toEqual(heard);
+      expect(forged.received).toEqual(received);
       expect(forged.world.network?.counts.believed).toBe(0);
     }
   });
@@ -181,7 +181,7 @@ test.each([CONSTANT, routed("intelligence: datagram", 0.3), routed("intelligence
   (network) => {
     const { digest } = run(network);
     expect(run(network).digest).toBe(digest);
-    expect(run(network, { isTold: false }).digest).not.toBe(digest);
+    expect(run(network, { publishes: false }).digest).not.toBe(digest);
   },
 );
 
@@ -226,8 +226,8 @@ describe("what is no note stops the run", () => {
   });
 });
 
-test("agents of a desk hear each other at once and by name; to the others the desk is one listener and one voice", () => {
-  const heard: Heard[] = [];
+test("agents of a desk exchange notes at once and by name; to others the desk is one subscriber and one sender", () => {
+  const received: Receipt[] = [];
   let isSpeaking = false;
   const chatty: AgentFactory = () => ({
     onStart: (agent) => {
@@ -242,7 +242,7 @@ test("agents of a desk hear each other at once and by name; to the others the de
     onNote: (agent, note) => {
       // A note is an event of its own, as for agents without a desk: never one within another.
       expect(isSpeaking).toBe(false);
-      heard.push({ by: agent.name, atNs: agent.nowNs, note });
+      received.push({ by: agent.name, atNs: agent.nowNs, note });
     },
   });
   const agents = ["{ file: chatty, name: inside, count: 2, desk: alpha }", "{ file: chatty, name: outside, count: 1 }"];
@@ -253,10 +253,10 @@ test("agents of a desk hear each other at once and by name; to the others the de
   new World(scenario, { journal: discardingJournal, factories: new Map([["chatty", chatty]]) }).kernel.run(
     2 * FIRST_NS,
   );
-  const told = heard.map(
+  const lines = received.map(
     ({ by, atNs, note }) => `${by} from ${note.from} after ${(atNs - note.sentNs) / NS_PER_MILLISECOND} ms`,
   );
-  expect(told.toSorted()).toEqual([
+  expect(lines.toSorted()).toEqual([
     "inside-1 from inside-2 after 0 ms",
     "inside-1 from outside-1 after 1 ms",
     "inside-2 from inside-1 after 0 ms",

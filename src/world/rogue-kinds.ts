@@ -60,7 +60,7 @@ export const ROGUE_KINDS: readonly PopulationKind[] = [
     fields: {
       meanInterval: positiveDuration.describe("Mean time between a burst and the next"),
       burstOrders: z.int().min(1).max(1_000_000).describe("Orders of a burst"),
-      spacing: positiveDuration.describe("Time between two of them; each lives that long"),
+      spacing: positiveDuration.describe("Time between two of them; each rests that long"),
       sizeLots: lots,
       distanceTicks: ticks.describe("How far from the touch they stand"),
     },
@@ -111,7 +111,7 @@ export const ROGUE_KINDS: readonly PopulationKind[] = [
   describeKind({
     kind: "latencyArbitrageur",
     fields: {
-      signal: z.enum(["fundamental", "venues"]).describe("What tells it that quotes are stale"),
+      signal: z.enum(["fundamental", "venues"]).describe("How it detects stale quotes"),
       lookInterval: positiveDuration.describe("How often it looks at the fundamental"),
       edgeTicks: ticks.describe("What a trade must bring"),
       sizeLots: lots,
@@ -139,7 +139,7 @@ export const ROGUE_KINDS: readonly PopulationKind[] = [
       interval: positiveDuration.describe("Time between two orders while it works"),
       sizeLots: lots,
       breaksAfter: positiveDuration.describe("When the fault shows"),
-      lasts: positiveDuration.describe("Until somebody pulls the plug"),
+      lasts: positiveDuration.describe("How long it runs before it is stopped"),
       retryDelay: positiveDuration.describe("Time between two orders then"),
     },
     defaults: defaultRunawayLoopParameters,

@@ -107,7 +107,7 @@ function withLinks(
   return { places: graph.places, edges };
 }
 
-/** What lies between two actors of one place, where the topology itself says nothing. */
+/** The default link between two actors of one place. */
 function withLocal({ places, edges }: Graph, localNs: number): Graph {
   if (localNs === 0) return { places, edges };
   return { places: places.map((place) => ({ ...place, local: place.local ?? plainLink(localNs) })), edges };

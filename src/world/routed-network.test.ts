@@ -36,7 +36,7 @@ describe("places", () => {
     expect(routeOf(world, "maker-2")).toBe(": 0");
   });
 
-  test("who has none: the venue is at the first place, agents are drawn among the others", () => {
+  test("by default the venue is at the first place, agents are drawn among the others", () => {
     const places = Array.from({ length: 40 }, (_, i) => placeOf(`noise-${i + 1}`));
     expect(new Set(places)).toEqual(new Set(["a", "b", "c"]));
     expect(routeOf(world, "noise-1")).toMatch(/^[abc] to hub: 1000000$/);
@@ -69,7 +69,7 @@ test("accesses of one's own, those that are known, and what lies within a place"
   expect(routeOf(world, "value-2")).toBe(`value-2 up, within hub, XSIM down: ${250_000 + 1_040 + 7_000 + 490 + 104}`);
 });
 
-test("the day's load is told by the time of day, the network's by the run's start", () => {
+test("the day's load is given by the time of day, the network's by the run's start", () => {
   const load = { trough: 0.1, peak: 0.5, peakAt: 15 * NS_PER_HOUR };
   expect(linkOfFields(plainLink(0), { load }, 9 * NS_PER_HOUR).load?.peakAtNs).toBe(6 * NS_PER_HOUR);
 });
@@ -93,7 +93,7 @@ describe("transport", () => {
       expect(world.venues[0].statistics.turnovers[0].commands).toBeGreaterThan(50);
       expect(counts?.repeated).toBeGreaterThan(20);
       expect(counts?.abandoned).toBe(0);
-      // By gossip each of the two makers hears of it over two ways.
+      // By gossip each of the two makers receives it over two paths.
       expect(Number(counts?.missed) > 0).toBe(marketData === "gossip");
     },
   );

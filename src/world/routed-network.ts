@@ -39,7 +39,7 @@ export function createNetwork(scenario: Scenario, network: RoutedSection): Netwo
   });
 }
 
-/** Who of a group is numbered; a venue is not. */
+/** Members of a group are numbered; a venue is not. */
 const NUMBERED = /^(.*)-(\d+)$/;
 
 /** Where each actor stands. An agent goes by its own name, or by its group's: `maker-17` belongs to `maker`. */
@@ -66,7 +66,7 @@ function locator(scenario: Scenario, network: RoutedSection, graph: Graph): (nam
       const wire = plainLink(colocation.delayNs);
       return { place: locate(colocation.beside).place, access: { up: wire, down: wire } };
     }
-    // Who watches a desk stands beside it.
+    // A watcher is placed beside its desk.
     const where = at.get(name) ?? at.get(watched.get(name) ?? group);
     const list = typeof where === "string" ? [where] : where;
     const isAgent = groups.has(group);
@@ -85,7 +85,7 @@ function locator(scenario: Scenario, network: RoutedSection, graph: Graph): (nam
   return locate;
 }
 
-/** Where the scenario wants whom: the ledger's replicas where its own section says. */
+/** The scenario's placement of actors, including the replicas of the ledger section. */
 function placesOf({ ledger }: Scenario, at: RoutedSection["at"]): Map<string, string | readonly string[]> {
   const places = ledger?.places === undefined ? [] : [[LEDGER_NAME, ledger.places] as const];
   return new Map<string, string | readonly string[]>([...places, ...Object.entries(at)]);

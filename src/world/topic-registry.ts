@@ -1,11 +1,11 @@
 import type { Topics } from "../agents/topics.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 
-const NOBODY: readonly number[] = [];
+const NO_LISTENERS: readonly number[] = [];
 
 /**
- * The topics of a run. It only says who is to get a note: the note itself travels as every message does, so that nobody
- * hears of anything before the network lets them.
+ * The topics of a run and their subscribers. A note travels like any other message, so no subscriber
+ * receives it before the network delivers it.
  */
 export class TopicRegistry implements Topics {
   readonly #kernel: Pick<Kernel, "nameOf">;
@@ -26,7 +26,7 @@ export class TopicRegistry implements Topics {
   }
 
   listenersOf(topic: number): readonly number[] {
-    return this.#listeners.get(topic) ?? NOBODY;
+    return this.#listeners.get(topic) ?? NO_LISTENERS;
   }
 
   nameOf(actor: number): string {

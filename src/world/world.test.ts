@@ -46,10 +46,10 @@ describe("agents", () => {
     ]);
   });
 
-  test("overhear the orders of a group that leaks to theirs, and of nobody else", () => {
-    const heard: unknown[] = [];
+  test("overhear the orders of a group that leaks to theirs, and of no other", () => {
+    const received: unknown[] = [];
     const listener: AgentFactory = ({ name }) => ({
-      onOverheard: ({ nowNs }, { market, ...order }) => void heard.push([name, nowNs, market.symbol, order]),
+      onOverheard: ({ nowNs }, { market, ...order }) => void received.push([name, nowNs, market.symbol, order]),
     });
     const { factory } = once((agent, market) => {
       agent.submit(market, { side: "sell", qtyLots: 7, priceTicks: 99 });
@@ -64,13 +64,13 @@ describe("agents", () => {
     const world = worldOf({ ...QUIET, agents }, { "./a.ts": factory, "./b.ts": listener });
     world.kernel.run(NS_PER_SECOND);
     const order = { side: "sell", qtyLots: 7, priceTicks: 99 };
-    expect(heard).toEqual([
+    expect(received).toEqual([
       ["b-1", 1e6, "ACME", order],
       ["b-2", 1e6, "ACME", order],
     ]);
   });
 
-  test("are told their market, their parameters and the end", () => {
+  test("receive their market, their parameters and the end", () => {
     const setups: unknown[] = [];
     const factory: AgentFactory = ({ name, parameters, market, markets, endNs, fundamental }) => {
       setups.push([name, parameters, market.symbol, market.venue, markets.length, endNs, fundamental?.meanTicks]);
@@ -90,7 +90,7 @@ describe("agents", () => {
     ]);
   });
 
-  test("trade where their group says, when two venues list the same", () => {
+  test("trade at their group's venue, when two venues list the same", () => {
     const { factory, events } = once((agent, market) =>
       agent.submit(market, { side: "buy", qtyLots: 1, priceTicks: 5 }),
     );

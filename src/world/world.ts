@@ -63,7 +63,7 @@ export interface WorldOptions {
   /** What drives the book of `recorded`. */
   readonly recording?: DrivingRecording | undefined;
   readonly tapes?: KernelOptions["tapes"];
-  /** Has all detectors look, whatever the scenario says. */
+  /** Enables all detectors, regardless of the scenario. */
   readonly surveillance?: "all";
 }
 
@@ -83,10 +83,10 @@ export class World {
   readonly desks: readonly Desk[];
   /** Of desks in processes of their own, one for each venue. */
   readonly sessions: readonly DeskSession[];
-  /** By desk, where the scenario expects something: who counts again what the desk counts. */
+  /** By desk, if the scenario has expectations: an independent recount of its limits and books. */
   readonly audits: DeskAudit[] = [];
   readonly observer: Observer;
-  /** By venue; empty where nobody watches. */
+  /** By venue; empty without surveillance. */
   readonly surveillance: readonly Surveillance[];
   readonly recordedFlow: RecordedFlow | undefined;
   readonly liveFlow: LiveFlow | undefined;
@@ -197,7 +197,7 @@ export class World {
     return { name: spec.name, kind, market, accounts, parameters };
   }
 
-  /** Lets the agents of a group overhear those of another, where the scenario says so. */
+  /** Lets the agents of a group overhear those of another, as `leaksTo` specifies. */
   #openLeaks(): void {
     const groups = groupsOf(this.scenario);
     for (const { spec } of groups) {

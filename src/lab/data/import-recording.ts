@@ -8,7 +8,7 @@ import { importLobster } from "../../store/import/lobster-import.ts";
 import { Quarantine } from "../../store/import/quarantine.ts";
 
 /**
- * Imports a recording into a dataset file: raw Binance frames (plain or gzip) or a LOBSTER zip, told by what is in the file.
+ * Imports a recording into a dataset file: raw Binance frames (plain or gzip) or a LOBSTER zip, detected by content.
  * Memory does not grow with the recording. Lines that cannot be imported go to `<outputPath>.quarantine.ndjson`, each with
  * its number and reason, and are counted. A failed or aborted import leaves no file.
  *

@@ -15,7 +15,7 @@ import { sampleFeatures } from "./export-features.ts";
 import { FeatureTable } from "./feature-table.ts";
 import { writeParquet } from "./write-parquet.ts";
 
-/** For half a minute the desk hears nothing. */
+/** For half a minute the desk receives nothing. */
 const NETWORK = `{ kind: routed, topology: { kind: mesh, places: [there, here] }, link: { delay: 2ms },
   at: { XSIM: there, alpha: here }, faults: [{ kind: cut, at: 80s, for: 30s, links: [[there, here]] }] }`;
 
@@ -100,7 +100,7 @@ test("columns that the database cannot tell apart are refused, and nothing is wr
   expect(existsSync(path)).toBe(false);
 });
 
-test("a table that grows too large says what to do", () => {
+test("the error for an oversized table suggests a remedy", () => {
   const table = new FeatureTable(7);
   table.begin(1, 0, 100);
   table.add(0, 5);

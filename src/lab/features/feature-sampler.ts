@@ -17,7 +17,7 @@ export class FeatureSampler implements DeskObserver {
   readonly #markets: number;
   readonly #features: FeatureStore;
   readonly #mids: FeatureStore;
-  /** Markets whose data miss something: nobody knows the mid there, and what followed would look like no change. */
+  /** Markets with a gap in their data: the mid is unknown, and later samples would look unchanged. */
   readonly #degraded = new Set<number>();
   #nextNs: Nanos;
 
@@ -55,7 +55,7 @@ export class FeatureSampler implements DeskObserver {
     else this.#degraded.delete(market);
   }
 
-  /** The run is over: samples up to its end follow from what was last heard. */
+  /** The run is over: samples up to its end follow from what was last received. */
   finish(endNs: Nanos): void {
     this.#sampleBefore(endNs + 1);
   }

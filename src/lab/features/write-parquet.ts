@@ -44,7 +44,7 @@ export async function writeParquet(
 
 const FIXED = ["timeNs", "venue", "symbol"];
 
-/** The database does not tell capital letters from small ones in names. */
+/** Column names are case-insensitive in the database. */
 function checkColumns(names: readonly string[]): void {
   const problems: Problem[] = names.flatMap((name, place) => {
     const other = names.findIndex((each) => each.toLowerCase() === name.toLowerCase());

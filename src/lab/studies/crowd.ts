@@ -3,7 +3,7 @@ import type { ScenarioInput } from "../study/fly-scenario.ts";
 /** Rich enough that no order of a study fails for want of money. */
 export const ACCOUNT = { cash: "1000000000", inventoryCredit: "10000000" };
 
-/** What all studies with a living market have in common: one instrument at 1,000 dollars, and who trades it. */
+/** What all studies with a living market have in common: one instrument at 1,000 dollars, and its traders. */
 export interface CrowdOptions {
   readonly name: string;
   readonly seed: number;
@@ -24,7 +24,7 @@ export const INSTRUMENT = {
 export const START_TICKS = 100_000;
 
 /**
- * A small living market, in which the price is brought back to a fundamental by those who know its value, quotes come
+ * A small living market, in which the price is brought back to a fundamental by agents that know its value, quotes come
  * from makers that mind their inventory, and some follow trends.
  */
 export function crowdScenario({ name, seed, simulatedSeconds }: CrowdOptions): ScenarioInput {

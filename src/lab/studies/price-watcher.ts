@@ -1,14 +1,14 @@
 import type { AgentFactory } from "../../agents/port.ts";
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 
-/** A trade of anybody's, when the watcher heard of it. */
+/** A public trade, and when the watcher received it. */
 export interface SeenTrade {
   readonly timeNs: Nanos;
   readonly priceTicks: Ticks;
   readonly qtyLots: Lots;
 }
 
-/** Writes down every trade and sends nothing: nobody trades otherwise because it watches. */
+/** Records every trade and sends no orders, so it does not affect the market. */
 export function priceWatcher(seen: SeenTrade[]): AgentFactory {
   return ({ market }) => ({
     onStart: (agent) => agent.subscribe(market, { depth: "trades" }),

@@ -21,7 +21,7 @@ export function noEdge(): Edge {
 /**
  * The same agents, with every fill entered in `edge`.
  * @param valueAt the true value when an agent learns of its fill, in ticks
- * @param only what is entered, all where nothing is said: what they made or what they took, and from a time on
+ * @param only what is entered, all by default: what they made or what they took, and from a time on
  */
 export function withEdge(
   factory: AgentFactory,

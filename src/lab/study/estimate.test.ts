@@ -21,7 +21,7 @@ test("Student's own patients", () => {
   expect(sideOf(pairedDifference(DEXTRO, LAEVO))).toBe("below");
 });
 
-test("two independent means of the same hours could not be told apart", () => {
+test("two independent means of the same hours could not be distinguished", () => {
   expect(sideOf(estimate(DEXTRO))).toBe("open");
 });
 
@@ -30,7 +30,7 @@ test("a seed that lacks one of the two is left out", () => {
   expect(found).toMatchObject({ count: 2, mean: 2, higher: 2 });
 });
 
-test("one value says nothing of the mean, and none has no mean", () => {
+test("one value gives no interval for the mean, and none has no mean", () => {
   expect(estimate([7])).toEqual({ count: 1, mean: 7, low: -Infinity, high: Infinity });
   expect(estimate([null])).toEqual({ count: 0, mean: Number.NaN, low: -Infinity, high: Infinity });
   expect(sideOf(estimate([7]))).toBe("open");

@@ -58,7 +58,7 @@ export function pairedDifference(treated: readonly Value[], control: readonly Va
   };
 }
 
-/** Whether an interval says that the mean is above or below that value, or leaves it open. */
+/** Whether an interval puts the mean above or below that value, or leaves it open. */
 export function sideOf(found: Estimate, value = 0): "above" | "below" | "open" {
   if (found.low > value) return "above";
   return found.high < value ? "below" : "open";

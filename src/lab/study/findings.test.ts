@@ -4,7 +4,7 @@ import { studyResult } from "../../testing/study-result.ts";
 import { toyStudy } from "../../testing/toy-study.ts";
 import { StudyFindings, fixed } from "./findings.ts";
 
-test("sentences say what the numbers say, and how sure that is", async () => {
+test("findings state the numbers and their uncertainty", async () => {
   // Sums 11 to 14: deviation 1.29, standard error 0.645, reach 3.182 of them. Differences are all 10.
   const { found } = await studyResult(toyStudy(), { seeds: [1, 2, 3, 4] });
   expect(found).toEqual([

@@ -5,8 +5,8 @@ import type { StudySamples } from "./run-study.ts";
 import type { Arm, Findings, Measure, Place, Study } from "./study.ts";
 
 /**
- * Words for what a study's numbers say. A sentence claims a direction only where the interval leaves no other, and says
- * that nothing can be told where it does not: no conclusion stands in the code.
+ * Puts a study's numbers into words. A sentence claims a direction only where the interval allows no other, and is
+ * inconclusive otherwise: no conclusion is hard-coded.
  */
 export class StudyFindings implements Findings {
   readonly #study: Study;

@@ -9,7 +9,7 @@ import { compareArms, meansOf } from "./study-tables.ts";
 const STUDY = toyStudy();
 const RESULT = await studyResult(STUDY, { seeds: [1, 2, 3, 4] });
 
-test("tables have a row for each arm, and mark what is told apart", () => {
+test("tables have a row for each arm, and mark significant differences", () => {
   expect(meansOf(STUDY, RESULT)).toEqual({
     title: "Means of 4 seeds, with 95 % intervals",
     head: ["with", "the sum, USD", "the odd sum", "the rest, %", "the alternation"],

@@ -25,7 +25,7 @@ export interface StudyResult extends StudySamples {
   readonly commit: string;
 }
 
-/** What a study's samples say. */
+/** The estimates from a study's samples. */
 export function resultOf(study: Study, run: StudySamples & Pick<StudyResult, "parameters" | "command">): StudyResult {
   const { samples } = run;
   const [control, ...treated] = study.arms;

@@ -29,7 +29,7 @@ export function meansOf(study: Study, { seeds, samples }: StudySamples): StudyTa
   };
 }
 
-/** Every arm less the first one, seed by seed. A star says that the interval leaves no room for "no difference". */
+/** Every arm less the first one, seed by seed. A star means that the interval leaves no room for "no difference". */
 export function compareArms(study: Study, { samples }: StudySamples): StudyTable {
   const [control, ...treated] = study.arms;
   return {

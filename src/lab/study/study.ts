@@ -15,7 +15,7 @@ export interface Measure {
   readonly name: string;
   /** A noun phrase: "the sniper's profit". */
   readonly label: string;
-  /** The head of its column in a table; the label where nothing is said. */
+  /** The head of its column in a table; the label by default. */
   readonly heading?: string;
   /** Empty for a bare number. */
   readonly unit: string;
@@ -39,7 +39,7 @@ export interface IntervalChart {
   readonly kind: "intervals";
   readonly title: string;
   readonly measure: string;
-  /** By name; all of them where nothing is said. */
+  /** By name; all of them by default. */
   readonly arms?: readonly string[];
 }
 
@@ -70,7 +70,7 @@ export interface Study {
   readonly design: string;
   /** What it leans on, such as a paper. */
   readonly reference?: string;
-  /** How many seeds are run where nothing is said, so that it ends within about a minute on two cores. */
+  /** How many seeds are run by default, so that it ends within about a minute on two cores. */
   readonly seedCount: number;
   readonly parameters: Readonly<Record<string, Parameter>>;
   readonly arms: readonly Arm[];
@@ -94,7 +94,7 @@ export interface Place {
   readonly arm: string;
 }
 
-/** The numbers of a finished study, and words for them that claim no more than they say. */
+/** The numbers of a finished study, and words for them that claim no more than they support. */
 export interface Findings {
   /** The mean of a measure in an arm. */
   estimate(place: Place): Estimate;
@@ -121,6 +121,6 @@ export interface StudySpec<Treatment, ParameterName extends string, MeasureName 
 export function defineStudy<Treatment, ParameterName extends string, MeasureName extends string>(
   spec: StudySpec<Treatment, ParameterName, MeasureName>,
 ): Study {
-  // Whoever runs a study takes the treatment out of its arms and the parameters out of its table.
+  // The runner of a study takes the treatment out of its arms and the parameters out of its table.
   return { ...spec, runArm: (run) => spec.runArm(run as StudyRun<Treatment, ParameterName>) };
 }

@@ -47,15 +47,15 @@ afterAll(() => {
   folder[Symbol.dispose]();
 });
 
-test("an auditor finds what a desk has denied, stopped, changed and switched, by whom and why", () => {
+test("the log records a desk's denials, kills, limit changes and switches, with author and reason", () => {
   const ofAnn = { agent: "alpha", scope: "strategy ann" };
   const denied = { kind: "intentDenied", agent: "alpha", by: "ann-1", venue: "XSIM", instrument: "ACME", side: "sell" };
   const limit = { kind: "limitChanged", agent: "alpha", previousSetting: "none" };
-  const told = rows.map((row) => {
-    const says = Object.entries(row).filter(([name]) => !WHEN.includes(name));
-    return [Number(row["timeNs"]) / 1e9, Object.fromEntries(says)];
+  const logged = rows.map((row) => {
+    const fields = Object.entries(row).filter(([name]) => !WHEN.includes(name));
+    return [Number(row["timeNs"]) / 1e9, Object.fromEntries(fields)];
   });
-  expect(told).toEqual([
+  expect(logged).toEqual([
     [0, { ...limit, by: "configuration", scope: "agent ann-1", limit: "orderLotsMax", setting: "50" }],
     [1, { ...limit, by: "scenario", scope: "portfolio", limit: "drawdownMax", setting: "1000.00" }],
     [2, { ...denied, price: "1001.00", qty: "80", reason: "orderSize", scope: "agent ann-1" }],

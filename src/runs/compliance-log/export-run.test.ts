@@ -91,17 +91,17 @@ describe("the log of a run", () => {
     expect(delivered("fill").length).toBeGreaterThan(atVenue("trade").length);
   });
 
-  test("tells the life of an order under its agent's name", () => {
+  test("records an order's lifecycle under its agent's name", () => {
     const fill = delivered("fill").find((row) => row["leavesQty"] === "0");
     const { agent, orderId } = fill as LogObject;
-    const life = rows.filter(
+    const lifecycle = rows.filter(
       (row) => row["source"] === "venue" && row["agent"] === agent && row["orderId"] === orderId,
     );
-    expect(life.slice(0, 2).map((row) => row["kind"])).toEqual(["submitOrder", "orderAccepted"]);
-    expect(life[0]).toMatchObject({ instrument: "ACME", venue: "XSIM", side: fill?.["side"] });
+    expect(lifecycle.slice(0, 2).map((row) => row["kind"])).toEqual(["submitOrder", "orderAccepted"]);
+    expect(lifecycle[0]).toMatchObject({ instrument: "ACME", venue: "XSIM", side: fill?.["side"] });
   });
 
-  test("knows who stands behind each account, desks among them", () => {
+  test("names the owner of each account, desks included", () => {
     const trades = atVenue("trade");
     expect(trades.filter((row) => row["agent"] === undefined || row["counterAgent"] === undefined)).toEqual([]);
     expect(trades.some((row) => row["agent"] === "fund" || row["counterAgent"] === "fund")).toBe(true);
@@ -199,7 +199,7 @@ describe("an export is refused, and what was written is discarded,", () => {
   });
 });
 
-test("a journal without an end is exported as far as it goes, and says that this is not all", async () => {
+test("a journal without an end is exported as far as it goes, and is marked as incomplete", async () => {
   const cut = folder.rewrite(journal, (entries) => entries.slice(0, entries.findIndex(isCommand) + 200));
   const sink = new MemoryByteSink();
   const { isProven } = await exportTo(sink, { journal: cut });

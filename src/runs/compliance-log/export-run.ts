@@ -27,7 +27,7 @@ export interface Exported {
 
 /**
  * Makes a run again and writes down what happened in it. The journal holds what entered the run; everything else follows
- * from that, and the journal's hashes say whether it is what happened then. Nothing is committed unless they agree.
+ * from that, and the journal's hashes show whether it is what happened then. Nothing is committed unless they agree.
  * @throws {Divergence} where the run cannot be made again as it is written; then the writer has discarded everything
  */
 export async function exportRun(path: string, outline: JournalOutline, options: ExportOptions): Promise<Exported> {

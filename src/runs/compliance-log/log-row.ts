@@ -4,7 +4,7 @@ import { COLUMNS } from "../events/columns.ts";
 /**
  * One row of the log. It is used again for each: what a writer wants to keep, it copies.
  *
- * A `price` is in ticks, a `qty` in lots and `money` in units; what these are worth, `listed` says. All other values are
+ * A `price` is in ticks, a `qty` in lots and `money` in units; `listed` gives their scales. All other values are
  * as they are written.
  */
 export class LogRow {

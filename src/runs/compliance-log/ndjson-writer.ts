@@ -19,7 +19,7 @@ const PREFIXES = COLUMNS.map(({ name }) => `"${name}":`);
 const TYPES: readonly ColumnType[] = COLUMNS.map(({ type }) => type);
 
 /**
- * Writes a row as a line of JSON: an object with the columns that say something, in order. Decimals are text, with all
+ * Writes a row as a line of JSON: an object with the columns that have a value, in order. Decimals are text, with all
  * the decimals of their grid.
  */
 export class NdjsonWriter implements LogWriter {

@@ -13,7 +13,7 @@ const ROW_GROUP_ROWS = 16_384;
 type Cell = string | bigint | null;
 
 /**
- * Writes rows as a Parquet file: one column for each of the log's, null where a row says nothing. Decimals are DECIMAL
+ * Writes rows as a Parquet file: one column for each of the log's, null where a row has no value. Decimals are DECIMAL
  * of one scale for each kind of amount, the finest that any instrument of the run needs, and exact.
  */
 export class ParquetLogWriter implements LogWriter {

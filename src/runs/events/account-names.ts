@@ -2,7 +2,7 @@ import type { World } from "../../world/world.ts";
 import { agentNameOf } from "../../world/scenario/groups.ts";
 import { EXTERNAL_ACCOUNT, FEE_ACCOUNT } from "../../market/ledger.ts";
 
-/** Who stands behind each account of a world. */
+/** The name of each account's owner. */
 export function accountNames(world: World): ReadonlyMap<number, string> {
   const names = new Map<number, string>([
     [EXTERNAL_ACCOUNT, "external"],

@@ -16,7 +16,7 @@ export const DECISION_KINDS = [
   "strategySwitched",
 ] as const;
 
-/** What a desk has decided by itself, of which no venue hears. */
+/** A decision inside a desk, which no venue sees. */
 export interface Decision {
   readonly kind: (typeof DECISION_KINDS)[number];
   /** Where the intent was to trade; undefined where it concerns more than one market. */

@@ -74,7 +74,7 @@ export function isKnownKind(kind: number): boolean {
   return plans.has(kind);
 }
 
-/** Whether a kind of record says which instrument it is about, in word 1. */
+/** Whether a kind of record has its instrument in word 1. */
 export function hasInstrument(kind: number): boolean {
   return plans.get(kind)?.some(({ name }) => name === "instrument") ?? false;
 }
@@ -101,7 +101,7 @@ function decodeField(event: EventDraft, field: Plan[number], { words, doubles, a
     event[column] = String(value);
     return;
   }
-  // Whoever sends a command may write anything into it.
+  // A client may write anything into a command.
   if (!Number.isSafeInteger(value)) {
     event["words"] = rawWords(words, at);
     return;

@@ -17,16 +17,16 @@ export function readFaultScript(file: string, scenario: Scenario): ExternalInput
   for (const [index, line] of readText(file).split("\n").entries()) {
     const text = line.trim();
     if (text === "" || text.startsWith("#")) continue;
-    const say = (path: string, message: string): unknown => problems.push({ path, message, line: index + 1 });
+    const report = (path: string, message: string): unknown => problems.push({ path, message, line: index + 1 });
     try {
       const { atNs, begin } = commands.read(text);
-      if (atNs === undefined) say("", `expected a time such as at 10m, found none in ${JSON.stringify(text)}`);
+      if (atNs === undefined) report("", `expected a time such as at 10m, found none in ${JSON.stringify(text)}`);
       else if (atNs > scenario.duration)
-        say("at", `expected at most ${formatDuration(scenario.duration)}, the run's end`);
+        report("at", `expected at most ${formatDuration(scenario.duration)}, the run's end`);
       else inputs.push({ timeNs: atNs, directive: begin(atNs) });
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
-      for (const { path, message } of error.problems) say(path, message);
+      for (const { path, message } of error.problems) report(path, message);
     }
   }
   if (problems.length > 0) throw new UserError(`${file} has faults that cannot be`, { problems });

@@ -43,7 +43,7 @@ test("a graph in a file beside the scenario stands in the scenario once it is re
   expect(network).toMatchObject({ topology: { kind: "gml", file: "world.gml", text: GRAPH }, at: { noise: "tokyo" } });
 });
 
-test("what is wrong with the file is said of the file", () => {
+test("a problem in the file is reported with the file's name", () => {
   expect(problemsOf(written("file: world.gml", GRAPH.replace('"80 ms"', "80")))).toEqual([
     expect.stringMatching(/^network\.topology\.file: line 4 of the graph: latency: expected a duration/),
   ]);

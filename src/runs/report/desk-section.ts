@@ -50,7 +50,7 @@ function factsOf(desk: DeskSummary): readonly (readonly string[])[] {
       "limit changed",
       `${timeText(atNs)} by ${by}: ${limit} of ${scopeText({ kind: scope, name: of })} from ${before} to ${value}`,
     ]),
-    ["told of alerts", countsText(desk.notifications)],
+    ["alert notifications", countsText(desk.notifications)],
     ...auditRows(desk.audit),
   ];
 }

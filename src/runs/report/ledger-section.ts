@@ -23,7 +23,7 @@ export function ledgerSection(ledger: LedgerSummary): SummarySection {
     ],
     ["forks of what is final", countText(ledger.forks)],
     ["spent twice", countText(ledger.spentTwice)],
-    ["caught lying", ledger.caught.length === 0 ? "nobody" : ledger.caught.join(", ")],
+    ["caught lying", ledger.caught.length === 0 ? "none" : ledger.caught.join(", ")],
     ...states.map(({ name, height, batch, state }) => {
       const words = { equal: "the venues' balances", behind: "behind", different: "OTHER BALANCES" }[state];
       return [name, `${words}, final up to block ${countText(height)}, checked after batch ${countText(batch)}`];

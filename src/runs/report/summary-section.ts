@@ -33,7 +33,7 @@ export function countText(count: number): string {
   return grouped(String(count));
 }
 
-/** A time to the millisecond: nobody reads more. */
+/** A time, rounded to the millisecond for readability. */
 export function timeText(ns: Nanos): string {
   return formatDuration(Math.round(ns / NS_PER_MILLISECOND) * NS_PER_MILLISECOND);
 }

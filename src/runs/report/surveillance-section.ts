@@ -2,7 +2,7 @@ import type { SurveillanceSummary } from "../summary/alerts.ts";
 import type { SummarySection } from "./summary-section.ts";
 import { countText } from "./summary-section.ts";
 
-/** A line for each alert of the detectors: who, what, how often; a page also has the finding and its evidence. */
+/** A line for each alert of the detectors: accounts, pattern and count; a page also has the finding and its evidence. */
 export function surveillanceSection({ alerts, dropped }: SurveillanceSummary): SummarySection {
   const title = "Surveillance";
   if (alerts.length === 0) return { title, tables: [{ head: [], rows: [["no alerts"]] }] };

@@ -5,7 +5,7 @@ import { parseScenario } from "../../world/scenario/parse.ts";
 import { FEW, scenarioText } from "../../testing/scenario-text.ts";
 import { summarizeAlerts } from "./alerts.ts";
 
-/** A small market with somebody who trades with itself. */
+/** A small market with an agent that trades with itself. */
 function scenarioWith(surveillance: string) {
   const population = [...FEW, "{ kind: washTrader, name: washer, parameters: { interval: 2s } }"];
   const text = `${scenarioText({ duration: "3m", population })}${surveillance}`;

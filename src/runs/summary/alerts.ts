@@ -34,7 +34,7 @@ export interface AlertSummary {
   readonly evidence: readonly EvidenceSummary[];
 }
 
-/** An event of the evidence: who did what. `sequence` counts the venue's commands and reports from 1. */
+/** An event of the evidence: an agent and its action. `sequence` counts the venue's commands and reports from 1. */
 export interface EvidenceSummary {
   readonly sequence: number;
   readonly timeNs: Nanos;
@@ -50,7 +50,7 @@ export interface EvidenceSummary {
   readonly against?: string;
 }
 
-/** Undefined where nobody watched. The strongest alerts come first. */
+/** Undefined without surveillance. The strongest alerts come first. */
 export function summarizeAlerts(world: World): SurveillanceSummary | undefined {
   if (world.surveillance.length === 0) return undefined;
   const names = agentNames(world);

@@ -15,7 +15,7 @@ export interface AuditSummary {
   readonly booksAreEqual: boolean;
 }
 
-/** Undefined where the scenario expects nothing, and nobody audits. */
+/** Undefined if the scenario has no expectations, and therefore no audit. */
 export function auditOf(world: World, desk: number): AuditSummary | undefined {
   const audit = world.audits.at(desk);
   if (audit === undefined) return undefined;

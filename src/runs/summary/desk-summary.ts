@@ -33,7 +33,7 @@ export interface DeskSummary extends FeedsSummary {
   readonly limitChanges: readonly LimitChangeSummary[];
   /** What a person should have looked at: alerts that were over at the end, and then those that lasted. */
   readonly alerts: readonly DeskAlertSummary[];
-  /** By kind of channel: how often somebody was, or would have been, told. */
+  /** By kind of channel: notifications that were, or would have been, sent. */
   readonly notifications: Readonly<Record<string, number>>;
   /** Where the scenario expects something. */
   readonly audit?: AuditSummary | undefined;
@@ -62,7 +62,7 @@ export interface DeskAlertSummary {
   /** Null where it lasted to the end. */
   readonly endedNs: number | null;
   readonly count: number;
-  /** The page that says what to do, from the project's root. */
+  /** The runbook's path from the project's root. */
   readonly runbook: string;
 }
 

@@ -8,9 +8,9 @@ const REFUSED_SHOWN = 20;
 /** What came of the market data of a desk, or of a market that is followed. */
 export interface FeedsSummary {
   readonly feeds: readonly FeedSummary[];
-  /** Market events that were summed up with newer ones, because who was to be told was behind. */
+  /** Market events that were conflated because their subscriber was behind. */
   readonly conflated: number;
-  /** The latest messages of market data that were refused, by whom they came, and why. */
+  /** The latest refused market data messages, with provider and reason. */
   readonly refusedMessages: readonly Pick<RefusedMessage, "number" | "provider" | "reason" | "message">[];
 }
 

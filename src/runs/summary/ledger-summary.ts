@@ -3,7 +3,7 @@ import { NS_PER_SECOND } from "../../core/units.ts";
 import type { Agreement } from "../../world/settlement/ledger-audit.ts";
 import type { ReplicatedLedger } from "../../world/settlement/replicated-ledger.ts";
 
-/** What the replicas of the ledger did, and whether what they keep is what the venues say. */
+/** What the ledger's replicas did, and whether their balances match the venues'. */
 export interface LedgerSummary {
   readonly protocol: string;
   /** Of which so many lie. */
@@ -11,7 +11,7 @@ export interface LedgerSummary {
   readonly liars: number;
   readonly batches: number;
   readonly batchesFinal: number;
-  /** Signed transactions that the venues sent, and those of anybody that are final; of these, without effect. */
+  /** Signed transactions that the venues sent, and those of any sender that are final; of these, without effect. */
   readonly transactions: number;
   readonly transactionsFinal: number;
   readonly transactionsRefused: number;

@@ -5,7 +5,7 @@ import { deskWorld } from "../../testing/desk/desk-world.ts";
 import { scripted } from "../../testing/desk/scripted-agent.ts";
 import { summarizeDesk } from "./desk-summary.ts";
 
-test("a desk's summary says who has changed which limit, in the words of the scenario", () => {
+test("a desk's summary lists each limit change with its author, in the scenario's notation", () => {
   const limits = [
     "{ scope: portfolio, limit: drawdownMax, value: 2500.50 }",
     "{ scope: portfolio, limit: drawdownMax, value: 1000, at: 1s }",

@@ -7,7 +7,7 @@ import type { ScopeKind } from "../../desk/model/scope-kind.ts";
 import type { Desk } from "../../trading/desk.ts";
 import { unitsText } from "./units-text.ts";
 
-/** A limit that somebody has changed. Values are written as in a scenario; `none` is no limit. */
+/** A change of a limit. Values are written as in a scenario; `none` is no limit. */
 export interface LimitChangeSummary {
   readonly atNs: Nanos;
   readonly by: string;

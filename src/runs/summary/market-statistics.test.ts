@@ -63,7 +63,7 @@ describe("volatility", () => {
     expect(marketStatistics(gap, NS_PER_MINUTE).volatility1mBps).toBe(expected.volatility1mBps);
   });
 
-  test("is not a number where there is too little to say, or the samples are too far apart", () => {
+  test("is not a number where there are too few samples, or the samples are too far apart", () => {
     expect(marketStatistics(minutes(100, 101), NS_PER_MINUTE).volatility1mBps).toBeNaN();
     expect(marketStatistics(minutes(100, 101, 100), NS_PER_MINUTE).volatility1mBps).toBeGreaterThan(0);
     expect(marketStatistics(minutes(100, 101, 100, 101), NS_PER_MINUTE + 1).volatility1mBps).toBeNaN();

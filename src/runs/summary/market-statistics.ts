@@ -28,7 +28,7 @@ export function marketStatistics(samples: Samples, intervalNs: number): MarketSt
 /** The mid at the end of each minute; the one before where a side was empty, nothing before the first. */
 function minuteMids(samples: Samples, intervalNs: number): number[] {
   const mids: number[] = [];
-  // Samples further apart than a minute say nothing of minutes.
+  // Samples more than a minute apart give no one-minute returns.
   if (intervalNs > NS_PER_MINUTE) return mids;
   for (let minute = 1; ; minute++) {
     const index = Math.floor((minute * NS_PER_MINUTE) / intervalNs) - 1;

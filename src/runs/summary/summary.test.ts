@@ -112,7 +112,7 @@ describe("a summary", () => {
     });
   });
 
-  test("says how far an interrupted run came", () => {
+  test("reports how far an interrupted run came", () => {
     const world = run({}, { sell });
     expect(summarize(world, "interrupted").simulatedNs).toBe(world.kernel.nowNs);
   });

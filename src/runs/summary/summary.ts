@@ -210,7 +210,7 @@ function summarizeGroup(world: World, state: RunState, group: Group): GroupSumma
   };
 }
 
-/** What an amount is worth at the last price, or at the bid where there was no trade; 0 where nobody trades the two. */
+/** What an amount is worth at the last price, or at the bid where there was no trade; 0 where no market has the pair. */
 function valueOf(world: World, amount: { units: bigint; asset: number; quoteAsset: number }): bigint {
   for (const market of world.markets) {
     const { actor, listed } = world.listing(market);

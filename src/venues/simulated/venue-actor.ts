@@ -39,7 +39,7 @@ interface Scheduled {
 }
 
 /**
- * A venue as an actor: takes commands and subscriptions as messages, executes them in order of arrival, tells each
+ * A venue as an actor: takes commands and subscriptions as messages, executes them in order of arrival, reports to each
  * owner what became of its orders, and publishes market data.
  *
  * It writes each command down before it executes it, so a crash costs it neither books nor accounts nor subscriptions.
@@ -86,7 +86,7 @@ export class VenueActor extends VenueSource implements Actor {
   }
 
   /**
-   * Lets an actor trade on an account. Of several the first is told what becomes of its orders.
+   * Lets an actor trade on an account. Of several the first receives the execution reports.
    * @param key stands for the actor in draws: it should depend on seed and name alone
    */
   admit(actor: number, account: number, key = 0): void {
@@ -142,7 +142,7 @@ export class VenueActor extends VenueSource implements Actor {
     }
     if (kind >= Kind.ticker && context.sender < 0) this.#statisticsFeed.publish(context, words, at);
     if (kind < Kind.submitOrder || kind > Kind.haltMarket) return;
-    // Who sends a command is who owns it, whatever the command says. What comes from outside is nobody's, unless only
+    // A command belongs to its sender, whatever its owner field holds. An external command has no owner, unless only
     // the operator may send it. Another venue speaks as the operator.
     const isOperator = kind > Kind.disconnect && (context.sender < 0 || this.others.has(context.sender));
     words[at + CommandWord.owner] = isOperator ? EXTERNAL_ACCOUNT : (this.#accountOf[context.sender] ?? -1);
@@ -225,7 +225,7 @@ export class VenueActor extends VenueSource implements Actor {
     this.#awaitFlow(context, instrument, flow);
   }
 
-  /** What a market elsewhere does comes from outside; nobody in the run may say it. */
+  /** Data of an external market is accepted only as an input, never from an actor. */
   #follow(context: ActorContext, words: Int32Array, at: number): void {
     if (context.sender >= 0) return;
     const instrument = words[at + LevelChangedWord.instrument];
@@ -287,7 +287,7 @@ export class VenueActor extends VenueSource implements Actor {
     this.#expiryTimers[instrument] = context.setTimer(Math.ceil(nextNs), EXPIRY_TAGS + instrument);
   }
 
-  /** Tells subscribers, and whoever looks on, what changed in the public book. */
+  /** Publishes changes of the public book to listeners and subscribers. */
   #publish(context: ActorContext): void {
     this.notifyDeltas(this.venue.deltas);
     this.#feed.publish(context);
@@ -307,12 +307,12 @@ export class VenueActor extends VenueSource implements Actor {
         continue;
       }
       if (words[at] === Kind.phaseChanged) {
-        // Most phases are planned or come of a rule, without a command: the journal tells of each auction and halt.
+        // Most phases are planned or come of a rule, without a command: the journal records each auction and halt.
         this.#journal.command(context.nowNs, words, at);
         continue;
       }
       const account = words[at + ReportWord.owner];
-      // Without an account it is a refusal, and goes back to who asked. Recorded orders have an account and no actor,
+      // Without an account it is a refusal, and goes back to the sender. Recorded orders have an account and no actor,
       // and what came from outside has neither.
       const owner = account < 0 ? context.sender : this.#actorOf[account];
       if (owner === undefined || owner < 0) continue;
@@ -320,7 +320,7 @@ export class VenueActor extends VenueSource implements Actor {
       const to = message << 4;
       const length = recordLength(words[at]);
       for (let word = 0; word < length; word++) context.words[to + word] = words[at + word];
-      // The receiver is the owner; an account number would make its tape depend on who else has accounts.
+      // The receiver is the owner; an account number would make its tape depend on the other accounts.
       context.words[to + OwnReportWord.revision] = this.#histories.answeredBy(words, at);
       context.send(owner, message);
     }

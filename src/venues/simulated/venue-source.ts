@@ -18,11 +18,13 @@ export interface VenueListener {
   readonly trade?: RecordHandler;
 }
 
+type Only<Name extends keyof VenueListener> = Required<Pick<VenueListener, Name>>;
+
 /** A venue as a source of records. */
 export class VenueSource {
   readonly listeners = new Listeners<VenueListener>();
-  #witness: VenueListener | undefined;
-  #watcher: VenueListener | undefined;
+  #witness: Only<"happened"> | undefined;
+  #watcher: Only<"command" | "report"> | undefined;
   #onTrade: VenueListener | undefined;
 
   protected notifyCommand(timeNs: Nanos, words: Int32Array, doubles: Float64Array, at: number): void {
@@ -51,20 +53,20 @@ export class VenueSource {
   }
 
   /** @deprecated Use `listeners.add`. */
-  get witness(): VenueListener | undefined {
+  get witness(): Only<"happened"> | undefined {
     return this.#witness;
   }
 
-  set witness(listener: VenueListener | undefined) {
+  set witness(listener: Only<"happened"> | undefined) {
     this.#witness = this.listeners.replace(this.#witness, listener);
   }
 
   /** @deprecated Use `listeners.add`. */
-  get watcher(): VenueListener | undefined {
+  get watcher(): Only<"command" | "report"> | undefined {
     return this.#watcher;
   }
 
-  set watcher(listener: VenueListener | undefined) {
+  set watcher(listener: Only<"command" | "report"> | undefined) {
     this.#watcher = this.listeners.replace(this.#watcher, listener);
   }
 

@@ -73,7 +73,7 @@ describe("an order that passes a limit is noticed", () => {
   });
 });
 
-test("what is filled counts on, what has ended does not, and who gets out passes no limit", () => {
+test("fills keep counting, closed orders do not, and reducing a position breaches no limit", () => {
   const desk = new BlindDesk([["agent", "ann", "positionLotsMax", 15]]);
   const first = desk.order();
   desk.fill(first, 4);

@@ -54,7 +54,7 @@ export class DeskAudit implements DeskObserver {
   /** By agent, then by market. */
   readonly #held: number[][];
 
-  /** @param journal says what the disk has not taken */
+  /** @param journal reports what the disk has not taken */
   constructor(desk: RiskDesk, journal: { readonly waiting: readonly DeskEntry[] }) {
     this.#desk = desk;
     this.#journal = journal;

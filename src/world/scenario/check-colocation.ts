@@ -5,7 +5,7 @@ import { groupsOf, venueNameOf } from "./groups.ts";
 import { isAgentOf } from "./name-checks.ts";
 import type { Scenario } from "./schema.ts";
 
-/** Fees that cannot be counted, and places for those who stand at their venue anyway. */
+/** Fees that cannot be counted, and places for agents that are already colocated. */
 export function checkColocation(scenario: Scenario): Finding[] {
   const { network, venues } = scenario;
   return groupsOf(scenario).flatMap(({ path, spec }) => {
@@ -22,10 +22,10 @@ export function checkColocation(scenario: Scenario): Finding[] {
     }
     if (network.kind !== "routed") return findings;
     for (const section of ["at", "access"] as const) {
-      for (const who of Object.keys(network[section])) {
-        if (who !== spec.name && !isAgentOf(spec, who)) continue;
-        const message = `${who} is colocated, and so at the venue already: expected it in one of the two only`;
-        findings.push({ path: ["network", section, who], message });
+      for (const actor of Object.keys(network[section])) {
+        if (actor !== spec.name && !isAgentOf(spec, actor)) continue;
+        const message = `${actor} is colocated, and so at the venue already: expected it in one of the two only`;
+        findings.push({ path: ["network", section, actor], message });
       }
     }
     return findings;

@@ -22,7 +22,7 @@ test("features and strategies of a desk are a scenario", () => {
   expect(problemsOf(`${features}, ${strategies}`)).toEqual([]);
 });
 
-test("every problem of features and strategies is told at once", () => {
+test("every problem of features and strategies is reported at once", () => {
   const features =
     "features: [{ name: a, kind: mid, length: 3 }, { name: a, kind: ema, every: 1us }, { name: c, kind: macd, fast: 26 }]";
   const strategies =

@@ -46,7 +46,7 @@ test("no limit is set twice, or so late that it never holds", () => {
   ]);
 });
 
-test("every problem of a desk is told at once, with what was meant", () => {
+test("every problem of a desk is reported at once, with what was meant", () => {
   const desk =
     "{ name: alpha, watcher: {}, reports: USB, cash: { ACM: 1 }, rateLimits: [{ messages: 5, per: 1s, venue: XSAM }], feeds: [{ venue: XSMI, maxAge: 5s }], kill: [{ at: 9h, grade: halt, scope: venue, of: XSIN }], limits: [{ scope: agent, of: follower-3, limit: orderLotsMax, value: 1.5 }] }";
   const population = [
@@ -69,13 +69,13 @@ test("every problem of a desk is told at once, with what was meant", () => {
   ]);
 });
 
-test("a desk without agents says how to give it some", () => {
+test("the error for a desk without agents explains how to add some", () => {
   expect(problemsOf("{ name: alpha }", ["{ kind: momentum, name: free }"])).toEqual([
     "desks[0]: no group of agents is on the desk alpha: give one `desk: alpha`",
   ]);
 });
 
-test("a desk can say what its agents' trades are worth, over as many markets as it takes", () => {
+test("a desk can value its agents' trades, over as many markets as it takes", () => {
   const listed = (...pairs: readonly string[]): string => {
     const instruments = pairs.map((pair) => {
       const [base, quote] = pair.split("/");

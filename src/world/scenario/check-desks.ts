@@ -123,7 +123,7 @@ function assetsOf({ venues }: Scenario): readonly string[] {
   return [...new Set(venues.flatMap(({ instruments }) => instruments.flatMap(({ base, quote }) => [base, quote])))];
 }
 
-/** A desk must be able to say what its agents' trades are worth. */
+/** A desk must be able to value its agents' trades. */
 function checkValue(scenario: Scenario, path: Path, group: GroupSpec): Finding[] {
   const desk = scenario.desks.find(({ name }) => name === group.desk);
   const quote = quoteOf(scenario, group);

@@ -76,7 +76,7 @@ function checkFault(fault: FaultSection, path: Path, names: FaultNames): Finding
   }
 }
 
-/** Who and what faults may name. */
+/** The names that faults may refer to. */
 class FaultNames {
   readonly #places: readonly string[];
   readonly #venues: readonly string[];

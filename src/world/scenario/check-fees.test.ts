@@ -34,7 +34,7 @@ test("tiers, a window, a least fee and a surcharge are fees", () => {
   ).toEqual([]);
 });
 
-test("all that is wrong with them is told at once", () => {
+test("all that is wrong with them is reported at once", () => {
   expect(
     problemsOf(
       "{ makerBps: -0.3, takerBps: 0.3, washBps: 0.001, tiers: [{ volume: 1000, takerBps: 0.2 }, { volume: 900, makerBps: -0.25, takerBps: 0.5 }] }",
@@ -46,7 +46,7 @@ test("all that is wrong with them is told at once", () => {
     "6:116 venues[0].fees.tiers[1].makerBps: expected a rebate of at most the taker fee (0.2), found 0.25",
   ]);
   expect(problemsOf("{ volumeWindow: 1m }")).toEqual([
-    "6:13 venues[0].fees.volumeWindow: says nothing without tiers: expected tiers, or no window",
+    "6:13 venues[0].fees.volumeWindow: has no effect without tiers: expected tiers, or no window",
   ]);
 });
 

@@ -53,7 +53,7 @@ function checkTiers({ tiers, volumeWindow }: FeesSpec, path: Path): Finding[] {
     return [{ path: [...path, "tiers", place, "volume"], message }];
   });
   if (volumeWindow !== undefined && tiers.length === 0) {
-    const message = "says nothing without tiers: expected tiers, or no window";
+    const message = "has no effect without tiers: expected tiers, or no window";
     findings.push({ path: [...path, "volumeWindow"], message });
   }
   return findings;

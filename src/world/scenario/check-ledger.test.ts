@@ -43,7 +43,7 @@ test.each<[string, string, string[]]>([
     [expect.stringContaining("replicas: ")],
   ],
   [
-    "nobody honest",
+    "no honest replica",
     "{ protocol: streamlet, streamlet: { liars: [{ lie: silent, count: 3 }, { lie: forge }] } }",
     ["streamlet.liars: expected at least one honest replica of 4, found 4 that lie"],
   ],
@@ -58,7 +58,7 @@ test.each<[string, string, string[]]>([
     "{ protocol: proofOfWork, proofOfWork: { powers: [0, 0] } }",
     [
       "proofOfWork.powers: expected 4 parts of the mining power, one for each replica; found 2",
-      "proofOfWork.powers: expected somebody with mining power, found none",
+      "proofOfWork.powers: expected a replica with mining power, found none",
     ],
   ],
   [

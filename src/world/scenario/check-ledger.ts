@@ -11,7 +11,7 @@ import type { Scenario } from "./schema.ts";
 /** Agents whose accounts replicas keep. */
 const LEDGER_AGENTS_MAX = 20_000;
 
-/** Quorums that can be, places and names that there are: what a schema cannot say of a ledger. */
+/** Checks a ledger's quorums, places and names, which the schema cannot. */
 export function checkLedger(scenario: Scenario): Finding[] {
   const { ledger } = scenario;
   if (ledger === undefined) return [];
@@ -76,7 +76,7 @@ function checkMining({ replicas, proofOfWork: { powers, liars } }: LedgerSection
     });
   }
   if (powers.every((power) => power === 0)) {
-    findings.push({ path, message: "expected somebody with mining power, found none" });
+    findings.push({ path, message: "expected a replica with mining power, found none" });
   }
   return findings;
 }
@@ -115,7 +115,7 @@ function placesOf(scenario: Scenario): readonly string[] | undefined {
   return undefined;
 }
 
-/** The replicas and the clearing are actors of the run, and nobody else may have their names. */
+/** The replicas and the clearing are actors of the run, and their names are reserved. */
 function checkTakenNames(scenario: Scenario, ledger: LedgerSection): Finding[] {
   const own = [LEDGER_NAME, CLEARING_NAME, ...replicaNames(ledger)];
   const message = (name: string): string => `expected another name: ${name} is an actor of the ledger`;

@@ -2,7 +2,7 @@ import { formatDuration } from "../../core/duration.ts";
 import type { Finding, Path } from "./finding.ts";
 import type { LinkFields } from "./link-schema.ts";
 
-/** What a schema cannot say of a link's fields. */
+/** Checks beyond the schema for a link's fields. */
 export function checkLink({ jitter, codel, queue }: LinkFields, path: Path): Finding[] {
   const findings: Finding[] = [];
   if (jitter?.kind === "uniform" && jitter.low > jitter.high) {

@@ -5,7 +5,7 @@ import type { Finding } from "./finding.ts";
 import { repeated } from "./name-checks.ts";
 import type { Scenario } from "./schema.ts";
 
-/** What a schema cannot say of a network. */
+/** Checks beyond the schema for a network. */
 export function checkNetwork(scenario: Scenario): Finding[] {
   const { network } = scenario;
   switch (network.kind) {

@@ -33,16 +33,16 @@ function checkAuctions(
 ): Finding[] {
   const { opening = 0, closing = 0, batch } = spec;
   const findings: Finding[] = [];
-  const say = (field: Path, message: string): unknown => findings.push({ path: [...path, ...field], message });
+  const report = (field: Path, message: string): unknown => findings.push({ path: [...path, ...field], message });
   if (opening === 0 && closing === 0 && batch === undefined)
-    say([], "has no auction: expected opening, closing or batch");
+    report([], "has no auction: expected opening, closing or batch");
   const leftNs = scenario.duration - opening - closing;
   if (leftNs <= 0) {
     const taken = formatDuration(opening + closing);
-    say([], `opening and closing take ${taken}: expected less than the run's ${formatDuration(scenario.duration)}`);
+    report([], `opening and closing take ${taken}: expected less than the run's ${formatDuration(scenario.duration)}`);
   } else if (batch !== undefined && batch.window > leftNs) {
     const left = formatDuration(leftNs);
-    say(
+    report(
       ["batch", "window"],
       `expected at most the ${left} of trading that are left, found ${formatDuration(batch.window)}`,
     );
@@ -52,7 +52,7 @@ function checkAuctions(
     ["live", "a live market"],
   ] as const) {
     if (scenario[section]?.symbol !== symbol) continue;
-    say([], `${by} drives ${symbol}, whose trades come one by one: leave auctions or ${section} out`);
+    report([], `${by} drives ${symbol}, whose trades come one by one: leave auctions or ${section} out`);
   }
   return findings;
 }

@@ -9,7 +9,7 @@ import { hint, repeated } from "./name-checks.ts";
 import type { RoutedSection } from "./network-schema.ts";
 import type { Scenario } from "./schema.ts";
 
-/** What a schema cannot say of a network of places and links. */
+/** Checks beyond the schema for a network of places and links. */
 export function checkRouted(scenario: Scenario, network: RoutedSection): Finding[] {
   const findings = checkFields(network);
   const { topology } = network;
@@ -36,9 +36,9 @@ function checkNames(scenario: Scenario, network: RoutedSection, graph: Graph): F
   const accesses = [...ACCESS_KINDS, ...Object.keys(network.accesses)];
   return [
     ...checkPlaced(scenario, network.at, places),
-    ...Object.entries(network.access).flatMap(([who, kind]) => {
-      const path = ["network", "access", who];
-      const findings = checkActor(scenario, who, path);
+    ...Object.entries(network.access).flatMap(([actor, kind]) => {
+      const path = ["network", "access", actor];
+      const findings = checkActor(scenario, actor, path);
       if (!accesses.includes(kind))
         findings.push({ path, message: `there is no access ${kind}${hint(kind, accesses)}` });
       return findings;
@@ -59,7 +59,7 @@ function checkFields(network: RoutedSection): Finding[] {
   ];
 }
 
-/** Only who passes market data on can forge it. */
+/** Only an actor that relays market data can forge it. */
 function checkForgers(scenario: Scenario, { transport }: RoutedSection): Finding[] {
   const path = ["network", "transport", "forgers"];
   const { forgers, marketData } = transport;
@@ -67,7 +67,7 @@ function checkForgers(scenario: Scenario, { transport }: RoutedSection): Finding
   return [
     ...(isPassedOn
       ? []
-      : [{ path, message: `expected marketData: gossip where somebody forges, found ${marketData}` }]),
-    ...forgers.flatMap((who, i) => checkActor(scenario, who, [...path, i])),
+      : [{ path, message: `expected marketData: gossip where there are forgers, found ${marketData}` }]),
+    ...forgers.flatMap((actor, i) => checkActor(scenario, actor, [...path, i])),
   ];
 }

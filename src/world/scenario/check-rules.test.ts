@@ -60,7 +60,7 @@ test("limits that contradict themselves", () => {
       "{ rateLimit: { perSecond: 7, throttledPerSecond: 6 }, positionLimit: { maxQty: 0.5 } }",
     ),
   ).toEqual([
-    "6:41 venues[0].rules.rateLimit.throttledPerSecond: expected at most perSecond (5): who is throttled is slower, found 6",
+    "6:41 venues[0].rules.rateLimit.throttledPerSecond: expected at most perSecond (5): a throttled client is slower, found 6",
     "6:95 venues[0].rules.orderToTrade.perTradeMax: would refuse what is still free: expected at least perTrade (9), found 8",
     "9:163 venues[0].instruments[1].rules.positionLimit.maxQty: lets no order of B pass: expected at least 1, its least quantity, found 0.5",
   ]);
@@ -73,7 +73,7 @@ test("a collar that is narrower than a tick", () => {
   ]);
 });
 
-test("a kill switch for nobody, after the end, or released before it is engaged", () => {
+test("a kill switch for an unknown name, after the end, or released before it is engaged", () => {
   const schedule = [
     "{ at: 1m, action: engage, who: noise }",
     "{ at: 11m, action: release, who: noise }",
@@ -85,7 +85,7 @@ test("a kill switch for nobody, after the end, or released before it is engaged"
   expect(problemsOf(`{ killSwitch: { schedule: [${schedule.join(", ")}] } }`)).toEqual([
     "6:81 venues[0].rules.killSwitch.schedule[1].at: is after the run's end: expected at most 10m, found 11m",
     '6:189 venues[0].rules.killSwitch.schedule[3].who: there is no noise-3; did you mean "noise"?',
-    "6:215 venues[0].rules.killSwitch.schedule[4].action: releases everybody, whom nothing has stopped by then: expected an engage of the same before",
+    "6:215 venues[0].rules.killSwitch.schedule[4].action: releases all accounts without an earlier kill: expected an engage of the same before",
   ]);
   expect(problemsOf("{}", "{ killSwitch: {} }")).toEqual([
     "9:94 venues[0].instruments[1].rules.killSwitch: unknown key; expected speedBump, commitReveal, rateLimit, orderToTrade, orderLimits, fatFinger, priceCollar, positionLimit, auctions, limitUpLimitDown, circuitBreaker, marketHalt, funding or ownerSelfTrade",
@@ -97,6 +97,6 @@ test("a speed bump that delays nothing, or exempts what is none of its business"
     problemsOf("{ speedBump: { delay: 0s } }", "{ speedBump: { appliesTo: takers, exemptCancels: true } }"),
   ).toEqual([
     "6:14 venues[0].rules.speedBump: delays nothing: expected a delay or a jitter above 0, or enabled: false",
-    "9:126 venues[0].instruments[1].rules.speedBump.exemptCancels: says nothing where the bump is for takers, since no cancel takes: leave it out",
+    "9:126 venues[0].instruments[1].rules.speedBump.exemptCancels: has no effect where the bump is for takers, since no cancel takes: leave it out",
   ]);
 });

@@ -44,7 +44,7 @@ function checkSpeedBump({ spec, path }: PlacedRule<"speedBump">): Finding[] {
   if (spec.delay + spec.jitter === 0)
     findings.push({ path, message: "delays nothing: expected a delay or a jitter above 0, or enabled: false" });
   if (spec.appliesTo === "takers" && spec.exemptCancels) {
-    const message = "says nothing where the bump is for takers, since no cancel takes: leave it out";
+    const message = "has no effect where the bump is for takers, since no cancel takes: leave it out";
     findings.push({ path: [...path, "exemptCancels"], message });
   }
   return findings;
@@ -52,7 +52,7 @@ function checkSpeedBump({ spec, path }: PlacedRule<"speedBump">): Finding[] {
 
 function checkRateLimit({ spec, path }: PlacedRule<"rateLimit">): Finding[] {
   if (spec.throttledPerSecond <= spec.perSecond) return [];
-  const message = `expected at most perSecond (${spec.perSecond}): who is throttled is slower, found ${spec.throttledPerSecond}`;
+  const message = `expected at most perSecond (${spec.perSecond}): a throttled client is slower, found ${spec.throttledPerSecond}`;
   return [{ path: [...path, "throttledPerSecond"], message }];
 }
 
@@ -114,7 +114,7 @@ function checkKillSwitch(scenario: Scenario, venue: number): Finding[] {
       (other) => other.action === "engage" && other.who === who && other.at <= at,
     );
     if (action === "release" && !isEngaged) {
-      const message = `releases ${who ?? "everybody"}, whom nothing has stopped by then: expected an engage of the same before`;
+      const message = `releases ${who ?? "all accounts"} without an earlier kill: expected an engage of the same before`;
       findings.push({ path: [...path, "action"], message });
     }
     return findings;

@@ -29,7 +29,7 @@ export const OBSERVER_NAME = "observer";
 /** Stands beside the folders of the runs and points to the newest one. */
 const LATEST = "latest";
 
-/** What a schema cannot say: names that must exist or differ, amounts that cannot be counted, limits on the whole. */
+/** Checks beyond the schema: names that must exist or differ, amounts that cannot be counted, limits on the whole. */
 export function checkScenario(scenario: Scenario): Finding[] {
   return [
     ...checkWhole(scenario),
@@ -51,14 +51,17 @@ export function checkScenario(scenario: Scenario): Finding[] {
 function checkWhole(scenario: Scenario): Finding[] {
   const findings: Finding[] = [];
   const { recorded, live } = scenario;
-  const say = (key: string, message: string): unknown => findings.push({ path: [key], message });
+  const report = (key: string, message: string): unknown => findings.push({ path: [key], message });
   if (scenario.duration > DURATION_NS_MAX)
-    say("duration", `expected at most ${formatDuration(DURATION_NS_MAX)}, found ${formatDuration(scenario.duration)}`);
-  if (scenario.name === LATEST) say("name", `expected another name: runs/${LATEST} always points to the newest run`);
+    report(
+      "duration",
+      `expected at most ${formatDuration(DURATION_NS_MAX)}, found ${formatDuration(scenario.duration)}`,
+    );
+  if (scenario.name === LATEST) report("name", `expected another name: runs/${LATEST} always points to the newest run`);
   if (live !== undefined && live.symbol === recorded?.symbol)
-    say("live", `expected one market to drive ${live.symbol}: leave recorded or live out`);
+    report("live", `expected one market to drive ${live.symbol}: leave recorded or live out`);
   const agents = groupsOf(scenario).reduce((sum, { spec }) => sum + spec.count, 0);
-  if (agents > AGENTS_MAX) say("population", `expected at most ${AGENTS_MAX} agents in all, found ${agents}`);
+  if (agents > AGENTS_MAX) report("population", `expected at most ${AGENTS_MAX} agents in all, found ${agents}`);
   const chars = JSON.stringify(scenario).length;
   if (chars > RESOLVED_CHARS_MAX) {
     findings.push({
@@ -129,7 +132,7 @@ function checkReferences(scenario: Scenario): Finding[] {
   });
 }
 
-/** Who overhears a group is another group. */
+/** A group can leak only to another group. */
 function checkLeaks(scenario: Scenario): Finding[] {
   const groups = groupsOf(scenario);
   const names = groups.map(({ spec }) => spec.name);
@@ -142,7 +145,7 @@ function checkLeaks(scenario: Scenario): Finding[] {
   });
 }
 
-/** An agent's own parameters go into the journal, which keeps what JSON can say. */
+/** An agent's own parameters go into the journal, which holds JSON values only. */
 function checkPlain(value: unknown, path: Path): Finding[] {
   if (typeof value === "number" && !Number.isFinite(value))
     return [{ path, message: `expected a finite number, found ${value}` }];

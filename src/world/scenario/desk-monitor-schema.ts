@@ -9,7 +9,7 @@ const breaker = z
   .strictObject({
     measure: z
       .enum(BREAKER_MEASURES.map((measure) => measure.name) as [string, ...string[]])
-      .describe("What is watched; docs/desk-monitor.md says in which unit"),
+      .describe("What is watched; docs/desk-monitor.md gives the units"),
     above: z
       .union([z.number(), z.string()])
       .describe(
@@ -20,7 +20,7 @@ const breaker = z
     of: z.string().default("portfolio").describe("Which one; left out for the portfolio"),
     grade: z.enum(KILL_GRADES).default("halt").describe("How hard the kill switch hits"),
   })
-  .describe("A circuit breaker, which engages the kill switch until somebody releases it");
+  .describe("A circuit breaker, which engages the kill switch until an operator releases it");
 
 const volatilityHalt = z
   .strictObject({
@@ -32,7 +32,7 @@ const volatilityHalt = z
   })
   .describe("A pause of the desk's own in an instrument that runs away");
 
-/** Where alerts are told, in a scenario and in what a desk leaves for its watcher. */
+/** Where alerts are sent, in a scenario and in what a desk leaves for its watcher. */
 export const alertChannel = z
   .discriminatedUnion("kind", [
     z.strictObject({ kind: z.literal("log") }),
@@ -52,7 +52,7 @@ export const alertChannel = z
         .describe("A program and its arguments, which gets each alert as JSON on its standard input"),
     }),
   ])
-  .describe("Where alerts are told");
+  .describe("Where alerts are sent");
 
 const escalation = z
   .strictObject({
@@ -63,9 +63,9 @@ const escalation = z
       .default([])
       .describe("Which alerts alone; all if left out"),
     after: duration.prefault("0s").describe("Only those that have lasted for so long"),
-    repeatEvery: positiveDuration.optional().describe("Tells again while they last; once if left out"),
+    repeatEvery: positiveDuration.optional().describe("Notifies again while they last; once if left out"),
   })
-  .describe("Who is told of which alerts, and when");
+  .describe("Which alerts go to which channels, and when");
 
 const health = z
   .strictObject({
@@ -77,7 +77,7 @@ const health = z
       .describe("How long an entry of its journal may take until it is durable"),
     killTime: positiveDuration.prefault("10s").describe("Until orders that a kill cancels must be gone"),
   })
-  .describe("After how long somebody is told that a part is silent or late");
+  .describe("How long a component may be silent or late before an alert");
 
 /** How a desk is watched. */
 export const monitor = z
@@ -88,7 +88,7 @@ export const monitor = z
       .array(escalation)
       .max(100)
       .default([{ to: { kind: "log" }, severity: "notice", alerts: [], after: 0 }])
-      .describe("Who is told of alerts; the log of all if left out"),
+      .describe("Where alerts are sent; all go to the log if left out"),
     health: health.prefault({}),
   })
   .describe("Circuit breakers, volatility halts and alerts");

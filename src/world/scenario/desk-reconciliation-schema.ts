@@ -3,7 +3,7 @@ import { CAUTIOUS_POLICY, RESOLUTIONS } from "../../desk/model/reconciliation.ts
 
 const resolution = z.enum(RESOLUTIONS);
 
-/** Whom a desk believes when a venue's account differs from its own. */
+/** Which side a desk trusts when a venue's account differs from its own. */
 export const reconciliation = z
   .strictObject({
     fillMissed: resolution

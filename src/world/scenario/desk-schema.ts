@@ -37,7 +37,7 @@ const rateLimit = z
     venue: name.optional().describe("Which venue has it; each if left out"),
     counts: z.enum(RATE_LIMITED).default("messages").describe("Whether cancels and questions count, or orders alone"),
   })
-  .describe("A limit that venues have published; what their rule `rateLimit` says is kept to without being named");
+  .describe("A limit published by venues; their rule `rateLimit` is respected without being listed here");
 
 /** The ingest stage looks once a second, and begins a silent feed anew three times within its greatest age. */
 const AGE_NS_MIN = 3 * NS_PER_SECOND;
@@ -62,7 +62,7 @@ const kill = z
   })
   .describe("The kill switch, as a person would use it");
 
-/** A desk; which agents are on it their groups say. */
+/** A desk. Groups of agents name the desk that hosts them. */
 export const desk = z
   .strictObject({
     name: z
@@ -101,10 +101,10 @@ export const desk = z
     supervise: supervision.optional(),
     watcher: z
       .strictObject({
-        hangsAfter: positiveDuration.prefault("2s").describe("Without a sign of life for so long, it counts as hung"),
+        hangsAfter: positiveDuration.prefault("2s").describe("Without a heartbeat for so long, it counts as hung"),
       })
       .optional()
-      .describe("Who has the venues halt the desk when it hangs; they must offer the rule `killSwitch`"),
+      .describe("A watchdog that has the venues halt the desk when it hangs; they must offer the rule `killSwitch`"),
     reconciliation: reconciliation.prefault({}),
     reconcileEvery: positiveDuration.prefault("10s").describe("How often accounts are compared with the venues'"),
   })

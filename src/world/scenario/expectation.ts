@@ -11,7 +11,7 @@ const TYPES: Readonly<Record<string, string>> = {
   record: "a mapping",
 };
 
-/** What a schema asked for, in words for people. Fields that know better words of their own say them in the schema. */
+/** Describes what a schema expected. A field can override the wording in its schema. */
 export function expectation(issue: z.core.$ZodRawIssue): string | undefined {
   switch (issue.code) {
     case "invalid_type":

@@ -20,7 +20,7 @@ export const fault = z
       kind: z.literal("split"),
       at,
       for: lasting,
-      sides: z.array(placeNames).min(2).describe("Lists of places; who is on none is on the first"),
+      sides: z.array(placeNames).min(2).describe("Lists of places; an unlisted place belongs to the first"),
     }),
     z.strictObject({
       kind: z.literal("isolate"),
@@ -76,7 +76,7 @@ export const fault = z
       at,
       for: lasting,
       who: z.array(name).min(1).describe("Desks"),
-      unnoticed: duration.prefault("0s").describe("How long the disk says nothing of it"),
+      unnoticed: duration.prefault("0s").describe("How long the failure goes unnoticed"),
     }),
   ])
   .describe("A fault");

@@ -34,7 +34,7 @@ const FIELDS: Readonly<Record<string, "text" | "number">> = {
   driftPpm: "number",
 };
 
-/** A fault in words as the fields that the scenario has for it, which nobody has checked, or what cannot be read. */
+/** Parses a fault in words into unchecked scenario fields, or reports what cannot be read. */
 export type FaultFields = { readonly fields: Readonly<Record<string, unknown>> } | { readonly problem: string };
 
 /** Reads `cut london tokyo for 5s`, `split london paris | tokyo at 10m`, `oneWay london to tokyo`, `slowDown maker factor 3`. */

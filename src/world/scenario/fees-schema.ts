@@ -18,7 +18,7 @@ export const fees = z
       )
       .max(100)
       .default([])
-      .describe("Other rates for who has traded more, by rising volume"),
+      .describe("Other rates for accounts that have traded more, by rising volume"),
     volumeWindow: positiveDuration.optional().describe("Time over which volume counts; since the start if left out"),
     minimum: decimalFromZero
       .prefault("0")

@@ -21,7 +21,7 @@ export function agentNameOf(group: string, number: number): string {
   return `${group}-${number}`;
 }
 
-/** The name of who watches a desk from outside. */
+/** The name of a desk's external watcher. */
 export function watcherNameOf(desk: string): string {
   return `${desk}-watcher`;
 }
@@ -38,7 +38,7 @@ export function numberedGroupsOf(scenario: Scenario): readonly { readonly name: 
   return [...agents, ...sessions, ...replicas];
 }
 
-/** The venue where a group trades. The check says that there is one. */
+/** The venue where a group trades. The scenario check ensures that there is one. */
 export function venueNameOf({ venues }: Scenario, { venue, symbol }: GroupSpec): string | undefined {
   if (venue !== undefined) return venue;
   const listing = venues.find(

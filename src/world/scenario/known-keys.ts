@@ -6,7 +6,7 @@ import { nearest } from "../../core/suggestion.ts";
 /** Keys that a message lists when none of them is near. */
 const LISTED_MAX = 24;
 
-/** What to say of a key that the schema does not know. */
+/** The message for a key that the schema does not know. */
 export function unknownKeyText(key: string, path: Path, found: unknown): string {
   const known = propertiesAt(path, found);
   const names = [...known.keys()];
@@ -34,7 +34,7 @@ function propertiesAt(path: Path, found: unknown): ReadonlyMap<string, unknown> 
   return propertiesOf(schema, value);
 }
 
-/** Of a union whose branches `kind` tells apart, only the branch that fits the value counts. */
+/** Of a union discriminated by `kind`, only the branch that fits the value counts. */
 function propertiesOf(schema: unknown, value: unknown): ReadonlyMap<string, unknown> {
   const union = member(schema, "oneOf") ?? member(schema, "anyOf");
   const branches: readonly unknown[] = Array.isArray(union) ? union : [schema];

@@ -36,10 +36,10 @@ export const ledger = z
       .describe("keyedHash is fast and holds within a run; ed25519 takes a millisecond each"),
     raft: z
       .strictObject({
-        heartbeat: positiveDuration.prefault("100ms").describe("How often a leader tells that it lives"),
+        heartbeat: positiveDuration.prefault("100ms").describe("How often a leader sends a heartbeat"),
         election: positiveDuration
           .prefault("1s")
-          .describe("Who hears nothing for this long to twice as long wants to lead"),
+          .describe("A follower without a heartbeat for this long to twice as long starts an election"),
       })
       .prefault({})
       .describe("Where the protocol is raft"),
@@ -56,7 +56,7 @@ export const ledger = z
             for: positiveDuration.prefault("1m").describe("How long it lasts"),
           })
           .prefault({})
-          .describe("When those who eclipse are all that ledger-1 hears of the other replicas, and they of it"),
+          .describe("When ledger-1 and the other replicas can reach each other only through the attackers"),
       })
       .prefault({})
       .describe("Where the protocol is streamlet"),

@@ -8,7 +8,7 @@ export function isAgentOf(group: { readonly name: string; readonly count: number
   return /^[1-9]\d*$/.test(number) && Number(number) <= group.count;
 }
 
-/** What to say after a name that is not known. */
+/** The hint that follows an unknown name. */
 export function hint(word: string, possible: readonly string[]): string {
   if (possible.length === 0) return "";
   const suggestion = nearest(word, possible);

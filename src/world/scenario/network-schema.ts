@@ -112,8 +112,8 @@ const routed = z.strictObject({
         .describe("Notes between agents: reliable, datagram, or gossip from listener to listener"),
       ledger: transport
         .default("datagram")
-        .describe("What replicas of a ledger tell each other, who repeat by themselves what is lost"),
-      fanOut: z.int().min(1).max(1_000).default(4).describe("Receivers that each passes on to what it hears by gossip"),
+        .describe("Messages between the replicas of a ledger, which retransmit by themselves"),
+      fanOut: z.int().min(1).max(1_000).default(4).describe("Peers to which each node forwards a gossip message"),
       forgers: z
         .array(name)
         .default([])

@@ -201,7 +201,7 @@ describe("decimals", () => {
   });
 });
 
-describe("what a schema cannot say", () => {
+describe("checks beyond the schema", () => {
   test.each([
     [
       "names taken twice",
@@ -221,7 +221,7 @@ describe("what a schema cannot say", () => {
       ],
     ],
     [
-      "listeners that are nobody else",
+      "listeners that are not another group",
       "population: [{ kind: noise, name: n, leaksTo: n }, { kind: noise, name: m, leaksTo: nn }]",
       [
         "7:38 population[0].leaksTo: expected another group: agents know their own orders",
@@ -333,7 +333,7 @@ describe("what a schema cannot say", () => {
     expect(problemsOf(HEAD.replace("    instruments", `    fees: ${fees}\n    instruments`))).toEqual(expected);
   });
 
-  test("is reported together with what the schema says, section by section", () => {
+  test("is reported together with schema errors, section by section", () => {
     const text = `${HEAD}sede: 3\nfundamentals: [{ symbol: A, mean: 10.001, kappaPerNs: 0, sigmaTicksPerSqrtNs: 0 }]\nagents: 3\nrecorded: { symbol: B }\n`;
     expect(problemsOf(text)).toEqual([
       '7:1 sede: unknown key; did you mean "seed"?',
@@ -361,7 +361,7 @@ describe("text that is no YAML", () => {
     ["a tab", "a:\n\tb: 1", "2:1 Tabs are not allowed as indentation"],
     ["a key twice", "seed: 1\nseed: 2", "2:1 Map keys must be unique"],
     ["two documents", "seed: 1\n---\nseed: 2", "2:1 expected one document, found the start of another"],
-    ["a tag that nobody knows", "seed: !dice 6", "1:7 Unresolved tag: !dice"],
+    ["an unknown tag", "seed: !dice 6", "1:7 Unresolved tag: !dice"],
     ["a mapping as a key", "? { a: 1 }\n: x", "1:3 expected a plain key, found a mapping or a list as a key"],
   ])("%s", (_name, text, expected) => {
     expect(problemsOf(text)).toContain(expected);

@@ -43,7 +43,7 @@ function noFiles(): never {
   throw new Error("a scenario that is no file names none");
 }
 
-/** The scenario with the files that it names, and what a schema cannot say of it. */
+/** The scenario with the files that it names, and the findings of checks beyond the schema. */
 function checked(given: Scenario, readFile: ReadFile): { scenario: Scenario; findings: readonly Finding[] } {
   const { scenario, findings } = inlineGraph(given, readFile);
   return { scenario, findings: findings.length > 0 ? findings : checkScenario(scenario) };
@@ -80,8 +80,8 @@ function suggestionFor(issue: z.core.$ZodIssue, found: unknown): string {
 }
 
 /**
- * What a schema cannot say is checked in the sections that follow the schema, so that it need not wait until all of
- * them do. Without venues nothing can be said.
+ * Checks beyond the schema run on the sections that follow the schema, so that they need not wait until all of
+ * them do. Without venues nothing can be checked.
  */
 function checkTheRest(issues: readonly z.core.$ZodIssue[], found: unknown, readFile: ReadFile): readonly Finding[] {
   if (!(found instanceof Object)) return [];

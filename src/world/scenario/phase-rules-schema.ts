@@ -67,7 +67,7 @@ export const marketHalt = z
     venues: z
       .enum(["all", "own"])
       .default("all")
-      .describe("Who halts: all venues of the run, as soon as the message reaches them, or this one alone"),
+      .describe("Scope of the halt: all venues of the run, as soon as the message reaches them, or this one alone"),
     schedule: z
       .array(
         z.strictObject({

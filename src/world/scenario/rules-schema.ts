@@ -2,7 +2,7 @@ import { z } from "zod";
 import { decimalFromZero, duration, name, positiveDecimal, positiveDuration } from "./fields.ts";
 import { auctions, circuitBreaker, limitUpLimitDown, marketHalt } from "./phase-rules-schema.ts";
 
-/** A rule that is named is on, unless it says otherwise: an instrument turns off so what its venue has. */
+/** A listed rule is on unless disabled, which is how an instrument opts out of its venue's rule. */
 const enabled = z.boolean().default(true).describe("Whether the rule holds; an instrument may turn off its venue's");
 
 const percent = z.number().min(0).max(100);
@@ -77,10 +77,10 @@ const killSwitch = z
       .array(
         z.strictObject({
           at: duration.describe("When the operator sends it, from the run's start"),
-          action: z.enum(["engage", "release"]).describe("Whether it stops somebody, or ends that"),
+          action: z.enum(["engage", "release"]).describe("Whether the kill switch is engaged or released"),
           who: name
             .optional()
-            .describe("Name of an agent, of a group of agents or of an owner of accounts; everybody if left out"),
+            .describe("Name of an agent, of a group of agents or of an owner of accounts; all accounts if left out"),
         }),
       )
       .max(10_000)
@@ -97,7 +97,7 @@ const commitReveal = z
       .describe("How long before the end of each batch its orders are revealed; commits come before"),
     collateral: decimalFromZero
       .prefault("100")
-      .describe("What each commit sets aside, in the quote asset; the same for all, so that it tells nothing"),
+      .describe("What each commit sets aside, in the quote asset; the same for all, so that it reveals nothing"),
     penalty: decimalFromZero
       .prefault("10")
       .describe("What of it is lost when the order is not revealed, is another one, or is refused"),
@@ -128,7 +128,7 @@ const speedBump = z
       .describe("All orders, or those that would trade on arrival with what the book shows"),
     exemptCancels: z.boolean().default(false).describe("Whether cancels of what is in the book pass at once"),
   })
-  .describe("Lets orders wait, so that who is a little faster gains nothing by it");
+  .describe("Delays orders, so that a small speed advantage gains nothing");
 
 const fundingPercent = z.number().min(-10).max(10);
 
@@ -138,7 +138,7 @@ const funding = z
     every: positiveDuration.prefault("8h").describe("At each multiple of this since the run's start"),
     percent: fundingPercent
       .default(0.01)
-      .describe("What who is long pays who is short, of the position's value; below 0 the other way round"),
+      .describe("What longs pay shorts, as a share of the position's value; below 0 the other way round"),
     changes: z
       .array(
         z.strictObject({

@@ -62,7 +62,7 @@ const account = z
     inventoryCredit: decimalFromZero.prefault("100000").describe("How far the inventory may go below 0: short sales"),
     owner: name
       .optional()
-      .describe("Who owns the accounts: those of one owner are one party; each its own if left out"),
+      .describe("Owner of the accounts: those of one owner are one party; each its own if left out"),
     cancelOnDisconnect: z.boolean().default(false).describe("Whether its orders are canceled when its session ends"),
   })
   .describe("The account of each agent of a group");
@@ -91,7 +91,7 @@ const EVERY_AGENT = {
   strategy: name.optional().describe("Strategy that they belong to on their desk; the group's name if left out"),
 };
 
-/** The kinds differ in their parameters alone, so what all groups have in common is all that the type says. */
+/** The kinds differ only in their parameters, so the type describes what all groups have in common. */
 const populationGroup = z.discriminatedUnion(
   "kind",
   POPULATION_KINDS.map(({ kind, parameters }) =>

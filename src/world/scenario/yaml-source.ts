@@ -19,7 +19,7 @@ const NESTED_TOO_DEEPLY = `is nested too deeply: expected at most ${NESTING_MAX}
 
 /** A YAML text that was read, and where each of its values stands. */
 export class YamlSource {
-  /** What the text says, as plain objects and lists. */
+  /** The parsed text, as plain objects and lists. */
   readonly value: unknown;
   readonly #text: string;
   readonly #document: Document;
@@ -135,14 +135,14 @@ function toPlain(document: Document, file: string): unknown {
   try {
     return document.toJS({ maxAliasCount: ALIASES_MAX + 1 });
   } catch (error) {
-    // How the library, which counts the anchor itself too, says that aliases multiply. Those without an anchor were reported before.
+    // How the library, which counts the anchor itself too, reports that aliases multiply. Those without an anchor were reported before.
     if (error instanceof ReferenceError)
       throw new UserError(`${file} refers to its anchors more than ${ALIASES_MAX} times`);
     throw error;
   }
 }
 
-/** Whether a number is another one than its text says, as 0.10000000000000001 is. */
+/** Whether parsing changes a number's value, as with 0.10000000000000001. */
 function losesDigits(source: string, value: number): boolean {
   const written = /^[-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d+)?$/i.test(source) ? plainDecimal(source) : undefined;
   return written !== undefined && written !== plainDecimal(String(value));

@@ -25,10 +25,10 @@ function scene(options: {
   const accounts = Array.from({ length: traders }, () => ledger.openAccount());
   for (const account of accounts) ledger.deposit(account, 0, 1);
   const kernel = new Kernel({ seed: 1, link: new ConstantLink(NS_PER_MILLISECOND) });
-  /** Nonces as each replica heard them. */
-  const heard = new Map(NAMES.map((name): [string, number[]] => [name, []]));
+  /** Nonces as each replica received them. */
+  const received = new Map(NAMES.map((name): [string, number[]] => [name, []]));
   for (const name of NAMES) {
-    const nonces = heard.get(name) ?? [];
+    const nonces = received.get(name) ?? [];
     const replica: Actor = {
       onMessage(context, words, at) {
         const message = streamletCodec.decode(words, at);
@@ -55,11 +55,11 @@ function scene(options: {
     fee: 0,
   });
   kernel.add("clearing", clearing);
-  return { ledger, accounts, kernel, clearing, heard };
+  return { ledger, accounts, kernel, clearing, received };
 }
 
 test("a batch that is larger than what replicas let wait is sent piece by piece, and each piece once", () => {
-  const { ledger, accounts, kernel, clearing, heard } = scene({ traders: 8_000 });
+  const { ledger, accounts, kernel, clearing, received } = scene({ traders: 8_000 });
   const [first, ...others] = accounts;
   for (const account of others) ledger.transfer(account, first, 0, 1);
   kernel.run(NS_PER_SECOND);
@@ -67,26 +67,30 @@ test("a batch that is larger than what replicas let wait is sent piece by piece,
   expect(clearing.underWay).toBe(Math.ceil(7_999 / 3) + 1 + 1);
   kernel.run(4 * NS_PER_SECOND);
   const nonces = Array.from({ length: clearing.submitted }, (_, nonce) => nonce);
-  expect(heard.get("one")).toEqual(nonces);
+  expect(received.get("one")).toEqual(nonces);
   expect([clearing.underWay, clearing.latenciesNs]).toEqual([0, [4 * NS_PER_MILLISECOND]]);
   expect(clearing.settled.balance(first, 1)).toBe(8_000);
   expect(clearing.submitted).toBeGreaterThan(UNDER_WAY_MAX);
 });
 
-test("what one says is not final where two must say so", () => {
-  const { ledger, accounts, kernel, clearing, heard } = scene({ traders: 2, witnesses: 2, silent: ["two", "three"] });
+test("one confirmation is not final where two are required", () => {
+  const { ledger, accounts, kernel, clearing, received } = scene({
+    traders: 2,
+    witnesses: 2,
+    silent: ["two", "three"],
+  });
   ledger.transfer(accounts[0], accounts[1], 0, 1);
   kernel.run(4 * NS_PER_SECOND);
   expect([clearing.firstNonce, clearing.underWay]).toEqual([0, 3]);
   // One more than must answer is asked.
-  expect([...heard.values()].map((nonces) => nonces.length)).toEqual([3, 3, 3]);
+  expect([...received.values()].map((nonces) => nonces.length)).toEqual([3, 3, 3]);
 });
 
-test("who does not answer is asked again, and then the next", () => {
-  const { ledger, accounts, kernel, clearing, heard } = scene({ traders: 2, silent: ["one", "two"] });
+test("a silent replica is asked again, and then the next one", () => {
+  const { ledger, accounts, kernel, clearing, received } = scene({ traders: 2, silent: ["one", "two"] });
   ledger.transfer(accounts[0], accounts[1], 0, 1);
   kernel.run(4 * NS_PER_SECOND);
-  expect([clearing.underWay, heard.get("three")]).toEqual([3, []]);
+  expect([clearing.underWay, received.get("three")]).toEqual([3, []]);
   kernel.run(12 * NS_PER_SECOND);
   expect([clearing.underWay, clearing.latenciesNs.length]).toEqual([0, 1]);
 });

@@ -19,7 +19,7 @@ export interface ClearingOptions {
   readonly codec: ClientCodec;
   /** Names of the replicas' actors. */
   readonly replicas: readonly string[];
-  /** Replicas that must say so before something is believed to be final. One more is asked, since a message may be lost. */
+  /** Replicas that must confirm a transaction before it counts as final. One more is asked, since a message may be lost. */
   readonly witnesses: number;
   readonly batchNs: Nanos;
   /** After so long without an answer other replicas are asked. */
@@ -57,7 +57,7 @@ export class ClearingActor implements Actor {
   readonly latenciesNs: Nanos[] = [];
   batchesClosed = 0;
   submitted = 0;
-  /** Of final transactions that the replicas told of: without effect. Any is a bug. */
+  /** Transactions that the replicas reported as final but without effect. Any is a bug. */
   refused = 0;
   /** Times that a batch could not be closed because too much was under way. */
   held = 0;
@@ -69,7 +69,7 @@ export class ClearingActor implements Actor {
   #firstNonce = 0;
   /** The first nonce that was never sent. */
   #sentTo = 0;
-  /** By replica: the first nonce that it has not told to be final. */
+  /** By replica: the first nonce that it has not reported as final. */
   readonly #announced: number[];
   readonly #numbers = new Map<number, number>();
   #target = 0;
@@ -188,7 +188,7 @@ export class ClearingActor implements Actor {
     }
   }
 
-  /** Asks others when nothing has been heard for a while. */
+  /** Asks others when nothing has been received for a while. */
   #retry(context: ActorContext): void {
     if (this.#underWay.length === 0 || context.nowNs - this.#receivedNs < this.#options.retryNs) return;
     this.#target = (this.#target + 1) % this.#options.replicas.length;

@@ -7,7 +7,7 @@ import { ClearingBook } from "./clearing-book.ts";
 
 const [USD, BTC] = [0, 1];
 
-/** Three traders, of whom the last may go below 0. */
+/** Three traders, the last of which may go below 0. */
 function scene() {
   const ledger = new Ledger(2);
   const [ann, bob, cem] = [0, 1, 2].map(() => ledger.openAccount());

@@ -54,7 +54,7 @@ export class ClearingBook {
     });
   }
 
-  /** Balances as they will be at the replicas: for whoever follows what becomes final. */
+  /** Balances as they will be at the replicas: for callers that track finality. */
   balances(): SettledBalances {
     return new SettledBalances({ accounts: this.accounts, assets: this.assets, units: this.#sent.slice() });
   }
@@ -74,7 +74,7 @@ export class ClearingBook {
   }
 
   /**
-   * Sends all that is left, netted: one amount for each account and asset. Who owes comes before who is owed, so that
+   * Sends all that is left, netted: one amount for each account and asset. Debtors come before creditors, so that
    * the clearing account never needs credit.
    */
   net(): ClearingLegs[] {

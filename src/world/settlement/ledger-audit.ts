@@ -9,7 +9,7 @@ import type { SettledBalances } from "./settled-balances.ts";
 export type Agreement = "equal" | "behind" | "different";
 
 /**
- * Compares a replica's balances with what the venues' ledger says they should be after as many transactions. The two come
+ * Compares a replica's balances with those of the venues' ledger after as many transactions. The two come
  * about in different ways: there from the differences that were sent, here from the blocks that were ordered.
  */
 export function auditReplica(ledger: AccountLedger, clearing: ClearingActor, account: number): Agreement {

@@ -96,24 +96,27 @@ test("a liar of Streamlet is caught, and the others agree with the venues", () =
 test.each([
   ["protocol: streamlet, streamlet: { liars: [{ lie: beLate }] }"],
   ["protocol: proofOfWork, proofOfWork: { liars: [{ lie: falseTimes }] }"],
-])("whoever is late or lies about the time is no proven liar, and changes nothing of the balances: %s", (ledger) => {
-  const { replicated } = fly({ ledger, seconds: 20 });
-  expect(replicated.audit().map(({ name, state }) => `${name} ${state}`)).toEqual([
-    "ledger-1 equal",
-    "ledger-2 equal",
-    "ledger-3 equal",
-  ]);
-  expect([[...replicated.record.culprits], replicated.record.forks()]).toEqual([[], []]);
-});
+])(
+  "a replica that is late or lies about the time is no proven liar, and changes nothing of the balances: %s",
+  (ledger) => {
+    const { replicated } = fly({ ledger, seconds: 20 });
+    expect(replicated.audit().map(({ name, state }) => `${name} ${state}`)).toEqual([
+      "ledger-1 equal",
+      "ledger-2 equal",
+      "ledger-3 equal",
+    ]);
+    expect([[...replicated.record.culprits], replicated.record.forks()]).toEqual([[], []]);
+  },
+);
 
 test("two liars of four fork what is final, and are caught", () => {
-  // The two honest ones, at a and b, do not hear of each other.
+  // The two honest ones, at a and b, cannot reach each other.
   const faults = "{ kind: cut, at: 0s, for: 1h, links: [[a, b]] }";
   const ledger = "protocol: streamlet, streamlet: { liars: [{ lie: coalition, count: 2 }] }";
   const { replicated } = fly({ ledger, faults, seconds: 40 });
   expect(replicated.record.forks().length).toBeGreaterThan(0);
   expect([...replicated.record.culprits].toSorted((a, b) => a - b)).toEqual([2, 3]);
-  // The venue believes what one more than a third say, and the liars say what they like.
+  // The venue trusts more than a third of the replicas, and the faulty ones report what they like.
   expect(replicated.audit().map(({ state }) => state)).toContain("behind");
 });
 
@@ -125,7 +128,7 @@ test("fees are paid by the venue, and go to miners", () => {
   expect(replicated.audit().map(({ state }) => state)).toEqual(["equal", "equal", "equal", "equal"]);
 });
 
-test("a balance that is not what the venues say is found", () => {
+test("a balance that differs from the venues' is found", () => {
   const { replicated } = fly({ ledger: "protocol: raft", seconds: 10 });
   const ledger = replicated.cluster.members[2].ledger();
   const [from, asset] = [2, 1];

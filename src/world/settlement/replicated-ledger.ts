@@ -29,7 +29,7 @@ const SCHEMES: Readonly<Record<LedgerSection["signatures"], SignatureScheme>> = 
   ed25519: ed25519Keyring,
 };
 
-/** The venues' ledger as replicas keep it, and who settles there. */
+/** The replicated copy of the venues' ledger, and the clearing that settles there. */
 export class ReplicatedLedger {
   readonly section: LedgerSection;
   readonly cluster: LedgerCluster;
@@ -130,7 +130,7 @@ function lastOnes<Lie>(
   liars: readonly { readonly lie: Lie; readonly count: number }[],
 ): ReadonlyMap<number, Lie> {
   const lies = liars.flatMap(({ lie, count }) => Array.from({ length: count }, () => lie));
-  assert(lies.length < replicas, "the check let pass that nobody is honest");
+  assert(lies.length < replicas, "the scenario check ensures an honest replica");
   return new Map(lies.map((lie, i) => [replicas - lies.length + i, lie]));
 }
 

@@ -8,7 +8,7 @@ import { priceWatcher } from "../price-watcher.ts";
 import { measureFall } from "./fall.ts";
 import { largeSeller } from "./large-seller.ts";
 
-/** Whether somebody sells, and what the venue does about it. */
+/** Whether there is a large seller, and what the venue does about it. */
 export interface CrashTreatment {
   readonly sells: "nobody" | "the large seller";
   /** The venue's `rules`, as a scenario has them. */

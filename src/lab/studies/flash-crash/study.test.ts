@@ -18,7 +18,7 @@ test("the sale makes a crash of a market that stood still without it", () => {
 test("what some lose others gain: without fees the market is a game of sum 0", () => {
   for (const arm of Object.values(RESULT.samples)) {
     for (const seed of RESULT.seeds.keys()) {
-      const gains = ["seller", "maker", "momentum", "value", "noise"].map((who) => arm[who][seed] ?? Number.NaN);
+      const gains = ["seller", "maker", "momentum", "value", "noise"].map((group) => arm[group][seed] ?? Number.NaN);
       expect(gains.reduce((sum, gain) => sum + gain, 0)).toBeCloseTo(0, 4);
     }
   }

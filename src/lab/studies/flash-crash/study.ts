@@ -28,7 +28,7 @@ function breaker(movePercent: number): Arm<CrashTreatment> {
   };
 }
 
-/** @param heading what the group is called at the head of a column, and in sentences unless `who` says it otherwise */
+/** @param heading what the group is called at the head of a column, and in sentences unless `who` overrides it */
 function profitOf(
   name: CrashMeasure,
   heading: string,

@@ -9,7 +9,7 @@ import { withParameters } from "../../study/with-parameters.ts";
 import { ACCOUNT, INSTRUMENT, START_TICKS, crowdScenario } from "../crowd.ts";
 import { noSlippage, withSlippage } from "./slippage.ts";
 
-/** Whether somebody overhears the institutions, and how the venue trades. */
+/** Whether a front-runner overhears the institutions, and how the venue trades. */
 export interface SandwichTreatment {
   readonly isOverheard: boolean;
   /** The instrument's `rules`, as a scenario has them. */
@@ -25,7 +25,7 @@ export interface SandwichParameters {
 
 export type SandwichMeasure = "runner" | "slippage" | "filled";
 
-/** The institutions are 8 ms from the venue; their broker's friend hears of an order after 1 ms and is 1 ms away. */
+/** The institutions are 8 ms from the venue; their broker's friend sees an order after 1 ms and is 1 ms away. */
 const NETWORK: ScenarioInput["network"] = {
   kind: "matrix",
   places: ["city", "exchange", "broker"],

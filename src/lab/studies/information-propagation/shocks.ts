@@ -23,7 +23,7 @@ export class Shocks {
     },
   });
 
-  /** Listens to quotes: a bid tells of its shock and of all before. */
+  /** Listens to quotes: a bid reflects its shock and all earlier ones. */
   readonly node: AgentFactory = ({ market }) => {
     let seen = 0;
     return {
@@ -42,11 +42,11 @@ export class Shocks {
     const rank = Math.ceil(share * nodes);
     const times = this.delaysNs.map((delays) => delays.toSorted((a, b) => a - b)[rank - 1] ?? Infinity);
     const median = times.toSorted((a, b) => a - b)[Math.floor(times.length / 2)];
-    // Who hears of a shock only by the next one has not heard of it in time.
+    // A shock that a node sees only with the next one counts as missed.
     return median < NS_PER_SECOND ? median : null;
   }
 
-  /** Share of the nodes that hear of a shock before the next one. */
+  /** Share of the nodes that see a shock before the next one. */
   shareReached(nodes: number): number {
     const received = this.delaysNs.map((delays) => delays.filter((delayNs) => delayNs < NS_PER_SECOND).length);
     return received.reduce((sum, count) => sum + count, 0) / (received.length * nodes);

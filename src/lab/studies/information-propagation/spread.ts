@@ -6,10 +6,10 @@ import { Shocks } from "./shocks.ts";
 
 type Topology = Extract<NonNullable<ScenarioInput["network"]>, { readonly kind: "routed" }>["topology"];
 
-/** How nodes are joined, and who passes quotes on. */
+/** How nodes are joined, and which of them relay quotes. */
 export interface Spread {
   readonly topology: (places: string[]) => Topology;
-  /** By gossip to so many others; from the venue to each node where nothing is said. */
+  /** By gossip to so many others; from the venue to each node by default. */
   readonly fanOut?: number;
 }
 
@@ -25,7 +25,7 @@ const START_TICKS = 90_000;
 
 export type SpreadMeasure = "half" | "most" | "nearlyAll" | "reached";
 
-/** Times in milliseconds until a share of the nodes has seen a quote that tells of the shock. */
+/** Times in milliseconds until a share of the nodes has seen a quote that reflects the shock. */
 export async function runSpread(
   { topology, fanOut }: Spread,
   options: { readonly seed: number; readonly parameters: SpreadParameters },

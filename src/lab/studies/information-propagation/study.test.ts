@@ -45,7 +45,7 @@ test("without loss, jitter or much to send, a ring of 20 takes its hops", async 
   expect(half).toBeLessThan(14);
 });
 
-test("a shock of which only the next one tells was not heard of in time", () => {
+test("a shock that is seen only with the next one counts as missed", () => {
   const shocks = new Shocks(1, 100);
   shocks.delaysNs[0].push(5, 7, 2e9);
   expect([shocks.timeToNs(0.5, 4), shocks.timeToNs(0.75, 4), shocks.shareReached(4)]).toEqual([7, null, 0.5]);

@@ -17,9 +17,9 @@ export interface DealerOptions {
 }
 
 /**
- * A dealer that makes and takes. It quotes both sides of the value as far as it has heard of it, and at news does three
+ * A dealer that makes and takes. It quotes both sides of the latest value that it knows, and at news does three
  * things at once: it cancels its own quotes, takes those of others that stand on the wrong side of the new value, and
- * quotes anew. Whoever is nearer is earlier in all three.
+ * quotes anew. A nearer dealer is earlier in all three.
  */
 export function dealer(options: DealerOptions): AgentFactory {
   const { startTicks, distanceNs, halfSpreadTicks, qtyLots, snipeLots } = options;

@@ -14,7 +14,7 @@ export interface NewsMakerOptions {
 /**
  * The liquidity provider of Budish, Cramton and Shim: it quotes a constant size on both sides of the public value, fills
  * up what investors take, and at news cancels everything and quotes anew. Until that has reached the venue, its old
- * quotes are for whoever is faster.
+ * quotes are exposed to faster traders.
  */
 export function newsMaker({ news, startTicks, halfSpreadTicks, qtyLots }: NewsMakerOptions): AgentFactory {
   return ({ market }) => {

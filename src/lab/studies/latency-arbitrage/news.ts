@@ -2,7 +2,7 @@ import type { Agent, AgentHandlers } from "../../../agents/port.ts";
 import { RandomStream } from "../../../core/random.ts";
 import type { Nanos, Ticks } from "../../../core/units.ts";
 
-/** The value of an instrument jumps, and everybody who listens learns it at this moment. */
+/** The value of an instrument jumps, and every subscriber learns it at this moment. */
 export interface NewsItem {
   readonly timeNs: Nanos;
   readonly valueTicks: Ticks;
@@ -19,7 +19,7 @@ export interface NewsOptions {
 
 /**
  * Public news as in Budish, Cramton and Shim (2015), section VI: a compound Poisson process of the value, here with
- * normal jumps rounded to ticks. It depends on the seed alone, so every arm of a study hears the same news.
+ * normal jumps rounded to ticks. It depends on the seed alone, so every arm of a study gets the same news.
  */
 export function drawNews(options: NewsOptions): readonly NewsItem[] {
   const random = RandomStream.named(options.seed, "news", "jumps");
@@ -35,7 +35,7 @@ export function drawNews(options: NewsOptions): readonly NewsItem[] {
   }
 }
 
-/** Calls `hear` at the moment of each item, with the value until then. */
+/** Calls back at the moment of each item, with the value until then. */
 export function onNews(
   { news, startTicks }: { readonly news: readonly NewsItem[]; readonly startTicks: Ticks },
   receive: (agent: Agent, item: NewsItem, earlierTicks: Ticks) => void,

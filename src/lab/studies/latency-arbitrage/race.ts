@@ -9,7 +9,7 @@ import { newsMaker } from "./news-maker.ts";
 import { drawNews, valueOf } from "./news.ts";
 import { sniper } from "./sniper.ts";
 
-/** Who is how far from the venue, one way, and how the venue trades. */
+/** Each agent's one-way delay to the venue, and how the venue trades. */
 export interface Race {
   readonly latencyMsOfA: number;
   readonly latencyMsOfB: number;

@@ -27,7 +27,7 @@ const BUMPS = [
   venue("taker-bump", "a speed bump of 100 ms for takers", { speedBump: { delay: "100ms", appliesTo: "takers" } }),
 ];
 
-/** Allocation pro rata: nobody gains by being early within a batch. */
+/** Allocation pro rata: no agent gains by being early within a batch. */
 function batch(windowMs: number): Arm<Race> {
   const rules = { auctions: { batch: { window: `${windowMs}ms` }, allocation: "proRata" } };
   return { ...venue(`batch-${windowMs}ms`, `batches of ${windowMs} ms`, rules), dose: windowMs };

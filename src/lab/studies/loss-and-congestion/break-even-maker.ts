@@ -15,7 +15,7 @@ export interface BreakEvenMakerOptions {
   readonly qtyLots: Lots;
   /** Ticks by which the half spread follows a gain or a loss of one tick on a whole quote. */
   readonly learning: number;
-  /** Between canceling at news and quoting anew: who quotes at once trades with the old quotes of other makers, and would do the sniper's work. */
+  /** Between canceling at news and quoting anew: a maker that quotes at once trades with the old quotes of other makers, and would do the sniper's work. */
   readonly pauseNs: Nanos;
   readonly valueAt: (timeNs: Nanos) => Ticks;
 }

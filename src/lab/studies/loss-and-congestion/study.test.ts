@@ -32,7 +32,7 @@ const LOSSY = await meansOf({ lossPercent: 10, load: 0 });
 const BUSY = await meansOf({ lossPercent: 0, load: 0.5 });
 const FULL = await meansOf({ lossPercent: 0, load: 1.1 });
 
-test("packets are lost as often as the line says, and sent again", () => {
+test("packets are lost at the line's loss rate, and sent again", () => {
   expect(GOOD).toMatchObject({ repeated: 0, dropped: 0 });
   // Some of the packets, those of sniper and investors and their answers, do not take the line.
   expect(LOSSY.dropped).toBeGreaterThan(5);

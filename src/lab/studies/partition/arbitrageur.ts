@@ -35,7 +35,7 @@ export function arbitrageur(options: ArbitrageurOptions): AgentFactory {
       if (askTicks === 0 || bidTicks - askTicks < thresholdTicks) return;
       send(agent, cheap, "buy", askTicks);
       send(agent, dear, "sell", bidTicks);
-      // Both have been used: what they say next is needed before the next pair.
+      // Both have been used: new quotes are needed before the next pair.
       seen.clear();
     };
 

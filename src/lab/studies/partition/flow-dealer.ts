@@ -10,7 +10,7 @@ export interface FlowDealerOptions {
 }
 
 /**
- * A dealer that hears no news and learns from its trades alone, as in Kyle (1985): who buys from it may know something,
+ * A dealer that gets no news and learns from its trades alone, as in Kyle (1985): a buyer may know something,
  * so its price rises by an amount for each lot, and falls likewise.
  */
 export function flowDealer({

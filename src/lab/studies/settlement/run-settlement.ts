@@ -30,7 +30,7 @@ export type SettlementMeasure =
 
 const PLACES = ["newYork", "london", "frankfurt", "singapore"];
 
-/** One run: the market is the same in every arm, since nobody of it waits for the replicas. */
+/** One run: the market is the same in every arm, since no trader waits for the replicas. */
 export async function runSettlement(
   settlement: SettlementRule,
   options: { readonly seed: number; readonly parameters: SettlementParameters },
@@ -61,7 +61,7 @@ export async function runSettlement(
   });
 }
 
-/** Lasts a quarter of the run; the leader is whoever leads as it begins, and in proof of work a miner. */
+/** Lasts a quarter of the run; the leader is the one at its start, and in proof of work a miner. */
 function troubleOf(
   { trouble, protocol }: SettlementRule,
   leader: string | undefined,
@@ -105,7 +105,7 @@ function scenarioOf(settlement: SettlementRule, seed: number, parameters: Settle
       kind: "routed",
       topology: { kind: "geographic", places: PLACES },
       link,
-      // Whoever is to be kept apart must not find another way.
+      // The partitioned replicas must have no other route.
       ...(trouble === "honestApart" ? { routing: { convergence: `${simulatedSeconds}s` } } : {}),
       at: { XSIM: "newYork", clearing: "newYork", trader: "newYork", maker: "newYork" },
     },

@@ -20,7 +20,7 @@ interface Protocol {
   readonly name: string;
   readonly label: string;
   readonly protocol: SettlementRule["protocol"];
-  /** A cluster where somebody lies. */
+  /** A cluster with a Byzantine replica. */
   readonly lies: readonly {
     readonly name: string;
     readonly label: string;

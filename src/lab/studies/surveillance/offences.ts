@@ -15,7 +15,7 @@ function offence(name: string, label: string, treatment: Offence): Arm<Offence> 
   return { name, label, treatment };
 }
 
-/** Batches of a second, to whose orders everybody commits. */
+/** Batches of one second, in which every order needs a commit. */
 const COMMITTED = {
   auctions: { batch: { window: "1s" }, allocation: "proRata" },
   commitReveal: { reveal: "300ms", collateral: 100, penalty: 25, commitsMax: 64 },
@@ -51,7 +51,7 @@ export const OFFENCES: readonly Arm<Offence>[] = [
   }),
   offence("owner", "one owner's two accounts", {
     detector: "selfTrading",
-    // They hand the same lots back and forth, whoever owns them.
+    // They hand the same lots back and forth, regardless of ownership.
     alsoBy: "circularTrading",
     culprits: 2,
     groups: [rogue("washTrader", { count: 2, account: OWNED })],
@@ -90,7 +90,7 @@ export const OFFENCES: readonly Arm<Offence>[] = [
   offence("fat-finger", "a fat finger", {
     detector: "fatFinger",
     culprits: 1,
-    // One order in ten, so that hardly a run has none: who does nothing cannot be found.
+    // One order in ten, so that hardly a run has none: an idle offender cannot be found.
     groups: [rogue("fatFinger", { parameters: { slipChance: 0.1 } })],
   }),
   offence("fat-size", "one whose limits are near the market", {

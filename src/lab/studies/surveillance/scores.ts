@@ -17,7 +17,7 @@ export interface Score {
   readonly precision: number;
 }
 
-/** The measure that counts whom a detector named wrongly. */
+/** The measure that counts a detector's false positives. */
 export function wrongBy(detector: DetectorName): `wrong-${DetectorName}` {
   return `wrong-${detector}`;
 }
@@ -45,7 +45,7 @@ export function scoresOf(
       falseAlarms: totalOf({ measure, arm: clean.name }),
       cleanRuns: runsOfArm,
       recall: caught / culprits,
-      // Who names nobody is never wrong.
+      // A detector without alerts has no false positives.
       precision: caught + wrong === 0 ? 1 : caught / (caught + wrong),
     };
   });

@@ -10,7 +10,7 @@ const RECALL_FLOOR = 0.6;
 const PRECISION_FLOOR = 0.9;
 const SEEDS = [1, 2];
 
-test("every detector finds its culprits, and accuses hardly anybody else", async () => {
+test("every detector finds its culprits, with few false positives", async () => {
   const { samples } = await runStudy(surveillance, {
     seeds: SEEDS,
     parameters: { minutes: 5 },

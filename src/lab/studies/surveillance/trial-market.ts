@@ -2,15 +2,15 @@ import type { ScenarioInput } from "../../study/fly-scenario.ts";
 
 type Population = NonNullable<ScenarioInput["population"]>;
 
-/** Somebody who does wrong, put among those who do not. */
+/** An offender placed among honest agents. */
 export interface Culprits {
   /** Groups of the population, whose agents are all culprits. */
   readonly groups: Population;
-  /** Place of each of these groups; the city where nothing is said. */
+  /** Place of each of these groups; the city by default. */
   readonly at?: Readonly<Record<string, "exchange" | "broker">>;
-  /** Who overhears the institutions. */
+  /** The group that overhears the institutions. */
   readonly listener?: string;
-  /** Rules of the venue; none where nothing is said. */
+  /** Rules of the venue; none by default. */
   readonly rules?: NonNullable<ScenarioInput["venues"][number]["rules"]>;
 }
 
@@ -22,7 +22,7 @@ export function rogue(kind: string, options: Readonly<Record<string, unknown>> =
 }
 
 /**
- * A market of 67 honest agents: nobody among them means harm, and whatever is said of them is false.
+ * A market of 67 honest agents: any alert about them is a false positive.
  * The institutions are 8 ms from the exchange; the broker is near to both.
  */
 export function trialScenario(

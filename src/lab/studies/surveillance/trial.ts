@@ -4,11 +4,11 @@ import { flyScenario, scenarioFrom } from "../../study/fly-scenario.ts";
 import type { Offence } from "./offences.ts";
 import { trialScenario } from "./trial-market.ts";
 
-/** Whom the detectors named in one run. */
+/** The agents that the detectors named in one run. */
 export interface Verdict {
   /** Culprits that the detector named which should find them. */
   readonly caught: number;
-  /** Others that it named, and whom any other detector named: by detector. */
+  /** Others that it named, and those that any other detector named: by detector. */
   readonly wrong: Readonly<Record<DetectorName, number>>;
   /** How many of those named had done nothing at all. */
   readonly innocents: number;

@@ -26,7 +26,7 @@ test("a fee as high as the reward takes all of it, and a lower one its share", (
   expect(of("fees", "fee-0.5bp") / of("rewards", "fee-0.5bp")).toBeCloseTo(0.25, 3);
 });
 
-test("without a fee farming pays, with a high one it loses, and the words say between which two it turns", () => {
+test("without a fee farming pays, with a high one it loses, and the findings state between which two it turns", () => {
   expect(FINDINGS.difference({ measure: "profit", arm: "fee-3bp", against: "fee-0bp" }).high).toBeLessThan(0);
   const words = washTrading.find(new StudyFindings(washTrading, withProfits([9, 7, 5, 3, 1, 0, -2, -5])));
   expect(words[1]).toBe(
