@@ -1,3 +1,4 @@
+import { bytesToHex } from "@noble/hashes/utils.js";
 import { assert, unreachable } from "../../core/assert.ts";
 import { formatOnGrid } from "../../core/decimal.ts";
 import { exactJson } from "../../core/exact-json.ts";
@@ -212,7 +213,7 @@ function rawWords(words: Int32Array, at: number): string {
 function hexText(words: Int32Array, from: number, count: number): string {
   const bytes = new DataView(new ArrayBuffer(4 * count));
   for (let word = 0; word < count; word++) bytes.setInt32(4 * word, words[from + word], true);
-  return Array.from(new Uint8Array(bytes.buffer), (byte) => byte.toString(16).padStart(2, "0")).join("");
+  return bytesToHex(new Uint8Array(bytes.buffer));
 }
 
 function isDouble(type: RecordField["type"]): boolean {
