@@ -14,11 +14,13 @@ if (Number(process.versions.node.split(".")[0]) < NODE_MAJOR_MIN) {
 
 const EXCLUDED = ["**/node_modules/**", "dist/**", "runs/**"];
 const UNIT = ["{src,test,bench,soak,examples,scripts}/**/*.test.ts"];
+// These install from a registry, which no other test may need.
+const PACKAGE = ["test/package/*.test.ts"];
 const SOAK = ["{src,test}/**/*.soak.ts"];
 // No test is about time. This only ends one that would hang, on a machine that may stand still for a minute.
 const UNIT_TIMEOUT_MS = 600_000;
 const SOAK_TIMEOUT_MS = 3_600_000;
-// Property tests try the same cases each time, so that a red test is the doing of whoever changed something. The soak
+// Property tests try the same cases each time, so that a red test is caused by a change. The soak
 // runs them with other cases each time.
 const PROPERTY_SEED = process.env["TRADESWARM_PROPERTY_SEED"] ?? "1";
 
@@ -27,19 +29,22 @@ const reportFile = process.env["TEST_REPORT_FILE"];
 
 export default defineConfig(({ mode }) => ({
   test: {
-    include: mode === "soak" ? [...SOAK, ...UNIT] : UNIT,
-    exclude: EXCLUDED,
+    include: { soak: [...SOAK, ...UNIT], package: PACKAGE }[mode] ?? UNIT,
+    exclude: mode === "package" ? EXCLUDED : [...EXCLUDED, ...PACKAGE],
     testTimeout: mode === "soak" ? SOAK_TIMEOUT_MS : UNIT_TIMEOUT_MS,
     hookTimeout: UNIT_TIMEOUT_MS,
     // Files share a worker, its modules and what V8 has compiled of them: nothing of ours is kept in a module's state.
     isolate: false,
+    // Node loads the sources itself, as in production. Vite's runner turns each import into a getter, which slows hot
+    // loops. The price: no `vi.mock`.
+    experimental: { viteModuleRunner: false, nodeLoader: false },
     restoreMocks: true,
     unstubEnvs: true,
     // By default one core is left idle, and two are all that there are.
     maxWorkers: "100%",
     globalSetup: "test/global-setup.ts",
     setupFiles: "test/property-seed.ts",
-    env: mode === "soak" ? {} : { TRADESWARM_PROPERTY_SEED: PROPERTY_SEED },
+    env: mode === "soak" ? { MODE: mode } : { TRADESWARM_PROPERTY_SEED: PROPERTY_SEED },
     sequence: { sequencer: LongFilesFirst },
     reporters:
       reportFile === undefined

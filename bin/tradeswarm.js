@@ -22,7 +22,7 @@ async function runHere() {
   nodeModule.enableCompileCache();
   // A checkout runs its sources. The published package holds JavaScript, as Node strips no types in node_modules.
   const source = new URL("../src/cli/main.ts", import.meta.url);
-  const entry = existsSync(source) ? source : new URL("../lib/cli/main.js", import.meta.url);
+  const entry = existsSync(source) ? source : new URL("../dist/cli/main.js", import.meta.url);
   /** @type {{ main(args: readonly string[]): Promise<number> }} */
   const cli = await import(entry.href);
   process.exitCode = await cli.main(process.argv.slice(2));

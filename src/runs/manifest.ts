@@ -1,5 +1,5 @@
 import { execFileSync } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import type { Scenario } from "../world/scenario/schema.ts";
 
 /** Everything that a run is made of, so that it can be made again. */
@@ -45,6 +45,8 @@ export function currentVersions(): Manifest["versions"] {
 
 /** The commit of the checkout that the program runs from, or an empty text. */
 export function currentCommit(): string {
+  // In an installed package, git would report the commit of the surrounding project.
+  if (!existsSync(new URL("../../.git", import.meta.url))) return "";
   const git = (...args: string[]): string =>
     execFileSync("git", args, {
       cwd: new URL("../..", import.meta.url),

@@ -35,8 +35,11 @@ export interface Started {
 export class Workplace {
   readonly path = mkdtempSync(join(tmpdir(), "tradeswarm-e2e-"));
   readonly #children: ChildProcess[] = [];
+  readonly #launcher: string;
 
-  constructor() {
+  /** @param options `launcher`: the program that `start` runs, by default the checkout's */
+  constructor({ launcher = LAUNCHER }: { readonly launcher?: string } = {}) {
+    this.#launcher = launcher;
     afterAll(() => {
       // A test that fails in the middle leaves behind what would run on for ever.
       for (const child of this.#children) child.kill("SIGKILL");
@@ -56,7 +59,7 @@ export class Workplace {
 
   /** Starts the command in a process of its own and leaves it running. */
   start(...args: readonly string[]): Started {
-    const child = spawn(process.execPath, [LAUNCHER, ...args], {
+    const child = spawn(process.execPath, [this.#launcher, ...args], {
       cwd: this.path,
       env: plainEnvironment(),
       stdio: ["pipe", "pipe", "pipe"],

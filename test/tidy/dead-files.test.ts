@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 
 import { isTestFile, TESTING_FOLDER } from "../../scripts/layers.ts";
-import { MANIFEST, resolveImport, sourceFiles } from "./project-files.ts";
+import { EXPORTED_FILES, resolveImport, sourceFiles } from "./project-files.ts";
 
 /** The launcher imports it by a computed path. */
 const COMMAND_LINE = "src/cli/main.ts";
@@ -9,7 +9,7 @@ const COMMAND_LINE = "src/cli/main.ts";
 const TESTING = `src/${TESTING_FOLDER}/`;
 
 test("every source file is reachable from the command line or from an export of the package", () => {
-  const entries = [COMMAND_LINE, ...Object.values(MANIFEST.exports).map((path) => path.replace("./", ""))];
+  const entries = [COMMAND_LINE, ...EXPORTED_FILES.map((path) => path.replace("./", ""))];
   expect(sourcesNotIn(reachableFrom(entries), (path) => !isTestFile(path) && !path.startsWith(TESTING))).toEqual([]);
 });
 

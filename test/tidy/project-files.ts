@@ -19,11 +19,16 @@ export interface SourceFile {
 export interface Manifest {
   readonly dependencies: Readonly<Record<string, string>>;
   readonly devDependencies: Readonly<Record<string, string>>;
-  readonly exports: Readonly<Record<string, string>>;
+  readonly exports: Readonly<Record<string, string | { readonly types: readonly string[]; readonly default: string }>>;
   readonly bin: Readonly<Record<string, string>>;
 }
 
 export const MANIFEST = readJson("package.json") as Manifest;
+
+/** The files of a checkout that the package's exports name: each module's source and its entry point. */
+export const EXPORTED_FILES = Object.values(MANIFEST.exports).flatMap((target) =>
+  typeof target === "string" ? [target] : [target.types[0], target.default],
+);
 
 /** Folders that hold our own code. The root's own files are added by `projectFiles`. */
 const CODE_FOLDERS = ["src", "test", "bench", "soak", "examples", "scripts", "bin"];

@@ -3,7 +3,7 @@ import { join } from "node:path";
 
 import { expect, test } from "vitest";
 
-import { MANIFEST, projectFiles, ROOT, sourceFiles } from "./project-files.ts";
+import { EXPORTED_FILES, MANIFEST, projectFiles, ROOT, sourceFiles } from "./project-files.ts";
 
 /** A file has one subject. The best code of this field has its 90th percentile below this. */
 const LINES_MAX = 350;
@@ -26,6 +26,6 @@ test("folders are named after what they hold", () => {
 });
 
 test("every export and command of the package is a file", () => {
-  const named = [...Object.values(MANIFEST.exports), ...Object.values(MANIFEST.bin)];
+  const named = [...EXPORTED_FILES, ...Object.values(MANIFEST.bin)];
   expect(named.filter((path) => !existsSync(join(ROOT, path)))).toEqual([]);
 });

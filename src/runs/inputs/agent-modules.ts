@@ -1,19 +1,12 @@
 import { existsSync, readFileSync } from "node:fs";
-import { registerHooks } from "node:module";
 import { dirname, resolve } from "node:path";
-import { pathToFileURL } from "node:url";
 import type { AgentFactory } from "../../agents/port.ts";
 import type { Problem } from "../../core/errors.ts";
 import type { Services } from "../../kernel/outside.ts";
+import { importAgentFile } from "./module-hooks.ts";
 
 /** Relative imports, static and dynamic. One in a comment names a file that is there, or it is passed over. */
 const RELATIVE_IMPORT = /\b(?:from|import)\s*\(?\s*["'](\.{1,2}\/[^"'\n]+)["']/g;
-
-// An agent's file may lie anywhere, also where no package is installed: its `tradeswarm/…` is the program that runs it.
-registerHooks({
-  resolve: (specifier, context, next) =>
-    next(specifier, specifier.startsWith("tradeswarm/") ? { ...context, parentURL: import.meta.url } : context),
-});
 
 /** What an agent's file holds. */
 export interface AgentModule {
@@ -30,7 +23,7 @@ export async function loadAgent(path: string): Promise<AgentModule | Pick<Proble
   if (!existsSync(path)) return { message: `there is no file ${path}` };
   let loaded: { readonly default?: unknown; readonly services?: unknown };
   try {
-    loaded = (await import(pathToFileURL(path).href)) as typeof loaded;
+    loaded = (await importAgentFile(path)) as typeof loaded;
   } catch (error) {
     return {
       message: `${path} cannot be loaded: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`,

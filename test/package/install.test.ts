@@ -1,0 +1,107 @@
+import { spawnSync } from "node:child_process";
+import { cpSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+
+import { beforeAll, describe, expect, test } from "vitest";
+
+import { ROOT, Workplace } from "../e2e/command-line.ts";
+import { WHOLE_RECORDING } from "../import/binance-lines.ts";
+import { MANIFEST } from "../tidy/project-files.ts";
+
+// Installs the package with npm into an empty project and uses it there. This needs git and a registry, so it runs as
+// `npm run test:package` and not in `npm test`. The tarball holds the working tree, the git URL the last commit.
+
+const INSTALLED = "node_modules/tradeswarm";
+const MODULES = Object.keys(MANIFEST.exports)
+  .filter((key) => !key.endsWith(".json"))
+  .map((key) => key.replace(/^\./, "tradeswarm"));
+
+describe.each(["tarball", "git URL"])("installed from a %s", (source) => {
+  const project = new Workplace({ launcher: "node_modules/.bin/tradeswarm" });
+  const inProject = (command: string, ...args: string[]): string => run(command, args, project.path);
+  const tradeswarm = async (...args: string[]): Promise<unknown> => {
+    const { code, stdout, stderr } = await project.start(...args, "--json").ended;
+    expect({ code, stderr }).toEqual({ code: 0, stderr: "" });
+    return JSON.parse(stdout) as unknown;
+  };
+
+  beforeAll(() => {
+    const spec =
+      source === "tarball"
+        ? project.file(run("npm", ["pack", "--silent", "--pack-destination", project.path], ROOT))
+        : `git+${pathToFileURL(ROOT).href}#${run("git", ["rev-parse", "HEAD"], ROOT)}`;
+    project.write("package.json", `{ "type": "commonjs" }`);
+    const nodeTypes = `@types/node@${MANIFEST.devDependencies["@types/node"]}`;
+    inProject("npm", "install", "--no-audit", "--prefer-offline", spec, nodeTypes);
+    inProject("git", "init");
+    inProject("git", "-c", "user.name=a", "-c", "user.email=a@example.com", "commit", "--allow-empty", "-m", "Start");
+  });
+
+  test("the package holds every page that its README links to, and no tests", () => {
+    const files = readdirSync(project.file(INSTALLED), { recursive: true, encoding: "utf8" });
+    const readme = readFileSync(project.file(`${INSTALLED}/README.md`), "utf8");
+    const links = [...readme.matchAll(/\]\(([^):#]+)[)#]/g)].map(([, path]) => path);
+    expect(links).toContain("docs/agents.md");
+    expect(links.filter((path) => !files.includes(path))).toEqual([]);
+    expect(files.filter((path) => /\.(test|contract|soak)\./.test(path))).toEqual([]);
+  });
+
+  test("the default day runs, and its manifest does not take the project's commit for tradeswarm's", async () => {
+    await tradeswarm("run", `${INSTALLED}/scenarios/default.yaml`);
+    expect(readdirSync(project.file("runs/latest"))).toContain("report.html");
+    expect(JSON.parse(readFileSync(project.file("runs/latest/manifest.json"), "utf8"))).toMatchObject({ commit: "" });
+  });
+
+  test("TypeScript agents run and replay, from the package's examples and from the project's folder", async () => {
+    const { tape } = (await tradeswarm("run", `${INSTALLED}/examples/three-agents.yaml`)) as { tape: unknown };
+    cpSync(project.file(`${INSTALLED}/examples`), project.file("examples"), { recursive: true });
+    await tradeswarm("run", "examples/three-agents.yaml");
+    expect(await tradeswarm("replay", "runs/latest")).toMatchObject({ proof: "equal", tape });
+  });
+
+  test("a recording imports", async () => {
+    const summary = await tradeswarm(
+      "import",
+      project.write("whole.raw", WHOLE_RECORDING.join("\n")),
+      "--out",
+      "whole.tsd",
+    );
+    expect(JSON.stringify(summary)).toContain("BTCUSDT");
+    expect(readdirSync(project.path)).toContain("whole.tsd");
+  });
+
+  test("a desk trades on paper and shuts down on Ctrl-C", async () => {
+    const paper = project.start("paper", `${INSTALLED}/scenarios/desk/paper.yaml`, "--metrics", "0");
+    await paper.says("orders working");
+    expect(await tradeswarm("status")).toMatchObject({ name: "alpha", kills: [] });
+    paper.child.kill("SIGINT");
+    expect((await paper.ended).code).toBe(130);
+  });
+
+  test("JavaScript imports the same names from every module as in the checkout", () => {
+    const script = MODULES.map((name) => `console.log(Object.keys(await import("${name}")).join());`).join("\n");
+    const names = inProject(process.execPath, project.write("use.mjs", script));
+    expect(names).toContain("defineAgent");
+    expect(names).toBe(run(process.execPath, ["--input-type=module", "--eval", script], ROOT));
+  });
+
+  test("strict TypeScript accepts every module, an agent and a program that uses the order book", () => {
+    const files = [
+      project.write("use.mts", MODULES.map((name, index) => `export * as module${index} from "${name}";`).join("\n")),
+      ...["touch-maker", "stream-commands"].map((name) =>
+        project.write(`${name}.mts`, readFileSync(project.file(`${INSTALLED}/examples/${name}.ts`))),
+      ),
+    ];
+    const compiler = join(ROOT, "node_modules", "typescript", "bin", "tsc");
+    const options = ["--noEmit", "--strict", "--module", "nodenext", "--target", "es2024", "--types", "node"];
+    expect(inProject(process.execPath, compiler, ...options, ...files)).toBe("");
+  });
+});
+
+/** @returns stdout @throws {Error} with all output, when the command fails */
+function run(command: string, args: readonly string[], cwd: string): string {
+  const { status, stdout, stderr, error } = spawnSync(command, args, { cwd, encoding: "utf8" });
+  if (status !== 0) throw new Error(`${command} ${args.join(" ")}\n${stdout}${stderr}`, { cause: error });
+  return stdout.trim();
+}
