@@ -3,7 +3,7 @@ import { relative } from "node:path";
 import type { Reporter, TestModule } from "vitest/node";
 
 const FILES_NAMED = 10;
-/** Somebody who runs a few files sees their times anyway. */
+/** A run of only a few files shows their times anyway. */
 const SUITE_FILES_MIN = 50;
 const MS_PER_SECOND = 1_000;
 

@@ -51,7 +51,7 @@ export function failuresOf(report: TestReport, root: string): TestFailure[] {
   });
 }
 
-/** Failures for people, who may see no more than the end of the output: each test, and its message's first lines. */
+/** Lists each failed test with the first lines of its message, for the end of the output. */
 export function failureText(failures: readonly TestFailure[]): string {
   const named = failures.slice(0, FAILURES_NAMED_MAX).map(({ test, message }) => {
     const lines = message.split("\n").filter((line) => line.trim() !== "" && !line.includes("node_modules"));

@@ -4,7 +4,7 @@ import { chart, countOf, line, of, orNone, perSecond, row, stat } from "./panels
 const PORTFOLIO = 'scope="portfolio"';
 const STRATEGY = 'scope="strategy"';
 
-/** How a desk stands. What decides whether somebody must act comes first, then the money, then what the desk depends on. */
+/** A desk's status: first what needs an operator, then the money, then the desk's dependencies. */
 export const DESK_DASHBOARD: Dashboard = {
   uid: "tradeswarm-desk",
   title: "tradeswarm: desk",

@@ -41,7 +41,7 @@ export const EXECUTION_DASHBOARD: Dashboard = {
       "Share of ordered lots that was filled",
       "percentunit",
       [line(share(perSecond("filledLots", "strategy"), perSecond("orderedLots", "strategy")), "{{strategy}}")],
-      { help: "Of orders that are done. Low for who makes markets, and nothing wrong there." },
+      { help: "Of orders that are done. A low value is normal for a market maker." },
     ),
     chart("Slippage in basis points, median", "none", [line(quantile("slippage", 0.5, "strategy"), "{{strategy}}")], {
       help: "How much worse than the mid at the decision fills were; below 0 where better.",

@@ -112,7 +112,7 @@ function renderPanel({ title, type, unit, queries, warns, help }: Panel, id: num
 /** Labels that say nothing in a table. */
 const HIDDEN = { Time: true, __name__: true, instance: true, job: true, Value: true };
 
-/** What the other labels are to who reads them. */
+/** Display names of the other labels. */
 const COLUMN_NAMES = {
   desk: "Desk",
   alert: "Alert",

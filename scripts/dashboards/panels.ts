@@ -29,7 +29,7 @@ export const line = (expr: string, legend: string): Query => ({ expr, legend });
 
 type Look = Pick<Panel, "help" | "warns">;
 
-/** What of a desk is told by one number. */
+/** Panels that show one number for a desk. */
 export const stat = (title: string, unit: string, expr: string, look: Look): Panel => ({
   title,
   type: "stat",

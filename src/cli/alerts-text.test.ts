@@ -24,7 +24,7 @@ const WASHER: AlertSummary = {
   ],
 };
 
-test("an alert says who, what, when and how strongly, and shows the events", () => {
+test("an alert names the account, pattern, time and strength, and shows the events", () => {
   expect(alertsText({ alerts: [WASHER], dropped: 0 }).split("\n")).toEqual([
     "1 alert",
     "",

@@ -36,7 +36,7 @@ export async function benchCommand(options: BenchCommandOptions): Promise<number
     throw new UserError(`--only: expected one of ${suite.PARTS.join(", ")}, found ${options.only}`);
   }
   const parts = options.only === undefined ? suite.PARTS : [options.only];
-  const rows = await suite.runBenches({ parts, data: options.data, say: (text) => terminal.say(text) });
+  const rows = await suite.runBenches({ parts, data: options.data, say: (text) => terminal.log(text) });
   const machine = { cpu: cpus()[0].model, cores: cpus().length, ...currentVersions(), commit: currentCommit() };
   if (options.json === true) terminal.out(JSON.stringify({ machine, rows }, undefined, 2));
   else

@@ -47,7 +47,7 @@ export const DESK_EXAMPLES: Readonly<Record<string, Examples>> = {
     ["tradeswarm switch trends shadow", "it decides, sends nothing, and is scored; its positions are closed"],
   ],
   reconcile: [["tradeswarm reconcile", "compares the accounts with the venues' now"]],
-  watch: [["tradeswarm watch --desk desks/alpha", "halts the desk from outside when it gives no sign of life"]],
+  watch: [["tradeswarm watch --desk desks/alpha", "halts the desk from outside when it sends no heartbeat"]],
 };
 
 /** Commands around a desk that is a process of its own. */
@@ -123,7 +123,7 @@ function addControlCommands(command: (name: string) => Command, exitWith: (code:
     });
 
   command("kill")
-    .description("stop a desk, or a part of it, until somebody resumes it")
+    .description("stop a desk, or a part of it, until an operator resumes it")
     .addOption(
       new Option("--grade <grade>", "only let positions shrink; cancel everything; or also close positions")
         .choices(KILL_GRADES)
@@ -197,7 +197,7 @@ function addControlCommands(command: (name: string) => Command, exitWith: (code:
       "how long a process may be gone before its orders go too; 10s if left out",
       milliseconds,
     )
-    .option("--ends-process", "end the process that hangs when its orders are gone, for whoever starts it again")
+    .option("--ends-process", "end a hung process once its orders are canceled, so that a supervisor can restart it")
     .addOption(new Option("-q, --quiet", "no messages"))
     .action(async (options: WatchCommandOptions) => {
       const { watchCommand } = await import("./watch-command.ts");

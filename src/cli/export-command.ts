@@ -73,10 +73,10 @@ export async function exportCommand(run: string, options: ExportCommandOptions):
     bar.clear();
     const wallMs = performance.now() - startMs;
     if (interrupt.signal.aborted) {
-      terminal.say(out === undefined ? "interrupted: the log is not whole" : "interrupted: nothing was written");
+      terminal.log(out === undefined ? "interrupted: the log is not whole" : "interrupted: nothing was written");
       return ExitCode.interrupted;
     }
-    if (out === undefined) terminal.say(exportText(exported, wallMs));
+    if (out === undefined) terminal.log(exportText(exported, wallMs));
     else if (json === true) terminal.outJson({ ...summaryOf(exported), out, format, wallMs });
     else terminal.out(`${exportText(exported, wallMs)}\nwritten to ${out}`);
     return exported.isProven ? ExitCode.ok : ExitCode.inconclusive;

@@ -56,7 +56,7 @@ export async function featuresCommand(run: string, options: FeaturesCommandOptio
     });
     bar.clear();
     if (interrupt.signal.aborted) {
-      terminal.say("interrupted: nothing was written");
+      terminal.log("interrupted: nothing was written");
       return ExitCode.interrupted;
     }
     // The database is large, and no other command should wait for it to load.

@@ -4,7 +4,7 @@ import { UserError } from "../core/errors.ts";
 import { DeskFolder } from "../server/desk/desk-folder.ts";
 import { readContact } from "../server/desk/venue-contact.ts";
 
-/** Where desks have their folders unless somebody says otherwise. */
+/** Default parent folder of the desks' folders. */
 export const DESKS = "desks";
 
 /**

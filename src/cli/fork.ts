@@ -13,7 +13,7 @@ import { flyRecorded, shellWord } from "./recorded-flight.ts";
 import { summaryText } from "./summary-text.ts";
 import type { Terminal } from "./terminal.ts";
 
-/** Lives the old run up to the point once more, and goes on from there with the changes, as a run of its own. */
+/** Replays the old run up to the point, and continues from there with the changes, as a run of its own. */
 export async function forkRun(parts: {
   /** The old run's folder. */
   readonly run: string;

@@ -1,7 +1,7 @@
 import type { OutsideHalt } from "../server/halt/halt-from-outside.ts";
 import { styled } from "./terminal.ts";
 
-/** Whether every venue has said that nothing rests there any more, and the next life of the desk begins halted. */
+/** Whether every venue has confirmed that nothing rests there any more, and the next epoch of the desk begins halted. */
 export function isHalted({ venues, notLatched }: OutsideHalt): boolean {
   return notLatched === undefined && venues.every((halt) => halt.kind === "canceled" && halt.resting === 0);
 }

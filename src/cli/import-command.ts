@@ -42,7 +42,7 @@ export async function importCommand(file: string, options: ImportCommandOptions)
   } catch (error) {
     if (!interrupt.signal.aborted) throw error;
     bar.clear();
-    terminal.say("interrupted: nothing was written");
+    terminal.log("interrupted: nothing was written");
     return ExitCode.interrupted;
   } finally {
     bar.clear();

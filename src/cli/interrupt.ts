@@ -1,7 +1,7 @@
 /**
  * Turns Ctrl-C into a signal: the first one stops the work cleanly, a second one ends the program. A program that was
  * started by another one of ours is also stopped when that one is gone.
- * @param options `orphanMs`: how long it goes on then, for others who need it to come to their own end
+ * @param options `orphanMs`: how long it keeps running then, so that dependent processes can shut down
  */
 export function onInterrupt({ orphanMs = 0 }: { readonly orphanMs?: number } = {}): {
   readonly signal: AbortSignal;

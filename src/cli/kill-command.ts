@@ -37,7 +37,7 @@ export async function killCommand(options: KillCommandOptions): Promise<number> 
   const request = { ask: "kill", scope, name, grade, by } as const;
   const answer = await requestDesk(folder, request, { patienceMs: PATIENCE_MS });
   if (typeof answer === "string") {
-    terminal.say(`the desk ${answer === "hangs" ? "hangs" : "does not run"}: it is halted at its venues, all of it`);
+    terminal.log(`the desk ${answer === "hangs" ? "hangs" : "does not run"}: it is halted at its venues, all of it`);
     const halt = await haltFromOutside(folder, by);
     if (options.json === true)
       terminal.outJson({ by: "venues", halts: halt.venues.map(plain), notLatched: halt.notLatched });
@@ -48,7 +48,7 @@ export async function killCommand(options: KillCommandOptions): Promise<number> 
   return follow(folder, { scope, name, grade }, { terminal, isJson: options.json === true });
 }
 
-/** What a scope is called: the portfolio has no name. @throws {UserError} where it must be said */
+/** What a scope is called: the portfolio has no name. @throws {UserError} if a required name is missing */
 export function scopeName({ scope, of }: Pick<KillCommandOptions, "scope" | "of">): string {
   if (scope === "portfolio") return "portfolio";
   if (of === undefined) throw new UserError(`which ${scope}? say it with --of`);

@@ -60,7 +60,7 @@ export async function liveCommand(file: string, options: LiveCommandOptions): Pr
   writeContact(folder, { desk: name, key, address, venues });
   writeEscalation(folder, { desk: name, rules: escalationOf(monitor) });
   const interrupt = onInterrupt();
-  const log = (text: string): void => terminal.say(text);
+  const log = (text: string): void => terminal.log(text);
   let watch: DeskWatch | undefined;
   try {
     const desk = await DeskProcess.start(

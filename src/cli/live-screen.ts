@@ -47,7 +47,7 @@ export class LiveScreen {
   }
 
   /** A message of one of the processes. */
-  say(text: string): void {
+  log(text: string): void {
     this.#messages.push(text);
     if (this.#messages.length > MESSAGES_MAX) this.#messages.shift();
     if (!this.#options.isQuiet && !this.#stream.isTTY) this.#stream.write(`${text}\n`);
@@ -70,13 +70,13 @@ export class LiveScreen {
     const { rows = Infinity } = this.#stream;
     const messages = this.#messages.slice(-Math.min(MESSAGES_SHOWN, Math.ceil(rows / 4)));
     const lines = [head, "", ...(pictures.length === 0 ? ["the market opens …"] : pictures)].join("\n").split("\n");
-    // What the processes say is seen in any case: the pictures cannot tell of one that is gone.
+    // Always show the processes' messages: the status screen cannot report on a dead process.
     const room = Math.max(0, rows - messages.length - 2);
     const shown = [...lines.slice(0, room), "", ...messages.map((text) => styled("dim", text))];
     this.#stream.write(`${HOME}${shown.map((line) => `${line}${CLEAR_LINE}\n`).join("")}${CLEAR_BELOW}`);
   }
 
-  /** Gives the terminal back, and leaves there what was said last. */
+  /** Gives the terminal back, and leaves there the latest messages. */
   close(): void {
     if (!this.#isOpen) return;
     this.#isOpen = false;

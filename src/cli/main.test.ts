@@ -113,7 +113,7 @@ test.each([
   expect(stderr).toBe("");
 });
 
-test("tells its version", async () => {
+test("prints its version", async () => {
   expect(await main(["--version"])).toBe(0);
   expect(stdout).toBe(`${currentVersions().tradeswarm}\n`);
 });

@@ -7,7 +7,7 @@ import { styled } from "./terminal.ts";
 export async function main(args: readonly string[]): Promise<number> {
   let exitCode: number = ExitCode.ok;
   process.stdout.on("error", endWithReader);
-  // Messages that nobody reads any more are no reason to leave anything undone.
+  // A closed stderr must not abort the command.
   process.stderr.on("error", () => undefined);
   const program = createProgram((code) => {
     exitCode = code;
@@ -23,7 +23,7 @@ export async function main(args: readonly string[]): Promise<number> {
   }
 }
 
-/** Whoever read the output, such as `head`, has enough of it: no error, and nothing left to do. */
+/** A reader such as `head` closed the pipe: exit without an error. */
 function endWithReader(error: NodeJS.ErrnoException): void {
   if (error.code !== "EPIPE") throw error;
   process.exit(process.exitCode ?? ExitCode.ok);

@@ -3,7 +3,7 @@ import { parseDuration, parseTimeOfDay } from "../core/duration.ts";
 import type { Nanos } from "../core/units.ts";
 import { NS_PER_MILLISECOND } from "../core/units.ts";
 
-// What people write behind options, read. Whatever it is not, the command line says.
+// Parsers of option values. Commander reports their errors.
 
 /** A number that stays exact. */
 export function wholeNumber(text: string): number {

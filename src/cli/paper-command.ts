@@ -35,12 +35,12 @@ export async function paperCommand(file: string, options: PaperCommandOptions): 
     // A market elsewhere opens and closes by the real time of day.
     startsAt: live === undefined ? undefined : formatTimeOfDay((Date.now() * NS_PER_MILLISECOND) % NS_PER_DAY, 0),
     marketArgs: options.data === undefined ? [] : ["--data", options.data],
-    log: (text) => screen.say(text),
+    log: (text) => screen.log(text),
   });
   const interrupt = onInterrupt();
   const over = new AbortController();
   const shown = show(trading, screen, over.signal);
-  interrupt.signal.addEventListener("abort", () => screen.say("ending: everything is canceled"), { once: true });
+  interrupt.signal.addEventListener("abort", () => screen.log("ending: everything is canceled"), { once: true });
   try {
     return await trading.run(interrupt.signal);
   } finally {

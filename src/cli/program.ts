@@ -90,7 +90,7 @@ export function createProgram(exitWith: (code: number) => void): Command {
       positive,
     )
     .option("--metrics <address>", "serve metrics of the run's desks to Prometheus at a port, or host:port", address)
-    .option("--tell-alerts", "tell the desks' alerts to whom the scenario says, webhooks and commands included")
+    .option("--tell-alerts", "send the desks' alerts to the scenario's channels, webhooks and commands included")
     .option("--inject <file>", "faults of the network, a command a line; - takes them from stdin while the run goes on")
     .addOption(data)
     .addOption(runs)

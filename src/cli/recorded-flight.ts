@@ -20,7 +20,7 @@ import type { FaultConsole } from "./fault-console.ts";
 import { ProgressBar, showRun } from "./progress.ts";
 import type { Terminal } from "./terminal.ts";
 
-/** A run that was recorded, and what is said of it. */
+/** A recorded run and its summary. */
 export interface RecordedFlight {
   readonly summary: Summary;
   /** The run's folder, relative to the current one. */
@@ -40,11 +40,11 @@ export interface FlightParts {
   readonly name: string;
   readonly pace?: number | undefined;
   readonly changes?: readonly Change[];
-  /** What is known beforehand of what comes from outside, and who takes what is not; one of the two. */
+  /** External inputs: either known in advance or received live, never both. */
   readonly inputs?: readonly ExternalInput[];
   readonly faultConsole?: FaultConsole;
-  /** What people are told of the run's desks while it goes on. */
-  readonly watch?: Pick<DeskWatchOptions, "metrics"> & { readonly tellsAlerts: boolean };
+  /** Metrics and alerts of the desks during the run. */
+  readonly watch?: Pick<DeskWatchOptions, "metrics"> & { readonly sendsAlerts: boolean };
   /** What the run is driven by, instead of the virtual clock. */
   readonly createDriver?: (world: World, outside: Outside | undefined) => Driver;
 }
@@ -59,14 +59,14 @@ export async function flyRecorded(options: FlightParts): Promise<RecordedFlight>
   const startMs = performance.now();
   const log = (text: string): void => {
     bar.clear();
-    terminal.say(text);
+    terminal.log(text);
   };
   let watch: DeskWatch | undefined;
   const onWorld = async (world: World): Promise<void> => {
     if (options.watch === undefined) return;
-    const { metrics, tellsAlerts } = options.watch;
+    const { metrics, sendsAlerts } = options.watch;
     const nowNs = (): number => world.kernel.nowNs;
-    watch = await DeskWatch.open({ desks: world.desks, nowNs, metrics, log: tellsAlerts ? log : undefined });
+    watch = await DeskWatch.open({ desks: world.desks, nowNs, metrics, log: sendsAlerts ? log : undefined });
     if (watch.url !== undefined) log(`metrics at ${watch.url}`);
   };
   try {

@@ -11,7 +11,7 @@ export interface ReplayPoint {
 }
 
 /**
- * Reads what `--until` says: a time of day, a time since the start, or a number of events.
+ * Parses `--until`: a time of day, a time since the start, or a number of events.
  * @throws {UserError} where it is none of these, or outside of the run
  */
 export function parsePoint(text: string, { start, duration }: Pick<Scenario, "start" | "duration">): ReplayPoint {

@@ -58,7 +58,7 @@ export async function runCommand(file: string, options: RunCommandOptions): Prom
       name: scenario.name,
       pace,
       ...faults,
-      ...(isWatched ? { watch: { metrics: options.metrics, tellsAlerts: options.sendAlerts === true } } : {}),
+      ...(isWatched ? { watch: { metrics: options.metrics, sendsAlerts: options.sendAlerts === true } } : {}),
     };
     const { summary, run, wallMs, exitCode } = await flyRecorded(parts);
     if (options.json === true) terminal.outJson({ ...summary, wallMs, run });

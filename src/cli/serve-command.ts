@@ -40,13 +40,13 @@ export async function serveCommand(file: string, options: ServeCommandOptions): 
   const secret = process.env["TRADESWARM_SECRET"] ?? randomBytes(16).toString("hex");
   const server = await MarketServer.listen({ ...options.listen, secret });
   const { host, port } = server.address;
-  terminal.say(`${scenario.name}: ${scenario.venues.map(({ name }) => name).join(", ")} at ${host}:${port}`);
+  terminal.log(`${scenario.name}: ${scenario.venues.map(({ name }) => name).join(", ")} at ${host}:${port}`);
   for (const { name } of scenario.desks) {
     const start = options.start === undefined ? "" : ` --start ${formatTimeOfDay(options.start, 0)}`;
     const command = `tradeswarm live ${shellWord(file)} --venue ${host}:${port} --confirm=${name}${start}`;
-    terminal.say(`  TRADESWARM_KEY=${server.keyOf(name)} ${command}`);
+    terminal.log(`  TRADESWARM_KEY=${server.keyOf(name)} ${command}`);
   }
-  // Whoever has started this process wants to know it too.
+  // The parent process needs it too.
   process.send?.(server.address);
   let feed: LiveFeed | undefined;
   const interrupt = onInterrupt({ orphanMs: LAST_ORDERS_MS + MARGIN_MS });

@@ -74,7 +74,7 @@ export async function soakCommand(options: SoakCommandOptions): Promise<number> 
   const { user, system } = process.cpuUsage(startCpu);
   const cpuMs = (user + system) / 1000 / Math.max(lives, 1);
   const pace = `${((1000 * lives) / ms).toFixed(1)} a second on ${workers} workers`;
-  terminal.say(`${lives} trials in ${seconds(ms)}, ${pace}, each ${cpuMs.toFixed(1)} ms of a processor's time`);
+  terminal.log(`${lives} trials in ${seconds(ms)}, ${pace}, each ${cpuMs.toFixed(1)} ms of a processor's time`);
   return results.every(({ failure }) => failure === undefined) ? ExitCode.ok : ExitCode.failed;
 }
 

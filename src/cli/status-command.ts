@@ -49,6 +49,6 @@ function silentText(folder: DeskFolder, { hangs, kills }: SilentDesk): string {
   const latched = kills.map(
     ({ grade, scope, name, by, at }) => `  ${grade} ${scopeText({ kind: scope, name })}, by ${by} at ${at}`,
   );
-  const stopped = latched.length === 0 ? [] : ["stopped, until somebody resumes it:", ...latched];
+  const stopped = latched.length === 0 ? [] : ["stopped, until an operator resumes it:", ...latched];
   return [`${folder.path} ${what}`, ...stopped].join("\n");
 }

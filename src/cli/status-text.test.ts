@@ -11,7 +11,7 @@ import { parseScenario } from "../world/scenario/parse.ts";
 import { World } from "../world/world.ts";
 import { statusText } from "./status-text.ts";
 
-test("a desk's status says which strategies trade, where its profit came from, and which fills wait for somebody", () => {
+test("a desk's status shows active strategies, the sources of its profit, and unclaimed fills", () => {
   const strategies = "    strategies: [{ name: making, switches: [{ at: 30s, to: shadow }] }]\n";
   const world = new World(parseScenario(deskScenarioText(strategies), "desk.yaml"), {
     journal: discardingJournal,
@@ -42,7 +42,7 @@ test("a desk's status says which strategies trade, where its profit came from, a
   expect(text.indexOf("fill 1 waits")).toBeLessThan(text.indexOf("P&L"));
 });
 
-test("a desk's status says who holds what", () => {
+test("a desk's status shows each position's owner", () => {
   const world = new World(parseScenario(deskScenarioText(""), "desk.yaml"), {
     journal: discardingJournal,
     factories: new Map(),

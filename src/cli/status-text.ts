@@ -41,7 +41,7 @@ export function statusText(status: DeskStatus): string {
     ...refusedRows(status),
   ];
   return [
-    `${styled("bold", `Desk ${name}`)}  ${tradingText(kills)}  ${lines.join(", ")}  ${time}, life ${life}, process ${pid}`,
+    `${styled("bold", `Desk ${name}`)}  ${tradingText(kills)}  ${lines.join(", ")}  ${time}, epoch ${life}, process ${pid}`,
     `${styled("bold", grouped(profit))} ${asset}`,
     // What is wrong comes first, since a small terminal shows no more than the beginning.
     ...kills.map((kill) => `  ${styled("red", killText(kill))}`),
@@ -84,7 +84,7 @@ export function killText({ grade, scope, name, by, gone, pending, unknown, open 
   return `${grade} ${what} (${by}): ${gone} orders gone, ${pending} pending${unknownText(unknown)}${held}`;
 }
 
-/** Fills that nobody has ordered, with the numbers by which they are claimed. */
+/** Fills that match no order, with the numbers by which they are claimed. */
 function strayFillLines({ strayFills }: DeskStatus): readonly string[] {
   const lines = strayFills.slice(0, IDS_SHOWN).map(({ number, reason, side, lots, symbol, price, venue }) => {
     const fill = `${side} ${grouped(String(lots))} ${symbol} at ${price}, ${venue}`;

@@ -14,7 +14,7 @@ export class StdoutSink implements ByteSink {
       try {
         written += writeSync(STDOUT, bytes, written, bytes.length - written);
       } catch (error) {
-        // The pipe is full. Whether it blocks then is up to who made it.
+        // The pipe is full. Its creator decides whether writes block.
         if (!hasCode(error, "EAGAIN")) throw error;
         Atomics.wait(this.#pause, 0, 0, WAIT_MS);
       }
@@ -27,7 +27,7 @@ export class StdoutSink implements ByteSink {
   discard(): void {}
 }
 
-/** Whether an error says that nobody reads what is written: such as `head`, which has enough of it. */
+/** Whether an error means that a reader such as `head` closed the pipe. */
 export function isReaderGone(error: unknown): boolean {
   return hasCode(error, "EPIPE");
 }

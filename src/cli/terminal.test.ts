@@ -114,7 +114,7 @@ describe("progress", () => {
     expect(written).toEqual(["   20 %  x\n", "   40 %  x\n"]);
   });
 
-  test("says nothing when quiet", () => {
+  test("prints nothing when quiet", () => {
     const { bar, written, clock } = show({ isTTY: true, isQuiet: true });
     clock.ms = 1e6;
     bar.update(1, "x");

@@ -5,7 +5,7 @@ export interface Terminal {
   readonly isQuiet: boolean;
   out(text: string): void;
   outJson(value: unknown): void;
-  say(text: string): void;
+  log(text: string): void;
 }
 
 export function createTerminal(options: { readonly quiet?: boolean | undefined }): Terminal {
@@ -15,7 +15,7 @@ export function createTerminal(options: { readonly quiet?: boolean | undefined }
     isQuiet,
     out,
     outJson: (value) => out(JSON.stringify(value, undefined, 2)),
-    say: (text) => {
+    log: (text) => {
       if (!isQuiet) process.stderr.write(`${text}\n`);
     },
   };
@@ -29,7 +29,7 @@ export function styled(style: Style, text: string, stream: { readonly isTTY?: bo
   return isPlain ? text : styleText(style, text, { validateStream: false });
 }
 
-/** Columns of text: the first aligned left, the others right unless it says otherwise. */
+/** Columns of text: the first aligned left, the others right by default. */
 export function table(
   rows: readonly (readonly string[])[],
   options: { readonly indent?: string; readonly align?: "left" } = {},

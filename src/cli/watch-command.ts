@@ -27,7 +27,7 @@ export interface WatchCommandOptions {
 
 const LOOK_MS = 100;
 const [, WATCHER] = OUTSIDE_HANDS;
-/** The desk's time is the market's, which nobody tells the watcher. */
+/** The desk runs on the market's clock, which the watcher does not have. */
 const watcherNs = (): Nanos => Math.round(performance.now()) * NS_PER_MILLISECOND;
 
 /** `tradeswarm watch` runs until it is interrupted. @returns the exit code */
@@ -41,19 +41,19 @@ export async function watchCommand(options: WatchCommandOptions): Promise<number
     goneAfterMs: options.goneAfter ?? goneAfterMs,
   });
   const journal = new JournalWatch(folder.journal);
-  const sender = new AlertSender({ log: (line) => terminal.say(line), onOutcome: () => undefined });
+  const sender = new AlertSender({ log: (line) => terminal.log(line), onOutcome: () => undefined });
   const alerts = new HaltAlerts(folder, (desk, notification) => sender.send(desk, notification));
   const interrupt = onInterrupt();
-  terminal.say(`watching ${folder.path}${readHeartbeat(folder) === undefined ? ", where no desk has traded yet" : ""}`);
+  terminal.log(`watching ${folder.path}${readHeartbeat(folder) === undefined ? ", where no desk has traded yet" : ""}`);
   while (!interrupt.signal.aborted) {
     const beat = readHeartbeat(folder);
     const nowMs = performance.now();
     const reason = watch.look(beat, nowMs, isAlive) ?? (beat?.state === "trading" ? journal.look(nowMs) : undefined);
     if (beat !== undefined && reason !== undefined) {
-      terminal.say(`${styled("red", "HALT", process.stderr)}: ${reason}`);
+      terminal.log(`${styled("red", "HALT", process.stderr)}: ${reason}`);
       const halt = await haltFromOutside(folder, WATCHER);
       const outcome = haltText(halt);
-      terminal.say(outcome);
+      terminal.log(outcome);
       // A terminal's colours are nothing for a webhook.
       const detail = [reason, ...stripVTControlCharacters(outcome).split("\n")].join("; ");
       alerts.raise(beat.life, detail, watcherNs());

@@ -12,13 +12,13 @@ export interface DeskWatchOptions {
   readonly nowNs: () => Nanos;
   /** Where metrics are served; nowhere if left out. */
   readonly metrics?: MetricsAddress | undefined;
-  /** Told why the metrics cannot be served where that is no reason to stop; left out, it is one. */
+  /** Receives the error if metrics cannot be served. Without it, that error is fatal. */
   readonly onNoMetrics?: (problem: string) => void;
-  /** Tells alerts to whom the desks' rules say; left out, nobody is told. Gets the lines that are for people. */
+  /** Receives log lines, and enables sending alerts by the desks' rules. Without it, no alerts are sent. */
   readonly log?: ((line: string) => void) | undefined;
 }
 
-/** What a process does for the people around its desks: it serves metrics, and tells them of alerts. */
+/** Serves the metrics and sends the alerts of a process's desks. */
 export class DeskWatch {
   /** Where the metrics are. */
   readonly url: string | undefined;

@@ -23,8 +23,8 @@ export interface Started {
   readonly child: ChildProcess;
   /** Without progress on stderr. */
   readonly ended: Promise<Output>;
-  /** Waits until the command has said this on stderr. @throws {Error} when it ends before */
-  says(text: string): Promise<void>;
+  /** Waits until the command has printed this on stderr. @throws {Error} when it ends before */
+  waitForLog(text: string): Promise<void>;
   /** Waits until something on stderr looks like this. @returns the match @throws {Error} when it ends before */
   finds(pattern: RegExp): Promise<RegExpExecArray>;
   /** Types a line. */
@@ -72,21 +72,21 @@ export class Workplace {
       child.on("error", reject);
       child.on("close", (code, signal) => resolve(withoutProgress({ code: code ?? signal, stdout, stderr })));
     });
-    const hear = async <Found>(what: string, look: () => Found | null): Promise<Found> => {
+    const waitFor = async <Found>(what: string, look: () => Found | null): Promise<Found> => {
       for (;;) {
         const found = look();
         if (found !== null) return found;
-        if (child.stderr.readableEnded) throw new Error(`${args.join(" ")} never said ${what}, but: ${stderr}`);
-        const heard = new AbortController();
-        const { signal } = heard;
+        if (child.stderr.readableEnded) throw new Error(`${args.join(" ")} never printed ${what}, but: ${stderr}`);
+        const listeners = new AbortController();
+        const { signal } = listeners;
         await Promise.race([once(child.stderr, "data", { signal }), once(child.stderr, "end", { signal })]);
-        heard.abort();
+        listeners.abort();
       }
     };
-    const says = (text: string): Promise<void> => hear(text, () => (stderr.includes(text) ? undefined : null));
-    const finds = (pattern: RegExp): Promise<RegExpExecArray> => hear(pattern.source, () => pattern.exec(stderr));
+    const waitForLog = (text: string): Promise<void> => waitFor(text, () => (stderr.includes(text) ? undefined : null));
+    const finds = (pattern: RegExp): Promise<RegExpExecArray> => waitFor(pattern.source, () => pattern.exec(stderr));
     const type = (line: string): void => void child.stdin.write(`${line}\n`);
-    return { child, ended, says, finds, type };
+    return { child, ended, waitForLog, finds, type };
   }
 
   /** Runs the command to its end, in a process that has run others. */

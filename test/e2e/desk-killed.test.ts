@@ -10,7 +10,7 @@ test("a desk whose process is killed loses no order, sends none twice, and ends 
   expect(desk.submitted.size).toBeGreaterThan(20);
 });
 
-test("so does one that is stopped, with its journal locked or not, and woken when another has its place", async () => {
+test("a desk that is suspended and replaced, with its journal locked or not, loses no order and sends none twice", async () => {
   await using desk = await DeskUnderFire.open();
   await desk.endAfter(30, "stoppedInCommit", "standby");
   await desk.endAfter(30, "woken", "standby");

@@ -35,7 +35,7 @@ test("a desk whose line is cut in the midst of orders and of answers ends with t
   await expectSameBooks();
 });
 
-test("so does one whose market cannot be reached for a while, and it tries less and less often", async () => {
+test("a desk whose market is unreachable backs off, and ends with the venue's books", async () => {
   await desk.trade(20);
   line.isDown = true;
   await line.cut("request");
@@ -47,7 +47,7 @@ test("so does one whose market cannot be reached for a while, and it tries less 
   await expectSameBooks();
 });
 
-test("so does one whose line takes everything and delivers nothing", async () => {
+test("a desk whose connection silently drops everything ends with the venue's books", async () => {
   await desk.trade(20);
   line.isSilent = true;
   await line.attempts(1);

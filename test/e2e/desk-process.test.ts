@@ -47,7 +47,7 @@ place.write(
     onTimer() { Math.max = () => { throw new Error("sabotage"); }; },
   });`,
 );
-/** A program that keeps what it is told, in the folder in which the commands run. */
+/** A program that saves its input in the working folder. */
 const TELLING = "{ alerts: [haltedByWatcher], to: { kind: command, command: [tee, told.json] } }";
 const MARKET = scenarioText({
   duration: "1h",
@@ -108,7 +108,7 @@ const trades = ({ orders, agents }: DeskStatus): boolean => orders.working > 0 &
 
 test("a desk trades, stops in part and as a whole, and ends with nothing left at the venue", async () => {
   const desk = live("alpha");
-  await desk.says("alpha trades, life");
+  await desk.waitForLog("alpha trades, epoch");
   await statusWhere(desk, "desks/alpha", trades);
   const [, metrics] = await desk.finds(/metrics at (\S+)/);
   const metricsText = async (): Promise<string> => (await fetch(metrics)).text();
@@ -142,7 +142,7 @@ test("a desk trades, stops in part and as a whole, and ends with nothing left at
 
 test("a desk that hangs is halted at its venues, sends nothing when it wakes, and begins halted", async () => {
   const desk = live("beta");
-  await desk.says("beta trades, life");
+  await desk.waitForLog("beta trades, epoch");
   await statusWhere(desk, "desks/beta", trades);
   desk.child.kill("SIGSTOP");
   expect(await place.json("kill", "--desk", "desks/beta")).toMatchObject({
@@ -161,7 +161,7 @@ test("a desk that hangs is halted at its venues, sends nothing when it wakes, an
   });
 
   const next = live("beta");
-  await next.says("life 2");
+  await next.waitForLog("epoch 2");
   // What its journal holds of orders is asked about first.
   const status = await statusWhere(next, "desks/beta", ({ orders }) => orders.working === 0);
   expect(status).toMatchObject({ life: 2, orders: { working: 0 }, kills: [{ scope: "portfolio", grade: "halt" }] });
@@ -169,14 +169,14 @@ test("a desk that hangs is halted at its venues, sends nothing when it wakes, an
   await next.ended;
 });
 
-test("the watcher halts a desk that hangs, and tells whom the desk would tell", async () => {
+test("the watcher halts a hung desk and alerts the desk's channels", async () => {
   const desk = live("gamma");
-  await desk.says("gamma trades, life");
+  await desk.waitForLog("gamma trades, epoch");
   await statusWhere(desk, "desks/gamma", trades);
   const watcher = place.start("watch", "--desk", "desks/gamma", "--hangs-after", "1s");
-  await watcher.says("watching desks/gamma");
+  await watcher.waitForLog("watching desks/gamma");
   desk.child.kill("SIGSTOP");
-  await watcher.says("XSIM: everything canceled, 0 orders rest");
+  await watcher.waitForLog("XSIM: everything canceled, 0 orders rest");
   const told = (): unknown => JSON.parse(readFileSync(place.file("told.json"), "utf8"));
   await expect.poll(told, patience).toMatchObject({
     desk: "gamma",
@@ -190,7 +190,7 @@ test("the watcher halts a desk that hangs, and tells whom the desk would tell", 
   expect((await watcher.ended).code).toBe(130);
   desk.child.kill("SIGKILL");
   expect((await desk.ended).code).toBe("SIGKILL");
-  // Whatever is wrong with the disk, the venues are told.
+  // The venues are notified even if the disk fails.
   const latch = place.file("desks/gamma/kill.json");
   renameSync(latch, `${latch}.aside`);
   mkdirSync(latch);
@@ -208,23 +208,23 @@ test("the watcher halts a desk that hangs, and tells whom the desk would tell", 
 
 test("a desk that fails by an error of its own leaves its orders to the watcher", async () => {
   const desk = live("rho");
-  await desk.says("rho trades, life");
+  await desk.waitForLog("rho trades, epoch");
   const watcher = place.start("watch", "--desk", "desks/rho", "--gone-after", "1s");
   expect((await desk.ended).stderr).toContain("sabotage");
-  await watcher.says("is gone: no heartbeat");
-  await watcher.says("XSIM: everything canceled, 0 orders rest");
+  await watcher.waitForLog("is gone: no heartbeat");
+  await watcher.waitForLog("XSIM: everything canceled, 0 orders rest");
   watcher.child.kill("SIGINT");
   await watcher.ended;
 });
 
-test("a desk that is killed goes on in its next life, with what it had", async () => {
+test("a desk that is killed goes on in its next epoch, with what it had", async () => {
   const first = live("omega");
-  await first.says("omega trades, life 1");
+  await first.waitForLog("omega trades, epoch 1");
   const before = await statusWhere(first, "desks/omega", trades);
   first.child.kill("SIGKILL");
   await first.ended;
   const second = live("omega");
-  await second.says("omega trades, life 2");
+  await second.waitForLog("omega trades, epoch 2");
   // It is asked first what became of the order that was on its way.
   const isSure = (status: DeskStatus): boolean => trades(status) && status.orders.unknown.length === 0;
   const after = await statusWhere(second, "desks/omega", isSure);
@@ -275,7 +275,7 @@ test.each([
 
 test("of two desks with one name the first one trades", async () => {
   const first = live("delta", "here");
-  await first.says("delta trades, life");
+  await first.waitForLog("delta trades, epoch");
   expect((await live("delta", "here").ended).stderr).toContain(
     `process ${first.child.pid} at ${hostname()} trades for this desk`,
   );

@@ -6,7 +6,7 @@ import { describe, expect, test } from "vitest";
 import { extent } from "../../src/testing/extent.ts";
 import { ROOT, Workplace } from "./command-line.ts";
 
-// Every scenario among the examples runs, and everybody in it takes part. The soak runs all of them whole.
+// Every scenario among the examples runs, and every agent in it takes part. The soak runs all of them whole.
 
 const place = new Workplace();
 cpSync(join(ROOT, "examples"), place.path, { recursive: true });
@@ -34,7 +34,7 @@ describe.each(SCENARIOS)("examples/%s", (file) => {
     const strategies = desks.flatMap((desk) => desk.strategies).filter(({ name }) => !NEVER_TRADES.includes(name));
     const own = [...groups.filter(({ kind }) => kind.endsWith(".ts")), ...strategies];
     expect(own.length).toBeGreaterThan(0);
-    // Whoever has traded is hardly where it began, to the cent.
+    // An agent that has traded is unlikely to have a P&L of exactly zero.
     expect(own.filter(({ profit }) => Number(profit) === 0)).toEqual([]);
     const replayed = await place.json("replay", String(summary["run"]));
     expect(replayed).toMatchObject({ proof: "equal", tape: summary["tape"] });

@@ -18,19 +18,19 @@ place.write("nowhere.yaml", scenarioText({ population: FEW, duration: "3m" }));
 
 test("faults are typed while a run goes on; the journal has them, and its replay is the same run", async () => {
   const run = place.start("run", "day.yaml", "--pace", "30", "--inject", "-", "--json");
-  await run.says("under way");
+  await run.waitForLog("under way");
   run.type("cut london tokio for 5s");
-  await run.says(
+  await run.waitForLog(
     'not done: cut london tokio for 5s\nthe fault cannot be\n  links[0][1]: there is no place tokio; did you mean "tokyo"?',
   );
   run.type("cut london tokyo at 100ms");
-  await run.says("at: expected a time to come, found 100ms, which is over");
+  await run.waitForLog("at: expected a time to come, found 100ms, which is over");
   run.type("isolate london for 10s");
-  await run.says("  isolate london for 10s\n");
+  await run.waitForLog("  isolate london for 10s\n");
   run.type("cut london paris");
-  await run.says("  cut london paris\n");
+  await run.waitForLog("  cut london paris\n");
   run.type("heal");
-  await run.says("  heal\n");
+  await run.waitForLog("  heal\n");
   run.child.kill("SIGINT");
   const { code, stdout } = await run.ended;
   expect(code).toBe(130);

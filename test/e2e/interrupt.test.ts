@@ -33,7 +33,7 @@ writeScenario("stuck", "3m", "{ onStart() { say(); for (;;); } }");
 async function signalled(signal: NodeJS.Signals, ...args: readonly string[]): Promise<Output> {
   rmSync(place.file("signalled"), { force: true });
   const started = place.start(...args);
-  await started.says("under way");
+  await started.waitForLog("under way");
   started.child.kill(signal);
   place.write("signalled", "");
   return started.ended;

@@ -12,7 +12,7 @@ const LAUNCHER = join("bin", "tradeswarm.js");
 /** Makes the launcher believe that it runs under an old Node. The child that it starts does not load this. */
 const OLD_NODE = `Object.defineProperty(process, "versions", { value: { ...process.versions, node: "20.1.0" } });`;
 
-/** Stands for the command line. It says what reached it, and ends when told so. */
+/** A stand-in for the command line: it prints what it receives and exits on request. */
 const COMMAND_LINE = `
   export async function main(args: readonly string[]): Promise<number> {
     console.log(JSON.stringify({ major: process.versions.node.split(".")[0], args }));

@@ -42,10 +42,10 @@ const beat = (): Beat => JSON.parse(readFileSync(place.file("desks/alpha/heartbe
 
 async function start(life: number): Promise<Started> {
   const paper = place.start("paper", "paper.yaml", "--metrics", "0");
-  await paper.says(`alpha: alpha trades, life ${life}`);
-  await paper.says("watcher of alpha: watching desks/alpha");
+  await paper.waitForLog(`alpha: alpha trades, epoch ${life}`);
+  await paper.waitForLog("watcher of alpha: watching desks/alpha");
   // Said by the desk's status, so that it answers by now.
-  await paper.says("orders working");
+  await paper.waitForLog("orders working");
   return paper;
 }
 
@@ -54,8 +54,8 @@ test("one command trades; a desk that dies is started again; Ctrl-C cancels ever
   const [, url] = await paper.finds(/alpha: metrics at (\S+)/);
   expect(await (await fetch(url)).text()).toContain('tradeswarm_working_orders{desk="alpha"');
   process.kill(beat().pid, "SIGKILL");
-  await paper.says("alpha was ended by SIGKILL; it is started again");
-  await paper.says("alpha: alpha trades, life 2");
+  await paper.waitForLog("alpha was ended by SIGKILL; it is started again");
+  await paper.waitForLog("alpha: alpha trades, epoch 2");
   paper.child.kill("SIGINT");
   const { code, stdout, stderr } = await paper.ended;
   expect(code).toBe(130);
@@ -94,7 +94,7 @@ test("a market elsewhere has the real time of day, whatever the scenario says", 
     "{ symbol: ACME, feed: binance-spot, providers: [{ stream: 'ws://127.0.0.1:9', snapshots: 'http://127.0.0.1:9' }] }";
   place.write("elsewhere.yaml", `${text}start: "${inHours(3)}"\nlive: ${live}\n`);
   const paper = place.start("paper", "elsewhere.yaml");
-  await paper.says("orders working");
+  await paper.waitForLog("orders working");
   const { agents } = (await place.json("status", "--desk", "omega")) as unknown as DeskStatus;
   expect(Object.keys(agents[0].denied)).toContain("outsideWindow");
   paper.child.kill("SIGINT");

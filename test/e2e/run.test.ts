@@ -111,7 +111,7 @@ describe("an agent that fails", () => {
     `export default ({ market }) => ({ onStart: (agent) => agent.subscribe(market), async onQuote() {} });`,
   );
 
-  test("the run stops, says who, when, why, and how to get there again", async () => {
+  test("the run stops and reports the agent, the time, the cause and how to reproduce it", async () => {
     const yaml = place.write("throws.yaml", scenario("throws.ts"));
     const { code, stdout, stderr } = await place.run("run", yaml, "--runs", "thrown");
     expect([code, stdout]).toEqual([1, ""]);
@@ -153,7 +153,7 @@ describe("the command line", () => {
     expect([code, stdout, stderr]).toEqual([2, "", "error: unknown command 'rnu'\n(Did you mean run?)\n"]);
   });
 
-  test("ends well when whoever reads it has enough", async () => {
+  test("exits with 0 when its reader closes the pipe", async () => {
     const { child, ended } = place.start("schema");
     child.stdout?.destroy();
     expect(await ended).toMatchObject({ code: 0, stderr: "" });

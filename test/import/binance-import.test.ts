@@ -97,7 +97,7 @@ describe("a whole recording", () => {
     );
   });
 
-  test("is told by its content, whatever its name and packing", async () => {
+  test("is recognized by its content, whatever its name and packing", async () => {
     const text = `${WHOLE_RECORDING.join("\r\n")}\r\n\r\n`;
     writeFileSync(inputPath, gzipSync(text));
     const summary = await importRecording({ inputPath, outputPath });

@@ -1,4 +1,4 @@
-/** Lines of a made-up Binance recording: a spot stream of BTCUSDT unless told otherwise. */
+/** Lines of a made-up Binance recording: a spot stream of BTCUSDT by default. */
 export interface LineOptions {
   readonly symbol?: string;
   /** Receive time in ms after the recording's start. */

@@ -32,7 +32,7 @@ function expectReproduced(names: readonly string[], roundTripsMs: readonly (read
   const stage = new NetworkStage({ graph: meshOf(names, roundTripsMs), metric: "hops" });
   const sent = new Map<string, number>();
   for (const [a, from] of names.entries()) {
-    // Each sender sends one message at a time, so that a number tells when it left.
+    // Each sender sends one message at a time, so that a number identifies its send time.
     for (const [b, to] of names.entries()) {
       if (a === b || roundTripsMs[a][b] === 0) continue;
       sent.set(`${from} ${to}`, b * 1e10);

@@ -46,7 +46,7 @@ describeWithPrometheus("the files for Prometheus", () => {
           const asked = expr.replaceAll("$desk", ".*").replaceAll("$__rate_interval", "1m");
           const found = await prometheus.query(asked);
           const isQuiet = found.length === 0 && !MAY_BE_QUIET.some((name) => expr.includes(name));
-          // What is told by one number has one for the desk.
+          // A single-number panel has a value for the desk.
           if (isQuiet || (type === "stat" && found.length !== 1)) wrong.push(`${found.length} samples of ${asked}`);
         }
       }

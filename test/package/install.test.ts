@@ -73,7 +73,7 @@ describe.each(["tarball", "git URL"])("installed from a %s", (source) => {
 
   test("a desk trades on paper and shuts down on Ctrl-C", async () => {
     const paper = project.start("paper", `${INSTALLED}/scenarios/desk/paper.yaml`, "--metrics", "0");
-    await paper.says("orders working");
+    await paper.waitForLog("orders working");
     expect(await tradeswarm("status")).toMatchObject({ name: "alpha", kills: [] });
     paper.child.kill("SIGINT");
     expect((await paper.ended).code).toBe(130);

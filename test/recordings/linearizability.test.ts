@@ -51,7 +51,7 @@ describeWithRecording("linearizability", "the linearizability checker on recorde
   });
 });
 
-/** What the table of the docs tells of one set of histories. */
+/** The row of the docs' table for one set of histories. */
 class VerdictCounts {
   readonly #verdicts = { linearizable: 0, "not-linearizable": 0, unknown: 0 };
   #calls = 0;

@@ -47,7 +47,7 @@ describe("scenarios/fair/rules.yaml", () => {
     expect(summary.money.every(({ conserved }) => conserved)).toBe(true);
   });
 
-  test("who is stopped for good has nothing left in the book, and trades no more", () => {
+  test("a permanently stopped agent has no orders left and stops trading", () => {
     const loop = summary.groups.findIndex(({ name }) => name === "loop");
     const [account] = world.groups[loop].accounts;
     const { books } = world.venues[0].venue;

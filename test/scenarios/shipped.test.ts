@@ -8,7 +8,7 @@ import { parse } from "yaml";
 import { scenarioJsonSchema } from "../../src/world/scenario/json-schema.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 
-// Somebody else's validator, as editors have one, must be content with what our own check lets pass.
+// An independent validator, as editors use, must accept whatever our own check accepts.
 
 const ROOT = join(import.meta.dirname, "..", "..");
 const SHIPPED = [

@@ -38,7 +38,7 @@ function gainOfRunner(style: TradingStyle, seed: number): { gain: number; victim
   return { gain: bench.gainOf(runner, book.lastPriceTicks), victimTraded: book.tradeCount };
 }
 
-describe("a front-runner that hears of every order of its victim", () => {
+describe("a front-runner that sees every order of its victim", () => {
   const seeds = [1, 2, 3, 4];
 
   test("earns from it while trading is continuous", () => {
@@ -104,7 +104,7 @@ describe("nothing of a committed order shows before its batch ends", () => {
     { side: "buy", qtyLots: 50, orderType: "market" },
   ];
 
-  test("whoever watches everything sees the same, to the nanosecond, whatever was committed to and revealed", () => {
+  test("an observer of all market data sees the same, to the nanosecond, whatever was committed to and revealed", () => {
     const seen = orders.map((order) => watch(order, NS_PER_SECOND - 1));
     for (const { events } of seen)
       expect(events.map(({ status }) => status)).toEqual(["committed", "released", "accepted"]);

@@ -99,7 +99,7 @@ test("a book of hundreds of levels arrives whole over a line that loses a packet
   expect(textOfBook(book!.levels)).toBe(venueBook(world));
 });
 
-test("who follows a desk's trades hears of each once and in order", () => {
+test("a subscriber to a desk's trades receives each once and in order", () => {
   const scenario = parseScenario(TEXT, FILE);
   const world = new World(scenario, { journal: discardingJournal, factories: new Map() });
   const [desk] = world.desks;
@@ -117,7 +117,7 @@ test("who follows a desk's trades hears of each once and in order", () => {
   expect(tradeCount - Number(trades.at(-1))).toBeLessThan(3);
 });
 
-test("who follows a desk's orders knows each of them, though messages are lost", () => {
+test("a subscriber to a desk's orders sees each of them, though messages are lost", () => {
   const world = worldOf(3);
   const [desk] = world.desks;
   let orders = new Map<string, number>();

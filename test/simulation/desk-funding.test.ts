@@ -6,7 +6,7 @@ import { deskWorld } from "../../src/testing/desk/desk-world.ts";
 import { VENUE } from "../../src/testing/scenario-text.ts";
 import { compareBooks } from "../../src/world/audit/compare-books.ts";
 
-/** Who is short is paid after five seconds, and pays it back after ten. */
+/** A short position is paid after five seconds, and pays it back after ten. */
 const PERPETUAL = VENUE.replace(
   "instruments:",
   "rules: { funding: { every: 5s, percent: 0.05, changes: [{ at: 7s, percent: -0.05 }] } }, instruments:",

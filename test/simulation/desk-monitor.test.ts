@@ -71,7 +71,7 @@ test("an instrument that runs away pauses, and goes on by itself", () => {
   expect(alertsOf(desk, "volatilityHalt")).toMatchObject([{ subject: "halt of instrument ACME" }]);
 });
 
-test("a loss is told of near its limit, and when it has reached it", () => {
+test("a loss raises an alert near its limit, and again at the limit", () => {
   /** With a limit in cents. */
   const deskWith = (drawdownMax: number): { desk: Desk; run: (second: number) => number } => {
     const value = (drawdownMax / 100).toFixed(2);
@@ -114,7 +114,7 @@ test("a person ends a kill's alert at once, and a pause's lasts a while longer",
   expect(Array.from(desk.monitor.alerts.active, ({ kind }) => kind.name)).toEqual(["volatilityHalt"]);
 });
 
-test("who engages the kill switch, and in which grade, decides which alert it is", () => {
+test("a kill's origin and grade determine its alert", () => {
   const { world, desk } = worldOf("      health: { feedAge: 1h }\n");
   // Before there is an order to cancel.
   const nowNs = NS_PER_SECOND / 10;
@@ -158,7 +158,7 @@ test("a desk that is released while its disk is full halts itself anew", () => {
   expect(engagedAt(80)).toEqual([]);
 });
 
-test("a venue that is cut off is told of while it lasts, and that it is back", () => {
+test("a disconnected venue raises an alert, which resolves on reconnection", () => {
   const { world, desk } = worldOf("      health: { venueSilence: 20s, feedAge: 20s }\n", CUT);
   const told: string[] = [];
   desk.monitor.notify = ({ state, alert }) => told.push(`${alert.kind.name} ${state}`);
@@ -174,7 +174,7 @@ test("a venue that is cut off is told of while it lasts, and that it is back", (
   expect([...desk.monitor.alerts.active]).toEqual([]);
 });
 
-test("orders that a kill has not brought back are told of until they are gone", () => {
+test("orders that survive a kill raise an alert until they are gone", () => {
   const kill = "    kill: [{ at: 2m1s, grade: halt }]\n";
   const { world, desk } = worldOf(`      health: { feedAge: 1h, venueSilence: 1h }\n${kill}`, CUT);
   world.kernel.run(130 * NS_PER_SECOND);

@@ -25,7 +25,7 @@ function makerRising(ticks: number): AgentFactory {
   return eachSecond(0.6 * NS_PER_SECOND, (agent, market) => quote((priceTicks += ticks), 40)(agent, market));
 }
 
-/** Takes from whoever is there, or does not. */
+/** Takes the available liquidity, if any. */
 function taker(side: "buy" | "sell", qtyLots: number, priceTicks: number): AgentFactory {
   return eachSecond(1.3 * NS_PER_SECOND, (agent, market) =>
     agent.submit(market, { side, qtyLots, priceTicks, timeInForce: "IOC" }),
@@ -166,7 +166,7 @@ test("a limit on slippage that came while the desk traded holds after a restart"
   const options: DeskWorldOptions = {
     inside: {
       ann: buyer,
-      // So that the earlier life has written something since.
+      // So that the earlier epoch has written something since.
       ben: scripted({
         2: (agent, market) => void agent.submit(market, { side: "buy", qtyLots: 1, orderType: "market" }),
       }),
@@ -181,7 +181,7 @@ test("a limit on slippage that came while the desk traded holds after a restart"
   expect(denied).toEqual(["denied slippage"]);
 });
 
-test("agents come and go from one life of a desk to the next, and leave nothing behind", () => {
+test("agents come and go from one epoch of a desk to the next, and leave nothing behind", () => {
   const buyOnce = (second: number, qtyLots: number): AgentFactory =>
     scripted({
       [second]: (agent, market) => {

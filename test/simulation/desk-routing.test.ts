@@ -14,7 +14,7 @@ const NETWORK =
   "{ kind: routed, topology: { kind: mesh, places: [one, two, office] }, link: { delay: 1ms }, transport: { orders: datagram }, at: { XSIM: one, YSIM: two, alpha: office, maker: office, seller: office }, faults: [{ kind: crash, at: 20s, for: 20s, who: [XSIM] }] }";
 const CRASH_NS = [20 * NS_PER_SECOND, 40 * NS_PER_SECOND] as const;
 
-/** Sells 60 lots at each venue each second, to whoever bids. */
+/** Sells 60 lots at each venue each second, into the bids. */
 const seller: AgentFactory = ({ markets }) => ({
   onStart: (agent) => void agent.setTimer(1.5 * NS_PER_SECOND),
   onTimer: (agent) => {

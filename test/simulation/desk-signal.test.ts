@@ -71,7 +71,7 @@ test("agents read what the scenario and other agents declare, as the desk knows 
   expect(new Set([mid, trend, vwap]).size).toBe(3);
 });
 
-test("a signal tells who made it from what, and an order that follows it is held to it", () => {
+test("a signal names its source and inputs, and an order that follows it is held to it", () => {
   const heard: AgentSignal[] = [];
   const told: string[] = [];
   const world = worldOf(
@@ -88,7 +88,7 @@ test("a signal tells who made it from what, and an order that follows it is held
         deskOf(agent).publish({ ...thought, name: "up", validNs: NS_PER_SECOND });
       },
       onSignal: () => {
-        throw new Error("nobody hears of its own signals");
+        throw new Error("an agent must not receive its own signals");
       },
     }),
     ({ market }) => ({

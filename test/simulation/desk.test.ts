@@ -68,7 +68,7 @@ function expectAsInTheLedger(world: World, desk: Desk): void {
 
 test("the line is worse than in the shipped scenario", () => expect(BAD_LINE).not.toBe(TEXT));
 
-test("what the venue charges apart from trades is booked for who holds the position, and halts nothing", () => {
+test("what the venue charges apart from trades is booked to the position's owner, and halts nothing", () => {
   const world = worldOf(CHARGES + HALTED, 3);
   const [desk] = world.desks;
   world.kernel.run(11 * NS_PER_MINUTE);
@@ -130,7 +130,7 @@ describe.each([
   });
 });
 
-test("every quote is announced to those who follow the desk, with what the venue says", () => {
+test("every quote reaches the desk's subscribers, with the venue's values", () => {
   const world = worldOf(TEXT, 3);
   const [desk] = world.desks;
   const told: MarketEvent[] = [];

@@ -41,7 +41,7 @@ function worldOf(text: string): World {
   return new World(parseScenario(text, "market.yaml"), { journal: discardingJournal, factories: new Map() });
 }
 
-/** Hears a market's levels and trades, and writes them down as what another run is told from outside. */
+/** Records a market's levels and trades as external inputs for another run. */
 class Listener implements Actor {
   readonly heard: ExternalInput[] = [];
   readonly #venue: number;
@@ -76,7 +76,7 @@ function levelsOf(book: OrderBook): string[] {
   });
 }
 
-/** The market elsewhere, minute by minute, and what was heard of it. */
+/** The external market, minute by minute, and the data received from it. */
 function listen(): { readonly heard: readonly ExternalInput[]; readonly books: readonly string[][] } {
   const world = worldOf(ELSEWHERE);
   const listener = new Listener(world.kernel.find("XSIM"));

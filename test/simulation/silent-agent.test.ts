@@ -12,9 +12,9 @@ import { parseScenario } from "../../src/world/scenario/parse.ts";
 import type { Scenario } from "../../src/world/scenario/schema.ts";
 import { World } from "../../src/world/world.ts";
 
-// Paired counterfactual runs need that one agent more, or one less, leaves everybody else's life as it was, as long as
+// Paired counterfactual runs need that one agent more, or one less, leaves every other actor's tape as it was, as long as
 // it does nothing that others can see. So an agent that only looks and listens is added at every place of a scenario,
-// and every other actor must be delivered the same events. The venue is told of one subscriber more, so its own tape
+// and every other actor must be delivered the same events. The venue has one more subscriber, so its own tape
 // has to differ; what it is asked to do, and its books, must not.
 
 /** Looks at the market for a trend that it would have to watch for days. */
@@ -89,7 +89,7 @@ function live(scenario: Scenario): Life {
   };
 }
 
-/** Everybody's life but the newcomer's and the venues'. */
+/** The tapes of all actors but the newcomers and the venues. */
 function others(life: Life, newcomers: readonly string[], venues: readonly string[]): [string, string][] {
   return [...life.tapes]
     .filter(([name]) => ![...newcomers, ...venues].includes(name))
@@ -135,7 +135,7 @@ describe.each(MARKETS)("%s", (_name, scenario) => {
     ["last", ["watcher-1"], { population: [...population, watcher] }],
     ["as an agent of one's own", ["listener-1"], { agents: own }],
     ["three of them", ["listener-1", "listener-2", "listener-3"], { agents: [{ ...own[0], count: 3 }] }],
-  ])("a silent agent, %s, changes nobody else's life", (_place, newcomers, change) => {
+  ])("a silent agent, %s, changes no other actor's tape", (_place, newcomers, change) => {
     const together = live({ ...scenario, ...change });
     for (const name of newcomers) expect(together.tapes.has(name)).toBe(true);
     expect(others(together, newcomers, venues)).toEqual(others(alone, newcomers, venues));
@@ -154,14 +154,14 @@ describe.each(MARKETS)("%s", (_name, scenario) => {
     );
   });
 
-  test("an agent that trades does change others' lives, or the test could not fail", () => {
+  test("an agent that trades does change other actors' tapes, or the test could not fail", () => {
     const trader = { ...watcher, name: "trader", parameters: { ...watcher.parameters, longMids: 30 } };
     const together = live({ ...scenario, population: [...population, trader] });
     expect(others(together, ["trader-1"], venues)).not.toEqual(others(alone, [], venues));
   });
 });
 
-test("the same scenario lives the same life; another seed another one", () => {
+test("the same scenario gives the same tape; another seed another one", () => {
   const scenario = parseScenario(scenarioText(), "small.yaml");
   expect(live(scenario)).toEqual(live(scenario));
   expect(live({ ...scenario, seed: 2 }).tape).not.toBe(live(scenario).tape);

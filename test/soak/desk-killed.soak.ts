@@ -7,7 +7,7 @@ import { soakSettings } from "./soak-settings.ts";
 
 /**
  * Ends the lives of a trading desk a thousand times, by SIGKILL or SIGSTOP. A standby takes over, or, one time in ten, the
- * next life starts from nothing:
+ * next epoch starts from nothing:
  *
  *     TRADESWARM_SOAK_COMMANDS=100 npx vitest run --mode soak test/soak/desk-killed.soak.ts
  */

@@ -13,7 +13,7 @@ import { soakSettings } from "./soak-settings.ts";
 const { seeds, commands, profiles } = soakSettings({ seeds: 10, commands: 4_000, profiles: BOOK_PROFILES });
 
 for (const seed of seeds) {
-  describe(`feeds tell the book, seed ${seed}, ${commands} commands`, () => {
+  describe(`feeds reproduce the book, seed ${seed}, ${commands} commands`, () => {
     test.each(profiles)("$name", (profile) => {
       new FeedFlow({ profile, seed, commands }).run();
     });

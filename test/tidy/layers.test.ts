@@ -58,7 +58,7 @@ test("an import goes to a file that exists, by its own name", () => {
 
 test("no file imports itself by way of others, not even for a type", () => {
   let circles = edges();
-  // Whoever imports nothing that is left, or is imported by nobody that is left, is in no circle.
+  // A file with no remaining imports, or no remaining importers, is in no cycle.
   for (let before = Infinity; circles.length < before;) {
     before = circles.length;
     const importers = new Set(circles.map(({ importer }) => importer));

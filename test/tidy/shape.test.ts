@@ -7,7 +7,7 @@ import { EXPORTED_FILES, MANIFEST, projectFiles, ROOT, sourceFiles } from "./pro
 
 /** A file has one subject. The best code of this field has its 90th percentile below this. */
 const LINES_MAX = 350;
-/** A test may tell more cases of its one subject. */
+/** A test file may be longer, to cover more cases of its subject. */
 const TEST_LINES_MAX = 500;
 
 /** Such a folder collects what nobody placed. */

@@ -2,7 +2,7 @@ import type { Notification } from "../../desk/monitor/escalation.ts";
 
 /** An alert as a webhook or a command gets it. */
 export interface AlertMessage {
-  /** The same in every message about an alert: who collects them can tell which belong together. */
+  /** The same in every message about one alert, so that a receiver can group them. */
   readonly key: string;
   /** Time of day, as ISO 8601: a message may have to be tried again for a while. */
   readonly toldAt: string;
@@ -19,7 +19,7 @@ export interface AlertMessage {
   /** In seconds of the desk's time. */
   readonly sinceSeconds: number;
   readonly atSeconds: number;
-  /** The page that says what to do, from the project's root. */
+  /** Path of the runbook, from the project's root. */
   readonly runbook: string;
 }
 

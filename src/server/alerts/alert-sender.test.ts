@@ -57,11 +57,11 @@ function notice(to: AlertChannel, change: Partial<Notification> = {}): Notificat
   return { atNs: 6e9, state: "firing", alert, to, ...change };
 }
 
-test("the log gets a line that says where to read on", async () => {
-  const { sender: telling, lines } = sender();
-  telling.send("alpha", notice({ kind: "log" }));
-  telling.send("alpha", notice({ kind: "log" }, { state: "resolved" }));
-  await telling.close();
+test("the log gets a line that names the runbook", async () => {
+  const { sender: alerts, lines } = sender();
+  alerts.send("alpha", notice({ kind: "log" }));
+  alerts.send("alpha", notice({ kind: "log" }, { state: "resolved" }));
+  await alerts.close();
   expect(lines).toEqual([
     "critical: venueSilent, alpha, ALPHA: no account for 61 s; see docs/runbooks/venue-silent.md",
     "critical: venueSilent, alpha, ALPHA: is over",
@@ -71,10 +71,10 @@ test("the log gets a line that says where to read on", async () => {
 describe("a webhook", () => {
   test("gets JSON, again until it has taken it, and in order", async () => {
     const { to, bodies } = await webhook(500, 429, 204);
-    const { sender: telling, outcomes } = sender();
-    telling.send("alpha", notice(to));
-    telling.send("alpha", notice(to, { state: "resolved" }));
-    await telling.close();
+    const { sender: alerts, outcomes } = sender();
+    alerts.send("alpha", notice(to));
+    alerts.send("alpha", notice(to, { state: "resolved" }));
+    await alerts.close();
     expect(outcomes).toEqual(["webhook delivered", "webhook delivered"]);
     expect(bodies.map((body) => (JSON.parse(body) as { state: string }).state)).toEqual([
       "firing",
@@ -104,19 +104,19 @@ describe("a webhook", () => {
     { what: "that is down is given up after a while", status: 503, attempts: ATTEMPTS_MAX },
   ])("$what", async ({ status, attempts }) => {
     const { to, bodies } = await webhook(status);
-    const { sender: telling, lines, outcomes } = sender();
-    telling.send("alpha", notice(to));
-    await telling.close();
+    const { sender: alerts, lines, outcomes } = sender();
+    alerts.send("alpha", notice(to));
+    await alerts.close();
     expect([bodies.length, outcomes]).toEqual([attempts, ["webhook failed"]]);
-    expect(lines).toEqual([expect.stringMatching(/^an alert could not be told to 127\.0\.0\.1:\d+: \{/)]);
+    expect(lines).toEqual([expect.stringMatching(/^an alert could not be sent to 127\.0\.0\.1:\d+: \{/)]);
   });
 
   test("that is slow does not pile up messages without end", async () => {
     const { to } = await webhook(200);
-    const { sender: telling, outcomes } = sender(1);
-    for (let message = 0; message < MESSAGES_WAITING_MAX + 2; message++) telling.send("alpha", notice(to));
+    const { sender: alerts, outcomes } = sender(1);
+    for (let message = 0; message < MESSAGES_WAITING_MAX + 2; message++) alerts.send("alpha", notice(to));
     expect(outcomes).toEqual(["webhook dropped", "webhook dropped"]);
-    await telling.close();
+    await alerts.close();
     // Whatever the end has cut short is accounted for too.
     expect(outcomes).toHaveLength(MESSAGES_WAITING_MAX + 2);
   });
@@ -132,19 +132,19 @@ describe("a command", () => {
     const folder = mkdtempSync(join(tmpdir(), "tradeswarm-alerts-"));
     folders.push(folder);
     const file = join(folder, "alert.json");
-    const { sender: telling, outcomes } = sender();
+    const { sender: alerts, outcomes } = sender();
     const script = "process.stdin.pipe(require('node:fs').createWriteStream(process.argv[1]))";
-    telling.send("alpha", notice(program(script, file)));
-    await telling.close();
+    alerts.send("alpha", notice(program(script, file)));
+    await alerts.close();
     expect(outcomes).toEqual(["command delivered"]);
     expect(JSON.parse(readFileSync(file, "utf8"))).toMatchObject({ alert: "venueSilent", state: "firing" });
   });
 
-  test("that fails, or is not there, has not told anybody", async () => {
-    const { sender: telling, outcomes } = sender();
-    telling.send("alpha", notice(program("process.exit(3)")));
-    telling.send("alpha", notice({ kind: "command", command: ["no-such-program-anywhere"] }));
-    await telling.close();
+  test("that fails or is missing counts as a failed delivery", async () => {
+    const { sender: alerts, outcomes } = sender();
+    alerts.send("alpha", notice(program("process.exit(3)")));
+    alerts.send("alpha", notice({ kind: "command", command: ["no-such-program-anywhere"] }));
+    await alerts.close();
     expect(outcomes.toSorted()).toEqual(["command failed", "command failed"]);
   });
 });

@@ -36,7 +36,7 @@ interface Queue {
 }
 
 /**
- * Tells people of alerts, outside the desk, which never waits for it. Each channel gets its messages one by one and in
+ * Sends alerts from outside the desk, which never waits for it. Each channel gets its messages one by one and in
  * order, so that the end of an alert never comes before its beginning.
  */
 export class AlertSender {
@@ -87,7 +87,7 @@ export class AlertSender {
       const outcome = await this.#deliver(queue.to, message);
       queue.waiting.shift();
       this.#options.onOutcome(queue.to.kind, outcome);
-      if (outcome === "failed") this.#options.log(`an alert could not be told to ${nameOf(queue.to)}: ${message}`);
+      if (outcome === "failed") this.#options.log(`an alert could not be sent to ${nameOf(queue.to)}: ${message}`);
     }
     queue.working = undefined;
   }

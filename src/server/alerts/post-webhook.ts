@@ -1,7 +1,7 @@
-/** Answers that say that the same request may succeed later: asked too often, timed out, or the server's own trouble. */
+/** Responses worth a retry: rate limits, timeouts and server errors. */
 const isPassing = (status: number): boolean => status === 408 || status === 429 || status >= 500;
 
-/** What became of an attempt to tell somebody. */
+/** Outcome of a delivery attempt. */
 export type Delivery = { readonly isDelivered: true } | { readonly isDelivered: false; readonly mayTryAgain: boolean };
 
 /** Posts JSON to a URL. Redirects are not followed: an alert goes where the configuration says. */

@@ -18,7 +18,7 @@ const controlRequest = z.discriminatedUnion("ask", [
 ]);
 export type ControlRequest = z.output<typeof controlRequest>;
 
-/** As it goes over the line, with the time until which whoever asks waits for an answer: Unix time in milliseconds. */
+/** A request on the wire, with the caller's deadline in Unix milliseconds. */
 export const timedRequest = z.strictObject({ untilMs: z.number(), request: controlRequest });
 export type TimedRequest = z.output<typeof timedRequest>;
 

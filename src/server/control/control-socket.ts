@@ -25,7 +25,7 @@ export function listenForControl(
     const [, pid] = FILE.exec(name) ?? [];
     if (pid !== undefined && (Number(pid) === process.pid || !isAlive(Number(pid)))) rmSync(folder.file(name));
   }
-  /** Who asked a desk that hung was told so, and must not find later that it resumed when it woke up. To stop is never late. */
+  /** Ignore requests whose caller has timed out, except `kill`. */
   const answerInTime = ({ untilMs, request }: TimedRequest): ControlAnswer =>
     Date.now() > untilMs && request.ask !== "kill" ? { problem: "nobody waits any more" } : answer(request);
   return new Promise((resolve, reject) => {
@@ -41,7 +41,7 @@ export function listenForControl(
   });
 }
 
-/** Why a desk gave no answer: nobody listens, or somebody does and says nothing. */
+/** Why a desk did not answer: no process is listening, or the process hangs. */
 export type Silence = "absent" | "hangs";
 
 /** Asks a running desk. */
@@ -69,7 +69,7 @@ function reach(path: string): Promise<Socket | undefined> {
   });
 }
 
-/** A line, or what there was of it when the other side went or said too much. */
+/** A line, truncated if the peer disconnected or exceeded the limit. */
 function readLine(socket: Socket, bytesMax: number): Promise<string> {
   return new Promise((resolve) => {
     const chunks: Buffer[] = [];

@@ -31,8 +31,8 @@ export interface AttendOptions {
 }
 
 /**
- * Lets a desk trade and does what belongs around it: says that it lives, keeps what is stopped on disk, and answers whoever
- * asks at its folder.
+ * Runs a desk with its supporting services: it writes the heartbeat, persists kills, and answers control requests
+ * on the socket in its folder.
  * @throws {UserError} when a venue will not have the desk any more
  */
 export async function attendDesk(desk: DeskProcess, { folder, signal, log }: AttendOptions): Promise<RunEnd> {
@@ -53,7 +53,7 @@ export async function attendDesk(desk: DeskProcess, { folder, signal, log }: Att
   heartbeat.write("trading");
   const ended = new AbortController();
   let trouble: string | undefined;
-  /** A folder that cannot be written is no reason to let orders rest without anybody who looks after them. */
+  /** An unwritable folder must not stop the desk, which would leave its orders unattended. */
   const write = (act: () => void): void => {
     try {
       act();
@@ -81,7 +81,7 @@ export async function attendDesk(desk: DeskProcess, { folder, signal, log }: Att
   try {
     return await desk.run(ended.signal);
   } catch (error) {
-    // One that fails leaves its orders behind, as if it were killed: whoever watches it must not think that all is well.
+    // A failed desk leaves its orders behind, like a killed one: the watcher must not see a clean exit.
     if (!(error instanceof UserError)) lastBeat = "trading";
     throw error;
   } finally {
@@ -152,7 +152,7 @@ function retryOf({ message }: ControlRequest & { ask: "retry" }, { quarantine }:
   return deskOperation(DeskAction.retryMessage, { item: message });
 }
 
-/** Halts everything and waits until nothing of the desk rests anywhere, as far as the venues say so in time. */
+/** Halts everything and waits until nothing of the desk rests anywhere, as far as the venues confirm it in time. */
 async function lastOrders(
   { standalone: { desk } }: DeskProcess,
   operate: (operation: Int32Array) => void,

@@ -16,7 +16,7 @@ import { ExitCode, UserError } from "../../core/errors.ts";
 /** What `stat` counts a file's room in, whatever the disk's own blocks are. */
 const STAT_BLOCK_BYTES = 512;
 
-/** What a desk keeps on disk, for its next life and for whoever must act when it does not. */
+/** A desk's files, for its next epoch and for the watcher or operator if it fails. */
 export class DeskFolder {
   readonly path: string;
 
@@ -57,7 +57,7 @@ export function readText(path: string): string | undefined {
 }
 
 /**
- * Writes a file so that it holds the old text or the new one whenever somebody looks, after a power cut too. A full disk has
+ * Writes a file so that it holds the old text or the new one at all times, after a power cut too. A full disk has
  * no room for both: there the new text goes over the old one, where it fits in.
  * @throws {UserError} where the disk does not take it
  */

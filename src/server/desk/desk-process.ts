@@ -45,14 +45,14 @@ export interface DeskProcessOptions {
 interface Opening {
   readonly desk: Desk;
   readonly journal: DeskJournalFile;
-  readonly who: Omit<Hello, "protocol" | "venue">;
+  readonly identity: Omit<Hello, "protocol" | "venue">;
   readonly sessions: readonly OpenedSession[];
 }
 
 /** A desk in a process of its own, with sessions to the venues of a market elsewhere. */
 export class DeskProcess {
   readonly standalone: StandaloneDesk;
-  /** Which life of the desk it is. */
+  /** The desk's epoch, which increases with each start. */
   readonly life: number;
   readonly #driver: WallDriver;
   readonly #lines: readonly VenueLine[];
@@ -64,10 +64,10 @@ export class DeskProcess {
 
   private constructor(
     { scenario, address, services = {}, log }: DeskProcessOptions,
-    { desk, journal, who, sessions }: Opening,
+    { desk, journal, identity, sessions }: Opening,
   ) {
     const [{ originMs }] = sessions;
-    this.life = who.life;
+    this.life = identity.life;
     this.#endNs = scenario.duration;
     this.#journal = journal;
     const startNs = Math.max(0, Math.floor((systemClock.nowMs() - originMs) * 1e6));
@@ -75,7 +75,7 @@ export class DeskProcess {
       desk,
       timed: (actor) => new TimedActor(actor),
       startNs,
-      life: who.life,
+      life: identity.life,
     });
     const { kernel, venues } = this.standalone;
     this.#outside = new Outside(services);
@@ -84,7 +84,7 @@ export class DeskProcess {
       (venue) =>
         new VenueLine({
           address,
-          who: { ...who, venue: venue.name },
+          identity: { ...identity, venue: venue.name },
           relay: venue.relay,
           hand: (records) => this.hand(venue.actor, records),
           mayTrade: () => journal.isLeader,
@@ -93,7 +93,7 @@ export class DeskProcess {
         }),
     );
     for (const [venue, line] of this.#lines.entries()) line.begin(sessions[venue]);
-    // The desk takes up what its journal holds, so that it can be looked at before it hears of anything new.
+    // Restore the desk from its journal first, so that it can be inspected before new events arrive.
     try {
       kernel.run(kernel.nowNs);
     } catch (error) {
@@ -104,7 +104,7 @@ export class DeskProcess {
   }
 
   /**
-   * Takes the lead as soon as nobody has it, opens a session with each venue, and then the desk, in the venues' time.
+   * Takes the lead as soon as it is vacant, opens a session with each venue, and then the desk, in the venues' time.
    * @returns undefined where the signal came first
    * @throws {UserError} when another process trades, or a venue does not answer, or refuses
    */
@@ -132,11 +132,11 @@ export class DeskProcess {
     try {
       let desk = prepareDesk(scenario, { ...options, journal });
       if (role === "standby") log(`${name} follows`);
-      const life = await (role === "standby" ? followAndLead(journal, desk.memory, signal) : leadAtOnce(journal));
-      if (life === undefined) return undefined;
-      const who = { desk: name, key, life, lifeId: randomBytes(8).toString("hex") };
+      const epoch = await (role === "standby" ? followAndLead(journal, desk.memory, signal) : leadAtOnce(journal));
+      if (epoch === undefined) return undefined;
+      const identity = { desk: name, key, life: epoch, lifeId: randomBytes(8).toString("hex") };
       for (const { name: venue } of scenario.venues) {
-        const session = await openPatiently(options, { ...who, venue }, signal);
+        const session = await openPatiently(options, { ...identity, venue }, signal);
         if (session === undefined) return undefined;
         sessions.push(session);
       }
@@ -145,12 +145,12 @@ export class DeskProcess {
           throw new UserError(
             "the market has begun anew, and what the standby knows is of the old one: start it again",
           );
-        // Who has left the desk in the old market was never in this one.
+        // Agents that left the desk in the old market never existed in this one.
         desk = prepareDesk(scenario, { ...options, journal });
       }
-      process = new DeskProcess(options, { desk, journal, who, sessions });
+      process = new DeskProcess(options, { desk, journal, identity, sessions });
       if (isFenced) process.#endFor(REPLACED);
-      log(`${name} trades, life ${who.life}`);
+      log(`${name} trades, epoch ${identity.life}`);
       return process;
     } finally {
       if (process === undefined) {
@@ -208,27 +208,27 @@ export class DeskProcess {
 const REPLACED = "another process has taken its place";
 
 /**
- * Opens a session as soon as the venue can be reached. Whoever starts a desk may have mistaken the address and hears of it
+ * Opens a session as soon as the venue can be reached. The operator may have mistyped the address and is notified
  * before long; a standby knows that there is a market, and waits for it as the desk would whose place it takes.
  * @returns undefined where the signal came first
  */
 async function openPatiently(
   { address, role, log }: DeskProcessOptions,
-  who: Omit<Hello, "protocol">,
+  identity: Omit<Hello, "protocol">,
   signal: AbortSignal,
 ): Promise<OpenedSession | undefined> {
   const untilMs = role === "standby" ? Infinity : performance.now() + PATIENCE_MS;
-  let hasSaid = false;
+  let hasLogged = false;
   while (!signal.aborted) {
-    const opened = await openSession(address, who);
+    const opened = await openSession(address, identity);
     if (!("refusal" in opened)) return opened;
     if (!isPassing(opened) || performance.now() > untilMs)
-      throw new UserError(`no session with ${who.venue}: ${opened.message}`, {
-        // Whoever has its place may be gone at the next start; what is wrong with the command stays wrong.
+      throw new UserError(`no session with ${identity.venue}: ${opened.message}`, {
+        // A competing process may be gone at the next start; a usage error is permanent.
         exitCode: opened.refusal === "fenced" ? ExitCode.failed : ExitCode.usage,
       });
-    if (!hasSaid) log(`no session with ${who.venue} yet, trying again: ${opened.message}`);
-    hasSaid = true;
+    if (!hasLogged) log(`no session with ${identity.venue} yet, trying again: ${opened.message}`);
+    hasLogged = true;
     await sleep(PAUSE_MS);
   }
   return undefined;

@@ -8,7 +8,7 @@ import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
 import type { Desk } from "../../trading/desk.ts";
 
-/** How a desk stands that runs, as `tradeswarm status --json` tells it. */
+/** Status of a running desk, as `tradeswarm status --json` prints it. */
 export interface DeskStatus extends DeskSummary {
   readonly pid: number;
   readonly life: number;
@@ -47,7 +47,7 @@ export interface KillProgress {
   readonly name: string;
   readonly grade: KillGrade;
   readonly by: string;
-  /** Orders that the venues have confirmed to be gone, those whose cancel is under way, and ids of which nobody knows. */
+  /** Orders that the venues have confirmed to be gone, those whose cancel is under way, and unknown ids. */
   readonly gone: number;
   readonly pending: number;
   readonly unknown: readonly string[];

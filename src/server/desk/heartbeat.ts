@@ -5,7 +5,7 @@ import type { DeskFolder } from "./desk-folder.ts";
 import { readText } from "./desk-folder.ts";
 
 const FILE = "heartbeat.json";
-/** How often a desk that lives says so. */
+/** Interval between heartbeats. */
 export const HEARTBEAT_MS = 200;
 /** Every beat has the same length, so that one always overwrites the whole of the one before. */
 const BEAT_CHARS = 256;
@@ -18,22 +18,22 @@ const beatSchema = z.strictObject({
   state: z.enum(["trading", "ended"]),
 }) satisfies z.ZodType<Beat>;
 
-/** Says in a file that a desk lives, for those who watch from other processes. */
+/** Writes a desk's heartbeat to a file, for watchers in other processes. */
 export class Heartbeat {
   readonly #folder: DeskFolder;
-  readonly #life: number;
+  readonly #epoch: number;
   readonly #file: number;
 
-  constructor(folder: DeskFolder, life: number) {
+  constructor(folder: DeskFolder, epoch: number) {
     this.#folder = folder;
-    this.#life = life;
+    this.#epoch = epoch;
     this.#file = openSync(folder.file(FILE), constants.O_WRONLY | constants.O_CREAT, 0o600);
   }
 
   write(state: Beat["state"]): void {
     // A desk that slept while another process took its place must not speak for that one.
-    if ((readHeartbeat(this.#folder)?.life ?? 0) > this.#life) return;
-    const beat: Beat = { pid: process.pid, life: this.#life, atMs: Date.now(), state };
+    if ((readHeartbeat(this.#folder)?.life ?? 0) > this.#epoch) return;
+    const beat: Beat = { pid: process.pid, life: this.#epoch, atMs: Date.now(), state };
     writeSync(this.#file, `${JSON.stringify(beat).padEnd(BEAT_CHARS - 1)}\n`, 0);
   }
 
@@ -47,7 +47,7 @@ export function readHeartbeat(folder: DeskFolder): Beat | undefined {
   try {
     return beatSchema.safeParse(JSON.parse(readText(folder.file(FILE)) ?? "")).data;
   } catch {
-    // The file is empty for a moment when a desk begins its first life.
+    // The file is empty for a moment when a desk begins its first epoch.
     return undefined;
   }
 }
@@ -58,7 +58,7 @@ export function isAlive(pid: number): boolean {
     process.kill(pid, 0);
     return true;
   } catch (error) {
-    // It exists, and is somebody else's.
+    // The process exists and belongs to another user.
     return error instanceof Error && "code" in error && error.code === "EPERM";
   }
 }

@@ -11,13 +11,13 @@ const latchedKill = z.strictObject({
   scope: z.enum(SCOPE_KINDS),
   name: z.string(),
   grade: z.enum(KILL_GRADES),
-  /** Who engaged it, and when, for people. */
+  /** The kill's origin and time, for display. */
   by: z.string(),
   at: z.string(),
 });
 const latch = z.strictObject({
   kills: z.array(latchedKill),
-  /** Where the desk's journal is not to be believed: it has not heard of what was released while it did not run. */
+  /** Overrides the desk's journal, which lacks the releases made while the desk was down. */
   settled: z.array(latchedKill.pick({ scope: true, name: true })).default([]),
 });
 type Latch = z.output<typeof latch>;
@@ -43,7 +43,7 @@ export class KillLatch {
     return this.#read().kills;
   }
 
-  /** Where a desk that begins is to forget what it remembers, and do as the latch says. */
+  /** Scopes in which the latch overrides the journal at startup. */
   get settled(): readonly LatchedScope[] {
     return this.#read().settled;
   }
@@ -71,14 +71,14 @@ export class KillLatch {
     this.#write({ kills: [...kills, kill], settled });
   }
 
-  /** Ends every kill of a scope, at a desk that hears of it. */
+  /** Releases every kill of a scope and notifies the desk. */
   release(scope: LatchedScope): void {
     const { kills, settled } = this.#read();
     const left = kills.filter((kill) => !isAt(scope, kill));
     if (left.length < kills.length) this.#write({ kills: left, settled });
   }
 
-  /** Has the latch alone say what holds at a scope when the desk begins, whatever its journal remembers. */
+  /** Makes the latch override the journal for a scope at the next start. */
   settle({ scope, name }: LatchedScope): void {
     const { kills, settled } = this.#read();
     this.#write({ kills, settled: [...settled.filter((each) => !isAt({ scope, name }, each)), { scope, name }] });

@@ -51,7 +51,7 @@ function stage(two = new TwoProcesses(SCENARIO)): {
   };
 }
 
-test("a desk begins as the latch says", () => {
+test("a desk starts with the latched kills", () => {
   latch.engage(EVERYTHING);
   latch.engage(TRENDS);
   const { keeper, turn, engaged } = stage();
@@ -143,7 +143,7 @@ test("a volatility halt is still one after a restart, and ends by itself at its 
   expect(latch.read()).toEqual([]);
 });
 
-test("a desk knows a person from the watcher, and who asks it hears the person's name", () => {
+test("a desk distinguishes an operator from the watcher, and reports the operator's name", () => {
   latch.engage(EVERYTHING);
   latch.engage({ ...TRENDS, by: "watcher" });
   latch.engage(killOf("venue", "XSIM"));
@@ -174,7 +174,7 @@ test("a full disk takes what is stopped in the place of what was there", () => {
   expect(latch.read()).toEqual([EVERYTHING]);
 });
 
-test("a disk that takes nothing keeps nobody from stopping the desk, which is written down later", () => {
+test("a full disk does not prevent a kill, which is persisted later", () => {
   const { keeper, turn, engaged } = stage();
   keeper.begin();
   rmSync(folder.file("kill.json"));

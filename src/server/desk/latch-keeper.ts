@@ -25,7 +25,7 @@ export class LatchKeeper {
   }
 
   /**
-   * Has a desk that starts be stopped as the latch says, and as its journal remembers, but for what was released while it
+   * Applies the kills of the latch and the journal to a starting desk, except those released while it
    * did not run. The latch may lack what the desk had engaged right before it died.
    * @throws {UserError} where the latch stops something that the desk does not have
    */
@@ -42,7 +42,7 @@ export class LatchKeeper {
     }
   }
 
-  /** Brings to the disk what the desk has engaged or released by itself, and heeds what somebody else has latched. */
+  /** Persists the desk's own kills and releases, and applies those latched by other processes. */
   follow(): void {
     this.#latch.forgetSettled();
     const engaged = this.#engaged();
@@ -63,7 +63,7 @@ export class LatchKeeper {
       this.#latch.engage(kill);
       this.#latched = this.#latch.read();
     } catch (error) {
-      // A disk that fails must not keep anybody from stopping the desk. `follow` writes down what is engaged when it can.
+      // A failing disk must not prevent a kill. `follow` persists it once the disk recovers.
       if (!(error instanceof UserError)) throw error;
     }
     this.#operate(DeskAction.engageKill, kill);
@@ -75,7 +75,7 @@ export class LatchKeeper {
     this.#operate(DeskAction.releaseKill, kill);
   }
 
-  /** Who has engaged a kill of the desk's: by name, where it was a person. */
+  /** The origin of a kill; for an operator, the name. */
   engagedBy(kill: Pick<LatchedKill, "scope" | "name" | "grade" | "by">): string {
     return this.#latched.find((held) => isSame(held, kill))?.by ?? kill.by;
   }

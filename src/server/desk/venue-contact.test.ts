@@ -7,7 +7,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { DeskFolder } from "./desk-folder.ts";
 import { readContact, writeContact } from "./venue-contact.ts";
 
-test("how to reach the venues is there for others, and a file that says something else is named", () => {
+test("the venues' contact file can be read back, and an invalid one is named", () => {
   const path = mkdtempSync(join(tmpdir(), "venue-contact-"));
   onTestFinished(() => rmSync(path, { recursive: true }));
   const folder = new DeskFolder(path);

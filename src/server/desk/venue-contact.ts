@@ -13,7 +13,7 @@ const contact = z.strictObject({
   venues: z.array(z.strictObject({ name: z.string(), symbols: z.array(z.string()) })),
 });
 
-/** How to reach a desk's venues, and be let in: for whoever must act in the place of a desk that does not. */
+/** Addresses and credentials of a desk's venues, for halting the desk from outside. */
 export type VenueContact = z.output<typeof contact>;
 
 export function writeContact(folder: DeskFolder, venues: VenueContact): void {

@@ -31,15 +31,15 @@ function cancelAll(): Int32Array {
 
 test("without the lead a desk can cancel, and its orders never leave", async () => {
   const { server, world } = market;
-  const who = { desk: "beta", venue: "XSIM", key: server.keyOf("beta"), life: 1, lifeId: "one" };
-  const session = await openSession(server.address, who);
+  const identity = { desk: "beta", venue: "XSIM", key: server.keyOf("beta"), life: 1, lifeId: "one" };
+  const session = await openSession(server.address, identity);
   if ("refusal" in session) throw new Error(session.message);
   const relay = new Relay("beta");
   let leads = true;
   const nothing = (): void => undefined;
   const line = new VenueLine({
     address: server.address,
-    who,
+    identity,
     relay,
     hand: nothing,
     mayTrade: () => leads,

@@ -10,7 +10,7 @@ import { RecordChannel } from "../session/record-channel.ts";
 const PAUSE_MS = 100;
 const PAUSE_MS_MAX = 5_000;
 
-/** What only a desk may send that nobody else can have replaced. */
+/** Messages that require a valid lease. */
 const RISKS: ReadonlySet<number> = new Set([
   RecordKind.submitOrder,
   RecordKind.replaceOrder,
@@ -20,9 +20,9 @@ const RISKS: ReadonlySet<number> = new Set([
 
 export interface VenueLineOptions {
   readonly address: Address;
-  readonly who: Omit<Hello, "protocol">;
+  readonly identity: Omit<Hello, "protocol">;
   readonly relay: Relay;
-  /** Takes what the venue says, and how the session stands, into the desk's run. */
+  /** Passes the venue's messages and the session's state into the desk's run. */
   readonly hand: (records: Int32Array) => void;
   /** Asked before each order: whether no other process can trade for the desk. */
   readonly mayTrade: () => boolean;
@@ -31,7 +31,7 @@ export interface VenueLineOptions {
   readonly onRefused: (refusal: NoSession) => void;
 }
 
-/** The line from a desk to one venue: when it breaks the desk is told, and it is opened again. */
+/** A desk's connection to one venue. On a disconnect it notifies the desk and reconnects. */
 export class VenueLine {
   readonly #options: VenueLineOptions;
   #channel: RecordChannel | undefined;
@@ -48,9 +48,9 @@ export class VenueLine {
     return this.#channel !== undefined;
   }
 
-  /** Goes on with a session that was opened before the desk could hear anything. */
+  /** Adopts a session that was opened before the desk could receive events. */
   begin({ socket, market }: OpenedSession): void {
-    const { relay, hand, who, mayTrade, log } = this.#options;
+    const { relay, hand, identity, mayTrade, log } = this.#options;
     this.#market = market;
     this.#attempts = 0;
     const channel = new RecordChannel(socket, {
@@ -60,13 +60,13 @@ export class VenueLine {
         this.#channel = undefined;
         hand(sessionChange("down"));
         if (this.#isEnded) return;
-        log(`the session with ${who.venue} is lost: ${reason}`);
+        log(`the session with ${identity.venue} is lost: ${reason}`);
         this.#tryLater();
       },
     });
     this.#channel = channel;
     relay.outside = (words, records) => {
-      // Lost as on any line that is cut: who wakes up after a long sleep must not send what it wanted to send before. To
+      // Lost as on any line that is cut: a process that resumes after a long pause must not send stale orders. To
       // cancel and to ask brings no risk, and must be possible for a desk whose journal hangs.
       if (mayTrade() || !RISKS.has(words[0])) channel.send(words, records);
     };
@@ -85,8 +85,8 @@ export class VenueLine {
   }
 
   async #open(): Promise<void> {
-    const { address, who, hand, log, onRefused } = this.#options;
-    const opened = await openSession(address, who);
+    const { address, identity, hand, log, onRefused } = this.#options;
+    const opened = await openSession(address, identity);
     if ("refusal" in opened) {
       if (this.#isEnded) return;
       if (isPassing(opened)) this.#tryLater();
@@ -96,11 +96,11 @@ export class VenueLine {
     if (this.#isEnded || opened.market !== this.#market) {
       opened.socket.destroy();
       if (!this.#isEnded)
-        onRefused({ refusal: "ended", message: `${who.venue} has begun anew, and knows nothing of this desk` });
+        onRefused({ refusal: "ended", message: `${identity.venue} has begun anew, and knows nothing of this desk` });
       return;
     }
     this.begin(opened);
-    log(`the session with ${who.venue} is up again`);
+    log(`the session with ${identity.venue} is up again`);
     hand(sessionChange("up"));
   }
 }

@@ -15,11 +15,11 @@ const CLEAR_ANSWERS = 2;
 const PAUSE_MS = 50;
 const ANSWER_MS = 2_000;
 
-/** What a venue says of an account after everything was canceled. */
+/** A venue's account report after everything was canceled. */
 export interface CanceledAccount {
   /** When the first cancel was given to the operating system: `performance.now`. */
   readonly canceledMs: number;
-  /** Orders that still rest; undefined where the venue has not said. */
+  /** Orders that still rest; undefined if the venue did not answer. */
   readonly resting: number | undefined;
   /** By instrument's number at the venue: lots held, where there are any. */
   readonly positions: ReadonlyMap<number, number>;

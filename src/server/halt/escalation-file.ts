@@ -23,7 +23,7 @@ const rule = z.strictObject({
 }) satisfies z.ZodType<EscalationRule>;
 const escalation = z.strictObject({ desk: z.string(), rules: z.array(rule) });
 
-/** Whom a desk tells of alerts: for whoever must tell them in the place of a desk that does not. */
+/** A desk's alert channels, so that the watcher can send alerts when the desk cannot. */
 export interface DeskEscalation {
   readonly desk: string;
   readonly rules: readonly EscalationRule[];
@@ -33,7 +33,7 @@ export function writeEscalation(folder: DeskFolder, of: DeskEscalation): void {
   replaceFile(folder.file(FILE), `${JSON.stringify(of, undefined, 2)}\n`);
 }
 
-/** Whatever is wrong with the file, somebody is told: then it is the log. */
+/** Falls back to the log if the file is unusable, so that no alert is lost. */
 export function readEscalation(folder: DeskFolder): DeskEscalation {
   try {
     return escalation.parse(JSON.parse(readText(folder.file(FILE)) ?? ""));

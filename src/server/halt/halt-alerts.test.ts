@@ -31,7 +31,7 @@ function begin(life: number): void {
   heartbeat.close();
 }
 
-test("a halt is told by the desk's rules until its next life", () => {
+test("a halt is reported by the desk's alert rules until its next epoch", () => {
   writeEscalation(folder, { desk: "alpha", rules: [LOG, PAGE] });
   begin(1);
   const told: string[] = [];
@@ -42,7 +42,7 @@ test("a halt is told by the desk's rules until its next life", () => {
   for (; second <= 310; second++) {
     if (second === 10) alerts.raise(1, "it hangs", second * NS_PER_SECOND);
     if (second === 200) begin(2);
-    // The next life may have been told other rules.
+    // The next epoch may have different rules.
     if (second === 240) writeEscalation(folder, { desk: "alpha", rules: [LOG] });
     if (second === 240) alerts.raise(2, "it is gone", second * NS_PER_SECOND);
     alerts.tick(second * NS_PER_SECOND);
@@ -57,7 +57,7 @@ test("a halt is told by the desk's rules until its next life", () => {
   ]);
 });
 
-test("the log is told where the desk has left no rules, or such as nobody understands", () => {
+test("alerts go to the log if the desk's rules are missing or invalid", () => {
   const fallback = { desk: basename(folder.path), rules: DEFAULT_ESCALATION };
   expect(readEscalation(folder)).toEqual(fallback);
   writeFileSync(folder.file("escalation.json"), '{ "desk": "alpha", "rules": [{ "to": "whom" }] }');

@@ -6,7 +6,7 @@ import type { DeskFolder } from "../desk/desk-folder.ts";
 import { readHeartbeat } from "../desk/heartbeat.ts";
 import { readEscalation } from "./escalation-file.ts";
 
-/** Tells of halts from outside to whom the desk's own rules say, because the desk itself tells nobody then. */
+/** Sends alerts for external halts by the desk's own rules, because the halted desk cannot. */
 export class HaltAlerts {
   readonly #folder: DeskFolder;
   readonly #notify: (desk: string, notification: Notification) => void;
@@ -19,13 +19,13 @@ export class HaltAlerts {
     this.#notify = notify;
   }
 
-  /** @param life the one that was halted: the alert is over when a later one trades */
-  raise(life: number, detail: string, nowNs: Nanos): void {
+  /** @param epoch the one that was halted: the alert is over when a later one trades */
+  raise(epoch: number, detail: string, nowNs: Nanos): void {
     if (this.#escalation === undefined) {
       const { desk, rules } = readEscalation(this.#folder);
       this.#escalation = new Escalation(rules, (notification) => this.#notify(desk, notification));
     }
-    const isOver = (): boolean => (readHeartbeat(this.#folder)?.life ?? 0) > life;
+    const isOver = (): boolean => (readHeartbeat(this.#folder)?.life ?? 0) > epoch;
     this.#alerts.raise({ name: "haltedByWatcher", subject: "portfolio", detail, isOver }, nowNs);
   }
 

@@ -30,15 +30,15 @@ export interface OutsideHalt {
 
 /**
  * Stops a desk without its help, because it hangs or is gone: latches the halt on disk, takes its place at every venue,
- * which hear nothing of it from then on, and cancels everything that rests on its account, whatever the disk says.
- * @param by who does it, for people
+ * which ignore it from then on, and cancels everything that rests on its account, whatever the disk says.
+ * @param by the origin of the halt, for display
  */
 export async function haltFromOutside(folder: DeskFolder, by: string): Promise<OutsideHalt> {
   const contact = readContact(folder);
   const notLatched = latch(folder, by);
-  // A desk that never gave a sign of life has never sent anything.
-  const life = readHeartbeat(folder)?.life ?? 1;
-  return { venues: await Promise.all(contact.venues.map((venue) => haltAt(venue, contact, life))), notLatched };
+  // A desk that never wrote a heartbeat has never sent anything.
+  const epoch = readHeartbeat(folder)?.life ?? 1;
+  return { venues: await Promise.all(contact.venues.map((venue) => haltAt(venue, contact, epoch))), notLatched };
 }
 
 /** @returns why the disk did not take it */
@@ -56,18 +56,18 @@ function latch(folder: DeskFolder, by: string): string | undefined {
 async function haltAt(
   { name: venue, symbols }: VenueContact["venues"][number],
   { desk, key, address }: VenueContact,
-  life: number,
+  epoch: number,
 ): Promise<VenueHalt> {
-  const who = { desk, venue, key, life, lifeId: randomBytes(8).toString("hex"), halts: true };
+  const identity = { desk, venue, key, life: epoch, lifeId: randomBytes(8).toString("hex"), halts: true };
   const untilMs = performance.now() + PATIENCE_MS;
   for (;;) {
-    const opened = await openSession(address, who);
+    const opened = await openSession(address, identity);
     if (!("refusal" in opened)) {
       const account = await cancelEverything(opened);
       const positions = Array.from(account.positions, ([instrument, lots]) => [symbols[instrument], lots] as const);
       return { venue, kind: "canceled", ...account, positions: new Map(positions) };
     }
-    // A later life has taken the place of the one that was to be stopped, and begins as the latch says.
+    // A later epoch has taken the place of the one that was to be stopped, and starts with the latched kills.
     if (opened.refusal !== "unreachable" || performance.now() > untilMs)
       return { venue, kind: "failed", message: opened.message };
     await sleep(RETRY_MS);

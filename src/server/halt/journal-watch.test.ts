@@ -44,7 +44,7 @@ test("a journal that grows, and is cleared behind a checkpoint, is no reason to 
   watch.close();
 });
 
-test("an entry that somebody has changed is told once", () => {
+test("a modified entry is reported once", () => {
   const { database, write, look, watch } = watched();
   write("buy 1");
   expect(look()).toBeUndefined();
@@ -66,7 +66,7 @@ test("entries are looked at once a second", () => {
   watch.close();
 });
 
-test.each(["gone", "replaced by a copy"])("a journal that is %s is told", (what) => {
+test.each(["gone", "replaced by a copy"])("a journal that is %s is reported", (what) => {
   const { path, write, look, watch } = watched();
   write("buy 1");
   expect(look()).toBeUndefined();

@@ -9,7 +9,7 @@ const LOOK_MS = 1_000;
 
 /**
  * Follows a desk's journal from another process. What a desk does follows from it, so a journal that is gone, or that
- * somebody has changed, is a reason to stop the desk. It says so once.
+ * was modified, is a reason to stop the desk. The fault is reported once.
  */
 export class JournalWatch {
   readonly #path: string;
@@ -73,7 +73,7 @@ export class JournalWatch {
   }
 }
 
-/** Reading checks the chain of entries; what they say is the desk's affair. */
+/** Reading checks the chain of entries; the desk interprets their content. */
 function readThrough(follower: JournalFollower): void {
   for (const entry of follower.read()) void entry;
 }

@@ -18,7 +18,7 @@ import { LiveFeed } from "./live-feed.ts";
 
 type Levels = readonly (readonly [price: string, qty: string])[];
 
-/** Speaks Binance's protocol on loopback: streams to whoever is connected, and a snapshot to whoever asks. */
+/** Speaks Binance's protocol on loopback: streams to connected clients and serves snapshots. */
 class BinanceOnLoopback {
   snapshot: unknown = {};
   /** Snapshots that are refused before one is given. */
@@ -52,11 +52,19 @@ class BinanceOnLoopback {
   }
 
   depth(first: number, last: number, bids: Levels, asks: Levels = []): void {
-    this.#say("depth@100ms", { e: "depthUpdate", E: Date.now(), s: "BTCUSDT", U: first, u: last, b: bids, a: asks });
+    this.#publish("depth@100ms", {
+      e: "depthUpdate",
+      E: Date.now(),
+      s: "BTCUSDT",
+      U: first,
+      u: last,
+      b: bids,
+      a: asks,
+    });
   }
 
   sellerHits(id: number, price: string, qty: string): void {
-    this.#say("trade", {
+    this.#publish("trade", {
       e: "trade",
       E: Date.now(),
       T: Date.now(),
@@ -72,7 +80,7 @@ class BinanceOnLoopback {
   marks(price: string, rate: string): void {
     const hour = 3_600_000;
     const next = (Math.floor(Date.now() / hour) + 1) * hour;
-    this.#say("markPrice@1s", {
+    this.#publish("markPrice@1s", {
       e: "markPriceUpdate",
       E: Date.now(),
       s: "BTCUSDT",
@@ -83,8 +91,8 @@ class BinanceOnLoopback {
     });
   }
 
-  /** As an answer to a subscription, which tells nothing of the market. */
-  sayThere(): void {
+  /** Like a subscription acknowledgement, which carries no market data. */
+  sendHeartbeat(): void {
     for (const client of this.#clients) client.send('{"result":null,"id":1}');
   }
 
@@ -98,7 +106,7 @@ class BinanceOnLoopback {
     this.#server.close();
   }
 
-  #say(stream: string, data: object): void {
+  #publish(stream: string, data: object): void {
     for (const client of this.#clients) client.send(JSON.stringify({ stream: `btcusdt@${stream}`, data }));
   }
 }
@@ -235,13 +243,13 @@ test("a whole book that is refused is asked for again", async () => {
   expect(liveFeed.ingest.quarantine.list()).toEqual([]);
 });
 
-test("a connection over which nothing comes is opened anew, and one that only says that it is there is not", async () => {
+test("a silent connection is reopened, and one with only heartbeats is kept", async () => {
   const market = new BinanceOnLoopback();
   const { liveFeed } = await followWith({ silenceNsMax: 2e9, reconnectNsMin: 1e8 }, "binance-spot", market);
   await expect.poll(() => market.connections).toBe(1);
   const untilMs = performance.now() + 4_000;
   while (performance.now() < untilMs) {
-    market.sayThere();
+    market.sendHeartbeat();
     await sleep(100);
   }
   expect(market.connections).toBe(1);

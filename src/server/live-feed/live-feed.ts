@@ -27,7 +27,7 @@ export interface LiveFeedOptions {
   /** The run whose scenario says which market it follows, and what runs it. */
   readonly world: World;
   readonly driver: WallDriver;
-  /** Told how the connection stands, for whoever runs the market. */
+  /** Receives connection status messages for the operator. */
   readonly log: (text: string) => void;
   readonly policy?: IngestPolicy;
 }
@@ -61,7 +61,7 @@ export class LiveFeed {
     const providers = live.providers ?? feed.providers;
     const { tick, lot } = market.instrument;
     const instrument = { market: 0, symbol: live.as ?? live.symbol, tick, lot };
-    // By whom it is about: what fails again and again is told once.
+    // Keyed by subject, so that a repeated failure is logged once.
     const reported = new Map<number, string>();
     this.#log = (text) => log(`${live.feed}: ${text}`);
     this.#driver = driver;
@@ -93,7 +93,7 @@ export class LiveFeed {
     this.ingest.start();
   }
 
-  /** Ends everything, and says how each provider has done. */
+  /** Ends everything, and logs each provider's statistics. */
   end(): void {
     for (const report of this.ingest.reports()) this.#log(`${report.name}: ${feedText(summarizeFeed(report))}`);
     clearInterval(this.#ticks);
@@ -151,7 +151,7 @@ export class LiveFeed {
       // The address of the stream names what is subscribed to.
       subscribe: () => undefined,
       requestSnapshot: (provider) => void this.#lines[provider].requestSnapshot(),
-      // Binance tells old trades to those with a key only.
+      // Binance serves old trades only with an API key.
       requestTrades: () => undefined,
       after: (delayNs, run) => this.#after(delayNs, run),
       cancelTimer: (timer) => {
@@ -189,7 +189,7 @@ export class LiveFeed {
   }
 }
 
-/** In words, for whoever runs the market. */
+/** A description for the operator. */
 function alarmText(alarm: IngestAlarm, nameOf: (provider: number) => string): string {
   switch (alarm.kind) {
     case "providerUp":

@@ -11,7 +11,7 @@ import { RECORD_WORDS, RecordKind } from "../../model/record.ts";
 import { Side } from "../../model/side.ts";
 import { writeStatistics } from "../../venues/simulated/statistics-records.ts";
 
-/** What a market elsewhere says, as messages that a book which follows it takes in; none where it says nothing of one. */
+/** Converts an external market's event to messages for the mirroring book; none if it does not affect a book. */
 export function marketRecords(instrument: number, event: MarketEvent): readonly Int32Array[] {
   switch (event.kind) {
     case "bookSnapshot": {
@@ -48,7 +48,7 @@ export function marketRecords(instrument: number, event: MarketEvent): readonly 
   }
 }
 
-/** Says that the feed is lost: nothing of that market stands in the book until the next snapshot. */
+/** Reports a lost feed: nothing of that market stands in the book until the next snapshot. */
 export function lostFeedRecord(instrument: number): Int32Array {
   return snapshotRecords(instrument, { bids: [], asks: [], firstSequence: 0 });
 }

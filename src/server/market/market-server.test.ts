@@ -19,8 +19,8 @@ beforeAll(async () => {
 });
 afterAll(() => market.close());
 
-type Who = Omit<Hello, "protocol">;
-const whoIs = (desk: string, life: number, lifeId = "one"): Who => ({
+type Identity = Omit<Hello, "protocol">;
+const identityOf = (desk: string, life: number, lifeId = "one"): Identity => ({
   desk,
   venue: "XSIM",
   key: market.server.keyOf(desk),
@@ -28,7 +28,7 @@ const whoIs = (desk: string, life: number, lifeId = "one"): Who => ({
   lifeId,
 });
 
-/** A session that remembers what it hears, and why it ended. */
+/** A session that records what it receives, and why it ended. */
 class Client {
   readonly heard: Int32Array[] = [];
   readonly channel: RecordChannel;
@@ -45,8 +45,8 @@ class Client {
     this.channel = new RecordChannel(socket, { onRecords, onClosed });
   }
 
-  static async open(who: Who): Promise<Client> {
-    const opened = await openSession(market.server.address, who);
+  static async open(identity: Identity): Promise<Client> {
+    const opened = await openSession(market.server.address, identity);
     if ("refusal" in opened) throw new Error(opened.message);
     return new Client(opened);
   }
@@ -70,33 +70,36 @@ class Client {
 
 const resting = (): readonly number[] => market.world.venues[0].venue.books[0].orders().map(({ orderId }) => orderId);
 
-describe("who is let in", () => {
+describe("admission", () => {
   test.each([
     { case: "a wrong key", change: { key: "0" }, refusal: "wrongKey" },
     { case: "a name without an account, and no key for it", change: { desk: "gamma" }, refusal: "wrongKey" },
     { case: "a venue that is not there", change: { venue: "XETR" }, refusal: "unknown" },
   ])("not $case", async ({ change, refusal }) => {
-    const answer = await openSession(market.server.address, { ...whoIs("beta", 1), ...change });
+    const answer = await openSession(market.server.address, { ...identityOf("beta", 1), ...change });
     expect(answer).toMatchObject({ refusal });
   });
 
-  test.each(["GET / HTTP/1.1\r\n\r\n", '{"protocol":2}\n', "x".repeat(5_000)])("not who says %j", async (text) => {
-    const socket = connect(market.server.address);
-    socket.end(text);
-    const [answer] = (await once(socket, "data")) as [Buffer];
-    expect(JSON.parse(answer.toString())).toMatchObject({ admitted: false, refusal: "protocol" });
-  });
+  test.each(["GET / HTTP/1.1\r\n\r\n", '{"protocol":2}\n', "x".repeat(5_000)])(
+    "refuses a client that sends %j",
+    async (text) => {
+      const socket = connect(market.server.address);
+      socket.end(text);
+      const [answer] = (await once(socket, "data")) as [Buffer];
+      expect(JSON.parse(answer.toString())).toMatchObject({ admitted: false, refusal: "protocol" });
+    },
+  );
 
-  test("a later life takes an earlier one's place, which is not let in again", async () => {
-    const first = await Client.open(whoIs("beta", 5));
-    const second = await Client.open(whoIs("beta", 6));
+  test("a later epoch takes an earlier one's place, which is not let in again", async () => {
+    const first = await Client.open(identityOf("beta", 5));
+    const second = await Client.open(identityOf("beta", 6));
     expect(await first.closed).toBe("the other side ended it");
-    expect(await openSession(market.server.address, whoIs("beta", 5))).toMatchObject({ refusal: "fenced" });
-    // Another process that believes to be the same life.
-    expect(await openSession(market.server.address, whoIs("beta", 6, "two"))).toMatchObject({ refusal: "fenced" });
+    expect(await openSession(market.server.address, identityOf("beta", 5))).toMatchObject({ refusal: "fenced" });
+    // Another process that claims the same epoch.
+    expect(await openSession(market.server.address, identityOf("beta", 6, "two"))).toMatchObject({ refusal: "fenced" });
     expect(second.channel.isOpen).toBe(true);
     // The same process comes back while its old line is not known to be dead.
-    const again = await Client.open(whoIs("beta", 6));
+    const again = await Client.open(identityOf("beta", 6));
     await second.closed;
     again.channel.close("done");
   });
@@ -104,8 +107,8 @@ describe("who is let in", () => {
 
 describe("a session", () => {
   test("trades, and what rests stays or goes with it as the account says", async () => {
-    const alpha = await Client.open(whoIs("alpha", 1));
-    const beta = await Client.open(whoIs("beta", 10));
+    const alpha = await Client.open(identityOf("alpha", 1));
+    const beta = await Client.open(identityOf("beta", 10));
     alpha.buy(11);
     beta.buy(22);
     const report = await alpha.hears(RecordKind.orderAccepted);
@@ -114,8 +117,8 @@ describe("a session", () => {
     expect(resting().toSorted((a, b) => a - b)).toEqual([11, 22]);
     alpha.channel.close("gone");
     beta.channel.close("gone");
-    // Whoever comes back after it finds it done: its question stands behind what the lost session left.
-    const later = await Client.open(whoIs("alpha", 1));
+    // A reconnecting client finds it done: its request is queued behind the lost session's messages.
+    const later = await Client.open(identityOf("alpha", 1));
     later.buy(12);
     await later.hears(RecordKind.orderAccepted);
     expect(resting().toSorted((a, b) => a - b)).toEqual([12, 22]);
@@ -127,13 +130,13 @@ describe("a session", () => {
     { what: "a command of the operator", words: { 0: RecordKind.engageKillSwitch } },
     { what: "a snapshot of a billion levels", words: { 0: RecordKind.bookSnapshot, 2: 1_000_000_000 } },
   ])("ends when it sends $what", async ({ words }) => {
-    const client = await Client.open(whoIs("alpha", 2));
+    const client = await Client.open(identityOf("alpha", 2));
     client.channel.send(Int32Array.from({ ...words, length: RECORD_WORDS }), 1);
     expect(await client.closed).toBe("the other side ended it");
   });
 
   test("the market survives any words at all in a desk's orders", async () => {
-    const client = await Client.open(whoIs("alpha", 3));
+    const client = await Client.open(identityOf("alpha", 3));
     let seed = 1;
     const draw = (): number => (seed = Math.imul(seed, 1_103_515_245) + 12_345) >> (seed & 31);
     for (let order = 0; order < 3_000; order++) {

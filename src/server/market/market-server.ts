@@ -15,7 +15,7 @@ import type { Address } from "../session/open-session.ts";
 import { RecordChannel } from "../session/record-channel.ts";
 import { isRequest } from "./request-kinds.ts";
 
-/** Connections at a time, those included that have not said who they are. */
+/** Limit of concurrent connections, including those not yet authenticated. */
 const CONNECTIONS_MAX = 256;
 
 export interface MarketServerOptions extends Address {
@@ -23,7 +23,7 @@ export interface MarketServerOptions extends Address {
   readonly secret: string;
 }
 
-/** Who trades in a session, and over which line. */
+/** The client of a session, and its connection. */
 interface Seat {
   readonly session: DeskSession;
   life: number;
@@ -52,7 +52,7 @@ export class MarketServer {
     server.on("connection", (socket) => {
       this.#sockets.add(socket);
       socket.on("close", () => this.#sockets.delete(socket));
-      // Each line that fails tells its reader; before there is one it is nobody's loss.
+      // A failed connection notifies its reader; errors before there is one can be ignored.
       socket.on("error", () => undefined);
       void this.#welcome(socket);
     });
@@ -94,7 +94,7 @@ export class MarketServer {
       socket.end();
       return;
     }
-    // Whoever sat there is gone before anybody else is heard.
+    // Disconnect the previous client before reading from the new one.
     seat.channel?.close("a later session has taken its place");
     Object.assign(seat, { life: hello?.life, lifeId: hello?.lifeId });
     writeLine(socket, { admitted: true, market: this.#market, nowNs: this.#driver?.clockNs ?? 0 });
@@ -106,7 +106,7 @@ export class MarketServer {
     if (hello === undefined || hello.protocol !== PROTOCOL)
       return refuse("protocol", `this market speaks version ${PROTOCOL} of the protocol`);
     if (this.#driver === undefined) return refuse("notOpen", "the market has not opened yet");
-    // An unknown name is told only to who knows its key, so that nobody can find out which there are.
+    // Report an unknown name only to a client with its key, so that names cannot be enumerated.
     if (!isKey(this.keyOf(hello.desk), hello.key)) return refuse("wrongKey", `that is not the key of ${hello.desk}`);
     const seat = this.#seats.find(({ session }) => session.desk === hello.desk && session.venue === hello.venue);
     if (seat === undefined) return refuse("unknown", `there is no account of ${hello.desk} at ${hello.venue}`);
@@ -114,7 +114,7 @@ export class MarketServer {
     if (hello.life < seat.life || (hello.life === seat.life && isOther))
       return refuse(
         "fenced",
-        `another process has the place of ${hello.desk}: life ${seat.life}, this is ${hello.life}`,
+        `another process has the place of ${hello.desk}: epoch ${seat.life}, this is ${hello.life}`,
       );
     return seat;
   }

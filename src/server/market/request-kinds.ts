@@ -1,6 +1,6 @@
 import { RECORD_WORDS, RecordKind } from "../../model/record.ts";
 
-/** What a desk may send to a venue: orders, questions about them, and what it wants to be told of the market. */
+/** What a desk may send to a venue: orders, status requests and market data subscriptions. */
 const REQUESTS: ReadonlySet<number> = new Set([
   RecordKind.submitOrder,
   RecordKind.cancelOrder,

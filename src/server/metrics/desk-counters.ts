@@ -49,7 +49,7 @@ export class DeskCounters implements DeskObserver {
   }
 
   onFill(fill: VenueFill, order: OrderRecord | undefined, outcome: FillOutcome): void {
-    // Each account that a venue tells has the last hour's fills once more.
+    // Each account report repeats the last hour's fills.
     if (outcome.kind === "duplicate") return;
     const desk = this.#desk.name;
     this.#metrics.fills.inc({ desk, venue: this.#venueOf(fill.market), outcome: outcome.kind });

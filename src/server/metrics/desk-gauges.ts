@@ -1,7 +1,7 @@
 import type { Desk } from "../../trading/desk.ts";
 import type { Metrics } from "./create-metrics.ts";
 
-/** Reads how a desk stands, when somebody asks: nothing of it costs the desk anything in between. */
+/** Reads a desk's state on each scrape, at no cost to the desk in between. */
 export function readGauges(desk: Desk, metrics: Metrics, nowNs: number): void {
   const { name } = desk;
   metrics.lag.set({ desk: name }, desk.monitor.health.lagNs / 1e9);

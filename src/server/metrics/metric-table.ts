@@ -246,7 +246,7 @@ export const METRICS = {
     name: "tradeswarm_quarantined_fills",
     type: "gauge",
     labels: ["desk"],
-    help: "Fills that fit no order and wait for somebody to claim them",
+    help: "Fills that fit no order and wait for an operator to claim them",
   },
   kills: {
     name: "tradeswarm_kill_engaged",

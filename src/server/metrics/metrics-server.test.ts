@@ -6,7 +6,7 @@ import { MetricsServer } from "./metrics-server.ts";
 
 const LOOPBACK = { host: "127.0.0.1", port: 0 };
 
-test("serves metrics at one path, to who only reads", async () => {
+test("serves metrics at one path, to read requests only", async () => {
   const server = await MetricsServer.open(new DeskMetrics([], () => 0), LOOPBACK);
   try {
     const answer = await fetch(server.url);
@@ -20,7 +20,7 @@ test("serves metrics at one path, to who only reads", async () => {
   await expect(fetch(server.url)).rejects.toThrow();
 });
 
-test("says that a port is taken", async () => {
+test("reports a port that is in use", async () => {
   const first = await MetricsServer.open(new DeskMetrics([], () => 0), LOOPBACK);
   const port = Number(new URL(first.url).port);
   const second = MetricsServer.open(new DeskMetrics([], () => 0), { ...LOOPBACK, port });

@@ -25,7 +25,7 @@ export interface PaperTradingOptions {
   readonly log: (text: string) => void;
 }
 
-/** Why a desk does not say how it stands. */
+/** Why a desk's status is unavailable. */
 export type Quiet = "starts" | "ends" | Silence;
 
 export interface PaperDesk {
@@ -44,7 +44,7 @@ export class PaperTrading {
   #desks: readonly { readonly name: string; readonly process: SupervisedProcess; readonly folder: DeskFolder }[] = [];
   #watchers: readonly SupervisedProcess[] = [];
   #open: (address: Address) => void = () => undefined;
-  /** Desks that have said how they stand, and whether they have been asked to end. */
+  /** Desks that have reported their status, and whether they have been asked to end. */
   readonly #received = new Set<string>();
   #isEnding = false;
   readonly #start: readonly string[];
@@ -64,7 +64,7 @@ export class PaperTrading {
     });
   }
 
-  /** What market and desks said of themselves at their end. */
+  /** Final reports of the market and the desks. */
   get outputs(): readonly string[] {
     return [...this.#desks.map(({ process }) => process.output), this.#market.output];
   }
@@ -82,7 +82,7 @@ export class PaperTrading {
     });
     await Promise.race([ended, interrupted]);
     this.#isEnding = true;
-    // Desks first: they need the market to cancel what rests there, and nobody must think that they hang.
+    // Desks first: they need the market to cancel what rests there, and must not be mistaken for hung.
     await Promise.all(this.#watchers.map((watcher) => watcher.stop()));
     await Promise.all(this.#desks.map(({ process }) => process.stop()));
     await this.#market.stop();
@@ -96,7 +96,7 @@ export class PaperTrading {
       this.#desks.map(async ({ name, folder }) => {
         const answer = await requestDesk(folder, { ask: "status" }, { patienceMs: PATIENCE_MS });
         if (typeof answer === "string") return { name, status: this.#whyQuiet(name, answer) };
-        assert("status" in answer, "a desk can always say how it stands");
+        assert("status" in answer, "a desk always answers a status request");
         this.#received.add(name);
         return { name, status: answer.status };
       }),

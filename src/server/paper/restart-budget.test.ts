@@ -11,7 +11,7 @@ test("pauses double up to a limit, and after so many failures there is no next s
   expect(pauses).toEqual([250, 500, 1_000, 2_000, 4_000, 8_000, undefined]);
 });
 
-test("who ran for a while begins anew", () => {
+test("the backoff resets after a process has run for a while", () => {
   const budget = new RestartBudget();
   budget.onStart(0);
   for (let failure = 0; failure < RESTARTS_MAX; failure++) budget.onFailure(10);

@@ -1,7 +1,7 @@
 /** The first pause; each further one is twice as long. */
 const PAUSE_MS = 250;
 const PAUSE_MS_MAX = 10_000;
-/** Who has run so long without failing is forgiven what was before. */
+/** Earlier failures are forgotten once a process has run this long. */
 const FORGIVEN_MS = 60_000;
 /** More failures than these in a row, and starting again does not help. */
 export const RESTARTS_MAX = 6;

@@ -18,16 +18,16 @@ export interface SupervisedOptions {
   /** Whether it is started again when it fails. */
   readonly restarts: boolean;
   readonly log: (text: string) => void;
-  /** Takes what it says to its parent as a value. */
+  /** Receives its IPC messages. */
   readonly onMessage?: (message: unknown) => void;
 }
 
 /**
  * Another process of this program, which is kept running. It has a process group of its own, so that Ctrl-C on the
- * terminal reaches only whoever supervises; when that one is gone, it ends by itself.
+ * terminal reaches only the supervisor; when the supervisor is gone, it ends by itself.
  */
 export class SupervisedProcess {
-  /** What it has written to stdout in its present life. */
+  /** What it has written to stdout since its last start. */
   output = "";
   readonly #options: SupervisedOptions;
   readonly #budget = new RestartBudget();
@@ -68,7 +68,7 @@ export class SupervisedProcess {
     const child = this.#child;
     if (child === undefined || child.exitCode !== null || child.signalCode !== null) return;
     const ended = once(child, "close");
-    // One that was halted in its tracks must wake up to hear it.
+    // A suspended process must be continued to receive the signal.
     child.kill("SIGCONT");
     child.kill("SIGINT");
     const late = sleep(ENDED_MS, "late", { ref: false });

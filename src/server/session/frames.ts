@@ -1,7 +1,7 @@
 import { MESSAGE_RECORDS_MAX } from "../../kernel/message-pool.ts";
 import { RECORD_WORDS } from "../../model/record.ts";
 
-/** Before each message stands how many records it has, as int32. 0 has none behind it: somebody is there, no more. */
+/** Each message is prefixed with its record count, as int32. A count of 0 is a heartbeat. */
 const HEAD_BYTES = 4;
 const RECORD_BYTES = 4 * RECORD_WORDS;
 

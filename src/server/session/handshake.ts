@@ -8,7 +8,7 @@ const LINE_BYTES_MAX = 4096;
 /** How long the other side may take for its line. */
 export const HANDSHAKE_MS = 3_000;
 
-/** The first line of whoever wants to trade. */
+/** The first line that a client sends. */
 export const helloSchema = z.strictObject({
   protocol: z.int(),
   desk: z.string().max(64),
@@ -16,17 +16,17 @@ export const helloSchema = z.strictObject({
   /** See `keyOf`. */
   key: z.string().max(128),
   /**
-   * Fencing: each life of a desk has a higher number than the one before, and the venue listens to the highest only. The
-   * id tells two processes apart that believe to be the same life.
+   * Fencing: each epoch of a desk has a higher number than the one before, and the venue listens to the highest only. The
+   * id distinguishes two processes that claim the same epoch.
    */
   life: z.int().min(1),
   lifeId: z.string().min(1).max(64),
-  /** Says that it takes the place of that life to stop it: nobody but a later one is heard afterwards. */
+  /** Takes over that epoch to halt it: only a later epoch is admitted afterwards. */
   halts: z.boolean().optional(),
 });
 export type Hello = z.output<typeof helloSchema>;
 
-/** Why a market does not let somebody in. After the last three the same may succeed later. */
+/** Why a market refuses a client. After the last three, a retry may succeed. */
 export const REFUSALS = ["protocol", "unknown", "wrongKey", "fenced", "notOpen", "ended"] as const;
 export type Refusal = (typeof REFUSALS)[number];
 
@@ -43,7 +43,7 @@ export const answerSchema = z.discriminatedUnion("admitted", [
 ]);
 export type Answer = z.output<typeof answerSchema>;
 
-/** The key of one desk: it follows from the market's secret, and tells nothing of it or of other desks' keys. */
+/** A desk's key, derived from the market's secret. It reveals neither the secret nor other desks' keys. */
 export function keyOf(secret: string, desk: string): string {
   return createHmac("sha256", secret).update(desk).digest("hex").slice(0, 32);
 }

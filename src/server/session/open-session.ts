@@ -9,7 +9,7 @@ export interface Address {
   readonly port: number;
 }
 
-/** A session that was admitted; the socket is paused until somebody reads it. */
+/** An admitted session; the socket is paused until the caller reads it. */
 export interface OpenedSession {
   readonly socket: Socket;
   readonly market: string;
@@ -18,18 +18,21 @@ export interface OpenedSession {
 }
 
 export interface NoSession {
-  /** `unreachable`: nobody answered, so that nobody refused either. */
+  /** `unreachable`: the market neither admitted nor refused the client. */
   readonly refusal: Refusal | "unreachable";
   readonly message: string;
 }
 
 /** Asks a market for a session. */
-export async function openSession(address: Address, who: Omit<Hello, "protocol">): Promise<OpenedSession | NoSession> {
+export async function openSession(
+  address: Address,
+  identity: Omit<Hello, "protocol">,
+): Promise<OpenedSession | NoSession> {
   const place = `${address.host}:${address.port}`;
   const reached = await reach(address);
   if (typeof reached === "string") return { refusal: "unreachable", message: `${place}: ${reached}` };
   const requestedMs = performance.now();
-  writeLine(reached, { protocol: PROTOCOL, ...who });
+  writeLine(reached, { protocol: PROTOCOL, ...identity });
   const answer = await readLine(reached, answerSchema);
   if (answer?.admitted === true) {
     // The answer was written about half of the way ago.
@@ -55,7 +58,7 @@ function reach({ host, port }: Address): Promise<Socket | string> {
     socket.once("connect", () => {
       clearTimeout(timeout);
       socket.off("error", fail);
-      // Whoever gets the socket listens too late for an error that comes at once.
+      // The caller attaches its listener too late for an immediate error.
       socket.on("error", () => undefined);
       resolve(socket);
     });

@@ -27,7 +27,7 @@ async function open(): Promise<{ channel: RecordChannel; other: Socket; closed: 
   return { channel: new RecordChannel(socket, { onRecords: () => undefined, onClosed }), other, closed };
 }
 
-test("who does not read is cut off, and no more than a limit waits for it", async () => {
+test("a peer that does not read is disconnected, and its backlog is bounded", async () => {
   const { channel, other, closed } = await open();
   other.pause();
   const message = new Int32Array(MESSAGE_RECORDS_MAX * RECORD_WORDS);
@@ -41,16 +41,16 @@ test("who does not read is cut off, and no more than a limit waits for it", asyn
   expect(sent).toBeGreaterThan(UNSENT_BYTES_MAX);
 });
 
-test("who is silent is given up", async () => {
+test("a silent peer is disconnected", async () => {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval", "performance"] });
   const { channel, closed } = await open();
   vi.advanceTimersByTime(SILENCE_MS);
   expect(channel.isOpen).toBe(true);
   vi.advanceTimersByTime(1_000);
-  expect(await closed).toBe("nothing was heard for 3 s");
+  expect(await closed).toBe("nothing was received for 3 s");
 });
 
-test("who was stopped itself hears first what has come meanwhile", async () => {
+test("a process that was suspended reads pending data before timing out its peer", async () => {
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval", "performance"] });
   const { channel } = await open();
   // The clock has gone on, and no timer came due.

@@ -1,7 +1,7 @@
 import type { Socket } from "node:net";
 import { FrameReader, FrameWriter } from "./frames.ts";
 
-/** How often each side says that it is there, and after how long a silence the other one is given up. */
+/** The heartbeat interval, and the silence after which a peer is disconnected. */
 const BEAT_MS = 500;
 export const SILENCE_MS = 3_000;
 /** What may wait for a reader that is slower than the market: some 120,000 messages. */
@@ -89,10 +89,10 @@ export class RecordChannel {
 
   #onBeat(): void {
     const nowMs = performance.now();
-    // Who was stopped itself has heard nothing either: what has come meanwhile is read first.
+    // This process may have been suspended itself: read pending data before blaming the peer.
     if (nowMs - this.#beatMs > 2 * BEAT_MS) this.#receivedMs = nowMs;
     this.#beatMs = nowMs;
-    if (nowMs - this.#receivedMs > SILENCE_MS) this.close(`nothing was heard for ${SILENCE_MS / 1000} s`);
+    if (nowMs - this.#receivedMs > SILENCE_MS) this.close(`nothing was received for ${SILENCE_MS / 1000} s`);
     else this.send(NOTHING, 0);
   }
 }

@@ -3,7 +3,7 @@ import { ExitCode, UserError } from "../../core/errors.ts";
 import type { DeskMemory } from "../../desk/journal/desk-memory.ts";
 import type { DeskJournalFile } from "./desk-journal-file.ts";
 
-/** How often a standby looks for new entries, and whether the leader lives. */
+/** How often a standby looks for new entries, and whether the leader is alive. */
 const LOOK_MS = 5;
 
 /**

@@ -42,7 +42,7 @@ async function close(journal: DeskJournalFile): Promise<void> {
 
 const entryOf = (order: number): DeskEntry => ({ kind: "cancelWanted", order });
 
-test("what was written before the end is there in the next life, bigints, times and checkpoints too", async () => {
+test("what was written before the end is there in the next epoch, bigints, times and checkpoints too", async () => {
   const first = await opened();
   first.lead();
   first.write(entryOf(1), 0);
@@ -60,7 +60,7 @@ test("what was written before the end is there in the next life, bigints, times 
   expect(second.write(entryOf(4), 2)).toBe(3);
 });
 
-test("who was on the desk last is known before the journal is read, from a checkpoint or an entry behind it", async () => {
+test("the desk's last agents are known before the journal is read, from a checkpoint or an entry behind it", async () => {
   const openedBy = (...agents: readonly string[]): DeskEntry & { kind: "deskOpened" } => ({
     kind: "deskOpened",
     agents,
@@ -98,7 +98,7 @@ test("an entry is called durable when another process can read it, and not befor
   await vi.waitFor(() => expect(seen).toEqual([[1, 1]]), patience);
 });
 
-test("a leader that was replaced hears of it, and leads no more", async () => {
+test("a replaced leader is notified and stops leading", async () => {
   let isFenced = false;
   const old = await opened({ onFenced: () => (isFenced = true) });
   expect([old.lead(), old.isLeader]).toEqual([1, true]);
@@ -107,7 +107,7 @@ test("a leader that was replaced hears of it, and leads no more", async () => {
   await vi.waitFor(() => expect([isFenced, old.isLeader]).toEqual([true, false]), patience);
 });
 
-test("a leader that lives keeps its lease without writing; of one that is silent its standby hears", async () => {
+test("an idle leader keeps its lease, and the standby detects a silent one", async () => {
   const leaseMs = 1_000;
   const leader = await opened({ leaseMs });
   const standby = await opened({ leaseMs });
@@ -118,13 +118,13 @@ test("a leader that lives keeps its lease without writing; of one that is silent
     expect([leader.isLeader, standby.isVacant]).toEqual([true, false]);
     await new Promise((resolve) => setTimeout(resolve, leaseMs / 20));
   }
-  // As a process that hangs, and says no more that it lives.
+  // Like a hung process, which sends no more heartbeats.
   await close(leader);
   expect([leader.isLeader, standby.isVacant]).toEqual([false, false]);
   await vi.waitFor(() => expect(standby.isVacant).toBe(true), patience);
 });
 
-test("a disk that hangs is told of, though it reports nothing, and nothing is lost when it goes on", async () => {
+test("a disk that hangs without an error is reported, and nothing is lost when it recovers", async () => {
   const troubles: (string | undefined)[] = [];
   const durable: number[] = [];
   const journal = await opened({
@@ -146,7 +146,7 @@ test("a disk that hangs is told of, though it reports nothing, and nothing is lo
   await vi.waitFor(() => expect([troubles.length, troubles.at(-1), durable]).toEqual([2, undefined, [1]]), patience);
 });
 
-test("a disk that is full is told of, nothing is called durable, and nothing is lost when there is room again", async () => {
+test("a disk that is full is reported, nothing is called durable, and nothing is lost when there is room again", async () => {
   const troubles: (string | undefined)[] = [];
   const durable: number[] = [];
   const journal = await opened({
@@ -169,7 +169,7 @@ test("a disk that is full is told of, nothing is called durable, and nothing is 
   expect(durable).toEqual([1, 3]);
 });
 
-test("nothing is called durable in a file that is not there any more for a later life", async () => {
+test("nothing is called durable in a file that is not there any more for a later epoch", async () => {
   const troubles: (string | undefined)[] = [];
   const durable: number[] = [];
   const journal = await opened({

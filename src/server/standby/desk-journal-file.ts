@@ -28,15 +28,15 @@ export interface DeskJournalFileOptions {
   readonly desk: string;
   readonly leaseMs?: number;
   readonly pagesMax?: number;
-  /** Everything up to that entry is on the disk: the desk is to hear of it in its own time. */
+  /** All entries up to this one are durable; the desk is notified on its own clock. */
   readonly onDurable: (entry: number) => void;
-  /** Another process has taken over: this one must say nothing more to anybody. */
+  /** Another process has taken over: this one must send nothing more. */
   readonly onFenced: () => void;
   /** Why nothing can be written; undefined when it can be again, and nothing was lost. */
   readonly onTrouble: (message: string | undefined) => void;
 }
 
-/** A desk's journal on disk. Whoever opens it follows; one process at a time leads, and only it writes. */
+/** A desk's journal on disk. A process opens it as a follower; only the single leader writes. */
 export class DeskJournalFile implements DeskJournal {
   /** What has not been read yet, in a checkpoint or one by one. */
   readonly earlier: Iterable<JournaledEntry> = { [Symbol.iterator]: () => this.#read() };
@@ -65,7 +65,7 @@ export class DeskJournalFile implements DeskJournal {
     return journal;
   }
 
-  /** Who led when `isVacant` was asked last. */
+  /** The leader at the last call of `isVacant`. */
   get leader(): Leader {
     return this.#watch.leader;
   }
@@ -87,7 +87,7 @@ export class DeskJournalFile implements DeskJournal {
 
   /**
    * Takes the lead from the process that had it when `isVacant` was asked last.
-   * @returns the term, which is higher than every one before; undefined where somebody else was faster
+   * @returns the term, which is higher than every one before; undefined if another process was faster
    */
   lead(): number | undefined {
     const requestedMs = nowMs();
@@ -98,7 +98,7 @@ export class DeskJournalFile implements DeskJournal {
     return term;
   }
 
-  /** Says which market the desk trades in. @returns whether the journal was of another one, and has begun anew */
+  /** Records which market the desk trades in. @returns whether the journal was of another one, and has begun anew */
   bind(market: string): boolean {
     assert(this.#isLeading, "only the leader writes");
     return bindToMarket(this.#options.path, this.#database, market);

@@ -13,7 +13,7 @@ export interface ChunkIndexEntry {
   readonly payloadCrc: number;
 }
 
-/** What stands at the end of a dataset file, which is how a whole file is told from a truncated one. */
+/** The end marker of a dataset file, which distinguishes a complete file from a truncated one. */
 export interface DatasetFooter extends DatasetClosing {
   readonly rows: number;
   readonly chunks: readonly ChunkIndexEntry[];

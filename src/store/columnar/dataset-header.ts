@@ -13,7 +13,7 @@ const instrument = z.object({
   /** One step of a price and of a quantity, as decimal text: every price of the dataset is a whole number of ticks. */
   tick: gridText,
   lot: gridText,
-  /** "observed": the coarsest step that every number of the recording is a multiple of. "given": by whoever imported. */
+  /** "observed": the coarsest step that every number of the recording is a multiple of. "given": set by the user. */
   tickFrom: z.enum(["observed", "given"]),
   lotFrom: z.enum(["observed", "given"]),
   /** The coarsest step of the prices at which orders rest. Trades may stand between, as midpoint executions do. */

@@ -49,7 +49,7 @@ export class DatasetReader {
     return this.#rows;
   }
 
-  /** What the file's end says; undefined until `nextChunk` gave 0. */
+  /** The file's footer; undefined until `nextChunk` gave 0. */
   get footer(): DatasetFooter | undefined {
     return this.#footer;
   }

@@ -1,7 +1,7 @@
 import type { ColumnSpec } from "./column.ts";
 
 /**
- * What a row of a market recording says. 0 is no kind, so that zeroed memory is never mistaken for a row.
+ * The kind of a row in a market recording. 0 is no kind, so that zeroed memory is never mistaken for a row.
  * `side` is that of the resting order or the book's side, except where the table says otherwise.
  *
  * | kind | price | qty | side, sequence |

@@ -30,7 +30,7 @@ export class RecordingReader {
     this.#chunk = { rows: 0, firstRow: 0, ...columnsOfRecording(this.#dataset.columns) };
   }
 
-  /** What the file's end says; undefined until `nextChunk` gave undefined. */
+  /** The file's footer; undefined until `nextChunk` gave undefined. */
   get footer(): DatasetFooter | undefined {
     return this.#dataset.footer;
   }
@@ -68,7 +68,7 @@ export function openDataset(path: string): RecordingReader {
 /**
  * Reads a whole market recording into memory, as one chunk.
  * @throws {DatasetError} where the file is no dataset, truncated or altered.
- * @throws {UserError} where it has more than `rowsMax` rows, which is `ROWS_IN_MEMORY_MAX` unless told.
+ * @throws {UserError} where it has more than `rowsMax` rows, which is `ROWS_IN_MEMORY_MAX` by default.
  */
 export function readDataset(path: string, options: { rowsMax?: number } = {}): Recording {
   const { rowsMax = ROWS_IN_MEMORY_MAX } = options;

@@ -190,7 +190,7 @@ describe("a damaged file", () => {
   const ROWS_PER_CHUNK = 10;
   const expected = Array.from({ length: ROWS }, (_, i) => row(i));
 
-  test("cut anywhere gives the chunks before the cut, then says where it ends", () => {
+  test("cut anywhere gives the chunks before the cut, then reports where it ends", () => {
     writeRecording(path, { rows: ROWS, rowsPerChunk: ROWS_PER_CHUNK });
     const whole = readFileSync(path);
     const { chunks } = readDatasetSummary(path).footer;
@@ -210,7 +210,7 @@ describe("a damaged file", () => {
     }
   });
 
-  test("with any one byte changed gives only true rows, then says where it was altered", () => {
+  test("with any one byte changed gives only true rows, then reports where it was altered", () => {
     writeRecording(path, { rows: ROWS, rowsPerChunk: ROWS_PER_CHUNK });
     const whole = readFileSync(path);
     const { chunks } = readDatasetSummary(path).footer;
@@ -304,7 +304,7 @@ describe("a file that is something else", () => {
     const bytes = readFileSync(path);
     bytes.writeUInt32LE(2, 8);
     writeFileSync(path, bytes);
-    // The checksum comes first: without it, damage would be told as a version that never was.
+    // Verify the checksum first, or damage would be reported as an unknown version.
     expect(() => openDataset(path)).toThrow("the header was altered");
     bytes.writeUInt32LE(crcOf(bytes.subarray(0, 20)), 20);
     writeFileSync(path, bytes);

@@ -19,7 +19,7 @@ const RETRY_MS = 200;
 
 /** The thread that writes a desk's journal: what arrives while it waits for the disk is committed together next. */
 function run(port: MessagePort, data: CommitThreadData): void {
-  const say = (message: FromCommitThread): void => port.postMessage(message);
+  const report = (message: FromCommitThread): void => port.postMessage(message);
   let commits: JournalCommits | undefined;
   let isPlanned = false;
 
@@ -29,13 +29,13 @@ function run(port: MessagePort, data: CommitThreadData): void {
       const done = commits?.commit();
       if (done === undefined) return;
       if (done === "fenced") {
-        say({ kind: "fenced" });
+        report({ kind: "fenced" });
         end();
         return;
       }
-      say({ kind: "durable", ...done });
+      report({ kind: "durable", ...done });
     } catch (error) {
-      say({ kind: "failed", message: error instanceof Error ? error.message : String(error) });
+      report({ kind: "failed", message: error instanceof Error ? error.message : String(error) });
       isPlanned = true;
       setTimeout(commit, RETRY_MS).unref();
     }
@@ -46,7 +46,7 @@ function run(port: MessagePort, data: CommitThreadData): void {
     port.close();
   };
 
-  say({ kind: "ready" });
+  report({ kind: "ready" });
   port.on("message", (message: ToCommitThread) => {
     if (message.kind === "lead") commits = new JournalCommits(data, message);
     else if (message.kind === "close") {

@@ -9,7 +9,7 @@ import type { StoredCheckpoint, StoredEntry } from "./journal-follower.ts";
 /** Entries that may wait for the disk. A desk that is halted when its disk fails writes far fewer. */
 export const ENTRIES_WAITING_MAX = 1_000_000;
 const BEATS_A_LEASE = 8;
-/** A disk that says nothing for so long is in trouble, though it reports none. A standby takes over before. */
+/** A disk that is unresponsive for this long counts as failed. A standby takes over before. */
 const HUNG_LEASES = 2;
 
 export interface JournalWriterOptions extends CommitThreadData {
@@ -18,7 +18,7 @@ export interface JournalWriterOptions extends CommitThreadData {
   readonly nowMs: () => number;
   /** Everything up to that entry is on the disk. */
   readonly onDurable: (number: number) => void;
-  /** Another process has taken over: this one must say nothing more to anybody. */
+  /** Another process has taken over: this one must send nothing more. */
   readonly onFenced: () => void;
   /** Why nothing can be written; undefined when it can be again, and nothing was lost. */
   readonly onTrouble: (message: string | undefined) => void;
@@ -41,7 +41,7 @@ export class DeskJournalWriter {
   #durable = 0;
   /** When the last thing was asked for that the journal has granted: the lease counts from there. */
   #grantedMs = -Infinity;
-  /** When the thread last said anything, as far as this process was awake to hear it. */
+  /** Time of the thread's last message, discounting pauses of this process. */
   #receivedMs = 0;
   #beatMs = 0;
   #trouble: string | undefined;
@@ -73,8 +73,8 @@ export class DeskJournalWriter {
   }
 
   /**
-   * Whether nobody else can lead yet. A process that was stopped and wakes up learns it here, before it has heard
-   * anything: ask before each order.
+   * Whether the lease is still valid. A suspended process learns of its loss here, before any message
+   * arrives: check before each order.
    */
   get isLeader(): boolean {
     return this.#options.nowMs() - this.#grantedMs < this.#options.leaseMs;
@@ -106,7 +106,7 @@ export class DeskJournalWriter {
   #beat(): void {
     const requestedMs = this.#options.nowMs();
     const { leaseMs } = this.#options;
-    // Who was stopped itself may have been replaced meanwhile, and is to hear of that first.
+    // A process that was suspended may have been replaced meanwhile, and must learn that first.
     if (requestedMs - this.#beatMs > leaseMs / 2) this.#receivedMs = requestedMs;
     this.#beatMs = requestedMs;
     this.#post({ kind: "beat", requestedMs });
@@ -115,7 +115,7 @@ export class DeskJournalWriter {
       this.#notify(`the disk has not answered for ${(silentMs / 1000).toFixed(1)} s`);
   }
 
-  /** Tells when trouble begins and when it is over, whatever else is said of it meanwhile. */
+  /** Reports only the start and the end of a fault. */
   #notify(trouble: string | undefined): void {
     if ((trouble === undefined) === (this.#trouble === undefined)) return;
     this.#trouble = trouble;
@@ -146,7 +146,7 @@ export class DeskJournalWriter {
         break;
       case "durable":
         this.#notify(undefined);
-        // Who has ended does not lead once more by an answer that was on its way.
+        // A late reply must not restore the lease of a closed writer.
         if (this.#beats !== undefined) this.#grantedMs = Math.max(this.#grantedMs, message.requestedMs);
         if (message.number === this.#durable) return;
         this.#durable = message.number;

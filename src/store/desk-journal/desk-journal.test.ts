@@ -80,7 +80,7 @@ function found(file = path()): readonly string[] {
 }
 
 describe("a desk's journal", () => {
-  test("gives the next life what was committed, and numbers go on", () => {
+  test("gives the next epoch what was committed, and numbers go on", () => {
     expect(write(leading(), "a", "b")).toEqual({ number: 2, requestedMs: 0 });
     closeAll();
     expect(found()).toEqual(["a", "b"]);
@@ -209,7 +209,7 @@ describe("what is refused", () => {
     ["UPDATE entries SET at_ns = 5 WHERE number = 3", "FILE is damaged at entry 3"],
     ["DELETE FROM entries WHERE number = 2", "FILE is damaged at entry 2, which is missing"],
     ["INSERT INTO checkpoints VALUES (2, 0, '', 'x', 'y')", "FILE is damaged at the checkpoint after entry 2"],
-  ])("a journal that somebody changed: %s", (sql, problem) => {
+  ])("a modified journal: %s", (sql, problem) => {
     write(leading(), "a", "b", "c", "d");
     opened().exec(sql);
     expect(problemOf(() => found())).toBe(problem);

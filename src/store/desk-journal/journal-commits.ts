@@ -9,7 +9,7 @@ export interface CommitThreadData {
   readonly pagesMax: number;
 }
 
-/** Who writes, and from where on. */
+/** The writer's identity and starting position. */
 export interface Lead extends JournalHead {
   readonly term: number;
 }
@@ -27,7 +27,7 @@ export interface Committed {
   readonly requestedMs: number;
 }
 
-/** Old entries that are cleared away with each that is written: never so many that anybody waits for it. */
+/** Old entries pruned per entry written: few enough not to delay a commit. */
 const CLEARED_FOR_EACH = 2;
 const CLEARED_MIN = 200;
 
@@ -48,7 +48,7 @@ export class JournalCommits {
   /** By what the system knows the file. */
   readonly #file: number | undefined;
   readonly #durable: DatabaseSync;
-  /** Beats are written without waiting for the disk: they say that somebody lives, and nothing else. */
+  /** Heartbeats are written without syncing: they only show that the leader is alive. */
   readonly #quick: DatabaseSync;
   readonly #statements: Readonly<Record<"entry" | "checkpoint" | "beat" | "clear" | "forget", StatementSync>>;
   readonly #quickBeat: StatementSync;
@@ -86,7 +86,7 @@ export class JournalCommits {
   commit(): Committed | "fenced" | undefined {
     const works = this.#waiting;
     if (works.length === 0) return undefined;
-    // A file that was deleted takes everything, and no later life will ever read it.
+    // A file that was deleted takes everything, and no later epoch will ever read it.
     if (fileAt(this.#path) !== this.#file)
       throw new Error(`${this.#path} is gone, or another file stands in its place`);
     const isWritten = works.every(({ kind }) => kind === "beat") ? this.#beat() : this.#write(works);

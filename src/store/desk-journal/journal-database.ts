@@ -33,7 +33,7 @@ export function openJournalDatabase(path: string, desk: string): DatabaseSync {
   if (!existsSync(path)) create(path, desk);
   const database = connect(path);
   try {
-    // Who leads must be seen by other processes at once, and be on the disk with the first entry that follows.
+    // The new leader must be visible to other processes at once, and durable with its first entry.
     database.exec("PRAGMA synchronous = NORMAL");
     checkFormat(path, database);
     const { name } = database.prepare("SELECT name FROM desk").get() as { name: string };
@@ -72,7 +72,7 @@ export function isBusy(error: unknown): boolean {
 }
 
 /**
- * Says in which market the journal was written. Orders and positions of another one are worth nothing here: where there
+ * Records in which market the journal was written. Orders and positions of another one are worth nothing here: where there
  * are any, the journal is put aside under that market's name and begins anew.
  * @returns whether it did
  */
@@ -86,7 +86,7 @@ export function bindToMarket(path: string, database: DatabaseSync, market: strin
     database.exec("COMMIT");
     return false;
   }
-  // Numbers go on, because somebody may follow: from here on there is nothing to remember.
+  // Numbering continues for the sake of followers; no earlier state is needed from here on.
   const { number: after, chain } = headOf(database);
   const nothing = { after, atNs: 0, body: "", chain };
   database.exec("DELETE FROM entries; DELETE FROM checkpoints");
@@ -95,7 +95,7 @@ export function bindToMarket(path: string, database: DatabaseSync, market: strin
   return true;
 }
 
-/** An entry's link to everything before it: who changes, drops or swaps entries breaks the chain there. */
+/** An entry's link to all earlier ones: changing, dropping or swapping entries breaks the chain. */
 export function chained(chain: string, number: number, atNs: number, body: string): string {
   return hash("sha256", `${chain} ${number} ${atNs} ${body}`, "base64url");
 }
@@ -137,7 +137,7 @@ export function lastOfKind(database: DatabaseSync, kind: string): string | undef
   return later?.body ?? body.split("\n").find((line) => line.startsWith(head));
 }
 
-/** What SQLite says of a file, as a person can use it. */
+/** Turns an SQLite error into a message for the user. */
 export function readable(path: string, error: unknown): unknown {
   if (error instanceof UserError || !(error instanceof Error) || !("errcode" in error)) return error;
   const code = Number(error.errcode) & 0xff;
@@ -146,7 +146,7 @@ export function readable(path: string, error: unknown): unknown {
   return new UserError(`${path} cannot be used: ${error.message}`);
 }
 
-/** Makes a journal aside and puts it in its place whole: whoever opens one at the same moment finds all of it or nothing. */
+/** Creates a journal atomically: a concurrent reader finds all of it or nothing. */
 function create(path: string, desk: string): void {
   const aside = `${path}.${randomUUID()}.new`;
   try {

@@ -40,7 +40,7 @@ afterEach(() => {
   rmSync(folder, { recursive: true });
 });
 
-test("who lost the lead and keeps the journal locked is ended, and succeeded", async () => {
+test("a leader that lost its lease but holds the lock is killed and replaced", async () => {
   leader.kill("SIGSTOP");
   const before = leaderOf(database);
   expect(before).toMatchObject({ term: 1, process: leader.pid });

@@ -3,22 +3,22 @@ import { isBusy, withPatience } from "./journal-database.ts";
 import type { ProcessIdentity } from "./process-identity.ts";
 import { endProcess, isGone, thisProcess } from "./process-identity.ts";
 
-/** Who may write a journal. Each leader has a higher term than the one before, and only the last one's writes count. */
+/** The right to write a journal. Each leader has a higher term than the one before, and only the last one's writes count. */
 export interface Leader extends ProcessIdentity {
   readonly term: number;
-  /** Counted up as long as the leader lives. */
+  /** Counted up as long as the leader is alive. */
   readonly beat: number;
 }
 
 const LEADER = "SELECT term, host, process, started, beat FROM leader";
-/** How long a lock is waited for that a leader holds who has no lease any more: another standby needs less. */
+/** How long to wait for a lock held by a leader whose lease expired; another standby releases it sooner. */
 const LOCKED_MS = 100;
 
 /**
  * Makes this process the leader: from this moment on the journal refuses what the one before writes. Where that one was
  * stopped in the midst of a commit it keeps the journal locked for as long as it lives, so its process is ended.
  * @param before the leader that is gone or has lost its lease: of several standbys only the first one succeeds it
- * @returns its term; undefined where somebody else was faster, or the journal is not free yet: try again
+ * @returns its term; undefined if another process was faster, or the journal is not free yet: try again
  */
 export function takeLeadership(database: DatabaseSync, before: Leader): number | undefined {
   const { host, process, started } = thisProcess();
@@ -39,7 +39,7 @@ export function leaderOf(database: DatabaseSync): Leader {
   return database.prepare(LEADER).get() as unknown as Leader;
 }
 
-/** Watches from another process whether a leader lives. */
+/** Watches from another process whether a leader is alive. */
 export class LeaderWatch {
   readonly #read: StatementSync;
   readonly #leaseMs: number;
@@ -56,13 +56,13 @@ export class LeaderWatch {
     this.#changedMs = nowMs();
   }
 
-  /** As it was when somebody looked last. */
+  /** The state at the last check. */
   get leader(): Leader {
     return this.#last;
   }
 
   /**
-   * Whether nobody leads: there never was a leader, its process is gone, or nothing was heard of it for a whole lease. A
+   * Whether the lead is vacant: there never was a leader, its process is gone, or it has been silent for a whole lease. A
    * leader stops by itself when that has passed since it last asked for more, which is earlier than it was seen here.
    */
   isVacant(): boolean {

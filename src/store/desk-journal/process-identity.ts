@@ -5,7 +5,7 @@ import { hostname } from "node:os";
 export interface ProcessIdentity {
   readonly host: string;
   readonly process: number;
-  /** When it was started, as its machine counts; empty where the system does not tell it. */
+  /** The start time by its machine's clock; empty if the system does not report it. */
   readonly started: string;
 }
 
@@ -13,7 +13,7 @@ export function thisProcess(): ProcessIdentity {
   return { host: hostname(), process: process.pid, started: findProcess(process.pid)?.started ?? "" };
 }
 
-/** Whether a process is known to be gone. Of other machines' processes nobody knows it here. */
+/** Whether a process is known to be gone. Always false for processes on other machines. */
 export function isGone({ host, process: id, started }: ProcessIdentity): boolean {
   if (host !== hostname()) return false;
   if (started === "") return !exists(id);
@@ -24,7 +24,7 @@ export function isGone({ host, process: id, started }: ProcessIdentity): boolean
 
 /**
  * Ends another process of this machine at once, whatever it does and whether it was stopped. Nothing happens to one that
- * runs elsewhere, or where nobody can tell whether the number is its own still.
+ * runs elsewhere, or if its pid may have been reused.
  */
 export function endProcess({ host, process: id, started }: ProcessIdentity): void {
   if (started === "" || id === process.pid || host !== hostname()) return;
@@ -41,7 +41,7 @@ interface FoundProcess {
   readonly started: string;
 }
 
-/** Linux tells it here; see proc(5). */
+/** Linux reports it here; see proc(5). */
 function findProcess(id: number): FoundProcess | undefined {
   try {
     // The name in brackets may hold anything, brackets too.
@@ -57,7 +57,7 @@ function exists(id: number): boolean {
     process.kill(id, 0);
     return true;
   } catch (error) {
-    // Somebody else's process may not be signaled, and lives.
+    // Another user's process cannot be signaled, but is alive.
     return error instanceof Error && "code" in error && error.code === "EPERM";
   }
 }

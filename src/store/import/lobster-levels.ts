@@ -1,7 +1,7 @@
 import { DecimalError, decimalGrid, parseOnGrid } from "../../core/decimal.ts";
 import { type LineFault, NUMBER_FAULTS } from "./quarantine.ts";
 
-/** LOBSTER fills levels that nobody occupies with these prices and a size of 0. */
+/** LOBSTER fills empty levels with these prices and a size of 0. */
 const NO_ASK = 9_999_999_999;
 const NO_BID = -9_999_999_999;
 const WHOLE = decimalGrid("1");

@@ -107,7 +107,7 @@ describe("the window of two levels", () => {
 });
 
 describe("a row of the orderbook file", () => {
-  test("gives bids and asks without the levels that nobody occupies", () => {
+  test("gives bids and asks without the empty levels", () => {
     const levels = parseLobsterLevels("101,3,99,7,9999999999,0,98,1", 2);
     expect("code" in levels ? levels : bookText(levels)).toBe("99x7 98x1 | 101x3");
   });

@@ -6,7 +6,7 @@ export const IDS_OUTDATED_IN_A_ROW_MAX = 500;
 
 export type IdOrder = "new" | "repeated" | "outdated";
 
-/** Tells messages that go on from messages that came before, by the ids that the venue counts upwards. */
+/** Distinguishes new messages from repeated ones by the venue's increasing ids. */
 export class RisingIds {
   #highest: number | undefined;
   #outdatedInARow = 0;

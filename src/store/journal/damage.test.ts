@@ -38,7 +38,7 @@ test("the journal at hand is whole before it is damaged", () => {
   expect(reader.complete).toBe(true);
 });
 
-test("cut at any byte, it is read up to the last whole segment, and the rest is told", () => {
+test("cut at any byte, it is read up to the last whole segment, and the rest is reported", () => {
   for (let length = FILE_HEADER_BYTES; length < WHOLE.length; length++) {
     const { entries, reader, error } = readAll(WHOLE.slice(0, length));
     const segment = segmentAt(length);

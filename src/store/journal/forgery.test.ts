@@ -62,7 +62,7 @@ function withReservedWord(): Uint8Array {
 interface Case {
   readonly name: string;
   readonly pieces: readonly Uint8Array[];
-  /** Byte offset, segment, sequence, and what is told. */
+  /** Byte offset, segment, sequence, and the message. */
   readonly refused: readonly [number, number, number, string];
 }
 

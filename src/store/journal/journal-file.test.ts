@@ -163,7 +163,7 @@ test("a reader's memory does not grow with the journal", () => {
   for (const buffer of buffers) expect(buffer.byteLength).toBeLessThan(4096);
 });
 
-test("after a failed write nothing more is taken, the same error is told each time, and what was written is whole", () => {
+test("after a failed write nothing more is taken, the same error is thrown each time, and what was written is whole", () => {
   const sink = new MemorySink();
   const writer = write(JournalWriter.startOn(sink), MANIFEST);
   writer.flush();

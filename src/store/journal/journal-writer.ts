@@ -140,7 +140,7 @@ export class JournalWriter {
 
   /**
    * Flushes, brings all to the disk and closes the file. Closing twice is allowed, and so is closing after a failed
-   * write, which then is not told again.
+   * write, which then is not reported again.
    */
   close(): void {
     if (this.#shutBecause === "closed") return;

@@ -46,7 +46,7 @@ test("any entries come back, whatever the segment size and wherever it was flush
   );
 });
 
-/** Words at and around the limits of what a command in short can say. */
+/** Words at and around the limits of what a short command can encode. */
 const edge = fc.oneof(
   fc.constantFrom(0, 1, 2, 3, 4, 5, 2 ** 10, 2 ** 13, 2 ** 20, 2 ** 31),
   fc.integer({ min: 0, max: 32 }).map((bits) => 2 ** bits),

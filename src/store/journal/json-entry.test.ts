@@ -6,7 +6,7 @@ import { decodeJson, encodeJson } from "./json-entry.ts";
 
 const text = (value: unknown) => new TextDecoder().decode(encodeJson(value));
 
-test("what JSON can say is written, and members that are undefined are left out", () => {
+test("what JSON can represent is written, and members that are undefined are left out", () => {
   expect(text({ seed: 7, names: ["ä", "\ud800"], none: undefined, deep: { ok: true, no: null } })).toBe(
     '{"seed":7,"names":["ä","\\ud800"],"deep":{"ok":true,"no":null}}',
   );

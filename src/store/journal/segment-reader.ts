@@ -37,7 +37,7 @@ export type JournalTail =
  * Walks over the segments of a journal and checks each: header, lengths, checksums, sequences, hash chain. It holds
  * one segment in memory at a time.
  *
- * A last segment that is incomplete or fails its checksum, with no segment behind it, ends the walk and is told in
+ * A last segment that is incomplete or fails its checksum, with no segment behind it, ends the walk and is reported in
  * `tail`. Anything else that is wrong throws `JournalCorrupt`.
  */
 export class SegmentReader {
