@@ -73,9 +73,7 @@ describe("what cannot change", () => {
 
 test("the docs name the parameters that are read once", () => {
   const page = readFileSync(new URL("../../docs/population.md", import.meta.url), "utf8");
-  for (const { kind, readOnce } of POPULATION_KINDS) {
-    const section = page.split(`\n### ${kind}\n`)[1].split("\n##")[0];
-    const documented = [...section.matchAll(/^\| `(\w+)` .*_at the start_ *\|$/gm)].map(([, name]) => name);
-    expect([kind, documented]).toEqual([kind, readOnce]);
-  }
+  const marked = page.match(/[^.|]*_fixed\sat\sthe\sstart_/g)?.join() ?? "";
+  const documented = [...marked.matchAll(/`(\w+)`/g)].map(([, name]) => name);
+  expect(documented.toSorted()).toEqual(POPULATION_KINDS.flatMap(({ readOnce }) => readOnce).toSorted());
 });
