@@ -1,3 +1,5 @@
+import { availableParallelism } from "node:os";
+
 import { defineConfig } from "vitest/config";
 
 import { LongFilesFirst } from "./scripts/long-files-first.ts";
@@ -40,10 +42,10 @@ export default defineConfig(({ mode }) => ({
     experimental: { viteModuleRunner: false, nodeLoader: false },
     restoreMocks: true,
     unstubEnvs: true,
-    // By default one core is left idle, and two are all that there are.
-    maxWorkers: "100%",
+    // One more than there are cores, because tests of real processes mostly wait for leases and timeouts.
+    maxWorkers: availableParallelism() + 1,
     globalSetup: "test/global-setup.ts",
-    setupFiles: "test/property-seed.ts",
+    setupFiles: ["test/compile-cache.ts", "test/property-seed.ts"],
     env: mode === "soak" ? { MODE: mode } : { TRADESWARM_PROPERTY_SEED: PROPERTY_SEED },
     sequence: { sequencer: LongFilesFirst },
     reporters:

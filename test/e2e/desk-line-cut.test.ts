@@ -2,6 +2,7 @@ import { afterEach, beforeEach, expect, test } from "vitest";
 
 import { CuttableLine } from "../../src/testing/cuttable-line.ts";
 import { DeskUnderFire } from "../../src/testing/desk/desk-under-fire.ts";
+import { extent } from "../../src/testing/extent.ts";
 
 let desk: DeskUnderFire;
 let line: CuttableLine;
@@ -24,7 +25,10 @@ async function expectSameBooks(): Promise<void> {
 }
 
 test("a desk whose line is cut in the midst of orders and of answers ends with the venue's books", async () => {
-  const cuts = ["request", "answer", "answer", "request", "request", "answer"] as const;
+  const cuts = extent<readonly ("request" | "answer")[]>({
+    suite: ["request", "answer", "answer"],
+    soak: ["request", "answer", "answer", "request", "request", "answer"],
+  });
   for (const side of cuts) {
     await desk.trade(20);
     await line.cut(side);

@@ -202,7 +202,7 @@ test("the watcher halts a hung desk and alerts the desk's channels", async () =>
   const { stdout, code } = await place.run("status", "--desk", "gamma");
   expect(code).toBe(1);
   expect(stdout).toMatch(
-    /^desks\/gamma does not run\nstopped, until somebody resumes it:\n {2}halt portfolio, by watcher /,
+    /^desks\/gamma does not run\nstopped, until an operator resumes it:\n {2}halt portfolio, by watcher /,
   );
 });
 

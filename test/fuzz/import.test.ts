@@ -16,6 +16,7 @@ import { parseLobsterMessage } from "../../src/store/import/lobster-message.ts";
 import { diffLine, WHOLE_RECORDING } from "../import/binance-lines.ts";
 import { zipOf } from "../import/made-up-zip.ts";
 import { mutated } from "./mutated-text.ts";
+import { extent } from "../../src/testing/extent.ts";
 
 const FUTURES_LINES = [
   diffLine({ U: 10, u: 12, pu: 9 }, { b: [["100.00", "1.0"]], a: [] }),
@@ -64,7 +65,7 @@ describe("lines with random changes", () => {
           expect(result).toMatchObject({ reason: expect.stringMatching(/^[^]{1,300}$/) as string });
         }
       }),
-      { numRuns: 5_000 },
+      { numRuns: extent({ suite: 2_500, soak: 10_000 }) },
     );
     expect(refused).toBeGreaterThan(500);
   });
@@ -100,7 +101,7 @@ describe("recordings with random changes", () => {
           expect(accounted.reduce((sum, [, count]) => sum + count, 0)).toBe(counts["lines"]);
         },
       ),
-      { numRuns: 80 },
+      { numRuns: extent({ suite: 40, soak: 160 }) },
     );
     expect(imported).toBeGreaterThan(10);
   });
@@ -116,7 +117,7 @@ describe("recordings with random changes", () => {
         const summary = await importBytes(zip);
         if (summary !== undefined) imported++;
       }),
-      { numRuns: 80 },
+      { numRuns: extent({ suite: 40, soak: 160 }) },
     );
     expect(imported).toBeGreaterThan(10);
   });
@@ -139,7 +140,7 @@ describe("recordings with random changes", () => {
           await importBytes(isCut ? altered.subarray(0, length) : altered);
         },
       ),
-      { numRuns: 120 },
+      { numRuns: extent({ suite: 60, soak: 240 }) },
     );
   });
 });

@@ -6,6 +6,7 @@ import { NS_PER_SECOND } from "../../core/units.ts";
 import { deskFaults } from "../../testing/desk/desk-faults.ts";
 import type { DeskLife } from "../../testing/desk/desk-life.ts";
 import { liveRoughDay } from "../../testing/desk/rough-day.ts";
+import { extent } from "../../testing/extent.ts";
 
 test("behind a bad line and through crashes nothing is sent twice, nothing is lost, and all ends as the venue has it", () => {
   let compared = 0;
@@ -23,7 +24,7 @@ test("behind a bad line and through crashes nothing is sent twice, nothing is lo
     fc.property(fc.nat(), (seed) => {
       expect(deskFaults(liveRoughDay({ seed, roughNs: 20 * NS_PER_SECOND, alsoAct }))).toEqual([]);
     }),
-    { numRuns: 40 },
+    { numRuns: extent({ suite: 20, soak: 80 }) },
   );
   expect(compared).toBeGreaterThan(100);
 });

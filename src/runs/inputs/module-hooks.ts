@@ -33,8 +33,7 @@ export async function importAgentFile(path: string): Promise<unknown> {
 
 /** Mutes Node's warning that this function is experimental: the user can do nothing about it. */
 function stripTypes(source: string, sourceUrl: string): string {
-  // oxlint-disable-next-line typescript/unbound-method -- restored below, never called here
-  const { emitWarning } = process;
+  const emitWarning = Reflect.get(process, "emitWarning");
   process.emitWarning = () => undefined;
   try {
     return stripTypeScriptTypes(source, { sourceUrl });

@@ -1,3 +1,5 @@
+import { deepStrictEqual } from "node:assert";
+
 import fc from "fast-check";
 import { expect, test } from "vitest";
 
@@ -35,7 +37,8 @@ test("messages come out as they went in, wherever the line cuts them, and beats 
         for (let at = 0, cut = 0; at < line.length; at += cuts[cut++ % cuts.length]) {
           expect(reader.read(line.subarray(at, at + cuts[cut % cuts.length]))).toBeUndefined();
         }
-        expect(received).toEqual(messages);
+        // `toEqual` takes seconds on typed arrays of this size.
+        deepStrictEqual(received, messages);
       },
     ),
   );

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 
 import { Side } from "../../model/side.ts";
 import { RecordedMarket } from "../../testing/recorded-market.ts";
+import { extent } from "../../testing/extent.ts";
 
 const PRICES = { bid: { min: 90, max: 99 }, ask: { min: 101, max: 110 } } as const;
 const sideName = fc.constantFrom("bid" as const, "ask" as const);
@@ -50,7 +51,7 @@ test("without agents the book is the record after every frame, whatever trades c
       expect(market.flow.counts).toMatchObject({ refused: 0, cut: 0 });
       expect(market.flow.levels.levelCount).toBe([...record.lots.values()].filter((qty) => qty > 0).length);
     }),
-    { numRuns: 30 },
+    { numRuns: extent({ suite: 15, soak: 60 }) },
   );
 });
 
@@ -77,7 +78,7 @@ test("beside agents recorded orders never stand for more than the record, and ju
         }
       }
     }),
-    { numRuns: 30 },
+    { numRuns: extent({ suite: 15, soak: 60 }) },
   );
 });
 
@@ -133,7 +134,7 @@ test("without agents an order-level recording gives its own levels after every r
       }
       expect(market.flow.counts).toMatchObject({ unexplained: 0, refused: 0 });
     }),
-    { numRuns: 30 },
+    { numRuns: extent({ suite: 15, soak: 60 }) },
   );
 });
 
@@ -158,6 +159,6 @@ test("beside agents no level stands for more than its recorded orders have left"
         }
       }
     }),
-    { numRuns: 30 },
+    { numRuns: extent({ suite: 15, soak: 60 }) },
   );
 });
