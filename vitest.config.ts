@@ -18,6 +18,12 @@ const EXCLUDED = ["**/node_modules/**", "dist/**", "runs/**"];
 const UNIT = ["{src,test,bench,soak,examples,scripts}/**/*.test.ts"];
 // These install from a registry, which no other test may need.
 const PACKAGE = ["test/package/*.test.ts"];
+// Long by nature: real leases and timeouts, whole recordings, a whole study. CI and the soak run them.
+const SLOW = [
+  "test/e2e/desk-{killed,line-cut}.test.ts",
+  "test/recordings/{recorded-runs,lobster-book}.test.ts",
+  "src/lab/studies/surveillance/study.test.ts",
+];
 const SOAK = ["{src,test}/**/*.soak.ts"];
 // No test is about time. This only ends one that would hang, on a machine that may stand still for a minute.
 const UNIT_TIMEOUT_MS = 600_000;
@@ -31,8 +37,8 @@ const reportFile = process.env["TEST_REPORT_FILE"];
 
 export default defineConfig(({ mode }) => ({
   test: {
-    include: { soak: [...SOAK, ...UNIT], package: PACKAGE }[mode] ?? UNIT,
-    exclude: mode === "package" ? EXCLUDED : [...EXCLUDED, ...PACKAGE],
+    include: { soak: [...SOAK, ...UNIT], slow: SLOW, package: PACKAGE }[mode] ?? UNIT,
+    exclude: [...EXCLUDED, ...({ soak: PACKAGE, slow: [], package: [] }[mode] ?? [...SLOW, ...PACKAGE])],
     testTimeout: mode === "soak" ? SOAK_TIMEOUT_MS : UNIT_TIMEOUT_MS,
     hookTimeout: UNIT_TIMEOUT_MS,
     // Files share a worker, its modules and what V8 has compiled of them: nothing of ours is kept in a module's state.

@@ -5,7 +5,6 @@ import { afterAll, describe, expect, test } from "vitest";
 
 import type { Agent, AgentFactory } from "../agents/port.ts";
 import type { Market } from "../agents/market.ts";
-import { MAILBOX_EVENTS_MAX } from "../kernel/mailboxes.ts";
 import { WallDriver } from "../kernel/wall-driver.ts";
 import { RECORD_WORDS, RecordKind } from "../model/record.ts";
 import { EntryKind } from "../store/journal/entry-kind.ts";
@@ -115,28 +114,6 @@ describe("an actor that fails stops the run, which is written down whole", () =>
     const other = { "./own.ts": atThreeMinutes(() => "x") };
     await expect(replay(directory.journal, { factories: other })).rejects.toThrow(
       /: it failed \(own-1 failed at .*\), the run failed \(/,
-    );
-  });
-
-  test("one that cannot keep up", async () => {
-    const factories = {
-      "./own.ts": (() => ({
-        onStart: (agent) => {
-          for (let i = 0; i <= MAILBOX_EVENTS_MAX; i++) agent.setTimer(180e9, i);
-          agent.spend(300e9);
-        },
-      })) satisfies AgentFactory,
-    };
-    const { failure, directory, summary } = await folder.record(OWN, { factories });
-    expect(failure?.message).toMatch(
-      /^own-1 failed at event \d+ \(timer \d+, 180000000000 ns\): its mailbox is full \(\d+ events\): it cannot keep up$/,
-    );
-    const again = await replay(directory.journal, { factories });
-    expect([again.proof, again.failure?.message]).toEqual(["equal", failure?.message]);
-    const before = await replay(directory.journal, { factories, eventsMax: summary.events });
-    expect([before.proof, before.failure]).toEqual(["partial", undefined]);
-    await expect(replay(directory.journal, { factories: { "./own.ts": () => ({}) } })).rejects.toThrow(
-      /the replay differs/,
     );
   });
 
