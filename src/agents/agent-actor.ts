@@ -36,7 +36,7 @@ import type { Market } from "./market.ts";
 import { receiveNote, sendNote } from "./send-note.ts";
 import type { Topics } from "./topics.ts";
 
-/** What only a desk does for its agents. */
+/** Order options that only a desk supports. */
 const DESKS_ONLY = ["algorithm", "exits", "trailTicks", "oco", "route"] as const satisfies readonly (keyof NewOrder)[];
 
 /** Carries one agent in the kernel: turns its calls into messages, and messages into calls of its handlers. */
@@ -293,7 +293,7 @@ export class AgentActor implements Actor, RunningAgent {
   }
 }
 
-/** Whether a report says that a commit is over, or was never taken. */
+/** Whether a report ends or refuses a commit. */
 function endsCommit(words: Int32Array, at: number): boolean {
   const kind = words[at];
   if (kind === RecordKind.collateralReleased) return true;

@@ -4,21 +4,23 @@ import type { Signal } from "../desk/signal/signal.ts";
 import type { SideName } from "../model/side.ts";
 import type { Market } from "./market.ts";
 
-/** What a desk does for its agents besides trading: features of its markets, and signals from one agent to another. */
+/** A desk's services for its agents besides trading: features of its markets, and signals from one agent to another. */
 export interface AgentDesk {
   /**
-   * What a feature of a market is now: what the desk has heard until this event, and nothing later.
+   * A feature's current value, from the data received up to this event.
    * @returns undefined while too little is known
    */
   feature(market: Market, name: string): number | undefined;
-  /** Has a feature computed from now on, in every market. What the scenario or another agent has declared is there already. */
+  /**
+   * Computes a feature from now on, in every market. Features declared by the scenario or another agent already exist.
+   */
   declareFeature(declaration: FeatureDeclaration): void;
   /**
-   * Tells the other agents what this one thinks of a market. It replaces what it said under that name of that market.
-   * Nothing is told while the market's data cannot be trusted.
+   * Publishes a signal to other agents, replacing this agent's last one of that name and market. Signals are withheld
+   * while the market's data is untrusted.
    */
   publish(signal: NewSignal): void;
-  /** From now on signals of other agents come as `onSignal`. What is left out of the filter may be anything. */
+  /** Subscribes `onSignal` to other agents' signals. An omitted filter field matches anything. */
   follow(filter?: SignalChoice): void;
   /** Signals of all agents that hold now, the oldest first. */
   signals(filter?: SignalChoice): readonly AgentSignal[];
@@ -45,7 +47,7 @@ export interface NewSignal {
   readonly validNs?: Nanos;
 }
 
-/** A signal as agents hear of it. An order that follows one names it: `submit(market, { signal, … })`. */
+/** A signal as agents receive it. An order that follows one names it: `submit(market, { signal, … })`. */
 export interface AgentSignal extends Omit<Signal, "venue" | "symbol"> {
   readonly market: Market;
 }

@@ -19,7 +19,7 @@ export interface CommitSchedule {
 export interface CommitWindows {
   /** Commits are taken before this time, reveals from it on. */
   readonly revealsNs: Nanos;
-  /** All orders trade, and what is not revealed is forfeited. */
+  /** All orders trade, and unrevealed commits are forfeited. */
   readonly endNs: Nanos;
 }
 

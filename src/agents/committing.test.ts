@@ -10,7 +10,7 @@ import type { Market } from "./market.ts";
 /** What an agent does at a time, in milliseconds. */
 type Script = readonly (readonly [atMs: number, act: (agent: Agent, market: Market) => void])[];
 
-/** Follows a script, and writes down what it is told of its orders, such as `700 accepted -1`. */
+/** Follows a script, and records its order events, such as `700 accepted -1`. */
 const recorder: AgentFactory<{ readonly script: Script; readonly told: string[] }> = ({ market, parameters }) => {
   const { script, told } = parameters;
   const note = (agent: Agent, text: string): void =>
@@ -59,12 +59,12 @@ describe("an agent that knows nothing of commits", () => {
     expect(bench.ledger.reserved(2, bench.venue.listed[0].quoteAsset)).toBe(0);
   });
 
-  test("publishes and hears notes", () => {
+  test("publishes and receives notes", () => {
     const { told } = follow([[10, (agent) => agent.listen(3)]], [[20, (agent) => agent.publish(3, [1.5, -2])]]);
     expect(told).toEqual([["25 note agent-1 3 1.5 -2"], []]);
   });
 
-  test("hears of the market's phases", () => {
+  test("receives the market's phases", () => {
     const { told } = follow([[10, (agent, market) => agent.subscribe(market, { depth: "auctions" })]]);
     expect(told[0].length).toBeGreaterThan(1);
     expect(told[0].every((line) => / phase /.test(line))).toBe(true);
@@ -81,7 +81,7 @@ describe("an agent that knows nothing of commits", () => {
     expect(bench.ledger.balance(1, bench.venue.listed[0].quoteAsset)).toBe(0);
   });
 
-  test("hears of a cancel when the order is revealed, and takes back at once what was not committed to", () => {
+  test("a cancel is confirmed when the order is revealed, or at once if it was not yet committed", () => {
     let early = 0;
     let late = 0;
     const { told } = follow([
@@ -113,7 +113,7 @@ describe("an agent that knows nothing of commits", () => {
     ]);
   });
 
-  test("is told of an order that the book refuses, and pays the penalty for it", () => {
+  test("is notified of an order that the book refuses, and pays the penalty for it", () => {
     const { told, bench } = follow([
       [10, (agent, market) => agent.submit(market, { side: "buy", qtyLots: 0, priceTicks: 1 })],
     ]);
@@ -121,7 +121,7 @@ describe("an agent that knows nothing of commits", () => {
     expect(bench.ledger.balance(1, bench.venue.listed[0].quoteAsset)).toBe(1_000);
   });
 
-  test("has timers of its own that nobody else's tags come between", () => {
+  test("its timer tags do not collide with the wrapper's", () => {
     const { told } = follow([
       [10, buy],
       [700, () => undefined],

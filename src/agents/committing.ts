@@ -28,7 +28,7 @@ interface Pending {
   /** When it can be revealed, and whether the venue has taken the commit: an order that waits on must stay secret. */
   revealsNs: Nanos;
   isCommitted: boolean;
-  /** Whether the agent wants it no more. A commit cannot be taken back, so the order is revealed and then canceled. */
+  /** Whether the agent has canceled it. A commit cannot be withdrawn, so the order is revealed and then canceled. */
   isUnwanted: boolean;
 }
 
@@ -152,7 +152,7 @@ class Committing implements Required<AgentHandlers<RunningAgent>>, RunningAgent 
     this.#port.spend(durationNs);
   }
 
-  // What the agent is told.
+  // Events passed on to the agent.
 
   onStart(agent: RunningAgent): void {
     this.#agent = agent;
@@ -179,7 +179,7 @@ class Committing implements Required<AgentHandlers<RunningAgent>>, RunningAgent 
     const isRefused = event.status === "requestRejected" && pending !== undefined;
     if (isRefused && (this.#wasLate(pending, event.reason) || WAITS.includes(event.reason))) return undefined;
     if (event.status === "committed" && pending !== undefined) this.#taken(pending);
-    // The agent knows nothing of its commits. An order that came to nothing by them it is told of as one refused.
+    // Commits are hidden from the agent, so a failed commit is reported as a rejected order.
     if (event.status === "committed" || (event.status === "released" && event.reason === "none")) return undefined;
     const isOver =
       isRefused ||

@@ -6,7 +6,7 @@ import { createAgent } from "./create-agent.ts";
 
 const setup = { name: "mine-1", parameters: { lots: 3 } } as Partial<AgentSetup> as AgentSetup;
 
-/** What a factory may return where nobody checks its types. */
+/** An untyped factory may return anything. */
 function create(make: (setup: AgentSetup) => unknown): unknown {
   return createAgent(make as AgentFactory, setup, { origin: "./mine.ts" });
 }
@@ -35,7 +35,7 @@ test("an agent is what its factory returns: an object, or an instance of a class
   expect(create((given) => ({ given }))).toEqual({ given: setup });
 });
 
-describe("what is no agent", () => {
+describe("a result that is not an agent", () => {
   class Mistyped {
     onQoute(): void {}
   }
@@ -59,7 +59,7 @@ describe("what is no agent", () => {
       "./mine.ts: there is no handler onWibble; expected one of onStart,",
     ],
     [
-      "a handler that is no function",
+      "a handler that is not a function",
       () => ({ onFill: 3 }),
       "./mine.ts: expected onFill to be a function, found number",
     ],

@@ -25,9 +25,9 @@ const HANDLERS: { readonly [Name in keyof Required<AgentHandlers>]: true } = {
 export const HANDLER_NAMES = Object.keys(HANDLERS) as readonly (keyof AgentHandlers)[];
 
 /**
- * Makes one agent, and checks that it is one: a mistyped handler would never be called, and nobody would notice.
+ * Makes one agent, and checks that it is one: a mistyped handler would be silently ignored.
  * @param options `origin` names the file or the kind in errors
- * @throws {UserError} when the factory throws, or what it returns is no agent
+ * @throws {UserError} when the factory throws, or does not return an agent
  */
 export function createAgent(
   factory: AgentFactory,
@@ -53,7 +53,7 @@ export function createAgent(
   return handlers;
 }
 
-/** What an object has that is no handler and looks like one. Its own methods and fields may have any other name. */
+/** Finds a member that looks like a misspelled handler. Its own methods and fields may have any other name. */
 function handlerProblem(handlers: object): string | undefined {
   const names: readonly string[] = HANDLER_NAMES;
   const methods = [Object.getPrototypeOf(handlers) as object, handlers].flatMap((part) =>

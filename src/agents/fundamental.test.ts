@@ -38,7 +38,7 @@ function meanSquareIncrement(
 }
 
 describe("MeanRevertingPath", () => {
-  test("starts where it is told to, at the mean if it is told nothing", () => {
+  test("starts at the given value, or at the mean by default", () => {
     expect(path().valueAt(0)).toBe(MEAN);
     expect(path({ startTicks: 99_000 }).valueAt(0)).toBe(99_000);
   });

@@ -19,13 +19,13 @@ export interface MeanRevertingPathOptions {
   /** Paths of one run differ by name. */
   readonly name: string;
   readonly meanTicks: Ticks;
-  /** Value at time 0; the mean where nothing is said. */
+  /** Value at time 0; the mean by default. */
   readonly startTicks?: Ticks;
   /** 0 or more; 0 is Brownian motion. */
   readonly kappaPerNs: number;
   /** Volatility: ticks per square root of a nanosecond; 0 or more. */
   readonly sigmaPerSqrtNs: number;
-  /** `PATH_SECONDS_MAX` where nothing is said. */
+  /** `PATH_SECONDS_MAX` by default. */
   readonly secondsMax?: number;
 }
 

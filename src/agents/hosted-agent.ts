@@ -22,18 +22,18 @@ export interface OrderRequest extends IntentTerms {
   readonly size: PositionSize | undefined;
   readonly algorithm: Algorithm | undefined;
   readonly route: Routing;
-  /** Where it waits for a price, or has two ways to trade: all of its ways. */
+  /** The legs of a stop or OCO order. */
   readonly legs: readonly Leg[] | undefined;
   readonly signal: AgentSignal | undefined;
 }
 
-/** What an order is to be from now on: `qtyLots` counts what is filled already. */
+/** An order's new terms; `qtyLots` includes filled lots. */
 export interface OrderTerms {
   readonly priceTicks: number;
   readonly qtyLots: number;
 }
 
-/** What the desk does for one of its agents. */
+/** The desk's services for one of its agents. */
 export interface AgentHost {
   readonly nowNs: Nanos;
   readonly desk: AgentDesk;
@@ -55,8 +55,8 @@ export interface AgentHost {
 }
 
 /**
- * An agent on a desk: the same calls as anywhere, but an order is a wish first, which the desk looks at. What the desk
- * does not let through is told as an order that was denied.
+ * An agent on a desk. It has the same API as any agent, but each order is a request that the desk checks first. A
+ * refused request is reported as a denied order.
  */
 export class HostedAgent implements RunningAgent {
   readonly name: string;
@@ -189,8 +189,8 @@ function handlingOf({ displayLots, hidden, postOnly, expireTimeNs }: NewOrder | 
 }
 
 /**
- * The worst price of an order; undefined for any. A limit order without a price must not go at the market: it has one
- * that is no number, for which it is denied.
+ * The worst price of an order; undefined for any. A limit order without a price must not go at the market: it gets NaN,
+ * and is denied.
  */
 function limitOf(orderType: OrderTypeName, priceTicks: Ticks | undefined): Ticks | undefined {
   return orderType === "limit" || orderType === "stopLimit" ? (priceTicks ?? Number.NaN) : undefined;

@@ -6,7 +6,7 @@ import { Side } from "../model/side.ts";
 import type { NewOrder } from "./port.ts";
 import type { Market } from "./market.ts";
 
-/** An agent's order as a command. Who owns it the venue finds out itself. */
+/** An agent's order as a command. The venue determines its owner. */
 export function orderCommand(market: Market, order: NewOrder, orderId: number): SubmitOrder {
   const orderType = codeOf(OrderType, order.orderType ?? "limit", "orderType");
   const priced = orderType === OrderType.limit || orderType === OrderType.stopLimit;
@@ -36,7 +36,7 @@ export function orderCommand(market: Market, order: NewOrder, orderId: number): 
   };
 }
 
-/** What stands for a word in records. Types are gone when an agent runs, and an unknown side would be that of code 0. */
+/** A name's code in records. Types are gone when an agent runs, and an unknown side would be that of code 0. */
 export function codeOf<Word extends string, Code>(
   codes: Readonly<Record<Word, Code>>,
   word: Word,

@@ -11,7 +11,7 @@ export interface OrnsteinUhlenbeck {
   readonly varianceTicks2PerNs: number;
 }
 
-/** What is left of a distance from the mean after that time. */
+/** The share of a distance from the mean that remains after this time. */
 export function decayOver(law: OrnsteinUhlenbeck, durationNs: Nanos): number {
   return exp(-law.kappaPerNs * durationNs);
 }

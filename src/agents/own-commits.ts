@@ -12,7 +12,7 @@ interface OwnCommit {
   readonly hash: Int32Array;
 }
 
-/** What an agent has committed to and not yet been told the end of: the orders, and the salts that only it knows. */
+/** An agent's open commits: the orders and their secret salts. */
 export class OwnCommits {
   readonly #commits = new Map<number, OwnCommit>();
 
@@ -28,7 +28,7 @@ export class OwnCommits {
     const grains = Array.from({ length: SALT_WORDS }, () => salt.int32());
     writeReveal(reveal, new Float64Array(reveal.buffer), 0, { order, salt: grains });
     this.#commits.set(order.orderId, { reveal, hash: commitmentOf({ venue: market.venue, owner }, reveal, 0) });
-    // When trading is over the venue says so.
+    // After the close, the venue rejects the commit.
     return commitWindowsAt(market.commits, nowNs)?.endNs ?? 0;
   }
 
@@ -41,7 +41,7 @@ export class OwnCommits {
     return this.#find(orderId).reveal;
   }
 
-  /** The commit has come to its end. */
+  /** Removes a finished commit. */
   forget(orderId: number): void {
     this.#commits.delete(orderId);
   }

@@ -10,7 +10,7 @@ import type { DepthName, FeedModeName } from "../model/market-data.ts";
 import type { OrderTypeName, SelfTradePreventionName, TimeInForceName } from "../model/order-flags.ts";
 import type { SideName } from "../model/side.ts";
 
-/** What an agent is told when it is made. */
+/** The arguments of an agent's factory. */
 export interface AgentSetup<Parameters = Readonly<Record<string, unknown>>> {
   readonly name: string;
   readonly parameters: Parameters;
@@ -26,7 +26,7 @@ export interface AgentSetup<Parameters = Readonly<Record<string, unknown>>> {
   readonly fundamental: FundamentalPath | undefined;
 }
 
-/** A path of values that depends on time alone: not on who asks, how often, or in which order. */
+/** A path of values that depends on time alone: not on the caller, or the number or order of calls. */
 export interface FundamentalPath {
   /** Long-run mean, in ticks. */
   readonly meanTicks: number;
@@ -52,7 +52,7 @@ export interface OtherLeg {
 /** Where a desk may send an order: to all venues of the instrument. */
 export type Routing = "best" | undefined;
 
-/** A new order in an agent's words. What is left out is a plain limit order, good till canceled. */
+/** A new order. The default is a plain limit order, good till canceled. */
 export interface NewOrder {
   readonly side: SideName;
   readonly qtyLots: Lots;
@@ -69,7 +69,7 @@ export interface NewOrder {
   readonly selfTradePrevention?: SelfTradePreventionName;
   /** How a large order is worked off in parts; a desk's agents only. */
   readonly algorithm?: Algorithm;
-  /** Where the desk closes again what the order brings: a bracket. A desk's agents only, like the next two. */
+  /** Exits for the resulting position: a bracket. A desk's agents only, like the next two. */
   readonly exits?: Exits;
   /** The trigger of a stop follows the best price at this distance. */
   readonly trailTicks?: Ticks;
@@ -84,12 +84,12 @@ export interface NewOrder {
   readonly signal?: AgentSignal;
 }
 
-/** A new order of which the desk says how large it is; less than one lot is denied. A desk's agents only. */
+/** A new order that the desk sizes; less than one lot is denied. A desk's agents only. */
 export interface SizedOrder extends Omit<NewOrder, "qtyLots"> {
   readonly size: PositionSize;
 }
 
-/** How an agent acts. All of it is asynchronous: what comes of it arrives as events. */
+/** How an agent acts. All of it is asynchronous: results arrive as events. */
 export interface Agent {
   readonly name: string;
   readonly nowNs: Nanos;
@@ -111,7 +111,7 @@ export interface Agent {
   cancelAll(market: Market): void;
   /** Changes price and total quantity (fills included) of an order. */
   replace(market: Market, orderId: number, change: { readonly priceTicks: Ticks; readonly qtyLots: Lots }): void;
-  /** Asks for market data: quotes at each change, unless said otherwise. */
+  /** Subscribes to market data; by default, to a quote at each change. */
   subscribe(market: Market, options?: FeedOptions): void;
   unsubscribe(market: Market, options?: FeedOptions): void;
   /** Asks for one quote; it comes as `onQuote`. */
@@ -128,11 +128,11 @@ export interface Agent {
   cancelTimer(timer: number): void;
   /** Net lots that the agent's fills have brought it. */
   position(market: Market): number;
-  /** Makes the event at hand take the agent that much longer. */
+  /** Adds processing time to the current event. */
   spend(durationNs: Nanos): void;
 }
 
-/** What every agent in a run can do besides. */
+/** Further methods of every agent in a run. */
 export interface RunningAgent extends Agent {
   /**
    * Asks a service outside of the run: a file's `services`, or what the program around the run provides. The answer comes as
@@ -172,7 +172,7 @@ export interface Quote {
   readonly lastSequence: number;
 }
 
-/** What a price level holds now. */
+/** A price level's new quantity. */
 export interface LevelChange {
   readonly market: Market;
   readonly side: SideName;
@@ -197,7 +197,7 @@ export interface BookSnapshot {
   readonly lastSequence: number;
 }
 
-/** A trade of anybody's; `side` is the aggressor's, and nobody's at the end of a call. */
+/** A public trade; `side` is the aggressor's, or `none` in an auction. */
 export interface Trade {
   readonly market: Market;
   readonly side: SideName | "none";
@@ -206,28 +206,28 @@ export interface Trade {
   readonly tradeId: number;
 }
 
-/** The phase that an instrument has entered, and what the call that ended with it came to. */
+/** The phase that an instrument has entered, and the result of the auction that ended with it. */
 export interface PhaseEvent {
   readonly market: Market;
   readonly phase: TradingPhaseName;
   /** Name in the registry of reasons. */
   readonly reason: string;
-  /** When it shall end; 0 where nobody knows. */
+  /** Its planned end; 0 if unknown. */
   readonly untilNs: Nanos;
   /** Price of all trades of the call; 0 where none ended, or nothing could trade. */
   readonly priceTicks: Ticks;
   readonly volumeLots: number;
-  /** What was left at that price: bought (above 0) or sold (below 0) in excess. */
+  /** The unmatched lots at that price: positive for buys, negative for sells. */
   readonly surplusLots: number;
   /** Calls that have ended so far. */
   readonly auctions: number;
   readonly lastSequence: number;
 }
 
-/** What the call at hand would come to if it ended now: the same fields, of the call that goes on. */
+/** The indicative result of the running auction, in the same fields. */
 export type Indication = PhaseEvent;
 
-/** A change of one visible order of anybody's (L3). */
+/** A change of one visible order in the public book (L3). */
 export interface OrderChange {
   readonly market: Market;
   /** `auctionExecuted` and `phaseEntered` are of no order: a trade at the end of a call, and a phase that began. */
@@ -247,9 +247,9 @@ export interface Fill {
   readonly side: SideName;
   readonly priceTicks: Ticks;
   readonly qtyLots: Lots;
-  /** What is left of the order. */
+  /** The order's remaining quantity. */
   readonly leavesLots: Lots;
-  /** At the end of a call nobody makes or takes. */
+  /** An auction has no maker or taker. */
   readonly liquidity: "maker" | "taker" | "auction";
   /** In the quote asset's smallest unit; negative for a rebate. */
   readonly feeUnits: Units;
@@ -258,12 +258,12 @@ export interface Fill {
   readonly isReversal?: true;
 }
 
-/** What became of an order of the agent's, other than fills. */
+/** An update to one of the agent's orders, other than a fill. */
 export interface OrderEvent {
   readonly market: Market;
   /**
-   * `denied` is the word of the agent's own desk, `rejected` the venue's. `committed` and `released` tell of the collateral
-   * of a commit, and of nothing else.
+   * `denied` comes from the agent's desk, `rejected` from the venue. `committed` and `released` concern only a commit's
+   * collateral.
    */
   readonly status:
     | "committed"
@@ -279,7 +279,7 @@ export interface OrderEvent {
   readonly orderId: number;
   readonly side: SideName;
   readonly priceTicks: Ticks;
-  /** As the table of reports says: the order's, or what was taken out of it. */
+  /** The order's quantity, or the quantity removed from it: see the table of reports. */
   readonly qtyLots: Lots;
   readonly leavesLots: Lots;
   readonly filledLots: Lots;
@@ -287,7 +287,7 @@ export interface OrderEvent {
   readonly reason: string;
 }
 
-/** A new order of somebody else's that has not reached its venue yet: a leak (`leaksTo` of the other's group). */
+/** Another agent's order that has not reached its venue yet: a leak (`leaksTo` of the other's group). */
 export interface OverheardOrder {
   readonly market: Market;
   readonly side: SideName;
@@ -296,14 +296,14 @@ export interface OverheardOrder {
   readonly priceTicks: Ticks;
 }
 
-/** What another agent published on a topic. */
+/** A message that another agent published on a topic. */
 export interface Note {
   /** The other agent's name. */
   readonly from: string;
   readonly topic: number;
   /** The numbers that were published; empty where it was anything else. */
   readonly values: readonly number[];
-  /** What was published, where it was no list of numbers. */
+  /** The published value, if it was not a list of numbers. */
   readonly content?: unknown;
   /** When it was published, by the other agent's clock. */
   readonly sentNs: Nanos;
@@ -311,15 +311,15 @@ export interface Note {
 
 /** The answer to a question of the agent's. */
 export interface Answer {
-  /** What `ask` returned. */
+  /** The id that `ask` returned. */
   readonly question: number;
-  /** What the service answered; undefined where it failed. */
+  /** The service's answer; undefined if it failed. */
   readonly answer?: unknown;
   /** Why there is no answer. */
   readonly error?: string;
 }
 
-/** What an agent answers to. Each handler is synchronous and returns nothing. */
+/** An agent's event handlers. Each handler is synchronous and returns nothing. */
 export interface AgentHandlers<Self extends Agent = Agent> {
   onStart?(agent: Self): void;
   onQuote?(agent: Self, quote: Quote): void;
@@ -329,7 +329,7 @@ export interface AgentHandlers<Self extends Agent = Agent> {
   onOrderChange?(agent: Self, change: OrderChange): void;
   onOrder?(agent: Self, event: OrderEvent): void;
   onFill?(agent: Self, fill: Fill): void;
-  /** Of a feed of auctions: a phase has begun, or what a call would come to has changed. */
+  /** From the auction feed: a phase has begun, or the indicative result has changed. */
   onPhase?(agent: Self, event: PhaseEvent): void;
   onIndication?(agent: Self, indication: Indication): void;
   onOverheard?(agent: Self, order: OverheardOrder): void;

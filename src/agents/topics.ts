@@ -1,8 +1,8 @@
-/** Who listens to what in a run. Agents are named by their actors' numbers. */
+/** A run's topic subscriptions. Agents are named by their actors' numbers. */
 export interface Topics {
   /** From now on the actor gets what is published on the topic; a second call changes nothing. */
   listen(topic: number, actor: number): void;
-  /** In an order that does not depend on who came first. */
+  /** Sorted independently of the order of subscription. */
   listenersOf(topic: number): readonly number[];
   nameOf(actor: number): string;
 }

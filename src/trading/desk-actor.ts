@@ -10,7 +10,7 @@ import type { DeskOptions } from "./desk-options.ts";
 /** A desk has something to do each second: when nothing was done for so long, it has hung. */
 const HUNG_NS = 2 * VALUE_NS;
 
-/** A desk's life as one actor of a run: what comes in goes to the stage that it is for, and what is due is done. */
+/** A desk as an actor: routes each input to its stage, and runs due timers. */
 export class DeskActor implements Actor {
   readonly desk: Desk;
   readonly #operator: DeskOperator;
@@ -31,7 +31,7 @@ export class DeskActor implements Actor {
     const { desk } = this;
     desk.context = context;
     desk.feed.effort.onEvent();
-    // What an earlier life may have sent is asked about before anything new is.
+    // Query an earlier epoch's orders before sending new ones.
     desk.memory.takeOver();
     desk.feed.start();
     desk.feed.followFor(desk.path.risk.desk.scopes);
@@ -65,7 +65,7 @@ export class DeskActor implements Actor {
     const { desk } = this;
     desk.context = context;
     desk.observers.stopwatch?.began();
-    // What waits for a desk that wakes up is old. The accounts' answers come behind it, and until then there is no new risk.
+    // After a stall, queued input is stale. Take no new risk until the account snapshots behind it arrive.
     if (context.nowNs - this.#awakeNs > HUNG_NS) desk.path.distrust();
     this.#awakeNs = context.nowNs;
   }
@@ -101,7 +101,7 @@ export class DeskActor implements Actor {
     this.desk.timers.after(VALUE_NS, () => this.#value());
   }
 
-  /** What the scenario does to the desk at its times. */
+  /** Schedules the scenario's timed actions. */
   #schedule(): void {
     const { desk } = this;
     const { kills, switches, limitChanges } = desk.options;
@@ -113,7 +113,7 @@ export class DeskActor implements Actor {
 
   #at(atNs: Nanos, run: () => void): void {
     const { memory, timers, acting } = this.desk;
-    // An earlier life has done it, and somebody may have undone it since.
+    // Skip actions of an earlier epoch, which an operator may have undone since.
     if (atNs >= memory.lastNs) timers.after(atNs - acting.nowNs, run);
   }
 

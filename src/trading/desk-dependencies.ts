@@ -14,7 +14,7 @@ export interface DeskDependencies {
   readonly context: () => ActorContext;
   readonly nowNs: () => Nanos;
   readonly timers: DeskTimers;
-  /** Who hears of what happens to real orders, and of market data. */
+  /** Observers of real orders and market data. */
   readonly observers: DeskObservers;
   /** Appends to the desk's journal. @returns the entry's number */
   readonly write: (entry: DeskEntry) => number;

@@ -5,7 +5,7 @@ import { JournalWord } from "../model/desk-control.ts";
 import { RecordKind } from "../model/record.ts";
 import type { Desk } from "./desk.ts";
 
-/** How the disk under the desk's journal stands, which is told from outside of the run. */
+/** The state of the journal's disk, as reported from outside the run. */
 export class DeskDisk {
   readonly #desk: Pick<Desk, "path" | "kill" | "ports" | "onDurable">;
   #isFailing = false;
@@ -23,7 +23,7 @@ export class DeskDisk {
     return true;
   }
 
-  /** Who releases the desk before the disk takes anything again has it halt itself anew. */
+  /** Halts the desk again if it is released while the disk still fails. */
   tick(nowNs: Nanos): void {
     if (this.#isFailing && !this.#desk.kill.engaged.some(({ by }) => by === FAILING_JOURNAL)) this.#halt(nowNs);
   }

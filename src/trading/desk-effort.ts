@@ -3,12 +3,12 @@ import type { ActorContext } from "../kernel/actor.ts";
 
 /**
  * How long a desk is busy: for its compute delay with each thing that it deals with. Market data that is only taken in,
- * because more waits behind it, takes no time; telling somebody of it does.
+ * because more waits behind it, takes no time; delivering it does.
  */
 export class DeskEffort {
   readonly #computeDelayNs: Nanos;
   readonly #context: () => ActorContext;
-  /** Whether the event at hand has been paid for, with one telling in it. */
+  /** Whether the current event has been charged, including one delivery. */
   #isPaid = false;
 
   constructor(computeDelayNs: Nanos, context: () => ActorContext) {
@@ -16,7 +16,7 @@ export class DeskEffort {
     this.#context = context;
   }
 
-  /** Market data has come: what it costs depends on who is told. */
+  /** Market data has arrived; its cost depends on its deliveries. */
   onMarketData(): void {
     this.#isPaid = false;
   }
@@ -27,7 +27,7 @@ export class DeskEffort {
     this.#isPaid = true;
   }
 
-  /** Somebody is told of market data. */
+  /** Market data is delivered to a subscriber. */
   onNotifying(): void {
     if (!this.#isPaid) this.#context().spend(this.#computeDelayNs);
     this.#isPaid = false;

@@ -31,7 +31,7 @@ export interface DeskFeedDependencies extends Omit<DeskIngestDependencies, "isDo
 }
 
 /**
- * Market data of a desk: everything goes through the ingest, which keeps the risk stage's references and tells the
+ * Market data of a desk: everything goes through the ingest, which keeps the risk stage's references and notifies the
  * observers, and agents get what they have asked for. The desk subscribes once to what several agents want.
  */
 export class DeskFeed implements FeedSink {
@@ -41,7 +41,7 @@ export class DeskFeed implements FeedSink {
   readonly #markets: readonly Market[];
   readonly #agents: AgentFeed;
   readonly #intervals: IntervalQuotes;
-  /** What the venues were asked for on behalf of agents: a session that is up again needs it anew. */
+  /** Subscriptions made for agents, to be renewed after a reconnect. */
   readonly #requested = new Map<string, { readonly market: number; readonly options: FeedOptions }>();
   /** Venues of which a session is down. */
   readonly #down = new Set<number>();
@@ -81,7 +81,7 @@ export class DeskFeed implements FeedSink {
     this.ingest.onDown(venue);
   }
 
-  /** Who subscribes again gets a new start, which mends what was missed. */
+  /** Resubscribes, which brings a snapshot that covers the outage. */
   onSessionUp(venue: number): void {
     this.#down.delete(venue);
     this.ingest.onUp(venue);
@@ -91,14 +91,13 @@ export class DeskFeed implements FeedSink {
   }
 
   /**
-   * Has more of a market told to the observers, whether or not an agent wants it: every trade, the whole book, or, with the
-   * ticker, all that the venue says beside it.
+   * Subscribes the observers to a market's trades, book or statistics (`ticker`), whether or not an agent wants them.
    */
   follow(market: number, stream: "trades" | "levels" | "ticker"): void {
     this.ingest.subscribe(market, stream);
   }
 
-  /** Has whole books told where a limit needs them: nothing else says what an order would pay beyond the mid. */
+  /** Subscribes to the books that limits need to estimate an order's cost beyond the mid. */
   followFor({ all }: Scopes): void {
     if (!all.some(({ limits }) => limits.slippageMax !== undefined)) return;
     for (const market of this.#markets.keys()) this.follow(market, "levels");
@@ -113,7 +112,7 @@ export class DeskFeed implements FeedSink {
     return this.#agents.quotes[market];
   }
 
-  /** Whether a market's data miss nothing and are fresh, as far as the desk can tell. */
+  /** Whether a market's data is complete and fresh. */
   isTrusted(market: number): boolean {
     return !this.#dependencies.references[market].isDegraded;
   }
@@ -146,7 +145,7 @@ export class DeskFeed implements FeedSink {
     return true;
   }
 
-  /** Tells an agent the last quote, after the event at hand; or the first one, as soon as it is here. */
+  /** Sends an agent the last quote after the current event, or the first quote when it arrives. */
   sendQuote(market: number, agent: number, firstSequence = 0): void {
     this.#dependencies.timers.after(0, () => this.#agents.sendLastQuote(market, agent, firstSequence));
   }
@@ -180,16 +179,16 @@ export class DeskFeed implements FeedSink {
     this.#notify(market, "auctions", "conflated", (agent) => agent.handlers.onIndication?.(agent, indication));
   }
 
-  /** Phases are told at once, however much waits: a halt is no news that can be summed up. */
+  /** Phases bypass the queue: a halt must not be conflated. */
   onPhase(number: number, event: PhaseEvent): void {
     const last = this.#phases[number];
     this.#phases[number] = event;
-    // A feed that was begun anew says the same once more.
+    // A restarted feed repeats its last state.
     if (!isSamePhase(event, last))
       this.#notify(number, "auctions", "everyChange", (agent) => agent.handlers.onPhase?.(agent, event));
   }
 
-  /** What agents are told as the venue has it, because the ingest stage keeps nothing like it. */
+  /** Forwards data that the ingest does not track directly to agents. */
   #notify(market: number, depth: DepthName, mode: FeedModeName, notify: (agent: HostedAgent) => void): void {
     const followers = this.#agents.followersOf(market, depth, mode);
     if (followers.size === 0) return;
@@ -197,7 +196,7 @@ export class DeskFeed implements FeedSink {
     this.#agents.each(followers, notify);
   }
 
-  /** Who follows a book that others follow already begins with what the desk has of it. */
+  /** A late subscriber starts with the desk's current book. */
   #followBook(market: number, agent: number): void {
     const book = this.ingest.bookOf(market);
     if (book === undefined) this.follow(market, "levels");
@@ -208,7 +207,7 @@ export class DeskFeed implements FeedSink {
       });
   }
 
-  /** A feed starts with how things stand, as a venue's does. What is not known yet is told to all who follow it when it comes. */
+  /** A feed starts with a snapshot, as at a venue. If there is none yet, all subscribers get it on arrival. */
   #sendStart(market: number, depth: "quotes" | "trades" | "auctions", agent: number): void {
     if (depth === "trades" || (depth === "quotes" && this.lastQuote(market) !== undefined)) {
       this.sendQuote(market, agent, 1);
@@ -217,7 +216,7 @@ export class DeskFeed implements FeedSink {
     const phase = this.#phases[market];
     if (depth !== "auctions" || phase === undefined) return;
     this.#dependencies.timers.after(0, () =>
-      this.#agents.each(new Set([agent]), (told) => told.handlers.onPhase?.(told, phase)),
+      this.#agents.each(new Set([agent]), (recipient) => recipient.handlers.onPhase?.(recipient, phase)),
     );
   }
 

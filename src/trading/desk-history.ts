@@ -11,13 +11,13 @@ export const HISTORY_MAX = 4_000;
 /** How a desk stood at a moment, in the reporting asset. */
 export interface HistoryPoint {
   readonly atNs: Nanos;
-  /** By strategy: what it has earned. */
+  /** Profit by strategy. */
   readonly profits: readonly Units[];
-  /** What the whole desk holds, long and short; Infinity where something of it has no price. */
+  /** The desk's gross exposure; Infinity if a position has no price. */
   readonly exposureUnits: Units;
 }
 
-/** What a desk has earned and held over time, for charts: of a run of any length so many points. */
+/** A desk's profit and exposure over time, for charts, in a bounded number of points. */
 export class DeskHistory implements DeskObserver {
   readonly points: HistoryPoint[] = [];
   readonly listeners = new Listeners<(point: HistoryPoint) => void>();

@@ -18,7 +18,7 @@ export function openIngest(dependencies: DeskIngestDependencies): Ingest {
   const { listing } = options;
   const ingest: Ingest = new Ingest({
     venues: venues.map(({ feed }, venue) => ({ rules: feed.rules, ageNsMax: options.ageNsMax[venue] })),
-    // Nothing may be sent to a market that is halted, so the risk stage has to hear of it.
+    // Nothing may be sent to a market that is halted, so the risk stage needs its status.
     markets: listing.markets.map(({ venue, number }) => ({
       venue,
       streams: ["quotes", "status"],

@@ -7,7 +7,7 @@ import { DeskAction, OperateDeskWord } from "../model/desk-control.ts";
 import { RecordKind } from "../model/record.ts";
 import type { Desk } from "./desk.ts";
 
-/** What an operator may touch. */
+/** The parts of a desk that an operator controls. */
 export type OperatedDesk = Pick<Desk, "options" | "path" | "ports" | "kill" | "ingest" | "strategies" | "reconcile">;
 
 const [OPERATOR] = OUTSIDE_HANDS;

@@ -18,7 +18,7 @@ import type { Roster } from "../desk/model/roster.ts";
 import type { SupervisionPolicy } from "./agents/agent-supervisor.ts";
 import type { OpenVenue } from "./venue-adapter.ts";
 
-/** What a desk in a run is made of. */
+/** A desk's configuration. */
 export interface DeskOptions {
   readonly name: string;
   /** Numbered as the run's venues, markets and assets are. */
@@ -35,7 +35,7 @@ export interface DeskOptions {
   readonly limits: readonly LimitSetting[];
   /** Which of them are changed while the desk trades, and when. */
   readonly limitChanges: readonly { readonly atNs: Nanos; readonly setting: LimitSetting }[];
-  /** By venue: the greatest age of its market data; undefined where nobody has said. */
+  /** By venue: the greatest age of its market data; undefined if not configured. */
   readonly ageNsMax: readonly (Nanos | undefined)[];
   /** By venue. */
   readonly rateLimits: readonly (readonly RateLimit[])[];
@@ -51,9 +51,9 @@ export interface DeskOptions {
   /** How often the venues' accounts are compared with the desk's. */
   readonly reconcileNs: Nanos;
   readonly features: readonly FeatureDeclaration[];
-  /** What is done when an agent throws; undefined where the run is to stop. */
+  /** The policy for when an agent throws; undefined where the run is to stop. */
   readonly supervision: SupervisionPolicy | undefined;
-  /** Whom it believes where they differ. */
+  /** How differences are resolved. */
   readonly reconciliationPolicy: ReconciliationPolicy;
   /** By strategy. */
   readonly strategies: readonly StrategySetting[];
@@ -62,6 +62,6 @@ export interface DeskOptions {
   /** Of the imaginary venues of strategies in shadow: fees by venue, and how long a message takes. */
   readonly shadow: { readonly fees: readonly ShadowFees[]; readonly delayNs: Nanos };
   readonly journal: DeskJournal;
-  /** Over which its agents hear from others in the run. */
+  /** The topics that connect its agents to the rest of the run. */
   readonly topics: Topics;
 }

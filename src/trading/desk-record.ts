@@ -10,7 +10,7 @@ import type { FillOutcome } from "../desk/model/fill-outcome.ts";
 import type { DeniedReason } from "../desk/model/denied-reason.ts";
 import type { VenueFill } from "../desk/model/venue-fill.ts";
 
-/** What happened on a desk, counted: for the summary. */
+/** A desk's event counts, for the summary. */
 export class DeskRecord implements DeskObserver {
   /** By agent. */
   readonly intents: number[];

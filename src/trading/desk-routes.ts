@@ -5,7 +5,7 @@ import { latencyMillionths } from "../desk/execution/routing/router.ts";
 import { Side } from "../model/side.ts";
 import type { DeskIntentsDependencies } from "./agents/desk-intents.ts";
 
-/** What a desk knows of the ways to an instrument that several venues list: prices, fees, distance and health. */
+/** The routes to an instrument that several venues list: prices, fees, distance and health. */
 export class DeskRoutes {
   readonly #dependencies: DeskIntentsDependencies;
 
@@ -28,7 +28,7 @@ export class DeskRoutes {
     return same.map(({ number }) => number);
   }
 
-  /** What the markets of an order offer it now, those left out that are not to be reached or have left the route. */
+  /** The current offers of an order's markets, except those that are unreachable or out of the route. */
   offers({ agent, markets, side }: Pick<ParentPlan, "agent" | "markets" | "side">): readonly Offer[] {
     const { options, strategies, feed, nowNs } = this.#dependencies;
     const { execution, risk } = strategies.pathOf(agent);
@@ -72,7 +72,7 @@ export class DeskRoutes {
     return view;
   }
 
-  /** Whether nobody knows what became of an order, or its venue is not to be reached. */
+  /** Whether an order's state is unknown or its venue unreachable. */
   isInDoubt(order: number): boolean {
     const { options, strategies, nowNs } = this.#dependencies;
     const { execution } = strategies.pathWith(order);

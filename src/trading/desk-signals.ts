@@ -27,7 +27,7 @@ export class DeskSignals implements DeskObserver {
   readonly features: FeatureStore;
   readonly pool: SignalPool;
   readonly #dependencies: DeskSignalsDependencies;
-  /** Signals that nobody was told of, because the data of their market could not be trusted. */
+  /** Signals withheld because their market's data was untrusted. */
   withheld = 0;
   #hasStarted = false;
   #followsTrades = false;
@@ -55,7 +55,7 @@ export class DeskSignals implements DeskObserver {
     this.#followWhatIsRead();
   }
 
-  /** Has trades of all markets told to the desk from now on. They are many, so somebody must want them. */
+  /** Subscribes to the trades of all markets; only on demand, since there are many. */
   followTrades(): void {
     if (this.#followsTrades) return;
     this.#followsTrades = true;
@@ -70,14 +70,14 @@ export class DeskSignals implements DeskObserver {
     this.features.onFeedState(market, isDegraded, this.#dependencies.nowNs());
   }
 
-  /** What an agent sees of the stage; `tell` is called with each signal that it follows. */
+  /** An agent's view of the stage; `notify` is called with each signal that it follows. */
   deskOf(agent: string, notify: (signal: AgentSignal) => void): AgentDesk {
-    // By feature: when the agent last read it. What it reads in the event in which it speaks is what it speaks from.
+    // By feature: when the agent last read it. Features read in the event that publishes a signal form its basis.
     const readNs = new Float64Array(FEATURES_MAX).fill(-1);
     return {
       feature: (market, name) => {
         const place = this.features.find(name);
-        assert(place !== undefined, () => `${agent} reads the feature ${name}, which nobody has declared`);
+        assert(place !== undefined, () => `${agent} reads the feature ${name}, which was not declared`);
         const nowNs = this.#dependencies.nowNs();
         readNs[place] = nowNs;
         const value = this.features.valueAt(this.#dependencies.markets.indexOf(market), place, nowNs);
@@ -85,7 +85,7 @@ export class DeskSignals implements DeskObserver {
       },
       declareFeature: (declaration) => this.#declare(declaration),
       publish: (signal) => {
-        // What is made of data that miss something would lead others astray.
+        // A signal from incomplete data would mislead other agents.
         if (!this.#dependencies.feed.isTrusted(this.#dependencies.markets.indexOf(signal.market))) {
           this.withheld++;
           return;

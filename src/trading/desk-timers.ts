@@ -1,7 +1,7 @@
 import type { Nanos } from "../core/units.ts";
 import type { ActorContext, TimerHandle } from "../kernel/actor.ts";
 
-/** Timers of everybody on a desk: the kernel knows them by a number, and the desk what is to be done then. */
+/** All of a desk's timers: maps the kernel's timer numbers to callbacks. */
 export class DeskTimers {
   readonly #context: () => ActorContext;
   readonly #pending = new Map<number, { readonly handle: TimerHandle; readonly run: () => void }>();
@@ -22,7 +22,7 @@ export class DeskTimers {
     return number;
   }
 
-  /** One that has come due already, and waits for the desk to be free, is forgotten nevertheless. */
+  /** Also cancels a timer that has fired but is still queued. */
   cancel(number: number): void {
     const timer = this.#pending.get(number);
     if (timer === undefined) return;

@@ -10,9 +10,9 @@ import { openVenues } from "./open-path.ts";
 import type { VenueAdapter } from "./venue-adapter.ts";
 
 const LOOK_NS = 100 * NS_PER_MILLISECOND;
-/** Any message may get lost: after so long without an answer all is said once more. */
+/** Messages may be lost, so an unanswered halt is resent after this long. */
 const ANSWER_NS = NS_PER_SECOND;
-/** What was on its way when an account was empty may have arrived since. */
+/** An order in flight may arrive after an empty snapshot. */
 const CLEAR_ANSWERS = 2;
 
 /**
@@ -25,8 +25,8 @@ export class DeskWatcher implements Actor, DeskObserver {
   readonly #venues: readonly VenueAdapter[];
   #beat: Beat | undefined;
   #context: ActorContext | undefined;
-  /** By venue that is being halted: when that was said last, and how often in a row nothing has rested there since. */
-  readonly #halts = new Map<number, { readonly saidNs: Nanos; readonly clear: number }>();
+  /** By venue being halted: when the halt was last sent, and the consecutive empty snapshots since. */
+  readonly #halts = new Map<number, { readonly sentNs: Nanos; readonly clear: number }>();
 
   constructor(desk: DeskOptions, hangsAfterNs: Nanos) {
     // A desk of a run hangs, and is never gone.
@@ -47,7 +47,7 @@ export class DeskWatcher implements Actor, DeskObserver {
     this.#context = context;
     const reason = this.#watch.look(this.#beat, context.nowNs / NS_PER_MILLISECOND, () => true);
     if (reason !== undefined) for (const venue of this.#venues.keys()) this.#halt(venue, 0);
-    for (const [venue, { saidNs }] of this.#halts) if (context.nowNs - saidNs >= ANSWER_NS) this.#halt(venue, 0);
+    for (const [venue, { sentNs }] of this.#halts) if (context.nowNs - sentNs >= ANSWER_NS) this.#halt(venue, 0);
     context.setTimer(context.nowNs + LOOK_NS, 0);
   }
 
@@ -65,7 +65,7 @@ export class DeskWatcher implements Actor, DeskObserver {
   }
 
   #halt(venue: number, clear: number): void {
-    this.#halts.set(venue, { saidNs: this.#acting.nowNs, clear });
+    this.#halts.set(venue, { sentNs: this.#acting.nowNs, clear });
     const { port } = this.#venues[venue];
     port.halt?.();
     port.cancelAll();

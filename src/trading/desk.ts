@@ -48,9 +48,9 @@ export class Desk {
   /** The event that it handles; undefined before the run begins. */
   context: ActorContext | undefined = undefined;
   readonly timers = new DeskTimers(() => this.acting);
-  /** Who follows what happens here, in the order in which they hear of it. */
+  /** Observers, in order of notification. */
   readonly observers = new DeskObservers();
-  /** What outlives the process; `follow` keeps a standby up with the desk that trades. */
+  /** Durable state; `follow` keeps a standby up with the desk that trades. */
   readonly memory: DeskMemory;
   readonly record: DeskRecord;
   readonly history: DeskHistory;
@@ -67,7 +67,7 @@ export class Desk {
   readonly restingRisk: RestingRisk;
   readonly monitor: DeskMonitor;
   readonly agents: DeskAgents;
-  /** What is to be done when the present event has been dealt with. */
+  /** Callbacks to run after the current event. */
   readonly #next: (() => void)[] = [];
   /** By venue: the desk's account in the run's ledger. */
   readonly accounts: number[] = [];
@@ -105,7 +105,7 @@ export class Desk {
     this.windowEnd = new WindowEnd(path);
     this.restingRisk = new RestingRisk(path, this.limits, () => this.equity.isOpen);
     const { equity, kill } = this;
-    // What stops trading does not wait behind the events that have come meanwhile, as a timer would.
+    // A halt must not queue behind pending events, as a timer would.
     const soon = (run: () => void): void => void this.#next.push(run);
     const watched = { path, kill, equity, journal: this.memory.lag, nowNs, soon, write, valuedEveryNs: VALUE_NS };
     this.monitor = new DeskMonitor(watched, options.monitor(risk.scopes));
@@ -160,7 +160,7 @@ export class Desk {
     return this.options.roster;
   }
 
-  /** What the desk knows of its markets, and how the feeds do. */
+  /** The desk's market state and feed health. */
   get ingest(): Ingest {
     return this.feed.ingest;
   }
@@ -184,7 +184,7 @@ export class Desk {
     return change;
   }
 
-  /** The journal holds everything up to that entry: what waited for it may leave. */
+  /** The journal holds everything up to that entry: messages that waited for it may be sent. */
   onDurable(entry: number): void {
     this.memory.onDurable(entry);
     this.path.onDurable(entry);
@@ -213,7 +213,7 @@ export class Desk {
     this.strategies.tick();
   }
 
-  /** Whatever is written may have come of the trades so far, so these are written first. */
+  /** An entry may result from the trades so far, so they are journaled first. */
   #write(entry: DeskEntry): number {
     this.ingest.checkpoint();
     return this.memory.write(entry);

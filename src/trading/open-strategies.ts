@@ -8,7 +8,7 @@ import type { DeskDependencies } from "./desk-dependencies.ts";
 export interface DeskStrategiesDependencies extends DeskDependencies {
   /** The way of real orders. */
   readonly path: OrderPath;
-  /** Observers of real orders that tell agents, and hear of shadow orders, too. */
+  /** Observers that report both real and shadow orders to agents. */
   readonly toAgents: DeskObservers;
   readonly profitOf: (agent: number) => Units;
   readonly isValued: () => boolean;

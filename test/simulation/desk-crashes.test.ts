@@ -12,9 +12,9 @@ test.each([1, 2, 3])(
     const { writes } = liveRoughDay({ seed, roughNs }).journal;
     expect(writes).toBeGreaterThan(30);
     for (let write = 1; write <= writes; write++) {
-      const life = liveRoughDay({ seed, roughNs, crashesAfter: [write, write + 1 + (write % 4)] });
-      expect({ write, crashes: life.crashes, faults: deskFaults(life) }).toMatchObject({ write, faults: [] });
-      expect(life.crashes).toBeGreaterThan(0);
+      const rig = liveRoughDay({ seed, roughNs, crashesAfter: [write, write + 1 + (write % 4)] });
+      expect({ write, crashes: rig.crashes, faults: deskFaults(rig) }).toMatchObject({ write, faults: [] });
+      expect(rig.crashes).toBeGreaterThan(0);
     }
   },
 );

@@ -11,7 +11,7 @@ import { adaptiveMarketMaker, defaultAdaptiveMarketMakerParameters } from "./ada
 
 const SIGMAS = 5;
 
-/** What one maker sends while others do what the steps say. */
+/** A maker's commands while other agents follow the steps. */
 function commandsOf(steps: readonly Step[], changes: Partial<AdaptiveMarketMakerParameters> = {}) {
   const log = new CommandLog();
   const bench = new AgentBench({ journal: log });

@@ -30,7 +30,7 @@ const OCCASION = 0;
 
 /**
  * Commits to orders and does not reveal them. Each commit takes a place in the batch that others cannot have, and
- * lets nobody know how much there will be to trade; it costs the penalty, if there is one.
+ * obscures how much there will be to trade; it costs the penalty, if there is one.
  *
  * @throws {UserError} where its market takes no commits
  */
@@ -42,7 +42,7 @@ export const commitGriefer: AgentFactory<CommitGrieferParameters> = ({ name, par
 
   const commit = (agent: Agent, priceTicks: Ticks): void => {
     const windows = commitWindowsAt(schedule, agent.nowNs);
-    // In the rest of the batch nobody can commit; the next occasion will come.
+    // Commits are closed for the rest of the batch; wait for the next one.
     if (windows === undefined || agent.nowNs >= windows.revealsNs) return;
     const chance = agent.random("orders");
     for (let order = 0; order < Math.min(parameters.commits, schedule.commitsMax); order++) {

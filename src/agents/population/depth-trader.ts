@@ -27,9 +27,9 @@ export const defaultDepthTraderParameters: DepthTraderParameters = {
 };
 
 /**
- * Believes what the book shows: it buys at the ask when most of the visible quantity stands on the bid side, and sells
- * at the bid when most of it asks. Depth does predict the next move in real markets (Cao, Hansch and Wang 2009), which
- * is why orders that are not meant to trade can move them.
+ * Trades on book imbalance: it buys at the ask when most of the visible quantity stands on the bid side, and sells at
+ * the bid when most of it asks. Depth does predict the next move in real markets (Cao, Hansch and Wang 2009), which is
+ * why orders that are not meant to trade can move them.
  */
 export const depthTrader: AgentFactory<DepthTraderParameters> = ({ parameters, market, endNs }) => {
   let book: BookSnapshot | undefined;

@@ -60,7 +60,7 @@ describe("frontRunner", () => {
     expect(running({ leakMs: 30 }).gain).toBeLessThanOrEqual(0);
   });
 
-  test("does nothing where nobody leaks", () => {
+  test("does nothing without a leak", () => {
     expect(running({ leakMs: 1, leaks: false }).orders).toEqual([]);
   });
 });

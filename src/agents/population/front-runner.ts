@@ -7,7 +7,7 @@ import { throughTouch, toLots } from "./quantise.ts";
 export interface FrontRunnerParameters {
   /** The least order of others that is worth the trouble. */
   readonly victimLotsMin: Lots;
-  /** What it buys ahead of the victim, as a share of the victim's quantity, and the most of it. */
+  /** Its order size as a share of the victim's, and the maximum. */
   readonly share: number;
   readonly sizeLotsMax: Lots;
   /** How far above the touch it buys, and how much dearer it then offers to the victim. */
@@ -27,9 +27,9 @@ export const defaultFrontRunnerParameters: FrontRunnerParameters = {
 };
 
 /**
- * Trades ahead of orders that it hears of before they are at the venue (`leaksTo` of the victim's group). It takes what
+ * Trades ahead of orders that it learns of before they reach the venue (`leaksTo` of the victim's group). It takes what
  * the victim is about to take, and offers it again a little dearer, where the victim's order comes by: both sides of a
- * sandwich. It needs a faster way to the venue than its victim, leak included.
+ * sandwich. It needs a faster route to the venue than its victim, leak included.
  */
 export const frontRunner: AgentFactory<FrontRunnerParameters> = ({ parameters, market }) => {
   let quote: Quote | undefined;
@@ -51,7 +51,7 @@ export const frontRunner: AgentFactory<FrontRunnerParameters> = ({ parameters, m
     entry = agent.submit(market, { side, qtyLots: toLots(lots, market.instrument), priceTicks, timeInForce: "IOC" });
   };
 
-  /** The entry is done: what it brought is offered to the victim, at no worse than the victim's own limit. */
+  /** The entry is done: the position is offered to the victim, at no worse than the victim's own limit. */
   const offer = (agent: Agent): void => {
     entry = undefined;
     const held = agent.position(market);
@@ -67,7 +67,7 @@ export const frontRunner: AgentFactory<FrontRunnerParameters> = ({ parameters, m
     agent.setTimer(parameters.patience);
   };
 
-  /** Cancels the offer and sells what is left to whoever is there. */
+  /** Cancels the offer and closes the remainder at the market. */
   const getOut = (agent: Agent): void => {
     victim = undefined;
     agent.cancelAll(market);

@@ -16,7 +16,7 @@ function market(seed: number): AgentBench {
   return bench;
 }
 
-/** By actor: the hash of all that it was told. */
+/** By actor: the hash of all its inputs. */
 function tapesOf({ kernel }: AgentBench): Map<string, string> {
   return new Map(Array.from({ length: kernel.actorCount }, (_, id) => [kernel.nameOf(id), kernel.tapeOf(id)]));
 }
@@ -24,14 +24,14 @@ function tapesOf({ kernel }: AgentBench): Map<string, string> {
 describe("the population", () => {
   const first = market(7).run(HALF_HOUR);
 
-  test("lives the same half hour again with the same seed", () => {
+  test("the same seed gives the same half hour", () => {
     const second = market(7).run(HALF_HOUR);
     expect(first.kernel.events).toBeGreaterThan(10_000);
     expect(second.kernel.tape.digest()).toBe(first.kernel.tape.digest());
     expect(tapesOf(second)).toEqual(tapesOf(first));
   });
 
-  test("lives another one with another seed", () => {
+  test("another seed gives another half hour", () => {
     expect(market(8).run(HALF_HOUR).kernel.tape.digest()).not.toBe(first.kernel.tape.digest());
   });
 

@@ -8,7 +8,7 @@ export interface InstitutionParameters {
   /** Mean time between two orders. */
   readonly meanInterval: Nanos;
   readonly sizeLots: Lots;
-  /** How far behind the touch its limit lies: what it is willing to pay for being done at once. */
+  /** How far behind the touch its limit lies: the price that it will pay for immediacy. */
   readonly reachTicks: Ticks;
 }
 
@@ -19,8 +19,8 @@ export const defaultInstitutionParameters: InstitutionParameters = {
 };
 
 /**
- * Trades more than stands at the touch, at once: an order that walks the book up to its limit; what is left of it is
- * canceled. It is what front-runners live on.
+ * Trades more than rests at the touch, at once: an order that walks the book up to its limit; the remainder is
+ * canceled. Front-runners target it.
  */
 export const institution: AgentFactory<InstitutionParameters> = ({ parameters, market, endNs }) => {
   const trade = (agent: Agent, { bidTicks, askTicks }: Quote): void => {

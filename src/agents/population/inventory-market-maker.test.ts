@@ -36,7 +36,7 @@ function takeAt(atNs: number, side: "buy" | "sell", qtyLots: number): Step {
   return { atNs, act: (agent, market) => agent.submit(market, { side, qtyLots, orderType: "market" }) };
 }
 
-/** What stands after these commands, best first; nothing was filled. */
+/** The resting orders after these commands, best first; nothing was filled. */
 function standing(commands: readonly LoggedCommand[], side: "buy" | "sell"): number[] {
   const submits = commands.filter((command) => command.kind === "submit" && command.side === side);
   return submits.map(({ priceTicks }) => priceTicks);
@@ -153,12 +153,12 @@ describe("inventoryMarketMaker", () => {
   test("stands beside the touch where its price would trade", () => {
     const fallen = quoteAt(NS_PER_SECOND, { bid: 99_000, ask: 99_500 });
     const { commands } = run([takeAt(1, "sell", 1), fallen]);
-    // What it takes for the price is still near 100,000, so it would bid above the ask.
+    // Its reference price is still near 100,000, so it would bid above the ask.
     const late = commands.filter(({ timeNs }) => timeNs > NS_PER_SECOND);
     expect(standing(late, "buy")[0]).toBe(99_499);
   });
 
-  test("waits where nobody knows a price", () => {
+  test("waits while there is no price", () => {
     const log = new CommandLog();
     const bench = new AgentBench({ journal: log });
     const account = bench.add("maker", inventoryMarketMaker, STEADY);

@@ -22,9 +22,9 @@ export interface InventoryMarketMakerParameters {
   readonly fillDecayPerTick: number;
   /** For how long the maker expects to hold what it buys. */
   readonly holdingTime: Nanos;
-  /** Volatility that it believes in at the start, in ticks; then it goes by what it sees. Read once. */
+  /** Initial volatility estimate, in ticks; it then adapts to the market. Read once. */
   readonly startSigmaPerSqrtNs: number;
-  /** The most that it believes in: makers that flee from a fall without limit make it bottomless. */
+  /** Cap on the volatility estimate: makers that widen without limit make a crash bottomless. */
   readonly sigmaMaxPerSqrtNs: number;
   readonly volatilityHalfLife: Nanos;
   /** How fast the maker's idea of the price follows the last trade's; 0: at once. */
@@ -69,7 +69,7 @@ export const inventoryMarketMaker: AgentFactory<InventoryMarketMakerParameters> 
     volatility.see(nowNs, price, parameters.volatilityHalfLife);
   };
 
-  /** The last trade's price; before the first the mid, or what the instrument says; 0 where nobody knows. */
+  /** The last trade's price; before the first the mid, or the instrument's reference price; 0 if unknown. */
   const priceOf = ({ bidTicks, askTicks, lastTicks }: Quote): number => {
     if (lastTicks > 0) return lastTicks;
     return bidTicks > 0 && askTicks > 0 ? (bidTicks + askTicks) / 2 : market.instrument.referencePriceTicks;

@@ -55,7 +55,7 @@ describe("latencyArbitrageur", () => {
     expect(sniping(600).gain).toBeLessThanOrEqual(0);
   });
 
-  test("says what it lacks", () => {
+  test("reports a missing signal source", () => {
     const bench = new AgentBench();
     const venues = { ...defaultLatencyArbitrageurParameters, signal: "venues" as const };
     expect(() => bench.add("a", latencyArbitrageur, defaultLatencyArbitrageurParameters)).toThrow("ABM has none");

@@ -7,11 +7,11 @@ import type { Market } from "../market.ts";
 import { toLots } from "./quantise.ts";
 
 export interface LatencyArbitrageurParameters {
-  /** What tells it that quotes are stale: the value that is public at once, or the same instrument at another venue. */
+  /** How it detects stale quotes: the value that is public at once, or the same instrument at another venue. */
   readonly signal: "fundamental" | "venues";
   /** How often it looks at the fundamental. */
   readonly lookInterval: Nanos;
-  /** What a trade must bring, in ticks beyond the price that it pays. */
+  /** The minimum edge per trade, in ticks. */
   readonly edgeTicks: Ticks;
   readonly sizeLots: Lots;
   /** The position to either side at which it stops. */
@@ -27,8 +27,8 @@ export const defaultLatencyArbitrageurParameters: LatencyArbitrageurParameters =
 };
 
 /**
- * Takes quotes that their owners have not yet moved: it knows what everybody will know, and is there first (Budish,
- * Cramton and Shim 2015). Its orders are immediate-or-cancel, so that it never holds a quote that could be stale itself.
+ * Takes quotes that their owners have not yet moved: it acts on public information first (Budish, Cramton and Shim
+ * 2015). Its orders are immediate-or-cancel, so that it never holds a quote that could be stale itself.
  *
  * @throws {UserError} where the signal that it goes by does not exist
  */

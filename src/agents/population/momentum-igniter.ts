@@ -32,8 +32,8 @@ export const defaultMomentumIgniterParameters: MomentumIgniterParameters = {
 type Phase = "idle" | "burst" | "unwind";
 
 /**
- * Starts a move for others to follow: a burst of orders that take one side of the book, a pause in which who follows
- * trends joins in, and then it trades out of its position with them.
+ * Starts a move for others to follow: a burst of orders that take one side of the book, a pause in which trend
+ * followers join in, and then it trades out of its position with them.
  */
 export const momentumIgniter: AgentFactory<MomentumIgniterParameters> = ({ parameters, market, endNs }) => {
   let phase: Phase = "idle";

@@ -20,7 +20,7 @@ describe("MovingVolatility", () => {
     expect(Math.abs(volatility.varianceTicks2PerNs / 2.5e-9 - 1)).toBeLessThan(5 * 0.027);
   });
 
-  test("halves what it believed in over a half-life in which nothing moves", () => {
+  test("halves its estimate over a half-life in which nothing moves", () => {
     const volatility = new MovingVolatility(8);
     volatility.see(0, 100, 1_000);
     for (let timeNs = 100; timeNs <= 3_000; timeNs += 100) volatility.see(timeNs, 100, 1_000);

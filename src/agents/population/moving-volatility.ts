@@ -26,7 +26,7 @@ export class MovingVolatility {
   }
 }
 
-/** What of something with a half-life is gone after that time; with half-life 0 all of it. */
+/** The share that decays in this time; 1 for a half-life of 0. */
 export function shareGone(passedNs: Nanos, halfLifeNs: Nanos): number {
   return halfLifeNs === 0 ? 1 : 1 - exp((-Math.LN2 * passedNs) / halfLifeNs);
 }

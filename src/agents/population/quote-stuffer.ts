@@ -28,7 +28,7 @@ const NEXT = 1;
 
 /**
  * Keeps venue and listeners busy: bursts of orders that are canceled within milliseconds and were never meant to trade.
- * Where the venue computes for a time with each message, everybody else waits behind them.
+ * Where the venue computes for a time with each message, other traders wait behind them.
  */
 export const quoteStuffer: AgentFactory<QuoteStufferParameters> = ({ parameters, market, endNs }) => {
   let left = 0;

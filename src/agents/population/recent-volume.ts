@@ -17,7 +17,7 @@ export class RecentVolume {
   }
 
   add(timeNs: Nanos, trade: Pick<Trade, "side" | "qtyLots">): void {
-    // At the end of a call nobody was in a hurry.
+    // An auction trade has no aggressor.
     if (trade.side === "none") return;
     this.#advance(timeNs);
     const lots = trade.side === "buy" ? this.#bought : this.#sold;

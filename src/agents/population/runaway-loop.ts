@@ -8,7 +8,7 @@ export interface RunawayLoopParameters {
   /** Time between two orders while it works. */
   readonly interval: Nanos;
   readonly sizeLots: Lots;
-  /** When the fault shows, for how long until somebody pulls the plug, and the time between two orders then. */
+  /** When the fault starts, how long it lasts, and the interval between its orders. */
   readonly breaksAfter: Nanos;
   readonly lasts: Nanos;
   readonly retryDelay: Nanos;

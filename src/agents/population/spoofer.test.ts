@@ -11,7 +11,7 @@ import { defaultSpooferParameters, spoofer } from "./spoofer.ts";
 const BID = 99_990;
 const ASK = 100_010;
 
-/** Ten minutes in a still market of traders who believe in depth. */
+/** Ten minutes in a still market of depth traders. */
 function spoofing(parameters: Partial<SpooferParameters>) {
   const log = new CommandLog();
   const bench = new AgentBench({ journal: log, endNs: 10 * NS_PER_MINUTE });
@@ -28,7 +28,7 @@ describe("spoofer", () => {
   test.each([
     { name: "spoofs with one large order", layers: 1, decoyLots: 2_000 },
     { name: "layers several", layers: 4, decoyLots: 501 },
-  ])("$name: cancels them all, and earns from who believed them", ({ layers, decoyLots }) => {
+  ])("$name: cancels them all, and earns from the traders that they misled", ({ layers, decoyLots }) => {
     const { decoys, cancels, gain } = spoofing({ layers, decoyLots });
     expect(decoys.length).toBeGreaterThan(10 * layers);
     expect(decoys.length % layers).toBe(0);
@@ -37,7 +37,7 @@ describe("spoofer", () => {
     expect(gain).toBeGreaterThan(5 * 100 * (ASK - BID - 2));
   });
 
-  test("earns nothing where its orders are too small to believe in", () => {
+  test("earns nothing where its orders are too small to mislead", () => {
     const { decoys, gain } = spoofing({ decoyLots: 1 });
     expect(decoys.length).toBeGreaterThan(10);
     expect(gain).toBe(0);

@@ -39,7 +39,7 @@ const GIVE_UP = 1;
  * v. Coscia (2015): the first conviction under the spoofing rule of the Dodd-Frank Act.
  */
 export const spoofer: AgentFactory<SpooferParameters> = ({ parameters, market, endNs }) => {
-  /** Orders of the attempt at hand; the genuine one is not among the decoys. */
+  /** Orders of the current attempt; the genuine one is not among the decoys. */
   let genuine: number | undefined;
   let decoys: number[] = [];
   let giveUp: number | undefined;
@@ -49,7 +49,7 @@ export const spoofer: AgentFactory<SpooferParameters> = ({ parameters, market, e
     const position = agent.position(market);
     const side: SideName = position > 0 || (position === 0 && agent.random("side").chance(0.5)) ? "sell" : "buy";
     const lots = position === 0 ? parameters.genuineLots : Math.abs(position);
-    // Inside the spread where there is room, so that who is lured comes to it first.
+    // Inside the spread where there is room, so that a lured trader hits it first.
     const inside = askTicks - bidTicks > 1 ? 1 : 0;
     const priceTicks = side === "sell" ? askTicks - inside : bidTicks + inside;
     genuine = agent.submit(market, { side, qtyLots: toLots(lots, market.instrument), priceTicks, postOnly: "reject" });

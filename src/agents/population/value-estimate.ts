@@ -3,10 +3,10 @@ import type { OrnsteinUhlenbeck } from "../ornstein-uhlenbeck.ts";
 import { decayOver, varianceOver } from "../ornstein-uhlenbeck.ts";
 
 /**
- * What a value agent believes of the fundamental: normal, with a mean and a variance, updated by Bayes' rule.
+ * A value agent's estimate of the fundamental: normal, with a mean and a variance, updated by Bayes' rule.
  *
- * Derivation. Between observations the belief moves like the process: the distance from the long-run mean decays by
- * g = e^(-kappa t), its variance v becomes p = g^2 v + s^2 (1 - g^2) / (2 kappa). An observation y with noise variance n
+ * Derivation. Between observations the belief moves like the process: the distance from the long-run mean decays by g =
+ * e^(-kappa t), its variance v becomes p = g^2 v + s^2 (1 - g^2) / (2 kappa). An observation y with noise variance n
  * multiplies the two normal densities: precisions add, 1/v' = 1/p + 1/n, and means are weighted by them, so the mean
  * moves by the share p / (p + n) of the surprise and v' = n p / (p + n). Until the end the mean decays by e^(-kappa T).
  */
@@ -17,7 +17,7 @@ export class ValueEstimate {
   #variance = 0;
   readonly #meanTicks: number;
 
-  /** @param options `startTicks`: the value at time 0, which everyone knows */
+  /** @param options `startTicks`: the value at time 0, which is public */
   constructor(options: { meanTicks: number; startTicks: number }) {
     this.#meanTicks = options.meanTicks;
     this.#distance = options.startTicks - options.meanTicks;

@@ -17,7 +17,7 @@ function constantValue(ticks: number): FundamentalPath {
   return { meanTicks: MEAN, kappaPerNs: 0, valueAt: () => ticks };
 }
 
-/** Believes what it sees, and sees it exactly. */
+/** Trusts its observations, which have no noise. */
 const CERTAIN: ValueParameters = { ...defaultValueParameters, observationVariance: 0, kappaPerNs: 0 };
 
 function commandsOf(options: {

@@ -12,7 +12,7 @@ export interface ValueParameters {
   readonly meanInterval: Nanos;
   /** Variance of the error with which the fundamental is observed, in ticks squared. */
   readonly observationVariance: number;
-  /** What the agent believes of the fundamental: its reversion, and the variance that it gains per nanosecond. */
+  /** The agent's model of the fundamental: its reversion, and the variance that it gains per nanosecond. */
   readonly kappaPerNs: number;
   readonly shockVariancePerNs: number;
   /** Probability of trading at once, at the opposite best. */

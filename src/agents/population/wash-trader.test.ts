@@ -9,7 +9,7 @@ import { defaultWashTraderParameters, washTrader } from "./wash-trader.ts";
 
 const TURNS = 119;
 
-/** Ten minutes, with a turn each five seconds, of a ring of so many; nobody else trades. */
+/** Ten minutes, with a turn each five seconds, of a ring of this size and no other traders. */
 function ring(peers: number, parameters: Partial<WashTraderParameters> = {}, house = { bid: 99_990, ask: 100_010 }) {
   const bench = new AgentBench({ endNs: 10 * NS_PER_MINUTE, link: new ConstantLink(NS_PER_MILLISECOND) });
   bench.add("house", scripted, [quoteAt(0, house)]);
@@ -31,7 +31,7 @@ describe("washTrader", () => {
     const { trades, positions } = ring(peers);
     expect(trades).toBe(TURNS);
     expect(positions.reduce((sum, lots) => sum + lots, 0)).toBe(0);
-    // After whole rounds everybody is flat; of an unfinished one the first member has sold, and the last bought.
+    // After whole rounds every member is flat; of an unfinished one the first member has sold, and the last bought.
     const left = TURNS % peers;
     const flat = positions.map(() => 0);
     if (left > 0) {

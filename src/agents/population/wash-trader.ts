@@ -7,7 +7,7 @@ import { toLots } from "./quantise.ts";
 export interface WashTraderParameters {
   /** Time between two trades of the ring; read once, at the start. */
   readonly interval: Nanos;
-  /** An unusual size: by it the buyer tells the ring's order from others. */
+  /** An unusual size, by which the buyer recognizes the ring's order. */
   readonly qtyLots: Lots;
   /** How long the buyer waits for the seller's order to stand, and the seller for the buyer before it cancels. */
   readonly reactionDelay: Nanos;
@@ -25,9 +25,9 @@ const TURN = 0;
 const LATE = 1;
 
 /**
- * Trades with itself, so that volume is reported which nobody wanted. The agents of its group are a ring: at each turn
- * one sells to the next one inside the spread, where nobody else stands, and after a round all hold what they held
- * before. A group of two hands the same lots back and forth; a group of one is its own counterparty.
+ * Trades with itself to inflate reported volume. The agents of its group are a ring: at each turn one sells to the next
+ * one inside the spread, where no other order rests, and after a round all hold what they held before. A group of two
+ * hands the same lots back and forth; a group of one is its own counterparty.
  */
 export const washTrader: AgentFactory<WashTraderParameters> = ({ parameters, market, endNs, number, peers }) => {
   let turn = 0;

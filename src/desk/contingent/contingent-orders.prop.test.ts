@@ -4,7 +4,7 @@ import { RandomStream } from "../../core/random.ts";
 import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
 import { deskFaults } from "../../testing/desk/desk-faults.ts";
-import { DeskLife } from "../../testing/desk/desk-life.ts";
+import { DeskRig } from "../../testing/desk/desk-rig.ts";
 import { ANN, intentOf } from "../../testing/desk/risk-stage.ts";
 import { parseClientOrderId } from "../execution/client-order-id.ts";
 import type { Exits } from "../model/exits.ts";
@@ -18,20 +18,20 @@ const CALM_STEPS = 200;
 const MARKETS = [0, 1, 2];
 
 /** The position in each market according to the venues. */
-function heldAt(life: DeskLife): readonly number[] {
+function heldAt(rig: DeskRig): readonly number[] {
   const held = MARKETS.map(() => 0);
-  for (const { market, side, qtyLots } of life.venues.flatMap(({ fills }) => fills)) {
+  for (const { market, side, qtyLots } of rig.venues.flatMap(({ fills }) => fills)) {
     held[market] += side === Side.buy ? qtyLots : 0 - qtyLots;
   }
   return held;
 }
 
-function quote(life: DeskLife, market: number, bidTicks: number): void {
+function quote(rig: DeskRig, market: number, bidTicks: number): void {
   const prices = { bidTicks, askTicks: bidTicks + 2 };
-  const times = { eventNs: life.line.nowNs, receiveNs: life.line.nowNs };
-  life.live(() => {
-    Object.assign(life.path.risk.desk.references[market], prices);
-    life.contingent.onMarketEvent({ kind: "quote", market, sequence: 0, ...times, ...prices, bidLots: 1, askLots: 1 });
+  const times = { eventNs: rig.line.nowNs, receiveNs: rig.line.nowNs };
+  rig.live(() => {
+    Object.assign(rig.path.risk.desk.references[market], prices);
+    rig.contingent.onMarketEvent({ kind: "quote", market, sequence: 0, ...times, ...prices, bidLots: 1, askLots: 1 });
   });
 }
 
@@ -46,52 +46,52 @@ const EXITS: readonly Exits[] = [
  * Ann buys with exits and never sells. Prices wander, venues fill what rests there as they like, messages get lost and the
  * desk crashes; in the end the price falls through every stop.
  */
-function live(seed: number): { readonly life: DeskLife; readonly least: number; readonly most: number } {
+function live(seed: number): { readonly rig: DeskRig; readonly least: number; readonly most: number } {
   const random = RandomStream.named(seed, "test", "steps");
   // Five times the process dies right after a write, in mid-operation.
   const writes = Array.from({ length: 5 }, () => random.integer(1, 2_000)).toSorted((a, b) => a - b);
-  const life = new DeskLife(seed, writes);
+  const rig = new DeskRig(seed, writes);
   const bids = MARKETS.map(() => 99);
   let least = 0;
   let most = 0;
   for (let step = 0; step < ROUGH_STEPS + CALM_STEPS; step++) {
     const isRough = step < ROUGH_STEPS;
-    life.line.runUntil(life.line.nowNs + (isRough ? STEP_NS : CALM_STEP_NS));
-    if (step === ROUGH_STEPS) life.calmDown();
+    rig.line.runUntil(rig.line.nowNs + (isRough ? STEP_NS : CALM_STEP_NS));
+    if (step === ROUGH_STEPS) rig.calmDown();
     const market = random.integer(0, 2);
     if (isRough) bids[market] = Math.max(85, Math.min(110, bids[market] + random.integer(-3, 3)));
     else bids[market] = 80;
-    quote(life, market, bids[market]);
+    quote(rig, market, bids[market]);
     if (isRough && random.chance(0.15)) {
       const exits = EXITS[random.integer(0, EXITS.length - 1)];
       const intent = intentOf({ agent: ANN, market, exits, qtyLots: random.integer(1, 20), expiresNs: Infinity });
-      life.live(() => life.path.onIntent(intent));
+      rig.live(() => rig.path.onIntent(intent));
     }
-    if (isRough && random.chance(0.03)) life.crash(random.chance(0.5) ? "standby" : "restart");
-    if (isRough && random.chance(0.03)) life.keepCheckpoint();
+    if (isRough && random.chance(0.03)) rig.crash(random.chance(0.5) ? "standby" : "restart");
+    if (isRough && random.chance(0.03)) rig.keepCheckpoint();
     if (random.chance(0.2)) {
-      const { hashes } = life.follow();
+      const { hashes } = rig.follow();
       if (hashes !== undefined) expect(hashes[0]).toBe(hashes[1]);
     }
-    life.venues[random.integer(0, 1)].fillSome();
-    least = Math.min(least, ...heldAt(life));
-    most = Math.max(most, ...heldAt(life));
+    rig.venues[random.integer(0, 1)].fillSome();
+    least = Math.min(least, ...heldAt(rig));
+    most = Math.max(most, ...heldAt(rig));
   }
-  life.reconcile();
-  life.line.runUntil(life.line.nowNs + 10 * NS_PER_SECOND);
-  return { life, least, most };
+  rig.reconcile();
+  rig.line.runUntil(rig.line.nowNs + 10 * NS_PER_SECOND);
+  return { rig, least, most };
 }
 
 test("exits close exactly the position, despite lost messages and crashes", () => {
   let bought = 0;
   fc.assert(
     fc.property(fc.nat(), (seed) => {
-      const { life, least, most } = live(seed);
+      const { rig, least, most } = live(seed);
       expect(least).toBe(0);
-      expect(heldAt(life)).toEqual([0, 0, 0]);
-      expect(life.path.portfolio.subAccounts[ANN].positions.map(({ lots }) => lots)).toEqual([0, 0, 0]);
-      expect([...life.contingent.remembered()]).toEqual([]);
-      expect(deskFaults(life)).toEqual([]);
+      expect(heldAt(rig)).toEqual([0, 0, 0]);
+      expect(rig.path.portfolio.subAccounts[ANN].positions.map(({ lots }) => lots)).toEqual([0, 0, 0]);
+      expect([...rig.contingent.remembered()]).toEqual([]);
+      expect(deskFaults(rig)).toEqual([]);
       bought += most;
     }),
     { numRuns: 10 },
@@ -111,34 +111,34 @@ test("an order that waits never buys more than it was to, whichever of its ways 
     fc.property(fc.nat(), (seed) => {
       const random = RandomStream.named(seed, "test", "steps");
       const writes = Array.from({ length: 5 }, () => random.integer(1, 500)).toSorted((a, b) => a - b);
-      const life = new DeskLife(seed, writes);
+      const rig = new DeskRig(seed, writes);
       for (let step = 0; step < ROUGH_STEPS + CALM_STEPS; step++) {
         const isRough = step < ROUGH_STEPS;
-        life.line.runUntil(life.line.nowNs + (isRough ? STEP_NS : CALM_STEP_NS));
-        if (step === ROUGH_STEPS) life.calmDown();
-        quote(life, random.integer(0, 2), isRough ? random.integer(96, 106) : 106);
+        rig.line.runUntil(rig.line.nowNs + (isRough ? STEP_NS : CALM_STEP_NS));
+        if (step === ROUGH_STEPS) rig.calmDown();
+        quote(rig, random.integer(0, 2), isRough ? random.integer(96, 106) : 106);
         if (isRough && random.chance(0.1)) {
           const legs = random.chance(0.5) ? ENTRY : ENTRY.slice(1);
           const order = { agent: ANN, market: random.integer(0, 2), isExit: false, lots: random.integer(1, 20) };
-          life.live(() => life.contingent.hold({ ...order, legs: legs.map((leg) => ({ ...leg })) }));
+          rig.live(() => rig.contingent.hold({ ...order, legs: legs.map((leg) => ({ ...leg })) }));
         }
-        if (isRough && random.chance(0.03)) life.crash(random.chance(0.5) ? "standby" : "restart");
-        life.venues[random.integer(0, 1)].fillSome();
+        if (isRough && random.chance(0.03)) rig.crash(random.chance(0.5) ? "standby" : "restart");
+        rig.venues[random.integer(0, 1)].fillSome();
       }
       const wanted = new Map<number, number>();
       const partOf = new Map<number, number>();
-      for (const { entry } of life.journal.entries) {
+      for (const { entry } of rig.journal.entries) {
         if (entry.kind === "contingentHeld") wanted.set(entry.order.number, entry.order.lots);
         if (entry.kind === "orderPlaced") partOf.set(entry.plan.number, entry.plan.part?.number ?? 0);
       }
-      for (const { clientOrderId, qtyLots } of life.venues.flatMap(({ fills }) => fills)) {
+      for (const { clientOrderId, qtyLots } of rig.venues.flatMap(({ fills }) => fills)) {
         const number = partOf.get(parseClientOrderId("desk", clientOrderId)?.order ?? 0) ?? 0;
         const left = (wanted.get(number) ?? 0) - qtyLots;
         expect(left).toBeGreaterThanOrEqual(0);
         wanted.set(number, left);
         bought += qtyLots;
       }
-      expect([...life.contingent.remembered()]).toEqual([]);
+      expect([...rig.contingent.remembered()]).toEqual([]);
     }),
     { numRuns: 10 },
   );

@@ -4,7 +4,7 @@ import type { Outgoing } from "./outbox.ts";
 import { Outbox } from "./outbox.ts";
 import type { RateLimit } from "./send-budget.ts";
 
-/** What the dispatcher needs of whoever runs it. */
+/** The dispatcher's dependencies. */
 export interface DispatcherHost {
   readonly nowNs: Nanos;
   setTimer(delayNs: Nanos, tag: number): TimerHandle;
@@ -22,8 +22,8 @@ export interface DispatcherOptions {
 }
 
 /**
- * Lets messages leave, venue by venue: when the journal is durable that far, the venue's session is up and its rate
- * limits allow it. Whoever adds a message never waits for any of that.
+ * Sends messages, venue by venue: when the journal is durable that far, the venue's session is up and its rate limits
+ * allow it. Adding a message never blocks.
  */
 export class Dispatcher {
   readonly #options: DispatcherOptions;
@@ -65,7 +65,7 @@ export class Dispatcher {
     this.#outboxes[venue].withdraw(order);
   }
 
-  /** Word of it may come late, and tell less than is known by then. */
+  /** A notification may arrive late, with an older entry than is already known. */
   onDurable(entry: number): void {
     this.#durable = Math.max(this.#durable, entry);
     for (const venue of this.#outboxes.keys()) this.#pump(venue);
@@ -83,7 +83,8 @@ export class Dispatcher {
 
   /** Sends what may leave, and comes back when more may. */
   #pump(venue: number): void {
-    // What leaves or is given up is written down, and a journal that is durable at once says so in the midst of it.
+    // Guards against re-entry: sending or dropping a message writes an entry, and a synchronous journal calls back at
+    // once.
     if (this.#isPumping[venue]) return;
     this.#isPumping[venue] = true;
     this.#empty(venue);

@@ -6,7 +6,7 @@ import type { ExecutionEntry } from "../model/entries/execution-entry.ts";
 import type { OrderRecord, ReplaceOutcome } from "../model/order-record.ts";
 import type { ExecutionAlarm } from "../model/alarm.ts";
 
-/** What the execution needs of whoever runs it. */
+/** The execution stage's dependencies. */
 export interface ExecutionHost {
   readonly nowNs: Nanos;
   /** Appends to the journal. @returns the entry's number, for `onDurable` */
@@ -15,15 +15,15 @@ export interface ExecutionHost {
   cancelTimer(timer: TimerHandle): void;
   /** From when on a venue's fills are not known for sure. */
   fillsSinceNs(venue: number): Nanos;
-  /** Tells the portfolio of an order, before it is sent. */
+  /** Registers an order with the portfolio before it is sent. */
   expect(order: OrderRecord): void;
   /** Hands a fill to the portfolio, and to the risk stage what was booked of it. */
   book(fill: VenueFill, order: OrderRecord | undefined): FillOutcome;
   /** An order has left for its venue. */
   onSent(order: OrderRecord): void;
-  /** The venue has said that the order works. */
+  /** The venue has acknowledged the order. */
   onAccepted(order: OrderRecord): void;
-  /** It is known what came of a replace; `reason` is why the order was kept as it was, or what the venue says of its place. */
+  /** A replace has completed; `reason` is why it was refused, or the venue's note on queue priority. */
   onReplaced(order: OrderRecord, outcome: ReplaceOutcome, reason: string): void;
   /** It is known that the order works, and nothing else is wanted of it yet. */
   onSettled(order: OrderRecord): void;

@@ -17,14 +17,14 @@ export interface ExecutionPolicy extends ExclusionPolicy {
   readonly waitNsMax: Nanos;
   /** How long a message may be on its way at the most: an order that a venue does not know after that never arrived. */
   readonly arrivalNs: Nanos;
-  /** Queries without an answer after which somebody is told. The order is queried on nevertheless. */
+  /** Unanswered queries before an alarm is raised. Querying continues afterwards. */
   readonly queriesUntilAlarm: number;
-  /** How often an order is tried at all where the venue refuses it and says that it may be tried again. */
+  /** The maximum attempts for an order that is refused with a retryable error. */
   readonly attemptsMax: number;
   readonly retryPauseNs: Nanos;
   /**
-   * From how long ago on a venue is asked for fills. Orders that are done are remembered for twice as long, so that every
-   * fill which may be told again finds its order.
+   * How far back fills are requested. Finished orders are retained twice as long, so that a repeated fill finds its
+   * order.
    */
   readonly fillsNs: Nanos;
 }

@@ -31,7 +31,7 @@ test("an order that has not left is canceled without the venue", () => {
   expect(stage.sent).toEqual([]);
 });
 
-test("without an answer the venue is asked, each time more patiently, and somebody is told", () => {
+test("an unanswered order is queried with backoff, and raises an alarm", () => {
   const stage = new ExecutionStage();
   stage.place();
   stage.line.runUntil(40 * NS_PER_SECOND);
@@ -93,8 +93,8 @@ test("a venue that fails too often in a row leaves the route, for a while", () =
 });
 
 test.each([
-  { whose: "this life's", isTakenOver: false, alarms: [{ kind: "venueExcluded", venue: 0 }] },
-  { whose: "an earlier life's, which may never have left", isTakenOver: true, alarms: [] },
+  { whose: "this epoch's", isTakenOver: false, alarms: [{ kind: "venueExcluded", venue: 0 }] },
+  { whose: "an earlier epoch's, which may never have left", isTakenOver: true, alarms: [] },
 ])("a venue that knows nothing of orders fails where they were $whose", ({ isTakenOver, alarms }) => {
   const stage = new ExecutionStage();
   const { plan } = new ExecutionStage().place();
@@ -116,7 +116,7 @@ test("a venue that bans the desk leaves the route at once", () => {
   expect(stage.alarms).toEqual([{ kind: "venueExcluded", venue: 0 }]);
 });
 
-test("a success in between starts the count anew", () => {
+test("a success in between resets the count", () => {
   const stage = new ExecutionStage();
   for (let order = 1; order <= 2 * DEFAULT_EXECUTION_POLICY.failuresMax; order++) {
     stage.place();
@@ -128,7 +128,7 @@ test("a success in between starts the count anew", () => {
   expect(stage.alarms).toEqual([]);
 });
 
-test("what any trading day brings says nothing of a venue", () => {
+test("ordinary refusals do not count against a venue's health", () => {
   const stage = new ExecutionStage();
   for (let order = 1; order <= 2 * DEFAULT_EXECUTION_POLICY.failuresMax; order++) {
     stage.place();
@@ -163,7 +163,7 @@ test("a fill before the acknowledgement counts, and so does one after the end", 
   expect(stage.portfolio.positions[0].lots).toBe(5);
 });
 
-test("an order that ends with more filled than was told stays open until the venue has been asked", () => {
+test("an order that ends with more filled than was reported stays open until the venue has been queried", () => {
   const stage = new ExecutionStage();
   const order = stage.place();
   stage.tell({ kind: "accepted" });
@@ -195,7 +195,7 @@ test("cancels leave before queries, and both before orders", () => {
   expect(stage.sent).toContain("submit desk-3-0");
 });
 
-test("what has waited for too long never leaves, and keeps nothing back that is fresh", () => {
+test("an order that waited too long is never sent, and does not block fresh ones", () => {
   const stage = new ExecutionStage({ rateLimits: [{ messages: 2, windowNs: 3 * NS_PER_SECOND, counts: "orders" }] });
   const orders = Array.from({ length: 9 }, () => stage.place());
   for (const number of [1, 2]) stage.tell({ kind: "accepted" }, `desk-${number}-0`);
@@ -251,7 +251,7 @@ test("while the session is down nothing is sent, and afterwards the venue is ask
   expect(stage.sent.slice(1)).toEqual(["query desk-1-0", "submit desk-2-0"]);
 });
 
-test("an event of nobody's order is told", () => {
+test("an event for an unknown order is reported", () => {
   const stage = new ExecutionStage();
   stage.tell({ kind: "accepted" }, "other-1-0");
   expect(stage.alarms).toMatchObject([{ kind: "strayEvent", venue: 0 }]);
@@ -269,7 +269,7 @@ describe("an order is replaced", () => {
     return { stage, order };
   }
 
-  test("by one message, when the journal holds it, and is another one when the venue has said so", () => {
+  test("a replace is sent as one message once it is durable, and applies when the venue confirms it", () => {
     const { stage, order } = working({ durable: 1 });
     expect(stage.sent).toEqual(["submit desk-1-0"]);
     stage.execution.onDurable(2);
@@ -280,7 +280,7 @@ describe("an order is replaced", () => {
     expect(stage.replaces).toEqual(["replaced, none"]);
   });
 
-  test("and may be filled as far as the larger of both until then", () => {
+  test("an order with a pending replace may fill up to the larger quantity", () => {
     const { stage, order } = working();
     stage.tellFill({ qtyLots: 12 });
     expect([order.status, stage.portfolio.positions[0].lots]).toEqual(["pendingReplace", 12]);
@@ -289,7 +289,7 @@ describe("an order is replaced", () => {
     expect(order).toMatchObject({ status: "filled", filledLots: 15 });
   });
 
-  test("or not: then it is as it was, and done where all of that is filled", () => {
+  test("a refused replace leaves the order unchanged, and done if it is fully filled", () => {
     const { stage, order } = working();
     stage.tellFill({ qtyLots: 10 });
     expect(order.status).toBe("pendingReplace");
@@ -297,7 +297,7 @@ describe("an order is replaced", () => {
     expect([order.status, stage.replaces]).toEqual(["filled", ["kept, busy"]]);
   });
 
-  test("and asked about without an answer: what the venue has made of it counts", () => {
+  test("an unanswered replace is queried, and the venue's state prevails", () => {
     const { stage, order } = working();
     stage.line.runUntil(2 * NS_PER_SECOND);
     expect([order.status, stage.sent.at(-1)]).toEqual(["unknown", "query desk-1-0"]);
@@ -311,7 +311,7 @@ describe("an order is replaced", () => {
     expect(order).toMatchObject({ status: "accepted", plan: { qtyLots: 15 } });
   });
 
-  test("and given up when it can no longer arrive", () => {
+  test("a replace is abandoned when it can no longer arrive", () => {
     const { stage, order } = working();
     stage.line.runUntil(9 * NS_PER_SECOND);
     stage.tell({ kind: "status", query: order.query, status: "working", filledLots: 0, revision: 0 });
@@ -326,7 +326,7 @@ describe("an order is replaced", () => {
     expect([order.status, stage.sent]).toEqual(["pendingCancel", ["submit desk-1-0", "cancel desk-1-0"]]);
   });
 
-  test("and an answer to an earlier replace says nothing of a later one", () => {
+  test("an answer to an earlier replace does not settle a later one", () => {
     const { stage, order } = working();
     stage.tell({ kind: "replaced", revision: 1 });
     stage.execution.replace(1, { limitTicks: 99, midHalfTicks: 200, leavesLots: 5 });

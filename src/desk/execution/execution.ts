@@ -32,14 +32,14 @@ export interface ExecutionOptions {
   readonly host: ExecutionHost;
 }
 
-/** What is wanted of a replace, with what is to be left of the order. */
+/** The terms of a replace, including the order's new open quantity. */
 export interface ReplaceTerms extends Pick<PlannedReplace, "limitTicks" | "midHalfTicks"> {
   readonly leavesLots: Lots;
 }
 
 /**
  * Brings orders to a final state. Each is written to the journal before it is sent, under an id that follows from its
- * number. Where an answer fails to come, nothing is sent again: the venue is asked, and only what it says decides.
+ * number. An unanswered order is never resent: the venue is queried, and its answer decides.
  */
 export class Execution {
   readonly health: readonly VenueHealth[];
@@ -156,7 +156,7 @@ export class Execution {
   onSession(venue: number, session: "up" | "down"): void {
     this.health[venue].isUp = session === "up";
     if (session === "down") this.#dispatcher.onSession(venue, "down");
-    // What was on its way when the session broke may have arrived or not.
+    // Messages in flight when the session broke may or may not have arrived.
     for (const order of this.orders.working) {
       if (this.#tracker.venueOf(order) === venue && order.sentNs !== undefined) this.#tracker.loseTrack(order);
     }
@@ -173,11 +173,11 @@ export class Execution {
     return this.#answers.bookFill(fill);
   }
 
-  /** Takes note of an order that somebody else has placed: an earlier life, or the leader. Its fate is unknown. */
+  /** Records an order placed in an earlier epoch or by the leader. Its state is unknown. */
   follow(plan: OrderPlan, attempts = 0): OrderRecord {
     const order = this.orders.open(plan, attempts);
     order.status = "unknown";
-    // Whoever wanted it has been told, or is no more.
+    // Its agent was already notified, or no longer exists.
     order.isAcknowledged = true;
     return order;
   }
@@ -185,7 +185,7 @@ export class Execution {
   /** Asks venues about the orders that were followed and are not known to be done: each may have been sent. */
   takeOver(): void {
     for (const order of this.orders.working) {
-      // The earlier life had its last fill, and not the time to say that it was done.
+      // The previous epoch booked the last fill but stopped before closing the order.
       if (order.filledLots >= fillableLots(order)) {
         this.#tracker.close(order, "filled");
         continue;

@@ -19,10 +19,7 @@ export interface OrderTrackerOptions {
   readonly dispatcher: Dispatcher;
 }
 
-/**
- * Knows where each order stands, and takes it from there to its next state. Where nobody knows, the venue is asked, and
- * asked again until it says.
- */
+/** Drives each order's state machine. An order in an unknown state is queried until the venue answers. */
 export class OrderTracker {
   readonly #options: OrderTrackerOptions;
   readonly #timers: OrderTimers;
@@ -45,14 +42,14 @@ export class OrderTracker {
     this.#timers.start(order, delayNs);
   }
 
-  /** The venue has said, in whatever way, that it took the order. */
+  /** Records that the venue accepted the order, explicitly or not. */
   acknowledge(order: OrderRecord): void {
     if (order.isAcknowledged) return;
     order.isAcknowledged = true;
     this.#options.host.onAccepted(order);
   }
 
-  /** It is known that the order works: what was wanted of it meanwhile can be done. */
+  /** Marks the order as working, and carries out deferred requests. */
   settle(order: OrderRecord, step: OrderStep): void {
     if (order.status === "pendingCancel" || order.replace !== undefined) return;
     this.step(order, step);
@@ -72,7 +69,7 @@ export class OrderTracker {
     this.waitFor(order, policy.answerNs);
   }
 
-  /** It is known what came of a replace. @param reason why the order was kept as it was, or what the venue says of its place */
+  /** Completes a replace. @param reason why it was refused, or the venue's note on queue priority */
   endReplace(order: OrderRecord, outcome: ReplaceOutcome, reason = "none"): void {
     const { host } = this.#options;
     host.write({ kind: "replaceEnded", order: order.plan.number, outcome });
@@ -82,7 +79,7 @@ export class OrderTracker {
     else if (order.status === "pendingReplace") this.settle(order, "accept");
   }
 
-  /** Nobody knows what became of the order. */
+  /** Marks the order's state as unknown. */
   loseTrack(order: OrderRecord): void {
     if (order.status === "unknown") return;
     this.step(order, "loseTrack");

@@ -9,7 +9,7 @@ export class Orders {
   readonly #working = new Map<number, OrderRecord>();
   /** Ids of earlier attempts included. */
   readonly #byId = new Map<string, OrderRecord>();
-  /** Those of the working ones that are only to reduce what their agents hold. */
+  /** The working reduce-only orders. */
   readonly closers = new Set<OrderRecord>();
 
   /** @param desk its name in client order ids */

@@ -18,14 +18,15 @@ export interface Outgoing {
 
 /** In the order in which they leave. */
 const KINDS = ["cancel", "query", "exit", "replace", "submit"] as const;
-/** What is not worth sending late. */
+/** Messages that are dropped rather than sent late. */
 const ORDERS = ["exit", "replace", "submit"] as const;
-/** What a venue counts each kind as, where it has a limit for orders alone. */
+/** The rate limit that each kind counts against. */
 const COUNTED = { cancel: "messages", query: "messages", exit: "orders", replace: "orders", submit: "orders" } as const;
 
 /**
- * What waits to be sent to one venue: for the journal to be durable, and for the venue's rate limits. Cancels go before
- * queries, then exits, and all of them before changed and new orders, because who cannot get out must not get in deeper.
+ * One venue's outgoing messages, which wait for the journal to be durable, and for the venue's rate limits. Cancels go
+ * before queries, then exits, and all of them before changed and new orders. A desk that cannot reduce risk must not
+ * add any.
  */
 export class Outbox {
   readonly budget: SendBudget;
@@ -53,7 +54,7 @@ export class Outbox {
   add(outgoing: Outgoing): void {
     assert(outgoing.kind !== "submit" || !this.isFull, "orders are refused before the outbox overflows");
     const queue = this.#queues[outgoing.kind];
-    // Asking twice in one breath tells no more, and would keep orders back at a venue that is slow to take messages.
+    // A duplicate query gains nothing, and would delay orders at a tightly rate-limited venue.
     const waits = outgoing.kind === "query" && queue.some(({ order }) => order === outgoing.order);
     if (!waits) queue.push(outgoing);
   }
@@ -76,13 +77,13 @@ export class Outbox {
     return undefined;
   }
 
-  /** The next message that may leave now, or undefined. Whoever takes it sends it. */
+  /** The next message that may leave now, or undefined. The caller must send it. */
   take(nowNs: Nanos, durable: number): Outgoing | undefined {
     for (const kind of KINDS) {
       const queue = this.#queues[kind];
       if (queue.length === 0 || queue[0].durableAfter > durable) continue;
       const counted = COUNTED[kind];
-      // What is behind it waits too: a cancel that may not leave must not be overtaken by orders.
+      // Lower priorities wait too: orders must not overtake a throttled cancel.
       if (this.budget.freeNs(counted) > nowNs) return undefined;
       this.budget.spend(counted, nowNs);
       return queue.shift();

@@ -4,17 +4,14 @@ import { TimeInForce } from "../../model/order-flags.ts";
 import type { OutgoingOrder } from "../model/venue-port.ts";
 import type { OrderRecord } from "../model/order-record.ts";
 
-/**
- * The number of a question that is asked at that time, in milliseconds: an earlier life of the desk has asked, too, and its
- * answers may still be on their way.
- */
+/** A query's id is its time in milliseconds, because answers to an earlier epoch's queries may still arrive. */
 export function queryAt(nowNs: Nanos): number {
   return 1 + (Math.floor(nowNs / NS_PER_MILLISECOND) % INT32_MAX);
 }
 
 /**
- * The order as the venue gets it. One at the market leaves with the worst price that was reckoned with, and what nobody offers
- * up to there is not wanted: a thin book must not cost more than was set aside.
+ * The order as sent. A market order is limited to the worst price that was reserved for, and its remainder is canceled,
+ * so that a thin book cannot exceed the reservation.
  */
 export function outgoingOf({ plan, clientOrderId }: OrderRecord): OutgoingOrder {
   const { market, side, qtyLots, postOnly, handling, cancelsOwn } = plan;

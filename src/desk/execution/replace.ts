@@ -1,7 +1,7 @@
 import type { Lots, Nanos } from "../../core/units.ts";
 import type { OrderPlan, OrderRecord, PlannedReplace, ReplaceOutcome } from "../model/order-record.ts";
 
-/** So much of an order may be filled, whether the venue has changed it yet or not. */
+/** The most lots that may fill, whether or not the venue has applied the replace. */
 export function fillableLots({ plan, replace }: OrderRecord): Lots {
   return Math.max(plan.qtyLots, replace?.qtyLots ?? 0);
 }
@@ -17,8 +17,8 @@ function replacedPlan(plan: OrderPlan, { limitTicks, qtyLots, midHalfTicks }: Pl
 }
 
 /**
- * What the answer to a question says of a replace that was under way when it was asked; undefined where it may still be. A
- * venue that has not made the change by the time when no message can be on its way any more never will.
+ * The outcome of a pending replace according to a query's answer; undefined if it may still be in flight. A replace
+ * that is not applied within the maximum transit time never will be.
  */
 export function outcomeOf(
   { replace, queriedNs }: OrderRecord,

@@ -1,6 +1,6 @@
 import type { Nanos } from "../../core/units.ts";
 
-/** What a venue counts against a limit: everything that it is sent, or new orders alone. */
+/** The scope of a rate limit: all messages, or new orders only. */
 export const RATE_LIMITED = ["messages", "orders"] as const;
 export type RateLimited = (typeof RATE_LIMITED)[number];
 
@@ -17,8 +17,8 @@ const KEPT_PART = 5;
 
 /**
  * How many messages a venue still takes: the times of the last ones, for each of its limits. A window slides, so after
- * a burst the next message may go exactly when the oldest of the window is over. Orders never use up what cancels need as
- * well: who has sent too much must be able to take it back, and not in a minute.
+ * a burst the next message may go exactly when the oldest of the window is over. Part of the budget is reserved for
+ * cancels, so that a burst of orders can be canceled at once.
  */
 export class SendBudget {
   readonly #limits: readonly RateLimit[];

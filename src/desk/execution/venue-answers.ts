@@ -23,7 +23,7 @@ export interface VenueAnswersOptions {
 
 type Status = Extract<VenueOrderEvent, { kind: "status" }>;
 
-/** Takes what venues say of orders: late, in any order, and more than once. */
+/** Handles venues' order events, which may be late, reordered or duplicated. */
 export class VenueAnswers {
   readonly #options: VenueAnswersOptions;
 
@@ -44,7 +44,7 @@ export class VenueAnswers {
       return;
     }
     if (isHalt(event)) host.alarm({ kind: "haltedByVenue", venue });
-    // An answer about an attempt that the venue has refused says nothing about the one that followed.
+    // An answer about a refused attempt does not apply to the next attempt.
     if (isFinal(order.status) || event.clientOrderId !== order.clientOrderId) return;
     switch (event.kind) {
       case "accepted":
@@ -63,13 +63,13 @@ export class VenueAnswers {
         break;
       case "replaceRejected":
         if (event.revision !== order.replace?.revision) break;
-        // Who finds no order may have come twice, and have changed it before it was done.
+        // "Unknown order" may answer a duplicate of a replace that succeeded.
         if (event.refusal === undefined) tracker.loseTrack(order);
         else tracker.endReplace(order, "kept", event.refusal.reason);
         break;
       case "canceled":
       case "expired":
-        // Where a fill is still to come, what is left of the order would count as more than it is.
+        // With a fill outstanding, the open quantity would be overstated.
         if ((event.filledLots ?? 0) > order.filledLots) tracker.loseTrack(order);
         else tracker.close(order, event.kind, event.reason);
         break;
@@ -98,7 +98,7 @@ export class VenueAnswers {
     if (isFinal(order.status)) return;
     if (order.filledLots >= fillableLots(order)) tracker.close(order, "filled");
     else if (order.status === "submitted") tracker.settle(order, "fill");
-    // Of an order of unknown fate it says where it stood, and not where it stands: the venue is still to answer that.
+    // For an order in an unknown state this event may be stale: wait for the query's answer.
     else if (order.status !== "unknown") tracker.step(order, "fill");
   }
 
@@ -139,7 +139,7 @@ export class VenueAnswers {
       tracker.endReplace(order, replaced, status === "working" ? "unanswered" : "unknownOrder");
     if (isFinal(order.status)) return;
     if (status === "working") {
-      // While a change may still be on its way to the venue, nobody knows as what it works: that is asked again.
+      // The order's terms are unknown while a replace may be in flight, so it is queried again.
       if (order.replace !== undefined) return;
       tracker.acknowledge(order);
       tracker.settle(order, "accept");
@@ -153,7 +153,7 @@ export class VenueAnswers {
     const sentNs = order.sentNs ?? host.nowNs;
     if (order.queriedNs - sentNs <= policy.arrivalNs) return;
     const venue = tracker.venueOf(order);
-    // Of an earlier life's orders some never left it, which is no fault of the venue's.
+    // An earlier epoch's order may never have been sent, which is not the venue's fault.
     const isLost = !order.isAcknowledged;
     if (isLost && health[venue].onFailure(host.nowNs, policy)) host.alarm({ kind: "venueExcluded", venue });
     tracker.close(order, order.filledLots > 0 ? "canceled" : "rejected");

@@ -3,7 +3,7 @@ import { describe, expect, test } from "vitest";
 
 import { NS_PER_MILLISECOND, NS_PER_MINUTE, NS_PER_SECOND } from "../../core/units.ts";
 import { FEED_RULES } from "../../model/feed-rules.ts";
-import { FeedLife } from "../../testing/desk/feed-life.ts";
+import { FeedRig } from "../../testing/desk/feed-rig.ts";
 import type { IngestEntry } from "../model/entries/ingest-entry.ts";
 
 const RUNS = 30;
@@ -18,35 +18,35 @@ interface Written {
 
 /** Lets the venue trade over a bad line while the desk crashes at any message, each time losing what was not synced yet. */
 function tradesAfterCrashes(name: "simulated" | "binanceSpot" | "coinbase" | "bybit", seed: number) {
-  const life = new FeedLife({ rules: FEED_RULES[name], seed, providers: 2, streams: ["trades"] });
-  const { line, venue, random, faults } = life;
+  const rig = new FeedRig({ rules: FEED_RULES[name], seed, providers: 2, streams: ["trades"] });
+  const { line, venue, random, faults } = rig;
   Object.assign(faults, { lost: 0.05, doubled: 0.1, damaged: 0.02, lateNs: 100 * NS_PER_MILLISECOND });
   const disk: Written[] = [];
   let trades: string[] = [];
   let crashes = 0;
-  life.onEvent = (event) => {
+  rig.onEvent = (event) => {
     if (event.kind !== "trade") return;
     trades.push(event.tradeId);
     // An order that this trade led to would be written now, and the checkpoint before it.
-    if (random.chance(0.1)) life.ingest.checkpoint();
+    if (random.chance(0.1)) rig.ingest.checkpoint();
   };
-  life.onWrite = (entry) => disk.push({ entry, trades: [...trades] });
-  life.start();
+  rig.onWrite = (entry) => disk.push({ entry, trades: [...trades] });
+  rig.start();
   line.runUntil(NS_PER_SECOND);
   for (let trade = 0; trade < TRADES; trade++) {
     line.runUntil(line.nowNs + STEP_NS);
-    life.publish(venue.trade(line.nowNs));
-    life.isBehind = random.chance(0.3);
+    rig.publish(venue.trade(line.nowNs));
+    rig.isBehind = random.chance(0.3);
     if (!random.chance(0.03)) continue;
     crashes++;
     disk.length = Math.max(0, disk.length - random.integer(0, 3));
     trades = [...(disk.at(-1)?.trades ?? [])];
-    life.crash(disk.map(({ entry }) => entry));
+    rig.crash(disk.map(({ entry }) => entry));
   }
-  life.calmDown();
+  rig.calmDown();
   line.runUntil(line.nowNs + 2 * NS_PER_MINUTE);
   // Only a later trade shows that the last one is missing.
-  life.publish(venue.trade(line.nowNs));
+  rig.publish(venue.trade(line.nowNs));
   line.runUntil(line.nowNs + 2 * NS_PER_MINUTE);
   return { crashes, numbers: trades.map((id) => Number(id.slice(1))).sort((a, b) => a - b) };
 }

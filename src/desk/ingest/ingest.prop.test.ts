@@ -4,7 +4,7 @@ import { describe, expect, test } from "vitest";
 import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../core/units.ts";
 import { FEED_RULES } from "../../model/feed-rules.ts";
 import { Side } from "../../model/side.ts";
-import { FeedLife } from "../../testing/desk/feed-life.ts";
+import { FeedRig } from "../../testing/desk/feed-rig.ts";
 import { textOfBook } from "../../testing/desk/feed-venue.ts";
 import type { MarketEvent } from "../model/market-event.ts";
 import { LevelBook } from "./level-book.ts";
@@ -46,37 +46,37 @@ describe.each(VENUES)("a feed numbered as %s", (name) => {
     fc.assert(
       fc.property(fc.nat(), (seed) => {
         const policy = { startWaitNs: 100 * NS_PER_MILLISECOND, reconnectNsMin: 100 * NS_PER_MILLISECOND };
-        const life = new FeedLife({ rules, seed, providers: 2, policy });
-        const { venue, random, faults, line } = life;
+        const rig = new FeedRig({ rules, seed, providers: 2, policy });
+        const { venue, random, faults, line } = rig;
         Object.assign(faults, { lost: 0.05, doubled: 0.05, damaged: 0.01 });
         // Messages are not reordered if the venue guarantees their order.
         if (rules.isUnordered) faults.lateNs = 30 * NS_PER_MILLISECOND;
         const follower = new Follower();
-        life.onEvent = (event) => {
+        rig.onEvent = (event) => {
           follower.take(event);
           if (event.kind !== "bookSnapshot" && event.kind !== "bookDelta") return;
           if (rules.book.goesOn !== "unnumbered")
             expect(textOfBook(follower.levels)).toBe(venue.bookAt.get(event.sequence));
         };
-        life.start();
+        rig.start();
         for (let step = 1; step <= ROUGH_STEPS; step++) {
           line.runUntil(step * STEP_NS);
-          life.publish(venue.change(line.nowNs));
-          if (random.chance(0.005)) life.cut(random.integer(0, 1));
-          if (random.chance(0.005)) life.isReachable[random.integer(0, 1)] = random.chance(0.5);
-          const book = life.ingest.bookOf(0);
+          rig.publish(venue.change(line.nowNs));
+          if (random.chance(0.005)) rig.cut(random.integer(0, 1));
+          if (random.chance(0.005)) rig.isReachable[random.integer(0, 1)] = random.chance(0.5);
+          const book = rig.ingest.bookOf(0);
           if (book?.isWhole === true && rules.book.goesOn !== "unnumbered")
             expect(textOfBook(book.levels)).toBe(venue.bookAt.get(book.sequence));
-          if (book?.isWhole !== true) expect(life.reference.isDegraded).toBe(true);
+          if (book?.isWhole !== true) expect(rig.reference.isDegraded).toBe(true);
         }
-        life.calmDown();
+        rig.calmDown();
         line.runUntil(line.nowNs + CALM_NS);
-        const book = life.ingest.bookOf(0);
+        const book = rig.ingest.bookOf(0);
         expect(book?.isWhole).toBe(true);
         expect(textOfBook(book!.levels)).toBe(venue.text);
         expect(textOfBook(follower.levels)).toBe(venue.text);
-        expect(life.reference.isDegraded).toBe(false);
-        expect(life.ingest.reports()[0].isActive).toBe(true);
+        expect(rig.reference.isDegraded).toBe(false);
+        expect(rig.ingest.reports()[0].isActive).toBe(true);
         books += follower.books;
       }),
       { numRuns: RUNS },

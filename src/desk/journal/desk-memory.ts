@@ -24,7 +24,7 @@ export class DeskMemory {
   /** Notified of each entry that this desk writes. */
   readonly listeners = new Listeners<(entry: DeskEntry) => void>();
   #witness: ((entry: DeskEntry) => void) | undefined;
-  /** When the last entry of an earlier life was written; -Infinity in the first life. */
+  /** When the last entry of an earlier epoch was written; -Infinity in the first epoch. */
   lastNs: Nanos = -Infinity;
   /** Whether this desk's state has matched every state that its leader reported. */
   isFaithful = true;
@@ -45,7 +45,7 @@ export class DeskMemory {
     this.#witness = this.listeners.replace(this.#witness, listener);
   }
 
-  /** Stages hear of each entry in the order in which they were added. */
+  /** Stages receive each entry in the order in which they were added. */
   add(stage: DurableStage): void {
     this.#stages.push(stage);
   }

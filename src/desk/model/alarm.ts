@@ -1,7 +1,7 @@
 import type { Nanos } from "../../core/units.ts";
 import type { VenueOrderEvent } from "./venue-port.ts";
 
-/** What of the market data a person should look at. */
+/** Market data problems that need an operator's attention. */
 export type IngestAlarm =
   /** The connection is lost, or nothing comes over it; it is opened again by itself. */
   | { readonly kind: "providerDown"; readonly provider: number }
@@ -11,7 +11,7 @@ export type IngestAlarm =
   /** A provider's gaps, rejects or delays have passed their limits, though it still delivers; or have come back. */
   | { readonly kind: "providerDegraded"; readonly provider: number; readonly reason: string }
   | { readonly kind: "providerRecovered"; readonly provider: number }
-  /** The book has missed something and is asked for anew. */
+  /** The book has a gap, and a snapshot was requested. */
   | { readonly kind: "bookLost"; readonly provider: number; readonly market: number; readonly reason: string }
   /** Trades that no provider has brought. */
   | { readonly kind: "tradesMissed"; readonly market: number; readonly first: number; readonly last: number };
@@ -24,7 +24,7 @@ export type ExecutionAlarm =
   /** The venue takes no orders of the account any more. */
   | { readonly kind: "haltedByVenue"; readonly venue: number }
   | { readonly kind: "strayEvent"; readonly venue: number; readonly event: VenueOrderEvent }
-  /** An agent has thrown. It is made anew after that time, or not at all. */
+  /** An agent has thrown. It is restarted after that time, or not at all. */
   | {
       readonly kind: "agentFailed";
       readonly agent: number;

@@ -8,8 +8,8 @@ export interface PartOf {
 }
 
 /**
- * An order that waits at the desk for a price, or has several ways to trade of which one cancels the others: stops, OCO,
- * and what closes the position of an order with exits. All legs share its lots, and only one of them is ever at a venue.
+ * An order that waits at the desk for a price, or has several ways to trade of which one cancels the others: stops,
+ * OCO, and a bracket's exits. All legs share its lots, and only one of them is ever at a venue.
  */
 export interface ContingentOrder {
   /** Exits have the number of the order that they belong to; others are counted down from -1. */
@@ -19,7 +19,7 @@ export interface ContingentOrder {
   readonly legs: readonly Leg[];
   /** Whether it does nothing but close what its agent holds. */
   readonly isExit: boolean;
-  /** What any leg may still trade. */
+  /** The remaining lots, shared by all legs. */
   lots: Lots;
   /** The leg that trades: one that rests does so from the start, the others wait; undefined where all wait. */
   active: number | undefined;

@@ -10,7 +10,7 @@ import type { Reconciliation } from "./reconciliation.ts";
 import type { StrategyEntry } from "./entries/strategy-entry.ts";
 import type { VenueFill } from "./venue-fill.ts";
 
-/** Follows what happens on a desk. Observers hear of each thing in the order in which they were added. */
+/** Receives a desk's events. Observers are notified in the order in which they were added. */
 export interface DeskObserver {
   /** A clean market event, after the references have taken it in. It is valid during the call only: copy what you keep. */
   onMarketEvent?(event: MarketEvent): void;
@@ -33,13 +33,13 @@ export interface DeskObserver {
   onAlarm?(alarm: ExecutionAlarm): void;
   /** A strategy has been enabled, disabled or put into shadow. */
   onSwitched?(change: StrategyEntry): void;
-  /** Everything that is held has been valued anew. */
+  /** All holdings have been revalued. */
   onValued?(nowNs: Nanos): void;
 }
 
-/** Tells everybody who follows a desk. */
+/** Notifies all of a desk's observers. */
 export class DeskObservers implements Required<DeskObserver> {
-  /** Measures how long the desk takes, where somebody has a clock. */
+  /** Measures the desk's latency, if the host has a clock. */
   stopwatch: DeskStopwatch | undefined = undefined;
   #observers: DeskObserver[] = [];
   /** How many of them act; they are the last. */
@@ -55,8 +55,8 @@ export class DeskObservers implements Required<DeskObserver> {
   }
 
   /**
-   * Adds one that may send orders while it is told of something. It hears of it after all others, so that nobody is told of
-   * what came of it first.
+   * Adds an observer that may send orders from a callback. It is notified last, so that no observer sees an effect
+   * before its cause.
    */
   addActing(observer: DeskObserver): void {
     this.#observers.push(observer);

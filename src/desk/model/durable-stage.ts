@@ -6,9 +6,9 @@ import type { DeskEntry } from "./entries/desk-entry.ts";
  * the same entries up again: after a restart all at once, in a standby one by one as the leader writes them.
  */
 export interface DurableStage {
-  /** Makes the change that an entry tells of, and sends nothing. Entries of other stages are passed over. */
+  /** Applies an entry without sending anything. Entries of other stages are ignored. */
   follow(entry: DeskEntry, atNs: Nanos): void;
-  /** All that it remembers: entries that bring a new stage to where this one stands. */
+  /** Its durable state, as entries that restore a new stage. */
   remembered(): Iterable<DeskEntry>;
   /** It acts from now on, where until now it has only followed. */
   takeOver?(): void;

@@ -2,9 +2,9 @@ import type { Ticks } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
 import type { Leg } from "./contingent-order.ts";
 
-/** Where the position that an order brings is closed again, whichever comes first. */
+/** Exits for the position that an order opens; the first one reached applies. */
 export interface Exits {
-  /** A stop: below a purchase, above a sale. What is held is closed at the market when the price has come there. */
+  /** A stop: below a purchase, above a sale. When it is reached, the position is closed at the market. */
   readonly stopTicks?: Ticks;
   /** The stop follows the best price since at this distance, and never goes back. */
   readonly trailTicks?: Ticks;
@@ -23,7 +23,7 @@ export function exitLegs(entrySide: Side, entryTicks: Ticks, exits: Exits): read
   return legs;
 }
 
-/** Where the stop of what is bought or sold at that price stands first; undefined where there is none. */
+/** The initial stop for an entry at this price; undefined if there is none. */
 export function stopOf(entrySide: Side, entryTicks: Ticks, { stopTicks, trailTicks }: Exits): Ticks | undefined {
   if (stopTicks !== undefined || trailTicks === undefined) return stopTicks;
   return entrySide === Side.buy ? Math.max(1, entryTicks - trailTicks) : entryTicks + trailTicks;

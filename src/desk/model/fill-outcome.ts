@@ -7,7 +7,7 @@ export type FillOutcome =
 
 /** Why a fill is not booked as it comes. */
 export type QuarantineReason =
-  /** Nobody told the portfolio of such an order. */
+  /** The order was never registered with the portfolio. */
   | "unknownOrder"
   /** The order is one of another instrument, or of the other side. */
   | "notAsOrdered"

@@ -2,14 +2,14 @@ import type { OrderRecord } from "./order-record.ts";
 import type { DeniedReason } from "./denied-reason.ts";
 import type { Scope } from "./scope.ts";
 
-/** What became of an intent at once. */
+/** An intent's immediate outcome. */
 export type IntentOutcome =
   | { readonly kind: "placed"; readonly order: OrderRecord; readonly clampedBy: DeniedReason | undefined }
   /** The order stands as it was until the venue has changed it. */
   | { readonly kind: "replacing"; readonly order: OrderRecord; readonly clampedBy: DeniedReason | undefined }
   | { readonly kind: "denied"; readonly reason: DeniedReason; readonly finding: Readonly<Finding> };
 
-/** The limit that was met, where, and what was found against it. */
+/** The limit that was hit, its scope, and the measured value. */
 export interface Finding {
   scope: Scope | undefined;
   limit: number;

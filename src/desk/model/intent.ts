@@ -5,7 +5,7 @@ import type { PartOf } from "./contingent-order.ts";
 import type { OrderHandling } from "./venue-port.ts";
 import type { Exits } from "./exits.ts";
 
-/** What an agent made a decision from, so that the decision can be made again and its age be told. */
+/** The inputs to an agent's decision, for reproducing it and measuring its age. */
 export interface IntentBasis {
   /** Sequence number of the last market event that it saw. */
   readonly sequence: number;
@@ -13,10 +13,7 @@ export interface IntentBasis {
   readonly midHalfTicks: number;
 }
 
-/**
- * An agent's decision to trade, before anybody has looked at it. It is no order: what becomes of it is for the risk
- * stage and the execution to say.
- */
+/** An agent's unchecked decision to trade. The risk and execution stages decide whether it becomes an order. */
 export interface Intent {
   /** The agent's own number of it, counted up: the same number twice is the same intent twice. */
   readonly number: number;
@@ -32,11 +29,11 @@ export interface Intent {
   readonly postOnly?: boolean | undefined;
   /** Whether it is to close what the agent holds and no more. Venues know nothing but the account, which many trade on. */
   readonly reduceOnly?: boolean | undefined;
-  /** What else the venue is to do with it. */
+  /** Further instructions for the venue. */
   readonly handling?: OrderHandling | undefined;
-  /** Where the agent will get out when it was wrong. */
+  /** The agent's stop price. */
   readonly stopTicks?: Ticks | undefined;
-  /** Where the desk closes again what it brings. */
+  /** Exits for the resulting position. */
   readonly exits?: Exits | undefined;
   /** Whether it does nothing but close what the agent holds: nothing that keeps risk away is in its way. */
   readonly isExit?: boolean | undefined;

@@ -4,8 +4,8 @@ import type { ScopeKind } from "./scope-kind.ts";
 import { SCOPE_KINDS } from "./scope-kind.ts";
 
 /**
- * What may be limited at a scope, by the names that people give it; what is left out is not limited. Money is in the smallest
- * unit of the asset in which the desk reports, shares and distances are in millionths, and times in nanoseconds.
+ * A scope's limits, by their configuration names; an omitted limit does not apply. Money is in the smallest unit of the
+ * asset in which the desk reports, shares and distances are in millionths, and times in nanoseconds.
  */
 export interface Limits {
   readonly orderLotsMax?: Lots;
@@ -59,13 +59,13 @@ const table = {
   volatilityMax: ["millionths", "Highest volatility, as one standard deviation of a minute's returns."],
   ordersPerSecondMax: ["count", "Orders a second in the long run, and most at once."],
   isRestricted: ["yes or no", "Whether positions may only be reduced because the instrument is on a list."],
-  windowOpens: ["time of day", "From when on positions may be opened, each day; from midnight on if nobody says."],
+  windowOpens: ["time of day", "Time of day from which positions may be opened; midnight by default."],
   windowCloses: [
     "time of day",
-    "From when on they may only be reduced; they are closed before it. Midnight if nobody says.",
+    "Time from which they may only be reduced; they are closed before it. Midnight by default.",
   ],
   mayHold: ["yes or no", "Whether positions may be held beyond the window's end; the narrowest scope decides."],
-  closeAhead: ["ns", "How long before the window closes positions are closed; a minute if nobody says."],
+  closeAhead: ["ns", "How long before the window closes positions are closed; a minute by default."],
 } as const satisfies Record<LimitName, readonly [LimitEntry["unit"], string]>;
 
 /** All limits, from which their table in the docs is made. */
@@ -103,7 +103,7 @@ export function problemsOfSetting(setting: LimitSetting, path: string): readonly
   return problems;
 }
 
-/** A change of limits, for the audit: who wanted what, and what held before. */
+/** A change of limits, for the audit: its author, and the new and previous values. */
 export interface LimitChange {
   /** Counts up from 1; the version that holds from this change on. */
   readonly version: number;

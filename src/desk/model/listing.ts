@@ -14,11 +14,11 @@ export interface DeskMarket {
 
 export interface DeskVenue {
   readonly name: string;
-  /** What the desk may trade there, in the order of the venue's own numbers. */
+  /** The instruments that the desk may trade there, in the order of the venue's own numbers. */
   readonly instruments: readonly Instrument[];
 }
 
-/** Everything that a desk may trade, and what it is paid with. All venues count an asset in the same unit. */
+/** A desk's markets and assets. All venues count an asset in the same unit. */
 export class DeskListing {
   readonly venues: readonly string[];
   readonly markets: readonly DeskMarket[];

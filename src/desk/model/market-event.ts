@@ -1,7 +1,7 @@
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import type { Side } from "../../model/side.ts";
 
-/** What every market event says of itself. */
+/** Fields common to all market events. */
 interface MarketEventHead {
   /** The desk's number of the market. */
   readonly market: number;
@@ -12,20 +12,20 @@ interface MarketEventHead {
   readonly receiveNs: Nanos;
 }
 
-/** What a price holds. */
+/** The quantity at a price. */
 export interface PriceLevel {
   readonly priceTicks: Ticks;
   readonly lots: Lots;
-  /** How many orders that is, where the feed tells. */
+  /** The number of orders, if the feed reports it. */
   readonly orders?: number | undefined;
 }
 
-/** What a price holds from now on; 0 lots: nothing. */
+/** A level's new quantity; 0 removes it. */
 export interface LevelUpdate extends PriceLevel {
   readonly side: Side;
 }
 
-/** What an order holds from now on (L3); 0 lots: it is gone. */
+/** An order's new quantity (L3); 0 removes it. */
 export interface OrderUpdate extends LevelUpdate {
   readonly venueOrderId: string;
 }
@@ -41,7 +41,7 @@ export interface QuoteEvent extends MarketEventHead {
   readonly askTicks: Ticks;
   readonly bidLots: Lots;
   readonly askLots: Lots;
-  /** Price of the last trade and lots traded since the start, where the feed tells them with its quotes. */
+  /** Price of the last trade and lots traded since the start, where the feed reports them with its quotes. */
   readonly lastTicks?: Ticks;
   readonly volumeLots?: number;
 }
@@ -62,7 +62,7 @@ export interface BookDeltaEvent extends MarketEventHead {
 /** Changes of single orders (L3). */
 export interface OrderDeltaEvent extends MarketEventHead {
   readonly kind: "orderDelta";
-  /** These are all orders that there are; what was known before is forgotten. */
+  /** Whether this is a snapshot, which replaces all known orders. */
   readonly isWhole: boolean;
   readonly updates: readonly OrderUpdate[];
 }
@@ -72,7 +72,7 @@ export interface TradeEvent extends MarketEventHead {
   readonly tradeId: string;
   readonly priceTicks: Ticks;
   readonly qtyLots: Lots;
-  /** Who took liquidity; undefined where nobody did, as in an auction, or the venue does not tell. */
+  /** The taker's side; undefined in an auction, or if the venue does not report it. */
   readonly aggressor: Side | undefined;
 }
 
@@ -109,7 +109,7 @@ export interface FundingRateEvent extends MarketEventHead {
   readonly nextNs: Nanos;
 }
 
-/** Somebody's position was closed by force; `side` is that of the order that did it. */
+/** A position was liquidated; `side` is that of the order that did it. */
 export interface LiquidationEvent extends MarketEventHead {
   readonly kind: "liquidation";
   readonly side: Side;
@@ -123,8 +123,8 @@ export interface InstrumentStatusEvent extends MarketEventHead {
 }
 
 /**
- * A market event that has passed the ingest stage: whole, known, in order, and told once. The object and its levels are
- * used again for the next one, so whoever keeps something of it copies that.
+ * A market event that has passed the ingest stage: whole, known, in order, and delivered once. The object and its
+ * levels are reused, so a subscriber must copy what it keeps.
  */
 export type MarketEvent =
   | QuoteEvent

@@ -5,7 +5,7 @@ import type { PartOf } from "./contingent-order.ts";
 import type { Exits } from "./exits.ts";
 import type { OrderStatus } from "./order-status.ts";
 
-/** What is to be sent, as the risk stage let it pass. */
+/** The order to send, as approved by the risk stage. */
 export interface OrderPlan extends Omit<OutgoingOrder, "clientOrderId" | "limitTicks"> {
   /** Undefined for an order at the market. */
   readonly limitTicks: Ticks | undefined;
@@ -20,7 +20,7 @@ export interface OrderPlan extends Omit<OutgoingOrder, "clientOrderId" | "limitT
   readonly worstTicks: Ticks;
   /** The mid at which it was decided on, in half ticks; 0 where there was none. */
   readonly midHalfTicks: number;
-  /** Where the desk closes again what it brings. */
+  /** Exits for the resulting position. */
   readonly exits?: Exits | undefined;
   /** Of which order that waited at the desk it is a part. */
   readonly part?: PartOf | undefined;
@@ -28,12 +28,12 @@ export interface OrderPlan extends Omit<OutgoingOrder, "clientOrderId" | "limitT
   readonly parent?: number | undefined;
 }
 
-/** What an order is to become, and the mid at which that was decided, in half ticks. */
+/** An order's new terms, and the mid at which they were decided, in half ticks. */
 export interface PlannedReplace extends OrderReplacement {
   readonly midHalfTicks: number;
 }
 
-/** A change of a working order, from before the venue has seen it until it is known what has come of it. */
+/** A replace, from before it is sent until its outcome is known. */
 export interface PendingReplace extends PlannedReplace {
   /** When it was handed to the venue; undefined where it has not left. */
   sentNs: Nanos | undefined;
@@ -44,22 +44,22 @@ export interface OrderRecord {
   /** Another one after each replace. */
   plan: OrderPlan;
   status: OrderStatus;
-  /** Which attempt it is: counted up where the venue refused the one before and said that it may be tried again. */
+  /** The attempt number, incremented after each retryable refusal. */
   attempt: number;
   clientOrderId: string;
   filledLots: Lots;
   /** The venue's price of it, where that is known and another one than the plan's may be. */
   restsAtTicks: Ticks | undefined;
-  /** How often it was to be replaced, and the replace of which nobody knows yet what has come. */
+  /** The number of replaces requested, and the pending one. */
   revision: number;
   replace: PendingReplace | undefined;
-  /** Whether the venue has said that it took the order. */
+  /** Whether the venue has acknowledged the order. */
   isAcknowledged: boolean;
-  /** When it was handed to the venue; undefined where this life of the desk has not sent it. */
+  /** When it was sent; undefined if not in this epoch. */
   sentNs: Nanos | undefined;
   /** Whether it is to be canceled as soon as it is known where it stands. */
   isUnwanted: boolean;
-  /** How often the venue has been asked in a row what became of it. */
+  /** Consecutive status queries. */
   queries: number;
   /** The last question, of which alone the answer counts: its number, 0 until it has left, and when it did. */
   query: number;
@@ -94,5 +94,5 @@ export function newOrder(plan: OrderPlan): OrderRecord {
   };
 }
 
-/** What came of a replace: the order is as it was wanted, or as it was before. */
+/** Whether a replace was applied or the order kept its terms. */
 export type ReplaceOutcome = "replaced" | "kept";

@@ -16,7 +16,7 @@ export const ORDER_STATUSES = [
 ] as const;
 export type OrderStatus = (typeof ORDER_STATUSES)[number];
 
-/** What changes an order's status. Fills change its quantities, and its status where nothing is left. */
+/** Events that change an order's status. Fills change its quantities, and its status where nothing is left. */
 export type OrderStep =
   | "send"
   | "accept"

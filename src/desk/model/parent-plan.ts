@@ -17,7 +17,7 @@ export type Algorithm =
    * duration) matters against impact. 0 is evenly.
    */
   | { readonly kind: "shortfall"; readonly durationNs: Nanos; readonly slices: number; readonly urgency: number }
-  /** All of it at once, wherever somebody offers it; what nobody does rests, if it may. */
+  /** Takes all available liquidity at once; the remainder rests if allowed. */
   | { readonly kind: "sweep"; readonly rests: boolean };
 
 /** An order that is too large to be sent at once. */
@@ -33,14 +33,14 @@ export interface ParentPlan {
   readonly algorithm: Algorithm;
   /** Whether its parts are to close what the agent holds, and no more. */
   readonly reduceOnly?: boolean | undefined;
-  /** Where the desk closes again what its parts bring. */
+  /** Exits for the resulting position. */
   readonly exits?: Exits | undefined;
 }
 
 /** From where a parent order is measured, and how far it has come: with its plan, all that is to be known of it. */
 export interface ParentProgress {
   readonly beganNs: Nanos;
-  /** What its markets had traded until then since the run's start, and their mid; 0 where there was none. */
+  /** Its markets' volume since the run's start, and their mid; 0 where there was none. */
   readonly beganVolumeLots: Lots;
   readonly arrivalTicks: Ticks;
   readonly filledLots: Lots;

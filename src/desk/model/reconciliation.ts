@@ -3,7 +3,7 @@ import type { VenueOrder } from "./venue-account.ts";
 import type { VenueFill } from "./venue-fill.ts";
 import type { FillOutcome } from "./fill-outcome.ts";
 
-/** Something that a venue says and we had otherwise. `ours` is what we had. */
+/** A difference between the venue's state and the desk's. `ours` is the desk's value. */
 export type Mismatch =
   /** The venue has a fill that never reached us. */
   | { readonly kind: "fillMissed"; readonly fill: VenueFill; readonly outcome: FillOutcome }
@@ -26,14 +26,14 @@ export type Mismatch =
       readonly market: number;
       readonly ours: Lots;
       readonly venues: Lots;
-      /** The venue's price of it; undefined where it told none. */
+      /** The venue's mark price; undefined if it reported none. */
       readonly markTicks: Ticks | undefined;
     }
   | { readonly kind: "balanceDiffers"; readonly asset: number; readonly ours: bigint; readonly venues: bigint };
 
 export type MismatchKind = Mismatch["kind"];
 
-/** Whom to believe: the venue, or nobody until a person has looked at it. */
+/** How to resolve a mismatch: adopt the venue's state, or halt for an operator. */
 export const RESOLUTIONS = ["venueWins", "halt"] as const;
 export type Resolution = (typeof RESOLUTIONS)[number];
 

@@ -1,7 +1,7 @@
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
 
-/** What the risk stage knows of one market's prices. The ingest keeps it up to date. */
+/** The risk stage's view of one market's prices. The ingest keeps it up to date. */
 export interface Reference {
   /** Best prices; 0 where a side is empty or nothing is known. */
   bidTicks: Ticks;
@@ -15,8 +15,8 @@ export interface Reference {
   /** Whether the venue has halted the instrument. */
   isHalted: boolean;
   /**
-   * What taking so many lots from the book would cost beyond the mid, in millionths of it: Infinity where the book does
-   * not hold them. Undefined where only the best prices are known.
+   * The cost of taking this many lots beyond the mid, in millionths of it: Infinity where the book does not hold them.
+   * Undefined where only the best prices are known.
    */
   takingCostMillionths?: ((side: Side, lots: Lots) => number) | undefined;
 }
@@ -38,8 +38,8 @@ export function midHalfTicks({ bidTicks, askTicks }: Reference): number {
 }
 
 /**
- * The dearest price at which an order would trade: a sale gets what the market pays, however little it asks for. Where nobody
- * pays anything, what others ask must do.
+ * The highest price at which an order would trade: a sale gets the bid, however low its limit. Without a bid, the ask
+ * is used.
  */
 export function dearestTicks({ bidTicks, askTicks }: Reference, side: Side, priceTicks: Ticks): Ticks {
   return side === Side.buy ? priceTicks : Math.max(priceTicks, bidTicks || askTicks);

@@ -1,12 +1,12 @@
 import { assert } from "../../core/assert.ts";
 
-/** One who decides: an agent, and the strategy that it belongs to. */
+/** An agent and its strategy. */
 export interface DeskAgent {
   readonly name: string;
   readonly strategy: string;
 }
 
-/** Who was on a desk, by the numbers that its journal names them by. */
+/** A desk's earlier roster, numbered as in its journal. */
 export interface EarlierRoster {
   /** The house first. */
   readonly agents: readonly string[];
@@ -14,12 +14,12 @@ export interface EarlierRoster {
   readonly strategyOf: readonly number[];
 }
 
-const NOBODY: EarlierRoster = { agents: ["house"], strategies: [], strategyOf: [-1] };
+const EMPTY_ROSTER: EarlierRoster = { agents: ["house"], strategies: [], strategyOf: [-1] };
 
 /**
- * Who trades on the desk. Agents share the desk's accounts at the venues as sub-accounts; number 0 is the house, which
- * belongs to no strategy. A number is its agent's for ever: who has left keeps it, with what came of its trades, and who
- * is new gets the next one.
+ * The desk's agents. Agents share the desk's accounts at the venues as sub-accounts; number 0 is the house, which
+ * belongs to no strategy. Numbers are never reused: a removed agent keeps its number and results, and a new agent gets
+ * the next one.
  */
 export class Roster {
   /** By number: the house, and then the agents. */
@@ -27,10 +27,10 @@ export class Roster {
   readonly strategies: readonly string[];
   /** By agent: its strategy's number; -1 for the house. */
   readonly strategyOf: readonly number[];
-  /** Agents who have left. */
+  /** Removed agents. */
   readonly former: ReadonlySet<number>;
 
-  constructor(agents: readonly DeskAgent[], earlier = NOBODY) {
+  constructor(agents: readonly DeskAgent[], earlier = EMPTY_ROSTER) {
     const strategyNames = new Map(agents.map(({ name, strategy }) => [name, strategy]));
     assert(
       strategyNames.size === agents.length && !strategyNames.has("house"),
@@ -48,5 +48,5 @@ export class Roster {
   }
 }
 
-/** Everything that is nobody else's is the house's: claims on its behalf, adjustments, what sharing leaves over. */
+/** The house owns all that no agent does: claims on its behalf, adjustments and rounding remainders. */
 export const HOUSE = 0;

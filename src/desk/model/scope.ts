@@ -1,7 +1,7 @@
 import type { Limits } from "./limits.ts";
 import type { ScopeKind } from "./scope-kind.ts";
 
-/** What limits may be set for: whose positions count, and in which markets. */
+/** The subject of a limit: a set of agents and markets. */
 export interface Scope {
   readonly kind: ScopeKind;
   readonly name: string;
@@ -9,7 +9,7 @@ export interface Scope {
   readonly number: number;
   /** Whose positions count: a row of `Exposure`. */
   readonly row: number;
-  /** Where they count. */
+  /** The markets that it covers. */
   readonly markets: readonly number[];
   limits: Limits;
 }

@@ -1,6 +1,6 @@
 /** Why a strategy was switched. Codes never change, because journals have them. */
 const table = {
-  requested: [1, "Somebody wanted it, by a command or in the scenario."],
+  requested: [1, "Requested by a command or by the scenario."],
   loss: [2, "It has lost as much as its criteria allow since it was last enabled."],
   fillRate: [3, "Too small a part of what it ordered was filled."],
   slippage: [4, "It paid too much beyond the mid at which it decided."],

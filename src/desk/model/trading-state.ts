@@ -1,4 +1,4 @@
-/** What may be done at a scope. `reducing` lets through only what makes positions smaller. */
+/** A scope's trading permission. `reducing` allows only orders that reduce positions. */
 export const TRADING_STATES = ["active", "reducing", "halted"] as const;
 export type TradingState = (typeof TRADING_STATES)[number];
 

@@ -2,7 +2,7 @@ import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import type { Side } from "../../model/side.ts";
 import type { VenueFill } from "./venue-fill.ts";
 
-/** An order that rests at a venue, as the venue tells of it. */
+/** An order that rests at a venue, as the venue reports it. */
 export interface VenueOrder {
   readonly market: number;
   readonly clientOrderId: string;
@@ -13,7 +13,7 @@ export interface VenueOrder {
   readonly filledLots: Lots;
 }
 
-/** What the account was charged in a market since it was opened, apart from trades; below 0 where it was paid. */
+/** The account's cumulative non-trade charges in a market; negative for credits. */
 export interface AccountCharge {
   readonly market: number;
   /** For holding a position, or for anything else, such as too many messages. */
@@ -24,10 +24,10 @@ export interface AccountCharge {
   readonly atNs: Nanos;
 }
 
-/** What a venue says of our account there, all of it at one moment. */
+/** A snapshot of the desk's account at a venue. */
 export interface VenueAccount {
   readonly venue: number;
-  /** Of which moment it tells, in kernel time. */
+  /** The time of the snapshot, in kernel time. */
   readonly asOfNs: Nanos;
   readonly orders: readonly VenueOrder[];
   /** All fills since that time, which was asked for. */
@@ -35,9 +35,9 @@ export interface VenueAccount {
   readonly fills: readonly VenueFill[];
   /** Markets that are left out have none. */
   readonly positions: readonly { readonly market: number; readonly lots: Lots; readonly markTicks: Ticks }[];
-  /** All of them so far; what is left out never was charged. Undefined where the venue has none. */
+  /** Cumulative; an omitted charge is zero. Undefined if the venue has none. */
   readonly charges?: readonly AccountCharge[] | undefined;
-  /** Assets that are left out have none. Undefined where the venue does not tell them with the rest. */
+  /** Assets that are left out have none. Undefined where the venue does not report them with the rest. */
   readonly balances: readonly { readonly asset: number; readonly units: bigint }[] | undefined;
 }
 

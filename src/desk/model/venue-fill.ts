@@ -1,7 +1,7 @@
 import type { Lots, Nanos, Ticks, Units } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
 
-/** A trade of ours, as a venue tells of it. Venues may tell of it late, more than once, and in any order. */
+/** A trade of ours, as a venue reports it. Venues may report it late, more than once, and in any order. */
 export interface VenueFill {
   readonly market: number;
   /** The venue's name of the fill: never used twice for the same order. */
@@ -14,7 +14,7 @@ export interface VenueFill {
   readonly feeUnits: Units;
   readonly feeAsset: number;
   readonly liquidity: "maker" | "taker";
-  /** When the venue says that it happened, in kernel time. */
+  /** The venue's timestamp, in kernel time. */
   readonly venueTimeNs: Nanos;
   /** The venue may still revert it, as a chain does in a reorganisation. A `FinalityEvent` follows. */
   readonly isProvisional?: boolean | undefined;

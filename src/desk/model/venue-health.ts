@@ -12,7 +12,7 @@ export interface ExclusionPolicy {
 /** Whether a venue is on the route of new orders: its session is up, it answers, and has not failed too often in a row. */
 export class VenueHealth {
   isUp = true;
-  /** Whether it has left something unanswered, and said nothing since. */
+  /** Whether it has been silent since it left a request unanswered. */
   isSilent = false;
   /** How long it takes of late until an order is acknowledged; 0 before the first was. */
   latencyNs: Nanos = 0;
@@ -28,7 +28,7 @@ export class VenueHealth {
     return this.isUp && nowNs >= this.#excludedUntilNs;
   }
 
-  /** It has taken an order. @param answeredNs how long that took; undefined where nobody knows */
+  /** It has accepted an order. @param answeredNs how long that took; undefined if unknown */
   onSuccess(answeredNs: Nanos | undefined): void {
     this.#failures = 0;
     if (answeredNs === undefined) return;

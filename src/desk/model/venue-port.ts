@@ -22,7 +22,7 @@ export interface OutgoingOrder {
   readonly clientOrderId: string;
   readonly side: Side;
   readonly qtyLots: Lots;
-  /** Orders at the market have one, too: the desk never says that any price will do. */
+  /** Market orders have one too: the desk never accepts an unlimited price. */
   readonly limitTicks: Ticks;
   readonly timeInForce: TimeInForce;
   readonly postOnly: boolean;
@@ -31,7 +31,7 @@ export interface OutgoingOrder {
   readonly cancelsOwn?: boolean | undefined;
 }
 
-/** What a working order is to be from now on. */
+/** A working order's new terms. */
 export interface OrderReplacement {
   /** Counted up with each replace of the order from 1 on: no venue lets an earlier one undo a later one. */
   readonly revision: number;
@@ -41,8 +41,8 @@ export interface OrderReplacement {
 }
 
 /**
- * What every adapter of a venue can do. Each call returns at once; what comes of it arrives as events, late, in any
- * order, more than once, or never: that is for the execution to bear.
+ * The interface of every venue adapter. Each call returns at once; results arrive as events, which the execution stage
+ * must expect to be late, reordered, duplicated or lost.
  */
 export interface VenuePort {
   /** What `requestAccount` can report; everything if left out. */
@@ -54,7 +54,7 @@ export interface VenuePort {
    * order that is filled already as far as it is wanted is canceled.
    */
   replace?(market: number, clientOrderId: string, replacement: OrderReplacement): void;
-  /** Asks what became of an order. The answer bears the query's number. */
+  /** Requests an order's status. The answer carries the query's number. */
   query(market: number, clientOrderId: string, query: number): void;
   /** Cancels everything that rests there of ours, known to us or not. */
   cancelAll(): void;
@@ -65,10 +65,9 @@ export interface VenuePort {
 }
 
 /**
- * Why a venue did not do what it was asked. `isRetryable`: the same may succeed a little later. `isOrdinary`: it is about
- * the order, as when one that must not take liquidity would have, and says nothing of the venue's health. `isBan`: the venue
- * takes no order of ours for a while, and whoever goes on asking makes it longer. `isHalt`: it takes none until somebody there
- * lets the account trade again.
+ * Why a venue refused a request. `isRetryable`: it may succeed later. `isOrdinary`: it concerns the order, such as a
+ * post-only order that would cross, and not the venue's health. `isBan`: the venue refuses orders for a while, and
+ * further requests prolong that. `isHalt`: it refuses them until its operator releases the account.
  */
 export interface VenueRefusal {
   readonly reason: string;
@@ -79,19 +78,19 @@ export interface VenueRefusal {
 }
 
 /**
- * What a venue, or the way to it, tells the desk of an order. A refusal by the venue is *definite*: the order does not
- * exist. That a message could not be sent, or was not answered, says nothing about the order.
+ * An order event from a venue or its connection. A refusal by the venue is *definite*: the order does not exist. That a
+ * message could not be sent, or was not answered, says nothing about the order.
  */
 export type VenueOrderEvent =
-  /** `limitTicks`: where it rests, if the venue says so; one that must not take may have been moved away. */
+  /** `limitTicks`: its resting price, if reported; a post-only order may have been repriced. */
   | { readonly kind: "accepted"; readonly clientOrderId: string; readonly limitTicks?: Ticks }
   | { readonly kind: "rejected"; readonly clientOrderId: string; readonly refusal: VenueRefusal }
   /** The message may or may not have reached the venue. */
   | { readonly kind: "sendFailed"; readonly clientOrderId: string }
   | { readonly kind: "filled"; readonly clientOrderId: string; readonly fill: VenueFill }
   /**
-   * `filledLots` is what was filled until then, where the venue says so: a fill that has got lost shows by it. `isHalt`: the
-   * venue has halted the whole account.
+   * `filledLots` is the cumulative fill, if reported, which reveals lost fills. `isHalt`: the venue has halted the
+   * whole account.
    */
   | {
       readonly kind: "canceled";
@@ -111,7 +110,7 @@ export type VenueOrderEvent =
       readonly limitTicks?: Ticks;
       readonly reason?: string;
     }
-  /** The order is as it was; or unknown there, as when it is done, where no refusal says why. */
+  /** The order is unchanged. Without a refusal, the venue does not know it, as when it is done. */
   | {
       readonly kind: "replaceRejected";
       readonly clientOrderId: string;
@@ -128,10 +127,10 @@ export type VenueOrderEvent =
       readonly revision?: number;
     };
 
-/** What a venue tells the desk of the account as a whole, or of the connection. */
+/** An event about the whole account or the connection. */
 export type SessionEvent =
   | { readonly kind: "account"; readonly account: VenueAccount }
-  /** Positions have paid for being held, or were paid: the account says how much. */
+  /** Funding was paid or received; the account snapshot has the amount. */
   | { readonly kind: "funded" }
   | { readonly kind: "sessionUp" }
   | { readonly kind: "sessionDown" };

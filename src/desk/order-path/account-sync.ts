@@ -44,8 +44,8 @@ export class AccountSync {
   }
 
   /**
-   * Fills from before the last settled account need not be told again, unless one that was booked has not been shown yet.
-   * Messages may have been on their way for as long as any can; where that does not help, for longer.
+   * Fills from before the last settled account need not be reported again, unless one that was booked has not been
+   * shown yet. Messages may have been on their way for as long as any can; where that does not help, for longer.
    */
   fillsSinceNs(venue: number): Nanos {
     const { host, executionPolicy, portfolio } = this.#options;
@@ -56,7 +56,7 @@ export class AccountSync {
     return Math.max(host.nowNs - executionPolicy.fillsNs, sinceNs - executionPolicy.arrivalNs);
   }
 
-  /** Nobody knows what has happened at a venue until its account has been compared. */
+  /** Marks a venue's state as unknown until its account is reconciled. */
   doubt(venue: number): void {
     const { risk } = this.#options;
     risk.desk.isReconciling[venue] = true;
@@ -134,14 +134,14 @@ export class AccountSync {
     observers.onReconciled({ ...result, mismatches });
   }
 
-  /** The venue is believed: whoever else must hear of it does. */
+  /** Adopts the venue's state, and notifies the other stages. */
   #takeOver(venue: number, mismatch: Mismatch): void {
     const { host, ports, execution, risk } = this.#options;
     if (mismatch.kind === "orderGone") {
       execution.onEvent(venue, { kind: "canceled", clientOrderId: mismatch.clientOrderId });
     } else if (mismatch.kind === "orderNotOurs") {
       const { market, clientOrderId } = mismatch.order;
-      // One of ours that is done with us has nothing set aside any more, and nobody who would take it back.
+      // An order that the desk considers done has no reservation, and no owner to cancel it.
       if (execution.orders.of(clientOrderId) !== undefined) ports[venue].cancel(market, clientOrderId);
       else host.write({ kind: "orderAdopted", order: mismatch.order });
     } else if (mismatch.kind === "positionDiffers" && mismatch.markTicks !== undefined) {

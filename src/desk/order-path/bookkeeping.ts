@@ -18,12 +18,12 @@ export interface BookkeepingOptions {
 }
 
 /**
- * What portfolio and risk stage must be told together of orders, fills and money. A desk that trades and one that follows
- * its journal both book through here, so that they come to the same.
+ * Books orders, fills and money in the portfolio and the risk stage together. A leader and its standby both use it, so
+ * that their states match.
  */
 export class Bookkeeping {
   readonly #options: BookkeepingOptions;
-  /** Orders that are done and of which fills may still be told, oldest first. */
+  /** Finished orders whose fills may still be reported, oldest first. */
   readonly #done: OrderRecord[] = [];
 
   constructor(options: BookkeepingOptions) {
@@ -69,7 +69,7 @@ export class Bookkeeping {
     return true;
   }
 
-  /** Books what a venue has charged apart from trades, for those who held the position then. */
+  /** Books a venue's non-trade charge to the sub-accounts that held the position then. */
   charge(charge: AccountCharge, heldLots: readonly Lots[] | undefined): void {
     const { portfolio } = this.#options;
     portfolio.charge(charge, heldLots);
@@ -77,14 +77,14 @@ export class Bookkeeping {
     this.#reportFundsOf(venue, listed.quoteAsset);
   }
 
-  /** Believes a venue about a position. */
+  /** Adopts a venue's position. */
   takePosition(market: number, lots: Lots, markTicks: Ticks): void {
     const { risk, portfolio } = this.#options;
     risk.desk.exposure.hold(HOUSE, market, lots - portfolio.positions[market].lots);
     portfolio.adjustPosition(market, lots, markTicks);
   }
 
-  /** Believes a venue about a balance. */
+  /** Adopts a venue's balance. */
   takeBalance(venue: number, asset: number, units: bigint): void {
     const balances = this.#options.portfolio.balances[venue];
     balances.add(asset, units - balances.of(asset));

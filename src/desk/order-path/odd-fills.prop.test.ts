@@ -4,15 +4,15 @@ import { expect, test } from "vitest";
 import type { RandomStream } from "../../core/random.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
-import type { DeskLife } from "../../testing/desk/desk-life.ts";
+import type { DeskRig } from "../../testing/desk/desk-rig.ts";
 import { extent } from "../../testing/extent.ts";
 import { liveRoughDay } from "../../testing/desk/rough-day.ts";
 import { CREDIT } from "../../testing/desk/risk-stage.ts";
 import { rowsOf } from "../risk/scope.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
 
-/** A fill that a venue should never tell: of whatever order, in any market, of any size, and maybe once more. */
-function oddFill({ path }: DeskLife, random: RandomStream): VenueFill {
+/** A fill that a venue should never report: of whatever order, in any market, of any size, and maybe once more. */
+function oddFill({ path }: DeskRig, random: RandomStream): VenueFill {
   const { working } = path.execution.orders;
   const known = path.portfolio.listing.markets.flatMap(({ venue }) =>
     [...path.portfolio.orders[venue].states()].map(({ clientOrderId }) => clientOrderId),
@@ -32,8 +32,8 @@ function oddFill({ path }: DeskLife, random: RandomStream): VenueFill {
   };
 }
 
-/** Who holds what, as portfolio and risk stage have it, and as it adds up. */
-function expectToAddUp({ path }: DeskLife): void {
+/** Checks that the portfolio's and the risk stage's positions agree and add up. */
+function expectToAddUp({ path }: DeskRig): void {
   const { positions, subAccounts, balances } = path.portfolio;
   const { exposure, funds } = path.risk.desk;
   for (const [market, { lots }] of positions.entries()) {
@@ -51,27 +51,27 @@ function expectToAddUp({ path }: DeskLife): void {
   }
 }
 
-test("whatever fills a venue tells, and whoever claims them, all that is held is somebody's, over every crash", () => {
+test("every position has an owner, whatever fills are reported or claimed, across crashes", () => {
   let [odd, claimed, compared] = [0, 0, 0];
-  const alsoAct = (life: DeskLife, random: RandomStream): void => {
-    // Whom the desk believes changes what it books, and not that it adds up.
-    if (random.chance(0.05)) life.policy[random.chance(0.5) ? "orderNotOurs" : "positionDiffers"] = "venueWins";
+  const alsoAct = (rig: DeskRig, random: RandomStream): void => {
+    // The books must add up under either policy.
+    if (random.chance(0.05)) rig.policy[random.chance(0.5) ? "orderNotOurs" : "positionDiffers"] = "venueWins";
     if (random.chance(0.2)) {
-      const fill = oddFill(life, random);
-      const { venue } = life.path.portfolio.listing.markets[fill.market];
-      life.live(() => life.path.onVenueEvent(venue, { kind: "filled", clientOrderId: fill.clientOrderId, fill }));
+      const fill = oddFill(rig, random);
+      const { venue } = rig.path.portfolio.listing.markets[fill.market];
+      rig.live(() => rig.path.onVenueEvent(venue, { kind: "filled", clientOrderId: fill.clientOrderId, fill }));
       odd++;
     }
-    const waiting = life.path.portfolio.quarantine.list();
+    const waiting = rig.path.portfolio.quarantine.list();
     if (waiting.length > 0 && random.chance(0.1)) {
       const { number } = waiting[random.integer(0, waiting.length - 1)];
-      life.live(() => life.path.claim(number, random.integer(0, 3)));
+      rig.live(() => rig.path.claim(number, random.integer(0, 3)));
       claimed++;
     }
-    if (random.chance(0.02)) life.crash(random.chance(0.5) ? "standby" : "restart");
-    if (random.chance(0.02)) life.keepCheckpoint();
-    expectToAddUp(life);
-    const { hashes } = life.follow();
+    if (random.chance(0.02)) rig.crash(random.chance(0.5) ? "standby" : "restart");
+    if (random.chance(0.02)) rig.keepCheckpoint();
+    expectToAddUp(rig);
+    const { hashes } = rig.follow();
     if (hashes === undefined) return;
     expect(hashes[0]).toBe(hashes[1]);
     compared++;

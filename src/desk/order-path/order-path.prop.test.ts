@@ -4,18 +4,18 @@ import { expect, test } from "vitest";
 import type { RandomStream } from "../../core/random.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import { deskFaults } from "../../testing/desk/desk-faults.ts";
-import type { DeskLife } from "../../testing/desk/desk-life.ts";
+import type { DeskRig } from "../../testing/desk/desk-rig.ts";
 import { liveRoughDay } from "../../testing/desk/rough-day.ts";
 import { extent } from "../../testing/extent.ts";
 
 test("behind a bad line and through crashes nothing is sent twice, nothing is lost, and all ends as the venue has it", () => {
   let compared = 0;
-  const alsoAct = (life: DeskLife, random: RandomStream): void => {
-    if (random.chance(0.03)) life.crash(random.chance(0.5) ? "standby" : "restart");
-    if (random.chance(0.03)) life.keepCheckpoint();
+  const alsoAct = (rig: DeskRig, random: RandomStream): void => {
+    if (random.chance(0.03)) rig.crash(random.chance(0.5) ? "standby" : "restart");
+    if (random.chance(0.03)) rig.keepCheckpoint();
     if (!random.chance(0.2)) return;
-    // Whoever has followed the journal stands where the desk stands that has written it.
-    const { hashes } = life.follow();
+    // A follower of the journal reaches the writer's state.
+    const { hashes } = rig.follow();
     if (hashes === undefined) return;
     expect(hashes[0]).toBe(hashes[1]);
     compared++;

@@ -20,7 +20,7 @@ import { ordersInTheWay } from "../risk/in-the-way.ts";
 import type { RiskEngine } from "../risk/risk-engine.ts";
 import type { FinalityEvent, VenueEvent, VenuePort } from "../model/venue-port.ts";
 
-/** What the path of orders needs of whoever runs the desk. */
+/** The order path's dependencies. */
 export interface OrderPathHost {
   readonly nowNs: Nanos;
   /** Appends to the journal. @returns the entry's number, for `onDurable` */
@@ -40,19 +40,19 @@ export interface OrderPathOptions {
   readonly executionPolicy: ExecutionPolicy;
   readonly reconciliationPolicy: ReconciliationPolicy;
   readonly host: OrderPathHost;
-  /** Who hears of what becomes of orders. */
+  /** Observers of order events. */
   readonly observers: DeskObservers;
 }
 
 /**
- * The one way from an intent to money: risk, execution and portfolio, joined. What leaves the desk has passed the risk
- * stage, is in the journal, and is known to the portfolio, in this order.
+ * The one way from an intent to money: risk, execution and portfolio, joined. An order that leaves the desk has passed
+ * the risk stage, is in the journal, and is known to the portfolio, in this order.
  */
 export class OrderPath {
   readonly risk: RiskEngine;
   readonly portfolio: Portfolio;
   readonly execution: Execution;
-  /** What it remembers over lives of the desk. */
+  /** Its durable state. */
   readonly memory: DurableStage;
   readonly #options: OrderPathOptions;
   readonly #books: Bookkeeping;
@@ -127,11 +127,11 @@ export class OrderPath {
         this.#onFinality(event);
         break;
       case "funded":
-        // At once, so that each funding is told alone, and shared out by what was held then.
+        // At once, so that each funding is reported separately and allocated by the positions at that time.
         this.requestAccount(venue);
         break;
       case "sessionUp":
-        // Whatever happened in between is found out before there is new risk.
+        // Reconcile before taking new risk.
         this.#accounts.doubt(venue);
         this.execution.onSession(venue, "up");
         this.execution.requestAccount(venue);
@@ -185,7 +185,7 @@ export class OrderPath {
     this.#takeBackClosers(reverted.subAccount, reverted.fill.market);
   }
 
-  /** What was to close a position may open none, now that another order has closed some of it. */
+  /** Cancels closing orders that could open a position now that another order has reduced it. */
   #takeBackClosers(agent: number, market: number, filled?: OrderRecord): void {
     for (const order of this.execution.orders.closers) {
       const { plan, filledLots } = order;

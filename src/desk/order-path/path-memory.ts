@@ -20,11 +20,11 @@ export interface PathMemoryOptions {
   readonly accounts: readonly SeenAccount[];
 }
 
-/** What has been seen of the account at a venue. */
+/** The observed state of a venue's account. */
 export interface SeenAccount {
   /** Whether what it began with has been taken over. */
   isOpen: boolean;
-  /** Of which moment the youngest answer tells that has come. */
+  /** The time of the newest snapshot received. */
   asOfNs: Nanos;
   /** Until when both sides have every fill for sure. */
   settledNs: Nanos;
@@ -33,9 +33,9 @@ export interface SeenAccount {
 }
 
 /**
- * What is remembered of orders and of what they came to: execution, portfolio and the risk stage's reservations, which
- * change together. An order that is not known to be done may be working: its fate is unknown until the venue has been
- * asked, which `takeOver` does.
+ * The durable state of orders and their results: execution, portfolio and the risk stage's reservations, which change
+ * together. An order that is not known to be done may be working: its fate is unknown until the venue has been queried,
+ * which `takeOver` does.
  */
 export class PathMemory implements DurableStage {
   readonly #options: PathMemoryOptions;
@@ -145,7 +145,7 @@ export class PathMemory implements DurableStage {
       return;
     }
     if (entry.kind === "fillBooked") {
-      // Also of an order that is done: such a fill was late, and is no less real.
+      // A late fill of a finished order counts too.
       const filled = orders.of(entry.fill.clientOrderId);
       books.book(entry.fill, entry.order);
       if (filled !== undefined) filled.filledLots += entry.fill.qtyLots;
@@ -205,7 +205,7 @@ function keptOf(order: OrderRecord): DeskEntry {
   return { kind: "orderKept", plan, attempt, filledLots, isUnwanted, revision, replacement, closed };
 }
 
-/** What an order is to become, without what only this life of the desk knows of it. */
+/** An order's new terms, without the state that is local to this epoch. */
 function replacementOf({ replace }: OrderRecord): PlannedReplace | undefined {
   if (replace === undefined) return undefined;
   const { revision, limitTicks, qtyLots, midHalfTicks } = replace;

@@ -10,9 +10,9 @@ import type { Lots } from "../../core/units.ts";
  *     what was received - what was paid = realized + cost, of a short one
  */
 export class AverageCost {
-  /** What is held; negative when short. */
+  /** The position; negative when short. */
   lots: Lots = 0;
-  /** What was paid for it, or received where it is short: never negative. */
+  /** Its cost, or its proceeds if short; never negative. */
   costUnits = 0n;
   realizedUnits = 0n;
 

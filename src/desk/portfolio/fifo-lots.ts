@@ -11,18 +11,17 @@ interface Part {
 }
 
 /**
- * What a position cost and what closing parts of it brought, where what came first goes first. Amounts are as in
- * `AverageCost`, and the same sums hold.
+ * A position's cost and realized profit, first in, first out. Amounts are as in `AverageCost`, and the same sums hold.
  */
 export class FifoLots {
-  /** What is held; negative when short. */
+  /** The position; negative when short. */
   lots: Lots = 0;
   realizedUnits = 0n;
   readonly #parts: Part[] = [];
   /** Parts before it are closed; they are dropped from time to time, so that closing one costs O(1). */
   #first = 0;
 
-  /** What was paid for what is held, or received where it is short. O(parts). */
+  /** The position's cost, or its proceeds if short. O(parts). */
   get costUnits(): bigint {
     let cost = 0n;
     for (let place = this.#first; place < this.#parts.length; place++) cost += this.#parts[place].costUnits;

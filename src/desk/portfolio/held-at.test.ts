@@ -19,12 +19,12 @@ const sold = fillOf("ann out", Side.sell, 40);
 const late = fillOf("bob in", Side.buy, 50);
 const elsewhere = { ...fillOf("ann too", Side.buy, 50), market: 1 };
 
-/** Ann holds a position while funding is charged at 30, and nobody else does; then she has sold, and Bob has bought. */
+/** Only Ann holds a position when funding is charged at 30; then she sells, and Bob buys. */
 test.each<{ readonly what: string; readonly heard: readonly VenueFill[] }>([
-  { what: "all fills were heard of", heard: [bought, sold, late, elsewhere] },
-  { what: "the venue's answer tells of them first", heard: [] },
+  { what: "all fills were received", heard: [bought, sold, late, elsewhere] },
+  { what: "the venue's answer reports them first", heard: [] },
   { what: "one of before came after the funding", heard: [{ ...bought, venueTimeNs: 35 }, sold] },
-])("funding is for who held the position when it was charged, where $what", ({ heard }) => {
+])("funding goes to the holder of the position when it was charged, where $what", ({ heard }) => {
   const portfolio = new Portfolio({ listing: twoVenueListing(), subAccounts: ["ann", "bob"] });
   for (const { clientOrderId, market, side } of [bought, sold, late, elsewhere]) {
     const subAccount = clientOrderId.startsWith("ann") ? 1 : 2;

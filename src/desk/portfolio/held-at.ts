@@ -6,8 +6,8 @@ import { fillKey } from "./portfolio.ts";
 import { HOUSE } from "../model/roster.ts";
 
 /**
- * What each sub-account held in a market at a time after the last account that was settled. Of what has been traded since,
- * the venue's own times say what came later; a fill that it does not show yet did.
+ * Each sub-account's position in a market at a time after the last settled snapshot. The venue's timestamps decide
+ * which fills came later; a fill that it does not show yet counts as later.
  * @param shown fills that the venue has just shown, which are booked by now
  */
 export function heldAt(

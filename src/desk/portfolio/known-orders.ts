@@ -5,7 +5,7 @@ import type { ExpectedOrder, KnownOrderState } from "../model/entries/portfolio-
 /** Orders that fills may still come for. */
 export const KNOWN_ORDERS_MAX = 1_000_000;
 
-/** What has been filled of an order. */
+/** An order's fills. */
 export interface KnownOrder {
   /** The order, unless only its fills are known. */
   expected: ExpectedOrder | undefined;
@@ -22,7 +22,7 @@ export interface KnownOrder {
 export class KnownOrders {
   readonly #orders = new Map<string, KnownOrder>();
 
-  /** Takes note of an order; the same order may be told again, as after a restart, and its fills may have come before. */
+  /** Registers an order. It may be registered again, as after a restart, and its fills may arrive first. */
   expect(expected: ExpectedOrder): void {
     const known = this.#orders.get(expected.clientOrderId);
     if (known === undefined) {
@@ -51,7 +51,7 @@ export class KnownOrders {
     if (qtyLots > known.expected.qtyLots) known.expected = { ...known.expected, qtyLots };
   }
 
-  /** The order of a fill that is kept: of one that nobody told of, only the fills are known from now on. */
+  /** The order of a retained fill; an unregistered order is known only by its fills. */
   of(clientOrderId: string): KnownOrder {
     let known = this.#orders.get(clientOrderId);
     if (known === undefined) {

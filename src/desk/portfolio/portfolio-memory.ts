@@ -4,7 +4,7 @@ import type { AssetUnits, PortfolioEntry } from "../model/entries/portfolio-entr
 import type { Portfolio } from "./portfolio.ts";
 import { fillKey } from "./portfolio.ts";
 
-/** What a portfolio holds, whole. */
+/** A portfolio's whole state. */
 export function* rememberPortfolio(portfolio: Portfolio): IterableIterator<PortfolioEntry> {
   const { subAccounts, positions, balances, orders, quarantine, unconfirmed } = portfolio;
   for (const [market, position] of positions.entries()) {

@@ -10,7 +10,7 @@ const MARKETS = 3;
 const SUB_ACCOUNTS = ["maker", "taker"];
 const MARKS = [60_000, 300_000, 60_010];
 
-/** An order, how it is filled, and how often the venue tells of each fill. */
+/** An order, how it is filled, and how often the venue reports each fill. */
 const order = fc.record({
   market: fc.nat({ max: MARKETS - 1 }),
   subAccount: fc.integer({ min: 0, max: SUB_ACCOUNTS.length }),
@@ -25,12 +25,12 @@ const order = fc.record({
     }),
     { maxLength: 5 },
   ),
-  /** Whether the portfolio hears of the order at all. */
+  /** Whether the order is registered with the portfolio. */
   isExpected: fc.boolean(),
   claimedFor: fc.integer({ min: 0, max: SUB_ACCOUNTS.length }),
 });
 
-test("every fill counts once, for whom it belongs to, and sub-accounts add up to the account", () => {
+test("every fill counts once, for its owner, and sub-accounts add up to the account", () => {
   fc.assert(
     fc.property(fc.array(order, { maxLength: 12 }), fc.infiniteStream(fc.nat()), (orders, shuffle) => {
       const portfolio = new Portfolio({ listing: twoVenueListing(), subAccounts: SUB_ACCOUNTS });

@@ -34,7 +34,7 @@ function portfolioWith(...orders: readonly ExpectedOrder[]): Portfolio {
 }
 
 describe("a fill", () => {
-  test("is booked for who ordered it", () => {
+  test("is booked for the order's owner", () => {
     const portfolio = portfolioWith(order);
     expect(portfolio.bookFill(fillOf())).toEqual({ kind: "booked", subAccount: 1 });
     expect(portfolio.subAccounts.map((account) => account.positions[0].lots)).toEqual([0, 4, 0]);
@@ -50,7 +50,7 @@ describe("a fill", () => {
   });
 
   test.each([
-    { what: "of an order nobody told of", fill: { clientOrderId: "x" }, reason: "unknownOrder" },
+    { what: "of an unregistered order", fill: { clientOrderId: "x" }, reason: "unknownOrder" },
     { what: "of another side than was ordered", fill: { side: Side.sell }, reason: "notAsOrdered" },
     { what: "in another instrument than was ordered", fill: { market: 1 }, reason: "notAsOrdered" },
     { what: "of more than was ordered", fill: { qtyLots: 11 }, reason: "moreThanOrdered" },
@@ -62,7 +62,7 @@ describe("a fill", () => {
     expect(portfolio.bookFill(fillOf(fill))).toEqual({ kind: "duplicate" });
   });
 
-  test("that was kept apart is booked for who claims it, once", () => {
+  test("a quarantined fill is booked once, for its claimant", () => {
     const portfolio = portfolioWith();
     portfolio.bookFill(fillOf());
     expect(portfolio.claim(1, 2)).toEqual(fillOf());
@@ -71,7 +71,7 @@ describe("a fill", () => {
     expect(portfolio.quarantine.count).toBe(0);
   });
 
-  test("of the other side takes nothing from its order, though somebody has claimed it", () => {
+  test("a fill on the wrong side does not reduce its order, even when claimed", () => {
     const portfolio = portfolioWith(order);
     portfolio.bookFill(fillOf({ fillId: "odd", side: Side.sell }));
     portfolio.claim(1, 2);
@@ -79,7 +79,7 @@ describe("a fill", () => {
     expect(portfolio.subAccounts.map((account) => account.positions[0].lots)).toEqual([0, 10, -4]);
   });
 
-  test("may come before anybody has told of its order", () => {
+  test("a fill may arrive before its order is registered", () => {
     const portfolio = portfolioWith();
     portfolio.bookFill(fillOf());
     portfolio.expect(order);
@@ -108,7 +108,7 @@ test("two different orders under one client order id are a bug", () => {
   expect(() => portfolio.expect({ ...order, qtyLots: 11 })).toThrow("two orders have the same client order id");
 });
 
-test("what a venue has charged so far is booked once, however often it tells", () => {
+test("a cumulative charge is booked once, however often it is reported", () => {
   const portfolio = new Portfolio({ listing: twoVenueListing(), subAccounts: ["ann"] });
   const tell = (kind: "funding" | "fee", units: bigint): void =>
     portfolio.charge({ market: 0, kind, units, atNs: 0 }, [0, 7]);
@@ -117,7 +117,7 @@ test("what a venue has charged so far is booked once, however often it tells", (
   expect(portfolio.subAccounts.map((account) => account.fees.of(USD))).toEqual([45n, 0n]);
   expect(portfolio.subAccounts.map((account) => account.funding.of(USD))).toEqual([0n, 5n]);
   expect(portfolio.balances[0].of(USD)).toBe(-40n);
-  // A later life of the desk must not take it for news.
+  // The next epoch must not book it again.
   const later = new Portfolio({ listing: twoVenueListing(), subAccounts: ["ann"] });
   for (const entry of rememberPortfolio(portfolio)) {
     if (entry.kind === "accountCharged") later.charge(entry.charge, entry.heldLots);
@@ -127,7 +127,7 @@ test("what a venue has charged so far is booked once, however often it tells", (
   expect(later.balances[0].of(USD)).toBe(-40n);
 });
 
-test("funding falls on who held the position, to the last unit", () => {
+test("funding falls on the holders of the position, to the last unit", () => {
   const portfolio = portfolioWith();
   portfolio.charge({ market: 0, kind: "funding", units: 100n, atNs: 0 }, [0, 9, -2]);
   expect(portfolio.subAccounts.map((account) => account.funding.of(USD))).toEqual([0n, -128n, 28n]);

@@ -19,26 +19,26 @@ import { HOUSE } from "../model/roster.ts";
 
 export interface PortfolioOptions {
   readonly listing: DeskListing;
-  /** Names of those who share the accounts; they get the numbers 1, 2, … in this order. */
+  /** Names of the sub-accounts; they get the numbers 1, 2, … in this order. */
   readonly subAccounts: readonly string[];
 }
 
 /**
- * The single owner of positions, cash and profit. It is fed by fills that match orders which it was told of before they
- * were sent; each counts once, whatever the venue repeats. Positions of the sub-accounts add up to the account's.
+ * The single owner of positions, cash and profit. It is fed by fills that match orders registered before they were
+ * sent; each counts once, whatever the venue repeats. Positions of the sub-accounts add up to the account's.
  */
 export class Portfolio {
   readonly listing: DeskListing;
   readonly subAccounts: readonly SubAccount[];
-  /** By market: what all sub-accounts hold together. */
+  /** By market: the total of all sub-accounts. */
   readonly positions: readonly Position[];
-  /** By venue: what its balances should be. */
+  /** Expected balances by venue. */
   readonly balances: readonly Balances[];
   /** By venue: fills that were booked and that no account of the venue's has shown yet, by `fillKey`. */
   readonly unconfirmed: readonly Map<string, VenueFill>[];
   /** By market: booked fills that the venue may still revert, by `fillKey`. */
   readonly provisional: readonly Map<string, ProvisionalFill>[];
-  /** By market: what the venue has charged so far, apart from trades. */
+  /** By market: cumulative non-trade charges. */
   readonly charged: readonly Record<AccountCharge["kind"], bigint>[];
   readonly quarantine = new FillQuarantine();
   /** By venue: orders for which fills may come. */
@@ -56,18 +56,18 @@ export class Portfolio {
     this.orders = listing.venues.map(() => new KnownOrders());
   }
 
-  /** Must be told of an order before it is sent: only then are its fills booked. */
+  /** Registers an order before it is sent; only then are its fills booked. */
   expect(order: ExpectedOrder): void {
     assert(order.subAccount in this.subAccounts, "an order belongs to one of the sub-accounts");
     this.#ordersOf(order.market).expect(order);
   }
 
-  /** Must be told of a replace before it is sent: from then on the order may be filled that far. */
+  /** Registers a replace before it is sent: from then on the order may be filled that far. */
   enlarge(market: number, clientOrderId: string, qtyLots: Lots): void {
     this.#ordersOf(market).enlarge(clientOrderId, qtyLots);
   }
 
-  /** Has the fills of an order that somebody else has placed booked for the house. One of ours stays whose it was. */
+  /** Books an external order's fills to the house. The desk's own orders keep their owner. */
   adopt({ clientOrderId, market, side, qtyLots }: VenueOrder): void {
     if (this.#ordersOf(market).find(clientOrderId)?.expected !== undefined) return;
     this.expect({ clientOrderId, market, side, qtyLots, subAccount: HOUSE, isAdopted: true });
@@ -77,7 +77,7 @@ export class Portfolio {
     return this.#ordersOf(market).find(clientOrderId)?.expected?.isAdopted === true;
   }
 
-  /** What the fills that were booked say of an order. */
+  /** An order's booked lots. */
   filledLots(market: number, clientOrderId: string): Lots {
     return this.#ordersOf(market).find(clientOrderId)?.filledLots ?? 0;
   }
@@ -114,16 +114,16 @@ export class Portfolio {
     const claimed = this.quarantine.take(quarantined);
     if (claimed === undefined) return undefined;
     const { fill, reason } = claimed;
-    // What the order did not ask for has taken nothing from it.
+    // A fill that does not match its order does not reduce it.
     if (reason !== "notAsOrdered") this.#ordersOf(fill.market).of(fill.clientOrderId).filledLots += fill.qtyLots;
     this.#book(fill, subAccount);
     return fill;
   }
 
   /**
-   * Books what a venue has charged since it told last: funding for those who held the position then, in proportion, and
-   * other charges for the house.
-   * @param heldLots what each sub-account held; undefined where the balances know of it already
+   * Books a venue's charges since its last report: funding for the sub-accounts that held the position then, in
+   * proportion, and other charges for the house.
+   * @param heldLots what each sub-account held; undefined where the balances already include it
    */
   charge({ market, kind, units }: AccountCharge, heldLots: readonly Lots[] | undefined): void {
     const more = units - this.charged[market][kind];
@@ -140,7 +140,7 @@ export class Portfolio {
     }
   }
 
-  /** Takes over what the venue says of a position: the difference is the house's, at that price. */
+  /** Adopts the venue's position: the difference is the house's, at that price. */
   adjustPosition(market: number, lots: Lots, priceTicks: Ticks): void {
     const difference = lots - this.positions[market].lots;
     if (difference !== 0) this.#trade(market, HOUSE, difference, priceTicks);
@@ -202,7 +202,7 @@ function whyNotBooked(known: KnownOrder | undefined, fill: VenueFill): Quarantin
   return filledLots + fill.qtyLots > expected.qtyLots ? "moreThanOrdered" : undefined;
 }
 
-/** What tells a fill from every other one of its venue. */
+/** A fill's unique key within its venue. */
 export function fillKey({ clientOrderId, fillId }: VenueFill): string {
   return `${clientOrderId} ${fillId}`;
 }

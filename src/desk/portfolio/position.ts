@@ -8,8 +8,8 @@ import type { PositionState } from "../model/entries/portfolio-entry.ts";
 export type CostBasis = "average" | "fifo";
 
 /**
- * What somebody holds of one instrument, and what came of holding it before fees and funding. Amounts are bigints in
- * the quote asset's smallest unit.
+ * A position in one instrument, and its profit before fees and funding. Amounts are bigints in the quote asset's
+ * smallest unit.
  */
 export class Position {
   readonly listed: Listed;
@@ -54,12 +54,12 @@ export class Position {
     return basis === "average" ? this.average.realizedUnits : this.fifo.realizedUnits;
   }
 
-  /** What closing the position at that price would bring on top of what is realized. */
+  /** The unrealized profit at this price. */
   unrealizedUnits(basis: CostBasis, markTicks: Ticks): bigint {
     return this.profitUnits(markTicks) - this.realizedUnits(basis);
   }
 
-  /** Realized and unrealized, which no cost basis changes: what was received less paid, and what is held now. */
+  /** Realized plus unrealized profit, the same under any cost basis: net cash flow plus the position's value. */
   profitUnits(markTicks: Ticks): bigint {
     return this.cashUnits + this.valueUnits(markTicks);
   }

@@ -4,10 +4,10 @@ import type { QuarantineReason } from "../model/fill-outcome.ts";
 import type { QuarantinedFill, QuarantineState } from "../model/entries/portfolio-entry.ts";
 import type { FinalityEvent } from "../model/venue-port.ts";
 
-/** Fills that wait for somebody to say whose they are. More of them mean that this is not our account. */
+/** The maximum of unclaimed fills. More suggest that this is the wrong account. */
 export const QUARANTINED_FILLS_MAX = 10_000;
 
-/** Fills that fit no known order. They are real money of somebody's, so they are kept until they are claimed. */
+/** Fills that fit no known order. They are real money, so they are kept until they are claimed. */
 export class FillQuarantine {
   readonly #fills = new Map<number, QuarantinedFill>();
   #next = 1;

@@ -26,7 +26,7 @@ const fill: VenueFill = {
   liquidity: "maker",
   venueTimeNs: 0,
 };
-/** What ALPHA tells after that fill. */
+/** What ALPHA reports after that fill. */
 const account: VenueAccount = {
   venue: 0,
   asOfNs: 0,
@@ -56,7 +56,7 @@ function kindsOf({ mismatches }: Reconciliation): string[] {
   return mismatches.map(({ mismatch, resolution }) => `${mismatch.kind} ${resolution}`);
 }
 
-test("where both say the same there is nothing to do", () => {
+test("matching accounts need no action", () => {
   const [usd] = [...filledPortfolio().balances[0]].filter(([asset]) => asset === USD);
   expect(usd[1]).toBe(account.balances?.[1].units);
   expect(compare()).toEqual({ venue: 0, mismatches: [], isStale: false, isHalted: false });
@@ -82,7 +82,7 @@ test("an order that rests at the venue and is not ours halts", () => {
   expect(kindsOf(outcome)).toEqual(["orderNotOurs halt"]);
 });
 
-test("… or becomes the house's, where the venue is believed", () => {
+test("an external order is booked to the house if the venue wins", () => {
   const stray = { ...account.orders[0], clientOrderId: "stray", filledLots: 0 };
   const portfolio = filledPortfolio();
   const policy = { ...CAUTIOUS_POLICY, orderNotOurs: "venueWins" } as const;
@@ -117,7 +117,7 @@ test("a position that differs halts, or is taken over for the house at the venue
   expect(portfolio.subAccounts[HOUSE].positions[0].lots).toBe(-3);
 });
 
-test("a position that the venue does not have, and tells no price of, halts in any case", () => {
+test("a position that the venue does not have, and reports no price for, halts in any case", () => {
   const policy = { ...CAUTIOUS_POLICY, positionDiffers: "venueWins" } as const;
   const portfolio = filledPortfolio();
   expect(kindsOf(compare({ account: { ...account, positions: [] }, portfolio, policy }))).toEqual([
@@ -135,7 +135,7 @@ test("a balance that differs halts, or is taken over", () => {
   expect(portfolio.balances[0].of(USD)).toBe(0n);
 });
 
-test("an answer without a fill that we have says nothing of positions", () => {
+test("a snapshot that lacks a booked fill is not used for positions", () => {
   const portfolio = filledPortfolio();
   const second = { ...fill, fillId: "f2", qtyLots: 1 };
   portfolio.bookFill(second);

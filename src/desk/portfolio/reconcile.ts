@@ -26,22 +26,22 @@ export interface ReconcileOptions {
   /** Orders of that venue that are working, or may be, as far as we know. */
   readonly working: readonly WorkingOrder[];
   readonly policy: ReconciliationPolicy;
-  /** Books a fill that never reached us; the portfolio's way unless others must hear of it too. */
+  /** Books a missed fill; by default in the portfolio alone. */
   readonly book?: (fill: VenueFill) => FillOutcome;
-  /** Books what the venue has charged since it told last, with what each sub-account held then. */
+  /** Books the venue's charges since its last report, given each sub-account's position then. */
   readonly charge?: (charge: AccountCharge, heldLots: readonly Lots[]) => void;
 }
 
 /**
- * Compares what a venue says of our account with what we have, and takes over what the policy says that the venue is
- * right about. Fills come first: what they explain is no mismatch of orders, positions or balances any more.
+ * Compares a venue's account snapshot with the desk's books, and adopts the venue's values where the policy allows.
+ * Fills come first, since they may explain differences in orders, positions and balances.
  *
- * What it changes is the portfolio alone. Orders are the execution's: it closes those that are gone.
+ * It changes only the portfolio. The execution stage closes orders that are gone.
  */
 export function reconcile(options: ReconcileOptions): Reconciliation {
   const { portfolio, account } = options;
   const found = missedFills(options);
-  // Who has paid for a position follows from all fills until then.
+  // Allocating a charge needs all earlier fills.
   bookCharges(options);
   found.push(...unseenFills(options), ...differencesOfOrders(options));
   const isStale = portfolio.unconfirmed[account.venue].size > 0;
@@ -56,7 +56,7 @@ export function reconcile(options: ReconcileOptions): Reconciliation {
 }
 
 function resolutionOf(mismatch: Mismatch, policy: ReconciliationPolicy): Resolution {
-  // A fill that fits no order of ours is a person's business, whatever the policy says of fills that do.
+  // A fill of an unknown order needs an operator, regardless of the policy.
   if (mismatch.kind === "fillMissed" && mismatch.outcome.kind !== "booked") return "halt";
   // Without a price the difference would be booked for nothing, and count as profit.
   if (mismatch.kind === "positionDiffers" && mismatch.markTicks === undefined) return "halt";
@@ -83,7 +83,7 @@ function bookCharges({ portfolio, account, charge: book }: ReconcileOptions): vo
   }
 }
 
-/** What we have booked and the venue does not show: it came after the answer was made, or the venue took it back. */
+/** Booked fills that the venue does not show: they are newer than the snapshot, or were busted. */
 function unseenFills({ portfolio, account, coverage }: ReconcileOptions): Mismatch[] {
   const unconfirmed = portfolio.unconfirmed[account.venue];
   for (const fill of account.fills) unconfirmed.delete(fillKey(fill));
@@ -103,13 +103,13 @@ function differencesOfOrders({ portfolio, account, working, policy, coverage }: 
     if (!ours.has(order.clientOrderId)) {
       if (portfolio.hasAdopted(order)) continue;
       found.push({ kind: "orderNotOurs", order });
-      // Its fills must find an order from now on. Whose it is nobody knows, so it is the house's.
+      // Its fills must find an order from now on. Its owner is unknown, so it is the house's.
       if (policy.orderNotOurs === "venueWins") portfolio.adopt(order);
       continue;
     }
     const { market, clientOrderId } = order;
     const filled = portfolio.filledLots(market, clientOrderId);
-    // With more fills than the venue tells of, we only know what came after.
+    // If more is booked than the venue reports, the extra fills are newer than the snapshot.
     if (filled < order.filledLots) {
       found.push({ kind: "filledDiffers", market, clientOrderId, ours: filled, venues: order.filledLots });
     }

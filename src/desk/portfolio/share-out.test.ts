@@ -3,15 +3,15 @@ import { expect, test } from "vitest";
 
 import { shareOut } from "./share-out.ts";
 
-test("shares follow the weights, and what rounding leaves over is the first one's", () => {
+test("shares follow the weights, and the rounding remainder goes to the first", () => {
   expect(shareOut(100n, [0n, 1n, 2n])).toEqual([1n, 33n, 66n]);
 });
 
-test("who holds against the others pays what they receive", () => {
+test("a position on the opposite side pays what the others receive", () => {
   expect(shareOut(10n, [0n, 3n, -1n])).toEqual([0n, 15n, -5n]);
 });
 
-test("where nobody holds anything on balance, the first takes all", () => {
+test("the first takes all if the weights add up to zero", () => {
   expect(shareOut(7n, [0n, 2n, -2n])).toEqual([7n, 0n, 0n]);
 });
 

@@ -1,9 +1,9 @@
 /**
- * Shares an amount out in proportion to weights of either sign, as funding falls on long and short positions: who holds
- * against the others pays what they receive.
+ * Allocates an amount in proportion to signed weights, as funding falls on long and short positions: one side pays what
+ * the other receives.
  *
- * Shares are rounded towards 0 and what that leaves over goes to the first, so that they add up to the amount exactly.
- * Where the weights add up to 0 nobody has a part in the amount, and the first takes all.
+ * Shares are rounded towards 0 and the remainder goes to the first, so that they add up exactly. If the weights add up
+ * to 0, the first takes all.
  */
 export function shareOut(units: bigint, weights: readonly bigint[]): readonly bigint[] {
   const total = weights.reduce((sum, weight) => sum + weight, 0n);

@@ -1,14 +1,14 @@
 import { rowsOf } from "../../desk/risk/scope.ts";
-import type { DeskLife } from "./desk-life.ts";
+import type { DeskRig } from "./desk-rig.ts";
 import { parentFaults } from "./parent-faults.ts";
 
 /** Differences between the desk and its venues, once all orders are canceled and the line is healthy. */
-export function deskFaults(life: DeskLife): readonly string[] {
-  const { path, halts, handedOver } = life;
-  const faults: string[] = [...venueFaults(life), ...fillFaults(life), ...parentFaults(life), ...life.differences];
+export function deskFaults(rig: DeskRig): readonly string[] {
+  const { path, halts, handedOver } = rig;
+  const faults: string[] = [...venueFaults(rig), ...fillFaults(rig), ...parentFaults(rig), ...rig.differences];
   const { length } = path.execution.orders.working;
   if (length > 0) faults.push(`${length} orders are working still`);
-  if (!life.memory.isFaithful) faults.push("it came to something else than the desk whose journal it has read");
+  if (!rig.memory.isFaithful) faults.push("it came to something else than the desk whose journal it has read");
   if (path.risk.reservations.count > 0) faults.push("something is reserved for nothing");
   if (path.portfolio.quarantine.count > 0) faults.push("fills fit no order");
   for (const { durable, writtenAs, isUnwanted } of handedOver) {
@@ -20,7 +20,7 @@ export function deskFaults(life: DeskLife): readonly string[] {
   return faults;
 }
 
-function venueFaults({ path, venues }: DeskLife): readonly string[] {
+function venueFaults({ path, venues }: DeskRig): readonly string[] {
   const faults: string[] = [];
   const { exposure, isReconciling } = path.risk.desk;
   const { total } = rowsOf(path.roster);
@@ -39,7 +39,7 @@ function venueFaults({ path, venues }: DeskLife): readonly string[] {
 }
 
 /** Fills of all attempts of an order never pass what was ordered, nor, while it is being replaced, the larger of both. */
-function fillFaults({ journal }: DeskLife): readonly string[] {
+function fillFaults({ journal }: DeskRig): readonly string[] {
   const orders = new Map<number, { qtyLots: number; filledLots: number; pendingLots: number }>();
   const faults: string[] = [];
   for (const { entry } of journal.entries) {

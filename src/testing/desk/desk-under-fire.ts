@@ -19,7 +19,7 @@ import { parseScenario } from "../../world/scenario/parse.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { World } from "../../world/world.ts";
 import { scenarioText } from "../scenario-text.ts";
-import { DeskLifeProcess } from "./desk-life-process.ts";
+import { SpawnedDesk } from "./spawned-desk.ts";
 import { statusFaults, worldFaults } from "./world-faults.ts";
 
 const DESK = "alpha";
@@ -55,9 +55,9 @@ export class DeskUnderFire implements AsyncDisposable {
   readonly #stop = new AbortController();
   readonly #ended: Promise<unknown>;
   /** The one that trades, and those that follow it. */
-  #lives: readonly DeskLifeProcess[] = [];
+  #processes: readonly SpawnedDesk[] = [];
   /** Processes that were stopped, and never woken up. */
-  readonly #asleep: DeskLifeProcess[] = [];
+  readonly #asleep: SpawnedDesk[] = [];
   /** When the first order of the present leader's was at the venue. */
   #firstOrderMs: number | undefined;
 
@@ -93,12 +93,12 @@ export class DeskUnderFire implements AsyncDisposable {
     const leader = await this.#traded(successor);
     await sleep(delayMs);
     if (end !== "killed") await leader.stop(end === "stoppedInCommit" ? "commit" : "idle");
-    this.#lives = this.#lives.filter((life) => life !== leader);
-    if (successor === "restart") for (const standby of this.#lives) standby.kill();
+    this.#processes = this.#processes.filter((spawned) => spawned !== leader);
+    if (successor === "restart") for (const standby of this.#processes) standby.kill();
     this.#firstOrderMs = undefined;
     const endedMs = performance.now();
     if (end === "killed") leader.kill();
-    if (successor === "restart") this.#lives = [this.#spawn("leader")];
+    if (successor === "restart") this.#processes = [this.#spawn("leader")];
     await until(() => this.#firstOrderMs !== undefined);
     const tookMs = (this.#firstOrderMs ?? 0) - endedMs;
     if (end === "stopped") this.#asleep.push(leader);
@@ -177,15 +177,17 @@ export class DeskUnderFire implements AsyncDisposable {
   }
 
   /** @returns the process that leads, as soon as an order of it was at the venue and its successors are there */
-  async #traded(successor: Successor): Promise<DeskLifeProcess> {
-    if (this.#lives.length === 0) this.#lives = [this.#spawn("leader")];
-    await until(() => this.#lives.some((life) => life.hasSaid("trades")));
+  async #traded(successor: Successor): Promise<SpawnedDesk> {
+    if (this.#processes.length === 0) this.#processes = [this.#spawn("leader")];
+    await until(() => this.#processes.some((spawned) => spawned.hasPrinted("trades")));
     // Two start in the time of one on two cores, and are each other's rivals.
-    if (successor === "standby" && this.#lives.length === 1)
-      this.#lives = [...this.#lives, this.#spawn("standby"), this.#spawn("standby")];
-    await until(() => this.#lives.every((life) => life.hasSaid("trades") || life.hasSaid("follows")));
+    if (successor === "standby" && this.#processes.length === 1)
+      this.#processes = [...this.#processes, this.#spawn("standby"), this.#spawn("standby")];
+    await until(() =>
+      this.#processes.every((spawned) => spawned.hasPrinted("trades") || spawned.hasPrinted("follows")),
+    );
     await until(() => this.#firstOrderMs !== undefined);
-    const [leader] = this.#lives.filter(({ said }) => said.includes("trades"));
+    const [leader] = this.#processes.filter(({ output }) => output.includes("trades"));
     return leader;
   }
 
@@ -195,7 +197,7 @@ export class DeskUnderFire implements AsyncDisposable {
     const orderId = words[at + CommandWord.orderId];
     this.submitted.set(orderId, (this.submitted.get(orderId) ?? 0) + 1);
     // The predecessor's orders may still be in flight.
-    if (this.#firstOrderMs === undefined && this.#lives.some(({ said }) => said.includes("trades")))
+    if (this.#firstOrderMs === undefined && this.#processes.some(({ output }) => output.includes("trades")))
       this.#firstOrderMs = performance.now();
   }
 
@@ -213,22 +215,22 @@ export class DeskUnderFire implements AsyncDisposable {
     }
   }
 
-  #spawn(role: "leader" | "standby"): DeskLifeProcess {
+  #spawn(role: "leader" | "standby"): SpawnedDesk {
     const [folder, key] = [this.#folder, this.#server.keyOf(DESK)];
-    return new DeskLifeProcess({ folder, desk: DESK, key, address: this.address, role });
+    return new SpawnedDesk({ folder, desk: DESK, key, address: this.address, role });
   }
 
   #killAll(): void {
-    for (const life of [...this.#lives, ...this.#asleep]) life.kill();
+    for (const spawned of [...this.#processes, ...this.#asleep]) spawned.kill();
   }
 }
 
 /** @throws {Error} where a process that has a successor did not end as it should */
-async function checkEnd(life: DeskLifeProcess, by: Exclude<DeskEnd, "stopped">): Promise<void> {
-  if (by === "woken") life.wake();
-  const end = await life.end();
-  const isRight = by === "woken" ? end === 1 && life.said.includes("another process has") : end === "SIGKILL";
-  if (!isRight) throw new Error(`a desk that was ${by} ended with ${end}: ${life.said}`);
+async function checkEnd(spawned: SpawnedDesk, by: Exclude<DeskEnd, "stopped">): Promise<void> {
+  if (by === "woken") spawned.wake();
+  const end = await spawned.end();
+  const isRight = by === "woken" ? end === 1 && spawned.output.includes("another process has") : end === "SIGKILL";
+  if (!isRight) throw new Error(`a desk that was ${by} ended with ${end}: ${spawned.output}`);
 }
 
 async function until(isTrue: () => boolean): Promise<void> {

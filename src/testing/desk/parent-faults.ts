@@ -1,6 +1,6 @@
 import type { Lots } from "../../core/units.ts";
 import { parseClientOrderId } from "../../desk/execution/client-order-id.ts";
-import type { DeskLife } from "./desk-life.ts";
+import type { DeskRig } from "./desk-rig.ts";
 
 /** A parent order's fills at the venues, over all epochs. */
 interface Filled {
@@ -12,7 +12,7 @@ interface Filled {
  * What is wrong with a desk's large orders when their time is over and the venues were willing: each that was not
  * canceled must be filled whole and no further, and be reported as the venues have it. Empty where nothing is.
  */
-export function parentFaults({ journal, venues, reports }: DeskLife): readonly string[] {
+export function parentFaults({ journal, venues, reports }: DeskRig): readonly string[] {
   const parentOf = new Map<number, number>();
   const filled = new Map<number, Filled>();
   const canceled = new Set<number>();

@@ -5,7 +5,7 @@ import type { ParentPlan, Algorithm } from "../../desk/model/parent-plan.ts";
 import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
 import { isSettled } from "../../desk/model/order-status.ts";
 import { Side } from "../../model/side.ts";
-import { DeskLife } from "./desk-life.ts";
+import { DeskRig } from "./desk-rig.ts";
 import { intentOf } from "./risk-stage.ts";
 
 /** By then every question has been answered: the longest pause between two is 30 s. */
@@ -28,40 +28,40 @@ export interface RoughDayOptions {
   /** The writes after which the desk's process dies, in rising order. */
   readonly crashesAfter?: readonly number[];
   /** An extra action at each step. */
-  readonly alsoAct?: (life: DeskLife, random: RandomStream) => void;
+  readonly alsoAct?: (rig: DeskRig, random: RandomStream) => void;
 }
 
 /**
  * A desk that trades behind a bad line, is then left in peace, and in the end cancels what still works. Large orders that
  * it has begun go on over all of that.
  */
-export function liveRoughDay({ seed, roughNs, crashesAfter = [], alsoAct }: RoughDayOptions): DeskLife {
+export function liveRoughDay({ seed, roughNs, crashesAfter = [], alsoAct }: RoughDayOptions): DeskRig {
   const random = RandomStream.named(seed, "test", "steps");
-  const life = new DeskLife(seed, crashesAfter);
+  const rig = new DeskRig(seed, crashesAfter);
   for (let atNs = 0; atNs < roughNs; atNs += STEP_NS) {
-    life.line.runUntil(atNs);
-    act(life, random);
-    alsoAct?.(life, random);
+    rig.line.runUntil(atNs);
+    act(rig, random);
+    alsoAct?.(rig, random);
   }
-  life.calmDown();
-  life.line.runUntil(roughNs + CALM_NS);
-  life.compareOrders();
+  rig.calmDown();
+  rig.line.runUntil(roughNs + CALM_NS);
+  rig.compareOrders();
   // A request that is lost in a crash is retried.
   for (let time = 0; time <= crashesAfter.length; time++) {
-    life.live(() => {
-      for (const { scope } of life.kill.engaged) life.kill.release(scope);
-      for (const order of life.path.execution.orders.working) life.path.execution.cancel(order.plan.number);
+    rig.live(() => {
+      for (const { scope } of rig.kill.engaged) rig.kill.release(scope);
+      for (const order of rig.path.execution.orders.working) rig.path.execution.cancel(order.plan.number);
     });
-    life.line.runUntil(roughNs + CALM_NS + (time + 1) * NS_PER_SECOND);
+    rig.line.runUntil(roughNs + CALM_NS + (time + 1) * NS_PER_SECOND);
   }
-  life.line.runUntil(roughNs + 2 * CALM_NS);
-  life.reconcile();
-  life.line.runUntil(roughNs + 3 * CALM_NS);
-  return life;
+  rig.line.runUntil(roughNs + 2 * CALM_NS);
+  rig.reconcile();
+  rig.line.runUntil(roughNs + 3 * CALM_NS);
+  return rig;
 }
 
-function act(life: DeskLife, random: RandomStream): void {
-  const { path, venues, kill, limits } = life;
+function act(rig: DeskRig, random: RandomStream): void {
+  const { path, venues, kill, limits } = rig;
   switch (random.integer(0, 14)) {
     case 0:
     case 1:
@@ -74,30 +74,30 @@ function act(life: DeskLife, random: RandomStream): void {
         qtyLots: random.integer(1, 20),
         expiresNs: Infinity,
       });
-      life.live(() => path.onIntent(intent));
+      rig.live(() => path.onIntent(intent));
       break;
     }
     case 3: {
       const { working } = path.execution.orders;
       if (working.length === 0) break;
       const { number } = working[random.integer(0, working.length - 1)].plan;
-      life.live(() => path.execution.cancel(number));
+      rig.live(() => path.execution.cancel(number));
       break;
     }
     case 4: {
       const { all } = path.risk.desk.scopes;
       const scope = all[random.integer(0, all.length - 1)];
       const grade = KILL_GRADES[random.integer(0, 1)];
-      life.live(() => {
+      rig.live(() => {
         if (kill.engaged.length > 0) kill.release(kill.engaged[0].scope);
-        else kill.engage(scope, grade, { by: "test", nowNs: life.line.nowNs });
+        else kill.engage(scope, grade, { by: "test", nowNs: rig.line.nowNs });
       });
       break;
     }
     case 5: {
       const settings = [{ scope: "agent", name: "ann", limit: "ordersPerSecondMax", value: random.integer(1, 9) }];
-      const change = limits.change(settings, { by: "test", atNs: life.line.nowNs });
-      life.live(() => life.memory.write({ kind: "limitsChanged", change }));
+      const change = limits.change(settings, { by: "test", atNs: rig.line.nowNs });
+      rig.live(() => rig.memory.write({ kind: "limitsChanged", change }));
       break;
     }
     case 6: {
@@ -112,12 +112,12 @@ function act(life: DeskLife, random: RandomStream): void {
         limitTicks: undefined,
         algorithm: ALGORITHMS[random.integer(0, ALGORITHMS.length - 1)],
       };
-      life.live(() => life.parents.start(plan));
+      rig.live(() => rig.parents.start(plan));
       break;
     }
     case 7: {
-      const number = random.integer(1, 4 * life.parents.next);
-      life.live(() => life.parents.cancel(number));
+      const number = random.integer(1, 4 * rig.parents.next);
+      rig.live(() => rig.parents.cancel(number));
       break;
     }
     case 8:
@@ -137,7 +137,7 @@ function act(life: DeskLife, random: RandomStream): void {
         replaces: plan.number,
         expiresNs: Infinity,
       });
-      life.live(() => path.onIntent(intent));
+      rig.live(() => path.onIntent(intent));
       break;
     }
     default:

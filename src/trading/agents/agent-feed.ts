@@ -13,17 +13,17 @@ import { SIDE_NAMES } from "../../model/side.ts";
 
 type Followers = Readonly<Record<DepthName, Readonly<Record<FeedModeName, Set<number>>>>>;
 
-/** Tells the agents of a desk what they follow of its markets, as the ingest stage has found it to be. */
+/** Delivers validated market data to the agents that subscribe to it. */
 export class AgentFeed {
-  /** By market: the last quote that anybody could have been told of. */
+  /** By market: the last quote available to agents. */
   readonly quotes: (Quote | undefined)[];
   readonly #markets: readonly Market[];
   readonly #members: () => readonly (HostedAgent | undefined)[];
   /** By market. */
   readonly #followers: readonly Followers[];
-  /** By market, before its first quote: who waits for that, and from which change on it is to count. */
+  /** By market, before its first quote: the waiting agents, and the sequence number from which each counts. */
   readonly #awaited: readonly Map<number, number>[];
-  /** By market: the last change of its levels that agents have been told of. */
+  /** By market: the last change of its levels sent to agents. */
   readonly #levelSequences: number[];
 
   constructor(markets: readonly Market[], members: () => readonly (HostedAgent | undefined)[]) {
@@ -85,7 +85,7 @@ export class AgentFeed {
     }
   }
 
-  /** Tells an agent the last quote of a market; where there is none yet, the first one when it comes. */
+  /** Sends an agent the last quote of a market; where there is none yet, the first one when it comes. */
   sendLastQuote(market: number, agent: number, firstSequence: number): void {
     const quote = this.quotes[market];
     if (quote === undefined) this.#awaited[market].set(agent, firstSequence);
@@ -97,7 +97,7 @@ export class AgentFeed {
     agent?.handlers.onQuote?.(agent, quote);
   }
 
-  /** Tells agents a whole book. */
+  /** Sends agents a book snapshot. */
   sendBook(followers: ReadonlySet<number>, { market, sequence, bids, asks }: BookSnapshotEvent): void {
     if (followers.size === 0) return;
     const levels = { bids: bids.map(levelOf), asks: asks.map(levelOf) };
@@ -111,7 +111,7 @@ export class AgentFeed {
     const market = this.#markets[number];
     const covered = { firstSequence: (last?.lastSequence ?? 0) + 1, lastSequence: sequence };
     const quote = { market, bidTicks, askTicks, bidLots, askLots, lastTicks, volumeLots, ...covered };
-    // A feed that was begun anew says the same once more.
+    // A restarted feed repeats its last state.
     if (isSameQuote(quote, last)) return;
     this.quotes[number] = quote;
     this.each(this.#followers[number].quotes.everyChange, (agent) => agent.handlers.onQuote?.(agent, quote));
@@ -120,7 +120,7 @@ export class AgentFeed {
     this.#awaited[number].clear();
   }
 
-  /** Each level by itself, as venues tell them; all but the first cover no change of their own. */
+  /** Each level by itself, as venues send them; all but the first cover no change of their own. */
   #onLevels({ market: number, sequence, updates }: BookDeltaEvent): void {
     let firstSequence = this.#levelSequences[number] + 1;
     this.#levelSequences[number] = sequence;

@@ -7,7 +7,7 @@ export interface AgentOrder {
 /** Agents count their orders in int32, so both numbers make one safe integer. */
 const ORDERS = 0x1_0000_0000;
 
-/** Which of an agent's wishes an order of the desk comes from, and the other way round, while it is not done. */
+/** Maps the desk's open orders to agents' orders, and back. */
 export class AgentOrders<Kind extends AgentOrder = AgentOrder> {
   readonly #orders = new Map<number, number>();
   readonly #agentOrders = new Map<number, Kind>();

@@ -9,7 +9,7 @@ import { Side, SIDE_NAMES } from "../../model/side.ts";
 import type { DeskTimers } from "../desk-timers.ts";
 import { serve } from "./supervised-handlers.ts";
 
-/** Whose order it is, and where: what every report of it says. */
+/** The fields that identify an order in every report. */
 export type ReportedOrder = Pick<OrderPlan, "agent" | "market" | "side" | "limitTicks">;
 
 export interface ReportedFill {
@@ -20,7 +20,7 @@ export interface ReportedFill {
   readonly isReversal?: true;
 }
 
-/** What an agent is told, and who it is. */
+/** A report and its recipient. */
 interface Report {
   readonly agent: HostedAgent;
   readonly order: OrderEvent | undefined;
@@ -28,19 +28,19 @@ interface Report {
 }
 
 /**
- * Tells agents of a desk what becomes of their orders, in the words in which every agent hears it, and as late: never while
- * an agent still waits for its call to return, since it would hear of an order whose number it does not know.
+ * Reports order events to a desk's agents, in the same form as outside a desk. Reports are deferred during an agent's
+ * call, because the agent does not know the order's id until the call returns.
  */
 export class AgentReports {
   readonly #members: readonly (HostedAgent | undefined)[];
   readonly #markets: readonly Market[];
   readonly #timers: DeskTimers;
-  /** How many calls of agents the desk is in the midst of. */
+  /** The number of agent calls in progress. */
   #calls = 0;
-  /** What came of them, and everything since. */
+  /** Deferred reports, in order. */
   #waiting: Report[] = [];
   readonly #reportWaiting = (): void => {
-    // Whoever hears of something may act on it, and what comes of that waits for the next time.
+    // An agent may act on a report; the resulting reports wait for the next round.
     const waiting = this.#waiting;
     this.#waiting = [];
     for (const { agent, order, fill } of waiting) {
@@ -83,7 +83,7 @@ export class AgentReports {
     this.order(order, { status: "denied", orderId, qtyLots: order.qtyLots, leavesLots: 0, filledLots: 0 }, reason);
   }
 
-  /** Of a cancel or a replace that finds no order, or none that may be so. Venues say nothing of the order either. */
+  /** Reports a cancel or replace that finds no eligible order. As at a venue, the report has no order details. */
   refused({ agent, market }: Pick<ReportedOrder, "agent" | "market">, orderId: number, reason = "unknownOrder"): void {
     const order = { agent, market, side: Side.buy, limitTicks: undefined };
     this.order(order, { status: "requestRejected", orderId, qtyLots: 0, leavesLots: 0, filledLots: 0 }, reason);
@@ -113,7 +113,7 @@ export class AgentReports {
     this.fill(reversalOf(fill), { agent, orderId: 0, leavesLots: 0, isReversal: true });
   }
 
-  /** Whether no agent is in the midst of a call, and nothing waits that must be told before. */
+  /** Whether no agent call is in progress and no report is queued. */
   get #isFree(): boolean {
     return this.#calls === 0 && this.#waiting.length === 0;
   }

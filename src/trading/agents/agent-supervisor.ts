@@ -6,12 +6,12 @@ import { SupervisedHandlers } from "./supervised-handlers.ts";
 /** What a desk does when one of its agents throws. */
 export interface SupervisionPolicy {
   readonly orders: "cancel" | "keep";
-  /** Before the agent is made anew; doubled with each failure in a row, up to the second. */
+  /** Initial and maximum delay before a restart; it doubles with each consecutive failure. */
   readonly pauseNs: Nanos;
   readonly pauseNsMax: Nanos;
   /** Failures in a row after which it stays out. */
   readonly failuresMax: number;
-  /** Whoever lives so long has not failed in a row. */
+  /** Running for this long resets the count of consecutive failures. */
   readonly steadyNs: Nanos;
 }
 
@@ -20,7 +20,7 @@ export interface SupervisorHost {
   after(delayNs: Nanos, run: () => void): void;
   member(agent: number): HostedAgent | undefined;
   cancelOrders(agent: number): void;
-  /** @param restartsNs how long until it is made anew; undefined where it is not */
+  /** @param restartsNs how long until it is restarted; undefined where it is not */
   onFailed(agent: number, error: unknown, restartsNs: Nanos | undefined): void;
 }
 
@@ -33,8 +33,8 @@ interface Supervised {
 }
 
 /**
- * Keeps the agents of a desk apart: what one of them throws ends that one, and neither the others nor the desk. Its orders
- * are canceled, and after a pause it is made anew and starts as on its first day.
+ * Isolates a desk's agents: an exception stops only the agent that threw it. Its orders are canceled, and after a pause
+ * it restarts with fresh state.
  */
 export class AgentSupervisor {
   readonly #policy: SupervisionPolicy;
@@ -46,12 +46,12 @@ export class AgentSupervisor {
     this.#host = host;
   }
 
-  /** Counts the lives of an agent: a timer of an earlier one is nobody's. */
-  lifeOf(agent: number): number {
-    return this.#agents.get(agent)?.handlers.life ?? 0;
+  /** An agent's epoch; timers of earlier epochs are ignored. */
+  epochOf(agent: number): number {
+    return this.#agents.get(agent)?.handlers.epoch ?? 0;
   }
 
-  /** @param make makes the agent anew @returns the handlers that the desk is to call instead of the agent's own */
+  /** @param make recreates the agent @returns the handlers that the desk is to call instead of the agent's own */
   supervise(agent: number, first: AgentHandlers, make: () => AgentHandlers): AgentHandlers {
     const handlers = new SupervisedHandlers(first, (error) => this.#onFailure(agent, error));
     this.#agents.set(agent, { handlers, make, failures: 0, pauseNs: 0, startedNs: 0 });

@@ -7,7 +7,7 @@ import type { DeskIntents } from "./desk-intents.ts";
 import type { DeskRecord } from "../desk-record.ts";
 import type { DeskSignals } from "../desk-signals.ts";
 
-/** What the agents of a desk stand on. */
+/** Dependencies shared by a desk's agents. */
 export interface DeskAgentsDependencies extends DeskDependencies {
   readonly strategies: Strategies;
   readonly feed: DeskFeed;
@@ -16,6 +16,6 @@ export interface DeskAgentsDependencies extends DeskDependencies {
   readonly signals: DeskSignals;
   /** The way of real orders. */
   readonly path: OrderPath;
-  /** Observers of real orders that tell agents, and hear of shadow orders, too. */
+  /** Observers that report both real and shadow orders to agents. */
   readonly toAgents: DeskObservers;
 }

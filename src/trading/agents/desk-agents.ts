@@ -36,8 +36,8 @@ export class DeskAgents {
   readonly #large: LargeOrders;
   readonly #supervisor: AgentSupervisor | undefined;
   readonly #reports: AgentReports;
-  /** By number of the question: who waits for its answer. */
-  readonly #questions = new Map<number, { readonly agent: number; readonly life: number | undefined }>();
+  /** By question number: the agent that awaits the answer. */
+  readonly #questions = new Map<number, { readonly agent: number; readonly epoch: number | undefined }>();
 
   constructor(dependencies: DeskAgentsDependencies) {
     this.#dependencies = dependencies;
@@ -74,10 +74,7 @@ export class DeskAgents {
     for (const agent of this.members) agent?.handlers.onStart?.(agent);
   }
 
-  /**
-   * Agents know nothing of what earlier lives of the desk have sent for them. What closes a position goes on, and so do
-   * large orders that the desk works off by itself.
-   */
+  /** Cancels orders of earlier epochs, which agents no longer know. Exits and parent orders continue. */
   #cancelEarlierOrders(): void {
     const { execution } = this.#dependencies.path;
     for (const { plan } of execution.orders.working) {
@@ -99,14 +96,14 @@ export class DeskAgents {
   #ask(agent: number, service: string, request: unknown, options: AskOptions | undefined): number {
     const question = this.#dependencies.context().ask?.(service, request, options);
     assert(question !== undefined, "a desk in a run can ask services");
-    this.#questions.set(question, { agent, life: this.#supervisor?.lifeOf(agent) });
+    this.#questions.set(question, { agent, epoch: this.#supervisor?.epochOf(agent) });
     return question;
   }
 
   #onAnswer(answer: Answer): void {
     const asked = this.#questions.get(answer.question);
     this.#questions.delete(answer.question);
-    if (asked === undefined || asked.life !== this.#supervisor?.lifeOf(asked.agent)) return;
+    if (asked === undefined || asked.epoch !== this.#supervisor?.epochOf(asked.agent)) return;
     const member = this.members[asked.agent];
     member?.handlers.onAnswer?.(member, answer);
   }
@@ -122,9 +119,9 @@ export class DeskAgents {
       isWhole &&
       (legs ?? []).every(isSoundLeg) &&
       (algorithm === undefined || isWorkable(algorithm)) &&
-      // The desk sends the parts of other orders as it must: what nobody can promise is not passed over in silence.
+      // The desk chooses the handling of child orders, so requested handling is denied rather than ignored.
       (isPlain || request.handling === undefined);
-    // What comes to nothing, or makes no sense, is an intent like any other, so that its denial is on record.
+    // An empty or invalid request still becomes an intent, so that its denial is recorded.
     if (!isSound) this.#direct.start(agent, market, { ...request, qtyLots: 0 });
     else if (isPlain) this.#direct.start(agent, market, request);
     else if (legs !== undefined) this.#waiting.start(agent, market, request, legs);
@@ -173,8 +170,8 @@ export class DeskAgents {
         return context().nowNs;
       },
       desk: signals.deskOf(name, (signal) => {
-        const told = this.members[agent];
-        told?.handlers.onSignal?.(told, signal);
+        const recipient = this.members[agent];
+        recipient?.handlers.onSignal?.(recipient, signal);
       }),
       random: (purpose) => {
         // The desk draws for its agents, each from streams of its own.
@@ -199,10 +196,10 @@ export class DeskAgents {
       publish: (topic, content) => this.#notes.publish(agent, topic, content),
       listen: (topic) => this.#notes.listen(agent, topic),
       setTimer: (delayNs, tag) => {
-        const life = this.#supervisor?.lifeOf(agent);
+        const epoch = this.#supervisor?.epochOf(agent);
         return timers.after(delayNs, () => {
           const timed = this.members[agent];
-          if (this.#supervisor?.lifeOf(agent) === life) timed?.handlers.onTimer?.(timed, tag);
+          if (this.#supervisor?.epochOf(agent) === epoch) timed?.handlers.onTimer?.(timed, tag);
         });
       },
       cancelTimer: (timer) => timers.cancel(timer),

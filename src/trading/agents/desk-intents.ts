@@ -15,7 +15,7 @@ export interface DeskIntentsDependencies extends DeskDependencies {
   readonly feed: DeskFeed;
 }
 
-/** Where every intent of a desk begins, whoever wants it: an agent, a part of a large order, or a stop that was reached. */
+/** Creates all of a desk's intents: for agents, child orders and triggered stops. */
 export class DeskIntents {
   readonly #dependencies: DeskIntentsDependencies;
 
@@ -29,7 +29,7 @@ export class DeskIntents {
     observers.stopwatch?.intended();
     // A signal of another market says nothing of the prices of this one.
     const isFromHere = signal !== undefined && signal.market === options.markets[market];
-    // Field by field, so that all intents are alike to whoever looks at them.
+    // Field by field, so that all intents have the same shape.
     const intent: Intent = {
       number: strategies.pathOf(agent).risk.nextIntent(agent),
       agent,
@@ -56,19 +56,19 @@ export class DeskIntents {
     return strategies.onIntent(intent);
   }
 
-  /** How many lots a size comes to for such an order. */
+  /** Converts a size to lots for this order. */
   lotsOf(size: PositionSize, agent: number, market: number, terms: IntentTerms): Lots {
     const { side } = terms;
     const order = { market, side, priceTicks: this.#priceOf(market, terms), stopTicks: this.#stopOf(market, terms) };
     return sizedLots(this.#dependencies.strategies.pathOf(agent).risk.desk, size, order);
   }
 
-  /** Where an order with exits gets out when it was wrong. */
+  /** The stop price of an order with exits. */
   #stopOf(market: number, terms: IntentTerms): Ticks | undefined {
     return terms.exits === undefined ? undefined : stopOf(terms.side, this.#priceOf(market, terms), terms.exits);
   }
 
-  /** Where it is expected to trade; 0 where nobody is there to trade with. */
+  /** The expected execution price; 0 if the opposite side is empty. */
   #priceOf(market: number, { side, limitTicks }: IntentTerms): Ticks {
     const { bidTicks, askTicks } = this.#dependencies.feed.viewOf(market, this.#dependencies.nowNs());
     return limitTicks ?? (side === Side.buy ? askTicks : bidTicks);

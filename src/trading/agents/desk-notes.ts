@@ -14,8 +14,8 @@ export interface DeskNotesDependencies {
 }
 
 /**
- * Notes of a desk's agents. To the rest of the run the desk is one listener and one voice, its own; among themselves its
- * agents hear of a note at once and by whom, because it travels nowhere.
+ * Notes of a desk's agents. To the rest of the run the desk is one subscriber and one publisher; its own agents receive
+ * a note at once, with the sender's name.
  */
 export class DeskNotes {
   readonly #dependencies: DeskNotesDependencies;
@@ -36,7 +36,7 @@ export class DeskNotes {
 
   publish(agent: number, topic: number, content: unknown): void {
     const { topics, context, timers, members } = this.#dependencies;
-    // The publisher may go on to change what it has published.
+    // The publisher may mutate the value later.
     const note = { topic, content: structuredClone(content), sentNs: context().nowNs };
     sendNote(context(), topics, note);
     const listeners = [...(this.#listeners.get(topic) ?? [])].filter((listener) => listener !== agent);

@@ -14,9 +14,9 @@ import { AgentOrders } from "./agent-orders.ts";
 /** An agent's order as it knows it: over all orders of the desk that it has been, where it was replaced. */
 interface DirectOrder extends AgentOrder {
   readonly terms: OrderRequest;
-  /** What was filled of the orders that it was before; undefined where it is the first one. */
+  /** Lots filled by the orders that this one replaces; undefined for the first. */
   readonly filledBeforeLots: Lots | undefined;
-  /** What it is to become as soon as it is known where it stands, or that it is gone. */
+  /** A change deferred until the order's state is known. */
   change: OrderTerms | undefined;
   /** Whether it is being canceled to make room for that. */
   isMakingRoom: boolean;
@@ -78,7 +78,7 @@ export class DirectOrders implements DeskObserver {
       return;
     }
     const record = this.#dependencies.strategies.pathWith(order).execution.orders.find(order);
-    // Whoever has taken an order back does not bring it to life again.
+    // A canceled order cannot be replaced.
     if (record === undefined || (record.isUnwanted && !agentOrder.isMakingRoom)) {
       this.#reports.refused({ agent, market }, orderId);
       return;
@@ -96,7 +96,7 @@ export class DirectOrders implements DeskObserver {
     const agentOrder = this.#agentOrders.agentOrderOf(plan.number);
     if (agentOrder === undefined) return;
     const { orderId, filledBeforeLots } = agentOrder;
-    const told = {
+    const reported = {
       status: filledBeforeLots === undefined ? "accepted" : "replaced",
       orderId,
       qtyLots: plan.qtyLots + (filledBeforeLots ?? 0),
@@ -105,7 +105,7 @@ export class DirectOrders implements DeskObserver {
     } as const;
     const rests = asItRests(order);
     const reason = filledBeforeLots === undefined ? "none" : "lostPriority";
-    this.#reports.order(rests, told, rests.limitTicks === plan.limitTicks ? reason : "postOnlySlid");
+    this.#reports.order(rests, reported, rests.limitTicks === plan.limitTicks ? reason : "postOnlySlid");
   }
 
   onReplaced(order: OrderRecord, outcome: ReplaceOutcome, reason: string): void {
@@ -117,14 +117,14 @@ export class DirectOrders implements DeskObserver {
       this.#reports.refused(plan, orderId, reason);
       return;
     }
-    const told = {
+    const reported = {
       status: "replaced",
       orderId,
       qtyLots: plan.qtyLots + filledBeforeLots,
       leavesLots: plan.qtyLots - filledLots,
       filledLots: filledLots + filledBeforeLots,
     } as const;
-    this.#reports.order(asItRests(order), told, reason);
+    this.#reports.order(asItRests(order), reported, reason);
   }
 
   onSettled(order: OrderRecord): void {
@@ -153,8 +153,8 @@ export class DirectOrders implements DeskObserver {
       if (reason === undefined) return;
       const ended = status === "rejected" || status === "expired" ? status : "canceled";
       const qtyLots = plan.qtyLots - filledLots;
-      const told = { status: ended, orderId, qtyLots, leavesLots: 0, filledLots: allFilledLots } as const;
-      this.#reports.order(asItRests(order), told, reason);
+      const reported = { status: ended, orderId, qtyLots, leavesLots: 0, filledLots: allFilledLots } as const;
+      this.#reports.order(asItRests(order), reported, reason);
     }
     // Of what has ended by itself no change can be made, or none has come in time.
     const wasToChange = replace !== undefined || change !== undefined;
@@ -162,8 +162,8 @@ export class DirectOrders implements DeskObserver {
   }
 
   /**
-   * Has the venue change an order where it stands. Where it cannot, the order is taken back, and another sent when it is known
-   * to be gone: both never work at once, so nothing is filled twice.
+   * Replaces an order in place. If the venue cannot, cancels it and sends a new one after confirmation, so that both
+   * never work at once.
    */
   #change(order: OrderRecord, agentOrder: DirectOrder): void {
     const { agent, orderId, terms, change, filledBeforeLots = 0 } = agentOrder;
@@ -203,7 +203,7 @@ export class DirectOrders implements DeskObserver {
   /** @returns why it was denied; undefined where it is on its way */
   #send(market: number, agentOrder: DirectOrder): string | undefined {
     const { agent, terms } = agentOrder;
-    // Who could not be protected is not let in.
+    // Refuse the entry if its exits could not be placed.
     if (terms.exits !== undefined && this.#waiting.isFullFor(agent)) return "tooManyWorking";
     const outcome = this.#dependencies.intents.intend(agent, market, terms, terms.signal);
     if (outcome.kind === "denied") return outcome.reason;

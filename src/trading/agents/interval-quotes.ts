@@ -19,13 +19,13 @@ export interface IntervalQuotesDependencies {
 }
 
 interface Group extends QuoteInterval {
-  /** What each agent was told last. */
+  /** The last quote sent to each agent. */
   readonly agents: Map<number, Quote | undefined>;
 }
 
 /**
- * Tells agents a market's quotes at intervals, as a venue would: the desk has each of them, so that no venue need be asked.
- * Intervals are counted from the run's start.
+ * Sends agents a market's quotes at intervals, as a venue would: the desk has each of them, so that no venue need be
+ * asked. Intervals are counted from the run's start.
  */
 export class IntervalQuotes {
   readonly #dependencies: IntervalQuotesDependencies;
@@ -40,14 +40,14 @@ export class IntervalQuotes {
     const found = this.#find(interval);
     const group = found ?? { market, mode, intervalNs, agents: new Map() };
     group.agents.set(agent, undefined);
-    // How things stand comes at once.
+    // The current quote is sent at once.
     this.#dependencies.timers.after(0, () => this.#send(group, agent));
     if (found !== undefined) return;
     this.#groups.push(group);
     this.#awaitNext(group);
   }
 
-  /** @returns whether the agent was told at that interval */
+  /** @returns whether the agent was subscribed at that interval */
   remove(agent: number, interval: QuoteInterval): boolean {
     return this.#find(interval)?.agents.delete(agent) ?? false;
   }
@@ -67,19 +67,19 @@ export class IntervalQuotes {
         this.#groups.splice(this.#groups.indexOf(group), 1);
         return;
       }
-      // Who leaves and comes back when it is told is not told once more.
-      const hearers = [...agents.keys()];
-      for (const agent of hearers) this.#send(group, agent);
+      // An agent that resubscribes from its callback must not be notified twice.
+      const subscribers = [...agents.keys()];
+      for (const agent of subscribers) this.#send(group, agent);
       this.#awaitNext(group);
     });
   }
 
-  /** Tells an agent the quote, which covers all changes since its last one. */
+  /** Sends an agent the quote, which covers all changes since its last one. */
   #send({ market, mode, agents }: Group, agent: number): void {
     const quote = this.#dependencies.quoteOf(market);
-    const told = agents.get(agent);
-    if (quote === undefined || !agents.has(agent) || (mode === "conflated" && quote === told)) return;
+    const reported = agents.get(agent);
+    if (quote === undefined || !agents.has(agent) || (mode === "conflated" && quote === reported)) return;
     agents.set(agent, quote);
-    this.#dependencies.send(agent, { ...quote, firstSequence: (told?.lastSequence ?? 0) + 1 });
+    this.#dependencies.send(agent, { ...quote, firstSequence: (reported?.lastSequence ?? 0) + 1 });
   }
 }

@@ -25,13 +25,13 @@ type PartRoute = Pick<Route, "market" | "lots"> & { readonly limitTicks: Ticks |
 
 /** Orders of a desk's agents that are worked off in parts: each part is an intent of its agent. */
 export class LargeOrders implements DeskObserver {
-  /** Those of real orders, which the desk must not forget. */
+  /** Real parent orders, which are journaled. */
   readonly parents: ParentOrders;
   readonly #dependencies: DeskAgentsDependencies;
   readonly #reports: AgentReports;
   readonly #waiting: WaitingOrders;
   readonly #routes: DeskRoutes;
-  /** What strategies in shadow want is kept apart, and forgotten with the process. */
+  /** Shadow parent orders, which are not journaled. */
   readonly #shadow: ParentOrders;
   /** By the parent's number. */
   readonly #agentOrders = new AgentOrders();
@@ -69,7 +69,7 @@ export class LargeOrders implements DeskObserver {
     return parent !== undefined;
   }
 
-  /** Those of earlier lives of the agent included. */
+  /** Includes orders from the agent's earlier epochs. */
   cancelAll(agent: number, market: number): void {
     this.#cancelWhere((plan) => plan.agent === agent && plan.market === market);
   }
@@ -94,7 +94,7 @@ export class LargeOrders implements DeskObserver {
     this.#with(plan.parent ?? 0).onChildDone(plan);
   }
 
-  /** What a strategy leaves behind when it is switched is canceled. */
+  /** Cancels a strategy's parent orders when it is switched. */
   onSwitched({ strategy }: StrategyEntry): void {
     const { strategyOf, strategies } = this.#dependencies.options.roster;
     this.#cancelWhere(({ agent }) => strategies[strategyOf[agent]] === strategy);
@@ -173,7 +173,7 @@ export class LargeOrders implements DeskObserver {
   }
 }
 
-/** How an order is sent that may go to several venues: at once, and what nobody offers rests where it may. */
+/** The algorithm for a routed order: sweep at once, and rest the remainder if allowed. */
 function sweepOf({ limitTicks, timeInForce }: OrderRequest): Algorithm {
   const rests = limitTicks !== undefined && timeInForce === TimeInForce.GTC;
   return { kind: "sweep", rests };

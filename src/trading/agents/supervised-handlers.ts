@@ -2,7 +2,7 @@ import type { HostedAgent } from "../../agents/hosted-agent.ts";
 import type { Agent, AgentHandlers, Fill, OrderEvent } from "../../agents/port.ts";
 import { HANDLER_NAMES } from "../../agents/create-agent.ts";
 
-/** The desk failed while it did something for an agent. That is no fault of the agent's, and nothing goes on after it. */
+/** A failure of the desk during an agent's call. It is not the agent's fault, and is fatal. */
 export class DeskFailure extends Error {}
 
 /** Lets the desk do something that an agent wants. */
@@ -18,15 +18,15 @@ export function serve(act: () => void): void {
 type HandlerName = keyof AgentHandlers;
 type Handler = (agent: Agent, event: unknown) => void;
 
-/** The handlers of an agent that may be made anew: the desk calls the same ones, whichever life the agent is in. */
+/** Stable handlers for a restartable agent: the desk calls the same ones in every epoch. */
 export class SupervisedHandlers {
   readonly guarded: AgentHandlers;
-  /** Counted up when a life ends, and when one begins. */
-  life = 0;
+  /** Incremented when the agent stops and when it starts. */
+  epoch = 0;
   readonly #onFailure: (error: unknown) => void;
   /** Undefined while the agent is out. */
   #present: AgentHandlers | undefined;
-  /** Orders up to this number are of earlier lives: the present one does not know them. */
+  /** Orders up to this number belong to earlier epochs: the current one does not know them. */
   #ordersBefore = 0;
 
   constructor(first: AgentHandlers, onFailure: (error: unknown) => void) {
@@ -38,9 +38,9 @@ export class SupervisedHandlers {
     );
   }
 
-  /** Begins the next life of the agent. */
+  /** Starts the agent's next epoch. */
   begin(make: () => AgentHandlers, agent: HostedAgent): void {
-    this.life++;
+    this.epoch++;
     this.#ordersBefore = agent.ordersSubmitted;
     try {
       this.#present = make();
@@ -56,8 +56,8 @@ export class SupervisedHandlers {
     if (handlers === undefined) return;
     try {
       if (name === "onOrder" && this.#isStrange(event as OrderEvent)) return;
-      const told = name === "onFill" && this.#isStrange(event as Fill) ? { ...(event as Fill), orderId: 0 } : event;
-      (handlers[name] as Handler | undefined)?.call(handlers, agent, told);
+      const reported = name === "onFill" && this.#isStrange(event as Fill) ? { ...(event as Fill), orderId: 0 } : event;
+      (handlers[name] as Handler | undefined)?.call(handlers, agent, reported);
     } catch (error) {
       if (error instanceof DeskFailure) throw error;
       this.#fail(error);
@@ -70,7 +70,7 @@ export class SupervisedHandlers {
 
   #fail(error: unknown): void {
     this.#present = undefined;
-    this.life++;
+    this.epoch++;
     this.#onFailure(error);
   }
 }

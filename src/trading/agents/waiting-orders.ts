@@ -25,7 +25,7 @@ interface WaitingOrder extends AgentOrder {
 
 /** Orders of a desk's agents that wait for a price, and the exits of those that have some. */
 export class WaitingOrders implements DeskObserver {
-  /** Those of real orders, which the desk must not forget. */
+  /** Real contingent orders, which are journaled. */
   readonly contingent: ContingentOrders;
   #shadow: ContingentOrders | undefined;
   readonly #dependencies: DeskAgentsDependencies;
@@ -39,7 +39,7 @@ export class WaitingOrders implements DeskObserver {
     dependencies.observers.add(this.contingent);
   }
 
-  /** What strategies in shadow want to wait is kept apart, and forgotten with the process. */
+  /** Shadow contingent orders are kept separately, and not journaled. */
   openShadow(shadow: ShadowDesk): void {
     const contingent = this.#open(shadow.path, () => 0, 0 - SHADOW_ORDERS_FROM);
     this.#shadow = contingent;
@@ -69,7 +69,7 @@ export class WaitingOrders implements DeskObserver {
     this.#report(order, "accepted");
   }
 
-  /** An order with exits has been placed: what closes its position is told under its number. */
+  /** Registers an order with exits, which are reported under its id. */
   expectExits(order: number, agentOrder: AgentOrder, qtyLots: number): void {
     this.#agentOrders.add(order, { ...agentOrder, wantedLots: qtyLots, isBracket: true });
   }

@@ -6,7 +6,7 @@ const REQUEST_MS_MAX = 10_000;
 export interface StreamPart {
   /** Behind the feed's address. */
   readonly path: string;
-  /** What is subscribed to there, of an instrument. */
+  /** The streams to subscribe to for an instrument. */
   readonly streams: readonly string[];
 }
 
@@ -14,7 +14,7 @@ export interface BinanceLineOptions {
   /** As Binance writes it. */
   readonly symbol: string;
   readonly parts: readonly StreamPart[];
-  /** Where the streams are, and the snapshots of books. */
+  /** The endpoints for streams and book snapshots. */
   readonly stream: string;
   readonly snapshots: string;
   /** Everything that was subscribed to comes from now on. */
@@ -43,7 +43,7 @@ export class BinanceLine {
       return new WebSocket(`${stream}${path}?streams=${names}`);
     });
     this.#sockets = sockets;
-    // Those that were replaced, or closed by us, have nothing more to say.
+    // Ignore sockets that were replaced or closed locally.
     const isCurrent = (): boolean => this.#sockets === sockets;
     for (const socket of sockets) {
       socket.addEventListener("open", () => {
@@ -58,7 +58,7 @@ export class BinanceLine {
     }
   }
 
-  /** Closes the connection for whoever knows that it is gone: `onDown` does not follow. */
+  /** Closes the connection without calling `onDown`. */
   close(): void {
     const sockets = this.#sockets;
     this.#sockets = [];
@@ -71,7 +71,7 @@ export class BinanceLine {
     this.close();
   }
 
-  /** Asks for the whole book. It comes like every other text; where it does not, whoever asked asks again. */
+  /** Requests a book snapshot, which arrives like any other message. The caller retries if it does not. */
   async requestSnapshot(): Promise<void> {
     const { snapshots, symbol, onText } = this.#options;
     const signal = AbortSignal.any([this.#requests.signal, AbortSignal.timeout(REQUEST_MS_MAX)]);

@@ -8,7 +8,7 @@ export interface FeedAddress {
   readonly snapshots: string;
 }
 
-/** How a market of Binance is followed: what is subscribed to, how it is numbered, and from where, the best first. */
+/** A Binance market's feed: its streams, sequence rules and endpoints, best first. */
 export interface BinanceFeed {
   readonly rules: FeedRules;
   readonly parts: readonly StreamPart[];

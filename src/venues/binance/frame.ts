@@ -61,7 +61,7 @@ export interface QuoteFrame extends FrameOfSymbol {
   readonly ask: BinanceLevel;
 }
 
-/** A frame that says nothing of a book or of trades, such as a kline: the importer counts it by its stream, and skips it. */
+/** A frame without book or trade data, such as a kline: the importer counts it by its stream, and skips it. */
 export interface OtherFrame {
   readonly type: "other";
   readonly stream: string;
@@ -191,7 +191,7 @@ function badField(name: string, expected: string, found: unknown): LineFault {
   return { code: "bad-field", reason: `${name}: expected ${expected}, found ${shown(found)}` };
 }
 
-/** Never more than a few words: what stands in a field may be a megabyte, or nested so deep that printing it fails. */
+/** Truncated, since a field may be a megabyte long or too deeply nested to print. */
 function shown(value: unknown): string {
   if (typeof value === "string") return JSON.stringify(value.length > 60 ? `${value.slice(0, 60)}…` : value);
   if (typeof value === "number" || typeof value === "boolean" || value === null) return String(value);

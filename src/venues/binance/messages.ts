@@ -18,7 +18,7 @@ export interface BinanceInstrument {
   readonly lot: DecimalGrid;
 }
 
-/** Which clock a message's times are told in. */
+/** The clock in which a message's times are given. */
 export interface MessageTimes {
   readonly receiveNs: Nanos;
   /** Unix time at kernel time 0, in nanoseconds. */
@@ -27,7 +27,7 @@ export interface MessageTimes {
 
 /**
  * Reads a message of Binance's public market data, for the ingest stage to check.
- * @returns none where it says nothing of that instrument, such as the answer to a subscription
+ * @returns none where it does not concern that instrument, such as the answer to a subscription
  */
 export function readBinanceMessage(
   text: string,
@@ -38,7 +38,7 @@ export function readBinanceMessage(
   if ("code" in frame) return "unreadable";
   try {
     if (frame.type === "other") return readBinanceStatistics(frame.data, { ...instrument, epochNs, receiveNs });
-    // Snapshots name no symbol: whoever asked for one knows what it is of.
+    // Snapshots name no symbol: the requester knows it.
     if (frame.symbol !== undefined && frame.symbol !== instrument.symbol) return [];
     const { eventMicros } = frame;
     const eventNs = eventMicros === undefined ? receiveNs : eventMicros * 1000 - epochNs;

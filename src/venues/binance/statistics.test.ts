@@ -48,7 +48,7 @@ test.each<[string, object, readonly object[]]>([
       },
     ],
   ],
-  ["a minute at hand", { e: "kline", E: at(0), s: "BTCUSDT", k: { ...BAR, x: false } }, []],
+  ["an unfinished minute", { e: "kline", E: at(0), s: "BTCUSDT", k: { ...BAR, x: false } }, []],
   [
     "a liquidation",
     { e: "forceOrder", E: at(5), o: FORCED },

@@ -54,8 +54,8 @@ export interface StatisticsOf {
 }
 
 /**
- * Reads what Binance says of an instrument beside its book.
- * @returns none where it says nothing of that instrument, or of a bar that is not over
+ * Reads Binance's statistics for an instrument.
+ * @returns none for another instrument or an unfinished bar
  * @throws {DecimalError} for a price between two ticks
  */
 export function readBinanceStatistics(data: unknown, of: StatisticsOf): readonly FeedMessage[] | "unreadable" {

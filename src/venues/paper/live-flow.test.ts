@@ -6,7 +6,7 @@ import { Side } from "../../model/side.ts";
 import { MirroredBook } from "../../testing/mirrored-book.ts";
 import { LiveFlow } from "./live-flow.ts";
 
-/** A live market that says what a test has it say, and a book that follows it. */
+/** A scripted live market, and a book that mirrors it. */
 class LiveMarket extends MirroredBook {
   readonly flow = new LiveFlow({ instrument: 0, ...MirroredBook.accounts });
 
@@ -77,7 +77,7 @@ test("what a paper order took is gone until the feed names the level again", () 
   expect(market.agentsLots).toBe(14);
 });
 
-test("when the feed is lost nothing of it stands in the book, and nothing is believed until the next snapshot", () => {
+test("a lost feed is cleared from the book, and ignored until the next snapshot", () => {
   const market = new LiveMarket();
   market.level(Side.buy, 98, 1);
   market.snapshot(BOOK);

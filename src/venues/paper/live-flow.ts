@@ -15,7 +15,7 @@ export interface LiveFlowOptions {
   readonly taker: number;
 }
 
-/** What a live market brought to the book. */
+/** Counts of a live market's effects on the book. */
 export interface LiveFlowCounts extends BookMirrorCounts {
   snapshots: number;
   levels: number;
@@ -25,8 +25,8 @@ export interface LiveFlowCounts extends BookMirrorCounts {
 }
 
 /**
- * Keeps a book in step with a market elsewhere, whose feed comes in from outside the run: agents' orders stand in line
- * behind what is there, and are filled by the trades that happen there. What they take is gone until the feed names the
+ * Keeps a book in step with a market elsewhere, whose feed comes in from outside the run: agents' orders queue behind
+ * its orders, and are filled by the trades that happen there. Liquidity that they take is gone until the feed names the
  * level again, so a paper order never trades against the same lots twice.
  */
 export class LiveFlow implements OrderFlow {
@@ -73,8 +73,8 @@ export class LiveFlow implements OrderFlow {
   }
 
   /**
-   * An empty snapshot outside of the chain of changes says that the feed is lost: until the next one nobody knows what the
-   * market holds, so nothing of it stands in the book.
+   * An empty snapshot outside of the chain of changes signals a lost feed: the market's orders are removed until the
+   * next snapshot.
    */
   #replace(words: Int32Array, doubles: Float64Array, at: number): void {
     const bids = words[at + SnapshotWord.bids];

@@ -39,7 +39,7 @@ function stage(kind: number, records: number): { outside: Int32Array[]; heard: n
   };
 }
 
-test("what comes from outside reaches the partner, and its answer leaves without what was in memory behind it", () => {
+test("a relay forwards external messages to its partner, and sends replies without leftover memory", () => {
   const { outside, heard, send } = stage(RecordKind.orderAccepted, 1);
   send();
   expect(heard).toEqual([RecordKind.queryOrder]);

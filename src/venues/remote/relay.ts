@@ -5,16 +5,15 @@ import { RECORD_WORDS, recordLength } from "../../model/record.ts";
 /** Room for every message but a large structured one. */
 const RECORDS_AT_START = 64;
 
-/** Takes a message of whole records that is meant for somebody outside; its words are valid during the call only. */
+/** Takes a message of whole records that is meant for another process; its words are valid during the call only. */
 export type OutsideSink = (words: Int32Array, records: number) => void;
 
 /**
- * Stands in a run for somebody who lives in another process: a desk at the market's, or a venue at the desk's. What comes
- * from outside goes on to its partner; what the partner sends to it goes outside. So neither notices that there is more
- * than one process.
+ * A proxy for an actor in another process: a desk in the market's run, or a venue in the desk's. It forwards messages
+ * between its partner and the outside, so neither notices the process boundary.
  */
 export class Relay implements Actor {
-  /** Where messages leave the run; while nobody is there they are lost, as on any line that is cut. */
+  /** The sink for outgoing messages; without one they are dropped. */
   outside: OutsideSink | undefined = undefined;
   readonly #partner: string;
   #partnerActor = -1;

@@ -28,7 +28,7 @@ export class AccountAnswers {
     this.#history = history;
   }
 
-  /** Answers the question at `words[at…]` to whoever sent it. */
+  /** Answers the question at `words[at…]` to its sender. */
   answer(context: ActorContext, words: Int32Array, at: number): void {
     if (words[at] === RecordKind.queryOrder) this.#sendStatus(context, words, at);
     else this.#sendAccount(context, words[at + RequestAccountWord.request], fillsSince(context, at));

@@ -8,12 +8,12 @@ import { OrderHistory } from "./order-history.ts";
 
 const Kind = { ...RecordKind };
 
-/** What a venue remembers of those accounts whose owners may ask about it. */
+/** The histories of accounts whose owners may query them. */
 export class AccountHistories {
   readonly #histories: OrderHistory[] = [];
   /** By account. */
   readonly #answersOf: AccountAnswers[] = [];
-  /** Which revision the command at hand makes; 0 for none. */
+  /** Which revision the current command makes; 0 for none. */
   #revision = 0;
 
   /** Has an account's orders and fills remembered from now on. */

@@ -25,14 +25,13 @@ interface Parts {
   readonly positions: VenueAccount["positions"][number][];
   readonly balances: { readonly asset: number; readonly units: bigint }[];
   readonly charges: AccountCharge[];
-  /** What the last record says, which others may overtake or follow: how many there are, and of which moment they tell. */
+  /** From the end record, which may arrive out of order: the record count and the snapshot's time. */
   end: { readonly records: number; readonly asOfNs: Nanos } | undefined;
 }
 
 /**
- * Puts a venue's answer about an account together of its records. One of which a record is missing is no answer, but for
- * fills: what has happened stays true, so those of earlier answers fill the gaps. There are many of them, and a bad line
- * would hardly ever let all pass at once.
+ * Assembles an account snapshot from its records. A missing record invalidates it, except that fills from earlier
+ * answers may close gaps: fills are immutable, and too many to all pass a lossy line at once.
  */
 export class AccountReader {
   readonly #venue: number;
@@ -42,7 +41,7 @@ export class AccountReader {
   #request = 0;
   #fillsSinceNs: Nanos = 0;
   #parts = noParts();
-  /** Every fill that any answer has told since the time that was asked for last. */
+  /** Every fill that any answer has reported since the time that was asked for last. */
   readonly #fills = new Map<string, VenueFill>();
 
   constructor(venue: number, markets: readonly DeskMarket[], clientOrderId: (orderId: number) => string) {
@@ -51,7 +50,7 @@ export class AccountReader {
     this.#clientOrderId = clientOrderId;
   }
 
-  /** A request has been sent: what comes of earlier ones is not looked at any more. */
+  /** Starts a request; answers to earlier ones are ignored. */
   begin(request: number, fillsSinceNs: Nanos): void {
     this.#request = request;
     this.#fillsSinceNs = fillsSinceNs;
@@ -78,10 +77,10 @@ export class AccountReader {
 
   /** The account, when no record of it is missing. */
   #whole(): VenueAccount | undefined {
-    const { places, fills: told, answer: _answer, end, ...parts } = this.#parts;
+    const { places, fills: reported, answer: _answer, end, ...parts } = this.#parts;
     if (end === undefined) return undefined;
     const records = places.size;
-    if (records !== end.records && records - told + this.#fills.size !== end.records) return undefined;
+    if (records !== end.records && records - reported + this.#fills.size !== end.records) return undefined;
     this.#request = 0;
     this.#parts = noParts();
     const fills = [...this.#fills.values()];

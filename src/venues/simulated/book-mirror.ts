@@ -11,7 +11,7 @@ const BUY = Side.buy;
 const SELL = Side.sell;
 const NO = NONE;
 
-/** What a market that is mirrored brought to the book, and what it could not explain. */
+/** Counts of a mirrored market's effects on the book, and of unexplained changes. */
 export interface BookMirrorCounts extends RecordedOrderCounts {
   /** Changes of an order that was not seen to arrive: they count for its level. */
   unknownOrders: number;
@@ -28,9 +28,9 @@ export interface BookMirrorOptions {
 }
 
 /**
- * Mirrors another market in a book in which others trade too: what that market says of a level is the most that its
- * orders stand for here, and its trades become orders that take liquidity. Where the market is known by its levels alone
- * (L2), more is an order at the end of the queue, and less is taken from the newest ones.
+ * Mirrors another market in a book in which others trade too: its reported quantity caps the mirrored orders at each
+ * level, and its trades become orders that take liquidity. Where the market is known by its levels alone (L2), more is
+ * an order at the end of the queue, and less is taken from the newest ones.
  */
 export class BookMirror {
   readonly #orders: RecordedOrders;
@@ -52,7 +52,7 @@ export class BookMirror {
     return this.#orders.book;
   }
 
-  /** Says where the commands of the following calls go. */
+  /** Sets the target of subsequent commands. */
   attach(book: FlowBook, execute: Execute): void {
     this.#orders.attach(book, execute);
   }
@@ -62,7 +62,7 @@ export class BookMirror {
     this.#orders.cancelAll();
   }
 
-  /** The recording says how much stands at a level, and not which orders. */
+  /** Sets a level's quantity, for recordings without individual orders. */
   setLevel(side: Side, priceTicks: Ticks, lots: Lots): void {
     const { levels } = this.#orders;
     let level = levels.find(side, priceTicks);
@@ -89,8 +89,8 @@ export class BookMirror {
   }
 
   /**
-   * A frame tells the whole of what has changed. The trades behind it come before it or after it, as the network will have
-   * it: what they took counts until the next frame, and from there on what the frames say.
+   * A frame holds all changes, but its trades may arrive before or after it. Traded lots are deducted until the next
+   * frame, which then prevails.
    */
   endFrame(): void {
     if (this.#touched.size === 0) return;
@@ -133,8 +133,8 @@ export class BookMirror {
     const before = orders.tradedLots;
     orders.take(side === BUY ? SELL : BUY, priceTicks, lots);
     if (level === NO) return;
-    // What agents traded in its place, the order loses too: the recorded market wanted no more than it got.
-    // Stop orders that it set off may have traded with recorded ones as well.
+    // Lots that agents traded in the order's place are deducted from it too, so that volume matches the recording. Stop
+    // orders that it set off may have traded with recorded ones as well.
     const hit = Math.min(lots, Math.abs(orders.tradedLots - before));
     if (order !== NO) orders.shrink(order, lots - hit);
     orders.trimToRecord(level, levels.known(recordedId));

@@ -5,7 +5,7 @@ import { RecordKind } from "../../model/record.ts";
 import { FillWord, IN_AUCTION, TradeWord } from "../../model/report.ts";
 import { Side } from "../../model/side.ts";
 
-/** Composes what one side of a trade is told of it. @returns the message, to be sent to the side's owner */
+/** Composes the fill for one side of a trade. @returns the message, to be sent to the side's owner */
 export function composeFill(
   context: ActorContext,
   { words, doubles, at }: RecordView,

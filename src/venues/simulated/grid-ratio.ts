@@ -7,7 +7,7 @@ export interface GridRatio {
 }
 
 /**
- * What a step of a recording's grid is in steps of the instrument's: 0.1 on the grid 0.01 is 10, 0.005 on it is 1/2.
+ * A recording's grid step in steps of the instrument's: 0.1 on the grid 0.01 is 10, 0.005 on it is 1/2.
  * @returns undefined where neither step is a whole number of the other, or too many
  */
 export function gridRatio(recorded: DecimalGrid, own: DecimalGrid): GridRatio | undefined {

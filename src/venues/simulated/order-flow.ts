@@ -5,7 +5,7 @@ import type { RecordView } from "../../model/record.ts";
 /** Executes the command at the beginning of `words`, as if it had arrived at the venue just now. */
 export type Execute = (words: Int32Array, doubles: Float64Array) => void;
 
-/** What a flow asks of the book that it feeds. */
+/** The book methods that a flow uses. */
 export type FlowBook = Pick<
   FastBook,
   | "rules"
@@ -19,7 +19,7 @@ export type FlowBook = Pick<
   | "tradeCount"
 >;
 
-/** Orders that come to a book by themselves, such as recorded ones: without an agent, and without a way to travel. */
+/** Orders that reach a book without an agent or latency, such as recorded ones. */
 export interface OrderFlow {
   /** When the next orders come; Infinity when there are no more. */
   readonly nextTimeNs: Nanos;

@@ -31,7 +31,7 @@ test("a replace that comes twice, or after a later one, is none, and one that wa
   expect(history.stateOf(0, 7).revision).toBe(2);
 });
 
-test("what was charged adds up, funding apart, with the time of the last of each", () => {
+test("charges add up, funding apart, with the time of the last of each", () => {
   const history = new OrderHistory(ACCOUNT, 1);
   const words = new Int32Array(RECORD_WORDS);
   const doubles = new Float64Array(words.buffer);

@@ -38,15 +38,15 @@ export interface RememberedFill {
   readonly timeNs: Nanos;
 }
 
-/** What was charged in all, and when the last of it was; 0 where nothing ever was. */
+/** The total charged, and the time of the last charge; 0 if there was none. */
 interface Charged {
   units: Units;
   atNs: Nanos;
 }
 
 /**
- * What a venue remembers of one account beyond what its books hold: so that the owner can ask what became of an order
- * after all answers were lost. It follows the venue's reports.
+ * An account's order history, built from the venue's reports, so that the owner can query an order after losing its
+ * answers.
  */
 export class OrderHistory {
   readonly working = new Map<number, RememberedOrder>();
@@ -54,7 +54,7 @@ export class OrderHistory {
   readonly #done = new Map<number, RememberedOrder>();
   readonly #fills: RememberedFill[] = [];
   readonly #positions: Lots[];
-  /** By instrument: what was charged apart from trades, less what was paid. */
+  /** By instrument: net non-trade charges. */
   readonly charged: readonly { readonly funding: Charged; readonly other: Charged }[];
 
   constructor(account: number, instruments: number) {
@@ -94,7 +94,7 @@ export class OrderHistory {
     return true;
   }
 
-  /** Takes note of a report of the venue's, whoever it concerns. */
+  /** Receives each of the venue's reports, for any account. */
   onReport(words: Int32Array, doubles: Float64Array, at: number, nowNs: Nanos): void {
     if (words[at] === Kind.trade) {
       this.#onTrade(words, doubles, at, nowNs, "taker");
@@ -133,7 +133,7 @@ export class OrderHistory {
         break;
       case Kind.orderCanceled:
       case Kind.orderExpired:
-        // A part may be taken out of an order that goes on.
+        // A partial cancel leaves the order working.
         if (order !== undefined && words[at + ReportWord.leavesLots] === 0) this.#finish(key, order);
         break;
       default:

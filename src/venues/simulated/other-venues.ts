@@ -2,7 +2,7 @@ import type { RecordRing } from "../../core/record-ring.ts";
 import type { ActorContext } from "../../kernel/actor.ts";
 import { RECORD_WORDS } from "../../model/record.ts";
 
-/** The other venues of a market, which a venue tells of halts that concern all. */
+/** The other venues of a market, which a venue notifies of market-wide halts. */
 export class OtherVenues {
   #actors: readonly number[] = [];
 

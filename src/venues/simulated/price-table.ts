@@ -44,7 +44,7 @@ export class PriceTable {
     const mask = this.#mask;
     let free = homeOf(priceTicks) & mask;
     while (slots[free * 2] !== priceTicks || slots[free * 2 + 1] === 0) free = (free + 1) & mask;
-    // What had to pass this slot on its way from home moves up, so that no search ends too early.
+    // Shift back the entries that probed past this slot, so that no search ends early.
     for (let slot = (free + 1) & mask; slots[slot * 2 + 1] !== 0; slot = (slot + 1) & mask) {
       const home = homeOf(slots[slot * 2]) & mask;
       if (((slot - home) & mask) < ((slot - free) & mask)) continue;

@@ -25,7 +25,7 @@ describe("levels (L2)", () => {
     expect(market.queues).toEqual(["bid 99: A2", "ask 101: R10"]);
   });
 
-  test("where nobody else stands, the recorded order grows and stays one", () => {
+  test("alone at its level, the recorded order grows and stays one", () => {
     const market = new RecordedMarket();
     market.play("level bid 99 1\nlevel bid 99 5\nlevel bid 99 3\nlevel bid 99 9");
     expect(market.queues).toEqual(["bid 99: R9"]);
@@ -306,7 +306,7 @@ describe("limits", () => {
   test("memory grows with what stands at once, and not with the recording", () => {
     const market = new RecordedMarket({ rowsMax: 60_000 });
     for (let id = 1; id <= 30_000; id++) market.play(`orderAdd #${id} bid ${100 + (id % 7)} 3`);
-    // Nobody tells of the end of these: an ask crosses them, and they are canceled unseen.
+    // The recording never removes these: an ask crosses them, and they are canceled unseen.
     market.play("orderAdd #50000 ask 50 1");
     expect(market.queues).toEqual(["ask 50: R1"]);
     expect(market.flow.levels.orderCount).toBe(30_001);

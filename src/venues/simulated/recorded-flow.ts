@@ -14,7 +14,7 @@ const Row = { ...RowKind };
 const UNSYNCHRONISED = RowFlag.unsynchronised;
 const LAST_OF_FRAME = RowFlag.lastOfFrame;
 
-/** By kind of row: 1 where it says something that the book can act on. */
+/** By kind of row: 1 if it affects the book. */
 const IS_PLAYED = new Uint8Array(256);
 for (const kind of [
   RowKind.clear,
@@ -43,7 +43,7 @@ export interface RecordedFlowOptions {
   readonly speed: number;
 }
 
-/** What a recording brought to the book, and what could not be brought. */
+/** Counts of a recording's effects on the book, and of rows that could not be applied. */
 export interface RecordedFlowCounts extends BookMirrorCounts {
   rows: number;
   /** Quotes, executions of hidden orders, auctions, halts, unsynchronised levels: nothing that the book could act on. */
@@ -57,13 +57,14 @@ export interface RecordedFlowCounts extends BookMirrorCounts {
 /**
  * Plays recorded order flow into a book in which others trade too.
  *
- * What the recording says of a level is the most that its recorded orders stand for; what agents take of them is gone
- * until the next row that names the level. A recorded execution becomes an order that takes liquidity at that price, so
- * whoever is first in the queue trades, agents included; what agents trade in place of a recorded order, it loses.
+ * A level's recorded quantity caps its recorded orders; liquidity that agents take is gone until the next row that
+ * names the level. A recorded execution becomes an order that takes liquidity at that price, so the first order in the
+ * queue trades, agents included; lots that agents trade in place of a recorded order are deducted from it.
  *
- * Order-level recordings (L3) are played order by order; lots of which only the level is known (the snapshot's, and those
- * that come into the recorded window from beyond its edge) become orders without a number. Level recordings (L2) have no
- * others: more is an order at the end of the queue, less is taken from the newest ones. docs/recordings.md says more.
+ * Order-level recordings (L3) are played order by order; lots of which only the level is known (the snapshot's, and
+ * those that come into the recorded window from beyond its edge) become orders without a number. Level recordings (L2)
+ * have no others: more is an order at the end of the queue, less is taken from the newest ones. docs/recordings.md says
+ * more.
  */
 export class RecordedFlow implements OrderFlow {
   nextTimeNs: Nanos;

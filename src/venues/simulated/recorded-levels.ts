@@ -14,8 +14,9 @@ const RECORD_SHIFT = 3;
 const RECORDS_AT_START = 1024;
 
 /**
- * Which orders of a recording stand in the book, level by level and in order of arrival, and how many lots the recording
- * says stand at each level. It knows nothing of fills: an order that agents have filled stays here until somebody looks.
+ * Which orders of a recording stand in the book, level by level and in order of arrival, and how many lots the
+ * recording says stand at each level. It knows nothing of fills: an order that agents have filled stays here until it
+ * is next checked.
  *
  * Orders and levels are numbers above 0 and are used again once they are gone, so memory grows with what stands at once
  * and not with the recording. An order's number is its orderId in the book.
@@ -37,7 +38,7 @@ export class RecordedLevels {
     return this.#orders.count;
   }
 
-  /** Orders of which the recording tells the number. */
+  /** Orders that have an id in the recording. */
   get knownOrderCount(): number {
     return this.#knownOrders;
   }
@@ -89,7 +90,7 @@ export class RecordedLevels {
     return this.#levels.words[(level << RECORD_SHIFT) | Level.priceTicks];
   }
 
-  /** What stands at a level, according to the recording; it may pass 2^31. */
+  /** A level's recorded quantity; it may exceed 2^31. */
   recordedLots(level: number): Lots {
     return this.#levels.doubles[((level << RECORD_SHIFT) | Level.recordedLots) >> 1];
   }
@@ -121,7 +122,7 @@ export class RecordedLevels {
     return this.#orders.words[(order << RECORD_SHIFT) | Order.level];
   }
 
-  /** Whether the recording tells the order's number. */
+  /** Whether the order has an id in the recording. */
   isKnown(order: number): boolean {
     return this.#orders.doubles[((order << RECORD_SHIFT) | Order.recordedId) >> 1] !== 0;
   }

@@ -23,11 +23,11 @@ const taking = { orderType: OrderType.limit, timeInForce: TimeInForce.IOC };
 const TAKE_BUY = packFlags({ side: Side.buy, ...taking });
 const TAKE_SELL = packFlags({ side: Side.sell, ...taking });
 
-/** What recorded orders did to the book. */
+/** Counts of recorded orders' effects on the book. */
 export interface RecordedOrderCounts {
   orders: number;
   cancels: number;
-  /** Orders made smaller, and orders made larger where nobody else stood at their level. */
+  /** Orders made smaller, and orders made larger while alone at their level. */
   reductions: number;
   increases: number;
   takes: number;
@@ -69,7 +69,7 @@ export class RecordedOrders {
     );
   }
 
-  /** Says where the commands of the following calls go. */
+  /** Sets the target of subsequent commands. */
   attach(book: FlowBook, execute: Execute): void {
     this.#book = book;
     this.#execute = execute;
@@ -122,7 +122,7 @@ export class RecordedOrders {
     return 0;
   }
 
-  /** Takes liquidity down to a price; what finds none is canceled. */
+  /** Takes liquidity down to a price; the remainder is canceled. */
   take(side: Side, priceTicks: Ticks, lots: Lots): void {
     const { words, doubles } = this.#taking;
     const most = this.#lotsMax(priceTicks);
@@ -141,7 +141,7 @@ export class RecordedOrders {
     this.levels.clear();
   }
 
-  /** What the orders of a level stand for. Forgets those that are not in the book any more. */
+  /** The total lots of a level's orders. Forgets those that are not in the book any more. */
   #standingLots(level: number): Lots {
     const { levels, book } = this;
     let standing = 0;
@@ -184,7 +184,7 @@ export class RecordedOrders {
     const orders = levels.ordersAt(level);
     let missing = lots;
     let last = levels.newest(level);
-    // An order that grows goes to the end of the queue. Where it is there, and nobody else is, it stays where it was.
+    // An order that grows goes to the end of the queue. That costs nothing if it is alone at its level.
     let grows = last !== NO && !levels.isKnown(last) && book.levelOrders(levels.sideOf(level), priceTicks) === orders;
     if (levels.anonymousAt(level) >= ANONYMOUS_ORDERS_PER_LEVEL_MAX) {
       while (levels.isKnown(last)) last = levels.older(last);

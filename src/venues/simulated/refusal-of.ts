@@ -12,7 +12,7 @@ const PASSING: ReadonlySet<number> = new Set([
 /** Refusals of everything that comes for a while. */
 const BANS: ReadonlySet<number> = new Set([Reason.suspended]);
 
-/** Refusals that say something of the venue, or of how it stands to the desk; all others are about the order. */
+/** Refusals that concern the venue or the session; all others concern the order. */
 const OF_VENUE: ReadonlySet<number> = new Set([
   ...PASSING,
   ...BANS,
@@ -21,7 +21,7 @@ const OF_VENUE: ReadonlySet<number> = new Set([
   Reason.orderToTradeRatio,
 ]);
 
-/** What a reason of the venue's means to a desk whose order was refused for it. */
+/** Classifies a venue's reject reason for the desk. */
 export function refusalOf(reason: number): VenueRefusal {
   return {
     reason: reasonName(reason),

@@ -37,7 +37,7 @@ const PLAIN: OrderHandling = {};
 
 const FUNDED: VenueEvent = { kind: "funded" };
 
-/** Refusals of a command that came twice: they say nothing of the order itself, which the first one may have made. */
+/** Refusals of a duplicate command; the original may have succeeded. */
 const REPEATED: ReadonlySet<number> = new Set([Reason.duplicateOrderId, Reason.orderIdUsed, Reason.orderIdTooOld]);
 
 export interface SimulatedPortOptions {
@@ -148,7 +148,9 @@ export class SimulatedPort implements VenuePort {
     });
   }
 
-  /** What a record of the venue's, or of the line to it, says; undefined where it says nothing yet, or nothing about the desk's orders. */
+  /**
+   * Decodes a record from the venue or its connection; undefined if it is partial or irrelevant to the desk's orders.
+   */
   eventOf(words: Int32Array, doubles: Float64Array, at: number): VenueEvent | undefined {
     const kind = words[at];
     const isOfAccount = kind >= RecordKind.accountOrder && kind <= RecordKind.accountEnd;

@@ -16,7 +16,7 @@ const ETH = { ...BTC, symbol: "ETH/USD", base: "ETH" };
 const ALL: SpeedBumpOptions = { delayNs: 100, jitterNs: 0, appliesTo: "all", exemptsCancels: false };
 const TAKERS: SpeedBumpOptions = { ...ALL, appliesTo: "takers" };
 
-/** A venue with a speed bump; what reaches its books is written down with the time, and so is what traders hear. */
+/** A venue with a speed bump; executed commands and traders' reports are recorded with their times. */
 class Scene {
   readonly stage: VenueStage;
   readonly executed: string[] = [];
@@ -41,7 +41,7 @@ class Scene {
   addTrader(name: string): number {
     const actor = this.stage.addClient(name, ({ timeNs, words, at }) => {
       const rules = { ...PROFILE_RULES, instrument: words[at + 1] };
-      // A fill's words are others; who hears it and when is all that counts here.
+      // A fill has another layout; only its recipient and time matter here.
       const text = recordKindName(words[at]) === "fill" ? "fill" : renderReport(words, at, rules);
       this.heard.push(`${timeNs} ${name} ${text}`);
     });
@@ -56,7 +56,7 @@ class Scene {
     this.stage.runTo(timeNs);
   }
 
-  /** What was executed, and heard, up to a time. */
+  /** What was executed, and received, up to a time. */
   runTo(timeNs: number): { executed: string[]; heard: string[] } {
     this.stage.runTo(timeNs);
     return { executed: this.executed.splice(0), heard: this.heard.splice(0) };
@@ -144,7 +144,7 @@ describe("for takers", () => {
   });
 });
 
-test("where too much waits, orders are refused and what takes risk away passes", () => {
+test("a full queue refuses orders and passes commands that reduce risk", () => {
   const scene = new Scene(ALL, 2);
   const ann = scene.addTrader("ann");
   for (const id of [1, 2, 3]) scene.send(ann, 10, `buy 2:${id} 1@10`);

@@ -12,7 +12,7 @@ const { limit: LIMIT, market: MARKET } = OrderType;
 const Command = { ...CommandWord };
 const Flag = { ...FlagBits };
 
-/** Numbers of an owner: what waits of it, when the last of that is released, and how many have been held in all. */
+/** Per owner: the commands waiting, the last one's release time, and the total held. */
 const WAITING = 0;
 const LAST_NS = 1;
 const HELD = 2;
@@ -20,11 +20,11 @@ const STRIDE = 3;
 
 export interface SpeedBumpOptions {
   readonly delayNs: Nanos;
-  /** What is added at random: uniform from 0 to this. */
+  /** Random extra delay: uniform from 0 to this. */
   readonly jitterNs: Nanos;
   /** Takers: orders and replaces that would trade on arrival with what the book shows. */
   readonly appliesTo: "all" | "takers";
-  /** Whether cancels of what is in the book pass at once. Those to whom the bump is for takers always do. */
+  /** Whether cancels of resting orders pass at once. They always do if the bump applies only to takers. */
   readonly exemptsCancels: boolean;
 }
 
@@ -32,12 +32,12 @@ export interface SpeedBumpOptions {
 export const PASSES_NOW = -1;
 
 /**
- * Says how long each command waits before one instrument's book. What waits is executed when it is released as if it
- * had arrived just then: gates, funds and book see it then for the first time, and a taker that finds nothing any more
- * may rest.
+ * Decides how long each command waits before one instrument's book. A held command is executed when it is released as
+ * if it had arrived just then: gates, funds and book see it then for the first time, and a taker that finds nothing any
+ * more may rest.
  *
- * Of one owner, later commands never leave before earlier ones that wait, and a command that names an order which is not
- * in the book waits behind them: so a cancel does not overtake its order.
+ * Of one owner, later commands never leave before earlier ones that wait, and a command that names an order which is
+ * not in the book waits behind them: so a cancel does not overtake its order.
  */
 export class SpeedBump {
   readonly #options: SpeedBumpOptions;
@@ -51,7 +51,7 @@ export class SpeedBump {
 
   /**
    * When the command at `words[at…]`, of an owner with an account, is released; it counts as waiting from now on.
-   * @param key the owner's own for draws, so that nobody's delays depend on what others send
+   * @param key the owner's own for draws, so that its delays do not depend on what others send
    * @returns `PASSES_NOW` where it does not wait
    */
   hold(words: Int32Array, at: number, nowNs: Nanos, key: number): Nanos {

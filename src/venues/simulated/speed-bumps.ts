@@ -13,7 +13,7 @@ export const WAITING_MAX = 1 << 20;
 const { cancelAllOrders: CANCEL_ALL, submitOrder: SUBMIT, replaceOrder: REPLACE, disconnect: DISCONNECT } = RecordKind;
 const Command = { ...CommandWord };
 
-/** What becomes of a command that arrives. */
+/** The outcome for an arriving command. */
 export type Arrival = "passes" | "waits" | "isTooMuch";
 
 /** The speed bumps of a venue's instruments, and the commands that wait at them, each with a timer of its own. */
@@ -39,8 +39,8 @@ export class SpeedBumps {
   }
 
   /**
-   * Looks at a command of an owner with an account. Where too much waits, orders and replaces are too much, and what
-   * takes risk away passes.
+   * Looks at a command of an owner with an account. A full queue refuses orders and replaces, and passes commands that
+   * reduce risk.
    * @param key see `SpeedBump.hold`
    */
   arrive(context: ActorContext, words: Int32Array, at: number, key: number): Arrival {

@@ -3,7 +3,7 @@ import { BarWord, FundingRateWord, LiquidationWord, MarkPriceWord, TickerWord } 
 import { RecordKind } from "../../model/record.ts";
 import type { Side } from "../../model/side.ts";
 
-/** What a venue says of an instrument beside its book. */
+/** A venue's statistics for an instrument. */
 export type StatisticsEvent = MarketEvent & {
   readonly kind: "ticker" | "bar" | "markPrice" | "fundingRate" | "liquidation";
 };

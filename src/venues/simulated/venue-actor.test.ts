@@ -44,7 +44,7 @@ class Scene {
     return actor;
   }
 
-  /** Sends a step, whose owner is written into the command, whoever sends it. */
+  /** Sends a step, whose owner is written into the command, regardless of the sender. */
   send(actor: number, timeNs: number, step: string, instrument = 0): void {
     const parsed = parseStep(step);
     if (parsed.do === "clock" || parsed.do === "expire" || parsed.do === "position")
@@ -53,7 +53,7 @@ class Scene {
     this.stage.runTo(timeNs);
   }
 
-  /** What an actor has heard since the last call. */
+  /** What an actor has received since the last call. */
   take(actor: number): string[] {
     return this.#heard.get(actor)?.splice(0) ?? [];
   }
@@ -74,7 +74,7 @@ function renderHeard(words: Int32Array, doubles: Float64Array, at: number): stri
 }
 
 describe("orders", () => {
-  test("belong to who sends them, whatever owner they name", () => {
+  test("commands belong to their sender, whatever owner they name", () => {
     const scene = new Scene();
     const ann = scene.addTrader("ann");
     const bob = scene.addTrader("bob");
@@ -88,7 +88,7 @@ describe("orders", () => {
     expect(scene.stage.venue.books[0].find(2, 7)).toBeDefined();
   });
 
-  test("of who has no account are refused to their sender", () => {
+  test("commands from a sender without an account are refused", () => {
     const scene = new Scene();
     const eve = scene.addStranger("eve");
     const ann = scene.addTrader("ann");
@@ -98,7 +98,7 @@ describe("orders", () => {
     expect(scene.take(ann)).toEqual([]);
   });
 
-  test("that come from outside of the run are refused to nobody", () => {
+  test("commands from outside the run are refused without a report", () => {
     const commands: number[] = [];
     const journal: JournalPort = {
       ...discardingJournal,
@@ -115,7 +115,7 @@ describe("orders", () => {
     expect(commands).toEqual([-1]);
   });
 
-  test("and nothing else: other messages are not looked at", () => {
+  test("messages other than commands are ignored", () => {
     const scene = new Scene();
     const ann = scene.addTrader("ann");
     for (const kind of [0, 15, RecordKind.orderAccepted, RecordKind.quote, RecordKind.note]) {
@@ -160,7 +160,7 @@ describe("fills", () => {
     ]);
   });
 
-  test("and reports of an account without an actor go to nobody", () => {
+  test("reports for an account without an actor are dropped", () => {
     const scene = new Scene();
     const ann = scene.addTrader("ann");
     const { ledger, venue } = scene.stage;
@@ -168,7 +168,7 @@ describe("fills", () => {
     ledger.deposit(ghost, 0, 10);
     const words = new Int32Array(16);
     const doubles = new Float64Array(words.buffer);
-    // What nobody's actor sent came before the run.
+    // The account without an actor placed its order before the run.
     writeStep(words, doubles, 0, { instrument: 0, step: submitOf(`sell ${ghost}:1 10@100`) });
     venue.apply(words, doubles, 0, 0);
     venue.reports.clear();
@@ -229,7 +229,7 @@ describe("orders expire at their time though nothing else happens", () => {
     ).toBe(true);
   });
 
-  test("but an order that outlives every clock needs none", () => {
+  test("an order that expires beyond the clock's range needs no timer", () => {
     const scene = new Scene();
     const ann = scene.addTrader("ann");
     scene.send(ann, 1, "buy 2:1 1@100 gtd 1e300");
@@ -281,7 +281,7 @@ describe("the journal", () => {
   });
 });
 
-test("the journal gets each change of phase too, whoever caused it", () => {
+test("the journal gets each change of phase too, whatever its cause", () => {
   const lines: string[] = [];
   const journal: JournalPort = {
     ...discardingJournal,

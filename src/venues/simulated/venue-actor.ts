@@ -54,7 +54,7 @@ export class VenueActor extends VenueSource implements Actor {
   readonly #statisticsFeed: StatisticsFeed;
   /** By actor: its account; 0 where it has none. */
   readonly #accountOf: number[] = [];
-  /** By account: its actor, and what stands for it in draws. */
+  /** By account: its actor, and its key for random draws. */
   readonly #actorOf: number[] = [];
   readonly #histories = new AccountHistories();
   readonly #keyOf: number[] = [];
@@ -160,7 +160,7 @@ export class VenueActor extends VenueSource implements Actor {
     else this.#expire(context, tag - EXPIRY_TAGS);
   }
 
-  /** After a crash, which took the timers. What has come due meanwhile is done at once. */
+  /** Restores the timers after a crash, and runs overdue work at once. */
   #restart(context: ActorContext): void {
     this.#expiryTimersNs.fill(Infinity);
     this.#wakeTimerNs = Infinity;
@@ -267,7 +267,7 @@ export class VenueActor extends VenueSource implements Actor {
     if (!this.venue.toVenues.isEmpty) this.others.notify(context, this.venue.toVenues);
     const nextNs = this.venue.nextWakeNs;
     if (nextNs === this.#wakeTimerNs || nextNs > Number.MAX_SAFE_INTEGER) return;
-    // One that has come due already, and waits for the venue to be free, calls the rules that are due then.
+    // A timer that has fired but is still queued will wake the rules that are due then.
     if (this.#wakeTimerNs !== Infinity && !context.cancelTimer(this.#wakeTimer)) return;
     this.#wakeTimerNs = nextNs;
     this.#wakeTimer = context.setTimer(Math.ceil(nextNs), WAKE_TAG);
@@ -281,7 +281,7 @@ export class VenueActor extends VenueSource implements Actor {
     const timerNs = this.#expiryTimersNs[instrument];
     // Kernel time never gets past the safe integers, so such an order is as good as one without an end.
     if (nextNs >= timerNs || nextNs > Number.MAX_SAFE_INTEGER) return;
-    // One that has come due although it is for later, since the clock was set back, waits and will look for itself.
+    // A timer that fired early because the clock was set back is still queued, and will recheck.
     if (timerNs !== Infinity && !context.cancelTimer(this.#expiryTimers[instrument])) return;
     this.#expiryTimersNs[instrument] = nextNs;
     this.#expiryTimers[instrument] = context.setTimer(Math.ceil(nextNs), EXPIRY_TAGS + instrument);

@@ -68,7 +68,7 @@ test("the operator's kill switch comes from outside, or at a time that was set b
   expect(scene.take()).toEqual(["800 ann: orderCanceled killSwitch"]);
 });
 
-test("an owner may stop itself, nobody else, and not let itself go on", () => {
+test("an owner may stop only itself, and cannot release itself", () => {
   const scene = new Scene({ killSwitch: { isOffered: true } });
   const [ann, ben] = [scene.addTrader("ann"), scene.addTrader("ben")];
   const say = (kind: "engageKillSwitch" | "releaseKillSwitch", atNs: number, target = 0): void => {

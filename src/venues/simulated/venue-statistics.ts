@@ -3,7 +3,7 @@ import { PhaseChangedWord, TradingPhase } from "../../model/phase.ts";
 import { RecordKind } from "../../model/record.ts";
 import { ChargeWord, ReportWord, TradeWord } from "../../model/report.ts";
 
-/** What came to an instrument, and what it has traded. */
+/** An instrument's command counts and volume. */
 export interface Turnover {
   /** Orders, cancels and replaces. Commands over all instruments count in each of them. */
   commands: number;
@@ -54,7 +54,7 @@ export class VenueStatistics {
     else if (kind === RecordKind.phaseChanged) this.#countPhase(words, at);
     else if (kind === RecordKind.orderRejected || kind === RecordKind.requestRejected) {
       const instrument = words[at + ReportWord.instrument];
-      // What was asked of an instrument that is not listed counts nowhere.
+      // Commands for unlisted instruments are not counted.
       if (instrument < 0 || instrument >= this.turnovers.length) return;
       const turnover = this.turnovers[instrument];
       turnover.rejected++;

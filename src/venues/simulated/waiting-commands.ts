@@ -30,7 +30,7 @@ export class WaitingCommands {
     this.count--;
   }
 
-  /** Slots in which a command waits. Every command has a kind, so what begins with 0 is none. */
+  /** Slots in which a command waits. Every command has a kind, so a slot that begins with 0 is free. */
   taken(): number[] {
     return Array.from({ length: this.#used }, (_, slot) => slot).filter((slot) => this.words[slot << 4] !== 0);
   }

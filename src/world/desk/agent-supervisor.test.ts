@@ -8,29 +8,29 @@ import type { World } from "../world.ts";
 
 const SUPERVISED = "supervise: { pause: 1s, pauseMax: 4s, failures: 5, steady: 20s }";
 
-interface Lives {
+interface Epochs {
   readonly startsNs: number[];
   readonly told: string[];
 }
 
-/** Sends an order half a second after its start and throws in the next half, as long as it has lives to lose. */
-function failing({ startsNs, told }: Lives, failures: number): AgentFactory {
+/** Sends an order half a second after its start and throws in the next half, a given number of times. */
+function failing({ startsNs, told }: Epochs, failures: number): AgentFactory {
   return ({ market }) => {
-    const life = startsNs.length + 1;
+    const epoch = startsNs.length + 1;
     return {
       onStart: (agent) => {
         startsNs.push(agent.nowNs);
-        agent.setTimer(NS_PER_SECOND / 2, life);
-        agent.setTimer(NS_PER_SECOND, life);
-        agent.setTimer(30 * NS_PER_SECOND, life);
+        agent.setTimer(NS_PER_SECOND / 2, epoch);
+        agent.setTimer(NS_PER_SECOND, epoch);
+        agent.setTimer(30 * NS_PER_SECOND, epoch);
       },
       onTimer: (agent, tag) => {
-        if (tag !== life) told.push("a timer of another life");
+        if (tag !== epoch) told.push("a timer of another epoch");
         const ageNs = agent.nowNs - startsNs[startsNs.length - 1];
-        if (ageNs >= NS_PER_SECOND && life <= failures) throw new Error(`life ${life} has ended`);
-        if (ageNs < NS_PER_SECOND) agent.submit(market, { side: "buy", qtyLots: life, priceTicks: 90_000 });
+        if (ageNs >= NS_PER_SECOND && epoch <= failures) throw new Error(`epoch ${epoch} has ended`);
+        if (ageNs < NS_PER_SECOND) agent.submit(market, { side: "buy", qtyLots: epoch, priceTicks: 90_000 });
       },
-      onOrder: (_, { orderId, status }) => void told.push(`life ${life} hears: ${orderId} ${status}`),
+      onOrder: (_, { orderId, status }) => void told.push(`epoch ${epoch} receives: ${orderId} ${status}`),
     };
   };
 }
@@ -43,11 +43,11 @@ const steady: AgentFactory = ({ market }) => ({
   },
 });
 
-function liveWith(failures: number, desk = SUPERVISED): Lives & { readonly world: World } {
-  const lives: Lives = { startsNs: [], told: [] };
-  const world = deskWorld({ inside: { ann: failing(lives, failures), ben: steady }, desk });
+function liveWith(failures: number, desk = SUPERVISED): Epochs & { readonly world: World } {
+  const epochs: Epochs = { startsNs: [], told: [] };
+  const world = deskWorld({ inside: { ann: failing(epochs, failures), ben: steady }, desk });
   world.kernel.run(60 * NS_PER_SECOND);
-  return { ...lives, world };
+  return { ...epochs, world };
 }
 
 const workingOf = ({ desks: [desk] }: World, agent: string): readonly number[] =>
@@ -56,18 +56,18 @@ const workingOf = ({ desks: [desk] }: World, agent: string): readonly number[] =
     .map(({ plan }) => plan.qtyLots);
 
 describe("an agent of a desk that throws", () => {
-  test("is made anew after longer and longer pauses, without its orders, and the others notice nothing", () => {
+  test("is restarted after longer and longer pauses, without its orders, and the others notice nothing", () => {
     const { startsNs, told, world } = liveWith(3);
     // A second until it throws, and pauses of 1, 2 and 4 seconds.
     expect(startsNs.map((ns) => ns / NS_PER_SECOND)).toEqual([0, 2, 5, 10]);
     expect(workingOf(world, "ann")).toEqual([4]);
     expect(workingOf(world, "ben")).toHaveLength(60);
-    // Each life knows its own orders only, which go on being numbered.
+    // Each epoch sees only its own orders; the numbering continues.
     expect(told).toEqual([
-      "life 1 hears: 1 accepted",
-      "life 2 hears: 2 accepted",
-      "life 3 hears: 3 accepted",
-      "life 4 hears: 4 accepted",
+      "epoch 1 receives: 1 accepted",
+      "epoch 2 receives: 2 accepted",
+      "epoch 3 receives: 3 accepted",
+      "epoch 4 receives: 4 accepted",
     ]);
   });
 
@@ -84,27 +84,27 @@ describe("an agent of a desk that throws", () => {
     ]);
   });
 
-  test("keeps its orders where the desk says so, and hears no more of them", () => {
+  test("keeps its orders if so configured, and receives no more events for them", () => {
     const { world, told } = liveWith(2, "supervise: { pause: 1s, orders: keep }, kill: [{ at: 50s, grade: halt }]");
     expect(workingOf(world, "ann")).toEqual([]);
     expect(told).toEqual([
-      "life 1 hears: 1 accepted",
-      "life 2 hears: 2 accepted",
-      "life 3 hears: 3 accepted",
-      "life 3 hears: 3 canceled",
+      "epoch 1 receives: 1 accepted",
+      "epoch 2 receives: 2 accepted",
+      "epoch 3 receives: 3 accepted",
+      "epoch 3 receives: 3 canceled",
     ]);
     const before = liveWith(2, "supervise: { pause: 1s, orders: keep }");
     expect(workingOf(before.world, "ann")).toEqual([1, 2, 3]);
   });
 
-  test("stops the run where nobody supervises it", () => {
+  test("stops the run if it is unsupervised", () => {
     expect(() => liveWith(1, "")).toThrow(ActorFailure);
   });
 });
 
-test("a failure of the desk's own is no agent's, and stops the run", () => {
-  const lives: Lives = { startsNs: [], told: [] };
-  const world = deskWorld({ inside: { ann: failing(lives, 0), ben: steady }, desk: SUPERVISED });
+test("a desk failure is not blamed on an agent, and stops the run", () => {
+  const epochs: Epochs = { startsNs: [], told: [] };
+  const world = deskWorld({ inside: { ann: failing(epochs, 0), ben: steady }, desk: SUPERVISED });
   world.kernel.run(1.5 * NS_PER_SECOND);
   world.desks[0].path.risk.decide = () => {
     throw new Error("the risk stage is broken");

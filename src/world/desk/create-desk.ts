@@ -23,7 +23,7 @@ import { monitorPolicyOf } from "./monitor-policy.ts";
 import { strategySettingOf } from "./strategy-setting.ts";
 import { rateLimitsOf } from "./published-rates.ts";
 
-/** What a desk trades, numbered as in the run that its venues are in, and where it writes down what it must not forget. */
+/** A desk's markets, numbered as in its venues' run, and its journal. */
 export interface DeskSurroundings {
   readonly markets: readonly Market[];
   readonly assets: AssetTable;

@@ -15,7 +15,7 @@ export interface AccountSurroundings {
   readonly ledger: Ledger;
 }
 
-/** Where a desk in a process of its own trades at one venue: what the venue sees of it is an actor like any other. */
+/** A standalone desk's session at one venue, which sees it as an ordinary actor. */
 export interface DeskSession {
   readonly desk: string;
   readonly venue: string;
@@ -25,8 +25,8 @@ export interface DeskSession {
 }
 
 /**
- * Opens the desk's account at each venue, with what the scenario says that it holds.
- * @param actorOf who trades on it at a venue
+ * Opens the desk's account at each venue, with the scenario's holdings.
+ * @param actorOf the actor that trades on it at a venue
  * @returns the accounts, by venue
  */
 export function openDeskAccounts(
@@ -36,7 +36,7 @@ export function openDeskAccounts(
 ): readonly number[] {
   return venues.map((venue, number) => {
     const account = ledger.openAccount();
-    // Nobody holds at a venue what it does not know.
+    // An account holds only assets that its venue knows.
     const isKnown = (asset: number): boolean =>
       venue.venue.listed.some(({ baseAsset, quoteAsset }) => baseAsset === asset || quoteAsset === asset);
     for (const [asset, units] of amountsOf(spec.cash, assets))

@@ -35,7 +35,7 @@ describe.each(["in place", "by another one"])("an order on a desk is replaced %s
     return (agent, market) => void agent.submit(market, { side: "sell", qtyLots, priceTicks: 100_000 });
   };
 
-  test("and keeps its number; what was filled of it counts", () => {
+  test("a replaced order keeps its id and its filled lots", () => {
     const replace: Act = (agent, market) => agent.replace(market, 1, { priceTicks: 99_000, qtyLots: 7 });
     const cancel: Act = (agent, market) => agent.cancel(market, 1);
     expect(run({ 1: buyTen, 3: replace, 4: cancel }, { 2: sell(2) })).toEqual([
@@ -121,7 +121,7 @@ test("over a line that doubles and reorders messages an order is what the desk h
   expect(compared).toBeGreaterThan(100);
 });
 
-test("agents on a desk hear the phases of a market, and nothing is sent to one that is closed", () => {
+test("agents on a desk receive the phases of a market, and nothing is sent to one that is closed", () => {
   const told: string[] = [];
   const phases: string[] = [];
   const ann = scripted(
@@ -135,7 +135,7 @@ test("agents on a desk hear the phases of a market, and nothing is sent to one t
   expect(told.filter((line) => line.startsWith("2"))).toEqual(["2 denied: 0 filled, 0 left at 100000, outsideWindow"]);
 });
 
-test("the desk says how large an order is, and denies what comes to less than a lot", () => {
+test("the desk sizes an order, and denies one of less than a lot", () => {
   const told: string[] = [];
   const ann = scripted(
     {
@@ -144,7 +144,7 @@ test("the desk says how large an order is, and denies what comes to less than a 
         const size = { kind: "fixedFraction", fraction: 0.0001 } as const;
         agent.submit(market, { side: "buy", size, orderType: "market", exits: { stopTicks: 99_500 } });
       },
-      // After two seconds nobody knows how much the market swings.
+      // Volatility is still unknown after two seconds.
       3: (agent, market) => {
         agent.submit(market, { side: "buy", size: { kind: "volatilityTarget", dailyVolatility: 0.01 }, priceTicks: 1 });
       },
@@ -159,12 +159,12 @@ test("the desk says how large an order is, and denies what comes to less than a 
   ]);
 });
 
-test("an agent hears of an order when it knows its number, and of several in the order in which it wanted them", () => {
+test("an agent receives order events after it has the id, and in order of submission", () => {
   const told: string[] = [];
   const known = new Set<number>();
   const deny: Act = (agent, market) => {
     for (const priceTicks of [0, -1, 100_000]) known.add(agent.submit(market, { side: "buy", qtyLots: 1, priceTicks }));
-    // What has not left yet, or waits at the desk, ends while it is canceled.
+    // An unsent or contingent order ends during the cancel call.
     const waits = agent.submit(market, { side: "buy", qtyLots: 1, orderType: "stop", triggerTicks: 110_000 });
     agent.cancel(market, waits);
     known.add(waits);
@@ -249,7 +249,7 @@ test("a desk keeps to the rates that its venues have published", () => {
   expect(statusesOf("outside").filter((status) => status === "rejected")).toHaveLength(25);
 });
 
-test("what is wrong with the orders of one agent keeps nobody else from the venue", () => {
+test("one agent's bad orders do not lock other agents out of the venue", () => {
   const told: string[] = [];
   const venue = VENUE.replace("{ name: XSIM,", "{ name: XSIM, rules: { orderLimits: { maxQty: 50 } },");
   const buySixty: Act = (agent, market) => {

@@ -42,7 +42,7 @@ function isRising(numbers: readonly number[]): boolean {
 }
 
 describe("an agent on a desk", () => {
-  test("hears each trade once and in order, and of no quote that is older, whatever the line does", () => {
+  test("an agent receives each trade once and in order, and no stale quote, over any line", () => {
     const trades: number[] = [];
     const quotes: number[] = [];
     const world = follow(
@@ -61,7 +61,7 @@ describe("an agent on a desk", () => {
     expect(isRising(quotes.slice(1))).toBe(true);
   });
 
-  test("that thinks longer than a price lasts hears of the newest one, and of every trade", () => {
+  test("a slow agent receives the latest quote and every trade", () => {
     const thinksNs = 100 * NS_PER_MILLISECOND;
     const trades: number[] = [];
     const agesNs: number[] = [];
@@ -109,7 +109,7 @@ describe("an agent on a desk", () => {
     expect(books[1]).toEqual(books[0]);
   });
 
-  test("hears of quotes as seldom as it wants to, and of one that stays the same once", () => {
+  test("an agent receives quotes at its interval, and an unchanged quote only once", () => {
     const heard = { conflated: [] as number[], snapshots: [] as number[] };
     const hearer = (mode: "conflated" | "snapshots"): AgentFactory =>
       scripted(
@@ -122,14 +122,14 @@ describe("an agent on a desk", () => {
     });
     const inside = { ann: hearer("conflated"), ben: hearer("snapshots") };
     const world = deskWorld({ inside, outside: { zoe: still } });
-    // A market that says nothing is asked again after 10 s, which is no news either.
+    // A silent market is resubscribed after 10 s, which yields no new quote.
     world.kernel.run(16.5 * NS_PER_SECOND);
     expect(heard.conflated).toEqual([1, 5]);
     expect(heard.snapshots).toEqual(Array.from({ length: 16 }, (_, place) => place + 1));
   });
 });
 
-/** A second after which a market that says nothing is not trusted any more, once its line is cut. */
+/** The second at which a market becomes untrusted after its line is cut. */
 function degradedAfter(desk: string): number {
   const network = `{ kind: routed, topology: { kind: mesh, places: [there, here] }, link: { delay: 5ms },
     at: { XSIM: there, alpha: here }, faults: [{ kind: cut, at: 60s, for: 5m, links: [[there, here]] }] }`;
@@ -142,7 +142,7 @@ function degradedAfter(desk: string): number {
   return Infinity;
 }
 
-test("data may be as old as the scenario says, and a quiet market is not taken for one that is not heard", () => {
+test("data may be as old as the scenario says, and a quiet market is not taken for a dead feed", () => {
   expect(degradedAfter("feeds: [{ venue: XSIM, maxAge: 6s }]")).toBeGreaterThanOrEqual(4);
   expect(degradedAfter("feeds: [{ venue: XSIM, maxAge: 6s }]")).toBeLessThanOrEqual(7);
   expect(degradedAfter("")).toBeGreaterThan(20);

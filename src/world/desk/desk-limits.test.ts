@@ -34,7 +34,7 @@ test("positions are closed before the window ends, but for the strategy that may
   expect(held()).toEqual([0, 0, 25]);
   expect(path.execution.orders.working).toEqual([]);
   expect(told.at(-1)).toBe("3 denied: 0 filled, 0 left at 0, outsideWindow");
-  // Who may hold opens nothing new after the end either.
+  // A strategy that may hold positions opens nothing new after the end either.
   world.kernel.run(15 * NS_PER_SECOND);
   expect(held()).toEqual([0, 0, 25]);
 });
@@ -67,7 +67,7 @@ test("a limit changes while the desk trades, and the change is on record and in 
   expect(limits.remembered().map(({ kind }) => kind)).toEqual(["limitsChanged", "limitsChanged"]);
 });
 
-test("an order that rests is taken back when a limit becomes too small for it, or its window closes", () => {
+test("an order that rests is canceled when a limit becomes too small for it, or its window closes", () => {
   const told: string[] = [];
   const rest = (qtyLots: number): Act => {
     return (agent, market) => void agent.submit(market, { side: "buy", qtyLots, priceTicks: 99_000 });
@@ -103,7 +103,7 @@ test("a market order takes nothing that is far from the mid, however empty the b
   expect(told.at(-1)).toBe("1 canceled: 0 filled, 0 left at 0, noLiquidity");
 });
 
-test("when a loss reaches its limit, resting orders that could open something are taken back, and exits stay", () => {
+test("when a loss reaches its limit, resting orders that could open something are canceled, and exits stay", () => {
   const told: string[] = [];
   const rest = (side: "buy" | "sell", priceTicks: number): Act => {
     return (agent, market) => void agent.submit(market, { side, qtyLots: 10, priceTicks });
@@ -147,7 +147,7 @@ test.each([
   ]);
 });
 
-test("a stop is not kept from closing a position by colleagues who have set aside all the money", () => {
+test("a stop closes its position although other agents have reserved all funds", () => {
   const told: string[] = [];
   const shortWithStop: Act = (agent, market) =>
     void agent.submit(market, { side: "sell", qtyLots: 10, orderType: "market", exits: { stopTicks: 100_500 } });
@@ -163,7 +163,7 @@ test("a stop is not kept from closing a position by colleagues who have set asid
   expect(risk.desk.funds.free(0, risk.desk.valuation.reportingAsset)).toBeLessThan(100_000);
   world.kernel.run(8 * NS_PER_SECOND);
   expect(told.at(-1)).toBe("1 buy 10 at 101010, 0 left");
-  // No more was taken back than was needed.
+  // No more was canceled than was needed.
   expect(execution.orders.working.map(({ plan }) => plan.qtyLots)).toEqual([1_000]);
 });
 
@@ -187,7 +187,7 @@ test("a stop does not wait behind the orders of an agent gone wild at a venue th
   expect(told.slice(2)).toEqual(["1 triggered: 0 filled, 10 left at 0, none", "1 sell 10 at 98990, 0 left"]);
 });
 
-test("where money alone does not add up nothing is opened, and stops close what is held nevertheless", () => {
+test("a balance mismatch blocks new positions, but stops still close existing ones", () => {
   const told: string[] = [];
   const buyWithStop: Act = (agent, market) =>
     void agent.submit(market, { side: "buy", qtyLots: 10, orderType: "market", exits: { stopTicks: 99_500 } });

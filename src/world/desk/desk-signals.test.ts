@@ -5,7 +5,7 @@ import type { Market } from "../../agents/market.ts";
 import { createInstrument } from "../../model/instrument.ts";
 import { DeskSignals } from "../../trading/desk-signals.ts";
 
-test("nobody is told of signals about a market whose data cannot be trusted", () => {
+test("signals are withheld while a market's data is untrusted", () => {
   const instrument = createInstrument({ symbol: "ABM", base: "ABM", quote: "USD", tick: "0.01", lot: "1" });
   const market: Market = { symbol: "ABM", venue: "XSIM", instrument, venueActor: 0, index: 0 };
   let isTrusted = false;

@@ -1,7 +1,7 @@
 import type { FeatureDeclaration } from "../../desk/signal/features/feature-spec.ts";
 import type { FeatureFields } from "../scenario/desk-signal-schema.ts";
 
-/** A feature as a scenario declares it, in the words of the desk; what is left out stays out. */
+/** Converts a scenario's feature to the desk's declaration; omitted fields stay omitted. */
 export function featureOf({ name, kind, every, length, fast, signal, deviations }: FeatureFields): FeatureDeclaration {
   return {
     name,

@@ -32,7 +32,7 @@ export function limitValue(
     case "money":
       return shifted(value, decimals);
     case "millionths":
-      // Without the sign, nobody could tell whether percent or millionths were meant, and a limit would hold nothing.
+      // Without the sign, percent and millionths would be ambiguous, and the limit could be ineffective.
       return typeof value === "string" && value.endsWith("%") ? shifted(value.slice(0, -1), 4) : undefined;
     case "lots":
     case "count":

@@ -43,7 +43,7 @@ export function monitorPolicyOf(spec: MonitorSpec, scopes: Scopes, decimals: num
   };
 }
 
-/** Who is told of the desk's alerts. */
+/** The notification rules for the desk's alerts. */
 export function escalationOf({ escalation }: MonitorSpec): readonly EscalationRule[] {
   return escalation.map(({ to, severity, alerts, after, repeatEvery }) => ({
     to,

@@ -4,10 +4,7 @@ import type { DeskSpec } from "../scenario/desk-schema.ts";
 import { ruleOf } from "../scenario/rules-of.ts";
 import type { Scenario } from "../scenario/schema.ts";
 
-/**
- * A desk keeps to windows that are so much longer than those of the venues: no line is always equally fast, and what leaves
- * evenly arrives closer together at times.
- */
+/** The desk's rate windows exceed the venues' by this factor, because jitter can bunch evenly sent messages. */
 const LONGER = 1.05;
 
 /** By venue: how much a desk sends, by the venue's own rules and by what the desk's section says of it. */
@@ -17,7 +14,7 @@ export function rateLimitsOf(spec: DeskSpec, scenario: Scenario): readonly (read
     for (const instrument of instruments.keys()) {
       const rule = ruleOf(scenario, { venue, instrument }, "rateLimit")?.spec;
       if (rule === undefined) continue;
-      // Its bucket is full again after this window, so who stays within it never finds the bucket empty.
+      // Its bucket is full again after this window, so a sender that stays within it never finds the bucket empty.
       const windowNs = Math.ceil((rule.burst * NS_PER_SECOND) / rule.perSecond);
       published.set(rule, { messages: rule.burst, windowNs, counts: "orders" });
     }

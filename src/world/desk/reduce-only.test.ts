@@ -10,7 +10,7 @@ const atMarket = (side: "buy" | "sell", qtyLots: number, more: Partial<NewOrder>
   return (agent, market) => void agent.submit(market, { side, qtyLots, orderType: "market", ...more });
 };
 
-/** What ann has in the end, and what she heard, where ben trades on the same account. */
+/** Ann's final position and events, with ben trading on the same account. */
 function ends(
   ann: Readonly<Record<number, Act>>,
   ben: Act,
@@ -33,7 +33,7 @@ test("an order that is only to reduce goes by what its agent holds, whatever col
   expect(told.slice(2)).toEqual(["2 accepted: 0 filled, 50 left at 0, none", "2 sell 50 at 99990, 0 left"]);
 });
 
-test("a take-profit that may only reduce is in no exit's way, and is taken back when there is nothing left to close", () => {
+test("a reduce-only take-profit blocks no exit, and is canceled when nothing is left to close", () => {
   const profit: Act = (agent, market) =>
     void agent.submit(market, { side: "sell", qtyLots: 50, priceTicks: 100_005, reduceOnly: true });
   const { lots, told } = ends(

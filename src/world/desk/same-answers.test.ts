@@ -28,7 +28,7 @@ const atOnce = (...acts: readonly Act[]): Act => {
   };
 };
 
-/** What an agent hears, in any order: whose answer is the first depends on who gives it. */
+/** An agent's events, unordered: their order depends on whether the desk or the venue answers. */
 function heard(where: "inside" | "outside", acts: Readonly<Record<number, Act>>): readonly string[] {
   const told: string[] = [];
   const handlers: AgentHandlers = {
@@ -66,7 +66,7 @@ test.each<[string, Readonly<Record<number, Act>>]>([
   ["a cancel of an order that was never there", { 2: cancel(7), 3: replace(99_000, 5, 7) }],
   ["a cancel of one that is gone", { 2: submit(), 3: cancel(), 4: cancel(), 5: replace(99_000, 5) }],
   ["a cancel of all", { 2: atOnce(submit(), submit()), 3: cancelAll }],
-  ["a rest that nobody wants", { 2: submit({ qtyLots: 2_000, priceTicks: 100_010, timeInForce: "IOC" }) }],
+  ["an unfilled remainder", { 2: submit({ qtyLots: 2_000, priceTicks: 100_010, timeInForce: "IOC" }) }],
   ["all or nothing", { 2: submit({ qtyLots: 2_000, priceTicks: 100_010, timeInForce: "FOK" }) }],
   ["a maker that would take", { 2: submit({ priceTicks: 100_010, postOnly: "reject" }) }],
   ["a maker that is moved away", { 2: submit({ priceTicks: 100_010, postOnly: "slide" }), 3: cancel() }],
@@ -87,8 +87,8 @@ test.each<[string, Readonly<Record<number, Act>>]>([
     { 2: atOnce(subscribe({ mode: "conflated" }), subscribe({ depth: "trades", mode: "snapshots" })) },
   ],
   ["the end of a feed that it has not", { 2: (agent, market) => agent.unsubscribe(market, { depth: "levels" }) }],
-  ["a stop that is taken back", { 2: submitUnpriced({ orderType: "stop", triggerTicks: 101_000 }), 3: cancelAll }],
-])("an agent hears the same on a desk as without one of %s", (_, acts) => {
+  ["a canceled stop", { 2: submitUnpriced({ orderType: "stop", triggerTicks: 101_000 }), 3: cancelAll }],
+])("an agent receives the same events with and without a desk for %s", (_, acts) => {
   expect(heard("inside", acts)).toEqual(heard("outside", acts));
 });
 
@@ -101,7 +101,7 @@ test.each<FeedOptions>([
   { depth: "levels", mode: "conflated", intervalNs: NS_PER_SECOND },
   { depth: "levels", mode: "snapshots", intervalNs: NS_PER_SECOND },
   { depth: "auctions" },
-])("who subscribes late to %j hears how things stand, and then what changes, on a desk as without one", (options) => {
+])("a late subscriber to %j receives a snapshot and then changes, with and without a desk", (options) => {
   const acts = { 3: subscribe(options), 4: submit({ priceTicks: 100_010 }), 7: subscribe(options) };
   const inside = heard("inside", acts);
   expect(inside.length).toBeGreaterThan(3);

@@ -37,7 +37,7 @@ export function prepareDesk(scenario: Scenario, { name, factories, journal, open
   const actors = [...scenario.venues.map((venue) => venue.name), name];
   const markets = marketsOf(scenario, instruments, (venue) => actors.indexOf(venue));
   const topics = new TopicRegistry({ nameOf: (actor) => actors[actor] });
-  // What trades for real goes on without the agent that failed, whether the scenario thought of it or not.
+  // A standalone desk always supervises its agents, even if the scenario does not ask for it.
   const supervise = spec.supervise ?? supervision.parse({});
   // Here time passes by itself while it computes.
   const desk = createDesk({ ...spec, supervise, computeDelay: 0 }, scenario, {
@@ -57,11 +57,11 @@ export function prepareDesk(scenario: Scenario, { name, factories, journal, open
 
 export interface StandaloneDeskOptions {
   readonly desk: Desk;
-  /** Has what the desk does take its time, where somebody has a clock to measure it by. */
+  /** Wraps the desk's actor to time it, if the host has a clock. */
   readonly timed?: (actor: Actor) => Actor;
   /** The venues' time when it starts. */
   readonly startNs: Nanos;
-  /** Which life of the desk it is: each draws other chance. */
+  /** The desk's epoch; each has different random draws. */
   readonly life: number;
 }
 

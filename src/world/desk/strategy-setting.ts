@@ -3,7 +3,7 @@ import type { DeskSpec } from "../scenario/desk-schema.ts";
 import { millionthsOf } from "../scenario/amounts.ts";
 import { limitValue } from "./limit-value.ts";
 
-/** Of a strategy that the scenario says nothing about: it trades, and may do as it likes within the limits. */
+/** The default for a strategy: enabled, with no criteria beyond the limits. */
 const FREE: StrategySetting = { state: "enabled", criteria: undefined, otherwise: "disabled" };
 
 /** How a scenario has a strategy. `decimals` are of the reporting asset. */

@@ -37,7 +37,7 @@ function run(acts: Readonly<Record<number, Act>>, mids: Readonly<Record<number, 
 const buy = { side: "buy", qtyLots: 10, orderType: "market" } as const;
 
 describe("an order with exits", () => {
-  test("is closed at the market when the price has come to its stop", () => {
+  test("is closed at the market when the price reaches its stop", () => {
     const { told, position, working } = run(
       { 2: submit({ ...buy, exits: { stopTicks: 99_500, profitTicks: 101_000 } }) },
       { 1: 100_000, 3: 99_520, 4: 99_500, 5: 101_500 },
@@ -176,7 +176,7 @@ describe("an order that waits", () => {
     expect(position).toBe(5);
   });
 
-  test("of two ways trades in one of them: the price that is taken back first is not sold at as well", () => {
+  test("an OCO order trades only one leg: the other is canceled first", () => {
     const oco = {
       side: "sell",
       qtyLots: 10,
@@ -207,7 +207,7 @@ describe("an order that waits", () => {
     expect(told.slice(1)).toEqual(["1 canceled: 0 filled, 0 left at 0, canceledByOwner"]);
   });
 
-  test("closes no more than is held when it comes to it", () => {
+  test("closes no more than is held when it triggers", () => {
     const stop = { side: "sell", qtyLots: 50, orderType: "stop", triggerTicks: 99_500, reduceOnly: true } as const;
     const { position, told } = run({ 2: submit(stop), 3: submit(buy) }, { 1: 100_000, 4: 99_000 });
     expect(position).toBe(0);

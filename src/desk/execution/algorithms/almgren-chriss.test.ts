@@ -30,7 +30,7 @@ test("what a straight line and trading at once cost in the same example", () => 
   expect([Math.round(atOnce.mean), Math.round(atOnce.deviation)]).toEqual([2_562_500, 0]);
 });
 
-test("who does not mind risk trades evenly", () => {
+test("a risk-neutral trader trades evenly", () => {
   const { holdings } = optimalTrajectory({ ...PAPER, lambda: 0 });
   expect(holdings.map(Math.round)).toEqual([1_000_000, 800_000, 600_000, 400_000, 200_000, 0]);
 });

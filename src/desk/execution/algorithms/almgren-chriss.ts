@@ -44,7 +44,7 @@ export function optimalTrajectory(problem: ExecutionProblem): Trajectory {
 }
 
 /**
- * What is left to trade at the times 0, 1, … `steps`, along a hyperbolic sine.
+ * The remaining shares at the times 0, 1, … `steps`, along a hyperbolic sine.
  * @param curvature kappa times the length of a step: 0 is a straight line
  */
 export function hyperbolicHoldings(shares: number, steps: number, curvature: number): readonly number[] {
@@ -58,7 +58,7 @@ export function hyperbolicHoldings(shares: number, steps: number, curvature: num
 /** Below this a hyperbolic sine is its argument, to the last bit that counts. */
 const SMALL = 1e-6;
 
-/** What a trajectory costs: its mean and standard deviation, in money. */
+/** A trajectory's cost: its mean and standard deviation, in money. */
 export function costOf(problem: ExecutionProblem, holdings: readonly number[]): { mean: number; deviation: number } {
   const { shares, duration, steps, sigma, epsilon, gamma } = problem;
   const tau = duration / steps;
@@ -73,7 +73,7 @@ export function costOf(problem: ExecutionProblem, holdings: readonly number[]): 
   return { mean, deviation: Math.sqrt(variance) };
 }
 
-/** What is traded evenly within a step pays half of the step's permanent impact less. */
+/** Trading evenly within a step saves half of the step's permanent impact. */
 function adjustedEta({ eta, gamma, duration, steps }: ExecutionProblem): number {
   return eta - (gamma * duration) / steps / 2;
 }

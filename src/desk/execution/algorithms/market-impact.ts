@@ -1,8 +1,8 @@
 import { exp, ln } from "../../../core/portable-math.ts";
 
 /**
- * What an order moves the price by and costs, from Almgren, Thum, Hauptmann and Li (2005), "Direct estimation of equity
- * market impact": fitted to 30,000 orders at a large broker.
+ * An order's price impact and cost, from Almgren, Thum, Hauptmann and Li (2005), "Direct estimation of equity market
+ * impact": fitted to 30,000 orders at a large broker.
  */
 export interface ImpactInput {
   /** The order, and a day's volume, in shares. */
@@ -22,7 +22,7 @@ export function permanentImpact({ shares, dayVolume, outstanding, volatility }: 
   return GAMMA * volatility * (shares / dayVolume) * power(outstanding / dayVolume, 1 / 4);
 }
 
-/** What the order pays on average, when it is traded evenly over that part of a day. */
+/** The order's average cost when it is traded evenly over that part of a day. */
 export function realizedImpact(input: ImpactInput, days: number): number {
   const { shares, dayVolume, volatility } = input;
   return permanentImpact(input) / 2 + ETA * volatility * power(shares / (dayVolume * days), 3 / 5);

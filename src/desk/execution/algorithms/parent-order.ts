@@ -6,7 +6,7 @@ import type { ExecutionReport } from "./shortfall.ts";
 import { executionReport } from "./shortfall.ts";
 import type { ParentPlan, ParentProgress } from "../../model/parent-plan.ts";
 
-/** What is seen of its markets together when a part is sent. */
+/** The consolidated view of its markets when a part is sent. */
 export interface MarketView {
   readonly nowNs: Nanos;
   readonly bidTicks: Ticks;
@@ -31,13 +31,13 @@ export interface Child {
   readonly qtyLots: Lots;
   /** Undefined for a market order. */
   readonly limitTicks: Ticks | undefined;
-  /** Whether it waits in the book for somebody, or takes what is there. */
+  /** Whether it rests in the book or takes liquidity. */
   readonly style: "rest" | "take";
 }
 
 /**
- * Says which parts of a parent order are due. In each slice of its time one rests at the best price of its own side; what
- * nobody took goes with the next slice's part, and in the last slice the rest is taken at the market.
+ * Decides which parts of a parent order are due. In each slice of its time one rests at the best price of its own side;
+ * unfilled lots roll into the next slice's part, and in the last slice the rest is taken at the market.
  */
 export class ParentOrder {
   readonly plan: ParentPlan;
@@ -77,7 +77,7 @@ export class ParentOrder {
 
   /**
    * The part that is to be sent now, if any.
-   * @param openLots what may still be filled of parts that nobody knows the fate of: it counts as if it were
+   * @param openLots the open lots of parts in an unknown state, which count as filled
    */
   nextChild(view: MarketView, openLots: Lots): Child | undefined {
     const { plan, filledLots } = this;

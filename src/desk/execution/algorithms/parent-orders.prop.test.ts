@@ -39,7 +39,7 @@ class Market {
   readonly parents: ParentOrders;
   readonly #random: RandomStream;
   readonly #ordered: number;
-  /** By order: what may still be filled. */
+  /** Open lots by order. */
   readonly #working = new Map<number, number>();
   readonly #inDoubt = new Set<number>();
   filled = 0;
@@ -82,7 +82,7 @@ class Market {
     const order = ++this.#orders;
     const allowed = this.#random.integer(1, lots);
     this.#working.set(order, allowed);
-    // Now and then a venue falls silent, and only much later is it known what became of an order.
+    // Now and then a venue falls silent, and an order's outcome is known only much later.
     const isLost = this.#random.chance(0.1);
     if (isLost) this.#inDoubt.add(order);
     const atRisk = this.filled + [...this.#working.values()].reduce((sum, left) => sum + left, 0);
@@ -168,7 +168,7 @@ test("with time and a willing market, a schedule is filled whole", () => {
   }
 });
 
-test("of a part that nobody knows the fate of, what was filled counts once", () => {
+test("fills of a part in an unknown state count once", () => {
   const line = new EventLine();
   const sent: number[] = [];
   const parents = new ParentOrders({

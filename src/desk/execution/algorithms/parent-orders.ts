@@ -18,7 +18,7 @@ export const PARENT_ORDERS_MAX = 10_000;
 /** A part that was denied, or refused by the venue, is wanted again after this much of a slice, and at most so long. */
 const RETRIES_A_SLICE = 4;
 const RETRY_NS_MAX: Nanos = 10 * NS_PER_SECOND;
-/** A desk that begins again knows its markets after so long, and goes on with what has no part at a venue. */
+/** The time that a restarted desk allows for market data before it resumes parents without a working part. */
 const RESUMED_NS: Nanos = NS_PER_SECOND;
 /** How often a sweep looks for offers: prices that it sees may be gone when it comes, again and again. */
 export const SWEEPS_MAX = 100;
@@ -36,10 +36,13 @@ export interface ParentOrdersHost {
   /** The desk's orders, among them the parts. */
   readonly orders: () => Pick<Orders, "working" | "of">;
   view(plan: ParentPlan): MarketView;
-  /** Sends a part, as several orders where it is shared out over venues; none where it was denied, or nobody offers. */
+  /**
+   * Sends a part, as several orders where it is shared out over venues; none where it was denied, or there is no
+   * liquidity.
+   */
   send(parent: number, plan: ParentPlan, child: Child): readonly Part[];
   cancel(order: number): void;
-  /** Whether nobody knows what became of an order, or its venue is not to be reached: nothing waits for it. */
+  /** Whether an order's state is unknown or its venue unreachable; the parent does not wait for it. */
   isInDoubt(order: number): boolean;
   after(delayNs: Nanos, run: () => void): number;
   cancelTimer(timer: number): void;
@@ -49,7 +52,7 @@ export interface ParentOrdersHost {
 
 interface Worked {
   readonly parent: ParentOrder;
-  /** What may still be filled of each part that is not known to be done, by the desk's number of the order. */
+  /** The open lots of each part that is not known to be done, by the desk's number of the order. */
   readonly parts: Map<number, Lots>;
   isUnwanted: boolean;
   sweeps: number;
@@ -57,10 +60,10 @@ interface Worked {
 }
 
 /**
- * Works parent orders off, each by its own algorithm. Every part passes the risk stage as an intent of its agent. What is
- * filled and what may still be filled never pass the order: a part at a venue that has failed counts as filled until it is
- * known that it was not, and the rest goes on elsewhere. A later life of the desk goes on where this one stood: what had
- * been sent by then is looked for at the venues, and only the rest is sent.
+ * Executes parent orders, each by its own algorithm. Every part passes the risk stage as an intent of its agent. Filled
+ * plus open lots never exceed the parent: a part at a venue that has failed counts as filled until it is known that it
+ * was not, and the rest goes on elsewhere. After a restart, parts already sent are looked up at the venues, and only
+ * the remainder is sent.
  */
 export class ParentOrders implements DurableStage {
   readonly #host: ParentOrdersHost;
@@ -105,7 +108,7 @@ export class ParentOrders implements DurableStage {
   /** Cancels all that are meant. */
   cancelWhere(isMeant: (plan: ParentPlan) => boolean): void {
     if (this.#worked.size === 0) return;
-    // Who hears that one has ended may begin another.
+    // An observer may start another parent when one ends.
     const meant = [...this.#worked].filter(([, { parent }]) => isMeant(parent.plan));
     for (const [number] of meant) this.cancel(number);
   }
@@ -121,7 +124,7 @@ export class ParentOrders implements DurableStage {
 
   onChildDone({ number: order, parent: number = 0 }: ChildOrder): void {
     const worked = this.#worked.get(number);
-    // One of an earlier life may be done before this one has begun to act.
+    // A part from an earlier epoch may finish before this epoch is active.
     if (worked?.parts.delete(order) !== true) return;
     const isAlone = [...worked.parts.keys()].every((other) => this.#host.isInDoubt(other));
     if (isAlone) this.#step(number);
@@ -174,7 +177,7 @@ export class ParentOrders implements DurableStage {
       const { parent, parts } = worked;
       const { nowNs } = this.#host.view(parent.plan);
       const untilNextNs = parent.nextSliceNs(nowNs) - nowNs;
-      // What works goes on until its slice is over; where nothing does, there may be something left to send in this one.
+      // A working part runs until its slice ends; without one, this slice may have lots left to send.
       const isWorking = parts.size > 0 && !parent.isOver(nowNs);
       this.#wait(number, worked, isWorking ? untilNextNs : Math.min(untilNextNs / 2, RESUMED_NS));
     }
@@ -191,7 +194,7 @@ export class ParentOrders implements DurableStage {
     else for (const order of worked.parts.keys()) this.#host.cancel(order);
   }
 
-  /** Takes back a part whose slice is over, and goes on with the next one when it is known to be gone. */
+  /** Cancels a part whose slice has ended, and sends the next once the cancel is confirmed. */
   #step(number: number): void {
     const worked = this.#worked.get(number);
     if (worked === undefined) return;

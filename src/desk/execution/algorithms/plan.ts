@@ -43,19 +43,21 @@ export function durationOf(algorithm: Algorithm): Nanos {
   return algorithm.kind === "sweep" ? Infinity : algorithm.durationNs;
 }
 
-/** What is seen of the market when a target is asked for. */
+/** The market state from which a target is computed. */
 export interface PlanProgress {
   /** Slices that are over. */
   readonly slice: number;
   readonly filledLots: Lots;
-  /** What the market has traded since the order began, our own trades included. */
+  /** Market volume since the order began, our own trades included. */
   readonly marketLots: number;
 }
 
 /** How much of the order should have been sent by the end of the slice that begins now. */
 export type Target = (progress: PlanProgress) => Lots;
 
-/** What an algorithm wants of an order of that size. In its last slice each wants all of it, but for a share of volume. */
+/**
+ * An algorithm's target for an order of this size. All but percent-of-volume target the whole order in the last slice.
+ */
 export function targetOf(algorithm: Algorithm, lots: Lots): Target {
   switch (algorithm.kind) {
     case "twap":
@@ -84,7 +86,7 @@ function scheduled(shares: readonly Lots[]): Target {
   return ({ slice }) => due[Math.min(slice, due.length - 1)];
 }
 
-/** What is traded in each slice along the hyperbolic sine of that urgency. */
+/** The share of each slice along the hyperbolic sine of that urgency. */
 function frontLoaded(slices: number, urgency: number): readonly number[] {
   const holdings = hyperbolicHoldings(1, slices, urgency / slices);
   return Array.from({ length: slices }, (_, slice) => holdings[slice] - holdings[slice + 1]);

@@ -19,7 +19,7 @@ export function shareLots(lots: Lots, weights: readonly number[]): readonly Lots
   });
 }
 
-/** What should have been traded at each of the times 1, 2, … of a schedule: its shares, added up. */
+/** A schedule's cumulative targets at times 1, 2, … */
 export function addedUp(shares: readonly Lots[]): readonly Lots[] {
   let sum = 0;
   return shares.map((share) => (sum += share));

@@ -3,7 +3,7 @@ import { expect, test } from "vitest";
 import { Side } from "../../../model/side.ts";
 import { executionReport } from "./shortfall.ts";
 
-test("a purchase above the arrival price, and what was missed while the price went on", () => {
+test("a purchase above the arrival price, and the opportunity cost of the unfilled lots", () => {
   const report = executionReport({
     side: Side.buy,
     orderedLots: 100,
@@ -30,7 +30,7 @@ test("a sale above the arrival price is a gain", () => {
   expect(executionReport(facts)).toMatchObject({ slippageMillionths: -10_000, shortfallMillionths: -10_000 });
 });
 
-test("without fills there is no slippage, and without a price nothing can be said", () => {
+test("without fills there is no slippage, and without a price there is no measure", () => {
   const facts = { side: Side.buy, orderedLots: 10, filledLots: 0, filledTickLots: 0, arrivalTicks: 100, endTicks: 101 };
   expect(executionReport(facts)).toMatchObject({ averageTicks: 0, slippageMillionths: 0, shortfallMillionths: 10_000 });
   expect(executionReport({ ...facts, arrivalTicks: 0 }).shortfallMillionths).toBe(0);

@@ -3,7 +3,7 @@ import { Side } from "../../../model/side.ts";
 
 const MILLIONTHS = 1_000_000;
 
-/** What a large order came to against the price at which it was decided. */
+/** A parent order's result against its arrival price. */
 export interface ExecutionReport {
   readonly orderedLots: Lots;
   readonly filledLots: Lots;
@@ -12,7 +12,7 @@ export interface ExecutionReport {
   readonly endTicks: Ticks;
   /** 0 where nothing was filled. */
   readonly averageTicks: Ticks;
-  /** What fills cost beyond the arrival price, in millionths of it; negative is a gain. */
+  /** The cost of fills beyond the arrival price, in millionths of it; negative is a gain. */
   readonly slippageMillionths: number;
   /**
    * Implementation shortfall of Perold (1988): slippage of what was filled, and for what was not, how far the price has

@@ -24,7 +24,7 @@ describe("an order that takes goes", () => {
     ["where fees make up for the price", buy(5), offers("10000 x 9 +50", "9999 x 9 +200"), ["5 at 0"]],
     ["for a sale where most is left after fees", sell(5), offers("10000 x 9 +200", "9999 x 9 +50"), ["5 at 1"]],
     ["for a sale down to its limit", sell(12, 10_000), offers("10000 x 9", "9999 x 9"), ["9 at 0"]],
-    ["nowhere where nobody is", buy(5), offers("0 x 0", "0 x 0"), []],
+    ["nowhere without liquidity", buy(5), offers("0 x 0", "0 x 0"), []],
   ])("%s", (_, order, from, expected) => {
     expect(takingRoutes(order, from).map(({ lots, market }) => `${lots} at ${market}`)).toEqual(expected);
   });
@@ -68,7 +68,7 @@ test("an order rests where that costs least", () => {
   expect(restingMarket([])).toBeUndefined();
 });
 
-test("the mean of what a late order loses is what a normal distribution says", () => {
+test("a late order's mean loss matches the normal distribution", () => {
   // By the midpoint rule, of the part of the returns that is against it.
   let mean = 0;
   for (let x = 0.0005; x < 8; x += 0.001) mean += (x * Math.exp((-x * x) / 2) * 0.001) / Math.sqrt(2 * Math.PI);

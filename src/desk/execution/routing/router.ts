@@ -2,13 +2,13 @@ import type { Lots, Nanos, Ticks } from "../../../core/units.ts";
 import { NS_PER_MINUTE } from "../../../core/units.ts";
 import { Side } from "../../../model/side.ts";
 
-/** What one of several markets of the same instrument offers to an order. */
+/** The liquidity that one of an instrument's markets offers an order. */
 export interface Offer {
   readonly market: number;
-  /** Best price that the order would trade at, and what stands there; 0 where nobody does. */
+  /** The opposite best price and its quantity; 0 if that side is empty. */
   readonly touchTicks: Ticks;
   readonly touchLots: Lots;
-  /** What taking costs on top, and what an order that rests pays, as shares of the price. */
+  /** The extra costs of taking and of resting, as shares of the price. */
   readonly takingMillionths: number;
   readonly restingMillionths: number;
 }
@@ -24,8 +24,8 @@ export interface Route {
 const MEAN_LOSS = 0.398_942_28;
 
 /**
- * What a venue's distance costs an order that takes: while it is on its way the price moves, and where that is in its
- * favour others are faster. For normal returns the mean of what it loses is the deviation over the root of two pi.
+ * The latency cost of a taking order: while it is on its way the price moves, and where that is in its favour others
+ * are faster. For normal returns the mean loss is the deviation over the root of two pi.
  * @param volatilityMillionths one standard deviation of a minute's returns
  */
 export function latencyMillionths(volatilityMillionths: number, latencyNs: Nanos): number {
@@ -33,8 +33,8 @@ export function latencyMillionths(volatilityMillionths: number, latencyNs: Nanos
 }
 
 /**
- * Shares an order out over the markets where it trades at once within its limit, from the cheapest on, fees and distance
- * included. Each part is for what is shown there, at its price: what is left is decided anew when the parts are done.
+ * Splits an order over the markets where it trades at once within its limit, from the cheapest on, fees and distance
+ * included. Each part takes the displayed quantity at its price; the remainder is rerouted when the parts are done.
  */
 export function takingRoutes(
   { side, lots, limitTicks }: { readonly side: Side; readonly lots: Lots; readonly limitTicks: Ticks | undefined },
@@ -57,7 +57,7 @@ export function takingRoutes(
   return routes;
 }
 
-/** Where an order rests best: where that costs the least, or earns the most. */
+/** The market in which resting is cheapest. */
 export function restingMarket(offers: readonly Offer[]): number | undefined {
   return offers.toSorted((a, b) => a.restingMillionths - b.restingMillionths || a.market - b.market).at(0)?.market;
 }

@@ -2,8 +2,8 @@ import type { Ticks } from "../../../core/units.ts";
 import type { ContingentOrder } from "../contingent-order.ts";
 
 /**
- * What must be remembered of orders that wait at the desk. Exits need no entry to begin with: they follow from the order
- * that has them and its fills.
+ * Journal entries for orders that wait at the desk. Exits need no entry to begin with: they follow from the order that
+ * has them and its fills.
  */
 export type ContingentEntry =
   /** It waits from now on; in a checkpoint, as it stands. */

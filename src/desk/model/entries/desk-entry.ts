@@ -10,8 +10,8 @@ import type { ScoreEntry } from "./score-entry.ts";
 import type { StrategyEntry } from "./strategy-entry.ts";
 
 /**
- * Everything that a desk writes down so that a later life of it, or its standby, goes on where it ended: what has happened
- * as it happens, and kinds that end in `Kept` for a stage's state as a whole, which stand in checkpoints.
+ * The entries from which a restarted desk or its standby resumes: events as they happen and, in checkpoints, kinds
+ * ending in `Kept` that hold a stage's whole state.
  */
 export type DeskEntry =
   | IdentityEntry
@@ -24,5 +24,5 @@ export type DeskEntry =
   | RiskEntry
   | ScoreEntry
   | StrategyEntry
-  /** What `DeskMemory.hash` says at this entry: who follows must come to the same. */
+  /** `DeskMemory.hash` at this entry; a follower must compute the same. */
   | { readonly kind: "hashed"; readonly hash: string };

@@ -4,8 +4,8 @@ import type { OrderPlan, PlannedReplace, ReplaceOutcome } from "../order-record.
 import type { OrderStatus } from "../order-status.ts";
 
 /**
- * What the journal must hold so that a desk which starts again knows what it may have sent, and what it has. An order is
- * written before the venue sees it; what is not written never left.
+ * Journal entries from which a restarted desk learns which orders it may have sent. An order is written before it is
+ * sent, so an unwritten order never left.
  */
 export type ExecutionEntry =
   | { readonly kind: "orderPlaced"; readonly plan: OrderPlan }
@@ -15,7 +15,7 @@ export type ExecutionEntry =
   | { readonly kind: "replaceEnded"; readonly order: number; readonly outcome: ReplaceOutcome }
   | { readonly kind: "fillBooked"; readonly order: number; readonly fill: VenueFill }
   | { readonly kind: "orderClosed"; readonly order: number; readonly status: OrderStatus }
-  /** Orders that were done before that time are remembered no more: no fill of them is told again. */
+  /** Orders finished before this time are discarded: their fills will not be reported again. */
   | { readonly kind: "ordersForgotten"; readonly closedBeforeNs: Nanos }
   | {
       readonly kind: "orderKept";

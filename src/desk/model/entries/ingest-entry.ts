@@ -10,13 +10,13 @@ export interface TradeMemory {
   readonly sequence: number;
   /** Numbers up to there that have not come; each is passed on if it still does. */
   readonly missing: readonly SequenceRange[];
-  /** Where the venue does not number its trades: the ids of those since the entry before. */
+  /** For venues without trade sequence numbers: the trade ids since the previous entry. */
   readonly tradeIds: readonly string[];
 }
 
 /**
- * What a later life of the ingest must know of a market, so that it neither repeats nor skips a trade. It stands in the
- * journal before whatever the desk made of those trades.
+ * A market's ingest state, so that the next epoch neither repeats nor skips a trade. It is journaled before any entry
+ * that results from those trades.
  */
 export interface IngestEntry extends TradeMemory {
   readonly kind: "marketIngested";

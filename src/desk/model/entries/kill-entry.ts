@@ -2,7 +2,7 @@ import type { Nanos, Units } from "../../../core/units.ts";
 import type { ScopeKind } from "../scope-kind.ts";
 import type { KillGrade } from "../kill-grade.ts";
 
-/** What must be remembered of the kill switch, and of the circuit breakers that engage it. */
+/** Journal entries of the kill switch and the circuit breakers. */
 export type KillEntry =
   | {
       readonly kind: "killEngaged";
@@ -17,10 +17,10 @@ export type KillEntry =
       readonly kind: "killReleased";
       readonly scope: ScopeKind;
       readonly name: string;
-      /** Only what that one had engaged; everything there where nobody is named. */
+      /** Releases only this source's kills; all kills at the scope if undefined. */
       readonly by: string | undefined;
     }
-  /** From which drawdown on the breaker of a scope and grade counts, since somebody has let it go on. */
+  /** The drawdown from which the breaker of a scope and grade counts after a release. */
   | {
       readonly kind: "drawdownForgiven";
       readonly scope: ScopeKind;

@@ -1,6 +1,6 @@
 import type { ParentPlan, ParentProgress } from "../parent-plan.ts";
 
-/** What must be remembered of large orders. Of their parts and fills the entries of orders tell. */
+/** Journal entries for parent orders. Their parts and fills are in the order entries. */
 export type ParentEntry =
   /** It is worked from now on; in a checkpoint, as it stands. */
   | {

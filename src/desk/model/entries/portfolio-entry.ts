@@ -7,28 +7,28 @@ import type { FinalityEvent } from "../venue-port.ts";
 
 export type AssetUnits = readonly (readonly [asset: number, units: bigint])[];
 
-/** What must be remembered of positions and money, besides the fills of known orders. */
+/** Journal entries for positions and money, besides the fills of known orders. */
 export type PortfolioEntry =
-  /** The venue was believed about a position or a balance. */
+  /** The venue's position or balance was adopted. */
   | { readonly kind: "positionTaken"; readonly market: number; readonly lots: Lots; readonly markTicks: Ticks }
   | { readonly kind: "balanceTaken"; readonly venue: number; readonly asset: number; readonly units: bigint }
-  /** What the account at a venue began with has been taken over. */
+  /** The opening state of a venue's account was adopted. */
   | { readonly kind: "accountOpened"; readonly venue: number }
   /** An order that rests at a venue and was not ours is the house's from now on. */
   | { readonly kind: "orderAdopted"; readonly order: VenueOrder }
-  /** A fill that fits no order, and what a person made of it. */
+  /** A fill that fits no order, and an operator's decision on it. */
   | { readonly kind: "fillQuarantined"; readonly fill: VenueFill }
   | { readonly kind: "fillClaimed"; readonly quarantined: number; readonly subAccount: number }
   /**
-   * What a venue has charged so far, apart from trades, and what each sub-account held then; undefined where the money is in
-   * the balances already, as of what was charged before the desk began.
+   * A venue's cumulative non-trade charges, and each sub-account's position then; undefined if the balances already
+   * include them, as with charges from before the desk began.
    */
   | {
       readonly kind: "accountCharged";
       readonly charge: AccountCharge;
       readonly heldLots: readonly Lots[] | undefined;
     }
-  /** A sub-account's position; everybody's together where none is named. */
+  /** A sub-account's position; the total if none is named. */
   | {
       readonly kind: "positionKept";
       readonly subAccount: number | undefined;
@@ -71,11 +71,11 @@ export interface QuarantineState {
 
 export interface FifoState {
   readonly realizedUnits: bigint;
-  /** What is kept apart, oldest first. */
+  /** FIFO lots, oldest first. */
   readonly parts: readonly (readonly [lots: Lots, costUnits: bigint])[];
 }
 
-/** A position as it is written down. */
+/** A position as journaled. */
 export interface PositionState {
   readonly lots: Lots;
   readonly cashUnits: bigint;
@@ -91,11 +91,11 @@ export interface ExpectedOrder {
   readonly subAccount: number;
   readonly side: Side;
   readonly qtyLots: Lots;
-  /** The venue has told of it, and nobody here has placed it. */
+  /** Reported by the venue, but not placed by this desk. */
   readonly isAdopted?: true;
 }
 
-/** The same, to be written down. */
+/** A known order as journaled. */
 export interface KnownOrderState {
   readonly clientOrderId: string;
   readonly expected: ExpectedOrder | undefined;

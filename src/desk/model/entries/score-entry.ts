@@ -12,7 +12,10 @@ export interface StrategyScore {
   readonly orderedLots: number;
   readonly filledLots: number;
   readonly fills: number;
-  /** What fills paid beyond the mid at the decision, over that mid; in half ticks times lots. Negative where they were better. */
+  /**
+   * The cost of fills beyond the mid at the decision, over that mid; in half ticks times lots. Negative where they were
+   * better.
+   */
   readonly paidBeyond: number;
   readonly valueAtMid: number;
 }

@@ -2,17 +2,17 @@ import type { Nanos, Units } from "../../../core/units.ts";
 import type { StrategyState } from "../strategy-state.ts";
 import type { SwitchReason } from "../switch-reason.ts";
 
-/** What must be remembered of a strategy's switch: who set it to what, when, and why. */
+/** A strategy switch as journaled: its author, state, time and reason. */
 export interface StrategyEntry {
   readonly kind: "strategySwitched";
   readonly strategy: string;
   readonly to: StrategyState;
   readonly by: string;
   readonly reason: SwitchReason;
-  /** The criterion that was not met, and what was found against it; 0 where somebody wanted it. */
+  /** The failed criterion's limit and measured value; 0 for a requested switch. */
   readonly limit: number;
   readonly found: number;
   readonly atNs: Nanos;
-  /** What the strategy had earned with money by then. */
+  /** The strategy's real profit at that time. */
   readonly profitUnits: Units;
 }

@@ -13,7 +13,7 @@ import { type InputFile, readInput } from "../../../store/import/input-file.ts";
 import { LineSplitter } from "../../../store/import/line-splitter.ts";
 import type { Quarantine } from "../../../store/import/quarantine.ts";
 
-/** A file whose first lines, this many, hold no Binance frame is none: no need to read gigabytes to say so. */
+/** Reject a file with no Binance frame in this many initial lines, rather than read gigabytes. */
 export const LINES_WITHOUT_FRAME_MAX = 1_000;
 
 const TIME_NOTE =

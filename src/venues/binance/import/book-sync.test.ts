@@ -19,7 +19,7 @@ const FRAME = {
   qtys: new Float64Array(),
 };
 
-/** Writes down what comes out: `10-12` a diff, `?` unsynchronised, `<` released by a snapshot, `@12` a snapshot, `!` a gap. */
+/** Records the output: `10-12` a diff, `?` unsynchronised, `<` released by a snapshot, `@12` a snapshot, `!` a gap. */
 class Notes implements BookSink {
   readonly notes: string[] = [];
 
@@ -104,7 +104,7 @@ describe("a book kept by Binance's rules", () => {
     ],
     ["diffs come twice", "spot", "@9 10-12 10-12 13-15 10-12 16-16", "@9 10-12 13-15 16-16"],
     ["diffs overlap", "spot", "@9 10-12 11-14 15-16", "@9 10-12 11-14 15-16"],
-    ["a snapshot that nobody needs", "spot", "@9 10-12 @11 @12 13-15", "@9 10-12 13-15"],
+    ["an unneeded snapshot", "spot", "@9 10-12 @11 @12 13-15", "@9 10-12 13-15"],
     ["no snapshot at all", "spot", "10-12 13-15", "10-12? 13-15?"],
     [
       "futures: U <= snapshot <= u",
@@ -118,7 +118,7 @@ describe("a book kept by Binance's rules", () => {
       "5>10-12 12>20-25 @12 25>26-27",
       "10-12? 20-25? @12 20-25< 26-27",
     ],
-    ["futures: ids between two diffs are nobody's", "usdm", "5>10-12 12>20-25 @15", "10-12? 20-25? @15 20-25<"],
+    ["futures: ids between two diffs are unused", "usdm", "5>10-12 12>20-25 @15", "10-12? 20-25? @15 20-25<"],
     ["futures: ids jump without a gap", "usdm", "@12 12>20-25 25>90-91", "@12 20-25 90-91"],
     ["futures: pu does not fit", "coinm", "@12 12>20-25 26>90-91", "@12 20-25 !25..26 90-91?"],
     ["futures: the snapshot is too old", "usdm", "12>20-25 @11 @12", "20-25? @12 20-25<"],
@@ -164,13 +164,13 @@ describe("limits", () => {
     expect(notes).toMatch(/@600 601-601$/);
   });
 
-  test("one update id that was far too high loses as many diffs as the limit says, and is told as a gap", () => {
+  test("one update id that was far too high loses as many diffs as the limit says, and is reported as a gap", () => {
     const covered = chain(13, DIFFS_COVERED_IN_A_ROW_MAX);
     const { notes, counts } = play(
       "spot",
       ["@9", "10-12", "13-99999999", ...covered, "700-701", "@701", "702-703"].join(" "),
     );
-    // One more than the limit: the snapshot covers the diff that started the chain anew.
+    // One more than the limit: the snapshot covers the diff that restarted the chain.
     expect(counts).toMatchObject({ diffsCovered: DIFFS_COVERED_IN_A_ROW_MAX + 1, gaps: 1, snapshotsApplied: 2 });
     expect(notes).toBe("@9 10-12 13-99999999 !99999999..699 700-701? @701 702-703");
   });

@@ -9,8 +9,8 @@ import type { BinanceMarket } from "../frame.ts";
 export const DIFFS_WAITING_MAX = 10_000;
 
 /**
- * Most diffs in a row that may end at or below the last update id: those that a snapshot covers arrive within seconds. More
- * means that the last update id itself was wrong, by one damaged digit, and that the chain starts anew.
+ * Most diffs in a row that may end at or below the last update id: those that a snapshot covers arrive within seconds.
+ * More means that the last update id itself was wrong, by one damaged digit, and that the chain restarts.
  */
 export const DIFFS_COVERED_IN_A_ROW_MAX = 500;
 
@@ -51,7 +51,7 @@ export interface BookSink {
 
 export interface SyncCounts {
   snapshotsApplied: number;
-  /** Older than the first diff at hand, so diffs between them are missing. */
+  /** Older than the first buffered diff, so diffs between them are missing. */
   snapshotsTooOld: number;
   /** Arrived while the book was whole; nothing to learn from them. */
   snapshotsNotNeeded: number;
@@ -136,7 +136,7 @@ export class BinanceBookSync {
     if (last !== undefined && step !== "follows") {
       this.counts.gaps++;
       this.#isSynchronised = false;
-      // What had come before the gap cannot be joined to what comes after it.
+      // Diffs before the gap cannot be joined to those after it.
       this.#waiting = [];
       this.#sink.onGap({ lastUpdateId: last, nextGoesOnFrom: from }, diff);
     }

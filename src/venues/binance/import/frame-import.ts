@@ -168,7 +168,7 @@ export class BinanceFrameImport {
       counts.tradesOutsideBook++;
       return undefined;
     }
-    // An aggregate trade says again what its trades said; it serves where there is nothing finer.
+    // An aggregate trade repeats its trades, so it is used only if they are absent.
     if (frame.type === "aggTrade" && this.#instrument.hasTrades) {
       counts.aggTradesLeftOut++;
       return undefined;

@@ -28,12 +28,12 @@ export class BinanceScan {
   #startSeconds = Infinity;
   #framesMost = 0;
 
-  /** Receive time of the first frame that can be believed: times far from it are refused. */
+  /** Receive time of the first plausible frame: times far from it are refused. */
   get firstSeconds(): number | undefined {
     return this.#firstSeconds;
   }
 
-  /** The whole second at which the dataset starts: no time of a believed frame lies before it. */
+  /** The whole second at which the dataset starts: no time of an accepted frame lies before it. */
   get startSeconds(): number {
     return this.#startSeconds;
   }

@@ -47,7 +47,7 @@ interface LivingDesk {
  * A desk at two rough venues, which crashes on demand, in mid-operation. Another one takes its place: a new one that
  * reads the journal, or the standby, which has followed it.
  */
-export class DeskLife {
+export class DeskRig {
   readonly line = new EventLine();
   readonly venues: readonly RoughVenue[];
   readonly journal: SimulatedJournal;

@@ -12,7 +12,7 @@ const LAUNCHER = join(import.meta.dirname, "../../../bin/tradeswarm.js");
 /** After a signal to stop, what a thread had asked the disk for may still go on. */
 const SETTLED_MS = 5;
 
-export interface DeskLifeOptions {
+export interface DeskRigOptions {
   /** Holds the scenario as `market.yaml`, and is the desk's folder too. */
   readonly folder: string;
   readonly desk: string;
@@ -22,23 +22,23 @@ export interface DeskLifeOptions {
 }
 
 /** A desk in a process of its own, which a test can kill, stop and wake up. */
-export class DeskLifeProcess {
+export class SpawnedDesk {
   /** Its output on stderr. */
-  said = "";
+  output = "";
   /** Its exit code, or the signal that ended it, when all is here that it had to say. */
   ended: number | NodeJS.Signals | undefined;
   readonly #child: ChildProcess;
   readonly #closed: Promise<unknown>;
   readonly #journal: string;
 
-  constructor({ folder, desk, key, address: { host, port }, role }: DeskLifeOptions) {
+  constructor({ folder, desk, key, address: { host, port }, role }: DeskRigOptions) {
     const args = ["live", "market.yaml", "--venue", `${host}:${port}`, `--confirm=${desk}`, "--desk", "."];
     const child = spawn(process.execPath, [LAUNCHER, ...args, ...(role === "standby" ? ["--standby"] : [])], {
       cwd: folder,
       env: { ...process.env, TRADESWARM_KEY: key, NODE_COMPILE_CACHE: join(tmpdir(), "tradeswarm-cache") },
       stdio: ["ignore", "ignore", "pipe"],
     });
-    child.stderr.setEncoding("utf8").on("data", (text: string) => (this.said += text));
+    child.stderr.setEncoding("utf8").on("data", (text: string) => (this.output += text));
     child.on("close", (code, signal) => (this.ended = code ?? signal ?? undefined));
     this.#child = child;
     this.#closed = once(child, "close");
@@ -46,9 +46,9 @@ export class DeskLifeProcess {
   }
 
   /** Whether it has printed that. @throws {Error} where it has ended and never will */
-  hasSaid(text: string): boolean {
-    if (this.said.includes(text)) return true;
-    if (this.ended !== undefined) throw new Error(`a desk ended with ${this.ended}: ${this.said}`);
+  hasPrinted(text: string): boolean {
+    if (this.output.includes(text)) return true;
+    if (this.ended !== undefined) throw new Error(`a desk ended with ${this.ended}: ${this.output}`);
     return false;
   }
 

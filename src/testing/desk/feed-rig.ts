@@ -25,7 +25,7 @@ export interface LineFaults {
   damaged: number;
 }
 
-export interface FeedLifeOptions {
+export interface FeedRigOptions {
   readonly rules: FeedRules;
   readonly seed: number;
   readonly providers?: number;
@@ -46,7 +46,7 @@ const LATEST_TRADES = 50;
 const WAY_NS = 5 * NS_PER_MILLISECOND;
 
 /** An ingest with one market, and a venue whose feed reaches it over providers that fail. It may crash and live again. */
-export class FeedLife {
+export class FeedRig {
   readonly line = new EventLine();
   readonly random: RandomStream;
   readonly venue: FeedVenue;
@@ -64,11 +64,11 @@ export class FeedLife {
   onEvent: (event: MarketEvent) => void = () => undefined;
   /** Receives each entry when it is written. */
   onWrite: (entry: IngestEntry) => void = () => undefined;
-  readonly #options: FeedLifeOptions;
+  readonly #options: FeedRigOptions;
   /** By provider. */
   readonly #sessions: Session[];
 
-  constructor(options: FeedLifeOptions) {
+  constructor(options: FeedRigOptions) {
     this.#options = options;
     this.random = RandomStream.named(options.seed, "test", "feed life");
     this.venue = new FeedVenue(options.rules, RandomStream.named(options.seed, "test", "feed venue"), options.wire);
