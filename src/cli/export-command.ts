@@ -18,7 +18,7 @@ import { PartialFile } from "../store/columnar/partial-file.ts";
 import type { World } from "../world/world.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { ProgressBar, showRun } from "./progress.ts";
-import { diverged } from "./proof-text.ts";
+import { departureText, diverged } from "./proof-text.ts";
 import { failed } from "./recorded-flight.ts";
 import { parseRunTime } from "./replay-point.ts";
 import { StdoutSink, isReaderGone } from "./stdout-sink.ts";
@@ -76,10 +76,14 @@ export async function exportCommand(run: string, options: ExportCommandOptions):
       terminal.log(out === undefined ? "interrupted: the log is not whole" : "interrupted: nothing was written");
       return ExitCode.interrupted;
     }
+    const { departure } = exported.replayed;
+    if (departure !== undefined) terminal.log(departureText(departure));
     if (out === undefined) terminal.log(exportText(exported, wallMs));
-    else if (json === true) terminal.outJson({ ...summaryOf(exported), out, format, wallMs });
+    else if (json === true) terminal.outJson({ ...summaryOf(exported), departure, out, format, wallMs });
     else terminal.out(`${exportText(exported, wallMs)}\nwritten to ${out}`);
-    return exported.isProven ? ExitCode.ok : ExitCode.inconclusive;
+    return exported.isProven || (departure !== undefined && outline.end !== undefined)
+      ? ExitCode.ok
+      : ExitCode.inconclusive;
   } catch (error) {
     if (isReaderGone(error)) return ExitCode.ok;
     if (error instanceof Divergence) throw diverged(name, error, manifest);
@@ -111,7 +115,10 @@ function summaryOf({ replayed, rowsInAll, rows, isProven }: Exported): Record<st
 }
 
 function exportText({ replayed, rowsInAll, rows, isProven }: Exported, wallMs: number): string {
-  const verdict = isProven ? styled("green", "proven") : styled("yellow", "proven as far as the journal goes");
+  const { departure } = replayed;
+  const verdict = isProven
+    ? styled("green", "proven")
+    : styled("yellow", departure === undefined ? "proven as far as the journal goes" : "under today's rules");
   const compared = `${grouped(String(replayed.compared))} journal entries compared`;
   return `${verdict}: ${grouped(String(rows))} of ${grouped(String(rowsInAll))} rows, ${compared}, ${seconds(wallMs)}`;
 }

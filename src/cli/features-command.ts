@@ -12,7 +12,7 @@ import { readOutline } from "../runs/replay-run.ts";
 import { RunDirectory } from "../runs/run-directory.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { ProgressBar, showRun } from "./progress.ts";
-import { diverged } from "./proof-text.ts";
+import { departureText, diverged } from "./proof-text.ts";
 import { failed } from "./recorded-flight.ts";
 import { createTerminal, seconds, styled } from "./terminal.ts";
 
@@ -62,15 +62,19 @@ export async function featuresCommand(run: string, options: FeaturesCommandOptio
     // The database is large, and no other command should wait for it to load.
     const { writeParquet } = await import("../lab/features/write-parquet.ts");
     await writeParquet(out, sampled, aheads);
-    const { table, specs, isProven } = sampled;
+    const { table, specs, isProven, departure } = sampled;
+    if (departure !== undefined) terminal.log(departureText(departure));
     const wallMs = performance.now() - startMs;
-    if (json === true) terminal.outJson({ rows: table.rows, features: specs.length, proven: isProven, out, wallMs });
+    if (json === true)
+      terminal.outJson({ rows: table.rows, features: specs.length, proven: isProven, departure, out, wallMs });
     else {
-      const verdict = isProven ? styled("green", "proven") : styled("yellow", "proven as far as the journal goes");
+      const verdict = isProven
+        ? styled("green", "proven")
+        : styled("yellow", departure === undefined ? "proven as far as the journal goes" : "under today's rules");
       const size = `${grouped(String(table.rows))} rows of ${specs.length} features`;
       terminal.out(`${verdict}: ${size}, ${seconds(wallMs)}\nwritten to ${out}`);
     }
-    return isProven ? ExitCode.ok : ExitCode.inconclusive;
+    return isProven || (departure !== undefined && outline.end !== undefined) ? ExitCode.ok : ExitCode.inconclusive;
   } catch (error) {
     if (error instanceof Divergence) throw diverged(name, error, manifest);
     if (error instanceof ActorFailure) throw failed(error, manifest.command, name);

@@ -1,6 +1,6 @@
 import { ExitCode, UserError } from "../core/errors.ts";
 import { grouped } from "../runs/summary/grouped.ts";
-import type { Divergence } from "../runs/journal-verifier.ts";
+import type { Departure, Divergence } from "../runs/journal-verifier.ts";
 import { currentCommit, currentVersions } from "../runs/manifest.ts";
 import type { Manifest } from "../runs/manifest.ts";
 import type { JournalOutline, Replayed } from "../runs/replay-run.ts";
@@ -12,6 +12,7 @@ export function proofOf(outline: JournalOutline, replayed: Replayed): Record<str
   const { report, end } = outline;
   return {
     proof: replayed.proof,
+    departure: replayed.departure,
     events: kernel.events,
     timeNs: kernel.nowNs,
     entriesCompared: replayed.compared,
@@ -27,6 +28,11 @@ export function proofOf(outline: JournalOutline, replayed: Replayed): Record<str
 /** What a replay has proven, for people. */
 export function proofText(outline: JournalOutline, replayed: Replayed, wallMs: number): string {
   const { kernel } = replayed.world;
+  if (replayed.departure !== undefined) {
+    const ending = replayed.failure === undefined ? "" : `, until it failed: ${replayed.failure.message}`;
+    const size = `replayed ${grouped(String(kernel.events))} events in ${seconds(wallMs)}${ending}`;
+    return [...journalNotes(outline), departureText(replayed.departure), size].join("\n");
+  }
   const isEqual = replayed.proof === "equal";
   const verdict = isEqual ? styled("green", "equal") : styled("yellow", "equal as far as it goes");
   const compared = `${grouped(String(replayed.compared))} journal entries compared`;
@@ -37,6 +43,17 @@ export function proofText(outline: JournalOutline, replayed: Replayed, wallMs: n
     `${verdict}: ${grouped(String(kernel.events))} events, ${compared}, ${seconds(wallMs)}`,
     ...failure,
     `${isEqual ? "journal hash" : "hash up to there"}  ${kernel.tape.digest()}`,
+  ].join("\n");
+}
+
+/** Which corrected rule makes a replay differ from its run, and from where on. */
+export function departureText({ rules, sequence, timeNs, provenNs }: Departure): string {
+  const at = (ns: number): string => `${(ns / 1e9).toFixed(3)} s`;
+  const cause = rules.length === 1 ? "This rule has" : "These rules were in play and have";
+  return [
+    `${styled("yellow", "differs from the recorded run")} from entry ${sequence} (${at(timeNs)}) on; hashes match up to ${at(provenNs)}.`,
+    `${cause} been corrected since, and the replay continues under today's rules:`,
+    ...rules.map(({ name, rule }) => `  ${name}: ${rule}`),
   ].join("\n");
 }
 

@@ -8,7 +8,7 @@ import { stateOf } from "../runs/state.ts";
 import { forkRun } from "./fork.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { ProgressBar, showRun } from "./progress.ts";
-import { proofOf, proofText } from "./proof-text.ts";
+import { departureText, proofOf, proofText } from "./proof-text.ts";
 import { replayFailure } from "./replay-failure.ts";
 import { parsePoint } from "./replay-point.ts";
 import { stateText } from "./state-text.ts";
@@ -53,7 +53,9 @@ export async function replayCommand(run: string, options: ReplayCommandOptions):
     });
     bar.clear();
     const isInterrupted = interrupt.signal.aborted;
+    const { departure } = replayed;
     if (fork === true && !isInterrupted) {
+      if (departure !== undefined) terminal.log(departureText(departure));
       return await forkRun({ run: name, outline, loaded, replayed, options, terminal, signal: interrupt.signal });
     }
     const wallMs = performance.now() - startMs;
@@ -66,7 +68,8 @@ export async function replayCommand(run: string, options: ReplayCommandOptions):
     if (isInterrupted) return ExitCode.interrupted;
     // A journal without an end proves what was asked for where it goes on beyond that.
     const isReached = outline.end !== undefined || replayed.world.kernel.nowNs < outline.lastTimeNs;
-    const isAsRequested = replayed.proof === "equal" || (until !== undefined && isReached);
+    const isWhole = replayed.proof === "equal" || (departure !== undefined && outline.end !== undefined);
+    const isAsRequested = isWhole || (until !== undefined && isReached);
     return isAsRequested ? ExitCode.ok : ExitCode.inconclusive;
   } catch (error) {
     throw replayFailure(error, directory, manifest);

@@ -7,6 +7,7 @@ import { RunDirectory } from "../runs/run-directory.ts";
 import { alertsText } from "./alerts-text.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { ProgressBar, showRun } from "./progress.ts";
+import { departureText } from "./proof-text.ts";
 import { replayFailure } from "./replay-failure.ts";
 import { createTerminal } from "./terminal.ts";
 
@@ -26,7 +27,7 @@ export async function surveilCommand(run: string, { data, json, quiet }: Surveil
   const bar = new ProgressBar(terminal);
   const interrupt = onInterrupt();
   try {
-    const { world } = await replayRun(directory.journal, outline, {
+    const { world, departure } = await replayRun(directory.journal, outline, {
       factories: loaded.factories,
       recording: loaded.recording,
       surveillance: "all",
@@ -35,8 +36,9 @@ export async function surveilCommand(run: string, { data, json, quiet }: Surveil
       onProgress: showRun(bar, manifest.scenario),
     });
     bar.clear();
+    if (departure !== undefined) terminal.log(departureText(departure));
     const found = summarizeAlerts(world) ?? { alerts: [], dropped: 0 };
-    if (json === true) terminal.outJson(found);
+    if (json === true) terminal.outJson({ ...found, departure });
     else terminal.out(alertsText(found));
     return interrupt.signal.aborted ? ExitCode.interrupted : ExitCode.ok;
   } catch (error) {

@@ -3,10 +3,11 @@ import { RECORD_WORDS } from "../core/hash.ts";
 import type { Nanos } from "../core/units.ts";
 import type { JournalPort } from "../kernel/journal-port.ts";
 import { CommandWord } from "../model/command.ts";
-import { recordKindName } from "../model/record.ts";
+import { RecordKind, recordKindName } from "../model/record.ts";
 import type { EntryKind as AnyEntryKind } from "../store/journal/entry-kind.ts";
 import { EntryKind } from "../store/journal/entry-kind.ts";
 import type { JournalReader } from "../store/journal/journal-reader.ts";
+import type { Correction } from "./corrections.ts";
 import { checkpointEventsOf, writeCheckpoint } from "./tape-record.ts";
 
 /** The first difference between a replay and its journal. */
@@ -23,6 +24,20 @@ export class Divergence extends Error {
   }
 }
 
+/** Where a replay left its journal because a rule has been corrected since. */
+export interface Departure {
+  /** The corrected rules that had come into play by then. */
+  readonly rules: readonly Pick<Correction, "name" | "rule">[];
+  /** Number and time of the first entry that differs. */
+  readonly sequence: number;
+  readonly timeNs: Nanos;
+  /** Time of the last checkpoint that matched: the replay is proven up to there. */
+  readonly provenNs: Nanos;
+}
+
+/** Names the corrected rules that may explain a difference, given the flags of the orders so far. */
+type Explain = (orderFlags: readonly number[]) => readonly Correction[];
+
 /** Takes the place of the recorder in a replay: compares what happens with what was written. */
 export class JournalVerifier implements JournalPort {
   readonly #reader: JournalReader;
@@ -32,9 +47,29 @@ export class JournalVerifier implements JournalPort {
   compared = 0;
   checkpoints = 0;
   #ended = false;
+  departure: Departure | undefined = undefined;
+  #provenNs = 0;
+  readonly #orderFlags = new Set<number>();
+  readonly #explain: Explain;
 
-  constructor(reader: JournalReader) {
+  constructor(reader: JournalReader, explain: Explain) {
     this.#reader = reader;
+    this.#explain = explain;
+  }
+
+  /** Stops comparing if a corrected rule explains a difference. @returns whether one does, or did earlier */
+  depart(timeNs: Nanos): boolean {
+    if (this.departure !== undefined) return true;
+    const rules = this.#explain([...this.#orderFlags]).map(({ name, rule }) => ({ name, rule }));
+    if (rules.length === 0) return false;
+    this.departure = { rules, sequence: this.#reader.sequence, timeNs, provenNs: this.#provenNs };
+    this.#ended = true;
+    return true;
+  }
+
+  /** @throws {Divergence} unless a corrected rule explains the difference */
+  differ(timeNs: Nanos, message: string): void {
+    if (!this.depart(timeNs)) throw new Divergence(this.#reader.sequence, timeNs, message);
   }
 
   /** A replay's inputs are the journal's own. */
@@ -43,6 +78,7 @@ export class JournalVerifier implements JournalPort {
   directive(): void {}
 
   command(timeNs: Nanos, words: Int32Array, at: number): void {
+    if (words[at] === RecordKind.submitOrder) this.#orderFlags.add(words[at + CommandWord.flags]);
     const entry = this.#take(EntryKind.command, timeNs, recordKindName(words[at]));
     if (entry === undefined) return;
     for (let word = 0; word < RECORD_WORDS; word++) {
@@ -51,7 +87,7 @@ export class JournalVerifier implements JournalPort {
       if (found === was) continue;
       const kinds = word === CommandWord.kind ? ` (${recordKindName(found)}, was ${recordKindName(was)})` : "";
       const what = `${recordKindName(words[at])}: ${nameOfWord(word)} is ${found}, was ${was}${kinds}`;
-      throw new Divergence(entry.sequence, timeNs, what);
+      return this.differ(timeNs, what);
     }
     this.compared++;
   }
@@ -60,14 +96,14 @@ export class JournalVerifier implements JournalPort {
     const entry = this.#take(EntryKind.checkpoint, timeNs, `a checkpoint after ${events} events`);
     if (entry === undefined) return;
     const was = checkpointEventsOf(entry.words, entry.at);
-    if (was !== events)
-      throw new Divergence(entry.sequence, timeNs, `a checkpoint after ${events} events, was after ${was}`);
+    if (was !== events) return this.differ(timeNs, `a checkpoint after ${events} events, was after ${was}`);
     writeCheckpoint(this.#words, this.#doubles, events, tape);
     if (this.#words.some((word, index) => word !== entry.words[entry.at + index])) {
-      throw new Divergence(entry.sequence, timeNs, `another hash after ${events} events: what was delivered differs`);
+      return this.differ(timeNs, `another hash after ${events} events: what was delivered differs`);
     }
     this.compared++;
     this.checkpoints++;
+    this.#provenNs = timeNs;
   }
 
   /** The next entry that a replay makes again, which must be of that kind and time; undefined once the journal is over. */
@@ -77,11 +113,7 @@ export class JournalVerifier implements JournalPort {
       if (reader.entryKind !== EntryKind.command && reader.entryKind !== EntryKind.checkpoint) continue;
       if (reader.entryKind === kind && reader.timeNs === timeNs) return reader;
       const was = reader.entryKind === EntryKind.command ? recordKindName(reader.words[reader.at]) : "a checkpoint";
-      throw new Divergence(
-        reader.sequence,
-        reader.timeNs,
-        `${what} at ${timeNs} ns, was ${was} at ${reader.timeNs} ns`,
-      );
+      this.differ(reader.timeNs, `${what} at ${timeNs} ns, was ${was} at ${reader.timeNs} ns`);
     }
     this.#ended = true;
     return undefined;

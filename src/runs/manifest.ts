@@ -13,6 +13,8 @@ export interface Manifest {
   readonly versions: { readonly tradeswarm: string; readonly node: string; readonly v8: string };
   /** Commit of the program, with `+changes` where the checkout had any; empty outside a checkout. */
   readonly commit: string;
+  /** Names of the corrected rules that were in force (`corrections.ts`); none if left out. Set by `recordRun`. */
+  readonly corrections?: readonly string[] | undefined;
   /** Files that entered the run, with their SHA-256: agents' code and recordings. Packages are known by version alone. */
   readonly files: readonly ManifestFile[];
   /** The command that makes the run again. */

@@ -6,6 +6,7 @@ import { JournalUnusable } from "../store/journal/journal-error.ts";
 import { JournalWriter } from "../store/journal/journal-writer.ts";
 import type { WorldOptions } from "../world/world.ts";
 import { World } from "../world/world.ts";
+import { CORRECTIONS } from "./corrections.ts";
 import type { FlightOptions } from "./flight.ts";
 import { fly } from "./flight.ts";
 import { JournalRecorder } from "./journal-recorder.ts";
@@ -39,7 +40,8 @@ export interface Recorded {
  * @throws {UserError} when the world cannot be made, and then nothing is written; or when the journal cannot be written
  */
 export async function recordRun(options: RecordOptions): Promise<Recorded> {
-  const { manifest, factories, recording } = options;
+  const { factories, recording } = options;
+  const manifest = { ...options.manifest, corrections: CORRECTIONS.map(({ name }) => name) };
   const recorder = new JournalRecorder();
   const world = new World(manifest.scenario, { journal: recorder, factories, recording });
   await options.onWorld?.(world);

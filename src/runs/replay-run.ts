@@ -12,9 +12,11 @@ import { openJournal } from "../store/journal/recovery.ts";
 import type { Change } from "../world/change.ts";
 import type { WorldOptions } from "../world/world.ts";
 import { World } from "../world/world.ts";
+import { correctionsSince } from "./corrections.ts";
 import type { FlightOptions } from "./flight.ts";
 import { fly } from "./flight.ts";
 import type { EndEntry, InputEntry } from "./journal-recorder.ts";
+import type { Departure } from "./journal-verifier.ts";
 import { Divergence, JournalVerifier } from "./journal-verifier.ts";
 import type { Manifest } from "./manifest.ts";
 import { isManifest } from "./manifest.ts";
@@ -98,27 +100,31 @@ export interface Replayed {
   /** Entries of the journal that the replay made again, word for word. */
   readonly compared: number;
   readonly checkpoints: number;
-  /** `equal` when the whole run was made again; `partial` when the replay stopped early, or the journal has no end. */
+  /** `equal` when the whole run was made again; `partial` when the replay stopped early or departed, or the journal has no end. */
   readonly proof: "equal" | "partial";
+  /** Set if the replay left the journal at a corrected rule, and went on under today's rules. */
+  readonly departure?: Departure | undefined;
   /** The failure that ended the run, made again. */
   readonly failure: ActorFailure | undefined;
 }
 
 /**
  * Makes a run again of its journal and compares each command, each checkpoint and the end.
- * @throws {Divergence} at the first difference
+ * @throws {Divergence} at the first difference, unless a rule that was corrected since explains it
  */
 export async function replayRun(path: string, outline: JournalOutline, options: ReplayOptions): Promise<Replayed> {
   const { manifest, end, changes, inputs, lastTimeNs } = outline;
   const { reader } = openJournal(path);
   try {
-    const verifier = new JournalVerifier(reader);
+    const verifier = new JournalVerifier(reader, (orderFlags) =>
+      correctionsSince(manifest).filter(({ applies }) => applies({ world, orderFlags })),
+    );
     const { factories, recording, surveillance } = options;
     const watched = surveillance === undefined ? {} : { surveillance };
-    const world = new World(manifest.scenario, { journal: verifier, factories, recording, ...watched });
+    const world: World = new World(manifest.scenario, { journal: verifier, factories, recording, ...watched });
     const { kernel } = world;
     options.onWorld?.(world);
-    const { ended, failure } = await flyAgain(world, outline, {
+    const { ended, failure } = await flyAgain(world, outline, verifier, {
       ...options,
       changes,
       inputs,
@@ -127,22 +133,24 @@ export async function replayRun(path: string, outline: JournalOutline, options: 
     });
     const isWhole =
       end !== undefined && kernel.events === end.events && (end.reason !== "failed" || failure !== undefined);
-    const diverges = (message: string): Divergence => new Divergence(reader.sequence, kernel.nowNs, message);
+    const diverges = (message: string): void => verifier.differ(kernel.nowNs, message);
     if (isWhole) {
       // The journal's last checkpoint, which a recorded run writes at its end.
       verifier.checkpoint(kernel.nowNs, kernel.events, kernel.tape);
       if (end.failure !== failure?.message) {
-        throw diverges(`it ${outcome(failure?.message)}, the run ${outcome(end.failure)}`);
+        diverges(`it ${outcome(failure?.message)}, the run ${outcome(end.failure)}`);
       }
-      if (goesOn(world, end)) throw diverges(`it goes on after ${kernel.events} events, where the run ended`);
+      if (verifier.departure === undefined && goesOn(world, end))
+        diverges(`it goes on after ${kernel.events} events, where the run ended`);
     } else if (end !== undefined && (kernel.events > end.events || isOver(world, ended))) {
-      throw diverges(`it came to ${kernel.events} events, the run to ${end.events} (${end.failure ?? end.reason})`);
+      diverges(`it came to ${kernel.events} events, the run to ${end.events} (${end.failure ?? end.reason})`);
     }
     return {
       world,
       compared: verifier.compared,
       checkpoints: verifier.checkpoints,
-      proof: isWhole ? "equal" : "partial",
+      proof: isWhole && verifier.departure === undefined ? "equal" : "partial",
+      departure: verifier.departure,
       failure,
     };
   } finally {
@@ -150,9 +158,11 @@ export async function replayRun(path: string, outline: JournalOutline, options: 
   }
 }
 
-function eventsToReach({ end, report }: JournalOutline): number {
+function eventsToReach({ manifest, end, report }: JournalOutline): number {
   // A manifest alone proves no event, and the first one may be what the run never came back from.
   if (end === undefined) return report.entries > 1 ? Infinity : 0;
+  // Under corrected rules it may take more events to reach the scenario's end.
+  if ((end.reason === "time" || end.reason === "idle") && correctionsSince(manifest).length > 0) return Infinity;
   // An actor whose mailbox is full fails between two events, so what must fail is given one more.
   return end.reason === "failed" ? end.events + 1 : end.events;
 }
@@ -161,6 +171,7 @@ function eventsToReach({ end, report }: JournalOutline): number {
 async function flyAgain(
   world: World,
   { end }: JournalOutline,
+  verifier: JournalVerifier,
   options: FlightOptions,
 ): Promise<{ ended: RunEnd; failure: ActorFailure | undefined }> {
   try {
@@ -169,7 +180,7 @@ async function flyAgain(
     if (!(error instanceof ActorFailure)) throw error;
     // The commands are compared inside of the venue's handler.
     if (error.cause instanceof Divergence) throw error.cause;
-    if (end?.events !== world.kernel.events) throw error;
+    if (end?.events !== world.kernel.events && !verifier.depart(world.kernel.nowNs)) throw error;
     return { ended: "events", failure: error };
   }
 }

@@ -4,6 +4,7 @@ import { join } from "node:path";
 
 import type { AgentFactory } from "../agents/port.ts";
 import { systemClock } from "../kernel/system-clock.ts";
+import { CORRECTIONS } from "../runs/corrections.ts";
 import type { Manifest } from "../runs/manifest.ts";
 import type { RecordOptions, Recorded } from "../runs/record-run.ts";
 import { recordRun } from "../runs/record-run.ts";
@@ -64,6 +65,7 @@ export function manifestOf(scenario: Scenario): Manifest {
     startedAt: "2026-01-01T00:00:00.000Z",
     versions: { tradeswarm: "0.0.0", node: "24.0.0", v8: "13.0" },
     commit: "",
+    corrections: CORRECTIONS.map(({ name }) => name),
     files: [],
     command: "tradeswarm run small.yaml --seed 1",
   };

@@ -2,7 +2,7 @@ import { UserError } from "../../core/errors.ts";
 import type { Nanos } from "../../core/units.ts";
 import type { Market } from "../../agents/market.ts";
 import type { FeatureSpec } from "../../desk/signal/features/feature-spec.ts";
-import type { JournalOutline, ReplayOptions } from "../../runs/replay-run.ts";
+import type { JournalOutline, Replayed, ReplayOptions } from "../../runs/replay-run.ts";
 import { replayRun } from "../../runs/replay-run.ts";
 import { FeatureSampler } from "./feature-sampler.ts";
 import type { FeatureTable } from "./feature-table.ts";
@@ -20,6 +20,7 @@ export interface SampledFeatures {
   readonly markets: readonly Market[];
   /** Whether the journal vouches for all of it. */
   readonly isProven: boolean;
+  readonly departure?: Replayed["departure"];
 }
 
 /**
@@ -33,7 +34,7 @@ export async function sampleFeatures(
   { desk: name, everyNs, ...options }: SampleOptions,
 ): Promise<SampledFeatures> {
   const made: { sampler?: FeatureSampler } = {};
-  const { world, proof } = await replayRun(path, outline, {
+  const { world, proof, departure } = await replayRun(path, outline, {
     ...options,
     onWorld: ({ desks }) => {
       const desk = name === undefined && desks.length === 1 ? desks[0] : desks.find((each) => each.name === name);
@@ -52,5 +53,5 @@ export async function sampleFeatures(
   if (sampler === undefined || sampler.specs.length === 0)
     throw new UserError("neither the scenario nor an agent has declared a feature of the desk (docs/desk-signal.md)");
   sampler.finish(Math.min(world.kernel.nowNs, world.endNs));
-  return { table: sampler.table, specs: sampler.specs, markets: world.markets, isProven: proof === "equal" };
+  return { table: sampler.table, specs: sampler.specs, markets: world.markets, isProven: proof === "equal", departure };
 }

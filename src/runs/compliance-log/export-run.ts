@@ -2,6 +2,7 @@ import type { Nanos } from "../../core/units.ts";
 import { EntryKind } from "../../store/journal/entry-kind.ts";
 import { openJournal } from "../../store/journal/recovery.ts";
 import type { World } from "../../world/world.ts";
+import { correctionsSince } from "../corrections.ts";
 import type { JournalOutline, ReplayOptions, Replayed } from "../replay-run.ts";
 import { replayRun } from "../replay-run.ts";
 import { checkpointEventsOf } from "../tape-record.ts";
@@ -33,20 +34,23 @@ export interface Exported {
 export async function exportRun(path: string, outline: JournalOutline, options: ExportOptions): Promise<Exported> {
   const { query, createWriter } = options;
   const end = query.toNs === undefined ? undefined : checkpointBehind(path, query.toNs);
+  // Under corrected rules the same number of events may end at another time.
+  const mayDepart = correctionsSince(outline.manifest).length > 0;
   const made: { log?: EventLog; writer?: LogWriter } = {};
   let isCommitted = false;
   try {
     const replayed = await replayRun(path, outline, {
       ...options,
       // The rows that are asked for end before this checkpoint, which vouches for them.
-      ...(end === undefined ? {} : { eventsMax: end }),
+      ...(end && (mayDepart ? { untilNs: end.timeNs } : { eventsMax: end.events })),
       onWorld: (world) => {
         made.writer = createWriter(world);
         made.log = new EventLog(world, new LogFilter(query), made.writer);
       },
     });
     const { rowsInAll = 0, rows = 0 } = made.log ?? {};
-    const isReached = end !== undefined && replayed.world.kernel.events === end;
+    const isReached =
+      end !== undefined && replayed.world.kernel.events >= end.events && replayed.departure === undefined;
     const isInterrupted = options.signal?.aborted === true;
     if (!isInterrupted) {
       made.writer?.commit();
@@ -60,13 +64,13 @@ export async function exportRun(path: string, outline: JournalOutline, options: 
   }
 }
 
-/** Events up to the first checkpoint that is at that time or later: it vouches for everything before. */
-function checkpointBehind(path: string, timeNs: Nanos): number | undefined {
+/** The first checkpoint that is at that time or later: it vouches for everything before. */
+function checkpointBehind(path: string, timeNs: Nanos): { events: number; timeNs: Nanos } | undefined {
   const { reader } = openJournal(path);
   try {
     while (reader.advance()) {
       if (reader.entryKind === EntryKind.checkpoint && reader.timeNs >= timeNs)
-        return checkpointEventsOf(reader.words, reader.at);
+        return { events: checkpointEventsOf(reader.words, reader.at), timeNs: reader.timeNs };
     }
   } finally {
     reader.close();
