@@ -70,6 +70,11 @@ export class JournalRecorder implements JournalPort {
     this.#open.appendJson(EntryKind.input, timeNs, entry);
   }
 
+  /** Writes the open segment, which then survives the death of the process. */
+  flush(): void {
+    this.#open.flush();
+  }
+
   end(kernel: Kernel, options: { readonly reason: string; readonly failure?: string | undefined }): void {
     this.checkpoint(kernel.nowNs, kernel.events, kernel.tape);
     const entry: EndEntry = { ...options, events: kernel.events, tape: kernel.tape.digest() };

@@ -49,8 +49,14 @@ export async function recordRun(options: RecordOptions): Promise<Recorded> {
   directory.writeJson("manifest.json", manifest);
   recorder.begin(JournalWriter.create(directory.journal), manifest);
 
+  // Such a run fills a segment slowly, and its inputs cannot be produced again.
+  const isRealTime = options.pace !== undefined || options.createDriver !== undefined;
   const { ended, failure } = await flyOrFail(world, {
     ...options,
+    onProgress: (progress) => {
+      if (isRealTime) recorder.flush();
+      options.onProgress?.(progress);
+    },
     onChange: (change) => recorder.change(world.kernel.nowNs, change),
   });
   recorder.end(world.kernel, { reason: ended, failure: failure?.message });

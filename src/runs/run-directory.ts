@@ -1,6 +1,7 @@
 import { existsSync, mkdirSync, realpathSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { UserError } from "../core/errors.ts";
+import { syncName } from "../store/durable-name.ts";
 
 /** Runs that may begin in the same second under the same name. */
 const SAME_SECOND_MAX = 100;
@@ -37,6 +38,8 @@ export class RunDirectory {
         const path = join(parent, copy === 1 ? utc : `${utc}-${copy}`);
         if (!makeNew(path)) continue;
         moveLatest(root, path);
+        syncName(path);
+        syncName(parent);
         return new RunDirectory(path);
       }
     } catch (error) {

@@ -1,10 +1,11 @@
-import { renameSync, rmSync } from "node:fs";
+import { rmSync } from "node:fs";
 import type { DuckDBConnection, DuckDBValue } from "@duckdb/node-api";
 import { BIGINT, DOUBLE, DuckDBDataChunk, DuckDBInstance, INTEGER, VARCHAR } from "@duckdb/node-api";
 import type { Problem } from "../../core/errors.ts";
 import { UserError } from "../../core/errors.ts";
 import type { Nanos } from "../../core/units.ts";
 import type { SampledFeatures } from "./export-features.ts";
+import { renameDurably } from "../../store/durable-name.ts";
 
 /** Rows that are handed over at once: what the database works in. */
 const CHUNK_ROWS = 2_048;
@@ -32,7 +33,7 @@ export async function writeParquet(
   try {
     await fill(connection, sampled);
     await connection.run(`COPY (${query(sampled, aheads)}) TO ${text(partial)} (FORMAT parquet)`);
-    renameSync(partial, path);
+    renameDurably(partial, path);
   } catch (error) {
     rmSync(partial, { force: true });
     throw new UserError(`${path}: cannot be written: ${error instanceof Error ? error.message : String(error)}`);

@@ -2,6 +2,7 @@ import { closeSync, fsyncSync, openSync, renameSync, rmSync, writeSync } from "n
 
 import { assert } from "../../core/assert.ts";
 import { UserError } from "../../core/errors.ts";
+import { syncName } from "../durable-name.ts";
 
 /**
  * A file that appears under its name only once it is whole. Until then it is `<path>.partial`, so neither a crash nor a
@@ -41,6 +42,7 @@ export class PartialFile {
     fsyncSync(this.#fd);
     this.#close();
     renameSync(this.#partialPath, this.path);
+    syncName(this.path);
   }
 
   /** Removes what was written. Does nothing after `commit` or `discard`, so it may stand in a `finally`. */

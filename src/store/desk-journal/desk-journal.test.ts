@@ -2,10 +2,10 @@ import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { DatabaseSync } from "node:sqlite";
+import { DatabaseSync } from "node:sqlite";
 import { Worker } from "node:worker_threads";
 
-import { afterEach, beforeEach, describe, expect, test } from "vitest";
+import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
 
 import { UserError } from "../../core/errors.ts";
 import { JournalCommits } from "./journal-commits.ts";
@@ -222,4 +222,41 @@ describe("what is refused", () => {
     writeFileSync(path(), bytes.fill(0xa5, 40_000, 60_000));
     expect(problemOf(() => found())).toMatch(/^FILE is damaged/);
   });
+});
+
+test("a deleted journal does not come back from its write-ahead log", () => {
+  write(leading(), "a", "b");
+  const log = readFileSync(`${path()}-wal`);
+  closeAll();
+  rmSync(path());
+  writeFileSync(`${path()}-wal`, log);
+  expect(found()).toEqual([]);
+});
+
+test("a copy that is left over neither blocks a start nor is overwritten", () => {
+  bindToMarket(path(), opened(), "A");
+  write(leading(), "first");
+  writeFileSync(`${path()}.partial`, "half a copy");
+  for (const market of ["B", "A", "B"]) expect(bindToMarket(path(), opened(), market)).toBe(true);
+  expect(found(`${path()}.A`)).toEqual(["first"]);
+});
+
+test("nothing counts as durable after a failed fsync", () => {
+  const writer = leading();
+  const exec = vi.spyOn(DatabaseSync.prototype, "exec").mockImplementationOnce(() => {
+    throw Object.assign(new Error("disk I/O error"), { errcode: 1034 });
+  });
+  expect(() => write(writer, "a")).toThrow("disk I/O error");
+  exec.mockRestore();
+  expect(() => writer.commit()).toThrow("could not be synced");
+});
+
+test("old entries are pruned even if each epoch makes only one checkpoint", () => {
+  for (let after = 1; after <= 5; after++) {
+    const writer = leading();
+    write(writer, "a");
+    writer.add({ kind: "checkpoint", requestedMs: 0, checkpoint: { after, atNs: 0, body: "all" } });
+    writer.commit();
+  }
+  expect(opened().prepare("SELECT number FROM entries").all()).toEqual([{ number: 5 }]);
 });

@@ -1,6 +1,6 @@
 import { statSync } from "node:fs";
 import type { DatabaseSync, StatementSync } from "node:sqlite";
-import { chained, connect, sealOf } from "./journal-database.ts";
+import { chained, connect, isSyncFailure, sealOf } from "./journal-database.ts";
 import type { JournalHead } from "./journal-database.ts";
 import type { StoredCheckpoint, StoredEntry } from "./journal-follower.ts";
 
@@ -54,14 +54,19 @@ export class JournalCommits {
   readonly #quickBeat: StatementSync;
   #waiting: JournalWork[] = [];
   #progress: CommitProgress;
+  /** Linux drops the pages of a failed fsync and reports success the next time, so a retry proves nothing. */
+  #hasSyncFailed = false;
 
   constructor({ path, pagesMax }: CommitThreadData, { term, number, chain }: Lead) {
     this.#term = term;
     this.#path = path;
     this.#file = fileAt(path);
-    this.#progress = { number, chain, checkpoint: 0, uselessUpTo: 0 };
     this.#durable = connect(path);
     this.#quick = connect(path);
+    // Pruning goes on where the last epoch left it.
+    const kept = this.#durable.prepare("SELECT after FROM checkpoints ORDER BY after DESC LIMIT 2").all();
+    const [checkpoint = 0, uselessUpTo = 0] = kept.map(({ after }) => Number(after));
+    this.#progress = { number, chain, checkpoint, uselessUpTo };
     this.#durable.exec(`PRAGMA synchronous = FULL; PRAGMA max_page_count = ${pagesMax}`);
     this.#quick.exec("PRAGMA synchronous = NORMAL");
     const beat = "UPDATE leader SET beat = beat + 1 WHERE term = ?";
@@ -86,11 +91,18 @@ export class JournalCommits {
   commit(): Committed | "fenced" | undefined {
     const works = this.#waiting;
     if (works.length === 0) return undefined;
+    if (this.#hasSyncFailed)
+      throw new Error(`${this.#path} could not be synced: check the disk, then restart the desk`);
     // A file that was deleted takes everything, and no later epoch will ever read it.
     if (fileAt(this.#path) !== this.#file)
       throw new Error(`${this.#path} is gone, or another file stands in its place`);
-    const isWritten = works.every(({ kind }) => kind === "beat") ? this.#beat() : this.#write(works);
-    if (!isWritten) return "fenced";
+    try {
+      const isWritten = works.every(({ kind }) => kind === "beat") ? this.#beat() : this.#write(works);
+      if (!isWritten) return "fenced";
+    } catch (error) {
+      this.#hasSyncFailed = isSyncFailure(error);
+      throw error;
+    }
     this.#waiting = [];
     return { number: this.#progress.number, requestedMs: works[works.length - 1].requestedMs };
   }

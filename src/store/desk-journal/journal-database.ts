@@ -1,7 +1,8 @@
 import { hash, randomUUID } from "node:crypto";
-import { existsSync, linkSync, rmSync } from "node:fs";
+import { existsSync, linkSync, renameSync, rmSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
 import { UserError } from "../../core/errors.ts";
+import { renameDurably, syncName } from "../durable-name.ts";
 
 /** Stands in the file's head, where `file` and SQLite's own tools show it: "tsdj". */
 const APPLICATION_ID = 0x7473646a;
@@ -66,6 +67,11 @@ export function withPatience<Result>(database: DatabaseSync, patienceMs: number,
   }
 }
 
+/** Whether fsync failed: SQLITE_IOERR_FSYNC or SQLITE_IOERR_DIR_FSYNC. */
+export function isSyncFailure(error: unknown): boolean {
+  return error instanceof Error && "errcode" in error && (error.errcode === 1034 || error.errcode === 1290);
+}
+
 /** Whether SQLite gave up because another connection writes. */
 export function isBusy(error: unknown): boolean {
   return error instanceof Error && "errcode" in error && (Number(error.errcode) & 0xff) === 5;
@@ -77,22 +83,51 @@ export function isBusy(error: unknown): boolean {
  * @returns whether it did
  */
 export function bindToMarket(path: string, database: DatabaseSync, market: string): boolean {
-  const { market: before } = database.prepare("SELECT market FROM desk").get() as { market: string };
+  const before = marketOf(database);
   if (before === market) return false;
-  if (before !== "") database.prepare("VACUUM INTO ?").run(`${path}.${before}`);
-  database.exec("BEGIN IMMEDIATE");
-  database.prepare("UPDATE desk SET market = ?").run(market);
-  if (before === "") {
+  if (before === "") database.prepare("UPDATE desk SET market = ?").run(market);
+  else beginAnew(path, database, { market, body: "" });
+  return before !== "";
+}
+
+/** The market in which the journal was written; empty before the first session. */
+export function marketOf(database: DatabaseSync): string {
+  return (database.prepare("SELECT market FROM desk").get() as { market: string }).market;
+}
+
+/** Keeps a copy of the journal, and replaces its content by one checkpoint. */
+export function beginAnew(
+  path: string,
+  database: DatabaseSync,
+  { market, body }: { readonly market: string; readonly body: string },
+): void {
+  try {
+    const before = marketOf(database);
+    if (before !== "") {
+      const partial = `${path}.partial`;
+      rmSync(partial, { force: true });
+      database.prepare("VACUUM INTO ?").run(partial);
+      renameDurably(partial, unusedName(`${path}.${encodeURIComponent(before)}`));
+    }
+    database.exec("BEGIN IMMEDIATE");
+    database.prepare("UPDATE desk SET market = ?").run(market);
+    // Numbering continues for the sake of followers; no earlier state is needed from here on.
+    const { number: after, chain } = headOf(database);
+    database.exec("DELETE FROM entries; DELETE FROM checkpoints");
+    database
+      .prepare("INSERT INTO checkpoints VALUES (?, 0, ?, ?, ?)")
+      .run(after, body, chain, sealOf({ after, atNs: 0, body, chain }));
     database.exec("COMMIT");
-    return false;
+  } catch (error) {
+    if (database.isTransaction) database.exec("ROLLBACK");
+    throw readable(path, error);
   }
-  // Numbering continues for the sake of followers; no earlier state is needed from here on.
-  const { number: after, chain } = headOf(database);
-  const nothing = { after, atNs: 0, body: "", chain };
-  database.exec("DELETE FROM entries; DELETE FROM checkpoints");
-  database.prepare("INSERT INTO checkpoints VALUES (?, 0, '', ?, ?)").run(after, chain, sealOf(nothing));
-  database.exec("COMMIT");
-  return true;
+}
+
+function unusedName(path: string): string {
+  let name = path;
+  for (let copy = 2; existsSync(name); copy++) name = `${path}-${copy}`;
+  return name;
 }
 
 /** An entry's link to all earlier ones: changing, dropping or swapping entries breaks the chain. */
@@ -159,13 +194,34 @@ function create(path: string, desk: string): void {
     database.exec(`PRAGMA application_id = ${APPLICATION_ID}`);
     database.exec(`PRAGMA user_version = ${FORMAT}`);
     database.close();
+    removeOrphanedLog(path);
     linkSync(aside, path);
+    syncName(path);
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     // A standby that was started together with the leader may have been faster.
     if (code !== "EEXIST") throw new UserError(`${path} cannot be made: ${message}`);
   } finally {
     rmSync(aside, { force: true });
+  }
+}
+
+/** SQLite would replay the write-ahead log of a deleted journal into a new one of the same name. */
+function removeOrphanedLog(path: string): void {
+  const [log, index] = [`${path}-wal`, `${path}-shm`];
+  // In this order: a log that was there before the journal is not that journal's.
+  const isOrphaned = (file: string): boolean => existsSync(file) && !existsSync(path);
+  if (!isOrphaned(index) && !isOrphaned(log)) return;
+  // A leader and its standby may start together. The system releases this lock if its holder dies.
+  const lock = connect(`${path}.lock`);
+  try {
+    lock.exec("PRAGMA journal_mode = MEMORY; BEGIN EXCLUSIVE");
+    if (isOrphaned(index)) rmSync(index);
+    // The journal may only have been moved, and the log holds its last entries.
+    if (isOrphaned(log)) renameSync(log, `${log}.orphaned`);
+  } finally {
+    lock.close();
+    rmSync(`${path}.lock`, { force: true });
   }
 }
 

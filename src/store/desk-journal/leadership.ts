@@ -35,6 +35,11 @@ export function takeLeadership(database: DatabaseSync, before: Leader): number |
   }
 }
 
+/** Fences the present leader, and makes the next term higher than `term`. */
+export function vacateLeadership(database: DatabaseSync, term: number): void {
+  database.prepare("UPDATE leader SET term = max(term + 1, ?), host = '', process = 0, started = ''").run(term);
+}
+
 export function leaderOf(database: DatabaseSync): Leader {
   return database.prepare(LEADER).get() as unknown as Leader;
 }
@@ -62,7 +67,7 @@ export class LeaderWatch {
   }
 
   /**
-   * Whether the lead is vacant: there never was a leader, its process is gone, or it has been silent for a whole lease. A
+   * Whether the lead is vacant: there is no leader, its process is gone, or it has been silent for a whole lease. A
    * leader stops by itself when that has passed since it last asked for more, which is earlier than it was seen here.
    */
   isVacant(): boolean {
@@ -71,6 +76,6 @@ export class LeaderWatch {
       this.#last = leader;
       this.#changedMs = this.#nowMs();
     }
-    return leader.term === 0 || isGone(leader) || this.#nowMs() - this.#changedMs >= this.#leaseMs;
+    return leader.process === 0 || isGone(leader) || this.#nowMs() - this.#changedMs >= this.#leaseMs;
   }
 }

@@ -1,25 +1,27 @@
-import { readFileSync } from "node:fs";
+import { readFileSync, readlinkSync } from "node:fs";
 import { hostname } from "node:os";
 
 /** Names one process for good: its number alone is given to another one some day. */
 export interface ProcessIdentity {
   readonly host: string;
   readonly process: number;
-  /** The start time by its machine's clock; empty if the system does not report it. */
+  /** `<start time>@<boot id and namespaces>`; empty if the system reports neither. */
   readonly started: string;
 }
 
 export function thisProcess(): ProcessIdentity {
-  return { host: hostname(), process: process.pid, started: findProcess(process.pid)?.started ?? "" };
+  return { host: hostname(), process: process.pid, started: findProcess(process.pid)?.started ?? pidScope() };
 }
 
-/** Whether a process is known to be gone. Always false for processes on other machines. */
+/** Whether a process is known to be gone. Always false for one of another machine, boot or container. */
 export function isGone({ host, process: id, started }: ProcessIdentity): boolean {
-  if (host !== hostname()) return false;
-  if (started === "") return !exists(id);
-  const found = findProcess(id);
+  const scope = pidScope();
+  if (host !== hostname() || started.replace(/^\d+/, "") !== scope) return false;
+  // Another user's process may be hidden in /proc.
+  const found = started === scope ? undefined : findProcess(id);
+  if (found === undefined) return !exists(id);
   // One that was killed keeps its number until its parent has looked after it, which may take long.
-  return found?.started !== started || found.state === "Z" || found.state === "X";
+  return found.started !== started || found.state === "Z" || found.state === "X";
 }
 
 /**
@@ -44,12 +46,27 @@ interface FoundProcess {
 /** Linux reports it here; see proc(5). */
 function findProcess(id: number): FoundProcess | undefined {
   try {
+    // This /proc may list the processes of another namespace.
+    if (readlinkSync("/proc/self") !== String(process.pid)) return undefined;
     // The name in brackets may hold anything, brackets too.
     const fields = readFileSync(`/proc/${id}/stat`, "latin1").split(") ").at(-1)?.split(" ");
-    return fields === undefined ? undefined : { state: fields[0], started: fields[19] };
+    return fields === undefined ? undefined : { state: fields[0], started: fields[19] + pidScope() };
   } catch {
     return undefined;
   }
+}
+
+/** Where pids and start times mean what they mean here. Containers may share a host name and see different pids. */
+function pidScope(): string {
+  let scope = "";
+  try {
+    scope += `@${readlinkSync("/proc/self/ns/pid")}`;
+    scope += readFileSync("/proc/sys/kernel/random/boot_id", "latin1").trim();
+    scope += readlinkSync("/proc/self/ns/time");
+  } catch {
+    // Only Linux has these, and time namespaces only since 5.6.
+  }
+  return scope;
 }
 
 function exists(id: number): boolean {

@@ -2,6 +2,7 @@ import { closeSync, fdatasyncSync, openSync, writeSync } from "node:fs";
 
 import { assert } from "../../core/assert.ts";
 import { JournalUnusable } from "./journal-error.ts";
+import { syncName } from "../durable-name.ts";
 
 /** Where a journal's bytes go: they are only ever added at the end. */
 export interface JournalSink {
@@ -40,7 +41,9 @@ export class FileSink implements JournalSink {
 
   /** A new file. A journal is never overwritten: the file must not be there. */
   static create(path: string): FileSink {
-    return FileSink.#open(path, "wx", 0);
+    const sink = FileSink.#open(path, "wx", 0);
+    attempt(path, "sync its folder", () => syncName(path));
+    return sink;
   }
 
   /** A file that is there and whole up to `position`. */

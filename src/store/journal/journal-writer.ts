@@ -38,7 +38,7 @@ export class JournalWriter {
   declare private readonly encoder: SegmentEncoder;
   /** Why nothing can be appended any more: a caller's mistake from then on. */
   #shutBecause: "ended" | "closed" | undefined;
-  /** A failed write left the file torn, so nothing may follow it. */
+  /** A failed write or sync may have left a hole in the file, so nothing may follow it. */
   #failure: { readonly error: unknown } | undefined;
 
   /** Writes on to a sink from a position of the chain; `create` and `append` do so with files. */
@@ -126,16 +126,19 @@ export class JournalWriter {
     try {
       this.sink.write(this.encoder.seal());
     } catch (error) {
-      this.#failure = { error };
-      this.encoder.shut();
-      throw error;
+      this.#fail(error);
     }
   }
 
   /** Flushes, and returns when all is on the disk: it survives a power cut. */
   sync(): void {
+    if (this.#failure !== undefined) throw this.#failure.error;
     this.flush();
-    this.sink.sync();
+    try {
+      this.sink.sync();
+    } catch (error) {
+      this.#fail(error);
+    }
   }
 
   /**
@@ -151,6 +154,12 @@ export class JournalWriter {
       this.#shut("closed");
       this.sink.close();
     }
+  }
+
+  #fail(error: unknown): never {
+    this.#failure = { error };
+    this.encoder.shut();
+    throw error;
   }
 
   #makeRoom(): void {
