@@ -271,3 +271,28 @@ test("everything begins anew where the run cannot take in what comes", async () 
   market.depth(102, 102, bids);
   await expect.poll(() => market.connections, { timeout: 20_000 }).toBeGreaterThan(1);
 });
+
+test("the book comes back when the only provider recovers", async () => {
+  const market = new BinanceOnLoopback();
+  market.snapshot = SNAPSHOT;
+  const { levels, liveFeed } = await followWith({ refreshNs: 600e9, delayNsMax: 600e9 }, "binance-spot", market);
+  const afterTick = (): string[] => {
+    liveFeed.ingest.tick();
+    return levels();
+  };
+  await expect.poll(levels, { timeout: 20_000 }).toHaveLength(2);
+  for (let id = 101; id < 200; id++) market.depth(id, id, []);
+  for (let id = 1; id <= 10; id++) market.sellerHits(id, "a fortune", "0.5");
+  await expect.poll(afterTick, { timeout: 20_000 }).toEqual([]);
+  for (let id = 200; id < 3_000; id++) market.depth(id, id, [["49990.00", "3.0"]]);
+  await expect.poll(afterTick, { timeout: 20_000 }).toEqual(["5000000 2000", "4999000 3000", "5001000 1000"]);
+});
+
+test("all 5,000 levels a side reach the run's book", async () => {
+  const market = new BinanceOnLoopback();
+  const side = (step: number): Levels =>
+    Array.from({ length: 5_000 }, (_, level) => [(50_000 + step * (level + 1)).toFixed(2), "1.0"]);
+  market.snapshot = { lastUpdateId: 100, bids: side(-0.1), asks: side(0.1) };
+  const { levels } = await follow("binance-spot", market);
+  await expect.poll(() => levels().length, { timeout: 20_000 }).toBe(10_000);
+});

@@ -11,12 +11,11 @@ import { unknownReference } from "../../desk/model/reference.ts";
 import type { WallDriver } from "../../kernel/wall-driver.ts";
 import { summarizeFeed } from "../../runs/summary/feeds-summary.ts";
 import { feedText } from "../../runs/report/feed-rows.ts";
-import type { BinanceInstrument } from "../../venues/binance/messages.ts";
-import { readBinanceMessage } from "../../venues/binance/messages.ts";
+import { wholeBook } from "../../desk/ingest/whole-book.ts";
+import type { MarketEvent } from "../../desk/model/market-event.ts";
+import { LIVE_SOURCES } from "../../venues/live-sources.ts";
+import type { FeedLine } from "../../venues/paper/live-source.ts";
 import type { World } from "../../world/world.ts";
-import { BINANCE_FEEDS } from "../../venues/binance/feeds.ts";
-import type { BinanceFeed, FeedAddress } from "../../venues/binance/feeds.ts";
-import { BinanceLine } from "../../venues/binance/connection.ts";
 import { lostFeedRecord, marketRecords } from "./market-records.ts";
 
 const TICK_MS = 1_000;
@@ -42,7 +41,7 @@ export class LiveFeed {
   readonly #venueActor: number;
   readonly #instrument: number;
   /** By provider. */
-  readonly #lines: readonly BinanceLine[];
+  readonly #lines: readonly FeedLine[];
   readonly #ticks: NodeJS.Timeout;
   readonly #timers = new Map<number, NodeJS.Timeout>();
   #nextTimer = 0;
@@ -50,6 +49,9 @@ export class LiveFeed {
   readonly #reportedReasons = new Set<RejectReason>();
   /** Nothing more is handed over until everything begins anew. */
   #isFull = false;
+  readonly #reference = unknownReference();
+  /** Whether the run has received a snapshot since the feed was last lost. */
+  #hasBook = false;
 
   constructor({ world, driver, log, policy = DEFAULT_INGEST_POLICY }: LiveFeedOptions) {
     const { live } = world.scenario;
@@ -57,7 +59,7 @@ export class LiveFeed {
       ({ symbol, venue }) => symbol === live?.symbol && venue === (live.venue ?? venue),
     );
     assert(live !== undefined && market !== undefined, "a live market drives one of the run's books");
-    const feed = BINANCE_FEEDS[live.feed];
+    const feed = LIVE_SOURCES[live.feed];
     const providers = live.providers ?? feed.providers;
     const { tick, lot } = market.instrument;
     const instrument = { market: 0, symbol: live.as ?? live.symbol, tick, lot };
@@ -67,14 +69,31 @@ export class LiveFeed {
     this.#driver = driver;
     this.#venueActor = market.venueActor;
     this.#instrument = market.index;
-    this.#lines = providers.map((address, provider) => this.#openLine(provider, { feed, address, instrument }));
+    this.#lines = feed.createLines(
+      providers.map((address, provider) => ({
+        ...address,
+        symbol: instrument.symbol,
+        policy,
+        nowMs: () => performance.now(),
+        log: this.#log,
+        onUp: () => this.ingest.onUp(provider),
+        onDown: () => this.ingest.onDown(provider),
+        onText: (text) => {
+          const times = { receiveNs: driver.clockNs, epochNs: Date.now() * 1e6 - driver.clockNs };
+          const messages = feed.read(text, instrument, times);
+          if (messages === "unreadable") this.ingest.onUnreadable(provider, text);
+          else if (messages.length === 0) this.ingest.onReceived(provider);
+          else for (const message of messages) this.ingest.onMessage(provider, message);
+        },
+      })),
+    );
     this.ingest = new Ingest({
       venues: [{ rules: feed.rules }],
       markets: [
         {
           venue: 0,
           streams: ["levels", "trades", "ticker", "bars", "marks", "funding", "liquidations"],
-          reference: unknownReference(),
+          reference: this.#reference,
         },
       ],
       providers: providers.map(({ stream }) => ({ name: stream, venue: 0 })),
@@ -87,6 +106,7 @@ export class LiveFeed {
       }),
     });
     this.#ticks = setInterval(() => {
+      for (const line of this.#lines) line.tick();
       this.ingest.tick();
       this.#reportRefused();
     }, TICK_MS);
@@ -111,26 +131,19 @@ export class LiveFeed {
     }
   }
 
-  #openLine(
-    provider: number,
-    of: { readonly feed: BinanceFeed; readonly address: FeedAddress; readonly instrument: BinanceInstrument },
-  ): BinanceLine {
-    const { feed, address, instrument } = of;
-    const driver = this.#driver;
-    return new BinanceLine({
-      ...address,
-      symbol: instrument.symbol,
-      parts: feed.parts,
-      onUp: () => this.ingest.onUp(provider),
-      onDown: () => this.ingest.onDown(provider),
-      onText: (text) => {
-        const times = { receiveNs: driver.clockNs, epochNs: Date.now() * 1e6 - driver.clockNs };
-        const messages = readBinanceMessage(text, instrument, times);
-        if (messages === "unreadable") this.ingest.onUnreadable(provider, text);
-        else if (messages.length === 0) this.ingest.onReceived(provider);
-        else for (const message of messages) this.ingest.onMessage(provider, message);
-      },
-    });
+  #emit(event: MarketEvent): void {
+    if (event.kind === "bookSnapshot") {
+      // Nothing would clear this book if the degraded feed then failed altogether.
+      if (this.#reference.isDegraded) return;
+      this.#hasBook = true;
+    }
+    for (const records of marketRecords(this.#instrument, event)) this.#hand(records);
+  }
+
+  /** A provider that recovers with its book intact sends no snapshot, but the run's book was cleared. */
+  #restoreBook(): void {
+    const book = this.ingest.bookOf(0);
+    if (!this.#hasBook && book?.isWhole === true) this.#emit(wholeBook(0, book, this.#driver.clockNs));
   }
 
   #host(name: string, alarm: IngestHost["alarm"]): IngestHost {
@@ -143,15 +156,13 @@ export class LiveFeed {
         return driver.isFallingBehind;
       },
       random: RandomStream.named(randomInt(2 ** 32), name, "reconnect"),
-      emit: (event) => {
-        for (const records of marketRecords(this.#instrument, event)) this.#hand(records);
-      },
+      emit: (event) => this.#emit(event),
       connect: (provider) => this.#lines[provider].open(),
       disconnect: (provider) => this.#lines[provider].close(),
       // The address of the stream names what is subscribed to.
       subscribe: () => undefined,
       requestSnapshot: (provider) => void this.#lines[provider].requestSnapshot(),
-      // Binance serves old trades only with an API key.
+      // Old trades must not fill orders that were placed since.
       requestTrades: () => undefined,
       after: (delayNs, run) => this.#after(delayNs, run),
       cancelTimer: (timer) => {
@@ -162,7 +173,10 @@ export class LiveFeed {
       write: () => undefined,
       alarm,
       onFeedState: (_market, isDegraded) => {
+        this.#hasBook = false;
         if (isDegraded) this.#hand(lostFeedRecord(this.#instrument));
+        // Deferred, because the cause may be a snapshot that is about to be emitted.
+        else queueMicrotask(() => this.#restoreBook());
       },
     };
   }

@@ -1,6 +1,7 @@
-/** Levels a side of a snapshot: the most that Binance gives. */
-const SNAPSHOT_LEVELS = 1000;
-const REQUEST_MS_MAX = 10_000;
+import { NS_PER_MILLISECOND } from "../../core/units.ts";
+import type { FeedLine, FeedLineOptions } from "../paper/live-source.ts";
+import type { SnapshotEndpoint } from "./snapshot-endpoint.ts";
+import { StreamSocket } from "./stream-socket.ts";
 
 /** A part of Binance's streams that has an address of its own. */
 export interface StreamPart {
@@ -10,76 +11,80 @@ export interface StreamPart {
   readonly streams: readonly string[];
 }
 
-export interface BinanceLineOptions {
-  /** As Binance writes it. */
-  readonly symbol: string;
+export interface BinanceLineOptions extends FeedLineOptions {
   readonly parts: readonly StreamPart[];
-  /** The endpoints for streams and book snapshots. */
-  readonly stream: string;
-  readonly snapshots: string;
-  /** Everything that was subscribed to comes from now on. */
-  readonly onUp: () => void;
-  /** Nothing comes any more. */
-  readonly onDown: () => void;
-  readonly onText: (text: string) => void;
+  readonly endpoint: SnapshotEndpoint;
+  /** The age at which its connections are renewed. */
+  readonly lifetimeMs: number;
 }
 
 /** A connection to Binance's public market data: streams of changes and trades, and snapshots of books when asked for. */
-export class BinanceLine {
+export class BinanceLine implements FeedLine {
   readonly #options: BinanceLineOptions;
   readonly #requests = new AbortController();
   /** One for each part; they are up together or not at all. */
-  #sockets: readonly WebSocket[] = [];
+  #sockets: readonly StreamSocket[] = [];
+  /** Why the last snapshot failed; a repeated failure is logged once. */
+  #failure: string | undefined;
 
   constructor(options: BinanceLineOptions) {
     this.#options = options;
   }
 
   open(): void {
-    const { stream, symbol, parts, onUp, onDown, onText } = this.#options;
-    const name = symbol.toLowerCase();
-    const sockets = parts.map(({ path, streams }) => {
-      const names = streams.map((each) => `${name}@${each}`).join("/");
-      return new WebSocket(`${stream}${path}?streams=${names}`);
-    });
-    this.#sockets = sockets;
-    // Ignore sockets that were replaced or closed locally.
-    const isCurrent = (): boolean => this.#sockets === sockets;
-    for (const socket of sockets) {
-      socket.addEventListener("open", () => {
-        if (isCurrent() && sockets.every(({ readyState }) => readyState === WebSocket.OPEN)) onUp();
-      });
-      socket.addEventListener("message", ({ data }) => isCurrent() && onText(String(data)));
-      socket.addEventListener("close", () => {
-        if (!isCurrent()) return;
-        this.close();
-        onDown();
-      });
-    }
+    const { stream, symbol, parts, policy, lifetimeMs, nowMs, onUp, onDown, onText, log } = this.#options;
+    // An earlier attempt may still be waiting for an answer.
+    this.close();
+    // With several sockets, the traffic of one hides the age of another's data from the ingest.
+    const silenceNsMax = Math.min(policy.silenceNsMax, parts.length > 1 ? policy.ageNsMax : Infinity);
+    this.#sockets = parts.map(
+      ({ path, streams }) =>
+        new StreamSocket({
+          url: `${stream}${path}?streams=${streams.map((each) => `${symbol.toLowerCase()}@${each}`).join("/")}`,
+          lifetimeMs,
+          silenceMsMax: silenceNsMax / NS_PER_MILLISECOND,
+          nowMs,
+          onText,
+          onOpen: () => {
+            if (this.#sockets.every(({ isOpen }) => isOpen)) onUp();
+          },
+          onLost: () => {
+            this.close();
+            onDown();
+          },
+          log: (text) => log(`${stream}${path}: ${text}`),
+        }),
+    );
   }
 
-  /** Closes the connection without calling `onDown`. */
+  tick(): void {
+    for (const socket of this.#sockets) socket.tick();
+  }
+
   close(): void {
-    const sockets = this.#sockets;
+    for (const socket of this.#sockets) socket.close();
     this.#sockets = [];
-    for (const socket of sockets) socket.close();
   }
 
-  /** Ends everything that is under way. */
   end(): void {
     this.#requests.abort();
     this.close();
   }
 
-  /** Requests a book snapshot, which arrives like any other message. The caller retries if it does not. */
   async requestSnapshot(): Promise<void> {
-    const { snapshots, symbol, onText } = this.#options;
-    const signal = AbortSignal.any([this.#requests.signal, AbortSignal.timeout(REQUEST_MS_MAX)]);
+    const { endpoint, snapshots, symbol, onText, log } = this.#options;
+    const { signal } = this.#requests;
+    const sockets = this.#sockets;
     try {
-      const answer = await fetch(`${snapshots}/depth?symbol=${symbol}&limit=${SNAPSHOT_LEVELS}`, { signal });
-      if (answer.ok) onText(await answer.text());
-    } catch {
-      // The ingest stage asks again when nothing has come for a while, with longer and longer pauses.
+      const text = await endpoint.request(symbol, signal);
+      // A snapshot from before a reconnect does not fit the new stream.
+      if (text === undefined || sockets !== this.#sockets) return;
+      this.#failure = undefined;
+      onText(text);
+    } catch (error) {
+      const { message } = error as Error;
+      if (!signal.aborted && message !== this.#failure) log(`no snapshot from ${snapshots}: ${message}`);
+      this.#failure = message;
     }
   }
 }

@@ -1,22 +1,28 @@
 import type { FeedRules } from "../../model/feed-rules.ts";
 import { FEED_RULES } from "../../model/feed-rules.ts";
 import type { StreamPart } from "./connection.ts";
+import { BinanceLine } from "./connection.ts";
+import type { FeedAddress, LiveSource } from "../paper/live-source.ts";
+import { readBinanceMessage } from "./messages.ts";
+import type { SnapshotLimits } from "./snapshot-endpoint.ts";
+import { SnapshotEndpoint } from "./snapshot-endpoint.ts";
 
-/** One source of a market's data. */
-export interface FeedAddress {
-  readonly stream: string;
-  readonly snapshots: string;
-}
+/** Binance ends a connection after 24 hours. Each provider renews its own earlier, and at another time. */
+const LIFETIME_MS = 23 * 3_600_000;
+const STAGGER_MS = 11 * 60_000;
 
 /** A Binance market's feed: its streams, sequence rules and endpoints, best first. */
-export interface BinanceFeed {
+interface BinanceFeed {
+  readonly snapshot: SnapshotLimits;
   readonly rules: FeedRules;
   readonly parts: readonly StreamPart[];
   readonly providers: readonly FeedAddress[];
 }
 
-export const BINANCE_FEEDS: Readonly<Record<"binance-spot" | "binance-usdm", BinanceFeed>> = {
-  "binance-spot": {
+export const BINANCE_FEEDS: Readonly<Record<"binance-spot" | "binance-usdm", LiveSource>> = {
+  "binance-spot": sourceOf({
+    // A request weighs 250, of 6,000 a minute. Two of our windows may fall into one of Binance's.
+    snapshot: { levels: 5000, perMinute: 12 },
     rules: FEED_RULES.binanceSpot,
     parts: [{ path: "/stream", streams: ["depth@100ms", "trade", "ticker", "kline_1m"] }],
     providers: [
@@ -24,8 +30,10 @@ export const BINANCE_FEEDS: Readonly<Record<"binance-spot" | "binance-usdm", Bin
       // For market data alone (developers.binance.com, "Market Data Only URLs").
       { stream: "wss://data-stream.binance.vision", snapshots: "https://data-api.binance.vision/api/v3" },
     ],
-  },
-  "binance-usdm": {
+  }),
+  "binance-usdm": sourceOf({
+    // A request weighs 20, of 2,400 a minute.
+    snapshot: { levels: 1000, perMinute: 60 },
     rules: FEED_RULES.binanceFutures,
     // Books and everything else come from two addresses since April 2026 (developers.binance.com, "Important WebSocket
     // Change Notice").
@@ -34,5 +42,27 @@ export const BINANCE_FEEDS: Readonly<Record<"binance-spot" | "binance-usdm", Bin
       { path: "/market/stream", streams: ["aggTrade", "ticker", "kline_1m", "markPrice@1s", "forceOrder"] },
     ],
     providers: [{ stream: "wss://fstream.binance.com", snapshots: "https://fapi.binance.com/fapi/v1" }],
-  },
+  }),
 };
+
+function sourceOf({ rules, providers, parts, snapshot }: BinanceFeed): LiveSource {
+  return {
+    rules,
+    providers,
+    read: readBinanceMessage,
+    createLines: (lines) => {
+      const endpoints = new Map(
+        lines.map(({ snapshots, nowMs }) => [snapshots, new SnapshotEndpoint(snapshots, snapshot, nowMs)]),
+      );
+      return lines.map(
+        (line, provider) =>
+          new BinanceLine({
+            ...line,
+            parts,
+            endpoint: endpoints.get(line.snapshots) as SnapshotEndpoint,
+            lifetimeMs: LIFETIME_MS - provider * STAGGER_MS,
+          }),
+      );
+    },
+  };
+}

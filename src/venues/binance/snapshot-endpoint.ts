@@ -1,0 +1,55 @@
+import { RateWindow } from "../../core/rate-window.ts";
+import { readBoundedBody } from "../paper/frame-limits.ts";
+
+const REQUEST_MS_MAX = 10_000;
+/** The pause without a `Retry-After`, by status: 429 warns of the rate limit, and 418 is a ban of two minutes or more. */
+const PAUSE_MS: Readonly<Partial<Record<number, number>>> = { 418: 120_000, 429: 1_000 };
+
+export interface SnapshotLimits {
+  /** The most levels a side that the market gives. */
+  readonly levels: number;
+  /** Requests of that size that stay below the limit on request weight. */
+  readonly perMinute: number;
+}
+
+/** A REST address for snapshots of books. It keeps Binance's limits, since a client that ignores them is banned. */
+export class SnapshotEndpoint {
+  readonly #address: string;
+  readonly #levels: number;
+  readonly #rate: RateWindow;
+  readonly #nowMs: () => number;
+  #pausedUntilMs = -Infinity;
+  #isRequesting = false;
+
+  constructor(address: string, { levels, perMinute }: SnapshotLimits, nowMs: () => number) {
+    this.#address = address;
+    this.#levels = levels;
+    this.#rate = new RateWindow({ eventsMax: perMinute, windowMs: 60_000 });
+    this.#nowMs = nowMs;
+  }
+
+  /** @returns undefined if no request may be made now @throws {Error} if the request fails */
+  async request(symbol: string, ended: AbortSignal): Promise<string | undefined> {
+    if (this.#isRequesting || this.#nowMs() < this.#pausedUntilMs || !this.#rate.admits(this.#nowMs()))
+      return undefined;
+    this.#isRequesting = true;
+    try {
+      const signal = AbortSignal.any([ended, AbortSignal.timeout(REQUEST_MS_MAX)]);
+      const answer = await fetch(`${this.#address}/depth?symbol=${symbol}&limit=${this.#levels}`, { signal });
+      if (answer.ok) return await readBoundedBody(answer);
+      const pauseMs = retryAfterMs(answer.headers) ?? PAUSE_MS[answer.status] ?? 0;
+      this.#pausedUntilMs = this.#nowMs() + pauseMs;
+      await answer.body?.cancel();
+      throw new Error(`HTTP ${answer.status}${pauseMs > 0 ? `; no request for ${pauseMs / 1000} s` : ""}`);
+    } finally {
+      this.#isRequesting = false;
+    }
+  }
+}
+
+/** `Retry-After` holds seconds, or a date by the server's clock. */
+function retryAfterMs(headers: Headers): number | undefined {
+  const value = headers.get("retry-after") ?? "";
+  const ms = /^[\d.]+$/.test(value) ? Number(value) * 1000 : Date.parse(value) - Date.parse(headers.get("date") ?? "");
+  return ms >= 0 ? ms : undefined;
+}

@@ -1,0 +1,57 @@
+import type { DecimalGrid } from "../../core/decimal.ts";
+import type { Nanos } from "../../core/units.ts";
+import type { FeedMessage } from "../../desk/ingest/feed-message.ts";
+import type { IngestPolicy } from "../../desk/ingest/ingest-policy.ts";
+import type { FeedRules } from "../../model/feed-rules.ts";
+
+/** One provider of a market's data. */
+export interface FeedAddress {
+  readonly stream: string;
+  readonly snapshots: string;
+}
+
+/** An exchange's public market data, which a paper market can follow. */
+export interface LiveSource {
+  readonly rules: FeedRules;
+  /** The default providers, best first. */
+  readonly providers: readonly FeedAddress[];
+  /** One line for each provider, not yet open. They are created together because they may share the exchange's limits. */
+  createLines(providers: readonly FeedLineOptions[]): readonly FeedLine[];
+  /** Decodes a frame or a snapshot. `epochNs` is the Unix time at kernel time 0. */
+  read(
+    text: string,
+    instrument: {
+      readonly market: number;
+      readonly symbol: string;
+      readonly tick: DecimalGrid;
+      readonly lot: DecimalGrid;
+    },
+    times: { readonly receiveNs: Nanos; readonly epochNs: number },
+  ): readonly FeedMessage[] | "unreadable";
+}
+
+export interface FeedLineOptions extends FeedAddress {
+  /** As the exchange writes it. */
+  readonly symbol: string;
+  readonly policy: Pick<IngestPolicy, "ageNsMax" | "silenceNsMax">;
+  /** A clock that never goes back. */
+  readonly nowMs: () => number;
+  readonly onUp: () => void;
+  readonly onDown: () => void;
+  readonly onText: (text: string) => void;
+  readonly log: (text: string) => void;
+}
+
+/** All connections to one provider. */
+export interface FeedLine {
+  /** `onUp` or `onDown` follows. */
+  open(): void;
+  /** `onDown` does not follow. */
+  close(): void;
+  /** Closes the line for good, and aborts its requests. */
+  end(): void;
+  /** Called about once a second. */
+  tick(): void;
+  /** The snapshot goes to `onText`. If none comes, the caller asks again. */
+  requestSnapshot(): Promise<void>;
+}
