@@ -95,6 +95,13 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     .option("--desk <folder>", "where the desk keeps what it must not forget; desks/<account> if left out")
     .option("--metrics <address>", "serve its metrics to Prometheus at a port, or host:port", address)
     .addOption(start)
+    .option("--results <folder>", "write its summary, equity curve and fills there, and continue them after a restart")
+    .addOption(
+      new Option(
+        "--take-over",
+        "go on without the account's journal: cancel its orders, adopt its positions, begin halted",
+      ).conflicts("standby"),
+    )
     .option("--standby", "follow the process that trades from the same folder, and take over when it is gone")
     .addOption(json)
     .addOption(quiet)
@@ -132,6 +139,8 @@ function addControlCommands(command: (name: string) => Command, exitWith: (code:
     .addOption(scope)
     .addOption(of)
     .addOption(desk)
+    .option("--scenario <file>", "with --venue and TRADESWARM_KEY: halt the account without the desk's folder")
+    .option("--venue <host:port>", "where the venues are", address)
     .addOption(json)
     .action(async (options: KillCommandOptions) => {
       const { killCommand } = await import("./kill-command.ts");

@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { UserError } from "../core/errors.ts";
 import { DeskFolder } from "../server/desk/desk-folder.ts";
 import { readContact } from "../server/desk/venue-contact.ts";
+import { readHeartbeat } from "../server/desk/heartbeat.ts";
 
 /** Default parent folder of the desks' folders. */
 export const DESKS = "desks";
@@ -15,7 +16,8 @@ export const DESKS = "desks";
 export function findDesk(named: string | undefined): DeskFolder {
   const isDesk = named !== undefined && !existsSync(named) && foldersIn(DESKS).includes(named);
   const folder = new DeskFolder(isDesk ? join(DESKS, named) : (named ?? onlyDesk()));
-  readContact(folder);
+  // A running desk can be reached whatever has happened to its other files.
+  if (!existsSync(folder.journal) && readHeartbeat(folder) === undefined) readContact(folder);
   return folder;
 }
 

@@ -1,25 +1,31 @@
 import { userInfo } from "node:os";
+import { basename, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ExitCode, UserError } from "../core/errors.ts";
 import type { KillGrade } from "../desk/model/kill-grade.ts";
 import type { ScopeKind } from "../desk/model/scope-kind.ts";
 import { requestDesk } from "../server/control/control-socket.ts";
-import type { DeskFolder } from "../server/desk/desk-folder.ts";
+import { DeskFolder } from "../server/desk/desk-folder.ts";
 import type { KillProgress } from "../server/desk/desk-status.ts";
 import type { VenueHalt } from "../server/halt/halt-from-outside.ts";
 import { haltFromOutside } from "../server/halt/halt-from-outside.ts";
-import { findDesk } from "./find-desk.ts";
+import { DESKS, findDesk } from "./find-desk.ts";
 import { haltText, isHalted } from "./halt-text.ts";
 import { PATIENCE_MS } from "./status-command.ts";
 import { killText } from "./status-text.ts";
 import type { Terminal } from "./terminal.ts";
 import { createTerminal } from "./terminal.ts";
+import type { VenueContact } from "../server/desk/venue-contact.ts";
+import { contactOf } from "../server/desk/venue-contact.ts";
+import type { Address } from "../server/session/open-session.ts";
 
 export interface KillCommandOptions {
   readonly grade: KillGrade;
   readonly scope: ScopeKind;
   readonly of?: string | undefined;
   readonly desk?: string | undefined;
+  readonly scenario?: string | undefined;
+  readonly venue?: Address | undefined;
   readonly json?: boolean | undefined;
 }
 
@@ -30,22 +36,53 @@ const LOOK_MS = 50;
 /** `tradeswarm kill` @returns 0 when everything is gone that is to go, else 1 */
 export async function killCommand(options: KillCommandOptions): Promise<number> {
   const terminal = createTerminal({});
-  const folder = findDesk(options.desk);
   const { grade, scope } = options;
   const name = scopeName(options);
-  const by = userInfo().username;
-  const request = { ask: "kill", scope, name, grade, by } as const;
-  const answer = await requestDesk(folder, request, { patienceMs: PATIENCE_MS });
-  if (typeof answer === "string") {
-    terminal.log(`the desk ${answer === "hangs" ? "hangs" : "does not run"}: it is halted at its venues, all of it`);
-    const halt = await haltFromOutside(folder, by);
+  const by = userName();
+  const haltAtVenues = async (why: string, folder: DeskFolder, contact?: VenueContact): Promise<number> => {
+    terminal.log(`the desk ${why}: it is halted at its venues, all of it`);
+    const halt = await haltFromOutside(folder, by, contact);
     if (options.json === true)
       terminal.outJson({ by: "venues", halts: halt.venues.map(plain), notLatched: halt.notLatched });
     else terminal.out(haltText(halt));
     return isHalted(halt) ? ExitCode.ok : ExitCode.failed;
-  }
+  };
+  if (options.scenario !== undefined || options.venue !== undefined)
+    return haltAtVenues("is not asked", ...(await namedDesk(options)));
+  const folder = findDesk(options.desk);
+  const request = { ask: "kill", scope, name, grade, by } as const;
+  const answer = await requestDesk(folder, request, { patienceMs: PATIENCE_MS }).catch(() => undefined);
+  if (answer === undefined) return haltAtVenues("cannot be reached", folder);
+  if (typeof answer === "string") return haltAtVenues(answer === "hangs" ? "hangs" : "does not run", folder);
   if ("problem" in answer) throw new UserError(answer.problem);
-  return follow(folder, { scope, name, grade }, { terminal, isJson: options.json === true });
+  const exitCode = await follow(folder, { scope, name, grade }, { terminal, isJson: options.json === true });
+  return exitCode ?? haltAtVenues("went silent while it was being stopped", folder);
+}
+
+/** The desk of `--scenario` and `--venue`, which needs nothing from its folder. */
+async function namedDesk({ scenario: file, venue, desk }: KillCommandOptions): Promise<[DeskFolder, VenueContact]> {
+  if (file === undefined || venue === undefined)
+    throw new UserError("expected --scenario and --venue together, found only one");
+  // Loaded late, because an ordinary kill must start fast.
+  const { readScenario } = await import("../runs/inputs/read-scenario.ts");
+  const scenario = readScenario(file, undefined);
+  const names = scenario.desks.map(({ name }) => name);
+  const name = names.length === 1 ? names[0] : basename(desk ?? "");
+  if (!names.includes(name))
+    throw new UserError(`--desk: expected one of ${names.join(", ")}, found ${desk ?? "nothing"}`);
+  return [
+    new DeskFolder(desk === undefined || desk === name ? join(DESKS, name) : desk),
+    contactOf(scenario, name, venue),
+  ];
+}
+
+function userName(): string {
+  try {
+    return userInfo().username;
+  } catch {
+    // A container's user may have no entry in /etc/passwd.
+    return "operator";
+  }
 }
 
 /** What a scope is called: the portfolio has no name. @throws {UserError} if a required name is missing */
@@ -55,19 +92,16 @@ export function scopeName({ scope, of }: Pick<KillCommandOptions, "scope" | "of"
   return of;
 }
 
-/** Waits until the desk has done what it can. */
+/** Waits until the desk has done what it can. @returns the exit code; undefined if the desk stops answering */
 async function follow(
   folder: DeskFolder,
   wanted: Pick<KillProgress, "scope" | "name" | "grade">,
   { terminal, isJson }: { readonly terminal: Terminal; readonly isJson: boolean },
-): Promise<number> {
+): Promise<number | undefined> {
   const untilMs = performance.now() + CONFIRMED_MS;
   for (;;) {
     const answer = await requestDesk(folder, { ask: "status" }, { patienceMs: PATIENCE_MS });
-    if (typeof answer === "string" || "problem" in answer)
-      throw new UserError("the desk went silent while it was being stopped: do it again", {
-        exitCode: ExitCode.failed,
-      });
+    if (typeof answer === "string" || "problem" in answer) return undefined;
     const kill = answer.status.kills.find(
       ({ scope, name, grade }) => scope === wanted.scope && name === wanted.name && grade === wanted.grade,
     );

@@ -1,4 +1,5 @@
 import { join, resolve } from "node:path";
+import { isDeepStrictEqual } from "node:util";
 import { ExitCode, UserError } from "../core/errors.ts";
 import type { Nanos } from "../core/units.ts";
 import { summarizeDesk } from "../runs/summary/desk-summary.ts";
@@ -8,7 +9,7 @@ import { readScenario } from "../runs/inputs/read-scenario.ts";
 import { attendDesk } from "../server/desk/attend-desk.ts";
 import { DeskFolder } from "../server/desk/desk-folder.ts";
 import { DeskProcess } from "../server/desk/desk-process.ts";
-import { writeContact } from "../server/desk/venue-contact.ts";
+import { contactOf, findContact, writeContact } from "../server/desk/venue-contact.ts";
 import { DeskWatch } from "../server/desk-watch.ts";
 import { writeEscalation } from "../server/halt/escalation-file.ts";
 import type { MetricsAddress } from "../server/metrics/metrics-server.ts";
@@ -18,6 +19,8 @@ import { sectionText } from "./summary-text.ts";
 import { DESKS } from "./find-desk.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { createTerminal } from "./terminal.ts";
+import { takeOverAccount } from "../server/halt/take-over.ts";
+import { DeskResults } from "../server/results/desk-results.ts";
 
 export interface LiveCommandOptions {
   readonly venue: Address;
@@ -25,6 +28,8 @@ export interface LiveCommandOptions {
   readonly confirm?: string | undefined;
   readonly desk?: string | undefined;
   readonly standby?: boolean | undefined;
+  readonly takeOver?: boolean | undefined;
+  readonly results?: string | undefined;
   readonly metrics?: MetricsAddress | undefined;
   readonly json?: boolean | undefined;
   readonly quiet?: boolean | undefined;
@@ -44,25 +49,25 @@ export async function liveCommand(file: string, options: LiveCommandOptions): Pr
     );
   }
   const { name, monitor } = spec;
-  const key = process.env["TRADESWARM_KEY"];
-  if (key === undefined)
-    throw new UserError(
-      `the venue's key of ${name} is expected in the environment, as TRADESWARM_KEY: tradeswarm serve shows it`,
-    );
+  const contact = contactOf(scenario, name, options.venue);
+  const { key, address } = contact;
   const { factories, services } = await loadFiles({ ...scenario, recorded: undefined }, resolve(file), undefined);
   const folder = new DeskFolder(options.desk ?? join(DESKS, name));
   folder.create();
-  const { venue: address } = options;
-  const venues = scenario.venues.map((venue) => ({
-    name: venue.name,
-    symbols: venue.instruments.map(({ symbol }) => symbol),
-  }));
-  writeContact(folder, { desk: name, key, address, venues });
+  // A start with a wrong address or key must not replace those by which a running desk can be halted.
+  if (findContact(folder) === undefined) writeContact(folder, contact);
   writeEscalation(folder, { desk: name, rules: escalationOf(monitor) });
   const interrupt = onInterrupt();
   const log = (text: string): void => terminal.log(text);
   let watch: DeskWatch | undefined;
+  let started: DeskProcess | undefined;
   try {
+    if (options.takeOver === true) {
+      await takeOverAccount(folder, contact);
+      log(
+        `${name} is taken over: its orders are canceled, the house holds its positions, and it is halted until tradeswarm resume`,
+      );
+    }
     const desk = await DeskProcess.start(
       {
         scenario,
@@ -78,6 +83,18 @@ export async function liveCommand(file: string, options: LiveCommandOptions): Pr
       interrupt.signal,
     );
     if (desk === undefined) return ExitCode.interrupted;
+    started = desk;
+    if (!isDeepStrictEqual(findContact(folder), contact)) writeContact(folder, contact);
+    const results =
+      options.results === undefined
+        ? undefined
+        : new DeskResults(desk.standalone.desk, {
+            folder: options.results,
+            market: desk.market,
+            epoch: desk.life,
+            isLeader: () => desk.isLeader,
+            log,
+          });
     watch = await DeskWatch.open({
       desks: [desk.standalone.desk],
       nowNs: () => desk.nowNs,
@@ -88,11 +105,12 @@ export async function liveCommand(file: string, options: LiveCommandOptions): Pr
     });
     if (watch.url !== undefined) log(`metrics at ${watch.url}`);
     const end = await attendDesk(desk, { folder, signal: interrupt.signal, log });
-    const summary = summarizeDesk(desk.standalone.desk);
+    const summary = results?.finish() ?? summarizeDesk(desk.standalone.desk);
     if (options.json === true) terminal.outJson(summary);
     else terminal.out(sectionText(deskSection(summary)));
     return end === "stopped" ? ExitCode.interrupted : ExitCode.ok;
   } finally {
+    await started?.close();
     await watch?.close();
     interrupt.release();
   }

@@ -38,6 +38,7 @@ export interface FlightParts {
   /** Folder of all runs, and the name below it. */
   readonly runs: string;
   readonly name: string;
+  readonly onDirectory?: (directory: RunDirectory) => void;
   readonly pace?: number | undefined;
   readonly changes?: readonly Change[];
   /** External inputs: either known in advance or received live, never both. */
@@ -72,7 +73,11 @@ export async function flyRecorded(options: FlightParts): Promise<RecordedFlight>
   try {
     const { summary, directory, failure } = await recordRun({
       manifest,
-      createDirectory: () => RunDirectory.create(resolve(options.runs), options.name, new Date()),
+      createDirectory: () => {
+        const created = RunDirectory.create(resolve(options.runs), options.name, new Date());
+        options.onDirectory?.(created);
+        return created;
+      },
       factories: loaded.factories,
       services: loaded.services,
       recording: loaded.recording,

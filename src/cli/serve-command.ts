@@ -15,6 +15,7 @@ import { onInterrupt } from "./interrupt.ts";
 import { flyRecorded, shellWord } from "./recorded-flight.ts";
 import { summaryText } from "./summary-text.ts";
 import { createTerminal } from "./terminal.ts";
+import type { OpenedMarket } from "../server/paper/paper-trading.ts";
 
 export interface ServeCommandOptions {
   readonly listen: Address;
@@ -38,7 +39,11 @@ export async function serveCommand(file: string, options: ServeCommandOptions): 
   const scenario = { ...read, desks: read.desks.map((desk) => ({ ...desk, remote: true })) };
   const loaded = await loadFiles(scenario, resolve(file), options.data);
   const secret = process.env["TRADESWARM_SECRET"] ?? randomBytes(16).toString("hex");
-  const server = await MarketServer.listen({ ...options.listen, secret });
+  const server = await MarketServer.listen({
+    ...options.listen,
+    secret,
+    log: (text) => process.stderr.write(`${text}\n`),
+  });
   const { host, port } = server.address;
   terminal.log(`${scenario.name}: ${scenario.venues.map(({ name }) => name).join(", ")} at ${host}:${port}`);
   for (const { name } of scenario.desks) {
@@ -46,8 +51,6 @@ export async function serveCommand(file: string, options: ServeCommandOptions): 
     const command = `tradeswarm live ${shellWord(file)} --venue ${host}:${port} --confirm=${name}${start}`;
     terminal.log(`  TRADESWARM_KEY=${server.keyOf(name)} ${command}`);
   }
-  // The parent process needs it too.
-  process.send?.(server.address);
   let feed: LiveFeed | undefined;
   const interrupt = onInterrupt({ orphanMs: LAST_ORDERS_MS + MARGIN_MS });
   try {
@@ -67,6 +70,7 @@ export async function serveCommand(file: string, options: ServeCommandOptions): 
       signal: interrupt.signal,
       runs: options.runs,
       name: scenario.name,
+      onDirectory: ({ path }) => void process.send?.({ ...server.address, run: path } satisfies OpenedMarket),
       createDriver: (world, outside) => {
         const driver = server.drive(world, outside);
         // That the market cannot be followed must be known, however quiet the run is to be.

@@ -7,7 +7,7 @@ import { HeartbeatWatch } from "../desk/monitor/heartbeat-watch.ts";
 import { OUTSIDE_HANDS } from "../desk/monitor/kill-switch.ts";
 import { AlertSender } from "../server/alerts/alert-sender.ts";
 import { DeskFolder } from "../server/desk/desk-folder.ts";
-import { isAlive, readHeartbeat } from "../server/desk/heartbeat.ts";
+import { endWriter, mayBeAlive, readHeartbeat } from "../server/desk/heartbeat.ts";
 import { HaltAlerts } from "../server/halt/halt-alerts.ts";
 import { haltFromOutside } from "../server/halt/halt-from-outside.ts";
 import { JournalWatch } from "../server/halt/journal-watch.ts";
@@ -16,6 +16,8 @@ import { findDesk } from "./find-desk.ts";
 import { haltText, isHalted } from "./halt-text.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { createTerminal, styled } from "./terminal.ts";
+import type { ProcessBeat } from "../server/desk/heartbeat.ts";
+import { findContact } from "../server/desk/venue-contact.ts";
 
 export interface WatchCommandOptions {
   readonly desk?: string | undefined;
@@ -45,20 +47,25 @@ export async function watchCommand(options: WatchCommandOptions): Promise<number
   const alerts = new HaltAlerts(folder, (desk, notification) => sender.send(desk, notification));
   const interrupt = onInterrupt();
   terminal.log(`watching ${folder.path}${readHeartbeat(folder) === undefined ? ", where no desk has traded yet" : ""}`);
+  // Both are remembered, so that a desk whose folder is lost can still be halted.
+  let beat: ProcessBeat | undefined;
+  let contact = findContact(folder);
+  const isAlive = (): boolean => beat !== undefined && mayBeAlive(beat);
   while (!interrupt.signal.aborted) {
-    const beat = readHeartbeat(folder);
+    beat = readHeartbeat(folder) ?? beat;
+    contact = findContact(folder) ?? contact;
     const nowMs = performance.now();
     const reason = watch.look(beat, nowMs, isAlive) ?? (beat?.state === "trading" ? journal.look(nowMs) : undefined);
     if (beat !== undefined && reason !== undefined) {
       terminal.log(`${styled("red", "HALT", process.stderr)}: ${reason}`);
-      const halt = await haltFromOutside(folder, WATCHER);
+      const halt = await haltFromOutside(folder, WATCHER, contact);
       const outcome = haltText(halt);
       terminal.log(outcome);
       // A terminal's colours are nothing for a webhook.
       const detail = [reason, ...stripVTControlCharacters(outcome).split("\n")].join("; ");
       alerts.raise(beat.life, detail, watcherNs());
       if (!isHalted(halt)) watch.again(performance.now());
-      if (options.endsProcess === true && isAlive(beat.pid)) process.kill(beat.pid, "SIGKILL");
+      if (options.endsProcess === true) endWriter(beat);
     }
     alerts.tick(watcherNs());
     // An interrupt ends the pause, which is no error.

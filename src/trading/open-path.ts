@@ -1,4 +1,4 @@
-import { DEFAULT_EXECUTION_POLICY } from "../desk/execution/execution-policy.ts";
+import { CHECKPOINTED_EXECUTION_POLICY, DEFAULT_EXECUTION_POLICY } from "../desk/execution/execution-policy.ts";
 import { OrderPath } from "../desk/order-path/order-path.ts";
 import type { Portfolio } from "../desk/portfolio/portfolio.ts";
 import type { RiskDesk } from "../desk/risk/risk-desk.ts";
@@ -31,7 +31,7 @@ export function openPath(dependencies: DeskPathDependencies): OrderPath {
     portfolio,
     ports: venues.map(({ port }) => port),
     rateLimits,
-    executionPolicy: DEFAULT_EXECUTION_POLICY,
+    executionPolicy: options.journal.keep === undefined ? DEFAULT_EXECUTION_POLICY : CHECKPOINTED_EXECUTION_POLICY,
     reconciliationPolicy,
     host: {
       get nowNs() {

@@ -1,4 +1,4 @@
-import { mkdirSync, readFileSync, renameSync, rmdirSync } from "node:fs";
+import { mkdirSync, readFileSync, renameSync, rmdirSync, rmSync } from "node:fs";
 import { hostname } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 
@@ -14,7 +14,7 @@ import { Workplace } from "./command-line.ts";
 
 const SECRET = "a secret of the market's";
 /** One for each test, so that each finds a market in which its desk has never traded. */
-const DESKS = ["alpha", "beta", "gamma", "delta", "sigma", "rho", "omega"];
+const DESKS = ["alpha", "beta", "gamma", "delta", "sigma", "rho", "theta", "omega"];
 const place = new Workplace();
 /** Always has an order resting, and sends a new one ten times a second. */
 place.write(
@@ -72,7 +72,7 @@ beforeAll(async () => {
 });
 afterAll(() => void market.child.kill("SIGKILL"));
 
-function live(desk: string, folder = `desks/${desk}`, scenario = "market.yaml"): Started {
+function live(desk: string, folder = `desks/${desk}`, scenario = "market.yaml", ...more: readonly string[]): Started {
   vi.stubEnv("TRADESWARM_KEY", keyOf(SECRET, desk));
   return place.start(
     "live",
@@ -85,6 +85,7 @@ function live(desk: string, folder = `desks/${desk}`, scenario = "market.yaml"):
     "--metrics",
     "0",
     "--json",
+    ...more,
   );
 }
 
@@ -155,7 +156,7 @@ test("a desk that hangs is halted at its venues, sends nothing when it wakes, an
   desk.child.kill("SIGCONT");
   const { code, stderr } = await desk.ended;
   expect(code).toBe(1);
-  expect(stderr).toContain("another process has the place of beta");
+  expect(stderr).toContain("epoch 1 of beta was halted from outside");
   expect(JSON.parse(readFileSync(place.file("desks/beta/kill.json"), "utf8"))).toMatchObject({
     kills: [{ scope: "portfolio", grade: "halt" }],
   });
@@ -283,6 +284,35 @@ test("of two desks with one name the first one trades", async () => {
   await statusWhere(first, "here", trades);
   first.child.kill("SIGINT");
   await first.ended;
+});
+
+test("an account whose folder is lost can be halted, taken over and traded on", async () => {
+  const first = live("theta");
+  await statusWhere(first, "desks/theta", trades);
+  expect((await live("theta", "second", "market.yaml", "--take-over").ended).stderr).toContain(
+    "another process has the place",
+  );
+  first.child.kill("SIGKILL");
+  await first.ended;
+  rmSync(place.file("desks/theta"), { recursive: true });
+  const halted = await place.start("kill", "--scenario", "market.yaml", "--venue", address, "--desk", "theta").ended;
+  expect(halted.stdout).toMatch(/0 orders rest; held: \d+ lots/);
+  // The second attempt has a higher epoch than the venue has seen.
+  for (let attempt = 0; attempt < 2; attempt++) expect((await live("theta").ended).stderr).toContain("--take-over");
+  const next = live("theta", "desks/theta", "market.yaml", "--take-over");
+  await statusWhere(next, "desks/theta", ({ kills }) => kills.length > 0);
+  await place.run("resume", "--desk", "theta");
+  await statusWhere(next, "desks/theta", trades);
+  next.child.kill("SIGINT");
+  const { halts, quarantined, alarms } = JSON.parse((await next.ended).stdout) as Record<string, unknown>;
+  expect({ halts, quarantined, alarms }).toEqual({ halts: 0, quarantined: 0, alarms: {} });
+});
+
+test("a desk that cannot use its folder ends instead of holding the lead", async () => {
+  rmSync(place.file("desks/theta/heartbeat.json"));
+  mkdirSync(place.file("desks/theta/heartbeat.json"));
+  expect((await live("theta").ended).stderr).toContain("heartbeat.json cannot be written");
+  expect((await place.run("kill", "--desk", "theta")).code).toBe(0);
 });
 
 test("the market's run is made again without the desks", async () => {

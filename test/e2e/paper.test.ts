@@ -1,6 +1,9 @@
+import { once } from "node:events";
 import { readFileSync } from "node:fs";
+import { createServer } from "node:net";
+import type { AddressInfo } from "node:net";
 
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 
 import { formatTimeOfDay } from "../../src/core/duration.ts";
 import { NS_PER_DAY, NS_PER_HOUR } from "../../src/core/units.ts";
@@ -8,6 +11,7 @@ import type { DeskStatus } from "../../src/server/desk/desk-status.ts";
 import { scenarioText } from "../../src/testing/scenario-text.ts";
 import { Workplace } from "./command-line.ts";
 import type { Started } from "./command-line.ts";
+import { readAll } from "../../src/testing/journal-samples.ts";
 
 const place = new Workplace();
 place.write(
@@ -53,6 +57,11 @@ test("one command trades; a desk that dies is started again; Ctrl-C cancels ever
   const paper = await start(1);
   const [, url] = await paper.finds(/alpha: metrics at (\S+)/);
   expect(await (await fetch(url)).text()).toContain('tradeswarm_working_orders{desk="alpha"');
+  const result = (file: string): string => readFileSync(place.file(`runs/latest/desks/alpha/${file}`), "utf8");
+  await expect.poll(() => result("equity.ndjson"), { timeout: 60_000 }).toContain('"epoch":1');
+  // The market's journal is written as it goes, long before a segment is full.
+  const { entries } = readAll(readFileSync(place.file("runs/latest/journal.tsj")));
+  expect(entries.length).toBeGreaterThan(1);
   process.kill(beat().pid, "SIGKILL");
   await paper.waitForLog("alpha was ended by SIGKILL; it is started again");
   await paper.waitForLog("alpha: alpha trades, epoch 2");
@@ -64,6 +73,7 @@ test("one command trades; a desk that dies is started again; Ctrl-C cancels ever
   expect(stdout).toMatch(/^paper: .* interrupted$/ms);
   expect(stdout).toMatch(/still in the book +0$/m);
   expect(beat()).toMatchObject({ life: 2, state: "ended" });
+  expect(JSON.parse(result("summary.json"))).toMatchObject({ name: "alpha", epochs: 2, hasEnded: true });
 });
 
 test("when the command itself is killed, its processes cancel everything and end", async () => {
@@ -89,9 +99,12 @@ test("a market elsewhere has the real time of day, whatever the scenario says", 
     agents: ["{ file: ./rester.ts, name: rester, desk: omega }"],
     desks: [`{ name: omega, cash: { USD: 5000000 }, limits: [${limits.join(", ")}] }`],
   });
-  // Nobody is there, so nothing is quoted.
-  const live =
-    "{ symbol: ACME, feed: binance-spot, providers: [{ stream: 'ws://127.0.0.1:9', snapshots: 'http://127.0.0.1:9' }] }";
+  // The provider hangs up, so nothing is quoted.
+  const provider = createServer((socket) => socket.destroy()).listen(0, "127.0.0.1");
+  onTestFinished(() => void provider.close());
+  await once(provider, "listening");
+  const at = `127.0.0.1:${(provider.address() as AddressInfo).port}`;
+  const live = `{ symbol: ACME, feed: binance-spot, providers: [{ stream: 'ws://${at}', snapshots: 'http://${at}' }] }`;
   place.write("elsewhere.yaml", `${text}start: "${inHours(3)}"\nlive: ${live}\n`);
   const paper = place.start("paper", "elsewhere.yaml");
   await paper.waitForLog("orders working");

@@ -1,5 +1,5 @@
 import type { Nanos } from "../../core/units.ts";
-import { NS_PER_HOUR, NS_PER_MILLISECOND, NS_PER_SECOND } from "../../core/units.ts";
+import { NS_PER_HOUR, NS_PER_MILLISECOND, NS_PER_MINUTE, NS_PER_SECOND } from "../../core/units.ts";
 import type { ExclusionPolicy } from "../model/venue-health.ts";
 
 /** How patient the execution is. */
@@ -27,6 +27,11 @@ export interface ExecutionPolicy extends ExclusionPolicy {
    * order.
    */
   readonly fillsNs: Nanos;
+  /**
+   * The same, counted back from the last reconciliation that found both sides equal. It keeps the checkpoints of a desk
+   * process small. If left out, only `fillsNs` applies.
+   */
+  readonly settledFillsNs?: Nanos;
 }
 
 export const DEFAULT_EXECUTION_POLICY: ExecutionPolicy = {
@@ -40,4 +45,10 @@ export const DEFAULT_EXECUTION_POLICY: ExecutionPolicy = {
   fillsNs: NS_PER_HOUR,
   failuresMax: 5,
   exclusionNs: 60 * NS_PER_SECOND,
+};
+
+/** For a desk whose journal has checkpoints, each of which holds every remembered order. */
+export const CHECKPOINTED_EXECUTION_POLICY: ExecutionPolicy = {
+  ...DEFAULT_EXECUTION_POLICY,
+  settledFillsNs: NS_PER_MINUTE,
 };

@@ -68,6 +68,8 @@ export class DeskMemory {
   /** Applies an entry that this desk has not written. */
   follow({ entry, atNs }: JournaledEntry): void {
     this.lastNs = atNs;
+    // Entries of earlier epochs count, or a desk that restarts often would never make a checkpoint.
+    this.#sinceCheckpoint = entry.kind === "hashed" ? 0 : this.#sinceCheckpoint + 1;
     if (entry.kind === "hashed" && entry.hash !== this.hash()) this.isFaithful = false;
     for (const stage of this.#stages) stage.follow(entry, atNs);
   }

@@ -49,11 +49,13 @@ export class AccountSync {
    */
   fillsSinceNs(venue: number): Nanos {
     const { host, executionPolicy, portfolio } = this.#options;
-    const { settledNs, stales } = this.seen[venue];
-    if (stales > 1) return host.nowNs - executionPolicy.fillsNs;
+    const { settledNs, stales, takenOverNs = -Infinity } = this.seen[venue];
+    const { fillsNs, settledFillsNs = Infinity } = executionPolicy;
+    const earliestNs = Math.max(host.nowNs - fillsNs, settledNs - settledFillsNs, takenOverNs);
+    if (stales > 1) return earliestNs;
     let sinceNs = settledNs;
     for (const { venueTimeNs } of portfolio.unconfirmed[venue].values()) sinceNs = Math.min(sinceNs, venueTimeNs);
-    return Math.max(host.nowNs - executionPolicy.fillsNs, sinceNs - executionPolicy.arrivalNs);
+    return Math.max(earliestNs, sinceNs - executionPolicy.arrivalNs);
   }
 
   /** Marks a venue's state as unknown until its account is reconciled. */
@@ -65,7 +67,9 @@ export class AccountSync {
 
   #forgetDone(): void {
     const { host, executionPolicy, books } = this.#options;
-    const closedBeforeNs = host.nowNs - 2 * executionPolicy.fillsNs;
+    const { fillsNs, settledFillsNs = Infinity } = executionPolicy;
+    const settledNs = Math.min(...this.seen.map((account) => account.settledNs));
+    const closedBeforeNs = Math.max(host.nowNs - 2 * fillsNs, settledNs - 2 * settledFillsNs);
     if (!books.hasClosedBefore(closedBeforeNs)) return;
     host.write({ kind: "ordersForgotten", closedBeforeNs });
     books.forgetClosedBefore(closedBeforeNs);

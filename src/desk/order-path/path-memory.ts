@@ -30,6 +30,8 @@ export interface SeenAccount {
   settledNs: Nanos;
   /** How many answers in a row have not shown a fill that was booked. */
   stales: number;
+  /** Fills before this time are part of the opening positions. */
+  takenOverNs?: Nanos;
 }
 
 /**
@@ -66,6 +68,9 @@ export class PathMemory implements DurableStage {
         break;
       case "accountOpened":
         accounts[entry.venue].isOpen = true;
+        break;
+      case "accountTakenOver":
+        accounts[entry.venue].takenOverNs = entry.asOfNs;
         break;
       case "accountSettled":
         Object.assign(accounts[entry.venue], { asOfNs: entry.asOfNs, settledNs: entry.asOfNs });
@@ -110,7 +115,8 @@ export class PathMemory implements DurableStage {
 
   *remembered(): IterableIterator<DeskEntry> {
     const { risk, portfolio, execution, books, accounts } = this.#options;
-    for (const [venue, { isOpen, settledNs }] of accounts.entries()) {
+    for (const [venue, { isOpen, settledNs, takenOverNs }] of accounts.entries()) {
+      if (takenOverNs !== undefined) yield { kind: "accountTakenOver", venue, asOfNs: takenOverNs };
       if (isOpen) yield { kind: "accountOpened", venue };
       if (settledNs > -Infinity) yield { kind: "accountSettled", venue, asOfNs: settledNs };
     }

@@ -7,13 +7,16 @@ import type { DeskFolder } from "../desk/desk-folder.ts";
 import { isAlive, readHeartbeat } from "../desk/heartbeat.ts";
 import type { ControlAnswer, ControlRequest, TimedRequest } from "./control-requests.ts";
 import { timedRequest } from "./control-requests.ts";
+import { RateWindow } from "../../core/rate-window.ts";
 
 const FILE = /^control-(\d+)\.sock$/;
 /** The operating system takes no longer name for a socket. */
 const PATH_BYTES_MAX = 103;
 const LINE_BYTES_MAX = 4096;
 const ANSWER_BYTES_MAX = 16 * 1024 * 1024;
-const NO_REQUEST: ControlAnswer = { problem: "that is no request" };
+const CONNECTIONS_MAX = 256;
+const CONNECTION_MS_MAX = 10_000;
+export const REQUESTS_PER_SECOND_MAX = 500;
 
 /** Answers people's requests to a running desk, over a socket in its folder that only its owner may open. */
 export function listenForControl(
@@ -23,22 +26,44 @@ export function listenForControl(
   const path = pathOf(folder, process.pid);
   for (const name of readdirSync(folder.path)) {
     const [, pid] = FILE.exec(name) ?? [];
-    if (pid !== undefined && (Number(pid) === process.pid || !isAlive(Number(pid)))) rmSync(folder.file(name));
+    if (pid !== undefined && (Number(pid) === process.pid || !isAlive(Number(pid))))
+      rmSync(folder.file(name), { force: true, recursive: true });
   }
-  /** Ignore requests whose caller has timed out, except `kill`. */
-  const answerInTime = ({ untilMs, request }: TimedRequest): ControlAnswer =>
-    Date.now() > untilMs && request.ask !== "kill" ? { problem: "nobody waits any more" } : answer(request);
+  const rate = new RateWindow({ eventsMax: REQUESTS_PER_SECOND_MAX });
+  const answerLine = (text: string): ControlAnswer => {
+    const read = readRequest(text);
+    if (typeof read === "string") return { problem: `that is no request: ${read}` };
+    // A kill is never too late or too frequent.
+    if (read.request.ask === "kill") return answer(read.request);
+    if (!rate.admits(performance.now()))
+      return { problem: `the desk answers at most ${REQUESTS_PER_SECOND_MAX} requests a second` };
+    return Date.now() > read.untilMs ? { problem: "nobody waits any more" } : answer(read.request);
+  };
   return new Promise((resolve, reject) => {
     const server = createServer((socket) => {
       socket.on("error", () => socket.destroy());
-      void readLine(socket, LINE_BYTES_MAX).then((text) => {
-        const { data } = timedRequest.safeParse(parse(text));
-        socket.end(`${JSON.stringify(data === undefined ? NO_REQUEST : answerInTime(data))}\n`);
-      });
+      socket.unref();
+      const deadline = setTimeout(() => socket.destroy(), CONNECTION_MS_MAX).unref();
+      socket.on("close", () => clearTimeout(deadline));
+      void readLine(socket, LINE_BYTES_MAX).then((text) =>
+        socket.end(`${JSON.stringify(answerLine(text))}\n`, () => socket.destroy()),
+      );
     });
+    server.maxConnections = CONNECTIONS_MAX;
     server.once("error", (error) => reject(new UserError(`cannot listen at ${path}: ${error.message}`)));
     server.listen(path, () => resolve(server));
   });
+}
+
+/** @returns the request, or what is wrong with the line */
+function readRequest(text: string): TimedRequest | string {
+  if (Buffer.byteLength(text) > LINE_BYTES_MAX) return `expected at most ${LINE_BYTES_MAX} bytes, found more`;
+  const value = parse(text);
+  if (value === undefined) return `expected a line of JSON, found ${JSON.stringify(text.slice(0, 40))}`;
+  const read = timedRequest.safeParse(value);
+  return read.success
+    ? read.data
+    : read.error.issues.map(({ path, message }) => `${path.join(".") || "the line"}: ${message}`).join("; ");
 }
 
 /** Why a desk did not answer: no process is listening, or the process hangs. */
@@ -74,13 +99,16 @@ function readLine(socket: Socket, bytesMax: number): Promise<string> {
   return new Promise((resolve) => {
     const chunks: Buffer[] = [];
     let bytes = 0;
-    const finish = (): void => resolve(Buffer.concat(chunks).toString());
-    socket.on("data", (chunk: Buffer) => {
+    const finish = (): void => {
+      socket.off("data", take).off("close", finish);
+      resolve(Buffer.concat(chunks).toString());
+    };
+    const take = (chunk: Buffer): void => {
       chunks.push(chunk);
       bytes += chunk.length;
       if (chunk.includes(10) || bytes > bytesMax) finish();
-    });
-    socket.on("close", finish);
+    };
+    socket.on("data", take).on("close", finish);
   });
 }
 

@@ -40,6 +40,8 @@ export async function attendDesk(desk: DeskProcess, { folder, signal, log }: Att
   const operate = (operation: Int32Array): void => desk.hand(standalone.actor, operation);
   const latch = new KillLatch(folder);
   const keeper = new LatchKeeper(latch, standalone.desk, operate);
+  const unreadable = latch.problem;
+  if (unreadable !== undefined) log(`${unreadable}; everything is halted until tradeswarm resume`);
   keeper.begin();
   const status = (): DeskStatus => {
     const found = statusOf(standalone.desk, { life, nowNs: desk.nowNs, sessions: desk.sessions });
@@ -49,6 +51,8 @@ export async function attendDesk(desk: DeskProcess, { folder, signal, log }: Att
     const problem = perform(request, { keeper, operate, path: standalone.desk.path, ingest: standalone.desk.ingest });
     return problem === undefined ? { status: status() } : problem;
   });
+  // If the heartbeat cannot be written, the socket must not keep the process alive.
+  control.unref();
   const heartbeat = new Heartbeat(folder, life);
   heartbeat.write("trading");
   const ended = new AbortController();

@@ -1,5 +1,6 @@
 import {
   closeSync,
+  existsSync,
   fstatSync,
   fsyncSync,
   ftruncateSync,
@@ -8,13 +9,16 @@ import {
   readFileSync,
   renameSync,
   rmSync,
-  writeSync,
+  statSync,
+  writeFileSync,
 } from "node:fs";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { ExitCode, UserError } from "../../core/errors.ts";
+import { syncName } from "../../store/durable-name.ts";
 
 /** What `stat` counts a file's room in, whatever the disk's own blocks are. */
 const STAT_BLOCK_BYTES = 512;
+const TEXT_BYTES_MAX = 16 * 1024 * 1024;
 
 /** A desk's files, for its next epoch and for the watcher or operator if it fails. */
 export class DeskFolder {
@@ -48,6 +52,10 @@ export class DeskFolder {
 /** A file's text, or undefined where there is none. @throws {UserError} where it is there and cannot be read */
 export function readText(path: string): string | undefined {
   try {
+    const stats = statSync(path);
+    // Reading a pipe or a device may never end.
+    if (!stats.isFile()) throw new Error("expected a regular file");
+    if (stats.size > TEXT_BYTES_MAX) throw new Error(`expected at most ${TEXT_BYTES_MAX} bytes, found ${stats.size}`);
     return readFileSync(path, "utf8");
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
@@ -66,9 +74,9 @@ export function replaceFile(path: string, text: string): void {
   try {
     writeBeside(path, next, text);
   } catch (error) {
-    rmSync(next, { force: true });
+    if (existsSync(next)) rmSync(next, { recursive: true });
     const { code, message } = error as NodeJS.ErrnoException;
-    if (code === "ENOSPC" && overwrites(path, text)) return;
+    if ((code === "ENOSPC" || code === "EDQUOT") && overwrites(path, text)) return;
     throw new UserError(`${path} cannot be written: ${message}`, { exitCode: ExitCode.failed });
   }
 }
@@ -76,18 +84,13 @@ export function replaceFile(path: string, text: string): void {
 function writeBeside(path: string, next: string, text: string): void {
   const file = openSync(next, "w", 0o600);
   try {
-    writeSync(file, text);
+    writeFileSync(file, text);
     fsyncSync(file);
   } finally {
     closeSync(file);
   }
   renameSync(next, path);
-  const folder = openSync(dirname(path), "r");
-  try {
-    fsyncSync(folder);
-  } finally {
-    closeSync(folder);
-  }
+  syncName(path);
 }
 
 /** @returns whether the file's own blocks hold the text */
@@ -98,7 +101,7 @@ function overwrites(path: string, text: string): boolean {
     const { size, blocks } = fstatSync(file);
     const bytes = Buffer.byteLength(text);
     if (bytes > blocks * STAT_BLOCK_BYTES) return false;
-    writeSync(file, text + " ".repeat(Math.max(0, size - bytes)));
+    writeFileSync(file, text + " ".repeat(Math.max(0, size - bytes)));
     ftruncateSync(file, bytes);
     fsyncSync(file);
     return true;

@@ -136,7 +136,7 @@ export class DeskProcess {
       if (epoch === undefined) return undefined;
       const identity = { desk: name, key, life: epoch, lifeId: randomBytes(8).toString("hex") };
       for (const { name: venue } of scenario.venues) {
-        const session = await openPatiently(options, { ...identity, venue }, signal);
+        const session = await openPatiently(options, { ...identity, venue, market: journal.market }, signal);
         if (session === undefined) return undefined;
         sessions.push(session);
       }
@@ -165,6 +165,16 @@ export class DeskProcess {
     return this.#driver.clockNs;
   }
 
+  /** Identifies the run of the market. */
+  get market(): string {
+    return this.#journal.market;
+  }
+
+  /** Whether no other process can have taken over. */
+  get isLeader(): boolean {
+    return this.#journal.isLeader;
+  }
+
   get sessions(): readonly { readonly venue: string; readonly isUp: boolean }[] {
     return this.#lines.map((line, venue) => ({ venue: this.standalone.venues[venue].name, isUp: line.isUp }));
   }
@@ -189,10 +199,15 @@ export class DeskProcess {
         throw new UserError(`the desk may not trade any more: ${this.#refusal}`, { exitCode: ExitCode.failed });
       return end;
     } finally {
-      this.#outside.close();
-      for (const line of this.#lines) line.end();
-      await this.#journal.close();
+      await this.close();
     }
+  }
+
+  /** Gives up sessions and lead. A desk that is started and never run must be closed, or it would block its standby. */
+  async close(): Promise<void> {
+    this.#outside.close();
+    for (const line of this.#lines) line.end();
+    await this.#journal.close();
   }
 
   #notifyOfJournal(record: Int32Array): void {

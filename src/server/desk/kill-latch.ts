@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { z } from "zod";
 import { UserError } from "../../core/errors.ts";
 import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
@@ -38,7 +39,7 @@ export class KillLatch {
     this.#path = folder.file(FILE);
   }
 
-  /** @throws {UserError} where the file cannot be understood: what it held is not known to be released */
+  /** An unreadable file counts as a halt of everything, because what it held is not known to be released. */
   read(): readonly LatchedKill[] {
     return this.#read().kills;
   }
@@ -48,27 +49,32 @@ export class KillLatch {
     return this.#read().settled;
   }
 
-  #read(): Latch {
-    const text = readText(this.#path);
-    if (text === undefined) return { kills: [], settled: [] };
+  /** Why the file cannot be read, if so. */
+  get problem(): string | undefined {
+    return this.#read().problem;
+  }
+
+  #read(): Latch & { readonly problem?: string } {
     try {
-      return latch.parse(JSON.parse(text));
+      const text = readText(this.#path);
+      return text === undefined ? { kills: [], settled: [] } : latch.parse(JSON.parse(text));
     } catch (error) {
-      const problem = error instanceof Error ? error.message : String(error);
-      throw new UserError(`${this.#path} says what is stopped and cannot be read; mend it or delete it: ${problem}`);
+      const found = error instanceof z.ZodError ? z.prettifyError(error) : (error as Error).message;
+      const problem = error instanceof UserError ? found : `${this.#path} cannot be read: ${found}`;
+      return { kills: [haltOfEverything(`an unreadable ${FILE}`)], settled: [], problem };
     }
   }
 
   /** Has the file take its place on the disk, so that it can be written when that is full. */
   reserve(): void {
-    if (readText(this.#path) === undefined) this.#write({ kills: [], settled: [] });
+    if (!existsSync(this.#path)) this.#write({ kills: [], settled: [] });
   }
 
   /** Engages a kill; one of the same scope and grade that holds already stays as it is. */
   engage(kill: LatchedKill): void {
-    const { kills, settled } = this.#read();
-    if (kills.some((held) => isSame(held, kill))) return;
-    this.#write({ kills: [...kills, kill], settled });
+    const { kills, settled, problem } = this.#read();
+    const isHeld = kills.some((held) => isSame(held, kill));
+    if (!isHeld || problem !== undefined) this.#write({ kills: isHeld ? kills : [...kills, kill], settled });
   }
 
   /** Releases every kill of a scope and notifies the desk. */
@@ -93,6 +99,10 @@ export class KillLatch {
   #write(kept: Latch): void {
     replaceFile(this.#path, `${JSON.stringify(kept, undefined, 2)}\n`);
   }
+}
+
+export function haltOfEverything(by: string): LatchedKill {
+  return { scope: "portfolio", name: "portfolio", grade: "halt", by, at: new Date().toISOString() };
 }
 
 export function isAt({ scope, name }: LatchedScope, kill: LatchedScope): boolean {

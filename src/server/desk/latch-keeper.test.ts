@@ -4,7 +4,6 @@ import { join } from "node:path";
 
 import { afterAll, beforeEach, expect, test } from "vitest";
 
-import { UserError } from "../../core/errors.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import type { Kill } from "../../desk/monitor/kill-switch.ts";
 import { VOLATILITY_HALT } from "../../desk/monitor/volatility-halts.ts";
@@ -194,8 +193,17 @@ test("a scope that the desk does not have is refused, and nothing is written", (
   expect(latch.read()).toEqual([]);
 });
 
-test("a latch that cannot be read lets nothing start", () => {
-  writeFileSync(folder.file("kill.json"), '{"kills": [{"scope"');
-  const { keeper } = stage();
-  expect(() => keeper.begin()).toThrow(UserError);
-});
+test.each(['{"kills": [{"scope"', "", '{"kills":[{}]}'])(
+  "the unreadable latch %j halts everything until it is released",
+  (text) => {
+    writeFileSync(folder.file("kill.json"), text);
+    const { keeper, turn, engaged } = stage();
+    keeper.begin();
+    turn();
+    keeper.follow();
+    expect(engaged()).toEqual(["halt portfolio"]);
+    keeper.release(EVERYTHING);
+    turn();
+    expect([engaged(), latch.read()]).toEqual([[], []]);
+  },
+);

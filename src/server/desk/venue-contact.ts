@@ -2,6 +2,7 @@ import { z } from "zod";
 import { UserError } from "../../core/errors.ts";
 import type { DeskFolder } from "./desk-folder.ts";
 import { readText, replaceFile } from "./desk-folder.ts";
+import type { Scenario } from "../../world/scenario/schema.ts";
 
 const FILE = "venues.json";
 
@@ -29,4 +30,28 @@ export function readContact(folder: DeskFolder): VenueContact {
   } catch {
     throw new UserError(`${folder.file(FILE)} cannot be understood; the desk writes it anew when it starts`);
   }
+}
+
+/** Like `readContact`, but undefined if the file is missing or unreadable. */
+export function findContact(folder: DeskFolder): VenueContact | undefined {
+  try {
+    return readContact(folder);
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    return undefined;
+  }
+}
+
+/** The contact of a scenario's desk. @throws {UserError} if its key is not in the environment */
+export function contactOf(scenario: Scenario, desk: string, address: VenueContact["address"]): VenueContact {
+  const key = process.env["TRADESWARM_KEY"];
+  if (key === undefined)
+    throw new UserError(
+      `the venue's key of ${desk} is expected in the environment, as TRADESWARM_KEY: tradeswarm serve shows it`,
+    );
+  const venues = scenario.venues.map(({ name, instruments }) => ({
+    name,
+    symbols: instruments.map(({ symbol }) => symbol),
+  }));
+  return { desk, key, address, venues };
 }

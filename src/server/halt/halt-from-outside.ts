@@ -3,8 +3,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { UserError } from "../../core/errors.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
 import { readHeartbeat } from "../desk/heartbeat.ts";
-import { KillLatch } from "../desk/kill-latch.ts";
-import { readContact } from "../desk/venue-contact.ts";
+import { haltOfEverything, KillLatch } from "../desk/kill-latch.ts";
+import { findContact } from "../desk/venue-contact.ts";
 import type { VenueContact } from "../desk/venue-contact.ts";
 import { openSession } from "../session/open-session.ts";
 import type { CanceledAccount } from "./cancel-session.ts";
@@ -33,19 +33,25 @@ export interface OutsideHalt {
  * which ignore it from then on, and cancels everything that rests on its account, whatever the disk says.
  * @param by the origin of the halt, for display
  */
-export async function haltFromOutside(folder: DeskFolder, by: string): Promise<OutsideHalt> {
-  const contact = readContact(folder);
+export async function haltFromOutside(
+  folder: DeskFolder,
+  by: string,
+  contact: VenueContact | undefined = findContact(folder),
+): Promise<OutsideHalt> {
   const notLatched = latch(folder, by);
-  // A desk that never wrote a heartbeat has never sent anything.
+  if (contact === undefined) {
+    const message = `${folder.file("venues.json")} is missing or unreadable: run tradeswarm kill with --scenario and --venue`;
+    return { venues: [{ venue: "all venues", kind: "failed", message }], notLatched };
+  }
   const epoch = readHeartbeat(folder)?.life ?? 1;
   return { venues: await Promise.all(contact.venues.map((venue) => haltAt(venue, contact, epoch))), notLatched };
 }
 
 /** @returns why the disk did not take it */
 function latch(folder: DeskFolder, by: string): string | undefined {
-  const at = new Date().toISOString();
   try {
-    new KillLatch(folder).engage({ scope: "portfolio", name: "portfolio", grade: "halt", by, at });
+    folder.create();
+    new KillLatch(folder).engage(haltOfEverything(by));
     return undefined;
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
@@ -67,7 +73,6 @@ async function haltAt(
       const positions = Array.from(account.positions, ([instrument, lots]) => [symbols[instrument], lots] as const);
       return { venue, kind: "canceled", ...account, positions: new Map(positions) };
     }
-    // A later epoch has taken the place of the one that was to be stopped, and starts with the latched kills.
     if (opened.refusal !== "unreachable" || performance.now() > untilMs)
       return { venue, kind: "failed", message: opened.message };
     await sleep(RETRY_MS);

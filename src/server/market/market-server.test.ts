@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 
 import { writeSubmit } from "../../model/command.ts";
 import { OrderType, packFlags, TimeInForce } from "../../model/order-flags.ts";
@@ -149,4 +149,22 @@ describe("a session", () => {
     for (;;) if ((await client.hears(RecordKind.orderAccepted))[3] === 33) break;
     client.channel.close("done");
   });
+});
+
+test.each([1, 999])("a halt that guesses epoch %i fences the running epoch, and no later one", async (guess) => {
+  const life = guess === 1 ? 20 : 30;
+  const desk = await Client.open(identityOf("beta", life));
+  await Client.open({ ...identityOf("beta", guess, "halt"), halts: true });
+  await desk.closed;
+  expect(await openSession(market.server.address, identityOf("beta", life))).toMatchObject({ refusal: "fenced" });
+  (await Client.open(identityOf("beta", life + 1))).channel.close("done");
+});
+
+test("a session is closed beyond 50,000 messages a second", async () => {
+  const client = await Client.open(identityOf("alpha", 40));
+  const clock = vi.spyOn(performance, "now").mockReturnValue(performance.now());
+  onTestFinished(() => clock.mockRestore());
+  const words = Int32Array.from({ 0: RecordKind.unsubscribe, length: RECORD_WORDS });
+  for (let i = 0; i <= 50_000; i++) client.channel.send(words, 1);
+  await expect.poll(() => client.channel.isOpen, { timeout: 20_000 }).toBe(false);
 });

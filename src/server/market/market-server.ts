@@ -5,22 +5,36 @@ import { UserError } from "../../core/errors.ts";
 import type { Outside } from "../../kernel/outside.ts";
 import { systemClock } from "../../kernel/system-clock.ts";
 import { WallDriver } from "../../kernel/wall-driver.ts";
-import { EVERY_INSTRUMENT, writeOwnerCommand } from "../../model/command.ts";
+import { CommandWord, EVERY_INSTRUMENT, writeOwnerCommand } from "../../model/command.ts";
 import { RECORD_WORDS, RecordKind } from "../../model/record.ts";
 import type { DeskSession } from "../../world/desk/desk-accounts.ts";
 import type { World } from "../../world/world.ts";
 import type { Answer, Hello } from "../session/handshake.ts";
-import { helloSchema, isKey, keyOf, PROTOCOL, readLine, writeLine } from "../session/handshake.ts";
+import {
+  HANDSHAKE_MS,
+  LINE_BYTES_MAX,
+  helloSchema,
+  isKey,
+  keyOf,
+  PROTOCOL,
+  readLine,
+  writeLine,
+} from "../session/handshake.ts";
 import type { Address } from "../session/open-session.ts";
 import { RecordChannel } from "../session/record-channel.ts";
 import { isRequest } from "./request-kinds.ts";
+import { RateWindow } from "../../core/rate-window.ts";
 
 /** Limit of concurrent connections, including those not yet authenticated. */
 const CONNECTIONS_MAX = 256;
+/** Less than the market's input queue holds, so that one session's burst does not cost the others theirs. */
+export const SESSION_MESSAGES_PER_SECOND_MAX = 50_000;
 
 export interface MarketServerOptions extends Address {
   /** What every desk's key follows from. */
   readonly secret: string;
+  /** Receives the reason when a session is closed for breaking a limit. */
+  readonly log?: (text: string) => void;
 }
 
 /** The client of a session, and its connection. */
@@ -28,6 +42,8 @@ interface Seat {
   readonly session: DeskSession;
   life: number;
   lifeId: string;
+  /** The highest that was submitted; 0 before the first order. */
+  orderId: number;
   channel: RecordChannel | undefined;
 }
 
@@ -38,16 +54,18 @@ export class MarketServer {
   readonly address: Address;
   readonly #server: Server;
   readonly #secret: string;
+  readonly #log: MarketServerOptions["log"];
   readonly #market = randomBytes(8).toString("hex");
   readonly #sockets = new Set<Socket>();
   #seats: readonly Seat[] = [];
   #driver: WallDriver | undefined;
 
-  private constructor(server: Server, secret: string) {
+  private constructor(server: Server, { secret, log }: MarketServerOptions) {
     const { address: host, port } = server.address() as AddressInfo;
     this.address = { host, port };
     this.#server = server;
     this.#secret = secret;
+    this.#log = log;
     server.maxConnections = CONNECTIONS_MAX;
     server.on("connection", (socket) => {
       this.#sockets.add(socket);
@@ -59,11 +77,12 @@ export class MarketServer {
   }
 
   /** @throws {UserError} when the address cannot be had */
-  static listen({ host, port, secret }: MarketServerOptions): Promise<MarketServer> {
+  static listen(options: MarketServerOptions): Promise<MarketServer> {
+    const { host, port } = options;
     return new Promise((resolve, reject) => {
       const server = createServer();
       server.once("error", (error) => reject(new UserError(`cannot listen at ${host}:${port}: ${error.message}`)));
-      server.listen(port, host, () => resolve(new MarketServer(server, secret)));
+      server.listen(port, host, () => resolve(new MarketServer(server, options)));
     });
   }
 
@@ -74,7 +93,7 @@ export class MarketServer {
 
   /** Opens a market to its desks. @returns what it is to be run by */
   drive({ kernel, sessions }: World, outside?: Outside): WallDriver {
-    this.#seats = sessions.map((session) => ({ session, life: 0, lifeId: "", channel: undefined }));
+    this.#seats = sessions.map((session) => ({ session, life: 0, lifeId: "", orderId: 0, channel: undefined }));
     this.#driver = new WallDriver(kernel, { clock: systemClock, outside });
     return this.#driver;
   }
@@ -92,39 +111,71 @@ export class MarketServer {
     if ("admitted" in seat) {
       writeLine(socket, seat);
       socket.end();
+      // A refused client must not keep one of the connections.
+      socket.resume();
+      setTimeout(() => socket.destroy(), HANDSHAKE_MS).unref();
       return;
     }
     // Disconnect the previous client before reading from the new one.
     seat.channel?.close("a later session has taken its place");
-    Object.assign(seat, { life: hello?.life, lifeId: hello?.lifeId });
-    writeLine(socket, { admitted: true, market: this.#market, nowNs: this.#driver?.clockNs ?? 0 });
+    Object.assign(seat, { life: hello?.halts === true ? seat.life : hello?.life, lifeId: hello?.lifeId });
+    const used = hello?.takesOver === true ? { life: seat.life, orderId: seat.orderId } : undefined;
+    writeLine(socket, { admitted: true, market: this.#market, nowNs: this.#driver?.clockNs ?? 0, used });
     this.#attend(seat, socket);
   }
 
   #admit(hello: Hello | undefined): Seat | Refused {
     const refuse = (refusal: Refused["refusal"], message: string): Refused => ({ admitted: false, refusal, message });
-    if (hello === undefined || hello.protocol !== PROTOCOL)
-      return refuse("protocol", `this market speaks version ${PROTOCOL} of the protocol`);
+    if (hello === undefined)
+      return refuse(
+        "protocol",
+        `expected a hello of protocol ${PROTOCOL}: one line of JSON, at most ${LINE_BYTES_MAX} bytes, within ${HANDSHAKE_MS / 1000} s`,
+      );
+    if (hello.protocol !== PROTOCOL)
+      return refuse("protocol", `this market speaks version ${PROTOCOL} of the protocol, found ${hello.protocol}`);
     if (this.#driver === undefined) return refuse("notOpen", "the market has not opened yet");
     // Report an unknown name only to a client with its key, so that names cannot be enumerated.
     if (!isKey(this.keyOf(hello.desk), hello.key)) return refuse("wrongKey", `that is not the key of ${hello.desk}`);
     const seat = this.#seats.find(({ session }) => session.desk === hello.desk && session.venue === hello.venue);
     if (seat === undefined) return refuse("unknown", `there is no account of ${hello.desk} at ${hello.venue}`);
-    const isOther = hello.lifeId !== seat.lifeId && hello.halts !== true;
-    if (hello.life < seat.life || (hello.life === seat.life && isOther))
+    if (!this.#isFenced(hello, seat)) return seat;
+    if (seat.channel !== undefined)
       return refuse(
         "fenced",
         `another process has the place of ${hello.desk}: epoch ${seat.life}, this is ${hello.life}`,
       );
-    return seat;
+    if (hello.market === undefined)
+      return refuse("fenced", `epoch ${hello.life} of ${hello.desk} was halted from outside, or replaced`);
+    return refuse(
+      "fenced",
+      `${hello.desk} has traded here up to epoch ${seat.life}, which this journal does not hold. No process is connected: start the desk from its own folder, or with --take-over if that is lost`,
+    );
+  }
+
+  #isFenced({ halts, takesOver, market = this.#market, life, lifeId }: Hello, seat: Seat): boolean {
+    // A halt must work whatever its sender knows of the desk's epoch.
+    if (halts === true) return takesOver === true && seat.channel !== undefined;
+    // A journal that lacks the account's orders would use their ids again, however high its epoch is.
+    if (market !== this.#market && seat.orderId > 0) return true;
+    return life < seat.life || (life === seat.life && lifeId !== seat.lifeId);
   }
 
   #attend(seat: Seat, socket: Socket): void {
-    const { relay, actor } = seat.session;
+    const { relay, actor, desk, venue } = seat.session;
+    const rate = new RateWindow({ eventsMax: SESSION_MESSAGES_PER_SECOND_MAX });
+    const drop = (reason: string): void => {
+      this.#log?.(`the session of ${desk} at ${venue} is closed: ${reason}`);
+      channel.close(reason);
+    };
     const channel = new RecordChannel(socket, {
       onRecords: (records) => {
-        if (!isRequest(records)) channel.close("it sent what only a market sends");
-        else if (this.#driver?.hand(actor, records) === undefined) channel.close("the market cannot keep up");
+        if (!isRequest(records))
+          drop(`expected a request of one record, found ${records.length / RECORD_WORDS} of kind ${records[0]}`);
+        else if (!rate.admits(performance.now()))
+          drop(`it sent more than ${SESSION_MESSAGES_PER_SECOND_MAX} messages in a second`);
+        else if (this.#driver?.hand(actor, records) === undefined) drop("the market cannot keep up");
+        else if (records[0] === RecordKind.submitOrder)
+          seat.orderId = Math.max(seat.orderId, records[CommandWord.orderId]);
       },
       onClosed: () => {
         if (seat.channel !== channel) return;

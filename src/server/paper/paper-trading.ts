@@ -1,6 +1,5 @@
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
-import { assert } from "../../core/assert.ts";
 import type { Silence } from "../control/control-socket.ts";
 import { requestDesk } from "../control/control-socket.ts";
 import { DeskFolder } from "../desk/desk-folder.ts";
@@ -25,6 +24,11 @@ export interface PaperTradingOptions {
   readonly log: (text: string) => void;
 }
 
+/** What the market process reports to its parent: where it listens, and the folder of its run. */
+export interface OpenedMarket extends Address {
+  readonly run: string;
+}
+
 /** Why a desk's status is unavailable. */
 export type Quiet = "starts" | "ends" | Silence;
 
@@ -43,7 +47,7 @@ export class PaperTrading {
   readonly #secret = randomBytes(16).toString("hex");
   #desks: readonly { readonly name: string; readonly process: SupervisedProcess; readonly folder: DeskFolder }[] = [];
   #watchers: readonly SupervisedProcess[] = [];
-  #open: (address: Address) => void = () => undefined;
+  #open: (market: OpenedMarket) => void = () => undefined;
   /** Desks that have reported their status, and whether they have been asked to end. */
   readonly #received = new Set<string>();
   #isEnding = false;
@@ -60,7 +64,7 @@ export class PaperTrading {
       // Another market would know nothing of what the desks have in this one.
       restarts: false,
       log,
-      onMessage: (message) => this.#open(message as Address),
+      onMessage: (message) => this.#open(message as OpenedMarket),
     });
   }
 
@@ -71,7 +75,7 @@ export class PaperTrading {
 
   /** Runs until the signal or the market's end. @returns the market's exit code */
   async run(signal: AbortSignal): Promise<number> {
-    const opened = new Promise<Address>((resolve) => (this.#open = resolve));
+    const opened = new Promise<OpenedMarket>((resolve) => (this.#open = resolve));
     const ended = this.#market.run();
     const address = await Promise.race([opened, ended]);
     if (typeof address === "number") return address;
@@ -96,7 +100,7 @@ export class PaperTrading {
       this.#desks.map(async ({ name, folder }) => {
         const answer = await requestDesk(folder, { ask: "status" }, { patienceMs: PATIENCE_MS });
         if (typeof answer === "string") return { name, status: this.#whyQuiet(name, answer) };
-        assert("status" in answer, "a desk always answers a status request");
+        if ("problem" in answer) return { name, status: this.#whyQuiet(name, "hangs") };
         this.#received.add(name);
         return { name, status: answer.status };
       }),
@@ -109,12 +113,12 @@ export class PaperTrading {
     return this.#received.has(name) ? silence : "starts";
   }
 
-  async #startDesks({ host, port }: Address): Promise<void> {
+  async #startDesks({ host, port, run }: OpenedMarket): Promise<void> {
     const { scenario, desks, folders, metrics, log } = this.#options;
     this.#desks = desks.map((name, desk) => {
       const folder = new DeskFolder(join(folders, name));
       const args = ["live", scenario, "--venue", `${host}:${port}`, `--confirm=${name}`, "--desk", folder.path];
-      args.push(...this.#start);
+      args.push("--results", join(run, "desks", name), ...this.#start);
       // Port 0 is any that is free, for each of them.
       if (metrics !== undefined) args.push("--metrics", `${metrics.host}:${metrics.port && metrics.port + desk}`);
       const env = { TRADESWARM_KEY: keyOf(this.#secret, name) };

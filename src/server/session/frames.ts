@@ -48,7 +48,9 @@ export class FrameWriter {
 /** Puts messages together again, wherever the line has cut them. */
 export class FrameReader {
   readonly #take: (records: Int32Array) => void;
-  #rest: Buffer = Buffer.alloc(0);
+  /** Pieces of an incomplete message. They are joined once, when the missing bytes have arrived. */
+  #pieces: Buffer[] = [];
+  #missingBytes = 0;
 
   constructor(take: (records: Int32Array) => void) {
     this.#take = take;
@@ -56,14 +58,18 @@ export class FrameReader {
 
   /** @returns what is wrong with the bytes; nothing that follows can be read then */
   read(chunk: Buffer): string | undefined {
-    const bytes = this.#rest.length === 0 ? chunk : Buffer.concat([this.#rest, chunk]);
+    this.#pieces.push(chunk);
+    this.#missingBytes -= chunk.length;
+    if (this.#missingBytes > 0) return undefined;
+    const bytes = this.#pieces.length === 1 ? chunk : Buffer.concat(this.#pieces);
     let at = 0;
     while (bytes.length - at >= HEAD_BYTES) {
       const count = bytes.readInt32LE(at);
       if (count < 0 || count > MESSAGE_RECORDS_MAX)
         return `expected a message of 0 to ${MESSAGE_RECORDS_MAX} records, found ${count}`;
       const end = at + HEAD_BYTES + count * RECORD_BYTES;
-      if (end > bytes.length) break;
+      this.#missingBytes = end - bytes.length;
+      if (this.#missingBytes > 0) break;
       if (count > 0) {
         const records = new Int32Array(count * RECORD_WORDS);
         new Uint8Array(records.buffer).set(bytes.subarray(at + HEAD_BYTES, end));
@@ -72,7 +78,7 @@ export class FrameReader {
       at = end;
     }
     // A copy, so that a few bytes do not keep the whole chunk.
-    this.#rest = Buffer.from(bytes.subarray(at));
+    this.#pieces = at === bytes.length ? [] : [Buffer.from(bytes.subarray(at))];
     return undefined;
   }
 }

@@ -4,7 +4,7 @@ import { z } from "zod";
 
 /** Raised when records or the handshake change. */
 export const PROTOCOL = 1;
-const LINE_BYTES_MAX = 4096;
+export const LINE_BYTES_MAX = 4096;
 /** How long the other side may take for its line. */
 export const HANDSHAKE_MS = 3_000;
 
@@ -21,8 +21,12 @@ export const helloSchema = z.strictObject({
    */
   life: z.int().min(1),
   lifeId: z.string().min(1).max(64),
-  /** Takes over that epoch to halt it: only a later epoch is admitted afterwards. */
+  /** Takes the session from whichever epoch has it, to halt the desk: only a later epoch is admitted afterwards. */
   halts: z.boolean().optional(),
+  /** With `halts`: asks for `used`, and is refused while a desk is connected. */
+  takesOver: z.boolean().optional(),
+  /** The market of a starting desk's journal; empty for a new journal. */
+  market: z.string().max(64).optional(),
 });
 export type Hello = z.output<typeof helloSchema>;
 
@@ -38,6 +42,8 @@ export const answerSchema = z.discriminatedUnion("admitted", [
     market: z.string(),
     /** Kernel time of the market now: both sides count from the same moment. */
     nowNs: z.number(),
+    /** The highest epoch and order id that the account has used. */
+    used: z.strictObject({ life: z.int(), orderId: z.int() }).optional(),
   }),
   z.strictObject({ admitted: z.literal(false), refusal: z.enum(REFUSALS), message: z.string() }),
 ]);
@@ -72,7 +78,7 @@ export function readLine<Line>(socket: Socket, schema: z.ZodType<Line>): Promise
       text = Buffer.concat([text, chunk]);
       const end = text.indexOf("\n");
       if (end < 0 && text.length <= LINE_BYTES_MAX) return;
-      const line = end < 0 ? undefined : parse(schema, text.toString("utf8", 0, end));
+      const line = end < 0 || end > LINE_BYTES_MAX ? undefined : parse(schema, text.toString("utf8", 0, end));
       finish(line);
       if (end + 1 < text.length) socket.unshift(text.subarray(end + 1));
     };

@@ -15,6 +15,7 @@ export interface OpenedSession {
   readonly market: string;
   /** What this process' clock (`performance.now`) showed at the market's kernel time 0. */
   readonly originMs: number;
+  readonly used?: { readonly life: number; readonly orderId: number } | undefined;
 }
 
 export interface NoSession {
@@ -37,7 +38,7 @@ export async function openSession(
   if (answer?.admitted === true) {
     // The answer was written about half of the way ago.
     const writtenMs = (requestedMs + performance.now()) / 2;
-    return { socket: reached, market: answer.market, originMs: writtenMs - answer.nowNs / 1e6 };
+    return { socket: reached, market: answer.market, used: answer.used, originMs: writtenMs - answer.nowNs / 1e6 };
   }
   reached.destroy();
   if (answer === undefined) return { refusal: "unreachable", message: `${place} does not answer as a market does` };

@@ -9,6 +9,7 @@ import {
   bindToMarket,
   headOf,
   lastOfKind,
+  marketOf,
   JOURNAL_PAGES_MAX,
   openJournalDatabase,
 } from "../../store/desk-journal/journal-database.ts";
@@ -75,6 +76,11 @@ export class DeskJournalFile implements DeskJournal {
     return body === undefined ? undefined : (parseExactJson(body) as IdentityEntry);
   }
 
+  /** The market in which the journal was written; empty before the first session. */
+  get market(): string {
+    return marketOf(this.#database);
+  }
+
   /** Whether no process leads this desk. */
   get isVacant(): boolean {
     return this.#watch.isVacant();
@@ -114,7 +120,7 @@ export class DeskJournalFile implements DeskJournal {
 
   async close(): Promise<void> {
     await this.#writer.close();
-    this.#database.close();
+    if (this.#database.isOpen) this.#database.close();
   }
 
   *#read(): IterableIterator<JournaledEntry> {

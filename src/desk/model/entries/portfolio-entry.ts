@@ -14,6 +14,8 @@ export type PortfolioEntry =
   | { readonly kind: "balanceTaken"; readonly venue: number; readonly asset: number; readonly units: bigint }
   /** The opening state of a venue's account was adopted. */
   | { readonly kind: "accountOpened"; readonly venue: number }
+  /** The account traded until then under a journal that is lost. */
+  | { readonly kind: "accountTakenOver"; readonly venue: number; readonly asOfNs: Nanos }
   /** An order that rests at a venue and was not ours is the house's from now on. */
   | { readonly kind: "orderAdopted"; readonly order: VenueOrder }
   /** A fill that fits no order, and an operator's decision on it. */

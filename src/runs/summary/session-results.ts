@@ -1,0 +1,81 @@
+import type { DeskSummary } from "./desk-summary.ts";
+
+/** The files in which a desk process leaves its results. Amounts are decimal text, times count from the market's start. */
+export const RESULT_FILES = { summary: "summary.json", equity: "equity.ndjson", fills: "fills.ndjson" } as const;
+
+/** A desk's summary over all its epochs in one market. */
+export interface SessionSummary extends DeskSummary {
+  readonly market: string;
+  readonly timeNs: number;
+  /** Processes that have contributed. */
+  readonly epochs: number;
+  /** False while the desk runs, and after it was killed. */
+  readonly hasEnded: boolean;
+}
+
+/** A valuation, in the reporting asset. */
+export interface EquityRow {
+  readonly timeNs: number;
+  readonly epoch: number;
+  /** The value of all accounts at mid prices. */
+  readonly equity: string;
+  /** Profit since the start at exit prices and net of fees: in all, and by agent. */
+  readonly profit: string;
+  readonly agents: Readonly<Record<string, string>>;
+}
+
+export interface FillRow {
+  readonly timeNs: number;
+  readonly epoch: number;
+  readonly agent: string;
+  /** Counts the agent's rows, from 1. */
+  readonly number: number;
+  /** Null for the house. */
+  readonly strategy: string | null;
+  readonly venue: string;
+  readonly symbol: string;
+  readonly side: "buy" | "sell";
+  readonly price: string;
+  readonly qty: string;
+  readonly fee: string;
+  readonly feeAsset: string;
+  readonly liquidity: "maker" | "taker";
+  readonly clientOrderId: string;
+  /** A reversal has the ids of the fill that it undoes, and the other side. */
+  readonly fillId: string;
+}
+
+/** The latest alerts and executions that a summary keeps. */
+const LISTED_MAX = 1_000;
+
+/** Adds what earlier epochs counted. Profits and scores need no adding, since the journal carries them over. */
+export function continueSummary(earlier: SessionSummary, now: DeskSummary): DeskSummary {
+  const alerts = earlier.alerts.map((alert) => ({ ...alert, endedNs: alert.endedNs ?? earlier.timeNs }));
+  return {
+    ...now,
+    agents: now.agents.map((agent) => {
+      const before = earlier.agents.find(({ name }) => name === agent.name);
+      if (before === undefined) return agent;
+      return {
+        ...agent,
+        intents: before.intents + agent.intents,
+        denied: added(before.denied, agent.denied),
+        ended: added(before.ended, agent.ended),
+      };
+    }),
+    executions: [...earlier.executions, ...now.executions].slice(-LISTED_MAX),
+    alerts: [...alerts, ...now.alerts].slice(-LISTED_MAX),
+    reconciliations: earlier.reconciliations + now.reconciliations,
+    halts: earlier.halts + now.halts,
+    quarantined: earlier.quarantined + now.quarantined,
+    mismatches: added(earlier.mismatches, now.mismatches),
+    alarms: added(earlier.alarms, now.alarms),
+    notifications: added(earlier.notifications, now.notifications),
+  };
+}
+
+function added(...counts: readonly Readonly<Record<string, number>>[]): Record<string, number> {
+  const sums: Record<string, number> = {};
+  for (const [name, count] of counts.flatMap((each) => Object.entries(each))) sums[name] = (sums[name] ?? 0) + count;
+  return sums;
+}

@@ -1,0 +1,190 @@
+import { mkdirSync, renameSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { formatOnGrid } from "../../core/decimal.ts";
+import { UserError } from "../../core/errors.ts";
+import type { DeskObserver } from "../../desk/model/desk-observer.ts";
+import type { FillOutcome } from "../../desk/model/fill-outcome.ts";
+import type { VenueFill } from "../../desk/model/venue-fill.ts";
+import { reversalOf } from "../../desk/model/venue-fill.ts";
+import { Side } from "../../model/side.ts";
+import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
+import type { EquityRow, FillRow, SessionSummary } from "../../runs/summary/session-results.ts";
+import { continueSummary, RESULT_FILES } from "../../runs/summary/session-results.ts";
+import { unitsText } from "../../runs/summary/units-text.ts";
+import type { Desk } from "../../trading/desk.ts";
+import { readText } from "../desk/desk-folder.ts";
+import { RowFile } from "./row-file.ts";
+
+export interface DeskResultsOptions {
+  readonly folder: string;
+  readonly market: string;
+  readonly epoch: number;
+  /** Rows wait while this is false, because a successor may be writing the same fills. */
+  readonly isLeader: () => boolean;
+  readonly log: (text: string) => void;
+}
+
+/**
+ * Writes a desk's summary, equity curve and fills as it trades, and continues those of earlier epochs. A fill is written
+ * here before the journal commits it. So a crash loses none, and one that the next epoch books again is recognized.
+ */
+export class DeskResults implements DeskObserver {
+  readonly #desk: Desk;
+  readonly #options: DeskResultsOptions;
+  readonly #summaryPath: string;
+  readonly #fills: RowFile<FillRow>;
+  readonly #equity: RowFile<EquityRow>;
+  readonly #earlier: SessionSummary | undefined;
+  readonly #earlierFills = new Set<string>();
+  readonly #fillCounts = new Map<string, number>();
+  readonly #quarantined = new Map<number, VenueFill>();
+  #trouble: string | undefined;
+
+  /** @throws {UserError} if the folder cannot be used, or holds the results of another desk or market */
+  constructor(desk: Desk, options: DeskResultsOptions) {
+    const { folder, market } = options;
+    this.#desk = desk;
+    this.#options = options;
+    this.#summaryPath = join(folder, RESULT_FILES.summary);
+    this.#fills = new RowFile(join(folder, RESULT_FILES.fills));
+    this.#equity = new RowFile(join(folder, RESULT_FILES.equity));
+    try {
+      mkdirSync(folder, { recursive: true });
+      const text = readText(this.#summaryPath) ?? "";
+      const earlier = text === "" ? undefined : (JSON.parse(text) as SessionSummary);
+      if (earlier !== undefined && (earlier.market !== market || earlier.name !== desk.name))
+        throw new Error(
+          `expected those of ${desk.name} in market ${market}, found ${earlier.name} in ${earlier.market}`,
+        );
+      this.#earlier = earlier;
+      this.#recover();
+      // Building the summary also shows whether the earlier one is usable.
+      const summary = this.#summary();
+      this.#flush(earlier === undefined ? summary : { ...earlier, epochs: summary.epochs, hasEnded: false });
+    } catch (error) {
+      throw new UserError(
+        `the results in ${folder} cannot be continued: ${(error as Error).message}; name another folder with --results`,
+      );
+    }
+    for (const { number, fill } of desk.path.portfolio.quarantine.list()) this.#quarantined.set(number, fill);
+    desk.observers.add(this);
+    desk.memory.listeners.add((entry) => {
+      if (entry.kind !== "fillClaimed") return;
+      const fill = this.#quarantined.get(entry.quarantined);
+      this.#quarantined.delete(entry.quarantined);
+      if (fill !== undefined) this.#addFill(fill, entry.subAccount);
+    });
+  }
+
+  onFill(fill: VenueFill, _order: unknown, outcome: FillOutcome): void {
+    if (outcome.kind === "booked") this.#addFill(fill, outcome.subAccount);
+    else if (outcome.kind === "quarantined") this.#quarantined.set(outcome.number, fill);
+  }
+
+  onFillReverted(fill: VenueFill, agent: number): void {
+    this.#addFill(reversalOf(fill), agent);
+  }
+
+  onValued(): void {
+    // A restarted desk has no prices yet, which would look like a jump in profit.
+    if (!this.#desk.equity.isOpen || !this.#options.isLeader()) return;
+    const summary = this.#summary();
+    this.#addEquity(summary);
+    this.#flush(summary);
+  }
+
+  /** Writes the last rows of a desk that has ended in order. @returns the summary over all epochs */
+  finish(): SessionSummary {
+    const { isOpen } = this.#desk.equity;
+    const now = this.#summary();
+    const summary = { ...(isOpen ? now : (this.#earlier ?? now)), epochs: now.epochs, hasEnded: true };
+    if (isOpen) this.#addEquity(summary);
+    this.#flush(summary);
+    return summary;
+  }
+
+  #recover(): void {
+    for (const { name, fills } of this.#earlier?.agents ?? []) this.#fillCounts.set(name, fills);
+    this.#equity.recover();
+    for (const line of this.#fills.recover()) {
+      const row = JSON.parse(line) as FillRow;
+      this.#earlierFills.add(keyOf(row));
+      this.#fillCounts.set(row.agent, row.number);
+    }
+  }
+
+  #summary(): SessionSummary {
+    const own = summarizeDesk(this.#desk);
+    const all = this.#earlier === undefined ? own : continueSummary(this.#earlier, own);
+    return {
+      ...all,
+      agents: all.agents.map((agent) => ({ ...agent, fills: this.#fillCounts.get(agent.name) ?? 0 })),
+      market: this.#options.market,
+      timeNs: this.#desk.acting.nowNs,
+      epochs: (this.#earlier?.epochs ?? 0) + 1,
+      hasEnded: false,
+    };
+  }
+
+  #addEquity({ timeNs, profit, agents }: SessionSummary): void {
+    const { equity, scopes, listing, valuation } = this.#desk.path.risk.desk;
+    const units = BigInt(Math.round(equity.equity(scopes.portfolio.number)));
+    this.#equity.add({
+      timeNs,
+      epoch: this.#options.epoch,
+      equity: unitsText(units, listing.assets.assets[valuation.reportingAsset].decimals),
+      profit,
+      agents: Object.fromEntries(agents.map((agent) => [agent.name, agent.profit])),
+    });
+  }
+
+  #addFill(fill: VenueFill, subAccount: number): void {
+    const { roster, listing } = this.#desk.options;
+    const { venue, listed } = listing.markets[fill.market];
+    const { symbol, tick, lot } = listed.instrument;
+    const feeAsset = listing.assets.assets[fill.feeAsset];
+    const agent = roster.agents[subAccount];
+    const row: FillRow = {
+      timeNs: fill.venueTimeNs,
+      epoch: this.#options.epoch,
+      agent,
+      number: (this.#fillCounts.get(agent) ?? 0) + 1,
+      strategy: roster.strategies[roster.strategyOf[subAccount]] ?? null,
+      venue: listing.venues[venue],
+      symbol,
+      side: fill.side === Side.buy ? "buy" : "sell",
+      price: formatOnGrid(fill.priceTicks, tick),
+      qty: formatOnGrid(fill.qtyLots, lot),
+      fee: unitsText(BigInt(fill.feeUnits), feeAsset.decimals),
+      feeAsset: feeAsset.code,
+      liquidity: fill.liquidity,
+      clientOrderId: fill.clientOrderId,
+      fillId: fill.fillId,
+    };
+    if (this.#earlierFills.has(keyOf(row))) return;
+    this.#fillCounts.set(agent, row.number);
+    this.#fills.add(row);
+    if (this.#trouble === undefined && this.#options.isLeader()) this.#flush();
+  }
+
+  /** Does not sync, since the desk must not wait for the disk. A failure does not stop trading. */
+  #flush(summary?: SessionSummary): void {
+    try {
+      this.#fills.flush();
+      this.#equity.flush();
+      if (summary === undefined) return;
+      writeFileSync(`${this.#summaryPath}.new`, `${JSON.stringify(summary, undefined, 2)}\n`);
+      renameSync(`${this.#summaryPath}.new`, this.#summaryPath);
+      this.#trouble = undefined;
+    } catch (error) {
+      const { message } = error as Error;
+      if (message !== this.#trouble)
+        this.#options.log(`the results in ${this.#options.folder} cannot be written: ${message}`);
+      this.#trouble = message;
+    }
+  }
+}
+
+function keyOf({ clientOrderId, fillId, side }: FillRow): string {
+  return `${clientOrderId} ${fillId} ${side}`;
+}
