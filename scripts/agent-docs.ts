@@ -50,6 +50,7 @@ const HANDLERS: { readonly [Name in HandlerName]-?: HandlerDoc<Name> } = {
       leavesLots: "Open quantity.",
       filledLots: "Quantity filled so far.",
       reason: "Why: a [reason](reasons.md) of the venue, or of the [desk](desk.md#why-an-intent-is-denied).",
+      clampedBy: "With a denial as `minNotional`: the check that cut the order below the minimum.",
     },
   },
   onFill: {

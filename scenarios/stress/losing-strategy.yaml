@@ -67,3 +67,5 @@ expect:
   - { value: desks.alpha.audit.booksAreEqual, is: true }
   - { value: desks.alpha.audit.orders, atLeast: 200 }
   - { value: desks.alpha.alerts.breakerTripped, atLeast: 1 }
+  # Closing the positions empties the book for a few seconds.
+  - { value: desks.alpha.alerts.exitBlocked, atLeast: 1 }

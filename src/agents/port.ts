@@ -285,6 +285,8 @@ export interface OrderEvent {
   readonly filledLots: Lots;
   /** Name in the registry of reasons, or of a desk's reasons. */
   readonly reason: string;
+  /** With a desk's denial as `minNotional`: the check that cut the order below the minimum. */
+  readonly clampedBy?: string;
 }
 
 /** Another agent's order that has not reached its venue yet: a leak (`leaksTo` of the other's group). */

@@ -65,6 +65,8 @@ export interface FundedBookOptions {
   readonly deltas: RecordRing;
   readonly toVenues: RecordRing;
   readonly sessionEndNs?: Nanos;
+  /** DAY orders also expire at this time and every 24 hours from it. */
+  readonly dayEndNs?: Nanos | undefined;
   /** Book settings required by rules: the allocation at an auction's margin, and the width of the price band. */
   readonly allocation?: Allocation;
   readonly bandMillionths?: number;
@@ -312,6 +314,7 @@ function openBook({ listed, reports, deltas, groups, ...options }: FundedBookOpt
       notionalUnitsMin: listed.notionalUnitsMin,
       bandMillionths: bandMillionths ?? instrument.bandMillionths,
       referencePriceTicks: instrument.referencePriceTicks,
+      dayEndNs: options.dayEndNs,
       ...(sessionEndNs === undefined ? {} : { sessionEndNs }),
       ...(ordersMax === undefined ? {} : { ordersMax }),
       ...(allocation === undefined ? {} : { allocation }),

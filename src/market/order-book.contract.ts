@@ -20,6 +20,7 @@ import { REDUCE_ONLY_CASES } from "../testing/matching-cases/reduce-only.ts";
 import { REPLACE_CASES } from "../testing/matching-cases/replace.ts";
 import { SELF_TRADE_CASES } from "../testing/matching-cases/self-trade.ts";
 import { STOP_CASES } from "../testing/matching-cases/stops.ts";
+import { GUARANTEE_CASES } from "../testing/matching-cases/guarantees.ts";
 import { HIDDEN_AND_ICEBERG_CASES } from "../testing/matching-cases/hidden-and-iceberg.ts";
 import { ORDER_ADMISSION_CASES } from "../testing/matching-cases/order-admission.ts";
 import { ORDER_FIELD_CASES } from "../testing/matching-cases/order-fields.ts";
@@ -38,6 +39,7 @@ const SUBJECTS: readonly (readonly [subject: string, cases: readonly BookCase[]]
   ["post-only", POST_ONLY_CASES],
   ["reduce-only", REDUCE_ONLY_CASES],
   ["self-trade prevention", SELF_TRADE_CASES],
+  ["guarantees of order types", GUARANTEE_CASES],
   ["stops", STOP_CASES],
   ["replace", REPLACE_CASES],
   ["checks of a replace", REPLACE_CHECK_CASES],

@@ -25,6 +25,8 @@ export interface BookRules {
   readonly referencePriceTicks: Ticks;
   /** When DAY orders expire; undefined: never. */
   readonly sessionEndNs?: Nanos;
+  /** DAY orders also expire at this time and every 24 hours from it. */
+  readonly dayEndNs?: Nanos | undefined;
   /** Most live orders in the book, stops included. */
   readonly ordersMax?: number;
   /** Owners that self-trade prevention treats as one. */

@@ -82,7 +82,10 @@ export class OrderFunds {
     if (book.orderCount >= (book.rules.ordersMax ?? ORDERS_MAX_DEFAULT)) return Reason.tooManyOrders;
     const type = (words[at | FLAGS] >> TYPE_SHIFT) & TYPE_MASK;
     if (type !== OrderType.limit) return Reason.insufficientFunds;
-    return checkNotional(book.rules, words[at | PRICE_TICKS], words[at | QTY_LOTS]) || Reason.insufficientFunds;
+    return (
+      checkNotional(book.rules, words[at | PRICE_TICKS], words[at | QTY_LOTS], words[at | FLAGS]) ||
+      Reason.insufficientFunds
+    );
   }
 
   /** As for a new order. The replaced order is a limit order. */

@@ -50,6 +50,8 @@ export interface VenueOptions {
   readonly instrumentFees?: readonly FeeSchedule[];
   /** When DAY orders expire. */
   readonly sessionEndNs?: Nanos;
+  /** DAY orders also expire at this time and every 24 hours from it. */
+  readonly dayEndNs?: Nanos | undefined;
   readonly ordersMax?: number;
   /** By instrument: whether self-trade prevention treats the owners of a group as one. */
   readonly preventsWithinGroups?: readonly boolean[];

@@ -91,3 +91,16 @@ export function isStop(flags: number): boolean {
 export function expires(flags: number): boolean {
   return timeInForceOf(flags) >= TimeInForce.GTD;
 }
+
+/** Whether an order with this time in force never rests in continuous trading. */
+export function isImmediate(timeInForce: TimeInForce | undefined): boolean {
+  return timeInForce === TimeInForce.IOC || timeInForce === TimeInForce.FOK;
+}
+
+/**
+ * Whether the flags mark a market order with a protection price: an immediate limit order with slide. Like any market
+ * order, it has no minimum notional.
+ */
+export function isProtectedMarket(flags: number): boolean {
+  return (flags & FlagBits.slide) !== 0 && orderTypeOf(flags) === OrderType.limit && isImmediate(timeInForceOf(flags));
+}

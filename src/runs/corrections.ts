@@ -1,4 +1,9 @@
-import { TimeInForce, timeInForceOf } from "../model/order-flags.ts";
+import { NS_PER_DAY } from "../core/units.ts";
+import type { DeniedReason } from "../desk/model/denied-reason.ts";
+import type { Limits } from "../desk/model/limits.ts";
+import type { EquityPoint } from "../desk/risk/equity-watch.ts";
+import type { OrderFeature } from "../trading/desk-record.ts";
+import { isStop, TimeInForce, timeInForceOf } from "../model/order-flags.ts";
 import type { World } from "../world/world.ts";
 import type { Manifest } from "./manifest.ts";
 
@@ -24,11 +29,78 @@ export const CORRECTIONS: readonly Correction[] = [
   {
     name: "fill-or-kill",
     rule: "a fill-or-kill order trades in full or not at all",
-    applies: ({ orderFlags }) => orderFlags.some((flags) => timeInForceOf(flags) === TimeInForce.FOK),
+    applies: ({ orderFlags, world }) =>
+      orderFlags.some((flags) => timeInForceOf(flags) === TimeInForce.FOK) || hasUsed(world, "fillOrKill"),
+  },
+  {
+    name: "stops",
+    rule: "every trade can trigger a stop, and a desk follows the trades for its stops",
+    applies: ({ orderFlags, world }) => orderFlags.some(isStop) || hasUsed(world, "stop"),
+  },
+  {
+    name: "day-orders",
+    rule: "a DAY order expires at midnight",
+    applies: ({ orderFlags, world: { scenario } }) =>
+      scenario.start + scenario.duration > NS_PER_DAY &&
+      orderFlags.some((flags) => timeInForceOf(flags) === TimeInForce.DAY),
+  },
+  {
+    name: "reduce-only",
+    rule: "a desk's reduce-only orders never open a position",
+    applies: ({ world }) => hasUsed(world, "reduceOnly"),
+  },
+  {
+    name: "loss-limits",
+    rule: "loss limits are checked at each order, fill and price",
+    applies: ({ world }) =>
+      someScope(
+        world,
+        ({ dailyLossMax = Infinity, drawdownMax = Infinity }, { equity, dayStart, peak }) =>
+          dayStart - equity >= dailyLossMax || peak - equity >= drawdownMax,
+      ) ||
+      hasDenied(world, "dailyLoss") ||
+      hasDenied(world, "drawdown"),
+  },
+  {
+    name: "min-notional",
+    rule: "a desk applies the minimum notional to limit orders, and spares market orders",
+    applies: ({ world }) =>
+      world.desks.length > 0 && world.markets.some(({ instrument }) => instrument.notionalUnitsMin > 0),
+  },
+  {
+    name: "market-orders",
+    rule: "the worst price of a desk's market order is exact, stays in the price band, and lets it close in any spread",
+    applies: ({ world }) => hasUsed(world, "market"),
+  },
+  {
+    name: "exits",
+    rule: "neither a wide spread nor the desk's own orders hold up a stop or a flatten",
+    applies: ({ world }) => world.desks.some(({ path }) => path.exits.attempts > 0) || hasDenied(world, "flattening"),
+  },
+  {
+    name: "exact-amounts",
+    rule: "sizes and limits lose no lot to binary fractions",
+    applies: ({ world }) =>
+      hasUsed(world, "share") || someScope(world, ({ concentrationMax }) => concentrationMax !== undefined),
   },
 ];
 
 /** The corrections made after a run was recorded. */
 export function correctionsSince({ corrections = [] }: Manifest): readonly Correction[] {
   return CORRECTIONS.filter(({ name }) => !corrections.includes(name));
+}
+
+function hasUsed({ desks }: World, feature: OrderFeature): boolean {
+  return desks.some(({ record }) => record.features.has(feature));
+}
+
+function hasDenied({ desks }: World, reason: DeniedReason): boolean {
+  return desks.some(({ record }) => record.denials.some((denials) => denials.has(reason)));
+}
+
+function someScope({ desks }: World, holds: (limits: Limits, equity: EquityPoint) => boolean): boolean {
+  return desks.some(({ path }) => {
+    const { equity, scopes } = path.risk.desk;
+    return equity.points().some((point, scope) => holds(scopes.all[scope].limits, point));
+  });
 }

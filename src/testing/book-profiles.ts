@@ -162,7 +162,7 @@ export const BOOK_PROFILES: readonly BookProfile[] = [
   {
     ...BASE,
     name: "time passes",
-    rules: { sessionEndNs: 60_000 },
+    rules: { sessionEndNs: 60_000, dayEndNs: 2_000 },
     chances: { ...BASE.chances, gtd: 0.6, day: 0.2 },
     weights: { ...BASE.weights, clock: 30, expire: 5 },
   },

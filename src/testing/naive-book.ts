@@ -63,6 +63,7 @@ export class NaiveBook implements OrderBook {
 
   apply(words: Int32Array, doubles: Float64Array, at: number, nowNs: number): void {
     this.expire(nowNs);
+    this.#matching.tradedTicks.clear();
     const kind = words[at + CommandWord.kind];
     const owner = words[at + CommandWord.owner];
     const orderId = words[at + CommandWord.orderId];
@@ -205,7 +206,7 @@ export class NaiveBook implements OrderBook {
       visibleLots: 0,
       displayLots: submission.displayLots,
       filledLots: 0,
-      expireTimeNs: expiryOf(submission, this.rules),
+      expireTimeNs: expiryOf(submission, this.rules, nowNs),
       arrival: 0,
       isHeld: false,
     };
@@ -286,13 +287,13 @@ export class NaiveBook implements OrderBook {
   #runTriggeredStops({ afterCall } = { afterCall: false }): void {
     const { phase } = this;
     if (phase !== TradingPhase.continuous && !(afterCall && phase === TradingPhase.auction)) return;
+    if (this.lastPriceTicks === 0) return;
+    const prices = this.#matching.tradedTicks.add(this.lastPriceTicks);
     for (;;) {
-      const lastTicks = this.lastPriceTicks;
-      if (lastTicks === 0) return;
       const buyStop = this.#queues.waiting[Side.buy].at(0);
       const sellStop = this.#queues.waiting[Side.sell].at(0);
-      if (buyStop !== undefined && buyStop.triggerTicks <= lastTicks) this.#runStop(buyStop);
-      else if (sellStop !== undefined && sellStop.triggerTicks >= lastTicks) this.#runStop(sellStop);
+      if (buyStop !== undefined && buyStop.triggerTicks <= Math.max(...prices)) this.#runStop(buyStop);
+      else if (sellStop !== undefined && sellStop.triggerTicks >= Math.min(...prices)) this.#runStop(sellStop);
       else return;
     }
   }

@@ -1,10 +1,11 @@
 import type { BookRules } from "../market/order-book.ts";
-import { INT32_MAX } from "../core/units.ts";
+import { INT32_MAX, NS_PER_DAY } from "../core/units.ts";
 import {
   FlagBits,
   OrderType,
   SelfTradePrevention,
   TimeInForce,
+  isProtectedMarket,
   orderTypeOf,
   selfTradePreventionOf,
   sideOf,
@@ -57,7 +58,7 @@ const PROBLEMS: readonly (readonly [reason: number, holds: Check])[] = [
   [Reason.invalidFlags, ({ flags }) => isPostOnly(flags) && orderTypeOf(flags) !== OrderType.limit],
   [Reason.invalidFlags, ({ flags }) => isPostOnly(flags) && timeInForceOf(flags) === TimeInForce.IOC],
   [Reason.invalidFlags, ({ flags }) => isPostOnly(flags) && timeInForceOf(flags) === TimeInForce.FOK],
-  [Reason.invalidFlags, ({ flags }) => slides(flags) && !isPostOnly(flags)],
+  [Reason.invalidFlags, ({ flags }) => slides(flags) && !isPostOnly(flags) && !isProtectedMarket(flags)],
   [Reason.invalidQty, ({ qtyLots }, { rules }) => qtyLots < rules.qtyLotsMin || qtyLots > rules.qtyLotsMax],
   [Reason.invalidPrice, (order, { rules }) => isPriced(order.flags) && !isInPriceLimits(order.priceTicks, rules)],
   [Reason.invalidDisplayQty, ({ displayLots, qtyLots }) => displayLots < 0 || displayLots > qtyLots],
@@ -83,7 +84,10 @@ const PROBLEMS: readonly (readonly [reason: number, holds: Check])[] = [
   ],
   [
     Reason.minNotional,
-    (order, facts) => hasPrice(order, facts) && isNotionalTooSmall(priced(order, facts), facts.rules),
+    (order, facts) =>
+      hasPrice(order, facts) &&
+      !isProtectedMarket(order.flags) &&
+      isNotionalTooSmall(priced(order, facts), facts.rules),
   ],
   [
     Reason.priceBand,
@@ -137,9 +141,13 @@ export function isInPriceLimits(priceTicks: number, rules: BookRules): boolean {
 }
 
 /** When an order expires; 0 for never. */
-export function expiryOf({ flags, expireTimeNs }: NaiveSubmission, rules: BookRules): number {
+export function expiryOf({ flags, expireTimeNs }: NaiveSubmission, rules: BookRules, nowNs: number): number {
   if (timeInForceOf(flags) === TimeInForce.GTD) return expireTimeNs;
-  return timeInForceOf(flags) === TimeInForce.DAY ? (rules.sessionEndNs ?? 0) : 0;
+  if (timeInForceOf(flags) !== TimeInForce.DAY) return 0;
+  if (rules.dayEndNs === undefined) return rules.sessionEndNs ?? 0;
+  let endNs = rules.dayEndNs % NS_PER_DAY;
+  while (endNs <= nowNs) endNs += NS_PER_DAY;
+  return Math.min(endNs, rules.sessionEndNs ?? Infinity);
 }
 
 /** Whether an iceberg would need more than 10,000 parts to show itself. */

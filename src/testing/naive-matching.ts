@@ -1,3 +1,4 @@
+import { RecordRing } from "../core/record-ring.ts";
 import type { BookRules } from "../market/order-book.ts";
 import {
   OrderType,
@@ -14,12 +15,14 @@ import { priceBand } from "./naive-checks.ts";
 import type { NaiveOrder } from "./naive-order.ts";
 import { isHidden, isReduceOnly, reaches, reducibleLots } from "./naive-order.ts";
 import type { NaiveQueues } from "./naive-queues.ts";
-import type { NaiveReports } from "./naive-reports.ts";
+import { NaiveReports } from "./naive-reports.ts";
 
 /** What happens when an order comes in: section "execution" of docs/matching.md. */
 export class NaiveMatching {
   lastPriceTicks = 0;
   tradeCount = 0;
+  /** The prices traded during the current command. */
+  readonly tradedTicks = new Set<number>();
   readonly positions = new Map<number, number>();
   readonly rules: BookRules;
   readonly #queues: NaiveQueues;
@@ -33,27 +36,24 @@ export class NaiveMatching {
 
   /** Trades an incoming order, and lets what is left of it rest or go, as its type and time in force say. */
   execute(taker: NaiveOrder): void {
-    const side = sideOf(taker.flags);
+    const wantedLots = taker.leavesLots;
     const timeInForce = timeInForceOf(taker.flags);
     if (isReduceOnly(taker)) this.#capToPosition(taker);
     if (taker.leavesLots === 0) return;
 
     const limitTicks = this.#effectiveLimit(taker);
-    if (timeInForce === TimeInForce.FOK && !this.#isFillable(taker, limitTicks)) {
+    if (timeInForce === TimeInForce.FOK && this.#fillableLots(taker, limitTicks) < wantedLots) {
       this.#reports.canceled(taker, taker.leavesLots, Reason.fokNotFillable);
       return;
     }
-    const opposite = this.#queues.resting[1 - side];
     const tradesBefore = this.tradeCount;
-    while (taker.leavesLots > 0 && opposite.length > 0 && reaches(side, limitTicks, opposite[0].priceTicks)) {
-      this.#meet(taker, opposite[0]);
-    }
+    this.#match(taker, limitTicks);
     if (taker.leavesLots === 0) return;
 
     if (orderTypeOf(taker.flags) === OrderType.market) {
       const traded = this.tradeCount > tradesBefore;
       this.#reports.canceled(taker, taker.leavesLots, traded ? Reason.marketRemainder : Reason.noLiquidity);
-    } else if (timeInForce === TimeInForce.IOC || timeInForce === TimeInForce.FOK) {
+    } else if (timeInForce === TimeInForce.IOC) {
       this.#reports.canceled(taker, taker.leavesLots, Reason.iocRemainder);
     } else {
       this.#queues.rest(taker);
@@ -81,18 +81,22 @@ export class NaiveMatching {
     return sideOf(flags) === Side.buy ? Math.min(high, priceTicksMax) : Math.max(low, priceTicksMin);
   }
 
-  #isFillable(taker: NaiveOrder, limitTicks: number): boolean {
+  #match(taker: NaiveOrder, limitTicks: number): void {
     const side = sideOf(taker.flags);
-    let missingLots = taker.leavesLots;
-    for (const maker of this.#queues.resting[1 - side]) {
-      if (missingLots <= 0 || !reaches(side, limitTicks, maker.priceTicks)) break;
-      if (this.#preventsSelfTrade(taker, maker)) {
-        if (selfTradePreventionOf(taker.flags) !== SelfTradePrevention.cancelMaker) break;
-      } else if (!isReduceOnly(maker)) {
-        missingLots -= maker.leavesLots;
-      }
+    const opposite = this.#queues.resting[1 - side];
+    while (taker.leavesLots > 0 && opposite.length > 0 && reaches(side, limitTicks, opposite[0].priceTicks)) {
+      this.#meet(taker, opposite[0]);
     }
-    return missingLots <= 0;
+  }
+
+  /** What an order would trade, found by matching it in a copy of the book. */
+  #fillableLots(taker: NaiveOrder, limitTicks: number): number {
+    const discarded = new RecordRing();
+    const trial = new NaiveMatching(this.rules, this.#queues.copy(discarded), new NaiveReports(discarded, 0));
+    for (const [owner, lots] of this.positions) trial.positions.set(owner, lots);
+    const copy = { ...taker, filledLots: 0 };
+    trial.#match(copy, limitTicks);
+    return copy.filledLots;
   }
 
   /** One step of the matching loop: the incoming order and the first of the other side. */
@@ -143,6 +147,7 @@ export class NaiveMatching {
     const allowedLots = isReduceOnly(maker) ? this.reducibleLots(maker) : offeredLots;
     const qtyLots = Math.min(taker.leavesLots, offeredLots, allowedLots);
     this.lastPriceTicks = priceTicks;
+    this.tradedTicks.add(priceTicks);
     const tradeId = this.#book(taker, maker, qtyLots);
     this.#reports.trade(taker, maker, { priceTicks, qtyLots, tradeId });
     this.#queues.execute(maker, { qtyLots, tradeId });

@@ -23,6 +23,14 @@ export class NaiveQueues {
     this.#rules = rules;
   }
 
+  /** An independent copy of the resting orders. */
+  copy(deltas: RecordRing): NaiveQueues {
+    const copy = new NaiveQueues(deltas, this.#rules);
+    for (const order of this.resting.flat()) copy.resting[sideOf(order.flags)].push({ ...order });
+    copy.#arrivals = this.#arrivals;
+    return copy;
+  }
+
   live(): NaiveOrder[] {
     const [bids, asks] = this.resting;
     return bids.concat(asks, ...this.waiting);

@@ -9,6 +9,10 @@ import type { MismatchKind, Reconciliation } from "../desk/model/reconciliation.
 import type { FillOutcome } from "../desk/model/fill-outcome.ts";
 import type { DeniedReason } from "../desk/model/denied-reason.ts";
 import type { VenueFill } from "../desk/model/venue-fill.ts";
+import type { OrderRequest } from "../agents/hosted-agent.ts";
+import { TimeInForce } from "../model/order-flags.ts";
+
+export type OrderFeature = "fillOrKill" | "stop" | "reduceOnly" | "market" | "share";
 
 /** A desk's event counts, for the summary. */
 export class DeskRecord implements DeskObserver {
@@ -21,6 +25,8 @@ export class DeskRecord implements DeskObserver {
   readonly mismatches = new Map<MismatchKind, number>();
   /** Orders that were worked off in parts, as they ended. */
   readonly executions: { readonly agent: number; readonly algorithm: string; readonly report: ExecutionReport }[] = [];
+  /** What the agents' orders have used, so that a replay can tell which rules were in play. */
+  readonly features = new Set<OrderFeature>();
   reconciliations = 0;
   halts = 0;
   quarantined = 0;
@@ -30,6 +36,14 @@ export class DeskRecord implements DeskObserver {
     this.denials = Array.from({ length: agents }, () => new Map<DeniedReason, number>());
     this.ends = Array.from({ length: agents }, () => new Map<OrderStatus, number>());
     this.fills = Array.from({ length: agents }, () => 0);
+  }
+
+  onRequested({ timeInForce, legs, exits, reduceOnly, limitTicks, size, algorithm }: OrderRequest): void {
+    if (timeInForce === TimeInForce.FOK) this.features.add("fillOrKill");
+    if ((legs ?? exits) !== undefined) this.features.add("stop");
+    if (reduceOnly === true) this.features.add("reduceOnly");
+    if (limitTicks === undefined) this.features.add("market");
+    if (size !== undefined || algorithm?.kind === "pov") this.features.add("share");
   }
 
   onDecided({ agent }: Intent, outcome: IntentOutcome): void {

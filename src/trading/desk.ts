@@ -128,7 +128,7 @@ export class Desk {
     const { strategies, feed, record, signals } = this;
     const intents = new DeskIntents({ ...dependencies, strategies, feed });
     this.agents = new DeskAgents({ ...dependencies, strategies, feed, intents, record, signals, path, toAgents });
-    for (const observer of [this.monitor, this.history, equityMemory]) observers.add(observer);
+    for (const observer of [this.restingRisk, this.monitor, this.history, equityMemory]) observers.add(observer);
 
     const durable = [
       new DeskIdentity({ roster, listing, write, remembered: () => this.memory.entries() }),
@@ -192,6 +192,7 @@ export class Desk {
 
   /** The present event has been dealt with. */
   settle(): void {
+    this.restingRisk.settle(this.acting.nowNs);
     while (this.#next.length > 0) this.#next.shift()?.();
   }
 

@@ -1,3 +1,4 @@
+import { NS_PER_DAY } from "../core/units.ts";
 import type { JournalPort } from "../kernel/journal-port.ts";
 import { NO_FEES } from "../market/fees.ts";
 import type { Ledger } from "../market/ledger.ts";
@@ -29,6 +30,7 @@ export function createVenue(
     fees: NO_FEES,
     instrumentFees: listed.map((each) => feeScheduleOf(fees, each)),
     sessionEndNs: scenario.duration,
+    dayEndNs: NS_PER_DAY - scenario.start,
     rules: ruleOptionsOf(scenario, { venue: index, listed }),
     preventsWithinGroups: listed.map(
       (_, instrument) => ruleOf(scenario, { venue: index, instrument }, "ownerSelfTrade") !== undefined,

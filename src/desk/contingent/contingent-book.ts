@@ -7,6 +7,7 @@ import { copyOf, isTriggered, restingLeg } from "../model/contingent-order.ts";
 import { exitLegs } from "../model/exits.ts";
 import type { Calm, Touch } from "./leg.ts";
 import { allCalm, isCalm, isReached, narrow, trailed } from "./leg.ts";
+import type { Side } from "../../model/side.ts";
 
 /** A price's effect on a leg: its trigger is reached or moved. */
 export interface LegEvent {
@@ -46,13 +47,22 @@ export class ContingentBook {
     return this.#orders.get(number);
   }
 
+  /** Whether one of an agent's exits has been triggered, and has lots left to trade at the market on this side. */
+  isStopping(agent: number, market: number, side: Side): boolean {
+    for (const order of this.exitsOf(agent, market)) {
+      const leg = order.legs[order.active ?? 0];
+      if (isTriggered(order) && order.lots > 0 && leg.side === side && leg.limitTicks === undefined) return true;
+    }
+    return false;
+  }
+
   /** An agent's exit orders in a market. */
   exitsOf(agent: number, market: number): ReadonlySet<ContingentOrder> {
     return this.#exits.get(this.#keyOf(agent, market)) ?? NO_ORDERS;
   }
 
   /** Takes in an order of its own, and gives it a number. */
-  hold(terms: Pick<ContingentOrder, "agent" | "market" | "legs" | "isExit" | "lots">): ContingentOrder {
+  hold(terms: Omit<ContingentOrder, "number" | "active">): ContingentOrder {
     const order: ContingentOrder = { ...terms, number: this.#next--, active: restingLeg(terms.legs) };
     this.#add(order);
     return order;
@@ -128,6 +138,15 @@ export class ContingentBook {
     }
     this.#calm[market] = events.length === 0 ? next : undefined;
     return events;
+  }
+
+  /** The legs that a trade triggers. Trailing stops move with quotes only. */
+  triggeredBy(market: number, priceTicks: Ticks): readonly LegEvent[] {
+    const calm = this.#calm[market];
+    if (calm !== undefined && priceTicks > calm.bidAbove && priceTicks < calm.askBelow) return NOTHING;
+    return this.look(market, { bidTicks: priceTicks, askTicks: priceTicks }).filter(
+      ({ movedTo }) => movedTo === undefined,
+    );
   }
 
   #add(order: ContingentOrder): void {

@@ -6,18 +6,17 @@ import { Side } from "../../model/side.ts";
 import type { DeskEntry } from "../model/entries/desk-entry.ts";
 import type { DurableStage } from "../model/durable-stage.ts";
 import type { DeskObserver } from "../model/desk-observer.ts";
-import type { Intent, IntentTerms } from "../model/intent.ts";
+import type { Intent } from "../model/intent.ts";
 import type { IntentOutcome } from "../model/intent-outcome.ts";
 import type { MarketEvent } from "../model/market-event.ts";
-import type { OrderPath } from "../order-path/order-path.ts";
 import type { FillOutcome } from "../model/fill-outcome.ts";
-import { exitTicks } from "../risk/exit-price.ts";
 import { isClosing } from "../risk/trading-window.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
 import type { OrderPlan, OrderRecord } from "../model/order-record.ts";
 import { ContingentBook } from "./contingent-book.ts";
 import type { ContingentOrder, PartOf } from "../model/contingent-order.ts";
-import { copyOf, isBracket, isTriggered } from "../model/contingent-order.ts";
+import { copyOf, isBracket, isRetried, isTriggered } from "../model/contingent-order.ts";
+import type { ContingentOrdersHost } from "./contingent-host.ts";
 import type { Touch } from "./leg.ts";
 
 /** Contingent orders that a desk keeps; orders with exits are refused beyond it too. */
@@ -25,18 +24,6 @@ export const CONTINGENT_ORDERS_MAX = 10_000;
 /** Initial and maximum delay before an exit is retried; the delay doubles each time. */
 const PAUSE_NS: Nanos = 100 * NS_PER_MILLISECOND;
 const PAUSE_NS_MAX: Nanos = 10 * NS_PER_SECOND;
-
-export interface ContingentOrdersHost {
-  readonly nowNs: Nanos;
-  readonly path: OrderPath;
-  intend(agent: number, market: number, terms: IntentTerms): IntentOutcome;
-  write(entry: DeskEntry): number;
-  after(delayNs: Nanos, run: () => void): unknown;
-  /** A trigger was reached. */
-  onTriggered?(order: ContingentOrder): void;
-  /** Nothing of it trades any more; `reason` is why the risk stage denied it, or `canceledByOwner`, or `none`. */
-  onEnded?(order: ContingentOrder, reason: string): void;
-}
 
 /**
  * Stops, take-profits, trailing stops, brackets and OCO, which the desk emulates whatever a venue offers. A trigger that is
@@ -59,6 +46,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   constructor(host: ContingentOrdersHost, markets: number, next?: number) {
     this.#host = host;
     this.#book = new ContingentBook(markets, next);
+    host.path.exits.isStopping = ({ agent, market, side }) => this.#book.isStopping(agent, market, side);
   }
 
   get isFull(): boolean {
@@ -70,22 +58,32 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   }
 
   /** Keeps an order until one of its triggers is reached; a leg without one rests at the venue from now on. */
-  hold(terms: Pick<ContingentOrder, "agent" | "market" | "legs" | "isExit" | "lots">): ContingentOrder {
+  hold(terms: Omit<ContingentOrder, "number" | "active">): ContingentOrder {
     assert(!this.isFull, "orders are refused before there are too many to wait");
     const order = this.#book.hold(terms);
     this.#host.write({ kind: "contingentHeld", order: copyOf(order) });
-    this.#soon(order);
+    this.#watch(order);
     return order;
   }
 
+  #watch(order: ContingentOrder): void {
+    const { market, number, expiresNs } = order;
+    this.#host.followTrades?.(market);
+    if (expiresNs !== undefined)
+      this.#host.after(Math.max(0, expiresNs - this.#host.nowNs), () => this.cancel(number, "expired"));
+    this.#soon(order);
+  }
+
   /** Sends nothing more of an order, and takes back what works. */
-  cancel(number: number): void {
+  cancel(number: number, reason = "canceledByOwner"): void {
     const order = this.#book.find(number);
-    if (order !== undefined) this.#end(order, "canceledByOwner");
+    if (order !== undefined) this.#end(order, reason);
   }
 
   onMarketEvent(event: MarketEvent): void {
     if (event.kind === "quote") this.#look(event.market, event);
+    else if (event.kind === "trade")
+      for (const { order, leg } of this.#book.triggeredBy(event.market, event.priceTicks)) this.#trigger(order, leg);
   }
 
   #look(market: number, touch: Touch): void {
@@ -98,7 +96,8 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     }
   }
 
-  onDecided({ agent, market, part }: Intent, outcome: IntentOutcome): void {
+  onDecided({ agent, market, part, exits }: Intent, outcome: IntentOutcome): void {
+    if (outcome.kind === "placed" && exits !== undefined) this.#host.followTrades?.(market);
     // An order of the agent's own may close what its exits were to close.
     if (outcome.kind !== "denied" && part === undefined) this.#exitsMayChange(agent, market);
   }
@@ -142,7 +141,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
       if (this.#book.find(part.number) === undefined) execution.cancel(number);
       else this.#partsOf(part.number).add(record);
     }
-    for (const order of this.#book.all) this.#soon(order);
+    for (const order of this.#book.all) this.#watch(order);
   }
 
   #trigger(order: ContingentOrder, leg: number): void {
@@ -166,7 +165,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     const order = this.#book.find(number);
     if (order === undefined) return;
     const isOver = leg === order.active && !record.isUnwanted && order.lots > 0;
-    if (isOver && !order.isExit) this.#end(order, "none");
+    if (isOver && !isRetried(order)) this.#end(order, "none");
     else if (isOver && record.filledLots === 0) this.#pause(order);
     else this.#soon(order);
   }
@@ -260,23 +259,25 @@ export class ContingentOrders implements DeskObserver, DurableStage {
 
   #send(order: ContingentOrder, active: number, lots: Lots): void {
     const { agent, market, isExit, legs, number } = order;
-    const { risk, portfolio } = this.#host.path;
+    const { exits, portfolio } = this.#host.path;
     const { side, limitTicks } = legs[active];
-    const worstTicks = limitTicks ?? (isExit ? exitTicks(risk.desk, market, agent, side) : undefined);
+    const worstTicks = limitTicks ?? (isExit ? exits.attempt({ agent, market, side }) : undefined);
     if (isExit && worstTicks === undefined) {
       this.#pause(order);
       return;
     }
+    const timeInForce = isTriggered(order) ? order.timeInForce : undefined;
+    const { qtyLotsMax } = portfolio.listing.markets[market].listed.instrument;
     const outcome = this.#host.intend(agent, market, {
       side,
-      qtyLots: Math.min(lots, portfolio.listing.markets[market].listed.instrument.qtyLotsMax),
+      qtyLots: timeInForce === TimeInForce.FOK ? order.lots : Math.min(lots, qtyLotsMax),
       limitTicks: worstTicks,
-      timeInForce: limitTicks === undefined ? TimeInForce.IOC : TimeInForce.GTC,
+      timeInForce: timeInForce ?? (limitTicks === undefined ? TimeInForce.IOC : TimeInForce.GTC),
       isExit,
       part: { number, leg: active },
     });
     if (outcome.kind !== "denied") this.#partsOf(number).add(outcome.order);
-    else if (isExit) this.#pause(order);
+    else if (isRetried(order)) this.#pause(order);
     else this.#end(order, outcome.reason);
   }
 

@@ -48,6 +48,8 @@ export class Execution {
   readonly #dispatcher: Dispatcher;
   readonly #tracker: OrderTracker;
   readonly #answers: VenueAnswers;
+  /** Messages that wait for other orders to end. */
+  readonly #held = new Map<OrderRecord, { readonly outgoing: Outgoing; readonly after: readonly OrderRecord[] }>();
   readonly orders: Orders;
 
   constructor(options: ExecutionOptions) {
@@ -87,12 +89,12 @@ export class Execution {
     ports[venue].requestAccount(host.fillsSinceNs(venue));
   }
 
-  /** Sends an order, once the journal holds it. */
-  place(plan: OrderPlan): OrderRecord {
+  /** Sends an order, once the journal holds it and the orders in `after` have ended. */
+  place(plan: OrderPlan, after?: readonly OrderRecord[]): OrderRecord {
     const order = this.orders.open(plan);
     this.#host.expect(order);
     const entry = this.#host.write({ kind: "orderPlaced", plan });
-    this.#sendSoon(order, orderKind(order), entry);
+    this.#sendSoon(order, orderKind(order), entry, after);
     return order;
   }
 
@@ -120,7 +122,7 @@ export class Execution {
   }
 
   /** Wants a working order to be another one from now on, of which so much is left to be filled. */
-  replace(number: number, { leavesLots, ...wanted }: ReplaceTerms): OrderRecord {
+  replace(number: number, { leavesLots, ...wanted }: ReplaceTerms, after?: readonly OrderRecord[]): OrderRecord {
     const order = this.orders.find(number);
     assert(order !== undefined && isSettled(order), "an order is replaced when it is known where it stands");
     const replacement = { ...wanted, revision: ++order.revision, qtyLots: order.filledLots + leavesLots };
@@ -128,8 +130,22 @@ export class Execution {
     this.#host.expect(order);
     const entry = this.#host.write({ kind: "replaceWanted", order: number, replacement });
     this.#tracker.step(order, "askReplace");
-    this.#sendSoon(order, "replace", entry);
+    this.#sendSoon(order, "replace", entry, after);
     return order;
+  }
+
+  /** Sends the messages that no longer wait for another order. Called when an order has ended. */
+  releaseHeld(mustCancel: (order: OrderRecord) => boolean): void {
+    for (const [order, { outgoing, after }] of this.#held) {
+      const isWanted = order.status === "initialized" || order.status === "pendingReplace";
+      if (isWanted && after.some(isOpen)) continue;
+      this.#held.delete(order);
+      if (!isWanted) continue;
+      if (mustCancel(order)) this.cancel(order.plan.number);
+      else if (outgoing.untilNs < this.#host.nowNs || !this.hasRoom(this.#tracker.venueOf(order)))
+        this.#giveUp(outgoing);
+      else this.#dispatcher.add(this.#tracker.venueOf(order), outgoing);
+    }
   }
 
   /** The journal holds everything up to that entry. */
@@ -210,10 +226,17 @@ export class Execution {
     this.#sendSoon(order, orderKind(order), entry);
   }
 
-  #sendSoon(order: OrderRecord, kind: "exit" | "replace" | "submit", durableAfter: number): void {
+  #sendSoon(
+    order: OrderRecord,
+    kind: "exit" | "replace" | "submit",
+    durableAfter: number,
+    after?: readonly OrderRecord[],
+  ): void {
     const untilNs = this.#host.nowNs + this.#options.policy.waitNsMax;
     const outgoing = { kind, order: order.plan.number, durableAfter, untilNs };
-    this.#dispatcher.add(this.#tracker.venueOf(order), outgoing);
+    this.#held.delete(order);
+    if (after?.some(isOpen) === true) this.#held.set(order, { outgoing, after });
+    else this.#dispatcher.add(this.#tracker.venueOf(order), outgoing);
   }
 
   #giveUp({ order: number, kind }: Outgoing): void {
@@ -259,4 +282,8 @@ export class Execution {
 /** Only exits cancel the desk's own orders that they meet. */
 function orderKind({ plan }: OrderRecord): "exit" | "submit" {
   return plan.cancelsOwn === true ? "exit" : "submit";
+}
+
+function isOpen({ closedNs }: OrderRecord): boolean {
+  return closedNs === Infinity;
 }

@@ -9,7 +9,7 @@ export class Orders {
   readonly #working = new Map<number, OrderRecord>();
   /** Ids of earlier attempts included. */
   readonly #byId = new Map<string, OrderRecord>();
-  /** The working reduce-only orders. */
+  /** The working reduce-only orders and exits. */
   readonly closers = new Set<OrderRecord>();
 
   /** @param desk its name in client order ids */
@@ -37,7 +37,7 @@ export class Orders {
     assert(!this.#working.has(plan.number), "each number is one order's");
     const order = newOrder(plan);
     this.#working.set(plan.number, order);
-    if (plan.reduceOnly) this.closers.add(order);
+    if (plan.reduceOnly || plan.cancelsOwn === true) this.closers.add(order);
     for (let attempt = 0; attempt <= attempts; attempt++) this.name(order, attempt);
     return order;
   }

@@ -1,6 +1,6 @@
 import type { Nanos } from "../../core/units.ts";
 import { INT32_MAX, NS_PER_MILLISECOND } from "../../core/units.ts";
-import { TimeInForce } from "../../model/order-flags.ts";
+import { isImmediate, TimeInForce } from "../../model/order-flags.ts";
 import type { OutgoingOrder } from "../model/venue-port.ts";
 import type { OrderRecord } from "../model/order-record.ts";
 
@@ -15,8 +15,9 @@ export function queryAt(nowNs: Nanos): number {
  */
 export function outgoingOf({ plan, clientOrderId }: OrderRecord): OutgoingOrder {
   const { market, side, qtyLots, postOnly, handling, cancelsOwn } = plan;
-  const isAtMarket = plan.limitTicks === undefined;
+  const isAtMarket =
+    plan.limitTicks === undefined || (cancelsOwn === true && isImmediate(plan.timeInForce)) || undefined;
   const limitTicks = plan.limitTicks ?? plan.worstTicks;
   const timeInForce = isAtMarket && plan.timeInForce !== TimeInForce.FOK ? TimeInForce.IOC : plan.timeInForce;
-  return { market, clientOrderId, side, qtyLots, limitTicks, timeInForce, postOnly, handling, cancelsOwn };
+  return { market, clientOrderId, side, qtyLots, limitTicks, isAtMarket, timeInForce, postOnly, handling, cancelsOwn };
 }

@@ -103,7 +103,8 @@ export class FeedMarket {
   }
 
   /** @param asOfNs when it was so, by our clock */
-  onQuote({ bidTicks, askTicks }: MarketEvent & { readonly kind: "quote" }, asOfNs: Nanos): void {
+  onQuote({ bidTicks, askTicks, lastTicks }: MarketEvent & { readonly kind: "quote" }, asOfNs: Nanos): void {
+    this.reference.lastTicks = lastTicks;
     this.#price(bidTicks, askTicks, asOfNs);
   }
 

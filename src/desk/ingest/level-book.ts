@@ -1,5 +1,6 @@
 import type { Lots, Ticks } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
+import { snapToWhole } from "../../core/nearly-whole.ts";
 
 const LEVELS_AT_FIRST = 256;
 /** Most changes are near the best price, so so many levels are looked at one by one before the search begins. */
@@ -64,7 +65,7 @@ export class LevelBook {
       paid += here * Math.abs(taken.ticksAt(place) - mid);
       left -= here;
     }
-    return lots === 0 ? 0 : (paid / lots / mid) * MILLIONTHS;
+    return lots === 0 ? 0 : snapToWhole((paid / lots / mid) * MILLIONTHS);
   }
 
   #of(side: Side): LevelSide {

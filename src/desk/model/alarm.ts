@@ -23,6 +23,7 @@ export type ExecutionAlarm =
   | { readonly kind: "venueExcluded"; readonly venue: number }
   /** The venue takes no orders of the account any more. */
   | { readonly kind: "haltedByVenue"; readonly venue: number }
+  | { readonly kind: "exitBlocked"; readonly agent: number; readonly market: number; readonly reason: string }
   | { readonly kind: "strayEvent"; readonly venue: number; readonly event: VenueOrderEvent }
   /** An agent has thrown. It is restarted after that time, or not at all. */
   | {

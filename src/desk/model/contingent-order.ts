@@ -1,5 +1,6 @@
-import type { Lots, Ticks } from "../../core/units.ts";
+import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import type { Side } from "../../model/side.ts";
+import type { TimeInForce } from "../../model/order-flags.ts";
 
 /** Of which contingent order an order is a part, and which of its legs it is. */
 export interface PartOf {
@@ -19,6 +20,10 @@ export interface ContingentOrder {
   readonly legs: readonly Leg[];
   /** Whether it does nothing but close what its agent holds. */
   readonly isExit: boolean;
+  /** IOC or FOK for a triggered leg that gets one attempt only. */
+  readonly timeInForce?: TimeInForce | undefined;
+  /** When it ends by itself; never if left out. */
+  readonly expiresNs?: Nanos | undefined;
   /** The remaining lots, shared by all legs. */
   lots: Lots;
   /** The leg that trades: one that rests does so from the start, the others wait; undefined where all wait. */
@@ -33,6 +38,11 @@ export function isBracket({ number }: ContingentOrder): boolean {
 /** Whether its trigger was reached: it goes to the venue, whatever was there before. */
 export function isTriggered({ active, legs }: ContingentOrder): boolean {
   return active !== undefined && legs[active].triggerTicks !== undefined;
+}
+
+/** Whether it is sent again until the position is closed. */
+export function isRetried(order: ContingentOrder): boolean {
+  return order.isExit && (order.timeInForce === undefined || !isTriggered(order));
 }
 
 /** The leg that rests at the venue while the others wait. */

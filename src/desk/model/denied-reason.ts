@@ -37,6 +37,8 @@ const table = {
   tooManyWorking: [29, "There are as many working orders as the desk can follow."],
   strategyDisabled: [30, "The agent's strategy is switched off."],
   venueOut: [31, "The venue has left the route: no session, no answers, or too many refusals in a row."],
+  minNotional: [32, "The order is below the venue's minimum notional; `clampedBy` names a limit that cut it."],
+  flattening: [33, "The desk is closing the position, for a stop, a kill or a window's end."],
 } as const satisfies Record<string, readonly [code: number, meaning: string]>;
 
 export type DeniedReason = keyof typeof table;

@@ -7,7 +7,13 @@ export type IntentOutcome =
   | { readonly kind: "placed"; readonly order: OrderRecord; readonly clampedBy: DeniedReason | undefined }
   /** The order stands as it was until the venue has changed it. */
   | { readonly kind: "replacing"; readonly order: OrderRecord; readonly clampedBy: DeniedReason | undefined }
-  | { readonly kind: "denied"; readonly reason: DeniedReason; readonly finding: Readonly<Finding> };
+  | {
+      readonly kind: "denied";
+      readonly reason: DeniedReason;
+      readonly finding: Readonly<Finding>;
+      /** With `minNotional`: the check that cut the order below it. */
+      readonly clampedBy?: DeniedReason | undefined;
+    };
 
 /** The limit that was hit, its scope, and the measured value. */
 export interface Finding {

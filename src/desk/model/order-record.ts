@@ -6,7 +6,7 @@ import type { Exits } from "./exits.ts";
 import type { OrderStatus } from "./order-status.ts";
 
 /** The order to send, as approved by the risk stage. */
-export interface OrderPlan extends Omit<OutgoingOrder, "clientOrderId" | "limitTicks"> {
+export interface OrderPlan extends Omit<OutgoingOrder, "clientOrderId" | "limitTicks" | "isAtMarket"> {
   /** Undefined for an order at the market. */
   readonly limitTicks: Ticks | undefined;
   /** The desk's number of the order, under which the risk stage has set aside what it could cost. */

@@ -6,6 +6,8 @@ export interface Reference {
   /** Best prices; 0 where a side is empty or nothing is known. */
   bidTicks: Ticks;
   askTicks: Ticks;
+  /** The last trade's price, if the feed's quotes have it. */
+  lastTicks?: Ticks | undefined;
   /** When they were so, by the desk's clock: when it learned of them, less a delay of the feed. -Infinity before that. */
   updatedNs: Nanos;
   /** One standard deviation of a minute's returns, in millionths; undefined before the market is known for long enough. */
@@ -25,6 +27,7 @@ export function unknownReference(): Reference {
   return {
     bidTicks: 0,
     askTicks: 0,
+    lastTicks: undefined,
     updatedNs: -Infinity,
     volatilityMillionths: undefined,
     isDegraded: false,

@@ -24,6 +24,8 @@ export interface OutgoingOrder {
   readonly qtyLots: Lots;
   /** Market orders have one too: the desk never accepts an unlimited price. */
   readonly limitTicks: Ticks;
+  /** Set for a market order, whose limit only protects it. */
+  readonly isAtMarket?: true | undefined;
   readonly timeInForce: TimeInForce;
   readonly postOnly: boolean;
   readonly handling?: OrderHandling | undefined;

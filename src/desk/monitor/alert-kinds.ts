@@ -12,6 +12,7 @@ const table = {
   venueExcluded: ["critical", "A venue has refused or lost so many orders in a row that routes avoid it."],
   haltedByVenue: ["critical", "A venue has halted the desk's account: the desk sends nothing there any more."],
   agentFailed: ["critical", "An agent has thrown: its orders are canceled, and it is restarted, or stays out."],
+  exitBlocked: ["critical", "A triggered stop or a flatten cannot close a position."],
   strayEvent: ["warning", "A venue reports an order that the desk does not know."],
   fillQuarantined: ["critical", "Fills match no order of the desk and have not been claimed."],
   fillsRefused: ["critical", "So many fills fit no order that no more are kept: the desk has halted itself."],

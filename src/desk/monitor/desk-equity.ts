@@ -60,6 +60,7 @@ export class DeskEquity implements DeskObserver {
     this.#unvalued = listing.venues.map(() => new Map());
     this.#venues = desk.scopes.all.filter(({ kind }) => kind === "venue");
     this.#instruments = desk.scopes.all.filter(({ kind }) => kind === "instrument");
+    desk.equity.revalue = (scope, nowNs) => this.#revalue(desk.scopes.all[scope], nowNs);
   }
 
   /** An account has been compared; with the last one of the first round the equity begins. */
@@ -78,18 +79,46 @@ export class DeskEquity implements DeskObserver {
     this.isOpen = true;
   }
 
-  /** A fill's price serves as the mark until the market provides one. */
-  onFill({ market, priceTicks }: VenueFill, _order: unknown, { kind }: FillOutcome): void {
-    if (kind === "booked") this.#rates.learn(market, priceTicks);
+  onFill({ market, priceTicks, feeAsset, feeUnits }: VenueFill, _order: unknown, { kind }: FillOutcome): void {
+    if (kind !== "booked") return;
+    // A fill's price serves as the mark until the market provides one.
+    this.#rates.learn(market, priceTicks);
+    const { equity, valuation } = this.#desk;
+    for (const { number, markets } of this.#instruments) {
+      if (markets.includes(market)) equity.charge(number, valuation.worthOf(feeAsset, feeUnits) ?? 0);
+    }
   }
 
-  update(nowNs: Nanos): void {
-    const { equity, roster, scopes, references } = this.#desk;
-    for (const [market, { bidTicks, askTicks }] of references.entries()) {
+  /** Values one scope at the latest prices and fills. */
+  #revalue(scope: Scope, nowNs: Nanos): void {
+    if (!this.isOpen) return;
+    const { equity, roster } = this.#desk;
+    if (this.#dayOf(nowNs) > this.#dayOf(equity.valuedNs)) return this.update(nowNs);
+    this.#takePrices();
+    if (scope.kind === "agent") equity.update(scope.number, this.profitOf(scope.row));
+    else if (scope.kind === "instrument") equity.update(scope.number, this.#earnedIn(scope));
+    else if (scope.kind === "strategy") {
+      const strategy = scope.row - roster.agents.length;
+      let profit = 0;
+      for (const agent of roster.agents.keys())
+        if (roster.strategyOf[agent] === strategy) profit += this.profitOf(agent);
+      equity.update(scope.number, profit);
+    } else this.#valueAccounts();
+  }
+
+  #takePrices(): void {
+    const { references } = this.#desk;
+    for (let market = 0; market < references.length; market++) {
+      const { bidTicks, askTicks } = references[market];
       if (bidTicks !== 0) this.#exits.long[market] = bidTicks;
       if (askTicks !== 0) this.#exits.short[market] = askTicks;
     }
     this.#rates.update(references);
+  }
+
+  update(nowNs: Nanos): void {
+    const { equity, roster } = this.#desk;
+    this.#takePrices();
     if (!this.isOpen) {
       this.#valuationsMissed++;
       this.onReconciled();
@@ -108,6 +137,11 @@ export class DeskEquity implements DeskObserver {
     }
     for (const [strategy, profit] of strategies.entries()) equity.update(rows.strategy(strategy), profit);
     for (const instrument of this.#instruments) equity.update(instrument.number, this.#earnedIn(instrument));
+    this.#valueAccounts();
+  }
+
+  #valueAccounts(): void {
+    const { equity, scopes } = this.#desk;
     let all = 0;
     for (const [venue, balances] of this.#portfolio.balances.entries()) {
       const { units, cameToLight } = this.#valueOf(venue, balances);

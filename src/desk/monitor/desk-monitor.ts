@@ -167,6 +167,16 @@ export class DeskMonitor implements DeskObserver {
       case "haltedByVenue":
         this.#haltItself("venue", listing.venues[alarm.venue], HALTING_VENUE);
         return;
+      case "exitBlocked": {
+        const { exposure, roster } = path.risk.desk;
+        const { agent, market, reason } = alarm;
+        const { venue, listed } = listing.markets[market];
+        const lots = exposure.held(agent, market);
+        const subject = `${roster.agents[agent]} ${listed.instrument.symbol} at ${listing.venues[venue]}`;
+        const isOver = (): boolean => exposure.held(agent, market) * lots <= 0;
+        this.#raise({ name: alarm.kind, subject, detail: `${lots} lots are open: ${reason}`, isOver });
+        return;
+      }
       case "strayEvent": {
         const detail = `${alarm.event.kind}: ${alarm.event.clientOrderId}`;
         this.#raise({ name: alarm.kind, subject: listing.venues[alarm.venue], detail });
@@ -265,7 +275,7 @@ export class DeskMonitor implements DeskObserver {
   #offMarketMillionths({ market, side, priceTicks }: VenueFill): number {
     const mid = midHalfTicks(this.#dependencies.path.risk.desk.references[market]) / 2;
     if (mid === 0) return 0;
-    return (Math.max(0, side === Side.buy ? priceTicks - mid : mid - priceTicks) / mid) * 1e6;
+    return (Math.max(0, side === Side.buy ? priceTicks - mid : mid - priceTicks) * 1e6) / mid;
   }
 
   #raise(cause: AlertCause): void {

@@ -7,6 +7,7 @@ import { Portfolio } from "../portfolio/portfolio.ts";
 import type { LimitName } from "../model/limits.ts";
 import type { Reference } from "../model/reference.ts";
 import { flattenIntents } from "./flatten.ts";
+import { ExitWatch } from "../order-path/exit-watch.ts";
 
 interface Case {
   readonly what: string;
@@ -39,7 +40,12 @@ test.each<Case>([
     own: [[buy, 97]],
     wanted: [{ side: sell, qtyLots: 30, limitTicks: 98 }],
   },
-  { what: "the best price is the desk's own", held: -30, own: [[sell, ASK_TICKS]], wanted: [] },
+  {
+    what: "the best price is the desk's own",
+    held: -30,
+    own: [[sell, ASK_TICKS]],
+    wanted: [{ side: buy, qtyLots: 30, limitTicks: 105 }],
+  },
   { what: "there is no counterparty", held: 30, reference: { bidTicks: 0 }, wanted: [] },
   {
     what: "one side of the book is empty, and it is not the one that is needed",
@@ -63,8 +69,8 @@ test.each<Case>([
   Object.assign(desk.references[0], reference);
   for (const [side, priceTicks] of own) desk.ownPrices[0].add(side, priceTicks);
   const scope = desk.scopes.find("agent", "ann");
-  const path = { risk: engine, portfolio } as OrderPath;
-  const intents = scope === undefined ? [] : flattenIntents(scope, path, 0);
+  const path = { risk: engine, portfolio, exits: new ExitWatch(desk, () => undefined) } as OrderPath;
+  const intents = scope === undefined ? [] : [...flattenIntents(scope, path, 0)];
   expect(intents.map(({ side, qtyLots, limitTicks }) => ({ side, qtyLots, limitTicks }))).toEqual(wanted);
   expect(intents.filter((intent) => intent.agent !== ANN || intent.market !== 0)).toEqual([]);
   // Its intents pass the risk stage unchanged.

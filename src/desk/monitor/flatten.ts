@@ -3,26 +3,24 @@ import { TimeInForce } from "../../model/order-flags.ts";
 import { Side } from "../../model/side.ts";
 import type { Intent } from "../model/intent.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
-import { exitTicks } from "../risk/exit-price.ts";
 import { midHalfTicks } from "../model/reference.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
 import type { Scope } from "../model/scope.ts";
 
 /**
- * Intents that close every position of a scope at the market, as far as that is possible now: one order for each agent
- * and market.
+ * Intents that close a scope's positions at the market: one for each agent and market without working orders, since only
+ * there is it certain how much is left. Send each before taking the next, which is numbered after it.
  */
-export function flattenIntents(scope: Scope, path: OrderPath, nowNs: Nanos): readonly Intent[] {
-  const { desk } = path.risk;
-  const intents: Intent[] = [];
-  for (const agent of desk.roster.agents.keys()) {
-    for (const market of desk.listing.markets.keys()) {
-      if (!desk.scopes.of(market, agent).includes(scope)) continue;
+export function* flattenIntents(scope: Scope, path: OrderPath, nowNs: Nanos): Generator<Intent> {
+  const { roster, listing, scopes, exposure } = path.risk.desk;
+  for (const agent of roster.agents.keys()) {
+    for (const market of listing.markets.keys()) {
+      if (!scopes.of(market, agent).includes(scope)) continue;
+      if (exposure.working(agent, market, Side.buy) + exposure.working(agent, market, Side.sell) > 0) continue;
       const intent = closingIntent(path, agent, market, nowNs);
-      if (intent !== undefined) intents.push(intent);
+      if (intent !== undefined) yield intent;
     }
   }
-  return intents;
 }
 
 /**
@@ -30,15 +28,15 @@ export function flattenIntents(scope: Scope, path: OrderPath, nowNs: Nanos): rea
  * stays within the price and size limits. Any remainder is left for the next attempt.
  */
 export function closingIntent(
-  { risk, portfolio }: OrderPath,
+  { risk, portfolio, exits }: OrderPath,
   agent: number,
   market: number,
   nowNs: Nanos,
 ): Intent | undefined {
   const { lots } = portfolio.subAccounts[agent].positions[market];
   const side = lots > 0 ? Side.sell : Side.buy;
-  const limitTicks = lots === 0 ? undefined : takingTicks(risk.desk, market, agent, side);
-  if (limitTicks === undefined) return undefined;
+  const worstTicks = lots === 0 ? undefined : exits.attempt({ agent, market, side });
+  if (worstTicks === undefined) return undefined;
   const most = Math.min(Math.abs(lots), portfolio.listing.markets[market].listed.instrument.qtyLotsMax);
   return {
     number: risk.nextIntent(agent),
@@ -46,7 +44,7 @@ export function closingIntent(
     market,
     side,
     qtyLots: affordableLots(risk.desk, market, agent, side, most),
-    limitTicks,
+    limitTicks: sparingOwn(risk.desk, market, side, worstTicks),
     timeInForce: TimeInForce.IOC,
     isExit: true,
     madeNs: nowNs,
@@ -55,14 +53,12 @@ export function closingIntent(
   };
 }
 
-/** The worst price at which it may be closed, short of the desk's own orders; undefined where it would not trade now. */
-function takingTicks(desk: RiskDesk, market: number, agent: number, side: Side): Ticks | undefined {
-  const worstTicks = exitTicks(desk, market, agent, side);
-  if (worstTicks === undefined) return undefined;
+/** A price short of the desk's own orders. If one of them is the best, the exit goes through it, which cancels it. */
+function sparingOwn(desk: RiskDesk, market: number, side: Side, worstTicks: Ticks): Ticks {
   const { bidTicks, askTicks } = desk.references[market];
   const limitTicks = desk.ownPrices[market].clearOf(side, worstTicks);
   const isTaking = side === Side.buy ? limitTicks >= askTicks : limitTicks <= bidTicks;
-  return isTaking ? limitTicks : undefined;
+  return isTaking ? limitTicks : worstTicks;
 }
 
 /** As much as the book holds without more slippage than allowed: a part of a position is closed rather than nothing. */

@@ -118,9 +118,7 @@ export class KillSwitch implements DurableStage {
   /** Advances kills that take several steps. Called periodically. */
   tick(nowNs: Nanos): void {
     for (const { scope, grade } of this.#kills) {
-      // Only when nothing works any more is it certain how much is left to close.
-      const isClear = !this.#path.execution.orders.working.some((order) => this.#isIn(scope, order));
-      if (grade !== "flatten" || !isClear) continue;
+      if (grade !== "flatten") continue;
       for (const intent of flattenIntents(scope, this.#path, nowNs)) this.#path.onIntent(intent);
     }
   }
@@ -144,10 +142,13 @@ export class KillSwitch implements DurableStage {
   }
 
   #apply(): void {
-    const { trading, scopes } = this.#path.risk.desk;
+    const { trading, isFlattening, scopes } = this.#path.risk.desk;
     for (const { number } of scopes.all) trading[number] = "active";
-    for (const { scope, grade } of this.#kills)
+    isFlattening.fill(false);
+    for (const { scope, grade } of this.#kills) {
+      isFlattening[scope.number] ||= grade === "flatten";
       trading[scope.number] = stricter(trading[scope.number], STATE_OF[grade]);
+    }
   }
 
   #isIn(scope: Scope, { plan }: OrderRecord): boolean {

@@ -9,7 +9,7 @@ import type { DeskObservers } from "../model/desk-observer.ts";
 import { Execution } from "../execution/execution.ts";
 import type { ExecutionHost } from "../execution/execution-host.ts";
 import type { ExecutionPolicy } from "../execution/execution-policy.ts";
-import type { OrderRecord } from "../model/order-record.ts";
+import type { OrderPlan, OrderRecord } from "../model/order-record.ts";
 import type { RateLimit } from "../execution/send-budget.ts";
 import type { Intent } from "../model/intent.ts";
 import type { IntentOutcome } from "../model/intent-outcome.ts";
@@ -17,8 +17,11 @@ import type { ReconciliationPolicy } from "../model/reconciliation.ts";
 import type { Portfolio } from "../portfolio/portfolio.ts";
 import { PathMemory } from "./path-memory.ts";
 import { ordersInTheWay } from "../risk/in-the-way.ts";
-import type { RiskEngine } from "../risk/risk-engine.ts";
+import type { RiskDecision, RiskEngine } from "../risk/risk-engine.ts";
 import type { FinalityEvent, VenueEvent, VenuePort } from "../model/venue-port.ts";
+import { SIDE_NAMES } from "../../model/side.ts";
+import { ExitWatch } from "./exit-watch.ts";
+import { mayRest, openLotsOf, yieldingOrders } from "./yielding-orders.ts";
 
 /** The order path's dependencies. */
 export interface OrderPathHost {
@@ -52,6 +55,7 @@ export class OrderPath {
   readonly risk: RiskEngine;
   readonly portfolio: Portfolio;
   readonly execution: Execution;
+  readonly exits: ExitWatch;
   /** Its durable state. */
   readonly memory: DurableStage;
   readonly #options: OrderPathOptions;
@@ -73,6 +77,7 @@ export class OrderPath {
     });
     const { risk, portfolio } = options;
     const { execution } = this;
+    this.exits = new ExitWatch(risk.desk, (alarm) => options.observers.onAlarm(alarm));
     this.#books = new Bookkeeping({ risk, portfolio, orders: execution.orders });
     this.#accounts = new AccountSync({ ...options, execution, books: this.#books });
     this.memory = new PathMemory({ risk, portfolio, execution, books: this.#books, accounts: this.#accounts.seen });
@@ -84,18 +89,38 @@ export class OrderPath {
     if (intent.isExit !== true && venue !== undefined && !this.execution.hasRoom(venue)) {
       return { kind: "denied", reason: "tooManyWorking", finding: { scope: undefined, limit: 0, found: 0 } };
     }
-    const decision = this.risk.decide(intent, this.#options.host.nowNs);
+    if (intent.isExit !== true && mayRest(intent) && this.exits.isStopping(intent)) {
+      return { kind: "denied", reason: "flattening", finding: { scope: undefined, limit: 0, found: 0 } };
+    }
+    const { orders } = this.execution;
+    const yielding =
+      intent.side in SIDE_NAMES && venue !== undefined ? yieldingOrders(intent, orders, this.risk.desk) : [];
+    const filledLots = intent.replaces === undefined ? 0 : orders.find(intent.replaces)?.filledLots;
+    const decision = this.risk.decide(intent, this.#options.host.nowNs, openLotsOf(yielding), filledLots);
     if (intent.isExit === true)
       for (const order of ordersInTheWay(this.risk, intent, decision)) this.execution.cancel(order);
-    if (decision.kind === "denied") return decision;
+    if (decision.kind === "denied") {
+      this.exits.onDenied(intent, decision.reason);
+      return decision;
+    }
+    const outcome = this.#execute(intent, decision, yielding);
+    for (const { plan } of yielding) if (mayRest(plan)) this.execution.cancel(plan.number);
+    return outcome;
+  }
+
+  #execute(
+    intent: Intent,
+    decision: Extract<RiskDecision, { kind: "allowed" }>,
+    after: readonly OrderRecord[],
+  ): IntentOutcome {
     const { replaces, limitTicks } = intent;
     if (replaces !== undefined && limitTicks !== undefined) {
       const { midHalfTicks } = intent.basis;
-      const order = this.execution.replace(replaces, { limitTicks, midHalfTicks, leavesLots: decision.lots });
+      const order = this.execution.replace(replaces, { limitTicks, midHalfTicks, leavesLots: decision.lots }, after);
       return { kind: "replacing", order, clampedBy: decision.clampedBy };
     }
     this.#options.observers.stopwatch?.allowed(decision.order);
-    const order = this.execution.place({
+    const plan: OrderPlan = {
       number: decision.order,
       agent: intent.agent,
       intent: intent.number,
@@ -113,8 +138,8 @@ export class OrderPath {
       exits: intent.exits,
       part: intent.part,
       parent: intent.parent,
-    });
-    return { kind: "placed", order, clampedBy: decision.clampedBy };
+    };
+    return { kind: "placed", order: this.execution.place(plan, after), clampedBy: decision.clampedBy };
   }
 
   onVenueEvent(venue: number, event: VenueEvent): void {
@@ -187,13 +212,17 @@ export class OrderPath {
 
   /** Cancels closing orders that could open a position now that another order has reduced it. */
   #takeBackClosers(agent: number, market: number, filled?: OrderRecord): void {
+    const { exposure } = this.risk.desk;
     for (const order of this.execution.orders.closers) {
-      const { plan, filledLots } = order;
-      if (order === filled || plan.agent !== agent || plan.market !== market) continue;
-      const closable = this.risk.desk.exposure.closable(agent, market, plan.side);
-      if (plan.qtyLots - filledLots > closable) this.execution.cancel(plan.number);
+      const { plan } = order;
+      if (order === filled || !plan.reduceOnly || plan.agent !== agent || plan.market !== market) continue;
+      if (openLotsOf([order]) > exposure.closable(agent, market, plan.side)) this.execution.cancel(plan.number);
     }
   }
+
+  /** Whether a reduce-only order has lost its room while it waited: the orders that yielded to it were filled instead. */
+  readonly #wouldOpen = ({ plan }: OrderRecord): boolean =>
+    plan.reduceOnly && this.risk.desk.exposure.worst(plan.agent, plan.market, plan.side) > 0;
 
   #executionHost({ host, observers }: OrderPathOptions): ExecutionHost {
     return {
@@ -224,7 +253,9 @@ export class OrderPath {
       onSettled: (order) => observers.onSettled(order),
       onFinal: (order) => {
         this.#books.close(order);
+        this.exits.onFinal(order);
         observers.onFinal(order);
+        this.execution.releaseHeld(this.#wouldOpen);
       },
       alarm: (alarm) => observers.onAlarm(alarm),
     };

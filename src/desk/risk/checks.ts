@@ -3,11 +3,13 @@ import { dailyLoss } from "./checks/daily-loss.ts";
 import { drawdown } from "./checks/drawdown.ts";
 import { duplicateIntent } from "./checks/duplicate-intent.ts";
 import { feedDegraded } from "./checks/feed-degraded.ts";
+import { flattening } from "./checks/flattening.ts";
 import { freeBalance } from "./checks/free-balance.ts";
 import { grossExposure } from "./checks/gross-exposure.ts";
 import { intentExpired } from "./checks/intent-expired.ts";
 import { invalidIntent } from "./checks/invalid-intent.ts";
 import { marketMoved } from "./checks/market-moved.ts";
+import { minNotional } from "./checks/min-notional.ts";
 import { netExposure } from "./checks/net-exposure.ts";
 import { orderNotional } from "./checks/order-notional.ts";
 import { orderRate } from "./checks/order-rate.ts";
@@ -44,6 +46,7 @@ export const RISK_CHECKS: readonly RiskCheck[] = [
   restricted,
   outsideWindow,
   reducingOnly,
+  flattening,
   feedDegraded,
   staleReference,
   marketMoved,
@@ -61,6 +64,7 @@ export const RISK_CHECKS: readonly RiskCheck[] = [
   dailyLoss,
   drawdown,
   freeBalance,
+  minNotional,
   slippage,
   selfCross,
   orderRate,

@@ -21,6 +21,8 @@ export class EquityWatch {
   isKept = false;
   /** Time of the last change, in this epoch or an earlier one. */
   valuedNs: Nanos = 0;
+  /** Brings a scope's equity up to date between valuations. Set by whoever values the desk. */
+  revalue: ((scope: number, nowNs: Nanos) => void) | undefined = undefined;
 
   constructor(scopes: number) {
     this.#equity = new Float64Array(scopes);
@@ -43,6 +45,12 @@ export class EquityWatch {
   /** Books an inflow or outflow that is not profit or loss. */
   shift(scope: number, units: Units): void {
     this.#equity[scope] += units;
+    this.#dayStart[scope] += units;
+    this.#peak[scope] += units;
+  }
+
+  /** Counts a cost that the scope's equity leaves out towards its daily loss and drawdown. */
+  charge(scope: number, units: Units): void {
     this.#dayStart[scope] += units;
     this.#peak[scope] += units;
   }

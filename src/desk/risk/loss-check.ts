@@ -15,6 +15,7 @@ export function lossCheck(
       for (const scope of request.scopes) {
         const limit = limitOf(scope.limits);
         if (limit === undefined) continue;
+        desk.equity.revalue?.(scope.number, request.nowNs);
         // A loss cannot be detected on a position that cannot be valued.
         const found = request.unitsOfLot < Infinity ? lossIn(desk.equity, scope.number) : Infinity;
         // Written so that a NaN equity also blocks new risk.

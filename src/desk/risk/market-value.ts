@@ -2,6 +2,7 @@ import type { Lots, Units } from "../../core/units.ts";
 import { midHalfTicks } from "../model/reference.ts";
 import type { RiskDesk } from "./risk-desk.ts";
 import type { Scope } from "../model/scope.ts";
+import { roundDown } from "../../core/nearly-whole.ts";
 
 /**
  * One lot's exposure: its value at the mid in the reporting asset. Infinity without a price, so that it passes no
@@ -20,7 +21,7 @@ export function valueOf(lots: number, unitsOfLot: Units): Units {
 
 /** How many lots fit in an amount; 0 if a lot's value is unknown. */
 export function lotsWithin(units: Units, unitsOfLot: Units): Lots {
-  return unitsOfLot === Infinity ? 0 : Math.floor(units / unitsOfLot);
+  return unitsOfLot === Infinity ? 0 : roundDown(units / unitsOfLot);
 }
 
 /** A scope's worst-case gross exposure in all its markets but one. */

@@ -233,10 +233,10 @@ const cases: readonly Case[] = [
     expected: "orderSize",
   },
   {
-    what: "all or nothing of what is held",
+    what: "all or nothing of more than is held",
     before: holding(-4),
     intent: { timeInForce: TimeInForce.FOK, reduceOnly: true },
-    expected: 4,
+    expected: "reducingOnly",
   },
   { what: "an order worth too much", limits: [["venue", "ALPHA", "orderNotionalMax", 6 * LOT + 1]], expected: 6 },
   {

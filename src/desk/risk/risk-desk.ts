@@ -33,6 +33,8 @@ export interface RiskDesk {
   readonly lastIntents: number[];
   /** By scope: set by circuit breakers and the kill switch. */
   readonly trading: TradingState[];
+  /** By scope: whether the kill switch is closing its positions. */
+  readonly isFlattening: boolean[];
   /** By venue: whether it is being reconciled. */
   readonly isReconciling: boolean[];
   /** By venue: whether its account, when it was last compared, had the positions, orders and fills that we have. */
@@ -67,6 +69,7 @@ export function openRiskDesk({ dayEndNs, listing, roster, reportingAsset }: Risk
     ownPrices: listing.markets.map(() => new OwnPrices()),
     lastIntents: roster.agents.map(() => 0),
     trading: scopes.all.map(() => "active"),
+    isFlattening: scopes.all.map(() => false),
     isReconciling: listing.venues.map(() => true),
     arePositionsKnown: listing.venues.map(() => false),
     health: listing.venues.map(() => new VenueHealth()),

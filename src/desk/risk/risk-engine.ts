@@ -30,7 +30,13 @@ export type RiskDecision =
       readonly clampedBy: DeniedReason | undefined;
       readonly finding: Readonly<Finding>;
     }
-  | { readonly kind: "denied"; readonly reason: DeniedReason; readonly finding: Readonly<Finding> };
+  | {
+      readonly kind: "denied";
+      readonly reason: DeniedReason;
+      readonly finding: Readonly<Finding>;
+      /** With `minNotional`: the check that cut the order below it. */
+      readonly clampedBy?: DeniedReason | undefined;
+    };
 
 /** An order that was approved in an earlier epoch. */
 export interface EarlierOrder {
@@ -72,10 +78,13 @@ export class RiskEngine {
     this.#request = emptyRequest(desk, this.#finding);
   }
 
-  decide(intent: Intent, nowNs: Nanos): RiskDecision {
+  /** `yieldingLots` and `filledLots` are as in `RiskRequest`. */
+  decide(intent: Intent, nowNs: Nanos, yieldingLots = 0, filledLots = 0): RiskDecision {
     if (!this.#isOfDesk(intent))
       return { kind: "denied", reason: "invalidIntent", finding: { scope: undefined, limit: 0, found: 0 } };
     const request = this.#fill(intent, nowNs);
+    request.yieldingLots = yieldingLots;
+    request.filledLots = filledLots;
     const replaced = this.#replacedBy(intent);
     // Exclude the replaced order, so that only the difference is checked.
     if (replaced !== undefined) this.reservations.lift(replaced);
@@ -100,7 +109,7 @@ export class RiskEngine {
       // Once more after each cut, because a check looks no further than the first limit that it meets.
       for (let lots = check.lotsAllowed(request, this.desk); lots !== request.lots;) {
         // Written so that NaN is denied too.
-        const isEnough = lots >= market.listed.instrument.qtyLotsMin && !isAllOrNothing(intent);
+        const isEnough = lots >= market.listed.instrument.qtyLotsMin && intent.timeInForce !== TimeInForce.FOK;
         if (!isEnough) return check.reason;
         request.lots = lots;
         this.#clampedBy = check.reason;
@@ -207,7 +216,12 @@ export class RiskEngine {
 
   #deny({ agent, number }: Intent, reason: DeniedReason): RiskDecision {
     this.#remember(agent, number);
-    return { kind: "denied", reason, finding: this.#finding };
+    return {
+      kind: "denied",
+      reason,
+      finding: this.#finding,
+      clampedBy: reason === "minNotional" ? this.#clampedBy : undefined,
+    };
   }
 
   #remember(agent: number, number: number): void {
@@ -274,11 +288,6 @@ export class RiskEngine {
   }
 }
 
-/** Whether a partial quantity is useless. A reduce-only order is first cut to the position, as at a venue. */
-function isAllOrNothing({ timeInForce, reduceOnly, isExit }: Intent): boolean {
-  return timeInForce === TimeInForce.FOK && reduceOnly !== true && isExit !== true;
-}
-
 /** Whether a request only reduces an order's quantity, which is always allowed. */
 function isPartOf({ intent, market }: RiskRequest, replaced: Reservation | undefined): boolean {
   if (replaced === undefined || intent.limitTicks !== replaced.terms.priceTicks) return false;
@@ -307,6 +316,8 @@ function emptyRequest({ listing, references }: RiskDesk, finding: Finding): Risk
     scopes: [],
     reference: references[0],
     lots: 0,
+    yieldingLots: 0,
+    filledLots: 0,
     priceTicks: 0,
     unitsOfLot: 0,
     finding,

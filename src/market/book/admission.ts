@@ -4,6 +4,7 @@ import {
   expires,
   FlagBits,
   isPriced,
+  isProtectedMarket,
   isStop,
   OrderType,
   orderTypeOf,
@@ -15,6 +16,7 @@ import {
 import { Reason } from "../../model/reason.ts";
 import type { BookRules } from "../order-book.ts";
 import { OWNERS_MAX } from "./owner-table.ts";
+import { nextDayEndNs } from "../../model/trading-day.ts";
 
 /**
  * Most parts of an iceberg order. Each part is a separate trade, and one incoming order may match them all in one
@@ -41,7 +43,7 @@ const flagsTable: Uint8Array = Uint8Array.from({ length: FLAGS_MAX + 1 }, (_, fl
 function isPossible(flags: number): boolean {
   const timeInForce = timeInForceOf(flags);
   if (timeInForce > TimeInForce.DAY || selfTradePreventionOf(flags) > SelfTradePrevention.decrement) return false;
-  if ((flags & FlagBits.postOnly) === 0) return (flags & FlagBits.slide) === 0;
+  if ((flags & FlagBits.postOnly) === 0) return (flags & FlagBits.slide) === 0 || isProtectedMarket(flags);
   return orderTypeOf(flags) === OrderType.limit && timeInForce !== TimeInForce.IOC && timeInForce !== TimeInForce.FOK;
 }
 
@@ -95,15 +97,17 @@ export class Admission {
   }
 
   /** Expiry time of an order with these flags; 0 for never. */
-  expiryOf(flags: number, expireTimeNs: number): number {
+  expiryOf(flags: number, expireTimeNs: number, nowNs: number): number {
     const timeInForce = timeInForceOf(flags);
     if (timeInForce === TimeInForce.GTD) return expireTimeNs;
-    return timeInForce === TimeInForce.DAY ? (this.rules.sessionEndNs ?? 0) : 0;
+    if (timeInForce !== TimeInForce.DAY) return 0;
+    const { sessionEndNs, dayEndNs } = this.rules;
+    if (dayEndNs === undefined) return sessionEndNs ?? 0;
+    return Math.min(sessionEndNs ?? Infinity, nextDayEndNs(nowNs, dayEndNs));
   }
 
   private isAhead(flags: number, expireTimeNs: number, nowNs: number): boolean {
-    if (timeInForceOf(flags) === TimeInForce.DAY && this.rules.sessionEndNs === undefined) return true;
-    return this.expiryOf(flags, expireTimeNs) > nowNs;
+    return (timeInForceOf(flags) === TimeInForce.DAY ? (this.rules.sessionEndNs ?? Infinity) : expireTimeNs) > nowNs;
   }
 }
 
@@ -112,11 +116,11 @@ export function isOutside(rules: BookRules, priceTicks: number): boolean {
 }
 
 /** Checks the notional of a priced order. @returns a reason code */
-export function checkNotional(rules: BookRules, priceTicks: number, qtyLots: number): number {
+export function checkNotional(rules: BookRules, priceTicks: number, qtyLots: number, flags = 0): number {
   // Int32 times int32 is at most 2^62: as a float64 it may be rounded, but never across 2^53.
   const notional = priceTicks * qtyLots * rules.tickLotUnits;
   if (notional > Number.MAX_SAFE_INTEGER) return Reason.notionalTooLarge;
-  return notional < rules.notionalUnitsMin ? Reason.minNotional : Reason.none;
+  return notional < rules.notionalUnitsMin && !isProtectedMarket(flags) ? Reason.minNotional : Reason.none;
 }
 
 /** Largest distance of a price from the reference, in ticks; INT32_MAX without a band. */

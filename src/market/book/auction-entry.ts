@@ -75,7 +75,7 @@ export class CallEntry {
     if (isMarket) memory.words[order | Order.flags] = asLimit(asked);
     live.addExtra(order, {
       triggerTicks: isStop(asked) ? words[at | Command.triggerTicks] : 0,
-      expireTimeNs: admission.expiryOf(asked, doubles[(at | Command.expireTimeNs) >> 1]),
+      expireTimeNs: admission.expiryOf(asked, doubles[(at | Command.expireTimeNs) >> 1], nowNs),
       displayLots: words[at | Command.displayLots],
     });
     out.order(RecordKind.orderAccepted, order, qty, qty, isMarket ? Why.marketPriced : Why.none);
@@ -110,7 +110,7 @@ export class CallEntry {
     const { live, ordersMax, rules, matcher } = this.parts;
     if (live.count >= ordersMax) return Why.tooManyOrders;
     if (price !== 0) {
-      const reason = checkNotional(rules, price, qty);
+      const reason = checkNotional(rules, price, qty, flags);
       if (reason !== Why.none) return reason;
       if (!isStop(flags) && matcher.isOutsideBand(price)) return Why.priceBand;
     }

@@ -16,6 +16,7 @@ import type { BookSide } from "./book-side.ts";
 import type { BookMemory } from "./book-memory.ts";
 import { LevelWord, OrderWord, visibleLotsOf } from "./book-memory.ts";
 import { bandTicks } from "./admission.ts";
+import { FillTrial } from "./fill-trial.ts";
 import type { LiveOrders } from "./live-orders.ts";
 import type { OwnerTable } from "./owner-table.ts";
 import { NO_KEY } from "./price-ladder.ts";
@@ -40,6 +41,9 @@ export interface MatcherParts {
 export class Matcher {
   /** Price of the last trade; 0 before the first. */
   lastPriceTicks = 0;
+  /** The range of prices traded since stops last ran. */
+  tradedLowTicks = INT32_MAX;
+  tradedHighTicks = 0;
   /** The price band's reference where it is not the last trade's price; 0 where it is. */
   private bandReferenceTicks = 0;
   /**
@@ -56,6 +60,7 @@ export class Matcher {
   declare private readonly out: ReportWriter;
   declare private readonly bids: BookSide;
   declare private readonly asks: BookSide;
+  declare private readonly trial: FillTrial;
 
   constructor(parts: MatcherParts) {
     this.rules = parts.rules;
@@ -65,6 +70,7 @@ export class Matcher {
     this.out = parts.out;
     this.bids = parts.bids;
     this.asks = parts.asks;
+    this.trial = new FillTrial(this.memory, this.owners, this);
   }
 
   /** Whether a limit price is further from the reference price than the band allows. */
@@ -103,11 +109,11 @@ export class Matcher {
     const flags = words[taker | Order.flags];
     const opposite = (flags & Flag.side) === Side.buy ? this.asks : this.bids;
     const isLimit = orderTypeOf(flags) === OrderType.limit;
-    if ((flags & Flag.reduceOnly) !== 0) this.capToPosition(taker, flags);
+    const isCut = (flags & Flag.reduceOnly) !== 0 && this.capToPosition(taker, flags);
     const limitKey = opposite.keyOf(isLimit ? words[taker | Order.priceTicks] : this.marketLimit(flags));
     const timeInForce = timeInForceOf(flags);
     const tradesBefore = this.out.trades;
-    if (timeInForce === TimeInForce.FOK && !this.isFillable(taker, opposite, limitKey)) {
+    if (timeInForce === TimeInForce.FOK && (isCut || !this.trial.fills(taker, opposite, limitKey))) {
       this.cancelRest(taker, Reason.fokNotFillable);
       return false;
     }
@@ -118,7 +124,7 @@ export class Matcher {
       this.cancelRest(taker, this.out.trades === tradesBefore ? Reason.noLiquidity : Reason.marketRemainder);
       return false;
     }
-    if (timeInForce === TimeInForce.IOC || timeInForce === TimeInForce.FOK) {
+    if (timeInForce === TimeInForce.IOC) {
       this.cancelRest(taker, Reason.iocRemainder);
       return false;
     }
@@ -163,19 +169,22 @@ export class Matcher {
     this.owners.move(words[taker | Order.owner], bought);
     this.owners.move(words[maker | Order.owner], -bought);
     this.lastPriceTicks = price;
+    if (price < this.tradedLowTicks) this.tradedLowTicks = price;
+    if (price > this.tradedHighTicks) this.tradedHighTicks = price;
     const tradeId = this.out.trade(taker, maker, price, qty);
     opposite.execute(maker, qty, tradeId);
     if (makerLeaves === 0) this.live.forget(maker);
   }
 
-  /** Reduces a reduce-only order to its owner's position. */
-  private capToPosition(taker: number, flags: number): void {
+  /** Reduces a reduce-only order to its owner's position. @returns whether it was larger */
+  private capToPosition(taker: number, flags: number): boolean {
     const words = this.memory.words;
     const cap = this.reducible(flags, words[taker | Order.owner]);
     const excess = words[taker | Order.leavesLots] - cap;
-    if (excess <= 0) return;
+    if (excess <= 0) return false;
     words[taker | Order.leavesLots] = cap;
     this.out.order(RecordKind.orderCanceled, taker, excess, cap, Reason.reduceOnlyWouldIncrease);
+    return true;
   }
 
   private preventSelfTrade(taker: number, maker: number, opposite: BookSide, prevention: SelfTradePrevention): void {
@@ -215,30 +224,6 @@ export class Matcher {
     const leaves = words[taker | Order.leavesLots];
     words[taker | Order.leavesLots] = 0;
     this.out.order(RecordKind.orderCanceled, taker, leaves, 0, reason);
-  }
-
-  /** Whether a fill-or-kill order can be filled completely. Reduce-only makers do not count. */
-  private isFillable(taker: number, opposite: BookSide, limitKey: number): boolean {
-    const words = this.memory.words;
-    const owner = words[taker | Order.owner];
-    const prevention = selfTradePreventionOf(words[taker | Order.flags]);
-    let missing = words[taker | Order.leavesLots];
-    const ladder = opposite.ladder;
-    for (let key = ladder.bestKey; key <= limitKey && key !== NONE; key = ladder.nextKey(key)) {
-      const level = ladder.find(key);
-      for (let queue = level; queue !== 0; queue = queue === level ? words[level | Level.hidden] : 0) {
-        for (let node = words[queue]; node !== queue; node = words[node]) {
-          if (prevention !== Prevention.none && this.areOne(words[node | Order.owner], owner)) {
-            if (prevention === Prevention.cancelMaker) continue;
-            return false;
-          }
-          if ((words[node | Order.flags] & Flag.reduceOnly) !== 0) continue;
-          missing -= words[node | Order.leavesLots];
-          if (missing <= 0) return true;
-        }
-      }
-    }
-    return false;
   }
 
   /**
@@ -282,7 +267,7 @@ export class Matcher {
   }
 
   /** Whether self-trade prevention treats the two owners as one. */
-  private areOne(owner: number, other: number): boolean {
+  areOne(owner: number, other: number): boolean {
     return owner === other || this.rules.groups?.areOne(owner, other) === true;
   }
 

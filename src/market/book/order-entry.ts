@@ -1,4 +1,5 @@
 import { assert } from "../../core/assert.ts";
+import { INT32_MAX } from "../../core/units.ts";
 import { CommandWord } from "../../model/command.ts";
 import { expires, FlagBits, isPriced, isStop, OrderType, orderTypeOf } from "../../model/order-flags.ts";
 import { TradingPhase } from "../../model/phase.ts";
@@ -101,7 +102,7 @@ export class OrderEntry {
     const order = this.live.create(words, at, price);
     const displayLots = words[at | Command.displayLots];
     if (isStop(flags) || expires(flags) || displayLots !== 0) {
-      const expireTimeNs = this.admission.expiryOf(flags, doubles[(at | Command.expireTimeNs) >> 1]);
+      const expireTimeNs = this.admission.expiryOf(flags, doubles[(at | Command.expireTimeNs) >> 1], nowNs);
       const triggerTicks = isStop(flags) ? words[at | Command.triggerTicks] : 0;
       this.live.addExtra(order, { triggerTicks, expireTimeNs, displayLots });
     }
@@ -207,7 +208,7 @@ export class OrderEntry {
     if (this.live.count >= this.ordersMax) return Why.tooManyOrders;
     const type = orderTypeOf(flags);
     if (price !== 0) {
-      const reason = checkNotional(this.rules, price, qty);
+      const reason = checkNotional(this.rules, price, qty, flags);
       if (reason !== Why.none) return reason;
       if (type === Type.limit && this.matcher.isOutsideBand(price)) return Why.priceBand;
     }
@@ -240,11 +241,21 @@ export class OrderEntry {
     return isOutside(this.rules, price) ? Why.invalidPrice : checkNotional(this.rules, price, qty);
   }
 
-  /** Runs triggered stop orders until the last price triggers no more. */
+  /** Runs the stop orders that any trade of this command has triggered, their own trades included. */
   runStops(): void {
+    const { matcher } = this;
+    if (matcher.lastPriceTicks === 0) return;
+    // The last price may be an auction's, or older than a stop that has just come.
+    matcher.tradedLowTicks = Math.min(matcher.tradedLowTicks, matcher.lastPriceTicks);
+    matcher.tradedHighTicks = Math.max(matcher.tradedHighTicks, matcher.lastPriceTicks);
+    this.runDueStops();
+    matcher.tradedLowTicks = INT32_MAX;
+    matcher.tradedHighTicks = 0;
+  }
+
+  private runDueStops(): void {
     for (;;) {
-      const last = this.matcher.lastPriceTicks;
-      const order = this.buyStops.due(last) || this.sellStops.due(last);
+      const order = this.buyStops.due(this.matcher.tradedHighTicks) || this.sellStops.due(this.matcher.tradedLowTicks);
       if (order === 0) return;
       const words = this.memory.words;
       const flags = words[order | Order.flags];

@@ -6,6 +6,7 @@ import { RecordKind } from "../../model/record.ts";
 import { ReportWord } from "../../model/report.ts";
 import type { OrderBounds } from "./order-bounds.ts";
 import type { RuleSite, VenueRule } from "./rule.ts";
+import { roundDown } from "../../core/nearly-whole.ts";
 
 const { qtyLots: QTY_LOTS } = CommandWord;
 const { qtyLots: REPORT_QTY_LOTS } = ReportWord;
@@ -71,6 +72,6 @@ export class FatFinger implements VenueRule {
 
   /** The largest accepted size. */
   private lotsMax(): Lots {
-    return this.missing > 0 ? Infinity : Math.floor((this.timesAverage * this.sum) / this.sizes.length);
+    return this.missing > 0 ? Infinity : roundDown((this.timesAverage * this.sum) / this.sizes.length);
   }
 }

@@ -6,6 +6,7 @@ import { TradeWord } from "../../model/report.ts";
 import type { OrderBounds } from "./order-bounds.ts";
 import { OwnerValues } from "./owner-values.ts";
 import type { RuleSite, VenueRule } from "./rule.ts";
+import { snapToWhole } from "../../core/nearly-whole.ts";
 
 const { owner: OWNER } = CommandWord;
 const { takerOwner: TAKER_OWNER, makerOwner: MAKER_OWNER } = TradeWord;
@@ -93,7 +94,7 @@ export class OrderToTrade implements VenueRule {
     for (let owner = 0; owner < owners; owner++) {
       const counts = this.owners.rowOf(owner) + this.column;
       const { numbers } = this.owners;
-      const excess = Math.floor(numbers[counts] - freeMessages - perTrade * numbers[counts + TRADES]);
+      const excess = Math.floor(numbers[counts] - freeMessages - snapToWhole(perTrade * numbers[counts + TRADES]));
       const owed = this.owed.rowOf(owner);
       const due = this.owed.numbers[owed] + Math.max(0, excess) * feeUnits;
       numbers[counts + MESSAGES] = 0;

@@ -91,7 +91,7 @@ export const COLUMNS = [
   column("deskScope", "int", "The desk's number for the scope affected."),
   column("grade", "int", "How hard the kill is, from 0."),
   column("by", "text", "Decisions: the requester; of a release that ends one party's kill only, that party."),
-  column("limit", "text", "Decisions: the limit that was changed."),
+  column("limit", "text", "Decisions: the limit that was changed, or the check that cut a denied order."),
   column("setting", "text", "Decisions: what holds now: a limit's value, a kill's grade, a strategy's switch."),
   column("previousSetting", "text", "Changed limits: the value before."),
   column("isFailing", "int", "To a desk: 1 while its journal takes nothing."),

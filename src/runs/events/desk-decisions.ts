@@ -28,7 +28,7 @@ export interface Decision {
 export function denialOf(
   { roster, path }: Desk,
   { agent, market, side, qtyLots, limitTicks }: Intent,
-  { reason, finding }: Extract<IntentOutcome, { kind: "denied" }>,
+  { reason, finding, clampedBy }: Extract<IntentOutcome, { kind: "denied" }>,
 ): Decision {
   return {
     kind: "intentDenied",
@@ -37,6 +37,7 @@ export function denialOf(
       by: roster.agents[agent],
       scope: finding.scope && scopeText(finding.scope),
       reason,
+      limit: clampedBy,
       side: SIDE_NAMES[side],
       price: amountIn(limitTicks, INT32_MAX),
       qty: amountIn(qtyLots, Number.MAX_SAFE_INTEGER),

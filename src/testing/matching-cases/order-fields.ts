@@ -82,10 +82,10 @@ export const ORDER_FIELD_CASES: readonly BookCase[] = [
         trade 1 1@5000 buy 1:2 market day hidden left 0, maker 9:1 left 98
       buy 1:3 1@market fok
         accepted 1:3 #6 buy 1@market fok left 1
-        canceled 1:3 #6 buy 1@market fok left 0 fokNotFillable
+        trade 2 1@5000 buy 1:3 market fok left 0, maker 9:1 left 97
       buy 1:4 1@market ioc
         accepted 1:4 #7 buy 1@market ioc left 1
-        trade 2 1@5000 buy 1:4 market ioc left 0, maker 9:1 left 97
+        trade 3 1@5000 buy 1:4 market ioc left 0, maker 9:1 left 96
     `,
   },
   {

@@ -51,7 +51,7 @@ export const REDUCE_ONLY_CASES: readonly BookCase[] = [
     `,
   },
   {
-    title: "Market, IOC and FOK are capped before they trade",
+    title: "Market and IOC orders are capped before they trade; a capped FOK order is killed",
     script: `
       given position 1 5
       given buy 9:1 4@5000
@@ -59,22 +59,21 @@ export const REDUCE_ONLY_CASES: readonly BookCase[] = [
       sell 1:1 9@4999 reduce fok
         accepted 1:1 #2 sell 9@4999 fok reduce left 9
         canceled 1:1 #2 sell 4@4999 fok reduce left 5 reduceOnlyWouldIncrease
-        trade 0 4@5000 sell 1:1 fok reduce left 1, maker 9:1 left 0
-        trade 1 1@4999 sell 1:1 fok reduce left 0, maker 9:2 left 3
+        canceled 1:1 #2 sell 5@4999 fok reduce left 0 fokNotFillable
       positions 1 9
-        1 has 0, 9 has 5
+        1 has 5, 9 has 0
       position 1 2
       sell 1:2 9@5000 reduce ioc
         accepted 1:2 #3 sell 9@5000 ioc reduce left 9
         canceled 1:2 #3 sell 7@5000 ioc reduce left 2 reduceOnlyWouldIncrease
-        canceled 1:2 #3 sell 2@5000 ioc reduce left 0 iocRemainder
+        trade 0 2@5000 sell 1:2 ioc reduce left 0, maker 9:1 left 2
       position 1 2
       sell 1:3 9@market reduce
         accepted 1:3 #4 sell 9@market reduce left 9
         canceled 1:3 #4 sell 7@market reduce left 2 reduceOnlyWouldIncrease
-        trade 2 2@4999 sell 1:3 market reduce left 0, maker 9:2 left 1
+        trade 1 2@5000 sell 1:3 market reduce left 0, maker 9:1 left 0
       positions 1 9
-        1 has 0, 9 has 7
+        1 has 0, 9 has 4
     `,
   },
   {
@@ -145,23 +144,24 @@ export const REDUCE_ONLY_CASES: readonly BookCase[] = [
     `,
   },
   {
-    title: "Fill-or-kill does not count reduce-only orders",
+    title: "Fill-or-kill counts what reduce-only orders would trade",
     script: `
       given position 1 5
       given sell 1:1 5@5000 reduce
       given sell 2:1 5@5000
       buy 3:1 6@5000 fok
         accepted 3:1 #2 buy 6@5000 fok left 6
-        canceled 3:1 #2 buy 6@5000 fok left 0 fokNotFillable
+        trade 0 5@5000 buy 3:1 fok left 1, maker 1:1 left 0
+        trade 1 1@5000 buy 3:1 fok left 0, maker 2:1 left 4
       buy 3:2 5@5000 fok
         accepted 3:2 #3 buy 5@5000 fok left 5
-        trade 0 5@5000 buy 3:2 fok left 0, maker 1:1 left 0
+        canceled 3:2 #3 buy 5@5000 fok left 0 fokNotFillable
       book
-        ask 5000: 2:1 5
+        ask 5000: 2:1 4
     `,
   },
   {
-    title: "A fill-or-kill order that was counted right may still end otherwise: what is left is canceled",
+    title: "Fill-or-kill does not count an iceberg's reserve behind the taker's own order",
     script: `
       given position 1 5
       given sell 1:1 5@5000 show 2
@@ -171,10 +171,9 @@ export const REDUCE_ONLY_CASES: readonly BookCase[] = [
         canceled 2:2 #2 buy 8@5000 fok stp-taker left 0 fokNotFillable
       buy 2:2 5@5000 fok stp-taker
         accepted 2:2 #3 buy 5@5000 fok stp-taker left 5
-        trade 0 2@5000 buy 2:2 fok stp-taker left 3, maker 1:1 left 3
-        canceled 2:2 #3 buy 3@5000 fok stp-taker left 0 filled 2 selfTradeTaker
+        canceled 2:2 #3 buy 5@5000 fok stp-taker left 0 fokNotFillable
       book
-        ask 5000: 2:1 5, 1:1 2/3
+        ask 5000: 1:1 2/5, 2:1 5
     `,
   },
   {

@@ -143,11 +143,10 @@ export const STOP_CASES: readonly BookCase[] = [
         trade 2 1@5002 buy 1:2 market left 0, maker 2:3 left 0
         triggered 1:3 #5 buy 1@market left 1
         trade 3 1@5003 buy 1:3 market left 0, maker 2:4 left 0
+        triggered 1:4 #7 sell 1@market left 1
+        canceled 1:4 #7 sell 1@market left 0 noLiquidity
       book
-        sell stop 5000: 1:4 1@stop
         sell stop 4999: 1:5 1@stop
-      counts
-        orders 2, trades 4, last 5003, next expiry Infinity
     `,
   },
   {

@@ -67,7 +67,7 @@ export class AgentReports {
 
   order(
     { agent: number, market, side, limitTicks }: ReportedOrder,
-    report: Pick<OrderEvent, "status" | "orderId" | "qtyLots" | "leavesLots" | "filledLots">,
+    report: Pick<OrderEvent, "status" | "orderId" | "qtyLots" | "leavesLots" | "filledLots" | "clampedBy">,
     reason = "none",
   ): void {
     const agent = this.#members[number];
@@ -79,8 +79,9 @@ export class AgentReports {
   }
 
   /** Of an order that ended before anything of it was sent. */
-  denied(order: ReportedOrder & { readonly qtyLots: Lots }, orderId: number, reason: string): void {
-    this.order(order, { status: "denied", orderId, qtyLots: order.qtyLots, leavesLots: 0, filledLots: 0 }, reason);
+  denied(order: ReportedOrder & { readonly qtyLots: Lots }, orderId: number, reason: string, clampedBy?: string): void {
+    const report = { status: "denied", orderId, qtyLots: order.qtyLots, leavesLots: 0, filledLots: 0 } as const;
+    this.order(order, clampedBy === undefined ? report : { ...report, clampedBy }, reason);
   }
 
   /** Reports a cancel or replace that finds no eligible order. As at a venue, the report has no order details. */

@@ -110,7 +110,8 @@ export class DeskAgents {
 
   #submit(agent: number, market: number, submitted: OrderRequest): void {
     const { algorithm, route, legs, size } = submitted;
-    const { intents } = this.#dependencies;
+    const { intents, record } = this.#dependencies;
+    record.onRequested(submitted);
     const request =
       size === undefined ? submitted : { ...submitted, qtyLots: intents.lotsOf(size, agent, market, submitted) };
     const isWhole = Number.isSafeInteger(request.qtyLots) && request.qtyLots >= 1;

@@ -37,7 +37,7 @@ export class DirectOrders implements DeskObserver {
 
   start(agent: number, market: number, terms: OrderRequest): void {
     const { orderId } = terms;
-    const reason = this.#send(market, {
+    const denial = this.#send(market, {
       agent,
       orderId,
       terms,
@@ -45,7 +45,8 @@ export class DirectOrders implements DeskObserver {
       change: undefined,
       isMakingRoom: false,
     });
-    if (reason !== undefined) this.#reports.denied({ agent, market, ...terms }, orderId, reason);
+    if (denial !== undefined)
+      this.#reports.denied({ agent, market, ...terms }, orderId, denial.reason, denial.clampedBy);
   }
 
   /** @returns whether there was such an order */
@@ -197,16 +198,16 @@ export class DirectOrders implements DeskObserver {
       filledBeforeLots: filledLots,
       change: undefined,
       isMakingRoom: false,
-    });
+    })?.reason;
   }
 
   /** @returns why it was denied; undefined where it is on its way */
-  #send(market: number, agentOrder: DirectOrder): string | undefined {
+  #send(market: number, agentOrder: DirectOrder): { reason: string; clampedBy?: string | undefined } | undefined {
     const { agent, terms } = agentOrder;
     // Refuse the entry if its exits could not be placed.
-    if (terms.exits !== undefined && this.#waiting.isFullFor(agent)) return "tooManyWorking";
+    if (terms.exits !== undefined && this.#waiting.isFullFor(agent)) return { reason: "tooManyWorking" };
     const outcome = this.#dependencies.intents.intend(agent, market, terms, terms.signal);
-    if (outcome.kind === "denied") return outcome.reason;
+    if (outcome.kind === "denied") return outcome;
     const { number, qtyLots } = outcome.order.plan;
     this.#agentOrders.add(number, agentOrder);
     if (terms.exits !== undefined) this.#waiting.expectExits(number, agentOrder, qtyLots);

@@ -53,6 +53,11 @@ export class LargeOrders implements DeskObserver {
       this.#reports.denied(plan, orderId, "intentExpired");
       return;
     }
+    // Parts trade one by one, so they cannot be all or nothing.
+    if (request.timeInForce === TimeInForce.FOK) {
+      this.#reports.denied(plan, orderId, "invalidIntent");
+      return;
+    }
     // Known before the first part is sent, because that may end at once.
     const parents = this.#of(plan.agent);
     const parent = parents.next;

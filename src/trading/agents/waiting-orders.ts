@@ -2,7 +2,7 @@ import type { OrderRequest } from "../../agents/hosted-agent.ts";
 import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import type { ContingentOrder, Leg } from "../../desk/model/contingent-order.ts";
-import type { ContingentOrdersHost } from "../../desk/contingent/contingent-orders.ts";
+import type { ContingentOrdersHost } from "../../desk/contingent/contingent-host.ts";
 import { ContingentOrders } from "../../desk/contingent/contingent-orders.ts";
 import type { OrderRecord } from "../../desk/model/order-record.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
@@ -15,6 +15,8 @@ import type { AgentReports, ReportedOrder } from "./agent-reports.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import type { AgentOrder } from "./agent-orders.ts";
 import { AgentOrders } from "./agent-orders.ts";
+import { TimeInForce } from "../../model/order-flags.ts";
+import { nextDayEndNs } from "../../model/trading-day.ts";
 
 /** An order that waits, as its agent knows it. */
 interface WaitingOrder extends AgentOrder {
@@ -55,7 +57,7 @@ export class WaitingOrders implements DeskObserver {
   start(
     agent: number,
     market: number,
-    { orderId, qtyLots, reduceOnly = false }: OrderRequest,
+    { orderId, qtyLots, reduceOnly = false, timeInForce }: OrderRequest,
     legs: readonly Leg[],
   ): void {
     const contingent = this.#of(agent);
@@ -64,7 +66,19 @@ export class WaitingOrders implements DeskObserver {
       this.#reports.denied({ agent, market, side, limitTicks, qtyLots }, orderId, "tooManyWorking");
       return;
     }
-    const order = contingent.hold({ agent, market, legs, lots: qtyLots, isExit: reduceOnly });
+    const { nowNs, options } = this.#dependencies;
+    // A stop at the market is immediate anyway, and as an exit it is repeated.
+    const isOnce =
+      timeInForce === TimeInForce.FOK || (timeInForce === TimeInForce.IOC && legs[0].limitTicks !== undefined);
+    const order = contingent.hold({
+      agent,
+      market,
+      legs,
+      lots: qtyLots,
+      isExit: reduceOnly,
+      ...(isOnce && { timeInForce }),
+      ...(timeInForce === TimeInForce.DAY && { expiresNs: nextDayEndNs(nowNs(), options.dayEndNs) }),
+    });
     this.#agentOrders.add(order.number, { agent, orderId, wantedLots: qtyLots, isBracket: false });
     this.#report(order, "accepted");
   }
@@ -112,6 +126,7 @@ export class WaitingOrders implements DeskObserver {
         strategies.pathOf(agent) === path ? intents.intend(agent, market, terms) : DISABLED,
       write,
       after: (delayNs, run) => timers.after(delayNs, run),
+      followTrades: (market) => this.#dependencies.feed.follow(market, "trades"),
       onTriggered: (order) => this.#report(order, "triggered"),
       onEnded: (order, reason) => this.#onEnded(order, reason),
     };
@@ -154,11 +169,12 @@ export class WaitingOrders implements DeskObserver {
     if (agentOrder.isBracket || lots === 0) return;
     const order: ReportedOrder = { agent, market, side: legs[active].side, limitTicks: legs[active].limitTicks };
     const filledLots = agentOrder.wantedLots - lots;
-    const status = reason === "none" || reason === "canceledByOwner" ? "canceled" : "denied";
+    const ended = reason === "none" || reason === "canceledByOwner" ? "canceled" : "denied";
+    const status = reason === "expired" ? reason : ended;
     this.#reports.order(
       order,
       { status, orderId: agentOrder.orderId, qtyLots: lots, leavesLots: 0, filledLots },
-      reason,
+      status === "expired" ? "none" : reason,
     );
   }
 }

@@ -23,6 +23,10 @@ export class AccountHistories {
     this.#answersOf[account] = new AccountAnswers(venue, account, history);
   }
 
+  of(account: number): OrderHistory | undefined {
+    return this.#histories.find((each) => each.account === account);
+  }
+
   /** Answers a question of an account's owner. */
   answer(context: ActorContext, account: number, words: Int32Array, at: number): void {
     this.#answersOf[account]?.answer(context, words, at);
@@ -32,9 +36,7 @@ export class AccountHistories {
   onCommand(words: Int32Array, at: number): boolean {
     this.#revision = words[at] === Kind.replaceOrder ? words[at + CommandWord.revision] : 0;
     if (this.#revision === 0) return true;
-    const account = words[at + CommandWord.owner];
-    const history = this.#histories.find((each) => each.account === account);
-    return history?.onReplace(words, at) ?? true;
+    return this.of(words[at + CommandWord.owner])?.onReplace(words, at) ?? true;
   }
 
   onReport(words: Int32Array, doubles: Float64Array, at: number, nowNs: number): void {

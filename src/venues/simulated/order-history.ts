@@ -24,6 +24,8 @@ export interface RememberedOrder {
   /** Of the last replace that has changed it, and of the last that has come; 0 before that. */
   revision: number;
   lastRevision: number;
+  /** When it ended; Infinity while it works. */
+  endedNs: Nanos;
 }
 
 export interface RememberedFill {
@@ -69,6 +71,11 @@ export class OrderHistory {
 
   fillsSince(timeNs: Nanos): readonly RememberedFill[] {
     return this.#fills.filter((fill) => fill.timeNs >= timeNs);
+  }
+
+  find(instrument: number, orderId: number): Readonly<RememberedOrder> | undefined {
+    const key = instrument * IDS + orderId;
+    return this.working.get(key) ?? this.#done.get(key);
   }
 
   stateOf(
@@ -123,6 +130,7 @@ export class OrderHistory {
           filledLots: 0,
           revision: 0,
           lastRevision: 0,
+          endedNs: Infinity,
         });
         break;
       case Kind.orderReplaced:
@@ -134,7 +142,7 @@ export class OrderHistory {
       case Kind.orderCanceled:
       case Kind.orderExpired:
         // A partial cancel leaves the order working.
-        if (order !== undefined && words[at + ReportWord.leavesLots] === 0) this.#finish(key, order);
+        if (order !== undefined && words[at + ReportWord.leavesLots] === 0) this.#finish(key, order, nowNs);
         break;
       default:
     }
@@ -165,10 +173,11 @@ export class OrderHistory {
     if (order === undefined) return;
     order.filledLots += qtyLots;
     const leaves = words[at + (isMaker ? TradeWord.makerLeavesLots : TradeWord.takerLeavesLots)];
-    if (leaves === 0) this.#finish(instrument * IDS + orderId, order);
+    if (leaves === 0) this.#finish(instrument * IDS + orderId, order, nowNs);
   }
 
-  #finish(key: number, order: RememberedOrder): void {
+  #finish(key: number, order: RememberedOrder, nowNs: Nanos): void {
+    order.endedNs = nowNs;
     this.working.delete(key);
     this.#done.set(key, order);
     if (this.#done.size <= DONE_ORDERS_MAX) return;

@@ -1,7 +1,5 @@
 import { assert } from "../../core/assert.ts";
 import type { Nanos } from "../../core/units.ts";
-import { INT32_MAX } from "../../core/units.ts";
-import { ATTEMPTS_MAX, clientOrderIdOf, parseClientOrderId } from "../../desk/execution/client-order-id.ts";
 import type { DeskMarket } from "../../desk/model/listing.ts";
 import { FULL_COVERAGE } from "../../desk/model/venue-account.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
@@ -31,6 +29,7 @@ import { ChargeWord, FillWord, OwnReportWord, ReportWord } from "../../model/rep
 import type { Side } from "../../model/side.ts";
 import { AccountReader } from "./account-reader.ts";
 import { refusalOf } from "./refusal-of.ts";
+import { toClientOrderId, toOrderId } from "./order-ids.ts";
 
 /** How a venue treats most orders. */
 const PLAIN: OrderHandling = {};
@@ -64,21 +63,27 @@ export class SimulatedPort implements VenuePort {
 
   constructor(options: SimulatedPortOptions) {
     this.#options = options;
-    this.#account = new AccountReader(options.venue, options.markets, (orderId) => this.#clientOrderId(orderId));
+    this.#account = new AccountReader(options.venue, options.markets, (orderId) =>
+      toClientOrderId(this.#options.desk, orderId),
+    );
   }
 
   submit(order: OutgoingOrder): void {
     const { displayLots = 0, isHidden = false, slides = false, expireTimeNs = 0 } = order.handling ?? PLAIN;
+    const { tickLotUnits, notionalUnitsMin } = this.#options.markets[this.#indexOf(order.market)].listed;
+    // Above the minimum notional, a protected market order is the same as an immediate limit order.
+    const isProtectedMarket =
+      order.isAtMarket === true && order.limitTicks * order.qtyLots * tickLotUnits < notionalUnitsMin;
     this.#send((context, to) => {
       writeSubmit(context.words, context.doubles, to, {
         instrument: this.#indexOf(order.market),
         owner: 0,
-        orderId: this.#orderId(order.clientOrderId),
+        orderId: toOrderId(this.#options.desk, order.clientOrderId),
         flags: packFlags({
           side: order.side,
           timeInForce: order.timeInForce,
           postOnly: order.postOnly,
-          slide: slides,
+          slide: slides || isProtectedMarket,
           hidden: isHidden,
           selfTradePrevention: order.cancelsOwn === true ? SelfTradePrevention.cancelMaker : SelfTradePrevention.none,
         }),
@@ -95,7 +100,7 @@ export class SimulatedPort implements VenuePort {
       writeCancel(context.words, to, {
         instrument: this.#indexOf(market),
         owner: 0,
-        orderId: this.#orderId(clientOrderId),
+        orderId: toOrderId(this.#options.desk, clientOrderId),
       }),
     );
   }
@@ -105,7 +110,7 @@ export class SimulatedPort implements VenuePort {
       writeReplace(context.words, to, {
         instrument: this.#indexOf(market),
         owner: 0,
-        orderId: this.#orderId(clientOrderId),
+        orderId: toOrderId(this.#options.desk, clientOrderId),
         priceTicks: limitTicks,
         qtyLots,
         revision,
@@ -117,7 +122,7 @@ export class SimulatedPort implements VenuePort {
     this.#send(({ words }, to) => {
       words[to] = RecordKind.queryOrder;
       words[to + QueryOrderWord.instrument] = this.#indexOf(market);
-      words[to + QueryOrderWord.orderId] = this.#orderId(clientOrderId);
+      words[to + QueryOrderWord.orderId] = toOrderId(this.#options.desk, clientOrderId);
       words[to + QueryOrderWord.query] = query;
     });
   }
@@ -161,7 +166,7 @@ export class SimulatedPort implements VenuePort {
     if (kind === RecordKind.sessionChanged)
       return { kind: words[at + SessionWord.isUp] === 1 ? "sessionUp" : "sessionDown" };
     if (kind === RecordKind.charge) return words[at + ChargeWord.reason] === Reason.funding ? FUNDED : undefined;
-    const clientOrderId = this.#clientOrderId(words[at + ReportWord.orderId]);
+    const clientOrderId = toClientOrderId(this.#options.desk, words[at + ReportWord.orderId]);
     switch (kind) {
       case RecordKind.orderAccepted:
         return { kind: "accepted", clientOrderId, limitTicks: words[at + ReportWord.priceTicks] };
@@ -241,19 +246,6 @@ export class SimulatedPort implements VenuePort {
     const index = this.#options.markets.findIndex(({ number }) => number === market);
     assert(index >= 0, "an order goes to the venue of its market");
     return index;
-  }
-
-  /** The venue knows orders by an int32: the desk's number and the attempt make one. */
-  #orderId(clientOrderId: string): number {
-    const parsed = parseClientOrderId(this.#options.desk, clientOrderId);
-    assert(parsed !== undefined, "the desk sends only orders of its own");
-    const orderId = parsed.order * ATTEMPTS_MAX + parsed.attempt;
-    assert(orderId <= INT32_MAX, "a desk sends at most 59 million orders in a run");
-    return orderId;
-  }
-
-  #clientOrderId(orderId: number): string {
-    return clientOrderIdOf(this.#options.desk, Math.floor(orderId / ATTEMPTS_MAX), orderId % ATTEMPTS_MAX);
   }
 }
 

@@ -56,7 +56,7 @@ export class VenueActor extends VenueSource implements Actor {
   readonly #accountOf: number[] = [];
   /** By account: its actor, and its key for random draws. */
   readonly #actorOf: number[] = [];
-  readonly #histories = new AccountHistories();
+  readonly histories = new AccountHistories();
   readonly #keyOf: number[] = [];
   /** Where commands wait before they go on to their books. */
   readonly #bumps: SpeedBumps;
@@ -102,7 +102,7 @@ export class VenueActor extends VenueSource implements Actor {
 
   /** Has the venue remember an account's orders and fills, so that its owner can ask about them. */
   keepHistory(account: number): void {
-    this.#histories.keep(this.venue, account);
+    this.histories.keep(this.venue, account);
   }
 
   /** Lets orders flow into a book by themselves, from the run's start. */
@@ -137,7 +137,7 @@ export class VenueActor extends VenueSource implements Actor {
       return;
     }
     if (kind === Kind.queryOrder || kind === Kind.requestAccount) {
-      this.#histories.answer(context, this.#accountOf[context.sender], words, at);
+      this.histories.answer(context, this.#accountOf[context.sender], words, at);
       return;
     }
     if (kind >= Kind.ticker && context.sender < 0) this.#statisticsFeed.publish(context, words, at);
@@ -182,7 +182,7 @@ export class VenueActor extends VenueSource implements Actor {
   }
 
   #execute(context: ActorContext, words: Int32Array, doubles: Float64Array, at: number): void {
-    if (!this.#histories.onCommand(words, at)) return;
+    if (!this.histories.onCommand(words, at)) return;
     const instrument = words[at + CommandWord.instrument];
     const nowNs = this.#timeOf(context);
     this.#journal.command(nowNs, words, at);
@@ -201,7 +201,7 @@ export class VenueActor extends VenueSource implements Actor {
     if (arrival === "isTooMuch") {
       this.#journal.command(context.nowNs, words, at);
       this.statistics.countCommand(words, at);
-      this.#histories.onCommand(words, at);
+      this.histories.onCommand(words, at);
       this.venue.refuse(words, at, Reason.tooManyWaiting);
       this.#sendReports(context);
     }
@@ -298,7 +298,7 @@ export class VenueActor extends VenueSource implements Actor {
     for (; !ring.isEmpty; ring.shift()) {
       const at = ring.front;
       const words = ring.words;
-      this.#histories.onReport(words, ring.doubles, at, context.nowNs);
+      this.histories.onReport(words, ring.doubles, at, context.nowNs);
       this.notifyReport(this.#nowNs, words, ring.doubles, at);
       this.statistics.countReport(words, ring.doubles, at);
       if (words[at] === Kind.trade) {
@@ -321,7 +321,7 @@ export class VenueActor extends VenueSource implements Actor {
       const length = recordLength(words[at]);
       for (let word = 0; word < length; word++) context.words[to + word] = words[at + word];
       // The receiver is the owner; an account number would make its tape depend on the other accounts.
-      context.words[to + OwnReportWord.revision] = this.#histories.answeredBy(words, at);
+      context.words[to + OwnReportWord.revision] = this.histories.answeredBy(words, at);
       context.send(owner, message);
     }
   }

@@ -84,8 +84,8 @@ export function createDesk(
     shadow: {
       delayNs: spec.shadowDelay,
       fees: scenario.venues.map(({ fees }) => ({
-        makerMillionths: fees.makerBps * 100,
-        takerMillionths: fees.takerBps * 100,
+        makerMillionths: Math.round(fees.makerBps * 100),
+        takerMillionths: Math.round(fees.takerBps * 100),
       })),
     },
     journal,

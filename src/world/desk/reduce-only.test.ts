@@ -33,7 +33,7 @@ test("an order that is only to reduce goes by what its agent holds, whatever col
   expect(told.slice(2)).toEqual(["2 accepted: 0 filled, 50 left at 0, none", "2 sell 50 at 99990, 0 left"]);
 });
 
-test("a reduce-only take-profit blocks no exit, and is canceled when nothing is left to close", () => {
+test("a reduce-only take-profit blocks no exit, and is canceled before the exit leaves", () => {
   const profit: Act = (agent, market) =>
     void agent.submit(market, { side: "sell", qtyLots: 50, priceTicks: 100_005, reduceOnly: true });
   const { lots, told } = ends(
@@ -41,9 +41,10 @@ test("a reduce-only take-profit blocks no exit, and is canceled when nothing is 
     atMarket("buy", 100),
   );
   expect(lots).toBe(0);
-  expect(told.slice(-2)).toEqual([
-    "3 sell 50 at 99990, 0 left",
+  expect(told.slice(-3)).toEqual([
     "2 canceled: 0 filled, 0 left at 100005, canceledByOwner",
+    "3 accepted: 0 filled, 50 left at 0, none",
+    "3 sell 50 at 99990, 0 left",
   ]);
 });
 

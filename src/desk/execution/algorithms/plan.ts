@@ -3,6 +3,7 @@ import { NS_PER_DAY } from "../../../core/units.ts";
 import { hyperbolicHoldings } from "./almgren-chriss.ts";
 import { addedUp, shareLots } from "./schedule.ts";
 import type { Algorithm } from "../../model/parent-plan.ts";
+import { roundDown } from "../../../core/nearly-whole.ts";
 
 /** Parts of a large order at the most, and the longest time for them. */
 export const SLICES_MAX = 100_000;
@@ -74,7 +75,7 @@ export function targetOf(algorithm: Algorithm, lots: Lots): Target {
     case "sweep":
       return () => lots;
     case "pov":
-      return ({ marketLots }) => Math.min(lots, Math.floor(marketLots * algorithm.share));
+      return ({ marketLots }) => Math.min(lots, roundDown(marketLots * algorithm.share));
     case "iceberg":
       return ({ slice, filledLots }) =>
         slice >= algorithm.slices - 1 ? lots : Math.min(lots, filledLots + algorithm.displayLots);

@@ -1,6 +1,7 @@
 import type { RiskCheck } from "../request.ts";
 import { allow } from "../request.ts";
 import { lotsUpToWorst, lotValueOfRequest } from "../room.ts";
+import { roundDown } from "../../../core/nearly-whole.ts";
 
 const MILLIONTHS = 1_000_000;
 
@@ -13,7 +14,7 @@ export const concentration: RiskCheck = {
       const limit = scope.limits.concentrationMax;
       if (limit === undefined) continue;
       const ofLot = lotValueOfRequest(request, desk);
-      const lots = lotsUpToWorst(request, desk, scope, Math.floor(((equity / MILLIONTHS) * limit) / ofLot));
+      const lots = lotsUpToWorst(request, desk, scope, roundDown(((equity / MILLIONTHS) * limit) / ofLot));
       if (lots >= request.lots) continue;
       const worst = desk.exposure.worst(scope.row, request.market.number, request.intent.side) + request.lots;
       const found = equity > 0 ? ((worst * ofLot) / equity) * MILLIONTHS : Infinity;

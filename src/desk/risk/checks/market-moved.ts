@@ -14,7 +14,7 @@ export const marketMoved: RiskCheck = {
       const limit = scope.limits.moveMax;
       if (limit === undefined) continue;
       const now = midHalfTicks(request.reference);
-      const found = then > 0 && now > 0 ? (Math.abs(now - then) / then) * MILLIONTHS : Infinity;
+      const found = then > 0 && now > 0 ? (Math.abs(now - then) * MILLIONTHS) / then : Infinity;
       if (found > limit) return allow(request, 0, { scope, limit, found });
     }
     return request.lots;

@@ -9,12 +9,14 @@ const MILLIONTHS = 1_000_000;
 export const priceCollar: RiskCheck = {
   reason: "priceCollar",
   lotsAllowed(request) {
-    const mid = midHalfTicks(request.reference);
+    const { reference, intent } = request;
+    // An exit must get out of a one-sided book too, where the only price stands in for the mid.
+    const mid = midHalfTicks(reference) || (intent.isExit === true ? 2 * (reference.bidTicks + reference.askTicks) : 0);
     for (const scope of request.scopes) {
       const limit = scope.limits.collarMax;
       if (limit === undefined) continue;
       const beyond = request.intent.side === Side.buy ? 2 * request.priceTicks - mid : mid - 2 * request.priceTicks;
-      const found = mid > 0 ? (beyond / mid) * MILLIONTHS : Infinity;
+      const found = mid > 0 ? (beyond * MILLIONTHS) / mid : Infinity;
       if (found > limit) return allow(request, 0, { scope, limit, found });
     }
     return request.lots;

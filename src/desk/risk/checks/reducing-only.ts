@@ -3,8 +3,8 @@ import { allow } from "../request.ts";
 import { allowReducing } from "../reducible.ts";
 
 /**
- * An exit, and any order at a scope that is being wound down, may make positions smaller and nothing else. One that its agent
- * wants to only reduce is held against what the agent has, as a venue would: others of its orders may close the same.
+ * Exits, reduce-only orders, and all orders of a scope that is being wound down may only make positions smaller, even if
+ * their agent's other working orders are filled first.
  */
 export const reducingOnly: RiskCheck = {
   reason: "reducingOnly",
@@ -12,7 +12,7 @@ export const reducingOnly: RiskCheck = {
     if (request.intent.isExit === true) return allowReducing(request, desk);
     if (request.intent.reduceOnly === true) {
       const { agent, side } = request.intent;
-      const lots = desk.exposure.closable(agent, request.market.number, side);
+      const lots = Math.max(0, request.yieldingLots - desk.exposure.worst(agent, request.market.number, side));
       if (lots < request.lots) return allow(request, lots, { limit: lots, found: request.lots });
     }
     for (const scope of request.scopes) {

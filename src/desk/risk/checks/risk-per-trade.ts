@@ -2,6 +2,7 @@ import { Side } from "../../../model/side.ts";
 import { reducibleLots } from "../reducible.ts";
 import type { RiskCheck } from "../request.ts";
 import { allow } from "../request.ts";
+import { roundDown, snapToWhole } from "../../../core/nearly-whole.ts";
 
 /** Limits the loss at the stop. An intent without a stop on its losing side risks all that it costs. */
 export const riskPerTrade: RiskCheck = {
@@ -13,9 +14,9 @@ export const riskPerTrade: RiskCheck = {
     for (const scope of request.scopes) {
       const limit = scope.limits.tradeRiskMax;
       if (limit === undefined) continue;
-      const found = request.lots * ofLot;
+      const found = snapToWhole(request.lots * ofLot);
       if (found <= limit) continue;
-      const lots = Math.max(Math.floor(limit / ofLot), reducibleLots(request, desk));
+      const lots = Math.max(roundDown(limit / ofLot), reducibleLots(request, desk));
       if (lots < request.lots) return allow(request, lots, { scope, limit, found });
     }
     return request.lots;

@@ -35,3 +35,14 @@ test("Kelly's fraction makes wealth grow fastest: no other fraction does better"
     }
   }
 });
+
+test("no whole percentage loses a lot to binary fractions", () => {
+  const facts = { equity: 10_000, unitsOfLot: 100, riskOfLot: undefined, volatilityMillionths: 0 };
+  for (let percent = 1; percent <= 100; percent++) {
+    const fixed = { kind: "fixedFraction", fraction: percent / 100 } as const;
+    expect(lotsOf(fixed, facts)).toBe(percent);
+    expect(lotsOf(fixed, { ...facts, equity: 1e13 - 1, unitsOfLot: 1e11 })).toBe(percent - 1);
+    const kelly = { kind: "kelly", winProbability: (100 + percent) / 200, payoff: 1, fractionMax: 1 } as const;
+    expect(lotsOf(kelly, facts)).toBe(percent);
+  }
+});

@@ -1,4 +1,5 @@
 import type { Lots, Units } from "../../../core/units.ts";
+import { roundDown, snapToWhole } from "../../../core/nearly-whole.ts";
 
 /**
  * How large an order is to be, in place of a number of lots. Shares are of the desk's equity, from 0 on: 0.01 is one
@@ -44,10 +45,12 @@ export function lotsOf(size: PositionSize, facts: SizingFacts): Lots {
 
 /** Kelly's fraction of a bet: edge over odds. 0 where the bet is not worth taking. */
 export function kellyFraction({ winProbability, payoff }: { winProbability: number; payoff: number }): number {
-  return Math.max(0, winProbability - (1 - winProbability) / payoff);
+  // In whole billionths where possible: the subtraction would magnify the error of a binary fraction.
+  const wins = snapToWhole(winProbability * 1e9);
+  return Math.max(0, (wins - snapToWhole((1e9 - wins) / payoff)) / 1e9);
 }
 
 function wholeLots(budget: number, ofLot: number): Lots {
-  const lots = Math.floor(budget / ofLot);
+  const lots = roundDown(budget / ofLot);
   return Number.isFinite(lots) && lots > 0 ? lots : 0;
 }

@@ -1,0 +1,71 @@
+import type { Ticks } from "../../core/units.ts";
+import { isImmediate } from "../../model/order-flags.ts";
+import { Side } from "../../model/side.ts";
+import type { ExecutionAlarm } from "../model/alarm.ts";
+import type { Intent } from "../model/intent.ts";
+import type { OrderRecord } from "../model/order-record.ts";
+import { exitTicks } from "../risk/exit-price.ts";
+import type { RiskDesk } from "../risk/risk-desk.ts";
+
+type Exit = Pick<Intent, "agent" | "market" | "side">;
+
+/** An exit's failures since its agent last traded in the market. */
+interface Failures {
+  readonly reported: Set<string>;
+  wasRejected: boolean;
+}
+
+/** Prices exits at the market, and raises an alarm when one fails twice in a row: a single miss is an ordinary race. */
+export class ExitWatch {
+  attempts = 0;
+  /** Whether a triggered stop is closing this position at the market. Set by whoever holds the stops. */
+  isStopping: (exit: Exit) => boolean = () => false;
+  readonly #desk: RiskDesk;
+  readonly #alarm: (alarm: ExecutionAlarm) => void;
+  readonly #failures = new Map<number, Failures>();
+
+  constructor(desk: RiskDesk, alarm: (alarm: ExecutionAlarm) => void) {
+    this.#desk = desk;
+    this.#alarm = alarm;
+  }
+
+  /** The worst price for the next attempt; undefined, which counts as a failure, if it could not trade. */
+  attempt(exit: Exit): Ticks | undefined {
+    const { agent, market, side } = exit;
+    this.attempts++;
+    const { bidTicks, askTicks } = this.#desk.references[market];
+    const [name, touch] = side === Side.buy ? ["ask", askTicks] : ["bid", bidTicks];
+    const worstTicks = exitTicks(this.#desk, market, agent, side);
+    if (worstTicks === undefined) this.#fail(exit, `there is no ${name}`);
+    else if (side === Side.buy ? worstTicks < touch : worstTicks > touch)
+      this.#fail(exit, `the best ${name} is beyond collarMax`);
+    // A venue may have price limits that the desk does not know. The best price is the likeliest to pass them.
+    else return this.#failures.get(this.#keyOf(exit))?.wasRejected === true ? touch : worstTicks;
+    return undefined;
+  }
+
+  onDenied(intent: Intent, reason: string): void {
+    if (intent.isExit === true && isImmediate(intent.timeInForce)) this.#fail(intent, `denied as ${reason}`);
+  }
+
+  onFinal({ plan, status, reason, filledLots }: OrderRecord): void {
+    if (filledLots > 0) this.#failures.delete(this.#keyOf(plan));
+    else if (plan.cancelsOwn === true && isImmediate(plan.timeInForce))
+      this.#fail(plan, `${status} as ${reason}`).wasRejected ||= status === "rejected";
+  }
+
+  #fail(exit: Exit, reason: string): Failures {
+    const known = this.#failures.get(this.#keyOf(exit));
+    const failures = known ?? { reported: new Set(), wasRejected: false };
+    this.#failures.set(this.#keyOf(exit), failures);
+    if (known !== undefined && !known.reported.has(reason)) {
+      known.reported.add(reason);
+      this.#alarm({ kind: "exitBlocked", agent: exit.agent, market: exit.market, reason });
+    }
+    return failures;
+  }
+
+  #keyOf({ agent, market }: Exit): number {
+    return agent * this.#desk.references.length + market;
+  }
+}

@@ -1,0 +1,70 @@
+import { isImmediate } from "../../model/order-flags.ts";
+import { Side } from "../../model/side.ts";
+import type { Orders } from "../execution/orders.ts";
+import { fillableLots } from "../execution/replace.ts";
+import type { Intent } from "../model/intent.ts";
+import type { OrderRecord } from "../model/order-record.ts";
+import { isSettled } from "../model/order-status.ts";
+import type { RiskDesk } from "../risk/risk-desk.ts";
+
+const NONE: readonly OrderRecord[] = [];
+
+/**
+ * The working orders that must be gone before an intent is sent, so that no reduce-only order can open a position. A
+ * venue cannot see to that: it knows the desk's account, not the agent's share of it.
+ */
+export function yieldingOrders(intent: Intent, orders: Orders, desk: RiskDesk): readonly OrderRecord[] {
+  const { agent, market, side, replaces, reduceOnly = false } = intent;
+  // An exit clears its own way, and is cut to what other orders leave.
+  if (intent.isExit === true || (!reduceOnly && orders.closers.size === 0)) return NONE;
+  const closable = desk.exposure.closable(agent, market, side);
+  if (!(closable > 0) || desk.exposure.worst(agent, market, side) + intent.qtyLots <= 0) return NONE;
+  const rivals = orders.working.filter(
+    ({ plan }) => plan.agent === agent && plan.market === market && plan.side === side && plan.number !== replaces,
+  );
+  const mayYield = (order: OrderRecord): boolean => {
+    if (!reduceOnly) return orders.closers.has(order) && !(isSettled(order) && rankOf(order) < rankOfIntent(intent));
+    if (order.isUnwanted) return true;
+    if (!mayRest(order.plan) || rankOf(order) <= rankOfIntent(intent)) return false;
+    return orders.closers.has(order) || isTaking(intent, desk);
+  };
+  // Orders that are being canceled anyway go first, then those that would trade last.
+  const candidates = rivals
+    .filter(mayYield)
+    .sort((a, b) => Number(b.isUnwanted) - Number(a.isUnwanted) || rankOf(b) - rankOf(a));
+  let excess = openLotsOf(rivals) + intent.qtyLots - closable;
+  const yielding: OrderRecord[] = [];
+  for (const order of candidates) {
+    if (excess <= 0) break;
+    yielding.push(order);
+    excess -= openLotsOf([order]);
+  }
+  return yielding;
+}
+
+/** The most lots that these orders may still trade. */
+export function openLotsOf(orders: readonly OrderRecord[]): number {
+  let lots = 0;
+  for (const order of orders) lots += fillableLots(order) - order.filledLots;
+  return lots;
+}
+
+export function mayRest({ limitTicks, timeInForce }: Pick<Intent, "limitTicks" | "timeInForce">): boolean {
+  return limitTicks !== undefined && !isImmediate(timeInForce);
+}
+
+function isTaking({ market, side, limitTicks }: Intent, { references }: RiskDesk): boolean {
+  if (limitTicks === undefined) return true;
+  const { bidTicks, askTicks } = references[market];
+  return side === Side.sell ? limitTicks <= bidTicks : askTicks > 0 && limitTicks >= askTicks;
+}
+
+/** Of two orders on one side, the one with the lower rank trades first. */
+function rankOf({ plan, restsAtTicks = plan.worstTicks }: OrderRecord): number {
+  return plan.side === Side.sell ? restsAtTicks : 0 - restsAtTicks;
+}
+
+function rankOfIntent({ side, limitTicks }: Intent): number {
+  if (limitTicks === undefined) return -Infinity;
+  return side === Side.sell ? limitTicks : 0 - limitTicks;
+}

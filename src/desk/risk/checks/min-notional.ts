@@ -1,0 +1,15 @@
+import { isImmediate } from "../../../model/order-flags.ts";
+import type { RiskCheck } from "../request.ts";
+import { allow } from "../request.ts";
+
+/** Denies a limit order that the venue would reject as too small. Market orders and exits at the market have no minimum. */
+export const minNotional: RiskCheck = {
+  reason: "minNotional",
+  lotsAllowed(request) {
+    const { limitTicks, isExit, timeInForce } = request.intent;
+    if (limitTicks === undefined || (isExit === true && isImmediate(timeInForce))) return request.lots;
+    const { tickLotUnits, notionalUnitsMin: limit } = request.market.listed;
+    const found = limitTicks * (request.lots + request.filledLots) * tickLotUnits;
+    return found >= limit ? request.lots : allow(request, 0, { limit, found });
+  },
+};

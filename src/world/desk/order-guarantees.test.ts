@@ -1,0 +1,193 @@
+import fc from "fast-check";
+import { describe, expect, test } from "vitest";
+
+import type { Played, Step } from "../../testing/desk/order-scene.ts";
+import { buy, cancelAll, play, sell } from "../../testing/desk/order-scene.ts";
+import { extent } from "../../testing/extent.ts";
+import { compareBooks } from "../audit/compare-books.ts";
+
+const REDUCE = { reduceOnly: true } as const;
+const FOK = { timeInForce: "FOK" } as const;
+const BOOK = [buy(1, 500, 990), sell(1, 10, 1000)];
+const DEEP = [buy(1, 5000, 990), sell(1, 5000, 1000)];
+const LONG = buy(1000, 10, 1000);
+const PROTECTED = buy(1000, 10, 1000, { exits: { stopTicks: 980 } });
+const FLATTEN = "kill: [{ at: 3500ms, grade: flatten, scope: strategy, of: ann }]";
+
+const limit = (name: string, value: number | string, scope = "portfolio"): string =>
+  `limits: [{ scope: ${scope}, limit: ${name}, value: ${value} }]`;
+const requote = (bid: number, ask: number): Step[] => [cancelAll(3000), buy(3000, 500, bid), sell(3000, 500, ask)];
+const replace = (ms: number, orderId: number, qtyLots: number, priceTicks: number): Step => [
+  ms,
+  (agent, market) => agent.replace(market, orderId, { qtyLots, priceTicks }),
+];
+const blocked = ({ world }: Played): string[] =>
+  [...world.desks[0].monitor.alerts.active]
+    .filter(({ kind }) => kind.name === "exitBlocked")
+    .map(({ detail }) => detail);
+
+describe("a reduce-only order never opens a position", () => {
+  test.each<[string, Step[]]>([
+    ["behind another", [sell(2000, 10, 1010, REDUCE), sell(2001, 10, 1011, REDUCE)]],
+    ["ahead of another", [sell(2000, 10, 1011, REDUCE), sell(2001, 10, 1010, REDUCE)]],
+    ["sent twice at the market", [sell(2000, 10, "market", REDUCE), sell(2000, 10, "market", REDUCE)]],
+    ["behind a plain order", [sell(2000, 6, 1010), sell(2100, 10, 1011, REDUCE)]],
+    ["overtaken by a plain order", [sell(2000, 10, 1011, REDUCE), sell(2100, 10, 1010)]],
+    ["overtaken by a replace", [sell(2000, 10, 1011, REDUCE), sell(2100, 10, 1020), replace(2200, 3, 10, 1010)]],
+    ["enlarged", [sell(2000, 5, 1010, REDUCE), sell(2000, 5, 1011, REDUCE), replace(2200, 3, 10, 1011)]],
+    ["racing a fill", [sell(2000, 10, 1010, REDUCE), sell(3001, 10, "market", REDUCE)]],
+  ])("%s", (_, steps) => {
+    expect(play({ ann: [LONG, ...steps], zoe: [...BOOK, buy(3000, 20, 1011)] }).lots).toBe(0);
+  });
+
+  test("in any sequence of orders and replaces", () => {
+    const step = fc.record({
+      kind: fc.constantFrom("reduce", "plain", "replace", "bid"),
+      gapMs: fc.integer({ min: 0, max: 3 }),
+      lots: fc.integer({ min: 1, max: 12 }),
+      price: fc.constantFrom(990, 1001, 1002, 1003),
+    });
+    const property = fc.property(fc.array(step, { minLength: 4, maxLength: 12 }), (steps) => {
+      const [ann, zoe, reduces] = [[LONG], [...BOOK, buy(3000, 200, 1003)], [false, false]];
+      let ms = 2000;
+      for (const { kind, gapMs, lots, price } of steps) {
+        ms += gapMs;
+        if (kind === "bid") zoe.push(buy(ms, lots, price));
+        else if (kind === "replace") ann.push(replace(ms, 2 + (lots % 3), lots, price));
+        else {
+          ann.push(sell(ms, lots, price, { reduceOnly: kind === "reduce" }));
+          reduces.push(kind === "reduce");
+        }
+      }
+      const { fills, world } = play({ ann, zoe });
+      expect(fills.filter(({ orderId, lotsAfter }) => reduces[orderId] && lotsAfter < 0)).toEqual([]);
+      expect(world.desks[0].path.execution.orders.working).toEqual([]);
+    });
+    fc.assert(property, { numRuns: extent({ suite: 40, soak: 3000 }) });
+  });
+});
+
+describe.each(["dailyLossMax", "drawdownMax"])("%s holds between valuations", (name) => {
+  test.each(["portfolio", "venue, of: XSIM", "instrument, of: ACME", "strategy, of: ann", "agent, of: ann-1"])(
+    "fees included, at %s",
+    (scope) => {
+      const ann = [buy(2010, 100, 1000), buy(2020, 100, 1000)];
+      expect(play({ ann, zoe: DEEP, takerBps: 90, desk: limit(name, 12, scope) }).lots).toBe(100);
+    },
+  );
+
+  test("a fall in price cancels resting orders at once", () => {
+    const zoe = [...BOOK, ...requote(900, 910), sell(3100, 600, 800)];
+    expect(play({ ann: [LONG, buy(2000, 10, 800)], zoe, desk: limit(name, 5) }).lots).toBe(10);
+  });
+});
+
+describe("the minimum notional", () => {
+  const instrument = "minNotional: 99";
+
+  test("spares market orders, which keep their worst price", () => {
+    const zoe = [buy(1, 5, 990), sell(1, 2, 1000), sell(1, 5, 1020)];
+    const scene = { zoe: [...zoe, buy(2, 1, "market")], instrument: "minNotional: 15", desk: limit("collarMax", "1%") };
+    expect(play({ ...scene, ann: [buy(1000, 1, "market"), buy(1000, 1, "market")] }).lots).toBe(1);
+  });
+
+  test("spares stops and flatten", () => {
+    const zoe = [...BOOK, ...requote(970, 971)];
+    expect(play({ ann: [PROTECTED], zoe, instrument }).lots).toBe(0);
+    expect(play({ ann: [LONG], zoe, instrument, desk: FLATTEN }).lots).toBe(0);
+  });
+
+  test("denies an order that a limit cuts below it, naming both", () => {
+    const { events } = play({ ann: [LONG], zoe: BOOK, instrument, desk: limit("orderLotsMax", 3) });
+    expect(events).toMatchObject([{ status: "denied", reason: "minNotional", clampedBy: "orderSize" }]);
+  });
+});
+
+describe.each([
+  ["a stop", PROTECTED, "kill: []"],
+  ["flatten", LONG, FLATTEN],
+])("%s gets out or raises an alert", (_, entry, desk) => {
+  test("in a wide spread", () => {
+    const played = play({ ann: [entry], zoe: [...BOOK, ...requote(700, 1300)], desk });
+    expect([played.lots, blocked(played)]).toEqual([0, []]);
+  });
+
+  test("near the edge of the price band", () => {
+    const instrument = "bandPercent: 10, referencePrice: 10";
+    expect(play({ ann: [entry], zoe: [...BOOK, ...requote(910, 912)], desk, instrument }).lots).toBe(0);
+  });
+
+  test("under a collar, in a book without asks", () => {
+    const zoe = [...BOOK, cancelAll(3000), buy(3000, 50, 970)];
+    expect(play({ ann: [entry], zoe, desk: `${desk}, ${limit("collarMax", "2%")}` }).lots).toBe(0);
+  });
+
+  test("never beyond the collar", () => {
+    const zoe = [...BOOK, cancelAll(3000), sell(3000, 50, 1300), buy(3000, 50, 700)];
+    const played = play({ ann: [entry], zoe, desk: `${desk}, ${limit("collarMax", "2%")}` });
+    expect([played.lots, blocked(played)]).toEqual([10, [expect.stringContaining("collarMax")]]);
+  });
+
+  test("when the bids run out", () => {
+    const played = play({ ann: [entry], zoe: [...BOOK, cancelAll(3000), buy(3000, 4, 970)], desk });
+    expect([played.lots, blocked(played)]).toEqual([6, [expect.stringContaining("no bid")]]);
+  });
+});
+
+test("a market order closes a position in a wide spread", () => {
+  expect(play({ ann: [LONG, sell(4000, 10, "market")], zoe: [...BOOK, ...requote(700, 1300)] }).lots).toBe(0);
+});
+
+test("a stop is not held up by its agent's new quotes", () => {
+  const quotes = Array.from({ length: 100 }, (_, ms) => sell(2990 + ms, 1, 1100));
+  expect(play({ ann: [PROTECTED, ...quotes], zoe: [...BOOK, ...requote(970, 971)], untilMs: 3050 }).lots).toBe(0);
+});
+
+test("flatten is held up neither by the scope's quotes nor by a colleague's", () => {
+  const scene = { zoe: DEEP, desk: FLATTEN, untilMs: 4100 };
+  expect(play({ ...scene, ann: [LONG, sell(3600, 5, 1005)] }).lots).toBe(0);
+  expect(play({ ...scene, ann: [LONG], ben: [buy(2000, 5, 995)] }).lots).toBe(0);
+});
+
+test("a desk's stop sees a trade that no quote shows", () => {
+  const ann = [buy(1000, 1, "market", { orderType: "stop", triggerTicks: 1005 })];
+  const sweep = [sell(2000, 1, 1005, { hidden: true }), buy(2100, 1, 1005), sell(2100, 5, 1000)];
+  expect(play({ ann, zoe: [buy(1, 5, 990), ...sweep] }).events.map(({ status }) => status)).toContain("triggered");
+});
+
+test.each<[string, Step]>([
+  ["beyond the position", sell(2000, 12, 990, { ...FOK, ...REDUCE })],
+  ["as a stop", sell(2000, 600, "market", { ...FOK, orderType: "stop", triggerTicks: 995 })],
+  ["as a reduce-only stop", sell(2000, 12, 990, { ...FOK, ...REDUCE, orderType: "stopLimit", triggerTicks: 995 })],
+  ["with a route", sell(2000, 600, 990, { ...FOK, route: "best" })],
+])("fill-or-kill trades no part %s", (_, step) => {
+  expect(play({ ann: [LONG, step], zoe: BOOK }).lots).toBe(10);
+});
+
+test("DAY orders expire at midnight, at the venue and at the desk", () => {
+  const day = { timeInForce: "DAY" } as const;
+  const ann = [buy(1000, 1, 900, day), buy(1000, 1, 1100, { ...day, orderType: "stopLimit", triggerTicks: 1100 })];
+  const expired = (untilMs: number): number =>
+    play({ ann, zoe: BOOK, rest: 'start: "23:59"', untilMs }).events.filter(({ status }) => status === "expired")
+      .length;
+  expect([expired(59_999), expired(60_010)]).toEqual([0, 2]);
+});
+
+describe("the audit of the books", () => {
+  const scene = { ann: [buy(1000, 15, 1000), cancelAll(1003)], zoe: BOOK, takerBps: 10 };
+
+  test.each([1000, 1001, 1002, 1003, 1004, 1005])("allows for messages in flight at %i ms", (ms) => {
+    const { world } = play({ ...scene, untilMs: ms + 0.5 });
+    expect(compareBooks(world.desks[0], world)).toEqual([]);
+    world.desks[0].path.portfolio.balances[0].add(0, 1n);
+    expect(compareBooks(world.desks[0], world)).toHaveLength(1);
+  });
+
+  test("does not excuse a fill that is overdue", () => {
+    const { world } = play({ ann: [LONG], zoe: BOOK, untilMs: 1001.5 });
+    const later = { ledger: world.ledger, venues: world.venues, kernel: { nowNs: 7e9 } };
+    expect(compareBooks(world.desks[0], later)).toEqual(
+      ["ACME", "USD", "working orders"].map((what): unknown => expect.stringContaining(what)),
+    );
+  });
+});

@@ -1,0 +1,105 @@
+// The samples beside this file were written by version 0.1.0. Never regenerate them: add new ones for a new release.
+import { cpSync, readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { gunzipSync } from "node:zlib";
+
+import { describe, expect, test } from "vitest";
+
+import { CORRECTIONS } from "../../src/runs/corrections.ts";
+import { Divergence } from "../../src/runs/journal-verifier.ts";
+import { readOutline } from "../../src/runs/replay-run.ts";
+import { DeskFolder } from "../../src/server/desk/desk-folder.ts";
+import { KillLatch } from "../../src/server/desk/kill-latch.ts";
+import { leadAtOnce } from "../../src/server/standby/await-lead.ts";
+import { DeskJournalFile } from "../../src/server/standby/desk-journal-file.ts";
+import { readDataset } from "../../src/store/columnar/recording-reader.ts";
+import { EntryKind } from "../../src/store/journal/entry-kind.ts";
+import { replay, RunsFolder } from "../../src/testing/recorded-run.ts";
+import { prepareDesk } from "../../src/world/desk/standalone-desk.ts";
+import { parseScenario } from "../../src/world/scenario/parse.ts";
+import { Workplace } from "../e2e/command-line.ts";
+
+const HERE = import.meta.dirname;
+const place = new Workplace();
+cpSync(join(HERE, "runs"), place.path, { recursive: true });
+
+test("a run replays with its hash", async () => {
+  expect(await place.json("replay", "plain")).toMatchObject({
+    proof: "equal",
+    tape: "cd5365c0308b0f99be0eaefaac5efc29",
+  });
+});
+
+describe("a run made under a rule that has been corrected", () => {
+  const journal = place.file("flatten/journal.tsj");
+
+  test.each(["replay", "replay --until 15s", "export --to 15s --out log.ndjson", "surveil"])(
+    "%s names the rule and the entry",
+    async (command) => {
+      const { code, stdout, stderr } = await place.run(...command.split(" "), "flatten");
+      expect(stdout + stderr).toMatch(/from entry 201 \(10.396 s\) on.*exits: /s);
+      expect(code).toBe(0);
+    },
+  );
+
+  test("is replayed to its end, and is not called equal", async () => {
+    const { world, proof } = await replay(journal);
+    expect(proof).toBe("partial");
+    expect(world.kernel.nextTimeNs).toBeGreaterThan(world.endNs);
+  });
+
+  test("forks into a run of today's rules", async () => {
+    const { run } = await place.json("replay", "flatten", "--until", "15s", "--fork");
+    expect(await place.json("replay", String(run))).toMatchObject({ proof: "equal" });
+  });
+
+  test("fails if it claims today's rules, or differs before the rule is in play", async () => {
+    using runs = new RunsFolder();
+    const json = { ...readOutline(journal).manifest, corrections: CORRECTIONS.map(({ name }) => name) };
+    const claiming = runs.rewrite(journal, (entries) => entries.with(0, { kind: EntryKind.manifest, timeNs: 0, json }));
+    await expect(replay(claiming)).rejects.toThrow(Divergence);
+    await expect(replay(runs.rewrite(journal, (entries) => entries.toSpliced(50, 1)))).rejects.toThrow(Divergence);
+  });
+
+  test("fails if its journal is damaged", async () => {
+    const bytes = readFileSync(journal);
+    bytes[1000] ^= 1;
+    place.write("damaged/journal.tsj", bytes);
+    expect((await place.run("replay", "damaged")).code).toBe(1);
+  });
+});
+
+test.each([
+  { name: "crashed", lots: 214, working: 20, kills: ["reduceOnly"] },
+  { name: "stopped", lots: 295, working: 0, kills: ["reduceOnly", "halt"] },
+])("the folder of a desk that $name has its position, orders and kills", async ({ name, lots, working, kills }) => {
+  const sample = join(HERE, "desks", name);
+  for (const file of readdirSync(sample))
+    place.write(join(name, file.replace(/\.gz$/, "")), gunzipSync(readFileSync(join(sample, file))));
+  const scenario = parseScenario(readFileSync(join(HERE, "desks/floor.yaml"), "utf8"), "floor.yaml");
+  const folder = new DeskFolder(place.file(name));
+  const ignore = (): void => undefined;
+  const listeners = { onDurable: ignore, onTrouble: ignore, onFenced: ignore };
+  const journal = await DeskJournalFile.open({ path: folder.file("journal.db"), desk: "alpha", ...listeners });
+  try {
+    const { memory, path } = prepareDesk(scenario, { name: "alpha", factories: new Map(), journal });
+    await leadAtOnce(journal);
+    for (const entry of journal.earlier) memory.follow(entry);
+    expect([path.portfolio.positions[0].lots, path.execution.orders.working.length]).toEqual([lots, working]);
+    expect(new KillLatch(folder).read().map(({ grade }) => grade)).toEqual(kills);
+  } finally {
+    await journal.close();
+  }
+});
+
+test("a dataset has its rows", () => {
+  const { header, price, qty } = readDataset(join(HERE, "made-up.tsd"));
+  expect(header.instrument.symbol).toBe("ACMEUSDT");
+  expect(Array.from(price, (ticks, row) => `${qty[row]}@${ticks}`)).toEqual([
+    "0@0",
+    "10@10000",
+    "7@10001",
+    "5@10002",
+    "4@10000",
+  ]);
+});
