@@ -1,6 +1,7 @@
 import type { AgentFactory, AgentHandlers, AgentSetup } from "./port.ts";
 import { UserError } from "../core/errors.ts";
 import { nearest } from "../core/suggestion.ts";
+import { AgentStopped } from "./guard/isolation.ts";
 
 /** Every handler that an agent may have. */
 const HANDLERS: { readonly [Name in keyof Required<AgentHandlers>]: true } = {
@@ -26,13 +27,13 @@ export const HANDLER_NAMES = Object.keys(HANDLERS) as readonly (keyof AgentHandl
 
 /**
  * Makes one agent, and checks that it is one: a mistyped handler would be silently ignored.
- * @param options `origin` names the file or the kind in errors
+ * @param options `origin` names the file or the kind in errors; `isLenient` lets names such as `onquote` pass
  * @throws {UserError} when the factory throws, or does not return an agent
  */
 export function createAgent(
   factory: AgentFactory,
   setup: AgentSetup,
-  options: { readonly origin: string },
+  options: { readonly origin: string; readonly isLenient?: boolean },
 ): AgentHandlers {
   const fail = (message: string): UserError =>
     new UserError(`${setup.name} cannot be made`, { problems: [{ path: options.origin, message }] });
@@ -40,6 +41,7 @@ export function createAgent(
   try {
     handlers = factory(setup);
   } catch (error) {
+    if (error instanceof AgentStopped) throw error;
     throw fail(
       error instanceof Error && !(error instanceof UserError) ? (error.stack ?? error.message) : describe(error),
     );
@@ -48,7 +50,7 @@ export function createAgent(
     throw fail(`expected an object of handlers, found ${String(handlers)}`);
   }
   if ("then" in handlers) throw fail("expected an object of handlers, found a promise: an agent is made synchronously");
-  const problem = handlerProblem(handlers);
+  const problem = handlerProblem(handlers) ?? (options.isLenient === true ? undefined : spellingProblem(handlers));
   if (problem !== undefined) throw fail(problem);
   return handlers;
 }
@@ -68,6 +70,18 @@ function handlerProblem(handlers: object): string | undefined {
     }
     if (value !== undefined && typeof value !== "function")
       return `expected ${name} to be a function, found ${typeof value}`;
+  }
+  return undefined;
+}
+
+/** Finds `onquote`, `OnQuote` or `on_quote`, in base classes too, where there is no `onQuote`. */
+function spellingProblem(handlers: object): string | undefined {
+  for (let part: unknown = handlers; part instanceof Object; part = Object.getPrototypeOf(part)) {
+    for (const name of Object.getOwnPropertyNames(part)) {
+      const plain = name.replaceAll("_", "").toLowerCase();
+      const meant = HANDLER_NAMES.find((handler) => handler.toLowerCase() === plain);
+      if (meant !== undefined && !(meant in handlers)) return `there is no handler ${name}; did you mean ${meant}?`;
+    }
   }
   return undefined;
 }

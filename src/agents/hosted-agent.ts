@@ -99,7 +99,7 @@ export class HostedAgent implements RunningAgent {
     this.#host.submit(market, {
       orderId,
       side: codeOf(Side, side, "side"),
-      qtyLots: "size" in order ? 0 : order.qtyLots,
+      qtyLots: "qtyLots" in order ? order.qtyLots : 0,
       size: "size" in order ? order.size : undefined,
       limitTicks: limitOf(orderType, priceTicks),
       timeInForce: codeOf(TimeInForce, timeInForce, "timeInForce"),

@@ -45,6 +45,7 @@ export async function forkRun(parts: {
     signal,
     runs: options.runs,
     name: forkName(outline.manifest),
+    stops: replayed.world.failures.stops,
     changes: [...earlier, ...changes],
     // What the old run asked later was asked in another course of things: it is asked anew.
     inputs: outline.inputs.filter((input) => (answeredQuestion(input) ?? 0) <= replayed.world.kernel.questions.count),

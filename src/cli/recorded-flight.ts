@@ -19,6 +19,7 @@ import type { World } from "../world/world.ts";
 import type { FaultConsole } from "./fault-console.ts";
 import { ProgressBar, showRun } from "./progress.ts";
 import type { Terminal } from "./terminal.ts";
+import type { AgentStop } from "../agents/guard/isolation.ts";
 
 /** A recorded run and its summary. */
 export interface RecordedFlight {
@@ -40,6 +41,7 @@ export interface FlightParts {
   readonly name: string;
   readonly onDirectory?: (directory: RunDirectory) => void;
   readonly pace?: number | undefined;
+  readonly stops?: readonly AgentStop[];
   readonly changes?: readonly Change[];
   /** External inputs: either known in advance or received live, never both. */
   readonly inputs?: readonly ExternalInput[];
@@ -64,6 +66,12 @@ export async function flyRecorded(options: FlightParts): Promise<RecordedFlight>
   };
   let watch: DeskWatch | undefined;
   const onWorld = async (world: World): Promise<void> => {
+    world.failures.onSetAside = ({ failure }) => {
+      bar.clear();
+      // An error is shown even with --quiet. One stack is enough where a whole group fails.
+      const stack = world.failures.setAside.length === 1 ? stackOf(failure) : "";
+      process.stderr.write(`error: ${failure.message}${stack}\n${failure.actor} is set aside; the others trade on\n`);
+    };
     if (options.watch === undefined) return;
     const { metrics, sendsAlerts } = options.watch;
     const nowNs = (): number => world.kernel.nowNs;
@@ -86,6 +94,7 @@ export async function flyRecorded(options: FlightParts): Promise<RecordedFlight>
       signal,
       changes,
       inputs,
+      stops: options.stops,
       onWorld,
       onProgress: showRun(bar, manifest.scenario),
       createDriver:
@@ -94,7 +103,9 @@ export async function flyRecorded(options: FlightParts): Promise<RecordedFlight>
     });
     const run = relative(process.cwd(), directory.path);
     if (failure !== undefined) throw failed(failure, manifest.command, run);
-    const isAsExpected = summary.expectations.every(({ isMet }) => isMet);
+    const first = summary.setAside?.[0];
+    if (first !== undefined) log(waysTo(first.event, manifest.command, run));
+    const isAsExpected = first === undefined && summary.expectations.every(({ isMet }) => isMet);
     const exitCode =
       summary.ended === "interrupted" ? ExitCode.interrupted : isAsExpected ? ExitCode.ok : ExitCode.failed;
     return { summary, run, wallMs: performance.now() - startMs, exitCode };
@@ -122,10 +133,20 @@ function openedDriver(
 
 /** An actor's failure, with what leads to it again. */
 export function failed(failure: ActorFailure, command: string, run: string): UserError {
-  const stack = failure.cause instanceof Error && failure.cause.stack !== undefined ? `\n${failure.cause.stack}` : "";
-  const before = `tradeswarm replay ${run} --until ${failure.sequence - 1}`;
-  const ways = `run it again with: ${command}\nlook at the moment before with: ${before}`;
-  return new UserError(`${failure.message}${stack}\n${ways}`, { exitCode: ExitCode.failed });
+  const ways = waysTo(failure.sequence, command, run);
+  return new UserError(`${failure.message}${stackOf(failure)}\n${ways}`, { exitCode: ExitCode.failed });
+}
+
+/** Without the frames of the guard and of everything below it. */
+function stackOf({ cause }: ActorFailure): string {
+  if (!(cause instanceof Error) || cause.stack === undefined) return "";
+  const [own] = cause.stack.split(/\n.*(?:enterAgentCode|#run |#handle ).*/);
+  const lines = own.split("\n").filter((line) => !line.includes("/agents/guard/"));
+  return lines.length > 1 ? `\n${lines.join("\n")}` : "";
+}
+
+function waysTo(event: number, command: string, run: string): string {
+  return `run it again with: ${command}\nlook at the moment before with: tradeswarm replay ${run} --until ${event - 1}`;
 }
 
 /** An argument as a shell wants it. */

@@ -43,6 +43,7 @@ export async function runCommand(file: string, options: RunCommandOptions): Prom
     versions: currentVersions(),
     commit: currentCommit(),
     files: loaded.files,
+    guardsAgents: true,
     command: commandText(file, scenario.seed, options),
   } as const;
   const interrupt = onInterrupt();

@@ -63,6 +63,7 @@ export async function serveCommand(file: string, options: ServeCommandOptions): 
         versions: currentVersions(),
         commit: currentCommit(),
         files: loaded.files,
+        guardsAgents: true,
         command: `tradeswarm serve ${shellWord(file)} --seed ${scenario.seed}`,
       },
       loaded,

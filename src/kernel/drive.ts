@@ -95,6 +95,8 @@ function advance(kernel: Kernel, { inputs }: Course, stop: { untilNs: Nanos; eve
   while (inputs.nextTimeNs <= stop.untilNs && inputs.nextTimeNs < Infinity) {
     kernel.run(inputs.nextTimeNs - 1, stop.eventsMax);
     if (kernel.events >= stop.eventsMax || kernel.questions.heldNs <= inputs.nextTimeNs) return;
+    // The kernel was paused.
+    if (kernel.nextTimeNs < inputs.nextTimeNs) return;
     enter(kernel, inputs.take());
   }
   kernel.run(stop.untilNs, stop.eventsMax);

@@ -6,6 +6,6 @@ export function describeReturned(returned: unknown): string {
   return "it returned a promise; a handler is synchronous and returns nothing";
 }
 
-function isThenable(value: unknown): value is PromiseLike<unknown> {
+export function isThenable(value: unknown): value is PromiseLike<unknown> {
   return value instanceof Object && "then" in value && typeof value.then === "function";
 }

@@ -28,10 +28,8 @@ import { Tapes } from "./tapes.ts";
 
 // V8 folds a module's own constants.
 const { start: START, message: MESSAGE, timer: TIMER, ready: READY, step: STEP } = EventKind;
-
-const NO_ACTOR = -1;
-
 const { freeAtNs: FREE_AT_NS, computeDelayNs: COMPUTE_DELAY_NS, slowness: SLOWNESS } = ActorFact;
+const NO_ACTOR = -1;
 
 /**
  * The deterministic runtime: it owns time, chance, scheduling and delivery. Events happen in order of (time, sequence);
@@ -166,6 +164,11 @@ export class Kernel extends DeliverySource implements ContextHost, CarrierHost {
       if (queue.kind === READY) this.#handleNext(queue.target);
       else this.#arrive(queue.target, queue.kind, queue.payload);
     }
+  }
+
+  /** Makes `run` return after the event at hand, so that its driver can look at signals. */
+  pause(): void {
+    this.#limitNs = -1;
   }
 
   /** Hands a message of 16-word records to an actor from outside, at `timeNs`, which is not in the past. */

@@ -1,3 +1,4 @@
+import type { AgentStop } from "../agents/guard/isolation.ts";
 import type { Nanos } from "../core/units.ts";
 import type { Clock } from "../kernel/clock.ts";
 import type { Driver, Progress, RunEnd } from "../kernel/driver.ts";
@@ -8,7 +9,9 @@ import { Outside } from "../kernel/outside.ts";
 import { VirtualDriver } from "../kernel/virtual-driver.ts";
 import type { Change } from "../world/change.ts";
 import { applyChange } from "../world/change.ts";
-import type { World } from "../world/world.ts";
+import type { World, WorldOptions } from "../world/world.ts";
+import type { Manifest } from "./manifest.ts";
+import { RUN_ISOLATION } from "./watchdog/watchdog.ts";
 
 export interface FlightOptions {
   readonly clock: Clock;
@@ -31,6 +34,14 @@ export interface FlightOptions {
   readonly breakpoint?: { readonly beforeNs: Nanos; readonly onReached: (world: World) => void } | undefined;
   /** Called when a change has taken effect. */
   readonly onChange?: ((change: Change) => void) | undefined;
+}
+
+/** How the world of a manifest treats its agents. @param stops those of the run that is repeated */
+export function guardsOf(
+  { guardsAgents }: Manifest,
+  stops: readonly AgentStop[] | undefined,
+): Pick<WorldOptions, "isolation" | "isUnguarded"> {
+  return guardsAgents === true ? { isolation: { ...RUN_ISOLATION, stops } } : { isUnguarded: true };
 }
 
 /** Runs a world to its end, or to a limit in the options. */

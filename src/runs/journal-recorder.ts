@@ -1,3 +1,4 @@
+import type { AgentStop } from "../agents/guard/isolation.ts";
 import { assert } from "../core/assert.ts";
 import { exactJson } from "../core/exact-json.ts";
 import type { RollingHash } from "../core/hash.ts";
@@ -18,6 +19,7 @@ export type InputEntry =
   /** A structured message, in a form that people can read: `answer` or `structured`. */
   | { readonly value: { readonly to: number; readonly kind: StructuredKind; readonly content: unknown } }
   | { readonly directive: unknown }
+  | { readonly stop: AgentStop }
   | { readonly change: Change };
 
 /** The content of a journal's last entry. */
@@ -73,6 +75,11 @@ export class JournalRecorder implements JournalPort {
   /** Writes the open segment, which then survives the death of the process. */
   flush(): void {
     this.#open.flush();
+  }
+
+  stop(timeNs: Nanos, stop: AgentStop): void {
+    const entry: InputEntry = { stop };
+    this.#open.appendJson(EntryKind.input, timeNs, entry);
   }
 
   end(kernel: Kernel, options: { readonly reason: string; readonly failure?: string | undefined }): void {

@@ -19,6 +19,8 @@ export interface Manifest {
   readonly files: readonly ManifestFile[];
   /** The command that makes the run again. */
   readonly command: string;
+  /** Whether agents' calls are checked and failing agents are set aside. Without it the first failure ends the run. */
+  readonly guardsAgents?: boolean | undefined;
   readonly forkedFrom?: { readonly run: string; readonly events: number } | undefined;
 }
 

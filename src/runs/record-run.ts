@@ -8,13 +8,14 @@ import type { WorldOptions } from "../world/world.ts";
 import { World } from "../world/world.ts";
 import { CORRECTIONS } from "./corrections.ts";
 import type { FlightOptions } from "./flight.ts";
-import { fly } from "./flight.ts";
+import { fly, guardsOf } from "./flight.ts";
 import { JournalRecorder } from "./journal-recorder.ts";
 import type { Manifest } from "./manifest.ts";
 import { renderReport } from "./report/report.ts";
 import type { RunDirectory } from "./run-directory.ts";
 import type { Summary } from "./summary/summary.ts";
 import { summarize } from "./summary/summary.ts";
+import type { AgentStop } from "../agents/guard/isolation.ts";
 
 export interface RecordOptions extends Omit<FlightOptions, "onChange"> {
   readonly manifest: Manifest;
@@ -22,6 +23,8 @@ export interface RecordOptions extends Omit<FlightOptions, "onChange"> {
   readonly createDirectory: () => RunDirectory;
   /** Called before the world's first event, so that listeners can subscribe. */
   readonly onWorld?: ((world: World) => Promise<void>) | undefined;
+  /** For a fork: where agents were stopped before it. */
+  readonly stops?: readonly AgentStop[] | undefined;
   readonly factories: ReadonlyMap<string, AgentFactory>;
   readonly recording?: WorldOptions["recording"];
 }
@@ -43,7 +46,13 @@ export async function recordRun(options: RecordOptions): Promise<Recorded> {
   const { factories, recording } = options;
   const manifest = { ...options.manifest, corrections: CORRECTIONS.map(({ name }) => name) };
   const recorder = new JournalRecorder();
-  const world = new World(manifest.scenario, { journal: recorder, factories, recording });
+  const world = new World(manifest.scenario, {
+    journal: recorder,
+    factories,
+    recording,
+    ...guardsOf(manifest, options.stops),
+  });
+  world.failures.onStop = (stop) => recorder.stop(world.kernel.nowNs, stop);
   await options.onWorld?.(world);
   const directory = options.createDirectory();
   directory.writeJson("manifest.json", manifest);

@@ -1,3 +1,4 @@
+import type { AgentStop } from "../agents/guard/isolation.ts";
 import type { AgentFactory } from "../agents/port.ts";
 import { ExitCode, UserError } from "../core/errors.ts";
 import { parseExactJson } from "../core/exact-json.ts";
@@ -14,7 +15,7 @@ import type { WorldOptions } from "../world/world.ts";
 import { World } from "../world/world.ts";
 import { correctionsSince } from "./corrections.ts";
 import type { FlightOptions } from "./flight.ts";
-import { fly } from "./flight.ts";
+import { fly, guardsOf } from "./flight.ts";
 import type { EndEntry, InputEntry } from "./journal-recorder.ts";
 import type { Departure } from "./journal-verifier.ts";
 import { Divergence, JournalVerifier } from "./journal-verifier.ts";
@@ -24,6 +25,8 @@ import { isManifest } from "./manifest.ts";
 /** What a journal holds besides commands and checkpoints. */
 export interface JournalOutline {
   readonly manifest: Manifest;
+  /** Agents that were stopped because they held up the others. */
+  readonly stops?: readonly AgentStop[];
   readonly changes: readonly Change[];
   /** Messages from outside and faults, in order of time. */
   readonly inputs: readonly ExternalInput[];
@@ -40,6 +43,7 @@ export function readOutline(path: string): JournalOutline {
   let manifest: unknown;
   let end: EndEntry | undefined;
   let lastTimeNs = 0;
+  const stops: AgentStop[] = [];
   const changes: Change[] = [];
   const inputs: ExternalInput[] = [];
   try {
@@ -49,6 +53,7 @@ export function readOutline(path: string): JournalOutline {
       else if (reader.entryKind === EntryKind.input) {
         const entry = reader.json as InputEntry;
         if ("change" in entry) changes.push(entry.change);
+        else if ("stop" in entry) stops.push(entry.stop);
         else if ("directive" in entry) inputs.push({ timeNs: reader.timeNs, directive: entry.directive });
         else inputs.push({ timeNs: reader.timeNs, ...messageOf(entry) });
       } else if (reader.entryKind === EntryKind.end) end = reader.json as EndEntry;
@@ -63,7 +68,7 @@ export function readOutline(path: string): JournalOutline {
       exitCode: ExitCode.failed,
     });
   }
-  return { manifest, changes, inputs, end, lastTimeNs, report };
+  return { manifest, stops, changes, inputs, end, lastTimeNs, report };
 }
 
 function messageOf(
@@ -121,7 +126,13 @@ export async function replayRun(path: string, outline: JournalOutline, options: 
     );
     const { factories, recording, surveillance } = options;
     const watched = surveillance === undefined ? {} : { surveillance };
-    const world: World = new World(manifest.scenario, { journal: verifier, factories, recording, ...watched });
+    const world: World = new World(manifest.scenario, {
+      journal: verifier,
+      factories,
+      recording,
+      ...watched,
+      ...guardsOf(manifest, outline.stops),
+    });
     const { kernel } = world;
     options.onWorld?.(world);
     const { ended, failure } = await flyAgain(world, outline, verifier, {

@@ -35,12 +35,12 @@ export class RunsFolder implements Disposable {
   record(
     scenario: Scenario,
     options: { readonly factories?: Record<string, AgentFactory> } & Pick<RecordOptions, "recording"> &
-      Partial<FlightOptions> = {},
+      Partial<FlightOptions & Pick<RecordOptions, "manifest">> = {},
   ): Promise<Recorded> {
     return recordRun({
       clock: systemClock,
-      ...options,
       manifest: manifestOf(scenario),
+      ...options,
       createDirectory: () => this.create(),
       factories: new Map(Object.entries(options.factories ?? {})),
     });

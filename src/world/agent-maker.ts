@@ -10,6 +10,8 @@ import { marketOf } from "./markets.ts";
 import { populationKind } from "./population-kinds.ts";
 import { agentNameOf } from "./scenario/groups.ts";
 import type { GroupSpec, Scenario } from "./scenario/schema.ts";
+import type { GuardOptions } from "../agents/guard/agent-guard.ts";
+import { AgentGuard } from "../agents/guard/agent-guard.ts";
 
 /** A group of a scenario, whose agents were made and are not in a run yet. */
 export interface MadeGroup {
@@ -21,7 +23,11 @@ export interface MadeGroup {
   readonly agents: readonly MadeAgent[];
 }
 
-export interface AgentMakerOptions {
+export interface AgentMakerOptions extends Partial<
+  Pick<GuardOptions, "isolation" | "onSetAside" | "onSlow" | "isSupervised">
+> {
+  /** Leaves out the guards, to repeat a run that was recorded without them. */
+  readonly isUnguarded?: boolean | undefined;
   readonly markets: readonly Market[];
   /** The agents of `agents`, by the `file` that the scenario names. */
   readonly factories: ReadonlyMap<string, AgentFactory>;
@@ -58,6 +64,9 @@ export class AgentMaker {
     const market = marketOf(markets, spec);
     // A change during the run must reach neither the scenario, which the manifest keeps, nor another group.
     const parameters = structuredClone(spec.parameters);
+    const guarding = this.#guardingOf(spec);
+    // An agent may sort its list.
+    const ownMarkets = guarding === undefined ? markets : [...markets];
     const agents = Array.from({ length: spec.count }, (_, index) => {
       const name = agentNameOf(spec.name, index + 1);
       const setup = {
@@ -66,14 +75,36 @@ export class AgentMaker {
         number: index + 1,
         peers: spec.count,
         market,
-        markets,
+        markets: ownMarkets,
         endNs: this.#scenario.duration,
         fundamental: this.#fundamentals.get(market.symbol),
       };
-      const makeAnew = (): AgentHandlers => createAgent(create, setup, { origin: kind });
+      const guard = guarding && new AgentGuard(name, guarding);
+      const make = (): AgentHandlers => createAgent(create, setup, { origin: kind, isLenient: guard === undefined });
+      const makeAnew = guard === undefined ? make : (): AgentHandlers => guard.create(make);
       return { name, handlers: makeAnew(), makeAnew };
     });
     return { kind, market, parameters, agents };
+  }
+
+  /** Only users' agents are guarded: the compiler has checked the population. */
+  #guardingOf(spec: GroupSpec): GuardOptions | undefined {
+    const { markets, isolation, onSetAside, onSlow, isUnguarded } = this.#options;
+    const own = this.#scenario.agents.find((group) => group === spec);
+    if (own === undefined || isUnguarded === true) return undefined;
+    const desk = this.#scenario.desks.find(({ name }) => name === own.desk);
+    const isSupervised = this.#options.isSupervised ?? desk?.supervise !== undefined;
+    const { timeout: timeoutNs, callsPerSecondMax } = own;
+    return {
+      markets,
+      isolation,
+      onSetAside,
+      onSlow,
+      isSupervised,
+      timeoutNs,
+      callsPerSecondMax,
+      stoppedPeers: new Set(),
+    };
   }
 
   #kindOf(spec: GroupSpec): { readonly kind: string; readonly create: AgentFactory } {

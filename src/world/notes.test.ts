@@ -217,8 +217,8 @@ describe("what is no note stops the run", () => {
     ["no number", (agent) => agent.publish(1, [Number.NaN]), /a note on topic 1: .* found NaN at "content\[0\]"/],
     ["a function", (agent) => agent.publish(1, { act: () => 1 }), /found function at "content.act"/],
     ["more than a megabyte", (agent) => agent.publish(1, "x".repeat(1 << 20)), /expected at most 1048568 bytes/],
-    ["half a topic", (agent) => agent.publish(0.5, []), /topic is a whole number/],
-    ["a topic that is too large", (agent) => agent.listen(2 ** 31), /topic is a whole number/],
+    ["half a topic", (agent) => agent.publish(0.5, []), /topic: expected a whole number/],
+    ["a topic that is too large", (agent) => agent.listen(2 ** 31), /topic: expected a whole number/],
   ])("%s", (_, act, message) => {
     const problem = problemOf(publishing(act));
     if (message === undefined) expect(problem).toBe("none");

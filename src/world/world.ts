@@ -45,6 +45,8 @@ import { detectorsOf, watchVenues } from "./watch-venues.ts";
 import { TopicRegistry } from "./topic-registry.ts";
 import { fillsInto } from "./settlement/fills.ts";
 import { ReplicatedLedger } from "./settlement/replicated-ledger.ts";
+import type { Isolation } from "../agents/guard/isolation.ts";
+import { AgentFailures } from "./agent-failures.ts";
 
 /** Agents of one group, for the summary. */
 export interface Group {
@@ -65,6 +67,10 @@ export interface WorldOptions {
   readonly tapes?: KernelOptions["tapes"];
   /** Enables all detectors, regardless of the scenario. */
   readonly surveillance?: "all";
+  /** Sets failing agents aside. Without it the kernel throws their failure. */
+  readonly isolation?: Isolation | undefined;
+  /** Checks nothing that agents hand over, to repeat a run that was recorded so. */
+  readonly isUnguarded?: boolean | undefined;
 }
 
 /** A run, put together of a scenario and ready to go. */
@@ -94,6 +100,7 @@ export class World {
   readonly replicated: ReplicatedLedger | undefined;
   readonly endNs: Nanos;
   readonly topics: TopicRegistry;
+  readonly failures = new AgentFailures();
   /** By name. */
   readonly #agents = new Map<string, AgentActor>();
 
@@ -130,7 +137,12 @@ export class World {
     this.sessions = scenario.desks.filter(({ remote }) => remote).flatMap((spec) => openSessions(spec, this));
     const remote = new Set(this.sessions.map(({ desk }) => desk));
     const isHere = ({ desk }: GroupSpec): boolean => desk === undefined || !remote.has(desk);
-    const maker = new AgentMaker(scenario, { markets: this.markets, factories: options.factories });
+    const maker = new AgentMaker(scenario, {
+      markets: this.markets,
+      factories: options.factories,
+      isUnguarded: options.isUnguarded,
+      ...this.failures.connect(this, options.isolation),
+    });
     const own = scenario.agents.filter(isHere).map((spec) => this.#addGroup(spec, maker.make(spec)));
     const population = scenario.population.filter(isHere).map((spec) => this.#addGroup(spec, maker.make(spec)));
     this.#openLeaks();

@@ -111,13 +111,14 @@ describe("an agent that fails", () => {
     `export default ({ market }) => ({ onStart: (agent) => agent.subscribe(market), async onQuote() {} });`,
   );
 
-  test("the run stops and reports the agent, the time, the cause and how to reproduce it", async () => {
+  test("the run goes on and reports the agent, the time, the cause and how to reproduce it", async () => {
     const yaml = place.write("throws.yaml", scenario("throws.ts"));
     const { code, stdout, stderr } = await place.run("run", yaml, "--runs", "thrown");
-    expect([code, stdout]).toEqual([1, ""]);
+    expect(code).toBe(1);
+    expect(stdout).toMatch(/mine-2 +after 1m: out of luck/);
     const [first, ...rest] = stderr.trimEnd().split("\n");
     const sequence = Number(/ at event (\d+) /.exec(first)?.[1]);
-    expect(first).toBe(`error: mine-2 failed at event ${sequence} (timer 5, 60000000000 ns): out of luck`);
+    expect(first).toBe(`error: mine-2 failed at event ${sequence} (onTimer, 60000000000 ns): out of luck`);
     expect(rest[0]).toMatch("Error: out of luck");
     expect(rest[1]).toMatch(/^ {4}at .*throws\.ts:\d/);
     const run = join("thrown", readlinkSync(place.file("thrown/latest")));
@@ -128,22 +129,16 @@ describe("an agent that fails", () => {
 
     expect(verifyJournal(place.file(join(run, "journal.tsj")))).toMatchObject({ complete: true });
     const replayed = await place.json("replay", run);
-    expect(replayed).toMatchObject({ proof: "equal", ended: "failed", failure: first.replace("error: ", "") });
+    expect(replayed).toMatchObject({ proof: "equal", ended: "idle" });
     const before = await place.json("replay", run, "--until", String(sequence - 1));
     expect(before).toMatchObject({ proof: "partial", events: sequence - 1 });
   });
 
-  test("without an error of its own, there is no stack to show", async () => {
+  test("an async handler is named as such", async () => {
     const yaml = place.write("async.yaml", scenario("async.ts"));
     const { code, stderr } = await place.run("run", yaml, "--runs", "waited");
     expect(code).toBe(1);
-    expect(stderr.split("\n").map((line) => line.split(/ at event|:/)[0])).toEqual([
-      "error",
-      "run it again with",
-      "look at the moment before with",
-      "",
-    ]);
-    expect(stderr).toMatch("it returned a promise; a handler is synchronous and returns nothing");
+    expect(stderr).toMatch("expected a synchronous handler, found an async function");
   });
 });
 

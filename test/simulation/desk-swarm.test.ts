@@ -37,15 +37,16 @@ function order(random: RandomStream): NewOrder | SizedOrder {
     ...(random.chance(0.5) ? { profitTicks: price() } : {}),
   };
   const plain = { side, qtyLots: number(1, 100), priceTicks: price(), reduceOnly: random.chance(0.1) } as const;
+  const { priceTicks: _price, ...unpriced } = plain;
   const durationNs = number(1, 10) * NS_PER_SECOND;
   const slices = number(1, 20);
   switch (random.integer(0, 9)) {
     case 0:
-      return { ...plain, orderType: "market", timeInForce: "IOC" };
+      return { ...unpriced, orderType: "market", timeInForce: "IOC" };
     case 1:
       return { ...plain, exits };
     case 2:
-      return { ...plain, orderType: "stop", triggerTicks: price(), trailTicks: number(1, 50) };
+      return { ...unpriced, orderType: "stop", triggerTicks: price(), trailTicks: number(1, 50) };
     case 3:
       return { ...plain, oco: { side: pick(random, ["buy", "sell"] as const), triggerTicks: price() } };
     case 4:

@@ -4,6 +4,9 @@ import type { AgentFactory } from "../../agents/port.ts";
 import type { Problem } from "../../core/errors.ts";
 import type { Services } from "../../kernel/outside.ts";
 import { importAgentFile } from "./module-hooks.ts";
+import { AgentStopped } from "../../agents/guard/isolation.ts";
+import type { Nanos } from "../../core/units.ts";
+import { watchImport } from "../watchdog/watchdog.ts";
 
 /** Relative imports, static and dynamic. One in a comment names a file that is there, or it is passed over. */
 const RELATIVE_IMPORT = /\b(?:from|import)\s*\(?\s*["'](\.{1,2}\/[^"'\n]+)["']/g;
@@ -19,12 +22,19 @@ export interface AgentModule {
  * Loads the agent that is a file's default export, and its services.
  * @returns the agent, or what is wrong
  */
-export async function loadAgent(path: string): Promise<AgentModule | Pick<Problem, "message">> {
+export async function loadAgent(path: string, timeoutNs: Nanos = 0): Promise<AgentModule | Pick<Problem, "message">> {
   if (!existsSync(path)) return { message: `there is no file ${path}` };
   let loaded: { readonly default?: unknown; readonly services?: unknown };
   try {
-    loaded = (await importAgentFile(path)) as typeof loaded;
+    loaded = (await watchImport(path, () => importAgentFile(path), timeoutNs)) as typeof loaded;
   } catch (error) {
+    if (error instanceof AgentStopped) {
+      // Each agent of the file is set aside at its start.
+      const create = (): never => {
+        throw error;
+      };
+      return { create, services: {} };
+    }
     return {
       message: `${path} cannot be loaded: ${error instanceof Error ? (error.stack ?? error.message) : String(error)}`,
     };

@@ -43,10 +43,10 @@ export async function loadFiles(
   const problems: Problem[] = [];
   const factories = new Map<string, AgentFactory>();
   const services: Record<string, Service> = {};
-  for (const [index, { file }] of scenario.agents.entries()) {
+  for (const [index, { file, timeout }] of scenario.agents.entries()) {
     if (factories.has(file)) continue;
     const path = resolve(dirname(scenarioFile), file);
-    const agent = await loadAgent(path);
+    const agent = await loadAgent(path, timeout);
     if ("message" in agent) {
       problems.push({ path: `agents[${index}].file`, ...agent });
       continue;
@@ -96,7 +96,7 @@ export async function reloadFiles(
   const factories = new Map<string, AgentFactory>();
   const services: Record<string, Service> = {};
   for (const file of recorded.filter(({ role }) => role === "agent")) {
-    const agent = await loadAgent(file.path);
+    const agent = await loadAgent(file.path, scenario.agents.find((group) => group.file === file.name)?.timeout);
     if ("message" in agent) problems.push({ path: file.name, ...agent });
     else {
       factories.set(file.name, agent.create);

@@ -1,3 +1,4 @@
+import { formatDuration } from "../../core/duration.ts";
 import { grouped } from "../summary/grouped.ts";
 import type { InstrumentSummary, NetworkSummary, Summary } from "../summary/summary.ts";
 import { deskSection } from "./desk-section.ts";
@@ -12,6 +13,7 @@ export function summarySections(summary: Summary): readonly SummarySection[] {
   return [
     ...instruments.map(instrumentSection),
     ...(groups.length === 0 ? [] : [groupSection(groups)]),
+    ...(summary.setAside === undefined ? [] : [setAsideSection(summary.setAside)]),
     ...desks.map(deskSection),
     ...(recorded === undefined ? [] : [recordedSection(recorded)]),
     ...(network === undefined ? [] : [networkSection(network)]),
@@ -43,6 +45,11 @@ function instrumentSection(instrument: InstrumentSummary): SummarySection {
   ];
   const title = `${instrument.symbol} at ${instrument.venue}`;
   return { title, subject: title, tables: [{ head: [], rows, isFigures: true }] };
+}
+
+function setAsideSection(agents: NonNullable<Summary["setAside"]>): SummarySection {
+  const rows = agents.map(({ agent, timeNs, reason }) => [agent, `after ${formatDuration(timeNs)}: ${reason}`]);
+  return { title: "Agents set aside", subject: "set aside", tables: [{ head: [], rows, isFigures: false }] };
 }
 
 function groupSection(groups: Summary["groups"]): SummarySection {

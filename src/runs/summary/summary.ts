@@ -32,6 +32,8 @@ export interface Summary {
   readonly events: number;
   readonly messages: number;
   readonly agents: number;
+  /** Agents that failed, and that the run went on without; left out if there are none. */
+  readonly setAside?: readonly SetAsideSummary[] | undefined;
   readonly instruments: readonly InstrumentSummary[];
   readonly groups: readonly GroupSummary[];
   readonly money: readonly AssetSummary[];
@@ -48,6 +50,14 @@ export interface Summary {
   readonly expectations: readonly Expectation[];
   /** The hash of everything that was delivered: equal runs have equal hashes. */
   readonly tape: string;
+}
+
+export interface SetAsideSummary {
+  readonly agent: string;
+  readonly timeNs: number;
+  /** The number of the event in the run. */
+  readonly event: number;
+  readonly reason: string;
 }
 
 /** Messages, and packets by what became of them. */
@@ -112,6 +122,12 @@ export function summarize(world: World, ended: Summary["ended"]): Summary {
 
 function summarizeWorld(world: World, ended: Summary["ended"]): Omit<Summary, "expectations"> {
   const state = eventsOf(world).state();
+  const setAside = world.failures.setAside.map(({ failure, reason }) => ({
+    agent: failure.actor,
+    timeNs: failure.timeNs,
+    event: failure.sequence,
+    reason,
+  }));
   return {
     scenario: world.scenario.name,
     seed: world.scenario.seed,
@@ -120,6 +136,7 @@ function summarizeWorld(world: World, ended: Summary["ended"]): Omit<Summary, "e
     events: world.kernel.events,
     messages: world.kernel.messages,
     agents: groupsOf(world.scenario).reduce((sum, { spec }) => sum + spec.count, 0),
+    ...(setAside.length === 0 ? {} : { setAside }),
     instruments: world.markets.map((_, place) => summarizeInstrument(world, state, place)),
     groups: world.groups
       .filter(({ accounts }) => accounts.length > 0)

@@ -20,6 +20,7 @@ import { followAndLead, leadAtOnce } from "../standby/await-lead.ts";
 import { DeskJournalFile } from "../standby/desk-journal-file.ts";
 import { TimedActor } from "./timed-actor.ts";
 import { isPassing, VenueLine } from "./venue-line.ts";
+import { DESK_ISOLATION } from "../../runs/watchdog/watchdog.ts";
 
 /** How long a desk that starts waits for a market that does not answer yet. */
 const PATIENCE_MS = 15_000;
@@ -130,7 +131,7 @@ export class DeskProcess {
     });
     const sessions: OpenedSession[] = [];
     try {
-      let desk = prepareDesk(scenario, { ...options, journal });
+      let desk = prepareDesk(scenario, { ...options, journal, isolation: DESK_ISOLATION });
       if (role === "standby") log(`${name} follows`);
       const epoch = await (role === "standby" ? followAndLead(journal, desk.memory, signal) : leadAtOnce(journal));
       if (epoch === undefined) return undefined;
@@ -146,7 +147,7 @@ export class DeskProcess {
             "the market has begun anew, and what the standby knows is of the old one: start it again",
           );
         // Agents that left the desk in the old market never existed in this one.
-        desk = prepareDesk(scenario, { ...options, journal });
+        desk = prepareDesk(scenario, { ...options, journal, isolation: DESK_ISOLATION });
       }
       process = new DeskProcess(options, { desk, journal, identity, sessions });
       if (isFenced) process.#endFor(REPLACED);

@@ -1,3 +1,4 @@
+import { AgentStopped } from "../../agents/guard/isolation.ts";
 import type { HostedAgent } from "../../agents/hosted-agent.ts";
 import type { AgentHandlers } from "../../agents/port.ts";
 import type { Nanos } from "../../core/units.ts";
@@ -64,7 +65,7 @@ export class AgentSupervisor {
     if (supervised === undefined) return;
     const isSteady = this.#host.nowNs() - supervised.startedNs >= steadyNs;
     supervised.failures = isSteady ? 1 : supervised.failures + 1;
-    const isOver = supervised.failures >= failuresMax;
+    const isOver = supervised.failures >= failuresMax || error instanceof AgentStopped;
     supervised.pauseNs = supervised.failures === 1 ? pauseNs : Math.min(2 * supervised.pauseNs, pauseNsMax);
     const restartsNs = isOver ? undefined : supervised.pauseNs;
     if (orders === "cancel") this.#host.cancelOrders(agent);

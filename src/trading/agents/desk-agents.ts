@@ -1,3 +1,4 @@
+import { messageOf } from "../../agents/guard/isolation.ts";
 import type { AgentHost, OrderRequest } from "../../agents/hosted-agent.ts";
 import { HostedAgent } from "../../agents/hosted-agent.ts";
 import type { Market } from "../../agents/market.ts";
@@ -153,8 +154,7 @@ export class DeskAgents {
         for (const market of options.markets.keys()) this.#cancelAll(agent, market);
       },
       onFailed: (agent, error, restartsNs) => {
-        const message = error instanceof Error ? error.message : String(error);
-        observers.onAlarm({ kind: "agentFailed", agent, message, restartsNs });
+        observers.onAlarm({ kind: "agentFailed", agent, message: messageOf(error), restartsNs });
       },
     });
   }

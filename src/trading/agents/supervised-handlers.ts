@@ -1,9 +1,7 @@
 import type { HostedAgent } from "../../agents/hosted-agent.ts";
 import type { Agent, AgentHandlers, Fill, OrderEvent } from "../../agents/port.ts";
 import { HANDLER_NAMES } from "../../agents/create-agent.ts";
-
-/** A failure of the desk during an agent's call. It is not the agent's fault, and is fatal. */
-export class DeskFailure extends Error {}
+import { DeskFailure } from "../../agents/guard/isolation.ts";
 
 /** Lets the desk do something that an agent wants. */
 export function serve(act: () => void): void {

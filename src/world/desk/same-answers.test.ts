@@ -81,7 +81,6 @@ test.each<[string, Readonly<Record<number, Act>>]>([
       3: submitUnpriced({ orderType: "stop", triggerTicks: 100_000 }),
     },
   ],
-  ["a limit order with a trigger, which has no use for it", { 2: submit({ triggerTicks: 101_000 }) }],
   [
     "feeds that there are not",
     { 2: atOnce(subscribe({ mode: "conflated" }), subscribe({ depth: "trades", mode: "snapshots" })) },
@@ -109,9 +108,9 @@ test.each<FeedOptions>([
 });
 
 test.each<[Readonly<Record<string, string>>, string]>([
-  [{ side: "SELL" }, "side is buy or sell, found SELL"],
-  [{ orderType: "Market" }, "orderType is limit or market or stop or stopLimit, found Market"],
-  [{ timeInForce: "ioc" }, "timeInForce is GTC or IOC or FOK or GTD or DAY, found ioc"],
+  [{ side: "SELL" }, 'side: expected buy or sell, found "SELL"'],
+  [{ orderType: "Market" }, 'orderType: expected limit or market or stop or stopLimit, found "Market"'],
+  [{ timeInForce: "ioc" }, 'timeInForce: expected GTC or IOC or FOK or GTD or DAY, found "ioc"'],
 ])("an order with %j stops its agent, on a desk as without one", (words, message) => {
   const acts = { 2: submit(words) };
   expect(() => heard("inside", acts)).toThrow(message);

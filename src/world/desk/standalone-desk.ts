@@ -1,3 +1,4 @@
+import type { Isolation } from "../../agents/guard/isolation.ts";
 import type { AgentFactory } from "../../agents/port.ts";
 import { assert } from "../../core/assert.ts";
 import type { Nanos } from "../../core/units.ts";
@@ -22,6 +23,8 @@ export interface PrepareDeskOptions extends Pick<DeskSurroundings, "journal" | "
   /** Its name in the scenario. */
   readonly name: string;
   readonly factories: ReadonlyMap<string, AgentFactory>;
+  /** Stops agents that loop, flood or use up the memory. */
+  readonly isolation?: Isolation | undefined;
 }
 
 /**
@@ -29,7 +32,10 @@ export interface PrepareDeskOptions extends Pick<DeskSurroundings, "journal" | "
  * all that a standby does.
  * @throws {UserError} when an agent cannot be made
  */
-export function prepareDesk(scenario: Scenario, { name, factories, journal, openVenue }: PrepareDeskOptions): Desk {
+export function prepareDesk(
+  scenario: Scenario,
+  { name, factories, journal, openVenue, isolation }: PrepareDeskOptions,
+): Desk {
   const spec = scenario.desks.find((desk) => desk.name === name);
   assert(spec !== undefined, () => `the scenario has no desk ${name}`);
   const instruments = instrumentsOf(scenario);
@@ -47,7 +53,7 @@ export function prepareDesk(scenario: Scenario, { name, factories, journal, open
     journal,
     openVenue,
   });
-  const maker = new AgentMaker(scenario, { markets, factories });
+  const maker = new AgentMaker(scenario, { markets, factories, isolation, isSupervised: true });
   for (const { spec: group } of groupsOf(scenario)) {
     if (group.desk !== name) continue;
     for (const agent of maker.make(group).agents) desk.host(agent);

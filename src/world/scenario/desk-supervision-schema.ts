@@ -10,7 +10,7 @@ export const supervision = z
     steady: positiveDuration.prefault("10m").describe("Uptime after which the count of consecutive failures is reset"),
   })
   .describe(
-    "Makes agents anew that throw; left out, the run stops there. A desk in a process of its own always does it",
+    "Makes agents anew that throw; left out, they are set aside. A desk in a process of its own always does it",
   );
 
 export type SupervisionSpec = z.output<typeof supervision>;

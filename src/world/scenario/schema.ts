@@ -102,6 +102,14 @@ const populationGroup = z.discriminatedUnion(
 const agentGroup = z
   .strictObject({
     file: z.string().min(1).describe("TypeScript file with the agent as default export, relative to the scenario"),
+    timeout: positiveDuration
+      .optional()
+      .describe("Real time that one handler may take; 5s if left out, 1s in a desk's own process"),
+    callsPerSecondMax: z
+      .int()
+      .min(1)
+      .optional()
+      .describe("Calls that an agent may make in a second of the run's time; 100,000 if left out"),
     ...EVERY_AGENT,
     parameters: z.record(z.string(), z.unknown()).default({}).describe("Handed to the agent as they are"),
   })

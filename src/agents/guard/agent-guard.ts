@@ -1,0 +1,212 @@
+import type { Nanos } from "../../core/units.ts";
+import { formatDuration } from "../../core/duration.ts";
+import { NS_PER_SECOND } from "../../core/units.ts";
+import { describeReturned, isThenable } from "../../kernel/handler-result.ts";
+import { QUESTIONS_OPEN_MAX } from "../../kernel/questions.ts";
+import { HANDLER_NAMES } from "../create-agent.ts";
+import type { Market } from "../market.ts";
+import type { AgentHandlers, RunningAgent } from "../port.ts";
+import type { Gate } from "./checked-agent.ts";
+import { checkedAgent } from "./checked-agent.ts";
+import type { AgentCode, AgentStop, Isolation, Watch } from "./isolation.ts";
+import { AgentStopped, DeskFailure, messageOf } from "./isolation.ts";
+
+/** Calls of an agent in one second of the run's time, unless its group sets another limit. */
+const CALLS_PER_SECOND_MAX = 100_000;
+
+/** One agent must not use up the questions that all share. */
+const OWN_QUESTIONS_MAX = QUESTIONS_OPEN_MAX / 4;
+
+/** A group runs one program. To wait for each of its agents to time out would hold up the others after all. */
+const GROUP_STOPS_MAX = 2;
+
+export interface GuardOptions {
+  /** The names of the group's agents that were stopped; shared by their guards. */
+  readonly stoppedPeers: Set<string>;
+  readonly markets: readonly Market[];
+  /** Without it only arguments are checked, and what the agent throws reaches whoever runs the kernel. */
+  readonly isolation: Isolation | undefined;
+  readonly timeoutNs: Nanos | undefined;
+  readonly callsPerSecondMax: number | undefined;
+  /** Whether the agent's desk cancels its orders after a failure, and decides on a restart. */
+  readonly isSupervised: boolean;
+  /** Called once, if the guard has put the agent out for good. */
+  readonly onSetAside?: ((agent: string, handler: string, error: unknown) => void) | undefined;
+  readonly onSlow?: (() => void) | undefined;
+}
+
+/** Stands around a user's agent in all its lives, on a desk or without: every call to it and from it passes here. */
+export class AgentGuard implements Gate {
+  readonly #name: string;
+  readonly #options: GuardOptions;
+  readonly #watch: Watch | undefined;
+  readonly #timeoutNs: Nanos;
+  readonly #recordedStop: AgentStop | undefined;
+  /** Undefined while the agent is out, which also frees its memory. */
+  #handlers: AgentHandlers | undefined;
+  #checked: RunningAgent | undefined;
+  /** Kept, because the agent may catch it. */
+  #stopped: AgentStopped | undefined;
+  #calledOutside = false;
+  #step = 0;
+  /** Handlers that are running. */
+  #depth = 0;
+  #secondEndNs: Nanos = 0;
+  #callsInSecond = 0;
+  #openQuestions = 0;
+  #deskTimeNs: Nanos = 0;
+
+  constructor(name: string, options: GuardOptions) {
+    const { isolation } = options;
+    this.#name = name;
+    this.#options = options;
+    this.#watch = isolation?.watchdog.watch(name, options.onSlow);
+    this.#timeoutNs = options.timeoutNs ?? isolation?.timeoutNs ?? Infinity;
+    this.#recordedStop = isolation?.stops?.find(({ agent }) => agent === name);
+  }
+
+  /** Begins a life of the agent. One that is stopped in its factory fails at its start. @returns guarded handlers */
+  create(factory: () => AgentHandlers): AgentHandlers {
+    this.#openQuestions = 0;
+    try {
+      this.#advance();
+      this.#handlers = this.#watch?.run(this.#timeoutNs, factory) ?? factory();
+    } catch (error) {
+      if (!(error instanceof AgentStopped)) throw error;
+      this.#stopped = error;
+      this.#options.stoppedPeers.add(this.#name);
+      this.#handlers = {};
+    }
+    return Object.fromEntries(
+      HANDLER_NAMES.map(
+        (name) => [name, (agent: RunningAgent, event: unknown) => this.#handle(name, agent, event)] as const,
+      ).filter(([name]) => this.#wants(name)),
+    );
+  }
+
+  action<A, B, C, Result>(call: (a: A, b: B, c: C) => Result): (a?: A, b?: B, c?: C) => Result {
+    return (a, b, c) => {
+      if (this.#depth === 0 && this.#watch !== undefined) {
+        // To throw into a promise or a callback of the agent's would end the process.
+        this.#calledOutside = true;
+        return 0 as Result;
+      }
+      this.#countCall();
+      this.#watch?.shield();
+      try {
+        return call(a as A, b as B, c as C);
+      } finally {
+        if (this.#stopped === undefined) this.#step++;
+        this.#watch?.unshield();
+        this.#throwIfStopped();
+      }
+    };
+  }
+
+  query<A, B, Result>(call: (a: A, b: B) => Result): (a?: A, b?: B) => Result {
+    return (a, b) => {
+      this.#watch?.shield();
+      try {
+        return call(a as A, b as B);
+      } finally {
+        this.#watch?.unshield();
+      }
+    };
+  }
+
+  onQuestion(): void {
+    if (++this.#openQuestions > OWN_QUESTIONS_MAX && this.#watch !== undefined)
+      throw new RangeError(`ask: expected at most ${OWN_QUESTIONS_MAX} open questions, found ${this.#openQuestions}`);
+  }
+
+  onDeskTime(durationNs: Nanos): void {
+    this.#deskTimeNs += durationNs;
+    if (this.#deskTimeNs <= this.#timeoutNs) return;
+    const limit = formatDuration(this.#timeoutNs);
+    throw new RangeError(
+      `spend: expected at most ${limit} of the desk's time in one event, found ${this.#deskTimeNs} ns`,
+    );
+  }
+
+  /** The guard needs the start and the answers itself. Other events are not even decoded for an agent that ignores them. */
+  #wants(name: keyof AgentHandlers): boolean {
+    return name === "onStart" || name === "onAnswer" || this.#handlers?.[name] !== undefined;
+  }
+
+  #handle(name: keyof AgentHandlers, agent: RunningAgent, event: unknown): void {
+    const handlers = this.#handlers;
+    if (handlers === undefined) return;
+    if (name === "onAnswer") this.#openQuestions--;
+    this.#checked ??= checkedAgent(agent, this.#options.markets, this);
+    this.#deskTimeNs = 0;
+    this.#depth++;
+    try {
+      this.#advance();
+      if (this.#calledOutside) this.#stop("it acted from a promise or a callback, while none of its handlers ran");
+      const returned = this.#run(handlers, Reflect.get(handlers, name) as AgentCode | undefined, event);
+      if (returned !== undefined && (agent.desk === undefined || isThenable(returned)))
+        throw new TypeError(describeReturned(returned));
+      this.#throwIfStopped();
+    } catch (error) {
+      if (this.#watch === undefined || error instanceof DeskFailure) throw error;
+      this.#fail(name, agent, this.#stopped ?? error);
+    } finally {
+      this.#depth--;
+    }
+  }
+
+  #run(handlers: AgentHandlers, code: AgentCode | undefined, event: unknown): unknown {
+    if (code === undefined || this.#watch === undefined) return code?.call(handlers, this.#checked, event);
+    // It would fail anyway, and a loop inside of it could not be interrupted.
+    if (Symbol.toStringTag in code)
+      throw new TypeError("expected a synchronous handler, found an async function or a generator");
+    return this.#watch.run(this.#timeoutNs, code, handlers, this.#checked, event);
+  }
+
+  #fail(handler: string, agent: RunningAgent, error: unknown): void {
+    if (this.#handlers === undefined) return;
+    this.#handlers = undefined;
+    const { isolation, isSupervised, markets, onSetAside } = this.#options;
+    const isStopped = error instanceof AgentStopped;
+    if (isStopped) {
+      this.#stopped = error;
+      this.#options.stoppedPeers.add(this.#name);
+      isolation?.onStop?.({ agent: this.#name, step: this.#step, message: messageOf(error) });
+    }
+    if (isStopped || !isSupervised) onSetAside?.(this.#name, handler, error);
+    if (isSupervised) throw error;
+    for (const market of markets) agent.cancelAll(market);
+  }
+
+  #countCall(): void {
+    this.#throwIfStopped();
+    if (this.#watch === undefined) return;
+    const nowNs = this.#checked?.nowNs ?? 0;
+    if (nowNs >= this.#secondEndNs) {
+      this.#secondEndNs = nowNs + NS_PER_SECOND;
+      this.#callsInSecond = 0;
+    }
+    const { callsPerSecondMax = CALLS_PER_SECOND_MAX } = this.#options;
+    if (++this.#callsInSecond > callsPerSecondMax)
+      this.#stop(
+        `it made more than ${callsPerSecondMax} calls (orders, timers, notes) in one second (callsPerSecondMax)`,
+      );
+  }
+
+  #advance(): void {
+    if (this.#stopped === undefined) this.#step++;
+    this.#throwIfStopped();
+    if (this.#options.stoppedPeers.size >= GROUP_STOPS_MAX)
+      this.#stop(`${GROUP_STOPS_MAX} agents of its group had to be stopped`);
+  }
+
+  #throwIfStopped(): void {
+    if (this.#stopped !== undefined) throw this.#stopped;
+    if (this.#step === this.#recordedStop?.step) this.#stop(this.#recordedStop.message);
+  }
+
+  #stop(message: string): never {
+    this.#stopped = new AgentStopped(message);
+    throw this.#stopped;
+  }
+}

@@ -1,0 +1,148 @@
+import type { Exits } from "../../desk/model/exits.ts";
+import type { Algorithm } from "../../desk/model/parent-plan.ts";
+import type { PositionSize } from "../../desk/risk/sizing/position-size.ts";
+import { FEATURE_KINDS } from "../../desk/signal/features/feature-kinds.ts";
+import type { FeatureDeclaration } from "../../desk/signal/features/feature-spec.ts";
+import { Depth, FeedMode } from "../../model/market-data.ts";
+import { OrderType, SelfTradePrevention, TimeInForce } from "../../model/order-flags.ts";
+import { SIDE_NAMES } from "../../model/side.ts";
+import type { NewSignal, SignalChoice } from "../agent-desk.ts";
+import type { OrderTerms } from "../hosted-agent.ts";
+import type { AskOptions, FeedOptions, NewOrder, OtherLeg, SizedOrder } from "../port.ts";
+import { byKind, fields, isObject, numberThat, oneOf, optional, valueThat } from "./shape.ts";
+
+export const TEXT = valueThat("a text", (value) => typeof value === "string");
+export const INT32 = numberThat("a whole number of at most 2^31 - 1", (value) => value === (value | 0));
+export const DURATION = numberThat("0 or more nanoseconds", (value) => value >= 0);
+
+/** For computed prices and sizes. One out of range is no misuse of the API: the desk denies the order. */
+const NUMBER = numberThat("a number", () => true);
+const FLAG = valueThat("true or false", (value) => typeof value === "boolean");
+const SIDE = oneOf(SIDE_NAMES);
+const MARKET = valueThat("a market", isObject);
+const SLICED = { durationNs: NUMBER, slices: NUMBER };
+
+const ALGORITHM = byKind<Algorithm>({
+  twap: SLICED,
+  vwap: {
+    durationNs: NUMBER,
+    volumes: valueThat("a list of numbers", (list) => Array.isArray(list) && list.every((n) => typeof n === "number")),
+  },
+  pov: { ...SLICED, share: NUMBER },
+  iceberg: { ...SLICED, displayLots: NUMBER },
+  shortfall: { ...SLICED, urgency: NUMBER },
+  sweep: { rests: FLAG },
+});
+
+const SIZE = byKind<PositionSize>({
+  fixedFraction: { fraction: NUMBER },
+  volatilityTarget: { dailyVolatility: NUMBER },
+  kelly: { winProbability: NUMBER, payoff: NUMBER, fractionMax: NUMBER },
+});
+
+const EXITS = fields<Exits>(
+  { stopTicks: optional(NUMBER), trailTicks: optional(NUMBER), profitTicks: optional(NUMBER) },
+  ({ stopTicks, trailTicks, profitTicks }) =>
+    (stopTicks ?? trailTicks ?? profitTicks) === undefined
+      ? ": expected stopTicks, trailTicks or profitTicks, found none of them"
+      : undefined,
+);
+
+const OTHER_LEG = fields<OtherLeg>({
+  side: optional(SIDE),
+  triggerTicks: NUMBER,
+  trailTicks: optional(NUMBER),
+  priceTicks: optional(NUMBER),
+});
+
+const RECEIVED_SIGNAL = valueThat(
+  "a signal from onSignal or desk.signals()",
+  (value) => isObject(value) && isObject(value["basis"]) && typeof value["expiresNs"] === "number",
+);
+
+type AnyOrder = Partial<NewOrder & SizedOrder>;
+
+export const ORDER = fields<AnyOrder>(
+  {
+    side: SIDE,
+    qtyLots: optional(NUMBER),
+    size: optional(SIZE),
+    priceTicks: optional(NUMBER),
+    orderType: optional(oneOf(Object.keys(OrderType))),
+    timeInForce: optional(oneOf(Object.keys(TimeInForce))),
+    triggerTicks: optional(NUMBER),
+    displayLots: optional(NUMBER),
+    expireTimeNs: optional(NUMBER),
+    postOnly: optional(oneOf(["reject", "slide"])),
+    reduceOnly: optional(FLAG),
+    hidden: optional(FLAG),
+    selfTradePrevention: optional(oneOf(Object.keys(SelfTradePrevention))),
+    algorithm: optional(ALGORITHM),
+    exits: optional(EXITS),
+    trailTicks: optional(NUMBER),
+    oco: optional(OTHER_LEG),
+    route: optional(oneOf(["best"])),
+    signal: optional(RECEIVED_SIGNAL),
+  },
+  conflictOf,
+);
+
+/** Finds fields that would be dropped in silence. What a venue rejects with a reason is left to the venue. */
+function conflictOf(order: AnyOrder): string | undefined {
+  const { orderType = "limit", timeInForce = "GTC" } = order;
+  const isStop = orderType === "stop" || orderType === "stopLimit";
+  if ((order.qtyLots === undefined) === (order.size === undefined))
+    return `: expected qtyLots or size, found ${order.size === undefined ? "neither" : "both"}`;
+  if (order.priceTicks !== undefined && (orderType === "market" || orderType === "stop"))
+    return `.priceTicks: a ${orderType} order has no price; did you mean orderType "${isStop ? "stopLimit" : "limit"}"?`;
+  if (isStop && order.triggerTicks === undefined) return ".triggerTicks: expected the stop's trigger, found nothing";
+  if (!isStop && (order.triggerTicks ?? order.trailTicks) !== undefined) {
+    const field = order.triggerTicks === undefined ? "trailTicks" : "triggerTicks";
+    const meant = order.priceTicks === undefined ? "stop" : "stopLimit";
+    return `.${field}: a ${orderType} order has no trigger; did you mean orderType "${meant}"?`;
+  }
+  if (order.expireTimeNs !== undefined && timeInForce !== "GTD")
+    return `.expireTimeNs: a ${timeInForce} order has no expiry time; did you mean timeInForce "GTD"?`;
+  return undefined;
+}
+
+/** The fields of an order that only a desk can honour. */
+export const DESK_FIELDS = ["size", "algorithm", "exits", "trailTicks", "oco", "route", "signal"] as const;
+
+export const CHANGE = fields<OrderTerms>({ priceTicks: INT32, qtyLots: INT32 });
+
+export const FEED = optional(
+  fields<FeedOptions>({
+    depth: optional(oneOf(Object.keys(Depth))),
+    mode: optional(oneOf(Object.keys(FeedMode))),
+    intervalNs: optional(NUMBER),
+    levels: optional(INT32),
+  }),
+);
+
+export const ASK = optional(fields<AskOptions>({ latencyNs: optional(DURATION) }));
+
+export const SIGNAL = fields<NewSignal>({
+  name: TEXT,
+  market: MARKET,
+  side: SIDE,
+  qtyLots: optional(NUMBER),
+  limitTicks: optional(NUMBER),
+  horizonNs: DURATION,
+  confidence: numberThat("a number from 0 to 1", (value) => value >= 0 && value <= 1),
+  validNs: optional(DURATION),
+});
+
+export const SIGNAL_FILTER = optional(
+  fields<SignalChoice>({ name: optional(TEXT), market: optional(MARKET), symbol: optional(TEXT) }),
+);
+
+export const FEATURE = fields<FeatureDeclaration>({
+  name: TEXT,
+  kind: oneOf(Object.keys(FEATURE_KINDS)),
+  everyNs: optional(NUMBER),
+  length: optional(NUMBER),
+  fast: optional(NUMBER),
+  signal: optional(NUMBER),
+  deviations: optional(NUMBER),
+});

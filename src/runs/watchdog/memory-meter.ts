@@ -1,0 +1,31 @@
+import { totalmem } from "node:os";
+import { getHeapStatistics } from "node:v8";
+
+/** What the process can count on: the heap's limit, or less on a small machine or in a container. */
+export const MEMORY_BYTES = Math.min(
+  getHeapStatistics().heap_size_limit,
+  0.75 * Math.min(totalmem(), process.constrainedMemory() || Infinity),
+);
+
+/** Of the heap and of array buffers. */
+export function usedBytes(): number {
+  const { used_heap_size: heap, external_memory: external } = getHeapStatistics();
+  return heap + external;
+}
+
+/**
+ * Finds the agent that leaks a little in each of many calls. All agents share one heap, so this is an estimate: the net
+ * growth during each agent's calls. Nobody is blamed until the process is in danger.
+ */
+export class MemoryMeter {
+  readonly #grownBytes = new Map<number, number>();
+
+  isToBlame(subject: number, bytesBefore: number, bytesAfter: number): boolean {
+    const grown = (this.#grownBytes.get(subject) ?? 0) + bytesAfter - bytesBefore;
+    this.#grownBytes.set(subject, grown);
+    if (bytesAfter < MEMORY_BYTES / 2 || grown < MEMORY_BYTES / 8) return false;
+    for (const other of this.#grownBytes.values()) if (other > grown) return false;
+    this.#grownBytes.clear();
+    return true;
+  }
+}

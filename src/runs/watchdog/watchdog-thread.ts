@@ -1,0 +1,82 @@
+// Watches the main thread's calls into agents. Its inspector session is in-process: no port is opened.
+import { writeSync } from "node:fs";
+import { Session } from "node:inspector";
+import { parentPort, workerData } from "node:worker_threads";
+import { Excess, WatchWord } from "./watch-state.ts";
+import { Unwinder } from "./unwinder.ts";
+
+/** Someone to watch. The main thread posts each to the watchdog, which numbers them from 0. */
+export interface Subject {
+  readonly name: string;
+  readonly kind: "agent" | "import";
+}
+
+export interface WatchdogData {
+  readonly state: Int32Array;
+  /** By how much the process may grow during one call. */
+  readonly callBytesMax: number;
+  readonly largeBytes: number;
+}
+
+const LOOK_MS = 20;
+/** How long a condemned call may take to be unwound, and then the process to exit. */
+const UNWIND_MS = 10_000;
+const EXIT_MS = 1_000;
+
+const { state, callBytesMax, largeBytes } = workerData as WatchdogData;
+const subjects: Subject[] = [];
+/** The call seen last. Its time is counted in looks, so that a suspended process is not taken for a loop. */
+let seen = { call: 0, ms: 0, startBytes: 0, condemnedMs: 0 };
+let session: Session | undefined;
+let unwinder: Unwinder | undefined;
+
+parentPort?.on("message", (subject: Subject) => subjects.push(subject));
+setInterval(look, LOOK_MS);
+
+function look(): void {
+  const bytes = process.memoryUsage.rss();
+  const call = Atomics.load(state, WatchWord.call);
+  Atomics.add(state, WatchWord.looks, 1);
+  Atomics.store(state, WatchWord.isLarge, bytes > largeBytes ? 1 : 0);
+  if (call === 0 || call !== seen.call) {
+    seen = { call, ms: 0, startBytes: bytes, condemnedMs: 0 };
+    unwinder?.close();
+    session?.disconnect();
+    session = undefined;
+    unwinder = undefined;
+    return;
+  }
+  seen.ms += LOOK_MS;
+  if (seen.condemnedMs === 0) {
+    const isGreedy = bytes - seen.startBytes > callBytesMax;
+    if (!isGreedy && seen.ms < state[WatchWord.timeoutMs]) return;
+    Atomics.store(state, WatchWord.excess, isGreedy ? Excess.memory : Excess.time);
+    Atomics.store(state, WatchWord.condemned, call);
+  }
+  seen.condemnedMs += LOOK_MS;
+  interrupt(subjects[state[WatchWord.subject]]);
+}
+
+function interrupt({ name, kind }: Subject): void {
+  // An import that only waits is given up by the main thread itself.
+  if (kind === "import" && seen.condemnedMs < 10 * LOOK_MS) return;
+  session ??= connect(kind);
+  if (seen.condemnedMs === UNWIND_MS) {
+    writeSync(2, `error: ${name} does not return and cannot be interrupted, so the process ends\n`);
+    session.post("Runtime.evaluate", { expression: "process.exit(1)" });
+  } else if (seen.condemnedMs >= UNWIND_MS + EXIT_MS) process.kill(process.pid, "SIGKILL");
+  else unwinder?.advance();
+}
+
+function connect(kind: Subject["kind"]): Session {
+  const opened = new Session();
+  opened.connectToMainThread();
+  // Nothing of ours is on the stack below a module's top level.
+  if (kind === "import") opened.post("Runtime.terminateExecution");
+  else unwinder = new Unwinder(opened, isInCondemnedCode);
+  return opened;
+}
+
+function isInCondemnedCode(): boolean {
+  return state[WatchWord.call] === state[WatchWord.condemned] && state[WatchWord.shielded] === 0;
+}
