@@ -45,6 +45,11 @@ export const CORRECTIONS: readonly Correction[] = [
       orderFlags.some((flags) => timeInForceOf(flags) === TimeInForce.DAY),
   },
   {
+    name: "desk-expiry",
+    rule: "a desk's stops and shadow orders expire",
+    applies: ({ world }) => hasUsed(world, "expiry"),
+  },
+  {
     name: "reduce-only",
     rule: "a desk's reduce-only orders never open a position",
     applies: ({ world }) => hasUsed(world, "reduceOnly"),

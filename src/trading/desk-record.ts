@@ -12,7 +12,7 @@ import type { VenueFill } from "../desk/model/venue-fill.ts";
 import type { OrderRequest } from "../agents/hosted-agent.ts";
 import { TimeInForce } from "../model/order-flags.ts";
 
-export type OrderFeature = "fillOrKill" | "stop" | "reduceOnly" | "market" | "share";
+export type OrderFeature = "fillOrKill" | "expiry" | "stop" | "reduceOnly" | "market" | "share";
 
 /** A desk's event counts, for the summary. */
 export class DeskRecord implements DeskObserver {
@@ -40,6 +40,7 @@ export class DeskRecord implements DeskObserver {
 
   onRequested({ timeInForce, legs, exits, reduceOnly, limitTicks, size, algorithm }: OrderRequest): void {
     if (timeInForce === TimeInForce.FOK) this.features.add("fillOrKill");
+    if (timeInForce === TimeInForce.DAY || timeInForce === TimeInForce.GTD) this.features.add("expiry");
     if ((legs ?? exits) !== undefined) this.features.add("stop");
     if (reduceOnly === true) this.features.add("reduceOnly");
     if (limitTicks === undefined) this.features.add("market");

@@ -59,6 +59,7 @@ export class ShadowDesk implements DeskObserver {
           ...dependencies,
           venue,
           listing,
+          dayEndNs,
           fees: fees[venue],
           emit: (event) => this.path.onVenueEvent(venue, event),
           holdings: () => {

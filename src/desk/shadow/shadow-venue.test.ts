@@ -33,6 +33,7 @@ beforeEach(() => {
     listing: twoVenueListing(),
     fees: FEES,
     delayNs: 5,
+    dayEndNs: 100,
     nowNs: () => 0,
     after: (_delayNs, run) => waiting.push(run),
     emit: (event) => told.push(wordOf(event)),
@@ -153,4 +154,10 @@ test("a replaced order keeps priority only if it shrinks at the same price", () 
   expect(told).toEqual(["accepted", "replaced", "maker 2 at 100", "replaced", "taker 4 at 102", "canceled"]);
   replace(4, 102, 20);
   expect(told.at(-1)).toBe("replaceRejected");
+});
+
+test.each(["DAY", "GTD"] as const)("a %s order expires", (name) => {
+  submit({ limitTicks: 99, timeInForce: TimeInForce[name], handling: { expireTimeNs: 50 } });
+  trade(98, 10, Side.sell);
+  expect(told).toEqual(["accepted", "expired"]);
 });

@@ -7,6 +7,7 @@ import type { VenueAccount } from "../model/venue-account.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
 import type { OrderReplacement, OutgoingOrder, VenueEvent, VenuePort, VenueRefusal } from "../model/venue-port.ts";
 import { MarketTouch } from "../signal/market-touch.ts";
+import { nextDayEndNs } from "../../model/trading-day.ts";
 
 /** Fees as a share of a trade's value, in millionths; negative for a rebate. */
 export interface ShadowFees {
@@ -20,6 +21,8 @@ export interface ShadowVenueDependencies {
   readonly fees: ShadowFees;
   /** How long a message takes to the venue, and back. */
   readonly delayNs: Nanos;
+  /** The end of any one trading day. */
+  readonly dayEndNs: Nanos;
   readonly nowNs: () => Nanos;
   readonly after: (delayNs: Nanos, run: () => void) => void;
   readonly emit: (event: VenueEvent) => void;
@@ -148,6 +151,15 @@ export class ShadowVenue implements VenuePort {
       return;
     }
     this.#rest({ order, limitTicks, leavesLots, revision: 0, aheadLots: Infinity });
+    if (timeInForce !== TimeInForce.GTC) this.#expireLater(order);
+  }
+
+  #expireLater({ clientOrderId, timeInForce, handling }: OutgoingOrder): void {
+    const { nowNs, dayEndNs, after } = this.#dependencies;
+    const dueNs = timeInForce === TimeInForce.DAY ? nextDayEndNs(nowNs(), dayEndNs) : (handling?.expireTimeNs ?? 0);
+    after(Math.max(0, dueNs - nowNs()), () => {
+      if (this.#resting.delete(clientOrderId)) this.#report({ kind: "expired", clientOrderId });
+    });
   }
 
   /** An order keeps priority only if it shrinks at the same price. */
