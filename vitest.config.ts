@@ -32,6 +32,9 @@ const SOAK_TIMEOUT_MS = 3_600_000;
 // runs them with other cases each time.
 const PROPERTY_SEED = process.env["TRADESWARM_PROPERTY_SEED"] ?? "1";
 
+// Tests run the shipped scenarios, and must never spend a developer's money on a model.
+const NO_KEYS = { ANTHROPIC_API_KEY: "", OPENAI_API_KEY: "" };
+
 // `.ci/run` sets this to read the counts from JSON instead of parsing what was printed for people.
 const reportFile = process.env["TEST_REPORT_FILE"];
 
@@ -52,7 +55,7 @@ export default defineConfig(({ mode }) => ({
     maxWorkers: availableParallelism() + 1,
     globalSetup: "test/global-setup.ts",
     setupFiles: ["test/compile-cache.ts", "test/property-seed.ts"],
-    env: mode === "soak" ? { MODE: mode } : { TRADESWARM_PROPERTY_SEED: PROPERTY_SEED },
+    env: { ...NO_KEYS, ...(mode === "soak" ? { MODE: mode } : { TRADESWARM_PROPERTY_SEED: PROPERTY_SEED }) },
     sequence: { sequencer: LongFilesFirst },
     reporters:
       reportFile === undefined

@@ -59,6 +59,11 @@ export const LAYERS: readonly Layer[] = [
     folder: "trading",
     holds: "a desk in a run: its stages, the agents that it hosts, and the adapter that venues implement",
   },
+  {
+    level: 6,
+    folder: "llm",
+    holds: "clients of language models, and the scripted stand-in; they work outside of the kernel",
+  },
   { level: 7, folder: "venues", holds: "exchanges, one folder each: wire format, feed, port, rules, importer" },
   {
     level: 8,

@@ -59,7 +59,10 @@ function sectionsOf(path: string, schema: Schema, seen: Map<string, string>): st
 /** Sections of what only one branch of a union has, under the name of its kind. Parameters stand in its own table. */
 function belowBranch(path: string, branch: Schema, shared: readonly string[], seen: Map<string, string>): string[] {
   const own = Object.entries(propertiesOf(branch)).filter(([key]) => !shared.includes(key) && key !== "parameters");
-  return own.flatMap(([key, child]) => below(path, key, child, seen));
+  const nested = Object.entries(propertiesOf(propertiesOf(branch)["parameters"])).map(
+    ([key, child]) => [`parameters.${key}`, child] as const,
+  );
+  return [...own, ...nested].flatMap(([key, child]) => below(path, key, child, seen));
 }
 
 /** The branches of a union in one table: the fields of each kind, or those of its parameters where it has no others. */
@@ -139,12 +142,14 @@ function numberText({ type, minimum, maximum, exclusiveMinimum }: Schema): strin
 }
 
 function plural(text: string): string {
+  if (text.endsWith("`")) return text;
   return text.startsWith("list") ? text.replace("list", "lists") : `${text}s`;
 }
 
 function presetText(field: Schema): string {
   const isEmpty = field.default instanceof Object && Object.keys(field.default).length === 0;
-  if (field.type === "array" || (isEmpty && field.properties === undefined)) return "none";
+  if ((field.type === "array" && field.default === undefined) || (isEmpty && field.properties === undefined))
+    return "none";
   if (isEmpty) return "see below";
   return field.default === undefined ? "" : code(field.default);
 }

@@ -3,9 +3,12 @@ import type { FeatureDeclaration } from "../desk/signal/features/feature-spec.ts
 import type { Signal } from "../desk/signal/signal.ts";
 import type { SideName } from "../model/side.ts";
 import type { Market } from "./market.ts";
+import type { AgentAccount } from "./agent-account.ts";
 
 /** A desk's services for its agents besides trading: features of its markets, and signals from one agent to another. */
 export interface AgentDesk {
+  /** The agent's books, limits and exits. Only desks that tests make up lack it. */
+  readonly account?: AgentAccount;
   /**
    * A feature's current value, from the data received up to this event.
    * @returns undefined while too little is known

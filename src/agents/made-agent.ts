@@ -3,6 +3,8 @@ import type { AgentHandlers } from "./port.ts";
 /** An agent that was made and is not in a run yet. */
 export interface MadeAgent {
   readonly name: string;
+  /** Its group in the scenario, with the parameters that all members read. */
+  readonly group?: { readonly name: string; readonly parameters: Record<string, unknown> };
   readonly handlers: AgentHandlers;
   /** Makes it once more, as if it had never lived. */
   readonly makeAnew: () => AgentHandlers;

@@ -21,6 +21,8 @@ import { onInterrupt } from "./interrupt.ts";
 import { createTerminal } from "./terminal.ts";
 import { takeOverAccount } from "../server/halt/take-over.ts";
 import { DeskResults } from "../server/results/desk-results.ts";
+import { writeDecisions } from "../runs/decisions/decision-file.ts";
+import { announceStandIns } from "../runs/inputs/stand-ins.ts";
 
 export interface LiveCommandOptions {
   readonly venue: Address;
@@ -95,6 +97,8 @@ export async function liveCommand(file: string, options: LiveCommandOptions): Pr
             isLeader: () => desk.isLeader,
             log,
           });
+    writeDecisions([desk.standalone.desk], options.results ?? folder.path);
+    announceStandIns(scenario, terminal);
     watch = await DeskWatch.open({
       desks: [desk.standalone.desk],
       nowNs: () => desk.nowNs,

@@ -12,6 +12,7 @@ import type { RunCommandOptions } from "./run-command.ts";
 import type { SurveilCommandOptions } from "./surveil-command.ts";
 import type { SoakCommandOptions } from "./soak-command.ts";
 import type { StudyCommandOptions } from "./study-command.ts";
+import type { DecisionsCommandOptions } from "./decisions-command.ts";
 
 /** What help begins with, by command; the program's own under the empty name. */
 export const EXAMPLES: Readonly<Record<string, readonly (readonly [command: string, does: string])[]>> = {
@@ -46,6 +47,10 @@ export const EXAMPLES: Readonly<Record<string, readonly (readonly [command: stri
     ["tradeswarm study", "the studies that there are"],
     ["tradeswarm study latency-arbitrage", "what it is worth to be faster"],
     ["tradeswarm study latency-arbitrage --seeds 50 --set jumpTicks=20", "more seeds, and wilder news"],
+  ],
+  decisions: [
+    ["tradeswarm decisions runs/latest", "every decision of the AI traders"],
+    ["tradeswarm decisions runs/latest --denied --json", "those that met a limit, with all details"],
   ],
   surveil: [
     ["tradeswarm surveil runs/latest", "who spoofed, stuffed, washed, …, with the events that show it"],
@@ -188,6 +193,18 @@ export function createProgram(exitWith: (code: number) => void): Command {
     .action(async (name: string | undefined, options: StudyCommandOptions) => {
       const { studyCommand } = await import("./study-command.ts");
       exitWith(await studyCommand(name, options));
+    });
+
+  command("decisions")
+    .description("show what AI traders saw, why they acted, what was denied, and what came of it")
+    .argument("<run>", "folder of a run, such as runs/latest, or of a desk")
+    .option("--agent <name>", "only this agent's decisions")
+    .option("--search <text>", "only decisions with this text in their reasons or tool calls")
+    .option("--denied", "only decisions in which a rule cut or refused a call")
+    .addOption(json)
+    .action(async (run: string, options: DecisionsCommandOptions) => {
+      const { decisionsCommand } = await import("./decisions-command.ts");
+      exitWith(await decisionsCommand(run, options));
     });
 
   command("surveil")

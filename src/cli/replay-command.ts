@@ -13,6 +13,7 @@ import { replayFailure } from "./replay-failure.ts";
 import { parsePoint } from "./replay-point.ts";
 import { stateText } from "./state-text.ts";
 import { createTerminal } from "./terminal.ts";
+import { announceStandIns } from "../runs/inputs/stand-ins.ts";
 
 export interface ReplayCommandOptions {
   readonly until?: string | undefined;
@@ -39,6 +40,7 @@ export async function replayCommand(run: string, options: ReplayCommandOptions):
   const point = until === undefined ? {} : parsePoint(until, scenario);
   const loaded = await reloadFiles(scenario, manifest.files, data);
   const terminal = createTerminal({ quiet });
+  announceStandIns(outline.manifest.scenario, terminal);
   const bar = new ProgressBar(terminal);
   const interrupt = onInterrupt();
   const startMs = performance.now();

@@ -12,6 +12,7 @@ import { flyRecorded, shellWord } from "./recorded-flight.ts";
 import type { FlightParts } from "./recorded-flight.ts";
 import { summaryText } from "./summary-text.ts";
 import { createTerminal } from "./terminal.ts";
+import { announceStandIns } from "../runs/inputs/stand-ins.ts";
 
 export interface RunCommandOptions {
   readonly seed?: number | undefined;
@@ -33,6 +34,7 @@ export async function runCommand(file: string, options: RunCommandOptions): Prom
     throw new UserError(
       `${scenario.name} follows a live market, so it goes by the clock: start it with paper or serve`,
     );
+  announceStandIns(scenario, terminal);
   const faults = injected(options.inject, scenario);
   const loaded = await loadFiles(scenario, resolve(file), options.data);
   const manifest = {

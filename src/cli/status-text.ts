@@ -6,6 +6,7 @@ import { BOOK_HEAD, bookRows } from "../runs/report/book-rows.ts";
 import { feedRows } from "../runs/report/feed-rows.ts";
 import { STRATEGY_HEAD, strategyRows } from "../runs/report/strategy-rows.ts";
 import { styled, table } from "./terminal.ts";
+import { modelText } from "../runs/report/decision-rows.ts";
 
 /** Ids and fills that are named; the rest is in the JSON. */
 const IDS_SHOWN = 5;
@@ -47,6 +48,7 @@ export function statusText(status: DeskStatus): string {
     ...kills.map((kill) => `  ${styled("red", killText(kill))}`),
     ...strayFillLines(status),
     ...alertLines(status),
+    ...(status.aiTraders ?? []).map((each) => `  ${each.agent}: ${modelText(each)}; rung: ${each.rung}`),
     "",
     table([["", "strategy", "P&L", "intents", "fills", "denied"], ...byAgent], { indent: "  " }),
     "",

@@ -7,6 +7,7 @@ import { JournalWriter } from "../store/journal/journal-writer.ts";
 import type { WorldOptions } from "../world/world.ts";
 import { World } from "../world/world.ts";
 import { CORRECTIONS } from "./corrections.ts";
+import { writeDecisions } from "./decisions/decision-file.ts";
 import type { FlightOptions } from "./flight.ts";
 import { fly, guardsOf } from "./flight.ts";
 import { JournalRecorder } from "./journal-recorder.ts";
@@ -56,6 +57,7 @@ export async function recordRun(options: RecordOptions): Promise<Recorded> {
   await options.onWorld?.(world);
   const directory = options.createDirectory();
   directory.writeJson("manifest.json", manifest);
+  writeDecisions(world.desks, directory.path);
   recorder.begin(JournalWriter.create(directory.journal), manifest);
 
   // Such a run fills a segment slowly, and its inputs cannot be produced again.

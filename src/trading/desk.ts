@@ -14,6 +14,7 @@ import { KillSwitch } from "../desk/monitor/kill-switch.ts";
 import { RestingRisk } from "../desk/monitor/resting-risk.ts";
 import { WindowEnd } from "../desk/monitor/window-end.ts";
 import type { OrderPath } from "../desk/order-path/order-path.ts";
+import { Expenses } from "../desk/portfolio/expenses.ts";
 import { Portfolio } from "../desk/portfolio/portfolio.ts";
 import { EquityMemory } from "../desk/risk/equity-memory.ts";
 import type { LimitChange, LimitSetting } from "../desk/model/limits.ts";
@@ -23,6 +24,7 @@ import { VolatilityWatch } from "../desk/risk/volatility-watch.ts";
 import type { Strategies } from "../desk/strategies/strategies.ts";
 import type { ActorContext } from "../kernel/actor.ts";
 import { DeskAgents } from "./agents/desk-agents.ts";
+import { DecisionLog } from "./decision-log.ts";
 import { DeskFeed } from "./desk-feed.ts";
 import type { DeskDependencies } from "./desk-dependencies.ts";
 import { DeskHistory } from "./desk-history.ts";
@@ -53,6 +55,7 @@ export class Desk {
   /** Durable state; `follow` keeps a standby up with the desk that trades. */
   readonly memory: DeskMemory;
   readonly record: DeskRecord;
+  readonly decisions = new DecisionLog();
   readonly history: DeskHistory;
   readonly feed: DeskFeed;
   readonly signals: DeskSignals;
@@ -100,7 +103,8 @@ export class Desk {
     this.path = path;
     journal.onDurable = (entry) => this.onDurable(entry);
 
-    this.equity = new DeskEquity({ desk: risk, portfolio });
+    const expenses = new Expenses(listing.assets.assets[reportingAsset].decimals, write);
+    this.equity = new DeskEquity({ desk: risk, expenses, portfolio });
     this.kill = new KillSwitch(path, write);
     this.windowEnd = new WindowEnd(path);
     this.restingRisk = new RestingRisk(path, this.limits, () => this.equity.isOpen);
@@ -127,7 +131,18 @@ export class Desk {
     });
     const { strategies, feed, record, signals } = this;
     const intents = new DeskIntents({ ...dependencies, strategies, feed });
-    this.agents = new DeskAgents({ ...dependencies, strategies, feed, intents, record, signals, path, toAgents });
+    const books = { equity, expenses, alerts: this.monitor.alerts, decisions: this.decisions };
+    this.agents = new DeskAgents({
+      ...dependencies,
+      ...books,
+      strategies,
+      feed,
+      intents,
+      record,
+      signals,
+      path,
+      toAgents,
+    });
     for (const observer of [this.restingRisk, this.monitor, this.history, equityMemory]) observers.add(observer);
 
     const durable = [
@@ -140,6 +155,7 @@ export class Desk {
       kill,
       this.monitor.breakers,
       equityMemory,
+      expenses,
       strategies.switches,
     ];
     for (const stage of durable) this.memory.add(stage);

@@ -28,6 +28,8 @@ export interface AgentMakerOptions extends Partial<
 > {
   /** Leaves out the guards, to repeat a run that was recorded without them. */
   readonly isUnguarded?: boolean | undefined;
+  /** Left out for a run in simulated time. */
+  readonly mode?: "paper";
   readonly markets: readonly Market[];
   /** The agents of `agents`, by the `file` that the scenario names. */
   readonly factories: ReadonlyMap<string, AgentFactory>;
@@ -82,7 +84,7 @@ export class AgentMaker {
       const guard = guarding && new AgentGuard(name, guarding);
       const make = (): AgentHandlers => createAgent(create, setup, { origin: kind, isLenient: guard === undefined });
       const makeAnew = guard === undefined ? make : (): AgentHandlers => guard.create(make);
-      return { name, handlers: makeAnew(), makeAnew };
+      return { name, group: { name: spec.name, parameters }, handlers: makeAnew(), makeAnew };
     });
     return { kind, market, parameters, agents };
   }
@@ -117,6 +119,8 @@ export class AgentMaker {
     const group = this.#scenario.population.find((candidate) => candidate === spec);
     const kind = group && populationKind(group.kind);
     assert(kind !== undefined, () => `the schema let the group ${spec.name} pass, which is of no kind`);
-    return { kind: kind.kind, create: committing(kind.create) };
+    const { mode = this.#scenario.recorded === undefined ? "simulated" : "backtest" } = this.#options;
+    const run = { mode, startNs: this.#scenario.start } as const;
+    return { kind: kind.kind, create: committing((setup) => kind.create(setup, run)) };
   }
 }

@@ -1,7 +1,8 @@
 import { z } from "zod";
-import type { AgentFactory, AgentSetup } from "../agents/port.ts";
+import type { AgentFactory, AgentHandlers, AgentSetup } from "../agents/port.ts";
 import { formatDuration } from "../core/duration.ts";
 import type { Nanos } from "../core/units.ts";
+import type { RunFacts } from "../agents/ai/settings.ts";
 
 /** A kind of background agent: its scenario parameters and its factory. */
 export interface PopulationKind {
@@ -9,7 +10,7 @@ export interface PopulationKind {
   readonly parameters: z.ZodObject;
   /** Parameters that an agent reads when it is made and never again: to change one during a run would do nothing. */
   readonly readOnce: readonly string[];
-  readonly create: AgentFactory;
+  readonly create: (setup: AgentSetup, run: RunFacts) => AgentHandlers;
 }
 
 export const lots = z.int().min(1).max(1_000_000);

@@ -15,6 +15,10 @@ import type { PopulationKind } from "./describe-kind.ts";
 import { describeKind, lots, rate, ticks } from "./describe-kind.ts";
 import { ROGUE_KINDS } from "./rogue-kinds.ts";
 import { duration, positiveDuration, probability } from "./scenario/fields.ts";
+import { aiTrader } from "../agents/ai/ai-trader.ts";
+import type { TraderSettings } from "../agents/ai/settings.ts";
+import type { AgentSetup } from "../agents/port.ts";
+import { AI_TRADER, aiTraderParameters } from "./scenario/ai-trader-schema.ts";
 
 /** Every kind that a scenario's population may name. A new one is added here, and nowhere else. */
 export const POPULATION_KINDS: readonly PopulationKind[] = [
@@ -107,6 +111,12 @@ export const POPULATION_KINDS: readonly PopulationKind[] = [
     create: inventoryMarketMaker,
   }),
   ...ROGUE_KINDS,
+  {
+    kind: AI_TRADER,
+    parameters: aiTraderParameters,
+    readOnce: ["model", "symbols", "timeframes", "indicators", "tools", "signals", "news", "leases"],
+    create: (setup, run) => aiTrader(setup as unknown as AgentSetup<TraderSettings>, run),
+  },
 ];
 
 const byKind: ReadonlyMap<string, PopulationKind> = new Map(POPULATION_KINDS.map((entry) => [entry.kind, entry]));

@@ -53,6 +53,10 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     return this.#book.count >= CONTINGENT_ORDERS_MAX;
   }
 
+  exitsOf(agent: number, market: number): ReadonlySet<ContingentOrder> {
+    return this.#book.exitsOf(agent, market);
+  }
+
   find(number: number): ContingentOrder | undefined {
     return this.#book.find(number);
   }
@@ -210,7 +214,10 @@ export class ContingentOrders implements DeskObserver, DurableStage {
 
   /** Exits are over when there is nothing to close; those that stand alone may wait for a position until their trigger. */
   #isOver(order: ContingentOrder): boolean {
-    return order.lots === 0 || ((isBracket(order) || isTriggered(order)) && this.#heldLots(order) <= 0);
+    return (
+      order.lots === 0 ||
+      ((isBracket(order) || order.endsWhenFlat === true || isTriggered(order)) && this.#heldLots(order) <= 0)
+    );
   }
 
   /** The agent's position on the side that the order closes. */

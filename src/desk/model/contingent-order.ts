@@ -24,6 +24,8 @@ export interface ContingentOrder {
   readonly timeInForce?: TimeInForce | undefined;
   /** When it ends by itself; never if left out. */
   readonly expiresNs?: Nanos | undefined;
+  /** Whether it protects the present position only. Other exits that stand alone wait for the next one. */
+  readonly endsWhenFlat?: true;
   /** The remaining lots, shared by all legs. */
   lots: Lots;
   /** The leg that trades: one that rests does so from the start, the others wait; undefined where all wait. */

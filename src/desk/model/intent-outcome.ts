@@ -1,6 +1,7 @@
 import type { OrderRecord } from "./order-record.ts";
 import type { DeniedReason } from "./denied-reason.ts";
 import type { Scope } from "./scope.ts";
+import type { Lots } from "../../core/units.ts";
 
 /** An intent's immediate outcome. */
 export type IntentOutcome =
@@ -20,4 +21,13 @@ export interface Finding {
   scope: Scope | undefined;
   limit: number;
   found: number;
+}
+
+/** The risk stage's answer as an agent gets it. */
+export interface RiskVerdict {
+  /** The lots that may be sent; 0 if the order is denied. */
+  readonly lots: Lots;
+  /** The rule that denied the order, or cut it. */
+  readonly rule: DeniedReason | undefined;
+  readonly finding: Finding | undefined;
 }

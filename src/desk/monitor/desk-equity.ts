@@ -10,6 +10,7 @@ import type { Scope } from "../model/scope.ts";
 import { rowsOf } from "../risk/scope.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
 import { AssetRates } from "./asset-rates.ts";
+import type { Expenses } from "../portfolio/expenses.ts";
 
 /** Valuations that a desk waits for the prices of all its markets after a restart. */
 export const VALUATIONS_MISSED_MAX = 10;
@@ -17,6 +18,8 @@ export const VALUATIONS_MISSED_MAX = 10;
 export interface DeskEquityOptions {
   readonly desk: RiskDesk;
   readonly portfolio: Portfolio;
+  /** They count against agents and strategies. The portfolio's equity is what the venues hold. */
+  readonly expenses?: Expenses;
 }
 
 /** A profit's components in the reporting asset: realized, unrealized, fees and funding. */
@@ -38,6 +41,7 @@ export interface ProfitParts {
 export class DeskEquity implements DeskObserver {
   readonly #desk: RiskDesk;
   readonly #portfolio: Portfolio;
+  readonly #expenses: Expenses | undefined;
   readonly #rates: AssetRates;
   /** By market: the last prices at which one could get out of a long and of a short position; 0 before there were any. */
   readonly #exits: { readonly long: Ticks[]; readonly short: Ticks[] };
@@ -51,10 +55,11 @@ export class DeskEquity implements DeskObserver {
   /** Valuations for which there was no equity yet. */
   #valuationsMissed = 0;
 
-  constructor({ desk, portfolio }: DeskEquityOptions) {
+  constructor({ desk, portfolio, expenses }: DeskEquityOptions) {
     const { listing, valuation } = desk;
     this.#desk = desk;
     this.#portfolio = portfolio;
+    this.#expenses = expenses;
     this.#rates = new AssetRates(listing, valuation);
     this.#exits = { long: listing.markets.map(() => 0), short: listing.markets.map(() => 0) };
     this.#unvalued = listing.venues.map(() => new Map());
@@ -159,7 +164,7 @@ export class DeskEquity implements DeskObserver {
   profitOf(agent: number): Units {
     const { listing } = this.#desk;
     const account = this.#portfolio.subAccounts[agent];
-    let profit = 0;
+    let profit = 0 - (this.#expenses?.unitsOf(agent) ?? 0);
     for (const [market, position] of account.positions.entries()) {
       const exitTicks = (position.lots > 0 ? this.#exits.long : this.#exits.short)[market];
       // An open position cannot be valued before its market's first quote.

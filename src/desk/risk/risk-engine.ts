@@ -7,7 +7,7 @@ import type { DeniedReason } from "../model/denied-reason.ts";
 import { takingTicks } from "./exit-price.ts";
 import type { Giving } from "./given.ts";
 import { assetGiven, unitsGivenForLot } from "./given.ts";
-import type { Finding } from "../model/intent-outcome.ts";
+import type { Finding, RiskVerdict } from "../model/intent-outcome.ts";
 import type { RiskCheck, RiskRequest } from "./request.ts";
 import { dearestTicks } from "../model/reference.ts";
 import type { Reservation } from "./reservations.ts";
@@ -99,6 +99,23 @@ export class RiskEngine {
       clampedBy: this.#clampedBy,
       finding: this.#finding,
     };
+  }
+
+  /** What `decide` would answer for a new order, without reserving or counting anything. */
+  preview(intent: Intent, nowNs: Nanos): RiskVerdict {
+    if (!this.#isOfDesk(intent)) return { lots: 0, rule: "invalidIntent", finding: undefined };
+    const request = this.#fill(intent, nowNs);
+    const reason = this.#reasonAgainst(request);
+    return {
+      lots: reason === undefined ? request.lots : 0,
+      rule: reason ?? this.#clampedBy,
+      finding: this.lastFinding,
+    };
+  }
+
+  /** The limit that the last decision met. */
+  get lastFinding(): Finding {
+    return { ...this.#finding };
   }
 
   /** Takes a request through all checks, which may leave less of it. @returns why nothing is left */

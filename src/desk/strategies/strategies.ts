@@ -3,7 +3,7 @@ import type { Nanos, Units } from "../../core/units.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
 import type { DeskObservers } from "../model/desk-observer.ts";
 import type { Intent } from "../model/intent.ts";
-import type { IntentOutcome } from "../model/intent-outcome.ts";
+import type { IntentOutcome, RiskVerdict } from "../model/intent-outcome.ts";
 import { flattenIntents } from "../monitor/flatten.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
 import { HOUSE } from "../model/roster.ts";
@@ -107,6 +107,17 @@ export class Strategies {
   /** The way that an agent's orders take now. */
   pathOf(agent: number): OrderPath {
     return this.#stateOf(agent) === "shadow" ? this.shadowPath : this.#dependencies.real;
+  }
+
+  /** The verdict that an intent would get. */
+  preview(intent: Intent): RiskVerdict {
+    if (this.#stateOf(intent.agent) === "disabled") return { lots: 0, rule: "strategyDisabled", finding: undefined };
+    return this.pathOf(intent.agent).risk.preview(intent, intent.madeNs);
+  }
+
+  /** The shadow desk, if the agent trades there. */
+  shadowOf(agent: number): ShadowDesk | undefined {
+    return this.#stateOf(agent) === "shadow" ? this.#openShadow() : undefined;
   }
 
   /** The path of all strategies in shadow. */

@@ -13,6 +13,8 @@ import type { Scenario } from "../../world/scenario/schema.ts";
 import type { WorldOptions } from "../../world/world.ts";
 import { loadAgent, modulesOf } from "./agent-modules.ts";
 import type { ManifestFile } from "../manifest.ts";
+import { MODEL_SERVICE } from "../../agents/ai/model-protocol.ts";
+import { modelService } from "../../llm/model-service.ts";
 
 /**
  * How many times finer than the scenario's a recording's lot may be. Venues make their lots coarser now and then, and old
@@ -42,7 +44,7 @@ export async function loadFiles(
   const files: ManifestFile[] = [];
   const problems: Problem[] = [];
   const factories = new Map<string, AgentFactory>();
-  const services: Record<string, Service> = {};
+  const services: Record<string, Service> = { [MODEL_SERVICE]: modelService };
   for (const [index, { file, timeout }] of scenario.agents.entries()) {
     if (factories.has(file)) continue;
     const path = resolve(dirname(scenarioFile), file);
@@ -94,7 +96,7 @@ export async function reloadFiles(
   const title = "the run cannot be made again: files that entered it have changed";
   if (problems.length > 0) throw new UserError(title, { problems });
   const factories = new Map<string, AgentFactory>();
-  const services: Record<string, Service> = {};
+  const services: Record<string, Service> = { [MODEL_SERVICE]: modelService };
   for (const file of recorded.filter(({ role }) => role === "agent")) {
     const agent = await loadAgent(file.path, scenario.agents.find((group) => group.file === file.name)?.timeout);
     if ("message" in agent) problems.push({ path: file.name, ...agent });

@@ -4,6 +4,7 @@ import { UserError } from "../../core/errors.ts";
 import type { Nanos } from "../../core/units.ts";
 import { SCENARIO_CHARS_MAX, parseScenario } from "../../world/scenario/parse.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
+import { withStandIns } from "./stand-ins.ts";
 
 /**
  * Reads a scenario's file and the files that it names, and gives it another seed or time of day where one is asked for.
@@ -17,7 +18,7 @@ export function readScenario(file: string, seed: number | undefined, start?: Nan
     throw new UserError(`${file} cannot be read: ${error instanceof Error ? error.message : String(error)}`);
   }
   const scenario = parseScenario(text, file, (path) => readText(resolve(dirname(file), path)));
-  return { ...scenario, seed: seed ?? scenario.seed, start: start ?? scenario.start };
+  return { ...withStandIns(scenario), seed: seed ?? scenario.seed, start: start ?? scenario.start };
 }
 
 function readText(file: string): string {

@@ -6,6 +6,7 @@ import { BOOK_HEAD, bookRows } from "./book-rows.ts";
 import { STRATEGY_HEAD, strategyRows } from "./strategy-rows.ts";
 import type { SummarySection, TextTable } from "./summary-section.ts";
 import { countsText, countText, timeText } from "./summary-section.ts";
+import { decisionRows } from "./decision-rows.ts";
 
 /** What a desk came to: by agent, by strategy, by large order, and whatever a person should look at. */
 export function deskSection(desk: DeskSummary): SummarySection {
@@ -27,6 +28,7 @@ export function deskSection(desk: DeskSummary): SummarySection {
   ]);
   const tables: readonly TextTable[] = [
     { head: ["", "strategy", "P&L", "intents", "fills", "denied"], rows: agents },
+    { head: [], rows: desk.aiTraders?.flatMap(decisionRows) ?? [], align: "left" },
     { head: STRATEGY_HEAD, rows: strategyRows(desk) },
     { head: BOOK_HEAD, rows: bookRows(desk) },
     { head: ["", "algorithm", "filled", "of", "slippage", "shortfall"], rows: executions },

@@ -11,6 +11,7 @@ import { summarizeFeeds } from "./feeds-summary.ts";
 import type { LimitChangeSummary } from "./limit-changes.ts";
 import { limitChangesOf } from "./limit-changes.ts";
 import { unitsText } from "./units-text.ts";
+import type { DecisionTotals } from "../../trading/decision-log.ts";
 
 /** What a desk came to. Amounts are decimal text in the asset in which it reports. */
 export interface DeskSummary extends FeedsSummary {
@@ -18,6 +19,8 @@ export interface DeskSummary extends FeedsSummary {
   readonly asset: string;
   readonly profit: string;
   readonly agents: readonly DeskAgentSummary[];
+  /** Left out on a desk without AI traders. */
+  readonly aiTraders?: readonly DecisionTotals[];
   readonly strategies: readonly DeskStrategySummary[];
   /** Where the profit came from, by strategy and for the house. */
   readonly books: readonly DeskBookSummary[];
@@ -115,6 +118,7 @@ export function summarizeDesk(desk: Desk, audit?: AuditSummary): DeskSummary {
     asset: code,
     profit: text(roster.agents.reduce((sum, _, agent) => sum + desk.equity.profitOf(agent), 0)),
     agents,
+    ...(desk.decisions.totals.length > 0 && { aiTraders: desk.decisions.totals }),
     strategies: roster.strategies.map((name, strategy) => {
       const { state, last, score, profitUnits } = desk.strategies.standingOf(strategy);
       const per = (millionths: number | undefined, unit: number): number | undefined => millionths && millionths / unit;

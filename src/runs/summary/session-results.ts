@@ -1,4 +1,5 @@
 import type { DeskSummary } from "./desk-summary.ts";
+import type { DecisionTotals } from "../../trading/decision-log.ts";
 
 /** The files in which a desk process leaves its results. Amounts are decimal text, times count from the market's start. */
 export const RESULT_FILES = { summary: "summary.json", equity: "equity.ndjson", fills: "fills.ndjson" } as const;
@@ -63,6 +64,7 @@ export function continueSummary(earlier: SessionSummary, now: DeskSummary): Desk
         ended: added(before.ended, agent.ended),
       };
     }),
+    ...(earlier.aiTraders && { aiTraders: continueDecisions(earlier.aiTraders, now.aiTraders ?? []) }),
     executions: [...earlier.executions, ...now.executions].slice(-LISTED_MAX),
     alerts: [...alerts, ...now.alerts].slice(-LISTED_MAX),
     reconciliations: earlier.reconciliations + now.reconciliations,
@@ -72,6 +74,26 @@ export function continueSummary(earlier: SessionSummary, now: DeskSummary): Desk
     alarms: added(earlier.alarms, now.alarms),
     notifications: added(earlier.notifications, now.notifications),
   };
+}
+
+function continueDecisions(earlier: readonly DecisionTotals[], now: readonly DecisionTotals[]): DecisionTotals[] {
+  const byAgent = new Map(earlier.map((totals) => [totals.agent, totals]));
+  for (const totals of now) {
+    const before = byAgent.get(totals.agent);
+    const sum = { ...totals, abstentions: added(before?.abstentions ?? {}, totals.abstentions) };
+    sum.lastFailure ??= before?.lastFailure ?? null;
+    for (const key of [
+      "decisions",
+      "refusedCalls",
+      "tokens",
+      "costMicroUsd",
+      "expectations",
+      "expectationsMet",
+    ] as const)
+      sum[key] += before?.[key] ?? 0;
+    byAgent.set(totals.agent, sum);
+  }
+  return [...byAgent.values()];
 }
 
 function added(...counts: readonly Readonly<Record<string, number>>[]): Record<string, number> {

@@ -6,6 +6,10 @@ import type { DeskDependencies } from "../desk-dependencies.ts";
 import type { DeskIntents } from "./desk-intents.ts";
 import type { DeskRecord } from "../desk-record.ts";
 import type { DeskSignals } from "../desk-signals.ts";
+import type { AlertBook } from "../../desk/monitor/alert-book.ts";
+import type { DeskEquity } from "../../desk/monitor/desk-equity.ts";
+import type { Expenses } from "../../desk/portfolio/expenses.ts";
+import type { DecisionLog } from "../decision-log.ts";
 
 /** Dependencies shared by a desk's agents. */
 export interface DeskAgentsDependencies extends DeskDependencies {
@@ -13,6 +17,10 @@ export interface DeskAgentsDependencies extends DeskDependencies {
   readonly feed: DeskFeed;
   readonly intents: DeskIntents;
   readonly record: DeskRecord;
+  readonly equity: DeskEquity;
+  readonly expenses: Expenses;
+  readonly alerts: AlertBook;
+  readonly decisions: DecisionLog;
   readonly signals: DeskSignals;
   /** The way of real orders. */
   readonly path: OrderPath;

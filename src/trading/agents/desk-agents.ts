@@ -19,6 +19,8 @@ import type { MadeAgent } from "../../agents/made-agent.ts";
 import { AgentReports } from "./agent-reports.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import { AgentSupervisor } from "./agent-supervisor.ts";
+import { AgentGroups } from "./agent-groups.ts";
+import { DeskAccount } from "./desk-account.ts";
 import { DeskNotes } from "./desk-notes.ts";
 import { DirectOrders } from "./direct-orders.ts";
 import { LargeOrders } from "./large-orders.ts";
@@ -29,6 +31,7 @@ export class DeskAgents {
   /** By number in the roster; none stands for the house. */
   readonly members: (HostedAgent | undefined)[];
   readonly #dependencies: DeskAgentsDependencies;
+  readonly #groups: AgentGroups;
   readonly #notes: DeskNotes;
   /** Orders that the desk looks after for agents, and must not forget: stops and the like, and large ones. */
   readonly durable: readonly DurableStage[];
@@ -43,6 +46,7 @@ export class DeskAgents {
   constructor(dependencies: DeskAgentsDependencies) {
     this.#dependencies = dependencies;
     this.members = dependencies.options.roster.agents.map(() => undefined);
+    this.#groups = new AgentGroups(dependencies.timers);
     this.#notes = new DeskNotes({ ...dependencies, topics: dependencies.options.topics, members: this.members });
     const reports = new AgentReports(this.members, dependencies.options.markets, dependencies.timers);
     this.#reports = reports;
@@ -60,9 +64,10 @@ export class DeskAgents {
   }
 
   /** Takes an agent of the roster in, before the run begins. */
-  host({ name, handlers, makeAnew }: MadeAgent): void {
+  host({ name, handlers, makeAnew, group }: MadeAgent): void {
     const number = this.#dependencies.options.roster.agents.indexOf(name);
     assert(number > HOUSE && this.members[number] === undefined, () => `${name} is on the roster, and hosted once`);
+    if (group !== undefined) this.#groups.add(number, group);
     this.members[number] = new HostedAgent(
       name,
       this.#supervisor?.supervise(number, handlers, makeAnew) ?? handlers,
@@ -163,6 +168,12 @@ export class DeskAgents {
     const { context, options, feed, timers, strategies, signals } = this.#dependencies;
     const { markets } = options;
     const reports = this.#reports;
+    const account = new DeskAccount(agent, {
+      ...this.#dependencies,
+      reports,
+      waiting: this.#waiting,
+      groups: this.#groups,
+    });
     const streams = new Map<string, RandomStream>();
     const refuse = (market: Market, reason: string): void =>
       reports.serve(() => reports.refused({ agent, market: markets.indexOf(market) }, 0, reason));
@@ -170,10 +181,13 @@ export class DeskAgents {
       get nowNs() {
         return context().nowNs;
       },
-      desk: signals.deskOf(name, (signal) => {
-        const recipient = this.members[agent];
-        recipient?.handlers.onSignal?.(recipient, signal);
-      }),
+      desk: {
+        account,
+        ...signals.deskOf(name, (signal) => {
+          const recipient = this.members[agent];
+          recipient?.handlers.onSignal?.(recipient, signal);
+        }),
+      },
       random: (purpose) => {
         // The desk draws for its agents, each from streams of its own.
         const stream = streams.get(purpose) ?? context().random(`${name} ${purpose}`);

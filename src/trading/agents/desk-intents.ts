@@ -1,8 +1,8 @@
 import type { Lots, Ticks } from "../../core/units.ts";
 import type { AgentSignal } from "../../agents/agent-desk.ts";
 import { stopOf } from "../../desk/model/exits.ts";
-import type { Intent, IntentTerms } from "../../desk/model/intent.ts";
-import type { IntentOutcome } from "../../desk/model/intent-outcome.ts";
+import type { Intent, IntentBasis, IntentTerms } from "../../desk/model/intent.ts";
+import type { Finding, IntentOutcome, RiskVerdict } from "../../desk/model/intent-outcome.ts";
 import type { PositionSize } from "../../desk/risk/sizing/position-size.ts";
 import { sizedLots } from "../../desk/risk/sizing/sized-lots.ts";
 import { Side } from "../../model/side.ts";
@@ -18,19 +18,43 @@ export interface DeskIntentsDependencies extends DeskDependencies {
 /** Creates all of a desk's intents: for agents, child orders and triggered stops. */
 export class DeskIntents {
   readonly #dependencies: DeskIntentsDependencies;
+  #judged: { readonly basis: IntentBasis; verdict: RiskVerdict | undefined } | undefined;
 
   constructor(dependencies: DeskIntentsDependencies) {
     this.#dependencies = dependencies;
   }
 
   intend(agent: number, market: number, terms: IntentTerms, signal?: AgentSignal): IntentOutcome {
-    const { strategies, observers, feed, options } = this.#dependencies;
-    const nowNs = this.#dependencies.nowNs();
+    const { strategies, observers } = this.#dependencies;
     observers.stopwatch?.intended();
+    const outcome = strategies.onIntent(this.#intentOf(agent, market, terms, signal));
+    if (this.#judged !== undefined)
+      this.#judged.verdict ??= verdictOf(outcome, strategies.pathOf(agent).risk.lastFinding);
+    return outcome;
+  }
+
+  preview(agent: number, market: number, terms: IntentTerms): RiskVerdict {
+    return this.#dependencies.strategies.preview(this.#intentOf(agent, market, terms));
+  }
+
+  /** Gives the intent that `act` causes another basis. @returns its verdict */
+  judge(basis: IntentBasis, act: () => void): RiskVerdict | undefined {
+    this.#judged = { basis, verdict: undefined };
+    try {
+      act();
+      return this.#judged.verdict;
+    } finally {
+      this.#judged = undefined;
+    }
+  }
+
+  #intentOf(agent: number, market: number, terms: IntentTerms, signal?: AgentSignal): Intent {
+    const { strategies, feed, options } = this.#dependencies;
+    const nowNs = this.#dependencies.nowNs();
     // A signal of another market says nothing of the prices of this one.
     const isFromHere = signal !== undefined && signal.market === options.markets[market];
     // Field by field, so that all intents have the same shape.
-    const intent: Intent = {
+    return {
       number: strategies.pathOf(agent).risk.nextIntent(agent),
       agent,
       market,
@@ -51,9 +75,8 @@ export class DeskIntents {
       expiresNs: signal?.expiresNs ?? nowNs,
       horizonNs: signal?.horizonNs,
       confidence: signal?.confidence,
-      basis: isFromHere ? signal.basis : feed.basisOf(market),
+      basis: isFromHere ? signal.basis : (this.#judged?.basis ?? feed.basisOf(market)),
     };
-    return strategies.onIntent(intent);
   }
 
   /** Converts a size to lots for this order. */
@@ -73,4 +96,10 @@ export class DeskIntents {
     const { bidTicks, askTicks } = this.#dependencies.feed.viewOf(market, this.#dependencies.nowNs());
     return limitTicks ?? (side === Side.buy ? askTicks : bidTicks);
   }
+}
+
+function verdictOf(outcome: IntentOutcome, finding: Finding): RiskVerdict {
+  if (outcome.kind === "denied") return { lots: 0, rule: outcome.reason, finding: { ...outcome.finding } };
+  const { plan, replace, filledLots } = outcome.order;
+  return { lots: (replace ?? plan).qtyLots - filledLots, rule: outcome.clampedBy, finding };
 }

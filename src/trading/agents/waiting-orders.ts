@@ -51,7 +51,7 @@ export class WaitingOrders implements DeskObserver {
 
   /** Whether an agent's orders with exits must be refused. */
   isFullFor(agent: number): boolean {
-    return this.#of(agent).isFull;
+    return this.of(agent).isFull;
   }
 
   start(
@@ -60,7 +60,7 @@ export class WaitingOrders implements DeskObserver {
     { orderId, qtyLots, reduceOnly = false, timeInForce }: OrderRequest,
     legs: readonly Leg[],
   ): void {
-    const contingent = this.#of(agent);
+    const contingent = this.of(agent);
     if (contingent.isFull) {
       const { side, limitTicks } = legs[0];
       this.#reports.denied({ agent, market, side, limitTicks, qtyLots }, orderId, "tooManyWorking");
@@ -133,7 +133,8 @@ export class WaitingOrders implements DeskObserver {
     return new ContingentOrders(host, options.markets.length, next);
   }
 
-  #of(agent: number): ContingentOrders {
+  /** The contingent orders of the path that an agent trades on. */
+  of(agent: number): ContingentOrders {
     const { strategies, path } = this.#dependencies;
     return strategies.pathOf(agent) === path ? this.contingent : (this.#shadow ?? this.contingent);
   }

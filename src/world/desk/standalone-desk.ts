@@ -53,7 +53,7 @@ export function prepareDesk(
     journal,
     openVenue,
   });
-  const maker = new AgentMaker(scenario, { markets, factories, isolation, isSupervised: true });
+  const maker = new AgentMaker(scenario, { mode: "paper", markets, factories, isolation, isSupervised: true });
   for (const { spec: group } of groupsOf(scenario)) {
     if (group.desk !== name) continue;
     for (const agent of maker.make(group).agents) desk.host(agent);

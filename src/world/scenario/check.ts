@@ -2,6 +2,7 @@ import { PATH_SECONDS_MAX } from "../../agents/fundamental.ts";
 import { formatDuration } from "../../core/duration.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import { checkDeskMonitors } from "./check-desk-monitor.ts";
+import { checkAiTraders } from "./check-ai-traders.ts";
 import { checkDesks } from "./check-desks.ts";
 import { checkFees } from "./check-fees.ts";
 import { checkLedger } from "./check-ledger.ts";
@@ -41,6 +42,7 @@ export function checkScenario(scenario: Scenario): Finding[] {
     ...checkReferences(scenario),
     ...checkLeaks(scenario),
     ...checkDesks(scenario),
+    ...checkAiTraders(scenario),
     ...checkDeskMonitors(scenario),
     ...checkNetwork(scenario),
     ...checkLedger(scenario),

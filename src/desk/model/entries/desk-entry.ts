@@ -2,6 +2,7 @@ import type { ParentEntry } from "./parent-entry.ts";
 import type { IdentityEntry } from "./identity-entry.ts";
 import type { ContingentEntry } from "./contingent-entry.ts";
 import type { ExecutionEntry } from "./execution-entry.ts";
+import type { ExpenseEntry } from "./expense-entry.ts";
 import type { IngestEntry } from "./ingest-entry.ts";
 import type { KillEntry } from "./kill-entry.ts";
 import type { PortfolioEntry } from "./portfolio-entry.ts";
@@ -17,6 +18,7 @@ export type DeskEntry =
   | IdentityEntry
   | ContingentEntry
   | ExecutionEntry
+  | ExpenseEntry
   | IngestEntry
   | KillEntry
   | ParentEntry

@@ -1,0 +1,149 @@
+import { formatDuration, formatTimeOfDay } from "../../core/duration.ts";
+import { NS_PER_SECOND } from "../../core/units.ts";
+import type { LimitEntry } from "../../desk/model/limits.ts";
+import type { AgentResult } from "../agent-account.ts";
+import type { Facts } from "../decision-event.ts";
+import type { Market } from "../market.ts";
+import type { Notation } from "./notation.ts";
+import { bps } from "./notation.ts";
+import type { TradingSession } from "./trading-session.ts";
+
+export function positionFacts(session: TradingSession): Facts {
+  const { account, agent, markets, notation, orders } = session;
+  const positions = markets.flatMap((market) => {
+    const { lots, averageTicks, exits } = account.holding(market);
+    if (lots === 0) return [];
+    const { bidTicks, askTicks, tickLotUnits } = account.market(market);
+    const exitTicks = (lots > 0 ? bidTicks : askTicks) || Number.NaN;
+    const { openedNs } = session.memoryOf(market);
+    return {
+      symbol: notation.symbol(market),
+      direction: lots > 0 ? "long" : "short",
+      base_quantity: notation.quantity(market, Math.abs(lots)),
+      average_price: notation.price(market, averageTicks),
+      unrealised_pnl: notation.money(Math.round(lots * (exitTicks - averageTicks) * tickLotUnits)),
+      age_s: openedNs === undefined ? null : Math.floor((agent.nowNs - openedNs) / NS_PER_SECOND),
+      exits: exits.map((exit) => ({
+        base_quantity: notation.quantity(market, exit.lots),
+        stop_price: notation.price(market, exit.stopTicks),
+        take_profit_price: notation.price(market, exit.profitTicks),
+      })),
+    };
+  });
+  const working = orders.open.map(({ id, market, side, opens, limitTicks, qtyLots, filledLots, state }) => ({
+    order_id: String(id),
+    symbol: notation.symbol(market),
+    side,
+    effect: opens ? "open" : "reduce",
+    limit_price: notation.price(market, limitTicks),
+    base_quantity: notation.quantity(market, qtyLots),
+    filled_quantity: notation.quantity(market, filledLots),
+    state,
+  }));
+  return { positions, working_orders: working };
+}
+
+export function balanceFacts({ account, markets, notation }: TradingSession): Facts {
+  const byQuote = [...new Map(markets.map((market) => [market.instrument.quote, account.market(market)])).values()];
+  return {
+    currency: notation.currency,
+    desk_equity: notation.money(account.equityUnits),
+    free: notation.money(byQuote.reduce((sum, { freeUnits }) => sum + freeUnits, 0)),
+    reserved: notation.money(byQuote.reduce((sum, { reservedUnits }) => sum + reservedUnits, 0)),
+    own_net_pnl: notation.money(account.result().netUnits),
+    own_drawdown: notation.money(account.drawdownUnits),
+  };
+}
+
+/** A limit in a model's words. `room` is null for limits that each order meets alone. */
+export interface LimitFacts {
+  readonly limit: string;
+  readonly scope: string;
+  readonly value: string | null;
+  readonly room: string | null;
+  readonly meaning: string;
+}
+
+export function limitFacts({ account, markets, notation }: TradingSession): readonly LimitFacts[] {
+  return account.limits(markets).map(({ name, unit, meaning, scope, market = markets[0], value, used }) => {
+    const instrument = scope.kind === "instrument" ? markets.find(({ symbol }) => symbol === scope.name) : undefined;
+    return {
+      limit: name,
+      scope: instrument === undefined ? scope.kind : notation.symbol(instrument),
+      value: amountText(notation, market, unit, value),
+      room: used === undefined ? null : amountText(notation, market, unit, Math.max(0, value - used)),
+      meaning,
+    };
+  });
+}
+
+export function roomFacts(session: TradingSession): readonly Facts[] {
+  return limitFacts(session).flatMap(({ limit, scope, room }) => (room === null ? [] : { limit, scope, room }));
+}
+
+/** A limit's value with its unit. */
+export function amountText(notation: Notation, market: Market, unit: LimitEntry["unit"], value: number): string | null {
+  if (!(Math.abs(value) <= Number.MAX_SAFE_INTEGER)) return null;
+  switch (unit) {
+    case "lots":
+      return `${notation.quantity(market, value)} ${notation.symbol(market)}`;
+    case "money":
+      return `${notation.money(value)} ${notation.currency}`;
+    case "millionths":
+      return `${bps(value / 1e6)} bps`;
+    case "ns":
+      return formatDuration(Math.round(value));
+    case "time of day":
+      return formatTimeOfDay(value);
+    case "yes or no":
+      return value === 0 ? "no" : "yes";
+    case "count":
+      return String(value);
+  }
+}
+
+export function profitFacts(session: TradingSession, period: keyof TradingSession["marks"]): Facts {
+  const { markets, notation } = session;
+  const from = session.marks[period];
+  const now = session.mark();
+  return {
+    since: notation.time(from.atNs),
+    currency: notation.currency,
+    ...resultFacts(notation, from.result, now.result),
+    buy_and_hold_bps: Object.fromEntries(
+      markets.map((market, i) => [notation.symbol(market), bps(now.midTicks[i] / from.midTicks[i] - 1)]),
+    ),
+  };
+}
+
+/** The fast strategies that the agent tunes: their parameters, and their last hour. */
+export function strategyFacts({ account, marks, notation, settings }: TradingSession): readonly Facts[] {
+  return Array.from(marks.hour.groups, ([strategy, before]) => ({
+    strategy,
+    last_hour: resultFacts(notation, before, account.result(strategy)),
+    parameters: settings.leases
+      .filter(({ group }) => group === strategy)
+      .map(({ group, parameter, meaning, min, max, stepMax, whole }) => ({
+        name: `${group}.${parameter}`,
+        meaning,
+        value: account.parameter(group, parameter),
+        min,
+        max,
+        step_max: stepMax,
+        whole,
+      })),
+  }));
+}
+
+function resultFacts(notation: Notation, from: AgentResult, to: AgentResult): Facts {
+  const change = (part: keyof AgentResult): string | null => notation.money(to[part] - from[part]);
+  return {
+    net: change("netUnits"),
+    realised: change("realizedUnits"),
+    unrealised: change("unrealizedUnits"),
+    fees: change("feeUnits"),
+    funding: change("fundingUnits"),
+    model_cost: change("expenseUnits"),
+    fills: to.fills - from.fills,
+  };
+}

@@ -1,0 +1,100 @@
+import { formatDuration } from "../../core/duration.ts";
+import type { Nanos } from "../../core/units.ts";
+import { NS_PER_MILLISECOND } from "../../core/units.ts";
+import type { Facts } from "../decision-event.ts";
+import type { MeteredModel } from "./metered-model.ts";
+import type { ModelAnswer, ModelFailure, ModelMessage, ModelRequest, ToolCall } from "./model-protocol.ts";
+import { FAILURES } from "./model-protocol.ts";
+import type { TradingSession } from "./trading-session.ts";
+
+const RETRIES_MAX = 2;
+const RETRY_MS = 1_000;
+export const CALLS_PER_REPLY_MAX = 32;
+
+export interface ConversationOptions {
+  readonly session: TradingSession;
+  readonly model: MeteredModel;
+  readonly decision: string;
+  readonly prompt: Pick<ModelRequest, "system" | "tools" | "answerSchema">;
+  /** Runs a tool call. Left out for a reader, whose answer is broken if it has any. */
+  readonly call?: (call: ToolCall, done: (result: Facts) => void) => void;
+  /** Called once, with the model's final text or the reason why there is none. */
+  readonly onEnd: (end: string | ModelFailure) => void;
+}
+
+/** Requests and tool calls in turns, until a final answer, a failure or the timeout. Nothing acts after its end. */
+export class Conversation {
+  readonly #options: ConversationOptions;
+  readonly #messages: ModelMessage[] = [];
+  #deadlineNs: Nanos = 0;
+  #replies = 0;
+  #retries = 0;
+  #isOver = false;
+
+  constructor(options: ConversationOptions) {
+    this.#options = options;
+  }
+
+  start(facts: Facts): void {
+    const { agent, scheduler, settings } = this.#options.session;
+    this.#deadlineNs = agent.nowNs + settings.timeout;
+    scheduler.after(settings.timeout, () =>
+      this.#end({ kind: "tooSlow", message: `no final answer within ${formatDuration(settings.timeout)}` }),
+    );
+    this.#messages.push({ role: "user", text: JSON.stringify(facts) });
+    this.#ask();
+  }
+
+  #end(end: string | ModelFailure): void {
+    if (this.#isOver) return;
+    this.#isOver = true;
+    this.#options.onEnd(end);
+  }
+
+  #ask(): void {
+    if (this.#isOver) return;
+    const { session, model, decision, prompt } = this.#options;
+    const timeoutMs = Math.max(1, Math.ceil((this.#deadlineNs - session.agent.nowNs) / NS_PER_MILLISECOND));
+    const request = { model: session.settings.model, ...prompt, messages: [...this.#messages], timeoutMs };
+    model.ask(decision, request, (answer) => this.#onAnswer(answer));
+  }
+
+  #onAnswer(answer: ModelAnswer): void {
+    if ("failure" in answer) return this.#onFailure(answer.failure);
+    const { reply } = answer;
+    if (reply.calls.length === 0) return this.#end(reply.text);
+    const callsMax = this.#options.call === undefined ? 0 : CALLS_PER_REPLY_MAX;
+    if (reply.calls.length > callsMax)
+      return this.#end({
+        kind: "brokenAnswer",
+        message: `expected at most ${callsMax} tool calls in a reply, found ${reply.calls.length}`,
+      });
+    const { requestsMax } = this.#options.session.settings;
+    // The model would never learn what came of these calls.
+    if (++this.#replies >= requestsMax)
+      return this.#end({ kind: "tooManyRequests", message: `no final answer in ${requestsMax} replies` });
+    this.#messages.push({ role: "assistant", reply });
+    this.#runCalls(reply.calls, []);
+  }
+
+  /** One after the other, so that each order meets the books as the one before has left them. */
+  #runCalls(calls: readonly ToolCall[], results: readonly { readonly id: string; readonly result: Facts }[]): void {
+    if (this.#isOver) return;
+    const call = calls.at(results.length);
+    if (call !== undefined)
+      return this.#options.call?.(call, (result) => this.#runCalls(calls, [...results, { id: call.id, result }]));
+    this.#messages.push({ role: "tool", results });
+    this.#ask();
+  }
+
+  #onFailure(failure: ModelFailure): void {
+    const { agent, scheduler } = this.#options.session;
+    const pauseNs = (failure.retryAfterMs ?? RETRY_MS << this.#retries) * NS_PER_MILLISECOND;
+    const mayRetry =
+      FAILURES[failure.kind] === "transient" &&
+      this.#retries++ < RETRIES_MAX &&
+      agent.nowNs + pauseNs < this.#deadlineNs;
+    if (mayRetry) scheduler.after(pauseNs, () => this.#ask());
+    else this.#end(failure);
+  }
+}

@@ -1,0 +1,75 @@
+import type { Nanos } from "../../core/units.ts";
+
+/** An AI trader's parameters. `src/world/scenario/ai-trader-schema.ts` has their meanings and defaults. */
+export interface TraderSettings {
+  readonly model: ModelSettings;
+  readonly mission: string;
+  readonly entry: string;
+  readonly exit: string;
+  readonly symbols: readonly string[];
+  readonly timeframes: readonly Nanos[];
+  readonly indicators: readonly IndicatorName[];
+  readonly tools: readonly string[];
+  readonly signals: readonly string[];
+  readonly horizon: Nanos;
+  readonly timeout: Nanos;
+  readonly requestsMax: number;
+  readonly entriesPerHourMax: number;
+  readonly wake: {
+    readonly first: Nanos;
+    readonly intervalMin: Nanos;
+    readonly intervalMax: Nanos;
+    readonly moveBps: number;
+  };
+  readonly budget: { readonly usdPerDay: number; readonly tokensPerDay: number; readonly usdRate?: number | undefined };
+  readonly onFailure: {
+    readonly noEntriesAfter: number;
+    readonly closeAfter: Nanos;
+    readonly positions: "close" | "keep";
+  };
+  readonly news: { readonly topics: readonly number[]; readonly interval: Nanos };
+  readonly leases: readonly LeaseSettings[];
+}
+
+export interface ModelSettings {
+  readonly provider: "anthropic" | "openai" | "standIn";
+  readonly name: string;
+  readonly baseUrl?: string | undefined;
+  readonly keyVariable?: string | undefined;
+  readonly effort?: "low" | "medium" | "high" | undefined;
+  readonly temperature?: number | undefined;
+  readonly outputTokensMax: number;
+  readonly latency?: Nanos | undefined;
+  readonly usdPerMillionTokens?: { readonly input: number; readonly output: number } | undefined;
+}
+
+export interface LeaseSettings {
+  readonly group: string;
+  readonly parameter: string;
+  readonly meaning: string;
+  readonly min: number;
+  readonly max: number;
+  readonly stepMax: number;
+  readonly whole: boolean;
+  readonly intervalMin: Nanos;
+  readonly expiresAfter: Nanos;
+}
+
+export const INDICATOR_NAMES = [
+  "sma",
+  "ema",
+  "rsi",
+  "macd",
+  "macdSignal",
+  "bollingerUpper",
+  "bollingerLower",
+  "atr",
+] as const;
+export type IndicatorName = (typeof INDICATOR_NAMES)[number];
+
+/** The run that an agent is in. */
+export interface RunFacts {
+  readonly mode: "simulated" | "backtest" | "paper";
+  /** The time of day at which kernel time is 0. */
+  readonly startNs: Nanos;
+}

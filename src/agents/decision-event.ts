@@ -1,0 +1,86 @@
+import type { Nanos } from "../core/units.ts";
+
+/** One step of a decision. Steps are recorded as they happen, so that a decision that was cut off is on record too. */
+export type DecisionEvent = DecisionStep & {
+  /** The agent's name and the millisecond at which the decision began. */
+  readonly decision: string;
+  readonly agent: string;
+  readonly atNs: Nanos;
+};
+
+export type DecisionStep = DecisionBegun | ModelAsked | ToolCalled | DecisionEnded | OrderFilled | DecisionScored;
+
+/** A JSON object as a model reads it: decimal strings, and units in the names. */
+export type Facts = Readonly<Record<string, unknown>>;
+
+export interface DecisionBegun {
+  readonly kind: "begun";
+  /** The time as people read it. */
+  readonly time: string;
+  readonly model: string;
+  /** Whether a script answered in a model's place. */
+  readonly isStandIn: boolean;
+  readonly wokenBy: readonly string[];
+  readonly snapshot: Facts;
+  /** Of the system prompt and the tools. */
+  readonly promptHash: string;
+}
+
+export interface ModelAsked {
+  readonly kind: "request";
+  readonly latencyNs: Nanos;
+  readonly tokens: number;
+  readonly costMicroUsd: number;
+  readonly text: string;
+  readonly failure: string | null;
+}
+
+export interface ToolCalled {
+  readonly kind: "call";
+  readonly tool: string;
+  readonly input: unknown;
+  readonly result: Facts;
+}
+
+/** A model's account of a decision. */
+export interface Conclusion {
+  readonly observation: string;
+  readonly reason: string;
+  readonly expectations: readonly { readonly symbol: string; readonly direction: Direction }[];
+}
+
+export type Direction = "up" | "down" | "flat";
+
+/** How far an agent has withdrawn because its model fails. */
+export type Rung = "normal" | "abstain" | "noEntries" | "close";
+
+export interface DecisionEnded {
+  readonly kind: "ended";
+  /** Null if the agent abstained. */
+  readonly conclusion: Conclusion | null;
+  readonly failure: { readonly kind: string; readonly message: string } | null;
+  readonly rung: Rung;
+}
+
+/** A fill of one of the decision's orders, or of the exits that it set. */
+export interface OrderFilled {
+  readonly kind: "fill";
+  readonly symbol: string;
+  readonly side: string;
+  readonly quantity: string;
+  readonly price: string;
+  readonly isExit: boolean;
+}
+
+/** What had come of a decision at its horizon. */
+export interface DecisionScored {
+  readonly kind: "outcome";
+  /** The change of the agent's net profit since the decision began. */
+  readonly profit: string;
+  readonly expectations: readonly {
+    readonly symbol: string;
+    readonly direction: Direction;
+    readonly moveBps: number;
+    readonly isRight: boolean;
+  }[];
+}

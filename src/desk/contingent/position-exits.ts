@@ -1,0 +1,55 @@
+import type { Lots } from "../../core/units.ts";
+import { Side } from "../../model/side.ts";
+import type { ContingentOrder } from "../model/contingent-order.ts";
+import { isTriggered } from "../model/contingent-order.ts";
+import type { Exits } from "../model/exits.ts";
+import { exitLegs } from "../model/exits.ts";
+import type { ContingentOrders } from "./contingent-orders.ts";
+
+export interface HeldPosition {
+  readonly agent: number;
+  readonly market: number;
+  /** Negative when short. */
+  readonly lots: Lots;
+}
+
+/** The exits that close a position, oldest first. */
+export function exitsOf(orders: ContingentOrders, { agent, market, lots }: HeldPosition): readonly ContingentOrder[] {
+  const side = lots > 0 ? Side.sell : Side.buy;
+  return lots === 0
+    ? []
+    : [...orders.exitsOf(agent, market)].filter((order) => order.lots > 0 && order.legs[0]?.side === side);
+}
+
+export function pricesOf({ legs }: ContingentOrder): Exits {
+  const stop = legs.find(({ triggerTicks }) => triggerTicks !== undefined);
+  const profitTicks = legs.find(({ triggerTicks }) => triggerTicks === undefined)?.limitTicks;
+  return {
+    ...(stop?.triggerTicks !== undefined && { stopTicks: stop.triggerTicks }),
+    ...(stop?.trailTicks !== undefined && { trailTicks: stop.trailTicks }),
+    ...(profitTicks !== undefined && { profitTicks }),
+  };
+}
+
+/**
+ * Changes the prices of all exits of a position, and covers the lots that had none. Each new exit is journaled before its
+ * predecessor ends, so a crash in between leaves the position protected. A triggered stop is left to finish.
+ * @returns false if there was nothing to change, or the desk holds as many contingent orders as it can
+ */
+export function setExits(orders: ContingentOrders, position: HeldPosition, change: Exits): boolean {
+  const { agent, market } = position;
+  const hold = (lots: Lots, exits: Exits): void => {
+    const legs = exitLegs(position.lots > 0 ? Side.buy : Side.sell, 0, exits);
+    orders.hold({ agent, market, legs, lots, isExit: true, endsWhenFlat: true });
+  };
+  if (orders.isFull) return false;
+  const present = exitsOf(orders, position);
+  const uncovered = present.reduce((left, { lots }) => left - lots, Math.abs(position.lots));
+  const waiting = present.filter((order) => !isTriggered(order));
+  for (const order of waiting) {
+    hold(order.lots, { ...pricesOf(order), ...change });
+    orders.cancel(order.number);
+  }
+  if (uncovered > 0) hold(uncovered, change);
+  return uncovered > 0 || waiting.length > 0;
+}

@@ -1,0 +1,41 @@
+import { appendFileSync, createReadStream, existsSync } from "node:fs";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+
+import type { DecisionEvent } from "../../agents/decision-event.ts";
+import type { Desk } from "../../trading/desk.ts";
+import type { DecisionRecord } from "./decision-record.ts";
+import { applyStep } from "./decision-record.ts";
+
+/** One `DecisionEvent` a line, in a run's or a desk's folder. */
+export const DECISIONS_FILE = "decisions.jsonl";
+
+/** Appends each step as it happens. A write that fails is the failure of the agent: it may not decide off the record. */
+export function writeDecisions(desks: readonly Desk[], folder: string): void {
+  const path = join(folder, DECISIONS_FILE);
+  // An earlier epoch may have ended in the middle of a line.
+  if (existsSync(path)) appendFileSync(path, "\n");
+  for (const { decisions } of desks)
+    decisions.listeners.add((event) => appendFileSync(path, `${JSON.stringify(event)}\n`));
+}
+
+export interface ReadDecisions {
+  readonly records: readonly DecisionRecord[];
+  /** Numbers of the lines that hold no step of a known decision. */
+  readonly damagedLines: readonly number[];
+}
+
+export async function readDecisions(path: string): Promise<ReadDecisions> {
+  const records = new Map<string, DecisionRecord>();
+  const damagedLines: number[] = [];
+  let number = 0;
+  for await (const line of createInterface({ input: createReadStream(path), crlfDelay: Infinity })) {
+    number++;
+    try {
+      if (line.trim() !== "") applyStep(records, JSON.parse(line.trim()) as DecisionEvent);
+    } catch {
+      damagedLines.push(number);
+    }
+  }
+  return { records: [...records.values()], damagedLines };
+}

@@ -1,0 +1,35 @@
+import { printable } from "../../core/printable.ts";
+import type { DecisionTotals } from "../../trading/decision-log.ts";
+import { countsText, countText } from "./summary-section.ts";
+
+export function modelText({ model, isStandIn }: Pick<DecisionTotals, "model" | "isStandIn">): string {
+  return isStandIn ? "scripted stand-in, not a language model" : model;
+}
+
+/** What an AI trader's decisions came to. */
+export function decisionRows(totals: DecisionTotals): readonly (readonly string[])[] {
+  const {
+    agent,
+    decisions,
+    abstentions,
+    lastFailure,
+    rung,
+    refusedCalls,
+    tokens,
+    costMicroUsd,
+    expectations,
+    expectationsMet,
+  } = totals;
+  return [
+    [agent, modelText(totals)],
+    ["  decisions", `${countText(decisions)}, with ${countText(refusedCalls)} tool calls refused`],
+    ["  expectations met", `${countText(expectationsMet)} of ${countText(expectations)}`],
+    ["  model cost", `${(costMicroUsd / 1e6).toFixed(4)} USD for ${countText(tokens)} tokens, included in the P&L`],
+    ...(lastFailure === null
+      ? []
+      : [
+          ["  abstained", `${countsText(abstentions)}; rung at the end: ${rung}`],
+          ["  last failure", printable(lastFailure)],
+        ]),
+  ];
+}

@@ -1,0 +1,219 @@
+import type {
+  AgentAccount,
+  AgentResult,
+  Holding,
+  Lease,
+  LimitStanding,
+  MarketStanding,
+} from "../../agents/agent-account.ts";
+import type { DecisionEvent } from "../../agents/decision-event.ts";
+import type { Market } from "../../agents/market.ts";
+import { assert } from "../../core/assert.ts";
+import type { Units } from "../../core/units.ts";
+import { NS_PER_DAY } from "../../core/units.ts";
+import type { HeldPosition } from "../../desk/contingent/position-exits.ts";
+import { exitsOf, pricesOf, setExits } from "../../desk/contingent/position-exits.ts";
+import { wholeBook } from "../../desk/ingest/whole-book.ts";
+import type { Expense } from "../../desk/model/entries/expense-entry.ts";
+import type { Exits } from "../../desk/model/exits.ts";
+import type { IntentBasis, IntentTerms } from "../../desk/model/intent.ts";
+import type { RiskVerdict } from "../../desk/model/intent-outcome.ts";
+import { LIMITS } from "../../desk/model/limits.ts";
+import type { BookSnapshotEvent } from "../../desk/model/market-event.ts";
+import type { OrderPath } from "../../desk/order-path/order-path.ts";
+import { limitUse } from "../../desk/risk/limit-use.ts";
+import { isPrice, PRICE_TICKS_MAX } from "../../model/instrument.ts";
+import type { Asset } from "../../model/listing.ts";
+import type { AgentGroups } from "./agent-groups.ts";
+import type { AgentReports } from "./agent-reports.ts";
+import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
+import type { WaitingOrders } from "./waiting-orders.ts";
+
+export interface DeskAccountDependencies extends DeskAgentsDependencies {
+  readonly waiting: WaitingOrders;
+  readonly reports: AgentReports;
+  readonly groups: AgentGroups;
+}
+
+/** One agent's view of its desk. It holds no state: every answer comes from the stages. */
+export class DeskAccount implements AgentAccount {
+  readonly currency: Asset;
+  readonly #agent: number;
+  readonly #desk: DeskAccountDependencies;
+
+  constructor(agent: number, desk: DeskAccountDependencies) {
+    this.#agent = agent;
+    this.#desk = desk;
+    this.currency = desk.options.listing.assets.assets[desk.options.reportingAsset];
+  }
+
+  get isOpen(): boolean {
+    return this.#desk.equity.isOpen;
+  }
+
+  get equityUnits(): Units {
+    const { equity, scopes } = this.#path.risk.desk;
+    return equity.equity(scopes.portfolio.number);
+  }
+
+  get drawdownUnits(): Units {
+    return this.#path.risk.desk.equity.drawdown(this.#agent);
+  }
+
+  get day(): number {
+    return 1 + Math.floor((this.#desk.nowNs() - this.#desk.options.dayEndNs) / NS_PER_DAY);
+  }
+
+  result(group?: string): AgentResult {
+    const { groups, equity, strategies, expenses, record } = this.#desk;
+    const sum = {
+      netUnits: 0,
+      realizedUnits: 0,
+      unrealizedUnits: 0,
+      feeUnits: 0,
+      fundingUnits: 0,
+      expenseUnits: 0,
+      fills: 0,
+    };
+    for (const agent of group === undefined ? [this.#agent] : groups.membersOf(group)) {
+      const parts = (strategies.shadowOf(agent)?.equity ?? equity).partsOf(agent);
+      for (const part of ["realizedUnits", "unrealizedUnits", "feeUnits", "fundingUnits"] as const)
+        sum[part] += parts[part];
+      sum.expenseUnits += expenses.unitsOf(agent);
+      sum.fills += record.fills[agent];
+    }
+    sum.netUnits = sum.realizedUnits + sum.unrealizedUnits + sum.fundingUnits - sum.feeUnits - sum.expenseUnits;
+    return sum;
+  }
+
+  market(market: Market): MarketStanding {
+    const { feed, options } = this.#desk;
+    const { references, valuation, funds, listing } = this.#path.risk.desk;
+    const { number, venue, listed } = listing.markets[this.#numberOf(market)];
+    const worthOf = (units: Units): Units => valuation.worthOf(listed.quoteAsset, units) ?? Number.NaN;
+    return {
+      bidTicks: references[number].bidTicks,
+      askTicks: references[number].askTicks,
+      lastTicks: feed.lastQuote(number)?.lastTicks ?? 0,
+      basis: feed.basisOf(number),
+      takerFeeMillionths: options.shadow.fees[venue].takerMillionths,
+      // Valuations are whole units, and one tick may be worth less than one.
+      tickLotUnits: worthOf(1e6 * listed.tickLotUnits) / 1e6,
+      freeUnits: worthOf(funds.free(venue, listed.quoteAsset)),
+      reservedUnits: worthOf(funds.reserved(venue, listed.quoteAsset)),
+    };
+  }
+
+  holding(market: Market): Holding {
+    const position = this.#positionIn(market);
+    const { lots, average, listed } = this.#path.portfolio.subAccounts[this.#agent].positions[position.market];
+    return {
+      lots,
+      averageTicks: lots === 0 ? 0 : Number(average.costUnits) / Math.abs(lots) / listed.tickLotUnits,
+      exits: exitsOf(this.#desk.waiting.of(this.#agent), position).map((order) => {
+        const { stopTicks, profitTicks } = pricesOf(order);
+        return { lots: Math.min(order.lots, Math.abs(lots)), stopTicks, profitTicks };
+      }),
+    };
+  }
+
+  book(market: Market): BookSnapshotEvent | undefined {
+    const number = this.#numberOf(market);
+    const book = this.#desk.feed.ingest.bookOf(number);
+    return book?.isWhole === true ? wholeBook(number, book, this.#desk.nowNs()) : undefined;
+  }
+
+  limits(markets: readonly Market[]): readonly LimitStanding[] {
+    const { desk } = this.#path.risk;
+    const seen = new Set<number>();
+    return markets.flatMap((market) => {
+      const number = this.#numberOf(market);
+      return desk.scopes.of(number, this.#agent).flatMap((scope) => {
+        const isRepeated = seen.has(scope.number);
+        seen.add(scope.number);
+        return LIMITS.flatMap((limit): LimitStanding[] => {
+          const value = scope.limits[limit.name];
+          const isByMarket = limit.unit === "lots";
+          if (value === undefined || (isRepeated && !isByMarket)) return [];
+          const used = limitUse(desk, scope, limit.name, number);
+          return [
+            {
+              ...limit,
+              scope: { kind: scope.kind, name: scope.name },
+              market: isByMarket ? market : undefined,
+              value,
+              used,
+            },
+          ];
+        });
+      });
+    });
+  }
+
+  alerts(): readonly string[] {
+    return [...new Set(Array.from(this.#desk.alerts.active, ({ kind }) => kind.name))];
+  }
+
+  preview(market: Market, terms: IntentTerms): RiskVerdict {
+    return this.#desk.intents.preview(this.#agent, this.#numberOf(market), terms);
+  }
+
+  judge(basis: IntentBasis, act: () => void): RiskVerdict | undefined {
+    return this.#desk.intents.judge(basis, act);
+  }
+
+  setExits(market: Market, { stopTicks, profitTicks }: Exits): boolean {
+    const exits = { ...(stopTicks !== undefined && { stopTicks }), ...(profitTicks !== undefined && { profitTicks }) };
+    const prices = Object.values(exits);
+    assert(
+      prices.length > 0 && prices.every(isPrice),
+      "setExits: expected stopTicks or profitTicks, in whole ticks above 0",
+    );
+    const position = this.#positionIn(market);
+    let isSet = false;
+    this.#desk.reports.serve(() => {
+      isSet = setExits(this.#desk.waiting.of(this.#agent), position, exits);
+    });
+    return isSet;
+  }
+
+  close(market: Market): void {
+    // Every price triggers such a stop.
+    this.setExits(market, { stopTicks: this.#positionIn(market).lots > 0 ? PRICE_TICKS_MAX : 1 });
+  }
+
+  spentToday(): Expense {
+    return this.#desk.expenses.onDay(this.#agent, this.day);
+  }
+
+  spend(expense: Expense): void {
+    this.#desk.expenses.add(this.#agent, expense);
+  }
+
+  parameter(group: string, name: string): number {
+    return this.#desk.groups.parameter(group, name);
+  }
+
+  lease(lease: Lease): void {
+    this.#desk.groups.lease(lease);
+  }
+
+  record(event: DecisionEvent): void {
+    this.#desk.decisions.add(event);
+  }
+
+  get #path(): OrderPath {
+    return this.#desk.strategies.pathOf(this.#agent);
+  }
+
+  #positionIn(of: Market): HeldPosition {
+    const market = this.#numberOf(of);
+    return { agent: this.#agent, market, lots: this.#path.risk.desk.exposure.held(this.#agent, market) };
+  }
+
+  #numberOf(market: Market): number {
+    const number = this.#desk.options.markets.indexOf(market);
+    assert(number >= 0, "expected one of the setup's markets");
+    return number;
+  }
+}

@@ -1,0 +1,74 @@
+import type { DecisionEvent, Rung } from "../agents/decision-event.ts";
+
+/** The sum of one agent's decisions. */
+export interface DecisionTotals {
+  readonly agent: string;
+  readonly model: string;
+  readonly isStandIn: boolean;
+  decisions: number;
+  /** By kind of failure. */
+  readonly abstentions: Record<string, number>;
+  lastFailure: string | null;
+  rung: Rung;
+  /** Tool calls that were denied or malformed. */
+  refusedCalls: number;
+  tokens: number;
+  costMicroUsd: number;
+  expectations: number;
+  expectationsMet: number;
+}
+
+/** Passes the steps of agents' decisions to listeners, and keeps only their totals. */
+export class DecisionLog {
+  readonly listeners = new Set<(event: DecisionEvent) => void>();
+  readonly #totals = new Map<string, DecisionTotals>();
+
+  get totals(): readonly DecisionTotals[] {
+    return [...this.#totals.values()];
+  }
+
+  add(event: DecisionEvent): void {
+    if (event.kind === "begun" && !this.#totals.has(event.agent)) {
+      const { agent, model, isStandIn } = event;
+      const counts = { decisions: 0, refusedCalls: 0, tokens: 0, costMicroUsd: 0, expectations: 0, expectationsMet: 0 };
+      this.#totals.set(agent, {
+        agent,
+        model,
+        isStandIn,
+        ...counts,
+        abstentions: {},
+        lastFailure: null,
+        rung: "normal",
+      });
+    }
+    const totals = this.#totals.get(event.agent);
+    if (totals !== undefined) count(totals, event);
+    for (const listener of this.listeners) listener(event);
+  }
+}
+
+function count(totals: DecisionTotals, event: DecisionEvent): void {
+  switch (event.kind) {
+    case "begun":
+      totals.decisions++;
+      break;
+    case "request":
+      totals.tokens += event.tokens;
+      totals.costMicroUsd += event.costMicroUsd;
+      break;
+    case "call":
+      if (event.result["status"] === "denied" || event.result["status"] === "invalid") totals.refusedCalls++;
+      break;
+    case "ended":
+      totals.rung = event.rung;
+      if (event.failure === null) break;
+      totals.abstentions[event.failure.kind] = (totals.abstentions[event.failure.kind] ?? 0) + 1;
+      totals.lastFailure = event.failure.message;
+      break;
+    case "outcome":
+      totals.expectations += event.expectations.length;
+      totals.expectationsMet += event.expectations.filter(({ isRight }) => isRight).length;
+      break;
+    case "fill":
+  }
+}
