@@ -88,6 +88,11 @@ export const CORRECTIONS: readonly Correction[] = [
     applies: ({ world }) =>
       hasUsed(world, "share") || someScope(world, ({ concentrationMax }) => concentrationMax !== undefined),
   },
+  {
+    name: "retransmission-timeout",
+    rule: "a stream's timeout is at least 200 ms above its round trip, and stays doubled until a new measurement",
+    applies: ({ world }) => world.network?.dependsOnTimeouts(world.kernel.nowNs) === true,
+  },
 ];
 
 /** The corrections made after a run was recorded. */

@@ -3,7 +3,7 @@ import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../core/units.ts";
 
 /** The timeout before the first measurement (RFC 6298, 2.1). */
 const START_NS = NS_PER_SECOND;
-/** The RFC requires a second; Linux and Windows wait 200 to 300 ms, and so do the hosts of this network. */
+/** The least margin above the round trip, as in Linux. The RFC has a least timeout of a second instead. */
 export const RETRANSMIT_NS_MIN = 200 * NS_PER_MILLISECOND;
 export const RETRANSMIT_NS_MAX = 60 * NS_PER_SECOND;
 
@@ -28,7 +28,9 @@ export class RoundTripEstimate {
       this.#variationNs += (Math.abs(this.#smoothNs - roundTripNs) - this.#variationNs) / 4;
       this.#smoothNs += (roundTripNs - this.#smoothNs) / 8;
     }
-    this.#timeoutNs = Math.max(RETRANSMIT_NS_MIN, Math.ceil(this.#smoothNs + 4 * this.#variationNs));
+    this.#timeoutNs = Math.ceil(this.#smoothNs + Math.max(RETRANSMIT_NS_MIN, 4 * this.#variationNs));
+    // Only a measurement ends the back-off, or a round trip above the timeout could never be measured (Karn).
+    this.endBackOff();
   }
 
   backOff(): void {

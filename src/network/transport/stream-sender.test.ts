@@ -67,7 +67,7 @@ test("without a route, the sender retries at a constant rate", () => {
 });
 
 describe("the round trip", () => {
-  test("is smoothed as in RFC 6298, with a timeout of at least 200 ms", () => {
+  test("is smoothed as in RFC 6298, with a margin of at least 200 ms", () => {
     const { sender } = bench();
     offer(sender, 1, 0);
     sender.acknowledge(1, 400 * MS);
@@ -80,7 +80,7 @@ describe("the round trip", () => {
     const quick = bench().sender;
     offer(quick, 1, 0);
     quick.acknowledge(1, MS);
-    expect(quick.roundTrip.timeoutNs).toBe(200 * MS);
+    expect(quick.roundTrip.timeoutNs).toBe(201 * MS);
   });
 
   test("is not measured on retransmitted messages, nor on those that had to wait for them", () => {
@@ -89,7 +89,8 @@ describe("the round trip", () => {
     offer(sender, 3, 0);
     sender.onTimer(SECOND);
     sender.acknowledge(3, SECOND + 10 * MS);
-    expect(sender.roundTrip.timeoutNs).toBe(SECOND);
+    // The back-off stays until there is a measurement.
+    expect(sender.roundTrip.timeoutNs).toBe(2 * SECOND);
   });
 });
 
@@ -139,10 +140,38 @@ test("a replaced timer has no effect", () => {
   offer(sender, 1, 0);
   sender.acknowledge(1, MS);
   offer(sender, 1, 500 * MS);
-  // The second deadline, at 700 ms, is before the first timer, at a second.
-  expect(timers).toEqual([SECOND, 700 * MS]);
-  sender.onTimer(700 * MS);
+  // The second deadline, at 701 ms, is before the first timer, at a second.
+  expect(timers).toEqual([SECOND, 701 * MS]);
+  sender.onTimer(701 * MS);
   const set = timers.length;
   sender.onTimer(SECOND);
   expect(timers.length).toBe(set);
+});
+
+test.each([
+  { path: "rises from 20 to 300 ms", roundTripMs: (n: number) => (n < 10 ? 20 : 300), repeated: 1 },
+  { path: "is 1.2 s from the start", roundTripMs: () => 1_200, repeated: 1 },
+  { path: "is 180 ms, and now and then 215", roundTripMs: (n: number) => (n % 10 === 9 ? 215 : 180), repeated: 0 },
+])("a round trip that $path causes $repeated retransmissions", ({ roundTripMs, repeated }) => {
+  const { sender, timers, counts } = bench();
+  const runUntil = (timeNs: number): void => {
+    while (timers.sort((a, b) => a - b)[0] < timeNs) sender.onTimer(timers.shift()!);
+  };
+  for (let n = 0; n < 100; n++) {
+    const sentNs = 3 * n * SECOND;
+    runUntil(sentNs);
+    offer(sender, 1, sentNs);
+    runUntil(sentNs + roundTripMs(n) * MS);
+    sender.acknowledge(n + 1, sentNs + roundTripMs(n) * MS);
+  }
+  expect(counts.repeated).toBe(repeated);
+});
+
+test("a sender remembers whether an answer took as long as the shortest timeout", () => {
+  const { sender } = bench();
+  offer(sender, 2, 0);
+  sender.acknowledge(1, 199 * MS);
+  expect([sender.hasWaitedLong(199 * MS), sender.hasWaitedLong(200 * MS)]).toEqual([false, true]);
+  sender.acknowledge(2, 215 * MS);
+  expect(sender.hasWaitedLong(SECOND)).toBe(true);
 });
