@@ -16,8 +16,11 @@ export interface ImportCommandOptions {
   readonly quiet?: boolean | undefined;
 }
 
-/** `tradeswarm import <recording>` @returns the exit code */
-export async function importCommand(file: string, options: ImportCommandOptions): Promise<number> {
+/** `tradeswarm import <recording...>` @returns the exit code */
+export async function importCommand(
+  [file, ...moreInputPaths]: readonly string[],
+  options: ImportCommandOptions,
+): Promise<number> {
   const terminal = createTerminal({ quiet: options.quiet });
   const bar = new ProgressBar(terminal);
   const interrupt = onInterrupt();
@@ -26,7 +29,8 @@ export async function importCommand(file: string, options: ImportCommandOptions)
     const { symbol, tick, lot } = options;
     const summary = await importRecording({
       inputPath: file,
-      outputPath: options.out ?? `${basename(file).replace(/(\.raw)?\.(gz|zip|txt|ndjson|jsonl)$/, "")}.tsd`,
+      moreInputPaths,
+      outputPath: options.out ?? `${basename(file).replace(/(\.raw|\.csv)?\.(gz|zip|csv|txt|ndjson|jsonl)$/, "")}.tsd`,
       ...(symbol === undefined ? {} : { symbol }),
       ...(tick === undefined ? {} : { tick }),
       ...(lot === undefined ? {} : { lot }),

@@ -93,10 +93,10 @@ export const FEED_RULES = {
     isUnordered: false,
     countsFrames: true,
   },
-  /** No numbers, but a checksum with every change. */
+  /** WebSocket v2: book changes have a checksum and no numbers; trade_id counts a book's trades. */
   kraken: {
     book: { goesOn: "unnumbered" },
-    trades: { goesOn: "unnumbered" },
+    trades: { goesOn: "one" },
     start: "subscribed",
     isUnordered: false,
     countsFrames: false,

@@ -7,7 +7,7 @@ import { beforeEach, describe, expect, test } from "vitest";
 import { DecimalError } from "../../src/core/decimal.ts";
 import { UserError } from "../../src/core/errors.ts";
 import { readDataset } from "../../src/store/columnar/recording-reader.ts";
-import { LINES_WITHOUT_FRAME_MAX } from "../../src/venues/binance/import/binance-import.ts";
+import { HEAD_LINES_MAX } from "../../src/store/import/line-reader.ts";
 import { importRecording } from "../../src/lab/data/import-recording.ts";
 import { INSTRUMENTS_MAX } from "../../src/venues/binance/import/scan.ts";
 import { GAPS_LISTED_MAX, type ImportOptions, type ImportSummary } from "../../src/store/import/import-types.ts";
@@ -388,7 +388,7 @@ describe("broken lines", () => {
 
 describe("an import that cannot be", () => {
   test("of something else says so without reading all of it", async () => {
-    const lines = new Array<string>(LINES_WITHOUT_FRAME_MAX + 100_000).fill("time,open,high,low,close");
+    const lines = new Array<string>(HEAD_LINES_MAX + 100_000).fill("time,open,high,low,close");
     let bytesRead = 0;
     const started = importLines(lines, { onProgress: (progress) => void (bytesRead = progress.bytesRead) });
     await expect(started).rejects.toThrow(/no Binance frame .* found .*known recordings are raw Binance frames/);

@@ -1,29 +1,47 @@
 import { resolve } from "node:path";
 
 import { UserError } from "../../core/errors.ts";
-import { importBinance } from "../../venues/binance/import/binance-import.ts";
-import type { ImportOptions, ImportSummary } from "../../store/import/import-types.ts";
-import { inspectInput } from "../../store/import/input-file.ts";
+import { givenGrids } from "../../store/import/import-grids.ts";
+import type { ImportJob, ImportOptions, ImportSummary, SourceSummary } from "../../store/import/import-types.ts";
+import { hashInput, type InputFile } from "../../store/import/input-file.ts";
+import type { TextSource } from "../../store/import/line-reader.ts";
+import { withLobsterPartner } from "../../store/import/lobster-days.ts";
 import { importLobster } from "../../store/import/lobster-import.ts";
+import { withInputs } from "../../store/import/open-inputs.ts";
 import { Quarantine } from "../../store/import/quarantine.ts";
+import { importTicks } from "../../store/import/tick-import.ts";
+import { importBinance } from "../../venues/binance/import/binance-import.ts";
+import { type Recognised, recogniseFormat } from "./recognise-format.ts";
+
+const SUPPORTED =
+  "known recordings are raw Binance frames (lines of a receive time and JSON), trades and aggTrades of Binance's " +
+  "archive, Tardis incremental_book_L2 and trades, and LOBSTER";
 
 /**
- * Imports a recording into a dataset file: raw Binance frames (plain or gzip) or a LOBSTER zip, detected by content.
- * Memory does not grow with the recording. Lines that cannot be imported go to `<outputPath>.quarantine.ndjson`, each with
- * its number and reason, and are counted. A failed or aborted import leaves no file.
+ * Imports one or more files of a recording into a dataset. The format is recognised by content: docs/recordings.md lists
+ * them. Lines that cannot be imported go to `<outputPath>.quarantine.ndjson`, each with its number and reason, and are
+ * counted. A failed or aborted import leaves no file.
  *
  * @throws {UserError} where the input cannot be read, is no known recording, or holds several instruments.
  * @throws {DecimalError} where `tick` or `lot` is no step of a grid.
  * @throws the signal's reason where `signal` was aborted.
  */
 export async function importRecording(options: ImportOptions): Promise<ImportSummary> {
-  const { inputPath, outputPath } = options;
-  const input = inspectInput(inputPath);
-  if (resolve(inputPath) === resolve(outputPath)) throw new UserError(`${outputPath}: is the recording itself`);
+  const { inputPath, moreInputPaths = [], outputPath } = options;
+  const given = givenGrids(options);
+  const paths = [inputPath, ...moreInputPaths].flatMap((path) => withLobsterPartner(path));
+  if (paths.some((path) => resolve(path) === resolve(outputPath)))
+    throw new UserError(`${outputPath}: is the recording itself`);
   const quarantine = new Quarantine(`${outputPath}.quarantine.ndjson`);
   try {
-    const importSource = input.packing === "zip" ? importLobster : importBinance;
-    const summary = await importSource(input, { ...options, quarantine });
+    const summary = await withInputs(paths, async (sources, inputs) => {
+      const texts = await recogniseAll(sources, inputs);
+      const pass = passes(options, [...inputs, ...texts.flatMap(({ source }) => [source, source])]);
+      const files: ImportJob["files"] = [];
+      for (const input of inputs)
+        files.push({ name: input.name, sha256: await hashInput(input, pass()), bytes: input.bytes });
+      return importTexts(texts, { ...options, given, files, quarantine, pass });
+    });
     quarantine.commit();
     const { lines, counts: byCode } = quarantine;
     const path = lines > 0 ? quarantine.path : undefined;
@@ -31,4 +49,56 @@ export async function importRecording(options: ImportOptions): Promise<ImportSum
   } finally {
     quarantine.discard();
   }
+}
+
+/** @throws {UserError} unless all texts have one format that can be imported. */
+async function recogniseAll(sources: readonly TextSource[], inputs: readonly InputFile[]): Promise<Recognised[]> {
+  const all: Recognised[] = [];
+  for (const source of sources) all.push(await recogniseFormat(source));
+  // A LOBSTER zip may hold anything beside its days.
+  const isLobster = all.some(({ format }) => format === "lobster");
+  const texts = all.filter(
+    ({ format, source }) => !isLobster || format === "lobster" || inputs.some(({ path }) => path === source.place),
+  );
+  for (const { format, name, source } of texts) {
+    if (format === "candles" || format === "other") {
+      throw new UserError(`${source.place}: holds ${name}, which cannot be imported; ${SUPPORTED}`);
+    }
+    if (name !== texts[0].name) {
+      throw new UserError(`${source.place}: holds ${name}, expected ${texts[0].name} as in ${texts[0].source.place}`);
+    }
+  }
+  return texts;
+}
+
+function importTexts(texts: readonly Recognised[], job: ImportJob): Promise<SourceSummary> {
+  const days = texts.flatMap((text) => (text.format === "lobster" ? [text.source] : []));
+  if (days.length > 0) return importLobster(days, job);
+  const tables = texts.flatMap((text) => (text.format === "ticks" ? [text.source] : []));
+  if (tables.length > 0) return importTicks(tables, job);
+  return importBinance(
+    texts.map(({ source }) => source),
+    job,
+  );
+}
+
+/** @param reads everything that will be read, once for each time */
+function passes(
+  { signal, onProgress }: ImportOptions,
+  reads: readonly { readonly bytes: number }[],
+): ImportJob["pass"] {
+  const bytesTotal = reads.reduce((sum, { bytes }) => sum + bytes, 0);
+  let bytesRead = 0;
+  return (writer) => ({
+    signal,
+    onBytesRead: (bytes) => {
+      bytesRead += bytes;
+      onProgress?.({
+        phase: writer === undefined ? "scanning" : "writing",
+        bytesRead,
+        bytesTotal,
+        rows: writer?.rows ?? 0,
+      });
+    },
+  });
 }

@@ -57,6 +57,8 @@ export const RowFlag = {
   eventTimeUnknown: 16,
   /** The order was not added within the recording: it rested before the start, or beyond the recorded levels. */
   unknownOrder: 32,
+  /** The source does not give the side of this trade; `side` is 0 and means nothing. */
+  sideUnknown: 64,
 } as const;
 export type RowFlag = (typeof RowFlag)[keyof typeof RowFlag];
 

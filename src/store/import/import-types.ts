@@ -1,6 +1,9 @@
 import type { DatasetClosing, DatasetHeader } from "../columnar/dataset-header.ts";
+import type { ImportGrids } from "./import-grids.ts";
+import type { ReadOptions } from "./line-reader.ts";
+import type { Quarantine } from "./quarantine.ts";
 
-/** How far an import is. A recording is read twice, and a LOBSTER zip holds two files: `bytesTotal` counts all of it. */
+/** How far an import is. A recording is hashed, scanned and written: `bytesTotal` counts all of it. */
 export interface ImportProgress {
   readonly phase: "scanning" | "writing";
   readonly bytesRead: number;
@@ -10,6 +13,8 @@ export interface ImportProgress {
 
 export interface ImportOptions {
   readonly inputPath: string;
+  /** Further files of the same recording, in any order: they are merged by time. */
+  readonly moreInputPaths?: readonly string[];
   /** The dataset to write, by custom `*.tsd`. It appears only when it is whole, and then replaces an older one. */
   readonly outputPath: string;
   /** Which instrument of a recording of several: "BTCUSDT", or "usdm:BTCUSDT" where two markets have it. */
@@ -25,6 +30,8 @@ export interface ImportOptions {
 
 /** A break in a recording's chain of update ids. */
 export interface ImportGap {
+  /** Only in an import of several files. */
+  readonly file?: string;
   readonly line: number;
   /** The last update id that was received, and the one that the next message goes on from. */
   readonly lastUpdateId: number;
@@ -57,3 +64,17 @@ export interface ImportSummary {
 
 /** What the importer of one kind of source hands back; the dispatcher completes it. */
 export type SourceSummary = Omit<ImportSummary, "inputPath" | "outputPath" | "quarantine">;
+
+/** What the importer of one kind of source works with. */
+export interface ImportJob extends ImportOptions {
+  readonly given: Partial<ImportGrids>;
+  readonly files: DatasetHeader["source"]["files"];
+  readonly quarantine: Quarantine;
+  /** Options that report a pass's progress: of scanning without a writer, else of writing. */
+  readonly pass: (writer?: { readonly rows: number }) => ReadOptions;
+}
+
+/** The warnings whose condition holds. */
+export function applicable(warnings: readonly (readonly [applies: boolean, text: string])[]): string[] {
+  return warnings.filter(([applies]) => applies).map(([, text]) => text);
+}

@@ -5,14 +5,33 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { createGunzip } from "node:zlib";
 
 import { UserError } from "../../core/errors.ts";
+import type { ReadOptions, TextSource } from "./line-reader.ts";
 
 /** Bytes that are read from disk at a time. */
 const READ_BYTES = 128 * 1024;
+/** Bytes that are unpacked at a time. They expand 1,032-fold at most. */
+const UNPACK_BYTES = 32 * 1024;
 
 export type Packing = "plain" | "gzip" | "zip";
 
-/** Called after every piece of an input was read. */
-export type OnBytesRead = (bytes: number) => void;
+/** By a file's first bytes, in hexadecimal. */
+const PACKINGS = [
+  ["1f8b", "gzip"],
+  ["504b0304", "zip"],
+] as const;
+const UNSUPPORTED = [
+  ["fd377a585a", "is packed with xz", "unpack it with xz -dk"],
+  ["28b52ffd", "is packed with Zstandard", "unpack it with zstd -d"],
+  ["425a68", "is packed with bzip2", "unpack it with bzip2 -dk"],
+  ["377abcaf", "is a 7z archive", "unpack it with 7z x"],
+  ["52617221", "is a RAR archive", "unpack it"],
+  ["04224d18", "is packed with LZ4", "unpack it with lz4 -d"],
+  ["50415231", "is a Parquet file", "export it as CSV"],
+  ["4152524f5731", "is a Feather file", "export it as CSV"],
+  ["89484446", "is an HDF5 file", "export it as CSV"],
+  ["d0cf11e0", "is an Excel workbook", "save it as CSV"],
+  ["89545344", "is a dataset already", "give it to a run with --data"],
+] as const;
 
 /** A recording as it lies on disk. */
 export interface InputFile {
@@ -22,17 +41,20 @@ export interface InputFile {
   readonly packing: Packing;
 }
 
-/** @throws {UserError} where the file cannot be read or is empty. */
+/** @throws {UserError} where the file cannot be read, is empty, or is a binary format. */
 export function inspectInput(path: string): InputFile {
   const fd = openInput(path);
   try {
     const stat = fstatSync(fd);
     if (!stat.isFile()) throw new UserError(`${path}: is no file`);
     if (stat.size === 0) throw new UserError(`${path}: is empty`);
-    const start = Buffer.alloc(4);
-    readSync(fd, start, 0, 4, 0);
-    const packing =
-      start[0] === 0x1f && start[1] === 0x8b ? "gzip" : start.toString("latin1") === "PK\u0003\u0004" ? "zip" : "plain";
+    const start = Buffer.alloc(8);
+    readSync(fd, start, 0, start.length, 0);
+    const hex = start.toString("hex");
+    for (const [magic, what, remedy] of UNSUPPORTED) {
+      if (hex.startsWith(magic)) throw new UserError(`${path}: ${what}, expected text (plain, gzip or zip): ${remedy}`);
+    }
+    const packing = PACKINGS.find(([magic]) => hex.startsWith(magic))?.[1] ?? "plain";
     return { path, name: basename(path), bytes: stat.size, packing };
   } finally {
     closeSync(fd);
@@ -40,83 +62,54 @@ export function inspectInput(path: string): InputFile {
 }
 
 /** SHA-256 of a file as it lies on disk, in hexadecimal. */
-export async function hashInput(input: InputFile, options: { signal?: AbortSignal; onBytesRead?: OnBytesRead }) {
+export async function hashInput(input: InputFile, options: ReadOptions): Promise<string> {
   const hash = createHash("sha256");
-  await readPieces(input, { ...options, onPiece: (piece) => void hash.update(piece) });
+  for await (const piece of readPieces(input, options)) hash.update(piece);
   return hash.digest("hex");
 }
 
-/**
- * Reads a plain or gzip file from start to end and hands over what is in it, piece by piece.
- *
- * @param options.onRaw gets the bytes as they lie on disk, before they are unpacked.
- * @returns what is wrong with the packing, undefined when nothing is. All that could be unpacked was handed over.
- */
-export async function readInput(
-  input: InputFile,
-  options: {
-    onBytes: (bytes: Buffer) => void;
-    onRaw?: (bytes: Buffer) => void;
-    onBytesRead?: OnBytesRead;
-    signal?: AbortSignal;
-  },
-): Promise<string | undefined> {
-  const { onBytes, onRaw, onBytesRead, signal } = options;
-  const rest = { ...(signal && { signal }), ...(onBytesRead && { onBytesRead }) };
-  if (input.packing === "plain") {
-    const onPiece = (piece: Buffer) => {
-      onRaw?.(piece);
-      onBytes(piece);
-    };
-    await readPieces(input, { ...rest, onPiece });
-    return undefined;
-  }
-  // Written to by hand and read by its events: a pipeline drops what it has unpacked, but not delivered yet, when the input
-  // turns out to be damaged.
-  const gunzip = createGunzip();
+/** The text in a plain or compressed file. */
+export function fileSource(input: InputFile): TextSource {
+  const { name, path, bytes, packing } = input;
+  const pieces: TextSource["pieces"] = (options) =>
+    packing === "gzip" ? unpack(readPieces(input, options)) : readPieces(input, options);
+  return { name, place: path, bytes, pieces };
+}
+
+/** Feeds the unpacker by hand: a pipeline would drop what it has unpacked but not delivered when it meets damage. */
+async function* unpack(packed: AsyncIterable<Buffer>): AsyncGenerator<Buffer, string | undefined> {
+  const stream = createGunzip();
+  const ready: Buffer[] = [];
   let damage: string | undefined;
-  let thrown: unknown;
-  let isFailed = false;
-  gunzip.on("data", (bytes: Buffer) => {
-    try {
-      if (!isFailed) onBytes(bytes);
-    } catch (error) {
-      isFailed = true;
-      thrown = error;
-    }
-  });
-  const ended = new Promise<void>((resolve) => {
-    gunzip.once("error", (error) => {
-      damage = error.message;
-      resolve();
+  let wake: (() => void) | undefined;
+  let bytes = 0;
+  stream.on("data", (piece: Buffer) => void ready.push(piece));
+  stream.on("error", (error) => void (damage = error.message));
+  stream.on("close", () => wake?.());
+  const feed = (piece: Buffer | undefined): Promise<void> =>
+    new Promise((resolve) => {
+      wake = resolve;
+      if (stream.closed) resolve();
+      else if (piece === undefined) stream.end();
+      else stream.write(piece, () => resolve());
     });
-    gunzip.once("end", resolve);
-  });
   try {
-    await readPieces(input, {
-      ...rest,
-      onPiece: async (piece) => {
-        onRaw?.(piece);
-        if (damage === undefined)
-          await Promise.race([ended, new Promise<void>((done) => gunzip.write(piece, () => done()))]);
-        if (isFailed) throw thrown;
-      },
-    });
-    if (damage === undefined) {
-      gunzip.end();
-      await ended;
+    for await (const piece of packed) {
+      bytes += piece.length;
+      for (let at = 0; at < piece.length && !stream.readableEnded; at += UNPACK_BYTES) {
+        await feed(piece.subarray(at, at + UNPACK_BYTES));
+        yield* ready.splice(0);
+      }
     }
-    if (isFailed) throw thrown;
-    return damage;
+    await feed(undefined);
+    yield* ready;
+    return damage ?? (stream.bytesWritten < bytes ? "data follows the end of the packed stream" : undefined);
   } finally {
-    gunzip.destroy();
+    stream.destroy();
   }
 }
 
-async function readPieces(
-  input: InputFile,
-  options: { onPiece: (piece: Buffer) => void | Promise<void>; onBytesRead?: OnBytesRead; signal?: AbortSignal },
-): Promise<void> {
+async function* readPieces(input: InputFile, options: ReadOptions): AsyncGenerator<Buffer, undefined> {
   const fd = openInput(input.path);
   try {
     for (let position = 0; ;) {
@@ -126,7 +119,7 @@ async function readPieces(
       const bytes = readSync(fd, piece, 0, READ_BYTES, position);
       if (bytes === 0) return;
       position += bytes;
-      await options.onPiece(piece.subarray(0, bytes));
+      yield piece.subarray(0, bytes);
       options.onBytesRead?.(bytes);
       // Signals such as Ctrl-C and the progress bar get their turn.
       await nextTurn();

@@ -39,8 +39,9 @@ const NS_PER_DAY = 86_400_000_000_000;
 
 /** Reads `time,type,order id,size,price,direction`. */
 export function parseLobsterMessage(line: string): LobsterMessage | LineFault {
-  const fields = line.split(",", FIELDS + 1);
-  if (fields.length !== FIELDS) {
+  const fields = line.split(",", FIELDS + 2);
+  // A seventh column with a name, such as a market participant's or `null`, is ignored.
+  if (fields.length !== FIELDS && !(fields.length === FIELDS + 1 && /^[a-z]+$/i.test(fields[FIELDS]))) {
     return { code: "no-frame", reason: `expected ${FIELDS} fields (time, type, order id, size, price, direction)` };
   }
   try {

@@ -1,4 +1,4 @@
-/** What the name of a file in a LOBSTER zip says: `AMZN_2012-06-21_34200000_57600000_message_5.csv`. */
+/** What the name of a LOBSTER file says: `AMZN_2012-06-21_34200000_57600000_message_5.csv`. */
 export interface LobsterName {
   readonly ticker: string;
   /** Trading day, as `2012-06-21`. */
@@ -11,7 +11,7 @@ export interface LobsterName {
 /** Levels a side that are read: LOBSTER offers up to 200. */
 export const LOBSTER_LEVELS_MAX = 1_000;
 
-const NAME = /^(?:.*\/)?([A-Za-z0-9.-]{1,20})_(\d{4}-\d{2}-\d{2})_\d+_\d+_(message|orderbook)_(\d{1,4})\.csv$/;
+const NAME = /^(?:.*\/)?([A-Za-z0-9.-]{1,20})_(\d{4}-\d{2}-\d{2})_\d+_\d+_(message|orderbook)_(\d{1,4})\.csv(?:\.gz)?$/;
 
 /** @returns undefined where the name is not LOBSTER's. */
 export function parseLobsterName(fileName: string): LobsterName | undefined {

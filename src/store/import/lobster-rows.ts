@@ -12,6 +12,9 @@ import type { LineFault } from "./quarantine.ts";
  */
 export const ORDERS_REMEMBERED_MAX = 4_000_000;
 
+/** From this day on, Nasdaq's ITCH feed reports every hidden order as a buy order. */
+const HIDDEN_SIDE_UNKNOWN_FROM = "2014-07-14";
+
 const HALT_KINDS: ReadonlyMap<number, RowKind> = new Map([
   [-1, RowKind.halt],
   [0, RowKind.quoteResume],
@@ -45,6 +48,9 @@ export class LobsterRows {
     timeStepsBack: 0,
     timesRounded: 0,
   };
+  levelsLeftOut = 0;
+  readonly #offsetNs: number;
+  readonly #knowsHiddenSides: boolean;
   readonly #writer: RecordingWriter;
   readonly #grids: LobsterGrids;
   readonly #window: LobsterWindow | undefined;
@@ -66,8 +72,13 @@ export class LobsterRows {
   /** Levels that the recorded window showed after the last message, as `side:price`. */
   #shownBefore = new Set<number>();
 
-  /** @param options.levels of the recorded window; 0 without one. */
-  constructor(writer: RecordingWriter, options: { grids: LobsterGrids; levels: number; ordersMax?: number }) {
+  /** @param options.levels of the recorded window; 0 without one. `offsetNs`: from the dataset's start to the day's. */
+  constructor(
+    writer: RecordingWriter,
+    options: { grids: LobsterGrids; levels: number; ordersMax?: number; date?: string; offsetNs?: number },
+  ) {
+    this.#offsetNs = options.offsetNs ?? 0;
+    this.#knowsHiddenSides = (options.date ?? "") < HIDDEN_SIDE_UNKNOWN_FROM;
     this.#writer = writer;
     this.#grids = options.grids;
     this.#window = options.levels > 0 ? new LobsterWindow(options.levels) : undefined;
@@ -85,14 +96,14 @@ export class LobsterRows {
     this.#lastTimeNs = message.timeNs;
     if (message.isTimeRounded) this.counts.timesRounded++;
     const row = this.#row;
-    row.eventTime = message.timeNs;
-    row.receiveTime = message.timeNs;
+    row.eventTime = this.#offsetNs + message.timeNs;
+    row.receiveTime = row.eventTime;
     if (!this.#hasStarted) this.#start(message, after);
     row.sequence = sequence;
     const corrections: { side: 0 | 1; price: number; size: number }[] = [];
     this.#window?.apply(message);
     if (after !== undefined) {
-      this.#window?.correct(after, (side, price, size) => void corrections.push({ side, price, size }));
+      this.#window?.correct(after, (side, price, size) => void corrections.push(...this.#onGrid(side, price, size)));
     }
     this.#writeMessage(message, corrections.length === 0 ? RowFlag.lastOfFrame : 0);
     corrections.forEach((correction, i) => this.#writeWindowLevel(correction, i === corrections.length - 1));
@@ -102,13 +113,16 @@ export class LobsterRows {
 
   #start(message: LobsterMessage, after: LobsterLevels | undefined): void {
     this.#hasStarted = true;
-    const before = after === undefined ? undefined : bookBefore(message, after);
-    if (before === undefined) return;
+    const known = after === undefined ? undefined : bookBefore(message, after);
+    // A later day starts with an empty book even without a snapshot.
+    if (known === undefined && this.#offsetNs === 0) return;
+    const empty = { prices: [], sizes: [] };
+    const before = known ?? ([empty, empty] as const);
     this.#window?.start(before);
     this.#shownBefore = new Set(keysOf(before));
     const row = this.#row;
     const levels = before.flatMap(({ prices, sizes }, side) =>
-      prices.map((price, i) => ({ side, price, size: sizes[i] })),
+      prices.flatMap((price, i) => this.#onGrid(side === 0 ? 0 : 1, price, sizes[i])),
     );
     row.sequence = 0;
     row.kind = RowKind.clear;
@@ -125,16 +139,27 @@ export class LobsterRows {
     this.counts.snapshotLevels += levels.length;
   }
 
+  /** A level as it can be written: not at all with an odd price, as empty with an odd size. */
+  #onGrid(side: 0 | 1, price: number, size: number): { side: 0 | 1; price: number; size: number }[] {
+    const { tickUnits, lotShares } = this.#grids;
+    const hasPrice = price % tickUnits === 0 && price / tickUnits <= INT32_MAX;
+    if (hasPrice && size % lotShares === 0) return [{ side, price, size }];
+    this.levelsLeftOut++;
+    return hasPrice ? [{ side, price, size: 0 }] : [];
+  }
+
   #writeMessage(message: LobsterMessage, flags: number): void {
     const row = this.#row;
     const { type, price, size, orderId, side } = message;
     const isHalt = type === LobsterType.halt;
     row.kind = this.#count(message);
-    row.side = isHalt ? 0 : side;
+    const isSideUnknown = type === LobsterType.hiddenExecution && !this.#knowsHiddenSides;
+    row.side = isHalt || isSideUnknown ? 0 : side;
     row.price = isHalt ? 0 : price / this.#grids.tickUnits;
     row.qty = size / this.#grids.lotShares;
     row.orderId = orderId;
-    row.flags = flags | (this.#knowsOrder(message) ? 0 : RowFlag.unknownOrder);
+    row.flags =
+      flags | (isSideUnknown ? RowFlag.sideUnknown : 0) | (this.#knowsOrder(message) ? 0 : RowFlag.unknownOrder);
     this.#writer.append(row);
     row.orderId = 0;
   }

@@ -1,6 +1,7 @@
 import { rmSync } from "node:fs";
 
 import type { DecimalErrorCode } from "../../core/decimal.ts";
+import { UserError } from "../../core/errors.ts";
 import { PartialFile } from "../columnar/partial-file.ts";
 
 /** Most quarantined lines that are kept in the file; the count goes on. A wholly wrong file would fill the disk. */
@@ -58,6 +59,7 @@ export class Quarantine {
   readonly #counts = new Map<QuarantineCode, number>();
   #file: PartialFile | undefined;
   #lines = 0;
+  #firstFault: string | undefined;
 
   constructor(path: string, options: { linesMax?: number } = {}) {
     this.path = path;
@@ -74,16 +76,20 @@ export class Quarantine {
     return Object.fromEntries([...this.#counts].sort(([a], [b]) => (a < b ? -1 : 1)));
   }
 
-  /** What was refused and why, in a few words. */
-  describe(): string {
-    if (this.#lines === 0) return "it holds no rows";
+  /** The error of an import without rows. It leaves no quarantine file, so it quotes the first reason. */
+  nothingImported(path: string): UserError {
     const codes = Object.entries(this.counts).map(([code, lines]) => `${code} ${lines}`);
-    return `${this.#lines} lines were refused: ${codes.join(", ")}`;
+    const why =
+      this.#lines === 0
+        ? "it holds no usable rows"
+        : `${this.#lines} lines were refused: ${codes.join(", ")}; ${this.#firstFault}`;
+    return new UserError(`${path}: nothing could be imported: ${why}`);
   }
 
-  add(fault: LineFault & { readonly line: number; readonly text: string; readonly file?: string }): void {
+  add(fault: LineFault & { readonly line: number; readonly text: string; readonly file?: string | undefined }): void {
     const { file, line, code, reason, text } = fault;
     this.#lines++;
+    this.#firstFault ??= `line ${line}: ${reason}`;
     this.#counts.set(code, (this.#counts.get(code) ?? 0) + 1);
     if (this.#lines > this.#linesMax) return;
     this.#file ??= new PartialFile(this.path);
@@ -102,4 +108,9 @@ export class Quarantine {
   discard(): void {
     this.#file?.discard();
   }
+}
+
+/** The start of a text from a file, quoted for a message. */
+export function excerpt(text: string): string {
+  return JSON.stringify(text.length > 60 ? `${text.slice(0, 60)}…` : text);
 }

@@ -6,6 +6,11 @@ export const DAYS_FROM_FIRST_FRAME_MAX = 50;
 const SECONDS_PER_DAY = 86_400;
 const SECONDS_FROM_FIRST_FRAME_MAX = DAYS_FROM_FIRST_FRAME_MAX * SECONDS_PER_DAY;
 
+export const FAR_TIME = {
+  code: "bad-time",
+  reason: `a time lies more than ${DAYS_FROM_FIRST_FRAME_MAX} days from the recording's first frame`,
+} as const;
+
 const MICROS_PER_SECOND = 1_000_000;
 const NS_PER_SECOND = 1_000_000_000;
 
@@ -48,4 +53,9 @@ export function receiveNs(clock: FrameClock, startSeconds: number): number {
 /** Nanoseconds from the dataset's start to the venue's time, where there is one. Exact. */
 export function eventNs(eventMicros: number, startSeconds: number): number {
   return (eventMicros - startSeconds * MICROS_PER_SECOND) * 1000;
+}
+
+/** The recorder's time in Unix microseconds, by which files are merged. */
+export function receiveMicros(clock: FrameClock): number {
+  return clock.receiveSeconds * MICROS_PER_SECOND + clock.receiveNanos / 1000;
 }

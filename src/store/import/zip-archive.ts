@@ -4,7 +4,7 @@ import { crc32 } from "node:zlib";
 import { type Entry, openPromise, type ZipFile } from "yauzl";
 
 import { UserError } from "../../core/errors.ts";
-import { LineSplitter } from "./line-splitter.ts";
+import type { ReadOptions, TextSource } from "./line-reader.ts";
 
 /** Entries that a zip may list. A LOBSTER zip has three. */
 export const ZIP_ENTRIES_MAX = 1_000;
@@ -38,103 +38,41 @@ export class ZipArchive {
     }
   }
 
-  /** Lines of one entry, from its start. @throws {UserError} where the entry cannot be read at all. */
-  async lines(entry: Entry, options: ReadLinesOptions): Promise<ZipEntryLines> {
+  /** The entries as texts. */
+  sources(): TextSource[] {
+    return this.entries.map((entry) => ({
+      name: entry.fileName,
+      place: `${this.path}: ${entry.fileName}`,
+      bytes: entry.uncompressedSize,
+      pieces: (options) => this.#pieces(entry, options),
+    }));
+  }
+
+  async *#pieces(entry: Entry, { signal, onBytesRead }: ReadOptions): AsyncGenerator<Buffer, string | undefined> {
     let stream: Readable;
     try {
       stream = await this.#zip.openReadStreamPromise(entry);
     } catch (error) {
       throw new UserError(`${this.path}: ${entry.fileName} cannot be read: ${messageOf(error)}`);
     }
-    return new ZipEntryLines(entry, stream, options);
+    const pieces = stream[Symbol.asyncIterator]() as AsyncIterator<Buffer, undefined>;
+    try {
+      for (let crc = 0; ;) {
+        signal?.throwIfAborted();
+        const piece = await pieces.next().catch(messageOf);
+        if (typeof piece === "string") return piece;
+        if (piece.done === true) return crc === entry.crc32 ? undefined : "its checksum does not match";
+        crc = crc32(piece.value, crc);
+        yield piece.value;
+        onBytesRead?.(piece.value.length);
+      }
+    } finally {
+      stream.destroy();
+    }
   }
 
   close(): void {
     this.#zip.close();
-  }
-}
-
-export interface ReadLinesOptions {
-  readonly signal?: AbortSignal;
-  readonly onBytesRead?: (bytes: number) => void;
-}
-
-/** A line, or the start of one that was too long. */
-export interface ZipLine {
-  readonly number: number;
-  readonly text: string;
-  readonly isOverlong: boolean;
-}
-
-/** Hands out the lines of a zip entry one by one, so that two entries can be read side by side. */
-export class ZipEntryLines {
-  readonly name: string;
-  readonly #entry: Entry;
-  readonly #stream: Readable;
-  readonly #pieces: AsyncIterator<Buffer, undefined>;
-  readonly #options: ReadLinesOptions;
-  readonly #splitter: LineSplitter;
-  #ready: ZipLine[] = [];
-  #next = 0;
-  #crc = 0;
-  #isEnded = false;
-  #damage: string | undefined;
-
-  constructor(entry: Entry, stream: Readable, options: ReadLinesOptions) {
-    this.name = entry.fileName;
-    this.#entry = entry;
-    this.#stream = stream;
-    this.#pieces = stream[Symbol.asyncIterator]() as AsyncIterator<Buffer, undefined>;
-    this.#options = options;
-    this.#splitter = new LineSplitter({
-      onLine: (text, number) => void this.#ready.push({ text, number, isOverlong: false }),
-      onOverlongLine: (text, number) => void this.#ready.push({ text, number, isOverlong: true }),
-    });
-  }
-
-  /** What is wrong with the entry, known once `fill` gave false; undefined when nothing is. */
-  get damage(): string | undefined {
-    return this.#damage;
-  }
-
-  /** The next line that is at hand; undefined means: await `fill`, then ask again. */
-  take(): ZipLine | undefined {
-    return this.#next < this.#ready.length ? this.#ready[this.#next++] : undefined;
-  }
-
-  /** Reads on until a line is at hand. @returns false at the end of the entry. */
-  async fill(): Promise<boolean> {
-    if (this.#next < this.#ready.length) return true;
-    this.#ready = [];
-    this.#next = 0;
-    while (this.#ready.length === 0 && !this.#isEnded) {
-      this.#options.signal?.throwIfAborted();
-      const piece = await this.#read();
-      if (piece === undefined) {
-        this.#isEnded = true;
-        this.#splitter.end();
-      } else {
-        this.#crc = crc32(piece, this.#crc);
-        this.#splitter.push(piece);
-        this.#options.onBytesRead?.(piece.length);
-      }
-    }
-    return this.#ready.length > 0;
-  }
-
-  close(): void {
-    this.#stream.destroy();
-  }
-
-  async #read(): Promise<Buffer | undefined> {
-    try {
-      const { done, value } = await this.#pieces.next();
-      if (done !== true) return value;
-      if (this.#crc !== this.#entry.crc32) this.#damage = `${this.name}: its checksum does not match`;
-    } catch (error) {
-      this.#damage = `${this.name}: ${messageOf(error)}`;
-    }
-    return undefined;
   }
 }
 

@@ -1,4 +1,5 @@
-import type { LineFault } from "../../store/import/quarantine.ts";
+import { parseInstant } from "../../store/import/instant-text.ts";
+import { excerpt, type LineFault } from "../../store/import/quarantine.ts";
 
 /** Binance's markets differ in how their update ids chain and in what their messages carry. */
 export type BinanceMarket = "spot" | "usdm" | "coinm";
@@ -46,10 +47,11 @@ export interface TradeFrame extends FrameOfSymbol {
   readonly type: "trade" | "aggTrade";
   readonly id: number;
   readonly price: string;
+  /** What traded with the visible book: without hidden retail (RPI) orders, where `nq` gives that part. */
   readonly qty: string;
   /** The buyer's order rested, so the seller was the aggressor. */
   readonly buyerIsMaker: boolean;
-  /** False for futures trades outside the book, such as those of the insurance fund. */
+  /** False for futures trades outside the book, such as those of the insurance fund or with hidden orders only. */
   readonly isOnBook: boolean;
 }
 
@@ -70,8 +72,10 @@ export interface OtherFrame {
 
 export type BinanceFrame = DepthFrame | SnapshotFrame | TradeFrame | QuoteFrame | OtherFrame;
 
-const TIME_DIGITS = 19;
-const SPACE = 32;
+/** The receive time before a message. cryptofeed puts a colon behind it, and the address of a REST request before it. */
+const LINE_START = /^\s{0,8}(?:(https:\S{1,200}) -> )?(\d[-+\d.:TZ]{8,34}?)(?::?[ \t]{1,8}|[,;])(?!\s)/;
+/** cryptofeed's lines about a connection and what it sent. */
+const CONNECTION_LINE = /^wss:\S+ <-/;
 /** Event times above this are in microseconds, as spot streams with `timeUnit=MICROSECOND` send them. */
 const MILLIS_MAX = 1e14;
 /** COIN-M symbols are quoted in USD and say when they expire: BTCUSD_PERP, BTCUSD_240927. */
@@ -79,16 +83,20 @@ const COIN_M_SYMBOL = /USD_(?:PERP|[0-9]{6})$/;
 /** Streams of the best 5, 10 or 20 levels look like diffs or snapshots of the whole book, and are neither. */
 const PARTIAL_DEPTH = /^depth(?:5|10|20)(?:@|$)/;
 
-/** Reads one line of a raw recording: `<Unix ns>`, a space, and what Binance sent. */
+/** Reads one line of a raw recording: the receive time (Unix s, ms, µs or ns, or ISO 8601), a space, and what Binance sent. */
 export function parseBinanceLine(line: string): BinanceFrame | LineFault {
-  for (let i = 0; i < TIME_DIGITS; i++) {
-    const digit = line.charCodeAt(i) - 48;
-    if (!(digit >= 0 && digit <= 9)) return notAFrame(line);
-  }
-  if (line.charCodeAt(TIME_DIGITS) !== SPACE) return notAFrame(line);
-  const receiveSeconds = Number(line.slice(0, 10));
-  const receiveNanos = Number(line.slice(10, TIME_DIGITS));
-  return parseBinanceMessage(line.slice(TIME_DIGITS + 1), { receiveSeconds, receiveNanos });
+  const start = LINE_START.exec(line);
+  if (start === null)
+    return CONNECTION_LINE.test(line) ? { type: "other", stream: "connection", data: {} } : notAFrame(line);
+  const [prefix, address = "", time] = start;
+  const received = parseInstant(time);
+  if ("code" in received || received.seconds <= 0) return notAFrame(line);
+  const frame = parseBinanceMessage(line.slice(prefix.length), {
+    receiveSeconds: received.seconds,
+    receiveNanos: received.nanos,
+  });
+  if ("code" in frame || frame.type !== "snapshot") return frame;
+  return { ...frame, symbol: frame.symbol ?? /[?&]symbol=(\w{1,40})/.exec(address)?.[1] };
 }
 
 /** Reads what Binance sends: `{"stream":...,"data":...}`, a bare message, or a snapshot as its REST interface has it. */
@@ -139,22 +147,23 @@ function snapshot(data: Fields, times: FrameTimes): SnapshotFrame | LineFault {
   if (!isId(lastUpdateId)) return badField("lastUpdateId", "an update id", lastUpdateId);
   if (!areLevels(bids)) return badField("bids", "levels", bids);
   if (!areLevels(asks)) return badField("asks", "levels", asks);
-  const market = symbol !== undefined ? "coinm" : times.eventMicros !== undefined ? "usdm" : "spot";
+  const market =
+    times.eventMicros === undefined && !COIN_M_SYMBOL.test(symbol ?? "") ? "spot" : futuresMarket(data, symbol ?? "");
   return { type: "snapshot", ...times, market, symbol, lastUpdateId, bids, asks };
 }
 
 function trade(type: "trade" | "aggTrade", data: Fields, times: FrameTimes): TradeFrame | LineFault {
-  const { s: symbol, p: price, q: qty, m: buyerIsMaker, X: kind } = data;
+  const { s: symbol, p: price, q: total, nq: qty = total, m: buyerIsMaker, X: kind } = data;
   const idName = type === "trade" ? "t" : "a";
   const id = data[idName];
   if (!isSymbol(symbol)) return badField("s", "a symbol", symbol);
   if (!isId(id)) return badField(idName, "a trade id", id);
   if (typeof price !== "string") return badField("p", "a price as text", price);
-  if (typeof qty !== "string") return badField("q", "a quantity as text", qty);
+  if (typeof qty !== "string") return badField(qty === total ? "q" : "nq", "a quantity as text", qty);
   if (typeof buyerIsMaker !== "boolean") return badField("m", "true or false", buyerIsMaker);
   // Only spot trades carry M, which once meant "best match" and is to be ignored.
   const market = "M" in data ? "spot" : futuresMarket(data, symbol);
-  const isOnBook = kind === undefined || kind === "MARKET";
+  const isOnBook = (kind === undefined || kind === "MARKET") && !("nq" in data && /^[0.]+$/.test(qty));
   return { type, ...times, market, symbol, id, price, qty, buyerIsMaker, isOnBook };
 }
 
@@ -170,13 +179,16 @@ function quote(data: Fields, times: FrameTimes): QuoteFrame | LineFault {
   return { type: "quote", ...times, market, symbol, updateId, bid, ask };
 }
 
+/** `st` is 1 for USD-M and 2 for COIN-M; older messages lack it. Both markets send the pair, `ps`. */
 function futuresMarket(data: Fields, symbol: string): BinanceMarket {
-  return "ps" in data || COIN_M_SYMBOL.test(symbol) ? "coinm" : "usdm";
+  if (data["st"] === 1) return "usdm";
+  return data["st"] === 2 || COIN_M_SYMBOL.test(symbol) ? "coinm" : "usdm";
 }
 
 /** Unix microseconds; undefined without a time, null where it is none. */
 function eventTime(data: Fields): number | undefined | null {
-  const time = data["T"] ?? data["E"];
+  // In a mark price, T is the next funding time, and 0 for a contract that expires.
+  const time = data["e"] === "markPriceUpdate" ? data["E"] : (data["T"] ?? data["E"]);
   if (time === undefined) return undefined;
   if (typeof time !== "number" || !Number.isSafeInteger(time) || time <= 0) return null;
   if (time > MILLIS_MAX) return time;
@@ -184,7 +196,7 @@ function eventTime(data: Fields): number | undefined | null {
 }
 
 function notAFrame(line: string): LineFault {
-  return { code: "no-frame", reason: `expected 19 digits of Unix ns, a space and JSON, found ${shown(line)}` };
+  return { code: "no-frame", reason: `expected a receive time, a space and JSON, found ${shown(line)}` };
 }
 
 function badField(name: string, expected: string, found: unknown): LineFault {
@@ -193,7 +205,7 @@ function badField(name: string, expected: string, found: unknown): LineFault {
 
 /** Truncated, since a field may be a megabyte long or too deeply nested to print. */
 function shown(value: unknown): string {
-  if (typeof value === "string") return JSON.stringify(value.length > 60 ? `${value.slice(0, 60)}…` : value);
+  if (typeof value === "string") return excerpt(value);
   if (typeof value === "number" || typeof value === "boolean" || value === null) return String(value);
   if (value === undefined) return "nothing";
   return Array.isArray(value) ? "an array" : "an object";

@@ -37,7 +37,14 @@ const statistics = z.discriminatedUnion("e", [
   z.object({
     e: z.literal("forceOrder"),
     E: z.number(),
-    o: z.object({ s: z.string(), S: z.enum(["BUY", "SELL"]), p: z.string(), q: z.string() }),
+    o: z.object({
+      s: z.string(),
+      S: z.enum(["BUY", "SELL"]),
+      p: z.string(),
+      q: z.string(),
+      ap: number.optional(),
+      z: z.string().optional(),
+    }),
   }),
 ]);
 
@@ -88,13 +95,16 @@ export function readBinanceStatistics(data: unknown, of: StatisticsOf): readonly
     }
     case "markPriceUpdate": {
       const mark: FeedMessage = { kind: "markPrice", ...from, markTicks: ticksOf(message.p) };
-      if (message.r === "") return [mark];
+      if (message.r === "" || message.T === 0) return [mark];
       return [mark, { kind: "fundingRate", ...from, rate: Number(message.r), nextNs: timeNs(message.T) }];
     }
     case "forceOrder": {
-      const { S: side, p, q } = message.o;
-      const order = { side: side === "BUY" ? Side.buy : Side.sell, priceTicks: parseOnGrid(p, tick) };
-      return [{ kind: "liquidation", ...from, ...order, qtyLots: wholeLots(q, lot) }];
+      // `p` and `q` are the order's limit and size. `ap` and `z` are what traded; an average may lie between two ticks.
+      const { S, p, q, ap = 0, z: filled = q } = message.o;
+      const side = S === "BUY" ? Side.buy : Side.sell;
+      const priceTicks = ap > 0 ? Math.round(ticksOf(ap)) : parseOnGrid(p, tick);
+      const qtyLots = wholeLots(filled, lot);
+      return qtyLots === 0 ? [] : [{ kind: "liquidation", ...from, side, priceTicks, qtyLots }];
     }
   }
 }

@@ -9,8 +9,9 @@ import type { BinanceMarket } from "../frame.ts";
 export const DIFFS_WAITING_MAX = 10_000;
 
 /**
- * Most diffs in a row that may end at or below the last update id: those that a snapshot covers arrive within seconds.
- * More means that the last update id itself was wrong, by one damaged digit, and that the chain restarts.
+ * Most diffs in a row that may end at or below the last update id: those that a snapshot covers arrive within seconds. More
+ * means that the last update id itself was wrong, by one damaged digit, and that the chain starts anew.
+ * Diffs that are no later than the last one applied are repeats, and do not count.
  */
 export const DIFFS_COVERED_IN_A_ROW_MAX = 500;
 
@@ -87,6 +88,9 @@ export class BinanceBookSync {
   #waiting: Diff[] = [];
   #isSynchronised = false;
   #coveredInARow = 0;
+  #lastEventTime = -Infinity;
+  /** The last snapshot that was not needed. A recorder that restarts writes it before the diff that reveals the gap. */
+  #spare: BookSnapshot | undefined;
   /** The snapshot's id, then that of the last diff. */
   #lastUpdateId: number | undefined;
 
@@ -102,11 +106,18 @@ export class BinanceBookSync {
 
   diff(diff: Diff): void {
     this.#take(diff, undefined);
+    const spare = this.#spare;
+    if (this.#isSynchronised || spare === undefined) return;
+    this.#spare = undefined;
+    if (spare.lastUpdateId < this.#goesOnFrom(diff)) return;
+    this.counts.snapshotsNotNeeded--;
+    this.snapshot({ ...spare, receiveTime: diff.receiveTime });
   }
 
   snapshot(snapshot: BookSnapshot): void {
     if (this.#isSynchronised) {
       this.counts.snapshotsNotNeeded++;
+      this.#spare = snapshot;
       return;
     }
     const { lastUpdateId } = snapshot;
@@ -128,11 +139,15 @@ export class BinanceBookSync {
     const last = this.#lastUpdateId;
     const from = this.#goesOnFrom(diff);
     const step = last === undefined ? "follows" : stepOf(this.#rule, from, diff.lastUpdateId, last);
-    if (step === "seen" && ++this.#coveredInARow <= DIFFS_COVERED_IN_A_ROW_MAX) {
+    if (
+      step === "seen" &&
+      (diff.eventTime <= this.#lastEventTime || ++this.#coveredInARow <= DIFFS_COVERED_IN_A_ROW_MAX)
+    ) {
       this.counts.diffsCovered++;
       return;
     }
     this.#coveredInARow = 0;
+    this.#lastEventTime = diff.eventTime;
     if (last !== undefined && step !== "follows") {
       this.counts.gaps++;
       this.#isSynchronised = false;

@@ -1,21 +1,15 @@
 import type { DecimalGrid } from "../../../core/decimal.ts";
 import type { RecordingWriter } from "../../../store/columnar/recording-writer.ts";
-import {
-  type BinanceFrame,
-  type DepthFrame,
-  parseBinanceLine,
-  type QuoteFrame,
-  type SnapshotFrame,
-  type TradeFrame,
-} from "../frame.ts";
+import type { BinanceFrame, DepthFrame, QuoteFrame, SnapshotFrame, TradeFrame } from "../frame.ts";
 import { BinanceRows } from "./rows.ts";
 import type { BinanceScan, ScannedInstrument } from "./scan.ts";
 import { BinanceBookSync } from "./book-sync.ts";
-import { GAPS_LISTED_MAX, type ImportGap } from "../../../store/import/import-types.ts";
-import { LINE_BYTES_MAX } from "../../../store/import/line-splitter.ts";
+import { applicable, GAPS_LISTED_MAX, type ImportGap } from "../../../store/import/import-types.ts";
+import { levelsLeftOutWarning } from "../../../store/import/import-grids.ts";
+import type { TextLine } from "../../../store/import/line-reader.ts";
 import type { LineFault, Quarantine } from "../../../store/import/quarantine.ts";
 import { RisingIds } from "../../../store/import/rising-ids.ts";
-import { DAYS_FROM_FIRST_FRAME_MAX, eventNs, isNear, receiveNs } from "../../../store/import/recording-time.ts";
+import { eventNs, FAR_TIME, isNear, receiveNs } from "../../../store/import/recording-time.ts";
 
 /** Streams that the importer does not know are counted by name, up to so many names. */
 const OTHER_STREAMS_COUNTED_MAX = 50;
@@ -50,6 +44,8 @@ export class BinanceFrameImport {
     receiveTimeStepsBack: 0,
   };
   #lineNumber = 0;
+  #file: string | undefined;
+  #framesBeforeFirst = 0;
   readonly #tradeIds = new RisingIds();
   readonly #quoteIds = new RisingIds();
   #lastReceiveTime = -Infinity;
@@ -74,28 +70,24 @@ export class BinanceFrameImport {
       ...grids,
       startSeconds: scan.startSeconds,
       onGap: (gap) => {
-        if (this.#gaps.length < GAPS_LISTED_MAX) this.#gaps.push({ line: this.#lineNumber, ...gap });
+        const file = this.#file === undefined ? {} : { file: this.#file };
+        if (this.#gaps.length < GAPS_LISTED_MAX) this.#gaps.push({ ...file, line: this.#lineNumber, ...gap });
       },
     });
     this.#sync = new BinanceBookSync(instrument.market, this.#rows);
   }
 
-  line(text: string, number: number): void {
+  /** @param file only in an import of several */
+  line(frame: BinanceFrame | LineFault, { text, number }: TextLine, file: string | undefined): void {
+    this.#file = file;
     this.#counts.lines++;
     this.#lineNumber = number;
     if (text.trim() === "") {
       this.#counts.linesBlank++;
       return;
     }
-    const frame = parseBinanceLine(text);
     const fault = "code" in frame ? frame : this.#frame(frame);
-    if (fault !== undefined) this.#quarantine.add({ line: number, text, ...fault });
-  }
-
-  overlongLine(start: string, number: number): void {
-    this.#counts.lines++;
-    const reason = `the line is longer than ${LINE_BYTES_MAX} bytes`;
-    this.#quarantine.add({ line: number, text: start, code: "line-too-long", reason });
+    if (fault !== undefined) this.#quarantine.add({ file, line: number, text, ...fault });
   }
 
   finish(): { counts: Record<string, number>; gaps: readonly ImportGap[]; warnings: readonly string[] } {
@@ -103,6 +95,7 @@ export class BinanceFrameImport {
     const counts = {
       ...this.#counts,
       ...this.#sync.counts,
+      ...(this.#rows.levelsLeftOut > 0 && { levelsLeftOut: this.#rows.levelsLeftOut }),
       linesQuarantined: this.#quarantine.lines,
       ...Object.fromEntries(others.sort(([a], [b]) => (a < b ? -1 : 1))),
     };
@@ -116,10 +109,8 @@ export class BinanceFrameImport {
       this.#otherStreams.set(stream, (this.#otherStreams.get(stream) ?? 0) + 1);
       return undefined;
     }
-    if (!isNear(frame, this.#firstSeconds)) {
-      const reason = `a time lies more than ${DAYS_FROM_FIRST_FRAME_MAX} days from the recording's first frame`;
-      return { code: "bad-time", reason };
-    }
+    if (!isNear(frame, this.#firstSeconds)) return FAR_TIME;
+    if (frame.receiveSeconds < this.#firstSeconds - 1) this.#framesBeforeFirst++;
     if (frame.symbol === undefined && !this.#ownsUnnamedSnapshots && frame.market === this.#instrument.market) {
       const reason = "the snapshot names no symbol, and the recording holds several instruments of its market";
       return { code: "no-instrument", reason };
@@ -176,7 +167,7 @@ export class BinanceFrameImport {
     const trade = this.#rows.readTrade(frame);
     if ("code" in trade) return trade;
     const missing = this.#tradeIds.missingBefore(frame.id);
-    if (this.#tradeIds.take(frame.id) !== "new") {
+    if (this.#tradeIds.take(frame.id, trade.eventTime) !== "new") {
       counts.tradesRepeated++;
       return undefined;
     }
@@ -187,10 +178,9 @@ export class BinanceFrameImport {
   }
 
   #quote(frame: QuoteFrame): LineFault | undefined {
-    const { eventMicros, receiveSeconds, receiveNanos, bid, ask } = frame;
-    const book = this.#rows.readBook({ eventMicros, receiveSeconds, receiveNanos, bids: [bid], asks: [ask] });
+    const book = this.#rows.readQuote(frame);
     if ("code" in book) return book;
-    const order = this.#quoteIds.take(frame.updateId);
+    const order = this.#quoteIds.take(frame.updateId, book.eventTime);
     if (order === "repeated") this.#counts.quotesRepeated++;
     else if (order === "outdated") this.#counts.quotesOutdated++;
     else {
@@ -205,14 +195,21 @@ export class BinanceFrameImport {
     const { snapshotsApplied, gaps } = this.#sync.counts;
     const { lines } = this.#quarantine;
     const behindMs = -this.#transitNsMin / 1_000_000;
-    const warnings: [boolean, string][] = [
+    return applicable([
       [lines > 0, `${lines} lines were quarantined`],
-      [diffs > 0 && snapshotsApplied === 0, "no snapshot fits the diffs, so no level of the book is synchronised"],
+      [
+        diffs > 0 && snapshotsApplied === 0,
+        "no snapshot fits the diffs, so no level of the book is synchronised; import the file together with the one that has the snapshot",
+      ],
       [gaps > 0, `the chain of update ids breaks ${gaps} times; the book is unsynchronised until the next snapshot`],
       [quotesOutdated > 0, `${quotesOutdated} quotes were older than the one before and left out`],
       [tradesRepeated > 0, `${tradesRepeated} trades had come before and were left out`],
       [behindMs > 0, `the recorder's clock runs at least ${behindMs.toFixed(3)} ms behind the venue's`],
-    ];
-    return warnings.filter(([applies]) => applies).map(([, text]) => text);
+      [
+        this.#framesBeforeFirst > 0,
+        `${this.#framesBeforeFirst} frames are older than the first one; if files were joined out of order, list them as separate files of one import`,
+      ],
+      levelsLeftOutWarning(this.#rows.levelsLeftOut),
+    ]);
   }
 }

@@ -1,20 +1,10 @@
-import { type DecimalGrid, DecimalError, parseOnGrid } from "../../../core/decimal.ts";
-import { INT32_MAX } from "../../../core/units.ts";
 import { type RecordingRow, RowFlag, RowKind } from "../../../store/columnar/recording-chunk.ts";
 import type { RecordingWriter } from "../../../store/columnar/recording-writer.ts";
-import type { BinanceLevel, TradeFrame } from "../frame.ts";
+import type { BinanceLevel, QuoteFrame, TradeFrame } from "../frame.ts";
 import type { BookFrame, BookSink, BookSnapshot, ChainGap, Diff } from "./book-sync.ts";
-import { type LineFault, NUMBER_FAULTS } from "../../../store/import/quarantine.ts";
+import { type ImportGrids, readLots, readTicks } from "../../../store/import/import-grids.ts";
+import type { LineFault } from "../../../store/import/quarantine.ts";
 import { eventNs, type FrameClock, receiveNs } from "../../../store/import/recording-time.ts";
-
-/** A frame's number that no column can hold, or that is none. Caught per line, and quarantined. */
-class NumberFault extends Error {
-  readonly fault: LineFault;
-  constructor(fault: LineFault) {
-    super(fault.reason);
-    this.fault = fault;
-  }
-}
 
 /** A trade with its numbers read. */
 export interface BinanceTrade {
@@ -27,9 +17,9 @@ export interface BinanceTrade {
 
 /** Turns Binance frames into rows of one instrument's dataset. Numbers are read before the first row is written. */
 export class BinanceRows implements BookSink {
+  levelsLeftOut = 0;
   readonly #writer: RecordingWriter;
-  readonly #tick: DecimalGrid;
-  readonly #lot: DecimalGrid;
+  readonly #grids: ImportGrids;
   readonly #startSeconds: number;
   readonly #onGap: (gap: ChainGap) => void;
   readonly #row: RecordingRow = {
@@ -46,30 +36,50 @@ export class BinanceRows implements BookSink {
 
   constructor(
     writer: RecordingWriter,
-    options: { tick: DecimalGrid; lot: DecimalGrid; startSeconds: number; onGap: (gap: ChainGap) => void },
+    options: ImportGrids & { startSeconds: number; onGap: (gap: ChainGap) => void },
   ) {
     this.#writer = writer;
-    this.#tick = options.tick;
-    this.#lot = options.lot;
+    this.#grids = options;
     this.#startSeconds = options.startSeconds;
     this.#onGap = options.onGap;
   }
 
-  /** Reads a diff's or a snapshot's numbers. */
+  /**
+   * Reads a diff's or a snapshot's numbers. A level off the grid or out of range is left out, because refusing the frame
+   * would break the chain. If only its quantity is odd, it is written as empty, so that its old quantity does not stay.
+   */
   readBook(
     frame: FrameClock & { bids: readonly BinanceLevel[]; asks: readonly BinanceLevel[] },
   ): BookFrame | LineFault {
     const { bids, asks } = frame;
     const prices = new Int32Array(bids.length + asks.length);
     const qtys = new Float64Array(prices.length);
-    return reading(() => {
-      for (let i = 0; i < prices.length; i++) {
-        const [price, qty] = i < bids.length ? bids[i] : asks[i - bids.length];
-        prices[i] = this.#price(price);
-        qtys[i] = this.#qty(qty);
-      }
-      return { ...this.#times(frame), bids: bids.length, prices, qtys };
-    });
+    let [kept, bidsKept] = [0, 0];
+    for (let i = 0; i < prices.length; i++) {
+      const level = i < bids.length ? bids[i] : asks[i - bids.length];
+      const price = readTicks(level[0], this.#grids);
+      const qty = readLots(level[1], this.#grids);
+      if (typeof price !== "number" && price.code === "bad-number") return price;
+      if (typeof qty !== "number" && qty.code === "bad-number") return qty;
+      if (typeof price !== "number" || typeof qty !== "number") this.levelsLeftOut++;
+      if (typeof price !== "number") continue;
+      prices[kept] = price;
+      qtys[kept++] = typeof qty === "number" ? qty : 0;
+      if (i < bids.length) bidsKept++;
+    }
+    return { ...this.#times(frame), bids: bidsKept, prices: prices.slice(0, kept), qtys: qtys.slice(0, kept) };
+  }
+
+  readQuote(frame: QuoteFrame): BookFrame | LineFault {
+    const [bid, ask] = [this.#numbers(frame.bid), this.#numbers(frame.ask)];
+    if ("code" in bid) return bid;
+    if ("code" in ask) return ask;
+    return {
+      ...this.#times(frame),
+      bids: 1,
+      prices: Int32Array.of(bid.price, ask.price),
+      qtys: Float64Array.of(bid.qty, ask.qty),
+    };
   }
 
   onDiff(diff: Diff, state: { isSynchronised: boolean; releasedAt: number | undefined }): void {
@@ -102,7 +112,8 @@ export class BinanceRows implements BookSink {
 
   /** Reads a trade's numbers. */
   readTrade(frame: TradeFrame): BinanceTrade | LineFault {
-    return reading(() => ({ ...this.#times(frame), price: this.#price(frame.price), qty: this.#qty(frame.qty) }));
+    const numbers = this.#numbers([frame.price, frame.qty]);
+    return "code" in numbers ? numbers : { ...this.#times(frame), ...numbers };
   }
 
   writeTrade(frame: TradeFrame, trade: BinanceTrade): void {
@@ -161,28 +172,10 @@ export class BinanceRows implements BookSink {
     return { eventTime: eventNs(frame.eventMicros, this.#startSeconds), isEventTimeKnown: true, receiveTime };
   }
 
-  #price(text: string): number {
-    const ticks = parseOnGrid(text, this.#tick);
-    if (ticks < 0 || ticks > INT32_MAX) {
-      const reason = `price ${text} is ${ticks} ticks of ${this.#tick.text}, expected 0 to ${INT32_MAX}`;
-      throw new NumberFault({ code: "out-of-range", reason });
-    }
-    return ticks;
-  }
-
-  #qty(text: string): number {
-    const lots = parseOnGrid(text, this.#lot);
-    if (lots < 0) throw new NumberFault({ code: "out-of-range", reason: `quantity ${text} is negative` });
-    return lots;
-  }
-}
-
-function reading<T>(read: () => T): T | LineFault {
-  try {
-    return read();
-  } catch (error) {
-    if (error instanceof NumberFault) return error.fault;
-    if (!(error instanceof DecimalError)) throw error;
-    return { code: NUMBER_FAULTS[error.code], reason: error.message };
+  #numbers(level: BinanceLevel): { price: number; qty: number } | LineFault {
+    const price = readTicks(level[0], this.#grids);
+    if (typeof price !== "number") return price;
+    const qty = readLots(level[1], this.#grids);
+    return typeof qty === "number" ? { price, qty } : qty;
   }
 }
