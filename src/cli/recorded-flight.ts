@@ -11,6 +11,7 @@ import type { LoadedFiles } from "../runs/inputs/load-files.ts";
 import type { Manifest } from "../runs/manifest.ts";
 import { recordRun } from "../runs/record-run.ts";
 import { RunDirectory } from "../runs/run-directory.ts";
+import { inputNotes } from "../runs/summary/input-notes.ts";
 import type { Summary } from "../runs/summary/summary.ts";
 import type { DeskWatchOptions } from "../server/desk-watch.ts";
 import { DeskWatch } from "../server/desk-watch.ts";
@@ -64,6 +65,8 @@ export async function flyRecorded(options: FlightParts): Promise<RecordedFlight>
     bar.clear();
     terminal.log(text);
   };
+  // A run by the clock has its summary too late to warn anybody.
+  if (pace !== undefined || createDriver !== undefined) for (const note of inputNotes(manifest.scenario, loaded.recording)) log(`note: ${note}`);
   let watch: DeskWatch | undefined;
   const onWorld = async (world: World): Promise<void> => {
     world.failures.onSetAside = ({ failure }) => {

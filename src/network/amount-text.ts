@@ -6,41 +6,26 @@ export const BANDWIDTH_BPS_MAX = 1e15;
 /** A tebibyte. */
 const BYTES_MAX = 1_099_511_627_776;
 
-const BIT_UNITS: ReadonlyMap<string, number> = new Map([
-  ["bit", 1],
-  ["kbit", 1e3],
-  ["mbit", 1e6],
-  ["gbit", 1e9],
-  ["tbit", 1e12],
-  ["kibit", 1_024],
-  ["mibit", 1_048_576],
-  ["gibit", 1_073_741_824],
-]);
+/** Short and long prefixes of bits and bytes, as Shadow accepts them. */
+const PREFIXES = [
+  ["", "", 1], ["k", "kilo", 1e3], ["m", "mega", 1e6], ["g", "giga", 1e9], ["t", "tera", 1e12],
+  ["ki", "kibi", 1_024], ["mi", "mebi", 1_048_576], ["gi", "gibi", 1_073_741_824], ["ti", "tebi", 1_099_511_627_776],
+] as const;
 
-const BYTE_UNITS: ReadonlyMap<string, number> = new Map([
-  ["b", 1],
-  ["kb", 1e3],
-  ["mb", 1e6],
-  ["gb", 1e9],
-  ["kib", 1_024],
-  ["mib", 1_048_576],
-  ["gib", 1_073_741_824],
-]);
+const BIT_UNITS = prefixed(["bit", "bits", "bit/s"]);
+const BYTE_UNITS = prefixed(["b", "byte", "bytes"]);
 
-/** Names of time units in Shadow's files, in addition to ours. */
-const TIME_UNITS: ReadonlyMap<string, string> = new Map([
-  ["nanosecond", "ns"],
-  ["nanoseconds", "ns"],
-  ["microsecond", "us"],
-  ["microseconds", "us"],
-  ["μs", "us"],
-  ["millisecond", "ms"],
-  ["milliseconds", "ms"],
-  ["sec", "s"],
-  ["secs", "s"],
-  ["second", "s"],
-  ["seconds", "s"],
-]);
+/** Names of time units in Shadow's files, in addition to ours. Micro is written with the Greek letter or the micro sign. */
+const TIME_UNITS: ReadonlyMap<string, string> = new Map(
+  Object.entries({
+    ns: ["nanosecond", "nanoseconds"],
+    us: ["microsecond", "microseconds", "\u03BCs", "\u00B5s"],
+    ms: ["millisecond", "milliseconds"],
+    s: ["sec", "secs", "second", "seconds"],
+    m: ["min", "mins", "minute", "minutes"],
+    h: ["hr", "hrs", "hour", "hours"],
+  }).flatMap(([unit, names]) => names.map((name) => [name, unit] as const)),
+);
 
 /** Parses `10Gbit`, `100 Mbit` or `81920 Kibit`. @returns bits a second, or undefined for an invalid text */
 export function parseBandwidth(text: string): number | undefined {
@@ -60,6 +45,10 @@ export function parseSpacedDuration(text: string): Nanos | undefined {
   return parseDuration(`${amount}${TIME_UNITS.get(unit) ?? unit}`);
 }
 
+function prefixed(units: readonly string[]): ReadonlyMap<string, number> {
+  return new Map(PREFIXES.flatMap(([short, long, factor]) => units.flatMap((unit) => [[short + unit, factor] as const, [long + unit, factor] as const])));
+}
+
 function scaled(text: string, units: ReadonlyMap<string, number>): number | undefined {
   const { amount, unit } = split(text);
   const factor = units.get(unit.toLowerCase());
@@ -67,6 +56,6 @@ function scaled(text: string, units: ReadonlyMap<string, number>): number | unde
 }
 
 function split(text: string): { readonly amount: string; readonly unit: string } {
-  const match = /^\s*([\d.]+)\s*(\S+)\s*$/.exec(text);
+  const match = /^\s*([\d.]+)\s*([^\s\d.]\S*)\s*$/.exec(text);
   return { amount: match?.[1] ?? "", unit: match?.[2] ?? "" };
 }

@@ -4,6 +4,7 @@ import type { Limits } from "../desk/model/limits.ts";
 import type { EquityPoint } from "../desk/risk/equity-watch.ts";
 import type { OrderFeature } from "../trading/desk-record.ts";
 import { isStop, TimeInForce, timeInForceOf } from "../model/order-flags.ts";
+import { RowKind } from "../store/columnar/recording-chunk.ts";
 import type { World } from "../world/world.ts";
 import type { Manifest } from "./manifest.ts";
 
@@ -92,6 +93,11 @@ export const CORRECTIONS: readonly Correction[] = [
     name: "retransmission-timeout",
     rule: "a stream's timeout is at least 200 ms above its round trip, and stays doubled until a new measurement",
     applies: ({ world }) => world.network?.dependsOnTimeouts(world.kernel.nowNs) === true,
+  },
+  {
+    name: "recorded-book",
+    rule: "a recorded book follows the recorded quotes, empties at a gap, and plays a trade before the update that shows it",
+    applies: ({ world }) => world.recording?.rows.kind.includes(RowKind.level) === true,
   },
 ];
 

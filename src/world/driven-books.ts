@@ -14,6 +14,7 @@ export interface DrivingRecording {
   readonly rows: RecordingChunk;
   readonly tick: string;
   readonly lot: string;
+  readonly symbol?: string;
 }
 
 /** A book that a market elsewhere drives. */

@@ -94,6 +94,7 @@ export class World {
   readonly observer: Observer;
   /** By venue; empty without surveillance. */
   readonly surveillance: readonly Surveillance[];
+  readonly recording: DrivingRecording | undefined;
   readonly recordedFlow: RecordedFlow | undefined;
   readonly liveFlow: LiveFlow | undefined;
   /** Where the venues settle at the replicas of a ledger. */
@@ -153,6 +154,7 @@ export class World {
     });
     this.surveillance = watchVenues(this.venues, options.surveillance ?? detectorsOf(scenario));
     const { recorded, live } = scenario;
+    this.recording = options.recording;
     if (recorded !== undefined && options.recording !== undefined)
       this.recordedFlow = driveByRecording(this.#bookOf(recorded), options.recording, recorded.speed);
     if (live !== undefined) this.liveFlow = driveLive(this.#bookOf(live));

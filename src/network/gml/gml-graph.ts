@@ -1,5 +1,7 @@
 import type { Nanos } from "../../core/units.ts";
 import { parseBandwidth, parseSpacedDuration } from "../amount-text.ts";
+import { distanceKm } from "../geography/distance.ts";
+import { mediumDelayNs } from "../geography/medium.ts";
 import type { Access, Edge, Graph, Place } from "../graph.ts";
 import type { LinkSpec } from "../link-spec.ts";
 import { plainLink } from "../link-spec.ts";
@@ -9,27 +11,39 @@ import { parseGml } from "./gml-text.ts";
 /** Valid names of places in a scenario. */
 const NAME = /^[A-Za-z][A-Za-z0-9_.-]{0,63}$/;
 
+const NS_PER_MS = 1_000_000;
+
+export interface GmlGraph {
+  readonly graph: Graph;
+  readonly problems: readonly GmlProblem[];
+  /** What was assumed where the text does not follow Shadow's format, a sentence each. */
+  readonly assumptions: readonly string[];
+}
+
 /**
  * Reads a graph in Shadow's format: nodes with `id`, `label`, `host_bandwidth_up` and `host_bandwidth_down`; edges
  * with `source`, `target`, `latency` and `packet_loss`; undirected unless `directed 1` is set. The bandwidths are
  * those of each actor's access. An edge from a node to itself is the link between two actors there. A node's name is
  * its label, or `n` and its id if the label is missing or invalid.
- * @returns the graph, and all problems of the text
+ * Graphs of NetworkX, yEd and the Topology Zoo are read too, under assumptions that the result names.
  */
-export function readGmlGraph(text: string): { readonly graph: Graph; readonly problems: readonly GmlProblem[] } {
+export function readGmlGraph(text: string): GmlGraph {
   const nothing: Graph = { places: [], edges: [] };
   const parsed = parseGml(text);
-  if ("message" in parsed) return { graph: nothing, problems: [parsed] };
+  if ("message" in parsed) return { graph: nothing, problems: [parsed], assumptions: [] };
   const graphs = parsed.filter(({ key }) => key === "graph");
   const list = graphs[0]?.value;
   if (graphs.length !== 1 || !isList(list)) {
-    return { graph: nothing, problems: [{ line: 1, message: `expected one graph [ … ], found ${graphs.length}` }] };
+    return { graph: nothing, problems: [{ line: 1, message: `expected one graph [ … ], found ${graphs.length}` }], assumptions: [] };
   }
-  return new GmlGraphReader(list).read();
+  const isDrawing = parsed.some(({ key, value }) => key === "Creator" && value === "yFiles");
+  return new GmlGraphReader(list).read({ isDrawing });
 }
 
 class GmlGraphReader {
   readonly #problems: GmlProblem[] = [];
+  readonly #assumptions = new Set<string>();
+  readonly #coordinates = new Map<number | undefined, { latitude: number; longitude: number }>();
   readonly #entries: readonly GmlEntry[];
   readonly #numbers = new Map<number, number>();
 
@@ -37,7 +51,7 @@ class GmlGraphReader {
     this.#entries = entries;
   }
 
-  read(): { readonly graph: Graph; readonly problems: readonly GmlProblem[] } {
+  read({ isDrawing }: { isDrawing: boolean }): GmlGraph {
     const nodes = this.#entries.filter(({ key }) => key === "node");
     const places = nodes.map((node, number) => this.#place(node, number));
     const isDirected = this.#entries.some(({ key, value }) => key === "directed" && value === 1);
@@ -49,6 +63,7 @@ class GmlGraphReader {
       if (edge.from === edge.to) local.set(edge.from, edge.spec);
       else edges.push(edge, ...(isDirected ? [] : [{ from: edge.to, to: edge.from, spec: edge.spec }]));
     }
+    if (isDrawing && this.#assumptions.size > 0) this.#addReturnEdges(edges);
     if (nodes.length === 0) this.#problems.push({ line: 1, message: "expected at least one node" });
     const names = new Set<string>();
     for (const [number, { name }] of places.entries()) {
@@ -58,7 +73,17 @@ class GmlGraphReader {
     return {
       graph: { places: places.map((place, i) => ({ ...place, local: local.get(i) })), edges },
       problems: this.#problems,
+      assumptions: [...this.#assumptions],
     };
+  }
+
+  /** yEd marks every drawing as directed. A graph with a `latency` was written for Shadow, and means it. */
+  #addReturnEdges(edges: Edge[]): void {
+    const pairs = new Set(edges.map(({ from, to }) => `${from} ${to}`));
+    for (const { from, to, spec } of edges.filter((edge) => !pairs.has(`${edge.to} ${edge.from}`))) {
+      edges.push({ from: to, to: from, spec });
+      this.#assumptions.add("the arrows of the yEd graph are taken as links in both directions");
+    }
   }
 
   #place(node: GmlEntry, number: number): Place {
@@ -66,6 +91,9 @@ class GmlGraphReader {
     if (id === undefined) this.#say(node, "a node needs a numeric id");
     else if (this.#numbers.has(id)) this.#say(node, `duplicate node id ${id}`);
     else this.#numbers.set(id, number);
+    const latitude = numberOf(node, "Latitude") ?? numberOf(node, "latitude") ?? numberOf(node, "lat") ?? NaN;
+    const longitude = numberOf(node, "Longitude") ?? numberOf(node, "longitude") ?? numberOf(node, "lon") ?? NaN;
+    if (Math.abs(latitude) <= 90 && Math.abs(longitude) <= 180) this.#coordinates.set(id, { latitude, longitude });
     const label = valueOf(node, "label");
     const name = typeof label === "string" && NAME.test(label) ? label : `n${id ?? number}`;
     const up = this.#bandwidth(node, "host_bandwidth_up");
@@ -96,16 +124,42 @@ class GmlGraphReader {
   }
 
   #latency(edge: GmlEntry): Nanos | undefined {
-    const text = valueOf(edge, "latency");
-    const delayNs = typeof text === "string" ? parseSpacedDuration(text) : undefined;
+    const text = valueOf(edge, "latency") ?? valueOf(edge, "delay");
+    const delayNs = text === undefined ? this.#impliedLatency(edge) : this.#duration(text);
     if (delayNs === undefined) this.#say(edge, `latency: expected a duration such as "10 ms", found ${shown(text)}`);
     return delayNs;
+  }
+
+  #duration(value: GmlValue): Nanos | undefined {
+    if (isList(value)) return undefined;
+    if (typeof value === "string") {
+      if (!/^\d+$/.test(value)) return parseSpacedDuration(value);
+      this.#assumptions.add("quoted latencies without a unit in the graph are taken as seconds, as in Shadow");
+      return parseSpacedDuration(`${value} s`);
+    }
+    this.#assumptions.add("latencies without a unit in the graph are taken as milliseconds");
+    return parseSpacedDuration(`${Math.round(value * NS_PER_MS)} ns`);
+  }
+
+  #impliedLatency(edge: GmlEntry): Nanos | undefined {
+    const label = valueOf(edge, "label");
+    // A label such as "100 m" is more likely a length than minutes.
+    const labelNs = typeof label === "string" && label.endsWith("s") ? parseSpacedDuration(label) : undefined;
+    if (labelNs !== undefined) {
+      this.#assumptions.add("edges without a latency in the graph take it from their label");
+      return labelNs;
+    }
+    const [from, to] = ["source", "target"].map((end) => this.#coordinates.get(numberOf(edge, end)));
+    if (from === undefined || to === undefined) return undefined;
+    this.#assumptions.add("edges without a latency in the graph are taken as fibre between their nodes' coordinates");
+    return mediumDelayNs("fibre", distanceKm(from, to));
   }
 
   #bandwidth(node: GmlEntry, key: string): number | undefined {
     const text = valueOf(node, key);
     if (text === undefined) return undefined;
-    const bps = typeof text === "string" ? parseBandwidth(text) : undefined;
+    // Shadow lets the unit be left out: "100 M" is 100 Mbit.
+    const bps = typeof text === "string" ? (parseBandwidth(text) ?? parseBandwidth(`${text}bit`)) : undefined;
     if (bps === undefined) this.#say(node, `${key}: expected a bandwidth such as "100 Mbit", found ${shown(text)}`);
     return bps;
   }

@@ -23,7 +23,9 @@ const NESTING_MAX = 16;
  * @returns the entries, or the first syntax error
  */
 export function parseGml(text: string): readonly GmlEntry[] | GmlProblem {
-  const tokens = tokenize(text);
+  if (/^\s*[<{]/.test(text)) return { line: 1, message: "expected GML, found XML (such as GraphML) or JSON: export the graph as GML" };
+  if (text.includes("\0")) return { line: 1, message: "expected GML as UTF-8 text, found UTF-16 or a packed file" };
+  const tokens = tokenize(text.replaceAll(/\r\n?/g, "\n"));
   if (!Array.isArray(tokens)) return tokens;
   const reader = new Reader(tokens);
   const entries = reader.entries(0);
@@ -37,7 +39,7 @@ interface Token {
 }
 
 const TOKEN =
-  /(?<space>[ \t\r]+|#[^\n]*)|(?<newline>\n)|(?<text>"[^"]*")|(?<number>[-+]?(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?)|(?<key>[A-Za-z_]\w*)|(?<open>\[)|(?<close>\])/y;
+  /(?<space>[^\S\n]+|#[^\n]*)|(?<newline>\n)|(?<text>"[^"]*")|(?<number>[-+]?(?:\d+\.?\d*|\.\d+)(?:[eE][-+]?\d+)?)|(?<key>[A-Za-z_]\w*)|(?<open>\[)|(?<close>\])/y;
 
 function tokenize(text: string): Token[] | GmlProblem {
   const tokens: Token[] = [];

@@ -3,24 +3,16 @@ import { createReadStream, statSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { pipeline } from "node:stream/promises";
 import type { AgentFactory } from "../../agents/port.ts";
-import { decimalGrid } from "../../core/decimal.ts";
 import type { Problem } from "../../core/errors.ts";
 import { UserError } from "../../core/errors.ts";
 import type { Service, Services } from "../../kernel/outside.ts";
-import { readDataset } from "../../store/columnar/recording-reader.ts";
-import { gridRatio } from "../../venues/simulated/grid-ratio.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import type { WorldOptions } from "../../world/world.ts";
 import { loadAgent, modulesOf } from "./agent-modules.ts";
+import { loadRecording } from "./load-recording.ts";
 import type { ManifestFile } from "../manifest.ts";
 import { MODEL_SERVICE } from "../../agents/ai/model-protocol.ts";
 import { modelService } from "../../llm/model-service.ts";
-
-/**
- * How many times finer than the scenario's a recording's lot may be. Venues make their lots coarser now and then, and old
- * orders keep what is finer; parts of a lot are left out and counted. Beyond this, most of the book would be.
- */
-const LOT_PARTS_MAX = 100;
 
 /** The files that a run needs besides its scenario. */
 export interface LoadedFiles {
@@ -118,34 +110,6 @@ export async function reloadFiles(
 /** A recording may lie somewhere else by now. */
 function pathOf({ role, path }: ManifestFile, dataPath: string | undefined): string {
   return role === "recording" && dataPath !== undefined ? resolve(dataPath) : path;
-}
-
-function loadRecording(scenario: Scenario, dataPath: string | undefined): WorldOptions["recording"] {
-  const { recorded } = scenario;
-  if (recorded === undefined && dataPath === undefined) return undefined;
-  if (recorded === undefined)
-    throw new UserError(`${scenario.name} has no section "recorded", so --data has nothing to drive`);
-  if (dataPath === undefined)
-    throw new UserError(`${scenario.name} is driven by recorded order flow: name an imported file with --data`);
-  if (!isFile(dataPath)) throw new UserError(`there is no file ${dataPath}`);
-  const rows = readDataset(dataPath);
-  const { tick, lot, bookTick } = rows.header.instrument;
-  const venues = scenario.venues.filter(({ name }) => recorded.venue === undefined || name === recorded.venue);
-  const spec = venues.flatMap(({ instruments }) => instruments).find(({ symbol }) => symbol === recorded.symbol);
-  const ticks = gridRatio(decimalGrid(tick), decimalGrid(spec?.tick ?? "1"));
-  const bookTicks = gridRatio(decimalGrid(bookTick), decimalGrid(spec?.tick ?? "1"));
-  const lots = gridRatio(decimalGrid(lot), decimalGrid(spec?.lot ?? "1"));
-  const problems: Problem[] = [];
-  if (ticks === undefined || bookTicks?.over !== 1) {
-    const message = `the recording's orders stand ${bookTick} apart, which is no multiple of the scenario's ${spec?.tick}`;
-    problems.push({ path: `${recorded.symbol}.tick`, message });
-  }
-  if (lots === undefined || lots.over > LOT_PARTS_MAX) {
-    const message = `the recording's lot is ${lot}, which is no multiple of the scenario's ${spec?.lot}, nor up to 1/${LOT_PARTS_MAX} of it`;
-    problems.push({ path: `${recorded.symbol}.lot`, message });
-  }
-  if (problems.length > 0) throw new UserError(`${dataPath} does not fit the scenario`, { problems });
-  return { rows, tick, lot };
 }
 
 function isFile(path: string): boolean {

@@ -11,6 +11,7 @@ import { surveillanceSection } from "./surveillance-section.ts";
 export function summarySections(summary: Summary): readonly SummarySection[] {
   const { instruments, groups, desks, recorded, network, surveillance, ledger, expectations, money } = summary;
   return [
+    ...(summary.inputNotes === undefined ? [] : [notesSection(summary.inputNotes)]),
     ...instruments.map(instrumentSection),
     ...(groups.length === 0 ? [] : [groupSection(groups)]),
     ...(summary.setAside === undefined ? [] : [setAsideSection(summary.setAside)]),
@@ -61,6 +62,10 @@ function groupSection(groups: Summary["groups"]): SummarySection {
   ]);
   const head = ["", "agents", "P&L", "kind"];
   return { title: "Profit and loss by kind of agent", tables: [{ head, rows, pageColumns: 1 }] };
+}
+
+function notesSection(notes: readonly string[]): SummarySection {
+  return { title: "Notes on the input files", tables: [{ head: [], rows: notes.map((note) => [note]) }] };
 }
 
 function recordedSection(counts: NonNullable<Summary["recorded"]>): SummarySection {

@@ -5,6 +5,7 @@ import type { DropCause, NetworkCounts } from "../../network/network-counts.ts";
 import { DROP_CAUSES } from "../../network/network-counts.ts";
 import { Side } from "../../model/side.ts";
 import type { RecordedFlowCounts } from "../../venues/simulated/recorded-flow.ts";
+import { inputNotes } from "./input-notes.ts";
 import type { Group, World } from "../../world/world.ts";
 import { wholeUnits } from "../../world/scenario/amounts.ts";
 import { groupsOf } from "../../world/scenario/groups.ts";
@@ -40,6 +41,8 @@ export interface Summary {
   /** Desks that host agents, which are not among the groups. */
   readonly desks: readonly DeskSummary[];
   readonly recorded?: RecordedFlowCounts | undefined;
+  /** Where the recording does not match the scenario, and what was assumed about a graph. */
+  readonly inputNotes?: readonly string[] | undefined;
   /** What the network did, where it is one of places and links. */
   readonly network?: NetworkSummary | undefined;
   /** What detectors found, where the scenario has them look. */
@@ -128,6 +131,7 @@ function summarizeWorld(world: World, ended: Summary["ended"]): Omit<Summary, "e
     event: failure.sequence,
     reason,
   }));
+  const notes = inputNotes(world.scenario, world.recording);
   return {
     scenario: world.scenario.name,
     seed: world.scenario.seed,
@@ -148,6 +152,7 @@ function summarizeWorld(world: World, ended: Summary["ended"]): Omit<Summary, "e
       return { asset: asset.code, sum: unitsText(sum, asset.decimals), conserved: sum === 0n, fees };
     }),
     recorded: world.recordedFlow?.counts,
+    inputNotes: notes.length === 0 ? undefined : notes,
     network: world.network === undefined ? undefined : summarizeNetwork(world.network.counts),
     surveillance: summarizeAlerts(world),
     ledger: world.replicated === undefined ? undefined : summarizeLedger(world.replicated),

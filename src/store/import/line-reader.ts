@@ -114,7 +114,7 @@ function transcoder(first: Buffer): (piece: Buffer) => Buffer {
 }
 
 /** UTF-16 shows in its byte-order mark, or in the zero byte of each ASCII character. */
-export function encodingOf([a, b, c, d]: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" {
+function encodingOf([a, b, c, d]: Uint8Array): "utf-8" | "utf-16le" | "utf-16be" {
   if ((a === 0xff && b === 0xfe) || (a > 0 && b === 0 && c > 0 && d === 0)) return "utf-16le";
   return (a === 0xfe && b === 0xff) || (a === 0 && b > 0 && c === 0 && d > 0) ? "utf-16be" : "utf-8";
 }

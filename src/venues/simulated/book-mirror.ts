@@ -75,6 +75,26 @@ export class BookMirror {
     levels.closeIfEmpty(level);
   }
 
+  /** What the mirrored market last said of a level. */
+  recordedLots(side: Side, priceTicks: Ticks): Lots {
+    const level = this.levels.find(side, priceTicks);
+    return level === NO ? 0 : this.levels.recordedLots(level);
+  }
+
+  /** Removes the mirrored levels that are better than a price, including those that `endFrame` would restore. */
+  removeBetter(side: Side, priceTicks: Ticks): void {
+    const { book } = this.#orders;
+    for (let price = book.bestPriceTicks(side); price !== 0 && isBetter(side, price, priceTicks); ) {
+      const next = book.nextPriceTicks(side, price);
+      this.setLevel(side, price, 0);
+      price = next;
+    }
+    if (this.#touched.size === 0) return;
+    for (const key of this.#touched) {
+      if (key % 2 === side && isBetter(side, (key - side) / 2, priceTicks)) this.setLevel(side, (key - side) / 2, 0);
+    }
+  }
+
   trade(takerSide: Side, priceTicks: Ticks, lots: Lots): void {
     const { book } = this.#orders;
     const side = takerSide === BUY ? SELL : BUY;
@@ -151,4 +171,9 @@ export class BookMirror {
     if (level !== NO) levels.setRecordedLots(level, Math.max(0, recorded - lots));
     return level;
   }
+}
+
+/** Whether a price comes before another in a side of the book. */
+export function isBetter(side: Side, priceTicks: Ticks, thanTicks: Ticks): boolean {
+  return side === BUY ? priceTicks > thanTicks : priceTicks < thanTicks;
 }

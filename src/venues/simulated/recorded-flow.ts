@@ -1,17 +1,18 @@
 import { assert } from "../../core/assert.ts";
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
-import type { Side } from "../../model/side.ts";
+import { Side } from "../../model/side.ts";
 import { RowFlag, RowKind } from "../../store/columnar/recording-chunk.ts";
 import type { RecordingChunk } from "../../store/columnar/recording-chunk.ts";
 import type { BookMirrorCounts } from "./book-mirror.ts";
-import { BookMirror } from "./book-mirror.ts";
+import { BookMirror, isBetter } from "./book-mirror.ts";
 import type { GridRatio } from "./grid-ratio.ts";
+import { LateTrades } from "./late-trades.ts";
 import type { Execute, FlowBook, OrderFlow } from "./order-flow.ts";
 import type { RecordedLevels } from "./recorded-levels.ts";
 
 // Local copies: V8 folds constants of its own module into the code, but reads imported ones anew at each use.
 const Row = { ...RowKind };
-const UNSYNCHRONISED = RowFlag.unsynchronised;
+const UNPLAYABLE = RowFlag.unsynchronised | RowFlag.sideUnknown;
 const LAST_OF_FRAME = RowFlag.lastOfFrame;
 
 /** By kind of row: 1 if it affects the book. */
@@ -22,6 +23,8 @@ for (const kind of [
   RowKind.level,
   RowKind.windowLevel,
   RowKind.trade,
+  RowKind.quoteBid,
+  RowKind.quoteAsk,
   RowKind.orderAdd,
   RowKind.orderReduce,
   RowKind.orderDelete,
@@ -46,7 +49,7 @@ export interface RecordedFlowOptions {
 /** Counts of a recording's effects on the book, and of rows that could not be applied. */
 export interface RecordedFlowCounts extends BookMirrorCounts {
   rows: number;
-  /** Quotes, executions of hidden orders, auctions, halts, unsynchronised levels: nothing that the book could act on. */
+  /** Outdated quotes, executions of hidden orders, auctions, halts, unsynchronised levels: nothing that the book could act on. */
   notPlayed: number;
   /** Rows with a price between two ticks of the instrument: left out. */
   offGrid: number;
@@ -92,12 +95,19 @@ export class RecordedFlow implements OrderFlow {
   readonly #speed: number;
   readonly #startNs: number;
   readonly #mirror: BookMirror;
+  readonly #trades: LateTrades;
   #row = 0;
+  /** Update id of the newest levels played; Infinity while there is no book, so that no quote is newer. */
+  #depthSequence = Infinity;
+  /** Update id of the last quote played, and the row of its bid. */
+  #quoteSequence = -1;
+  #quoteRow = 0;
 
   constructor(options: RecordedFlowOptions) {
     assert(options.speed > 0, "a recording is played at a speed above 0");
     this.accounts = { maker: options.maker, taker: options.taker };
     this.#rows = options.rows;
+    this.#trades = new LateTrades(options.rows);
     this.#ticks = options.ticksPerTick;
     this.#lots = options.lotsPerLot;
     this.#speed = options.speed;
@@ -146,8 +156,15 @@ export class RecordedFlow implements OrderFlow {
     const rows = this.#rows;
     const kind = rows.kind[row];
     const flags = rows.flags[row];
-    if (IS_PLAYED[kind] === 0 || (flags & UNSYNCHRONISED) !== 0) {
+    if (kind === Row.trade && !this.#trades.claim(row)) return;
+    if (kind === Row.gap) this.#clear(Infinity);
+    if (IS_PLAYED[kind] === 0 || (flags & UNPLAYABLE) !== 0) {
       this.counts.notPlayed++;
+      return;
+    }
+    if (kind === Row.quoteBid || kind === Row.quoteAsk) {
+      if (rows.sequence[row] <= this.#depthSequence) this.counts.notPlayed++;
+      else if (kind === Row.quoteAsk && rows.kind[row - 1] === Row.quoteBid) this.#playQuote(row - 1);
       return;
     }
     const side = rows.side[row] as Side;
@@ -156,6 +173,8 @@ export class RecordedFlow implements OrderFlow {
     const lots = this.#lotsOf(row);
     switch (kind) {
       case Row.level:
+        this.#playLevel(row, price, lots);
+        return;
       case Row.snapshotLevel:
         this.#mirror.setLevel(side, price, lots);
         if ((flags & LAST_OF_FRAME) !== 0) this.#mirror.endFrame();
@@ -177,8 +196,64 @@ export class RecordedFlow implements OrderFlow {
         this.#mirror.executeOrder(side, price, lots, rows.orderId[row]);
         return;
       case Row.clear:
-        this.#mirror.clear();
+        this.#clear(rows.sequence[row]);
     }
+  }
+
+  #clear(sequence: number): void {
+    this.#mirror.clear();
+    this.#depthSequence = sequence;
+    this.#quoteSequence = -1;
+  }
+
+  #playLevel(row: number, price: Ticks, lots: Lots): void {
+    const rows = this.#rows;
+    const side = rows.side[row] as Side;
+    this.#depthSequence = rows.sequence[row];
+    // A quote that has overtaken this frame has the newer word on its own price and on better ones.
+    if (rows.sequence[row] >= this.#quoteSequence || isBetter(side, rows.price[this.#quoteRow + side], rows.price[row])) {
+      this.#playTradesBefore(row, price, lots);
+      this.#mirror.setLevel(side, price, lots);
+    }
+    if ((rows.flags[row] & LAST_OF_FRAME) !== 0) this.#mirror.endFrame();
+  }
+
+  /** Makes the best levels those of a quote: the bid in `row`, the ask in the next. */
+  #playQuote(row: number): void {
+    const mirror = this.#mirror;
+    const bid = this.#priceOf(row);
+    const ask = this.#priceOf(row + 1);
+    if (bid <= 0 || ask <= bid) return;
+    const bidLots = this.#lotsOf(row);
+    const askLots = this.#lotsOf(row + 1);
+    this.#playTradesBefore(row, bid, bidLots);
+    this.#playTradesBefore(row + 1, ask, askLots);
+    this.#quoteSequence = this.#rows.sequence[row];
+    this.#quoteRow = row;
+    mirror.removeBetter(Side.buy, bid);
+    mirror.removeBetter(Side.sell, ask);
+    // A side that the quote only repeats does not bring back what agents have taken.
+    if (mirror.recordedLots(Side.buy, bid) !== bidLots) mirror.setLevel(Side.buy, bid, bidLots);
+    if (mirror.recordedLots(Side.sell, ask) !== askLots) mirror.setLevel(Side.sell, ask, askLots);
+    mirror.endFrame();
+  }
+
+  /** Plays the trades that a level or a quote includes, but that were received after it. */
+  #playTradesBefore(row: number, price: Ticks, lots: Lots): void {
+    for (let trade = this.#trades.next; trade >= 0; trade = this.#trades.next) {
+      const order = this.#trades.order(trade, row);
+      if (order === "after" || (order === "tied" && !this.#shows(row, trade, price, lots))) return;
+      this.#play(trade);
+    }
+  }
+
+  /** Whether a level or a quote takes away orders of the kind that a trade needs. */
+  #shows(row: number, trade: number, price: Ticks, lots: Lots): boolean {
+    const rows = this.#rows;
+    const side = rows.side[row] as Side;
+    const isBehindTrade = isBetter(side, rows.price[trade], rows.price[row]);
+    if (side === rows.side[trade]) return lots > 0 && !isBehindTrade;
+    return (isBehindTrade && rows.kind[row] !== Row.level) || lots < this.#mirror.recordedLots(side, price);
   }
 
   /** The row's price in the instrument's ticks; -1 where it has none. */
