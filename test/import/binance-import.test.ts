@@ -184,7 +184,7 @@ describe("a chain of update ids that breaks", () => {
 
   test("never starts without a snapshot, and the summary warns", async () => {
     const summary = await importLines([WHOLE_RECORDING[0], WHOLE_RECORDING[1]]);
-    expect(summary.warnings).toEqual(["no snapshot fits the diffs, so no level of the book is synchronised"]);
+    expect(summary.warnings).toEqual([expect.stringContaining("no snapshot fits the diffs")]);
   });
 });
 
@@ -391,13 +391,13 @@ describe("an import that cannot be", () => {
     const lines = new Array<string>(HEAD_LINES_MAX + 100_000).fill("time,open,high,low,close");
     let bytesRead = 0;
     const started = importLines(lines, { onProgress: (progress) => void (bytesRead = progress.bytesRead) });
-    await expect(started).rejects.toThrow(/no Binance frame .* found .*known recordings are raw Binance frames/);
+    await expect(started).rejects.toThrow(/holds candles .*known recordings are raw Binance frames/);
     expect(bytesRead).toBeLessThan(200_000);
     expect(leftovers()).toEqual([]);
   });
 
   test("of a short file of something else says so too", async () => {
-    await expect(importLines(["hello"])).rejects.toThrow("none in 1 lines");
+    await expect(importLines(["hello"])).rejects.toThrow('an unknown format that begins with "hello"');
   });
 
   test.each([

@@ -78,7 +78,7 @@ describe("a LOBSTER day", () => {
       "orderAdd buy 20002 x 100 #1 order 11 lastOfFrame",
       "orderExecute sell 20008 x 20 #2 order 5 lastOfFrame unknownOrder",
       "orderReduce buy 20002 x 40 #3 order 11 lastOfFrame",
-      "hiddenExecute buy 20005 x 7 #4 lastOfFrame",
+      "hiddenExecute buy 20005 x 7 #4 lastOfFrame sideUnknown",
       "orderDelete buy 20002 x 60 #5 order 11",
       "windowLevel buy 19998 x 5 #5 lastOfFrame",
       "orderAdd buy 20004 x 10 #6 order 12 lastOfFrame",
@@ -127,7 +127,7 @@ describe("a LOBSTER day", () => {
     expect(rowTexts(readDataset(outputPath))[0]).toBe("orderAdd buy 20002 x 100 #1 order 11 lastOfFrame");
     expect(summary.rows).toBe(10);
     expect(summary.warnings).toEqual([
-      "the zip has no orderbook file, so there is neither a snapshot nor the levels beyond the messages",
+      "the day has no orderbook file, so there is neither a snapshot nor the levels beyond the messages",
     ]);
   });
 
@@ -267,11 +267,11 @@ describe("a zip that is something else", () => {
     [
       "holds other files",
       { "a.csv": "1", "b.csv": "2" },
-      "expected one LOBSTER message file, found 0 among a.csv, b.csv",
+      "a.csv: holds an unknown format",
     ],
     [
-      "holds two days",
-      { [MESSAGES]: "1", [MESSAGES.replace("16", "17")]: "2" },
+      "holds one day twice",
+      { [MESSAGES]: "1", [MESSAGES.replace("_2.csv", "_5.csv")]: "2" },
       "expected one LOBSTER message file, found 2",
     ],
     ["holds an empty day", { [MESSAGES]: "" }, "holds no LOBSTER message"],
@@ -307,7 +307,7 @@ describe("a damaged zip", () => {
 
   test("that lists more files than the limit is refused", async () => {
     const files = (count: number) => Object.fromEntries(Array.from({ length: count }, (_, i) => [`${i}.txt`, ""]));
-    await expect(importFiles(files(ZIP_ENTRIES_MAX))).rejects.toThrow("expected one LOBSTER message file");
+    await expect(importFiles(files(ZIP_ENTRIES_MAX))).rejects.toThrow("one import reads at most");
     await expect(importFiles(files(ZIP_ENTRIES_MAX + 1))).rejects.toThrow(
       `it lists more than ${ZIP_ENTRIES_MAX} files`,
     );

@@ -11,6 +11,7 @@ import { FEED_RULES } from "../../src/model/feed-rules.ts";
 import { Side } from "../../src/model/side.ts";
 import type { BinanceFrame, BinanceLevel } from "../../src/venues/binance/frame.ts";
 import { parseBinanceLine } from "../../src/venues/binance/frame.ts";
+import { LineReader } from "../../src/store/import/line-reader.ts";
 import { ZipArchive } from "../../src/store/import/zip-archive.ts";
 import { describeWithRecording } from "../recordings.ts";
 import { IngestedFeed } from "./ingested-feed.ts";
@@ -118,12 +119,9 @@ describeWithRecording(`${RAW}/DERIBIT.ws.1.0.xz`, "Deribit's change ids", (path)
 describeWithRecording("market/binance-raw-l2/bybit_xrpusdt-ob500.data.zip", "Bybit's update ids", (path) => {
   test("they go on without a gap, and one that is missing is noticed", async () => {
     const zip = await ZipArchive.open(path);
-    const lines = await zip.lines(zip.entries[0], {});
+    const lines = new LineReader(zip.sources()[0], {});
     const frames: VenueFrame[] = [];
-    while (await lines.fill()) {
-      for (let line = lines.take(); line !== undefined; line = lines.take())
-        frames.push(bybitFrame(JSON.parse(line.text)));
-    }
+    for (let line = await lines.next(); line !== undefined; line = await lines.next()) frames.push(bybitFrame(JSON.parse(line.text)));
     zip.close();
     const feed = ingest(frames, FEED_RULES.bybit, { levelsMax: 500 });
     expect([feed.events, feed.booksLost]).toEqual([frames.length, 0]);

@@ -38,8 +38,10 @@ export interface BinanceFacts {
   readonly shared: number;
   /** Of these, the ones that are right when every 50th row is left out, if it is a level. */
   readonly equalWhenTorn: number;
-  /** What became of the recorded trades: orders, and those of them that found all they wanted, or nothing. */
-  readonly trades: { readonly all: number; readonly filled: number; readonly empty: number };
+  /** Lots that traded at the venue, and in the played book. */
+  readonly lots: { readonly recorded: number; readonly played: number };
+  /** Quotes that are newer than the levels received before them. */
+  readonly quotes: number;
 }
 
 export const BINANCE: readonly BinanceFacts[] = [
@@ -49,7 +51,8 @@ export const BINANCE: readonly BinanceFacts[] = [
     rows: 191_944,
     shared: 564,
     equalWhenTorn: 501,
-    trades: { all: 9_757, filled: 7_668, empty: 2_031 },
+    lots: { recorded: 212_033_150, played: 196_474_700 },
+quotes: 28_037,
   },
   {
     file: "usdm_btcusdt_20240808.raw.gz",
@@ -57,7 +60,8 @@ export const BINANCE: readonly BinanceFacts[] = [
     rows: 599_082,
     shared: 629,
     equalWhenTorn: 592,
-    trades: { all: 21_313, filled: 19_573, empty: 1_659 },
+    lots: { recorded: 2_429_366, played: 2_382_554 },
+quotes: 64_953,
   },
   {
     file: "cm_btcusd_perp_20240808.raw.gz",
@@ -65,6 +69,7 @@ export const BINANCE: readonly BinanceFacts[] = [
     rows: 338_580,
     shared: 1_124,
     equalWhenTorn: 1_054,
-    trades: { all: 2_286, filled: 2_208, empty: 72 },
+    lots: { recorded: 83_241, played: 82_974 },
+quotes: 19_126,
   },
 ];

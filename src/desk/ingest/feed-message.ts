@@ -5,6 +5,8 @@ import type { MarketEvent } from "../model/market-event.ts";
 export interface FeedMarks extends SequenceNumbers {
   /** The venue's checksum of the book after this message; undefined where it sends none. */
   readonly checksum: number | undefined;
+  /** A trade that took nothing from the visible book. Its number counts, but it is not passed on. */
+  readonly isOffBook?: boolean;
 }
 
 /**

@@ -321,7 +321,7 @@ export class Ingest implements DurableStage {
         rule: venues[venue].rules.trades,
         policy,
         host: {
-          onTrade: (trade) => this.#queue.push(trade),
+          onTrade: (trade) => (trade.isOffBook === true ? undefined : this.#queue.push(trade)),
           onDuplicate: () => this.#watch.activeOf(venue).quality.count("duplicates"),
           onMissed: ({ first, last }) => host.alarm({ kind: "tradesMissed", market: number, first, last }),
           request: ({ first, last }) => host.requestTrades(this.#watch.activeOf(venue).number, number, first, last),

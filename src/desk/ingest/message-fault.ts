@@ -26,6 +26,7 @@ function faultOfContent(message: FeedMessage): RejectReason | undefined {
       return faultOfQuote(message);
     case "trade":
     case "liquidation":
+      if (message.kind === "trade" && message.isOffBook === true) return undefined;
       if (!isPrice(message.priceTicks)) return "badPrice";
       if (!isQuantity(message.qtyLots)) return "badQuantity";
       return message.kind === "trade" || isSide(message.side) ? undefined : "badField";

@@ -77,7 +77,7 @@ class GmlGraphReader {
     };
   }
 
-  /** yEd marks every drawing as directed. A graph with a `latency` was written for Shadow, and means it. */
+  /** yEd marks every drawing as directed. Only a graph in Shadow's own format is taken at its word. */
   #addReturnEdges(edges: Edge[]): void {
     const pairs = new Set(edges.map(({ from, to }) => `${from} ${to}`));
     for (const { from, to, spec } of edges.filter((edge) => !pairs.has(`${edge.to} ${edge.from}`))) {

@@ -2,6 +2,9 @@ import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
 import { NetworkStage } from "../../testing/network-stage.ts";
+import { distanceKm } from "../geography/distance.ts";
+import { mediumDelayNs } from "../geography/medium.ts";
+import { plainLink } from "../link-spec.ts";
 import { readGmlGraph } from "./gml-graph.ts";
 import { parseGml } from "./gml-text.ts";
 
@@ -70,7 +73,6 @@ test("lists all problems, each with its line", () => {
     { line: 4, message: "a node needs a numeric id" },
     { line: 5, message: "target: expected the id of a node, found 3" },
     { line: 5, message: 'latency: expected a duration such as "10 ms", found "-1 ms"' },
-    { line: 6, message: 'latency: expected a duration such as "10 ms", found 10' },
     { line: 6, message: "packet_loss: expected a number from 0 to 1, found 1.5" },
     { line: 7, message: "source: expected the id of a node, found nothing" },
     { line: 4, message: "duplicate node name x" },
@@ -129,4 +131,29 @@ test("any text is read or refused", () => {
     }),
     { numRuns: 2_000 },
   );
+});
+
+const NODES = "node [ id 0 Latitude 0 Longitude 0 ] node [ id 1 Latitude 0 Longitude 9 ]";
+
+test.each([
+  ['latency "1 min"', 60e9, undefined],
+  ['latency "2 hours"', 7200e9, undefined],
+  ['latency "2"', 2e9, "as seconds"],
+  ["latency 7.5", 7.5e6, "as milliseconds"],
+  ['label "7 ms"', 7e6, "from their label"],
+  ['LinkType "OC-192"', mediumDelayNs("fibre", distanceKm({ latitude: 0, longitude: 0 }, { latitude: 0, longitude: 9 })), "coordinates"],
+])("reads an edge with %s, and names any assumption", (entry, delayNs, assumed) => {
+  const { graph, assumptions } = readGmlGraph(`graph [ ${NODES} edge [ source 0 target 1 ${entry} ] ]`);
+  expect(graph.edges[0].spec).toEqual(plainLink(delayNs));
+  expect(assumptions).toEqual(assumed === undefined ? [] : [expect.stringContaining(assumed)]);
+});
+
+test.each(["100 megabit", "100 Mbits", "100 M", "100000000"])("reads Shadow's bandwidth %s", (text) => {
+  const { graph } = readGmlGraph(`graph [ node [ id 0 host_bandwidth_up "${text}" ] ]`);
+  expect(graph.places[0].access?.up.bandwidthBps).toBe(1e8);
+});
+
+test("a yEd arrow is a link in both directions, also behind a byte-order mark", () => {
+  const text = `\uFEFFCreator "yFiles" graph [ directed 1 ${NODES} edge [ source 0 target 1 label "7 ms" ] ]`;
+  expect(readGmlGraph(text).graph.edges).toMatchObject([{ from: 0 }, { from: 1 }]);
 });

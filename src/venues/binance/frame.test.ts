@@ -104,9 +104,9 @@ describe("a line", () => {
   });
 
   test.each<[string, string, string, string]>([
-    ["", "", "no-frame", 'expected 19 digits of Unix ns, a space and JSON, found ""'],
-    ["milliseconds in front", `1723161253937 {"a":1}`, "no-frame", "expected 19 digits"],
-    ["no space", `${TIME}{"a":1}`, "no-frame", "expected 19 digits"],
+    ["", "", "no-frame", 'expected a receive time, a space and JSON, found ""'],
+    ["a counter in front", `17 {"a":1}`, "no-frame", "expected a receive time"],
+    ["no space", `${TIME}{"a":1}`, "no-frame", "expected a receive time"],
     ["cut short", wrapped("depth", SPOT_DEPTH).slice(0, -9), "bad-json", "JSON"],
     ["an array", `${TIME} [1]`, "bad-field", "expected a JSON object"],
     ["data of text", `${TIME} {"stream":"x","data":"y"}`, "bad-field", "data: expected an object"],
@@ -134,4 +134,13 @@ describe("a line", () => {
     expect(fault).toMatchObject({ code });
     expect("reason" in fault ? fault.reason : "").toContain(reason);
   });
+});
+
+test.each([
+  [{ s: "BTCUSDT", ps: "BTCUSDT", st: 1 }, "usdm"],
+  [{ s: "BTCUSDT", ps: "BTCUSDT" }, "usdm"],
+  [{ s: "NEW", st: 2 }, "coinm"],
+])("a futures diff with %o belongs to %s", (fields, market) => {
+  const diff = { e: "depthUpdate", U: 2, u: 2, pu: 1, b: [], a: [], ...fields };
+  expect(parseBinanceLine(`${TIME} ${JSON.stringify(diff)}`)).toMatchObject({ market });
 });

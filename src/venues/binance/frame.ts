@@ -90,7 +90,8 @@ export function parseBinanceLine(line: string): BinanceFrame | LineFault {
     return CONNECTION_LINE.test(line) ? { type: "other", stream: "connection", data: {} } : notAFrame(line);
   const [prefix, address = "", time] = start;
   const received = parseInstant(time);
-  if ("code" in received || received.seconds <= 0) return notAFrame(line);
+  if ("code" in received) return received;
+  if (received.seconds <= 0) return notAFrame(line);
   const frame = parseBinanceMessage(line.slice(prefix.length), {
     receiveSeconds: received.seconds,
     receiveNanos: received.nanos,

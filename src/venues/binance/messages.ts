@@ -89,6 +89,7 @@ function messageOf(
         tradeId: String(frame.id),
         priceTicks: parseOnGrid(frame.price, tick),
         qtyLots: wholeLots(frame.qty, lot),
+        ...(!frame.isOnBook && { isOffBook: true }),
         aggressor: frame.buyerIsMaker ? Side.sell : Side.buy,
       };
     case "quote": {

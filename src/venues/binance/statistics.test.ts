@@ -52,9 +52,11 @@ test.each<[string, object, readonly object[]]>([
   [
     "a liquidation",
     { e: "forceOrder", E: at(5), o: FORCED },
-    [{ kind: "liquidation", side: Side.sell, priceTicks: 590_000, qtyLots: 14 }],
+    [{ kind: "liquidation", side: Side.sell, priceTicks: 591_000, qtyLots: 14 }],
   ],
   ["one of another instrument", { e: "forceOrder", E: at(5), o: { ...FORCED, s: "ETHUSDT" } }, []],
+  ["a liquidation filled in part", { e: "forceOrder", E: at(5), o: { ...FORCED, ap: "59100.07", z: "0.004" } }, [{ priceTicks: 591_001, qtyLots: 4 }]],
+  ["a mark price without a next funding time", { ...MARK, r: "0.00000000", T: 0 }, [{ kind: "markPrice" }]],
   ["something new", { e: "somethingNew", E: 1 }, []],
 ])("reads %s", (_, data, expected) => {
   const messages = read(data);
@@ -64,7 +66,7 @@ test.each<[string, object, readonly object[]]>([
 
 test.each([
   ["a mark price that is none", { ...MARK, p: "" }],
-  ["a price between two ticks", { e: "forceOrder", E: 1, o: { ...FORCED, p: "59000.01" } }],
+  ["a price between two ticks", { e: "forceOrder", E: 1, o: { ...FORCED, ap: "0", p: "59000.01" } }],
   ["a bar without prices", { e: "kline", E: 1, s: "BTCUSDT", k: { x: true } }],
 ])("%s is unreadable", (_, data) => {
   expect(read(data)).toBe("unreadable");

@@ -6,7 +6,7 @@ import type { RecordingChunk } from "../../store/columnar/recording-chunk.ts";
 import type { BookMirrorCounts } from "./book-mirror.ts";
 import { BookMirror, isBetter } from "./book-mirror.ts";
 import type { GridRatio } from "./grid-ratio.ts";
-import { LateTrades } from "./late-trades.ts";
+import { TradeTiming } from "./trade-timing.ts";
 import type { Execute, FlowBook, OrderFlow } from "./order-flow.ts";
 import type { RecordedLevels } from "./recorded-levels.ts";
 
@@ -95,7 +95,7 @@ export class RecordedFlow implements OrderFlow {
   readonly #speed: number;
   readonly #startNs: number;
   readonly #mirror: BookMirror;
-  readonly #trades: LateTrades;
+  readonly #trades: TradeTiming;
   #row = 0;
   /** Update id of the newest levels played; Infinity while there is no book, so that no quote is newer. */
   #depthSequence = Infinity;
@@ -107,7 +107,7 @@ export class RecordedFlow implements OrderFlow {
     assert(options.speed > 0, "a recording is played at a speed above 0");
     this.accounts = { maker: options.maker, taker: options.taker };
     this.#rows = options.rows;
-    this.#trades = new LateTrades(options.rows);
+    this.#trades = new TradeTiming(options.rows);
     this.#ticks = options.ticksPerTick;
     this.#lots = options.lotsPerLot;
     this.#speed = options.speed;
@@ -153,11 +153,20 @@ export class RecordedFlow implements OrderFlow {
   }
 
   #play(row: number): void {
+    const trades = this.#trades;
+    if (this.#rows.kind[row] !== Row.trade) this.#apply(row);
+    for (let trade = trades.next; trade >= 0 && trade <= row; trade = trades.next) {
+      if (this.#quoteSequence >= 0 && trades.mayWait(trade, row)) return;
+      trades.advance();
+      this.#apply(trade);
+    }
+  }
+
+  #apply(row: number): void {
     const rows = this.#rows;
     const kind = rows.kind[row];
     const flags = rows.flags[row];
-    if (kind === Row.trade && !this.#trades.claim(row)) return;
-    if (kind === Row.gap) this.#clear(Infinity);
+    if (kind === Row.gap && this.#depthSequence !== Infinity) this.#clear(Infinity);
     if (IS_PLAYED[kind] === 0 || (flags & UNPLAYABLE) !== 0) {
       this.counts.notPlayed++;
       return;
@@ -238,12 +247,13 @@ export class RecordedFlow implements OrderFlow {
     mirror.endFrame();
   }
 
-  /** Plays the trades that a level or a quote includes, but that were received after it. */
+  /** Plays the trades that a level or a quote includes, whenever they were received. */
   #playTradesBefore(row: number, price: Ticks, lots: Lots): void {
     for (let trade = this.#trades.next; trade >= 0; trade = this.#trades.next) {
       const order = this.#trades.order(trade, row);
       if (order === "after" || (order === "tied" && !this.#shows(row, trade, price, lots))) return;
-      this.#play(trade);
+      this.#trades.advance();
+      this.#apply(trade);
     }
   }
 

@@ -10,8 +10,10 @@ import {
   DIFFS_WAITING_MAX,
 } from "./book-sync.ts";
 
+let clock = 0;
 const FRAME = {
-  eventTime: 0,
+  /** Each frame is later than the one before. */
+  get eventTime() { return clock++; },
   isEventTimeKnown: true,
   receiveTime: 0,
   bids: 0,

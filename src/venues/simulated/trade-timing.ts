@@ -2,19 +2,23 @@ import { type RecordingChunk, RowFlag, RowKind } from "../../store/columnar/reco
 
 /** A trade is played at most this long before it was received, which bounds the harm of a damaged time. */
 const LATENESS_NS_MAX = 5e9;
+/** A trade waits at most this long for the quote that shows it. */
+const WAIT_NS_MAX = 250e6;
 /** How far the estimated time of a row without a venue's time may be off. */
 const ESTIMATE_ERROR_NS = 3e6;
 /** The shortest transit is taken over one to two such periods, so that it follows a drifting clock. */
 const TRANSIT_PERIOD_NS = 10e9;
 
 /**
- * Finds trades that reached the recorder after the book update that shows their effect. Played in that order, they
- * would shorten the queue twice. One cursor runs ahead over the rows, so the cost is linear.
+ * Matches trades with the book updates that show their effect, which the recorder receives on other streams. A trade
+ * played after its update would shorten the queue twice; one played long before it would find an outdated book.
+ * Cursors run ahead over the rows, so the cost is linear.
  */
-export class LateTrades {
+export class TradeTiming {
   readonly #rows: RecordingChunk;
   /** Every trade before this row has been played. */
   #cursor = 0;
+  #quoteCursor = 0;
   /** Shortest time from the venue's clock to the recorder's, in this period and the one before. */
   #transitNs = Infinity;
   #earlierTransitNs = Infinity;
@@ -31,14 +35,21 @@ export class LateTrades {
     return this.#cursor < rows ? this.#cursor : -1;
   }
 
-  /** Marks a trade as played. @returns false if it was already */
-  claim(trade: number): boolean {
-    if (trade < this.#cursor) return false;
-    this.#cursor = trade + 1;
-    return true;
+  /** Marks the next trade as played. */
+  advance(): void {
+    this.#cursor++;
   }
 
-  /** When a trade happened at the venue, relative to a book update that was received before it. */
+  /** Whether a quote after `row` comes soon enough for a trade to wait for it. */
+  mayWait(trade: number, row: number): boolean {
+    const { rows, kind, receiveTime } = this.#rows;
+    let quote = Math.max(this.#quoteCursor, row + 1);
+    while (quote < rows && kind[quote] !== RowKind.quoteAsk) quote++;
+    this.#quoteCursor = quote;
+    return quote < rows && receiveTime[quote] - receiveTime[trade] <= WAIT_NS_MAX;
+  }
+
+  /** When a trade happened at the venue, relative to a book update. */
   order(trade: number, update: number): "before" | "tied" | "after" {
     const { eventTime, receiveTime, flags } = this.#rows;
     const nowNs = receiveTime[update];
