@@ -66,7 +66,8 @@ export async function flyRecorded(options: FlightParts): Promise<RecordedFlight>
     terminal.log(text);
   };
   // A run by the clock has its summary too late to warn anybody.
-  if (pace !== undefined || createDriver !== undefined) for (const note of inputNotes(manifest.scenario, loaded.recording)) log(`note: ${note}`);
+  if (pace !== undefined || createDriver !== undefined)
+    for (const note of inputNotes(manifest.scenario, loaded.recording)) log(`note: ${note}`);
   let watch: DeskWatch | undefined;
   const onWorld = async (world: World): Promise<void> => {
     world.failures.onSetAside = ({ failure }) => {

@@ -8,8 +8,15 @@ const BYTES_MAX = 1_099_511_627_776;
 
 /** Short and long prefixes of bits and bytes, as Shadow accepts them. */
 const PREFIXES = [
-  ["", "", 1], ["k", "kilo", 1e3], ["m", "mega", 1e6], ["g", "giga", 1e9], ["t", "tera", 1e12],
-  ["ki", "kibi", 1_024], ["mi", "mebi", 1_048_576], ["gi", "gibi", 1_073_741_824], ["ti", "tebi", 1_099_511_627_776],
+  ["", "", 1],
+  ["k", "kilo", 1e3],
+  ["m", "mega", 1e6],
+  ["g", "giga", 1e9],
+  ["t", "tera", 1e12],
+  ["ki", "kibi", 1_024],
+  ["mi", "mebi", 1_048_576],
+  ["gi", "gibi", 1_073_741_824],
+  ["ti", "tebi", 1_099_511_627_776],
 ] as const;
 
 const BIT_UNITS = prefixed(["bit", "bits", "bit/s"]);
@@ -46,7 +53,11 @@ export function parseSpacedDuration(text: string): Nanos | undefined {
 }
 
 function prefixed(units: readonly string[]): ReadonlyMap<string, number> {
-  return new Map(PREFIXES.flatMap(([short, long, factor]) => units.flatMap((unit) => [[short + unit, factor] as const, [long + unit, factor] as const])));
+  return new Map(
+    PREFIXES.flatMap(([short, long, factor]) =>
+      units.flatMap((unit) => [[short + unit, factor] as const, [long + unit, factor] as const]),
+    ),
+  );
 }
 
 function scaled(text: string, units: ReadonlyMap<string, number>): number | undefined {

@@ -77,7 +77,7 @@ describe("import", () => {
     place.write("letter.txt", "Dear Sir or Madam,\n");
     const { code, stdout, stderr } = await place.run("import", "letter.txt");
     expect([code, stdout]).toEqual([2, ""]);
-    expect(stderr).toMatch(/^error: letter\.txt: no Binance frame with a known symbol and time found /);
+    expect(stderr).toMatch(/^error: letter\.txt: holds an unknown format that begins with /);
     expect(existsSync(place.file("letter.tsd"))).toBe(false);
   });
 });

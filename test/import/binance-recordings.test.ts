@@ -81,9 +81,9 @@ describeWithRecording(`${SOURCE}/spot_btcusdt_20240808.raw.gz`, "Binance spot BT
     expect(rowsOfKind(recording, RowKind.trade, RowFlag.eventTimeUnknown)).toBe(0);
   });
 
-  test("progress rises to the whole of both passes", () => {
+  test("progress rises to the whole of all passes", () => {
     const bytes = summary.header.source.files[0].bytes;
-    expect(progress.at(-1)).toMatchObject({ phase: "writing", bytesRead: 2 * bytes, bytesTotal: 2 * bytes });
+    expect(progress.at(-1)).toMatchObject({ phase: "writing", bytesRead: 3 * bytes, bytesTotal: 3 * bytes });
     expect(progress[0]).toMatchObject({ phase: "scanning", rows: 0 });
     expect(progress.every((step, i) => i === 0 || step.bytesRead > progress[i - 1].bytesRead)).toBe(true);
   });
@@ -163,7 +163,7 @@ describe("a recording", () => {
     test("is refused with what is in it, and leaves no file", async () => {
       const outputPath = join(folder, "bybit.tsd");
       await expect(importRecording({ inputPath: path, outputPath })).rejects.toThrow(
-        "expected one LOBSTER message file, found 0 among 2024-12-01_XRPUSDT_ob500.data",
+        "2024-12-01_XRPUSDT_ob500.data: holds Bybit messages",
       );
       expect([outputPath, `${outputPath}.partial`].some((file) => existsSync(file))).toBe(false);
     });

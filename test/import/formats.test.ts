@@ -21,10 +21,12 @@ async function read(files: Record<string, readonly string[] | Buffer>, options: 
     return join(folder, name);
   });
   const outputPath = join(folder, "out.tsd");
-  const summary = await importRecording({ inputPath, moreInputPaths, outputPath, ...options }).catch((error: unknown) => {
-    expect(existsSync(outputPath)).toBe(false);
-    throw error;
-  });
+  const summary = await importRecording({ inputPath, moreInputPaths, outputPath, ...options }).catch(
+    (error: unknown) => {
+      expect(existsSync(outputPath)).toBe(false);
+      throw error;
+    },
+  );
   return { ...summary, texts: rowTexts(readDataset(outputPath)) };
 }
 
@@ -65,17 +67,26 @@ describe("tables", () => {
     ["a title, empty rows and a repeated header", ["My export,,,", "", ...BOOK, ",,,", BOOK[0]]],
     ["its columns reversed", BOOK.map((line) => line.split(",").toReversed().join(","))],
     ["ISO times", BOOK.map((line) => line.replaceAll(/170000000(\d)(\d{6})/g, "2023-11-14T23:13:2$1.$2+01:00"))],
+    ["digit groups", BOOK.map((line) => line.replaceAll(/\B(?=(?:\d{3})+,)/g, "\u202F"))],
     ["gzip", gzipSync(BOOK.join("\n"))],
     ["zip", zipOf({ "a.csv": BOOK.join("\n"), "__MACOSX/._a.csv": "x" })],
   ])("a table saved with %s gives the same dataset", async (_, file) => {
     const { texts, times, header } = await read({ BOOK });
-    expect(await read({ file })).toMatchObject({ texts, times, header: { startUnixNs: header.startUnixNs }, warnings: [] });
+    expect(await read({ file })).toMatchObject({
+      texts,
+      times,
+      header: { startUnixNs: header.startUnixNs },
+      warnings: [],
+    });
   });
 
   test.each([
     ["spot aggTrades", AGGREGATED],
     ["aggTrades out of order and repeated", [AGGREGATED[1], ...AGGREGATED]],
-    ["futures trades", ["id,price,qty,quote_qty,time,is_buyer_maker", "1,10.5,2,21,1700000000000,true", "2,11,3,33,1700000001000,false"]],
+    [
+      "futures trades",
+      ["id,price,qty,quote_qty,time,is_buyer_maker", "1,10.5,2,21,1700000000000,true", "2,11,3,33,1700000001000,false"],
+    ],
     ["spot trades in ms and µs", ["1,10.5,2,21,1700000000000,True,True", "2,11,3,33,1700000001000000,False,True"]],
   ])("Binance's archive is read: %s", async (_, lines) => {
     expect(await read({ "ABCUSDT-trades-2023-11.csv": lines })).toMatchObject({
@@ -97,6 +108,7 @@ test.each<[string, Record<string, readonly string[] | Buffer>]>([
   ["MetaTrader 5", { a: ["<DATE>\t<OPEN>\t<HIGH>\t<LOW>\t<CLOSE>\t<TICKVOL>"] }],
   ["(klines)", { a: zipOf({ "a.csv": "1700000040000,1,2,1,2,5,1700000099999,9,3,2,4,0" }) }],
   ["Bybit messages", { a: ['{"topic":"orderbook.500.A"}'] }],
+  ["a Tardis table that lacks", { a: [BOOK[0].replace(",side", "")] }],
   ["Git LFS", { a: ["version https://git-lfs.github.com/spec/v1"] }],
   ["packed with xz", { a: Buffer.from("fd377a585a00", "hex") }],
   ["without their original file name", { a: ["34200.1,1,7,10,1000,1"] }],
@@ -132,11 +144,26 @@ describe("Binance frames", () => {
 
   test("the snapshot of a restarted recorder heals the gap behind it", async () => {
     const restart = [snapshotLine(50, {}, { at: 900 }), diffLine({ U: 51, u: 51 }, { b: [["1", "1"]] }, { at: 901 })];
-    expect((await read({ a: [...WHOLE_RECORDING, ...restart] })).counts).toMatchObject({ gaps: 1, snapshotsApplied: 2 });
+    expect((await read({ a: [...WHOLE_RECORDING, ...restart] })).counts).toMatchObject({
+      gaps: 1,
+      snapshotsApplied: 2,
+    });
   });
 
   test("an odd level is left out and counted, and the rest of its frame stays", async () => {
-    const odd = diffLine({ U: 2, u: 2 }, { b: [["9.5", "1"], ["8", "1.5"]], a: [["11", "4"], ["99999999999", "1"]] });
+    const odd = diffLine(
+      { U: 2, u: 2 },
+      {
+        b: [
+          ["9.5", "1"],
+          ["8", "1.5"],
+        ],
+        a: [
+          ["11", "4"],
+          ["99999999999", "1"],
+        ],
+      },
+    );
     const { texts, counts } = await read({ a: [snapshotLine(1, {}), odd] }, { tick: "1", lot: "1" });
     expect(texts.slice(1)).toEqual(["level buy 8 x 0 #2", "level sell 11 x 4 #2 lastOfFrame"]);
     expect(counts).toMatchObject({ levelsLeftOut: 3, linesQuarantined: 0 });
@@ -174,7 +201,10 @@ describe("LOBSTER", () => {
   test("days follow each other, and hidden executions have no side from 14 July 2014 on", async () => {
     const hidden = { messages: ["34200,5,0,1,1000,1"], books: [BOOKS[0]] };
     const { texts, times } = await read({ ...day({ ...hidden, date: "2014-07-14" }), ...day(hidden) });
-    expect(texts.filter((text) => text.startsWith("hidden")).map((text) => text.endsWith("sideUnknown"))).toEqual([false, true]);
+    expect(texts.filter((text) => text.startsWith("hidden")).map((text) => text.endsWith("sideUnknown"))).toEqual([
+      false,
+      true,
+    ]);
     expect(times?.eventTimeMax).toBe((3 * 86_400 + 34_200) * 1e9);
   });
 });

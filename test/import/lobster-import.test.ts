@@ -264,11 +264,7 @@ describe("limits", () => {
 
 describe("a zip that is something else", () => {
   test.each<[string, Record<string, string>, string]>([
-    [
-      "holds other files",
-      { "a.csv": "1", "b.csv": "2" },
-      "a.csv: holds an unknown format",
-    ],
+    ["holds other files", { "a.csv": "1", "b.csv": "2" }, "a.csv: holds an unknown format"],
     [
       "holds one day twice",
       { [MESSAGES]: "1", [MESSAGES.replace("_2.csv", "_5.csv")]: "2" },

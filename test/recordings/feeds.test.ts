@@ -121,7 +121,8 @@ describeWithRecording("market/binance-raw-l2/bybit_xrpusdt-ob500.data.zip", "Byb
     const zip = await ZipArchive.open(path);
     const lines = new LineReader(zip.sources()[0], {});
     const frames: VenueFrame[] = [];
-    for (let line = await lines.next(); line !== undefined; line = await lines.next()) frames.push(bybitFrame(JSON.parse(line.text)));
+    for (let line = await lines.next(); line !== undefined; line = await lines.next())
+      frames.push(bybitFrame(JSON.parse(line.text)));
     zip.close();
     const feed = ingest(frames, FEED_RULES.bybit, { levelsMax: 500 });
     expect([feed.events, feed.booksLost]).toEqual([frames.length, 0]);

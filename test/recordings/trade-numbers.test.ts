@@ -27,5 +27,10 @@ test("only the visible part of a Binance trade counts, and a wholly hidden one l
 });
 
 test("Kraken's rules put trades in the order of their ids", () => {
-  expect(delivered(FEED_RULES.kraken, [1, 3, 2].map((a) => ({ a, q: String(a) })))).toEqual([1, 2, 3]);
+  expect(
+    delivered(
+      FEED_RULES.kraken,
+      [1, 3, 2].map((a) => ({ a, q: String(a) })),
+    ),
+  ).toEqual([1, 2, 3]);
 });

@@ -34,7 +34,11 @@ export function readGmlGraph(text: string): GmlGraph {
   const graphs = parsed.filter(({ key }) => key === "graph");
   const list = graphs[0]?.value;
   if (graphs.length !== 1 || !isList(list)) {
-    return { graph: nothing, problems: [{ line: 1, message: `expected one graph [ … ], found ${graphs.length}` }], assumptions: [] };
+    return {
+      graph: nothing,
+      problems: [{ line: 1, message: `expected one graph [ … ], found ${graphs.length}` }],
+      assumptions: [],
+    };
   }
   const isDrawing = parsed.some(({ key, value }) => key === "Creator" && value === "yFiles");
   return new GmlGraphReader(list).read({ isDrawing });

@@ -23,7 +23,8 @@ const NESTING_MAX = 16;
  * @returns the entries, or the first syntax error
  */
 export function parseGml(text: string): readonly GmlEntry[] | GmlProblem {
-  if (/^\s*[<{]/.test(text)) return { line: 1, message: "expected GML, found XML (such as GraphML) or JSON: export the graph as GML" };
+  if (/^\s*[<{]/.test(text))
+    return { line: 1, message: "expected GML, found XML (such as GraphML) or JSON: export the graph as GML" };
   if (text.includes("\0")) return { line: 1, message: "expected GML as UTF-8 text, found UTF-16 or a packed file" };
   const tokens = tokenize(text.replaceAll(/\r\n?/g, "\n"));
   if (!Array.isArray(tokens)) return tokens;

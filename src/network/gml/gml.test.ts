@@ -141,7 +141,11 @@ test.each([
   ['latency "2"', 2e9, "as seconds"],
   ["latency 7.5", 7.5e6, "as milliseconds"],
   ['label "7 ms"', 7e6, "from their label"],
-  ['LinkType "OC-192"', mediumDelayNs("fibre", distanceKm({ latitude: 0, longitude: 0 }, { latitude: 0, longitude: 9 })), "coordinates"],
+  [
+    'LinkType "OC-192"',
+    mediumDelayNs("fibre", distanceKm({ latitude: 0, longitude: 0 }, { latitude: 0, longitude: 9 })),
+    "coordinates",
+  ],
 ])("reads an edge with %s, and names any assumption", (entry, delayNs, assumed) => {
   const { graph, assumptions } = readGmlGraph(`graph [ ${NODES} edge [ source 0 target 1 ${entry} ] ]`);
   expect(graph.edges[0].spec).toEqual(plainLink(delayNs));

@@ -21,7 +21,8 @@ export function loadRecording(scenario: Scenario, dataPath: string | undefined):
     throw new UserError(`${scenario.name} has no section "recorded", so --data has nothing to drive`);
   if (dataPath === undefined)
     throw new UserError(`${scenario.name} is driven by recorded order flow: name an imported file with --data`);
-  if (statSync(dataPath, { throwIfNoEntry: false })?.isFile() !== true) throw new UserError(`there is no file ${dataPath}`);
+  if (statSync(dataPath, { throwIfNoEntry: false })?.isFile() !== true)
+    throw new UserError(`there is no file ${dataPath}`);
   const rows = readDataset(dataPath);
   const { tick, lot, bookTick, symbol } = rows.header.instrument;
   const venues = scenario.venues.filter(({ name }) => recorded.venue === undefined || name === recorded.venue);
@@ -41,4 +42,3 @@ export function loadRecording(scenario: Scenario, dataPath: string | undefined):
   if (problems.length > 0) throw new UserError(`${dataPath} does not fit the scenario`, { problems });
   return { rows, tick, lot, symbol };
 }
-

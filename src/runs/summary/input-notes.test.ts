@@ -11,7 +11,12 @@ test.each([
   ["another symbol", "ETHUSDT", ["clear", "@50e9 level"], ["is of ETHUSDT"]],
   ["a recording without a book", "BTCUSDT", ["trade", "@50e9 trade"], ["no book in this run"]],
   ["a late snapshot and an early end", "BTCUSDT", ["trade", "@5e9 clear"], ["no book until 5.0 s", "ends at 5.0 s"]],
-  ["gaps", "BTCUSDT", ["clear", "@2e9 gap", "@3e9 clear", "@9e9 gap", "@50e9 trade"], ["2.0 s to 3.0 s", "from 9.0 s on"]],
+  [
+    "gaps",
+    "BTCUSDT",
+    ["clear", "@2e9 gap", "@3e9 clear", "@9e9 gap", "@50e9 trade"],
+    ["2.0 s to 3.0 s", "from 9.0 s on"],
+  ],
   ["a long silence", "BTCUSDT", ["clear", "@90e9 level"], ["no data from 0.0 s to 90.0 s"]],
 ])("a run's notes name %s", (_, symbol, texts, expected) => {
   const rows = new MadeUpRows(texts.length);

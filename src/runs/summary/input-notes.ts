@@ -17,12 +17,17 @@ export function inputNotes(scenario: Scenario, recording: DrivingRecording | und
   if (recorded === undefined || recording === undefined) return notes;
   const { symbol = recorded.symbol, rows } = recording;
   if (bare(symbol) !== bare(recorded.symbol)) {
-    notes.push(`the recording is of ${symbol}, but the scenario calls it ${recorded.symbol}: all prices are those of ${symbol}`);
+    notes.push(
+      `the recording is of ${symbol}, but the scenario calls it ${recorded.symbol}: all prices are those of ${symbol}`,
+    );
   }
   return [...notes, ...coverageNotes(rows, { speed: recorded.speed, durationNs: duration })];
 }
 
-function coverageNotes({ rows, kind, receiveTime }: RecordingChunk, { speed, durationNs }: { speed: number; durationNs: number }): string[] {
+function coverageNotes(
+  { rows, kind, receiveTime }: RecordingChunk,
+  { speed, durationNs }: { speed: number; durationNs: number },
+): string[] {
   const notes: string[] = [];
   let stretches = 0;
   const add = (note: string): void => {
@@ -49,7 +54,9 @@ function coverageNotes({ rows, kind, receiveTime }: RecordingChunk, { speed, dur
   if (book === "none") notes.push("the recording has no book in this run: all resting orders are the agents' own");
   if (book === "lost") notes.push(`the recording has a gap: no book from ${at(lostNs)} on`);
   if (durationNs - lastNs > Math.min(MARGIN_NS, durationNs / 10)) {
-    notes.push(`the recording ends at ${at(lastNs)} of the run's ${at(durationNs)}: after that only agents change the book`);
+    notes.push(
+      `the recording ends at ${at(lastNs)} of the run's ${at(durationNs)}: after that only agents change the book`,
+    );
   }
   return notes;
 }

@@ -64,15 +64,17 @@ export function columnKey(name: string): string {
 
 /** A number with a decimal point and no digit grouping. Any other field, or an ambiguous one, is returned as it is. */
 export function ungrouped(field: string, { decimalMark }: Dialect): string {
-  if (decimalMark === undefined || field.length > NUMBER_CHARS_MAX) return field;
-  const digits = GROUPED[decimalMark].test(field)
-    ? field.replaceAll(decimalMark === "." ? /[,'’\s]/g : /[.'’\s]/g, "")
+  if (field.length > NUMBER_CHARS_MAX) return field;
+  // One comma may be a decimal mark; two are not.
+  if (decimalMark === undefined && field.split(",").length === 2) return field;
+  const digits = GROUPED[decimalMark ?? "."].test(field)
+    ? field.replaceAll(decimalMark === "," ? /[.'’\s]/g : /[,'’\s]/g, "")
     : field;
   return decimalMark === "," ? digits.replace(",", ".") : digits;
 }
 
 /** Like `ungrouped`, and without an exponent: the input of `parseOnGrid`. */
 export function decimalField(field: string, dialect: Dialect): string {
-  const text = ungrouped(field, dialect);
+  const text = ungrouped(field.replace("\u2212", "-"), dialect);
   return isDecimalText(text) || text.length > NUMBER_CHARS_MAX ? text : (plainDecimal(text) ?? field);
 }

@@ -2,7 +2,7 @@ import { existsSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 
 import { UserError } from "../../core/errors.ts";
-import { ungrouped } from "./delimited-text.ts";
+import { decimalField } from "./delimited-text.ts";
 import type { ImportOptions } from "./import-types.ts";
 import { LineReader, type ReadOptions, type TextLine, type TextSource } from "./line-reader.ts";
 import { type LobsterName, parseLobsterName } from "./lobster-names.ts";
@@ -77,7 +77,7 @@ export class LobsterReader {
       if (line === undefined || line.isOverlong || /^[-\d.,]+\d$/.test(line.text)) return line;
       const fields = dataFields(line, layout);
       if (fields === undefined) continue;
-      return { ...line, text: fields.map((field) => ungrouped(field, layout)).join(",") };
+      return { ...line, text: fields.map((field) => decimalField(field, layout)).join(",") };
     }
   }
 }

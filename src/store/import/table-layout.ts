@@ -16,7 +16,7 @@ export function detectLayout(head: readonly string[]): TableLayout {
   let columns: readonly string[] = [];
   for (const [index, line] of head.entries()) {
     const fields = splitFields(line, dialect);
-    const numbers = fields.filter((field) => /^[-+]?\d[-+\d.,:/eE ]*$/.test(field));
+    const numbers = fields.filter((field) => /^[-+]?\d[-+\d.,:/eE'’\s]*$/.test(field));
     if (numbers.length >= 2) return { ...dialect, columns, linesAbove: index, firstRow: fields };
     if (fields.length > Math.max(2, columns.length)) columns = fields.map((field) => columnKey(field));
   }

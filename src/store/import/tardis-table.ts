@@ -2,6 +2,7 @@ import { Side } from "../../model/side.ts";
 import type { TableLayout } from "./table-layout.ts";
 import { badColumn, parseBoolean, readTick, type TickTable } from "./tick-table.ts";
 
+const NAME = /^\P{C}{1,80}$/u;
 const COLUMNS = ["exchange", "symbol", "timestamp", "localtimestamp", "side", "price", "amount"];
 
 /** Recognises Tardis's `incremental_book_L2` and `trades` by their columns, in any order. */
@@ -17,7 +18,8 @@ export function tardisTable(layout: TableLayout): TickTable | undefined {
     hasConsecutiveIds: false,
     read: (fields) => {
       const [venue, symbol, time, received, sideText, price, qty, last] = places.map((at) => fields[at] ?? "");
-      if (venue === "" || symbol === "") return badColumn("exchange, symbol", { expected: "a name", found: "" });
+      if (!NAME.test(venue)) return badColumn("exchange", { expected: "a name", found: venue });
+      if (!NAME.test(symbol)) return badColumn("symbol", { expected: "a name", found: symbol });
       const sideIndex = sides.indexOf(sideText.toLowerCase());
       if (sideIndex < 0) return badColumn("side", { expected: sides.join(" or "), found: sideText });
       const isSnapshot = isBook && parseBoolean(last);

@@ -121,7 +121,7 @@ class TickScan {
   }
 
   take(tick: Tick): LineFault | undefined {
-    if (this.#names.size < INSTRUMENTS_LISTED_MAX) this.#names.add(nameOf(tick).slice(0, 80));
+    if (this.#names.size < INSTRUMENTS_LISTED_MAX) this.#names.add(nameOf(tick));
     if (!this.isWanted(tick)) return undefined;
     if (!this.isPlausible(tick)) return FAR_TIME;
     this.#first ??= tick;

@@ -55,7 +55,11 @@ test.each<[string, object, readonly object[]]>([
     [{ kind: "liquidation", side: Side.sell, priceTicks: 591_000, qtyLots: 14 }],
   ],
   ["one of another instrument", { e: "forceOrder", E: at(5), o: { ...FORCED, s: "ETHUSDT" } }, []],
-  ["a liquidation filled in part", { e: "forceOrder", E: at(5), o: { ...FORCED, ap: "59100.07", z: "0.004" } }, [{ priceTicks: 591_001, qtyLots: 4 }]],
+  [
+    "a liquidation filled in part",
+    { e: "forceOrder", E: at(5), o: { ...FORCED, ap: "59100.07", z: "0.004" } },
+    [{ priceTicks: 591_001, qtyLots: 4 }],
+  ],
   ["a mark price without a next funding time", { ...MARK, r: "0.00000000", T: 0 }, [{ kind: "markPrice" }]],
   ["something new", { e: "somethingNew", E: 1 }, []],
 ])("reads %s", (_, data, expected) => {

@@ -84,7 +84,7 @@ export class BookMirror {
   /** Removes the mirrored levels that are better than a price, including those that `endFrame` would restore. */
   removeBetter(side: Side, priceTicks: Ticks): void {
     const { book } = this.#orders;
-    for (let price = book.bestPriceTicks(side); price !== 0 && isBetter(side, price, priceTicks); ) {
+    for (let price = book.bestPriceTicks(side); price !== 0 && isBetter(side, price, priceTicks);) {
       const next = book.nextPriceTicks(side, price);
       this.setLevel(side, price, 0);
       price = next;

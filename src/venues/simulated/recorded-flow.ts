@@ -220,7 +220,10 @@ export class RecordedFlow implements OrderFlow {
     const side = rows.side[row] as Side;
     this.#depthSequence = rows.sequence[row];
     // A quote that has overtaken this frame has the newer word on its own price and on better ones.
-    if (rows.sequence[row] >= this.#quoteSequence || isBetter(side, rows.price[this.#quoteRow + side], rows.price[row])) {
+    if (
+      rows.sequence[row] >= this.#quoteSequence ||
+      isBetter(side, rows.price[this.#quoteRow + side], rows.price[row])
+    ) {
       this.#playTradesBefore(row, price, lots);
       this.#mirror.setLevel(side, price, lots);
     }

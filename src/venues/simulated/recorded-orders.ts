@@ -131,8 +131,11 @@ export class RecordedOrders {
     if (most <= 0) return;
     for (let left = lots; left > 0; left -= most) {
       words[Command.qtyLots] = Math.min(left, most);
+      const { tradeCount } = this.book;
       this.#execute(words, doubles);
       this.#counts.takes++;
+      // Else a damaged quantity would be sent in millions of parts.
+      if (this.book.tradeCount === tradeCount) return;
     }
   }
 

@@ -13,7 +13,9 @@ import {
 let clock = 0;
 const FRAME = {
   /** Each frame is later than the one before. */
-  get eventTime() { return clock++; },
+  get eventTime() {
+    return clock++;
+  },
   isEventTimeKnown: true,
   receiveTime: 0,
   bids: 0,
