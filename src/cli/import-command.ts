@@ -16,7 +16,7 @@ export interface ImportCommandOptions {
   readonly quiet?: boolean | undefined;
 }
 
-/** `tradeswarm import <recording...>` @returns the exit code */
+/** `tradeswarm import <recording> [more...]` @returns the exit code */
 export async function importCommand(
   [file, ...moreInputPaths]: readonly string[],
   options: ImportCommandOptions,

@@ -220,16 +220,17 @@ export function createProgram(exitWith: (code: number) => void): Command {
 
   command("import")
     .description("read a recording (Binance frames or trades, Tardis, LOBSTER) into the project's own format")
-    .argument("<recording...>", "files to read; several are merged by time")
+    .argument("<recording>", "file to read")
+    .argument("[more...]", "further files of the recording; they are merged by time")
     .option("-o, --out <file>", "file to write; in the current folder, named after the recording, if left out")
     .option("--symbol <symbol>", "which instrument, where the recording holds several")
     .option("--tick <step>", "smallest step of the price; found out if left out")
     .option("--lot <step>", "smallest step of the quantity; found out if left out")
     .addOption(json)
     .addOption(quiet)
-    .action(async (files: string[], options: ImportCommandOptions) => {
+    .action(async (file: string, more: string[], options: ImportCommandOptions) => {
       const { importCommand } = await import("./import-command.ts");
-      exitWith(await importCommand(files, options));
+      exitWith(await importCommand([file, ...more], options));
     });
 
   command("bench")

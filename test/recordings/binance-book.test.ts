@@ -60,7 +60,10 @@ for (const facts of BINANCE) {
     });
 
     test("the check would notice one level in fifty that is lost", () => {
-      const torn = rowsOf(whole, (row) => whole.kind[row] < RowKind.quoteBid && (whole.kind[row] !== RowKind.level || row % 50 !== 0));
+      const torn = rowsOf(
+        whole,
+        (row) => whole.kind[row] < RowKind.quoteBid && (whole.kind[row] !== RowKind.level || row % 50 !== 0),
+      );
       expect(play(torn, quotes).equal).toBe(facts.equalWhenTorn);
     });
 

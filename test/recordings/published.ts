@@ -50,7 +50,7 @@ export const BINANCE: readonly BinanceFacts[] = [
     name: "Binance spot BTCUSDT",
     rows: 191_944,
     shared: 564,
-    equalWhenTorn: 501,
+    equalWhenTorn: 502,
     lots: { recorded: 212_033_150, played: 196_474_700 },
     quotes: 28_037,
   },

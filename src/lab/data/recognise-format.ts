@@ -36,7 +36,10 @@ const CANDLE_ROWS: Signs = [
 const OTHER_HEADERS: Signs = [
   [/fundingrate/, "funding rates"],
   [/^exchange,symbol,timestamp,localtimestamp,(?:ask|bid)/, "Tardis quotes or book snapshots"],
-  [/localtimestamp|issnapshot/, "a Tardis table that lacks one of exchange, symbol, timestamp, local_timestamp, side, price, amount, and is_snapshot or id"],
+  [
+    /localtimestamp|issnapshot/,
+    "a Tardis table that lacks one of exchange, symbol, timestamp, local_timestamp, side, price, amount, and is_snapshot or id",
+  ],
   [/aggtradeid|isbuyermaker|quoteqty/, "Binance trades that lack one of id, price, quantity, time and is_buyer_maker"],
   [/tickdirection/, "Bybit or BitMEX trades"],
   [/^updateid,bestbidprice/, "best quotes of Binance's archive (bookTicker)"],

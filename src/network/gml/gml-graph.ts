@@ -5,12 +5,14 @@ import { mediumDelayNs } from "../geography/medium.ts";
 import type { Access, Edge, Graph, Place } from "../graph.ts";
 import type { LinkSpec } from "../link-spec.ts";
 import { plainLink } from "../link-spec.ts";
+import { LINKS_MAX, PLACES_MAX } from "../network-limits.ts";
 import type { GmlEntry, GmlProblem, GmlValue } from "./gml-text.ts";
 import { parseGml } from "./gml-text.ts";
 
 /** Valid names of places in a scenario. */
 const NAME = /^[A-Za-z][A-Za-z0-9_.-]{0,63}$/;
 
+const PROBLEMS_LISTED_MAX = 100;
 const NS_PER_MS = 1_000_000;
 
 export interface GmlGraph {
@@ -39,6 +41,15 @@ export function readGmlGraph(text: string): GmlGraph {
       problems: [{ line: 1, message: `expected one graph [ … ], found ${graphs.length}` }],
       assumptions: [],
     };
+  }
+  for (const [what, most] of [
+    ["node", PLACES_MAX],
+    ["edge", LINKS_MAX],
+  ] as const) {
+    const entries = list.filter(({ key }) => key === what);
+    const message = `expected at most ${most} ${what}s, found ${entries.length}`;
+    if (entries.length > most)
+      return { graph: nothing, problems: [{ line: entries[most].line, message }], assumptions: [] };
   }
   const isDrawing = parsed.some(({ key, value }) => key === "Creator" && value === "yFiles");
   return new GmlGraphReader(list).read({ isDrawing });
@@ -169,7 +180,7 @@ class GmlGraphReader {
   }
 
   #say({ line }: GmlEntry, message: string): void {
-    this.#problems.push({ line, message });
+    if (this.#problems.length < PROBLEMS_LISTED_MAX) this.#problems.push({ line, message });
   }
 }
 
@@ -188,5 +199,5 @@ function numberOf(entry: GmlEntry, key: string): number | undefined {
 
 function shown(value: GmlValue | undefined): string {
   if (value === undefined) return "nothing";
-  return isList(value) ? "a list" : JSON.stringify(value);
+  return isList(value) ? "a list" : JSON.stringify(value).slice(0, 80);
 }

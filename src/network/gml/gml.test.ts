@@ -161,3 +161,11 @@ test("a yEd arrow is a link in both directions, also behind a byte-order mark", 
   const text = `\uFEFFCreator "yFiles" graph [ directed 1 ${NODES} edge [ source 0 target 1 label "7 ms" ] ]`;
   expect(readGmlGraph(text).graph.edges).toMatchObject([{ from: 0 }, { from: 1 }]);
 });
+
+test("a graph has at most 1,024 nodes", () => {
+  const nodes = Array.from({ length: 1_025 }, (_, id) => `node [ id ${id} ]\n`);
+  expect(readGmlGraph(`graph [ ${nodes.slice(1).join("")} ]`).problems).toEqual([]);
+  expect(readGmlGraph(`graph [ ${nodes.join("")} ]`).problems).toEqual([
+    { line: 1_025, message: "expected at most 1024 nodes, found 1025" },
+  ]);
+});

@@ -44,7 +44,7 @@ test("a graph in a file beside the scenario stands in the scenario once it is re
 });
 
 test("a problem in the file is reported with the file's name", () => {
-  expect(problemsOf(written("file: world.gml", GRAPH.replace('"80 ms"', "80")))).toEqual([
+  expect(problemsOf(written("file: world.gml", GRAPH.replace('"80 ms"', '"80 km"')))).toEqual([
     expect.stringMatching(/^network\.topology\.file: line 4 of the graph: latency: expected a duration/),
   ]);
   expect(problemsOf(written("file: none.gml"))).toEqual([

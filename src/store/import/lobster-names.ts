@@ -11,7 +11,8 @@ export interface LobsterName {
 /** Levels a side that are read: LOBSTER offers up to 200. */
 export const LOBSTER_LEVELS_MAX = 1_000;
 
-const NAME = /^(?:.*\/)?([A-Za-z0-9.-]{1,20})_(\d{4}-\d{2}-\d{2})_\d+_\d+_(message|orderbook)_(\d{1,4})\.(?:csv|CSV|txt)(?:\.gz)?$/;
+const NAME =
+  /^(?:.*\/)?([A-Za-z0-9.-]{1,20})_(\d{4}-\d{2}-\d{2})_\d+_\d+_(message|orderbook)_(\d{1,4})\.(?:csv|CSV|txt)(?:\.gz)?$/;
 
 /** @returns undefined where the name is not LOBSTER's. */
 export function parseLobsterName(fileName: string): LobsterName | undefined {

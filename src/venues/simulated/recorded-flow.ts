@@ -244,9 +244,8 @@ export class RecordedFlow implements OrderFlow {
     this.#quoteRow = row;
     mirror.removeBetter(Side.buy, bid);
     mirror.removeBetter(Side.sell, ask);
-    // A side that the quote only repeats does not bring back what agents have taken.
-    if (mirror.recordedLots(Side.buy, bid) !== bidLots) mirror.setLevel(Side.buy, bid, bidLots);
-    if (mirror.recordedLots(Side.sell, ask) !== askLots) mirror.setLevel(Side.sell, ask, askLots);
+    mirror.setLevel(Side.buy, bid, bidLots);
+    mirror.setLevel(Side.sell, ask, askLots);
     mirror.endFrame();
   }
 
