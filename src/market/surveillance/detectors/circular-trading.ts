@@ -101,7 +101,7 @@ export class CircularTradingDetector implements Detector {
     this.#log.raise("circularTrading", event, {
       accounts: ring,
       score: least / share,
-      finding: `${what}: each sells at least ${(100 * least).toFixed(0)} % to the next one, in ${trades} trades, and ends with its initial position`,
+      finding: `${what}: each sells at least ${(100 * least).toFixed(0)} % to the next one, in ${trades} trades, and holds in the end what it held before`,
       evidence: edges.flatMap(({ sequences }) => sequences),
     });
   }

@@ -109,7 +109,7 @@ export class FatFingerDetector implements Detector {
   }
 
   #raise(event: SurveyedEvent, found: { score: number; finding: string; evidence: readonly number[] }): void {
-    const finding = `probably an unintended order: ${found.finding}`;
+    const finding = `an order that nobody can have meant: ${found.finding}`;
     this.#log.raise("fatFinger", event, { ...found, accounts: [event.account], finding });
   }
 }

@@ -127,7 +127,7 @@ export class FrontRunningDetector implements Detector {
     this.#log.raise("frontRunning", event, {
       accounts: [account],
       score: hits / share,
-      finding: `${entry.times} times it traded just before another's large order and closed at a profit, last of ${gain} ticks; that is ${(100 * hits).toFixed(0)} % of the orders with which it took liquidity`,
+      finding: `${entry.times} times it traded just before another's large order and traded out with a gain, last of ${gain} ticks; that is ${(100 * hits).toFixed(0)} % of the orders with which it took liquidity`,
       evidence: entry.evidence,
     });
   }

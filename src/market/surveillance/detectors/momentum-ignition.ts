@@ -132,7 +132,7 @@ export class MomentumIgnitionDetector implements Detector {
     this.#log.raise("momentumIgnition", event, {
       accounts: [account],
       score: state.times / times,
-      finding: `${state.times} bursts with the position closed afterwards; last ${state.orders} orders, ${state.lots} lots, moved the price by ${state.movedTicks} ticks and were closed within ${((event.timeNs - state.lastNs) / 1e9).toFixed(1)} s`,
+      finding: `${state.times} bursts that it traded out of; last ${state.orders} orders, ${state.lots} lots, moved the price by ${state.movedTicks} ticks and were traded out within ${((event.timeNs - state.lastNs) / 1e9).toFixed(1)} s`,
       evidence: state.evidence,
     });
   }

@@ -161,7 +161,7 @@ export class SpoofingDetector implements Detector {
       accounts: [account],
       score: state.times / times,
       finding:
-        `${state.times} times its order traded and its orders on the other side were canceled untraded; ` +
+        `${state.times} times its order traded and what it showed on the other side was canceled untraded; ` +
         `last ${state.goneLots} lots in ${orders}${where}, ${delayMs.toFixed(1)} ms after the trade`,
       evidence: state.evidence,
     });
