@@ -23,6 +23,7 @@ import { failed } from "./recorded-flight.ts";
 import { parseRunTime } from "./replay-point.ts";
 import { StdoutSink, isReaderGone } from "./stdout-sink.ts";
 import { createTerminal, seconds, styled } from "./terminal.ts";
+import { checkOutputName } from "./output-name.ts";
 
 export interface ExportCommandOptions {
   readonly format?: string | undefined;
@@ -34,6 +35,7 @@ export interface ExportCommandOptions {
   readonly venue: readonly string[];
   readonly kind: readonly string[];
   readonly source?: string | undefined;
+  readonly agents?: string | undefined;
   readonly data?: string | undefined;
   readonly json?: boolean | undefined;
   readonly quiet?: boolean | undefined;
@@ -42,7 +44,8 @@ export interface ExportCommandOptions {
 /** `tradeswarm export <run>` @returns the exit code */
 export async function exportCommand(run: string, options: ExportCommandOptions): Promise<number> {
   const { out, json, quiet } = options;
-  const format = options.format ?? (out?.endsWith(".parquet") === true ? "parquet" : "ndjson");
+  if (options.format === undefined) checkOutputName(out, [".ndjson", ".jsonl", ".json", ".parquet"]);
+  const format = options.format ?? (out?.toLowerCase().endsWith(".parquet") === true ? "parquet" : "ndjson");
   if (out === undefined && format === "parquet") throw new UserError("--format parquet needs --out: a file to write");
   if (out === undefined && json === true) throw new UserError("--json needs --out: the log itself goes to stdout");
   const directory = RunDirectory.open(run);
@@ -55,7 +58,10 @@ export async function exportCommand(run: string, options: ExportCommandOptions):
     return text === undefined ? undefined : parseRunTime(text, scenario, { option: `--${option}` });
   };
   const query = parseQuery({ ...options, fromNs: time("from"), toNs: time("to") }, scenario);
-  const loaded = await reloadFiles(scenario, manifest.files, options.data);
+  const loaded = await reloadFiles(scenario, manifest.files, options.data, {
+    run: directory.path,
+    agents: options.agents,
+  });
   const terminal = createTerminal({ quiet });
   const bar = new ProgressBar(terminal);
   const interrupt = onInterrupt();

@@ -15,12 +15,14 @@ import { ProgressBar, showRun } from "./progress.ts";
 import { departureText, diverged } from "./proof-text.ts";
 import { failed } from "./recorded-flight.ts";
 import { createTerminal, seconds, styled } from "./terminal.ts";
+import { checkOutputName } from "./output-name.ts";
 
 export interface FeaturesCommandOptions {
   readonly out: string;
   readonly every: string;
   readonly ahead: readonly string[];
   readonly desk?: string | undefined;
+  readonly agents?: string | undefined;
   readonly data?: string | undefined;
   readonly json?: boolean | undefined;
   readonly quiet?: boolean | undefined;
@@ -29,6 +31,7 @@ export interface FeaturesCommandOptions {
 /** `tradeswarm features <run>` @returns the exit code */
 export async function featuresCommand(run: string, options: FeaturesCommandOptions): Promise<number> {
   const { out, json, quiet } = options;
+  checkOutputName(out, [".parquet", ".pq"]);
   const everyNs = durationOf("--every", options.every);
   const aheads = options.ahead.map((text) => {
     const aheadNs = durationOf("--ahead", text);
@@ -39,7 +42,10 @@ export async function featuresCommand(run: string, options: FeaturesCommandOptio
   const name = relative(process.cwd(), directory.path);
   const outline = readOutline(directory.journal);
   const { manifest } = outline;
-  const loaded = await reloadFiles(manifest.scenario, manifest.files, options.data);
+  const loaded = await reloadFiles(manifest.scenario, manifest.files, options.data, {
+    run: directory.path,
+    agents: options.agents,
+  });
   const terminal = createTerminal({ quiet });
   const bar = new ProgressBar(terminal);
   const interrupt = onInterrupt();

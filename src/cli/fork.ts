@@ -32,6 +32,7 @@ export async function forkRun(parts: {
   const set = options.set.map((text) => ` --set ${shellWord(text)}`).join("");
   const manifest: Manifest = {
     ...outline.manifest,
+    files: loaded.files,
     startedAt: new Date().toISOString(),
     versions: currentVersions(),
     commit: currentCommit(),

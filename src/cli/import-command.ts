@@ -6,6 +6,7 @@ import type { ImportSummary } from "../store/import/import-types.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { ProgressBar } from "./progress.ts";
 import { createTerminal, seconds, styled, table } from "./terminal.ts";
+import { checkOutputName } from "./output-name.ts";
 
 export interface ImportCommandOptions {
   readonly out?: string | undefined;
@@ -21,6 +22,7 @@ export async function importCommand(
   [file, ...moreInputPaths]: readonly string[],
   options: ImportCommandOptions,
 ): Promise<number> {
+  checkOutputName(options.out, [".tsd"]);
   const terminal = createTerminal({ quiet: options.quiet });
   const bar = new ProgressBar(terminal);
   const interrupt = onInterrupt();

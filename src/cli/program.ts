@@ -82,6 +82,7 @@ export function createProgram(exitWith: (code: number) => void): Command {
   const json = new Option("--json", "print the result as JSON");
   const quiet = new Option("-q, --quiet", "no progress, no messages");
   const data = new Option("--data <file>", "imported recording that drives the scenario's recorded book");
+  const agents = new Option("--agents <folder>", "where the files of the run's agents are, if they have moved");
   const runs = new Option("--runs <folder>", "folder of the recorded runs").default("runs");
   const command = (name: string): Command => program.command(name).addHelpText("before", examplesText(name));
 
@@ -115,6 +116,7 @@ export function createProgram(exitWith: (code: number) => void): Command {
     )
     .option("--fork", "go on from there as a new run (with --set)")
     .option("--set <group.parameter=value>", "what the fork changes; may be given several times", collect, [])
+    .addOption(agents)
     .addOption(data)
     .addOption(runs)
     .addOption(json)
@@ -141,6 +143,7 @@ export function createProgram(exitWith: (code: number) => void): Command {
       "--source <source>",
       "venue: what happened at venues; delivery: messages that reached their receivers; desk: what desks decided",
     )
+    .addOption(agents)
     .addOption(data)
     .addOption(json)
     .addOption(quiet)
@@ -163,6 +166,7 @@ export function createProgram(exitWith: (code: number) => void): Command {
       [],
     )
     .option("--desk <name>", "which desk, where the run has several")
+    .addOption(agents)
     .addOption(data)
     .addOption(json)
     .addOption(quiet)
@@ -210,6 +214,7 @@ export function createProgram(exitWith: (code: number) => void): Command {
   command("surveil")
     .description("make a recorded run again with every detector on, and list what they find")
     .argument("<run>", "folder of a run, such as runs/latest")
+    .addOption(agents)
     .addOption(data)
     .addOption(json)
     .addOption(quiet)

@@ -19,6 +19,7 @@ export interface ReplayCommandOptions {
   readonly until?: string | undefined;
   readonly fork?: boolean | undefined;
   readonly set: readonly string[];
+  readonly agents?: string | undefined;
   readonly data?: string | undefined;
   readonly runs: string;
   readonly json?: boolean | undefined;
@@ -38,7 +39,7 @@ export async function replayCommand(run: string, options: ReplayCommandOptions):
   const { manifest } = outline;
   const { scenario } = manifest;
   const point = until === undefined ? {} : parsePoint(until, scenario);
-  const loaded = await reloadFiles(scenario, manifest.files, data);
+  const loaded = await reloadFiles(scenario, manifest.files, data, { run: directory.path, agents: options.agents });
   const terminal = createTerminal({ quiet });
   announceStandIns(outline.manifest.scenario, terminal);
   const bar = new ProgressBar(terminal);

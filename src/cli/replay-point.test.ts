@@ -42,7 +42,7 @@ describe("where a replay stops", () => {
     ["09:29", DAY, "--until: 09:29 is outside of the run, which begins at 09:30:00 and ends at 16:00:00, after 6h30m"],
     ["16:01", DAY, "--until: 16:01 is outside of the run, which begins at 09:30:00 and ends at 16:00:00, after 6h30m"],
     ["7h", DAY, "--until: 7h is outside of the run, which begins at 09:30:00 and ends at 16:00:00, after 6h30m"],
-    ["12:00", NIGHT, "--until: 12:00 is outside of the run, which begins at 22:00:00 and ends at 28:00:00, after 6h"],
+    ["12:00", NIGHT, "--until: 12:00 is outside of the run, which begins at 22:00:00 and ends at 04:00:00, after 6h"],
   ])("not at %s", (text, run, message) => {
     expect(() => parsePoint(text, run)).toThrow(message);
   });

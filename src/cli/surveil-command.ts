@@ -12,17 +12,24 @@ import { replayFailure } from "./replay-failure.ts";
 import { createTerminal } from "./terminal.ts";
 
 export interface SurveilCommandOptions {
+  readonly agents?: string | undefined;
   readonly data?: string | undefined;
   readonly json?: boolean | undefined;
   readonly quiet?: boolean | undefined;
 }
 
 /** `tradeswarm surveil <run>`: makes the run again with every detector on. @returns the exit code */
-export async function surveilCommand(run: string, { data, json, quiet }: SurveilCommandOptions): Promise<number> {
+export async function surveilCommand(
+  run: string,
+  { agents, data, json, quiet }: SurveilCommandOptions,
+): Promise<number> {
   const directory = RunDirectory.open(run);
   const outline = readOutline(directory.journal);
   const { manifest } = outline;
-  const loaded = await reloadFiles(manifest.scenario, manifest.files, data);
+  const loaded = await reloadFiles(manifest.scenario, manifest.files, data, {
+    run: directory.path,
+    agents,
+  });
   const terminal = createTerminal({ quiet });
   const bar = new ProgressBar(terminal);
   const interrupt = onInterrupt();

@@ -61,11 +61,11 @@ export function formatDuration(ns: Nanos): string {
   return text;
 }
 
-/** Formats a time of day, given nanoseconds since midnight: `09:30:00.000000000` truncated to `digits` decimals. */
+/** Formats a time of day, given nanoseconds since any midnight: `09:30:00.000000000` cut to `digits` decimals. */
 export function formatTimeOfDay(ns: Nanos, digits = 0): string {
   const seconds = Math.floor(ns / NS_PER_SECOND);
   const two = (value: number): string => String(value).padStart(2, "0");
-  const text = `${two(Math.floor(seconds / 3600))}:${two(Math.floor(seconds / 60) % 60)}:${two(seconds % 60)}`;
+  const text = `${two(Math.floor(seconds / 3600) % 24)}:${two(Math.floor(seconds / 60) % 60)}:${two(seconds % 60)}`;
   if (digits === 0) return text;
   return `${text}.${String(ns % NS_PER_SECOND)
     .padStart(9, "0")

@@ -30,6 +30,8 @@ export interface ManifestFile {
   /** As the scenario or the command line names it, and where it was found. */
   readonly name: string;
   readonly path: string;
+  /** The same from the run's folder, with `/`. */
+  readonly fromRun?: string | undefined;
   readonly sha256: string;
 }
 

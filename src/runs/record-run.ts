@@ -17,6 +17,7 @@ import type { RunDirectory } from "./run-directory.ts";
 import type { Summary } from "./summary/summary.ts";
 import { summarize } from "./summary/summary.ts";
 import type { AgentStop } from "../agents/guard/isolation.ts";
+import { withPathsFrom } from "./inputs/moved-files.ts";
 
 export interface RecordOptions extends Omit<FlightOptions, "onChange"> {
   readonly manifest: Manifest;
@@ -56,6 +57,7 @@ export async function recordRun(options: RecordOptions): Promise<Recorded> {
   world.failures.onStop = (stop) => recorder.stop(world.kernel.nowNs, stop);
   await options.onWorld?.(world);
   const directory = options.createDirectory();
+  manifest.files = withPathsFrom(directory.path, manifest.files);
   directory.writeJson("manifest.json", manifest);
   writeDecisions(world.desks, directory.path);
   recorder.begin(JournalWriter.create(directory.journal), manifest);

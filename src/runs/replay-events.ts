@@ -12,6 +12,8 @@ export interface ReplayEventsOptions extends Pick<ReplayOptions, "untilNs" | "si
   readonly fromNs?: Nanos;
   /** The path of a recording that has moved. */
   readonly data?: string;
+  /** The folder of agents' files that have moved. */
+  readonly agents?: string;
 }
 
 /**
@@ -22,11 +24,14 @@ export interface ReplayEventsOptions extends Pick<ReplayOptions, "untilNs" | "si
 export async function replayEvents(
   run: string,
   join: (stream: EventStream) => void,
-  { fromNs = 0, data, ...limits }: ReplayEventsOptions = {},
+  { fromNs = 0, data, agents, ...limits }: ReplayEventsOptions = {},
 ): Promise<Replayed> {
-  const { journal } = RunDirectory.open(run);
+  const { journal, path } = RunDirectory.open(run);
   const outline = readOutline(journal);
-  const { factories, recording } = await reloadFiles(outline.manifest.scenario, outline.manifest.files, data);
+  const { factories, recording } = await reloadFiles(outline.manifest.scenario, outline.manifest.files, data, {
+    run: path,
+    agents,
+  });
   return replayRun(journal, outline, {
     ...limits,
     factories,

@@ -1,3 +1,4 @@
+import type { z } from "zod";
 import { parseDuration } from "../core/duration.ts";
 import { UserError } from "../core/errors.ts";
 import type { Problem } from "../core/errors.ts";
@@ -15,6 +16,7 @@ import { readFaultWords } from "./scenario/fault-words.ts";
 import { pathText } from "./scenario/finding.ts";
 import type { Scenario } from "./scenario/schema.ts";
 import { YamlSource } from "./scenario/yaml-source.ts";
+import { unknownKeyText } from "./scenario/known-keys.ts";
 
 /** Characters of one command. */
 const COMMAND_CHARS_MAX = 100_000;
@@ -63,9 +65,9 @@ export class FaultCommands {
   }
 
   #fault(text: string, fields: Readonly<Record<string, unknown>>): FaultCommand {
-    const result = faultSchema.safeParse({ at: "0s", ...fields }, { error: expectation });
+    const result = faultSchema.safeParse({ at: "0s", ...fields }, { error: expectation, reportInput: true });
     if (!result.success) {
-      throw refuse(result.error.issues.map(({ path, message }) => ({ path: pathText(path), message })));
+      throw refuse(result.error.issues.flatMap((issue) => problemsOf(issue, fields)));
     }
     const section = result.data;
     const problems: Problem[] = checkOneFault(this.#scenario, this.#graph, section).map(({ path, message }) => ({
@@ -80,6 +82,19 @@ export class FaultCommands {
     if (problems.length > 0) throw refuse(problems);
     return { text, atNs: "at" in fields ? section.at : undefined, begin };
   }
+}
+
+function problemsOf(issue: z.core.$ZodIssue, fields: unknown): Problem[] {
+  const { path, message, input } = issue;
+  if (issue.code !== "unrecognized_keys") {
+    const found = typeof input === "string" || typeof input === "number" ? `, found ${String(input).slice(0, 60)}` : "";
+    return [{ path: pathText(path), message: message + found }];
+  }
+  const asScenario = { network: { kind: "routed", faults: [fields] } };
+  return issue.keys.map((key) => ({
+    path: pathText([...path, key]),
+    message: unknownKeyText(key, ["network", "faults", 0, ...path], asScenario),
+  }));
 }
 
 function heal(text: string, fields: Readonly<Record<string, unknown>>): FaultCommand {

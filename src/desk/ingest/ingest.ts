@@ -1,3 +1,4 @@
+import type { Nanos } from "../../core/units.ts";
 import type { DeskEntry } from "../model/entries/desk-entry.ts";
 import type { DurableStage } from "../model/durable-stage.ts";
 import type { MarketEvent } from "../model/market-event.ts";
@@ -73,6 +74,11 @@ export class Ingest implements DurableStage {
     // A crash loses the timers, including the one that drains the queue.
     this.#queue.flush();
     for (const provider of this.#providers) provider.start();
+  }
+
+  /** The desk itself has stalled. Messages that are late until then count as old, but not against their providers. */
+  excuseDelays(untilNs: Nanos): void {
+    for (const { quality } of this.#providers) quality.excuseDelays(untilNs);
   }
 
   follow(entry: DeskEntry): void {

@@ -40,6 +40,7 @@ export class ProviderQuality {
   #before: Window = newWindow();
   #windowEndsNs: Nanos = Infinity;
   #startNs: Nanos = 0;
+  #excusedUntilNs: Nanos = -Infinity;
   #upNs = 0;
   #upSinceNs: Nanos | undefined;
 
@@ -72,8 +73,13 @@ export class ProviderQuality {
     if (offsetNs === 0) return 0;
     if (offsetNs < current.offsetNsMin) current.offsetNsMin = offsetNs;
     const delayNs = offsetNs - Math.min(current.offsetNsMin, this.#before.offsetNsMin);
-    current.delays.add(delayNs);
+    if (receiveNs >= this.#excusedUntilNs) current.delays.add(delayNs);
     return delayNs;
+  }
+
+  /** Takes no delay samples until then. */
+  excuseDelays(untilNs: Nanos): void {
+    this.#excusedUntilNs = untilNs;
   }
 
   count(what: Exclude<keyof FeedCounts, "messages">): void {

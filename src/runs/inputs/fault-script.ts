@@ -1,10 +1,12 @@
-import { readFileSync } from "node:fs";
 import { formatDuration } from "../../core/duration.ts";
 import type { Problem } from "../../core/errors.ts";
 import { UserError } from "../../core/errors.ts";
 import type { ExternalInput } from "../../kernel/external-input.ts";
 import { FaultCommands } from "../../world/fault-commands.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
+import { readText } from "./read-text.ts";
+import { PROBLEMS_MAX } from "../../world/scenario/finding.ts";
+import { SCENARIO_CHARS_MAX } from "../../world/scenario/parse.ts";
 
 /**
  * Reads a file of faults, a command a line, each with its time; empty lines and those that begin with # are left out.
@@ -14,7 +16,8 @@ export function readFaultScript(file: string, scenario: Scenario): ExternalInput
   const commands = new FaultCommands(scenario);
   const problems: Problem[] = [];
   const inputs: ExternalInput[] = [];
-  for (const [index, line] of readText(file).split("\n").entries()) {
+  for (const [index, line] of readScript(file).split("\n").entries()) {
+    if (problems.length >= PROBLEMS_MAX) break;
     const text = line.trim();
     if (text === "" || text.startsWith("#")) continue;
     const report = (path: string, message: string): unknown => problems.push({ path, message, line: index + 1 });
@@ -26,6 +29,7 @@ export function readFaultScript(file: string, scenario: Scenario): ExternalInput
       else inputs.push({ timeNs: atNs, directive: begin(atNs) });
     } catch (error) {
       if (!(error instanceof UserError)) throw error;
+      if (error.problems.length === 0) report("", error.message);
       for (const { path, message } of error.problems) report(path, message);
     }
   }
@@ -34,9 +38,9 @@ export function readFaultScript(file: string, scenario: Scenario): ExternalInput
   return inputs.sort((a, b) => a.timeNs - b.timeNs);
 }
 
-function readText(file: string): string {
+function readScript(file: string): string {
   try {
-    return readFileSync(file, "utf8");
+    return readText(file, SCENARIO_CHARS_MAX);
   } catch (error) {
     throw new UserError(`${file} cannot be read: ${error instanceof Error ? error.message : String(error)}`);
   }

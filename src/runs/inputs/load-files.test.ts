@@ -105,7 +105,7 @@ describe("a run's files, loaded again", () => {
       expect.stringMatching(
         /^ {2}…\/x\.ts: …\/x\.ts is not the file that the run was made with: expected SHA-256 [0-9a-f]{64}, found [0-9a-f]{64}$/,
       ),
-      "  ./b.ts: it is not at …/b.ts any more",
+      "  ./b.ts: it is not at …/b.ts any more; name its place with --agents",
     ]);
   });
 });

@@ -13,6 +13,8 @@ import { loadRecording } from "./load-recording.ts";
 import type { ManifestFile } from "../manifest.ts";
 import { MODEL_SERVICE } from "../../agents/ai/model-protocol.ts";
 import { modelService } from "../../llm/model-service.ts";
+import type { Whereabouts } from "./moved-files.ts";
+import { layoutsOf } from "./moved-files.ts";
 
 /** The files that a run needs besides its scenario. */
 export interface LoadedFiles {
@@ -72,19 +74,20 @@ export async function loadFiles(
  */
 export async function reloadFiles(
   scenario: Scenario,
-  recorded: readonly ManifestFile[],
+  files: readonly ManifestFile[],
   dataPath: string | undefined,
+  whereabouts: Whereabouts = {},
 ): Promise<LoadedFiles> {
-  const problems: Problem[] = [];
-  for (const file of recorded) {
-    const path = pathOf(file, dataPath);
-    if (!isFile(path)) problems.push({ path: file.name, message: `it is not at ${path} any more` });
-    else {
-      const found = await hashFile(path);
-      const message = `${path} is not the file that the run was made with: expected SHA-256 ${file.sha256}, found ${found}`;
-      if (found !== file.sha256) problems.push({ path: file.name, message });
-    }
-  }
+  const recordings = files.filter(({ role }) => role === "recording");
+  const sources = files.filter(({ role }) => role !== "recording");
+  const code = await locate(layoutsOf(sources, whereabouts));
+  const data = await locate(
+    dataPath === undefined
+      ? layoutsOf(recordings, { run: whereabouts.run })
+      : [recordings.map((file) => ({ ...file, path: resolve(dataPath) }))],
+  );
+  const recorded = [...code.files, ...data.files];
+  const problems = [...code.problems, ...data.problems];
   const title = "the run cannot be made again: files that entered it have changed";
   if (problems.length > 0) throw new UserError(title, { problems });
   const factories = new Map<string, AgentFactory>();
@@ -102,14 +105,31 @@ export async function reloadFiles(
   return {
     factories,
     services,
-    recording: loadRecording(scenario, recording && pathOf(recording, dataPath)),
+    recording: loadRecording(scenario, recording?.path),
     files: recorded,
   };
 }
 
-/** A recording may lie somewhere else by now. */
-function pathOf({ role, path }: ManifestFile, dataPath: string | undefined): string {
-  return role === "recording" && dataPath !== undefined ? resolve(dataPath) : path;
+/** The first layout whose files are as they were; failing that, the problems of the first that has any of the files. */
+async function locate(
+  layouts: readonly (readonly ManifestFile[])[],
+): Promise<{ files: readonly ManifestFile[]; problems: Problem[] }> {
+  for (const files of layouts) if ((await changesOf(files)).length === 0) return { files, problems: [] };
+  const files = layouts.find((layout) => layout.some(({ path }) => isFile(path))) ?? layouts[0];
+  return { files, problems: await changesOf(files) };
+}
+
+async function changesOf(files: readonly ManifestFile[]): Promise<Problem[]> {
+  const problems: Problem[] = [];
+  for (const { role, name, path, sha256 } of files) {
+    const found = isFile(path) ? await hashFile(path) : undefined;
+    const message =
+      found === undefined
+        ? `it is not at ${path} any more; name its place with ${role === "recording" ? "--data" : "--agents"}`
+        : `${path} is not the file that the run was made with: expected SHA-256 ${sha256}, found ${found}`;
+    if (found !== sha256) problems.push({ path: name, message });
+  }
+  return problems;
 }
 
 function isFile(path: string): boolean {

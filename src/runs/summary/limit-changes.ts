@@ -6,6 +6,7 @@ import { LIMITS } from "../../desk/model/limits.ts";
 import type { ScopeKind } from "../../desk/model/scope-kind.ts";
 import type { Desk } from "../../trading/desk.ts";
 import { unitsText } from "./units-text.ts";
+import { NS_PER_DAY } from "../../core/units.ts";
 
 /** A change of a limit. Values are written as in a scenario; `none` is no limit. */
 export interface LimitChangeSummary {
@@ -43,7 +44,7 @@ function valueText(unit: LimitEntry["unit"] | undefined, value: number | undefin
     case "ns":
       return formatDuration(value);
     case "time of day":
-      return formatTimeOfDay(value);
+      return value === NS_PER_DAY ? "24:00:00" : formatTimeOfDay(value);
     case "money":
       return unitsText(BigInt(value), decimals);
     case "millionths":

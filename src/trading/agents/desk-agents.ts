@@ -1,4 +1,4 @@
-import { messageOf } from "../../agents/guard/isolation.ts";
+import { AgentStopped, messageOf } from "../../agents/guard/isolation.ts";
 import type { AgentHost, OrderRequest } from "../../agents/hosted-agent.ts";
 import { HostedAgent } from "../../agents/hosted-agent.ts";
 import type { Market } from "../../agents/market.ts";
@@ -25,6 +25,10 @@ import { DeskNotes } from "./desk-notes.ts";
 import { DirectOrders } from "./direct-orders.ts";
 import { LargeOrders } from "./large-orders.ts";
 import { WaitingOrders } from "./waiting-orders.ts";
+import { NS_PER_SECOND } from "../../core/units.ts";
+
+/** Covers the stall that a runaway agent causes, and the backlog after it. */
+const STALL_NS = 10 * NS_PER_SECOND;
 
 /** The agents of a desk, and what the desk does for each of them. */
 export class DeskAgents {
@@ -159,6 +163,7 @@ export class DeskAgents {
         for (const market of options.markets.keys()) this.#cancelAll(agent, market);
       },
       onFailed: (agent, error, restartsNs) => {
+        if (error instanceof AgentStopped) this.#dependencies.feed.ingest.excuseDelays(context().nowNs + STALL_NS);
         observers.onAlarm({ kind: "agentFailed", agent, message: messageOf(error), restartsNs });
       },
     });

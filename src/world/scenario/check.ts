@@ -32,6 +32,12 @@ const LATEST = "latest";
 
 /** Checks beyond the schema: names that must exist or differ, amounts that cannot be counted, limits on the whole. */
 export function checkScenario(scenario: Scenario): Finding[] {
+  // This limit comes first because it bounds the work of the other checks.
+  const chars = JSON.stringify(scenario).length;
+  if (chars > RESOLVED_CHARS_MAX)
+    return [
+      { path: [], message: `has ${chars} characters with all its defaults: expected at most ${RESOLVED_CHARS_MAX}` },
+    ];
   return [
     ...checkWhole(scenario),
     ...checkFees(scenario),
@@ -64,13 +70,6 @@ function checkWhole(scenario: Scenario): Finding[] {
     report("live", `expected one market to drive ${live.symbol}: leave recorded or live out`);
   const agents = groupsOf(scenario).reduce((sum, { spec }) => sum + spec.count, 0);
   if (agents > AGENTS_MAX) report("population", `expected at most ${AGENTS_MAX} agents in all, found ${agents}`);
-  const chars = JSON.stringify(scenario).length;
-  if (chars > RESOLVED_CHARS_MAX) {
-    findings.push({
-      path: [],
-      message: `has ${chars} characters with all its defaults: expected at most ${RESOLVED_CHARS_MAX}`,
-    });
-  }
   return findings;
 }
 
@@ -84,10 +83,14 @@ function checkNames(scenario: Scenario): Finding[] {
     ]),
     ...repeated(scenario.fundamentals.map(({ symbol }, i) => [["fundamentals", i, "symbol"], symbol])),
   ];
+  const byName = new Map(groups.map(({ spec }) => [spec.name, spec]));
+  const isAgent = (name: string): boolean => {
+    const group = byName.get(name.slice(0, name.lastIndexOf("-")));
+    return group !== undefined && isAgentOf(group, name);
+  };
   for (const { path, spec } of groups) {
     const { owner } = spec.account;
-    const isTaken = groups.some((group) => group.spec.name === owner || isAgentOf(group.spec, owner ?? ""));
-    if (owner !== undefined && isTaken)
+    if (owner !== undefined && (byName.has(owner) || isAgent(owner)))
       findings.push({
         path: [...path, "account", "owner"],
         message: `expected another name: an agent or group is called ${owner}`,
@@ -97,8 +100,7 @@ function checkNames(scenario: Scenario): Finding[] {
     const path = ["venues", v, "name"];
     if (name === OBSERVER_NAME)
       findings.push({ path, message: `expected another name: ${name} is an actor of every run` });
-    if (groups.some(({ spec }) => isAgentOf(spec, name)))
-      findings.push({ path, message: `expected another name: an agent is called ${name}` });
+    if (isAgent(name)) findings.push({ path, message: `expected another name: an agent is called ${name}` });
     findings.push(...repeated(instruments.map(({ symbol }, i) => [["venues", v, "instruments", i, "symbol"], symbol])));
   }
   return findings;
@@ -113,17 +115,15 @@ function checkReferences(scenario: Scenario): Finding[] {
     ...(recorded === undefined ? [] : [{ path: ["recorded"], symbol: recorded.symbol, venue: recorded.venue }]),
     ...(live === undefined ? [] : [{ path: ["live"], symbol: live.symbol, venue: live.venue }]),
   ];
+  const everywhere = [...new Set(venues.flatMap(({ instruments }) => instruments.map((spec) => spec.symbol)))];
+  const byVenue = new Map(venues.map((place) => [place, place.instruments.map((spec) => spec.symbol)]));
   return named.flatMap(({ path, symbol, venue }) => {
     const place = venues.find(({ name }) => name === venue);
     if (venue !== undefined && place === undefined) {
       const names = venues.map(({ name }) => name);
       return [{ path: [...path, "venue"], message: `there is no venue ${venue}${hint(venue, names)}` }];
     }
-    const listed = [
-      ...new Set(
-        (place === undefined ? venues : [place]).flatMap(({ instruments }) => instruments.map((spec) => spec.symbol)),
-      ),
-    ];
+    const listed = (place && byVenue.get(place)) ?? everywhere;
     if (symbol === undefined || listed.includes(symbol)) return [];
     return [
       {

@@ -7,6 +7,7 @@ const TYPES: Readonly<Record<string, string>> = {
   int: "a whole number",
   boolean: "true or false",
   array: "a list",
+  tuple: "a list",
   object: "a mapping",
   record: "a mapping",
 };
@@ -25,12 +26,25 @@ export function expectation(issue: z.core.$ZodRawIssue): string | undefined {
     case "invalid_union":
       return "options" in issue && Array.isArray(issue.options)
         ? `expected ${alternatives(issue.options.map(String))}`
-        : undefined;
+        : unionExpectation(issue.errors);
     case "invalid_key":
       return issue.issues[0]?.message;
     default:
       return undefined;
   }
+}
+
+function unionExpectation(branches: readonly (readonly z.core.$ZodIssue[])[]): string {
+  const expected = branches.flatMap(([{ message }]) => message.replace(/^expected /, "").split(" or "));
+  return `expected ${alternatives([...new Set(expected)])}`;
+}
+
+/** Replaces the issue of a union by those of its one branch that has the value's type: they say more. */
+export function innermost(issue: z.core.$ZodIssue): z.core.$ZodIssue[] {
+  if (issue.code !== "invalid_union") return [issue];
+  const fitting = issue.errors.filter(([{ code, path }]) => code !== "invalid_type" || path.length > 0);
+  if (fitting.length !== 1) return [issue];
+  return fitting[0].flatMap((inner) => innermost({ ...inner, path: [...issue.path, ...inner.path] }));
 }
 
 /** `a, b or c` */

@@ -2,6 +2,9 @@ import { alternatives } from "./expectation.ts";
 import type { Finding, Path } from "./finding.ts";
 import { nearest } from "../../core/suggestion.ts";
 
+/** Among more names no hint is sought, or many wrong names would take quadratic time. */
+const HINTED_MAX = 200;
+
 /** Whether one of a group's agents has this name. */
 export function isAgentOf(group: { readonly name: string; readonly count: number }, name: string): boolean {
   const number = name.startsWith(`${group.name}-`) ? name.slice(group.name.length + 1) : "";
@@ -10,7 +13,7 @@ export function isAgentOf(group: { readonly name: string; readonly count: number
 
 /** The hint that follows an unknown name. */
 export function hint(word: string, possible: readonly string[]): string {
-  if (possible.length === 0) return "";
+  if (possible.length === 0 || possible.length > HINTED_MAX) return "";
   const suggestion = nearest(word, possible);
   return suggestion === undefined
     ? `; expected ${alternatives(possible)}`

@@ -359,7 +359,7 @@ describe("text that is no YAML", () => {
       "2:1 Flow sequence in block collection must be sufficiently indented and end with a ]",
     ],
     ["a tab", "a:\n\tb: 1", "2:1 Tabs are not allowed as indentation"],
-    ["a key twice", "seed: 1\nseed: 2", "2:1 Map keys must be unique"],
+    ["a key twice", "seed: 1\nseed: 2", "2:1 expected each key once, found this one again"],
     ["two documents", "seed: 1\n---\nseed: 2", "2:1 expected one document, found the start of another"],
     ["an unknown tag", "seed: !dice 6", "1:7 Unresolved tag: !dice"],
     ["a mapping as a key", "? { a: 1 }\n: x", "1:3 expected a plain key, found a mapping or a list as a key"],
@@ -396,7 +396,7 @@ describe("limits", () => {
   });
 
   test("of a text that is all mistakes", () => {
-    expect(problemsOf("[".repeat(2_000))).toHaveLength(PROBLEMS_MAX);
+    expect(problemsOf("]".repeat(2_000))).toHaveLength(PROBLEMS_MAX);
   });
 
   test("of the scenario with all its defaults", () => {

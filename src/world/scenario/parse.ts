@@ -2,7 +2,7 @@ import type { z } from "zod";
 import type { Problem } from "../../core/errors.ts";
 import { UserError } from "../../core/errors.ts";
 import { checkScenario } from "./check.ts";
-import { expectation } from "./expectation.ts";
+import { expectation, innermost } from "./expectation.ts";
 import type { Finding, Path } from "./finding.ts";
 import { PROBLEMS_MAX, pathText } from "./finding.ts";
 import type { ReadFile } from "./graph-file.ts";
@@ -31,7 +31,10 @@ export function parseScenario(text: string, file: string, readFile: ReadFile = n
   const result = scenarioSchema.safeParse(source.value, { error: expectation });
   if (!result.success) {
     const { issues } = result.error;
-    const findings = [...schemaFindings(issues, source), ...checkTheRest(issues, source.value, readFile)];
+    const findings = [
+      ...schemaFindings(issues.flatMap(innermost), source),
+      ...checkTheRest(issues, source.value, readFile),
+    ];
     throw refuse(file, findings, source);
   }
   const { scenario, findings } = checked(result.data, readFile);

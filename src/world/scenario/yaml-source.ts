@@ -1,5 +1,5 @@
-import { LineCounter, isAlias, isCollection, isMap, isNode, isScalar, isSeq, parseDocument } from "yaml";
-import type { Document } from "yaml";
+import { Lexer, LineCounter, Parser, isAlias, isCollection, isMap, isNode, isScalar, isSeq, parseDocument } from "yaml";
+import type { Document, Pair } from "yaml";
 import { plainDecimal } from "../../core/plain-decimal.ts";
 import type { Problem } from "../../core/errors.ts";
 import { UserError } from "../../core/errors.ts";
@@ -9,8 +9,11 @@ import { PROBLEMS_MAX, pathText } from "./finding.ts";
 /** Levels of lists and mappings inside each other. A scenario has six; agents' own parameters may have more. */
 export const NESTING_MAX = 32;
 
-/** How often the anchors of a text may be referred to, those inside of other anchors multiplied. */
-const ALIASES_MAX = 1_000;
+/** Aliases in a text. The library searches the earlier ones for each. */
+const ALIASES_MAX = 5_000;
+
+/** Characters that aliases may stand for, all together. */
+const ALIASED_CHARS_MAX = 8_000_000;
 
 /** Characters of a value that a message repeats. */
 const SHOWN_CHARS_MAX = 60;
@@ -24,6 +27,9 @@ export class YamlSource {
   readonly #text: string;
   readonly #document: Document;
   readonly #lines: LineCounter;
+  /** The node of each alias and the pairs of each mapping by key. The library would search for them at each use. */
+  readonly #targets = new Map<unknown, unknown>();
+  readonly #pairs = new Map<unknown, Map<string, Pair>>();
 
   /** @throws {UserError} with every problem, when the text is no YAML, or not one that plain values can stand for */
   constructor(text: string, file: string) {
@@ -33,7 +39,10 @@ export class YamlSource {
     const problems = [...this.#syntaxProblems(), ...this.#valueProblems()];
     if (problems.length > 0)
       throw new UserError(`${file} is no valid YAML`, { problems: problems.slice(0, PROBLEMS_MAX) });
-    this.value = toPlain(this.#document, file);
+    // Aliases were limited above; the library's own count takes quadratic time.
+    this.value = this.#document.toJS({ maxAliasCount: -1 });
+    if (isDeeperThan(NESTING_MAX, this.value))
+      throw new UserError(`${file} ${NESTED_TOO_DEEPLY}, found more with its aliases written out`);
   }
 
   /** Where the value at a path begins; for a missing one, where what should hold it begins. */
@@ -55,7 +64,7 @@ export class YamlSource {
     let node: unknown = this.#document.contents;
     for (const step of path) node = this.#enter(node, step).child;
     if (node === null) return "nothing";
-    const target = isAlias(node) ? node.resolve(this.#document) : node;
+    const target = this.#targets.get(node) ?? node;
     if (isMap(target)) return "a mapping";
     if (isSeq(target)) return "a list";
     if (!isScalar(target)) return undefined;
@@ -66,10 +75,10 @@ export class YamlSource {
   }
 
   #enter(node: unknown, step: PropertyKey): { readonly key?: unknown; readonly child: unknown } {
-    const target = isAlias(node) ? node.resolve(this.#document) : node;
+    const target = this.#targets.get(node) ?? node;
     if (isSeq(target)) return { child: target.items[Number(step)] };
     if (!isMap(target)) return { child: undefined };
-    const pair = target.items.find(({ key }) => isScalar(key) && String(key.value) === String(step));
+    const pair = this.#pairs.get(target)?.get(String(step));
     return { key: pair?.key, child: pair?.value };
   }
 
@@ -86,29 +95,54 @@ export class YamlSource {
   #valueProblems(): Problem[] {
     const problems: Problem[] = [];
     // An alias refers to what stands before it. To ask the library about each one would take the square of the time.
-    const anchors = new Set<string>();
+    const anchors = new Map<string, unknown>();
+    // Of anchored nodes that are complete, with their own aliases written out.
+    const chars = new Map<unknown, number>();
+    let aliasedChars = 0;
     const report = ({ path, message }: Finding, node: unknown): unknown =>
       problems.push({ path: pathText(path), message, ...this.#placeOf(startOf(node) ?? 0) });
     const look = (node: unknown, path: Path): void => {
-      if (isNode(node) && !isAlias(node) && node.anchor !== undefined) anchors.add(node.anchor);
+      if (isNode(node) && !isAlias(node) && node.anchor !== undefined) anchors.set(node.anchor, node);
+      const aliasedBefore = aliasedChars;
       if (isCollection(node) && path.length >= NESTING_MAX) report({ path: [], message: NESTED_TOO_DEEPLY }, node);
       else if (isSeq(node)) node.items.forEach((item, index) => look(item, [...path, index]));
       else if (isMap(node)) {
-        for (const { key, value } of node.items) {
+        const pairs = new Map<string, Pair>();
+        this.#pairs.set(node, pairs);
+        for (const pair of node.items) {
+          const { key, value } = pair;
           if (!isScalar(key))
             report({ path, message: "expected a plain key, found a mapping or a list as a key" }, key);
-          else look(value, [...path, String(key.value)]);
+          else {
+            const name = String(key.value);
+            if (pairs.has(name)) report({ path, message: "expected each key once, found this one again" }, key);
+            pairs.set(name, pair);
+            look(value, [...path, name]);
+          }
         }
       } else if (isAlias(node)) {
-        if (!anchors.has(node.source)) report({ path, message: `there is no anchor &${node.source}` }, node);
+        const target = anchors.get(node.source);
+        this.#targets.set(node, target);
+        aliasedChars += chars.get(target) ?? 0;
+        if (target === undefined) report({ path, message: `there is no anchor &${node.source}` }, node);
+        else if (!chars.has(target))
+          report({ path, message: `*${node.source} refers to a value that contains it` }, node);
+        else if (this.#targets.size === ALIASES_MAX + 1)
+          report({ path, message: `expected at most ${ALIASES_MAX} aliases, found more` }, node);
+        else if (aliasedBefore <= ALIASED_CHARS_MAX && aliasedChars > ALIASED_CHARS_MAX)
+          report({ path, message: `expected aliases for at most ${ALIASED_CHARS_MAX} characters, found more` }, node);
       } else if (isScalar(node) && typeof node.value === "number" && losesDigits(node.source ?? "", node.value)) {
         report(
           {
             path,
-            message: `${node.source} has more digits than a YAML number keeps; a price or an amount may stand in quotes`,
+            message: `${node.source?.slice(0, SHOWN_CHARS_MAX)} has more digits than a YAML number keeps; a price or an amount may stand in quotes`,
           },
           node,
         );
+      }
+      if (isNode(node) && node.anchor !== undefined) {
+        const [from, to] = node.range ?? [0, 0];
+        chars.set(node, to - from + aliasedChars - aliasedBefore);
       }
     };
     look(this.#document.contents, []);
@@ -122,24 +156,38 @@ export class YamlSource {
 }
 
 function parse(text: string, file: string, lineCounter: LineCounter): Document {
-  try {
-    return parseDocument(text, { lineCounter, uniqueKeys: true, logLevel: "error" });
-  } catch (error) {
-    // The parser calls itself for each level.
-    if (error instanceof RangeError) throw new UserError(`${file} ${NESTED_TOO_DEEPLY}`);
-    throw error;
-  }
+  // The library's check of keys takes quadratic time, and so do its excerpts of one long line.
+  return parseDocument(screened(text, file), {
+    lineCounter,
+    uniqueKeys: false,
+    prettyErrors: false,
+    logLevel: "error",
+  });
 }
 
-function toPlain(document: Document, file: string): unknown {
-  try {
-    return document.toJS({ maxAliasCount: ALIASES_MAX + 1 });
-  } catch (error) {
-    // How the library, which counts the anchor itself too, reports that aliases multiply. Those without an anchor were reported before.
-    if (error instanceof ReferenceError)
-      throw new UserError(`${file} refers to its anchors more than ${ALIASES_MAX} times`);
-    throw error;
+/**
+ * Refuses deep nesting before the library recurses into it.
+ * @returns the text, cut where it has more stray tokens than would be reported
+ */
+function screened(text: string, file: string): string {
+  const parser = new Parser();
+  let errors = 0;
+  for (const lexeme of new Lexer().lex(text)) {
+    for (const { type } of parser.next(lexeme)) if (type === "error") errors++;
+    if (errors > PROBLEMS_MAX) return text.slice(0, parser.offset);
+    // The exact limit is checked later, on the values.
+    if (parser.stack.length > 2 * NESTING_MAX) {
+      const line = text.slice(0, parser.offset).split("\n").length;
+      throw new UserError(`${file} ${NESTED_TOO_DEEPLY}, found more in line ${line}`);
+    }
   }
+  return text;
+}
+
+function isDeeperThan(levels: number, value: unknown): boolean {
+  return (
+    value instanceof Object && (levels === 0 || Object.values(value).some((item) => isDeeperThan(levels - 1, item)))
+  );
 }
 
 /** Whether parsing changes a number's value, as with 0.10000000000000001. */
