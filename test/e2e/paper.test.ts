@@ -60,8 +60,8 @@ test("one command trades; a desk that dies is started again; Ctrl-C cancels ever
   const result = (file: string): string => readFileSync(place.file(`runs/latest/desks/alpha/${file}`), "utf8");
   await expect.poll(() => result("equity.ndjson"), { timeout: 60_000 }).toContain('"epoch":1');
   // The market's journal is written as it goes, long before a segment is full.
-const entries = (): number => readAll(readFileSync(place.file("runs/latest/journal.tsj"))).entries.length;
-await expect.poll(entries, { timeout: 20_000 }).toBeGreaterThan(1);
+  const entries = (): number => readAll(readFileSync(place.file("runs/latest/journal.tsj"))).entries.length;
+  await expect.poll(entries, { timeout: 20_000 }).toBeGreaterThan(1);
   process.kill(beat().pid, "SIGKILL");
   await paper.waitForLog("alpha was ended by SIGKILL; it is started again");
   await paper.waitForLog("alpha: alpha trades, epoch 2");
