@@ -1,5 +1,7 @@
 import { url as debuggerUrl } from "node:inspector";
 import { extname } from "node:path";
+import { setFlagsFromString } from "node:v8";
+import { compileFunction } from "node:vm";
 import { isMainThread, Worker } from "node:worker_threads";
 import type { AgentCode, Isolation, Watch } from "../../agents/guard/isolation.ts";
 import { AgentStopped } from "../../agents/guard/isolation.ts";
@@ -112,7 +114,16 @@ function register(subject: Subject): number {
       execArgv: [],
     });
     thread.unref();
+    keepEntryUnoptimized();
   }
   thread?.postMessage(subject, []);
   return subjects++;
+}
+
+/** V8 can abort when it restarts a frame that was inlined into optimized code. */
+function keepEntryUnoptimized(): void {
+  setFlagsFromString("--allow-natives-syntax");
+  const neverOptimize = compileFunction("%NeverOptimizeFunction(code)", ["code"]) as (code: unknown) => void;
+  neverOptimize(enterAgentCode);
+  setFlagsFromString("--no-allow-natives-syntax");
 }

@@ -1,0 +1,31 @@
+import { spawnSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+
+import { expect, test } from "vitest";
+
+import type { Summary } from "../../src/runs/summary/summary.ts";
+import { RunsFolder } from "../../src/testing/recorded-run.ts";
+import { FEW, scenarioText } from "../../src/testing/scenario-text.ts";
+
+const onTimer = (body: string): string =>
+  `export default () => ({ kept: [], onStart(agent) { agent.setTimer(1e9); }, onTimer(agent) { ${body} } });`;
+
+test.each([
+  ["loops at import", "for (;;);", "the import of its file did not return", 1],
+  ["allocates without end", onTimer("for (;;) this.kept.push(new Array(1e5).fill(1));"), "of memory at once", 1],
+  ["leaks", onTimer("this.kept.push(new Array(1e5).fill(1)); agent.setTimer(1e6);"), "running out of memory", 1],
+  ["loops during Ctrl-C", onTimer("process.kill(process.pid, 'SIGINT'); for (;;);"), "did not return", 130],
+])("an agent that %s is set aside, and the run replays", (_, source, reason, exitCode) => {
+  using folder = new RunsFolder();
+  const scenario = scenarioText({ population: FEW, duration: "1m", agents: ["{ file: bad.mjs, name: bad }"] });
+  writeFileSync(join(folder.path, "bad.mjs"), source);
+  writeFileSync(join(folder.path, "s.yaml"), scenario);
+  const program = ["--max-old-space-size=768", resolve("bin/tradeswarm.js")];
+  const options = { cwd: folder.path, encoding: "utf8", timeout: 120_000, killSignal: "SIGKILL" } as const;
+
+  const run = spawnSync(process.execPath, [...program, "run", "s.yaml", "--json"], options);
+  expect(run.status).toBe(exitCode);
+  expect((JSON.parse(run.stdout) as Summary).setAside?.[0].reason).toContain(reason);
+  expect(spawnSync(process.execPath, [...program, "replay", "runs/latest"], options).stdout).toMatch(/^equal/);
+});
