@@ -1,0 +1,63 @@
+import type { Defect } from "./defects.ts";
+
+/** Candles or trades of one instrument, in time order. A trade is a bar with one price. */
+export interface Bars extends BarFacts {
+  /** Can be called many times. A chunk is valid until the next is taken, and must not be changed. */
+  chunks(): Iterable<BarChunk>;
+}
+
+export interface BarFacts {
+  readonly kind: "candles" | "trades";
+  readonly symbol: string;
+  /** The most frequent step between candles; 0 for trades and for a single candle. */
+  readonly intervalMs: number;
+  /** A power of ten, coarse enough for the highest price to be an int32 of ticks. Prices are not rounded to it. */
+  readonly tick: string;
+  readonly lot: string;
+  /** Opening times of the first and the last bar, in Unix milliseconds. */
+  readonly firstMs: number;
+  readonly lastMs: number;
+  readonly count: number;
+  /** False where all volumes are 0 or unknown. A volume of 0 then does not mean that nobody traded. */
+  readonly hasVolume: boolean;
+  /** Of the file; for several files, of their hashes. */
+  readonly sha256: string;
+  readonly defects: readonly Defect[];
+  /** Sentences on what the file did not say, such as its time zone. */
+  readonly assumptions: readonly string[];
+}
+
+/** Columns of equal length. */
+export interface BarChunk {
+  readonly openMs: Float64Array;
+  readonly open: Float64Array;
+  readonly high: Float64Array;
+  readonly low: Float64Array;
+  readonly close: Float64Array;
+  /** In the base asset or in shares; NaN where unknown. */
+  readonly volume: Float64Array;
+  /** The taker of a trade: 1 bought, -1 sold, 0 unknown. */
+  readonly side?: Float64Array;
+}
+
+export interface BarOptions {
+  /** Selects the instrument where a file has several, and names it where the file does not. */
+  readonly symbol?: string | undefined;
+  /** IANA zone of times that are written without one. */
+  readonly timeZone?: string | undefined;
+  /** How to read 01/02/2024 where no date of the file shows it. */
+  readonly dateOrder?: "dmy" | "mdy" | undefined;
+  /** Keeps bars that open at or after `fromMs` and before `toMs`. */
+  readonly fromMs?: number | undefined;
+  readonly toMs?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+  /** Called with the share that has been read, 0 to 1. */
+  readonly onProgress?: ((share: number) => void) | undefined;
+}
+
+/** Funding payments in time order. At a positive rate, longs pay that fraction of their notional. */
+export interface Funding {
+  readonly timeMs: Float64Array;
+  readonly rate: Float64Array;
+  readonly defects: readonly Defect[];
+}

@@ -1,0 +1,51 @@
+const KINDS = {
+  unreadable: ["unreadable row", "left out"],
+  empty: ["empty row", "left out"],
+  impossible: ["impossible bar", "left out"],
+  unfinished: ["unfinished candle", "left out"],
+  order: ["out-of-order row", "sorted by time"],
+  duplicate: ["duplicate row", "left out"],
+  conflict: ["conflicting duplicate", "resolved in favour of the row with more decimals"],
+  misaligned: ["misaligned candle", "moved to the nearest interval"],
+  gap: ["gap", "not filled"],
+} as const;
+
+export type DefectKind = keyof typeof KINDS;
+
+/** All defects of one kind in a file. */
+export interface Defect {
+  readonly kind: DefectKind;
+  readonly count: number;
+  /** In JSON, Parquet and Feather files, the row. */
+  readonly firstLine: number;
+  readonly sentence: string;
+}
+
+/** A row's position is its file's index times this, plus its line. */
+export const LINES_PER_FILE = 2 ** 36;
+
+/** Counts defects, and remembers the first of each kind. */
+export class DefectLog {
+  readonly files: string[] = [];
+  readonly #found = new Map<DefectKind, { count: number; position: number; detail: string }>();
+
+  add(kind: DefectKind, position: number, detail: () => string, count = 1): void {
+    const found = this.#found.get(kind);
+    if (found === undefined) this.#found.set(kind, { count, position, detail: detail() });
+    else found.count += count;
+  }
+
+  list(): Defect[] {
+    return [...this.#found].map(([kind, { count, position, detail }]) => {
+      const [noun, treatment] = KINDS[kind];
+      const firstLine = position % LINES_PER_FILE;
+      const file = this.files.length > 1 ? ` of ${this.files[Math.floor(position / LINES_PER_FILE)]}` : "";
+      const place = `${count === 1 ? "" : "the first "}at line ${firstLine}${file}`;
+      return { kind, count, firstLine, sentence: `${counted(count, noun)}, ${treatment}; ${place}: ${detail}.` };
+    });
+  }
+}
+
+export function counted(count: number, noun: string): string {
+  return `${count.toLocaleString("en-US")} ${noun}${count === 1 ? "" : "s"}`;
+}
