@@ -6,8 +6,9 @@ import type { DoctorCommandOptions } from "./doctor-command.ts";
 import type { ExportCommandOptions } from "./export-command.ts";
 import type { FeaturesCommandOptions } from "./features-command.ts";
 import type { ImportCommandOptions } from "./import-command.ts";
-import { aboveZero, address, collect, positive, wholeNumber } from "./option-values.ts";
+import { aboveZero, address, collect, milliseconds, positive, wholeNumber } from "./option-values.ts";
 import type { ReplayCommandOptions } from "./replay-command.ts";
+import type { McpCommandOptions } from "./mcp-command.ts";
 import type { RunCommandOptions } from "./run-command.ts";
 import type { SurveilCommandOptions } from "./surveil-command.ts";
 import type { SoakCommandOptions } from "./soak-command.ts";
@@ -51,6 +52,10 @@ export const EXAMPLES: Readonly<Record<string, readonly (readonly [command: stri
   decisions: [
     ["tradeswarm decisions runs/latest", "every decision of the AI traders"],
     ["tradeswarm decisions runs/latest --denied --json", "those that met a limit, with all details"],
+  ],
+  mcp: [
+    ["tradeswarm mcp", "a simulated market that an MCP client can read"],
+    ["tradeswarm mcp my-desk.yaml --arm", "the client may trade, within the desk's limits"],
   ],
   surveil: [
     ["tradeswarm surveil runs/latest", "who spoofed, stuffed, washed, …, with the events that show it"],
@@ -209,6 +214,25 @@ export function createProgram(exitWith: (code: number) => void): Command {
     .action(async (run: string, options: DecisionsCommandOptions) => {
       const { decisionsCommand } = await import("./decisions-command.ts");
       exitWith(await decisionsCommand(run, options));
+    });
+
+  command("mcp")
+    .description("serve an AI trader's tools to an MCP client over stdio, and record the session")
+    .argument("[scenario]", "scenario file with an aiTrader; the shipped scenarios/ai/trader.yaml if left out")
+    .option("--arm", "also offer the tools that trade")
+    .option("--agent <group>", "the AI trader that the client leads; the first if left out")
+    .option(
+      "--warm-up <duration>",
+      "market time before the first call (default: 5m, at most a tenth of the run)",
+      milliseconds,
+    )
+    .option("--seed <number>", "another seed than the scenario's", wholeNumber)
+    .option("--runs <folder>", "folder of the recorded runs (default: runs, or ~/.tradeswarm/runs if not writable)")
+    .addOption(data)
+    .addOption(quiet)
+    .action(async (file: string | undefined, options: McpCommandOptions) => {
+      const { mcpCommand } = await import("./mcp-command.ts");
+      exitWith(await mcpCommand(file, options));
     });
 
   command("surveil")

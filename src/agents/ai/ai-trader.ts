@@ -1,7 +1,7 @@
-import { RollingHash } from "../../core/hash.ts";
 import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../core/units.ts";
 import type { Conclusion, Facts } from "../decision-event.ts";
 import type { AgentHandlers, AgentSetup, Fill, RunningAgent } from "../port.ts";
+import { ClientLoop } from "./client-loop.ts";
 import { issuesText, jsonSchemaOf, objectIn } from "./closed-schema.ts";
 import { Conversation } from "./conversation.ts";
 import { FailureLadder } from "./failure-ladder.ts";
@@ -21,18 +21,22 @@ const TICK_NS = NS_PER_SECOND;
 
 /** An agent that a language model leads: the model proposes, the runtime and the desk decide (docs/ai-trader.md). */
 export function aiTrader(setup: AgentSetup<TraderSettings>, run: RunFacts): AgentHandlers<RunningAgent> {
+  let session: TradingSession | undefined;
   let loop: DecisionLoop | undefined;
+  let client: ClientLoop | undefined;
   return {
     onStart: (agent) => {
-      loop = new DecisionLoop(new TradingSession(agent, setup, run));
+      session = new TradingSession(agent, setup, run);
+      if (session.settings.model.provider === "mcp") client = new ClientLoop(session);
+      else loop = new DecisionLoop(session);
     },
-    onTimer: (_, tag) => loop?.session.scheduler.onTimer(tag),
-    onTrade: (agent, trade) => loop?.session.memoryOf(trade.market).tape.add(trade, agent.nowNs),
-    onOrder: (_, event) => loop?.session.orders.onOrder(event),
-    onFill: (_, fill) => loop?.onFill(fill),
+    onTimer: (_, tag) => session?.scheduler.onTimer(tag),
+    onTrade: (agent, trade) => session?.memoryOf(trade.market).tape.add(trade, agent.nowNs),
+    onOrder: (_, event) => session?.orders.onOrder(event),
+    onFill: (_, fill) => void (loop ?? session)?.onFill(fill),
     onSignal: () => loop?.wake.add("signal"),
     onNote: (_, { content, values }) => loop?.news.add(content ?? values),
-    onAnswer: (_, answer) => loop?.model.onAnswer(answer),
+    onAnswer: (_, answer) => (loop?.model ?? client)?.onAnswer(answer),
   };
 }
 
@@ -95,19 +99,7 @@ class DecisionLoop {
       ...snapshotOf(session),
       past_decisions: [...this.#scores.remembered],
     };
-    const hash = new RollingHash();
-    hash.longText(JSON.stringify(prompt));
-    const { name, provider } = session.settings.model;
-    const time = session.notation.time(session.agent.nowNs);
-    session.record(decision, {
-      kind: "begun",
-      time,
-      model: name,
-      isStandIn: provider === "standIn",
-      wokenBy,
-      snapshot,
-      promptHash: hash.digest(),
-    });
+    session.begin(decision, { wokenBy, snapshot, prompt });
     const { netUnits } = session.account.result();
     const onEnd = (end: string | ModelFailure): void =>
       this.#end(turn, typeof end === "string" ? this.#conclusionOf(end) : end, netUnits);

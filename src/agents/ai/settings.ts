@@ -10,6 +10,8 @@ export interface TraderSettings {
   readonly timeframes: readonly Nanos[];
   readonly indicators: readonly IndicatorName[];
   readonly tools: readonly string[];
+  /** Withholds the tools that act. Only `tradeswarm mcp` sets it. */
+  readonly isReadOnly?: boolean;
   readonly signals: readonly string[];
   readonly horizon: Nanos;
   readonly timeout: Nanos;
@@ -32,7 +34,8 @@ export interface TraderSettings {
 }
 
 export interface ModelSettings {
-  readonly provider: "anthropic" | "openai" | "standIn";
+  /** Only `tradeswarm mcp` sets `mcp`. */
+  readonly provider: "anthropic" | "openai" | "standIn" | "mcp";
   readonly name: string;
   readonly baseUrl?: string | undefined;
   readonly keyVariable?: string | undefined;

@@ -1,9 +1,10 @@
 import { assert } from "../../core/assert.ts";
+import { RollingHash } from "../../core/hash.ts";
 import type { Nanos } from "../../core/units.ts";
 import { NS_PER_MINUTE } from "../../core/units.ts";
 import type { AgentAccount, AgentResult } from "../agent-account.ts";
 import type { AgentDesk } from "../agent-desk.ts";
-import type { DecisionStep, Facts } from "../decision-event.ts";
+import type { DecisionBegun, DecisionStep, Facts } from "../decision-event.ts";
 import type { Market } from "../market.ts";
 import type { AgentSetup, Fill, RunningAgent } from "../port.ts";
 import { indicatorOf } from "./indicators.ts";
@@ -100,6 +101,21 @@ export class TradingSession {
   stamp(): Facts {
     const sequence = this.markets.reduce((sum, market) => sum + this.account.market(market).basis.sequence, 0);
     return { mode: this.mode, as_of: this.notation.time(this.agent.nowNs), sequence };
+  }
+
+  /** Records the first step of a decision. */
+  begin(decision: string, { prompt, ...seen }: Pick<DecisionBegun, "wokenBy" | "snapshot"> & { prompt: object }): void {
+    const hash = new RollingHash();
+    hash.longText(JSON.stringify(prompt));
+    const { name, provider } = this.settings.model;
+    this.record(decision, {
+      kind: "begun",
+      time: this.notation.time(this.agent.nowNs),
+      model: name,
+      isStandIn: provider === "standIn",
+      ...seen,
+      promptHash: hash.digest(),
+    });
   }
 
   record(decision: string, step: DecisionStep): void {

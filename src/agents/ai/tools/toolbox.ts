@@ -21,10 +21,10 @@ export class Toolbox {
 
   constructor(session: TradingSession) {
     this.#session = session;
-    const { tools } = session.settings;
+    const { tools, isReadOnly = false } = session.settings;
     this.#tools = [readingTools, orderTools, exitTools, teamTools]
       .flatMap((of) => of(session))
-      .filter(({ name }) => tools.length === 0 || tools.includes(name));
+      .filter(({ name, acts }) => !(acts && isReadOnly) && (tools.length === 0 || tools.includes(name)));
     this.descriptions = this.#tools.map(({ name, description, schema, acts }) => ({ name, description, schema, acts }));
   }
 

@@ -1,0 +1,123 @@
+import { Console } from "node:console";
+import { once } from "node:events";
+import { accessSync, constants } from "node:fs";
+import { homedir } from "node:os";
+import { join, resolve } from "node:path";
+
+import { serveStdio } from "@modelcontextprotocol/server/stdio";
+
+import type { ClientPoll } from "../agents/ai/client-loop.ts";
+import { CLIENT_SERVICE } from "../agents/ai/client-loop.ts";
+import { formatDuration } from "../core/duration.ts";
+import { ExitCode, UserError } from "../core/errors.ts";
+import { NS_PER_MILLISECOND, NS_PER_MINUTE } from "../core/units.ts";
+import { systemClock } from "../kernel/system-clock.ts";
+import { WallDriver } from "../kernel/wall-driver.ts";
+import { loadFiles } from "../runs/inputs/load-files.ts";
+import { readScenario } from "../runs/inputs/read-scenario.ts";
+import { announceStandIns } from "../runs/inputs/stand-ins.ts";
+import { currentCommit, currentVersions } from "../runs/manifest.ts";
+import { CallQueue } from "../server/mcp/call-queue.ts";
+import type { Seat } from "../server/mcp/client-seat.ts";
+import { withClient } from "../server/mcp/client-seat.ts";
+import { mcpServer } from "../server/mcp/mcp-server.ts";
+import { onInterrupt } from "./interrupt.ts";
+import type { FlightParts } from "./recorded-flight.ts";
+import { flyRecorded, shellWord } from "./recorded-flight.ts";
+import { createTerminal } from "./terminal.ts";
+
+const SHIPPED_SCENARIO = join(import.meta.dirname, "../../scenarios/ai/trader.yaml");
+const WARM_UP_NS = 5 * NS_PER_MINUTE;
+
+export interface McpCommandOptions extends Seat {
+  readonly seed?: number | undefined;
+  readonly data?: string | undefined;
+  /** In milliseconds. */
+  readonly warmUp?: number | undefined;
+  readonly runs?: string | undefined;
+  readonly quiet?: boolean | undefined;
+}
+
+/** `tradeswarm mcp [scenario]` @returns the exit code */
+export async function mcpCommand(file: string | undefined, options: McpCommandOptions): Promise<number> {
+  // stdout belongs to the protocol, and users' agents may print.
+  globalThis.console = new Console(process.stderr);
+  const terminal = createTerminal(options);
+  const { loaded, ...parts } = await prepare(file ?? SHIPPED_SCENARIO, options);
+  announceStandIns(parts.manifest.scenario, terminal);
+  const interrupt = onInterrupt();
+  const hangUp = new AbortController();
+  for (const event of ["end", "close"]) process.stdin.once(event, () => hangUp.abort());
+  const signal = AbortSignal.any([interrupt.signal, hangUp.signal]);
+  let connection: ReturnType<typeof serveStdio> | undefined;
+  const queue: CallQueue = new CallQueue((offer) => {
+    connection ??= serveStdio(() => mcpServer(offer, queue));
+  });
+  const services = { ...loaded.services, [CLIENT_SERVICE]: (poll: unknown) => queue.poll(poll as ClientPoll) };
+  const mode = options.arm === true ? "armed" : "read-only (--arm allows trading)";
+  try {
+    const { run, exitCode } = await flyRecorded({
+      ...parts,
+      loaded: { ...loaded, services },
+      // Progress lines would fill the client's log.
+      terminal: { ...terminal, isQuiet: true },
+      signal,
+      onDirectory: ({ path }) => terminal.log(`MCP server on stdio, ${mode}; recording to ${path}`),
+    });
+    queue.close();
+    terminal.log(`the session has ended; see it with: tradeswarm decisions ${shellWord(resolve(run))}`);
+    // A client that stays is told why its calls fail.
+    if (connection !== undefined && !signal.aborted) await once(signal, "abort");
+    return hangUp.signal.aborted && exitCode === ExitCode.interrupted ? ExitCode.ok : exitCode;
+  } finally {
+    queue.close();
+    interrupt.release();
+    await connection?.close();
+  }
+}
+
+async function prepare(file: string, options: McpCommandOptions): Promise<Omit<FlightParts, "terminal" | "signal">> {
+  const scenario = withClient(readScenario(file, options.seed), options);
+  const { warmUp, runs = usualRuns() } = options;
+  const warmUpNs =
+    warmUp === undefined ? Math.min(WARM_UP_NS, scenario.duration / 10) : Math.round(warmUp * NS_PER_MILLISECOND);
+  if (warmUpNs >= scenario.duration)
+    throw new UserError(
+      `--warm-up: expected less than the scenario's ${formatDuration(scenario.duration)}, found ${formatDuration(warmUpNs)}`,
+    );
+  const loaded = await loadFiles(scenario, resolve(file), options.data);
+  const manifest = {
+    format: 1,
+    scenario,
+    scenarioFile: file,
+    startedAt: new Date().toISOString(),
+    versions: currentVersions(),
+    commit: currentCommit(),
+    files: loaded.files,
+    guardsAgents: true,
+    command: ["tradeswarm", ...process.argv.slice(2)].map(shellWord).join(" "),
+  } as const;
+  return {
+    manifest,
+    loaded,
+    runs,
+    name: scenario.name,
+    // The run begins in the past and catches up at full speed, so the first call finds prices.
+    createDriver: ({ kernel }, outside) =>
+      new WallDriver(kernel, {
+        clock: systemClock,
+        outside,
+        originMs: systemClock.nowMs() - warmUpNs / NS_PER_MILLISECOND,
+      }),
+  };
+}
+
+/** Desktop clients often start their servers in a folder that is not writable. */
+function usualRuns(): string {
+  try {
+    accessSync(".", constants.W_OK);
+    return "runs";
+  } catch {
+    return join(homedir(), ".tradeswarm", "runs");
+  }
+}

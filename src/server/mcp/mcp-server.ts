@@ -1,0 +1,41 @@
+import type { Tool } from "@modelcontextprotocol/server";
+import { McpServer } from "@modelcontextprotocol/server";
+
+import type { ClientOffer } from "../../agents/ai/client-loop.ts";
+import type { ToolDescription } from "../../agents/ai/model-protocol.ts";
+import { currentVersions } from "../../runs/manifest.ts";
+import type { CallQueue } from "./call-queue.ts";
+
+/** `unknown` is not among them: clients retry errors. */
+const ERRORS: ReadonlySet<unknown> = new Set(["invalid", "denied", "rejected"]);
+
+/** The toolbox checks names and arguments, not the SDK, so that malformed calls are recorded too. */
+export function mcpServer({ instructions, tools }: ClientOffer, queue: CallQueue): McpServer {
+  const mcp = new McpServer({ name: "tradeswarm", version: currentVersions().tradeswarm }, { instructions });
+  const { server } = mcp;
+  server.registerCapabilities({ tools: {} });
+  server.setRequestHandler("tools/list", () => ({ tools: tools.map(toolOf) }));
+  server.setRequestHandler("tools/call", async ({ params }, { mcpReq }) => {
+    const result = await queue.call({ name: params.name, input: params.arguments ?? {} }, mcpReq.signal);
+    return {
+      content: [{ type: "text", text: JSON.stringify(result) }],
+      structuredContent: result,
+      isError: ERRORS.has(result["status"]),
+    };
+  });
+  return mcp;
+}
+
+function toolOf({ name, description, schema, acts }: ToolDescription): Tool {
+  return {
+    name,
+    description,
+    inputSchema: { ...schema, type: "object" },
+    annotations: {
+      readOnlyHint: !acts,
+      destructiveHint: acts,
+      idempotentHint: !acts || /^(cancel|set)_/.test(name),
+      openWorldHint: false,
+    },
+  };
+}
