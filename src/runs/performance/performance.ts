@@ -1,0 +1,79 @@
+import { MS_PER_DAY } from "./calendar.ts";
+import { cagr } from "./statistics/cagr.ts";
+import { calmar } from "./statistics/calmar.ts";
+import { expectancy } from "./statistics/expectancy.ts";
+import { ratio } from "./statistics/moments.ts";
+import { profitFactor } from "./statistics/profit-factor.ts";
+import { returnsOf } from "./statistics/returns.ts";
+import { sharpe } from "./statistics/sharpe.ts";
+import { sortino } from "./statistics/sortino.ts";
+import { volatility } from "./statistics/volatility.ts";
+import { winRate } from "./statistics/win-rate.ts";
+import type { TrackRecord } from "./track-record.ts";
+
+/** The headline statistics. Rates are fractions, ratios are annualised, and null means undefined. */
+export interface Performance {
+  readonly totalReturn: number | null;
+  readonly cagr: number | null;
+  readonly volatility: number | null;
+  readonly sharpe: number | null;
+  readonly sortino: number | null;
+  readonly calmar: number | null;
+  /** Zero or negative. */
+  readonly maxDrawdown: number;
+  /** The longest time from a peak until it was regained, or until the end. */
+  readonly maxDrawdownDays: number;
+  /** Closed trades, from flat to flat. */
+  readonly trades: number;
+  readonly winRate: number | null;
+  readonly profitFactor: number | null;
+  /** In the record's currency, as are the fees. */
+  readonly expectancy: number | null;
+  readonly fees: number;
+}
+
+/** Computes the headline statistics, in time linear in days and trades. */
+export function performanceOf(record: TrackRecord): Performance {
+  const returns = dailyReturns(record);
+  const periods = periodsPerYear(record);
+  const profits = record.trades.map(({ profit }) => profit);
+  const totalReturn = ratio(netProfit(record), record.startingCash);
+  const growth = totalReturn === null || isRuined(record) ? null : cagr({ totalReturn, days: daysOf(record) });
+  const maxDrawdown = record.drawdowns.at(0)?.depth ?? 0;
+  return {
+    totalReturn,
+    cagr: growth,
+    volatility: volatility(returns, periods),
+    sharpe: sharpe(returns, periods),
+    sortino: sortino(returns, periods),
+    calmar: calmar({ cagr: growth, maxDrawdown }),
+    maxDrawdown,
+    maxDrawdownDays: record.longestDrawdownMs / MS_PER_DAY,
+    trades: profits.length,
+    winRate: winRate(profits),
+    profitFactor: profitFactor(profits),
+    expectancy: expectancy(profits),
+    fees: record.costs.fees,
+  };
+}
+
+/** Empty if the equity ever reached zero, or if the run lasted less than a day. */
+export function dailyReturns(record: TrackRecord): number[] {
+  return isRuined(record) || daysOf(record) < 1 ? [] : returnsOf(record.daily.equity);
+}
+
+export function isRuined({ drawdowns }: TrackRecord): boolean {
+  return drawdowns.length > 0 && drawdowns[0].depth <= -1;
+}
+
+export function netProfit({ daily, startingCash }: TrackRecord): number {
+  return (daily.equity.at(-1) ?? startingCash) - startingCash;
+}
+
+export function daysOf({ startMs, endMs }: TrackRecord): number {
+  return (endMs - startMs) / MS_PER_DAY;
+}
+
+export function periodsPerYear({ calendar }: TrackRecord): number {
+  return calendar?.periodsPerYear ?? 365;
+}

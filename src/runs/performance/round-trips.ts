@@ -1,0 +1,90 @@
+import type { RoundTrip, TrackCharge, TrackFill } from "./track-record.ts";
+
+/** Sums of decimal quantities leave dust in floating point. A real remainder is a far larger share of the entries. */
+const DUST = 1e-12;
+
+interface Position {
+  readonly first: TrackFill;
+  heldQty: number;
+  enteredQty: number;
+  entryNotional: number;
+  exitNotional: number;
+  lastPrice: number;
+  fees: number;
+  funding: number;
+}
+
+/** Groups fills into trades from flat to flat. A fill that reverses a position is split, along with its fee. */
+export class RoundTrips {
+  readonly closed: RoundTrip[] = [];
+  /** By agent, then by instrument. */
+  readonly #positions = new Map<string, Map<string, Position>>();
+
+  fill(fill: TrackFill): void {
+    const { agent, instrument, price, qty, fee } = fill;
+    const positions = this.#positions.get(agent) ?? new Map<string, Position>();
+    this.#positions.set(agent, positions);
+    const position = positions.get(instrument) ?? emptyPosition(fill);
+    positions.set(instrument, position);
+    position.lastPrice = price;
+    if (position.first.side === fill.side) {
+      position.heldQty += qty;
+      position.enteredQty += qty;
+      position.entryNotional += qty * price;
+      position.fees += fee;
+      return;
+    }
+    const dust = DUST * position.enteredQty;
+    const exitQty = qty > position.heldQty + dust ? position.heldQty : qty;
+    const exitFee = fee * (exitQty / qty);
+    position.heldQty -= exitQty;
+    position.exitNotional += exitQty * price;
+    position.fees += exitFee;
+    if (position.heldQty > dust) return;
+    this.closed.push(tripOf(position, { exitMs: fill.timeMs, heldValue: 0 }));
+    positions.delete(instrument);
+    if (exitQty < qty) this.fill({ ...fill, qty: qty - exitQty, fee: fee - exitFee });
+  }
+
+  /** @returns false if there is no open trade to charge */
+  charge({ kind, agent, instrument, amount }: TrackCharge): boolean {
+    const position = instrument === undefined ? undefined : this.#positions.get(agent)?.get(instrument);
+    if (position === undefined) return false;
+    position[kind === "fees" ? "fees" : "funding"] += amount;
+    return true;
+  }
+
+  openAt(exitMs: number, prices: ReadonlyMap<string, number>): RoundTrip[] {
+    return [...this.#positions.values()].flatMap((positions) =>
+      Array.from(positions, ([instrument, position]) => {
+        const price = prices.get(instrument) ?? NaN;
+        const heldValue = position.heldQty * (Number.isNaN(price) ? position.lastPrice : price);
+        return tripOf(position, { exitMs, heldValue });
+      }),
+    );
+  }
+}
+
+function emptyPosition(first: TrackFill): Position {
+  return { first, heldQty: 0, enteredQty: 0, entryNotional: 0, exitNotional: 0, lastPrice: 0, fees: 0, funding: 0 };
+}
+
+function tripOf(position: Position, { exitMs, heldValue }: { exitMs: number; heldValue: number }): RoundTrip {
+  const { first, enteredQty, entryNotional, fees, funding } = position;
+  const exitNotional = position.exitNotional + heldValue;
+  const profit = (first.side === "buy" ? 1 : -1) * (exitNotional - entryNotional) - fees - funding;
+  return {
+    agent: first.agent,
+    instrument: first.instrument,
+    side: first.side === "buy" ? "long" : "short",
+    entryMs: first.timeMs,
+    exitMs,
+    qty: enteredQty,
+    entryPrice: entryNotional / enteredQty,
+    exitPrice: exitNotional / enteredQty,
+    fees,
+    funding,
+    // Rounding must not turn a break-even trade into a win.
+    profit: Math.abs(profit) < DUST * entryNotional ? 0 : profit,
+  };
+}

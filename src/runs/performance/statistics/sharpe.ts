@@ -1,0 +1,9 @@
+import { deviation, mean, ratio } from "./moments.ts";
+
+/**
+ * Sharpe ratio: mean(r) / sd(r) · √P, with n − 1 and a risk-free rate of 0, as in empyrical.
+ * Undefined if the returns do not vary.
+ */
+export function sharpe(returns: readonly number[], periodsPerYear: number): number | null {
+  return ratio(mean(returns) * Math.sqrt(periodsPerYear), deviation(returns));
+}

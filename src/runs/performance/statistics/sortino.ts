@@ -1,0 +1,10 @@
+import { DEVIATION_MIN, mean } from "./moments.ts";
+
+/**
+ * Sortino ratio: mean(r) / √(Σ min(r, 0)² / n) · √P. As in empyrical, n counts all periods, not only the losing ones.
+ * Undefined without a loss, or for fewer than two returns.
+ */
+export function sortino(returns: readonly number[], periodsPerYear: number): number | null {
+  const downside = Math.sqrt(mean(returns.map((each) => (each < 0 ? each * each : 0))));
+  return returns.length < 2 || downside < DEVIATION_MIN ? null : (mean(returns) / downside) * Math.sqrt(periodsPerYear);
+}

@@ -1,0 +1,131 @@
+import type { CalendarOptions } from "./calendar.ts";
+
+/**
+ * What a strategy did in a run of any kind, as plain data that can pass between threads. `TrackRecorder` builds it.
+ * Times are Unix milliseconds. Prices, quantities and money are in ordinary units (61800.5), not ticks and lots.
+ */
+export interface TrackRecord extends TrackSetup, TrackDetails {
+  readonly endMs: number;
+  /** The start, then the close of each day. Statistics are computed from it. */
+  readonly daily: EquitySeries;
+  /** The marks, thinned to a few thousand for charts. */
+  readonly curve: EquitySeries;
+  /** The five deepest, measured over every mark. */
+  readonly drawdowns: readonly Drawdown[];
+  readonly longestDrawdownMs: number;
+  readonly fills: readonly TrackFill[];
+  /** Closed trades, in order of exit. */
+  readonly trades: readonly RoundTrip[];
+  /** Positions left at the end, valued at the last price. */
+  readonly openTrades: readonly RoundTrip[];
+  /** Charges that belong to no trade, such as model costs, by agent. */
+  readonly overheads: ReadonlyMap<string, number>;
+  readonly costs: Costs;
+}
+
+export interface TrackSetup {
+  readonly currency: string;
+  readonly startingCash: number;
+  readonly startMs: number;
+  /** UTC and 365 days a year by default. */
+  readonly calendar?: CalendarOptions | undefined;
+}
+
+/** What the report says about the run. Amend a record by spreading: `{ ...record, findings }`. */
+export interface TrackDetails {
+  /** The strategy's name. */
+  readonly name: string;
+  readonly mode: "backtest" | "simulation" | "recording" | "paper" | "live";
+  /** The instrument whose price came with the marks: the benchmark. */
+  readonly instrument: string;
+  /** A subtitle, such as "BTCUSDT, 1h bars". */
+  readonly market?: string | undefined;
+  /** True if times count from a day without a date, as in a simulated market. */
+  readonly isUndated?: boolean | undefined;
+  readonly parameters?: Readonly<Record<string, unknown>> | undefined;
+  /** Rows of name and text: fill rules, fees, the data file and its hash, the command. */
+  readonly assumptions?: readonly (readonly [string, string])[] | undefined;
+  /** Results of reruns and data checks. Each replaces the report's own finding with the same `check`. */
+  readonly findings?: readonly Finding[] | undefined;
+  /** Labels that every view of the results must show, such as "scripted stand-in". */
+  readonly stamps?: readonly string[] | undefined;
+  /** Risk limits that were broken, and liquidations. */
+  readonly limitsBroken?: number | undefined;
+  /** The variants tried on the same data, including this one. See `countTrial`. */
+  readonly trials?: Trials | undefined;
+}
+
+export interface Trials {
+  /** The annualised Sharpe ratio of each variant. */
+  readonly sharpes: readonly (number | null)[];
+  /** The probability of backtest overfitting. */
+  readonly overfitting?: number | null | undefined;
+}
+
+export interface Finding {
+  /** A short name, such as "look-ahead", "warm-up", "fees", "delay" or "data". */
+  readonly check: string;
+  readonly severity: "critical" | "warning" | "note" | "passed";
+  /** One sentence with a number and what to do. */
+  readonly sentence: string;
+}
+
+export interface EquitySeries {
+  readonly timeMs: number[];
+  readonly equity: number[];
+  /** The benchmark's price, or NaN while there is none. */
+  readonly price: number[];
+  /** The deepest drawdown since the previous point, as a negative fraction. */
+  readonly drawdown: number[];
+}
+
+export interface Drawdown {
+  /** A negative fraction of the peak. */
+  readonly depth: number;
+  readonly peakMs: number;
+  readonly bottomMs: number;
+  readonly recoveredMs: number | null;
+}
+
+export interface TrackFill {
+  readonly timeMs: number;
+  readonly agent: string;
+  readonly instrument: string;
+  readonly side: "buy" | "sell";
+  readonly price: number;
+  readonly qty: number;
+  readonly fee: number;
+  /** Money lost against the reference mid, by cause. It is already part of `price`; a maker's spread is negative. */
+  readonly spread?: number | undefined;
+  readonly slippage?: number | undefined;
+  readonly impact?: number | undefined;
+}
+
+export interface TrackCharge {
+  readonly kind: "funding" | "borrow" | "fees" | "model";
+  readonly agent: string;
+  /** The charge counts toward the agent's open trade in this instrument. */
+  readonly instrument?: string | undefined;
+  /** Positive if the agent paid. */
+  readonly amount: number;
+}
+
+export type Costs = Readonly<Record<TrackCharge["kind"] | "spread" | "slippage" | "impact", number>>;
+
+/** A trade of one agent in one instrument, from flat to flat. */
+export interface RoundTrip {
+  readonly agent: string;
+  readonly instrument: string;
+  readonly side: "long" | "short";
+  readonly entryMs: number;
+  readonly exitMs: number;
+  /** The sum of all entries. Both prices are averages. */
+  readonly qty: number;
+  readonly entryPrice: number;
+  readonly exitPrice: number;
+  readonly fees: number;
+  /** Funding and borrowing costs. */
+  readonly funding: number;
+  /** Net of fees and funding. */
+  readonly profit: number;
+}

@@ -1,0 +1,129 @@
+import { assert } from "../../core/assert.ts";
+import { Calendar } from "./calendar.ts";
+import { RoundTrips } from "./round-trips.ts";
+import { DrawdownTracker } from "./statistics/drawdown.ts";
+import type { EquitySeries, TrackCharge, TrackDetails, TrackFill, TrackRecord, TrackSetup } from "./track-record.ts";
+
+/** A full curve drops every other point. The number is odd so that the first and last points stay. */
+export const CURVE_POINTS_MAX = 4_097;
+
+/** Builds a track record from calls in order of time. Memory grows with days and fills, not with marks or charges. */
+export class TrackRecorder {
+  readonly #setup: TrackSetup;
+  readonly #calendar: Calendar;
+  readonly #drawdowns: DrawdownTracker;
+  readonly #trips = new RoundTrips();
+  readonly #fills: TrackFill[] = [];
+  readonly #overheads = new Map<string, number>();
+  readonly #costs = { fees: 0, spread: 0, slippage: 0, impact: 0, funding: 0, borrow: 0, model: 0 };
+  readonly #daily: EquitySeries = { timeMs: [], equity: [], price: [], drawdown: [] };
+  readonly #curve: EquitySeries = { timeMs: [], equity: [], price: [], drawdown: [] };
+  #timeMs = NaN;
+  #equity = NaN;
+  #price = NaN;
+  #dayEndMs = NaN;
+  #dayDrawdown = 0;
+  #pointDrawdown = 0;
+  #marksPerPoint = 1;
+  #marksSincePoint = 0;
+
+  /** @param setup its `startPrice` is where the benchmark is bought; by default, the price of the first mark */
+  constructor({ startPrice = NaN, ...setup }: TrackSetup & { readonly startPrice?: number | undefined }) {
+    this.#setup = setup;
+    this.#calendar = new Calendar(setup.calendar);
+    this.#drawdowns = new DrawdownTracker(setup.startMs, setup.startingCash);
+    this.#timeMs = setup.startMs;
+    this.#equity = setup.startingCash;
+    this.#price = startPrice;
+    this.#dayEndMs = this.#calendar.dayOf(setup.startMs).endMs;
+    for (const series of [this.#daily, this.#curve]) this.#append(series, setup.startMs, 0);
+  }
+
+  /** Records the equity after all costs, and the benchmark's price. A mark at midnight closes the day that ends then. */
+  mark(timeMs: number, equity: number, price: number): void {
+    assert(timeMs >= this.#timeMs, "marks come in order of time");
+    if (timeMs > this.#dayEndMs) this.#closeDaysBefore(timeMs);
+    this.#timeMs = timeMs;
+    this.#equity = equity;
+    this.#price = price;
+    const drawdown = this.#drawdowns.add(timeMs, equity);
+    if (drawdown < this.#dayDrawdown) this.#dayDrawdown = drawdown;
+    if (drawdown < this.#pointDrawdown) this.#pointDrawdown = drawdown;
+    if (++this.#marksSincePoint === this.#marksPerPoint) this.#addPoint();
+  }
+
+  /** Keeps the object. Fills and charges do not change the equity: only marks do. */
+  fill(fill: TrackFill): void {
+    this.#fills.push(fill);
+    this.#trips.fill(fill);
+    this.#costs.fees += fill.fee;
+    this.#costs.spread += fill.spread ?? 0;
+    this.#costs.slippage += fill.slippage ?? 0;
+    this.#costs.impact += fill.impact ?? 0;
+  }
+
+  charge(charge: TrackCharge): void {
+    const { kind, agent, amount } = charge;
+    this.#costs[kind] += amount;
+    if (!this.#trips.charge(charge)) this.#overheads.set(agent, (this.#overheads.get(agent) ?? 0) + amount);
+  }
+
+  /**
+   * Ends the record at the last mark. Call it once.
+   * @param lastPrices by instrument, for open positions; by default the benchmark's last price, or the last fill's
+   */
+  finish(details: TrackDetails, lastPrices: ReadonlyMap<string, number> = new Map()): TrackRecord {
+    const endMs = this.#timeMs;
+    if (this.#marksSincePoint > 0) this.#addPoint();
+    this.#append(this.#daily, endMs, this.#dayDrawdown);
+    return {
+      ...this.#setup,
+      ...details,
+      ...this.#drawdowns.finish(endMs),
+      endMs,
+      daily: this.#daily,
+      curve: this.#curve,
+      fills: this.#fills,
+      trades: this.#trips.closed,
+      openTrades: this.#trips.openAt(endMs, new Map([[details.instrument, this.#price], ...lastPrices])),
+      overheads: this.#overheads,
+      costs: this.#costs,
+    };
+  }
+
+  #closeDaysBefore(timeMs: number): void {
+    const neverCloses = this.#calendar.periodsPerYear >= 365;
+    while (timeMs > this.#dayEndMs) {
+      if (neverCloses || this.#timeMs > this.#setup.startMs)
+        this.#append(this.#daily, this.#dayEndMs, this.#dayDrawdown);
+      this.#dayEndMs = this.#calendar.dayOf(neverCloses ? this.#dayEndMs : Math.ceil(timeMs) - 1).endMs;
+      this.#dayDrawdown = this.#drawdowns.depthOf(this.#equity);
+    }
+    this.#dayDrawdown = 0;
+  }
+
+  #addPoint(): void {
+    this.#append(this.#curve, this.#timeMs, this.#pointDrawdown);
+    this.#pointDrawdown = 0;
+    this.#marksSincePoint = 0;
+    if (this.#curve.timeMs.length < CURVE_POINTS_MAX) return;
+    halve(this.#curve);
+    this.#marksPerPoint *= 2;
+  }
+
+  #append(series: EquitySeries, timeMs: number, drawdown: number): void {
+    series.timeMs.push(timeMs);
+    series.equity.push(this.#equity);
+    series.price.push(this.#price);
+    series.drawdown.push(drawdown);
+  }
+}
+
+function halve({ timeMs, equity, price, drawdown }: EquitySeries): void {
+  for (let point = 2; point < drawdown.length; point += 2)
+    drawdown[point] = Math.min(drawdown[point], drawdown[point - 1]);
+  for (const column of [timeMs, equity, price, drawdown]) {
+    for (let point = 2; point < column.length; point += 2) column[point / 2] = column[point];
+    column.length = (column.length + 1) / 2;
+  }
+}
