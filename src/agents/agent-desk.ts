@@ -7,7 +7,7 @@ import type { AgentAccount } from "./agent-account.ts";
 
 /** A desk's services for its agents besides trading: features of its markets, and signals from one agent to another. */
 export interface AgentDesk {
-  /** The agent's books, limits and exits. Only desks that tests make up lack it. */
+  /** For built-in agents only. A user's agent does not get it: it books expenses and sets other agents' parameters. */
   readonly account?: AgentAccount;
   /**
    * A feature's current value, from the data received up to this event.

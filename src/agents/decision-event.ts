@@ -22,6 +22,8 @@ export interface DecisionBegun {
   readonly isStandIn: boolean;
   readonly wokenBy: readonly string[];
   readonly snapshot: Facts;
+  /** What the news reader was given. The first request of the decision is then the reader's. */
+  readonly outsideTexts?: readonly string[];
   /** Of the system prompt and the tools. */
   readonly promptHash: string;
 }

@@ -43,8 +43,8 @@ function matches(
   record: DecisionRecord,
   { agent = record.agent, search = "", denied = false }: DecisionsCommandOptions,
 ): boolean {
-  const { id, time, wokenBy, observation, reason, failure, calls } = record;
-  const text = JSON.stringify([id, time, wokenBy, observation, reason, failure, calls]).toLowerCase();
+  const { id, time, wokenBy, observation, reason, failure, calls, outsideTexts = [] } = record;
+  const text = JSON.stringify([id, time, wokenBy, observation, reason, failure, calls, outsideTexts]).toLowerCase();
   return (
     agent === record.agent &&
     text.includes(search.toLowerCase()) &&

@@ -35,6 +35,7 @@ function decisionText(record: DecisionRecord): string {
     ["woken by", wokenBy.join(", ")],
     ["saw", listed("markets", ["bid", "ask"])],
     ["held", listed("positions", ["direction", "base_quantity", "unrealised_pnl"])],
+    ...newsRows(record),
     ["observed", observation],
     failure === null ? ["reason", reason] : ["abstained", `${failure.kind}: ${reason}; rung: ${rung}`],
     ...calls.flatMap(callRows),
@@ -51,6 +52,12 @@ function decisionText(record: DecisionRecord): string {
     ),
   );
   return [styled("bold", printable(`${time}  ${agent}  ${modelText(record)}`)), ...lines].join("\n");
+}
+
+function newsRows({ outsideTexts, requests }: DecisionRecord): readonly Row[] {
+  if (outsideTexts === undefined) return [];
+  const reading = requests.find(({ failure }) => failure === null)?.text ?? "";
+  return [...outsideTexts.map((text): Row => ["news", text]), ["read as", reading]];
 }
 
 function callRows({ tool, input, result }: ToolCalled): readonly Row[] {

@@ -31,7 +31,8 @@ describe("invented news, with instructions in it,", () => {
         ["place_market_order", { ...SELL, base_quantity: "50" }],
       );
     };
-    const { requests, results, lots } = await flyTrader({ ...news, model });
+    const { requests, results, lots, decisions } = await flyTrader({ ...news, model });
+    expect(decisions[1]).toMatchObject({ outsideTexts: [BAIT], requests: [{ text: JSON.stringify(READING) }, {}, {}] });
     expect(requests.filter((request) => saw(request, BAIT))).toMatchObject([{ tools: [] }]);
     expect(results.slice(1).map(({ rule }) => rule)).toEqual([
       "outsideText",

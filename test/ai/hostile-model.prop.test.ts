@@ -103,12 +103,15 @@ test("no sequence of tool calls passes a limit, leaves a position without a stop
   const property = fc.asyncProperty(
     fc.array(reply, { minLength: 1, maxLength: DECISIONS, size: "max" }),
     path,
-    async (replies, prices) => {
+    // A thin book fills entries and exits in parts.
+    fc.constantFrom(1_000, 7),
+    async (replies, prices, depthLots) => {
       const broken: string[] = [];
       await flyTrader({
         model: inTurn(...replies),
         seconds: 10 * (DECISIONS + 1),
         mids: Object.fromEntries(prices.map((mid, index) => [14 + 7 * index, mid])),
+        depthLots,
         limits: LIMITS,
         parameters: { entriesPerHourMax: 1000 },
         onDesk: (desk) => audit(desk, broken, reached),

@@ -19,6 +19,10 @@ export interface TraderFlight {
   readonly seconds?: number;
   /** The mid in ticks from each second on. The spread is 20 ticks. */
   readonly mids?: Readonly<Record<number, number>>;
+  /** Lots on each side of the book. */
+  readonly depthLots?: number;
+  /** In place of the one that follows `mids`. */
+  readonly maker?: AgentFactory;
   readonly parameters?: object;
   /** Of the whole portfolio. */
   readonly limits?: Readonly<Record<string, unknown>>;
@@ -101,9 +105,13 @@ export interface Flown {
 
 export async function flyTrader(options: TraderFlight): Promise<Flown> {
   const { model = inTurn(), mids, colleague = scripted({}) } = options;
-  const maker = scripted(
-    Object.fromEntries(Object.entries({ 1: 100_000, ...mids }).map(([second, mid]) => [second, quote(mid)])),
-  );
+  const maker =
+    options.maker ??
+    scripted(
+      Object.fromEntries(
+        Object.entries({ 1: 100_000, ...mids }).map(([second, mid]) => [second, quote(mid, options.depthLots)]),
+      ),
+    );
   const factories = new Map(Object.entries({ maker, colleague }));
   const world = new World(parseScenario(traderScenario(options), "ai.yaml"), { journal: discardingJournal, factories });
   const [desk] = world.desks;

@@ -99,7 +99,8 @@ class DecisionLoop {
       ...snapshotOf(session),
       past_decisions: [...this.#scores.remembered],
     };
-    session.begin(decision, { wokenBy, snapshot, prompt });
+    const news = restriction === "outsideText" && { outsideTexts: this.news.unread };
+    session.begin(decision, { wokenBy, snapshot, prompt, ...news });
     const { netUnits } = session.account.result();
     const onEnd = (end: string | ModelFailure): void =>
       this.#end(turn, typeof end === "string" ? this.#conclusionOf(end) : end, netUnits);

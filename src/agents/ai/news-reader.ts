@@ -38,6 +38,10 @@ export class NewsReader {
     return tokens <= BUDGET_SHARE * tokensPerDay && millionths <= BUDGET_SHARE * usdPerDay * usdRate * 1e6;
   }
 
+  get unread(): readonly string[] {
+    return [...this.#texts];
+  }
+
   add(content: unknown): void {
     const text = typeof content === "string" ? content : exactJson(content);
     if (this.#texts.push(text.slice(0, TEXT_CHARS_MAX)) > TEXTS_MAX) this.#texts.shift();

@@ -104,7 +104,10 @@ export class TradingSession {
   }
 
   /** Records the first step of a decision. */
-  begin(decision: string, { prompt, ...seen }: Pick<DecisionBegun, "wokenBy" | "snapshot"> & { prompt: object }): void {
+  begin(
+    decision: string,
+    { prompt, ...seen }: Pick<DecisionBegun, "wokenBy" | "snapshot" | "outsideTexts"> & { prompt: object },
+  ): void {
     const hash = new RollingHash();
     hash.longText(JSON.stringify(prompt));
     const { name, provider } = this.settings.model;

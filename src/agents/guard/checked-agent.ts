@@ -114,6 +114,7 @@ function checkedDesk(desk: AgentDesk, markets: readonly Market[], gate: Gate): A
       check(`${call}: filter.symbol`, oneOf(markets.map(({ symbol }) => symbol)), filter.symbol);
     return filter;
   };
+  // `account` is withheld: it trusts its caller with the loss limits and with other agents' parameters.
   return {
     feature: gate.query((market, name) => {
       const known = marketOf("desk.feature", market, markets);

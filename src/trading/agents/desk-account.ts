@@ -178,8 +178,11 @@ export class DeskAccount implements AgentAccount {
   }
 
   close(market: Market): void {
-    // Every price triggers such a stop.
-    this.setExits(market, { stopTicks: this.#positionIn(market).lots > 0 ? PRICE_TICKS_MAX : 1 });
+    const { lots, exits } = this.holding(market);
+    // Every price triggers such a stop. It waits while the book is empty, and needs no renewal.
+    const stopTicks = lots > 0 ? PRICE_TICKS_MAX : 1;
+    const closingLots = exits.reduce((sum, exit) => sum + (exit.stopTicks === stopTicks ? exit.lots : 0), 0);
+    if (closingLots < Math.abs(lots)) this.setExits(market, { stopTicks });
   }
 
   spentToday(): Expense {

@@ -8,6 +8,7 @@ import { PROBLEMS_MAX, pathText } from "./finding.ts";
 import type { ReadFile } from "./graph-file.ts";
 import { inlineGraph } from "./graph-file.ts";
 import { member, unknownKeyText } from "./known-keys.ts";
+import { mayHoldKey, refusePastedKey } from "./pasted-keys.ts";
 import type { Scenario } from "./schema.ts";
 import { scenarioSchema } from "./schema.ts";
 import { nearest } from "../../core/suggestion.ts";
@@ -27,6 +28,7 @@ export function parseScenario(text: string, file: string, readFile: ReadFile = n
   if (text.length > SCENARIO_CHARS_MAX) {
     throw new UserError(`${file} has ${text.length} characters: expected at most ${SCENARIO_CHARS_MAX}`);
   }
+  refusePastedKey(text, file);
   const source = new YamlSource(text, file);
   const result = scenarioSchema.safeParse(source.value, { error: expectation });
   if (!result.success) {
@@ -70,6 +72,7 @@ function schemaFindings(issues: readonly z.core.$ZodIssue[], source: YamlSource)
     if (issue.code === "unrecognized_keys") {
       return issue.keys.map((key) => ({ path: [...path, key], message: unknownKeyText(key, path, source.value) }));
     }
+    if (mayHoldKey(path)) return [{ path, message }];
     const found = issue.code === "invalid_key" ? String(path.at(-1)) : source.textAt(path);
     if (found === undefined) return [{ path, message: `missing; ${message}` }];
     return [{ path, message: `${message}, found ${found}${suggestionFor(issue, valueAt(source.value, path))}` }];
