@@ -18,6 +18,8 @@ const EXCLUDED = ["**/node_modules/**", "dist/**", "runs/**"];
 const UNIT = ["{src,test,bench,soak,examples,scripts}/**/*.test.ts"];
 // These install from a registry, which no other test may need.
 const PACKAGE = ["test/package/*.test.ts"];
+// This needs a language model on the machine.
+const MODEL = ["test/real-model/*.test.ts"];
 // Long by nature: real leases and timeouts, whole recordings, a whole study. CI and the soak run them.
 const SLOW = [
   "test/e2e/desk-{killed,line-cut}.test.ts",
@@ -40,8 +42,11 @@ const reportFile = process.env["TEST_REPORT_FILE"];
 
 export default defineConfig(({ mode }) => ({
   test: {
-    include: { soak: [...SOAK, ...UNIT], slow: SLOW, package: PACKAGE }[mode] ?? UNIT,
-    exclude: [...EXCLUDED, ...({ soak: PACKAGE, slow: [], package: [] }[mode] ?? [...SLOW, ...PACKAGE])],
+    include: { soak: [...SOAK, ...UNIT], slow: SLOW, package: PACKAGE, model: MODEL }[mode] ?? UNIT,
+    exclude: [
+      ...EXCLUDED,
+      ...({ soak: [...PACKAGE, ...MODEL], slow: [], package: [], model: [] }[mode] ?? [...SLOW, ...PACKAGE, ...MODEL]),
+    ],
     testTimeout: mode === "soak" ? SOAK_TIMEOUT_MS : UNIT_TIMEOUT_MS,
     hookTimeout: UNIT_TIMEOUT_MS,
     // Files share a worker, its modules and what V8 has compiled of them: nothing of ours is kept in a module's state.
