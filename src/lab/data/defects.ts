@@ -11,6 +11,7 @@ const KINDS = {
 } as const;
 
 export type DefectKind = keyof typeof KINDS;
+export const DEFECT_KINDS = Object.keys(KINDS) as DefectKind[];
 
 /** All defects of one kind in a file. */
 export interface Defect {

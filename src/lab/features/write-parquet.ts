@@ -1,11 +1,10 @@
-import { rmSync } from "node:fs";
 import type { DuckDBConnection, DuckDBValue } from "@duckdb/node-api";
-import { BIGINT, DOUBLE, DuckDBDataChunk, DuckDBInstance, INTEGER, VARCHAR } from "@duckdb/node-api";
+import { BIGINT, DOUBLE, DuckDBDataChunk, INTEGER, VARCHAR } from "@duckdb/node-api";
 import type { Problem } from "../../core/errors.ts";
 import { UserError } from "../../core/errors.ts";
 import type { Nanos } from "../../core/units.ts";
 import type { SampledFeatures } from "./export-features.ts";
-import { renameDurably } from "../../store/durable-name.ts";
+import { copyTo, sqlName, withDatabase } from "../data/database.ts";
 
 /** Rows that are handed over at once: what the database works in. */
 const CHUNK_ROWS = 2_048;
@@ -27,20 +26,10 @@ export async function writeParquet(
   aheads: readonly Ahead[] = [],
 ): Promise<void> {
   checkColumns([...FIXED, ...sampled.specs.map(({ name }) => name), ...aheads.map(({ column }) => column)]);
-  const instance = await DuckDBInstance.create();
-  const connection = await instance.connect();
-  const partial = `${path}.partial`;
-  try {
+  await withDatabase(async (connection) => {
     await fill(connection, sampled);
-    await connection.run(`COPY (${query(sampled, aheads)}) TO ${text(partial)} (FORMAT parquet)`);
-    renameDurably(partial, path);
-  } catch (error) {
-    rmSync(partial, { force: true });
-    throw new UserError(`${path}: cannot be written: ${error instanceof Error ? error.message : String(error)}`);
-  } finally {
-    connection.closeSync();
-    instance.closeSync();
-  }
+    await copyTo(connection, { query: query(sampled, aheads), path, format: "FORMAT parquet" });
+  });
 }
 
 const FIXED = ["timeNs", "venue", "symbol"];
@@ -85,20 +74,12 @@ function query({ specs }: SampledFeatures, aheads: readonly Ahead[]): string {
     "now.timeNs",
     "venue",
     "symbol",
-    ...specs.map(({ name }, place) => `now.f${place} AS ${quoted(name)}`),
-    ...aheads.map(({ column }, place) => `ln(a${place}.mid / now.mid) AS ${quoted(column)}`),
+    ...specs.map(({ name }, place) => `now.f${place} AS ${sqlName(name)}`),
+    ...aheads.map(({ column }, place) => `ln(a${place}.mid / now.mid) AS ${sqlName(column)}`),
   ];
   const joins = aheads.map(
     ({ aheadNs }, place) =>
       `LEFT JOIN samples a${place} ON a${place}.market = now.market AND a${place}.timeNs = now.timeNs + ${aheadNs}`,
   );
   return `SELECT ${columns.join(", ")} FROM samples now JOIN markets USING (market) ${joins.join(" ")} ORDER BY now.timeNs, now.market`;
-}
-
-function quoted(name: string): string {
-  return `"${name.replaceAll('"', '""')}"`;
-}
-
-function text(value: string): string {
-  return `'${value.replaceAll("'", "''")}'`;
 }

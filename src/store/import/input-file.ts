@@ -2,36 +2,41 @@ import { createHash } from "node:crypto";
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { basename } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
-import { createGunzip } from "node:zlib";
+import { createGunzip, createZstdDecompress, type Gunzip } from "node:zlib";
 
 import { UserError } from "../../core/errors.ts";
 import type { ReadOptions, TextSource } from "./line-reader.ts";
 
 /** Bytes that are read from disk at a time. */
 const READ_BYTES = 128 * 1024;
-/** Bytes that are unpacked at a time. They expand 1,032-fold at most. */
+/** Bytes that are unpacked at a time. In gzip they expand 1,032-fold at most. */
 const UNPACK_BYTES = 32 * 1024;
 
-export type Packing = "plain" | "gzip" | "zip";
+export type Packing = "plain" | "gzip" | "zstd" | "zip" | "parquet" | "feather" | "dataset";
 
 /** By a file's first bytes, in hexadecimal. */
 const PACKINGS = [
   ["1f8b", "gzip"],
+  ["28b52ffd", "zstd"],
   ["504b0304", "zip"],
+  ["50415231", "parquet"],
+  ["4152524f5731", "feather"],
+  ["89545344", "dataset"],
 ] as const;
 const UNSUPPORTED = [
   ["fd377a585a", "is packed with xz", "unpack it with xz -dk"],
-  ["28b52ffd", "is packed with Zstandard", "unpack it with zstd -d"],
   ["425a68", "is packed with bzip2", "unpack it with bzip2 -dk"],
   ["377abcaf", "is a 7z archive", "unpack it with 7z x"],
   ["52617221", "is a RAR archive", "unpack it"],
   ["04224d18", "is packed with LZ4", "unpack it with lz4 -d"],
-  ["50415231", "is a Parquet file", "export it as CSV"],
-  ["4152524f5731", "is a Feather file", "export it as CSV"],
   ["89484446", "is an HDF5 file", "export it as CSV"],
   ["d0cf11e0", "is an Excel workbook", "save it as CSV"],
-  ["89545344", "is a dataset already", "give it to a run with --data"],
 ] as const;
+const NOT_TEXT: Partial<Record<Packing, string>> = {
+  parquet: "is a Parquet file, expected text: export it as CSV",
+  feather: "is a Feather file, expected text: export it as CSV",
+  dataset: "is a dataset already: give it to a run with --data",
+};
 
 /** A recording as it lies on disk. */
 export interface InputFile {
@@ -41,7 +46,7 @@ export interface InputFile {
   readonly packing: Packing;
 }
 
-/** @throws {UserError} where the file cannot be read, is empty, or is a binary format. */
+/** @throws {UserError} where the file cannot be read, is empty, or has an unsupported format. */
 export function inspectInput(path: string): InputFile {
   const fd = openInput(path);
   try {
@@ -52,7 +57,8 @@ export function inspectInput(path: string): InputFile {
     readSync(fd, start, 0, start.length, 0);
     const hex = start.toString("hex");
     for (const [magic, what, remedy] of UNSUPPORTED) {
-      if (hex.startsWith(magic)) throw new UserError(`${path}: ${what}, expected text (plain, gzip or zip): ${remedy}`);
+      if (hex.startsWith(magic))
+        throw new UserError(`${path}: ${what}, expected text (plain, gzip, Zstandard or zip): ${remedy}`);
     }
     const packing = PACKINGS.find(([magic]) => hex.startsWith(magic))?.[1] ?? "plain";
     return { path, name: basename(path), bytes: stat.size, packing };
@@ -68,17 +74,23 @@ export async function hashInput(input: InputFile, options: ReadOptions): Promise
   return hash.digest("hex");
 }
 
-/** The text in a plain or compressed file. */
+export function isText(input: InputFile): boolean {
+  return NOT_TEXT[input.packing] === undefined;
+}
+
+/** The text in a plain or compressed file. @throws {UserError} for a binary format */
 export function fileSource(input: InputFile): TextSource {
   const { name, path, bytes, packing } = input;
+  if (!isText(input)) throw new UserError(`${path}: ${NOT_TEXT[packing]}`);
   const pieces: TextSource["pieces"] = (options) =>
-    packing === "gzip" ? unpack(readPieces(input, options)) : readPieces(input, options);
+    packing === "plain"
+      ? readPieces(input, options)
+      : unpack(readPieces(input, options), packing === "gzip" ? createGunzip() : createZstdDecompress());
   return { name, place: path, bytes, pieces };
 }
 
 /** Feeds the unpacker by hand: a pipeline would drop what it has unpacked but not delivered when it meets damage. */
-async function* unpack(packed: AsyncIterable<Buffer>): AsyncGenerator<Buffer, string | undefined> {
-  const stream = createGunzip();
+async function* unpack(packed: AsyncIterable<Buffer>, stream: Gunzip): AsyncGenerator<Buffer, string | undefined> {
   const ready: Buffer[] = [];
   let damage: string | undefined;
   let wake: (() => void) | undefined;

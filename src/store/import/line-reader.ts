@@ -1,4 +1,4 @@
-import { LINE_BYTES_MAX, LineSplitter } from "./line-splitter.ts";
+import { LINE_BYTES_MAX, type LineHandler, LineSplitter } from "./line-splitter.ts";
 import type { LineFault } from "./quarantine.ts";
 
 /** A text on disk: a plain or compressed file, or an entry of a zip. It can be read many times. */
@@ -82,6 +82,28 @@ export class LineReader {
 
   async close(): Promise<void> {
     await this.#pieces.return(undefined);
+  }
+}
+
+/** Gives every line to a handler, which is faster than taking them. @returns what is wrong with the packing */
+export async function pushLines(
+  source: TextSource,
+  handler: LineHandler,
+  options: ReadOptions,
+): Promise<string | undefined> {
+  const splitter = new LineSplitter(handler);
+  const pieces = source.pieces(options);
+  let transcode: ((piece: Buffer) => Buffer) | undefined;
+  try {
+    let piece = await pieces.next();
+    for (; piece.done !== true; piece = await pieces.next()) {
+      transcode ??= transcoder(piece.value);
+      splitter.push(transcode(piece.value));
+    }
+    splitter.end();
+    return piece.value;
+  } finally {
+    await pieces.return(undefined);
   }
 }
 

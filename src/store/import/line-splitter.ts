@@ -10,6 +10,8 @@ const LINE_FEED = 10;
 const CARRIAGE_RETURN = 13;
 
 export interface LineHandler {
+  /** Sees a line before it is decoded, and returns whether it has dealt with it. */
+  onBytes?(bytes: Buffer, start: number, end: number, number: number): boolean;
   /** A line without its end. `number` counts from 1. */
   onLine(text: string, number: number): void;
   /** A line longer than `LINE_BYTES_MAX`, of which only the start was kept. */
@@ -86,6 +88,8 @@ export class LineSplitter {
 
   #emit(bytes: Buffer, start: number, end: number): void {
     const textEnd = end > start && bytes[end - 1] === CARRIAGE_RETURN ? end - 1 : end;
-    this.#handler.onLine(bytes.toString("utf8", start, textEnd), ++this.#lines);
+    const number = ++this.#lines;
+    if (this.#handler.onBytes?.(bytes, start, textEnd, number) === true) return;
+    this.#handler.onLine(bytes.toString("utf8", start, textEnd), number);
   }
 }

@@ -1,0 +1,139 @@
+import { basename } from "node:path";
+
+import { UserError } from "../../core/errors.ts";
+import type { TableLayout } from "../../store/import/table-layout.ts";
+import { parseBoolean } from "../../store/import/tick-table.ts";
+
+type Role = keyof typeof NAMES;
+
+/** What a table holds, and in which columns. */
+export interface BarColumns {
+  readonly kind: "candles" | "trades" | "funding";
+  /** -1 where the table has no such column. A trade's price and a funding rate count as `close`. */
+  readonly at: Readonly<Record<Role, number>>;
+  /** Sources with conventions of their own. */
+  readonly origin: "metatrader" | "histdata" | "yahoo" | "binance" | undefined;
+  readonly isStampedAtClose: boolean;
+}
+
+/** Column keys, the most trusted first. */
+const NAMES = {
+  time: [
+    /^(?:opentime|timeopen|starttime|unix|timeperiodstart)/,
+    /^(?:timestamp|datetime|transacttime|tsevent|calctime|fundingtime)/,
+    /^(?:date|datum|day$|tradedate)/,
+    /^(?:(?:gmt|local|utc)?time(?:utc|ms|s)?|ts?|start|epoch|indexlevel0)$/,
+    /^closetime/,
+  ],
+  clock: [/^time$/],
+  open: [/^(?:\d?open|o|openprice|priceopen|openusdt?)$/],
+  high: [/^(?:\d?high|h|highprice|pricehigh|highusdt?)$/],
+  low: [/^(?:\d?low|l|lowprice|pricelow|lowusdt?)$/],
+  close: [/^(?:\d?close|c|closeprice|priceclose|closeusdt?|closelast)$/, /^(?:last)?fundingrate$/, /^(?:price|last)$/],
+  volume: [
+    /^(?:homenotional|baseqty)$/,
+    /^(?:\d?volume|vol|v|(?:base|real)volume)$/,
+    /^volume(?!ma|quote|currency)/,
+    /^(?:qty|quantity|size|amount)$/,
+  ],
+  side: [/^side$/],
+  maker: [/buyer.*maker/],
+  id: [/^(?:aggtrade|trade)?id$/],
+  adjusted: [/^adj(?:usted)?close$/],
+  quoteVolume: [/^quote(?:asset)?volume$/],
+  symbol: [/^(?:symbol|ticker|pair|instrument)$/, /^name$/],
+} as const;
+
+/** Tables without a header, by the shape of their first row: time, clock, number, boolean, side or other. */
+const SHAPES: readonly (readonly [shape: RegExp, columns: string])[] = [
+  [/^t[nt]{5}t[nt]{4,5}$/, "opentime open high low close volume closetime quotevolume"],
+  [/^[nt]{5}tbb?$/, "id price qty - - time isbuyermaker"],
+  [/^[nt]{4}tbb?$/, "id price qty - time isbuyermaker"],
+  [/^t..s[nt]{3}$/, "time id - side price amount"],
+  [/^tc[nt]{4,7}$/, "date time open high low close volume"],
+  [/^t[nt]{4,6}$/, "time open high low close volume"],
+];
+
+/** @returns undefined for a table of anything else. @throws {UserError} where candles lack a column or have it twice */
+export function findColumns(layout: Pick<TableLayout, "columns" | "firstRow">, place: string): BarColumns | undefined {
+  const shape = layout.firstRow.map((field) => shapeOf(field)).join("");
+  const hasHeader =
+    layout.columns.some((key) => /^(?:\d?open|high|low|close|price|c$)|fundingrate/.test(key)) ||
+    (layout.columns.length >= shape.length && /[a-z]/.test(layout.columns.join("")));
+  const keys = hasHeader
+    ? layout.columns
+    : (SHAPES.find(([sign]) => sign.test(shape))?.[1]
+        .split(" ")
+        .slice(0, shape.length) ?? []);
+  const find = (names: readonly RegExp[]): number =>
+    names.map((name) => keys.findIndex((key) => name.test(key))).find((i) => i >= 0) ?? -1;
+  const at = Object.fromEntries(Object.entries(NAMES).map(([role, names]) => [role, find(names)])) as Record<
+    Role,
+    number
+  >;
+  // pandas writes its index first, under any name or none.
+  if (at.time < 0 && shape.startsWith("t") && ![at.id, at.volume].includes(0)) at.time = 0;
+  if (at.clock === at.time || shape[at.clock] === "t") [at.time, at.clock] = [at.clock, -1];
+  if (/^(?:\d{9}|.*:)/.test(layout.firstRow[at.time] ?? "") && shape[at.time] === "t") at.clock = -1;
+  const header = keys.join(",");
+  const lacking = (["time", "open", "high", "low", "close"] as const).filter(
+    (role) => at[role] < 0 || (role === "close" && at.close === at.time),
+  );
+  const isCandles = Math.max(at.open, at.high, at.low) >= 0;
+  if (isCandles && lacking.length > 0) {
+    throw new UserError(`${place}: found no column for ${lacking.join(", ")} among ${keys.slice(0, 20).join(", ")}`);
+  }
+  if (at.time < 0 || at.close < 0) return undefined;
+  // Freqtrade stores funding rates as the opening prices of candles.
+  if (isCandles && /-funding_rate\.[a-z.]+$/.test(place)) {
+    return { kind: "funding", at: { ...at, open: -1, close: at.open }, origin: undefined, isStampedAtClose: false };
+  }
+  const kind = isCandles ? "candles" : keys[at.close].endsWith("fundingrate") ? "funding" : "trades";
+  const isNoTrade =
+    at.volume < 0 ||
+    keys[at.close] !== "price" ||
+    /issnapshot|rtype/.test(header) ||
+    basename(place).includes("liquidations");
+  if (kind === "trades" && isNoTrade) return undefined;
+  if (keys[at.close + 1] === keys[at.close]) {
+    throw new UserError(`${place}: has several columns named ${keys[at.close]}: save one instrument per file`);
+  }
+  const origin = originOf(header, hasHeader ? "" : layout.firstRow[0], basename(place));
+  if (!hasHeader && (origin === "metatrader" || origin === "histdata")) at.volume = -1;
+  if (origin !== "binance") at.quoteVolume = -1;
+  if (kind !== "trades") at.id = at.side = at.maker = -1;
+  // BitMEX names a candle after its end.
+  const isStampedAtClose =
+    isCandles && (keys[at.time].startsWith("closetime") || /^timestamp,symbol,open,.*,trades,volume,vwap/.test(header));
+  return { kind, at, origin, isStampedAtClose };
+}
+
+/** The instrument, as exporters write it into a file's name. */
+export function symbolOfName(path: string): string {
+  const name = basename(path).replace(/(?:\.[a-z][a-z\d]{1,6})+$|\.CSV$/, "");
+  const named =
+    /^DAT_[A-Z]+_([A-Z]+)_/.exec(name) ??
+    /^[A-Z]+_(.+), \w+/.exec(name) ??
+    /^(.+?)[-_](?:\d+(?:[smhdw]|mo|min)|[MHD]\d+|(?:aggT|t)rades)(?![a-z])/.exec(name);
+  return named?.[1] ?? name;
+}
+
+function originOf(header: string, firstField: string, name: string): BarColumns["origin"] {
+  if (/^DAT_(?:MT|ASCII)_/.test(name) || /^\d{8} \d{6}$/.test(firstField)) return "histdata";
+  if (/tickvol\b/.test(header) || /^\d{4}\.\d\d\./.test(firstField)) return "metatrader";
+  if (/adjclose|^price,close,high/.test(header)) return "yahoo";
+  return header.includes("closetime") ? "binance" : undefined;
+}
+
+function shapeOf(field: string): string {
+  if (/^\d\d?:\d\d/.test(field)) return "c";
+  if (
+    /^(?:\d{9}|\d{1,3}(?:[,.' ]\d{3}){3}|(?:19|20)\d{6}(?: |$)|\d{1,4}([-./])\w{1,3}\1\d|\d[.,]\d+e\+?(?:0?9|1\d))/i.test(
+      field,
+    )
+  )
+    return "t";
+  if (/^[-+]?[\d.]/.test(field)) return "n";
+  if (/^(?:buy|sell)$/i.test(field)) return "s";
+  return parseBoolean(field) === undefined ? "x" : "b";
+}

@@ -1,0 +1,69 @@
+import { type Dialect, ungrouped } from "../../store/import/delimited-text.ts";
+import { parseInstant } from "../../store/import/instant-text.ts";
+import { DAY_MS } from "./bar-time.ts";
+import type { BarOptions } from "./bar-types.ts";
+
+const FIELD_CHARS_MAX = 64;
+const MONTHS = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
+const EMPTY = /^(?:|-|nan|nat|null|none|#?n\/?a)$/i;
+const SUFFIXES: Readonly<Record<string, string>> = { K: "e3", M: "e6", B: "e9", "%": "e-2" };
+/** Spreadsheets count days from 1899-12-30. */
+const SERIAL_OF_1970 = 25_569;
+
+/** A date that does not say whether its day or its month comes first. */
+export const YEAR_LAST = /^(\d\d?)[-/](\d\d?)[-/](\d{4}|\d\d)(?!\d),?/;
+
+/** A number as people and spreadsheets write it. @returns NaN for an empty field, undefined for anything else */
+export function readNumber(field: string, dialect: Dialect): number | undefined {
+  if (EMPTY.test(field)) return NaN;
+  if (field.length > FIELD_CHARS_MAX) return undefined;
+  const suffix = SUFFIXES[field.slice(-1)] ?? "";
+  const bare = field
+    .replaceAll(/^'|\p{Sc}|[KMB%]$/gu, "")
+    .replace("\u2212", "-")
+    .trim();
+  const text = ungrouped(bare, dialect) + suffix;
+  return /^[-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d{1,3})?$/i.test(text) ? Number(text) : undefined;
+}
+
+/** Unix seconds, ms, µs or ns, told apart by size, in whole ms; NaN for a number outside 1973 to 2286. */
+export function unixMs(value: number): number {
+  const micros = value < 1e11 ? value * 1e6 : value < 1e14 ? value * 1e3 : value < 1e17 ? value : value / 1e3;
+  return value >= 1e8 && micros < 1e16 ? Math.floor(Math.round(micros) / 1e3) : NaN;
+}
+
+/** A time as people and spreadsheets write it. `isWall`: it has no zone. @returns a sentence where it is no time */
+export function readTime(
+  field: string,
+  dialect: Dialect,
+  order: BarOptions["dateOrder"],
+): { ms: number; isWall: boolean } | string {
+  const text = ungrouped(field.slice(0, FIELD_CHARS_MAX), dialect);
+  if (/^[2-6]\d{4}(?:\.\d+)?$/.test(text)) {
+    return { ms: Math.round(((Number(text) - SERIAL_OF_1970) * DAY_MS) / 1000) * 1000, isWall: true };
+  }
+  const instant = parseInstant(
+    yearFirst(/^[-+\d.,e'’\s]+$/i.test(text) ? text : field.slice(0, FIELD_CHARS_MAX), order),
+  );
+  if ("code" in instant) return instant.reason;
+  return { ms: instant.seconds * 1000 + Math.floor(instant.nanos / 1e6), isWall: instant.isZoneAssumed === true };
+}
+
+function yearFirst(text: string, order: BarOptions["dateOrder"]): string {
+  const date = (year: string, month: string, day: string): string => {
+    const century = year.length === 4 ? "" : Number(year) < 69 ? "20" : "19";
+    return `${century}${year}-${MONTHS.indexOf(month.toLowerCase()) + 1 || month}-${day}`;
+  };
+  return text
+    .replace(/^((?:19|20)\d\d)(\d\d)(\d\d)(?=[ T]|$)/, "$1-$2-$3")
+    .replace(/[ T](\d\d)(\d\d)(\d\d)(Z?)$/, " $1:$2:$3$4")
+    .replace(/ (\d\d)-([AP]M)$/, " $1:00 $2")
+    .replace(/ (?:GMT|UTC)(?=[-+])/, "")
+    .replace(/^(\d\d?)[-. ]([a-z]{3}|(?<=\.)\d\d?)[a-z]*[-. ](\d{4}|\d\d)\b,?/i, (_, d: string, m: string, y: string) =>
+      date(y, m, d),
+    )
+    .replace(/^([a-z]{3})[a-z]* (\d\d?),? (\d{4}),?/i, (_, m: string, d: string, y: string) => date(y, m, d))
+    .replace(YEAR_LAST, (all, a: string, b: string, y: string) =>
+      order === undefined ? all : order === "dmy" ? date(y, b, a) : date(y, a, b),
+    );
+}

@@ -1,0 +1,161 @@
+import type { Dialect } from "../../store/import/delimited-text.ts";
+import type { BarColumns } from "./bar-columns.ts";
+import { unixMs } from "./field-text.ts";
+import { RowSlot } from "./row-spool.ts";
+
+const Slot = { ...RowSlot };
+/** What to do with a column. Values from 1 up are the slot of a number. */
+const Action = { time: 0, skip: -1, clock: -2, symbol: -3, side: -4, maker: -5 } as const;
+const Char = {
+  space: 32,
+  quote: 34,
+  plus: 43,
+  minus: 45,
+  dot: 46,
+  slash: 47,
+  zero: 48,
+  colon: 58,
+  T: 84,
+  Z: 90,
+} as const;
+const POWERS = Float64Array.from({ length: 23 }, (_, n) => Number(`1e${n}`));
+
+/**
+ * Reads plainly written lines straight from their bytes, without making strings. It declines whatever is unusual, and
+ * `TableReader` reads that as text: both must give the same row.
+ */
+export class LineScanner {
+  /** Whether the last time had no zone. */
+  isWall = false;
+  /** Lines of another symbol are declined. */
+  symbol = "";
+  readonly #actions: Int8Array;
+  readonly #separator: number;
+  readonly #decimalMark: number;
+  readonly #row: Float64Array;
+  #date = 0;
+  #dateMs = NaN;
+
+  constructor({ at }: BarColumns, dialect: Dialect, row: Float64Array) {
+    this.#actions = new Int8Array(Math.max(...Object.values(at)) + 1).fill(Action.skip);
+    const actions = { ...Slot, ...Action, id: Slot.extra, adjusted: Slot.extra, quoteVolume: Slot.extra };
+    for (const [role, column] of Object.entries(at))
+      if (column >= 0) this.#actions[column] = actions[role as keyof typeof at];
+    this.#separator = dialect.separator.charCodeAt(0);
+    this.#decimalMark = (dialect.decimalMark ?? ".").charCodeAt(0);
+    this.#row = row;
+  }
+
+  /** @returns whether the row now holds the line */
+  scan(bytes: Buffer, start: number, end: number): boolean {
+    const actions = this.#actions;
+    const separator = this.#separator;
+    const mark = this.#decimalMark;
+    const row = this.#row;
+    let clockMs = 0;
+    for (let column = 0, at = start; column < actions.length; column++, at++) {
+      const isQuoted = bytes[at] === Char.quote;
+      const from = isQuoted ? ++at : at;
+      const stop = isQuoted ? Char.quote : separator;
+      let mantissa = 0;
+      let point = -1;
+      for (; at < end; at++) {
+        const digit = bytes[at] - Char.zero;
+        if (digit >= 0 && digit <= 9) mantissa = mantissa * 10 + digit;
+        else if (bytes[at] === mark && point < 0 && mark !== stop) point = at;
+        else break;
+      }
+      const isNumber = at - from > (point < 0 ? 0 : 1) && (at === end || bytes[at] === stop);
+      for (; at < end && bytes[at] !== stop; at++) if (bytes[at] === Char.quote) return false;
+      const action = actions[column];
+      if (isNumber && action >= 0) {
+        const decimals = point < 0 ? 0 : at - point - 1;
+        // A quotient of two exact numbers is rounded correctly.
+        const isExact = mantissa <= Number.MAX_SAFE_INTEGER && decimals < POWERS.length;
+        row[action] = isExact
+          ? mantissa / POWERS[decimals]
+          : Number(bytes.toString("latin1", from, at).replace(",", "."));
+        if (action === Action.time) {
+          row[Slot.time] = unixMs(row[Slot.time]);
+          this.isWall = false;
+        }
+      } else if (action === Action.time) this.#readDate(bytes, from, at);
+      else if (action === Action.clock) clockMs = at - from === 5 || at - from === 8 ? readClock(bytes, from, at) : NaN;
+      else if (action !== Action.skip && !this.#readWord(action, bytes, from, at)) return false;
+      if (isQuoted && ++at !== end && bytes[at] !== separator) return false;
+      if (at > end) return false;
+    }
+    row[Slot.time] += clockMs;
+    return !Number.isNaN(row[Slot.time]);
+  }
+
+  #readWord(action: number, bytes: Buffer, from: number, to: number): boolean {
+    if (action === Action.symbol) return spells(bytes, from, to, this.symbol, 0);
+    if (action !== Action.side && action !== Action.maker) return false;
+    const isBuy = spells(bytes, from, to, action === Action.side ? "buy" : "false", 32);
+    this.#row[Slot.side] = isBuy ? 1 : -1;
+    return isBuy || spells(bytes, from, to, action === Action.side ? "sell" : "true", 32);
+  }
+
+  /** `2024-01-02`, then optionally a time, a fraction and a zone; or HistData's `20240102 030405`. Else NaN. */
+  #readDate(bytes: Buffer, from: number, to: number): void {
+    const row = this.#row;
+    row[Slot.time] = NaN;
+    const isCompact = to - from === 15 && bytes[from + 8] === Char.space;
+    const mark = bytes[from + 4];
+    if (!isCompact && (to - from < 10 || mark < Char.minus || mark > Char.slash || bytes[from + 7] !== mark)) return;
+    const year = pair(bytes, from) * 100 + pair(bytes, from + 2);
+    const month = pair(bytes, from + (isCompact ? 4 : 5));
+    const day = pair(bytes, from + (isCompact ? 6 : 8));
+    if (!(year >= 1900 && year < 2100 && month >= 1 && month <= 12 && day >= 1 && day <= 31)) return;
+    const date = year * 10_000 + month * 100 + day;
+    if (date !== this.#date) {
+      this.#date = date;
+      this.#dateMs = Date.UTC(year, month - 1, day);
+      if (this.#dateMs >= Date.UTC(year, month, 1)) this.#dateMs = NaN;
+    }
+    this.isWall = true;
+    let ms = 0;
+    if (isCompact) ms = clockOf(pair(bytes, from + 9), pair(bytes, from + 11), pair(bytes, from + 13));
+    else if (to - from > 10) {
+      if ((bytes[from + 10] !== Char.space && bytes[from + 10] !== Char.T) || (to - from < 19 && to - from !== 16))
+        return;
+      let at = Math.min(to, from + 19);
+      ms = readClock(bytes, from + 11, at);
+      if (at + 1 < to && bytes[at] === Char.dot && isDigit(bytes[at + 1])) {
+        for (let unit = 100; ++at < to && isDigit(bytes[at]); unit = (unit / 10) | 0)
+          ms += unit * (bytes[at] - Char.zero);
+      }
+      this.isWall = at === to;
+      if (to - at === 6 && bytes[at] === Char.plus) ms -= readClock(bytes, at + 1, to);
+      else if (to - at === 6 && bytes[at] === Char.minus) ms += readClock(bytes, at + 1, to);
+      else if (at < to && (to - at > 1 || bytes[at] !== Char.Z)) return;
+    }
+    row[Slot.time] = this.#dateMs + ms;
+  }
+}
+
+function readClock(bytes: Buffer, from: number, to: number): number {
+  const hasSeconds = to - from > 5;
+  if (bytes[from + 2] !== Char.colon || (hasSeconds && bytes[from + 5] !== Char.colon)) return NaN;
+  return clockOf(pair(bytes, from), pair(bytes, from + 3), hasSeconds ? pair(bytes, from + 6) : 0);
+}
+
+function clockOf(hours: number, minutes: number, seconds: number): number {
+  return hours < 24 && minutes < 60 && seconds < 60 ? ((hours * 60 + minutes) * 60 + seconds) * 1000 : NaN;
+}
+
+function pair(bytes: Buffer, at: number): number {
+  return isDigit(bytes[at]) && isDigit(bytes[at + 1]) ? (bytes[at] - Char.zero) * 10 + bytes[at + 1] - Char.zero : NaN;
+}
+
+function isDigit(byte: number): boolean {
+  return byte >= Char.zero && byte < Char.colon;
+}
+
+/** A `caseBit` of 32 also accepts capitals for a word in lower case. */
+function spells(bytes: Buffer, from: number, to: number, word: string, caseBit: number): boolean {
+  if (to - from !== word.length) return false;
+  for (let i = 0; i < word.length; i++) if ((bytes[from + i] | caseBit) !== word.charCodeAt(i)) return false;
+  return true;
+}

@@ -1,0 +1,96 @@
+import { decimalsOf } from "./bar-grids.ts";
+import { timeText } from "./bar-time.ts";
+import type { DefectLog } from "./defects.ts";
+import { type Block, blocksOf, copyRow, readBlock, ROW_SLOTS, RowSlot, type Spool, SpoolWriter } from "./row-spool.ts";
+
+const Slot = { ...RowSlot };
+
+/** Puts rows in time order and drops repeated ones: candles of one time, or trades of one time and id. */
+export function sortRows(
+  spool: Spool,
+  { isTrades, log }: { readonly isTrades: boolean; readonly log: DefectLog },
+): Spool {
+  const { rises, falls, repeats, firstFall } = surveyOrder(spool, isTrades);
+  if (falls === 0 && repeats === 0) return spool;
+  const detail = rises === 0 ? "the file lists the newest row first" : "it is earlier than the row before it";
+  if (falls > 0) log.add("order", firstFall, () => detail, falls);
+  const writer = new SpoolWriter();
+  const held = new Float64Array(ROW_SLOTS).fill(NaN);
+  // Simultaneous trades without ids keep the order in which they happened.
+  mergeBlocks(spool, isTrades && rises === 0 && falls > 0 ? -1 : 1, (row) => {
+    if (row[Slot.time] === held[Slot.time] && (!isTrades || row[Slot.extra] === held[Slot.extra])) {
+      const isEqual = values(row).every((value, i) => Object.is(value, held[Slot.open + i]));
+      log.add(isEqual ? "duplicate" : "conflict", row[Slot.position], () => `${timeText(row[Slot.time])} occurs again`);
+      if (isEqual || precision(row) <= precision(held)) return;
+    } else if (!Number.isNaN(held[Slot.time])) writer.add(held);
+    held.set(row);
+  });
+  writer.add(held);
+  return writer.finish();
+}
+
+function values(row: Float64Array): Float64Array {
+  return row.subarray(Slot.open, Slot.volume + 1);
+}
+
+function precision(row: Float64Array): number {
+  return values(row).reduce((sum, value) => sum + decimalsOf(value), 0);
+}
+
+function surveyOrder(spool: Spool, isTrades: boolean): Record<"rises" | "falls" | "repeats" | "firstFall", number> {
+  const order = { rises: 0, falls: 0, repeats: 0, firstFall: 0 };
+  let lastMs = NaN;
+  let lastId = NaN;
+  for (const { [Slot.time]: times, [Slot.extra]: ids, [Slot.position]: positions } of blocksOf(spool)) {
+    for (let i = 0; i < times.length; i++) {
+      const step = times[i] === lastMs && isTrades ? ids[i] - lastId : times[i] - lastMs;
+      if (step > 0) order.rises++;
+      else if (step === 0) order.repeats++;
+      else if (step < 0 && order.falls++ === 0) order.firstFall = positions[i];
+      lastMs = times[i];
+      lastId = ids[i];
+    }
+  }
+  return order;
+}
+
+interface Cursor {
+  readonly block: Block;
+  /** The rows that are left, the latest first. */
+  readonly rest: number[];
+}
+
+/** A merge sort that loads a block only when its time has come: reversed and interleaved files need little memory. */
+function mergeBlocks(spool: Spool, tieOrder: 1 | -1, visit: (row: Float64Array) => void): void {
+  const compare = (a: Block, i: number, b: Block, j: number): number =>
+    a[Slot.time][i] - b[Slot.time][j] ||
+    a[Slot.extra][i] - b[Slot.extra][j] ||
+    tieOrder * (a[Slot.position][i] - b[Slot.position][j]);
+  const next = ({ rest }: Cursor): number => rest[rest.length - 1];
+  const waiting = Array.from(blocksOf(spool), ([times], index) => ({ index, firstMs: Math.min(...times) }));
+  waiting.sort((a, b) => b.firstMs - a.firstMs);
+  const open: Cursor[] = [];
+  const insert = (cursor: Cursor): void => {
+    let at = open.length;
+    for (; at > 0 && compare(open[at - 1].block, next(open[at - 1]), cursor.block, next(cursor)) < 0; at--)
+      open[at] = open[at - 1];
+    open[at] = cursor;
+  };
+  const row = new Float64Array(ROW_SLOTS);
+  for (;;) {
+    const due = waiting.at(-1);
+    const cursor = open.at(-1);
+    if (due !== undefined && (cursor === undefined || due.firstMs <= cursor.block[Slot.time][next(cursor)])) {
+      const block = readBlock(spool, due.index);
+      insert({ block, rest: [...block[Slot.time].keys()].sort((i, j) => compare(block, j, block, i)) });
+      waiting.pop();
+      continue;
+    }
+    if (cursor === undefined) return;
+    copyRow(cursor.block, next(cursor), row);
+    visit(row);
+    cursor.rest.pop();
+    open.pop();
+    if (cursor.rest.length > 0) insert(cursor);
+  }
+}

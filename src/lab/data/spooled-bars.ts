@@ -1,0 +1,42 @@
+import type { BarChunk, BarFacts, Bars } from "./bar-types.ts";
+import { type Block, blocksOf, type Spool } from "./row-spool.ts";
+
+/** Bars whose `source` can be posted to a worker thread, where `spooledBars` opens it again. */
+export interface SpooledBars extends Bars {
+  readonly source: { readonly facts: BarFacts; readonly spool: Spool };
+}
+
+export function spooledBars(source: SpooledBars["source"]): SpooledBars {
+  const { facts, spool } = source;
+  return {
+    ...facts,
+    source,
+    chunks: () => chunksOf(blocksWithin(spool, { fromMs: facts.firstMs, toMs: facts.lastMs + 1 })),
+  };
+}
+
+export function* chunksOf(blocks: Iterable<Block>): Generator<BarChunk> {
+  for (const [openMs, open, high, low, close, volume, side] of blocks)
+    yield { openMs, open, high, low, close, volume, side };
+}
+
+/** The sorted rows from `fromMs` on and before `toMs`, in blocks that are never empty. */
+export function* blocksWithin(spool: Spool, { fromMs, toMs }: { fromMs: number; toMs: number }): Generator<Block> {
+  for (const block of blocksOf(spool)) {
+    const [times] = block;
+    if (times[0] >= toMs) return;
+    if (times[times.length - 1] < fromMs) continue;
+    const [start, end] = [times.findIndex((ms) => ms >= fromMs), times.findLastIndex((ms) => ms < toMs) + 1];
+    if (start < end) yield block.map((column) => column.subarray(start, end));
+  }
+}
+
+export function extentOf(blocks: Iterable<Block>): Pick<BarFacts, "count" | "firstMs" | "lastMs"> {
+  const extent = { count: 0, firstMs: NaN, lastMs: NaN };
+  for (const [times] of blocks) {
+    if (extent.count === 0) extent.firstMs = times[0];
+    extent.count += times.length;
+    extent.lastMs = times[times.length - 1];
+  }
+  return extent;
+}
