@@ -20,7 +20,7 @@ export class RoundTrips {
   /** By agent, then by instrument. */
   readonly #positions = new Map<string, Map<string, Position>>();
 
-  fill(fill: TrackFill): void {
+  add(fill: TrackFill): void {
     const { agent, instrument, price, qty, fee } = fill;
     const positions = this.#positions.get(agent) ?? new Map<string, Position>();
     this.#positions.set(agent, positions);
@@ -43,7 +43,7 @@ export class RoundTrips {
     if (position.heldQty > dust) return;
     this.closed.push(tripOf(position, { exitMs: fill.timeMs, heldValue: 0 }));
     positions.delete(instrument);
-    if (exitQty < qty) this.fill({ ...fill, qty: qty - exitQty, fee: fee - exitFee });
+    if (exitQty < qty) this.add({ ...fill, qty: qty - exitQty, fee: fee - exitFee });
   }
 
   /** @returns false if there is no open trade to charge */

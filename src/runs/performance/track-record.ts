@@ -51,7 +51,7 @@ export interface TrackDetails {
   readonly stamps?: readonly string[] | undefined;
   /** Risk limits that were broken, and liquidations. */
   readonly limitsBroken?: number | undefined;
-  /** The variants tried on the same data, including this one. See `countTrial`. */
+  /** The variants tried on the same data, including this one. See `countTrials`. */
   readonly trials?: Trials | undefined;
 }
 

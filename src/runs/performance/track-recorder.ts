@@ -55,7 +55,7 @@ export class TrackRecorder {
   /** Keeps the object. Fills and charges do not change the equity: only marks do. */
   fill(fill: TrackFill): void {
     this.#fills.push(fill);
-    this.#trips.fill(fill);
+    this.#trips.add(fill);
     this.#costs.fees += fill.fee;
     this.#costs.spread += fill.spread ?? 0;
     this.#costs.slippage += fill.slippage ?? 0;

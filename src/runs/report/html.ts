@@ -10,3 +10,20 @@ export function tableOf(head: readonly string[], rows: readonly (readonly string
   const titled = head.some((cell) => cell !== "") ? `<thead>${line(head, "th")}</thead>` : "";
   return `<table${align === undefined ? "" : ` class="${align}"`}>${titled}<tbody>${rows.map((row) => line(row, "td")).join("")}</tbody></table>`;
 }
+
+/** A whole HTML document. Only the title is escaped. */
+export function pageOf({ title, style, body }: Readonly<Record<"title" | "style" | "body", string>>): string {
+  return `<!doctype html>
+<html lang="en">
+<head>
+<meta charset="utf-8">
+<meta name="viewport" content="width=device-width, initial-scale=1">
+<title>${escapeHtml(title)}</title>
+<style>${style}</style>
+</head>
+<body>
+${body}
+</body>
+</html>
+`;
+}

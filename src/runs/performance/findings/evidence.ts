@@ -1,0 +1,17 @@
+import type { Performance } from "../performance.ts";
+import type { SharpeEstimate } from "../statistics/probabilistic-sharpe.ts";
+import type { Finding, TrackRecord } from "../track-record.ts";
+
+/** The figures that checks and reports share. */
+export interface Evidence {
+  readonly record: TrackRecord;
+  readonly performance: Performance;
+  /** Daily. */
+  readonly returns: readonly number[];
+  readonly estimate: SharpeEstimate | null;
+  /** The return of buying and holding, without costs. */
+  readonly benchmarkReturn: number | null;
+}
+
+/** The result of a check, or undefined if the check does not apply to the run. */
+export type Outcome = readonly [Finding["severity"], string] | undefined;

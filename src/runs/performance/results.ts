@@ -1,0 +1,92 @@
+import { changeOf } from "./breakdown.ts";
+import { numberText, percentText } from "./figure-text.ts";
+import type { Evidence, Outcome } from "./findings/evidence.ts";
+import {
+  checkLength,
+  checkOverfitting,
+  checkSampleSize,
+  checkSignificance,
+  checkTiming,
+  checkTrials,
+} from "./findings/luck.ts";
+import {
+  checkBenchmark,
+  checkBestDays,
+  checkBestTrades,
+  checkBorrowing,
+  checkFees,
+  checkProfit,
+} from "./findings/profit.ts";
+import { dailyReturns, performanceOf, periodsPerYear } from "./performance.ts";
+import { estimateSharpe, sharpeError } from "./statistics/probabilistic-sharpe.ts";
+import type { Finding, TrackRecord } from "./track-record.ts";
+
+/** A track record with its statistics and their criticism. */
+export interface Results extends Evidence {
+  /** The 95% interval of the annualised Sharpe ratio. */
+  readonly sharpeInterval: readonly [number, number] | null;
+  /** The most severe first. */
+  readonly findings: readonly Finding[];
+  readonly checklist: readonly ChecklistItem[];
+}
+
+export interface ChecklistItem {
+  readonly target: string;
+  readonly found: string;
+  /** An undefined statistic does not pass. */
+  readonly passed: boolean;
+}
+
+/** The checks that need no second run, in order of weight. */
+const CHECKS: Readonly<Record<string, (evidence: Evidence) => Outcome>> = {
+  profit: checkProfit,
+  length: checkLength,
+  trials: checkTrials,
+  overfitting: checkOverfitting,
+  "sample size": checkSampleSize,
+  significance: checkSignificance,
+  "best trades": checkBestTrades,
+  "best days": checkBestDays,
+  fees: checkFees,
+  timing: checkTiming,
+  borrowing: checkBorrowing,
+  benchmark: checkBenchmark,
+};
+
+const SEVERITIES: readonly Finding["severity"][] = ["critical", "warning", "note", "passed"];
+
+/** Judges a track record. A search over many runs needs only `performanceOf`, which is much cheaper. */
+export function resultsOf(record: TrackRecord): Results {
+  const performance = performanceOf(record);
+  const returns = dailyReturns(record);
+  const estimate = estimateSharpe(returns);
+  const evidence = { record, performance, returns, estimate, benchmarkReturn: changeOf(record.curve.price) };
+  const margin = estimate === null ? NaN : 1.96 * sharpeError(estimate) * Math.sqrt(periodsPerYear(record));
+  const { sharpe } = performance;
+  return {
+    ...evidence,
+    sharpeInterval: sharpe === null ? null : [sharpe - margin, sharpe + margin],
+    findings: findingsOf(evidence),
+    checklist: checklistOf(evidence),
+  };
+}
+
+function findingsOf(evidence: Evidence): Finding[] {
+  const given = evidence.record.findings ?? [];
+  const own = Object.entries(CHECKS).flatMap(([check, run]) => {
+    const outcome = given.some((finding) => finding.check === check) ? undefined : run(evidence);
+    return outcome === undefined ? [] : [{ check, severity: outcome[0], sentence: outcome[1] }];
+  });
+  return [...given, ...own].toSorted((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
+}
+
+function checklistOf({ performance, record: { limitsBroken = 0 } }: Evidence): ChecklistItem[] {
+  const { sharpe, winRate, profitFactor, maxDrawdown } = performance;
+  return [
+    { target: "Sharpe above 1.5", found: numberText(sharpe), passed: (sharpe ?? 0) > 1.5 },
+    { target: "Win rate above 55%", found: percentText(winRate), passed: (winRate ?? 0) > 0.55 },
+    { target: "Profit factor above 1.5", found: numberText(profitFactor), passed: (profitFactor ?? 0) > 1.5 },
+    { target: "Drawdown below 15%", found: percentText(-maxDrawdown), passed: maxDrawdown > -0.15 },
+    { target: "No limit broken", found: numberText(limitsBroken, 0), passed: limitsBroken === 0 },
+  ];
+}

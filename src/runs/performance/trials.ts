@@ -1,0 +1,62 @@
+import { hash } from "node:crypto";
+import { appendFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { z } from "zod";
+import { dailyReturns, periodsPerYear } from "./performance.ts";
+import { blockSums, overfittingProbability } from "./statistics/overfitting.ts";
+import { sharpe } from "./statistics/sharpe.ts";
+import type { TrackRecord, Trials } from "./track-record.ts";
+
+const BLOCKS = 8;
+const BLOCK_DAYS_MIN = 5;
+
+const trialSchema = z.object({
+  /** A hash of the equity curve, so that repeating a run does not count as a new trial. */
+  id: z.string(),
+  period: z.string(),
+  sharpe: z.number().nullable(),
+  blocks: z
+    .array(z.tuple([z.number(), z.number()]).readonly())
+    .length(BLOCKS)
+    .readonly()
+    .nullable(),
+});
+
+/** What is remembered of a variant: a few hundred bytes of JSON. */
+export type Trial = z.infer<typeof trialSchema>;
+
+export function trialOf(record: TrackRecord): Trial {
+  const returns = dailyReturns(record);
+  return {
+    id: hash("sha256", Float64Array.from(record.daily.equity)).slice(0, 16),
+    period: `${record.startMs}/${record.endMs}`,
+    sharpe: sharpe(returns, periodsPerYear(record)),
+    blocks: returns.length < BLOCKS * BLOCK_DAYS_MIN ? null : blockSums(returns, BLOCKS),
+  };
+}
+
+/**
+ * Adds trials to the log of a data set in the runs folder, and returns all that were ever tried on it.
+ * Overfitting is measured among those with the same period as the first of `added`.
+ * @param log its `data` identifies the data set, for example by its SHA-256
+ */
+export function countTrials(log: { readonly runs: string; readonly data: string }, added: readonly Trial[]): Trials {
+  const folder = join(log.runs, ".trials");
+  const path = join(folder, `${hash("sha256", log.data).slice(0, 16)}.ndjson`);
+  const stored = existsSync(path) ? readFileSync(path, "utf8").split("\n").flatMap(parseTrial) : [];
+  const known = new Set(stored.map(({ id }) => id));
+  mkdirSync(folder, { recursive: true });
+  // The line break comes first, so that a line cut short by a kill cannot spoil the next.
+  appendFileSync(path, added.map((trial) => (known.has(trial.id) ? "" : `\n${JSON.stringify(trial)}`)).join(""));
+  const trials = [...new Map([...stored, ...added].map((trial) => [trial.id, trial])).values()];
+  const comparable = trials.flatMap(({ period, blocks }) => (blocks && period === added.at(0)?.period ? [blocks] : []));
+  return { sharpes: trials.map((trial) => trial.sharpe), overfitting: overfittingProbability(comparable) };
+}
+
+function parseTrial(line: string): Trial[] {
+  try {
+    return [trialSchema.parse(JSON.parse(line))];
+  } catch {
+    return [];
+  }
+}

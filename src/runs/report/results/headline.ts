@@ -1,0 +1,36 @@
+import { moneyText, numberText, percentText, signed, spanText } from "../../performance/figure-text.ts";
+import { daysOf, netProfit } from "../../performance/performance.ts";
+import type { Results } from "../../performance/results.ts";
+import { sum } from "../../performance/statistics/moments.ts";
+
+/** The first figures of both terminal and page: a name, a value and a remark each. */
+export function headlineRows(results: Results): (readonly [string, string, string])[] {
+  const { record, performance, sharpeInterval, benchmarkReturn } = results;
+  const { currency, openTrades } = record;
+  const profit = netProfit(record);
+  const costs = sum(Object.values(record.costs));
+  const yearly =
+    daysOf(record) >= 365 && performance.cagr !== null ? `, ${signed(percentText(performance.cagr))} a year` : "";
+  const share = costs > 0 && profit + costs > 0 ? `, ${percentText(costs / (profit + costs))} of the gross profit` : "";
+  const trades = [
+    ...(performance.winRate === null ? [] : [`${percentText(performance.winRate)} won`]),
+    ...(performance.profitFactor === null ? [] : [`profit factor ${numberText(performance.profitFactor)}`]),
+    `${openTrades.length} still open`,
+  ];
+  return [
+    ["Net return", signed(percentText(performance.totalReturn)), `${signed(moneyText(profit))} ${currency}${yearly}`],
+    ["Buy and hold", signed(percentText(benchmarkReturn)), `${record.instrument}, without costs`],
+    ["Max drawdown", percentText(performance.maxDrawdown), `longest: ${spanText(record.longestDrawdownMs)}`],
+    [
+      "Sharpe ratio",
+      numberText(performance.sharpe),
+      sharpeInterval === null ? "needs daily returns that vary" : `95% interval ${intervalText(sharpeInterval)}`,
+    ],
+    ["Closed trades", numberText(performance.trades, 0), trades.join(", ")],
+    ["Costs", moneyText(costs), currency + share],
+  ];
+}
+
+export function intervalText(interval: readonly [number, number] | null): string {
+  return interval === null ? "-" : interval.map((end) => numberText(end)).join(" to ");
+}

@@ -1,0 +1,161 @@
+import { resultsByPeriod } from "../../performance/breakdown.ts";
+import { plural } from "../../performance/figure-text.ts";
+import { daysOf, periodsPerYear } from "../../performance/performance.ts";
+import type { Results } from "../../performance/results.ts";
+import type { Finding, TrackRecord } from "../../performance/track-record.ts";
+import { escapeHtml as escape, pageOf, tableOf } from "../html.ts";
+import { REPORT_STYLE } from "../report-assets.ts";
+import { ReportClock } from "./clock.ts";
+import { headlineRows } from "./headline.ts";
+import { RESULTS_SCRIPT, RESULTS_STYLE } from "./results-assets.ts";
+import {
+  costsTable,
+  drawdownsTable,
+  groupsTable,
+  monthsTable,
+  statisticsTables,
+  tradesTable,
+  yearsTable,
+} from "./results-tables.ts";
+import { equityChart, MARKED_TRADES_MAX, tradesChart } from "./time-charts.ts";
+
+const LISTED_TRADES_MAX = 20;
+
+interface Panel {
+  readonly title: string;
+  readonly remark?: string;
+  /** In sixths of the page. */
+  readonly width?: 2 | 3 | 4;
+  /** Other panels start folded on a phone. */
+  readonly isEssential?: boolean;
+  /** False leaves the panel out. */
+  readonly html: string | false;
+}
+
+/** A strategy's results as one self-contained HTML file. */
+export function resultsPage(results: Results): string {
+  const { name, mode } = results.record;
+  return pageOf({ title: `${name}: ${mode}`, style: REPORT_STYLE + RESULTS_STYLE, body: resultsHtml(results) });
+}
+
+/** The same as part of a page, which must include `RESULTS_STYLE`. */
+export function resultsHtml(results: Results): string {
+  const { record } = results;
+  const clock = new ReportClock(record);
+  const stamps = (record.stamps ?? []).map((stamp) => `<p class="stamp">${escape(stamp)}</p>`);
+  const tiles = headlineRows(results).map(([name, value, remark], index) => {
+    const tone = index === 0 && /[1-9]/.test(value) ? ` class="${value.startsWith("+") ? "gain" : "loss"}"` : "";
+    return `<div><span>${name}</span><strong${tone}>${value}</strong><span>${escape(remark)}</span></div>`;
+  });
+  return `<article class="results">
+<header><b>${record.mode}</b><div><h1>${escape(record.name)}</h1><p>${escape(record.market ?? record.instrument)} &middot; ${clock.period}</p></div>${stamps.join("")}</header>
+${findingsHtml(results.findings)}
+<div class="tiles">${tiles.join("")}</div>
+${panelsOf(results, clock).map(panelHtml).join("\n")}
+</article>
+<script>${RESULTS_SCRIPT}</script>`;
+}
+
+function panelsOf(results: Results, clock: ReportClock): Panel[] {
+  const { record } = results;
+  const { currency, trades, openTrades, instrument } = record;
+  const years = record.isUndated !== true && daysOf(record) >= 2 && resultsByPeriod(record, "year");
+  const ranked = trades.toSorted((a, b) => b.profit - a.profit);
+  const listed = ranked.toSpliced(LISTED_TRADES_MAX / 2, Math.max(0, ranked.length - LISTED_TRADES_MAX));
+  const marked =
+    trades.length + openTrades.length > MARKED_TRADES_MAX ? `, the ${MARKED_TRADES_MAX} largest by P&L` : "";
+  return [
+    {
+      title: "Equity and drawdown",
+      remark: `${currency}, after costs`,
+      width: 4,
+      isEssential: true,
+      html: equityChart(record, clock),
+    },
+    { title: "From gross to net", remark: currency, width: 2, isEssential: true, html: costsTable(record) },
+    {
+      title: "Monthly returns",
+      remark: "% after costs",
+      width: 4,
+      isEssential: true,
+      html: years && monthsTable(record, years),
+    },
+    { title: "Worst drawdowns", width: 4, html: years === false && drawdownsTable(record, clock) },
+    {
+      title: "Checklist",
+      remark: "common targets, not a promise",
+      width: 2,
+      isEssential: true,
+      html: checklistTable(results),
+    },
+    { title: "Trades on the chart", remark: instrument + marked, html: tradesChart(record, clock) },
+    { title: "By year", width: 3, html: years && yearsTable(record, years) },
+    { title: "Worst drawdowns", width: 3, html: years && drawdownsTable(record, clock) },
+    { title: "By agent", remark: "including open trades", width: 3, html: groupsTable(record, "agent") },
+    { title: "By instrument", remark: "including open trades", width: 3, html: groupsTable(record, "instrument") },
+    { title: "Statistics", remark: `daily returns, ${periodsPerYear(record)} a year`, html: statisticsTables(results) },
+    {
+      title: "Best and worst trades",
+      remark: "all are in trades.csv",
+      html: listed.length > 0 && tradesTable(listed, clock),
+    },
+    {
+      title: "Open at the end",
+      remark: "valued at the last price",
+      html: openTrades.length > 0 && tradesTable(openTrades, clock),
+    },
+    { title: "Assumptions", html: tableOf([], assumptionRows(record), "left") },
+  ];
+}
+
+function panelHtml({ title, remark = "", width, isEssential, html }: Panel): string {
+  if (html === false) return "";
+  const classes = `panel w${width ?? 6}${isEssential === true ? "" : " folds"}`;
+  return `<details open class="${classes}"><summary><h2>${title}</h2><span>${escape(remark)}</span></summary><div>${html}</div></details>`;
+}
+
+function findingsHtml(findings: readonly Finding[]): string {
+  const doubts = findings.filter(({ severity }) => severity !== "passed");
+  const passed = findings.filter(({ severity }) => severity === "passed");
+  const worst = findings.at(0)?.severity ?? "passed";
+  const verdict = { critical: "Do not rely on it", warning: "Not proven", note: "No warnings", passed: "No warnings" }[
+    worst
+  ];
+  const rest = `<details${doubts.length === 0 ? " open" : ""}><summary>${plural(passed.length, "check")} passed</summary>${findingList(passed)}</details>`;
+  return `<div class="findings ${worst}"><div><span>How far can this be trusted?</span><strong>${verdict}</strong><span>${plural(doubts.length, "finding")} from ${plural(findings.length, "check")}</span></div>
+<div>${findingList(doubts)}${passed.length === 0 ? "" : rest}</div></div>`;
+}
+
+function findingList(findings: readonly Finding[]): string {
+  const items = findings.map(
+    ({ severity, check, sentence }) =>
+      `<li><em class="${severity}">${severity}</em><b>${escape(check)}</b><p>${escape(sentence)}</p></li>`,
+  );
+  return `<ul>${items.join("")}</ul>`;
+}
+
+function checklistTable({ checklist }: Results): string {
+  const rows = checklist.map(
+    ({ target, found, passed }) =>
+      `<tr><td>${target}</td><td>${found}</td><td>${passed ? '<em class="gain">pass</em>' : '<em class="loss">fail</em>'}</td></tr>`,
+  );
+  return `<table>${rows.join("")}</table>`;
+}
+
+function assumptionRows(record: TrackRecord): (readonly string[])[] {
+  const parameters = Object.entries(record.parameters ?? {}).map(
+    ([name, value]) => `${name} = ${JSON.stringify(value)}`,
+  );
+  return [
+    ...(parameters.length === 0 ? [] : [["parameters", parameters.join(", ")]]),
+    ...(record.assumptions ?? []),
+    [
+      "statistics",
+      `Returns come from the marked equity at the end of each day (${record.calendar?.timeZone ?? "UTC"}), with ${periodsPerYear(record)} days a year and a risk-free rate of 0. Drawdowns use every mark. A trade runs from flat to flat. A dash means undefined. Growth is not annualised for less than a year.`,
+    ],
+    [
+      "other tools",
+      "Their Sharpe ratios can differ for the same trades. empyrical, quantstats and NautilusTrader default to 252 days a year. backtesting.py compounds both return and volatility. LEAN compounds the mean return. Freqtrade uses closed trades rather than marked equity.",
+    ],
+  ];
+}

@@ -1,0 +1,52 @@
+import { printable } from "../../../core/printable.ts";
+import { numberText, percentText, plural } from "../../performance/figure-text.ts";
+import type { Results } from "../../performance/results.ts";
+import { ReportClock } from "./clock.ts";
+import { headlineRows } from "./headline.ts";
+
+const COLUMNS = 80;
+/** Leaves room on a screen of 24 lines for the report's path and the prompt. */
+const LINES_MAX = 21;
+const SEVERITY_WIDTH = 12;
+
+/** The results for a terminal, in at most 21 lines of 80 columns. It ends with a line break. */
+export function resultsText(results: Results): string {
+  const { record, performance, checklist, findings } = results;
+  const { sortino, volatility } = performance;
+  const passed = checklist.filter((item) => item.passed);
+  const rows = [
+    ...headlineRows(results).toSpliced(4, 0, [
+      "Sortino ratio",
+      numberText(sortino),
+      volatility === null ? "" : `volatility ${percentText(volatility)} a year`,
+    ]),
+    ["Checklist", `${passed.length} of ${checklist.length}`, "common targets met"],
+  ];
+  const lines = [
+    `${record.name} on ${record.market ?? record.instrument} (${record.mode})`,
+    new ReportClock(record).period,
+    ...wrap((record.stamps ?? []).join("; "), COLUMNS),
+    "",
+    ...rows.map(([name, value, remark]) => `  ${name.padEnd(14)}${value.padStart(13)}   ${remark}`),
+    "",
+  ];
+  const doubts = findings.filter(({ severity }) => severity !== "passed");
+  let shown = 0;
+  for (const { severity, sentence } of doubts) {
+    const wrapped = wrap(sentence, COLUMNS - SEVERITY_WIDTH);
+    if (lines.length + wrapped.length >= LINES_MAX) break;
+    lines.push(...wrapped.map((line, index) => (index === 0 ? `  ${severity}` : "").padEnd(SEVERITY_WIDTH) + line));
+    shown++;
+  }
+  const more = shown < doubts.length ? `; the report has ${plural(doubts.length - shown, "more finding")}` : "";
+  lines.push(`  ${findings.length - doubts.length} of ${plural(findings.length, "check")} passed${more}.`);
+  return lines.map((line) => `${clip(printable(line).trimEnd())}\n`).join("");
+}
+
+function wrap(text: string, width: number): string[] {
+  return printable(text).match(new RegExp(`\\S.{0,${width - 1}}(?= |$)|\\S{${width}}`, "g")) ?? [];
+}
+
+function clip(line: string): string {
+  return line.length > COLUMNS ? `${line.slice(0, COLUMNS - 1)}…` : line;
+}

@@ -1,0 +1,149 @@
+import { amountText, moneyText, numberText, percentText, signed } from "../../performance/figure-text.ts";
+import type { RoundTrip, TrackRecord } from "../../performance/track-record.ts";
+import { escapeHtml } from "../html.ts";
+import type { ReportClock } from "./clock.ts";
+
+// Lines are SVG that stretches with the page, and labels are HTML. Charts thus fit any screen or paper without a script.
+
+export const MARKED_TRADES_MAX = 100;
+const READOUTS_MAX = 600;
+
+/** Places values from 0 (top) to 100 (bottom). */
+interface Scale {
+  readonly y: (value: number) => number;
+  readonly ticks: readonly (readonly [number, string])[];
+  readonly isLog: boolean;
+}
+
+/** Equity against buying and holding, with the drawdown below it on the same time axis. */
+export function equityChart(record: TrackRecord, clock: ReportClock): string {
+  const { timeMs, equity, price, drawdown } = record.curve;
+  const firstPrice = price.find((each) => each > 0) ?? NaN;
+  const held = price.map((each) => (each / firstPrice) * record.startingCash);
+  // An account that is barely invested would be a flat line beside the benchmark.
+  const showsHeld = rangeOf(equity) === 0 || rangeOf(price.map(Math.log)) < 20 * rangeOf(equity.map(Math.log));
+  const scale = scaleOf(showsHeld ? [...equity, ...held] : equity, 5);
+  const depth = scaleOf(
+    drawdown.map((each) => each * 100),
+    3,
+    "%",
+  );
+  const zero = depth.y(0).toFixed(2);
+  const lines = `${showsHeld ? line(record, held.map(scale.y), "market") : ""}${line(record, equity.map(scale.y), "own")}`;
+  const area = `<polygon points="0,${zero} ${points(
+    record,
+    drawdown.map((each) => depth.y(each * 100)),
+  )} 100,${zero}"/>`;
+  const readouts = readoutsOf(
+    record,
+    (at) => `${clock.full(timeMs[at])}: ${moneyText(equity[at])}, drawdown ${percentText(drawdown[at])}`,
+  );
+  return `<figure data-readouts="${readouts}"><figcaption><span class="gain">━ strategy</span>${showsHeld ? "<span>━ buy and hold</span>" : ""}<span class="loss">━ drawdown</span>${scale.isLog ? "<span>log scale</span>" : ""}<output></output></figcaption>
+<div class="plot">${plot(scale, { name: "Equity", shapes: lines })}</div><div class="plot low">${plot(depth, { name: "Drawdown", shapes: area })}</div>${timeAxis(record, clock)}</figure>`;
+}
+
+/** The benchmark's price with the entries and exits of the largest trades. */
+export function tradesChart(record: TrackRecord, clock: ReportClock): string {
+  const { timeMs, price } = record.curve;
+  const trades = [...record.trades, ...record.openTrades]
+    .filter(({ instrument }) => instrument === record.instrument)
+    .toSorted((a, b) => Math.abs(b.profit) - Math.abs(a.profit))
+    .slice(0, MARKED_TRADES_MAX);
+  const scale = scaleOf([...price, ...trades.flatMap(({ entryPrice, exitPrice }) => [entryPrice, exitPrice])], 5);
+  const y = (value: number): string => scale.y(value).toFixed(2);
+  const spans = trades.map(
+    (trade) =>
+      `<path class="${toneOf(trade)}" d="M${x(record, trade.entryMs)},${y(trade.entryPrice)} ${x(record, trade.exitMs)},${y(trade.exitPrice)}"/>`,
+  );
+  const markers = trades.map((trade) => {
+    const { agent, side, qty, entryMs, exitMs, entryPrice, exitPrice, profit } = trade;
+    const title = escapeHtml(
+      `${agent}: ${side} ${amountText(qty)}, ${clock.full(entryMs)} to ${clock.full(exitMs)}, ${signed(moneyText(profit))}`,
+    );
+    const marker = (atMs: number, value: number, sign: string): string =>
+      `<b class="${toneOf(trade)}" style="left:${x(record, atMs)}%;top:${y(value)}%" title="${title}">${sign}</b>`;
+    return (
+      marker(entryMs, entryPrice, side === "long" ? "▲" : "▼") +
+      marker(exitMs, exitPrice, record.openTrades.includes(trade) ? "○" : "●")
+    );
+  });
+  const readouts = readoutsOf(record, (at) => `${clock.full(timeMs[at])}: ${amountText(price[at])}`);
+  const shapes = line(record, price.map(scale.y), "market") + spans.join("");
+  return `<figure data-readouts="${readouts}"><figcaption><span>▲ long ▼ short ● exit ○ open</span><span class="gain">━ won</span><span class="loss">━ lost</span>${scale.isLog ? "<span>log scale</span>" : ""}<output></output></figcaption>
+<div class="plot">${plot(scale, { name: "Price and trades", shapes })}${markers.join("")}</div>${timeAxis(record, clock)}</figure>`;
+}
+
+function toneOf({ profit }: RoundTrip): string {
+  return profit > 0 ? "gain" : "loss";
+}
+
+function plot({ y, ticks }: Scale, { name, shapes }: { name: string; shapes: string }): string {
+  const grid = ticks.map(([value, label]) => `<i style="top:${y(value).toFixed(2)}%"><span>${label}</span></i>`);
+  return `${grid.join("")}<svg viewBox="0 0 100 100" preserveAspectRatio="none" role="img" aria-label="${name}">${shapes}</svg>`;
+}
+
+function timeAxis(record: TrackRecord, clock: ReportClock): string {
+  const labels = clock.ticks().map(([timeMs, label]) => `<span style="left:${x(record, timeMs)}%">${label}</span>`);
+  return `<div class="axis">${labels.join("")}</div>`;
+}
+
+function line(record: TrackRecord, ys: readonly number[], role: "market" | "own"): string {
+  return `<polyline class="${role}" points="${points(record, ys)}"/>`;
+}
+
+function points(record: TrackRecord, ys: readonly number[]): string {
+  return ys
+    .map((y, at) => (Number.isFinite(y) ? `${x(record, record.curve.timeMs[at])},${Math.round(y * 10) / 10} ` : ""))
+    .join("");
+}
+
+function x({ startMs, endMs }: TrackRecord, timeMs: number): number {
+  return Math.round((10_000 * (timeMs - startMs)) / (endMs - startMs || 1)) / 100;
+}
+
+/** The texts that appear under the pointer, at even steps of time. */
+function readoutsOf({ curve, startMs, endMs }: TrackRecord, textAt: (point: number) => string): string {
+  let point = 0;
+  return Array.from({ length: READOUTS_MAX + 1 }, (_, step) => {
+    while (curve.timeMs[point + 1] <= startMs + ((endMs - startMs) * step) / READOUTS_MAX) point++;
+    return textAt(point);
+  }).join("|");
+}
+
+function extremes(values: readonly number[]): [number, number] {
+  const known = values.filter(Number.isFinite);
+  return known.length === 0 ? [0, 0] : [Math.min(...known), Math.max(...known)];
+}
+
+function rangeOf(values: readonly number[]): number {
+  const [low, high] = extremes(values);
+  return high - low;
+}
+
+function scaleOf(values: readonly number[], ticksMax: number, unit = ""): Scale {
+  const [low, high] = extremes(values);
+  if (high - low <= 1e-12 * Math.abs(high))
+    return { y: () => 50, ticks: [[low, amountText(low) + unit]], isLog: false };
+  const isLog = low > 0 && high > 5 * low;
+  const warp = isLog ? Math.log : Number;
+  const y = (value: number): number => 3 + (94 * (warp(high) - warp(value))) / (warp(high) - warp(low));
+  if (isLog) {
+    const round = roundNumbers(low, high);
+    const kept = round.filter((_, index) => index % Math.ceil(round.length / (ticksMax + 2)) === 0);
+    return { y, isLog, ticks: kept.map((value) => [value, amountText(value)]) };
+  }
+  const [step] = roundNumbers((high - low) / ticksMax, high - low);
+  const decimals = Math.max(0, -Math.floor(Math.log10(step) + 1e-9));
+  const ticks: [number, string][] = [];
+  for (let count = Math.ceil(low / step); count * step <= high; count++)
+    ticks.push([count * step, numberText(count * step, decimals) + unit]);
+  return { y, isLog, ticks };
+}
+
+/** 1, 2, 5, 10, 20 and so on, within a positive range. */
+function roundNumbers(low: number, high: number): number[] {
+  const numbers: number[] = [];
+  for (let power = Math.floor(Math.log10(low)); 10 ** power <= high; power++)
+    numbers.push(...[1, 2, 5].map((digit) => digit * 10 ** power));
+  return numbers.filter((value) => value >= low && value <= high);
+}
