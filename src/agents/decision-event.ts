@@ -1,4 +1,5 @@
 import type { Nanos } from "../core/units.ts";
+import type { HistoryStamp } from "./ai/history.ts";
 
 /** One step of a decision. Steps are recorded as they happen, so that a decision that was cut off is on record too. */
 export type DecisionEvent = DecisionStep & {
@@ -20,6 +21,8 @@ export interface DecisionBegun {
   readonly model: string;
   /** Whether a script answered in a model's place. */
   readonly isStandIn: boolean;
+  /** Left out unless the market is a recording. */
+  readonly history?: HistoryStamp;
   readonly wokenBy: readonly string[];
   readonly snapshot: Facts;
   /** What the news reader was given. The first request of the decision is then the reader's. */

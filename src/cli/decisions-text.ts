@@ -32,6 +32,7 @@ function decisionText(record: DecisionRecord): string {
       .join("; ");
   const usd = requests.reduce((sum, { costMicroUsd }) => sum + costMicroUsd, 0) / 1e6;
   const rows: Row[] = [
+    ["model", modelText(record)],
     ["woken by", wokenBy.join(", ")],
     ["saw", listed("markets", ["bid", "ask"])],
     ["held", listed("positions", ["direction", "base_quantity", "unrealised_pnl"])],
@@ -51,7 +52,7 @@ function decisionText(record: DecisionRecord): string {
       (line, index) => (index === 0 ? `  ${label} ` : "").padEnd(LABEL_COLUMNS) + line,
     ),
   );
-  return [styled("bold", printable(`${time}  ${agent}  ${modelText(record)}`)), ...lines].join("\n");
+  return [styled("bold", printable(`${time}  ${agent}`)), ...lines].join("\n");
 }
 
 function newsRows({ outsideTexts, requests }: DecisionRecord): readonly Row[] {

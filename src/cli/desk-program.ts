@@ -95,6 +95,7 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     .option("--desk <folder>", "where the desk keeps what it must not forget; desks/<account> if left out")
     .option("--metrics <address>", "serve its metrics to Prometheus at a port, or host:port", address)
     .addOption(start)
+    .option("--data <file>", "the recording that the venues play, from which AI traders take the date")
     .option("--results <folder>", "write its summary, equity curve and fills there, and continue them after a restart")
     .addOption(
       new Option(

@@ -23,10 +23,12 @@ import { takeOverAccount } from "../server/halt/take-over.ts";
 import { DeskResults } from "../server/results/desk-results.ts";
 import { writeDecisions } from "../runs/decisions/decision-file.ts";
 import { announceStandIns } from "../runs/inputs/stand-ins.ts";
+import { withRecordingDate } from "../runs/inputs/recording-date.ts";
 
 export interface LiveCommandOptions {
   readonly venue: Address;
   readonly start?: Nanos | undefined;
+  readonly data?: string | undefined;
   readonly confirm?: string | undefined;
   readonly desk?: string | undefined;
   readonly standby?: boolean | undefined;
@@ -40,7 +42,7 @@ export interface LiveCommandOptions {
 /** `tradeswarm live <scenario>` @returns the exit code */
 export async function liveCommand(file: string, options: LiveCommandOptions): Promise<number> {
   const terminal = createTerminal({ quiet: options.quiet });
-  const scenario = readScenario(file, undefined, options.start);
+  const scenario = withRecordingDate(readScenario(file, undefined, options.start), options.data);
   const names = scenario.desks.map(({ name }) => name);
   if (names.length === 0) throw new UserError(`${file} has no desk, so nobody would trade`);
   const spec = scenario.desks.find(({ name }) => name === options.confirm);

@@ -34,7 +34,7 @@ export async function paperCommand(file: string, options: PaperCommandOptions): 
     metrics: options.metrics,
     // A market elsewhere opens and closes by the real time of day.
     startsAt: live === undefined ? undefined : formatTimeOfDay((Date.now() * NS_PER_MILLISECOND) % NS_PER_DAY, 0),
-    marketArgs: options.data === undefined ? [] : ["--data", options.data],
+    dataArgs: options.data === undefined ? [] : ["--data", options.data],
     log: (text) => screen.log(text),
   });
   const interrupt = onInterrupt();

@@ -13,6 +13,7 @@ import type { FlightParts } from "./recorded-flight.ts";
 import { summaryText } from "./summary-text.ts";
 import { createTerminal } from "./terminal.ts";
 import { announceStandIns } from "../runs/inputs/stand-ins.ts";
+import { withRecordingDate } from "../runs/inputs/recording-date.ts";
 
 export interface RunCommandOptions {
   readonly seed?: number | undefined;
@@ -39,7 +40,7 @@ export async function runCommand(file: string, options: RunCommandOptions): Prom
   const loaded = await loadFiles(scenario, resolve(file), options.data);
   const manifest = {
     format: 1,
-    scenario,
+    scenario: withRecordingDate(scenario, options.data),
     scenarioFile: file,
     startedAt: new Date().toISOString(),
     versions: currentVersions(),

@@ -16,6 +16,7 @@ import { flyRecorded, shellWord } from "./recorded-flight.ts";
 import { summaryText } from "./summary-text.ts";
 import { createTerminal } from "./terminal.ts";
 import type { OpenedMarket } from "../server/paper/paper-trading.ts";
+import { withRecordingDate } from "../runs/inputs/recording-date.ts";
 
 export interface ServeCommandOptions {
   readonly listen: Address;
@@ -57,7 +58,7 @@ export async function serveCommand(file: string, options: ServeCommandOptions): 
     const { summary, run, wallMs, exitCode } = await flyRecorded({
       manifest: {
         format: 1,
-        scenario,
+        scenario: withRecordingDate(scenario, options.data),
         scenarioFile: file,
         startedAt: new Date().toISOString(),
         versions: currentVersions(),

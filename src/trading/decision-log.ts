@@ -1,10 +1,12 @@
 import type { DecisionEvent, Rung } from "../agents/decision-event.ts";
+import type { HistoryStamp } from "../agents/ai/history.ts";
 
 /** The sum of one agent's decisions. */
 export interface DecisionTotals {
   readonly agent: string;
   readonly model: string;
   readonly isStandIn: boolean;
+  readonly history?: HistoryStamp;
   decisions: number;
   /** By kind of failure. */
   readonly abstentions: Record<string, number>;
@@ -29,12 +31,13 @@ export class DecisionLog {
 
   add(event: DecisionEvent): void {
     if (event.kind === "begun" && !this.#totals.has(event.agent)) {
-      const { agent, model, isStandIn } = event;
+      const { agent, model, isStandIn, history } = event;
       const counts = { decisions: 0, refusedCalls: 0, tokens: 0, costMicroUsd: 0, expectations: 0, expectationsMet: 0 };
       this.#totals.set(agent, {
         agent,
         model,
         isStandIn,
+        ...(history && { history }),
         ...counts,
         abstentions: {},
         lastFailure: null,

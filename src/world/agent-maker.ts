@@ -12,6 +12,7 @@ import { agentNameOf } from "./scenario/groups.ts";
 import type { GroupSpec, Scenario } from "./scenario/schema.ts";
 import type { GuardOptions } from "../agents/guard/agent-guard.ts";
 import { AgentGuard } from "../agents/guard/agent-guard.ts";
+import { historyOf } from "./scenario/history-of.ts";
 
 /** A group of a scenario, whose agents were made and are not in a run yet. */
 export interface MadeGroup {
@@ -120,7 +121,7 @@ export class AgentMaker {
     const kind = group && populationKind(group.kind);
     assert(kind !== undefined, () => `the schema let the group ${spec.name} pass, which is of no kind`);
     const { mode = this.#scenario.recorded === undefined ? "simulated" : "backtest" } = this.#options;
-    const run = { mode, startNs: this.#scenario.start } as const;
+    const run = { mode, startNs: this.#scenario.start, history: historyOf(this.#scenario) } as const;
     return { kind: kind.kind, create: committing((setup) => kind.create(setup, run)) };
   }
 }

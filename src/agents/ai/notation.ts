@@ -1,12 +1,16 @@
 import type { DecimalGrid } from "../../core/decimal.ts";
-import { DecimalError, formatOnGrid, parseOnGrid } from "../../core/decimal.ts";
+import { DecimalError, decimalGrid, formatOnGrid, parseOnGrid } from "../../core/decimal.ts";
 import { formatTimeOfDay } from "../../core/duration.ts";
 import type { Lots, Nanos, Ticks, Units } from "../../core/units.ts";
-import { NS_PER_DAY } from "../../core/units.ts";
+import { NS_PER_DAY, NS_PER_MILLISECOND } from "../../core/units.ts";
 import { PRICE_TICKS_MAX } from "../../model/instrument.ts";
 import type { Asset } from "../../model/listing.ts";
 import type { Market } from "../market.ts";
 import { invalid } from "./refusal.ts";
+import type { History } from "./history.ts";
+import { withAliases } from "./history.ts";
+import type { RunFacts } from "./settings.ts";
+import { isoTimeAfter } from "../../core/iso-time.ts";
 
 /** Translates between the desk's integers and what a model reads and writes. Every name, number and time passes here. */
 export class Notation {
@@ -14,9 +18,13 @@ export class Notation {
   readonly #markets: readonly Market[];
   readonly #money: DecimalGrid;
   readonly #startNs: Nanos;
+  readonly #history: History | undefined;
+  readonly #aliases: ReadonlyMap<string, string>;
 
-  constructor(markets: readonly Market[], { code, decimals }: Asset, startNs: Nanos) {
-    this.currency = code;
+  constructor(markets: readonly Market[], { code, decimals }: Asset, { startNs, history }: RunFacts) {
+    this.#history = history;
+    this.#aliases = new Map(history?.disguise?.names);
+    this.currency = this.#aliases.get(code) ?? code;
     this.#markets = markets;
     this.#money = { text: "", stepUnits: 1, scale: decimals };
     this.#startNs = startNs;
@@ -27,7 +35,13 @@ export class Notation {
   }
 
   symbol(market: Market): string {
-    return market.symbol;
+    return this.#aliases.get(market.symbol) ?? market.symbol;
+  }
+
+  /** Text from the scenario, such as the mission. */
+  prose(text: string): string {
+    const disguise = this.#history?.disguise;
+    return disguise === undefined ? text : withAliases(text, disguise);
   }
 
   /** @param symbol one of `symbols` */
@@ -41,13 +55,14 @@ export class Notation {
   }
 
   /** A difference of prices. Averages get two more digits than the tick has. */
-  distance({ instrument: { tick } }: Market, ticks: number): string {
+  distance(market: Market, ticks: number): string {
+    const tick = this.#tick(market);
     if (Number.isInteger(ticks)) return formatOnGrid(ticks, tick);
     return formatOnGrid(Math.round(100 * ticks), { ...tick, scale: tick.scale + 2 });
   }
 
-  quantity({ instrument }: Market, lots: Lots): string {
-    return formatOnGrid(Math.min(lots, Number.MAX_SAFE_INTEGER), instrument.lot);
+  quantity(market: Market, lots: Lots): string {
+    return formatOnGrid(Math.min(lots, Number.MAX_SAFE_INTEGER), this.#lot(market));
   }
 
   /** Rounded down, so that a model never plans with more than there is. */
@@ -55,19 +70,38 @@ export class Notation {
     return Number.isSafeInteger(Math.floor(units)) ? formatOnGrid(Math.floor(units), this.#money) : null;
   }
 
+  /** The date and time in UTC on a recording; else the run's day and the time of day. */
   time(atNs: Nanos): string {
+    if (this.#history?.startsAt !== undefined) {
+      const { startsAt, speed, disguise } = this.#history;
+      const shiftMs = (disguise?.shiftDays ?? 0) * (NS_PER_DAY / NS_PER_MILLISECOND);
+      return isoTimeAfter(startsAt, shiftMs + Math.floor((atNs * speed) / NS_PER_MILLISECOND));
+    }
     const ns = this.#startNs + atNs;
     return `day ${1 + Math.floor(ns / NS_PER_DAY)} ${formatTimeOfDay(ns % NS_PER_DAY, 3)}`;
   }
 
   /** @throws {Refusal} naming the field */
-  ticks({ instrument }: Market, field: string, text: string): Ticks {
-    return steps(field, text, { grid: instrument.tick, min: 1, max: PRICE_TICKS_MAX });
+  ticks(market: Market, field: string, text: string): Ticks {
+    return steps(field, text, { grid: this.#tick(market), min: 1, max: PRICE_TICKS_MAX });
   }
 
   /** @throws {Refusal} naming the field */
-  lots({ instrument }: Market, field: string, text: string): Lots {
-    return steps(field, text, { grid: instrument.lot, min: instrument.qtyLotsMin, max: instrument.qtyLotsMax });
+  lots(market: Market, field: string, text: string): Lots {
+    const { instrument } = market;
+    return steps(field, text, { grid: this.#lot(market), min: instrument.qtyLotsMin, max: instrument.qtyLotsMax });
+  }
+
+  /** A disguise scales the grids and keeps the counts of ticks and lots, so nothing is rounded in either direction. */
+  #tick({ instrument: { tick } }: Market): DecimalGrid {
+    const divisor = this.#history?.disguise?.divisor;
+    if (divisor === undefined) return tick;
+    return decimalGrid(formatOnGrid(1000 / divisor, { ...tick, scale: tick.scale + 3 }));
+  }
+
+  #lot({ instrument: { lot } }: Market): DecimalGrid {
+    const divisor = this.#history?.disguise?.divisor;
+    return divisor === undefined ? lot : decimalGrid(formatOnGrid(divisor, lot));
   }
 }
 

@@ -14,7 +14,7 @@ export function systemPrompt(session: TradingSession): string {
     ({ limit, scope, value, meaning }) => `- ${limit} (${scope}): ${value}. ${meaning}\n`,
   );
   return `# Mission
-${mission}
+${session.notation.prose(mission)}
 
 You are woken with a snapshot of your markets and account. Use tools if you need more or want to act, then give your final \
 answer, in at most ${requestsMax} replies. Being woken is no reason to trade. The market moves while you think, and your \
@@ -26,10 +26,10 @@ The desk cuts or denies an order that would pass a limit, and tells you which.
 ${limits.join("")}- At most ${entriesPerHourMax} entries in an hour.
 
 # Entry
-${entry}
+${session.notation.prose(entry)}
 
 # Exit
-${exit}
+${session.notation.prose(exit)}
 
 # Final answer
 One JSON object: {"observation": the facts that mattered, "reason": why you acted or did not, with risk and reward, \

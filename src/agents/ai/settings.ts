@@ -1,4 +1,5 @@
 import type { Nanos } from "../../core/units.ts";
+import type { History } from "./history.ts";
 
 /** An AI trader's parameters. `src/world/scenario/ai-trader-schema.ts` has their meanings and defaults. */
 export interface TraderSettings {
@@ -41,6 +42,7 @@ export interface ModelSettings {
   readonly keyVariable?: string | undefined;
   readonly effort?: "low" | "medium" | "high" | undefined;
   readonly temperature?: number | undefined;
+  readonly knowledgeEnds?: string | undefined;
   readonly outputTokensMax: number;
   readonly latency?: Nanos | undefined;
   readonly usdPerMillionTokens?: { readonly input: number; readonly output: number } | undefined;
@@ -75,4 +77,5 @@ export interface RunFacts {
   readonly mode: "simulated" | "backtest" | "paper";
   /** The time of day at which kernel time is 0. */
   readonly startNs: Nanos;
+  readonly history?: History | undefined;
 }

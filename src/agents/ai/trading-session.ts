@@ -13,6 +13,8 @@ import { OwnOrders } from "./own-orders.ts";
 import { Scheduler } from "./scheduler.ts";
 import type { RunFacts, TraderSettings } from "./settings.ts";
 import { TradeTape } from "./trade-tape.ts";
+import type { HistoryStamp } from "./history.ts";
+import { historyStamp } from "./history.ts";
 
 export const MARK_FEATURE = "ai.markPrice";
 export const FUNDING_FEATURE = "ai.fundingRate";
@@ -42,6 +44,8 @@ export class TradingSession {
   readonly account: AgentAccount;
   readonly settings: TraderSettings;
   readonly mode: RunFacts["mode"];
+  /** Undefined unless the market is a recording. */
+  readonly history: HistoryStamp | undefined;
   readonly markets: readonly Market[];
   readonly notation: Notation;
   readonly scheduler: Scheduler;
@@ -62,12 +66,13 @@ export class TradingSession {
     this.account = agent.desk.account;
     this.settings = parameters;
     this.mode = run.mode;
+    this.history = run.history && historyStamp(parameters.model, run.history);
     const { symbols } = parameters;
     this.markets =
       symbols.length === 0
         ? [market]
         : markets.filter(({ venue, symbol }) => venue === market.venue && symbols.includes(symbol));
-    this.notation = new Notation(this.markets, this.account.currency, run.startNs);
+    this.notation = new Notation(this.markets, this.account.currency, run);
     this.scheduler = new Scheduler(agent);
     this.#memory = this.markets.map(() => ({ tape: new TradeTape(), openedNs: undefined, decision: undefined }));
     const first = this.mark();
@@ -122,7 +127,8 @@ export class TradingSession {
   }
 
   record(decision: string, step: DecisionStep): void {
-    this.account.record({ decision, agent: this.agent.name, atNs: this.agent.nowNs, ...step });
+    const stamp = step.kind === "begun" && this.history !== undefined && { history: this.history };
+    this.account.record({ decision, agent: this.agent.name, atNs: this.agent.nowNs, ...step, ...stamp });
   }
 
   /** @returns the decision whose order was filled; undefined for an exit */

@@ -2,8 +2,16 @@ import { printable } from "../../core/printable.ts";
 import type { DecisionTotals } from "../../trading/decision-log.ts";
 import { countsText, countText } from "./summary-section.ts";
 
-export function modelText({ model, isStandIn }: Pick<DecisionTotals, "model" | "isStandIn">): string {
-  return isStandIn ? "scripted stand-in, not a language model" : model;
+export function modelText({
+  model,
+  isStandIn,
+  history,
+}: Pick<DecisionTotals, "model" | "isStandIn" | "history">): string {
+  return [
+    isStandIn ? "scripted stand-in, not a language model" : model,
+    ...(history?.isContaminated === true ? [isStandIn ? `contaminated for ${model}` : "contaminated"] : []),
+    ...(history?.isAnonymised === true ? ["anonymised"] : []),
+  ].join("; ");
 }
 
 /** What an AI trader's decisions came to. */

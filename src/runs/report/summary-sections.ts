@@ -6,12 +6,14 @@ import { ledgerSection } from "./ledger-section.ts";
 import type { SummarySection } from "./summary-section.ts";
 import { countText } from "./summary-section.ts";
 import { surveillanceSection } from "./surveillance-section.ts";
+import { historySections } from "./history-section.ts";
 
 /** A run's summary in words. What a run does not have takes no room. */
 export function summarySections(summary: Summary): readonly SummarySection[] {
   const { instruments, groups, desks, recorded, network, surveillance, ledger, expectations, money } = summary;
   return [
     ...(summary.inputNotes === undefined ? [] : [notesSection(summary.inputNotes)]),
+    ...historySections(summary.history),
     ...instruments.map(instrumentSection),
     ...(groups.length === 0 ? [] : [groupSection(groups)]),
     ...(summary.setAside === undefined ? [] : [setAsideSection(summary.setAside)]),

@@ -22,6 +22,8 @@ import type { Expectation } from "./expectations.ts";
 import { expectationsMet } from "./expectations.ts";
 import { marketStatistics } from "./market-statistics.ts";
 import { unitsText } from "./units-text.ts";
+import type { HistorySummary } from "./history-summary.ts";
+import { summarizeHistory } from "./history-summary.ts";
 
 /** What a run came to, for people and programs. Amounts are decimal text. */
 export interface Summary {
@@ -43,6 +45,8 @@ export interface Summary {
   readonly recorded?: RecordedFlowCounts | undefined;
   /** Where the recording does not match the scenario, and what was assumed about a graph. */
   readonly inputNotes?: readonly string[] | undefined;
+  /** Left out unless AI traders trade on a recording. */
+  readonly history?: HistorySummary | undefined;
   /** What the network did, where it is one of places and links. */
   readonly network?: NetworkSummary | undefined;
   /** What detectors found, where the scenario has them look. */
@@ -153,6 +157,7 @@ function summarizeWorld(world: World, ended: Summary["ended"]): Omit<Summary, "e
     }),
     recorded: world.recordedFlow?.counts,
     inputNotes: notes.length === 0 ? undefined : notes,
+    history: summarizeHistory(world.scenario),
     network: world.network === undefined ? undefined : summarizeNetwork(world.network.counts),
     surveillance: summarizeAlerts(world),
     ledger: world.replicated === undefined ? undefined : summarizeLedger(world.replicated),

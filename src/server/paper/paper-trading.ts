@@ -19,8 +19,8 @@ export interface PaperTradingOptions {
   readonly metrics: Address | undefined;
   /** The time of day when the market begins, for all of them; the scenario's if left out. */
   readonly startsAt: string | undefined;
-  /** Further arguments of the market's command. */
-  readonly marketArgs: readonly string[];
+  /** Arguments that name the recording, for the market and the desks. */
+  readonly dataArgs: readonly string[];
   readonly log: (text: string) => void;
 }
 
@@ -55,11 +55,11 @@ export class PaperTrading {
 
   constructor(options: PaperTradingOptions) {
     this.#options = options;
-    const { scenario, runs, startsAt, marketArgs, log } = options;
+    const { scenario, runs, startsAt, dataArgs, log } = options;
     this.#start = startsAt === undefined ? [] : ["--start", startsAt];
     this.#market = new SupervisedProcess({
       name: "market",
-      args: ["serve", scenario, "--listen", "127.0.0.1:0", "--runs", runs, "--quiet", ...this.#start, ...marketArgs],
+      args: ["serve", scenario, "--listen", "127.0.0.1:0", "--runs", runs, "--quiet", ...this.#start, ...dataArgs],
       env: { TRADESWARM_SECRET: this.#secret },
       // Another market would know nothing of what the desks have in this one.
       restarts: false,
@@ -118,7 +118,7 @@ export class PaperTrading {
     this.#desks = desks.map((name, desk) => {
       const folder = new DeskFolder(join(folders, name));
       const args = ["live", scenario, "--venue", `${host}:${port}`, `--confirm=${name}`, "--desk", folder.path];
-      args.push("--results", join(run, "desks", name), ...this.#start);
+      args.push("--results", join(run, "desks", name), ...this.#start, ...this.#options.dataArgs);
       // Port 0 is any that is free, for each of them.
       if (metrics !== undefined) args.push("--metrics", `${metrics.host}:${metrics.port && metrics.port + desk}`);
       const env = { TRADESWARM_KEY: keyOf(this.#secret, name) };

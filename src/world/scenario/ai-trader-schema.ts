@@ -31,6 +31,11 @@ const model = z.strictObject({
     .describe("The environment variable that holds the key"),
   effort: z.enum(["low", "medium", "high"]).optional().describe("How long the model thinks"),
   temperature: z.number().min(0).max(2).optional().describe("For the provider openai only"),
+  knowledgeEnds: z
+    .string()
+    .regex(/^\d{4}-(0[1-9]|1[0-2])$/, { error: "expected a month such as 2026-06" })
+    .optional()
+    .describe("Last month of training data, for a model that tradeswarm does not know"),
   outputTokensMax: z.int().min(16).max(21_000).default(4096).describe("Longest reply, thinking included"),
   latency: positiveDuration.optional().describe("Simulated time of each request; the measured time if left out"),
   usdPerMillionTokens: z

@@ -14,6 +14,7 @@ import type { Finding, Path } from "./finding.ts";
 import { groupsOf } from "./groups.ts";
 import type { Scenario } from "./schema.ts";
 import { hint, isAgentOf, repeated } from "./name-checks.ts";
+import { checkAnonymised } from "./history-of.ts";
 
 /** The longest run: as long as a fundamental's path can be. */
 const DURATION_NS_MAX = PATH_SECONDS_MAX * NS_PER_SECOND;
@@ -49,6 +50,7 @@ export function checkScenario(scenario: Scenario): Finding[] {
     ...checkLeaks(scenario),
     ...checkDesks(scenario),
     ...checkAiTraders(scenario),
+    ...checkAnonymised(scenario),
     ...checkDeskMonitors(scenario),
     ...checkNetwork(scenario),
     ...checkLedger(scenario),

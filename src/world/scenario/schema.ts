@@ -125,6 +125,11 @@ const recorded = z
       .max(1_000_000)
       .default(1)
       .describe("How much faster than it was recorded it is played"),
+    startsAt: z.iso
+      .datetime({ error: "expected a time in UTC such as 2024-08-08T23:54:00Z" })
+      .optional()
+      .describe("When the recording begins, for AI traders; --data overrides it"),
+    anonymised: z.boolean().optional().describe("Whether AI traders see other names, dates and prices"),
   })
   .describe("Recorded order flow that drives a book; the file is given with --data");
 
