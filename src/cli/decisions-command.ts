@@ -6,6 +6,7 @@ import { DECISIONS_FILE, readDecisions } from "../runs/decisions/decision-file.t
 import type { DecisionRecord } from "../runs/decisions/decision-record.ts";
 import { decisionsText } from "./decisions-text.ts";
 import { createTerminal } from "./terminal.ts";
+import { refuseContest } from "../runs/run-directory.ts";
 
 export interface DecisionsCommandOptions {
   readonly agent?: string | undefined;
@@ -18,6 +19,7 @@ export interface DecisionsCommandOptions {
 export async function decisionsCommand(folder: string, options: DecisionsCommandOptions): Promise<number> {
   const terminal = createTerminal({});
   if (!existsSync(folder)) throw new UserError(`there is no folder ${folder}`);
+  refuseContest(folder);
   const files = globSync([DECISIONS_FILE, `desks/*/${DECISIONS_FILE}`], { cwd: folder }).map((file) =>
     join(folder, file),
   );

@@ -44,6 +44,7 @@ export async function liveCommand(file: string, options: LiveCommandOptions): Pr
   const terminal = createTerminal({ quiet: options.quiet });
   const scenario = withRecordingDate(readScenario(file, undefined, options.start), options.data);
   const names = scenario.desks.map(({ name }) => name);
+  if (scenario.contest !== undefined) throw new UserError(`${file} is a contest of many runs: start it with run`);
   if (names.length === 0) throw new UserError(`${file} has no desk, so nobody would trade`);
   const spec = scenario.desks.find(({ name }) => name === options.confirm);
   if (spec === undefined) {

@@ -23,7 +23,8 @@ const LOOK_MS = 500;
 /** `tradeswarm paper <scenario>` @returns the exit code */
 export async function paperCommand(file: string, options: PaperCommandOptions): Promise<number> {
   const terminal = createTerminal({ quiet: options.quiet });
-  const { desks, name, live } = readScenario(file, undefined);
+  const { desks, name, live, contest } = readScenario(file, undefined);
+  if (contest !== undefined) throw new UserError(`${file} is a contest of many runs: start it with run`);
   if (desks.length === 0) throw new UserError(`${file} has no desk, so nobody would trade`);
   const screen = new LiveScreen({ title: name, isQuiet: terminal.isQuiet });
   const trading = new PaperTrading({

@@ -102,6 +102,13 @@ export function createProgram(exitWith: (code: number) => void): Command {
     )
     .option("--metrics <address>", "serve metrics of the run's desks to Prometheus at a port, or host:port", address)
     .option("--tell-alerts", "send the desks' alerts to the scenario's channels, webhooks and commands included")
+    .option("--anonymise", "also run with a recording's names, dates and prices hidden from the model, and compare")
+    .option("--seeds <count>", "how many seeds a contest or --anonymise runs", aboveZero)
+    .addOption(
+      new Option("--dry-run", "check the scenario, print the most that its models can cost, and stop").conflicts(
+        "json",
+      ),
+    )
     .option("--inject <file>", "faults of the network, a command a line; - takes them from stdin while the run goes on")
     .addOption(data)
     .addOption(runs)

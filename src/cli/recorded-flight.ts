@@ -1,7 +1,7 @@
 import { relative, resolve } from "node:path";
 import { ExitCode, UserError } from "../core/errors.ts";
 import type { ActorFailure } from "../kernel/actor-failure.ts";
-import type { Driver } from "../kernel/driver.ts";
+import type { Driver, Progress } from "../kernel/driver.ts";
 import type { ExternalInput } from "../kernel/external-input.ts";
 import type { Kernel } from "../kernel/kernel.ts";
 import type { Outside } from "../kernel/outside.ts";
@@ -24,6 +24,7 @@ import type { AgentStop } from "../agents/guard/isolation.ts";
 
 /** A recorded run and its summary. */
 export interface RecordedFlight {
+  readonly world: World;
   readonly summary: Summary;
   /** The run's folder, relative to the current one. */
   readonly run: string;
@@ -41,6 +42,9 @@ export interface FlightParts {
   readonly runs: string;
   readonly name: string;
   readonly onDirectory?: (directory: RunDirectory) => void;
+  /** For a run that is part of a contest, in place of a folder and a progress bar of its own. */
+  readonly createDirectory?: () => RunDirectory;
+  readonly onProgress?: (progress: Progress) => void;
   readonly pace?: number | undefined;
   readonly stops?: readonly AgentStop[];
   readonly changes?: readonly Change[];
@@ -83,10 +87,11 @@ export async function flyRecorded(options: FlightParts): Promise<RecordedFlight>
     if (watch.url !== undefined) log(`metrics at ${watch.url}`);
   };
   try {
-    const { summary, directory, failure } = await recordRun({
+    const { world, summary, directory, failure } = await recordRun({
       manifest,
       createDirectory: () => {
-        const created = RunDirectory.create(resolve(options.runs), options.name, new Date());
+        const created =
+          options.createDirectory?.() ?? RunDirectory.create(resolve(options.runs), options.name, new Date());
         options.onDirectory?.(created);
         return created;
       },
@@ -100,7 +105,7 @@ export async function flyRecorded(options: FlightParts): Promise<RecordedFlight>
       inputs,
       stops: options.stops,
       onWorld,
-      onProgress: showRun(bar, manifest.scenario),
+      onProgress: options.onProgress ?? showRun(bar, manifest.scenario),
       createDriver:
         createDriver ??
         (faultConsole && (({ kernel }, outside) => openedDriver({ kernel, outside, pace }, faultConsole, log))),
@@ -112,7 +117,7 @@ export async function flyRecorded(options: FlightParts): Promise<RecordedFlight>
     const isAsExpected = first === undefined && summary.expectations.every(({ isMet }) => isMet);
     const exitCode =
       summary.ended === "interrupted" ? ExitCode.interrupted : isAsExpected ? ExitCode.ok : ExitCode.failed;
-    return { summary, run, wallMs: performance.now() - startMs, exitCode };
+    return { world, summary, run, wallMs: performance.now() - startMs, exitCode };
   } finally {
     await watch?.close();
     faultConsole?.close();

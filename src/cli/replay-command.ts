@@ -3,7 +3,7 @@ import { ExitCode, UserError } from "../core/errors.ts";
 import { systemClock } from "../kernel/system-clock.ts";
 import { reloadFiles } from "../runs/inputs/load-files.ts";
 import { readOutline, replayRun } from "../runs/replay-run.ts";
-import { RunDirectory } from "../runs/run-directory.ts";
+import { contestRuns, RunDirectory } from "../runs/run-directory.ts";
 import { stateOf } from "../runs/state.ts";
 import { forkRun } from "./fork.ts";
 import { onInterrupt } from "./interrupt.ts";
@@ -26,8 +26,19 @@ export interface ReplayCommandOptions {
   readonly quiet?: boolean | undefined;
 }
 
-/** `tradeswarm replay <run>` @returns the exit code */
+/** `tradeswarm replay <run>`, or all runs of a contest in turn. @returns the exit code */
 export async function replayCommand(run: string, options: ReplayCommandOptions): Promise<number> {
+  const runs = options.until === undefined && options.json !== true ? contestRuns(run) : [];
+  if (runs.length === 0) return replayOne(run, options);
+  for (const each of runs) {
+    createTerminal(options).out(each);
+    const exitCode = await replayOne(each, options);
+    if (exitCode !== ExitCode.ok) return exitCode;
+  }
+  return ExitCode.ok;
+}
+
+async function replayOne(run: string, options: ReplayCommandOptions): Promise<number> {
   const { until, fork, set, data, json, quiet } = options;
   if (fork === true && until === undefined)
     throw new UserError("--fork needs --until: where does the new run part from the old one?");

@@ -1,5 +1,5 @@
 import { resolve } from "node:path";
-import { UserError } from "../core/errors.ts";
+import { ExitCode, UserError } from "../core/errors.ts";
 import { readFaultScript } from "../runs/inputs/fault-script.ts";
 import { loadFiles } from "../runs/inputs/load-files.ts";
 import { readScenario } from "../runs/inputs/read-scenario.ts";
@@ -14,10 +14,14 @@ import { summaryText } from "./summary-text.ts";
 import { createTerminal } from "./terminal.ts";
 import { announceStandIns } from "../runs/inputs/stand-ins.ts";
 import { withRecordingDate } from "../runs/inputs/recording-date.ts";
+import type { ContestOptions } from "../lab/contest/contest.ts";
+import { planContest } from "../lab/contest/contest.ts";
+import { costText, flyContest } from "./contest-flight.ts";
 
-export interface RunCommandOptions {
+export interface RunCommandOptions extends ContestOptions {
   readonly seed?: number | undefined;
   readonly data?: string | undefined;
+  readonly dryRun?: boolean | undefined;
   readonly pace?: number | undefined;
   readonly inject?: string | undefined;
   readonly metrics?: MetricsAddress | undefined;
@@ -36,6 +40,8 @@ export async function runCommand(file: string, options: RunCommandOptions): Prom
       `${scenario.name} follows a live market, so it goes by the clock: start it with paper or serve`,
     );
   announceStandIns(scenario, terminal);
+  if (options.inject !== undefined && (scenario.contest !== undefined || options.anonymise === true))
+    throw new UserError("--inject is for a single run: put the faults of a comparison into the scenario's network");
   const faults = injected(options.inject, scenario);
   const loaded = await loadFiles(scenario, resolve(file), options.data);
   const manifest = {
@@ -49,6 +55,13 @@ export async function runCommand(file: string, options: RunCommandOptions): Prom
     guardsAgents: true,
     command: commandText(file, scenario.seed, options),
   } as const;
+  const contest = planContest(manifest.scenario, options);
+  const cost = costText(contest?.entrants.map((entrant) => entrant.scenario) ?? [scenario], contest?.seeds.length ?? 1);
+  if (options.dryRun === true) {
+    terminal.out(cost);
+    return ExitCode.ok;
+  }
+  if (contest !== undefined) terminal.log(cost);
   const interrupt = onInterrupt();
   try {
     const { runs, pace } = options;
@@ -64,6 +77,7 @@ export async function runCommand(file: string, options: RunCommandOptions): Prom
       ...faults,
       ...(isWatched ? { watch: { metrics: options.metrics, sendsAlerts: options.sendAlerts === true } } : {}),
     };
+    if (contest !== undefined) return await flyContest(contest, parts, options);
     const { summary, run, wallMs, exitCode } = await flyRecorded(parts);
     if (options.json === true) terminal.outJson({ ...summary, wallMs, run });
     else terminal.out(`${summaryText(summary, wallMs)}\nrun           ${run}`);
@@ -81,8 +95,9 @@ function injected(file: string | undefined, scenario: Scenario): Pick<FlightPart
     : { inputs: readFaultScript(file, scenario) };
 }
 
-function commandText(file: string, seed: number, { data, inject }: RunCommandOptions): string {
+function commandText(file: string, seed: number, { data, inject, seeds, anonymise }: RunCommandOptions): string {
   const recording = data === undefined ? "" : ` --data ${shellWord(data)}`;
   const faults = inject === undefined ? "" : ` --inject ${shellWord(inject)}`;
-  return `tradeswarm run ${shellWord(file)} --seed ${seed}${recording}${faults}`;
+  const comparison = (seeds === undefined ? "" : ` --seeds ${seeds}`) + (anonymise === true ? " --anonymise" : "");
+  return `tradeswarm run ${shellWord(file)} --seed ${seed}${recording}${faults}${comparison}`;
 }

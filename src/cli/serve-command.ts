@@ -35,6 +35,7 @@ const MARGIN_MS = 1_000;
 export async function serveCommand(file: string, options: ServeCommandOptions): Promise<number> {
   const terminal = createTerminal({ quiet: options.quiet });
   const read = readScenario(file, options.seed, options.start);
+  if (read.contest !== undefined) throw new UserError(`${file} is a contest of many runs: start it with run`);
   if (read.desks.length === 0) throw new UserError(`${file} has no desk, so nobody could trade in its market`);
   // Its desks come from outside. The manifest says so, and a replay needs none of them.
   const scenario = { ...read, desks: read.desks.map((desk) => ({ ...desk, remote: true })) };

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, realpathSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { existsSync, globSync, mkdirSync, realpathSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { UserError } from "../core/errors.ts";
 import { syncName } from "../store/durable-name.ts";
@@ -55,14 +55,40 @@ export class RunDirectory {
   static open(path: string): RunDirectory {
     const folder = resolve(path.endsWith(".tsj") ? dirname(path) : path);
     if (!existsSync(join(folder, "journal.tsj"))) {
+      refuseContest(path);
       throw new UserError(`${path} is no run: there is no journal.tsj in ${folder}`);
     }
     return new RunDirectory(realpathSync(folder));
   }
 
+  /** A new folder for one of a contest's runs. */
+  child(folder: string): RunDirectory {
+    const path = join(this.path, folder);
+    mkdirSync(path, { recursive: true });
+    syncName(path);
+    syncName(dirname(path));
+    return new RunDirectory(path);
+  }
+
   writeJson(file: string, value: unknown): void {
     writeFileSync(join(this.path, file), `${JSON.stringify(value, undefined, 2)}\n`);
   }
+}
+
+/** The runs below a contest's folder; none for any other path. */
+export function contestRuns(path: string): readonly string[] {
+  return globSync("*/seed-*/journal.tsj", { cwd: path })
+    .map((file) => join(path, dirname(file)))
+    .sort();
+}
+
+/** @throws {UserError} with a run of each entrant, if the path is a contest's folder */
+export function refuseContest(path: string): void {
+  const examples = contestRuns(path).filter(
+    (run, index, runs) => index === 0 || dirname(run) !== dirname(runs[index - 1]),
+  );
+  if (examples.length > 0)
+    throw new UserError(`${path} holds several runs. Name one, such as:\n  ${examples.join("\n  ")}`);
 }
 
 /** @returns false where it was there before: another run of this second took it */

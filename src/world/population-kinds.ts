@@ -19,6 +19,13 @@ import { aiTrader } from "../agents/ai/ai-trader.ts";
 import type { TraderSettings } from "../agents/ai/settings.ts";
 import type { AgentSetup } from "../agents/port.ts";
 import { AI_TRADER, aiTraderParameters } from "./scenario/ai-trader-schema.ts";
+import {
+  buyAndHold,
+  defaultBuyAndHoldParameters,
+  defaultRandomTraderParameters,
+  randomTrader,
+} from "../agents/population/baselines.ts";
+import { RANDOM_TRADER } from "./scenario/contest-schema.ts";
 
 /** Every kind that a scenario's population may name. A new one is added here, and nowhere else. */
 export const POPULATION_KINDS: readonly PopulationKind[] = [
@@ -109,6 +116,26 @@ export const POPULATION_KINDS: readonly PopulationKind[] = [
     defaults: defaultInventoryMarketMakerParameters,
     readOnce: ["requoteInterval", "startSigmaPerSqrtNs"],
     create: inventoryMarketMaker,
+  }),
+  describeKind({
+    kind: "buyAndHold",
+    fields: { sizeLots: lots.describe("The position that it buys and keeps") },
+    defaults: defaultBuyAndHoldParameters,
+    create: buyAndHold,
+  }),
+  describeKind({
+    kind: RANDOM_TRADER,
+    fields: {
+      turnoverLots: z.int32().min(0).describe("Bought plus sold, over the whole run"),
+      roundTrips: z
+        .int()
+        .min(1)
+        .max(1_000_000)
+        .describe("Positions that it opens and closes; each needs ten seconds of the run"),
+    },
+    defaults: defaultRandomTraderParameters,
+    readOnce: ["turnoverLots", "roundTrips"],
+    create: randomTrader,
   }),
   ...ROGUE_KINDS,
   {

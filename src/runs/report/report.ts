@@ -44,7 +44,7 @@ ${[...summarySections(summary), originSection(summary, manifest)].map(sectionHtm
 `;
 }
 
-function sectionHtml({ title, subject, tables }: SummarySection): string {
+export function sectionHtml({ title, subject, tables }: SummarySection): string {
   const charts = subject === undefined ? "" : `<div data-charts="${escape(subject)}"></div>`;
   return `<section><h2>${escape(title)}</h2>${tables.map(tableHtml).join("")}${charts}</section>`;
 }

@@ -15,6 +15,7 @@ import { groupsOf } from "./groups.ts";
 import type { Scenario } from "./schema.ts";
 import { hint, isAgentOf, repeated } from "./name-checks.ts";
 import { checkAnonymised } from "./history-of.ts";
+import { checkContest } from "./entrants.ts";
 
 /** The longest run: as long as a fundamental's path can be. */
 const DURATION_NS_MAX = PATH_SECONDS_MAX * NS_PER_SECOND;
@@ -39,7 +40,7 @@ export function checkScenario(scenario: Scenario): Finding[] {
     return [
       { path: [], message: `has ${chars} characters with all its defaults: expected at most ${RESOLVED_CHARS_MAX}` },
     ];
-  return [
+  const findings = [
     ...checkWhole(scenario),
     ...checkFees(scenario),
     ...checkListings(scenario),
@@ -56,6 +57,8 @@ export function checkScenario(scenario: Scenario): Finding[] {
     ...checkLedger(scenario),
     ...scenario.agents.flatMap(({ parameters }, i) => checkPlain(parameters, ["agents", i, "parameters"])),
   ];
+  // A mistake in the whole would be found again for each entrant.
+  return [...findings, ...checkContest(scenario, findings.length > 0 ? () => [] : checkScenario)];
 }
 
 function checkWhole(scenario: Scenario): Finding[] {

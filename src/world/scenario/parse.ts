@@ -99,8 +99,8 @@ function checkTheRest(issues: readonly z.core.$ZodIssue[], found: unknown, readF
     ...issues.filter((issue) => sparedFields(issue).length === 0).map(({ path }) => path[0]),
     ...unknownKeys,
   ]);
-  // Places are given to groups by name.
-  if (broken.has("population") || broken.has("agents")) broken.add("network");
+  // Places and entrants refer to groups by name.
+  if (broken.has("population") || broken.has("agents")) broken.add("network").add("contest");
   if (broken.has("venues")) return [];
   const sections = Object.entries(withoutFields(found, spared)).filter(([key]) => !broken.has(key));
   const rest = scenarioSchema.safeParse({ ...STAND_INS, ...Object.fromEntries(sections) });

@@ -17,6 +17,7 @@ import {
   positiveDuration,
   timeOfDay,
 } from "./fields.ts";
+import { contest } from "./contest-schema.ts";
 
 const instrument = z
   .strictObject({
@@ -173,6 +174,7 @@ export const scenarioSchema = z
     desks: z.array(desk).default([]).describe("Desks that host agents"),
     recorded: recorded.optional(),
     live: live.optional(),
+    contest: contest.optional(),
     expect: z.array(expected).max(1_000).default([]).describe("What must be true of the run's result"),
     surveillance: surveillance.optional(),
     sampling: positiveDuration.prefault("1s").describe("Interval at which the report looks at the books"),
