@@ -5,7 +5,7 @@ import type { Nanos } from "../core/units.ts";
 import { summarizeDesk } from "../runs/summary/desk-summary.ts";
 import { deskSection } from "../runs/report/desk-section.ts";
 import { loadFiles } from "../runs/inputs/load-files.ts";
-import { readScenario } from "../runs/inputs/read-scenario.ts";
+import { readSingleRun } from "../runs/inputs/read-scenario.ts";
 import { attendDesk } from "../server/desk/attend-desk.ts";
 import { DeskFolder } from "../server/desk/desk-folder.ts";
 import { DeskProcess } from "../server/desk/desk-process.ts";
@@ -42,9 +42,8 @@ export interface LiveCommandOptions {
 /** `tradeswarm live <scenario>` @returns the exit code */
 export async function liveCommand(file: string, options: LiveCommandOptions): Promise<number> {
   const terminal = createTerminal({ quiet: options.quiet });
-  const scenario = withRecordingDate(readScenario(file, undefined, options.start), options.data);
+  const scenario = withRecordingDate(readSingleRun(file, undefined, options.start), options.data);
   const names = scenario.desks.map(({ name }) => name);
-  if (scenario.contest !== undefined) throw new UserError(`${file} is a contest of many runs: start it with run`);
   if (names.length === 0) throw new UserError(`${file} has no desk, so nobody would trade`);
   const spec = scenario.desks.find(({ name }) => name === options.confirm);
   if (spec === undefined) {

@@ -14,7 +14,7 @@ import { NS_PER_MILLISECOND, NS_PER_MINUTE } from "../core/units.ts";
 import { systemClock } from "../kernel/system-clock.ts";
 import { WallDriver } from "../kernel/wall-driver.ts";
 import { loadFiles } from "../runs/inputs/load-files.ts";
-import { readScenario } from "../runs/inputs/read-scenario.ts";
+import { readSingleRun } from "../runs/inputs/read-scenario.ts";
 import { announceStandIns } from "../runs/inputs/stand-ins.ts";
 import { currentCommit, currentVersions } from "../runs/manifest.ts";
 import { CallQueue } from "../server/mcp/call-queue.ts";
@@ -25,6 +25,7 @@ import { onInterrupt } from "./interrupt.ts";
 import type { FlightParts } from "./recorded-flight.ts";
 import { flyRecorded, shellWord } from "./recorded-flight.ts";
 import { createTerminal } from "./terminal.ts";
+import { withRecordingDate } from "../runs/inputs/recording-date.ts";
 
 const SHIPPED_SCENARIO = join(import.meta.dirname, "../../scenarios/ai/trader.yaml");
 const WARM_UP_NS = 5 * NS_PER_MINUTE;
@@ -77,7 +78,7 @@ export async function mcpCommand(file: string | undefined, options: McpCommandOp
 }
 
 async function prepare(file: string, options: McpCommandOptions): Promise<Omit<FlightParts, "terminal" | "signal">> {
-  const scenario = withClient(readScenario(file, options.seed), options);
+  const scenario = withClient(readSingleRun(file, options.seed), options);
   const { warmUp, runs = usualRuns() } = options;
   const warmUpNs =
     warmUp === undefined ? Math.min(WARM_UP_NS, scenario.duration / 10) : Math.round(warmUp * NS_PER_MILLISECOND);
@@ -88,7 +89,7 @@ async function prepare(file: string, options: McpCommandOptions): Promise<Omit<F
   const loaded = await loadFiles(scenario, resolve(file), options.data);
   const manifest = {
     format: 1,
-    scenario,
+    scenario: withRecordingDate(scenario, options.data),
     scenarioFile: file,
     startedAt: new Date().toISOString(),
     versions: currentVersions(),

@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { formatTimeOfDay } from "../core/duration.ts";
 import { UserError } from "../core/errors.ts";
 import { NS_PER_DAY, NS_PER_MILLISECOND } from "../core/units.ts";
-import { readScenario } from "../runs/inputs/read-scenario.ts";
+import { readSingleRun } from "../runs/inputs/read-scenario.ts";
 import { PaperTrading } from "../server/paper/paper-trading.ts";
 import type { Address } from "../server/session/open-session.ts";
 import { DESKS } from "./find-desk.ts";
@@ -23,8 +23,7 @@ const LOOK_MS = 500;
 /** `tradeswarm paper <scenario>` @returns the exit code */
 export async function paperCommand(file: string, options: PaperCommandOptions): Promise<number> {
   const terminal = createTerminal({ quiet: options.quiet });
-  const { desks, name, live, contest } = readScenario(file, undefined);
-  if (contest !== undefined) throw new UserError(`${file} is a contest of many runs: start it with run`);
+  const { desks, name, live } = readSingleRun(file, undefined);
   if (desks.length === 0) throw new UserError(`${file} has no desk, so nobody would trade`);
   const screen = new LiveScreen({ title: name, isQuiet: terminal.isQuiet });
   const trading = new PaperTrading({

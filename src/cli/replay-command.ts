@@ -14,6 +14,9 @@ import { parsePoint } from "./replay-point.ts";
 import { stateText } from "./state-text.ts";
 import { createTerminal } from "./terminal.ts";
 import { announceStandIns } from "../runs/inputs/stand-ins.ts";
+import { historySections } from "../runs/report/history-section.ts";
+import { summarizeHistory } from "../runs/summary/history-summary.ts";
+import { sectionText } from "./summary-text.ts";
 
 export interface ReplayCommandOptions {
   readonly until?: string | undefined;
@@ -53,6 +56,7 @@ async function replayOne(run: string, options: ReplayCommandOptions): Promise<nu
   const loaded = await reloadFiles(scenario, manifest.files, data, { run: directory.path, agents: options.agents });
   const terminal = createTerminal({ quiet });
   announceStandIns(outline.manifest.scenario, terminal);
+  for (const section of historySections(summarizeHistory(scenario))) terminal.log(sectionText(section));
   const bar = new ProgressBar(terminal);
   const interrupt = onInterrupt();
   const startMs = performance.now();

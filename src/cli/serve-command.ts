@@ -5,7 +5,7 @@ import { UserError } from "../core/errors.ts";
 import type { Nanos } from "../core/units.ts";
 import { loadFiles } from "../runs/inputs/load-files.ts";
 import { currentCommit, currentVersions } from "../runs/manifest.ts";
-import { readScenario } from "../runs/inputs/read-scenario.ts";
+import { readSingleRun } from "../runs/inputs/read-scenario.ts";
 import { LAST_ORDERS_MS } from "../server/desk/attend-desk.ts";
 import { summarizeFeeds } from "../runs/summary/feeds-summary.ts";
 import { LiveFeed } from "../server/live-feed/live-feed.ts";
@@ -34,8 +34,7 @@ const MARGIN_MS = 1_000;
 /** `tradeswarm serve <scenario>` @returns the exit code */
 export async function serveCommand(file: string, options: ServeCommandOptions): Promise<number> {
   const terminal = createTerminal({ quiet: options.quiet });
-  const read = readScenario(file, options.seed, options.start);
-  if (read.contest !== undefined) throw new UserError(`${file} is a contest of many runs: start it with run`);
+  const read = readSingleRun(file, options.seed, options.start);
   if (read.desks.length === 0) throw new UserError(`${file} has no desk, so nobody could trade in its market`);
   // Its desks come from outside. The manifest says so, and a replay needs none of them.
   const scenario = { ...read, desks: read.desks.map((desk) => ({ ...desk, remote: true })) };

@@ -131,7 +131,7 @@ export const POPULATION_KINDS: readonly PopulationKind[] = [
         .int()
         .min(1)
         .max(1_000_000)
-        .describe("Positions that it opens and closes; each needs ten seconds of the run"),
+        .describe("Positions that it opens and closes; at most one in ten seconds"),
     },
     defaults: defaultRandomTraderParameters,
     readOnce: ["turnoverLots", "roundTrips"],

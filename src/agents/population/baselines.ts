@@ -19,6 +19,8 @@ export const defaultRandomTraderParameters: RandomTraderParameters = { turnoverL
 const LOOK_NS = NS_PER_SECOND;
 /** A round trip opens in the first 40 % of its slot and closes between 50 and 90 %, which leaves time for the fills. */
 const WINDOW = 0.4;
+/** In a shorter slot, a round trip could fall between two looks. */
+const SLOT_NS_MIN: Nanos = 10 * LOOK_NS;
 
 /** Buys as soon as the market lets it, and never sells. */
 export const buyAndHold: AgentFactory<BuyAndHoldParameters> = ({ parameters, market, endNs }) =>
@@ -26,7 +28,8 @@ export const buyAndHold: AgentFactory<BuyAndHoldParameters> = ({ parameters, mar
 
 /** Trades without skill: one round trip in each equal slot of the run, at random times and to a random side. */
 export const randomTrader: AgentFactory<RandomTraderParameters> = ({ parameters, market, endNs }) => {
-  const { turnoverLots, roundTrips } = parameters;
+  const { turnoverLots } = parameters;
+  const roundTrips = Math.max(1, Math.min(parameters.roundTrips, Math.floor(endNs / SLOT_NS_MIN)));
   const openedBefore = (slot: number): Lots => Math.round((turnoverLots * slot) / (2 * roundTrips));
   let trip = { slot: -1, opens: 0, closes: 0, lots: 0 };
   return followTarget(market, endNs, (agent) => {

@@ -20,3 +20,10 @@ export function readScenario(file: string, seed: number | undefined, start?: Nan
   const scenario = parseScenario(text, file, (path) => readText(resolve(dirname(file), path), SCENARIO_CHARS_MAX));
   return { ...withStandIns(scenario), seed: seed ?? scenario.seed, start: start ?? scenario.start };
 }
+
+/** For commands that go by the clock. @throws {UserError} also for a contest, whose entrants must not trade together */
+export function readSingleRun(file: string, seed: number | undefined, start?: Nanos): Scenario {
+  const scenario = readScenario(file, seed, start);
+  if (scenario.contest !== undefined) throw new UserError(`${file} is a contest of many runs: start it with run`);
+  return scenario;
+}
