@@ -1,5 +1,3 @@
-import type { ModelSettings } from "./settings.ts";
-
 /** The last month that each model was trained on. From platform.claude.com, December 2026. */
 const KNOWLEDGE_ENDS: ReadonlyMap<string, string> = new Map([
   ["claude-haiku-5-5", "2026-06"],
@@ -41,7 +39,10 @@ export interface HistoryStamp {
 }
 
 /** A run is clean only if its data is known to begin after the model's knowledge ends. */
-export function historyStamp(model: ModelSettings, { startsAt, disguise }: History): HistoryStamp {
+export function historyStamp(
+  model: { readonly name: string; readonly knowledgeEnds?: string | undefined },
+  { startsAt, disguise }: History,
+): HistoryStamp {
   const knowledgeEnds = KNOWLEDGE_ENDS.get(model.name) ?? model.knowledgeEnds ?? null;
   const dataFrom = startsAt?.slice(0, 10) ?? null;
   const isContaminated = knowledgeEnds === null || dataFrom === null || dataFrom.slice(0, 7) <= knowledgeEnds;
