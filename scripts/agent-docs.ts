@@ -68,6 +68,20 @@ const HANDLERS: { readonly [Name in HandlerName]-?: HandlerDoc<Name> } = {
       isReversal: "Set if the venue has reverted a provisional fill: this is the opposite trade, with `orderId` 0.",
     },
   },
+  onBar: {
+    event: "bar",
+    when: "A bar of the agent's market has closed. In a backtest it is a candle of the file. Elsewhere an agent with this handler is subscribed to `trades`, which are gathered into bars of its group's `barInterval`, 1m by default. An interval without a trade has no bar.",
+    fields: {
+      openMs:
+        "Start of the bar, in milliseconds since 1970 UTC. A scenario has no date, so its first day is 1970-01-01.",
+      closeMs: "End of the bar.",
+      open: "First price, as a plain number such as 61800.5.",
+      high: "Highest price.",
+      low: "Lowest price.",
+      close: "Last price.",
+      volume: "Quantity traded, in the base asset.",
+    },
+  },
   onQuote: {
     event: "quote",
     when: "After `requestQuote`, and for subscribers to `quotes`: when a number of it has changed, or at intervals.",

@@ -46,7 +46,9 @@ export function committing<Parameters>(create: AgentFactory<Parameters>): AgentF
 }
 
 /** Stands between an agent and its port, on both ways. */
-class Committing implements Required<AgentHandlers<RunningAgent>>, RunningAgent {
+class Committing implements Required<Omit<AgentHandlers<RunningAgent>, "onBar">>, RunningAgent {
+  /** Set only if the agent has it, because it implies a subscription. */
+  readonly onBar?: (agent: RunningAgent, ...rest: Rest<"onBar">) => void;
   readonly #handlers: AgentHandlers;
   readonly #pending = new Map<number, Pending>();
   /** Ids of orders that live at the venue, both ways. */
@@ -61,6 +63,7 @@ class Committing implements Required<AgentHandlers<RunningAgent>>, RunningAgent 
 
   constructor(handlers: AgentHandlers) {
     this.#handlers = handlers;
+    if (handlers.onBar !== undefined) this.onBar = (agent, bar) => handlers.onBar?.(this.#around(agent), bar);
   }
 
   // The agent's calls.
@@ -202,63 +205,56 @@ class Committing implements Required<AgentHandlers<RunningAgent>>, RunningAgent 
   }
 
   onQuote(agent: RunningAgent, ...rest: Rest<"onQuote">): void {
-    this.#agent = agent;
-    return this.#handlers.onQuote?.(this, ...rest);
+    return this.#handlers.onQuote?.(this.#around(agent), ...rest);
   }
 
   onLevel(agent: RunningAgent, ...rest: Rest<"onLevel">): void {
-    this.#agent = agent;
-    return this.#handlers.onLevel?.(this, ...rest);
+    return this.#handlers.onLevel?.(this.#around(agent), ...rest);
   }
 
   onSnapshot(agent: RunningAgent, ...rest: Rest<"onSnapshot">): void {
-    this.#agent = agent;
-    return this.#handlers.onSnapshot?.(this, ...rest);
+    return this.#handlers.onSnapshot?.(this.#around(agent), ...rest);
   }
 
   onTrade(agent: RunningAgent, ...rest: Rest<"onTrade">): void {
-    this.#agent = agent;
-    return this.#handlers.onTrade?.(this, ...rest);
+    return this.#handlers.onTrade?.(this.#around(agent), ...rest);
   }
 
   onOrderChange(agent: RunningAgent, ...rest: Rest<"onOrderChange">): void {
-    this.#agent = agent;
-    return this.#handlers.onOrderChange?.(this, ...rest);
+    return this.#handlers.onOrderChange?.(this.#around(agent), ...rest);
   }
 
   onPhase(agent: RunningAgent, ...rest: Rest<"onPhase">): void {
-    this.#agent = agent;
-    return this.#handlers.onPhase?.(this, ...rest);
+    return this.#handlers.onPhase?.(this.#around(agent), ...rest);
   }
 
   onIndication(agent: RunningAgent, ...rest: Rest<"onIndication">): void {
-    this.#agent = agent;
-    return this.#handlers.onIndication?.(this, ...rest);
+    return this.#handlers.onIndication?.(this.#around(agent), ...rest);
   }
 
   onOverheard(agent: RunningAgent, ...rest: Rest<"onOverheard">): void {
-    this.#agent = agent;
-    return this.#handlers.onOverheard?.(this, ...rest);
+    return this.#handlers.onOverheard?.(this.#around(agent), ...rest);
   }
 
   onAnswer(agent: RunningAgent, ...rest: Rest<"onAnswer">): void {
-    this.#agent = agent;
-    return this.#handlers.onAnswer?.(this, ...rest);
+    return this.#handlers.onAnswer?.(this.#around(agent), ...rest);
   }
 
   onInput(agent: RunningAgent, ...rest: Rest<"onInput">): void {
-    this.#agent = agent;
-    return this.#handlers.onInput?.(this, ...rest);
+    return this.#handlers.onInput?.(this.#around(agent), ...rest);
   }
 
   onNote(agent: RunningAgent, ...rest: Rest<"onNote">): void {
-    this.#agent = agent;
-    return this.#handlers.onNote?.(this, ...rest);
+    return this.#handlers.onNote?.(this.#around(agent), ...rest);
   }
 
   onSignal(agent: RunningAgent, ...rest: Rest<"onSignal">): void {
+    return this.#handlers.onSignal?.(this.#around(agent), ...rest);
+  }
+
+  #around(agent: RunningAgent): this {
     this.#agent = agent;
-    return this.#handlers.onSignal?.(this, ...rest);
+    return this;
   }
 
   get #port(): RunningAgent {

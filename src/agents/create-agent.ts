@@ -6,6 +6,7 @@ import { AgentStopped } from "./guard/isolation.ts";
 /** Every handler that an agent may have. */
 const HANDLERS: { readonly [Name in keyof Required<AgentHandlers>]: true } = {
   onStart: true,
+  onBar: true,
   onQuote: true,
   onLevel: true,
   onSnapshot: true,

@@ -1,14 +1,14 @@
-import type { Algorithm } from "../desk/model/parent-plan.ts";
-import type { Exits } from "../desk/model/exits.ts";
-import type { PositionSize } from "../desk/risk/sizing/position-size.ts";
 import type { TradingPhaseName } from "../model/phase.ts";
 import type { RandomStream } from "../core/random.ts";
 import type { Lots, Nanos, Ticks, Units } from "../core/units.ts";
 import type { AgentDesk, AgentSignal } from "./agent-desk.ts";
 import type { Market } from "./market.ts";
 import type { DepthName, FeedModeName } from "../model/market-data.ts";
-import type { OrderTypeName, SelfTradePreventionName, TimeInForceName } from "../model/order-flags.ts";
+import type { Bar } from "./bar.ts";
+import type { DecimalOrder, DecimalTerms, NewOrder, SizedOrder } from "./new-order.ts";
 import type { SideName } from "../model/side.ts";
+
+export type { NewOrder, OtherLeg, Routing, SizedOrder } from "./new-order.ts";
 
 /** The arguments of an agent's factory. */
 export interface AgentSetup<Parameters = Readonly<Record<string, unknown>>> {
@@ -34,59 +34,6 @@ export interface FundamentalPath {
   readonly kappaPerNs: number;
   /** In ticks, not rounded. */
   valueAt(timeNs: Nanos): number;
-}
-
-/**
- * A second way for an order to trade, at a desk: whichever comes first cancels the other. At least one of the two waits
- * for its trigger.
- */
-export interface OtherLeg {
-  /** The order's own side if left out. */
-  readonly side?: SideName;
-  readonly triggerTicks: Ticks;
-  readonly trailTicks?: Ticks;
-  /** Worst price when it is triggered; any if left out. */
-  readonly priceTicks?: Ticks;
-}
-
-/** Where a desk may send an order: to all venues of the instrument. */
-export type Routing = "best" | undefined;
-
-/** A new order. The default is a plain limit order, good till canceled. */
-export interface NewOrder {
-  readonly side: SideName;
-  readonly qtyLots: Lots;
-  /** Limit price; not for market and stop orders. */
-  readonly priceTicks?: Ticks;
-  readonly orderType?: OrderTypeName;
-  readonly timeInForce?: TimeInForceName;
-  readonly triggerTicks?: Ticks;
-  readonly displayLots?: Lots;
-  readonly expireTimeNs?: Nanos;
-  readonly postOnly?: "reject" | "slide";
-  readonly reduceOnly?: boolean;
-  readonly hidden?: boolean;
-  readonly selfTradePrevention?: SelfTradePreventionName;
-  /** How a large order is worked off in parts; a desk's agents only. */
-  readonly algorithm?: Algorithm;
-  /** Exits for the resulting position: a bracket. A desk's agents only, like the next two. */
-  readonly exits?: Exits;
-  /** The trigger of a stop follows the best price at this distance. */
-  readonly trailTicks?: Ticks;
-  /** One cancels the other. */
-  readonly oco?: OtherLeg;
-  /** `best`: at whichever venues are the cheapest, in as many parts as it takes; this market's if left out. */
-  readonly route?: Routing;
-  /**
-   * The signal that the order follows; a desk's agents only. The desk holds the order against the market that the signal
-   * was made in, and does not send it once the signal has expired.
-   */
-  readonly signal?: AgentSignal;
-}
-
-/** A new order that the desk sizes; less than one lot is denied. A desk's agents only. */
-export interface SizedOrder extends Omit<NewOrder, "qtyLots"> {
-  readonly size: PositionSize;
 }
 
 /** How an agent acts. All of it is asynchronous: results arrive as events. */
@@ -134,6 +81,9 @@ export interface Agent {
 
 /** Further methods of every agent in a run. */
 export interface RunningAgent extends Agent {
+  submit(market: Market, order: DecimalOrder): number;
+  commit(market: Market, order: DecimalOrder): number;
+  replace(market: Market, orderId: number, change: DecimalTerms): void;
   /**
    * Asks a service outside of the run: a file's `services`, or what the program around the run provides. The answer comes as
    * `onAnswer` and stands in the journal, so that a replay needs no service.
@@ -324,6 +274,8 @@ export interface Answer {
 /** An agent's event handlers. Each handler is synchronous and returns nothing. */
 export interface AgentHandlers<Self extends Agent = Agent> {
   onStart?(agent: Self): void;
+  /** A bar of the agent's market has closed. It needs no subscription. */
+  onBar?(agent: Self, bar: Bar): void;
   onQuote?(agent: Self, quote: Quote): void;
   onLevel?(agent: Self, level: LevelChange): void;
   onSnapshot?(agent: Self, snapshot: BookSnapshot): void;

@@ -32,6 +32,8 @@ export type {
   SizedOrder,
   Trade,
 } from "../agents/port.ts";
+export type { Bar } from "../agents/bar.ts";
+export type { Amount, DecimalOrder } from "../agents/new-order.ts";
 export type { Market } from "../agents/market.ts";
 export {
   NS_PER_DAY,

@@ -141,6 +141,23 @@ export function formatOnGrid(steps: number, grid: DecimalGrid): string {
   return (steps < 0 ? "-" : "") + withPoint(digits, grid.scale);
 }
 
+/** 10^decimals, exactly: `**` may differ between machines. */
+export function powerOfTen(decimals: number): number {
+  let power = 1;
+  for (let done = 0; done < decimals; done++) power *= 10;
+  return power;
+}
+
+/** The float nearest to a number of grid steps. */
+export function numberOnGrid(steps: number, grid: DecimalGrid): number {
+  return (steps * grid.stepUnits) / powerOfTen(grid.scale);
+}
+
+/** How many steps of the grid make 1. */
+export function stepsPerUnit(grid: DecimalGrid): number {
+  return powerOfTen(grid.scale) / grid.stepUnits;
+}
+
 /** The slow path: finds the reason for an error, or reads a text that is only too long for float64 arithmetic. */
 function parseOnGridExactly(text: string, grid: DecimalGrid): number {
   if (!isDecimalText(text)) {

@@ -80,8 +80,8 @@ describe.each(["without a desk", "on a desk"] as const)("a bad argument %s", (pl
     ["order.signal: expected a signal from onSignal", order({ signal: { name: "up" } })],
     ['one of its `markets`, found "ACME"', (agent) => agent.submit("ACME" as never, BID)],
     [
-      'change.price: unknown key; did you mean "priceTicks"?',
-      (agent, market) => agent.replace(market, 1, { price: 1 } as never),
+      'change.priceTick: unknown key; did you mean "priceTicks"?',
+      (agent, market) => agent.replace(market, 1, { priceTick: 1 } as never),
     ],
     ['did you mean "trades"?', (agent, market) => agent.subscribe(market, { depth: "trade" as never })],
     ['did you mean "latencyNs"?', (agent) => agent.ask("model", 1, { latency: 1 } as never)],

@@ -5,6 +5,7 @@ import { MeanRevertingPath } from "../agents/fundamental.ts";
 import type { AgentFactory, AgentHandlers, FundamentalPath } from "../agents/port.ts";
 import type { MadeAgent } from "../agents/made-agent.ts";
 import type { Market } from "../agents/market.ts";
+import { withBars } from "../agents/bars-from-trades.ts";
 import { createAgent } from "../agents/create-agent.ts";
 import { marketOf } from "./markets.ts";
 import { populationKind } from "./population-kinds.ts";
@@ -70,6 +71,8 @@ export class AgentMaker {
     const guarding = this.#guardingOf(spec);
     // An agent may sort its list.
     const ownMarkets = guarding === undefined ? markets : [...markets];
+    const intervalNs = this.#scenario.agents.find((group) => group === spec)?.barInterval;
+    const bars = { market, intervalNs, startNs: this.#scenario.start };
     const agents = Array.from({ length: spec.count }, (_, index) => {
       const name = agentNameOf(spec.name, index + 1);
       const setup = {
@@ -84,7 +87,7 @@ export class AgentMaker {
       };
       const guard = guarding && new AgentGuard(name, guarding);
       const make = (): AgentHandlers => createAgent(create, setup, { origin: kind, isLenient: guard === undefined });
-      const makeAnew = guard === undefined ? make : (): AgentHandlers => guard.create(make);
+      const makeAnew = guard === undefined ? make : (): AgentHandlers => withBars(guard.create(make), bars);
       return { name, group: { name: spec.name, parameters }, handlers: makeAnew(), makeAnew };
     });
     return { kind, market, parameters, agents };

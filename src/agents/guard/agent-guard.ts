@@ -144,7 +144,7 @@ export class AgentGuard implements Gate {
       this.#advance();
       if (this.#calledOutside) this.#stop("it acted from a promise or a callback, while none of its handlers ran");
       const returned = this.#run(handlers, Reflect.get(handlers, name) as AgentCode | undefined, event);
-      if (returned !== undefined && (agent.desk === undefined || isThenable(returned)))
+      if (returned !== undefined && (agent.desk === undefined || name === "onBar" || isThenable(returned)))
         throw new TypeError(describeReturned(returned));
       this.#throwIfStopped();
     } catch (error) {

@@ -16,6 +16,7 @@ import {
   SIGNAL_FILTER,
   TEXT,
 } from "./argument-shapes.ts";
+import { orderInSteps, termsInSteps } from "./decimal-amounts.ts";
 import { check, isObject, mismatch, oneOf } from "./shape.ts";
 
 /** Stands between an agent's calls and the run. */
@@ -39,6 +40,11 @@ export function checkedAgent(agent: Self, markets: readonly Market[], gate: Gate
       check(`${name}: options`, FEED, options);
       agent[name](marketOf(name, market, markets), options);
     });
+  const send = (name: "submit" | "commit", place: string): Self["submit"] =>
+    gate.action((market, order) => {
+      const known = marketOf(name, market, markets);
+      return agent[name](known, orderOf(place, orderInSteps(place, order, known.instrument), agent));
+    });
   return {
     name: agent.name,
     get nowNs() {
@@ -50,12 +56,8 @@ export function checkedAgent(agent: Self, markets: readonly Market[], gate: Gate
       return agent.random(purpose);
     },
     position: (market) => agent.position(marketOf("position", market, markets)),
-    submit: gate.action((market, order) =>
-      agent.submit(marketOf("submit", market, markets), orderOf("submit: order", order, agent)),
-    ),
-    commit: gate.action((market, order) =>
-      agent.commit(marketOf("commit", market, markets), orderOf("commit: order", order, agent)),
-    ),
+    submit: send("submit", "submit: order"),
+    commit: send("commit", "commit: order"),
     reveal: gate.action((market, orderId) => {
       check("reveal: orderId", INT32, orderId);
       agent.reveal(marketOf("reveal", market, markets), orderId);
@@ -66,9 +68,10 @@ export function checkedAgent(agent: Self, markets: readonly Market[], gate: Gate
       agent.cancel(known, orderId);
     }),
     cancelAll: gate.action((market) => agent.cancelAll(marketOf("cancelAll", market, markets))),
-    replace: gate.action((market, orderId, change) => {
+    replace: gate.action((market, orderId, given) => {
       const known = marketOf("replace", market, markets);
       check("replace: orderId", INT32, orderId);
+      const change = termsInSteps("replace: change", given, known.instrument);
       check("replace: change", CHANGE, change);
       agent.replace(known, orderId, { priceTicks: change.priceTicks, qtyLots: change.qtyLots });
     }),

@@ -106,6 +106,7 @@ const agentGroup = z
     timeout: positiveDuration
       .optional()
       .describe("Real time that one handler may take; 5s if left out, 1s in a desk's own process"),
+    barInterval: positiveDuration.optional().describe("Length of the bars that `onBar` receives; 1m if left out"),
     callsPerSecondMax: z
       .int()
       .min(1)

@@ -1,0 +1,65 @@
+import { numberOnGrid } from "../core/decimal.ts";
+import type { Nanos } from "../core/units.ts";
+import { INT32_MAX, NS_PER_MILLISECOND, NS_PER_MINUTE } from "../core/units.ts";
+import type { Market } from "./market.ts";
+import type { Agent, AgentHandlers, Trade } from "./port.ts";
+
+/** The tag of the timer that closes a bar. */
+const BAR_TAG = 0xba2 - INT32_MAX;
+
+export interface BarOptions {
+  readonly market: Market;
+  /** A minute if left out. */
+  readonly intervalNs?: Nanos | undefined;
+  /** The clock's reading at time 0 of the run. Bars begin at whole multiples of the interval on that clock. */
+  readonly startNs: Nanos;
+}
+
+/** Gathers a market's trades into bars, by time of receipt, for an agent that has `onBar`. */
+export function withBars(handlers: AgentHandlers, options: BarOptions): AgentHandlers {
+  if (handlers.onBar === undefined) return handlers;
+  const { market, startNs, intervalNs = NS_PER_MINUTE } = options;
+  const { tick, lot } = market.instrument;
+  const bar = { endNs: Infinity, open: 0, high: 0, low: 0, close: 0, lots: 0 };
+  const closeIfDue = (agent: Agent): void => {
+    if (agent.nowNs < bar.endNs) return;
+    const closeMs = (startNs + bar.endNs) / NS_PER_MILLISECOND;
+    bar.endNs = Infinity;
+    handlers.onBar?.(agent, {
+      market,
+      openMs: closeMs - intervalNs / NS_PER_MILLISECOND,
+      closeMs,
+      open: numberOnGrid(bar.open, tick),
+      high: numberOnGrid(bar.high, tick),
+      low: numberOnGrid(bar.low, tick),
+      close: numberOnGrid(bar.close, tick),
+      volume: numberOnGrid(bar.lots, lot),
+    });
+  };
+  const add = (agent: Agent, { priceTicks, qtyLots }: Trade): void => {
+    closeIfDue(agent);
+    if (bar.endNs === Infinity) {
+      const leftNs = intervalNs - (((startNs % intervalNs) + agent.nowNs) % intervalNs);
+      bar.endNs = agent.nowNs + leftNs;
+      bar.open = bar.high = bar.low = priceTicks;
+      bar.lots = 0;
+      agent.setTimer(leftNs, BAR_TAG);
+    }
+    bar.high = Math.max(bar.high, priceTicks);
+    bar.low = Math.min(bar.low, priceTicks);
+    bar.close = priceTicks;
+    bar.lots += qtyLots;
+  };
+  return {
+    ...handlers,
+    onStart: (agent) => {
+      agent.subscribe(market, { depth: "trades" });
+      handlers.onStart?.(agent);
+    },
+    onTrade: (agent, trade) => {
+      if (trade.market === market) add(agent, trade);
+      handlers.onTrade?.(agent, trade);
+    },
+    onTimer: (agent, tag) => (tag === BAR_TAG ? closeIfDue(agent) : handlers.onTimer?.(agent, tag)),
+  };
+}
