@@ -37,6 +37,8 @@ export interface OrderTerms {
 export interface AgentHost {
   readonly nowNs: Nanos;
   readonly desk: AgentDesk;
+  /** Whether a stop order may have exits. */
+  readonly hasStopBrackets?: boolean;
   random(purpose: string): RandomStream;
   submit(market: Market, request: OrderRequest): void;
   cancel(market: Market, orderId: number): void;
@@ -91,8 +93,9 @@ export class HostedAgent implements RunningAgent {
     const { orderType = "limit", side, priceTicks, timeInForce = "GTC", exits, algorithm } = order;
     codeOf(OrderType, orderType, "orderType");
     const legs = legsOf(order);
+    const isBracket = this.#host.hasStopBrackets === true && order.oco === undefined;
     assert(
-      legs === undefined || (exits ?? algorithm ?? order.route) === undefined,
+      isBracket || legs === undefined || (exits ?? algorithm ?? order.route) === undefined,
       () => `${this.name} sends an order that waits for a price, which has no exits, algorithm or route`,
     );
     const orderId = ++this.#submitted;

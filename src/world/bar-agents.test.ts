@@ -7,7 +7,13 @@ import { parseScenario } from "./scenario/parse.ts";
 import { World } from "./world.ts";
 
 /** Second, price and quantity. The run starts at 09:30:05, so bars of ten seconds end after 5, 15 and 25. */
-const TRADES = [[1, "100.5", "0.1"], [2, "103", "0.2"], [3, "99", "1"], [4, "101", "1"], [21, "102", "3"]] as const;
+const TRADES = [
+  [1, "100.5", "0.1"],
+  [2, "103", "0.2"],
+  [3, "99", "1"],
+  [4, "101", "1"],
+  [21, "102", "3"],
+] as const;
 
 const tape = defineAgent(({ market, number }) => ({
   onStart(agent) {
@@ -30,7 +36,8 @@ test.each(["account: { cash: 10000 }", "desk: fund"])("an agent with %s gets bar
     onFill: (_, fill) => void fills.push(fill),
     onTimer: () => expect.unreachable("the timer of the bars is not the agent's"),
   }));
-  const scenario = parseScenario(`
+  const scenario = parseScenario(
+    `
 version: 1
 name: bars
 start: "09:30:05"
@@ -40,9 +47,11 @@ agents:
   - { file: tape, name: tape, count: 2, account: { cash: 10000, inventoryCredit: 1000 } }
   - { file: strategy, name: strategy, barInterval: 10s, ${place} }
 ${place.startsWith("desk") ? "desks: [{ name: fund, cash: { USD: 10000 } }]" : ""}
-`, "bars.yaml");
+`,
+    "bars.yaml",
+  );
   const factories = new Map<string, AgentFactory>(Object.entries({ tape, strategy }));
-  new World(scenario, { journal: discardingJournal, factories }).kernel.runUntil(scenario.duration);
+  new World(scenario, { journal: discardingJournal, factories }).kernel.run(scenario.duration);
   expect(bars).toMatchObject([
     { openMs: 34_200_000, closeMs: 34_210_000, open: 100.5, high: 103, low: 99, close: 101, volume: 2.3 },
     { openMs: 34_220_000, open: 102, high: 102, low: 102, close: 102, volume: 3 },

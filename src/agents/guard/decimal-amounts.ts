@@ -31,14 +31,14 @@ export function termsInSteps(place: string, terms: DecimalTerms, instrument: Ins
 
 function hasDecimals(value: unknown, aliases: Aliases): boolean {
   if (!isObject(value)) return false;
-  for (const key in value) if (aliases.has(key) || PARTS.has(key)) return true;
+  for (const key of Object.keys(value)) if (aliases.has(key) || PARTS.has(key)) return true;
   return false;
 }
 
 function convert(place: string, value: unknown, aliases: Aliases, instrument: Instrument): unknown {
   if (!isObject(value)) return value;
   const converted: Record<string, unknown> = {};
-  for (const key in value) {
+  for (const key of Object.keys(value)) {
     const given = value[key];
     if (given === undefined) continue;
     const part = aliases === ORDER ? PARTS.get(key) : undefined;

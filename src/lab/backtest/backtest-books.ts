@@ -1,0 +1,79 @@
+import { numberOnGrid, powerOfTen } from "../../core/decimal.ts";
+import type { Ticks, Units } from "../../core/units.ts";
+import type { Instrument } from "../../model/instrument.ts";
+import { SIDE_NAMES } from "../../model/side.ts";
+import { MS_PER_DAY } from "../../runs/performance/calendar.ts";
+import type { TrackRecorder } from "../../runs/performance/track-recorder.ts";
+import type { BarFill } from "../../venues/bars/bar-order.ts";
+import type { MarginAccount } from "../../venues/bars/margin-account.ts";
+import type { Funding } from "../data/bar-types.ts";
+
+export interface BooksOptions {
+  readonly agent: string;
+  readonly instrument: Instrument;
+  readonly account: MarginAccount;
+  readonly recorder: TrackRecorder;
+  readonly funding: Funding | undefined;
+  /** The yearly rate, and the days that make its year. */
+  readonly borrow: number;
+  readonly daysPerYear: number;
+}
+
+/** Charges funding and interest, and writes all that happens to the account into the track record. */
+export class BacktestBooks {
+  readonly #options: BooksOptions;
+  readonly #unitsPerMoney: number;
+  #payments = 0;
+  #accruedMs = 0;
+  /** Interest below one unit is carried forward. */
+  #interestUnits = 0;
+
+  constructor(options: BooksOptions) {
+    this.#options = options;
+    this.#unitsPerMoney = powerOfTen(options.instrument.quoteDecimals);
+  }
+
+  /** Charges the present position for the time up to and including `timeMs`. */
+  accrue(timeMs: number, priceTicks: Ticks): void {
+    const { funding, borrow, account, daysPerYear } = this.#options;
+    if (funding !== undefined) {
+      for (; this.#payments < funding.rate.length && funding.timeMs[this.#payments] <= timeMs; this.#payments++)
+        this.#charge("funding", Math.round(account.valueAt(priceTicks) * funding.rate[this.#payments]));
+    }
+    if (borrow === 0 || timeMs <= this.#accruedMs) return;
+    const owedUnits = Math.max(0, 0 - account.cashUnits, 0 - account.valueAt(priceTicks));
+    this.#interestUnits += (owedUnits * borrow * (timeMs - this.#accruedMs)) / (daysPerYear * MS_PER_DAY);
+    this.#accruedMs = timeMs;
+    this.#charge("borrow", Math.floor(this.#interestUnits));
+    this.#interestUnits %= 1;
+  }
+
+  fill(timeMs: number, { side, priceTicks, qtyLots, feeUnits, slippageTicks }: BarFill): void {
+    const { agent, instrument, recorder } = this.#options;
+    const fill = {
+      timeMs,
+      agent,
+      instrument: instrument.symbol,
+      side: SIDE_NAMES[side],
+      price: numberOnGrid(priceTicks, instrument.tick),
+      qty: numberOnGrid(qtyLots, instrument.lot),
+      fee: feeUnits / this.#unitsPerMoney,
+      slippage: (slippageTicks * qtyLots * instrument.tickLotUnits) / this.#unitsPerMoney,
+    };
+    recorder.fill(fill);
+  }
+
+  /** @returns the equity */
+  mark(timeMs: number, priceTicks: Ticks, price: number): number {
+    const equity = this.#options.account.equityAt(priceTicks) / this.#unitsPerMoney;
+    this.#options.recorder.mark(timeMs, equity, price);
+    return equity;
+  }
+
+  #charge(kind: "funding" | "borrow", units: Units): void {
+    if (units === 0) return;
+    const { agent, instrument, account, recorder } = this.#options;
+    account.pay(units);
+    recorder.charge({ kind, agent, instrument: instrument.symbol, amount: units / this.#unitsPerMoney });
+  }
+}

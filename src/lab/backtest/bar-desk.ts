@@ -1,0 +1,162 @@
+import type { OrderTerms } from "../../agents/hosted-agent.ts";
+import type { Market } from "../../agents/market.ts";
+import type { Fill, OrderEvent } from "../../agents/port.ts";
+import { powerOfTen } from "../../core/decimal.ts";
+import type { Lots, Nanos, Ticks } from "../../core/units.ts";
+import type { Leg } from "../../desk/model/contingent-order.ts";
+import { SIDE_NAMES } from "../../model/side.ts";
+import type { BarClient, BarFill, BarOrder, FillRules } from "../../venues/bars/bar-order.ts";
+import { onlyReduces, signOf } from "../../venues/bars/bar-order.ts";
+import { BarVenue } from "../../venues/bars/bar-venue.ts";
+import { MarginAccount } from "../../venues/bars/margin-account.ts";
+import { BarRisk } from "./bar-risk.ts";
+import type { BacktestSettings } from "./settings.ts";
+
+/** Joins account, risk stage and venue, and queues their reports for the agent. */
+export class BarDesk implements BarClient {
+  readonly market: Market;
+  readonly account: MarginAccount;
+  readonly risk: BarRisk;
+  readonly venue: BarVenue;
+  readonly reports: (Fill | OrderEvent)[] = [];
+  /** How many orders were denied, rejected or cut, by reason. */
+  readonly refusals: Record<string, number> = {};
+  /** How often a loss limit was reached. */
+  lossLimitsReached = 0;
+  nowNs: Nanos = 0;
+  readonly #onFill: (fill: BarFill) => void;
+  #fills = 0;
+  #isAtLossLimit = false;
+
+  constructor(market: Market, settings: BacktestSettings, onFill: (fill: BarFill) => void) {
+    const { tickLotUnits, quoteDecimals, notionalUnitsMin } = market.instrument;
+    const { cash, leverage, maintenance: maintenanceRate, fee, makerFee = fee, slippage, intrabar } = settings;
+    const rules: FillRules = {
+      makerMillionths: Math.round(makerFee * 1e6),
+      takerMillionths: Math.round(fee * 1e6),
+      slippageMillionths: Math.round(slippage * 1e6),
+      notionalUnitsMin,
+      intrabar,
+    };
+    const cashUnits = Math.round(cash * powerOfTen(quoteDecimals));
+    this.market = market;
+    this.account = new MarginAccount({ cashUnits, tickLotUnits, leverage, maintenanceRate });
+    this.risk = new BarRisk(market.instrument, this.account, rules, settings.limits);
+    this.venue = new BarVenue(this.account, rules, this);
+    this.#onFill = onFill;
+  }
+
+  /** Values the account. At a loss limit, working orders that could add risk are canceled. */
+  mark(closeTicks: Ticks): void {
+    const isAtLimit = this.risk.mark(closeTicks, this.nowNs) !== undefined;
+    if (isAtLimit && !this.#isAtLossLimit) this.lossLimitsReached++;
+    this.#isAtLossLimit = isAtLimit;
+    if (!isAtLimit) return;
+    let closable = Math.abs(this.account.lots);
+    for (const order of this.venue.orders.all) {
+      if (order.reservation === undefined) continue;
+      if (signOf(order.legs[0].side) * this.account.lots < 0 && order.leavesLots <= closable)
+        closable -= order.leavesLots;
+      else this.venue.orders.end(order, "canceled", "canceledByOwner");
+    }
+  }
+
+  cancel(orderId: number): void {
+    const order = this.#find(orderId);
+    if (order !== undefined) this.venue.orders.end(order, "canceled", "canceledByOwner");
+  }
+
+  cancelAll(): void {
+    const { orders } = this.venue;
+    for (const order of orders.all) if (!order.isExit) orders.end(order, "canceled", "canceledByOwner");
+  }
+
+  replace(orderId: number, change: OrderTerms): void {
+    const order = this.#find(orderId);
+    if (order === undefined) return;
+    if (order.request.legs === undefined && order.request.limitTicks !== undefined) order.change = change;
+    else this.onOrder(order, "requestRejected", "invalidFlags");
+  }
+
+  lotsOf(order: BarOrder, marketTicks: Ticks): Lots {
+    return this.risk.lotsOf(order, marketTicks);
+  }
+
+  admit(order: BarOrder, leg: Leg, lots: Lots, marketTicks: Ticks): Lots {
+    // A stop that only reduces is an exit, which no limit may hold back. The venue cuts it to the position.
+    if (
+      onlyReduces(order) &&
+      order.request.legs !== undefined &&
+      leg.limitTicks === undefined &&
+      Number.isInteger(lots) &&
+      lots > 0
+    )
+      return lots;
+    const decision = this.risk.decide(order, leg, lots, marketTicks, this.nowNs);
+    if (decision.kind === "denied") {
+      this.#count(decision.reason);
+      this.onOrder(order, order.legs.includes(leg) ? "denied" : "requestRejected", decision.reason);
+      return 0;
+    }
+    const { clampedBy } = decision;
+    // A share of equity leaves out the fee, and reduce-only asks to be cut.
+    const isForFee =
+      clampedBy === "freeBalance" && order.request.size !== undefined && decision.lots + 1 >= 0.98 * lots;
+    if (clampedBy !== undefined && clampedBy !== "reducingOnly" && !isForFee) this.#count(clampedBy);
+    return decision.lots;
+  }
+
+  release(order: BarOrder): void {
+    this.risk.release(order);
+  }
+
+  onOrder(order: BarOrder, status: OrderEvent["status"], reason: string): void {
+    if (order.isExit) return;
+    if (status === "rejected" || reason === "insufficientFunds") this.#count(reason);
+    const { leavesLots, filledLots, legs } = order;
+    const isOver = order.state === "done" || status === "denied";
+    this.reports.push({
+      market: this.market,
+      status,
+      orderId: order.request.orderId,
+      side: SIDE_NAMES[legs[0].side],
+      priceTicks: legs[0].limitTicks ?? 0,
+      qtyLots: isOver ? leavesLots : leavesLots + filledLots,
+      leavesLots: isOver ? 0 : leavesLots,
+      filledLots,
+      reason,
+    });
+  }
+
+  onFill(fill: BarFill): void {
+    const { order, priceTicks, qtyLots, liquidity, feeUnits } = fill;
+    this.risk.onFill(fill);
+    this.#onFill(fill);
+    this.reports.push({
+      market: this.market,
+      orderId: order?.request.orderId ?? 0,
+      side: SIDE_NAMES[fill.side],
+      priceTicks,
+      qtyLots,
+      leavesLots: order?.leavesLots ?? 0,
+      liquidity,
+      feeUnits,
+      tradeId: ++this.#fills,
+    });
+  }
+
+  /** Reports an order that is not open as unknown. */
+  #find(orderId: number): BarOrder | undefined {
+    const found = this.venue.orders.all.find(
+      ({ request, isExit, state }) => request.orderId === orderId && !isExit && state !== "done",
+    );
+    if (found !== undefined) return found;
+    const nothing = { side: "buy", priceTicks: 0, qtyLots: 0, leavesLots: 0, filledLots: 0 } as const;
+    this.reports.push({ market: this.market, status: "requestRejected", orderId, ...nothing, reason: "unknownOrder" });
+    return undefined;
+  }
+
+  #count(reason: string): void {
+    this.refusals[reason] = (this.refusals[reason] ?? 0) + 1;
+  }
+}

@@ -1,0 +1,75 @@
+import type { AgentDesk } from "../../agents/agent-desk.ts";
+import type { Market } from "../../agents/market.ts";
+import type { Nanos } from "../../core/units.ts";
+import type { FeatureDeclaration } from "../../desk/signal/features/feature-spec.ts";
+import { FeatureStore } from "../../desk/signal/features/feature-store.ts";
+import type { TickBar } from "../../venues/bars/bar-order.ts";
+
+/** `agent.desk` in a backtest. Features see each bar as four quotes without a spread, and one trade. */
+export class BarFeatures implements AgentDesk {
+  readonly #store = new FeatureStore(1);
+  readonly #clock: { readonly nowNs: Nanos };
+
+  constructor(clock: { readonly nowNs: Nanos }) {
+    this.#clock = clock;
+  }
+
+  add({ openNs, open, high, low, close }: TickBar, qtyLots: number): void {
+    const store = this.#store;
+    if (store.specs.length === 0) return;
+    for (const ticks of [open, high, low, close]) {
+      store.onMarketEvent(
+        {
+          kind: "quote",
+          market: 0,
+          sequence: 0,
+          eventNs: openNs,
+          receiveNs: openNs,
+          bidTicks: ticks,
+          askTicks: ticks,
+          bidLots: 1,
+          askLots: 1,
+        },
+        openNs,
+      );
+    }
+    store.onMarketEvent(
+      {
+        kind: "trade",
+        market: 0,
+        sequence: 0,
+        eventNs: openNs,
+        receiveNs: openNs,
+        tradeId: "",
+        priceTicks: close,
+        qtyLots,
+        aggressor: undefined,
+      },
+      openNs,
+    );
+  }
+
+  declareFeature(declaration: FeatureDeclaration): void {
+    this.#store.declare(declaration);
+  }
+
+  feature(_market: Market, name: string): number | undefined {
+    const place = this.#store.find(name);
+    if (place === undefined)
+      throw new TypeError(`desk.feature: ${name} is not declared; call desk.declareFeature first`);
+    const value = this.#store.valueAt(0, place, this.#clock.nowNs);
+    return Number.isNaN(value) ? undefined : value;
+  }
+
+  publish(): void {
+    // A backtest has no other agent to receive a signal.
+  }
+
+  follow(): void {
+    // Nor one to send any.
+  }
+
+  signals(): [] {
+    return [];
+  }
+}

@@ -1,0 +1,209 @@
+import type { Bar } from "../../agents/bar.ts";
+import type { AgentHost, OrderRequest, OrderTerms } from "../../agents/hosted-agent.ts";
+import { HostedAgent } from "../../agents/hosted-agent.ts";
+import type { Market } from "../../agents/market.ts";
+import type { AgentHandlers, FeedOptions } from "../../agents/port.ts";
+import { stepsPerUnit } from "../../core/decimal.ts";
+import { RandomStream } from "../../core/random.ts";
+import type { Nanos } from "../../core/units.ts";
+import { TimeInForce } from "../../model/order-flags.ts";
+import { barOrder } from "../../venues/bars/bar-order.ts";
+import type { BarDesk } from "./bar-desk.ts";
+import { BarFeatures } from "./bar-features.ts";
+
+/** An agent's call that concerns its orders. */
+export type BarCommand =
+  | { readonly kind: "submit"; readonly request: OrderRequest }
+  | { readonly kind: "replace"; readonly orderId: number; readonly change: OrderTerms }
+  | { readonly kind: "cancel"; readonly orderId: number }
+  | { readonly kind: "cancelAll" };
+
+export interface BarHostOptions {
+  readonly name: string;
+  readonly seed: number;
+  readonly delayBars: number;
+  readonly onCommand: (command: BarCommand) => void;
+}
+
+/** Hosts the agent of a backtest. The agent runs only when a bar closes: reports first, then the bar, then timers. */
+export class BarHost implements AgentHost {
+  readonly desk: BarFeatures;
+  readonly hasStopBrackets = true;
+  readonly agent: HostedAgent;
+  readonly #trading: BarDesk;
+  readonly #options: BarHostOptions;
+  readonly #outbox: { readonly dueBar: number; readonly command: BarCommand }[] = [];
+  readonly #streams = new Map<string, RandomStream>();
+  /** Latest first, once sorted. */
+  readonly #timers: { readonly id: number; readonly dueNs: Nanos; readonly tag: number }[] = [];
+  readonly #liveTimers = new Set<number>();
+  readonly #wants = { quotes: false, trades: false, oneQuote: false };
+  #areTimersSorted = true;
+  #timersSet = 0;
+  #bars = 0;
+  #lots = 0;
+  #volume = 0;
+
+  constructor(handlers: AgentHandlers, trading: BarDesk, options: BarHostOptions) {
+    this.#trading = trading;
+    this.#options = options;
+    this.desk = new BarFeatures(trading);
+    this.agent = new HostedAgent(options.name, handlers, this);
+  }
+
+  get nowNs(): Nanos {
+    return this.#trading.nowNs;
+  }
+
+  onBar(bar: Bar): void {
+    const { agent } = this;
+    const wants = this.#wants;
+    this.#bars++;
+    this.#volume += bar.volume;
+    if (this.#trading.reports.length > 0) this.#deliverReports();
+    agent.handlers.onBar?.(agent, bar);
+    if (this.#timers.length > 0) this.#fireTimers();
+    if (wants.quotes || wants.trades || wants.oneQuote) this.#deliverClose(bar);
+  }
+
+  /** Hands the commands that are due to the desk, just before a bar opens. */
+  flush(dayEndNs: Nanos): void {
+    const outbox = this.#outbox;
+    const trading = this.#trading;
+    let sent = 0;
+    for (; sent < outbox.length && outbox[sent].dueBar <= this.#bars; sent++) {
+      const { command } = outbox[sent];
+      if (command.kind === "submit") {
+        const { timeInForce, handling } = command.request;
+        const expiresNs = timeInForce === TimeInForce.DAY ? dayEndNs : (handling?.expireTimeNs ?? Infinity);
+        trading.venue.orders.submit(barOrder(command.request, expiresNs));
+      } else if (command.kind === "replace") trading.replace(command.orderId, command.change);
+      else if (command.kind === "cancel") trading.cancel(command.orderId);
+      else trading.cancelAll();
+    }
+    if (sent > 0) outbox.splice(0, sent);
+  }
+
+  submit(_market: Market, request: OrderRequest): void {
+    if (request.algorithm !== undefined) unsupported("submit", "execution algorithms");
+    this.#send({
+      kind: "submit",
+      request: request.size === undefined ? request : { ...request, size: { ...request.size } },
+    });
+  }
+
+  cancel(_market: Market, orderId: number): void {
+    this.#send({ kind: "cancel", orderId });
+  }
+
+  replace(_market: Market, orderId: number, change: OrderTerms): void {
+    this.#send({ kind: "replace", orderId, change });
+  }
+
+  cancelAll(): void {
+    this.#send({ kind: "cancelAll" });
+  }
+
+  subscribe(_market: Market, { depth = "quotes" }: FeedOptions): void {
+    if (depth !== "quotes" && depth !== "trades") unsupported("subscribe", `feed of ${depth}`);
+    this.#wants[depth] = true;
+  }
+
+  unsubscribe(_market: Market, { depth = "quotes" }: FeedOptions): void {
+    if (depth === "quotes" || depth === "trades") this.#wants[depth] = false;
+  }
+
+  requestQuote(): void {
+    this.#wants.oneQuote = true;
+  }
+
+  setTimer(delayNs: Nanos, tag: number): number {
+    const timer = { id: ++this.#timersSet, dueNs: this.nowNs + delayNs, tag };
+    this.#areTimersSorted &&= timer.dueNs < (this.#timers.at(-1)?.dueNs ?? Infinity);
+    this.#timers.push(timer);
+    this.#liveTimers.add(timer.id);
+    return timer.id;
+  }
+
+  cancelTimer(timer: number): void {
+    this.#liveTimers.delete(timer);
+  }
+
+  position(): number {
+    return this.#lots;
+  }
+
+  random(purpose: string): RandomStream {
+    const stream = this.#streams.get(purpose) ?? RandomStream.named(this.#options.seed, this.agent.name, purpose);
+    this.#streams.set(purpose, stream);
+    return stream;
+  }
+
+  ask(): never {
+    return unsupported("ask", "services");
+  }
+
+  publish(): void {
+    // A backtest has no other agent to receive a note.
+  }
+
+  listen(): void {
+    // Nor one to send any.
+  }
+
+  spend(): void {
+    // Bars are too coarse for processing time; `delayBars` stands for it.
+  }
+
+  #send(command: BarCommand): void {
+    this.#options.onCommand(command);
+    this.#outbox.push({ dueBar: this.#bars + this.#options.delayBars, command });
+  }
+
+  #deliverReports(): void {
+    const { agent } = this;
+    for (const report of this.#trading.reports.splice(0)) {
+      if ("status" in report) agent.handlers.onOrder?.(agent, report);
+      else {
+        this.#lots += report.side === "buy" ? report.qtyLots : 0 - report.qtyLots;
+        agent.handlers.onFill?.(agent, report);
+      }
+    }
+  }
+
+  /** A timer that is set in `onTimer` waits for the next close, however short it is. */
+  #fireTimers(): void {
+    const timers = this.#timers;
+    if (!this.#areTimersSorted) timers.sort((a, b) => b.dueNs - a.dueNs || b.id - a.id);
+    this.#areTimersSorted = true;
+    const due = timers.splice(timers.findLastIndex(({ dueNs }) => dueNs > this.nowNs) + 1);
+    for (const { id, tag } of due.toReversed())
+      if (this.#liveTimers.delete(id)) this.agent.handlers.onTimer?.(this.agent, tag);
+  }
+
+  #deliverClose({ market, close, volume }: Bar): void {
+    const { agent } = this;
+    const { quotes, trades, oneQuote } = this.#wants;
+    const priceTicks = Math.round(close * stepsPerUnit(market.instrument.tick));
+    const lotsPerUnit = stepsPerUnit(market.instrument.lot);
+    const qtyLots = Math.round(volume * lotsPerUnit);
+    this.#wants.oneQuote = false;
+    if (trades) agent.handlers.onTrade?.(agent, { market, side: "none", priceTicks, qtyLots, tradeId: this.#bars });
+    if (!quotes && !oneQuote) return;
+    agent.handlers.onQuote?.(agent, {
+      market,
+      bidTicks: priceTicks,
+      askTicks: priceTicks,
+      lastTicks: priceTicks,
+      bidLots: qtyLots,
+      askLots: qtyLots,
+      volumeLots: Math.round(this.#volume * lotsPerUnit),
+      firstSequence: this.#bars,
+      lastSequence: this.#bars,
+    });
+  }
+}
+
+function unsupported(call: string, what: string): never {
+  throw new TypeError(`${call}: a backtest on bars has no ${what}; run the agent in a scenario`);
+}

@@ -1,0 +1,176 @@
+import { UserError } from "../../core/errors.ts";
+import { nearest } from "../../core/suggestion.ts";
+import type { Lots, Nanos, Ticks } from "../../core/units.ts";
+import { NS_PER_MINUTE } from "../../core/units.ts";
+import type { Leg } from "../../desk/model/contingent-order.ts";
+import { stopOf } from "../../desk/model/exits.ts";
+import type { Intent } from "../../desk/model/intent.ts";
+import type { LimitName, Limits } from "../../desk/model/limits.ts";
+import { LIMITS } from "../../desk/model/limits.ts";
+import { DeskListing } from "../../desk/model/listing.ts";
+import { Roster } from "../../desk/model/roster.ts";
+import { RISK_CHECKS } from "../../desk/risk/checks.ts";
+import type { RiskCheck } from "../../desk/risk/request.ts";
+import { allow } from "../../desk/risk/request.ts";
+import { openRiskDesk } from "../../desk/risk/risk-desk.ts";
+import type { RiskDecision } from "../../desk/risk/risk-engine.ts";
+import { RiskEngine } from "../../desk/risk/risk-engine.ts";
+import { sizedLots } from "../../desk/risk/sizing/sized-lots.ts";
+import type { Instrument } from "../../model/instrument.ts";
+import type { BarFill, BarOrder, FillRules } from "../../venues/bars/bar-order.ts";
+import { signOf, takerTicks } from "../../venues/bars/bar-order.ts";
+import type { MarginAccount } from "../../venues/bars/margin-account.ts";
+import { expectedValue, limitValue } from "../../world/desk/limit-value.ts";
+import type { BacktestSettings } from "./settings.ts";
+
+const AGENT = 1;
+/** The memory of the volatility estimate, which is also the history that it needs. */
+const VOLATILITY_BARS = 20;
+/** These need an order book, a feed or the desk's monitor. */
+const UNSUPPORTED = new Set<LimitName>([
+  "slippageMax",
+  "referenceAgeMax",
+  "windowOpens",
+  "windowCloses",
+  "mayHold",
+  "closeAhead",
+]);
+
+/** The desk's risk stage over bars. It judges an order at the price at which the order arrives or its stop fires. */
+export class BarRisk {
+  readonly #engine: RiskEngine;
+  readonly #account: MarginAccount;
+  #closes = 0;
+  #closeTicks = 0;
+  #closeNs = NaN;
+  #squares = 0;
+  #spanNs = 0;
+
+  constructor(instrument: Instrument, account: MarginAccount, rules: FillRules, limits: BacktestSettings["limits"]) {
+    const listing = new DeskListing([{ name: "bars", instruments: [instrument] }]);
+    const roster = new Roster([{ name: "agent", strategy: "strategy" }]);
+    const desk = openRiskDesk({ dayEndNs: 0, listing, roster, reportingAsset: listing.markets[0].listed.quoteAsset });
+    desk.isReconciling[0] = false;
+    desk.scopes.portfolio.limits = parseLimits(limits, instrument);
+    desk.equity.open(desk.scopes.portfolio.number, account.cashUnits);
+    const checks = RISK_CHECKS.map((check) => (check.reason === "freeBalance" ? freeMargin(account, rules) : check));
+    this.#engine = new RiskEngine(desk, { checks });
+    this.#account = account;
+  }
+
+  /** Values the account at a close. @returns the loss limit that it has reached, if any */
+  mark(closeTicks: Ticks, nowNs: Nanos): "dailyLoss" | "drawdown" | undefined {
+    const { equity, scopes } = this.#engine.desk;
+    const { number, limits } = scopes.portfolio;
+    if (this.#closes++ > 0) {
+      const change = closeTicks / this.#closeTicks - 1;
+      this.#squares += change * change - this.#squares / VOLATILITY_BARS;
+      this.#spanNs += nowNs - this.#closeNs - this.#spanNs / VOLATILITY_BARS;
+    }
+    this.#closeTicks = closeTicks;
+    this.#closeNs = nowNs;
+    equity.update(number, this.#account.equityAt(closeTicks));
+    if (limits.drawdownMax !== undefined && equity.drawdown(number) >= limits.drawdownMax) return "drawdown";
+    return limits.dailyLossMax !== undefined && equity.dailyLoss(number) >= limits.dailyLossMax
+      ? "dailyLoss"
+      : undefined;
+  }
+
+  startDay(): void {
+    this.#engine.desk.equity.startDay();
+  }
+
+  lotsOf({ request, legs: [leg] }: BarOrder, marketTicks: Ticks): Lots {
+    const { size, side, exits } = request;
+    if (size === undefined) return request.qtyLots;
+    this.#moveTo(marketTicks);
+    const priceTicks = leg.limitTicks ?? leg.triggerTicks ?? marketTicks;
+    return sizedLots(this.#engine.desk, size, {
+      market: 0,
+      side,
+      priceTicks,
+      stopTicks: exits && stopOf(side, priceTicks, exits),
+    });
+  }
+
+  decide(order: BarOrder, { side, limitTicks }: Leg, qtyLots: Lots, marketTicks: Ticks, nowNs: Nanos): RiskDecision {
+    const engine = this.#engine;
+    const { timeInForce, reduceOnly, handling, exits, legs } = order.request;
+    const isStop = legs !== undefined;
+    this.#moveTo(marketTicks);
+    const intent: Intent = {
+      number: engine.nextIntent(AGENT),
+      agent: AGENT,
+      market: 0,
+      side,
+      qtyLots,
+      limitTicks,
+      timeInForce,
+      reduceOnly,
+      handling,
+      exits,
+      stopTicks: exits && stopOf(side, limitTicks ?? marketTicks, exits),
+      replaces: order.reservation,
+      madeNs: nowNs,
+      expiresNs: nowNs,
+      basis: { sequence: 0, midHalfTicks: 2 * (isStop ? marketTicks : this.#closeTicks || marketTicks) },
+    };
+    const decision = engine.decide(intent, nowNs, engine.desk.exposure.working(AGENT, 0, side), order.filledLots);
+    if (decision.kind === "denied") return decision;
+    if (order.reservation !== undefined) engine.reservations.settle(decision.order, "replaced");
+    // The venue enforces reduce-only, so a target and a stop may both cover the whole position.
+    if (reduceOnly === true) engine.onDone(decision.order);
+    else order.reservation = decision.order;
+    return decision;
+  }
+
+  onFill({ order, side, qtyLots }: BarFill): void {
+    this.#engine.onFill(order?.reservation ?? 0, AGENT, 0, side, qtyLots);
+  }
+
+  release(order: BarOrder): void {
+    if (order.reservation !== undefined) this.#engine.onDone(order.reservation);
+    order.reservation = undefined;
+  }
+
+  #moveTo(marketTicks: Ticks): void {
+    const { references, equity, scopes } = this.#engine.desk;
+    const reference = references[0];
+    reference.bidTicks = reference.askTicks = marketTicks;
+    if (this.#closes > VOLATILITY_BARS)
+      reference.volatilityMillionths = Math.sqrt((this.#squares / this.#spanNs) * NS_PER_MINUTE) * 1e6;
+    equity.update(scopes.portfolio.number, this.#account.equityAt(marketTicks));
+  }
+}
+
+/** The balance check of a margin account, whose fee and fill price are known. */
+function freeMargin(account: MarginAccount, rules: FillRules): RiskCheck {
+  return {
+    reason: "freeBalance",
+    lotsAllowed(request, { exposure }) {
+      const { side, limitTicks, reduceOnly } = request.intent;
+      if (reduceOnly === true) return request.lots;
+      const priceTicks = takerTicks({ side, triggerTicks: undefined, limitTicks }, request.reference.askTicks, rules);
+      const limit =
+        account.affordableLots(signOf(side), priceTicks, rules.takerMillionths) - exposure.working(AGENT, 0, side);
+      return limit >= request.lots ? request.lots : allow(request, limit, { limit, found: request.lots });
+    },
+  };
+}
+
+function parseLimits(given: BacktestSettings["limits"], { quoteDecimals }: Instrument): Limits {
+  const known = LIMITS.filter(({ name }) => !UNSUPPORTED.has(name));
+  const entries = Object.entries(given).map(([name, text]) => {
+    const entry = known.find((limit) => limit.name === name);
+    if (entry === undefined) {
+      const names = known.map((limit) => limit.name);
+      const meant = nearest(name, names);
+      const hint = meant === undefined ? `expected one of ${names.join(", ")}` : `did you mean ${meant}?`;
+      throw new UserError(`--limit: a backtest on bars has no limit ${name}; ${hint}`);
+    }
+    const value = limitValue(entry.unit, text, quoteDecimals);
+    if (value === undefined) throw new UserError(`--limit ${name}: ${expectedValue(entry.unit)}, found ${text}`);
+    return [name, value] as const;
+  });
+  return Object.fromEntries(entries);
+}

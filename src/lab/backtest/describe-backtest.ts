@@ -1,0 +1,112 @@
+import { formatDuration } from "../../core/duration.ts";
+import type { Instrument } from "../../model/instrument.ts";
+import { MS_PER_DAY } from "../../runs/performance/calendar.ts";
+import type { Finding, TrackDetails, TrackRecord } from "../../runs/performance/track-record.ts";
+import type { BarFacts, Funding } from "../data/bar-types.ts";
+import type { BacktestSettings } from "./settings.ts";
+
+export interface BacktestCounts {
+  readonly bars: number;
+  readonly orders: number;
+  readonly ambiguousBars: number;
+  /** Orders that were denied, rejected or cut, by reason. */
+  readonly refusals: Readonly<Record<string, number>>;
+  readonly lossLimitsReached: number;
+  readonly isLiquidated: boolean;
+}
+
+interface Backtest {
+  readonly record: TrackRecord;
+  readonly bars: BarFacts;
+  readonly funding: Funding | undefined;
+  readonly instrument: Instrument;
+  readonly settings: BacktestSettings;
+  readonly counts: BacktestCounts;
+  readonly gatherMs: number;
+}
+
+const HINTS: Readonly<Record<string, string>> = {
+  freeBalance: "trade less, or raise --cash",
+  invalidIntent: "check for quantities below one lot and for missing prices",
+};
+
+/** What the report says about a backtest's assumptions, and the findings that need no second run. */
+export function describeBacktest(
+  backtest: Backtest,
+): Pick<TrackDetails, "market" | "assumptions" | "findings" | "limitsBroken"> {
+  const { bars, counts, gatherMs } = backtest;
+  return {
+    market: `${bars.symbol}, ${intervalText(gatherMs || bars.intervalMs)} bars`,
+    assumptions: assumptionsOf(backtest),
+    findings: [...orderFindings(backtest), ...fundingFindings(backtest), dataFinding(bars)],
+    limitsBroken: counts.lossLimitsReached + Number(counts.isLiquidated),
+  };
+}
+
+function assumptionsOf({ bars, funding, instrument, settings }: Backtest): [string, string][] {
+  const { fee, makerFee = fee, slippage, volumeShare, leverage, maintenance, borrow, delayBars, intrabar } = settings;
+  const limits = Object.entries(settings.limits).map(([name, value]) => `${name} ${value}`);
+  const delay = delayBars > 0 ? `, after a delay of ${delayBars} bars` : "";
+  return [
+    [
+      "Fills",
+      `From the next opening${delay}; limit orders only if traded through; high and low in the ${intrabar} order`,
+    ],
+    ["Volume", bars.hasVolume && volumeShare > 0 ? `At most ${rateText(volumeShare)} of each bar` : "No limit"],
+    ["Fees", `Taker ${rateText(fee)}, maker ${rateText(makerFee)}, slippage ${rateText(slippage)}`],
+    [
+      "Margin",
+      `Leverage up to ${leverage}, maintenance ${rateText(maintenance)}, borrowing at ${rateText(borrow)} a year`,
+    ],
+    ["Funding", funding === undefined ? "None" : `From a file of ${funding.rate.length} rates`],
+    [
+      "Instrument",
+      `Tick ${instrument.tick.text}, lot ${instrument.lot.text}, minimum notional ${settings.minNotional ?? 0}`,
+    ],
+    ["Risk limits", limits.join(", ") || "None"],
+    ["Data", [`${bars.count} ${bars.kind}, SHA-256 ${bars.sha256}.`, ...bars.assumptions].join(" ")],
+  ];
+}
+
+function* orderFindings({ record, counts }: Backtest): Iterable<Finding> {
+  if (counts.isLiquidated) {
+    const sentence = `The account was liquidated by ${timeText(record.endMs)}, which ended the run: use a stop or less leverage.`;
+    yield { check: "liquidation", severity: "critical", sentence };
+  }
+  const refusals = Object.entries(counts.refusals).toSorted(([, a], [, b]) => b - a);
+  if (refusals.length === 0) return;
+  const reasons = refusals.map(([reason, count]) => `${count} for ${reason}`).join(", ");
+  const hint = HINTS[refusals[0][0]] ?? "check the limits";
+  yield {
+    check: "orders",
+    severity: record.fills.length === 0 ? "critical" : "warning",
+    sentence: `Orders were cut or refused (${reasons}; ${counts.orders} sent): ${hint}.`,
+  };
+}
+
+function* fundingFindings({ record, funding }: Backtest): Iterable<Finding> {
+  if (funding === undefined) return;
+  const [firstMs, lastMs] = [funding.timeMs[0], funding.timeMs[funding.timeMs.length - 1]];
+  if (firstMs > record.startMs + MS_PER_DAY || lastMs < record.endMs - MS_PER_DAY) {
+    const sentence = `Funding is known only from ${timeText(firstMs)} to ${timeText(lastMs)}: test that period alone.`;
+    yield { check: "funding", severity: "warning", sentence };
+  }
+}
+
+function dataFinding({ defects }: BarFacts): Finding {
+  return defects.length === 0
+    ? { check: "data", severity: "passed", sentence: "The data has no gaps, duplicates or impossible bars." }
+    : { check: "data", severity: "warning", sentence: defects.map(({ sentence }) => sentence).join(" ") };
+}
+
+export function timeText(timeMs: number): string {
+  return `${new Date(timeMs).toISOString().slice(0, 16).replace("T", " ")} UTC`;
+}
+
+export function intervalText(intervalMs: number): string {
+  return formatDuration(intervalMs * 1e6);
+}
+
+function rateText(fraction: number): string {
+  return `${Number((fraction * 100).toFixed(4))}%`;
+}

@@ -1,0 +1,42 @@
+/** The assumptions of a backtest, as plain data. Rates and shares are fractions. */
+export interface BacktestSettings {
+  readonly seed: number;
+  readonly parameters: Readonly<Record<string, unknown>>;
+  readonly cash: number;
+  /** The taker's fee, and the maker's unless `makerFee` is given. */
+  readonly fee: number;
+  readonly makerFee?: number | undefined;
+  readonly slippage: number;
+  /** How much of a bar's volume may be filled; 0 for no limit. */
+  readonly volumeShare: number;
+  readonly leverage: number;
+  readonly maintenance: number;
+  /** Yearly interest on a short position and on borrowed cash. */
+  readonly borrow: number;
+  readonly tick?: string | undefined;
+  readonly lot?: string | undefined;
+  readonly minNotional?: string | undefined;
+  /** Limits of the risk stage by name, written as in a scenario. */
+  readonly limits: Readonly<Record<string, string | number | boolean>>;
+  /** Length of the agent's bars, if longer than the data's. A minute for trades. */
+  readonly intervalMs?: number | undefined;
+  /** Orders and cancels reach the venue this many of the agent's bars late. */
+  readonly delayBars: number;
+  readonly intrabar: "worst" | "best";
+  /** The zone in which days end. */
+  readonly timeZone?: string | undefined;
+  /** Real time that one handler may take. */
+  readonly timeoutMs?: number | undefined;
+}
+
+export type GivenSettings = { readonly [Name in keyof BacktestSettings]?: BacktestSettings[Name] | undefined };
+
+/** Fills in the defaults, and drops all other fields. */
+export function settingsOf(given: GivenSettings): BacktestSettings {
+  const { seed = 1, parameters = {}, cash = 10_000, leverage = 1, maintenance = 0.005, limits = {} } = given;
+  const { fee = 0.001, slippage = 0, borrow = 0, volumeShare = 0.1, delayBars = 0, intrabar = "worst" } = given;
+  const { makerFee, tick, lot, minNotional, intervalMs, timeZone, timeoutMs } = given;
+  const account = { cash, leverage, maintenance, borrow, limits };
+  const fills = { fee, makerFee, slippage, volumeShare, delayBars, intrabar };
+  return { seed, parameters, ...account, ...fills, tick, lot, minNotional, intervalMs, timeZone, timeoutMs };
+}

@@ -1,0 +1,199 @@
+import type { OrderTerms } from "../../agents/hosted-agent.ts";
+import type { Lots, Ticks } from "../../core/units.ts";
+import type { Leg } from "../../desk/model/contingent-order.ts";
+import { exitLegs } from "../../desk/model/exits.ts";
+import { feeOf } from "../../market/fees.ts";
+import { isPrice } from "../../model/instrument.ts";
+import { TimeInForce } from "../../model/order-flags.ts";
+import type { ReasonName } from "../../model/reason.ts";
+import { Side } from "../../model/side.ts";
+import type { BarClient, BarFill, BarOrder, FillRules } from "./bar-order.ts";
+import { barOrder, onlyReduces, reachedAt, signOf, takerTicks } from "./bar-order.ts";
+import type { MarginAccount } from "./margin-account.ts";
+
+/** Every bar looks at every open order. */
+export const OPEN_ORDERS_MAX = 1_000;
+
+/** The open orders of one account, and what happens to each at a given price. `BarVenue` chooses the prices. */
+export class BarOrders {
+  /** Oldest first. Finished orders stay until `sweep`. */
+  readonly all: BarOrder[] = [];
+  /** What may still be filled in the current bar. */
+  lotsLeft: Lots = Infinity;
+  readonly #account: MarginAccount;
+  readonly #rules: FillRules;
+  readonly #client: BarClient;
+
+  constructor(account: MarginAccount, rules: FillRules, client: BarClient) {
+    this.#account = account;
+    this.#rules = rules;
+    this.#client = client;
+  }
+
+  submit(order: BarOrder): void {
+    if (this.all.length >= OPEN_ORDERS_MAX) this.sweep();
+    if (this.all.length >= OPEN_ORDERS_MAX) this.end(order, "rejected", "tooManyOrders");
+    else if (order.legs.every(hasValidTrigger)) this.all.push(order);
+    else this.end(order, "rejected", "invalidTrigger");
+  }
+
+  /** Acts on an order at an opening, or at the price at which it was created. */
+  meet(order: BarOrder, marketTicks: Ticks): void {
+    if (order.state === "new") this.#arrive(order, marketTicks);
+    if (order.change !== undefined && order.state === "working") this.#replace(order, order.change, marketTicks);
+    for (const leg of order.legs) {
+      if (order.state === "done" || !order.legs.includes(leg)) return;
+      if ((leg.triggerTicks ?? leg.limitTicks) === undefined) this.#fill(order, leg, marketTicks, "taker");
+      else if (reachedAt(leg, 1, marketTicks) + reachedAt(leg, -1, marketTicks) > 0)
+        this.reach(order, leg, marketTicks);
+    }
+  }
+
+  /** Fills a resting leg, or fires a stop. */
+  reach(order: BarOrder, leg: Leg, marketTicks: Ticks): void {
+    if (leg.triggerTicks === undefined) return this.#fill(order, leg, leg.limitTicks ?? marketTicks, "maker");
+    leg.triggerTicks = undefined;
+    order.legs = [leg];
+    this.#client.release(order);
+    this.#client.onOrder(order, "triggered", "none");
+    if (this.#admit(order, leg, marketTicks)) this.#take(order, leg, marketTicks);
+    return undefined;
+  }
+
+  end(order: BarOrder, status: "canceled" | "rejected" | "expired", reason: ReasonName): void {
+    if (order.state === "done") return;
+    order.state = "done";
+    this.#client.release(order);
+    this.#client.onOrder(order, status, reason);
+  }
+
+  /** Closes the position, whatever the volume. The venue keeps what is left of the maintenance margin. */
+  liquidate(priceTicks: Ticks): void {
+    const account = this.#account;
+    for (const order of this.all) this.end(order, "canceled", "canceledByVenue");
+    const side = account.lots > 0 ? Side.sell : Side.buy;
+    const feeUnits = Math.max(0, account.equityAt(priceTicks));
+    const qtyLots = Math.abs(account.lots);
+    this.#book({ order: undefined, side, priceTicks, qtyLots, liquidity: "taker", feeUnits, slippageTicks: 0 });
+  }
+
+  sweep(): void {
+    const { all } = this;
+    let kept = 0;
+    for (const order of all) if (order.state !== "done") all[kept++] = order;
+    while (all.length > kept) all.pop();
+  }
+
+  #arrive(order: BarOrder, marketTicks: Ticks): void {
+    order.state = "working";
+    const { postOnly, handling } = order.request;
+    if (!order.isExit) order.leavesLots = this.#client.lotsOf(order, marketTicks);
+    let [leg] = order.legs;
+    const isStop = leg.triggerTicks !== undefined;
+    if (!isStop && !order.isExit && postOnly === true && isMarketable(leg, marketTicks)) {
+      if (handling?.slides !== true) return this.end(order, "rejected", "postOnlyWouldTrade");
+      leg = { ...leg, limitTicks: marketTicks - signOf(leg.side) };
+      order.legs = order.legs.with(0, leg);
+    }
+    if (!isStop && !this.#admit(order, leg, marketTicks)) return undefined;
+    this.#client.onOrder(order, "accepted", "none");
+    return isStop ? undefined : this.#take(order, leg, marketTicks);
+  }
+
+  #replace(order: BarOrder, { priceTicks, qtyLots }: OrderTerms, marketTicks: Ticks): void {
+    const leg = { ...order.legs[0], limitTicks: priceTicks };
+    if (qtyLots <= order.filledLots) return this.end(order, "canceled", "replacedAway");
+    const wouldTake = order.request.postOnly === true && isMarketable(leg, marketTicks);
+    const lots = wouldTake ? 0 : this.#client.admit(order, leg, qtyLots - order.filledLots, marketTicks);
+    order.change = undefined;
+    if (wouldTake) this.#client.onOrder(order, "requestRejected", "postOnlyWouldTrade");
+    if (lots === 0) return undefined;
+    order.legs = [leg];
+    order.leavesLots = lots;
+    this.#client.onOrder(order, "replaced", "lostPriority");
+    return this.#take(order, leg, marketTicks);
+  }
+
+  #admit(order: BarOrder, leg: Leg, marketTicks: Ticks): boolean {
+    if (order.isExit) return true;
+    const lots = this.#client.admit(order, leg, order.leavesLots, marketTicks);
+    const units = lots * (leg.limitTicks ?? marketTicks) * this.#account.terms.tickLotUnits;
+    if (lots === 0) order.state = "done";
+    else if (units < this.#rules.notionalUnitsMin && lots > this.#closable(leg))
+      this.end(order, "rejected", "minNotional");
+    else order.leavesLots = lots;
+    return order.state !== "done";
+  }
+
+  #take(order: BarOrder, leg: Leg, marketTicks: Ticks): void {
+    const timeInForce = order.isExit ? TimeInForce.GTC : order.request.timeInForce;
+    const isFok = timeInForce === TimeInForce.FOK;
+    if (isMarketable(leg, marketTicks) && (!isFok || order.leavesLots <= this.lotsLeft))
+      this.#fill(order, leg, marketTicks, "taker");
+    if (isFok || timeInForce === TimeInForce.IOC)
+      this.end(order, "canceled", isFok ? "fokNotFillable" : "iocRemainder");
+  }
+
+  #fill(order: BarOrder, leg: Leg, marketTicks: Ticks, liquidity: BarFill["liquidity"]): void {
+    const { side } = leg;
+    const rules = this.#rules;
+    const priceTicks = liquidity === "maker" ? marketTicks : takerTicks(leg, marketTicks, rules);
+    const rate = liquidity === "maker" ? rules.makerMillionths : rules.takerMillionths;
+    const room = onlyReduces(order)
+      ? this.#closable(leg)
+      : this.#account.affordableLots(signOf(side), priceTicks, rate);
+    const qtyLots = Math.min(order.leavesLots, this.lotsLeft, room);
+    if (qtyLots > 0) {
+      this.lotsLeft -= qtyLots;
+      order.leavesLots -= qtyLots;
+      order.filledLots += qtyLots;
+      if (order.leavesLots === 0) order.state = "done";
+      // A stop still protects what a partly filled target leaves.
+      else if (!onlyReduces(order)) order.legs = [leg];
+      const feeUnits = feeOf(qtyLots * priceTicks * this.#account.terms.tickLotUnits, rate);
+      const slippageTicks = Math.abs(priceTicks - marketTicks);
+      this.#book({ order, side, priceTicks, qtyLots, liquidity, feeUnits, slippageTicks });
+      if (!order.isExit) this.#protect(order, priceTicks, Math.min(qtyLots, signOf(side) * this.#account.lots));
+    }
+    if (qtyLots === room)
+      this.end(order, "canceled", onlyReduces(order) ? "reduceOnlyWouldIncrease" : "insufficientFunds");
+  }
+
+  #book(fill: BarFill): void {
+    const account = this.#account;
+    const before = account.lots;
+    account.trade(signOf(fill.side) * fill.qtyLots, fill.priceTicks);
+    account.pay(fill.feeUnits);
+    this.#client.onFill(fill);
+    if (before === 0 || before * account.lots > 0) return;
+    for (const order of this.all) {
+      // As on a desk, a stop that stands alone waits for the next position.
+      const endsWhenFlat = order.isExit || (onlyReduces(order) && order.request.legs === undefined);
+      if (order.state === "working" && endsWhenFlat && order.legs[0].side === fill.side)
+        this.end(order, "canceled", "reduceOnlyWouldIncrease");
+    }
+  }
+
+  #protect(entry: BarOrder, priceTicks: Ticks, openedLots: Lots): void {
+    const { request } = entry;
+    if (request.exits === undefined || openedLots <= 0) return;
+    if (entry.exit === undefined || entry.exit.state === "done") {
+      entry.exit = barOrder(request, Infinity, exitLegs(request.side, priceTicks, request.exits));
+      // Ahead of orders that are still to arrive, which may close the position.
+      this.all.splice(this.all.indexOf(entry) + 1, 0, entry.exit);
+    }
+    entry.exit.leavesLots += openedLots;
+  }
+
+  #closable({ side }: Leg): Lots {
+    return Math.max(0, -signOf(side) * this.#account.lots);
+  }
+}
+
+function isMarketable({ side, limitTicks }: Leg, marketTicks: Ticks): boolean {
+  return limitTicks === undefined || signOf(side) * (limitTicks - marketTicks) >= 0;
+}
+
+function hasValidTrigger({ triggerTicks = 1, trailTicks = 1 }: Leg): boolean {
+  return isPrice(triggerTicks) && isPrice(trailTicks);
+}

@@ -1,0 +1,128 @@
+import type { Ticks } from "../../core/units.ts";
+import type { Leg } from "../../desk/model/contingent-order.ts";
+import { Side } from "../../model/side.ts";
+import type { BarClient, BarOrder, FillRules, TickBar } from "./bar-order.ts";
+import { reachedAt, signOf } from "./bar-order.ts";
+import { BarOrders } from "./bar-orders.ts";
+import type { MarginAccount } from "./margin-account.ts";
+
+/**
+ * Fills orders in bars. The price jumps to the opening, then moves continuously to one extreme, to the other, and to the
+ * close. A bar does not say which extreme came first, so the venue takes the order that is worse for the trader.
+ */
+export class BarVenue {
+  readonly orders: BarOrders;
+  /** Bars in which the order of high and low decided about a stop or a liquidation. */
+  ambiguousBars = 0;
+  readonly #account: MarginAccount;
+  readonly #rules: FillRules;
+  #isAmbiguous = false;
+
+  constructor(account: MarginAccount, rules: FillRules, client: BarClient) {
+    this.#account = account;
+    this.#rules = rules;
+    this.orders = new BarOrders(account, rules, client);
+  }
+
+  /** Not for a bar in which nobody traded. */
+  trade(bar: TickBar): void {
+    const { orders } = this;
+    const against = this.#account.lots > 0 ? -1 : 1;
+    if (orders.all.length === 0 && this.#liquidationAt(against, extremeOf(bar, against)) === 0) return;
+    orders.lotsLeft = bar.lots;
+    if (this.#liquidationAt(against, bar.open) > 0) orders.liquidate(bar.open);
+    for (const order of orders.all) {
+      if (bar.openNs >= order.expiresNs) orders.end(order, "expired", "none");
+      else orders.meet(order, bar.open);
+    }
+    const worst = this.#worstDirection(bar);
+    if (worst !== 0) {
+      const first = this.#rules.intrabar === "worst" ? worst : -worst;
+      this.#move(bar, first, extremeOf(bar, first));
+      this.#move(bar, -first, extremeOf(bar, -first));
+      this.#move(bar, first, bar.close);
+      if (this.#isAmbiguous) this.ambiguousBars++;
+    }
+    orders.sweep();
+    for (const order of orders.all) trail(order, bar);
+  }
+
+  /** @returns 1 if the high first is worse, -1 for the low, 0 if nothing is in reach */
+  #worstDirection(bar: TickBar): number {
+    let isAbove = this.#liquidationAt(1, bar.high) > 0;
+    let isBelow = this.#liquidationAt(-1, bar.low) > 0;
+    let hasStop = isAbove || isBelow;
+    let entrySign = 0;
+    for (const order of this.orders.all) {
+      if (order.state === "done") continue;
+      for (const leg of order.legs) {
+        if (reachedAt(leg, 1, bar.high) > 0) isAbove = true;
+        else if (reachedAt(leg, -1, bar.low) > 0) isBelow = true;
+        else continue;
+        hasStop ||= leg.triggerTicks !== undefined;
+        entrySign += signOf(leg.side);
+      }
+    }
+    this.#isAmbiguous = isAbove && isBelow && hasStop;
+    if (!isAbove && !isBelow) return 0;
+    // A position meets its loss first, an entry comes just before its loss, and a breakout goes against the close.
+    return -Math.sign(this.#account.lots) || Math.sign(entrySign) || (bar.close < bar.open ? 1 : -1);
+  }
+
+  /** Acts on everything on the way to a price, nearest first. */
+  #move(bar: TickBar, direction: number, toTicks: Ticks): void {
+    const { orders } = this;
+    for (;;) {
+      let nearest = this.#liquidationAt(direction, toTicks);
+      let next: BarOrder | undefined;
+      let nextLeg: Leg | undefined;
+      for (const order of orders.all) {
+        for (const leg of order.legs) {
+          const canAct = order.state !== "done" && (orders.lotsLeft > 0 || leg.triggerTicks !== undefined);
+          const ticks = canAct ? reachedAt(leg, direction, toTicks) : 0;
+          if (ticks === 0 || (nearest > 0 && direction * (ticks - nearest) >= 0)) continue;
+          nearest = ticks;
+          next = order;
+          nextLeg = leg;
+        }
+      }
+      if (nearest === 0) return;
+      if (next === undefined || nextLeg === undefined) orders.liquidate(Math.min(bar.high, Math.max(bar.low, nearest)));
+      else this.#reach(bar, next, nextLeg, nearest);
+    }
+  }
+
+  #reach(bar: TickBar, order: BarOrder, leg: Leg, ticks: Ticks): void {
+    // The stop of a breakout entry may have been passed before the entry, unless the bar closes beyond it.
+    if (order.isIntrabar && order.request.legs !== undefined && leg.triggerTicks !== undefined)
+      this.#isAmbiguous ||= reachedAt(leg, signOf(leg.side), bar.close) === 0;
+    this.orders.reach(order, leg, ticks);
+    if (order.exit?.state !== "new") return;
+    order.exit.isIntrabar = true;
+    this.orders.meet(order.exit, ticks);
+  }
+
+  /** @returns 0 unless the move liquidates the account */
+  #liquidationAt(direction: number, toTicks: Ticks): Ticks {
+    if (direction * this.#account.lots >= 0) return 0;
+    const ticks = this.#account.liquidationTicks;
+    return direction * (toTicks - ticks) >= 0 ? Math.max(1, ticks) : 0;
+  }
+}
+
+function extremeOf(bar: TickBar, direction: number): Ticks {
+  return direction > 0 ? bar.high : bar.low;
+}
+
+/** Trailing stops move at the close. One that was created inside the bar may not have seen its extreme. */
+function trail(order: BarOrder, bar: TickBar): void {
+  for (const leg of order.legs) {
+    if (leg.trailTicks === undefined || leg.triggerTicks === undefined) continue;
+    const best = order.isIntrabar ? bar.close : extremeOf(bar, -signOf(leg.side));
+    leg.triggerTicks =
+      leg.side === Side.sell
+        ? Math.max(leg.triggerTicks, best - leg.trailTicks)
+        : Math.min(leg.triggerTicks, best + leg.trailTicks);
+  }
+  order.isIntrabar = false;
+}
