@@ -21,7 +21,9 @@ const COMMON_FROM = 4;
 /** Every command with its examples, arguments and options, from the program itself. */
 export function renderCommands(): string {
   const { commands } = createProgram(() => undefined);
-  const rows = commands.flatMap(({ options }) => options.map(optionRow));
+  const rows = commands
+    .flatMap((command) => [command, ...command.commands])
+    .flatMap(({ options }) => options.map(optionRow));
   const common = new Set(rows.filter((row) => rows.filter((other) => other === row).length >= COMMON_FROM));
   const title = "## Common options\n\nEach command names those that it has.";
   return [title, optionTable([...common]), ...commands.map((command) => commandText(command, common))].join("\n\n");
@@ -44,6 +46,21 @@ function commandText(command: Command, common: ReadonlySet<string>): string {
   const name = command.name();
   const width = Math.max(...EXAMPLES[name].map(([line]) => line.length));
   const examples = EXAMPLES[name].map(([line, does]) => `${line.padEnd(width)}  # ${does}`);
+  const subcommands = command.commands.flatMap((each) => [
+    `### ${name} ${each.name()}`,
+    sentence(each.description()),
+    ...optionsText(each, common),
+  ]);
+  return [
+    `## ${name}`,
+    sentence(command.description()),
+    `\`\`\`sh\n${examples.join("\n")}\n\`\`\``,
+    ...optionsText(command, common),
+    ...subcommands,
+  ].join("\n\n");
+}
+
+function optionsText(command: Command, common: ReadonlySet<string>): string[] {
   const args = command.registeredArguments.map((argument) => {
     const flags = argument.required ? `<${argument.name()}>` : `[${argument.name()}]`;
     return `| \`${flags}\` | ${argument.description} | |`;
@@ -51,12 +68,9 @@ function commandText(command: Command, common: ReadonlySet<string>): string {
   const own = command.options.map(optionRow).filter((row) => !common.has(row));
   const shared = command.options.filter((option) => common.has(optionRow(option))).map(({ long }) => `\`${long}\``);
   return [
-    `## ${name}`,
-    sentence(command.description()),
-    `\`\`\`sh\n${examples.join("\n")}\n\`\`\``,
     ...([...args, ...own].length === 0 ? [] : [optionTable([...args, ...own])]),
     ...(shared.length === 0 ? [] : [`Common options: ${shared.join(", ")}.`]),
-  ].join("\n\n");
+  ];
 }
 
 function optionRow({ flags, description, defaultValue }: Option): string {

@@ -1,59 +1,50 @@
 import { basename } from "node:path";
-import { ExitCode } from "../core/errors.ts";
+import { UserError } from "../core/errors.ts";
+import { openSeries } from "../lab/data/bars.ts";
+import { importRecording, isRecording } from "../lab/data/import-recording.ts";
 import { grouped } from "../runs/summary/grouped.ts";
-import { importRecording } from "../lab/data/import-recording.ts";
 import type { ImportSummary } from "../store/import/import-types.ts";
-import { onInterrupt } from "./interrupt.ts";
-import { ProgressBar } from "./progress.ts";
-import { createTerminal, seconds, styled, table } from "./terminal.ts";
+import { type DataOptions, dataTask, outputPath, saveBars, stemOf } from "./data-task.ts";
 import { checkOutputName } from "./output-name.ts";
+import { seconds, styled, table } from "./terminal.ts";
 
-export interface ImportCommandOptions {
-  readonly out?: string | undefined;
-  readonly symbol?: string | undefined;
+export interface ImportCommandOptions extends DataOptions {
   readonly tick?: string | undefined;
   readonly lot?: string | undefined;
-  readonly json?: boolean | undefined;
-  readonly quiet?: boolean | undefined;
 }
 
-/** `tradeswarm import <recording> [more...]` @returns the exit code */
-export async function importCommand(
-  [file, ...moreInputPaths]: readonly string[],
-  options: ImportCommandOptions,
-): Promise<number> {
-  checkOutputName(options.out, [".tsd"]);
-  const terminal = createTerminal({ quiet: options.quiet });
-  const bar = new ProgressBar(terminal);
-  const interrupt = onInterrupt();
-  const startMs = performance.now();
-  try {
-    const { symbol, tick, lot } = options;
+/** `tradeswarm data import`: a recording becomes a dataset, any other series a Parquet file. @returns the exit code */
+export function importCommand(files: readonly string[], options: ImportCommandOptions): Promise<number> {
+  const { out, symbol, tick, lot, timeZone, dateOrder } = options;
+  checkOutputName(out, [".tsd", ".parquet"]);
+  return dataTask(options, async (task) => {
+    const [inputPath, ...moreInputPaths] = files;
+    if (/\.parquet$/i.test(out ?? "") || !(await isRecording(inputPath))) {
+      if ((tick ?? lot) !== undefined) throw new UserError("--tick and --lot apply only to recordings (.tsd)");
+      const bars = await openSeries(files, task.reading);
+      if (/\.tsd$/i.test(out ?? ""))
+        throw new UserError(
+          `--out: these ${bars.kind} are stored as Parquet: expected a name that ends in .parquet, found ${out}`,
+        );
+      return saveBars(bars, outputPath(out ?? `${stemOf(inputPath, symbol)}.parquet`, files), task);
+    }
+    if ((timeZone ?? dateOrder) !== undefined)
+      throw new UserError("--time-zone and --date-order need --out NAME.parquet for this file");
+    const startMs = performance.now();
     const summary = await importRecording({
-      inputPath: file,
+      inputPath,
       moreInputPaths,
-      outputPath: options.out ?? `${basename(file).replace(/(\.raw|\.csv)?\.(gz|zip|csv|txt|ndjson|jsonl)$/, "")}.tsd`,
+      outputPath: out ?? `${basename(inputPath).replace(/(\.raw|\.csv)?\.(gz|zst|zip|csv|txt|ndjson|jsonl)$/, "")}.tsd`,
       ...(symbol === undefined ? {} : { symbol }),
       ...(tick === undefined ? {} : { tick }),
       ...(lot === undefined ? {} : { lot }),
-      signal: interrupt.signal,
+      signal: task.signal,
       onProgress: ({ phase, bytesRead, bytesTotal, rows }) =>
-        bar.update(bytesTotal === 0 ? 0 : bytesRead / bytesTotal, `${phase}  ${grouped(String(rows))} rows`),
+        task.bar.update(bytesTotal === 0 ? 0 : bytesRead / bytesTotal, `${phase}  ${grouped(String(rows))} rows`),
     });
-    bar.clear();
     const wallMs = performance.now() - startMs;
-    if (options.json === true) terminal.outJson({ ...summary, wallMs });
-    else terminal.out(importText(summary, wallMs));
-    return ExitCode.ok;
-  } catch (error) {
-    if (!interrupt.signal.aborted) throw error;
-    bar.clear();
-    terminal.log("interrupted: nothing was written");
-    return ExitCode.interrupted;
-  } finally {
-    bar.clear();
-    interrupt.release();
-  }
+    return { json: { ...summary, wallMs }, text: importText(summary, wallMs) };
+  });
 }
 
 function importText(summary: ImportSummary, wallMs: number): string {

@@ -81,6 +81,7 @@ test("help begins with examples, and names every command", async () => {
     "study",
     "surveil",
     "import",
+    "data",
     "bench",
     "soak",
     "paper",

@@ -1,11 +1,11 @@
 import { Command, Option } from "commander";
 import { currentVersions } from "../runs/manifest.ts";
+import { addDataCommands, DATA_EXAMPLES } from "./data-program.ts";
 import { addDeskCommands, DESK_EXAMPLES } from "./desk-program.ts";
 import type { BenchCommandOptions } from "./bench-command.ts";
 import type { DoctorCommandOptions } from "./doctor-command.ts";
 import type { ExportCommandOptions } from "./export-command.ts";
 import type { FeaturesCommandOptions } from "./features-command.ts";
-import type { ImportCommandOptions } from "./import-command.ts";
 import { aboveZero, address, collect, milliseconds, positive, wholeNumber } from "./option-values.ts";
 import type { ReplayCommandOptions } from "./replay-command.ts";
 import type { McpCommandOptions } from "./mcp-command.ts";
@@ -61,10 +61,7 @@ export const EXAMPLES: Readonly<Record<string, readonly (readonly [command: stri
     ["tradeswarm surveil runs/latest", "who spoofed, stuffed, washed, …, with the events that show it"],
     ["tradeswarm surveil runs/latest --json", "the same for programs, with all evidence"],
   ],
-  import: [
-    ["tradeswarm import btcusdt.raw.gz", "raw frames of Binance, spot or USD-M"],
-    ["tradeswarm import AMZN_2012-06-21.zip --out amzn.tsd", "a sample of LOBSTER"],
-  ],
+  ...DATA_EXAMPLES,
   bench: [["tradeswarm bench --only matching", "the order book against its peers"]],
   soak: [
     ["tradeswarm soak --protocol raft --seeds 1000", "a thousand clusters, each with its own faults"],
@@ -254,20 +251,7 @@ export function createProgram(exitWith: (code: number) => void): Command {
       exitWith(await surveilCommand(run, options));
     });
 
-  command("import")
-    .description("read a recording (Binance frames or trades, Tardis, LOBSTER) into the project's own format")
-    .argument("<recording>", "file to read")
-    .argument("[more...]", "further files of the recording; they are merged by time")
-    .option("-o, --out <file>", "file to write; in the current folder, named after the recording, if left out")
-    .option("--symbol <symbol>", "which instrument, where the recording holds several")
-    .option("--tick <step>", "smallest step of the price; found out if left out")
-    .option("--lot <step>", "smallest step of the quantity; found out if left out")
-    .addOption(json)
-    .addOption(quiet)
-    .action(async (file: string, more: string[], options: ImportCommandOptions) => {
-      const { importCommand } = await import("./import-command.ts");
-      exitWith(await importCommand([file, ...more], options));
-    });
+  addDataCommands(command, exitWith);
 
   command("bench")
     .description("measure matching, kernel and replay, as ratios to their peers")

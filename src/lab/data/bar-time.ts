@@ -1,4 +1,4 @@
-import { UserError } from "../../core/errors.ts";
+import type { Calendar } from "../../runs/performance/calendar.ts";
 
 export const HOUR_MS = 3_600_000;
 export const DAY_MS = 24 * HOUR_MS;
@@ -32,48 +32,11 @@ export function parseInterval(text: string): number | undefined {
   return size === undefined ? undefined : Number(count) * size;
 }
 
-/** Converts between UTC and a zone's wall clock. Asking `Intl` is slow, so it is asked about once a week of data. */
-export class WallClock {
-  readonly #format: Intl.DateTimeFormat | undefined;
-  readonly #offsets = new Map<number, number>();
-
-  /** @throws {UserError} for an unknown zone */
-  constructor(timeZone: string) {
-    try {
-      if (timeZone !== "UTC") this.#format = new Intl.DateTimeFormat("en-US", { timeZone, timeZoneName: "longOffset" });
-    } catch {
-      throw new UserError(
-        `time zone: expected a name such as America/New_York or UTC, found ${JSON.stringify(timeZone)}`,
-      );
-    }
-  }
-
-  offsetMs(utcMs: number): number {
-    if (this.#format === undefined) return 0;
-    // Clocks change on a quarter of an hour, and not twice in a week.
-    const quarter = Math.floor(utcMs / 900_000);
-    const week = Math.floor(quarter / 672) * 672;
-    const offset = this.#ask(week);
-    return offset === this.#ask(week + 672) ? offset : this.#ask(quarter);
-  }
-
-  /** Of a time that occurs twice when clocks go back, gives the first occurrence after `afterMs`. */
-  toUtc(wallMs: number, afterMs = -Infinity): number {
-    const early = wallMs - this.offsetMs(wallMs - DAY_MS);
-    const late = wallMs - this.offsetMs(wallMs + DAY_MS);
-    if (early === late || late + this.offsetMs(late) !== wallMs) return early;
-    if (early + this.offsetMs(early) !== wallMs) return late;
-    return early <= afterMs && late !== afterMs ? late : early;
-  }
-
-  #ask(quarter: number): number {
-    let offset = this.#offsets.get(quarter);
-    if (offset === undefined) {
-      const [, sign, hours = "0", minutes = "0"] =
-        /GMT([-+])(\d\d):(\d\d)/.exec(this.#format?.format(quarter * 900_000) ?? "") ?? [];
-      offset = (sign === "-" ? -1 : 1) * (Number(hours) * HOUR_MS + Number(minutes) * 60_000);
-      this.#offsets.set(quarter, offset);
-    }
-    return offset;
-  }
+/** The instant of a local time. Of one that occurs twice when clocks go back, the first occurrence after `afterMs`. */
+export function wallToUtc(calendar: Calendar, wallMs: number, afterMs = -Infinity): number {
+  const early = wallMs - calendar.offsetMs(wallMs - DAY_MS);
+  const late = wallMs - calendar.offsetMs(wallMs + DAY_MS);
+  if (early === late || late + calendar.offsetMs(late) !== wallMs) return early;
+  if (early + calendar.offsetMs(early) !== wallMs) return late;
+  return early <= afterMs ? late : early;
 }

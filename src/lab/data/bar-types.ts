@@ -7,7 +7,8 @@ export interface Bars extends BarFacts {
 }
 
 export interface BarFacts {
-  readonly kind: "candles" | "trades";
+  /** Only `openSeries` gives funding rates, as bars whose price is the rate. */
+  readonly kind: "candles" | "trades" | "funding";
   readonly symbol: string;
   /** The most frequent step between candles; 0 for trades and for a single candle. */
   readonly intervalMs: number;

@@ -5,6 +5,7 @@ import { gridsOf } from "./bar-grids.ts";
 import { alignRows, findGaps, type Spacing, spacingOf } from "./bar-spacing.ts";
 import { DAY_MS, timeText } from "./bar-time.ts";
 import type { BarFacts, BarOptions, Funding } from "./bar-types.ts";
+import { inherited } from "./defects.ts";
 import { readFiles, type SortedRows } from "./read-files.ts";
 import { type Block, blocksOf, copyRow, lastRow, ROW_SLOTS, RowSlot, type Spool, SpoolWriter } from "./row-spool.ts";
 import { blocksWithin, chunksOf, extentOf, type SpooledBars, spooledBars } from "./spooled-bars.ts";
@@ -19,12 +20,16 @@ export type { BarChunk, BarFacts, BarOptions, Bars, Funding } from "./bar-types.
  */
 export async function openBars(path: string | readonly string[], options: BarOptions = {}): Promise<SpooledBars> {
   const paths = [path].flat();
+  const bars = await openSeries(paths, options);
+  if (bars.kind === "funding") throw new UserError(`${paths[0]}: holds funding rates, expected candles or trades`);
+  return bars;
+}
+
+/** Like `openBars`, and also reads funding rates. */
+export async function openSeries(paths: readonly string[], options: BarOptions): Promise<SpooledBars> {
   const rows = await readFiles(paths, options);
   const { kind } = rows.columns;
   const { log, stored, symbols, assumptions, emptyStepMs } = rows.reading;
-  if (kind === "funding") {
-    throw new UserError(`${paths[0]}: holds funding rates, expected candles or trades`);
-  }
   const measured = kind === "candles" ? spacingOf(rows.spool) : undefined;
   const spacing = measured && {
     ...measured,
@@ -44,7 +49,6 @@ export async function openBars(path: string | readonly string[], options: BarOpt
     );
   }
   if (spacing !== undefined) findGaps(blocks(), spacing, log);
-  const inherited = stored.flatMap(({ defects }) => defects).filter((defect) => defect.kind !== "gap");
   const facts: BarFacts = {
     kind,
     symbol: printable(options.symbol ?? [...symbols].at(0) ?? symbolOfName(log.files[0].replace(/^.*: /, ""))),
@@ -53,13 +57,7 @@ export async function openBars(path: string | readonly string[], options: BarOpt
     // Of the whole file, so that the choice of a period does not change the instrument.
     ...gridsOf(chunksOf(blocksOf(spool))),
     sha256: rows.sha256,
-    defects: [
-      ...inherited.map((defect) => ({
-        ...defect,
-        sentence: defect.sentence.replace(/^(?=\d)/, "In the original file: "),
-      })),
-      ...log.list(),
-    ],
+    defects: [...inherited(stored.flatMap(({ defects }) => defects)), ...log.list()],
     assumptions: [...new Set([...stored.flatMap((each) => each.assumptions), ...assumptions])],
   };
   return spooledBars({ facts, spool });

@@ -50,3 +50,10 @@ export class DefectLog {
 export function counted(count: number, noun: string): string {
   return `${count.toLocaleString("en-US")} ${noun}${count === 1 ? "" : "s"}`;
 }
+
+/** The defects that a derived file must still report. Its gaps are found anew. */
+export function inherited(defects: readonly Defect[]): Defect[] {
+  return defects
+    .filter(({ kind }) => kind !== "gap")
+    .map((defect) => ({ ...defect, sentence: defect.sentence.replace(/^(?=\d)/, "In the original file: ") }));
+}

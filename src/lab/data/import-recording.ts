@@ -1,9 +1,10 @@
+import { statSync } from "node:fs";
 import { resolve } from "node:path";
 
 import { UserError } from "../../core/errors.ts";
 import { givenGrids } from "../../store/import/import-grids.ts";
 import type { ImportJob, ImportOptions, ImportSummary, SourceSummary } from "../../store/import/import-types.ts";
-import { hashInput, type InputFile } from "../../store/import/input-file.ts";
+import { hashInput, type InputFile, inspectInput, isText } from "../../store/import/input-file.ts";
 import type { TextSource } from "../../store/import/line-reader.ts";
 import { withLobsterPartner } from "../../store/import/lobster-days.ts";
 import { importLobster } from "../../store/import/lobster-import.ts";
@@ -11,11 +12,12 @@ import { withInputs } from "../../store/import/open-inputs.ts";
 import { Quarantine } from "../../store/import/quarantine.ts";
 import { importTicks } from "../../store/import/tick-import.ts";
 import { importBinance } from "../../venues/binance/import/binance-import.ts";
+import { textTable } from "./read-text.ts";
 import { type Recognised, recogniseFormat } from "./recognise-format.ts";
 
 const SUPPORTED =
   "known recordings are raw Binance frames (lines of a receive time and JSON), trades and aggTrades of Binance's " +
-  "archive, Tardis incremental_book_L2 and trades, and LOBSTER";
+  "archive, Tardis incremental_book_L2 and trades, and LOBSTER; tradeswarm data import also reads candles (time, open, high, low, close)";
 
 /**
  * Imports one or more files of a recording into a dataset. The format is recognised by content: docs/recordings.md lists
@@ -49,6 +51,17 @@ export async function importRecording(options: ImportOptions): Promise<ImportSum
   } finally {
     quarantine.discard();
   }
+}
+
+/** False for the candles, funding rates and plain trades that only `openSeries` reads. */
+export async function isRecording(path: string): Promise<boolean> {
+  if (statSync(path, { throwIfNoEntry: false })?.isDirectory() === true) return false;
+  const file = inspectInput(path);
+  if (!isText(file)) return file.packing === "dataset";
+  return withInputs([path], async ([source]) => {
+    const { format } = await recogniseFormat(source);
+    return (format !== "candles" && format !== "other") || (await textTable(source)) === undefined;
+  });
 }
 
 /** @throws {UserError} unless all texts have one format that can be imported. */

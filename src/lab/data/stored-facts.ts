@@ -8,7 +8,7 @@ import { DEFECT_KINDS } from "./defects.ts";
 const KEY = "tradeswarm";
 const time = z.number().min(-1e15).max(1e15);
 const factsSchema = z.object({
-  kind: z.enum(["candles", "trades"]),
+  kind: z.enum(["candles", "trades", "funding"]),
   symbol: z.string(),
   intervalMs: z.number().min(0),
   tick: z.string(),

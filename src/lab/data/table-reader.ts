@@ -1,9 +1,10 @@
 import { UserError } from "../../core/errors.ts";
+import { Calendar } from "../../runs/performance/calendar.ts";
 import type { Dialect } from "../../store/import/delimited-text.ts";
 import { excerpt } from "../../store/import/quarantine.ts";
 import { parseBoolean } from "../../store/import/tick-table.ts";
 import type { BarColumns } from "./bar-columns.ts";
-import { HOUR_MS, timeText, WallClock } from "./bar-time.ts";
+import { HOUR_MS, timeText, wallToUtc } from "./bar-time.ts";
 import type { BarFacts, BarOptions } from "./bar-types.ts";
 import { DefectLog, LINES_PER_FILE } from "./defects.ts";
 import { readNumber, readTime, unixMs } from "./field-text.ts";
@@ -46,7 +47,7 @@ export class TableReader {
   readonly #row = new Float64Array(ROW_SLOTS).fill(NaN);
   readonly #scanner: LineScanner;
   readonly #firstPosition: number;
-  readonly #clock: WallClock;
+  readonly #calendar: Calendar;
   readonly #aheadMs: number;
   #zoneNote: string | undefined;
   #isWanted = true;
@@ -76,7 +77,7 @@ export class TableReader {
       options.timeZone === undefined && (columns.origin === "metatrader" || columns.origin === "histdata")
         ? ZONES[columns.origin]
         : { zone: timeZone, aheadMs: 0, name: timeZone };
-    this.#clock = new WallClock(zone);
+    this.#calendar = new Calendar({ timeZone: zone });
     this.#aheadMs = aheadMs;
     this.#zoneNote = `Times have no zone and were read as ${name}.`;
   }
@@ -155,7 +156,7 @@ export class TableReader {
     this.#zoneNote = undefined;
     // Trades may share a time; candles may not.
     const afterMs = this.#lastMs - (this.#columns.kind === "trades" ? 1 : 0);
-    this.#row[Slot.time] = this.#clock.toUtc(this.#row[Slot.time] - this.#aheadMs, afterMs);
+    this.#row[Slot.time] = wallToUtc(this.#calendar, this.#row[Slot.time] - this.#aheadMs, afterMs);
   }
 
   #addRow(line: number): void {

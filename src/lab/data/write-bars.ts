@@ -1,0 +1,68 @@
+import { extname } from "node:path";
+import { setImmediate as nextTurn } from "node:timers/promises";
+
+import type { DuckDBConnection } from "@duckdb/node-api";
+
+import type { BarOptions, Bars } from "./bar-types.ts";
+import { copyTo, withDatabase } from "./database.ts";
+import { factsOption } from "./stored-facts.ts";
+
+const ISO_TIMES = "TIMESTAMPFORMAT '%Y-%m-%dT%H:%M:%S.%gZ'";
+const PARQUET = "FORMAT parquet, COMPRESSION zstd";
+/** Options of COPY, by the output's extension. */
+export const TABLE_FORMATS: Readonly<Record<string, string>> = {
+  ".parquet": PARQUET,
+  ".csv": `FORMAT csv, ${ISO_TIMES}`,
+  ".json": `FORMAT json, ARRAY true, ${ISO_TIMES}`,
+  ".ndjson": `FORMAT json, ${ISO_TIMES}`,
+};
+const COLUMNS = {
+  candles: "open, high, low, close, nullif(volume, 'NaN') AS volume",
+  trades: "close AS price, nullif(volume, 'NaN') AS qty, CASE side WHEN 1 THEN 'buy' WHEN -1 THEN 'sell' END AS side",
+  funding: "close AS funding_rate",
+};
+/** The size of DuckDB's vectors. */
+const CHUNK_ROWS = 2_048;
+
+/** The options of COPY for a file's name; Parquet unless it says otherwise. */
+export function formatOf(path: string): string {
+  return TABLE_FORMATS[extname(path).toLowerCase()] ?? PARQUET;
+}
+
+export function writeBars(bars: Bars, path: string, options: BarOptions = {}): Promise<void> {
+  const format = formatOf(path) === PARQUET ? `${PARQUET}, ${factsOption(bars)}` : formatOf(path);
+  return withDatabase(async (connection) =>
+    copyTo(connection, { query: await loadBars(connection, bars, options), path, format }),
+  );
+}
+
+/** Copies bars into the database. @returns the query that gives them with their public columns */
+export async function loadBars(connection: DuckDBConnection, bars: Bars, options: BarOptions): Promise<string> {
+  const { DOUBLE, DuckDBDataChunk } = await import("@duckdb/node-api");
+  const names = ["openMs", "open", "high", "low", "close", "volume", "side"] as const;
+  await connection.run(
+    `CREATE SCHEMA raw; CREATE TABLE raw.bars (${names.map((name) => `${name} DOUBLE`).join(", ")})`,
+  );
+  const appender = await connection.createAppender("bars", "raw");
+  let done = 0;
+  for (const columns of bars.chunks()) {
+    for (let from = 0; from < columns.openMs.length; from += CHUNK_ROWS) {
+      const rows = Math.min(CHUNK_ROWS, columns.openMs.length - from);
+      const chunk = DuckDBDataChunk.create(
+        names.map(() => DOUBLE),
+        rows,
+      );
+      for (const [index, name] of names.entries()) {
+        const [vector, values] = [chunk.getColumnVector(index), columns[name]];
+        for (let i = 0; i < rows; i++) vector.setItem(i, values?.[from + i] ?? 0);
+        vector.flush();
+      }
+      appender.appendDataChunk(chunk);
+    }
+    options.onProgress?.((done += columns.openMs.length) / bars.count);
+    await nextTurn();
+    options.signal?.throwIfAborted();
+  }
+  appender.closeSync();
+  return `SELECT epoch_ms(openMs::BIGINT) AS time, ${COLUMNS[bars.kind]} FROM raw.bars`;
+}
