@@ -9,7 +9,8 @@ import type { Change } from "../world/change.ts";
 import { answeredQuestion } from "../kernel/external-input.ts";
 import { applyChange } from "../world/change.ts";
 import type { World } from "../world/world.ts";
-import { flyRecorded, shellWord } from "./recorded-flight.ts";
+import { flyRecorded } from "./recorded-flight.ts";
+import { shellWord } from "./shell-word.ts";
 import { summaryText } from "./summary-text.ts";
 import type { Terminal } from "./terminal.ts";
 

@@ -23,7 +23,8 @@ import { withClient } from "../server/mcp/client-seat.ts";
 import { mcpServer } from "../server/mcp/mcp-server.ts";
 import { onInterrupt } from "./interrupt.ts";
 import type { FlightParts } from "./recorded-flight.ts";
-import { flyRecorded, shellWord } from "./recorded-flight.ts";
+import { flyRecorded } from "./recorded-flight.ts";
+import { shellWord } from "./shell-word.ts";
 import { createTerminal } from "./terminal.ts";
 import { withRecordingDate } from "../runs/inputs/recording-date.ts";
 

@@ -1,6 +1,7 @@
 import { Command, Option } from "commander";
 import { currentVersions } from "../runs/manifest.ts";
 import { addDataCommands, DATA_EXAMPLES } from "./data-program.ts";
+import { addBacktestCommand, BACKTEST_EXAMPLES } from "./backtest-program.ts";
 import { addDeskCommands, DESK_EXAMPLES } from "./desk-program.ts";
 import type { BenchCommandOptions } from "./bench-command.ts";
 import type { DoctorCommandOptions } from "./doctor-command.ts";
@@ -21,6 +22,7 @@ export const EXAMPLES: Readonly<Record<string, readonly (readonly [command: stri
     ["tradeswarm run scenarios/default.yaml", "a swarm trades a day; the run is recorded below runs/"],
     ["tradeswarm replay runs/latest", "makes that run again and proves that it is the same"],
     ["tradeswarm replay runs/latest --until 10:30", "stops there and shows the book and the accounts"],
+    BACKTEST_EXAMPLES[0],
     ["tradeswarm import recording.gz", "reads raw exchange data into one compact file"],
   ],
   run: [
@@ -69,6 +71,7 @@ export const EXAMPLES: Readonly<Record<string, readonly (readonly [command: stri
     ["tradeswarm soak --mutants", "which of the planted bugs are found, and at which seed"],
   ],
   doctor: [["tradeswarm doctor runs/latest", "this machine, and the journal of a run"]],
+  backtest: BACKTEST_EXAMPLES,
   ...DESK_EXAMPLES,
   schema: [["tradeswarm schema > scenario.schema.json", "for an editor that checks YAML"]],
 };
@@ -115,6 +118,8 @@ export function createProgram(exitWith: (code: number) => void): Command {
       const { runCommand } = await import("./run-command.ts");
       exitWith(await runCommand(file, options));
     });
+
+  addBacktestCommand(command("backtest").addOption(runs).addOption(json).addOption(quiet), exitWith);
 
   command("replay")
     .description("make a recorded run again and prove that it is the same")

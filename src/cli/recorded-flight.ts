@@ -157,8 +157,3 @@ function stackOf({ cause }: ActorFailure): string {
 function waysTo(event: number, command: string, run: string): string {
   return `run it again with: ${command}\nlook at the moment before with: tradeswarm replay ${run} --until ${event - 1}`;
 }
-
-/** An argument as a shell wants it. */
-export function shellWord(text: string): string {
-  return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
-}

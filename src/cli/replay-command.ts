@@ -42,6 +42,7 @@ export async function replayCommand(run: string, options: ReplayCommandOptions):
 }
 
 async function replayOne(run: string, options: ReplayCommandOptions): Promise<number> {
+  if (isBacktest(run)) return (await import("./replay-backtest.ts")).replayBacktest(run, options);
   const { until, fork, set, data, json, quiet } = options;
   if (fork === true && until === undefined)
     throw new UserError("--fork needs --until: where does the new run part from the old one?");

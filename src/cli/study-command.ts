@@ -13,7 +13,7 @@ import { StudyWorkers } from "../lab/study/study-workers.ts";
 import type { Study } from "../lab/study/study.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { ProgressBar } from "./progress.ts";
-import { shellWord } from "./recorded-flight.ts";
+import { shellWord } from "./shell-word.ts";
 import { studiesText, studyText } from "./study-text.ts";
 import type { Terminal } from "./terminal.ts";
 import { createTerminal } from "./terminal.ts";

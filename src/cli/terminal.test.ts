@@ -1,7 +1,7 @@
 import { afterEach, describe, expect, test, vi } from "vitest";
 
 import { ProgressBar } from "./progress.ts";
-import { shellWord } from "./recorded-flight.ts";
+import { shellWord } from "./shell-word.ts";
 import { compact, styled, table } from "./terminal.ts";
 
 afterEach(() => {

@@ -6,6 +6,13 @@ import { syncName } from "../store/durable-name.ts";
 /** Runs that may begin in the same second under the same name. */
 const SAME_SECOND_MAX = 100;
 
+/** What a backtest on bars keeps in place of a journal. */
+export const BACKTEST_FILE = "backtest.json";
+
+export function isBacktest(folder: string): boolean {
+  return existsSync(join(folder, BACKTEST_FILE));
+}
+
 /** The files of one run. */
 export class RunDirectory {
   readonly path: string;
@@ -56,6 +63,8 @@ export class RunDirectory {
     const folder = resolve(path.endsWith(".tsj") ? dirname(path) : path);
     if (!existsSync(join(folder, "journal.tsj"))) {
       refuseContest(path);
+      if (isBacktest(folder))
+        throw new UserError(`${path} is a backtest on bars, which has no journal: see its report.html and CSV files`);
       throw new UserError(`${path} is no run: there is no journal.tsj in ${folder}`);
     }
     return new RunDirectory(realpathSync(folder));

@@ -3,6 +3,7 @@ import type { Ticks, Units } from "../../core/units.ts";
 import type { Instrument } from "../../model/instrument.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
 import { MS_PER_DAY } from "../../runs/performance/calendar.ts";
+import type { TrackFill } from "../../runs/performance/track-record.ts";
 import type { TrackRecorder } from "../../runs/performance/track-recorder.ts";
 import type { BarFill } from "../../venues/bars/bar-order.ts";
 import type { MarginAccount } from "../../venues/bars/margin-account.ts";
@@ -48,9 +49,13 @@ export class BacktestBooks {
     this.#interestUnits %= 1;
   }
 
-  fill(timeMs: number, { side, priceTicks, qtyLots, feeUnits, slippageTicks }: BarFill): void {
-    const { agent, instrument, recorder } = this.#options;
-    const fill = {
+  fill(timeMs: number, fill: BarFill): void {
+    this.#options.recorder.fill(this.#tracked(timeMs, fill));
+  }
+
+  #tracked(timeMs: number, { side, priceTicks, qtyLots, feeUnits, slippageTicks }: BarFill): TrackFill {
+    const { agent, instrument } = this.#options;
+    return {
       timeMs,
       agent,
       instrument: instrument.symbol,
@@ -60,7 +65,6 @@ export class BacktestBooks {
       fee: feeUnits / this.#unitsPerMoney,
       slippage: (slippageTicks * qtyLots * instrument.tickLotUnits) / this.#unitsPerMoney,
     };
-    recorder.fill(fill);
   }
 
   /** @returns the equity */

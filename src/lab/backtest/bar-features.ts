@@ -8,10 +8,19 @@ import type { TickBar } from "../../venues/bars/bar-order.ts";
 /** `agent.desk` in a backtest. Features see each bar as four quotes without a spread, and one trade. */
 export class BarFeatures implements AgentDesk {
   readonly #store = new FeatureStore(1);
-  readonly #clock: { readonly nowNs: Nanos };
+  readonly #delayBars: number;
+  /** The features' values at the last closes. The agent sees the oldest. */
+  readonly #values: number[][] = [];
 
-  constructor(clock: { readonly nowNs: Nanos }) {
-    this.#clock = clock;
+  constructor(delayBars: number) {
+    this.#delayBars = delayBars;
+  }
+
+  onClose(nowNs: Nanos): void {
+    const store = this.#store;
+    if (store.specs.length === 0) return;
+    if (this.#values.length > this.#delayBars) this.#values.shift();
+    this.#values.push(store.specs.map((_, place) => store.valueAt(0, place, nowNs)));
   }
 
   add({ openNs, open, high, low, close }: TickBar, qtyLots: number): void {
@@ -57,7 +66,7 @@ export class BarFeatures implements AgentDesk {
     const place = this.#store.find(name);
     if (place === undefined)
       throw new TypeError(`desk.feature: ${name} is not declared; call desk.declareFeature first`);
-    const value = this.#store.valueAt(0, place, this.#clock.nowNs);
+    const value = this.#values.at(0)?.at(place);
     return Number.isNaN(value) ? undefined : value;
   }
 

@@ -32,7 +32,9 @@ export class BarHost implements AgentHost {
   readonly agent: HostedAgent;
   readonly #trading: BarDesk;
   readonly #options: BarHostOptions;
-  readonly #outbox: { readonly dueBar: number; readonly command: BarCommand }[] = [];
+  readonly #outbox: BarCommand[] = [];
+  /** Delaying the bars, and not the orders, keeps an agent that goes by its position from sending each order twice. */
+  readonly #delayed: Bar[] = [];
   readonly #streams = new Map<string, RandomStream>();
   /** Latest first, once sorted. */
   readonly #timers: { readonly id: number; readonly dueNs: Nanos; readonly tag: number }[] = [];
@@ -47,7 +49,7 @@ export class BarHost implements AgentHost {
   constructor(handlers: AgentHandlers, trading: BarDesk, options: BarHostOptions) {
     this.#trading = trading;
     this.#options = options;
-    this.desk = new BarFeatures(trading);
+    this.desk = new BarFeatures(options.delayBars);
     this.agent = new HostedAgent(options.name, handlers, this);
   }
 
@@ -55,24 +57,27 @@ export class BarHost implements AgentHost {
     return this.#trading.nowNs;
   }
 
-  onBar(bar: Bar): void {
+  onBar(closed: Bar): void {
     const { agent } = this;
     const wants = this.#wants;
+    if (this.#trading.reports.length > 0) this.#deliverReports();
+    const { delayBars } = this.#options;
+    this.desk.onClose(this.nowNs);
+    if (delayBars > 0 && this.#delayed.push(closed) <= delayBars) return;
+    const bar = this.#delayed.shift() ?? closed;
     this.#bars++;
     this.#volume += bar.volume;
-    if (this.#trading.reports.length > 0) this.#deliverReports();
     agent.handlers.onBar?.(agent, bar);
     if (this.#timers.length > 0) this.#fireTimers();
     if (wants.quotes || wants.trades || wants.oneQuote) this.#deliverClose(bar);
   }
 
-  /** Hands the commands that are due to the desk, just before a bar opens. */
+  /** Hands the agent's commands to the desk, just before a bar opens. */
   flush(dayEndNs: Nanos): void {
     const outbox = this.#outbox;
     const trading = this.#trading;
-    let sent = 0;
-    for (; sent < outbox.length && outbox[sent].dueBar <= this.#bars; sent++) {
-      const { command } = outbox[sent];
+    if (outbox.length === 0) return;
+    for (const command of outbox.splice(0)) {
       if (command.kind === "submit") {
         const { timeInForce, handling } = command.request;
         const expiresNs = timeInForce === TimeInForce.DAY ? dayEndNs : (handling?.expireTimeNs ?? Infinity);
@@ -81,7 +86,6 @@ export class BarHost implements AgentHost {
       else if (command.kind === "cancel") trading.cancel(command.orderId);
       else trading.cancelAll();
     }
-    if (sent > 0) outbox.splice(0, sent);
   }
 
   submit(_market: Market, request: OrderRequest): void {
@@ -157,7 +161,7 @@ export class BarHost implements AgentHost {
 
   #send(command: BarCommand): void {
     this.#options.onCommand(command);
-    this.#outbox.push({ dueBar: this.#bars + this.#options.delayBars, command });
+    this.#outbox.push(command);
   }
 
   #deliverReports(): void {

@@ -43,7 +43,7 @@ export class BarLoop {
   step(chunk: BarChunk, row: number): void {
     const { bars, desk, host, books, calendar, originMs } = this.#parts;
     const openMs = chunk.openMs[row];
-    if (openMs >= this.#forming.endMs) this.#closeBar();
+    this.closeIfDue(openMs);
     if (openMs >= this.#dayEndMs) {
       this.#dayEndMs = calendar.dayOf(openMs).endMs;
       desk.risk.startDay();
@@ -66,7 +66,7 @@ export class BarLoop {
     this.isRuined = books.mark(closeMs, ticks.close, chunk.close[row]) <= 0;
     this.rows++;
     this.#gather(chunk, row, volume || 0);
-    if (closeMs >= this.#forming.endMs) this.#closeBar();
+    this.closeIfDue(closeMs);
   }
 
   #inTicks(chunk: BarChunk, row: number, volume: number): TickBar {
@@ -97,7 +97,9 @@ export class BarLoop {
     bar.volume += volume;
   }
 
-  #closeBar(): void {
+  /** Hands the agent its bar, if that has ended by this time. */
+  closeIfDue(timeMs: number): void {
+    if (timeMs < this.#forming.endMs) return;
     const { startMs: openMs, endMs, open, high, low, close, volume } = this.#forming;
     const { host, desk } = this.#parts;
     this.#forming.endMs = Infinity;

@@ -1,7 +1,7 @@
-import { formatDuration } from "../../core/duration.ts";
 import type { Instrument } from "../../model/instrument.ts";
 import { MS_PER_DAY } from "../../runs/performance/calendar.ts";
 import type { Finding, TrackDetails, TrackRecord } from "../../runs/performance/track-record.ts";
+import { intervalText, timeText } from "../data/bar-time.ts";
 import type { BarFacts, Funding } from "../data/bar-types.ts";
 import type { BacktestSettings } from "./settings.ts";
 
@@ -97,14 +97,6 @@ function dataFinding({ defects }: BarFacts): Finding {
   return defects.length === 0
     ? { check: "data", severity: "passed", sentence: "The data has no gaps, duplicates or impossible bars." }
     : { check: "data", severity: "warning", sentence: defects.map(({ sentence }) => sentence).join(" ") };
-}
-
-export function timeText(timeMs: number): string {
-  return `${new Date(timeMs).toISOString().slice(0, 16).replace("T", " ")} UTC`;
-}
-
-export function intervalText(intervalMs: number): string {
-  return formatDuration(intervalMs * 1e6);
 }
 
 function rateText(fraction: number): string {

@@ -8,6 +8,7 @@ import { Calendar } from "../../runs/performance/calendar.ts";
 import type { TrackRecord } from "../../runs/performance/track-record.ts";
 import { TrackRecorder } from "../../runs/performance/track-recorder.ts";
 import { RUN_ISOLATION } from "../../runs/watchdog/watchdog.ts";
+import { intervalText, timeText } from "../data/bar-time.ts";
 import type { Bars, Funding } from "../data/bar-types.ts";
 import { BacktestBooks } from "./backtest-books.ts";
 import { BarDesk } from "./bar-desk.ts";
@@ -16,7 +17,7 @@ import { BarHost } from "./bar-host.ts";
 import { BarLoop } from "./bar-loop.ts";
 import { marketOfBars, surveyOf } from "./bar-market.ts";
 import type { BacktestCounts } from "./describe-backtest.ts";
-import { describeBacktest, intervalText, timeText } from "./describe-backtest.ts";
+import { describeBacktest } from "./describe-backtest.ts";
 import type { BacktestSettings, GivenSettings } from "./settings.ts";
 import { settingsOf } from "./settings.ts";
 
@@ -35,6 +36,8 @@ export interface BacktestOptions extends GivenSettings {
 
 export interface BacktestRecord extends TrackRecord {
   readonly counts: BacktestCounts;
+  /** Length of the agent's bars. */
+  readonly barMs: number;
 }
 
 /**
@@ -87,7 +90,12 @@ export function runBacktest(options: BacktestOptions): BacktestRecord {
     isLiquidated: loop.isRuined,
   };
   const record = recorder.finish({ name, mode: "backtest", instrument: bars.symbol, parameters: settings.parameters });
-  return { ...record, ...describeBacktest({ record, bars, funding, instrument, settings, counts, gatherMs }), counts };
+  return {
+    ...record,
+    ...describeBacktest({ record, bars, funding, instrument, settings, counts, gatherMs }),
+    counts,
+    barMs: gatherMs || bars.intervalMs,
+  };
 }
 
 function play(loop: BarLoop, { bars, fromMs = -Infinity, toMs = Infinity, onProgress }: BacktestOptions): void {
@@ -96,6 +104,7 @@ function play(loop: BarLoop, { bars, fromMs = -Infinity, toMs = Infinity, onProg
     if (openMs[openMs.length - 1] < fromMs) continue;
     for (let row = 0; row < openMs.length; row++) {
       if (openMs[row] < fromMs) continue;
+      if (openMs[row] >= toMs) loop.closeIfDue(toMs);
       if (openMs[row] >= toMs || loop.isRuined) return;
       loop.step(chunk, row);
       if ((row & 255) === 0) onProgress?.(loop.rows / bars.count, loop.nowMs);
@@ -156,5 +165,5 @@ function guardedAgent(options: BacktestOptions & { name: string }, market: Marke
 function placeOf(error: unknown, name: string): string {
   const frame =
     error instanceof Error ? error.stack?.split("\n").find((line) => line.includes(`/${name}.`)) : undefined;
-  return frame === undefined ? "" : `\n${frame}`;
+  return frame === undefined ? "" : `\n${frame.replace(/\?copy=\d+/, "")}`;
 }

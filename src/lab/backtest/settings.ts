@@ -20,7 +20,7 @@ export interface BacktestSettings {
   readonly limits: Readonly<Record<string, string | number | boolean>>;
   /** Length of the agent's bars, if longer than the data's. A minute for trades. */
   readonly intervalMs?: number | undefined;
-  /** Orders and cancels reach the venue this many of the agent's bars late. */
+  /** The agent gets each bar this many bars late. */
   readonly delayBars: number;
   readonly intrabar: "worst" | "best";
   /** The zone in which days end. */

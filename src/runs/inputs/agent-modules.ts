@@ -2,6 +2,7 @@ import { existsSync, readFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import type { AgentFactory } from "../../agents/port.ts";
 import type { Problem } from "../../core/errors.ts";
+import { UserError } from "../../core/errors.ts";
 import type { Services } from "../../kernel/outside.ts";
 import { importAgentFile } from "./module-hooks.ts";
 import { AgentStopped } from "../../agents/guard/isolation.ts";
@@ -22,11 +23,15 @@ export interface AgentModule {
  * Loads the agent that is a file's default export, and its services.
  * @returns the agent, or what is wrong
  */
-export async function loadAgent(path: string, timeoutNs: Nanos = 0): Promise<AgentModule | Pick<Problem, "message">> {
+export async function loadAgent(
+  path: string,
+  timeoutNs: Nanos = 0,
+  copy = 0,
+): Promise<AgentModule | Pick<Problem, "message">> {
   if (!existsSync(path)) return { message: `there is no file ${path}` };
   let loaded: { readonly default?: unknown; readonly services?: unknown };
   try {
-    loaded = (await watchImport(path, () => importAgentFile(path), timeoutNs)) as typeof loaded;
+    loaded = (await watchImport(path, () => importAgentFile(path, copy), timeoutNs)) as typeof loaded;
   } catch (error) {
     if (error instanceof AgentStopped) {
       // Each agent of the file is set aside at its start.
@@ -51,6 +56,15 @@ export async function loadAgent(path: string, timeoutNs: Nanos = 0): Promise<Age
     return { message: `${path}: expected \`services\` to be an object of functions, found ${found}` };
   }
   return { create: create as AgentFactory, services: services as Services };
+}
+
+let copies = 0;
+
+/** Loads an agent with new module-level variables, for one of several runs in a process. @throws {UserError} */
+export async function loadFreshAgent(path: string): Promise<AgentFactory> {
+  const loaded = await loadAgent(path, 0, ++copies);
+  if ("message" in loaded) throw new UserError(loaded.message.replaceAll(/\?copy=\d+|\n +at .*node:internal.*/g, ""));
+  return loaded.create;
 }
 
 /** A file and all the files that it imports by relative paths, itself first. Packages have their versions instead. */

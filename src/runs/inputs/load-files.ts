@@ -111,7 +111,7 @@ export async function reloadFiles(
 }
 
 /** The first layout whose files are as they were; failing that, the problems of the first that has any of the files. */
-async function locate(
+export async function locate(
   layouts: readonly (readonly ManifestFile[])[],
 ): Promise<{ files: readonly ManifestFile[]; problems: Problem[] }> {
   for (const files of layouts) if ((await changesOf(files)).length === 0) return { files, problems: [] };

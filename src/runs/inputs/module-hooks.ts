@@ -13,11 +13,18 @@ registerHooks({
 /**
  * Imports an agent's file. Node by itself refuses a TypeScript ES module in two common places: under node_modules, where
  * the installed examples are, and in a project with `"type": "commonjs"`, which `npm init` writes.
+ * @param copy each number above 0 gives a new instance of the file and of its relative imports
  */
-export async function importAgentFile(path: string): Promise<unknown> {
+export async function importAgentFile(path: string, copy = 0): Promise<unknown> {
+  const query = copy === 0 ? "" : `?copy=${copy}`;
   const hooks = registerHooks({
+    resolve: (specifier, context, next) => {
+      const found = next(specifier, context);
+      const isCopied = copy > 0 && specifier.startsWith(".") && context.parentURL?.endsWith(query) === true;
+      return isCopied ? { ...found, url: found.url + query } : found;
+    },
     load: (url, context, next) => {
-      if (!url.startsWith("file:") || !url.endsWith(".ts")) return next(url, context);
+      if (!url.startsWith("file:") || !new URL(url).pathname.endsWith(".ts")) return next(url, context);
       const source = readFileSync(new URL(url), "utf8");
       if (!ESM_SYNTAX.test(source)) return next(url, context);
       if (!url.includes("/node_modules/")) return { format: "module-typescript", source, shortCircuit: true };
@@ -25,7 +32,7 @@ export async function importAgentFile(path: string): Promise<unknown> {
     },
   });
   try {
-    return (await import(pathToFileURL(path).href)) as unknown;
+    return (await import(pathToFileURL(path).href + query)) as unknown;
   } finally {
     hooks.deregister();
   }

@@ -1,0 +1,153 @@
+import { readFileSync } from "node:fs";
+import { resolve } from "node:path";
+import { ExitCode } from "../core/errors.ts";
+import type { BacktestInputs } from "../lab/backtest/backtest-inputs.ts";
+import { loadInputs } from "../lab/backtest/backtest-inputs.ts";
+import { codeFiles, dataFiles, fundingHash, sealed } from "../lab/backtest/backtest-manifest.ts";
+import { rerunChecks } from "../lab/backtest/checks/rerun-checks.ts";
+import type { Checkpoint } from "../lab/backtest/order-tape.ts";
+import { OrderTape, resultHash } from "../lab/backtest/order-tape.ts";
+import type { BacktestOptions, BacktestRecord } from "../lab/backtest/run-backtest.ts";
+import { runBacktest } from "../lab/backtest/run-backtest.ts";
+import type { BacktestSettings } from "../lab/backtest/settings.ts";
+import { timeText } from "../lab/data/bar-time.ts";
+import { loadFreshAgent } from "../runs/inputs/agent-modules.ts";
+import { withPathsFrom } from "../runs/inputs/moved-files.ts";
+import type { ManifestFile } from "../runs/manifest.ts";
+import { currentVersions } from "../runs/manifest.ts";
+import { countTrials, trialOf } from "../runs/performance/trials.ts";
+import { resultsText } from "../runs/report/results/results-text.ts";
+import { writeResults } from "../runs/report/results/write-results.ts";
+import { BACKTEST_FILE, RunDirectory } from "../runs/run-directory.ts";
+import { withConsole } from "./agent-console.ts";
+import type { BacktestFlags } from "./backtest-options.ts";
+import { settingsOfFlags, sourcesOfFlags } from "./backtest-options.ts";
+import { ProgressBar } from "./progress.ts";
+import { shellWord } from "./shell-word.ts";
+import { createTerminal } from "./terminal.ts";
+
+export interface BacktestCommandOptions extends BacktestFlags {
+  readonly check?: boolean;
+  readonly runs: string;
+  readonly json?: boolean;
+  readonly quiet?: boolean;
+}
+
+/** `tradeswarm backtest <agent>`. Nothing is written until the run has succeeded. @returns the exit code */
+export async function backtestCommand(
+  file: string,
+  options: BacktestCommandOptions,
+  args: readonly string[],
+): Promise<number> {
+  const terminal = createTerminal(options);
+  const [settings, sources] = [settingsOfFlags(options), sourcesOfFlags(file, options)];
+  const bar = new ProgressBar(terminal);
+  const started = new Date();
+  try {
+    const inputs = await withConsole("stderr", () => loadInputs(sources, (share) => bar.update(share, "reading")));
+    const code = codeFiles(file);
+    bar.clear();
+    for (const warning of warningsOf(inputs, code, settings)) terminal.log(`warning: ${warning}`);
+    const { record, orders } = await runChecked({ file, inputs, settings, bar, isChecked: options.check !== false });
+    bar.clear();
+    const command = ["tradeswarm", ...args].map(shellWord).join(" ");
+    const directory = RunDirectory.create(options.runs, inputs.name === "latest" ? "backtest" : inputs.name, started);
+    const { path: run } = directory;
+    const manifest = sealed({
+      format: 1,
+      startedAt: started.toISOString(),
+      versions: currentVersions(),
+      command,
+      code: withPathsFrom(run, code),
+      data: withPathsFrom(run, dataFiles(sources.data, inputs.bars.sha256)),
+      funding: withPathsFrom(
+        run,
+        dataFiles(sources.funding === undefined ? [] : [sources.funding], fundingHash(inputs.funding)),
+      ),
+      reading: sources.reading,
+      settings,
+      result: resultHash(record),
+      orders,
+    });
+    directory.writeJson(BACKTEST_FILE, manifest);
+    const trials = countTrials({ runs: options.runs, data: inputs.bars.sha256 }, [trialOf(record)]);
+    const results = writeResults(run, {
+      ...record,
+      trials,
+      assumptions: [...(record.assumptions ?? []), ["Command", command]],
+    });
+    const { performance, benchmarkReturn, findings, checklist } = results;
+    const [from, to] = [record.startMs, record.endMs].map((timeMs) => new Date(timeMs).toISOString());
+    if (options.json === true)
+      terminal.outJson({
+        performance,
+        benchmarkReturn,
+        costs: record.costs,
+        from,
+        to,
+        ...record.counts,
+        findings,
+        checklist,
+        run,
+      });
+    else terminal.out(`${resultsText(results)}Report: ${directory.report}`);
+    return ExitCode.ok;
+  } finally {
+    bar.clear();
+  }
+}
+
+interface Job {
+  readonly file: string;
+  readonly inputs: BacktestInputs;
+  readonly settings: BacktestSettings;
+  readonly bar: ProgressBar;
+  readonly isChecked: boolean;
+}
+
+async function runChecked({
+  file,
+  inputs,
+  settings,
+  bar,
+  isChecked,
+}: Job): Promise<{ record: BacktestRecord; orders: readonly Checkpoint[] }> {
+  let [phase, shownMs] = ["trading", 0];
+  const onProgress = (share: number, timeMs: number): void => {
+    if (performance.now() - shownMs < 100) return;
+    shownMs = performance.now();
+    bar.update(share, `${timeText(timeMs).slice(0, 10)}  ${phase}`);
+  };
+  const options = { ...settings, ...inputs, onProgress };
+  const tape = new OrderTape();
+  const record = await withConsole("stderr", () => runBacktest({ ...options, onCommand: tape.onCommand }));
+  const { checkpoints } = tape;
+  const rerun = async (change: Partial<BacktestOptions>): Promise<BacktestRecord> =>
+    runBacktest({ ...options, agent: await loadFreshAgent(resolve(file)), ...change });
+  const findings = isChecked
+    ? await withConsole("nowhere", () =>
+        rerunChecks({ record, checkpoints, settings, rerun }, (check) => void (phase = `checking ${check}`)),
+      )
+    : [
+        {
+          check: "reruns",
+          severity: "note",
+          sentence: "Look-ahead, warm-up and delay were not checked: leave out --no-check.",
+        } as const,
+      ];
+  return { record: { ...record, findings: [...(record.findings ?? []), ...findings] }, orders: checkpoints };
+}
+
+function warningsOf(
+  { bars, funding }: BacktestInputs,
+  code: readonly ManifestFile[],
+  settings: BacktestSettings,
+): string[] {
+  const source = code.map(({ path }) => readFileSync(path, "utf8")).join("\n");
+  const unknown = Object.keys(settings.parameters).filter((name) => !source.includes(name));
+  return [
+    ...unknown.map((name) => `--set ${name}: ${code[0].name} never mentions this parameter`),
+    ...bars.defects.map(({ sentence }) => sentence),
+    ...(funding?.defects ?? []).map(({ sentence }) => `funding: ${sentence}`),
+  ];
+}

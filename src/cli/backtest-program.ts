@@ -1,0 +1,27 @@
+import type { Command } from "commander";
+import type { BacktestCommandOptions } from "./backtest-command.ts";
+import { addBacktestFlags } from "./backtest-options.ts";
+
+export const BACKTEST_EXAMPLES = [
+  ["tradeswarm backtest my-agent.ts --data btc-1h.csv", "tests a strategy on candles"],
+  [
+    "tradeswarm backtest my-agent.ts --data btc-1h.csv --from 2022-01-01 --fee 0.05%",
+    "a later start, and your venue's fee",
+  ],
+  [
+    "tradeswarm backtest my-agent.ts --data btc-1h.csv --set fast=10 --limit drawdownMax=2000",
+    "another parameter, behind a risk limit",
+  ],
+] as const;
+
+export function addBacktestCommand(command: Command, exitWith: (code: number) => void): void {
+  addBacktestFlags(command)
+    .description("test a strategy on candles or trades, and report how far the result can be trusted")
+    .argument("<agent>", "file with the agent as default export")
+    .option("--check", "rerun to check look-ahead, warm-up, fees, delay and ambiguous bars (the default)")
+    .option("--no-check", "run only once")
+    .action(async (file: string, options: BacktestCommandOptions) => {
+      const { backtestCommand } = await import("./backtest-command.ts");
+      exitWith(await backtestCommand(file, options, command.parent?.args ?? []));
+    });
+}

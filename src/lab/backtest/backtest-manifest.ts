@@ -1,0 +1,60 @@
+import { hash } from "node:crypto";
+import { readFileSync, realpathSync } from "node:fs";
+import { basename, join, resolve } from "node:path";
+import { UserError } from "../../core/errors.ts";
+import { modulesOf } from "../../runs/inputs/agent-modules.ts";
+import type { Manifest, ManifestFile } from "../../runs/manifest.ts";
+import { BACKTEST_FILE } from "../../runs/run-directory.ts";
+import type { BacktestSources } from "./backtest-inputs.ts";
+import type { Checkpoint } from "./order-tape.ts";
+import type { BacktestSettings } from "./settings.ts";
+
+/** What it takes to repeat a backtest and to prove the repeat equal. */
+export interface BacktestManifest extends Pick<Manifest, "format" | "startedAt" | "versions" | "command"> {
+  /** The agent, then its imports. */
+  readonly code: readonly ManifestFile[];
+  /** Files or folders, each with the hash of all of them. */
+  readonly data: readonly ManifestFile[];
+  readonly funding: readonly ManifestFile[];
+  readonly reading: BacktestSources["reading"];
+  readonly settings: BacktestSettings;
+  readonly orders: readonly Checkpoint[];
+  readonly result: string;
+}
+
+export function codeFiles(agent: string): ManifestFile[] {
+  return modulesOf(resolve(agent)).map((path, index) => ({
+    role: index === 0 ? "agent" : "module",
+    name: basename(path),
+    path,
+    sha256: hash("sha256", readFileSync(path)),
+  }));
+}
+
+export function dataFiles(names: readonly string[], sha256: string): ManifestFile[] {
+  return names.map((name) => ({ role: "recording", name, path: resolve(name), sha256 }));
+}
+
+/** Of the rates and times, whatever files they came from. */
+export function fundingHash(
+  funding: { readonly timeMs: Float64Array; readonly rate: Float64Array } | undefined,
+): string {
+  return hash("sha256", Float64Array.from([...(funding?.timeMs ?? []), ...(funding?.rate ?? [])]));
+}
+
+/** Adds a checksum, so that a reader can trust every field. */
+export function sealed(manifest: BacktestManifest): BacktestManifest & { readonly checksum: string } {
+  return { ...manifest, checksum: hash("sha256", JSON.stringify(manifest)) };
+}
+
+/** @throws {UserError} if the file is damaged or was edited */
+export function readBacktestManifest(run: string): BacktestManifest {
+  const path = join(realpathSync(run), BACKTEST_FILE);
+  try {
+    const { checksum, ...manifest } = JSON.parse(readFileSync(path, "utf8")) as ReturnType<typeof sealed>;
+    if (sealed(manifest).checksum === checksum) return manifest;
+  } catch (error) {
+    throw new UserError(`${path} cannot be read: ${String(error)}`);
+  }
+  throw new UserError(`${path} was changed after the run: its checksum does not match`);
+}
