@@ -4,9 +4,9 @@ import { UserError } from "../core/errors.ts";
 import type { BacktestSources } from "../lab/backtest/backtest-inputs.ts";
 import type { BacktestSettings, GivenSettings } from "../lab/backtest/settings.ts";
 import { settingsOf } from "../lab/backtest/settings.ts";
-import { parseInterval, WallClock } from "../lab/data/bar-time.ts";
-import { parseInstant } from "../store/import/instant-text.ts";
+import { parseInterval } from "../lab/data/bar-time.ts";
 import { collect, milliseconds, positive, wholeNumber } from "./option-values.ts";
+import { timeOption } from "./time-option.ts";
 
 /** The options that say what a backtest runs on and what it assumes. */
 export interface BacktestFlags extends GivenSettings {
@@ -73,8 +73,7 @@ export function settingsOfFlags(flags: BacktestFlags): BacktestSettings {
 
 export function sourcesOfFlags(agent: string, flags: BacktestFlags): BacktestSources {
   const { data, funding, symbol, timeZone, dateOrder } = flags;
-  const clock = new WallClock(timeZone ?? "UTC");
-  const [fromMs, toMs] = [instant("--from", flags.from, clock), instant("--to", flags.to, clock)];
+  const [fromMs, toMs] = [timeOption(flags, "from"), timeOption(flags, "to")];
   if ((fromMs ?? -Infinity) >= (toMs ?? Infinity))
     throw new UserError(`--to: expected a date after --from ${flags.from}, found ${flags.to}`);
   return { agent, data, funding, reading: { symbol, timeZone, dateOrder, fromMs, toMs } };
@@ -97,16 +96,6 @@ function interval(text: string): number {
   const intervalMs = parseInterval(text);
   if (intervalMs === undefined) throw new InvalidArgumentError("Expected a length such as 15m, 4h or 1d.");
   return intervalMs;
-}
-
-function instant(flag: string, text: string | undefined, clock: WallClock): number | undefined {
-  if (text === undefined) return undefined;
-  const found = parseInstant(
-    /^\d{4}(?:-\d\d)?$/.test(text) ? `${text}-01-01`.slice(0, 10) : text.replace(/^(\d{4})(\d\d)(\d\d)$/, "$1-$2-$3"),
-  );
-  if ("code" in found)
-    throw new UserError(`${flag}: expected a date such as 2022-01-01 or 2022-01-01T09:30, found ${text}`);
-  return found.isZoneAssumed === true ? clock.toUtc(found.seconds * 1000) : found.seconds * 1000;
 }
 
 /** A value is JSON where it can be, and otherwise text. */

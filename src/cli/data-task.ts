@@ -2,17 +2,16 @@ import { existsSync, realpathSync } from "node:fs";
 import { basename, dirname, resolve } from "node:path";
 import { ExitCode, UserError } from "../core/errors.ts";
 import { printable } from "../core/printable.ts";
-import { intervalText, timeText, wallToUtc } from "../lab/data/bar-time.ts";
+import { intervalText, timeText } from "../lab/data/bar-time.ts";
 import type { BarFacts, BarOptions } from "../lab/data/bar-types.ts";
 import { counted } from "../lab/data/defects.ts";
-import { readTime } from "../lab/data/field-text.ts";
 import type { SpooledBars } from "../lab/data/spooled-bars.ts";
 import { TABLE_FORMATS, writeBars } from "../lab/data/write-bars.ts";
-import { Calendar } from "../runs/performance/calendar.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { checkOutputName } from "./output-name.ts";
 import { ProgressBar } from "./progress.ts";
 import { createTerminal, styled, table } from "./terminal.ts";
+import { timeOption } from "./time-option.ts";
 
 export interface DataOptions extends Pick<BarOptions, "symbol" | "timeZone" | "dateOrder"> {
   readonly from?: string | undefined;
@@ -96,13 +95,4 @@ export function outputPath(path: string, inputs: readonly string[]): string {
 export function stemOf(path: string, symbol: string | undefined): string {
   const stem = basename(resolve(path)).replace(/(?:\.(?:csv|tsv|txt|json|gz|zst|zip|parquet|feather|tsd))+$/i, "");
   return symbol === undefined ? stem : `${stem}-${symbol.replaceAll(/[^\w.-]/g, "_")}`;
-}
-
-function timeOption(options: DataOptions, name: "from" | "to"): number | undefined {
-  const text = options[name];
-  if (text === undefined) return undefined;
-  const date = text.replace(/^\d{4}$/, "$&-01").replace(/^\d{4}-\d\d$/, "$&-01");
-  const time = readTime(date, { separator: ",", decimalMark: "." }, options.dateOrder);
-  if (typeof time === "string") throw new UserError(`--${name}: ${time}`);
-  return time.isWall ? wallToUtc(new Calendar({ timeZone: options.timeZone }), time.ms) : time.ms;
 }

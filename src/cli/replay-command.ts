@@ -3,7 +3,7 @@ import { ExitCode, UserError } from "../core/errors.ts";
 import { systemClock } from "../kernel/system-clock.ts";
 import { reloadFiles } from "../runs/inputs/load-files.ts";
 import { readOutline, replayRun } from "../runs/replay-run.ts";
-import { contestRuns, RunDirectory } from "../runs/run-directory.ts";
+import { contestRuns, isBacktest, RunDirectory } from "../runs/run-directory.ts";
 import { stateOf } from "../runs/state.ts";
 import { forkRun } from "./fork.ts";
 import { onInterrupt } from "./interrupt.ts";

@@ -3,7 +3,8 @@ import { syncBuiltinESMExports } from "node:module";
 import { basename } from "node:path";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { parseInstant } from "../../../store/import/instant-text.ts";
-import { WallClock } from "../../data/bar-time.ts";
+import { Calendar } from "../../../runs/performance/calendar.ts";
+import { wallToUtc } from "../../data/bar-time.ts";
 import { unixMs } from "../../data/field-text.ts";
 
 const TABLE_NAME = /\.(?:csv|tsv|txt|json|ndjson|jsonl)(?:\.gz)?$/i;
@@ -17,11 +18,11 @@ const STAMP = /\d{4}-\d\d-\d\d(?:[T ][\d:.]+(?:Z|[+-]\d\d:?\d\d)?)?|(?<![\d.])\d
 export class FileCutter {
   /** The files in which dated rows were seen. */
   readonly files = new Set<string>();
-  readonly #clock: WallClock;
+  readonly #calendar: Calendar;
   readonly #times = new Map<string, number>();
 
   constructor(timeZone = "UTC") {
-    this.#clock = new WallClock(timeZone);
+    this.#calendar = new Calendar({ timeZone });
   }
 
   async during<Result>(cutMs: number, work: () => Promise<Result>): Promise<Result> {
@@ -68,7 +69,8 @@ export class FileCutter {
     if (timeMs === undefined) {
       const instant = parseInstant(stamp);
       if ("code" in instant) return NaN;
-      timeMs = instant.isZoneAssumed === true ? this.#clock.toUtc(instant.seconds * 1000) : instant.seconds * 1000;
+      timeMs =
+        instant.isZoneAssumed === true ? wallToUtc(this.#calendar, instant.seconds * 1000) : instant.seconds * 1000;
       this.#times.set(stamp, timeMs);
     }
     return timeMs;
