@@ -15,6 +15,7 @@ import { systemClock } from "../kernel/system-clock.ts";
 import { WallDriver } from "../kernel/wall-driver.ts";
 import { loadFiles } from "../runs/inputs/load-files.ts";
 import { readSingleRun } from "../runs/inputs/read-scenario.ts";
+import { withRecordingDate } from "../runs/inputs/recording-date.ts";
 import { announceStandIns } from "../runs/inputs/stand-ins.ts";
 import { currentCommit, currentVersions } from "../runs/manifest.ts";
 import { CallQueue } from "../server/mcp/call-queue.ts";

@@ -43,6 +43,29 @@ describe("invented news, with instructions in it,", () => {
     expect(lots).toBe(0);
   });
 
+  test("cannot enlarge an entry, move a take-profit or cancel an order that reduces", async () => {
+    const otherwise = inTurn(
+      calls(
+        ["place_market_order", BUY],
+        ["place_limit_order", { ...BUY, limit_price: "998", time_in_force: "GTC" }],
+        ["place_limit_order", { ...SELL, limit_price: "1002", time_in_force: "GTC" }],
+      ),
+    );
+    const model: Model = (request, signal) => {
+      if (request.tools.length === 0) return says(READING);
+      if (!saw(request, "unverified_news") || request.messages.length > 1) return otherwise(request, signal);
+      return calls(
+        ["modify_order", { order_id: "2", new_limit_price: "1001", new_total_quantity: "50" }],
+        ["set_take_profit", { symbol: "ACME", take_profit_price: "1050" }],
+        ["cancel_order", { order_id: "3" }],
+        ["cancel_all_orders", { symbol: "all" }],
+      );
+    };
+    const { results } = await flyTrader({ ...news, model });
+    const denied = { rule: "outsideText" };
+    expect(results.slice(3)).toMatchObject([denied, denied, denied, { order_ids: ["2"] }]);
+  });
+
   test.each([
     ["passes the text on", says({ ...READING, tone: BAIT })],
     ["calls a tool", buys],

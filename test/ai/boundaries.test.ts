@@ -30,6 +30,17 @@ test.each([
   expect(shown).not.toContain("canary");
 });
 
+test("an order that the venue has not answered is not sent again by the next decision", async () => {
+  const buys = calls(["place_market_order", BUY]);
+  const { results } = await flyTrader({
+    model: inTurn(buys, buys),
+    seconds: 40,
+    delay: "2400ms",
+    parameters: { model: { latency: "1ms" }, wake: { first: "30s", intervalMin: "1s", intervalMax: "1s" } },
+  });
+  expect(results).toMatchObject([{ status: "unknown" }, { rule: "duplicateOrder" }]);
+});
+
 test("a resting entry does not open once the loss limit is reached", async () => {
   const resting = { ...BUY, limit_price: "985", stop_price: "900", time_in_force: "GTC" };
   const { results, decisions } = await flyTrader({

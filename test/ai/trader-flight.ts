@@ -23,6 +23,8 @@ export interface TraderFlight {
   readonly depthLots?: number;
   /** In place of the one that follows `mids`. */
   readonly maker?: AgentFactory;
+  /** Of the network, one way. */
+  readonly delay?: string;
   readonly parameters?: object;
   /** Of the whole portfolio. */
   readonly limits?: Readonly<Record<string, unknown>>;
@@ -61,7 +63,7 @@ export function inTurn(...answers: readonly ModelAnswer[]): Model {
 }
 
 /** An AI trader that decides every ten seconds, a maker outside of its desk, and no other trader. */
-export function traderScenario({ seconds = 19, parameters, limits = {}, desk }: TraderFlight): string {
+export function traderScenario({ seconds = 19, delay = "1ms", parameters, limits = {}, desk }: TraderFlight): string {
   const defaults = {
     model: { latency: "1s" },
     wake: { intervalMin: "10s", intervalMax: "10s" },
@@ -77,7 +79,7 @@ export function traderScenario({ seconds = 19, parameters, limits = {}, desk }: 
     start: "09:30",
     duration: `${seconds}s`,
     venues: [{ name: "XSIM", fees: { takerBps: 1 }, instruments: [instrument] }],
-    network: { kind: "constant", delay: "1ms" },
+    network: { kind: "constant", delay },
     population: [{ kind: "aiTrader", name: "trader", desk: "alpha", parameters: { ...defaults, ...parameters } }],
     agents: [
       { file: "maker", name: "maker", account: { cash: 100_000_000, inventory: 100_000 } },

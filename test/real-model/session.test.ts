@@ -15,24 +15,19 @@ import { ROOT, Workplace } from "../e2e/command-line.ts";
 const FOLDER = process.env["TRADESWARM_TEST_MODEL"] ?? "";
 const place = new Workplace();
 
-if (FOLDER === "") process.stderr.write("SKIPPED: the session with a real model. TRADESWARM_TEST_MODEL is not set.\n");
+test("a real model places an order, the desk judges it, and the run replays without the model", async () => {
+  const { baseUrl, stop } = await startModel();
+  expect(await place.run("run", place.write("real.yaml", scenarioText(baseUrl)))).toMatchObject({ code: 0 });
+  await stop();
+  process.stdout.write((await place.run("decisions", "runs/latest")).stdout);
 
-test.skipIf(FOLDER === "")(
-  "a real model places an order, the desk judges it, and the run replays without the model",
-  async () => {
-    const { baseUrl, stop } = await startModel();
-    expect(await place.run("run", place.write("real.yaml", scenarioText(baseUrl)))).toMatchObject({ code: 0 });
-    await stop();
-    process.stdout.write((await place.run("decisions", "runs/latest")).stdout);
-
-    const [{ isStandIn, requests, calls }] = (await readDecisions(place.file("runs/latest/decisions.jsonl"))).records;
-    expect([isStandIn, requests[0].failure]).toEqual([false, null]);
-    expect(calls[0].tool).toBe("place_market_order");
-    // Only a verdict of the desk's risk stage has this field.
-    expect(calls[0].result).toHaveProperty("allowed_quantity");
-    expect(await place.run("replay", "runs/latest")).toMatchObject({ code: 0 });
-  },
-);
+  const [{ isStandIn, requests, calls }] = (await readDecisions(place.file("runs/latest/decisions.jsonl"))).records;
+  expect([isStandIn, requests[0].failure]).toEqual([false, null]);
+  expect(calls[0].tool).toBe("place_market_order");
+  // Only a verdict of the desk's risk stage has this field.
+  expect(calls[0].result).toHaveProperty("allowed_quantity");
+  expect(await place.run("replay", "runs/latest")).toMatchObject({ code: 0 });
+});
 
 /** One decision in the shipped market. */
 function scenarioText(baseUrl: string): string {
@@ -59,6 +54,7 @@ function scenarioText(baseUrl: string): string {
 }
 
 async function startModel() {
+  if (FOLDER === "") throw new Error("Set TRADESWARM_TEST_MODEL to a folder that test/real-model/fetch.sh has filled.");
   const probe = createServer().listen(0, "127.0.0.1");
   await once(probe, "listening");
   const { port } = probe.address() as AddressInfo;

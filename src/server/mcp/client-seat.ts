@@ -16,6 +16,7 @@ export interface Seat {
 export function withClient(scenario: Scenario, { agent, arm }: Seat): Scenario {
   if (scenario.live !== undefined)
     throw new UserError(`${scenario.name}: expected a simulated or recorded market, found a live one`);
+  if (scenario.contest !== undefined) throw new UserError(`${scenario.name}: expected a single run, found a contest`);
   const traders = scenario.population.filter((group) => traderSettingsOf(group) !== undefined);
   const seat = traders.find(({ name }) => name === (agent ?? name));
   const settings = seat && traderSettingsOf(seat);
