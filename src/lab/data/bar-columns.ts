@@ -1,6 +1,7 @@
 import { basename } from "node:path";
 
 import { UserError } from "../../core/errors.ts";
+import { columnKey } from "../../store/import/delimited-text.ts";
 import type { TableLayout } from "../../store/import/table-layout.ts";
 import { parseBoolean } from "../../store/import/tick-table.ts";
 
@@ -71,6 +72,12 @@ export function findColumns(layout: Pick<TableLayout, "columns" | "firstRow">, p
     Role,
     number
   >;
+  // Of "Volume BTC" and "Volume USDT", the base asset's is the one that the symbol begins with.
+  const symbol = `volume${columnKey(layout.firstRow[at.symbol] ?? "")}`;
+  const baseVolume = keys.findIndex((key) => /^volume./.test(key) && symbol.startsWith(key));
+  if (baseVolume >= 0) at.volume = baseVolume;
+  // yfinance writes "Price" above its dates.
+  if (at.time < 0 && keys[at.close] === "close") at.time = keys.indexOf("price");
   // pandas writes its index first, under any name or none.
   if (at.time < 0 && shape.startsWith("t") && ![at.id, at.volume].includes(0)) at.time = 0;
   if (at.clock === at.time || shape[at.clock] === "t") [at.time, at.clock] = [at.clock, -1];
@@ -128,7 +135,7 @@ function originOf(header: string, firstField: string, name: string): BarColumns[
 function shapeOf(field: string): string {
   if (/^\d\d?:\d\d/.test(field)) return "c";
   if (
-    /^(?:\d{9}|\d{1,3}(?:[,.' ]\d{3}){3}|(?:19|20)\d{6}(?: |$)|\d{1,4}([-./])\w{1,3}\1\d|\d[.,]\d+e\+?(?:0?9|1\d))/i.test(
+    /^(?:\d{9}|\d{1,3}(?:[,.'’\s]\d{3}){3}|(?:19|20)\d{6}(?: |$)|\d{1,4}([-./])\w{1,3}\1\d|\d[.,]\d+e\+?(?:0?9|1\d))/i.test(
       field,
     )
   )

@@ -51,7 +51,7 @@ export async function openSeries(paths: readonly string[], options: BarOptions):
   if (spacing !== undefined) findGaps(blocks(), spacing, log);
   const facts: BarFacts = {
     kind,
-    symbol: printable(options.symbol ?? [...symbols].at(0) ?? symbolOfName(log.files[0].replace(/^.*: /, ""))),
+    symbol: printable(options.symbol ?? [...symbols.values()].at(0) ?? symbolOfName(log.files[0].replace(/^.*: /, ""))),
     intervalMs: spacing?.intervalMs ?? 0,
     ...extent,
     // Of the whole file, so that the choice of a period does not change the instrument.

@@ -49,7 +49,7 @@ export async function readFiles(paths: readonly string[], options: BarOptions): 
     else await (await import("./read-binary.ts")).readBinary(file, reading, each);
     hashes.push(await hashInput(file, options));
   }
-  checkSymbols(paths[0], [...reading.symbols], options.symbol);
+  checkSymbols(paths[0], [...reading.symbols.values()], options.symbol);
   const { columns, log } = reading;
   const spool = reading.rows.finish();
   const unsound = log.list().reduce((sum, { kind, count }) => sum + (kind === "empty" ? 0 : count), 0);

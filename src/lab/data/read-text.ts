@@ -25,8 +25,12 @@ export async function textTable(text: TextSource): Promise<TextTable | undefined
   const start = await readHead(text);
   const source = /^\s*\[\s*\[/.test(start.slice(0, 3).join("")) ? jsonRows(text) : text;
   const head = (source === text ? start : await readHead(source)).slice(0, LAYOUT_LINES);
-  let layout = detectLayout(head);
-  const columns = findColumns(layout, text.place);
+  let layout = detectLayout(widened(head));
+  let columns = findColumns(layout, text.place);
+  // A table without a header is known by the shape of its rows, and the first may be damaged.
+  for (const line of head.slice(layout.linesAbove + 1, layout.linesAbove + 10)) {
+    columns ??= findColumns({ ...layout, firstRow: splitFields(line, layout) }, text.place);
+  }
   if (columns === undefined) return undefined;
   const above = head.slice(0, layout.linesAbove).map((line) => splitFields(line, layout));
   // Rows without prices at the top of a table are defects, not titles.
@@ -76,6 +80,13 @@ export async function readText(text: TextSource, reading: Reading, options: BarO
   const onBytesRead = (bytes: number): void => options.onProgress?.((done += bytes) / source.bytes);
   const damage = await pushLines(source, handler, { signal: options.signal, onBytesRead });
   if (damage !== undefined) throw new UserError(`${source.place}: is damaged or incomplete: ${damage}`);
+}
+
+/** `detectLayout` needs three columns, and a table of funding rates may have only two. */
+function widened(head: readonly string[]): readonly string[] {
+  const header = head.find((line) => /funding.?rate/i.test(line)) ?? "";
+  const separator = /^[^,;\t]+([,;\t])[^,;\t]+$/.exec(header)?.[1];
+  return separator === undefined ? head : head.map((line) => `${line}${separator}0`);
 }
 
 /** The first day after a 12th shows how a file writes 01/02/2024. */

@@ -29,7 +29,8 @@ export class Reading {
   readonly rows = new SpoolWriter();
   readonly log = new DefectLog();
   readonly assumptions = new Set<string>();
-  readonly symbols = new Set<string>();
+  /** As written, by their form in capitals. */
+  readonly symbols = new Map<string, string>();
   /** What earlier imports noted in the files. */
   readonly stored: BarFacts[] = [];
   columns: BarColumns | undefined;
@@ -124,7 +125,7 @@ export class TableReader {
     if (symbol === this.#scanner.symbol || symbol === "") return;
     const { symbols } = this.#reading;
     this.#scanner.symbol = symbol;
-    if (symbols.size < SYMBOLS_MAX) symbols.add(symbol);
+    if (symbols.size < SYMBOLS_MAX) symbols.set(symbol.normalize().toUpperCase(), symbol);
     const wanted = this.#options.symbol;
     this.#isWanted = wanted === undefined ? symbols.size === 1 : wanted.toUpperCase() === symbol.toUpperCase();
   }
