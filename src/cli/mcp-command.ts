@@ -26,7 +26,6 @@ import { onInterrupt } from "./interrupt.ts";
 import type { FlightParts } from "./recorded-flight.ts";
 import { flyRecorded } from "./recorded-flight.ts";
 import { shellWord } from "./shell-word.ts";
-import { createTerminal } from "./terminal.ts";
 import { withRecordingDate } from "../runs/inputs/recording-date.ts";
 
 const SHIPPED_SCENARIO = join(import.meta.dirname, "../../scenarios/ai/trader.yaml");
