@@ -96,7 +96,11 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     .option("--metrics <address>", "serve its metrics to Prometheus at a port, or host:port", address)
     .addOption(start)
     .option("--data <file>", "the recording that the venues play, from which AI traders take the date")
-    .option("--results <folder>", "write its summary, equity curve and fills there, and continue them after a restart")
+    .option("--paper", "label the report as paper trading")
+    .option(
+      "--results <folder>",
+      "write its summary, equity curve, fills and report there, and continue them after a restart",
+    )
     .addOption(
       new Option(
         "--take-over",

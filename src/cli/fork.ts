@@ -58,7 +58,7 @@ export async function forkRun(parts: {
   else {
     const what = changes.map(({ path, value }) => `${path} = ${JSON.stringify(value)}`).join(", ") || "nothing changed";
     const origin = `forked from   ${run} after ${grouped(String(events))} events: ${what}`;
-    terminal.out(`${summaryText(summary, wallMs)}\n${origin}\nrun           ${flight.run}`);
+    terminal.out(`${summaryText(summary, wallMs, flight.results)}\n${origin}\nrun           ${flight.run}`);
   }
   return flight.exitCode;
 }

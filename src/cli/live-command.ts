@@ -1,7 +1,15 @@
-import { join, resolve } from "node:path";
+import { writeFileSync } from "node:fs";
+import { join, relative, resolve } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { ExitCode, UserError } from "../core/errors.ts";
+import { NS_PER_MILLISECOND } from "../core/units.ts";
 import type { Nanos } from "../core/units.ts";
+import type { Performance } from "../runs/performance/performance.ts";
+import { sessionRecord } from "../runs/performance/sources/session-record.ts";
+import { resultsText } from "../runs/report/results/results-text.ts";
+import { writeResults } from "../runs/report/results/write-results.ts";
+import type { SessionSummary } from "../runs/summary/session-results.ts";
+import type { Scenario } from "../world/scenario/schema.ts";
 import { summarizeDesk } from "../runs/summary/desk-summary.ts";
 import { deskSection } from "../runs/report/desk-section.ts";
 import { loadFiles } from "../runs/inputs/load-files.ts";
@@ -33,6 +41,7 @@ export interface LiveCommandOptions {
   readonly desk?: string | undefined;
   readonly standby?: boolean | undefined;
   readonly takeOver?: boolean | undefined;
+  readonly paper?: boolean | undefined;
   readonly results?: string | undefined;
   readonly metrics?: MetricsAddress | undefined;
   readonly json?: boolean | undefined;
@@ -111,13 +120,43 @@ export async function liveCommand(file: string, options: LiveCommandOptions): Pr
     });
     if (watch.url !== undefined) log(`metrics at ${watch.url}`);
     const end = await attendDesk(desk, { folder, signal: interrupt.signal, log });
-    const summary = results?.finish() ?? summarizeDesk(desk.standalone.desk);
-    if (options.json === true) terminal.outJson(summary);
-    else terminal.out(sectionText(deskSection(summary)));
+    const session = results?.finish();
+    const summary = session ?? summarizeDesk(desk.standalone.desk);
+    const report = session && (await writeReport(session, { scenario, options, nowNs: desk.nowNs }));
+    if (options.json === true) terminal.outJson({ ...summary, performance: report?.performance });
+    else terminal.out(sectionText(deskSection(summary)) + (report?.text ?? ""));
     return end === "stopped" ? ExitCode.interrupted : ExitCode.ok;
   } finally {
     await started?.close();
     await watch?.close();
     interrupt.release();
+  }
+}
+
+/** Adds the report and the CSV files to the results folder. The desk has ended in order, so a failure here only warns. */
+async function writeReport(
+  summary: SessionSummary,
+  { scenario, options, nowNs }: { scenario: Scenario; options: LiveCommandOptions; nowNs: Nanos },
+): Promise<{ performance: Performance; text: string } | undefined> {
+  const folder = options.results;
+  if (folder === undefined) return undefined;
+  try {
+    const record = await sessionRecord(folder, {
+      summary,
+      mode: options.paper === true ? "paper" : "live",
+      originMs: Date.now() - nowNs / NS_PER_MILLISECOND,
+      instrument: scenario.venues[0].instruments[0].symbol,
+    });
+    if (record === undefined) return undefined;
+    const results = writeResults(folder, record);
+    const { performance } = results;
+    writeFileSync(join(folder, "performance.json"), `${JSON.stringify({ performance }, undefined, 2)}\n`);
+    return {
+      performance,
+      text: `\n\n${resultsText(results)}\nreport        ${relative(".", join(folder, "report.html"))}`,
+    };
+  } catch (error) {
+    process.stderr.write(`warning: the report in ${folder} cannot be written: ${(error as Error).message}\n`);
+    return undefined;
   }
 }

@@ -9,6 +9,7 @@ import { systemClock } from "../kernel/system-clock.ts";
 import { VirtualDriver } from "../kernel/virtual-driver.ts";
 import type { LoadedFiles } from "../runs/inputs/load-files.ts";
 import type { Manifest } from "../runs/manifest.ts";
+import type { Results } from "../runs/performance/results.ts";
 import { recordRun } from "../runs/record-run.ts";
 import { RunDirectory } from "../runs/run-directory.ts";
 import { inputNotes } from "../runs/summary/input-notes.ts";
@@ -26,6 +27,7 @@ import type { AgentStop } from "../agents/guard/isolation.ts";
 export interface RecordedFlight {
   readonly world: World;
   readonly summary: Summary;
+  readonly results: Results | undefined;
   /** The run's folder, relative to the current one. */
   readonly run: string;
   readonly wallMs: number;
@@ -87,7 +89,7 @@ export async function flyRecorded(options: FlightParts): Promise<RecordedFlight>
     if (watch.url !== undefined) log(`metrics at ${watch.url}`);
   };
   try {
-    const { world, summary, directory, failure } = await recordRun({
+    const { world, summary, results, directory, failure } = await recordRun({
       manifest,
       createDirectory: () => {
         const created =
@@ -117,7 +119,7 @@ export async function flyRecorded(options: FlightParts): Promise<RecordedFlight>
     const isAsExpected = first === undefined && summary.expectations.every(({ isMet }) => isMet);
     const exitCode =
       summary.ended === "interrupted" ? ExitCode.interrupted : isAsExpected ? ExitCode.ok : ExitCode.failed;
-    return { world, summary, run, wallMs: performance.now() - startMs, exitCode };
+    return { world, summary, results, run, wallMs: performance.now() - startMs, exitCode };
   } finally {
     await watch?.close();
     faultConsole?.close();

@@ -79,9 +79,9 @@ export async function runCommand(file: string, options: RunCommandOptions): Prom
       ...(isWatched ? { watch: { metrics: options.metrics, sendsAlerts: options.sendAlerts === true } } : {}),
     };
     if (contest !== undefined) return await flyContest(contest, parts, options);
-    const { summary, run, wallMs, exitCode } = await flyRecorded(parts);
+    const { summary, results, run, wallMs, exitCode } = await flyRecorded(parts);
     if (options.json === true) terminal.outJson({ ...summary, wallMs, run });
-    else terminal.out(`${summaryText(summary, wallMs)}\nrun           ${run}`);
+    else terminal.out(`${summaryText(summary, wallMs, results)}\nrun           ${run}`);
     return exitCode;
   } finally {
     interrupt.release();

@@ -56,7 +56,7 @@ export async function serveCommand(file: string, options: ServeCommandOptions): 
   let feed: LiveFeed | undefined;
   const interrupt = onInterrupt({ orphanMs: LAST_ORDERS_MS + MARGIN_MS });
   try {
-    const { summary, run, wallMs, exitCode } = await flyRecorded({
+    const { summary, results, run, wallMs, exitCode } = await flyRecorded({
       manifest: {
         format: 1,
         scenario: withRecordingDate(scenario, options.data),
@@ -84,7 +84,7 @@ export async function serveCommand(file: string, options: ServeCommandOptions): 
     });
     const live = feed === undefined ? undefined : summarizeFeeds(feed.ingest);
     if (options.json === true) terminal.outJson({ ...summary, live, wallMs, run });
-    else terminal.out(`${summaryText(summary, wallMs)}\nrun           ${run}`);
+    else terminal.out(`${summaryText(summary, wallMs, results)}\nrun           ${run}`);
     return exitCode;
   } finally {
     interrupt.release();

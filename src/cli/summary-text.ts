@@ -1,3 +1,5 @@
+import type { Results } from "../runs/performance/results.ts";
+import { resultsText } from "../runs/report/results/results-text.ts";
 import { grouped } from "../runs/summary/grouped.ts";
 import type { SummarySection, TextTable } from "../runs/report/summary-section.ts";
 import { timeText } from "../runs/report/summary-section.ts";
@@ -9,7 +11,7 @@ import { compact, styled, table } from "./terminal.ts";
 const ROWS_SHOWN = 20;
 
 /** A run's summary for people. */
-export function summaryText(summary: Summary, wallMs: number): string {
+export function summaryText(summary: Summary, wallMs: number, results?: Results): string {
   const seconds = wallMs / 1000;
   const speed = summary.simulatedNs / 1e9 / seconds;
   const title = `${summary.scenario}: ${timeText(summary.simulatedNs)} simulated in ${seconds.toFixed(2)} s`;
@@ -19,6 +21,7 @@ export function summaryText(summary: Summary, wallMs: number): string {
     `  ${pace}, seed ${summary.seed}${summary.ended === "interrupted" ? styled("yellow", ", interrupted") : ""}`,
     "",
     ...summarySections(summary).flatMap((section) => [sectionText(section), ""]),
+    ...(results === undefined ? [] : [resultsText(results)]),
     `journal hash  ${summary.tape}`,
   ].join("\n");
 }

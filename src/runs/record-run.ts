@@ -12,7 +12,11 @@ import type { FlightOptions } from "./flight.ts";
 import { fly, guardsOf } from "./flight.ts";
 import { JournalRecorder } from "./journal-recorder.ts";
 import type { Manifest } from "./manifest.ts";
+import type { Results } from "./performance/results.ts";
+import { resultsOf } from "./performance/results.ts";
+import { RunTracker } from "./performance/sources/run-tracker.ts";
 import { renderReport } from "./report/report.ts";
+import { writeResultTables } from "./report/results/write-results.ts";
 import type { RunDirectory } from "./run-directory.ts";
 import type { Summary } from "./summary/summary.ts";
 import { summarize } from "./summary/summary.ts";
@@ -35,6 +39,8 @@ export interface RecordOptions extends Omit<FlightOptions, "onChange"> {
 export interface Recorded {
   readonly world: World;
   readonly summary: Summary;
+  /** Undefined if the run has neither a desk nor a user's agent. */
+  readonly results: Results | undefined;
   readonly directory: RunDirectory;
   /** Why the run stopped before its end, where an actor failed. */
   readonly failure: ActorFailure | undefined;
@@ -55,6 +61,7 @@ export async function recordRun(options: RecordOptions): Promise<Recorded> {
     ...guardsOf(manifest, options.stops),
   });
   world.failures.onStop = (stop) => recorder.stop(world.kernel.nowNs, stop);
+  const tracker = RunTracker.attach(world);
   await options.onWorld?.(world);
   const directory = options.createDirectory();
   manifest.files = withPathsFrom(directory.path, manifest.files);
@@ -73,10 +80,13 @@ export async function recordRun(options: RecordOptions): Promise<Recorded> {
     onChange: (change) => recorder.change(world.kernel.nowNs, change),
   });
   recorder.end(world.kernel, { reason: ended, failure: failure?.message });
-  const summary = summarize(world, ended);
+  const totals = summarize(world, ended);
+  const results = tracker && resultsOf(tracker.finish(totals));
+  const summary = { ...totals, ...(results && { performance: results.performance }) };
   directory.writeJson("result.json", failure === undefined ? summary : { ...summary, failure: failure.message });
-  writeFileSync(directory.report, renderReport(world, summary, manifest));
-  return { world, summary, directory, failure };
+  writeFileSync(directory.report, renderReport(world, summary, manifest, results));
+  if (results !== undefined) writeResultTables(directory.path, results.record);
+  return { world, summary, results, directory, failure };
 }
 
 async function flyOrFail(

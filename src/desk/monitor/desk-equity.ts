@@ -160,6 +160,11 @@ export class DeskEquity implements DeskObserver {
     equity.update(scopes.portfolio.number, all);
   }
 
+  /** The bid and ask at which positions in a market are valued; 0 before the first quote. */
+  exitTicksOf(market: number): readonly [Ticks, Ticks] {
+    return [this.#exits.long[market], this.#exits.short[market]];
+  }
+
   /** An agent's profit at exit prices, net of fees, in the reporting asset. */
   profitOf(agent: number): Units {
     const { listing } = this.#desk;

@@ -110,7 +110,7 @@ test("a source is tapped only while it has a subscriber", () => {
   const taps = (): number[] => sources.map(({ listeners }) => listeners.all.length);
   const leaveVenues = eventsOf(world).subscribe(() => {}, { sources: ["venue"] });
   const leaveAll = eventsOf(world).subscribe(() => {});
-  expect(taps()).toEqual([1, 1, 1, 1]);
+  expect(taps()).toEqual([1, 1, 2, 1]);
   leaveAll();
   expect(taps()).toEqual([1, 0, 0, 0]);
   leaveVenues();
@@ -122,7 +122,7 @@ test("a source is tapped only while it has a subscriber", () => {
 
 test("the deprecated single-listener properties work beside the stream", () => {
   const world = worldOf(SMALL);
-  const streamed = { venue: 0, delivery: 0, desk: 0, sample: 0 };
+  const streamed = { venue: 0, delivery: 0, desk: 0, sample: 0, portfolio: 0 };
   const raw = { venue: 0, delivery: 0 };
   eventsOf(world).subscribe(({ source }) => streamed[source]++);
   world.kernel.witness = { delivered: () => expect.unreachable() };

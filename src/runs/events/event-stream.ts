@@ -43,6 +43,7 @@ export class EventStream {
     delivery: new Listeners(),
     desk: new Listeners(),
     sample: new Listeners(),
+    portfolio: new Listeners(),
   };
   #isPublishing = false;
 

@@ -2,11 +2,13 @@ import type { Listeners } from "../../core/listeners.ts";
 import { EVERY_INSTRUMENT, OverheardWord } from "../../model/command.ts";
 import type { Listed } from "../../model/listing.ts";
 import { RecordKind, recordKindName } from "../../model/record.ts";
+import { SIDE_NAMES } from "../../model/side.ts";
 import type { Desk } from "../../trading/desk.ts";
 import type { World } from "../../world/world.ts";
 import { accountNames } from "./account-names.ts";
 import type { Decision } from "./desk-decisions.ts";
 import { decisionsIn, denialOf } from "./desk-decisions.ts";
+import { valueFill, watchFills } from "./desk-fills.ts";
 import { decodeRecord, hasInstrument } from "./record-decoder.ts";
 import type { EventDraft, EventHeader, RunEventKind, RunEventSource, RunEvent } from "./run-event.ts";
 import { deskSampleOf } from "./run-state.ts";
@@ -69,6 +71,7 @@ export class EventTaps {
     if (source === "delivery") return [listen(kernel.listeners, { delivered: this.#delivered.bind(this) })];
     if (source === "venue")
       return venues.map(({ listeners }, venue) => listen(listeners, { happened: this.#happened.bind(this, venue) }));
+    if (source === "portfolio") return desks.map((desk) => this.#attachPortfolio(desk));
     if (source === "desk") return desks.flatMap((desk) => this.#attachDesk(desk));
     return [
       listen(observer.listeners, (venue, instrument) => this.#marketSampled(venue, instrument)),
@@ -96,6 +99,27 @@ export class EventTaps {
         },
       }),
     ];
+  }
+
+  #attachPortfolio(desk: Desk): () => void {
+    return watchFills(desk, (fill, agent) => {
+      const { venue, listed } = desk.options.listing.markets[fill.market];
+      this.#begin(
+        "portfolio",
+        "agentFilled",
+        venue,
+        this.#world.venues[venue].venue.listed.findIndex(isSameAs(listed)),
+      );
+      this.#publishFields({
+        desk: desk.name,
+        agent: desk.roster.agents[agent],
+        side: SIDE_NAMES[fill.side],
+        price: fill.priceTicks,
+        qty: fill.qtyLots,
+        liquidity: fill.liquidity,
+        valued: valueFill(desk, fill),
+      });
+    });
   }
 
   #happened(venue: number, words: Int32Array, doubles: Float64Array, at: number): void {

@@ -2,9 +2,10 @@ import type { Nanos } from "../../core/units.ts";
 import type { RecordKind } from "../../model/record.ts";
 import type { EventFields } from "./columns.ts";
 import type { DECISION_KINDS } from "./desk-decisions.ts";
+import type { ValuedFill } from "./desk-fills.ts";
 
-/** What venues execute and publish, delivered messages, decisions of desks, and periodic samples. */
-export const EVENT_SOURCES = ["venue", "delivery", "desk", "sample"] as const;
+/** What venues execute and publish, delivered messages, decisions of desks, periodic samples, and fills of desks' agents. */
+export const EVENT_SOURCES = ["venue", "delivery", "desk", "sample", "portfolio"] as const;
 export type RunEventSource = (typeof EVENT_SOURCES)[number];
 
 /** A record of an unknown kind is named by its number. */
@@ -13,6 +14,7 @@ export type RunEventKind =
   | (typeof DECISION_KINDS)[number]
   | "marketSampled"
   | "deskSampled"
+  | "agentFilled"
   | `kind ${number}`;
 
 /** The part of an event that is known without decoding it. */
@@ -44,6 +46,9 @@ export interface RunEvent extends EventHeader, Omit<EventFields, keyof EventHead
   /** `deskSampled`: profit by strategy and gross exposure, in units of the reporting asset; null without a price. */
   readonly profits?: readonly (number | null)[];
   readonly exposure?: number | null;
+  /** `agentFilled`: the agent's desk, and the fill in that desk's reporting asset. */
+  readonly desk?: string;
+  readonly valued?: ValuedFill;
 }
 
 /** An event while it is being decoded. */

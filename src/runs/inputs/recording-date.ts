@@ -1,12 +1,11 @@
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import { openDataset } from "../../store/columnar/recording-reader.ts";
-import { AI_TRADER } from "../../world/scenario/ai-trader-schema.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 
-/** Sets `recorded.startsAt` from the data, if AI traders need it. The manifest keeps it for replays and reports. */
+/** Sets `recorded.startsAt` from the data, for AI traders and results. The manifest keeps it for replays and reports. */
 export function withRecordingDate(scenario: Scenario, dataPath: string | undefined): Scenario {
-  const { recorded, population } = scenario;
-  if (recorded === undefined || dataPath === undefined || !population.some(({ kind }) => kind === AI_TRADER))
+  const { recorded, desks, agents } = scenario;
+  if (recorded === undefined || dataPath === undefined || desks.length + agents.length === 0)
     return scenario;
   const reader = openDataset(dataPath);
   try {

@@ -43,7 +43,7 @@ export class RoundTrips {
     if (position.heldQty > dust) return;
     this.closed.push(tripOf(position, { exitMs: fill.timeMs, heldValue: 0 }));
     positions.delete(instrument);
-    if (exitQty < qty) this.add({ ...fill, qty: qty - exitQty, fee: fee - exitFee });
+    if (exitQty < qty) this.add({ ...fill, qty: withoutDust(qty - exitQty, dust), fee: fee - exitFee });
   }
 
   /** @returns false if there is no open trade to charge */
@@ -54,15 +54,20 @@ export class RoundTrips {
     return true;
   }
 
-  openAt(exitMs: number, prices: ReadonlyMap<string, number>): RoundTrip[] {
+  openAt(exitMs: number, priceOf: (entry: TrackFill) => number | undefined): RoundTrip[] {
     return [...this.#positions.values()].flatMap((positions) =>
-      Array.from(positions, ([instrument, position]) => {
-        const price = prices.get(instrument) ?? NaN;
-        const heldValue = position.heldQty * (Number.isNaN(price) ? position.lastPrice : price);
+      Array.from(positions.values(), (position) => {
+        const price = priceOf(position.first) ?? NaN;
+        const heldValue = position.heldQty * (price > 0 ? price : position.lastPrice);
         return tripOf(position, { exitMs, heldValue });
       }),
     );
   }
+}
+
+/** A small remainder must not inherit the rounding error of the large position before it. */
+function withoutDust(qty: number, dust: number): number {
+  return Number(qty.toFixed(Math.max(0, Math.ceil(-Math.log10(dust)))));
 }
 
 function emptyPosition(first: TrackFill): Position {

@@ -42,6 +42,8 @@ export class TrackRecorder {
   /** Records the equity after all costs, and the benchmark's price. A mark at midnight closes the day that ends then. */
   mark(timeMs: number, equity: number, price: number): void {
     assert(timeMs >= this.#timeMs, "marks come in order of time");
+    if (Number.isNaN(this.#price) && Number.isNaN(this.#curve.price[0]))
+      this.#curve.price[0] = this.#daily.price[0] = price;
     if (timeMs > this.#dayEndMs) this.#closeDaysBefore(timeMs);
     this.#timeMs = timeMs;
     this.#equity = equity;
@@ -70,9 +72,9 @@ export class TrackRecorder {
 
   /**
    * Ends the record at the last mark. Call it once.
-   * @param lastPrices by instrument, for open positions; by default the benchmark's last price, or the last fill's
+   * @param priceOf values an open trade, given its first fill; by default the benchmark's last price, or the last fill's
    */
-  finish(details: TrackDetails, lastPrices: ReadonlyMap<string, number> = new Map()): TrackRecord {
+  finish(details: TrackDetails, priceOf?: (entry: TrackFill) => number | undefined): TrackRecord {
     const endMs = this.#timeMs;
     if (this.#marksSincePoint > 0) this.#addPoint();
     this.#append(this.#daily, endMs, this.#dayDrawdown);
@@ -85,7 +87,10 @@ export class TrackRecorder {
       curve: this.#curve,
       fills: this.#fills,
       trades: this.#trips.closed,
-      openTrades: this.#trips.openAt(endMs, new Map([[details.instrument, this.#price], ...lastPrices])),
+      openTrades: this.#trips.openAt(
+        endMs,
+        priceOf ?? (({ instrument }) => (instrument === details.instrument ? this.#price : undefined)),
+      ),
       overheads: this.#overheads,
       costs: this.#costs,
     };

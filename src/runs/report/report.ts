@@ -3,17 +3,20 @@ import { createRequire } from "node:module";
 import type { World } from "../../world/world.ts";
 import { eventsOf } from "../events/event-stream.ts";
 import type { Manifest } from "../manifest.ts";
+import type { Results } from "../performance/results.ts";
 import type { Summary } from "../summary/summary.ts";
 import { deskCharts } from "./desk-charts.ts";
-import { escapeHtml as escape, tableOf } from "./html.ts";
+import { escapeHtml as escape, pageOf, tableOf } from "./html.ts";
 import { marketCharts } from "./market-charts.ts";
 import { REPORT_SCRIPT, REPORT_STYLE } from "./report-assets.ts";
+import { RESULTS_STYLE } from "./results/results-assets.ts";
+import { resultsHtml } from "./results/results-page.ts";
 import type { SummarySection, TextTable } from "./summary-section.ts";
 import { countText, timeText } from "./summary-section.ts";
 import { summarySections } from "./summary-sections.ts";
 
 /** A run as one HTML file that needs nothing else: figures, charts, and how to make the run again. */
-export function renderReport(world: World, summary: Summary, manifest: Manifest): string {
+export function renderReport(world: World, summary: Summary, manifest: Manifest, results?: Results): string {
   const state = eventsOf(world).state();
   const charts = [
     ...state.markets.flatMap((market) => marketCharts(state, market)),
@@ -22,15 +25,7 @@ export function renderReport(world: World, summary: Summary, manifest: Manifest)
   const require = createRequire(import.meta.url);
   const plotScript = readFileSync(require.resolve("uplot/dist/uPlot.iife.min.js"), "utf8");
   const plotStyle = readFileSync(require.resolve("uplot/dist/uPlot.min.css"), "utf8");
-  return `<!doctype html>
-<html lang="en">
-<head>
-<meta charset="utf-8">
-<meta name="viewport" content="width=device-width, initial-scale=1">
-<title>${escape(summary.scenario)}, seed ${summary.seed}</title>
-<style>${plotStyle}${REPORT_STYLE}</style>
-</head>
-<body>
+  const body = `${results === undefined ? "" : resultsHtml(results)}
 <header>
 <h1>${escape(summary.scenario)}</h1>
 <p>${escape(manifest.scenario.description)}</p>
@@ -38,10 +33,9 @@ export function renderReport(world: World, summary: Summary, manifest: Manifest)
 </header>
 ${[...summarySections(summary), originSection(summary, manifest)].map(sectionHtml).join("\n")}
 <script>${plotScript}</script>
-<script>const CHARTS = ${JSON.stringify(charts).replaceAll("<", "\\u003c")};${REPORT_SCRIPT}</script>
-</body>
-</html>
-`;
+<script>const CHARTS = ${JSON.stringify(charts).replaceAll("<", "\\u003c")};${REPORT_SCRIPT}</script>`;
+  const style = plotStyle + REPORT_STYLE + (results === undefined ? "" : RESULTS_STYLE);
+  return pageOf({ title: `${summary.scenario}, seed ${summary.seed}`, style, body });
 }
 
 export function sectionHtml({ title, subject, tables }: SummarySection): string {

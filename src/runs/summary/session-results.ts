@@ -1,5 +1,6 @@
 import type { DeskSummary } from "./desk-summary.ts";
 import type { DecisionTotals } from "../../trading/decision-log.ts";
+import type { ValuedFill } from "../events/desk-fills.ts";
 
 /** The files in which a desk process leaves its results. Amounts are decimal text, times count from the market's start. */
 export const RESULT_FILES = { summary: "summary.json", equity: "equity.ndjson", fills: "fills.ndjson" } as const;
@@ -23,6 +24,8 @@ export interface EquityRow {
   /** Profit since the start at exit prices and net of fees: in all, and by agent. */
   readonly profit: string;
   readonly agents: Readonly<Record<string, string>>;
+  /** By symbol: the bid and ask behind the profit, as numbers. */
+  readonly quotes?: Readonly<Record<string, readonly number[]>>;
 }
 
 export interface FillRow {
@@ -44,6 +47,7 @@ export interface FillRow {
   readonly clientOrderId: string;
   /** A reversal has the ids of the fill that it undoes, and the other side. */
   readonly fillId: string;
+  readonly valued?: ValuedFill;
 }
 
 /** The latest alerts and executions that a summary keeps. */

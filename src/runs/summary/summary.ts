@@ -24,6 +24,7 @@ import { marketStatistics } from "./market-statistics.ts";
 import { unitsText } from "./units-text.ts";
 import type { HistorySummary } from "./history-summary.ts";
 import { summarizeHistory } from "./history-summary.ts";
+import type { Performance } from "../performance/performance.ts";
 
 /** What a run came to, for people and programs. Amounts are decimal text. */
 export interface Summary {
@@ -42,6 +43,8 @@ export interface Summary {
   readonly money: readonly AssetSummary[];
   /** Desks that host agents, which are not among the groups. */
   readonly desks: readonly DeskSummary[];
+  /** How the user's agents and desks did together. Left out if there are none, and in a replay. */
+  readonly performance?: Performance;
   readonly recorded?: RecordedFlowCounts | undefined;
   /** Where the recording does not match the scenario, and what was assumed about a graph. */
   readonly inputNotes?: readonly string[] | undefined;

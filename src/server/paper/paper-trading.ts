@@ -118,7 +118,7 @@ export class PaperTrading {
     this.#desks = desks.map((name, desk) => {
       const folder = new DeskFolder(join(folders, name));
       const args = ["live", scenario, "--venue", `${host}:${port}`, `--confirm=${name}`, "--desk", folder.path];
-      args.push("--results", join(run, "desks", name), ...this.#start, ...this.#options.dataArgs);
+      args.push("--paper", "--results", join(run, "desks", name), ...this.#start, ...this.#options.dataArgs);
       // Port 0 is any that is free, for each of them.
       if (metrics !== undefined) args.push("--metrics", `${metrics.host}:${metrics.port && metrics.port + desk}`);
       const env = { TRADESWARM_KEY: keyOf(this.#secret, name) };

@@ -5,6 +5,8 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 
 import { readScenario } from "../../runs/inputs/read-scenario.ts";
+import { netProfit } from "../../runs/performance/performance.ts";
+import { sessionRecord } from "../../runs/performance/sources/session-record.ts";
 import type { EquityRow, FillRow } from "../../runs/summary/session-results.ts";
 import { TwoProcesses } from "../../testing/desk/two-processes.ts";
 import { DeskResults } from "./desk-results.ts";
@@ -19,7 +21,7 @@ const rowsOf = (file: string): unknown[] =>
     .split("\n")
     .map((line) => JSON.parse(line) as unknown);
 
-test("results go on after a crash, with every fill once", () => {
+test("results go on after a crash, with every fill once", async () => {
   const two = new TwoProcesses(SCENARIO);
   const record = (epoch: number, market = "one"): DeskResults => {
     const { kernel, desk } = two.standalone;
@@ -54,5 +56,9 @@ test("results go on after a crash, with every fill once", () => {
   expect(summary.agents[0].intents).toBeGreaterThan(counts.intents[1]);
   const curve = rowsOf("equity.ndjson") as EquityRow[];
   expect([curve[0].epoch, curve.at(-1)?.profit]).toEqual([1, summary.profit]);
+  const track =
+    (await sessionRecord(folder, { summary, mode: "paper", originMs: 0, instrument: "ACME" })) ?? expect.unreachable();
+  const ofTrades = [...track.trades, ...track.openTrades].reduce((sum, { profit }) => sum + profit, 0);
+  expect([netProfit(track).toFixed(2), ofTrades.toFixed(2)]).toEqual([summary.profit, summary.profit]);
   expect(() => record(3, "another")).toThrow("cannot be continued");
 });

@@ -3,10 +3,9 @@ import { join } from "node:path";
 import { formatOnGrid } from "../../core/decimal.ts";
 import { UserError } from "../../core/errors.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
-import type { FillOutcome } from "../../desk/model/fill-outcome.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
-import { reversalOf } from "../../desk/model/venue-fill.ts";
 import { Side } from "../../model/side.ts";
+import { exitPrices, valueFill, watchFills } from "../../runs/events/desk-fills.ts";
 import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
 import type { EquityRow, FillRow, SessionSummary } from "../../runs/summary/session-results.ts";
 import { continueSummary, RESULT_FILES } from "../../runs/summary/session-results.ts";
@@ -37,7 +36,6 @@ export class DeskResults implements DeskObserver {
   readonly #earlier: SessionSummary | undefined;
   readonly #earlierFills = new Set<string>();
   readonly #fillCounts = new Map<string, number>();
-  readonly #quarantined = new Map<number, VenueFill>();
   #trouble: string | undefined;
 
   /** @throws {UserError} if the folder cannot be used, or holds the results of another desk or market */
@@ -66,23 +64,8 @@ export class DeskResults implements DeskObserver {
         `the results in ${folder} cannot be continued: ${(error as Error).message}; name another folder with --results`,
       );
     }
-    for (const { number, fill } of desk.path.portfolio.quarantine.list()) this.#quarantined.set(number, fill);
     desk.observers.add(this);
-    desk.memory.listeners.add((entry) => {
-      if (entry.kind !== "fillClaimed") return;
-      const fill = this.#quarantined.get(entry.quarantined);
-      this.#quarantined.delete(entry.quarantined);
-      if (fill !== undefined) this.#addFill(fill, entry.subAccount);
-    });
-  }
-
-  onFill(fill: VenueFill, _order: unknown, outcome: FillOutcome): void {
-    if (outcome.kind === "booked") this.#addFill(fill, outcome.subAccount);
-    else if (outcome.kind === "quarantined") this.#quarantined.set(outcome.number, fill);
-  }
-
-  onFillReverted(fill: VenueFill, agent: number): void {
-    this.#addFill(reversalOf(fill), agent);
+    watchFills(desk, (fill, agent) => this.#addFill(fill, agent));
   }
 
   onValued(): void {
@@ -135,6 +118,7 @@ export class DeskResults implements DeskObserver {
       equity: unitsText(units, listing.assets.assets[valuation.reportingAsset].decimals),
       profit,
       agents: Object.fromEntries(agents.map((agent) => [agent.name, agent.profit])),
+      quotes: exitPrices(this.#desk),
     });
   }
 
@@ -160,6 +144,7 @@ export class DeskResults implements DeskObserver {
       liquidity: fill.liquidity,
       clientOrderId: fill.clientOrderId,
       fillId: fill.fillId,
+      valued: valueFill(this.#desk, fill),
     };
     if (this.#earlierFills.has(keyOf(row))) return;
     this.#fillCounts.set(agent, row.number);

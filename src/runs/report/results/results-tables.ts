@@ -45,7 +45,7 @@ export function costsTable(record: TrackRecord): string {
   const rows = steps.map(({ name, from, to }) => {
     const style = `margin-left:${((100 * (Math.min(from, to) - low)) / range).toFixed(1)}%;width:${((100 * Math.abs(to - from)) / range).toFixed(1)}%`;
     const bar = to === from ? "" : `<div class="${to > from ? "gain" : "loss"}" style="${style}"></div>`;
-    return `<tr><td>${name}</td><td>${bar}</td><td>${signed(moneyText(to - from))}</td></tr>`;
+    return `<tr><td>${name}</td><td>${bar}</td><td>${to === from ? "-" : signed(moneyText(to - from))}</td></tr>`;
   });
   return `<table class="waterfall">${rows.join("")}</table>`;
 }

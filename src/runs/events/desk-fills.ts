@@ -1,0 +1,74 @@
+import type { DeskObserver } from "../../desk/model/desk-observer.ts";
+import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
+import type { VenueFill } from "../../desk/model/venue-fill.ts";
+import { reversalOf } from "../../desk/model/venue-fill.ts";
+import { SIDE_NAMES } from "../../model/side.ts";
+import type { Desk } from "../../trading/desk.ts";
+import { executionCosts } from "../performance/execution-costs.ts";
+
+/** A fill in ordinary units of the desk's reporting asset, at the exchange rates of the moment. */
+export type ValuedFill = Readonly<Record<"price" | "qty" | "fee" | "spread" | "slippage", number>>;
+
+/**
+ * Reports each fill that enters an agent's books, including reversals and fills claimed from quarantine.
+ * @returns a function that stops the reports
+ */
+export function watchFills(desk: Desk, listener: (fill: VenueFill, agent: number) => void): () => void {
+  const quarantined = new Map<number, VenueFill>();
+  for (const { number, fill } of desk.path.portfolio.quarantine.list()) quarantined.set(number, fill);
+  const observer: DeskObserver = {
+    onFill: (fill, _order, outcome) => {
+      if (outcome.kind === "booked") listener(fill, outcome.subAccount);
+      else if (outcome.kind === "quarantined") quarantined.set(outcome.number, fill);
+    },
+    onFillReverted: (fill, agent) => listener(reversalOf(fill), agent),
+  };
+  const onEntry = (entry: DeskEntry): void => {
+    if (entry.kind !== "fillClaimed") return;
+    const fill = quarantined.get(entry.quarantined);
+    quarantined.delete(entry.quarantined);
+    if (fill !== undefined) listener(fill, entry.subAccount);
+  };
+  desk.observers.add(observer);
+  desk.memory.listeners.add(onEntry);
+  return () => {
+    desk.observers.remove(observer);
+    desk.memory.listeners.remove(onEntry);
+  };
+}
+
+export function valueFill(desk: Desk, fill: VenueFill): ValuedFill {
+  const { listing, references } = desk.path.risk.desk;
+  const { market } = fill;
+  const [price, bid, ask] = [fill.priceTicks, references[market].bidTicks, references[market].askTicks].map((ticks) =>
+    reportedPrice(desk, { market, ticks }),
+  );
+  const qty = fill.qtyLots * Number(listing.markets[market].listed.instrument.lot.text);
+  const costs = executionCosts(
+    { side: SIDE_NAMES[fill.side], price, qty },
+    { bid, ask, isMaker: fill.liquidity === "maker" },
+  );
+  return { price, qty, fee: reported(desk, { asset: fill.feeAsset, units: fill.feeUnits }), ...costs };
+}
+
+/** By symbol: the bid and ask at which the desk values positions, in its reporting asset. A side never quoted is 0. */
+export function exitPrices(desk: Desk): Record<string, readonly number[]> {
+  const quotes = desk.options.listing.markets.map(({ listed }, market) => {
+    const prices = desk.equity.exitTicksOf(market).map((ticks) => reportedPrice(desk, { market, ticks }));
+    return [listed.instrument.symbol, prices] as const;
+  });
+  // The first venue that quotes a symbol wins.
+  return Object.fromEntries(quotes.filter(([, [bid, ask]]) => bid + ask > 0).toReversed());
+}
+
+function reportedPrice(desk: Desk, { market, ticks }: { market: number; ticks: number }): number {
+  const { quoteAsset, tickLotUnits, instrument } = desk.options.listing.markets[market].listed;
+  return reported(desk, { asset: quoteAsset, units: ticks * tickLotUnits }) / Number(instrument.lot.text);
+}
+
+/** Without an exchange rate an amount counts as 0, as in the desk's own profit. */
+function reported(desk: Desk, { asset, units }: { asset: number; units: number }): number {
+  const { listing, valuation } = desk.path.risk.desk;
+  const value = valuation.unitsOf(asset, units) / 10 ** listing.assets.assets[valuation.reportingAsset].decimals;
+  return Number.isFinite(value) ? value : 0;
+}

@@ -1,0 +1,39 @@
+import type { DeskSummary } from "../../summary/desk-summary.ts";
+import { modelCaveats } from "../findings/models.ts";
+import { sum } from "../statistics/moments.ts";
+import type { TrackCharge, TrackDetails } from "../track-record.ts";
+
+/** Costs that a desk's profit includes, but that belong to no fill. */
+export function deskCharges({ aiTraders = [], books }: DeskSummary): TrackCharge[] {
+  return [
+    ...aiTraders.map(({ agent, costMicroUsd }): TrackCharge => ({ kind: "model", agent, amount: costMicroUsd / 1e6 })),
+    ...books.map(({ name, funding }): TrackCharge => ({ kind: "funding", agent: name, amount: -Number(funding) })),
+  ].filter(({ amount }) => Math.abs(amount) > 0);
+}
+
+/** The parts of a track record that simulated runs and desk processes describe in the same way. */
+export function deskDetails(
+  desks: readonly DeskSummary[],
+): ReturnType<typeof modelCaveats> & Pick<TrackDetails, "limitsBroken" | "assumptions"> {
+  const tripped = desks
+    .flatMap(({ alerts }) => alerts)
+    .filter(({ alert }) => alert === "breakerTripped" || alert === "lossLimitReached");
+  return {
+    ...modelCaveats(desks.flatMap(({ aiTraders = [] }) => aiTraders)),
+    limitsBroken: sum(tripped.map(({ count }) => count)),
+    assumptions: [
+      [
+        "equity",
+        "The accounts' opening value plus the profit from trading. A desk values positions at the bid or ask; other agents at the last trade.",
+      ],
+      [
+        "costs",
+        "Spread and slippage are estimated from the last quote observed before each fill. Impact is not measured separately.",
+      ],
+      [
+        "limits",
+        "A loss limit that was reached or a tripped circuit breaker counts as a broken limit. An order that a limit denied does not.",
+      ],
+    ],
+  };
+}

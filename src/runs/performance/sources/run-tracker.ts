@@ -1,0 +1,242 @@
+import { NS_PER_MILLISECOND } from "../../../core/units.ts";
+import type { Desk } from "../../../trading/desk.ts";
+import type { World } from "../../../world/world.ts";
+import { exitPrices } from "../../events/desk-fills.ts";
+import { eventsOf } from "../../events/event-stream.ts";
+import type { RunEvent } from "../../events/run-event.ts";
+import type { RunState } from "../../events/run-state.ts";
+import type { Summary } from "../../summary/summary.ts";
+import { executionCosts } from "../execution-costs.ts";
+import { sum } from "../statistics/moments.ts";
+import type { Finding, TrackCharge, TrackFill, TrackRecord } from "../track-record.ts";
+import { TrackRecorder } from "../track-recorder.ts";
+import { deskCharges, deskDetails } from "./desk-details.ts";
+
+/** The user's side of a run: a desk, or a group under `agents` with accounts of its own. */
+interface Party {
+  readonly name: string;
+  readonly asset: number;
+  readonly accounts: readonly number[];
+  /** The index of the market that it mainly trades. */
+  readonly market: number;
+  readonly desk?: Desk;
+}
+
+/** Follows the user's agents and desks through a run's event stream. Their profit equals that of the run's summary. */
+export class RunTracker {
+  readonly #world: World;
+  readonly #opening: RunState;
+  /** Those that report in the same asset as the first. */
+  readonly #parties: readonly Party[];
+  readonly #desks: readonly Desk[];
+  readonly #leftOut: Set<string>;
+  readonly #asset: number;
+  readonly #unitsPerWhole: number;
+  readonly #startMs: number;
+  /** The accounts of agents without a desk, and their combined change in cash and in each symbol. */
+  readonly #accounts: ReadonlySet<number | undefined>;
+  readonly #held = new Map<string, number>();
+  #cash = 0;
+  /** By market, in ordinary units; 0 while unknown. */
+  readonly #prices: { bid: number; ask: number; last: number }[];
+  readonly #charges: TrackCharge[] = [];
+  /** Marks wait here until the opening inventory has a price. */
+  readonly #waiting: [number, number, number][] = [];
+  #recorder: TrackRecorder | undefined;
+  #startingCash = 0;
+
+  /** Call it before the first event. A run with neither a desk nor a user's agent gets no tracker, and no listener. */
+  static attach(world: World): RunTracker | undefined {
+    const parties = partiesOf(world);
+    return parties.length === 0 ? undefined : new RunTracker(world, parties);
+  }
+
+  private constructor(world: World, parties: readonly Party[]) {
+    const stream = eventsOf(world);
+    this.#world = world;
+    this.#opening = stream.state();
+    this.#asset = parties[0].asset;
+    this.#unitsPerWhole = 10 ** this.#opening.assets[this.#asset].decimals;
+    this.#parties = parties.filter(({ asset }) => asset === this.#asset);
+    this.#leftOut = new Set(parties.filter(({ asset }) => asset !== this.#asset).map(({ name }) => name));
+    this.#desks = this.#parties.flatMap(({ desk }) => desk ?? []);
+    this.#accounts = new Set(this.#parties.flatMap(({ desk, accounts }) => (desk === undefined ? accounts : [])));
+    this.#prices = world.markets.map(() => ({ bid: 0, ask: 0, last: 0 }));
+    const { recorded, start } = world.scenario;
+    this.#startMs = recorded?.startsAt === undefined ? start / NS_PER_MILLISECOND : Date.parse(recorded.startsAt);
+    stream.subscribe((event) => this.#apply(event), {
+      sources: this.#accounts.size === 0 ? ["sample", "portfolio"] : ["sample", "portfolio", "venue"],
+      filter: ({ kind }) => kind === "trade" || kind === "marketSampled" || kind === "agentFilled" || kind === "charge",
+    });
+  }
+
+  finish(summary: Summary): TrackRecord {
+    const { scenario, recording, markets } = this.#world;
+    const recorder = this.#begin();
+    const desks = summary.desks.filter(({ name }) => this.#desks.some((desk) => desk.name === name));
+    this.#mark(Math.max(summary.simulatedNs, this.#world.kernel.nowNs));
+    for (const charge of [...this.#charges, ...desks.flatMap(deskCharges)]) recorder.charge(charge);
+    const details = deskDetails(desks);
+    const otherMode = scenario.live === undefined ? "simulation" : "paper";
+    return recorder.finish(
+      {
+        ...details,
+        name: this.#parties.map(({ name }) => name).join(", "),
+        mode: recording === undefined ? otherMode : "recording",
+        instrument: markets[this.#parties[0].market].symbol,
+        isUndated: scenario.recorded?.startsAt === undefined,
+        findings: [...details.findings, ...this.#findings(summary)],
+      },
+      ({ agent, instrument, side }) => {
+        const desk = this.#desks.find(({ roster }) => roster.agents.includes(agent));
+        return desk === undefined
+          ? this.#lastPrice(instrument)
+          : exitPrices(desk)[instrument]?.[side === "buy" ? 0 : 1];
+      },
+    );
+  }
+
+  #apply(event: RunEvent): void {
+    const { kind, timeNs, market = 0, agent = "", instrument = "", valued } = event;
+    const { tick, quoteAsset } = this.#opening.markets[market];
+    if (kind === "marketSampled") {
+      this.#prices[market].bid = (event.bidPrice ?? 0) * Number(tick);
+      this.#prices[market].ask = (event.askPrice ?? 0) * Number(tick);
+      if (market === this.#prices.length - 1) this.#mark(timeNs);
+    } else if (valued !== undefined) {
+      if (!this.#desks.some(({ name }) => name === event.desk)) return;
+      this.#prices[market].last = (event.price ?? 0) * Number(tick);
+      this.#addFill({
+        timeMs: this.#timeMs(timeNs),
+        agent,
+        instrument,
+        side: event.side as TrackFill["side"],
+        ...valued,
+      });
+    } else if (quoteAsset !== this.#asset) {
+      if (this.#accounts.has(event.account) || this.#accounts.has(event.counterAccount)) this.#leftOut.add(instrument);
+    } else if (kind === "trade") {
+      this.#prices[market].last = (event.price ?? 0) * Number(tick);
+      if (this.#accounts.has(event.account)) this.#addSide(event, "taker");
+      if (this.#accounts.has(event.counterAccount)) this.#addSide(event, "maker");
+    } else if (this.#accounts.has(event.account)) {
+      const amount = (event.fee ?? 0) / this.#unitsPerWhole;
+      this.#cash -= amount;
+      this.#charges.push({ kind: "fees", agent, amount });
+    }
+  }
+
+  #addSide(trade: RunEvent, role: "maker" | "taker"): void {
+    const { market = 0, instrument = "" } = trade;
+    const isMaker = role === "maker";
+    const { bid, ask, last: price } = this.#prices[market];
+    const side = (trade.side === "buy") === isMaker ? "sell" : "buy";
+    const qty = (trade.qty ?? 0) * Number(this.#opening.markets[market].lot);
+    const fee = ((isMaker ? trade.counterFee : trade.fee) ?? 0) / this.#unitsPerWhole;
+    const agent = (isMaker ? trade.counterAgent : trade.agent) ?? "";
+    const bought = side === "buy" ? qty : -qty;
+    this.#cash -= bought * price + fee;
+    this.#held.set(instrument, (this.#held.get(instrument) ?? 0) + bought);
+    const costs = executionCosts({ side, price, qty }, { bid, ask, isMaker });
+    this.#addFill({ timeMs: this.#timeMs(trade.timeNs), agent, instrument, side, price, qty, fee, ...costs });
+  }
+
+  #addFill(fill: TrackFill): void {
+    this.#begin().fill(fill);
+  }
+
+  #mark(timeNs: number): void {
+    let profit = this.#cash;
+    for (const [symbol, qty] of this.#held) profit += qty * this.#lastPrice(symbol);
+    for (const { roster, equity } of this.#desks)
+      for (const agent of roster.agents.keys()) profit += equity.profitOf(agent) / this.#unitsPerWhole;
+    const price = this.#midPrice(this.#parties[0].market) || NaN;
+    if (this.#recorder !== undefined)
+      return this.#recorder.mark(this.#timeMs(timeNs), this.#startingCash + profit, price);
+    this.#waiting.push([this.#timeMs(timeNs), profit, price]);
+    if (this.#prices.every((_, market) => this.#midPrice(market) > 0)) this.#begin();
+  }
+
+  #begin(): TrackRecorder {
+    if (this.#recorder !== undefined) return this.#recorder;
+    const { assets, accounts } = this.#opening;
+    const balances = [...new Set(this.#parties.flatMap((party) => party.accounts))].map(
+      (own) => accounts[own].balances,
+    );
+    const held = assets.map(({ decimals }, asset) => sum(balances.map((each) => each[asset])) / 10 ** decimals);
+    const startingCash = sum(held.map((amount, asset) => amount * this.#rateOf(asset)));
+    this.#startingCash = startingCash;
+    this.#recorder = new TrackRecorder({ currency: assets[this.#asset].code, startingCash, startMs: this.#startMs });
+    for (const [timeMs, profit, price] of this.#waiting.splice(0))
+      this.#recorder.mark(timeMs, startingCash + profit, price);
+    return this.#recorder;
+  }
+
+  #rateOf(asset: number): number {
+    if (asset === this.#asset) return 1;
+    for (const [market, { baseAsset, quoteAsset }] of this.#opening.markets.entries()) {
+      const price = this.#midPrice(market);
+      if (price > 0 && baseAsset === asset && quoteAsset === this.#asset) return price;
+      if (price > 0 && quoteAsset === asset && baseAsset === this.#asset) return 1 / price;
+    }
+    return 0;
+  }
+
+  #midPrice(market: number): number {
+    const { bid, ask, last } = this.#prices[market];
+    return bid > 0 && ask > 0 ? (bid + ask) / 2 : bid || ask || last;
+  }
+
+  #lastPrice(symbol: string): number {
+    return (
+      this.#prices.find(({ last }, market) => last > 0 && this.#opening.markets[market].symbol === symbol)?.last ?? 0
+    );
+  }
+
+  #timeMs(timeNs: number): number {
+    return this.#startMs + (timeNs * (this.#world.scenario.recorded?.speed ?? 1)) / NS_PER_MILLISECOND;
+  }
+
+  #findings({ setAside = [], ended }: Summary): Finding[] {
+    const findings: Finding[] = [];
+    if (setAside.length > 0 || ended === "failed") {
+      const sentence = `${setAside.at(0)?.agent ?? "The run"} failed before the end: fix the error and run again.`;
+      findings.push({ check: "failure", severity: "critical", sentence });
+    }
+    if (this.#leftOut.size > 0) {
+      const sentence = `These results leave out what is not counted in ${this.#opening.assets[this.#asset].code}: ${[...this.#leftOut].join(", ")}.`;
+      findings.push({ check: "currency", severity: "warning", sentence });
+    }
+    if (this.#world.recording === undefined && this.#world.scenario.live === undefined) {
+      const sentence =
+        "A simulated market shows how a strategy behaves, not what it would earn: try recorded data too.";
+      findings.push({ check: "market", severity: "note", sentence });
+    }
+    return findings;
+  }
+}
+
+function partiesOf(world: World): Party[] {
+  const { groups, desks, markets, scenario } = world;
+  const specs = [...scenario.agents, ...scenario.population];
+  const hosted = desks.map((desk) => {
+    const first = specs.find((spec) => spec.desk === desk.name);
+    const market = markets.indexOf(groups.find(({ name }) => name === first?.name)?.market ?? markets[0]);
+    return {
+      name: desk.name,
+      asset: desk.path.risk.desk.valuation.reportingAsset,
+      accounts: desk.accounts,
+      market,
+      desk,
+    };
+  });
+  const own = groups
+    .filter(({ name, accounts }) => accounts.length > 0 && scenario.agents.some((spec) => spec.name === name))
+    .map(({ name, market, accounts }) => ({
+      name,
+      asset: world.listing(market).listed.quoteAsset,
+      accounts,
+      market: markets.indexOf(market),
+    }));
+  return [...hosted, ...own];
+}

@@ -1,0 +1,75 @@
+import { createReadStream } from "node:fs";
+import { join } from "node:path";
+import { createInterface } from "node:readline";
+import { UserError } from "../../../core/errors.ts";
+import { NS_PER_MILLISECOND } from "../../../core/units.ts";
+import type { EquityRow, FillRow, SessionSummary } from "../../summary/session-results.ts";
+import { RESULT_FILES } from "../../summary/session-results.ts";
+import type { TrackFill, TrackRecord } from "../track-record.ts";
+import { TrackRecorder } from "../track-recorder.ts";
+import { deskCharges, deskDetails } from "./desk-details.ts";
+
+export interface SessionFacts {
+  readonly summary: SessionSummary;
+  readonly mode: "paper" | "live";
+  /** The Unix time of the market's start. */
+  readonly originMs: number;
+  /** The benchmark of a desk without fills. */
+  readonly instrument: string;
+}
+
+/**
+ * The track record of a desk process over all its epochs, from the rows in its results folder.
+ * @returns undefined if the desk never valued its accounts
+ * @throws {UserError} at a damaged row
+ */
+export async function sessionRecord(folder: string, facts: SessionFacts): Promise<TrackRecord | undefined> {
+  const { summary, mode, originMs } = facts;
+  const fills: TrackFill[] = [];
+  for await (const { timeNs, agent, symbol, side, price, qty, fee, valued } of rowsOf<FillRow>(
+    join(folder, RESULT_FILES.fills),
+  )) {
+    const amounts = valued ?? { price: Number(price), qty: Number(qty), fee: Number(fee) };
+    fills.push({ timeMs: originMs + timeNs / NS_PER_MILLISECOND, agent, instrument: symbol, side, ...amounts });
+  }
+  // Fills made while the desk was down are written late.
+  fills.sort((a, b) => a.timeMs - b.timeMs);
+  const instrument = fills.at(0)?.instrument ?? facts.instrument;
+  let recorder: TrackRecorder | undefined;
+  let startingCash = 0;
+  let timeMs = 0;
+  let quotes: EquityRow["quotes"];
+  for await (const row of rowsOf<EquityRow>(join(folder, RESULT_FILES.equity))) {
+    const profit = Number(row.profit);
+    if (Number.isNaN(profit)) continue;
+    // A successor's clock may be slightly behind.
+    timeMs = Math.max(timeMs, originMs + row.timeNs / NS_PER_MILLISECOND);
+    if (recorder === undefined) {
+      startingCash = Number(row.equity) - profit;
+      const startMs = Math.min(timeMs, fills.at(0)?.timeMs ?? timeMs);
+      recorder = new TrackRecorder({ currency: summary.asset, startingCash, startMs });
+    }
+    ({ quotes } = row);
+    const [bid = 0, ask = 0] = quotes?.[instrument] ?? [];
+    recorder.mark(timeMs, startingCash + profit, bid > 0 && ask > 0 ? (bid + ask) / 2 : NaN);
+  }
+  if (recorder === undefined) return undefined;
+  for (const fill of fills) recorder.fill(fill);
+  for (const charge of deskCharges(summary)) recorder.charge(charge);
+  return recorder.finish(
+    { name: summary.name, mode, instrument, ...deskDetails([summary]) },
+    (entry) => quotes?.[entry.instrument]?.[entry.side === "buy" ? 0 : 1],
+  );
+}
+
+async function* rowsOf<Row>(path: string): AsyncGenerator<Row> {
+  let number = 0;
+  for await (const line of createInterface({ input: createReadStream(path) })) {
+    number++;
+    try {
+      yield JSON.parse(line) as Row;
+    } catch {
+      throw new UserError(`${path}:${number}: expected a line of JSON, found ${JSON.stringify(line.slice(0, 40))}`);
+    }
+  }
+}
