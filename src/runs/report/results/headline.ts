@@ -1,7 +1,8 @@
-import { moneyText, numberText, percentText, signed, spanText } from "../../performance/figure-text.ts";
+import { moneyText, numberText, percentText, signed } from "../../performance/figure-text.ts";
 import { daysOf, netProfit } from "../../performance/performance.ts";
 import type { Results } from "../../performance/results.ts";
 import { sum } from "../../performance/statistics/moments.ts";
+import { ReportClock } from "./clock.ts";
 
 /** The first figures of both terminal and page: a name, a value and a remark each. */
 export function headlineRows(results: Results): (readonly [string, string, string])[] {
@@ -12,15 +13,21 @@ export function headlineRows(results: Results): (readonly [string, string, strin
   const yearly =
     daysOf(record) >= 365 && performance.cagr !== null ? `, ${signed(percentText(performance.cagr))} a year` : "";
   const share = costs > 0 && profit + costs > 0 ? `, ${percentText(costs / (profit + costs))} of the gross profit` : "";
+  const clock = new ReportClock(record);
+  const worst = record.drawdowns.at(0);
   const trades = [
     ...(performance.winRate === null ? [] : [`${percentText(performance.winRate)} won`]),
     ...(performance.profitFactor === null ? [] : [`profit factor ${numberText(performance.profitFactor)}`]),
-    `${openTrades.length} still open`,
+    ...(openTrades.length === 0 ? [] : [`${openTrades.length} still open`]),
   ];
   return [
     ["Net return", signed(percentText(performance.totalReturn)), `${signed(moneyText(profit))} ${currency}${yearly}`],
     ["Buy and hold", signed(percentText(benchmarkReturn)), `${record.instrument}, without costs`],
-    ["Max drawdown", percentText(performance.maxDrawdown), `longest: ${spanText(record.longestDrawdownMs)}`],
+    [
+      "Max drawdown",
+      percentText(performance.maxDrawdown),
+      worst === undefined ? "" : `${clock.closing(worst.peakMs)} to ${clock.closing(worst.bottomMs)}`,
+    ],
     [
       "Sharpe ratio",
       numberText(performance.sharpe),

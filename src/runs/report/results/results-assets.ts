@@ -16,12 +16,13 @@ body { max-width: 80rem; margin: 1rem auto; }
 .results em, .results .stamp { font-style: normal; font-weight: 600; padding: 1px 8px; border-radius: 4px; background: color-mix(in srgb, currentColor 13%, transparent); }
 .results em { font-size: 11px; text-align: center; } .results .stamp { color: var(--warning); padding: 6px 10px; }
 .results summary { cursor: pointer; }
+.findings strong { font-size: 22px; }
 .results > .findings { display: grid; grid-template-columns: 15em 1fr; gap: 8px 16px; padding: 14px 16px; border-left: 4px solid; }
 .findings ul { margin: 0; padding: 0; color: var(--ink); }
 .findings li { display: grid; grid-template-columns: 5.2em 7.5em 1fr; gap: 0 10px; align-items: baseline; padding: 3px 0; overflow-wrap: anywhere; }
 .findings li b { font-weight: 600; } .findings li b::first-letter { text-transform: uppercase; } .findings summary { padding: 3px 0; }
-.tiles { display: grid; grid-template-columns: repeat(6, 1fr); gap: 1px; background: var(--line); font-size: 12px; }
-.tiles div { padding: 12px 16px; background: var(--paper); overflow-wrap: anywhere; }
+.tiles { display: grid; grid-template-columns: repeat(6, 1fr); font-size: 12px; }
+.tiles div { padding: 12px 16px; margin: -1px 0 0 -1px; border: solid var(--line); border-width: 1px 0 0 1px; overflow-wrap: anywhere; }
 .panel > summary { display: flex; gap: 10px; padding: 9px 16px; background: var(--card); text-align: right; }
 .panel > summary h2 { white-space: nowrap; } .panel:not([open]) > summary::after { content: "+"; }
 .panel > div { padding: 8px 16px 12px; overflow-x: auto; }
@@ -51,7 +52,7 @@ figure:hover .plot::after { content: ""; position: absolute; left: var(--pointer
   .months th:first-child { position: sticky; left: -16px; background: var(--paper); }
 }
 @page { margin: 12mm; }
-@media print { body { margin: 0; padding: 0; } .results { zoom: .62; } }
+@media print { body { margin: 0; padding: 0; } .results { zoom: .75; } .results output { display: none; } .panel .months :is(td, th) { padding: 5px 2px; font-size: 11px; } }
 `;
 
 /** Optional comforts: values under the pointer, folded tables on a phone, and everything unfolded for print. */

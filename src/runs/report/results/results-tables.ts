@@ -140,6 +140,7 @@ export function statisticsTables({ record, performance, returns, estimate }: Res
     ["Skew", numberText(skew(returns))],
     ["Excess kurtosis", numberText(excessKurtosis(returns))],
     ["Tail ratio", numberText(tailRatio(returns))],
+    ["Longest drawdown", spanText(record.longestDrawdownMs)],
     ["Time in the market", percentText(exposure(record))],
   ];
   const trading = [
