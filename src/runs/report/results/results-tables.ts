@@ -87,7 +87,7 @@ export function drawdownsTable({ drawdowns, endMs }: TrackRecord, clock: ReportC
   return tableOf(["Depth", "Peak", "Bottom", "Recovered", "Length"], rows);
 }
 
-/** The P&L includes open trades and, for an agent, its overheads. */
+/** The P&L includes open trades and, for an agent, its overheads. A last row reconciles it with the equity. */
 export function groupsTable(record: TrackRecord, key: "agent" | "instrument"): string {
   const closed = Map.groupBy(record.trades, (trade) => trade[key]);
   const all = Map.groupBy([...record.trades, ...record.openTrades], (trade) => trade[key]);
@@ -103,6 +103,9 @@ export function groupsTable(record: TrackRecord, key: "agent" | "instrument"): s
       signed(moneyText(sum(trades.map(({ profit }) => profit)) - (overheads.get(name) ?? 0))),
     ];
   });
+  const attributed = sum([...all.values()].flat().map(({ profit }) => profit)) - sum([...overheads.values()]);
+  const rest = netProfit(record) - attributed;
+  if (Math.abs(rest) >= 0.01) rows.push(["(valuation, other costs)", "", "", "", signed(moneyText(rest))]);
   return tableOf(["Name", "Closed", "Won", "Fees", "P&L"], rows);
 }
 

@@ -25,6 +25,10 @@ test("the CSV files hold the closed trades and the equity from the start", () =>
   );
 });
 
+test("profit that no trade explains gets a row of its own", () => {
+  expect(written(dailyRecord([100, 107], fillsFor([5]))).page).toMatch(/other costs\)(<\/td><td>)+\+2\.00/);
+});
+
 test.each([[[100]], [[0, 0]], [[100, 100, 100]], [[100, 60, -20]], [[1e-6, 1e30, 1e20]]])(
   "the equity %j prints no NaN",
   (values) => {
