@@ -26,7 +26,7 @@ import { onInterrupt } from "./interrupt.ts";
 import type { FlightParts } from "./recorded-flight.ts";
 import { flyRecorded } from "./recorded-flight.ts";
 import { shellWord } from "./shell-word.ts";
-import { withRecordingDate } from "../runs/inputs/recording-date.ts";
+import { createTerminal } from "./terminal.ts";
 
 const SHIPPED_SCENARIO = join(import.meta.dirname, "../../scenarios/ai/trader.yaml");
 const WARM_UP_NS = 5 * NS_PER_MINUTE;
