@@ -8,6 +8,7 @@ import { fileURLToPath } from "node:url";
 
 const NODE_MAJOR_MIN = 24;
 const EXIT_USAGE = 2;
+const LINGER_MS = 2_000;
 
 if (majorOf(process.versions.node) >= NODE_MAJOR_MIN) {
   await runHere();
@@ -26,6 +27,8 @@ async function runHere() {
   /** @type {{ main(args: readonly string[]): Promise<number> }} */
   const cli = await import(entry.href);
   process.exitCode = await cli.main(process.argv.slice(2));
+  // After Ctrl-C or a failure, a timer or a socket that an agent has left open must not keep the process alive.
+  if (process.exitCode !== 0) setTimeout(() => process.stdout.write("", () => process.exit()), LINGER_MS).unref();
 }
 
 /**

@@ -43,6 +43,7 @@ const DESKS_ONLY = ["algorithm", "exits", "trailTicks", "oco", "route"] as const
 export class AgentActor implements Actor, RunningAgent {
   readonly name: string;
   readonly desk = undefined;
+  onOverflow: Actor["onOverflow"];
   readonly #handlers: AgentHandlers;
   readonly #markets: readonly Market[];
   readonly #topics: Topics;

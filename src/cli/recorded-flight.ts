@@ -14,6 +14,7 @@ import { recordRun } from "../runs/record-run.ts";
 import { RunDirectory } from "../runs/run-directory.ts";
 import { inputNotes } from "../runs/summary/input-notes.ts";
 import type { Summary } from "../runs/summary/summary.ts";
+import { CodeOwner } from "../runs/watchdog/code-owner.ts";
 import type { DeskWatchOptions } from "../server/desk-watch.ts";
 import { DeskWatch } from "../server/desk-watch.ts";
 import type { Change } from "../world/change.ts";
@@ -116,7 +117,8 @@ export async function flyRecorded(options: FlightParts): Promise<RecordedFlight>
     if (failure !== undefined) throw failed(failure, manifest.command, run);
     const first = summary.setAside?.[0];
     if (first !== undefined) log(waysTo(first.event, manifest.command, run));
-    const isAsExpected = first === undefined && summary.expectations.every(({ isMet }) => isMet);
+    const hasFailed = first !== undefined || CodeOwner.reports > 0;
+    const isAsExpected = !hasFailed && summary.expectations.every(({ isMet }) => isMet);
     const exitCode =
       summary.ended === "interrupted" ? ExitCode.interrupted : isAsExpected ? ExitCode.ok : ExitCode.failed;
     return { world, summary, results, run, wallMs: performance.now() - startMs, exitCode };
@@ -152,7 +154,7 @@ export function failed(failure: ActorFailure, command: string, run: string): Use
 function stackOf({ cause }: ActorFailure): string {
   if (!(cause instanceof Error) || cause.stack === undefined) return "";
   const [own] = cause.stack.split(/\n.*(?:enterAgentCode|#run |#handle ).*/);
-  const lines = own.split("\n").filter((line) => !line.includes("/agents/guard/"));
+  const lines = own.split("\n").filter((line) => !/\/(?:agents\/guard|runs\/watchdog)\//.test(line));
   return lines.length > 1 ? `\n${lines.join("\n")}` : "";
 }
 

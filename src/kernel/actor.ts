@@ -12,6 +12,8 @@ export interface Actor {
   onMessage(context: ActorContext, words: Int32Array, at: number): void;
   /** A timer that the actor set has come due. */
   onTimer?(context: ActorContext, tag: number): void;
+  /** The actor is to blame for a full mailbox. @returns whether the run may drop its messages and go on */
+  onOverflow?: ((reason: string) => boolean) | undefined;
 }
 
 /** A timer, for canceling it. */

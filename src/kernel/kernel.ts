@@ -22,6 +22,7 @@ import { ConstantLink } from "./links.ts";
 import { Mailboxes } from "./mailboxes.ts";
 import { MessagePool } from "./message-pool.ts";
 import { Outages } from "./outages.ts";
+import { shedMessages } from "./overflow.ts";
 import { Questions } from "./questions.ts";
 import type { Question } from "./questions.ts";
 import { Tapes } from "./tapes.ts";
@@ -276,10 +277,9 @@ export class Kernel extends DeliverySource implements ContextHost, CarrierHost {
       if (kind === MESSAGE) this.pool.release(payload);
       return;
     }
-    if (!this.#mailboxes.put(actor, kind, payload)) {
-      const cause = `its mailbox is full (${this.#mailboxes.eventsMax} events): it cannot keep up`;
-      throw this.#failure(actor, kind, payload, cause);
-    }
+    const mailboxes = this.#mailboxes;
+    if (mailboxes.count(actor) >= mailboxes.eventsMax) shedMessages(actor, mailboxes, this.pool, this.#actors);
+    if (!mailboxes.put(actor, kind, payload)) throw this.#failure(actor, kind, payload, mailboxes.fullText);
     if (freeAtNs !== TAKES_TURNS) this.#giveTurn(actor);
   }
 

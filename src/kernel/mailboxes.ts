@@ -1,6 +1,6 @@
 import { assert } from "../core/assert.ts";
 
-/** Events that may wait for one busy actor. More mean that the actor cannot keep up, which stops the run. */
+/** Events that may wait for one busy actor. More mean that the actor cannot keep up. */
 export const MAILBOX_EVENTS_MAX = 1 << 20;
 
 const ENTRIES_AT_START = 1024;
@@ -23,6 +23,10 @@ export class Mailboxes {
 
   constructor(options: { mailboxEventsMax?: number } = {}) {
     this.eventsMax = options.mailboxEventsMax ?? MAILBOX_EVENTS_MAX;
+  }
+
+  get fullText(): string {
+    return `its mailbox is full (${this.eventsMax} events): it cannot keep up`;
   }
 
   /** Makes room for an actor. */

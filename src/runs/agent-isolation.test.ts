@@ -154,3 +154,17 @@ test("a group is given up when two of its agents had to be stopped", async () =>
   );
   expect(setAside.map(({ reason }) => reason.includes("of its group"))).toEqual([false, false, true, true]);
 });
+
+test("a replay stops an agent where the run did, though its callback fails earlier", async () => {
+  let lives = 0;
+  const bad: AgentFactory = ({ market }) => {
+    const failsAt = lives++ === 0 ? 100 : 0;
+    let step = 0;
+    const next = (agent: RunningAgent): void => {
+      if (step++ === failsAt) queueMicrotask(() => agent.submit(market, BID));
+      agent.setTimer(5e6);
+    };
+    return { onStart: next, onTimer: next };
+  };
+  expectSetAside(await runBeside(bad, "without a desk"), "acted from a promise");
+});

@@ -88,7 +88,8 @@ export class AgentMaker {
       const guard = guarding && new AgentGuard(name, guarding);
       const make = (): AgentHandlers => createAgent(create, setup, { origin: kind, isLenient: guard === undefined });
       const makeAnew = guard === undefined ? make : (): AgentHandlers => withBars(guard.create(make), bars);
-      return { name, group: { name: spec.name, parameters }, handlers: makeAnew(), makeAnew };
+      const onOverflow = guard?.onOverflow.bind(guard);
+      return { name, group: { name: spec.name, parameters }, handlers: makeAnew(), makeAnew, onOverflow };
     });
     return { kind, market, parameters, agents };
   }

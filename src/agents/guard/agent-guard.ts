@@ -48,6 +48,7 @@ export class AgentGuard implements Gate {
   /** Kept, because the agent may catch it. */
   #stopped: AgentStopped | undefined;
   #calledOutside = false;
+  #overflow: string | undefined;
   #step = 0;
   /** Handlers that are running. */
   #depth = 0;
@@ -128,9 +129,21 @@ export class AgentGuard implements Gate {
     );
   }
 
-  /** The guard needs the start and the answers itself. Other events are not even decoded for an agent that ignores them. */
+  /** Sets the agent aside for a full mailbox. Its orders are canceled at its next event. @returns whether it is out */
+  onOverflow(reason: string): boolean {
+    if (this.#watch === undefined) return false;
+    if (this.#handlers !== undefined && this.#overflow === undefined)
+      this.#options.onSetAside?.(this.#name, "a message", new AgentStopped(reason));
+    this.#overflow = reason;
+    return true;
+  }
+
+  /**
+   * The guard needs the start and the answers itself, and fills to cancel the orders of an agent that has failed since
+   * its last event. Other events are not even decoded for an agent that ignores them.
+   */
   #wants(name: keyof AgentHandlers): boolean {
-    return name === "onStart" || name === "onAnswer" || this.#handlers?.[name] !== undefined;
+    return name === "onStart" || name === "onAnswer" || name === "onFill" || this.#handlers?.[name] !== undefined;
   }
 
   #handle(name: keyof AgentHandlers, agent: RunningAgent, event: unknown): void {
@@ -142,7 +155,9 @@ export class AgentGuard implements Gate {
     this.#depth++;
     try {
       this.#advance();
-      if (this.#calledOutside) this.#stop("it acted from a promise or a callback, while none of its handlers ran");
+      // Callbacks run by the wall clock, so in a replay the journal says when they failed.
+      if (this.#recordedStop === undefined) this.#checkCallbacks();
+      if (this.#overflow !== undefined) this.#stop(this.#overflow);
       const returned = this.#run(handlers, Reflect.get(handlers, name) as AgentCode | undefined, event);
       if (returned !== undefined && (agent.desk === undefined || name === "onBar" || isThenable(returned)))
         throw new TypeError(describeReturned(returned));
@@ -155,9 +170,14 @@ export class AgentGuard implements Gate {
     }
   }
 
+  #checkCallbacks(): void {
+    this.#watch?.throwIfFailed();
+    if (this.#calledOutside) this.#stop("it acted from a promise or a callback, while none of its handlers ran");
+  }
+
   #run(handlers: AgentHandlers, code: AgentCode | undefined, event: unknown): unknown {
     if (code === undefined || this.#watch === undefined) return code?.call(handlers, this.#checked, event);
-    // It would fail anyway, and a loop inside of it could not be interrupted.
+    // It would fail anyway, after sending what comes before its first `await`.
     if (Symbol.toStringTag in code)
       throw new TypeError("expected a synchronous handler, found an async function or a generator");
     return this.#watch.run(this.#timeoutNs, code, handlers, this.#checked, event);
@@ -173,7 +193,7 @@ export class AgentGuard implements Gate {
       this.#options.stoppedPeers.add(this.#name);
       isolation?.onStop?.({ agent: this.#name, step: this.#step, message: messageOf(error) });
     }
-    if (isStopped || !isSupervised) onSetAside?.(this.#name, handler, error);
+    if ((isStopped || !isSupervised) && this.#overflow === undefined) onSetAside?.(this.#name, handler, error);
     if (isSupervised) throw error;
     for (const market of markets) agent.cancelAll(market);
   }

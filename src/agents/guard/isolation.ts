@@ -30,6 +30,8 @@ export interface Watchdog {
 export interface Watch {
   /** Calls `code` on `self`. @throws {AgentStopped} if it takes too long or too much memory */
   run(timeoutNs: Nanos, code: AgentCode, self?: unknown, first?: unknown, second?: unknown): unknown;
+  /** @throws {AgentStopped} if a callback, a promise or a service of the agent has failed */
+  throwIfFailed(): void;
   /** Between these two the agent has called the run's own code, which must not be left half done. */
   shield(): void;
   unshield(): void;

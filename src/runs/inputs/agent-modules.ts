@@ -7,7 +7,7 @@ import type { Services } from "../../kernel/outside.ts";
 import { importAgentFile } from "./module-hooks.ts";
 import { AgentStopped } from "../../agents/guard/isolation.ts";
 import type { Nanos } from "../../core/units.ts";
-import { watchImport } from "../watchdog/watchdog.ts";
+import { FileWatch } from "../watchdog/file-watch.ts";
 
 /** Relative imports, static and dynamic. One in a comment names a file that is there, or it is passed over. */
 const RELATIVE_IMPORT = /\b(?:from|import)\s*\(?\s*["'](\.{1,2}\/[^"'\n]+)["']/g;
@@ -29,9 +29,10 @@ export async function loadAgent(
   copy = 0,
 ): Promise<AgentModule | Pick<Problem, "message">> {
   if (!existsSync(path)) return { message: `there is no file ${path}` };
+  const watch = new FileWatch(path, timeoutNs);
   let loaded: { readonly default?: unknown; readonly services?: unknown };
   try {
-    loaded = (await watchImport(path, () => importAgentFile(path, copy), timeoutNs)) as typeof loaded;
+    loaded = (await watch.import(() => importAgentFile(path, copy))) as typeof loaded;
   } catch (error) {
     if (error instanceof AgentStopped) {
       // Each agent of the file is set aside at its start.
@@ -55,7 +56,10 @@ export async function loadAgent(
     const found = odd === undefined ? typeof services : `${odd[0]}, which is no function`;
     return { message: `${path}: expected \`services\` to be an object of functions, found ${found}` };
   }
-  return { create: create as AgentFactory, services: services as Services };
+  const watched = Object.entries(services as Services).map(
+    ([name, service]) => [name, watch.service(service)] as const,
+  );
+  return { create: watch.factory(create as AgentFactory), services: Object.fromEntries(watched) };
 }
 
 let copies = 0;

@@ -1,7 +1,10 @@
 import { readFileSync } from "node:fs";
+import type { LoadHookSync } from "node:module";
 import { registerHooks, stripTypeScriptTypes } from "node:module";
 import { pathToFileURL } from "node:url";
+import { withSafepoints } from "../watchdog/safepoints.ts";
 
+const OWN_MODULES = new URL("../../", import.meta.url).href;
 const ESM_SYNTAX = /^\s*(?:import|export)\s+(?!type\b|interface\b)/m;
 
 // An agent's file may be anywhere, even where no package is installed: `tradeswarm/…` is the program that runs it.
@@ -11,7 +14,9 @@ registerHooks({
 });
 
 /**
- * Imports an agent's file. Node by itself refuses a TypeScript ES module in two common places: under node_modules, where
+ * Imports an agent's file, with safepoints in all modules that belong to no package.
+ *
+ * Node by itself refuses a TypeScript ES module in two common places: under node_modules, where
  * the installed examples are, and in a project with `"type": "commonjs"`, which `npm init` writes.
  * @param copy each number above 0 gives a new instance of the file and of its relative imports
  */
@@ -24,11 +29,12 @@ export async function importAgentFile(path: string, copy = 0): Promise<unknown> 
       return isCopied ? { ...found, url: found.url + query } : found;
     },
     load: (url, context, next) => {
-      if (!url.startsWith("file:") || !new URL(url).pathname.endsWith(".ts")) return next(url, context);
-      const source = readFileSync(new URL(url), "utf8");
-      if (!ESM_SYNTAX.test(source)) return next(url, context);
-      if (!url.includes("/node_modules/")) return { format: "module-typescript", source, shortCircuit: true };
-      return { format: "module", source: stripTypes(source, url), shortCircuit: true };
+      const loaded = loadModule(url, context, next);
+      const isUsers =
+        /^file:.*\.[cm]?[jt]s(?:$|\?)/.test(url) && !url.includes("/node_modules/") && !url.startsWith(OWN_MODULES);
+      const { source } = loaded;
+      if (!isUsers || !(typeof source === "string" || source instanceof Uint8Array)) return loaded;
+      return { ...loaded, source: withSafepoints(Buffer.from(source).toString()) };
     },
   });
   try {
@@ -37,6 +43,14 @@ export async function importAgentFile(path: string, copy = 0): Promise<unknown> 
     hooks.deregister();
   }
 }
+
+const loadModule: LoadHookSync = (url, context, next) => {
+  if (!url.startsWith("file:") || !new URL(url).pathname.endsWith(".ts")) return next(url, context);
+  const source = readFileSync(new URL(url), "utf8");
+  if (!ESM_SYNTAX.test(source)) return next(url, context);
+  if (!url.includes("/node_modules/")) return { format: "module-typescript", source, shortCircuit: true };
+  return { format: "module", source: stripTypes(source, url), shortCircuit: true };
+};
 
 /** Mutes Node's warning that this function is experimental: the user can do nothing about it. */
 function stripTypes(source: string, sourceUrl: string): string {

@@ -2,6 +2,7 @@
 import { writeSync } from "node:fs";
 import { Session } from "node:inspector";
 import { parentPort, workerData } from "node:worker_threads";
+import { MainThreadTime } from "./main-thread-time.ts";
 import { Excess, WatchWord } from "./watch-state.ts";
 import { Unwinder } from "./unwinder.ts";
 
@@ -19,13 +20,17 @@ export interface WatchdogData {
 }
 
 const LOOK_MS = 20;
+/** How long a condemned call has to reach a safepoint, before the debugger steps in. */
+const GRACE_MS = 200;
 /** How long a condemned call may take to be unwound, and then the process to exit. */
-const UNWIND_MS = 10_000;
+const UNWIND_MS = 5_000;
 const EXIT_MS = 1_000;
 
 const { state, callBytesMax, largeBytes } = workerData as WatchdogData;
 const subjects: Subject[] = [];
-/** The call seen last. Its time is counted in looks, so that a suspended process is not taken for a loop. */
+const time = new MainThreadTime();
+let isEnding = false;
+/** The call seen last. */
 let seen = { call: 0, ms: 0, startBytes: 0, condemnedMs: 0 };
 let session: Session | undefined;
 let unwinder: Unwinder | undefined;
@@ -46,26 +51,33 @@ function look(): void {
     unwinder = undefined;
     return;
   }
-  seen.ms += LOOK_MS;
+  const lapMs = time.lapMs(LOOK_MS);
+  seen.ms += lapMs;
   if (seen.condemnedMs === 0) {
     const isGreedy = bytes - seen.startBytes > callBytesMax;
     if (!isGreedy && seen.ms < state[WatchWord.timeoutMs]) return;
     Atomics.store(state, WatchWord.excess, isGreedy ? Excess.memory : Excess.time);
     Atomics.store(state, WatchWord.condemned, call);
   }
-  seen.condemnedMs += LOOK_MS;
+  seen.condemnedMs += lapMs;
   interrupt(subjects[state[WatchWord.subject]]);
 }
 
 function interrupt({ name, kind }: Subject): void {
-  // An import that only waits is given up by the main thread itself.
-  if (kind === "import" && seen.condemnedMs < 10 * LOOK_MS) return;
+  // Memory cannot wait that long. An import that only waits is given up by the main thread itself.
+  const isUrgent = kind === "agent" && state[WatchWord.excess] === Excess.memory;
+  if (isEnding || seen.condemnedMs <= (isUrgent ? LOOK_MS : GRACE_MS)) return;
   session ??= connect(kind);
-  if (seen.condemnedMs === UNWIND_MS) {
-    writeSync(2, `error: ${name} does not return and cannot be interrupted, so the process ends\n`);
-    session.post("Runtime.evaluate", { expression: "process.exit(1)" });
-  } else if (seen.condemnedMs >= UNWIND_MS + EXIT_MS) process.kill(process.pid, "SIGKILL");
-  else unwinder?.advance();
+  if (seen.condemnedMs < UNWIND_MS) {
+    unwinder?.advance();
+    return;
+  }
+  isEnding = true;
+  writeSync(2, `error: ${name} does not return and cannot be interrupted, so the process ends\n`);
+  // Otherwise the exit would count as the agent's, and be refused.
+  Atomics.store(state, WatchWord.shielded, 1);
+  session.post("Runtime.evaluate", { expression: "process.exit(1)" });
+  setTimeout(() => process.kill(process.pid, "SIGKILL"), EXIT_MS);
 }
 
 function connect(kind: Subject["kind"]): Session {

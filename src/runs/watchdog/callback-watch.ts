@@ -1,0 +1,84 @@
+import { createHook, executionAsyncResource } from "node:async_hooks";
+import { AgentStopped, messageOf } from "../../agents/guard/isolation.ts";
+import { formatDuration } from "../../core/duration.ts";
+import type { Nanos } from "../../core/units.ts";
+import type { CodeOwner } from "./code-owner.ts";
+import { SAFEPOINT } from "./safepoints.ts";
+import { beginCall, condemn, endCall, isCallOpen, runningOwner, safepoint, setOwner } from "./watched-call.ts";
+
+/** Who created a promise, a timer or a socket. */
+const owners = new WeakMap<object, CodeOwner>();
+/** The processor time of each owner's callbacks in this turn of the event loop. An endless chain never ends the turn. */
+const spentNs = new Map<CodeOwner, Nanos>();
+let callback:
+  | { readonly id: number; readonly owner: CodeOwner; readonly startNs: Nanos; readonly isCall: boolean }
+  | undefined;
+/** Node leaves a `queueMicrotask` callback before it reports its error. */
+let lastOwner: CodeOwner | undefined;
+
+/** Watches the callbacks that agents' code schedules, and makes their errors and `process.exit` the agent's failure. */
+export function watchCallbacks(): void {
+  if (SAFEPOINT in globalThis) return;
+  Object.defineProperty(globalThis, SAFEPOINT, { value: safepoint });
+  createHook({ init, before, after }).enable();
+  const exit = process.exit.bind(process);
+  process.exit = (...code) => {
+    const owner = runningOwner();
+    if (owner === undefined) return exit(...code);
+    throw owner.fail(new AgentStopped(`it called process.exit(${code.join("")})`));
+  };
+  // A listener would also change what becomes of errors that are not an agent's.
+  const emit = process.emit.bind(process) as (...args: unknown[]) => boolean;
+  process.emit = ((...args: unknown[]) => claimsError(args) || emit(...args)) as typeof process.emit;
+}
+
+function claimsError([event, error, origin]: readonly unknown[]): boolean {
+  const isRejection = event === "unhandledRejection";
+  const isThrown = event === "uncaughtException" && origin === event;
+  const owner = isRejection ? owners.get(origin as object) : isThrown ? (runningOwner() ?? lastOwner) : undefined;
+  if (owner === undefined) return false;
+  const what = isRejection ? "a promise of its own was rejected" : "a callback of its own threw";
+  owner.fail(new AgentStopped(`${what}: ${messageOf(error)}`));
+  owner.report(error);
+  return true;
+}
+
+function init(_id: number, _type: string, _trigger: number, resource: object): void {
+  const owner = runningOwner();
+  if (owner !== undefined) owners.set(resource, owner);
+}
+
+function before(id: number): void {
+  if (callback !== undefined || runningOwner() !== undefined) return;
+  const owner = owners.get(executionAsyncResource());
+  lastOwner = owner;
+  if (owner === undefined) return;
+  // An import is one call, with all its callbacks.
+  callback = { id, owner, startNs: cpuNs(), isCall: !isCallOpen() };
+  setOwner(owner);
+  if (!callback.isCall) return;
+  beginCall(owner.subject, owner.timeoutNs);
+  if ((spentNs.get(owner) ?? 0) > owner.timeoutNs)
+    owner.fail(new AgentStopped(`its callbacks ran without a break for ${formatDuration(owner.timeoutNs)} (timeout)`));
+  if (owner.failure === undefined) return;
+  condemn();
+  // Its interval or socket would keep the process alive.
+  (executionAsyncResource() as { unref?: () => void }).unref?.();
+}
+
+function after(id: number): void {
+  if (callback?.id !== id) return;
+  const { owner, startNs, isCall } = callback;
+  callback = undefined;
+  setOwner(undefined);
+  if (!isCall) return;
+  endCall(owner);
+  owner.report();
+  if (spentNs.size === 0) setImmediate(() => spentNs.clear());
+  spentNs.set(owner, (spentNs.get(owner) ?? 0) + cpuNs() - startNs);
+}
+
+function cpuNs(): Nanos {
+  const { user, system } = process.threadCpuUsage();
+  return (user + system) * 1000;
+}

@@ -1,0 +1,81 @@
+import type { AgentCode } from "../../agents/guard/isolation.ts";
+import { AgentStopped } from "../../agents/guard/isolation.ts";
+import type { AgentFactory } from "../../agents/port.ts";
+import type { Nanos } from "../../core/units.ts";
+import { NS_PER_SECOND } from "../../core/units.ts";
+import type { Service } from "../../kernel/outside.ts";
+import { watchCallbacks } from "./callback-watch.ts";
+import { CodeOwner } from "./code-owner.ts";
+import { beginCall, endCall, isCondemned, register, runAs, runningOwner, setOwner } from "./watched-call.ts";
+
+const IMPORT_TIMEOUT_NS = 10 * NS_PER_SECOND;
+
+/** Watches the code that all agents of a file share: its top level and its services. If that fails, they all do. */
+export class FileWatch {
+  readonly #owner: CodeOwner;
+
+  /** @param timeoutNs counts for the import only if it is above the default */
+  constructor(path: string, timeoutNs: Nanos) {
+    watchCallbacks();
+    this.#owner = new CodeOwner(path, register({ name: path, kind: "agent" }));
+    this.#owner.timeoutNs = Math.max(timeoutNs, IMPORT_TIMEOUT_NS);
+  }
+
+  /** @throws {AgentStopped} if the file's top level exits, or loops, waits or allocates without end */
+  async import(load: () => Promise<unknown>): Promise<unknown> {
+    const owner = this.#owner;
+    beginCall(register({ name: owner.name, kind: "import" }), owner.timeoutNs);
+    const poll = setInterval(() => {
+      if (isCondemned()) endCall(owner);
+    }, 10);
+    try {
+      return await this.#untilFailure(() => {
+        setOwner(owner);
+        const loading = load();
+        setOwner(undefined);
+        return loading;
+      });
+    } catch (error) {
+      if (!(error instanceof AgentStopped)) throw error;
+      owner.isReported = true;
+      throw new AgentStopped(error.message.replace(/^it /, "the import of its file "));
+    } finally {
+      clearInterval(poll);
+      endCall(owner);
+    }
+  }
+
+  factory(create: AgentFactory): AgentFactory {
+    return (setup) => {
+      const agent = runningOwner();
+      if (agent !== undefined) {
+        agent.file = this.#owner;
+        this.#owner.timeoutNs = agent.timeoutNs;
+      }
+      return create(setup);
+    };
+  }
+
+  service(service: Service): Service {
+    return async (request, signal) => {
+      // The question is asked from within a handler, and calls do not nest.
+      await Promise.resolve();
+      try {
+        return await this.#untilFailure(() => runAs(this.#owner, service as AgentCode, undefined, request, signal));
+      } finally {
+        this.#owner.report();
+      }
+    };
+  }
+
+  async #untilFailure(start: () => unknown): Promise<unknown> {
+    const { promise, resolve, reject } = Promise.withResolvers<unknown>();
+    this.#owner.listeners.add(reject);
+    new Promise((started) => started(start())).then(resolve, reject);
+    try {
+      return await promise;
+    } finally {
+      this.#owner.listeners.delete(reject);
+    }
+  }
+}

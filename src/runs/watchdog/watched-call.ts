@@ -1,0 +1,145 @@
+import { url as debuggerUrl } from "node:inspector";
+import { extname } from "node:path";
+import { setFlagsFromString } from "node:v8";
+import { compileFunction } from "node:vm";
+import { isMainThread, Worker } from "node:worker_threads";
+import type { AgentCode } from "../../agents/guard/isolation.ts";
+import { AgentStopped } from "../../agents/guard/isolation.ts";
+import { formatDuration } from "../../core/duration.ts";
+import type { Nanos } from "../../core/units.ts";
+import { INT32_MAX, NS_PER_MILLISECOND } from "../../core/units.ts";
+import type { CodeOwner } from "./code-owner.ts";
+import { MEMORY_BYTES, MemoryMeter, usedBytes } from "./memory-meter.ts";
+import type { Subject, WatchdogData } from "./watchdog-thread.ts";
+import { Excess, WatchWord } from "./watch-state.ts";
+
+const Word = { ...WatchWord };
+const MIB = 2 ** 20;
+/** One array that grows ends the process at about 1 GiB, whatever the heap's limit. */
+const CALL_BYTES_MAX = Math.min(512 * MIB, MEMORY_BYTES / 4);
+
+// A process has one main thread, and so one watchdog.
+const state = new Int32Array(new SharedArrayBuffer(4 * Object.keys(Word).length));
+const meter = new MemoryMeter();
+let thread: Worker | undefined;
+let subjects = 0;
+let calls = 0;
+let running: CodeOwner | undefined;
+state[Word.condemned] = -1;
+
+/** Calls `code` on `self`. @throws {AgentStopped} if its owner has failed, before or during the call */
+export function runAs(owner: CodeOwner, code: AgentCode, self: unknown, first: unknown, second: unknown): unknown {
+  throwIfFailed(owner);
+  const startBytes = state[Word.isLarge] === 1 ? usedBytes() : 0;
+  let returned: unknown;
+  beginCall(owner.subject, owner.timeoutNs);
+  running = owner;
+  try {
+    returned = enterAgentCode(code, self, first, second);
+  } finally {
+    running = undefined;
+    endCall(owner);
+  }
+  if (startBytes > 0 && meter.isToBlame(owner.subject, startBytes, usedBytes()))
+    owner.fail(new AgentStopped("the process is running out of memory, and this agent has taken the most"));
+  throwIfFailed(owner);
+  return returned;
+}
+
+function throwIfFailed({ failure }: CodeOwner): void {
+  if (failure !== undefined) throw failure;
+}
+
+/** The watchdog's thread finds this function on the stack by its name, and starts it again to end a call. */
+function enterAgentCode(code: AgentCode, self: unknown, first: unknown, second: unknown): unknown {
+  safepoint();
+  return code.call(self, first, second);
+}
+
+export function beginCall(subject: number, timeoutNs: Nanos): void {
+  calls = (calls % INT32_MAX) + 1;
+  state[Word.subject] = subject;
+  state[Word.timeoutMs] = Math.min(INT32_MAX, Math.ceil(timeoutNs / NS_PER_MILLISECOND));
+  state[Word.condemned] = -1;
+  state[Word.shielded] = 0;
+  state[Word.call] = calls;
+}
+
+export function endCall(owner: CodeOwner): void {
+  if (isCondemned()) failForExcess(owner);
+  state[Word.call] = 0;
+}
+
+export function isCallOpen(): boolean {
+  return state[Word.call] !== 0;
+}
+
+/** Whose code is running; undefined for the run's own. */
+export function runningOwner(): CodeOwner | undefined {
+  return state[Word.shielded] === 0 ? running : undefined;
+}
+
+export function setOwner(owner: CodeOwner | undefined): void {
+  running = owner;
+}
+
+/** @throws {AgentStopped} if the running code has to stop */
+export function safepoint(): void {
+  if (!isCondemned()) return;
+  const owner = runningOwner();
+  if (owner !== undefined) throw failForExcess(owner);
+}
+
+export function isCondemned(): boolean {
+  return state[Word.condemned] === state[Word.call];
+}
+
+export function condemn(): void {
+  state[Word.condemned] = state[Word.call];
+}
+
+export function shield(): void {
+  safepoint();
+  state[Word.shielded] = 1;
+}
+
+export function unshield(): void {
+  state[Word.shielded] = 0;
+}
+
+export function looksSoFar(): number {
+  return state[Word.looks];
+}
+
+function failForExcess(owner: CodeOwner): AgentStopped {
+  return owner.failure ?? owner.fail(new AgentStopped(`it ${excessText()}`));
+}
+
+function excessText(): string {
+  return state[Word.excess] === Excess.memory
+    ? `took more than ${Math.round(CALL_BYTES_MAX / MIB)} MiB of memory at once`
+    : `did not return within ${formatDuration(state[Word.timeoutMs] * NS_PER_MILLISECOND)} (timeout)`;
+}
+
+/** Starts the thread at the first need, but not under `--inspect`: a breakpoint would look like a loop. */
+export function register(subject: Subject): number {
+  if (subjects === 0 && isMainThread && debuggerUrl() === undefined) {
+    const workerData: WatchdogData = { state, callBytesMax: CALL_BYTES_MAX, largeBytes: MEMORY_BYTES / 4 };
+    thread = new Worker(new URL(`./watchdog-thread${extname(import.meta.url)}`, import.meta.url), {
+      workerData,
+      execArgv: [],
+    });
+    thread.unref();
+    keepEntryUnoptimized();
+  }
+  thread?.postMessage(subject, []);
+  return subjects++;
+}
+
+/** V8 can abort when it restarts a frame that was inlined into optimized code. */
+function keepEntryUnoptimized(): void {
+  setFlagsFromString("--allow-natives-syntax");
+  const neverOptimize = compileFunction("%NeverOptimizeFunction(code)", ["code"]) as (code: unknown) => void;
+  neverOptimize(enterAgentCode);
+  setFlagsFromString("--no-allow-natives-syntax");
+}
