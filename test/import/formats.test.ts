@@ -96,6 +96,15 @@ describe("tables", () => {
     });
   });
 
+  test("repeated parts count once, but equal trades within one part all count", async () => {
+    const unnumbered = TRADES[1].replace(",17,", ",,");
+    const trades = [TRADES[0], unnumbered, unnumbered, TRADES[2]];
+    const { texts, counts } = await read({ trades, BOOK });
+    expect(counts["trades"]).toBe(3);
+    expect((await read({ trades: [...trades, ...trades], book: [...BOOK, ...BOOK] })).texts).toEqual(texts);
+    expect((await read({ trades, again: trades, BOOK, rest: BOOK.toSpliced(1, 1) })).texts).toEqual(texts);
+  });
+
   test("a table of two instruments needs a symbol", async () => {
     const file = [...TRADES, TRADES[1].replace("A-B", "C-D")];
     await expect(read({ file })).rejects.toThrow("choose with --symbol from acme:A-B, acme:C-D");
@@ -176,6 +185,14 @@ describe("LOBSTER", () => {
   const day = ({ messages = MESSAGES, books = BOOKS, date = "2014-07-11" }) => ({
     [`A_${date}_0_1_message_1.csv`]: messages,
     [`A_${date}_0_1_orderbook_1.csv`]: books,
+  });
+
+  test("a repeated part counts once", async () => {
+    const overlapping = (rows: string[]): string[] => [...rows.slice(0, 20), ...rows.slice(5), ...rows];
+    expect(await read(day({ messages: overlapping(MESSAGES), books: overlapping(BOOKS) }))).toMatchObject({
+      texts: (await read(day({}))).texts,
+      warnings: ["45 messages had come before and were left out"],
+    });
   });
 
   test("one unpacked file finds its partner, and a header in only one of them shifts nothing", async () => {

@@ -13,6 +13,7 @@ import { midnightInNewYork } from "./lobster-names.ts";
 import { type LobsterGrids, LobsterRows } from "./lobster-rows.ts";
 import { LobsterScan } from "./lobster-scan.ts";
 import type { LineFault } from "./quarantine.ts";
+import { RewoundRepeats } from "./repeated-rows.ts";
 
 /**
  * Imports the LOBSTER days of one share in two passes: the first finds the grids, the second writes the rows. Memory
@@ -105,6 +106,7 @@ async function readDay(day: LobsterDay, job: ImportJob, { writer, onMessage }: P
   const messages = new LobsterReader(day.messages, job.pass(writer));
   const books = day.books && new LobsterReader(day.books, job.pass(writer));
   const alignment = new LobsterAlignment(place, levels);
+  const repeats = new RewoundRepeats();
   let [rows, bookRows] = [0, 0];
   const nextBook = async (): Promise<LobsterLevels | undefined> => {
     const line = await books?.next();
@@ -120,12 +122,14 @@ async function readDay(day: LobsterDay, job: ImportJob, { writer, onMessage }: P
       rows++;
       const after = await nextBook();
       const message = line.isOverlong ? OVERLONG : parseLobsterMessage(line.text);
+      if (!("code" in message) && repeats.isRepeated(line.text, message.timeNs)) continue;
       alignment.check("code" in message ? undefined : message, after, line.number);
-      const fault = "code" in message ? message : onMessage(message, after, rows);
+      const fault = "code" in message ? message : onMessage(message, after, rows - repeats.count);
       if (fault !== undefined) quarantine?.add({ file: name, line: line.number, text: line.text, ...fault });
     }
     while ((await books?.next()) !== undefined) bookRows++;
     const rest = books === undefined ? [NO_BOOKS] : alignment.finish(bookRows - rows);
+    if (repeats.count > 0) rest.push(`${repeats.count} messages had come before and were left out`);
     return [...messages.damages, ...(books?.damages ?? []), ...rest];
   } finally {
     await messages.lines.close();

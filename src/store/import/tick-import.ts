@@ -7,6 +7,7 @@ import { readMerged } from "./merged-lines.ts";
 import { ObservedGrid } from "./observed-grid.ts";
 import type { LineFault } from "./quarantine.ts";
 import { FAR_TIME, isNear, receiveMicros, secondsBefore } from "./recording-time.ts";
+import { MergedRepeats } from "./repeated-rows.ts";
 import { dataFields } from "./table-layout.ts";
 import { numericId, TickRows } from "./tick-rows.ts";
 import type { Tick, TickTable } from "./tick-table.ts";
@@ -40,17 +41,25 @@ export async function importTicks(sources: readonly TickSource[], job: ImportJob
   });
   try {
     const rows = new TickRows(writer, { grids, startSeconds });
-    const unsorted: Tick[] = [];
-    const onTick = (tick: Tick): LineFault | undefined => {
+    const unsorted: (readonly [Tick, part: number])[] = [];
+    const repeats = sources.length > 1 || !scan.isSorted ? new MergedRepeats() : undefined;
+    const partOf = partNumbering();
+    let rowsRepeated = 0;
+    const write = (tick: Tick, part: number): void => {
+      if (tick.id === "" && repeats?.isRepeated(keyOf(tick), { time: receiveMicros(tick), part }) === true)
+        rowsRepeated++;
+      else rows.write(tick);
+    };
+    const onTick = (tick: Tick, source: TickSource): LineFault | undefined => {
       if (!scan.isWanted(tick) || !scan.isPlausible(tick)) return undefined;
       const fault = rows.faultOf(tick);
       if (fault !== undefined) return fault;
-      if (scan.isSorted) rows.write(tick);
-      else unsorted.push(tick);
+      if (scan.isSorted) write(tick, partOf(tick, source));
+      else unsorted.push([tick, partOf(tick, source)]);
       return undefined;
     };
     const damages = await readTables(sources, job, { onTick, writer });
-    for (const tick of unsorted.sort((a, b) => scan.compare(a, b))) rows.write(tick);
+    for (const [tick, part] of unsorted.sort(([a], [b]) => scan.compare(a, b))) write(tick, part);
     rows.endFrame();
     if (writer.rows === 0) throw job.quarantine.nothingImported(job.inputPath);
     const counts = { ...rows.counts, linesQuarantined: job.quarantine.lines };
@@ -62,6 +71,7 @@ export async function importTicks(sources: readonly TickSource[], job: ImportJob
       [!scan.isSorted, "the rows were out of order and were sorted by time"],
       [first.isZoneAssumed, "the times have no zone and were read as UTC"],
       [counts.tradesRepeated > 0, `${counts.tradesRepeated} trades had come before and were left out`],
+      [rowsRepeated > 0, `${rowsRepeated} rows had come before and were left out`],
       [table.hasConsecutiveIds && rows.idsSkipped > 0, `${rows.idsSkipped} trade ids are missing`],
       levelsLeftOutWarning(counts.levelsLeftOut),
     ]);
@@ -82,7 +92,7 @@ export async function importTicks(sources: readonly TickSource[], job: ImportJob
 function readTables(
   sources: readonly TickSource[],
   job: ImportJob,
-  { onTick, writer }: { onTick: (tick: Tick) => LineFault | undefined; writer?: RecordingWriter },
+  { onTick, writer }: { onTick: (tick: Tick, source: TickSource) => LineFault | undefined; writer?: RecordingWriter },
 ): Promise<string[]> {
   return readMerged(sources, {
     ...job.pass(writer),
@@ -92,10 +102,10 @@ function readTables(
       return fields && table.read(fields);
     },
     timeOf: (tick) => (tick === undefined || "code" in tick ? undefined : receiveMicros(tick)),
-    onItem: (tick, { number, text }, { name }) => {
+    onItem: (tick, { number, text }, source) => {
       if (tick === undefined || ("code" in tick && writer !== undefined)) return;
-      const fault = "code" in tick ? tick : onTick(tick);
-      if (fault !== undefined) job.quarantine.add({ file: name, line: number, text, ...fault });
+      const fault = "code" in tick ? tick : onTick(tick, source);
+      if (fault !== undefined) job.quarantine.add({ file: source.name, line: number, text, ...fault });
     },
   });
 }
@@ -162,6 +172,26 @@ class TickScan {
       `${inputPath}: a dataset holds one instrument: choose with --symbol from ${[...this.#names].join(", ")}`,
     );
   }
+}
+
+/** Numbers the stretches of the files in which the time never steps back. */
+function partNumbering(): (tick: Tick, source: TickSource) => number {
+  const latest = new Map<TickSource, { readonly part: number; time: number }>();
+  let parts = 0;
+  return (tick, source) => {
+    const time = receiveMicros(tick);
+    let last = latest.get(source);
+    if (last === undefined || time < last.time) {
+      last = { part: parts++, time };
+      latest.set(source, last);
+    }
+    last.time = time;
+    return last.part;
+  };
+}
+
+function keyOf({ kind, side, price, qty, eventMicros }: Tick): string {
+  return `${kind} ${side} ${price} ${qty} ${eventMicros}`;
 }
 
 function nameOf({ venue, symbol = "?" }: Tick): string {
