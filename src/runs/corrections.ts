@@ -47,8 +47,13 @@ export const CORRECTIONS: readonly Correction[] = [
   },
   {
     name: "desk-expiry",
-    rule: "a desk's stops and shadow orders expire",
+    rule: "a desk's stops, large orders and shadow orders expire",
     applies: ({ world }) => hasUsed(world, "expiry"),
+  },
+  {
+    name: "post-only",
+    rule: "a post-only order with a route or an algorithm is denied",
+    applies: ({ world }) => hasUsed(world, "postOnlyInParts"),
   },
   {
     name: "reduce-only",

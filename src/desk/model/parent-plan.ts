@@ -33,6 +33,8 @@ export interface ParentPlan {
   readonly algorithm: Algorithm;
   /** Whether its parts are to close what the agent holds, and no more. */
   readonly reduceOnly?: boolean | undefined;
+  /** The end of the day, for a DAY order. */
+  readonly expiresNs?: Nanos;
   /** Exits for the resulting position. */
   readonly exits?: Exits | undefined;
 }

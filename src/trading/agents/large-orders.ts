@@ -15,6 +15,7 @@ import type { StrategyEntry } from "../../desk/model/entries/strategy-entry.ts";
 import type { FillOutcome } from "../../desk/model/fill-outcome.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
+import { nextDayEndNs } from "../../model/trading-day.ts";
 import { DeskRoutes } from "../desk-routes.ts";
 import type { AgentReports } from "./agent-reports.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
@@ -48,13 +49,26 @@ export class LargeOrders implements DeskObserver {
   start(agent: number, market: number, request: OrderRequest): void {
     const { orderId, side, qtyLots, limitTicks, reduceOnly, exits, signal, algorithm = sweepOf(request) } = request;
     const markets = request.route === "best" ? this.#routes.marketsLike(market) : [market];
-    const plan: ParentPlan = { agent, market, markets, side, qtyLots, limitTicks, algorithm, reduceOnly, exits };
+    const { nowNs, options } = this.#dependencies;
+    const expiry = request.timeInForce === TimeInForce.DAY && { expiresNs: nextDayEndNs(nowNs(), options.dayEndNs) };
+    const plan: ParentPlan = {
+      agent,
+      market,
+      markets,
+      side,
+      qtyLots,
+      limitTicks,
+      algorithm,
+      reduceOnly,
+      exits,
+      ...expiry,
+    };
     if (signal !== undefined && signal.expiresNs < this.#dependencies.context().nowNs) {
       this.#reports.denied(plan, orderId, "intentExpired");
       return;
     }
-    // Parts trade one by one, so they cannot be all or nothing.
-    if (request.timeInForce === TimeInForce.FOK) {
+    // Parts trade one by one, so they cannot be all or nothing, and some take liquidity.
+    if (request.timeInForce === TimeInForce.FOK || request.postOnly) {
       this.#reports.denied(plan, orderId, "invalidIntent");
       return;
     }
@@ -139,13 +153,14 @@ export class LargeOrders implements DeskObserver {
     // The desk has ended between the switch of its strategy and the order's end.
     if (this.#of(plan.agent) !== this.#with(parent)) return [];
     const routes = this.#routesOf(plan, child);
+    const resting = plan.expiresNs === undefined ? TimeInForce.GTC : TimeInForce.DAY;
     return routes.flatMap(({ market, lots, limitTicks }): Part[] => {
       const { agent, side, reduceOnly, exits } = plan;
       const outcome = this.#dependencies.intents.intend(agent, market, {
         side,
         qtyLots: lots,
         limitTicks,
-        timeInForce: child.style === "take" ? TimeInForce.IOC : TimeInForce.GTC,
+        timeInForce: child.style === "take" ? TimeInForce.IOC : resting,
         postOnly: false,
         reduceOnly,
         exits,
@@ -174,12 +189,13 @@ export class LargeOrders implements DeskObserver {
     const { filledLots } = report;
     const qtyLots = plan.qtyLots - filledLots;
     if (agentOrder === undefined || qtyLots === 0) return;
-    this.#reports.order(plan, { status: "canceled", orderId: agentOrder.orderId, qtyLots, leavesLots: 0, filledLots });
+    const status = this.#dependencies.nowNs() >= (plan.expiresNs ?? Infinity) ? "expired" : "canceled";
+    this.#reports.order(plan, { status, orderId: agentOrder.orderId, qtyLots, leavesLots: 0, filledLots });
   }
 }
 
 /** The algorithm for a routed order: sweep at once, and rest the remainder if allowed. */
 function sweepOf({ limitTicks, timeInForce }: OrderRequest): Algorithm {
-  const rests = limitTicks !== undefined && timeInForce === TimeInForce.GTC;
+  const rests = limitTicks !== undefined && (timeInForce === TimeInForce.GTC || timeInForce === TimeInForce.DAY);
   return { kind: "sweep", rests };
 }

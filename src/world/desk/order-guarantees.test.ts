@@ -173,6 +173,21 @@ test("DAY orders expire at midnight, at the venue and at the desk", () => {
   expect([expired(59_999), expired(60_010)]).toEqual([0, 2]);
 });
 
+test.each([{ route: "best" }, { algorithm: { kind: "twap", durationNs: 600e9, slices: 3 } }] as const)(
+  "a DAY order with %j works until midnight",
+  (how) => {
+    const ann = [buy(1000, 9, 995, { timeInForce: "DAY", ...how })];
+    const zoe = [sell(1, 10, 1000), buy(1, 1, 995), cancelAll(2000), sell(59_000, 2, 995), sell(61_000, 9, 995)];
+    const { lots, events } = play({ ann, zoe, rest: 'start: "23:59"', untilMs: 62_000 });
+    expect(lots).toBe(2);
+    expect(events.at(-1)).toMatchObject({ status: "expired" });
+  },
+);
+
+test("a post-only order with a route takes nothing", () => {
+  expect(play({ ann: [buy(1000, 5, 1000, { postOnly: "reject", route: "best" })], zoe: BOOK }).lots).toBe(0);
+});
+
 describe("the audit of the books", () => {
   const scene = { ann: [buy(1000, 15, 1000), cancelAll(1003)], zoe: BOOK, takerBps: 10 };
 

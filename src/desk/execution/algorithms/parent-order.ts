@@ -67,12 +67,15 @@ export class ParentOrder {
 
   /** Nothing more is to be sent: all is filled, or the time is over. */
   isOver(nowNs: Nanos): boolean {
-    return this.filledLots >= this.plan.qtyLots || this.#sliceAt(nowNs) >= this.#slices;
+    const { qtyLots, expiresNs = Infinity } = this.plan;
+    return this.filledLots >= qtyLots || nowNs >= expiresNs || this.#sliceAt(nowNs) >= this.#slices;
   }
 
-  /** When the slice after that time begins. */
+  /** When the slice after that time begins, or the order expires. */
   nextSliceNs(nowNs: Nanos): Nanos {
-    return this.#progress.beganNs + Math.ceil(((this.#sliceAt(nowNs) + 1) * this.#durationNs) / this.#slices);
+    const { expiresNs = Infinity } = this.plan;
+    const nextNs = this.#progress.beganNs + Math.ceil(((this.#sliceAt(nowNs) + 1) * this.#durationNs) / this.#slices);
+    return nowNs < expiresNs ? Math.min(nextNs, expiresNs) : nextNs;
   }
 
   /**

@@ -225,11 +225,12 @@ export class ParentOrders implements DurableStage {
       sentLots += lots;
     }
     assert(sentLots <= (child?.qtyLots ?? 0), "parts never add up to more than what is left of the order");
+    const untilNextNs = parent.nextSliceNs(view.nowNs) - view.nowNs;
     if (algorithm.kind === "sweep") {
       if (parts.size === 0) this.#finish(number, worked);
+      else if (untilNextNs < Infinity) this.#wait(number, worked, untilNextNs);
       return;
     }
-    const untilNextNs = parent.nextSliceNs(view.nowNs) - view.nowNs;
     const pauseNs = Math.min(RETRY_NS_MAX, Math.ceil(durationOf(algorithm) / RETRIES_A_SLICE / slicesOf(algorithm)));
     const isDenied = child !== undefined && sent.length === 0;
     this.#wait(number, worked, isDenied ? Math.min(untilNextNs, pauseNs) : untilNextNs);
