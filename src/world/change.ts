@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { UserError } from "../core/errors.ts";
 import { populationKind } from "./population-kinds.ts";
-import { expectation } from "./scenario/expectation.ts";
+import { expectation } from "../core/expectation.ts";
 import { nearest } from "../core/suggestion.ts";
 import type { Group, World } from "./world.ts";
 

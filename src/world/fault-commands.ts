@@ -10,7 +10,7 @@ import { FAULTS_MAX } from "../network/network-limits.ts";
 import { faultOf } from "./network-fault.ts";
 import { routedGraph } from "./routed-graph.ts";
 import { checkOneFault } from "./scenario/check-faults.ts";
-import { expectation } from "./scenario/expectation.ts";
+import { expectation } from "../core/expectation.ts";
 import { fault as faultSchema } from "./scenario/fault-schema.ts";
 import { readFaultWords } from "./scenario/fault-words.ts";
 import { pathText } from "./scenario/finding.ts";

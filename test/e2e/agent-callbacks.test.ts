@@ -58,6 +58,6 @@ test("agents that fail outside of their handlers are set aside, the other trades
   );
   expect(instruments[0].restingOrders).toBe(2);
   const replay = tradeswarm("replay", "runs/latest");
-expect(replay.stdout).toMatch(/^equal/);
-expect(replay.status).toBe(0);
+  expect(replay.stdout).toMatch(/^equal/);
+  expect(replay.status).toBe(0);
 }, 120_000);

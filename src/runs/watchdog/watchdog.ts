@@ -22,7 +22,7 @@ function watch(name: string, onSlow?: () => void): Watch {
         return runAs(owner, code, self, first, second);
       } finally {
         // The guard reports it.
-        owner.failure = earlier ?? (owner.failure as AgentStopped | undefined);
+        owner.failure = earlier ?? owner.failure;
         if (owner.failure !== undefined) owner.isReported = true;
         if (looksSoFar() !== looks) onSlow?.();
       }

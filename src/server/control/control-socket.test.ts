@@ -28,7 +28,7 @@ function send(line: string): Promise<string> {
 test.each([
   { line: lineOf({ ask: "status" }).padEnd(4_096), problem: "expected at most 4096 bytes" },
   { line: "status", problem: "expected a line of JSON" },
-  { line: "[".repeat(2_000) + "]".repeat(2_000), problem: "expected object" },
+  { line: "[".repeat(2_000) + "]".repeat(2_000), problem: "the line: expected a mapping, found a list" },
   { line: lineOf({ ask: "retry", message: "1" }), problem: "request.message" },
 ])("a bad control request is answered with: $problem", async ({ line, problem }) => {
   expect(await send(line)).toContain(problem);

@@ -2,6 +2,7 @@ import { readdirSync, rmSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import type { Server, Socket } from "node:net";
 import { relative } from "node:path";
+import { mismatches } from "../../core/expectation.ts";
 import { UserError } from "../../core/errors.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
 import { isAlive, readHeartbeat } from "../desk/heartbeat.ts";
@@ -61,9 +62,7 @@ function readRequest(text: string): TimedRequest | string {
   const value = parse(text);
   if (value === undefined) return `expected a line of JSON, found ${JSON.stringify(text.slice(0, 40))}`;
   const read = timedRequest.safeParse(value);
-  return read.success
-    ? read.data
-    : read.error.issues.map(({ path, message }) => `${path.join(".") || "the line"}: ${message}`).join("; ");
+  return read.success ? read.data : mismatches(timedRequest, value, "the line");
 }
 
 /** Why a desk did not answer: no process is listening, or the process hangs. */

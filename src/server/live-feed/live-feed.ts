@@ -14,9 +14,10 @@ import { feedText } from "../../runs/report/feed-rows.ts";
 import { wholeBook } from "../../desk/ingest/whole-book.ts";
 import type { MarketEvent } from "../../desk/model/market-event.ts";
 import { LIVE_SOURCES } from "../../venues/live-sources.ts";
-import type { FeedLine } from "../../venues/paper/live-source.ts";
+import type { FeedLine, LiveSource } from "../../venues/paper/live-source.ts";
 import type { World } from "../../world/world.ts";
 import { lostFeedRecord, marketRecords } from "./market-records.ts";
+import { ReorderBuffer } from "./reorder-buffer.ts";
 
 const TICK_MS = 1_000;
 /** Of a message that was refused. */
@@ -44,6 +45,9 @@ export class LiveFeed {
   readonly #lines: readonly FeedLine[];
   readonly #ticks: NodeJS.Timeout;
   readonly #timers = new Map<number, NodeJS.Timeout>();
+  readonly #buffer = new ReorderBuffer<readonly Int32Array[]>((messages) => {
+    for (const records of messages) this.#hand(records);
+  });
   #nextTimer = 0;
   readonly #log: (text: string) => void;
   readonly #reportedReasons = new Set<RejectReason>();
@@ -108,7 +112,7 @@ export class LiveFeed {
     this.#ticks = setInterval(() => {
       for (const line of this.#lines) line.tick();
       this.ingest.tick();
-      this.#reportRefused();
+      this.#reportRefused(feed);
     }, TICK_MS);
     this.ingest.start();
   }
@@ -116,18 +120,21 @@ export class LiveFeed {
   /** Ends everything, and logs each provider's statistics. */
   end(): void {
     for (const report of this.ingest.reports()) this.#log(`${report.name}: ${feedText(summarizeFeed(report))}`);
+    this.#buffer.flush();
     clearInterval(this.#ticks);
     for (const timer of this.#timers.values()) clearTimeout(timer);
     for (const line of this.#lines) line.end();
   }
 
   /** The first message that is refused for a reason is shown: it may be the venue's format that has changed. */
-  #reportRefused(): void {
+  #reportRefused(feed: LiveSource): void {
     for (const { reason, message } of this.ingest.quarantine.list()) {
       if (this.#reportedReasons.has(reason)) continue;
       this.#reportedReasons.add(reason);
       const text = typeof message === "string" ? message : JSON.stringify(message);
       this.#log(`a message was refused (${reason}), and more like it will be counted: ${text.slice(0, CHARS_SHOWN)}`);
+      const problem = feed.explain?.(text) ?? "";
+      if (problem !== "") this.#log(problem);
     }
   }
 
@@ -137,7 +144,7 @@ export class LiveFeed {
       if (this.#reference.isDegraded) return;
       this.#hasBook = true;
     }
-    for (const records of marketRecords(this.#instrument, event)) this.#hand(records);
+    this.#buffer.add(event, marketRecords(this.#instrument, event));
   }
 
   /** A provider that recovers with its book intact sends no snapshot, but the run's book was cleared. */
@@ -174,6 +181,7 @@ export class LiveFeed {
       alarm,
       onFeedState: (_market, isDegraded) => {
         this.#hasBook = false;
+        this.#buffer.flush();
         if (isDegraded) this.#hand(lostFeedRecord(this.#instrument));
         // Deferred, because the cause may be a snapshot that is about to be emitted.
         else queueMicrotask(() => this.#restoreBook());
@@ -197,6 +205,7 @@ export class LiveFeed {
     this.#isFull = true;
     for (const line of this.#lines) line.close();
     this.#after(0, () => {
+      this.#buffer.flush();
       this.#isFull = false;
       for (const provider of this.#lines.keys()) this.ingest.onDown(provider);
     });

@@ -1,5 +1,6 @@
 import { z } from "zod";
 
+import { mismatches } from "../../core/expectation.ts";
 import { decimalGrid } from "../../core/decimal.ts";
 import { CHUNK_ROWS_MAX, COLUMNS_MAX } from "./dataset-layout.ts";
 
@@ -61,7 +62,7 @@ export function parseDatasetJson<S extends z.ZodType>(schema: S, text: string): 
   }
   const result = schema.safeParse(value);
   if (result.success) return result.data;
-  return { problem: result.error.issues.map(({ path, message }) => `${path.join(".")}: ${message}`).join("; ") };
+  return { problem: mismatches(schema, value, "the JSON") };
 }
 
 function isGrid(text: string): boolean {

@@ -5,6 +5,7 @@ import { BinanceLine } from "./connection.ts";
 import type { FeedAddress, LiveSource } from "../paper/live-source.ts";
 import { readBinanceMessage } from "./messages.ts";
 import type { SnapshotLimits } from "./snapshot-endpoint.ts";
+import { statisticsProblem } from "./statistics.ts";
 import { SnapshotEndpoint } from "./snapshot-endpoint.ts";
 
 /** Binance ends a connection after 24 hours. Each provider renews its own earlier, and at another time. */
@@ -50,6 +51,7 @@ function sourceOf({ rules, providers, parts, snapshot }: BinanceFeed): LiveSourc
     rules,
     providers,
     read: readBinanceMessage,
+    explain: statisticsProblem,
     createLines: (lines) => {
       const endpoints = new Map(
         lines.map(({ snapshots, nowMs }) => [snapshots, new SnapshotEndpoint(snapshots, snapshot, nowMs)]),

@@ -3,6 +3,7 @@ import { expect, test } from "vitest";
 import { decimalGrid } from "../../core/decimal.ts";
 import { Side } from "../../model/side.ts";
 import { readBinanceMessage } from "./messages.ts";
+import { BINANCE_FEEDS } from "./feeds.ts";
 
 const BTC = { market: 0, symbol: "BTCUSDT", tick: decimalGrid("0.1"), lot: decimalGrid("0.001") };
 const EPOCH_MS = 1_780_000_000_000;
@@ -74,4 +75,11 @@ test.each([
   ["a bar without prices", { e: "kline", E: 1, s: "BTCUSDT", k: { x: true } }],
 ])("%s is unreadable", (_, data) => {
   expect(read(data)).toBe("unreadable");
+});
+
+test("the field that makes statistics unreadable is named", () => {
+  const text = JSON.stringify({ data: { e: "markPriceUpdate", s: "A", E: 1, p: 5, r: "" } });
+  expect(BINANCE_FEEDS["binance-usdm"].explain?.(text)).toBe(
+    "p: expected a text, found 5; T: expected a number, found nothing",
+  );
 });

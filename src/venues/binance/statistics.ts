@@ -1,5 +1,6 @@
 import { z } from "zod";
 
+import { mismatches } from "../../core/expectation.ts";
 import type { DecimalGrid } from "../../core/decimal.ts";
 import { parseOnGrid } from "../../core/decimal.ts";
 import type { FeedMessage } from "../../desk/ingest/feed-message.ts";
@@ -106,5 +107,16 @@ export function readBinanceStatistics(data: unknown, of: StatisticsOf): readonly
       const qtyLots = wholeLots(filled, lot);
       return qtyLots === 0 ? [] : [{ kind: "liquidation", ...from, side, priceTicks, qtyLots }];
     }
+  }
+}
+
+/** The fields for which a frame of statistics is unreadable; empty for any other text. */
+export function statisticsProblem(text: string): string {
+  try {
+    const frame = JSON.parse(text) as { readonly e?: unknown; readonly data?: { readonly e?: unknown } };
+    const data = frame.data ?? frame;
+    return KINDS.has(data.e) ? mismatches(statistics, data, "the message") : "";
+  } catch {
+    return "";
   }
 }

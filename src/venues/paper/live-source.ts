@@ -28,6 +28,8 @@ export interface LiveSource {
     },
     times: { readonly receiveNs: Nanos; readonly epochNs: number },
   ): readonly FeedMessage[] | "unreadable";
+  /** Why a text is unreadable; empty if that is not known. */
+  explain?(text: string): string;
 }
 
 export interface FeedLineOptions extends FeedAddress {

@@ -1,6 +1,6 @@
 import { scenarioJsonSchema } from "./json-schema.ts";
 import type { Path } from "./finding.ts";
-import { alternatives } from "./expectation.ts";
+import { alternatives } from "../../core/expectation.ts";
 import { nearest } from "../../core/suggestion.ts";
 
 /** Keys that a message lists when none of them is near. */

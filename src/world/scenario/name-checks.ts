@@ -1,4 +1,4 @@
-import { alternatives } from "./expectation.ts";
+import { alternatives } from "../../core/expectation.ts";
 import type { Finding, Path } from "./finding.ts";
 import { nearest } from "../../core/suggestion.ts";
 

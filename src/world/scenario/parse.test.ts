@@ -2,7 +2,7 @@ import { describe, expect, test } from "vitest";
 
 import { UserError } from "../../core/errors.ts";
 import { POPULATION_KINDS } from "../population-kinds.ts";
-import { alternatives } from "./expectation.ts";
+import { alternatives } from "../../core/expectation.ts";
 import { PROBLEMS_MAX } from "./finding.ts";
 import { SCENARIO_CHARS_MAX, parseScenario } from "./parse.ts";
 

@@ -2,7 +2,7 @@ import type { z } from "zod";
 import type { Problem } from "../../core/errors.ts";
 import { UserError } from "../../core/errors.ts";
 import { checkScenario } from "./check.ts";
-import { expectation, innermost } from "./expectation.ts";
+import { expectation, innermost } from "../../core/expectation.ts";
 import type { Finding, Path } from "./finding.ts";
 import { PROBLEMS_MAX, pathText } from "./finding.ts";
 import type { ReadFile } from "./graph-file.ts";

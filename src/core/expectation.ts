@@ -34,6 +34,22 @@ export function expectation(issue: z.core.$ZodRawIssue): string | undefined {
   }
 }
 
+/** Why a schema refuses a value: each place, what was expected there and what was found. @param whole names the value */
+export function mismatches(schema: z.ZodType, value: unknown, whole: string): string {
+  const issues = schema.safeParse(value, { error: expectation }).error?.issues ?? [];
+  const texts = issues.flatMap(innermost).map(({ path, message }) => {
+    let found = value;
+    for (const key of path) found = found instanceof Object ? Reflect.get(found, key) : undefined;
+    return `${path.join(".") || whole}: ${message}, found ${found === undefined ? "nothing" : brief(found)}`;
+  });
+  return [...new Set(texts)].join("; ");
+}
+
+function brief(value: unknown): string {
+  if (value instanceof Object) return Array.isArray(value) ? "a list" : "a mapping";
+  return JSON.stringify(value).slice(0, 40);
+}
+
 function unionExpectation(branches: readonly (readonly z.core.$ZodIssue[])[]): string {
   const expected = branches.flatMap(([{ message }]) => message.replace(/^expected /, "").split(" or "));
   return `expected ${alternatives([...new Set(expected)])}`;
