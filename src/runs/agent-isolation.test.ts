@@ -90,6 +90,11 @@ describe.each(["without a desk", "on a desk"] as const)("a bad argument %s", (pl
     expectSetAside(await runBeside(acting(1e9, act), place), reason);
   });
 
+  test("does not include a market order's price of 0", async () => {
+    const { setAside } = await runBeside(acting(1e9, order({ orderType: "market", priceTicks: 0 })), place);
+    expect(setAside).toBeUndefined();
+  });
+
   test("cannot cancel the timers of others", async () => {
     const cancels: Act = (agent) => Array.from({ length: 100 }, (_, timer) => agent.cancelTimer(timer));
     expect((await runBeside(acting(1e9, cancels), place)).instruments[0].restingOrders).toBe(3);

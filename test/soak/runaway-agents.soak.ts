@@ -16,8 +16,18 @@ test.each([
   ["allocates without end", onTimer("for (;;) this.kept.push(new Array(1e5).fill(1));"), "of memory at once", 1],
   ["leaks", onTimer("this.kept.push(new Array(1e5).fill(1)); agent.setTimer(1e6);"), "running out of memory", 1],
   ["loops during Ctrl-C", onTimer("process.kill(process.pid, 'SIGINT'); for (;;);"), "did not return", 130],
-  ["allocates in a callback", onTimer("setImmediate(() => { for (;;) this.kept.push(new Array(1e5).fill(1)); }); agent.setTimer(1e7);"), "of memory at once", 1],
-  ["loops in hot code", onTimer("for (let i = 0; i < 1e5 || agent.nowNs > 9e9; i++); agent.setTimer(1e7);"), "did not return", 1],
+  [
+    "allocates in a callback",
+    onTimer("setImmediate(() => { for (;;) this.kept.push(new Array(1e5).fill(1)); }); agent.setTimer(1e7);"),
+    "of memory at once",
+    1,
+  ],
+  [
+    "loops in hot code",
+    onTimer("for (let i = 0; i < 1e5 || agent.nowNs > 9e9; i++); agent.setTimer(1e7);"),
+    "did not return",
+    1,
+  ],
   ["hangs in a regular expression", onTimer("/(a+)+$/.test('a'.repeat(60) + '!');"), "did not return", 1],
 ])("an agent that %s is set aside, and the run replays", (_, source, reason, exitCode) => {
   using folder = new RunsFolder();

@@ -93,7 +93,8 @@ function conflictOf(order: AnyOrder): string | undefined {
   const isStop = orderType === "stop" || orderType === "stopLimit";
   if ((order.qtyLots === undefined) === (order.size === undefined))
     return `: expected qtyLots or size, found ${order.size === undefined ? "neither" : "both"}`;
-  if (order.priceTicks !== undefined && (orderType === "market" || orderType === "stop"))
+  // 0 stands for no price.
+  if ((order.priceTicks ?? 0) !== 0 && (orderType === "market" || orderType === "stop"))
     return `.priceTicks: a ${orderType} order has no price; did you mean orderType "${isStop ? "stopLimit" : "limit"}"?`;
   if (isStop && order.triggerTicks === undefined) return ".triggerTicks: expected the stop's trigger, found nothing";
   if (!isStop && (order.triggerTicks ?? order.trailTicks) !== undefined) {
