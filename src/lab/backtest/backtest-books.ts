@@ -45,8 +45,9 @@ export class BacktestBooks {
     const owedUnits = Math.max(0, 0 - account.cashUnits, 0 - account.valueAt(priceTicks));
     this.#interestUnits += (owedUnits * borrow * (timeMs - this.#accruedMs)) / (daysPerYear * MS_PER_DAY);
     this.#accruedMs = timeMs;
-    this.#charge("borrow", Math.floor(this.#interestUnits));
-    this.#interestUnits %= 1;
+    const units = Math.round(this.#interestUnits);
+    this.#interestUnits -= units;
+    this.#charge("borrow", units);
   }
 
   fill(timeMs: number, fill: BarFill): void {

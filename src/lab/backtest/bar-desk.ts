@@ -51,7 +51,10 @@ export class BarDesk implements BarClient {
     const isAtLimit = this.risk.mark(closeTicks, this.nowNs) !== undefined;
     if (isAtLimit && !this.#isAtLossLimit) this.lossLimitsReached++;
     this.#isAtLossLimit = isAtLimit;
-    if (!isAtLimit) return;
+    if (isAtLimit) this.#cancelOpeningOrders();
+  }
+
+  #cancelOpeningOrders(): void {
     let closable = Math.abs(this.account.lots);
     for (const order of this.venue.orders.all) {
       if (order.reservation === undefined) continue;
@@ -143,6 +146,12 @@ export class BarDesk implements BarClient {
       feeUnits,
       tradeId: ++this.#fills,
     });
+    if (order?.reservation !== undefined) return;
+    // Working orders that were to close these lots would now open a position.
+    const beyond = this.risk.beyondLimits(fill, this.nowNs);
+    for (const other of this.venue.orders.all)
+      if (beyond.includes(other.reservation ?? 0)) this.venue.orders.end(other, "canceled", "positionLimit");
+    if (this.#isAtLossLimit) this.#cancelOpeningOrders();
   }
 
   /** Reports an order that is not open as unknown. */

@@ -128,6 +128,13 @@ export class BarRisk {
     this.#engine.onFill(order?.reservation ?? 0, AGENT, 0, side, qtyLots);
   }
 
+  /** The reservations that break a limit after a fill that had none, such as an exit's. */
+  beyondLimits({ side, priceTicks }: BarFill, nowNs: Nanos): readonly number[] {
+    if (this.#engine.desk.exposure.working(AGENT, 0, side) === 0) return [];
+    this.#moveTo(priceTicks);
+    return this.#engine.ordersBeyondLimits(nowNs);
+  }
+
   release(order: BarOrder): void {
     if (order.reservation !== undefined) this.#engine.onDone(order.reservation);
     order.reservation = undefined;
