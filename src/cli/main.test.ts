@@ -75,10 +75,13 @@ test("help begins with examples, and names every command", async () => {
   const named = Array.from(commands.matchAll(/^ {2}(\w+) /gm), ([, name]) => name);
   expect(named).toEqual([
     "run",
+    "backtest",
     "replay",
     "export",
     "features",
     "study",
+    "decisions",
+    "mcp",
     "surveil",
     "import",
     "data",
