@@ -25,8 +25,12 @@ import { settingsOfFlags, sourcesOfFlags } from "./backtest-options.ts";
 import { ProgressBar } from "./progress.ts";
 import { shellWord } from "./shell-word.ts";
 import { createTerminal } from "./terminal.ts";
+import type { LayerRow } from "../lab/backtest/layers/compare-layers.ts";
+import { compareLayers, layersFinding, layersText } from "../lab/backtest/layers/compare-layers.ts";
+import type { MarketFlags } from "./market-options.ts";
+import { hasMarketModel, marketModelOf } from "./market-options.ts";
 
-export interface BacktestCommandOptions extends BacktestFlags {
+export interface BacktestCommandOptions extends BacktestFlags, MarketFlags {
   readonly check?: boolean;
   readonly runs: string;
   readonly json?: boolean;
@@ -40,15 +44,27 @@ export async function backtestCommand(
   args: readonly string[],
 ): Promise<number> {
   const terminal = createTerminal(options);
-  const [settings, sources] = [settingsOfFlags(options), sourcesOfFlags(file, options)];
+  const given = settingsOfFlags(options);
+  const sources = {
+    ...sourcesOfFlags(file, options),
+    readsBook: hasMarketModel(options) || options.queue !== undefined,
+  };
   const bar = new ProgressBar(terminal);
   const started = new Date();
   try {
     const inputs = await withConsole("stderr", () => loadInputs(sources, (share) => bar.update(share, "reading")));
+    const settings = { ...given, marketModel: marketModelOf(options, inputs) };
     const code = codeFiles(file);
     bar.clear();
     for (const warning of warningsOf(inputs, code, settings)) terminal.log(`warning: ${warning}`);
-    const { record, orders } = await runChecked({ file, inputs, settings, bar, isChecked: options.check !== false });
+    const { record, orders, layers } = await runChecked({
+      file,
+      inputs,
+      settings,
+      bar,
+      isChecked: options.check !== false,
+      isCompared: options.compare === true,
+    });
     bar.clear();
     const command = ["tradeswarm", ...args].map(shellWord).join(" ");
     const directory = RunDirectory.create(options.runs, inputs.name === "latest" ? "backtest" : inputs.name, started);
@@ -88,9 +104,13 @@ export async function backtestCommand(
         ...record.counts,
         findings,
         checklist,
+        layers,
         run,
       });
-    else terminal.out(`${resultsText(results)}Report: ${directory.report}`);
+    else
+      terminal.out(
+        `${resultsText(results)}${layers === undefined ? "" : `\n${layersText(layers)}\n`}Report: ${directory.report}`,
+      );
     return ExitCode.ok;
   } finally {
     bar.clear();
@@ -103,6 +123,7 @@ interface Job {
   readonly settings: BacktestSettings;
   readonly bar: ProgressBar;
   readonly isChecked: boolean;
+  readonly isCompared: boolean;
 }
 
 async function runChecked({
@@ -111,7 +132,8 @@ async function runChecked({
   settings,
   bar,
   isChecked,
-}: Job): Promise<{ record: BacktestRecord; orders: readonly Checkpoint[] }> {
+  isCompared,
+}: Job): Promise<{ record: BacktestRecord; orders: readonly Checkpoint[]; layers: LayerRow[] | undefined }> {
   let [phase, shownMs] = ["trading", 0];
   const onProgress = (share: number, timeMs: number): void => {
     if (performance.now() - shownMs < 100) return;
@@ -135,7 +157,17 @@ async function runChecked({
           sentence: "Look-ahead, warm-up and delay were not checked: leave out --no-check.",
         } as const,
       ];
-  return { record: { ...record, findings: [...(record.findings ?? []), ...findings] }, orders: checkpoints };
+  const layers = isCompared
+    ? await withConsole("nowhere", () =>
+        compareLayers({ record, checkpoints, settings, rerun }, inputs, (layer) => void (phase = `comparing ${layer}`)),
+      )
+    : undefined;
+  const compared = layers === undefined ? [] : [layersFinding(layers)];
+  return {
+    layers,
+    record: { ...record, findings: [...(record.findings ?? []), ...compared, ...findings] },
+    orders: checkpoints,
+  };
 }
 
 function warningsOf(

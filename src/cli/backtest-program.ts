@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import type { BacktestCommandOptions } from "./backtest-command.ts";
 import { addBacktestFlags } from "./backtest-options.ts";
+import { addMarketFlags } from "./market-options.ts";
 
 export const BACKTEST_EXAMPLES = [
   ["tradeswarm backtest my-agent.ts --data btc-1h.csv", "tests a strategy on candles"],
@@ -12,10 +13,11 @@ export const BACKTEST_EXAMPLES = [
     "tradeswarm backtest my-agent.ts --data btc-1h.csv --set fast=10 --limit drawdownMax=2000",
     "another parameter, behind a risk limit",
   ],
+  ["tradeswarm backtest my-agent.ts --data btcusdt.tsd --compare", "what spread, queue and impact cost"],
 ] as const;
 
 export function addBacktestCommand(command: Command, exitWith: (code: number) => void): void {
-  addBacktestFlags(command)
+  addMarketFlags(addBacktestFlags(command))
     .description("test a strategy on candles or trades, and report how far the result can be trusted")
     .argument("<agent>", "file with the agent as default export")
     .option("--check", "rerun to check look-ahead, warm-up, fees, delay and ambiguous bars (the default)")

@@ -74,6 +74,7 @@ async function reload(manifest: BacktestManifest, run: string, options: Options)
     data,
     funding: find(manifest.funding).at(0),
     reading: manifest.reading,
+    readsBook: manifest.settings.marketModel !== undefined,
   });
   for (const [file, found] of [
     [manifest.data.at(0), inputs.bars.sha256],

@@ -54,7 +54,10 @@ export class BacktestBooks {
     this.#options.recorder.fill(this.#tracked(timeMs, fill));
   }
 
-  #tracked(timeMs: number, { side, priceTicks, qtyLots, feeUnits, slippageTicks }: BarFill): TrackFill {
+  #tracked(
+    timeMs: number,
+    { side, priceTicks, qtyLots, feeUnits, slippageTicks, spreadTicks = 0, impactTicks = 0 }: BarFill,
+  ): TrackFill {
     const { agent, instrument } = this.#options;
     return {
       timeMs,
@@ -64,6 +67,8 @@ export class BacktestBooks {
       price: numberOnGrid(priceTicks, instrument.tick),
       qty: numberOnGrid(qtyLots, instrument.lot),
       fee: feeUnits / this.#unitsPerMoney,
+      spread: (spreadTicks * qtyLots * instrument.tickLotUnits) / this.#unitsPerMoney,
+      impact: (impactTicks * qtyLots * instrument.tickLotUnits) / this.#unitsPerMoney,
       slippage: (slippageTicks * qtyLots * instrument.tickLotUnits) / this.#unitsPerMoney,
     };
   }

@@ -4,6 +4,7 @@ import { loadFreshAgent } from "../../runs/inputs/agent-modules.ts";
 import type { BarOptions } from "../data/bars.ts";
 import { openBars, openFunding } from "../data/bars.ts";
 import type { BacktestOptions } from "./run-backtest.ts";
+import { openBook } from "./layers/recorded-book.ts";
 
 /** The files of a backtest, and how to read them. */
 export interface BacktestSources {
@@ -11,9 +12,11 @@ export interface BacktestSources {
   readonly data: readonly string[];
   readonly funding?: string | undefined;
   readonly reading: Omit<BarOptions, "signal" | "onProgress">;
+  /** Whether to load the order book too, if the data has one. */
+  readonly readsBook?: boolean;
 }
 
-export type BacktestInputs = Pick<BacktestOptions, "agent" | "bars" | "funding"> & { readonly name: string };
+export type BacktestInputs = Pick<BacktestOptions, "agent" | "bars" | "book" | "funding"> & { readonly name: string };
 
 /** Loads the agent first, because a mistake there shows sooner than one in a long file. @throws {UserError} */
 export async function loadInputs(
@@ -31,5 +34,11 @@ export async function loadInputs(
     throw new UserError(
       `${sources.data[0]}: expected at least 2 ${bars.kind}, one to decide on and one to trade in, found 1`,
     );
-  return { name: parse(sources.agent).name, agent, bars, funding };
+  return {
+    name: parse(sources.agent).name,
+    agent,
+    bars,
+    funding,
+    book: sources.readsBook === true ? openBook(sources.data) : undefined,
+  };
 }

@@ -4,6 +4,8 @@ import type { Nanos } from "../../core/units.ts";
 import type { FeatureDeclaration } from "../../desk/signal/features/feature-spec.ts";
 import { FeatureStore } from "../../desk/signal/features/feature-store.ts";
 import type { TickBar } from "../../venues/bars/bar-order.ts";
+import type { Quote, Trade } from "../../agents/port.ts";
+import { Side } from "../../model/side.ts";
 
 /** `agent.desk` in a backtest. Features see each bar as four quotes without a spread, and one trade. */
 export class BarFeatures implements AgentDesk {
@@ -56,6 +58,19 @@ export class BarFeatures implements AgentDesk {
       },
       openNs,
     );
+  }
+
+  /** Takes real trades and quotes in place of bars. */
+  addTicks(nowNs: Nanos, trades: readonly Trade[], quote: Quote | undefined): void {
+    const store = this.#store;
+    if (store.specs.length === 0) return;
+    const head = { market: 0, sequence: 0, eventNs: nowNs, receiveNs: nowNs };
+    for (const { side, priceTicks, qtyLots } of trades) {
+      const aggressor = side === "none" ? undefined : Side[side];
+      store.onMarketEvent({ kind: "trade", ...head, tradeId: "", priceTicks, qtyLots, aggressor }, nowNs);
+    }
+    if (quote !== undefined) store.onMarketEvent({ kind: "quote", ...quote, ...head }, nowNs);
+    this.onClose(nowNs);
   }
 
   declareFeature(declaration: FeatureDeclaration): void {

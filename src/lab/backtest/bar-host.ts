@@ -60,7 +60,7 @@ export class BarHost implements AgentHost {
   onBar(closed: Bar): void {
     const { agent } = this;
     const wants = this.#wants;
-    if (this.#trading.reports.length > 0) this.#deliverReports();
+    this.deliverReports();
     const { delayBars } = this.#options;
     this.desk.onClose(this.nowNs);
     if (delayBars > 0 && this.#delayed.push(closed) <= delayBars) return;
@@ -68,44 +68,45 @@ export class BarHost implements AgentHost {
     this.#bars++;
     this.#volume += bar.volume;
     agent.handlers.onBar?.(agent, bar);
-    if (this.#timers.length > 0) this.#fireTimers();
+    if (this.#timers.length > 0) this.fireTimers();
     if (wants.quotes || wants.trades || wants.oneQuote) this.#deliverClose(bar);
   }
 
   /** Hands the agent's commands to the desk, just before a bar opens. */
   flush(dayEndNs: Nanos): void {
     const outbox = this.#outbox;
+    if (outbox.length > 0) for (const command of outbox.splice(0)) this.execute(command, dayEndNs);
+  }
+
+  protected execute(command: BarCommand, dayEndNs: Nanos): void {
     const trading = this.#trading;
-    if (outbox.length === 0) return;
-    for (const command of outbox.splice(0)) {
-      if (command.kind === "submit") {
-        const { timeInForce, handling } = command.request;
-        const expiresNs = timeInForce === TimeInForce.DAY ? dayEndNs : (handling?.expireTimeNs ?? Infinity);
-        trading.venue.orders.submit(barOrder(command.request, expiresNs));
-      } else if (command.kind === "replace") trading.replace(command.orderId, command.change);
-      else if (command.kind === "cancel") trading.cancel(command.orderId);
-      else trading.cancelAll();
-    }
+    if (command.kind === "submit") {
+      const { timeInForce, handling } = command.request;
+      const expiresNs = timeInForce === TimeInForce.DAY ? dayEndNs : (handling?.expireTimeNs ?? Infinity);
+      trading.venue.orders.submit(barOrder(command.request, expiresNs));
+    } else if (command.kind === "replace") trading.replace(command.orderId, command.change);
+    else if (command.kind === "cancel") trading.cancel(command.orderId);
+    else trading.cancelAll();
   }
 
   submit(_market: Market, request: OrderRequest): void {
     if (request.algorithm !== undefined) unsupported("submit", "execution algorithms");
-    this.#send({
+    this.send({
       kind: "submit",
       request: request.size === undefined ? request : { ...request, size: { ...request.size } },
     });
   }
 
   cancel(_market: Market, orderId: number): void {
-    this.#send({ kind: "cancel", orderId });
+    this.send({ kind: "cancel", orderId });
   }
 
   replace(_market: Market, orderId: number, change: OrderTerms): void {
-    this.#send({ kind: "replace", orderId, change });
+    this.send({ kind: "replace", orderId, change });
   }
 
   cancelAll(): void {
-    this.#send({ kind: "cancelAll" });
+    this.send({ kind: "cancelAll" });
   }
 
   subscribe(_market: Market, { depth = "quotes" }: FeedOptions): void {
@@ -159,12 +160,13 @@ export class BarHost implements AgentHost {
     // Bars are too coarse for processing time; `delayBars` stands for it.
   }
 
-  #send(command: BarCommand): void {
+  protected send(command: BarCommand): void {
     this.#options.onCommand(command);
     this.#outbox.push(command);
   }
 
-  #deliverReports(): void {
+  protected deliverReports(): void {
+    if (this.#trading.reports.length === 0) return;
     const { agent } = this;
     for (const report of this.#trading.reports.splice(0)) {
       if ("status" in report) agent.handlers.onOrder?.(agent, report);
@@ -175,11 +177,17 @@ export class BarHost implements AgentHost {
     }
   }
 
-  /** A timer that is set in `onTimer` waits for the next close, however short it is. */
-  #fireTimers(): void {
+  protected get nextTimerNs(): Nanos {
     const timers = this.#timers;
     if (!this.#areTimersSorted) timers.sort((a, b) => b.dueNs - a.dueNs || b.id - a.id);
     this.#areTimersSorted = true;
+    return timers.at(-1)?.dueNs ?? Infinity;
+  }
+
+  /** A timer that is set in `onTimer` waits for the next call, however short it is. */
+  protected fireTimers(): void {
+    if (this.nextTimerNs > this.nowNs) return;
+    const timers = this.#timers;
     const due = timers.splice(timers.findLastIndex(({ dueNs }) => dueNs > this.nowNs) + 1);
     for (const { id, tag } of due.toReversed())
       if (this.#liveTimers.delete(id)) this.agent.handlers.onTimer?.(this.agent, tag);

@@ -41,20 +41,15 @@ export class BarLoop {
   }
 
   step(chunk: BarChunk, row: number): void {
-    const { bars, desk, host, books, calendar, originMs } = this.#parts;
+    const { bars, desk, books } = this.#parts;
     const openMs = chunk.openMs[row];
     this.closeIfDue(openMs);
-    if (openMs >= this.#dayEndMs) {
-      this.#dayEndMs = calendar.dayOf(openMs).endMs;
-      desk.risk.startDay();
-    }
+    this.enterDay(openMs);
     this.#setClock(openMs);
     const volume = bars.hasVolume ? chunk.volume[row] : NaN;
     const ticks = this.#inTicks(chunk, row, volume);
     books.accrue(openMs, ticks.open);
-    host.flush((this.#dayEndMs - originMs) * 1e6);
-    if (volume !== 0 || ticks.high > ticks.low) desk.venue.trade(ticks);
-    host.desk.add(ticks, Math.round((volume || 0) * this.#lotsPerUnit));
+    this.trade(ticks, volume, chunk.side?.[row] ?? 0);
     // Months, and days on which the clocks change, can be shorter than the usual interval.
     const closeMs = Math.min(
       openMs + bars.intervalMs,
@@ -65,8 +60,38 @@ export class BarLoop {
     desk.mark(ticks.close);
     this.isRuined = books.mark(closeMs, ticks.close, chunk.close[row]) <= 0;
     this.rows++;
-    this.#gather(chunk, row, volume || 0);
+    this.gather(chunk, row, volume || 0, ticks);
     this.closeIfDue(closeMs);
+  }
+
+  /** The agent has seen only rows that open before this time. */
+  get knownMs(): number {
+    return this.nowMs;
+  }
+
+  protected get barEndMs(): number {
+    return this.#forming.endMs;
+  }
+
+  protected trade(ticks: TickBar, volume: number, _taker: number): void {
+    const { host, desk } = this.#parts;
+    host.flush(this.enterDay(this.nowMs));
+    if (volume !== 0 || ticks.high > ticks.low) desk.venue.trade(ticks);
+    host.desk.add(ticks, this.lotsOf(volume));
+  }
+
+  /** Starts a new day if it is due. @returns its end, in nanoseconds on the agent's clock */
+  protected enterDay(timeMs: number): number {
+    const { calendar, desk, originMs } = this.#parts;
+    if (timeMs >= this.#dayEndMs) {
+      this.#dayEndMs = calendar.dayOf(timeMs).endMs;
+      desk.risk.startDay();
+    }
+    return (this.#dayEndMs - originMs) * 1e6;
+  }
+
+  protected lotsOf(volume: number): number {
+    return Math.round((volume || 0) * this.#lotsPerUnit);
   }
 
   #inTicks(chunk: BarChunk, row: number, volume: number): TickBar {
@@ -82,7 +107,7 @@ export class BarLoop {
     return ticks;
   }
 
-  #gather(chunk: BarChunk, row: number, volume: number): void {
+  protected gather(chunk: BarChunk, row: number, volume: number, _ticks: TickBar): void {
     const bar = this.#forming;
     if (bar.endMs === Infinity) {
       const { gatherMs } = this.#parts;

@@ -23,6 +23,7 @@ interface Backtest {
   readonly settings: BacktestSettings;
   readonly counts: BacktestCounts;
   readonly gatherMs: number;
+  readonly layers: readonly [string, string][];
 }
 
 const HINTS: Readonly<Record<string, string>> = {
@@ -35,9 +36,10 @@ export function describeBacktest(
   backtest: Backtest,
 ): Pick<TrackDetails, "market" | "assumptions" | "findings" | "limitsBroken"> {
   const { bars, counts, gatherMs } = backtest;
+  const layer = backtest.settings.marketModel?.layer ?? "bars";
   return {
-    market: `${bars.symbol}, ${intervalText(gatherMs || bars.intervalMs)} bars`,
-    assumptions: assumptionsOf(backtest),
+    market: `${bars.symbol}, ${intervalText(gatherMs || bars.intervalMs)} bars${layer === "bars" ? "" : `, ${layer}`}`,
+    assumptions: [...new Map([...assumptionsOf(backtest), ...backtest.layers])],
     findings: [...orderFindings(backtest), ...fundingFindings(backtest), dataFinding(bars)],
     limitsBroken: counts.lossLimitsReached + Number(counts.isLiquidated),
   };

@@ -13,17 +13,22 @@ import type { Bars, Funding } from "../data/bar-types.ts";
 import { BacktestBooks } from "./backtest-books.ts";
 import { BarDesk } from "./bar-desk.ts";
 import type { BarCommand } from "./bar-host.ts";
-import { BarHost } from "./bar-host.ts";
-import { BarLoop } from "./bar-loop.ts";
+import type { BarLoop } from "./bar-loop.ts";
 import { marketOfBars, surveyOf } from "./bar-market.ts";
 import type { BacktestCounts } from "./describe-backtest.ts";
 import { describeBacktest } from "./describe-backtest.ts";
 import type { BacktestSettings, GivenSettings } from "./settings.ts";
 import { settingsOf } from "./settings.ts";
+import { DEFAULT_MODEL, layerAssumptions, planOf } from "./layers/market-layers.ts";
+import type { OpenMarket } from "./layers/open-market.ts";
+import { openMarket } from "./layers/open-market.ts";
+import type { RecordedBook } from "./layers/recorded-book.ts";
 
 export interface BacktestOptions extends GivenSettings {
   readonly agent: AgentFactory<never>;
   readonly bars: Bars;
+  /** The order book behind the trades. It sets tick and lot. */
+  readonly book?: RecordedBook | undefined;
   readonly name?: string | undefined;
   readonly funding?: Funding | undefined;
   /** Runs only the bars that open in this period. The market and the agent's clock stay those of all bars. */
@@ -38,6 +43,8 @@ export interface BacktestRecord extends TrackRecord {
   readonly counts: BacktestCounts;
   /** Length of the agent's bars. */
   readonly barMs: number;
+  /** Whether the agent ran at every event. */
+  readonly hasTicks: boolean;
 }
 
 /**
@@ -45,8 +52,9 @@ export interface BacktestRecord extends TrackRecord {
  * @throws {UserError} if the settings do not fit the data, or the agent fails
  */
 export function runBacktest(options: BacktestOptions): BacktestRecord {
-  const { bars, funding, name = "strategy" } = options;
-  const settings = settingsOf(options);
+  const { bars, book, funding, name = "strategy" } = options;
+  const settings = settingsOf({ ...options, tick: options.tick ?? book?.bookTick, lot: options.lot ?? book?.lot });
+  const plan = planOf(settings.marketModel ?? DEFAULT_MODEL, options);
   const { seed, delayBars, borrow, volumeShare, timeZone } = settings;
   const gatherMs = gatherMsOf(bars, settings);
   const start = startOf(options);
@@ -66,19 +74,18 @@ export function runBacktest(options: BacktestOptions): BacktestRecord {
     daysPerYear,
   });
   const handlers = guardedAgent({ ...options, name }, market, () => loop.nowMs);
-  const onCommand = (command: BarCommand): void => options.onCommand?.(loop.nowMs, command);
-  const host = new BarHost(handlers, desk, { name, seed, delayBars, onCommand });
+  const onCommand = (command: BarCommand): void => options.onCommand?.(loop.knownMs, command);
+  const hosting = { name, seed, delayBars, onCommand };
   const parts = {
     bars,
     desk,
-    host,
     books,
     calendar: new Calendar(calendar),
     originMs: bars.firstMs,
     gatherMs,
     volumeShare,
   };
-  const loop: BarLoop = new BarLoop(parts, start.startMs);
+  const { host, loop }: OpenMarket = openMarket(plan, { ...parts, book, handlers, hosting, startMs: start.startMs });
   handlers.onStart?.(host.agent);
   play(loop, options);
   const counts = {
@@ -92,8 +99,18 @@ export function runBacktest(options: BacktestOptions): BacktestRecord {
   const record = recorder.finish({ name, mode: "backtest", instrument: bars.symbol, parameters: settings.parameters });
   return {
     ...record,
-    ...describeBacktest({ record, bars, funding, instrument, settings, counts, gatherMs }),
+    ...describeBacktest({
+      record,
+      bars,
+      funding,
+      instrument,
+      settings,
+      counts,
+      gatherMs,
+      layers: layerAssumptions(plan, options),
+    }),
     counts,
+    hasTicks: plan.hasTicks,
     barMs: gatherMs || bars.intervalMs,
   };
 }

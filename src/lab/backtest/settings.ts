@@ -1,3 +1,5 @@
+import type { MarketModel } from "./layers/market-layers.ts";
+
 /** The assumptions of a backtest, as plain data. Rates and shares are fractions. */
 export interface BacktestSettings {
   readonly seed: number;
@@ -27,6 +29,8 @@ export interface BacktestSettings {
   readonly timeZone?: string | undefined;
   /** Real time that one handler may take. */
   readonly timeoutMs?: number | undefined;
+  /** Bars if left out. */
+  readonly marketModel?: MarketModel | undefined;
 }
 
 export type GivenSettings = { readonly [Name in keyof BacktestSettings]?: BacktestSettings[Name] | undefined };
@@ -37,6 +41,6 @@ export function settingsOf(given: GivenSettings): BacktestSettings {
   const { fee = 0.001, slippage = 0, borrow = 0, volumeShare = 0.1, delayBars = 0, intrabar = "worst" } = given;
   const { makerFee, tick, lot, minNotional, intervalMs, timeZone, timeoutMs } = given;
   const account = { cash, leverage, maintenance, borrow, limits };
-  const fills = { fee, makerFee, slippage, volumeShare, delayBars, intrabar };
+  const fills = { fee, makerFee, slippage, volumeShare, delayBars, intrabar, marketModel: given.marketModel };
   return { seed, parameters, ...account, ...fills, tick, lot, minNotional, intervalMs, timeZone, timeoutMs };
 }

@@ -33,6 +33,8 @@ export interface BarFill {
   readonly liquidity: "maker" | "taker";
   readonly feeUnits: Units;
   readonly slippageTicks: Ticks;
+  readonly spreadTicks?: number;
+  readonly impactTicks?: Ticks;
 }
 
 /** The desk that trades at the venue. */

@@ -10,6 +10,7 @@ import { Side } from "../../model/side.ts";
 import type { BarClient, BarFill, BarOrder, FillRules } from "./bar-order.ts";
 import { barOrder, onlyReduces, reachedAt, signOf, takerTicks } from "./bar-order.ts";
 import type { MarginAccount } from "./margin-account.ts";
+import type { Liquidity, Offer } from "./liquidity.ts";
 
 /** Every bar looks at every open order. */
 export const OPEN_ORDERS_MAX = 1_000;
@@ -20,6 +21,7 @@ export class BarOrders {
   readonly all: BarOrder[] = [];
   /** What may still be filled in the current bar. */
   lotsLeft: Lots = Infinity;
+  liquidity: Liquidity | undefined;
   readonly #account: MarginAccount;
   readonly #rules: FillRules;
   readonly #client: BarClient;
@@ -37,13 +39,18 @@ export class BarOrders {
     else this.end(order, "rejected", "invalidTrigger");
   }
 
-  /** Acts on an order at an opening, or at the price at which it was created. */
-  meet(order: BarOrder, marketTicks: Ticks): void {
+  /** Admits a new order or a replace, which takes what it can. */
+  receive(order: BarOrder, marketTicks: Ticks): void {
     if (order.state === "new") this.#arrive(order, marketTicks);
     if (order.change !== undefined && order.state === "working") this.#replace(order, order.change, marketTicks);
+  }
+
+  /** Acts on an order at an opening, or at the price at which it was created. */
+  meet(order: BarOrder, marketTicks: Ticks): void {
+    this.receive(order, marketTicks);
     for (const leg of order.legs) {
       if (order.state === "done" || !order.legs.includes(leg)) return;
-      if ((leg.triggerTicks ?? leg.limitTicks) === undefined) this.#fill(order, leg, marketTicks, "taker");
+      if ((leg.triggerTicks ?? leg.limitTicks) === undefined) this.#fillTaker(order, leg, marketTicks);
       else if (reachedAt(leg, 1, marketTicks) + reachedAt(leg, -1, marketTicks) > 0)
         this.reach(order, leg, marketTicks);
     }
@@ -128,13 +135,31 @@ export class BarOrders {
   #take(order: BarOrder, leg: Leg, marketTicks: Ticks): void {
     const timeInForce = order.isExit ? TimeInForce.GTC : order.request.timeInForce;
     const isFok = timeInForce === TimeInForce.FOK;
-    if (isMarketable(leg, marketTicks) && (!isFok || order.leavesLots <= this.lotsLeft))
-      this.#fill(order, leg, marketTicks, "taker");
+    if (
+      isMarketable(leg, marketTicks) &&
+      (!isFok || order.leavesLots <= (this.liquidity?.available(leg, this.lotsLeft, order.leavesLots) ?? this.lotsLeft))
+    )
+      this.#fillTaker(order, leg, marketTicks);
     if (isFok || timeInForce === TimeInForce.IOC)
       this.end(order, "canceled", isFok ? "fokNotFillable" : "iocRemainder");
   }
 
-  #fill(order: BarOrder, leg: Leg, marketTicks: Ticks, liquidity: BarFill["liquidity"]): void {
+  #fillTaker(order: BarOrder, leg: Leg, marketTicks: Ticks): void {
+    const { liquidity } = this;
+    if (liquidity === undefined) return this.#fill(order, leg, marketTicks, "taker");
+    // With nothing to close, one attempt cancels the order.
+    const wanted = onlyReduces(order) ? Math.min(order.leavesLots, this.#closable(leg) || 1) : order.leavesLots;
+    for (let lots = liquidity.available(leg, this.lotsLeft, wanted); lots > 0 && order.state !== "done";) {
+      const { filledLots } = order;
+      const offer = liquidity.offer(leg, marketTicks, filledLots, lots);
+      this.#fill(order, leg, offer.priceTicks, "taker", offer);
+      liquidity.take(leg.side, order.filledLots - filledLots);
+      lots -= offer.lots;
+    }
+    return undefined;
+  }
+
+  #fill(order: BarOrder, leg: Leg, marketTicks: Ticks, liquidity: BarFill["liquidity"], offer?: Offer): void {
     const { side } = leg;
     const rules = this.#rules;
     const priceTicks = liquidity === "maker" ? marketTicks : takerTicks(leg, marketTicks, rules);
@@ -142,7 +167,7 @@ export class BarOrders {
     const room = onlyReduces(order)
       ? this.#closable(leg)
       : this.#account.affordableLots(signOf(side), priceTicks, rate);
-    const qtyLots = Math.min(order.leavesLots, this.lotsLeft, room);
+    const qtyLots = Math.min(order.leavesLots, offer?.lots ?? this.lotsLeft, room);
     if (qtyLots > 0) {
       this.lotsLeft -= qtyLots;
       order.leavesLots -= qtyLots;
@@ -151,8 +176,12 @@ export class BarOrders {
       // A stop still protects what a partly filled target leaves.
       else if (!onlyReduces(order)) order.legs = [leg];
       const feeUnits = feeOf(qtyLots * priceTicks * this.#account.terms.tickLotUnits, rate);
-      const slippageTicks = Math.abs(priceTicks - marketTicks);
-      this.#book({ order, side, priceTicks, qtyLots, liquidity, feeUnits, slippageTicks });
+      const touchTicks = offer?.touchTicks ?? marketTicks;
+      const impactTicks = offer?.impactTicks ?? 0;
+      const midTicks = this.liquidity?.midTicks ?? 0;
+      const spreadTicks = midTicks === 0 ? 0 : signOf(side) * (touchTicks - midTicks);
+      const slippageTicks = Math.abs(signOf(side) * (priceTicks - touchTicks) - impactTicks);
+      this.#book({ order, side, priceTicks, qtyLots, liquidity, feeUnits, slippageTicks, spreadTicks, impactTicks });
       if (!order.isExit) this.#protect(order, priceTicks, Math.min(qtyLots, signOf(side) * this.#account.lots));
     }
     if (qtyLots === room)

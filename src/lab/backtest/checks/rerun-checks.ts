@@ -50,9 +50,15 @@ async function checkFees({ record, settings: { fee, makerFee = fee }, rerun }: C
 }
 
 async function checkDelay({ record, settings, rerun }: CheckSubject): Outcome {
-  const [prompt, late] = [returnOf(record), returnOf(await rerun({ delayBars: settings.delayBars + 1 }))];
-  const figures = `Acting one bar later, the return is ${percentText(late)} instead of ${percentText(prompt)}`;
-  if (prompt > 0 && late < prompt / 2) return { severity: "warning", sentence: `${figures}: test on finer data.` };
+  const model = record.hasTicks ? settings.marketModel : undefined;
+  const slower =
+    model === undefined
+      ? { delayBars: settings.delayBars + 1 }
+      : { marketModel: { ...model, latencyMs: model.latencyMs + 100 } };
+  const [prompt, late] = [returnOf(record), returnOf(await rerun(slower))];
+  const [delay, advice] = model === undefined ? ["one bar", "test on finer data"] : ["100 ms", "measure your latency"];
+  const figures = `Acting ${delay} later, the return is ${percentText(late)} instead of ${percentText(prompt)}`;
+  if (prompt > 0 && late < prompt / 2) return { severity: "warning", sentence: `${figures}: ${advice}.` };
   if (Math.abs(late - prompt) <= Math.abs(prompt) / 5) return { severity: "passed", sentence: `${figures}.` };
   return { severity: "note", sentence: `${figures}: treat differences of that size as noise.` };
 }

@@ -1,0 +1,67 @@
+import type { Command } from "commander";
+import { Option } from "commander";
+import { UserError } from "../core/errors.ts";
+import type { LayerData, MarketLayer, MarketModel } from "../lab/backtest/layers/market-layers.ts";
+import { DEFAULT_MODEL, MARKET_LAYERS, obstacleTo, planOf } from "../lab/backtest/layers/market-layers.ts";
+import type { QueueModelName } from "../venues/ticks/queue-models.ts";
+import { QUEUE_MODELS } from "../venues/ticks/queue-models.ts";
+import { milliseconds, positive } from "./option-values.ts";
+
+export interface MarketFlags {
+  readonly market?: MarketLayer;
+  readonly compare?: boolean;
+  readonly latency?: number;
+  readonly queue?: QueueModelName;
+  readonly impact?: number;
+  readonly halfLife?: number;
+}
+
+export function addMarketFlags(command: Command): Command {
+  return command
+    .addOption(new Option("--market <layer>", "how realistic the market is (default: bars)").choices(MARKET_LAYERS))
+    .option("--compare", "show how much profit each layer takes away")
+    .option("--latency <duration>", "round trip to the venue, on ticks (default: 10ms)", (text) =>
+      /^0(?:[mun]?s)?$/.test(text) ? 0 : milliseconds(text),
+    )
+    .addOption(
+      new Option("--queue <model>", "queue model (default: exact on single orders, else risk-averse)").choices(
+        Object.keys(QUEUE_MODELS),
+      ),
+    )
+    .option("--impact <factor>", "Y of the square-root law (default: 1)", positive)
+    .option("--half-life <duration>", "how long a reactive market remembers an order (default: 10m)", milliseconds);
+}
+
+export function hasMarketModel({ market, compare }: MarketFlags): boolean {
+  return market !== undefined || compare === true;
+}
+
+/** `--compare` alone reports on the last layer that the data supports. @throws {UserError} for a flag without effect */
+export function marketModelOf(
+  flags: MarketFlags & { readonly delay?: number },
+  data: LayerData,
+): MarketModel | undefined {
+  const deepest =
+    flags.compare === true ? MARKET_LAYERS.findLast((layer) => obstacleTo(layer, data) === undefined) : undefined;
+  const model: MarketModel = {
+    layer: flags.market ?? deepest ?? "bars",
+    latencyMs: flags.latency ?? DEFAULT_MODEL.latencyMs,
+    queue: flags.queue,
+    impactFactor: flags.impact ?? DEFAULT_MODEL.impactFactor,
+    halfLifeMs: flags.halfLife ?? DEFAULT_MODEL.halfLifeMs,
+  };
+  const plan = planOf({ ...model, layer: deepest ?? model.layer }, data);
+  for (const [flag, value, layer, isUsed] of [
+    ["--latency", flags.latency, "ticks", plan.hasTicks],
+    ["--queue", flags.queue, "queue", plan.queue !== undefined],
+    ["--impact", flags.impact, "impact", plan.hasImpact],
+    ["--half-life", flags.halfLife, "reactive", plan.layer === "reactive"],
+  ] as const) {
+    if (value !== undefined && !isUsed)
+      throw new UserError(
+        `${flag} ${obstacleTo(layer, data) ?? `needs --market ${layer}, found --market ${plan.layer}`}`,
+      );
+  }
+  if (plan.hasTicks && (flags.delay ?? 0) > 0) throw new UserError("--delay counts bars; on ticks use --latency");
+  return hasMarketModel(flags) ? model : undefined;
+}

@@ -1,0 +1,46 @@
+import { ln } from "../../../core/portable-math.ts";
+import { MS_PER_DAY } from "../../../runs/performance/calendar.ts";
+import type { Bars } from "../../data/bar-types.ts";
+
+const MINUTE_MS = 60_000;
+
+const known = new WeakMap<Bars, Float64Array>();
+
+/**
+ * σ / √V by time, for each UTC day. The variance is Parkinson's, ln(high / low)² / (4 ln 2), summed over candles or minutes.
+ * Variance and volume both grow with time, so part of a day gives the same ratio. A day without volume keeps the last one.
+ */
+export function dailyImpact(bars: Bars): (timeMs: number) => number {
+  const firstDay = Math.floor(bars.firstMs / MS_PER_DAY);
+  const dayOf = (timeMs: number): number => Math.floor(Math.min(timeMs, bars.lastMs) / MS_PER_DAY) - firstDay;
+  const ratios = known.get(bars) ?? measure(bars, dayOf);
+  known.set(bars, ratios);
+  return (timeMs) => ratios[dayOf(timeMs)];
+}
+
+function measure(bars: Bars, dayOf: (timeMs: number) => number): Float64Array {
+  const variances = new Float64Array(dayOf(bars.lastMs) + 1);
+  const volumes = new Float64Array(variances.length);
+  let [minute, day, highest, lowest, last] = [NaN, 0, 1, 1, 0];
+  const endRange = (): void => {
+    const range = ln(highest / lowest);
+    variances[day] += (range * range) / (4 * Math.LN2);
+  };
+  for (const { openMs, open, high, low, close, volume } of bars.chunks()) {
+    for (let row = 0; row < openMs.length; row++) {
+      if (Math.floor(openMs[row] / MINUTE_MS) !== minute) {
+        endRange();
+        minute = Math.floor(openMs[row] / MINUTE_MS);
+        day = dayOf(openMs[row]);
+        highest = lowest = last || open[row];
+      }
+      highest = Math.max(highest, high[row]);
+      lowest = Math.min(lowest, low[row]);
+      last = close[row];
+      volumes[day] += volume[row] || 0;
+    }
+  }
+  endRange();
+  let ratio = 0;
+  return volumes.map((volume, at) => (ratio = volume > 0 ? Math.sqrt(variances[at] / volume) : ratio));
+}

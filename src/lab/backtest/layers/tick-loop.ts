@@ -1,0 +1,110 @@
+import { numberOnGrid } from "../../../core/decimal.ts";
+import type { Lots, Nanos, Ticks } from "../../../core/units.ts";
+import { Side } from "../../../model/side.ts";
+import type { TickBar } from "../../../venues/bars/bar-order.ts";
+import type { BookTape, LevelEvent, TapeListener } from "../../../venues/ticks/book-tape.ts";
+import type { TickLiquidity } from "../../../venues/ticks/tick-liquidity.ts";
+import type { TickVenue } from "../../../venues/ticks/tick-venue.ts";
+import type { BarChunk } from "../../data/bar-types.ts";
+import type { LoopParts } from "../bar-loop.ts";
+import { BarLoop } from "../bar-loop.ts";
+import type { RecordedBook } from "./recorded-book.ts";
+import type { TickFeed } from "./tick-feed.ts";
+import type { TickHost } from "./tick-host.ts";
+
+export interface TickLoopParts extends LoopParts {
+  readonly host: TickHost;
+  readonly venue: TickVenue;
+  readonly liquidity: TickLiquidity;
+  readonly feed: TickFeed;
+  readonly book: RecordedBook | undefined;
+  readonly tape: BookTape | undefined;
+}
+
+/** Bars and marks come from the trades, as in `BarLoop`. Between them run the book, the agent's timers and its commands. */
+export class TickLoop extends BarLoop implements TapeListener {
+  readonly #parts: TickLoopParts;
+  /** The recording's start on the agent's clock. */
+  readonly #bookStartNs: Nanos;
+  /** The present trade, at the price to which the agent has pushed the market. */
+  readonly #moved: BarChunk;
+
+  constructor(parts: TickLoopParts, startMs: number) {
+    super(parts, startMs);
+    const { book, tape, desk, originMs } = parts;
+    const [openMs, price] = [new Float64Array(1), new Float64Array(1)];
+    this.#parts = parts;
+    this.#moved = { openMs, open: price, high: price, low: price, close: price, volume: new Float64Array(1) };
+    this.#bookStartNs = book === undefined ? 0 : Number(book.startUnixNs - BigInt(originMs) * 1_000_000n);
+    if (tape === undefined) return;
+    while (this.#frameNs < desk.nowNs) tape.playFrame();
+    tape.listener = this;
+  }
+
+  override get knownMs(): number {
+    return this.#parts.host.isAtClose ? this.nowMs : this.nowMs + 1;
+  }
+
+  onTrade(taker: Side | undefined, priceTicks: Ticks, lots: Lots): void {
+    const { venue, feed, bars } = this.#parts;
+    venue.onTrade(taker, priceTicks, bars.hasVolume ? lots : Number.MAX_SAFE_INTEGER);
+    feed.onTrade(taker, priceTicks, lots);
+  }
+
+  onLevel(event: LevelEvent): void {
+    this.#parts.venue.onLevel(event);
+    this.#parts.feed.onLevel(event);
+  }
+
+  override closeIfDue(timeMs: number): void {
+    this.#runUntil(Math.min(timeMs, this.barEndMs));
+    super.closeIfDue(timeMs);
+    this.#runUntil(timeMs);
+  }
+
+  /** Without a book, orders wait for the next trade: the last one may be long past. */
+  protected override trade({ close }: TickBar, volume: number, taker: number): void {
+    const { tape, venue, host, liquidity, desk } = this.#parts;
+    if (tape !== undefined) return;
+    liquidity.updateShift();
+    venue.expire(desk.nowNs);
+    this.onTrade(taker === 0 ? undefined : taker > 0 ? Side.buy : Side.sell, close, this.lotsOf(volume));
+    venue.match();
+    host.wake();
+  }
+
+  protected override gather(chunk: BarChunk, row: number, volume: number, ticks: TickBar): void {
+    const { liquidity, desk } = this.#parts;
+    if (liquidity.shiftTicks === 0) return super.gather(chunk, row, volume, ticks);
+    this.#moved.openMs[0] = chunk.openMs[row];
+    this.#moved.close[0] = numberOnGrid(liquidity.shifted(ticks.close), desk.market.instrument.tick);
+    return super.gather(this.#moved, 0, volume, ticks);
+  }
+
+  get #frameNs(): Nanos {
+    const { book, tape } = this.#parts;
+    return book === undefined || tape === undefined ? Infinity : this.#bookStartNs + book.timesNs[tape.row];
+  }
+
+  /** Runs all events before a time. At one instant the recording goes before the agent's commands. */
+  #runUntil(timeMs: number): void {
+    const { desk, host, venue, liquidity, tape, originMs } = this.#parts;
+    const untilNs = (timeMs - originMs) * 1e6;
+    for (;;) {
+      const frameNs = this.#frameNs;
+      const nowNs = Math.max(desk.nowNs, Math.min(frameNs, host.nextNs));
+      if (nowNs >= untilNs) return;
+      desk.nowNs = nowNs;
+      this.nowMs = originMs + Math.floor(nowNs / 1e6);
+      const dayEndNs = this.enterDay(this.nowMs);
+      liquidity.updateShift();
+      venue.expire(nowNs);
+      if (frameNs <= nowNs) {
+        tape?.playFrame();
+        venue.match();
+      } else while (host.arrive(dayEndNs)) if (tape !== undefined) venue.match();
+      liquidity.updateShift();
+      host.wake();
+    }
+  }
+}

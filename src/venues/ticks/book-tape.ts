@@ -1,0 +1,97 @@
+import type { Lots, Ticks } from "../../core/units.ts";
+import { INT32_MAX } from "../../core/units.ts";
+import { FastBook } from "../../market/fast-book.ts";
+import { DeltaWord } from "../../model/book-delta.ts";
+import { CommandWord } from "../../model/command.ts";
+import { PRICE_TICKS_MAX } from "../../model/instrument.ts";
+import { sideOf } from "../../model/order-flags.ts";
+import { RecordKind } from "../../model/record.ts";
+import type { Side } from "../../model/side.ts";
+import type { RecordingChunk } from "../../store/columnar/recording-chunk.ts";
+import { RowFlag, RowKind } from "../../store/columnar/recording-chunk.ts";
+import type { RecordedFlowOptions } from "../simulated/recorded-flow.ts";
+import { RecordedFlow } from "../simulated/recorded-flow.ts";
+
+const MAKER = 2;
+const TAKER = 3;
+
+/** Valid during the call only. */
+export interface LevelEvent {
+  side: Side;
+  priceTicks: Ticks;
+  /** At the level afterwards. */
+  lots: Lots;
+  canceledLots: Lots;
+  /** Rises with an order's time of arrival. */
+  orderId: number;
+  /** The level has come into view, so its orders are of unknown age. */
+  isRevealed: boolean;
+}
+
+export interface TapeListener {
+  /** Called before the book shows the trade. */
+  onTrade(taker: Side, priceTicks: Ticks, lots: Lots): void;
+  onLevel(event: Readonly<LevelEvent>): void;
+}
+
+/** Plays a recording into a book of its own, and tells trades from cancels. */
+export class BookTape {
+  readonly book = new FastBook({
+    instrument: 0,
+    priceTicksMin: 1,
+    priceTicksMax: PRICE_TICKS_MAX,
+    qtyLotsMin: 1,
+    qtyLotsMax: INT32_MAX,
+    tickLotUnits: 1,
+    notionalUnitsMin: 0,
+    bandMillionths: 0,
+    referencePriceTicks: 0,
+  });
+  listener: TapeListener | undefined;
+  /** The next row to play. */
+  row = 0;
+  newestOrderId = -1;
+  readonly #rows: RecordingChunk;
+  readonly #flow: RecordedFlow;
+  readonly #event: LevelEvent = { side: 0, priceTicks: 0, lots: 0, canceledLots: 0, orderId: 0, isRevealed: false };
+
+  constructor(options: Pick<RecordedFlowOptions, "rows" | "ticksPerTick" | "lotsPerLot">) {
+    this.#rows = options.rows;
+    this.#flow = new RecordedFlow({ ...options, instrument: 0, maker: MAKER, taker: TAKER, speed: 1 });
+  }
+
+  /** Plays one message of the venue, after which the book is consistent. */
+  playFrame(): void {
+    const { rows, kind, flags } = this.#rows;
+    do {
+      this.#event.isRevealed = kind[this.row] === RowKind.snapshotLevel || kind[this.row] === RowKind.windowLevel;
+      this.#flow.playNext(this.book, this.#execute);
+    } while ((flags[this.row++] & RowFlag.lastOfFrame) === 0 && this.row < rows);
+  }
+
+  readonly #execute = (command: Int32Array, doubles: Float64Array): void => {
+    const { book, listener } = this;
+    if (command[CommandWord.owner] === TAKER)
+      listener?.onTrade(
+        sideOf(command[CommandWord.flags]),
+        command[CommandWord.priceTicks],
+        command[CommandWord.qtyLots],
+      );
+    book.apply(command, doubles, 0, 0);
+    book.reports.clear();
+    const { deltas } = book;
+    // The flow grows a level by replacing its last order, whose removal is no cancel.
+    if (command[0] === RecordKind.replaceOrder && deltas.length > 1) deltas.shift();
+    for (const event = this.#event; !deltas.isEmpty; deltas.shift()) {
+      const { words, front: at } = deltas;
+      const isCancel = words[at] === RecordKind.orderReduced || words[at] === RecordKind.orderRemoved;
+      event.side = words[at + DeltaWord.side] as Side;
+      event.priceTicks = words[at + DeltaWord.priceTicks];
+      event.lots = deltas.doubles[(at + DeltaWord.levelLots) >> 1];
+      event.canceledLots = isCancel ? words[at + DeltaWord.changeLots] : 0;
+      event.orderId = words[at + DeltaWord.venueOrderId];
+      this.newestOrderId = Math.max(this.newestOrderId, event.orderId);
+      listener?.onLevel(event);
+    }
+  };
+}

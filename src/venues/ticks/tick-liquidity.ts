@@ -1,0 +1,118 @@
+import type { Lots, Ticks } from "../../core/units.ts";
+import type { Leg } from "../../desk/model/contingent-order.ts";
+import { Side } from "../../model/side.ts";
+import { signOf } from "../bars/bar-order.ts";
+import type { Liquidity, Offer } from "../bars/liquidity.ts";
+import type { OwnImpact } from "../bars/own-impact.ts";
+import type { FlowBook } from "../simulated/order-flow.ts";
+import type { LevelEvent } from "./book-tape.ts";
+
+export interface TickLiquidityOptions {
+  /** Without a book, the last buy is the ask and the last sale the bid. */
+  readonly book: FlowBook | undefined;
+  /** Whether takers get only what each level shows. */
+  readonly hasDepth: boolean;
+  readonly impact: OwnImpact | undefined;
+}
+
+/** The recorded market as a taker meets it. Every `side` here is the taker's. */
+export class TickLiquidity implements Liquidity {
+  /** How far the trader's earlier orders have moved all recorded prices. */
+  shiftTicks: Ticks = 0;
+  readonly #options: TickLiquidityOptions;
+  readonly #lastTicks: [Ticks, Ticks] = [0, 0];
+  /** By price: lots that the trader took and the recording still shows. */
+  readonly #taken = [new Map<Ticks, Lots>(), new Map<Ticks, Lots>()];
+
+  constructor(options: TickLiquidityOptions) {
+    this.#options = options;
+  }
+
+  get midTicks(): number {
+    const ask = this.touchTicks(Side.buy);
+    const bid = this.touchTicks(Side.sell);
+    return ask > 0 && bid > 0 ? (ask + bid) / 2 : 0;
+  }
+
+  /** The recorded best price; 0 if there is none. */
+  touchTicks(side: Side): Ticks {
+    return this.#options.book?.bestPriceTicks(other(side)) ?? this.#lastTicks[side];
+  }
+
+  /** The best price that is left for the trader; 0 if there is none. */
+  marketTicks(side: Side): Ticks {
+    return this.shifted(this.#options.hasDepth ? this.bestLeft(side) : this.touchTicks(side));
+  }
+
+  shifted(recordedTicks: Ticks): Ticks {
+    return recordedTicks === 0 ? 0 : Math.max(1, recordedTicks + this.shiftTicks);
+  }
+
+  updateShift(): void {
+    this.shiftTicks = this.#options.impact?.shiftTicks(this.#lastTicks[Side.buy] || this.midTicks) ?? 0;
+  }
+
+  onTrade(side: Side | undefined, priceTicks: Ticks): void {
+    const last = this.#lastTicks;
+    last[Side.buy] = side === Side.sell ? Math.max(last[Side.buy], priceTicks) : priceTicks;
+    last[Side.sell] = side === Side.buy ? Math.min(last[Side.sell] || priceTicks, priceTicks) : priceTicks;
+  }
+
+  onLevel({ side, priceTicks, lots }: LevelEvent): void {
+    const taken = this.#taken[other(side)];
+    if (taken.size === 0 || lots >= (taken.get(priceTicks) ?? 0)) return;
+    if (lots === 0) taken.delete(priceTicks);
+    else taken.set(priceTicks, lots);
+  }
+
+  available({ side, limitTicks }: Leg, _volumeLots: Lots, wantedLots: Lots): Lots {
+    if (!this.#options.hasDepth) return wantedLots;
+    let lots = 0;
+    for (let price = this.touchTicks(side); price > 0 && lots < wantedLots; price = this.#next(side, price)) {
+      if (limitTicks !== undefined && signOf(side) * (this.shifted(price) - limitTicks) > 0) break;
+      lots += this.lotsLeft(side, price);
+    }
+    return Math.min(lots, wantedLots);
+  }
+
+  offer(leg: Leg, _marketTicks: Ticks, filledLots: Lots, wantedLots: Lots): Offer {
+    const { hasDepth, impact } = this.#options;
+    const { side } = leg;
+    const sign = signOf(side);
+    const touchTicks = this.touchTicks(side);
+    const levelTicks = hasDepth ? this.bestLeft(side) : touchTicks;
+    const lots = hasDepth ? Math.min(wantedLots, this.lotsLeft(side, levelTicks)) : wantedLots;
+    // Walking the book is part of what the law measures, so the worse of the two prices counts, not their sum.
+    const lawTicks = impact?.priceTicks(leg, touchTicks, filledLots, lots) ?? touchTicks;
+    const priceTicks = sign * Math.max(sign * this.shifted(levelTicks), sign * lawTicks);
+    return { lots, priceTicks, touchTicks, impactTicks: sign * (priceTicks - levelTicks) };
+  }
+
+  take(side: Side, lots: Lots): void {
+    if (this.#options.hasDepth) this.remove(side, this.bestLeft(side), lots);
+    this.#options.impact?.add(signOf(side) * lots);
+  }
+
+  /** The best recorded price with lots that the trader has not taken; 0 if there is none, or no book. */
+  bestLeft(side: Side): Ticks {
+    let price = this.touchTicks(side);
+    while (price > 0 && this.lotsLeft(side, price) <= 0) price = this.#next(side, price);
+    return price;
+  }
+
+  lotsLeft(side: Side, priceTicks: Ticks): Lots {
+    return (this.#options.book?.levelLots(other(side), priceTicks) ?? 0) - (this.#taken[side].get(priceTicks) ?? 0);
+  }
+
+  remove(side: Side, priceTicks: Ticks, lots: Lots): void {
+    this.#taken[side].set(priceTicks, (this.#taken[side].get(priceTicks) ?? 0) + lots);
+  }
+
+  #next(side: Side, priceTicks: Ticks): Ticks {
+    return this.#options.book?.nextPriceTicks(other(side), priceTicks) ?? 0;
+  }
+}
+
+function other(side: Side): Side {
+  return side === Side.buy ? Side.sell : Side.buy;
+}
