@@ -14,6 +14,7 @@ th:first-child, td:first-child { text-align: left; } th { color: var(--dim); fon
 table.left th, table.left td { text-align: left; } table + table, dl + table { margin-top: 1.2rem; }
 .chart { margin: 1.5rem 0; } .chart h3 { font-size: .95rem; margin: 0 0 .3rem; }
 .uplot, .u-legend { color: var(--ink); }
+@media print { .chart { break-inside: avoid; } .uplot, .u-wrap, .uplot canvas { width: 100% !important; height: auto !important; } .u-over, .u-under, .u-axis { display: none; } }
 `;
 
 /** Draws `CHARTS` with uPlot and redraws them when the window changes. */
