@@ -33,7 +33,7 @@ export interface Results extends Evidence {
 export interface ChecklistItem {
   readonly target: string;
   readonly found: string;
-  /** An undefined statistic does not pass. */
+  /** An undefined statistic fails, except the profit factor of wins without a loss. */
   readonly passed: boolean;
 }
 
@@ -85,7 +85,11 @@ function checklistOf({ performance, record: { limitsBroken = 0 } }: Evidence): C
   return [
     { target: "Sharpe above 1.5", found: numberText(sharpe), passed: (sharpe ?? 0) > 1.5 },
     { target: "Win rate above 55%", found: percentText(winRate), passed: (winRate ?? 0) > 0.55 },
-    { target: "Profit factor above 1.5", found: numberText(profitFactor), passed: (profitFactor ?? 0) > 1.5 },
+    {
+      target: "Profit factor above 1.5",
+      found: numberText(profitFactor),
+      passed: profitFactor === null ? (winRate ?? 0) > 0 : profitFactor > 1.5,
+    },
     { target: "Drawdown below 15%", found: percentText(-maxDrawdown), passed: maxDrawdown > -0.15 },
     { target: "No limit broken", found: numberText(limitsBroken, 0), passed: limitsBroken === 0 },
   ];

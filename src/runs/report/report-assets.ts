@@ -36,7 +36,7 @@ const plots = CHARTS.map((chart) => {
     width: box.clientWidth,
     height: 220,
     scales: { x: { time: false }, y: chart.fromZero ? { range: (_, low, high) => [0, high * 1.05 || 1] } : {} },
-    axes: [{ ...axis, incrs: [1, 5, 15, 30, 60, 300, 900, 1800, 3600, 7200, 14400, 28800, 86400], values: (_, at) => at.map(clock) }, { ...axis, size: 80 }],
+    axes: [{ ...axis, space: 70, incrs: [1, 5, 15, 30, 60, 300, 900, 1800, 3600, 7200, 14400, 28800, 86400], values: (_, at) => at.map(clock) }, { ...axis, size: 80 }],
     series: [{ label: "time", value: (_, s) => (s == null ? "" : clock(s)) }].concat(
       chart.labels.map((label, i) => ({
         label,

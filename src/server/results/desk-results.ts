@@ -68,6 +68,11 @@ export class DeskResults implements DeskObserver {
     watchFills(desk, (fill, agent) => this.#addFill(fill, agent));
   }
 
+  /** Values a new desk before its first fill, so that the curve starts at the opening balance. */
+  onReconciled(): void {
+    if (this.#earlier === undefined && this.#fillCounts.size === 0) this.onValued();
+  }
+
   onValued(): void {
     // A restarted desk has no prices yet, which would look like a jump in profit.
     if (!this.#desk.equity.isOpen || !this.#options.isLeader()) return;
