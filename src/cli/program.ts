@@ -1,5 +1,6 @@
 import { Command, Option } from "commander";
 import { currentVersions } from "../runs/manifest.ts";
+import { addSweepCommand, SWEEP_EXAMPLES } from "./sweep-program.ts";
 import { addDataCommands, DATA_EXAMPLES } from "./data-program.ts";
 import { addBacktestCommand, BACKTEST_EXAMPLES } from "./backtest-program.ts";
 import { addDeskCommands, DESK_EXAMPLES } from "./desk-program.ts";
@@ -72,6 +73,7 @@ export const EXAMPLES: Readonly<Record<string, readonly (readonly [command: stri
   ],
   doctor: [["tradeswarm doctor runs/latest", "this machine, and the journal of a run"]],
   backtest: BACKTEST_EXAMPLES,
+  sweep: SWEEP_EXAMPLES,
   ...DESK_EXAMPLES,
   schema: [["tradeswarm schema > scenario.schema.json", "for an editor that checks YAML"]],
 };
@@ -120,6 +122,7 @@ export function createProgram(exitWith: (code: number) => void): Command {
     });
 
   addBacktestCommand(command("backtest").addOption(runs).addOption(json).addOption(quiet), exitWith);
+  addSweepCommand(command("sweep").addOption(runs).addOption(json).addOption(quiet), exitWith);
 
   command("replay")
     .description("make a recorded run again and prove that it is the same")

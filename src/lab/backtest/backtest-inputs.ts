@@ -3,6 +3,7 @@ import { UserError } from "../../core/errors.ts";
 import { loadFreshAgent } from "../../runs/inputs/agent-modules.ts";
 import type { BarOptions } from "../data/bars.ts";
 import { openBars, openFunding } from "../data/bars.ts";
+import type { SpooledBars } from "../data/spooled-bars.ts";
 import type { BacktestOptions } from "./run-backtest.ts";
 import { openBook } from "./layers/recorded-book.ts";
 
@@ -16,7 +17,10 @@ export interface BacktestSources {
   readonly readsBook?: boolean;
 }
 
-export type BacktestInputs = Pick<BacktestOptions, "agent" | "bars" | "book" | "funding"> & { readonly name: string };
+export type BacktestInputs = Pick<BacktestOptions, "agent" | "book" | "funding"> & {
+  readonly bars: SpooledBars;
+  readonly name: string;
+};
 
 /** Loads the agent first, because a mistake there shows sooner than one in a long file. @throws {UserError} */
 export async function loadInputs(

@@ -27,6 +27,9 @@ let calls = 0;
 let running: CodeOwner | undefined;
 state[Word.condemned] = -1;
 
+/** A worker thread has no watchdog. It can post this to its parent, which then sees a call that does not end. */
+export const WATCH_STATE: Int32Array = state;
+
 /** Calls `code` on `self`. @throws {AgentStopped} if its owner has failed, before or during the call */
 export function runAs(owner: CodeOwner, code: AgentCode, self: unknown, first: unknown, second: unknown): unknown {
   throwIfFailed(owner);

@@ -21,7 +21,7 @@ import { equityChart, MARKED_TRADES_MAX, tradesChart } from "./time-charts.ts";
 
 const LISTED_TRADES_MAX = 20;
 
-interface Panel {
+export interface Panel {
   readonly title: string;
   readonly remark?: string;
   /** In sixths of the page. */
@@ -108,13 +108,13 @@ function panelsOf(results: Results, clock: ReportClock): Panel[] {
   ];
 }
 
-function panelHtml({ title, remark = "", width, isEssential, html }: Panel): string {
+export function panelHtml({ title, remark = "", width, isEssential, html }: Panel): string {
   if (html === false) return "";
   const classes = `panel w${width ?? 6}${isEssential === true ? "" : " folds"}`;
   return `<details open class="${classes}"><summary><h2>${title}</h2><span>${escape(remark)}</span></summary><div>${html}</div></details>`;
 }
 
-function findingsHtml(findings: readonly Finding[]): string {
+export function findingsHtml(findings: readonly Finding[]): string {
   const doubts = findings.filter(({ severity }) => severity !== "passed");
   const passed = findings.filter(({ severity }) => severity === "passed");
   const worst = findings.at(0)?.severity ?? "passed";

@@ -31,19 +31,19 @@ export function writeResultTables(folder: string, record: TrackRecord): void {
     "fills.csv",
     "time,agent,instrument,side,qty,price,fee",
     record.fills.map((fill) =>
-      row([iso(fill.timeMs), fill.agent, fill.instrument, fill.side, fill.qty, fill.price, fill.fee]),
+      csvRow([iso(fill.timeMs), fill.agent, fill.instrument, fill.side, fill.qty, fill.price, fill.fee]),
     ),
   );
   write(
     "equity.csv",
     "time,equity,drawdown,price",
-    timeMs.map((time, point) => row([iso(time), equity[point], drawdown[point], price[point]])),
+    timeMs.map((time, point) => csvRow([iso(time), equity[point], drawdown[point], price[point]])),
   );
 }
 
 function tradeRow(trade: RoundTrip): string {
   const { entryMs, exitMs, agent, instrument, side, qty, entryPrice, exitPrice, fees, funding, profit } = trade;
-  return row([
+  return csvRow([
     iso(entryMs),
     iso(exitMs),
     agent,
@@ -58,7 +58,7 @@ function tradeRow(trade: RoundTrip): string {
   ]);
 }
 
-function row(cells: readonly (string | number)[]): string {
+export function csvRow(cells: readonly (string | number)[]): string {
   return cells.map((cell) => (typeof cell === "string" ? textCell(cell) : numberCell(cell))).join(",");
 }
 

@@ -1,0 +1,78 @@
+import { createHash, hash } from "node:crypto";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { deserialize, serialize } from "node:v8";
+import { UserError } from "../../core/errors.ts";
+import { codeFiles, fundingHash } from "../backtest/backtest-manifest.ts";
+import { spooledBars } from "../data/spooled-bars.ts";
+import { WORKER_URL } from "./sweep-thread.ts";
+import type { RunSummary, RunTask, SweepInputs } from "./sweep-worker.ts";
+
+const CHECKSUM_BYTES = 32;
+
+/** Finished runs, one file each, named by all that decides them: the agent's code and ours, bars, settings and seed. */
+export class RunCache {
+  readonly #inputs: SweepInputs;
+  readonly #agentHash: string;
+  readonly #folder: string;
+
+  constructor(runs: string, inputs: SweepInputs) {
+    this.#inputs = inputs;
+    this.#agentHash = codeHash(inputs.agentPath);
+    const bars = spooledBars(inputs.bars);
+    const market = [
+      bars.kind,
+      bars.symbol,
+      bars.intervalMs,
+      bars.tick,
+      bars.lot,
+      bars.hasVolume,
+      fundingHash(inputs.funding),
+    ];
+    const code = [inputs.name, this.#agentHash, codeHash(fileURLToPath(WORKER_URL)), process.versions.v8];
+    const key = createHash("sha256").update(
+      JSON.stringify([market, code, { ...inputs.settings, seed: 0, parameters: {}, timeoutMs: 0 }]),
+    );
+    for (const chunk of bars.chunks()) for (const column of Object.values(chunk)) key.update(column as Float64Array);
+    this.#folder = join(runs, ".sweeps", key.digest("hex").slice(0, 32));
+  }
+
+  /** A file that a kill has cut short counts as missing. */
+  read(task: RunTask): RunSummary | undefined {
+    const path = this.#pathOf(task);
+    if (!existsSync(path)) return undefined;
+    const bytes = readFileSync(path);
+    const body = bytes.subarray(CHECKSUM_BYTES);
+    return hash("sha256", body, "buffer").equals(bytes.subarray(0, CHECKSUM_BYTES))
+      ? (deserialize(body) as RunSummary)
+      : undefined;
+  }
+
+  /** @throws {UserError} if the agent was edited meanwhile, because the run may then be of the new code */
+  write(task: RunTask, summary: RunSummary): void {
+    const { agentPath } = this.#inputs;
+    if (!existsSync(agentPath) || codeHash(agentPath) !== this.#agentHash)
+      throw new UserError(`${agentPath} changed during the sweep: start it again`);
+    const body = serialize(summary);
+    try {
+      mkdirSync(this.#folder, { recursive: true });
+      writeFileSync(this.#pathOf(task), Buffer.concat([hash("sha256", body, "buffer"), body]));
+    } catch (error) {
+      throw new UserError(`the sweep's cache cannot be written: ${(error as Error).message}`);
+    }
+  }
+
+  #pathOf({ parameters, seed }: RunTask): string {
+    const all = Object.entries({ ...this.#inputs.settings.parameters, ...parameters }).sort(([a], [b]) =>
+      a < b ? -1 : 1,
+    );
+    return join(this.#folder, hash("sha256", JSON.stringify([all, seed])).slice(0, 32));
+  }
+}
+
+function codeHash(path: string): string {
+  return codeFiles(path)
+    .map(({ sha256 }) => sha256)
+    .join();
+}

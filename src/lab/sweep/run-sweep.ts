@@ -1,0 +1,210 @@
+import { assert } from "../../core/assert.ts";
+import { UserError } from "../../core/errors.ts";
+import type { Performance } from "../../runs/performance/performance.ts";
+import { deviation, mean } from "../../runs/performance/statistics/moments.ts";
+import type { TrackRecord } from "../../runs/performance/track-record.ts";
+import type { Trial } from "../../runs/performance/trials.ts";
+import { DAY_MS } from "../data/bar-time.ts";
+import { RunCache } from "./run-cache.ts";
+import { SEARCHES } from "./searches.ts";
+import { parametersAt, parametersText, type Point, RUNS_MAX, type Space } from "./space.ts";
+import { SweepThread } from "./sweep-thread.ts";
+import type { RunTask, SweepInputs } from "./sweep-worker.ts";
+import { joinFolds, type Objective, trainingScores, type WalkForward, type Windows } from "./walk-forward.ts";
+
+export interface SweepPlan {
+  readonly inputs: SweepInputs;
+  readonly space: Space;
+  readonly search: keyof typeof SEARCHES;
+  readonly trials: number;
+  /** Each variant runs on this many seeds, counted from the settings' seed. */
+  readonly seeds: number;
+  readonly objective: Objective;
+  readonly walkForward?: Windows | undefined;
+  readonly workers: number;
+  /** The runs folder, which holds the cache. */
+  readonly runs: string;
+  /** False runs everything again, and renews the cache. */
+  readonly cache: boolean;
+  readonly signal?: AbortSignal;
+  readonly onProgress?: (done: number, total: number) => void;
+}
+
+export interface SweepRun extends RunTask {
+  readonly performance: Performance;
+  readonly trial: Trial;
+  readonly trainingScores: readonly number[];
+}
+export type FailedRun = RunTask & { readonly failure: string };
+
+/** One choice of parameters, with a run for each seed. */
+export interface Variant extends Pick<RunTask, "parameters"> {
+  readonly point: Point;
+  readonly runs: readonly SweepRun[];
+  /** Means over the seeds; null where any seed's figure is undefined. */
+  readonly performance: Performance;
+  readonly score: number | null;
+  /** The score's standard deviation over the seeds. */
+  readonly spread: number | null;
+}
+
+export interface Sweep {
+  readonly plan: SweepPlan;
+  /** The best first. A variant with a failed run is not among them. */
+  readonly variants: readonly Variant[];
+  readonly failures: readonly FailedRun[];
+  readonly runs: number;
+  readonly cached: number;
+  /** The best variant on the first seed. */
+  readonly best: TrackRecord;
+  readonly walkForward: WalkForward | undefined;
+}
+
+/** Searches an agent's parameters. The result does not depend on the threads or on what was cached. @throws {UserError} */
+export async function runSweep(plan: SweepPlan): Promise<Sweep> {
+  const { settings, bars } = plan.inputs;
+  const windows = plan.walkForward;
+  const tooShort = new UserError(
+    `--walk-forward: the runs have no trading day left after the first ${windows?.trainDays}`,
+  );
+  if (windows !== undefined && bars.facts.lastMs - bars.facts.firstMs < windows.trainDays * DAY_MS) throw tooShort;
+  const runner = new SweepRunner(plan);
+  try {
+    await SEARCHES[plan.search]({ ...plan, seed: settings.seed, evaluate: (points) => runner.evaluate(points) });
+    const { failures, runs, cached } = runner;
+    if (runs === 0) throw new UserError("--where: no combination of the parameters meets the conditions");
+    if (runner.variants.length === 0) {
+      throw new UserError(
+        `every variant failed, first ${parametersText({ ...failures[0].parameters, seed: failures[0].seed })}: ${failures[0].failure}`,
+      );
+    }
+    const variants = runner.variants.toSorted((a, b) => (b.score ?? -Infinity) - (a.score ?? -Infinity) || 0);
+    // In the order of the search: ties must not be broken by a ranking that knows the future.
+    const chosen = chooseByWindow(runner.variants);
+    if (windows !== undefined && chosen.length === 0) throw tooShort;
+    const needed = [...new Set([variants[0], ...chosen])];
+    const records = await runner.recordsOf(needed);
+    const choices = chosen.map((variant) => ({ ...variant, record: records[needed.indexOf(variant)] }));
+    const walkForward = windows && joinFolds(choices, windows, settings.fee + settings.slippage);
+    return { plan, variants, failures, runs, cached, best: records[0], walkForward };
+  } finally {
+    await runner.close();
+  }
+}
+
+class SweepRunner {
+  readonly variants: Variant[] = [];
+  readonly failures: FailedRun[] = [];
+  runs = 0;
+  cached = 0;
+  readonly #plan: SweepPlan;
+  readonly #cache: RunCache;
+  readonly #threads: readonly SweepThread[];
+  readonly #closing = new AbortController();
+
+  constructor(plan: SweepPlan) {
+    const signal = AbortSignal.any([this.#closing.signal, plan.signal ?? this.#closing.signal]);
+    this.#plan = plan;
+    this.#cache = new RunCache(plan.runs, plan.inputs);
+    this.#threads = Array.from({ length: plan.workers }, () => new SweepThread(plan.inputs, signal));
+  }
+
+  async evaluate(points: readonly Point[]): Promise<(number | null)[]> {
+    const { space, seeds, search, trials, objective, inputs, onProgress } = this.#plan;
+    const total = (search === "direct" ? Math.min(trials, space.size) : points.length) * seeds;
+    if (total > RUNS_MAX) throw new UserError(`the sweep has ${total} runs, expected at most ${RUNS_MAX}`);
+    const tasks = points.flatMap((point) =>
+      Array.from({ length: seeds }, (_, i) => ({
+        parameters: parametersAt(space, point),
+        seed: inputs.settings.seed + i,
+      })),
+    );
+    const outcomes = await this.#inParallel(tasks, async (task, thread) => {
+      const outcome = await this.#run(task, thread);
+      this.runs++;
+      onProgress?.(this.runs, total);
+      return outcome;
+    });
+    for (const outcome of outcomes) if ("failure" in outcome) this.failures.push(outcome);
+    return points.map((point, i) => {
+      const runs = outcomes.slice(i * seeds, (i + 1) * seeds).filter((outcome) => "trial" in outcome);
+      if (runs.length < seeds) return null;
+      const variant = variantOf(point, runs, objective);
+      this.variants.push(variant);
+      return variant.score;
+    });
+  }
+
+  /** Runs variants again for their trades, which also shows whether their results repeat. */
+  recordsOf(variants: readonly Variant[]): Promise<TrackRecord[]> {
+    return this.#inParallel(variants, async ({ runs: [{ parameters, seed, trial }] }, thread) => {
+      const answer = await thread.run({ parameters, seed, needsRecord: true });
+      if ("failure" in answer) throw new UserError(`${parametersText(parameters)}: ${answer.failure}`);
+      if (answer.trial.id !== trial.id) {
+        throw new UserError(
+          `${parametersText({ ...parameters, seed })} gave a different result when run again: use agent.random instead of Math.random or the clock, and --no-cache after changing a package or file that the agent reads`,
+        );
+      }
+      assert(answer.record !== undefined, "the record was asked for");
+      return answer.record;
+    });
+  }
+
+  async close(): Promise<void> {
+    this.#closing.abort();
+    await Promise.all(this.#threads.map((thread) => thread.close()));
+  }
+
+  async #run(task: RunTask, thread: SweepThread): Promise<SweepRun | FailedRun> {
+    const { cache, walkForward, objective } = this.#plan;
+    const known = cache ? this.#cache.read(task) : undefined;
+    const answer = known ?? (await thread.run(task));
+    if ("failure" in answer) return { ...task, ...answer };
+    if (known === undefined) this.#cache.write(task, answer);
+    else this.cached++;
+    const { performance, trial, equity } = answer;
+    return {
+      ...task,
+      performance,
+      trial,
+      trainingScores: walkForward === undefined ? [] : trainingScores(equity, objective, walkForward),
+    };
+  }
+
+  async #inParallel<Item, Result>(
+    items: readonly Item[],
+    work: (item: Item, thread: SweepThread) => Promise<Result>,
+  ): Promise<Result[]> {
+    const results = new Array<Result>(items.length);
+    const queue = items.entries();
+    await Promise.all(
+      this.#threads.map(async (thread) => {
+        for (const [i, item] of queue) results[i] = await work(item, thread);
+      }),
+    );
+    return results;
+  }
+}
+
+function variantOf(point: Point, runs: readonly SweepRun[], objective: Objective): Variant {
+  const valuesOf = (name: keyof Performance): number[] => runs.map(({ performance }) => performance[name] ?? NaN);
+  const defined = (value: number): number | null => (Number.isNaN(value) ? null : value);
+  const names = Object.keys(runs[0].performance) as (keyof Performance)[];
+  const performance = {
+    ...runs[0].performance,
+    ...Object.fromEntries(names.map((name) => [name, defined(mean(valuesOf(name)))])),
+  };
+  const spread = defined(deviation(valuesOf(objective)));
+  return { point, parameters: runs[0].parameters, runs, performance, score: performance[objective], spread };
+}
+
+function chooseByWindow(variants: readonly Variant[]): Variant[] {
+  const best: { variant: Variant; score: number }[] = [];
+  for (const variant of variants) {
+    for (const window of variant.runs[0].trainingScores.keys()) {
+      const score = mean(variant.runs.map((run) => run.trainingScores.at(window) ?? -Infinity));
+      if (window === best.length || score > best[window].score) best[window] = { variant, score };
+    }
+  }
+  return best.map(({ variant }) => variant);
+}

@@ -1,0 +1,85 @@
+import { UserError } from "../../core/errors.ts";
+
+/** Runs of one sweep, and values of one parameter. */
+export const RUNS_MAX = 100_000;
+const NUMBER = String.raw`(-?\d{1,12}(?:\.\d{1,12})?)`;
+const RANGE = new RegExp(String.raw`^${NUMBER}(?:\.\.|:)${NUMBER}(?::${NUMBER})?$`);
+
+export type Value = string | number | boolean;
+
+/** A parameter and the values to try. */
+export interface Axis {
+  readonly name: string;
+  readonly values: readonly Value[];
+}
+
+/** For each axis, the index of a value. */
+export type Point = readonly number[];
+
+export interface Space {
+  readonly axes: readonly Axis[];
+  readonly size: number;
+  readonly allows: (point: Point) => boolean;
+}
+
+/** Reads axes such as `fast=5..50:5` and `mode=a,b`, and conditions such as `fast<slow`. @throws {UserError} */
+export function parseSpace({ vary, where }: Readonly<Record<"vary" | "where", readonly string[]>>): Space {
+  const axes = vary.map((text) => parseAxis(text));
+  const twice = axes.find(({ name }, i) => axes.findIndex((other) => other.name === name) < i);
+  if (twice !== undefined) throw new UserError(`--vary: ${twice.name} is given twice`);
+  const conditions = where.map((text) => parseCondition(text, axes));
+  const size = axes.reduce((product, { values }) => product * values.length, 1);
+  return { axes, size, allows: (point) => conditions.every((holds) => holds(point)) };
+}
+
+export function parametersAt({ axes }: Space, point: Point): Record<string, Value> {
+  return Object.fromEntries(axes.map(({ name, values }, i) => [name, values[point[i]]]));
+}
+
+export function parametersText(parameters: Readonly<Record<string, Value>>): string {
+  return Object.entries(parameters)
+    .map(([name, value]) => `${name}=${value}`)
+    .join(" ");
+}
+
+function parseAxis(text: string): Axis {
+  const refuse = (expected: string): UserError => new UserError(`--vary: expected ${expected}, found ${text}`);
+  const [, name, list] = /^([^=\s]+)=(.+)$/.exec(text) ?? ["", "", ""];
+  const range = RANGE.exec(list);
+  if (range === null) {
+    const items = list.split(",").map((item) => item.trim());
+    if (items.length < 2 || items.some((item) => item === "" || /\d\.\./.test(item)))
+      throw refuse("a range such as fast=5..50:5 or a list such as fast=5,10,20");
+    return { name, values: [...new Set(items.map((item) => parseValue(item)))] };
+  }
+  // Counting in whole units keeps 0.1 + 0.2 from becoming 0.30000000000000004.
+  const written = range.slice(1).filter(Boolean);
+  const scale = 10 ** Math.max(...written.map((each) => each.split(".").at(1)?.length ?? 0));
+  const [from, to, step = 1] = written.map((each) => Math.round(Number(each) * scale));
+  if (step <= 0 || from + step > to) throw refuse("a rising range that holds at least one step");
+  const length = Math.floor((to - from) / step) + 1;
+  if (length > RUNS_MAX) throw refuse(`at most ${RUNS_MAX} values`);
+  return { name, values: Array.from({ length }, (_, i) => (from + i * step) / scale) };
+}
+
+/** As with --set, a value is JSON where it can be. */
+function parseValue(text: string): Value {
+  try {
+    const value: unknown = JSON.parse(text);
+    return typeof value === "object" ? text : (value as Value);
+  } catch {
+    return text;
+  }
+}
+
+function parseCondition(text: string, axes: readonly Axis[]): Space["allows"] {
+  const [left, sign, right, excess] = text.split(/(<=|>=|<|>|!=)/).map((part) => part.trim());
+  const [a, b] = [left, right].map((name) => axes.findIndex((axis) => axis.name === name));
+  if (a < 0 || b < 0 || excess !== undefined) {
+    throw new UserError(`--where: expected a comparison of two varied parameters, such as "fast<slow", found ${text}`);
+  }
+  return (point) => {
+    const [x, y] = [axes[a].values[point[a]], axes[b].values[point[b]]];
+    return sign === "!=" ? x !== y : sign.includes(x < y ? "<" : x > y ? ">" : "=");
+  };
+}

@@ -1,0 +1,102 @@
+import { numberText, percentText, plural, signed } from "../../runs/performance/figure-text.ts";
+import type { Performance } from "../../runs/performance/performance.ts";
+import { quantile } from "../../runs/performance/statistics/moments.ts";
+import { csvRow } from "../../runs/report/results/write-results.ts";
+import type { JudgedSweep } from "./judge-sweep.ts";
+import type { Sweep } from "./run-sweep.ts";
+import { parametersText } from "./space.ts";
+
+export const FIGURES = {
+  sharpe: { title: "Sharpe", text: numberText },
+  sortino: { title: "Sortino", text: numberText },
+  calmar: { title: "Calmar", text: numberText },
+  totalReturn: { title: "return", text: (value: number | null): string => signed(percentText(value)) },
+  maxDrawdown: { title: "drawdown", text: percentText },
+  trades: { title: "trades", text: (value: number | null): string => numberText(value, 0) },
+  winRate: { title: "won", text: percentText },
+} as const;
+
+export function sweepSubtitle({ plan, runs, cached, best }: Sweep): string {
+  return `${best.market ?? best.instrument}; ${plan.search} search, ${plural(runs, "run")}${cached > 0 ? ` (${numberText(cached, 0)} cached)` : ""}`;
+}
+
+/** The first figures of both terminal and page: a name, a value and a remark each. */
+export function sweepHeadline(sweep: JudgedSweep): string[][] {
+  const { plan, variants, walkForward, results } = sweep;
+  const { title, text } = FIGURES[plan.objective];
+  const gain = FIGURES.totalReturn.text;
+  const profitable = variants.filter(({ performance }) => (performance.totalReturn ?? 0) > 0).length;
+  return [
+    [`Best ${title}`, text(variants[0].score), parametersText(variants[0].parameters)],
+    [
+      `Median ${title}`,
+      text(
+        quantile(
+          variants.flatMap(({ score }) => score ?? []),
+          0.5,
+        ),
+      ),
+      `${numberText(profitable, 0)} of ${plural(variants.length, "variant")} made a profit`,
+    ],
+    [
+      "Buy and hold",
+      gain(results.benchmarkReturn),
+      `the best variant made ${gain(variants[0].performance.totalReturn)}`,
+    ],
+    [
+      "Deflated Sharpe",
+      percentText(sweep.deflatedSharpe),
+      `chance that the best beats luck, after ${plural(sweep.trials, "trial")}`,
+    ],
+    ["Overfitting (PBO)", percentText(sweep.overfitting), "how often a winner is below the median elsewhere"],
+    [
+      "Walk-forward Sharpe",
+      numberText(walkForward?.sharpe ?? null),
+      walkForward === undefined
+        ? "add --walk-forward 365:90"
+        : `${numberText(walkForward.inSampleSharpe)} in training; return ${gain(walkForward.totalReturn)}`,
+    ],
+  ];
+}
+
+/** A header, then the best variants; without parameters, the seeds. */
+export function rankingRows({ plan, variants }: Sweep, rowsMax: number): string[][] {
+  const { objective, space } = plan;
+  const names = [...new Set([objective, "sharpe", "totalReturn", "maxDrawdown", "trades", "winRate"] as const)];
+  const titles = names.map((name) => FIGURES[name].title);
+  const figures = (performance: Performance, spread: number | null): string[] =>
+    names.map(
+      (name) =>
+        FIGURES[name].text(performance[name]) +
+        (name === objective && spread !== null ? ` ±${FIGURES[name].text(spread).replace("+", "")}` : ""),
+    );
+  if (space.axes.length === 0) {
+    return [
+      ["seed", ...titles],
+      ...variants[0].runs
+        .slice(0, rowsMax)
+        .map(({ seed, performance }) => [String(seed), ...figures(performance, null)]),
+    ];
+  }
+  const rows = variants
+    .slice(0, rowsMax)
+    .map(({ parameters, performance, spread }, rank) => [
+      String(rank + 1),
+      ...space.axes.map(({ name }) => String(parameters[name])),
+      ...figures(performance, spread),
+    ]);
+  return [["#", ...space.axes.map(({ name }) => name), ...titles], ...rows];
+}
+
+/** Every run of the ranked variants, then the failed runs. */
+export function sweepCsv({ plan, variants, failures }: Sweep): string {
+  const axes = plan.space.axes.map(({ name }) => name);
+  const names = Object.keys(variants[0].performance) as (keyof Performance)[];
+  const rows = [...variants.flatMap(({ runs }) => runs), ...failures].map((run) => [
+    ...axes.map((name) => run.parameters[name]).map((value) => (typeof value === "boolean" ? String(value) : value)),
+    run.seed,
+    ...names.map((name) => ("failure" in run ? NaN : (run.performance[name] ?? NaN))),
+    "failure" in run ? run.failure : "",
+  ]);
+  return `${[[...axes, "seed", ...names, "failure"], ...rows].map((row) => csvRow(row)).join("\n")}\n`;
+}

@@ -1,0 +1,79 @@
+import { once } from "node:events";
+import { extname } from "node:path";
+import { Worker } from "node:worker_threads";
+import { messageOf } from "../../agents/guard/isolation.ts";
+import { UserError } from "../../core/errors.ts";
+import { WatchWord } from "../../runs/watchdog/watch-state.ts";
+import { parametersText } from "./space.ts";
+import type { RunAnswer, RunTask, SweepInputs } from "./sweep-worker.ts";
+
+export const WORKER_URL = new URL(`./sweep-worker${extname(import.meta.url)}`, import.meta.url);
+const LOOK_MS = 100;
+/** Each run imports the agent anew, and a thread can never free a module. */
+const RUNS_PER_WORKER = 1_000;
+const LOSSES_IN_A_ROW_MAX = 3;
+
+/** Runs one backtest at a time on a worker thread, which starts on demand and is replaced if the agent hangs or ends it. */
+export class SweepThread {
+  readonly #inputs: SweepInputs;
+  readonly #signal: AbortSignal;
+  #worker: Worker | undefined;
+  #watched: Int32Array | undefined;
+  #runs = 0;
+  #losses = 0;
+
+  constructor(inputs: SweepInputs, signal: AbortSignal) {
+    this.#inputs = inputs;
+    this.#signal = signal;
+  }
+
+  /** @throws {UserError} if runs keep costing the thread, since each may take a whole timeout */
+  async run(task: RunTask): Promise<RunAnswer> {
+    if (++this.#runs % RUNS_PER_WORKER === 0 || this.#worker?.threadId === -1) await this.close();
+    this.#signal.throwIfAborted();
+    const lost = new AbortController();
+    const signal = AbortSignal.any([this.#signal, lost.signal]);
+    const worker = (this.#worker ??= this.#start());
+    const timer = this.#watch(worker, lost);
+    try {
+      this.#watched ??= (await once(worker, "message", { signal }))[0] as Int32Array;
+      worker.postMessage(task);
+      const [answer] = (await once(worker, "message", { signal })) as [RunAnswer];
+      this.#losses = 0;
+      return answer;
+    } catch (error) {
+      const failure = `${this.#inputs.name} failed: ${lost.signal.aborted ? String(lost.signal.reason) : messageOf(error)}`;
+      await this.close();
+      this.#signal.throwIfAborted();
+      if (++this.#losses < LOSSES_IN_A_ROW_MAX) return { failure };
+      throw new UserError(
+        `${this.#losses} runs in a row hung or crashed, the last with ${parametersText(task.parameters)}: ${failure}`,
+      );
+    } finally {
+      clearInterval(timer);
+    }
+  }
+
+  async close(): Promise<void> {
+    const worker = this.#worker;
+    this.#worker = this.#watched = undefined;
+    await worker?.terminate();
+  }
+
+  #start(): Worker {
+    const resourceLimits = { maxOldGenerationSizeMb: 1_024 };
+    // An error between two runs belongs to neither; the next one starts a new thread.
+    return new Worker(WORKER_URL, { workerData: this.#inputs, resourceLimits }).on("error", () => undefined);
+  }
+
+  #watch(worker: Worker, lost: AbortController): NodeJS.Timeout {
+    let [lastCall, stuckMs] = [0, 0];
+    return setInterval(() => {
+      const [call, timeoutMs] = [WatchWord.call, WatchWord.timeoutMs].map((word) => this.#watched?.[word] ?? 0);
+      stuckMs = call !== 0 && call === lastCall ? stuckMs + LOOK_MS : 0;
+      lastCall = call;
+      if (worker.threadId === -1) lost.abort("it ended its thread");
+      else if (stuckMs > timeoutMs) lost.abort(`it did not return within ${timeoutMs / 1000} s (--timeout)`);
+    }, LOOK_MS);
+  }
+}

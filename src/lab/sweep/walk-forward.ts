@@ -1,0 +1,114 @@
+import { type Performance, performanceOf, periodsPerYear } from "../../runs/performance/performance.ts";
+import { cagr } from "../../runs/performance/statistics/cagr.ts";
+import { calmar } from "../../runs/performance/statistics/calmar.ts";
+import { mean } from "../../runs/performance/statistics/moments.ts";
+import { compound, returnsOf } from "../../runs/performance/statistics/returns.ts";
+import { sharpe } from "../../runs/performance/statistics/sharpe.ts";
+import { sortino } from "../../runs/performance/statistics/sortino.ts";
+import type { TrackRecord } from "../../runs/performance/track-record.ts";
+import { TrackRecorder } from "../../runs/performance/track-recorder.ts";
+import type { Value } from "./space.ts";
+
+/** What a sweep can maximise, computed from daily returns. Only the order of the scores matters. */
+const OBJECTIVES = {
+  sharpe: (returns) => sharpe(returns, 1),
+  sortino: (returns) => sortino(returns, 1),
+  calmar: (returns) => {
+    let [ofPeak, maxDrawdown] = [1, 0];
+    for (const each of returns) {
+      ofPeak = Math.min(1, ofPeak * (1 + each));
+      maxDrawdown = Math.min(maxDrawdown, ofPeak - 1);
+    }
+    return calmar({ cagr: cagr({ totalReturn: compound(returns), days: returns.length }), maxDrawdown });
+  },
+  totalReturn: compound,
+} satisfies Partial<Record<keyof Performance, (returns: readonly number[]) => number | null>>;
+export type Objective = keyof typeof OBJECTIVES;
+
+/** In trading days. */
+export interface Windows {
+  readonly trainDays: number;
+  readonly testDays: number;
+}
+
+/** The variant that was best in a training window, and its run over all the data. */
+export interface Choice {
+  readonly parameters: Readonly<Record<string, Value>>;
+  readonly record: TrackRecord;
+}
+
+export interface Fold extends Pick<Choice, "parameters"> {
+  /** The test window. */
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly inSampleSharpe: number | null;
+  readonly sharpe: number | null;
+  readonly totalReturn: number;
+}
+
+export interface WalkForward extends Windows, Pick<Performance, "sharpe" | "totalReturn" | "maxDrawdown"> {
+  /** The mean over the training windows. */
+  readonly inSampleSharpe: number;
+  readonly folds: readonly Fold[];
+  /** The equity of the joined test windows. It has no trades. */
+  readonly record: TrackRecord;
+}
+
+/** A run's score in each training window that it outlived. A run that is ruined later still competes until then. */
+export function trainingScores(equity: Float64Array, objective: Objective, { trainDays, testDays }: Windows): number[] {
+  const scores: number[] = [];
+  for (let end = trainDays; end < equity.length - 1; end += testDays) {
+    scores.push(OBJECTIVES[objective](returnsOf([...equity.subarray(end - trainDays, end + 1)])) ?? 0);
+  }
+  return scores;
+}
+
+/** Joins each choice's test window. Moving from one variant's position to the next one's costs `costRate` of the difference. */
+export function joinFolds(choices: readonly Choice[], windows: Windows, costRate: number): WalkForward {
+  const { trainDays, testDays } = windows;
+  const [{ record: first }] = choices;
+  const { currency, startingCash, calendar, name, mode, instrument } = first;
+  const recorder = new TrackRecorder({
+    currency,
+    startingCash,
+    calendar,
+    startMs: first.daily.timeMs[trainDays],
+    startPrice: first.daily.price[trainDays],
+  });
+  const periods = periodsPerYear(first);
+  const folds: Fold[] = [];
+  let [balance, exposure] = [startingCash, 0];
+  for (const [index, { parameters, record }] of choices.entries()) {
+    if (balance <= 0) break;
+    const { timeMs, equity, price } = record.daily;
+    const start = trainDays + index * testDays;
+    const end = Math.min(start + testDays, equity.length - 1);
+    const scale = (balance * (1 - costRate * Math.abs(exposureOf(record, start) - exposure))) / equity[start];
+    const traded = [balance];
+    for (let day = start + 1; day <= end; day++) {
+      balance = scale * equity[day];
+      traded.push(balance);
+      recorder.mark(timeMs[day], balance, price[day]);
+    }
+    exposure = exposureOf(record, end);
+    folds.push({
+      fromMs: timeMs[start],
+      toMs: timeMs[end],
+      parameters,
+      inSampleSharpe: sharpe(returnsOf(equity.slice(start - trainDays, start + 1)), periods),
+      sharpe: sharpe(returnsOf(traded), periods),
+      totalReturn: balance / traded[0] - 1,
+    });
+  }
+  const record = recorder.finish({ name, mode, instrument });
+  const { sharpe: outOfSample, totalReturn, maxDrawdown } = performanceOf(record);
+  const inSampleSharpe = mean(folds.map((fold) => fold.inSampleSharpe ?? 0));
+  return { ...windows, inSampleSharpe, sharpe: outOfSample, totalReturn, maxDrawdown, folds, record };
+}
+
+/** The position at the end of a day, as a multiple of the equity. */
+function exposureOf({ fills, daily }: TrackRecord, day: number): number {
+  let position = 0;
+  for (const { timeMs, side, qty } of fills) if (timeMs < daily.timeMs[day]) position += side === "buy" ? qty : -qty;
+  return (position * daily.price[day]) / daily.equity[day];
+}
