@@ -76,6 +76,7 @@ test("help begins with examples, and names every command", async () => {
   expect(named).toEqual([
     "run",
     "backtest",
+    "sweep",
     "replay",
     "export",
     "features",

@@ -13,7 +13,7 @@ test("the joined equity pays for each change of position", () => {
   const holding = (side: "buy" | "sell"): Choice => {
     const recorder = new TrackRecorder({ currency: "USD", startingCash: 100, startMs: 0 });
     const fill = { timeMs: 0, agent: "a", instrument: "X", side, price: 100, qty: 1, fee: 0 };
- recorder.fill(fill);
+    recorder.fill(fill);
     for (const [day, price] of [90, 80, 100, 90].entries())
       recorder.mark((day + 1) * DAY_MS, side === "buy" ? price : 200 - price, price);
     return { parameters: { side }, record: recorder.finish({ name: "a", mode: "backtest", instrument: "X" }) };
