@@ -48,7 +48,7 @@ test.each([
   [["replay", "nowhere", "--set", "a=b"], /^error: --set needs --fork: a replay changes nothing\n$/],
   [["doctor", "nowhere"], /^error: nowhere is no run: /],
   [["import", "nowhere.gz"], /^error: nowhere\.gz: cannot be opened: ENOENT/],
-  [["import", "."], /^error: \.: is no file\n$/],
+  [["import", "bin"], /^error: bin: expected a folder with data files/],
   [["bench", "--only", "nothing"], /^error: --only: expected one of .*, found nothing\n$/],
   [["study", "latency-arbitrag"], /^error: there is no study "latency-arbitrag"; did you mean latency-arbitrage\?\n$/],
   [["study", "luck"], /^error: there is no study "luck"; expected one of .*latency-arbitrage/],
