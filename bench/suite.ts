@@ -1,4 +1,5 @@
 import { benchAuction } from "./auction.ts";
+import { benchBacktest } from "./backtest/backtest.ts";
 import { benchDeskJournal } from "./desk-journal.ts";
 import { benchFeatures } from "./features.ts";
 import { benchIngest } from "./ingest.ts";
@@ -35,6 +36,7 @@ const BENCHES: Readonly<Record<string, (options: SuiteOptions) => BenchRow[] | P
   kill: () => benchKill(),
   "tick-to-order": () => benchTickToOrder(),
   ingest: () => benchIngest(),
+  backtest: ({ say }) => benchBacktest(say),
   replay: ({ data }) => benchReplay(data === undefined ? {} : { data }),
 };
 
