@@ -20,7 +20,8 @@ const [HOURS, MINUTES] = [6 * 8_766, 5 * 525_960];
 /** The engine against other backtesters, and the whole command against its targets. */
 export async function benchBacktest(say: (text: string) => void): Promise<BenchRow[]> {
   const folder = mkdtempSync(join(tmpdir(), "tradeswarm-bench-"));
-  const candles = (count: number, intervalMs: number): string => writeCandles(join(folder, `${count}.csv`), { count, intervalMs });
+  const candles = (count: number, intervalMs: number): string =>
+    writeCandles(join(folder, `${count}.csv`), { count, intervalMs });
   try {
     const hours = candles(HOURS, HOUR_MS);
     const rows = await engineRows(hours, say);
@@ -32,14 +33,27 @@ export async function benchBacktest(say: (text: string) => void): Promise<BenchR
     const [year, five] = [MINUTES / 5, MINUTES].map((count) => commandCost(candles(count, 60_000), slower));
     const bench = "backtest command";
     const timed = (what: string, seconds: number, limit: number): BenchRow => ({
-      bench, case: `${what}, after the start`, value: seconds - start, unit: "CPU s", ratio: limit / (seconds - start), against: "the target", target: `<= ${limit} s`,
+      bench,
+      case: `${what}, after the start`,
+      value: seconds - start,
+      unit: "CPU s",
+      ratio: limit / (seconds - start),
+      against: "the target",
+      target: `<= ${limit} s`,
     });
     return [
       ...rows,
       { bench, case: "start: 10 bars", value: start, unit: "CPU s" },
       timed("6 years of hours", commandCost(hours).seconds, 1),
       timed("5 years of minutes", five.seconds, 10),
-      { bench, case: "memory, 5 years of minutes", value: five.mib, unit: "MiB", ratio: five.mib / year.mib, against: "that of 1 year" },
+      {
+        bench,
+        case: "memory, 5 years of minutes",
+        value: five.mib,
+        unit: "MiB",
+        ratio: five.mib / year.mib,
+        against: "that of 1 year",
+      },
     ];
   } finally {
     rmSync(folder, { recursive: true });
@@ -51,7 +65,12 @@ async function engineRows(path: string, say: (text: string) => void): Promise<Be
   const record = runBacktest(options);
   const fills = record.fills.map(({ timeMs, side, price }) => [timeMs, side === "buy" ? price : -price]);
   const seconds = fastest(() => void performanceOf(runBacktest(options)));
-  const ours = { bench: "backtest engine", case: `6 years of hours, ${fills.length} fills`, value: (seconds / HOURS) * 1e9, unit: "ns/bar" };
+  const ours = {
+    bench: "backtest engine",
+    case: `6 years of hours, ${fills.length} fills`,
+    value: (seconds / HOURS) * 1e9,
+    unit: "ns/bar",
+  };
   const rows: BenchRow[] = [ours];
   for (const [name, run] of Object.entries(PEERS)) {
     const peer = run(path);
@@ -60,20 +79,49 @@ async function engineRows(path: string, say: (text: string) => void): Promise<Be
       continue;
     }
     deepStrictEqual(peer.fills, fills, `${name} made other fills`);
-    ok(peer.equity === undefined || Math.abs(peer.equity - (record.daily.equity.at(-1) ?? 0)) < 0.01, `${name} ended with another equity`);
+    ok(
+      peer.equity === undefined || Math.abs(peer.equity - (record.daily.equity.at(-1) ?? 0)) < 0.01,
+      `${name} ended with another equity`,
+    );
     rows.push({ ...ours, ratio: peer.seconds / seconds, against: name });
   }
   const sweep = cpuSecondsOf(() => {
     for (let run = 0; run < 1_000; run++)
-      performanceOf(runBacktest({ ...options, parameters: { fast: 5 + (run % 25), slow: 40 + 2 * Math.floor(run / 25) } }));
+      performanceOf(
+        runBacktest({ ...options, parameters: { fast: 5 + (run % 25), slow: 40 + 2 * Math.floor(run / 25) } }),
+      );
   });
-  return [...rows, { ...ours, case: "1,000 runs on one thread", value: sweep, unit: "CPU s", ratio: 120 / sweep, against: "the target", target: "<= 60 s on two cores" }];
+  return [
+    ...rows,
+    {
+      ...ours,
+      case: "1,000 runs on one thread",
+      value: sweep,
+      unit: "CPU s",
+      ratio: 120 / sweep,
+      against: "the target",
+      target: "<= 60 s on two cores",
+    },
+  ];
 }
 
 /** Reading, the run, all checks and the report, in a new process. */
 function commandCost(data: string, more: readonly string[] = []): { seconds: number; mib: number } {
-  const args = ["backtest", join(import.meta.dirname, "strategy.ts"), "--data", data, "--cash", "1000000", "--runs", dirname(data), "-q", ...more];
+  const args = [
+    "backtest",
+    join(import.meta.dirname, "strategy.ts"),
+    "--data",
+    data,
+    "--cash",
+    "1000000",
+    "--runs",
+    dirname(data),
+    "-q",
+    ...more,
+  ];
   const output = execFileSync(process.execPath, ["--import", PRINT_USAGE, LAUNCHER, ...args], { encoding: "utf8" });
-  const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(output.slice(output.lastIndexOf("{"))) as NodeJS.ResourceUsage;
+  const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(
+    output.slice(output.lastIndexOf("{")),
+  ) as NodeJS.ResourceUsage;
   return { seconds: (userCPUTime + systemCPUTime) / 1e6, mib: maxRSS / 1024 };
 }

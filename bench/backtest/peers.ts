@@ -22,14 +22,20 @@ export const PEERS: Readonly<Record<string, (path: string) => PeerRun | undefine
 };
 
 function python(name: string, path: string): PeerRun | undefined {
-  const { error, status, stdout, stderr } = spawnSync("python3", [join(import.meta.dirname, "peers.py"), name, path], { encoding: "utf8", maxBuffer: 2 ** 26 });
+  const { error, status, stdout, stderr } = spawnSync("python3", [join(import.meta.dirname, "peers.py"), name, path], {
+    encoding: "utf8",
+    maxBuffer: 2 ** 26,
+  });
   if (error !== undefined || status === 3) return undefined;
   if (status !== 0) throw new Error(`${name} failed: ${stderr}`);
   return JSON.parse(stdout.trim().split("\n").at(-1) ?? "") as PeerRun;
 }
 
 interface Grademark {
-  backtest(strategy: object, bars: unknown): { entryTime: Date; entryPrice: number; exitTime: Date; exitPrice: number; exitReason: string }[];
+  backtest(
+    strategy: object,
+    bars: unknown,
+  ): { entryTime: Date; entryPrice: number; exitTime: Date; exitPrice: number; exitReason: string }[];
 }
 
 type Rule = (act: () => void, context: { bar: { wantsLong: boolean } }) => void;
@@ -45,21 +51,27 @@ function grademark(path: string): PeerRun | undefined {
   const library = require("grademark") as Grademark;
   const { DataFrame } = require("data-forge") as { DataFrame: new (rows: unknown[]) => unknown };
   let [fast, slow] = [0, 0];
-  const rows = readFileSync(path, "utf8").trim().split("\n").slice(1).map((line, row) => {
-    const [timeMs, open, high, low, close] = line.split(",").map(Number);
-    fast += ((close - fast) * 2) / (Math.min(row + 1, 20) + 1);
-    slow += ((close - slow) * 2) / (Math.min(row + 1, 50) + 1);
-    return { time: new Date(timeMs), open, high, low, close, wantsLong: row >= 149 && fast > slow };
-  });
+  const rows = readFileSync(path, "utf8")
+    .trim()
+    .split("\n")
+    .slice(1)
+    .map((line, row) => {
+      const [timeMs, open, high, low, close] = line.split(",").map(Number);
+      fast += ((close - fast) * 2) / (Math.min(row + 1, 20) + 1);
+      slow += ((close - slow) * 2) / (Math.min(row + 1, 50) + 1);
+      return { time: new Date(timeMs), open, high, low, close, wantsLong: row >= 149 && fast > slow };
+    });
   const frame = new DataFrame(rows);
   const rules: Record<string, Rule> = {
     entryRule: (enter, { bar }) => (bar.wantsLong ? enter() : undefined),
     exitRule: (exit, { bar }) => (bar.wantsLong ? undefined : exit()),
   };
-  const fills = library.backtest(rules, frame).flatMap((trade) => [
-    [trade.entryTime.getTime(), trade.entryPrice],
-    ...(trade.exitReason === "finalize" ? [] : [[trade.exitTime.getTime(), -trade.exitPrice]]),
-  ]);
+  const fills = library
+    .backtest(rules, frame)
+    .flatMap((trade) => [
+      [trade.entryTime.getTime(), trade.entryPrice],
+      ...(trade.exitReason === "finalize" ? [] : [[trade.exitTime.getTime(), -trade.exitPrice]]),
+    ]);
   return { seconds: fastest(() => void library.backtest(rules, frame)), fills };
 }
 

@@ -63,6 +63,7 @@ export async function backtestCommand(
       settings,
       bar,
       isChecked: options.check !== false,
+      isThorough: options.check === true,
       isCompared: options.compare === true,
     });
     bar.clear();
@@ -123,6 +124,7 @@ interface Job {
   readonly settings: BacktestSettings;
   readonly bar: ProgressBar;
   readonly isChecked: boolean;
+  readonly isThorough: boolean;
   readonly isCompared: boolean;
 }
 
@@ -132,6 +134,7 @@ async function runChecked({
   settings,
   bar,
   isChecked,
+  isThorough,
   isCompared,
 }: Job): Promise<{ record: BacktestRecord; orders: readonly Checkpoint[]; layers: LayerRow[] | undefined }> {
   let [phase, shownMs] = ["trading", 0];
@@ -146,10 +149,9 @@ async function runChecked({
   const { checkpoints } = tape;
   const rerun = async (change: Partial<BacktestOptions>): Promise<BacktestRecord> =>
     runBacktest({ ...options, agent: await loadFreshAgent(resolve(file)), ...change });
+  const subject = { record, checkpoints, settings, rerun, isThorough };
   const findings = isChecked
-    ? await withConsole("nowhere", () =>
-        rerunChecks({ record, checkpoints, settings, rerun }, (check) => void (phase = `checking ${check}`)),
-      )
+    ? await withConsole("nowhere", () => rerunChecks(subject, (check) => void (phase = `checking ${check}`)))
     : [
         {
           check: "reruns",
@@ -158,9 +160,7 @@ async function runChecked({
         } as const,
       ];
   const layers = isCompared
-    ? await withConsole("nowhere", () =>
-        compareLayers({ record, checkpoints, settings, rerun }, inputs, (layer) => void (phase = `comparing ${layer}`)),
-      )
+    ? await withConsole("nowhere", () => compareLayers(subject, inputs, (layer) => void (phase = `comparing ${layer}`)))
     : undefined;
   const compared = layers === undefined ? [] : [layersFinding(layers)];
   return {

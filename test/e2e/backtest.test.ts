@@ -72,6 +72,19 @@ test("the checks tell an agent that waits for its history from one that does not
   ).toMatchObject({ "warm-up": "passed", "look-ahead": "passed" });
 });
 
+test("--check reruns at other fees, and ambiguous bars are rerun in the other order", async () => {
+  const rows = [1, 2].map((day) => `2024-01-0${day},100,120,80,100,9999\n`);
+  const data = place.write("wide.csv", `date,open,high,low,close,volume\n${rows.join("")}`);
+  const order = '{ side: "buy", qty: 50, orderType: "market", exits: { stopPrice: 90, profitPrice: 110 } }';
+  const agent = place.write(
+    "bracket.ts",
+    `export default ({ market }) => ({ onBar(a) { a.submit(market, ${order}) } })`,
+  );
+  const text = JSON.stringify(await place.json("backtest", agent, "--data", data, "--fee", "1%", "--check"));
+  expect(text).toContain("-5.0% without fees, -6.9% at twice and -8.8% at four times");
+  expect(text).toMatch(/mattered in 1 bar, and reversed it returns (3.9|4.0)% instead of -(5.9|6.0)%/);
+});
+
 test("an agent that uses Math.random fails the check and the replay", async () => {
   expect(await severities(longWhile("dice", "Math.random() < 0.5"))).toMatchObject({ "look-ahead": "critical" });
   const { code, stderr } = await place.run("replay", "runs/latest");

@@ -158,7 +158,7 @@ export class AgentGuard implements Gate {
       // Callbacks run by the wall clock, so in a replay the journal says when they failed.
       if (this.#recordedStop === undefined) this.#checkCallbacks();
       if (this.#overflow !== undefined) this.#stop(this.#overflow);
-      const returned = this.#run(handlers, Reflect.get(handlers, name) as AgentCode | undefined, event);
+      const returned = this.#run(handlers, (handlers as Partial<Record<string, AgentCode>>)[name], event);
       if (returned !== undefined && (agent.desk === undefined || name === "onBar" || isThenable(returned)))
         throw new TypeError(describeReturned(returned));
       this.#throwIfStopped();

@@ -22,6 +22,8 @@ export interface BooksOptions {
 
 /** Charges funding and interest, and writes all that happens to the account into the track record. */
 export class BacktestBooks {
+  /** Whether there is anything to accrue. */
+  readonly hasCarry: boolean;
   readonly #options: BooksOptions;
   readonly #unitsPerMoney: number;
   #payments = 0;
@@ -31,6 +33,7 @@ export class BacktestBooks {
 
   constructor(options: BooksOptions) {
     this.#options = options;
+    this.hasCarry = options.funding !== undefined || options.borrow > 0;
     this.#unitsPerMoney = powerOfTen(options.instrument.quoteDecimals);
   }
 

@@ -9,6 +9,8 @@ import { Side } from "../../model/side.ts";
 
 /** `agent.desk` in a backtest. Features see each bar as four quotes without a spread, and one trade. */
 export class BarFeatures implements AgentDesk {
+  /** Until a feature is declared, bars need not be added. */
+  isUsed = false;
   readonly #store = new FeatureStore(1);
   readonly #delayBars: number;
   /** The features' values at the last closes. The agent sees the oldest. */
@@ -20,14 +22,12 @@ export class BarFeatures implements AgentDesk {
 
   onClose(nowNs: Nanos): void {
     const store = this.#store;
-    if (store.specs.length === 0) return;
     if (this.#values.length > this.#delayBars) this.#values.shift();
     this.#values.push(store.specs.map((_, place) => store.valueAt(0, place, nowNs)));
   }
 
   add({ openNs, open, high, low, close }: TickBar, qtyLots: number): void {
     const store = this.#store;
-    if (store.specs.length === 0) return;
     for (const ticks of [open, high, low, close]) {
       store.onMarketEvent(
         {
@@ -75,6 +75,7 @@ export class BarFeatures implements AgentDesk {
 
   declareFeature(declaration: FeatureDeclaration): void {
     this.#store.declare(declaration);
+    this.isUsed = true;
   }
 
   feature(_market: Market, name: string): number | undefined {

@@ -62,9 +62,9 @@ export class BarHost implements AgentHost {
     const wants = this.#wants;
     this.deliverReports();
     const { delayBars } = this.#options;
-    this.desk.onClose(this.nowNs);
+    if (this.desk.isUsed) this.desk.onClose(this.nowNs);
     if (delayBars > 0 && this.#delayed.push(closed) <= delayBars) return;
-    const bar = this.#delayed.shift() ?? closed;
+    const bar = delayBars > 0 ? (this.#delayed.shift() ?? closed) : closed;
     this.#bars++;
     this.#volume += bar.volume;
     agent.handlers.onBar?.(agent, bar);

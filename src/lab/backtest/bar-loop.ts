@@ -1,6 +1,7 @@
 import { stepsPerUnit } from "../../core/decimal.ts";
 import type { Calendar } from "../../runs/performance/calendar.ts";
 import type { TickBar } from "../../venues/bars/bar-order.ts";
+import { DAY_MS, WEEK_MS } from "../data/bar-time.ts";
 import type { BarChunk, BarFacts } from "../data/bar-types.ts";
 import type { BacktestBooks } from "./backtest-books.ts";
 import type { BarDesk } from "./bar-desk.ts";
@@ -48,7 +49,7 @@ export class BarLoop {
     this.#setClock(openMs);
     const volume = bars.hasVolume ? chunk.volume[row] : NaN;
     const ticks = this.#inTicks(chunk, row, volume);
-    books.accrue(openMs, ticks.open);
+    if (books.hasCarry) books.accrue(openMs, ticks.open);
     this.trade(ticks, volume, chunk.side?.[row] ?? 0);
     // Months, and days on which the clocks change, can be shorter than the usual interval.
     const closeMs = Math.min(
@@ -56,7 +57,7 @@ export class BarLoop {
       row + 1 < chunk.openMs.length ? chunk.openMs[row + 1] : Infinity,
     );
     this.#setClock(closeMs);
-    books.accrue(closeMs - 1, ticks.close);
+    if (books.hasCarry) books.accrue(closeMs - 1, ticks.close);
     desk.mark(ticks.close);
     this.isRuined = books.mark(closeMs, ticks.close, chunk.close[row]) <= 0;
     this.rows++;
@@ -77,7 +78,7 @@ export class BarLoop {
     const { host, desk } = this.#parts;
     host.flush(this.enterDay(this.nowMs));
     if (volume !== 0 || ticks.high > ticks.low) desk.venue.trade(ticks);
-    host.desk.add(ticks, this.lotsOf(volume));
+    if (host.desk.isUsed) host.desk.add(ticks, this.lotsOf(volume));
   }
 
   /** Starts a new day if it is due. @returns its end, in nanoseconds on the agent's clock */
@@ -111,7 +112,7 @@ export class BarLoop {
     const bar = this.#forming;
     if (bar.endMs === Infinity) {
       const { gatherMs } = this.#parts;
-      bar.startMs = gatherMs === 0 ? chunk.openMs[row] : Math.floor(chunk.openMs[row] / gatherMs) * gatherMs;
+      bar.startMs = gatherMs === 0 ? chunk.openMs[row] : startOfBar(chunk.openMs[row], gatherMs);
       bar.endMs = gatherMs === 0 ? this.nowMs : bar.startMs + gatherMs;
       bar.open = bar.high = bar.low = chunk.open[row];
       bar.volume = 0;
@@ -137,4 +138,10 @@ export class BarLoop {
     this.nowMs = nowMs;
     this.#parts.desk.nowNs = (nowMs - this.#parts.originMs) * 1e6;
   }
+}
+
+/** Weeks begin on Monday, four days after the epoch. */
+function startOfBar(timeMs: number, intervalMs: number): number {
+  const offsetMs = intervalMs % WEEK_MS === 0 ? 4 * DAY_MS : 0;
+  return Math.floor((timeMs - offsetMs) / intervalMs) * intervalMs + offsetMs;
 }

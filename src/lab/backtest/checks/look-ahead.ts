@@ -11,7 +11,8 @@ const QUIET_CUTS = 2;
 
 /** Cuts the data off when an order was sent. Runs are deterministic, so one changed order proves a look ahead. */
 export async function checkLookAhead(subject: CheckSubject): Promise<Omit<Finding, "check">> {
-  const { checkpoints, record, rerun, settings } = subject;
+  const { record, rerun, settings, isThorough = false } = subject;
+  const checkpoints = subject.checkpoints.slice(0, isThorough ? undefined : ORDER_CUTS);
   const cutter = new FileCutter(settings.timeZone);
   // First with whole files, to tell chance from foresight and to learn what the agent reads.
   const whole = new OrderTape();
@@ -25,7 +26,7 @@ export async function checkLookAhead(subject: CheckSubject): Promise<Omit<Findin
   if (cutter.files.size === 0)
     return {
       severity: "passed",
-      sentence: "No order changed when the future was cut off, and the agent was not seen to read dated files.",
+      sentence: `No order changed when the future was cut off at ${timeText(lastMs)}, and the agent was not seen to read dated files.`,
     };
   const files = [...cutter.files].join(", ");
   const cuts = cutsOf(subject);

@@ -17,7 +17,7 @@ const CHECKS: Readonly<Record<string, (subject: CheckSubject) => Outcome>> = {
   "ambiguous bars": checkAmbiguousBars,
 };
 
-/** The checks that run the backtest again, about six times in all. */
+/** The checks that run the backtest again. */
 export async function rerunChecks(subject: CheckSubject, onCheck?: (check: string) => void): Promise<Finding[]> {
   const findings: Finding[] = [];
   if (subject.record.fills.length === 0) return findings;
@@ -38,8 +38,9 @@ export async function rerunChecks(subject: CheckSubject, onCheck?: (check: strin
   return findings;
 }
 
-async function checkFees({ record, settings: { fee, makerFee = fee }, rerun }: CheckSubject): Outcome {
-  if (record.costs.fees <= 0) return undefined;
+async function checkFees({ record, settings: { fee, makerFee = fee }, isThorough, rerun }: CheckSubject): Outcome {
+  // The report has its own estimate of the fee at which the profit is gone.
+  if (isThorough !== true || record.costs.fees <= 0) return undefined;
   const returnAt = async (times: number): Promise<number> =>
     returnOf(await rerun({ fee: fee * times, makerFee: Math.max(0, makerFee) * times }));
   const [free, double, fourfold] = [await returnAt(0), await returnAt(2), await returnAt(4)];

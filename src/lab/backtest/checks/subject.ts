@@ -7,6 +7,8 @@ export interface CheckSubject {
   readonly record: BacktestRecord;
   readonly checkpoints: readonly Checkpoint[];
   readonly settings: BacktestSettings;
+  /** Whether to spend four more full runs: on other fees, and on a look ahead that begins late. */
+  readonly isThorough?: boolean;
   /** Must load the agent anew, so that it keeps nothing and reads its files again. */
   readonly rerun: (change: Partial<BacktestOptions>) => Promise<BacktestRecord>;
 }
