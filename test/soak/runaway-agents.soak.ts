@@ -42,3 +42,24 @@ test.each([
   expect((JSON.parse(run.stdout) as Summary).setAside?.[0].reason).toContain(reason);
   expect(spawnSync(process.execPath, [...program, "replay", "runs/latest"], options).stdout).toMatch(/^equal/);
 });
+
+const SPIN =
+  "for (const t = process.threadCpuUsage(); process.threadCpuUsage(t).user < 1e5; ) for (let i = 0; i < 1e6; i++);";
+const SUSPEND =
+  "process.getBuiltinModule('child_process').exec('sleep 7; kill -CONT ' + process.pid); process.kill(process.pid, 'SIGSTOP');";
+
+test.each([
+  ["is not blamed for a suspended process", onTimer(SUSPEND + SPIN), /^(?!.*error)/s, 0],
+  ["is named if it cannot be interrupted", "/(a+)+$/.test('a'.repeat(60) + '!');", /bad.mjs does not return/, 1],
+])("an agent %s", (_, source, message, exitCode) => {
+  using folder = new RunsFolder();
+  writeFileSync(join(folder.path, "bad.mjs"), source);
+  writeFileSync(
+    join(folder.path, "s.yaml"),
+    scenarioText({ population: [], agents: ["{ file: bad.mjs, name: bad }"] }),
+  );
+  const options = { cwd: folder.path, encoding: "utf8", timeout: 120_000, killSignal: "SIGKILL" } as const;
+  const run = spawnSync(process.execPath, [resolve("bin/tradeswarm.js"), "run", "s.yaml"], options);
+  expect(run.stderr).toMatch(message);
+  expect(run.status).toBe(exitCode);
+});

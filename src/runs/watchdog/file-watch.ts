@@ -17,14 +17,14 @@ export class FileWatch {
   /** @param timeoutNs counts for the import only if it is above the default */
   constructor(path: string, timeoutNs: Nanos) {
     watchCallbacks();
-    this.#owner = new CodeOwner(path, register({ name: path, kind: "agent" }));
+    this.#owner = new CodeOwner(path, register({ name: path }));
     this.#owner.timeoutNs = Math.max(timeoutNs, IMPORT_TIMEOUT_NS);
   }
 
   /** @throws {AgentStopped} if the file's top level exits, or loops, waits or allocates without end */
   async import(load: () => Promise<unknown>): Promise<unknown> {
     const owner = this.#owner;
-    beginCall(register({ name: owner.name, kind: "import" }), owner.timeoutNs);
+    beginCall(owner.subject, owner.timeoutNs);
     const poll = setInterval(() => {
       if (isCondemned()) endCall(owner);
     }, 10);

@@ -9,7 +9,6 @@ import { Unwinder } from "./unwinder.ts";
 /** Someone to watch. The main thread posts each to the watchdog, which numbers them from 0. */
 export interface Subject {
   readonly name: string;
-  readonly kind: "agent" | "import";
 }
 
 export interface WatchdogData {
@@ -63,11 +62,11 @@ function look(): void {
   interrupt(subjects[state[WatchWord.subject]]);
 }
 
-function interrupt({ name, kind }: Subject): void {
-  // Memory cannot wait that long. An import that only waits is given up by the main thread itself.
-  const isUrgent = kind === "agent" && state[WatchWord.excess] === Excess.memory;
+function interrupt({ name }: Subject): void {
+  // Memory cannot wait that long.
+  const isUrgent = state[WatchWord.excess] === Excess.memory;
   if (isEnding || seen.condemnedMs <= (isUrgent ? LOOK_MS : GRACE_MS)) return;
-  session ??= connect(kind);
+  session ??= connect();
   if (seen.condemnedMs < UNWIND_MS) {
     unwinder?.advance();
     return;
@@ -80,12 +79,10 @@ function interrupt({ name, kind }: Subject): void {
   setTimeout(() => process.kill(process.pid, "SIGKILL"), EXIT_MS);
 }
 
-function connect(kind: Subject["kind"]): Session {
+function connect(): Session {
   const opened = new Session();
   opened.connectToMainThread();
-  // Nothing of ours is on the stack below a module's top level.
-  if (kind === "import") opened.post("Runtime.terminateExecution");
-  else unwinder = new Unwinder(opened, isInCondemnedCode);
+  unwinder = new Unwinder(opened, isInCondemnedCode);
   return opened;
 }
 

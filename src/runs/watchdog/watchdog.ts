@@ -10,7 +10,7 @@ export const RUN_ISOLATION: Isolation = { watchdog: { watch }, timeoutNs: 5 * NS
 export const DESK_ISOLATION: Isolation = { watchdog: { watch }, timeoutNs: NS_PER_SECOND };
 
 function watch(name: string, onSlow?: () => void): Watch {
-  const owner = new CodeOwner(name, register({ name, kind: "agent" }));
+  const owner = new CodeOwner(name, register({ name }));
   return {
     run: (timeoutNs, code, self, first, second) => {
       const looks = looksSoFar();
