@@ -11,6 +11,7 @@ import { benchReplay } from "./replay.ts";
 import type { BenchRow } from "./row.ts";
 import { benchRules } from "./rules.ts";
 import { benchScenario } from "./scenario.ts";
+import { benchSweep } from "./sweep.ts";
 import { benchTickToOrder } from "./tick-to-order.ts";
 import { benchVenue } from "./venue.ts";
 
@@ -28,6 +29,7 @@ const BENCHES: Readonly<Record<string, (options: SuiteOptions) => BenchRow[] | P
   auction: () => benchAuction(),
   venue: () => benchVenue(),
   rules: () => benchRules(),
+  sweep: () => benchSweep(),
   kernel: () => benchKernel(),
   network: () => benchNetwork(),
   scenario: () => benchScenario(),

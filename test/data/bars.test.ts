@@ -68,6 +68,7 @@ test.each<[string, string | Uint8Array]>([
   ["2 instruments (A, B)", `${HEADER},Name\n${T},2,4,1,3,5,A\n${T},2,4,1,3,5,B`],
   ["no column for low", `time,open,high,close\n${T},2,4,3`],
   ["holds funding rates", `time,funding_rate\n${T},0.0001`],
+  ["expected candles", `time,side,price,amount\n${T},bid,2,3`],
   ["Git LFS", "version https://git-lfs.github.com/spec/v1"],
   ["not closed", `[[${T},2,4,1,3,5],[${T}`],
   ["damaged or incomplete", gzipSync(hoursCsv(range(999))).subarray(0, -99)],
@@ -104,6 +105,12 @@ test("names each kind of defect with its count and first line", async () => {
   ]);
   expect(rowsOf(bars).map(([ms]) => ms)).toEqual([0, 1, 2, 3, 4, 8].map(at));
   expect(bars).toMatchObject({ intervalMs: HOUR_MS, tick: "0.01", lot: "1" });
+});
+
+test("merges overlapping files, but not those of two instruments", async () => {
+  const [short, long] = [hoursCsv(range(6)), hoursCsv(range(9))];
+  expect(await openBars([fileOf(short), fileOf(long)])).toMatchObject({ count: 9 });
+  await expect(openBars([fileOf(short), fileOf(long.replaceAll(",4,", ",7,"))])).rejects.toThrow("disagree in 6 rows");
 });
 
 test("a holiday is a gap, but nights and weekends are not", async () => {

@@ -101,7 +101,7 @@ export function findColumns(layout: Pick<TableLayout, "columns" | "firstRow">, p
     keys[at.close] !== "price" ||
     /issnapshot|rtype/.test(header) ||
     basename(place).includes("liquidations");
-  if (kind === "trades" && isNoTrade) return undefined;
+  if (kind === "trades" && (isNoTrade || /^(?:bid|ask)$/i.test(layout.firstRow[at.side] ?? ""))) return undefined;
   if (keys[at.close + 1] === keys[at.close]) {
     throw new UserError(`${place}: has several columns named ${keys[at.close]}: save one instrument per file`);
   }

@@ -51,7 +51,12 @@ export async function openSeries(paths: readonly string[], options: BarOptions):
   if (spacing !== undefined) findGaps(blocks(), spacing, log);
   const facts: BarFacts = {
     kind,
-    symbol: printable(options.symbol ?? [...symbols.values()].at(0) ?? symbolOfName(log.files[0].replace(/^.*: /, ""))),
+    symbol: printable(
+      options.symbol ??
+        [...symbols.values()].at(0) ??
+        stored.at(0)?.symbol ??
+        symbolOfName(log.files[0].replace(/^.*: /, "")),
+    ),
     intervalMs: spacing?.intervalMs ?? 0,
     ...extent,
     // Of the whole file, so that the choice of a period does not change the instrument.

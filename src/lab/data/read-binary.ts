@@ -65,10 +65,7 @@ async function readParquet(connection: DuckDBConnection, job: Job): Promise<void
         dates[i]?.setTime(Number(value));
         fields[i] = value === null ? "" : (dates[i] ?? value);
       }
-      if (reader === undefined) {
-        reader = readerFor(job, names, fields);
-        reader.select(stored?.symbol ?? "");
-      }
+      reader ??= readerFor(job, names, fields);
       reader.addFields(fields, ++rows);
     }
     options.onProgress?.(rows / total);

@@ -59,10 +59,18 @@ export async function readFiles(paths: readonly string[], options: BarOptions): 
     const what = spool.count === 0 ? `has no usable ${columns?.kind ?? "rows"}` : "most rows are unusable";
     throw new UserError(`${paths[0]}: ${what}`, { problems });
   }
+  const sorted = sortRows(spool, { isTrades: columns.kind === "trades", log });
+  const conflicts = log.list().find(({ kind }) => kind === "conflict")?.count ?? 0;
+  // Files of one series may differ where they meet, in a candle that was unfinished.
+  if (log.files.length > 1 && conflicts > 2 * log.files.length) {
+    throw new UserError(
+      `${paths[0]}: the files disagree in ${conflicts} rows: expected one instrument and one interval`,
+    );
+  }
   return {
     reading,
     columns,
-    spool: sortRows(spool, { isTrades: columns.kind === "trades", log }),
+    spool: sorted,
     sha256: hashes.length === 1 ? hashes[0] : createHash("sha256").update(hashes.join("")).digest("hex"),
     writtenMs: Math.max(...files.map(({ path }) => statSync(path).mtimeMs)),
   };
