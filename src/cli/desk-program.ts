@@ -9,6 +9,7 @@ import type { KillCommandOptions } from "./kill-command.ts";
 import type { LiveCommandOptions } from "./live-command.ts";
 import { address, milliseconds, timeOfDay, wholeNumber } from "./option-values.ts";
 import type { PaperCommandOptions } from "./paper-command.ts";
+import type { ParityCommandOptions } from "./parity-command.ts";
 import type { ResumeCommandOptions } from "./resume-command.ts";
 import type { ServeCommandOptions } from "./serve-command.ts";
 import type { StatusCommandOptions } from "./status-command.ts";
@@ -20,6 +21,7 @@ export const DESK_EXAMPLES: Readonly<Record<string, Examples>> = {
   paper: [
     ["tradeswarm paper scenarios/desk/paper.yaml", "a market in real time, and desks that trade there until Ctrl-C"],
   ],
+  parity: [["tradeswarm parity runs/latest", "whether a backtest decides as the paper session did"]],
   serve: [
     ["tradeswarm serve scenarios/desk/two-strategies.yaml", "its market in real time; desks trade there from outside"],
     ["tradeswarm serve scenarios/desk/two-strategies.yaml --listen 0.0.0.0:4700", "for desks on other machines too"],
@@ -70,6 +72,16 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     .action(async (file: string, options: PaperCommandOptions) => {
       const { paperCommand } = await import("./paper-command.ts");
       exitWith(await paperCommand(file, options));
+    });
+
+  command("parity")
+    .description("backtest on what a paper or live session received, and show where decisions differ and why")
+    .argument("<run>", "folder of a paper run, or of a desk's results")
+    .option("--agents <folder>", "where the agents' files are, if they have moved or to try other versions")
+    .addOption(json)
+    .action(async (run: string, options: ParityCommandOptions) => {
+      const { parityCommand } = await import("./parity-command.ts");
+      exitWith(await parityCommand(run, options));
     });
 
   command("serve")

@@ -64,7 +64,11 @@ export async function liveCommand(file: string, options: LiveCommandOptions): Pr
   const { name, monitor } = spec;
   const contact = contactOf(scenario, name, options.venue);
   const { key, address } = contact;
-  const { factories, services } = await loadFiles({ ...scenario, recorded: undefined }, resolve(file), undefined);
+  const { factories, services, files } = await loadFiles(
+    { ...scenario, recorded: undefined },
+    resolve(file),
+    undefined,
+  );
   const folder = new DeskFolder(options.desk ?? join(DESKS, name));
   folder.create();
   // A start with a wrong address or key must not replace those by which a running desk can be halted.
@@ -90,6 +94,7 @@ export async function liveCommand(file: string, options: LiveCommandOptions): Pr
         address,
         key,
         journal: folder.journal,
+        tape: options.results === undefined ? undefined : { folder: options.results, files },
         role: options.standby === true ? "standby" : "leader",
         log,
       },

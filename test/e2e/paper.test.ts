@@ -62,6 +62,7 @@ test("one command trades; a desk that dies is started again; Ctrl-C cancels ever
   // The market's journal is written as it goes, long before a segment is full.
   const entries = (): number => readAll(readFileSync(place.file("runs/latest/journal.tsj"))).entries.length;
   await expect.poll(entries, { timeout: 20_000 }).toBeGreaterThan(1);
+  await expect.poll(async () => (await place.run("parity", "runs/latest")).code, { timeout: 20_000 }).toBe(0);
   process.kill(beat().pid, "SIGKILL");
   await paper.waitForLog("alpha was ended by SIGKILL; it is started again");
   await paper.waitForLog("alpha: alpha trades, epoch 2");
@@ -74,6 +75,8 @@ test("one command trades; a desk that dies is started again; Ctrl-C cancels ever
   expect(stdout).toMatch(/still in the book +0$/m);
   expect(beat()).toMatchObject({ life: 2, state: "ended" });
   expect(JSON.parse(result("summary.json"))).toMatchObject({ name: "alpha", epochs: 2, hasEnded: true });
+  const parity = await place.json("parity", "runs/latest");
+  expect(parity).toMatchObject({ differences: 0, sessions: [{ hasEnded: false }, { epoch: 2, hasEnded: true }] });
 });
 
 test("when the command itself is killed, its processes cancel everything and end", async () => {

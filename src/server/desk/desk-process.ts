@@ -21,6 +21,8 @@ import { DeskJournalFile } from "../standby/desk-journal-file.ts";
 import { TimedActor } from "./timed-actor.ts";
 import { isPassing, VenueLine } from "./venue-line.ts";
 import { DESK_ISOLATION } from "../../runs/watchdog/watchdog.ts";
+import type { SessionRecorderOptions } from "../../lab/parity/session-recorder.ts";
+import { SessionRecorder } from "../../lab/parity/session-recorder.ts";
 
 /** How long a desk that starts waits for a market that does not answer yet. */
 const PATIENCE_MS = 15_000;
@@ -39,6 +41,8 @@ export interface DeskProcessOptions {
   readonly journal: string;
   /** Whether it trades at once, or follows the process that does until that is gone. */
   readonly role: "leader" | "standby";
+  /** Where to record the session for `tradeswarm parity`. */
+  readonly tape?: Pick<SessionRecorderOptions, "folder" | "files"> | undefined;
   readonly log: (text: string) => void;
 }
 
@@ -61,10 +65,11 @@ export class DeskProcess {
   readonly #journal: DeskJournalFile;
   readonly #ended = new AbortController();
   readonly #outside: Outside;
+  readonly #recorder: SessionRecorder | undefined;
   #refusal: string | undefined;
 
   private constructor(
-    { scenario, address, services = {}, log }: DeskProcessOptions,
+    { scenario, address, services = {}, tape, log }: DeskProcessOptions,
     { desk, journal, identity, sessions }: Opening,
   ) {
     const [{ originMs }] = sessions;
@@ -72,9 +77,11 @@ export class DeskProcess {
     this.#endNs = scenario.duration;
     this.#journal = journal;
     const startNs = Math.max(0, Math.floor((systemClock.nowMs() - originMs) * 1e6));
+    this.#recorder = tape && new SessionRecorder(desk, { ...tape, scenario, epoch: identity.life, startNs, log });
     this.standalone = new StandaloneDesk(scenario, {
       desk,
-      timed: (actor) => new TimedActor(actor),
+      timed: (actor) => new TimedActor(actor, (spentNs) => this.#recorder?.onHandled(kernel.nowNs, spentNs)),
+      journal: this.#recorder?.journal,
       startNs,
       life: identity.life,
     });
@@ -207,6 +214,7 @@ export class DeskProcess {
   /** Gives up sessions and lead. A desk that is started and never run must be closed, or it would block its standby. */
   async close(): Promise<void> {
     this.#outside.close();
+    this.#recorder?.close();
     for (const line of this.#lines) line.end();
     await this.#journal.close();
   }

@@ -1,4 +1,5 @@
 import type { Actor, ActorContext } from "../../kernel/actor.ts";
+import type { Nanos } from "../../core/units.ts";
 
 /**
  * An actor that is busy for as long as it really computes. A run that goes by the clock then knows when it falls behind: what
@@ -6,31 +7,35 @@ import type { Actor, ActorContext } from "../../kernel/actor.ts";
  */
 export class TimedActor implements Actor {
   readonly #actor: Actor;
+  readonly #onHandled: ((spentNs: Nanos) => void) | undefined;
 
-  constructor(actor: Actor) {
+  constructor(actor: Actor, onHandled?: (spentNs: Nanos) => void) {
+    this.#onHandled = onHandled;
     this.#actor = actor;
   }
 
   onStart(context: ActorContext): void {
     const startMs = performance.now();
     this.#actor.onStart?.(context);
-    spendSince(context, startMs);
+    this.#spendSince(context, startMs);
   }
 
   onMessage(context: ActorContext, words: Int32Array, at: number): void {
     const startMs = performance.now();
     this.#actor.onMessage(context, words, at);
-    spendSince(context, startMs);
+    this.#spendSince(context, startMs);
   }
 
   onTimer(context: ActorContext, tag: number): void {
     const startMs = performance.now();
     this.#actor.onTimer?.(context, tag);
-    spendSince(context, startMs);
+    this.#spendSince(context, startMs);
   }
-}
 
-/** What was sent has left already: nothing waits for the end of the computing but what comes next. */
-function spendSince(context: ActorContext, startMs: number): void {
-  context.spend(Math.floor((performance.now() - startMs) * 1e6));
+  /** What was sent has left already: nothing waits for the end of the computing but what comes next. */
+  #spendSince(context: ActorContext, startMs: number): void {
+    const spentNs = Math.floor((performance.now() - startMs) * 1e6);
+    context.spend(spentNs);
+    this.#onHandled?.(spentNs);
+  }
 }

@@ -18,6 +18,8 @@ import type { DeskSurroundings } from "./create-desk.ts";
 import { createDesk } from "./create-desk.ts";
 import type { Desk } from "../../trading/desk.ts";
 import { DeskActor } from "../../trading/desk-actor.ts";
+import type { JournalPort } from "../../kernel/journal-port.ts";
+import { discardingJournal } from "../../kernel/journal-port.ts";
 
 export interface PrepareDeskOptions extends Pick<DeskSurroundings, "journal" | "openVenue"> {
   /** Its name in the scenario. */
@@ -69,6 +71,8 @@ export interface StandaloneDeskOptions {
   readonly startNs: Nanos;
   /** The desk's epoch; each has different random draws. */
   readonly life: number;
+  /** Receives what enters the kernel. */
+  readonly journal?: JournalPort | undefined;
 }
 
 /**
@@ -83,12 +87,13 @@ export class StandaloneDesk {
   /** By venue. */
   readonly venues: readonly { readonly name: string; readonly actor: number; readonly relay: Relay }[];
 
-  constructor(scenario: Scenario, { desk, timed, startNs, life }: StandaloneDeskOptions) {
+  constructor(scenario: Scenario, { desk, timed, startNs, life, journal = discardingJournal }: StandaloneDeskOptions) {
     this.desk = desk;
     this.kernel = new Kernel({
       seed: scenario.seed + life - 1,
       link: new ConstantLink(0),
       startNs,
+      journal,
       describeKind: recordKindName,
     });
     this.venues = scenario.venues.map((venue, number) => {

@@ -1,0 +1,100 @@
+import { hash } from "node:crypto";
+import { existsSync, globSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { basename, dirname, join } from "node:path";
+import { isDeepStrictEqual } from "node:util";
+import type { AgentFactory } from "../../agents/port.ts";
+import { UserError } from "../../core/errors.ts";
+import type { Nanos } from "../../core/units.ts";
+import { loadFreshAgent } from "../../runs/inputs/agent-modules.ts";
+import { layoutsOf } from "../../runs/inputs/moved-files.ts";
+import type { ManifestFile } from "../../runs/manifest.ts";
+import { currentVersions } from "../../runs/manifest.ts";
+import { FAILS } from "./decisions.ts";
+import type { Difference, Rerun } from "./rerun-session.ts";
+import { rerunSession } from "./rerun-session.ts";
+import type { TapeHeader } from "./session-tape.ts";
+import { checkTape, tapeName } from "./session-tape.ts";
+
+export interface Parity extends Readonly<Rerun> {
+  readonly desk: string;
+  readonly epoch: number;
+  /** The time of day at time 0. */
+  readonly originNs: Nanos;
+  readonly changedFiles: readonly string[];
+  readonly cause: Cause | null;
+}
+
+export interface Cause {
+  readonly kind: "code" | "chance" | "failure" | "version" | "outside" | "desk";
+  readonly sentence: string;
+}
+
+/** The tapes in the folder of a paper run, or of one desk's results. @throws {UserError} if there are none */
+export function findTapes(run: string): string[] {
+  if (statSync(run, { throwIfNoEntry: false })?.isDirectory() !== true)
+    throw new UserError(`there is no folder ${run}`);
+  const names = globSync([tapeName("*"), `desks/*/${tapeName("*")}`], { cwd: realpathSync(run) });
+  if (names.length === 0)
+    throw new UserError(
+      `${run}: expected a session of tradeswarm paper or live --results, found no ${tapeName("*")}; tradeswarm replay checks other runs`,
+    );
+  return names.sort(new Intl.Collator("en", { numeric: true }).compare).map((name) => join(run, name));
+}
+
+/** Backtests today's agent files on a tape. @param agents the folder that holds them, if they have moved */
+export async function checkParity(path: string, agents?: string): Promise<Parity> {
+  const header = await checkTape(path);
+  const layouts = layoutsOf(header.files, { run: realpathSync(dirname(path)), agents });
+  const isMissing = (file: ManifestFile): boolean => file.role === "agent" && !existsSync(file.path);
+  const files = layouts.find((layout) => !layout.some(isMissing));
+  if (files === undefined)
+    throw new UserError(`there is no file ${layouts[0].find(isMissing)?.path}; name its folder with --agents`);
+  const changedFiles = files
+    .filter((file) => !existsSync(file.path) || hash("sha256", readFileSync(file.path)) !== file.sha256)
+    .map((file) => basename(file.path));
+  const run = async (): Promise<Rerun> => {
+    const factories = new Map<string, AgentFactory>();
+    for (const file of files) if (file.role === "agent") factories.set(file.name, await loadFreshAgent(file.path));
+    return rerunSession(path, header, factories);
+  };
+  const rerun = await run();
+  const { difference } = rerun;
+  const cause =
+    difference && causeOf(difference, { header, changedFiles, isRepeatable: isDeepStrictEqual(rerun, await run()) });
+  return { desk: header.desk, epoch: header.epoch, originNs: header.scenario.start, ...rerun, changedFiles, cause };
+}
+
+interface Evidence {
+  readonly header: TapeHeader;
+  readonly changedFiles: readonly string[];
+  readonly isRepeatable: boolean;
+}
+
+/** Both sides had the same data at the same times, which leaves few causes. */
+function causeOf({ session, backtest }: Difference, { header, changedFiles, isRepeatable }: Evidence): Cause {
+  const [then, now] = [header.versions.tradeswarm, currentVersions().tradeswarm];
+  if (!isRepeatable)
+    return {
+      kind: "chance",
+      sentence: "Two backtests differ too: use agent.random and agent.nowNs, not Math.random or the clock.",
+    };
+  if (changedFiles.length > 0)
+    return { kind: "code", sentence: `${changedFiles.join(", ")} changed after the session began.` };
+  if (session?.action === FAILS || backtest?.action === FAILS)
+    return {
+      kind: "failure",
+      sentence: "The agent did not fail alike in both: see its error. Timeouts depend on the machine's load.",
+    };
+  if (then !== now)
+    return { kind: "version", sentence: `The session ran on tradeswarm ${then}, the backtest on ${now}.` };
+  if (header.files.length === 0 || (session?.action === backtest?.action && session?.agent === backtest?.agent))
+    return {
+      kind: "desk",
+      sentence: "The desk itself decided differently: tradeswarm has changed since, or has a defect.",
+    };
+  return {
+    kind: "outside",
+    sentence:
+      "Code and data are the same, so an agent reads something else: a file, the environment, the clock or Math.random. Fetch it with agent.ask, which is recorded.",
+  };
+}

@@ -1,0 +1,76 @@
+import { createReadStream } from "node:fs";
+import { createInterface } from "node:readline";
+import { pipeline } from "node:stream";
+import { constants, createGunzip } from "node:zlib";
+import { messageOf } from "../../agents/guard/isolation.ts";
+import { ExitCode, UserError } from "../../core/errors.ts";
+import { parseExactJson } from "../../core/exact-json.ts";
+import type { Nanos } from "../../core/units.ts";
+import type { JournaledEntry } from "../../desk/journal/desk-journal.ts";
+import type { IdentityEntry } from "../../desk/model/entries/identity-entry.ts";
+import type { Manifest } from "../../runs/manifest.ts";
+import type { Decision } from "./decisions.ts";
+
+/** The first line of a tape. One tape holds one epoch of one desk, as gzipped lines of JSON. */
+export interface TapeHeader extends Pick<Manifest, "format" | "scenario" | "files" | "versions"> {
+  readonly desk: string;
+  readonly epoch: number;
+  readonly startNs: Nanos;
+  /** What the desk remembered of earlier epochs. */
+  readonly opened: IdentityEntry | undefined;
+  readonly earlier: readonly JournaledEntry[];
+}
+
+export type TapeLine =
+  | readonly [kind: "header", header: TapeHeader]
+  | readonly [kind: "input", timeNs: Nanos, to: number, base64: string]
+  /** The number of a journal entry that marks a checkpoint. */
+  | readonly [kind: "checkpoint", entry: number]
+  /** The desk has handled an event. */
+  | readonly [kind: "step", timeNs: Nanos, spentNs: Nanos, ...decisions: Decision[]]
+  | readonly [kind: "end"];
+
+export function tapeName(epoch: number | "*"): string {
+  return `session-${epoch}.ndjson.gz`;
+}
+
+/** Leaves out a last line that a crash has torn. @throws {UserError} if the tape is damaged elsewhere */
+export async function* readTape(path: string): AsyncGenerator<TapeLine, undefined> {
+  // Errors reach the loop through `input`.
+  const input = pipeline(
+    createReadStream(path),
+    createGunzip({ finishFlush: constants.Z_SYNC_FLUSH }),
+    () => undefined,
+  );
+  let isTorn = false;
+  try {
+    for await (const text of createInterface({ input })) {
+      if (isTorn) throw new Error("expected lines of JSON");
+      const line = parseLine(text);
+      if (line === undefined) isTorn = true;
+      else yield line;
+    }
+  } catch (error) {
+    throw new UserError(`${path} is damaged: ${messageOf(error)}`, { exitCode: ExitCode.inconclusive });
+  } finally {
+    input.destroy();
+  }
+}
+
+/** Reads the whole tape, so that its checksums vouch for it before anything is run. @throws {UserError} */
+export async function checkTape(path: string): Promise<TapeHeader> {
+  let first: TapeLine | undefined;
+  for await (const line of readTape(path)) first ??= line;
+  if (first?.[0] === "header" && first[1].format === 1) return first[1];
+  throw new UserError(`${path}: expected the tape of a session, found no header of format 1`, {
+    exitCode: ExitCode.inconclusive,
+  });
+}
+
+function parseLine(text: string): TapeLine | undefined {
+  try {
+    return parseExactJson(text) as TapeLine;
+  } catch {
+    return undefined;
+  }
+}
