@@ -22,7 +22,7 @@ export class DeskMemory {
   readonly #stages: DurableStage[] = [];
   readonly lag = new JournalLag();
   /** Notified of each entry that this desk writes. */
-  readonly listeners = new Listeners<(entry: DeskEntry) => void>();
+  readonly listeners = new Listeners<(entry: DeskEntry, number: number) => void>();
   #witness: ((entry: DeskEntry) => void) | undefined;
   /** When the last entry of an earlier epoch was written; -Infinity in the first epoch. */
   lastNs: Nanos = -Infinity;
@@ -42,7 +42,8 @@ export class DeskMemory {
   }
 
   set witness(listener: ((entry: DeskEntry) => void) | undefined) {
-    this.#witness = this.listeners.replace(this.#witness, listener);
+    this.listeners.replace(this.#witness, listener);
+this.#witness = listener;
   }
 
   /** Stages receive each entry in the order in which they were added. */
@@ -56,7 +57,7 @@ export class DeskMemory {
     const nowNs = this.#nowNs();
     const number = this.#journal.write(entry, nowNs);
     this.lag.onWritten(number, nowNs);
-    for (const listener of this.listeners.all) listener(entry);
+    for (const listener of this.listeners.all) listener(entry, number);
     return number;
   }
 

@@ -9,6 +9,7 @@ import { prepareDesk, StandaloneDesk } from "../../world/desk/standalone-desk.ts
 import { parseScenario } from "../../world/scenario/parse.ts";
 import { checkParity, findTapes } from "./parity.ts";
 import { SessionRecorder } from "./session-recorder.ts";
+import { readTape } from "./session-tape.ts";
 
 const source = (qtyLots: string): string => `export default ({ market }) => ({
   onStart(agent) { agent.setTimer(1e9); },
@@ -31,7 +32,7 @@ async function record(qtyLots: string, bytesMax = 1e6): Promise<{ tape: string; 
   };
   const scenario = parseScenario(scenarioText(parts), "test");
   const { factories, files } = await loadFiles(scenario, agent, undefined);
-  let entries = 0;
+  let entries = 500;
   const desk = prepareDesk(scenario, {
     name: "alpha",
     factories,
@@ -64,6 +65,13 @@ async function record(qtyLots: string, bytesMax = 1e6): Promise<{ tape: string; 
 test("an agent that uses the run's clock and random numbers decides the same again", async () => {
   const { tape } = await record(`agent.random("size").integer(1, 1e6)`);
   expect(await checkParity(tape)).toMatchObject({ decisions: 5, equal: 5, difference: null, hasEnded: true });
+});
+
+test("the tape keeps the journal's numbering, which a restart continues", async () => {
+const { tape } = await record("2");
+const lines: unknown[] = [];
+for await (const line of readTape(tape)) lines.push(line);
+expect(lines).toContainEqual(["firstEntry", 501]);
 });
 
 test("a changed file is named, with the first decision that it changes", async () => {

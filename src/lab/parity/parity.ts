@@ -95,6 +95,6 @@ function causeOf({ session, backtest }: Difference, { header, changedFiles, isRe
   return {
     kind: "outside",
     sentence:
-      "Code and data are the same, so an agent reads something else: a file, the environment, the clock or Math.random. Fetch it with agent.ask, which is recorded.",
+      "Code and data are the same, so an agent probably reads something else: a file, the environment, the clock or Math.random. Fetch it with agent.ask, which is recorded.",
   };
 }

@@ -40,7 +40,8 @@ export async function rerunSession(
   const rerun: Rerun = { inputs: 0, decisions: 0, equal: 0, hasEnded: false, difference: null };
   for await (const line of readTape(path)) {
     if (line[0] === "end") rerun.hasEnded = true;
-    else if (line[0] === "checkpoint") desk.checkpointEntry = line[1];
+    else if (line[0] === "firstEntry") desk.lastEntry = line[1] - 1;
+else if (line[0] === "checkpoint") desk.checkpointEntry = line[1];
     else if (line[0] === "input") {
       rerun.inputs++;
       if (rerun.difference === null) desk.input(line[1], line[2], line[3]);
@@ -68,6 +69,7 @@ function compare(rerun: Rerun, recorded: readonly Decision[], repeated: readonly
 class TapedDesk {
   /** This desk makes no checkpoints, but must number its journal's entries alike. */
   checkpointEntry = 0;
+lastEntry = 0;
   readonly #kernel: StandaloneDesk["kernel"];
   readonly #decisions: Decision[] = [];
   #step: { timeNs: Nanos; spentNs: Nanos } | undefined;
@@ -76,12 +78,12 @@ class TapedDesk {
     { scenario, desk: name, epoch, startNs, opened, earlier }: TapeHeader,
     factories: ReadonlyMap<string, AgentFactory>,
   ) {
-    let entries = 0;
+    
     const journal: DeskJournal = {
       opened,
       earlier,
       onDurable: () => undefined,
-      write: () => (++entries === this.checkpointEntry ? ++entries : entries),
+      write: () => (++this.lastEntry === this.checkpointEntry ? ++this.lastEntry : this.lastEntry),
     };
     const desk = prepareDesk(scenario, { name, factories, journal, isolation: DESK_ISOLATION });
     watchDecisions(desk, (decision) => this.#decisions.push(decision));

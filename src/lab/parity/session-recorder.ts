@@ -58,10 +58,11 @@ export class SessionRecorder {
     });
     this.#flush();
     watchDecisions(desk, (decision) => this.#decisions.push(decision));
-    let entries = 0;
-    memory.listeners.add(({ kind }) => {
-      entries++;
-      if (kind === "hashed") this.#add(["checkpoint", entries]);
+    let isFirst = true;
+    memory.listeners.add(({ kind }, number) => {
+if (isFirst) this.#add(["firstEntry", number]);
+isFirst = false;
+      if (kind === "hashed") this.#add(["checkpoint", number]);
     });
   }
 

@@ -24,7 +24,9 @@ export interface TapeHeader extends Pick<Manifest, "format" | "scenario" | "file
 export type TapeLine =
   | readonly [kind: "header", header: TapeHeader]
   | readonly [kind: "input", timeNs: Nanos, to: number, base64: string]
-  /** The number of a journal entry that marks a checkpoint. */
+  /** Inputs name journal entries by number, and numbers go on from the last epoch. */
+| readonly [kind: "firstEntry", entry: number]
+/** The number of a journal entry that marks a checkpoint. */
   | readonly [kind: "checkpoint", entry: number]
   /** The desk has handled an event. */
   | readonly [kind: "step", timeNs: Nanos, spentNs: Nanos, ...decisions: Decision[]]

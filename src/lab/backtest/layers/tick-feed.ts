@@ -93,7 +93,7 @@ export class TickFeed {
     for (const subscription of this.#subscriptions) {
       const { depth, mode, intervalNs, dueNs, sent } = subscription;
       if (intervalNs > 0 && nowNs < dueNs) continue;
-      subscription.dueNs = intervalNs > 0 ? nowNs + intervalNs : Infinity;
+      subscription.dueNs = intervalNs > 0 ? nowNs - (nowNs % intervalNs) + intervalNs : Infinity;
       if (depth === "trades") for (const trade of this.#trades) handlers.onTrade?.(agent, trade);
       else if (depth === "levels") this.#sendLevels(agent, subscription);
       else if (mode === "snapshots" || sent < quote.lastSequence) {
