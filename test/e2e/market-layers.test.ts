@@ -7,10 +7,17 @@ const MAKER = join(ROOT, "examples/touch-maker.ts");
 
 test("a recorded book runs in every layer, and replays as equal", async () => {
   // The recorder's clock is 5 s behind the venue's.
-  const row = (second: number, rest: string): string => `binance,ABCUSD,${1.7e15 + second * 1e6},${1.7e15 + (second - 5) * 1e6},${rest}\n`;
+  const row = (second: number, rest: string): string =>
+    `binance,ABCUSD,${1.7e15 + second * 1e6},${1.7e15 + (second - 5) * 1e6},${rest}\n`;
   const head = "exchange,symbol,timestamp,local_timestamp";
-  place.write("book.csv", `${head},is_snapshot,side,price,amount\n${row(0, "true,bid,99,50")}${row(0, "true,ask,101,50")}`);
-  place.write("trades.csv", `${head},id,side,price,amount\n${row(1, "1,buy,101,1")}${row(2.5, "2,sell,99,7")}${row(3, "3,buy,101,1")}`);
+  place.write(
+    "book.csv",
+    `${head},is_snapshot,side,price,amount\n${row(0, "true,bid,99,50")}${row(0, "true,ask,101,50")}`,
+  );
+  place.write(
+    "trades.csv",
+    `${head},id,side,price,amount\n${row(1, "1,buy,101,1")}${row(2.5, "2,sell,99,7")}${row(3, "3,buy,101,1")}`,
+  );
   await place.json("import", "book.csv", "trades.csv", "--out", "abc.tsd");
   const { layers } = await place.json("backtest", MAKER, "--data", "abc.tsd", "--fee", "0", "--compare", "--no-check");
   expect(layers).toMatchObject([0, 0, 14, 0, 0, 0].map((profit) => ({ profit })));

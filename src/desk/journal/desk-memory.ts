@@ -42,8 +42,7 @@ export class DeskMemory {
   }
 
   set witness(listener: ((entry: DeskEntry) => void) | undefined) {
-    this.listeners.replace(this.#witness, listener);
-this.#witness = listener;
+    this.#witness = this.listeners.replace(this.#witness, listener);
   }
 
   /** Stages receive each entry in the order in which they were added. */

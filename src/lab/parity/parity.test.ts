@@ -68,10 +68,10 @@ test("an agent that uses the run's clock and random numbers decides the same aga
 });
 
 test("the tape keeps the journal's numbering, which a restart continues", async () => {
-const { tape } = await record("2");
-const lines: unknown[] = [];
-for await (const line of readTape(tape)) lines.push(line);
-expect(lines).toContainEqual(["firstEntry", 501]);
+  const { tape } = await record("2");
+  const lines: unknown[] = [];
+  for await (const line of readTape(tape)) lines.push(line);
+  expect(lines).toContainEqual(["firstEntry", 501]);
 });
 
 test("a changed file is named, with the first decision that it changes", async () => {

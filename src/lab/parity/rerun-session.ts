@@ -41,7 +41,7 @@ export async function rerunSession(
   for await (const line of readTape(path)) {
     if (line[0] === "end") rerun.hasEnded = true;
     else if (line[0] === "firstEntry") desk.lastEntry = line[1] - 1;
-else if (line[0] === "checkpoint") desk.checkpointEntry = line[1];
+    else if (line[0] === "checkpoint") desk.checkpointEntry = line[1];
     else if (line[0] === "input") {
       rerun.inputs++;
       if (rerun.difference === null) desk.input(line[1], line[2], line[3]);
@@ -69,7 +69,7 @@ function compare(rerun: Rerun, recorded: readonly Decision[], repeated: readonly
 class TapedDesk {
   /** This desk makes no checkpoints, but must number its journal's entries alike. */
   checkpointEntry = 0;
-lastEntry = 0;
+  lastEntry = 0;
   readonly #kernel: StandaloneDesk["kernel"];
   readonly #decisions: Decision[] = [];
   #step: { timeNs: Nanos; spentNs: Nanos } | undefined;
@@ -78,7 +78,6 @@ lastEntry = 0;
     { scenario, desk: name, epoch, startNs, opened, earlier }: TapeHeader,
     factories: ReadonlyMap<string, AgentFactory>,
   ) {
-    
     const journal: DeskJournal = {
       opened,
       earlier,

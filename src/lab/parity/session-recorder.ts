@@ -60,8 +60,8 @@ export class SessionRecorder {
     watchDecisions(desk, (decision) => this.#decisions.push(decision));
     let isFirst = true;
     memory.listeners.add(({ kind }, number) => {
-if (isFirst) this.#add(["firstEntry", number]);
-isFirst = false;
+      if (isFirst) this.#add(["firstEntry", number]);
+      isFirst = false;
       if (kind === "hashed") this.#add(["checkpoint", number]);
     });
   }

@@ -25,8 +25,8 @@ export type TapeLine =
   | readonly [kind: "header", header: TapeHeader]
   | readonly [kind: "input", timeNs: Nanos, to: number, base64: string]
   /** Inputs name journal entries by number, and numbers go on from the last epoch. */
-| readonly [kind: "firstEntry", entry: number]
-/** The number of a journal entry that marks a checkpoint. */
+  | readonly [kind: "firstEntry", entry: number]
+  /** The number of a journal entry that marks a checkpoint. */
   | readonly [kind: "checkpoint", entry: number]
   /** The desk has handled an event. */
   | readonly [kind: "step", timeNs: Nanos, spentNs: Nanos, ...decisions: Decision[]]
