@@ -122,7 +122,7 @@ test("a holiday is a gap, but nights and weekends are not", async () => {
 });
 
 test("sorts and slices more rows than it keeps in memory", async () => {
-  const hours = range(140_000).map((i) => (i % 2) * 70_000 + (i >> 1) - 139_999);
+  const hours = range(140_000).map((i) => ((i * 3) % 140_000) - 139_999);
   const bars = await openBars(fileOf(hoursCsv(hours)), { fromMs: T - 139_000 * HOUR_MS, toMs: T });
   expect(bars.count).toBe(139_000);
   expect(rowsOf(bars).findIndex(([ms], i) => ms !== T + (i - 139_000) * HOUR_MS)).toBe(-1);
