@@ -89,6 +89,7 @@ test("help begins with examples, and names every command", async () => {
     "bench",
     "soak",
     "paper",
+    "parity",
     "serve",
     "live",
     "status",

@@ -84,12 +84,12 @@ test("a changed file is named, with the first decision that it changes", async (
   expect(cause).toEqual({ kind: "code", sentence: "bidder.mjs changed after the session began." });
 });
 
-test("unseeded randomness is told from reading the environment", async () => {
+test("unseeded randomness is told from reading outside state", async () => {
   const random = await record("Math.ceil(Math.random() * 2e9)");
   expect((await checkParity(random.tape)).cause?.kind).toBe("chance");
-  const reading = await record("Number(process.env.BIDDER_LOTS ?? 2)");
-  vi.stubEnv("BIDDER_LOTS", "3");
-  onTestFinished(() => void vi.unstubAllEnvs());
+  const reading = await record("globalThis.bidderLots ?? 2");
+  vi.stubGlobal("bidderLots", 3);
+  onTestFinished(() => void vi.unstubAllGlobals());
   expect((await checkParity(reading.tape)).cause?.kind).toBe("outside");
 });
 
