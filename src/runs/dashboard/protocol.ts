@@ -1,0 +1,32 @@
+// The routes of the dashboard's server. The printed address is `http://127.0.0.1:PORT/#token=TOKEN`.
+//
+//   GET  /api/stream                  server-sent events, each an `Update`; resumes from Last-Event-ID
+//   GET  /api/moment?timeNs=T         an `Update` with the run at that time, or with `event=N` after that event;
+//                                     with `&after=SEQUENCE`, only the changes since that earlier state if possible
+//   GET  /api/fork?key=KEY            an `Update` with the end of the fork that this command made
+//   GET  /api/result                  the run's result.json; with `?key=KEY`, that of a fork
+//   GET  /report                      the run's report.html
+//   POST /api/commands                a `Command` as JSON with `Authorization: Bearer TOKEN`; returns a `CommandStatus`
+//
+// Any failure is `{ "error": "why" }` with a status of 400 or above.
+import type { KillGrade } from "../../desk/model/kill-grade.ts";
+import type { DashboardState, ScopeName } from "./state.ts";
+
+export type Update =
+  | ({ readonly kind: "snapshot" } & DashboardState)
+  /** `history` holds the rows that were added or changed since the sequence `after`. */
+  | ({ readonly kind: "changes"; readonly after: number } & Omit<DashboardState, "run">);
+
+/** A command that is sent again with the same `key` takes effect once. */
+export type Command = { readonly key: string } & (
+  | ({ readonly kind: "kill"; readonly desk: string; readonly grade: KillGrade } & ScopeName)
+  | ({ readonly kind: "resume"; readonly desk: string; readonly reason: string } & ScopeName)
+  | { readonly kind: "pause" }
+  | { readonly kind: "play" }
+  /** From 0.1 to 1,000; null for as fast as possible. */
+  | { readonly kind: "pace"; readonly pace: number | null }
+  /** A line as for `run --inject`. */
+  | { readonly kind: "fault"; readonly fault: string }
+  /** `set` is `group.parameter=value`. */
+  | { readonly kind: "fork"; readonly event: number; readonly set: string }
+);

@@ -1,0 +1,37 @@
+import { assert } from "../../core/assert.ts";
+import type { Update } from "./protocol.ts";
+import type { DashboardState, History, Row } from "./state.ts";
+
+export const ROWS_MAX: Readonly<Record<keyof History, number>> = {
+  bars: 8_000,
+  points: 2_000,
+  fills: 2_000,
+  intents: 2_000,
+  decisions: 500,
+  marks: 1_000,
+};
+
+/** Returns the state after an update. Tables and rows that did not change keep their identity. */
+export function reduce(state: DashboardState | undefined, update: Update): DashboardState {
+  const { sequence, status, now, history: rows } = update;
+  if (update.kind === "snapshot") return { sequence, run: update.run, status, now, history: rows };
+  assert(state?.sequence === update.after, "changes apply to the state that they follow");
+  const { bars, points, fills, intents, decisions, marks } = state.history;
+  const history = {
+    bars: merge(bars, rows.bars, ROWS_MAX.bars),
+    points: merge(points, rows.points, ROWS_MAX.points),
+    fills: merge(fills, rows.fills, ROWS_MAX.fills),
+    intents: merge(intents, rows.intents, ROWS_MAX.intents),
+    decisions: merge(decisions, rows.decisions, ROWS_MAX.decisions),
+    marks: merge(marks, rows.marks, ROWS_MAX.marks),
+  };
+  return { sequence, run: state.run, status, now, history };
+}
+
+function merge<T extends Row>(rows: readonly T[], changed: readonly T[], max: number): readonly T[] {
+  if (changed.length === 0) return rows;
+  if (rows.length === 0 || changed.length === max) return changed;
+  const merged = [...rows];
+  for (const row of changed) merged[row.id - rows[0].id] = row;
+  return merged.slice(-max);
+}

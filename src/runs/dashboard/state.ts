@@ -1,0 +1,253 @@
+// What a dashboard shows, as plain JSON data. Times are nanoseconds since the run's start, prices are ticks, quantities
+// are lots, and `market` is an index into `RunInfo.markets`. Null means unknown.
+import type { KillGrade } from "../../desk/model/kill-grade.ts";
+import type { LimitEntry } from "../../desk/model/limits.ts";
+import type { ScopeKind } from "../../desk/model/scope-kind.ts";
+import type { DecisionRecord } from "../decisions/decision-record.ts";
+
+/** Exact decimal text, such as "-109.82". */
+export type Money = string | null;
+export type SideName = "buy" | "sell";
+
+export interface DashboardState {
+  /** Counts the changes of the history. It is the same at the same event, live and in a replay. */
+  readonly sequence: number;
+  readonly run: RunInfo;
+  readonly status: RunStatus;
+  readonly now: Moment;
+  readonly history: History;
+}
+
+export interface RunInfo {
+  readonly name: string;
+  readonly mode: "SIM" | "BACKTEST" | "PAPER" | "LIVE";
+  readonly seed: number;
+  readonly agents: number;
+  /** The time of day at time 0. */
+  readonly startNs: number;
+  readonly durationNs: number;
+  /** The width of a bar, and the spacing of points. */
+  readonly barNs: number;
+  /** `tick` and `lot` are decimal text. */
+  readonly markets: readonly Readonly<Record<"venue" | "symbol" | "quote" | "tick" | "lot", string>>[];
+  /** What a fork can change, as `group.parameter`, with its initial value as text. */
+  readonly parameters: Readonly<Record<string, string>>;
+}
+
+/** The state of the program behind the run. It always describes the present, even next to a past moment. */
+export interface RunStatus {
+  /** `loading` while a recorded run is being read. */
+  readonly phase: "loading" | "running" | "paused" | "ended";
+  readonly folder: string;
+  /** Simulated time per wall time; null for as fast as possible. */
+  readonly pace: number | null;
+  /** The commands and routes that work now. */
+  readonly can: readonly ("kill" | "pace" | "fault" | "fork" | "seek" | "report")[];
+  /** What is missing or damaged, in sentences. */
+  readonly problems: readonly string[];
+  readonly eventsPerSecond: number;
+  readonly memoryBytes: number;
+  /** The latest commands, oldest first. */
+  readonly commands: readonly CommandStatus[];
+}
+
+export interface CommandStatus {
+  readonly key: string;
+  readonly kind: string;
+  readonly state: "requested" | "acknowledged" | "failed";
+  /** Why it failed; for an acknowledged fork, its folder. */
+  readonly detail: string;
+}
+
+export interface Moment {
+  readonly timeNs: number;
+  readonly event: number;
+  readonly markets: readonly MarketView[];
+  /** Empty in a run without a desk, such as the default scenario. */
+  readonly desks: readonly DeskView[];
+  /** The agents of all desks, then each group that trades without a desk. The order never changes. */
+  readonly agents: readonly AgentView[];
+}
+
+export interface MarketView {
+  readonly phase: string;
+  readonly lastTicks: number | null;
+  /** Up to ten levels, best first. */
+  readonly bids: readonly Level[];
+  readonly asks: readonly Level[];
+}
+
+export type Level = readonly [priceTicks: number, qtyLots: number];
+
+export interface AgentView {
+  readonly name: string;
+  readonly desk: string | null;
+  /** For a group, its kind. */
+  readonly strategy: string;
+  readonly count: number;
+  readonly isAi: boolean;
+  readonly profit: Money;
+  /** By market. */
+  readonly positionLots: readonly number[];
+  readonly fills: number | null;
+  readonly denied: number | null;
+  /** `trading`, `disabled`, `shadow`, `failed`, or the grade of the kill that stops it. */
+  readonly state: string;
+}
+
+export interface ScopeName {
+  readonly scope: ScopeKind;
+  readonly name: string;
+}
+
+export interface DeskView {
+  readonly name: string;
+  readonly asset: string;
+  readonly equity: Money;
+  readonly dayProfit: Money;
+  readonly drawdown: Money;
+  readonly grossExposure: Money;
+  readonly netExposure: Money;
+  readonly lagNs: number;
+  readonly positions: readonly PositionView[];
+  readonly orders: readonly OrderView[];
+  readonly limits: readonly LimitView[];
+  /** Counts by reason. */
+  readonly denials: Readonly<Record<string, number>>;
+  /** What a kill can apply to. */
+  readonly scopes: readonly ScopeName[];
+  readonly kills: readonly KillView[];
+  /** Active alerts. Ended ones remain as marks. */
+  readonly alerts: readonly AlertView[];
+  readonly feeds: readonly { name: string; messages: number; gaps: number; delayP99Ns: number | null }[];
+}
+
+export interface PositionView {
+  readonly market: number;
+  readonly lots: number;
+  readonly costTicks: number | null;
+  /** In the market's quote asset, before fees. */
+  readonly unrealized: Money;
+  readonly realized: Money;
+  readonly quoteAgeNs: number | null;
+}
+
+export interface OrderView {
+  readonly id: number;
+  readonly agent: string;
+  readonly market: number;
+  readonly side: SideName;
+  readonly priceTicks: number | null;
+  readonly openLots: number;
+  readonly filledLots: number;
+  readonly status: string;
+  readonly sentNs: number | null;
+}
+
+export interface LimitView extends ScopeName {
+  readonly limit: string;
+  readonly unit: LimitEntry["unit"];
+  /** As in a scenario: "500", "3000000.00", "1%", "5s". */
+  readonly max: string;
+  /** Null for a limit that applies to each order alone. A share of 1 leaves no headroom. */
+  readonly used: string | null;
+  readonly share: number | null;
+}
+
+export interface KillView extends ScopeName {
+  readonly grade: KillGrade;
+  readonly by: string;
+  /** Orders whose cancel is confirmed, and those still unconfirmed. */
+  readonly gone: number;
+  readonly pending: number;
+  /** Symbols in which a position remains. */
+  readonly open: readonly string[];
+}
+
+export interface AlertView {
+  readonly alert: string;
+  readonly severity: string;
+  readonly subject: string;
+  readonly detail: string;
+  readonly sinceNs: number;
+}
+
+/** Each table is in order of `id`, and holds its latest `ROWS_MAX` rows. Earlier rows are reached by seeking. */
+export interface History {
+  readonly bars: readonly BarRow[];
+  readonly points: readonly PointRow[];
+  readonly fills: readonly FillRow[];
+  /** Every order that a desk's agent asked for, with the risk stage's verdict. */
+  readonly intents: readonly IntentRow[];
+  /** Decisions of AI traders. */
+  readonly decisions: readonly DecisionRow[];
+  readonly marks: readonly MarkRow[];
+}
+
+export interface Row {
+  /** Consecutive within a table, from 0. */
+  readonly id: number;
+  readonly timeNs: number;
+  /** Seeking to this event shows the row. */
+  readonly event: number;
+}
+
+/** `timeNs` is the start of the bar. An interval without a price has no bar. */
+export interface BarRow extends Row, Readonly<Record<"market" | "open" | "high" | "low" | "close" | "lots", number>> {}
+
+/** A sample for charts, in ordinary units of money. */
+export interface PointRow extends Row {
+  /** By desk. */
+  readonly equity: readonly (number | null)[];
+  /** In the order of `Moment.agents`. */
+  readonly profits: readonly (number | null)[];
+  /** By market, of all desks together. */
+  readonly positionLots: readonly number[];
+  /** Own fills since the previous point. */
+  readonly buys: number;
+  readonly sells: number;
+}
+
+export interface FillRow extends Row {
+  /** Null for a user's agent that trades without a desk. */
+  readonly desk: string | null;
+  readonly agent: string;
+  readonly market: number;
+  readonly side: SideName;
+  readonly priceTicks: number;
+  readonly lots: number;
+  /** The `id` of its intent. */
+  readonly intent: number | null;
+}
+
+export interface IntentRow extends Row {
+  readonly desk: string;
+  readonly agent: string;
+  readonly market: number;
+  readonly side: SideName;
+  /** Null for a market order. */
+  readonly priceTicks: number | null;
+  readonly lots: number;
+  /** The mid that the agent saw. */
+  readonly midTicks: number | null;
+  readonly verdict: "allowed" | "cut" | "denied";
+  readonly allowedLots: number;
+  /** The check that cut or denied it, and what that check means. */
+  readonly rule: string | null;
+  readonly explanation: string | null;
+  readonly filledLots: number;
+  /** `denied`, `working`, `replaced`, or the order's final status. */
+  readonly status: string;
+}
+
+export interface DecisionRow extends Row {
+  readonly desk: string;
+  readonly record: DecisionRecord;
+}
+
+export interface MarkRow extends Row {
+  readonly kind: "fault" | "halt" | "kill" | "alert";
+  readonly label: string;
+  /** Null while it lasts. */
+  readonly endNs: number | null;
+}
