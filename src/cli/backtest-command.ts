@@ -1,7 +1,7 @@
 import { readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { ExitCode } from "../core/errors.ts";
-import type { BacktestInputs } from "../lab/backtest/backtest-inputs.ts";
+import type { BacktestInputs, BacktestSources } from "../lab/backtest/backtest-inputs.ts";
 import { loadInputs } from "../lab/backtest/backtest-inputs.ts";
 import { codeFiles, dataFiles, fundingHash, sealed } from "../lab/backtest/backtest-manifest.ts";
 import { rerunChecks } from "../lab/backtest/checks/rerun-checks.ts";
@@ -10,7 +10,7 @@ import { OrderTape, resultHash } from "../lab/backtest/order-tape.ts";
 import type { BacktestOptions, BacktestRecord } from "../lab/backtest/run-backtest.ts";
 import { runBacktest } from "../lab/backtest/run-backtest.ts";
 import type { BacktestSettings } from "../lab/backtest/settings.ts";
-import { timeText } from "../lab/data/bar-time.ts";
+import { DAY_MS, timeText } from "../lab/data/bar-time.ts";
 import { loadFreshAgent } from "../runs/inputs/agent-modules.ts";
 import { withPathsFrom } from "../runs/inputs/moved-files.ts";
 import type { ManifestFile } from "../runs/manifest.ts";
@@ -56,7 +56,8 @@ export async function backtestCommand(
     const settings = { ...given, marketModel: marketModelOf(options, inputs) };
     const code = codeFiles(file);
     bar.clear();
-    for (const warning of warningsOf(inputs, code, settings)) terminal.log(`warning: ${warning}`);
+    for (const warning of [...periodWarnings(inputs, sources), ...warningsOf(inputs, code, settings)])
+      terminal.log(`warning: ${warning}`);
     const { record, orders, layers } = await runChecked({
       file,
       inputs,
@@ -168,6 +169,16 @@ async function runChecked({
     record: { ...record, findings: [...(record.findings ?? []), ...compared, ...findings] },
     orders: checkpoints,
   };
+}
+
+/** A period that reaches beyond the data by more than a long weekend. */
+function periodWarnings({ bars }: BacktestInputs, { reading }: BacktestSources): string[] {
+  const { fromMs = Infinity, toMs = -Infinity } = reading;
+  const slackMs = bars.intervalMs + 4 * DAY_MS;
+  return [
+    ...(bars.firstMs - fromMs > slackMs ? [`--from: the data begins later, at ${timeText(bars.firstMs)}`] : []),
+    ...(toMs - bars.lastMs > slackMs ? [`--to: the data ends earlier, at ${timeText(bars.lastMs)}`] : []),
+  ];
 }
 
 function warningsOf(

@@ -107,3 +107,8 @@ test.each([
   expect(stderr).toContain(message);
   expect([code, existsSync(place.file("nothing"))]).toEqual([2, false]);
 });
+
+test("a period beyond the data and a parameter that the agent lacks get warnings", async () => {
+  const { stderr } = await place.run("backtest", EXAMPLE, ...DATA, "--to", "2030", "--set", "fsat=5", "--no-check");
+  expect(stderr).toMatch(/--to: the data ends earlier, at 2024-01-01.*\n.*--set fsat: ema-cross.ts never mentions/);
+});

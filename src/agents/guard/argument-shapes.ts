@@ -1,4 +1,3 @@
-import type { Exits } from "../../desk/model/exits.ts";
 import type { Algorithm } from "../../desk/model/parent-plan.ts";
 import type { PositionSize } from "../../desk/risk/sizing/position-size.ts";
 import { FEATURE_KINDS } from "../../desk/signal/features/feature-kinds.ts";
@@ -8,7 +7,8 @@ import { OrderType, SelfTradePrevention, TimeInForce } from "../../model/order-f
 import { SIDE_NAMES } from "../../model/side.ts";
 import type { NewSignal, SignalChoice } from "../agent-desk.ts";
 import type { OrderTerms } from "../hosted-agent.ts";
-import type { AskOptions, FeedOptions, NewOrder, OtherLeg, SizedOrder } from "../port.ts";
+import type { DecimalOrder } from "../new-order.ts";
+import type { AskOptions, FeedOptions, OtherLeg } from "../port.ts";
 import { byKind, fields, isObject, numberThat, oneOf, optional, valueThat } from "./shape.ts";
 
 export const TEXT = valueThat("a text", (value) => typeof value === "string");
@@ -17,6 +17,8 @@ export const DURATION = numberThat("0 or more nanoseconds", (value) => value >= 
 
 /** For computed prices and sizes. One out of range is no misuse of the API: the desk denies the order. */
 const NUMBER = numberThat("a number", () => true);
+/** Already converted to ticks or lots. Such fields are listed so that errors can suggest them. */
+const DECIMAL = optional(NUMBER);
 const FLAG = valueThat("true or false", (value) => typeof value === "boolean");
 const SIDE = oneOf(SIDE_NAMES);
 const MARKET = valueThat("a market", isObject);
@@ -40,8 +42,15 @@ const SIZE = byKind<PositionSize>({
   kelly: { winProbability: NUMBER, payoff: NUMBER, fractionMax: NUMBER },
 });
 
-const EXITS = fields<Exits>(
-  { stopTicks: optional(NUMBER), trailTicks: optional(NUMBER), profitTicks: optional(NUMBER) },
+const EXITS = fields<NonNullable<DecimalOrder["exits"]>>(
+  {
+    stopTicks: optional(NUMBER),
+    trailTicks: optional(NUMBER),
+    profitTicks: optional(NUMBER),
+    stopPrice: DECIMAL,
+    profitPrice: DECIMAL,
+    trail: DECIMAL,
+  },
   ({ stopTicks, trailTicks, profitTicks }) =>
     (stopTicks ?? trailTicks ?? profitTicks) === undefined
       ? ": expected stopTicks, trailTicks or profitTicks, found none of them"
@@ -60,11 +69,11 @@ const RECEIVED_SIGNAL = valueThat(
   (value) => isObject(value) && isObject(value["basis"]) && typeof value["expiresNs"] === "number",
 );
 
-type AnyOrder = Partial<NewOrder & SizedOrder>;
-
-export const ORDER = fields<AnyOrder>(
+export const ORDER = fields<DecimalOrder>(
   {
     side: SIDE,
+    qty: DECIMAL,
+    price: DECIMAL,
     qtyLots: optional(NUMBER),
     size: optional(SIZE),
     priceTicks: optional(NUMBER),
@@ -80,6 +89,8 @@ export const ORDER = fields<AnyOrder>(
     algorithm: optional(ALGORITHM),
     exits: optional(EXITS),
     trailTicks: optional(NUMBER),
+    triggerPrice: DECIMAL,
+    trail: DECIMAL,
     oco: optional(OTHER_LEG),
     route: optional(oneOf(["best"])),
     signal: optional(RECEIVED_SIGNAL),
@@ -88,7 +99,7 @@ export const ORDER = fields<AnyOrder>(
 );
 
 /** Finds fields that would be dropped in silence. What a venue rejects with a reason is left to the venue. */
-function conflictOf(order: AnyOrder): string | undefined {
+function conflictOf(order: DecimalOrder): string | undefined {
   const { orderType = "limit", timeInForce = "GTC" } = order;
   const isStop = orderType === "stop" || orderType === "stopLimit";
   if ((order.qtyLots === undefined) === (order.size === undefined))

@@ -19,7 +19,8 @@ export async function checkWarmUp({ record, rerun }: CheckSubject): Promise<Omit
     const point = Math.floor((marks.length * start) / (STARTS + 2));
     const fromMs = marks[point];
     // Up to the next mark at least, so that a gap cannot leave the period empty.
-    const { fills } = await rerun({ fromMs, toMs: Math.max(fromMs + BARS_PER_START * barMs, marks[point + 1]) });
+    const toMs = Math.min(record.endMs, Math.max(fromMs + BARS_PER_START * barMs, marks[point + 1]));
+    const { fills } = await rerun({ fromMs, toMs });
     const lastMs = lastDisagreement(fills, record.fills);
     if (fills.length > 0) traded++;
     if (lastMs !== undefined) lags.push(Math.ceil((lastMs - fromMs) / barMs));
