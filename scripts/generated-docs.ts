@@ -26,6 +26,7 @@ export const GENERATED_DOCS: readonly GeneratedDoc[] = [
   { path: "ARCHITECTURE.md", region: "layers", render: renderLayerTable },
   { path: "README.md", region: "agent", render: () => renderExample("touch-maker.ts") },
   { path: "docs/agents.md", region: "events", render: renderAgentEvents },
+  { path: "docs/backtests.md", region: "strategy", render: () => renderExample("ema-cross.ts") },
   { path: "docs/cli.md", region: "commands", render: renderCommands },
   { path: "docs/cli.md", region: "exit-codes", render: renderExitCodes },
   { path: "docs/compliance-log.md", region: "columns", render: renderColumns },

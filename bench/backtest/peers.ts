@@ -40,7 +40,7 @@ interface Grademark {
 
 type Rule = (act: () => void, context: { bar: { wantsLong: boolean } }) => void;
 
-/** It calls no rule in a bar with a fill, so it gets the signals ready-made, outside of the timing. */
+/** It calls no rule in a bar with a fill, so the averages are computed in a pass before it. */
 function grademark(path: string): PeerRun | undefined {
   const require = createRequire(import.meta.url);
   try {
@@ -50,29 +50,34 @@ function grademark(path: string): PeerRun | undefined {
   }
   const library = require("grademark") as Grademark;
   const { DataFrame } = require("data-forge") as { DataFrame: new (rows: unknown[]) => unknown };
-  let [fast, slow] = [0, 0];
   const rows = readFileSync(path, "utf8")
     .trim()
     .split("\n")
     .slice(1)
-    .map((line, row) => {
+    .map((line) => {
       const [timeMs, open, high, low, close] = line.split(",").map(Number);
-      fast += ((close - fast) * 2) / (Math.min(row + 1, 20) + 1);
-      slow += ((close - slow) * 2) / (Math.min(row + 1, 50) + 1);
-      return { time: new Date(timeMs), open, high, low, close, wantsLong: row >= 149 && fast > slow };
+      return { time: new Date(timeMs), open, high, low, close, wantsLong: false };
     });
   const frame = new DataFrame(rows);
   const rules: Record<string, Rule> = {
     entryRule: (enter, { bar }) => (bar.wantsLong ? enter() : undefined),
     exitRule: (exit, { bar }) => (bar.wantsLong ? undefined : exit()),
   };
-  const fills = library
-    .backtest(rules, frame)
-    .flatMap((trade) => [
-      [trade.entryTime.getTime(), trade.entryPrice],
-      ...(trade.exitReason === "finalize" ? [] : [[trade.exitTime.getTime(), -trade.exitPrice]]),
-    ]);
-  return { seconds: fastest(() => void library.backtest(rules, frame)), fills };
+  const run = (): ReturnType<Grademark["backtest"]> => {
+    let [fast, slow] = [0, 0];
+    for (let row = 0; row < rows.length; row++) {
+      const { close } = rows[row];
+      fast += ((close - fast) * 2) / (Math.min(row + 1, 20) + 1);
+      slow += ((close - slow) * 2) / (Math.min(row + 1, 50) + 1);
+      rows[row].wantsLong = row >= 149 && fast > slow;
+    }
+    return library.backtest(rules, frame);
+  };
+  const fills = run().flatMap((trade) => [
+    [trade.entryTime.getTime(), trade.entryPrice],
+    ...(trade.exitReason === "finalize" ? [] : [[trade.exitTime.getTime(), -trade.exitPrice]]),
+  ]);
+  return { seconds: fastest(() => void run()), fills };
 }
 
 /** CPU seconds of the fastest of twenty runs. */
