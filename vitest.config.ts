@@ -22,8 +22,9 @@ const PACKAGE = ["test/package/*.test.ts"];
 const MODEL = ["test/real-model/*.test.ts"];
 // Long by nature: real leases and timeouts, whole recordings, a whole study. CI and the soak run them.
 const SLOW = [
-  "test/e2e/desk-{killed,line-cut}.test.ts",
-  "test/recordings/{recorded-runs,lobster-book}.test.ts",
+  "test/e2e/desk-{killed,line-cut,process}.test.ts",
+  "test/e2e/{paper,mcp,contest}.test.ts",
+  "test/recordings/{recorded-runs,lobster-book,binance-book}.test.ts",
   "src/lab/studies/surveillance/study.test.ts",
 ];
 const SOAK = ["{src,test}/**/*.soak.ts"];

@@ -77,7 +77,8 @@ function run(network: string, { publishes = true } = {}): Run {
     "{ file: late, name: late, count: 1 }",
     "{ file: speaker, name: speaker, count: 1 }",
   ];
-  const scenario = scenarioOf({ network, agents, population: [], duration: "10m" });
+  // Under heavy loss a stream seldom measures its round trip, and so backs off for up to a minute at a time.
+  const scenario = scenarioOf({ network, agents, population: [], duration: "1h" });
   const world = new World(scenario, { journal: discardingJournal, factories });
   world.kernel.run(world.endNs);
   return { world, received, digest: world.kernel.tape.digest() };

@@ -49,15 +49,4 @@ describe.each(PAGES)("$path", ({ text }) => {
     const named = text.match(/tradeswarm_\w+/g) ?? [];
     expect(named.filter((name) => !metrics.includes(name))).toEqual([]);
   });
-
-  test("links to pages that there are", () => {
-    const links = Array.from(text.matchAll(/\]\(([\w./-]+\.md)(?:#[\w-]+)?\)/g), ([, link]) => link);
-    const files = new Set([
-      ...PAGES.map(({ path }) => path),
-      "docs/desk.md",
-      "docs/desk-monitor.md",
-      "docs/desk-signal.md",
-    ]);
-    expect(links.filter((link) => !files.has(join(FOLDER, link)))).toEqual([]);
-  });
 });

@@ -98,7 +98,9 @@ test("the risk stage cuts and denies orders, and always lets a position close", 
 
 test("an order that would break a limit once an exit has closed the position is canceled", () => {
   const script = [[buy(3, BRACKET), sell(6, { price: 60 })]];
-  expect(outcomes("50, 40, 70", script, { limits: { positionLotsMax: 3 } })).toBe("0 buy 3@50, 1 sell 3@40, 1 positionLimit");
+  expect(outcomes("50, 40, 70", script, { limits: { positionLotsMax: 3 } })).toBe(
+    "0 buy 3@50, 1 sell 3@40, 1 positionLimit",
+  );
 });
 
 test("a daily loss limit holds until the next day", () => {

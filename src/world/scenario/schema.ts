@@ -129,6 +129,8 @@ const recorded = z
       .describe("How much faster than it was recorded it is played"),
     startsAt: z.iso
       .datetime({ error: "expected a time in UTC such as 2024-08-08T23:54:00Z" })
+      // Strict validators refuse a schema with a format that they do not know, and the pattern says the same.
+      .meta({ format: undefined })
       .optional()
       .describe("When the recording begins, for AI traders; --data overrides it"),
     anonymised: z.boolean().optional().describe("Whether AI traders see other names, dates and prices"),
