@@ -20,6 +20,8 @@ const UNIT = ["{src,test,bench,soak,examples,scripts}/**/*.test.ts"];
 const PACKAGE = ["test/package/*.test.ts"];
 // This needs a language model on the machine.
 const MODEL = ["test/real-model/*.test.ts"];
+// These need Chromium.
+const BROWSER = ["test/browser/*.test.ts"];
 // Long by nature: real leases and timeouts, whole recordings, a whole study. CI and the soak run them.
 const SLOW = [
   "test/e2e/desk-{killed,line-cut,process}.test.ts",
@@ -43,9 +45,10 @@ const reportFile = process.env["TEST_REPORT_FILE"];
 
 export default defineConfig(({ mode }) => ({
   test: {
-    include: { soak: [...SOAK, ...UNIT], slow: SLOW, package: PACKAGE, model: MODEL }[mode] ?? UNIT,
+    include: { soak: [...SOAK, ...UNIT], slow: SLOW, package: PACKAGE, model: MODEL, browser: BROWSER }[mode] ?? UNIT,
     exclude: [
       ...EXCLUDED,
+      ...(mode === "browser" ? [] : BROWSER),
       ...({ soak: [...PACKAGE, ...MODEL], slow: [], package: [], model: [] }[mode] ?? [...SLOW, ...PACKAGE, ...MODEL]),
     ],
     testTimeout: mode === "soak" ? SOAK_TIMEOUT_MS : UNIT_TIMEOUT_MS,

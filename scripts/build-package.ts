@@ -3,7 +3,8 @@ import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 
 // Compiles src/ to dist/ for the installed package, because Node strips no types under node_modules. npm runs this as
-// `prepare`: for `npm pack`, for an install from git, and after `npm ci`. A checkout never loads dist/.
+// `prepare`: for `npm pack`, for an install from git, and after `npm ci`. It also bundles the dashboard into dist/web,
+// the only part of dist/ that a checkout uses.
 
 const root = join(import.meta.dirname, "..");
 const compiler = join(root, "node_modules", "typescript", "bin", "tsc");
@@ -14,6 +15,8 @@ if (existsSync(compiler)) {
   rmSync(join(root, "dist"), { recursive: true, force: true });
   const args = [compiler, "-p", join(root, "tsconfig.build.json")];
   process.exitCode = spawnSync(process.execPath, args, { stdio: "inherit" }).status ?? 1;
+  const { build } = await import("vite");
+  await build({ configFile: join(root, "vite.config.ts") });
 } else if (!isInstalling) {
   process.stderr.write(`Cannot build the package: ${compiler} is missing. Run \`npm ci\` first.\n`);
   process.exitCode = 1;

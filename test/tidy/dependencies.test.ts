@@ -24,7 +24,9 @@ test("each documented licence is the installed package's, and is allowed", () =>
   const documented = documentedRows().map(({ name, licence }) => ({ name, licence }));
   const installed = documentedRows().map(({ name }) => ({ name, licence: installedLicence(name) }));
   expect(documented).toEqual(installed);
-  expect(installed.filter(({ licence }) => !isAllowed(licence))).toEqual([]);
+  const isOpenFont = (name: string, licence: string): boolean =>
+    name.startsWith("@fontsource") && licence === "OFL-1.1";
+  expect(installed.filter(({ name, licence }) => !isAllowed(licence) && !isOpenFont(name, licence))).toEqual([]);
 });
 
 test("a file imports only declared packages, and what is published imports no devDependency", () => {

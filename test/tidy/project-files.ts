@@ -31,7 +31,7 @@ export const EXPORTED_FILES = Object.values(MANIFEST.exports).flatMap((target) =
 );
 
 /** Folders that hold our own code. The root's own files are added by `projectFiles`. */
-const CODE_FOLDERS = ["src", "test", "bench", "soak", "examples", "scripts", "bin"];
+const CODE_FOLDERS = ["src", "test", "bench", "soak", "examples", "scripts", "bin", "web"];
 const TEXT_FOLDERS = [...CODE_FOLDERS, "docs", "scenarios", ".ci"];
 
 let sources: readonly SourceFile[] | undefined;
@@ -39,7 +39,7 @@ let sources: readonly SourceFile[] | undefined;
 /** Every file of TypeScript and JavaScript, read once. */
 export function sourceFiles(): readonly SourceFile[] {
   sources ??= CODE_FOLDERS.flatMap(walk)
-    .filter((path) => /\.(ts|js)$/.test(path))
+    .filter((path) => /\.(tsx?|js)$/.test(path))
     .map((path) => {
       const text = readText(path);
       const code = codeText(text);
@@ -54,7 +54,7 @@ export function projectFiles(): string[] {
     .filter((entry) => entry.isFile() && entry.name !== "package-lock.json")
     .map((entry) => entry.name);
   return [...atRoot, ...TEXT_FOLDERS.flatMap(walk)].filter((path) =>
-    /(^|\/)[^/.]+$|\.(ts|js|json|md|ya?ml|txt|npmrc|gitignore)$/.test(path),
+    /(^|\/)[^/.]+$|\.(tsx?|js|json|md|ya?ml|txt|npmrc|gitignore)$/.test(path),
   );
 }
 

@@ -1,0 +1,250 @@
+import { cpSync, readFileSync, statSync, truncateSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+
+import type { Locator, Page } from "playwright-core";
+import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+
+import { Harness, settled, violations, WAIT_MS } from "./harness.ts";
+
+const DESK = "scenarios/desk/two-strategies.yaml";
+const MINUTE_NS = 60e9;
+
+const harness = new Harness();
+let folder: string;
+let url: string;
+
+beforeAll(async () => {
+  folder = harness.record(DESK);
+  ({ url } = await harness.serve(["dashboard", folder]));
+});
+afterEach(async () => {
+  await harness.closePages();
+  expect(harness.errors.splice(0)).toEqual([]);
+});
+afterAll(() => harness.close());
+
+test.each([
+  ["a dark desktop", { colorScheme: "dark" }],
+  ["a light phone", { colorScheme: "light", viewport: { width: 390, height: 844 } }],
+] as const)("every view shows a finished run accessibly on %s", async (_, options) => {
+  const page = await harness.open(url, options);
+  await shows(page.getByRole("banner"), /SIM.*two-strategies.*10:00:00.*Ended/s);
+  expect(await button(page, /KILL/).count()).toBe(0);
+  const views = {
+    Agents: /quoter-1/,
+    "What it answered": /(Buy|Sell) \d+ ACME/,
+    Limits: /Gross exposure max.*3,000,000.*%/s,
+    "Market data": /XSIM/,
+    Report: /new tab/,
+  };
+  for (const [index, [name, text]] of Object.entries(views).entries()) {
+    await press(page, String(index + 1));
+    await shows(panel(page, name), text);
+    expect(await violations(page)).toEqual([]);
+    expect(await page.evaluate("document.documentElement.scrollWidth - innerWidth")).toBe(0);
+  }
+  await page.frameLocator("iframe").locator("canvas").first().waitFor();
+});
+
+test("the page says what it waits for, and empty panels say what will fill them", async () => {
+  const page = await harness.newPage();
+  const gate = Promise.withResolvers<void>();
+  await page.route("**/api/stream*", (route) => gate.promise.then(() => route.continue()));
+  await page.goto(`${url}&event=0`);
+  await shows(page.getByRole("status"), /Loading the run/);
+  gate.resolve();
+  for (const [key, name, text] of [
+    ["1", "Book", /Empty book/],
+    ["2", "Decisions", /No decisions/],
+    ["3", "Denials by reason", /No denials/],
+  ] as const) {
+    await settled(page);
+    await press(page, key);
+    await shows(panel(page, name), text);
+    expect(await violations(page)).toEqual([]);
+  }
+});
+
+test("the timeline scrubs, steps and plays, and a reload keeps its place", async () => {
+  const page = await harness.open(url);
+  await page.getByRole("slider").fill("600");
+  await page.getByRole("slider").blur();
+  await settled(page);
+  await shows(page.locator(".flag"), /09:40:00/);
+  await shows(page.getByRole("banner"), /10:00:00/);
+  const event = await shownEvent(page);
+  await press(page, "ArrowLeft");
+  expect(await shownEvent(page)).toBe(event - 1);
+  await press(page, ".");
+  const next = await shownEvent(page);
+  expect(next).toBeGreaterThanOrEqual(event);
+
+  await page.waitForURL(new RegExp(`#event=${next}$`));
+  const before = await page.getByRole("main").innerText();
+  await page.reload();
+  await settled(page);
+  expect(await page.getByRole("main").innerText()).toBe(before);
+
+  await page.getByLabel("Speed").selectOption("1000");
+  await button(page, "Play").click();
+  await shows(page.locator(".flag"), /10:00:00/);
+});
+
+test("a fork changes one parameter and is shown beside the run", async () => {
+  const page = await harness.open(`${url}&time=${10 * MINUTE_NS}`);
+  await press(page, "f");
+  await page.getByLabel("Parameter").selectOption("follower.meanInterval");
+  await page.getByLabel("New value").fill("soon");
+  await button(page, "Run the fork").click();
+  await shows(page.getByRole("dialog"), /Fork failed.*soon/s);
+  forgetFailedRequests();
+  expect(await violations(page)).toEqual([]);
+  await page.getByLabel("New value").fill("2s");
+  await page.keyboard.press("Enter");
+  await shows(panel(page, "The fork at 10:00:00"), /follower.meanInterval = 2s.*follower-1/s);
+  const [original, fork] = await page.getByRole("row", { name: /follower-1/ }).allInnerTexts();
+  expect(fork).not.toBe(original);
+  expect(await violations(page)).toEqual([]);
+});
+
+test("an AI decision shows its inputs, tool calls, verdict, fills and outcome, and leads to the chart", async () => {
+  const served = await harness.serve(["dashboard", harness.record("scenarios/ai/trader.yaml")]);
+  const page = await harness.open(`${served.url}&view=decisions`);
+  await button(page, "Filled").click();
+  await press(page, "/");
+  await page.keyboard.type("follow the trend");
+  await press(page, "Tab");
+  for (const key of "jjj") await press(page, key);
+  await shows(panel(page, "What it saw"), /Bid\s+\d/);
+  await shows(panel(page, "What it answered"), /place_market_order/);
+  await shows(panel(page, "What the risk stage said"), /Allowed|Cut/);
+  await shows(panel(page, "Order and fills"), /(Buy|Sell)\s+\d/);
+  await shows(panel(page, "What came of it"), /expected ACME/);
+  await shows(panel(page, "Cost of the model"), /stand-in/);
+  expect(await violations(page)).toEqual([]);
+  const title = await page.locator(".decision-head h2").innerText();
+  await button(page, "Show on chart").click();
+  await settled(page);
+  await panel(page, "Price").waitFor();
+  expect(await panel(page, "Decisions").getByRole("button").first().innerText()).toContain(title);
+});
+
+test("the kill switch halts, resumes and flattens, and the replay shows what was shown live", async () => {
+  const served = await harness.fly(DESK, 5);
+  const page = await harness.open(served.url);
+  const dialog = page.getByRole("dialog");
+  await shows(panel(page, "Orders"), /Working [1-9]/);
+  await press(page, "Shift+K");
+  await holdEnter(page, /Kill acknowledged/);
+  await shows(dialog, /Halt: whole desk.*\b(\d+) of \1 orders? confirmed/s);
+  await shows(page.locator(".kill"), /HALTED/);
+  await shows(dialog, /has 0 working orders/);
+  expect(await violations(page)).toEqual([]);
+
+  await button(page, "Release, with a reason").press("Enter");
+  expect(await button(page, "Resume trading").isDisabled()).toBe(true);
+  await page.keyboard.type("Drill\n");
+  await shows(dialog, /has [1-9]\d* working orders? and 1 position/);
+
+  await button(page, /^Hold/).press("3");
+  await holdEnter(page, /cannot be undone/);
+  await shows(page.locator(".kill"), /KILL/);
+  await button(page, "Close positions").press("Enter");
+  await shows(dialog, /Flatten: whole desk.*No position remains/s);
+  await press(page, "Escape");
+
+  await button(page, "Pause").click();
+  await shows(page.getByRole("banner"), /Paused/);
+  await settled(page);
+  const [event, live] = [await shownEvent(page), await page.getByRole("main").innerText()];
+  await page.getByLabel("Speed").selectOption("max");
+  await button(page, "Play").click();
+  await shows(page.getByRole("banner"), /Ended/);
+  await page.close();
+  forgetFailedRequests();
+  await served.stop();
+  const recorded = await harness.serve(["dashboard", join(harness.folder, "latest")]);
+  const replay = await harness.open(`${recorded.url}&event=${event}`);
+  expect(await replay.getByRole("main").innerText()).toBe(live);
+});
+
+test("a short press sends no kill, and a kill without the token is refused", async () => {
+  const served = await harness.fly(DESK, 1);
+  const page = await harness.newPage();
+  await page.clock.install({ time: 0 });
+  await page.goto(new URL(served.url).origin);
+  await button(page, /KILL/).click();
+  await page.clock.pauseAt(3_600_000);
+  await page.keyboard.press("Enter");
+  await page.clock.runFor(2_000);
+  expect(await page.getByRole("dialog").getByRole("status").textContent()).toBe("");
+  await page.clock.resume();
+  await holdEnter(page, /Kill failed.*token/);
+  await shows(page.locator(".kill"), /KILL/);
+  await page.close();
+  await served.stop();
+  forgetFailedRequests();
+});
+
+test("the last values stay while the server is down, and a damaged run on the same port says what is missing", async () => {
+  const served = await harness.serve(["dashboard", folder]);
+  const page = await harness.open(served.url);
+  const positions = await panel(page, "Positions").innerText();
+  await served.stop();
+  await shows(page.getByRole("alert"), /No connection/);
+  expect(await panel(page, "Positions").innerText()).toBe(positions);
+  expect(await violations(page)).toEqual([]);
+
+  const damaged = join(harness.folder, "damaged");
+  cpSync(folder, damaged, { recursive: true });
+  const journal = join(damaged, "journal.tsj");
+  truncateSync(journal, statSync(journal).size >> 1);
+  await harness.serve(["dashboard", damaged], new URL(served.url).port);
+  await shows(page.getByRole("alert").first(), /journal/);
+  await shows(panel(page, "Agents"), /quoter-1/);
+  forgetFailedRequests();
+});
+
+test("a run without a desk has a deck, and markup in a message stays text", async () => {
+  const scenario = join(harness.folder, "market.yaml");
+  writeFileSync(scenario, readFileSync(DESK, "utf8").split("  - kind: inventoryMarketMaker")[0]);
+  const served = await harness.serve(["dashboard", harness.record(scenario)]);
+  const page = await harness.open(`${served.url}&time=<i>noon</i>`);
+  await shows(page.getByRole("alert"), /<i>noon<\/i>/);
+  forgetFailedRequests();
+  await shows(panel(page, "Agents"), /noise ×200/);
+  expect(await button(page, "Risk").count()).toBe(0);
+  expect(await violations(page)).toEqual([]);
+});
+
+function panel(page: Page, name: string): Locator {
+  return page.getByRole("region", { name, exact: true });
+}
+
+function button(page: Page, name: string | RegExp): Locator {
+  return page.getByRole("button", { name, exact: true });
+}
+
+async function shows(locator: Locator, text: RegExp): Promise<void> {
+  await expect.poll(() => locator.innerText(), { timeout: WAIT_MS }).toMatch(text);
+}
+
+async function press(page: Page, key: string): Promise<void> {
+  await page.keyboard.press(key);
+  await settled(page);
+}
+
+async function holdEnter(page: Page, until: RegExp): Promise<void> {
+  await page.keyboard.down("Enter");
+  await shows(page.getByRole("dialog"), until);
+  await page.keyboard.up("Enter");
+}
+
+async function shownEvent(page: Page): Promise<number> {
+  return Number((await page.locator(".event").innerText()).replaceAll(/\D/g, ""));
+}
+
+/** Chromium logs every refused request as an error, including those that a test provokes. */
+function forgetFailedRequests(): void {
+  harness.errors.push(...harness.errors.splice(0).filter((error) => !error.startsWith("Failed to load resource")));
+}

@@ -1,0 +1,116 @@
+import { clockText, durationText, labelText, marketText, numberText, priceText, quantityText } from "../format.ts";
+import { useFlight } from "../session/flight.ts";
+import { SeriesChart } from "../parts/series-chart.tsx";
+import { Table } from "../parts/table.tsx";
+import { Empty, Panel } from "../parts/panel.tsx";
+import { Profit } from "../parts/figures.tsx";
+import { type DecisionEntry, intentText } from "./entries.ts";
+import { type ReactNode, useMemo } from "react";
+
+export function VerdictPanel({ entry: { intents } }: { entry: DecisionEntry }): ReactNode {
+  const { run } = useFlight();
+  return (
+    <Panel title="What the risk stage said">
+      {intents.length === 0 && <Empty title="Nothing to check">No order reached the risk stage.</Empty>}
+      {intents.map((intent) => (
+        <div className="entry" key={intent.id}>
+          <b className={intent.verdict === "allowed" ? undefined : "warning"}>
+            {labelText(intent.verdict)}
+            {intent.rule !== null && `: ${labelText(intent.rule)}`}
+          </b>
+          <p>{intent.verdict === "allowed" ? "The order passed every check." : intent.explanation}</p>
+          <small>
+            {intentText(run, intent)}, {quantityText(run, intent.market, intent.allowedLots)} allowed
+          </small>
+        </div>
+      ))}
+    </Panel>
+  );
+}
+
+export function FillsPanel({ entry: { intents, record } }: { entry: DecisionEntry }): ReactNode {
+  const { run, history } = useFlight();
+  const fills =
+    record?.fills ??
+    history.fills
+      .filter(({ intent }) => intent === intents[0].id)
+      .map(({ side, market, lots, priceTicks, timeNs }) => ({
+        side,
+        isExit: false,
+        quantity: quantityText(run, market, lots),
+        price: priceText(run, market, priceTicks),
+        atNs: timeNs,
+      }));
+  return (
+    <Panel title="Order and fills" note={intents.map(({ status }) => labelText(status)).join(", ")}>
+      <Table<(typeof fills)[number]>
+        rows={fills}
+        empty={["No fills", "Fills of this decision appear here."]}
+        columns={[
+          [
+            "Side",
+            1,
+            ({ side, isExit }) => (
+              <span className={`arrow ${side}`}>
+                {labelText(side)}
+                {isExit && ", exit"}
+              </span>
+            ),
+            "text",
+          ],
+          ["Price", 1, ({ price }) => price],
+          ["Size", 1, ({ quantity }) => <b>{quantity}</b>],
+          ["Time", 1, ({ atNs }) => clockText(run, atNs)],
+        ]}
+      />
+    </Panel>
+  );
+}
+
+const BARS_AFTER = 60;
+
+export function OutcomePanel({ entry: { intents, record, timeNs } }: { entry: DecisionEntry }): ReactNode {
+  const { run, history, market: selected } = useFlight();
+  const market = intents.at(0)?.market ?? selected;
+  const data = useMemo((): [number[], number[]] => {
+    const bars = history.bars
+      .filter((bar) => bar.market === market && bar.timeNs + run.barNs > timeNs)
+      .slice(0, BARS_AFTER);
+    return [
+      bars.map((bar) => bar.timeNs + run.barNs),
+      bars.map(({ close }) => close * Number(run.markets[market].tick)),
+    ];
+  }, [run, history.bars, market, timeNs]);
+  return (
+    <Panel title="What came of it" note={`${marketText(run, market)} afterwards`}>
+      <div className="outcome">
+        {record && (
+          <div className="entry">
+            {record.outcome === null ? (
+              <small>Not scored yet: its horizon has not passed.</small>
+            ) : (
+              <>
+                <span className="large">
+                  <Profit value={record.outcome.profit} />
+                </span>
+                <small>The agent’s P&L over the next {durationText(record.outcome.atNs - record.atNs)}</small>
+                {record.outcome.expectations.map(({ symbol, direction, moveBps, isRight }, index) => (
+                  <p key={index}>
+                    {isRight ? "Right" : "Wrong"}: expected {symbol} {direction}, and it moved {numberText(moveBps)} bp.
+                  </p>
+                ))}
+              </>
+            )}
+          </div>
+        )}
+        <div>
+          {data[0].length < 2 ? (
+            <Empty title="No later prices">The price after the decision appears here.</Empty>
+          ) : (
+            <SeriesChart label="Price after the decision" data={data} colour="market" />
+          )}
+        </div>
+      </div>
+    </Panel>
+  );
+}

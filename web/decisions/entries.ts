@@ -1,0 +1,64 @@
+import { labelText, marketText, quantityText } from "../format.ts";
+import { useFlight } from "../session/flight.ts";
+import type { DecisionRow, IntentRow, RunInfo } from "../../src/runs/dashboard/state.ts";
+import { useMemo } from "react";
+
+/** An AI trader's decision with the orders that it made, or a single order of any agent. */
+export interface DecisionEntry {
+  readonly key: string;
+  readonly agent: string;
+  readonly timeNs: number;
+  readonly event: number;
+  readonly intents: IntentRow[];
+  readonly record?: DecisionRow["record"];
+}
+
+/** The selected desk's decisions up to the moment shown, newest first. */
+export function useEntries(): DecisionEntry[] {
+  const {
+    history: { decisions, intents },
+    desk,
+  } = useFlight();
+  const name = desk?.name;
+  return useMemo(() => {
+    const entries: DecisionEntry[] = decisions
+      .filter((row) => row.desk === name)
+      .map(({ id, timeNs, event, record }) => ({
+        key: `ai-${id}`,
+        agent: record.agent,
+        timeNs,
+        event,
+        record,
+        intents: [],
+      }));
+    const byAgent = Map.groupBy(entries, ({ agent }) => agent);
+    for (const intent of intents) {
+      if (intent.desk !== name) continue;
+      const { id, agent, timeNs, event } = intent;
+      const owner = byAgent.get(agent)?.findLast((entry) => entry.timeNs <= timeNs);
+      if (owner !== undefined && timeNs <= owner.timeNs + (owner.record?.latencyNs ?? Infinity))
+        owner.intents.push(intent);
+      else entries.push({ key: `order-${id}`, agent, timeNs, event, intents: [intent] });
+    }
+    return entries.sort((a, b) => a.event - b.event).reverse();
+  }, [decisions, intents, name]);
+}
+
+export function intentText(run: RunInfo, { side, market, lots }: IntentRow): string {
+  return `${labelText(side)} ${quantityText(run, market, lots)} ${marketText(run, market)}`;
+}
+
+export function entryTitle(run: RunInfo, { intents, record }: DecisionEntry): string {
+  if (intents.length > 0) return intentText(run, intents[0]) + (intents.length > 1 ? ` +${intents.length - 1}` : "");
+  if (record?.status === "unfinished") return "Deciding";
+  return record?.status === "abstained" ? "Abstained" : "No order";
+}
+
+export function entryReason({ intents, record }: DecisionEntry): string {
+  if (record === undefined) return labelText(intents[0].rule ?? "");
+  return record.status === "unfinished" ? "The model has not concluded." : record.reason;
+}
+
+export function refusalOf({ intents }: DecisionEntry): IntentRow | undefined {
+  return intents.find(({ verdict }) => verdict !== "allowed");
+}

@@ -1,0 +1,82 @@
+import { labelText, marketText, numberText, quantityText } from "../format.ts";
+import { useFlight } from "../session/flight.ts";
+import { Table } from "../parts/table.tsx";
+import { Panel } from "../parts/panel.tsx";
+import { Profit } from "../parts/figures.tsx";
+import type { PointRow } from "../../src/runs/dashboard/state.ts";
+import { type ReactNode, memo } from "react";
+
+/** Ranks agents by profit: those of the selected desk first, then the rest of the market. */
+export function AgentsPanel(): ReactNode {
+  const { run, now, history, market, desk } = useFlight();
+  const ranked = now.agents
+    .map((agent, index) => ({ ...agent, index }))
+    .sort(
+      (a, b) => Number(b.desk === desk?.name) - Number(a.desk === desk?.name) || Number(b.profit) - Number(a.profit),
+    );
+  return (
+    <Panel title="Agents" note={`Positions in ${marketText(run, market)}`}>
+      <Table
+        rows={ranked}
+        rowPx={42}
+        empty={["No agents", "This scenario has no population."]}
+        columns={[
+          [
+            "Agent",
+            22,
+            ({ name, count, isAi, strategy }) => (
+              <>
+                <b title={name}>
+                  {name}
+                  {count > 1 && ` ×${count}`}
+                </b>{" "}
+                {isAi && <span className="tag">AI</span>}
+                <small className="clip">{strategy}</small>
+              </>
+            ),
+            "text",
+          ],
+          ["Trend", 15, ({ index }) => <Sparkline points={history.points} agent={index} />, "text"],
+          ["P&L", 20, ({ profit }) => <Profit value={profit} />],
+          [
+            "Position",
+            13,
+            ({ positionLots }) => (positionLots[market] ? quantityText(run, market, positionLots[market]) : "Flat"),
+          ],
+          ["Fills", 9, ({ fills }) => numberText(fills)],
+          ["Denied", 10, ({ denied }) => numberText(denied)],
+          [
+            "State",
+            14,
+            ({ state }) => <span className={state === "trading" ? "muted" : "warning"}>{labelText(state)}</span>,
+            "text",
+          ],
+        ]}
+      />
+    </Panel>
+  );
+}
+
+const SPARK_POINTS = 90;
+
+const Sparkline = memo(({ points, agent }: { points: readonly PointRow[]; agent: number }): ReactNode => {
+  const stride = Math.ceil(points.length / SPARK_POINTS);
+  const values = points
+    .filter((_, index) => index % stride === 0 || index === points.length - 1)
+    .flatMap(({ profits }) => profits[agent] ?? []);
+  if (values.length < 2) return null;
+  const last = values.length - 1;
+  const high = Math.max(0, ...values);
+  const line = values.map((value, index) => `${index},${-value}`).join(" ");
+  return (
+    <svg
+      aria-hidden
+      className={values[last] < 0 ? "sparkline loss" : "sparkline gain"}
+      viewBox={`0 ${-high} ${last} ${high - Math.min(0, ...values) || 1}`}
+      preserveAspectRatio="none"
+    >
+      <polygon points={`0,0 ${line} ${last},0`} />
+      <polyline points={line} />
+    </svg>
+  );
+});

@@ -1,0 +1,154 @@
+import { clockText, durationText, labelText, marketText, moneyText, priceText, quantityText } from "../format.ts";
+import { OrdersPanel } from "./orders.tsx";
+import { AgentsPanel } from "./agents.tsx";
+import { PriceChart } from "./price-chart.tsx";
+import { BookPanel } from "./book.tsx";
+import { useFlight } from "../session/flight.ts";
+import { atEvent } from "../session/address.ts";
+import { Table } from "../parts/table.tsx";
+import { Empty, Panel, Tabs } from "../parts/panel.tsx";
+import { Profit } from "../parts/figures.tsx";
+import { DecisionList } from "../decisions/decision-list.tsx";
+import { useEntries } from "../decisions/entries.ts";
+import type { DeskView } from "../../src/runs/dashboard/state.ts";
+import type { ReactNode } from "react";
+
+export function FlightDeck(): ReactNode {
+  const { desk } = useFlight();
+  if (desk === undefined)
+    return (
+      <div className="view market-deck">
+        <PricePanel />
+        <BookPanel />
+        <AgentsPanel />
+        <OrdersPanel />
+        <AlertsPanel />
+      </div>
+    );
+  return (
+    <div className="view deck">
+      <PricePanel />
+      <BookPanel />
+      <PositionsPanel desk={desk} />
+      <LatestDecisions />
+      <AgentsPanel />
+      <OrdersPanel />
+      <AlertsPanel />
+    </div>
+  );
+}
+
+function PricePanel(): ReactNode {
+  const { run, now, history, market, go } = useFlight();
+  const labels = now.markets.map(({ lastTicks, phase }, index) => (
+    <>
+      {marketText(run, index)} <span className="muted">{priceText(run, index, lastTicks)}</span>{" "}
+      {phase !== "continuous" && <span className="tag warning">{labelText(phase)}</span>}
+    </>
+  ));
+  return (
+    <Panel
+      title="Price"
+      note={`${durationText(run.barNs)} bars`}
+      tabs={<Tabs labels={labels} selected={market} onSelect={(index) => go({ market: String(index) })} />}
+    >
+      {history.bars.some((bar) => bar.market === market) ? (
+        <PriceChart key={market} />
+      ) : (
+        <Empty title="No prices yet">The chart starts with the first price.</Empty>
+      )}
+    </Panel>
+  );
+}
+
+function PositionsPanel({ desk }: { desk: DeskView }): ReactNode {
+  const { run, now } = useFlight();
+  return (
+    <Panel title="Positions" note={`Net ${moneyText(desk.netExposure)}`}>
+      <Table
+        rows={desk.positions}
+        rowPx={42}
+        empty={["No positions", "The first fill opens one."]}
+        columns={[
+          [
+            "Instrument, last",
+            11,
+            ({ market }) => (
+              <>
+                <b>{marketText(run, market)}</b>
+                <small>{priceText(run, market, now.markets[market].lastTicks)}</small>
+              </>
+            ),
+            "text",
+          ],
+          [
+            "Position, cost",
+            10,
+            ({ market, lots, costTicks }) =>
+              lots === 0 ? (
+                "Flat"
+              ) : (
+                <>
+                  <b className="large">{quantityText(run, market, lots)}</b>
+                  <small>at {priceText(run, market, costTicks)}</small>
+                </>
+              ),
+          ],
+          [
+            "Open, realized P&L",
+            13,
+            ({ unrealized, realized }) => (
+              <>
+                <Profit value={unrealized} />
+                <small>{moneyText(realized)}</small>
+              </>
+            ),
+          ],
+        ]}
+      />
+    </Panel>
+  );
+}
+
+function LatestDecisions(): ReactNode {
+  return (
+    <Panel title="Decisions">
+      <DecisionList entries={useEntries()} />
+    </Panel>
+  );
+}
+
+const MARKS_SHOWN = 30;
+
+function AlertsPanel(): ReactNode {
+  const { run, desk, history, status, go } = useFlight();
+  const alerts = desk?.alerts ?? [];
+  const marks = history.marks
+    .filter(({ kind, endNs }) => kind !== "alert" || endNs !== null)
+    .slice(-MARKS_SHOWN)
+    .reverse();
+  return (
+    <Panel title="Alerts" note={`${alerts.length} active`}>
+      {alerts.length + marks.length === 0 && <Empty title="No alerts">Alerts, halts and faults appear here.</Empty>}
+      {alerts.map(({ alert, severity, subject, detail, sinceNs }, index) => (
+        <div className="entry" key={index}>
+          <b className={severity}>
+            {labelText(alert)}: {subject}
+          </b>
+          <p className="muted">
+            {labelText(severity)} since {clockText(run, sinceNs)}. {detail}
+          </p>
+        </div>
+      ))}
+      {marks.map(({ id, kind, label, timeNs, endNs, event }) => (
+        <button className="entry" key={id} disabled={!status.can.includes("seek")} onClick={() => go(atEvent(event))}>
+          {label}
+          <small>
+            {labelText(kind)} at {clockText(run, timeNs)}
+            {endNs !== null && endNs > timeNs && ` for ${durationText(endNs - timeNs)}`}
+          </small>
+        </button>
+      ))}
+    </Panel>
+  );
+}

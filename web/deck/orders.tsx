@@ -1,0 +1,77 @@
+import { clockText, durationText, labelText, marketText, priceText, quantityText } from "../format.ts";
+import { useFlight } from "../session/flight.ts";
+import { type Column, Table } from "../parts/table.tsx";
+import { Panel, Tabs } from "../parts/panel.tsx";
+import type { FillRow, IntentRow, OrderView } from "../../src/runs/dashboard/state.ts";
+import { type ReactNode, useState } from "react";
+
+export function OrdersPanel(): ReactNode {
+  const { run, now, desk, history } = useFlight();
+  const [tab, setTab] = useState(0);
+  const order: Column<OrderView | FillRow | IntentRow>[] = [
+    [
+      "Side",
+      22,
+      ({ side, market }) => (
+        <>
+          <span className={`arrow ${side}`}>{labelText(side)}</span> {marketText(run, market)}
+        </>
+      ),
+      "text",
+    ],
+    ["Agent", 18, ({ agent }) => agent, "text"],
+    ["Price", 16, ({ market, priceTicks }) => (priceTicks === null ? "Market" : priceText(run, market, priceTicks))],
+  ];
+  const past: Column<FillRow | IntentRow>[] = [
+    ...order,
+    ["Size", 13, ({ market, lots }) => <b>{quantityText(run, market, lots)}</b>],
+    ["Time", 16, ({ timeNs }) => clockText(run, timeNs)],
+  ];
+  const fills = (
+    <Table
+      rows={history.fills.filter((fill) => fill.desk === null || fill.desk === desk?.name).reverse()}
+      columns={past}
+      empty={["No fills", "Fills of a desk or of your own agents appear here."]}
+    />
+  );
+  if (desk === undefined) return <Panel title="Fills">{fills}</Panel>;
+  return (
+    <Panel
+      title="Orders"
+      tabs={<Tabs labels={[`Working ${desk.orders.length}`, "Fills", "Denied"]} selected={tab} onSelect={setTab} />}
+    >
+      {tab === 0 && (
+        <Table
+          rows={desk.orders.toSorted((a, b) => a.market - b.market || (b.priceTicks ?? 0) - (a.priceTicks ?? 0))}
+          empty={["No working orders", "An order stays here until it is filled or canceled."]}
+          columns={[
+            ...order,
+            ["Open", 13, ({ market, openLots }) => <b>{quantityText(run, market, openLots)}</b>],
+            ["Filled", 13, ({ market, filledLots }) => quantityText(run, market, filledLots)],
+            ["Age", 16, ({ sentNs }) => durationText(sentNs === null ? null : now.timeNs - sentNs)],
+          ]}
+        />
+      )}
+      {tab === 1 && fills}
+      {tab === 2 && (
+        <Table
+          rows={history.intents.filter((intent) => intent.desk === desk.name && intent.verdict === "denied").reverse()}
+          empty={["No recent denials", "Orders that the risk stage refuses appear here."]}
+          columns={[
+            ...past,
+            [
+              "Reason",
+              26,
+              ({ rule, explanation }) => (
+                <span className="warning" title={explanation ?? undefined}>
+                  {labelText(rule ?? "")}
+                </span>
+              ),
+              "text",
+            ],
+          ]}
+        />
+      )}
+    </Panel>
+  );
+}

@@ -1,0 +1,77 @@
+import type { Money, RunInfo, ScopeName } from "../src/runs/dashboard/state.ts";
+import { grouped } from "../src/runs/summary/grouped.ts";
+import { decimalGrid, formatOnGrid } from "../src/core/decimal.ts";
+
+export const UNKNOWN = "–";
+
+/** Groups thousands and uses a true minus. Decimal text keeps every digit. */
+export function numberText(value: string | number | null | undefined): string {
+  return value === null || value === undefined ? UNKNOWN : grouped(String(value)).replace("-", "−");
+}
+
+/** Rounds to cents, except for an amount below one, whose further digits may be all that it has. */
+export function moneyText(value: Money | undefined): string {
+  if (value === null || value === undefined) return UNKNOWN;
+  return (Math.abs(Number(value)) < 1 ? FRACTION : CENTS).format(value as `${number}`).replace("-", "−");
+}
+
+const CENTS = new Intl.NumberFormat("en", {
+  minimumFractionDigits: 2,
+  maximumFractionDigits: 2,
+  signDisplay: "negative",
+});
+const FRACTION = new Intl.NumberFormat("en", {
+  minimumFractionDigits: 2,
+  maximumFractionDigits: 8,
+  signDisplay: "negative",
+});
+
+export function priceText(run: RunInfo, market: number, ticks: number | null): string {
+  return ticks === null ? UNKNOWN : numberText(formatOnGrid(Math.round(ticks), decimalGrid(run.markets[market].tick)));
+}
+
+export function quantityText(run: RunInfo, market: number, lots: number): string {
+  return numberText(formatOnGrid(lots, decimalGrid(run.markets[market].lot)));
+}
+
+/** The symbol, with its venue if several venues list it. */
+export function marketText({ markets }: RunInfo, market: number): string {
+  const { symbol, venue } = markets[market];
+  return markets.some((other) => other.symbol === symbol && other.venue !== venue) ? `${symbol} ${venue}` : symbol;
+}
+
+const DAY_NS = 86_400e9;
+
+export function clockText(run: RunInfo, timeNs: number): string {
+  const ns = run.startNs + timeNs;
+  const time = new Date(ns / 1e6).toISOString().slice(11, 19);
+  return ns < DAY_NS ? time : `${time} +${Math.floor(ns / DAY_NS)}d`;
+}
+
+export function durationText(ns: number | null): string {
+  if (ns === null) return UNKNOWN;
+  if (ns < 1e6) return `${Math.round(ns / 1e3)} µs`;
+  if (ns < 1e9) return `${(ns / 1e6).toFixed(1)} ms`;
+  return ns < 120e9 ? `${Math.round(ns / 1e9)} s` : `${Math.round(ns / 60e9)} min`;
+}
+
+/** `grossExposureMax` or `gross_exposure_max` as "Gross exposure max". */
+export function labelText(name: string): string {
+  const words = name
+    .replaceAll(/([a-z])([A-Z])/g, "$1 $2")
+    .replaceAll(/[_-]/g, " ")
+    .toLowerCase();
+  return words.charAt(0).toUpperCase() + words.slice(1);
+}
+
+export function countText(count: number, noun: string): string {
+  return `${numberText(count)} ${noun}${count === 1 ? "" : "s"}`;
+}
+
+export function scopeText({ scope, name }: ScopeName): string {
+  return scope === "portfolio" ? "whole desk" : `${scope} ${name}`;
+}
+
+export function errorText(error: unknown): string {
+  return error instanceof Error ? error.message : String(error);
+}

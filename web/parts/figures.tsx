@@ -1,0 +1,35 @@
+import { moneyText } from "../format.ts";
+import type { Money } from "../../src/runs/dashboard/state.ts";
+import type { ReactNode } from "react";
+
+/** A gain or loss, with a sign and an arrow so that colour never stands alone. */
+export function Profit({ value }: { value: Money | undefined }): ReactNode {
+  const amount = Number(value);
+  return (
+    <span className={`arrow ${amount > 0 ? "gain" : amount < 0 ? "loss" : "muted"}`}>
+      {amount > 0 && "+"}
+      {moneyText(value)}
+    </span>
+  );
+}
+
+export function Meter({ share }: { share: number }): ReactNode {
+  return (
+    <span className={share >= 0.8 ? "meter warning" : "meter"}>
+      <i style={{ width: `${Math.max(0, Math.min(1, share)) * 100}%` }} />
+    </span>
+  );
+}
+
+export function FactList({ facts }: { facts: Readonly<Record<string, ReactNode>> }): ReactNode {
+  return (
+    <dl className="facts">
+      {Object.entries(facts).map(([name, value]) => (
+        <div key={name}>
+          <dt>{name}</dt>
+          <dd>{value}</dd>
+        </div>
+      ))}
+    </dl>
+  );
+}

@@ -1,0 +1,75 @@
+import { errorText } from "../format.ts";
+import { Component, type ReactNode } from "react";
+import { CircleDashed } from "lucide-react";
+
+export function Panel({
+  title,
+  tabs,
+  note,
+  children,
+}: {
+  title: string;
+  tabs?: ReactNode;
+  note?: ReactNode;
+  children: ReactNode;
+}): ReactNode {
+  return (
+    <section className="panel" aria-label={title}>
+      <header>
+        {tabs ?? <h2>{title}</h2>}
+        {note && <small className="clip">{note}</small>}
+      </header>
+      <div className="panel-body" tabIndex={0}>
+        <ErrorBoundary>{children}</ErrorBoundary>
+      </div>
+    </section>
+  );
+}
+
+export function Tabs({
+  labels,
+  selected,
+  onSelect,
+}: {
+  labels: readonly ReactNode[];
+  selected: number;
+  onSelect: (index: number) => void;
+}): ReactNode {
+  return (
+    <div className="tabs">
+      {labels.map((label, index) => (
+        <button key={index} aria-pressed={index === selected} onClick={() => onSelect(index)}>
+          {label}
+        </button>
+      ))}
+    </div>
+  );
+}
+
+export function Empty({ title, children }: { title: string; children: ReactNode }): ReactNode {
+  return (
+    <div className="empty">
+      <CircleDashed size={20} />
+      <b>{title}</b>
+      <p>{children}</p>
+    </div>
+  );
+}
+
+/** Keeps a failing panel from taking the page, and with it the kill switch, down. */
+export class ErrorBoundary extends Component<{ children: ReactNode }, { error?: string }> {
+  override state: { error?: string } = {};
+
+  static getDerivedStateFromError(error: unknown): { error: string } {
+    return { error: errorText(error) };
+  }
+
+  override render(): ReactNode {
+    const { error } = this.state;
+    return error === undefined ? (
+      this.props.children
+    ) : (
+      <Empty title="This panel failed">{error}. Reload the page to try again.</Empty>
+    );
+  }
+}

@@ -1,0 +1,105 @@
+import { clockText, numberText } from "../format.ts";
+import { type Flight, useFlight } from "../session/flight.ts";
+import type { DashboardState, Row } from "../../src/runs/dashboard/state.ts";
+import { type ReactNode, useEffect, useRef, useState } from "react";
+import UPlot from "uplot";
+
+/** A design token's value, for canvases, which cannot read CSS variables. */
+export function cssToken(name: string): string {
+  return getComputedStyle(document.documentElement).getPropertyValue(`--${name}`);
+}
+
+/** The desk's equity, or the price in a run without a desk. */
+export function mainSeries(
+  { run, now, history }: DashboardState,
+  { deskIndex, market }: Pick<Flight, "deskIndex" | "market">,
+): UPlot.AlignedData {
+  if (now.desks.length > 0) return sampled(history.points, ({ equity }) => equity[deskIndex]);
+  return sampled(
+    history.bars.filter((bar) => bar.market === market),
+    ({ close }) => close * Number(run.markets[market].tick),
+  );
+}
+
+export function sampled<T extends Row>(points: readonly T[], value: (point: T) => number | null): UPlot.AlignedData {
+  return [points.map(({ timeNs }) => timeNs), points.map(value)];
+}
+
+/** Plots one or two series over the run's time; the second is dashed. With `spanNs` it has no axes and that width. */
+export function SeriesChart({
+  label,
+  data,
+  colour = "gain",
+  spanNs,
+}: {
+  label: string;
+  data: UPlot.AlignedData;
+  colour?: string;
+  spanNs?: number;
+}): ReactNode {
+  const {
+    live: { run },
+    theme,
+  } = useFlight();
+  const ref = useRef<HTMLDivElement>(null);
+  const [plot, setPlot] = useState<UPlot>();
+  const hasAxes = spanNs === undefined;
+  useEffect(() => {
+    const element = ref.current;
+    if (element === null) return undefined;
+    const axis = {
+      show: hasAxes,
+      stroke: cssToken("text-3"),
+      font: `11px ${cssToken("font")}`,
+      grid: { stroke: cssToken("line"), width: 1 },
+      ticks: { show: false },
+    };
+    const lines = [
+      { stroke: cssToken(colour), fill: `${cssToken(colour)}22` },
+      { stroke: cssToken("text"), dash: [5, 3] },
+    ];
+    const created = new UPlot(
+      {
+        width: element.clientWidth,
+        height: element.clientHeight,
+        legend: { show: false },
+        cursor: { show: false },
+        scales: { x: { time: false } },
+        axes: [
+          {
+            ...axis,
+            size: 26,
+            space: 80,
+            incrs: TIME_STEPS_NS,
+            values: (_, times) => times.map((ns) => clockText(run, ns)),
+          },
+          { ...axis, side: 1, size: 76, values: (_, values) => values.map(numberText) },
+        ],
+        series: [
+          {},
+          ...lines.slice(0, data.length - 1).map((line) => ({ ...line, width: 1.5, points: { show: false } })),
+        ],
+      },
+      undefined,
+      element,
+    );
+    const observer = new ResizeObserver(() =>
+      created.setSize({ width: element.clientWidth, height: element.clientHeight }),
+    );
+    observer.observe(element);
+    setPlot(created);
+    return () => {
+      observer.disconnect();
+      created.destroy();
+    };
+  }, [run, theme, colour, hasAxes, data.length]);
+  useEffect(() => {
+    plot?.setData(data);
+    if (spanNs !== undefined) plot?.setScale("x", { min: 0, max: spanNs });
+  }, [plot, data, spanNs]);
+  return <div className="chart" ref={ref} role="img" aria-label={label} />;
+}
+
+const TIME_STEPS_NS = [1, 5, 15, 60, 300, 600, 1_800, 3_600, 10_800, 21_600, 86_400, 604_800, 2_592_000].map(
+  (seconds) => seconds * 1e9,
+);

@@ -1,0 +1,46 @@
+import { useCallback, useEffect, useState } from "react";
+
+/** The view, time and selection, which the URL's fragment keeps. Without `time` and `event` the page shows now. */
+export type Address = Readonly<
+  Partial<
+    Record<"view" | "time" | "event" | "market" | "desk" | "decision" | "play" | "fork" | "change", string | undefined>
+  >
+>;
+
+/** Browsers limit how often the URL may change, and scrubbing would exceed that. */
+const WRITE_DELAY_MS = 150;
+
+export function useAddress(): [Address, (change: Address) => void] {
+  const [address, setAddress] = useState(read);
+  useEffect(() => {
+    const reread = (): void => setAddress(read());
+    addEventListener("hashchange", reread);
+    return () => removeEventListener("hashchange", reread);
+  }, []);
+  useEffect(() => {
+    const entries = Object.entries(address).filter((entry): entry is [string, string] => entry[1] !== undefined);
+    const timer = setTimeout(
+      () => history.replaceState(null, "", `#${new URLSearchParams(entries).toString()}`),
+      WRITE_DELAY_MS,
+    );
+    return () => clearTimeout(timer);
+  }, [address]);
+  return [address, useCallback((change) => setAddress((old) => ({ ...old, ...change })), [])];
+}
+
+/** Moves the token out of the URL, so that a copied link cannot send commands. */
+function read(): Address {
+  const { token, ...address } = Object.fromEntries(new URLSearchParams(location.hash.slice(1)));
+  if (token) sessionStorage.setItem("token", token);
+  return address;
+}
+
+export const NOW: Address = { time: undefined, event: undefined, play: undefined };
+
+export function atTime(timeNs: number): Address {
+  return { ...NOW, time: String(Math.round(timeNs)) };
+}
+
+export function atEvent(event: number): Address {
+  return { ...NOW, event: String(event) };
+}

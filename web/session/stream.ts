@@ -1,0 +1,47 @@
+import type { DashboardState } from "../../src/runs/dashboard/state.ts";
+import type { Update } from "../../src/runs/dashboard/protocol.ts";
+import { useEffect, useState } from "react";
+import { reduce } from "../../src/runs/dashboard/reduce.ts";
+
+export interface Connection {
+  readonly live?: DashboardState;
+  readonly isOffline: boolean;
+  /** Wall time of the last update. */
+  readonly receivedMs: number;
+}
+
+const RETRY_MS = 1_000;
+
+/** Follows the present. A new connection starts from a snapshot, since the port may now serve another run. */
+export function useStream(): Connection {
+  const [connection, setConnection] = useState<Connection>({ isOffline: false, receivedMs: 0 });
+  useEffect(() => {
+    let source: EventSource;
+    let timer: number | undefined;
+    const reconnect = (): void => {
+      source.close();
+      setConnection((last) => ({ ...last, isOffline: true }));
+      timer = window.setTimeout(connect, RETRY_MS);
+    };
+    const connect = (): void => {
+      let live: DashboardState | undefined;
+      source = new EventSource("api/stream");
+      source.addEventListener("error", reconnect);
+      source.addEventListener("message", ({ data }: MessageEvent<string>) => {
+        try {
+          live = reduce(live, JSON.parse(data) as Update);
+          setConnection({ live, isOffline: false, receivedMs: Date.now() });
+        } catch (error) {
+          reconnect();
+          throw error;
+        }
+      });
+    };
+    connect();
+    return () => {
+      clearTimeout(timer);
+      source.close();
+    };
+  }, []);
+  return connection;
+}

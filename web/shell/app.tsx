@@ -1,0 +1,97 @@
+import { Navigation, viewsOf } from "./navigation.tsx";
+import { RunBar } from "./run-bar.tsx";
+import { type Flight, FlightContext } from "../session/flight.ts";
+import { useAddress } from "../session/address.ts";
+import { useStream } from "../session/stream.ts";
+import { usePast } from "../session/past.ts";
+import { ErrorBoundary } from "../parts/panel.tsx";
+import { Timeline } from "../time/timeline.tsx";
+import { type ReactNode, useState } from "react";
+
+export function App(): ReactNode {
+  const connection = useStream();
+  const { live, isOffline, receivedMs } = connection;
+  const [address, go] = useAddress();
+  const [theme, toggleTheme] = useTheme();
+  const { past, error, isSeeking } = usePast(address, {
+    isReady: !isOffline && live !== undefined && live.status.phase !== "loading",
+  });
+  if (live === undefined)
+    return (
+      <main className="splash">
+        <div className="empty" role="status">
+          <h1 className="large">{isOffline ? "No connection" : "Loading the run"}</h1>
+          <p>Waiting for tradeswarm at {location.host}.</p>
+        </div>
+      </main>
+    );
+
+  const { run, status } = live;
+  const shown = past ?? live;
+  const deskIndex = Math.max(
+    0,
+    shown.now.desks.findIndex(({ name }) => name === address.desk),
+  );
+  const market = Number(address.market) in run.markets ? Number(address.market) : 0;
+  const flight: Flight = {
+    ...shown,
+    run,
+    status,
+    live,
+    desk: shown.now.desks.at(deskIndex),
+    deskIndex,
+    market,
+    theme,
+    address,
+    go,
+  };
+  const views = viewsOf(flight);
+  const view = views.find(({ name }) => name === address.view) ?? views[0];
+  return (
+    <FlightContext value={flight}>
+      <title>{`${run.mode} ${run.name} · tradeswarm`}</title>
+      <div className={isOffline ? "app offline" : "app"}>
+        <RunBar connection={connection} />
+        <Navigation views={views} current={view} onToggleTheme={toggleTheme} />
+        <main aria-busy={isSeeking || status.phase === "loading"}>
+          {isOffline && (
+            <p className="banner" role="alert">
+              No connection since {new Date(receivedMs).toLocaleTimeString()}. These are the last known values. Retrying
+              every second.
+            </p>
+          )}
+          {status.problems.map((problem) => (
+            <p key={problem} className="banner" role="alert">
+              {problem}
+            </p>
+          ))}
+          {error && (
+            <p className="banner" role="alert">
+              Showing now, because that moment could not be loaded: {error}
+            </p>
+          )}
+          <ErrorBoundary key={view.name}>
+            <view.Content />
+          </ErrorBoundary>
+        </main>
+        <ErrorBoundary>
+          <Timeline isSeeking={isSeeking} />
+        </ErrorBoundary>
+      </div>
+    </FlightContext>
+  );
+}
+
+function useTheme(): [string, () => void] {
+  // Charts read the tokens in their effects, so the attribute has to change before they render.
+  const apply = (name: string): string => (document.documentElement.dataset["theme"] = name);
+  const [theme, setTheme] = useState(() =>
+    apply(localStorage.getItem("theme") ?? (matchMedia("(prefers-color-scheme: light)").matches ? "light" : "dark")),
+  );
+  const toggle = (): void => {
+    const other = theme === "dark" ? "light" : "dark";
+    localStorage.setItem("theme", other);
+    setTheme(apply(other));
+  };
+  return [theme, toggle];
+}

@@ -1,0 +1,152 @@
+import { countText, labelText, scopeText } from "../format.ts";
+import { HoldButton } from "./hold-button.tsx";
+import { useFlight } from "../session/flight.ts";
+import { useCommand } from "../session/api.ts";
+import { useKeys } from "../session/keys.ts";
+import { Dialog, Receipt } from "../parts/dialog.tsx";
+import type { DeskView, KillView } from "../../src/runs/dashboard/state.ts";
+import { KILL_GRADES, type KillGrade } from "../../src/desk/model/kill-grade.ts";
+import { type ReactNode, useState } from "react";
+import { OctagonX } from "lucide-react";
+
+export function KillSwitch({ desk }: { desk: DeskView }): ReactNode {
+  const [isOpen, setOpen] = useState(false);
+  useKeys({ "shift+k": () => setOpen(true) });
+  const whole = desk.kills.find(({ scope }) => scope === "portfolio");
+  return (
+    <>
+      <button className="kill row" onClick={() => setOpen(true)}>
+        <OctagonX size={22} />
+        <span>
+          <b className="large">{whole === undefined ? "KILL" : whole.grade === "reduceOnly" ? "REDUCING" : "HALTED"}</b>
+          <small>{whole === undefined && desk.kills.length > 0 ? `${desk.kills.length} stopped` : "Shift + K"}</small>
+        </span>
+      </button>
+      {isOpen && (
+        <Dialog title={`Kill switch of ${desk.name}`} className="danger" onClose={() => setOpen(false)}>
+          <Controls desk={desk} />
+        </Dialog>
+      )}
+    </>
+  );
+}
+
+const EFFECTS: Readonly<Record<KillGrade, string>> = {
+  reduceOnly: "Positions may only get smaller",
+  halt: "Cancels orders, keeps positions",
+  flatten: "Cancels orders, closes positions",
+};
+
+function Controls({ desk }: { desk: DeskView }): ReactNode {
+  const [status, send] = useCommand(useFlight().status.commands);
+  const [grade, setGrade] = useState<KillGrade>("halt");
+  const [scope, setScope] = useState(desk.scopes.find((each) => each.scope === "portfolio") ?? desk.scopes[0]);
+  const [isConfirming, setConfirming] = useState(false);
+  const choose = (chosen: KillGrade): void => {
+    setGrade(chosen);
+    setConfirming(false);
+  };
+  const engage = (): void => {
+    setConfirming(false);
+    send({ kind: "kill", desk: desk.name, grade, ...scope });
+  };
+  return (
+    <>
+      <div onKeyDown={({ key }) => /^[1-3]$/.test(key) && choose(KILL_GRADES[Number(key) - 1])}>
+        <div className="levels">
+          {KILL_GRADES.map((each, index) => (
+            <button key={each} aria-pressed={each === grade} onClick={() => choose(each)}>
+              <span className="tag">{index + 1}</span> <b>{labelText(each)}</b>
+              <small>{EFFECTS[each]}</small>
+            </button>
+          ))}
+        </div>
+        <div className="stack">
+          <label className="row">
+            Scope
+            <select value={scopeText(scope)} onChange={({ target }) => setScope(desk.scopes[target.selectedIndex])}>
+              {desk.scopes.map((each) => (
+                <option key={scopeText(each)}>{scopeText(each)}</option>
+              ))}
+            </select>
+          </label>
+          <small>
+            The desk has {countText(desk.orders.length, "working order")} and{" "}
+            {countText(desk.positions.filter(({ lots }) => lots !== 0).length, "position")}.
+          </small>
+        </div>
+        <HoldButton onHeld={grade === "flatten" ? () => setConfirming(true) : engage}>
+          Hold here or Enter to {labelText(grade).toLowerCase()}
+        </HoldButton>
+      </div>
+      <div className="stack">
+        {isConfirming && (
+          <>
+            <p role="alert">
+              Every position ({scopeText(scope)}) will be closed at the market price. This cannot be undone.
+            </p>
+            <button className="button primary" onClick={engage}>
+              Close positions
+            </button>
+          </>
+        )}
+        <Receipt status={status} />
+        {desk.kills.map((kill) => (
+          <Engaged
+            key={scopeText(kill)}
+            kill={kill}
+            onRelease={(reason) =>
+              send({ kind: "resume", desk: desk.name, scope: kill.scope, name: kill.name, reason })
+            }
+          />
+        ))}
+      </div>
+    </>
+  );
+}
+
+function Engaged({ kill, onRelease }: { kill: KillView; onRelease: (reason: string) => void }): ReactNode {
+  const [reason, setReason] = useState<string>();
+  return (
+    <>
+      <KillProgress kill={kill} />
+      {reason === undefined ? (
+        <button className="button" onClick={() => setReason("")}>
+          Release, with a reason
+        </button>
+      ) : (
+        <form
+          className="field"
+          onSubmit={(event) => {
+            event.preventDefault();
+            onRelease(reason);
+          }}
+        >
+          <p>Agents will send orders again at once ({scopeText(kill)}).</p>
+          <label className="field">
+            Reason
+            <input type="text" autoFocus value={reason} onChange={({ target }) => setReason(target.value)} />
+          </label>
+          <button className="button primary" disabled={reason.trim() === ""}>
+            Resume trading
+          </button>
+        </form>
+      )}
+    </>
+  );
+}
+
+export function KillProgress({ kill }: { kill: KillView }): ReactNode {
+  return (
+    <div>
+      <b className="critical prose">
+        {labelText(kill.grade)}: {scopeText(kill)}
+      </b>
+      <small>By {kill.by}</small>
+      <p>
+        {kill.gone} of {countText(kill.gone + kill.pending, "order")} confirmed canceled
+      </p>
+      <p>{kill.open.length === 0 ? "No position remains" : `Still open: ${kill.open.join(", ")}`}</p>
+    </div>
+  );
+}

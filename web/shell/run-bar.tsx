@@ -1,0 +1,108 @@
+import { clockText, countText, labelText, moneyText } from "../format.ts";
+import { KillSwitch } from "./kill-switch.tsx";
+import { useFlight } from "../session/flight.ts";
+import type { Connection } from "../session/stream.ts";
+import { Meter, Profit } from "../parts/figures.tsx";
+import type { DeskView } from "../../src/runs/dashboard/state.ts";
+import { type ReactNode, useEffect, useState } from "react";
+
+const MODE_NOTES = {
+  SIM: "Nothing here is real",
+  BACKTEST: "Recorded market",
+  PAPER: "No real money",
+  LIVE: "Real money",
+};
+const STALE_MS = 3_000;
+
+/** What is at stake now, whichever moment the panels show. */
+export function RunBar({ connection }: { connection: Connection }): ReactNode {
+  const {
+    live: { run, now, status },
+    deskIndex,
+    theme,
+    go,
+  } = useFlight();
+  const desk = now.desks.at(deskIndex);
+  const speed = {
+    loading: "Loading",
+    paused: "Paused",
+    ended: "Ended",
+    running: status.pace === null ? "Max" : `${status.pace}×`,
+  }[status.phase];
+  const inverted = theme === "dark" ? "light" : "dark";
+  return (
+    <header className="run-bar" data-theme={run.mode === "LIVE" ? inverted : theme}>
+      <div className={`mode ${run.mode.toLowerCase()}`}>
+        <b className="large">{run.mode}</b>
+        <small>{MODE_NOTES[run.mode]}</small>
+      </div>
+      <div className="run">
+        <h1 className="clip prose" title={status.folder}>
+          {run.name}
+        </h1>
+        {now.desks.length > 1 ? (
+          <select aria-label="Desk" value={desk?.name} onChange={({ target }) => go({ desk: target.value })}>
+            {now.desks.map(({ name }) => (
+              <option key={name}>{name}</option>
+            ))}
+          </select>
+        ) : (
+          <small className="clip">
+            Seed {run.seed} · {countText(run.agents, "agent")}
+          </small>
+        )}
+      </div>
+      <div className="clock">
+        <b className="figure">{clockText(run, now.timeNs)}</b>
+        <small>
+          {speed}
+          {status.phase === "running" && <DataAge receivedMs={connection.receivedMs} />}
+        </small>
+      </div>
+      {desk && <Stakes desk={desk} />}
+      {desk && status.can.includes("kill") && <KillSwitch key={desk.name} desk={desk} />}
+    </header>
+  );
+}
+
+function Stakes({ desk }: { desk: DeskView }): ReactNode {
+  const limit = desk.limits.find((each) => each.scope === "portfolio" && each.limit === "grossExposureMax");
+  const alert = desk.alerts.find(({ severity }) => severity === "critical") ?? desk.alerts.at(-1);
+  return (
+    <>
+      <div className="equity">
+        <small>Equity, {desk.asset}</small>
+        <b className="large">{moneyText(desk.equity)}</b>
+      </div>
+      <div className="pnl">
+        <small>Day’s P&L, {desk.asset}</small>
+        <b className="headline">
+          <Profit value={desk.dayProfit} />
+        </b>
+      </div>
+      <div className="exposure">
+        <small>Gross exposure</small>
+        <b>{moneyText(desk.grossExposure)}</b>
+        {typeof limit?.share === "number" && <Meter share={limit.share} />}
+      </div>
+      <div className="alerts" role="status">
+        <b className={alert?.severity}>{alert ? countText(desk.alerts.length, "alert") : "No alerts"}</b>
+        {alert && (
+          <small className="clip">
+            {labelText(alert.alert)}: {alert.subject}
+          </small>
+        )}
+      </div>
+    </>
+  );
+}
+
+function DataAge({ receivedMs }: { receivedMs: number }): ReactNode {
+  const [nowMs, setNowMs] = useState(Date.now);
+  useEffect(() => {
+    const timer = setInterval(() => setNowMs(Date.now()), 500);
+    return () => clearInterval(timer);
+  }, []);
+  const ageMs = Math.max(0, nowMs - receivedMs);
+  return <span className={ageMs > STALE_MS ? "warning" : undefined}> · updated {(ageMs / 1e3).toFixed(1)} s ago</span>;
+}

@@ -1,0 +1,102 @@
+import { UNKNOWN, labelText, moneyText, numberText, scopeText } from "../format.ts";
+import { KillProgress } from "../shell/kill-switch.tsx";
+import { useFlight } from "../session/flight.ts";
+import { SeriesChart, sampled } from "../parts/series-chart.tsx";
+import { Table } from "../parts/table.tsx";
+import { Empty, Panel } from "../parts/panel.tsx";
+import { FactList, Meter, Profit } from "../parts/figures.tsx";
+import { type ReactNode, useMemo } from "react";
+
+export function RiskView(): ReactNode {
+  const {
+    desk,
+    deskIndex,
+    history: { points },
+  } = useFlight();
+  const equity = useMemo(() => sampled(points, (point) => point.equity[deskIndex]), [points, deskIndex]);
+  const drawdown = useMemo(() => {
+    let peak = -Infinity;
+    return sampled(points, (point) => {
+      const value = point.equity[deskIndex];
+      if (value === null) return null;
+      peak = Math.max(peak, value);
+      return value - peak;
+    });
+  }, [points, deskIndex]);
+  if (desk === undefined) return null;
+  return (
+    <div className="view risk">
+      <Panel title="Limits" note="Tightest first">
+        <Table
+          rows={desk.limits.toSorted((a, b) => (b.share ?? -1) - (a.share ?? -1))}
+          rowPx={42}
+          empty={["No limits", "Set them under the desk’s limits in the scenario."]}
+          columns={[
+            [
+              "Limit",
+              3,
+              (limit) => (
+                <>
+                  <b>{labelText(limit.limit)}</b>
+                  <small>{scopeText(limit)}</small>
+                </>
+              ),
+              "text",
+            ],
+            [
+              "Use",
+              3,
+              ({ share }) => (share === null ? <small>Checked on each order</small> : <Meter share={share} />),
+              "text",
+            ],
+            ["Used", 2, ({ used }) => numberText(used)],
+            ["Allowed", 2, ({ max }) => numberText(max)],
+            [
+              "Headroom",
+              2,
+              ({ share }) => (share === null ? UNKNOWN : <b>{(Math.max(0, 1 - share) * 100).toFixed(1)}%</b>),
+            ],
+          ]}
+        />
+      </Panel>
+      <Panel title="Stopped">
+        {desk.kills.length === 0 ? (
+          <Empty title="Nothing is stopped">Kills by an operator or a limit appear here.</Empty>
+        ) : (
+          <div className="stack">
+            {desk.kills.map((kill) => (
+              <KillProgress key={scopeText(kill)} kill={kill} />
+            ))}
+          </div>
+        )}
+      </Panel>
+      <Panel title="Exposure" note={desk.asset}>
+        <FactList
+          facts={{
+            Gross: moneyText(desk.grossExposure),
+            Net: moneyText(desk.netExposure),
+            Equity: moneyText(desk.equity),
+            "Day’s P&L": <Profit value={desk.dayProfit} />,
+            Drawdown: moneyText(desk.drawdown),
+          }}
+        />
+      </Panel>
+      <Panel title="Equity" note={desk.asset}>
+        <SeriesChart label="Equity over time" data={equity} />
+      </Panel>
+      <Panel title="Drawdown" note={desk.asset}>
+        <SeriesChart label="Drawdown over time" data={drawdown} colour="loss" />
+      </Panel>
+      <Panel title="Denials by reason">
+        <Table
+          rows={Object.entries(desk.denials).sort(([, a], [, b]) => b - a)}
+          empty={["No denials", "Orders that the risk stage refuses are counted here."]}
+          columns={[
+            ["Reason", 3, ([reason]) => labelText(reason), "text"],
+            ["Orders", 1, ([, count]) => numberText(count)],
+          ]}
+        />
+      </Panel>
+    </div>
+  );
+}
