@@ -5,6 +5,7 @@ import { SCOPE_KINDS } from "../desk/model/scope-kind.ts";
 import { STRATEGY_STATES } from "../desk/model/strategy-state.ts";
 import type { Address } from "../server/session/open-session.ts";
 import type { ClaimCommandOptions } from "./claim-command.ts";
+import { portOption } from "./dashboard-program.ts";
 import type { KillCommandOptions } from "./kill-command.ts";
 import type { LiveCommandOptions } from "./live-command.ts";
 import { address, milliseconds, timeOfDay, wholeNumber } from "./option-values.ts";
@@ -66,6 +67,7 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     .argument("<scenario>", "scenario file (YAML)")
     .option("--desks <folder>", "where each desk has its folder; desks if left out")
     .addOption(new Option("--data <file>", "imported recording that drives the scenario's recorded book"))
+    .addOption(portOption())
     .option("--metrics <address>", "serve the desks' metrics to Prometheus, from this port on, or host:port", address)
     .addOption(new Option("--runs <folder>", "folder of the recorded runs").default("runs"))
     .addOption(quiet)
@@ -105,6 +107,7 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     .requiredOption("--venue <host:port>", "where the venues are", address)
     .option("--confirm <account>", "the account that it trades on, which is the desk's name; without it nothing starts")
     .option("--desk <folder>", "where the desk keeps what it must not forget; desks/<account> if left out")
+    .addOption(portOption())
     .option("--metrics <address>", "serve its metrics to Prometheus at a port, or host:port", address)
     .addOption(start)
     .option("--data <file>", "the recording that the venues play, from which AI traders take the date")

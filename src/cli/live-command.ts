@@ -18,6 +18,8 @@ import { attendDesk } from "../server/desk/attend-desk.ts";
 import { DeskFolder } from "../server/desk/desk-folder.ts";
 import { DeskProcess } from "../server/desk/desk-process.ts";
 import { contactOf, findContact, writeContact } from "../server/desk/venue-contact.ts";
+import { DashboardServer } from "../server/dashboard/dashboard-server.ts";
+import { deskSource } from "../server/dashboard/desk-source.ts";
 import { DeskWatch } from "../server/desk-watch.ts";
 import { writeEscalation } from "../server/halt/escalation-file.ts";
 import type { MetricsAddress } from "../server/metrics/metrics-server.ts";
@@ -44,6 +46,7 @@ export interface LiveCommandOptions {
   readonly paper?: boolean | undefined;
   readonly results?: string | undefined;
   readonly metrics?: MetricsAddress | undefined;
+  readonly port?: Address | undefined;
   readonly json?: boolean | undefined;
   readonly quiet?: boolean | undefined;
 }
@@ -77,6 +80,7 @@ export async function liveCommand(file: string, options: LiveCommandOptions): Pr
   const interrupt = onInterrupt();
   const log = (text: string): void => terminal.log(text);
   let watch: DeskWatch | undefined;
+  let dashboard: DashboardServer | undefined;
   let started: DeskProcess | undefined;
   try {
     if (options.takeOver === true) {
@@ -124,6 +128,16 @@ export async function liveCommand(file: string, options: LiveCommandOptions): Pr
       onNoMetrics: (problem) => log(`${problem}; the desk trades without`),
     });
     if (watch.url !== undefined) log(`metrics at ${watch.url}`);
+    const mode = options.paper === true ? "PAPER" : "LIVE";
+    const source = deskSource(
+      { scenario, mode, kernel: desk.standalone.kernel, desks: [desk.standalone.desk] },
+      folder,
+    );
+    dashboard = await DashboardServer.open(source, options.port).catch((error: unknown) => {
+      log(`${(error as Error).message}; the desk trades without`);
+      return undefined;
+    });
+    if (dashboard !== undefined) log(dashboard.url);
     const end = await attendDesk(desk, { folder, signal: interrupt.signal, log });
     const session = results?.finish();
     const summary = session ?? summarizeDesk(desk.standalone.desk);
@@ -134,6 +148,7 @@ export async function liveCommand(file: string, options: LiveCommandOptions): Pr
   } finally {
     await started?.close();
     await watch?.close();
+    await dashboard?.close();
     interrupt.release();
   }
 }

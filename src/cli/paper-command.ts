@@ -14,6 +14,7 @@ export interface PaperCommandOptions {
   readonly desks?: string | undefined;
   readonly data?: string | undefined;
   readonly metrics?: Address | undefined;
+  readonly port?: Address | undefined;
   readonly runs: string;
   readonly quiet?: boolean | undefined;
 }
@@ -32,6 +33,7 @@ export async function paperCommand(file: string, options: PaperCommandOptions): 
     folders: options.desks ?? DESKS,
     runs: options.runs,
     metrics: options.metrics,
+    dashboard: options.port,
     // A market elsewhere opens and closes by the real time of day.
     startsAt: live === undefined ? undefined : formatTimeOfDay((Date.now() * NS_PER_MILLISECOND) % NS_PER_DAY, 0),
     dataArgs: options.data === undefined ? [] : ["--data", options.data],

@@ -1,6 +1,7 @@
 import { Command, Option } from "commander";
 import { currentVersions } from "../runs/manifest.ts";
 import { addSweepCommand, SWEEP_EXAMPLES } from "./sweep-program.ts";
+import { addDashboardCommand, portOption } from "./dashboard-program.ts";
 import { addDataCommands, DATA_EXAMPLES } from "./data-program.ts";
 import { addBacktestCommand, BACKTEST_EXAMPLES } from "./backtest-program.ts";
 import { addDeskCommands, DESK_EXAMPLES } from "./desk-program.ts";
@@ -72,6 +73,7 @@ export const EXAMPLES: Readonly<Record<string, readonly (readonly [command: stri
     ["tradeswarm soak --mutants", "which of the planted bugs are found, and at which seed"],
   ],
   doctor: [["tradeswarm doctor runs/latest", "this machine, and the journal of a run"]],
+  dashboard: [["tradeswarm dashboard runs/latest", "prints an address to open in a browser"]],
   backtest: BACKTEST_EXAMPLES,
   sweep: SWEEP_EXAMPLES,
   ...DESK_EXAMPLES,
@@ -102,6 +104,8 @@ export function createProgram(exitWith: (code: number) => void): Command {
       "simulated time per real time: 1 is real time; as fast as possible if left out",
       positive,
     )
+    .option("--dashboard", "watch and control the run in a browser; on a terminal it stays open afterwards")
+    .addOption(portOption().implies({ dashboard: true }))
     .option("--metrics <address>", "serve metrics of the run's desks to Prometheus at a port, or host:port", address)
     .option("--tell-alerts", "send the desks' alerts to the scenario's channels, webhooks and commands included")
     .option("--anonymise", "also run with a recording's names, dates and prices hidden from the model, and compare")
@@ -121,6 +125,7 @@ export function createProgram(exitWith: (code: number) => void): Command {
       exitWith(await runCommand(file, options));
     });
 
+  addDashboardCommand(command("dashboard").addOption(agents).addOption(data).addOption(runs), exitWith);
   addBacktestCommand(command("backtest").addOption(runs).addOption(json).addOption(quiet), exitWith);
   addSweepCommand(command("sweep").addOption(runs).addOption(json).addOption(quiet), exitWith);
 

@@ -3,7 +3,6 @@ import { ExitCode, UserError } from "../core/errors.ts";
 import type { ActorFailure } from "../kernel/actor-failure.ts";
 import type { Driver, Progress } from "../kernel/driver.ts";
 import type { ExternalInput } from "../kernel/external-input.ts";
-import type { Kernel } from "../kernel/kernel.ts";
 import type { Outside } from "../kernel/outside.ts";
 import { systemClock } from "../kernel/system-clock.ts";
 import { VirtualDriver } from "../kernel/virtual-driver.ts";
@@ -15,12 +14,14 @@ import { RunDirectory } from "../runs/run-directory.ts";
 import { inputNotes } from "../runs/summary/input-notes.ts";
 import type { Summary } from "../runs/summary/summary.ts";
 import { CodeOwner } from "../runs/watchdog/code-owner.ts";
+import type { SimulationSource } from "../server/dashboard/simulation-source.ts";
 import type { DeskWatchOptions } from "../server/desk-watch.ts";
 import { DeskWatch } from "../server/desk-watch.ts";
 import type { Change } from "../world/change.ts";
 import type { World } from "../world/world.ts";
 import type { FaultConsole } from "./fault-console.ts";
 import { ProgressBar, showRun } from "./progress.ts";
+import type { RunDashboard } from "./run-dashboard.ts";
 import type { Terminal } from "./terminal.ts";
 import type { AgentStop } from "../agents/guard/isolation.ts";
 
@@ -54,6 +55,7 @@ export interface FlightParts {
   /** External inputs: either known in advance or received live, never both. */
   readonly inputs?: readonly ExternalInput[];
   readonly faultConsole?: FaultConsole;
+  readonly dashboard?: RunDashboard | undefined;
   /** Metrics and alerts of the desks during the run. */
   readonly watch?: Pick<DeskWatchOptions, "metrics"> & { readonly sendsAlerts: boolean };
   /** What the run is driven by, instead of the virtual clock. */
@@ -76,13 +78,27 @@ export async function flyRecorded(options: FlightParts): Promise<RecordedFlight>
   if (pace !== undefined || createDriver !== undefined)
     for (const note of inputNotes(manifest.scenario, loaded.recording)) log(`note: ${note}`);
   let watch: DeskWatch | undefined;
-  const onWorld = async (world: World): Promise<void> => {
+  let shown: SimulationSource | undefined;
+  let run = "";
+  /** A driver that takes faults and commands while the run goes on. */
+  const openDriver = ({ kernel }: World, outside: Outside | undefined): Driver => {
+    const driver = new VirtualDriver(kernel, {
+      clock: systemClock,
+      outside,
+      inputs: inputs ?? [],
+      pace: pace ?? Infinity,
+    });
+    faultConsole?.open(driver, log);
+    return shown?.drive(driver, { folder: run, runs: options.runs, pace }) ?? driver;
+  };
+  const onWorld = async (world: World, journal: { flush(): void }): Promise<void> => {
     world.failures.onSetAside = ({ failure }) => {
       bar.clear();
       // An error is shown even with --quiet. One stack is enough where a whole group fails.
       const stack = world.failures.setAside.length === 1 ? stackOf(failure) : "";
       process.stderr.write(`error: ${failure.message}${stack}\n${failure.actor} is set aside; the others trade on\n`);
     };
+    shown = await options.dashboard?.open(world, journal);
     if (options.watch === undefined) return;
     const { metrics, sendsAlerts } = options.watch;
     const nowNs = (): number => world.kernel.nowNs;
@@ -90,12 +106,13 @@ export async function flyRecorded(options: FlightParts): Promise<RecordedFlight>
     if (watch.url !== undefined) log(`metrics at ${watch.url}`);
   };
   try {
-    const { world, summary, results, directory, failure } = await recordRun({
+    const { world, summary, results, failure } = await recordRun({
       manifest,
       createDirectory: () => {
         const created =
           options.createDirectory?.() ?? RunDirectory.create(resolve(options.runs), options.name, new Date());
         options.onDirectory?.(created);
+        run = relative(process.cwd(), created.path);
         return created;
       },
       factories: loaded.factories,
@@ -109,11 +126,8 @@ export async function flyRecorded(options: FlightParts): Promise<RecordedFlight>
       stops: options.stops,
       onWorld,
       onProgress: options.onProgress ?? showRun(bar, manifest.scenario),
-      createDriver:
-        createDriver ??
-        (faultConsole && (({ kernel }, outside) => openedDriver({ kernel, outside, pace }, faultConsole, log))),
+      createDriver: createDriver ?? ((faultConsole ?? options.dashboard) && openDriver),
     });
-    const run = relative(process.cwd(), directory.path);
     if (failure !== undefined) throw failed(failure, manifest.command, run);
     const first = summary.setAside?.[0];
     if (first !== undefined) log(waysTo(first.event, manifest.command, run));
@@ -127,21 +141,6 @@ export async function flyRecorded(options: FlightParts): Promise<RecordedFlight>
     faultConsole?.close();
     bar.clear();
   }
-}
-
-/** A driver to which faults can be given while the run goes on. */
-function openedDriver(
-  {
-    kernel,
-    outside,
-    pace,
-  }: { readonly kernel: Kernel; readonly outside: Outside | undefined; readonly pace: number | undefined },
-  faultConsole: FaultConsole,
-  log: (text: string) => void,
-): VirtualDriver {
-  const driver = new VirtualDriver(kernel, { clock: systemClock, outside, ...(pace === undefined ? {} : { pace }) });
-  faultConsole.open(driver, log);
-  return driver;
 }
 
 /** An actor's failure, with what leads to it again. */

@@ -4,6 +4,7 @@ import { readFaultScript } from "../runs/inputs/fault-script.ts";
 import { loadFiles } from "../runs/inputs/load-files.ts";
 import { readScenario } from "../runs/inputs/read-scenario.ts";
 import { currentCommit, currentVersions } from "../runs/manifest.ts";
+import type { DashboardAddress } from "../server/dashboard/dashboard-server.ts";
 import type { MetricsAddress } from "../server/metrics/metrics-server.ts";
 import type { Scenario } from "../world/scenario/schema.ts";
 import { onInterrupt } from "./interrupt.ts";
@@ -26,6 +27,8 @@ export interface RunCommandOptions extends ContestOptions {
   readonly pace?: number | undefined;
   readonly inject?: string | undefined;
   readonly metrics?: MetricsAddress | undefined;
+  readonly dashboard?: boolean | undefined;
+  readonly port?: DashboardAddress | undefined;
   readonly sendAlerts?: boolean | undefined;
   readonly runs: string;
   readonly json?: boolean | undefined;
@@ -62,7 +65,11 @@ export async function runCommand(file: string, options: RunCommandOptions): Prom
     terminal.out(cost);
     return ExitCode.ok;
   }
+  if (contest !== undefined && options.dashboard === true)
+    throw new UserError("--dashboard is for a single run: open a run of the comparison with tradeswarm dashboard");
   if (contest !== undefined) terminal.log(cost);
+  const dashboard =
+    options.dashboard === true ? new (await import("./run-dashboard.ts")).RunDashboard(options) : undefined;
   const interrupt = onInterrupt();
   try {
     const { runs, pace } = options;
@@ -75,6 +82,7 @@ export async function runCommand(file: string, options: RunCommandOptions): Prom
       runs,
       name: scenario.name,
       pace,
+      dashboard,
       ...faults,
       ...(isWatched ? { watch: { metrics: options.metrics, sendsAlerts: options.sendAlerts === true } } : {}),
     };
@@ -82,8 +90,10 @@ export async function runCommand(file: string, options: RunCommandOptions): Prom
     const { summary, results, run, wallMs, exitCode } = await flyRecorded(parts);
     if (options.json === true) terminal.outJson({ ...summary, wallMs, run });
     else terminal.out(`${summaryText(summary, wallMs, results)}\nrun           ${run}`);
+    await dashboard?.linger(interrupt.signal);
     return exitCode;
   } finally {
+    await dashboard?.close();
     interrupt.release();
   }
 }

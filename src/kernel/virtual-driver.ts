@@ -23,7 +23,7 @@ export interface VirtualDriverOptions {
 export class VirtualDriver implements Driver {
   readonly #kernel: Kernel;
   readonly #clock: Clock;
-  readonly #pace: number;
+  #pace: number;
   readonly #handed = new HandedInputs();
   readonly #inputs: JoinedInputs;
   readonly #waiting = new Waiting();
@@ -59,6 +59,13 @@ export class VirtualDriver implements Driver {
     this.#horizonNs = pace === Infinity ? () => this.#kernel.nowNs : pacedNs;
     const horizonNs = pace === Infinity ? () => Infinity : pacedNs;
     return drive(this.#kernel, { clock, pace, inputs: this.#inputs, waiting: this.#waiting, horizonNs }, options);
+  }
+
+  /** Sets the pace of the next call of `run`. Until then, inputs enter right after the last event. */
+  setPace(pace: number): void {
+    assert(pace > 0, "a pace is above 0");
+    this.#pace = pace;
+    this.#horizonNs = () => this.#kernel.nowNs;
   }
 
   /** Holds the kernel's time until the answer is here, so that it arrives when it should, however slow the service is. */

@@ -56,6 +56,7 @@ export interface NetworkOptions {
 /** A network of places and links under the kernel. */
 export class Network implements Carrier {
   readonly counts = new NetworkCounts();
+  readonly faults: FaultDirective[];
   readonly #options: NetworkOptions;
   readonly #packets = new PacketPool();
   readonly #pairs = new PairIndex();
@@ -63,6 +64,7 @@ export class Network implements Carrier {
 
   constructor(options: NetworkOptions) {
     this.#options = options;
+    this.faults = [...(options.faults ?? [])];
   }
 
   attach(host: CarrierHost): void {
@@ -156,10 +158,10 @@ export class Network implements Carrier {
     }
   }
 
-  /** Handles a fault added during the run, or the end of all faults. */
+  /** Handles a fault added during the run, or the end of all faults. The caller has validated it. */
   onDirective(directive: unknown, timeNs: Nanos): void {
-    // The caller has validated it, and the journal's checksums protect the recorded copy.
     this.#with.timeline.take(directive as FaultDirective, timeNs);
+    this.faults.push(directive as FaultDirective);
   }
 
   /** Packets in transit. */

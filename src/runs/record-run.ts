@@ -28,7 +28,7 @@ export interface RecordOptions extends Omit<FlightOptions, "onChange"> {
   /** Makes the run's folder. Called when the world stands, so that what cannot be run leaves nothing behind. */
   readonly createDirectory: () => RunDirectory;
   /** Called before the world's first event, so that listeners can subscribe. */
-  readonly onWorld?: ((world: World) => Promise<void>) | undefined;
+  readonly onWorld?: ((world: World, journal: Pick<JournalRecorder, "flush">) => Promise<void>) | undefined;
   /** For a fork: where agents were stopped before it. */
   readonly stops?: readonly AgentStop[] | undefined;
   readonly factories: ReadonlyMap<string, AgentFactory>;
@@ -62,7 +62,7 @@ export async function recordRun(options: RecordOptions): Promise<Recorded> {
   });
   world.failures.onStop = (stop) => recorder.stop(world.kernel.nowNs, stop);
   const tracker = RunTracker.attach(world);
-  await options.onWorld?.(world);
+  await options.onWorld?.(world, recorder);
   const directory = options.createDirectory();
   manifest.files = withPathsFrom(directory.path, manifest.files);
   directory.writeJson("manifest.json", manifest);

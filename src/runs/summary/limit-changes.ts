@@ -30,13 +30,18 @@ export function limitChangesOf({ limits }: Pick<Desk, "limits">, decimals: numbe
 export function limitChangeTexts({ atNs, by, settings }: LimitChange, decimals: number): readonly LimitChangeSummary[] {
   return settings.map(({ scope, name, limit, before, value }) => {
     const unit = LIMITS.find((entry) => entry.name === limit)?.unit;
-    const text = (found: number | undefined): string => valueText(unit, found, decimals);
+    const text = (found: number | undefined): string => limitValueText(unit, found, decimals);
     // Only limits of scopes that there are can be changed.
     return { atNs, by, scope: scope as ScopeKind, of: name, limit, before: text(before), value: text(value) };
   });
 }
 
-function valueText(unit: LimitEntry["unit"] | undefined, value: number | undefined, decimals: number): string {
+/** A value as it is written in a scenario. */
+export function limitValueText(
+  unit: LimitEntry["unit"] | undefined,
+  value: number | undefined,
+  decimals: number,
+): string {
   if (value === undefined) return "none";
   switch (unit) {
     case "yes or no":

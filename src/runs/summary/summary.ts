@@ -151,7 +151,11 @@ function summarizeWorld(world: World, ended: Summary["ended"]): Omit<Summary, "e
     instruments: world.markets.map((_, place) => summarizeInstrument(world, state, place)),
     groups: world.groups
       .filter(({ accounts }) => accounts.length > 0)
-      .map((group) => summarizeGroup(world, state, group)),
+      .map((group) =>
+        summarizeGroup(world, group, (asset) =>
+          group.accounts.reduce((sum, owner) => sum + BigInt(state.accounts[owner].balances[asset]), 0n),
+        ),
+      ),
     desks: world.desks.map((desk, place) => summarizeDesk(desk, auditOf(world, place))),
     money: world.assets.assets.map((asset, index) => {
       const sum = world.ledger.total(index);
@@ -213,7 +217,8 @@ function byReason<T>(sums: Readonly<Record<string, number>>, text: (sum: number)
   return Object.fromEntries(sorted.map(([reason, sum]) => [reason, text(sum)]));
 }
 
-function summarizeGroup(world: World, state: RunState, group: Group): GroupSummary {
+/** @param held returns the units of an asset that the group holds in all */
+export function summarizeGroup(world: World, group: Group, held: (asset: number) => bigint): GroupSummary {
   const { listed } = world.listing(group.market);
   const { assets } = world.assets;
   const spec = groupsOf(world.scenario).find(({ spec: { name } }) => name === group.name)?.spec;
@@ -222,7 +227,7 @@ function summarizeGroup(world: World, state: RunState, group: Group): GroupSumma
   const agents = BigInt(group.accounts.length);
   // What the agents have less what they were given.
   const gained = (asset: number): bigint => {
-    let units = group.accounts.reduce((sum, owner) => sum + BigInt(state.accounts[owner].balances[asset]), 0n);
+    let units = held(asset);
     if (asset === listed.quoteAsset) units -= agents * BigInt(wholeUnits(cash, assets[asset].decimals));
     if (asset === listed.baseAsset) units -= agents * BigInt(wholeUnits(inventory, assets[asset].decimals));
     return units;

@@ -17,6 +17,8 @@ export interface PaperTradingOptions {
   readonly runs: string;
   /** Where the first desk serves its metrics; each further one does at the next port. */
   readonly metrics: Address | undefined;
+  /** The same for their dashboards; any free ports by default. */
+  readonly dashboard?: Address | undefined;
   /** The time of day when the market begins, for all of them; the scenario's if left out. */
   readonly startsAt: string | undefined;
   /** Arguments that name the recording, for the market and the desks. */
@@ -114,13 +116,14 @@ export class PaperTrading {
   }
 
   async #startDesks({ host, port, run }: OpenedMarket): Promise<void> {
-    const { scenario, desks, folders, metrics, log } = this.#options;
+    const { scenario, desks, folders, metrics, dashboard, log } = this.#options;
     this.#desks = desks.map((name, desk) => {
       const folder = new DeskFolder(join(folders, name));
       const args = ["live", scenario, "--venue", `${host}:${port}`, `--confirm=${name}`, "--desk", folder.path];
       args.push("--paper", "--results", join(run, "desks", name), ...this.#start, ...this.#options.dataArgs);
       // Port 0 is any that is free, for each of them.
       if (metrics !== undefined) args.push("--metrics", `${metrics.host}:${metrics.port && metrics.port + desk}`);
+      if (dashboard !== undefined) args.push("--port", `${dashboard.host}:${dashboard.port && dashboard.port + desk}`);
       const env = { TRADESWARM_KEY: keyOf(this.#secret, name) };
       return { name, folder, process: new SupervisedProcess({ name, args, env, restarts: true, log }) };
     });

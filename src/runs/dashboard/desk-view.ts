@@ -1,0 +1,164 @@
+import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
+import { LIMITS } from "../../desk/model/limits.ts";
+import { limitUse } from "../../desk/risk/limit-use.ts";
+import { Side, SIDE_NAMES } from "../../model/side.ts";
+import type { Desk } from "../../trading/desk.ts";
+import { limitValueText } from "../summary/limit-changes.ts";
+import { unitsText } from "../summary/units-text.ts";
+import type { AgentView, DeskView, Level, LimitView, MarketView, Money, PositionView } from "./state.ts";
+
+export const BOOK_LEVELS = 10;
+
+/** Reads a desk as of its last valuation. Revaluing it here could move its peak equity, and so change the run. */
+export function deskView(desk: Desk, nowNs: number): DeskView {
+  const { path, monitor, roster } = desk;
+  const { scopes, equity, listing } = path.risk.desk;
+  const point = equity.points()[scopes.portfolio.number];
+  const { grossUnits, netUnits } = monitor.standings.exposureOf(scopes.portfolio);
+  const valued = (units: number): Money => (desk.equity.isOpen ? moneyOf(desk, units) : null);
+  const denials: Record<string, number> = {};
+  for (const counts of desk.record.denials)
+    for (const [reason, count] of counts) denials[reason] = (denials[reason] ?? 0) + count;
+  return {
+    name: desk.name,
+    asset: assetOf(desk).code,
+    equity: valued(point.equity),
+    dayProfit: valued(point.equity - point.dayStart),
+    drawdown: valued(point.peak - point.equity),
+    grossExposure: valued(grossUnits),
+    netExposure: valued(netUnits),
+    lagNs: monitor.health.lagNs,
+    positions: listing.markets.map(({ number }) => positionView(desk, { market: number, nowNs })),
+    orders: path.execution.orders.working.map(({ plan, restsAtTicks, filledLots, status, sentNs }) => ({
+      id: plan.number,
+      agent: roster.agents[plan.agent],
+      market: plan.market,
+      side: SIDE_NAMES[plan.side],
+      priceTicks: restsAtTicks ?? plan.limitTicks ?? null,
+      openLots: plan.qtyLots - filledLots,
+      filledLots,
+      status,
+      sentNs: sentNs ?? null,
+    })),
+    limits: limitViews(desk),
+    denials,
+    scopes: scopes.all.map(({ kind, name }) => ({ scope: kind, name })),
+    kills: desk.kill.engaged.map((kill) => {
+      const { gone, pending, unknown, open } = desk.kill.status(kill);
+      const { scope, grade, by } = kill;
+      const symbols = open.map((market) => listing.markets[market].listed.instrument.symbol);
+      return { scope: scope.kind, name: scope.name, grade, by, gone, pending: pending + unknown.length, open: symbols };
+    }),
+    alerts: Array.from(monitor.alerts.active, ({ kind, subject, detail, sinceNs }) => ({
+      alert: kind.name,
+      severity: kind.severity,
+      subject,
+      detail,
+      sinceNs,
+    })),
+    feeds: desk.ingest.reports().map(({ name, messages, gaps, delayNs }) => ({
+      name,
+      messages,
+      gaps,
+      delayP99Ns: messages > 0 ? delayNs.p99 : null,
+    })),
+  };
+}
+
+/** The house, which has no strategy, is left out. */
+export function deskAgents(desk: Desk, failed: ReadonlySet<string>): AgentView[] {
+  const { roster, record, path } = desk;
+  const deciders = new Set(desk.decisions.totals.map(({ agent }) => agent));
+  return roster.agents.flatMap((name, agent) => {
+    const strategy = roster.strategies[roster.strategyOf[agent]];
+    if (strategy === undefined) return [];
+    return {
+      name,
+      desk: desk.name,
+      strategy,
+      count: 1,
+      isAi: deciders.has(name),
+      profit: moneyOf(desk, desk.equity.profitOf(agent)),
+      positionLots: path.portfolio.subAccounts[agent].positions.map(({ lots }) => lots),
+      fills: record.fills[agent],
+      denied: [...record.denials[agent].values()].reduce((sum, count) => sum + count, 0),
+      state: failed.has(name) ? "failed" : agentState(desk, agent),
+    };
+  });
+}
+
+/** A market as the desk's feed shows it: only the best prices, unless the desk subscribes to levels. */
+export function feedMarket(desk: Desk, market: number): MarketView {
+  const { bidTicks, askTicks, lastTicks = 0, isHalted } = desk.path.risk.desk.references[market];
+  const book = desk.ingest.bookOf(market);
+  const quote = desk.feed.lastQuote(market);
+  const levelsOf = (side: Side, best: Level): Level[] => {
+    if (book?.isWhole !== true) return best[0] > 0 ? [best] : [];
+    const length = Math.min(BOOK_LEVELS, book.levels.levelCount(side));
+    return Array.from({ length }, (_, place) => [book.levels.ticksAt(side, place), book.levels.lotsAt(side, place)]);
+  };
+  return {
+    phase: isHalted ? "halted" : "continuous",
+    lastTicks: lastTicks || null,
+    bids: levelsOf(Side.buy, [bidTicks, quote?.bidLots ?? 0]),
+    asks: levelsOf(Side.sell, [askTicks, quote?.askLots ?? 0]),
+  };
+}
+
+/** In ordinary units, for charts. */
+export function equityOf(desk: Desk): number | null {
+  const { equity, scopes } = desk.path.risk.desk;
+  return desk.equity.isOpen ? Math.round(equity.equity(scopes.portfolio.number)) / 10 ** assetOf(desk).decimals : null;
+}
+
+function agentState({ kill, path, strategies, roster }: Desk, agent: number): string {
+  const { scopes, listing } = path.risk.desk;
+  const held = kill.engaged.filter(({ scope }) =>
+    listing.markets.every(({ number }) => scopes.of(number, agent).includes(scope)),
+  );
+  const grade = KILL_GRADES.findLast((each) => held.some((one) => one.grade === each));
+  const state = strategies.switches.stateOf(roster.strategyOf[agent]);
+  return grade ?? (state === "enabled" ? "trading" : state);
+}
+
+function positionView(desk: Desk, { market, nowNs }: { market: number; nowNs: number }): PositionView {
+  const position = desk.path.portfolio.positions[market];
+  const { lots, listed, average } = position;
+  const { decimals } = desk.options.listing.assets.assets[listed.quoteAsset];
+  const exitTicks = desk.equity.exitTicksOf(market)[lots > 0 ? 0 : 1];
+  const { updatedNs } = desk.path.risk.desk.references[market];
+  return {
+    market,
+    lots,
+    costTicks: lots === 0 ? null : Number(average.costUnits) / Math.abs(lots) / listed.tickLotUnits,
+    unrealized:
+      lots !== 0 && exitTicks === 0 ? null : unitsText(position.unrealizedUnits("average", exitTicks), decimals),
+    realized: unitsText(position.realizedUnits("average"), decimals),
+    quoteAgeNs: Number.isFinite(updatedNs) ? Math.max(0, nowNs - updatedNs) : null,
+  };
+}
+
+function limitViews(desk: Desk): LimitView[] {
+  const risk = desk.path.risk.desk;
+  const { decimals } = assetOf(desk);
+  return risk.scopes.all.flatMap((scope) =>
+    LIMITS.flatMap(({ name: limit, unit }) => {
+      const max = scope.limits[limit];
+      if (max === undefined) return [];
+      const markets = limit === "positionLotsMax" ? scope.markets : scope.markets.slice(0, 1);
+      const used = Math.max(0, ...markets.map((market) => limitUse(risk, scope, limit, market) ?? NaN));
+      const use = Number.isFinite(used)
+        ? { used: limitValueText(unit, Math.round(used), decimals), share: max === 0 ? 1 : used / max }
+        : { used: null, share: null };
+      return { scope: scope.kind, name: scope.name, limit, unit, max: limitValueText(unit, max, decimals), ...use };
+    }),
+  );
+}
+
+function moneyOf(desk: Desk, units: number): Money {
+  return Number.isFinite(units) ? unitsText(BigInt(Math.round(units)), assetOf(desk).decimals) : null;
+}
+
+function assetOf({ path }: Desk): { readonly code: string; readonly decimals: number } {
+  return path.portfolio.listing.assets.assets[path.risk.desk.valuation.reportingAsset];
+}

@@ -1,0 +1,179 @@
+import type { Kernel } from "../../kernel/kernel.ts";
+import { sideOf } from "../../model/order-flags.ts";
+import { PHASE_NAMES, PhaseChangedWord } from "../../model/phase.ts";
+import { RecordKind } from "../../model/record.ts";
+import { TradeWord } from "../../model/report.ts";
+import { Side } from "../../model/side.ts";
+import type { Desk } from "../../trading/desk.ts";
+import { agentNameOf } from "../../world/scenario/groups.ts";
+import type { Scenario } from "../../world/scenario/schema.ts";
+import { World } from "../../world/world.ts";
+import { DeskRows } from "./desk-rows.ts";
+import { deskAgents, deskView, equityOf, feedMarket } from "./desk-view.ts";
+import type { Draft } from "./history-tables.ts";
+import { HistoryTables } from "./history-tables.ts";
+import { Marks } from "./marks.ts";
+import type { Update } from "./protocol.ts";
+import { runInfo } from "./run-info.ts";
+import type { AgentView, BarRow, FillRow, Row, RunInfo, RunStatus } from "./state.ts";
+import { groupAgents, venueMarkets } from "./world-view.ts";
+
+/** A desk in a process of its own, which knows the markets only through its feeds. */
+export interface RemoteDesk {
+  readonly scenario: Scenario;
+  readonly kernel: Kernel;
+  readonly desks: readonly [Desk];
+  readonly mode: "PAPER" | "LIVE";
+}
+
+/**
+ * Produces a dashboard's updates from a run, live or replayed. History is collected as it happens and the rest is read
+ * on request, so the cost does not depend on the traffic of the order books.
+ */
+export class DashboardFeed {
+  readonly #run: RunInfo;
+  readonly #subject: World | RemoteDesk;
+  readonly #world: World | undefined;
+  readonly #tables: HistoryTables;
+  readonly #marks: Marks;
+  readonly #bars: (Draft<BarRow> | undefined)[] = [];
+  #fills = { buy: 0, sell: 0 };
+  #nextPointNs = 0;
+
+  constructor(subject: World | RemoteDesk) {
+    this.#subject = subject;
+    this.#tables = new HistoryTables(subject.kernel);
+    this.#marks = new Marks(this.#tables);
+    if (subject instanceof World) {
+      this.#world = subject;
+      this.#run = runInfo(subject.scenario, subject.groups);
+      this.#watchWorld(subject);
+    } else {
+      this.#run = { ...runInfo(subject.scenario, []), mode: subject.mode };
+      this.#watchFeeds(subject.desks[0]);
+    }
+    for (const desk of subject.desks) {
+      new DeskRows(desk, this.#tables).attach((fill) => this.#addFill(fill));
+      this.#marks.watch(desk);
+    }
+  }
+
+  /**
+   * The changes since the sequence `after`, or a snapshot if there are none to give. Call it between two events, and
+   * serialize the result before the next one.
+   */
+  update(status: RunStatus, after?: number): Update {
+    const { kernel, desks } = this.#subject;
+    const { sequence } = this.#tables;
+    const now = {
+      timeNs: kernel.nowNs,
+      event: kernel.events,
+      markets: this.#world
+        ? venueMarkets(this.#world)
+        : this.#run.markets.map((_, market) => feedMarket(desks[0], market)),
+      desks: desks.map((desk) => deskView(desk, kernel.nowNs)),
+      agents: this.#agents(),
+    };
+    return after !== undefined && after <= sequence
+      ? { kind: "changes", after, sequence, status, now, history: this.#tables.since(after) }
+      : { kind: "snapshot", run: this.#run, sequence, status, now, history: this.#tables.since(0) };
+  }
+
+  #agents(): AgentView[] {
+    const failed = new Set(this.#world?.failures.setAside.map(({ failure }) => failure.actor));
+    const hosted = this.#subject.desks.flatMap((desk) => deskAgents(desk, failed));
+    return this.#world ? [...hosted, ...groupAgents(this.#world, failed)] : hosted;
+  }
+
+  #watchWorld({ venues, markets, groups, scenario, observer, network }: World): void {
+    const own = new Map(
+      groups
+        .filter((group) => scenario.agents.some(({ name }) => name === group.name))
+        .flatMap(({ name, accounts }) =>
+          accounts.map((account, index) => [account, agentNameOf(name, index + 1)] as const),
+        ),
+    );
+    for (const { venue, listeners } of venues) {
+      const first = markets.findIndex((market) => market.venue === venue.name);
+      listeners.add({
+        report: (_timeNs, words, at) => {
+          if (words[at] !== RecordKind.phaseChanged) return;
+          const { symbol } = markets[first + words[at + PhaseChangedWord.instrument]];
+          this.#marks.onPhase(`${symbol} at ${venue.name}`, PHASE_NAMES[words[at + PhaseChangedWord.phase]]);
+        },
+        trade: (words, _doubles, at) => {
+          const market = first + words[at + TradeWord.instrument];
+          const priceTicks = words[at + TradeWord.priceTicks];
+          const lots = words[at + TradeWord.qtyLots];
+          this.#addPrice(market, priceTicks, lots);
+          const taker = own.get(words[at + TradeWord.takerOwner]);
+          const maker = own.get(words[at + TradeWord.makerOwner]);
+          if (taker === undefined && maker === undefined) return;
+          const [buyer, seller] =
+            sideOf(words[at + TradeWord.takerFlags]) === Side.buy ? [taker, maker] : [maker, taker];
+          const fill = { desk: null, market, priceTicks, lots, intent: null };
+          if (buyer !== undefined) this.#addFill({ ...fill, agent: buyer, side: "buy" });
+          if (seller !== undefined) this.#addFill({ ...fill, agent: seller, side: "sell" });
+        },
+      });
+    }
+    observer.listeners.add(() => {
+      if (network !== undefined) this.#marks.followFaults(network.faults);
+      this.#sample();
+    });
+  }
+
+  /** A desk need not subscribe to trades, so its bars follow the mid. */
+  #watchFeeds(desk: Desk): void {
+    const { references } = desk.path.risk.desk;
+    desk.observers.add({
+      onMarketEvent: (event) => {
+        const { market } = event;
+        const { bidTicks, askTicks } = references[market];
+        const { symbol, venue } = this.#run.markets[market];
+        if (event.kind === "status") this.#marks.onPhase(`${symbol} at ${venue}`, event.status);
+        else if (bidTicks > 0 && askTicks > 0)
+          this.#addPrice(market, Math.round((bidTicks + askTicks) / 2), event.kind === "trade" ? event.qtyLots : 0);
+      },
+      onValued: () => this.#sample(),
+    });
+  }
+
+  #addPrice(market: number, ticks: number, lots: number): void {
+    const { nowNs } = this.#subject.kernel;
+    const { barNs } = this.#run;
+    const bar = this.#bars[market];
+    if (bar === undefined || nowNs >= bar.timeNs + barNs) {
+      const fields = { market, open: ticks, high: ticks, low: ticks, close: ticks, lots };
+      this.#bars[market] = this.#tables.bars.add(fields, nowNs - (nowNs % barNs));
+      return;
+    }
+    bar.high = Math.max(bar.high, ticks);
+    bar.low = Math.min(bar.low, ticks);
+    bar.close = ticks;
+    bar.lots += lots;
+    this.#tables.bars.touch(bar);
+  }
+
+  #addFill(fill: Omit<FillRow, keyof Row>): void {
+    this.#fills[fill.side]++;
+    this.#tables.fills.add(fill);
+  }
+
+  #sample(): void {
+    const { kernel, desks } = this.#subject;
+    if (kernel.nowNs < this.#nextPointNs) return;
+    const { barNs, markets } = this.#run;
+    this.#nextPointNs = kernel.nowNs - (kernel.nowNs % barNs) + barNs;
+    this.#tables.points.add({
+      equity: desks.map(equityOf),
+      profits: this.#agents().map(({ profit }) => (profit === null ? null : Number(profit))),
+      positionLots: markets.map((_, market) =>
+        desks.reduce((sum, { path }) => sum + path.portfolio.positions[market].lots, 0),
+      ),
+      buys: this.#fills.buy,
+      sells: this.#fills.sell,
+    });
+    this.#fills = { buy: 0, sell: 0 };
+  }
+}

@@ -1,0 +1,71 @@
+import type { Kernel } from "../../kernel/kernel.ts";
+import { ROWS_MAX } from "./reduce.ts";
+import type { BarRow, DecisionRow, FillRow, History, IntentRow, MarkRow, PointRow, Row } from "./state.ts";
+
+export type Draft<T> = { -readonly [Name in keyof T]: T[Name] };
+
+/** A run's recent history. Each row remembers when it last changed, so no client needs a queue. */
+export class HistoryTables {
+  sequence = 0;
+  readonly kernel: Pick<Kernel, "events" | "nowNs">;
+  readonly bars: Table<BarRow> = new Table(this, ROWS_MAX.bars);
+  readonly points: Table<PointRow> = new Table(this, ROWS_MAX.points);
+  readonly fills: Table<FillRow> = new Table(this, ROWS_MAX.fills);
+  readonly intents: Table<IntentRow> = new Table(this, ROWS_MAX.intents);
+  readonly decisions: Table<DecisionRow> = new Table(this, ROWS_MAX.decisions);
+  readonly marks: Table<MarkRow> = new Table(this, ROWS_MAX.marks);
+
+  constructor(kernel: HistoryTables["kernel"]) {
+    this.kernel = kernel;
+  }
+
+  /** The rows are shared: serialize them before the run continues. */
+  since(sequence: number): History {
+    return {
+      bars: this.bars.since(sequence),
+      points: this.points.since(sequence),
+      fills: this.fills.since(sequence),
+      intents: this.intents.since(sequence),
+      decisions: this.decisions.since(sequence),
+      marks: this.marks.since(sequence),
+    };
+  }
+}
+
+/** A ring of the latest rows. */
+class Table<T extends Row> {
+  readonly #owner: HistoryTables;
+  readonly #rows: T[] = [];
+  readonly #changedAt: Float64Array;
+  #count = 0;
+
+  constructor(owner: HistoryTables, capacity: number) {
+    this.#owner = owner;
+    this.#changedAt = new Float64Array(capacity);
+  }
+
+  /** Takes ownership of `fields`. */
+  add(fields: Omit<T, keyof Row>, timeNs: number = this.#owner.kernel.nowNs): Draft<T> {
+    const row = fields as Draft<T>;
+    row.id = this.#count++;
+    row.timeNs = timeNs;
+    row.event = this.#owner.kernel.events;
+    this.#rows[row.id % this.#changedAt.length] = row;
+    this.touch(row);
+    return row;
+  }
+
+  /** Marks a row as changed, unless it has left the ring. */
+  touch({ id }: Row): void {
+    const capacity = this.#changedAt.length;
+    if (id >= this.#count - capacity) this.#changedAt[id % capacity] = ++this.#owner.sequence;
+  }
+
+  since(sequence: number): T[] {
+    const capacity = this.#changedAt.length;
+    const rows: T[] = [];
+    for (let id = Math.max(0, this.#count - capacity); id < this.#count; id++)
+      if (this.#changedAt[id % capacity] > sequence) rows.push(this.#rows[id % capacity]);
+    return rows;
+  }
+}

@@ -1,0 +1,84 @@
+import type { Alert } from "../../desk/monitor/alert-book.ts";
+import { scopeText } from "../../desk/monitor/scope-text.ts";
+import type { FaultDirective } from "../../network/faults/fault.ts";
+import { faultEndNs } from "../../network/faults/fault.ts";
+import type { Desk } from "../../trading/desk.ts";
+import type { Draft, HistoryTables } from "./history-tables.ts";
+import type { MarkRow } from "./state.ts";
+
+/** Keeps the spans of the timeline: kills, alerts, trading halts and network faults. */
+export class Marks {
+  readonly #table: HistoryTables["marks"];
+  readonly #kernel: HistoryTables["kernel"];
+  readonly #halts = new Map<string, Draft<MarkRow>>();
+  /** Faults that have not begun, latest first. */
+  #planned: FaultDirective[] = [];
+  #faultsSeen = 0;
+  readonly #faultEnds = new Map<Draft<MarkRow>, number>();
+
+  constructor({ marks, kernel }: HistoryTables) {
+    this.#table = marks;
+    this.#kernel = kernel;
+  }
+
+  watch(desk: Desk): void {
+    const kills = new Map<Draft<MarkRow>, { scope: string; by: string }>();
+    desk.memory.listeners.add((entry) => {
+      if (entry.kind !== "killEngaged" && entry.kind !== "killReleased") return;
+      const scope = scopeText({ kind: entry.scope, name: entry.name });
+      if (entry.kind === "killEngaged") {
+        kills.set(this.#begin("kill", `${desk.name}: ${entry.grade} ${scope}, by ${entry.by}`), {
+          scope,
+          by: entry.by,
+        });
+        return;
+      }
+      for (const [row, kill] of kills)
+        if (kill.scope === scope && (entry.by ?? kill.by) === kill.by && kills.delete(row)) this.#end(row);
+    });
+    const alerts = new Map<Alert, Draft<MarkRow>>();
+    desk.observers.add({
+      onValued: () => {
+        for (const alert of desk.monitor.alerts.active)
+          if (!alerts.has(alert)) alerts.set(alert, this.#begin("alert", `${alert.kind.name} ${alert.subject}`));
+        for (const [alert, row] of alerts) if (alert.endedNs !== undefined && alerts.delete(alert)) this.#end(row);
+      },
+    });
+  }
+
+  onPhase(market: string, phase: string): void {
+    const row = this.#halts.get(market);
+    if (phase === "halted") this.#halts.set(market, row ?? this.#begin("halt", `${market} halted`));
+    else if (row !== undefined && this.#halts.delete(market)) this.#end(row);
+  }
+
+  /** @param faults every fault known so far; the list only grows */
+  followFaults(faults: readonly FaultDirective[]): void {
+    const { nowNs } = this.#kernel;
+    if (faults.length > this.#faultsSeen) {
+      this.#planned = [...this.#planned, ...faults.slice(this.#faultsSeen)].sort((a, b) => b.atNs - a.atNs);
+      this.#faultsSeen = faults.length;
+    }
+    const ends = this.#faultEnds;
+    for (let fault = this.#planned.at(-1); fault !== undefined && fault.atNs <= nowNs; fault = this.#planned.at(-1)) {
+      this.#planned.pop();
+      if (fault.kind === "heal") for (const [row, endNs] of ends) ends.set(row, Math.min(endNs, fault.atNs));
+      else ends.set(this.#begin("fault", faultLabel(fault), fault.atNs), faultEndNs(fault));
+    }
+    for (const [row, endNs] of ends) if (endNs <= nowNs && ends.delete(row)) this.#end(row, endNs);
+  }
+
+  #begin(kind: MarkRow["kind"], label: string, timeNs?: number): Draft<MarkRow> {
+    return this.#table.add({ kind, label, endNs: null }, timeNs);
+  }
+
+  #end(row: Draft<MarkRow>, endNs = this.#kernel.nowNs): void {
+    row.endNs = endNs;
+    this.#table.touch(row);
+  }
+}
+
+function faultLabel(fault: FaultDirective): string {
+  const names = "links" in fault ? fault.links.map((pair) => pair.join("–")) : "actors" in fault ? fault.actors : [];
+  return `${fault.kind} ${names.slice(0, 3).join(", ")}${names.length > 3 ? ", …" : ""}`.trim();
+}

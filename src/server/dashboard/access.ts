@@ -1,0 +1,45 @@
+import { randomBytes, timingSafeEqual } from "node:crypto";
+import type { IncomingMessage } from "node:http";
+import type { AddressInfo } from "node:net";
+
+const LOOPBACK_HOST = /^(?:localhost|127(?:\.\d+){3}|\[::1\])(?::\d+)?$/;
+
+/** Decides who may read and who may send commands. */
+export class Access {
+  /** The address to open. The page reads the token from the fragment. */
+  readonly url: string;
+  /** Proves the token on requests that cannot carry a header. Cookies ignore ports, so its name has one. */
+  readonly cookie: string;
+  readonly #token = randomBytes(16).toString("hex");
+  readonly #isLoopback: boolean;
+
+  constructor({ address, family, port }: AddressInfo) {
+    const host = `${family === "IPv6" ? `[${address}]` : address}:${port}`;
+    this.#isLoopback = LOOPBACK_HOST.test(host);
+    this.cookie = `tradeswarm-${port}=${randomBytes(16).toString("hex")}`;
+    this.url = `http://${host}/${this.#isLoopback ? "" : `?token=${this.#token}`}#token=${this.#token}`;
+  }
+
+  isToken(text: string | null): boolean {
+    return isSame(text ?? "", this.#token);
+  }
+
+  /** @returns the reason, if the request is refused */
+  refusal({ method, headers }: Pick<IncomingMessage, "method" | "headers">): string | undefined {
+    const { host = "", origin, authorization = "", cookie = "" } = headers;
+    // Another site can point its own name at the loopback address.
+    if (this.#isLoopback && !LOOPBACK_HOST.test(host)) return `Host: expected a loopback address, found ${host}`;
+    if (origin !== undefined && URL.parse(origin)?.host !== host) return `Origin: expected ${host}, found ${origin}`;
+    const isForeign = headers["sec-fetch-site"]?.endsWith("-site") === true;
+    if (isForeign && headers["sec-fetch-dest"] !== "document") return "other sites may only link to the dashboard";
+    if (isSame(authorization, `Bearer ${this.#token}`)) return undefined;
+    const mayRead = this.#isLoopback || cookie.split("; ").some((each) => isSame(each, this.cookie));
+    return method === "GET" && mayRead
+      ? undefined
+      : "the token is missing or wrong: open the address that was printed last";
+  }
+}
+
+function isSame(found: string, secret: string): boolean {
+  return Buffer.byteLength(found) === secret.length && timingSafeEqual(Buffer.from(found), Buffer.from(secret));
+}

@@ -1,0 +1,185 @@
+import { once } from "node:events";
+import type { IncomingMessage, Server, ServerResponse } from "node:http";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { UserError } from "../../core/errors.ts";
+import type { RunStatus } from "../../runs/dashboard/state.ts";
+import { Access } from "./access.ts";
+import { Commands } from "./commands.ts";
+import { errorText } from "./error-text.ts";
+import { PAGE_POLICY, REPORT_POLICY, sendAsset, sendError, sendFile, sendJson } from "./files.ts";
+import type { RunArchive } from "./run-archive.ts";
+import type { DashboardSource } from "./source.ts";
+import { UpdateStream } from "./update-stream.ts";
+
+const TICK_MS = 50;
+/** Ticks between two updates of a run that is paused or over, and of one that goes as fast as it can. */
+const IDLE_TICKS = 10;
+const UNPACED_TICKS = 5;
+const COMMAND_BYTES_MAX = 16_384;
+const REQUEST_MS_MAX = 10_000;
+const CONNECTIONS_MAX = 128;
+const CLOSE_MS_MAX = 500;
+
+export interface DashboardAddress {
+  readonly host: string;
+  /** 0 for any free port. */
+  readonly port: number;
+}
+
+/** Serves the dashboard's page and the routes of `runs/dashboard/protocol.ts`. */
+export class DashboardServer {
+  readonly #server: Server;
+  readonly #source: DashboardSource;
+  readonly #access: Access;
+  readonly #commands: Commands;
+  readonly #stream: UpdateStream;
+  readonly #timer: NodeJS.Timeout;
+  #ticks = 0;
+  #load = { atMs: performance.now(), events: 0, eventsPerSecond: 0, memoryBytes: process.memoryUsage.rss() };
+
+  private constructor(server: Server, source: DashboardSource) {
+    this.#server = server;
+    this.#source = source;
+    this.#access = new Access(server.address() as AddressInfo);
+    this.#commands = new Commands(source);
+    this.#stream = new UpdateStream(source);
+    this.#timer = setInterval(() => this.#tick(), TICK_MS);
+    server.on("request", (request, response) => {
+      this.#answer(request, response).catch((error: unknown) =>
+        sendError(response, error instanceof UserError ? 400 : 500, errorText(error)),
+      );
+    });
+  }
+
+  /** @throws {UserError} if the address is not available */
+  static async open(
+    source: DashboardSource,
+    { host, port }: DashboardAddress = { host: "127.0.0.1", port: 0 },
+  ): Promise<DashboardServer> {
+    const server = createServer({ requestTimeout: REQUEST_MS_MAX });
+    server.maxConnections = CONNECTIONS_MAX;
+    try {
+      await once(server.listen(port, host), "listening");
+    } catch (error) {
+      throw new UserError(`the dashboard cannot be served at ${host}:${port}: ${errorText(error)}`);
+    }
+    return new DashboardServer(server, source);
+  }
+
+  get url(): string {
+    return this.#access.url;
+  }
+
+  /** Sends a last update, and gives clients a moment to read it. */
+  async close(): Promise<void> {
+    clearInterval(this.#timer);
+    this.#publish();
+    this.#stream.end();
+    this.#source.archive?.close();
+    const cutOff = setTimeout(() => this.#server.closeAllConnections(), CLOSE_MS_MAX);
+    await once(this.#server.close(), "close");
+    clearTimeout(cutOff);
+  }
+
+  get #status(): RunStatus {
+    const { status } = this.#source;
+    const { latest: commands, problem } = this.#commands;
+    const { eventsPerSecond, memoryBytes } = this.#load;
+    return { ...status, problems: status.problems.concat(problem ?? []), eventsPerSecond, memoryBytes, commands };
+  }
+
+  get #archive(): RunArchive {
+    const { archive, status } = this.#source;
+    if (archive === undefined || !status.can.includes("seek")) throw new UserError("this run cannot be replayed");
+    return archive;
+  }
+
+  #tick(): void {
+    const { events, status } = this.#source;
+    const atMs = performance.now();
+    const seconds = (atMs - this.#load.atMs) / 1_000;
+    if (seconds >= 1) {
+      const eventsPerSecond = Math.round((events - this.#load.events) / seconds);
+      this.#load = { atMs, events, eventsPerSecond, memoryBytes: process.memoryUsage.rss() };
+    }
+    const isIdle = status.phase === "paused" || status.phase === "ended";
+    if (this.#ticks++ % (isIdle ? IDLE_TICKS : status.pace === null ? UNPACED_TICKS : 1) === 0) this.#publish();
+  }
+
+  /** A failure here must not take down a desk that is trading. */
+  #publish(): void {
+    try {
+      this.#commands.settle();
+      this.#stream.publish(this.#status);
+    } catch (error) {
+      process.emitWarning(`the dashboard cannot be updated: ${errorText(error)}`);
+      this.#stream.end();
+    }
+  }
+
+  async #answer(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const url = new URL(`http://dashboard${request.url}`);
+    response.setHeader("content-security-policy", url.pathname === "/report" ? REPORT_POLICY : PAGE_POLICY);
+    response.setHeader("x-content-type-options", "nosniff");
+    response.setHeader("referrer-policy", "same-origin");
+    response.setHeader("cache-control", "no-store");
+    if (url.pathname === "/" && this.#access.isToken(url.searchParams.get("token"))) {
+      response.writeHead(303, { location: "/", "set-cookie": `${this.#access.cookie}; HttpOnly; SameSite=Lax` }).end();
+      return;
+    }
+    const refusal = this.#access.refusal(request);
+    if (refusal !== undefined) sendError(response, 403, refusal);
+    else if (request.method === "GET") await this.#get(url, request, response);
+    else if (request.method === "POST" && url.pathname === "/api/commands") {
+      const length = request.headers["content-length"] ?? "none";
+      if (!(Number(length) <= COMMAND_BYTES_MAX))
+        throw new UserError(`Content-Length: expected at most ${COMMAND_BYTES_MAX}, found ${length}`);
+      sendJson(response, JSON.stringify(this.#commands.submit(await text(request))));
+      // The next tick publishes the outcome.
+      this.#ticks = 0;
+    } else sendError(response, 405, `expected GET, or POST to /api/commands; found ${request.method}`);
+  }
+
+  async #get(url: URL, request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const key = url.searchParams.get("key");
+    const sendRunFile = (name: string): Promise<void> => {
+      const folder = key === null ? this.#source.status.folder : this.#archive.forkFolder(key);
+      return sendFile(response, { path: join(folder, name), ifMissing: `the run has no ${name}` });
+    };
+    switch (url.pathname) {
+      case "/api/stream":
+        response.writeHead(200, { "content-type": "text/event-stream", connection: "close" });
+        this.#stream.add(response, String(request.headers["last-event-id"]));
+        return this.#publish();
+      case "/api/moment": {
+        const [event = Infinity, timeNs = Infinity, after] = ["event", "timeNs", "after"].map((name) =>
+          numberIn(url, name),
+        );
+        const gone = new AbortController();
+        response.on("close", () => gone.abort());
+        return sendJson(
+          response,
+          await this.#archive.moment({ to: { event, timeNs }, after, status: this.#status }, gone.signal),
+        );
+      }
+      case "/api/fork":
+        return sendJson(response, await this.#archive.forkEnd(key ?? "none", this.#status));
+      case "/api/result":
+        return sendRunFile("result.json");
+      case "/report":
+        return sendRunFile("report.html");
+      default:
+        return sendAsset(response, url);
+    }
+  }
+}
+
+function numberIn({ searchParams }: URL, name: string): number | undefined {
+  const found = searchParams.get(name);
+  if (found === null) return undefined;
+  if (found !== "" && Number(found) >= 0) return Math.floor(Number(found));
+  throw new UserError(`${name}: expected a number of 0 or more, found "${found}"`);
+}

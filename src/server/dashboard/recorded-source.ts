@@ -1,0 +1,114 @@
+import { existsSync, realpathSync } from "node:fs";
+import { basename, dirname, join, relative } from "node:path";
+import { formatTimeOfDay } from "../../core/duration.ts";
+import { NS_PER_SECOND } from "../../core/units.ts";
+import { systemClock } from "../../kernel/system-clock.ts";
+import { DashboardFeed } from "../../runs/dashboard/feed.ts";
+import type { Update } from "../../runs/dashboard/protocol.ts";
+import { runInfo } from "../../runs/dashboard/run-info.ts";
+import type { RunInfo, RunStatus } from "../../runs/dashboard/state.ts";
+import { reloadFiles } from "../../runs/inputs/load-files.ts";
+import { replayRun } from "../../runs/replay-run.ts";
+import { isBacktest, RunDirectory } from "../../runs/run-directory.ts";
+import type { World } from "../../world/world.ts";
+import { errorText } from "./error-text.ts";
+import { openIntact } from "./intact-journal.ts";
+import type { ArchiveOptions } from "./run-archive.ts";
+import { RunArchive } from "./run-archive.ts";
+import type { DashboardSource } from "./source.ts";
+
+/** A run's folder. It is replayed once against its journal, and shown as far as that succeeds. */
+export class RecordedSource implements DashboardSource {
+  readonly archive: RunArchive;
+  /** Resolves when there is something to show, and when the replay is over. Neither rejects. */
+  readonly opened: Promise<void>;
+  readonly loaded: Promise<void>;
+  readonly #options: ArchiveOptions;
+  readonly #problems: string[] = [];
+  readonly #can: RunStatus["can"][number][] = [];
+  #phase: RunStatus["phase"] = "loading";
+  #info: RunInfo | undefined;
+  #world: World | undefined;
+  #feed: DashboardFeed | undefined;
+
+  /** @throws {UserError} if the folder holds no run */
+  constructor(options: ArchiveOptions, signal: AbortSignal) {
+    const isRun = isBacktest(options.folder) || existsSync(join(options.folder, "manifest.json"));
+    const folder = relative(".", isRun ? realpathSync(options.folder) : RunDirectory.open(options.folder).path) || ".";
+    this.#options = { ...options, folder };
+    this.archive = new RunArchive(this.#options, () => ({
+      event: this.events,
+      timeNs: this.#world?.kernel.nowNs ?? 0,
+    }));
+    if (existsSync(join(folder, "report.html"))) this.#can.push("report");
+    else this.#problems.push("The run has no report.html.");
+    const { promise, resolve } = Promise.withResolvers<void>();
+    this.loaded = this.#replay(signal, resolve)
+      .catch((error: unknown) => {
+        this.#problems.push(`The run cannot be replayed${this.#feed ? " any further" : ""}: ${errorText(error)}`);
+      })
+      .finally(() => (this.#phase = "ended"));
+    this.opened = Promise.race([promise, this.loaded]);
+  }
+
+  get events(): number {
+    return this.#world?.kernel.events ?? 0;
+  }
+
+  get status(): DashboardSource["status"] {
+    return { phase: this.#phase, folder: this.#options.folder, pace: null, can: this.#can, problems: this.#problems };
+  }
+
+  update(status: RunStatus, after?: number): Update {
+    if (this.#feed !== undefined) return this.#feed.update(status, after);
+    const run = this.#info ?? unknownRun(this.#options.folder);
+    const markets = run.markets.map(() => ({ phase: "closed", lastTicks: null, bids: [], asks: [] }));
+    const now = { timeNs: 0, event: 0, markets, desks: [], agents: [] };
+    const history = { bars: [], points: [], fills: [], intents: [], decisions: [], marks: [] };
+    return { kind: "snapshot", sequence: 0, run, status, now, history };
+  }
+
+  async #replay(signal: AbortSignal, onOpened: () => void): Promise<void> {
+    const { folder, data, agents } = this.#options;
+    const directory = RunDirectory.open(folder);
+    using journal = openIntact(directory.journal);
+    const { outline, damage } = journal;
+    const { scenario, files } = outline.manifest;
+    const { end } = outline;
+    const problems = this.#problems;
+    const clock = (timeNs: number): string => formatTimeOfDay(scenario.start + timeNs, 3);
+    this.#info = runInfo(scenario, []);
+    const last = clock(outline.lastTimeNs);
+    if (damage !== undefined) problems.push(`Everything after ${last} is missing: ${damage}`);
+    else if (end === undefined) problems.push(`The journal stops at ${last}: the run was cut off, or is still going.`);
+    else if (end.failure !== undefined) problems.push(`The run failed at ${last}: ${end.failure}`);
+    else if (end.reason === "interrupted") problems.push(`The run was interrupted at ${last}.`);
+    if (scenario.desks.some(({ remote }) => remote))
+      problems.push("Only the market is shown: its desks ran in processes of their own, and have their own reports.");
+    const { factories, recording } = await reloadFiles(scenario, files, data, { run: directory.path, agents });
+    const onWorld = (world: World): void => {
+      this.#world = world;
+      this.#feed = new DashboardFeed(world);
+      this.#can.push("seek");
+      if (damage === undefined) this.#can.push("fork");
+      onOpened();
+    };
+    const { departure } = await replayRun(journal.path, outline, {
+      factories,
+      recording,
+      clock: systemClock,
+      signal,
+      onWorld,
+    });
+    if (departure !== undefined)
+      problems.push(
+        `An earlier version made this run. From ${clock(departure.timeNs)} on it is shown under today's rules, not as it happened; tradeswarm replay names the rule.`,
+      );
+  }
+}
+
+function unknownRun(folder: string): RunInfo {
+  const times = { startNs: 0, durationNs: NS_PER_SECOND, barNs: NS_PER_SECOND };
+  const mode = isBacktest(folder) ? "BACKTEST" : "SIM";
+  return { name: basename(dirname(folder)), mode, seed: 0, agents: 0, ...times, markets: [], parameters: {} };
+}

@@ -1,0 +1,27 @@
+import type { Command, Update } from "../../runs/dashboard/protocol.ts";
+import type { RunStatus } from "../../runs/dashboard/state.ts";
+import type { RunArchive } from "./run-archive.ts";
+
+/** What a dashboard's server shows and controls: a simulation, a recorded run or a desk's process. */
+export interface DashboardSource {
+  readonly status: Pick<RunStatus, "phase" | "folder" | "pace" | "can" | "problems">;
+  /** The kernel's events so far. */
+  readonly events: number;
+  /** Undefined if the source has no journal to replay. */
+  readonly archive?: RunArchive | undefined;
+  update(status: RunStatus, after?: number): Update;
+  /**
+   * Checks a command that `status.can` allows, and changes nothing.
+   * @throws {UserError} with the reason for refusing it
+   */
+  prepare?(command: ControlCommand): Action;
+}
+
+export type ControlCommand = Exclude<Command, { kind: "fork" }>;
+
+export interface Action {
+  /** @returns a detail for the acknowledgement, if any */
+  perform(): void | Promise<string>;
+  /** Whether the run shows the effect. Without it, the command is acknowledged once it is performed. */
+  readonly isDone?: () => boolean;
+}
