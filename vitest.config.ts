@@ -25,7 +25,7 @@ const BROWSER = ["test/browser/*.test.ts"];
 // Long by nature: real leases and timeouts, whole recordings, a whole study. CI and the soak run them.
 const SLOW = [
   "test/e2e/desk-{killed,line-cut,process}.test.ts",
-  "test/e2e/{paper,mcp,contest}.test.ts",
+  "test/e2e/{paper,mcp,contest,dashboard}.test.ts",
   "test/recordings/{recorded-runs,lobster-book,binance-book}.test.ts",
   "src/lab/studies/surveillance/study.test.ts",
 ];

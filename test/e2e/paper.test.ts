@@ -9,6 +9,9 @@ import { formatTimeOfDay } from "../../src/core/duration.ts";
 import { NS_PER_DAY, NS_PER_HOUR } from "../../src/core/units.ts";
 import type { DeskStatus } from "../../src/server/desk/desk-status.ts";
 import { scenarioText } from "../../src/testing/scenario-text.ts";
+import { DeskFolder } from "../../src/server/desk/desk-folder.ts";
+import { KillLatch } from "../../src/server/desk/kill-latch.ts";
+import { DashboardClient, WHOLE_DESK } from "../../src/testing/dashboard-client.ts";
 import { Workplace } from "./command-line.ts";
 import type { Started } from "./command-line.ts";
 import { readAll } from "../../src/testing/journal-samples.ts";
@@ -52,6 +55,22 @@ async function start(life: number): Promise<Started> {
   await paper.waitForLog("orders working");
   return paper;
 }
+
+test("a paper desk's dashboard shows its orders, and its kill switch is latched like any other", async () => {
+  const paper = place.start("paper", "paper.yaml", "--desks", "watched");
+  const [, url] = await paper.finds(/alpha: (http:\S+token=\w+)/);
+  const client = new DashboardClient(url);
+  const { run } = await client.until(({ now }) => now.desks[0].orders.length > 0);
+  expect(run.mode).toBe("PAPER");
+  await client.perform({ kind: "kill", ...WHOLE_DESK, grade: "halt" });
+  await client.until(({ now }) => now.desks[0].orders.length === 0);
+  const latch = new KillLatch(new DeskFolder(place.file("watched/alpha")));
+  expect(latch.read()).toMatchObject([{ grade: "halt", by: "dashboard" }]);
+  await client.perform({ kind: "resume", ...WHOLE_DESK, reason: "a drill" });
+  await client.until(({ now }) => now.desks[0].orders.length > 0);
+  paper.child.kill("SIGINT");
+  await paper.ended;
+});
 
 test("one command trades; a desk that dies is started again; Ctrl-C cancels everything and ends all processes", async () => {
   const paper = await start(1);

@@ -160,6 +160,7 @@ export class DashboardServer {
         );
         const gone = new AbortController();
         response.on("close", () => gone.abort());
+        await this.#source.loaded;
         return sendJson(
           response,
           await this.#archive.moment({ to: { event, timeNs }, after, status: this.#status }, gone.signal),

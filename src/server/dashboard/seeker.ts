@@ -12,6 +12,9 @@ import type { Change } from "../../world/change.ts";
 import { World } from "../../world/world.ts";
 import { openIntact } from "./intact-journal.ts";
 
+/** One step back tends to follow another, so a restart keeps this many moments before its target. */
+const TRAIL_EVENTS = 20;
+
 /** A run's folder, and where its recording and agents are if they have moved. */
 export interface RunLocation {
   readonly folder: string;
@@ -47,6 +50,8 @@ export class Seeker {
   #known: { readonly outline: JournalOutline; readonly reached: Point } | undefined;
   #cursor: Cursor | undefined;
   #hasLoadedAgents = false;
+  /** Snapshots as JSON, by event. */
+  readonly #trail = new Map<number, string>();
 
   constructor(location: RunLocation) {
     this.#location = location;
@@ -54,6 +59,8 @@ export class Seeker {
 
   /** @returns an `Update` as JSON; undefined if only a new process can get there */
   async seek({ to, reached, after, status }: Seek): Promise<string | undefined> {
+    const kept = to.timeNs === Infinity ? this.#trail.get(to.event) : undefined;
+    if (kept !== undefined) return JSON.stringify({ ...(JSON.parse(kept) as object), status });
     const event = Math.min(to.event, reached.event);
     const outline = this.#outline({ event, timeNs: to.timeNs }, reached);
     const kernel = this.#cursor?.world.kernel;
@@ -61,21 +68,33 @@ export class Seeker {
     // An agent's module keeps its variables from the last replay.
     if (this.#cursor === undefined && this.#hasLoadedAgents) return undefined;
     this.#hasLoadedAgents = outline.manifest.files.some(({ role }) => role === "agent");
-    const { world, feed, driver, changes } = (this.#cursor ??= await this.#start(outline));
+    const isRestart = this.#cursor === undefined;
+    const cursor = (this.#cursor ??= await this.#start(outline));
+    if (isRestart && event === to.event && event < Infinity) {
+      this.#trail.clear();
+      for (let earlier = Math.max(0, event - TRAIL_EVENTS); earlier < event; earlier++) {
+        await this.#advance(cursor, { ...to, event: earlier });
+        this.#trail.set(cursor.world.kernel.events, JSON.stringify(cursor.feed.update(status)));
+      }
+    }
+    await this.#advance(cursor, { ...to, event });
+    return JSON.stringify(cursor.feed.update(status, after));
+  }
+
+  async #advance({ world, driver, changes }: Cursor, to: Point): Promise<void> {
     try {
       await fly(world, {
         clock: systemClock,
         createDriver: () => driver,
         untilNs: to.timeNs,
-        eventsMax: event,
+        eventsMax: to.event,
         changes: [...changes],
         onChange: () => void changes.shift(),
       });
     } catch (error) {
       this.#cursor = undefined;
-      if (!(error instanceof ActorFailure) || error.message !== outline.end?.failure) throw error;
+      if (!(error instanceof ActorFailure) || error.message !== this.#known?.outline.end?.failure) throw error;
     }
-    return JSON.stringify(feed.update(status, after));
   }
 
   /** Reads a growing journal again only for a point beyond what was read. */
@@ -93,8 +112,7 @@ export class Seeker {
 
   async #start({ manifest, stops, inputs, changes }: JournalOutline): Promise<Cursor> {
     const { folder, data, agents } = this.#location;
-    // A fork's changes alter the parameters in place.
-    const scenario = structuredClone(manifest.scenario);
+    const { scenario } = manifest;
     const run = RunDirectory.open(folder).path;
     const { factories, recording } = await reloadFiles(scenario, manifest.files, data, { run, agents });
     const world = new World(scenario, {

@@ -9,6 +9,8 @@ export interface DashboardSource {
   readonly events: number;
   /** Undefined if the source has no journal to replay. */
   readonly archive?: RunArchive | undefined;
+  /** Resolves once it is known how far a recorded run can be shown. */
+  readonly loaded?: Promise<void>;
   update(status: RunStatus, after?: number): Update;
   /**
    * Checks a command that `status.can` allows, and changes nothing.
