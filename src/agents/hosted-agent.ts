@@ -3,7 +3,7 @@ import type { RandomStream } from "../core/random.ts";
 import type { Nanos, Ticks } from "../core/units.ts";
 import type { Algorithm } from "../desk/model/parent-plan.ts";
 import type { IntentTerms } from "../desk/model/intent.ts";
-import type { Leg } from "../desk/model/contingent-order.ts";
+import type { Leg } from "../desk/model/order-leg.ts";
 import type { PositionSize } from "../desk/risk/sizing/position-size.ts";
 import type { OrderHandling } from "../desk/model/venue-port.ts";
 import type { OrderTypeName } from "../model/order-flags.ts";
@@ -37,8 +37,6 @@ export interface OrderTerms {
 export interface AgentHost {
   readonly nowNs: Nanos;
   readonly desk: AgentDesk;
-  /** Whether a stop order may have exits. */
-  readonly hasStopBrackets?: boolean;
   random(purpose: string): RandomStream;
   submit(market: Market, request: OrderRequest): void;
   cancel(market: Market, orderId: number): void;
@@ -93,10 +91,13 @@ export class HostedAgent implements RunningAgent {
     const { orderType = "limit", side, priceTicks, timeInForce = "GTC", exits, algorithm } = order;
     codeOf(OrderType, orderType, "orderType");
     const legs = legsOf(order);
-    const isBracket = this.#host.hasStopBrackets === true && order.oco === undefined;
     assert(
-      isBracket || legs === undefined || (exits ?? algorithm ?? order.route) === undefined,
-      () => `${this.name} sends an order that waits for a price, which has no exits, algorithm or route`,
+      order.oco === undefined || exits === undefined,
+      () => `${this.name} sends an OCO order, which cannot have exits`,
+    );
+    assert(
+      legs === undefined || (algorithm ?? order.route) === undefined,
+      () => `${this.name} sends an order that waits for a price, which cannot have an algorithm or a route`,
     );
     const orderId = ++this.#submitted;
     this.#host.submit(market, {

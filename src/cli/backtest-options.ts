@@ -80,7 +80,7 @@ export function sourcesOfFlags(agent: string, flags: BacktestFlags): BacktestSou
 }
 
 /** A bare number is refused: 0.05 could be a fraction or per cent. */
-function rate(percentMin: number, percentMax: number): (text: string) => number {
+export function rate(percentMin: number, percentMax: number): (text: string) => number {
   return (text) => {
     const [, digits, unit] = /^(-?\d*\.?\d+) ?(%|bps?)$/.exec(/^0(?:\.0+)?$/.test(text) ? "0%" : text) ?? [];
     const millionths = Number(`${digits}e${unit === "%" ? 4 : 2}`);

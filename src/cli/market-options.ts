@@ -5,6 +5,7 @@ import type { LayerData, MarketLayer, MarketModel } from "../lab/backtest/layers
 import { DEFAULT_MODEL, MARKET_LAYERS, obstacleTo, planOf } from "../lab/backtest/layers/market-layers.ts";
 import type { QueueModelName } from "../venues/ticks/queue-models.ts";
 import { QUEUE_MODELS } from "../venues/ticks/queue-models.ts";
+import { rate } from "./backtest-options.ts";
 import { milliseconds, positive } from "./option-values.ts";
 
 export interface MarketFlags {
@@ -14,6 +15,7 @@ export interface MarketFlags {
   readonly queue?: QueueModelName;
   readonly impact?: number;
   readonly halfLife?: number;
+  readonly permanent?: number;
 }
 
 export function addMarketFlags(command: Command): Command {
@@ -29,7 +31,12 @@ export function addMarketFlags(command: Command): Command {
       ),
     )
     .option("--impact <factor>", "Y of the square-root law (default: 1)", positive)
-    .option("--half-life <duration>", "how long a reactive market remembers an order (default: 10m)", milliseconds);
+    .option("--half-life <duration>", "how long a reactive market remembers an order (default: 10m)", milliseconds)
+    .option(
+      "--permanent <rate>",
+      "share of the impact that a reactive market keeps (default: two thirds)",
+      rate(0, 100),
+    );
 }
 
 export function hasMarketModel({ market, compare }: MarketFlags): boolean {
@@ -49,6 +56,7 @@ export function marketModelOf(
     queue: flags.queue,
     impactFactor: flags.impact ?? DEFAULT_MODEL.impactFactor,
     halfLifeMs: flags.halfLife ?? DEFAULT_MODEL.halfLifeMs,
+    permanentShare: flags.permanent ?? DEFAULT_MODEL.permanentShare,
   };
   const plan = planOf({ ...model, layer: deepest ?? model.layer }, data);
   for (const [flag, value, layer, isUsed] of [
@@ -56,6 +64,7 @@ export function marketModelOf(
     ["--queue", flags.queue, "queue", plan.queue !== undefined],
     ["--impact", flags.impact, "impact", plan.hasImpact],
     ["--half-life", flags.halfLife, "reactive", plan.layer === "reactive"],
+    ["--permanent", flags.permanent, "reactive", plan.layer === "reactive"],
   ] as const) {
     if (value !== undefined && !isUsed)
       throw new UserError(

@@ -56,6 +56,11 @@ export const CORRECTIONS: readonly Correction[] = [
     applies: ({ world }) => hasUsed(world, "postOnlyInParts"),
   },
   {
+    name: "ioc-algorithm",
+    rule: "no part of an IOC order with an algorithm rests",
+    applies: ({ world }) => hasUsed(world, "iocInParts"),
+  },
+  {
     name: "reduce-only",
     rule: "a desk's reduce-only orders never open a position",
     applies: ({ world }) => hasUsed(world, "reduceOnly"),

@@ -12,7 +12,15 @@ import type { VenueFill } from "../desk/model/venue-fill.ts";
 import type { OrderRequest } from "../agents/hosted-agent.ts";
 import { TimeInForce } from "../model/order-flags.ts";
 
-export type OrderFeature = "fillOrKill" | "expiry" | "postOnlyInParts" | "stop" | "reduceOnly" | "market" | "share";
+export type OrderFeature =
+  | "fillOrKill"
+  | "expiry"
+  | "postOnlyInParts"
+  | "iocInParts"
+  | "stop"
+  | "reduceOnly"
+  | "market"
+  | "share";
 
 /** A desk's event counts, for the summary. */
 export class DeskRecord implements DeskObserver {
@@ -50,6 +58,7 @@ export class DeskRecord implements DeskObserver {
     postOnly,
   }: OrderRequest): void {
     if (postOnly && (algorithm ?? route) !== undefined) this.features.add("postOnlyInParts");
+    if (timeInForce === TimeInForce.IOC && algorithm !== undefined) this.features.add("iocInParts");
     if (timeInForce === TimeInForce.FOK) this.features.add("fillOrKill");
     if (timeInForce === TimeInForce.DAY || timeInForce === TimeInForce.GTD) this.features.add("expiry");
     if ((legs ?? exits) !== undefined) this.features.add("stop");

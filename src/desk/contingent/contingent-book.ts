@@ -85,22 +85,20 @@ export class ContingentBook {
   }
 
   /**
-   * An order of the desk was filled. It may be a part of one of these; or it has exits, which are for so much more then.
+   * Takes a fill off the contingent order that it belongs to, and adds it to its exits.
    * @returns the order that it was a part of
    */
   onFilled(plan: OrderPlan, { qtyLots, priceTicks }: VenueFill): ContingentOrder | undefined {
     const { part, exits, number, agent, market, side } = plan;
-    const order = this.#orders.get(part?.number ?? number);
-    if (part !== undefined) {
-      if (order !== undefined) order.lots = Math.max(0, order.lots - qtyLots);
-      return order;
-    }
-    if (order !== undefined) order.lots += qtyLots;
+    const whole = part && this.#orders.get(part.number);
+    if (whole !== undefined) whole.lots = Math.max(0, whole.lots - qtyLots);
+    const bracket = this.#orders.get(number);
+    if (bracket !== undefined) bracket.lots += qtyLots;
     else if (exits !== undefined) {
       const legs = exitLegs(side, priceTicks, exits);
       this.#add({ number, agent, market, legs, isExit: true, lots: qtyLots, active: restingLeg(legs) });
     }
-    return undefined;
+    return whole;
   }
 
   /** Applies a journal entry. */

@@ -8,7 +8,7 @@ import { DeskRig } from "../../testing/desk/desk-rig.ts";
 import { ANN, intentOf } from "../../testing/desk/risk-stage.ts";
 import { parseClientOrderId } from "../execution/client-order-id.ts";
 import type { Exits } from "../model/exits.ts";
-import type { Leg } from "../model/contingent-order.ts";
+import type { Leg } from "../model/order-leg.ts";
 
 const STEP_NS = 200 * NS_PER_MILLISECOND;
 const ROUGH_STEPS = 300;

@@ -168,7 +168,8 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     }
     const order = this.#book.find(number);
     if (order === undefined) return;
-    const isOver = leg === order.active && !record.isUnwanted && order.lots > 0;
+    // An entry that its own stop has canceled must not be sent again.
+    const isOver = leg === order.active && (!record.isUnwanted || order.exits !== undefined) && order.lots > 0;
     if (isOver && !isRetried(order)) this.#end(order, "none");
     else if (isOver && record.filledLots === 0) this.#pause(order);
     else this.#soon(order);
@@ -281,6 +282,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
       limitTicks: worstTicks,
       timeInForce: timeInForce ?? (limitTicks === undefined ? TimeInForce.IOC : TimeInForce.GTC),
       isExit,
+      exits: order.exits,
       part: { number, leg: active },
     });
     if (outcome.kind !== "denied") this.#partsOf(number).add(outcome.order);

@@ -1,7 +1,7 @@
 import type { Ticks } from "../../core/units.ts";
 import { isPrice } from "../../model/instrument.ts";
 import { Side } from "../../model/side.ts";
-import type { Leg } from "../model/contingent-order.ts";
+import type { Leg } from "../model/order-leg.ts";
 
 /** Whether a market can have all of its prices. */
 export function isSoundLeg({ triggerTicks = 1, trailTicks = 1, limitTicks = 1 }: Leg): boolean {

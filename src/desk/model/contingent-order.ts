@@ -1,6 +1,7 @@
-import type { Lots, Nanos, Ticks } from "../../core/units.ts";
-import type { Side } from "../../model/side.ts";
+import type { Lots, Nanos } from "../../core/units.ts";
 import type { TimeInForce } from "../../model/order-flags.ts";
+import type { Exits } from "./exits.ts";
+import type { Leg } from "./order-leg.ts";
 
 /** Of which contingent order an order is a part, and which of its legs it is. */
 export interface PartOf {
@@ -20,6 +21,8 @@ export interface ContingentOrder {
   readonly legs: readonly Leg[];
   /** Whether it does nothing but close what its agent holds. */
   readonly isExit: boolean;
+  /** For the position that a stop entry opens. */
+  readonly exits?: Exits | undefined;
   /** IOC or FOK for a triggered leg that gets one attempt only. */
   readonly timeInForce?: TimeInForce | undefined;
   /** When it ends by itself; never if left out. */
@@ -56,15 +59,4 @@ export function restingLeg(legs: readonly Leg[]): number | undefined {
 /** Entries keep what an order was when they were written. */
 export function copyOf(order: ContingentOrder): ContingentOrder {
   return { ...order, legs: order.legs.map((leg) => ({ ...leg })) };
-}
-
-/** One of the ways in which a contingent order may trade. */
-export interface Leg {
-  readonly side: Side;
-  /** It is sent when the price has come here; undefined for one that rests at the venue from the start. */
-  triggerTicks: Ticks | undefined;
-  /** The trigger follows the best price at this distance. */
-  readonly trailTicks?: Ticks | undefined;
-  /** Worst price; undefined for any. */
-  readonly limitTicks: Ticks | undefined;
 }

@@ -1,6 +1,6 @@
 import type { Ticks } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
-import type { Leg } from "./contingent-order.ts";
+import type { Leg } from "./order-leg.ts";
 
 /** Exits for the position that an order opens; the first one reached applies. */
 export interface Exits {

@@ -33,6 +33,8 @@ export interface ParentPlan {
   readonly algorithm: Algorithm;
   /** Whether its parts are to close what the agent holds, and no more. */
   readonly reduceOnly?: boolean | undefined;
+  /** For an IOC order: each slice takes what it can, and nothing rests. */
+  readonly takesOnly?: true;
   /** The end of the day, for a DAY order. */
   readonly expiresNs?: Nanos;
   /** Exits for the resulting position. */

@@ -3,7 +3,7 @@ import type { Market } from "../../agents/market.ts";
 import type { Fill, OrderEvent } from "../../agents/port.ts";
 import { powerOfTen } from "../../core/decimal.ts";
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
-import type { Leg } from "../../desk/model/contingent-order.ts";
+import type { Leg } from "../../desk/model/order-leg.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
 import type { BarClient, BarFill, BarOrder, FillRules } from "../../venues/bars/bar-order.ts";
 import { onlyReduces, signOf } from "../../venues/bars/bar-order.ts";

@@ -28,7 +28,6 @@ export interface BarHostOptions {
 /** Hosts the agent of a backtest. The agent runs only when a bar closes: reports first, then the bar, then timers. */
 export class BarHost implements AgentHost {
   readonly desk: BarFeatures;
-  readonly hasStopBrackets = true;
   readonly agent: HostedAgent;
   readonly #trading: BarDesk;
   readonly #options: BarHostOptions;

@@ -2,7 +2,7 @@ import { UserError } from "../../core/errors.ts";
 import { nearest } from "../../core/suggestion.ts";
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import { NS_PER_MINUTE } from "../../core/units.ts";
-import type { Leg } from "../../desk/model/contingent-order.ts";
+import type { Leg } from "../../desk/model/order-leg.ts";
 import { stopOf } from "../../desk/model/exits.ts";
 import type { Intent } from "../../desk/model/intent.ts";
 import type { LimitName, Limits } from "../../desk/model/limits.ts";

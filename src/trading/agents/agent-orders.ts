@@ -17,6 +17,11 @@ export class AgentOrders<Kind extends AgentOrder = AgentOrder> {
     this.#agentOrders.set(order, agentOrder);
   }
 
+  /** Reports an order under the id of another, which `orderOf` goes on finding. */
+  alias(order: number, agentOrder: Kind): void {
+    this.#agentOrders.set(order, agentOrder);
+  }
+
   orderOf(agent: number, orderId: number): number | undefined {
     return this.#orders.get(keyOf(agent, orderId));
   }

@@ -122,8 +122,13 @@ export class DeskAgents {
     const { algorithm, route, legs, size } = submitted;
     const { intents, record } = this.#dependencies;
     record.onRequested(submitted);
+    // A stop entry risks the distance from its trigger, wherever the market is now.
+    const priced =
+      legs !== undefined && submitted.exits !== undefined
+        ? { ...submitted, limitTicks: submitted.limitTicks ?? legs[0].triggerTicks }
+        : submitted;
     const request =
-      size === undefined ? submitted : { ...submitted, qtyLots: intents.lotsOf(size, agent, market, submitted) };
+      size === undefined ? submitted : { ...submitted, qtyLots: intents.lotsOf(size, agent, market, priced) };
     const isWhole = Number.isSafeInteger(request.qtyLots) && request.qtyLots >= 1;
     const isPlain = (legs ?? algorithm ?? route) === undefined;
     const isSound =

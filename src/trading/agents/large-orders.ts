@@ -62,6 +62,7 @@ export class LargeOrders implements DeskObserver {
       reduceOnly,
       exits,
       ...expiry,
+      ...(request.timeInForce === TimeInForce.IOC && request.algorithm !== undefined && { takesOnly: true }),
     };
     if (signal !== undefined && signal.expiresNs < this.#dependencies.context().nowNs) {
       this.#reports.denied(plan, orderId, "intentExpired");

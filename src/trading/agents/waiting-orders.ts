@@ -1,7 +1,8 @@
 import type { OrderRequest } from "../../agents/hosted-agent.ts";
 import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
-import type { ContingentOrder, Leg } from "../../desk/model/contingent-order.ts";
+import type { ContingentOrder } from "../../desk/model/contingent-order.ts";
+import type { Leg } from "../../desk/model/order-leg.ts";
 import type { ContingentOrdersHost } from "../../desk/contingent/contingent-host.ts";
 import { ContingentOrders } from "../../desk/contingent/contingent-orders.ts";
 import type { OrderRecord } from "../../desk/model/order-record.ts";
@@ -57,7 +58,7 @@ export class WaitingOrders implements DeskObserver {
   start(
     agent: number,
     market: number,
-    { orderId, qtyLots, reduceOnly = false, timeInForce }: OrderRequest,
+    { orderId, qtyLots, reduceOnly = false, timeInForce, exits }: OrderRequest,
     legs: readonly Leg[],
   ): void {
     const contingent = this.of(agent);
@@ -76,6 +77,7 @@ export class WaitingOrders implements DeskObserver {
       legs,
       lots: qtyLots,
       isExit: reduceOnly,
+      ...(exits !== undefined && !reduceOnly && { exits }),
       ...(isOnce && { timeInForce }),
       ...(timeInForce === TimeInForce.DAY && { expiresNs: nextDayEndNs(nowNs(), options.dayEndNs) }),
     });
@@ -105,7 +107,10 @@ export class WaitingOrders implements DeskObserver {
     const part = order?.plan.part;
     if (order === undefined || part === undefined || outcome.kind !== "booked") return;
     const leavesLots = this.#find(part.number)?.lots ?? 0;
-    const orderId = this.#agentOrders.agentOrderOf(part.number)?.orderId ?? 0;
+    const agentOrder = this.#agentOrders.agentOrderOf(part.number);
+    const orderId = agentOrder?.orderId ?? 0;
+    if (agentOrder !== undefined && order.plan.exits !== undefined)
+      this.#agentOrders.alias(order.plan.number, { ...agentOrder, isBracket: true });
     this.#reports.fill(fill, { agent: order.plan.agent, orderId, leavesLots });
   }
 

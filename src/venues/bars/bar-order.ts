@@ -1,7 +1,7 @@
 import type { OrderRequest, OrderTerms } from "../../agents/hosted-agent.ts";
 import type { OrderEvent } from "../../agents/port.ts";
 import type { Lots, Nanos, Ticks, Units } from "../../core/units.ts";
-import type { Leg } from "../../desk/model/contingent-order.ts";
+import type { Leg } from "../../desk/model/order-leg.ts";
 import type { ReasonName } from "../../model/reason.ts";
 import { Side } from "../../model/side.ts";
 

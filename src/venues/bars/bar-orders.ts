@@ -1,6 +1,6 @@
 import type { OrderTerms } from "../../agents/hosted-agent.ts";
 import type { Lots, Ticks } from "../../core/units.ts";
-import type { Leg } from "../../desk/model/contingent-order.ts";
+import type { Leg } from "../../desk/model/order-leg.ts";
 import { exitLegs } from "../../desk/model/exits.ts";
 import { feeOf } from "../../market/fees.ts";
 import { isPrice } from "../../model/instrument.ts";

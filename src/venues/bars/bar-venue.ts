@@ -1,5 +1,5 @@
 import type { Ticks } from "../../core/units.ts";
-import type { Leg } from "../../desk/model/contingent-order.ts";
+import type { Leg } from "../../desk/model/order-leg.ts";
 import { Side } from "../../model/side.ts";
 import type { BarClient, BarOrder, FillRules, TickBar } from "./bar-order.ts";
 import { reachedAt, signOf } from "./bar-order.ts";

@@ -1,5 +1,5 @@
 import type { Lots, Ticks } from "../../core/units.ts";
-import type { Leg } from "../../desk/model/contingent-order.ts";
+import type { Leg } from "../../desk/model/order-leg.ts";
 import type { Side } from "../../model/side.ts";
 
 /** Decides what a taker gets. Without one, an order fills at the market's price up to its share of the bar's volume. */

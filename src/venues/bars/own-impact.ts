@@ -1,6 +1,6 @@
 import { exp } from "../../core/portable-math.ts";
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
-import type { Leg } from "../../desk/model/contingent-order.ts";
+import type { Leg } from "../../desk/model/order-leg.ts";
 import { signOf } from "./bar-order.ts";
 import type { Liquidity } from "./liquidity.ts";
 
@@ -8,18 +8,33 @@ export interface ImpactOptions {
   readonly nowNs: () => Nanos;
   /** Y σ / √V of the present day, with V in lots. */
   readonly coefficient: () => number;
-  /** How long the market remembers orders. Without it each order pays for its own size only. */
-  readonly halfLifeNs?: Nanos | undefined;
+  /** Without it each order pays for its own size only. */
+  readonly memory?: ImpactMemory | undefined;
+}
+
+interface ImpactMemory {
+  readonly halfLifeNs: Nanos;
+  /** The share of the peak impact that does not decay. */
+  readonly permanentShare: number;
+  readonly positionLots: () => Lots;
 }
 
 /**
  * The square-root law (Tóth et al. 2011): taking Q lots moves the price by I = Y σ √(Q / V), and costs 2/3 I on average.
- * With a half-life, Q is the net of all lots taken, decaying exponentially as in Obizhaeva and Wang's resilient book.
+ * With a memory, Q is the net of all lots taken. A share of I is permanent; for the rest Q decays exponentially, as in
+ * Obizhaeva and Wang's resilient book. Costs are in ticks times lots, and lots are negative for sales.
  */
 export class OwnImpact {
   readonly #options: ImpactOptions;
-  #lots = 0;
+  #transientLots = 0;
   #atNs = 0;
+  #permanentLots = 0;
+  /** Kept as it was paid, so that an exit on a thinner day gets no more back. */
+  #permanentCost = 0;
+  #positionLots = 0;
+  /** Never negative: a limit price can spare an entry the impact that its exit would otherwise collect. */
+  #totalCost = 0;
+  readonly #offered = { scale: 0, moveTicks: 0 };
 
   constructor(options: ImpactOptions) {
     this.#options = options;
@@ -27,33 +42,62 @@ export class OwnImpact {
 
   /** How far earlier orders have moved a price by now. */
   shiftTicks(priceTicks: Ticks): Ticks {
-    const lots = this.#rememberedLots();
-    return lots === 0 ? 0 : this.#inTicks(priceTicks, Math.sign(lots) * Math.sqrt(Math.abs(lots)));
+    const { memory, coefficient } = this.#options;
+    if (memory === undefined) return 0;
+    this.#catchUp(memory);
+    const lots = this.#transientLots;
+    const transient = priceTicks * coefficient() * Math.sign(lots) * Math.sqrt(Math.abs(lots));
+    const permanent = this.#permanentLots === 0 ? 0 : (1.5 * this.#permanentCost) / this.#permanentLots;
+    return bounded(transient + memory.permanentShare * (permanent - transient), priceTicks);
   }
 
   /** The average price of an order's next lots, within its limit. */
   priceTicks({ side, limitTicks }: Leg, touchTicks: Ticks, filledLots: Lots, lots: Lots): Ticks {
+    const { memory, coefficient } = this.#options;
+    if (memory !== undefined) this.#catchUp(memory);
     const sign = signOf(side);
-    const before = this.#options.halfLifeNs === undefined ? sign * filledLots : this.#rememberedLots();
-    const ticks = touchTicks + this.#inTicks(touchTicks, (area(before + sign * lots) - area(before)) / (sign * lots));
-    return limitTicks === undefined ? ticks : sign * Math.min(sign * ticks, sign * limitTicks);
+    const scale = touchTicks * coefficient();
+    const before = memory === undefined ? sign * filledLots : this.#transientLots;
+    const transient = scale * (area(before + sign * lots) - area(before));
+    const permanent = this.#permanentCostAfter(sign * lots, scale) - this.#permanentCost;
+    const cost = transient + (memory?.permanentShare ?? 0) * (permanent - transient);
+    const lawTicks = Math.max(bounded(cost / lots, touchTicks), Math.ceil(-this.#totalCost / lots));
+    const roomTicks = limitTicks === undefined ? Infinity : sign * (limitTicks - touchTicks);
+    this.#offered.scale = scale;
+    this.#offered.moveTicks = sign * Math.min(lawTicks, roomTicks);
+    return touchTicks + this.#offered.moveTicks;
   }
 
-  /** @param lots negative for a sale */
+  /** Books lots that were taken at the last `priceTicks`. */
   add(lots: Lots): void {
-    this.#lots = this.#rememberedLots() + lots;
-    this.#atNs = this.#options.nowNs();
+    this.#totalCost = Math.max(0, this.#totalCost + lots * this.#offered.moveTicks);
+    this.#addPermanent(lots, this.#offered.scale);
+    this.#transientLots += lots;
+    this.#positionLots += lots;
   }
 
-  #rememberedLots(): number {
-    const { halfLifeNs, nowNs } = this.#options;
-    if (halfLifeNs === undefined || this.#lots === 0) return 0;
-    return this.#lots * exp((Math.LN2 * (this.#atNs - nowNs())) / halfLifeNs);
+  /** Passive fills undo permanent impact, or an agent that enters at the market and exits at a limit would pile it up. */
+  #catchUp({ halfLifeNs, positionLots }: ImpactMemory): void {
+    const nowNs = this.#options.nowNs();
+    if (this.#transientLots !== 0) this.#transientLots *= exp((Math.LN2 * (this.#atNs - nowNs)) / halfLifeNs);
+    this.#atNs = nowNs;
+    const passiveLots = positionLots() - this.#positionLots;
+    this.#positionLots += passiveLots;
+    if (passiveLots * this.#permanentLots < 0)
+      this.#addPermanent(Math.abs(passiveLots) < Math.abs(this.#permanentLots) ? passiveLots : -this.#permanentLots, 0);
   }
 
-  /** The law was fitted to moves of a few per cent. The bound keeps prices positive for absurd sizes. */
-  #inTicks(priceTicks: Ticks, rootLots: number): Ticks {
-    return Math.round(priceTicks * Math.max(-0.5, Math.min(0.5, this.#options.coefficient() * rootLots)));
+  #addPermanent(lots: Lots, scale: number): void {
+    this.#permanentCost = this.#permanentCostAfter(lots, scale);
+    this.#permanentLots += lots;
+  }
+
+  #permanentCostAfter(lots: Lots, scale: number): number {
+    const before = this.#permanentLots;
+    const after = before + lots;
+    if (before * after <= 0) return scale * area(after);
+    if (before * lots < 0) return (this.#permanentCost * area(after)) / area(before);
+    return this.#permanentCost + scale * (area(after) - area(before));
   }
 }
 
@@ -64,7 +108,7 @@ export function barImpact(impact: OwnImpact): Liquidity {
     available: (_leg, volumeLots, wantedLots) => Math.min(volumeLots, wantedLots),
     offer(leg, touchTicks, filledLots, lots) {
       const priceTicks = impact.priceTicks(leg, touchTicks, filledLots, lots);
-      return { lots, priceTicks, touchTicks, impactTicks: Math.abs(priceTicks - touchTicks) };
+      return { lots, priceTicks, touchTicks, impactTicks: signOf(leg.side) * (priceTicks - touchTicks) };
     },
     take: (side, lots) => impact.add(signOf(side) * lots),
   };
@@ -73,4 +117,10 @@ export function barImpact(impact: OwnImpact): Liquidity {
 /** The integral of the signed square root from 0. */
 function area(lots: number): number {
   return (2 / 3) * Math.abs(lots) * Math.sqrt(Math.abs(lots));
+}
+
+/** The law was fitted to moves of a few per cent. The bound keeps prices positive for absurd sizes. */
+function bounded(moveTicks: number, priceTicks: Ticks): Ticks {
+  const most = Math.floor(priceTicks / 2);
+  return Math.max(-most, Math.min(most, Math.round(moveTicks)));
 }

@@ -1,5 +1,5 @@
 import type { Lots, Ticks } from "../../core/units.ts";
-import type { Leg } from "../../desk/model/contingent-order.ts";
+import type { Leg } from "../../desk/model/order-leg.ts";
 import { Side } from "../../model/side.ts";
 import { signOf } from "../bars/bar-order.ts";
 import type { Liquidity, Offer } from "../bars/liquidity.ts";

@@ -1,5 +1,5 @@
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
-import type { Leg } from "../../desk/model/contingent-order.ts";
+import type { Leg } from "../../desk/model/order-leg.ts";
 import type { Side } from "../../model/side.ts";
 import type { BarOrder } from "../bars/bar-order.ts";
 import { reachedAt, signOf } from "../bars/bar-order.ts";

@@ -214,3 +214,70 @@ describe("an order that waits", () => {
     expect(told.at(-1)).toBe("1 canceled: 10 filled, 0 left at 0, none");
   });
 });
+
+describe("a stop entry with exits", () => {
+  const entry = {
+    ...buy,
+    orderType: "stop",
+    triggerTicks: 100_200,
+    exits: { stopTicks: 99_500, profitTicks: 101_000 },
+  } as const;
+  const limited = { ...entry, orderType: "stopLimit", priceTicks: 100_200 } as const;
+
+  test.each([
+    [99_500, 99_490],
+    [101_050, 101_000],
+  ])("is closed under its own id when the price moves to %i", (mid, exitTicks) => {
+    const { told, ...rest } = run({ 2: submit(entry) }, { 1: 100_000, 3: 99_000, 4: 100_200, 5: mid });
+    expect(told.filter((line) => !line.includes(":"))).toEqual([
+      "1 buy 10 at 100210, 0 left",
+      `1 sell 10 at ${exitTicks}, 0 left`,
+    ]);
+    expect(rest).toEqual({ position: 0, working: 0 });
+  });
+
+  test("can be canceled after its trigger", () => {
+    const { told, working } = run(
+      { 2: submit(limited), 4: (agent, market) => agent.cancel(market, 1) },
+      { 1: 100_000, 3: 100_300 },
+    );
+    expect([told.at(-1), working]).toEqual([expect.stringContaining("1 canceled"), 0]);
+  });
+
+  test("is sized by the distance from its trigger to its stop", () => {
+    const { qtyLots: _, ...terms } = entry;
+    const sized: Act = (agent, market) =>
+      void agent.submit(market, { ...terms, size: { kind: "fixedFraction", fraction: 0.001 } });
+    const { told } = run({ 2: sized }, { 1: 100_000 });
+    expect(told[0]).toContain("accepted");
+    expect(run({ 2: sized }, { 1: 99_600 }).told).toEqual(told);
+  });
+
+  test("buys no more once a partial fill has been stopped out", () => {
+    const told: string[] = [];
+    const order = { ...limited, exits: { stopTicks: 100_200 } };
+    const world = deskWorld({
+      inside: { ann: scripted({ 2: submit(order) }, hearing(told)) },
+      outside: {
+        maker: scripted({ 1: submit({ side: "sell", qtyLots: 4, priceTicks: 100_200 }) }),
+        bidder: scripted({ 1: submit({ side: "buy", qtyLots: 50, priceTicks: 100_100 }) }),
+      },
+    });
+    world.kernel.run(20 * NS_PER_SECOND);
+    expect(told).toContain("1 sell 4 at 100100, 0 left");
+    expect(world.desks[0].path.execution.orders.working).toEqual([]);
+  });
+});
+
+test("an IOC order with an algorithm takes once in each slice, and never rests", () => {
+  const twap = {
+    ...buy,
+    timeInForce: "IOC",
+    algorithm: { kind: "twap", durationNs: 50 * NS_PER_SECOND, slices: 5 },
+  } as const;
+  const below = { ...twap, orderType: "limit", priceTicks: 99_900 } as const;
+  const sweep = { ...below, algorithm: { kind: "sweep", rests: true } } as const;
+  expect(run({ 2: submit(twap) }, { 1: 100_000 })).toMatchObject({ position: 4, working: 0 });
+  for (const order of [below, sweep])
+    expect(run({ 2: submit(order) }, { 1: 100_000, 5: 99_000, 6: 100_000 })).toMatchObject({ position: 0, working: 0 });
+});

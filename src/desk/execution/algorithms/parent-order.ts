@@ -47,6 +47,7 @@ export class ParentOrder {
   #progress: ParentProgress;
   /** The last mid that it has seen. */
   #midTicks: number;
+  #takenSlice = -1;
 
   constructor(plan: ParentPlan, progress: ParentProgress) {
     this.plan = plan;
@@ -93,7 +94,12 @@ export class ParentOrder {
     if (qtyLots <= 0) return undefined;
     const isLast = slice === this.#slices - 1;
     const near = plan.side === Side.buy ? view.bidTicks : view.askTicks;
-    if (isLast || near === 0) return { qtyLots, limitTicks: plan.limitTicks, style: "take" };
+    if (plan.takesOnly === true) {
+      // A part that misses its limit would otherwise be repeated at every round trip.
+      if (slice === this.#takenSlice && plan.algorithm.kind !== "sweep") return undefined;
+      this.#takenSlice = slice;
+    }
+    if (isLast || plan.takesOnly === true || near === 0) return { qtyLots, limitTicks: plan.limitTicks, style: "take" };
     return { qtyLots, limitTicks: this.#within(near), style: "rest" };
   }
 

@@ -240,7 +240,7 @@ export class ParentOrders implements DurableStage {
     const { plan } = worked.parent;
     if (plan.algorithm.kind !== "sweep") return this.#host.send(number, plan, child);
     const taken = worked.sweeps++ < SWEEPS_MAX ? this.#host.send(number, plan, child) : [];
-    return taken.length > 0 || !plan.algorithm.rests
+    return taken.length > 0 || !plan.algorithm.rests || plan.takesOnly === true
       ? taken
       : this.#host.send(number, plan, { ...child, style: "rest" });
   }

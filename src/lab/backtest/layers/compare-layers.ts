@@ -20,6 +20,7 @@ export interface LayerResult {
 
 export type LayerRow = LayerResult | { readonly layer: string; readonly skipped: string };
 
+const COLUMNS = 80;
 const NO_COSTS = { fee: 0, makerFee: 0, slippage: 0, borrow: 0, funding: undefined } as const;
 
 /** Runs the agent on bars without costs, and then in every layer that the data supports. */
@@ -78,8 +79,10 @@ export function layersText(rows: readonly LayerRow[]): string {
         ],
   );
   const widths = head.map((name, at) => Math.max(name.length, ...figures.map((cells) => cells.at(at)?.length ?? 0)));
-  const line = (layer: string, cells: readonly string[], note: string): string =>
-    `${[layer.padEnd(8), ...cells.map((cell, at) => cell.padStart(widths[at])), note].join("  ")}\n`;
+  const line = (layer: string, cells: readonly string[], note: string): string => {
+    const start = [layer.padEnd(8), ...cells.map((cell, at) => cell.padStart(widths[at]))].join("  ");
+    return `${start}${start.length + 2 + note.length <= COLUMNS ? `  ${note}` : `\n${note.padStart(COLUMNS)}`}\n`;
+  };
   const lines = rows.map((row, at) =>
     line(row.layer, figures[at], "skipped" in row ? `not run: ${row.skipped}` : row.adds),
   );

@@ -1,5 +1,6 @@
 import { describe, expect, test } from "vitest";
 import { defineAgent } from "../../../agents/define-agent.ts";
+import type { NewOrder } from "../../../agents/port.ts";
 import { RandomStream } from "../../../core/random.ts";
 import { MadeUpRows, RecordedMarket } from "../../../testing/recorded-market.ts";
 import type { Step } from "../../../testing/scripted-backtest.ts";
@@ -11,7 +12,7 @@ import { OrderTape } from "../order-tape.ts";
 import type { BacktestOptions } from "../run-backtest.ts";
 import { runBacktest } from "../run-backtest.ts";
 import { settingsOf } from "../settings.ts";
-import { compareLayers } from "./compare-layers.ts";
+import { compareLayers, layersText } from "./compare-layers.ts";
 import type { MarketModel } from "./market-layers.ts";
 import { DEFAULT_MODEL } from "./market-layers.ts";
 
@@ -220,13 +221,54 @@ describe("own impact", () => {
     expect(twap(slices, { layer: "impact" }).cost / lots / peak).toBeCloseTo(2 / 3 / 4, 2);
   });
 
-  test("the price comes half of the way back in two half-lives", () => {
-    const { moves } = twap([640_000], { layer: "reactive", halfLifeMs: 5_000 });
+  test("transient impact halves in two half-lives", () => {
+    const { moves } = twap([640_000], { layer: "reactive", halfLifeMs: 5_000, permanentShare: 0 });
     expect(moves[15] / moves[5]).toBeCloseTo(0.5, 2);
   });
 
+  test.each([40_000, 640_000])("the impact of %i lots decays to 2/3 of its peak", (lots) => {
+    const { moves } = twap([lots], { layer: "reactive", halfLifeMs: 1_000 });
+    expect(moves[35] / (SIGMA * Math.sqrt(lots / 4e7) * PRICE)).toBeCloseTo(2 / 3, 2);
+  });
+
+  describe("on daily candles", () => {
+    const PEAK = SIGMA * Math.sqrt(10_000 / 1e6) * PRICE;
+    const SALE = { ...buy(10_000), side: "sell" } as const;
+
+    function roundTrip(orders: readonly NewOrder[], exitVolume = 1e6): { cost: number; moves: number[] } {
+      const moves: number[] = [];
+      const agent = defineAgent(({ market }) => ({
+        onBar(self, { close }) {
+          const order = orders.at(moves.push((close - PRICE) / PEAK) - 1);
+          if (order !== undefined) self.submit(market, order);
+        },
+      }));
+      const bars = barsOf(
+        [1e6, 1e6, exitVolume].map((volume) => [PRICE, 1.02 * PRICE, PRICE, PRICE, volume]),
+        86_400_000,
+      );
+      const { costs } = runBacktest({ agent, bars, ...ACCOUNT, marketModel: model({ layer: "reactive" }) });
+      return { moves, cost: costs.impact / 10_000 / PEAK };
+    }
+
+    test.each([SALE, { side: "sell", qtyLots: 10_000, priceTicks: PRICE + 9_000 } as const])(
+      "permanent impact lasts until the position is closed",
+      (exit) => {
+        expect(roundTrip([buy(10_000), exit]).moves).toEqual([0, expect.closeTo(2 / 3), 0]);
+      },
+    );
+
+    test("a round trip pays the transient third twice, each by its own day's volume", () => {
+      expect(roundTrip([buy(10_000), SALE], 250_000).cost).toBeCloseTo(2 / 9 + 4 / 9, 2);
+    });
+
+    test("an exit gets back no impact that the entry's limit has avoided", () => {
+      expect(roundTrip([{ side: "buy", qtyLots: 10_000, priceTicks: PRICE }, SALE]).cost).toBe(0);
+    });
+  });
+
   test("Obizhaeva and Wang's schedule for rho T = 2 holds the price level, and beats an even one", () => {
-    const resilient = { layer: "reactive", halfLifeMs: (25_000 * Math.LN2) / 2 } as const;
+    const resilient = { layer: "reactive", halfLifeMs: (25_000 * Math.LN2) / 2, permanentShare: 0 } as const;
     const blocks = twap([26_000, ...new Array<number>(24).fill(2_000), 26_000], resilient);
     expect(blocks.moves[25] / blocks.moves[4]).toBeCloseTo(1, 2);
     expect(blocks.cost).toBeLessThan(twap(new Array<number>(26).fill(3_846), resilient).cost);
@@ -250,10 +292,16 @@ describe("the comparison", () => {
     expect(rows).toMatchObject([null, 0, -15, -10, 0, 0].map((change) => ({ change })));
   });
 
+  test("fits 80 columns with amounts in the millions", async () => {
+    const bars = barsOf([1e6, 2e6]);
+    const rows = await compareLayers(subjectOf({ agent, bars, ...ACCOUNT }), { bars });
+    expect(layersText(rows)).toMatch(/^(?:.{1,80}\n)+$/);
+  });
+
   test("says which layers candles do not support", async () => {
     const bars = barsOf([100, 100]);
     const rows = await compareLayers(subjectOf({ agent, bars, lot: "1", fee: 0.01 }), { bars });
-    expect(rows.filter((row) => "skipped" in row).map(({ layer }) => layer)).toEqual(["ticks", "queue", "reactive"]);
+    expect(rows.filter((row) => "skipped" in row).map(({ layer }) => layer)).toEqual(["ticks", "queue"]);
     expect(rows[1]).toMatchObject({ layer: "bars", change: -15 });
     expect(() => runBacktest({ agent, bars, marketModel: model({ layer: "queue" }) })).toThrow("found candles");
   });

@@ -15,9 +15,17 @@ export interface MarketModel {
   /** Y of the square-root law. */
   readonly impactFactor: number;
   readonly halfLifeMs: number;
+  /** The share of the peak impact that never decays. */
+  readonly permanentShare: number;
 }
 
-export const DEFAULT_MODEL: MarketModel = { layer: "bars", latencyMs: 10, impactFactor: 1, halfLifeMs: 600_000 };
+export const DEFAULT_MODEL: MarketModel = {
+  layer: "bars",
+  latencyMs: 10,
+  impactFactor: 1,
+  halfLifeMs: 600_000,
+  permanentShare: 2 / 3,
+};
 
 export interface LayerData {
   readonly bars: BarFacts;
@@ -35,7 +43,7 @@ export function obstacleTo(layer: MarketLayer, { bars, book }: LayerData): strin
   if (layer === "bars") return undefined;
   if (layer === "queue")
     return book === undefined ? `needs an imported order book (.tsd), found ${bars.kind}` : undefined;
-  if (layer !== "impact" && bars.kind !== "trades") return "needs trades or an order book, found candles";
+  if (layer === "ticks" && bars.kind !== "trades") return "needs trades or an order book, found candles";
   return layer === "ticks" || bars.hasVolume ? undefined : `needs volumes, found ${bars.kind} without them`;
 }
 
@@ -47,13 +55,13 @@ export function planOf(model: MarketModel, data: LayerData): LayerPlan {
 }
 
 /** What a layer adds to the one before it. */
-export function additionOf({ layer, latencyMs, queue, impactFactor, halfLifeMs }: LayerPlan): string {
+export function additionOf({ layer, latencyMs, queue, impactFactor, halfLifeMs, permanentShare }: LayerPlan): string {
   return {
     bars: "fees, slippage and funding",
     ticks: `spread, ${durationText(latencyMs)} latency`,
     queue: `depth, ${queue} queue`,
     impact: `square-root law, Y = ${impactFactor}`,
-    reactive: `prices move, half-life ${durationText(halfLifeMs)}`,
+    reactive: `${Math.round(100 * permanentShare)}% permanent, half-life ${durationText(halfLifeMs)}`,
   }[layer];
 }
 

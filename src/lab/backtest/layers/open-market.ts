@@ -13,6 +13,7 @@ import { BarLoop } from "../bar-loop.ts";
 import { dailyImpact } from "./daily-impact.ts";
 import type { LayerPlan } from "./market-layers.ts";
 import { obstacleTo } from "./market-layers.ts";
+import { ReactiveBarLoop } from "./reactive-bar-loop.ts";
 import type { RecordedBook } from "./recorded-book.ts";
 import { tapeOf } from "./recorded-book.ts";
 import { TickFeed } from "./tick-feed.ts";
@@ -44,6 +45,8 @@ export function openMarket(plan: LayerPlan, parts: MarketParts): OpenMarket {
   if (!plan.hasTicks) {
     orders.liquidity = impact && barImpact(impact);
     const host = new BarHost(handlers, desk, hosting);
+    if (impact !== undefined && plan.layer === "reactive")
+      return { host, loop: new ReactiveBarLoop({ ...parts, host, impact }, startMs) };
     return { host, loop: new BarLoop({ ...parts, host }, startMs) };
   }
   const tape = book && tapeOf(book, desk.market.instrument);
@@ -55,12 +58,18 @@ export function openMarket(plan: LayerPlan, parts: MarketParts): OpenMarket {
   return { host, loop: new TickLoop({ ...parts, host, venue, liquidity, feed, tape }, startMs) };
 }
 
-function impactOf({ layer, impactFactor, halfLifeMs }: LayerPlan, { bars, desk, originMs }: MarketParts): OwnImpact {
+function impactOf(
+  { layer, impactFactor, halfLifeMs, permanentShare }: LayerPlan,
+  { bars, desk, originMs }: MarketParts,
+): OwnImpact {
   const ratioAt = dailyImpact(bars);
   const scale = impactFactor / Math.sqrt(stepsPerUnit(desk.market.instrument.lot));
   return new OwnImpact({
     nowNs: () => desk.nowNs,
     coefficient: () => scale * ratioAt(originMs + desk.nowNs / 1e6),
-    halfLifeNs: layer === "reactive" ? halfLifeMs * 1e6 : undefined,
+    memory:
+      layer === "reactive"
+        ? { halfLifeNs: halfLifeMs * 1e6, permanentShare, positionLots: () => desk.account.lots }
+        : undefined,
   });
 }
