@@ -1,5 +1,6 @@
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
+import { linkDeskReports } from "../../runs/report/desk-links.ts";
 import type { Silence } from "../control/control-socket.ts";
 import { requestDesk } from "../control/control-socket.ts";
 import { DeskFolder } from "../desk/desk-folder.ts";
@@ -53,6 +54,7 @@ export class PaperTrading {
   /** Desks that have reported their status, and whether they have been asked to end. */
   readonly #received = new Set<string>();
   #isEnding = false;
+  #reports: readonly string[] = [];
   readonly #start: readonly string[];
 
   constructor(options: PaperTradingOptions) {
@@ -72,7 +74,11 @@ export class PaperTrading {
 
   /** Final reports of the market and the desks. */
   get outputs(): readonly string[] {
-    return [...this.#desks.map(({ process }) => process.output), this.#market.output];
+    return [
+      ...this.#desks.map(({ process }) => process.output),
+      this.#market.output,
+      ...this.#reports.map((path) => `results       ${path}`),
+    ];
   }
 
   /** Runs until the signal or the market's end. @returns the market's exit code */
@@ -93,6 +99,7 @@ export class PaperTrading {
     await Promise.all(this.#desks.map(({ process }) => process.stop()));
     await this.#market.stop();
     await running;
+    this.#reports = linkDeskReports(address.run, this.#options.desks);
     return ended;
   }
 

@@ -1,0 +1,25 @@
+import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { escapeHtml } from "./html.ts";
+
+/**
+ * Links a paper market's report to those of its desks, which other processes may finish after it.
+ * @returns the paths of the desks' reports
+ */
+export function linkDeskReports(run: string, desks: readonly string[]): string[] {
+  const reportOf = (desk: string): string => join(run, "desks", desk, "report.html");
+  const reported = desks.filter((desk) => existsSync(reportOf(desk)));
+  const page = join(run, "report.html");
+  if (reported.length > 0 && existsSync(page)) {
+    const links = reported.map(
+      (desk) => `<a href="desks/${encodeURIComponent(desk)}/report.html">${escapeHtml(desk)}</a>`,
+    );
+    const note = `<p>This page describes the market. <strong>Strategy results, by desk: ${links.join(", ")}</strong></p>`;
+    writeFileSync(
+      `${page}.new`,
+      readFileSync(page, "utf8").replace("</header>", (end) => note + end),
+    );
+    renameSync(`${page}.new`, page);
+  }
+  return reported.map(reportOf);
+}
