@@ -65,6 +65,27 @@ test("the checks tell an agent that reads tomorrow's row from one that reads yes
   expect(await severities(longWhile("honest", "all[bars - 2] > close", top))).toMatchObject({ "look-ahead": "passed" });
 });
 
+test("the look-ahead check cuts imported JSON, and admits to files that it cannot cut", async () => {
+  const rows = CANDLES.trim()
+    .split("\n")
+    .slice(1)
+    .map((line) => line.split(","));
+  place.write(
+    "dated.json",
+    JSON.stringify({ closes: Object.fromEntries(rows.map((row) => [row[0], Number(row[4])])) }),
+  );
+  place.write("bare.json", JSON.stringify(rows.map((row) => Number(row[4]))));
+  const dated = 'import data from "./dated.json" with { type: "json" }; const all = Object.values(data.closes);';
+  expect(await severities(longWhile("importer", "all[bars] > close", dated))).toMatchObject({
+    "look-ahead": "critical",
+  });
+  const hidden = `import all from "./bare.json" with { type: "json" };
+    import { createReadStream } from "node:fs";
+    await createReadStream("candles.csv").toArray();`;
+  const { findings } = await place.json("backtest", longWhile("streamer", "all[bars] > close", hidden), ...DATA);
+  expect(JSON.stringify(findings)).toContain("could not be checked in bare.json, candles.csv:");
+});
+
 test("the checks tell an agent that waits for its history from one that does not", async () => {
   expect(await severities(longWhile("hasty", "close > (closes.at(-20) ?? 0)"))).toMatchObject({ "warm-up": "warning" });
   expect(
@@ -97,6 +118,8 @@ test.each([
   ["expected a handler onBar or onStart", place.write("empty.ts", "export default () => ({})"), ...DATA],
   ["failed in onBar at 2021-01-02", place.write("word.ts", 'export default () => ({ onBar: () => "buy" })'), ...DATA],
   ["throws.ts:6:", longWhile("throws", "closes[9].length"), ...DATA],
+  ["it created a promise", longWhile("promises", "!Promise.resolve().then(() => agent.cancelAll(market))"), ...DATA],
+  ["it scheduled a callback", longWhile("sleeps", "!setTimeout(() => agent.cancelAll(market), 9)"), ...DATA],
   ["notes.csv", EXAMPLE, "--data", place.write("notes.csv", "name,age\nAda,36\n")],
   ["it covers 2021-01-01", EXAMPLE, ...DATA, "--from", "2030-01-01"],
   ["--cash: 1 USD buys no lot", EXAMPLE, ...DATA, "--cash", "1"],

@@ -7,7 +7,7 @@ import { UserError } from "../../core/errors.ts";
 import { Calendar } from "../../runs/performance/calendar.ts";
 import type { TrackRecord } from "../../runs/performance/track-record.ts";
 import { TrackRecorder } from "../../runs/performance/track-recorder.ts";
-import { RUN_ISOLATION } from "../../runs/watchdog/watchdog.ts";
+import { BACKTEST_ISOLATION } from "../../runs/watchdog/watchdog.ts";
 import { intervalText, timeText } from "../data/bar-time.ts";
 import type { Bars, Funding } from "../data/bar-types.ts";
 import { BacktestBooks } from "./backtest-books.ts";
@@ -158,7 +158,7 @@ function guardedAgent(options: BacktestOptions & { name: string }, market: Marke
   const guard = new AgentGuard(name, {
     stoppedPeers: new Set(),
     markets: [market],
-    isolation: RUN_ISOLATION,
+    isolation: BACKTEST_ISOLATION,
     timeoutNs: timeoutMs === undefined ? undefined : timeoutMs * 1e6,
     callsPerSecondMax: undefined,
     isSupervised: false,

@@ -41,6 +41,7 @@ test.each<[string, string, TrackRecord]>([
   ["warning", "best five trades made 125.0%", dailyRecord([100, 104], fillsFor([1, 1, 1, 1, 1, -1]))],
   ["warning", "Without the ten best days", growing(0.1)],
   ["warning", "Doubled fees", growing(0.1)],
+  ["note", "-9.1% without fees and -10.9% with doubled fees", dailyRecord([100, 90], FILLS.slice(0, 1))],
   ["warning", "reaching 95% would take", growing(1)],
   ["warning", "suspiciously high", growing(20)],
   ["note", "1 short trade paid neither", dailyRecord([100, 101], [fillOn(0, -1, 10)])],

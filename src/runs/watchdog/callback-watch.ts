@@ -43,9 +43,24 @@ function claimsError([event, error, origin]: readonly unknown[]): boolean {
   return true;
 }
 
-function init(_id: number, _type: string, _trigger: number, resource: object): void {
+function init(_id: number, type: string, _trigger: number, resource: object): void {
   const owner = runningOwner();
-  if (owner !== undefined) owners.set(resource, owner);
+  if (owner === undefined) return;
+  owners.set(resource, owner);
+  if (!owner.isSynchronous || !isDeferredWork(type, resource)) return;
+  const what = type === "PROMISE" ? "created a promise" : "scheduled a callback";
+  owner.fail(
+    new AgentStopped(
+      `it ${what}, which a backtest does not wait for: act in the handler or use agent.setTimer, and load data at the top of the file`,
+    ),
+  );
+}
+
+/** Logging schedules ticks too, with named functions of Node's own. */
+function isDeferredWork(type: string, resource: { readonly callback?: () => void }): boolean {
+  return type === "TickObject"
+    ? resource.callback?.name === ""
+    : /^(?:PROMISE|Microtask|Timeout|Immediate|FSREQCALLBACK)$/.test(type);
 }
 
 function before(id: number): void {

@@ -13,6 +13,8 @@ export class CodeOwner {
   file: CodeOwner | undefined;
   failure: AgentStopped | undefined;
   isReported = false;
+  /** Whether its run never returns to the event loop, so that no callback could run in time. */
+  isSynchronous = false;
   readonly listeners = new Set<(failure: AgentStopped) => void>();
 
   constructor(name: string, subject: number) {

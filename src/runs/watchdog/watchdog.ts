@@ -9,8 +9,14 @@ export const RUN_ISOLATION: Isolation = { watchdog: { watch }, timeoutNs: 5 * NS
 /** A desk's process must be back before its lease runs out and its watcher ends it. */
 export const DESK_ISOLATION: Isolation = { watchdog: { watch }, timeoutNs: NS_PER_SECOND };
 
-function watch(name: string, onSlow?: () => void): Watch {
+export const BACKTEST_ISOLATION: Isolation = {
+  ...RUN_ISOLATION,
+  watchdog: { watch: (name, onSlow) => watch(name, onSlow, { isSynchronous: true }) },
+};
+
+function watch(name: string, onSlow?: () => void, { isSynchronous = false } = {}): Watch {
   const owner = new CodeOwner(name, register({ name }));
+  owner.isSynchronous = isSynchronous;
   return {
     run: (timeoutNs, code, self, first, second) => {
       const looks = looksSoFar();

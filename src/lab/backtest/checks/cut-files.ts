@@ -1,46 +1,109 @@
 import fs from "node:fs";
-import { syncBuiltinESMExports } from "node:module";
+import { registerHooks, syncBuiltinESMExports } from "node:module";
 import { basename } from "node:path";
+import { fileURLToPath } from "node:url";
 import { gunzipSync, gzipSync } from "node:zlib";
 import { parseInstant } from "../../../store/import/instant-text.ts";
 import { Calendar } from "../../../runs/performance/calendar.ts";
+import { runningOwner } from "../../../runs/watchdog/watched-call.ts";
 import { wallToUtc } from "../../data/bar-time.ts";
 import { unixMs } from "../../data/field-text.ts";
 
 const TABLE_NAME = /\.(?:csv|tsv|txt|json|ndjson|jsonl)(?:\.gz)?$/i;
+const CODE_NAME = /\.[cm]?[jt]s(?:$|\?)/;
+/** A file this small and without dates holds settings, not a series. */
+const SETTINGS_BYTES_MAX = 1_024;
 /** An ISO date with an optional time, or a Unix time in seconds or finer. */
 const STAMP = /\d{4}-\d\d-\d\d(?:[T ][\d:.]+(?:Z|[+-]\d\d:?\d\d)?)?|(?<![\d.])\d{10}(?:\d{3}){0,3}(?!\d)/;
 
 /**
  * Hides the future in the tables that an agent reads by itself. The engine never shows a bar early, so such a file is the
- * only way to look ahead. While `during` runs, Node's `readFileSync` and promise `readFile` leave out the later rows.
+ * only way to look ahead. While `during` runs, JSON imports, `readFileSync` and promise `readFile` omit later rows.
  */
 export class FileCutter {
   /** The files in which dated rows were seen. */
   readonly files = new Set<string>();
   readonly #calendar: Calendar;
   readonly #times = new Map<string, number>();
+  readonly #uncut = new Set<string>();
+  #depth = 0;
 
   constructor(timeZone = "UTC") {
     this.#calendar = new Calendar({ timeZone });
   }
 
+  /** The data that the agent has read past the cut: by a stream, in another format, or without dates. */
+  get uncut(): string[] {
+    return [...this.#uncut].sort();
+  }
+
   async during<Result>(cutMs: number, work: () => Promise<Result>): Promise<Result> {
-    const [readSync, read] = [fs.readFileSync, fs.promises.readFile];
+    const { readFileSync, readFile, open, openSync, promises } = fs;
+    const promised = { readFile: promises.readFile, open: promises.open };
     install(
-      (...given: Parameters<typeof readSync>) => this.#cut(given[0], readSync(...given), cutMs),
-      async (...given: Parameters<typeof read>) => this.#cut(given[0], await read(...given), cutMs),
+      {
+        readFileSync: (...given: Parameters<typeof readFileSync>) =>
+          this.#cut(
+            given[0],
+            this.#unobserved(() => readFileSync(...given)),
+            cutMs,
+          ),
+        readFile: this.#observed(readFile),
+        open: this.#observed(open),
+        openSync: this.#observed(openSync),
+      },
+      {
+        readFile: async (...given: Parameters<typeof promised.readFile>) =>
+          this.#cut(given[0], await promised.readFile(...given), cutMs),
+        open: this.#observed(promised.open),
+      },
     );
+    const hooks = registerHooks({
+      load: (url, context, next) => {
+        const loaded = this.#unobserved(() => next(url, context));
+        if (loaded.format !== "json" || !url.startsWith("file:")) return loaded;
+        return { ...loaded, source: fs.readFileSync(fileURLToPath(url), "utf8") };
+      },
+    });
     try {
       return await work();
     } finally {
-      install(readSync, read);
+      hooks.deregister();
+      install({ readFileSync, readFile, open, openSync }, promised);
     }
   }
 
-  #cut(path: unknown, content: string | Buffer, cutMs: number): string | Buffer {
+  #observed(open: (...given: never[]) => unknown): (...given: never[]) => unknown {
+    return (...given) => {
+      if (!/^[wa][xs]?\+?$/.test(String(given[1]))) this.#noteUncut(given[0]);
+      return open(...given);
+    };
+  }
+
+  /** Node reads a whole file through the public `openSync`. */
+  #unobserved<Result>(read: () => Result): Result {
+    this.#depth++;
+    try {
+      return read();
+    } finally {
+      this.#depth--;
+    }
+  }
+
+  #noteUncut(path: unknown): void {
     const name = basename(String(path));
-    if (!TABLE_NAME.test(name)) return content;
+    if (this.#depth === 0 && runningOwner() !== undefined && !CODE_NAME.test(name)) this.#uncut.add(name);
+  }
+
+  #cut(path: unknown, content: string | Buffer, cutMs: number): string | Buffer {
+    if (this.#depth > 0) return content;
+    const name = basename(String(path));
+    const past = TABLE_NAME.test(name) ? this.#cutTable(name, content, cutMs) : content;
+    if (!this.files.has(name) && content.length > SETTINGS_BYTES_MAX) this.#noteUncut(path);
+    return past;
+  }
+
+  #cutTable(name: string, content: string | Buffer, cutMs: number): string | Buffer {
     const isPast = (row: string): boolean => {
       const timeMs = this.#timeOf(row);
       if (Number.isNaN(timeMs)) return true;
@@ -49,7 +112,7 @@ export class FileCutter {
     };
     const cut = (text: string): string =>
       /\.json(?:\.gz)?$/i.test(name)
-        ? cutJson(text, isPast)
+        ? cutJsonText(text, isPast)
         : text
             .split(/(?<=\n)/)
             .filter(isPast)
@@ -77,14 +140,25 @@ export class FileCutter {
   }
 }
 
-function cutJson(text: string, isPast: (row: string) => boolean): string {
-  if (!text.trimStart().startsWith("[")) return text;
-  const rows = (JSON.parse(text) as unknown[]).map((row) => JSON.stringify(row));
-  return `[${rows.filter(isPast).join(",")}]`;
+/** Rows are the items of an array, or entries under a date. Parallel columns are left whole, as only one has the dates. */
+function cutJson(value: unknown, isPast: (row: string) => boolean): unknown {
+  if (typeof value !== "object" || value === null) return value;
+  if (Array.isArray(value)) return value.filter((row) => typeof row !== "object" || isPast(JSON.stringify(row)));
+  const entries = Object.entries(value).filter(([key]) => isPast(key));
+  return Object.fromEntries(entries.map(([key, part]) => [key, cutJson(part, isPast)]));
 }
 
-function install(readFileSync: unknown, readFile: unknown): void {
-  Object.assign(fs, { readFileSync });
-  Object.assign(fs.promises, { readFile });
+function cutJsonText(text: string, isPast: (row: string) => boolean): string {
+  try {
+    return JSON.stringify(cutJson(JSON.parse(text), isPast));
+  } catch {
+    // The agent may have a more lenient parser.
+    return text;
+  }
+}
+
+function install(plain: object, promised: object): void {
+  Object.assign(fs, plain);
+  Object.assign(fs.promises, promised);
   syncBuiltinESMExports();
 }

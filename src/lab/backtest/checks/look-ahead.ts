@@ -23,13 +23,8 @@ export async function checkLookAhead(subject: CheckSubject): Promise<Omit<Findin
     const sentence = `A second run sent other orders by ${timeText(strayMs)}: use agent.random and the bar's times, not Math.random or the clock.`;
     return { severity: "critical", sentence };
   }
-  if (cutter.files.size === 0)
-    return {
-      severity: "passed",
-      sentence: `No order changed when the future was cut off at ${timeText(lastMs)}, and the agent was not seen to read dated files.`,
-    };
   const files = [...cutter.files].join(", ");
-  const cuts = cutsOf(subject);
+  const cuts = files === "" ? [] : cutsOf(subject);
   for (const [toMs, digest] of cuts) {
     const tape = new OrderTape();
     try {
@@ -42,9 +37,16 @@ export async function checkLookAhead(subject: CheckSubject): Promise<Omit<Findin
     const sentence = `The agent looks ahead: its orders change when ${files} is cut off at ${timeText(toMs)}, so read only earlier rows.`;
     return { severity: "critical", sentence };
   }
+  if (cutter.uncut.length > 0) {
+    const sentence = `Look-ahead could not be checked in ${cutter.uncut.join(", ")}: use CSV or JSON with a date in each row, and read it with readFileSync.`;
+    return { severity: "warning", sentence };
+  }
   return {
     severity: "passed",
-    sentence: `No order changed when the future was cut off ${files} at ${cuts.length} points.`,
+    sentence:
+      files === ""
+        ? `No order changed when the future was cut off at ${timeText(lastMs)}; data that is built into the agent's code was not checked.`
+        : `No order changed when the future was cut off ${files} at ${cuts.length} points.`,
   };
 }
 

@@ -36,7 +36,7 @@ export function checkBestDays({ returns, performance: { totalReturn } }: Evidenc
 /** Each fee takes a share of the equity at the time, so the estimate compounds like the profit. */
 export function checkFees({ record, performance: { totalReturn } }: Evidence): Outcome {
   const { fills, daily } = record;
-  if (fills.length === 0 || totalReturn === null || totalReturn <= 0 || isRuined(record)) return undefined;
+  if (fills.length === 0 || totalReturn === null || isRuined(record)) return undefined;
   let day = 0;
   let traded = 0;
   let paid = 0;
@@ -46,9 +46,14 @@ export function checkFees({ record, performance: { totalReturn } }: Evidence): O
     paid += fee / daily.equity[day];
   }
   const growth = Math.log1p(totalReturn);
+  const returnAt = (times: number): string => signed(percentText(Math.expm1(growth + (1 - times) * paid)));
+  if (totalReturn <= 0)
+    return paid > 0
+      ? ["note", `The return would be about ${returnAt(0)} without fees and ${returnAt(2)} with doubled fees.`]
+      : undefined;
   const gone = `the profit would vanish at a fee of about ${percentText((growth + paid) / traded)} a side`;
   if (paid <= 0) return ["warning", `No net fees were paid, and ${gone}: check your venue's fees.`];
-  const found = `Doubled fees would leave about ${signed(percentText(Math.expm1(growth - paid)))}, and ${gone}`;
+  const found = `Doubled fees would leave about ${returnAt(2)}, and ${gone}`;
   return paid < growth / 2 ? ["passed", `${found}.`] : ["warning", `${found}: trade less often.`];
 }
 
