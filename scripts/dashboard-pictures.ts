@@ -1,6 +1,6 @@
 import { join } from "node:path";
 
-import { Harness, settled } from "../test/browser/harness.ts";
+import { Harness } from "../test/browser/harness.ts";
 
 // Renews the pictures in the docs from real runs.
 
@@ -9,7 +9,7 @@ const PICTURES = [
   {
     name: "decisions",
     scenario: "scenarios/ai/trader.yaml",
-    address: "view=decisions&decision=ai-4",
+    address: "view=decisions&decision=ai-2",
     colorScheme: "light",
   },
 ] as const;
@@ -19,8 +19,7 @@ try {
   for (const { name, scenario, address, colorScheme } of PICTURES) {
     const { url } = await harness.serve(["dashboard", harness.record(scenario)]);
     const page = await harness.open(`${url}&${address}`, { colorScheme });
-    if (name === "decisions") await page.getByRole("button", { name: "Filled", exact: true }).click();
-    await settled(page);
+
     await page.screenshot({ path: join(import.meta.dirname, "..", "docs", "pictures", `dashboard-${name}.png`) });
   }
 } finally {

@@ -11,7 +11,7 @@ export function numberText(value: string | number | null | undefined): string {
 
 /** Rounds to cents, except for an amount below one, whose further digits may be all that it has. */
 export function moneyText(value: Money | undefined): string {
-  if (value === null || value === undefined) return UNKNOWN;
+  if (value === null || Number.isNaN(Number(value))) return UNKNOWN;
   return (Math.abs(Number(value)) < 1 ? FRACTION : CENTS).format(value as `${number}`).replace("-", "−");
 }
 
@@ -51,7 +51,7 @@ export function clockText(run: RunInfo, timeNs: number): string {
 export function durationText(ns: number | null): string {
   if (ns === null) return UNKNOWN;
   if (ns < 1e6) return `${Math.round(ns / 1e3)} µs`;
-  if (ns < 1e9) return `${(ns / 1e6).toFixed(1)} ms`;
+  if (ns < 1e9) return `${(ns / 1e6).toFixed(ns < 1e7 ? 1 : 0)} ms`;
   return ns < 120e9 ? `${Math.round(ns / 1e9)} s` : `${Math.round(ns / 60e9)} min`;
 }
 

@@ -14,7 +14,7 @@ let folder: string;
 let url: string;
 
 beforeAll(async () => {
-  folder = harness.record(DESK);
+  folder = harness.record(shortened(DESK, "3m"));
   ({ url } = await harness.serve(["dashboard", folder]));
 });
 afterEach(async () => {
@@ -28,7 +28,7 @@ test.each([
   ["a light phone", { colorScheme: "light", viewport: { width: 390, height: 844 } }],
 ] as const)("every view shows a finished run accessibly on %s", async (_, options) => {
   const page = await harness.open(url, options);
-  await shows(page.getByRole("banner"), /SIM.*two-strategies.*10:00:00.*Ended/s);
+  await shows(page.getByRole("banner"), /SIM.*two-strategies.*09:33:00.*Ended/s);
   expect(await button(page, /KILL/).count()).toBe(0);
   const views = {
     Agents: /quoter-1/,
@@ -70,8 +70,8 @@ test("the timeline scrubs, steps and plays, and a reload keeps its place", async
   await page.getByRole("slider").fill("600");
   await page.getByRole("slider").blur();
   await settled(page);
-  await shows(page.locator(".flag"), /09:40:00/);
-  await shows(page.getByRole("banner"), /10:00:00/);
+  await shows(page.locator(".flag"), /09:31:00/);
+  await shows(page.getByRole("banner"), /09:33:00/);
   const event = await shownEvent(page);
   await press(page, "ArrowLeft");
   expect(await shownEvent(page)).toBe(event - 1);
@@ -87,11 +87,11 @@ test("the timeline scrubs, steps and plays, and a reload keeps its place", async
 
   await page.getByLabel("Speed").selectOption("1000");
   await button(page, "Play").click();
-  await shows(page.locator(".flag"), /10:00:00/);
+  await shows(page.locator(".flag"), /09:33:00/);
 });
 
 test("a fork changes one parameter and is shown beside the run", async () => {
-  const page = await harness.open(`${url}&time=${10 * MINUTE_NS}`);
+  const page = await harness.open(`${url}&time=${MINUTE_NS}`);
   await press(page, "f");
   await page.getByLabel("Parameter").selectOption("follower.meanInterval");
   await page.getByLabel("New value").fill("soon");
@@ -101,25 +101,25 @@ test("a fork changes one parameter and is shown beside the run", async () => {
   expect(await violations(page)).toEqual([]);
   await page.getByLabel("New value").fill("2s");
   await page.keyboard.press("Enter");
-  await shows(panel(page, "The fork at 10:00:00"), /follower.meanInterval = 2s.*follower-1/s);
+  await shows(panel(page, "The fork at 09:33:00"), /follower.meanInterval = 2s.*follower-1/s);
   const [original, fork] = await page.getByRole("row", { name: /follower-1/ }).allInnerTexts();
   expect(fork).not.toBe(original);
   expect(await violations(page)).toEqual([]);
 });
 
 test("an AI decision shows its inputs, tool calls, verdict, fills and outcome, and leads to the chart", async () => {
-  const served = await harness.serve(["dashboard", harness.record("scenarios/ai/trader.yaml")]);
+  const served = await harness.serve(["dashboard", harness.record(shortened("scenarios/ai/trader.yaml", "18m"))]);
   const page = await harness.open(`${served.url}&view=decisions`);
   await button(page, "Filled").click();
   await press(page, "/");
   await page.keyboard.type("follow the trend");
   await press(page, "Tab");
-  for (const key of "jjj") await press(page, key);
+  await press(page, "j");
   await shows(panel(page, "What it saw"), /Bid\s+\d/);
   await shows(panel(page, "What it answered"), /place_market_order/);
   await shows(panel(page, "What the risk stage said"), /Allowed|Cut/);
   await shows(panel(page, "Order and fills"), /(Buy|Sell)\s+\d/);
-  await shows(panel(page, "What came of it"), /expected ACME/);
+  await shows(panel(page, "What came of it"), /[+−]\d+\.\d\d.*expected ACME/s);
   await shows(panel(page, "Cost of the model"), /stand-in/);
   expect(await violations(page)).toEqual([]);
   const title = await page.locator(".decision-head h2").innerText();
@@ -156,16 +156,16 @@ test("the kill switch halts, resumes and flattens, and the replay shows what was
   await button(page, "Pause").click();
   await shows(page.getByRole("banner"), /Paused/);
   await settled(page);
-  const [event, live] = [await shownEvent(page), await page.getByRole("main").innerText()];
-  await page.getByLabel("Speed").selectOption("max");
+  const [event, live] = [await shownEvent(page), await page.locator(".view").innerText()];
+  await page.getByLabel("Speed").selectOption("10");
   await button(page, "Play").click();
-  await shows(page.getByRole("banner"), /Ended/);
+  await shows(page.getByRole("banner"), /10×/);
+  await expect.poll(() => shownEvent(page), { timeout: WAIT_MS }).toBeGreaterThan(event);
   await page.close();
-  forgetFailedRequests();
   await served.stop();
   const recorded = await harness.serve(["dashboard", join(harness.folder, "latest")]);
   const replay = await harness.open(`${recorded.url}&event=${event}`);
-  expect(await replay.getByRole("main").innerText()).toBe(live);
+  expect(await replay.locator(".view").innerText()).toBe(live);
 });
 
 test("a short press sends no kill, and a kill without the token is refused", async () => {
@@ -207,7 +207,7 @@ test("the last values stay while the server is down, and a damaged run on the sa
 
 test("a run without a desk has a deck, and markup in a message stays text", async () => {
   const scenario = join(harness.folder, "market.yaml");
-  writeFileSync(scenario, readFileSync(DESK, "utf8").split("  - kind: inventoryMarketMaker")[0]);
+  writeFileSync(scenario, readFileSync(shortened(DESK, "1m"), "utf8").split("  - kind: inventoryMarketMaker")[0]);
   const served = await harness.serve(["dashboard", harness.record(scenario)]);
   const page = await harness.open(`${served.url}&time=<i>noon</i>`);
   await shows(page.getByRole("alert"), /<i>noon<\/i>/);
@@ -216,6 +216,12 @@ test("a run without a desk has a deck, and markup in a message stays text", asyn
   expect(await button(page, "Risk").count()).toBe(0);
   expect(await violations(page)).toEqual([]);
 });
+
+function shortened(scenario: string, duration: string): string {
+  const path = join(harness.folder, `${duration}.yaml`);
+  writeFileSync(path, readFileSync(scenario, "utf8").replace(/^duration: .*/m, `duration: ${duration}`));
+  return path;
+}
 
 function panel(page: Page, name: string): Locator {
   return page.getByRole("region", { name, exact: true });

@@ -7,11 +7,14 @@ import { Profit } from "../parts/figures.tsx";
 import { type DecisionEntry, intentText } from "./entries.ts";
 import { type ReactNode, useMemo } from "react";
 
-export function VerdictPanel({ entry: { intents } }: { entry: DecisionEntry }): ReactNode {
+export function VerdictPanel({ entry: { intents, lacksOrders } }: { entry: DecisionEntry }): ReactNode {
   const { run } = useFlight();
   return (
     <Panel title="What the risk stage said">
-      {intents.length === 0 && <Empty title="Nothing to check">No order reached the risk stage.</Empty>}
+      {lacksOrders && (
+        <Empty title="Orders not loaded">The page holds recent orders only. Replay from here to see these.</Empty>
+      )}
+      {!lacksOrders && intents.length === 0 && <Empty title="Nothing to check">No order reached the risk stage.</Empty>}
       {intents.map((intent) => (
         <div className="entry" key={intent.id}>
           <b className={intent.verdict === "allowed" ? undefined : "warning"}>

@@ -16,7 +16,7 @@ export function DecisionList({
   entries: readonly DecisionEntry[];
   selected?: string | undefined;
 }): ReactNode {
-  const { run, go } = useFlight();
+  const { run, status, go } = useFlight();
   const { ref, indexes, abovePx, belowPx, reveal } = useVisibleRows({ count: entries.length, rowPx: ROW_PX });
   const current = entries.findIndex(({ key }) => key === selected);
   const select = (index: number): void => {
@@ -25,7 +25,7 @@ export function DecisionList({
   useKeys({ j: () => select(current + 1), k: () => select(current - 1) });
   useEffect(() => {
     if (current >= 0) reveal(current);
-  }, [selected]);
+  }, [selected, status.phase]);
   return (
     <div className="scroll" ref={ref}>
       {entries.length === 0 && (

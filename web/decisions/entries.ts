@@ -10,6 +10,8 @@ export interface DecisionEntry {
   readonly timeNs: number;
   readonly event: number;
   readonly intents: IntentRow[];
+  /** Set if its orders, should it have any, are older than those that the page holds. */
+  readonly lacksOrders?: boolean;
   readonly record?: DecisionRow["record"];
 }
 
@@ -29,6 +31,7 @@ export function useEntries(): DecisionEntry[] {
         timeNs,
         event,
         record,
+        lacksOrders: record.calls.length > 0 && intents.length > 0 && intents[0].id > 0 && event < intents[0].event,
         intents: [],
       }));
     const byAgent = Map.groupBy(entries, ({ agent }) => agent);
@@ -48,8 +51,9 @@ export function intentText(run: RunInfo, { side, market, lots }: IntentRow): str
   return `${labelText(side)} ${quantityText(run, market, lots)} ${marketText(run, market)}`;
 }
 
-export function entryTitle(run: RunInfo, { intents, record }: DecisionEntry): string {
-  if (intents.length > 0) return intentText(run, intents[0]) + (intents.length > 1 ? ` +${intents.length - 1}` : "");
+export function entryTitle(run: RunInfo, { intents, record, lacksOrders }: DecisionEntry): string {
+  if (lacksOrders) return "Earlier decision";
+  if (intents.length > 0) return intentText(run, intents[0]);
   if (record?.status === "unfinished") return "Deciding";
   return record?.status === "abstained" ? "Abstained" : "No order";
 }

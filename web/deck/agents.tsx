@@ -64,7 +64,7 @@ const Sparkline = memo(({ points, agent }: { points: readonly PointRow[]; agent:
   const values = points
     .filter((_, index) => index % stride === 0 || index === points.length - 1)
     .flatMap(({ profits }) => profits[agent] ?? []);
-  if (values.length < 2) return null;
+  if (values.length < 2 || values.every((value) => value === 0)) return null;
   const last = values.length - 1;
   const high = Math.max(0, ...values);
   const line = values.map((value, index) => `${index},${-value}`).join(" ");

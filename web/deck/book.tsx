@@ -1,4 +1,4 @@
-import { priceText, quantityText } from "../format.ts";
+import { durationText, priceText, quantityText } from "../format.ts";
 import { useFlight } from "../session/flight.ts";
 import { Empty, Panel } from "../parts/panel.tsx";
 import type { Level, SideName } from "../../src/runs/dashboard/state.ts";
@@ -9,6 +9,7 @@ const DEPTH = 10;
 export function BookPanel(): ReactNode {
   const { run, now, desk, market } = useFlight();
   const { bids = [], asks = [] } = now.markets.at(market) ?? {};
+  const ageNs = desk?.positions.find((position) => position.market === market)?.quoteAgeNs ?? null;
   const largest = Math.max(...[...bids, ...asks].map(([, lots]) => lots));
   // Missing levels keep their rows, so that the spread stays in place.
   const rows = (levels: readonly Level[], side: SideName): ReactNode[] =>
@@ -36,7 +37,7 @@ export function BookPanel(): ReactNode {
       );
     });
   return (
-    <Panel title="Book">
+    <Panel title="Book" note={ageNs !== null && `Quote ${durationText(ageNs)} old`}>
       {bids.length + asks.length === 0 ? (
         <Empty title="Empty book">Resting orders appear here.</Empty>
       ) : (

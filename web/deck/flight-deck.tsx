@@ -11,7 +11,7 @@ import { Profit } from "../parts/figures.tsx";
 import { DecisionList } from "../decisions/decision-list.tsx";
 import { useEntries } from "../decisions/entries.ts";
 import type { DeskView } from "../../src/runs/dashboard/state.ts";
-import type { ReactNode } from "react";
+import { type ReactNode, useMemo } from "react";
 
 export function FlightDeck(): ReactNode {
   const { desk } = useFlight();
@@ -110,10 +110,19 @@ function PositionsPanel({ desk }: { desk: DeskView }): ReactNode {
   );
 }
 
+/** Leaves out unfilled quotes, which would crowd out everything else. */
 function LatestDecisions(): ReactNode {
+  const all = useEntries();
+  const entries = useMemo(
+    () =>
+      all.filter(
+        ({ record, intents }) => record !== undefined || intents[0].filledLots > 0 || intents[0].verdict !== "allowed",
+      ),
+    [all],
+  );
   return (
-    <Panel title="Decisions">
-      <DecisionList entries={useEntries()} />
+    <Panel title="Decisions" note="AI, filled, cut or denied">
+      <DecisionList entries={entries} />
     </Panel>
   );
 }

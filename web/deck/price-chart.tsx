@@ -1,20 +1,17 @@
 import { clockText, labelText, marketText, priceText, quantityText } from "../format.ts";
 import { useFlight } from "../session/flight.ts";
+import { type OrderMarker, OwnOrdersOverlay } from "./own-orders-overlay.ts";
 import { cssToken } from "../parts/series-chart.tsx";
-import type { FillRow, IntentRow, RunInfo, SideName } from "../../src/runs/dashboard/state.ts";
-import { type ReactNode, useEffect, useRef, useState } from "react";
+import type { FillRow, IntentRow, RunInfo } from "../../src/runs/dashboard/state.ts";
+import { type ReactNode, useEffect, useMemo, useRef, useState } from "react";
 import {
   BaselineSeries,
   CandlestickSeries,
   createChart,
-  createSeriesMarkers,
   type IChartApi,
   type ISeriesApi,
-  type ISeriesMarkersPluginApi,
   LineStyle,
   LineType,
-  type SeriesMarker,
-  type Time,
   type UTCTimestamp,
 } from "lightweight-charts";
 
@@ -22,8 +19,7 @@ interface Chart {
   readonly api: IChartApi;
   readonly candles: ISeriesApi<"Candlestick">;
   readonly position: ISeriesApi<"Baseline"> | undefined;
-  readonly markers: ISeriesMarkersPluginApi<Time>;
-  readonly colours: Readonly<Record<SideName | "denied" | "cost", string>>;
+  readonly overlay: OwnOrdersOverlay;
 }
 
 /** Grey candles under the desk's fills, denials and working orders. Values stay in ticks and lots until labelled. */
@@ -62,58 +58,39 @@ export function PriceChart(): ReactNode {
     chart?.position?.setData(Array.from(byBar, ([time, value]) => ({ time, value })));
   }, [chart, points]);
 
-  useEffect(() => {
-    if (chart === undefined) return;
+  const markers = useMemo(() => {
     // One marker for each bar and kind, or a busy desk would hide the prices.
-    const markers = new Map<string, SeriesMarker<UTCTimestamp>>();
+    const byBar = new Map<string, OrderMarker>();
     const isOwn = (row: FillRow | IntentRow): boolean => row.market === market && row.desk === deskName;
     for (const { timeNs, side, priceTicks } of fills.filter(isOwn)) {
       const time = barTime(run, timeNs);
-      markers.set(`${time} ${side}`, {
-        time,
-        price: priceTicks,
-        color: chart.colours[side],
-        size: 0.6,
-        ...FILL_MARKERS[side],
-      });
+      byBar.set(`${time} ${side}`, { time, side, priceTicks });
     }
-    const refused = intents.filter((intent) => isOwn(intent) && intent.verdict !== "allowed");
-    for (const intent of refused) {
-      const time = barTime(run, intent.timeNs);
-      const text = intent === refused.at(-1) ? `${labelText(intent.verdict)}: ${labelText(intent.rule ?? "")}` : "";
-      markers.set(`${time}`, {
-        time,
-        position: "aboveBar",
-        shape: "circle",
-        color: chart.colours.denied,
-        size: 0.3,
-        text,
-      });
+    for (const intent of intents) {
+      const { timeNs, side, verdict, rule } = intent;
+      const priceTicks = intent.midTicks ?? intent.priceTicks;
+      if (verdict === "allowed" || !isOwn(intent) || priceTicks === null) continue;
+      const time = barTime(run, timeNs);
+      byBar.set(`${time}`, { time, side, priceTicks, refusal: labelText(`${verdict}: ${rule}`) });
     }
-    chart.markers.setMarkers([...markers.values()].sort((a, b) => a.time - b.time));
-  }, [chart, fills, intents]);
+    return [...byBar.values()];
+  }, [run, fills, intents, market, deskName]);
 
+  const orders = desk?.orders.filter((order) => order.market === market) ?? [];
+  // Each update brings new objects, but only a new side or price needs a repaint.
+  const ordersKey = orders.map(({ side, priceTicks }) => `${side}${priceTicks}`).join();
+  useEffect(() => chart?.overlay.show(markers, orders), [chart, markers, ordersKey]);
+
+  const costTicks = desk?.positions.find((held) => held.market === market && held.lots !== 0)?.costTicks ?? null;
   useEffect(() => {
-    if (chart === undefined || desk === undefined) return;
-    const { candles, colours } = chart;
-    for (const line of candles.priceLines()) candles.removePriceLine(line);
-    for (const order of desk.orders)
-      if (order.market === market && order.priceTicks !== null)
-        candles.createPriceLine({
-          price: order.priceTicks,
-          color: colours[order.side],
-          lineStyle: LineStyle.SparseDotted,
-          axisLabelVisible: false,
-        });
-    const held = desk.positions.find((position) => position.market === market && position.lots !== 0);
-    if (held !== undefined && held.costTicks !== null)
-      candles.createPriceLine({
-        price: held.costTicks,
-        color: colours.cost,
-        lineStyle: LineStyle.Dashed,
-        title: `${held.lots > 0 ? "Long" : "Short"} ${quantityText(run, market, Math.abs(held.lots))}`,
-      });
-  }, [chart, desk]);
+    if (chart === undefined || costTicks === null) return undefined;
+    const line = chart.candles.createPriceLine({
+      price: costTicks,
+      color: chart.candles.options().downColor,
+      lineStyle: LineStyle.Dashed,
+    });
+    return () => chart.candles.removePriceLine(line);
+  }, [chart, costTicks]);
 
   return (
     <div
@@ -124,11 +101,6 @@ export function PriceChart(): ReactNode {
     />
   );
 }
-
-const FILL_MARKERS = {
-  buy: { position: "atPriceBottom", shape: "arrowUp" },
-  sell: { position: "atPriceTop", shape: "arrowDown" },
-} as const;
 
 function barTime({ startNs, barNs }: RunInfo, timeNs: number): UTCTimestamp {
   return ((startNs + timeNs - (timeNs % barNs)) / 1e9) as UTCTimestamp;
@@ -159,7 +131,7 @@ function build(
       borderVisible: false,
       timeVisible: true,
       barSpacing: 7,
-      rightOffset: 10,
+      rightOffset: 12,
       tickMarkFormatter: timeFormatter,
     },
   });
@@ -196,11 +168,7 @@ function build(
       )
     : undefined;
   api.panes()[0].setStretchFactor(5);
-  return {
-    api,
-    candles,
-    position,
-    markers: createSeriesMarkers(candles),
-    colours: { buy: cssToken("gain"), sell: cssToken("loss"), denied: cssToken("warning"), cost: fill },
-  };
+  const overlay = new OwnOrdersOverlay();
+  candles.attachPrimitive(overlay);
+  return { api, candles, position, overlay };
 }

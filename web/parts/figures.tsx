@@ -2,13 +2,14 @@ import { moneyText } from "../format.ts";
 import type { Money } from "../../src/runs/dashboard/state.ts";
 import type { ReactNode } from "react";
 
-/** A gain or loss, with a sign and an arrow so that colour never stands alone. */
-export function Profit({ value }: { value: Money | undefined }): ReactNode {
-  const amount = Number(value);
+/** A gain or loss, with a sign and an arrow so that colour never stands alone. A unit after it is dropped. */
+export function Profit({ value }: { value: Money }): ReactNode {
+  const decimal = value?.split(" ")[0];
+  const amount = Number(decimal);
   return (
     <span className={`arrow ${amount > 0 ? "gain" : amount < 0 ? "loss" : "muted"}`}>
       {amount > 0 && "+"}
-      {moneyText(value)}
+      {moneyText(decimal)}
     </span>
   );
 }

@@ -100,6 +100,6 @@ export function SeriesChart({
   return <div className="chart" ref={ref} role="img" aria-label={label} />;
 }
 
-const TIME_STEPS_NS = [1, 5, 15, 60, 300, 600, 1_800, 3_600, 10_800, 21_600, 86_400, 604_800, 2_592_000].map(
+const TIME_STEPS_NS = [1, 5, 15, 30, 60, 120, 300, 600, 1_800, 3_600, 10_800, 21_600, 86_400, 604_800, 2_592_000].map(
   (seconds) => seconds * 1e9,
 );

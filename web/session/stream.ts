@@ -18,9 +18,19 @@ export function useStream(): Connection {
   useEffect(() => {
     let source: EventSource;
     let timer: number | undefined;
+    let latest = connection;
+    let frame = 0;
+    // Every update is reduced, but only the latest is rendered, so a slow page does not fall behind the run.
+    const publish = (next: Connection): void => {
+      latest = next;
+      frame ||= requestAnimationFrame(() => {
+        frame = 0;
+        setConnection(latest);
+      });
+    };
     const reconnect = (): void => {
       source.close();
-      setConnection((last) => ({ ...last, isOffline: true }));
+      publish({ ...latest, isOffline: true });
       timer = window.setTimeout(connect, RETRY_MS);
     };
     const connect = (): void => {
@@ -30,7 +40,7 @@ export function useStream(): Connection {
       source.addEventListener("message", ({ data }: MessageEvent<string>) => {
         try {
           live = reduce(live, JSON.parse(data) as Update);
-          setConnection({ live, isOffline: false, receivedMs: Date.now() });
+          publish({ live, isOffline: false, receivedMs: Date.now() });
         } catch (error) {
           reconnect();
           throw error;
@@ -40,6 +50,7 @@ export function useStream(): Connection {
     connect();
     return () => {
       clearTimeout(timer);
+      cancelAnimationFrame(frame);
       source.close();
     };
   }, []);

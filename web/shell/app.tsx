@@ -58,6 +58,7 @@ export function App(): ReactNode {
             <p className="banner" role="alert">
               No connection since {new Date(receivedMs).toLocaleTimeString()}. These are the last known values. Retrying
               every second.
+              {status.phase === "ended" && ` The run has ended: reopen it with tradeswarm dashboard ${status.folder}`}
             </p>
           )}
           {status.problems.map((problem) => (

@@ -38,7 +38,8 @@ const EFFECTS: Readonly<Record<KillGrade, string>> = {
 };
 
 function Controls({ desk }: { desk: DeskView }): ReactNode {
-  const [status, send] = useCommand(useFlight().status.commands);
+  const { commands, phase } = useFlight().status;
+  const [status, send] = useCommand(commands);
   const [grade, setGrade] = useState<KillGrade>("halt");
   const [scope, setScope] = useState(desk.scopes.find((each) => each.scope === "portfolio") ?? desk.scopes[0]);
   const [isConfirming, setConfirming] = useState(false);
@@ -91,6 +92,7 @@ function Controls({ desk }: { desk: DeskView }): ReactNode {
           </>
         )}
         <Receipt status={status} />
+        {phase === "paused" && <p className="warning">The run is paused. Commands take effect when it continues.</p>}
         {desk.kills.map((kill) => (
           <Engaged
             key={scopeText(kill)}

@@ -2,7 +2,7 @@ import { clockText, countText, labelText, moneyText } from "../format.ts";
 import { KillSwitch } from "./kill-switch.tsx";
 import { useFlight } from "../session/flight.ts";
 import type { Connection } from "../session/stream.ts";
-import { Meter, Profit } from "../parts/figures.tsx";
+import { Profit } from "../parts/figures.tsx";
 import type { DeskView } from "../../src/runs/dashboard/state.ts";
 import { type ReactNode, useEffect, useState } from "react";
 
@@ -83,7 +83,7 @@ function Stakes({ desk }: { desk: DeskView }): ReactNode {
       <div className="exposure">
         <small>Gross exposure</small>
         <b>{moneyText(desk.grossExposure)}</b>
-        {typeof limit?.share === "number" && <Meter share={limit.share} />}
+        {typeof limit?.share === "number" && <small>{Math.round(limit.share * 100)}% of limit with orders</small>}
       </div>
       <div className="alerts" role="status">
         <b className={alert?.severity}>{alert ? countText(desk.alerts.length, "alert") : "No alerts"}</b>
