@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { join } from "node:path";
+import { join, relative } from "node:path";
 import { linkDeskReports } from "../../runs/report/desk-links.ts";
 import type { Silence } from "../control/control-socket.ts";
 import { requestDesk } from "../control/control-socket.ts";
@@ -77,7 +77,7 @@ export class PaperTrading {
     return [
       ...this.#desks.map(({ process }) => process.output),
       this.#market.output,
-      ...this.#reports.map((path) => `results       ${path}`),
+      ...this.#reports.map((path) => `results       ${relative(".", path)}`),
     ];
   }
 
