@@ -57,21 +57,21 @@ export interface NetworkOptions {
 export class Network implements Carrier {
   readonly counts = new NetworkCounts();
   readonly faults: FaultDirective[];
-  readonly #options: NetworkOptions;
+  readonly options: NetworkOptions;
   readonly #packets = new PacketPool();
   readonly #pairs = new PairIndex();
   #parts: Parts | undefined;
 
   constructor(options: NetworkOptions) {
-    this.#options = options;
+    this.options = options;
     this.faults = [...(options.faults ?? [])];
   }
 
   attach(host: CarrierHost): void {
     assert(this.#parts === undefined, "a network serves one kernel");
-    const { graph, seed, locate, metric = "latency", faults = [] } = this.#options;
+    const { graph, seed, locate, metric = "latency", faults = [] } = this.options;
     const packets = this.#packets;
-    const rumours = new Rumours(host.pool, this.counts, this.#options.fanOut ?? FAN_OUT);
+    const rumours = new Rumours(host.pool, this.counts, this.options.fanOut ?? FAN_OUT);
     const wires = new Wires({ host, packets, counts: this.counts, rumours });
     const routed = graph.edges.map(({ from, to, spec }) => {
       const name = `${graph.places[from].name} to ${graph.places[to].name}`;
@@ -101,7 +101,7 @@ export class Network implements Carrier {
       send: (from, to, packet, timeNs) => this.#send(this.#pairOf(from, to), packet, timeNs),
       drawKey: (source, actor) => this.#nextKey(this.#pairOf(source, actor)),
       bytesOf: (message) => wireBytes(this.#payloadOf(message), "gossip"),
-      forgery: this.#options.forgery,
+      forgery: this.options.forgery,
     });
     const effects = new FaultEffects({ host, graph, wires, hosts, onCut: (timeNs) => this.#learnLater(timeNs) });
     const timeline = new FaultTimeline(faults, effects, (atNs) => host.schedule(atNs, stepOf(FAULT, 0)));
@@ -184,7 +184,7 @@ export class Network implements Carrier {
 
   /** The current route of packets between two actors, or undefined if none is known. */
   route(from: number, to: number): Route | undefined {
-    return findRoute({ ...this.#with, graph: this.#options.graph }, from, to);
+    return findRoute({ ...this.#with, graph: this.options.graph }, from, to);
   }
 
   get #with(): Parts {
@@ -305,13 +305,13 @@ export class Network implements Carrier {
   }
 
   #transportOf(message: number): Transport {
-    const { transportOf } = this.#options;
+    const { transportOf } = this.options;
     return transportOf === undefined ? "reliable" : transportOf(this.#with.host.pool.words, message << 4);
   }
 
   /** Bytes of a message without headers. */
   #payloadOf(message: number): number {
-    const { bytesOf } = this.#options;
+    const { bytesOf } = this.options;
     const { pool } = this.#with.host;
     const records = pool.recordsOf(message);
     return bytesOf === undefined ? 64 * records : bytesOf(pool.words, message << 4, records);
@@ -326,12 +326,12 @@ export class Network implements Carrier {
     const known = this.#pairs.find(from, to);
     if (known >= 0) return known;
     const { hosts } = this.#with;
-    const parts = [String(this.#options.seed), "packets", hosts.nameOf(from), hosts.nameOf(to)];
+    const parts = [String(this.options.seed), "packets", hosts.nameOf(from), hosts.nameOf(to)];
     return this.#pairs.add(from, to, hashParts(parts)[0]);
   }
 
   #learnLater(timeNs: Nanos): void {
-    this.#with.host.schedule(timeNs + (this.#options.convergenceNs ?? 0), stepOf(LEARN, 0));
+    this.#with.host.schedule(timeNs + (this.options.convergenceNs ?? 0), stepOf(LEARN, 0));
   }
 }
 

@@ -217,6 +217,20 @@ test("a run without a desk has a deck, and markup in a message stays text", asyn
   expect(await violations(page)).toEqual([]);
 });
 
+test("a link that is cut from the network view shows as cut, beside the ledger's replicas", async () => {
+  const served = await harness.fly("scenarios/ledger/raft.yaml", 1);
+  const page = await harness.open(`${served.url}&view=network`);
+  await shows(panel(page, "Ledger"), /Leads\s+Block [1-9].*Balances match/s);
+  expect(await page.locator(".map .down").count()).toBe(0);
+  await page.getByLabel("Network fault").fill("cut london frankfurt");
+  await page.keyboard.press("Enter");
+  await shows(panel(page, "Links"), /london to frankfurt[^\n]*Cut/);
+  expect(await page.locator(".map .down").count()).toBe(1);
+  expect(await violations(page)).toEqual([]);
+  await page.close();
+  await served.stop();
+});
+
 function shortened(scenario: string, duration: string): string {
   const path = join(harness.folder, `${duration}.yaml`);
   writeFileSync(path, readFileSync(scenario, "utf8").replace(/^duration: .*/m, `duration: ${duration}`));

@@ -5,6 +5,7 @@ import { SystemView } from "../views/system.tsx";
 import { RiskView } from "../views/risk.tsx";
 import { FlightDeck } from "../deck/flight-deck.tsx";
 import { type Flight, useFlight } from "../session/flight.ts";
+import { NetworkAndLedger } from "../network/network-and-ledger.tsx";
 import { useKeys } from "../session/keys.ts";
 import { Dialog } from "../parts/dialog.tsx";
 import { FactList } from "../parts/figures.tsx";
@@ -15,6 +16,7 @@ import {
   FileChartColumn,
   Gauge,
   GitFork,
+  Globe,
   Keyboard,
   type LucideIcon,
   MessageSquareText,
@@ -30,11 +32,12 @@ interface View {
 }
 
 /** The views that have something to show for this run. */
-export function viewsOf({ desk, status, address }: Flight): View[] {
+export function viewsOf({ desk, now, status, address }: Flight): View[] {
   return [
     { name: "deck", Icon: Gauge, Content: FlightDeck },
     desk !== undefined && { name: "decisions", Icon: MessageSquareText, Content: DecisionsView },
     desk !== undefined && { name: "risk", Icon: Shield, Content: RiskView },
+    (now.network ?? now.ledger) !== undefined && { name: "network", Icon: Globe, Content: NetworkAndLedger },
     { name: "system", Icon: Activity, Content: SystemView },
     status.can.includes("report") && { name: "results", Icon: FileChartColumn, Content: ResultsView },
     address.fork !== undefined && { name: "compare", Icon: GitFork, Content: ComparisonView },

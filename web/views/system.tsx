@@ -1,11 +1,10 @@
 import { UNKNOWN, durationText, labelText, numberText } from "../format.ts";
 import { useFlight } from "../session/flight.ts";
-import { useCommand } from "../session/api.ts";
-import { Receipt } from "../parts/dialog.tsx";
+
 import { Table } from "../parts/table.tsx";
 import { Panel } from "../parts/panel.tsx";
 import { FactList } from "../parts/figures.tsx";
-import { type ReactNode, useState } from "react";
+import type { ReactNode } from "react";
 
 export function SystemView(): ReactNode {
   const { live, status, desk } = useFlight();
@@ -35,47 +34,16 @@ export function SystemView(): ReactNode {
         />
       </Panel>
       <Panel title="Commands">
-        {status.can.includes("fault") && <FaultForm />}
-        <div>
-          <Table
-            rows={status.commands.toReversed()}
-            empty={["No commands", "Commands sent from the dashboard appear here."]}
-            columns={[
-              ["Kind", 1, ({ kind }) => labelText(kind), "text"],
-              ["State", 1, ({ state }) => labelText(state), "text"],
-              ["Detail", 3, ({ detail }) => detail, "text"],
-            ]}
-          />
-        </div>
+        <Table
+          rows={status.commands.toReversed()}
+          empty={["No commands", "Commands sent from the dashboard appear here."]}
+          columns={[
+            ["Kind", 1, ({ kind }) => labelText(kind), "text"],
+            ["State", 1, ({ state }) => labelText(state), "text"],
+            ["Detail", 3, ({ detail }) => detail, "text"],
+          ]}
+        />
       </Panel>
     </div>
-  );
-}
-
-function FaultForm(): ReactNode {
-  const [receipt, send] = useCommand(useFlight().status.commands);
-  const [fault, setFault] = useState("");
-  return (
-    <form
-      className="stack"
-      onSubmit={(event) => {
-        event.preventDefault();
-        send({ kind: "fault", fault });
-      }}
-    >
-      <div className="row">
-        <input
-          type="text"
-          size={40}
-          required
-          aria-label="Network fault"
-          placeholder="cut newYork miami for 30s"
-          value={fault}
-          onChange={({ target }) => setFault(target.value)}
-        />
-        <button className="button">Inject fault</button>
-      </div>
-      <Receipt status={receipt} />
-    </form>
   );
 }

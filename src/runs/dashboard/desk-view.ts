@@ -56,7 +56,8 @@ export function deskView(desk: Desk, nowNs: number): DeskView {
       detail,
       sinceNs,
     })),
-    feeds: desk.ingest.reports().map(({ name, messages, gaps, delayNs }) => ({
+    // A desk has no clock before its first event.
+    feeds: (desk.context === undefined ? [] : desk.ingest.reports()).map(({ name, messages, gaps, delayNs }) => ({
       name,
       messages,
       gaps,

@@ -13,6 +13,7 @@ import { deskAgents, deskView, equityOf, feedMarket } from "./desk-view.ts";
 import type { Draft } from "./history-tables.ts";
 import { HistoryTables } from "./history-tables.ts";
 import { Marks } from "./marks.ts";
+import { networkAndLedger } from "./network-view.ts";
 import type { Update } from "./protocol.ts";
 import { runInfo } from "./run-info.ts";
 import type { AgentView, BarRow, FillRow, Row, RunInfo, RunStatus } from "./state.ts";
@@ -73,6 +74,7 @@ export class DashboardFeed {
         : this.#run.markets.map((_, market) => feedMarket(desks[0], market)),
       desks: desks.map((desk) => deskView(desk, kernel.nowNs)),
       agents: this.#agents(),
+      ...(this.#world && networkAndLedger(this.#world)),
     };
     return after !== undefined && after <= sequence
       ? { kind: "changes", after, sequence, status, now, history: this.#tables.since(after) }

@@ -67,6 +67,43 @@ export interface Moment {
   readonly desks: readonly DeskView[];
   /** The agents of all desks, then each group that trades without a desk. The order never changes. */
   readonly agents: readonly AgentView[];
+  /** Present in a run with a routed network, and with a replicated ledger. */
+  readonly network?: NetworkView;
+  readonly ledger?: LedgerView;
+}
+
+export interface NetworkView {
+  /** The first few hundred of `linkCount` links between places, one for each direction. */
+  readonly links: readonly LinkView[];
+  readonly linkCount: number;
+  readonly messages: number;
+  readonly delivered: number;
+  /** Packets sent again, and packets dropped by cause. */
+  readonly repeated: number;
+  readonly dropped: Readonly<Record<string, number>>;
+}
+
+export interface LinkView {
+  readonly from: string;
+  readonly to: string;
+  readonly delayNs: number;
+  readonly packets: number;
+  readonly lost: number;
+  readonly state: "up" | "cut" | "clogged";
+}
+
+export interface LedgerView {
+  readonly protocol: string;
+  readonly leader: string | null;
+  /** How long the latest final batch took to become final. */
+  readonly finalityNs: number | null;
+  readonly batches: number;
+  readonly batchesFinal: number;
+  /** Heights at which honest replicas have different final blocks. */
+  readonly forks: number;
+  readonly reorganisations: number;
+  /** `equal` means that the replica's balances match the venues' and add up to each asset's supply. */
+  readonly replicas: readonly { name: string; height: number; audit: "equal" | "behind" | "different" | "byzantine" }[];
 }
 
 export interface MarketView {

@@ -172,7 +172,7 @@ function summarizeWorld(world: World, ended: Summary["ended"]): Omit<Summary, "e
   };
 }
 
-function summarizeNetwork(counts: NetworkCounts): NetworkSummary {
+export function summarizeNetwork(counts: NetworkCounts): NetworkSummary {
   const { offered, delivered, packets, repeated, duplicated, refused, abandoned } = counts;
   const dropped = Object.fromEntries(DROP_CAUSES.map((cause) => [cause, counts[cause]])) as Record<DropCause, number>;
   return { messages: offered, delivered, packets, repeated, duplicated, dropped, givenUp: refused + abandoned };

@@ -1,0 +1,43 @@
+import { durationText, labelText, numberText } from "../format.ts";
+import { Panel } from "../parts/panel.tsx";
+import { FactList } from "../parts/figures.tsx";
+import type { LedgerView } from "../../src/runs/dashboard/state.ts";
+import type { ReactNode } from "react";
+
+const AUDITS = {
+  equal: "Balances match, sum conserved",
+  behind: "Catching up",
+  different: "Balances differ",
+  byzantine: "Byzantine, not audited",
+};
+
+export function LedgerPanel({ ledger }: { ledger: LedgerView }): ReactNode {
+  const tip = Math.max(0, ...ledger.replicas.map(({ height }) => height));
+  return (
+    <Panel title="Ledger" note={labelText(ledger.protocol)}>
+      <FactList
+        facts={{
+          "Latest time to finality": durationText(ledger.finalityNs),
+          "Final batches": `${numberText(ledger.batchesFinal)} of ${numberText(ledger.batches)}`,
+          "Conflicting final blocks": <span className={ledger.forks > 0 ? "critical" : undefined}>{ledger.forks}</span>,
+          Reorganisations: numberText(ledger.reorganisations),
+        }}
+      />
+      {ledger.replicas.map(({ name, height, audit }) => (
+        <div className="entry" key={name}>
+          <div className="row spread">
+            <b>{name}</b>
+            {name === ledger.leader && <span className="tag">Leads</span>}
+          </div>
+          <div className="row spread muted">
+            <span>
+              {audit !== "byzantine" && `Block ${numberText(height)}`}
+              {audit !== "byzantine" && tip - height > 1 && <span className="warning">, {tip - height} behind</span>}
+            </span>
+            <span className={audit === "different" ? "critical" : undefined}>{AUDITS[audit]}</span>
+          </div>
+        </div>
+      ))}
+    </Panel>
+  );
+}
