@@ -8,9 +8,9 @@ export const SessionWord = { kind: 0, isUp: 4 } as const;
 /**
  * `operateDesk`: `scope` is the desk's number of it, `grade` the index in `KILL_GRADES` or in `STRATEGY_STATES`;
  * `item` the number of a fill to assign to an agent, of a quarantined market data message to retry, or of the kill
- * switch's operator in `OUTSIDE_HANDS`.
+ * switch's operator in `OUTSIDE_HANDS`. To change a limit, `item` is its index in `LIMITS` and `value` a float64.
  */
-export const OperateDeskWord = { kind: 0, action: 4, scope: 5, grade: 6, item: 7 } as const;
+export const OperateDeskWord = { kind: 0, action: 4, scope: 5, grade: 6, item: 7, value: 8 } as const;
 
 export const DeskAction = {
   engageKill: 1,
@@ -19,6 +19,7 @@ export const DeskAction = {
   switchStrategy: 4,
   claimFill: 5,
   retryMessage: 6,
+  changeLimit: 7,
 } as const;
 export type DeskAction = (typeof DeskAction)[keyof typeof DeskAction];
 
@@ -26,13 +27,14 @@ export type DeskAction = (typeof DeskAction)[keyof typeof DeskAction];
 export const JournalWord = { kind: 0, isFailing: 4, entry: 6 } as const;
 
 /** Creates an `operateDesk` for a desk. */
-export function deskOperation(action: DeskAction, { scope = 0, grade = 0, item = 0 } = {}): Int32Array {
+export function deskOperation(action: DeskAction, { scope = 0, grade = 0, item = 0, value = 0 } = {}): Int32Array {
   const record = new Int32Array(RECORD_WORDS);
   record[OperateDeskWord.kind] = RecordKind.operateDesk;
   record[OperateDeskWord.action] = action;
   record[OperateDeskWord.scope] = scope;
   record[OperateDeskWord.grade] = grade;
   record[OperateDeskWord.item] = item;
+  new Float64Array(record.buffer)[OperateDeskWord.value >> 1] = value;
   return record;
 }
 

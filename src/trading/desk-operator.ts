@@ -1,3 +1,4 @@
+import { LIMITS } from "../desk/model/limits.ts";
 import { KILL_GRADES } from "../desk/model/kill-grade.ts";
 import { OUTSIDE_HANDS } from "../desk/monitor/kill-switch.ts";
 import type { Scope } from "../desk/model/scope.ts";
@@ -8,7 +9,10 @@ import { RecordKind } from "../model/record.ts";
 import type { Desk } from "./desk.ts";
 
 /** The parts of a desk that an operator controls. */
-export type OperatedDesk = Pick<Desk, "options" | "path" | "ports" | "kill" | "ingest" | "strategies" | "reconcile">;
+export type OperatedDesk = Pick<
+  Desk,
+  "options" | "path" | "ports" | "kill" | "ingest" | "strategies" | "reconcile" | "changeLimits"
+>;
 
 const [OPERATOR] = OUTSIDE_HANDS;
 
@@ -54,6 +58,12 @@ export class DeskOperator {
       case DeskAction.retryMessage:
         ingest.replay(words[at + OperateDeskWord.item]);
         break;
+      case DeskAction.changeLimit: {
+        const limit = LIMITS[words[at + OperateDeskWord.item]].name;
+        const [value] = new Float64Array(words.buffer, words.byteOffset + 4 * (at + OperateDeskWord.value), 1);
+        this.#desk.changeLimits([{ scope: scope.kind, name: scope.name, limit, value }], OPERATOR);
+        break;
+      }
       default:
     }
   }

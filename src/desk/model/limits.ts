@@ -68,7 +68,7 @@ const table = {
   closeAhead: ["ns", "How long before the window closes positions are closed; a minute by default."],
 } as const satisfies Record<LimitName, readonly [LimitEntry["unit"], string]>;
 
-/** All limits, from which their table in the docs is made. */
+/** All limits, from which their table in the docs is made. Journals name them by index, so add new ones last. */
 export const LIMITS: readonly LimitEntry[] = Object.entries(table).map(([name, [unit, meaning]]) => ({
   name: name as LimitName,
   unit,

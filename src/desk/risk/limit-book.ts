@@ -32,7 +32,7 @@ export class LimitBook implements DurableStage {
   constructor(scopes: Scopes, configured = NOTHING) {
     this.#scopes = scopes;
     this.#configured = configured;
-    this.#check(configured.settings);
+    this.check(configured.settings);
   }
 
   /** 0 before the first change. */
@@ -51,7 +51,7 @@ export class LimitBook implements DurableStage {
    * @throws {UserError} with every problem at once: unknown scopes, names and limits, impossible values
    */
   change(settings: readonly LimitSetting[], { by, atNs }: { readonly by: string; readonly atNs: Nanos }): LimitChange {
-    this.#check(settings);
+    this.check(settings);
     const applied = settings.map((setting) => ({ ...setting, before: this.#set(setting) }));
     const change = { version: this.version + 1, atNs, by, settings: applied };
     this.#changes.push(change);
@@ -88,7 +88,8 @@ export class LimitBook implements DurableStage {
     write({ kind: "limitsChanged", change: this.change(changed, { by: CONFIGURED, atNs: nowNs() }) });
   }
 
-  #check(settings: readonly LimitSetting[]): void {
+  /** @throws {UserError} with every problem that a change to these settings would have */
+  check(settings: readonly LimitSetting[]): void {
     const problems = settings.flatMap((setting, place) => this.#problemsOf(setting, `limits[${place}]`));
     if (problems.length > 0) throw new UserError("the limits are left as they were", { problems });
   }

@@ -21,6 +21,8 @@ export type Update =
 export type Command = { readonly key: string } & (
   | ({ readonly kind: "kill"; readonly desk: string; readonly grade: KillGrade } & ScopeName)
   | ({ readonly kind: "resume"; readonly desk: string; readonly reason: string } & ScopeName)
+  /** `value` is written as in a scenario. */
+  | ({ readonly kind: "limit"; readonly desk: string; readonly limit: string; readonly value: string } & ScopeName)
   | { readonly kind: "pause" }
   | { readonly kind: "play" }
   /** From 0.1 to 1,000; null for as fast as possible. */

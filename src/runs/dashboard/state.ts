@@ -42,7 +42,7 @@ export interface RunStatus {
   /** Simulated time per wall time; null for as fast as possible. */
   readonly pace: number | null;
   /** The commands and routes that work now. */
-  readonly can: readonly ("kill" | "pace" | "fault" | "fork" | "seek" | "report")[];
+  readonly can: readonly ("kill" | "limit" | "pace" | "fault" | "fork" | "seek" | "report")[];
   /** What is missing or damaged, in sentences. */
   readonly problems: readonly string[];
   readonly eventsPerSecond: number;

@@ -20,6 +20,7 @@ const target = { key, desk: z.string(), scope: z.enum(SCOPE_KINDS), name: z.stri
 const schema: z.ZodType<Command> = z.discriminatedUnion("kind", [
   z.strictObject({ kind: z.literal("kill"), ...target, grade: z.enum(KILL_GRADES) }),
   z.strictObject({ kind: z.literal("resume"), ...target, reason: text }),
+  z.strictObject({ kind: z.literal("limit"), ...target, limit: text, value: text }),
   z.strictObject({ kind: z.literal("pause"), key }),
   z.strictObject({ kind: z.literal("play"), key }),
   z.strictObject({ kind: z.literal("pace"), key, pace: z.number().min(0.1).max(1_000).nullable() }),
@@ -29,6 +30,7 @@ const schema: z.ZodType<Command> = z.discriminatedUnion("kind", [
 const NEEDS = {
   kill: "kill",
   resume: "kill",
+  limit: "limit",
   pause: "pace",
   play: "pace",
   pace: "pace",

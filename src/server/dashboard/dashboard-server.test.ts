@@ -29,6 +29,7 @@ const scenario = scenarioOf({
   ],
 });
 const HALT = { kind: "kill", ...WHOLE_DESK, grade: "halt" };
+const LIMIT = { kind: "limit", ...WHOLE_DESK, limit: "grossExposureMax", value: "90000000.50" };
 
 async function serve(source: DashboardSource): Promise<DashboardClient> {
   const server = await DashboardServer.open(source);
@@ -91,6 +92,8 @@ test("watching, pausing and refused commands leave the hash alone, and the figur
     [{ ...HALT, key: "a", desk: "beta" }, "expected alpha; found beta"],
     [{ ...HALT, key: "a", scope: "agent" }, "expected house, quoter-1"],
     [{ ...WHOLE_DESK, key: "a", kind: "resume", reason: "none" }, "nothing is stopped"],
+    [{ ...LIMIT, key: "a", value: "-1" }, "found -1"],
+    [{ ...LIMIT, key: "a", limit: "luck" }, "found luck"],
     [{ key: "a", kind: "pace", pace: 0 }, "pace"],
     [{ key: "a", kind: "fault", fault: "cut east north" }, "north"],
     [{ key: "a", kind: "fork", event: 1e9, set: "a=1" }, "event: expected at most"],
@@ -120,7 +123,7 @@ test("watching, pausing and refused commands leave the hash alone, and the figur
   await expect(client.perform(HALT)).rejects.toThrow("not available in this finished run");
 });
 
-test("kills and faults are journaled, and seeking shows exactly what was shown live", async () => {
+test("kills, limits and faults are journaled, and seeking shows exactly what was shown live", async () => {
   const { client, recorded } = await start();
   const expectSeekable = async (live: DashboardState): Promise<void> =>
     expect(shown(await client.get(`/api/moment?event=${live.now.event}`))).toEqual(shown(live));
@@ -130,6 +133,7 @@ test("kills and faults are journaled, and seeking shows exactly what was shown l
   await client.perform(HALT, "halt");
   await expect(client.perform({ kind: "play" }, "halt")).rejects.toThrow("already used");
   await client.perform({ kind: "fault", fault: "cut east west for 2s" });
+  expect((await client.perform(LIMIT)).now.desks[0].limits[1].max).toBe(LIMIT.value);
   const halted = await play(client);
   expect(halted.now.desks[0]).toMatchObject({ orders: [], kills: [{ grade: "halt", pending: 0 }] });
   expect(halted.now.desks[0].kills[0].gone).toBeGreaterThan(0);

@@ -5,7 +5,7 @@ import { DashboardFeed } from "../../runs/dashboard/feed.ts";
 import type { ControlRequest } from "../control/control-requests.ts";
 import { requestDesk } from "../control/control-socket.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
-import { killTarget } from "./kill-target.ts";
+import { planDeskCommand } from "./desk-commands.ts";
 import type { DashboardSource } from "./source.ts";
 
 const PATIENCE_MS = 2_000;
@@ -33,7 +33,7 @@ export function deskSource(remote: RemoteDesk, folder: DeskFolder): DashboardSou
         command.kind === "kill"
           ? { ask: "kill", scope, name, grade: command.grade, by: "dashboard" }
           : { ask: "resume", scope, name };
-      return { perform: () => send(request), isDone: killTarget(remote.desks, command).isDone };
+      return { perform: () => send(request), isDone: planDeskCommand(remote.desks, command).isDone };
     },
   };
 }

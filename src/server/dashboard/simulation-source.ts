@@ -1,15 +1,13 @@
 import { assert } from "../../core/assert.ts";
 import { UserError } from "../../core/errors.ts";
-import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
 import type { Driver } from "../../kernel/driver.ts";
 import type { VirtualDriver } from "../../kernel/virtual-driver.ts";
-import { DeskAction, deskOperation } from "../../model/desk-control.ts";
 import { DashboardFeed } from "../../runs/dashboard/feed.ts";
 import type { Update } from "../../runs/dashboard/protocol.ts";
 import type { RunStatus } from "../../runs/dashboard/state.ts";
 import { FaultCommands } from "../../world/fault-commands.ts";
 import type { World } from "../../world/world.ts";
-import { killTarget } from "./kill-target.ts";
+import { planDeskCommand } from "./desk-commands.ts";
 import { RunArchive } from "./run-archive.ts";
 import type { Action, ControlCommand, DashboardSource } from "./source.ts";
 import { SteeredDriver } from "./steered-driver.ts";
@@ -50,7 +48,7 @@ export class SimulationSource implements DashboardSource {
     const { phase, pace } = this.#driver ?? ({ phase: "loading", pace: Infinity } as const);
     const { desks, network, failures } = this.#world;
     const can: RunStatus["can"][number][] = ["seek", "fork", phase === "ended" ? "report" : "pace"];
-    if (phase !== "ended" && desks.length > 0) can.push("kill");
+    if (phase !== "ended" && desks.length > 0) can.push("kill", "limit");
     if (phase !== "ended" && network !== undefined) can.push("fault");
     return {
       phase,
@@ -82,11 +80,7 @@ export class SimulationSource implements DashboardSource {
         return { perform: () => steered.enter((driver) => driver.direct(driver.entryNs, begin(driver.entryNs))) };
       }
       default: {
-        const { scope, isDone } = killTarget(desks, command);
-        const operation =
-          command.kind === "kill"
-            ? deskOperation(DeskAction.engageKill, { scope: scope.number, grade: KILL_GRADES.indexOf(command.grade) })
-            : deskOperation(DeskAction.releaseKill, { scope: scope.number });
+        const { operation, isDone } = planDeskCommand(desks, command);
         return {
           perform: () => steered.enter((driver) => void driver.hand(kernel.find(command.desk), operation)),
           isDone,
