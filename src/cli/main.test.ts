@@ -75,6 +75,7 @@ test("help begins with examples, and names every command", async () => {
   const named = Array.from(commands.matchAll(/^ {2}(\w+) /gm), ([, name]) => name);
   expect(named).toEqual([
     "run",
+    "dashboard",
     "backtest",
     "sweep",
     "replay",
