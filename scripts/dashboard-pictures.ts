@@ -5,7 +5,7 @@ import { Harness } from "../test/browser/harness.ts";
 // Renews the pictures in the docs from real runs.
 
 const PICTURES = [
-  { name: "deck", scenario: "scenarios/desk/two-strategies.yaml", address: "time=1200000000000", colorScheme: "dark" },
+  { name: "deck", scenario: "scenarios/desk/two-strategies.yaml", address: "time=540000000000", colorScheme: "dark" },
   {
     name: "decisions",
     scenario: "scenarios/ai/trader.yaml",

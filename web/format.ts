@@ -52,7 +52,7 @@ export function durationText(ns: number | null): string {
   if (ns === null) return UNKNOWN;
   if (ns < 1e6) return `${Math.round(ns / 1e3)} µs`;
   if (ns < 1e9) return `${(ns / 1e6).toFixed(ns < 1e7 ? 1 : 0)} ms`;
-  return ns < 120e9 ? `${Math.round(ns / 1e9)} s` : `${Math.round(ns / 60e9)} min`;
+  return ns < 120e9 ? `${Number((ns / 1e9).toFixed(ns < 1e10 ? 1 : 0))} s` : `${Math.round(ns / 60e9)} min`;
 }
 
 /** `grossExposureMax` or `gross_exposure_max` as "Gross exposure max". */

@@ -71,7 +71,7 @@ test("the timeline scrubs, steps and plays, and a reload keeps its place", async
   await page.getByRole("slider").blur();
   await settled(page);
   await shows(page.locator(".flag"), /09:31:00/);
-  await shows(page.getByRole("banner"), /09:33:00/);
+  await shows(page.getByRole("banner"), /Replay/);
   const event = await shownEvent(page);
   await press(page, "ArrowLeft");
   expect(await shownEvent(page)).toBe(event - 1);
@@ -127,9 +127,13 @@ test("an AI decision shows its inputs, tool calls, verdict, fills and outcome, a
   await settled(page);
   await panel(page, "Price").waitFor();
   expect(await panel(page, "Decisions").getByRole("button").first().innerText()).toContain(title);
+  await press(page, "2");
+  const event = await shownEvent(page);
+  await button(page, "Replay from here").click();
+  await expect.poll(() => shownEvent(page), { timeout: WAIT_MS }).toBeGreaterThan(event);
 });
 
-test("the kill switch halts, resumes and flattens, and the replay shows what was shown live", async () => {
+test("an operator halts, resumes, flattens and changes a limit, and the replay shows what was shown live", async () => {
   const served = await harness.fly(DESK, 5);
   const page = await harness.open(served.url);
   const dialog = page.getByRole("dialog");
@@ -152,6 +156,16 @@ test("the kill switch halts, resumes and flattens, and the replay shows what was
   await button(page, "Close positions").press("Enter");
   await shows(dialog, /Flatten: whole desk.*No position remains/s);
   await press(page, "Escape");
+
+  await press(page, "3");
+  await button(page, "500").press("Enter");
+  await page.getByLabel("New value").fill("123");
+  await page.keyboard.press("Enter");
+  await shows(dialog, /Limit acknowledged/);
+  await press(page, "Escape");
+  await button(page, "123").waitFor();
+  await shows(panel(page, "Stopped"), /Flatten: whole desk\s+By operator/);
+  await press(page, "1");
 
   await button(page, "Pause").click();
   await shows(page.getByRole("banner"), /Paused/);

@@ -51,9 +51,11 @@ export class Harness {
     return new Promise((resolve, reject) => {
       const lines: string[] = [];
       for (const output of [child.stdout, child.stderr])
-        createInterface(output).on("line", (line) =>
-          line.startsWith("http://127.0.0.1:") ? resolve({ url: line, stop }) : lines.push(line),
-        );
+        createInterface(output).on("line", (line) => {
+          lines.push(line);
+          const url = /http:\/\/127\.0\.0\.1:\d+\/#token=\w+/.exec(line)?.[0];
+          if (url !== undefined) resolve({ url, stop });
+        });
       child.on("close", () => reject(new Error(`tradeswarm printed no address:\n${lines.join("\n")}`)));
     });
   }

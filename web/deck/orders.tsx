@@ -31,7 +31,10 @@ export function OrdersPanel(): ReactNode {
     <Table
       rows={history.fills.filter((fill) => fill.desk === null || fill.desk === desk?.name).reverse()}
       columns={past}
-      empty={["No fills", "Fills of a desk or of your own agents appear here."]}
+      empty={[
+        "No fills",
+        "Fills of a desk or of your own agents appear here. For an example, run scenarios/desk/two-strategies.yaml.",
+      ]}
     />
   );
   if (desk === undefined) return <Panel title="Fills">{fills}</Panel>;

@@ -126,7 +126,7 @@ function build(
     grid: { vertLines: { color: line }, horzLines: { color: line } },
     localization: { locale: "en", timeFormatter },
     handleScroll: { vertTouchDrag: false },
-    rightPriceScale: { borderVisible: false },
+    rightPriceScale: { entireTextOnly: true, borderVisible: false },
     timeScale: {
       borderVisible: false,
       timeVisible: true,

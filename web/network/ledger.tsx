@@ -6,7 +6,7 @@ import type { ReactNode } from "react";
 
 const AUDITS = {
   equal: "Balances match, sum conserved",
-  behind: "Catching up",
+  behind: "Not audited while behind",
   different: "Balances differ",
   byzantine: "Byzantine, not audited",
 };

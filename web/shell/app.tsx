@@ -75,9 +75,7 @@ export function App(): ReactNode {
             <view.Content />
           </ErrorBoundary>
         </main>
-        <ErrorBoundary>
-          <Timeline isSeeking={isSeeking} />
-        </ErrorBoundary>
+        <ErrorBoundary>{live.now.markets.length > 0 && <Timeline isSeeking={isSeeking} />}</ErrorBoundary>
       </div>
     </FlightContext>
   );

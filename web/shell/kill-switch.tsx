@@ -38,7 +38,10 @@ const EFFECTS: Readonly<Record<KillGrade, string>> = {
 };
 
 function Controls({ desk }: { desk: DeskView }): ReactNode {
-  const { commands, phase } = useFlight().status;
+  const {
+    run,
+    status: { commands, phase },
+  } = useFlight();
   const [status, send] = useCommand(commands);
   const [grade, setGrade] = useState<KillGrade>("halt");
   const [scope, setScope] = useState(desk.scopes.find((each) => each.scope === "portfolio") ?? desk.scopes[0]);
@@ -92,7 +95,12 @@ function Controls({ desk }: { desk: DeskView }): ReactNode {
           </>
         )}
         <Receipt status={status} />
-        {phase === "paused" && <p className="warning">The run is paused. Commands take effect when it continues.</p>}
+        {phase === "paused" && <p className="warning">The run is paused. The venue confirms when it continues.</p>}
+        {(run.mode === "PAPER" || run.mode === "LIVE") && (
+          <small>
+            If the desk does not answer, run <code>tradeswarm kill</code> in a terminal.
+          </small>
+        )}
         {desk.kills.map((kill) => (
           <Engaged
             key={scopeText(kill)}

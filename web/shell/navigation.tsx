@@ -33,13 +33,16 @@ interface View {
 
 /** The views that have something to show for this run. */
 export function viewsOf({ desk, now, status, address }: Flight): View[] {
+  const results = { name: "results", Icon: FileChartColumn, Content: ResultsView };
+  // A run that cannot be replayed, such as a backtest on bars, may still have its report.
+  if (now.markets.length === 0 && status.phase === "ended" && status.can.includes("report")) return [results];
   return [
     { name: "deck", Icon: Gauge, Content: FlightDeck },
     desk !== undefined && { name: "decisions", Icon: MessageSquareText, Content: DecisionsView },
     desk !== undefined && { name: "risk", Icon: Shield, Content: RiskView },
     (now.network ?? now.ledger) !== undefined && { name: "network", Icon: Globe, Content: NetworkAndLedger },
     { name: "system", Icon: Activity, Content: SystemView },
-    status.can.includes("report") && { name: "results", Icon: FileChartColumn, Content: ResultsView },
+    status.can.includes("report") && results,
     address.fork !== undefined && { name: "compare", Icon: GitFork, Content: ComparisonView },
   ].filter((view) => view !== false);
 }

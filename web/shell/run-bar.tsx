@@ -1,4 +1,4 @@
-import { clockText, countText, labelText, moneyText } from "../format.ts";
+import { clockText, countText, labelText, moneyText, UNKNOWN } from "../format.ts";
 import { KillSwitch } from "./kill-switch.tsx";
 import { useFlight } from "../session/flight.ts";
 import type { Connection } from "../session/stream.ts";
@@ -14,19 +14,15 @@ const MODE_NOTES = {
 };
 const STALE_MS = 3_000;
 
-/** What is at stake now, whichever moment the panels show. */
+/** What is at stake now, whichever moment the panels show. Once the run has ended, it follows the timeline. */
 export function RunBar({ connection }: { connection: Connection }): ReactNode {
-  const {
-    live: { run, now, status },
-    deskIndex,
-    theme,
-    go,
-  } = useFlight();
+  const { run, status, live, now: shown, deskIndex, theme, go } = useFlight();
+  const now = status.phase === "ended" ? shown : live.now;
   const desk = now.desks.at(deskIndex);
   const speed = {
     loading: "Loading",
     paused: "Paused",
-    ended: "Ended",
+    ended: now === live.now ? "Ended" : "Replay",
     running: status.pace === null ? "Max" : `${status.pace}×`,
   }[status.phase];
   const inverted = theme === "dark" ? "light" : "dark";
@@ -47,13 +43,15 @@ export function RunBar({ connection }: { connection: Connection }): ReactNode {
             ))}
           </select>
         ) : (
-          <small className="clip">
-            Seed {run.seed} · {countText(run.agents, "agent")}
-          </small>
+          now.markets.length > 0 && (
+            <small className="clip">
+              Seed {run.seed} · {countText(run.agents, "agent")}
+            </small>
+          )
         )}
       </div>
       <div className="clock">
-        <b className="figure">{clockText(run, now.timeNs)}</b>
+        <b className="figure">{now.markets.length > 0 ? clockText(run, now.timeNs) : UNKNOWN}</b>
         <small>
           {speed}
           {status.phase === "running" && <DataAge receivedMs={connection.receivedMs} />}

@@ -50,6 +50,9 @@ function ForkForm({ from, onDone }: { from: Moment; onDone: () => void }): React
           The fork repeats this run up to event {numberText(from.event)}, changes one parameter, and runs to the end. It
           is recorded as a new run.
         </p>
+        {live.now.agents.some(({ isAi }) => isAi) && (
+          <p className="warning">AI traders will call their models again, at the usual cost.</p>
+        )}
         <label className="field">
           Parameter
           <select

@@ -1,18 +1,22 @@
 import { UNKNOWN, labelText, moneyText, numberText, scopeText } from "../format.ts";
 import { KillProgress } from "../shell/kill-switch.tsx";
+import { LimitDialog } from "./limit-dialog.tsx";
+import type { LimitView } from "../../src/runs/dashboard/state.ts";
 import { useFlight } from "../session/flight.ts";
 import { SeriesChart, sampled } from "../parts/series-chart.tsx";
 import { Table } from "../parts/table.tsx";
 import { Empty, Panel } from "../parts/panel.tsx";
 import { FactList, Meter, Profit } from "../parts/figures.tsx";
-import { type ReactNode, useMemo } from "react";
+import { type ReactNode, useMemo, useState } from "react";
 
 export function RiskView(): ReactNode {
   const {
     desk,
     deskIndex,
+    status,
     history: { points },
   } = useFlight();
+  const [edited, setEdited] = useState<LimitView>();
   const equity = useMemo(() => sampled(points, (point) => point.equity[deskIndex]), [points, deskIndex]);
   const drawdown = useMemo(() => {
     let peak = -Infinity;
@@ -50,7 +54,18 @@ export function RiskView(): ReactNode {
               "text",
             ],
             ["Used", 2, ({ used }) => numberText(used)],
-            ["Allowed", 2, ({ max }) => numberText(max)],
+            [
+              "Allowed",
+              2,
+              (limit) =>
+                status.can.includes("limit") ? (
+                  <button className="button" title="Change this limit" onClick={() => setEdited(limit)}>
+                    {numberText(limit.max)}
+                  </button>
+                ) : (
+                  numberText(limit.max)
+                ),
+            ],
             [
               "Headroom",
               2,
@@ -58,6 +73,7 @@ export function RiskView(): ReactNode {
             ],
           ]}
         />
+        {edited && <LimitDialog desk={desk.name} edited={edited} onClose={() => setEdited(undefined)} />}
       </Panel>
       <Panel title="Stopped">
         {desk.kills.length === 0 ? (

@@ -1,0 +1,39 @@
+import { labelText, scopeText } from "../format.ts";
+import { useFlight } from "../session/flight.ts";
+import { useCommand } from "../session/api.ts";
+import { Dialog, Receipt } from "../parts/dialog.tsx";
+import type { LimitView } from "../../src/runs/dashboard/state.ts";
+import { type ReactNode, useState } from "react";
+
+export function LimitDialog({
+  desk,
+  edited,
+  onClose,
+}: {
+  desk: string;
+  edited: LimitView;
+  onClose: () => void;
+}): ReactNode {
+  const { limit, scope, name, max } = edited;
+  const [receipt, send] = useCommand(useFlight().status.commands);
+  const [value, setValue] = useState(max);
+  return (
+    <Dialog title={`${labelText(limit)}: ${scopeText(edited)}`} onClose={onClose}>
+      <form
+        className="stack"
+        onSubmit={(event) => {
+          event.preventDefault();
+          send({ kind: "limit", desk, scope, name, limit, value });
+        }}
+      >
+        <p>The change applies to the running desk at once, whichever moment is shown.</p>
+        <label className="field">
+          New value
+          <input type="text" data-autofocus required value={value} onChange={({ target }) => setValue(target.value)} />
+        </label>
+        <button className="button primary">Change the limit</button>
+        <Receipt status={receipt} />
+      </form>
+    </Dialog>
+  );
+}
