@@ -1,4 +1,4 @@
-import { cpSync, readFileSync, statSync, truncateSync, writeFileSync } from "node:fs";
+import { cpSync, readFileSync, rmSync, statSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
 import type { Locator, Page } from "playwright-core";
@@ -138,6 +138,7 @@ test("an operator halts, resumes, flattens and changes a limit, and the replay s
   const page = await harness.open(served.url);
   const dialog = page.getByRole("dialog");
   await shows(panel(page, "Orders"), /Working [1-9]/);
+  await button(page, "Theme").click();
   await press(page, "Shift+K");
   await holdEnter(page, /Kill acknowledged/);
   await shows(dialog, /Halt: whole desk.*\b(\d+) of \1 orders? confirmed/s);
@@ -217,6 +218,18 @@ test("the last values stay while the server is down, and a damaged run on the sa
   await shows(page.getByRole("alert").first(), /journal/);
   await shows(panel(page, "Agents"), /quoter-1/);
   forgetFailedRequests();
+});
+
+test("a run with an unreadable journal shows its report, and without one says that there is nothing to show", async () => {
+  const ruined = join(harness.folder, "ruined");
+  cpSync(folder, ruined, { recursive: true });
+  writeFileSync(join(ruined, "journal.tsj"), "not a journal");
+  for (const text of [/journal.*Report/s, /journal.*Nothing to show/s]) {
+    const page = await harness.open((await harness.serve(["dashboard", ruined])).url);
+    await shows(page.getByRole("main"), text);
+    await page.close();
+    rmSync(join(ruined, "report.html"), { force: true });
+  }
 });
 
 test("a run without a desk has a deck, and markup in a message stays text", async () => {

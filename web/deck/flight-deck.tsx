@@ -14,7 +14,13 @@ import type { DeskView } from "../../src/runs/dashboard/state.ts";
 import { type ReactNode, useMemo } from "react";
 
 export function FlightDeck(): ReactNode {
-  const { desk } = useFlight();
+  const { desk, now, status } = useFlight();
+  if (now.markets.length === 0)
+    return (
+      <Empty title={status.phase === "loading" ? "Loading the run" : "Nothing to show"}>
+        The deck needs the run’s journal.
+      </Empty>
+    );
   if (desk === undefined)
     return (
       <div className="view market-deck">
@@ -145,7 +151,7 @@ function AlertsPanel(): ReactNode {
             {labelText(alert)}: {subject}
           </b>
           <p className="muted">
-            {labelText(severity)} since {clockText(run, sinceNs)}. {detail}
+            {labelText(severity)} since {clockText(run, sinceNs)}: {detail}
           </p>
         </div>
       ))}

@@ -3,7 +3,7 @@ import { useFlight } from "../session/flight.ts";
 import { type OrderMarker, OwnOrdersOverlay } from "./own-orders-overlay.ts";
 import { cssToken } from "../parts/series-chart.tsx";
 import type { FillRow, IntentRow, RunInfo } from "../../src/runs/dashboard/state.ts";
-import { type ReactNode, useEffect, useMemo, useRef, useState } from "react";
+import { type ReactNode, useEffect, useMemo, useRef } from "react";
 import {
   BaselineSeries,
   CandlestickSeries,
@@ -32,31 +32,33 @@ export function PriceChart(): ReactNode {
     theme,
   } = useFlight();
   const ref = useRef<HTMLDivElement>(null);
-  const [chart, setChart] = useState<Chart>();
+  const chart = useRef<Chart>(undefined);
   const deskName = desk?.name ?? null;
+  // A new setup means a new chart, which every effect below fills again.
+  const setup = useMemo(() => ({ run, market, hasPosition: deskName !== null }), [run, market, theme, deskName]);
   useEffect(() => {
-    if (ref.current === null) return undefined;
-    const created = build(ref.current, { run, market, hasPosition: deskName !== null });
-    setChart(created);
-    // The effects below use the old chart until the next render.
-    return () => void setTimeout(() => created.api.remove());
-  }, [run, market, theme, deskName]);
+    if (ref.current !== null) chart.current = build(ref.current, setup);
+    return () => {
+      chart.current?.api.remove();
+      chart.current = undefined;
+    };
+  }, [setup]);
 
   useEffect(() => {
-    chart?.candles.setData(
+    chart.current?.candles.setData(
       bars
         .filter((bar) => bar.market === market)
         .map(({ timeNs, open, high, low, close }) => ({ time: barTime(run, timeNs), open, high, low, close })),
     );
-  }, [chart, bars]);
+  }, [setup, bars]);
 
   useEffect(() => {
     // A point is sampled at the end of its bar.
     const byBar = new Map(
       points.map(({ timeNs, positionLots }) => [barTime(run, Math.max(0, timeNs - 1)), positionLots[market]]),
     );
-    chart?.position?.setData(Array.from(byBar, ([time, value]) => ({ time, value })));
-  }, [chart, points]);
+    chart.current?.position?.setData(Array.from(byBar, ([time, value]) => ({ time, value })));
+  }, [setup, points]);
 
   const markers = useMemo(() => {
     // One marker for each bar and kind, or a busy desk would hide the prices.
@@ -79,18 +81,19 @@ export function PriceChart(): ReactNode {
   const orders = desk?.orders.filter((order) => order.market === market) ?? [];
   // Each update brings new objects, but only a new side or price needs a repaint.
   const ordersKey = orders.map(({ side, priceTicks }) => `${side}${priceTicks}`).join();
-  useEffect(() => chart?.overlay.show(markers, orders), [chart, markers, ordersKey]);
+  useEffect(() => chart.current?.overlay.show(markers, orders), [setup, markers, ordersKey]);
 
   const costTicks = desk?.positions.find((held) => held.market === market && held.lots !== 0)?.costTicks ?? null;
   useEffect(() => {
-    if (chart === undefined || costTicks === null) return undefined;
-    const line = chart.candles.createPriceLine({
+    const candles = chart.current?.candles;
+    if (candles === undefined || costTicks === null) return undefined;
+    const line = candles.createPriceLine({
       price: costTicks,
-      color: chart.candles.options().downColor,
+      color: candles.options().downColor,
       lineStyle: LineStyle.Dashed,
     });
-    return () => chart.candles.removePriceLine(line);
-  }, [chart, costTicks]);
+    return () => chart.current?.candles.removePriceLine(line);
+  }, [setup, costTicks]);
 
   return (
     <div
@@ -152,6 +155,8 @@ function build(
           lineType: LineType.WithSteps,
           lineWidth: 1,
           priceLineVisible: false,
+          // The last sample may be a bar old, and would contradict the positions panel.
+          lastValueVisible: false,
           topLineColor: grey,
           bottomLineColor: grey,
           topFillColor1: fill,

@@ -4,7 +4,7 @@ import { createContext, useContext } from "react";
 
 /** The run at the moment shown, which may be in the past, and the user's selection. */
 export interface Flight extends DashboardState {
-  /** The present, which the run bar, the kill switch and the timeline always show. */
+  /** The present, for the run bar, the kill switch and the timeline. */
   readonly live: DashboardState;
   readonly desk: DeskView | undefined;
   readonly deskIndex: number;
