@@ -38,11 +38,12 @@ describe.each(["tarball", "git URL"])("installed from a %s", (source) => {
     inProject("git", "-c", "user.name=a", "-c", "user.email=a@example.com", "commit", "--allow-empty", "-m", "Start");
   });
 
-  test("the package holds every page that its README links to, and no tests", () => {
+  test("the package holds the dashboard, every page that its README links to, and no tests", () => {
     const files = readdirSync(project.file(INSTALLED), { recursive: true, encoding: "utf8" });
     const readme = readFileSync(project.file(`${INSTALLED}/README.md`), "utf8");
     const links = [...readme.matchAll(/\]\(([^):#]+)[)#]/g)].map(([, path]) => path);
     expect(links).toContain("docs/agents.md");
+    expect(files).toContain("dist/web/index.html");
     expect(links.filter((path) => !files.includes(path))).toEqual([]);
     expect(files.filter((path) => /\.(test|contract|soak)\./.test(path))).toEqual([]);
   });
