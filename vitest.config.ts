@@ -25,8 +25,11 @@ const BROWSER = ["test/browser/*.test.ts"];
 // Long by nature: real leases and timeouts, whole recordings, a whole study. CI and the soak run them.
 const SLOW = [
   "test/e2e/desk-{killed,line-cut,process}.test.ts",
-  "test/e2e/{paper,mcp,contest,dashboard}.test.ts",
-  "test/recordings/{recorded-runs,lobster-book,binance-book}.test.ts",
+  "test/e2e/{paper,mcp,contest,dashboard,interrupt,inject,examples}.test.ts",
+  "test/recordings/*.test.ts",
+  "test/import/{binance-recordings,lobster-recording}.test.ts",
+  "test/ops/prometheus.test.ts",
+  "src/server/live-feed/live-feed.test.ts",
   "src/lab/studies/surveillance/study.test.ts",
 ];
 const SOAK = ["{src,test}/**/*.soak.ts"];
