@@ -22,6 +22,8 @@ const PACKAGE = ["test/package/*.test.ts"];
 const MODEL = ["test/real-model/*.test.ts"];
 // These need Chromium.
 const BROWSER = ["test/browser/*.test.ts"];
+// These need anvil, solc or the packages of contracts/package.json.
+const CHAIN = ["{src,test,bench,soak}/**/*.chain.test.ts"];
 // Long by nature: real leases and timeouts, whole recordings, a whole study. CI and the soak run them.
 const SLOW = [
   "{src,test,bench,soak}/**/*.slow.test.ts",
@@ -49,10 +51,13 @@ const reportFile = process.env["TEST_REPORT_FILE"];
 
 export default defineConfig(({ mode }) => ({
   test: {
-    include: { soak: [...SOAK, ...UNIT], slow: SLOW, package: PACKAGE, model: MODEL, browser: BROWSER }[mode] ?? UNIT,
+    include:
+      { soak: [...SOAK, ...UNIT], slow: SLOW, package: PACKAGE, model: MODEL, browser: BROWSER, chain: CHAIN }[mode] ??
+      UNIT,
     exclude: [
       ...EXCLUDED,
       ...(mode === "browser" ? [] : BROWSER),
+      ...(mode === "chain" || mode === "soak" ? [] : CHAIN),
       ...({ soak: [...PACKAGE, ...MODEL], slow: [], package: [], model: [] }[mode] ?? [...SLOW, ...PACKAGE, ...MODEL]),
     ],
     testTimeout: mode === "soak" ? SOAK_TIMEOUT_MS : UNIT_TIMEOUT_MS,

@@ -46,6 +46,11 @@ export const LAYERS: readonly Layer[] = [
   },
   {
     level: 4,
+    folder: "chain",
+    holds: "Ethereum: a local node, endpoints, tokens, transactions, keys, Uniswap, our contracts and their audit",
+  },
+  {
+    level: 4,
     folder: "desk",
     holds: "ingest, signal, risk, execution, portfolio, monitor, and the port that venue adapters implement",
   },
