@@ -40,10 +40,12 @@ import { DeskResults } from "../server/results/desk-results.ts";
 import { writeDecisions } from "../runs/decisions/decision-file.ts";
 import { announceStandIns } from "../runs/inputs/stand-ins.ts";
 import { withRecordingDate } from "../runs/inputs/recording-date.ts";
-import type { DeskContact, VenueContact } from "../server/desk/venue-contact.ts";
+import type { DeskContact } from "../server/desk/venue-contact.ts";
 import { ExchangeDesk } from "../server/connectors/exchange-desk.ts";
 import type { Terminal } from "./terminal.ts";
 import { withoutExchanges } from "../world/scenario/exchange-venues.ts";
+import type { DeskVenues } from "../server/desk/desk-venues.ts";
+import { ServedVenues } from "../server/desk/served-venues.ts";
 
 export interface LiveCommandOptions {
   readonly venue?: Address | undefined;
@@ -82,7 +84,8 @@ export async function liveCommand(file: string, given: LiveCommandOptions): Prom
   if (options.venue !== undefined) {
     const contact = contactOf(scenario, name, options.venue);
     refuseExchangeFolder(folder, "--desk");
-    return trade({ ...setup, scenario: withoutExchanges(scenario), contact, market: contact });
+    const venues = new ServedVenues(scenario, { ...contact, log: (text) => terminal.log(text) });
+    return trade({ ...setup, scenario: withoutExchanges(scenario), contact, venues });
   }
   const contact = exchangeContactOf(scenario, name);
   for (const flag of ["paper", "start", "data"] as const)
@@ -94,7 +97,7 @@ export async function liveCommand(file: string, given: LiveCommandOptions): Prom
     (text) => process.stderr.write(`${text}\n`),
   );
   try {
-    return await trade({ ...setup, scenario: exchanges.scenario, contact, market: { exchanges } });
+    return await trade({ ...setup, scenario: exchanges.scenario, contact, venues: exchanges });
   } finally {
     await exchanges.close();
   }
@@ -106,7 +109,7 @@ interface Trading {
   readonly spec: Scenario["desks"][number];
   readonly folder: DeskFolder;
   readonly contact: DeskContact;
-  readonly market: VenueContact | { readonly exchanges: ExchangeDesk };
+  readonly venues: DeskVenues;
   readonly terminal: Terminal;
   readonly options: LiveCommandOptions;
 }
@@ -117,7 +120,7 @@ async function trade({
   spec: { name, monitor },
   folder,
   contact,
-  market,
+  venues,
   terminal,
   options,
 }: Trading): Promise<number> {
@@ -137,7 +140,7 @@ async function trade({
   let started: DeskProcess | undefined;
   try {
     if (options.takeOver === true) {
-      if ("key" in market) await takeOverAccount(folder, market);
+      if ("key" in contact) await takeOverAccount(folder, contact);
       log(
         `${name} is taken over: its orders are canceled, the house holds its positions, and it is halted until tradeswarm resume`,
       );
@@ -150,7 +153,7 @@ async function trade({
         name,
         factories,
         services,
-        ...market,
+        venues,
         journal: folder.journal,
         tape: options.results === undefined ? undefined : { folder: options.results, files },
         onDesk: (own, kernel) => feed.resolve(new DashboardFeed({ scenario, mode, kernel, desks: [own] })),
@@ -188,7 +191,7 @@ async function trade({
       { folder: folder.path, address: options.port },
       log,
     );
-    const signal = AbortSignal.any([interrupt.signal, ...("exchanges" in market ? [market.exchanges.over] : [])]);
+    const signal = AbortSignal.any([interrupt.signal, ...(venues.over === undefined ? [] : [venues.over])]);
     const end = await attendDesk(desk, { folder, signal, log });
     const session = results?.finish();
     const summary = session ?? summarizeDesk(desk.standalone.desk);

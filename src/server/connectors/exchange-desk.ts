@@ -3,7 +3,6 @@ import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import { RecordKind } from "../../model/record.ts";
 import { readStructured, structuredRecords } from "../../model/structured.ts";
 import type { LineRequest } from "../../venues/remote/exchange-adapter.ts";
-import type { StandaloneDesk } from "../../world/desk/standalone-desk.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
 import { watchFence } from "../desk/fence.ts";
@@ -14,9 +13,10 @@ import { cancelAtExchange } from "./cancel-at-exchange.ts";
 import type { CheckedAccount } from "./exchange-access.ts";
 import { accessExchange, checkAccount } from "./exchange-access.ts";
 import { JOURNAL_MS_MAX, bindExchangeJournal, refuseIfTrading } from "./exchange-journal.ts";
-import type { ExchangeLineOptions } from "./exchange-line.ts";
 import { ExchangeLine } from "./exchange-line.ts";
 import { exchangeText } from "./exchange-text.ts";
+import type { BoundJournal } from "./exchange-journal.ts";
+import type { DeskLead, DeskVenues, LineHost } from "../desk/desk-venues.ts";
 
 const LOOK_MS = 200;
 /** Beyond this, as after the machine has slept, the desk would ask for the fills of the wrong time. */
@@ -30,26 +30,26 @@ export interface ExchangeDeskOptions {
   readonly log: (text: string) => void;
 }
 
-/** What a desk's process provides for its lines. */
-export interface LineHost extends Pick<ExchangeLineOptions, "driver" | "mayTrade"> {
-  readonly standalone: StandaloneDesk;
-  readonly hand: (actor: number, records: Int32Array) => void;
-  /** Ends the process. */
-  readonly onRefused: (reason: string) => void;
-}
-
 /** A desk's accounts at real exchanges, from the checks before its start to its last cancel. */
-export class ExchangeDesk {
+export class ExchangeDesk implements DeskVenues {
+  /** A real market goes on, so a desk ends there only by a signal, after canceling its orders. */
+  readonly endNs = Number.MAX_SAFE_INTEGER;
   /** The scenario by the journal's clock: it starts when the journal began, and ends its duration from now. */
   readonly scenario: Scenario;
   readonly #options: ExchangeDeskOptions;
   readonly #accounts: readonly CheckedAccount[];
   readonly #originUnixMs: number;
+  readonly #market: string;
   readonly #over = new AbortController();
   #lines: readonly ExchangeLine[] = [];
   #looks: NodeJS.Timeout | undefined;
 
-  private constructor(options: ExchangeDeskOptions, accounts: readonly CheckedAccount[], originUnixMs: number) {
+  private constructor(
+    options: ExchangeDeskOptions,
+    accounts: readonly CheckedAccount[],
+    { market, originUnixMs }: BoundJournal,
+  ) {
+    this.#market = market;
     this.#options = options;
     this.#accounts = accounts;
     this.#originUnixMs = originUnixMs;
@@ -94,6 +94,12 @@ export class ExchangeDesk {
   /** Aborts when the desk has traded for the scenario's duration, or its journal has reached its age limit. */
   get over(): AbortSignal {
     return this.#over.signal;
+  }
+
+  connect({ market }: DeskLead): Promise<string> {
+    return market === this.#market
+      ? Promise.resolve(market)
+      : Promise.reject(new UserError("the journal has begun anew: start the standby again"));
   }
 
   openLines({ standalone, driver, hand, mayTrade, onRefused }: LineHost): readonly ExchangeLine[] {

@@ -16,6 +16,12 @@ export function isExchangeMarket(market: string): boolean {
   return MARKET.test(market);
 }
 
+export interface BoundJournal {
+  readonly market: string;
+  /** When the desk's clock shows 0; the same in every epoch. */
+  readonly originUnixMs: number;
+}
+
 export interface ExchangeJournalOptions {
   readonly folder: DeskFolder;
   readonly desk: string;
@@ -26,10 +32,9 @@ export interface ExchangeJournalOptions {
 
 /**
  * Ties a desk's journal to its accounts.
- * @returns the Unix time in milliseconds at which the desk's clock shows 0, the same in every epoch
  * @throws {UserError} if the journal is of other accounts, or too old
  */
-export function bindExchangeJournal({ folder, desk, accounts, beginsAnew }: ExchangeJournalOptions): number {
+export function bindExchangeJournal({ folder, desk, accounts, beginsAnew }: ExchangeJournalOptions): BoundJournal {
   const places = accounts.map(({ spec, facts }) => [
     spec.exchange,
     spec.testnet === true,
@@ -47,14 +52,14 @@ export function bindExchangeJournal({ folder, desk, accounts, beginsAnew }: Exch
       refuseIfTrading(folder);
       beginAnew(folder.journal, database, { market, body: "" });
     }
-    const [, origin, found] = MARKET.exec(marketOf(database)) ?? [];
+    const [bound = "", origin, found] = MARKET.exec(marketOf(database)) ?? [];
     if (found !== digest)
       throw new UserError(
         `${folder.journal} belongs to another exchange or account: check the keys, or name another folder with --desk`,
       );
     if (nowMs - Number(origin) >= JOURNAL_MS_MAX)
       throw new UserError(`${folder.journal} is ${JOURNAL_DAYS_MAX} days old: begin a new one with --take-over`);
-    return Number(origin);
+    return { market: bound, originUnixMs: Number(origin) };
   } finally {
     database.close();
   }

@@ -1,5 +1,3 @@
-import { randomBytes } from "node:crypto";
-import { setTimeout as sleep } from "node:timers/promises";
 import { wakeUpCall } from "../../agents/guard/isolation.ts";
 import type { AgentFactory } from "../../agents/port.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
@@ -14,44 +12,27 @@ import { journalChange } from "../../model/desk-control.ts";
 import type { Desk } from "../../trading/desk.ts";
 import { prepareDesk, StandaloneDesk } from "../../world/desk/standalone-desk.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
-import type { Hello } from "../session/handshake.ts";
-import type { Address, OpenedSession } from "../session/open-session.ts";
-import { openSession } from "../session/open-session.ts";
 import { followAndLead, leadAtOnce } from "../standby/await-lead.ts";
 import { DeskJournalFile } from "../standby/desk-journal-file.ts";
 import { TimedActor } from "./timed-actor.ts";
-import { isPassing, VenueLine } from "./venue-line.ts";
 import { DESK_ISOLATION } from "../../runs/watchdog/watchdog.ts";
 import type { SessionRecorderOptions } from "../../lab/parity/session-recorder.ts";
 import { SessionRecorder } from "../../lab/parity/session-recorder.ts";
-import type { ExchangeDesk } from "../connectors/exchange-desk.ts";
-import { isExchangeMarket } from "../connectors/exchange-journal.ts";
 import { connectPeers } from "../peers/connect-peers.ts";
+import type { DeskLead, DeskLine, DeskVenues } from "./desk-venues.ts";
 
-/** How long a desk that starts waits for a market that does not answer yet. */
-const PATIENCE_MS = 15_000;
-const PAUSE_MS = 100;
-
-/** A market that `tradeswarm serve` runs. */
-interface ServedMarket {
-  readonly address: Address;
-  readonly key: string;
-  readonly exchanges?: undefined;
-}
-
-export type DeskProcessOptions = DeskSetup & (ServedMarket | { readonly exchanges: ExchangeDesk });
-
-interface DeskSetup {
+export interface DeskProcessOptions {
   readonly scenario: Scenario;
   /** Name of the desk in the scenario. */
   readonly name: string;
+  readonly venues: DeskVenues;
   readonly factories: ReadonlyMap<string, AgentFactory>;
   /** What answers the questions of the desk's agents. */
   readonly services?: Services | undefined;
   /** The file that holds what the desk must not forget. */
   readonly journal: string;
   /** Whether it trades at once, or follows the process that does until that is gone. */
-  readonly role: "leader" | "standby";
+  readonly role: DeskLead["role"];
   /** Where to record the session for `tradeswarm parity`. */
   readonly tape?: Pick<SessionRecorderOptions, "folder" | "files"> | undefined;
   /** Called before the desk's first event. The clock counts the events that it handles, as its tape does. */
@@ -59,12 +40,10 @@ interface DeskSetup {
   readonly log: (text: string) => void;
 }
 
-/** What a desk needs to trade: itself, its journal, and sessions with its venues. */
 interface Opening {
   readonly desk: Desk;
   readonly journal: DeskJournalFile;
-  readonly identity: Omit<Hello, "protocol" | "venue">;
-  readonly sessions: readonly OpenedSession[];
+  readonly epoch: number;
 }
 
 /** A desk in a process of its own, with sessions to the venues of a market elsewhere. */
@@ -74,24 +53,21 @@ export class DeskProcess {
   readonly life: number;
   readonly recorder: SessionRecorder | undefined;
   readonly #driver: WallDriver;
-  readonly #lines: readonly Pick<VenueLine, "isUp" | "end">[];
-  readonly #exchanges: ExchangeDesk | undefined;
-  readonly #endNs: Nanos;
+  readonly #lines: readonly DeskLine[];
+  readonly #venues: DeskVenues;
   readonly #journal: DeskJournalFile;
   readonly #ended = new AbortController();
   readonly #outside: Outside;
   #refusal: string | undefined;
 
-  private constructor(options: DeskProcessOptions, { desk, journal, identity, sessions }: Opening) {
-    const { scenario, exchanges, services = {}, tape, log } = options;
-    const { originMs } = exchanges ?? sessions[0];
-    this.#exchanges = exchanges;
-    this.life = identity.life;
-    // A real market goes on, so a desk ends there only by its signal, after canceling its orders.
-    this.#endNs = exchanges === undefined ? scenario.duration : Number.MAX_SAFE_INTEGER;
+  private constructor(options: DeskProcessOptions, { desk, journal, epoch }: Opening) {
+    const { scenario, venues, services = {}, tape, log } = options;
+    const { originMs } = venues;
+    this.#venues = venues;
+    this.life = epoch;
     this.#journal = journal;
     const startNs = Math.max(0, Math.floor((systemClock.nowMs() - originMs) * 1e6));
-    this.recorder = tape && new SessionRecorder(desk, { ...tape, scenario, epoch: identity.life, startNs, log });
+    this.recorder = tape && new SessionRecorder(desk, { ...tape, scenario, epoch, startNs, log });
     const clock = { events: 0, nowNs: 0 };
     options.onDesk?.(desk, clock);
     const count = (): void => {
@@ -103,36 +79,19 @@ export class DeskProcess {
       timed: (actor) => new TimedActor(actor, (spentNs) => this.recorder?.onHandled(kernel.nowNs, spentNs), count),
       journal: this.recorder?.journal,
       startNs,
-      life: identity.life,
+      life: epoch,
     });
-    const { kernel, venues } = this.standalone;
+    const { kernel } = this.standalone;
     this.#outside = new Outside(services);
     this.#driver = new WallDriver(kernel, { clock: systemClock, originMs, outside: this.#outside });
-    const mayTrade = (): boolean => journal.isLeader;
-    this.#lines =
-      options.exchanges === undefined
-        ? venues.map(({ name, relay, actor }, venue) => {
-            const line = new VenueLine({
-              address: options.address,
-              identity: { ...identity, venue: name },
-              relay,
-              hand: (records) => this.hand(actor, records),
-              mayTrade,
-              log,
-              onRefused: ({ message }) => this.#endFor(message),
-            });
-            line.begin(sessions[venue]);
-            return line;
-          })
-        : options.exchanges.openLines({
-            standalone: this.standalone,
-            driver: this.#driver,
-            hand: (actor, records) => this.hand(actor, records),
-            mayTrade,
-            onRefused: (reason) => this.#endFor(reason),
-          });
-    const [first] = this.#lines;
-    const carrier = first instanceof VenueLine ? first.peers : undefined;
+    this.#lines = venues.openLines({
+      standalone: this.standalone,
+      driver: this.#driver,
+      hand: (actor, records) => this.hand(actor, records),
+      mayTrade: () => journal.isLeader,
+      onRefused: (reason) => this.#endFor(reason),
+    });
+    const carrier = this.#lines[0].peers;
     connectPeers(this.standalone, { carrier, driver: this.#driver, log });
     // Restore the desk from its journal first, so that it can be inspected before new events arrive.
     try {
@@ -150,8 +109,7 @@ export class DeskProcess {
    * @throws {UserError} when another process trades, or a venue does not answer, or refuses
    */
   static async start(options: DeskProcessOptions, signal: AbortSignal): Promise<DeskProcess | undefined> {
-    const { scenario, name, role, log } = options;
-    const served = options.exchanges === undefined ? options : undefined;
+    const { scenario, name, venues, role, log } = options;
     let process: DeskProcess | undefined;
     let isFenced = false;
     const notify = (record: Int32Array): void => {
@@ -171,25 +129,15 @@ export class DeskProcess {
       },
     });
     const isolation = { ...DESK_ISOLATION, onFailedIdle: (agent: string) => notify(wakeUpCall(agent)) };
-    const sessions: OpenedSession[] = [];
     try {
-      const { market } = journal;
-      if (served !== undefined && isExchangeMarket(market))
-        throw new UserError(`${options.journal} belongs to a desk at a real exchange: use another folder`);
+      venues.checkJournal?.(options.journal, journal.market);
       let desk = prepareDesk(scenario, { ...options, journal, isolation });
       if (role === "standby") log(`${name} follows`);
       const epoch = await (role === "standby" ? followAndLead(journal, desk.memory, signal) : leadAtOnce(journal));
       if (epoch === undefined) return undefined;
-      if (served === undefined && journal.market !== market)
-        throw new UserError("the journal has begun anew: start the standby again");
-      const identity = { desk: name, key: served?.key ?? "", life: epoch, lifeId: randomBytes(8).toString("hex") };
-      for (const { name: venue } of scenario.venues) {
-        if (served === undefined) break;
-        const session = await openPatiently(served, { ...identity, venue, market: journal.market }, signal);
-        if (session === undefined) return undefined;
-        sessions.push(session);
-      }
-      if (served !== undefined && journal.bind(sessions[0].market)) {
+      const market = await venues.connect({ epoch, market: journal.market, role }, signal);
+      if (market === undefined) return undefined;
+      if (journal.bind(market)) {
         if (desk.memory.lastNs > -Infinity)
           throw new UserError(
             "the market has begun anew, and what the standby knows is of the old one: start it again",
@@ -197,13 +145,13 @@ export class DeskProcess {
         // Agents that left the desk in the old market never existed in this one.
         desk = prepareDesk(scenario, { ...options, journal, isolation });
       }
-      process = new DeskProcess(options, { desk, journal, identity, sessions });
+      process = new DeskProcess(options, { desk, journal, epoch });
       if (isFenced) process.#endFor(REPLACED);
-      log(`${name} trades, epoch ${identity.life}`);
+      log(`${name} trades, epoch ${epoch}`);
       return process;
     } finally {
       if (process === undefined) {
-        for (const { socket } of sessions) socket.destroy();
+        venues.disconnect?.();
         await journal.close();
       }
     }
@@ -242,7 +190,7 @@ export class DeskProcess {
     try {
       const end = await this.#driver.run({
         signal: AbortSignal.any([signal, this.#ended.signal]),
-        untilNs: this.#endNs,
+        untilNs: this.#venues.endNs,
       });
       if (this.#refusal !== undefined)
         throw new UserError(`the desk may not trade any more: ${this.#refusal}`, { exitCode: ExitCode.failed });
@@ -250,7 +198,7 @@ export class DeskProcess {
     } finally {
       // A successor looks after the orders; otherwise nobody would.
       if (this.#refusal !== REPLACED && this.standalone.desk.path.execution.orders.working.length > 0)
-        await this.#exchanges?.cancelLast();
+        await this.#venues.cancelLast?.();
       await this.close();
     }
   }
@@ -274,30 +222,3 @@ export class DeskProcess {
 }
 
 const REPLACED = "another process has taken its place";
-
-/**
- * Opens a session as soon as the venue can be reached. The operator may have mistyped the address and is notified
- * before long; a standby knows that there is a market, and waits for it as the desk would whose place it takes.
- * @returns undefined where the signal came first
- */
-async function openPatiently(
-  { address, role, log }: DeskSetup & ServedMarket,
-  identity: Omit<Hello, "protocol">,
-  signal: AbortSignal,
-): Promise<OpenedSession | undefined> {
-  const untilMs = role === "standby" ? Infinity : performance.now() + PATIENCE_MS;
-  let hasLogged = false;
-  while (!signal.aborted) {
-    const opened = await openSession(address, identity);
-    if (!("refusal" in opened)) return opened;
-    if (!isPassing(opened) || performance.now() > untilMs)
-      throw new UserError(`no session with ${identity.venue}: ${opened.message}`, {
-        // A competing process may be gone at the next start; a usage error is permanent.
-        exitCode: opened.refusal === "fenced" ? ExitCode.failed : ExitCode.usage,
-      });
-    if (!hasLogged) log(`no session with ${identity.venue} yet, trying again: ${opened.message}`);
-    hasLogged = true;
-    await sleep(PAUSE_MS);
-  }
-  return undefined;
-}

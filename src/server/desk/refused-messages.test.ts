@@ -12,6 +12,7 @@ import { attendDesk } from "./attend-desk.ts";
 import { DeskFolder } from "./desk-folder.ts";
 import { DeskProcess } from "./desk-process.ts";
 import type { DeskStatus } from "./desk-status.ts";
+import { ServedVenues } from "./served-venues.ts";
 
 let market: ServedMarket;
 let folder: DeskFolder;
@@ -54,8 +55,12 @@ test("a running desk lists what it has refused, and looks at it once more when a
       scenario: { ...scenario, desks: scenario.desks.map((spec) => ({ ...spec, remote: false })) },
       name: "alpha",
       factories: new Map(),
-      address: market.server.address,
-      key: market.server.keyOf("alpha"),
+      venues: new ServedVenues(scenario, {
+        desk: "alpha",
+        address: market.server.address,
+        key: market.server.keyOf("alpha"),
+        log,
+      }),
       journal: folder.journal,
       role: "leader",
       log,

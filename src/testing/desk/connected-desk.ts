@@ -121,7 +121,7 @@ export class ConnectedDesk {
         scenario: exchanges.scenario,
         name: "alpha",
         factories,
-        exchanges,
+        venues: exchanges,
         journal: folder.journal,
         role: "leader",
         log,

@@ -21,6 +21,7 @@ import { World } from "../../world/world.ts";
 import { scenarioText } from "../scenario-text.ts";
 import { SpawnedDesk } from "./spawned-desk.ts";
 import { statusFaults, worldFaults } from "./world-faults.ts";
+import { ServedVenues } from "../../server/desk/served-venues.ts";
 
 const DESK = "alpha";
 /** However busy the machine is, by then something has happened or never will. */
@@ -143,8 +144,12 @@ export class DeskUnderFire implements AsyncDisposable {
         scenario: this.#scenario,
         name: DESK,
         factories: new Map(),
-        address: this.address,
-        key: this.#server.keyOf(DESK),
+        venues: new ServedVenues(this.#scenario, {
+          desk: DESK,
+          address: this.address,
+          key: this.#server.keyOf(DESK),
+          log: () => undefined,
+        }),
         journal: join(this.#folder, "journal.db"),
         role: "leader",
         log: () => undefined,

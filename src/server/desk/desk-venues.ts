@@ -1,0 +1,55 @@
+import type { Nanos } from "../../core/units.ts";
+import type { WallDriver } from "../../kernel/wall-driver.ts";
+import type { StandaloneDesk } from "../../world/desk/standalone-desk.ts";
+import type { PeerCarrier } from "../peers/peer-carrier.ts";
+
+/** Where a desk's process trades: a served market, or accounts at real venues. Methods are listed in call order. */
+export interface DeskVenues {
+  /** When the desk stops by itself, without canceling its orders. */
+  readonly endNs: Nanos;
+  /** Aborts when the desk should cancel its orders and end. */
+  readonly over?: AbortSignal;
+  /** The value of `performance.now()` at which the desk's clock shows 0. Read after `connect`. */
+  readonly originMs: number;
+  /** Called before the process competes for the lead. @throws {UserError} if the journal does not belong here */
+  checkJournal?(path: string, market: string): void;
+  /**
+   * Called once the process leads.
+   * @returns the market's id, or undefined if the signal came first. A journal of another market begins anew.
+   * @throws {UserError} if the desk must not trade
+   */
+  connect(lead: DeskLead, signal: AbortSignal): Promise<string | undefined>;
+  /** Undoes `connect` when the desk does not start after all. */
+  disconnect?(): void;
+  /** @returns one line for each venue, in the scenario's order */
+  openLines(host: LineHost): readonly DeskLine[];
+  /** Called when the desk ends with working orders and no successor. */
+  cancelLast?(): Promise<void>;
+}
+
+export interface DeskLead {
+  readonly epoch: number;
+  /** The market that the journal was written in; empty for a new journal. */
+  readonly market: string;
+  /** How the process was started. */
+  readonly role: "leader" | "standby";
+}
+
+/** What a desk's process provides for its lines. */
+export interface LineHost {
+  readonly standalone: StandaloneDesk;
+  readonly driver: WallDriver;
+  readonly hand: (actor: number, records: Int32Array) => void;
+  /** Whether the process still holds the lease. Ask right before sending anything that adds risk. */
+  readonly mayTrade: () => boolean;
+  /** Ends the process. */
+  readonly onRefused: (reason: string) => void;
+}
+
+/** A desk's connection to one venue. */
+export interface DeskLine {
+  readonly isUp: boolean;
+  /** Present if the venue relays messages between desks. */
+  readonly peers?: PeerCarrier;
+  end(): void;
+}
