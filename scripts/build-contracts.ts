@@ -6,6 +6,8 @@ import { basename, dirname, join } from "node:path";
 
 const ROOT = join(import.meta.dirname, "..");
 const MODULES: Readonly<Record<string, string>> = {
+  "contracts/HashTimeLock.sol": "src/chain/compiled/hash-time-lock.ts",
+  "contracts/Settlement.sol": "src/chain/compiled/settlement.ts",
   "contracts/TestToken.sol": "src/chain/compiled/test-token.ts",
   "contracts/test/OddToken.sol": "src/testing/compiled/odd-token.ts",
 };
