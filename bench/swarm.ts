@@ -8,20 +8,27 @@ import type { BenchRow } from "./row.ts";
 import { median } from "./row.ts";
 
 const SIZES = [10, 100, 1_000, 10_000];
-const MESSAGES = 300_000;
+const MESSAGES = 200_000;
 const NEIGHBOURS = 8;
 
+interface Habit {
+  /** Every peer takes one turn, so that the run's tables are full; this many go on. */
+  readonly active: number;
+  readonly isSilent: boolean;
+}
+
 /** Each second it tells a neighbour its view of the price. Once a minute it looks at the market, and trades on the gap. */
-const gossiper = defineAgent(({ market, number, peers }) => {
+const gossiper = defineAgent(({ market, number, peers, parameters }) => {
+  const { active, isSilent } = parameters as unknown as Habit;
   let viewTicks = 100_000;
   let turn = number;
   return {
     onStart: (agent) => void agent.setTimer(agent.random("phase").uniform() * NS_PER_SECOND),
     onTimer: (agent) => {
       const neighbour = agent.peers.members("peer")[(number + (++turn % NEIGHBOURS)) % peers];
-      agent.send(neighbour, { type: "view", content: { viewTicks } });
+      if (!isSilent) agent.send(neighbour, { type: "view", content: { viewTicks } });
       if (turn % 60 === 0) agent.requestQuote(market);
-      agent.setTimer(NS_PER_SECOND);
+      if (number <= active) agent.setTimer(NS_PER_SECOND);
     },
     onPeerMessage: (_agent, { content }) => {
       viewTicks = Math.round((viewTicks + (content as { viewTicks: number }).viewTicks) / 2);
@@ -41,38 +48,49 @@ const gossiper = defineAgent(({ market, number, peers }) => {
 
 /** The cost of a peer message by the number of agents, and of an hour of a large swarm. */
 export function benchSwarm(): BenchRow[] {
-  // The sizes take turns, so that a busy machine slows them alike.
-  const turns = [0, 1, 2].map(() => SIZES.map((peers) => run({ peers, light: 0, seconds: MESSAGES / peers })));
-  const costs = SIZES.map((_, size) => median(turns.map((turn) => (1e6 * turn[size].running) / turn[size].delivered)));
+  const costs = [
+    ...costsBySize("peer message, ten talk", () => ({ active: 10, isSilent: false })),
+    ...costsBySize("peer message, all talk", (peers) => ({ active: peers, isSilent: false })),
+    ...costsBySize("waking a peer, no message", (peers) => ({ active: peers, isSilent: true })),
+  ];
   const hour = run({ peers: 1_000, light: 100_000, seconds: 3_600 });
   const bench = "1,000 peers, 100,000 light agents";
   return [
-    ...SIZES.map((peers, size) => ({
-      bench: "peer message",
-      case: `${peers.toLocaleString("en-US")} peers`,
-      value: costs[size],
-      unit: "CPU us",
-    })),
+    ...costs,
     { bench, case: "an hour, with setup", value: hour.setup + hour.running, unit: "CPU s", target: "about 60 CPU s" },
     { bench, case: "delivered", value: hour.delivered, unit: "peer messages" },
     { bench, case: "in all", value: hour.events, unit: "events" },
   ];
 }
 
-function run({
-  peers,
-  light,
-  seconds,
-}: Record<"peers" | "light" | "seconds", number>): Record<"setup" | "running" | "delivered" | "events", number> {
+function costsBySize(bench: string, habitOf: (peers: number) => Habit): BenchRow[] {
+  const costOf = (peers: number): number => {
+    const habit = habitOf(peers);
+    return (1e6 * run({ peers, light: 0, seconds: 1 + MESSAGES / habit.active }, habit).running) / MESSAGES;
+  };
+  // The sizes take turns, so that a busy machine slows them alike.
+  const turns = [0, 1, 2].map(() => SIZES.map(costOf));
+  return SIZES.map((peers, size) => ({
+    bench,
+    case: `${peers.toLocaleString("en-US")} peers`,
+    value: median(turns.map((turn) => turn[size])),
+    unit: "CPU us",
+  }));
+}
+
+function run(
+  { peers, light, seconds }: Record<"peers" | "light" | "seconds", number>,
+  habit: Habit = { active: peers, isSilent: false },
+): Record<"setup" | "running" | "delivered" | "events", number> {
   const noise = { kind: "noise", name: "light", count: light, parameters: { leadIn: "0s", day: "1h", typicalLots: 5 } };
   const scenario = scenarioFrom({
     ...slowDealerScenario({ name: "swarm", seed: 1, simulatedSeconds: seconds }, [noise]),
     ...(light === 0 ? { population: [], sampling: "1h" } : {}),
-    agents: [{ file: "gossiper", name: "peer", count: peers }],
+    agents: [{ file: "gossiper", name: "peer", count: peers, parameters: { ...habit } }],
   });
   const start = cpuSeconds();
   const world = new World(scenario, { journal: discardingJournal, factories: new Map([["gossiper", gossiper]]) });
-  world.kernel.run(0);
+  world.kernel.run(NS_PER_SECOND);
   const ready = cpuSeconds();
   world.kernel.run(world.endNs);
   const { delivered } = world.peers.counts;

@@ -1,7 +1,7 @@
 import { decodePeerMessage } from "../agents/swarm/peers/peer-codec.ts";
 import { PeerDirectory } from "../agents/swarm/peers/peer-directory.ts";
 import type { PeerMessage } from "../agents/swarm/peers/peer-port.ts";
-import type { PeerActors } from "../agents/swarm/peers/peer-router.ts";
+import type { PeerActors, PeerBank } from "../agents/swarm/peers/peer-router.ts";
 import { PeerRouter } from "../agents/swarm/peers/peer-router.ts";
 import type { Actor, ActorContext } from "../kernel/actor.ts";
 import type { Kernel } from "../kernel/kernel.ts";
@@ -10,10 +10,10 @@ import { agentNameOf, groupsOf } from "./scenario/groups.ts";
 import { peers } from "./scenario/peers-schema.ts";
 import type { Scenario } from "./scenario/schema.ts";
 
-export function createPeerRouter(scenario: Scenario, actors: PeerActors): PeerRouter {
+export function createPeerRouter(scenario: Scenario, actors: PeerActors, bank?: PeerBank): PeerRouter {
   const section = scenario.peers ?? peers.parse({});
   const groups = groupsOf(scenario).map(({ spec }) => spec);
-  return new PeerRouter(new PeerDirectory(groups, section.groups), section, actors);
+  return new PeerRouter(new PeerDirectory(groups, section.groups), section, actors, bank);
 }
 
 /** In the market's run, a remote desk's first session stands for the desk. */

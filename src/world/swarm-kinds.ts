@@ -39,6 +39,7 @@ export const SWARM_KINDS: readonly PopulationKind[] = [
       sigmaTicksPerSqrtNs,
       noiseTicks: deviation.describe("How far it expects the price to stray from the value"),
       boldness: z.number().min(-100).max(100).describe("Factor on the log odds that it reports; 1 is truthful"),
+      stakeMax: stake.describe("The most that it pays for a lost round, in ticks times lots"),
     },
     defaults: defaultInformationBrokerParameters,
     create: informationBroker,

@@ -36,6 +36,7 @@ import { driveByRecording, driveLive } from "./driven-books.ts";
 import { instrumentsOf, marketOf, marketsOf } from "./markets.ts";
 import { createLink } from "./network.ts";
 import { Observer } from "./observer.ts";
+import { PeerPayments } from "./peer-payments.ts";
 import { PhaseLog } from "./phase-log.ts";
 import { unitsIn, wholeUnits } from "./scenario/amounts.ts";
 import { OBSERVER_NAME } from "./scenario/check.ts";
@@ -113,6 +114,7 @@ export class World {
   readonly topics: TopicRegistry;
   readonly peers: PeerRouter;
   readonly failures = new AgentFailures();
+  readonly #payments: PeerPayments;
   /** By name. */
   readonly #agents = new Map<string, AgentActor>();
 
@@ -129,11 +131,12 @@ export class World {
       ...(options.tapes === undefined ? {} : { tapes: options.tapes }),
     });
     this.topics = new TopicRegistry(this.kernel);
-    this.peers = createPeerRouter(scenario, peerActorsOf(scenario, this.kernel));
     const journal = this.network === undefined ? options.journal : withKernelTime(options.journal, this.kernel);
     const specs = instrumentsOf(scenario);
     this.assets = new AssetTable(specs.flat());
     this.ledger = new Ledger(this.assets.assets.length);
+    this.#payments = new PeerPayments(this.ledger);
+    this.peers = createPeerRouter(scenario, peerActorsOf(scenario, this.kernel), this.#payments);
     this.venues = scenario.venues.map((_, index) => {
       const listed = specs[index].map((instrument, place) => this.assets.list(instrument, place));
       return createVenue(scenario, { venue: index, listed, ledger: this.ledger, journal });
@@ -249,6 +252,7 @@ export class World {
   #openAccount(agentName: string, actor: number, market: Market, spec: AccountSpec): number {
     const account = this.ledger.openAccount();
     const { listed } = this.listing(market);
+    this.#payments.admit(agentName, account, listed);
     const { assets } = this.assets;
     const base = assets[listed.baseAsset].decimals;
     const quote = assets[listed.quoteAsset].decimals;

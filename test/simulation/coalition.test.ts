@@ -73,7 +73,7 @@ function figure(world: World, name: string): number[] {
 }
 
 describe("a coalition", () => {
-  test("trades at three venues, and its Shapley shares add up to the cash that it gained", () => {
+  test("trades at three venues, and pays each member its Shapley share", () => {
     const world = worldOf();
     expect(exposure(world, MEMBERS).end).toBe(0);
     expect(figure(world, "profit share, ticks x lots")).toEqual([1_100, 500, 600]);
@@ -81,6 +81,8 @@ describe("a coalition", () => {
       .slice(0, 3)
       .map(({ accounts }) => world.ledger.balance(accounts[0], world.assets.indexOf("USD")) - 1e8);
     expect(cents[0] + cents[1] + cents[2]).toBe(2_200);
+    // The lots are valued at 106, midway between 101 and 111.
+    expect([cents[0] + 200 * 106, cents[1] - 100 * 106, cents[2] - 100 * 106]).toEqual([1_100, 500, 600]);
   });
 
   test("unwinds what a defector leaves open", () => {

@@ -191,3 +191,30 @@ describe("bad peer messages", () => {
     }
   });
 });
+
+describe("a payment", () => {
+  const paying = (to: string, amount: number): Record<string, Script> => ({
+    "a-1": { onStart: (agent) => void agent.peers.pay(to, amount) },
+  });
+  const gainsOf = ({ groups, ledger, assets }: World): number[] =>
+    groups.flatMap(({ accounts }) => accounts.map((account) => ledger.balance(account, assets.indexOf("USD")) - 1e8));
+
+  test("moves cash, and is listed in the summary", () => {
+    const { world, summary } = run(paying("b-2", 70));
+    expect(gainsOf(world)).toEqual([-70, 0, 0, 70]);
+    expect(summary?.figures).toEqual({ "a-1": { "paid to b-2, ticks x lots": 70 } });
+  });
+
+  test.each([
+    ["b", 1, '"b" is not an agent with an account of its own'],
+    ["b-1", 1e8 + 1, "its free cash does not cover 100000001 ticks x lots for b-1"],
+  ])("to %s of %d is refused", (to, amount, detail) => {
+    const { world, summary } = run(paying(to, amount));
+    expect(gainsOf(world)).toEqual([0, 0, 0, 0]);
+    expect(summary?.drops).toEqual([{ from: "a-1", cause: "unpaid", count: 1, detail }]);
+  });
+
+  test.each([-1, 0.5, Number.NaN])("of %d is the agent's error", (amount) => {
+    expect(() => run(paying("b-1", amount))).toThrow("peers.pay: tickLots: expected a whole number above 0");
+  });
+});

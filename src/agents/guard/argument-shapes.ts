@@ -136,6 +136,7 @@ export const FEED = optional(
 
 export const ASK = optional(fields<AskOptions>({ latencyNs: optional(DURATION) }));
 
+export const AMOUNT = numberThat("a whole number above 0", (value) => Number.isSafeInteger(value) && value > 0);
 export const FINITE = numberThat("a finite number", Number.isFinite);
 
 /** The router checks the content, and counts what it cannot carry. */

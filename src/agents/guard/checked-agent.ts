@@ -4,6 +4,7 @@ import type { AgentDesk, SignalChoice } from "../agent-desk.ts";
 import type { Market } from "../market.ts";
 import type { NewOrder, RunningAgent, SizedOrder } from "../port.ts";
 import {
+  AMOUNT,
   ASK,
   CHANGE,
   DESK_FIELDS,
@@ -128,6 +129,11 @@ function checkedPeers(agent: Self, gate: Gate): Self["peers"] {
       check("peers.reject: message", RECEIVED_MESSAGE, message);
       check("peers.reject: reason", TEXT, reason);
       agent.peers.reject(message, reason);
+    }),
+    pay: gate.action((to, tickLots) => {
+      check("peers.pay: to", TEXT, to);
+      check("peers.pay: tickLots", AMOUNT, tickLots);
+      return agent.peers.pay(to, tickLots);
     }),
     tally: gate.action((figure, amount) => {
       check("peers.tally: figure", TEXT, figure);

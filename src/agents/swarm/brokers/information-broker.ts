@@ -9,6 +9,7 @@ export interface InformationBrokerParameters {
   readonly sigmaTicksPerSqrtNs: number;
   readonly noiseTicks: number;
   readonly boldness: number;
+  readonly stakeMax: number;
 }
 
 export const defaultInformationBrokerParameters: InformationBrokerParameters = {
@@ -16,9 +17,13 @@ export const defaultInformationBrokerParameters: InformationBrokerParameters = {
   sigmaTicksPerSqrtNs: 1.6e-4,
   noiseTicks: 3,
   boldness: 1,
+  stakeMax: 200,
 };
 
 const EARNED = "earned, ticks x lots";
+
+/** Answered rounds for which it still accepts a bill. */
+const UNSETTLED_MAX = 16;
 
 /** It allows for an answer that travels this much longer than the tender did. */
 const SLACK = 1.2;
@@ -28,17 +33,19 @@ const MARGIN_NS = 5 * NS_PER_MILLISECOND;
 export const informationBroker = defineAgent<InformationBrokerParameters>(({ parameters, fundamental }) => {
   if (fundamental === undefined) throw new Error("a broker needs an entry of its instrument in `fundamentals`");
   /** A buyer has one open tender. Its place here is the tag of that tender's timer. */
-  const buyers: { readonly name: string; tender: Tender | undefined; paidNs: Nanos }[] = [];
+  const buyers: { readonly name: string; tender: Tender | undefined; unsettledNs: Nanos[] }[] = [];
 
   return {
     onPeerMessage: (agent, message) => {
       let place = buyers.findIndex(({ name }) => name === message.from);
-      if (place < 0) place = buyers.push({ name: message.from, tender: undefined, paidNs: -1 }) - 1;
+      if (place < 0) place = buyers.push({ name: message.from, tender: undefined, unsettledNs: [] }) - 1;
       const buyer = buyers[place];
       const payment = PAYMENT.read(agent, message);
-      if (payment !== undefined && payment.closesNs > buyer.paidNs) {
-        buyer.paidNs = payment.closesNs;
-        agent.peers.tally(EARNED, payment.amount);
+      if (payment !== undefined && buyer.unsettledNs.includes(payment.closesNs)) {
+        buyer.unsettledNs = buyer.unsettledNs.filter((closesNs) => closesNs !== payment.closesNs);
+        const amount = Math.max(payment.amount, -parameters.stakeMax);
+        agent.peers.tally(EARNED, amount);
+        if (amount < 0) agent.peers.pay(buyer.name, -amount);
       }
       const tender = TENDER.read(agent, message);
       if (tender === undefined || tender.closesNs === buyer.tender?.closesNs) return;
@@ -47,8 +54,9 @@ export const informationBroker = defineAgent<InformationBrokerParameters>(({ par
       agent.setTimer(Math.max(0, tender.closesNs - travelNs - agent.nowNs), place);
     },
     onTimer: (agent, place) => {
-      const { name, tender } = buyers[place];
+      const { name, tender, unsettledNs } = buyers[place];
       if (tender === undefined) return;
+      if (unsettledNs.push(tender.closesNs) > UNSETTLED_MAX) unsettledNs.shift();
       const { newsDelay, sigmaTicksPerSqrtNs: sigma, noiseTicks, boldness } = parameters;
       const leftNs = Math.max(0, tender.closesNs - agent.nowNs);
       const gapTicks = fundamental.valueAt(Math.max(0, agent.nowNs - newsDelay)) - tender.strikeTicks;

@@ -30,11 +30,6 @@ export const defaultSignalBuyerParameters: SignalBuyerParameters = {
   sizeLots: 20,
 };
 
-/** The name under which a buyer tallies what it owes a broker. */
-export function paidFigure(broker: string): string {
-  return `paid to ${broker}, ticks x lots`;
-}
-
 interface Round extends Tender {
   readonly wagers: Map<string, Wager>;
 }
@@ -54,7 +49,7 @@ export const signalBuyer = defineAgent<SignalBuyerParameters>(({ parameters, mar
     for (const [index, player] of [...wagers.keys()].entries()) {
       if (player === agent.name) continue;
       agent.send(player, PAYMENT.of({ closesNs, amount: gains[index] }));
-      agent.peers.tally(paidFigure(player), gains[index]);
+      if (gains[index] > 0) agent.peers.pay(player, gains[index]);
     }
   };
 

@@ -225,6 +225,7 @@ class CoalitionMember implements AgentHandlers<RunningAgent> {
     this.#unsettled.delete(deal);
     agent.peers.tally("deals", 1);
     agent.peers.tally("profit share, ticks x lots", deal.share);
+    for (const { to, tickLots } of deal.debts) agent.peers.pay(to, tickLots);
   }
 
   #correct(agent: RunningAgent): void {

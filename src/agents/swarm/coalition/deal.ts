@@ -1,6 +1,6 @@
 import type { Lots } from "../../../core/units.ts";
-import type { JointLeg } from "./joint-trade.ts";
-import { matchLegs, shareProfit } from "./joint-trade.ts";
+import type { JointLeg, SidePayment } from "./joint-trade.ts";
+import { matchLegs, shareProfit, sidePayments } from "./joint-trade.ts";
 import type { Terms } from "./messages.ts";
 
 /** One member's view of a joint trade that it has agreed to. */
@@ -32,6 +32,11 @@ export class Deal {
   /** The member's part of the profit, in ticks times lots. */
   get share(): number {
     return shareProfit(this.#traded)[this.terms.legs.indexOf(this.own)];
+  }
+
+  /** What the member owes its partners. */
+  get debts(): SidePayment[] {
+    return sidePayments(this.terms.legs, this.#traded).filter(({ from }) => from === this.own.member);
   }
 
   /** Keeps a member's first report. @returns false if it is not within that member's leg */

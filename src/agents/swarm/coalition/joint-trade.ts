@@ -39,3 +39,35 @@ export function shareProfit(legs: readonly JointLeg[]): number[] {
     matchLegs(legs.filter((_, index) => ((subset >> index) & 1) === 1)).profit;
   return apportion(shapleyValues(legs.length, worthOf));
 }
+
+export interface SidePayment {
+  readonly from: string;
+  readonly to: string;
+  readonly tickLots: number;
+}
+
+/**
+ * The payments that leave each member with its share, when the lots are valued midway between the agreed prices. No
+ * report can move that price, so no lie makes a member pay more than its own leg has gained.
+ */
+export function sidePayments(agreed: readonly JointLeg[], traded: readonly JointLeg[]): SidePayment[] {
+  const pricesOf = (sign: number): number[] =>
+    agreed.filter(({ lots }) => lots * sign > 0).map((leg) => leg.priceTicks);
+  const valueTicks = Math.round((Math.max(...pricesOf(1)) + Math.min(...pricesOf(-1))) / 2);
+  const shares = shareProfit(traded);
+  const members = matchLegs(traded).matched.map(({ member, lots, priceTicks }, index) => ({
+    member,
+    excess: Math.round(lots * (valueTicks - priceTicks)) - shares[index],
+  }));
+  const payments: SidePayment[] = [];
+  for (const payer of members) {
+    for (const payee of members) {
+      const tickLots = Math.min(payer.excess, -payee.excess);
+      if (tickLots <= 0) continue;
+      payments.push({ from: payer.member, to: payee.member, tickLots });
+      payer.excess -= tickLots;
+      payee.excess += tickLots;
+    }
+  }
+  return payments;
+}

@@ -1,6 +1,6 @@
 import { printable } from "../../../core/printable.ts";
 
-/** Why a message was dropped. The network counts its own losses. */
+/** Why a message was dropped or a payment refused. The network counts its own losses. */
 export type PeerDropCause =
   | "unreadable"
   | "unknownAddress"
@@ -9,7 +9,8 @@ export type PeerDropCause =
   | "expired"
   | "unhandled"
   | "forged"
-  | "unreachable";
+  | "unreachable"
+  | "unpaid";
 
 /** One sender's messages that were dropped for one cause. */
 export interface PeerDrop {
@@ -22,6 +23,11 @@ export interface PeerDrop {
 
 export const FIGURES_MAX = 1_000;
 const DETAIL_CHARS_MAX = 200;
+
+/** The figure that sums an agent's payments to another. */
+export function paidFigure(to: string): string {
+  return `paid to ${to}, ticks x lots`;
+}
 
 /** What became of a run's peer messages, and the figures that agents report. */
 export class PeerCounts {

@@ -31,6 +31,8 @@ export interface AgentPeers {
   reject(message: PeerMessage, reason: string): void;
   /** Adds to one of the agent's own figures in the run's summary. */
   tally(figure: string, amount: number): void;
+  /** Pays another agent cash, in ticks times lots of the payer's market. @returns false, and counts why, if it cannot */
+  pay(to: string, tickLots: number): boolean;
 }
 
 /** One agent's access to its peers. */
@@ -43,5 +45,6 @@ export const NO_PEERS: PeerPort = {
   members: () => [],
   reject: () => undefined,
   tally: () => undefined,
+  pay: () => false,
   send: () => undefined,
 };

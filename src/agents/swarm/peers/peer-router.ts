@@ -6,7 +6,7 @@ import type { ActorContext } from "../../../kernel/actor.ts";
 import { RECORD_WORDS, RecordKind } from "../../../model/record.ts";
 import { StructuredWord, notJsonProblem, structuredLength } from "../../../model/structured.ts";
 import { PEER_MESSAGE_BYTES_MAX, decodePeerMessage } from "./peer-codec.ts";
-import { PeerCounts } from "./peer-counts.ts";
+import { PeerCounts, paidFigure } from "./peer-counts.ts";
 import type { PeerDirectory } from "./peer-directory.ts";
 import type { InboxLimits } from "./peer-inbox.ts";
 import { PeerInbox } from "./peer-inbox.ts";
@@ -23,6 +23,14 @@ export interface PeerActors {
   actorOf(host: string): number;
   nameOf(actor: number): string;
 }
+
+/** Keeps the agents' cash. */
+export interface PeerBank {
+  /** @returns why the payment was refused, if it was */
+  pay(from: string, to: string, tickLots: number): string | undefined;
+}
+
+const NO_BANK: PeerBank = { pay: () => "the agents of a desk have no accounts of their own" };
 
 /** An actor that carries agents. */
 export interface PeerRecipient {
@@ -51,16 +59,18 @@ export class PeerRouter {
   readonly #directory: PeerDirectory;
   readonly #limits: PeerLimits;
   readonly #actors: PeerActors;
+  readonly #bank: PeerBank;
   readonly #addresses = new Map<string, Address>();
   readonly #inboxes = new Map<number, PeerInbox>();
   /** The message being sent; all zeros in between. */
   readonly #words = new Int32Array(RECORD_WORDS + PEER_MESSAGE_BYTES_MAX / 4);
   readonly #text = new Uint8Array(this.#words.buffer, 4 * StructuredWord.text, PEER_MESSAGE_BYTES_MAX);
 
-  constructor(directory: PeerDirectory, limits: PeerLimits, actors: PeerActors) {
+  constructor(directory: PeerDirectory, limits: PeerLimits, actors: PeerActors, bank = NO_BANK) {
     this.#directory = directory;
     this.#limits = limits;
     this.#actors = actors;
+    this.#bank = bank;
   }
 
   /** The port of one agent. It fills in the sender, so an agent cannot write under another name. */
@@ -78,6 +88,12 @@ export class PeerRouter {
         this.counts.drop(sender, "unreadable", `${from} cannot read ${message.type}: ${reason}`);
       },
       tally: (figure, amount) => this.counts.tally(from, figure, amount),
+      pay: (to, tickLots) => {
+        const refusal = this.#bank.pay(from, to, tickLots);
+        if (refusal !== undefined) this.counts.drop(from, "unpaid", refusal);
+        else this.counts.tally(from, paidFigure(to), tickLots);
+        return refusal === undefined;
+      },
     };
   }
 

@@ -1,4 +1,4 @@
-import { paidFigure } from "../../../agents/swarm/brokers/signal-buyer.ts";
+import { paidFigure } from "../../../agents/swarm/peers/peer-counts.ts";
 import { Side } from "../../../model/side.ts";
 import { flyScenario, scenarioFrom } from "../../study/fly-scenario.ts";
 import { gainOf } from "../../study/gain.ts";
@@ -34,12 +34,12 @@ export async function runSignalMarket({
     }),
   );
   const perHour = 3_600 / simulatedSeconds;
-  const figures = world.peers.counts.figures.get("buyer-1");
+  const paid = (from: string, to: string): number => world.peers.counts.figures.get(from)?.get(paidFigure(to)) ?? 0;
   // A tick times a lot is a cent.
   const [remote, local] = ["remote-1", "local-1"].map(
-    (broker) => ((figures?.get(paidFigure(broker)) ?? 0) / 100) * perHour,
+    (broker) => ((paid("buyer-1", broker) - paid(broker, "buyer-1")) / 100) * perHour,
   );
   const [book] = world.venues[0].venue.books;
-  const traded = gainOf(world, "buyer", book.bestPriceTicks(Side.buy) || book.lastPriceTicks) * perHour;
-  return { remote, local, buyer: traded - remote - local };
+  const buyer = gainOf(world, "buyer", book.bestPriceTicks(Side.buy) || book.lastPriceTicks) * perHour;
+  return { remote, local, buyer };
 }

@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 
 import { studyResult } from "../../../testing/study-result.ts";
 import { flyScenario, scenarioFrom } from "../../study/fly-scenario.ts";
+import { gainOf } from "../../study/gain.ts";
 import { slowDealerScenario } from "../slow-dealer.ts";
 import { informationBrokers } from "./study.ts";
 
@@ -18,13 +19,13 @@ test("a broker whose answers come too late earns nothing", () => {
   expect(income("link-3s")).toBe(0);
 });
 
-test("a broker books what its buyer pays", async () => {
+test("a broker's account gains what its forecasts earn", async () => {
   const input = slowDealerScenario({ name: "paid", seed: 1, simulatedSeconds: 302 }, [
     { kind: "informationBroker", name: "broker" },
     { kind: "signalBuyer", name: "buyer" },
   ]);
-  const { figures } = (await flyScenario(scenarioFrom(input))).peers.counts;
-  const earned = figures.get("broker-1")?.get("earned, ticks x lots");
+  const world = await flyScenario(scenarioFrom(input));
+  const earned = world.peers.counts.figures.get("broker-1")?.get("earned, ticks x lots");
   expect(earned).toBeGreaterThan(0);
-  expect(figures.get("buyer-1")?.get("paid to broker-1, ticks x lots")).toBe(earned);
+  expect(Math.round(100 * gainOf(world, "broker", 0))).toBe(earned);
 });
