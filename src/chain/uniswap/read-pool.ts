@@ -1,0 +1,93 @@
+import type { Address, PublicClient } from "viem";
+import { zeroAddress } from "viem";
+import { UserError } from "../../core/errors.ts";
+import type { UniswapContracts } from "./abi.ts";
+import { V2_ABI, V3_ABI } from "./abi.ts";
+import type { Pool, Route, V2Pool, V3Pool } from "./pool.ts";
+import { isToken0 } from "./pool.ts";
+
+type Reader = Pick<PublicClient, "readContract">;
+
+/** What never changes about a pool. */
+export type PoolKey =
+  | Pick<V2Pool, "version" | "address" | "token0" | "token1">
+  | Pick<V3Pool, "version" | "address" | "token0" | "token1" | "fee" | "tickSpacing">;
+
+/**
+ * Looks up the pool of each hop at its factory.
+ * @throws {UserError} if one does not exist
+ */
+export function findPools(
+  client: Reader,
+  factories: Pick<UniswapContracts, "v2Factory" | "v3Factory">,
+  route: Route,
+): Promise<PoolKey[]> {
+  const find = async (to: Address, hop: number): Promise<PoolKey> => {
+    const from = route.tokens[hop];
+    const [token0, token1] = isToken0(from, to) ? [from, to] : [to, from];
+    if (route.version === 2) {
+      const address = await client.readContract({
+        address: factories.v2Factory,
+        abi: V2_ABI,
+        functionName: "getPair",
+        args: [from, to],
+      });
+      if (address === zeroAddress) throw new UserError(`Uniswap V2 has no pool of ${from} and ${to}`);
+      return { version: 2, address, token0, token1 };
+    }
+    const fee = route.fees[hop];
+    const address = await client.readContract({
+      address: factories.v3Factory,
+      abi: V3_ABI,
+      functionName: "getPool",
+      args: [from, to, fee],
+    });
+    if (address === zeroAddress) throw new UserError(`Uniswap V3 has no pool of ${from} and ${to} with the fee ${fee}`);
+    const tickSpacing = await client.readContract({ address, abi: V3_ABI, functionName: "tickSpacing" });
+    return { version: 3, address, token0, token1, fee, tickSpacing };
+  };
+  return Promise.all(route.tokens.slice(1).map(find));
+}
+
+export interface ReadPoolOptions {
+  /** Reading takes several calls, so name a block unless the chain stands still. */
+  readonly blockNumber?: bigint | undefined;
+  /** V3: how many ticks to read on each side of the price; 1,000 by default, about 10 %. Each initialised one costs a call. */
+  readonly tickRadius?: number;
+}
+
+/** Reads the state that a twin needs. */
+export async function readPool(
+  client: Reader,
+  key: PoolKey,
+  { blockNumber, tickRadius = 1000 }: ReadPoolOptions = {},
+): Promise<Pool> {
+  const { address } = key;
+  if (key.version === 2) {
+    const [reserve0, reserve1] = await client.readContract({
+      address,
+      blockNumber,
+      abi: V2_ABI,
+      functionName: "getReserves",
+    });
+    return { ...key, reserve0, reserve1 };
+  }
+  const contract = { address, blockNumber, abi: V3_ABI };
+  const [sqrtPriceX96, tick] = await client.readContract({ ...contract, functionName: "slot0" });
+  const liquidity = await client.readContract({ ...contract, functionName: "liquidity" });
+  const wordTicks = 256 * key.tickSpacing;
+  const [first, last] = [tick - tickRadius, tick + tickRadius].map((edge) => Math.floor(edge / wordTicks));
+  const ticks: V3Pool["ticks"][number][] = [];
+  for (let word = first; word <= last; word++) {
+    const bitmap = await client.readContract({ ...contract, functionName: "tickBitmap", args: [word] });
+    const reads = Array.from({ length: 256 }, (_, bit) => bit)
+      .filter((bit) => ((bitmap >> BigInt(bit)) & 1n) === 1n)
+      .map(async (bit) => {
+        const at = word * wordTicks + bit * key.tickSpacing;
+        const [, liquidityNet] = await client.readContract({ ...contract, functionName: "ticks", args: [at] });
+        return { tick: at, liquidityNet };
+      });
+    ticks.push(...(await Promise.all(reads)));
+  }
+  return { ...key, sqrtPriceX96, tick, liquidity, ticks, knownTicks: [first * wordTicks, (last + 1) * wordTicks - 1] };
+}
