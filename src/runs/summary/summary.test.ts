@@ -153,3 +153,10 @@ test("the self-test finds the hash that it has everywhere", () => {
   const { expected, found } = selfTest();
   expect(found).toBe(expected);
 });
+
+test("a market skips what is expected of a desk in another process, but not of a misspelled one", () => {
+  const desks = ["{ name: alpha, remote: true, cash: { USD: 1000 } }"];
+  const expected = ["alpha", "alphas"].map((desk) => `{ value: desks.${desk}.audit.breaches, is: 0 }`);
+  const { expectations } = summarize(run({ desks, expect: expected }, {}), "time");
+  expect(expectations).toMatchObject([{ value: "desks.alphas.audit.breaches", isMet: false }]);
+});

@@ -149,7 +149,11 @@ export interface AssetSummary {
 
 export function summarize(world: World, ended: Summary["ended"]): Summary {
   const result = summarizeWorld(world, ended);
-  return { ...result, expectations: expectationsMet(result, world.scenario.expect) };
+  // A desk in a process of its own has no part in this result.
+  const expected = world.scenario.expect.filter(
+    ({ value }) => !world.sessions.some(({ desk }) => value.startsWith(`desks.${desk}.`)),
+  );
+  return { ...result, expectations: expectationsMet(result, expected) };
 }
 
 function summarizeWorld(world: World, ended: Summary["ended"]): Omit<Summary, "expectations"> {

@@ -14,6 +14,8 @@ export const expected = z
   .refine((each) => (each.is ?? each.atLeast ?? each.atMost) !== undefined, {
     message: "expected is, atLeast or atMost beside value",
   })
-  .describe("Something that must be true in the end; otherwise the run's exit code is 1");
+  .describe(
+    "Something that must be true in the end; otherwise the run's exit code is 1. Skipped for a desk in its own process",
+  );
 
 export type ExpectedValue = z.output<typeof expected>;
