@@ -23,7 +23,7 @@ export function contractPackageFile(specifier: string): string {
 export function installContractPackages(announce: (message: string) => void): void {
   // npm writes this file last.
   if (existsSync(join(CONTRACTS_DIRECTORY, "node_modules", ".package-lock.json"))) return;
-  announce(`installing Uniswap's contracts (GPL) and OpenZeppelin's into ${CONTRACTS_DIRECTORY}`);
+  announce(`installing Uniswap's contracts (GPL) into ${CONTRACTS_DIRECTORY}`);
   const npm = spawnSync("npm ci --omit=dev --ignore-scripts --prefix .", {
     cwd: CONTRACTS_DIRECTORY,
     shell: true,
