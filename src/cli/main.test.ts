@@ -86,6 +86,7 @@ test("help begins with examples, and names every command", async () => {
     "decisions",
     "mcp",
     "surveil",
+    "audit",
     "import",
     "data",
     "bench",

@@ -1,6 +1,7 @@
 import { Command, Option } from "commander";
 import { currentVersions } from "../runs/manifest.ts";
 import { addExchangeCommand, EXCHANGE_EXAMPLES } from "./exchange-program.ts";
+import { addAuditCommand, CONTRACTS_EXAMPLES } from "./contracts-program.ts";
 import { addNewCommand, NEW_EXAMPLES } from "./new-program.ts";
 import { addSweepCommand, SWEEP_EXAMPLES } from "./sweep-program.ts";
 import { addDashboardCommand, portOption } from "./dashboard-program.ts";
@@ -68,6 +69,7 @@ export const EXAMPLES: Readonly<Record<string, readonly (readonly [command: stri
     ["tradeswarm surveil runs/latest", "who spoofed, stuffed, washed, …, with the events that show it"],
     ["tradeswarm surveil runs/latest --json", "the same for programs, with all evidence"],
   ],
+  ...CONTRACTS_EXAMPLES,
   ...DATA_EXAMPLES,
   bench: [["tradeswarm bench --only matching", "the order book against its peers"]],
   soak: [
@@ -251,6 +253,7 @@ export function createProgram(exitWith: (code: number) => void): Command {
       exitWith(await surveilCommand(run, options));
     });
 
+  addAuditCommand(command("audit").addOption(json), exitWith);
   addDataCommands(command, exitWith);
 
   command("bench")

@@ -1,0 +1,120 @@
+import type { Report, Severity } from "./finding.ts";
+import { ETHER_BALANCE, type ExternalCall, TOKEN_BALANCE, type Trace, type Write } from "./trace.ts";
+import type { TracedContract } from "./traced-contract.ts";
+import { comesFrom, isConstant, overlaps, type Slot } from "./value.ts";
+
+/** An external call during which the callee could call back. */
+interface Window {
+  readonly contract: TracedContract;
+  readonly entry: Trace;
+  readonly call: ExternalCall;
+  readonly severity: Severity;
+}
+
+/** Reports external calls that are made while state is out of date, if a function that uses that state can be entered. */
+export function checkReentrancy(contract: TracedContract, report: Report): void {
+  for (const entry of contract.entries) {
+    for (const call of entry.all.calls) {
+      if (call.kind !== "call" && call.kind !== "delegatecall") continue;
+      const isHostile = contract.isChosenByStranger(call.target);
+      if (!isHostile && comesFrom(call.target, "self", "newContract")) continue;
+      const isPrivileged = contract.isPrivileged(entry.guardsOf(call)) || contract.isInitializer(entry);
+      const severity = isPrivileged ? "low" : isHostile ? "high" : "medium";
+      const window = { contract, entry, call, severity } as const;
+      for (const write of entry.all.writes) {
+        if (!write.before.calls.includes(call) || (contract.isInDependency(call) && contract.isInDependency(write)))
+          continue;
+        if (write.isRemote && (!isHostile || call.ether === undefined)) continue;
+        checkLateWrite(window, write, report);
+      }
+      checkBalanceDifference(window, report);
+    }
+  }
+}
+
+function checkLateWrite(window: Window, write: Write, report: Report): void {
+  const { contract, entry, call, severity } = window;
+  const { slot } = write;
+  const earlier = call.before.writes.filter((other) => overlaps([other.slot], slot));
+  // Releasing a lock, or restoring a balance after a failed payment.
+  if (earlier.some((other) => isSetToConstant(other) && other.keys?.origins.join() === write.keys?.origins.join()))
+    return;
+  const open = openEntries(window, write);
+  const line = contract.isInDependency(write) ? "" : ` (line ${contract.program.lineOf(write.site)})`;
+  const what = `${entry.name} ${call.ether === undefined ? "calls another contract" : "sends ether"} before it updates ${slot}${line}`;
+
+  const uses = ({ isView, all }: Trace): boolean =>
+    !isView && (overlaps(all.reads, slot) || (write.overwrites && overlaps(slotsOf(all.writes), slot)));
+  const reentered = overlaps(call.before.reads, slot) ? open.find(uses) : undefined;
+  if (reentered !== undefined) {
+    const isDoubtful =
+      earlier.length > 0 || write.isRemote === true || write.recheckedAfter.includes(call) || isDeposit(window);
+    const way = reentered === entry ? "re-enter it" : `enter ${reentered.name}`;
+    report(
+      call.site,
+      "reentrancy",
+      isDoubtful ? lower(severity) : severity,
+      `${what}; the callee can ${way} with the old value in place`,
+    );
+    return;
+  }
+
+  // State is half updated if one slot has changed and another is yet to.
+  const changed = [
+    ...slotsOf(call.before.writes.filter((other) => !isLock(other))),
+    call.ether === undefined ? TOKEN_BALANCE : ETHER_BALANCE,
+  ];
+  if (earlier.length > 0 || isDeposit(window) || severity === "low") return;
+  for (const reader of open.filter(({ all }) => overlaps(all.reads, slot))) {
+    const other = changed.find((candidate) => overlaps(reader.all.reads, candidate));
+    if (other === undefined || reader === entry) continue;
+    const reason = `${what}; meanwhile ${reader.name} combines the old value with the new ${other}`;
+    report(call.site, reader.isView ? "read-only-reentrancy" : "reentrancy", lower(severity), reason);
+  }
+}
+
+function checkBalanceDifference(window: Window, report: Report): void {
+  const { contract, entry, call, severity } = window;
+  if (!call.before.reads.includes(TOKEN_BALANCE) || contract.isInDependency(call)) return;
+  if (!entry.tokenBalanceReads.some(({ before }) => before.calls.includes(call))) return;
+  const isOnlyPaying = entry.transfers.some(({ site, payer }) => site === call.site && payer === undefined);
+  if (isOnlyPaying || !openEntries(window).includes(entry)) return;
+  const reason = `${entry.name} reads its token balance before and after this call without a lock; a payment in a nested call counts twice`;
+  report(call.site, "reentrancy", severity === "high" ? "medium" : severity, reason);
+}
+
+/** The functions that neither a lock nor a role closes during the call, starting with the calling one. */
+function openEntries({ contract, entry, call }: Window, write?: Write): Trace[] {
+  // A lock for one account does not protect what all accounts share.
+  const locks = call.before.writes.filter(
+    (lock) => isLock(lock) && (lock.keys === undefined || write?.keys !== undefined),
+  );
+  return [entry, ...contract.entries].filter(
+    ({ all }, index) =>
+      (index === 0 || !contract.isPrivileged(all.guards)) && !locks.some(({ slot }) => overlaps(all.checks, slot)),
+  );
+}
+
+/** A lock is recognised by what it does, whatever its name: a slot is tested, then set to a constant. */
+function isLock(write: Write): boolean {
+  return isSetToConstant(write) && overlaps(write.before.checks, write.slot);
+}
+
+function isSetToConstant({ overwrites, value }: Write): boolean {
+  return overwrites && isConstant(value);
+}
+
+/** Collecting tokens before crediting them is the safe order. */
+function isDeposit({ entry, call }: Window): boolean {
+  return entry.transfers.some(
+    ({ site, payer, payee }) => site === call.site && payer !== undefined && comesFrom(payee, "self"),
+  );
+}
+
+function slotsOf(writes: readonly Write[]): Slot[] {
+  return writes.map(({ slot }) => slot);
+}
+
+function lower(severity: Severity): Severity {
+  return severity === "high" ? "medium" : "low";
+}

@@ -1,0 +1,27 @@
+import { type Command, Option } from "commander";
+
+import { SEVERITIES } from "../chain/audit/finding.ts";
+import type { AuditCommandOptions } from "./audit-command.ts";
+import { collect } from "./option-values.ts";
+
+export const CONTRACTS_EXAMPLES = {
+  audit: [
+    ["tradeswarm audit contracts/", "re-entrancy and its relatives, with line and reason"],
+    ["tradeswarm audit src/Vault.sol --remap @oz/=vendor/oz/ --fail-on medium", "one file, strictly"],
+  ],
+} as const;
+
+export function addAuditCommand(command: Command, exitWith: (code: number) => void): void {
+  command
+    .description("check Solidity for re-entrancy, unchecked calls, tx.origin, open initialisers and missing guards")
+    .argument("<paths...>", ".sol files, folders, or a Foundry or Hardhat project")
+    .option("--remap <prefix=folder>", "where imports with this prefix are; may be given several times", collect, [])
+    .option("--solc <folder>", "the npm package of another solc; may be given several times", collect, [])
+    .addOption(
+      new Option("--fail-on <severity>", "exit with 1 from this severity on").choices(SEVERITIES).default("high"),
+    )
+    .action(async (paths: string[], options: AuditCommandOptions) => {
+      const { auditCommand } = await import("./audit-command.ts");
+      exitWith(await auditCommand(paths, options));
+    });
+}
