@@ -24,6 +24,8 @@ const MODEL = ["test/real-model/*.test.ts"];
 const BROWSER = ["test/browser/*.test.ts"];
 // These need anvil, solc or the packages of contracts/package.json.
 const CHAIN = ["{src,test,bench,soak}/**/*.chain.test.ts"];
+// These need servers (Redis, NATS, an S3 store), validators or network namespaces.
+const FLEET = ["{src,test}/**/*.fleet.test.ts"];
 // Long by nature: real leases and timeouts, whole recordings, a whole study. CI and the soak run them.
 const SLOW = [
   "{src,test,bench,soak}/**/*.slow.test.ts",
@@ -52,10 +54,18 @@ const reportFile = process.env["TEST_REPORT_FILE"];
 export default defineConfig(({ mode }) => ({
   test: {
     include:
-      { soak: [...SOAK, ...UNIT], slow: SLOW, package: PACKAGE, model: MODEL, browser: BROWSER, chain: CHAIN }[mode] ??
-      UNIT,
+      {
+        soak: [...SOAK, ...UNIT],
+        slow: SLOW,
+        package: PACKAGE,
+        model: MODEL,
+        browser: BROWSER,
+        chain: CHAIN,
+        fleet: FLEET,
+      }[mode] ?? UNIT,
     exclude: [
       ...EXCLUDED,
+      ...(mode === "fleet" ? [] : FLEET),
       ...(mode === "browser" ? [] : BROWSER),
       ...(mode === "chain" || mode === "soak" ? [] : CHAIN),
       ...({ soak: [...PACKAGE, ...MODEL], slow: [], package: [], model: [] }[mode] ?? [...SLOW, ...PACKAGE, ...MODEL]),
