@@ -198,10 +198,16 @@ export class HostedAgent implements RunningAgent {
 }
 
 /** Undefined for most orders. */
-function handlingOf({ displayLots, hidden, postOnly, expireTimeNs }: NewOrder | SizedOrder): OrderHandling | undefined {
+function handlingOf(order: NewOrder | SizedOrder): OrderHandling | undefined {
+  const { displayLots, hidden, postOnly, expireTimeNs, priorityFeeGwei } = order;
   const slides = postOnly === "slide";
-  const isPlain = displayLots === undefined && hidden !== true && !slides && expireTimeNs === undefined;
-  return isPlain ? undefined : { displayLots, isHidden: hidden, slides, expireTimeNs };
+  const isPlain =
+    displayLots === undefined &&
+    hidden !== true &&
+    !slides &&
+    expireTimeNs === undefined &&
+    priorityFeeGwei === undefined;
+  return isPlain ? undefined : { displayLots, isHidden: hidden, slides, expireTimeNs, priorityFeeGwei };
 }
 
 /**

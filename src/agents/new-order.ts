@@ -37,6 +37,8 @@ export interface NewOrder {
   readonly reduceOnly?: boolean;
   readonly hidden?: boolean;
   readonly selfTradePrevention?: SelfTradePreventionName;
+  /** In a pool: the bid for an early place in the block, in steps of 0.001. Order books ignore it. */
+  readonly priorityFeeGwei?: number;
   /** How a large order is worked off in parts; a desk's agents only. */
   readonly algorithm?: Algorithm;
   /** Exits for the resulting position: a bracket. A desk's agents only, like the next two. */

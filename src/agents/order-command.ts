@@ -38,6 +38,7 @@ export function orderCommand(market: Market, order: NewOrder, orderId: number): 
     displayLots: order.displayLots ?? 0,
     triggerTicks: order.triggerTicks ?? 0,
     expireTimeNs: order.expireTimeNs ?? 0,
+    priorityFeeGwei: order.priorityFeeGwei,
   };
 }
 

@@ -16,7 +16,7 @@ interface StructuredNote {
 }
 
 /** Sends a note to every other actor that listens to its topic now. A few numbers travel in one record. */
-export function sendNote(context: ActorContext, topics: Topics, note: StructuredNote): void {
+export function sendNote(context: ActorContext, topics: Pick<Topics, "listenersOf">, note: StructuredNote): void {
   const { topic, content, sentNs } = note;
   checkInt32(topic, "topic");
   const problem = structuredProblem(note);

@@ -42,6 +42,8 @@ export { wagerGains } from "../agents/swarm/brokers/wagering.ts";
 export { shapleyValues } from "../agents/swarm/coalition/shapley.ts";
 export { median, trimmedMean } from "../agents/swarm/distrust/aggregate.ts";
 export { PeerScreen } from "../agents/swarm/distrust/peer-screen.ts";
+export type { PendingSwap } from "../agents/pending-swap.ts";
+export { pendingSwapOf, pendingTopic } from "../agents/pending-swap.ts";
 export type { Bar } from "../agents/bar.ts";
 export type { Amount, DecimalOrder } from "../agents/new-order.ts";
 export type { Market } from "../agents/market.ts";

@@ -77,6 +77,7 @@ test("help begins with examples, and names every command", async () => {
     "dashboard",
     "backtest",
     "sweep",
+    "chain",
     "exchange",
     "replay",
     "export",

@@ -22,6 +22,7 @@ import type { SoakCommandOptions } from "./soak-command.ts";
 import type { StudyCommandOptions } from "./study-command.ts";
 import type { DecisionsCommandOptions } from "./decisions-command.ts";
 import { CONNECTOR_EXAMPLES, addConnectorCommands, acceptRawData } from "./connector-program.ts";
+import { addChainCommand, CHAIN_EXAMPLES } from "./chain-program.ts";
 
 /** What help begins with, by command; the program's own under the empty name. */
 export const EXAMPLES: Readonly<Record<string, readonly (readonly [command: string, does: string])[]>> = {
@@ -83,6 +84,7 @@ export const EXAMPLES: Readonly<Record<string, readonly (readonly [command: stri
   new: NEW_EXAMPLES,
   sweep: SWEEP_EXAMPLES,
   exchange: EXCHANGE_EXAMPLES,
+  chain: CHAIN_EXAMPLES,
   ...DESK_EXAMPLES,
   ...CONNECTOR_EXAMPLES,
   schema: [["tradeswarm schema > scenario.schema.json", "for an editor that checks YAML"]],
@@ -137,6 +139,7 @@ export function createProgram(exitWith: (code: number) => void): Command {
   addDashboardCommand(command("dashboard").addOption(agents).addOption(data).addOption(runs), exitWith);
   addBacktestCommand(command("backtest").addOption(runs).addOption(json).addOption(quiet), exitWith);
   addSweepCommand(command("sweep").addOption(runs).addOption(json).addOption(quiet), exitWith);
+  addChainCommand(command("chain"), exitWith);
   addExchangeCommand(command("exchange").addOption(data).addOption(runs).addOption(json).addOption(quiet), exitWith);
 
   command("replay")

@@ -24,6 +24,7 @@ import { ProgressBar, showRun } from "./progress.ts";
 import type { RunDashboard } from "./run-dashboard.ts";
 import type { Terminal } from "./terminal.ts";
 import type { AgentStop } from "../agents/guard/isolation.ts";
+import { installLocalChain } from "../chain/local/install.ts";
 
 /** A recorded run and its summary. */
 export interface RecordedFlight {
@@ -68,6 +69,8 @@ export interface FlightParts {
  */
 export async function flyRecorded(options: FlightParts): Promise<RecordedFlight> {
   const { manifest, loaded, terminal, signal, pace, changes, inputs, faultConsole, createDriver } = options;
+  if (manifest.scenario.venues.some(({ localChain }) => localChain !== undefined))
+    installLocalChain((message) => terminal.log(message));
   const bar = new ProgressBar(terminal);
   const startMs = performance.now();
   const log = (text: string): void => {

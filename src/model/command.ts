@@ -12,6 +12,7 @@ export const CommandWord = {
   qtyLots: 6,
   displayLots: 7,
   triggerTicks: 8,
+  priorityFeeMwei: 9,
   expireTimeNs: 10,
   /** Of a replace. */
   revision: 12,
@@ -42,6 +43,17 @@ export interface SubmitOrder {
   readonly triggerTicks?: Ticks;
   /** Good-till-date: the order expires at this time. */
   readonly expireTimeNs?: Nanos;
+  /** At a chain's venue, whose default applies if it is left out. */
+  readonly priorityFeeGwei?: number | undefined;
+}
+
+/** Records hold fees per gas in whole Mwei, so the smallest priority fee is also the step between two. */
+export const MWEI_PER_GWEI = 1_000;
+export const PRIORITY_FEE_GWEI_MIN = 1 / MWEI_PER_GWEI;
+export const PRIORITY_FEE_GWEI_MAX = 1_000_000;
+
+export function toMwei(gwei: number): number {
+  return Math.round(gwei * MWEI_PER_GWEI);
 }
 
 /** Writes a submit command into 16 zeroed or stale words; every word is set. */
@@ -56,6 +68,7 @@ export function writeSubmit(words: Int32Array, doubles: Float64Array, at: number
   words[at + Command.qtyLots] = order.qtyLots;
   words[at + Command.displayLots] = order.displayLots ?? 0;
   words[at + Command.triggerTicks] = order.triggerTicks ?? 0;
+  if (order.priorityFeeGwei !== undefined) words[at + Command.priorityFeeMwei] = toMwei(order.priorityFeeGwei);
   doubles[(at + Command.expireTimeNs) >> 1] = order.expireTimeNs ?? 0;
 }
 

@@ -103,6 +103,11 @@ const table = {
   commitMismatch: [138, "The revealed order does not match the commit."],
   notRevealed: [139, "The batch is over, and the committed order was not revealed."],
   batchVoid: [140, "The auction ended early, before orders could be revealed: the commit is void."],
+
+  // Pools on a chain (docs/pools.md).
+  swapWouldRevert: [160, "Behind the pending swaps ahead of it, the swap would miss its limit. It was not sent."],
+  swapReverted: [161, "The swap was mined, but the price had moved beyond its limit."],
+  gas: [162, "The gas of a swap that reverted, or of the transaction that canceled one."],
 } as const satisfies Record<string, readonly [number, string]>;
 
 export type ReasonName = keyof typeof table;

@@ -4,3 +4,7 @@ export type Side = (typeof Side)[keyof typeof Side];
 export type SideName = keyof typeof Side;
 
 export const SIDE_NAMES = ["buy", "sell"] as const satisfies readonly SideName[];
+
+export function oppositeOf(side: Side): Side {
+  return side === Side.buy ? Side.sell : Side.buy;
+}

@@ -12,6 +12,7 @@ import { applyChange } from "../world/change.ts";
 import type { World, WorldOptions } from "../world/world.ts";
 import type { Manifest } from "./manifest.ts";
 import { RUN_ISOLATION } from "./watchdog/watchdog.ts";
+import { ChainMiner } from "./chain-miner.ts";
 
 export interface FlightOptions {
   readonly clock: Clock;
@@ -49,11 +50,17 @@ export function guardsOf(
 
 /** Runs a world to its end, or to a limit in the options. */
 export async function fly(world: World, options: FlightOptions): Promise<RunEnd> {
-  const outside = options.services && new Outside(options.services);
+  // A replay finds the blocks among its inputs.
+  const isReplay = options.services === undefined && options.inputs !== undefined;
+  const miners = isReplay ? [] : world.chains.map((actor) => new ChainMiner(actor));
+  let { services } = options;
+  for (const miner of miners) services = { ...services, [miner.service]: (number) => miner.block(number as number) };
+  const outside = services && new Outside(services);
   try {
     return await flyWith(outside, world, options);
   } finally {
     outside?.close();
+    for (const miner of miners) await miner.stop();
   }
 }
 

@@ -6,6 +6,7 @@ import { VALUE_NS } from "./desk.ts";
 import { DeskDisk } from "./desk-disk.ts";
 import { DeskOperator } from "./desk-operator.ts";
 import type { DeskOptions } from "./desk-options.ts";
+import { RecordKind } from "../model/record.ts";
 
 /** A desk has something to do each second: when nothing was done for so long, it has hung. */
 const HUNG_NS = 2 * VALUE_NS;
@@ -48,7 +49,8 @@ export class DeskActor implements Actor {
     const { desk } = this;
     this.#begin(context);
     const venue = context.sender < 0 ? -1 : this.#venueActors.indexOf(context.sender);
-    if (venue < 0) this.#onOtherMessage(context, words, at);
+    // A chain announces pending swaps in notes.
+    if (venue < 0 || words[at] === RecordKind.note) this.#onOtherMessage(context, words, at);
     else this.#onVenueMessage(venue, words, at);
     desk.settle();
   }

@@ -30,6 +30,7 @@ import {
 } from "../agents/population/baselines.ts";
 import { RANDOM_TRADER } from "./scenario/contest-schema.ts";
 import { SWARM_KINDS } from "./swarm-kinds.ts";
+import { POOL_KINDS } from "./pool-kinds.ts";
 
 const limitPercent = z
   .number()
@@ -192,6 +193,7 @@ export const POPULATION_KINDS: readonly PopulationKind[] = [
   ...STRATEGY_KINDS,
   ...ROGUE_KINDS,
   ...SWARM_KINDS,
+  ...POOL_KINDS,
   {
     kind: AI_TRADER,
     parameters: aiTraderParameters,

@@ -53,6 +53,8 @@ import { AgentFailures } from "./agent-failures.ts";
 import { liveBooksOf } from "./scenario/exchange-venues.ts";
 import type { PeerRouter } from "../agents/swarm/peers/peer-router.ts";
 import { createPeerRouter, peerActorsOf } from "./peers.ts";
+import { ChainActor } from "../venues/pools/chain-actor.ts";
+import { createChain } from "./create-chain.ts";
 
 /** Agents of one group, for the summary. */
 export interface Group {
@@ -137,8 +139,10 @@ export class World {
     this.ledger = new Ledger(this.assets.assets.length);
     this.#payments = new PeerPayments(this.ledger);
     this.peers = createPeerRouter(scenario, peerActorsOf(scenario, this.kernel), this.#payments);
-    this.venues = scenario.venues.map((_, index) => {
+    this.venues = scenario.venues.map(({ name, localChain }, index) => {
       const listed = specs[index].map((instrument, place) => this.assets.list(instrument, place));
+      if (localChain !== undefined)
+        return createChain(localChain, { name, listed, ledger: this.ledger, journal, topics: this.topics });
       return createVenue(scenario, { venue: index, listed, ledger: this.ledger, journal });
     });
     this.exchange = scenario.exchange && new Exchange(scenario.exchange, this.venues, this.kernel);
@@ -179,6 +183,11 @@ export class World {
       this.recordedFlow = driveByRecording(this.#bookOf(recorded), options.recording, recorded.speed);
     [this.liveFlow] = liveBooksOf(scenario).map((book, _, all) => driveLive(this.#bookOf(book), all.length));
     this.replicated = scenario.ledger === undefined ? undefined : this.#replicate(scenario.ledger);
+  }
+
+  /** The venues that are local chains. */
+  get chains(): readonly ChainActor[] {
+    return this.venues.filter((venue) => venue instanceof ChainActor);
   }
 
   /** The venue and the listing of a market. */

@@ -12,6 +12,7 @@ import type { AskOptions, FeedOptions, OtherLeg } from "../port.ts";
 import { byKind, fields, isObject, numberThat, oneOf, optional, valueThat } from "./shape.ts";
 import { LABEL } from "../swarm/peers/peer-codec.ts";
 import type { NewPeerMessage } from "../swarm/peers/peer-port.ts";
+import { PRIORITY_FEE_GWEI_MAX, PRIORITY_FEE_GWEI_MIN } from "../../model/command.ts";
 
 export const TEXT = valueThat("a text", (value) => typeof value === "string");
 export const INT32 = numberThat("a whole number of at most 2^31 - 1", (value) => value === (value | 0));
@@ -22,6 +23,10 @@ const NUMBER = numberThat("a number", () => true);
 /** Already converted to ticks or lots. Such fields are listed so that errors can suggest them. */
 const DECIMAL = optional(NUMBER);
 const FLAG = valueThat("true or false", (value) => typeof value === "boolean");
+const PRIORITY_FEE = numberThat(
+  `${PRIORITY_FEE_GWEI_MIN} to ${PRIORITY_FEE_GWEI_MAX}`,
+  (gwei) => gwei >= PRIORITY_FEE_GWEI_MIN && gwei <= PRIORITY_FEE_GWEI_MAX,
+);
 const SIDE = oneOf(SIDE_NAMES);
 const MARKET = valueThat("a market", isObject);
 const SLICED = { durationNs: NUMBER, slices: NUMBER };
@@ -88,6 +93,7 @@ export const ORDER = fields<DecimalOrder>(
     reduceOnly: optional(FLAG),
     hidden: optional(FLAG),
     selfTradePrevention: optional(oneOf(Object.keys(SelfTradePrevention))),
+    priorityFeeGwei: optional(PRIORITY_FEE),
     algorithm: optional(ALGORITHM),
     exits: optional(EXITS),
     trailTicks: optional(NUMBER),

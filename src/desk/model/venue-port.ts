@@ -14,6 +14,8 @@ export interface OrderHandling {
   readonly slides?: boolean | undefined;
   /** When an order that is good till a date ends, by the venue's clock. */
   readonly expireTimeNs?: Nanos | undefined;
+  /** The bid for an early place in a block. Venues without blocks ignore it. */
+  readonly priorityFeeGwei?: number | undefined;
 }
 
 /** An order as it leaves the desk. */

@@ -13,6 +13,9 @@ export function accountNames(world: World): ReadonlyMap<number, string> {
   }
   for (const { name, accounts } of world.desks) for (const account of accounts) names.set(account, name);
   for (const { actor, account } of world.sessions) names.set(account, world.kernel.nameOf(actor));
+  for (const { venue } of world.chains)
+    for (const [index, { account }] of venue.pools.entries())
+      names.set(account, `${venue.listed[index].instrument.symbol} pool`);
   const flow = world.recordedFlow;
   if (flow !== undefined) {
     names.set(flow.accounts.maker, "recorded-maker");

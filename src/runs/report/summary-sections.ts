@@ -9,6 +9,7 @@ import { countText } from "./summary-section.ts";
 import { surveillanceSection } from "./surveillance-section.ts";
 import { historySections } from "./history-section.ts";
 import { auctionSections, incidentSections, leaderSections } from "./timeline-sections.ts";
+import { chainSection } from "./chain-section.ts";
 
 const PLACE_ROWS_MAX = 20;
 
@@ -19,6 +20,7 @@ export function summarySections(summary: Summary): readonly SummarySection[] {
     ...(summary.inputNotes === undefined ? [] : [notesSection(summary.inputNotes)]),
     ...historySections(summary.history),
     ...instruments.map(instrumentSection),
+    ...(summary.chains ?? []).map(chainSection),
     ...incidentSections(summary),
     ...auctionSections(summary),
     ...(groups.length === 0 ? [] : [groupSection(groups)]),

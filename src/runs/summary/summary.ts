@@ -33,6 +33,7 @@ import { type PlaceSummary, summarizePlaces } from "./place-summary.ts";
 import type { PeersSummary } from "./peers-summary.ts";
 import { summarizePeers } from "./peers-summary.ts";
 import type { BehaviourSummary } from "../behaviour/behaviour.ts";
+import { type ChainSummary, summarizeChains } from "./chain-summary.ts";
 
 /** What a run came to, for people and programs. Amounts are decimal text. */
 export interface Summary {
@@ -58,6 +59,7 @@ export interface Summary {
   readonly faultNotes?: readonly string[] | undefined;
   readonly auctions?: readonly AuctionSummary[] | undefined;
   readonly leaders?: readonly LeaderSummary[] | undefined;
+  readonly chains?: readonly ChainSummary[] | undefined;
   readonly money: readonly AssetSummary[];
   /** Desks that host agents, which are not among the groups. */
   readonly desks: readonly DeskSummary[];
@@ -189,6 +191,7 @@ function summarizeWorld(world: World, ended: Summary["ended"]): Omit<Summary, "e
     faultNotes: unlessEmpty(faultNotes(world, simulatedNs)),
     auctions: unlessEmpty(summarizeAuctions(world)),
     leaders: unlessEmpty(leaders),
+    chains: unlessEmpty(summarizeChains(world)),
     desks,
     money: world.assets.assets.map((asset, index) => {
       const sum = world.ledger.total(index);

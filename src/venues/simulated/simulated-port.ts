@@ -91,6 +91,7 @@ export class SimulatedPort implements VenuePort {
         qtyLots: order.qtyLots,
         displayLots,
         expireTimeNs,
+        priorityFeeGwei: order.handling?.priorityFeeGwei,
       });
     });
   }

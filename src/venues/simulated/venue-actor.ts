@@ -194,8 +194,7 @@ export class VenueActor extends VenueSource implements Actor {
     this.notifyCommand(nowNs, words, doubles, at);
     this.statistics.countCommand(words, at);
     this.venue.apply(words, doubles, at, nowNs);
-    this.#sendReports(context);
-    this.#publish(context);
+    this.flush(context);
     this.#watchExpiry(context, instrument);
     this.#watchRules(context);
   }
@@ -246,8 +245,7 @@ export class VenueActor extends VenueSource implements Actor {
   #expire(context: ActorContext, instrument: number): void {
     this.#expiryTimersNs[instrument] = Infinity;
     this.venue.expire(instrument, this.#timeOf(context));
-    this.#sendReports(context);
-    this.#publish(context);
+    this.flush(context);
     this.#watchExpiry(context, instrument);
     this.#watchRules(context);
   }
@@ -262,8 +260,7 @@ export class VenueActor extends VenueSource implements Actor {
   #wake(context: ActorContext): void {
     this.#wakeTimerNs = Infinity;
     this.venue.wake(this.#timeOf(context));
-    this.#sendReports(context);
-    this.#publish(context);
+    this.flush(context);
     this.#watchRules(context);
   }
 
@@ -292,8 +289,9 @@ export class VenueActor extends VenueSource implements Actor {
     this.#expiryTimers[instrument] = context.setTimer(Math.ceil(nextNs), EXPIRY_TAGS + instrument);
   }
 
-  /** Publishes changes of the public book to listeners and subscribers. */
-  #publish(context: ActorContext): void {
+  /** Sends the new reports to their owners, and publishes changes of the public book. */
+  protected flush(context: ActorContext): void {
+    this.#sendReports(context);
     this.notifyDeltas(this.venue.deltas);
     this.#feed.publish(context);
   }

@@ -5,7 +5,7 @@ import type { Instrument } from "../../model/instrument.ts";
 import { PRICE_TICKS_MAX, createInstrument } from "../../model/instrument.ts";
 import type { Listed } from "../../model/listing.ts";
 import { AssetTable } from "../../model/listing.ts";
-import { RECORDED_CREDIT_UNITS, unitsProblem, wholeUnits } from "./amounts.ts";
+import { gridSteps, RECORDED_CREDIT_UNITS, unitsProblem, wholeUnits } from "./amounts.ts";
 import type { Finding, Path } from "./finding.ts";
 import { groupsOf } from "./groups.ts";
 import type { Scenario } from "./schema.ts";
@@ -92,6 +92,14 @@ function checkAmounts(scenario: Scenario, places: readonly Place[]): Finding[] {
       supply[asset] += BigInt(DRIVING_ACCOUNTS * Math.floor(RECORDED_CREDIT_UNITS / Math.max(1, live.length)));
     }
   }
+  for (const [index, { name, localChain }] of scenario.venues.entries()) {
+    for (const [symbol, { liquidity }] of Object.entries(localChain?.pools ?? {})) {
+      const listed = market(symbol, name);
+      if (listed === undefined || addPool(supply, listed, liquidity)) continue;
+      const message = `with this, the pools hold more than can be counted exactly: found ${liquidity}`;
+      findings.push({ path: ["venues", index, "localChain", "pools", symbol, "liquidity"], message });
+    }
+  }
   for (const { path, spec } of groupsOf(scenario)) {
     const listed = market(spec.symbol, spec.venue);
     // An agent on a desk trades on the desk's account, and its own is never opened.
@@ -130,6 +138,16 @@ function checkAmounts(scenario: Scenario, places: readonly Place[]): Finding[] {
     }
   }
   return findings;
+}
+
+/** Adds a pool's two assets to the supply. @returns whether both can still be counted */
+function addPool(supply: bigint[], listed: Listed, liquidity: string): boolean {
+  const { instrument, baseAsset, quoteAsset } = listed;
+  const lots = gridSteps(liquidity, instrument.lot.text);
+  if (lots === Infinity) return false;
+  supply[baseAsset] += BigInt(lots) * BigInt(listed.lotUnits);
+  supply[quoteAsset] += BigInt(lots) * BigInt(instrument.referencePriceTicks) * BigInt(listed.tickLotUnits);
+  return supply[baseAsset] <= SUPPLY_UNITS_MAX && supply[quoteAsset] <= SUPPLY_UNITS_MAX;
 }
 
 /** What the action makes; undefined when it refuses, and then its problems are findings below the path. */

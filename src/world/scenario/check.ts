@@ -20,6 +20,7 @@ import { checkContest } from "./entrants.ts";
 import { checkExchanges } from "./exchange-venues.ts";
 import { checkPeers } from "./check-peers.ts";
 import { checkTracking } from "./check-tracking.ts";
+import { checkLocalChains } from "./check-local-chain.ts";
 
 /** The longest run: as long as a fundamental's path can be. */
 const DURATION_NS_MAX = PATH_SECONDS_MAX * NS_PER_SECOND;
@@ -48,6 +49,7 @@ export function checkScenario(scenario: Scenario): Finding[] {
     ...checkWhole(scenario),
     ...checkFees(scenario),
     ...checkExchanges(scenario),
+    ...checkLocalChains(scenario),
     ...checkListings(scenario),
     ...checkTracking(scenario),
     ...checkRules(scenario),

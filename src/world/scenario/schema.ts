@@ -20,6 +20,7 @@ import {
 } from "./fields.ts";
 import { contest } from "./contest-schema.ts";
 import { peers } from "./peers-schema.ts";
+import { localChain } from "./local-chain-schema.ts";
 
 const instrument = z
   .strictObject({
@@ -67,6 +68,7 @@ const venue = z
       .boolean()
       .optional()
       .describe("Confirms that the key cannot withdraw, at an exchange where that cannot be checked"),
+    localChain: localChain.optional(),
     computeDelay: duration.prefault("0s").describe("How long the venue is busy with each message"),
     fees: fees.prefault({}),
     rules: venueRules.prefault({}),

@@ -1,0 +1,148 @@
+import type { Address, Hash, Hex, LocalAccount } from "viem";
+import { concat, keccak256, pad, toHex } from "viem";
+import { privateKeyToAccount } from "viem/accounts";
+import type { BlockPlan, MinedBlock, PlannedPool, PlannedSwap } from "../block-plan.ts";
+import { RUN_TOKEN_DECIMALS } from "../block-plan.ts";
+import type { Call } from "../call.ts";
+import { TEST_TOKEN } from "../compiled/test-token.ts";
+import type { UniswapContracts } from "../uniswap/abi.ts";
+import type { Pool } from "../uniswap/pool.ts";
+import { isToken0, routeThrough } from "../uniswap/pool.ts";
+import { readPool } from "../uniswap/read-pool.ts";
+import { swapCall, swapsOf } from "../uniswap/swaps.ts";
+import { createPool, deployUniswap } from "./deploy-uniswap.ts";
+import { LocalChain } from "./local-chain.ts";
+
+/** Every run starts at 2026-01-01 on the chain's clock, a day after the genesis block. */
+const START_SECONDS = 1_767_225_600;
+const SWAP_GAS_MAX = 5_000_000n;
+/** The run's ledger decides what an account can afford, so a wallet never runs dry. */
+const WALLET_FUNDS = 1n << 160n;
+/** Where OpenZeppelin's ERC20 keeps its two mappings. */
+const BALANCES_SLOT = "0x00";
+const ALLOWANCES_SLOT = "0x01";
+
+interface Wallet {
+  readonly account: LocalAccount;
+  nonce: number;
+}
+
+/** The chain of a run. Times, nonces, fees and order are all set, so the same plans give the same state roots. */
+export class RunChain {
+  /** By number. */
+  readonly blocks: MinedBlock[] = [];
+  readonly #node: LocalChain;
+  readonly #contracts: UniswapContracts;
+  readonly #tokens = new Map<string, Address>();
+  readonly #pools: Pool[] = [];
+  readonly #wallets = new Map<string, Wallet>();
+
+  static async start(pools: readonly PlannedPool[]): Promise<RunChain> {
+    // Without these flags anvil keeps every block's state and transactions, and spills them into the home directory.
+    const flags = ["--prune-history", "--transaction-block-keeper=64"];
+    const node = await LocalChain.start({ genesisSeconds: START_SECONDS - 86_400, flags });
+    try {
+      await node.control.setBlockTimestampInterval({ interval: 1 });
+      const chain = new RunChain(node, await deployUniswap(node));
+      await chain.#createPools(pools);
+      return chain;
+    } catch (error) {
+      await node.stop();
+      throw error;
+    }
+  }
+
+  private constructor(node: LocalChain, contracts: UniswapContracts) {
+    this.#node = node;
+    this.#contracts = contracts;
+  }
+
+  stop(): Promise<void> {
+    return this.#node.stop();
+  }
+
+  async mine({ seconds, baseFeeWei, transactions }: BlockPlan): Promise<void> {
+    const { client, control, chainId } = this.#node;
+    await control.setNextBlockBaseFeePerGas({ baseFeePerGas: baseFeeWei });
+    await control.setNextBlockTimestamp({ timestamp: BigInt(START_SECONDS + seconds) });
+    const hashes: Hash[] = [];
+    for (const { sender, priorityFeeWei, swap } of transactions) {
+      const wallet = this.#wallets.get(sender) ?? (await this.#openWallet(sender));
+      const { address } = wallet.account;
+      const serializedTransaction = await wallet.account.signTransaction({
+        ...(swap === undefined ? { to: address } : this.#callOf(swap, address)),
+        chainId,
+        nonce: wallet.nonce++,
+        gas: SWAP_GAS_MAX,
+        maxFeePerGas: baseFeeWei + priorityFeeWei,
+        maxPriorityFeePerGas: priorityFeeWei,
+      });
+      hashes.push(await client.sendRawTransaction({ serializedTransaction }));
+    }
+    await this.#node.mine();
+    const receipts: MinedBlock["receipts"][number][] = [];
+    for (const hash of hashes) {
+      const { gasUsed, logs } = await client.getTransactionReceipt({ hash });
+      const swap = swapsOf(logs).at(0);
+      receipts.push({
+        gas: Number(gasUsed),
+        ...(swap && { swapped: { amountIn: swap.amountIn, amountOut: swap.amountOut } }),
+      });
+    }
+    this.blocks.push({ number: this.blocks.length, stateRoot: (await client.getBlock()).stateRoot, receipts });
+  }
+
+  #callOf(swap: PlannedSwap, recipient: Address): Call {
+    const route = routeThrough(this.#pools[swap.pool], swap);
+    return swapCall(this.#contracts, {
+      ...swap,
+      route,
+      recipient,
+      deadline: BigInt(START_SECONDS + swap.deadlineSeconds),
+    });
+  }
+
+  async #createPools(planned: readonly PlannedPool[]): Promise<void> {
+    const { client } = this.#node;
+    const pools: NonNullable<MinedBlock["pools"]>[number][] = [];
+    for (const pool of planned) {
+      const tokens = [await this.#tokenOf(pool.base), await this.#tokenOf(pool.quote)] as const;
+      const key = await createPool(this.#node, this.#contracts, { ...pool, tokens });
+      // The position's edges are rounded outwards, by less than the widest tick spacing.
+      const state = await readPool(client, key, { tickRadius: pool.tickRadius + 200 });
+      this.#pools.push(state);
+      pools.push({ state, isBaseToken0: isToken0(...tokens) });
+    }
+    this.blocks.push({ number: 0, stateRoot: (await client.getBlock()).stateRoot, receipts: [], pools });
+  }
+
+  async #tokenOf(symbol: string): Promise<Address> {
+    const token =
+      this.#tokens.get(symbol) ?? (await this.#node.deploy(TEST_TOKEN, [symbol, symbol, RUN_TOKEN_DECIMALS]));
+    this.#tokens.set(symbol, token);
+    return token;
+  }
+
+  /** Writes balances and allowances into the state, so that blocks hold nothing but the agents' transactions. */
+  async #openWallet(name: string): Promise<Wallet> {
+    const { control } = this.#node;
+    const wallet = { account: privateKeyToAccount(keccak256(toHex(name))), nonce: 0 };
+    const owner = wallet.account.address;
+    await control.setBalance({ address: owner, value: WALLET_FUNDS });
+    const routers = [this.#contracts.v2Router, this.#contracts.v3Router];
+    const slots = [
+      entryOf(BALANCES_SLOT, owner),
+      ...routers.map((router) => entryOf(entryOf(ALLOWANCES_SLOT, owner), router)),
+    ];
+    for (const address of this.#tokens.values())
+      for (const index of slots)
+        await control.setStorageAt({ address, index, value: toHex(WALLET_FUNDS, { size: 32 }) });
+    this.#wallets.set(name, wallet);
+    return wallet;
+  }
+}
+
+/** The storage slot of an entry in a Solidity mapping. */
+function entryOf(mapping: Hex, key: Address): Hash {
+  return keccak256(concat([pad(key), pad(mapping)]));
+}

@@ -1,0 +1,79 @@
+import type { MinedBlock } from "../../chain/block-plan.ts";
+import type { Pool } from "../../chain/uniswap/pool.ts";
+import { Side } from "../../model/side.ts";
+import type { Swap } from "./mempool.ts";
+import type { PoolMarket, PoolQuote } from "./pool-market.ts";
+
+/** A swap in a block. */
+export interface Included {
+  readonly swap: Swap;
+  readonly market: PoolMarket;
+  readonly before: Pool;
+  /** Undefined if it reverts or was canceled. */
+  readonly result: PoolQuote | undefined;
+}
+
+type Traded = Included & { readonly result: PoolQuote };
+
+/** A swap between another account's swap on the same side and its reversal, all in one pool and block. */
+export interface Sandwiched {
+  readonly block: number;
+  readonly victim: Swap;
+  /** An account. */
+  readonly searcher: number;
+  /** Compared with the same block without the searcher's first swap. */
+  readonly lostTickLots: number;
+}
+
+/** What has happened on a run's chain. */
+export class ChainLog {
+  blocks = 0;
+  stateRoot: string | undefined;
+  swaps = 0;
+  reverted = 0;
+  canceled = 0;
+  /** Never mined: past the deadline, or beyond the pool's liquidity. */
+  dropped = 0;
+  gas = 0;
+  priorityFeesMwei = 0n;
+  readonly sandwiched: Sandwiched[] = [];
+
+  add({ number, stateRoot, receipts }: MinedBlock, included: readonly Included[]): void {
+    this.blocks = number;
+    this.stateRoot = stateRoot;
+    for (const [place, { swap, result }] of included.entries()) {
+      if (result !== undefined) this.swaps++;
+      else if (swap.isCanceled) this.canceled++;
+      else this.reverted++;
+      this.gas += receipts[place].gas;
+      this.priorityFeesMwei += BigInt(receipts[place].gas) * BigInt(swap.priorityFeeMwei);
+    }
+    const traded = included.filter((each): each is Traded => each.result !== undefined);
+    for (const trades of Map.groupBy(traded, ({ market }) => market).values()) this.#findSandwiches(trades);
+  }
+
+  #findSandwiches(trades: readonly Traded[]): void {
+    const lastOf = new Map<number, number>();
+    for (const [place, { swap }] of trades.entries()) {
+      const last = lastOf.get(swap.owner);
+      lastOf.set(swap.owner, place);
+      if (last === undefined) continue;
+      const front = trades[last];
+      // Two unrelated swaps of one account rarely match in size.
+      if (front.swap.side === swap.side || Math.abs(front.swap.qtyLots - swap.qtyLots) > swap.qtyLots / 10) continue;
+      lastOf.delete(swap.owner);
+      this.#addVictims(front, trades.slice(last + 1, place));
+    }
+  }
+
+  #addVictims({ swap: front, market, before }: Traded, between: readonly Traded[]): void {
+    let pool = before;
+    for (const { swap: victim, result } of between) {
+      const undisturbed = market.quote(pool, victim);
+      if (undisturbed === undefined) continue;
+      pool = undisturbed.pool;
+      const lostTickLots = (victim.side === Side.buy ? 1 : -1) * (result.tickLots - undisturbed.tickLots);
+      if (lostTickLots > 0) this.sandwiched.push({ block: this.blocks, victim, searcher: front.owner, lostTickLots });
+    }
+  }
+}

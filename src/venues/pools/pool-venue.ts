@@ -1,0 +1,222 @@
+import type { PendingSwap } from "../../agents/pending-swap.ts";
+import { throughTouch } from "../../agents/population/quantise.ts";
+import type { MinedBlock } from "../../chain/block-plan.ts";
+import type { Pool } from "../../chain/uniswap/pool.ts";
+import { assert } from "../../core/assert.ts";
+import { exactJson } from "../../core/exact-json.ts";
+import type { Nanos } from "../../core/units.ts";
+import { Admission } from "../../market/book/admission.ts";
+import { FEE_ACCOUNT } from "../../market/ledger.ts";
+import type { VenueOptions } from "../../market/venue.ts";
+import { Venue } from "../../market/venue.ts";
+import { CommandWord, EVERY_INSTRUMENT, MWEI_PER_GWEI } from "../../model/command.ts";
+import { FlagBits, isPriced, isStop, sideOf } from "../../model/order-flags.ts";
+import { Reason } from "../../model/reason.ts";
+import { RecordKind } from "../../model/record.ts";
+import { SIDE_NAMES } from "../../model/side.ts";
+import type { Included } from "./chain-log.ts";
+import { ChainLog } from "./chain-log.ts";
+import type { Swap } from "./mempool.ts";
+import { isWithinLimit, Mempool } from "./mempool.ts";
+import { PoolBook } from "./pool-book.ts";
+import type { PoolTerms } from "./pool-market.ts";
+
+export const PENDING_MAX = 1_000;
+/** About twice what a swap takes. */
+const RESERVED_GAS = 250_000;
+
+export interface ChainTerms {
+  /** By instrument. */
+  readonly pools: readonly PoolTerms[];
+  readonly blockNs: Nanos;
+  readonly deadlineNs: Nanos;
+  readonly swapsPerBlock: number;
+  readonly slippageBps: number;
+  readonly baseFeeMwei: number;
+  readonly priorityFeeMwei: number;
+}
+
+/** A venue whose orders are swaps: each waits for a block, and then trades in full or reverts. */
+export class PoolVenue extends Venue {
+  readonly terms: ChainTerms;
+  readonly pools: readonly PoolBook[];
+  readonly mempool = new Mempool();
+  readonly log = new ChainLog();
+  /** New public swaps, for the actor to take and announce. */
+  readonly announcements: (PendingSwap & { readonly index: number })[] = [];
+  /** By instrument: the twins after the newest sealed block. Empty until the pools are deployed. */
+  #states: Pool[] = [];
+  /** The block that the node is mining. */
+  #sealed: Included[] = [];
+  /** Like a nonce, an order id counts once, so a message that the network repeats cannot swap twice. */
+  readonly #usedIds = new Set<string>();
+  #nowNs: Nanos = 0;
+
+  constructor(options: VenueOptions, terms: ChainTerms) {
+    super(options);
+    this.terms = terms;
+    this.pools = options.listed.map(
+      (listed, index) =>
+        new PoolBook(this, listed, terms.pools[index], (words, doubles) => super.apply(words, doubles, 0, this.#nowNs)),
+    );
+  }
+
+  override apply(words: Int32Array, doubles: Float64Array, at: number, nowNs: Nanos): void {
+    const reason = this.#take(words, doubles, at, nowNs);
+    if (reason !== Reason.none) this.refuse(words, at, reason);
+  }
+
+  /** Chooses the swaps of the block at this time, and predicts their results. */
+  seal(blockNs: Nanos): readonly Swap[] {
+    this.#nowNs = blockNs;
+    for (const swap of this.mempool.takeExpired(blockNs)) this.#drop(swap, "expired");
+    for (const swap of this.mempool.takeFirst(this.terms.swapsPerBlock)) {
+      const before = this.#states[swap.instrument];
+      const { market } = this.pools[swap.instrument];
+      const quote = swap.isCanceled ? undefined : market.quote(before, swap);
+      // V3's router could fill such a swap in part, which would not be whole lots.
+      if (quote === undefined && !swap.isCanceled) {
+        this.#drop(swap, Reason.noLiquidity);
+        continue;
+      }
+      const result = quote !== undefined && isWithinLimit(swap, quote) ? quote : undefined;
+      this.#states[swap.instrument] = result?.pool ?? before;
+      this.#sealed.push({ swap, market, before, result });
+    }
+    return this.#sealed.map(({ swap }) => swap);
+  }
+
+  /** Books the block that was sealed last, or the deployment. */
+  settle(block: MinedBlock): void {
+    for (const [index, { state, isBaseToken0 }] of (block.pools ?? []).entries()) {
+      this.#states[index] = state;
+      this.pools[index].market.isBaseToken0 = isBaseToken0;
+    }
+    for (const [place, { swap, result }] of this.#sealed.entries()) {
+      const { gas, swapped } = block.receipts[place];
+      assert(
+        swapped?.amountIn === result?.amountIn && swapped?.amountOut === result?.amountOut,
+        () => `block ${block.number}: the twin and the contract differ: ${exactJson({ result, swapped })}`,
+      );
+      const pool = this.pools[swap.instrument];
+      const gasUnits = pool.gasUnits({ gas, priceMwei: this.terms.baseFeeMwei + swap.priorityFeeMwei });
+      if (result === undefined) {
+        if (!swap.isCanceled) pool.end(swap, Reason.swapReverted);
+        pool.charge(swap, gasUnits);
+      } else pool.fill(swap, { tickLots: result.tickLots, gasUnits });
+    }
+    this.log.add(block, this.#sealed);
+    this.#sealed = [];
+    for (const [index, pool] of this.pools.entries()) pool.show(this.#states[index]);
+  }
+
+  /** @returns why the command is refused */
+  #take(words: Int32Array, doubles: Float64Array, at: number, nowNs: Nanos): number {
+    const owner = words[at + CommandWord.owner];
+    const instrument = words[at + CommandWord.instrument];
+    const isOwn = (swap: Swap): boolean =>
+      swap.owner === owner && !swap.isCanceled && (instrument === EVERY_INSTRUMENT || swap.instrument === instrument);
+    switch (words[at]) {
+      case RecordKind.submitOrder:
+        if (owner <= FEE_ACCOUNT) return Reason.unknownOwner;
+        return instrument in this.pools ? this.#submit(words, doubles, at, nowNs) : Reason.unknownInstrument;
+      case RecordKind.cancelOrder: {
+        const swap = this.mempool.swaps.find((each) => isOwn(each) && each.orderId === words[at + CommandWord.orderId]);
+        if (swap === undefined) return Reason.unknownOrder;
+        this.#cancel(swap);
+        return Reason.none;
+      }
+      case RecordKind.cancelAllOrders:
+        for (const swap of this.mempool.swaps.filter(isOwn)) this.#cancel(swap);
+        return Reason.none;
+      // A chain has no sessions, and does not halt with other venues.
+      case RecordKind.disconnect:
+      case RecordKind.haltMarket:
+        return Reason.none;
+      default:
+        return Reason.notPermitted;
+    }
+  }
+
+  #submit(words: Int32Array, doubles: Float64Array, at: number, nowNs: Nanos): number {
+    const { terms, mempool } = this;
+    const word = (name: keyof typeof CommandWord): number => words[at + CommandWord[name]];
+    const [instrument, owner, orderId, flags, qtyLots] = [
+      word("instrument"),
+      word("owner"),
+      word("orderId"),
+      word("flags"),
+      word("qtyLots"),
+    ];
+    const id = `${instrument} ${owner} ${orderId}`;
+    if (this.#usedIds.has(id)) return Reason.orderIdUsed;
+    this.#usedIds.add(id);
+    const admission = new Admission(this.books[instrument].rules);
+    const malformed = admission.check(words, doubles, at, nowNs);
+    if (malformed !== Reason.none) return malformed;
+    if (isStop(flags) || (flags & (FlagBits.postOnly | FlagBits.reduceOnly)) !== 0 || word("displayLots") !== 0)
+      return Reason.notPermitted;
+    if (mempool.swaps.length >= PENDING_MAX) return Reason.tooManyOrders;
+    if (this.#states.length === 0) return Reason.noLiquidity;
+
+    const pool = this.pools[instrument];
+    const priorityFeeMwei = word("priorityFeeMwei") > 0 ? word("priorityFeeMwei") : terms.priorityFeeMwei;
+    const order = { instrument, owner, orderId, flags, qtyLots, priorityFeeMwei, side: sideOf(flags) };
+    const before = this.#pendingState(instrument, mempool.placeOf(order));
+    const quote = pool.market.quote(before, order);
+    if (quote === undefined) return Reason.noLiquidity;
+    const side = SIDE_NAMES[order.side];
+    const expectedTicks = quote.tickLots / qtyLots;
+    // Half a tick more rounds the limit away from the quote.
+    const limitTicks = isPriced(flags)
+      ? word("priceTicks")
+      : throughTouch(side, expectedTicks, (expectedTicks * terms.slippageBps) / 10_000 + 0.5);
+    const expiryNs = admission.expiryOf(flags, doubles[(at + CommandWord.expireTimeNs) >> 1], nowNs) || Infinity;
+    const swap: Swap = {
+      ...order,
+      limitTicks,
+      deadlineNs: Math.min(expiryNs, nowNs + terms.deadlineNs),
+      gasUnits: pool.gasUnits({ gas: RESERVED_GAS, priceMwei: terms.baseFeeMwei + priorityFeeMwei }),
+      isCanceled: false,
+    };
+    if (!isWithinLimit(swap, quote)) return Reason.swapWouldRevert;
+    if (!pool.reserve(swap)) return Reason.insufficientFunds;
+    mempool.add(swap);
+    if ((flags & FlagBits.hidden) === 0) {
+      const impactTicks = Math.abs(pool.market.midTicks(quote.pool) - pool.market.midTicks(before));
+      const priorityFeeGwei = priorityFeeMwei / MWEI_PER_GWEI;
+      this.announcements.push({
+        index: instrument,
+        side,
+        qtyLots,
+        limitTicks,
+        priorityFeeGwei,
+        expectedTicks,
+        impactTicks,
+      });
+    }
+    return Reason.none;
+  }
+
+  /** A pool after the first swaps of the next block. */
+  #pendingState(instrument: number, swaps: number): Pool {
+    let state = this.#states[instrument];
+    for (const swap of this.mempool.swaps.slice(0, Math.min(swaps, this.terms.swapsPerBlock))) {
+      if (swap.instrument !== instrument || swap.isCanceled) continue;
+      const quote = this.pools[instrument].market.quote(state, swap);
+      if (quote !== undefined && isWithinLimit(swap, quote)) state = quote.pool;
+    }
+    return state;
+  }
+
+  #cancel(swap: Swap): void {
+    swap.isCanceled = true;
+    this.pools[swap.instrument].end(swap, Reason.canceledByOwner);
+  }
+
+  #drop(swap: Swap, reason: number | "expired"): void {
+    if (!swap.isCanceled) this.pools[swap.instrument].end(swap, reason);
+    this.pools[swap.instrument].charge(swap, 0);
+    this.log.dropped++;
+  }
+}

@@ -1,0 +1,36 @@
+import { ln } from "../core/portable-math.ts";
+import { NO_FEES } from "../market/fees.ts";
+import type { VenueOptions } from "../market/venue.ts";
+import { toMwei } from "../model/command.ts";
+import type { ChainSurroundings } from "../venues/pools/chain-actor.ts";
+import { ChainActor } from "../venues/pools/chain-actor.ts";
+import { PoolVenue } from "../venues/pools/pool-venue.ts";
+import { gridSteps, unitsIn } from "./scenario/amounts.ts";
+import type { LocalChainSpec } from "./scenario/local-chain-schema.ts";
+
+/** A scenario's venue with a `localChain`, as an actor. */
+export function createChain(
+  spec: LocalChainSpec,
+  parts: Pick<VenueOptions, "name" | "listed" | "ledger"> & ChainSurroundings,
+): ChainActor {
+  const pools = parts.listed.map((listed) => {
+    const { symbol, quote, lot } = listed.instrument;
+    const { uniswap, feeBps, liquidity, rangePercent = 20 } = spec.pools[symbol];
+    return {
+      liquidityLots: gridSteps(liquidity, lot.text),
+      fee: uniswap === "v3" ? 100 * feeBps : undefined,
+      tickRadius: Math.ceil(ln(1 + rangePercent / 100) / ln(1.0001)),
+      etherUnits: unitsIn(spec.etherPrice[quote], listed),
+    };
+  });
+  const terms = {
+    pools,
+    blockNs: spec.blockTime,
+    deadlineNs: spec.deadline,
+    swapsPerBlock: spec.swapsPerBlock,
+    slippageBps: spec.slippageBps,
+    baseFeeMwei: toMwei(spec.baseFeeGwei),
+    priorityFeeMwei: toMwei(spec.priorityFeeGwei),
+  };
+  return new ChainActor(new PoolVenue({ ...parts, fees: NO_FEES }, terms), parts);
+}
