@@ -1,4 +1,4 @@
-import { plural } from "../../runs/performance/figure-text.ts";
+import { plural } from "../performance/figure-text.ts";
 import type { ChainSummary } from "../summary/chain-summary.ts";
 import { grouped } from "../summary/grouped.ts";
 import type { SummarySection } from "./summary-section.ts";

@@ -73,14 +73,14 @@ export class ChainActor extends VenueActor {
   }
 
   #transactionOf(swap: Swap): PlannedTransaction {
-    const { market } = this.venue.pools[swap.instrument];
+    const { curve } = this.venue.pools[swap.instrument];
     const deadlineSeconds = Math.floor(swap.deadlineNs / NS_PER_SECOND);
     return {
       sender: `account ${swap.owner}`,
       priorityFeeWei: BigInt(swap.priorityFeeMwei) * WEI_PER_MWEI,
       swap: swap.isCanceled
         ? undefined
-        : { ...market.swapOf(swap), pool: swap.instrument, limit: market.limitOf(swap), deadlineSeconds },
+        : { ...curve.swapOf(swap), pool: swap.instrument, limit: curve.limitOf(swap), deadlineSeconds },
     };
   }
 

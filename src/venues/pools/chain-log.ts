@@ -2,12 +2,12 @@ import type { MinedBlock } from "../../chain/block-plan.ts";
 import type { Pool } from "../../chain/uniswap/pool.ts";
 import { Side } from "../../model/side.ts";
 import type { Swap } from "./mempool.ts";
-import type { PoolMarket, PoolQuote } from "./pool-market.ts";
+import type { PoolCurve, PoolQuote } from "./pool-curve.ts";
 
 /** A swap in a block. */
 export interface Included {
   readonly swap: Swap;
-  readonly market: PoolMarket;
+  readonly curve: PoolCurve;
   readonly before: Pool;
   /** Undefined if it reverts or was canceled. */
   readonly result: PoolQuote | undefined;
@@ -49,7 +49,7 @@ export class ChainLog {
       this.priorityFeesMwei += BigInt(receipts[place].gas) * BigInt(swap.priorityFeeMwei);
     }
     const traded = included.filter((each): each is Traded => each.result !== undefined);
-    for (const trades of Map.groupBy(traded, ({ market }) => market).values()) this.#findSandwiches(trades);
+    for (const trades of Map.groupBy(traded, ({ curve }) => curve).values()) this.#findSandwiches(trades);
   }
 
   #findSandwiches(trades: readonly Traded[]): void {
@@ -66,10 +66,10 @@ export class ChainLog {
     }
   }
 
-  #addVictims({ swap: front, market, before }: Traded, between: readonly Traded[]): void {
+  #addVictims({ swap: front, curve, before }: Traded, between: readonly Traded[]): void {
     let pool = before;
     for (const { swap: victim, result } of between) {
-      const undisturbed = market.quote(pool, victim);
+      const undisturbed = curve.quote(pool, victim);
       if (undisturbed === undefined) continue;
       pool = undisturbed.pool;
       const lostTickLots = (victim.side === Side.buy ? 1 : -1) * (result.tickLots - undisturbed.tickLots);

@@ -1,6 +1,6 @@
 import type { Lots, Nanos, Ticks, Units } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
-import type { PoolQuote } from "./pool-market.ts";
+import type { PoolQuote } from "./pool-curve.ts";
 
 /** An order at a chain's venue. */
 export interface Swap {

@@ -14,8 +14,8 @@ import { ReportWord, TradeWord } from "../../model/report.ts";
 import { oppositeOf, Side } from "../../model/side.ts";
 import type { Execute } from "../simulated/order-flow.ts";
 import type { Swap } from "./mempool.ts";
-import type { PoolTerms } from "./pool-market.ts";
-import { PoolMarket } from "./pool-market.ts";
+import type { PoolTerms } from "./pool-curve.ts";
+import { PoolCurve } from "./pool-curve.ts";
 
 const MWEI_PER_ETHER = 1e12;
 
@@ -24,7 +24,7 @@ const MWEI_PER_ETHER = 1e12;
  * desks and reports treat a pool like any other market.
  */
 export class PoolBook {
-  readonly market: PoolMarket;
+  readonly curve: PoolCurve;
   readonly account: number;
   readonly #venue: Venue;
   readonly #listed: Listed;
@@ -39,7 +39,7 @@ export class PoolBook {
   /** @param execute runs a command in the venue's book */
   constructor(venue: Venue, listed: Listed, terms: PoolTerms, execute: Execute) {
     const { ledger } = venue;
-    this.market = new PoolMarket(listed, terms);
+    this.curve = new PoolCurve(listed, terms);
     this.account = ledger.openAccount();
     this.#venue = venue;
     this.#listed = listed;
@@ -115,7 +115,7 @@ export class PoolBook {
     this.#clear();
     this.#shown = pool;
     for (const side of [Side.buy, Side.sell])
-      for (const level of this.market.levels(pool, side))
+      for (const level of this.curve.levels(pool, side))
         this.#rest({ ...level, flags: packFlags({ side: oppositeOf(side), postOnly: true }) });
   }
 

@@ -19,7 +19,7 @@ import { ChainLog } from "./chain-log.ts";
 import type { Swap } from "./mempool.ts";
 import { isWithinLimit, Mempool } from "./mempool.ts";
 import { PoolBook } from "./pool-book.ts";
-import type { PoolTerms } from "./pool-market.ts";
+import type { PoolTerms } from "./pool-curve.ts";
 
 export const PENDING_MAX = 1_000;
 /** About twice what a swap takes. */
@@ -72,8 +72,8 @@ export class PoolVenue extends Venue {
     for (const swap of this.mempool.takeExpired(blockNs)) this.#drop(swap, "expired");
     for (const swap of this.mempool.takeFirst(this.terms.swapsPerBlock)) {
       const before = this.#states[swap.instrument];
-      const { market } = this.pools[swap.instrument];
-      const quote = swap.isCanceled ? undefined : market.quote(before, swap);
+      const { curve } = this.pools[swap.instrument];
+      const quote = swap.isCanceled ? undefined : curve.quote(before, swap);
       // V3's router could fill such a swap in part, which would not be whole lots.
       if (quote === undefined && !swap.isCanceled) {
         this.#drop(swap, Reason.noLiquidity);
@@ -81,7 +81,7 @@ export class PoolVenue extends Venue {
       }
       const result = quote !== undefined && isWithinLimit(swap, quote) ? quote : undefined;
       this.#states[swap.instrument] = result?.pool ?? before;
-      this.#sealed.push({ swap, market, before, result });
+      this.#sealed.push({ swap, curve, before, result });
     }
     return this.#sealed.map(({ swap }) => swap);
   }
@@ -90,7 +90,7 @@ export class PoolVenue extends Venue {
   settle(block: MinedBlock): void {
     for (const [index, { state, isBaseToken0 }] of (block.pools ?? []).entries()) {
       this.#states[index] = state;
-      this.pools[index].market.isBaseToken0 = isBaseToken0;
+      this.pools[index].curve.isBaseToken0 = isBaseToken0;
     }
     for (const [place, { swap, result }] of this.#sealed.entries()) {
       const { gas, swapped } = block.receipts[place];
@@ -163,7 +163,7 @@ export class PoolVenue extends Venue {
     const priorityFeeMwei = word("priorityFeeMwei") > 0 ? word("priorityFeeMwei") : terms.priorityFeeMwei;
     const order = { instrument, owner, orderId, flags, qtyLots, priorityFeeMwei, side: sideOf(flags) };
     const before = this.#pendingState(instrument, mempool.placeOf(order));
-    const quote = pool.market.quote(before, order);
+    const quote = pool.curve.quote(before, order);
     if (quote === undefined) return Reason.noLiquidity;
     const side = SIDE_NAMES[order.side];
     const expectedTicks = quote.tickLots / qtyLots;
@@ -183,7 +183,7 @@ export class PoolVenue extends Venue {
     if (!pool.reserve(swap)) return Reason.insufficientFunds;
     mempool.add(swap);
     if ((flags & FlagBits.hidden) === 0) {
-      const impactTicks = Math.abs(pool.market.midTicks(quote.pool) - pool.market.midTicks(before));
+      const impactTicks = Math.abs(pool.curve.midTicks(quote.pool) - pool.curve.midTicks(before));
       const priorityFeeGwei = priorityFeeMwei / MWEI_PER_GWEI;
       this.announcements.push({
         index: instrument,
@@ -203,7 +203,7 @@ export class PoolVenue extends Venue {
     let state = this.#states[instrument];
     for (const swap of this.mempool.swaps.slice(0, Math.min(swaps, this.terms.swapsPerBlock))) {
       if (swap.instrument !== instrument || swap.isCanceled) continue;
-      const quote = this.pools[instrument].market.quote(state, swap);
+      const quote = this.pools[instrument].curve.quote(state, swap);
       if (quote !== undefined && isWithinLimit(swap, quote)) state = quote.pool;
     }
     return state;

@@ -30,7 +30,7 @@ export interface PoolQuote extends Swapped {
 }
 
 /** A pool in the ticks and lots of its instrument. The base side of a swap is always the exact one. */
-export class PoolMarket {
+export class PoolCurve {
   readonly planned: PlannedPool;
   /** Known once the tokens are deployed. */
   isBaseToken0 = true;
