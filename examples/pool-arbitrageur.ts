@@ -2,7 +2,7 @@ import type { Market, Quote } from "tradeswarm/agents";
 import { defineAgent } from "tradeswarm/agents";
 
 /** Swaps in its pool when the price there beats an order book's, and hedges at the book once the swap is mined. */
-export default defineAgent<{ book: string; edgeBps: number; priorityFeeGwei: number }>(
+export default defineAgent<{ book: string; edgeBps: number; lotsMax: number; priorityFeeGwei: number }>(
   ({ market: pool, markets, parameters }) => {
     const book = markets.find(({ venue }) => venue === parameters.book);
     if (book === undefined) throw new Error(`there is no venue ${parameters.book}`);
@@ -34,7 +34,8 @@ export default defineAgent<{ book: string; edgeBps: number; priorityFeeGwei: num
           ["buy", buyTicks, asks.filter((level) => level.priceTicks <= buyTicks)],
           ["sell", sellTicks, bids.filter((level) => level.priceTicks >= sellTicks)],
         ] as const) {
-          const qtyLots = levels.reduce((sum, { lots }) => sum + lots, 0);
+          const offered = levels.reduce((sum, { lots }) => sum + lots, 0);
+          const qtyLots = Math.min(offered, parameters.lotsMax);
           if (qtyLots === 0) continue;
           busy.add(pool);
           agent.submit(pool, {

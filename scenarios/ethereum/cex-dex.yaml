@@ -28,7 +28,7 @@ population:
     name: dealer
     count: 3
     account: &rich { cash: 10000000 }
-    parameters: { requoteInterval: 1s, newsDelay: 1s, sizeLots: 1000 }
+    parameters: { requoteInterval: 3s, newsDelay: 1s, sizeLots: 1000 }
   - kind: noise
     name: noise
     count: 20
@@ -41,7 +41,7 @@ agents:
     name: v3-arbitrage
     symbol: ETH-V3
     desk: alpha
-    parameters: &arbitrage { book: CEX, edgeBps: 8, priorityFeeGwei: 2 }
+    parameters: &arbitrage { book: CEX, edgeBps: 8, lotsMax: 2000, priorityFeeGwei: 2 }
   - {
       file: ../../examples/pool-arbitrageur.ts,
       name: v2-arbitrage,

@@ -53,12 +53,13 @@ export interface Verdict {
   readonly found: number;
 }
 
-/** Every shipped scenario that needs no outside data, and the markets of the surveillance study. */
+/** Every shipped scenario that needs no outside data and no chain, and the markets of the surveillance study. */
 export function auditedMarkets(): AuditedMarket[] {
   const shipped = globSync("{scenarios,examples}/**/*.yaml", { cwd: ROOT })
     .toSorted()
     .map((name) => ({ name, scenario: readScenario(join(ROOT, name), undefined) }))
-    .filter(({ scenario }) => scenario.recorded === undefined && liveBooksOf(scenario).length === 0);
+    .filter(({ scenario }) => scenario.recorded === undefined && liveBooksOf(scenario).length === 0)
+    .filter(({ scenario }) => scenario.venues.every(({ localChain }) => localChain === undefined));
   const planted = OFFENCES.map(({ name, treatment }) => ({
     name: `planted/${name}`,
     scenario: scenarioFrom(trialScenario({ seed: 1, minutes: 10 }, treatment)),

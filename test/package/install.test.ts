@@ -107,6 +107,16 @@ describe.each(["tarball", "git URL"])("installed from a %s", (source) => {
     const options = ["--noEmit", "--strict", "--module", "nodenext", "--target", "es2024", "--types", "node"];
     expect(inProject(process.execPath, compiler, ...options, ...files)).toBe("");
   });
+
+  // Last, since the others show that the package works without these installations.
+  test("a run with a chain installs what it needs, and leaves the project's manifest alone", async () => {
+    const manifest = readFileSync(project.file("package.json"), "utf8");
+    const { code, stdout, stderr } = await project.start("run", `${INSTALLED}/scenarios/ethereum/cex-dex.yaml`).ended;
+    expect(code, stderr).toBe(0);
+    expect(stderr).toContain("installing viem");
+    expect(stdout).toMatch(/state root +0x/);
+    expect(readFileSync(project.file("package.json"), "utf8")).toBe(manifest);
+  });
 });
 
 /** @returns stdout @throws {Error} with all output, when the command fails */

@@ -33,29 +33,43 @@ const uniswap = await deployUniswap(chain);
 /** The trader: a contract that makes many calls in one. */
 const trader = await chain.deploy(uniswapArtifact("v3-periphery", "lens/UniswapInterfaceMulticall"));
 
-test(`the twins equal the contracts in ${rounds * FEES.length * batches * BATCH_SWAPS} random swaps`, { timeout: 3_600_000 }, async ({ annotate }) => {
-  const seen = { swaps: 0, reverts: 0, crossings: 0 };
-  for (let round = 0; round < rounds; round++) {
-    const random = RandomStream.named(round, "twins", "cases");
-    const tokens = [await newToken(), await newToken()] as const;
-    for (const fee of FEES) {
-      const start = await randomPool(random, tokens, fee);
-      for (let batch = 0; batch < batches; batch++) await compareBatch(random, start, seen);
+test(
+  `the twins equal the contracts in ${rounds * FEES.length * batches * BATCH_SWAPS} random swaps`,
+  { timeout: 3_600_000 },
+  async ({ annotate }) => {
+    const seen = { swaps: 0, reverts: 0, crossings: 0 };
+    for (let round = 0; round < rounds; round++) {
+      const random = RandomStream.named(round, "twins", "cases");
+      const tokens = [await newToken(), await newToken()] as const;
+      for (const fee of FEES) {
+        const start = await randomPool(random, tokens, fee);
+        for (let batch = 0; batch < batches; batch++) await compareBatch(random, start, seen);
+      }
     }
-  }
-  await annotate(JSON.stringify(seen));
-  expect(seen.crossings).toBeGreaterThan(seen.swaps / 10);
-  expect(seen.reverts).toBeGreaterThan(0);
-  expect(seen.reverts).toBeLessThan(seen.swaps / 5);
-});
+    await annotate(JSON.stringify(seen));
+    expect(seen.crossings).toBeGreaterThan(seen.swaps / 10);
+    expect(seen.reverts).toBeGreaterThan(0);
+    expect(seen.reverts).toBeLessThan(seen.swaps / 5);
+  },
+);
 
-async function compareBatch(random: RandomStream, start: Pool, seen: Record<"swaps" | "reverts" | "crossings", number>): Promise<void> {
+async function compareBatch(
+  random: RandomStream,
+  start: Pool,
+  seen: Record<"swaps" | "reverts" | "crossings", number>,
+): Promise<void> {
   let pool = start;
-  const look = start.version === 2 ? ({ abi: V2_ABI, functionName: "getReserves" } as const) : ({ abi: V3_ABI, functionName: "slot0" } as const);
+  const look = { abi: [...V2_ABI, ...V3_ABI], functionName: start.version === 2 ? "getReserves" : "slot0" } as const;
   const lookCall = { to: start.address, data: encodeFunctionData(look) };
   const swaps = Array.from({ length: BATCH_SWAPS }, () => randomSwap(random, start));
   const calls = swaps.flatMap((swap) => [
-    swapCall(uniswap, { ...swap, route: routeThrough(start, swap), limit: swap.exact === "in" ? 1n : PLENTY, recipient: trader, deadline }),
+    swapCall(uniswap, {
+      ...swap,
+      route: routeThrough(start, swap),
+      limit: swap.exact === "in" ? 1n : PLENTY,
+      recipient: trader,
+      deadline,
+    }),
     lookCall,
   ]);
   const [, results] = await chain.client.readContract({ address: trader, ...multicall(calls) });
@@ -82,14 +96,24 @@ async function compareBatch(random: RandomStream, start: Pool, seen: Record<"swa
 /** Half of the swaps move the price by up to a few percent; the others are of any size down to one unit. */
 function randomSwap(random: RandomStream, pool: Pool): PoolSwap {
   const [zeroForOne, exact] = [random.chance(0.5), random.chance(0.5) ? "in" : "out"] as const;
-  const reserves = pool.version === 2 ? [pool.reserve0, pool.reserve1] : [(pool.liquidity << 96n) / pool.sqrtPriceX96, (pool.liquidity * pool.sqrtPriceX96) >> 96n];
+  const reserves =
+    pool.version === 2
+      ? [pool.reserve0, pool.reserve1]
+      : [(pool.liquidity << 96n) / pool.sqrtPriceX96, (pool.liquidity * pool.sqrtPriceX96) >> 96n];
   const bits = reserves[zeroForOne === (exact === "in") ? 0 : 1].toString(2).length - (pool.version === 2 ? 0 : 6);
   return { zeroForOne, exact, amount: randomAmount(random, random.integer(random.chance(0.5) ? bits - 2 : 1, bits)) };
 }
 
 /** A V3 pool gets a position over the full range, and a dozen narrow ones near its price. */
-async function randomPool(random: RandomStream, tokens: readonly [Address, Address], fee: number | undefined): Promise<Pool> {
-  const amounts = [randomAmount(random, random.integer(30, 100)), randomAmount(random, random.integer(30, 100))] as const;
+async function randomPool(
+  random: RandomStream,
+  tokens: readonly [Address, Address],
+  fee: number | undefined,
+): Promise<Pool> {
+  const amounts = [
+    randomAmount(random, random.integer(30, 100)),
+    randomAmount(random, random.integer(30, 100)),
+  ] as const;
   const pool = await readPool(chain.client, await createPool(chain, uniswap, { tokens, amounts, fee }));
   if (pool.version === 2) return pool;
   const recipient = chain.deployer.address;
@@ -98,7 +122,11 @@ async function randomPool(random: RandomStream, tokens: readonly [Address, Addre
   for (let position = 0; position < 12; position++) {
     const tickLower = Math.floor((tick + random.integer(-900, 600)) / tickSpacing) * tickSpacing;
     const range = { tickLower, tickUpper: tickLower + Math.ceil(random.integer(1, 600) / tickSpacing) * tickSpacing };
-    const wanted = positionAmounts(pool.sqrtPriceX96, { ...range, liquidity: liquidity / BigInt(random.integer(2, 9)) }, "up");
+    const wanted = positionAmounts(
+      pool.sqrtPriceX96,
+      { ...range, liquidity: liquidity / BigInt(random.integer(2, 9)) },
+      "up",
+    );
     const least = { amount0Min: wanted.amount0 / 2n, amount1Min: wanted.amount1 / 2n };
     await chain.execute(addV3LiquidityCall(uniswap, { ...pool, ...range, ...wanted, ...least, recipient, deadline }));
   }
@@ -113,12 +141,19 @@ function randomAmount(random: RandomStream, bits: number): bigint {
 
 async function newToken(): Promise<Address> {
   const token = await chain.deploy(TEST_TOKEN, ["T", "T", 18]);
-  for (const holder of [trader, chain.deployer.address]) await chain.send(testTokenCall(token, "mint", [holder, PLENTY]));
-  const approvals = [uniswap.v2Router, uniswap.v3Router].map((router) => testTokenCall(token, "approve", [router, maxUint256]));
+  for (const holder of [trader, chain.deployer.address])
+    await chain.send(testTokenCall(token, "mint", [holder, PLENTY]));
+  const approvals = [uniswap.v2Router, uniswap.v3Router].map((router) =>
+    testTokenCall(token, "approve", [router, maxUint256]),
+  );
   await chain.execute({ to: trader, data: encodeFunctionData(multicall(approvals)) });
   return token;
 }
 
 function multicall(calls: readonly { to: Address; data: Hex }[]) {
-  return { abi: MULTICALL, functionName: "multicall", args: [calls.map((call) => ({ ...call, gas: 5_000_000n }))] } as const;
+  return {
+    abi: MULTICALL,
+    functionName: "multicall",
+    args: [calls.map((call) => ({ ...call, gas: 5_000_000n }))],
+  } as const;
 }

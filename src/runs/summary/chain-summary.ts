@@ -63,7 +63,7 @@ export function summarizeChains(world: World): ChainSummary[] {
       reverted,
       canceled,
       dropped,
-      pending: venue.mempool.swaps.length,
+      pending: venue.pending,
       gas,
       baseFees: unitsText(BigInt(gas) * BigInt(venue.terms.baseFeeMwei), MWEI_DECIMALS),
       priorityFees: unitsText(priorityFeesMwei, MWEI_DECIMALS),

@@ -32,8 +32,6 @@ export class PoolBook {
   readonly #execute: Execute;
   readonly #words = new Int32Array(RECORD_WORDS);
   readonly #doubles = new Float64Array(this.#words.buffer);
-  /** The state that the book shows; undefined while it is empty. */
-  #shown: Pool | undefined;
   #orders = 0;
 
   /** @param execute runs a command in the venue's book */
@@ -110,10 +108,9 @@ export class PoolBook {
     }
   }
 
+  /** Replaces the book's levels with those of this state. */
   show(pool: Pool): void {
-    if (pool === this.#shown) return;
     this.#clear();
-    this.#shown = pool;
     for (const side of [Side.buy, Side.sell])
       for (const level of this.curve.levels(pool, side))
         this.#rest({ ...level, flags: packFlags({ side: oppositeOf(side), postOnly: true }) });
@@ -126,7 +123,6 @@ export class PoolBook {
       owner: this.account,
     });
     this.#run();
-    this.#shown = undefined;
   }
 
   #rest(order: Pick<SubmitOrder, "flags" | "priceTicks" | "qtyLots">): void {

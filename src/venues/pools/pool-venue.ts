@@ -61,6 +61,11 @@ export class PoolVenue extends Venue {
     );
   }
 
+  /** Transactions that are not mined yet. */
+  get pending(): number {
+    return this.mempool.swaps.length + this.#sealed.length;
+  }
+
   override apply(words: Int32Array, doubles: Float64Array, at: number, nowNs: Nanos): void {
     const reason = this.#take(words, doubles, at, nowNs);
     if (reason !== Reason.none) this.refuse(words, at, reason);
