@@ -41,7 +41,7 @@ export function pendingSwapOf({ from, topic, values }: Note, market: Market): Pe
 /** The values of the note that announces a swap. */
 export function pendingValues(swap: PendingSwap): number[] {
   return [
-    swap.side === "buy" ? swap.qtyLots : -swap.qtyLots,
+    swap.side === "buy" ? swap.qtyLots : 0 - swap.qtyLots,
     swap.limitTicks,
     swap.priorityFeeGwei,
     swap.expectedTicks,

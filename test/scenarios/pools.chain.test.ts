@@ -87,9 +87,7 @@ const FAIR = Math.ceil(((2_500_000 * 10) / (990 * 0.997)) * 10_000);
 
 test("a desk cuts a swap to its limit, and its agent pays the pool's price and the gas", async () => {
   const { agents, report } = await play({
-    "desk-a": [
-      [30, { ...TIGHT, qtyLots: 5000, priorityFeeGwei: 3 }],
-    ],
+    "desk-a": [[30, { ...TIGHT, qtyLots: 5000, priorityFeeGwei: 3 }]],
   });
   expect(agents["desk-a"]).toMatchObject({ events: ["filled at 36"], paid: FAIR });
   // 4 gwei at 2,500 USDC an ether.

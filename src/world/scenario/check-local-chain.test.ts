@@ -17,5 +17,6 @@ test.for([
   ["name: DEX", "name: DEX\n    fees: { takerBps: 1 }", "does not apply to a pool"],
   ["seed: 1", "recorded: { symbol: ETH-V2 }", "expected order books, found the pools of DEX"],
 ])("a chain with %j changed to %j is refused", ([from, to, message]) => {
-  expect(() => parseScenario(TEXT.replace(from, to), "chain.yaml")).toThrow(message);
+  const problem: unknown = expect.objectContaining({ message: expect.stringContaining(message) as unknown });
+  expect(() => parseScenario(TEXT.replace(from, to), "chain.yaml")).toThrow(expect.objectContaining({ problems: expect.arrayContaining([problem]) as unknown }));
 });

@@ -89,7 +89,7 @@ function checkPools({ instruments }: VenueSpec, { pools, etherPrice }: LocalChai
         [...path, "liquidity"],
         `expected at least ${LIQUIDITY_LOTS_MIN} whole lots of ${lot}, found ${liquidity}`,
       );
-    const key = [...[base, quote].toSorted(), uniswap, feeBps].join(" ");
+    const key = [...(base < quote ? [base, quote] : [quote, base]), uniswap, feeBps].join(" ");
     if (symbolOfPool.has(key))
       report(path, `expected another pair, version or fee: ${symbolOfPool.get(key)} is the same pool`);
     symbolOfPool.set(key, symbol);
