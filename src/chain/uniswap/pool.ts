@@ -1,5 +1,5 @@
 /** The same as viem's. The types of a run lead here, and must compile without viem. */
-type Address = `0x${string}`;
+export type Address = `0x${string}`;
 
 /** A pool's state, as plain data. Token 0 is the one with the smaller address. */
 export type Pool = V2Pool | V3Pool;

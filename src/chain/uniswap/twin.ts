@@ -1,6 +1,5 @@
-import type { Address } from "viem";
 import { assert } from "../../core/assert.ts";
-import type { ExactAmount, Pool, PoolSwap, SwapAmounts, Swapped, V2Pool } from "./pool.ts";
+import type { Address, ExactAmount, Pool, PoolSwap, SwapAmounts, Swapped, V2Pool } from "./pool.ts";
 import { swapV3 } from "./v3-twin.ts";
 
 const RESERVE_MAX = (1n << 112n) - 1n;

@@ -18,5 +18,7 @@ test.for([
   ["seed: 1", "recorded: { symbol: ETH-V2 }", "expected order books, found the pools of DEX"],
 ])("a chain with %j changed to %j is refused", ([from, to, message]) => {
   const problem: unknown = expect.objectContaining({ message: expect.stringContaining(message) as unknown });
-  expect(() => parseScenario(TEXT.replace(from, to), "chain.yaml")).toThrow(expect.objectContaining({ problems: expect.arrayContaining([problem]) as unknown }));
+  expect(() => parseScenario(TEXT.replace(from, to), "chain.yaml")).toThrow(
+    expect.objectContaining({ problems: expect.arrayContaining([problem]) as unknown }),
+  );
 });
