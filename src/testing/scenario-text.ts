@@ -14,6 +14,7 @@ export interface ScenarioSections {
   readonly desks?: readonly string[];
   readonly recorded?: string;
   readonly peers?: string;
+  readonly expect?: readonly string[];
 }
 
 export const VENUE =
@@ -62,6 +63,7 @@ export function scenarioText(sections: ScenarioSections = {}): string {
     ...list("population", population),
     ...list("agents", agents),
     ...list("desks", desks),
+    ...list("expect", sections.expect ?? []),
     ...(recorded === undefined ? [] : [`recorded: ${recorded}`]),
     ...(sections.peers === undefined ? [] : [`peers: ${sections.peers}`]),
     "",

@@ -156,7 +156,8 @@ test("the self-test finds the hash that it has everywhere", () => {
 
 test("a market skips what is expected of a desk in another process, but not of a misspelled one", () => {
   const desks = ["{ name: alpha, remote: true, cash: { USD: 1000 } }"];
+  const population = ["{ kind: noise, name: noise, desk: alpha }"];
   const expected = ["alpha", "alphas"].map((desk) => `{ value: desks.${desk}.audit.breaches, is: 0 }`);
-  const { expectations } = summarize(run({ desks, expect: expected }, {}), "time");
+  const { expectations } = summarize(run({ desks, population, expect: expected }, {}), "time");
   expect(expectations).toMatchObject([{ value: "desks.alphas.audit.breaches", isMet: false }]);
 });
