@@ -106,6 +106,7 @@ test("help begins with examples, and names every command", async () => {
     "watch",
     "record",
     "keys",
+    "wallet",
     "new",
     "doctor",
     "schema",

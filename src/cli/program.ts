@@ -21,6 +21,7 @@ import type { SurveilCommandOptions } from "./surveil-command.ts";
 import type { SoakCommandOptions } from "./soak-command.ts";
 import type { StudyCommandOptions } from "./study-command.ts";
 import type { DecisionsCommandOptions } from "./decisions-command.ts";
+import { WALLET_EXAMPLES, addWalletCommands } from "./wallet-program.ts";
 import { CONNECTOR_EXAMPLES, addConnectorCommands, acceptRawData } from "./connector-program.ts";
 import { addChainCommand, CHAIN_EXAMPLES } from "./chain-program.ts";
 
@@ -87,6 +88,7 @@ export const EXAMPLES: Readonly<Record<string, readonly (readonly [command: stri
   chain: CHAIN_EXAMPLES,
   ...DESK_EXAMPLES,
   ...CONNECTOR_EXAMPLES,
+  ...WALLET_EXAMPLES,
   schema: [["tradeswarm schema > scenario.schema.json", "for an editor that checks YAML"]],
 };
 
@@ -293,6 +295,7 @@ export function createProgram(exitWith: (code: number) => void): Command {
 
   addDeskCommands(command, exitWith);
   addConnectorCommands(command, exitWith);
+  addWalletCommands(command, exitWith);
   addNewCommand(command("new"), exitWith);
 
   command("doctor")

@@ -1,4 +1,4 @@
-import type { Address, PublicClient } from "viem";
+import type { Address, Hash, PublicClient } from "viem";
 import { zeroAddress } from "viem";
 import { UserError } from "../../core/errors.ts";
 import type { UniswapContracts } from "./abi.ts";
@@ -51,7 +51,7 @@ export function findPools(
 
 export interface ReadPoolOptions {
   /** Reading takes several calls, so name a block unless the chain stands still. */
-  readonly blockNumber?: bigint | undefined;
+  readonly blockHash?: Hash | undefined;
   /** V3: how many ticks to read on each side of the price; 1,000 by default, about 10 %. Each initialised one costs a call. */
   readonly tickRadius?: number;
 }
@@ -60,19 +60,19 @@ export interface ReadPoolOptions {
 export async function readPool(
   client: Reader,
   key: PoolKey,
-  { blockNumber, tickRadius = 1000 }: ReadPoolOptions = {},
+  { blockHash, tickRadius = 1000 }: ReadPoolOptions = {},
 ): Promise<Pool> {
   const { address } = key;
   if (key.version === 2) {
     const [reserve0, reserve1] = await client.readContract({
       address,
-      blockNumber,
+      blockHash,
       abi: V2_ABI,
       functionName: "getReserves",
     });
     return { ...key, reserve0, reserve1 };
   }
-  const contract = { address, blockNumber, abi: V3_ABI };
+  const contract = { address, blockHash, abi: V3_ABI };
   const [sqrtPriceX96, tick] = await client.readContract({ ...contract, functionName: "slot0" });
   const liquidity = await client.readContract({ ...contract, functionName: "liquidity" });
   const wordTicks = 256 * key.tickSpacing;

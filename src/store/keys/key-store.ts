@@ -77,7 +77,8 @@ export function readOwnerOnly(path: string): string | undefined {
   }
 }
 
-function passphraseOf(path: string): string {
+/** The passphrase for an encrypted file. @throws {UserError} if it is missing or short */
+export function passphraseOf(path: string): string {
   const passphrase = process.env["TRADESWARM_PASSPHRASE"] ?? "";
   if (passphrase.length < PASSPHRASE_CHARS_MIN)
     throw new UserError(

@@ -1,0 +1,46 @@
+import { type Address, encodeFunctionData, erc20Abi, formatUnits, parseUnits } from "viem";
+
+import { UserError } from "../core/errors.ts";
+import { printable } from "../core/printable.ts";
+import type { Call } from "./call.ts";
+
+export interface Asset {
+  /** Our name for it. A token's own symbol is untrusted text, and is never read. */
+  readonly symbol: string;
+  readonly decimals: number;
+}
+
+export interface Token extends Asset {
+  readonly address: Address;
+}
+
+export const ETHER: Asset = { symbol: "ETH", decimals: 18 };
+
+export function transferCall(token: Token, to: Address, amount: bigint): Call {
+  return {
+    to: token.address,
+    data: encodeFunctionData({ abi: erc20Abi, functionName: "transfer", args: [to, amount] }),
+  };
+}
+
+export function approveCall(token: Token, spender: Address, amount: bigint): Call {
+  return {
+    to: token.address,
+    data: encodeFunctionData({ abi: erc20Abi, functionName: "approve", args: [spender, amount] }),
+  };
+}
+
+export function balanceCall(token: Token, holder: Address): Call {
+  return { to: token.address, data: encodeFunctionData({ abi: erc20Abi, functionName: "balanceOf", args: [holder] }) };
+}
+
+export function amountText({ symbol, decimals }: Asset, amount: bigint): string {
+  return `${formatUnits(amount, decimals)} ${symbol}`;
+}
+
+/** Decimal text in the asset's smallest unit. @throws {UserError} instead of rounding */
+export function parseAmount({ symbol, decimals }: Asset, text: string): bigint {
+  const match = /^\d{1,40}(?:\.(\d*?)0*)?$/.exec(text);
+  if (match !== null && (match[1] ?? "").length <= decimals) return parseUnits(text, decimals);
+  throw new UserError(`expected an amount of ${symbol} with at most ${decimals} decimals, found ${printable(text)}`);
+}

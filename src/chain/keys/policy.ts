@@ -1,0 +1,137 @@
+import {
+  type Address,
+  decodeFunctionData,
+  erc20Abi,
+  formatGwei,
+  getAddress,
+  type Hex,
+  size,
+  slice,
+  toFunctionSelector,
+  type TransactionSerializableEIP1559,
+} from "viem";
+
+import { amountText, type Asset, ETHER, type Token } from "../erc20.ts";
+import { TransactionRefused } from "../errors.ts";
+import { V2_ABI, V3_ABI } from "../uniswap/abi.ts";
+
+/** What a signer may sign. Addresses are checksummed. */
+export interface Policy {
+  readonly chainId: number;
+  readonly tokens: readonly Token[];
+  /** The contracts that may be called, tokens included, with their methods' selectors. */
+  readonly methods: ReadonlyMap<Address, readonly Hex[]>;
+  /** Who may be paid, besides the account itself. */
+  readonly receivers: readonly Address[];
+  /** The most that may be spent in any 24 hours, by symbol. ETH includes gas. */
+  readonly perDay: ReadonlyMap<string, bigint>;
+  readonly feeCapWeiMax: bigint;
+}
+
+export interface Spending {
+  readonly asset: Asset;
+  readonly amount: bigint;
+}
+
+const ABI = [...erc20Abi, ...V2_ABI, ...V3_ABI];
+const DECODED = [
+  "transfer",
+  "approve",
+  "swapExactTokensForTokens",
+  "swapTokensForExactTokens",
+  "exactInput",
+  "exactOutput",
+];
+/** A hop of a V3 path is a token's 20 bytes and a fee's 3. */
+const HOP_BYTES = 23;
+
+/** The selectors of the methods whose arguments the signer checks, by name. */
+export const DECODED_METHODS: ReadonlyMap<string, Hex> = new Map(
+  ABI.flatMap((item) =>
+    item.type === "function" && DECODED.includes(item.name) ? [[item.name, toFunctionSelector(item)]] : [],
+  ),
+);
+
+/** Checks everything except the daily totals. @returns the most that the transaction can spend */
+export function checkPolicy(policy: Policy, own: Address, transaction: TransactionSerializableEIP1559): Spending[] {
+  const { chainId, data = "0x", value = 0n, gas = 0n, maxFeePerGas = 0n } = transaction;
+  if (chainId !== policy.chainId) refuse(`expected chain ${policy.chainId}, found ${chainId}`);
+  if (maxFeePerGas > policy.feeCapWeiMax)
+    refuse(`expected a fee of at most ${formatGwei(policy.feeCapWeiMax)} gwei, found ${formatGwei(maxFeePerGas)}`);
+  const to = getAddress(transaction.to ?? refuse("it would create a contract"));
+  const { receiver = own, spending } = data === "0x" ? { receiver: to } : effectOf(policy, to, data);
+  if (receiver !== own && !policy.receivers.includes(receiver)) refuse(`${receiver} is not among the receivers`);
+  if (value > 0n && isDecoded(data.slice(0, 10))) refuse("this method takes no ether");
+  return [{ asset: ETHER, amount: value + gas * maxFeePerGas }, ...(spending === undefined ? [] : [spending])];
+}
+
+export function refuse(reason: string): never {
+  throw new TransactionRefused(`the signer refuses: ${reason}`);
+}
+
+interface Effect {
+  readonly receiver?: Address;
+  readonly spending?: Spending;
+}
+
+function effectOf(policy: Policy, to: Address, data: Hex): Effect {
+  const selector = data.slice(0, 10) as Hex;
+  const allowed = policy.methods.get(to) ?? refuse(`${to} is not among the contracts`);
+  if (!allowed.includes(selector)) {
+    const name = [...DECODED_METHODS].find(([, each]) => each === selector)?.[0];
+    refuse(`${name ?? selector} is not among the methods of ${to}`);
+  }
+  if (!isDecoded(selector)) return {};
+
+  const tokenAt = (address: Address): Token =>
+    policy.tokens.find((token) => token.address === address) ?? refuse(`${address} is not among the tokens`);
+  const swap = (path: readonly Address[], receiver: Address, { mostIn, leastOut }: Record<string, bigint>): Effect => {
+    if (path.length < 2 || leastOut === 0n) refuse("a swap needs a path and a least amount out");
+    return { receiver, spending: { asset: path.map(tokenAt)[0], amount: mostIn } };
+  };
+  const { functionName, args } = decodeFunctionData({ abi: ABI, data });
+  switch (functionName) {
+    case "transfer":
+      return { receiver: args[0], spending: { asset: tokenAt(to), amount: args[1] } };
+    case "approve":
+      return approval(policy, args[0], { asset: tokenAt(to), amount: args[1] });
+    case "swapExactTokensForTokens":
+      return swap(args[2], args[3], { mostIn: args[0], leastOut: args[1] });
+    case "swapTokensForExactTokens":
+      return swap(args[2], args[3], { mostIn: args[1], leastOut: args[0] });
+    case "exactInput":
+      return swap(tokensOf(args[0].path), args[0].recipient, {
+        mostIn: args[0].amountIn,
+        leastOut: args[0].amountOutMinimum,
+      });
+    case "exactOutput":
+      return swap(tokensOf(args[0].path).reverse(), args[0].recipient, {
+        mostIn: args[0].amountInMaximum,
+        leastOut: args[0].amountOut,
+      });
+    default:
+      return refuse(`${functionName} cannot be checked`);
+  }
+}
+
+/** A router's swaps are counted themselves. For any other spender, the allowance is all that the signer can see. */
+function approval(policy: Policy, spender: Address, spending: Spending): Effect {
+  const { asset, amount } = spending;
+  if (amount === 0n) return {};
+  const methods = policy.methods.get(spender) ?? refuse(`the spender ${spender} is not among the contracts`);
+  const limit = policy.perDay.get(asset.symbol) ?? 0n;
+  if (amount > limit)
+    refuse(`an allowance of ${amountText(asset, amount)} exceeds perDay of ${amountText(asset, limit)}`);
+  return methods.length > 0 && methods.every(isDecoded) ? {} : { spending };
+}
+
+function isDecoded(selector: string): boolean {
+  return [...DECODED_METHODS.values()].includes(selector as Hex);
+}
+
+function tokensOf(path: Hex): Address[] {
+  if (size(path) % HOP_BYTES !== 20) refuse("the swap's path is malformed");
+  return Array.from({ length: Math.ceil(size(path) / HOP_BYTES) }, (_, hop) =>
+    getAddress(slice(path, hop * HOP_BYTES, hop * HOP_BYTES + 20)),
+  );
+}

@@ -1,0 +1,75 @@
+import { once } from "node:events";
+import { lstatSync, rmSync } from "node:fs";
+import { createServer, type IncomingMessage, request } from "node:http";
+import { text } from "node:stream/consumers";
+import { getAddress, type Hex, keccak256 } from "viem";
+
+import { UserError } from "../../core/errors.ts";
+import { printable } from "../../core/printable.ts";
+import { ChainError, TransactionRefused } from "../errors.ts";
+import type { Signer } from "./signer.ts";
+
+/** Nodes accept transactions of up to 128 KiB, which is twice that in hex. */
+const BODY_BYTES_MAX = 1 << 18;
+const TIMEOUT_MS = 10_000;
+
+/**
+ * Serves a signer over HTTP on a Unix socket that only its owner can open. GET returns the address, POST signs the body.
+ * @returns a function that stops it
+ */
+export async function serveSigner(signer: Signer, path: string, log: (text: string) => void): Promise<() => void> {
+  const answer = async (incoming: IncomingMessage): Promise<string> => {
+    if (incoming.method === "GET") return signer.address;
+    if (!(Number(incoming.headers["content-length"]) <= BODY_BYTES_MAX))
+      throw new Error(`expected at most ${BODY_BYTES_MAX} bytes`);
+    const raw = await signer.sign((await text(incoming)) as Hex);
+    log(`signed ${keccak256(raw)}`);
+    return raw;
+  };
+  const server = createServer((incoming, response) => {
+    answer(incoming).then(
+      (body) => response.end(body),
+      (error: unknown) => {
+        log((error as Error).message);
+        response.writeHead(403).end((error as Error).message);
+      },
+    );
+  });
+
+  if (lstatSync(path, { throwIfNoEntry: false })?.isSocket() === true) {
+    if (await ask(path).catch(() => false)) throw new UserError(`another signer is listening at ${path}`);
+    rmSync(path);
+  }
+  const mask = process.umask(0o177);
+  server.listen(path);
+  process.umask(mask);
+  await once(server, "listening").catch((error: unknown) => {
+    throw new UserError(`the signer cannot listen at ${path}: ${(error as Error).message}`);
+  });
+  return () => server.close().closeAllConnections();
+}
+
+/** A signer in another process, which may be restarted at any time. */
+export async function connectSigner(path: string): Promise<Signer> {
+  return { address: getAddress(await ask(path)), sign: (unsigned) => ask(path, unsigned), close: () => undefined };
+}
+
+async function ask(socketPath: string, body?: Hex): Promise<Hex> {
+  let response: IncomingMessage;
+  let answer: string;
+  try {
+    const method = body === undefined ? "GET" : "POST";
+    response = await new Promise((resolve, reject) => {
+      request({ socketPath, method, agent: false, signal: AbortSignal.timeout(TIMEOUT_MS) }, resolve)
+        .on("error", reject)
+        .end(body);
+    });
+    answer = await text(response);
+  } catch (error) {
+    throw new ChainError(
+      `no signer answers at ${socketPath} (${(error as NodeJS.ErrnoException).code}): start tradeswarm wallet signer`,
+    );
+  }
+  if (response.statusCode !== 200) throw new TransactionRefused(printable(answer));
+  return answer as Hex;
+}

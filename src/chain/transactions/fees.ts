@@ -1,0 +1,33 @@
+/** In wei per gas (EIP-1559). */
+export interface Fees {
+  readonly maxFeePerGas: bigint;
+  readonly maxPriorityFeePerGas: bigint;
+}
+
+export interface FeeSettings {
+  readonly tipWei: bigint;
+  readonly feeCapWeiMax: bigint;
+}
+
+/** Twice the base fee outlasts five full blocks. @returns undefined if the base fee is above the limit */
+export function firstFees(baseFee: bigint, settings: FeeSettings): Fees | undefined {
+  return capped(baseFee, { maxFeePerGas: baseFee + settings.tipWei, maxPriorityFeePerGas: settings.tipWei }, settings);
+}
+
+/** The strictest clients want 12.5 % more on both fees. @returns undefined if that is above the limit */
+export function replacementFees(baseFee: bigint, last: Fees, settings: FeeSettings): Fees | undefined {
+  const raised = (fee: bigint): bigint => fee + fee / 8n + 1n;
+  return capped(
+    baseFee,
+    { maxFeePerGas: raised(last.maxFeePerGas), maxPriorityFeePerGas: raised(last.maxPriorityFeePerGas) },
+    settings,
+  );
+}
+
+function capped(baseFee: bigint, least: Fees, { feeCapWeiMax }: FeeSettings): Fees | undefined {
+  if (least.maxFeePerGas > feeCapWeiMax) return undefined;
+  const wanted = 2n * baseFee + least.maxPriorityFeePerGas;
+  return wanted < least.maxFeePerGas
+    ? least
+    : { ...least, maxFeePerGas: wanted < feeCapWeiMax ? wanted : feeCapWeiMax };
+}

@@ -1,0 +1,289 @@
+import { formatGwei, keccak256, serializeTransaction } from "viem";
+
+import type { Call } from "../call.ts";
+import { amountText, ETHER, type Token } from "../erc20.ts";
+import { TransactionRefused } from "../errors.ts";
+import type { Signer } from "../keys/signer.ts";
+import { type Fees, type FeeSettings, firstFees, replacementFees } from "./fees.ts";
+import type { Attempt, Outcome, Slot } from "./journal.ts";
+import {
+  checkBySimulation,
+  type ExpectedChange,
+  simulate,
+  type SimulatedCall,
+  type SimulationContext,
+} from "./simulation.ts";
+import { type AccountView, type TrackerOptions, TransactionTracker } from "./tracker.ts";
+
+/** geth guarantees an account this much room in its pool. */
+export const PENDING_MAX = 16;
+/** A transaction that has waited this long is replaced. */
+const STUCK_BLOCKS = 3n;
+const TRANSFER_GAS = 21_000n;
+
+export interface SenderOptions extends TrackerOptions, FeeSettings {
+  readonly chainId: number;
+  readonly signer: Signer;
+  /** None of these may leave the account, unless a request expects it. */
+  readonly tokens: readonly Token[];
+}
+
+export interface TransactionRequest {
+  /** A request whose id is in the journal is not sent again. */
+  readonly id: string;
+  /** One transaction each, with consecutive nonces. */
+  readonly calls: readonly Call[];
+  readonly changes?: readonly ExpectedChange[];
+}
+
+/** Of a request's last transaction, with the fees of all. `mined` returns to `pending` in a reorganisation. */
+export type RequestStatus = { readonly state: "pending" } | (Outcome & { readonly state: "mined" | "final" });
+
+/** Sends one account's transactions: simulated, signed, journaled, broadcast, and then pushed until they are final. */
+export class TransactionSender {
+  readonly #options: SenderOptions;
+  readonly #tracker: TransactionTracker;
+  #queue: Promise<unknown> = Promise.resolve();
+  #pushedAt: AccountView | undefined;
+
+  constructor(options: SenderOptions) {
+    this.#options = options;
+    this.#tracker = new TransactionTracker(options);
+  }
+
+  /** The block to which `status` and `pending` refer. */
+  get view(): AccountView | undefined {
+    return this.#tracker.view;
+  }
+
+  get pending(): Slot[] {
+    return this.#options.journal.open().filter(({ nonce }) => nonce >= (this.view?.nonce ?? 0));
+  }
+
+  /** @returns undefined if no such request was accepted */
+  status(id: string): RequestStatus | undefined {
+    const slots = this.#options.journal.of(id);
+    if (slots.length === 0) return undefined;
+    const outcomes = slots.map(({ nonce, outcome }) => outcome ?? this.view?.mined.get(nonce));
+    const last = outcomes.at(-1);
+    if (last === undefined) return { state: "pending" };
+    const feeWei = outcomes.reduce((total, outcome) => total + (outcome?.feeWei ?? 0n), 0n);
+    return { ...last, feeWei, state: slots.at(-1)?.outcome === undefined ? "mined" : "final" };
+  }
+
+  /** Resolves once the request is in the journal; `poll` does the rest. If it rejects, nothing was or will be sent. */
+  submit(request: TransactionRequest): Promise<void> {
+    const { journal } = this.#options;
+    return this.#inTurn(async (view) => {
+      const earlier = journal.of(request.id).at(-1)?.call;
+      const last = request.calls.at(-1);
+      if (earlier !== undefined && (["to", "data", "value"] as const).some((field) => earlier[field] !== last?.[field]))
+        throw new TransactionRefused(`the id ${request.id} belongs to a different transaction`);
+      // A second round is needed only if another process took the nonces meanwhile.
+      while (journal.of(request.id).length === 0) {
+        const slots = await this.#prepare(request, view);
+        if (journal.add(slots)) await this.#broadcast(slots);
+      }
+    });
+  }
+
+  /** What calls would return after the pending ones. */
+  preview(calls: readonly Call[]): Promise<SimulatedCall[]> {
+    return this.#inTurn(async (view) =>
+      (await simulate(this.#contextOf(view), [...this.#pendingCalls(), ...calls])).slice(-calls.length),
+    );
+  }
+
+  /** Replaces the pending transactions of these requests with empty ones, which may lose the race. */
+  cancel(ids: readonly string[]): Promise<void> {
+    return this.#inTurn(async (view) => {
+      const slots = this.pending.filter(({ id, isCanceling }) => ids.includes(id) && isCanceling !== true);
+      this.#options.journal.update(slots, () => ({ isCanceling: true }));
+      if (slots.length > 0) await this.#push(view);
+    });
+  }
+
+  /** Follows the chain without signing or sending anything. */
+  refresh(): Promise<AccountView> {
+    return this.#inTurn((view) => Promise.resolve(view));
+  }
+
+  /** Follows the chain, and once per block pushes what is pending. */
+  poll(): Promise<AccountView> {
+    return this.#inTurn(async (view) => {
+      if (view !== this.#pushedAt) await this.#push(view);
+      return view;
+    });
+  }
+
+  /** Waits for the calls that are under way. */
+  async close(): Promise<void> {
+    await this.#queue;
+    this.#options.journal.close();
+  }
+
+  #inTurn<T>(work: (view: AccountView) => Promise<T>): Promise<T> {
+    const result = this.#queue.then(() => this.#tracker.refresh()).then(work);
+    this.#queue = result.catch(() => undefined);
+    return result;
+  }
+
+  async #prepare({ id, calls, changes = [] }: TransactionRequest, view: AccountView): Promise<Slot[]> {
+    const { address, tokens, journal } = this.#options;
+    const firstNonce = Math.max(view.nonce, journal.nextNonce);
+    const { pending } = this;
+    if (calls.length === 0) throw new TransactionRefused("expected at least one call");
+    if (pending.length + calls.length > PENDING_MAX)
+      throw new TransactionRefused(`at most ${PENDING_MAX} transactions may be pending, and ${pending.length} are`);
+    const fees = this.#firstFees(view);
+    // A node refuses to simulate a value that the account lacks.
+    this.#checkFunds([...pending, ...calls.map((call) => ({ call, gas: 0n, attempts: [] }))], fees, view);
+    const untouched = tokens
+      .filter((token) => !changes.some((change) => change.token.address === token.address && change.holder === address))
+      .map((token) => ({ token, holder: address, least: 0n }));
+    const gas = await checkBySimulation(this.#contextOf(view), {
+      pending: this.#pendingCalls(),
+      calls,
+      changes: [...changes, ...untouched],
+    });
+    const slots = calls.map((call, index): Slot => ({
+      id,
+      call,
+      nonce: firstNonce + index,
+      gas: gas[index],
+      unusedAt: view.finalNumber,
+      attempts: [],
+    }));
+
+    this.#checkFunds([...pending, ...slots], fees, view);
+    const signed: Slot[] = [];
+    for (const slot of slots) signed.push({ ...slot, attempts: [await this.#sign(slot, fees, view)] });
+    return signed;
+  }
+
+  #checkFunds(slots: readonly Pick<Slot, "call" | "gas" | "attempts">[], fees: Fees, view: AccountView): void {
+    const neededWei = slots.reduce(
+      (total, slot) => total + (slot.call.value ?? 0n) + slot.gas * (slot.attempts.at(-1) ?? fees).maxFeePerGas,
+      0n,
+    );
+    if (neededWei > view.balanceWei)
+      throw new TransactionRefused(
+        `value and gas need up to ${amountText(ETHER, neededWei)}, and ${this.#options.address} has ${amountText(ETHER, view.balanceWei)}`,
+      );
+  }
+
+  async #push(view: AccountView): Promise<void> {
+    // What is already signed goes out even if nothing new can be.
+    try {
+      await this.#fillGaps(view);
+      await this.#replaceStuck(view);
+    } catch (error) {
+      this.#options.log(`nonce ${view.nonce} is waiting: ${(error as Error).message}`);
+    }
+    // A pool drops transactions silently, and sending the same bytes again is harmless.
+    await this.#broadcast(this.pending);
+    this.#pushedAt = view;
+  }
+
+  /** A gap opens when a reorganisation drops another program's transaction ahead of ours. */
+  async #fillGaps(view: AccountView): Promise<void> {
+    const { journal, address } = this.#options;
+    const end = this.pending.at(0)?.nonce ?? 0;
+    for (let nonce = view.nonce; nonce < Math.min(end, view.nonce + PENDING_MAX); nonce++) {
+      const slot: Slot = {
+        id: `gap ${nonce}`,
+        nonce,
+        call: { to: address },
+        gas: TRANSFER_GAS,
+        unusedAt: view.finalNumber,
+        attempts: [],
+      };
+      journal.add([{ ...slot, attempts: [await this.#sign(slot, this.#firstFees(view), view)] }]);
+    }
+  }
+
+  async #replaceStuck(view: AccountView): Promise<void> {
+    const { journal, log, feeCapWeiMax } = this.#options;
+    const { pending } = this;
+    const isDue = (slot: Slot): boolean =>
+      view.head.number - lastAttempt(slot).signedAt >= STUCK_BLOCKS ||
+      (slot.isCanceling === true && !lastAttempt(slot).isCancel);
+    if (!pending.some(isDue)) return;
+    const results = await simulate(
+      this.#contextOf(view),
+      pending.map((slot) => this.#callOf(slot)),
+    );
+    for (const [index, slot] of pending.entries()) {
+      if (!isDue(slot)) continue;
+      const fees = replacementFees(view.head.baseFeePerGas ?? 0n, lastAttempt(slot), this.#options);
+      if (fees === undefined) {
+        log(`nonce ${slot.nonce} is stuck: a replacement would exceed feeGweiMax of ${formatGwei(feeCapWeiMax)}`);
+        continue;
+      }
+      // A call that would revert by now, such as a swap past its deadline, is cheaper to cancel.
+      const attempt = await this.#sign(results[index].isSuccess ? slot : { ...slot, isCanceling: true }, fees, view);
+      journal.update([slot], ({ attempts }) => ({
+        attempts: [...attempts, attempt],
+        ...(attempt.isCancel && { isCanceling: true }),
+      }));
+    }
+  }
+
+  async #sign(slot: Slot, fees: Fees, { head }: AccountView): Promise<Attempt> {
+    const { chainId, signer } = this.#options;
+    const isCancel = slot.isCanceling === true;
+    const { to, data, value } = this.#callOf(slot);
+    const raw = await signer.sign(
+      serializeTransaction({
+        to,
+        data,
+        value,
+        ...fees,
+        chainId,
+        nonce: slot.nonce,
+        gas: isCancel ? TRANSFER_GAS : slot.gas,
+      }),
+    );
+    return { ...fees, raw, hash: keccak256(raw), signedAt: head.number, isCancel };
+  }
+
+  /** Never fails: an error does not show that the transaction went nowhere. */
+  async #broadcast(slots: readonly Slot[]): Promise<void> {
+    const { endpoints, log } = this.#options;
+    for (const slot of slots) {
+      try {
+        await endpoints.each(`nonce ${slot.nonce} will be sent again`, (client) =>
+          client.sendRawTransaction({ serializedTransaction: lastAttempt(slot).raw }),
+        );
+      } catch (error) {
+        const { message } = error as Error;
+        if (!/already|nonce too low/i.test(message)) log(message);
+      }
+    }
+  }
+
+  #firstFees({ head }: AccountView): Fees {
+    const baseFee = head.baseFeePerGas ?? 0n;
+    const fees = firstFees(baseFee, this.#options);
+    if (fees !== undefined) return fees;
+    throw new TransactionRefused(
+      `the base fee of ${formatGwei(baseFee)} gwei and the tip exceed feeGweiMax of ${formatGwei(this.#options.feeCapWeiMax)}`,
+    );
+  }
+
+  #pendingCalls(): Call[] {
+    return this.pending.map((slot) => this.#callOf(slot));
+  }
+
+  #callOf({ call, isCanceling }: Slot): Call {
+    return isCanceling === true ? { to: this.#options.address } : call;
+  }
+
+  #contextOf({ head }: AccountView): SimulationContext {
+    return { endpoints: this.#options.endpoints, head, from: this.#options.address };
+  }
+}
+
+function lastAttempt({ attempts }: Slot): Attempt {
+  return attempts[attempts.length - 1];
+}

@@ -1,0 +1,131 @@
+import { type Address, decodeErrorResult, type Hex, parseAbi, toFunctionSelector, toHex, zeroHash } from "viem";
+
+import { printable } from "../../core/printable.ts";
+import { type Call, TRANSACTION_GAS_MAX } from "../call.ts";
+import { amountText, balanceCall, type Token } from "../erc20.ts";
+import { TransactionRefused } from "../errors.ts";
+import type { Endpoints, Header } from "../rpc/endpoints.ts";
+
+const APPROVE = toFunctionSelector("approve(address,uint256)");
+const TOKEN_ERRORS = parseAbi([
+  "error ERC20InsufficientBalance(address sender, uint256 balance, uint256 needed)",
+  "error ERC20InsufficientAllowance(address spender, uint256 allowance, uint256 needed)",
+]);
+const REASON_CHARS_MAX = 200;
+
+/** The least by which a balance must grow. For a payment it is negative: the most that may be paid. */
+export interface ExpectedChange {
+  readonly token: Token;
+  readonly holder: Address;
+  readonly least: bigint;
+}
+
+export interface SimulationContext {
+  readonly endpoints: Endpoints;
+  readonly head: Header;
+  readonly from: Address;
+}
+
+export interface SimulatedCall {
+  readonly isSuccess: boolean;
+  readonly data: Hex;
+  readonly gasUsed: bigint;
+}
+
+interface SimulateMethod {
+  Method: "eth_simulateV1";
+  Parameters: [unknown, Hex];
+  ReturnType: { calls: { status: Hex; returnData: Hex; gasUsed: Hex; error?: { data?: Hex } }[] }[];
+}
+
+/** Runs calls in sequence in an imaginary block after `head`, at every endpoint. */
+export function simulate(
+  { endpoints, head, from }: SimulationContext,
+  calls: readonly Call[],
+): Promise<SimulatedCall[]> {
+  const block = {
+    blockOverrides: { time: toHex(head.timestamp + 1n) },
+    calls: calls.map(({ to, data, value = 0n }) => ({
+      from,
+      to,
+      data,
+      value: toHex(value),
+      gas: toHex(TRANSACTION_GAS_MAX),
+    })),
+  };
+  return endpoints.agreed(
+    "the simulation (eth_simulateV1)",
+    async (client) => {
+      const [answer] = await client.request<SimulateMethod>({
+        method: "eth_simulateV1",
+        params: [{ blockStateCalls: [block] }, head.hash],
+      });
+      if (answer.calls.length !== calls.length)
+        throw new Error(`expected ${calls.length} results, found ${answer.calls.length}`);
+      return answer.calls.map(({ status, returnData, gasUsed, error }) => ({
+        isSuccess: status === "0x1",
+        data: error?.data ?? returnData,
+        gasUsed: BigInt(gasUsed),
+      }));
+    },
+    // Clients differ in how they report reverts and gas.
+    (results) => results.map(({ isSuccess, data }) => isSuccess && data),
+  );
+}
+
+/**
+ * Simulates `calls` after the account's `pending` ones, and compares the balances before and after.
+ *
+ * @returns a gas limit for each call
+ * @throws {TransactionRefused} with the revert reason, or the balance that falls short
+ */
+export async function checkBySimulation(
+  context: SimulationContext,
+  { pending, calls, changes }: { pending: readonly Call[]; calls: readonly Call[]; changes: readonly ExpectedChange[] },
+): Promise<bigint[]> {
+  const reads = changes.map(({ token, holder }) => balanceCall(token, holder));
+  const all = (await simulate(context, [...pending, ...reads, ...calls, ...reads])).slice(pending.length);
+  const [before, results, after] = [reads, calls, reads].map(({ length }) => all.splice(0, length));
+
+  for (const [index, { isSuccess, data }] of results.entries()) {
+    const { to, data: input = "0x" } = calls[index];
+    const name = changes.find(({ token }) => token.address === to)?.token.symbol ?? to;
+    if (!isSuccess) throw new TransactionRefused(`the call to ${name} would revert: ${revertReason(data)}`);
+    if (input.startsWith(APPROVE) && data === zeroHash)
+      throw new TransactionRefused(`${name} returns false from approve`);
+  }
+  for (const [index, { token, holder, least }] of changes.entries()) {
+    const change = balanceOf(token, after[index]) - balanceOf(token, before[index]);
+    if (change >= least) continue;
+    const cause =
+      least <= 0n
+        ? ""
+        : change === 0n
+          ? `: ${token.symbol} moves nothing, without reverting`
+          : `: ${token.symbol} takes a fee on transfer`;
+    throw new TransactionRefused(
+      `the balance of ${holder} would change by ${amountText(token, change)}, expected at least ${amountText(token, least)}${cause}`,
+    );
+  }
+  // Gas used is net of refunds, and by the time of mining a call may write a fresh slot or cross another tick.
+  return results.map(({ gasUsed }) =>
+    BigInt(Math.min(Number((gasUsed * 3n) / 2n + 30_000n), Number(TRANSACTION_GAS_MAX))),
+  );
+}
+
+function balanceOf(token: Token, { isSuccess, data }: SimulatedCall): bigint {
+  if (!isSuccess || data.length < zeroHash.length)
+    throw new TransactionRefused(`${token.symbol} does not answer balanceOf`);
+  return BigInt(data.slice(0, zeroHash.length));
+}
+
+function revertReason(data: Hex): string {
+  let reason: string = data === "0x" ? "no reason given" : data;
+  try {
+    const { errorName, args } = decodeErrorResult({ abi: TOKEN_ERRORS, data });
+    reason = `${errorName}(${args.join(", ")})`;
+  } catch {
+    // An unknown error is shown as its bytes.
+  }
+  return printable(reason).slice(0, REASON_CHARS_MAX);
+}
