@@ -11,8 +11,16 @@ export interface ExchangeSpec {
   readonly keys?: string | undefined;
   /** Whether to accept a key whose permissions the exchange does not show. */
   readonly uncheckedKey?: boolean | undefined;
+  /** The wallet that trades on a chain, in place of keys. */
+  readonly wallet?: string | undefined;
   /** Connectors and feeds take and return these symbols. */
-  readonly instruments: readonly { readonly symbol: string; readonly base: string; readonly quote: string }[];
+  readonly instruments: readonly {
+    readonly symbol: string;
+    readonly base: string;
+    readonly quote: string;
+    /** Only for a pool, which has no tick of its own. */
+    readonly tick?: string | undefined;
+  }[];
 }
 
 export interface ExchangeKeys {
@@ -100,6 +108,13 @@ export interface AccountListener {
   onOrder(order: ExchangeOrder): void;
   onFill(fill: ExchangeFill): void;
   onLost(reason: string): void;
+  /**
+   * Called regularly where fills are provisional. The listener looks up the ones that it still holds, so no verdict is
+   * lost in a crash.
+   */
+  onFinality?(verdictOf: (clientOrderId: string, fillId: string) => "fillFinalized" | "fillReverted" | undefined): void;
+  /** A message for the operator. */
+  onNotice?(text: string): void;
 }
 
 /** Always a limit order, already on the exchange's grids. */
@@ -150,12 +165,16 @@ export interface ExchangeFill {
   readonly fee: string;
   readonly feeAsset: string;
   readonly isMaker: boolean;
+  /** See `AccountListener.onFinality`. */
+  readonly isProvisional?: true;
   readonly timeMs: number;
 }
 
 export interface ExchangeHoldings {
   /** Free and locked together, without unrealized profit. */
   readonly balances: readonly { readonly asset: string; readonly total: string }[];
+  /** Cumulative costs that no fill shows, in the quote asset. */
+  readonly charges?: readonly { readonly symbol: string; readonly amount: string }[];
   /** Of linear contracts; `qty` is negative if short. Left out for a spot account. */
   readonly positions?: readonly { readonly symbol: string; readonly qty: string; readonly entryPrice: string }[];
 }

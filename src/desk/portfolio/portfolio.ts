@@ -152,6 +152,13 @@ export class Portfolio {
     if (difference !== 0) this.#trade(market, HOUSE, difference, priceTicks);
   }
 
+  /** A venue's fills that await a `FinalityEvent`, booked or in quarantine. */
+  provisionalAt(venue: number): VenueFill[] {
+    return [...this.provisional.flatMap((fills) => [...fills.values()]), ...this.quarantine.list()]
+      .map(({ fill }) => fill)
+      .filter(({ market, isProvisional }) => isProvisional === true && this.listing.markets[market].venue === venue);
+  }
+
   /** The next account of the venue is to show that fill. */
   confirmLater(fill: VenueFill): void {
     this.unconfirmed[this.listing.markets[fill.market].venue].set(fillKey(fill), fill);

@@ -92,7 +92,7 @@ export class AccountSnapshots {
       orders: open.flat().map((order) => terms.orderOf(order)),
       fillsSinceNs: Math.max(sinceNs, (apart.at(-1)?.venueTimeNs ?? -1) + 1),
       fills,
-      charges: this.#charges(),
+      charges: [...this.#charges(), ...this.#feesOf(after, asOfNs)],
       ...held,
     };
   }
@@ -126,6 +126,16 @@ export class AccountSnapshots {
       };
     });
     return { positions, balances };
+  }
+
+  #feesOf({ charges = [] }: ExchangeHoldings, atNs: Nanos): AccountCharge[] {
+    const { markets, options } = this.#parts.terms;
+    return charges.flatMap(({ symbol, amount }): AccountCharge[] => {
+      const market = markets.get(symbol);
+      if (market === undefined) return [];
+      const { decimals } = options.listing.assets.assets[market.listed.quoteAsset];
+      return [{ market: market.number, kind: "fee", units: nearestUnits(decimals, amount), atNs }];
+    });
   }
 
   #charges(): AccountCharge[] {

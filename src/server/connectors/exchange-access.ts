@@ -3,7 +3,7 @@ import { ExitCode, UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
 import type { InstrumentSpec } from "../../model/instrument.ts";
 import { readSecrets, withoutSecrets } from "../../store/keys/secrets.ts";
-import type { AccountFacts, Connector, ExchangeSpec } from "../../venues/connector.ts";
+import type { AccountFacts, Connector, ExchangeKeys, ExchangeSpec } from "../../venues/connector.ts";
 import { ConnectorError } from "../../venues/connector.ts";
 import { openExchange } from "../../venues/exchanges.ts";
 import type { LiveSource } from "../../venues/paper/live-source.ts";
@@ -27,18 +27,16 @@ export interface CheckedAccount extends ExchangeAccess {
 
 const MESSAGE_CHARS_MAX = 500;
 
-/** Loads an exchange's code and keys, and sends nothing. @throws {UserError} if either is missing */
+/** Loads an exchange's code and keys, and signs nothing. @throws {UserError} if either is missing */
 export async function accessExchange(spec: ExchangeSpec): Promise<ExchangeAccess> {
   const exchange = await openExchange(spec);
-  const prefix = keyPrefixOf(spec);
-  const secrets = readSecrets([`${prefix}_API_KEY`, `${prefix}_API_SECRET`, `${prefix}_API_PASSPHRASE`]);
-  const [key = "", secret, passphrase] = secrets;
-  if (secret === undefined) throw new UserError(`${prefix}_API_SECRET is not set: put it where ${prefix}_API_KEY is`);
-  if (!/^[!-~]+$/.test(key)) throw new UserError(`${prefix}_API_KEY: expected ASCII characters without spaces`);
+  // A wallet signs for itself.
+  const keys = spec.wallet === undefined ? readKeys(spec) : { key: "", secret: "" };
+  const secrets = [keys.key, keys.secret, keys.passphrase].filter((text) => text !== "");
   return {
     spec,
     feed: exchange.feed,
-    connect: () => exchange.connector({ key, secret, passphrase }),
+    connect: () => exchange.connector(keys),
     explain: (error) =>
       printable(
         withoutSecrets(error instanceof Error ? error.message : String(error), secrets)
@@ -46,6 +44,15 @@ export async function accessExchange(spec: ExchangeSpec): Promise<ExchangeAccess
           .slice(0, MESSAGE_CHARS_MAX),
       ),
   };
+}
+
+function readKeys(spec: ExchangeSpec): ExchangeKeys {
+  const prefix = keyPrefixOf(spec);
+  const secrets = readSecrets([`${prefix}_API_KEY`, `${prefix}_API_SECRET`, `${prefix}_API_PASSPHRASE`]);
+  const [key = "", secret, passphrase] = secrets;
+  if (secret === undefined) throw new UserError(`${prefix}_API_SECRET is not set: put it where ${prefix}_API_KEY is`);
+  if (!/^[!-~]+$/.test(key)) throw new UserError(`${prefix}_API_KEY: expected ASCII characters without spaces`);
+  return { key, secret, passphrase };
 }
 
 /** @throws {UserError} if the exchange refuses, the key may withdraw, or the instruments are not the exchange's */

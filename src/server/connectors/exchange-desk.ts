@@ -68,7 +68,8 @@ export class ExchangeDesk implements DeskVenues {
         const account = await checkAccount(await accessExchange(spec), scenario.venues[venue].instruments);
         accounts.push(account);
         announce(`${name} trades LIVE at ${exchangeText(spec, account.facts.account)}`);
-        if (account.connector.armDeadMan === undefined)
+        // A swap ends at its deadline.
+        if (account.connector.armDeadMan === undefined && spec.wallet === undefined)
           announce(
             `${spec.name} has no dead-man switch: run tradeswarm watch, or orders stay there if this process dies`,
           );
@@ -123,6 +124,7 @@ export class ExchangeDesk implements DeskVenues {
         driver,
         cancelsOnDisconnect: scenario.desks.some((desk) => desk.name === name && desk.cancelOnDisconnect),
         mayTrade: () => mayTrade() && !isFenced(),
+        provisionalFills: () => standalone.desk.path.portfolio.provisionalAt(venue),
         tell: (message) => {
           try {
             hand(actor, structuredRecords(RecordKind.structured, message));

@@ -1,5 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { printable } from "../../core/printable.ts";
+import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import type { LineMessage, LineRequest } from "../../venues/remote/exchange-adapter.ts";
 import type { FollowedMarketOptions } from "../live-feed/followed-market.ts";
 import { AccountSnapshots } from "./account-snapshots.ts";
@@ -26,6 +27,8 @@ export interface ExchangeLineOptions extends Omit<ExchangeTermsOptions, "filters
   readonly driver: FollowedMarketOptions["driver"];
   readonly cancelsOnDisconnect: boolean;
   readonly tell: (message: LineMessage) => void;
+  /** The fills at this venue that the desk holds as provisional. */
+  readonly provisionalFills: () => readonly VenueFill[];
   /** Asked before each order. */
   readonly mayTrade: () => boolean;
 }
@@ -140,7 +143,7 @@ export class ExchangeLine {
   }
 
   async #listen(): Promise<void> {
-    const { connector, tell, report, pause } = this.#parts;
+    const { connector, terms, tell, report, pause } = this.#parts;
     let pauseMs = RECONNECT_MS;
     for (let isFirst = true; ; isFirst = false) {
       const lost = Promise.withResolvers<string>();
@@ -151,6 +154,13 @@ export class ExchangeLine {
           onOrder: (order) => this.#orders.onOrder(order),
           onFill: (fill) => this.#attempt("a fill is left to the next reconciliation", this.#orders.onFill(fill)),
           onLost: lost.resolve,
+          onNotice: (text) => this.#log(text),
+          onFinality: (verdictOf) => {
+            for (const fill of this.#options.provisionalFills()) {
+              const kind = verdictOf(terms.exchangeId(fill.clientOrderId), fill.fillId);
+              if (kind !== undefined) tell({ kind, fill });
+            }
+          },
         });
         // Only now, so that the switch fires while attempts to get the account's events fail.
         if (!(await this.#armFirst())) return;

@@ -119,6 +119,7 @@ export class ExchangeTerms {
       ...this.#feeOf(fill),
       liquidity: fill.isMaker ? "maker" : "taker",
       venueTimeNs: this.nsOf(fill.timeMs),
+      ...(fill.isProvisional && { isProvisional: true }),
     };
   }
 

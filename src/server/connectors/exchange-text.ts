@@ -9,7 +9,9 @@ export function keyPrefixOf({ keys, exchange, testnet }: ExchangeSpec): string {
 
 /** Says on which exchange and with whose money a command acts. */
 export function exchangeText(spec: ExchangeSpec, account = ""): string {
-  const { name, exchange, testnet, address } = spec;
+  const { name, exchange, testnet, address, wallet } = spec;
+  if (wallet !== undefined)
+    return `${name}: ${exchange}, with the funds of wallet ${wallet}${account === "" ? "" : ` (${account})`}`;
   const where = `${exchange}${testnet === true ? " testnet" : ""}${address === undefined ? "" : ` at ${address}`}`;
   const money = testnet === true ? "test money" : address === undefined ? "REAL MONEY" : "money";
   return `${name}: ${where}, with the ${money} of ${account === "" ? "the account" : `account ${printable(account)}`} (key ${keyPrefixOf(spec)}_API_KEY)`;

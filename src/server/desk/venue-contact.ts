@@ -21,7 +21,16 @@ const exchange = z.strictObject({
   testnet: z.boolean().optional(),
   address: z.string().optional(),
   keys: z.string().optional(),
-  instruments: z.array(z.strictObject({ symbol: z.string(), base: z.string(), quote: z.string(), lot: z.string() })),
+  wallet: z.string().optional(),
+  instruments: z.array(
+    z.strictObject({
+      symbol: z.string(),
+      base: z.string(),
+      quote: z.string(),
+      lot: z.string(),
+      tick: z.string().optional(),
+    }),
+  ),
 });
 const exchangesContact = z.strictObject({ desk: z.string(), exchanges: z.array(exchange) });
 
@@ -73,7 +82,7 @@ export function contactOf(scenario: Scenario, desk: string, address: VenueContac
 
 /** The contact of a desk at real exchanges. @throws {UserError} if a venue names none */
 export function exchangeContactOf({ venues }: Scenario, desk: string): z.output<typeof exchangesContact> {
-  const exchanges = venues.map(({ name, exchange: id, testnet, address, keys, uncheckedKey, instruments }) => {
+  const exchanges = venues.map(({ name, exchange: id, testnet, address, keys, wallet, uncheckedKey, instruments }) => {
     if (id === undefined)
       throw new UserError(
         `${name} names no exchange: add one to the scenario, or give a served market's address with --venue`,
@@ -84,8 +93,15 @@ export function exchangeContactOf({ venues }: Scenario, desk: string): z.output<
       testnet,
       address,
       keys,
+      wallet,
       uncheckedKey,
-      instruments: instruments.map(({ symbol, base, quote, lot }) => ({ symbol, base, quote, lot })),
+      instruments: instruments.map(({ symbol, base, quote, lot, tick }) => ({
+        symbol,
+        base,
+        quote,
+        lot,
+        ...(wallet !== undefined && { tick }),
+      })),
     };
   });
   return { desk, exchanges };

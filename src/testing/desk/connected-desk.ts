@@ -50,9 +50,8 @@ export function eventually(check: () => unknown): Promise<unknown> {
   return vi.waitFor(check, { timeout: 90_000, interval: 100 });
 }
 
-/** A whole desk in this process, at an exchange where only one other account trades. */
-export class ConnectedDesk {
-  readonly exchange: TestExchange;
+/** A whole desk in this process, at the exchange that its scenario names. */
+export class LiveDesk {
   readonly folder = new DeskFolder(mkdtempSync(join(tmpdir(), "connected-")));
   /** Orders that the agent will send, and what it was told. */
   readonly wanted: (NewOrder | "cancelAll")[] = [];
@@ -61,50 +60,16 @@ export class ConnectedDesk {
   readonly feeUnits: number[] = [];
   readonly log: string[] = [];
   scenario: string;
-  readonly #api: string;
   #process: DeskProcess | undefined;
   #stop = (): Promise<void> => Promise.resolve();
 
-  private constructor(subject: ConnectorSubject, exchange: TestExchange) {
-    this.exchange = exchange;
-    this.scenario = connectedScenario(subject, exchange.url);
-    this.#api = PRODUCTS[subject.product].api;
-  }
-
-  /** Opens the exchange with a market of 2990 to 3010. Everything ends with the test. */
-  static async open(subject: ConnectorSubject, options: TestExchangeOptions = {}): Promise<ConnectedDesk> {
-    const rig = new ConnectedDesk(subject, await TestExchange.start({ market: "empty", limits: 20, ...options }));
-    onTestFinished(async ({ task }) => {
-      if (task.result?.state === "fail") process.stderr.write(`${[...rig.log, ...rig.statuses].join("\n")}\n`);
-      await rig.stop();
-      await rig.exchange.close();
-      rmSync(rig.folder.path, { recursive: true });
-      vi.unstubAllEnvs();
-    });
-    rig.useKeys(rig.exchange.account());
-    await rig.other("BUY", "5", "2990");
-    await rig.other("SELL", "5", "3010");
-    return rig;
+  constructor(scenario: string) {
+    this.scenario = scenario;
   }
 
   get desk(): Desk {
     assert(this.#process !== undefined, "the desk has started");
     return this.#process.standalone.desk;
-  }
-
-  useKeys({ apiKey, secret }: Pick<TestAccount, "apiKey" | "secret">): void {
-    vi.stubEnv("LOCAL_API_KEY", apiKey);
-    vi.stubEnv("LOCAL_API_SECRET", secret);
-  }
-
-  async other(side: "BUY" | "SELL", quantity: string, price: string): Promise<void> {
-    const order = { symbol: "ETHUSDT", type: "LIMIT", timeInForce: "GTC", side, quantity, price };
-    expect(await this.exchange.account("other").call(`POST ${this.#api}/order`, order)).toHaveProperty("orderId");
-  }
-
-  /** Reads the desk's account past the connector. */
-  read(path: string): Promise<Body[]> {
-    return this.exchange.account().call(`GET ${this.#api}/${path}`, { symbol: "ETHUSDT" });
   }
 
   async start({ takesOver = false } = {}): Promise<void> {
@@ -178,4 +143,47 @@ export class ConnectedDesk {
       this.feeUnits.push(feeUnits);
     },
   });
+}
+
+/** A desk at an exchange where only one other account trades. */
+export class ConnectedDesk extends LiveDesk {
+  readonly exchange: TestExchange;
+  readonly #api: string;
+
+  private constructor(subject: ConnectorSubject, exchange: TestExchange) {
+    super(connectedScenario(subject, exchange.url));
+    this.exchange = exchange;
+    this.#api = PRODUCTS[subject.product].api;
+  }
+
+  /** Opens the exchange with a market of 2990 to 3010. Everything ends with the test. */
+  static async open(subject: ConnectorSubject, options: TestExchangeOptions = {}): Promise<ConnectedDesk> {
+    const rig = new ConnectedDesk(subject, await TestExchange.start({ market: "empty", limits: 20, ...options }));
+    onTestFinished(async ({ task }) => {
+      if (task.result?.state === "fail") process.stderr.write(`${[...rig.log, ...rig.statuses].join("\n")}\n`);
+      await rig.stop();
+      await rig.exchange.close();
+      rmSync(rig.folder.path, { recursive: true });
+      vi.unstubAllEnvs();
+    });
+    rig.useKeys(rig.exchange.account());
+    await rig.other("BUY", "5", "2990");
+    await rig.other("SELL", "5", "3010");
+    return rig;
+  }
+
+  useKeys({ apiKey, secret }: Pick<TestAccount, "apiKey" | "secret">): void {
+    vi.stubEnv("LOCAL_API_KEY", apiKey);
+    vi.stubEnv("LOCAL_API_SECRET", secret);
+  }
+
+  async other(side: "BUY" | "SELL", quantity: string, price: string): Promise<void> {
+    const order = { symbol: "ETHUSDT", type: "LIMIT", timeInForce: "GTC", side, quantity, price };
+    expect(await this.exchange.account("other").call(`POST ${this.#api}/order`, order)).toHaveProperty("orderId");
+  }
+
+  /** Reads the desk's account past the connector. */
+  read(path: string): Promise<Body[]> {
+    return this.exchange.account().call(`GET ${this.#api}/${path}`, { symbol: "ETHUSDT" });
+  }
 }

@@ -4,7 +4,7 @@ import type { Scenario } from "./schema.ts";
 
 /** The venues that are real exchanges. */
 export function exchangesOf({ venues }: Scenario): ExchangeSpec[] {
-  return venues.flatMap(({ name, exchange, testnet, address, keys, instruments }) =>
+  return venues.flatMap(({ name, exchange, testnet, address, keys, wallet, instruments }) =>
     exchange === undefined
       ? []
       : [
@@ -14,6 +14,7 @@ export function exchangesOf({ venues }: Scenario): ExchangeSpec[] {
             testnet,
             address,
             keys,
+            wallet,
             instruments: instruments.map(({ symbol, base, quote }) => ({ symbol, base, quote })),
           },
         ],
@@ -34,7 +35,7 @@ export function withoutExchanges(scenario: Scenario): Scenario {
 }
 
 export function checkExchanges(scenario: Scenario): Finding[] {
-  return scenario.venues.flatMap((venue, index): Finding[] =>
+  const findings = scenario.venues.flatMap((venue, index): Finding[] =>
     venue.exchange === undefined
       ? (["testnet", "address", "keys", "uncheckedKey"] as const)
           .filter((field) => venue[field] !== undefined)
@@ -46,4 +47,25 @@ export function checkExchanges(scenario: Scenario): Finding[] {
             message: `expected one source of market data: leave out ${section}, or the exchange of ${venue.name}`,
           })),
   );
+  return [...findings, ...checkWallets(scenario)];
+}
+
+function checkWallets({ venues }: Scenario): Finding[] {
+  return venues.flatMap((venue, index): Finding[] => {
+    const { exchange = "", wallet } = venue;
+    const at = (field: string, message: string): Finding[] => [{ path: ["venues", index, field], message }];
+    if (!exchange.startsWith("uniswap"))
+      return wallet === undefined ? [] : at("wallet", "applies only to a Uniswap exchange");
+    if (!/^uniswap-(v2|v3-\d{1,6})$/.test(exchange))
+      return at(
+        "exchange",
+        `expected uniswap-v2, or V3 with its fee in millionths such as uniswap-v3-500, found ${exchange}`,
+      );
+    if (wallet === undefined) return at("exchange", "needs a wallet, such as wallet: local");
+    if (venues.findIndex((other) => other.wallet === wallet) < index)
+      return at("wallet", "is used by another venue, so its funds would count twice");
+    return (["testnet", "address", "keys", "uncheckedKey"] as const).flatMap((field) =>
+      venue[field] === undefined ? [] : at(field, "does not apply: the wallet names the chain and the key"),
+    );
+  });
 }

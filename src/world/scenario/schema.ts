@@ -64,6 +64,11 @@ const venue = z
       .describe(
         "Prefix of the keys' names: MAIN means MAIN_API_KEY and MAIN_API_SECRET; the exchange's name if left out",
       ),
+    wallet: z
+      .string()
+      .regex(/^[a-z][a-z0-9-]{0,23}$/, "expected a wallet's name, such as local")
+      .optional()
+      .describe("The wallet that trades at uniswap-v2 or uniswap-v3-FEE"),
     uncheckedKey: z
       .boolean()
       .optional()

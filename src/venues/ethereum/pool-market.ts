@@ -1,0 +1,117 @@
+import { type Address, formatUnits, type Hash, parseUnits } from "viem";
+import type { Call } from "../../chain/call.ts";
+import { amountText, parseAmount, type Token } from "../../chain/erc20.ts";
+import type { Endpoints, Header } from "../../chain/rpc/endpoints.ts";
+import type { ExpectedChange } from "../../chain/transactions/simulation.ts";
+import { isToken0, type Pool, routeThrough } from "../../chain/uniswap/pool.ts";
+import { type PoolKey, readPool } from "../../chain/uniswap/read-pool.ts";
+import { swapCall } from "../../chain/uniswap/swaps.ts";
+import { quoteInTwins } from "../../chain/uniswap/twin.ts";
+import type { Wallet } from "../../chain/wallet/wallet.ts";
+import { ConnectorError, type ExchangeOrderRequest } from "../connector.ts";
+import { FINEST_DECIMALS, nearestUnits } from "../remote/exchange-amounts.ts";
+
+type Side = ExchangeOrderRequest["side"];
+
+/** One pool as an instrument. The base amount of a swap is always the exact one, so that fills are whole lots. */
+export class PoolMarket {
+  readonly base: Token;
+  readonly quote: Token;
+  readonly key: PoolKey;
+  readonly router: Address;
+  readonly tick: string;
+  #last: { readonly hash: Hash; readonly pool: Pool } | undefined;
+
+  constructor({ base, quote, key, router, tick }: Pick<PoolMarket, "base" | "quote" | "key" | "router" | "tick">) {
+    this.base = base;
+    this.quote = quote;
+    this.key = key;
+    this.router = router;
+    this.tick = tick;
+  }
+
+  async stateAt(endpoints: Endpoints, { hash }: Header): Promise<Pool> {
+    if (this.#last?.hash === hash) return this.#last.pool;
+    const pool = await endpoints.agreed(`the pool ${this.key.address}`, (client) =>
+      readPool(client, this.key, { blockHash: hash }),
+    );
+    this.#last = { hash, pool };
+    return pool;
+  }
+
+  /** What buying an amount of the base token costs, or selling it yields. Undefined if the pool is too small. */
+  quoteFor(pool: Pool, side: Side, amount: bigint): bigint | undefined {
+    return side === "buy"
+      ? quoteInTwins([pool], this.quote.address, { exact: "out", amount })?.amountIn
+      : quoteInTwins([pool], this.base.address, { exact: "in", amount })?.amountOut;
+  }
+
+  /** The price of a trade in ticks, as a fraction. */
+  ticksOf(
+    { amount, value }: { amount: bigint; value: bigint },
+    tick = this.tick,
+  ): [numerator: bigint, denominator: bigint] {
+    return [
+      value * 10n ** BigInt(this.base.decimals + FINEST_DECIMALS),
+      amount * parseUnits(tick, this.quote.decimals + FINEST_DECIMALS),
+    ];
+  }
+
+  /** The tick nearest to a trade's average price. */
+  priceOf(trade: { amount: bigint; value: bigint }): string {
+    const [numerator, denominator] = this.ticksOf(trade);
+    return formatUnits(
+      ((2n * numerator + denominator) / (2n * denominator)) * parseUnits(this.tick, FINEST_DECIMALS),
+      FINEST_DECIMALS,
+    );
+  }
+
+  /**
+   * The allowance and the swap for an order, bounded by the tighter of its limit and the quote plus slippage.
+   * @throws {ConnectorError} if the pool cannot fill it within its limit
+   */
+  async plan(
+    wallet: Wallet,
+    { side, price, qty }: ExchangeOrderRequest,
+  ): Promise<{ calls: Call[]; changes: ExpectedChange[] }> {
+    const { base, quote, router } = this;
+    const { address: holder, settings } = wallet;
+    const { head } = await wallet.sender.refresh();
+    const pool = await this.stateAt(wallet.endpoints, head);
+    const amount = parseAmount(base, qty);
+    const quoted = this.quoteFor(pool, side, amount);
+    if (quoted === undefined)
+      throw new ConnectorError("refused", `the pool is too small for ${qty} ${base.symbol}`, { reason: "noLiquidity" });
+    const isBuy = side === "buy";
+    const sign = isBuy ? 1n : -1n;
+    const worst = nearestUnits(quote.decimals, price, qty);
+    const room = sign * (worst - quoted);
+    if (room < 0n)
+      throw new ConnectorError(
+        "refused",
+        `the pool quotes ${amountText(quote, quoted)} to ${side} ${qty} ${base.symbol}, and the limit is ${amountText(quote, worst)}`,
+        { reason: "fokNotFillable" },
+      );
+    const slippage = (quoted * BigInt(settings.slippageBps)) / 10_000n;
+    const limit = quoted + sign * (slippage < room ? slippage : room);
+    const [paid, got, mostIn, leastOut] = isBuy ? [quote, base, limit, amount] : [base, quote, amount, limit];
+    const swap = swapCall(
+      { v2Router: router, v3Router: router },
+      {
+        route: routeThrough(pool, { zeroForOne: isToken0(paid.address, got.address) }),
+        exact: isBuy ? "out" : "in",
+        amount,
+        limit,
+        recipient: holder,
+        deadline: head.timestamp + BigInt(settings.deadlineSeconds),
+      },
+    );
+    return {
+      calls: [...(await wallet.approvalCalls(paid, router, mostIn)), swap],
+      changes: [
+        { token: got, holder, least: leastOut },
+        { token: paid, holder, least: -mostIn },
+      ],
+    };
+  }
+}

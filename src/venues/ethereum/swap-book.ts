@@ -1,0 +1,66 @@
+import type { DatabaseSync } from "node:sqlite";
+import { openDatabase } from "../../chain/database.ts";
+import type { ExchangeFill, ExchangeOrder, ExchangeOrderRequest } from "../connector.ts";
+
+/** An order that was sent as a swap. Its client order id is also the id of its transactions. */
+export interface Swap {
+  readonly order: ExchangeOrderRequest;
+  readonly status: ExchangeOrder["status"];
+  readonly isFinal: boolean;
+  /** Undefined until the swap is mined, and after a reversal. */
+  readonly fill?: ExchangeFill | undefined;
+  /** How much more of the quote asset it cost than the fill says. */
+  readonly excess: string;
+}
+
+const TABLES = `
+  CREATE TABLE IF NOT EXISTS swaps (id TEXT PRIMARY KEY, is_final INTEGER NOT NULL, filled_ms INTEGER, body TEXT NOT NULL) STRICT;
+  CREATE INDEX IF NOT EXISTS by_finality ON swaps (is_final);
+  CREATE INDEX IF NOT EXISTS by_time ON swaps (filled_ms)`;
+
+/** The order history that an exchange would keep. A fill is stored before it is reported. */
+export class SwapBook {
+  readonly #database: DatabaseSync;
+
+  constructor(path: string) {
+    this.#database = openDatabase(path, TABLES);
+  }
+
+  find(id: string): Swap | undefined {
+    return this.#select("id = ?", id).at(0);
+  }
+
+  unsettled(): Swap[] {
+    return this.#select("is_final = ?", 0);
+  }
+
+  filledSince(timeMs: number): Swap[] {
+    return this.#select("filled_ms >= ?", timeMs);
+  }
+
+  save(swap: Swap): void {
+    this.#database
+      .prepare("REPLACE INTO swaps VALUES (?, ?, ?, ?)")
+      .run(swap.order.clientOrderId, Number(swap.isFinal), swap.fill?.timeMs ?? null, JSON.stringify(swap));
+  }
+
+  remove(id: string): void {
+    this.#database.prepare("DELETE FROM swaps WHERE id = ?").run(id);
+  }
+
+  close(): void {
+    if (this.#database.isOpen) this.#database.close();
+  }
+
+  #select(condition: string, value: string | number): Swap[] {
+    return this.#database
+      .prepare(`SELECT body FROM swaps WHERE ${condition}`)
+      .all(value)
+      .map(({ body }) => JSON.parse(body as string) as Swap);
+  }
+}
+
+export function orderOf({ order, status, fill }: Swap): ExchangeOrder {
+  const { symbol, clientOrderId, side, price, qty } = order;
+  return { symbol, orderId: clientOrderId, clientOrderId, side, price, qty, filledQty: fill?.qty ?? "0", status };
+}

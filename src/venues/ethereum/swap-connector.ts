@@ -1,0 +1,197 @@
+import { randomUUID } from "node:crypto";
+import { setTimeout as sleep } from "node:timers/promises";
+import { formatUnits, parseEther } from "viem";
+import { approveCall } from "../../chain/erc20.ts";
+import type { WalletSettings } from "../../chain/wallet/settings.ts";
+import { databasePath, POLL_MS, Wallet } from "../../chain/wallet/wallet.ts";
+import { assert } from "../../core/assert.ts";
+import type {
+  AccountFacts,
+  AccountListener,
+  Connector,
+  ExchangeFill,
+  ExchangeHoldings,
+  ExchangeOrder,
+  ExchangeOrderRequest,
+  OrderReference,
+} from "../connector.ts";
+import { ConnectorError } from "../connector.ts";
+import type { PoolMarket } from "./pool-market.ts";
+import { orderOf, SwapBook } from "./swap-book.ts";
+import { readBalances, SwapFollower } from "./swap-follower.ts";
+
+/** A single poll may fail because a block was replaced while it was read. */
+const FAILURES_MAX = 3;
+
+/** A wallet as an account at an exchange. Each order is one swap, which fills in full or not at all. */
+export class SwapConnector implements Connector {
+  readonly arrivalMs = 5_000;
+  readonly #settings: WalletSettings;
+  readonly #markets: Readonly<Record<string, PoolMarket>>;
+  readonly #traded = new Set<PoolMarket>();
+  #opened: { readonly wallet: Wallet; readonly book: SwapBook } | undefined;
+  #listener: AccountListener | undefined;
+  /** Only a desk has one. `kill` and the watcher open the same wallet, and leave the fills to the desk. */
+  #follower: SwapFollower | undefined;
+  #following: Promise<void> | undefined;
+  #isClosed = false;
+
+  constructor(settings: WalletSettings, markets: Readonly<Record<string, PoolMarket>>) {
+    this.#settings = settings;
+    this.#markets = markets;
+  }
+
+  get #account(): { readonly wallet: Wallet; readonly book: SwapBook } {
+    assert(this.#opened !== undefined, "a connector is synchronized first");
+    return this.#opened;
+  }
+
+  nowMs(): number {
+    return Date.now();
+  }
+
+  async synchronize(): Promise<void> {
+    if (this.#opened === undefined) {
+      const wallet = await Wallet.open(this.#settings, (text) => this.#notify(text));
+      this.#opened = { wallet, book: new SwapBook(databasePath(this.#settings, wallet.address, "swaps")) };
+    }
+    await this.#opened.wallet.sender.refresh();
+  }
+
+  async describe(): Promise<AccountFacts> {
+    const { address, endpoints } = this.#account.wallet;
+    // Local chains share an id.
+    const genesis = await endpoints.header(0n);
+    return {
+      account: `${address} on chain ${this.#settings.chainId}, genesis ${genesis.hash.slice(0, 10)}`,
+      // The signer's policy decides who may be paid.
+      withdrawalRights: [],
+      instruments: Object.entries(this.#markets).map(([symbol, { base, quote }]) => ({
+        symbol,
+        base: base.symbol,
+        quote: quote.symbol,
+        tick: "0",
+        lot: "0",
+      })),
+    };
+  }
+
+  async listen(listener: AccountListener): Promise<void> {
+    const { wallet, book } = this.#account;
+    this.#listener = listener;
+    this.#follower ??= new SwapFollower(wallet, book, this.#markets);
+    await this.#follower.step(listener);
+    this.#following = this.#follow(this.#follower, listener);
+  }
+
+  async submit(order: ExchangeOrderRequest): Promise<ExchangeOrder | undefined> {
+    const { wallet, book } = this.#account;
+    const { clientOrderId: id, symbol, timeInForce } = order;
+    if (timeInForce !== "IOC" && timeInForce !== "FOK")
+      throw new ConnectorError("refused", `no order rests in a pool: expected IOC or FOK, found ${timeInForce}`, {
+        reason: "invalidFlags",
+      });
+    if (book.find(id) !== undefined) throw new ConnectorError("unknown", `${id} was sent before`);
+    try {
+      book.save({ order, status: "open", isFinal: false, excess: "0" });
+      await wallet.sender.submit({ id, ...(await this.#markets[symbol].plan(wallet, order)) });
+    } catch (error) {
+      book.remove(id);
+      throw error instanceof ConnectorError ? error : new ConnectorError("refused", (error as Error).message);
+    }
+    this.#traded.add(this.#markets[symbol]);
+    return this.order(order);
+  }
+
+  async cancel({ clientOrderId, orderId = "" }: OrderReference): Promise<undefined> {
+    await this.#account.wallet.sender.cancel([clientOrderId ?? orderId]);
+  }
+
+  async cancelAll(symbol: string): Promise<void> {
+    await this.#account.wallet.sender.cancel((await this.openOrders(symbol)).map(({ orderId }) => orderId));
+  }
+
+  order({ clientOrderId, orderId = "" }: OrderReference): Promise<ExchangeOrder | undefined> {
+    const { wallet, book } = this.#account;
+    const id = clientOrderId ?? orderId;
+    // After a crash the book may hold an order that was never signed.
+    const swap = wallet.sender.status(id) && book.find(id);
+    return Promise.resolve(swap && orderOf(swap));
+  }
+
+  openOrders(symbol: string): Promise<readonly ExchangeOrder[]> {
+    const { wallet, book } = this.#account;
+    const isOpen = ({ orderId, status }: ExchangeOrder): boolean => {
+      const state = wallet.sender.status(orderId)?.state;
+      return status === "open" && (this.#follower === undefined ? state === "pending" : state !== undefined);
+    };
+    return Promise.resolve(
+      book
+        .unsettled()
+        .map(orderOf)
+        .filter((order) => order.symbol === symbol && isOpen(order)),
+    );
+  }
+
+  fills(symbol: string, of: { sinceMs: number } | { orderId: string }): Promise<readonly ExchangeFill[]> {
+    const { book } = this.#account;
+    const swaps = "orderId" in of ? [book.find(of.orderId)] : book.filledSince(of.sinceMs);
+    return Promise.resolve(swaps.flatMap((swap) => (swap?.fill?.symbol === symbol ? [swap.fill] : [])));
+  }
+
+  async holdings(): Promise<ExchangeHoldings> {
+    if (this.#follower !== undefined) return this.#follower.holdings;
+    const { wallet } = this.#account;
+    const balances = await readBalances(wallet, (await wallet.endpoints.head()).hash);
+    return { balances: Array.from(balances, ([asset, total]) => ({ asset, total })) };
+  }
+
+  /** Gas is valued at the price of WETH. */
+  async feePrices(): Promise<ReadonlyMap<string, string>> {
+    const { endpoints } = this.#account.wallet;
+    const prices = new Map([["ETH/WETH", "1"]]);
+    for (const market of Object.values(this.#markets).filter(({ base }) => base.symbol === "WETH")) {
+      const cost = market.quoteFor(await market.stateAt(endpoints, await endpoints.head()), "buy", parseEther("0.01"));
+      if (cost !== undefined) prices.set(`ETH/${market.quote.symbol}`, formatUnits(100n * cost, market.quote.decimals));
+    }
+    return prices;
+  }
+
+  async close(): Promise<void> {
+    if (this.#isClosed || this.#opened === undefined) return;
+    this.#isClosed = true;
+    await this.#following;
+    this.#listener = undefined;
+    await this.#revokeAllowances().catch((error: unknown) =>
+      this.#notify(`an allowance may be left: ${(error as Error).message}`),
+    );
+    await this.#opened.wallet.close();
+    this.#opened.book.close();
+  }
+
+  async #follow(follower: SwapFollower, listener: AccountListener): Promise<void> {
+    for (let failures = 0; !this.#isClosed;) {
+      await sleep(POLL_MS);
+      try {
+        await follower.step(listener);
+        failures = 0;
+      } catch (error) {
+        if (++failures === FAILURES_MAX) return listener.onLost((error as Error).message);
+      }
+    }
+  }
+
+  /** A purchase leaves its unused slippage approved, and a failed swap its whole amount. */
+  async #revokeAllowances(): Promise<void> {
+    const { wallet } = this.#account;
+    for (const { base, quote, router } of this.#traded)
+      for (const token of [base, quote])
+        if ((await wallet.allowance(token, router)) > 0n)
+          await wallet.sender.submit({ id: randomUUID(), calls: [approveCall(token, router, 0n)] });
+  }
+
+  #notify(text: string): void {
+    if (this.#listener === undefined) process.stderr.write(`${text}\n`);
+    else this.#listener.onNotice?.(text);
+  }
+}

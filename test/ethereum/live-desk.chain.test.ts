@@ -1,0 +1,189 @@
+import { rmSync } from "node:fs";
+import { erc20Abi, parseEther, parseUnits } from "viem";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { deployMarket } from "../../src/chain/local/deploy-market.ts";
+import { testTokenCall } from "../../src/chain/local/deploy-uniswap.ts";
+import { LocalChain } from "../../src/chain/local/local-chain.ts";
+import { swapCall } from "../../src/chain/uniswap/swaps.ts";
+import { createLocalWallet } from "../../src/chain/wallet/create.ts";
+import { walletFolder } from "../../src/chain/wallet/settings.ts";
+import { summarizeDesk } from "../../src/runs/summary/desk-summary.ts";
+import { cancelAtExchange } from "../../src/server/connectors/cancel-at-exchange.ts";
+import { exchangeContactOf } from "../../src/server/desk/venue-contact.ts";
+import { HONEST, startProxy } from "../../src/testing/chain/rpc-proxy.ts";
+import { OWNER } from "../../src/testing/chain/wallet-bench.ts";
+import { eventually, LiveDesk } from "../../src/testing/desk/connected-desk.ts";
+import { parseScenario } from "../../src/world/scenario/parse.ts";
+
+/** One WETH. */
+const BUY = { side: "buy", qtyLots: 10_000, orderType: "market" } as const;
+
+async function setUp(exchange: string) {
+  const rig = new LiveDesk(`
+version: 1
+name: pool
+duration: 1h
+venues:
+  - name: POOL
+    exchange: ${exchange}
+    wallet: local
+    instruments: [{ symbol: ETHUSD, base: WETH, quote: USDC, tick: 0.01, lot: 0.0001, referencePrice: 2500 }]
+agents: [{ name: trader, file: agent.ts, desk: alpha, timeout: 1m }]
+desks:
+  - { name: alpha, reconcileEvery: 1s, cash: { USDC: 1 }, limits: [{ scope: portfolio, limit: grossExposureMax, value: 6000 }] }
+`);
+  vi.stubEnv("TRADESWARM_KEY_FILE", rig.folder.file("keys"));
+  const chain = await LocalChain.start();
+  const proxy = await startProxy(chain.url);
+  onTestFinished(async ({ task }) => {
+    if (task.result?.state === "fail") process.stderr.write(`${[...rig.log, ...rig.statuses].join("\n")}\n`);
+    await rig.stop();
+    proxy.close();
+    await chain.stop();
+    rmSync(rig.folder.path, { recursive: true });
+  });
+  const market = await deployMarket(chain, [OWNER.address, chain.deployer.address]);
+  const {
+    tokens: { WETH, USDC },
+    uniswap,
+  } = market;
+  await chain.execute(testTokenCall(USDC.address, "approve", [uniswap.v2Router, parseEther("1")]));
+  await createLocalWallet(walletFolder("local"), { ...chain, url: proxy.url }, market);
+  await rig.start();
+
+  const pooled = (count: number): Promise<unknown> =>
+    eventually(async () => expect((await chain.control.getTxpoolStatus()).pending).toBe(count));
+  const holds = (lots: number, provisional: number): Promise<unknown> =>
+    eventually(() => {
+      const { portfolio } = rig.desk.path;
+      expect([portfolio.positions[0].lots, portfolio.provisionalAt(0).length]).toEqual([lots, provisional]);
+    });
+  return {
+    rig,
+    chain,
+    proxy,
+    market,
+    pooled,
+    holds,
+    buy: async (): Promise<void> => {
+      rig.wanted.push(BUY);
+      await pooled(2);
+      await chain.mine();
+      await holds(10_000, 1);
+    },
+    /** Removes the desk's swap, and lets somebody else buy for so many USDC before it can come back. */
+    overtake: async (usdc: string): Promise<void> => {
+      proxy.tamper = (request, forward) =>
+        request.method === "eth_sendRawTransaction" ? { result: "0x" } : forward(request);
+      await chain.reorganise(1);
+      await chain.execute(
+        swapCall(uniswap, {
+          route: { version: 2, tokens: [USDC.address, WETH.address] },
+          exact: "in",
+          amount: parseUnits(usdc, 6),
+          limit: 1n,
+          recipient: chain.deployer.address,
+          deadline: 1n << 40n,
+        }),
+      );
+      proxy.tamper = HONEST;
+      await chain.mine();
+    },
+    /** The desk's cash is the chain's, to the unit, and no reconciliation has found a difference. */
+    balances: async (): Promise<void> => {
+      const cash = await chain.client.readContract({
+        ...USDC,
+        abi: erc20Abi,
+        functionName: "balanceOf",
+        args: [OWNER.address],
+      });
+      const { balances, listing } = rig.desk.path.portfolio;
+      await eventually(() => expect(balances[0].of(listing.markets[0].listed.quoteAsset)).toBe(cash));
+      await rig.ready();
+      expect(summarizeDesk(rig.desk).mismatches).toEqual({});
+    },
+  };
+}
+
+test("a desk buys in a V3 pool within its limits, flattens, and leaves no allowance", async () => {
+  const { rig, chain, market, pooled, holds, balances } = await setUp("uniswap-v3-500");
+  expect(rig.desk.path.risk.desk.references[0].askTicks / 100).toBeCloseTo(2500 / 0.9995, 1);
+  const limit = { side: "buy", qtyLots: 100, priceTicks: 250_000 } as const;
+  rig.wanted.push(limit, { ...limit, timeInForce: "IOC" });
+  await eventually(() => expect(rig.statuses).toHaveLength(2));
+  expect(rig.statuses).toEqual(["rejected invalidFlags", "rejected fokNotFillable"]);
+  rig.wanted.push({ ...BUY, qtyLots: 30_000 });
+  await pooled(2);
+  await chain.mine();
+  // The exposure limit has cut the order to 6,000 USDC.
+  await eventually(() => expect(rig.fillLots[0] / 10_000).toBeCloseTo(2.4, 1));
+  expect(rig.feeUnits[0]).toBeGreaterThan(0);
+  await balances();
+  rig.flatten();
+  await pooled(2);
+  await chain.mine(4);
+  await holds(0, 0);
+  await balances();
+  await rig.stop();
+  await chain.mine();
+  const args = [OWNER.address, market.uniswap.v3Router] as const;
+  expect(
+    await chain.client.readContract({ ...market.tokens.USDC, abi: erc20Abi, functionName: "allowance", args }),
+  ).toBe(0n);
+});
+
+test("a fill stands if its swap is mined again after a reorganisation, at another price", async () => {
+  const { rig, chain, buy, overtake, pooled, holds, balances } = await setUp("uniswap-v2");
+  await buy();
+  await overtake("5000");
+  await pooled(2);
+  await rig.ready();
+  await chain.mine(4);
+  await holds(10_000, 0);
+  await balances();
+  expect(rig.fillLots).toEqual([10_000]);
+  // 5,000 USDC move the pool by 0.1 %.
+  expect(Number(rig.desk.path.portfolio.charged[0].fee) / 1e6).toBeCloseTo(2.5, 1);
+});
+
+test.each(["running", "down"])(
+  "a fill is taken back once if its swap fails after a reorganisation, with the desk %s",
+  async (state) => {
+    const { rig, chain, proxy, buy, overtake, pooled, holds, balances } = await setUp("uniswap-v2");
+    await buy();
+    if (state === "down") {
+      proxy.tamper = () => undefined;
+      await rig.stop();
+    }
+    await overtake("100000");
+    if (state === "down") await rig.start();
+    await pooled(2);
+    await chain.mine();
+    await holds(0, 0);
+    await balances();
+    await rig.stop();
+    await chain.mine(4);
+    await rig.start();
+    await holds(0, 0);
+    await balances();
+    expect(rig.fillLots).toHaveLength(2);
+  },
+);
+
+test("a pending swap is canceled from outside the desk, and its order ends when that is final", async () => {
+  const { rig, chain, pooled, balances } = await setUp("uniswap-v2");
+  rig.wanted.push(BUY);
+  await pooled(2);
+  const halt = cancelAtExchange(exchangeContactOf(parseScenario(rig.scenario, "desk.yaml"), "alpha").exchanges[0]);
+  await eventually(async () =>
+    expect(JSON.stringify(await chain.control.getTxpoolContent()).match(/"input":"0x"/g)).toHaveLength(2),
+  );
+  await chain.mine();
+  expect(await halt).toMatchObject({ kind: "canceled", resting: 0 });
+  await rig.ready();
+  expect(rig.desk.path.execution.orders.working).toHaveLength(1);
+  await chain.mine(3);
+  await eventually(() => expect(rig.statuses.at(-1)).toMatch(/^canceled/));
+  await balances();
+  expect(rig.fillLots).toEqual([]);
+});
