@@ -40,6 +40,10 @@ export const DESK_EXAMPLES: Readonly<Record<string, Examples>> = {
       "tradeswarm live scenarios/desk/two-strategies.yaml --venue 127.0.0.1:4700 --confirm=alpha --standby",
       "a second process takes over when the first is gone",
     ],
+    [
+      "tradeswarm live scenarios/desk/paper.yaml --venue market:4700 --confirm=alpha --listen 0.0.0.0:4710 --peer desk-b:4710 --lease redis://broker",
+      "one of two hosts; both have the same TRADESWARM_PAIR_SECRET",
+    ],
   ],
   status: [["tradeswarm status", "sessions, P&L, positions, orders, and what is stopped"]],
   kill: [
@@ -112,6 +116,7 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     .option("--confirm <account>", "the account that it trades on, which is the desk's name; without it nothing starts")
     .option("--desk <folder>", "where the desk keeps what it must not forget; desks/<account> if left out")
     .addOption(portOption())
+    .option("--no-dashboard", "serve no dashboard, which saves a process")
     .option("--metrics <address>", "serve its metrics to Prometheus at a port, or host:port", address)
     .addOption(start)
     .option("--data <file>", "the recording that the venues play, from which AI traders take the date")
@@ -124,11 +129,21 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
       new Option(
         "--take-over",
         "go on without the account's journal: cancel its orders, adopt its positions, begin halted",
-      ).conflicts("standby"),
+      ).conflicts(["standby", "peer"]),
     )
     .option("--supervise", "restart without an agent that blocks or crashes the process; the default on Linux")
     .option("--no-supervise", "trade in a single process, which such an agent ends")
     .option("--standby", "follow the process that trades from the same folder, and take over when it is gone")
+    .option("--peer <host:port>", "the desk's other host: one of the two trades, the other copies its journal", address)
+    .option("--listen <host:port>", "with --peer: where the other host reaches this one", address)
+    .option("--lease <url>", "with --peer: the Redis server that keeps the lease; TRADESWARM_LEASE if left out")
+    .option("--lease-time <duration>", "with --peer: how long the leader may be silent; 2s if left out", milliseconds)
+    .addOption(
+      new Option("--without-standby <action>", "with --peer: what a lone leader does; trade if left out").choices([
+        "trade",
+        "halt",
+      ]),
+    )
     .addOption(json)
     .addOption(quiet)
     .action(async (file: string, options: LiveCommandOptions) => {

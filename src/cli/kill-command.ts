@@ -45,7 +45,12 @@ export async function killCommand(options: KillCommandOptions): Promise<number> 
     terminal.log(`the desk ${why}: it is halted at its venues, all of it`);
     const halt = await haltFromOutside(folder, by, contact);
     if (options.json === true)
-      terminal.outJson({ by: "venues", halts: halt.venues.map(plain), notLatched: halt.notLatched });
+      terminal.outJson({
+        by: "venues",
+        halts: halt.venues.map(plain),
+        notLatched: halt.notLatched,
+        peerNotHalted: halt.peerNotHalted,
+      });
     else terminal.out(haltText(halt));
     return isHalted(halt) ? ExitCode.ok : ExitCode.failed;
   };

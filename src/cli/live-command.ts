@@ -46,19 +46,25 @@ import type { Terminal } from "./terminal.ts";
 import { withoutExchanges } from "../world/scenario/exchange-venues.ts";
 import type { DeskVenues } from "../server/desk/desk-venues.ts";
 import { ServedVenues } from "../server/desk/served-venues.ts";
+import type { Succession } from "../server/standby/succession.ts";
+import type { PairFlags } from "./live-pair.ts";
+import { onEitherHost } from "./live-pair.ts";
 
-export interface LiveCommandOptions {
+/** Starting the dashboard's process would slow a takeover down. */
+const DASHBOARD_DELAY_MS = 2_000;
+
+export interface LiveCommandOptions extends PairFlags {
   readonly venue?: Address | undefined;
   readonly start?: Nanos | undefined;
   readonly data?: string | undefined;
   readonly confirm?: string | undefined;
   readonly desk?: string | undefined;
-  readonly standby?: boolean | undefined;
   readonly takeOver?: boolean | undefined;
   readonly paper?: boolean | undefined;
   readonly results?: string | undefined;
   readonly metrics?: MetricsAddress | undefined;
   readonly port?: Address | undefined;
+  readonly dashboard?: boolean | undefined;
   readonly json?: boolean | undefined;
   readonly quiet?: boolean | undefined;
 }
@@ -80,7 +86,14 @@ export async function liveCommand(file: string, given: LiveCommandOptions): Prom
   const { name } = spec;
   const folder = new DeskFolder(options.desk ?? join(DESKS, name));
   const terminal = createTerminal({ quiet: options.quiet });
-  const setup = { file, spec, folder, terminal, options };
+  return onEitherHost(options, { folder, desk: name, log: (text) => terminal.log(text) }, (pair) =>
+    openAndTrade({ file, scenario, spec, folder, terminal, options, pair }),
+  );
+}
+
+async function openAndTrade(setup: Omit<Trading, "contact" | "venues">): Promise<number> {
+  const { scenario, folder, terminal, options } = setup;
+  const { name } = setup.spec;
   if (options.venue !== undefined) {
     const contact = contactOf(scenario, name, options.venue);
     refuseExchangeFolder(folder, "--desk");
@@ -110,6 +123,7 @@ interface Trading {
   readonly folder: DeskFolder;
   readonly contact: DeskContact;
   readonly venues: DeskVenues;
+  readonly pair: { readonly succession: Succession; readonly signal: AbortSignal } | undefined;
   readonly terminal: Terminal;
   readonly options: LiveCommandOptions;
 }
@@ -123,6 +137,7 @@ async function trade({
   venues,
   terminal,
   options,
+  pair,
 }: Trading): Promise<number> {
   const { factories, services, files } = await loadFiles(
     { ...scenario, recorded: undefined },
@@ -133,10 +148,11 @@ async function trade({
   // A start with a wrong address or key must not replace those by which a running desk can be halted.
   if (findContact(folder) === undefined) writeContact(folder, contact);
   writeEscalation(folder, { desk: name, rules: escalationOf(monitor) });
-  const interrupt = onInterrupt();
+  const interrupt = pair === undefined ? onInterrupt() : { signal: pair.signal, release: () => undefined };
   const log = (text: string): void => terminal.log(text);
   let watch: DeskWatch | undefined;
   let closeDashboard: (() => Promise<void>) | undefined;
+  let dashboardTimer: NodeJS.Timeout | undefined;
   let started: DeskProcess | undefined;
   try {
     if (options.takeOver === true) {
@@ -145,6 +161,9 @@ async function trade({
         `${name} is taken over: its orders are canceled, the house holds its positions, and it is halted until tradeswarm resume`,
       );
     }
+    // A host that stands by must not look dead to Prometheus.
+    if (pair !== undefined && options.metrics !== undefined)
+      watch = await DeskWatch.open({ desks: [], nowNs: () => 0, metrics: options.metrics, onNoMetrics: log });
     const mode = options.paper === true ? "PAPER" : "LIVE";
     const feed = Promise.withResolvers<DashboardFeed>();
     const desk = await DeskProcess.start(
@@ -157,7 +176,8 @@ async function trade({
         journal: folder.journal,
         tape: options.results === undefined ? undefined : { folder: options.results, files },
         onDesk: (own, kernel) => feed.resolve(new DashboardFeed({ scenario, mode, kernel, desks: [own] })),
-        role: options.standby === true ? "standby" : "leader",
+        succession: pair?.succession,
+        role: options.standby === true || pair !== undefined ? "standby" : "leader",
         log,
       },
       interrupt.signal,
@@ -177,20 +197,24 @@ async function trade({
           });
     writeDecisions([desk.standalone.desk], options.results ?? folder.path);
     announceStandIns(scenario, terminal);
+    await watch?.close();
     watch = await DeskWatch.open({
       desks: [desk.standalone.desk],
       nowNs: () => desk.nowNs,
+      pair: () => desk.succession.status,
       metrics: options.metrics,
       log,
       // A desk that takes over from one that hangs finds its port taken, and trades nevertheless.
       onNoMetrics: (problem) => log(`${problem}; the desk trades without`),
     });
     if (watch.url !== undefined) log(`metrics at ${watch.url}`);
-    closeDashboard = serveDesk(
-      { feed: await feed.promise, recorder: desk.recorder },
-      { folder: folder.path, address: options.port },
-      log,
-    );
+    const source = { feed: await feed.promise, recorder: desk.recorder };
+    const serve = (): void => {
+      if (options.dashboard === false) return;
+      closeDashboard = serveDesk(source, { folder: folder.path, address: options.port }, log);
+    };
+    if (pair === undefined) serve();
+    else dashboardTimer = setTimeout(serve, DASHBOARD_DELAY_MS);
     const signal = AbortSignal.any([interrupt.signal, ...(venues.over === undefined ? [] : [venues.over])]);
     const end = await attendDesk(desk, { folder, signal, log });
     const session = results?.finish();
@@ -200,6 +224,7 @@ async function trade({
     else terminal.out(sectionText(deskSection(summary)) + (report?.text ?? ""));
     return end === "stopped" && interrupt.signal.aborted ? ExitCode.interrupted : ExitCode.ok;
   } finally {
+    clearTimeout(dashboardTimer);
     await started?.close();
     await watch?.close();
     await closeDashboard?.();

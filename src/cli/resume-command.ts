@@ -7,6 +7,7 @@ import { findDesk } from "./find-desk.ts";
 import { scopeName } from "./kill-command.ts";
 import { PATIENCE_MS } from "./status-command.ts";
 import { createTerminal } from "./terminal.ts";
+import { askPeer } from "../server/standby/pair/ask-peer.ts";
 
 export interface ResumeCommandOptions {
   readonly scope: ScopeKind;
@@ -28,6 +29,8 @@ export async function resumeCommand(options: ResumeCommandOptions): Promise<numb
   if (answer === "hangs") throw new UserError("the desk hangs: end its process before anything is resumed");
   // Without a desk that runs, the latch is all that there is.
   if (answer === "absent") {
+    const { leader } = await askPeer(folder);
+    if (leader !== undefined) throw new UserError(`${leader} leads this desk: resume it there`);
     latch.release(scope);
     latch.settle(scope);
   } else if ("problem" in answer) throw new UserError(answer.problem);

@@ -8,6 +8,7 @@ import { KillLatch } from "../server/desk/kill-latch.ts";
 import { findDesk } from "./find-desk.ts";
 import { statusText } from "./status-text.ts";
 import { createTerminal, styled } from "./terminal.ts";
+import { askPeer } from "../server/standby/pair/ask-peer.ts";
 
 export interface StatusCommandOptions {
   readonly desk?: string | undefined;
@@ -21,6 +22,8 @@ export const PATIENCE_MS = 1_000;
 interface SilentDesk {
   readonly running: false;
   readonly hangs: boolean;
+  /** The desk's other host, if that one leads. */
+  readonly leader: string | undefined;
   readonly kills: readonly LatchedKill[];
 }
 
@@ -30,7 +33,13 @@ export async function statusCommand(options: StatusCommandOptions): Promise<numb
   const folder = findDesk(options.desk);
   const answer = await requestDesk(folder, { ask: "status" }, { patienceMs: PATIENCE_MS });
   if (typeof answer === "string") {
-    const silent: SilentDesk = { running: false, hangs: answer === "hangs", kills: new KillLatch(folder).read() };
+    const { leader } = await askPeer(folder);
+    const silent: SilentDesk = {
+      running: false,
+      hangs: answer === "hangs",
+      leader,
+      kills: new KillLatch(folder).read(),
+    };
     if (options.json === true) terminal.outJson(silent);
     else terminal.out(silentText(folder, silent));
     return ExitCode.failed;
@@ -41,11 +50,11 @@ export async function statusCommand(options: StatusCommandOptions): Promise<numb
   return ExitCode.ok;
 }
 
-function silentText(folder: DeskFolder, { hangs, kills }: SilentDesk): string {
+function silentText(folder: DeskFolder, { hangs, leader, kills }: SilentDesk): string {
   const beat = readHeartbeat(folder);
   const what = hangs
     ? `${styled("red", "hangs")}: process ${beat?.pid ?? "?"} does not answer. Stop it with: tradeswarm kill --desk ${folder.path}`
-    : "does not run";
+    : `does not run${leader === undefined ? "" : ` here: ${leader} leads`}`;
   const latched = kills.map(
     ({ grade, scope, name, by, at }) => `  ${grade} ${scopeText({ kind: scope, name })}, by ${by} at ${at}`,
   );

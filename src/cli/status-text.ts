@@ -38,6 +38,7 @@ export function statusText(status: DeskStatus): string {
     ["accounts compared", grouped(String(status.reconciliations))],
     ["mismatches", countsText(status.mismatches)],
     ["alarms", countsText(status.alarms)],
+    ...pairRows(status),
     ...feedRows(status),
     ...refusedRows(status),
   ];
@@ -110,4 +111,13 @@ function unknownText(ids: readonly string[]): string {
 function countsText(counts: Readonly<Record<string, number>>): string {
   const entries = Object.entries(counts);
   return entries.length === 0 ? "none" : entries.map(([what, count]) => `${what} ${grouped(String(count))}`).join(", ");
+}
+
+function pairRows({ pairProblems }: DeskStatus): string[][] {
+  if (pairProblems === undefined) return [];
+  const { standby, keeper } = pairProblems;
+  return [
+    ["standby", standby === null ? "ready" : `NOT READY: ${standby}`],
+    ["lease", keeper === null ? "renewed" : `NOT RENEWED: ${keeper}`],
+  ];
 }

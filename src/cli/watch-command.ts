@@ -19,6 +19,7 @@ import { createTerminal, styled } from "./terminal.ts";
 import type { ProcessBeat } from "../server/desk/heartbeat.ts";
 import { findContact } from "../server/desk/venue-contact.ts";
 import { announceExchanges } from "../server/connectors/exchange-text.ts";
+import { askPeer } from "../server/standby/pair/ask-peer.ts";
 
 export interface WatchCommandOptions {
   readonly desk?: string | undefined;
@@ -65,7 +66,11 @@ export async function watchCommand(options: WatchCommandOptions): Promise<number
     }
     const nowMs = performance.now();
     const reason = watch.look(beat, nowMs, isAlive) ?? (beat?.state === "trading" ? journal.look(nowMs) : undefined);
-    if (beat !== undefined && reason !== undefined) {
+    const { leader } = reason === undefined ? {} : await askPeer(folder);
+    if (beat !== undefined && leader !== undefined) {
+      terminal.log(`${reason}; ${leader} has taken over`);
+      if (options.endsProcess === true) endWriter(beat);
+    } else if (beat !== undefined && reason !== undefined) {
       terminal.log(`${styled("red", "HALT", process.stderr)}: ${reason}`);
       const halt = await haltFromOutside(folder, WATCHER, contact);
       const outcome = haltText(halt);

@@ -5,11 +5,14 @@ import { AlertSender } from "./alerts/alert-sender.ts";
 import { DeskMetrics } from "./metrics/desk-metrics.ts";
 import type { MetricsAddress } from "./metrics/metrics-server.ts";
 import { MetricsServer } from "./metrics/metrics-server.ts";
+import type { PairStatus } from "./standby/pair/pair-lease.ts";
 
 export interface DeskWatchOptions {
   readonly desks: readonly Desk[];
   /** The desks' time. */
   readonly nowNs: () => Nanos;
+  /** For a desk on two hosts. */
+  readonly pair?: () => PairStatus | undefined;
   /** Where metrics are served; nowhere if left out. */
   readonly metrics?: MetricsAddress | undefined;
   /** Receives the error if metrics cannot be served. Without it, that error is fatal. */
@@ -32,8 +35,8 @@ export class DeskWatch {
   }
 
   /** @throws {UserError} where the metrics cannot be served */
-  static async open({ desks, nowNs, metrics: address, onNoMetrics, log }: DeskWatchOptions): Promise<DeskWatch> {
-    const metrics = new DeskMetrics(desks, nowNs);
+  static async open({ desks, nowNs, pair, metrics: address, onNoMetrics, log }: DeskWatchOptions): Promise<DeskWatch> {
+    const metrics = new DeskMetrics(desks, nowNs, pair);
     const server = address === undefined ? undefined : await serve(metrics, address, onNoMetrics);
     if (log === undefined) return new DeskWatch(server, undefined);
     const onOutcome = (channel: string, outcome: string): void =>

@@ -44,7 +44,12 @@ export async function attendDesk(desk: DeskProcess, { folder, signal, log }: Att
   if (unreadable !== undefined) log(`${unreadable}; everything is halted until tradeswarm resume`);
   keeper.begin();
   const status = (): DeskStatus => {
-    const found = statusOf(standalone.desk, { life, nowNs: desk.nowNs, sessions: desk.sessions });
+    const found = statusOf(standalone.desk, {
+      life,
+      nowNs: desk.nowNs,
+      sessions: desk.sessions,
+      pairProblems: desk.succession.status,
+    });
     return { ...found, kills: found.kills.map((kill) => ({ ...kill, by: keeper.engagedBy(kill) })) };
   };
   const control = await listenForControl(folder, (request) => {

@@ -12,7 +12,6 @@ import { journalChange } from "../../model/desk-control.ts";
 import type { Desk } from "../../trading/desk.ts";
 import { prepareDesk, StandaloneDesk } from "../../world/desk/standalone-desk.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
-import { followAndLead, leadAtOnce } from "../standby/await-lead.ts";
 import { DeskJournalFile } from "../standby/desk-journal-file.ts";
 import { TimedActor } from "./timed-actor.ts";
 import { DESK_ISOLATION } from "../../runs/watchdog/watchdog.ts";
@@ -20,6 +19,8 @@ import type { SessionRecorderOptions } from "../../lab/parity/session-recorder.t
 import { SessionRecorder } from "../../lab/parity/session-recorder.ts";
 import { connectPeers } from "../peers/connect-peers.ts";
 import type { DeskLead, DeskLine, DeskVenues } from "./desk-venues.ts";
+import type { Succession } from "../standby/succession.ts";
+import { sharedFolder, StartOver } from "../standby/succession.ts";
 
 export interface DeskProcessOptions {
   readonly scenario: Scenario;
@@ -33,6 +34,8 @@ export interface DeskProcessOptions {
   readonly journal: string;
   /** Whether it trades at once, or follows the process that does until that is gone. */
   readonly role: DeskLead["role"];
+  /** Among processes that share the journal's file, if left out. */
+  readonly succession?: Succession | undefined;
   /** Where to record the session for `tradeswarm parity`. */
   readonly tape?: Pick<SessionRecorderOptions, "folder" | "files"> | undefined;
   /** Called before the desk's first event. The clock counts the events that it handles, as its tape does. */
@@ -43,6 +46,7 @@ export interface DeskProcessOptions {
 interface Opening {
   readonly desk: Desk;
   readonly journal: DeskJournalFile;
+  readonly succession: Succession;
   readonly epoch: number;
 }
 
@@ -52,6 +56,7 @@ export class DeskProcess {
   /** The desk's epoch, which increases with each start. */
   readonly life: number;
   readonly recorder: SessionRecorder | undefined;
+  readonly succession: Succession;
   readonly #driver: WallDriver;
   readonly #lines: readonly DeskLine[];
   readonly #venues: DeskVenues;
@@ -60,10 +65,11 @@ export class DeskProcess {
   readonly #outside: Outside;
   #refusal: string | undefined;
 
-  private constructor(options: DeskProcessOptions, { desk, journal, epoch }: Opening) {
+  private constructor(options: DeskProcessOptions, { desk, journal, succession, epoch }: Opening) {
     const { scenario, venues, services = {}, tape, log } = options;
     const { originMs } = venues;
     this.#venues = venues;
+    this.succession = succession;
     this.life = epoch;
     this.#journal = journal;
     const startNs = Math.max(0, Math.floor((systemClock.nowMs() - originMs) * 1e6));
@@ -88,8 +94,9 @@ export class DeskProcess {
       standalone: this.standalone,
       driver: this.#driver,
       hand: (actor, records) => this.hand(actor, records),
-      mayTrade: () => journal.isLeader,
-      onRefused: (reason) => this.#endFor(reason),
+      mayTrade: () => this.isLeader,
+      // A venue may be the first to tell a suspended process that it has a successor.
+      onRefused: (reason) => this.#endFor(succession.isLeader ? reason : REPLACED),
     });
     const carrier = this.#lines[0].peers;
     connectPeers(this.standalone, { carrier, driver: this.#driver, log });
@@ -109,50 +116,63 @@ export class DeskProcess {
    * @throws {UserError} when another process trades, or a venue does not answer, or refuses
    */
   static async start(options: DeskProcessOptions, signal: AbortSignal): Promise<DeskProcess | undefined> {
-    const { scenario, name, venues, role, log } = options;
+    const { scenario, name, venues, role, succession = sharedFolder(role), log } = options;
     let process: DeskProcess | undefined;
-    let isFenced = false;
+    const lost = new AbortController();
+    const lose = (reason: string): void => {
+      lost.abort(reason);
+      if (process !== undefined) process.#endFor(reason);
+    };
     const notify = (record: Int32Array): void => {
       if (process !== undefined) process.#notify(record);
     };
     const journal = await DeskJournalFile.open({
       path: options.journal,
       desk: name,
-      onDurable: (entry) => notify(journalChange(entry)),
+      onDurable: (entry) => succession.onDurable(entry),
       onTrouble: (message) => {
         log(message === undefined ? "the journal can be written again" : `the journal cannot be written: ${message}`);
-        if (message !== undefined) notify(journalChange("failing"));
+        if (message === undefined) return;
+        // A standby on another host has a disk of its own.
+        if (succession.status?.standby === null) lose(HANDED_OVER);
+        else notify(journalChange("failing"));
       },
-      onFenced: () => {
-        isFenced = true;
-        if (process !== undefined) process.#endFor(REPLACED);
-      },
+      onFenced: () => lose(REPLACED),
     });
     const isolation = { ...DESK_ISOLATION, onFailedIdle: (agent: string) => notify(wakeUpCall(agent)) };
     try {
       venues.checkJournal?.(options.journal, journal.market);
       let desk = prepareDesk(scenario, { ...options, journal, isolation });
       if (role === "standby") log(`${name} follows`);
-      const epoch = await (role === "standby" ? followAndLead(journal, desk.memory, signal) : leadAtOnce(journal));
+      const epoch = await succession.awaitLead(journal, desk.memory, {
+        signal,
+        onSafe: (entry) => notify(journalChange(entry)),
+        onLost: (loss) => lose(loss === "lapsed" ? LAPSED : REPLACED),
+        onAlone: () => notify(journalChange("failing")),
+      });
       if (epoch === undefined) return undefined;
-      const market = await venues.connect({ epoch, market: journal.market, role }, signal);
+      const market = await venues.connect(
+        { epoch, market: journal.market, role },
+        AbortSignal.any([signal, lost.signal]),
+      );
+      if (lost.signal.aborted) throw endError(String(lost.signal.reason));
       if (market === undefined) return undefined;
       if (journal.bind(market)) {
         if (desk.memory.lastNs > -Infinity)
-          throw new UserError(
+          throw new StartOver(
             "the market has begun anew, and what the standby knows is of the old one: start it again",
           );
         // Agents that left the desk in the old market never existed in this one.
         desk = prepareDesk(scenario, { ...options, journal, isolation });
       }
-      process = new DeskProcess(options, { desk, journal, epoch });
-      if (isFenced) process.#endFor(REPLACED);
+      process = new DeskProcess(options, { desk, journal, succession, epoch });
       log(`${name} trades, epoch ${epoch}`);
       return process;
     } finally {
       if (process === undefined) {
         venues.disconnect?.();
         await journal.close();
+        await succession.resign?.();
       }
     }
   }
@@ -169,7 +189,7 @@ export class DeskProcess {
 
   /** Whether no other process can have taken over. */
   get isLeader(): boolean {
-    return this.#journal.isLeader;
+    return this.#journal.isLeader && this.succession.isLeader;
   }
 
   get sessions(): readonly { readonly venue: string; readonly isUp: boolean }[] {
@@ -192,13 +212,10 @@ export class DeskProcess {
         signal: AbortSignal.any([signal, this.#ended.signal]),
         untilNs: this.#venues.endNs,
       });
-      if (this.#refusal !== undefined)
-        throw new UserError(`the desk may not trade any more: ${this.#refusal}`, { exitCode: ExitCode.failed });
+      if (this.#refusal !== undefined) throw endError(this.#refusal);
       return end;
     } finally {
-      // A successor looks after the orders; otherwise nobody would.
-      if (this.#refusal !== REPLACED && this.standalone.desk.path.execution.orders.working.length > 0)
-        await this.#venues.cancelLast?.();
+      await this.#cancelLast();
       await this.close();
     }
   }
@@ -208,7 +225,18 @@ export class DeskProcess {
     this.#outside.close();
     this.recorder?.close();
     for (const line of this.#lines) line.end();
+    // A journal on a disk that hangs may never close.
+    if (this.#refusal === HANDED_OVER) await this.succession.resign?.();
     await this.#journal.close();
+    await this.succession.resign?.();
+  }
+
+  /** A successor looks after the orders; otherwise nobody would. */
+  async #cancelLast(): Promise<void> {
+    if (this.#refusal === REPLACED || this.#refusal === HANDED_OVER) return;
+    if (this.standalone.desk.path.execution.orders.working.length === 0) return;
+    if (this.#refusal === LAPSED) for (const line of this.#lines) line.cancelAll?.();
+    await this.#venues.cancelLast?.();
   }
 
   #notify(record: Int32Array): void {
@@ -222,3 +250,10 @@ export class DeskProcess {
 }
 
 const REPLACED = "another process has taken its place";
+const LAPSED = "its lease has run out";
+const HANDED_OVER = "its disk fails, so the standby takes over";
+
+function endError(reason: string): UserError {
+  const Kind = reason === REPLACED || reason === LAPSED ? StartOver : UserError;
+  return new Kind(`the desk may not trade any more: ${reason}`, { exitCode: ExitCode.failed });
+}

@@ -8,6 +8,7 @@ import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
 import { COMMAND_PID } from "../../runs/watchdog/culprits.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
 import type { Desk } from "../../trading/desk.ts";
+import type { PairStatus } from "../standby/pair/pair-lease.ts";
 
 /** Status of a running desk, as `tradeswarm status --json` prints it. */
 export interface DeskStatus extends DeskSummary {
@@ -16,6 +17,8 @@ export interface DeskStatus extends DeskSummary {
   /** Time since the market's start. */
   readonly nowNs: Nanos;
   readonly sessions: readonly { readonly venue: string; readonly isUp: boolean }[];
+  /** Only for a desk on two hosts. */
+  readonly pairProblems?: PairStatus | undefined;
   readonly positions: readonly {
     readonly venue: string;
     readonly symbol: string;
@@ -56,7 +59,10 @@ export interface KillProgress {
   readonly open: readonly string[];
 }
 
-export function statusOf(desk: Desk, about: Pick<DeskStatus, "life" | "nowNs" | "sessions">): DeskStatus {
+export function statusOf(
+  desk: Desk,
+  about: Pick<DeskStatus, "life" | "nowNs" | "sessions" | "pairProblems">,
+): DeskStatus {
   const { execution, portfolio, risk } = desk.path;
   const { listing } = portfolio;
   const idsOf = (orders: readonly OrderRecord[]): string[] => orders.map(({ clientOrderId }) => clientOrderId);

@@ -51,5 +51,7 @@ export interface DeskLine {
   readonly isUp: boolean;
   /** Present if the venue relays messages between desks. */
   readonly peers?: PeerCarrier;
+  /** Called when the lease runs out. Venues with `cancelLast` do not need it. */
+  cancelAll?(): void;
   end(): void;
 }

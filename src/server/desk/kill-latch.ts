@@ -54,6 +54,16 @@ export class KillLatch {
     return this.#read().problem;
   }
 
+  /** The whole latch, for copying it to another host. */
+  get text(): string {
+    const { kills, settled } = this.#read();
+    return JSON.stringify({ kills, settled });
+  }
+
+  set text(text: string) {
+    this.#write(latch.parse(JSON.parse(text)));
+  }
+
   #read(): Latch & { readonly problem?: string } {
     try {
       const text = readText(this.#path);

@@ -6,6 +6,7 @@ import type { Address, NoSession, OpenedSession } from "../session/open-session.
 import { openSession } from "../session/open-session.ts";
 import { RecordChannel } from "../session/record-channel.ts";
 import { SessionCarrier } from "../peers/session-carrier.ts";
+import { cancelAll } from "../halt/cancel-session.ts";
 
 /** Pauses before a lost session is tried again: doubled each time, and drawn from the half up to the whole of it. */
 const PAUSE_MS = 100;
@@ -74,6 +75,10 @@ export class VenueLine {
       // cancel and to ask brings no risk, and must be possible for a desk whose journal hangs.
       if (mayTrade() || !RISKS.has(words[0])) channel.send(words, records);
     };
+  }
+
+  cancelAll(): void {
+    this.#channel?.send(cancelAll(), 1);
   }
 
   /** Lets what was sent leave, and ends the line for good. */

@@ -88,7 +88,8 @@ function answerTo(request: number, received: readonly Int32Array[]): Answer | un
   };
 }
 
-function cancelAll(): Int32Array {
+/** The command that cancels all orders of a session's account. */
+export function cancelAll(): Int32Array {
   const words = new Int32Array(RECORD_WORDS);
   writeOwnerCommand(words, 0, { kind: RecordKind.cancelAllOrders, instrument: EVERY_INSTRUMENT, owner: 0 });
   return words;

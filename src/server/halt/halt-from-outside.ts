@@ -10,6 +10,7 @@ import { openSession } from "../session/open-session.ts";
 import type { VenueHalt } from "./cancel-session.ts";
 import { cancelEverything } from "./cancel-session.ts";
 import { raiseFence } from "../desk/fence.ts";
+import { askPeer } from "../standby/pair/ask-peer.ts";
 
 /** How often a venue that cannot be reached is tried again, and for how long. */
 const RETRY_MS = 200;
@@ -19,6 +20,8 @@ export interface OutsideHalt {
   readonly venues: readonly VenueHalt[];
   /** Why it could not be written down: a desk that starts does not begin halted. */
   readonly notLatched: string | undefined;
+  /** Why the desk's other host, if it has one, does not know of the halt. */
+  readonly peerNotHalted?: string | undefined;
 }
 
 /**
@@ -33,16 +36,22 @@ export async function haltFromOutside(
 ): Promise<OutsideHalt> {
   const notLatched = latch(folder, by);
   raiseFence(folder);
+  // First, or the other host might take over and trade on.
+  const { problem: peerNotHalted } = await askPeer(folder, { haltBy: by });
+  return { venues: await haltVenues(folder, contact), notLatched, peerNotHalted };
+}
+
+async function haltVenues(folder: DeskFolder, contact: DeskContact | undefined): Promise<readonly VenueHalt[]> {
   if (contact === undefined) {
     const message = `${folder.file("venues.json")} is missing or unreadable: run tradeswarm kill with --scenario and --venue`;
-    return { venues: [{ venue: "all venues", kind: "failed", message }], notLatched };
+    return [{ venue: "all venues", kind: "failed", message }];
   }
   if ("exchanges" in contact) {
     const { cancelAtExchange } = await import("../connectors/cancel-at-exchange.ts");
-    return { venues: await Promise.all(contact.exchanges.map((spec) => cancelAtExchange(spec))), notLatched };
+    return Promise.all(contact.exchanges.map((spec) => cancelAtExchange(spec)));
   }
   const epoch = readHeartbeat(folder)?.life ?? 1;
-  return { venues: await Promise.all(contact.venues.map((venue) => haltAt(venue, contact, epoch))), notLatched };
+  return Promise.all(contact.venues.map((venue) => haltAt(venue, contact, epoch)));
 }
 
 /** @returns why the disk did not take it */

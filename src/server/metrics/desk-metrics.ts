@@ -8,6 +8,7 @@ import { createMetrics } from "./create-metrics.ts";
 import { DeskCounters } from "./desk-counters.ts";
 import { clearGauges, readGauges } from "./desk-gauges.ts";
 import { TickStopwatch } from "./tick-stopwatch.ts";
+import type { PairStatus } from "../standby/pair/pair-lease.ts";
 
 /** The metrics of a process and of the desks in it, as Prometheus reads them. */
 export class DeskMetrics {
@@ -15,9 +16,11 @@ export class DeskMetrics {
   readonly #registry = new Registry();
   readonly #desks: readonly Desk[];
   readonly #nowNs: () => Nanos;
+  readonly #pair: (() => PairStatus | undefined) | undefined;
 
   /** Follows the desks from now on. */
-  constructor(desks: readonly Desk[], nowNs: () => Nanos) {
+  constructor(desks: readonly Desk[], nowNs: () => Nanos, pair?: () => PairStatus | undefined) {
+    this.#pair = pair;
     this.#desks = desks;
     this.#nowNs = nowNs;
     this.metrics = createMetrics(this.#registry);
@@ -42,6 +45,8 @@ export class DeskMetrics {
   text(): Promise<string> {
     clearGauges(this.metrics);
     for (const desk of this.#desks) readGauges(desk, this.metrics, this.#nowNs());
+    for (const [part, problem] of Object.entries(this.#pair?.() ?? {}))
+      this.metrics.pairUp.set({ desk: this.#desks[0].name, part }, Number(problem === null));
     return this.#registry.metrics();
   }
 }

@@ -176,6 +176,12 @@ export const METRICS = {
     labels: ["desk", "venue"],
     help: "Messages that wait for the journal or for the venue's rate limits",
   },
+  pairUp: {
+    name: "tradeswarm_pair_up",
+    type: "gauge",
+    labels: ["desk", "part"],
+    help: "On the leader of two hosts: 1 if the `standby` could take over, and if the `keeper` renews the lease",
+  },
   venueOpen: {
     name: "tradeswarm_venue_open",
     type: "gauge",

@@ -16,7 +16,7 @@ import {
 import { JournalFollower } from "../../store/desk-journal/journal-follower.ts";
 import { DeskJournalWriter } from "../../store/desk-journal/desk-journal-writer.ts";
 import type { Leader } from "../../store/desk-journal/leadership.ts";
-import { LeaderWatch, takeLeadership } from "../../store/desk-journal/leadership.ts";
+import { leaderOf, LeaderWatch, takeLeadership } from "../../store/desk-journal/leadership.ts";
 
 /**
  * After so long without a word from the leader its standby takes over. Of a process that is gone it knows at once: this is
@@ -96,8 +96,17 @@ export class DeskJournalFile implements DeskJournal {
    * @returns the term, which is higher than every one before; undefined if another process was faster
    */
   lead(): number | undefined {
+    return this.#lead(this.#watch.leader, 0);
+  }
+
+  /** Takes the lead in a term that a lease elsewhere has granted. */
+  leadAs(term: number): number | undefined {
+    return this.#lead(leaderOf(this.#database), term);
+  }
+
+  #lead(before: Leader, termMin: number): number | undefined {
     const requestedMs = nowMs();
-    const term = takeLeadership(this.#database, this.#watch.leader);
+    const term = takeLeadership(this.#database, before, termMin);
     if (term === undefined) return undefined;
     this.#isLeading = true;
     this.#writer.lead({ term, ...headOf(this.#database) }, requestedMs);

@@ -6,7 +6,7 @@ import { renameDurably, syncName } from "../durable-name.ts";
 
 /** Stands in the file's head, where `file` and SQLite's own tools show it: "tsdj". */
 const APPLICATION_ID = 0x7473646a;
-const FORMAT = 3;
+export const JOURNAL_FORMAT = 3;
 /** How long a connection waits for another one that writes. */
 const BUSY_MS = 5_000;
 /** A journal that has grown to this has lost its checkpoints: 16 GiB in pages of 4 KiB. */
@@ -107,13 +107,7 @@ export function beginAnew(
   { market, body }: { readonly market: string; readonly body: string },
 ): void {
   try {
-    const before = marketOf(database);
-    if (before !== "") {
-      const partial = `${path}.partial`;
-      rmSync(partial, { force: true });
-      database.prepare("VACUUM INTO ?").run(partial);
-      renameDurably(partial, unusedName(`${path}.${encodeURIComponent(before)}`));
-    }
+    archive(path, database);
     database.exec("BEGIN IMMEDIATE");
     database.prepare("UPDATE desk SET market = ?").run(market);
     // Numbering continues for the sake of followers; no earlier state is needed from here on.
@@ -127,6 +121,16 @@ export function beginAnew(
     if (database.isTransaction) database.exec("ROLLBACK");
     throw readable(path, error);
   }
+}
+
+/** Copies a journal to a file that is named after its market, if it has one. */
+export function archive(path: string, database: DatabaseSync): void {
+  const market = marketOf(database);
+  if (market === "") return;
+  const partial = `${path}.partial`;
+  rmSync(partial, { force: true });
+  database.prepare("VACUUM INTO ?").run(partial);
+  renameDurably(partial, unusedName(`${path}.${encodeURIComponent(market)}`));
 }
 
 function unusedName(path: string): string {
@@ -197,7 +201,7 @@ function create(path: string, desk: string): void {
     database.prepare("INSERT INTO desk VALUES (1, ?, '')").run(desk);
     database.exec("INSERT INTO leader VALUES (1, 0, '', 0, '', 0)");
     database.exec(`PRAGMA application_id = ${APPLICATION_ID}`);
-    database.exec(`PRAGMA user_version = ${FORMAT}`);
+    database.exec(`PRAGMA user_version = ${JOURNAL_FORMAT}`);
     database.close();
     removeOrphanedLog(path);
     linkSync(aside, path);
@@ -236,5 +240,6 @@ function checkFormat(path: string, database: DatabaseSync): void {
     format: number;
   };
   if (id !== APPLICATION_ID) throw new UserError(`${path} is a database, but no journal of a desk`);
-  if (format !== FORMAT) throw new UserError(`${path} has format ${format}; this version reads format ${FORMAT}`);
+  if (format !== JOURNAL_FORMAT)
+    throw new UserError(`${path} has format ${format}; this version reads format ${JOURNAL_FORMAT}`);
 }

@@ -20,13 +20,13 @@ const LOCKED_MS = 100;
  * @param before the leader that is gone or has lost its lease: of several standbys only the first one succeeds it
  * @returns its term; undefined if another process was faster, or the journal is not free yet: try again
  */
-export function takeLeadership(database: DatabaseSync, before: Leader): number | undefined {
+export function takeLeadership(database: DatabaseSync, before: Leader, termMin = 0): number | undefined {
   const { host, process, started } = thisProcess();
   const update = database.prepare(
-    "UPDATE leader SET term = term + 1, host = ?, process = ?, started = ?, beat = beat + 1 WHERE term = ? RETURNING term",
+    "UPDATE leader SET term = max(term + 1, ?), host = ?, process = ?, started = ?, beat = beat + 1 WHERE term = ? RETURNING term",
   );
   try {
-    const taken = withPatience(database, LOCKED_MS, () => update.get(host, process, started, before.term));
+    const taken = withPatience(database, LOCKED_MS, () => update.get(termMin, host, process, started, before.term));
     return (taken as { term: number } | undefined)?.term;
   } catch (error) {
     if (!isBusy(error)) throw error;

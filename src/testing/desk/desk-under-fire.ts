@@ -4,32 +4,16 @@ import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
-import { discardingJournal } from "../../kernel/journal-port.ts";
-import { CommandWord } from "../../model/command.ts";
 import { DeskAction, deskOperation } from "../../model/desk-control.ts";
-import { RecordKind } from "../../model/record.ts";
-import type { ControlRequest } from "../../server/control/control-requests.ts";
-import { requestDesk } from "../../server/control/control-socket.ts";
 import { DeskFolder } from "../../server/desk/desk-folder.ts";
 import { DeskProcess } from "../../server/desk/desk-process.ts";
 import type { DeskStatus } from "../../server/desk/desk-status.ts";
-import { MarketServer } from "../../server/market/market-server.ts";
 import type { Address } from "../../server/session/open-session.ts";
-import { parseScenario } from "../../world/scenario/parse.ts";
-import type { Scenario } from "../../world/scenario/schema.ts";
-import { World } from "../../world/world.ts";
-import { scenarioText } from "../scenario-text.ts";
+import type { World } from "../../world/world.ts";
 import { SpawnedDesk } from "./spawned-desk.ts";
-import { statusFaults, worldFaults } from "./world-faults.ts";
+import { worldFaults } from "./world-faults.ts";
 import { ServedVenues } from "../../server/desk/served-venues.ts";
-
-const DESK = "alpha";
-/** However busy the machine is, by then something has happened or never will. */
-const PATIENCE_MS = 60_000;
-const LOOK_MS = 2;
-
-const hasty = (name: string, desk: string): string =>
-  `{ kind: value, name: ${name}, count: 4, ${desk} parameters: { meanInterval: 40ms, aggression: 0.4, typicalLots: 10 } }`;
+import { askDesk, BUSY_DESK, DESK, ObservedMarket, until } from "./observed-market.ts";
 
 /**
  * How an epoch of a desk ends. One that is stopped in the middle of a commit keeps its journal locked, and its
@@ -47,14 +31,11 @@ export type Successor = "standby" | "restart";
 export class DeskUnderFire implements AsyncDisposable {
   readonly world: World;
   /** Orders of the desk that reached the venue, by the number that it gives them: how often each came. */
-  readonly submitted = new Map<number, number>();
+  readonly submitted: ReadonlyMap<number, number>;
   /** The market's address for the next epoch; a test may change it. */
   address: Address;
-  readonly #scenario: Scenario;
   readonly #folder = mkdtempSync(join(tmpdir(), "desk-under-fire-"));
-  readonly #server: MarketServer;
-  readonly #stop = new AbortController();
-  readonly #ended: Promise<unknown>;
+  readonly #market: ObservedMarket;
   /** The one that trades, and those that follow it. */
   #processes: readonly SpawnedDesk[] = [];
   /** Processes that were stopped, and never woken up. */
@@ -62,28 +43,20 @@ export class DeskUnderFire implements AsyncDisposable {
   /** When the first order of the present leader's was at the venue. */
   #firstOrderMs: number | undefined;
 
-  private constructor(server: MarketServer) {
-    this.#server = server;
-    this.address = server.address;
-    const text = scenarioText({
-      duration: "1d",
-      network: "{ kind: uniform, low: 10us, high: 1ms }",
-      population: [hasty("other", ""), hasty("own", `desk: ${DESK},`)],
-      desks: [`{ name: ${DESK}, cash: { USD: 100000000 }, credit: { USD: 100000000, ACME: 1000000 } }`],
-    });
-    writeFileSync(join(this.#folder, "market.yaml"), text);
-    this.#scenario = parseScenario(text, "market.yaml");
-    const desks = this.#scenario.desks.map((desk) => ({ ...desk, remote: true }));
-    const journal = {
-      ...discardingJournal,
-      command: (_: number, words: Int32Array, at: number) => this.#see(words, at),
+  private constructor(market: ObservedMarket) {
+    this.#market = market;
+    this.world = market.world;
+    this.submitted = market.submitted;
+    this.address = market.server.address;
+    writeFileSync(join(this.#folder, "market.yaml"), BUSY_DESK);
+    market.onOrder = () => {
+      // The predecessor's orders may still be in flight.
+      if (this.#processes.some(({ output }) => output.includes("trades"))) this.#firstOrderMs ??= performance.now();
     };
-    this.world = new World({ ...this.#scenario, desks }, { journal, factories: new Map() });
-    this.#ended = server.drive(this.world).run({ signal: this.#stop.signal });
   }
 
   static async open(): Promise<DeskUnderFire> {
-    return new DeskUnderFire(await MarketServer.listen({ host: "127.0.0.1", port: 0, secret: "a secret" }));
+    return new DeskUnderFire(await ObservedMarket.open({ text: BUSY_DESK }));
   }
 
   /**
@@ -110,26 +83,20 @@ export class DeskUnderFire implements AsyncDisposable {
   /** Waits until the venue has so many more orders of a desk that trades. */
   async trade(orders: number): Promise<void> {
     await this.#traded("restart");
-    const wanted = this.submitted.size + orders;
-    await until(() => this.submitted.size >= wanted);
+    await this.#market.receive(orders);
   }
 
   /** The leader's status. */
   status(): Promise<DeskStatus> {
-    return this.#ask({ ask: "status" });
+    return askDesk(new DeskFolder(this.#folder));
   }
 
   /**
    * Has the desk that trades cancel everything and compare its account once more.
    * @returns what it says of itself then that is not as the venue has it
    */
-  async settle(): Promise<readonly string[]> {
-    const whole = { scope: "portfolio", name: "portfolio" } as const;
-    await this.#ask({ ask: "kill", ...whole, grade: "halt", by: "the test" });
-    await this.#statusWhere(({ kills, orders }) => kills.length > 0 && orders.working === 0);
-    const { reconciliations } = await this.#ask({ ask: "reconcile" });
-    const status = await this.#statusWhere((now) => now.reconciliations > reconciliations);
-    return statusFaults(this.world, status);
+  settle(): Promise<readonly string[]> {
+    return this.#market.settle(new DeskFolder(this.#folder));
   }
 
   /**
@@ -141,13 +108,13 @@ export class DeskUnderFire implements AsyncDisposable {
     const stop = new AbortController();
     const process = await DeskProcess.start(
       {
-        scenario: this.#scenario,
+        scenario: this.#market.scenario,
         name: DESK,
         factories: new Map(),
-        venues: new ServedVenues(this.#scenario, {
+        venues: new ServedVenues(this.#market.scenario, {
           desk: DESK,
           address: this.address,
-          key: this.#server.keyOf(DESK),
+          key: this.#market.server.keyOf(DESK),
           log: () => undefined,
         }),
         journal: join(this.#folder, "journal.db"),
@@ -175,9 +142,7 @@ export class DeskUnderFire implements AsyncDisposable {
 
   async [Symbol.asyncDispose](): Promise<void> {
     this.#killAll();
-    this.#stop.abort();
-    await this.#ended;
-    this.#server.close();
+    await this.#market.close();
     rmSync(this.#folder, { recursive: true });
   }
 
@@ -196,32 +161,8 @@ export class DeskUnderFire implements AsyncDisposable {
     return leader;
   }
 
-  #see(words: Int32Array, at: number): void {
-    if (words[at] !== RecordKind.submitOrder || words[at + CommandWord.owner] !== this.world.sessions[0].account)
-      return;
-    const orderId = words[at + CommandWord.orderId];
-    this.submitted.set(orderId, (this.submitted.get(orderId) ?? 0) + 1);
-    // The predecessor's orders may still be in flight.
-    if (this.#firstOrderMs === undefined && this.#processes.some(({ output }) => output.includes("trades")))
-      this.#firstOrderMs = performance.now();
-  }
-
-  async #ask(request: ControlRequest): Promise<DeskStatus> {
-    const answer = await requestDesk(new DeskFolder(this.#folder), request, { patienceMs: PATIENCE_MS });
-    if (typeof answer === "string" || "problem" in answer) throw new Error(`no answer: ${JSON.stringify(answer)}`);
-    return answer.status;
-  }
-
-  async #statusWhere(isRight: (status: DeskStatus) => boolean): Promise<DeskStatus> {
-    for (;;) {
-      const status = await this.status();
-      if (isRight(status)) return status;
-      await sleep(LOOK_MS);
-    }
-  }
-
   #spawn(role: "leader" | "standby"): SpawnedDesk {
-    const [folder, key] = [this.#folder, this.#server.keyOf(DESK)];
+    const [folder, key] = [this.#folder, this.#market.server.keyOf(DESK)];
     return new SpawnedDesk({ folder, desk: DESK, key, address: this.address, role });
   }
 
@@ -236,12 +177,4 @@ async function checkEnd(spawned: SpawnedDesk, by: Exclude<DeskEnd, "stopped">): 
   const end = await spawned.end();
   const isRight = by === "woken" ? end === 1 && spawned.output.includes("another process has") : end === "SIGKILL";
   if (!isRight) throw new Error(`a desk that was ${by} ended with ${end}: ${spawned.output}`);
-}
-
-async function until(isTrue: () => boolean): Promise<void> {
-  const endMs = performance.now() + PATIENCE_MS;
-  while (!isTrue()) {
-    if (performance.now() > endMs) throw new Error(`waited in vain until ${String(isTrue)}`);
-    await sleep(LOOK_MS);
-  }
 }

@@ -8,7 +8,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Address } from "../../server/session/open-session.ts";
 import { connect, isBusy, withPatience } from "../../store/desk-journal/journal-database.ts";
 
-const LAUNCHER = join(import.meta.dirname, "../../../bin/tradeswarm.js");
+export const LAUNCHER: string = join(import.meta.dirname, "../../../bin/tradeswarm.js");
 /** After a signal to stop, what a thread had asked the disk for may still go on. */
 const SETTLED_MS = 5;
 
@@ -19,6 +19,9 @@ export interface DeskRigOptions {
   readonly key: string;
   readonly address: Address;
   readonly role: "leader" | "standby";
+  /** What runs in place of `tradeswarm`. */
+  readonly command?: readonly string[];
+  readonly flags?: readonly string[];
 }
 
 /** A desk in a process of its own, which a test can kill, stop and wake up. */
@@ -31,9 +34,17 @@ export class SpawnedDesk {
   readonly #closed: Promise<unknown>;
   readonly #journal: string;
 
-  constructor({ folder, desk, key, address: { host, port }, role }: DeskRigOptions) {
-    const args = ["live", "market.yaml", "--venue", `${host}:${port}`, `--confirm=${desk}`, "--desk", "."];
-    const child = spawn(process.execPath, [LAUNCHER, ...args, ...(role === "standby" ? ["--standby"] : [])], {
+  constructor({
+    folder,
+    desk,
+    key,
+    address: { host, port },
+    role,
+    command = [process.execPath, LAUNCHER],
+    flags = [],
+  }: DeskRigOptions) {
+    const args = ["live", "market.yaml", "--venue", `${host}:${port}`, `--confirm=${desk}`, "--desk", ".", ...flags];
+    const child = spawn(command[0], [...command.slice(1), ...args, ...(role === "standby" ? ["--standby"] : [])], {
       cwd: folder,
       env: { ...process.env, TRADESWARM_KEY: key, NODE_COMPILE_CACHE: join(tmpdir(), "tradeswarm-cache") },
       stdio: ["ignore", "ignore", "pipe"],
@@ -45,6 +56,10 @@ export class SpawnedDesk {
     this.#journal = join(folder, "journal.db");
   }
 
+  get pid(): number | undefined {
+    return this.#child.pid;
+  }
+
   /** Whether it has printed that. @throws {Error} where it has ended and never will */
   hasPrinted(text: string): boolean {
     if (this.output.includes(text)) return true;
@@ -52,8 +67,8 @@ export class SpawnedDesk {
     return false;
   }
 
-  kill(): void {
-    this.#child.kill("SIGKILL");
+  kill(signal: NodeJS.Signals = "SIGKILL"): void {
+    this.#child.kill(signal);
   }
 
   /** Stops it in the middle of a commit, while it keeps its journal locked, or at a moment when it does not. */
