@@ -16,6 +16,7 @@ export function addChainCommand(command: Command, exitWith: (code: number) => vo
     .option("--chain-id <number>", "the chain's id", wholeNumber, 31_337)
     .option("--block-time <seconds>", "time between two blocks", wholeNumber, 1)
     .option("--fund <address...>", "give ether and tokens to these accounts too", [])
+    .option("--wallet <name>", "write a funded wallet for this chain, for tradeswarm wallet and live")
     .option("--json", "print the addresses as one line of JSON")
     .action(async (options: ChainUpOptions) => {
       const { chainUpCommand } = await import("./chain-up-command.ts");

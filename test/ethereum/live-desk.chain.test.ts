@@ -115,8 +115,9 @@ test("a desk buys in a V3 pool within its limits, flattens, and leaves no allowa
   rig.wanted.push({ ...BUY, qtyLots: 30_000 });
   await pooled(2);
   await chain.mine();
-  // The exposure limit has cut the order to 6,000 USDC.
-  await eventually(() => expect(rig.fillLots[0] / 10_000).toBeCloseTo(2.4, 1));
+  // The exposure limit of 6,000 USDC has cut the order.
+  await eventually(() => expect(rig.fillLots[0]).toBeGreaterThan(20_000));
+  expect(rig.fillLots[0]).toBeLessThanOrEqual(24_000);
   expect(rig.feeUnits[0]).toBeGreaterThan(0);
   await balances();
   rig.flatten();

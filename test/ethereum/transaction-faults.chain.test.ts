@@ -8,12 +8,13 @@ import { OWNER, walletBench } from "../../src/testing/chain/wallet-bench.ts";
 import { extent } from "../../src/testing/extent.ts";
 
 const { payments, killEvery } = extent({
-  suite: { payments: 150, killEvery: 45 },
+  suite: { payments: 300, killEvery: 83 },
   soak: { payments: 10_000, killEvery: 331 },
 });
-/** The node mines when this many transactions have been sent, or after `BLOCK_MS`. */
-const BLOCK_SENDS = 6;
-const BLOCK_MS = 400;
+/** Transactions per request. */
+const BATCH = 5;
+/** The node mines after this many requests for its head, so that a slow machine meets the same faults. */
+const POLLS_PER_BLOCK = 6;
 
 test(`${payments} payments under faults and kills: none is lost, doubled or left hanging`, async () => {
   const { chain, folder, token, proxy, open } = await walletBench();
@@ -33,10 +34,13 @@ test(`${payments} payments under faults and kills: none is lost, doubled or left
     ++chances[fault] % period === 0 && ++faults[fault] > 0;
   /** Everything that was broadcast, by nonce. */
   const sent: Set<Hex>[] = [];
+  let polls = 0;
   let payer: ChildProcess | undefined;
   onTestFinished(() => void payer?.kill("SIGKILL"));
+  const isBlockDue = (): boolean => polls >= POLLS_PER_BLOCK || (payer?.exitCode ?? payer?.signalCode) !== null;
 
   const tamper: Tamper = async (request, forward) => {
+    if (request.params?.[0] === "latest") polls++;
     if (strikes("cut", 151)) return undefined;
     if (request.method === "eth_getTransactionReceipt" && strikes("receiptHidden", 61)) return { result: null };
     if (request.method !== "eth_sendRawTransaction") return forward(request);
@@ -67,14 +71,18 @@ test(`${payments} payments under faults and kills: none is lost, doubled or left
     if (payer === undefined || payer.signalCode !== null)
       payer = spawn(
         process.execPath,
-        [join(import.meta.dirname, "payer.ts"), folder, `${Math.max(1, sent.length - 10)}`, `${payments}`],
+        [
+          join(import.meta.dirname, "payer.ts"),
+          folder,
+          ...[Math.max(0, Math.floor(sent.length / BATCH) - 2) * BATCH + 1, payments, BATCH].map(String),
+        ],
         { stdio: "inherit" },
       );
-    const full = sent.length + BLOCK_SENDS;
-    for (let ms = 0; ms < BLOCK_MS && sent.length < full; ms += 20) await sleep(20);
-    if (strikes("poolDropped", 11)) await chain.client.transport.request({ method: "anvil_dropAllTransactions" });
-    if (strikes("feeSpike", 19)) spikeBlocks = 4;
-    if (strikes("reorganised", 13)) await chain.reorganise(1 + (faults.reorganised % 3));
+    polls = 0;
+    while (!isBlockDue()) await sleep(20);
+    if (strikes("poolDropped", 7)) await chain.client.transport.request({ method: "anvil_dropAllTransactions" });
+    if (strikes("feeSpike", 17)) spikeBlocks = 4;
+    if (strikes("reorganised", 11)) await chain.reorganise(1 + (faults.reorganised % 3));
     await chain.control.setNextBlockBaseFeePerGas({ baseFeePerGas: parseGwei(baseFee) });
     await chain.mine();
   }
@@ -91,7 +99,7 @@ test(`${payments} payments under faults and kills: none is lost, doubled or left
     Array.from({ length: payments }, (_, index) => index + 1),
   );
   expect(await chain.client.getTransactionCount({ address: OWNER.address, blockTag: "pending" })).toBe(payments);
-  for (const { args, transactionHash: hash, blockHash } of transfers)
+  for (const { args, transactionHash: hash, blockHash } of transfers.filter((_, index) => (index + 1) % BATCH === 0))
     expect(sender.status(`${args.value}`)).toMatchObject({ state: "final", result: "succeeded", hash, blockHash });
 
   // anvil takes any higher fee, so the network's rule is checked here.

@@ -3,6 +3,9 @@ import { isAddress, parseEther } from "viem";
 import { UserError } from "../../core/errors.ts";
 import { HASH_TIME_LOCK } from "../compiled/hash-time-lock.ts";
 import { SETTLEMENT } from "../compiled/settlement.ts";
+import { createLocalWallet } from "../wallet/create.ts";
+import { walletFolder } from "../wallet/settings.ts";
+import { LOCAL_CHAIN_ID } from "./anvil.ts";
 import type { LocalMarket } from "./deploy-market.ts";
 import { deployMarket } from "./deploy-market.ts";
 import { devAccount } from "./dev-accounts.ts";
@@ -15,6 +18,8 @@ export interface DevChainOptions {
   readonly chainId: number;
   /** Further addresses that get ether and tokens. */
   readonly fund: readonly string[];
+  /** The name of a wallet to write for this chain. */
+  readonly wallet?: string | undefined;
 }
 
 export interface DevChain extends LocalMarket {
@@ -27,7 +32,9 @@ export interface DevChain extends LocalMarket {
 }
 
 /** Starts the chain of `tradeswarm chain up`. Its contracts have the same addresses every time. */
-export async function startDevChain({ port, chainId, fund }: DevChainOptions): Promise<DevChain> {
+export async function startDevChain({ port, chainId, fund, wallet }: DevChainOptions): Promise<DevChain> {
+  if (wallet !== undefined && chainId !== LOCAL_CHAIN_ID)
+    throw new UserError(`--wallet uses a well-known key: expected --chain-id ${LOCAL_CHAIN_ID}, found ${chainId}`);
   const own = ROLES.map((role, index) => ({
     address: devAccount(index).address,
     role: `anvil's account ${index}, ${role}`,
@@ -51,6 +58,7 @@ export async function startDevChain({ port, chainId, fund }: DevChainOptions): P
     const deployer = devAccount(1);
     const settlement = await node.deploy(SETTLEMENT, [own[0].address, own[1].address], deployer);
     const hashTimeLock = await node.deploy(HASH_TIME_LOCK, [], deployer);
+    if (wallet !== undefined) await createLocalWallet(walletFolder(wallet), node, market);
     return { node, url: node.url, chainId, ...market, settlement, hashTimeLock, accounts };
   } catch (error) {
     await node.stop();

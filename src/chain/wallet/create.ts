@@ -53,6 +53,8 @@ export async function createLocalWallet(
     chainId: chain.chainId,
     endpoints: [chain.url],
     confirmations: 3,
+    // A local chain may mine as rarely as its user likes.
+    lagSecondsMax: 86_400,
     devAccount: 2,
     tokens: listed,
     contracts: {
