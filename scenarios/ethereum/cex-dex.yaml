@@ -26,9 +26,8 @@ fundamentals:
 population:
   - kind: dealer
     name: dealer
-    count: 3
     account: &rich { cash: 10000000 }
-    parameters: { requoteInterval: 3s, newsDelay: 1s, sizeLots: 1000 }
+    parameters: { requoteInterval: 1s, newsDelay: 1s, sizeLots: 1000 }
   - kind: noise
     name: noise
     count: 20

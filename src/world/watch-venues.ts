@@ -29,7 +29,8 @@ export function watchVenues(
       bumpsNs,
       detectors: detectors === "all" ? undefined : detectors,
     });
-    actor.listeners.add(watcher);
+    // The detectors are made for order books. They would take a pool for a party to circular trading.
+    if (scenario.venues[venue].localChain === undefined) actor.listeners.add(watcher);
     return watcher;
   });
 }
