@@ -22,8 +22,8 @@ contract Settlement is EIP712, Ownable2Step, ReentrancyGuardTransient {
         bytes32 vs;
     }
 
+    /// @notice The signer is the trader. For an altered net that is a random address, which has nothing to pay with.
     struct NetSignature {
-        address trader;
         bytes32 r;
         bytes32 vs;
     }
@@ -137,17 +137,7 @@ contract Settlement is EIP712, Ownable2Step, ReentrancyGuardTransient {
         if (block.timestamp > deadline) revert Expired();
         if (changes.length != signatures.length * tokens.length) revert MalformedBatch();
         bytes memory net = abi.encode(NET_TYPE, batch, deadline, keccak256(abi.encodePacked(tokens)), 0);
-        bytes32 domain = _domainSeparatorV4();
-        address previous;
-        for (uint256 i; i < signatures.length; ++i) {
-            NetSignature calldata signature = signatures[i];
-            if (signature.trader <= previous) revert MalformedBatch();
-            previous = signature.trader;
-            int256[] calldata row = changes[:tokens.length];
-            changes = changes[tokens.length:];
-            _checkSignature(domain, _hashNet(net, row), previous, signature.r, signature.vs);
-            _applyNet(previous, tokens, row, surplus);
-        }
+        _applyNets(net, tokens, signatures, changes, surplus);
         _closeBatch(tokens, surplus);
     }
 
@@ -189,7 +179,8 @@ contract Settlement is EIP712, Ownable2Step, ReentrancyGuardTransient {
                 uint40(header >> 24)
             )
         );
-        _checkSignature(domain, order, _trader(fill), fill.r, fill.vs);
+        address signer = _signer(domain, order, fill.r, fill.vs);
+        if (signer != _trader(fill) || signer == address(0)) revert BadSignature(_trader(fill));
         // Prices are compared by cross-multiplying, so nothing is rounded. Products of 128-bit numbers cannot overflow.
         unchecked {
             if (uint128(fill.executed) * (fill.limit >> 128) < (fill.executed >> 128) * uint128(fill.limit)) {
@@ -216,7 +207,28 @@ contract Settlement is EIP712, Ownable2Step, ReentrancyGuardTransient {
         statuses[nonce / ORDERS_PER_WORD] = word | ((keepOpen ? PARTLY_FILLED : CLOSED) << shift);
     }
 
-    function _applyNet(address trader, address[] memory tokens, int256[] calldata row, int256[] memory surplus) private {
+    function _applyNets(
+        bytes memory net,
+        address[] memory tokens,
+        NetSignature[] calldata signatures,
+        int256[] calldata changes,
+        int256[] memory surplus
+    ) private {
+        bytes32 domain = _domainSeparatorV4();
+        address previous;
+        for (uint256 i; i < signatures.length; ++i) {
+            NetSignature calldata signature = signatures[i];
+            int256[] calldata row = changes[:surplus.length];
+            changes = changes[row.length:];
+            bytes32 message = _hashNet(net, row);
+            address trader = _signer(domain, message, signature.r, signature.vs);
+            if (trader <= previous) revert MalformedBatch();
+            previous = trader;
+            _applyNet(tokens, trader, row, surplus);
+        }
+    }
+
+    function _applyNet(address[] memory tokens, address trader, int256[] calldata row, int256[] memory surplus) private {
         for (uint256 i; i < row.length; ++i) {
             int256 change = row[i];
             if (change < 0) _debit(tokens[i], trader, uint256(-change));
@@ -244,9 +256,8 @@ contract Settlement is EIP712, Ownable2Step, ReentrancyGuardTransient {
         return keccak256(net);
     }
 
-    function _checkSignature(bytes32 domain, bytes32 message, address trader, bytes32 r, bytes32 vs) private pure {
-        (address signer,,) = ECDSA.tryRecover(MessageHashUtils.toTypedDataHash(domain, message), r, vs);
-        if (signer != trader || signer == address(0)) revert BadSignature(trader);
+    function _signer(bytes32 domain, bytes32 message, bytes32 r, bytes32 vs) private pure returns (address signer) {
+        (signer,,) = ECDSA.tryRecover(MessageHashUtils.toTypedDataHash(domain, message), r, vs);
     }
 
     function _trader(Fill calldata fill) private pure returns (address) {

@@ -1,6 +1,7 @@
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { basename, dirname, join } from "node:path";
+import { keccak256 } from "viem";
 
 // Compiles contracts/ into TypeScript modules, so that deploying them needs no compiler.
 
@@ -11,7 +12,7 @@ const MODULES: Readonly<Record<string, string>> = {
   "contracts/TestToken.sol": "src/chain/compiled/test-token.ts",
   "contracts/test/OddToken.sol": "src/testing/compiled/odd-token.ts",
 };
-/** As in contracts/foundry.toml. Without metadata, editing a comment changes no code hash. */
+/** Without metadata, editing a comment changes no code hash. */
 const SETTINGS = {
   evmVersion: "cancun",
   viaIR: true,
@@ -21,23 +22,35 @@ const SETTINGS = {
 
 interface Compiled {
   readonly abi: readonly object[];
-  readonly evm: { readonly bytecode: { readonly object: string } };
+  readonly evm: Record<
+    "bytecode" | "deployedBytecode",
+    { readonly object: string; readonly immutableReferences?: object }
+  >;
 }
 
 /** The text of each generated module, by its absolute path. */
 export function compiledModules(): Map<string, string> {
-  const solc = createRequire(import.meta.url)("solc") as { compile(input: string, callbacks: object): string };
   const paths = Object.keys(MODULES);
-  const outputSelection = Object.fromEntries(paths.map((path) => [path, { "*": ["abi", "evm.bytecode.object"] }]));
-  const sources = Object.fromEntries(paths.map((path) => [path, { content: read(path) }]));
-  const input = JSON.stringify({ language: "Solidity", sources, settings: { ...SETTINGS, outputSelection } });
+  const contracts = compileContracts(new Map(paths.map((path) => [path, read(path)])), SETTINGS);
+  return new Map(paths.map((path) => [join(ROOT, MODULES[path]), moduleText(path, contracts[path])]));
+}
+
+/** @returns the contracts by path and name */
+export function compileContracts(texts: ReadonlyMap<string, string>, settings: object): Record<string, Record<string, Compiled>> {
+  const solc = createRequire(import.meta.url)("solc") as { compile(input: string, callbacks: object): string };
+  const paths = [...texts.keys()];
+  const outputSelection = Object.fromEntries(
+    paths.map((path) => [path, { "*": ["abi", "evm.bytecode.object", "evm.deployedBytecode"] }]),
+  );
+  const sources = Object.fromEntries(paths.map((path) => [path, { content: texts.get(path) }]));
+  const input = JSON.stringify({ language: "Solidity", sources, settings: { ...settings, outputSelection } });
   const output = JSON.parse(solc.compile(input, { import: (path: string) => ({ contents: read(path) }) })) as {
     errors?: { severity: string; formattedMessage: string }[];
     contracts: Record<string, Record<string, Compiled>>;
   };
   const errors = output.errors?.filter(({ severity }) => severity === "error") ?? [];
   if (errors.length > 0) throw new Error(errors.map(({ formattedMessage }) => formattedMessage).join("\n"));
-  return new Map(paths.map((path) => [join(ROOT, MODULES[path]), moduleText(path, output.contracts[path])]));
+  return output.contracts;
 }
 
 function read(path: string): string {
@@ -50,11 +63,14 @@ function moduleText(path: string, contracts: Record<string, Compiled>): string {
   const items = abi.map((item) =>
     JSON.stringify(item, (key, value: unknown) => (key === "internalType" ? undefined : value)),
   );
+  // Immutables make the deployed code differ from one deployment to the next.
+  const { object: deployed, immutableReferences = {} } = evm.deployedBytecode;
+  const codeHash = Object.keys(immutableReferences).length > 0 ? "" : `\n  codeHash: "${keccak256(`0x${deployed}`)}",`;
   return `// Generated from ${path} by scripts/build-contracts.ts.
 export const ${name.replaceAll(/\B[A-Z]/g, "_$&").toUpperCase()} = {
   abi: [
     ${items.join(",\n    ")}
-  ],
+  ],${codeHash}
   bytecode: "0x${evm.bytecode.object}" as \`0x\${string}\`,
 } as const;
 `;

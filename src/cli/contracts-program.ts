@@ -1,15 +1,29 @@
 import { type Command, Option } from "commander";
 
 import { SEVERITIES } from "../chain/audit/finding.ts";
+import { withChainPackages } from "../chain/packages.ts";
 import type { AuditCommandOptions } from "./audit-command.ts";
-import { collect } from "./option-values.ts";
+import { aboveZero, collect } from "./option-values.ts";
+import type { SettleCommandOptions } from "./settle-command.ts";
 
 export const CONTRACTS_EXAMPLES = {
   audit: [
     ["tradeswarm audit contracts/", "re-entrancy and its relatives, with line and reason"],
     ["tradeswarm audit src/Vault.sol --remap @oz/=vendor/oz/ --fail-on medium", "one file, strictly"],
   ],
+  settle: [["tradeswarm settle runs/latest", "the run's trades on a local chain, and their cost in gas"]],
 } as const;
+
+export function addSettleCommand(command: Command, exitWith: (code: number) => void): void {
+  command
+    .description("settle a recorded run's trades on a local chain, and compare the balances with its ledger")
+    .argument("<run>", "folder of a run, such as runs/latest")
+    .option("--batch <trades>", "the most trades in one batch", aboveZero, 1000)
+    .action(async (run: string, options: SettleCommandOptions) => {
+      const { settleCommand } = await withChainPackages("settlement", () => import("./settle-command.ts"));
+      exitWith(await settleCommand(run, options));
+    });
+}
 
 export function addAuditCommand(command: Command, exitWith: (code: number) => void): void {
   command

@@ -87,6 +87,7 @@ test("help begins with examples, and names every command", async () => {
     "decisions",
     "mcp",
     "surveil",
+    "settle",
     "audit",
     "import",
     "data",

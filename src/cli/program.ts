@@ -1,7 +1,7 @@
 import { Command, Option } from "commander";
 import { currentVersions } from "../runs/manifest.ts";
 import { addExchangeCommand, EXCHANGE_EXAMPLES } from "./exchange-program.ts";
-import { addAuditCommand, CONTRACTS_EXAMPLES } from "./contracts-program.ts";
+import { addAuditCommand, addSettleCommand, CONTRACTS_EXAMPLES } from "./contracts-program.ts";
 import { addNewCommand, NEW_EXAMPLES } from "./new-program.ts";
 import { addSweepCommand, SWEEP_EXAMPLES } from "./sweep-program.ts";
 import { addDashboardCommand, portOption } from "./dashboard-program.ts";
@@ -258,6 +258,7 @@ export function createProgram(exitWith: (code: number) => void): Command {
       exitWith(await surveilCommand(run, options));
     });
 
+  addSettleCommand(command("settle").addOption(agents).addOption(data).addOption(json).addOption(quiet), exitWith);
   addAuditCommand(command("audit").addOption(json), exitWith);
   addDataCommands(command, exitWith);
 

@@ -1,5 +1,6 @@
 import type { Nanos } from "../core/units.ts";
 import { systemClock } from "../kernel/system-clock.ts";
+import type { World } from "../world/world.ts";
 import type { EventStream } from "./events/event-stream.ts";
 import { eventsOf } from "./events/event-stream.ts";
 import { reloadFiles } from "./inputs/load-files.ts";
@@ -23,7 +24,7 @@ export interface ReplayEventsOptions extends Pick<ReplayOptions, "untilNs" | "si
  */
 export async function replayEvents(
   run: string,
-  join: (stream: EventStream) => void,
+  join: (stream: EventStream, world: World) => void,
   { fromNs = 0, data, agents, ...limits }: ReplayEventsOptions = {},
 ): Promise<Replayed> {
   const { journal, path } = RunDirectory.open(run);
@@ -37,6 +38,6 @@ export async function replayEvents(
     factories,
     recording,
     clock: systemClock,
-    breakpoint: { beforeNs: fromNs, onReached: (world) => join(eventsOf(world)) },
+    breakpoint: { beforeNs: fromNs, onReached: (world) => join(eventsOf(world), world) },
   });
 }

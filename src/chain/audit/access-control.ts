@@ -23,14 +23,12 @@ export function checkAccessControl(contract: TracedContract, report: Report): vo
     if (entry.history === undefined) continue;
     const writes = unguarded(entry, entry.all.writes).filter(({ isRemote }) => !isRemote);
     const rule = contract.isInitializer(entry) ? "open-initializer" : "missing-guard";
-    const exposures =
-      rule === "open-initializer"
-        ? openInitializer(contract, entry, writes, roles)
-        : [
-            ...exposedCode(contract, entry),
-            ...exposedState(contract, entry, writes, roles),
-            ...exposedFunds(contract, entry),
-          ];
+    const checkWrites = rule === "open-initializer" ? openInitializer : exposedState;
+    const exposures = [
+      ...exposedCode(contract, entry),
+      ...checkWrites(contract, entry, writes, roles),
+      ...exposedFunds(contract, entry),
+    ];
     for (const [severity, action] of exposures)
       report(contract.siteOf(entry), rule, severity, `anyone can call ${entry.name} and ${action}`);
   }

@@ -1,6 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join, resolve } from "node:path";
+import { setFlagsFromString } from "node:v8";
 
 import { UserError } from "../../core/errors.ts";
 
@@ -48,6 +49,8 @@ function load(folder: string): Solc {
   const events = ["uncaughtException", "unhandledRejection"];
   const ours = new Set(events.flatMap((event) => emitter.listeners(event)));
   const wrap = require("solc/wrapper") as (soljson: unknown) => Solc;
+  // V8 would warn about the asm.js of 0.4.
+  setFlagsFromString("--no-validate-asm");
   const solc = wrap(require(join(folder, "soljson.js")));
   // Old compilers take over the whole process's error handling.
   for (const event of events) {

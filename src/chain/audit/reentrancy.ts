@@ -1,4 +1,4 @@
-import type { Report, Severity } from "./finding.ts";
+import type { AuditRule, Report, Severity } from "./finding.ts";
 import { ETHER_BALANCE, type ExternalCall, TOKEN_BALANCE, type Trace, type Write } from "./trace.ts";
 import type { TracedContract } from "./traced-contract.ts";
 import { comesFrom, isConstant, overlaps, type Slot } from "./value.ts";
@@ -18,7 +18,8 @@ export function checkReentrancy(contract: TracedContract, report: Report): void 
       if (call.kind !== "call" && call.kind !== "delegatecall") continue;
       const isHostile = contract.isChosenByStranger(call.target);
       if (!isHostile && comesFrom(call.target, "self", "newContract")) continue;
-      const isPrivileged = contract.isPrivileged(entry.guardsOf(call)) || contract.isInitializer(entry);
+      const isPrivileged =
+        contract.isPrivileged(entry.guardsOf(call)) || (contract.isInitializer(entry) && call.ether === undefined);
       const severity = isPrivileged ? "low" : isHostile ? "high" : "medium";
       const window = { contract, entry, call, severity } as const;
       for (const write of entry.all.writes) {
@@ -56,21 +57,31 @@ function checkLateWrite(window: Window, write: Write, report: Report): void {
       isDoubtful ? lower(severity) : severity,
       `${what}; the callee can ${way} with the old value in place`,
     );
-    return;
+  } else if (earlier.length === 0 && !isDeposit(window) && severity !== "low") {
+    for (const [rule, how] of halfUpdates(window, write, open))
+      report(call.site, rule, lower(severity), `${what}; meanwhile ${how}`);
   }
+}
 
-  // State is half updated if one slot has changed and another is yet to.
-  const changed = [
-    ...slotsOf(call.before.writes.filter((other) => !isLock(other))),
-    call.ether === undefined ? TOKEN_BALANCE : ETHER_BALANCE,
-  ];
-  if (earlier.length > 0 || isDeposit(window) || severity === "low") return;
-  for (const reader of open.filter(({ all }) => overlaps(all.reads, slot))) {
-    const other = changed.find((candidate) => overlaps(reader.all.reads, candidate));
-    if (other === undefined || reader === entry) continue;
-    const reason = `${what}; meanwhile ${reader.name} combines the old value with the new ${other}`;
-    report(call.site, reader.isView ? "read-only-reentrancy" : "reentrancy", lower(severity), reason);
+/** The ways in which others can see that one slot has changed and another is yet to. */
+function* halfUpdates(
+  { contract, entry, call, severity }: Window,
+  late: Write,
+  open: readonly Trace[],
+): Generator<[AuditRule, string]> {
+  const early = call.before.writes.filter((write) => !isLock(write));
+  const changed = [...slotsOf(early), call.ether === undefined ? TOKEN_BALANCE : ETHER_BALANCE];
+  for (const { all, name, isView } of open.filter((reader) => reader !== entry)) {
+    const other = changed.find((slot) => overlaps(all.reads, slot));
+    if (other === undefined || !overlaps(all.reads, late.slot)) continue;
+    yield [isView ? "read-only-reentrancy" : "reentrancy", `${name} combines the old value with the new ${other}`];
   }
+  const isPublicTotal = ({ slot, keys }: Write): boolean =>
+    keys === undefined &&
+    (contract.hasGetter(slot) || open.some(({ isView, all }) => isView && overlaps(all.reads, slot)));
+  const total = severity === "high" && isPublicTotal(late) ? early.find(isPublicTotal) : undefined;
+  if (total !== undefined)
+    yield ["read-only-reentrancy", `other contracts can read the old value beside the new ${total.slot}`];
 }
 
 function checkBalanceDifference(window: Window, report: Report): void {

@@ -33,23 +33,22 @@ export function traceCall(scope: Scope, node: Node): Value {
       trace.write({ keys: NOTHING, ...target.pointer, value: merge(...args), overwrites: false });
       return target;
     case "selfdestruct":
-      trace.call({ kind: "selfdestruct", target: args[0], method: "" });
+      trace.call({ kind: "selfdestruct", target: args[0] });
       return NOTHING;
     case "send":
     case "transfer":
-      trace.call({ kind: "stipend", target, method: "", ether: args[0] });
+      trace.call({ kind: "stipend", target, ether: args[0] });
       return from("callResult");
     case "barecall":
       trace.call({
         kind: Number(callee.options["gas"]?.value) <= STIPEND ? "stipend" : "call",
         target,
-        method: "",
         ether,
       });
       return from("callResult");
     case "baredelegatecall":
     case "barecallcode":
-      trace.call({ kind: "delegatecall", target, method: "" });
+      trace.call({ kind: "delegatecall", target });
       return from("callResult");
     case "external":
       return traceExternalCall(scope, node, { callee, target, args, ether });
@@ -89,7 +88,7 @@ function traceExternalCall({ trace }: Scope, node: Node, { callee, target, args,
   const remote = holder === undefined ? undefined : { slot: `the state of ${holder}`, keys: merge(...args) };
   if (!isView) {
     if (remote !== undefined) trace.write({ ...remote, value: result, overwrites: false, isRemote: true });
-    trace.call({ kind: "call", target, method, ether });
+    trace.call({ kind: "call", target, ether });
     return result;
   }
   if (method === "balanceOf" && comesFrom(args[0], "self")) {

@@ -32,8 +32,7 @@ export interface ExternalCall extends Effect {
   /** A `stipend` call has too little gas to re-enter. */
   readonly kind: "call" | "stipend" | "delegatecall" | "selfdestruct";
   readonly target: Value;
-  /** Empty for a low-level call. */
-  readonly method: string;
+
   readonly ether?: Value | undefined;
 }
 

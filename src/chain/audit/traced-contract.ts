@@ -34,7 +34,7 @@ export class TracedContract {
 
   isInitializer({ entry }: Trace): boolean {
     const names = [entry.name, ...(entry.modifiers ?? []).map(({ modifierName }) => modifierName.name)];
-    return names.some((name) => /^_*((re)?init(?!iate)|setup$|constructor$)/i.test(name));
+    return names.some((name) => /^_*((re)?[iI]nit(iali[sz]er?)?(?![a-z])|set[uU]p$|[cC]onstructor$)/.test(name));
   }
 
   isPrivileged(guards: readonly Guard[]): boolean {
@@ -45,6 +45,15 @@ export class TracedContract {
     return (
       comesFrom(address, "sender", "txOrigin", "input") || address.slots.some((slot) => overlaps(this.openSlots, slot))
     );
+  }
+
+  hasGetter(slot: Slot): boolean {
+    return this.program
+      .membersOf(this.node)
+      .some(
+        ({ name, stateVariable, visibility }) =>
+          stateVariable === true && visibility === "public" && overlaps([name], slot),
+      );
   }
 
   /** Whether an effect lies wholly in an inherited dependency. */
