@@ -36,7 +36,10 @@ export function compiledModules(): Map<string, string> {
 }
 
 /** @returns the contracts by path and name */
-export function compileContracts(texts: ReadonlyMap<string, string>, settings: object): Record<string, Record<string, Compiled>> {
+export function compileContracts(
+  texts: ReadonlyMap<string, string>,
+  settings: object,
+): Record<string, Record<string, Compiled>> {
   const solc = createRequire(import.meta.url)("solc") as { compile(input: string, callbacks: object): string };
   const paths = [...texts.keys()];
   const outputSelection = Object.fromEntries(

@@ -13,5 +13,5 @@ if (process.argv.includes("--version")) {
 } else {
   const solc = require("solc") as { compile(input: string, callbacks: object): string };
   const read = (path: string): object => ({ contents: readFileSync(path, "utf8") });
-process.stdout.write(solc.compile(await text(process.stdin), { import: read }));
+  process.stdout.write(solc.compile(await text(process.stdin), { import: read }));
 }

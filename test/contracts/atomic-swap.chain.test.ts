@@ -11,7 +11,15 @@ import { testTokenCall } from "../../src/chain/local/deploy-uniswap.ts";
 import { devAccount } from "../../src/chain/local/dev-accounts.ts";
 import { LocalChain } from "../../src/chain/local/local-chain.ts";
 import { extent } from "../../src/testing/extent.ts";
-import { chainOf, exploreSwaps, isDropped, type Ordering, ROLES, type SwapModel, swapModel } from "../../src/testing/swap-model.ts";
+import {
+  chainOf,
+  exploreSwaps,
+  isDropped,
+  type Ordering,
+  ROLES,
+  type SwapModel,
+  swapModel,
+} from "../../src/testing/swap-model.ts";
 import { scratchFolder } from "../import/scratch-folder.ts";
 
 const BLOCK_SECONDS = 12;
@@ -45,19 +53,33 @@ async function mine(blocks: number): Promise<void> {
 
 function newTerms({ deadlines, margin }: SwapModel): SwapTerms {
   const [initiator, responder] = sides.map(({ chain: { chainId }, contract, token }, index) => ({
-    chainId, contract, token, sender: accounts[index].address, receiver: accounts[1 - index].address, amount: 1n, deadline: now + deadlines[index] * BLOCK_SECONDS,
+    chainId,
+    contract,
+    token,
+    sender: accounts[index].address,
+    receiver: accounts[1 - index].address,
+    amount: 1n,
+    deadline: now + deadlines[index] * BLOCK_SECONDS,
   }));
   return { initiator, responder, hashlock: createSwapSecret(folder), marginSeconds: margin * BLOCK_SECONDS };
 }
 
 function openParty(terms: SwapTerms, party: number, outbox: (readonly Call[])[] = []): Promise<SwapParty> {
-  const chains = sides.map(({ chain: { chainId, client } }) => ({ chainId, client, submit: async ({ calls }: { calls: readonly Call[] }) => outbox.push(calls) }));
+  const chains = sides.map(({ chain: { chainId, client } }) => ({
+    chainId,
+    client,
+    submit: async ({ calls }: { calls: readonly Call[] }) => outbox.push(calls),
+  }));
   return SwapParty.open({ terms, role: ROLES[party], chains, ...(party === 0 && { folder }) });
 }
 
 function balancesOf(party: number): Promise<bigint[]> {
   const args = [accounts[party].address] as const;
-  return Promise.all(sides.map(({ chain, token }) => chain.client.readContract({ address: token, abi: erc20Abi, functionName: "balanceOf", args })));
+  return Promise.all(
+    sides.map(({ chain, token }) =>
+      chain.client.readContract({ address: token, abi: erc20Abi, functionName: "balanceOf", args }),
+    ),
+  );
 }
 
 /** Plays an ordering, checking that real parties make the model's moves. @returns how the honest ones end */
@@ -88,7 +110,8 @@ async function play(model: SwapModel, { rounds }: Ordering): Promise<{ outcome: 
     for (const each of sent) {
       const leg = { ...terms[ROLES[chainOf(each)]], hashlock: terms.hashlock, secret };
       const calls = each.party === model.cheat ? lockCalls(each.move, leg) : outbox.shift()!;
-      if (!isDropped(model, faults, each)) for (const call of calls) await sides[chainOf(each)].chain.send(call, accounts[each.party]);
+      if (!isDropped(model, faults, each))
+        for (const call of calls) await sides[chainOf(each)].chain.send(call, accounts[each.party]);
     }
     await mine(1);
   }
@@ -131,7 +154,9 @@ test("unsafe terms are refused before anything is sent", async () => {
   await mine(3);
   const terms = newTerms(model);
   const withResponder = (change: object) => openParty({ ...terms, responder: { ...terms.responder, ...change } }, 0);
-  await expect(withResponder({ deadline: terms.initiator.deadline })).rejects.toThrow("after the responder's, found 0 s");
+  await expect(withResponder({ deadline: terms.initiator.deadline })).rejects.toThrow(
+    "after the responder's, found 0 s",
+  );
   await expect(withResponder({ contract: sides[1].token })).rejects.toThrow("found other code");
   await expect(withResponder({ chainId: 5 })).rejects.toThrow("expected chain 5, found 901, 902");
   await expect(openParty({ ...terms, hashlock: zeroHash }, 0)).rejects.toThrow("expected the swap's secret");

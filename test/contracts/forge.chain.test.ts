@@ -34,7 +34,11 @@ function forge(code: Record<string, string>, ...flags: string[]): Record<string,
   });
   expect(stdout, stderr).toMatch(/^\{/);
   const suites = JSON.parse(stdout) as Record<string, { test_results: Record<string, { status: string }> }>;
-  return Object.fromEntries(Object.entries(suites).flatMap(([suite, { test_results }]) => Object.entries(test_results).map(([name, { status }]) => [`${suite}.${name}`, status])));
+  return Object.fromEntries(
+    Object.entries(suites).flatMap(([suite, { test_results }]) =>
+      Object.entries(test_results).map(([name, { status }]) => [`${suite}.${name}`, status]),
+    ),
+  );
 }
 
 test("the shipped bytecode is what `npm run build:contracts` writes", () => {
@@ -71,10 +75,13 @@ const PLANTED_BUGS = [
   ["HashTimeLock", "sha256(abi.encode(secret)) != terms.hashlock", "false", "onlyTheSecret"],
 ];
 
-test.each(PLANTED_BUGS.filter((_, index) => index % extent({ suite: 4, soak: 1 }) === 0))("a bug planted in %s is found: %j becomes %j", (name, sound, broken, finder) => {
-  const source = readFileSync(join(CONTRACTS_DIRECTORY, `${name}.sol`), "utf8");
-  expect(source).toContain(sound);
-  const { evm } = compileContracts(new Map([[name, source.replace(sound, broken)]]), {})[name][name];
-  const results = forge({ [name]: `0x${evm.bytecode.object}` }, `--match-contract=${name}`, `--match-test=${finder}`);
-  expect(Object.entries(results)).toEqual([[expect.stringContaining(finder), "Failure"]]);
-});
+test.each(PLANTED_BUGS.filter((_, index) => index % extent({ suite: 4, soak: 1 }) === 0))(
+  "a bug planted in %s is found: %j becomes %j",
+  (name, sound, broken, finder) => {
+    const source = readFileSync(join(CONTRACTS_DIRECTORY, `${name}.sol`), "utf8");
+    expect(source).toContain(sound);
+    const { evm } = compileContracts(new Map([[name, source.replace(sound, broken)]]), {})[name][name];
+    const results = forge({ [name]: `0x${evm.bytecode.object}` }, `--match-contract=${name}`, `--match-test=${finder}`);
+    expect(Object.entries(results)).toEqual([[expect.stringContaining(finder), "Failure"]]);
+  },
+);

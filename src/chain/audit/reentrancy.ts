@@ -44,12 +44,18 @@ function checkLateWrite(window: Window, write: Write, report: Report): void {
   const line = contract.isInDependency(write) ? "" : ` (line ${contract.program.lineOf(write.site)})`;
   const what = `${entry.name} ${call.ether === undefined ? "calls another contract" : "sends ether"} before it updates ${slot}${line}`;
 
-  const uses = ({ isView, all }: Trace): boolean =>
-    !isView && (overlaps(all.reads, slot) || (write.overwrites && overlaps(slotsOf(all.writes), slot)));
-  const reentered = overlaps(call.before.reads, slot) ? open.find(uses) : undefined;
+  const wasRead = overlaps(call.before.reads, slot);
+  const paysBeforeDebit =
+    call.ether !== undefined && comesFrom(write.keys, "sender") && overlaps(write.before.reads, slot);
+  const reentered =
+    wasRead || paysBeforeDebit ? open.find(({ isView, all }) => !isView && overlaps(all.reads, slot)) : undefined;
   if (reentered !== undefined) {
     const isDoubtful =
-      earlier.length > 0 || write.isRemote === true || write.recheckedAfter.includes(call) || isDeposit(window);
+      !wasRead ||
+      earlier.length > 0 ||
+      write.isRemote === true ||
+      write.recheckedAfter.includes(call) ||
+      isDeposit(window);
     const way = reentered === entry ? "re-enter it" : `enter ${reentered.name}`;
     report(
       call.site,

@@ -104,6 +104,8 @@ function assign(scope: Scope, target: Node, value: Value, operator: string): voi
   const variable = scope.program.node(root.referencedDeclaration);
   const { pointer } = root === target && variable?.stateVariable !== true ? NOTHING : locate(scope, target);
   if (pointer !== undefined) {
+    // A subtraction reverts below zero, so it depends on the old value. An addition does not.
+    if (operator === "-=" || operator === "--") scope.trace.read(pointer);
     scope.trace.write({
       ...pointer,
       value: load(scope, target, value),

@@ -14,7 +14,7 @@ export function checkCallResults(file: Node, report: Report): void {
       const { kind, node, options } = calleeOf(call);
       const isToken = kind === "external" && TOKEN_METHODS.has(node.memberName ?? "") && typeOf(call) === "t_bool";
       if (!isToken && kind !== "send" && !kind.startsWith("bare")) continue;
-      if (variable && isRead(variable, call, definition, nodes)) continue;
+      if (variable && isRead(variable, statement, definition, nodes)) continue;
       const consequence = isToken ? "some tokens return false instead of reverting" : "execution continues if it fails";
       const severity = kind === "send" || options["value"] !== undefined ? "high" : "medium";
       report(call, "unchecked-call", severity, `the result of ${node.memberName}() is never checked; ${consequence}`);
@@ -34,13 +34,19 @@ function firstTarget({ leftHandSide }: Node): Node | null {
   return leftHandSide.components === undefined ? leftHandSide : leftHandSide.components[0];
 }
 
-function isRead(variable: Node, call: Node, definition: Node, nodes: readonly Node[]): boolean {
+function isRead(variable: Node, statement: Node, definition: Node, nodes: readonly Node[]): boolean {
   const id = variable.referencedDeclaration ?? variable.id;
   const isLocal = nodes.some((node) => node.id === id && node.nodeType === "VariableDeclaration");
   if (!isLocal || definition.returnParameters?.parameters.some((parameter) => parameter.id === id)) return true;
   const targets = nodes.filter(({ nodeType }) => nodeType === "Assignment").map(firstTarget);
+  // Only a later statement of the same block is sure to overwrite the result.
+  const siblings = nodes.find(({ statements }) => statements?.includes(statement))?.statements ?? [];
+  const overwrite = siblings
+    .slice(siblings.indexOf(statement) + 1)
+    .find((next) => callAndVariable(next)[1]?.referencedDeclaration === id);
+  const end = overwrite === undefined ? Infinity : Math.max(...descendants(overwrite).map(offsetOf));
   return nodes
-    .filter((node) => offsetOf(node) > offsetOf(call) && !targets.includes(node))
+    .filter((node) => offsetOf(node) > offsetOf(statement) && offsetOf(node) <= end && !targets.includes(node))
     .some(
       (node) =>
         node.referencedDeclaration === id ||

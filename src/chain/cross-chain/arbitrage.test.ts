@@ -23,6 +23,9 @@ test("the budget caps the size", () => {
   expect(spent).toBeGreaterThan(99n * USDC);
 });
 
-test.each([{ fixedCost: 400n * USDC }, { swapFeeBps: 170n }])("there is no plan if costs exceed the gain: %o", (costs) => {
-  expect(planArbitrage([market(2500n), market(2600n)], { ...LIMITS, ...costs })).toBeUndefined();
-});
+test.each([{ fixedCost: 400n * USDC }, { swapFeeBps: 170n }])(
+  "there is no plan if costs exceed the gain: %o",
+  (costs) => {
+    expect(planArbitrage([market(2500n), market(2600n)], { ...LIMITS, ...costs })).toBeUndefined();
+  },
+);

@@ -1,0 +1,25 @@
+/** Ethereum: local chains, pools, settlement, atomic swaps and the audit. Needs the optional package viem. */
+export { auditContracts } from "../chain/audit/audit.ts";
+export type { AuditOptions, AuditResult } from "../chain/audit/audit.ts";
+export type { AuditFinding } from "../chain/audit/finding.ts";
+export type { Call } from "../chain/call.ts";
+export { HASH_TIME_LOCK } from "../chain/compiled/hash-time-lock.ts";
+export { SETTLEMENT } from "../chain/compiled/settlement.ts";
+export { TEST_TOKEN } from "../chain/compiled/test-token.ts";
+export { planArbitrage } from "../chain/cross-chain/arbitrage.ts";
+export type { ArbitrageLimits, ArbitragePlan, ChainMarket } from "../chain/cross-chain/arbitrage.ts";
+export { createSwapSecret, SwapParty } from "../chain/cross-chain/swap-party.ts";
+export type { SwapChain, SwapLeg, SwapPartyOptions, SwapTerms } from "../chain/cross-chain/swap-party.ts";
+export { installContractPackages } from "../chain/local/contract-packages.ts";
+export { createPool, deployUniswap, testTokenCall } from "../chain/local/deploy-uniswap.ts";
+export { devAccount } from "../chain/local/dev-accounts.ts";
+export { LocalChain } from "../chain/local/local-chain.ts";
+export { collectNets, netTrades, splitIntoBatches } from "../chain/settlement/netting.ts";
+export type { MatchedTrade, NettedBatch, SigningRound } from "../chain/settlement/netting.ts";
+export { SettlementContract } from "../chain/settlement/settlement-contract.ts";
+export type { Net, OrderFill, SettlementOrder } from "../chain/settlement/settlement-contract.ts";
+export type { UniswapContracts } from "../chain/uniswap/abi.ts";
+export { readPool } from "../chain/uniswap/read-pool.ts";
+export { swapCall } from "../chain/uniswap/swaps.ts";
+export { settleRun } from "../runs/settle-run.ts";
+export type { SettledRun, SettleRunOptions } from "../runs/settle-run.ts";
