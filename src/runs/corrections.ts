@@ -102,6 +102,11 @@ export const CORRECTIONS: readonly Correction[] = [
     applies: ({ world }) => hasUsed(world, "market"),
   },
   {
+    name: "closing-orders",
+    rule: "a desk's closing market order follows a jump of the price, and the desk's own orders give way to it",
+    applies: ({ world }) => hasUsed(world, "market"),
+  },
+  {
     name: "displaced-orders",
     rule: "a desk cuts a displaced reduce-only order instead of canceling it",
     applies: ({ world }) => hasUsed(world, "reduceOnly"),

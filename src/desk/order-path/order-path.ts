@@ -130,6 +130,9 @@ export class OrderPath {
       return { kind: "replacing", order, clampedBy: decision.clampedBy };
     }
     this.#options.observers.stopwatch?.allowed(decision.order);
+    // Only a closing order passes the risk stage with such a price.
+    const meetsOwn =
+      limitTicks === undefined && this.risk.desk.ownPrices[intent.market].wouldMeet(intent.side, decision.priceTicks);
     const plan: OrderPlan = {
       number: decision.order,
       agent: intent.agent,
@@ -144,7 +147,7 @@ export class OrderPath {
       postOnly: intent.postOnly ?? false,
       reduceOnly: intent.reduceOnly ?? false,
       handling: intent.handling,
-      cancelsOwn: intent.isExit,
+      cancelsOwn: meetsOwn || intent.isExit,
       exits: intent.exits,
       part: intent.part,
       parent: intent.parent,

@@ -1,6 +1,8 @@
 import type { Ticks } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
 import type { Intent } from "../model/intent.ts";
+import type { Limits } from "../model/limits.ts";
+import type { OrderRecord } from "../model/order-record.ts";
 import { midHalfTicks } from "../model/reference.ts";
 import type { RiskDesk } from "./risk-desk.ts";
 import { PRICE_TICKS_MAX } from "../../model/instrument.ts";
@@ -9,12 +11,29 @@ import { PRICE_TICKS_MAX } from "../../model/instrument.ts";
 const REACH_MILLIONTHS = 50_000;
 /** For what is left after that: any bid, or twice the price, since a purchase must be funded. */
 const REMAINDER_REACH_MILLIONTHS = 1_000_000;
-/** Limits on a whole order's price or cost, which a second part could get around. */
-const PRICE_LIMITS = ["collarMax", "slippageMax", "orderNotionalMax", "tradeRiskMax"] as const;
+const PRICE_LIMITS = ["collarMax", "slippageMax"] as const;
+const PRICE_AND_COST_LIMITS = [...PRICE_LIMITS, "orderNotionalMax", "tradeRiskMax"] as const;
 
-/** Whether the remainder of a market order may go deeper into the book. */
-export function maySendRemainder({ scopes }: RiskDesk, { market, agent }: Pick<Intent, "market" | "agent">): boolean {
-  return scopes.of(market, agent).every(({ limits }) => PRICE_LIMITS.every((name) => limits[name] === undefined));
+/** Whether it is a market order that only closes. The desk's own orders give way to it. */
+export function closesAtMarket(
+  { exposure }: RiskDesk,
+  order: Pick<Intent, "market" | "agent" | "side" | "qtyLots" | "limitTicks" | "reduceOnly">,
+): boolean {
+  if (order.limitTicks !== undefined) return false;
+  return order.reduceOnly === true || order.qtyLots <= exposure.closable(order.agent, order.market, order.side);
+}
+
+/** Whether the remainder of a market order may be sent. It must not get around a limit on the whole order. */
+export function maySendRemainder(desk: RiskDesk, { plan, reason, filledLots }: OrderRecord): boolean {
+  const { market, agent, side, worstTicks } = plan;
+  const lacks = (names: readonly (keyof Limits)[]): boolean =>
+    desk.scopes.of(market, agent).every(({ limits }) => names.every((name) => limits[name] === undefined));
+  // An opening order does not chase a quote that is gone.
+  if (!closesAtMarket(desk, { ...plan, qtyLots: plan.qtyLots - filledLots }))
+    return (filledLots > 0 || reason === "fokNotFillable") && lacks(PRICE_AND_COST_LIMITS);
+  const stoppedAtOwn =
+    plan.cancelsOwn !== true && desk.ownPrices[market].wouldMeet(side, worstTicks + (side === Side.buy ? 1 : -1));
+  return filledLots === 0 || stoppedAtOwn || lacks(PRICE_LIMITS);
 }
 
 /**
@@ -58,6 +77,7 @@ export function takingTicks(desk: RiskDesk, intent: Intent): Ticks | undefined {
   const { market, side } = intent;
   const worstTicks = exitTicks(desk, intent);
   if (worstTicks === undefined) return undefined;
+  if (intent.isRemainder === true && closesAtMarket(desk, intent)) return worstTicks;
   const clearTicks = desk.ownPrices[market].clearOf(side, worstTicks);
   const { bidTicks, askTicks } = desk.references[market];
   const isOfUse = side === Side.buy ? clearTicks >= askTicks : clearTicks <= bidTicks;

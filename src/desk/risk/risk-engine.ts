@@ -293,6 +293,8 @@ export class RiskEngine {
     request.scopes = desk.scopes.of(intent.market, intent.agent);
     request.reference = desk.references[intent.market];
     request.lots = intent.qtyLots;
+    request.yieldingLots = 0;
+    request.filledLots = 0;
     // 0 for a market order if the opposite side is empty.
     request.priceTicks = intent.limitTicks ?? takingTicks(desk, intent) ?? 0;
     const dearest = dearestTicks(request.reference, intent.side, request.priceTicks);

@@ -5,16 +5,21 @@ import type { OrderRecord, ReplaceOutcome } from "../../desk/model/order-record.
 import { isSettled } from "../../desk/model/order-status.ts";
 import type { FillOutcome } from "../../desk/model/fill-outcome.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
-import { maySendRemainder } from "../../desk/risk/exit-price.ts";
+import { closesAtMarket, maySendRemainder } from "../../desk/risk/exit-price.ts";
 import type { AgentReports, ReportedOrder } from "./agent-reports.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import type { WaitingOrders } from "./waiting-orders.ts";
 import type { AgentOrder } from "./agent-orders.ts";
 import { AgentOrders } from "./agent-orders.ts";
 
+/** The desk's quotes may lag behind the venue's answers, so one more attempt is not always enough. */
+const CLOSING_RESENDS_MAX = 5;
+
 /** An agent's order as it knows it: over all orders of the desk that it has been, where it was replaced. */
 interface DirectOrder extends AgentOrder {
   readonly terms: OrderRequest & { readonly isRemainder?: boolean | undefined };
+  /** How often a remainder of it has been sent. */
+  readonly resends?: number;
   readonly isNetted: boolean;
   /** Lots filled by the orders that this one replaces; undefined for the first. */
   readonly filledBeforeLots: Lots | undefined;
@@ -110,7 +115,7 @@ export class DirectOrders implements DeskObserver {
   onAccepted(order: OrderRecord): void {
     const { plan, filledLots } = order;
     const agentOrder = this.#agentOrders.agentOrderOf(plan.number);
-    if (agentOrder === undefined || agentOrder.isNetted || agentOrder.terms.isRemainder === true) return;
+    if (agentOrder === undefined || agentOrder.isNetted || agentOrder.resends !== undefined) return;
     const { orderId, filledBeforeLots } = agentOrder;
     const reported = {
       status: filledBeforeLots === undefined ? "accepted" : "replaced",
@@ -171,7 +176,7 @@ export class DirectOrders implements DeskObserver {
         : reasonOfEnd(order, allFilledLots);
       if (reason === undefined) return;
       const ended =
-        (status === "rejected" || status === "expired") && agentOrder.terms.isRemainder !== true ? status : "canceled";
+        (status === "rejected" || status === "expired") && agentOrder.resends === undefined ? status : "canceled";
       const qtyLots = plan.qtyLots - filledLots;
       const reported = { status: ended, orderId, qtyLots, leavesLots: 0, filledLots: allFilledLots } as const;
       this.#reports.order(asItRests(order), reported, reason);
@@ -204,20 +209,26 @@ export class DirectOrders implements DeskObserver {
     if (outcome.kind === "denied") this.#reports.refused(order.plan, orderId, outcome.reason);
   }
 
-  /** Sends what a market order left at its worst price once more, with a wider one. @returns whether it did */
-  #sendRemainder({ plan, reason, filledLots, isUnwanted }: OrderRecord, agentOrder: DirectOrder): boolean {
-    if (plan.limitTicks !== undefined || isUnwanted || agentOrder.terms.isRemainder === true) return false;
+  /** Sends what a market order left at its worst price again, with a wider one. @returns whether it did */
+  #sendRemainder(order: OrderRecord, agentOrder: DirectOrder): boolean {
+    const { plan, reason, filledLots, isUnwanted } = order;
+    if (plan.limitTicks !== undefined || isUnwanted) return false;
     if (reason !== "iocRemainder" && reason !== "fokNotFillable") return false;
     const { strategies, intents } = this.#dependencies;
     const path = strategies.pathWith(plan.number);
-    if (strategies.pathOf(plan.agent) !== path || !maySendRemainder(path.risk.desk, plan)) return false;
-    // The quote that the order was meant for is gone, so only a closing order goes after the price.
-    const isClosing = plan.qtyLots <= path.risk.desk.exposure.closable(plan.agent, plan.market, plan.side);
-    if (reason === "iocRemainder" && filledLots === 0 && !isClosing) return false;
-    const terms = { ...agentOrder.terms, qtyLots: plan.qtyLots - filledLots, isRemainder: true };
-    if (intents.preview(plan.agent, plan.market, terms).lots < terms.qtyLots) return false;
-    const filledBeforeLots = (agentOrder.filledBeforeLots ?? 0) + filledLots;
-    return this.#send(plan.market, { ...agentOrder, terms, filledBeforeLots }) === undefined;
+    if (strategies.pathOf(plan.agent) !== path || !maySendRemainder(path.risk.desk, order)) return false;
+    const qtyLots = plan.qtyLots - filledLots;
+    const isClosing = closesAtMarket(path.risk.desk, { ...plan, qtyLots });
+    const { resends = 0, filledBeforeLots = 0 } = agentOrder;
+    if (resends >= (isClosing ? CLOSING_RESENDS_MAX : 1)) return false;
+    // A closing order outlives its signal.
+    const terms = { ...agentOrder.terms, qtyLots, isRemainder: true, ...(isClosing && { signal: undefined }) };
+    const isAllowed = (): boolean => intents.preview(plan.agent, plan.market, terms).lots >= qtyLots;
+    // Funds or limits that do not cover the wider price may cover the usual one.
+    terms.isRemainder = isAllowed();
+    if (!terms.isRemainder && !(isClosing && isAllowed())) return false;
+    const next = { ...agentOrder, terms, resends: resends + 1, filledBeforeLots: filledBeforeLots + filledLots };
+    return this.#send(plan.market, next) === undefined;
   }
 
   /** @returns why nothing came in the order's place; undefined where something has */

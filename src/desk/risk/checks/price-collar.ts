@@ -1,5 +1,6 @@
 import { Side } from "../../../model/side.ts";
 import { midHalfTicks } from "../../model/reference.ts";
+import { closesAtMarket } from "../exit-price.ts";
 import type { RiskCheck } from "../request.ts";
 import { allow } from "../request.ts";
 
@@ -8,10 +9,12 @@ const MILLIONTHS = 1_000_000;
 /** No order may pay much more, or ask for much less, than the market does. */
 export const priceCollar: RiskCheck = {
   reason: "priceCollar",
-  lotsAllowed(request) {
+  lotsAllowed(request, desk) {
     const { reference, intent } = request;
     // An exit must get out of a one-sided book too, where the only price stands in for the mid.
-    const mid = midHalfTicks(reference) || (intent.isExit === true ? 2 * (reference.bidTicks + reference.askTicks) : 0);
+    const mid =
+      midHalfTicks(reference) ||
+      (intent.isExit === true || closesAtMarket(desk, intent) ? 2 * (reference.bidTicks + reference.askTicks) : 0);
     for (const scope of request.scopes) {
       const limit = scope.limits.collarMax;
       if (limit === undefined) continue;

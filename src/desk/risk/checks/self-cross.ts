@@ -1,3 +1,4 @@
+import { closesAtMarket } from "../exit-price.ts";
 import type { RiskCheck } from "../request.ts";
 import { allow } from "../request.ts";
 
@@ -8,6 +9,8 @@ export const selfCross: RiskCheck = {
   lotsAllowed(request, desk) {
     const { intent, market, priceTicks } = request;
     if (!desk.ownPrices[market.number].wouldMeet(intent.side, priceTicks)) return request.lots;
+    // The venue cancels the resting order instead.
+    if (closesAtMarket(desk, intent)) return request.lots;
     return allow(request, 0, { limit: priceTicks, found: priceTicks });
   },
 };
