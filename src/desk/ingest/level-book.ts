@@ -55,8 +55,9 @@ export class LevelBook {
    */
   takingCostMillionths(side: Side, lots: Lots): number {
     const taken = this.#of(side === Side.buy ? Side.sell : Side.buy);
-    const mid = (this.#bids.ticksAt(0) + this.#asks.ticksAt(0)) / 2;
-    if (this.#bids.size === 0 || this.#asks.size === 0) return Infinity;
+    if (taken.size === 0) return Infinity;
+    // In a one-sided book the best price stands in for the mid.
+    const mid = this.#of(side).size === 0 ? taken.ticksAt(0) : (this.#bids.ticksAt(0) + this.#asks.ticksAt(0)) / 2;
     let left = lots;
     let paid = 0;
     for (let place = 0; left > 0; place++) {

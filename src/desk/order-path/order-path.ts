@@ -99,8 +99,10 @@ export class OrderPath {
       intent.side in SIDE_NAMES && venue !== undefined ? yieldingOrders(intent, this.execution, this.risk.desk) : [];
     const filledLots = intent.replaces === undefined ? 0 : orders.find(intent.replaces)?.filledLots;
     const decision = this.risk.decide(intent, this.#options.host.nowNs, yieldedLots(yielding), filledLots);
-    if (intent.isExit === true)
-      for (const order of ordersInTheWay(this.risk, intent, decision)) this.execution.cancel(order);
+    if (intent.isExit === true) {
+      const [rule, lots] = decision.kind === "denied" ? [decision.reason, 0] : [decision.clampedBy, decision.lots];
+      for (const order of ordersInTheWay(this.risk, intent, { rule, lots })) this.execution.cancel(order);
+    }
     if (decision.kind === "denied") {
       this.exits.onDenied(intent, decision.reason);
       return decision;

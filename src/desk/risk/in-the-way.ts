@@ -1,7 +1,8 @@
 import type { Intent } from "../model/intent.ts";
+import type { RiskVerdict } from "../model/intent-outcome.ts";
 import { assetGiven, unitsGivenForLot } from "./given.ts";
 import { unitsOf } from "./reservations.ts";
-import type { RiskDecision, RiskEngine } from "./risk-engine.ts";
+import type { RiskEngine } from "./risk-engine.ts";
 
 /**
  * The newest opening orders whose reservations must be freed to fund an exit. An agent must be able to close its
@@ -9,11 +10,10 @@ import type { RiskDecision, RiskEngine } from "./risk-engine.ts";
  */
 export function ordersInTheWay(
   { desk, reservations }: RiskEngine,
-  { market: number, side, qtyLots, limitTicks = 0 }: Intent,
-  decision: RiskDecision,
+  { market: number, side, qtyLots, limitTicks = 0 }: Pick<Intent, "market" | "side" | "qtyLots" | "limitTicks">,
+  { rule, lots: allowedLots }: Pick<RiskVerdict, "rule" | "lots">,
 ): readonly number[] {
-  const [lack, allowedLots] = decision.kind === "denied" ? [decision.reason, 0] : [decision.clampedBy, decision.lots];
-  if (lack !== "freeBalance") return [];
+  if (rule !== "freeBalance") return [];
   const market = desk.listing.markets[number];
   const giving = { market, side, priceTicks: limitTicks };
   const asset = assetGiven(giving);

@@ -5,7 +5,11 @@ import type { OrderRecord, ReplaceOutcome } from "../../desk/model/order-record.
 import { isSettled } from "../../desk/model/order-status.ts";
 import type { FillOutcome } from "../../desk/model/fill-outcome.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
-import { closesAtMarket, maySendRemainder } from "../../desk/risk/exit-price.ts";
+import { closesAtMarket, exitTicks, maySendRemainder } from "../../desk/risk/exit-price.ts";
+import { ordersInTheWay } from "../../desk/risk/in-the-way.ts";
+import { PRICE_TICKS_MAX } from "../../model/instrument.ts";
+import { TimeInForce } from "../../model/order-flags.ts";
+import { Side } from "../../model/side.ts";
 import type { AgentReports, ReportedOrder } from "./agent-reports.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import type { WaitingOrders } from "./waiting-orders.ts";
@@ -44,6 +48,15 @@ export class DirectOrders implements DeskObserver {
 
   /** @param nettedLots the part that was filled inside the desk, which has reported the order as accepted */
   start(agent: number, market: number, request: OrderRequest, nettedLots = 0): void {
+    if (nettedLots === 0 && this.#lacksFundsToClose(agent, market, request)) {
+      // A stop that is already reached frees the funds, and waits for them.
+      const leg = {
+        side: request.side,
+        limitTicks: undefined,
+        triggerTicks: request.side === Side.buy ? 1 : PRICE_TICKS_MAX,
+      };
+      return this.#waiting.start(agent, market, { ...request, reduceOnly: true }, [leg]);
+    }
     const isNetted = nettedLots > 0;
     const terms = isNetted ? { ...request, qtyLots: request.qtyLots - nettedLots } : request;
     const { orderId } = terms;
@@ -207,6 +220,17 @@ export class DirectOrders implements DeskObserver {
     const changed = { ...terms, limitTicks: change.priceTicks, qtyLots: leavesLots, replaces: number };
     const outcome = intents.intend(agent, market, changed, terms.signal);
     if (outcome.kind === "denied") this.#reports.refused(order.plan, orderId, outcome.reason);
+  }
+
+  /** Whether opening orders have reserved the funds that a closing market order needs. */
+  #lacksFundsToClose(agent: number, market: number, request: OrderRequest): boolean {
+    const { strategies, intents } = this.#dependencies;
+    if (request.limitTicks !== undefined || request.timeInForce === TimeInForce.FOK || intents.isJudging) return false;
+    const { risk } = strategies.pathOf(agent);
+    const order = { ...request, agent, market };
+    if (!closesAtMarket(risk.desk, order)) return false;
+    const verdict = intents.preview(agent, market, request, request.signal);
+    return ordersInTheWay(risk, { ...order, limitTicks: exitTicks(risk.desk, order) }, verdict).length > 0;
   }
 
   /** Sends what a market order left at its worst price again, with a wider one. @returns whether it did */

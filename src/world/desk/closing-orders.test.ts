@@ -25,7 +25,7 @@ describe.each([
   });
 
   /** Ann opens at 2 s and closes at 4 s, just after the maker has acted. @returns the lots that she still holds */
-  function left({ maker = submit(), bob = submit(), limit = "", order = {}, qtyLots = 10 }): number {
+  function left({ maker = submit(), bob = submit(), limit = "", order = {}, qtyLots = 10, leadNs = 100_000 }): number {
     const told: string[] = [];
     const ann = scripted(
       {
@@ -37,7 +37,7 @@ describe.each([
     const early: typeof ann = ({ market }) => ({
       onStart(agent) {
         quote(MID, 20_000)(agent, market);
-        agent.setTimer(4 * NS_PER_SECOND - 100_000);
+        agent.setTimer(4 * NS_PER_SECOND - leadNs);
       },
       onTimer: (agent) => maker(agent, market),
     });
@@ -75,6 +75,16 @@ describe.each([
   test("is closed after a jump with little money to spare", () => {
     const bob = submit({ side: "buy", qtyLots: opens === "sell" ? 19_000 : 1, priceTicks: 50_000 });
     expect(left({ maker: jump, bob, qtyLots: 2_000 })).toBe(0);
+  });
+
+  test("is closed although a colleague has reserved all funds", () => {
+    const priceTicks = MID - sign * 50_000;
+    expect(left({ bob: submit({ side: closes, qtyLots: 200_000, priceTicks }) })).toBe(0);
+  });
+
+  test.each(["collarMax", "slippageMax", "moveMax"])("is closed in a one-sided book under %s", (name) => {
+    const maker: Act = (agent, market) => agent.cancel(market, opens === "buy" ? 2 : 1);
+    expect(left({ limit: `${name}, value: 1%`, maker, leadNs: NS_PER_SECOND })).toBe(0);
   });
 
   test("is closed by a stop after a jump, past a colleague's quote", () => {

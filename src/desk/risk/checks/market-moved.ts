@@ -1,4 +1,5 @@
 import { midHalfTicks } from "../../model/reference.ts";
+import { closesAtMarket } from "../exit-price.ts";
 import type { RiskCheck } from "../request.ts";
 import { allow } from "../request.ts";
 
@@ -8,13 +9,15 @@ const MILLIONTHS = 1_000_000;
 export const marketMoved: RiskCheck = {
   reason: "marketMoved",
   sparesExits: true,
-  lotsAllowed(request) {
+  lotsAllowed(request, desk) {
     const then = request.intent.basis.midHalfTicks;
     for (const scope of request.scopes) {
       const limit = scope.limits.moveMax;
       if (limit === undefined) continue;
       const now = midHalfTicks(request.reference);
       const found = then > 0 && now > 0 ? (Math.abs(now - then) * MILLIONTHS) / then : Infinity;
+      // A book without a mid must not trap a position.
+      if (found === Infinity && closesAtMarket(desk, request.intent)) break;
       if (found > limit) return allow(request, 0, { scope, limit, found });
     }
     return request.lots;

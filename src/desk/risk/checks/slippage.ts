@@ -1,4 +1,6 @@
 import { Side } from "../../../model/side.ts";
+import { midHalfTicks } from "../../model/reference.ts";
+import { closesAtMarket } from "../exit-price.ts";
 import type { RiskCheck } from "../request.ts";
 import { allow } from "../request.ts";
 
@@ -6,7 +8,7 @@ import { allow } from "../request.ts";
 export const slippage: RiskCheck = {
   reason: "slippage",
   sparesExits: true,
-  lotsAllowed(request) {
+  lotsAllowed(request, desk) {
     const { intent, reference, priceTicks } = request;
     const isBuy = intent.side === Side.buy;
     const touch = isBuy ? reference.askTicks : reference.bidTicks;
@@ -15,7 +17,8 @@ export const slippage: RiskCheck = {
     for (const scope of request.scopes) {
       const limit = scope.limits.slippageMax;
       if (limit === undefined) continue;
-      const found = reference.takingCostMillionths(intent.side, request.lots);
+      const isMeasured = midHalfTicks(reference) > 0 || closesAtMarket(desk, intent);
+      const found = isMeasured ? reference.takingCostMillionths(intent.side, request.lots) : Infinity;
       if (found > limit) return allow(request, 0, { scope, limit, found });
     }
     return request.lots;
