@@ -63,6 +63,8 @@ const SIGN_CHARS_MAX = 400;
 /** Recognises a market data file by its first lines; LOBSTER by its name, which alone has the share and the day. */
 export async function recogniseFormat(source: TextSource): Promise<Recognised> {
   const head = await readHead(source);
+  const packing = packingOf(head.at(0) ?? "");
+  if (packing !== undefined) return { format: "other", name: packing, source };
   if (head.some((line) => isBinanceFrame(line))) return { format: "frames", name: "raw Binance frames", source };
   const layout = detectLayout(head);
   const lobster = parseLobsterName(source.name);
@@ -86,6 +88,13 @@ export async function recogniseFormat(source: TextSource): Promise<Recognised> {
     };
   }
   return { format: "other", name: otherName(head, layout), source };
+}
+
+function packingOf(firstLine: string): string | undefined {
+  if (firstLine.includes("\0ustar")) return "a tar archive (unpack it with tar xf)";
+  return firstLine[0] === "\u001F" && firstLine[2] === "\b"
+    ? "data that was compressed twice (unpack it once)"
+    : undefined;
 }
 
 function otherName(head: readonly string[], { columns, firstRow }: TableLayout): string {

@@ -30,6 +30,8 @@ const UNSUPPORTED = [
   ["52617221", "is a RAR archive", "unpack it"],
   ["04224d18", "is packed with LZ4", "unpack it with lz4 -d"],
   ["89484446", "is an HDF5 file", "export it as CSV"],
+  ["fffe0000", "is encoded in UTF-32", "save it as UTF-8"],
+  ["0000feff", "is encoded in UTF-32", "save it as UTF-8"],
   ["d0cf11e0", "is an Excel workbook", "save it as CSV"],
 ] as const;
 const NOT_TEXT: Partial<Record<Packing, string>> = {
