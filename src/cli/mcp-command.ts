@@ -4,7 +4,7 @@ import { accessSync, constants } from "node:fs";
 import { homedir } from "node:os";
 import { join, resolve } from "node:path";
 
-import { serveStdio } from "@modelcontextprotocol/server/stdio";
+import { serveStdio, StdioServerTransport } from "@modelcontextprotocol/server/stdio";
 
 import type { ClientPoll } from "../agents/ai/client-loop.ts";
 import { CLIENT_SERVICE } from "../agents/ai/client-loop.ts";
@@ -29,6 +29,7 @@ import { shellWord } from "./shell-word.ts";
 import { createTerminal } from "./terminal.ts";
 
 const SHIPPED_SCENARIO = join(import.meta.dirname, "../../scenarios/ai/trader.yaml");
+const MESSAGE_BYTES_MAX = 10 * 2 ** 20;
 const WARM_UP_NS = 5 * NS_PER_MINUTE;
 
 export interface McpCommandOptions extends Seat {
@@ -52,8 +53,17 @@ export async function mcpCommand(file: string | undefined, options: McpCommandOp
   for (const event of ["end", "close"]) process.stdin.once(event, () => hangUp.abort());
   const signal = AbortSignal.any([interrupt.signal, hangUp.signal]);
   let connection: ReturnType<typeof serveStdio> | undefined;
+  let isOverrun = false;
+  const transport = new StdioServerTransport(process.stdin, process.stdout, { maxBufferSize: MESSAGE_BYTES_MAX });
+  const onerror = ({ message }: Error): void => {
+    if (!message.includes("exceeded maximum size")) return;
+    // The transport has stopped reading, so the client would wait forever.
+    process.stderr.write(`error: stdin: expected a message of at most ${MESSAGE_BYTES_MAX} bytes, found more\n`);
+    isOverrun = true;
+    process.stdin.destroy();
+  };
   const queue: CallQueue = new CallQueue((offer) => {
-    connection ??= serveStdio(() => mcpServer(offer, queue));
+    connection ??= serveStdio(() => mcpServer(offer, queue), { transport, onerror });
   });
   const services = { ...loaded.services, [CLIENT_SERVICE]: (poll: unknown) => queue.poll(poll as ClientPoll) };
   const mode = options.arm === true ? "armed" : "read-only (--arm allows trading)";
@@ -70,6 +80,7 @@ export async function mcpCommand(file: string | undefined, options: McpCommandOp
     terminal.log(`the session has ended; see it with: tradeswarm decisions ${shellWord(resolve(run))}`);
     // A client that stays is told why its calls fail.
     if (connection !== undefined && !signal.aborted) await once(signal, "abort");
+    if (isOverrun) return ExitCode.usage;
     return hangUp.signal.aborted && exitCode === ExitCode.interrupted ? ExitCode.ok : exitCode;
   } finally {
     queue.close();

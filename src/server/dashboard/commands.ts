@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import { z } from "zod";
 import { UserError } from "../../core/errors.ts";
+import { RateWindow } from "../../core/rate-window.ts";
 import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
 import { SCOPE_KINDS } from "../../desk/model/scope-kind.ts";
 import { STRATEGY_STATES } from "../../desk/model/strategy-state.ts";
@@ -13,6 +14,7 @@ import type { Action, DashboardSource } from "./source.ts";
 
 const COMMANDS_FILE = "commands.jsonl";
 const KEYS_MAX = 10_000;
+const COMMANDS_PER_SECOND_MAX = 100;
 const SHOWN_MAX = 20;
 
 const key = z.string().min(1).max(100);
@@ -50,6 +52,7 @@ interface Entry {
 export class Commands {
   readonly #source: DashboardSource;
   readonly #entries = new Map<string, Entry>();
+  readonly #rate = new RateWindow({ eventsMax: COMMANDS_PER_SECOND_MAX });
   readonly #pending = new Map<Entry, () => boolean>();
   /** Set once the log has failed. Commands still work, since a full disk must not block a kill. */
   problem: string | undefined;
@@ -65,6 +68,8 @@ export class Commands {
   /** @throws {UserError} if the command is refused, in which case nothing has changed */
   submit(body: string): CommandStatus {
     const command = parseCommand(body);
+    if (command.kind !== "kill" && !this.#rate.admits(performance.now()))
+      throw new UserError(`expected at most ${COMMANDS_PER_SECOND_MAX} commands a second, found more`);
     this.settle();
     const known = this.#entries.get(command.key);
     if (known !== undefined) {

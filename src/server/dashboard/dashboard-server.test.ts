@@ -1,6 +1,6 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, expect, onTestFinished, test } from "vitest";
+import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 import { systemClock } from "../../kernel/system-clock.ts";
 import { VirtualDriver } from "../../kernel/virtual-driver.ts";
 import type { DashboardState } from "../../runs/dashboard/state.ts";
@@ -201,4 +201,19 @@ test("a torn or corrupt run opens as far as it goes, and says what is missing", 
     expect(now.event).toBeLessThan(summary.events);
     expect(readFileSync(journal).equals(content)).toBe(true);
   }
+});
+
+test("a flood of commands is refused, except for kills", async () => {
+  const { client, recorded } = await start();
+  await client.until(({ status }) => status.phase === "paused");
+  {
+    using _ = vi.spyOn(performance, "now").mockReturnValue(performance.now() - 1_000);
+    for (let count = 0; count < 100; count++) await client.post({ kind: "pause", key: "same" });
+    expect((await client.post({ kind: "play", key: "more" })).error).toContain("at most 100 commands a second");
+    expect((await client.post({ ...HALT, key: "halt" })).error).toBeUndefined();
+  }
+  await client.perform({ kind: "play" });
+  await client.until(({ status, now }) => status.phase === "paused" && now.timeNs > 35e9);
+  await client.perform({ kind: "play" });
+  await recorded;
 });
