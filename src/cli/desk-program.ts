@@ -98,6 +98,8 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     .description("run a scenario's market by the clock, and let its desks trade there from processes of their own")
     .argument("<scenario>", "scenario file (YAML)")
     .option("--listen <host:port>", "where desks find it; port 0 takes any that is free", address, LOOPBACK)
+    .option("--supervise", "resume without an agent that blocks or crashes the process; the default on Linux")
+    .option("--no-supervise", "run in a single process, which such an agent ends")
     .option("--seed <number>", "another seed than the scenario's", wholeNumber)
     .addOption(start)
     .addOption(new Option("--data <file>", "imported recording that drives the scenario's recorded book"))

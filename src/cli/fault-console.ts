@@ -2,7 +2,10 @@ import { createInterface } from "node:readline";
 import type { Interface } from "node:readline";
 import { formatDuration, formatTimeOfDay } from "../core/duration.ts";
 import { UserError } from "../core/errors.ts";
+import type { Nanos } from "../core/units.ts";
+import type { DirectiveInput } from "../kernel/external-input.ts";
 import type { VirtualDriver } from "../kernel/virtual-driver.ts";
+import { Handover } from "../runs/watchdog/handover.ts";
 import { FaultCommands } from "../world/fault-commands.ts";
 import type { Scenario } from "../world/scenario/schema.ts";
 
@@ -11,6 +14,7 @@ export class FaultConsole {
   readonly #scenario: Scenario;
   readonly #input: NodeJS.ReadStream;
   readonly #commands: FaultCommands;
+  readonly #taken = new Handover<{ text: string; nowNs: Nanos; beginNs: Nanos }>("fault");
   #lines: Interface | undefined;
 
   /** @throws {UserError} where nothing could go wrong in the scenario's network */
@@ -18,6 +22,13 @@ export class FaultConsole {
     this.#scenario = scenario;
     this.#input = input;
     this.#commands = new FaultCommands(scenario);
+  }
+
+  /** What was typed before the supervisor started the run over. */
+  earlierFaults(): DirectiveInput[] {
+    return this.#taken.inherited
+      .map(({ text, nowNs, beginNs }) => ({ timeNs: nowNs, directive: this.#commands.read(text).begin(beginNs) }))
+      .sort((a, b) => a.timeNs - b.timeNs);
   }
 
   /** Reads from now on. Lines that came before wait in the stream. */
@@ -33,7 +44,8 @@ export class FaultConsole {
   close(): void {
     this.#lines?.close();
     this.#input.pause();
-    this.#input.unref();
+    // A redirected file has no `unref`.
+    if ("unref" in this.#input) this.#input.unref();
   }
 
   /** @returns the answer */
@@ -46,6 +58,7 @@ export class FaultConsole {
       if (beginNs < nowNs) throw late(`expected a time to come, found ${formatDuration(beginNs)}, which is over`);
       if (beginNs >= duration) throw late(`expected less than ${formatDuration(duration)}, when the run ends`);
       driver.direct(nowNs, begin(beginNs));
+      this.#taken.add({ text, nowNs, beginNs });
       return `${formatTimeOfDay(start + beginNs, 3)}  ${text}`;
     } catch (error) {
       if (!(error instanceof UserError)) throw error;

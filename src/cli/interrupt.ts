@@ -1,5 +1,8 @@
 import { HAS_SUPERVISOR } from "../runs/watchdog/culprits.ts";
 
+/** A supervisor sends one message only: that its own parent is gone. */
+const ORPHANED = HAS_SUPERVISOR ? "message" : "disconnect";
+
 /**
  * Turns Ctrl-C into a signal: the first one stops the work cleanly, a second one ends the program. A program that was
  * started by another one of ours is also stopped when that one is gone.
@@ -13,7 +16,7 @@ export function onInterrupt({ orphanMs = 0 }: { readonly orphanMs?: number } = {
   const release = (): void => {
     process.off("SIGINT", stop);
     process.off("SIGTERM", stop);
-    process.off("disconnect", onOrphaned);
+    process.off(ORPHANED, onOrphaned);
   };
   const stop = (): void => {
     // A service manager signals both processes, so the child gets one signal twice. The supervisor does the counting.
@@ -23,6 +26,14 @@ export function onInterrupt({ orphanMs = 0 }: { readonly orphanMs?: number } = {
   const onOrphaned = (): void => void setTimeout(stop, orphanMs);
   process.on("SIGINT", stop);
   process.on("SIGTERM", stop);
-  process.on("disconnect", onOrphaned);
-  return { signal: controller.signal, release };
+  process.on(ORPHANED, onOrphaned);
+  // Sent when the terminal closes, often twice, or when the shell of a suspended job exits.
+  process.on("SIGHUP", stop);
+  return {
+    signal: controller.signal,
+    release: () => {
+      release();
+      process.off("SIGHUP", stop);
+    },
+  };
 }

@@ -5,24 +5,30 @@ import { join } from "node:path";
 import { HAS_SUPERVISOR } from "../runs/watchdog/culprits.ts";
 import { resolveOwnModule } from "./own-modules.ts";
 
-/** Commands that can start over. A market cannot: its desks would lose their accounts. */
-const RESTARTABLE = new Set(["run", "replay", "live"]);
+/** Commands that can start over, or resume from their journal. */
+const RESTARTABLE = new Set(["run", "replay", "live", "serve"]);
 const AGENTS_KEY = /\bagents["']?\s*:(?!\s*\[\])/;
 const SCENARIO_BYTES_MAX = 16 * 2 ** 20;
 
 /** Runs the command line of this process, in a supervised child if users' agents take part. @returns the exit code */
 export async function launch(args: readonly string[]): Promise<number> {
   registerHooks({ resolve: resolveOwnModule });
-  return needsSupervisor(args)
-    ? (await import("./supervisor.ts")).supervise(args)
-    : (await import("./main.ts")).main(args);
+  if (needsSupervisor(args)) {
+    const { openHandover, supervise } = await import("./supervisor.ts");
+    const handover = openHandover();
+    if (handover !== undefined) return supervise(args, handover);
+    process.stderr.write("warning: TMPDIR is not writable, so an agent that cannot be interrupted ends the process\n");
+  }
+  return (await import("./main.ts")).main(args);
 }
 
 function needsSupervisor([command = "", ...rest]: readonly string[]): boolean {
   if (HAS_SUPERVISOR || process.platform === "win32" || debuggerUrl() !== undefined) return false;
+  const isPartOfPaper = rest.includes("--paper") || (command === "serve" && process.connected);
   // Scripts count on every signal to `live` reaching the desk, and only on Linux does SIGSTOP.
-  const mayTradeInChild = process.platform === "linux" || rest.includes("--supervise") || rest.includes("--paper");
-  if (command === "live" && (!mayTradeInChild || rest.includes("--no-supervise"))) return false;
+  const mayTradeInChild = process.platform === "linux" || rest.includes("--supervise") || isPartOfPaper;
+  if ((command === "live" || command === "serve") && (!mayTradeInChild || rest.includes("--no-supervise")))
+    return false;
   // A child does not inherit the shell's `<(…)`.
   if (!RESTARTABLE.has(command) || rest.some((arg) => /\/(?:dev|self)\/fd\//.test(arg))) return false;
   return rest.some(

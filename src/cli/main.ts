@@ -25,6 +25,10 @@ export async function main(args: readonly string[]): Promise<number> {
 
 /** A reader such as `head` closed the pipe: exit without an error. */
 function endWithReader(error: NodeJS.ErrnoException): void {
+  // The terminal is gone, and SIGHUP ends the command.
+  if (error.code === "EIO" && process.stderr.isTTY) return;
   if (error.code !== "EPIPE") throw error;
+  // A desk first cancels its orders.
+  if (process.argv[2] === "live" && process.emit("SIGHUP", "SIGHUP")) return;
   process.exit(process.exitCode ?? ExitCode.ok);
 }

@@ -6,6 +6,7 @@ import type { ExternalInput } from "../kernel/external-input.ts";
 import type { Outside } from "../kernel/outside.ts";
 import { systemClock } from "../kernel/system-clock.ts";
 import { VirtualDriver } from "../kernel/virtual-driver.ts";
+import { costCeiling } from "../lab/contest/contest.ts";
 import type { LoadedFiles } from "../runs/inputs/load-files.ts";
 import type { Manifest } from "../runs/manifest.ts";
 import type { Results } from "../runs/performance/results.ts";
@@ -14,6 +15,7 @@ import { RunDirectory } from "../runs/run-directory.ts";
 import { inputNotes } from "../runs/summary/input-notes.ts";
 import type { Summary } from "../runs/summary/summary.ts";
 import { CodeOwner } from "../runs/watchdog/code-owner.ts";
+import { HAS_SUPERVISOR } from "../runs/watchdog/culprits.ts";
 import type { SimulationSource } from "../server/dashboard/simulation-source.ts";
 import type { DeskWatch, DeskWatchOptions } from "../server/desk-watch.ts";
 import type { Change } from "../world/change.ts";
@@ -49,6 +51,9 @@ export interface FlightParts {
   readonly onDirectory?: (directory: RunDirectory) => void;
   /** For a run that is part of a contest, in place of a folder and a progress bar of its own. */
   readonly createDirectory?: () => RunDirectory;
+  /** A run that was cut off, and goes on in its folder. */
+  readonly resumes?: RunDirectory | undefined;
+  readonly onJournal?: (journal: OperatorJournal) => void;
   readonly onProgress?: (progress: Progress) => void;
   readonly pace?: number | undefined;
   readonly stops?: readonly AgentStop[];
@@ -88,7 +93,7 @@ export async function flyRecorded(options: FlightParts): Promise<RecordedFlight>
     const driver = new VirtualDriver(kernel, {
       clock: systemClock,
       outside,
-      inputs: inputs ?? [],
+      inputs: inputs ?? faultConsole?.earlierFaults() ?? [],
       pace: pace ?? Infinity,
     });
     faultConsole?.open(driver, log);
@@ -101,6 +106,7 @@ export async function flyRecorded(options: FlightParts): Promise<RecordedFlight>
       const stack = world.failures.setAside.length === 1 ? stackOf(failure) : "";
       process.stderr.write(`error: ${failure.message}${stack}\n${failure.actor} is set aside; the others trade on\n`);
     };
+    options.onJournal?.(journal);
     shown = await options.dashboard?.open(world, journal);
     if (options.watch === undefined) return;
     const { metrics, sendsAlerts } = options.watch;
@@ -114,7 +120,9 @@ export async function flyRecorded(options: FlightParts): Promise<RecordedFlight>
       manifest,
       createDirectory: () => {
         const created =
-          options.createDirectory?.() ?? RunDirectory.create(resolve(options.runs), options.name, new Date());
+          options.resumes ??
+          options.createDirectory?.() ??
+          RunDirectory.create(resolve(options.runs), options.name, new Date());
         options.onDirectory?.(created);
         run = relative(process.cwd(), created.path);
         return created;
@@ -128,6 +136,8 @@ export async function flyRecorded(options: FlightParts): Promise<RecordedFlight>
       changes,
       inputs,
       stops: options.stops,
+      resumes: options.resumes,
+      reusesAnswers: HAS_SUPERVISOR && costCeiling([manifest.scenario], 1).realUsd > 0,
       onWorld,
       onProgress: options.onProgress ?? showRun(bar, manifest.scenario),
       createDriver: createDriver ?? ((faultConsole ?? options.dashboard) && openDriver),

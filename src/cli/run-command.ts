@@ -4,7 +4,6 @@ import { readFaultScript } from "../runs/inputs/fault-script.ts";
 import { loadFiles } from "../runs/inputs/load-files.ts";
 import { readScenario } from "../runs/inputs/read-scenario.ts";
 import { currentCommit, currentVersions } from "../runs/manifest.ts";
-import { CULPRITS } from "../runs/watchdog/culprits.ts";
 import type { DashboardAddress } from "../server/dashboard/dashboard-server.ts";
 import type { MetricsAddress } from "../server/metrics/metrics-server.ts";
 import type { Scenario } from "../world/scenario/schema.ts";
@@ -19,7 +18,7 @@ import { createTerminal } from "./terminal.ts";
 import { announceStandIns } from "../runs/inputs/stand-ins.ts";
 import { withRecordingDate } from "../runs/inputs/recording-date.ts";
 import type { ContestOptions } from "../lab/contest/contest.ts";
-import { costCeiling, planContest } from "../lab/contest/contest.ts";
+import { planContest } from "../lab/contest/contest.ts";
 import { costText, flyContest } from "./contest-flight.ts";
 import { liveBooksOf } from "../world/scenario/exchange-venues.ts";
 
@@ -66,7 +65,6 @@ export async function runCommand(file: string, options: RunCommandOptions): Prom
   } as const;
   const contest = planContest(manifest.scenario, options);
   const scenarios = contest?.entrants.map((entrant) => entrant.scenario) ?? [scenario];
-  if (CULPRITS.length > 0) checkRepeatable(scenarios, options);
   const cost = costText(scenarios, contest?.seeds.length ?? 1);
   if (options.dryRun === true) {
     terminal.out(cost);
@@ -103,14 +101,6 @@ export async function runCommand(file: string, options: RunCommandOptions): Prom
     await dashboard?.close();
     interrupt.release();
   }
-}
-
-/** @throws {UserError} if a run that an agent took down must not start over */
-function checkRepeatable(scenarios: readonly Scenario[], { inject }: RunCommandOptions): void {
-  const isPaid = costCeiling(scenarios, 1).realUsd > 0;
-  if (!isPaid && inject !== "-") return;
-  const why = isPaid ? "its models would spend their budgets twice" : "the faults from stdin are gone";
-  throw new UserError(`this run cannot start over: ${why}`, { exitCode: ExitCode.failed });
 }
 
 /** Faults from a file are known beforehand; those from stdin come while the run goes on. */

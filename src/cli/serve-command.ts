@@ -6,6 +6,8 @@ import type { Nanos } from "../core/units.ts";
 import { loadFiles } from "../runs/inputs/load-files.ts";
 import { currentCommit, currentVersions } from "../runs/manifest.ts";
 import { readSingleRun } from "../runs/inputs/read-scenario.ts";
+import { RunDirectory } from "../runs/run-directory.ts";
+import { Handover } from "../runs/watchdog/handover.ts";
 import { LAST_ORDERS_MS } from "../server/desk/attend-desk.ts";
 import { summarizeFeeds } from "../runs/summary/feeds-summary.ts";
 import { LiveFeed, openLiveBooks } from "../server/live-feed/live-feed.ts";
@@ -41,9 +43,11 @@ export async function serveCommand(file: string, options: ServeCommandOptions): 
   const scenario = { ...read, desks: read.desks.map((desk) => ({ ...desk, remote: true })) };
   const loaded = await loadFiles(scenario, resolve(file), options.data);
   const books = await openLiveBooks(scenario);
-  const secret = process.env["TRADESWARM_SECRET"] ?? randomBytes(16).toString("hex");
+  const opened = new Handover<{ address: Address; secret: string; run: string }>("opened");
+  const earlier = opened.inherited.at(-1);
+  const secret = earlier?.secret ?? process.env["TRADESWARM_SECRET"] ?? randomBytes(16).toString("hex");
   const server = await MarketServer.listen({
-    ...options.listen,
+    ...(earlier?.address ?? options.listen),
     secret,
     log: (text) => process.stderr.write(`${text}\n`),
   });
@@ -74,7 +78,22 @@ export async function serveCommand(file: string, options: ServeCommandOptions): 
       signal: interrupt.signal,
       runs: options.runs,
       name: scenario.name,
-      onDirectory: ({ path }) => void process.send?.({ ...server.address, run: path } satisfies OpenedMarket),
+      resumes: earlier && RunDirectory.open(earlier.run),
+      onDirectory: ({ path }) => {
+        opened.add({ address: server.address, secret, run: path });
+        process.send?.({ ...server.address, run: path } satisfies OpenedMarket);
+      },
+      onJournal: (journal) => {
+        // A market that resumes must know of every fill that its desks have seen.
+        if (scenario.agents.every(({ desk }) => desk !== undefined)) return;
+        server.beforeSending = () => {
+          try {
+            journal.flush();
+          } catch {
+            // The run has ended, or its next write reports the failure.
+          }
+        };
+      },
       createDriver: (world, outside) => {
         const driver = server.drive(world, outside);
         // That the market cannot be followed must be known, however quiet the run is to be.

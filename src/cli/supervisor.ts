@@ -1,11 +1,14 @@
 import type { ChildProcess } from "node:child_process";
 import { spawn } from "node:child_process";
 import { once } from "node:events";
+import { fstatSync, mkdtempSync, openSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Duplex } from "node:stream";
 import { ExitCode } from "../core/errors.ts";
 import type { Culprit, Suspect } from "../runs/watchdog/culprits.ts";
-import { SUPERVISOR_FD } from "../runs/watchdog/culprits.ts";
+import { LOST_HANDOVER_BYTES, SUPERVISOR_FD } from "../runs/watchdog/culprits.ts";
 
 const RESTARTS_MAX = 20;
 /** How V8 and native code end a process. */
@@ -20,14 +23,14 @@ interface Ending {
 
 /**
  * The last resort against an agent that cannot be stopped within its process. Runs the command in a child, and starts it
- * again with the culprit set aside: a run repeats itself up to that call, and a desk resumes from its journal.
+ * again with the culprit set aside: a run repeats itself up to that call, and a desk or a market resumes from its journal.
  * @returns the exit code
  */
-export async function supervise(args: readonly string[]): Promise<number> {
+export async function supervise(args: readonly string[], handover: number): Promise<number> {
   const culprits: Culprit[] = [];
   process.stderr.on("error", () => undefined);
   for (;;) {
-    const ending = await runChild(args, culprits);
+    const ending = await runChild(args, culprits, handover);
     const culprit = culpritOf(ending);
     if (culprit === undefined) {
       if (ending.signal !== null) process.kill(process.pid, ending.signal);
@@ -36,6 +39,10 @@ export async function supervise(args: readonly string[]): Promise<number> {
     const { name, subject, message } = culprit;
     process.stderr.write(`error: ${name} took the process down: ${message}\n`);
     if (ending.isInterrupted) return ExitCode.interrupted;
+    if (fstatSync(handover).size === LOST_HANDOVER_BYTES) {
+      process.stderr.write("it cannot start again: TMPDIR is full\n");
+      return ExitCode.failed;
+    }
     const earlier = culprits.filter((each) => each.name === name && each.subject === subject).length;
     if (earlier > 1 || culprits.length === RESTARTS_MAX) {
       process.stderr.write(`giving up after ${culprits.length} restarts\n`);
@@ -47,6 +54,21 @@ export async function supervise(args: readonly string[]): Promise<number> {
   }
 }
 
+/** Opens the file of `Handover`. @returns undefined if no folder is writable */
+export function openHandover(): number | undefined {
+  for (const parent of [tmpdir(), ".", "/dev/shm"]) {
+    try {
+      const folder = mkdtempSync(join(parent, "tradeswarm-"));
+      const file = openSync(join(folder, "handover"), "a+", 0o600);
+      rmSync(folder, { recursive: true });
+      return file;
+    } catch {
+      // A container's file system may be read-only.
+    }
+  }
+  return undefined;
+}
+
 function culpritOf({ signal, suspect }: Ending): Culprit | undefined {
   if (suspect === null || signal === null) return undefined;
   if (CRASH.test(signal)) return { ...suspect, message: `it ran out of memory or crashed in native code (${signal})` };
@@ -54,13 +76,16 @@ function culpritOf({ signal, suspect }: Ending): Culprit | undefined {
   return signal === "SIGKILL" && message !== undefined ? { ...suspect, message } : undefined;
 }
 
-async function runChild(args: readonly string[], culprits: readonly Culprit[]): Promise<Ending> {
+async function runChild(args: readonly string[], culprits: readonly Culprit[], handover: number): Promise<Ending> {
+  // The market of `paper` reports its address, and outlives `paper` until the desks have canceled their orders.
+  const relays = args[0] === "serve" && process.connected;
   // In a process group of its own, the child gets each signal once, and its own children can be ended with it.
   const child = spawn(process.execPath, [...process.execArgv, process.argv[1], ...args], {
     detached: true,
     env: { ...process.env, TRADESWARM_CULPRITS: JSON.stringify(culprits) },
-    stdio: ["inherit", "inherit", "inherit", "pipe"],
+    stdio: ["inherit", "inherit", "inherit", "pipe", handover, ...(relays ? ["ipc" as const] : [])],
   });
+  child.on("message", (message) => process.connected && process.send?.(message));
   const watchdog = child.stdio[SUPERVISOR_FD] as Duplex;
   let suspect: Suspect | null = null;
   let isInterrupted = false;
@@ -77,8 +102,9 @@ async function runChild(args: readonly string[], culprits: readonly Culprit[]): 
   };
   const listeners = Object.entries({
     SIGINT: interrupt,
+    SIGHUP: () => void (isInterrupted || interrupt()),
     SIGTERM: interrupt,
-    disconnect: interrupt,
+    disconnect: relays ? () => void child.send("orphaned", () => undefined) : interrupt,
     SIGTSTP: () => void (child.kill("SIGSTOP") && process.kill(process.pid, "SIGSTOP")),
     SIGCONT: () => void child.kill("SIGCONT"),
   });

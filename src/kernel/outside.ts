@@ -1,5 +1,7 @@
+import type { Nanos } from "../core/units.ts";
 import { RecordKind } from "../model/record.ts";
 import { structuredProblem, structuredRecords } from "../model/structured.ts";
+import type { Clock } from "./clock.ts";
 import type { AnswerContent, Question } from "./questions.ts";
 
 /**
@@ -14,6 +16,11 @@ export type Services = Readonly<Record<string, Service>>;
 /** How long a service may take, by the wall clock. */
 export const ANSWER_MS_MAX = 600_000;
 
+export interface TimedAnswer {
+  readonly records: Int32Array;
+  readonly tookNs: Nanos;
+}
+
 /** What stands outside of a run and answers the questions of its actors. */
 export class Outside {
   readonly #services: Services;
@@ -26,6 +33,12 @@ export class Outside {
   /** @returns the records of the answer, which holds an error if the service failed */
   async answer(question: Question): Promise<Int32Array> {
     return structuredRecords(RecordKind.answer, await this.ask(question));
+  }
+
+  async timedAnswer(question: Question, clock: Clock): Promise<TimedAnswer> {
+    const startMs = clock.nowMs();
+    const records = await this.answer(question);
+    return { records, tookNs: Math.floor((clock.nowMs() - startMs) * 1e6) };
   }
 
   async ask({ number, service, request }: Pick<Question, "number" | "service" | "request">): Promise<AnswerContent> {

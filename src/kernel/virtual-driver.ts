@@ -73,9 +73,7 @@ export class VirtualDriver implements Driver {
     const { askedNs, latencyNs, actor } = question;
     const { questions } = this.#kernel;
     questions.hold(question, askedNs + Math.max(1, latencyNs ?? 1));
-    const startMs = this.#clock.nowMs();
-    const records = await outside.answer(question);
-    const tookNs = Math.floor((this.#clock.nowMs() - startMs) * 1e6);
+    const { records, tookNs } = await outside.timedAnswer(question, this.#clock);
     this.#handed.add({ timeNs: askedNs + Math.max(1, latencyNs ?? tookNs), to: actor, records, rank: question.number });
     questions.release(question);
     this.#waiting.end();

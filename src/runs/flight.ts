@@ -11,6 +11,7 @@ import type { Change } from "../world/change.ts";
 import { applyChange } from "../world/change.ts";
 import type { World, WorldOptions } from "../world/world.ts";
 import type { Manifest } from "./manifest.ts";
+import { RepeatingOutside } from "./repeating-outside.ts";
 import { RUN_ISOLATION } from "./watchdog/watchdog.ts";
 import { ChainMiner } from "./chain-miner.ts";
 
@@ -31,6 +32,8 @@ export interface FlightOptions {
   readonly createDriver?: ((world: World, outside: Outside | undefined) => Driver) | undefined;
   /** The services that answer the agents' questions. A replay needs none. */
   readonly services?: Services | undefined;
+  /** For a run with paid models; see `RepeatingOutside`. */
+  readonly reusesAnswers?: boolean | undefined;
   /** Called once between two events: before the first one at `beforeNs` or later, or at the end of a shorter run. */
   readonly breakpoint?: { readonly beforeNs: Nanos; readonly onReached: (world: World) => void } | undefined;
   readonly onDriver?: ((driver: Driver) => void) | undefined;
@@ -55,9 +58,13 @@ export async function fly(world: World, options: FlightOptions): Promise<RunEnd>
   const miners = isReplay ? [] : world.chains.map((actor) => new ChainMiner(actor));
   let { services } = options;
   for (const miner of miners) services = { ...services, [miner.service]: (number) => miner.block(number as number) };
-  const outside = services && new Outside(services);
+  const outside = services && (options.reusesAnswers === true ? new RepeatingOutside(services) : new Outside(services));
+  const departure = outside instanceof RepeatingOutside ? outside.departure.signal : undefined;
+  const signal = departure ? AbortSignal.any([departure, options.signal ?? departure]) : options.signal;
   try {
-    return await flyWith(outside, world, options);
+    const end = await flyWith(outside, world, { ...options, signal });
+    departure?.throwIfAborted();
+    return end;
   } finally {
     outside?.close();
     for (const miner of miners) await miner.stop();

@@ -4,7 +4,6 @@ import type { AgentFactory } from "../agents/port.ts";
 import { ActorFailure } from "../kernel/actor-failure.ts";
 import type { RunEnd } from "../kernel/driver.ts";
 import { JournalUnusable } from "../store/journal/journal-error.ts";
-import { JournalWriter } from "../store/journal/journal-writer.ts";
 import type { WorldOptions } from "../world/world.ts";
 import { World } from "../world/world.ts";
 import { CORRECTIONS } from "./corrections.ts";
@@ -12,7 +11,6 @@ import { writeDecisions } from "./decisions/decision-file.ts";
 import type { FlightOptions } from "./flight.ts";
 import { fly, guardsOf } from "./flight.ts";
 import type { OperatorJournal } from "./journal-recorder.ts";
-import { JournalRecorder } from "./journal-recorder.ts";
 import type { Manifest } from "./manifest.ts";
 import type { Results } from "./performance/results.ts";
 import { resultsOf } from "./performance/results.ts";
@@ -21,11 +19,14 @@ import { renderReport } from "./report/report.ts";
 import { writeResultTables } from "./report/results/write-results.ts";
 import type { RunDirectory } from "./run-directory.ts";
 import { SERIES_FILE, writeSeries } from "./series.ts";
+import { SessionJournal, surveyJournal } from "./session-journal.ts";
 import type { Summary } from "./summary/summary.ts";
 import { summarize } from "./summary/summary.ts";
 import type { AgentStop } from "../agents/guard/isolation.ts";
 import { withPathsFrom } from "./inputs/moved-files.ts";
 import { watchBehaviour } from "./events/watch-behaviour.ts";
+
+const RESUME_ADVICE = "Put agents that use callbacks, the clock or Math.random on a desk";
 
 export interface RecordOptions extends Omit<FlightOptions, "onChange"> {
   readonly manifest: Manifest;
@@ -35,6 +36,8 @@ export interface RecordOptions extends Omit<FlightOptions, "onChange"> {
   readonly onWorld?: ((world: World, journal: OperatorJournal) => Promise<void>) | undefined;
   /** For a fork: where agents were stopped before it. */
   readonly stops?: readonly AgentStop[] | undefined;
+  /** A run that was cut off: its journal is replayed, then continued. */
+  readonly resumes?: RunDirectory | undefined;
   readonly factories: ReadonlyMap<string, AgentFactory>;
   readonly recording?: WorldOptions["recording"];
 }
@@ -61,22 +64,28 @@ export async function recordRun(options: RecordOptions): Promise<Recorded> {
     ...options.manifest,
     corrections: CORRECTIONS.map(({ name }) => name),
   };
-  const recorder = new JournalRecorder();
+  const earlier = options.resumes && surveyJournal(options.resumes.journal);
+  const session = new SessionJournal();
+  const { recorder } = session;
   const world = new World(manifest.scenario, {
-    journal: recorder,
+    journal: earlier === undefined ? recorder : session,
     factories,
     recording,
-    ...guardsOf(manifest, options.stops),
+    ...guardsOf(manifest, earlier?.stops ?? options.stops),
   });
-  world.failures.onStop = (stop) => recorder.stop(world.kernel.nowNs, stop);
   const tracker = RunTracker.attach(world);
   const { behaviour } = watchBehaviour(world);
   await options.onWorld?.(world, recorder);
   const directory = options.createDirectory();
   manifest.files = withPathsFrom(directory.path, manifest.files);
-  directory.writeJson("manifest.json", manifest);
   writeDecisions(world.desks, directory.path);
-  recorder.begin(JournalWriter.create(directory.journal), manifest);
+  if (earlier === undefined) {
+    directory.writeJson("manifest.json", manifest);
+    session.begin(directory.journal, manifest);
+  }
+  const questions = earlier ? await session.resume(directory.journal, earlier, world.kernel, RESUME_ADVICE) : [];
+  world.failures.onStop = (stop) => recorder.stop(world.kernel.nowNs, stop);
+  for (const stop of world.failures.stops.slice(earlier?.stops.length)) world.failures.onStop(stop);
 
   // Such a run fills a segment slowly, and its inputs cannot be produced again.
   const isRealTime = options.pace !== undefined || options.createDriver !== undefined;
@@ -86,7 +95,10 @@ export async function recordRun(options: RecordOptions): Promise<Recorded> {
       if (isRealTime) recorder.flush();
       options.onProgress?.(progress);
     },
-    onDriver: (driver) => (world.failures.driver = driver),
+    onDriver: (driver) => {
+      world.failures.driver = driver;
+      for (const question of questions) world.kernel.questions.onAsked?.(question);
+    },
     onChange: (change) => recorder.change(world.kernel.nowNs, change),
   });
   world.failures.driver = undefined;

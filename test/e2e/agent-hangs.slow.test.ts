@@ -1,7 +1,10 @@
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { join, resolve } from "node:path";
+import { text as readText } from "node:stream/consumers";
 
 import { afterAll, expect, onTestFinished, test } from "vitest";
 
@@ -10,19 +13,22 @@ import { DeskFolder } from "../../src/server/desk/desk-folder.ts";
 import { readHeartbeat } from "../../src/server/desk/heartbeat.ts";
 import { keyOf } from "../../src/server/session/handshake.ts";
 import { RunsFolder } from "../../src/testing/recorded-run.ts";
-import { scenarioText } from "../../src/testing/scenario-text.ts";
+import { POPULATION, scenarioText } from "../../src/testing/scenario-text.ts";
 
 const folder = new RunsFolder();
 afterAll(() => folder[Symbol.dispose]());
 
 const env = { ...process.env, TRADESWARM_SECRET: "secret", TRADESWARM_KEY: keyOf("secret", "alpha") };
-const BLOCK = "execSync('sleep 600')";
+const WAIT = "execSync('sleep 600')";
+const BLOCK = "readFileSync('pipe')";
+execFileSync("mkfifo", ["pipe"], { cwd: folder.path });
 
 /** Both agents bid. A second later the bad one acts, and after another the good one bids again. */
-function writeScenario(act: string, fields: string, duration = "1h"): void {
+function writeScenario(act: string, fields: string, more: Parameters<typeof scenarioText>[0] = {}): void {
   const acts = { bad: [1.5e9, `console.error("acting"); ${act}`], good: [2.5e9, "bid(agent)"] };
   for (const [name, [atNs, code]] of Object.entries(acts)) {
     const source = `import { execSync } from "node:child_process";
+      import { readFileSync } from "node:fs";
       export default ({ market }) => {
         const bid = (agent) => void agent.submit(market, { side: "buy", qtyLots: 1, priceTicks: 100 });
         return {
@@ -35,7 +41,7 @@ function writeScenario(act: string, fields: string, duration = "1h"): void {
   }
   const agents = ["{ file: good.mjs, name: good, desk: alpha }", `{ file: bad.mjs, name: bad, ${fields} }`];
   const desks = ["{ name: alpha, cash: { USD: 1000000 } }"];
-  writeFileSync(join(folder.path, "s.yaml"), scenarioText({ population: [], duration, agents, desks }));
+  writeFileSync(join(folder.path, "s.yaml"), scenarioText({ population: [], duration: "1h", agents, desks, ...more }));
 }
 
 function start(...args: string[]) {
@@ -64,7 +70,8 @@ test.each([
   ],
   ["crashes the process", "execSync(`sleep 3; kill -FPE ${process.pid}`)", "timeout: 1m", "crashed in native code"],
   ["fails in a callback and has no further event", THROW, "timeout: 1m", "oops"],
-  ["does so on a desk", THROW, "desk: alpha", "oops"],
+  ["throws an error whose text loops", "throw { toString() { for (;;); } }", "timeout: 500ms", "(timeout)"],
+  ["fails in a callback on a desk", THROW, "desk: alpha", "oops"],
 ])("a run goes on without an agent that %s, and replays", async (_, act, fields, reason) => {
   writeScenario(act, fields);
   const { code, stdout } = await start("run", "s.yaml", "--json").ended;
@@ -109,6 +116,68 @@ test("a paper desk starts again once, and trades without the agent that blocked 
   expect(stderr).not.toMatch(/epoch 3|epoch 2.*bad accepted/s);
 });
 
+test.each([
+  BLOCK,
+  "queueMicrotask(() => /(a+)+b/.test('a'.repeat(60)))",
+  "queueMicrotask(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0))",
+])("a paper market resumes with its desk's account after %s, and replays", async (act) => {
+  writeScenario("", "timeout: 300ms, account: { cash: 1000, inventory: 1000 }");
+  const trader = (side: string, onFill: string): string => `import { readFileSync } from "node:fs";
+    let fills = 0;
+    export default ({ market }) => ({
+      onStart(agent) { agent.setTimer(3e8); },
+      onTimer(agent) { agent.setTimer(3e8); agent.submit(market, { side: "${side}", qtyLots: 1, priceTicks: 100 }); },
+      onOrder(agent, { status }) { console.error("${side}", status); },
+      onFill() { if (++fills === 3) { ${onFill}; } },
+    });`;
+  writeFileSync(join(folder.path, "good.mjs"), trader("buy", ""));
+  writeFileSync(join(folder.path, "bad.mjs"), trader("sell", act));
+  const paper = start("paper", "s.yaml");
+  await paper.logs(/with bad-1 set aside.*is up again.*buy accepted.*buy accepted/s);
+  paper.child.kill("SIGINT");
+  const { code, stderr } = await paper.ended;
+  expect(code).toBe(130);
+  expect(stderr).not.toMatch(/HALT|[mM]ismatch|is started again/);
+  expect((await start("replay", "runs/latest").ended).stdout).toMatch(/^equal/);
+});
+
+test("a run that starts over keeps the faults that were typed", async () => {
+  const network = `{ kind: routed, topology: { kind: graph, places: [east, west] },
+    links: [{ between: [east, west], delay: 2ms }], at: { XSIM: east, alpha: east, bad: west } }`;
+  writeScenario(BLOCK, "timeout: 300ms", { network, duration: "4s" });
+  const run = start("run", "s.yaml", "--inject", "-", "--pace", "1");
+  run.child.stdin.end("cut east west at 3s\n");
+  const { stdout, stderr } = await run.ended;
+  expect(stderr).toContain("starting again");
+  expect(stdout).toMatch(/cut.*east.*west/);
+});
+
+test("a run that starts over pays for no answer twice", async () => {
+  const requests: string[] = [];
+  const server = createServer((request, response) => {
+    const choices = [{ message: { role: "assistant", content: "I wait." }, finish_reason: "stop" }];
+    void readText(request).then((body) => {
+      requests.push(body);
+      response.end(JSON.stringify({ choices, usage: { prompt_tokens: 10, completion_tokens: 2 } }));
+    });
+  });
+  onTestFinished(() => void server.close());
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/v1`;
+  const model = `{ provider: openai, name: local, baseUrl: "${url}", usdPerMillionTokens: { input: 1, output: 1 } }`;
+  const population = [...POPULATION, `{ kind: aiTrader, name: ai, desk: alpha, parameters: { model: ${model} } }`];
+  const fly = async (act: string): Promise<number> => {
+    const later = `if (agent.nowNs < 12e11) agent.setTimer(12e11); else ${act}`;
+    writeScenario(later, "timeout: 300ms", { population, duration: "40m" });
+    const { stdout } = await start("run", "s.yaml", "--json").ended;
+    expect((JSON.parse(stdout) as Summary).setAside).toHaveLength(1);
+    return requests.splice(0).length;
+  };
+  const withoutRestart = await fly("throw new Error('oops')");
+  expect(withoutRestart).toBeGreaterThan(2);
+  expect(await fly(BLOCK)).toBe(withoutRestart);
+});
+
 async function startLive(desk: string) {
   const market = start("serve", "s.yaml", "--listen", "127.0.0.1:0");
   await market.logs(/--confirm/);
@@ -144,8 +213,27 @@ if (process.platform === "linux") {
     expect((await live.ended).code).toBeNull();
   });
 
+  test("a suspended desk cancels its orders when its shell exits", async () => {
+    writeScenario("", "desk: alpha");
+    const { live } = await startLive("hung-up");
+    // What the system sends to an orphaned process group.
+    for (const signal of ["SIGSTOP", "SIGHUP", "SIGCONT"] as const) live.child.kill(signal);
+    const { code, stderr } = await live.ended;
+    expect(stderr).toContain("good canceled");
+    expect(code).toBe(130);
+  });
+
+  test("a desk cancels its orders when the reader of its log is gone", async () => {
+    writeScenario("", "desk: alpha");
+    const { live } = await startLive("unread");
+    live.child.stderr.destroy();
+    live.child.kill("SIGINT");
+    expect((await live.ended).code).toBe(130);
+    expect(readHeartbeat(new DeskFolder(join(folder.path, "unread")))?.state).toBe("ended");
+  });
+
   test("a market goes on without an agent that waits for a program", async () => {
-    writeScenario(BLOCK, "timeout: 300ms");
+    writeScenario(WAIT, "timeout: 300ms");
     const { market, live } = await startLive("served");
     await market.logs(/bad-1 .*\(timeout\)/);
     await live.logs(/good accepted.*good accepted/s);
@@ -154,12 +242,11 @@ if (process.platform === "linux") {
 }
 
 test.each([
+  ["backtest", WAIT, []],
   ["backtest", BLOCK, []],
-  ["backtest", "readFileSync('pipe')", []],
+  ["sweep", WAIT, ["--vary", "n=1,2"]],
   ["sweep", BLOCK, ["--vary", "n=1,2"]],
-  ["sweep", "readFileSync('pipe')", ["--vary", "n=1,2"]],
 ])("%s names an agent that blocks in %s, and obeys Ctrl-C", async (command, act, flags) => {
-  execFileSync("sh", ["-c", "test -p pipe || mkfifo pipe"], { cwd: folder.path });
   const rows = [1, 2, 3, 4].map((day) => `2024-01-0${day},10,11,9,10,5\n`);
   writeFileSync(join(folder.path, "bars.csv"), `date,open,high,low,close,volume\n${rows.join("")}`);
   const source = `import { execSync } from "node:child_process";

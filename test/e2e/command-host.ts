@@ -21,3 +21,6 @@ process.on("message", ({ args, cwd, env, mark }: CommandLine) => {
     process.stderr.write(`${code}${mark}`);
   });
 });
+
+// A command that is still running, or a socket that one has left open, must not outlive the tests.
+process.on("disconnect", () => process.exit());

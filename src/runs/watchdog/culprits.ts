@@ -2,6 +2,10 @@
 
 /** The child's end of their socket. The watchdog sends lines of `Suspect | null`; any byte to it means Ctrl-C. */
 export const SUPERVISOR_FD = 3;
+/** See `Handover`. */
+export const HANDOVER_FD = 4;
+/** The size that marks it as incomplete. No line is that short. */
+export const LOST_HANDOVER_BYTES = 1;
 
 /** An agent, or an agent's file, that took an earlier process of this command down. */
 export interface Culprit {

@@ -107,8 +107,8 @@ function interrupt(suspect: Suspect): void {
   if (isEnding || seen.condemnedMs <= (isUrgent ? LOOK_MS : GRACE_MS)) return;
   session ??= connect();
   if (seen.condemnedMs < (hasSupervisor ? SUPERVISED_UNWIND_MS : UNWIND_MS)) {
-    // A market or a backtest cannot start over, so the call has to return.
-    if (!hasSupervisor && isInCondemnedCode()) endRecentPrograms(performance.now() - seen.afterMs);
+    // A call that returns saves a restart.
+    if (isInCondemnedCode()) endRecentPrograms(performance.now() - seen.afterMs);
     unwinder?.advance();
     return;
   }

@@ -5,7 +5,7 @@ import { setFlagsFromString } from "node:v8";
 import { compileFunction } from "node:vm";
 import { isMainThread, Worker } from "node:worker_threads";
 import type { AgentCode } from "../../agents/guard/isolation.ts";
-import { AgentStopped } from "../../agents/guard/isolation.ts";
+import { AgentStopped, messageOf } from "../../agents/guard/isolation.ts";
 import type { Nanos } from "../../core/units.ts";
 import { INT32_MAX, NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { CodeOwner } from "./code-owner.ts";
@@ -42,6 +42,11 @@ export function runAs(owner: CodeOwner, code: AgentCode, self: unknown, first: u
   setOwner(owner, owner.turns);
   try {
     returned = enterAgentCode(code, self, first, second);
+  } catch (error) {
+    // A getter of what was thrown is the agent's code too, and may loop.
+    const earlier = owner.failure;
+    messageOf(error);
+    throw owner.failure === earlier ? error : owner.failure;
   } finally {
     running = undefined;
     endCall(owner);

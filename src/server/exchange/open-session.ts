@@ -15,7 +15,7 @@ import type { Scenario } from "../../world/scenario/schema.ts";
 import { World } from "../../world/world.ts";
 import { KEYS_FILE } from "./api-keys.ts";
 import { Session } from "./session.ts";
-import { SessionJournal, surveyJournal } from "./session-journal.ts";
+import { SessionJournal, surveyJournal } from "../../runs/session-journal.ts";
 
 export const EXCHANGE_SCENARIO = join(import.meta.dirname, "../../../scenarios/exchange.yaml");
 
@@ -47,7 +47,7 @@ export async function openSession(options: SessionOptions): Promise<Session> {
       journal,
       ...guardsOf(survey.manifest, survey.stops),
     });
-    await journal.resume(latest.journal, survey, world.kernel);
+    await journal.resume(latest.journal, survey, world.kernel, "--fresh starts a new session");
     return new Session({ ...loaded, world, journal, directory: latest, pace });
   }
   const draft: Manifest = {

@@ -10,7 +10,7 @@ import { ApiError } from "../../venues/broker/api-error.ts";
 import type { Broker } from "../../venues/broker/broker.ts";
 import type { Exchange, ExchangeInput } from "../../venues/broker/exchange.ts";
 import type { World } from "../../world/world.ts";
-import type { SessionJournal } from "./session-journal.ts";
+import type { SessionJournal } from "../../runs/session-journal.ts";
 
 export const TIMEOUT = new ApiError(
   -1007,

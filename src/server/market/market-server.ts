@@ -7,6 +7,7 @@ import { systemClock } from "../../kernel/system-clock.ts";
 import { WallDriver } from "../../kernel/wall-driver.ts";
 import { CommandWord, EVERY_INSTRUMENT, writeOwnerCommand } from "../../model/command.ts";
 import { RECORD_WORDS, RecordKind } from "../../model/record.ts";
+import { Handover } from "../../runs/watchdog/handover.ts";
 import type { DeskSession } from "../../world/desk/desk-accounts.ts";
 import type { World } from "../../world/world.ts";
 import type { Answer, Hello } from "../session/handshake.ts";
@@ -53,15 +54,31 @@ interface Seat {
   channel: RecordChannel | undefined;
 }
 
+/** What a market needs besides its journal to resume in a new process. */
+interface Standing {
+  readonly market: string;
+  /** `monotonicMs` at kernel time 0. */
+  readonly openedMs: number;
+  readonly seats: readonly Pick<Seat, "life" | "lifeId" | "orderId">[];
+}
+
+/** Order ids are handed over rounded up to this, so that few orders cost a write. */
+const ORDER_ID_BLOCK = 1_024;
+
 type Refused = Extract<Answer, { admitted: false }>;
 
 /** Lets desks of other processes trade in a market that runs by the clock. */
 export class MarketServer {
   readonly address: Address;
+  /** Called before anything leaves for a desk. */
+  beforeSending: (() => void) | undefined;
   readonly #server: Server;
   readonly #secret: string;
   readonly #log: MarketServerOptions["log"];
-  readonly #market = randomBytes(8).toString("hex");
+  readonly #handover = new Handover<Standing>("market");
+  readonly #earlier = this.#handover.inherited.at(-1);
+  #openedMs = 0;
+  readonly #market = this.#earlier?.market ?? randomBytes(8).toString("hex");
   readonly #sockets = new Set<Socket>();
   #peerCounts: PeerCounts | undefined;
   #seats: readonly Seat[] = [];
@@ -100,14 +117,30 @@ export class MarketServer {
 
   /** Opens a market to its desks. @returns what it is to be run by */
   drive({ kernel, sessions, peers }: World, outside?: Outside): WallDriver {
-    this.#seats = sessions.map((session) => ({ session, life: 0, lifeId: "", orderId: 0, channel: undefined }));
+    this.#seats = sessions.map((session, index) => ({
+      session,
+      life: 0,
+      lifeId: "",
+      orderId: 0,
+      channel: undefined,
+      ...this.#earlier?.seats[index],
+    }));
     this.#peerCounts = peers.counts;
     for (const seat of this.#seats) {
       const carrier = new SessionCarrier(() => seat.channel);
       seat.session.gateway.outside = (message) => carrier.send(message);
     }
-    this.#driver = new WallDriver(kernel, { clock: systemClock, outside });
+    this.#openedMs = this.#earlier?.openedMs ?? monotonicMs();
+    const originMs = systemClock.nowMs() - (monotonicMs() - this.#openedMs);
+    this.#driver = new WallDriver(kernel, { clock: systemClock, outside, ...(this.#earlier && { originMs }) });
+    for (const seat of this.#seats) if (seat.lifeId !== "") this.#disconnect(seat);
+    this.#handOver();
     return this.#driver;
+  }
+
+  #handOver(): void {
+    const seats = this.#seats.map(({ life, lifeId, orderId }) => ({ life, lifeId, orderId: endOfBlock(orderId) }));
+    this.#handover.add({ market: this.#market, openedMs: this.#openedMs, seats });
   }
 
   /** Ends every session and listens no more. */
@@ -131,6 +164,7 @@ export class MarketServer {
     // Disconnect the previous client before reading from the new one.
     seat.channel?.close("a later session has taken its place");
     Object.assign(seat, { life: hello?.halts === true ? seat.life : hello?.life, lifeId: hello?.lifeId });
+    this.#handOver();
     const used = hello?.takesOver === true ? { life: seat.life, orderId: seat.orderId } : undefined;
     writeLine(socket, { admitted: true, market: this.#market, nowNs: this.#driver?.clockNs ?? 0, used });
     this.#attend(seat, socket);
@@ -187,6 +221,7 @@ export class MarketServer {
         this.#peerCounts?.drop(desk, "inboxFull", "the market cannot keep up");
     };
     const channel = new RecordChannel(socket, {
+      beforeSending: this.beforeSending,
       onRecords: (records) => {
         if (records[0] === RecordKind.peerMessage) passOn(records);
         else if (!isRequest(records))
@@ -194,20 +229,36 @@ export class MarketServer {
         else if (!rate.admits(performance.now()))
           drop(`it sent more than ${SESSION_MESSAGES_PER_SECOND_MAX} messages in a second`);
         else if (this.#driver?.hand(actor, records) === undefined) drop("the market cannot keep up");
-        else if (records[0] === RecordKind.submitOrder)
+        else if (records[0] === RecordKind.submitOrder) {
+          const handedOver = endOfBlock(seat.orderId);
           seat.orderId = Math.max(seat.orderId, records[CommandWord.orderId]);
+          if (seat.orderId > handedOver) this.#handOver();
+        }
       },
       onClosed: () => {
         if (seat.channel !== channel) return;
         seat.channel = undefined;
         relay.outside = undefined;
-        // The venue cancels what rests, where the account wants that.
-        const command = new Int32Array(RECORD_WORDS);
-        writeOwnerCommand(command, 0, { kind: RecordKind.disconnect, instrument: EVERY_INSTRUMENT, owner: 0 });
-        this.#driver?.hand(actor, command);
+        this.#disconnect(seat);
       },
     });
     seat.channel = channel;
     relay.outside = (words, records) => channel.send(words, records);
   }
+
+  /** The venue cancels what rests, where the account wants that. */
+  #disconnect({ session }: Seat): void {
+    const command = new Int32Array(RECORD_WORDS);
+    writeOwnerCommand(command, 0, { kind: RecordKind.disconnect, instrument: EVERY_INSTRUMENT, owner: 0 });
+    this.#driver?.hand(session.actor, command);
+  }
+}
+
+function endOfBlock(orderId: number): number {
+  return Math.ceil(orderId / ORDER_ID_BLOCK) * ORDER_ID_BLOCK;
+}
+
+/** The same in all processes of a machine, unlike `performance.now`. */
+function monotonicMs(): number {
+  return Number(process.hrtime.bigint()) / 1e6;
 }

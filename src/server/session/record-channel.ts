@@ -11,6 +11,7 @@ const NOTHING = new Int32Array(0);
 
 export interface ChannelEvents {
   readonly onRecords: (records: Int32Array) => void;
+  readonly beforeSending?: (() => void) | undefined;
   /** Called once, with the reason for people. */
   readonly onClosed: (reason: string) => void;
 }
@@ -29,7 +30,10 @@ export class RecordChannel {
   constructor(socket: Socket, events: ChannelEvents) {
     this.#socket = socket;
     this.#events = events;
-    this.#writer = new FrameWriter((bytes) => void socket.write(bytes));
+    this.#writer = new FrameWriter((bytes) => {
+      events.beforeSending?.();
+      socket.write(bytes);
+    });
     const reader = new FrameReader((records) => {
       if (this.#isOpen) events.onRecords(records);
     });

@@ -1,20 +1,22 @@
 import { truncateSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
-import type { AgentStop } from "../../agents/guard/isolation.ts";
-import { UserError } from "../../core/errors.ts";
-import type { RollingHash } from "../../core/hash.ts";
-import type { Nanos } from "../../core/units.ts";
-import type { JournalPort } from "../../kernel/journal-port.ts";
-import type { Kernel } from "../../kernel/kernel.ts";
-import type { InputEntry } from "../../runs/journal-recorder.ts";
-import { JournalRecorder } from "../../runs/journal-recorder.ts";
-import { Divergence, JournalVerifier } from "../../runs/journal-verifier.ts";
-import type { Manifest } from "../../runs/manifest.ts";
-import { messageOf } from "../../runs/replay-run.ts";
-import { EntryKind, isRecordEntryKind } from "../../store/journal/entry-kind.ts";
-import { FileSource } from "../../store/journal/file-source.ts";
-import { JournalReader } from "../../store/journal/journal-reader.ts";
-import { JournalWriter } from "../../store/journal/journal-writer.ts";
+import type { AgentStop } from "../agents/guard/isolation.ts";
+import { UserError } from "../core/errors.ts";
+import type { RollingHash } from "../core/hash.ts";
+import type { Nanos } from "../core/units.ts";
+import { answeredQuestion } from "../kernel/external-input.ts";
+import type { JournalPort } from "../kernel/journal-port.ts";
+import type { Kernel } from "../kernel/kernel.ts";
+import type { Question } from "../kernel/questions.ts";
+import type { InputEntry } from "./journal-recorder.ts";
+import { JournalRecorder } from "./journal-recorder.ts";
+import { Divergence, JournalVerifier } from "./journal-verifier.ts";
+import type { Manifest } from "./manifest.ts";
+import { messageOf } from "./replay-run.ts";
+import { EntryKind, isRecordEntryKind } from "../store/journal/entry-kind.ts";
+import { FileSource } from "../store/journal/file-source.ts";
+import { JournalReader } from "../store/journal/journal-reader.ts";
+import { JournalWriter } from "../store/journal/journal-writer.ts";
 
 /** What a first pass over a journal finds. The counts leave out the segment that marks a clean stop. */
 export interface Survey {
@@ -64,8 +66,19 @@ export class SessionJournal implements JournalPort {
     this.recorder.begin((this.#writer = JournalWriter.create(path)), manifest);
   }
 
-  /** Replays the journal into a new kernel, in constant memory. @throws {UserError} if the replay differs */
-  async resume(path: string, survey: Survey, kernel: Kernel): Promise<void> {
+  /**
+   * Replays the journal into a new kernel, in constant memory.
+   * @returns the questions that are still open
+   * @throws {UserError} with the advice, if the replay differs
+   */
+  async resume(path: string, survey: Survey, kernel: Kernel, advice: string): Promise<Question[]> {
+    const open = new Map<number | undefined, Question>();
+    kernel.questions.onAsked = (question) => open.set(question.number, question);
+    const runTo = (timeNs: Nanos): void => {
+      // A slow agent pauses the kernel.
+      do kernel.run(timeNs);
+      while (kernel.nextTimeNs <= timeNs);
+    };
     const [entries, records] = [0, 1].map(() => new JournalReader(new FileSource(path)));
     const verifier = new JournalVerifier(records, () => []);
     let writer: JournalWriter | undefined;
@@ -81,24 +94,24 @@ export class SessionJournal implements JournalPort {
     try {
       for (let count = 1; count <= survey.entries && entries.advance(); count++) {
         if (entries.entryKind === EntryKind.checkpoint) {
-          kernel.run(entries.timeNs - 1);
+          runTo(entries.timeNs - 1);
           await setImmediate();
         }
         const entry = entries.entryKind === EntryKind.input ? (entries.json as InputEntry) : undefined;
-        if (entry === undefined || !("value" in entry)) continue;
+        if (entry === undefined || !("value" in entry || "message" in entry)) continue;
         const input = messageOf(entry);
-        kernel.run(entries.timeNs - 1);
+        runTo(entries.timeNs - 1);
         kernel.inject(input.to, input.records, entries.timeNs);
+        open.delete(answeredQuestion({ ...input, timeNs: entries.timeNs }));
       }
-      kernel.run(entries.timeNs);
+      runTo(entries.timeNs);
       if (verifier.compared < survey.records) verifier.differ(kernel.nowNs, "it has fewer commands");
       reopen();
       this.#writer = writer;
+      return [...open.values()];
     } catch (error) {
       const divergence = [error, error instanceof Error && error.cause].find((each) => each instanceof Divergence);
-      throw divergence
-        ? new UserError(`${path} cannot be continued: ${divergence.message}. --fresh starts a new session`)
-        : error;
+      throw divergence ? new UserError(`${path} cannot be continued: ${divergence.message}. ${advice}`) : error;
     } finally {
       entries.close();
       records.close();
