@@ -42,12 +42,11 @@ export async function askAnthropic(
     if (!(error instanceof APIError)) throw error;
     const { status, headers, apiMessage } = error as APIError;
     if (status === undefined) throw error;
-    const retryAfter = headers?.get("retry-after");
     return httpFailure(request.model, {
       status,
-      retryAfter,
+      headers,
       detail: apiMessage ?? error.message,
-      isCap: retryAfter === null,
+      isCap: headers?.get("retry-after") === null,
     });
   }
 }

@@ -1,6 +1,7 @@
 import type { ModelAnswer, ModelFailure } from "../agents/ai/model-protocol.ts";
 import { NO_USAGE } from "../agents/ai/model-protocol.ts";
 import type { ModelSettings } from "../agents/ai/settings.ts";
+import { readRetryAfterMs } from "../store/retry-after.ts";
 
 /** A reply of the greatest allowed length has a tenth of this. */
 export const ANSWER_BYTES_MAX = 1 << 20;
@@ -44,15 +45,15 @@ export async function boundedFetch(url: string | URL | Request, init?: RequestIn
 
 export interface HttpError {
   readonly status: number;
-  readonly retryAfter: string | null | undefined;
+  readonly headers: Headers | undefined;
   readonly detail: string;
   /** Whether a 429 means that the account's money is used up. */
   readonly isCap: boolean;
 }
 
 /** An HTTP error as a failure with advice. Providers bill nothing for one. */
-export function httpFailure(model: ModelSettings, { status, retryAfter, detail, isCap }: HttpError): ModelAnswer {
-  const waitMs = Math.ceil(1000 * Number(retryAfter ?? Number.NaN));
+export function httpFailure(model: ModelSettings, { status, headers, detail, isCap }: HttpError): ModelAnswer {
+  const waitMs = Math.ceil((headers && readRetryAfterMs(headers)) ?? Number.NaN);
   const failed = (kind: ModelFailure["kind"], advice: string): ModelAnswer => ({
     failure: {
       kind,

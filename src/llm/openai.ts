@@ -36,10 +36,9 @@ export async function askOpenAi(
   const text = await response.text();
   if (response.ok) return answerOf(completion.parse(JSON.parse(text)));
   const error = apiError.safeParse(objectIn(text)).data?.error;
-  const retryAfter = response.headers.get("retry-after");
   return httpFailure(request.model, {
     status: response.status,
-    retryAfter,
+    headers: response.headers,
     detail: error?.message ?? text,
     isCap: error?.code === "insufficient_quota",
   });

@@ -1,4 +1,5 @@
 import { RateWindow } from "../../core/rate-window.ts";
+import { readRetryAfterMs } from "../../store/retry-after.ts";
 import { readBoundedBody } from "../paper/frame-limits.ts";
 import type { RequestBudget } from "./client/request-budget.ts";
 
@@ -45,7 +46,7 @@ export class SnapshotEndpoint {
       const answer = await fetch(`${this.#address}/depth?symbol=${symbol}&limit=${levels}`, { signal });
       budget?.onResponse(answer, sentMs);
       if (answer.ok) return await readBoundedBody(answer);
-      const pauseMs = retryAfterMs(answer.headers) ?? PAUSE_MS[answer.status] ?? 0;
+      const pauseMs = readRetryAfterMs(answer.headers) ?? PAUSE_MS[answer.status] ?? 0;
       this.#pausedUntilMs = this.#nowMs() + pauseMs;
       await answer.body?.cancel();
       throw new Error(`HTTP ${answer.status}${pauseMs > 0 ? `; no request for ${pauseMs / 1000} s` : ""}`);
@@ -53,11 +54,4 @@ export class SnapshotEndpoint {
       this.#isRequesting = false;
     }
   }
-}
-
-/** `Retry-After` holds seconds, or a date by the server's clock. */
-function retryAfterMs(headers: Headers): number | undefined {
-  const value = headers.get("retry-after") ?? "";
-  const ms = /^[\d.]+$/.test(value) ? Number(value) * 1000 : Date.parse(value) - Date.parse(headers.get("date") ?? "");
-  return ms >= 0 ? ms : undefined;
 }

@@ -2,6 +2,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Exchange as Client } from "ccxt";
 import { UserError } from "../../core/errors.ts";
+import { readRetryAfterMs } from "../../store/retry-after.ts";
 import { ConnectorError } from "../connector.ts";
 import type { Dialect, RawAnswer } from "./dialect.ts";
 import { messageOf, outcomeOf, reasonOf } from "./outcome.ts";
@@ -152,8 +153,8 @@ export class Transport {
       return new ConnectorError(outcome, messageOf(error), {
         reason: outcome === "refused" ? reasonOf(error) : undefined,
       });
-    const seconds = Number(answer.headers.get("retry-after"));
-    const banMs = seconds > 0 ? seconds * 1_000 : this.#dialect.banMs?.(answer);
+    const askedMs = readRetryAfterMs(answer.headers) ?? 0;
+    const banMs = askedMs > 0 ? askedMs : this.#dialect.banMs?.(answer);
     if (banMs === undefined) bucket.observe(1, performance.now() + BACK_OFF_MS);
     else this.#bannedUntilMs = Math.max(this.#bannedUntilMs, performance.now() + banMs);
     return new ConnectorError(outcome, messageOf(error), { retryAfterMs: banMs ?? BACK_OFF_MS });

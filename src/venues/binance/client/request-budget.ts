@@ -1,3 +1,5 @@
+import { readRetryAfterMs } from "../../../store/retry-after.ts";
+
 /** The share of the request weight that each kind of request may fill. The rest is kept for more urgent ones. */
 const SHARES = { cancel: 1, exit: 0.95, read: 0.9, order: 0.8 } as const;
 const INTERVAL_MS = { SECOND: 1_000, MINUTE: 60_000, HOUR: 3_600_000, DAY: 86_400_000 } as const;
@@ -94,7 +96,7 @@ export class RequestBudget {
     }
     const defaultMs = PAUSE_MS[status];
     if (defaultMs === undefined) return 0;
-    const pauseMs = Number(headers.get("retry-after")) * 1000 || defaultMs;
+    const pauseMs = (readRetryAfterMs(headers) ?? 0) || defaultMs;
     if (scope === "orders") this.#ordersPausedUntilMs = this.#steadyMs() + pauseMs;
     else this.#pausedUntilMs = Math.max(this.#pausedUntilMs, this.#steadyMs() + pauseMs);
     return pauseMs;
