@@ -1,5 +1,7 @@
 import { auditContracts, type AuditResult } from "../chain/audit/audit.ts";
 import { SEVERITIES, type Severity } from "../chain/audit/finding.ts";
+import { installPackages } from "../chain/local/install.ts";
+import { SOLC } from "../chain/packages.ts";
 import { ExitCode } from "../core/errors.ts";
 import { printable } from "../core/printable.ts";
 import { plural } from "../runs/performance/figure-text.ts";
@@ -16,8 +18,9 @@ const COLOURS = { high: "red", medium: "yellow", low: "dim" } as const;
 
 /** `tradeswarm audit <paths...>`. @returns the exit code */
 export async function auditCommand(paths: readonly string[], options: AuditCommandOptions): Promise<number> {
-  const result = await auditContracts(paths, { remappings: options.remap, compilers: options.solc });
   const terminal = createTerminal({});
+  installPackages([SOLC], (message) => terminal.log(message));
+  const result = await auditContracts(paths, { remappings: options.remap, compilers: options.solc });
   if (options.json === true) terminal.outJson(result);
   else terminal.out(auditText(result));
   const failing = SEVERITIES.slice(0, SEVERITIES.indexOf(options.failOn) + 1);

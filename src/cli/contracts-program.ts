@@ -1,7 +1,6 @@
 import { type Command, Option } from "commander";
 
 import { SEVERITIES } from "../chain/audit/finding.ts";
-import { withChainPackages } from "../chain/packages.ts";
 import type { AuditCommandOptions } from "./audit-command.ts";
 import { aboveZero, collect } from "./option-values.ts";
 import type { SettleCommandOptions } from "./settle-command.ts";
@@ -20,7 +19,7 @@ export function addSettleCommand(command: Command, exitWith: (code: number) => v
     .argument("<run>", "folder of a run, such as runs/latest")
     .option("--batch <trades>", "the most trades in one batch", aboveZero, 1000)
     .action(async (run: string, options: SettleCommandOptions) => {
-      const { settleCommand } = await withChainPackages("settlement", () => import("./settle-command.ts"));
+      const { settleCommand } = await import("./settle-command.ts");
       exitWith(await settleCommand(run, options));
     });
 }

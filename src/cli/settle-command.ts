@@ -1,6 +1,8 @@
+import { installPackages } from "../chain/local/install.ts";
+import { ANVIL, VIEM, withChainPackages } from "../chain/packages.ts";
 import { ExitCode } from "../core/errors.ts";
 import { printable } from "../core/printable.ts";
-import { type SettledRun, settleRun, type SettleRunOptions } from "../runs/settle-run.ts";
+import type { SettledRun, SettleRunOptions } from "../runs/settle-run.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { createTerminal, table } from "./terminal.ts";
 
@@ -12,6 +14,8 @@ export interface SettleCommandOptions extends Pick<SettleRunOptions, "batch" | "
 /** `tradeswarm settle <run>`. @returns the exit code */
 export async function settleCommand(run: string, { json, quiet, ...options }: SettleCommandOptions): Promise<number> {
   const terminal = createTerminal({ quiet });
+  installPackages([VIEM, ANVIL], (message) => terminal.log(message));
+  const { settleRun } = await withChainPackages("settlement", () => import("../runs/settle-run.ts"));
   const interrupt = onInterrupt();
   try {
     const settled = await settleRun(run, { ...options, signal: interrupt.signal, log: (step) => terminal.log(step) });

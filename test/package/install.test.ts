@@ -15,6 +15,8 @@ import { MANIFEST } from "../tidy/project-files.ts";
 const INSTALLED = "node_modules/tradeswarm";
 const MODULES = Object.keys(MANIFEST.exports)
   .filter((key) => !key.endsWith(".json"))
+  // This one needs viem, which is optional.
+  .filter((key) => key !== "./chain")
   .map((key) => key.replace(/^\./, "tradeswarm"));
 
 describe.each(["tarball", "git URL"])("installed from a %s", (source) => {
@@ -116,6 +118,13 @@ describe.each(["tarball", "git URL"])("installed from a %s", (source) => {
     expect(stderr).toContain("installing viem");
     expect(stdout).toMatch(/state root +0x/);
     expect(readFileSync(project.file("package.json"), "utf8")).toBe(manifest);
+  });
+
+  test("an audit installs the compiler, and tradeswarm/chain still loads", async () => {
+    const { stdout, stderr } = await project.start("audit", project.write("Empty.sol", "contract Empty {}")).ended;
+    expect(stdout, stderr).toContain("Audited 1 file");
+    const script = project.write("chain.mjs", `console.log(Object.keys(await import("tradeswarm/chain")).join());`);
+    expect(inProject(process.execPath, script)).toContain("SwapParty");
   });
 });
 

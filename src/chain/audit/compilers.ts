@@ -1,4 +1,4 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join, resolve } from "node:path";
 import { setFlagsFromString } from "node:v8";
@@ -13,11 +13,16 @@ export interface Compiler {
   readonly compile: (input: object) => unknown;
 }
 
-/** The package `solc`, those installed beside it as `solc-*`, and the packages in `folders`; the newest first. */
+/** The package `solc`, those installed beside tradeswarm as `solc-VERSION`, and the packages in `folders`; the newest first. */
 export function findCompilers(folders: readonly string[]): Compiler[] {
-  const modules = dirname(dirname(require.resolve("solc/package.json")));
-  const installed = readdirSync(modules).filter((name) => /^solc(-\d|$)/.test(name));
-  return [...folders.map((folder) => resolve(folder)), ...installed.map((name) => join(modules, name))]
+  const older = (require.resolve.paths("solc") ?? [])
+    .filter((modules) => existsSync(modules))
+    .flatMap((modules) =>
+      readdirSync(modules)
+        .filter((name) => /^solc-\d/.test(name))
+        .map((name) => join(modules, name)),
+    );
+  return [...folders.map((folder) => resolve(folder)), dirname(require.resolve("solc/package.json")), ...older]
     .map(compilerIn)
     .sort((a, b) => compareVersions(b.version, a.version));
 }

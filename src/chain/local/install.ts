@@ -3,7 +3,7 @@ import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import { basename, join } from "node:path";
 import { UserError } from "../../core/errors.ts";
-import { ANVIL, VIEM } from "../packages.ts";
+import { ANVIL, SOLC, VIEM } from "../packages.ts";
 import { installContractPackages } from "./contract-packages.ts";
 
 /** `dist` in an installed package. Node finds packages below it, and the user's own manifest stays as it is. */
@@ -14,7 +14,14 @@ const CODE_DIRECTORY = join(import.meta.dirname, "..", "..");
  * @throws {UserError} if npm fails
  */
 export function installLocalChain(announce: (message: string) => void): void {
-  const packages = [VIEM, ANVIL];
+  installPackages([VIEM, ANVIL], announce);
+  installContractPackages(announce);
+}
+
+/** Installs some of the chain's optional packages, unless they are there. */
+export function installPackages(wanted: readonly string[], announce: (message: string) => void): void {
+  // npm would remove those installed earlier unless they are named again.
+  const packages = [VIEM, ANVIL, SOLC].filter((spec) => wanted.includes(spec) || isInstalled(spec));
   // In a checkout they are development dependencies.
   if (basename(CODE_DIRECTORY) === "dist" && !packages.every(isInstalled)) {
     const command = `npm install ${packages.join(" ")}`;
@@ -29,7 +36,6 @@ export function installLocalChain(announce: (message: string) => void): void {
         `npm failed in ${CODE_DIRECTORY}:\n${npm.stderr.trim()}\ninstall them in your project instead: ${command}`,
       );
   }
-  installContractPackages(announce);
 }
 
 /** Looks at the disk, because Node's resolver would remember a miss. */
