@@ -1,18 +1,13 @@
 import { readFileSync } from "node:fs";
-import { resolve } from "node:path";
 import { ExitCode } from "../core/errors.ts";
-import { type RecordedAnswer, serviceFindings } from "../lab/backtest/answers.ts";
 import type { BacktestInputs, BacktestSources } from "../lab/backtest/backtest-inputs.ts";
 import { loadInputs } from "../lab/backtest/backtest-inputs.ts";
 import { codeFiles, dataFiles, fundingHash, sealed } from "../lab/backtest/backtest-manifest.ts";
-import { rerunChecks } from "../lab/backtest/checks/rerun-checks.ts";
-import type { Checkpoint } from "../lab/backtest/order-tape.ts";
-import { OrderTape, resultHash } from "../lab/backtest/order-tape.ts";
-import type { BacktestOptions, BacktestRecord } from "../lab/backtest/run-backtest.ts";
-import { runBacktest, runWithServices } from "../lab/backtest/run-backtest.ts";
+import { type CheckedBacktest, type Checks, runChecked } from "../lab/backtest/checked-backtest.ts";
+import type { Parcel } from "../lab/fleet/work.ts";
+import { resultHash } from "../lab/backtest/order-tape.ts";
 import type { BacktestSettings } from "../lab/backtest/settings.ts";
 import { DAY_MS, timeText } from "../lab/data/bar-time.ts";
-import { loadFreshAgent } from "../runs/inputs/agent-modules.ts";
 import { withPathsFrom } from "../runs/inputs/moved-files.ts";
 import type { ManifestFile } from "../runs/manifest.ts";
 import { currentVersions } from "../runs/manifest.ts";
@@ -20,19 +15,21 @@ import { countTrials, trialOf } from "../runs/performance/trials.ts";
 import { resultsText } from "../runs/report/results/results-text.ts";
 import { writeResults } from "../runs/report/results/write-results.ts";
 import { BACKTEST_FILE, RunDirectory } from "../runs/run-directory.ts";
-import { withConsole } from "./agent-console.ts";
+import { withConsole } from "../lab/backtest/agent-console.ts";
 import type { BacktestFlags } from "./backtest-options.ts";
 import { settingsOfFlags, sourcesOfFlags } from "./backtest-options.ts";
+import { onInterrupt } from "./interrupt.ts";
+import { openFleet } from "./open-fleet.ts";
 import { ProgressBar } from "./progress.ts";
-import { shellWord } from "./shell-word.ts";
+import { commandLine } from "./shell-word.ts";
 import { createTerminal } from "./terminal.ts";
-import type { LayerRow } from "../lab/backtest/layers/compare-layers.ts";
-import { compareLayers, layersFinding, layersText } from "../lab/backtest/layers/compare-layers.ts";
+import { layersText } from "../lab/backtest/layers/compare-layers.ts";
 import type { MarketFlags } from "./market-options.ts";
 import { hasMarketModel, marketModelOf } from "./market-options.ts";
 
 export interface BacktestCommandOptions extends BacktestFlags, MarketFlags {
   readonly check?: boolean;
+  readonly cache?: boolean;
   readonly runs: string;
   readonly json?: boolean;
   readonly quiet?: boolean;
@@ -59,17 +56,22 @@ export async function backtestCommand(
     bar.clear();
     for (const warning of [...periodWarnings(inputs, sources), ...warningsOf(inputs, code, settings)])
       terminal.log(`warning: ${warning}`);
-    const { record, orders, layers, answers } = await runChecked({
-      file,
-      inputs,
-      settings,
-      bar,
+    const checks = {
       isChecked: options.check !== false,
       isThorough: options.check === true,
       isCompared: options.compare === true,
-    });
+    };
+    const { record, orders, layers, answers } =
+      options.queueUrl === undefined
+        ? await runChecked({ ...checks, file, inputs, settings, show: (share, text) => bar.update(share, text) })
+        : await runQueued(
+            options.queueUrl,
+            (await import("../lab/fleet/pack-work.ts")).packAgent(sources, inputs, settings),
+            checks,
+            { ...options, bar },
+          );
     bar.clear();
-    const command = ["tradeswarm", ...args].map(shellWord).join(" ");
+    const command = commandLine(args);
     const directory = RunDirectory.create(options.runs, inputs.name === "latest" ? "backtest" : inputs.name, started);
     const { path: run } = directory;
     const manifest = sealed({
@@ -118,59 +120,19 @@ export async function backtestCommand(
   }
 }
 
-interface Job {
-  readonly file: string;
-  readonly inputs: BacktestInputs;
-  readonly settings: BacktestSettings;
-  readonly bar: ProgressBar;
-  readonly isChecked: boolean;
-  readonly isThorough: boolean;
-  readonly isCompared: boolean;
-}
-
-async function runChecked({ file, inputs, settings, bar, isChecked, isThorough, isCompared }: Job): Promise<{
-  record: BacktestRecord;
-  orders: readonly Checkpoint[];
-  layers: LayerRow[] | undefined;
-  answers: RecordedAnswer[];
-}> {
-  let [phase, shownMs] = ["trading", 0];
-  const onProgress = (share: number, timeMs: number): void => {
-    if (performance.now() - shownMs < 100) return;
-    shownMs = performance.now();
-    bar.update(share, `${timeText(timeMs).slice(0, 10)}  ${phase}`);
-  };
-  const options = { ...settings, ...inputs, onProgress };
-  const tape = new OrderTape();
-  const { record, answers } = await withConsole("stderr", () =>
-    runWithServices({ ...options, onCommand: tape.onCommand }, inputs.services),
-  );
-  const { checkpoints } = tape;
-  const rerun = async (change: Partial<BacktestOptions>): Promise<BacktestRecord> =>
-    runBacktest({ ...options, answers, agent: await loadFreshAgent(resolve(file)), ...change });
-  const subject = { record, checkpoints, settings, rerun, isThorough };
-  const findings = isChecked
-    ? await withConsole("nowhere", () => rerunChecks(subject, (check) => void (phase = `checking ${check}`)))
-    : [
-        {
-          check: "reruns",
-          severity: "note",
-          sentence: "Look-ahead, warm-up and delay were not checked: leave out --no-check.",
-        } as const,
-      ];
-  const layers = isCompared
-    ? await withConsole("nowhere", () => compareLayers(subject, inputs, (layer) => void (phase = `comparing ${layer}`)))
-    : undefined;
-  const compared = layers === undefined ? [] : [layersFinding(layers)];
-  return {
-    layers,
-    answers,
-    record: {
-      ...record,
-      findings: [...(record.findings ?? []), ...compared, ...findings, ...serviceFindings(answers)],
-    },
-    orders: checkpoints,
-  };
+async function runQueued(
+  url: string,
+  parcel: Parcel,
+  checks: Checks,
+  options: BacktestCommandOptions & { readonly bar: ProgressBar },
+): Promise<CheckedBacktest> {
+  const { signal, release } = onInterrupt();
+  try {
+    await using fleet = await openFleet(url, parcel, { ...options, signal });
+    return await fleet.run({ kind: "backtest", ...checks });
+  } finally {
+    release();
+  }
 }
 
 /** A period that reaches beyond the data by more than a long weekend. */

@@ -23,6 +23,7 @@ export function addBacktestCommand(command: Command, exitWith: (code: number) =>
     .option("--compare", "show how much profit each layer takes away")
     .option("--check", "also rerun at other fees, and check for look-ahead up to the last order")
     .option("--no-check", "skip the reruns that check look-ahead, warm-up, delay and ambiguous bars")
+    .option("--no-cache", "with --queue redis://…, run again even if the queue has the result")
     .action(async (file: string, options: BacktestCommandOptions) => {
       const { backtestCommand } = await import("./backtest-command.ts");
       exitWith(await backtestCommand(file, options, command.parent?.args ?? []));

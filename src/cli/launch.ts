@@ -31,6 +31,8 @@ function needsSupervisor([command = "", ...rest]: readonly string[]): boolean {
     return false;
   // A child does not inherit the shell's `<(…)`.
   if (!RESTARTABLE.has(command) || rest.some((arg) => /\/(?:dev|self)\/fd\//.test(arg))) return false;
+  // The manifest of a stored run is not here yet.
+  if (command === "replay" && rest.some((arg) => arg.startsWith("s3://"))) return true;
   return rest.some(
     (arg) => mentionsAgents(arg) || mentionsAgents(join(arg.replace(/journal\.tsj$/, ""), "manifest.json")),
   );

@@ -60,6 +60,8 @@ test.each([
   [["live", "s.yaml", "--venue", "here"], /argument 'here' is invalid\. Expected a port such as/],
   [["live", "scenarios/default.yaml", "--venue", "4700"], /^error: scenarios\/default\.yaml has no desk, so nobody /],
   [["watch", "--hangs-after", "soon"], /Expected a duration above 0, such as 2s or 500ms\.\n$/],
+  [["study", "--queu=redis://me:p/w@d@host"], /^error: unknown option '--queu=redis:\/\/me:\[secret\]@host'/],
+  [["run", "redis://:pw@host"], /^error: redis:\/\/:\[secret\]@host cannot be read(?!.*pw@)/],
   [["schema", "more"], /^error: too many arguments/],
 ])("%j is refused", async (args, message) => {
   expect(await main(args)).toBe(2);
@@ -108,6 +110,8 @@ test("help begins with examples, and names every command", async () => {
     "record",
     "keys",
     "wallet",
+    "worker",
+    "upload",
     "new",
     "doctor",
     "schema",

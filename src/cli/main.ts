@@ -1,5 +1,6 @@
-import { CommanderError } from "commander";
+import { Command, CommanderError } from "commander";
 import { ExitCode, UserError } from "../core/errors.ts";
+import { withStoreUrls } from "../store/s3/store-paths.ts";
 import { createProgram } from "./program.ts";
 import { styled } from "./terminal.ts";
 
@@ -9,18 +10,36 @@ export async function main(args: readonly string[]): Promise<number> {
   process.stdout.on("error", endWithReader);
   // A closed stderr must not abort the command.
   process.stderr.on("error", () => undefined);
+  const staging = args.some((arg) => arg.includes("s3://")) ? new (await import("./staging.ts")).Staging() : undefined;
+  const root = new Command()
+    .configureOutput({ outputError: (text, write) => write(withoutPasswords(text, args)) })
+    .hook("preAction", (_program, action) => staging?.prepare(action));
   const program = createProgram((code) => {
     exitCode = code;
-  });
-  try {
-    await program.parseAsync([...args], { from: "user" });
-    return exitCode;
-  } catch (error) {
-    if (error instanceof CommanderError) return error.exitCode === 0 ? ExitCode.ok : ExitCode.usage;
-    if (!(error instanceof UserError)) throw error;
-    process.stderr.write(`${styled("red", "error", process.stderr)}: ${error.describe()}\n`);
-    return error.exitCode;
-  }
+  }, root);
+  const fail = (error: unknown): void => {
+    exitCode = report(error, args);
+  };
+  await program.parseAsync([...args], { from: "user" }).catch(fail);
+  // The journal of a run that failed is worth keeping, too.
+  await staging?.finish().catch(fail);
+  return exitCode;
+}
+
+/** @returns the exit code @throws the error if it is a bug */
+function report(error: unknown, args: readonly string[]): number {
+  if (error instanceof CommanderError) return error.exitCode === 0 ? ExitCode.ok : ExitCode.usage;
+  if (!(error instanceof UserError)) throw error;
+  const text = withoutPasswords(withStoreUrls(error.describe()), args);
+  process.stderr.write(`${styled("red", "error", process.stderr)}: ${text}\n`);
+  return error.exitCode;
+}
+
+/** An error may repeat an argument, such as a URL behind a misspelt option. */
+function withoutPasswords(text: string, args: readonly string[]): string {
+  return args
+    .flatMap((arg) => /:\/\/[^/:]*(:.+@)/s.exec(arg)?.[1] ?? [])
+    .reduce((rest, password) => rest.replaceAll(password, ":[secret]@"), text);
 }
 
 /** A reader such as `head` closed the pipe: exit without an error. */

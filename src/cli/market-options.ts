@@ -8,11 +8,15 @@ import { QUEUE_MODELS } from "../venues/ticks/queue-models.ts";
 import { rate } from "./backtest-options.ts";
 import { milliseconds, positive } from "./option-values.ts";
 
+const MODEL_NAMES = Object.keys(QUEUE_MODELS).join(", ");
+
 export interface MarketFlags {
   readonly market?: MarketLayer;
   readonly compare?: boolean;
   readonly latency?: number;
   readonly queue?: QueueModelName;
+  /** The other meaning of `--queue`: a job queue. */
+  readonly queueUrl?: string;
   readonly impact?: number;
   readonly halfLife?: number;
   readonly decay?: number;
@@ -21,25 +25,35 @@ export interface MarketFlags {
 }
 
 export function addMarketFlags(command: Command): Command {
-  return command
-    .addOption(new Option("--market <layer>", "how realistic the market is (default: bars)").choices(MARKET_LAYERS))
-    .option("--latency <duration>", "round trip to the venue, on ticks (default: 10ms)", (text) =>
-      /^0(?:[mun]?s)?$/.test(text) ? 0 : milliseconds(text),
-    )
-    .addOption(
-      new Option("--queue <model>", "queue model (default: exact on single orders, else risk-averse)").choices(
-        Object.keys(QUEUE_MODELS),
-      ),
-    )
-    .option("--impact <factor>", "Y of the square-root law (default: 1)", positive)
-    .option("--almgren <shares>", "impact by Almgren et al. 2005, with this many shares outstanding", positive)
-    .option("--decay <exponent>", "let a reactive market forget by a power law, such as 0.25", exponent)
-    .option("--half-life <duration>", "how long a reactive market remembers an order (default: 10m)", milliseconds)
-    .option(
-      "--permanent <rate>",
-      "share of the impact that a reactive market keeps (default: two thirds; 0 with --decay)",
-      rate(0, 100),
-    );
+  return (
+    command
+      .addOption(new Option("--market <layer>", "how realistic the market is (default: bars)").choices(MARKET_LAYERS))
+      .option("--latency <duration>", "round trip to the venue, on ticks (default: 10ms)", (text) =>
+        /^0(?:[mun]?s)?$/.test(text) ? 0 : milliseconds(text),
+      )
+      .option(
+        "--queue <model|url>",
+        `redis://… to run on workers, or a queue model: ${MODEL_NAMES} (default: exact on single orders, else risk-averse); repeat it for both`,
+        (text, model?: string) => {
+          if (Object.hasOwn(QUEUE_MODELS, text)) return text;
+          if (!text.includes(":"))
+            throw new InvalidArgumentError(`Allowed choices are ${MODEL_NAMES}, or a redis:// URL.`);
+          command.setOptionValue("queueUrl", text);
+          return model;
+        },
+      )
+      // Commander turns a parser's undefined into an empty text.
+      .on("option:queue", () => command.setOptionValue("queue", command.getOptionValue("queue") || undefined))
+      .option("--impact <factor>", "Y of the square-root law (default: 1)", positive)
+      .option("--almgren <shares>", "impact by Almgren et al. 2005, with this many shares outstanding", positive)
+      .option("--decay <exponent>", "let a reactive market forget by a power law, such as 0.25", exponent)
+      .option("--half-life <duration>", "how long a reactive market remembers an order (default: 10m)", milliseconds)
+      .option(
+        "--permanent <rate>",
+        "share of the impact that a reactive market keeps (default: two thirds; 0 with --decay)",
+        rate(0, 100),
+      )
+  );
 }
 
 function exponent(text: string): number {

@@ -5,7 +5,7 @@ import type { Decision } from "../lab/parity/decisions.ts";
 import type { Parity } from "../lab/parity/parity.ts";
 import { checkParity, findTapes } from "../lab/parity/parity.ts";
 import { numberText, plural } from "../runs/performance/figure-text.ts";
-import { withConsole } from "./agent-console.ts";
+import { withConsole } from "../lab/backtest/agent-console.ts";
 import { createTerminal } from "./terminal.ts";
 
 export interface ParityCommandOptions {

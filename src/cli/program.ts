@@ -2,6 +2,7 @@ import { Command, Option } from "commander";
 import { currentVersions } from "../runs/manifest.ts";
 import { addExchangeCommand, EXCHANGE_EXAMPLES } from "./exchange-program.ts";
 import { addAuditCommand, addSettleCommand, CONTRACTS_EXAMPLES } from "./contracts-program.ts";
+import { addFleetCommands, FLEET_EXAMPLES } from "./fleet-program.ts";
 import { addNewCommand, NEW_EXAMPLES } from "./new-program.ts";
 import { addSweepCommand, SWEEP_EXAMPLES } from "./sweep-program.ts";
 import { addDashboardCommand, portOption } from "./dashboard-program.ts";
@@ -89,12 +90,14 @@ export const EXAMPLES: Readonly<Record<string, readonly (readonly [command: stri
   ...DESK_EXAMPLES,
   ...CONNECTOR_EXAMPLES,
   ...WALLET_EXAMPLES,
+  ...FLEET_EXAMPLES,
   schema: [["tradeswarm schema > scenario.schema.json", "for an editor that checks YAML"]],
 };
 
 /** The command line: its commands, arguments and options. */
-export function createProgram(exitWith: (code: number) => void): Command {
-  const program = new Command("tradeswarm")
+export function createProgram(exitWith: (code: number) => void, root: Command = new Command()): Command {
+  const program = root
+    .name("tradeswarm")
     .description("A flight simulator and a flight recorder for trading agents.")
     .version(currentVersions().tradeswarm)
     .exitOverride()
@@ -207,6 +210,8 @@ export function createProgram(exitWith: (code: number) => void): Command {
       "threads, which change nothing but the time; one for each core if left out",
       wholeNumber,
     )
+    .addOption(new Option("--queue <url>", "run on the workers of this Redis server").conflicts("workers"))
+    .option("--no-cache", "with --queue, repeat runs whose results the queue has")
     .option("--out <folder>", "folder of the studies' results", "runs/studies")
     .addOption(json)
     .addOption(quiet)
@@ -297,6 +302,7 @@ export function createProgram(exitWith: (code: number) => void): Command {
   addDeskCommands(command, exitWith);
   addConnectorCommands(command, exitWith);
   addWalletCommands(command, exitWith);
+  addFleetCommands(command, exitWith);
   addNewCommand(command("new"), exitWith);
 
   command("doctor")

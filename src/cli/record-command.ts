@@ -7,6 +7,7 @@ import { printable } from "../core/printable.ts";
 import { NS_PER_MILLISECOND } from "../core/units.ts";
 import { FollowedMarket } from "../server/live-feed/followed-market.ts";
 import { FrameFiles } from "../server/live-feed/frame-files.ts";
+import { EarlyUploads } from "../store/s3/early-uploads.ts";
 import { exchangeInfoAnswer, parseAnswer } from "../venues/binance/client/answers.ts";
 import { openBinance } from "../venues/binance/client/open-binance.ts";
 import type { InstrumentFilters } from "../venues/connector.ts";
@@ -74,10 +75,12 @@ export async function recordCommand(
     });
     return { symbol, files, market };
   });
+  await using uploads = new EarlyUploads((text) => terminal.log(text));
   const { signal, release } = onInterrupt();
   try {
     for (const endMs = nowMs() + duration; !signal.aborted && nowMs() < endMs;) {
       for (const { files } of recorders) files.tick();
+      uploads.offer(recorders.flatMap(({ files }) => files.paths.slice(0, -1)));
       await sleep(Math.max(0, Math.min(TICK_MS, endMs - nowMs())), undefined, { signal }).catch(() => undefined);
     }
   } finally {

@@ -6,7 +6,7 @@ import { reloadInputs } from "../lab/backtest/reload-inputs.ts";
 import { runBacktest } from "../lab/backtest/run-backtest.ts";
 import { timeText } from "../lab/data/bar-time.ts";
 import { plural } from "../runs/performance/figure-text.ts";
-import { withConsole } from "./agent-console.ts";
+import { withConsole } from "../lab/backtest/agent-console.ts";
 import { createTerminal } from "./terminal.ts";
 
 interface Options {

@@ -3,8 +3,9 @@ import { availableParallelism } from "node:os";
 import { relative, resolve } from "node:path";
 import { ExitCode, UserError } from "../core/errors.ts";
 import { RunDirectory } from "../runs/run-directory.ts";
+import { packStudy } from "../lab/fleet/pack-work.ts";
 import { STUDIES, findStudy } from "../lab/studies/registry.ts";
-import type { StudySamples } from "../lab/study/run-study.ts";
+import type { ArmRunner, StudySamples } from "../lab/study/run-study.ts";
 import { runHere, runStudy } from "../lab/study/run-study.ts";
 import { parametersOf } from "../lab/study/study-parameters.ts";
 import { renderStudyReport } from "../lab/study/study-report.ts";
@@ -12,6 +13,7 @@ import { resultOf } from "../lab/study/study-result.ts";
 import { StudyWorkers } from "../lab/study/study-workers.ts";
 import type { Study, StudyInput } from "../lab/study/study.ts";
 import { onInterrupt } from "./interrupt.ts";
+import { openFleet } from "./open-fleet.ts";
 import { ProgressBar } from "./progress.ts";
 import { shellWord } from "./shell-word.ts";
 import { studiesText, studyText } from "./study-text.ts";
@@ -23,6 +25,8 @@ export interface StudyCommandOptions extends StudyInput {
   readonly seed: number;
   readonly set: readonly string[];
   readonly workers?: number | undefined;
+  readonly queue?: string | undefined;
+  readonly cache?: boolean | undefined;
   readonly out: string;
   readonly json?: boolean | undefined;
   readonly quiet?: boolean | undefined;
@@ -51,7 +55,15 @@ export async function studyCommand(name: string | undefined, options: StudyComma
   const interrupt = onInterrupt();
   let samples: StudySamples;
   try {
-    samples = await runShown(study, { terminal, seeds, parameters, input, lanes, signal: interrupt.signal });
+    samples = await runShown(study, {
+      ...options,
+      terminal,
+      seeds,
+      parameters,
+      input,
+      lanes,
+      signal: interrupt.signal,
+    });
   } finally {
     interrupt.release();
   }
@@ -72,7 +84,7 @@ export async function studyCommand(name: string | undefined, options: StudyComma
 
 async function runShown(
   study: Study,
-  options: {
+  options: Pick<StudyCommandOptions, "queue" | "cache" | "quiet"> & {
     readonly terminal: Terminal;
     readonly seeds: readonly number[];
     readonly parameters: Readonly<Record<string, number>>;
@@ -81,10 +93,17 @@ async function runShown(
     readonly signal: AbortSignal;
   },
 ): Promise<StudySamples> {
-  const { terminal, lanes } = options;
+  const { terminal, lanes, queue, input } = options;
   const bar = new ProgressBar(terminal);
-  const onProgress = (done: number, of: number): void => bar.update(done / of, `${done} of ${of} runs`);
+  await using fleet =
+    queue === undefined ? undefined : await openFleet(queue, await packStudy(study.name, input), { ...options, bar });
+  const onProgress = (done: number, of: number): void =>
+    bar.update(done / of, `${done} of ${of} runs${fleet?.status ?? ""}`);
   try {
+    if (fleet !== undefined) {
+      const run: ArmRunner = ({ arm, seed, parameters }) => fleet.run({ kind: "study", arm, seed, parameters });
+      return await runStudy(study, { ...options, onProgress, run, lanes: fleet.lanes });
+    }
     if (lanes === 1) return await runStudy(study, { ...options, onProgress, run: runHere(study) });
     await using workers = new StudyWorkers(study.name, lanes);
     return await runStudy(study, { ...options, onProgress, run: workers.run });

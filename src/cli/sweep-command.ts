@@ -11,12 +11,14 @@ import { sweepPage } from "../lab/sweep/sweep-page.ts";
 import { rankingRows, sweepCsv, sweepHeadline, sweepSubtitle } from "../lab/sweep/sweep-tables.ts";
 import { writeResults } from "../runs/report/results/write-results.ts";
 import { RunDirectory } from "../runs/run-directory.ts";
-import { withConsole } from "./agent-console.ts";
+import { withStoreUrls } from "../store/s3/store-paths.ts";
+import { withConsole } from "../lab/backtest/agent-console.ts";
 import { type BacktestFlags, settingsOfFlags, sourcesOfFlags } from "./backtest-options.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { hasMarketModel, type MarketFlags, marketModelOf } from "./market-options.ts";
+import { openFleet } from "./open-fleet.ts";
 import { ProgressBar } from "./progress.ts";
-import { shellWord } from "./shell-word.ts";
+import { commandLine } from "./shell-word.ts";
 import { createTerminal, styled, table } from "./terminal.ts";
 
 export interface SweepCommandOptions
@@ -42,19 +44,28 @@ export async function sweepCommand(
   checkFlags(options, space, Object.keys(given.parameters));
   const terminal = createTerminal(options);
   const bar = new ProgressBar(terminal);
-  const { name, bars, others, book, funding, sha256, warnings } = await withConsole("stderr", () =>
-    loadInputs({ ...sources, readsBook: hasMarketModel(options) || options.queue !== undefined }, (share) =>
-      bar.update(share, "reading"),
-    ),
+  const readsBook = hasMarketModel(options) || options.queue !== undefined;
+  const inputs = await withConsole("stderr", () =>
+    loadInputs({ ...sources, readsBook }, (share) => bar.update(share, "reading")),
   ).finally(() => bar.clear());
+  const { name, bars, others, book, funding, sha256, warnings } = inputs;
   const settings = { ...given, marketModel: marketModelOf(options, { bars, book }) };
   if (options.walkForward !== undefined && others.length > 0)
     throw new UserError(`--walk-forward needs a single instrument, found ${others.length + 1}`);
   for (const warning of warnings) terminal.log(`warning: ${warning}`);
   const { signal, release } = onInterrupt();
   try {
+    await using fleet =
+      options.queueUrl === undefined
+        ? undefined
+        : await openFleet(
+            options.queueUrl,
+            (await import("../lab/fleet/pack-work.ts")).packAgent({ ...sources, readsBook }, inputs, settings),
+            { ...options, bar, signal },
+          );
     const plan: SweepPlan = {
       ...options,
+      remote: fleet && { run: (task) => fleet.run({ kind: "sweep", ...task }) },
       inputs: {
         agentPath: resolve(file),
         name,
@@ -67,17 +78,17 @@ export async function sweepCommand(
       },
       space,
       trials: options.trials ?? 100,
-      workers: Math.min(options.workers ?? Infinity, availableParallelism()),
+      workers: fleet?.lanes ?? Math.min(options.workers ?? Infinity, availableParallelism()),
       signal,
-      onProgress: (done, total) => bar.update(done / total, `${done} of ${total} runs`),
+      onProgress: (done, total) => bar.update(done / total, `${done} of ${total} runs${fleet?.status ?? ""}`),
     };
     const sweep = judgeSweep(await runSweep(plan).finally(() => bar.clear()));
     const directory = RunDirectory.create(options.runs, `${name}-sweep`, new Date());
-    const json = { ...sweepJson(sweep), run: directory.path };
+    const json = { ...sweepJson(sweep), run: withStoreUrls(directory.path) };
     directory.writeJson("sweep.json", json);
     writeFileSync(join(directory.path, "sweep.csv"), sweepCsv(sweep));
     writeResults(directory.child("best").path, sweep.results.record);
-    writeFileSync(directory.report, sweepPage(sweep, ["tradeswarm", ...args].map(shellWord).join(" ")));
+    writeFileSync(directory.report, sweepPage(sweep, commandLine(args)));
     if (options.json === true) terminal.outJson(json);
     else terminal.out(`${sweepText(sweep)}\nReport: ${directory.report}`);
     return ExitCode.ok;
@@ -91,12 +102,14 @@ export async function sweepCommand(
 }
 
 function checkFlags(
-  { search, seeds, trials, walkForward }: SweepCommandOptions,
+  { search, seeds, trials, walkForward, workers, queueUrl }: SweepCommandOptions,
   { axes }: Space,
   fixed: readonly string[],
 ): void {
   if (axes.length === 0 && (seeds === 1 || search !== "grid"))
     throw new UserError("nothing to search: add a parameter, such as --vary fast=5..50:5");
+  if (workers !== undefined && queueUrl !== undefined)
+    throw new UserError("with --queue, give --workers to tradeswarm worker");
   const both = axes.find(({ name }) => fixed.includes(name));
   if (both !== undefined) throw new UserError(`${both.name} is given to both --set and --vary`);
   if (trials !== undefined && search === "grid") throw new UserError("--trials needs --search random or direct");

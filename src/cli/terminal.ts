@@ -1,4 +1,5 @@
 import { styleText } from "node:util";
+import { withStoreUrls } from "../store/s3/store-paths.ts";
 
 /** Where a command writes: data to stdout, everything else to stderr. */
 export interface Terminal {
@@ -10,13 +11,13 @@ export interface Terminal {
 
 export function createTerminal(options: { readonly quiet?: boolean | undefined }): Terminal {
   const isQuiet = options.quiet === true;
-  const out = (text: string): void => void process.stdout.write(`${text}\n`);
+  const out = (text: string): void => void process.stdout.write(`${withStoreUrls(text)}\n`);
   return {
     isQuiet,
     out,
     outJson: (value) => out(JSON.stringify(value, undefined, 2)),
     log: (text) => {
-      if (!isQuiet) process.stderr.write(`${text}\n`);
+      if (!isQuiet) process.stderr.write(`${withStoreUrls(text)}\n`);
     },
   };
 }

@@ -2,6 +2,7 @@ import { existsSync, globSync, mkdirSync, realpathSync, renameSync, rmSync, syml
 import { dirname, join, relative, resolve } from "node:path";
 import { UserError } from "../core/errors.ts";
 import { syncName } from "../store/durable-name.ts";
+import { writerSuffix } from "../store/s3/store-paths.ts";
 
 /** Runs that may begin in the same second under the same name. */
 const SAME_SECOND_MAX = 100;
@@ -42,7 +43,7 @@ export class RunDirectory {
     try {
       mkdirSync(parent, { recursive: true });
       for (let copy = 1; copy <= SAME_SECOND_MAX; copy++) {
-        const path = join(parent, copy === 1 ? utc : `${utc}-${copy}`);
+        const path = join(parent, (copy === 1 ? utc : `${utc}-${copy}`) + writerSuffix(root));
         if (!makeNew(path)) continue;
         moveLatest(root, path);
         syncName(path);

@@ -16,6 +16,8 @@ export class CuttableLine {
   isDown = false;
   /** Whether it takes everything and delivers nothing, as when a cable is pulled. */
   isSilent = false;
+  /** How long it rests after each chunk that it delivers. */
+  pauseMs = 0;
   readonly #server: Server;
   readonly #target: Address;
   readonly #sockets = new Set<Socket>();
@@ -80,6 +82,10 @@ export class CuttableLine {
       if (this.isSilent) return;
       if (this.#cutIn !== side || chunk.length < MESSAGE_BYTES_MIN) {
         to.write(chunk);
+        if (this.pauseMs > 0) {
+          from.pause();
+          setTimeout(() => from.resume(), this.pauseMs);
+        }
         return;
       }
       this.#cutIn = undefined;

@@ -22,7 +22,7 @@ const IN_CODE: readonly ForbiddenMark[] = [
   {
     name: "a test that may not run",
     pattern: /\b(?:skipIf|runIf)\s*\(/g,
-    allowedIn: /^test\/(recordings|prometheus)\.ts$/,
+    allowedIn: /^test\/(recordings|programs)\.ts$/,
   },
   {
     name: "a test that is tried again",

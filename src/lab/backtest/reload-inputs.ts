@@ -7,6 +7,7 @@ import type { BacktestManifest } from "./backtest-manifest.ts";
 import { locate } from "../../runs/inputs/load-files.ts";
 import { layoutsOf } from "../../runs/inputs/moved-files.ts";
 import type { ManifestFile } from "../../runs/manifest.ts";
+import { withStoredFiles } from "../../store/s3/mirror.ts";
 
 const CHANGED = "the backtest cannot be repeated: files that entered it have changed";
 
@@ -22,11 +23,11 @@ export async function reloadInputs(
     (layoutsOf(listed, { run }).find((layout) => layout.every(({ path }) => existsSync(path))) ?? listed).map(
       ({ path }) => path,
     );
-  const data = options.data === undefined ? find(manifest.data) : [options.data];
+  const data = options.data === undefined ? find(await withStoredFiles(manifest.data)) : [options.data];
   const inputs = await loadInputs({
     agent: files[0].path,
     data,
-    funding: find(manifest.funding).at(0),
+    funding: find(await withStoredFiles(manifest.funding)).at(0),
     reading: manifest.reading,
     readsBook: manifest.settings.marketModel !== undefined,
   });

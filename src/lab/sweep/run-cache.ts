@@ -4,6 +4,7 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { deserialize, serialize } from "node:v8";
 import { UserError } from "../../core/errors.ts";
+import { stagingFolder, storeUrlOf } from "../../store/s3/store-paths.ts";
 import { codeFiles, fundingHash } from "../backtest/backtest-manifest.ts";
 import { spooledBars } from "../data/spooled-bars.ts";
 import { WORKER_URL } from "./sweep-thread.ts";
@@ -32,7 +33,12 @@ export class RunCache {
     );
     for (const bars of series)
       for (const chunk of bars.chunks()) for (const column of Object.values(chunk)) key.update(column as Float64Array);
-    this.#folder = join(runs, ".sweeps", key.digest("hex").slice(0, 32));
+    // An outbox lasts for one command only.
+    this.#folder = join(
+      storeUrlOf(runs) === undefined ? runs : stagingFolder(),
+      ".sweeps",
+      key.digest("hex").slice(0, 32),
+    );
   }
 
   /** A file that a kill has cut short counts as missing. */

@@ -12,6 +12,9 @@ import { SweepThread } from "./sweep-thread.ts";
 import type { RunTask, SweepInputs } from "./sweep-worker.ts";
 import { joinFolds, type Objective, trainingScores, type WalkForward, type Windows } from "./walk-forward.ts";
 
+/** Where a backtest runs: on a thread or on another machine. */
+type Lane = Pick<SweepThread, "run"> & Partial<Pick<SweepThread, "close">>;
+
 export interface SweepPlan {
   readonly inputs: SweepInputs;
   readonly space: Space;
@@ -22,6 +25,8 @@ export interface SweepPlan {
   readonly objective: Objective;
   readonly walkForward?: Windows | undefined;
   readonly workers: number;
+  /** Replaces the threads, and gets `workers` tasks at a time. */
+  readonly remote?: Lane | undefined;
   /** The runs folder, which holds the cache. */
   readonly runs: string;
   /** False runs everything again, and renews the cache. */
@@ -99,14 +104,14 @@ class SweepRunner {
   cached = 0;
   readonly #plan: SweepPlan;
   readonly #cache: RunCache;
-  readonly #threads: readonly SweepThread[];
+  readonly #lanes: readonly Lane[];
   readonly #closing = new AbortController();
 
   constructor(plan: SweepPlan) {
     const signal = AbortSignal.any([this.#closing.signal, plan.signal ?? this.#closing.signal]);
     this.#plan = plan;
     this.#cache = new RunCache(plan.runs, plan.inputs);
-    this.#threads = Array.from({ length: plan.workers }, () => new SweepThread(plan.inputs, signal));
+    this.#lanes = Array.from({ length: plan.workers }, () => plan.remote ?? new SweepThread(plan.inputs, signal));
   }
 
   async evaluate(points: readonly Point[]): Promise<(number | null)[]> {
@@ -119,8 +124,8 @@ class SweepRunner {
         seed: inputs.settings.seed + i,
       })),
     );
-    const outcomes = await this.#inParallel(tasks, async (task, thread) => {
-      const outcome = await this.#run(task, thread);
+    const outcomes = await this.#inParallel(tasks, async (task, lane) => {
+      const outcome = await this.#run(task, lane);
       this.runs++;
       onProgress?.(this.runs, total);
       return outcome;
@@ -137,8 +142,8 @@ class SweepRunner {
 
   /** Runs variants again for their trades, which also shows whether their results repeat. */
   recordsOf(variants: readonly Variant[]): Promise<TrackRecord[]> {
-    return this.#inParallel(variants, async ({ runs: [{ parameters, seed, trial }] }, thread) => {
-      const answer = await thread.run({ parameters, seed, needsRecord: true });
+    return this.#inParallel(variants, async ({ runs: [{ parameters, seed, trial }] }, lane) => {
+      const answer = await lane.run({ parameters, seed, needsRecord: true });
       if ("failure" in answer) throw new UserError(`${parametersText(parameters)}: ${answer.failure}`);
       if (answer.trial.id !== trial.id) {
         throw new UserError(
@@ -152,13 +157,13 @@ class SweepRunner {
 
   async close(): Promise<void> {
     this.#closing.abort();
-    await Promise.all(this.#threads.map((thread) => thread.close()));
+    await Promise.all(this.#lanes.map(async (lane) => lane.close?.()));
   }
 
-  async #run(task: RunTask, thread: SweepThread): Promise<SweepRun | FailedRun> {
+  async #run(task: RunTask, lane: Lane): Promise<SweepRun | FailedRun> {
     const { cache, walkForward, objective } = this.#plan;
     const known = cache ? this.#cache.read(task) : undefined;
-    const answer = known ?? (await thread.run(task));
+    const answer = known ?? (await lane.run(task));
     if ("failure" in answer) return { ...task, ...answer };
     if (known === undefined) this.#cache.write(task, answer);
     else this.cached++;
@@ -173,13 +178,13 @@ class SweepRunner {
 
   async #inParallel<Item, Result>(
     items: readonly Item[],
-    work: (item: Item, thread: SweepThread) => Promise<Result>,
+    work: (item: Item, lane: Lane) => Promise<Result>,
   ): Promise<Result[]> {
     const results = new Array<Result>(items.length);
     const queue = items.entries();
     await Promise.all(
-      this.#threads.map(async (thread) => {
-        for (const [i, item] of queue) results[i] = await work(item, thread);
+      this.#lanes.map(async (lane) => {
+        for (const [i, item] of queue) results[i] = await work(item, lane);
       }),
     );
     return results;

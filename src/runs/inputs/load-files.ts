@@ -6,6 +6,7 @@ import type { AgentFactory } from "../../agents/port.ts";
 import type { Problem } from "../../core/errors.ts";
 import { UserError } from "../../core/errors.ts";
 import type { Service, Services } from "../../kernel/outside.ts";
+import { withStoredFiles } from "../../store/s3/mirror.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import type { WorldOptions } from "../../world/world.ts";
 import { loadAgent, modulesOf } from "./agent-modules.ts";
@@ -83,7 +84,7 @@ export async function reloadFiles(
   const code = await locate(layoutsOf(sources, whereabouts));
   const data = await locate(
     dataPath === undefined
-      ? layoutsOf(recordings, { run: whereabouts.run })
+      ? layoutsOf(await withStoredFiles(recordings), { run: whereabouts.run })
       : [recordings.map((file) => ({ ...file, path: resolve(dataPath) }))],
   );
   const recorded = [...code.files, ...data.files];
@@ -136,7 +137,7 @@ function isFile(path: string): boolean {
   return statSync(path, { throwIfNoEntry: false })?.isFile() === true;
 }
 
-async function hashFile(path: string): Promise<string> {
+export async function hashFile(path: string): Promise<string> {
   const hash = createHash("sha256");
   await pipeline(createReadStream(path), hash);
   return hash.digest("hex");

@@ -23,14 +23,17 @@ export function readSingleRun(file: string, seed: number | undefined, start?: Na
   return scenario;
 }
 
-/** A scenario without stand-ins, for commands that run none of its agents. */
-export function readScenarioFile(file: string): Scenario {
+/** A scenario without stand-ins, for commands that run none of its agents. `onRead` gets each path that it reads. */
+export function readScenarioFile(file: string, onRead?: (path: string) => void): Scenario {
   let text: string;
   try {
     text = readText(file, SCENARIO_CHARS_MAX);
   } catch (error) {
     throw new UserError(`${file} cannot be read: ${error instanceof Error ? error.message : String(error)}`);
   }
-  const readFile = (path: string): string => readText(resolve(dirname(file), path), SCENARIO_CHARS_MAX);
+  const readFile = (path: string): string => {
+    onRead?.(path);
+    return readText(resolve(dirname(file), path), SCENARIO_CHARS_MAX);
+  };
   return withOwnDesks(parseScenario(text, file, readFile), readFile);
 }

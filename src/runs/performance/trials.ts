@@ -1,7 +1,8 @@
 import { hash } from "node:crypto";
-import { appendFileSync, existsSync, mkdirSync, readFileSync } from "node:fs";
+import { appendFileSync, globSync, mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
+import { mirrorPath, storeUrlOf, writerSuffix } from "../../store/s3/store-paths.ts";
 import { dailyReturns, periodsPerYear } from "./performance.ts";
 import { blockSums, overfittingProbability } from "./statistics/overfitting.ts";
 import { sharpe } from "./statistics/sharpe.ts";
@@ -42,12 +43,18 @@ export function trialOf(record: TrackRecord): Trial {
  */
 export function countTrials(log: { readonly runs: string; readonly data: string }, added: readonly Trial[]): Trials {
   const folder = join(log.runs, ".trials");
-  const path = join(folder, `${hash("sha256", log.data).slice(0, 16)}.ndjson`);
-  const stored = existsSync(path) ? readFileSync(path, "utf8").split("\n").flatMap(parseTrial) : [];
+  const name = hash("sha256", log.data).slice(0, 16);
+  // Nobody can append to an object in a store, so there each command adds a file of its own.
+  const url = storeUrlOf(folder);
+  const cwd = url === undefined ? folder : mirrorPath(url);
+  const stored = globSync(`${name}*.ndjson`, { cwd })
+    .sort()
+    .flatMap((file) => readFileSync(join(cwd, file), "utf8").split("\n").flatMap(parseTrial));
   const known = new Set(stored.map(({ id }) => id));
   mkdirSync(folder, { recursive: true });
   // The line break comes first, so that a line cut short by a kill cannot spoil the next.
-  appendFileSync(path, added.map((trial) => (known.has(trial.id) ? "" : `\n${JSON.stringify(trial)}`)).join(""));
+  const lines = added.map((trial) => (known.has(trial.id) ? "" : `\n${JSON.stringify(trial)}`)).join("");
+  if (lines !== "") appendFileSync(join(folder, `${name}${writerSuffix(folder)}.ndjson`), lines);
   const trials = [...new Map([...stored, ...added].map((trial) => [trial.id, trial])).values()];
   const comparable = trials.flatMap(({ period, blocks }) => (blocks && period === added.at(0)?.period ? [blocks] : []));
   return { sharpes: trials.map((trial) => trial.sharpe), overfitting: overfittingProbability(comparable) };

@@ -1,0 +1,73 @@
+import { resolve } from "node:path";
+import { loadFreshAgent } from "../../runs/inputs/agent-modules.ts";
+import { timeText } from "../data/bar-time.ts";
+import { withConsole } from "./agent-console.ts";
+import { type RecordedAnswer, serviceFindings } from "./answers.ts";
+import type { BacktestInputs } from "./backtest-inputs.ts";
+import { rerunChecks } from "./checks/rerun-checks.ts";
+import { compareLayers, type LayerRow, layersFinding } from "./layers/compare-layers.ts";
+import { type Checkpoint, OrderTape } from "./order-tape.ts";
+import { type BacktestOptions, type BacktestRecord, runBacktest, runWithServices } from "./run-backtest.ts";
+import type { BacktestSettings } from "./settings.ts";
+
+export interface Checks {
+  readonly isChecked: boolean;
+  readonly isThorough: boolean;
+  readonly isCompared: boolean;
+}
+
+interface Job extends Checks {
+  readonly file: string;
+  readonly inputs: BacktestInputs;
+  readonly settings: BacktestSettings;
+  readonly show?: (share: number, text: string) => void;
+}
+
+export interface CheckedBacktest {
+  readonly record: BacktestRecord;
+  readonly orders: readonly Checkpoint[];
+  readonly layers: LayerRow[] | undefined;
+  readonly answers: RecordedAnswer[];
+}
+
+/** Runs a backtest, then the reruns that check it. @throws {UserError} */
+export async function runChecked(job: Job): Promise<CheckedBacktest> {
+  const { file, inputs, settings, show, isChecked, isThorough, isCompared } = job;
+  let [phase, shownMs] = ["trading", 0];
+  const onProgress = (share: number, timeMs: number): void => {
+    if (performance.now() - shownMs < 100) return;
+    shownMs = performance.now();
+    show?.(share, `${timeText(timeMs).slice(0, 10)}  ${phase}`);
+  };
+  const options = { ...settings, ...inputs, onProgress };
+  const tape = new OrderTape();
+  const { record, answers } = await withConsole("stderr", () =>
+    runWithServices({ ...options, onCommand: tape.onCommand }, inputs.services),
+  );
+  const { checkpoints } = tape;
+  const rerun = async (change: Partial<BacktestOptions>): Promise<BacktestRecord> =>
+    runBacktest({ ...options, answers, agent: await loadFreshAgent(resolve(file)), ...change });
+  const subject = { record, checkpoints, settings, rerun, isThorough };
+  const findings = isChecked
+    ? await withConsole("nowhere", () => rerunChecks(subject, (check) => void (phase = `checking ${check}`)))
+    : [
+        {
+          check: "reruns",
+          severity: "note",
+          sentence: "Look-ahead, warm-up and delay were not checked: leave out --no-check.",
+        } as const,
+      ];
+  const layers = isCompared
+    ? await withConsole("nowhere", () => compareLayers(subject, inputs, (layer) => void (phase = `comparing ${layer}`)))
+    : undefined;
+  const compared = layers === undefined ? [] : [layersFinding(layers)];
+  return {
+    layers,
+    answers,
+    record: {
+      ...record,
+      findings: [...(record.findings ?? []), ...compared, ...findings, ...serviceFindings(answers)],
+    },
+    orders: checkpoints,
+  };
+}

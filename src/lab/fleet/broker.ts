@@ -1,0 +1,138 @@
+import { hash, randomUUID } from "node:crypto";
+import { isIP } from "node:net";
+import { hostname } from "node:os";
+import { fileURLToPath } from "node:url";
+import { Redis } from "ioredis";
+import { z } from "zod";
+import { messageOf } from "../../agents/guard/isolation.ts";
+import { UserError } from "../../core/errors.ts";
+import { printable } from "../../core/printable.ts";
+import { currentVersions } from "../../runs/manifest.ts";
+import { withoutSecrets } from "../../store/keys/secrets.ts";
+import { silenceMsMax } from "../../store/outage.ts";
+import { codeFiles } from "../backtest/backtest-manifest.ts";
+import { WORKER_URL } from "../sweep/sweep-thread.ts";
+import { JOB_MAIN } from "./job-process.ts";
+import type { QueueAddress } from "./queue-address.ts";
+
+/** How long Redis keeps files and results. */
+export const KEEP_SECONDS = 86_400;
+export const HEARTBEAT_MS = 1_000;
+export const KEY_PREFIX = "tradeswarm";
+const MEMBERS_KEY = `${KEY_PREFIX}:members`;
+
+/** A worker has slots, and a submitter has work. Every version must be able to read this. */
+const memberSchema = z.object({
+  name: z.string(),
+  version: z.string(),
+  slots: z.number(),
+  work: z.string().optional(),
+});
+export type Member = z.infer<typeof memberSchema>;
+
+/** What a fleet keeps in Redis besides jobs: its members and its files. Calls fail at once while Redis is away. */
+export class Broker {
+  readonly redis: Redis;
+  readonly self: Member;
+  /** Each version has its own queue, so no result ever comes from other code. */
+  readonly queueName: string;
+  readonly #address: QueueAddress;
+  #connectionError: Error | undefined;
+
+  constructor(address: QueueAddress, role: Pick<Member, "slots" | "work">) {
+    const { host, port, db, username, password, hasTls } = address;
+    const version = fleetVersion();
+    this.#address = address;
+    this.self = { name: `${hostname()}-${randomUUID().slice(0, 4)}`, version, ...role };
+    this.queueName = version.replaceAll(/\W+/g, "-");
+    this.redis = new Redis({
+      host,
+      port,
+      db,
+      username,
+      password,
+      ...(hasTls && { tls: isIP(host) === 0 ? { servername: host } : {} }),
+      lazyConnect: true,
+      enableOfflineQueue: false,
+      retryStrategy: () => null,
+      connectTimeout: silenceMsMax(),
+      socketTimeout: silenceMsMax(),
+      disconnectTimeout: 0,
+    }).on("error", (error: Error) => (this.#connectionError ??= error));
+  }
+
+  /** Does nothing while connected. */
+  async connect(): Promise<void> {
+    if (this.redis.status === "ready") return;
+    this.#connectionError = undefined;
+    await this.redis.connect();
+    // The client would carry on in database 0.
+    if (this.#address.db > 0) await this.redis.select(this.#address.db);
+    const [, major, minor] = /redis_version:(\d+)\.(\d+)/.exec(await this.redis.info("server")) ?? [];
+    if (Number(major) * 100 + Number(minor) < 602)
+      throw new UserError(`${this.#address.name}: expected Redis 6.2 or newer, found ${major}.${minor}`);
+  }
+
+  /** Renews this process's membership, by the clock of Redis. @returns all members */
+  async heartbeat(): Promise<Member[]> {
+    const [now] = (await this.redis.time()).map(Number);
+    const [, , members] = await Promise.all([
+      this.redis.zadd(MEMBERS_KEY, now + 1 + silenceMsMax() / 1000, JSON.stringify(this.self)),
+      this.redis.zremrangebyscore(MEMBERS_KEY, 0, now),
+      this.redis.zrangebyscore(MEMBERS_KEY, now, "+inf"),
+    ]);
+    return members.flatMap((text) => memberSchema.safeParse(JSON.parse(text)).data ?? []);
+  }
+
+  /** Uploads the blobs that Redis lacks, and keeps the others from expiring. */
+  async keep(blobs: ReadonlyMap<string, Buffer>): Promise<void> {
+    const entries = [...blobs];
+    const kept = await Promise.all(entries.map(([id]) => this.redis.expire(blobKey(id), KEEP_SECONDS)));
+    for (const [index, [id, bytes]] of entries.entries())
+      if (kept[index] === 0) await this.redis.set(blobKey(id), bytes, "EX", KEEP_SECONDS);
+  }
+
+  /** Says what a failed call means, in words that follow the queue's name. @throws {UserError} if waiting cannot help */
+  problemOf(error: unknown): string {
+    if (error instanceof UserError) throw error;
+    const { name, password } = this.#address;
+    const cause = (this.redis.status === "ready" ? error : (this.#connectionError ?? error)) as NodeJS.ErrnoException;
+    const text = printable(withoutSecrets(cause.code ?? messageOf(cause), [password || undefined])).slice(0, 200);
+    if (/WRONGPASS|NOAUTH/.test(cause.message))
+      throw new UserError(`${name} refused the login: check the password in the URL or in TRADESWARM_QUEUE_PASSWORD`);
+    if (/NOPERM|DB index|CERT/.test(text)) throw new UserError(`${name} cannot be used: ${text}`);
+    if (/Protocol error/.test(text)) throw new UserError(`${name} does not speak the Redis protocol`);
+    if (/\bOOM\b/.test(text)) return "is full (maxmemory)";
+    if (/time(?:d ?)?out/i.test(text)) return "does not answer";
+    return cause.name === "ReplyError" ? `refuses commands (${text})` : `is unreachable (${text})`;
+  }
+
+  async close(): Promise<void> {
+    if (this.redis.status === "ready")
+      await this.redis.zrem(MEMBERS_KEY, JSON.stringify(this.self)).catch(() => undefined);
+    this.redis.disconnect();
+  }
+}
+
+export async function readBlob(redis: Redis, id: string): Promise<Buffer> {
+  const bytes = await redis.getBuffer(blobKey(id));
+  if (bytes === null) throw new Error("the queue has lost the job's files");
+  return bytes;
+}
+
+function blobKey(id: string): string {
+  return `${KEY_PREFIX}:blob:${id}`;
+}
+
+/** Two checkouts can share a version number, so it includes a hash of the code that runs jobs. */
+function fleetVersion(): string {
+  const { tradeswarm, node } = currentVersions();
+  const code = hash(
+    "sha256",
+    [JOB_MAIN, fileURLToPath(WORKER_URL)]
+      .flatMap(codeFiles)
+      .map(({ sha256 }) => sha256)
+      .join(),
+  );
+  return `${tradeswarm}+${code.slice(0, 12)} on Node ${node.split(".")[0]}`;
+}

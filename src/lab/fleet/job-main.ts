@@ -1,0 +1,102 @@
+import { rmSync } from "node:fs";
+import { resolve } from "node:path";
+import { pathToFileURL } from "node:url";
+import { messageOf } from "../../agents/guard/isolation.ts";
+import { assert } from "../../core/assert.ts";
+import { UserError } from "../../core/errors.ts";
+import { hashFile } from "../../runs/inputs/load-files.ts";
+import { mirror } from "../../store/s3/mirror.ts";
+import { openStore } from "../../store/s3/open-store.ts";
+import { isStoreUrl } from "../../store/s3/store-paths.ts";
+import { loadInputs } from "../backtest/backtest-inputs.ts";
+import { runChecked } from "../backtest/checked-backtest.ts";
+import { spooledBars } from "../data/spooled-bars.ts";
+import { runHere } from "../study/run-study.ts";
+import { SweepThread } from "../sweep/sweep-thread.ts";
+import type { AgentWork, Outcome, Results, StudyWork, Task, Work } from "./work.ts";
+
+// The process in which a worker runs the jobs of one parcel. Its argument is the folder with the parcel's files.
+
+/** The first message also carries the work. */
+export interface JobRequest {
+  readonly task: Task;
+  readonly work: Work | undefined;
+}
+
+/** A fault is this machine's failure, so another worker may succeed. */
+export type JobReply = Outcome | { readonly fault: string };
+
+type Runner = (task: Task) => Promise<Results[Task["kind"]]>;
+
+const folder = process.argv[2];
+let runner: Runner | undefined;
+
+// The worker gets these signals too, and lets the job finish.
+for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => undefined);
+process.on("disconnect", () => {
+  rmSync(folder, { recursive: true, force: true });
+  process.kill(process.pid, "SIGKILL");
+});
+process.on(
+  "message",
+  (request: JobRequest) => void answer(request).then((reply) => process.send?.(reply, () => undefined)),
+);
+
+async function answer({ task, work }: JobRequest): Promise<JobReply> {
+  try {
+    if (work !== undefined) runner = await (work.kind === "study" ? openStudy(work) : openAgent(work));
+    assert(runner !== undefined, "the first request carries the work");
+    return { result: await runner(task) };
+  } catch (error) {
+    if (!(error instanceof UserError)) return { fault: messageOf(error) };
+    const text = withoutFolder(error.describe());
+    return runner === undefined ? { fault: text } : { refusal: text };
+  }
+}
+
+async function openAgent({ name, sources, settings, sha256, facts, funding: rates }: AgentWork): Promise<Runner> {
+  const file = resolve(folder, sources.agent);
+  const loaded = await loadInputs({ ...sources, agent: file, data: await Promise.all(sources.data.map(localPath)) });
+  if (loaded.sha256 !== sha256) throw changed(sources.data.join(", "));
+  const series = [loaded.bars, ...loaded.others].map(({ source }, index) => ({ ...source, facts: facts[index] }));
+  const funding = rates && { ...rates, timeMs: Float64Array.from(rates.timeMs), rate: Float64Array.from(rates.rate) };
+  const thread = new SweepThread(
+    { agentPath: file, name, bars: series[0], others: series.slice(1), book: loaded.book, sha256, funding, settings },
+    new AbortController().signal,
+  );
+  return async (task) => {
+    assert(task.kind !== "study", "a task fits its work");
+    if (task.kind === "backtest") {
+      const [bars, ...others] = series.map((source) => spooledBars(source));
+      return runChecked({ ...task, file, settings, inputs: { ...loaded, name, bars, others, funding } });
+    }
+    const result = await thread.run(task);
+    return "failure" in result ? { failure: withoutFolder(result.failure) } : result;
+  };
+}
+
+async function openStudy({ name, file, data, sha256 }: StudyWork): Promise<Runner> {
+  const { findStudy } = await import("../studies/registry.ts");
+  const input = { file: file && resolve(folder, file), data: data && (await localPath(data)) };
+  if (input.data !== undefined && (await hashFile(input.data)) !== sha256) throw changed(input.data);
+  const run = runHere(findStudy(name));
+  return (task) => {
+    assert(task.kind === "study", "a task fits its work");
+    return run({ ...task, input });
+  };
+}
+
+async function localPath(source: string): Promise<string> {
+  if (!isStoreUrl(source)) return resolve(folder, source);
+  using store = await openStore();
+  return await mirror(store, source);
+}
+
+function changed(data: string): UserError {
+  return new UserError(`${data} is not the data that the job was submitted with`);
+}
+
+function withoutFolder(text: string): string {
+  const code = resolve(folder, "code");
+  return text.replaceAll(`${pathToFileURL(code).href}/`, "").replaceAll(`${code}/`, "");
+}

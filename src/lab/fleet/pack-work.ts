@@ -1,0 +1,127 @@
+import { hash } from "node:crypto";
+import { readFileSync, realpathSync, statSync } from "node:fs";
+import { createRequire } from "node:module";
+import { basename, dirname, isAbsolute, relative, resolve, sep } from "node:path";
+import { UserError } from "../../core/errors.ts";
+import { modulesOf } from "../../runs/inputs/agent-modules.ts";
+import { hashFile } from "../../runs/inputs/load-files.ts";
+import { readScenarioFile } from "../../runs/inputs/read-scenario.ts";
+import { storeUrlOf, writerSuffix } from "../../store/s3/store-paths.ts";
+import type { BacktestInputs, BacktestSources } from "../backtest/backtest-inputs.ts";
+import type { BacktestSettings } from "../backtest/settings.ts";
+import { dataFiles } from "../data/read-files.ts";
+import type { StudyInput } from "../study/study.ts";
+import type { AgentWork, Parcel, StudyWork, Work } from "./work.ts";
+
+const MIB = 2 ** 20;
+/** Redis keeps them in memory. */
+const FILE_BYTES_MAX = 128 * MIB;
+/** Small enough to cross a slow line before it counts as silent. */
+const CHUNK_BYTES = MIB / 4;
+const RELATIVE_REQUIRE = /\brequire\s*\(\s*["'](\.{1,2}\/[^"'\n]+)["']/g;
+
+/** Packs what a worker needs for a backtest or a sweep. @throws {UserError} */
+export function packAgent(sources: BacktestSources, inputs: BacktestInputs, settings: BacktestSettings): Parcel {
+  const { name, sha256, bars, others, funding } = inputs;
+  const packer = new Packer();
+  const agent = packer.addCode(codeOf(realpathSync(sources.agent)));
+  const data = sources.data.map((path, index) => packer.addData(path, index));
+  return packer.finish({
+    kind: "agent",
+    name,
+    sources: { ...sources, agent, data, funding: undefined },
+    sha256,
+    facts: [bars, ...others].map(({ source }) => source.facts),
+    funding: funding && { ...funding, timeMs: [...funding.timeMs], rate: [...funding.rate] },
+    settings,
+  });
+}
+
+/** @throws {UserError} */
+export async function packStudy(name: string, { file, data }: StudyInput): Promise<Parcel> {
+  const packer = new Packer();
+  if (data !== undefined) requireFile(data);
+  return packer.finish({
+    kind: "study",
+    name,
+    file: file && packer.addCode(scenarioFiles(file)),
+    data: data && packer.addData(data, 0),
+    sha256: data && (await hashFile(data)),
+  });
+}
+
+class Packer {
+  readonly #files: Record<string, string[]> = {};
+  readonly #blobs = new Map<string, Buffer>();
+  #bytes = 0;
+
+  /** Keeps the files' places relative to each other. @returns the first one's path on a worker */
+  addCode(paths: readonly string[]): string {
+    let root = dirname(paths[0]);
+    for (const path of paths) while (relative(root, path).startsWith(`..${sep}`)) root = dirname(root);
+    return paths.map((path) => this.#add(path, `code/${relative(root, path).replaceAll(sep, "/")}`))[0];
+  }
+
+  /** Data in a store stays there. What is in an outbox has not reached the store yet. */
+  addData(path: string, index: number): string {
+    const url = storeUrlOf(path);
+    if (url !== undefined && writerSuffix(path) === "") return url;
+    const name = `data/${index}/${basename(resolve(path))}`;
+    for (const file of dataFiles([path])) this.#add(file, file === path ? name : `${name}/${basename(file)}`);
+    return name;
+  }
+
+  finish(work: AgentWork | StudyWork): Parcel {
+    const whole: Work = { ...work, files: this.#files };
+    return { id: this.#addBlob(Buffer.from(JSON.stringify(whole))), blobs: this.#blobs };
+  }
+
+  #add(path: string, name: string): string {
+    this.#bytes += statSync(path).size;
+    if (this.#bytes > FILE_BYTES_MAX)
+      throw new UserError(
+        `${path}: a queue carries at most ${FILE_BYTES_MAX / MIB} MiB of files, found ${Math.ceil(this.#bytes / MIB)}: copy the data to a store with tradeswarm upload, and name it as s3://…`,
+      );
+    const bytes = readFileSync(path);
+    this.#files[name] = Array.from({ length: Math.ceil(bytes.length / CHUNK_BYTES) }, (_, index) =>
+      this.#addBlob(bytes.subarray(index * CHUNK_BYTES, (index + 1) * CHUNK_BYTES)),
+    );
+    return name;
+  }
+
+  #addBlob(bytes: Buffer): string {
+    const id = hash("sha256", bytes);
+    this.#blobs.set(id, bytes);
+    return id;
+  }
+}
+
+/** A module, then all that it imports or requires by relative paths. */
+function codeOf(path: string): string[] {
+  const found = new Set(modulesOf(path));
+  for (const file of found) {
+    for (const [, specifier] of readFileSync(file, "utf8").matchAll(RELATIVE_REQUIRE)) {
+      try {
+        for (const module of modulesOf(createRequire(file).resolve(specifier))) found.add(module);
+      } catch {
+        // The call is in a comment, or would fail here as well.
+      }
+    }
+  }
+  return [...found];
+}
+
+function scenarioFiles(file: string): string[] {
+  const named: string[] = [];
+  const { agents } = readScenarioFile(file, (path) => void named.push(path));
+  const locate = (path: string): string => {
+    if (isAbsolute(path)) throw new UserError(`${file}: --queue needs paths relative to the scenario, found ${path}`);
+    return requireFile(resolve(dirname(file), path));
+  };
+  return [...new Set([resolve(file), ...named.map(locate), ...agents.flatMap((group) => codeOf(locate(group.file)))])];
+}
+
+function requireFile(path: string): string {
+  if (statSync(path, { throwIfNoEntry: false })?.isFile() === true) return path;
+  throw new UserError(`there is no file ${path}`);
+}

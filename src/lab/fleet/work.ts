@@ -1,0 +1,60 @@
+import type { BacktestSources } from "../backtest/backtest-inputs.ts";
+import type { CheckedBacktest, Checks } from "../backtest/checked-backtest.ts";
+import type { BacktestSettings } from "../backtest/settings.ts";
+import type { BarFacts, Funding } from "../data/bar-types.ts";
+import type { ArmRunner, ArmTask } from "../study/run-study.ts";
+import type { RunAnswer, RunTask } from "../sweep/sweep-worker.ts";
+
+/** What all jobs of one command share, as JSON. Paths are relative to a worker's scratch folder, or `s3://` URLs. */
+export type Work = (AgentWork | StudyWork) & {
+  /** The hashes of each file's chunks, by its path. */
+  readonly files: Readonly<Record<string, readonly string[]>>;
+};
+
+export interface AgentWork {
+  readonly kind: "agent";
+  readonly name: string;
+  readonly sources: BacktestSources;
+  /** Of the data files. */
+  readonly sha256: string;
+  /** Of each instrument. They depend on the files' names and times, which differ on a worker. */
+  readonly facts: readonly BarFacts[];
+  readonly funding:
+    | { readonly timeMs: number[]; readonly rate: number[]; readonly defects: Funding["defects"] }
+    | undefined;
+  readonly settings: BacktestSettings;
+}
+
+export interface StudyWork {
+  readonly kind: "study";
+  readonly name: string;
+  readonly file: string | undefined;
+  readonly data: string | undefined;
+  readonly sha256: string | undefined;
+}
+
+/** Work and its files, each under its hash. */
+export interface Parcel {
+  readonly id: string;
+  readonly blobs: ReadonlyMap<string, Buffer>;
+}
+
+export type Task =
+  | ({ readonly kind: "sweep" } & RunTask)
+  | ({ readonly kind: "study" } & Omit<ArmTask, "input">)
+  | ({ readonly kind: "backtest" } & Checks);
+
+export interface Results {
+  readonly sweep: RunAnswer;
+  readonly study: Awaited<ReturnType<ArmRunner>>;
+  readonly backtest: CheckedBacktest;
+}
+
+export interface JobData {
+  /** The id of a parcel. */
+  readonly work: string;
+  readonly task: Task;
+}
+
+/** A refusal is an error that a local run would have ended with, too. */
+export type Outcome = { readonly result: Results[Task["kind"]] } | { readonly refusal: string };

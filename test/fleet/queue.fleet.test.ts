@@ -1,0 +1,241 @@
+import { appendFileSync, cpSync, globSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { afterEach, beforeAll, beforeEach, expect, test, vi } from "vitest";
+
+import { scenarioText } from "../../src/testing/scenario-text.ts";
+import { ROOT, type Started, Workplace } from "../e2e/command-line.ts";
+import { describeWithPrograms } from "../programs.ts";
+import { PASSWORD, RealRedis, REDIS, startIn, until } from "./servers.ts";
+
+const [home, away, signals, checkout] = [new Workplace(), new Workplace(), new Workplace(), new Workplace()];
+const otherVersion = new Workplace({ launcher: checkout.file("bin/tradeswarm.js") });
+
+/** It logs each start, and stops on day 4 for as long as the file `gate` exists. */
+const AGENT = `import { appendFileSync, existsSync } from "node:fs";
+import { qty } from "../lib/qty.ts";
+let bars = 0;
+export default ({ market, parameters: { day = 1 } }) => ({
+  onBar(agent) {
+    if (day === "throw") throw new Error("no");
+    if (day === "crash") process.getBuiltinModule("child_process").execSync("kill -9 " + process.pid);
+    if (++bars !== day) return;
+    appendFileSync(${JSON.stringify(signals.file("starts"))}, String(day));
+    while (day === 4 && existsSync(${JSON.stringify(signals.file("gate"))}))
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
+    agent.submit(market, { side: "buy", qty: qty(agent), orderType: "market" });
+  },
+});`;
+const SWEEP = "sweep agents/a.ts --data days.csv --vary day=1..8 --walk-forward 100:100 --timeout 10m --json";
+const BACKTEST = "backtest agents/a.ts --data days.csv --json";
+
+describeWithPrograms(REDIS, "work on a real Redis", () => {
+  let redis: RealRedis;
+  let localSweep: unknown;
+  const worker = (place = away): Started => startIn(place, `worker --queue ${redis.url} --workers 1`);
+  const submit = (line: string): Started => startIn(home, `${line} --queue ${redis.url}`);
+  const starts = (): string => readFileSync(signals.file("starts"), "utf8");
+  const openGate = (): void => rmSync(signals.file("gate"), { force: true });
+
+  function writeFiles(): void {
+    home.write("agents/a.ts", AGENT);
+    home.write(
+      "lib/qty.ts",
+      `import most from "./most.cjs";\nexport const qty = (agent): string => String(agent.random("qty").integer(1, most));`,
+    );
+    home.write("lib/most.cjs", `module.exports = require("./table").most;`);
+    home.write("lib/table.json", `{ "most": 20 }`);
+    home.write("days.csv", `${readFileSync(join(ROOT, "examples/synthetic-1d.csv"), "utf8")}a damaged line\n`);
+  }
+
+  async function local(line: string): Promise<unknown> {
+    const result = await resultOf({ ended: home.run(...line.split(" ")) });
+    rmSync(home.file("runs"), { recursive: true });
+    return result;
+  }
+
+  async function sweepUpToGate(): Promise<{ first: Started; sweep: Started }> {
+    signals.write("gate", "");
+    const [first, sweep] = [worker(), submit(SWEEP)];
+    await until(() => starts().includes("4"));
+    return { first, sweep };
+  }
+
+  beforeAll(async () => {
+    writeFiles();
+    localSweep = await local(SWEEP);
+  });
+
+  beforeEach(async () => {
+    vi.stubEnv("TRADESWARM_OUTAGE_TIMEOUT", "12s");
+    writeFiles();
+    signals.write("starts", "");
+    rmSync(home.file("runs"), { recursive: true, force: true });
+    redis = await new RealRedis().start();
+  });
+
+  afterEach(async () => {
+    openGate();
+    await redis.close();
+  });
+
+  test("two workers run each job once for two submitters, and no password is printed or stored", async () => {
+    const workers = [worker(), worker()];
+    for (const sweep of [submit(SWEEP), submit(`${SWEEP} --runs runs/second`)])
+      expect(await resultOf(sweep)).toEqual(localSweep);
+    for (const { child } of workers) child.kill("SIGTERM");
+    const outputs = await Promise.all(workers.map(({ ended }) => ended));
+    expect(outputs).toMatchObject([{ code: 0 }, { code: 0 }]);
+    const ids = outputs.flatMap(({ stderr }) => stderr.match(/job-\w+/g) ?? []);
+    expect(new Set(ids).size).toBe(starts().length);
+    const stored = globSync(home.file("runs/**/*.*")).map((path) => readFileSync(path, "latin1"));
+    expect(stored.join()).toContain("tradeswarm sweep");
+    expect(JSON.stringify([stored, outputs])).not.toContain(PASSWORD);
+  });
+
+  test("a backtest runs without the submitter's files, equals a local one, and replays", async () => {
+    const line = `${BACKTEST} --compare`;
+    const expected = await local(line);
+    const backtest = submit(line);
+    await backtest.waitForLog("waiting for a worker");
+    for (const name of ["agents", "lib", "days.csv"]) rmSync(home.file(name), { recursive: true });
+    worker();
+    expect(await resultOf(backtest)).toEqual(expected);
+    writeFiles();
+    expect(await home.json("replay", "runs/latest")).toMatchObject({ proof: "equal" });
+    expect(readFileSync(home.file("runs/latest/backtest.json"), "utf8")).not.toContain(PASSWORD);
+    await submit(line).waitForLog("0 jobs run, 1 already done");
+    await submit(`${line} --no-cache`).waitForLog("1 job run, 0 already done");
+    home.write("lib/table.json", `{ "most": 2 }`);
+    await submit(line).waitForLog("1 job run, 0 already done");
+  });
+
+  test("a study takes its scenario and agents along, and equals a local one", async () => {
+    cpSync(join(ROOT, "examples/touch-maker.ts"), home.file("agents/maker.ts"));
+    home.write("worlds/s.yaml", scenarioText({ duration: "1h", agents: ["{ file: ../agents/maker.ts, name: own }"] }));
+    const line = "study stylised-facts worlds/s.yaml --seeds 2 --set impact=0 --json";
+    const expected = await local(`${line} --workers 1`);
+    const study = submit(line);
+    await study.waitForLog("waiting for a worker");
+    for (const name of ["agents", "worlds"]) rmSync(home.file(name), { recursive: true });
+    worker();
+    expect(await resultOf(study)).toEqual(expected);
+  });
+
+  test("another worker takes over the job of a killed one", async () => {
+    const { first, sweep } = await sweepUpToGate();
+    first.child.kill("SIGKILL");
+    await until(() => first.child.signalCode);
+    openGate();
+    worker();
+    expect(await resultOf(sweep)).toEqual(localSweep);
+    expect(starts().slice(0, 9).split("").sort().join("")).toBe("123445678");
+  });
+
+  test("a killed submitter resumes from the queue alone", async () => {
+    const { sweep } = await sweepUpToGate();
+    sweep.child.kill("SIGKILL");
+    await sweep.ended;
+    rmSync(home.file("runs"), { recursive: true, force: true });
+    openGate();
+    await until(() => starts().includes("8"));
+    const again = submit(SWEEP);
+    expect(await resultOf(again)).toEqual(localSweep);
+    expect((await again.ended).stderr).toMatch(/[78] already done/);
+  });
+
+  test("an interrupt withdraws waiting jobs, and a stopped worker finishes its own", async () => {
+    const { first, sweep } = await sweepUpToGate();
+    sweep.child.kill("SIGINT");
+    expect((await sweep.ended).code).toBe(130);
+    expect(await redis.call("keys *:wait")).toBe("");
+    first.child.kill("SIGTERM");
+    await first.waitForLog("stopping after");
+    openGate();
+    expect((await first.ended).stderr.match(/finished/g)).toHaveLength(4);
+  });
+
+  test.each<[string, string, () => unknown, () => unknown]>([
+    ["killed and restarted empty", "is unreachable", () => redis.kill(), () => redis.start()],
+    [
+      "killed and restarted from a snapshot",
+      "is unreachable",
+      () => redis.call("save").then(() => redis.kill()),
+      () => redis.start(),
+    ],
+    [
+      "cut off, then slow",
+      "does not answer",
+      () => (redis.line.isSilent = true),
+      () => Object.assign(redis.line, { isSilent: false, pauseMs: 100 }),
+    ],
+    ["full", "is full", () => redis.call("config set maxmemory 1"), () => redis.call("config set maxmemory 0")],
+  ])("a sweep survives a Redis that is %s", async (_name, warning, fail, recover) => {
+    const { first, sweep } = await sweepUpToGate();
+    await fail();
+    openGate();
+    await Promise.all([sweep.waitForLog(warning), first.waitForLog(warning)]);
+    await recover();
+    expect(await resultOf(sweep)).toEqual(localSweep);
+  });
+
+  test("a submitter gives up on a Redis that stays away, and a worker can still be stopped", async () => {
+    vi.stubEnv("TRADESWARM_OUTAGE_TIMEOUT", "2s");
+    const { first, sweep } = await sweepUpToGate();
+    await redis.kill();
+    await expectEnd(sweep, 1, /is unreachable .*gave up after 2 s/);
+    first.child.kill("SIGTERM");
+    await expectEnd(first, 0, /is unreachable/);
+  });
+
+  test("a worker of another version gets no job, and both sides say so", async () => {
+    for (const name of ["bin", "src", "package.json"])
+      cpSync(join(ROOT, name), checkout.file(name), { recursive: true });
+    symlinkSync(join(ROOT, "node_modules"), checkout.file("node_modules"));
+    appendFileSync(checkout.file("src/lab/backtest/bar-loop.ts"), "// edited\n");
+    const other = worker(otherVersion);
+    await other.waitForLog("takes jobs");
+    vi.stubEnv("TRADESWARM_OUTAGE_TIMEOUT", "3s");
+    await expectEnd(submit(BACKTEST), 1, /expected version .*, found .*has no worker of version/s);
+    await other.waitForLog("another version");
+    expect(starts()).toBe("");
+  });
+
+  test("an agent that throws or crashes fails its command, and not the worker", async () => {
+    worker();
+    await expectEnd(submit(`${BACKTEST} --set day=crash`), 1, /failed 3 times.*SIGKILL/);
+    await expectEnd(submit(`${BACKTEST} --set day=throw`), 2, /failed in onBar.*\(agents\/a\.ts:\d/s);
+    expect(await resultOf(submit("sweep agents/a.ts --data days.csv --vary day=1,throw --json"))).toMatchObject({
+      failures: [{ parameters: { day: "throw" } }],
+      variants: [{ parameters: { day: 1 } }],
+    });
+  });
+
+  test("a worker that lacks a package leaves the jobs to one that has it", async () => {
+    for (const place of [home, signals]) place.write("node_modules/extra/index.js", "");
+    home.write("agents/a.ts", `import "extra";\n${AGENT}`);
+    await Promise.all([worker(), worker(signals)].map((each) => each.waitForLog("takes jobs")));
+    const sweep = submit(SWEEP);
+    expect(await resultOf(sweep)).toEqual(localSweep);
+    await sweep.waitForLog("Cannot find package 'extra'");
+  });
+
+  test("a wrong password or database is an error at once", async () => {
+    await expectEnd(startIn(away, `worker --queue ${redis.url.replace("@", "x@")}`), 2, /refused the login/);
+    vi.stubEnv("TRADESWARM_QUEUE_PASSWORD", PASSWORD);
+    await expectEnd(startIn(home, `${BACKTEST} --queue ${redis.url.replace(`:${PASSWORD}@`, "")}/99`), 2, /DB index/);
+  });
+});
+
+async function resultOf({ ended }: Pick<Started, "ended">): Promise<unknown> {
+  const { code, stdout, stderr } = await ended;
+  if (code !== 0) throw new Error(`ended with ${code}: ${stderr}`);
+  expect(stdout + stderr).not.toContain(PASSWORD);
+  return { ...(JSON.parse(stdout) as object), run: undefined };
+}
+
+async function expectEnd({ ended }: Started, expected: number, message: RegExp): Promise<void> {
+  const { code, stderr } = await ended;
+  expect(stderr).toMatch(message);
+  expect(stderr).not.toContain(PASSWORD);
+  expect(code).toBe(expected);
+}

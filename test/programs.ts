@@ -1,0 +1,27 @@
+import { existsSync } from "node:fs";
+import { delimiter, join } from "node:path";
+
+import { describe, test } from "vitest";
+
+/**
+ * Describes tests that need external programs. If one is missing, a skipped test stands in their place and a line on
+ * stderr says so. Where `CI` is set, that is an error.
+ * @param programs how to install each, by its name
+ */
+export function describeWithPrograms(
+  programs: Readonly<Record<string, string>>,
+  name: string,
+  define: () => void,
+): void {
+  const folders = (process.env["PATH"] ?? "").split(delimiter);
+  const missing = Object.keys(programs).find((program) => !folders.some((folder) => existsSync(join(folder, program))));
+  if (missing !== undefined) {
+    const problem = `there is no ${missing} (${programs[missing]})`;
+    if (process.env["CI"] !== undefined) throw new Error(problem);
+    process.stderr.write(`\nSKIPPED: ${problem}, so not proven: ${name}\n`);
+  }
+  describe.skipIf(missing !== undefined)(name, () => {
+    if (missing === undefined) define();
+    else test(`needs ${missing}`, () => {});
+  });
+}
