@@ -20,6 +20,8 @@ export interface ExchangeSpec {
     readonly quote: string;
     /** Only for a pool, which has no tick of its own. */
     readonly tick?: string | undefined;
+    /** Tokens that a swap passes between base and quote, each with the fee of the pool before it. */
+    readonly via?: readonly { readonly token: string; readonly fee?: number | undefined }[] | undefined;
   }[];
 }
 

@@ -18,7 +18,7 @@ import { parseScenario } from "../../src/world/scenario/parse.ts";
 /** One WETH. */
 const BUY = { side: "buy", qtyLots: 10_000, orderType: "market" } as const;
 
-async function setUp(exchange: string) {
+async function setUp(exchange: string, base = "symbol: ETHUSD, base: WETH, referencePrice: 2500") {
   const rig = new LiveDesk(`
 version: 1
 name: pool
@@ -27,7 +27,7 @@ venues:
   - name: POOL
     exchange: ${exchange}
     wallet: local
-    instruments: [{ symbol: ETHUSD, base: WETH, quote: USDC, tick: 0.01, lot: 0.0001, referencePrice: 2500 }]
+    instruments: [{ ${base}, quote: USDC, tick: 0.01, lot: 0.0001 }]
 agents: [{ name: trader, file: agent.ts, desk: alpha, timeout: 1m }]
 desks:
   - { name: alpha, reconcileEvery: 1s, cash: { USDC: 1 }, limits: [{ scope: portfolio, limit: grossExposureMax, value: 6000 }] }
@@ -104,6 +104,22 @@ desks:
     },
   };
 }
+
+test("a desk buys and sells over two hops with different fees", async () => {
+  const base = "symbol: BTCUSD, base: WBTC, via: [{ token: WETH, fee: 3000 }], referencePrice: 100000";
+  const { rig, chain, pooled, holds, balances } = await setUp("uniswap-v3-500", base);
+  expect(rig.desk.path.risk.desk.references[0].askTicks / 100).toBeCloseTo(100_000 / 0.997 / 0.9995, 0);
+  for (const [side, heldLots] of [
+    ["buy", 100],
+    ["sell", 0],
+  ] as const) {
+    rig.wanted.push({ ...BUY, side, qtyLots: 100 });
+    await pooled(2);
+    await chain.mine(4);
+    await holds(heldLots, 0);
+    await balances();
+  }
+});
 
 test("a desk buys in a V3 pool within its limits, flattens, and leaves no allowance", async () => {
   const { rig, chain, market, pooled, holds, balances } = await setUp("uniswap-v3-500");

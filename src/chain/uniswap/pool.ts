@@ -66,6 +66,11 @@ export function isToken0(token: Address, other: Address): boolean {
   return BigInt(token) < BigInt(other);
 }
 
+export function reversed(route: Route): Route {
+  const tokens = route.tokens.toReversed();
+  return route.version === 2 ? { version: 2, tokens } : { version: 3, tokens, fees: route.fees.toReversed() };
+}
+
 /** The route through one pool. */
 export function routeThrough(pool: Pool, { zeroForOne }: Pick<PoolSwap, "zeroForOne">): Route {
   const tokens = zeroForOne ? [pool.token0, pool.token1] : [pool.token1, pool.token0];

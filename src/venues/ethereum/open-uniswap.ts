@@ -1,5 +1,6 @@
 import { endpointsOf, verifyChain } from "../../chain/wallet/connect.ts";
 import { bySymbol, readSettings, walletFolder } from "../../chain/wallet/settings.ts";
+import type { Route } from "../../chain/uniswap/pool.ts";
 import { findPools } from "../../chain/uniswap/read-pool.ts";
 import { UserError } from "../../core/errors.ts";
 import type { Exchange, ExchangeSpec } from "../connector.ts";
@@ -7,7 +8,7 @@ import { poolFeed } from "./pool-feed.ts";
 import { PoolMarket } from "./pool-market.ts";
 import { SwapConnector } from "./swap-connector.ts";
 
-/** Uniswap on a wallet's chain, with one pool per instrument. @throws {UserError} if the chain or a pool is not as expected */
+/** Uniswap on a wallet's chain, with one route per instrument. @throws {UserError} if the chain or a pool is not as expected */
 export async function openUniswap({ name, exchange, wallet = "", instruments }: ExchangeSpec): Promise<Exchange> {
   const settings = readSettings(walletFolder(wallet));
   const [, version, fee] = exchange.split("-");
@@ -22,15 +23,16 @@ export async function openUniswap({ name, exchange, wallet = "", instruments }: 
   const markets: Record<string, PoolMarket> = {};
   for (const instrument of instruments) {
     const [base, quote] = [instrument.base, instrument.quote].map((symbol) => bySymbol(settings.policy.tokens, symbol));
-    const tokens = [base.address, quote.address];
-    const [key] = await endpoints.agreed(`the pool of ${instrument.symbol}`, (client) =>
-      findPools(
-        client,
-        { v2Factory: factory, v3Factory: factory },
-        version === "v2" ? { version: 2, tokens } : { version: 3, tokens, fees: [Number(fee)] },
-      ),
+    const { via = [] } = instrument;
+    const tokens = [base, ...via.map(({ token }) => bySymbol(settings.policy.tokens, token)), quote].map(
+      ({ address }) => address,
     );
-    markets[instrument.symbol] = new PoolMarket({ base, quote, key, router, tick: instrument.tick ?? "0" });
+    const fees = [...via.map((hop) => hop.fee ?? Number(fee)), Number(fee)];
+    const route: Route = version === "v2" ? { version: 2, tokens } : { version: 3, tokens, fees };
+    const keys = await endpoints.agreed(`the pool of ${instrument.symbol}`, (client) =>
+      findPools(client, { v2Factory: factory, v3Factory: factory }, route),
+    );
+    markets[instrument.symbol] = new PoolMarket({ base, quote, route, keys, router, tick: instrument.tick ?? "0" });
   }
   return { feed: poolFeed(settings, markets), connector: () => new SwapConnector(settings, markets) };
 }

@@ -28,9 +28,9 @@ export function poolFeed(settings: WalletSettings, markets: Readonly<Record<stri
     createLines: (providers) =>
       providers.map((options) => poolLine(markets[options.symbol], endpointsOf(settings, options.log), options)),
     read: (text, instrument, { receiveNs }) => {
-      const pool = parseExactJson(text) as Pool;
+      const pools = parseExactJson(text) as Pool[];
       const [bids, asks] = (["sell", "buy"] as const).map((side) =>
-        levelsOf(markets[instrument.symbol], pool, side, instrument),
+        levelsOf(markets[instrument.symbol], pools, side, instrument),
       );
       const marks = { sequence: 0, firstSequence: 0, previousSequence: 0, checksum: undefined };
       return [{ kind: "bookSnapshot", market: instrument.market, eventNs: receiveNs, receiveNs, bids, asks, ...marks }];
@@ -41,7 +41,7 @@ export function poolFeed(settings: WalletSettings, markets: Readonly<Record<stri
 /** Each level doubles the size so far, at the price of what it adds, rounded against the taker. */
 function levelsOf(
   market: PoolMarket,
-  pool: Pool,
+  pools: readonly Pool[],
   side: "buy" | "sell",
   { tick, lot }: Pick<Instrument, "tick" | "lot">,
 ): { priceTicks: number; lots: number }[] {
@@ -49,7 +49,7 @@ function levelsOf(
   const lotAmount = parseUnits(lot.text, market.base.decimals);
   let before = { lots: 0, value: 0n };
   for (let total = 1; total <= LOTS_MAX; total *= 2) {
-    const value = market.quoteFor(pool, side, BigInt(total) * lotAmount);
+    const value = market.quoteFor(pools, side, BigInt(total) * lotAmount);
     if (value === undefined) break;
     const lots = total - before.lots;
     const [numerator, denominator] = market.ticksOf(
@@ -76,20 +76,20 @@ function poolLine(market: PoolMarket, endpoints: Endpoints, options: FeedLineOpt
     const own = session;
     if (own === undefined || own.isReading) return;
     own.isReading = true;
-    const pool = await endpoints
+    const pools = await endpoints
       .head()
       .then((head) => market.stateAt(endpoints, head))
       .catch((error: unknown) => error as Error);
     own.isReading = false;
     if (own !== session) return;
-    if (pool instanceof Error) {
-      if (own.isUp) options.log(pool.message);
+    if (pools instanceof Error) {
+      if (own.isUp) options.log(pools.message);
       close();
       return options.onDown();
     }
     if (!own.isUp) options.onUp();
     own.isUp = true;
-    options.onText(exactJson(pool));
+    options.onText(exactJson(pools));
   };
   return {
     open: () => {

@@ -3,7 +3,7 @@ import type { Call } from "../../chain/call.ts";
 import { amountText, parseAmount, type Token } from "../../chain/erc20.ts";
 import type { Endpoints, Header } from "../../chain/rpc/endpoints.ts";
 import type { ExpectedChange } from "../../chain/transactions/simulation.ts";
-import { isToken0, type Pool, routeThrough } from "../../chain/uniswap/pool.ts";
+import { type Pool, reversed, type Route } from "../../chain/uniswap/pool.ts";
 import { type PoolKey, readPool } from "../../chain/uniswap/read-pool.ts";
 import { swapCall } from "../../chain/uniswap/swaps.ts";
 import { quoteInTwins } from "../../chain/uniswap/twin.ts";
@@ -13,37 +13,49 @@ import { FINEST_DECIMALS, nearestUnits } from "../remote/exchange-amounts.ts";
 
 type Side = ExchangeOrderRequest["side"];
 
-/** One pool as an instrument. The base amount of a swap is always the exact one, so that fills are whole lots. */
+/** A route through pools as an instrument. The base amount is always the exact one, so that fills are whole lots. */
 export class PoolMarket {
   readonly base: Token;
   readonly quote: Token;
-  readonly key: PoolKey;
+  /** From the base token to the quote token, like `keys`. */
+  readonly route: Route;
+  readonly keys: readonly PoolKey[];
   readonly router: Address;
   readonly tick: string;
-  #last: { readonly hash: Hash; readonly pool: Pool } | undefined;
+  #last: { readonly hash: Hash; readonly pools: readonly Pool[] } | undefined;
 
-  constructor({ base, quote, key, router, tick }: Pick<PoolMarket, "base" | "quote" | "key" | "router" | "tick">) {
+  constructor({
+    base,
+    quote,
+    route,
+    keys,
+    router,
+    tick,
+  }: Pick<PoolMarket, "base" | "quote" | "route" | "keys" | "router" | "tick">) {
     this.base = base;
     this.quote = quote;
-    this.key = key;
+    this.route = route;
+    this.keys = keys;
     this.router = router;
     this.tick = tick;
   }
 
-  async stateAt(endpoints: Endpoints, { hash }: Header): Promise<Pool> {
-    if (this.#last?.hash === hash) return this.#last.pool;
-    const pool = await endpoints.agreed(`the pool ${this.key.address}`, (client) =>
-      readPool(client, this.key, { blockHash: hash }),
+  async stateAt(endpoints: Endpoints, { hash }: Header): Promise<readonly Pool[]> {
+    if (this.#last?.hash === hash) return this.#last.pools;
+    const pools = await Promise.all(
+      this.keys.map((key) =>
+        endpoints.agreed(`the pool ${key.address}`, (client) => readPool(client, key, { blockHash: hash })),
+      ),
     );
-    this.#last = { hash, pool };
-    return pool;
+    this.#last = { hash, pools };
+    return pools;
   }
 
   /** What buying an amount of the base token costs, or selling it yields. Undefined if the pool is too small. */
-  quoteFor(pool: Pool, side: Side, amount: bigint): bigint | undefined {
+  quoteFor(pools: readonly Pool[], side: Side, amount: bigint): bigint | undefined {
     return side === "buy"
-      ? quoteInTwins([pool], this.quote.address, { exact: "out", amount })?.amountIn
-      : quoteInTwins([pool], this.base.address, { exact: "in", amount })?.amountOut;
+      ? quoteInTwins(pools.toReversed(), this.quote.address, { exact: "out", amount })?.amountIn
+      : quoteInTwins(pools, this.base.address, { exact: "in", amount })?.amountOut;
   }
 
   /** The price of a trade in ticks, as a fraction. */
@@ -77,9 +89,9 @@ export class PoolMarket {
     const { base, quote, router } = this;
     const { address: holder, settings } = wallet;
     const { head } = await wallet.sender.refresh();
-    const pool = await this.stateAt(wallet.endpoints, head);
+    const pools = await this.stateAt(wallet.endpoints, head);
     const amount = parseAmount(base, qty);
-    const quoted = this.quoteFor(pool, side, amount);
+    const quoted = this.quoteFor(pools, side, amount);
     if (quoted === undefined)
       throw new ConnectorError("refused", `the pool is too small for ${qty} ${base.symbol}`, { reason: "noLiquidity" });
     const isBuy = side === "buy";
@@ -98,7 +110,7 @@ export class PoolMarket {
     const swap = swapCall(
       { v2Router: router, v3Router: router },
       {
-        route: routeThrough(pool, { zeroForOne: isToken0(paid.address, got.address) }),
+        route: isBuy ? reversed(this.route) : this.route,
         exact: isBuy ? "out" : "in",
         amount,
         limit,

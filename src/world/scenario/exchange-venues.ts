@@ -15,7 +15,12 @@ export function exchangesOf({ venues }: Scenario): ExchangeSpec[] {
             address,
             keys,
             wallet,
-            instruments: instruments.map(({ symbol, base, quote }) => ({ symbol, base, quote })),
+            instruments: instruments.map(({ symbol, base, quote, via }) => ({
+              symbol,
+              base,
+              quote,
+              ...(via && { via }),
+            })),
           },
         ],
   );
@@ -47,7 +52,20 @@ export function checkExchanges(scenario: Scenario): Finding[] {
             message: `expected one source of market data: leave out ${section}, or the exchange of ${venue.name}`,
           })),
   );
-  return [...findings, ...checkWallets(scenario)];
+  return [...findings, ...checkWallets(scenario), ...checkHops(scenario)];
+}
+
+function checkHops({ venues }: Scenario): Finding[] {
+  return venues.flatMap(({ exchange = "", instruments }, venue) =>
+    instruments.flatMap(({ base, quote, via }, index): Finding[] => {
+      const at = (message: string): Finding[] => [{ path: ["venues", venue, "instruments", index, "via"], message }];
+      if (via === undefined) return [];
+      if (!exchange.startsWith("uniswap")) return at("applies only to a Uniswap exchange");
+      if (exchange === "uniswap-v2" && via.some(({ fee }) => fee !== undefined)) return at("a fee applies only to V3");
+      const tokens = [base, ...via.map(({ token }) => token), quote];
+      return new Set(tokens).size === tokens.length ? [] : at(`expected each token once, found ${tokens.join(", ")}`);
+    }),
+  );
 }
 
 function checkWallets({ venues }: Scenario): Finding[] {

@@ -22,6 +22,18 @@ import { contest } from "./contest-schema.ts";
 import { peers } from "./peers-schema.ts";
 import { localChain } from "./local-chain-schema.ts";
 
+const hop = z
+  .strictObject({
+    token: name.describe("One of the wallet's tokens"),
+    fee: z
+      .int()
+      .min(1)
+      .max(999_999)
+      .optional()
+      .describe("V3: the fee of the pool before it, in millionths; the venue's if left out"),
+  })
+  .describe("A token that a swap passes through");
+
 const instrument = z
   .strictObject({
     symbol: name.describe("Name of the instrument at its venue"),
@@ -34,6 +46,7 @@ const instrument = z
     minNotional: positiveDecimal.optional().describe("Least price times quantity of a priced order"),
     bandPercent: z.number().min(0).max(100).optional().describe("How far limit prices may be from the last price"),
     referencePrice: positiveDecimal.optional().describe("Price before the first trade: the band's and the report's"),
+    via: z.array(hop).max(3).optional().describe("At a Uniswap exchange: the tokens between base and quote"),
     rules: instrumentRules.prefault({}),
   })
   .describe("An instrument");
