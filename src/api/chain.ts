@@ -19,7 +19,17 @@ export type { MatchedTrade, NettedBatch, SigningRound } from "../chain/settlemen
 export { SettlementContract } from "../chain/settlement/settlement-contract.ts";
 export type { Net, OrderFill, SettlementOrder } from "../chain/settlement/settlement-contract.ts";
 export type { UniswapContracts } from "../chain/uniswap/abi.ts";
-export { readPool } from "../chain/uniswap/read-pool.ts";
-export { swapCall } from "../chain/uniswap/swaps.ts";
+export {
+  addV2LiquidityCall,
+  addV3LiquidityCall,
+  positionAmounts,
+  positionsOf,
+  removeV2LiquidityCall,
+  removeV3LiquidityCall,
+} from "../chain/uniswap/liquidity.ts";
+export type { Pool, Route } from "../chain/uniswap/pool.ts";
+export { findPools, readPool } from "../chain/uniswap/read-pool.ts";
+export { quoteOnChain, swapCall, swapsOf } from "../chain/uniswap/swaps.ts";
+export { quoteInTwins, swapInTwin } from "../chain/uniswap/twin.ts";
 export { settleRun } from "../runs/settle-run.ts";
 export type { SettledRun, SettleRunOptions } from "../runs/settle-run.ts";

@@ -29,6 +29,7 @@ const exchange = z.strictObject({
       quote: z.string(),
       lot: z.string(),
       tick: z.string().optional(),
+      via: z.array(z.strictObject({ token: z.string(), fee: z.number().optional() })).optional(),
     }),
   ),
 });
@@ -95,12 +96,12 @@ export function exchangeContactOf({ venues }: Scenario, desk: string): z.output<
       keys,
       wallet,
       uncheckedKey,
-      instruments: instruments.map(({ symbol, base, quote, lot, tick }) => ({
+      instruments: instruments.map(({ symbol, base, quote, lot, tick, via }) => ({
         symbol,
         base,
         quote,
         lot,
-        ...(wallet !== undefined && { tick }),
+        ...(wallet !== undefined && { tick, via }),
       })),
     };
   });
