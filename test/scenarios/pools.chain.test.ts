@@ -18,7 +18,7 @@ const BUY = { side: "buy", qtyLots: 1000, orderType: "market" } as const;
 const TIGHT = { side: "buy", qtyLots: 1000, priceTicks: 254_000 } as const;
 const ON_DESK = "desk-";
 const DESK =
-  "{ name: alpha, cash: { USDC: 1000000 }, limits: [{ scope: portfolio, limit: orderLotsMax, value: 1000 }, { scope: portfolio, limit: referenceAgeMax, value: 13s }] }";
+  "{ name: alpha, cash: { USDC: 1000000 }, limits: [{ scope: portfolio, limit: orderLotsMax, value: 1000 }] }";
 
 type Script = readonly (readonly [seconds: number, action: NewOrder | "cancel"])[];
 
@@ -92,6 +92,11 @@ test("a desk cuts a swap to its limit, and its agent pays the pool's price and t
   expect(agents["desk-a"]).toMatchObject({ events: ["filled at 36"], paid: FAIR });
   // 4 gwei at 2,500 USDC an ether.
   expect(agents["desk-a"].gas).toBe(Math.ceil(report.gas / 10));
+});
+
+test("a desk does not take a quiet pool for a stale feed", async () => {
+  const { summary } = await play({ "desk-a": [] }, { duration: "2m" });
+  expect(JSON.stringify(summary.desks)).not.toContain("feedStale");
 });
 
 test("the higher priority fee goes first, and the loser pays for its revert", async () => {
