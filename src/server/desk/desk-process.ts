@@ -147,7 +147,7 @@ export class DeskProcess {
       const epoch = await succession.awaitLead(journal, desk.memory, {
         signal,
         onSafe: (entry) => notify(journalChange(entry)),
-        onLost: (loss) => lose(loss === "lapsed" ? LAPSED : REPLACED),
+        onLost: (loss) => lose(LOSSES[loss]),
         onAlone: () => notify(journalChange("failing")),
       });
       if (epoch === undefined) return undefined;
@@ -233,7 +233,7 @@ export class DeskProcess {
 
   /** A successor looks after the orders; otherwise nobody would. */
   async #cancelLast(): Promise<void> {
-    if (this.#refusal === REPLACED || this.#refusal === HANDED_OVER) return;
+    if ([REPLACED, OVERSLEPT, HANDED_OVER].includes(this.#refusal ?? "")) return;
     if (this.standalone.desk.path.execution.orders.working.length === 0) return;
     if (this.#refusal === LAPSED) for (const line of this.#lines) line.cancelAll?.();
     await this.#venues.cancelLast?.();
@@ -251,9 +251,11 @@ export class DeskProcess {
 
 const REPLACED = "another process has taken its place";
 const LAPSED = "its lease has run out";
+const OVERSLEPT = "its lease ran out while the process was suspended";
+const LOSSES = { replaced: REPLACED, lapsed: LAPSED, overslept: OVERSLEPT };
 const HANDED_OVER = "its disk fails, so the standby takes over";
 
 function endError(reason: string): UserError {
-  const Kind = reason === REPLACED || reason === LAPSED ? StartOver : UserError;
+  const Kind = Object.values(LOSSES).includes(reason) ? StartOver : UserError;
   return new Kind(`the desk may not trade any more: ${reason}`, { exitCode: ExitCode.failed });
 }

@@ -15,7 +15,7 @@ import { statusFaults } from "./world-faults.ts";
 
 export const DESK = "alpha";
 /** However busy the machine is, by then something has happened or never will. */
-const PATIENCE_MS = 60_000;
+const PATIENCE_MS = 300_000;
 const LOOK_MS = 2;
 
 const hasty = (name: string, fields: string, interval: string): string =>

@@ -6,8 +6,8 @@ const OWN_SHARE = 0.98;
 /** A desk that must not trade alone halts after this many leases without a standby. */
 const ALONE_LEASES = 2;
 
-/** `lapsed`: nobody has renewed the lease, and there may be no successor. */
-export type LeaseLoss = "replaced" | "lapsed";
+/** `lapsed`: nobody has renewed the lease. `overslept`: the same, but so long ago that a successor may be trading. */
+export type LeaseLoss = "replaced" | "lapsed" | "overslept";
 
 export interface LeaseEvents {
   /** Every host that could lead next has the entries up to this one. */
@@ -95,7 +95,7 @@ export class PairLease {
 
   onReceipt(receipt: Receipt): void {
     this.#receipt = receipt;
-    this.#standbyProblem = "it is not confirmed yet";
+    this.#standbyProblem = "it is still catching up";
     if (this.#successor === undefined && this.#timelyReceipt() !== undefined) this.#successor = receipt.host;
     if (this.#successor === receipt.host) this.#grantedMs = Math.max(this.#grantedMs, receipt.sentMs);
     this.#advance();
@@ -124,7 +124,7 @@ export class PairLease {
     if (nowMs - this.#beatMs > leaseMs / 2) this.#wokenMs = nowMs;
     this.#beatMs = nowMs;
     if (!this.isValid && nowMs - this.#wokenMs > leaseMs / 2)
-      return this.#lose(nowMs - this.#grantedMs > 2 * leaseMs ? "replaced" : "lapsed");
+      return this.#lose(nowMs - this.#grantedMs > 2 * leaseMs ? "overslept" : "lapsed");
     if (this.#timelyReceipt() !== undefined) this.#pairedMs = nowMs;
     else if (this.#receipt !== undefined) this.#standbyProblem = `it takes more than ${leaseMs / 2} ms to answer`;
     if (withoutStandby === "halt" && nowMs - Math.max(this.#pairedMs, this.#wokenMs) > ALONE_LEASES * leaseMs) {
