@@ -83,6 +83,11 @@ export async function liveCommand(file: string, given: LiveCommandOptions): Prom
       `this trades on an account at a venue: confirm it with ${names.map((each) => `--confirm=${each}`).join(" or ")}, found ${found}`,
     );
   }
+  const onChain = scenario.venues.find(({ wallet }) => wallet !== undefined);
+  if (options.peer !== undefined && options.venue === undefined && onChain !== undefined)
+    throw new UserError(
+      `--peer cannot be used with ${onChain.name}: its wallet's pending transactions are kept on one host only`,
+    );
   const { name } = spec;
   const folder = new DeskFolder(options.desk ?? join(DESKS, name));
   const terminal = createTerminal({ quiet: options.quiet });

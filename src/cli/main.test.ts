@@ -3,6 +3,8 @@ import { currentVersions } from "../runs/manifest.ts";
 import { main } from "./main.ts";
 import { EXAMPLES } from "./program.ts";
 
+const LIVE = ["live", "scenarios/desk/paper.yaml", "--confirm=alpha"];
+
 let [stdout, stderr] = ["", ""];
 
 beforeEach(() => {
@@ -59,6 +61,10 @@ test.each([
   [["kill", "--grade", "stop"], /Allowed choices are reduceOnly, halt, flatten/],
   [["live", "s.yaml", "--venue", "here"], /argument 'here' is invalid\. Expected a port such as/],
   [["live", "scenarios/default.yaml", "--venue", "4700"], /^error: scenarios\/default\.yaml has no desk, so nobody /],
+  [[...LIVE, "--lease-time", "1s"], /need --peer/],
+  [[...LIVE, "--peer", "4710"], /--peer needs --listen/],
+  [[...LIVE, "--peer", "4710", "--listen", "4711", "--lease", "x"], /TRADESWARM_PAIR_SECRET: expected at least 32/],
+  [["live", "scenarios/ethereum/live-pool.yaml", "--confirm=dex", "--peer", "4710"], /kept on one host only/],
   [["watch", "--hangs-after", "soon"], /Expected a duration above 0, such as 2s or 500ms\.\n$/],
   [["study", "--queu=redis://me:p/w@d@host"], /^error: unknown option '--queu=redis:\/\/me:\[secret\]@host'/],
   [["run", "redis://:pw@host"], /^error: redis:\/\/:\[secret\]@host cannot be read(?!.*pw@)/],
