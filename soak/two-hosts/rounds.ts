@@ -9,6 +9,7 @@ import { cut, on } from "./network.ts";
 import { OrderChecker } from "./order-checker.ts";
 
 const NAMES = ["desk-a", "desk-b"] as const;
+const OVERDUE_MS = 3_000;
 const LOOK_MS = 20;
 
 /** What happens to the leader. `split`: it reaches the market, but neither the standby nor Redis. */
@@ -89,9 +90,16 @@ export class Rounds {
     let tookMs: number | undefined;
     if (lease.standby !== undefined && lease.epoch === epoch) {
       const successor = this.hosts[1 - leader];
-      await until(() => this.#session !== session && successor.state === "trades", LOOK_MS);
-      tookMs = this.#firstOrderMs - lease.untilMs;
+      const hasOrdered = (): boolean => this.#session !== session;
+      // A successor that lacks orders may halt instead.
+      await until(
+        () => successor.state === "trades" && (hasOrdered() || Date.now() > lease.untilMs + OVERDUE_MS),
+        LOOK_MS,
+      );
       this.checker.check(successor.folder.journal);
+      if (this.checker.faults.length > 0) throw new Error(`stopped after the leader was ${fault}`);
+      await until(hasOrdered, LOOK_MS);
+      tookMs = this.#firstOrderMs - lease.untilMs;
     }
     await mend();
     return tookMs;
