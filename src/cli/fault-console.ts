@@ -1,13 +1,14 @@
-import { createInterface } from "node:readline";
-import type { Interface } from "node:readline";
 import { formatDuration, formatTimeOfDay } from "../core/duration.ts";
 import { UserError } from "../core/errors.ts";
 import type { Nanos } from "../core/units.ts";
 import type { DirectiveInput } from "../kernel/external-input.ts";
 import type { VirtualDriver } from "../kernel/virtual-driver.ts";
 import { Handover } from "../runs/watchdog/handover.ts";
+import { LineSplitter } from "../store/import/line-splitter.ts";
 import { FaultCommands } from "../world/fault-commands.ts";
 import type { Scenario } from "../world/scenario/schema.ts";
+
+const LINE_BYTES_MAX = 65_536;
 
 /** Takes faults while a run goes on, a command a line, and answers each: what begins when, or why it cannot be. */
 export class FaultConsole {
@@ -15,7 +16,7 @@ export class FaultConsole {
   readonly #input: NodeJS.ReadStream;
   readonly #commands: FaultCommands;
   readonly #taken = new Handover<{ text: string; nowNs: Nanos; beginNs: Nanos }>("fault");
-  #lines: Interface | undefined;
+  #stopReading: (() => void) | undefined;
 
   /** @throws {UserError} where nothing could go wrong in the scenario's network */
   constructor(scenario: Scenario, input: NodeJS.ReadStream) {
@@ -33,16 +34,21 @@ export class FaultConsole {
 
   /** Reads from now on. Lines that came before wait in the stream. */
   open(driver: VirtualDriver, log: (text: string) => void): void {
-    this.#lines = createInterface({ input: this.#input, terminal: false });
-    this.#lines.on("line", (line) => {
+    const onLine = (line: string): void => {
       const text = line.trim();
       if (text !== "" && !text.startsWith("#")) log(this.#take(text, driver));
-    });
+    };
+    const onOverlongLine = (_start: string, number: number): void =>
+      log(`not done: line ${number}: expected at most ${LINE_BYTES_MAX} bytes, found more`);
+    const lines = new LineSplitter({ onLine, onOverlongLine }, { lineBytesMax: LINE_BYTES_MAX });
+    const [push, end] = [lines.push.bind(lines), lines.end.bind(lines)];
+    this.#input.on("data", push).on("end", end).resume();
+    this.#stopReading = () => void this.#input.off("data", push).off("end", end);
   }
 
   /** Lets go of the stream, which would otherwise keep the program awake. */
   close(): void {
-    this.#lines?.close();
+    this.#stopReading?.();
     this.#input.pause();
     // A redirected file has no `unref`.
     if ("unref" in this.#input) this.#input.unref();
