@@ -25,11 +25,6 @@ export class InstrumentFeed {
     this.book = book;
   }
 
-  /** Makes the next change of the book send a quote, even if it equals the last one. */
-  forgetQuotes(): void {
-    for (const { cohorts } of this.quotes) for (const cohort of cohorts) cohort.noteNumbers(-1, -1, -1, -1, -1);
-  }
-
   /** Rebuilds the lists after channels or cohorts have changed. Snapshots depend on intervals only. */
   sortOut(): void {
     this.changes = this.channels.filter(({ notifying }) => notifying !== Notifying.nothing);

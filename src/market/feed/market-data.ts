@@ -54,7 +54,7 @@ export const CHANNELS_MAX = 1024;
  * subscribers, a change only costs the counting of sequence and volume.
  */
 export class MarketData {
-  declare readonly feeds: readonly InstrumentFeed[];
+  declare private readonly feeds: readonly InstrumentFeed[];
   declare private readonly deltas: RecordRing;
   /** Channels with an interval, indexed by timer tag minus the first tag. */
   readonly #timed: (Channel | undefined)[] = [];

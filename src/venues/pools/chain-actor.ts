@@ -96,8 +96,6 @@ export class ChainActor extends VenueActor {
     if (!this.#isMining || block.number !== this.plans.length) return;
     this.#isMining = false;
     this.venue.settle(block);
-    // Every block confirms the prices, so that a desk does not take a quiet pool for a stale feed.
-    for (const feed of this.marketData.feeds) feed.forgetQuotes();
     this.flush(context);
     this.#awaitSlot(context);
   }

@@ -112,6 +112,7 @@ export class PoolVenue extends Venue {
     }
     this.log.add(block, this.#sealed);
     this.#sealed = [];
+    // Unchanged pools too: without new sequence numbers a desk would take them for stale feeds.
     for (const [index, pool] of this.pools.entries()) pool.show(this.#states[index]);
   }
 

@@ -50,7 +50,7 @@ export class VenueActor extends VenueSource implements Actor {
   readonly statistics: VenueStatistics;
   readonly others = new OtherVenues();
   readonly #journal: JournalPort;
-  declare protected readonly marketData: MarketData;
+  readonly #feed: MarketData;
   readonly #statisticsFeed: StatisticsFeed;
   /** By actor: its account; 0 where it has none. */
   readonly #accountOf: number[] = [];
@@ -80,7 +80,7 @@ export class VenueActor extends VenueSource implements Actor {
     this.statistics = new VenueStatistics(venue.books.length);
     this.#journal = journal;
     this.#bumps = new SpeedBumps({ ...options, tagBase: RELEASE_TAGS });
-    this.marketData = new MarketData({ books: venue.books, deltas: venue.deltas, tagBase: FEED_TAGS });
+    this.#feed = new MarketData({ books: venue.books, deltas: venue.deltas, tagBase: FEED_TAGS });
     this.#statisticsFeed = new StatisticsFeed(venue.books.length);
     this.#expiryTimersNs = venue.books.map(() => Infinity);
   }
@@ -129,7 +129,7 @@ export class VenueActor extends VenueSource implements Actor {
   onMessage(context: ActorContext, words: Int32Array, at: number): void {
     const kind = words[at];
     if (kind >= Kind.subscribe && kind <= Kind.requestQuote) {
-      if (!this.#statisticsFeed.handle(context, words, at)) this.marketData.handle(context, words, at);
+      if (!this.#statisticsFeed.handle(context, words, at)) this.#feed.handle(context, words, at);
       return;
     }
     if (kind >= Kind.levelChanged && kind <= Kind.publicTrade) {
@@ -152,7 +152,7 @@ export class VenueActor extends VenueSource implements Actor {
   }
 
   onTimer(context: ActorContext, tag: number): void {
-    if (tag >= FEED_TAGS) this.marketData.onTimer(context, tag);
+    if (tag >= FEED_TAGS) this.#feed.onTimer(context, tag);
     else if (tag >= FLOW_TAGS) this.#flow(context, tag - FLOW_TAGS);
     else if (tag === WAKE_TAG) this.#wake(context);
     else if (tag <= RELEASE_TAGS) this.#release(context, tag);
@@ -170,7 +170,7 @@ export class VenueActor extends VenueSource implements Actor {
     this.#expiryTimersNs.fill(Infinity);
     this.#wakeTimerNs = Infinity;
     this.#bumps.forget();
-    this.marketData.restart(context);
+    this.#feed.restart(context);
     for (const instrument of this.venue.books.keys()) this.#watchExpiry(context, instrument);
     const words = new Int32Array(RECORD_WORDS);
     const doubles = new Float64Array(words.buffer);
@@ -293,7 +293,7 @@ export class VenueActor extends VenueSource implements Actor {
   protected flush(context: ActorContext): void {
     this.#sendReports(context);
     this.notifyDeltas(this.venue.deltas);
-    this.marketData.publish(context);
+    this.#feed.publish(context);
   }
 
   #sendReports(context: ActorContext): void {
