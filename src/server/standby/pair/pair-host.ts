@@ -50,6 +50,7 @@ export class PairHost {
   /** The leader relies on there being no claim before this time. */
   #promisedMs: number;
   #retryMs = 0;
+  #hasResigned = false;
   /** When the other host was last seen idle, with a journal that is not later than this one. */
   #agreedMs = -Infinity;
 
@@ -76,7 +77,8 @@ export class PairHost {
   }
 
   /** Settles once the host has copied the leader's journal, or has found no leader. */
-  get contacted(): Promise<void> {
+  standBy(): Promise<void> {
+    this.#hasResigned = false;
     return this.#contact.promise;
   }
 
@@ -90,11 +92,12 @@ export class PairHost {
     return (this.#claiming = this.#claim(events, lead));
   }
 
-  /** Gives up the lead, if it has it, and follows again. */
+  /** Gives up the lead, if it has it. The process may be ending, so it does not follow before `standBy`. */
   async resign(): Promise<void> {
     if (this.leader === undefined) return;
     await this.leader.resign();
     this.leader = undefined;
+    this.#hasResigned = true;
     this.#contact = Promise.withResolvers();
     // Whatever ended this epoch may still be wrong here, so the other host goes first.
     this.#retryMs = performance.now() + this.#options.leaseMs;
@@ -177,7 +180,7 @@ export class PairHost {
     const { peer, leaseMs } = this.#options;
     const { signal } = this.#closed;
     while (!signal.aborted) {
-      if (this.leader === undefined) {
+      if (this.leader === undefined && !this.#hasResigned) {
         const link = PairLink.connect(peer, { key: this.folder.pairing.key, silenceMs: leaseMs });
         this.#links.add(link);
         await this.#follow(link).catch((error: unknown) =>

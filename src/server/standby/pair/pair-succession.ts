@@ -29,7 +29,7 @@ export class PairSuccession implements Succession {
 
   /** Call it before anything reads the journal for the next desk. */
   async prepare(): Promise<void> {
-    await this.#host.contacted;
+    await this.#host.standBy();
     this.#generation = this.#host.folder.generation;
   }
 
