@@ -102,9 +102,9 @@ function checkBalanceDifference(window: Window, report: Report): void {
 
 /** The functions that neither a lock nor a role closes during the call, starting with the calling one. */
 function openEntries({ contract, entry, call }: Window, write?: Write): Trace[] {
-  // A lock for one account does not protect what all accounts share.
+  // A lock for one account or item protects only the entries that are looked up the same way.
   const locks = call.before.writes.filter(
-    (lock) => isLock(lock) && (lock.keys === undefined || write?.keys !== undefined),
+    (lock) => isLock(lock) && (lock.keys === undefined || comesFrom(write?.keys, ...lock.keys.origins)),
   );
   return [entry, ...contract.entries].filter(
     ({ all }, index) =>

@@ -2,6 +2,7 @@
 pragma solidity 0.8.20;
 
 import {IERC20, SafeERC20} from "@openzeppelin/contracts/token/ERC20/utils/SafeERC20.sol";
+import {ERC721} from "@openzeppelin/contracts/token/ERC721/ERC721.sol";
 import {Address} from "@openzeppelin/contracts/utils/Address.sol";
 import {ReentrancyGuard} from "@openzeppelin/contracts/utils/ReentrancyGuard.sol";
 
@@ -172,5 +173,16 @@ contract Prize {
         require(!paid);
         Address.sendValue(payable(msg.sender), 1 ether); // high reentrancy
         paid = true;
+    }
+}
+
+contract OneEach is ERC721("One", "1") {
+    uint256 private count;
+    mapping(address => bool) private served;
+
+    function claim() external {
+        require(!served[msg.sender]);
+        _safeMint(msg.sender, ++count); // high reentrancy
+        served[msg.sender] = true;
     }
 }
