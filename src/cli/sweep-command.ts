@@ -55,7 +55,7 @@ export async function sweepCommand(
   for (const warning of warnings) terminal.log(`warning: ${warning}`);
   const { signal, release } = onInterrupt();
   try {
-    await using fleet =
+    const fleet =
       options.queueUrl === undefined
         ? undefined
         : await openFleet(
@@ -82,7 +82,11 @@ export async function sweepCommand(
       signal,
       onProgress: (done, total) => bar.update(done / total, `${done} of ${total} runs${fleet?.status ?? ""}`),
     };
-    const sweep = judgeSweep(await runSweep(plan).finally(() => bar.clear()));
+    const searched = await runSweep(plan).finally(async () => {
+      bar.clear();
+      await fleet?.[Symbol.asyncDispose]();
+    });
+    const sweep = judgeSweep(searched);
     const directory = RunDirectory.create(options.runs, `${name}-sweep`, new Date());
     const json = { ...sweepJson(sweep), run: withStoreUrls(directory.path) };
     directory.writeJson("sweep.json", json);

@@ -1,4 +1,6 @@
+import { once } from "node:events";
 import { appendFileSync, cpSync, globSync, readFileSync, rmSync, symlinkSync } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
 import { join } from "node:path";
 import { afterEach, beforeAll, beforeEach, expect, test, vi } from "vitest";
 
@@ -217,6 +219,15 @@ describeWithPrograms(REDIS, "work on a real Redis", () => {
     const sweep = submit(SWEEP);
     expect(await resultOf(sweep)).toEqual(localSweep);
     await sweep.waitForLog("Cannot find package 'extra'");
+  });
+
+  test("a server of another protocol is an error", async () => {
+    await using server = createServer((socket) =>
+      socket.on("error", () => undefined).once("data", () => socket.write("HTTP/1.1 400 Bad Request\r\n\r\n")),
+    ).listen(0, "127.0.0.1");
+    await once(server, "listening");
+    const { port } = server.address() as AddressInfo;
+    await expectEnd(startIn(away, `worker --queue redis://127.0.0.1:${port}`), 2, /does not speak the Redis protocol/);
   });
 
   test("a wrong password or database is an error at once", async () => {

@@ -9,14 +9,14 @@ import { UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
 import { currentVersions } from "../../runs/manifest.ts";
 import { withoutSecrets } from "../../store/keys/secrets.ts";
-import { silenceMsMax } from "../../store/outage.ts";
+import { outageMsMax, silenceMsMax } from "../../store/outage.ts";
 import { codeFiles } from "../backtest/backtest-manifest.ts";
 import { WORKER_URL } from "../sweep/sweep-thread.ts";
 import { JOB_MAIN } from "./job-process.ts";
 import type { QueueAddress } from "./queue-address.ts";
 
-/** How long Redis keeps files and results. */
-export const KEEP_SECONDS = 86_400;
+/** Files and running jobs outlive their submitter by this many outage timeouts. */
+export const ORPHAN_OUTAGES = 10;
 export const HEARTBEAT_MS = 1_000;
 export const KEY_PREFIX = "tradeswarm";
 const MEMBERS_KEY = `${KEY_PREFIX}:members`;
@@ -86,10 +86,11 @@ export class Broker {
 
   /** Uploads the blobs that Redis lacks, and keeps the others from expiring. */
   async keep(blobs: ReadonlyMap<string, Buffer>): Promise<void> {
+    const seconds = Math.ceil((ORPHAN_OUTAGES * outageMsMax()) / 1000);
     const entries = [...blobs];
-    const kept = await Promise.all(entries.map(([id]) => this.redis.expire(blobKey(id), KEEP_SECONDS)));
+    const kept = await Promise.all(entries.map(([id]) => this.redis.expire(blobKey(id), seconds)));
     for (const [index, [id, bytes]] of entries.entries())
-      if (kept[index] === 0) await this.redis.set(blobKey(id), bytes, "EX", KEEP_SECONDS);
+      if (kept[index] === 0) await this.redis.set(blobKey(id), bytes, "EX", seconds);
   }
 
   /** Says what a failed call means, in words that follow the queue's name. @throws {UserError} if waiting cannot help */
@@ -101,7 +102,7 @@ export class Broker {
     if (/WRONGPASS|NOAUTH/.test(cause.message))
       throw new UserError(`${name} refused the login: check the password in the URL or in TRADESWARM_QUEUE_PASSWORD`);
     if (/NOPERM|DB index|CERT/.test(text)) throw new UserError(`${name} cannot be used: ${text}`);
-    if (/Protocol error/.test(text)) throw new UserError(`${name} does not speak the Redis protocol`);
+    if (/Protocol error|Unknown RESP type/.test(text)) throw new UserError(`${name} does not speak the Redis protocol`);
     if (/\bOOM\b/.test(text)) return "is full (maxmemory)";
     if (/time(?:d ?)?out/i.test(text)) return "does not answer";
     return cause.name === "ReplyError" ? `refuses commands (${text})` : `is unreachable (${text})`;

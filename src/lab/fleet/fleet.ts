@@ -128,10 +128,12 @@ export class Fleet implements AsyncDisposable {
     const { redis, queueName } = this.#broker;
     const { parcel, cache } = this.#options;
     await this.#broker.connect();
-    this.#jobs ??= new Queue<JobData, string>(queueName, { connection: redis, prefix: KEY_PREFIX }).on(
-      "error",
-      () => undefined,
-    );
+    this.#jobs ??= new Queue<JobData, string>(queueName, {
+      connection: redis,
+      prefix: KEY_PREFIX,
+      // Nobody reads the events, and each would keep a copy of its result for good.
+      streams: { events: { maxLen: 1 } },
+    }).on("error", () => undefined);
     const jobs = this.#jobs;
     const slots = this.#workers.reduce((total, worker) => total + worker.slots, 1);
     const window = [...this.#pending.values()].slice(0, JOBS_PER_SLOT * slots);

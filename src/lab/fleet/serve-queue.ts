@@ -5,18 +5,16 @@ import type { Redis } from "ioredis";
 import { messageOf } from "../../agents/guard/isolation.ts";
 import { printable } from "../../core/printable.ts";
 import { Outage, outageMsMax, silenceMsMax } from "../../store/outage.ts";
-import { Broker, HEARTBEAT_MS, KEEP_SECONDS, KEY_PREFIX, type Member, readBlob } from "./broker.ts";
+import { Broker, HEARTBEAT_MS, KEY_PREFIX, type Member, ORPHAN_OUTAGES, readBlob } from "./broker.ts";
 import { JobProcess } from "./job-process.ts";
 import type { QueueAddress } from "./queue-address.ts";
 import type { JobData } from "./work.ts";
 
-const RESULTS_KEPT = { age: KEEP_SECONDS, count: 10_000 };
+const RESULTS_KEPT = { age: 86_400, count: 10_000 };
 /** So that commands which share a fleet do not restart each other's processes. */
 const IDLE_PROCESSES_PER_SLOT = 3;
 /** A broken worker must not take jobs faster than the sound ones. */
 const FAULT_PAUSE_MS = 1_000;
-/** A job outlives its submitter by this many outage timeouts. */
-const ORPHAN_OUTAGES = 10;
 
 export interface ServeOptions {
   readonly address: QueueAddress;
