@@ -82,11 +82,13 @@ export async function sweepCommand(
       signal,
       onProgress: (done, total) => bar.update(done / total, `${done} of ${total} runs${fleet?.status ?? ""}`),
     };
-    const searched = await runSweep(plan).finally(async () => {
+    let sweep: JudgedSweep;
+    try {
+      sweep = judgeSweep(await runSweep(plan));
+    } finally {
       bar.clear();
       await fleet?.[Symbol.asyncDispose]();
-    });
-    const sweep = judgeSweep(searched);
+    }
     const directory = RunDirectory.create(options.runs, `${name}-sweep`, new Date());
     const json = { ...sweepJson(sweep), run: withStoreUrls(directory.path) };
     directory.writeJson("sweep.json", json);
