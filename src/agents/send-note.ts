@@ -9,7 +9,7 @@ import type { Note } from "./port.ts";
 import type { Topics } from "./topics.ts";
 
 /** A note that is more than a few numbers, as it travels. */
-interface StructuredNote {
+export interface StructuredNote {
   readonly topic: number;
   readonly content: unknown;
   readonly sentNs: Nanos;

@@ -44,6 +44,10 @@ export const DESK_EXAMPLES: Readonly<Record<string, Examples>> = {
       "tradeswarm live scenarios/desk/paper.yaml --venue market:4700 --confirm=alpha --listen 0.0.0.0:4710 --peer desk-b:4710 --lease redis://broker",
       "one of two hosts; both have the same TRADESWARM_PAIR_SECRET",
     ],
+    [
+      "tradeswarm live examples/bus/two-desks.yaml --venue market:4700 --confirm=alpha --bus nats://broker",
+      "its signals reach the scenario's other desks",
+    ],
   ],
   status: [["tradeswarm status", "sessions, P&L, positions, orders, and what is stopped"]],
   kill: [
@@ -136,6 +140,8 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     .option("--supervise", "restart without an agent that blocks or crashes the process; the default on Linux")
     .option("--no-supervise", "trade in a single process, which such an agent ends")
     .option("--standby", "follow the process that trades from the same folder, and take over when it is gone")
+    .option("--bus <url>", "share signals, notes and messages with other desks over NATS; TRADESWARM_BUS if left out")
+    .option("--traces <url>", "send a trace of each order to an OpenTelemetry collector, such as http://collector:4318")
     .option("--peer <host:port>", "the desk's other host: one of the two trades, the other copies its journal", address)
     .option("--listen <host:port>", "with --peer: where the other host reaches this one", address)
     .option("--lease <url>", "with --peer: the Redis server that keeps the lease; TRADESWARM_LEASE if left out")

@@ -3,6 +3,7 @@ import { url as debuggerUrl } from "node:inspector";
 import { registerHooks } from "node:module";
 import { join } from "node:path";
 import { HAS_SUPERVISOR } from "../runs/watchdog/culprits.ts";
+import { logFormat, writeAsRecords } from "./json-log.ts";
 import { resolveOwnModule } from "./own-modules.ts";
 
 /** Commands that can start over, or resume from their journal. */
@@ -13,6 +14,9 @@ const SCENARIO_BYTES_MAX = 16 * 2 ** 20;
 /** Runs the command line of this process, in a supervised child if users' agents take part. @returns the exit code */
 export async function launch(args: readonly string[]): Promise<number> {
   registerHooks({ resolve: resolveOwnModule });
+  const format = logFormat();
+  if (format === "json") writeAsRecords(process.stderr);
+  else if (format !== "text") process.stderr.write(`warning: TRADESWARM_LOG: expected text or json, found ${format}\n`);
   if (needsSupervisor(args)) {
     const { openHandover, supervise } = await import("./supervisor.ts");
     const handover = openHandover();

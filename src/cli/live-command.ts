@@ -49,6 +49,9 @@ import { ServedVenues } from "../server/desk/served-venues.ts";
 import type { Succession } from "../server/standby/succession.ts";
 import type { PairFlags } from "./live-pair.ts";
 import { onEitherHost } from "./live-pair.ts";
+import type { StartTraces } from "./live-services.ts";
+import { loadBus, loadTraces } from "./live-services.ts";
+import type { OpenBusLink } from "../server/bus/bus-link.ts";
 
 /** Starting the dashboard's process would slow a takeover down. */
 const DASHBOARD_DELAY_MS = 2_000;
@@ -63,6 +66,8 @@ export interface LiveCommandOptions extends PairFlags {
   readonly paper?: boolean | undefined;
   readonly results?: string | undefined;
   readonly metrics?: MetricsAddress | undefined;
+  readonly bus?: string | undefined;
+  readonly traces?: string | undefined;
   readonly port?: Address | undefined;
   readonly dashboard?: boolean | undefined;
   readonly json?: boolean | undefined;
@@ -91,8 +96,10 @@ export async function liveCommand(file: string, given: LiveCommandOptions): Prom
   const { name } = spec;
   const folder = new DeskFolder(options.desk ?? join(DESKS, name));
   const terminal = createTerminal({ quiet: options.quiet });
-  return onEitherHost(options, { folder, desk: name, log: (text) => terminal.log(text) }, (pair) =>
-    openAndTrade({ file, scenario, spec, folder, terminal, options, pair }),
+  const bus = await loadBus(spec, options.bus);
+  const startTraces = await loadTraces(options.traces);
+  return onEitherHost(options, { folder, desk: name, log: (text) => terminal.log(text, { desk: name }) }, (pair) =>
+    openAndTrade({ file, scenario, spec, folder, terminal, options, pair, bus, startTraces }),
   );
 }
 
@@ -102,7 +109,7 @@ async function openAndTrade(setup: Omit<Trading, "contact" | "venues">): Promise
   if (options.venue !== undefined) {
     const contact = contactOf(scenario, name, options.venue);
     refuseExchangeFolder(folder, "--desk");
-    const venues = new ServedVenues(scenario, { ...contact, log: (text) => terminal.log(text) });
+    const venues = new ServedVenues(scenario, { ...contact, log: (text) => terminal.log(text, { desk: name }) });
     return trade({ ...setup, scenario: withoutExchanges(scenario), contact, venues });
   }
   const contact = exchangeContactOf(scenario, name);
@@ -110,7 +117,7 @@ async function openAndTrade(setup: Omit<Trading, "contact" | "venues">): Promise
     if (options[flag] !== undefined)
       throw new UserError(`--${flag} needs --venue: without it, orders go to a real exchange`);
   const exchanges = await ExchangeDesk.open(
-    { scenario, name, folder, takesOver: options.takeOver, log: (text) => terminal.log(text) },
+    { scenario, name, folder, takesOver: options.takeOver, log: (text) => terminal.log(text, { desk: name }) },
     // Not even --quiet hides whose money is at risk.
     (text) => process.stderr.write(`${text}\n`),
   );
@@ -129,6 +136,8 @@ interface Trading {
   readonly contact: DeskContact;
   readonly venues: DeskVenues;
   readonly pair: { readonly succession: Succession; readonly signal: AbortSignal } | undefined;
+  readonly bus: OpenBusLink | undefined;
+  readonly startTraces: StartTraces | undefined;
   readonly terminal: Terminal;
   readonly options: LiveCommandOptions;
 }
@@ -143,6 +152,8 @@ async function trade({
   terminal,
   options,
   pair,
+  bus,
+  startTraces,
 }: Trading): Promise<number> {
   const { factories, services, files } = await loadFiles(
     { ...scenario, recorded: undefined },
@@ -154,10 +165,11 @@ async function trade({
   if (findContact(folder) === undefined) writeContact(folder, contact);
   writeEscalation(folder, { desk: name, rules: escalationOf(monitor) });
   const interrupt = pair === undefined ? onInterrupt() : { signal: pair.signal, release: () => undefined };
-  const log = (text: string): void => terminal.log(text);
+  const log = (text: string, fields?: object): void => terminal.log(text, { desk: name, ...fields });
   let watch: DeskWatch | undefined;
   let closeDashboard: (() => Promise<void>) | undefined;
   let dashboardTimer: NodeJS.Timeout | undefined;
+  let endTraces: (() => Promise<void>) | undefined;
   let started: DeskProcess | undefined;
   try {
     if (options.takeOver === true) {
@@ -168,7 +180,13 @@ async function trade({
     }
     // A host that stands by must not look dead to Prometheus.
     if (pair !== undefined && options.metrics !== undefined)
-      watch = await DeskWatch.open({ desks: [], nowNs: () => 0, metrics: options.metrics, onNoMetrics: log });
+      watch = await DeskWatch.open({
+        desks: [],
+        nowNs: () => 0,
+        metrics: options.metrics,
+        onNoMetrics: log,
+        isReady: () => pair.succession.isReady === true,
+      });
     const mode = options.paper === true ? "PAPER" : "LIVE";
     const feed = Promise.withResolvers<DashboardFeed>();
     const desk = await DeskProcess.start(
@@ -178,6 +196,7 @@ async function trade({
         factories,
         services,
         venues,
+        bus,
         journal: folder.journal,
         tape: options.results === undefined ? undefined : { folder: options.results, files },
         onDesk: (own, kernel) => feed.resolve(new DashboardFeed({ scenario, mode, kernel, desks: [own] })),
@@ -189,6 +208,7 @@ async function trade({
     );
     if (desk === undefined) return ExitCode.interrupted;
     started = desk;
+    endTraces = startTraces?.(desk, log);
     if (JSON.stringify(findContact(folder)) !== JSON.stringify(contact)) writeContact(folder, contact);
     const results =
       options.results === undefined
@@ -233,6 +253,7 @@ async function trade({
     await started?.close();
     await watch?.close();
     await closeDashboard?.();
+    await endTraces?.();
     interrupt.release();
   }
 }

@@ -38,8 +38,8 @@ function report(error: unknown, args: readonly string[]): number {
 /** An error may repeat an argument, such as a URL behind a misspelt option. */
 function withoutPasswords(text: string, args: readonly string[]): string {
   return args
-    .flatMap((arg) => /:\/\/[^/:]*(:.+@)/s.exec(arg)?.[1] ?? [])
-    .reduce((rest, password) => rest.replaceAll(password, ":[secret]@"), text);
+    .flatMap((arg) => /:\/\/(?:[^/:]*:|(?<=(?:nats|tls):\/\/))(.+@)/s.exec(arg)?.[1] ?? [])
+    .reduce((rest, password) => rest.replaceAll(password, "[secret]@"), text);
 }
 
 /** A reader such as `head` closed the pipe: exit without an error. */

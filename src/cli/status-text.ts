@@ -39,6 +39,7 @@ export function statusText(status: DeskStatus): string {
     ["mismatches", countsText(status.mismatches)],
     ["alarms", countsText(status.alarms)],
     ...pairRows(status),
+    ...busRows(status),
     ...feedRows(status),
     ...refusedRows(status),
   ];
@@ -111,6 +112,13 @@ function unknownText(ids: readonly string[]): string {
 function countsText(counts: Readonly<Record<string, number>>): string {
   const entries = Object.entries(counts);
   return entries.length === 0 ? "none" : entries.map(([what, count]) => `${what} ${grouped(String(count))}`).join(", ");
+}
+
+function busRows({ bus }: DeskStatus): string[][] {
+  if (bus === undefined) return [];
+  if (bus.broker !== null) return [["bus", `DOWN: ${bus.broker}; ${bus.inOutage}`]];
+  const desks = Object.entries(bus.desks).map(([name, problem]) => `${name}: ${problem ?? "heard"}`);
+  return [["bus", ["up", ...desks].join("; ")]];
 }
 
 function pairRows({ pairProblems }: DeskStatus): string[][] {

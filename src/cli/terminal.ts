@@ -1,12 +1,14 @@
 import { styleText } from "node:util";
 import { withStoreUrls } from "../store/s3/store-paths.ts";
+import { logFormat, writeRecord } from "./json-log.ts";
 
 /** Where a command writes: data to stdout, everything else to stderr. */
 export interface Terminal {
   readonly isQuiet: boolean;
   out(text: string): void;
   outJson(value: unknown): void;
-  log(text: string): void;
+  /** @param fields added to the record, if the log is structured */
+  log(text: string, fields?: object): void;
 }
 
 export function createTerminal(options: { readonly quiet?: boolean | undefined }): Terminal {
@@ -16,8 +18,10 @@ export function createTerminal(options: { readonly quiet?: boolean | undefined }
     isQuiet,
     out,
     outJson: (value) => out(JSON.stringify(value, undefined, 2)),
-    log: (text) => {
-      if (!isQuiet) process.stderr.write(`${withStoreUrls(text)}\n`);
+    log: (text, fields) => {
+      if (isQuiet) return;
+      if (logFormat() === "json") writeRecord(process.stderr, withStoreUrls(text), fields);
+      else process.stderr.write(`${withStoreUrls(text)}\n`);
     },
   };
 }

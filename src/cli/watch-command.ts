@@ -45,7 +45,7 @@ export async function watchCommand(options: WatchCommandOptions): Promise<number
     goneAfterMs: options.goneAfter ?? goneAfterMs,
   });
   const journal = new JournalWatch(folder.journal);
-  const sender = new AlertSender({ log: (line) => terminal.log(line), onOutcome: () => undefined });
+  const sender = new AlertSender({ log: (line, fields) => terminal.log(line, fields), onOutcome: () => undefined });
   const alerts = new HaltAlerts(folder, (desk, notification) => sender.send(desk, notification));
   const interrupt = onInterrupt();
   terminal.log(`watching ${folder.path}${readHeartbeat(folder) === undefined ? ", where no desk has traded yet" : ""}`);

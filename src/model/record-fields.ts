@@ -221,6 +221,7 @@ export const RECORD_FIELDS: { readonly [Name in keyof typeof RecordKind]: readon
     field("grade", OperateDeskWord.grade, "count"),
   ],
   journalChanged: [field("isFailing", JournalWord.isFailing, "count"), field("entry", JournalWord.entry, "number")],
+  busInput: [field("value", StructuredWord.text, "structured")],
 
   subscribe: SUBSCRIBE,
   unsubscribe: SUBSCRIBE,

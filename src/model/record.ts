@@ -78,6 +78,8 @@ export const RecordKind = {
   sessionChanged: 88,
   operateDesk: 89,
   journalChanged: 90,
+  // A structured message from its bus.
+  busInput: 91,
 
   // Between agents.
   note: 64,

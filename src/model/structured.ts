@@ -10,7 +10,7 @@ import { RECORD_WORDS, RecordKind } from "./record.ts";
 export const StructuredWord = { kind: 0, bytes: 1, text: 2 } as const;
 
 /** `structured` is what actors send each other and what enters from outside; `answer` follows an actor's question. */
-export type StructuredKind = typeof RecordKind.structured | typeof RecordKind.answer | typeof RecordKind.peerMessage;
+export type StructuredKind = (typeof RecordKind)["structured" | "answer" | "peerMessage" | "busInput"];
 
 /** Bytes of UTF-8 that the text may have: with its head it fits into the largest message, 1 MiB. */
 export const STRUCTURED_BYTES_MAX = (1 << 20) - 4 * StructuredWord.text;
@@ -48,7 +48,12 @@ export function structuredRecords(kind: StructuredKind, value: unknown): Int32Ar
 }
 
 export function isStructured(kind: number): kind is StructuredKind {
-  return kind === RecordKind.structured || kind === RecordKind.answer || kind === RecordKind.peerMessage;
+  return (
+    kind === RecordKind.structured ||
+    kind === RecordKind.answer ||
+    kind === RecordKind.peerMessage ||
+    kind === RecordKind.busInput
+  );
 }
 
 /** How many records a structured message has. */

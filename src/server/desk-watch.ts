@@ -13,12 +13,14 @@ export interface DeskWatchOptions {
   readonly nowNs: () => Nanos;
   /** For a desk on two hosts. */
   readonly pair?: () => PairStatus | undefined;
+  /** Answers `/readyz`; always ready if left out. */
+  readonly isReady?: () => boolean;
   /** Where metrics are served; nowhere if left out. */
   readonly metrics?: MetricsAddress | undefined;
   /** Receives the error if metrics cannot be served. Without it, that error is fatal. */
   readonly onNoMetrics?: (problem: string) => void;
   /** Receives log lines, and enables sending alerts by the desks' rules. Without it, no alerts are sent. */
-  readonly log?: ((line: string) => void) | undefined;
+  readonly log?: ((line: string, fields?: object) => void) | undefined;
 }
 
 /** Serves the metrics and sends the alerts of a process's desks. */
@@ -35,9 +37,9 @@ export class DeskWatch {
   }
 
   /** @throws {UserError} where the metrics cannot be served */
-  static async open({ desks, nowNs, pair, metrics: address, onNoMetrics, log }: DeskWatchOptions): Promise<DeskWatch> {
+  static async open({ desks, nowNs, pair, metrics: address, log, ...serving }: DeskWatchOptions): Promise<DeskWatch> {
     const metrics = new DeskMetrics(desks, nowNs, pair);
-    const server = address === undefined ? undefined : await serve(metrics, address, onNoMetrics);
+    const server = address === undefined ? undefined : await serve(metrics, address, serving);
     if (log === undefined) return new DeskWatch(server, undefined);
     const onOutcome = (channel: string, outcome: string): void =>
       metrics.metrics.notifications.inc({ channel, outcome });
@@ -55,10 +57,10 @@ export class DeskWatch {
 async function serve(
   metrics: DeskMetrics,
   address: MetricsAddress,
-  onNoMetrics: DeskWatchOptions["onNoMetrics"],
+  { onNoMetrics, isReady }: Pick<DeskWatchOptions, "onNoMetrics" | "isReady">,
 ): Promise<MetricsServer | undefined> {
   try {
-    return await MetricsServer.open(metrics, address);
+    return await MetricsServer.open(metrics, address, isReady);
   } catch (error) {
     if (onNoMetrics === undefined || !(error instanceof UserError)) throw error;
     onNoMetrics(error.message);

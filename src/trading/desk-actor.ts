@@ -1,6 +1,9 @@
 import { assert } from "../core/assert.ts";
 import type { Nanos } from "../core/units.ts";
 import type { Actor, ActorContext } from "../kernel/actor.ts";
+import { readStructured } from "../model/structured.ts";
+import type { BusInput } from "./bus-input.ts";
+import { BusInputs } from "./bus-input.ts";
 import type { Desk } from "./desk.ts";
 import { VALUE_NS } from "./desk.ts";
 import { DeskDisk } from "./desk-disk.ts";
@@ -16,6 +19,7 @@ export class DeskActor implements Actor {
   readonly desk: Desk;
   readonly #operator: DeskOperator;
   readonly #disk: DeskDisk;
+  readonly #bus: BusInputs;
   /** By venue. */
   readonly #venueActors: readonly number[];
   /** When it has dealt with something last. */
@@ -25,6 +29,7 @@ export class DeskActor implements Actor {
     this.desk = desk;
     this.#venueActors = desk.venues.map(({ actor }) => actor);
     this.#disk = new DeskDisk(desk);
+    this.#bus = new BusInputs(desk);
     this.#operator = new DeskOperator(desk);
   }
 
@@ -84,7 +89,8 @@ export class DeskActor implements Actor {
     const { desk } = this;
     desk.feed.effort.onEvent();
     if (desk.agents.onMessage(context, words, at) || context.sender >= 0) return;
-    if (!this.#disk.onMessage(context, words, at)) this.#operator.onMessage(context, words, at);
+    if (words[at] === RecordKind.busInput) this.#bus.take(readStructured(words, at) as BusInput, context.nowNs);
+    else if (!this.#disk.onMessage(context, words, at)) this.#operator.onMessage(context, words, at);
   }
 
   #onVenueMessage(venue: number, words: Int32Array, at: number): void {

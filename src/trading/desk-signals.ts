@@ -7,8 +7,8 @@ import type { MarketEvent } from "../desk/model/market-event.ts";
 import { FEATURE_KINDS } from "../desk/signal/features/feature-kinds.ts";
 import type { FeatureDeclaration } from "../desk/signal/features/feature-spec.ts";
 import { FEATURES_MAX, FeatureStore } from "../desk/signal/features/feature-store.ts";
-import { LocalSignalPool } from "../desk/signal/pool/local-signal-pool.ts";
-import type { SignalFilter, SignalPool } from "../desk/signal/pool/signal-pool.ts";
+import { SharedSignalPool } from "../desk/signal/pool/shared-signal-pool.ts";
+import type { SignalFilter } from "../desk/signal/pool/signal-pool.ts";
 import type { Signal } from "../desk/signal/signal.ts";
 import { SIDE_NAMES } from "../model/side.ts";
 import type { DeskFeed } from "./desk-feed.ts";
@@ -25,7 +25,7 @@ export interface DeskSignalsDependencies {
 /** The signal stage of a desk in a run: its features and its pool of signals, and each agent's way to them. */
 export class DeskSignals implements DeskObserver {
   readonly features: FeatureStore;
-  readonly pool: SignalPool;
+  readonly pool: SharedSignalPool;
   readonly #dependencies: DeskSignalsDependencies;
   /** Signals withheld because their market's data was untrusted. */
   withheld = 0;
@@ -36,7 +36,7 @@ export class DeskSignals implements DeskObserver {
     const { markets, nowNs, soon } = dependencies;
     this.#dependencies = dependencies;
     this.features = new FeatureStore(markets.length);
-    this.pool = new LocalSignalPool({
+    this.pool = new SharedSignalPool({
       get nowNs() {
         return nowNs();
       },

@@ -1,6 +1,7 @@
 import { type ChildProcess, execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { connect } from "node:net";
 import { devNull, tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
@@ -12,6 +13,7 @@ import type { Started, Workplace } from "../e2e/command-line.ts";
 import { freePort } from "../ops/running-prometheus.ts";
 
 export const REDIS = { "redis-server": "apt-get install redis-server" };
+export const NATS = { "nats-server": "apt-get install nats-server" };
 export const SEAWEED = { weed: "micromamba install seaweedfs" };
 export const PASSWORD = "hunter2-of-the-tests";
 const HOST = "127.0.0.1";
@@ -81,6 +83,25 @@ export class RealRedis extends RealServer {
 
   protected probe(): Promise<unknown> {
     return this.call("ping");
+  }
+}
+
+export class RealNats extends RealServer {
+  /** Its configuration file at the next start. */
+  config = `authorization { user: desk, password: "${PASSWORD}" }`;
+
+  get url(): string {
+    return `nats://desk:${PASSWORD}@${HOST}:${this.line.address.port}`;
+  }
+
+  protected command(): Promise<string[]> {
+    writeFileSync(join(this.folder, "nats.conf"), this.config);
+    return Promise.resolve(`nats-server --addr ${HOST} --port ${this.port} --config nats.conf`.split(" "));
+  }
+
+  protected probe(): Promise<unknown> {
+    const socket = connect(this.port, HOST);
+    return once(socket, "data").finally(() => socket.destroy());
   }
 }
 

@@ -33,6 +33,7 @@ const table = {
   strategySwitched: ["warning", "A strategy has not met its criteria, and is off or in shadow now."],
   journalBehind: ["warning", "The disk is slow: orders wait for long until the journal is durable."],
   journalFailing: ["critical", "The disk takes nothing of the desk's journal: the desk has halted itself."],
+  busDown: ["warning", "The bus, or a desk that this one needs, has been away for longer than its limit."],
   killEngaged: ["critical", "The kill switch has been engaged."],
   haltedByWatcher: ["critical", "The desk hung, was gone, or its journal was changed: its watcher has halted it."],
   killUnfinished: ["critical", "Orders that a kill should have canceled are still working, or their state is unknown."],

@@ -19,10 +19,10 @@ export const FAILING_JOURNAL = "journal";
 export const HALTING_VENUE = "venue";
 
 /**
- * External sources of a kill: an operator, a watchdog process, and the latch on disk, left by an earlier epoch that
- * could write nothing else.
+ * External sources of a kill: an operator, a watchdog process, the latch on disk, left by an earlier epoch that
+ * could write nothing else, and an outage of the bus.
  */
-export const OUTSIDE_HANDS = ["operator", "watcher", FAILING_JOURNAL] as const;
+export const OUTSIDE_HANDS = ["operator", "watcher", FAILING_JOURNAL, "bus"] as const;
 
 /** Each engaged kill is on record until it is released. */
 export interface Kill {

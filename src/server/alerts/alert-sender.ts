@@ -19,7 +19,7 @@ export type AlertOutcome = (typeof ALERT_OUTCOMES)[number];
 
 export interface AlertSenderOptions {
   /** Shows a line to people. */
-  readonly log: (line: string) => void;
+  readonly log: (line: string, fields?: object) => void;
   readonly onOutcome: (channel: AlertChannel["kind"], outcome: AlertOutcome) => void;
   readonly firstPauseMs?: number;
   /** How long messages that wait at the end still have. */
@@ -52,7 +52,7 @@ export class AlertSender {
     const message = alertMessage(desk, notification, new Date());
     const { to } = notification;
     if (to.kind === "log") {
-      this.#options.log(alertLine(message));
+      this.#options.log(alertLine(message), message);
       this.#options.onOutcome("log", "delivered");
       return;
     }

@@ -16,6 +16,11 @@ export function isExchangeMarket(market: string): boolean {
   return MARKET.test(market);
 }
 
+/** When the clock of a desk at real exchanges showed 0. In a served market it is 0. */
+export function originUnixMsOf(market: string): number {
+  return Number(MARKET.exec(market)?.[1] ?? 0);
+}
+
 export interface BoundJournal {
   readonly market: string;
   /** When the desk's clock shows 0; the same in every epoch. */

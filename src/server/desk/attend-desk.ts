@@ -49,6 +49,7 @@ export async function attendDesk(desk: DeskProcess, { folder, signal, log }: Att
       nowNs: desk.nowNs,
       sessions: desk.sessions,
       pairProblems: desk.succession.status,
+      bus: desk.bus?.status,
     });
     return { ...found, kills: found.kills.map((kill) => ({ ...kill, by: keeper.engagedBy(kill) })) };
   };

@@ -17,6 +17,8 @@ import { TimedActor } from "./timed-actor.ts";
 import { DESK_ISOLATION } from "../../runs/watchdog/watchdog.ts";
 import type { SessionRecorderOptions } from "../../lab/parity/session-recorder.ts";
 import { SessionRecorder } from "../../lab/parity/session-recorder.ts";
+import type { OpenBusLink } from "../bus/bus-link.ts";
+import { DeskBus } from "../bus/desk-bus.ts";
 import { connectPeers } from "../peers/connect-peers.ts";
 import type { DeskLead, DeskLine, DeskVenues } from "./desk-venues.ts";
 import type { Succession } from "../standby/succession.ts";
@@ -36,6 +38,8 @@ export interface DeskProcessOptions {
   readonly role: DeskLead["role"];
   /** Among processes that share the journal's file, if left out. */
   readonly succession?: Succession | undefined;
+  /** Connects it to desks on other hosts. */
+  readonly bus?: OpenBusLink | undefined;
   /** Where to record the session for `tradeswarm parity`. */
   readonly tape?: Pick<SessionRecorderOptions, "folder" | "files"> | undefined;
   /** Called before the desk's first event. The clock counts the events that it handles, as its tape does. */
@@ -57,6 +61,7 @@ export class DeskProcess {
   readonly life: number;
   readonly recorder: SessionRecorder | undefined;
   readonly succession: Succession;
+  readonly bus: DeskBus | undefined;
   readonly #driver: WallDriver;
   readonly #lines: readonly DeskLine[];
   readonly #venues: DeskVenues;
@@ -98,12 +103,16 @@ export class DeskProcess {
       // A venue may be the first to tell a suspended process that it has a successor.
       onRefused: (reason) => this.#endFor(succession.isLeader ? reason : REPLACED),
     });
-    const carrier = this.#lines[0].peers;
+    const host = { scenario, standalone: this.standalone, market: journal.market, driver: this.#driver, log };
+    this.bus = options.bus && new DeskBus(options.bus, { ...host, maySend: () => this.isLeader });
+    // A session with a served market also reaches the agents in that market.
+    const carrier = this.#lines[0].peers ?? this.bus?.member;
     connectPeers(this.standalone, { carrier, driver: this.#driver, log });
     // Restore the desk from its journal first, so that it can be inspected before new events arrive.
     try {
       kernel.run(kernel.nowNs);
     } catch (error) {
+      this.bus?.close();
       for (const line of this.#lines) line.end();
       // That it may not go on from there is for a person to mend, and no failure of the desk.
       throw error instanceof ActorFailure && error.cause instanceof UserError ? error.cause : error;
@@ -223,6 +232,7 @@ export class DeskProcess {
   /** Gives up sessions and lead. A desk that is started and never run must be closed, or it would block its standby. */
   async close(): Promise<void> {
     this.#outside.close();
+    this.bus?.close();
     this.recorder?.close();
     for (const line of this.#lines) line.end();
     // A journal on a disk that hangs may never close.

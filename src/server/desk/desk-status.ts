@@ -8,6 +8,7 @@ import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
 import { COMMAND_PID } from "../../runs/watchdog/culprits.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
 import type { Desk } from "../../trading/desk.ts";
+import type { BusStatus } from "../bus/desk-bus.ts";
 import type { PairStatus } from "../standby/pair/pair-lease.ts";
 
 /** Status of a running desk, as `tradeswarm status --json` prints it. */
@@ -19,6 +20,8 @@ export interface DeskStatus extends DeskSummary {
   readonly sessions: readonly { readonly venue: string; readonly isUp: boolean }[];
   /** Only for a desk on two hosts. */
   readonly pairProblems?: PairStatus | undefined;
+  /** Only with `--bus`. */
+  readonly bus?: BusStatus | undefined;
   readonly positions: readonly {
     readonly venue: string;
     readonly symbol: string;
@@ -61,7 +64,7 @@ export interface KillProgress {
 
 export function statusOf(
   desk: Desk,
-  about: Pick<DeskStatus, "life" | "nowNs" | "sessions" | "pairProblems">,
+  about: Pick<DeskStatus, "life" | "nowNs" | "sessions" | "pairProblems" | "bus">,
 ): DeskStatus {
   const { execution, portfolio, risk } = desk.path;
   const { listing } = portfolio;

@@ -15,7 +15,7 @@ export interface MetricsAddress {
   readonly port: number;
 }
 
-/** Serves `/metrics` to Prometheus. */
+/** Serves `/metrics` to Prometheus, and `/healthz` and `/readyz` to probes. */
 export class MetricsServer {
   readonly url: string;
   readonly #server: Server;
@@ -27,9 +27,15 @@ export class MetricsServer {
   }
 
   /** @throws {UserError} where the address cannot be had */
-  static async open(metrics: DeskMetrics, { host, port }: MetricsAddress): Promise<MetricsServer> {
+  static async open(
+    metrics: DeskMetrics,
+    { host, port }: MetricsAddress,
+    isReady = (): boolean => true,
+  ): Promise<MetricsServer> {
     const server = createServer({ requestTimeout: REQUEST_MS_MAX }, (request, response) => {
-      void answer(metrics, request, response);
+      if (request.url === "/readyz" && !isReady()) response.writeHead(503).end("not ready\n");
+      else if (request.url === "/readyz" || request.url === "/healthz") response.end("ok\n");
+      else void answer(metrics, request, response);
     });
     server.maxConnections = CONNECTIONS_MAX;
     server.setTimeout(REQUEST_MS_MAX);

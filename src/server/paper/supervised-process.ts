@@ -82,7 +82,8 @@ export class SupervisedProcess {
     const { name, args, env, log, onMessage } = this.#options;
     const child = spawn(process.execPath, [process.argv[1], ...args], {
       detached: true,
-      env: { ...process.env, ...env },
+      // Its lines become records of this process.
+      env: { ...process.env, ...env, TRADESWARM_LOG: "text" },
       stdio: ["ignore", "pipe", "pipe", "ipc"],
     });
     this.#child = child;

@@ -14,8 +14,7 @@ interface PeerConnection {
 /** Connects the agents of a desk's process to their peers elsewhere, and logs each new kind of drop. */
 export function connectPeers({ desk, peers }: StandaloneDesk, { carrier, driver, log }: PeerConnection): void {
   const { counts } = desk.options.peers;
-  counts.onFirstDrop = ({ from, cause, detail }) =>
-    log(`a peer message from ${from} was dropped (${cause}): ${detail}`);
+  counts.onFirstDrop = ({ from, cause, detail }) => log(`a message from ${from} was dropped (${cause}): ${detail}`);
   peers.gateway.outside = (message) => carrier?.send(message) ?? false;
   carrier?.listen((message) => {
     if (driver.hand(peers.actor, structuredRecords(RecordKind.peerMessage, message)) === undefined)

@@ -12,6 +12,8 @@ export interface SuccessionEvents extends LeaseEvents {
 export interface Succession {
   /** Whether no other host can have taken over. The journal answers for this one. */
   readonly isLeader: boolean;
+  /** For a readiness probe. */
+  readonly isReady?: boolean;
   readonly status?: PairStatus | undefined;
   /** @returns the epoch, or undefined if the signal came first @throws {UserError} if this desk cannot lead */
   awaitLead(journal: DeskJournalFile, memory: DeskMemory, events: SuccessionEvents): Promise<number | undefined>;

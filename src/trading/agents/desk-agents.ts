@@ -40,7 +40,7 @@ export class DeskAgents {
   readonly #dependencies: DeskAgentsDependencies;
   readonly #groups: AgentGroups;
   readonly #guards: NonNullable<MadeAgent["guard"]>[] = [];
-  readonly #notes: DeskNotes;
+  readonly notes: DeskNotes;
   readonly #numbers = new Map<string, number>();
   /** Orders that the desk looks after for agents, and must not forget: stops and the like, and large ones. */
   readonly durable: readonly DurableStage[];
@@ -58,7 +58,7 @@ export class DeskAgents {
     this.#dependencies = dependencies;
     this.members = dependencies.options.roster.agents.map(() => undefined);
     this.#groups = new AgentGroups(dependencies.timers);
-    this.#notes = new DeskNotes({ ...dependencies, topics: dependencies.options.topics, members: this.members });
+    this.notes = new DeskNotes({ ...dependencies, topics: dependencies.options.topics, members: this.members });
     const reports = new AgentReports(this.members, dependencies.options.markets, dependencies.timers);
     this.#reports = reports;
     this.#waiting = new WaitingOrders(dependencies, reports);
@@ -110,7 +110,7 @@ export class DeskAgents {
     if (words[at] === RecordKind.answer) this.#onAnswer(readStructured(words, at) as Answer);
     else if (words[at] === RecordKind.peerMessage) this.#dependencies.options.peers.receive(context, at, this);
     else if (words[at] === RecordKind.note || (words[at] === RecordKind.structured && context.sender >= 0))
-      this.#notes.onMessage(context, words, at);
+      this.notes.onMessage(context, words, at);
     else if (words[at] === RecordKind.structured) this.#wake(readStructured(words, at));
     else return false;
     return true;
@@ -264,8 +264,8 @@ export class DeskAgents {
       },
       requestQuote: (market) => feed.sendQuote(markets.indexOf(market), agent),
       ask: (service, request, askOptions) => this.#ask(agent, service, request, askOptions),
-      publish: (topic, content) => this.#notes.publish(agent, topic, content),
-      listen: (topic) => this.#notes.listen(agent, topic),
+      publish: (topic, content) => this.notes.publish(agent, topic, content),
+      listen: (topic) => this.notes.listen(agent, topic),
       setTimer: (delayNs, tag) => {
         const epoch = this.#supervisor?.epochOf(agent);
         return timers.after(delayNs, () => {

@@ -1,4 +1,5 @@
 import type { HostedAgent } from "../../agents/hosted-agent.ts";
+import type { StructuredNote } from "../../agents/send-note.ts";
 import { noteOf, receiveNote, sendNote } from "../../agents/send-note.ts";
 import type { Topics } from "../../agents/topics.ts";
 import type { ActorContext } from "../../kernel/actor.ts";
@@ -18,6 +19,8 @@ export interface DeskNotesDependencies {
  * a note at once, with the sender's name.
  */
 export class DeskNotes {
+  /** Takes notes to desks in other processes. */
+  outside: ((note: StructuredNote) => void) | undefined = undefined;
   readonly #dependencies: DeskNotesDependencies;
   /** By topic, in the order in which they came. */
   readonly #listeners = new Map<number, Set<number>>();
@@ -39,6 +42,7 @@ export class DeskNotes {
     // The publisher may mutate the value later.
     const note = { topic, content: structuredClone(content), sentNs: context().nowNs };
     sendNote(context(), topics, note);
+    this.outside?.(note);
     const listeners = [...(this.#listeners.get(topic) ?? [])].filter((listener) => listener !== agent);
     if (listeners.length > 0) timers.after(0, () => this.#deliver(listeners, noteOf(members[agent]?.name ?? "", note)));
   }
@@ -46,6 +50,11 @@ export class DeskNotes {
   onMessage(context: ActorContext, words: Int32Array, at: number): void {
     const note = receiveNote(this.#dependencies.topics.nameOf(context.sender), words, context.doubles, at);
     this.#deliver([...(this.#listeners.get(note.topic) ?? [])], note);
+  }
+
+  /** Takes a note of a desk in another process. */
+  receive(from: string, note: StructuredNote): void {
+    this.#deliver([...(this.#listeners.get(note.topic) ?? [])], noteOf(from, note));
   }
 
   #deliver(listeners: readonly number[], note: Note): void {

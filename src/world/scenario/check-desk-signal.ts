@@ -3,6 +3,7 @@ import { featureOf } from "../desk/feature-of.ts";
 import type { FeatureFields, StrategyFields } from "./desk-signal-schema.ts";
 import { hint } from "./name-checks.ts";
 import type { Finding } from "./finding.ts";
+import type { Scenario } from "./schema.ts";
 
 /** Features have names of their own, and parameters that their kind takes. */
 export function checkFeatures(features: readonly FeatureFields[]): Finding[] {
@@ -16,6 +17,15 @@ export function checkFeatures(features: readonly FeatureFields[]): Finding[] {
       findings.push({ path: [...path, "name"], message: `another feature is called ${feature.name}, too` });
     return findings;
   });
+}
+
+export function checkBus(desk: Scenario["desks"][number], desks: Scenario["desks"]): Finding[] {
+  const others = desks.filter((other) => other !== desk).map(({ name }) => name);
+  return (desk.bus?.needs ?? []).flatMap((name, place) =>
+    others.includes(name)
+      ? []
+      : [{ path: ["bus", "needs", place], message: `there is no other desk ${name}${hint(name, others)}` }],
+  );
 }
 
 /** @param known strategies of the desk's agents. @param durationNs of the run */

@@ -1,7 +1,7 @@
 import { decimalGrid } from "../../core/decimal.ts";
 import { LIMITS } from "../../desk/model/limits.ts";
 import { expectedValue, limitValue } from "../desk/limit-value.ts";
-import { checkFeatures, checkStrategies } from "./check-desk-signal.ts";
+import { checkBus, checkFeatures, checkStrategies } from "./check-desk-signal.ts";
 import type { DeskSpec, LimitSpec } from "./desk-schema.ts";
 import type { Finding, Path } from "./finding.ts";
 import { agentNameOf, groupsOf } from "./groups.ts";
@@ -66,6 +66,7 @@ export function checkDesks(scenario: Scenario): Finding[] {
     const ofSignals = [
       ...checkEnsemble(scenario, desk, decimalsOf(scenario, reportsOf(scenario, desk))),
       ...checkFeatures(desk.features),
+      ...checkBus(desk, scenario.desks),
       ...checkStrategies(desk.strategies, namesOf(scenario, desk, "strategy"), scenario.duration),
     ];
     findings.push(...ofSignals.map((found) => ({ ...found, path: [...path, ...found.path] })));

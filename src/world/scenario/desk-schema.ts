@@ -5,6 +5,7 @@ import { RATE_LIMITED } from "../../desk/execution/send-budget.ts";
 import { LIMITS } from "../../desk/model/limits.ts";
 import { FEATURES_MAX } from "../../desk/signal/features/feature-store.ts";
 import { SCOPE_KINDS } from "../../desk/model/scope-kind.ts";
+import { busLimits } from "./desk-bus-schema.ts";
 import { monitor } from "./desk-monitor-schema.ts";
 import { supervision } from "./desk-supervision-schema.ts";
 import { reconciliation } from "./desk-reconciliation-schema.ts";
@@ -101,6 +102,7 @@ export const desk = z
     kill: z.array(kill).default([]).describe("When the kill switch is used"),
     monitor: monitor.prefault({}),
     supervise: supervision.optional(),
+    bus: busLimits.optional(),
     watcher: z
       .strictObject({
         hangsAfter: positiveDuration.prefault("2s").describe("Without a heartbeat for so long, it counts as hung"),

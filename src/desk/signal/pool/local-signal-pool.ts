@@ -38,10 +38,7 @@ export class LocalSignalPool implements SignalPool {
 
   publish(signal: Signal): void {
     this.#countAtOnce(signal);
-    const key = JSON.stringify([signal.name, signal.venue, signal.symbol, signal.from]);
-    this.#signals.delete(key);
-    if (this.#signals.size === SIGNALS_MAX) this.#makeRoom();
-    this.#signals.set(key, signal);
+    this.keep(signal);
     const listeners = [...this.#subscriptions].filter(({ filter }) => fits(filter, signal));
     if (listeners.length === 0) return;
     this.#host.soon(() => {
@@ -62,6 +59,22 @@ export class LocalSignalPool implements SignalPool {
 
   active(filter: SignalFilter): readonly Signal[] {
     return [...this.#signals.values()].filter((signal) => fits(filter, signal) && this.#holds(signal));
+  }
+
+  /** The last signal of each publisher, name and market, even if it has expired. */
+  latest(): Iterable<Signal> {
+    return this.#signals.values();
+  }
+
+  protected keep(signal: Signal): void {
+    const key = keyOf(signal);
+    this.#signals.delete(key);
+    if (this.#signals.size === SIGNALS_MAX) this.#makeRoom();
+    this.#signals.set(key, signal);
+  }
+
+  protected latestLike(signal: Signal): Signal | undefined {
+    return this.#signals.get(keyOf(signal));
   }
 
   #holds({ expiresNs }: Signal): boolean {
@@ -86,4 +99,8 @@ export class LocalSignalPool implements SignalPool {
         `${SIGNALS_AT_ONCE_MAX} signals at one moment, the last of them ${name} by ${from}: does one answer another?`,
     );
   }
+}
+
+function keyOf({ name, venue, symbol, from }: Signal): string {
+  return JSON.stringify([name, venue, symbol, from]);
 }

@@ -7,14 +7,14 @@ import type { SignalPool } from "./signal-pool.ts";
 export interface SignalPoolStage {
   readonly pool: SignalPool;
   nowNs: number;
-  settle(): void;
+  settle(): void | Promise<void>;
 }
 
 export const SIGNAL: Signal = {
   name: "trend",
   venue: "XSIM",
   symbol: "ACME",
-  from: "ann",
+  from: "ann-1",
   side: "buy",
   qtyLots: 10,
   limitTicks: undefined,
@@ -26,7 +26,7 @@ export const SIGNAL: Signal = {
 };
 
 /** The contract of every signal pool, for any transport. */
-export function describeSignalPool(name: string, open: () => SignalPoolStage): void {
+export function describeSignalPool(name: string, open: () => SignalPoolStage | Promise<SignalPoolStage>): void {
   describe(name, () => {
     let stage: SignalPoolStage;
     let heard: Signal[];
@@ -34,17 +34,17 @@ export function describeSignalPool(name: string, open: () => SignalPoolStage): v
       heard.push(signal);
     };
 
-    beforeEach(() => {
-      stage = open();
+    beforeEach(async () => {
+      stage = await open();
       heard = [];
     });
 
-    test("sends subscribers the whole signal, once, and never from within the call", () => {
+    test("sends subscribers the whole signal, once, and never from within the call", async () => {
       stage.pool.subscribe({}, hear);
       stage.pool.publish(SIGNAL);
       expect(heard).toEqual([]);
-      stage.settle();
-      stage.settle();
+      await stage.settle();
+      await stage.settle();
       expect(heard).toEqual([SIGNAL]);
     });
 
@@ -54,44 +54,44 @@ export function describeSignalPool(name: string, open: () => SignalPoolStage): v
       [{ symbol: "ACME", venue: "XSIM" }, 1],
       [{ symbol: "ACME", venue: "OTHER" }, 0],
       [{ name: "trend", symbol: "BOLT" }, 0],
-    ])("%j finds %i of one signal, now and when it comes", (filter, count) => {
+    ])("%j finds %i of one signal, now and when it comes", async (filter, count) => {
       stage.pool.subscribe(filter, hear);
       stage.pool.publish(SIGNAL);
-      stage.settle();
+      await stage.settle();
       expect(heard).toHaveLength(count);
       expect(stage.pool.active(filter)).toHaveLength(count);
     });
 
-    test("keeps each agent's latest signal, oldest first", () => {
-      const other = { ...SIGNAL, from: "ben" };
+    test("keeps each agent's latest signal, oldest first", async () => {
+      const other = { ...SIGNAL, from: "ben-1" };
       const changed = { ...SIGNAL, side: "sell" } as const;
       for (const signal of [SIGNAL, other, changed]) stage.pool.publish(signal);
-      stage.settle();
+      await stage.settle();
       expect(stage.pool.active({})).toEqual([other, changed]);
     });
 
-    test("lets a signal hold until it expires, and no longer", () => {
+    test("lets a signal hold until it expires, and no longer", async () => {
       stage.pool.publish(SIGNAL);
-      stage.settle();
+      await stage.settle();
       stage.nowNs = 100;
       expect(stage.pool.active({})).toEqual([SIGNAL]);
       stage.nowNs = 101;
       expect(stage.pool.active({})).toEqual([]);
     });
 
-    test("does not deliver a signal that expired in transit", () => {
+    test("does not deliver a signal that expired in transit", async () => {
       stage.pool.subscribe({}, hear);
       stage.pool.publish(SIGNAL);
       stage.nowNs = 101;
-      stage.settle();
+      await stage.settle();
       expect(heard).toEqual([]);
     });
 
-    test("delivers nothing after a subscription ends", () => {
+    test("delivers nothing after a subscription ends", async () => {
       const end = stage.pool.subscribe({}, hear);
       stage.pool.publish(SIGNAL);
       end();
-      stage.settle();
+      await stage.settle();
       expect(heard).toEqual([]);
     });
   });

@@ -51,6 +51,7 @@ export class PairHost {
   #promisedMs: number;
   #retryMs = 0;
   #hasResigned = false;
+  #copiedMs = -Infinity;
   /** When the other host was last seen idle, with a journal that is not later than this one. */
   #agreedMs = -Infinity;
 
@@ -80,6 +81,11 @@ export class PairHost {
   standBy(): Promise<void> {
     this.#hasResigned = false;
     return this.#contact.promise;
+  }
+
+  /** Whether it leads, or is copying the leader's journal. */
+  get isReady(): boolean {
+    return this.leader !== undefined || performance.now() - this.#copiedMs < this.#options.leaseMs;
   }
 
   /**
@@ -230,6 +236,7 @@ export class PairHost {
         await sleep(leaseMs, undefined, { signal: this.#closed.signal });
         throw error;
       }
+      this.#copiedMs = performance.now();
       this.#logged.delete("lease");
       this.#report("peer", `copying the journal of ${peer.host}:${peer.port}, epoch ${other.term}`);
       this.#contact.resolve();

@@ -23,6 +23,10 @@ export class PairSuccession implements Succession {
     return this.#host.leader?.lease.isValid === true;
   }
 
+  get isReady(): boolean {
+    return this.#host.isReady;
+  }
+
   get status(): PairStatus | undefined {
     return this.#host.leader?.lease.status;
   }

@@ -1,0 +1,28 @@
+# From the root of a checkout: docker build -f ops/Dockerfile -t tradeswarm:0.1.0 .
+FROM node:24-bookworm-slim AS build
+WORKDIR /build
+COPY package.json package-lock.json ./
+RUN npm ci --ignore-scripts --no-audit
+COPY tsconfig.json tsconfig.build.json vite.config.ts ./
+COPY scripts/build-package.ts scripts/
+COPY src src
+COPY web web
+RUN node scripts/build-package.ts
+# Keeps the optional packages at their locked versions, except for the tools of a local chain.
+RUN npm pkg delete scripts devDependencies peerDependenciesMeta peerDependencies.solc peerDependencies.@foundry-rs/anvil \
+    && npm prune --ignore-scripts --no-audit
+
+FROM node:24-bookworm-slim
+WORKDIR /app
+COPY --from=build /build/node_modules node_modules
+COPY --from=build /build/dist dist
+COPY package.json LICENSE ./
+COPY bin bin
+COPY src/api/entry src/api/entry
+COPY scenarios scenarios
+COPY examples examples
+RUN ln -s /app/bin/tradeswarm.js /usr/local/bin/tradeswarm && install -d -o 1000 -g 1000 /data
+ENV TRADESWARM_LOG=json
+USER 1000:1000
+WORKDIR /data
+ENTRYPOINT ["tradeswarm"]

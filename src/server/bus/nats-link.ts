@@ -1,0 +1,139 @@
+import { once } from "node:events";
+import { createConnection } from "node:net";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { NatsConnection } from "@nats-io/transport-node";
+import { connect, TimeoutError } from "@nats-io/transport-node";
+import { messageOf } from "../../agents/guard/isolation.ts";
+import { printable } from "../../core/printable.ts";
+import { ENVELOPE_BYTES_MAX } from "./bus-envelope.ts";
+import type { BusAddress, BusLink, BusLinkOptions } from "./bus-link.ts";
+
+const PING_MS = 250;
+const ANSWER_MS_MAX = 2_000;
+const RETRY_MS = 500;
+/** The client itself would buffer without a limit. */
+export const UNCONFIRMED_BYTES_MAX = 4 * 2 ** 20;
+const SILENT = `no answer within ${ANSWER_MS_MAX / 1000} s`;
+
+/** A link over core NATS. It does its own reconnecting, because the client's does not say why an attempt failed. */
+export class NatsLink implements BusLink {
+  problem: string | null = null;
+  readonly #address: BusAddress;
+  readonly #options: BusLinkOptions;
+  readonly #subject: string;
+  #connection: NatsConnection | undefined;
+  /** What agents send at their start waits for the first attempt to connect. */
+  #early: Uint8Array[] | undefined = [];
+  #unconfirmedBytes = 0;
+  #isClosed = false;
+
+  constructor(address: BusAddress, options: BusLinkOptions) {
+    this.#address = address;
+    this.#options = options;
+    this.#subject = `${options.channel}.${options.sender}`;
+    this.#report("not connected yet");
+    void this.#keepConnected();
+  }
+
+  publish(bytes: Uint8Array): boolean {
+    if (this.#isClosed) return false;
+    if (this.#early === undefined && (this.problem !== null || this.#connection?.isClosed() !== false)) return false;
+    if (this.#unconfirmedBytes + bytes.length > UNCONFIRMED_BYTES_MAX) {
+      this.#report(`full: ${UNCONFIRMED_BYTES_MAX / 2 ** 20} MiB are waiting for it`);
+      return false;
+    }
+    this.#unconfirmedBytes += bytes.length;
+    if (this.#early === undefined) this.#connection?.publish(this.#subject, bytes);
+    else this.#early.push(bytes);
+    return true;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    void this.#connection?.close();
+  }
+
+  async #keepConnected(): Promise<void> {
+    const { host, port, hasTls, credentials } = this.#address;
+    let hasTimedOut = false;
+    while (!this.#isClosed) {
+      try {
+        // The client leaks a socket each time that a server accepts and then says nothing.
+        if (hasTimedOut) await awaitGreeting(this.#address);
+        this.#connection = await connect({
+          servers: `${host}:${port}`,
+          ...credentials,
+          ...(hasTls && { tls: {} }),
+          name: this.#subject,
+          noEcho: true,
+          reconnect: false,
+          ignoreClusterUpdates: true,
+          timeout: ANSWER_MS_MAX,
+        });
+        await Promise.race([failureOf(this.#connection), this.#attend(this.#connection)]);
+      } catch (error) {
+        hasTimedOut = error instanceof TimeoutError || (error instanceof Error && error.name === "AbortError");
+        this.#report(hasTimedOut ? SILENT : messageOf(error));
+      }
+      this.#early = undefined;
+      this.#unconfirmedBytes = 0;
+      void this.#connection?.close();
+      await sleep(RETRY_MS, undefined, { ref: false });
+    }
+  }
+
+  async #attend(connection: NatsConnection): Promise<void> {
+    const { channel, onMessage, onUp } = this.#options;
+    const bytesMax = connection.info?.max_payload ?? 0;
+    if (bytesMax < ENVELOPE_BYTES_MAX)
+      throw new Error(`expected a max_payload of at least ${ENVELOPE_BYTES_MAX}, found ${bytesMax}`);
+    connection.subscribe(`${channel}.*`, {
+      callback: (error, message) => {
+        if (error === null && !this.#isClosed && message.data.length > 0)
+          onMessage(message.subject.slice(channel.length + 1), message.data);
+      },
+    });
+    // An empty message finds a missing permission before the link counts as up.
+    connection.publish(this.#subject);
+    await roundTrip(connection);
+    for (;;) {
+      const bytes = this.#unconfirmedBytes;
+      await roundTrip(connection);
+      if (this.#isClosed || connection.isClosed()) return;
+      for (const early of this.#early ?? []) connection.publish(this.#subject, early);
+      this.#early = undefined;
+      this.#unconfirmedBytes -= bytes;
+      if (this.problem !== null) {
+        this.problem = null;
+        onUp();
+      }
+      await sleep(PING_MS);
+    }
+  }
+
+  #report(cause: string): void {
+    const { name, credentials } = this.#address;
+    const secret = credentials.pass ?? credentials.token ?? "";
+    this.problem = `${name}: ${printable((secret === "" ? cause : cause.replaceAll(secret, "[secret]")).slice(0, 200))}`;
+  }
+}
+
+async function failureOf(connection: NatsConnection): Promise<never> {
+  for await (const status of connection.status()) if (status.type === "error") throw status.error;
+  throw new Error("the connection was closed");
+}
+
+/** It counts ticks instead of time, so that a pause of this process is not blamed on the broker. */
+function roundTrip(connection: NatsConnection): Promise<void> {
+  const late = Promise.withResolvers<void>();
+  let ticks = ANSWER_MS_MAX / PING_MS;
+  const timer = setInterval(() => {
+    if (--ticks === 0) late.reject(new TimeoutError());
+  }, PING_MS).unref();
+  return Promise.race([connection.flush(), late.promise]).finally(() => clearInterval(timer));
+}
+
+async function awaitGreeting({ host, port }: BusAddress): Promise<void> {
+  const socket = createConnection(port, host.replaceAll(/[[\]]/g, ""));
+  await once(socket, "data", { signal: AbortSignal.timeout(ANSWER_MS_MAX) }).finally(() => socket.destroy());
+}
