@@ -2,6 +2,7 @@ import { ApiError, attempt, refuse } from "../../venues/broker/api-error.ts";
 import type { Values } from "../../venues/broker/params.ts";
 import { isObject } from "../../agents/guard/shape.ts";
 import { Params, parseJson, valuesOf } from "../../venues/broker/params.ts";
+import type { Peer } from "./callers.ts";
 import type { Connection } from "./connection.ts";
 import { frameOf } from "./connection.ts";
 import type { Gateway, Reply } from "./gateway.ts";
@@ -17,7 +18,7 @@ const NO_PARAMS = new Params({});
 export class ApiSocket {
   readonly #connection: Connection;
   readonly #gateway: Gateway;
-  readonly #peer: string;
+  readonly #peer: Peer;
   readonly #sessionRoutes: ReadonlyMap<string, Route>;
   readonly #returnsLimits: boolean;
   #logon: { readonly apiKey: string; readonly sinceMs: number } | undefined;
@@ -30,7 +31,7 @@ export class ApiSocket {
   /** The parameters of the last signed request, which a client tends to repeat. */
   #names: Record<"sent" | "signed", readonly string[]> = { sent: [], signed: [] };
 
-  constructor(connection: Connection, gateway: Gateway, peer: string) {
+  constructor(connection: Connection, gateway: Gateway, peer: Peer) {
     this.#connection = connection;
     this.#gateway = gateway;
     this.#peer = peer;

@@ -7,6 +7,7 @@ import { ApiError } from "../../venues/broker/api-error.ts";
 import type { Credentials, KeyRequest } from "./api-keys.ts";
 import { ApiKeys } from "./api-keys.ts";
 import { ApiSocket } from "./api-socket.ts";
+import { peerOf } from "./callers.ts";
 import { Connection, frameOf, Outbox } from "./connection.ts";
 import { Faults, parseFault } from "./faults.ts";
 import { Gateway, REQUEST_BYTES_MAX } from "./gateway.ts";
@@ -15,7 +16,7 @@ import { listen } from "./listen.ts";
 import type { SessionOptions } from "./open-session.ts";
 import { openSession } from "./open-session.ts";
 import { LimitError } from "./rate-limits.ts";
-import { NOT_FOUND, peerOf, rawRefusal, readBody, readRequest, TOO_LARGE, writeReply } from "./rest.ts";
+import { NOT_FOUND, rawRefusal, readBody, readRequest, TOO_LARGE, writeReply } from "./rest.ts";
 import type { Session } from "./session.ts";
 import { combinedFrame, MarketStreams } from "./streams/market-streams.ts";
 import { STREAM_PATH, StreamSocket } from "./streams/stream-socket.ts";
@@ -214,7 +215,7 @@ export class ExchangeServer {
     const timeUnit = timeUnitOf(gateway.product === "spot" ? url.searchParams.get("timeUnit") : undefined);
     if (timeUnit instanceof ApiError) return turnDown(socket, timeUnit);
     const peer = peerOf(request);
-    const { connections } = gateway.limits.allowanceOf(peer);
+    const { connections } = gateway.limits.callers.unknown(peer);
     if (connections.add(1, Date.now()) > connections.limit)
       return turnDown(
         socket,

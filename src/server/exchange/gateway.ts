@@ -1,10 +1,11 @@
-import { ApiError, refuse } from "../../venues/broker/api-error.ts";
+import { ApiError, attempt, refuse } from "../../venues/broker/api-error.ts";
 import type { Broker } from "../../venues/broker/broker.ts";
 import type { Product } from "../../venues/broker/broker-market.ts";
 import type { Action } from "../../venues/broker/exchange.ts";
 import type { Values } from "../../venues/broker/params.ts";
 import { Params } from "../../venues/broker/params.ts";
 import type { ApiKey, ApiKeys } from "./api-keys.ts";
+import type { Peer } from "./callers.ts";
 import type { Faults } from "./faults.ts";
 import type { Depth } from "./market-views.ts";
 import { depthOf } from "./market-views.ts";
@@ -42,8 +43,7 @@ export interface ApiRequest {
   readonly apiKey: string | undefined;
   /** The text that was signed; undefined in a session that has logged on. */
   readonly payload: string | undefined;
-  /** Identifies a caller without a key. */
-  readonly peer: string;
+  readonly peer: Peer;
 }
 
 export interface Reply {
@@ -85,20 +85,23 @@ export class Gateway {
   }
 
   answer(request: ApiRequest): Reply {
-    const { route } = request;
+    const { route, peer } = request;
     const nowMs = Date.now();
     const key = this.#parts.keys.find(request.apiKey);
-    // Binance counts by address, but here all clients usually share one.
-    const allowance = this.limits.allowanceOf(key?.account ?? request.peer);
-    const reply: Reply = { body: route, meters: [allowance.weight], delayMs: 0 };
     const sent = new Params(request.values);
     const weight = route instanceof ApiError ? 1 : typeof route.weight === "number" ? route.weight : route.weight(sent);
+    const refusal = route instanceof ApiError ? route : attempt(() => authenticate(request, route, key, nowMs));
+    const { callers } = this.limits;
+    let allowance: Allowance;
+    if (route instanceof ApiError || refusal) allowance = callers.unknown(peer, key?.account);
+    else if (key && route.security === "signature") allowance = callers.signed(peer, key.account);
+    else allowance = callers.unsigned(peer, key?.account, weight, nowMs);
+    const reply: Reply = { body: route, meters: [allowance.weight], delayMs: 0 };
     try {
       allowance.spend(weight, nowMs);
       if (route instanceof ApiError) return reply;
       this.#injectLimit(route, allowance, nowMs);
-      if (route.security !== "none") authenticate(request, route, key, nowMs);
-      reply.body = this.#dispatch(route, key, this.#accepted(route, request.values), reply);
+      reply.body = refusal ?? this.#dispatch(route, key, this.#accepted(route, request.values), reply);
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
       reply.body = error;
@@ -183,7 +186,8 @@ function authenticate(
   route: Route,
   key: ApiKey | undefined,
   nowMs: number,
-): void {
+): undefined {
+  if (route.security === "none") return;
   if (key === undefined) {
     if (/^[A-Za-z0-9]{64}$/.test(apiKey)) refuse(-2015, BAD_KEY, 401);
     refuse(-2014, "API-key format invalid.", 401);

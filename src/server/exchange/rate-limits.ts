@@ -1,5 +1,6 @@
 import { ApiError } from "../../venues/broker/api-error.ts";
 import type { Product } from "../../venues/broker/broker-market.ts";
+import { Callers } from "./callers.ts";
 
 const INTERVAL_MS = { SECOND: 1_000, MINUTE: 60_000, DAY: 86_400_000 };
 type Rule = readonly [limit: number, intervalNum: number, interval: keyof typeof INTERVAL_MS];
@@ -18,7 +19,16 @@ const ORDERS: Record<Product, readonly Rule[]> = {
 /** Requests beyond the weight limit that get 429 before the ban. Some may have been under way. */
 const WARNINGS = 50;
 const BAN_MS = { first: 120_000, longest: 3 * INTERVAL_MS.DAY };
-const CALLERS_MAX = 10_000;
+const LIMIT_MESSAGES: Record<Product, Record<418 | 429, string>> = {
+  spot: {
+    429: "Too much request weight used; current limit is %s request weight per 1 MINUTE. Please use WebSocket Streams for live updates to avoid polling the API.",
+    418: "Way too much request weight used; IP banned until %s. Please use WebSocket Streams for live updates to avoid bans.",
+  },
+  usdm: {
+    429: "Too many requests; current limit is %s requests per minute. Please use the websocket for live updates to avoid polling the API.",
+    418: "Way too many requests; IP banned until %s. Please use the websocket for live updates to avoid bans.",
+  },
+};
 
 /** A 429 or 418. */
 export class LimitError extends ApiError {
@@ -66,13 +76,19 @@ export class Meter {
 export class Allowance {
   readonly weight: Meter;
   readonly connections: Meter;
+  readonly #product: Product;
   #block: LimitError | undefined;
   #warnings = 0;
   #banMs = BAN_MS.first;
 
   constructor(product: Product, factor: number) {
+    this.#product = product;
     this.weight = new Meter("REQUEST_WEIGHT", WEIGHT[product], factor);
     this.connections = new Meter("CONNECTIONS", [300, 5, "MINUTE"], factor);
+  }
+
+  isBlocked(nowMs: number): boolean {
+    return nowMs < (this.#block?.untilMs ?? 0);
   }
 
   /** @throws {LimitError} */
@@ -90,10 +106,10 @@ export class Allowance {
   }
 
   block(status: 418 | 429, untilMs: number): LimitError {
-    const message =
-      status === 418
-        ? `Way too much request weight used; IP banned until ${untilMs}. Please use WebSocket Streams for live updates to avoid bans.`
-        : `Too much request weight used; current limit is ${this.weight.limit} request weight per ${this.weight.period}. Please use WebSocket Streams for live updates to avoid polling the API.`;
+    const message = LIMIT_MESSAGES[this.#product][status].replace(
+      "%s",
+      String(status === 418 ? untilMs : this.weight.limit),
+    );
     this.#warnings = 0;
     return (this.#block = new LimitError(-1003, message, status, untilMs));
   }
@@ -139,9 +155,9 @@ function costOf(orders: number, period: string): number {
 
 /** The limits of one product. */
 export class RateLimits {
+  readonly callers = new Callers(() => new Allowance(this.#product, this.#factor));
   readonly #product: Product;
   readonly #factor: number;
-  readonly #allowances = new Map<string, Allowance>();
   readonly #orders = new Map<string, OrderCount>();
 
   /** @param factor multiplies Binance's limits */
@@ -151,16 +167,7 @@ export class RateLimits {
   }
 
   get rules(): object[] {
-    return [this.allowanceOf("").weight, ...this.ordersOf("").meters].map(({ rule }) => rule);
-  }
-
-  allowanceOf(caller: string): Allowance {
-    let allowance = this.#allowances.get(caller);
-    if (allowance === undefined) {
-      if (this.#allowances.size >= CALLERS_MAX) this.#allowances.delete(this.#allowances.keys().next().value ?? "");
-      this.#allowances.set(caller, (allowance = new Allowance(this.#product, this.#factor)));
-    }
-    return allowance;
+    return [new Allowance(this.#product, this.#factor).weight, ...this.ordersOf("").meters].map(({ rule }) => rule);
   }
 
   ordersOf(account: string): OrderCount {

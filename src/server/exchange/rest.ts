@@ -1,6 +1,7 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { ApiError, attempt, refuse } from "../../venues/broker/api-error.ts";
 import type { Values } from "../../venues/broker/params.ts";
+import { peerOf } from "./callers.ts";
 import type { ApiRequest, Gateway, Reply } from "./gateway.ts";
 import { REQUEST_BYTES_MAX } from "./gateway.ts";
 import { LimitError } from "./rate-limits.ts";
@@ -19,11 +20,6 @@ export function readBody(request: IncomingMessage, onBody: (body: string | undef
   let bytes = 0;
   request.on("data", (chunk: Buffer) => (bytes += chunk.length) <= REQUEST_BYTES_MAX && chunks.push(chunk));
   request.on("end", () => onBody(bytes <= REQUEST_BYTES_MAX ? Buffer.concat(chunks).toString() : undefined));
-}
-
-/** Programs on one machine differ only in their user agents. The space keeps it apart from account names. */
-export function peerOf({ socket, headers }: IncomingMessage): string {
-  return `${socket.remoteAddress} ${headers["user-agent"]?.slice(0, 100)}`;
 }
 
 export function readRequest(gateway: Gateway, request: IncomingMessage, body: string | undefined): ApiRequest {
