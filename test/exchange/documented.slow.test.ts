@@ -100,12 +100,28 @@ test("wrong and unsupported requests get Binance's errors", async () => {
   const { alice } = await scene();
   const bid = order("BUY", 1, 59_000);
   for (const route of [SPOT, USDM]) await alice.call(route, bid);
+  const stop = order("BUY", 1, undefined, { algoType: "CONDITIONAL", type: "STOP_MARKET", triggerPrice: 70_000 });
   const cases: [string, Body, number][] = [
     ["DELETE /api/v3/order", { symbol, orderId: 1, origClientOrderId: "other" }, -2039],
     ["GET /api/v3/myTrades", { symbol, fromId: 1, startTime: 1 }, -1128],
     ["POST /api/v3/sor/order", bid, -1013],
     [USDM, { ...bid, timeInForce: "RPI" }, -1115],
     ["PUT /fapi/v1/order", { ...bid, orderId: 1, reduceOnly: true }, -5047],
+    ["PUT /fapi/v1/order", { ...bid, orderId: 1, price: 1 }, -5029],
+    [USDM, { ...bid, newOrderRespType: "ALL" }, -1136],
+    [USDM, { ...bid, positionSide: "UP" }, -4060],
+    [USDM, { ...bid, priceMatch: "BEST" }, -5037],
+    [USDM, order("BUY", 1, undefined, { priceMatch: "QUEUE" }), -5038],
+    [USDM, { ...bid, selfTradePreventionMode: "DECREMENT" }, -5039],
+    ["POST /fapi/v1/algoOrder", { ...stop, workingType: "LAST" }, -4031],
+    ["POST /fapi/v1/algoOrder", { ...stop, closePosition: true }, -4137],
+    ["POST /fapi/v1/algoOrder", { ...stop, triggerPrice: 1e12 }, -4007],
+    ["POST /fapi/v1/batchOrders", { batchOrders: JSON.stringify(Array.from({ length: 6 }, () => bid)) }, -4082],
+    ["DELETE /fapi/v1/batchOrders", { symbol, orderIdList: "[1,2,3,4,5,6,7,8,9,10,11]" }, -4032],
+    ["POST /fapi/v1/positionMargin", { symbol, amount: 0, type: 1 }, -4055],
+    ["GET /fapi/v1/userTrades", { symbol, startTime: 1, endTime: 8 * 86_400_000 }, -4165],
+    ["GET /fapi/v1/continuousKlines", { pair: symbol, contractType: "WEEK" }, -4104],
+    ["GET /fapi/v1/indexPriceKlines", { pair: "NONE" }, -4144],
     ["POST /fapi/v1/multiAssetsMargin", { multiAssetsMargin: false }, -4171],
     ["POST /fapi/v1/feeBurn", { feeBurn: true }, -1020],
     ["GET /futures/data/basis", {}, -5000],

@@ -9,8 +9,11 @@ const DECIMAL = /^([0-9]{1,20})(\.[0-9]{1,20})?$/;
 const TOO_PRECISE = /\.\d{8}0*[1-9]/;
 const INTEGER = /^[0-9]{1,20}$/;
 
+/** A code and its message. */
+type Refusal = readonly [number, string];
+
 /** Enumerations that have an error of their own. */
-const CHOICE_ERRORS: Readonly<Record<string, readonly [number, string] | undefined>> = {
+const CHOICE_ERRORS: Readonly<Record<string, Refusal | undefined>> = {
   timeInForce: [-1115, "Invalid timeInForce."],
   type: [-1116, "Invalid orderType."],
   side: [-1117, "Invalid side."],
@@ -18,6 +21,10 @@ const CHOICE_ERRORS: Readonly<Record<string, readonly [number, string] | undefin
   symbolStatus: [-1122, "Invalid symbolStatus."],
   pegPriceType: [-1210, "Invalid pegPriceType."],
   pegOffsetType: [-1211, "Invalid pegOffsetType."],
+  workingType: [-4031, "Invalid parameter working type"],
+  positionSide: [-4060, "Invalid position side."],
+  contractType: [-4104, "Invalid contract type"],
+  priceMatch: [-5037, "Invalid price match"],
   cancelRestrictions: [-1145, "Invalid cancelRestrictions"],
 };
 
@@ -80,22 +87,23 @@ export class Params {
     return text === undefined ? undefined : text.toLowerCase() === "true";
   }
 
-  choice<const Choice extends string>(name: string, choices: readonly Choice[]): Choice | undefined {
+  choice<const Choice extends string>(name: string, choices: readonly Choice[], refusal?: Refusal): Choice | undefined {
     const text = this.text(name);
     if (text === undefined) return undefined;
     return (
       choices[choices.indexOf(text as Choice)] ??
       choices[choices.indexOf(text.toUpperCase() as Choice)] ??
-      this.invalid(name)
+      this.invalid(name, refusal)
     );
   }
 
   /** A JSON array of 1 to `most` items. */
-  list(name: string, most: number): readonly unknown[] | undefined {
+  list(name: string, most: number, badLength?: Refusal): readonly unknown[] | undefined {
     const text = this.text(name);
     if (text === undefined) return undefined;
     const list = parseJson(text);
-    return Array.isArray(list) && list.length >= 1 && list.length <= most ? (list as unknown[]) : this.invalid(name);
+    if (!Array.isArray(list)) this.invalid(name);
+    return list.length >= 1 && list.length <= most ? (list as unknown[]) : this.invalid(name, badLength);
   }
 
   forbid(name: string): undefined {
@@ -109,11 +117,8 @@ export class Params {
     refuse(-1102, `Param '${sent}' or '${this.#nameOf(alternative)}' must be sent, but both were empty/null!`);
   }
 
-  invalid(name: string): never {
-    const [code, message] = CHOICE_ERRORS[name] ?? [
-      -1130,
-      `Data sent for parameter '${this.#nameOf(name)}' is not valid.`,
-    ];
+  invalid(name: string, refusal = CHOICE_ERRORS[name]): never {
+    const [code, message] = refusal ?? [-1130, `Data sent for parameter '${this.#nameOf(name)}' is not valid.`];
     refuse(code, message);
   }
 }

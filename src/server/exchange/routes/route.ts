@@ -1,6 +1,6 @@
 import { refuse } from "../../../venues/broker/api-error.ts";
 import type { Broker } from "../../../venues/broker/broker.ts";
-import type { BrokerMarket } from "../../../venues/broker/broker-market.ts";
+import type { BrokerMarket, Product } from "../../../venues/broker/broker-market.ts";
 import type { Action, Client } from "../../../venues/broker/exchange.ts";
 import type { Params } from "../../../venues/broker/params.ts";
 import type { ApiKey } from "../api-keys.ts";
@@ -85,11 +85,16 @@ export function page<Row extends { readonly id: number; readonly time: number }>
   return id === undefined && start === undefined ? found.slice(-limit) : found.slice(0, limit);
 }
 
-export function limitSpan(params: Params, hours: number): Params {
+const SPANS = {
+  spot: [24, -1127, "More than 24 hours between startTime and endTime."],
+  usdm: [168, -4165, "Maximum time interval is 7 days."],
+} as const;
+
+export function limitSpan(params: Params, product: Product): Params {
+  const [hours, code, message] = SPANS[product];
   if (params.has("fromId") && (params.has("startTime") || params.has("endTime")))
     refuse(-1128, "Combination of optional parameters invalid.");
-  if ((params.time("endTime") ?? 0) - (params.time("startTime") ?? Infinity) > hours * 3_600_000)
-    refuse(-1127, `More than ${hours} hours between startTime and endTime.`);
+  if ((params.time("endTime") ?? 0) - (params.time("startTime") ?? Infinity) > hours * 3_600_000) refuse(code, message);
   return params;
 }
 

@@ -30,7 +30,7 @@ export const SPOT_ACCOUNT: readonly Route[] = [
     broker.marketsOf(params).flatMap((market) => [...client.spot.in(market).orders.open.values()].map(orderStatus)),
   ),
   signed("GET /api/v3/allOrders, allOrders", 20, `symbol orderId ${PAGE}`, (call: Call) =>
-    page(activityOf(call).orders.all.values(), limitSpan(call.params, 24), "orderId").map(orderStatus),
+    page(activityOf(call).orders.all.values(), limitSpan(call.params, "spot"), "orderId").map(orderStatus),
   ),
   signed("GET /api/v3/orderList, orderList.status", 4, "orderListId origClientOrderId", ({ client, params }) =>
     listStatus(
@@ -42,7 +42,7 @@ export const SPOT_ACCOUNT: readonly Route[] = [
     [...client.spot.lists.open.values()].map(listStatus),
   ),
   signed("GET /api/v3/allOrderList, allOrderLists", 20, `fromId ${PAGE}`, ({ client, params }) =>
-    page(client.spot.lists.all.values(), limitSpan(params, 24)).map(listStatus),
+    page(client.spot.lists.all.values(), limitSpan(params, "spot")).map(listStatus),
   ),
   signed("GET /api/v3/myTrades, myTrades", tradesWeight, `symbol orderId fromId ${PAGE}`, myTrades),
   signed(
@@ -155,21 +155,23 @@ function testOrder({ broker, client, params }: Call): object {
 function myTrades(call: Call): object {
   const orderId = call.params.integer("orderId");
   const fills = activityOf(call).fills.filter(({ order }) => orderId === undefined || order.id === orderId);
-  return page(fills, limitSpan(call.params, 24)).map(({ id, order, ticks, lots, fee, feeAsset, time, isMaker }) => ({
-    symbol: order.market.symbol,
-    id,
-    orderId: order.id,
-    orderListId: order.list?.id ?? -1,
-    price: order.market.priceText(ticks),
-    qty: order.market.qtyText(lots),
-    quoteQty: amountText(order.market.notional(ticks, lots)),
-    commission: amountText(fee),
-    commissionAsset: feeAsset,
-    time,
-    isBuyer: order.side === "BUY",
-    isMaker,
-    isBestMatch: true,
-  }));
+  return page(fills, limitSpan(call.params, "spot")).map(
+    ({ id, order, ticks, lots, fee, feeAsset, time, isMaker }) => ({
+      symbol: order.market.symbol,
+      id,
+      orderId: order.id,
+      orderListId: order.list?.id ?? -1,
+      price: order.market.priceText(ticks),
+      qty: order.market.qtyText(lots),
+      quoteQty: amountText(order.market.notional(ticks, lots)),
+      commission: amountText(fee),
+      commissionAsset: feeAsset,
+      time,
+      isBuyer: order.side === "BUY",
+      isMaker,
+      isBestMatch: true,
+    }),
+  );
 }
 
 function notes(call: Call, kind: "preventedMatches" | "amendments", fromName: string): object {

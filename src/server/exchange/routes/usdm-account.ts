@@ -19,7 +19,6 @@ const TERMS =
 const ORDER = `${TERMS} newClientOrderId newOrderRespType`;
 const ALGO = `${TERMS} algoType clientAlgoId triggerPrice workingType priceProtect activatePrice activationPrice callbackRate`;
 const TARGET = "symbol orderId origClientOrderId";
-const WEEK_HOURS = 168;
 
 export const USDM_ACCOUNT: readonly Route[] = [
   signed("POST /fapi/v1/order, order.place", 0, ORDER, "order.place", 1),
@@ -59,7 +58,7 @@ export const USDM_ACCOUNT: readonly Route[] = [
       holdingsOf(call)
         .flatMap(({ orders }) => [...orders.all.values()])
         .sort((one, other) => one.id - other.id),
-      limitSpan(call.params, WEEK_HOURS),
+      limitSpan(call.params, "usdm"),
       "orderId",
     ).map(usdmOrder),
   ),
@@ -75,7 +74,7 @@ export const USDM_ACCOUNT: readonly Route[] = [
   read("GET /fapi/v1/allAlgoOrders", 5, `symbol algoId ${PAGE}`, ({ broker, account, params }) => {
     const market = broker.marketOf(params);
     const algos = [...account.algos.all.values()].filter(({ order }) => order.market === market);
-    return page(algos, params, "algoId").map(algoOrder);
+    return page(algos, limitSpan(params, "usdm"), "algoId").map(algoOrder);
   }),
   read("GET /fapi/v1/forceOrders", bySymbol(20, 50), `symbol autoCloseType ${PAGE}`, (call) => {
     const holdings = call.params.text("autoCloseType") === "ADL" ? [] : holdingsOf(call);
@@ -195,7 +194,7 @@ function leverageBrackets({ broker, params }: Call): object {
 function userTrades(call: Call): object {
   const orderId = call.params.integer("orderId");
   const fills = holdingOf(call).fills.filter(({ order }) => orderId === undefined || order.id === orderId);
-  return page(fills, limitSpan(call.params, WEEK_HOURS)).map(
+  return page(fills, limitSpan(call.params, "usdm")).map(
     ({ id, order, ticks, lots, fee, feeAsset, realizedPnl, time, isMaker }) => ({
       symbol: order.market.symbol,
       id,

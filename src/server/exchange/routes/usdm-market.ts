@@ -72,6 +72,8 @@ function candles(names: string, symbolName: string, series?: "markCandles" | "in
     `${symbolName} contractType interval ${PAGE}`,
     (call: Call) => {
       call.params.choice("contractType", ["PERPETUAL"]);
+      const pair = call.params.text("pair")?.toUpperCase();
+      if (pair !== undefined && call.broker.findMarket(pair) === undefined) refuse(-4144, "Invalid pair");
       const market = call.broker.marketOf(new Params(call.params.values, () => symbolName));
       return klines(call, market, series && call.broker.contracts[market.listed.index][series]);
     },

@@ -27,6 +27,7 @@ export interface UsdmCall {
   readonly params: Params;
 }
 
+const TOO_MANY_CANCELS = [-4032, "Exceed maximum cancel order size."] as const;
 const SUCCESS = { code: 200, msg: "success" };
 const ALL_CANCELED = { code: 200, msg: "The operation of cancel all open order is done." };
 
@@ -72,7 +73,8 @@ export function readPlainOrder(call: UsdmCall): UsdmOrder {
 
 function place(call: UsdmCall): object {
   const order = readPlainOrder(call);
-  const wantsResult = call.params.choice("newOrderRespType", ["ACK", "RESULT"]) === "RESULT";
+  const wantsResult =
+    call.params.choice("newOrderRespType", ["ACK", "RESULT"], [-1136, "Invalid newOrderRespType."]) === "RESULT";
   let ack: object | undefined;
   call.broker.place(order, () => (ack = wantsResult ? undefined : usdmOrder(order)));
   return ack ?? usdmOrder(order);
@@ -84,7 +86,7 @@ function modify(call: UsdmCall): object {
   const side = params.choice("side", SIDES) ?? params.missing("side");
   if (!order?.isOpen) refuse(-2013, "Order does not exist.");
   if (side !== order.side) params.invalid("side");
-  if (params.flag("reduceOnly") && !order.isReduceOnly) refuse(-5047, "The original order is not a reduce-only order");
+  if (params.flag("reduceOnly") && !order.isReduceOnly) refuse(-5047, "The original order is not a reduce-only order.");
   const modifyId = params.integer("modifyId");
   const change = { ticks: readTicks(order, params), lots: readLots(order.market, params) };
   if (change.ticks === order.ticks && change.lots === order.lots) refuse(-5027, "No need to modify the order.");
@@ -126,7 +128,8 @@ function cancel(call: UsdmCall): object {
 function batch(
   call: UsdmCall,
   action: (call: UsdmCall) => object,
-  items = call.params.list("batchOrders", 5) ?? call.params.missing("batchOrders"),
+  items = call.params.list("batchOrders", 5, [-4082, "Invalid number of batch place orders."]) ??
+    call.params.missing("batchOrders"),
 ): object {
   return items.map((item) => attempt(() => action({ ...call, params: new Params(valuesOf(item)) })));
 }
@@ -135,8 +138,10 @@ function cancelBatch(call: UsdmCall): object {
   const { params } = call;
   const { symbol } = call.broker.marketOf(params);
   const items =
-    params.list("orderIdList", 10)?.map((orderId) => ({ symbol, orderId })) ??
-    params.list("origClientOrderIdList", 10)?.map((origClientOrderId) => ({ symbol, origClientOrderId }));
+    params.list("orderIdList", 10, TOO_MANY_CANCELS)?.map((orderId) => ({ symbol, orderId })) ??
+    params
+      .list("origClientOrderIdList", 10, TOO_MANY_CANCELS)
+      ?.map((origClientOrderId) => ({ symbol, origClientOrderId }));
   return batch(call, cancel, items ?? params.missing("orderIdList", "origClientOrderIdList"));
 }
 
@@ -175,7 +180,7 @@ function placeAlgo(call: UsdmCall): object {
 
 function readTrigger({ market, side }: UsdmOrder, type: string, params: Params): Trigger {
   if (type !== "TRAILING_STOP_MARKET") {
-    const stopTicks = usdmTicks(market, params.amount("triggerPrice") ?? params.missing("triggerPrice"));
+    const stopTicks = usdmTicks(market, params.amount("triggerPrice") ?? params.missing("triggerPrice"), "trigger");
     return new Trigger({ side, type, stopTicks, trailBps: 0 });
   }
   const trailBps = Number((params.amount("callbackRate") ?? params.missing("callbackRate")) / 1_000_000n);
@@ -248,7 +253,8 @@ function setPositionMode({ account, params }: UsdmCall): object {
 function moveMargin(call: UsdmCall): object {
   const { broker, account, params } = call;
   const position = readPosition(holdingOf(call), params);
-  const amount = params.amount("amount") || params.missing("amount");
+  const amount = params.amount("amount") ?? params.missing("amount");
+  if (amount === 0n) refuse(-4055, "Amount must be positive.");
   const type = Number(params.matching("type", /^[12]$/) ?? params.missing("type"));
   if (!position.holding.isIsolated) refuse(-4049, "Add margin only support for isolated position.");
   if (position.lots === 0) refuse(-4054, "Cannot add position margin: position is 0.");

@@ -32,7 +32,11 @@ export function readClientId(params: Params, name: string): string {
 /** Reads an order, or the order that a conditional one will place. It changes nothing. */
 export function readUsdmOrder(holding: Holding, params: Params, type: string, now: number): UsdmOrder {
   const order = new UsdmOrder(readPosition(holding, params), params.choice("side", SIDES) ?? params.missing("side"));
-  order.prevention = params.choice("selfTradePreventionMode", PREVENTION_MODES.slice(0, 4)) ?? order.prevention;
+  order.prevention =
+    params.choice("selfTradePreventionMode", PREVENTION_MODES.slice(0, 4), [
+      -5039,
+      "Invalid self trade prevention mode",
+    ]) ?? order.prevention;
   order.closesPosition = params.flag("closePosition") ?? false;
   if (order.closesPosition && type !== "STOP_MARKET" && type !== "TAKE_PROFIT_MARKET")
     refuse(-4136, `Target strategy invalid for orderType ${type},closePosition true`);
@@ -42,22 +46,24 @@ export function readUsdmOrder(holding: Holding, params: Params, type: string, no
     order.closesPosition ||
     order.position.side === (order.side === "BUY" ? "SHORT" : "LONG");
   if (!order.closesPosition) order.lots = readLots(order.market, params);
+  else if (params.amount("quantity")) refuse(-4137, "Quantity must be zero with closePosition equals true");
+  order.priceMatch = params.choice("priceMatch", PRICE_MATCHES) ?? "NONE";
   if (type.endsWith("MARKET")) {
     order.type = "MARKET";
+    if (order.priceMatch !== "NONE") refuse(-5038, "Price match only supports order type: LIMIT, STOP AND TAKE_PROFIT");
     params.forbid("price");
     if (type === "MARKET") params.forbid("timeInForce");
     return order;
   }
   order.timeInForce =
     params.choice("timeInForce", TIMES_IN_FORCE) ?? (type === "LIMIT" ? params.missing("timeInForce") : "GTC");
-  order.priceMatch = params.choice("priceMatch", PRICE_MATCHES) ?? "NONE";
   order.ticks = readTicks(order, params);
   if (order.timeInForce === "GTD") {
     const date = params.integer("goodTillDate") ?? params.missing("goodTillDate");
     if (date <= now + 600_000 || date >= 253_402_300_799_000)
       refuse(
         -5040,
-        "The goodTillDate timestamp must be greater than the current time plus 600 seconds and smaller than 253402300799000",
+        "The goodTillDate timestamp must be greater than the current time plus 600 seconds and smaller than 253402300799000 (UTC 9999-12-31 23:59:59)",
       );
     order.goodTillDate = date - (date % 1_000);
   }
@@ -85,13 +91,13 @@ export function readTicks(order: UsdmOrder, params: Params): number {
   );
 }
 
-export function usdmTicks({ tick, book }: BrokerMarket, price: Amount): number {
+export function usdmTicks({ tick, book }: BrokerMarket, price: Amount, kind: "limit" | "trigger" = "limit"): number {
   checkPrecision(price, tick);
   if (price < tick) refuse(-4013, "Price less than min price.");
   if (price % tick !== 0n) refuse(-4014, "Price not increased by tick size.");
-  return price / tick <= book.rules.priceTicksMax
-    ? Number(price / tick)
-    : refuse(-4002, "Price greater than max price.");
+  if (price / tick <= book.rules.priceTicksMax) return Number(price / tick);
+  if (kind === "trigger") refuse(-4007, "Stop price greater than max price.");
+  refuse(-4002, "Price greater than max price.");
 }
 
 /** Checks a new order against its account and the market. It changes nothing. */
@@ -126,11 +132,11 @@ export function checkMargin(order: UsdmOrder, { ticks, lots }: Pick<UsdmOrder, "
     refuse(-4024, `Limit price can't be lower than ${amountText(bound)}.`);
   }
   if (order.isReduceOnly) return;
-  if (times(price, market.qty(lots)) < market.minNotional)
-    refuse(
-      -4164,
-      `Order's notional must be no smaller than ${Number(amountText(market.minNotional))} (unless you choose reduce only).`,
-    );
+  if (times(price, market.qty(lots)) < market.minNotional) {
+    const message = `Order's notional must be no smaller than ${Number(amountText(market.minNotional))}`;
+    if (order.workingTime >= 0) refuse(-5029, message);
+    refuse(-4164, `${message} (unless you choose reduce only).`);
+  }
   const qty = market.qty(lots - order.filledLots);
   const exposure = position.exposure({
     ...position.resting,
