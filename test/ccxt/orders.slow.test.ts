@@ -181,6 +181,18 @@ test("Bybit's headers stop orders when another client has used up the limit", as
   await expect(connector.submit(ORDER)).rejects.toMatchObject({ outcome: "limited" });
 });
 
+test.each([
+  ["bybit", { retCode: 170234, retMsg: "System Error" }, "unknown"],
+  ["bybit", { retCode: 170035, retMsg: "Submitted to the system for processing!" }, "unknown"],
+  ["bybit", { retCode: 429, retMsg: "high server load" }, "limited"],
+  ["kraken", { error: ["EGeneral:Temporary lockout"] }, "limited"],
+  ["kraken", { error: ["ETrade:User Locked"] }, "refused"],
+] as const)("at %s, %j counts as %s", async (exchange, body, outcome) => {
+  const venue = await startVenue(exchange);
+  venue.faults.set(venue.orderRoute, { status: 200, body });
+  await expect((await connect(venue.spec)).submit(ORDER)).rejects.toMatchObject({ outcome });
+});
+
 test("an order for OKX's testnet is marked as such, and expires", async () => {
   const venue = await startVenue("okx");
   await (await connect({ ...venue.spec, testnet: true })).submit(ORDER);

@@ -9,21 +9,26 @@ import type { Dialect, Params } from "../dialect.ts";
 import { allPages, periodsOf } from "../pages.ts";
 
 const RECV_WINDOW_MS = 5_000;
-/** Timeouts, server errors and duplicate ids. */
+/** Timeouts, server errors, requests still being processed, and duplicate ids. */
 const UNKNOWN = new Set([
   "0",
   "10000",
   "10014",
   "10016",
   "110072",
+  "110079",
   "170001",
   "170007",
   "170032",
+  "170035",
   "170141",
   "170146",
   "170147",
+  "170234",
+  "340099",
+  "3400214",
 ]);
-const LIMITED = new Set(["10006", "10018", "10429", "170005", "170222"]);
+const LIMITED = new Set(["429", "10006", "10018", "10429", "170005", "170222"]);
 /** Executions also list funding and settlements, each with the position's quantity. */
 const TRADES = new Set(["Trade", "AdlTrade", "BustTrade", "BlockTrade"]);
 const ENDS: Readonly<Partial<Record<string, OrderRow["status"]>>> = {

@@ -12,6 +12,8 @@ import { consecutive } from "../dialect.ts";
 import { allPages } from "../pages.ts";
 
 const DEADLINE_MS = 10_000;
+/** Kraken names no time for a lockout, only "a few minutes". */
+const LOCKOUT_MS = 180_000;
 const CHECKSUM_LEVELS = 10;
 const PAGE_ROWS = 50;
 const ORDERS_REMEMBERED = 10_000;
@@ -27,10 +29,11 @@ export const KRAKEN: Dialect = {
   outcome({ text }) {
     // A request with a stale nonce had no effect, and works when it is signed again.
     if (/Rate limit exceeded|Too many requests|Throttled|Invalid nonce/i.test(text)) return "limited";
-    return /"E(?:Order|API|Auth|Account|Query):|EGeneral:(?:Invalid arg|Permission)|EService:Market in/.test(text)
+    return /"E(?:Order|API|Auth|Account|Query|Trade):|EGeneral:(?:Invalid arg|Permission)|EService:Market in/.test(text)
       ? "refused"
       : "unknown";
   },
+  banMs: ({ text }) => (text.includes("EGeneral:Temporary lockout") ? LOCKOUT_MS : undefined),
   /** The lowest tier's counter holds 15 calls, and loses one every three seconds. */
   windowMs: 45_000,
   bucket: (path) => (/^(?:Add|Cancel|Time|Asset)/.test(path) ? path : ""),
