@@ -71,8 +71,11 @@ export interface Connector {
   holdings(): Promise<ExchangeHoldings>;
   /** All funding payments since a time. Left out for spot markets. */
   funding?(sinceMs: number): Promise<readonly FundingPayment[]>;
-  /** Prices of the exchange's own token, in which it may charge fees, by pairs such as `BNB/USDT`. */
-  feePrices?(): Promise<ReadonlyMap<string, string>>;
+  /**
+   * Prices of tokens in which the exchange may charge fees, by pairs such as `BNB/USDT`.
+   * @param pairs those that fills have needed, for a connector that cannot know them in advance
+   */
+  feePrices?(pairs: readonly string[]): Promise<ReadonlyMap<string, string>>;
   /** Has the exchange cancel all orders unless it is called again in time. Left out if there is no such switch. */
   armDeadMan?(afterMs: number): Promise<void>;
   /** Ends sockets, timers and requests. */

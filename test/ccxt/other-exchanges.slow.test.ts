@@ -1,5 +1,6 @@
 import ccxt from "ccxt";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
+import { Account } from "../../src/venues/ccxt/account.ts";
 import { openCcxt } from "../../src/venues/ccxt/open-ccxt.ts";
 import type { Connector, ExchangeSpec } from "../../src/venues/connector.ts";
 import type { LoopbackVenue } from "./loopback-venue.ts";
@@ -108,6 +109,79 @@ test("a key whose permissions cannot be read needs uncheckedKey", async () => {
   expect(await (await connect({ ...spec, uncheckedKey: true })).describe()).toMatchObject({
     instruments: [{ tick: "0.1" }],
   });
+});
+
+test.each<[string, string, (right: string) => unknown, string, string]>([
+  ["bingx", "GET /openApi/v1/account/apiPermissions", (right) => ({ permissions: [2, Number(right)] }), "1", "5"],
+  [
+    "bitfinex",
+    "POST /v2/auth/r/permissions",
+    (right) => [
+      [right, 1, 1],
+      ["ui_withdraw", 1, 0],
+    ],
+    "orders",
+    "withdraw",
+  ],
+  [
+    "bitget",
+    "GET /api/v2/spot/account/info",
+    (right) => ({ code: "00000", data: { authorities: [right] } }),
+    "stow",
+    "wwow",
+  ],
+  [
+    "htx",
+    "GET /v2/user/api-key",
+    (right) => ({ code: 200, data: [{ permission: `readOnly,${right}` }] }),
+    "trade",
+    "withdraw",
+  ],
+  [
+    "kucoin",
+    "GET /api/v1/user/api-key",
+    (right) => ({ code: "200000", data: { permission: `General,${right}` } }),
+    "Spot",
+    "Transfer",
+  ],
+  [
+    "lbank",
+    "POST /v2/supplement/api_Restrictions.do",
+    (right) => ({ result: "true", data: { enableWithdrawals: false, [right]: true } }),
+    "enableReading",
+    "enableWithdrawals",
+  ],
+  [
+    "mexc",
+    "GET /api/v3/apiKeyInfo",
+    (right) => ({ permissions: `SPOT_WITHDRAW_READ,${right}` }),
+    "SPOT_DEAL_WRITE",
+    "SPOT_WITHDRAW_WRITE",
+  ],
+])("a key that may withdraw at %s shows, also with uncheckedKey", async (exchange, route, answer, safe, unsafe) => {
+  const server = await startVenue("okx");
+  server.answers.set("GET /v2/user/uid", { code: 200, data: 42 });
+  const rightsOf = async (body: unknown, change: Partial<ExchangeSpec> = {}): Promise<readonly string[]> => {
+    server.answers.set(route, body);
+    const { venue } = await openCcxt({ ...server.spec, exchange, ...change });
+    const client = venue.client(new AbortController().signal, { ...KEYS, secret: "canary" });
+    return (await new Account(client, venue).key()).withdrawalRights;
+  };
+  expect(await rightsOf(answer(safe))).toEqual([]);
+  expect(await rightsOf(answer(unsafe), { uncheckedKey: true })).toHaveLength(1);
+  await expect(rightsOf({})).rejects.toThrow("uncheckedKey: true");
+  expect(await rightsOf({}, { uncheckedKey: true })).toEqual([]);
+});
+
+test("a fee token is priced by its own market, or by way of USDT", async () => {
+  const [venue, spec] = await startBitso();
+  venue.answers.set("GET /api/v3/available_books", {
+    success: true,
+    payload: ["btc_usdt", "usdt_mxn"].map((book) => ({ book, tick_size: "0.1" })),
+  });
+  venue.answers.set("GET /api/v3/ticker", { success: true, payload: { last: "20" } });
+  const prices = await (await connect(spec)).feePrices!(["BTC/USDT", "USDT/BTC", "BTC/MXN", "POINT/USDT"]);
+  expect(Object.fromEntries(prices)).toEqual({ "BTC/USDT": "20", "USDT/BTC": "0.05", "BTC/MXN": "400" });
 });
 
 test("an order is held back if ccxt drops its client id, and is not sent twice if ccxt retries", async () => {

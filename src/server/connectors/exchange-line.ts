@@ -7,7 +7,7 @@ import { AccountSnapshots } from "./account-snapshots.ts";
 import type { CheckedAccount } from "./exchange-access.ts";
 import { ExchangeMarket } from "./exchange-market.ts";
 import type { LineParts } from "./exchange-orders.ts";
-import { ExchangeOrders } from "./exchange-orders.ts";
+import { ExchangeOrders, NO_FEE_PRICES } from "./exchange-orders.ts";
 import type { ExchangeTermsOptions } from "./exchange-terms.ts";
 import { ExchangeTerms } from "./exchange-terms.ts";
 
@@ -20,7 +20,6 @@ const CLOCK_MS = 60_000;
 /** A message is logged once in this time. */
 const REPEAT_MS = 60_000;
 const LAST_CANCEL_MS = 3_000;
-const NO_FEE_PRICES = "the prices of fees cannot be read";
 
 export interface ExchangeLineOptions extends Omit<ExchangeTermsOptions, "filters"> {
   readonly account: CheckedAccount;
@@ -87,7 +86,7 @@ export class ExchangeLine {
     }
     void this.#listen();
     void this.#every(CLOCK_MS, "the clock cannot be synchronized", () => connector.synchronize());
-    void this.#every(CLOCK_MS, NO_FEE_PRICES, () => this.#priceFees());
+    void this.#every(CLOCK_MS, NO_FEE_PRICES, () => this.#orders.priceFees());
     void this.#every(RENEWAL_MS, "the dead-man switch cannot be renewed", () => this.#arm());
   }
 
@@ -149,7 +148,7 @@ export class ExchangeLine {
       const lost = Promise.withResolvers<string>();
       try {
         await connector.synchronize();
-        await this.#priceFees().catch((error: unknown) => report(NO_FEE_PRICES, error));
+        await this.#orders.priceFees().catch((error: unknown) => report(NO_FEE_PRICES, error));
         await connector.listen({
           onOrder: (order) => this.#orders.onOrder(order),
           onFill: (fill) => this.#attempt("a fill is left to the next reconciliation", this.#orders.onFill(fill)),
@@ -179,11 +178,6 @@ export class ExchangeLine {
       if (!(await pause(pauseMs * (0.5 + Math.random() / 2)))) return;
       pauseMs = Math.min(2 * pauseMs, RECONNECT_MS_MAX);
     }
-  }
-
-  async #priceFees(): Promise<void> {
-    const { connector, terms } = this.#parts;
-    if (connector.feePrices) terms.feePrices = await connector.feePrices();
   }
 
   /** Tries until it succeeds. @returns false if the line has ended meanwhile */

@@ -174,3 +174,24 @@ test("an accepted order is not given up because a query does not find it yet", a
   await orders.query(0, ORDER.clientOrderId, 1);
   expect(told).toMatchObject([{ kind: "accepted" }]);
 });
+
+test("a fee in an unlisted token is priced from its first fill on, and the price is renewed", async () => {
+  const prices = ["10", "20"];
+  const { orders, told } = lineWith({
+    feePrices: (pairs) => Promise.resolve(new Map(pairs.map((pair) => [pair, prices.shift()!]))),
+  });
+  const fill = { ...FILL, fee: "0.5", feeAsset: "KCS" };
+  await Promise.all([orders.onFill(fill), orders.onFill(fill)]);
+  await orders.priceFees();
+  await orders.onFill(fill);
+  const { feeUnits } = await orders.fillOf({ ...FILL, fee: "1", feeAsset: "USDT" });
+  expect(told).toMatchObject(
+    [5, 5, 10].map((fee) => ({ fill: { feeUnits: fee * feeUnits, isFeePaidElsewhere: true } })),
+  );
+});
+
+test("a fill is reported even if the price of its fee never comes", async () => {
+  const { orders, told } = lineWith({ feePrices: () => Promise.withResolvers<never>().promise });
+  await orders.onFill({ ...FILL, feeAsset: "KCS" });
+  expect(told).toMatchObject([{ fill: { qtyLots: 10, feeUnits: 0 } }]);
+});

@@ -6,6 +6,9 @@ import { ConnectorError } from "../../venues/connector.ts";
 import type { LineMessage } from "../../venues/remote/exchange-adapter.ts";
 import type { ExchangeTerms } from "./exchange-terms.ts";
 
+export const NO_FEE_PRICES = "the prices of fees cannot be read";
+/** How long a fill waits for the price of its fee. The position matters more. */
+const FEE_PRICE_MS = 2_000;
 /** Older orders are looked up at the exchange when they are needed. */
 const ORDERS_REMEMBERED = 100_000;
 const RETRY_MS_MIN = 50;
@@ -36,6 +39,8 @@ export interface LineParts {
 /** Sends a desk's orders, each once, and tells it what became of them. */
 export class ExchangeOrders {
   readonly #parts: LineParts;
+  /** By pair: the first request for the price of a fee. */
+  readonly #feePairs = new Map<string, Promise<unknown>>();
   /** By the desk's id. */
   readonly #inFlight = new Map<string, Promise<void>>();
   readonly #sentMs = new Map<string, number>();
@@ -180,11 +185,12 @@ export class ExchangeOrders {
     const { terms, tell } = this.#parts;
     if (!terms.markets.has(reported.symbol)) return;
     // Without a lookup the fill stays ahead of its order's report.
-    const fill = reported.clientOrderId === undefined ? await this.fillOf(reported) : terms.fillOf(reported);
+    const needsLookup = reported.clientOrderId === undefined || terms.unpricedPairOf(reported) !== undefined;
+    const fill = needsLookup ? await this.fillOf(reported) : terms.fillOf(reported);
     if (fill.qtyLots > 0) tell({ kind: "filled", clientOrderId: fill.clientOrderId, fill });
   }
 
-  /** Translates a fill, and looks up its order if necessary. */
+  /** Translates a fill, and looks up its order and the price of its fee if necessary. */
   async fillOf(fill: ExchangeFill): Promise<VenueFill> {
     const { connector, terms } = this.#parts;
     const { symbol, orderId } = fill;
@@ -196,7 +202,27 @@ export class ExchangeOrders {
     if (clientOrderId === undefined)
       throw new Error(`fill ${fill.fillId} is of order ${orderId}, which the exchange does not show`);
     this.#note({ symbol, orderId, clientOrderId });
+    const pair = terms.unpricedPairOf(fill);
+    if (pair !== undefined) await this.#firstPriceOf(pair);
     return terms.fillOf({ ...fill, clientOrderId });
+  }
+
+  /** Renews the prices of the tokens in which fees are paid. */
+  async priceFees(pairs = [...this.#feePairs.keys()]): Promise<void> {
+    const { connector, terms } = this.#parts;
+    for (const [pair, price] of (await connector.feePrices?.(pairs)) ?? []) terms.feePrices.set(pair, price);
+  }
+
+  #firstPriceOf(pair: string): Promise<unknown> {
+    const { report, pause } = this.#parts;
+    const asked =
+      this.#feePairs.get(pair) ??
+      Promise.race([
+        this.priceFees([pair]).catch((error: unknown) => report(NO_FEE_PRICES, error)),
+        pause(FEE_PRICE_MS),
+      ]);
+    this.#feePairs.set(pair, asked);
+    return asked;
   }
 
   #onFailure(clientOrderId: string, error: unknown): void {

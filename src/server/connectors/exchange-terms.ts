@@ -34,8 +34,8 @@ export class ExchangeTerms {
   /** By symbol. */
   readonly markets: ReadonlyMap<string, DeskMarket>;
   readonly options: ExchangeTermsOptions;
-  /** The last answer of `Connector.feePrices`. */
-  feePrices: ReadonlyMap<string, string> = new Map();
+  /** The latest answers of `Connector.feePrices`. */
+  readonly feePrices = new Map<string, string>();
   /** Tells this journal's orders from those of earlier journals, which had the same numbers. */
   readonly #prefix: string;
 
@@ -121,6 +121,14 @@ export class ExchangeTerms {
       venueTimeNs: this.nsOf(fill.timeMs),
       ...(fill.isProvisional && { isProvisional: true }),
     };
+  }
+
+  /** The pair, such as `BNB/USDT`, whose price the fill's fee needs and `feePrices` lacks. */
+  unpricedPairOf(fill: ExchangeFill): string | undefined {
+    const { base, quote } = this.#marketOf(fill).listed.instrument;
+    if (Number(fill.fee) === 0 || fill.feeAsset === base || fill.feeAsset === quote) return undefined;
+    const pair = `${fill.feeAsset}/${quote}`;
+    return this.feePrices.has(pair) ? undefined : pair;
   }
 
   #feeOf(fill: ExchangeFill): Pick<VenueFill, "feeAsset" | "feeUnits" | "feeQuoteUnits" | "isFeePaidElsewhere"> {

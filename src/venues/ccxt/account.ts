@@ -15,6 +15,8 @@ import { amount, amountOrZero, decimalOf, side } from "./amounts.ts";
 import type { CcxtVenue } from "./ccxt-venue.ts";
 import type { Params } from "./dialect.ts";
 import { invoke } from "./dialect.ts";
+import { WITHDRAWAL_RIGHTS } from "./key-permissions.ts";
+import { messageOf } from "./outcome.ts";
 import { allInPeriods, periodsOf } from "./pages.ts";
 
 /** Rows have the exchange's units, which may be contracts. */
@@ -75,17 +77,25 @@ export class Account {
   }
 
   /** @throws {UserError} if the account is not fit to trade on */
-  key(): Promise<KeyFacts> {
-    const { id, has } = this.client;
+  async key(): Promise<KeyFacts> {
+    const { id, has, apiKey } = this.client;
     const { testnet, uncheckedKey } = this.venue.options.spec;
     const missing = NEEDED.filter((method) => (has[method] ?? false) === false);
     if (missing.length > 0)
       throw new UserError(`ccxt lacks ${missing.join(", ")} for ${id}: only paper trading is possible`);
+    let cause = "";
+    try {
+      const withdrawalRights = await WITHDRAWAL_RIGHTS[id]?.(this.ask.bind(this), apiKey);
+      if (withdrawalRights !== undefined) return { account: "", withdrawalRights };
+    } catch (error) {
+      // Some of these routes are closed to sub-accounts.
+      cause = ` (${messageOf(error)})`;
+    }
     if (testnet !== true && uncheckedKey !== true)
       throw new UserError(
-        `the key's permissions cannot be read at ${id}: make sure that it cannot withdraw, then give the venue uncheckedKey: true`,
+        `the key's permissions cannot be read at ${id}: make sure that it cannot withdraw, then give the venue uncheckedKey: true${cause}`,
       );
-    return Promise.resolve({ account: "", withdrawalRights: [] });
+    return { account: "", withdrawalRights: [] };
   }
 
   /** ccxt ignores a time in force that an exchange lacks, and the order would rest. */

@@ -23,6 +23,7 @@ import { invoke } from "./dialect.ts";
 import { DAY_MS } from "./pages.ts";
 import type { RequestKind } from "./rate-bucket.ts";
 import { SocketSession } from "./socket-session.ts";
+import { tokenPrice } from "./token-price.ts";
 
 const SUBSCRIBE_MS = 15_000;
 const POLL_PAUSE_MS = 250;
@@ -204,6 +205,16 @@ export class CcxtConnector implements Connector {
           if (payment.timeMs >= sinceMs) payments.push({ ...payment, symbol });
       return payments;
     });
+  }
+
+  async feePrices(pairs: readonly string[]): Promise<ReadonlyMap<string, string>> {
+    const prices = new Map<string, string>();
+    for (const pair of pairs) {
+      const [token, quote] = pair.split("/");
+      const price = await this.#run("read", () => tokenPrice(this.#client, { token, quote }));
+      if (price !== undefined) prices.set(pair, price);
+    }
+    return prices;
   }
 
   close(): Promise<void> {
