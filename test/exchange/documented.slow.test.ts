@@ -146,3 +146,21 @@ test("USD-M lists modifications, margin moves and pages of income, and sends TRA
   for (const [index, incomeType] of ["TRANSFER", "COMMISSION"].entries())
     expect(await alice.call("GET /fapi/v1/income", { limit: 1, page: index + 1 })).toMatchObject([{ incomeType }]);
 });
+
+test("the wallet lists an account's assets with their value in BTC", async () => {
+  const { alice, bob } = await scene();
+  await tradeAt(bob, 50_000);
+  await alice.call(SPOT, order("BUY", 1, 49_000));
+  const [free, locked] = (await balancesOf(alice))["USDT"];
+  expect(await alice.call("POST /sapi/v3/asset/getUserAsset", { asset: "USDT", needBtcValuation: true })).toMatchObject(
+    [{ locked: "49000.00000000", btcValuation: ((free + locked) / 50_000).toFixed(8) }],
+  );
+  expect(await alice.call("GET /sapi/v1/asset/assetDetail")).toMatchObject({ BTC: { withdrawStatus: false } });
+});
+
+test("the RPI depth stream shows the ordinary book", async () => {
+  const { exchange, alice } = await scene();
+  const stream = await exchange.connect("/public/ws/btcusdt@rpiDepth@500ms");
+  await alice.call(USDM, order("BUY", 1, 59_000));
+  expect(await stream.find(() => true)).toMatchObject({ e: "depthUpdate", b: [["59000.00", "1.000"]] });
+});

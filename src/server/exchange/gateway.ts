@@ -17,6 +17,7 @@ import { SPOT_MARKET } from "./routes/spot-market.ts";
 import { SPOT_TRADING } from "./routes/spot-trading.ts";
 import { USDM_ACCOUNT } from "./routes/usdm-account.ts";
 import { USDM_MARKET } from "./routes/usdm-market.ts";
+import { WALLET } from "./routes/wallet.ts";
 import type { Session } from "./session.ts";
 import { TIMEOUT } from "./session.ts";
 import type { UserStreams } from "./streams/user-streams.ts";
@@ -25,7 +26,7 @@ import type { UserStreams } from "./streams/user-streams.ts";
 export const REQUEST_BYTES_MAX = 16_384;
 
 export const ROUTES = {
-  spot: [...SPOT_MARKET, ...SPOT_TRADING, ...SPOT_ACCOUNT],
+  spot: [...SPOT_MARKET, ...SPOT_TRADING, ...SPOT_ACCOUNT, ...WALLET],
   usdm: [...USDM_MARKET, ...USDM_ACCOUNT],
 };
 const ENVELOPE = new Set(["apiKey", "signature", "timestamp", "recvWindow", "returnRateLimits"]);

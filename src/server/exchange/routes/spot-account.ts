@@ -72,21 +72,6 @@ export const SPOT_ACCOUNT: readonly Route[] = [
   listenKey("POST /api/v3/userDataStream, userDataStream.start", "start"),
   listenKey("PUT /api/v3/userDataStream, userDataStream.ping", "keepAlive"),
   listenKey("DELETE /api/v3/userDataStream, userDataStream.stop", "stop"),
-  signed("GET /sapi/v1/account/apiRestrictions", 1, "", restrictions),
-  signed("GET /sapi/v1/account/status", 1, "", () => ({ data: "Normal" })),
-  signed("GET /sapi/v1/asset/tradeFee", 1, "symbol", ({ broker, params }) =>
-    broker.marketsOf(params).map(({ symbol }) => ({
-      symbol,
-      makerCommission: amountText(broker.makerRate),
-      takerCommission: amountText(broker.takerRate),
-    })),
-  ),
-  // There is no margin trading, and nothing can be deposited or withdrawn.
-  signed("GET /sapi/v1/capital/config/getall", 10, "", () => []),
-  {
-    ...signed("GET /sapi/v1/margin/allPairs, GET /sapi/v1/margin/isolated/allPairs", 1, "symbol", () => []),
-    security: "key",
-  },
 ];
 
 /** Binance spot has dropped listen keys, but many bots' releases still need them. */
@@ -180,22 +165,4 @@ function notes(call: Call, kind: "preventedMatches" | "amendments", fromName: st
   const orderId = matchId === undefined ? (params.integer("orderId") ?? params.missing("orderId")) : 0;
   const rows = activityOf(call)[kind].filter(({ id, orderIds }) => id === matchId || orderIds.includes(orderId));
   return page(rows, params, fromName).map(({ body }) => body);
-}
-
-function restrictions({ key: { permission, createTime }, client }: Call): object {
-  return {
-    ipRestrict: false,
-    createTime,
-    enableReading: true,
-    enableWithdrawals: permission === "withdraw",
-    enableInternalTransfer: false,
-    enableMargin: false,
-    enableFutures: permission !== "read" && client.usdm !== undefined,
-    permitsUniversalTransfer: permission === "withdraw",
-    enableVanillaOptions: false,
-    enableFixApiTrade: false,
-    enableFixReadOnly: false,
-    enableSpotAndMarginTrading: permission !== "read",
-    enablePortfolioMarginTrading: false,
-  };
 }

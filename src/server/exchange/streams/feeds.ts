@@ -59,6 +59,8 @@ function ofAllMarkets(broker: Broker, channel: string): Feed | undefined {
 function ofMarket(broker: Broker, market: BrokerMarket, channel: string): Feed | undefined {
   const { symbol: s, tape } = market;
   const isSpot = market.product === "spot";
+  // Without RPI orders the two books are the same.
+  if (channel === "rpiDepth@500ms" && !isSpot) return depthDiffs(broker, market, 500);
   const depth = /^depth(5|10|20)?(?:@(0|100|250|500|1000)ms)?$/.exec(channel);
   if (depth) {
     const everyMs = Number(depth[2] ?? (isSpot ? 1_000 : 250));

@@ -113,7 +113,7 @@ export class StreamSocket implements Subscriber {
   }
 
   #followMarket(name: string): (() => void) | undefined {
-    const route = /@depth|bookTicker/.test(name) ? "public" : "market";
+    const route = /@depth|@rpiDepth|bookTicker/.test(name) ? "public" : "market";
     const isHere = this.#route === undefined || this.#route === route || name.endsWith("@trade");
     return isHere ? this.#sources.markets.subscribe(this.#sources.broker, name, this) : undefined;
   }
