@@ -104,8 +104,8 @@ export const JOURNAL_MUTANTS: readonly Mutant[] = [
     name: "failed write is gone on from",
     foundBy,
     file: `${JOURNAL}/journal-writer.ts`,
-    text: "if (this.encoder.entries === 0) return;",
-    replacement: "if (this.encoder.entries <= 1) return;",
+    text: "if (this.encoder.entries === 0) return",
+    replacement: "if (this.encoder.entries <= 1) return",
     why: "A single entry is not written when it is to be safe.",
   },
 ];

@@ -87,8 +87,8 @@ export class JournalRecorder implements JournalPort {
   }
 
   /** Writes the open segment, which then survives the death of the process. */
-  flush(): void {
-    this.#open().flush();
+  flush(onWritten?: () => void): void {
+    this.#open().flush(onWritten);
   }
 
   stop(timeNs: Nanos, stop: AgentStop): void {

@@ -10,10 +10,10 @@ const KEEP_ALIVE = { spot: [20_000, 60_000], usdm: [180_000, 600_000] };
 
 /** Holds output back until the journal has what it reports. One write to the journal serves a whole batch. */
 export class Outbox {
-  readonly #commit: () => void;
+  readonly #commit: (onWritten: () => void) => void;
   #waiting: (() => void)[] = [];
 
-  constructor(commit: () => void) {
+  constructor(commit: (onWritten: () => void) => void) {
     this.#commit = commit;
   }
 
@@ -25,8 +25,9 @@ export class Outbox {
     const waiting = this.#waiting;
     if (waiting.length === 0) return;
     this.#waiting = [];
-    this.#commit();
-    for (const send of waiting) send();
+    this.#commit(() => {
+      for (const send of waiting) send();
+    });
   }
 }
 

@@ -49,7 +49,7 @@ export class ExchangeServer {
   readonly stopped = this.#done.promise;
   readonly #server: Server;
   readonly #gateways: readonly Gateway[];
-  readonly #outbox = new Outbox(() => this.session.journal.recorder.flush());
+  readonly #outbox = new Outbox((onWritten) => this.session.journal.recorder.flush(onWritten));
   readonly #webSockets = new WebSocketServer({ noServer: true, clientTracking: false, maxPayload: REQUEST_BYTES_MAX });
   readonly #connections = new Map<Connection, ApiSocket | StreamSocket>();
   #syncDueMs = 0;

@@ -236,3 +236,18 @@ test("a write that is taken in parts is finished, and one that takes nothing is 
     writeFully(bytes, 0, () => 0);
   }).toThrow(InvariantError);
 });
+
+test("flush calls back once the entries can be read, and never after a failed write", () => {
+  const sink = new MemorySink();
+  const writer = write(JournalWriter.startOn(sink), MANIFEST);
+  const counts: number[] = [];
+  const count = (): void => void counts.push(readAll(sink.bytes).entries.length);
+  writer.flush(count);
+  writer.flush(count);
+  write(writer, command(1, 1)).flush(count);
+  sink.write = () => {
+    throw new Error("no space left");
+  };
+  expect(() => write(writer, command(2, 1)).flush(count)).toThrow("no space left");
+  expect(counts).toEqual([1, 1, 2]);
+});

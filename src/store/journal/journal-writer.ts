@@ -123,13 +123,20 @@ export class JournalWriter {
     this.#shut("ended");
   }
 
-  /** Seals the open segment, if it holds anything, and writes it: another process can read it now. */
-  flush(): void {
-    if (this.#shutBecause === "ended") return;
+  /**
+   * Seals the open segment, if it holds anything, and writes it: another process can read it now.
+   *
+   * @param onWritten runs as soon as all entries are in the file, and must not use the journal.
+   */
+  flush(onWritten?: () => void): void {
+    if (this.#shutBecause === "ended") return onWritten?.();
     this.#assertOpen();
-    if (this.encoder.entries === 0) return;
+    if (this.encoder.entries === 0) return onWritten?.();
     try {
-      this.sink.write(this.encoder.seal());
+      this.encoder.seal((sealed) => {
+        this.sink.write(sealed);
+        onWritten?.();
+      });
     } catch (error) {
       this.#fail(error);
     }

@@ -139,9 +139,10 @@ export class SegmentEncoder {
   /**
    * Closes the open segment, which must hold an entry, and starts the next.
    *
-   * @returns header and payload: a view that the next append overwrites.
+   * @param write gets header and payload, as a view that the next append overwrites. It runs before the segment is
+   * hashed, which only the next header needs, and must not append.
    */
-  seal(): Uint8Array {
+  seal(write: (sealed: Uint8Array) => void): void {
     assert(this.entries > 0, "an empty segment is not sealed");
     const sealed = this.bytes.subarray(0, this.position);
     writeSegmentHeader(sealed, {
@@ -152,6 +153,8 @@ export class SegmentEncoder {
       entryCount: this.entries,
       previousHash: this.previousHash,
     });
+    write(sealed);
+    assert(this.position === sealed.length, "nothing is appended to a sealed segment");
     // By way of text it lands in the buffer pool, which saves an allocation for each small segment.
     this.previousHash = Buffer.from(hash("sha256", sealed), "hex");
     this.segment++;
@@ -160,7 +163,6 @@ export class SegmentEncoder {
     this.position = SEGMENT_HEADER_BYTES;
     this.useBuffer(this.ownBytes);
     this.beforeNs = 0;
-    return sealed;
   }
 
   /** Leaves no room for anything, so that the hot path needs no further check to notice a closed or failed journal. */
