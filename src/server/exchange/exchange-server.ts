@@ -215,7 +215,7 @@ export class ExchangeServer {
     const timeUnit = timeUnitOf(gateway.product === "spot" ? url.searchParams.get("timeUnit") : undefined);
     if (timeUnit instanceof ApiError) return turnDown(socket, timeUnit);
     const peer = peerOf(request);
-    const { connections } = gateway.limits.callers.unknown(peer);
+    const { connections } = gateway.callers.unknown(peer);
     if (connections.add(1, Date.now()) > connections.limit)
       return turnDown(
         socket,

@@ -6,11 +6,12 @@ import type { Values } from "../../venues/broker/params.ts";
 import { Params } from "../../venues/broker/params.ts";
 import type { ApiKey, ApiKeys } from "./api-keys.ts";
 import type { Peer } from "./callers.ts";
+import { Callers } from "./callers.ts";
 import type { Faults } from "./faults.ts";
 import type { Depth } from "./market-views.ts";
 import { depthOf } from "./market-views.ts";
-import type { Allowance, Meter } from "./rate-limits.ts";
-import { RateLimits } from "./rate-limits.ts";
+import type { Meter } from "./rate-limits.ts";
+import { Allowance, RateLimits } from "./rate-limits.ts";
 import type { PublicCall, Route } from "./routes/route.ts";
 import { SPOT_ACCOUNT } from "./routes/spot-account.ts";
 import { SPOT_MARKET } from "./routes/spot-market.ts";
@@ -68,6 +69,7 @@ export class Gateway {
   readonly broker: Broker;
   readonly product: Product;
   readonly limits: RateLimits;
+  readonly callers: Callers;
   readonly routes: ReadonlyMap<string, Route>;
   readonly #parts: GatewayParts;
   #staleBooks: readonly Depth[] = [];
@@ -76,6 +78,7 @@ export class Gateway {
     this.broker = broker;
     this.product = broker.markets[0].product;
     this.limits = new RateLimits(this.product, parts.limitFactor);
+    this.callers = new Callers(() => new Allowance(this.product, parts.limitFactor));
     this.routes = routesByName(ROUTES[this.product]);
     this.#parts = parts;
   }
@@ -92,7 +95,7 @@ export class Gateway {
     const sent = new Params(request.values);
     const weight = route instanceof ApiError ? 1 : typeof route.weight === "number" ? route.weight : route.weight(sent);
     const refusal = route instanceof ApiError ? route : attempt(() => authenticate(request, route, key, nowMs));
-    const { callers } = this.limits;
+    const { callers } = this;
     let allowance: Allowance;
     if (route instanceof ApiError || refusal) allowance = callers.unknown(peer, key?.account);
     else if (key && route.security === "signature") allowance = callers.signed(peer, key.account);

@@ -1,6 +1,5 @@
 import { ApiError } from "../../venues/broker/api-error.ts";
 import type { Product } from "../../venues/broker/broker-market.ts";
-import { Callers } from "./callers.ts";
 
 const INTERVAL_MS = { SECOND: 1_000, MINUTE: 60_000, DAY: 86_400_000 };
 type Rule = readonly [limit: number, intervalNum: number, interval: keyof typeof INTERVAL_MS];
@@ -155,7 +154,6 @@ function costOf(orders: number, period: string): number {
 
 /** The limits of one product. */
 export class RateLimits {
-  readonly callers = new Callers(() => new Allowance(this.#product, this.#factor));
   readonly #product: Product;
   readonly #factor: number;
   readonly #orders = new Map<string, OrderCount>();
