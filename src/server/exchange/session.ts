@@ -40,6 +40,8 @@ export class Session {
   #isClosed = false;
   /** Room for the largest request, with every character escaped. */
   readonly #words = new Int32Array(1 << 16);
+  /** The part of `#words` that the last input took. The next one is usually as long. */
+  #records = this.#words;
   readonly #text = Buffer.from(this.#words.buffer, 4 * StructuredWord.text);
 
   constructor(
@@ -118,7 +120,9 @@ export class Session {
     const text = (this.journal.inputText = JSON.stringify(input));
     words[StructuredWord.kind] = RecordKind.structured;
     words[StructuredWord.bytes] = this.#text.write(text);
-    const records = words.subarray(0, structuredLength(words, 0) * RECORD_WORDS);
+    const length = structuredLength(words, 0) * RECORD_WORDS;
+    if (this.#records.length !== length) this.#records = words.subarray(0, length);
+    const records = this.#records;
     const before = exchange.handled;
     if (!this.#hasTimedOut) exchange.expected = input;
     this.#inject(kernel.find(broker.actor.venue.name), records);

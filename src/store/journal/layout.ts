@@ -74,7 +74,7 @@ export function fileHeaderProblem(bytes: Uint8Array): { expected: string; found:
 
 /** Writes the header of a sealed segment to the start of `bytes`. */
 export function writeSegmentHeader(bytes: Uint8Array, header: SegmentHeader): void {
-  bytes.set(SEGMENT_MAGIC);
+  for (let at = 0; at < SEGMENT_MAGIC.length; at++) bytes[at] = SEGMENT_MAGIC[at];
   writeUint32(bytes, PAYLOAD_BYTES_AT, header.payloadBytes);
   writeUint32(bytes, PAYLOAD_CRC_AT, header.payloadCrc);
   writeUint32(bytes, SEGMENT_AT, header.segment);

@@ -90,7 +90,7 @@ export class SpotBroker extends Broker<SpotOrder> {
     balance.free += amount;
     account.updateTime = this.clock.now;
     const { changed, updateTime } = account;
-    if (changed.includes(balance) || changed.push(balance) > 1) return;
+    if (account.listener === undefined || changed.includes(balance) || changed.push(balance) > 1) return;
     this.defer(() => {
       account.listener?.({
         e: "outboundAccountPosition",
