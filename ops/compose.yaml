@@ -39,7 +39,7 @@ services:
     <<: *desk
     command: >-
       live /app/scenarios/desk/paper.yaml --confirm=alpha --venue market:4700
-      --listen 0.0.0.0:4710 --peer standby:4710 --metrics 0.0.0.0:9464 --results results --no-dashboard
+      --listen 0.0.0.0:4710 --peer standby:4710 --metrics 0.0.0.0:9464 --no-dashboard
     volumes: ["desk:/data"]
     depends_on: [market, lease, broker]
 
@@ -47,7 +47,7 @@ services:
     <<: *desk
     command: >-
       live /app/scenarios/desk/paper.yaml --confirm=alpha --venue market:4700 --standby
-      --listen 0.0.0.0:4710 --peer desk:4710 --metrics 0.0.0.0:9464 --results results --no-dashboard
+      --listen 0.0.0.0:4710 --peer desk:4710 --metrics 0.0.0.0:9464 --no-dashboard
     volumes: ["standby:/data"]
     # So that it stops first, and does not take over during a shutdown.
     depends_on: [desk]

@@ -53,7 +53,6 @@ spec:
             - --venue=market:4700
             - --listen=0.0.0.0:4710
             - --metrics=0.0.0.0:9464
-            - --results=results
             - --no-dashboard
           env:
             - name: TRADESWARM_KEY

@@ -1,5 +1,8 @@
 import { UserError } from "../../core/errors.ts";
 
+/** The problem of a link until its first attempt to connect has ended. */
+export const CONNECTING = "not connected yet";
+
 /** A desk's connection to a broker. It reconnects by itself. */
 export interface BusLink {
   /** Why it carries nothing at the moment; null if it works. */

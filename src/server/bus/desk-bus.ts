@@ -14,10 +14,11 @@ import { exchangesOf } from "../../world/scenario/exchange-venues.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { originUnixMsOf } from "../connectors/exchange-journal.ts";
 import type { OpenBusLink } from "./bus-link.ts";
+import { CONNECTING } from "./bus-link.ts";
 import type { BusProblems } from "./bus-member.ts";
 import { BusMember } from "./bus-member.ts";
 
-export const BEAT_MS = 500;
+const BEAT_MS = 500;
 
 const CONDUCT: Readonly<Record<BusLimits["otherwise"], string>> = {
   trade: "trades on",
@@ -47,7 +48,7 @@ export class DeskBus {
   readonly #options: DeskBusOptions;
   readonly #limits: BusLimits;
   readonly #timer: NodeJS.Timeout;
-  #logged: string | null | undefined;
+  #logged: string | null = CONNECTING;
   #outageMs = 0;
   #hasActed = false;
 

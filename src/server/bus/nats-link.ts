@@ -7,6 +7,7 @@ import { messageOf } from "../../agents/guard/isolation.ts";
 import { printable } from "../../core/printable.ts";
 import { ENVELOPE_BYTES_MAX } from "./bus-envelope.ts";
 import type { BusAddress, BusLink, BusLinkOptions } from "./bus-link.ts";
+import { CONNECTING } from "./bus-link.ts";
 
 const PING_MS = 250;
 const ANSWER_MS_MAX = 2_000;
@@ -17,7 +18,7 @@ const SILENT = `no answer within ${ANSWER_MS_MAX / 1000} s`;
 
 /** A link over core NATS. It does its own reconnecting, because the client's does not say why an attempt failed. */
 export class NatsLink implements BusLink {
-  problem: string | null = null;
+  problem: string | null = CONNECTING;
   readonly #address: BusAddress;
   readonly #options: BusLinkOptions;
   readonly #subject: string;
@@ -31,7 +32,6 @@ export class NatsLink implements BusLink {
     this.#address = address;
     this.#options = options;
     this.#subject = `${options.channel}.${options.sender}`;
-    this.#report("not connected yet");
     void this.#keepConnected();
   }
 
