@@ -55,6 +55,9 @@ export class DeskRows implements DeskObserver {
     const { risk, portfolio } = path;
     const { bidTicks, askTicks } = risk.desk.references[intent.market];
     const row = this.#tables.intents.add({
+      id: 0,
+      timeNs: 0,
+      event: 0,
       desk: this.#desk.name,
       agent: this.#desk.roster.agents[intent.agent],
       market: intent.market,

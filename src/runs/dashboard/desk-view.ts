@@ -94,6 +94,14 @@ export function deskAgents(desk: Desk, failed: ReadonlySet<string>): AgentView[]
   });
 }
 
+/** In the order of `deskAgents`. */
+export function deskProfits(desk: Desk): Money[] {
+  const { roster, equity } = desk;
+  return roster.strategyOf.flatMap((strategy, agent) =>
+    strategy in roster.strategies ? moneyOf(desk, equity.profitOf(agent)) : [],
+  );
+}
+
 /** A market as the desk's feed shows it: only the best prices, unless the desk subscribes to levels. */
 export function feedMarket(desk: Desk, market: number): MarketView {
   const { bidTicks, askTicks, lastTicks = 0, isHalted } = desk.path.risk.desk.references[market];

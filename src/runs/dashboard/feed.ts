@@ -7,7 +7,7 @@ import type { Scenario } from "../../world/scenario/schema.ts";
 import { World } from "../../world/world.ts";
 import { AgentRows } from "./agent-rows.ts";
 import { DeskRows } from "./desk-rows.ts";
-import { deskAgents, deskView, equityOf, feedMarket } from "./desk-view.ts";
+import { deskAgents, deskProfits, deskView, equityOf, feedMarket } from "./desk-view.ts";
 import { HistoryTables } from "./history-tables.ts";
 import { Marks } from "./marks.ts";
 import { networkAndLedger } from "./network-view.ts";
@@ -15,7 +15,7 @@ import type { Update } from "./protocol.ts";
 import { ROWS_MAX } from "./reduce.ts";
 import { runInfo } from "./run-info.ts";
 import type { AgentView, FillRow, Moment, Row, RunInfo, RunStatus } from "./state.ts";
-import { groupAgents, venueMarkets } from "./world-view.ts";
+import { groupAgents, groupProfits, isCrashed, venueMarkets } from "./world-view.ts";
 
 const BARS_PER_CHECKPOINT = 4;
 
@@ -103,8 +103,18 @@ export class DashboardFeed {
 
   #agents(): AgentView[] {
     const failed = new Set(this.#world?.failures.setAside.map(({ failure }) => failure.actor));
-    const hosted = this.#subject.desks.flatMap((desk) => deskAgents(desk, failed));
+    const hosted = this.#subject.desks.flatMap((desk) => {
+      const agents = deskAgents(desk, failed);
+      return this.#world && isCrashed(this.#world, desk.name)
+        ? agents.map((agent) => ({ ...agent, state: "crashed" }))
+        : agents;
+    });
     return this.#world ? [...hosted, ...groupAgents(this.#world, failed)] : hosted;
+  }
+
+  #profits(): (number | null)[] {
+    const profits = [...this.#subject.desks.flatMap(deskProfits), ...(this.#world ? groupProfits(this.#world) : [])];
+    return profits.map((profit) => (profit === null ? null : Number(profit)));
   }
 
   #watchWorld(world: World): void {
@@ -171,10 +181,7 @@ export class DashboardFeed {
     this.#nextPointNs = kernel.nowNs - (kernel.nowNs % stepNs) + stepNs;
     this.#tables.points.add({
       equity: desks.map(equityOf),
-      profits:
-        this.#points++ % this.#profitStride > 0
-          ? []
-          : this.#agents().map(({ profit }) => (profit === null ? null : Number(profit))),
+      profits: this.#points++ % this.#profitStride > 0 ? [] : this.#profits(),
       positionLots: desks.map(({ path }) => path.portfolio.positions.map(({ lots }) => lots)),
       buys: this.#fills.buy,
       sells: this.#fills.sell,

@@ -80,8 +80,8 @@ class Table<T extends Row> {
     this.#changedAt = new Float64Array(capacity);
   }
 
-  /** Takes ownership of `fields`. */
-  add(fields: Omit<T, keyof Row>, timeNs: number = this.#owner.kernel.nowNs): Draft<T> {
+  /** Takes ownership of `fields`. A frequent row is cheaper if it already has the fields of `Row`, which are overwritten. */
+  add(fields: Omit<T, keyof Row> & Partial<Row>, timeNs: number = this.#owner.kernel.nowNs): Draft<T> {
     const row = fields as Draft<T>;
     row.id = this.#count++;
     row.timeNs = timeNs;

@@ -147,7 +147,7 @@ export interface AgentView {
   readonly positionLots: readonly number[];
   readonly fills: number | null;
   readonly denied: number | null;
-  /** `trading`, `disabled`, `shadow`, `failed`, or the grade of the kill that stops it. */
+  /** `trading`, `disabled`, `shadow`, `failed`, `crashed`, or the grade of the kill that stops it. */
   readonly state: string;
 }
 

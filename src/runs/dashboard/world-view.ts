@@ -2,7 +2,7 @@ import type { OrderBook } from "../../market/order-book.ts";
 import { PHASE_NAMES } from "../../model/phase.ts";
 import { Side } from "../../model/side.ts";
 import { agentNameOf } from "../../world/scenario/groups.ts";
-import type { World } from "../../world/world.ts";
+import type { Group, World } from "../../world/world.ts";
 import { summarizeGroup } from "../summary/summary.ts";
 import { BOOK_LEVELS } from "./desk-view.ts";
 import type { AgentView, Level, MarketView } from "./state.ts";
@@ -20,28 +20,50 @@ export function venueMarkets({ venues }: World): MarketView[] {
 
 /** One entry for each group that trades without a desk. */
 export function groupAgents(world: World, failed: ReadonlySet<string>): AgentView[] {
-  const { ledger, markets, groups } = world;
-  return groups
-    .filter(({ accounts }) => accounts.length > 0)
-    .map((group) => {
-      const { name, kind, accounts } = group;
-      const { baseAsset, lotUnits } = world.listing(group.market).listed;
-      const held = (asset: number): number =>
-        accounts.reduce((sum, account) => sum + ledger.balance(account, asset), 0);
-      return {
-        name,
-        desk: null,
-        strategy: kind,
-        count: accounts.length,
-        isAi: false,
-        // The ledger bounds each asset's supply, so the sum is exact.
-        profit: summarizeGroup(world, group, (asset) => BigInt(held(asset))).profit,
-        positionLots: markets.map((market) => (market === group.market ? Math.trunc(held(baseAsset) / lotUnits) : 0)),
-        fills: null,
-        denied: null,
-        state: accounts.every((_, index) => failed.has(agentNameOf(name, index + 1))) ? "failed" : "trading",
-      };
-    });
+  return world.groups.filter(hasAccounts).map((group) => {
+    const { name, kind, accounts } = group;
+    const { baseAsset, lotUnits } = world.listing(group.market).listed;
+    const lots = Math.trunc(heldBy(world, group, baseAsset) / lotUnits);
+    const areAll = (test: (agent: string) => boolean): boolean =>
+      accounts.every((_, index) => test(agentNameOf(name, index + 1)));
+    const state = areAll((agent) => isCrashed(world, agent)) ? "crashed" : "trading";
+    return {
+      name,
+      desk: null,
+      strategy: kind,
+      count: accounts.length,
+      isAi: false,
+      profit: profitOf(world, group),
+      positionLots: world.markets.map((market) => (market === group.market ? lots : 0)),
+      fills: null,
+      denied: null,
+      state: areAll((agent) => failed.has(agent)) ? "failed" : state,
+    };
+  });
+}
+
+/** In the order of `groupAgents`. */
+export function groupProfits(world: World): string[] {
+  return world.groups.filter(hasAccounts).map((group) => profitOf(world, group));
+}
+
+export function isCrashed({ kernel }: World, actor: string): boolean {
+  return kernel.outages.isCrashed(kernel.find(actor));
+}
+
+function hasAccounts({ accounts }: Group): boolean {
+  return accounts.length > 0;
+}
+
+function profitOf(world: World, group: Group): string {
+  return summarizeGroup(world, group, (asset) => BigInt(heldBy(world, group, asset))).profit;
+}
+
+/** The ledger bounds each asset's supply, so the sum is exact. */
+function heldBy({ ledger }: World, { accounts }: Group, asset: number): number {
+  let units = 0;
+  for (const account of accounts) units += ledger.balance(account, asset);
+  return units;
 }
 
 function bestLevels(book: OrderBook, side: Side): Level[] {

@@ -116,6 +116,7 @@ test("watching, pausing and refused commands leave the hash alone, and the figur
   const [quoter] = summary.desks[0].agents;
   const sum = (values: number[]): number => values.reduce((a, b) => a + b);
   expect(now.agents.map(({ profit }) => profit)).toEqual([quoter, ...summary.groups].map(({ profit }) => profit));
+  expect(history.points[0].profits).toHaveLength(now.agents.length);
   expect(String(sum(history.bars.map(({ lots }) => lots)))).toBe(summary.instruments[0].volume);
   expect([history.fills.length, history.intents.length]).toEqual([quoter.fills, quoter.intents]);
   expect(sum(history.intents.map(({ filledLots }) => filledLots))).toBe(sum(history.fills.map(({ lots }) => lots)));
@@ -147,12 +148,15 @@ test("kills, limits and faults are journaled, and seeking shows exactly what was
   await client.perform({ kind: "resume", ...WHOLE_DESK, reason: "a drill" });
   const shadow = await client.perform({ kind: "switch", desk: "alpha", strategy: "quoter", to: "shadow" });
   expect(shadow.now.agents[0].state).toBe("shadow");
+  const crashed = await client.perform({ kind: "fault", fault: "crash momentum for 1s" });
+  expect(crashed.now.agents.filter(({ state }) => state === "crashed")).toMatchObject([{ name: "momentum" }]);
   const end = await play(client);
   expect(end.history.intents.at(-1)).toMatchObject({ agent: "quoter-1", isShadow: true });
   const spans = end.history.marks.filter(({ kind }) => kind !== "alert");
   expect(spans.map(({ label, endNs }) => [label, Math.round(Number(endNs) / 1e9)])).toEqual([
     ["alpha: halt portfolio, by operator", 40],
     ["cut east–west", 32],
+    [expect.stringContaining("crash momentum-1"), 41],
   ]);
   for (const live of [end, before]) await expectSeekable(live);
   expect((await client.get(`/api/moment?event=${before.now.event - 1}`)).now.event).toBe(before.now.event - 1);

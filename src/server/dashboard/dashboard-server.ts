@@ -12,6 +12,7 @@ import { errorText } from "./error-text.ts";
 import { PAGE_POLICY, REPORT_POLICY, sendAsset, sendError, sendFile, sendJson } from "./files.ts";
 import type { RunArchive } from "./run-archive.ts";
 import type { DashboardSource } from "./source.ts";
+import type { Detail } from "./update-stream.ts";
 import { UpdateStream } from "./update-stream.ts";
 
 // An import would also load the WebSocket client, which a short run would notice.
@@ -20,6 +21,8 @@ const { createServer } = process.getBuiltinModule("node:http");
 const TICK_MS = 15;
 /** Ticks between two updates of a run that is paused, is over or goes as fast as it can. */
 const SLOW_TICKS = 66;
+/** Ticks between two full updates of a fast run, each of which can be a megabyte. */
+const FULL_TICKS = 5 * SLOW_TICKS;
 /** A faster run is likely to need the whole core. */
 const SMOOTH_PACE_MAX = 100;
 const COMMAND_BYTES_MAX = 16_384;
@@ -127,15 +130,17 @@ export class DashboardServer {
       };
     }
     const isSmooth = status.phase === "running" && (status.pace ?? Infinity) <= SMOOTH_PACE_MAX;
-    if (this.#ticks++ % SLOW_TICKS === 0 || isSmooth || status.phase !== this.#phase) this.#publish();
+    const ticks = this.#ticks++;
+    if (ticks % FULL_TICKS === 0 || isSmooth || status.phase !== this.#phase) this.#publish();
+    else if (ticks % SLOW_TICKS === 0) this.#publish(status.phase === "running" ? "brief" : "full");
     this.#phase = status.phase;
   }
 
   /** A failure here must not take down a desk that is trading. */
-  #publish(): void {
+  #publish(detail?: Detail): void {
     try {
       this.#commands.settle();
-      this.#stream.publish(this.#status);
+      this.#stream.publish(this.#status, detail);
     } catch (error) {
       process.emitWarning(`the dashboard cannot be updated: ${errorText(error)}`);
       this.#stream.end();

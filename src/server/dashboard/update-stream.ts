@@ -1,7 +1,11 @@
 import { randomUUID } from "node:crypto";
 import type { Writable } from "node:stream";
+import type { Update } from "../../runs/dashboard/protocol.ts";
+import { ROWS_MAX } from "../../runs/dashboard/reduce.ts";
 import type { RunStatus } from "../../runs/dashboard/state.ts";
 import type { DashboardSource } from "./source.ts";
+
+export type Detail = "brief" | "full";
 
 /** Sends updates as server-sent events. A client is only a sequence number, so a slow one costs nothing. */
 export class UpdateStream {
@@ -21,11 +25,11 @@ export class UpdateStream {
   }
 
   /** Skips clients that are still reading. Their next update covers the gap, and is never larger than a snapshot. */
-  publish(status: RunStatus): void {
+  publish(status: RunStatus, detail: Detail = "full"): void {
     const messages = new Map<number | undefined, { sequence: number; text: string }>();
     for (const [client, after] of this.#clients) {
       if (client.writableNeedDrain) continue;
-      const message = messages.get(after) ?? this.#message(status, after);
+      const message = messages.get(after) ?? this.#message(status, after, detail);
       messages.set(after, message);
       this.#clients.set(client, message.sequence);
       client.write(message.text);
@@ -37,9 +41,16 @@ export class UpdateStream {
     this.#clients.clear();
   }
 
-  #message(status: RunStatus, after: number | undefined): { sequence: number; text: string } {
-    const update = this.#source.update(status, after);
+  #message(status: RunStatus, after: number | undefined, detail: Detail): { sequence: number; text: string } {
+    const full = this.#source.update(status, after);
+    const update = detail === "brief" ? abridged(full) : full;
     const { sequence } = update;
     return { sequence, text: `retry: 500\nid: ${this.#epoch}:${sequence}\ndata: ${JSON.stringify(update)}\n\n` };
   }
+}
+
+/** Holds back intents and fills if they come faster than their table can keep them. The sequence stays, so they remain due. */
+function abridged(update: Update): Update {
+  if (update.kind === "snapshot" || update.history.intents.length < ROWS_MAX.intents) return update;
+  return { ...update, sequence: update.after, history: { ...update.history, fills: [], intents: [] } };
 }
