@@ -26,12 +26,17 @@ const FRACTION = new Intl.NumberFormat("en", {
   signDisplay: "negative",
 });
 
-const grids = new Map<string, ReturnType<typeof decimalGrid>>();
+const TEXTS_MAX = 2_000;
+/** The same prices and sizes come up in frame after frame. */
+const grids = new Map<string, { grid: ReturnType<typeof decimalGrid>; texts: Map<number, string> }>();
 
 function onGrid(steps: number, step: string): string {
-  const grid = grids.get(step) ?? decimalGrid(step);
-  grids.set(step, grid);
-  return numberText(formatOnGrid(steps, grid));
+  let known = grids.get(step);
+  if (known === undefined || known.texts.size >= TEXTS_MAX)
+    grids.set(step, (known = { grid: decimalGrid(step), texts: new Map() }));
+  let text = known.texts.get(steps);
+  if (text === undefined) known.texts.set(steps, (text = numberText(formatOnGrid(steps, known.grid))));
+  return text;
 }
 
 export function priceText(run: RunInfo, market: number, ticks: number | null): string {

@@ -3,6 +3,7 @@ import { join } from "node:path";
 
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 
+import { DashboardClient } from "../../src/testing/dashboard-client.ts";
 import { Harness, settled, violations, WAIT_MS } from "./harness.ts";
 import { button, holdEnter, panel, press, shownEvent, shows } from "./page.ts";
 
@@ -62,6 +63,20 @@ test("the timeline scrubs, steps and plays, and a reload keeps its place", async
   await page.getByLabel("Speed").selectOption("1000");
   await button(page, "Play").click();
   await shows(page.locator(".flag"), /09:33:00/);
+});
+
+test("the book and the working orders are painted for each moment, and listed for screen readers", async () => {
+  const page = await harness.open(`${url}&time=${MINUTE_NS}`);
+  const pictures = (): Promise<string[]> =>
+    page.evaluate("[...document.querySelectorAll('.canvas')].map((canvas) => canvas.toDataURL())");
+  const { now } = await new DashboardClient(url).get(`/api/moment?timeNs=${MINUTE_NS}`);
+  const [[ticks, lots]] = now.markets[0].bids;
+  const price = (ticks / 100).toLocaleString("en", { minimumFractionDigits: 2 });
+  expect(await panel(page, "Book").textContent()).toContain(`Bid ${lots} at ${price}`);
+  expect(await panel(page, "Orders").locator("li").count()).toBe(now.desks[0].orders.length);
+  const before = await pictures();
+  await press(page, "n");
+  expect((await pictures()).filter((picture) => !before.includes(picture))).toHaveLength(2);
 });
 
 test("a fork changes one parameter and is shown beside the run", async () => {
@@ -145,7 +160,7 @@ test("an operator halts, resumes, flattens and changes a limit, and the replay s
   await button(page, "Pause").click();
   await shows(page.getByRole("banner"), /Paused/);
   await settled(page);
-  const [event, live] = [await shownEvent(page), await page.locator(".view").innerText()];
+  const [event, live] = [await shownEvent(page), await page.locator(".view").textContent()];
   await page.getByLabel("Speed").selectOption("10");
   await button(page, "Play").click();
   await shows(page.getByRole("banner"), /10×/);
@@ -154,7 +169,7 @@ test("an operator halts, resumes, flattens and changes a limit, and the replay s
   await served.stop();
   const recorded = await harness.serve(["dashboard", join(harness.folder, "latest")]);
   const replay = await harness.open(`${recorded.url}&event=${event}`);
-  expect(await replay.locator(".view").innerText()).toBe(live);
+  expect(await replay.locator(".view").textContent()).toBe(live);
 });
 
 test("a short press sends no kill, and a kill without the token is refused", async () => {

@@ -6,7 +6,7 @@ import { afterAll, afterEach, expect, test } from "vitest";
 import { DeskFolder } from "../../src/server/desk/desk-folder.ts";
 import { KillLatch } from "../../src/server/desk/kill-latch.ts";
 import { DashboardClient } from "../../src/testing/dashboard-client.ts";
-import { Harness, settled, violations } from "./harness.ts";
+import { Harness, settled, violations, WAIT_MS } from "./harness.ts";
 import { button, holdEnter, panel, press, shownEvent, shows } from "./page.ts";
 
 const PAPER = "scenarios/desk/paper.yaml";
@@ -41,12 +41,17 @@ test("a backtest on bars has a deck whose fills and equity are those of its file
   const page = await harness.open(url);
   await shows(page.getByRole("banner"), /BACKTEST.*ema-cross.*\d{4}-\d\d-\d\d/s);
   expect(await violations(page)).toEqual([]);
+  await shows(panel(page, "Agents"), /Ended/);
+  await press(page, "f");
+  await shows(page.getByRole("dialog"), /backtest on bars cannot be forked.*--set/);
+  await press(page, "Escape");
   await press(page, "2");
   await shows(page.getByRole("main"), /Last close.*Allowed.*before fees/s);
   await button(page, "Show on chart").click();
   await settled(page);
   await press(page, ",");
   await shows(page.getByRole("banner"), new RegExp(String(rows("fills.csv").at(-2)?.[0].slice(0, 10))));
+  await shows(panel(page, "Agents"), /Trading/);
   await page.close();
 });
 
@@ -72,7 +77,22 @@ test("a strategy goes live after two questions, and a hung desk is halted at its
   expect(await violations(page)).toEqual([]);
   await press(page, "Escape");
   await press(page, "1");
-  await shows(panel(page, "Orders"), /quoter/);
+  await expect.poll(() => panel(page, "Orders").textContent(), { timeout: WAIT_MS }).toMatch(/for quoter/);
+
+  // Scrubbing takes the panels back to the time in shadow, while the desk keeps trading.
+  const tradingEvent = await shownEvent(page);
+  await page.getByRole("slider").fill("1");
+  await settled(page);
+  expect(await shownEvent(page)).toBeLessThan(tradingEvent);
+  await shows(panel(page, "Agents"), /Shadow/);
+  await shows(page.getByRole("banner"), /LIVE.*updated.*KILL/s);
+  expect(await page.getByRole("alert").count()).toBe(0);
+  await press(page, "f");
+  await shows(dialog, /live session cannot be forked/);
+  await press(page, "Escape");
+  await press(page, "n");
+  await expect.poll(() => shownEvent(page), { timeout: WAIT_MS }).toBeGreaterThan(tradingEvent);
+  await shows(panel(page, "Agents"), /Trading/);
 
   process.kill(desk.pid, "SIGSTOP");
   await shows(page.getByRole("alert"), /does not answer/);

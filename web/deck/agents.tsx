@@ -8,14 +8,18 @@ import { type ReactNode, memo } from "react";
 
 /** Ranks agents by profit: those of the selected desk first, then the rest of the market. */
 export function AgentsPanel(): ReactNode {
-  const { run, now, history, market, desk } = useFlight();
+  const { run, now, history, market, desk, live, status } = useFlight();
+  const hasEnded = status.phase === "ended" && now.event >= live.now.event;
   const ranked = now.agents
     .map((agent, index) => ({ ...agent, index }))
     .sort(
       (a, b) => Number(b.desk === desk?.name) - Number(a.desk === desk?.name) || Number(b.profit) - Number(a.profit),
     );
   return (
-    <Panel title="Agents" note={`Positions in ${marketText(run, market)}`}>
+    <Panel
+      title="Agents"
+      note={`${desk && run.isOnBars !== true ? "The desk’s P&L at exit prices · " : ""}Positions in ${marketText(run, market)}`}
+    >
       <Table
         rows={ranked}
         rowPx={42}
@@ -48,7 +52,12 @@ export function AgentsPanel(): ReactNode {
           [
             "State",
             14,
-            ({ state }) => <span className={state === "trading" ? "muted" : "warning"}>{labelText(state)}</span>,
+            ({ state }) =>
+              state === "trading" ? (
+                <span className="muted">{hasEnded ? "Ended" : "Trading"}</span>
+              ) : (
+                <span className="warning">{labelText(state)}</span>
+              ),
             "text",
           ],
         ]}

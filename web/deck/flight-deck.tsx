@@ -19,8 +19,8 @@ const Price = paced(PricePanel, "chart");
 const Book = paced(BookPanel, "tables");
 const Orders = paced(OrdersPanel, "tables");
 const Positions = paced(PositionsPanel, "tables");
-const Decisions = paced(LatestDecisions, 250);
-const Alerts = paced(AlertsPanel, 250);
+const Decisions = paced(LatestDecisions, 333);
+const Alerts = paced(AlertsPanel, 500);
 const Market = paced(MarketPanel, 500);
 const Agents = paced(AgentsPanel, 1_000);
 
@@ -150,7 +150,7 @@ function AlertsPanel(): ReactNode {
     .slice(-MARKS_SHOWN)
     .reverse();
   return (
-    <Panel title="Alerts" note={`${alerts.length} active`}>
+    <Panel title="Alerts" note={`${alerts.length + marks.filter(({ endNs }) => endNs === null).length} active`}>
       {alerts.length + marks.length === 0 && <Empty title="No alerts">Alerts, halts and faults appear here.</Empty>}
       {alerts.map(({ alert, severity, subject, detail, sinceNs }, index) => (
         <div className="entry" key={index}>
@@ -166,7 +166,7 @@ function AlertsPanel(): ReactNode {
         <button className="entry" key={id} disabled={!status.can.includes("seek")} onClick={() => go(atEvent(event))}>
           {label}
           <small>
-            {labelText(kind)} at {clockText(run, timeNs)}
+            {labelText(kind)} {endNs === null ? "since" : "at"} {clockText(run, timeNs)}
             {endNs !== null && endNs > timeNs && ` for ${durationText(endNs - timeNs)}`}
           </small>
         </button>

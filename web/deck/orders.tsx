@@ -1,15 +1,16 @@
 import { EarlierButton } from "../time/earlier.tsx";
-import { clockText, durationText, labelText, marketText, priceText, quantityText } from "../format.ts";
+import { clockText, labelText, marketText, priceText, quantityText } from "../format.ts";
 import { useFlight } from "../session/flight.ts";
 import { type Column, Table } from "../parts/table.tsx";
 import { Panel, Tabs } from "../parts/panel.tsx";
-import type { FillRow, IntentRow, OrderView } from "../../src/runs/dashboard/state.ts";
+import { WorkingOrders } from "./working-orders.tsx";
+import type { FillRow, IntentRow } from "../../src/runs/dashboard/state.ts";
 import { type ReactNode, useState } from "react";
 
 export function OrdersPanel(): ReactNode {
-  const { run, now, desk, history } = useFlight();
+  const { run, desk, history } = useFlight();
   const [tab, setTab] = useState(run.isOnBars === true ? 1 : 0);
-  const order: Column<OrderView | FillRow | IntentRow>[] = [
+  const past: Column<FillRow | IntentRow>[] = [
     [
       "Side",
       22,
@@ -22,9 +23,6 @@ export function OrdersPanel(): ReactNode {
     ],
     ["Agent", 18, ({ agent }) => agent, "text"],
     ["Price", 16, ({ market, priceTicks }) => (priceTicks === null ? "Market" : priceText(run, market, priceTicks))],
-  ];
-  const past: Column<FillRow | IntentRow>[] = [
-    ...order,
     ["Size", 13, ({ market, lots }) => <b>{quantityText(run, market, lots)}</b>],
     ["Time", run.isOnBars === true ? 24 : 16, ({ timeNs }) => clockText(run, timeNs)],
   ];
@@ -47,18 +45,7 @@ export function OrdersPanel(): ReactNode {
       note={tab > 0 && <EarlierButton rows={tab === 1 ? history.fills : history.intents} />}
       tabs={<Tabs labels={[`Working ${desk.orders.length}`, "Fills", "Denied"]} selected={tab} onSelect={setTab} />}
     >
-      {tab === 0 && (
-        <Table
-          rows={desk.orders.toSorted((a, b) => a.market - b.market || (b.priceTicks ?? 0) - (a.priceTicks ?? 0))}
-          empty={["No working orders", "An order stays here until it is filled or canceled."]}
-          columns={[
-            ...order,
-            ["Open", 13, ({ market, openLots }) => <b>{quantityText(run, market, openLots)}</b>],
-            ["Filled", 13, ({ market, filledLots }) => quantityText(run, market, filledLots)],
-            ["Age", 16, ({ sentNs }) => durationText(sentNs === null ? null : now.timeNs - sentNs)],
-          ]}
-        />
-      )}
+      {tab === 0 && <WorkingOrders />}
       {fills}
       {tab === 2 && (
         <Table

@@ -39,11 +39,10 @@ export class OwnOrdersOverlay implements ISeriesPrimitive {
     return this.#views;
   }
 
-  /** Refusals must be in order of time. */
+  /** Takes effect when the chart next paints. Refusals must be in order of time. */
   show(markers: readonly OrderMarker[], orders: readonly OrderView[]): void {
     this.#markers = markers;
     this.#orders = orders;
-    this.#host?.requestUpdate();
   }
 
   #draw(context: CanvasRenderingContext2D, width: number): void {

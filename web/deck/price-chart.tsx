@@ -71,33 +71,38 @@ export function PriceChart(): ReactNode {
 
   const markers = useMemo(() => {
     // One marker for each bar and kind, or a busy desk would hide the prices.
-    const byBar = new Map<number, OrderMarker>();
+    const filled: OrderMarker[] = [];
+    const refused = new Map<number, OrderMarker>();
     const isOwn = (row: FillRow | IntentRow): boolean =>
       row.market === market && (row.desk === null || row.desk === deskName);
-    for (const { timeNs, side, priceTicks } of fills.filter(isOwn)) {
-      const time = barTime(run, timeNs);
-      byBar.set(3 * time + (side === "buy" ? 1 : 2), { time, side, priceTicks });
+    const markedFromNs = { buy: Infinity, sell: Infinity };
+    for (const fill of fills.toReversed()) {
+      const { timeNs, side, priceTicks } = fill;
+      if (timeNs >= markedFromNs[side] || !isOwn(fill)) continue;
+      markedFromNs[side] = timeNs - (timeNs % run.barNs);
+      filled.push({ time: barTime(run, timeNs), side, priceTicks });
     }
     for (const intent of intents) {
-      const { timeNs, side, verdict } = intent;
+      if (intent.verdict === "allowed") continue;
+      const { timeNs, side } = intent;
       const priceTicks = intent.midTicks ?? intent.priceTicks;
-      if (verdict === "allowed" || intent.isShadow || !isOwn(intent) || priceTicks === null) continue;
+      if (intent.isShadow || !isOwn(intent) || priceTicks === null) continue;
       const time = barTime(run, timeNs);
-      byBar.set(3 * time, { time, side, priceTicks, refusal: intent });
+      refused.set(time, { time, side, priceTicks, refusal: intent });
     }
-    return [...byBar.values()];
+    return [...filled, ...refused.values()];
   }, [run, fills, intents, market, deskName]);
 
   const orders = desk?.orders.filter((order) => order.market === market) ?? [];
   // Each update brings new objects, but only a new side or price needs a repaint.
   const ordersKey = orders.map(({ side, priceTicks }) => `${side}${priceTicks}`).join();
-  useLayoutEffect(() => chart.current?.overlay.show(markers, orders), [setup, markers, ordersKey]);
-
   const costTicks = desk?.positions.find((held) => held.market === market && held.lots !== 0)?.costTicks ?? null;
   useLayoutEffect(() => {
     const isHeld = costTicks !== null;
+    chart.current?.overlay.show(markers, orders);
+    // This repaints the overlay too. Its own `requestUpdate` would lay the chart out again and paint it in two frames.
     chart.current?.cost.applyOptions({ price: costTicks ?? 0, lineVisible: isHeld, axisLabelVisible: isHeld });
-  }, [setup, costTicks]);
+  }, [setup, markers, ordersKey, costTicks]);
 
   return (
     <div

@@ -15,6 +15,7 @@ export interface Flight extends DashboardState {
   readonly deskIndex: number;
   readonly market: number;
   readonly theme: string;
+  readonly toggleTheme: () => void;
   readonly address: Address;
   readonly go: (change: Address) => void;
 }

@@ -29,15 +29,21 @@ async function drawInTurns(): Promise<void> {
     await new Promise(requestAnimationFrame);
     drawNewest("tables");
     // The chart takes its data between two frames, and paints itself in the second.
-    const painted = new Promise(requestAnimationFrame);
-    await Promise.race([painted, new Promise((resolve) => setTimeout(resolve))]);
+    await afterFrame();
     drawNewest("chart");
-    await painted;
+    await new Promise(requestAnimationFrame);
     if (nextDue() === undefined) continue;
     await new Promise(requestAnimationFrame);
     const next = nextDue();
     draw((job) => job === next);
   } while (nextDue() !== undefined || [...waiting].some(({ turn }) => typeof turn === "string"));
+}
+
+/** Without a priority, the next frame often comes first. */
+function afterFrame(): Promise<unknown> {
+  return "scheduler" in globalThis
+    ? scheduler.postTask(() => undefined, { priority: "user-blocking" })
+    : new Promise((resolve) => setTimeout(resolve));
 }
 
 function nextDue(): Job | undefined {

@@ -1,6 +1,6 @@
-import { Navigation, viewsOf } from "./navigation.tsx";
+import { currentView, Navigation } from "./navigation.tsx";
 import { RunBar } from "./run-bar.tsx";
-import { type Flight, FlightContext } from "../session/flight.ts";
+import type { Flight } from "../session/flight.ts";
 import { type Address, NOW, useAddress } from "../session/address.ts";
 import { useStream } from "../session/stream.ts";
 import { usePast } from "../session/past.ts";
@@ -9,7 +9,8 @@ import { Timeline } from "../time/timeline.tsx";
 import { type ReactNode, useEffect, useMemo, useState } from "react";
 import { LatestFlight, paced } from "../session/paced.tsx";
 
-const PacedBar = paced(RunBar, 200);
+const PacedBar = paced(RunBar, 250);
+const PacedNavigation = paced(Navigation, 1_000);
 const PacedTimeline = paced(Timeline, 500);
 
 export function App(): ReactNode {
@@ -54,56 +55,54 @@ export function App(): ReactNode {
     deskIndex,
     market,
     theme,
+    toggleTheme,
     address,
     go,
   };
-  const views = viewsOf(flight);
-  const view = views.find(({ name }) => name === address.view) ?? views[0];
+  const view = currentView(flight);
   return (
     <LatestFlight value={flight}>
-      <FlightContext value={flight}>
-        <title>{`${run.mode} ${run.name} · tradeswarm`}</title>
-        <div className={isOffline ? "app offline" : "app"}>
-          <PacedBar />
-          <Navigation views={views} current={view} onToggleTheme={toggleTheme} />
-          <main aria-busy={isSeeking || status.phase === "loading"}>
-            {isOffline && (
-              <p className="banner" role="alert">
-                No connection since {new Date(receivedMs).toLocaleTimeString()}. These are the last known values.
-                Retrying every second.
-                {status.phase === "ended" && ` The run has ended: reopen it with tradeswarm dashboard ${status.folder}`}
-              </p>
-            )}
-            {[
-              ...new Set([...status.problems, ...(status.phase === "running" ? (past?.status.problems ?? []) : [])]),
-            ].map((problem) => (
+      <title>{`${run.mode} ${run.name} · tradeswarm`}</title>
+      <div className={isOffline ? "app offline" : "app"}>
+        <PacedBar />
+        <PacedNavigation />
+        <main aria-busy={isSeeking || status.phase === "loading"}>
+          {isOffline && (
+            <p className="banner" role="alert">
+              No connection since {new Date(receivedMs).toLocaleTimeString()}. These are the last known values. Retrying
+              every second.
+              {status.phase === "ended" && ` The run has ended: reopen it with tradeswarm dashboard ${status.folder}`}
+            </p>
+          )}
+          {[...new Set([...status.problems, ...(status.phase === "running" ? (past?.status.problems ?? []) : [])])].map(
+            (problem) => (
               <p key={problem} className="banner" role="alert">
                 {problem}
               </p>
-            ))}
-            {isOtherRun && (
-              <p className="banner" role="alert">
-                This address is for the run {asked.run}, but the server now shows {id}. Open the other one with
-                tradeswarm dashboard.
-              </p>
-            )}
-            {status.phase === "loading" && (
-              <p className="banner" role="status">
-                Loading the run. The panels show how far it has been read.
-              </p>
-            )}
-            {error && (
-              <p className="banner" role="alert">
-                Showing now, because that moment could not be loaded: {error}
-              </p>
-            )}
-            <ErrorBoundary key={view.name}>
-              <view.Content />
-            </ErrorBoundary>
-          </main>
-          <ErrorBoundary>{live.now.markets.length > 0 && <PacedTimeline />}</ErrorBoundary>
-        </div>
-      </FlightContext>
+            ),
+          )}
+          {isOtherRun && (
+            <p className="banner" role="alert">
+              This address is for the run {asked.run}, but the server now shows {id}. Open the other one with tradeswarm
+              dashboard.
+            </p>
+          )}
+          {status.phase === "loading" && (
+            <p className="banner" role="status">
+              Loading the run. The panels show how far it has been read.
+            </p>
+          )}
+          {error && (
+            <p className="banner" role="alert">
+              Showing now, because that moment could not be loaded: {error}
+            </p>
+          )}
+          <ErrorBoundary key={view.name}>
+            <view.Content />
+          </ErrorBoundary>
+        </main>
+        <ErrorBoundary>{live.now.markets.length > 0 && <PacedTimeline />}</ErrorBoundary>
+      </div>
     </LatestFlight>
   );
 }

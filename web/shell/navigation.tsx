@@ -33,7 +33,7 @@ interface View {
 }
 
 const VIEWS: readonly View[] = [
-  { name: "deck", icon: <Gauge size={20} />, Content: FlightDeck },
+  { name: "deck", icon: <Gauge size={20} />, Content: paced(FlightDeck, 1_000) },
   {
     name: "decisions",
     icon: <MessageSquareText size={20} />,
@@ -68,22 +68,22 @@ const VIEWS: readonly View[] = [
 ];
 
 /** The views that have something to show for this run. */
-export function viewsOf(flight: Flight): View[] {
+function viewsOf(flight: Flight): View[] {
   const { now, status } = flight;
   const hasOnlyReport = now.markets.length === 0 && status.phase === "ended" && status.can.includes("report");
   return VIEWS.filter(({ name, applies }) => (hasOnlyReport ? name === "results" : (applies?.(flight) ?? true)));
 }
 
-export function Navigation({
-  views,
-  current,
-  onToggleTheme,
-}: {
-  views: readonly View[];
-  current: View;
-  onToggleTheme: () => void;
-}): ReactNode {
-  const { go } = useFlight();
+export function currentView(flight: Flight): View {
+  const views = viewsOf(flight);
+  return views.find(({ name }) => name === flight.address.view) ?? views[0];
+}
+
+export function Navigation(): ReactNode {
+  const flight = useFlight();
+  const { go, toggleTheme } = flight;
+  const views = viewsOf(flight);
+  const current = currentView(flight);
   const [showsHelp, setShowsHelp] = useState(false);
   useKeys({
     ...Object.fromEntries(views.map(({ name }, index) => [index + 1, () => go({ view: name })])),
@@ -103,7 +103,7 @@ export function Navigation({
           <Keyboard size={20} />
           Help
         </button>
-        <button onClick={onToggleTheme}>
+        <button onClick={toggleTheme}>
           <SunMoon size={20} />
           Theme
         </button>

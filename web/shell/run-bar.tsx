@@ -77,7 +77,7 @@ function Stakes({ desk }: { desk: DeskView }): ReactNode {
       </div>
       <div className="pnl">
         <small>
-          {run.isOnBars === true ? "Total" : "Day’s"} P&L, {desk.asset}
+          {run.isOnBars === true ? "Total P&L" : "Day’s P&L at mid"}, {desk.asset}
           {Math.abs(percent) >= 0.005 && Number.isFinite(percent) && ` · ${numberText(percent.toFixed(2))}%`}
         </small>
         <b className="headline">
