@@ -45,16 +45,19 @@ export class DeskObservers implements Required<DeskObserver> {
   /** Measures the desk's latency, if the host has a clock. */
   stopwatch: DeskStopwatch | undefined = undefined;
   #observers: DeskObserver[] = [];
+  #with = byCallback([]);
   /** How many of them act; they are the last. */
   #acting = 0;
 
   add(observer: DeskObserver): void {
     this.#observers = this.#observers.toSpliced(this.#observers.length - this.#acting, 0, observer);
+    this.#with = byCallback(this.#observers);
   }
 
   /** Undoes `add`. Both copy the list, so they are safe during a notification. */
   remove(observer: DeskObserver): void {
     this.#observers = this.#observers.filter((other) => other !== observer);
+    this.#with = byCallback(this.#observers);
   }
 
   /**
@@ -64,11 +67,12 @@ export class DeskObservers implements Required<DeskObserver> {
   addActing(observer: DeskObserver): void {
     this.#observers.push(observer);
     this.#acting++;
+    this.#with = byCallback(this.#observers);
   }
 
   onMarketEvent(event: MarketEvent): void {
     this.stopwatch?.ingested();
-    for (const observer of this.#observers) observer.onMarketEvent?.(event);
+    for (const observer of this.#with.onMarketEvent) observer.onMarketEvent?.(event);
   }
 
   onFeedState(market: number, isDegraded: boolean): void {
@@ -80,15 +84,15 @@ export class DeskObservers implements Required<DeskObserver> {
   }
 
   onDecided(intent: Intent, outcome: IntentOutcome): void {
-    for (const observer of this.#observers) observer.onDecided?.(intent, outcome);
+    for (const observer of this.#with.onDecided) observer.onDecided?.(intent, outcome);
   }
 
   onAccepted(order: OrderRecord): void {
-    for (const observer of this.#observers) observer.onAccepted?.(order);
+    for (const observer of this.#with.onAccepted) observer.onAccepted?.(order);
   }
 
   onFill(fill: VenueFill, order: OrderRecord | undefined, outcome: FillOutcome): void {
-    for (const observer of this.#observers) observer.onFill?.(fill, order, outcome);
+    for (const observer of this.#with.onFill) observer.onFill?.(fill, order, outcome);
   }
 
   onInternalFill(fill: VenueFill, agent: number, cause: Transfer["cause"]): void {
@@ -104,11 +108,11 @@ export class DeskObservers implements Required<DeskObserver> {
   }
 
   onSettled(order: OrderRecord): void {
-    for (const observer of this.#observers) observer.onSettled?.(order);
+    for (const observer of this.#with.onSettled) observer.onSettled?.(order);
   }
 
   onFinal(order: OrderRecord): void {
-    for (const observer of this.#observers) observer.onFinal?.(order);
+    for (const observer of this.#with.onFinal) observer.onFinal?.(order);
   }
 
   onReconciled(reconciliation: Reconciliation): void {
@@ -124,6 +128,15 @@ export class DeskObservers implements Required<DeskObserver> {
   }
 
   onValued(nowNs: Nanos): void {
-    for (const observer of this.#observers) observer.onValued?.(nowNs);
+    for (const observer of this.#with.onValued) observer.onValued?.(nowNs);
   }
+}
+
+const FREQUENT = ["onMarketEvent", "onDecided", "onAccepted", "onFill", "onSettled", "onFinal", "onValued"] as const;
+type ByCallback = Record<(typeof FREQUENT)[number], readonly DeskObserver[]>;
+
+/** Keeps an observer from costing anything on the frequent events that it ignores. */
+function byCallback(observers: readonly DeskObserver[]): ByCallback {
+  const lists = FREQUENT.map((name) => [name, observers.filter((observer) => observer[name] !== undefined)]);
+  return Object.fromEntries(lists) as ByCallback;
 }
