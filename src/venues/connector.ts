@@ -178,8 +178,8 @@ export interface ExchangeFill {
 export interface ExchangeHoldings {
   /** Free and locked together, without unrealized profit. */
   readonly balances: readonly { readonly asset: string; readonly total: string }[];
-  /** Cumulative costs that no fill shows, in the quote asset. */
-  readonly charges?: readonly { readonly symbol: string; readonly amount: string }[];
+  /** Cumulative costs that no fill shows, in the quote asset. Gas is only valued in it, and is not taken from its balance. */
+  readonly charges?: readonly { readonly symbol: string; readonly kind?: "fee" | "gas"; readonly amount: string }[];
   /** Of linear contracts; `qty` is negative if short. Left out for a spot account. */
   readonly positions?: readonly { readonly symbol: string; readonly qty: string; readonly entryPrice: string }[];
 }

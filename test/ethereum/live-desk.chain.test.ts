@@ -50,6 +50,7 @@ desks:
   await chain.execute(testTokenCall(USDC.address, "approve", [uniswap.v2Router, parseEther("1")]));
   await createLocalWallet(walletFolder("local"), { ...chain, url: proxy.url }, market);
   await rig.start();
+  const startWei = await chain.client.getBalance(OWNER);
 
   const pooled = (count: number): Promise<unknown> =>
     eventually(async () => expect((await chain.control.getTxpoolStatus()).pending).toBe(count));
@@ -65,6 +66,17 @@ desks:
     market,
     pooled,
     holds,
+    /** The desk has booked the ether that the account has lost, at about this price. @returns its value in USDC's units */
+    gas: async (etherPrice: number): Promise<number> => {
+      const ether = Number(startWei - (await chain.client.getBalance(OWNER))) / 1e18;
+      const { subAccounts, charged, listing } = rig.desk.path.portfolio;
+      const booked = (): number =>
+        Number(
+          subAccounts.reduce((sum, { fees }) => sum + fees.of(listing.markets[0].listed.quoteAsset), -charged[0].fee),
+        );
+      await eventually(() => expect(booked() / 1e6 / ether / etherPrice).toBeCloseTo(1, 2));
+      return booked();
+    },
     buy: async (): Promise<void> => {
       rig.wanted.push(BUY);
       await pooled(2);
@@ -107,7 +119,7 @@ desks:
 
 test("a desk buys and sells over two hops with different fees", async () => {
   const base = "symbol: BTCUSD, base: WBTC, via: [{ token: WETH, fee: 3000 }], referencePrice: 100000";
-  const { rig, chain, pooled, holds, balances } = await setUp("uniswap-v3-500", base);
+  const { rig, chain, pooled, holds, balances, gas } = await setUp("uniswap-v3-500", base);
   expect(rig.desk.path.risk.desk.references[0].askTicks / 100).toBeCloseTo(100_000 / 0.997 / 0.9995, 0);
   for (const [side, heldLots] of [
     ["buy", 100],
@@ -119,6 +131,7 @@ test("a desk buys and sells over two hops with different fees", async () => {
     await holds(heldLots, 0);
     await balances();
   }
+  await gas(2501);
 });
 
 test("a desk buys in a V3 pool within its limits, flattens, and leaves no allowance", async () => {
@@ -150,7 +163,7 @@ test("a desk buys in a V3 pool within its limits, flattens, and leaves no allowa
 });
 
 test("a fill stands if its swap is mined again after a reorganisation, at another price", async () => {
-  const { rig, chain, buy, overtake, pooled, holds, balances } = await setUp("uniswap-v2");
+  const { rig, chain, buy, overtake, pooled, holds, balances, gas } = await setUp("uniswap-v2");
   await buy();
   await overtake("5000");
   await pooled(2);
@@ -159,6 +172,7 @@ test("a fill stands if its swap is mined again after a reorganisation, at anothe
   await holds(10_000, 0);
   await balances();
   expect(rig.fillLots).toEqual([10_000]);
+  await gas(2508);
   // 5,000 USDC move the pool by 0.1 %.
   expect(Number(rig.desk.path.portfolio.charged[0].fee) / 1e6).toBeCloseTo(2.5, 1);
 });
@@ -166,7 +180,7 @@ test("a fill stands if its swap is mined again after a reorganisation, at anothe
 test.each(["running", "down"])(
   "a fill is taken back once if its swap fails after a reorganisation, with the desk %s",
   async (state) => {
-    const { rig, chain, proxy, buy, overtake, pooled, holds, balances } = await setUp("uniswap-v2");
+    const { rig, chain, proxy, buy, overtake, pooled, holds, balances, gas } = await setUp("uniswap-v2");
     await buy();
     if (state === "down") {
       proxy.tamper = () => undefined;
@@ -178,17 +192,23 @@ test.each(["running", "down"])(
     await chain.mine();
     await holds(0, 0);
     await balances();
+    const booked = await gas(2558);
     await rig.stop();
     await chain.mine(4);
     await rig.start();
     await holds(0, 0);
     await balances();
     expect(rig.fillLots).toHaveLength(2);
+    const {
+      charged,
+      balances: [{ paidElsewhere }],
+    } = rig.desk.path.portfolio;
+    expect([charged[0].gas, ...Array.from(paidElsewhere, ([, units]) => units)].map(Number)).toEqual([booked, booked]);
   },
 );
 
 test("a pending swap is canceled from outside the desk, and its order ends when that is final", async () => {
-  const { rig, chain, pooled, balances } = await setUp("uniswap-v2");
+  const { rig, chain, pooled, balances, gas } = await setUp("uniswap-v2");
   rig.wanted.push(BUY);
   await pooled(2);
   const halt = cancelAtExchange(exchangeContactOf(parseScenario(rig.scenario, "desk.yaml"), "alpha").exchanges[0]);
@@ -203,4 +223,7 @@ test("a pending swap is canceled from outside the desk, and its order ends when 
   await eventually(() => expect(rig.statuses.at(-1)).toMatch(/^canceled/));
   await balances();
   expect(rig.fillLots).toEqual([]);
+  const booked = await gas(2508);
+  const { equity, scopes } = rig.desk.path.risk.desk;
+  await eventually(() => expect(equity.drawdown(scopes.portfolio.number)).toBeCloseTo(booked, 0));
 });

@@ -16,8 +16,11 @@ export interface VenueOrder {
 /** The account's cumulative non-trade charges in a market; negative for credits. */
 export interface AccountCharge {
   readonly market: number;
-  /** For holding a position, or for anything else, such as too many messages. */
-  readonly kind: "funding" | "fee";
+  /**
+   * `funding` is for holding a position, and `fee` for anything else, such as too many messages. `gas` is a fee that was
+   * paid in an asset which the desk does not list, so no balance shows it.
+   */
+  readonly kind: "funding" | "fee" | "gas";
   /** In the quote asset's smallest unit. */
   readonly units: bigint;
   /** When the last of it was charged. */

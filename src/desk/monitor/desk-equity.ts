@@ -243,6 +243,7 @@ export class DeskEquity implements DeskObserver {
       unvalued.delete(asset);
       cameToLight += this.#known(asset, before);
     }
+    for (const [asset, paid] of balances.paidElsewhere) units -= this.#known(asset, paid);
     return { units, cameToLight };
   }
 

@@ -18,12 +18,18 @@ export function* rememberPortfolio(portfolio: Portfolio): IterableIterator<Portf
     yield { kind: "paymentsKept", subAccount, fees: [...account.fees], funding: [...account.funding] };
   }
   for (const venue of balances.keys()) {
-    yield { kind: "balancesKept", venue, balances: [...balances[venue]] };
+    const paidElsewhere = [...balances[venue].paidElsewhere];
+    yield {
+      kind: "balancesKept",
+      venue,
+      balances: [...balances[venue]],
+      ...(paidElsewhere.length > 0 && { paidElsewhere }),
+    };
     for (const order of orders[venue].states()) yield { kind: "knownOrderKept", venue, order };
     for (const fill of unconfirmed[venue].values()) yield { kind: "fillUnconfirmed", fill };
   }
   for (const [market, charged] of portfolio.charged.entries()) {
-    for (const kind of ["funding", "fee"] as const) {
+    for (const kind of ["funding", "fee", "gas"] as const) {
       const charge = { market, kind, units: charged[kind], atNs: 0 };
       // The money itself is in payments and balances.
       if (charge.units !== 0n) yield { kind: "accountCharged", charge, heldLots: undefined };
@@ -49,6 +55,7 @@ export function restorePortfolio(portfolio: Portfolio, entry: PortfolioEntry): v
       break;
     case "balancesKept":
       fillUp(portfolio.balances[entry.venue], entry.balances);
+      fillUp(portfolio.balances[entry.venue].paidElsewhere, entry.paidElsewhere ?? []);
       break;
     case "knownOrderKept":
       portfolio.orders[entry.venue].restore(entry.order);

@@ -110,11 +110,12 @@ test("two different orders under one client order id are a bug", () => {
 
 test("a cumulative charge is booked once, however often it is reported", () => {
   const portfolio = new Portfolio({ listing: twoVenueListing(), subAccounts: ["ann"] });
-  const tell = (kind: "funding" | "fee", units: bigint): void =>
+  const tell = (kind: "funding" | "fee" | "gas", units: bigint): void =>
     portfolio.charge({ market: 0, kind, units, atNs: 0 }, [0, 7]);
   for (const units of [30n, 30n, 45n]) tell("fee", units);
   for (const units of [10n, -5n]) tell("funding", units);
-  expect(portfolio.subAccounts.map((account) => account.fees.of(USD))).toEqual([45n, 0n]);
+  for (const units of [9n, 9n, 7n]) tell("gas", units);
+  expect(portfolio.subAccounts.map((account) => account.fees.of(USD))).toEqual([52n, 0n]);
   expect(portfolio.subAccounts.map((account) => account.funding.of(USD))).toEqual([0n, 5n]);
   expect(portfolio.balances[0].of(USD)).toBe(-40n);
   // The next epoch must not book it again.
@@ -123,6 +124,7 @@ test("a cumulative charge is booked once, however often it is reported", () => {
     if (entry.kind === "accountCharged") later.charge(entry.charge, entry.heldLots);
     else restorePortfolio(later, entry);
   }
+  expect(later.balances[0].paidElsewhere.of(USD)).toBe(7n);
   expect(later.charged).toEqual(portfolio.charged);
   expect(later.balances[0].of(USD)).toBe(-40n);
 });

@@ -51,7 +51,7 @@ export class Portfolio {
     this.subAccounts = ["house", ...subAccounts].map((name) => new SubAccount(name, listed));
     this.positions = listed.map((each) => new Position(each));
     this.provisional = listed.map(() => new Map());
-    this.charged = listed.map(() => ({ funding: 0n, fee: 0n }));
+    this.charged = listed.map(() => ({ funding: 0n, fee: 0n, gas: 0n }));
     this.balances = listing.venues.map(() => new Balances());
     this.unconfirmed = listing.venues.map(() => new Map());
     this.orders = listing.venues.map(() => new KnownOrders());
@@ -131,8 +131,9 @@ export class Portfolio {
     this.charged[market][kind] = units;
     if (heldLots === undefined) return;
     const { venue, listed } = this.listing.markets[market];
-    this.balances[venue].add(listed.quoteAsset, -more);
-    if (kind === "fee") {
+    if (kind === "gas") this.balances[venue].paidElsewhere.add(listed.quoteAsset, more);
+    else this.balances[venue].add(listed.quoteAsset, -more);
+    if (kind !== "funding") {
       this.subAccounts[HOUSE].fees.add(listed.quoteAsset, more);
       return;
     }
@@ -194,7 +195,8 @@ export class Portfolio {
     this.subAccounts[subAccount].fees.add(feeAsset, fee);
     const { venue, listed } = this.listing.markets[market];
     this.balances[venue].trade(listed, lots, priceTicks);
-    if (fill.isFeePaidElsewhere !== true) this.balances[venue].add(feeAsset, -fee);
+    if (fill.isFeePaidElsewhere === true) this.balances[venue].paidElsewhere.add(feeAsset, fee);
+    else this.balances[venue].add(feeAsset, -fee);
   }
 
   #trade(market: number, subAccount: number, lots: Lots, priceTicks: Ticks): void {

@@ -130,11 +130,11 @@ export class AccountSnapshots {
 
   #feesOf({ charges = [] }: ExchangeHoldings, atNs: Nanos): AccountCharge[] {
     const { markets, options } = this.#parts.terms;
-    return charges.flatMap(({ symbol, amount }): AccountCharge[] => {
+    return charges.flatMap(({ symbol, kind = "fee", amount }): AccountCharge[] => {
       const market = markets.get(symbol);
       if (market === undefined) return [];
       const { decimals } = options.listing.assets.assets[market.listed.quoteAsset];
-      return [{ market: market.number, kind: "fee", units: nearestUnits(decimals, amount), atNs }];
+      return [{ market: market.number, kind, units: nearestUnits(decimals, amount), atNs }];
     });
   }
 

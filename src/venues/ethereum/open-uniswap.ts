@@ -4,9 +4,12 @@ import type { Route } from "../../chain/uniswap/pool.ts";
 import { findPools } from "../../chain/uniswap/read-pool.ts";
 import { UserError } from "../../core/errors.ts";
 import type { Exchange, ExchangeSpec } from "../connector.ts";
+import { EtherPrices } from "./ether-prices.ts";
 import { poolFeed } from "./pool-feed.ts";
 import { PoolMarket } from "./pool-market.ts";
 import { SwapConnector } from "./swap-connector.ts";
+
+type Instrument = ExchangeSpec["instruments"][number];
 
 /** Uniswap on a wallet's chain, with one route per instrument. @throws {UserError} if the chain or a pool is not as expected */
 export async function openUniswap({ name, exchange, wallet = "", instruments }: ExchangeSpec): Promise<Exchange> {
@@ -20,8 +23,7 @@ export async function openUniswap({ name, exchange, wallet = "", instruments }: 
   const endpoints = endpointsOf(settings, () => undefined);
   await verifyChain(settings, endpoints);
 
-  const markets: Record<string, PoolMarket> = {};
-  for (const instrument of instruments) {
+  const marketOf = async (instrument: Instrument): Promise<PoolMarket> => {
     const [base, quote] = [instrument.base, instrument.quote].map((symbol) => bySymbol(settings.policy.tokens, symbol));
     const { via = [] } = instrument;
     const tokens = [base, ...via.map(({ token }) => bySymbol(settings.policy.tokens, token)), quote].map(
@@ -32,7 +34,30 @@ export async function openUniswap({ name, exchange, wallet = "", instruments }: 
     const keys = await endpoints.agreed(`the pool of ${instrument.symbol}`, (client) =>
       findPools(client, { v2Factory: factory, v3Factory: factory }, route),
     );
-    markets[instrument.symbol] = new PoolMarket({ base, quote, route, keys, router, tick: instrument.tick ?? "0" });
+    return new PoolMarket({ base, quote, route, keys, router, tick: instrument.tick ?? "0" });
+  };
+  const markets: Record<string, PoolMarket> = {};
+  for (const instrument of instruments) markets[instrument.symbol] = await marketOf(instrument);
+
+  const etherMarkets: Record<string, PoolMarket> = {};
+  let problem: string | undefined;
+  for (const quote of new Set(instruments.map((instrument) => instrument.quote))) {
+    if (quote === "WETH") continue;
+    const listed = instruments.find((each) => each.base === "WETH" && each.quote === quote);
+    try {
+      etherMarkets[quote] = listed
+        ? markets[listed.symbol]
+        : await marketOf({ symbol: `WETH/${quote}`, base: "WETH", quote });
+    } catch (error) {
+      problem = `${name}: gas cannot be valued in ${quote}, so list an instrument from WETH to it: ${(error as Error).message}`;
+    }
   }
-  return { feed: poolFeed(settings, markets), connector: () => new SwapConnector(settings, markets) };
+  return {
+    feed: poolFeed(settings, markets),
+    connector: () => {
+      // Only now, because a paper market pays no gas.
+      if (problem !== undefined) throw new UserError(problem);
+      return new SwapConnector(settings, markets, new EtherPrices(etherMarkets));
+    },
+  };
 }

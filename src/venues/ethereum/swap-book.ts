@@ -11,6 +11,8 @@ export interface Swap {
   readonly fill?: ExchangeFill | undefined;
   /** How much more of the quote asset it cost than the fill says. */
   readonly excess: string;
+  /** Gas that the fill does not show, which is all of it if the swap failed. `value` is in the quote asset. */
+  readonly gas?: { readonly ether: string; readonly value: string } | undefined;
 }
 
 const TABLES = `
@@ -28,6 +30,10 @@ export class SwapBook {
 
   find(id: string): Swap | undefined {
     return this.#select("id = ?", id).at(0);
+  }
+
+  all(): Swap[] {
+    return this.#select("true");
   }
 
   unsettled(): Swap[] {
@@ -52,10 +58,10 @@ export class SwapBook {
     if (this.#database.isOpen) this.#database.close();
   }
 
-  #select(condition: string, value: string | number): Swap[] {
+  #select(condition: string, ...values: (string | number)[]): Swap[] {
     return this.#database
       .prepare(`SELECT body FROM swaps WHERE ${condition}`)
-      .all(value)
+      .all(...values)
       .map(({ body }) => JSON.parse(body as string) as Swap);
   }
 }

@@ -1,6 +1,5 @@
 import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { formatUnits, parseEther } from "viem";
 import { approveCall } from "../../chain/erc20.ts";
 import type { WalletSettings } from "../../chain/wallet/settings.ts";
 import { databasePath, POLL_MS, Wallet } from "../../chain/wallet/wallet.ts";
@@ -16,6 +15,7 @@ import type {
   OrderReference,
 } from "../connector.ts";
 import { ConnectorError } from "../connector.ts";
+import type { EtherPrices } from "./ether-prices.ts";
 import type { PoolMarket } from "./pool-market.ts";
 import { orderOf, SwapBook } from "./swap-book.ts";
 import { readBalances, SwapFollower } from "./swap-follower.ts";
@@ -28,6 +28,7 @@ export class SwapConnector implements Connector {
   readonly arrivalMs = 5_000;
   readonly #settings: WalletSettings;
   readonly #markets: Readonly<Record<string, PoolMarket>>;
+  readonly #etherPrices: EtherPrices;
   readonly #traded = new Set<PoolMarket>();
   #opened: { readonly wallet: Wallet; readonly book: SwapBook } | undefined;
   #listener: AccountListener | undefined;
@@ -36,9 +37,10 @@ export class SwapConnector implements Connector {
   #following: Promise<void> | undefined;
   #isClosed = false;
 
-  constructor(settings: WalletSettings, markets: Readonly<Record<string, PoolMarket>>) {
+  constructor(settings: WalletSettings, markets: Readonly<Record<string, PoolMarket>>, etherPrices: EtherPrices) {
     this.#settings = settings;
     this.#markets = markets;
+    this.#etherPrices = etherPrices;
   }
 
   get #account(): { readonly wallet: Wallet; readonly book: SwapBook } {
@@ -79,7 +81,7 @@ export class SwapConnector implements Connector {
   async listen(listener: AccountListener): Promise<void> {
     const { wallet, book } = this.#account;
     this.#listener = listener;
-    this.#follower ??= new SwapFollower(wallet, book, this.#markets);
+    this.#follower ??= new SwapFollower(wallet, book, this.#markets, this.#etherPrices);
     await this.#follower.step(listener);
     this.#following = this.#follow(this.#follower, listener);
   }
@@ -149,11 +151,10 @@ export class SwapConnector implements Connector {
   /** Gas is valued at the price of WETH. */
   async feePrices(): Promise<ReadonlyMap<string, string>> {
     const { endpoints } = this.#account.wallet;
-    const prices = new Map([["ETH/WETH", "1"]]);
-    for (const market of Object.values(this.#markets).filter(({ base }) => base.symbol === "WETH")) {
-      const cost = market.quoteFor(await market.stateAt(endpoints, await endpoints.head()), "buy", parseEther("0.01"));
-      if (cost !== undefined) prices.set(`ETH/${market.quote.symbol}`, formatUnits(100n * cost, market.quote.decimals));
-    }
+    const head = await endpoints.head();
+    const prices = new Map<string, string>();
+    for (const { quote } of Object.values(this.#markets))
+      prices.set(`ETH/${quote.symbol}`, await this.#etherPrices.read(quote.symbol, endpoints, head));
     return prices;
   }
 

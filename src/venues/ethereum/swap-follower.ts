@@ -1,10 +1,12 @@
 import { isDeepStrictEqual } from "node:util";
-import { formatEther, formatUnits, type Hash, parseUnits } from "viem";
+import { formatEther, formatUnits, type Hash, parseEther, parseUnits } from "viem";
 import { ETHER } from "../../chain/erc20.ts";
+import type { Header } from "../../chain/rpc/endpoints.ts";
 import type { RequestStatus } from "../../chain/transactions/sender.ts";
 import type { Wallet } from "../../chain/wallet/wallet.ts";
 import type { AccountListener, ExchangeHoldings } from "../connector.ts";
 import { decimalSum, FINEST_DECIMALS, nearestUnits } from "../remote/exchange-amounts.ts";
+import type { EtherPrices } from "./ether-prices.ts";
 import type { PoolMarket } from "./pool-market.ts";
 import { orderOf, type Swap, type SwapBook } from "./swap-book.ts";
 
@@ -20,15 +22,18 @@ export class SwapFollower {
   readonly #wallet: Wallet;
   readonly #book: SwapBook;
   readonly #markets: Readonly<Record<string, PoolMarket>>;
-  /** The sum of `Swap.excess`, by symbol. */
+  readonly #etherPrices: EtherPrices;
+  /** The sums of `Swap.excess` and of the value of `Swap.gas`, by symbol. */
   readonly #excess = new Map<string, string>();
+  readonly #gas = new Map<string, string>();
   #seen: Hash | undefined;
 
-  constructor(wallet: Wallet, book: SwapBook, markets: Readonly<Record<string, PoolMarket>>) {
+  constructor(wallet: Wallet, book: SwapBook, markets: Readonly<Record<string, PoolMarket>>, etherPrices: EtherPrices) {
     this.#wallet = wallet;
     this.#book = book;
     this.#markets = markets;
-    for (const { order, excess } of book.filledSince(0)) add(this.#excess, order.symbol, excess);
+    this.#etherPrices = etherPrices;
+    for (const swap of book.all()) this.#count(swap, "1");
   }
 
   async step(listener: AccountListener): Promise<void> {
@@ -41,26 +46,48 @@ export class SwapFollower {
       .filter(({ order }) => order.symbol in this.#markets)
       .map((swap) => ({ swap, status: sender.status(swap.order.clientOrderId) }));
     const balances = await readBalances(this.#wallet, head.hash);
-
+    const mined: { swap: Swap; status: MinedStatus; gas: Swap["gas"] }[] = [];
     for (const { swap, status } of swaps) {
       if (status === undefined) continue;
       if (status.state === "pending") this.#countUnmined(swap, balances);
-      else this.#onMined(swap, status, listener);
+      else mined.push({ swap, status, gas: await this.#gasOf(swap, status, head) });
     }
+
+    // Nothing is awaited from here on, so that fills and holdings change together.
+    for (const { swap, status, gas } of mined) this.#onMined(swap, status, gas, listener);
     this.holdings = {
       balances: Array.from(balances, ([asset, total]) => ({ asset, total })),
-      charges: Array.from(this.#excess, ([symbol, amount]) => ({ symbol, amount })),
+      charges: [
+        ...Array.from(this.#excess, ([symbol, amount]) => ({ symbol, amount })),
+        ...Array.from(this.#gas, ([symbol, amount]) => ({ symbol, amount, kind: "gas" as const })),
+      ],
     };
     this.#seen = head.hash;
     this.#reportFinality(listener);
   }
 
-  #onMined(swap: Swap, status: MinedStatus, listener: AccountListener): void {
+  /** Gas is valued when it is first seen, and again only if a reorganisation changes the amount. */
+  async #gasOf({ order, fill, gas }: Swap, { result, feeWei }: MinedStatus, head: Header): Promise<Swap["gas"]> {
+    const shownWei = result !== "succeeded" ? 0n : fill === undefined ? feeWei : parseEther(fill.fee);
+    if (shownWei === feeWei) return undefined;
+    const ether = formatEther(feeWei - shownWei);
+    if (ether === gas?.ether) return gas;
+    const price = await this.#etherPrices.read(this.#markets[order.symbol].quote.symbol, this.#wallet.endpoints, head);
+    return { ether, value: product(ether, price) };
+  }
+
+  #count({ order, excess, gas }: Swap, sign: "1" | "-1"): void {
+    add(this.#excess, order.symbol, product(sign, excess));
+    add(this.#gas, order.symbol, product(sign, gas?.value ?? "0"));
+  }
+
+  #onMined(swap: Swap, status: MinedStatus, gas: Swap["gas"], listener: AccountListener): void {
     const { symbol, clientOrderId } = swap.order;
-    const next = afterMining(swap, status, this.#markets[symbol]);
+    const next = { ...afterMining(swap, status, this.#markets[symbol]), ...(gas && { gas }) };
     if (isDeepStrictEqual(next, swap)) return;
     this.#book.save(next);
-    add(this.#excess, symbol, decimalSum(next.excess, product("-1", swap.excess)));
+    this.#count(swap, "-1");
+    this.#count(next, "1");
     if (swap.fill === undefined && next.fill !== undefined) listener.onFill(next.fill);
     if (swap.status !== next.status) listener.onOrder(orderOf(next));
     if (next.isFinal && next.fill === undefined)

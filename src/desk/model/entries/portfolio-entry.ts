@@ -43,7 +43,12 @@ export type PortfolioEntry =
       readonly fees: AssetUnits;
       readonly funding: AssetUnits;
     }
-  | { readonly kind: "balancesKept"; readonly venue: number; readonly balances: AssetUnits }
+  | {
+      readonly kind: "balancesKept";
+      readonly venue: number;
+      readonly balances: AssetUnits;
+      readonly paidElsewhere?: AssetUnits;
+    }
   | { readonly kind: "knownOrderKept"; readonly venue: number; readonly order: KnownOrderState }
   | { readonly kind: "quarantineKept"; readonly quarantine: QuarantineState }
   /** At that moment the desk knew every fill of a venue, and the venue had shown each that the desk had booked. */
