@@ -22,12 +22,12 @@ export type { UniswapContracts } from "../chain/uniswap/abi.ts";
 export {
   addV2LiquidityCall,
   addV3LiquidityCall,
-  positionAmounts,
   positionsOf,
   removeV2LiquidityCall,
   removeV3LiquidityCall,
 } from "../chain/uniswap/liquidity.ts";
 export type { Pool, Route } from "../chain/uniswap/pool.ts";
+export { positionAmounts } from "../chain/uniswap/position.ts";
 export { findPools, readPool } from "../chain/uniswap/read-pool.ts";
 export { quoteOnChain, swapCall, swapsOf } from "../chain/uniswap/swaps.ts";
 export { quoteInTwins, swapInTwin } from "../chain/uniswap/twin.ts";

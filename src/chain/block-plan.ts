@@ -1,4 +1,5 @@
 import type { ExactAmount, Pool, SwapAmounts } from "./uniswap/pool.ts";
+import type { Position, TokenAmounts } from "./uniswap/position.ts";
 
 /** The decimals of every token on a run's chain. */
 export const RUN_TOKEN_DECIMALS = 18;
@@ -21,12 +22,24 @@ export interface PlannedSwap extends ExactAmount {
   readonly deadlineSeconds: number;
 }
 
+/** Opens or closes a V3 position. */
+export interface PlannedChange {
+  readonly pool: number;
+  /** Tells the sender's positions in the pool apart. */
+  readonly order: number;
+  readonly position: Position;
+  /** The most to deposit. Undefined for a withdrawal. */
+  readonly offered: TokenAmounts | undefined;
+  readonly least: TokenAmounts;
+}
+
 export interface PlannedTransaction {
   /** The sender's key is derived from this name. */
   readonly sender: string;
   readonly priorityFeeWei: bigint;
-  /** Undefined for the empty transaction that replaces a canceled swap. */
-  readonly swap: PlannedSwap | undefined;
+  /** With neither, it is the empty transaction that replaces a canceled one. */
+  readonly swap?: PlannedSwap;
+  readonly change?: PlannedChange;
 }
 
 /** A block to be mined, with its transactions in order. Times count from the start of the run. */
@@ -41,8 +54,16 @@ export interface MinedBlock {
   /** 0 stands for the deployment. */
   readonly number: number;
   readonly stateRoot: string;
-  /** `swapped` is left out if the transaction reverted or was no swap. */
-  readonly receipts: readonly { readonly gas: number; readonly swapped?: SwapAmounts }[];
+  readonly receipts: readonly Receipt[];
   /** In block 0. */
   readonly pools?: readonly { readonly state: Pool; readonly isBaseToken0: boolean }[];
+}
+
+/** A transaction that reverted or was empty has only `gas`. */
+export interface Receipt {
+  readonly gas: number;
+  readonly swapped?: SwapAmounts;
+  /** What went into a position, or came out of it besides its `fees`. */
+  readonly moved?: TokenAmounts;
+  readonly fees?: TokenAmounts;
 }

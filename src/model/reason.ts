@@ -107,7 +107,8 @@ const table = {
   // Pools on a chain (docs/pools.md).
   swapWouldRevert: [160, "Behind the pending swaps ahead of it, the swap would miss its limit. It was not sent."],
   swapReverted: [161, "The swap was mined, but the price had moved beyond its limit."],
-  gas: [162, "The gas of a swap that reverted, or of the transaction that canceled one."],
+  gas: [162, "The gas of a transaction that did not trade: a revert, a cancel, or a change of liquidity."],
+  poolFees: [163, "What a range order earned in its pool, if it ended without a fill."],
 } as const satisfies Record<string, readonly [number, string]>;
 
 export type ReasonName = keyof typeof table;

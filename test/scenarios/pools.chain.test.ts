@@ -1,4 +1,4 @@
-import { afterAll, expect, test } from "vitest";
+import { afterAll, describe, expect, test } from "vitest";
 import { pendingSwapOf, pendingTopic } from "../../src/agents/pending-swap.ts";
 import type { AgentFactory, NewOrder } from "../../src/agents/port.ts";
 import { NS_PER_SECOND } from "../../src/core/units.ts";
@@ -18,18 +18,18 @@ const BUY = { side: "buy", qtyLots: 1000, orderType: "market" } as const;
 const TIGHT = { side: "buy", qtyLots: 1000, priceTicks: 254_000 } as const;
 const ON_DESK = "desk-";
 const DESK =
-  "{ name: alpha, cash: { USDC: 1000000 }, limits: [{ scope: portfolio, limit: orderLotsMax, value: 1000 }] }";
+  "{ name: alpha, cash: { USDC: 1000000, WETH: 100 }, limits: [{ scope: portfolio, limit: orderLotsMax, value: 1000 }] }";
 
 type Script = readonly (readonly [seconds: number, action: NewOrder | "cancel"])[];
 
-/** Plays each agent's script in a V2 pool of 1,000 WETH at 2,500 USDC. `paid` leaves out gas, and is in 0.0001 USDC. */
+/** Plays each agent's script in a pool of 1,000 WETH at 2,500 USDC. `paid` leaves out gas, and is in 0.0001 USDC. */
 async function play(
   scripts: Record<string, Script>,
-  { chain = "", ...sections }: ScenarioSections & { chain?: string } = {},
+  { chain = "", uniswap = "v2", ...sections }: ScenarioSections & { chain?: string; uniswap?: string } = {},
 ) {
   const names = Object.keys(scripts);
   const agents = Object.fromEntries(
-    names.map((name) => [name, { events: [] as string[], saw: [] as number[], paid: 0, gas: 0 }]),
+    names.map((name) => [name, { events: [] as string[], saw: [] as number[], lots: 0, paid: 0, gas: 0 }]),
   );
   const factoryOf =
     (name: string): AgentFactory =>
@@ -50,6 +50,7 @@ async function play(
           if (status !== "accepted") own.events.push(reason === "none" ? status : reason);
         },
         onFill: (agent, { priceTicks, qtyLots, feeUnits, leavesLots }) => {
+          own.lots += qtyLots;
           own.paid += priceTicks * qtyLots;
           own.gas += feeUnits;
           if (leavesLots === 0) own.events.push(`filled at ${Math.floor(agent.nowNs / NS_PER_SECOND)}`);
@@ -60,7 +61,7 @@ async function play(
   const scenario = scenarioOf({
     duration: "50s",
     venues: [
-      `{ name: DEX, instruments: [${instrument}], localChain: { etherPrice: { USDC: 2500 }, pools: { ETH: { uniswap: v2, liquidity: 1000 } }, ${chain} } }`,
+      `{ name: DEX, instruments: [${instrument}], localChain: { etherPrice: { USDC: 2500 }, pools: { ETH: { uniswap: ${uniswap}, liquidity: 1000 } }, ${chain} } }`,
     ],
     fundamentals: [],
     population: [],
@@ -75,10 +76,10 @@ async function play(
   const [report] = summary.chains ?? [];
   expect(failure).toBeUndefined();
   expect(world.desks.flatMap((desk) => compareBooks(desk, world))).toEqual([]);
-  const reserved = world.groups
+  const reserved = [...world.groups, ...world.desks]
     .flatMap(({ accounts }) => accounts)
     .some((account) => world.ledger.reserved(account, 0) + world.ledger.reserved(account, 1) > 0);
-  expect(reserved).toBe(report.pending > 0);
+  expect(reserved).toBe(report.pending + report.deposits > report.withdrawals);
   return { ...run, agents, report };
 }
 
@@ -194,6 +195,111 @@ test("the state root enters the run's hash, and a fork checks it on the node", a
   const fork = await runs.record(world.scenario, { inputs: inputs.slice(0, 2), services: {} });
   expect(fork.failure?.message).toContain("block 1: expected the recorded state root 0x000");
 });
+
+describe.each([
+  ["sell", "buy", 1],
+  ["buy", "sell", -1],
+] as const)("a range order to %s", (side, other, sign) => {
+  const V3 = { uniswap: "v3", duration: "70s" };
+  const RANGE = { side, qtyLots: 1000, priceTicks: 250_000 + sign * 100, postOnly: "reject" } as const;
+  /** 100 WETH move the price by 1.7 %, and a range is 0.6 % wide. */
+  const THROUGH = { ...BUY, side: other, qtyLots: 10_000 };
+  const BACK = { ...THROUGH, side, priorityFeeGwei: 5 };
+  // The range's edges are powers of 1.0001^60, and its average price is their geometric mean.
+  const AVERAGE =
+    100 * 1.0001 ** (60 * (Math.floor(Math.log(RANGE.priceTicks / 100) / Math.log(1.0001) / 60) + sign + 0.5));
+
+  test("is cut by the desk, fills once it is crossed, and earns the pool's fee", async () => {
+    const { agents, report } = await play(
+      { "desk-a": [[1, { ...RANGE, qtyLots: 5000 }]], b: [[13, THROUGH]] },
+      { ...V3, chain: "baseFeeGwei: 0.001, priorityFeeGwei: 0.001" },
+    );
+    const { events, paid, gas } = agents["desk-a"];
+    expect([events, paid]).toEqual([["filled at 36"], 1000 * sign * Math.floor(sign * AVERAGE)]);
+    expect(gas / paid).toBeCloseTo(-0.003, 4);
+    expect(report).toMatchObject({ deposits: 1, withdrawals: 1, swaps: 1 });
+  });
+
+  test("goes on if the price comes back before its withdrawal, and keeps its earnings when canceled", async () => {
+    const { agents, report, world, summary } = await play(
+      {
+        "desk-a": [
+          [1, RANGE],
+          [37, "cancel"],
+        ],
+        b: [
+          [13, THROUGH],
+          [25, BACK],
+        ],
+      },
+      V3,
+    );
+    expect(agents["desk-a"]).toMatchObject({ events: ["canceledByOwner"], lots: 0 });
+    expect(report).toMatchObject({ reverted: 1, withdrawals: 1 });
+    const earned =
+      Number(summary.instruments[0].charges["gas"]) - Number(world.desks[0].path.portfolio.charged[0].fee) / 1e4;
+    expect(earned / (AVERAGE / 10)).toBeCloseTo(0.006, 3);
+    expect(summary.desks).toMatchObject([{ alerts: [] }]);
+  });
+
+  test("fills in part if it expires with the price inside its range", async () => {
+    const order = { ...RANGE, qtyLots: 20_000, timeInForce: "GTD", expireTimeNs: 30 * NS_PER_SECOND } as const;
+    const { a } = (await play({ a: [[1, order]], b: [[13, THROUGH]] }, V3)).agents;
+    expect(a.events).toEqual(["expired"]);
+    expect(a.lots).toBeGreaterThan(5000);
+    expect(a.lots).toBeLessThan(10_000);
+    expect(sign * (a.paid / a.lots - RANGE.priceTicks)).toBeGreaterThan(0);
+    expect(sign * (a.paid / a.lots - AVERAGE)).toBeLessThan(0);
+  });
+
+  test("never takes liquidity", async () => {
+    const { agents, report } = await play(
+      {
+        a: [
+          [1, RANGE],
+          [13, RANGE],
+          [14, { ...RANGE, priceTicks: 250_000 * 100 ** sign, qtyLots: 1 }],
+        ],
+        b: [[2, { ...THROUGH, priorityFeeGwei: 5 }]],
+        "desk-c": [[13, { ...RANGE, postOnly: "slide" }]],
+      },
+      V3,
+    );
+    expect(agents["a"].events).toEqual(["postOnlyWouldTrade", "postOnlyWouldTrade", "invalidPrice"]);
+    expect(report).toMatchObject({ reverted: 1, deposits: 1, withdrawals: 0 });
+  });
+});
+
+test.each([1, 5, 100])(
+  "twin, ledger and desk agree while range orders come and go in a pool of %i bp",
+  async (feeBps) => {
+    const quoting = (phase: number): Script =>
+      Array.from({ length: 60 }, (_, step) => {
+        const [side, sign] = step % 2 === 0 ? (["sell", 1] as const) : (["buy", -1] as const);
+        const order = {
+          side,
+          qtyLots: 1 + ((step * 331) % 900),
+          priceTicks: 250_000 + sign * ((step * 97) % 500),
+          postOnly: "slide",
+        } as const;
+        return [1 + 4 * step, step % 11 === phase ? "cancel" : order];
+      });
+    const swaps: Script = Array.from({ length: 40 }, (_, step) => [
+      2 + 6 * step,
+      {
+        ...BUY,
+        side: (step + 2) % 8 < 4 ? "buy" : "sell",
+        qtyLots: 3000 + ((step * 977) % 3000),
+        priorityFeeGwei: 0.5 + (step % 3),
+      },
+    ]);
+    const { agents, report } = await play(
+      { a: quoting(4), "desk-b": quoting(9), c: swaps },
+      { uniswap: `v3, feeBps: ${feeBps}`, duration: "5m" },
+    );
+    expect(Math.min(report.withdrawals, report.swaps, agents["a"].lots, agents["desk-b"].lots)).toBeGreaterThan(20);
+  },
+);
 
 function withOtherRoot(content: { answer: object }): object {
   return { ...content, answer: { ...content.answer, stateRoot: `0x${"0".repeat(64)}` } };

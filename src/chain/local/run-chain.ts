@@ -1,11 +1,13 @@
 import type { Address, Hash, Hex, LocalAccount } from "viem";
 import { concat, keccak256, pad, toHex } from "viem";
 import { privateKeyToAccount } from "viem/accounts";
-import type { BlockPlan, MinedBlock, PlannedPool, PlannedSwap } from "../block-plan.ts";
+import { assert } from "../../core/assert.ts";
+import type { BlockPlan, MinedBlock, PlannedChange, PlannedPool, PlannedSwap, Receipt } from "../block-plan.ts";
 import { RUN_TOKEN_DECIMALS } from "../block-plan.ts";
 import type { Call } from "../call.ts";
 import { TEST_TOKEN } from "../compiled/test-token.ts";
 import type { UniswapContracts } from "../uniswap/abi.ts";
+import { addV3LiquidityCall, positionsOf, removeV3LiquidityCall, withdrawalOf } from "../uniswap/liquidity.ts";
 import type { Pool } from "../uniswap/pool.ts";
 import { isToken0, routeThrough } from "../uniswap/pool.ts";
 import { readPool } from "../uniswap/read-pool.ts";
@@ -36,6 +38,8 @@ export class RunChain {
   readonly #tokens = new Map<string, Address>();
   readonly #pools: Pool[] = [];
   readonly #wallets = new Map<string, Wallet>();
+  /** By `positionKey`. */
+  readonly #tokenIds = new Map<string, bigint>();
 
   static async start(pools: readonly PlannedPool[]): Promise<RunChain> {
     // Without these flags anvil keeps every block's state and transactions, and spills them into the home directory.
@@ -66,11 +70,14 @@ export class RunChain {
     await control.setNextBlockBaseFeePerGas({ baseFeePerGas: baseFeeWei });
     await control.setNextBlockTimestamp({ timestamp: BigInt(START_SECONDS + seconds) });
     const hashes: Hash[] = [];
-    for (const { sender, priorityFeeWei, swap } of transactions) {
+    for (const { sender, priorityFeeWei, swap, change } of transactions) {
       const wallet = this.#wallets.get(sender) ?? (await this.#openWallet(sender));
       const { address } = wallet.account;
+      if (change?.offered !== undefined) await this.#fund([allowanceSlot(address, this.#contracts.v3Positions)]);
       const serializedTransaction = await wallet.account.signTransaction({
-        ...(swap === undefined ? { to: address } : this.#callOf(swap, address)),
+        to: address,
+        ...(swap && this.#callOf(swap, address)),
+        ...(change && this.#changeCall(change, address, seconds)),
         chainId,
         nonce: wallet.nonce++,
         gas: SWAP_GAS_MAX,
@@ -80,13 +87,18 @@ export class RunChain {
       hashes.push(await client.sendRawTransaction({ serializedTransaction }));
     }
     await this.#node.mine();
-    const receipts: MinedBlock["receipts"][number][] = [];
-    for (const hash of hashes) {
-      const { gasUsed, logs } = await client.getTransactionReceipt({ hash });
+    const receipts: Receipt[] = [];
+    for (const [place, hash] of hashes.entries()) {
+      const { from, gasUsed, logs } = await client.getTransactionReceipt({ hash });
       const swap = swapsOf(logs).at(0);
+      const minted = positionsOf(logs).at(0);
+      const { change } = transactions[place];
+      if (minted && change) this.#tokenIds.set(positionKey(from, change), minted.tokenId);
       receipts.push({
         gas: Number(gasUsed),
         ...(swap && { swapped: { amountIn: swap.amountIn, amountOut: swap.amountOut } }),
+        ...(minted && { moved: { amount0: minted.amount0, amount1: minted.amount1 } }),
+        ...withdrawalOf(logs),
       });
     }
     this.blocks.push({ number: this.blocks.length, stateRoot: (await client.getBlock()).stateRoot, receipts });
@@ -100,6 +112,18 @@ export class RunChain {
       recipient,
       deadline: BigInt(START_SECONDS + swap.deadlineSeconds),
     });
+  }
+
+  #changeCall(change: PlannedChange, recipient: Address, blockSeconds: number): Call {
+    const { position, offered, least } = change;
+    const pool = this.#pools[change.pool];
+    assert(pool.version === 3, "only V3 has positions");
+    const deadline = BigInt(START_SECONDS + blockSeconds);
+    const terms = { ...position, amount0Min: least.amount0, amount1Min: least.amount1, recipient, deadline };
+    if (offered !== undefined) return addV3LiquidityCall(this.#contracts, { ...pool, ...terms, ...offered });
+    const tokenId = this.#tokenIds.get(positionKey(recipient, change));
+    assert(tokenId !== undefined, "a position is opened before it is closed");
+    return removeV3LiquidityCall(this.#contracts, { ...terms, tokenId });
   }
 
   async #createPools(planned: readonly PlannedPool[]): Promise<void> {
@@ -130,16 +154,25 @@ export class RunChain {
     const owner = wallet.account.address;
     await control.setBalance({ address: owner, value: WALLET_FUNDS });
     const routers = [this.#contracts.v2Router, this.#contracts.v3Router];
-    const slots = [
-      entryOf(BALANCES_SLOT, owner),
-      ...routers.map((router) => entryOf(entryOf(ALLOWANCES_SLOT, owner), router)),
-    ];
-    for (const address of this.#tokens.values())
-      for (const index of slots)
-        await control.setStorageAt({ address, index, value: toHex(WALLET_FUNDS, { size: 32 }) });
+    await this.#fund([entryOf(BALANCES_SLOT, owner), ...routers.map((router) => allowanceSlot(owner, router))]);
     this.#wallets.set(name, wallet);
     return wallet;
   }
+
+  /** Fills these storage slots of every token. */
+  async #fund(slots: readonly Hash[]): Promise<void> {
+    for (const address of this.#tokens.values())
+      for (const index of slots)
+        await this.#node.control.setStorageAt({ address, index, value: toHex(WALLET_FUNDS, { size: 32 }) });
+  }
+}
+
+function positionKey(owner: Address, { pool, order }: PlannedChange): string {
+  return `${owner.toLowerCase()} ${pool} ${order}`;
+}
+
+function allowanceSlot(owner: Address, spender: Address): Hash {
+  return entryOf(entryOf(ALLOWANCES_SLOT, owner), spender);
 }
 
 /** The storage slot of an entry in a Solidity mapping. */

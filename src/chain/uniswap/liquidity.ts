@@ -4,25 +4,14 @@ import type { Call } from "../call.ts";
 import type { UniswapContracts } from "./abi.ts";
 import { V2_ABI, V3_ABI } from "./abi.ts";
 import type { V2Pool, V3Pool } from "./pool.ts";
+import type { TickRange, TokenAmounts } from "./position.ts";
 import type { Delivery } from "./swaps.ts";
 import { checkBounded } from "./swaps.ts";
-import { sqrtPriceAtTick } from "./tick-math.ts";
-import { amount0Between, amount1Between } from "./v3-twin.ts";
-
-export interface TokenAmounts {
-  readonly amount0: bigint;
-  readonly amount1: bigint;
-}
 
 /** The call reverts if less than these amounts would move, which bounds the pool's price. */
 export interface LiquidityTerms extends Delivery {
   readonly amount0Min: bigint;
   readonly amount1Min: bigint;
-}
-
-export interface TickRange {
-  readonly tickLower: number;
-  readonly tickUpper: number;
 }
 
 export interface V3Position {
@@ -74,19 +63,13 @@ export function positionsOf(logs: Log[]): (V3Position & TokenAmounts)[] {
   return parseEventLogs({ abi: V3_ABI, eventName: "IncreaseLiquidity", logs }).map(({ args }) => args);
 }
 
-/** The tokens in a V3 position at a price, without fees. Deposits round up and withdrawals down. */
-export function positionAmounts(
-  sqrtPriceX96: bigint,
-  position: TickRange & { readonly liquidity: bigint },
-  rounding: "up" | "down",
-): TokenAmounts {
-  const [low, high] = [sqrtPriceAtTick(position.tickLower), sqrtPriceAtTick(position.tickUpper)];
-  const raised = sqrtPriceX96 < low ? low : sqrtPriceX96;
-  const price = raised > high ? high : raised;
-  return {
-    amount0: amount0Between(price, high, position.liquidity, rounding),
-    amount1: amount1Between(low, price, position.liquidity, rounding),
-  };
+/** What a transaction took out of a V3 position, by the pool's events. */
+export function withdrawalOf(logs: Log[]): { readonly moved: TokenAmounts; readonly fees: TokenAmounts } | undefined {
+  const burned = parseEventLogs({ abi: V3_ABI, eventName: "Burn", logs }).at(0)?.args;
+  const paid = parseEventLogs({ abi: V3_ABI, eventName: "Collect", logs }).at(0)?.args;
+  if (burned === undefined || paid === undefined) return undefined;
+  const { amount0, amount1 } = burned;
+  return { moved: { amount0, amount1 }, fees: { amount0: paid.amount0 - amount0, amount1: paid.amount1 - amount1 } };
 }
 
 /** A V3 position away from the price holds only one token, so one of the minimums may be 0. */

@@ -7,11 +7,11 @@ import { LocalChain } from "../local/local-chain.ts";
 import {
   addV2LiquidityCall,
   addV3LiquidityCall,
-  positionAmounts,
   positionsOf,
   removeV2LiquidityCall,
   removeV3LiquidityCall,
 } from "./liquidity.ts";
+import { positionAmounts } from "./position.ts";
 import type { Route, V2Pool, V3Pool } from "./pool.ts";
 import { findPools, readPool } from "./read-pool.ts";
 import { quoteOnChain, swapCall, swapsOf } from "./swaps.ts";

@@ -63,10 +63,10 @@ export class OrderTracker {
   }
 
   requestCancel(order: OrderRecord, durableAfter: number): void {
-    const { dispatcher, policy } = this.#options;
+    const { dispatcher, policy, listing } = this.#options;
     this.step(order, "askCancel");
     dispatcher.add(this.venueOf(order), { kind: "cancel", order: order.plan.number, durableAfter, untilNs: Infinity });
-    this.waitFor(order, policy.answerNs);
+    this.waitFor(order, policy.answerNs + listing.cancelNs[this.venueOf(order)]);
   }
 
   /** Completes a replace. @param reason why it was refused, or the venue's note on queue priority */

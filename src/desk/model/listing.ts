@@ -1,3 +1,4 @@
+import type { Nanos } from "../../core/units.ts";
 import type { Instrument } from "../../model/instrument.ts";
 import type { Listed } from "../../model/listing.ts";
 import { AssetTable } from "../../model/listing.ts";
@@ -16,17 +17,22 @@ export interface DeskVenue {
   readonly name: string;
   /** The instruments that the desk may trade there, in the order of the venue's own numbers. */
   readonly instruments: readonly Instrument[];
+  /** How long a cancel takes by the venue's design, such as the wait for a block. */
+  readonly cancelNs?: Nanos | undefined;
 }
 
 /** A desk's markets and assets. All venues count an asset in the same unit. */
 export class DeskListing {
   readonly venues: readonly string[];
+  /** By venue. */
+  readonly cancelNs: readonly Nanos[];
   readonly markets: readonly DeskMarket[];
   readonly assets: AssetTable;
 
   /** @throws {UserError} when amounts of two instruments cannot be counted in one unit */
   constructor(venues: readonly DeskVenue[]) {
     this.venues = venues.map(({ name }) => name);
+    this.cancelNs = venues.map(({ cancelNs = 0 }) => cancelNs);
     this.assets = new AssetTable(venues.flatMap(({ instruments }) => instruments));
     const markets: DeskMarket[] = [];
     for (const [venue, { instruments }] of venues.entries()) {

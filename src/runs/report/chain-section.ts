@@ -5,12 +5,13 @@ import type { SummarySection } from "./summary-section.ts";
 import { countsText, countText } from "./summary-section.ts";
 
 export function chainSection(chain: ChainSummary): SummarySection {
-  const { swaps, reverted, canceled, dropped, pending, sandwiched } = chain;
+  const { swaps, deposits, withdrawals, reverted, canceled, dropped, pending, sandwiched } = chain;
   const ether = (amount: string): string => `${Number(Number(amount).toPrecision(4))} ETH`;
   const losses = Object.entries(chain.sandwichLosses).map(([asset, loss]) => `${grouped(loss)} ${asset}`);
   const rows = [
     ["blocks", countText(chain.blocks)],
     ["transactions", countsText({ swapped: swaps, reverted, canceled, dropped, pending })],
+    ...(deposits > 0 ? [["range orders", countsText({ deposited: deposits, withdrawn: withdrawals })]] : []),
     ["gas", `${countText(chain.gas)}: base fees ${ether(chain.baseFees)}, priority fees ${ether(chain.priorityFees)}`],
     [
       "sandwiched",

@@ -10,7 +10,10 @@ const MWEI_DECIMALS = 12;
 
 /** What happened on a venue's local chain. Amounts are decimal text. */
 export interface ChainSummary extends Readonly<
-  Pick<ChainLog, "blocks" | "stateRoot" | "swaps" | "reverted" | "canceled" | "dropped" | "gas">
+  Pick<
+    ChainLog,
+    "blocks" | "stateRoot" | "swaps" | "deposits" | "withdrawals" | "reverted" | "canceled" | "dropped" | "gas"
+  >
 > {
   readonly venue: string;
   readonly pending: number;
@@ -35,7 +38,8 @@ export interface ChainSummary extends Readonly<
 export function summarizeChains(world: World): ChainSummary[] {
   return world.chains.map(({ venue }) => {
     const names = accountNames(world);
-    const { blocks, stateRoot, swaps, reverted, canceled, dropped, gas, priorityFeesMwei } = venue.log;
+    const { blocks, stateRoot, swaps, deposits, withdrawals, reverted, canceled, dropped, gas, priorityFeesMwei } =
+      venue.log;
     const lostUnits = world.assets.assets.map(() => 0n);
     const sandwichLosses: Record<string, string> = {};
     const sandwiched = venue.log.sandwiched.map(({ block, victim, searcher, lostTickLots }) => {
@@ -60,6 +64,8 @@ export function summarizeChains(world: World): ChainSummary[] {
       blocks,
       stateRoot,
       swaps,
+      deposits,
+      withdrawals,
       reverted,
       canceled,
       dropped,

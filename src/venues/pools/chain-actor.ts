@@ -12,7 +12,7 @@ import type { AnswerContent } from "../../kernel/questions.ts";
 import { RecordKind } from "../../model/record.ts";
 import { readStructured } from "../../model/structured.ts";
 import { VenueActor } from "../simulated/venue-actor.ts";
-import type { Swap } from "./mempool.ts";
+import type { Included } from "./chain-log.ts";
 import type { PoolVenue } from "./pool-venue.ts";
 
 /** Below every tag of `VenueActor`. */
@@ -66,21 +66,20 @@ export class ChainActor extends VenueActor {
     this.plans.push({
       seconds: this.#blockNs / NS_PER_SECOND,
       baseFeeWei: BigInt(this.venue.terms.baseFeeMwei) * WEI_PER_MWEI,
-      transactions: this.venue.seal(this.#blockNs).map((swap) => this.#transactionOf(swap)),
+      transactions: this.venue.seal(this.#blockNs).map((included) => this.#transactionOf(included)),
     });
     this.flush(context);
     this.#requestBlock(context);
   }
 
-  #transactionOf(swap: Swap): PlannedTransaction {
-    const { curve } = this.venue.pools[swap.instrument];
+  #transactionOf({ swap, curve, change }: Included): PlannedTransaction {
+    const empty = { sender: `account ${swap.owner}`, priorityFeeWei: BigInt(swap.priorityFeeMwei) * WEI_PER_MWEI };
+    if (swap.isCanceled) return empty;
+    if (change !== undefined) return { ...empty, change: change.planned };
     const deadlineSeconds = Math.floor(swap.deadlineNs / NS_PER_SECOND);
     return {
-      sender: `account ${swap.owner}`,
-      priorityFeeWei: BigInt(swap.priorityFeeMwei) * WEI_PER_MWEI,
-      swap: swap.isCanceled
-        ? undefined
-        : { ...curve.swapOf(swap), pool: swap.instrument, limit: curve.limitOf(swap), deadlineSeconds },
+      ...empty,
+      swap: { ...curve.swapOf(swap), pool: swap.instrument, limit: curve.limitOf(swap), deadlineSeconds },
     };
   }
 

@@ -3,14 +3,16 @@ import type { Pool } from "../../chain/uniswap/pool.ts";
 import { Side } from "../../model/side.ts";
 import type { Swap } from "./mempool.ts";
 import type { PoolCurve, PoolQuote } from "./pool-curve.ts";
+import type { LiquidityChange } from "./range-orders.ts";
 
-/** A swap in a block. */
+/** A transaction in a block. */
 export interface Included {
   readonly swap: Swap;
   readonly curve: PoolCurve;
   readonly before: Pool;
-  /** Undefined if it reverts or was canceled. */
+  /** Undefined unless it is a swap that succeeds. */
   readonly result: PoolQuote | undefined;
+  readonly change?: LiquidityChange;
 }
 
 type Traded = Included & { readonly result: PoolQuote };
@@ -30,6 +32,9 @@ export class ChainLog {
   blocks = 0;
   stateRoot: string | undefined;
   swaps = 0;
+  /** Of range orders. */
+  deposits = 0;
+  withdrawals = 0;
   reverted = 0;
   canceled = 0;
   /** Never mined: past the deadline, or beyond the pool's liquidity. */
@@ -41,8 +46,9 @@ export class ChainLog {
   add({ number, stateRoot, receipts }: MinedBlock, included: readonly Included[]): void {
     this.blocks = number;
     this.stateRoot = stateRoot;
-    for (const [place, { swap, result }] of included.entries()) {
+    for (const [place, { swap, result, change }] of included.entries()) {
       if (result !== undefined) this.swaps++;
+      else if (change?.moved !== undefined) this[change.planned.offered === undefined ? "withdrawals" : "deposits"]++;
       else if (swap.isCanceled) this.canceled++;
       else this.reverted++;
       this.gas += receipts[place].gas;

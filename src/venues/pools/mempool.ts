@@ -1,3 +1,4 @@
+import type { Position, TokenAmounts } from "../../chain/uniswap/position.ts";
 import type { Lots, Nanos, Ticks, Units } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
 import type { PoolQuote } from "./pool-curve.ts";
@@ -12,11 +13,32 @@ export interface Swap {
   readonly qtyLots: Lots;
   readonly limitTicks: Ticks;
   readonly priorityFeeMwei: number;
-  readonly deadlineNs: Nanos;
+  deadlineNs: Nanos;
   /** Reserved for gas, in the quote asset. */
-  readonly gasUnits: Units;
+  gasUnits: Units;
   /** An empty transaction has replaced it. */
   isCanceled: boolean;
+  readonly range?: OrderRange;
+}
+
+/** A post-only order. It passes the mempool twice: as a deposit, and as a withdrawal. */
+export type RangeOrder = Swap & { readonly range: OrderRange };
+
+export interface OrderRange extends Position {
+  /** What the position manager is offered, and what it takes. */
+  readonly offered: TokenAmounts;
+  readonly deposit: TokenAmounts;
+  /** What it holds once the price has passed. */
+  readonly crossed: TokenAmounts;
+  readonly expiryNs: Nanos;
+  /** Whether a withdrawal is in the mempool. */
+  isWithdrawing: boolean;
+  /** Why it is to be withdrawn, crossed or not. */
+  end: number | "expired" | undefined;
+}
+
+export function isRangeOrder(order: Swap): order is RangeOrder {
+  return order.range !== undefined;
 }
 
 /** Whether the router lets the swap through at this quote. */

@@ -7,15 +7,16 @@ import type { Venue } from "../../market/venue.ts";
 import type { SubmitOrder } from "../../model/command.ts";
 import { writeOwnerCommand, writeSubmit } from "../../model/command.ts";
 import type { Listed } from "../../model/listing.ts";
-import { packFlags, TimeInForce } from "../../model/order-flags.ts";
+import { packFlags, sideOf, TimeInForce } from "../../model/order-flags.ts";
 import { Reason } from "../../model/reason.ts";
 import { RECORD_WORDS, RecordKind } from "../../model/record.ts";
 import { ReportWord, TradeWord } from "../../model/report.ts";
 import { oppositeOf, Side } from "../../model/side.ts";
 import type { Execute } from "../simulated/order-flow.ts";
-import type { Swap } from "./mempool.ts";
+import type { RangeOrder, Swap } from "./mempool.ts";
 import type { PoolTerms } from "./pool-curve.ts";
 import { PoolCurve } from "./pool-curve.ts";
+import type { Conversion } from "./range-orders.ts";
 
 const MWEI_PER_ETHER = 1e12;
 
@@ -72,14 +73,58 @@ export class PoolBook {
   /** Ends an order without a trade. Its gas stays reserved until `charge`. */
   end(swap: Swap, reason: number | "expired"): void {
     this.#releaseInput(swap);
-    if (reason === "expired") this.#report(RecordKind.orderExpired, swap, Reason.none);
-    else this.#report(RecordKind.orderCanceled, swap, reason);
+    this.#reportEnd(swap, reason);
   }
 
   /** Settles the gas of a transaction that did not trade. */
   charge(swap: Swap, gasUnits: Units): void {
     const units = this.#payGas(swap, gasUnits);
     if (units > 0) writeCharge(this.#venue.reports, { ...swap, units, reason: Reason.gas });
+  }
+
+  /** The same for an order that goes on, and keeps the rest of its reserve. */
+  chargePart(order: Swap, gasUnits: Units): void {
+    const reserved = Math.min(gasUnits, order.gasUnits);
+    order.gasUnits -= reserved;
+    this.charge({ ...order, gasUnits: reserved }, gasUnits);
+  }
+
+  /** Ends a range order. What it has converted is a maker's trade with the pool, whose fee is the gas less the earnings. */
+  withdraw(order: RangeOrder, { qtyLots, priceTicks, earnedTickLots }: Conversion, gasUnits: Units): void {
+    const { ledger, reports } = this.#venue;
+    const { owner, side } = order;
+    const earned = earnedTickLots * this.#listed.tickLotUnits;
+    this.#clear();
+    this.#releaseInput(order);
+    this.#cover(this.#listed.quoteAsset, earned);
+    ledger.transfer(this.account, owner, this.#listed.quoteAsset, earned);
+    if (qtyLots > 0) {
+      writeSubmit(this.#words, this.#doubles, 0, {
+        ...order,
+        qtyLots,
+        priceTicks,
+        flags: packFlags({ side, hidden: true }),
+      });
+      this.#run();
+      const trades = this.#submit({
+        qtyLots,
+        priceTicks,
+        flags: packFlags({ side: oppositeOf(side), timeInForce: TimeInForce.FOK }),
+      });
+      assert(trades.length === 1, "the ledger covers what a position has converted");
+      const at = reports.append();
+      reports.words.set(trades[0], at);
+      reports.words[at + TradeWord.makerLeavesLots] = order.qtyLots - qtyLots;
+      reports.doubles[(at + TradeWord.takerFeeUnits) >> 1] = earned;
+      reports.doubles[(at + TradeWord.makerFeeUnits) >> 1] = this.#payGas(order, gasUnits) - earned;
+    } else {
+      this.charge(order, gasUnits);
+      if (earned > 0) {
+        writeCharge(reports, { ...order, owner: this.account, units: earned, reason: Reason.poolFees });
+        writeCharge(reports, { ...order, units: -earned, reason: Reason.poolFees });
+      }
+    }
+    if (qtyLots < order.qtyLots) this.#reportEnd(order, order.range.end ?? Reason.none, qtyLots);
   }
 
   /** Books a mined swap as trades at two neighbouring ticks that add up to its amount. The first has the gas as its fee. */
@@ -91,8 +136,8 @@ export class PoolBook {
     this.#clear();
     this.#releaseInput(swap);
     const flags = packFlags({ side: oppositeOf(side), hidden: true });
-    this.#rest({ flags, priceTicks: cheapTicks, qtyLots: qtyLots - dearLots });
-    if (dearLots > 0) this.#rest({ flags, priceTicks: cheapTicks + 1, qtyLots: dearLots });
+    this.#submit({ flags, priceTicks: cheapTicks, qtyLots: qtyLots - dearLots });
+    if (dearLots > 0) this.#submit({ flags, priceTicks: cheapTicks + 1, qtyLots: dearLots });
     writeSubmit(this.#words, this.#doubles, 0, {
       ...swap,
       flags: packFlags({ side, timeInForce: TimeInForce.FOK }),
@@ -113,7 +158,7 @@ export class PoolBook {
     this.#clear();
     for (const side of [Side.buy, Side.sell])
       for (const level of this.curve.levels(pool, side))
-        this.#rest({ ...level, flags: packFlags({ side: oppositeOf(side), postOnly: true }) });
+        this.#submit({ ...level, flags: packFlags({ side: oppositeOf(side), postOnly: true }) });
   }
 
   #clear(): void {
@@ -125,14 +170,25 @@ export class PoolBook {
     this.#run();
   }
 
-  #rest(order: Pick<SubmitOrder, "flags" | "priceTicks" | "qtyLots">): void {
+  /** Sends an order of the pool's own account. @returns its trades */
+  #submit(order: Pick<SubmitOrder, "flags" | "priceTicks" | "qtyLots">): Int32Array[] {
+    const [base, quote] = this.#inputOf({ ...order, side: sideOf(order.flags), limitTicks: order.priceTicks });
+    this.#cover(this.#listed.baseAsset, base);
+    this.#cover(this.#listed.quoteAsset, quote);
     writeSubmit(this.#words, this.#doubles, 0, {
       ...order,
       instrument: this.#listed.index,
       owner: this.account,
       orderId: ++this.#orders,
     });
-    this.#run();
+    return this.#run();
+  }
+
+  /** The pool trades the tokens of range orders on credit, since they stay in their owners' accounts until withdrawn. */
+  #cover(asset: number, units: Units): void {
+    const { ledger } = this.#venue;
+    const lacking = units - ledger.free(this.account, asset);
+    if (lacking > 0) ledger.grantCredit(this.account, asset, lacking);
   }
 
   /** Executes the prepared command and takes its reports back, since no trader sent it. @returns its trades */
@@ -149,7 +205,11 @@ export class PoolBook {
     return trades;
   }
 
-  #inputOf({ side, qtyLots, limitTicks }: Swap): readonly [base: Units, quote: Units] {
+  #inputOf({
+    side,
+    qtyLots,
+    limitTicks,
+  }: Pick<Swap, "side" | "qtyLots" | "limitTicks">): readonly [base: Units, quote: Units] {
     const { lotUnits, tickLotUnits } = this.#listed;
     return side === Side.buy ? [0, qtyLots * limitTicks * tickLotUnits] : [qtyLots * lotUnits, 0];
   }
@@ -170,12 +230,19 @@ export class PoolBook {
     return paid;
   }
 
-  #report(kind: number, swap: Swap, reason: number): void {
+  #reportEnd(swap: Swap, reason: number | "expired", filledLots = 0): void {
+    if (reason === "expired") this.#report(RecordKind.orderExpired, swap, Reason.none, filledLots);
+    else this.#report(RecordKind.orderCanceled, swap, reason, filledLots);
+  }
+
+  #report(kind: number, swap: Swap, reason: number, filledLots = 0): void {
     const at = this.#venue.reports.append();
     const words = this.#venue.reports.words.fill(0, at, at + RECORD_WORDS);
     words[at] = kind;
-    for (const field of ["instrument", "owner", "orderId", "flags", "qtyLots"] as const)
+    for (const field of ["instrument", "owner", "orderId", "flags"] as const)
       words[at + ReportWord[field]] = swap[field];
+    words[at + ReportWord.qtyLots] = swap.qtyLots - filledLots;
+    words[at + ReportWord.filledLots] = filledLots;
     words[at + ReportWord.priceTicks] = swap.limitTicks;
     words[at + ReportWord.leavesLots] = kind === RecordKind.orderAccepted ? swap.qtyLots : 0;
     // It never appears in the public book.

@@ -1,7 +1,8 @@
 import type { PlannedPool } from "../../chain/block-plan.ts";
 import { RUN_TOKEN_DECIMALS } from "../../chain/block-plan.ts";
 import type { Pool, PoolSwap, Swapped } from "../../chain/uniswap/pool.ts";
-import { divideUp, Q96 } from "../../chain/uniswap/tick-math.ts";
+import type { TokenAmounts } from "../../chain/uniswap/position.ts";
+import { divideUp, Q96, sqrtPriceOf } from "../../chain/uniswap/tick-math.ts";
 import { swapInTwin } from "../../chain/uniswap/twin.ts";
 import { parseDecimal } from "../../core/decimal.ts";
 import type { Lots, Ticks, Units } from "../../core/units.ts";
@@ -82,6 +83,17 @@ export class PoolCurve {
       pool.version === 2 ? [pool.reserve0, pool.reserve1] : [Q96 * Q96, pool.sqrtPriceX96 * pool.sqrtPriceX96];
     const [base, quote] = this.isBaseToken0 ? [amount0, amount1] : [amount1, amount0];
     return Number(quote * this.#lotWei) / Number(base * this.#tickLotWei);
+  }
+
+  sqrtPriceAt(priceTicks: Ticks): bigint {
+    const [base, quote] = [this.#lotWei, BigInt(priceTicks) * this.#tickLotWei];
+    return sqrtPriceOf(this.isBaseToken0 ? { amount0: base, amount1: quote } : { amount0: quote, amount1: base });
+  }
+
+  /** Amounts of the base and the quote token, not rounded. */
+  sizeOf({ amount0, amount1 }: TokenAmounts): { readonly lots: number; readonly tickLots: number } {
+    const [base, quote] = this.isBaseToken0 ? [amount0, amount1] : [amount1, amount0];
+    return { lots: Number(base) / Number(this.#lotWei), tickLots: Number(quote) / Number(this.#tickLotWei) };
   }
 
   /** The curve as a taker of this side meets it: slices at their average prices, fee included. */

@@ -1,6 +1,6 @@
 import type { PendingSwap } from "../../agents/pending-swap.ts";
 import { throughTouch } from "../../agents/population/quantise.ts";
-import type { MinedBlock } from "../../chain/block-plan.ts";
+import type { MinedBlock, Receipt } from "../../chain/block-plan.ts";
 import type { Pool } from "../../chain/uniswap/pool.ts";
 import { assert } from "../../core/assert.ts";
 import { exactJson } from "../../core/exact-json.ts";
@@ -16,14 +16,17 @@ import { RecordKind } from "../../model/record.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
 import type { Included } from "./chain-log.ts";
 import { ChainLog } from "./chain-log.ts";
-import type { Swap } from "./mempool.ts";
-import { isWithinLimit, Mempool } from "./mempool.ts";
+import type { RangeOrder, Swap } from "./mempool.ts";
+import { isRangeOrder, isWithinLimit, Mempool } from "./mempool.ts";
 import { PoolBook } from "./pool-book.ts";
 import type { PoolTerms } from "./pool-curve.ts";
+import { RangeOrders } from "./range-orders.ts";
 
 export const PENDING_MAX = 1_000;
 /** About twice what a swap takes. */
 const RESERVED_GAS = 250_000;
+/** Enough for a deposit and a withdrawal. */
+const RANGE_GAS = 1_000_000;
 
 export interface ChainTerms {
   /** By instrument. */
@@ -36,7 +39,7 @@ export interface ChainTerms {
   readonly priorityFeeMwei: number;
 }
 
-/** A venue whose orders are swaps: each waits for a block, and then trades in full or reverts. */
+/** A venue whose orders are swaps: each waits for a block, and then trades in full or reverts. Post-only ones are liquidity. */
 export class PoolVenue extends Venue {
   readonly terms: ChainTerms;
   readonly pools: readonly PoolBook[];
@@ -46,6 +49,8 @@ export class PoolVenue extends Venue {
   readonly announcements: (PendingSwap & { readonly index: number })[] = [];
   /** By instrument: the twins after the newest sealed block. Empty until the pools are deployed. */
   #states: Pool[] = [];
+  /** By instrument, for V3 pools. */
+  readonly #ranges = new Map<number, RangeOrders>();
   /** The block that the node is mining. */
   #sealed: Included[] = [];
   /** Like a nonce, an order id counts once, so a message that the network repeats cannot swap twice. */
@@ -66,18 +71,35 @@ export class PoolVenue extends Venue {
     return this.mempool.swaps.length + this.#sealed.length;
   }
 
+  /** Orders that have not ended. None of them is in a book. */
+  get working(): Swap[] {
+    const all = new Set([...this.mempool.swaps, ...this.#sealed.map(({ swap }) => swap), ...this.#positions]);
+    return [...all].filter(({ isCanceled }) => !isCanceled);
+  }
+
+  get #positions(): RangeOrder[] {
+    return [...this.#ranges.values()].flatMap(({ open }) => [...open]);
+  }
+
   override apply(words: Int32Array, doubles: Float64Array, at: number, nowNs: Nanos): void {
     const reason = this.#take(words, doubles, at, nowNs);
     if (reason !== Reason.none) this.refuse(words, at, reason);
   }
 
-  /** Chooses the swaps of the block at this time, and predicts their results. */
-  seal(blockNs: Nanos): readonly Swap[] {
+  /** Chooses the transactions of the block at this time, and predicts their results. */
+  seal(blockNs: Nanos): readonly Included[] {
     this.#nowNs = blockNs;
     for (const swap of this.mempool.takeExpired(blockNs)) this.#drop(swap, "expired");
+    for (const order of this.#positions) if (order.range.expiryNs <= blockNs) this.#withdraw(order, "expired");
     for (const swap of this.mempool.takeFirst(this.terms.swapsPerBlock)) {
       const before = this.#states[swap.instrument];
       const { curve } = this.pools[swap.instrument];
+      if (isRangeOrder(swap) && !swap.isCanceled) {
+        const { pool, change } = this.#rangesOf(swap).change(before, swap);
+        this.#states[swap.instrument] = pool;
+        this.#sealed.push({ swap, curve, before, result: undefined, change });
+        continue;
+      }
       const quote = swap.isCanceled ? undefined : curve.quote(before, swap);
       // V3's router could fill such a swap in part, which would not be whole lots.
       if (quote === undefined && !swap.isCanceled) {
@@ -88,7 +110,7 @@ export class PoolVenue extends Venue {
       this.#states[swap.instrument] = result?.pool ?? before;
       this.#sealed.push({ swap, curve, before, result });
     }
-    return this.#sealed.map(({ swap }) => swap);
+    return this.#sealed;
   }
 
   /** Books the block that was sealed last, or the deployment. */
@@ -96,24 +118,35 @@ export class PoolVenue extends Venue {
     for (const [index, { state, isBaseToken0 }] of (block.pools ?? []).entries()) {
       this.#states[index] = state;
       this.pools[index].curve.isBaseToken0 = isBaseToken0;
+      if (state.version === 3) this.#ranges.set(index, new RangeOrders(this.pools[index].curve, state));
     }
-    for (const [place, { swap, result }] of this.#sealed.entries()) {
-      const { gas, swapped } = block.receipts[place];
-      assert(
-        swapped?.amountIn === result?.amountIn && swapped?.amountOut === result?.amountOut,
-        () => `block ${block.number}: the twin and the contract differ: ${exactJson({ result, swapped })}`,
-      );
-      const pool = this.pools[swap.instrument];
-      const gasUnits = pool.gasUnits({ gas, priceMwei: this.terms.baseFeeMwei + swap.priorityFeeMwei });
-      if (result === undefined) {
-        if (!swap.isCanceled) pool.end(swap, Reason.swapReverted);
-        pool.charge(swap, gasUnits);
-      } else pool.fill(swap, { tickLots: result.tickLots, gasUnits });
-    }
+    for (const [place, included] of this.#sealed.entries()) this.#book(included, block.receipts[place], block.number);
     this.log.add(block, this.#sealed);
     this.#sealed = [];
+    for (const order of this.#positions)
+      if (this.#rangesOf(order).isCrossed(this.#states[order.instrument], order)) this.#withdraw(order);
     // Unchanged pools too: without new sequence numbers a desk would take them for stale feeds.
     for (const [index, pool] of this.pools.entries()) pool.show(this.#states[index]);
+  }
+
+  #book({ swap, before, result, change }: Included, { gas, swapped, moved, fees }: Receipt, block: number): void {
+    assert(
+      swapped?.amountIn === result?.amountIn &&
+        swapped?.amountOut === result?.amountOut &&
+        moved?.amount0 === change?.moved?.amount0 &&
+        moved?.amount1 === change?.moved?.amount1,
+      () => `block ${block}: the twin and the contract differ: ${exactJson({ result, swapped, change, moved })}`,
+    );
+    const pool = this.pools[swap.instrument];
+    const gasUnits = pool.gasUnits({ gas, priceMwei: this.terms.baseFeeMwei + swap.priorityFeeMwei });
+    if (result !== undefined) pool.fill(swap, { tickLots: result.tickLots, gasUnits });
+    else if (this.#isInPool(swap)) pool.chargePart(swap, gasUnits);
+    else if (isRangeOrder(swap) && moved !== undefined && fees !== undefined)
+      pool.withdraw(swap, this.#rangesOf(swap).conversionOf(before, swap, { moved, fees }), gasUnits);
+    else {
+      if (!swap.isCanceled) pool.end(swap, change === undefined ? Reason.swapReverted : Reason.postOnlyWouldTrade);
+      pool.charge(swap, gasUnits);
+    }
   }
 
   /** @returns why the command is refused */
@@ -122,18 +155,19 @@ export class PoolVenue extends Venue {
     const instrument = words[at + CommandWord.instrument];
     const isOwn = (swap: Swap): boolean =>
       swap.owner === owner && !swap.isCanceled && (instrument === EVERY_INSTRUMENT || swap.instrument === instrument);
+    const cancelable = (): Swap[] => [...this.mempool.swaps, ...this.#positions].filter(isOwn);
     switch (words[at]) {
       case RecordKind.submitOrder:
         if (owner <= FEE_ACCOUNT) return Reason.unknownOwner;
         return instrument in this.pools ? this.#submit(words, doubles, at, nowNs) : Reason.unknownInstrument;
       case RecordKind.cancelOrder: {
-        const swap = this.mempool.swaps.find((each) => isOwn(each) && each.orderId === words[at + CommandWord.orderId]);
+        const swap = cancelable().find((each) => each.orderId === words[at + CommandWord.orderId]);
         if (swap === undefined) return Reason.unknownOrder;
         this.#cancel(swap);
         return Reason.none;
       }
       case RecordKind.cancelAllOrders:
-        for (const swap of this.mempool.swaps.filter(isOwn)) this.#cancel(swap);
+        for (const swap of cancelable()) this.#cancel(swap);
         return Reason.none;
       // A chain has no sessions, and does not halt with other venues.
       case RecordKind.disconnect:
@@ -160,8 +194,7 @@ export class PoolVenue extends Venue {
     const admission = new Admission(this.books[instrument].rules);
     const malformed = admission.check(words, doubles, at, nowNs);
     if (malformed !== Reason.none) return malformed;
-    if (isStop(flags) || (flags & (FlagBits.postOnly | FlagBits.reduceOnly)) !== 0 || word("displayLots") !== 0)
-      return Reason.notPermitted;
+    if (isStop(flags) || (flags & FlagBits.reduceOnly) !== 0 || word("displayLots") !== 0) return Reason.notPermitted;
     if (mempool.swaps.length >= PENDING_MAX) return Reason.tooManyOrders;
     if (this.#states.length === 0) return Reason.noLiquidity;
 
@@ -169,6 +202,10 @@ export class PoolVenue extends Venue {
     const priorityFeeMwei = word("priorityFeeMwei") > 0 ? word("priorityFeeMwei") : terms.priorityFeeMwei;
     const order = { instrument, owner, orderId, flags, qtyLots, priorityFeeMwei, side: sideOf(flags) };
     const before = this.#pendingState(instrument, mempool.placeOf(order));
+    const expiryNs = admission.expiryOf(flags, doubles[(at + CommandWord.expireTimeNs) >> 1], nowNs) || Infinity;
+    const deadlineNs = Math.min(expiryNs, nowNs + terms.deadlineNs);
+    if ((flags & FlagBits.postOnly) !== 0)
+      return this.#deposit({ ...order, limitTicks: word("priceTicks"), deadlineNs }, before, expiryNs);
     const quote = pool.curve.quote(before, order);
     if (quote === undefined) return Reason.noLiquidity;
     const side = SIDE_NAMES[order.side];
@@ -177,11 +214,10 @@ export class PoolVenue extends Venue {
     const limitTicks = isPriced(flags)
       ? word("priceTicks")
       : throughTouch(side, expectedTicks, (expectedTicks * terms.slippageBps) / 10_000 + 0.5);
-    const expiryNs = admission.expiryOf(flags, doubles[(at + CommandWord.expireTimeNs) >> 1], nowNs) || Infinity;
     const swap: Swap = {
       ...order,
       limitTicks,
-      deadlineNs: Math.min(expiryNs, nowNs + terms.deadlineNs),
+      deadlineNs,
       gasUnits: pool.gasUnits({ gas: RESERVED_GAS, priceMwei: terms.baseFeeMwei + priorityFeeMwei }),
       isCanceled: false,
     };
@@ -204,11 +240,43 @@ export class PoolVenue extends Venue {
     return Reason.none;
   }
 
+  /** @returns why the range order is refused */
+  #deposit(request: Omit<Swap, "gasUnits" | "isCanceled">, before: Pool, expiryNs: Nanos): number {
+    const ranges = this.#ranges.get(request.instrument);
+    if (ranges === undefined) return Reason.notPermitted;
+    if (ranges.open.size + this.mempool.swaps.length >= PENDING_MAX) return Reason.tooManyOrders;
+    const range = ranges.rangeOf(before, request, expiryNs);
+    if (typeof range === "number") return range;
+    const pool = this.pools[request.instrument];
+    const gasUnits = pool.gasUnits({ gas: RANGE_GAS, priceMwei: this.terms.baseFeeMwei + request.priorityFeeMwei });
+    const order = { ...request, range, gasUnits, isCanceled: false };
+    if (!pool.reserve(order)) return Reason.insufficientFunds;
+    this.mempool.add(order);
+    return Reason.none;
+  }
+
+  /** The order works until the withdrawal is mined. Without an `end`, that reverts if the price has come back. */
+  #withdraw(order: RangeOrder, end?: number | "expired"): void {
+    order.range.end ??= end;
+    if (order.range.isWithdrawing) return;
+    order.range.isWithdrawing = true;
+    order.deadlineNs = Infinity;
+    this.mempool.add(order);
+  }
+
+  #rangesOf({ instrument }: RangeOrder): RangeOrders {
+    return this.#ranges.get(instrument) as RangeOrders;
+  }
+
+  #isInPool(order: Swap): boolean {
+    return isRangeOrder(order) && this.#rangesOf(order).open.has(order);
+  }
+
   /** A pool after the first swaps of the next block. */
   #pendingState(instrument: number, swaps: number): Pool {
     let state = this.#states[instrument];
     for (const swap of this.mempool.swaps.slice(0, Math.min(swaps, this.terms.swapsPerBlock))) {
-      if (swap.instrument !== instrument || swap.isCanceled) continue;
+      if (swap.instrument !== instrument || swap.isCanceled || isRangeOrder(swap)) continue;
       const quote = this.pools[instrument].curve.quote(state, swap);
       if (quote !== undefined && isWithinLimit(swap, quote)) state = quote.pool;
     }
@@ -216,6 +284,7 @@ export class PoolVenue extends Venue {
   }
 
   #cancel(swap: Swap): void {
+    if (isRangeOrder(swap) && this.#isInPool(swap)) return this.#withdraw(swap, Reason.canceledByOwner);
     swap.isCanceled = true;
     this.pools[swap.instrument].end(swap, Reason.canceledByOwner);
   }

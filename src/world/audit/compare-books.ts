@@ -1,6 +1,7 @@
 import { assert } from "../../core/assert.ts";
 import type { Nanos } from "../../core/units.ts";
 import type { Ledger } from "../../market/ledger.ts";
+import { PoolVenue } from "../../venues/pools/pool-venue.ts";
 import type { VenueActor } from "../../venues/simulated/venue-actor.ts";
 import type { Desk } from "../../trading/desk.ts";
 import { inFlight } from "./in-flight.ts";
@@ -31,7 +32,8 @@ export function compareBooks(desk: Desk, { kernel, ledger, venues }: BothBooks):
         portfolio.balances[venue].of(asset) + pending.balances.of(asset),
         ledger.balance(accounts[venue], asset),
       );
-    const resting = at.books.flatMap((book) => book.orders().filter(({ owner }) => owner === accounts[venue]));
+    const orders = at instanceof PoolVenue ? at.working : at.books.flatMap((book) => book.orders());
+    const resting = orders.filter(({ owner }) => owner === accounts[venue]);
     const working = execution.orders.working.filter(({ plan }) => markets[plan.market].venue === venue);
     differ(`working orders at ${at.name}`, working.length - pending.orders, resting.length);
   }

@@ -43,8 +43,9 @@ export function createDesk(
   { markets, assets, topics, peers, journal, openVenue = openSimulatedVenue }: DeskSurroundings,
 ): Desk {
   const listing = new DeskListing(
-    scenario.venues.map(({ name }) => ({
+    scenario.venues.map(({ name, localChain }) => ({
       name,
+      cancelNs: localChain?.blockTime,
       instruments: markets.filter(({ venue }) => venue === name).map(({ instrument }) => instrument),
     })),
   );

@@ -1,0 +1,147 @@
+import type { PlannedChange } from "../../chain/block-plan.ts";
+import type { Pool, V3Pool } from "../../chain/uniswap/pool.ts";
+import type { Position, TokenAmounts } from "../../chain/uniswap/position.ts";
+import { liquidityFor, positionAmounts, withPositions } from "../../chain/uniswap/position.ts";
+import {
+  SQRT_PRICE_MAX,
+  SQRT_PRICE_MIN,
+  sqrtPriceAtTick,
+  TICK_MAX,
+  tickAtSqrtPrice,
+} from "../../chain/uniswap/tick-math.ts";
+import { assert } from "../../core/assert.ts";
+import type { Lots, Nanos, Ticks } from "../../core/units.ts";
+import { FlagBits } from "../../model/order-flags.ts";
+import { PRICE_TICKS_MAX } from "../../model/instrument.ts";
+import { Reason } from "../../model/reason.ts";
+import { Side } from "../../model/side.ts";
+import type { OrderRange, RangeOrder, Swap } from "./mempool.ts";
+import type { PoolCurve } from "./pool-curve.ts";
+
+/** A thousand positions of this size stay below what the contract allows at one tick. */
+const LIQUIDITY_MAX = 1n << 97n;
+/** With less of a token, in its smallest unit, rounding would decide the price. */
+const AMOUNT_MIN = 1_000_000n;
+
+/** A deposit or withdrawal in a block. */
+export interface LiquidityChange {
+  readonly planned: PlannedChange;
+  /** Without fees. Undefined if it reverts. */
+  readonly moved: TokenAmounts | undefined;
+}
+
+/** A withdrawn position as a trade. */
+export interface Conversion {
+  readonly qtyLots: Lots;
+  readonly priceTicks: Ticks;
+  /** The position's fees, and what rounding took from the price. */
+  readonly earnedTickLots: number;
+}
+
+/** The post-only orders of one V3 pool. Each is a position of one token, which turns into the other as the price crosses it. */
+export class RangeOrders {
+  /** Those whose liquidity is in the pool. */
+  readonly open = new Set<RangeOrder>();
+  readonly #curve: PoolCurve;
+  readonly #deployed: V3Pool;
+
+  constructor(curve: PoolCurve, deployed: V3Pool) {
+    this.#curve = curve;
+    this.#deployed = deployed;
+  }
+
+  /** The nearest range of one tick spacing that is nowhere worse than the limit. @returns a reason if there is none */
+  rangeOf(
+    pool: Pool,
+    order: Pick<Swap, "side" | "qtyLots" | "limitTicks" | "flags">,
+    expiryNs: Nanos,
+  ): OrderRange | number {
+    assert(pool.version === 3, "only V3 has ranges");
+    const { tickSpacing, knownTicks } = pool;
+    // Token 0 is offered above the price, and token 1 below.
+    const { zeroForOne: isAbove, amount } = this.#curve.swapOf(order);
+    const beyond = (sqrtPrice: bigint): number =>
+      (Math.floor(tickAtSqrtPrice(sqrtPrice) / tickSpacing) + (isAbove ? 1 : -1)) * tickSpacing;
+    const limit = this.#curve.sqrtPriceAt(order.limitTicks);
+    if (limit <= SQRT_PRICE_MIN || limit >= SQRT_PRICE_MAX) return Reason.invalidPrice;
+    const crosses = isAbove ? limit < pool.sqrtPriceX96 : limit > pool.sqrtPriceX96;
+    if (crosses && (order.flags & FlagBits.slide) === 0) return Reason.postOnlyWouldTrade;
+    const tickLower = beyond(crosses ? pool.sqrtPriceX96 : limit);
+    const ticks = { tickLower, tickUpper: tickLower + tickSpacing };
+    if (tickLower < Math.max(-TICK_MAX, knownTicks[0]) || ticks.tickUpper > Math.min(TICK_MAX, knownTicks[1]))
+      return Reason.invalidPrice;
+
+    const [low, high] = [sqrtPriceAtTick(tickLower), sqrtPriceAtTick(ticks.tickUpper)];
+    const [start, end] = isAbove ? [low, high] : [high, low];
+    if (this.#curve.midTicks({ ...pool, sqrtPriceX96: end }) > PRICE_TICKS_MAX) return Reason.invalidPrice;
+    const wanted = liquidityFor(order.side === Side.sell ? start : end, ticks, { amount0: amount, amount1: amount });
+    const offered = positionAmounts(start, { ...ticks, liquidity: wanted }, "up");
+    const position: Position = { ...ticks, liquidity: liquidityFor(start, ticks, offered) };
+    const crossed = positionAmounts(end, position, "down");
+    if (
+      position.liquidity > LIQUIDITY_MAX ||
+      [offered, crossed].some(({ amount0, amount1 }) => amount0 + amount1 < AMOUNT_MIN)
+    )
+      return Reason.invalidQty;
+    const deposit = positionAmounts(start, position, "up");
+    return { ...position, offered, deposit, crossed, expiryNs, isWithdrawing: false, end: undefined };
+  }
+
+  /** Applies an order's next transaction to the twin. */
+  change(pool: Pool, order: RangeOrder): { readonly pool: Pool; readonly change: LiquidityChange } {
+    assert(pool.version === 3, "only V3 has ranges");
+    const { range } = order;
+    const { tickLower, tickUpper, liquidity, isWithdrawing } = range;
+    const amounts = positionAmounts(pool.sqrtPriceX96, range, isWithdrawing ? "down" : "up");
+    // An order that has ended takes whatever its position holds: every mix of the tokens is within its limit.
+    const least = !isWithdrawing ? range.deposit : range.end === undefined ? range.crossed : amounts;
+    const isDone = covers(amounts, least) && (isWithdrawing || covers(least, amounts));
+    const planned = {
+      pool: order.instrument,
+      order: order.orderId,
+      position: { tickLower, tickUpper, liquidity },
+      offered: isWithdrawing ? undefined : range.offered,
+      least,
+    };
+    range.isWithdrawing = false;
+    if (!isDone) return { pool, change: { planned, moved: undefined } };
+    if (isWithdrawing) this.open.delete(order);
+    else this.open.add(order);
+    const positions = Array.from(this.open, (each) => each.range);
+    return {
+      pool: withPositions({ ...pool, ticks: this.#deployed.ticks }, positions),
+      change: { planned, moved: amounts },
+    };
+  }
+
+  isCrossed(pool: Pool, { range }: RangeOrder): boolean {
+    return pool.version === 3 && covers(positionAmounts(pool.sqrtPriceX96, range, "down"), range.crossed);
+  }
+
+  /** Whole lots at their average price, rounded against the owner. Fees in the base token count at the pool's price. */
+  conversionOf(
+    pool: Pool,
+    { side, range, limitTicks, qtyLots: orderLots }: RangeOrder,
+    { moved, fees }: { readonly moved: TokenAmounts; readonly fees: TokenAmounts },
+  ): Conversion {
+    const [start, now, end, earned] = [range.deposit, moved, range.crossed, fees].map((each) =>
+      this.#curve.sizeOf(each),
+    );
+    const feeTickLots = Math.max(0, earned.tickLots + earned.lots * this.#curve.midTicks(pool));
+    const qtyLots = Math.min(orderLots, Math.floor(orderLots * ((now.lots - start.lots) / (end.lots - start.lots))));
+    if (qtyLots <= 0 || now.tickLots === start.tickLots)
+      return { qtyLots: 0, priceTicks: limitTicks, earnedTickLots: Math.floor(feeTickLots) };
+    const average = (now.tickLots - start.tickLots) / (start.lots - now.lots);
+    const sign = side === Side.sell ? 1 : -1;
+    const priceTicks = sign * Math.max(Math.floor(sign * average), sign * limitTicks);
+    return {
+      qtyLots,
+      priceTicks,
+      earnedTickLots: Math.floor(feeTickLots + Math.max(0, sign * (average - priceTicks)) * qtyLots),
+    };
+  }
+}
+
+function covers(amounts: TokenAmounts, least: TokenAmounts): boolean {
+  return amounts.amount0 >= least.amount0 && amounts.amount1 >= least.amount1;
+}
