@@ -2,10 +2,19 @@ import { randomUUID } from "node:crypto";
 import { once } from "node:events";
 import { join, resolve } from "node:path";
 import { type Address, formatEther, formatUnits, getAddress, isAddress } from "viem";
-import { ETHER, parseAmount } from "../chain/erc20.ts";
+import { amountText, ETHER, parseAmount } from "../chain/erc20.ts";
 import { serveSigner } from "../chain/keys/signer-socket.ts";
 import type { Outcome } from "../chain/transactions/journal.ts";
+import { positionAmounts } from "../chain/uniswap/position.ts";
 import { createWallet } from "../chain/wallet/create.ts";
+import {
+  type Deposit,
+  type LiquidityPlan,
+  planDeposit,
+  planV2Withdrawal,
+  planV3Withdrawal,
+} from "../chain/wallet/liquidity-plans.ts";
+import { listPositions } from "../chain/wallet/positions.ts";
 import { bySymbol, readSettings, SETTINGS_FILE, walletFolder, type WalletSettings } from "../chain/wallet/settings.ts";
 import { unlockSigner, Wallet } from "../chain/wallet/wallet.ts";
 import { ExitCode, UserError } from "../core/errors.ts";
@@ -17,6 +26,8 @@ export interface WalletOptions {
   readonly json?: boolean | undefined;
   readonly final?: boolean | undefined;
   readonly id?: string | undefined;
+  readonly fee?: string | undefined;
+  readonly range?: string | undefined;
 }
 
 interface Payment {
@@ -54,16 +65,28 @@ export function showCommand(name: string, options: WalletOptions): Promise<numbe
         if (amount !== "0") allowances.push({ token: token.symbol, spender, amount });
       }
     }
+    const positions = (await listPositions(wallet, head.hash)).map(({ tokenId, tokens, pool, ...position }) => {
+      const { amount0, amount1 } = positionAmounts(pool.sqrtPriceX96, position, "down");
+      return {
+        id: String(tokenId),
+        fee: pool.fee,
+        holds: [amountText(tokens[0], amount0), amountText(tokens[1], amount1)],
+      };
+    });
     const pending = sender.pending.map(({ nonce, id, attempts }) => ({ nonce, id, hash: attempts.at(-1)?.hash }));
     const rows = [
       ["account", address],
       ["chain", `${chainId}, at block ${head.number}, final up to ${finalNumber}`],
       ...Object.entries(balances),
+      ...positions.map(({ id, fee, holds }) => [
+        `position ${id}`,
+        `${holds.join(" and ")}, in the pool with fee ${fee}`,
+      ]),
       ...allowances.map(({ token, spender, amount }) => ["allowance", `${amount} ${token} for ${spender}`]),
       ...pending.map(({ nonce, id, hash }) => ["pending", `nonce ${nonce}, ${hash} (${printable(id)})`]),
     ];
     if (options.json === true)
-      terminal.outJson({ address, chainId, block: Number(head.number), balances, allowances, pending });
+      terminal.outJson({ address, chainId, block: Number(head.number), balances, positions, allowances, pending });
     else terminal.out(table(rows, { align: "left" }));
     return ExitCode.ok;
   });
@@ -84,6 +107,31 @@ export function payCommand(name: string, payment: Payment, options: WalletOption
     log(`waiting; if this is interrupted, continue with tradeswarm wallet resume ${name}`);
     return report(wallet, [id], "succeeded", options);
   });
+}
+
+/** `tradeswarm wallet liquidity add` */
+export function addLiquidityCommand(
+  name: string,
+  offers: readonly (readonly [amount: string, symbol: string])[],
+  options: WalletOptions,
+): Promise<number> {
+  const v3 = v3TermsOf(options);
+  return changeLiquidity(name, options, (wallet) => {
+    const [base, quote] = offers.map(([amount, symbol]) => {
+      const token = bySymbol(wallet.settings.policy.tokens, symbol);
+      return { token, amount: parseAmount(token, amount) };
+    });
+    return planDeposit(wallet, { base, quote, v3 });
+  });
+}
+
+/** `tradeswarm wallet liquidity remove` */
+export function removeLiquidityCommand(name: string, position: string, options: WalletOptions): Promise<number> {
+  return changeLiquidity(name, options, (wallet) =>
+    /^\d{1,30}$/.test(position)
+      ? planV3Withdrawal(wallet, BigInt(position))
+      : planV2Withdrawal(wallet, bySymbol(wallet.settings.policy.tokens, position)),
+  );
 }
 
 /** `tradeswarm wallet resume` and `cancel` */
@@ -115,6 +163,42 @@ export async function signerCommand(name: string): Promise<number> {
   return ExitCode.interrupted;
 }
 
+function v3TermsOf({ fee, range }: WalletOptions): Deposit["v3"] {
+  if (fee === undefined && range === undefined) return undefined;
+  if (!/^\d{1,6}$/.test(fee ?? ""))
+    throw new UserError(`--fee: expected millionths, such as 500, found ${printable(fee ?? "none")}`);
+  const prices =
+    /^([\d.]{1,40})-([\d.]{1,40})$/
+      .exec(range ?? "")
+      ?.slice(1)
+      .map(Number) ?? [];
+  if (prices[0] > 0 && prices[0] < prices[1]) return { fee: Number(fee), prices };
+  throw new UserError(
+    `--range: expected two rising prices above 0, such as 2400-2600, found ${printable(range ?? "none")}`,
+  );
+}
+
+function changeLiquidity(
+  name: string,
+  options: WalletOptions,
+  plan: (wallet: Wallet) => Promise<LiquidityPlan>,
+): Promise<number> {
+  return withWallet(name, async (wallet) => {
+    const { spender, approved, ...request } = await plan(wallet);
+    const id = randomUUID();
+    await wallet.sender.submit({ id, ...request });
+    log(`waiting; if this is interrupted, continue with tradeswarm wallet resume ${name}`);
+    const exitCode = await report(wallet, [id], "succeeded", options);
+    try {
+      for (const revocation of await wallet.revoke(approved, spender)) await wallet.waitFor(revocation, "mined");
+    } catch (error) {
+      // A failing exit code would invite a second deposit.
+      log(`an allowance may be left: ${(error as Error).message}`);
+    }
+    return exitCode;
+  });
+}
+
 async function withWallet(name: string, use: (wallet: Wallet) => Promise<number>): Promise<number> {
   const wallet = await Wallet.open(readSettings(walletFolder(name)), log);
   try {
@@ -132,10 +216,18 @@ async function report(
 ): Promise<number> {
   const results = [];
   for (const id of ids) {
-    const { result, hash, blockNumber, feeWei } = await wallet.waitFor(id, options.final === true ? "final" : "mined");
-    results.push({ id, result, hash, block: Number(blockNumber), fee: formatEther(feeWei) });
-    if (options.json !== true)
-      terminal.out(`${result} in block ${blockNumber}, gas ${formatEther(feeWei)} ETH: ${hash}`);
+    const { result, hash, blockNumber, feeWei, received } = await wallet.waitFor(
+      id,
+      options.final === true ? "final" : "mined",
+    );
+    const moved = wallet.settings.policy.tokens.flatMap((token) => {
+      const amount = received[token.address] ?? 0n;
+      return amount === 0n ? [] : [`${amount > 0n ? "+" : ""}${amountText(token, amount)}`];
+    });
+    results.push({ id, result, hash, block: Number(blockNumber), fee: formatEther(feeWei), moved });
+    if (options.json === true) continue;
+    terminal.out(`${result} in block ${blockNumber}, gas ${formatEther(feeWei)} ETH: ${hash}`);
+    if (moved.length > 0) terminal.out(moved.join(", "));
   }
   if (options.json === true) terminal.outJson(results);
   return results.every(({ result }) => result === wanted) ? ExitCode.ok : ExitCode.failed;

@@ -41,7 +41,15 @@ const DECODED = [
   "swapTokensForExactTokens",
   "exactInput",
   "exactOutput",
+  "addLiquidity",
+  "removeLiquidity",
+  "mint",
+  "decreaseLiquidity",
+  "collect",
+  "multicall",
 ];
+/** These spend nothing and pay only the account. */
+const BATCHED = ["decreaseLiquidity", "collect"];
 /** A hop of a V3 path is a token's 20 bytes and a fee's 3. */
 const HOP_BYTES = 23;
 
@@ -59,10 +67,10 @@ export function checkPolicy(policy: Policy, own: Address, transaction: Transacti
   if (maxFeePerGas > policy.feeCapWeiMax)
     refuse(`expected a fee of at most ${formatGwei(policy.feeCapWeiMax)} gwei, found ${formatGwei(maxFeePerGas)}`);
   const to = getAddress(transaction.to ?? refuse("it would create a contract"));
-  const { receiver = own, spending } = data === "0x" ? { receiver: to } : effectOf(policy, to, data);
+  const { receiver = own, spendings = [] } = data === "0x" ? { receiver: to } : effectOf(policy, own, to, data);
   if (receiver !== own && !policy.receivers.includes(receiver)) refuse(`${receiver} is not among the receivers`);
   if (value > 0n && isDecoded(data.slice(0, 10))) refuse("this method takes no ether");
-  return [{ asset: ETHER, amount: value + gas * maxFeePerGas }, ...(spending === undefined ? [] : [spending])];
+  return [{ asset: ETHER, amount: value + gas * maxFeePerGas }, ...spendings];
 }
 
 export function refuse(reason: string): never {
@@ -71,10 +79,11 @@ export function refuse(reason: string): never {
 
 interface Effect {
   readonly receiver?: Address;
-  readonly spending?: Spending;
+  /** Each of a different token. */
+  readonly spendings?: readonly Spending[];
 }
 
-function effectOf(policy: Policy, to: Address, data: Hex): Effect {
+function effectOf(policy: Policy, own: Address, to: Address, data: Hex): Effect {
   const selector = data.slice(0, 10) as Hex;
   const allowed = policy.methods.get(to) ?? refuse(`${to} is not among the contracts`);
   if (!allowed.includes(selector)) {
@@ -87,12 +96,20 @@ function effectOf(policy: Policy, to: Address, data: Hex): Effect {
     policy.tokens.find((token) => token.address === address) ?? refuse(`${address} is not among the tokens`);
   const swap = (path: readonly Address[], receiver: Address, { mostIn, leastOut }: Record<string, bigint>): Effect => {
     if (path.length < 2 || leastOut === 0n) refuse("a swap needs a path and a least amount out");
-    return { receiver, spending: { asset: path.map(tokenAt)[0], amount: mostIn } };
+    return { receiver, spendings: [{ asset: path.map(tokenAt)[0], amount: mostIn }] };
+  };
+  const deposit = (tokens: readonly Address[], amounts: readonly bigint[]): Effect => ({
+    spendings: tokens.map((token, index) => ({ asset: tokenAt(token), amount: amounts[index] })),
+  });
+  // No daily limit covers what leaves a pool, so not even a receiver may get it.
+  const checkLiquidity = ({ recipient = own, least }: { recipient?: Address; least?: bigint }): void => {
+    if (recipient !== own) refuse(`liquidity must stay with the account, found ${recipient}`);
+    if (least === 0n) refuse("a change of liquidity needs a least amount");
   };
   const { functionName, args } = decodeFunctionData({ abi: ABI, data });
   switch (functionName) {
     case "transfer":
-      return { receiver: args[0], spending: { asset: tokenAt(to), amount: args[1] } };
+      return { receiver: args[0], spendings: [{ asset: tokenAt(to), amount: args[1] }] };
     case "approve":
       return approval(policy, args[0], { asset: tokenAt(to), amount: args[1] });
     case "swapExactTokensForTokens":
@@ -109,12 +126,34 @@ function effectOf(policy: Policy, to: Address, data: Hex): Effect {
         mostIn: args[0].amountInMaximum,
         leastOut: args[0].amountOut,
       });
+    case "addLiquidity":
+      checkLiquidity({ recipient: args[6], least: args[4] + args[5] });
+      return deposit([args[0], args[1]], [args[2], args[3]]);
+    case "removeLiquidity":
+      checkLiquidity({ recipient: args[5], least: args[3] + args[4] });
+      return {};
+    case "mint":
+      checkLiquidity({ recipient: args[0].recipient, least: args[0].amount0Min + args[0].amount1Min });
+      return deposit([args[0].token0, args[0].token1], [args[0].amount0, args[0].amount1]);
+    case "decreaseLiquidity":
+      checkLiquidity({ least: args[0].amount0Min + args[0].amount1Min });
+      return {};
+    case "collect":
+      checkLiquidity(args[0]);
+      return {};
+    case "multicall":
+      for (const call of args[0]) {
+        if (!BATCHED.some((name) => call.slice(0, 10) === DECODED_METHODS.get(name)))
+          refuse(`a multicall may hold only ${BATCHED.join(" and ")}`);
+        effectOf(policy, own, to, call);
+      }
+      return {};
     default:
       return refuse(`${functionName} cannot be checked`);
   }
 }
 
-/** A router's swaps are counted themselves. For any other spender, the allowance is all that the signer can see. */
+/** Swaps and deposits are counted themselves. For any other spender, the allowance is all that the signer can see. */
 function approval(policy: Policy, spender: Address, spending: Spending): Effect {
   const { asset, amount } = spending;
   if (amount === 0n) return {};
@@ -122,7 +161,7 @@ function approval(policy: Policy, spender: Address, spending: Spending): Effect 
   const limit = policy.perDay.get(asset.symbol) ?? 0n;
   if (amount > limit)
     refuse(`an allowance of ${amountText(asset, amount)} exceeds perDay of ${amountText(asset, limit)}`);
-  return methods.length > 0 && methods.every(isDecoded) ? {} : { spending };
+  return methods.length > 0 && methods.every(isDecoded) ? {} : { spendings: [spending] };
 }
 
 function isDecoded(selector: string): boolean {

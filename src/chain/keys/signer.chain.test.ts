@@ -1,12 +1,19 @@
 import { chmodSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { type Address, type Hex, maxUint256, serializeTransaction, toHex } from "viem";
+import { type Address, encodeFunctionData, type Hex, maxUint256, serializeTransaction, toHex } from "viem";
 import { afterAll, expect, onTestFinished, test, vi } from "vitest";
 
 import type { Call } from "../call.ts";
 import { approveCall, transferCall } from "../erc20.ts";
 import { devAccount } from "../local/dev-accounts.ts";
+import { V3_ABI } from "../uniswap/abi.ts";
+import {
+  addV2LiquidityCall,
+  addV3LiquidityCall,
+  removeV2LiquidityCall,
+  removeV3LiquidityCall,
+} from "../uniswap/liquidity.ts";
 import { swapCall, type SwapOrder } from "../uniswap/swaps.ts";
 import { readKeyFile, writeKeyFile } from "./key-file.ts";
 import { DECODED_METHODS, type Policy } from "./policy.ts";
@@ -82,6 +89,44 @@ test.each<[string, object]>([
 ])("the policy refuses case %#: %s", async (message, fields) => {
   await expect(signerOf().sign(unsigned(fields))).rejects.toThrow(message);
 });
+
+test.each([addV2LiquidityCall, removeV2LiquidityCall, addV3LiquidityCall, removeV3LiquidityCall])(
+  "the policy decodes %o",
+  async (build) => {
+    const position = {
+      token0: A,
+      token1: B,
+      fee: 500,
+      tickLower: 0,
+      tickUpper: 10,
+      tokenId: 1n,
+      liquidity: 1n,
+      shares: 1n,
+    };
+    const terms = {
+      amount0: 1n,
+      amount1: 0n,
+      amount0Min: 0xfffffn,
+      amount1Min: 0n,
+      recipient: account.address,
+      deadline: 1n,
+    };
+    const call = (fields = {}): Call =>
+      build({ v2Router: ROUTER, v3Positions: ROUTER }, { ...position, ...terms, ...fields });
+    const refusal = (fields: object): Promise<string> =>
+      signerOf()
+        .sign(unsigned(fields))
+        .then(() => "none", String);
+    const isDeposit = build.name.startsWith("add");
+    expect(await refusal(call())).toBe("none");
+    expect(await refusal(call({ recipient: FRIEND }))).toContain("must stay with the account");
+    expect(await refusal({ to: ROUTER, data: call().data?.replace("fffff", "00000") })).toContain("a least amount");
+    expect(await refusal(call({ amount0: 101n }))).toContain(isDeposit ? "101 A in 24 hours" : "none");
+    expect(await refusal(call({ amount1: 1n }))).toContain(isDeposit ? "1 B in 24 hours" : "none");
+    const data = encodeFunctionData({ abi: V3_ABI, functionName: "multicall", args: [[call().data ?? "0x"]] });
+    expect(await refusal({ to: ROUTER, data })).toContain("a multicall may hold only");
+  },
+);
 
 test("the daily amount counts each nonce once, survives a restart, and is free again after 24 hours", async () => {
   const path = join(folder, "spending.db");

@@ -18,6 +18,8 @@ export interface UniswapContracts {
 /** The parts of V2's factory, pair and router that we use. */
 export const V2_ABI = parseAbi([
   "function getPair(address, address) view returns (address)",
+  "function token0() view returns (address)",
+  "function token1() view returns (address)",
   "function getReserves() view returns (uint112, uint112, uint32)",
   "function getAmountsOut(uint256 amountIn, address[] path) view returns (uint256[])",
   "function getAmountsIn(uint256 amountOut, address[] path) view returns (uint256[])",
@@ -46,6 +48,9 @@ export const V3_ABI = parseAbi([
   "function mint((address token0, address token1, uint24 fee, int24 tickLower, int24 tickUpper, uint256 amount0, uint256 amount1, uint256 amount0Min, uint256 amount1Min, address recipient, uint256 deadline))",
   "function decreaseLiquidity((uint256 tokenId, uint128 liquidity, uint256 amount0Min, uint256 amount1Min, uint256 deadline))",
   "function collect((uint256 tokenId, address recipient, uint128 amount0Max, uint128 amount1Max))",
+  "function balanceOf(address owner) view returns (uint256)",
+  "function tokenOfOwnerByIndex(address owner, uint256 index) view returns (uint256)",
+  "function positions(uint256 tokenId) view returns ((uint96 nonce, address operator, address token0, address token1, uint24 fee, int24 tickLower, int24 tickUpper, uint128 liquidity))",
   "function multicall(bytes[] calls)",
   "event Burn(address indexed owner, int24 indexed tickLower, int24 indexed tickUpper, uint128 liquidity, uint256 amount0, uint256 amount1)",
   "event Collect(address indexed owner, address recipient, int24 indexed tickLower, int24 indexed tickUpper, uint128 amount0, uint128 amount1)",

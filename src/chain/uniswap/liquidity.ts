@@ -23,7 +23,7 @@ type Tokens = Pick<V2Pool, "token0" | "token1">;
 
 /** Deposits up to the given amounts for shares, and creates the pair if need be. */
 export function addV2LiquidityCall(
-  { v2Router }: UniswapContracts,
+  { v2Router }: Pick<UniswapContracts, "v2Router">,
   terms: Tokens & TokenAmounts & LiquidityTerms,
 ): Call {
   const { token0, token1, amount0, amount1, amount0Min, amount1Min, recipient, deadline } = checked(terms);
@@ -33,7 +33,7 @@ export function addV2LiquidityCall(
 
 /** Redeems shares. They are an ERC-20 token at the pair's address, and the router needs an allowance for them. */
 export function removeV2LiquidityCall(
-  { v2Router }: UniswapContracts,
+  { v2Router }: Pick<UniswapContracts, "v2Router">,
   terms: Tokens & LiquidityTerms & { readonly shares: bigint },
 ): Call {
   const { token0, token1, shares, amount0Min, amount1Min, recipient, deadline } = checked(terms);
@@ -43,14 +43,17 @@ export function removeV2LiquidityCall(
 
 /** Opens a position with up to the given amounts. `positionsOf` finds it in the receipt. */
 export function addV3LiquidityCall(
-  { v3Positions }: UniswapContracts,
+  { v3Positions }: Pick<UniswapContracts, "v3Positions">,
   terms: Tokens & Pick<V3Pool, "fee"> & TickRange & TokenAmounts & LiquidityTerms,
 ): Call {
   return { to: v3Positions, data: encodeFunctionData({ abi: V3_ABI, functionName: "mint", args: [checked(terms)] }) };
 }
 
 /** Withdraws liquidity from a position, along with all the fees that it has earned. */
-export function removeV3LiquidityCall({ v3Positions }: UniswapContracts, terms: V3Position & LiquidityTerms): Call {
+export function removeV3LiquidityCall(
+  { v3Positions }: Pick<UniswapContracts, "v3Positions">,
+  terms: V3Position & LiquidityTerms,
+): Call {
   const everything = { ...terms, amount0Max: maxUint128, amount1Max: maxUint128 };
   const calls = [
     encodeFunctionData({ abi: V3_ABI, functionName: "decreaseLiquidity", args: [checked(terms)] }),

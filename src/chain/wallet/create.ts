@@ -36,7 +36,7 @@ export function createWallet(folder: string): Address {
 export async function createLocalWallet(
   folder: string,
   chain: Pick<LocalChain, "url" | "chainId" | "client">,
-  { tokens, uniswap }: LocalMarket,
+  { tokens, uniswap, pools }: LocalMarket,
 ): Promise<void> {
   const file = join(folder, SETTINGS_FILE);
   if (existsSync(join(folder, KEY_FILE)) || (existsSync(file) && readSettings(folder).devAccount === undefined))
@@ -49,6 +49,12 @@ export async function createLocalWallet(
   const listed: Record<string, object> = {};
   for (const [symbol, { address, decimals }] of Object.entries(tokens))
     listed[symbol] = { decimals, ...(await pinned(address, "transfer", "approve")) };
+  const perDay: Record<string, number> = { ETH: 100, WETH: 400, USDC: 1_000_000, WBTC: 10 };
+  for (const { pair, address } of pools.filter(({ version }) => version === 2)) {
+    const shares = pair.replace("/", "_");
+    listed[shares] = { decimals: 18, ...(await pinned(address, "approve")) };
+    perDay[shares] = 1;
+  }
   const settings = {
     chainId: chain.chainId,
     endpoints: [chain.url],
@@ -59,12 +65,19 @@ export async function createLocalWallet(
     tokens: listed,
     contracts: {
       v2Factory: await pinned(uniswap.v2Factory),
-      v2Router: await pinned(uniswap.v2Router, "swapExactTokensForTokens", "swapTokensForExactTokens"),
+      v2Router: await pinned(
+        uniswap.v2Router,
+        "swapExactTokensForTokens",
+        "swapTokensForExactTokens",
+        "addLiquidity",
+        "removeLiquidity",
+      ),
       v3Factory: await pinned(uniswap.v3Factory),
       v3Router: await pinned(uniswap.v3Router, "exactInput", "exactOutput"),
+      v3Positions: await pinned(uniswap.v3Positions, "mint", "multicall", "decreaseLiquidity", "collect"),
     },
     receivers: [devAccount(3).address],
-    perDay: { ETH: 100, WETH: 400, USDC: 1_000_000, WBTC: 10 },
+    perDay,
   };
   mkdirSync(folder, { recursive: true, mode: 0o700 });
   for (const name of readdirSync(folder)) if (/\.db(-wal|-shm)?$/.test(name)) rmSync(join(folder, name));

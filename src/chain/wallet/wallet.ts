@@ -1,3 +1,4 @@
+import { randomUUID } from "node:crypto";
 import { join, resolve } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { type Address, encodeFunctionData, erc20Abi, type Hash } from "viem";
@@ -75,6 +76,18 @@ export class Wallet {
     // Tried twice, because a pending swap that fails leaves its allowance behind.
     const results = await this.sender.preview([call, call]);
     return results.every(({ isSuccess }) => isSuccess) ? [call] : [approveCall(token, spender, 0n), call];
+  }
+
+  /** Revokes what the pending transactions will leave of these allowances. @returns the ids of the requests */
+  async revoke(tokens: readonly Token[], spender: Address): Promise<string[]> {
+    const ids = [];
+    for (const token of tokens) {
+      if ((await this.allowance(token, spender)) === 0n) continue;
+      const id = randomUUID();
+      await this.sender.submit({ id, calls: [approveCall(token, spender, 0n)] });
+      ids.push(id);
+    }
+    return ids;
   }
 
   /** Goes by balances, not by what the token returns: the receiver must get the whole amount, at no further cost. */

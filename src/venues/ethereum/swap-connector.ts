@@ -1,6 +1,4 @@
-import { randomUUID } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import { approveCall } from "../../chain/erc20.ts";
 import type { WalletSettings } from "../../chain/wallet/settings.ts";
 import { databasePath, POLL_MS, Wallet } from "../../chain/wallet/wallet.ts";
 import { assert } from "../../core/assert.ts";
@@ -185,10 +183,7 @@ export class SwapConnector implements Connector {
   /** A purchase leaves its unused slippage approved, and a failed swap its whole amount. */
   async #revokeAllowances(): Promise<void> {
     const { wallet } = this.#account;
-    for (const { base, quote, router } of this.#traded)
-      for (const token of [base, quote])
-        if ((await wallet.allowance(token, router)) > 0n)
-          await wallet.sender.submit({ id: randomUUID(), calls: [approveCall(token, router, 0n)] });
+    for (const { base, quote, router } of this.#traded) await wallet.revoke([base, quote], router);
   }
 
   #notify(text: string): void {
