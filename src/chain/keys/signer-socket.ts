@@ -2,7 +2,7 @@ import { once } from "node:events";
 import { lstatSync, rmSync } from "node:fs";
 import { createServer, type IncomingMessage, request } from "node:http";
 import { text } from "node:stream/consumers";
-import { getAddress, type Hex, keccak256 } from "viem";
+import { getAddress, type Hex, keccak256, recoverTransactionAddress, type TransactionSerialized } from "viem";
 
 import { UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
@@ -49,9 +49,16 @@ export async function serveSigner(signer: Signer, path: string, log: (text: stri
   return () => server.close().closeAllConnections();
 }
 
-/** A signer in another process, which may be restarted at any time. */
+/** A signer in another process, which may be restarted at any time with the same key. */
 export async function connectSigner(path: string): Promise<Signer> {
-  return { address: getAddress(await ask(path)), sign: (unsigned) => ask(path, unsigned), close: () => undefined };
+  const address = getAddress(await ask(path));
+  const sign = async (unsigned: Hex): Promise<Hex> => {
+    const serializedTransaction = (await ask(path, unsigned)) as TransactionSerialized;
+    const found = await recoverTransactionAddress({ serializedTransaction });
+    if (found === address) return serializedTransaction;
+    throw new TransactionRefused(`the signer at ${path} has changed its key: expected ${address}, found ${found}`);
+  };
+  return { address, sign, close: () => undefined };
 }
 
 async function ask(socketPath: string, body?: Hex): Promise<Hex> {

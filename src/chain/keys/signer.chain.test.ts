@@ -149,6 +149,11 @@ test("a signer behind a socket signs and refuses alike", async () => {
   await expect(remote.sign("0xzz")).rejects.toThrow("the signer refuses");
   stop();
   await expect(remote.sign("0x")).rejects.toThrow("no signer answers");
+  const other = new PolicySigner({ account: devAccount(2), policy, path: ":memory:" });
+  onTestFinished(await serveSigner(other, path, () => undefined));
+  await expect(remote.sign(unsigned({ to: FRIEND }))).rejects.toThrow(
+    `expected ${account.address}, found ${other.address}`,
+  );
 });
 
 const KEY = "0x7a28b5ba57c53603b0b07b56bba752f7784bf506fa95edc395f5cf6c7514fe9d";

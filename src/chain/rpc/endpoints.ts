@@ -52,16 +52,15 @@ export class Endpoints {
         this.#all.filter((endpoint) => !due.includes(endpoint) && isDue(endpoint, Number.MAX_VALUE)),
       );
     if (heads.length === 0) throw this.#failure("no endpoint is usable");
-    const { number, hash } = heads[0].value;
-    if (heads.every(({ value }) => value.hash === hash)) return heads[0].value;
-    return this.header(number);
+    const lowest = heads[0].value;
+    return heads.every(({ value }) => headerText(value) === headerText(lowest)) ? lowest : this.header(lowest.number);
   }
 
   /** The block that most endpoints have at a height. The others may be on a short fork, so they are only suspended. */
   async header(blockNumber: bigint): Promise<Header> {
     const what = `block ${blockNumber}`;
     const answers = await this.each(what, (client) => client.getBlock({ blockNumber }));
-    return this.#majority(what, answers, ({ hash }) => hash, SUSPENSION_MS);
+    return this.#majority(what, answers, headerText, SUSPENSION_MS);
   }
 
   /** Asks all usable endpoints. At least one has answered. */
@@ -157,4 +156,9 @@ export class Endpoints {
       `${what}: ${[...failures, ...Array.from(this.#faults.values(), ({ text }) => text)].join("; ")}`,
     );
   }
+}
+
+/** The hash alone would not do: nothing checks that the other fields belong to it, and fees and deadlines follow from them. */
+function headerText({ number, hash, parentHash, timestamp, baseFeePerGas }: Header): string {
+  return [number, hash, parentHash, timestamp, baseFeePerGas].join(" ");
 }

@@ -9,6 +9,11 @@ export interface FeeSettings {
   readonly feeCapWeiMax: bigint;
 }
 
+/** The settings for anything but a cancel, which must be able to outbid it within the limit. */
+export function withRoomToCancel({ tipWei, feeCapWeiMax }: FeeSettings): FeeSettings {
+  return { tipWei, feeCapWeiMax: ((feeCapWeiMax - 1n) * 8n) / 9n };
+}
+
 /** Twice the base fee outlasts five full blocks. @returns undefined if the base fee is above the limit */
 export function firstFees(baseFee: bigint, settings: FeeSettings): Fees | undefined {
   return capped(baseFee, { maxFeePerGas: baseFee + settings.tipWei, maxPriorityFeePerGas: settings.tipWei }, settings);

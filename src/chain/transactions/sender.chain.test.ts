@@ -75,11 +75,33 @@ test("a stuck transaction is replaced with 12.5 % more, up to the fee limit", as
   }
   expect(sender.pending[0].attempts).toMatchObject([
     {},
-    { maxFeePerGas: parseGwei("20"), maxPriorityFeePerGas: 1_125_000_001n },
+    { maxFeePerGas: 17_777_777_776n, maxPriorityFeePerGas: 1_125_000_001n },
   ]);
   expect(logs).toContain("nonce 0 is stuck: a replacement would exceed feeGweiMax of 20");
   await expect(sender.submit(pay("b"))).rejects.toThrow("exceed feeGweiMax");
   await mine(6);
+  await mine();
+  expect(sender.status("a")).toMatchObject({ result: "succeeded" });
+});
+
+test("a transaction that is stuck at the fee limit can still be canceled", async () => {
+  const { sender, chain, mine } = await setUp({ feeGweiMax: 20 });
+  await sender.submit(pay("a"));
+  await chain.control.setNextBlockBaseFeePerGas({ baseFeePerGas: parseGwei("40") });
+  await mine(3);
+  await sender.cancel(["a"]);
+  await mine(8);
+  await mine();
+  expect(sender.status("a")).toMatchObject({ result: "canceled" });
+});
+
+test("a dropped transaction is sent again if the account cannot afford to replace it", async () => {
+  const { sender, chain, mine, drop } = await setUp();
+  await sender.submit(pay("a"));
+  const [{ gas, attempts }] = sender.pending;
+  await drop();
+  await chain.control.setBalance({ address: OWNER.address, value: gas * attempts[0].maxFeePerGas + 1n });
+  await mine(3);
   await mine();
   expect(sender.status("a")).toMatchObject({ result: "succeeded" });
 });

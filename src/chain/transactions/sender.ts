@@ -4,7 +4,7 @@ import type { Call } from "../call.ts";
 import { amountText, ETHER, type Token } from "../erc20.ts";
 import { TransactionRefused } from "../errors.ts";
 import type { Signer } from "../keys/signer.ts";
-import { type Fees, type FeeSettings, firstFees, replacementFees } from "./fees.ts";
+import { type Fees, type FeeSettings, firstFees, replacementFees, withRoomToCancel } from "./fees.ts";
 import type { Attempt, Outcome, Slot } from "./journal.ts";
 import {
   checkBySimulation,
@@ -215,13 +215,23 @@ export class TransactionSender {
     );
     for (const [index, slot] of pending.entries()) {
       if (!isDue(slot)) continue;
-      const fees = replacementFees(view.head.baseFeePerGas ?? 0n, lastAttempt(slot), this.#options);
+      // A call that would revert by now, such as a swap past its deadline, is cheaper to cancel.
+      const isCanceling = slot.isCanceling === true || !results[index].isSuccess;
+      const settings = isCanceling ? this.#options : withRoomToCancel(this.#options);
+      const fees = replacementFees(view.head.baseFeePerGas ?? 0n, lastAttempt(slot), settings);
       if (fees === undefined) {
         log(`nonce ${slot.nonce} is stuck: a replacement would exceed feeGweiMax of ${formatGwei(feeCapWeiMax)}`);
         continue;
       }
-      // A call that would revert by now, such as a swap past its deadline, is cheaper to cancel.
-      const attempt = await this.#sign(results[index].isSuccess ? slot : { ...slot, isCanceling: true }, fees, view);
+      // Only the last attempt is sent again, so it must be one that nodes accept.
+      const costWei = isCanceling
+        ? TRANSFER_GAS * fees.maxFeePerGas
+        : (slot.call.value ?? 0n) + slot.gas * fees.maxFeePerGas;
+      if (costWei > view.balanceWei) {
+        log(`nonce ${slot.nonce} is stuck: the account has too little ether for a replacement`);
+        continue;
+      }
+      const attempt = await this.#sign({ ...slot, isCanceling }, fees, view);
       journal.update([slot], ({ attempts }) => ({
         attempts: [...attempts, attempt],
         ...(attempt.isCancel && { isCanceling: true }),
@@ -264,10 +274,10 @@ export class TransactionSender {
 
   #firstFees({ head }: AccountView): Fees {
     const baseFee = head.baseFeePerGas ?? 0n;
-    const fees = firstFees(baseFee, this.#options);
+    const fees = firstFees(baseFee, withRoomToCancel(this.#options));
     if (fees !== undefined) return fees;
     throw new TransactionRefused(
-      `the base fee of ${formatGwei(baseFee)} gwei and the tip exceed feeGweiMax of ${formatGwei(this.#options.feeCapWeiMax)}`,
+      `the base fee of ${formatGwei(baseFee)} gwei, the tip and 12.5 % for a cancel exceed feeGweiMax of ${formatGwei(this.#options.feeCapWeiMax)}`,
     );
   }
 

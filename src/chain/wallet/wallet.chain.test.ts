@@ -74,6 +74,7 @@ describe("connecting", () => {
         forward(request.params?.[0] === "latest" ? { ...request, params: ["0x3", false] } : request),
     ],
     ["about block 10", forging("eth_getBlockByNumber", /"hash":"\w+"/, `"hash":"${zeroHash}"`)],
+    ["others about block 10", forging("eth_getBlockByNumber", /"baseFeePerGas":"0x/, "$&f")],
     ["about the code of ODD", forging("eth_getCode", /0x/, "0x00")],
     ["about the account's nonce", forging("eth_getTransactionCount", /0x0/, "0x5")],
     ["about the simulation", forging("eth_simulateV1", /"status":"0x1"/, '"status":"0x0"')],
