@@ -73,7 +73,7 @@ export default defineConfig(({ mode }) => ({
     testTimeout: mode === "soak" ? SOAK_TIMEOUT_MS : UNIT_TIMEOUT_MS,
     hookTimeout: UNIT_TIMEOUT_MS,
     // Real processes have real leases, which a stalled machine lets expire. The report marks a retry; the soak has none.
-    retry: mode === "slow" || mode === "browser" ? 1 : 0,
+    retry: ["slow", "browser", "fleet", "chain", "package"].includes(mode) ? 1 : 0,
     // Files share a worker, its modules and what V8 has compiled of them: nothing of ours is kept in a module's state.
     isolate: false,
     // Node loads the sources itself, as in production. Vite's runner turns each import into a getter, which slows hot
