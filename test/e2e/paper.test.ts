@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { readFileSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
 import { createServer } from "node:net";
 import type { AddressInfo } from "node:net";
 
@@ -73,6 +73,8 @@ test("a paper desk's dashboard shows its orders, and its kill switch is latched 
 });
 
 test("one command trades; a desk that dies is started again; Ctrl-C cancels everything and ends all processes", async () => {
+  // A retry must begin with the first epoch too.
+  rmSync(place.file("desks"), { recursive: true, force: true });
   const paper = await start(1);
   const [, url] = await paper.finds(/alpha: metrics at (\S+)/);
   expect(await (await fetch(url)).text()).toContain('tradeswarm_working_orders{desk="alpha"');
@@ -85,6 +87,10 @@ test("one command trades; a desk that dies is started again; Ctrl-C cancels ever
   process.kill(beat().pid, "SIGKILL");
   await paper.waitForLog("alpha was ended by SIGKILL; it is started again");
   await paper.waitForLog("alpha: alpha trades, epoch 2");
+  // An order that was journaled but not yet sent at the kill stays unknown for longer than Ctrl-C waits.
+  await expect
+    .poll(() => place.json("status", "--desk", "desks/alpha"), { timeout: 60_000 })
+    .toMatchObject({ orders: { unknown: [] } });
   paper.child.kill("SIGINT");
   const { code, stdout, stderr } = await paper.ended;
   expect(code).toBe(130);
