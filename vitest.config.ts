@@ -26,11 +26,10 @@ const BROWSER = ["test/browser/*.test.ts"];
 const CHAIN = ["{src,test,bench,soak}/**/*.chain.test.ts"];
 // These need servers (Redis, NATS, an S3 store), validators or network namespaces.
 const FLEET = ["{src,test}/**/*.fleet.test.ts"];
-// Long by nature: real leases and timeouts, whole recordings, a whole study. CI and the soak run them.
+// Long by nature: real processes, leases and timeouts; whole scenarios, recordings and studies. CI and the soak run them.
 const SLOW = [
   "{src,test,bench,soak}/**/*.slow.test.ts",
-  "test/e2e/desk-{killed,line-cut,process}.test.ts",
-  "test/e2e/{paper,mcp,contest,dashboard,interrupt,inject,examples}.test.ts",
+  "test/{e2e,scenarios}/*.test.ts",
   "test/recordings/*.test.ts",
   "test/import/{binance-recordings,lobster-recording}.test.ts",
   "test/ops/prometheus.test.ts",
@@ -68,7 +67,11 @@ export default defineConfig(({ mode }) => ({
       ...(mode === "fleet" ? [] : FLEET),
       ...(mode === "browser" ? [] : BROWSER),
       ...(mode === "chain" || mode === "soak" ? [] : CHAIN),
-      ...({ soak: [...PACKAGE, ...MODEL], slow: [], package: [], model: [] }[mode] ?? [...SLOW, ...PACKAGE, ...MODEL]),
+      ...({ soak: [...PACKAGE, ...MODEL], slow: [], chain: [], fleet: [], package: [], model: [] }[mode] ?? [
+        ...SLOW,
+        ...PACKAGE,
+        ...MODEL,
+      ]),
     ],
     testTimeout: mode === "soak" ? SOAK_TIMEOUT_MS : UNIT_TIMEOUT_MS,
     hookTimeout: UNIT_TIMEOUT_MS,
