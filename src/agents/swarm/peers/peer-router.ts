@@ -41,15 +41,13 @@ export interface PeerRecipient {
 /** A resolved name of an agent or a group. */
 interface Address {
   readonly members: readonly string[];
-  /** Of a group: its members by their actor. */
-  readonly byActor: ReadonlyMap<number, readonly string[]> | undefined;
-  /** Of an agent: its actor. */
+  readonly byActor: ReadonlyMap<number, readonly string[]>;
+  /** Of an agent: its actor; undefined for a group. */
   readonly actor: number | undefined;
   /** Of an agent: the time up to which it has used its send budget. */
   spentUntilNs: Nanos;
 }
 
-const NO_MEMBERS: ReadonlyMap<number, readonly string[]> = new Map();
 const ENCODER = new TextEncoder();
 const BYTES_PER_MESSAGE = 1024;
 
@@ -128,19 +126,14 @@ export class PeerRouter {
       this.counts.drop(from, "expired", `${type} reached ${context.name} ${late} too late`);
       return;
     }
-    const address = this.#resolve(to);
-    if (address?.actor === context.self) this.#deliver(recipient, to, message);
-    const agents = address?.byActor?.get(context.self);
-    if (agents === undefined) return;
-    // An agent may change what it receives.
-    for (const agent of agents) this.#deliver(recipient, agent, agents.length > 1 ? structuredClone(message) : message);
-  }
-
-  #deliver(recipient: PeerRecipient, agent: string, message: PeerMessage): void {
-    const { from, type } = message;
-    if (agent === from) return;
-    if (recipient.deliverPeerMessage(agent, message)) this.counts.delivered++;
-    else this.counts.drop(from, "unhandled", `${agent} has no onPeerMessage for ${type}`);
+    const agents = this.#resolve(to)?.byActor.get(context.self) ?? [];
+    for (const agent of agents) {
+      if (agent === from) continue;
+      // An agent may change what it receives.
+      if (recipient.deliverPeerMessage(agent, agents.length > 1 ? structuredClone(message) : message))
+        this.counts.delivered++;
+      else this.counts.drop(from, "unhandled", `${agent} has no onPeerMessage for ${type}`);
+    }
   }
 
   #send(context: ActorContext, message: PeerMessage, skippedActor: number | undefined): void {
@@ -157,11 +150,7 @@ export class PeerRouter {
     if (typeof composed === "string") return this.counts.drop(from, "unreadable", `${type}: ${composed}`);
     const weight = Math.ceil(context.words[(composed << 4) + StructuredWord.bytes] / BYTES_PER_MESSAGE);
     let copies = 0;
-    if (address.actor !== undefined && address.actor !== skippedActor && address !== sender) {
-      context.send(address.actor, composed);
-      copies++;
-    }
-    for (const [actor, agents] of address.byActor ?? NO_MEMBERS) {
+    for (const [actor, agents] of address.byActor) {
       if (actor === skippedActor || (agents.length === 1 && agents[0] === from)) continue;
       context.send(actor, composed);
       copies++;
@@ -212,8 +201,7 @@ export class PeerRouter {
     if (members.length === 0) return undefined;
     const actorOf = (agent: string): number => this.#actors.actorOf(this.#directory.hostOf(agent) ?? agent);
     const actor = members[0] === name ? actorOf(name) : undefined;
-    const byActor = actor === undefined ? Map.groupBy(members, actorOf) : undefined;
-    const address = { members, byActor, actor, spentUntilNs: -Infinity };
+    const address = { members, byActor: Map.groupBy(members, actorOf), actor, spentUntilNs: -Infinity };
     this.#addresses.set(name, address);
     return address;
   }
