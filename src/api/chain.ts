@@ -10,6 +10,7 @@ export { planArbitrage } from "../chain/cross-chain/arbitrage.ts";
 export type { ArbitrageLimits, ArbitragePlan, ChainMarket } from "../chain/cross-chain/arbitrage.ts";
 export { createSwapSecret, SwapParty } from "../chain/cross-chain/swap-party.ts";
 export type { SwapChain, SwapLeg, SwapPartyOptions, SwapTerms } from "../chain/cross-chain/swap-party.ts";
+export { swapChainOf } from "../chain/cross-chain/wallet-chain.ts";
 export { installContractPackages } from "../chain/local/contract-packages.ts";
 export { createPool, deployUniswap, testTokenCall } from "../chain/local/deploy-uniswap.ts";
 export { devAccount } from "../chain/local/dev-accounts.ts";

@@ -11,6 +11,7 @@ import {
   type PublicClient,
   sha256,
   toHex,
+  zeroHash,
 } from "viem";
 
 import { UserError } from "../../core/errors.ts";
@@ -52,7 +53,18 @@ export interface SwapChain {
   readonly chainId: number;
   readonly client: Pick<PublicClient, "readContract" | "getCode">;
   /** Sends calls in order. A request is repeated under the same id at each poll, until the chain shows its effect. */
-  readonly submit: (request: { readonly id: string; readonly calls: readonly Call[] }) => Promise<unknown>;
+  readonly submit: (request: {
+    readonly id: string;
+    readonly calls: readonly Call[];
+    /** What the calls add to the party's balance of a token. Negative for a lock. */
+    readonly change: { readonly token: Address; readonly amount: bigint };
+  }) => Promise<unknown>;
+  /** Throws if `submit` would never send these calls. A party must not lock unless it can claim and refund. */
+  readonly check?: (needs: {
+    readonly account: Address;
+    readonly token: Address;
+    readonly calls: readonly Call[];
+  }) => void;
 }
 
 export interface SwapPartyOptions {
@@ -101,6 +113,10 @@ export class SwapParty {
           `${leg.contract} on chain ${leg.chainId}: expected HashTimeLock in a final block, found ${code === undefined ? "no" : "other"} code`,
         );
       }
+      const isOwn = leg === options.terms[options.role];
+      const moves: SwapMove[] = isOwn ? ["lock", "refund"] : ["claim"];
+      const calls = moves.flatMap((move) => lockCalls(move, { ...leg, hashlock, secret: zeroHash }));
+      party.chainOf(leg).check?.({ account: isOwn ? leg.sender : leg.receiver, token: leg.token, calls });
     }
     return party;
   }
@@ -129,6 +145,7 @@ export class SwapParty {
       await this.chainOf(leg).submit({
         id: `${move}-${terms.hashlock}`,
         calls: lockCalls(move, { ...leg, hashlock: terms.hashlock, secret }),
+        change: { token: leg.token, amount: move === "lock" ? -leg.amount : leg.amount },
       });
     }
     return { moves, outcome };
