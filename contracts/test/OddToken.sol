@@ -13,7 +13,8 @@ contract OddToken is TestToken {
         NoDecimals,
         Bytes32Symbol, // like MKR
         Paused,
-        Rebases // reported balances grow with each block
+        Rebases, // reported balances grow with each block
+        HasShares // like stETH, whose balances stand still between two reports of its oracle
     }
 
     Quirk public quirk;
@@ -57,6 +58,11 @@ contract OddToken is TestToken {
     function balanceOf(address account) public view override returns (uint256 balance) {
         balance = super.balanceOf(account);
         if (quirk == Quirk.Rebases) balance += (balance * block.number) / 1e6;
+    }
+
+    function sharesOf(address account) external view returns (uint256) {
+        require(quirk == Quirk.HasShares);
+        return super.balanceOf(account);
     }
 
     function decimals() public view override returns (uint8) {

@@ -1,4 +1,5 @@
-import { rmSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { erc20Abi, parseEther, parseUnits } from "viem";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { deployMarket } from "../../src/chain/local/deploy-market.ts";
@@ -6,7 +7,7 @@ import { testTokenCall } from "../../src/chain/local/deploy-uniswap.ts";
 import { LocalChain } from "../../src/chain/local/local-chain.ts";
 import { swapCall } from "../../src/chain/uniswap/swaps.ts";
 import { createLocalWallet } from "../../src/chain/wallet/create.ts";
-import { walletFolder } from "../../src/chain/wallet/settings.ts";
+import { SETTINGS_FILE, walletFolder } from "../../src/chain/wallet/settings.ts";
 import { summarizeDesk } from "../../src/runs/summary/desk-summary.ts";
 import { cancelAtExchange } from "../../src/server/connectors/cancel-at-exchange.ts";
 import { exchangeContactOf } from "../../src/server/desk/venue-contact.ts";
@@ -18,7 +19,14 @@ import { parseScenario } from "../../src/world/scenario/parse.ts";
 /** One WETH. */
 const BUY = { side: "buy", qtyLots: 10_000, orderType: "market" } as const;
 
-async function setUp(exchange: string, base = "symbol: ETHUSD, base: WETH, referencePrice: 2500") {
+const ETHUSD = "symbol: ETHUSD, base: WETH, referencePrice: 2500";
+
+function editWallet(edit: (text: string) => string): void {
+  const file = join(walletFolder("local"), SETTINGS_FILE);
+  writeFileSync(file, edit(readFileSync(file, "utf8")));
+}
+
+async function setUp(exchange: string, base = ETHUSD, limit = "grossExposureMax, value: 6000") {
   const rig = new LiveDesk(`
 version: 1
 name: pool
@@ -30,7 +38,7 @@ venues:
     instruments: [{ ${base}, quote: USDC, tick: 0.01, lot: 0.0001 }]
 agents: [{ name: trader, file: agent.ts, desk: alpha, timeout: 1m }]
 desks:
-  - { name: alpha, reconcileEvery: 1s, cash: { USDC: 1 }, limits: [{ scope: portfolio, limit: grossExposureMax, value: 6000 }] }
+  - { name: alpha, reconcileEvery: 1s, cash: { USDC: 1 }, limits: [{ scope: portfolio, limit: ${limit} }] }
 `);
   vi.stubEnv("TRADESWARM_KEY_FILE", rig.folder.file("keys"));
   const chain = await LocalChain.start();
@@ -226,4 +234,24 @@ test("a pending swap is canceled from outside the desk, and its order ends when 
   const booked = await gas(2508);
   const { equity, scopes } = rig.desk.path.risk.desk;
   await eventually(() => expect(equity.drawdown(scopes.portfolio.number)).toBeCloseTo(booked, 0));
+});
+
+test("gas alone trips the loss limit", async () => {
+  const { rig, chain, pooled, gas } = await setUp("uniswap-v2", ETHUSD, "drawdownMax, value: 0.05");
+  // One lot loses less than 0.002 USDC to the pool.
+  rig.wanted.push({ ...BUY, qtyLots: 1 });
+  await pooled(2);
+  await chain.mine();
+  await gas(2508);
+  await rig.ready();
+  rig.wanted.push({ ...BUY, qtyLots: 2 });
+  await eventually(() => expect(rig.statuses.at(-1)).toBe("denied drawdown"));
+});
+
+test("a desk does not start without WETH to value its gas", async () => {
+  const { rig } = await setUp("uniswap-v2");
+  await rig.stop();
+  editWallet((text) => text.replaceAll("WETH", "OTHER"));
+  rig.scenario = rig.scenario.replace("WETH", "OTHER");
+  await expect(rig.start()).rejects.toThrow("POOL: gas cannot be valued in USDC");
 });

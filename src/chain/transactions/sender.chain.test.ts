@@ -139,3 +139,17 @@ test("another program's transaction displaces ours, and the gap that a dropped o
     { result: "succeeded" },
   ]);
 });
+
+test("empty transfers are simulated too: a gap's filler is refused if it would revert, and a cancel is reported", async () => {
+  const { sender, chain, drop, logs } = await setUp();
+  await chain.execute({ to: RECEIVER }, OWNER);
+  await sender.submit(pay("a"));
+  await drop();
+  await chain.reorganise(1);
+  // PUSH0 PUSH0 REVERT
+  await chain.control.setCode({ address: OWNER.address, bytecode: "0x5f5ffd" });
+  await chain.mine();
+  await sender.cancel(["a"]);
+  expect(logs.join("\n")).toMatch(/nonce 0 is waiting: .* would revert.*\nthe cancel of nonce 1 will revert/);
+  expect(sender.pending).toMatchObject([{ id: "a", attempts: [{}, { isCancel: true }] }]);
+});

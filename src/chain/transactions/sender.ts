@@ -81,7 +81,8 @@ export class TransactionSender {
         throw new TransactionRefused(`the id ${request.id} belongs to a different transaction`);
       // A second round is needed only if another process took the nonces meanwhile.
       while (journal.of(request.id).length === 0) {
-        const slots = await this.#prepare(request, view);
+        const firstNonce = Math.max(view.nonce, journal.nextNonce);
+        const slots = await this.#prepare(request, view, { firstNonce, pending: this.pending });
         if (journal.add(slots)) await this.#broadcast(slots);
       }
     });
@@ -128,10 +129,13 @@ export class TransactionSender {
     return result;
   }
 
-  async #prepare({ id, calls, changes = [] }: TransactionRequest, view: AccountView): Promise<Slot[]> {
-    const { address, tokens, journal } = this.#options;
-    const firstNonce = Math.max(view.nonce, journal.nextNonce);
-    const { pending } = this;
+  /** Simulates and signs a request behind the `pending` slots. */
+  async #prepare(
+    { id, calls, changes = [] }: TransactionRequest,
+    view: AccountView,
+    { firstNonce, pending }: { readonly firstNonce: number; readonly pending: readonly Slot[] },
+  ): Promise<Slot[]> {
+    const { address, tokens } = this.#options;
     if (calls.length === 0) throw new TransactionRefused("expected at least one call");
     if (pending.length + calls.length > PENDING_MAX)
       throw new TransactionRefused(`at most ${PENDING_MAX} transactions may be pending, and ${pending.length} are`);
@@ -142,7 +146,7 @@ export class TransactionSender {
       .filter((token) => !changes.some((change) => change.token.address === token.address && change.holder === address))
       .map((token) => ({ token, holder: address, least: 0n }));
     const gas = await checkBySimulation(this.#contextOf(view), {
-      pending: this.#pendingCalls(),
+      pending: pending.map((slot) => this.#callOf(slot)),
       calls,
       changes: [...changes, ...untouched],
     });
@@ -174,12 +178,10 @@ export class TransactionSender {
 
   async #push(view: AccountView): Promise<void> {
     // What is already signed goes out even if nothing new can be.
-    try {
-      await this.#fillGaps(view);
-      await this.#replaceStuck(view);
-    } catch (error) {
+    const report = (error: unknown): void =>
       this.#options.log(`nonce ${view.nonce} is waiting: ${(error as Error).message}`);
-    }
+    await this.#fillGaps(view).catch(report);
+    await this.#replaceStuck(view).catch(report);
     // A pool drops transactions silently, and sending the same bytes again is harmless.
     await this.#broadcast(this.pending);
     this.#pushedAt = view;
@@ -188,31 +190,23 @@ export class TransactionSender {
   /** A gap opens when a reorganisation drops another program's transaction ahead of ours. */
   async #fillGaps(view: AccountView): Promise<void> {
     const { journal, address } = this.#options;
-    const end = this.pending.at(0)?.nonce ?? 0;
-    for (let nonce = view.nonce; nonce < Math.min(end, view.nonce + PENDING_MAX); nonce++) {
-      const slot: Slot = {
-        id: `gap ${nonce}`,
-        nonce,
-        call: { to: address },
-        gas: TRANSFER_GAS,
-        unusedAt: view.finalNumber,
-        attempts: [],
-      };
-      journal.add([{ ...slot, attempts: [await this.#sign(slot, this.#firstFees(view), view)] }]);
+    const end = Math.min(this.pending.at(-1)?.nonce ?? 0, view.nonce + PENDING_MAX);
+    for (let nonce = view.nonce; nonce < end; nonce++) {
+      if (journal.at(nonce) !== undefined) continue;
+      const request = { id: `gap ${nonce}`, calls: [{ to: address }] };
+      const pending = this.pending.filter((slot) => slot.nonce < nonce);
+      journal.add(await this.#prepare(request, view, { firstNonce: nonce, pending }));
     }
   }
 
   async #replaceStuck(view: AccountView): Promise<void> {
-    const { journal, log, feeCapWeiMax } = this.#options;
+    const { address, journal, log, feeCapWeiMax } = this.#options;
     const { pending } = this;
     const isDue = (slot: Slot): boolean =>
       view.head.number - lastAttempt(slot).signedAt >= STUCK_BLOCKS ||
       (slot.isCanceling === true && !lastAttempt(slot).isCancel);
     if (!pending.some(isDue)) return;
-    const results = await simulate(
-      this.#contextOf(view),
-      pending.map((slot) => this.#callOf(slot)),
-    );
+    const results = await simulate(this.#contextOf(view), [...this.#pendingCalls(), { to: address }]);
     for (const [index, slot] of pending.entries()) {
       if (!isDue(slot)) continue;
       // A call that would revert by now, such as a swap past its deadline, is cheaper to cancel.
@@ -231,6 +225,8 @@ export class TransactionSender {
         log(`nonce ${slot.nonce} is stuck: the account has too little ether for a replacement`);
         continue;
       }
+      if (isCanceling && !results[pending.length].isSuccess)
+        log(`the cancel of nonce ${slot.nonce} will revert in the account's own code, but it still takes the nonce`);
       const attempt = await this.#sign({ ...slot, isCanceling }, fees, view);
       journal.update([slot], ({ attempts }) => ({
         attempts: [...attempts, attempt],

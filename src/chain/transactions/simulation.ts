@@ -12,6 +12,7 @@ const TOKEN_ERRORS = parseAbi([
   "error ERC20InsufficientAllowance(address spender, uint256 allowance, uint256 needed)",
 ]);
 const REASON_CHARS_MAX = 200;
+const DAY_SECONDS = 86_400n;
 
 /** The least by which a balance must grow. For a payment it is negative: the most that may be paid. */
 export interface ExpectedChange {
@@ -38,31 +39,33 @@ interface SimulateMethod {
   ReturnType: { calls: { status: Hex; returnData: Hex; gasUsed: Hex; error?: { data?: Hex } }[] }[];
 }
 
-/** Runs calls in sequence in an imaginary block after `head`, at every endpoint. */
+/** Runs calls in sequence in an imaginary block after `head`, and `later` in another one a day on, at every endpoint. */
 export function simulate(
   { endpoints, head, from }: SimulationContext,
   calls: readonly Call[],
+  later: readonly Call[] = [],
 ): Promise<SimulatedCall[]> {
-  const block = {
-    blockOverrides: { time: toHex(head.timestamp + 1n) },
-    calls: calls.map(({ to, data, value = 0n }) => ({
+  const blocks = (later.length === 0 ? [calls] : [calls, later]).map((each, days) => ({
+    blockOverrides: { time: toHex(head.timestamp + 1n + BigInt(days) * DAY_SECONDS) },
+    calls: each.map(({ to, data, value = 0n }) => ({
       from,
       to,
       data,
       value: toHex(value),
       gas: toHex(TRANSACTION_GAS_MAX),
     })),
-  };
+  }));
   return endpoints.agreed(
     "the simulation (eth_simulateV1)",
     async (client) => {
-      const [answer] = await client.request<SimulateMethod>({
+      const answer = await client.request<SimulateMethod>({
         method: "eth_simulateV1",
-        params: [{ blockStateCalls: [block] }, head.hash],
+        params: [{ blockStateCalls: blocks }, head.hash],
       });
-      if (answer.calls.length !== calls.length)
-        throw new Error(`expected ${calls.length} results, found ${answer.calls.length}`);
-      return answer.calls.map(({ status, returnData, gasUsed, error }) => ({
+      const results = answer.flatMap((block) => block.calls);
+      if (results.length !== calls.length + later.length)
+        throw new Error(`expected ${calls.length + later.length} results, found ${results.length}`);
+      return results.map(({ status, returnData, gasUsed, error }) => ({
         isSuccess: status === "0x1",
         data: error?.data ?? returnData,
         gasUsed: BigInt(gasUsed),
@@ -84,8 +87,8 @@ export async function checkBySimulation(
   { pending, calls, changes }: { pending: readonly Call[]; calls: readonly Call[]; changes: readonly ExpectedChange[] },
 ): Promise<bigint[]> {
   const reads = changes.map(({ token, holder }) => balanceCall(token, holder));
-  const all = (await simulate(context, [...pending, ...reads, ...calls, ...reads])).slice(pending.length);
-  const [before, results, after] = [reads, calls, reads].map(({ length }) => all.splice(0, length));
+  const all = (await simulate(context, [...pending, ...reads, ...calls, ...reads], reads)).slice(pending.length);
+  const [before, results, after, nextDay] = [reads, calls, reads, reads].map(({ length }) => all.splice(0, length));
 
   for (const [index, { isSuccess, data }] of results.entries()) {
     const { to, data: input = "0x" } = calls[index];
@@ -96,6 +99,8 @@ export async function checkBySimulation(
   }
   for (const [index, { token, holder, least }] of changes.entries()) {
     const change = balanceOf(token, after[index]) - balanceOf(token, before[index]);
+    if (change !== 0n && nextDay[index].data !== after[index].data)
+      throw new TransactionRefused(`${token.symbol} rebases: its balances change without a transfer`);
     if (change >= least) continue;
     const cause =
       least <= 0n

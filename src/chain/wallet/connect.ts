@@ -1,11 +1,14 @@
 import { join } from "node:path";
-import { keccak256, size, toFunctionSelector, zeroAddress } from "viem";
+import { concat, keccak256, size, toFunctionSelector, zeroAddress, zeroHash } from "viem";
 
 import { type Problem, UserError } from "../../core/errors.ts";
 import { readSecrets } from "../../store/keys/secrets.ts";
 import { Endpoints } from "../rpc/endpoints.ts";
 import { simulate } from "../transactions/simulation.ts";
 import { SETTINGS_FILE, type WalletSettings } from "./settings.ts";
+
+/** Rebasing tokens keep shares behind their balances. These are the views of stETH, of Aave and AMPL, and of OUSD. */
+const SHARE_VIEWS = ["sharesOf(address)", "scaledBalanceOf(address)", "creditsBalanceOf(address)"];
 
 /** The wallet's endpoints. Each is a URL, or the name of a secret that holds one. Sends nothing yet. */
 export function endpointsOf(settings: WalletSettings, log: (text: string) => void): Endpoints {
@@ -50,6 +53,13 @@ export async function verifyChain(settings: WalletSettings, endpoints: Endpoints
       problems.push({ path, message: "it has no decimals(), so its amounts cannot be checked" });
     else if (BigInt(data) !== BigInt(decimals))
       problems.push({ path, message: `expected ${decimals} decimals, found ${BigInt(data)}` });
+  }
+  for (const { symbol, address: to } of tokens) {
+    const probes = SHARE_VIEWS.map((view) => ({ to, data: concat([toFunctionSelector(view), zeroHash]) }));
+    const results = await simulate({ endpoints, head, from: zeroAddress }, probes);
+    const view = SHARE_VIEWS.find((_, index) => results[index].isSuccess && size(results[index].data) >= 32);
+    if (view !== undefined)
+      problems.push({ path: `tokens.${symbol}`, message: `it has ${view}, so it rebases: list its wrapped form` });
   }
   if (problems.length > 0)
     throw new UserError(`chain ${settings.chainId} does not match ${join(settings.folder, SETTINGS_FILE)}`, {

@@ -47,8 +47,11 @@ describe("connecting", () => {
     expect(readdirSync(folder).filter((name) => name.endsWith(".db"))).toEqual([]);
   });
 
-  test("a token without decimals is refused", async () => {
-    expect(await failure((await walletBench("NoDecimals")).open())).toContain("tokens.ODD: it has no decimals()");
+  test.each([
+    ["NoDecimals", "it has no decimals()"],
+    ["HasShares", "it has sharesOf(address), so it rebases"],
+  ] as const)("a token is refused at the start: %s", async (quirk, message) => {
+    expect(await failure((await walletBench(quirk)).open())).toContain(`tokens.ODD: ${message}`);
   });
 
   test("anvil's public keys are refused on other chains", async () => {
@@ -124,6 +127,7 @@ describe("tokens", () => {
   test.each([
     ["TakesFee", "by 0.99 ODD, expected at least 1 ODD: ODD takes a fee on transfer"],
     ["ReturnsFalse", "ODD moves nothing"],
+    ["Rebases", "ODD rebases"],
     ["Paused", "the call to ODD would revert: Error(paused)"],
   ] as const)("a transfer is refused by name: %s", async (quirk, message) => {
     const { open, token } = await walletBench(quirk);

@@ -10,18 +10,22 @@ const USDM = { exchange: "binance-usdm", product: "usdm" } as const;
 vi.setConfig({ testTimeout: 300_000 });
 afterEach(() => void vi.restoreAllMocks());
 
+/** The server charges no fee in BNB, so it charges none, and each fill gets one on its way. BNB costs 60,000 here. */
+async function withBnbFee(subject: typeof SPOT | typeof USDM, fee: string): Promise<ConnectedDesk> {
+  const fillOf = Reflect.get(ExchangeTerms.prototype, "fillOf");
+  vi.spyOn(ExchangeTerms.prototype, "fillOf").mockImplementation(function (this: ExchangeTerms, fill) {
+    return fillOf.call(this, { ...fill, fee, feeAsset: "BNB" });
+  });
+  return ConnectedDesk.open(subject, {
+    edit: (text) =>
+      text.replaceAll("BTC", "BNB").replace("takerBps: 5", "takerBps: 0").replace("spot: {", "$& takerBps: 0,"),
+  });
+}
+
 test.each([SPOT, USDM])(
   "at $exchange a fee in BNB counts at its price, and the balances still agree",
   async (subject) => {
-    // The server charges no fee in BNB, so it charges none, and the fill gets one on its way. BNB costs 60,000 here.
-    const rig = await ConnectedDesk.open(subject, {
-      edit: (text) =>
-        text.replaceAll("BTC", "BNB").replace("takerBps: 5", "takerBps: 0").replace("spot: {", "$& takerBps: 0,"),
-    });
-    const fillOf = Reflect.get(ExchangeTerms.prototype, "fillOf");
-    vi.spyOn(ExchangeTerms.prototype, "fillOf").mockImplementation(function (this: ExchangeTerms, fill) {
-      return fillOf.call(this, { ...fill, fee: "0.00001", feeAsset: "BNB" });
-    });
+    const rig = await withBnbFee(subject, "0.00001");
     await rig.start();
     rig.wanted.push({ side: "buy", priceTicks: 301_000, qtyLots: 100 });
     await eventually(() => expect(rig.feeUnits).toEqual([600_000]));
@@ -31,6 +35,21 @@ test.each([SPOT, USDM])(
     expect(subAccounts.map(({ fees }) => fees.of(listing.assets.indexOf("USDT")))).toContain(600_000n);
   },
 );
+
+test("a fee in BNB counts against the loss limit", async () => {
+  const rig = await withBnbFee(SPOT, "0.001");
+  // The purchase loses 0.10 to the spread, and its fee is worth 60.
+  rig.scenario = rig.scenario.replace(
+    "reconcileEvery",
+    "limits: [{ scope: portfolio, limit: drawdownMax, value: 50 }], $&",
+  );
+  await rig.start();
+  rig.wanted.push({ side: "buy", priceTicks: 301_000, qtyLots: 100 });
+  await eventually(() => expect(rig.fillLots[0]).toBe(100));
+  await rig.ready();
+  rig.wanted.push({ side: "buy", priceTicks: 301_000, qtyLots: 101 });
+  await eventually(() => expect(rig.statuses.at(-1)).toBe("denied drawdown"));
+});
 
 test("an agent is told in the quote asset of a fee that was taken from its purchase", async () => {
   const rig = await ConnectedDesk.open(SPOT);

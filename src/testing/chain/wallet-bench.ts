@@ -16,7 +16,17 @@ import { type RpcProxy, startProxy, type Tamper } from "./rpc-proxy.ts";
 export const OWNER = devAccount(2);
 export const RECEIVER = devAccount(3).address;
 /** In the order of OddToken.sol. */
-const QUIRKS = ["None", "TakesFee", "ReturnsNothing", "ReturnsFalse", "NoDecimals", "Bytes32Symbol", "Paused"] as const;
+const QUIRKS = [
+  "None",
+  "TakesFee",
+  "ReturnsNothing",
+  "ReturnsFalse",
+  "NoDecimals",
+  "Bytes32Symbol",
+  "Paused",
+  "Rebases",
+  "HasShares",
+] as const;
 
 export interface WalletBench {
   readonly chain: LocalChain;
