@@ -107,6 +107,11 @@ export const CORRECTIONS: readonly Correction[] = [
     applies: ({ world }) => hasUsed(world, "market"),
   },
   {
+    name: "closing-limit-orders",
+    rule: "a desk's own orders give way to a reduce-only limit order, and to a stop that only closes",
+    applies: ({ world }) => hasUsed(world, "reduceOnly") || hasUsed(world, "stop"),
+  },
+  {
     name: "displaced-orders",
     rule: "a desk cuts a displaced reduce-only order instead of canceling it",
     applies: ({ world }) => hasUsed(world, "reduceOnly"),

@@ -133,8 +133,7 @@ export class OrderPath {
     }
     this.#options.observers.stopwatch?.allowed(decision.order);
     // Only a closing order passes the risk stage with such a price.
-    const meetsOwn =
-      limitTicks === undefined && this.risk.desk.ownPrices[intent.market].wouldMeet(intent.side, decision.priceTicks);
+    const meetsOwn = this.risk.desk.ownPrices[intent.market].wouldMeet(intent.side, decision.priceTicks);
     const plan: OrderPlan = {
       number: decision.order,
       agent: intent.agent,

@@ -92,6 +92,21 @@ describe.each([
     expect(left({ order, maker: jump, bob: submit(resting(5, 7_995)) })).toBe(0);
   });
 
+  const triggerTicks = MID - sign * 100;
+  test.each([
+    [{ reduceOnly: true }, 0],
+    [{ reduceOnly: true, timeInForce: "IOC" }, 0],
+    [{ reduceOnly: true, timeInForce: "FOK" }, 0],
+    [{ orderType: "stopLimit", triggerTicks, reduceOnly: true }, 0],
+    [{ orderType: "stopLimit", triggerTicks }, 0],
+    [{ orderType: "stop", triggerTicks, priceTicks: undefined }, 0],
+    [{ reduceOnly: true, postOnly: "reject" }, 10],
+    [{}, 10],
+  ])("meets a colleague's quote with the limit order %j, and keeps %i lots", (terms, lots) => {
+    const order = { orderType: "limit", priceTicks: MID + sign * 50, ...terms };
+    expect(left({ order, bob: submit(resting(5, 5)) })).toBe(lots);
+  });
+
   test("is not closed beyond the collar", () => {
     expect(left({ limit: limits[1], maker: thin(1_500) })).toBe(6);
   });
