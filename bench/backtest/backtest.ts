@@ -122,8 +122,12 @@ function commandCost(data: string, more: readonly string[] = []): { seconds: num
     ...more,
   ];
   const output = execFileSync(process.execPath, ["--import", PRINT_USAGE, LAUNCHER, ...args], { encoding: "utf8" });
-  const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(
-    output.slice(output.lastIndexOf("{")),
-  ) as NodeJS.ResourceUsage;
-  return { seconds: (userCPUTime + systemCPUTime) / 1e6, mib: maxRSS / 1024 };
+  const cost = { seconds: 0, mib: 0 };
+  // The command and its supervisor print one each.
+  for (const [usage] of output.matchAll(/\{"userCPUTime.*\}/g)) {
+    const { userCPUTime, systemCPUTime, maxRSS } = JSON.parse(usage) as NodeJS.ResourceUsage;
+    cost.seconds += (userCPUTime + systemCPUTime) / 1e6;
+    cost.mib = Math.max(cost.mib, maxRSS / 1024);
+  }
+  return cost;
 }

@@ -102,7 +102,7 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     .description("run a scenario's market by the clock, and let its desks trade there from processes of their own")
     .argument("<scenario>", "scenario file (YAML)")
     .option("--listen <host:port>", "where desks find it; port 0 takes any that is free", address, LOOPBACK)
-    .option("--supervise", "resume without an agent that blocks or crashes the process; the default on Linux")
+    .option("--supervise", "resume without an agent that blocks or crashes the process (the default)")
     .option("--no-supervise", "run in a single process, which such an agent ends")
     .option("--seed <number>", "another seed than the scenario's", wholeNumber)
     .addOption(start)
@@ -137,7 +137,7 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
         "go on without the account's journal: cancel its orders, adopt its positions, begin halted",
       ).conflicts(["standby", "peer"]),
     )
-    .option("--supervise", "restart without an agent that blocks or crashes the process; the default on Linux")
+    .option("--supervise", "restart without an agent that blocks or crashes the process (the default)")
     .option("--no-supervise", "trade in a single process, which such an agent ends")
     .option("--standby", "follow the process that trades from the same folder, and take over when it is gone")
     .option("--bus <url>", "share signals, notes and messages with other desks over NATS; TRADESWARM_BUS if left out")

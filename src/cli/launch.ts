@@ -7,7 +7,9 @@ import { logFormat, writeAsRecords } from "./json-log.ts";
 import { resolveOwnModule } from "./own-modules.ts";
 
 /** Commands that can start over, or resume from their journal. */
-const RESTARTABLE = new Set(["run", "replay", "live", "serve"]);
+const RESTARTABLE = new Set(["run", "replay", "live", "serve", "mcp"]);
+/** Commands that test one agent, and have nothing left to do without it. */
+const SINGLE_AGENT = new Set(["backtest", "sweep"]);
 const AGENTS_KEY = /\bagents["']?\s*:(?!\s*\[\])/;
 const SCENARIO_BYTES_MAX = 16 * 2 ** 20;
 
@@ -20,26 +22,27 @@ export async function launch(args: readonly string[]): Promise<number> {
   if (needsSupervisor(args)) {
     const { openHandover, supervise } = await import("./supervisor.ts");
     const handover = openHandover();
-    if (handover !== undefined) return supervise(args, handover);
+    if (handover !== undefined) return supervise(args, handover, soleAgentOf(args));
     process.stderr.write("warning: TMPDIR is not writable, so an agent that cannot be interrupted ends the process\n");
   }
   return (await import("./main.ts")).main(args);
 }
 
-function needsSupervisor([command = "", ...rest]: readonly string[]): boolean {
+function needsSupervisor(args: readonly string[]): boolean {
+  const [command = "", ...rest] = args;
   if (HAS_SUPERVISOR || process.platform === "win32" || debuggerUrl() !== undefined) return false;
-  const isPartOfPaper = rest.includes("--paper") || (command === "serve" && process.connected);
-  // Scripts count on every signal to `live` reaching the desk, and only on Linux does SIGSTOP.
-  const mayTradeInChild = process.platform === "linux" || rest.includes("--supervise") || isPartOfPaper;
-  if ((command === "live" || command === "serve") && (!mayTradeInChild || rest.includes("--no-supervise")))
-    return false;
   // A child does not inherit the shell's `<(…)`.
-  if (!RESTARTABLE.has(command) || rest.some((arg) => /\/(?:dev|self)\/fd\//.test(arg))) return false;
+  if (rest.some((arg) => arg === "--no-supervise" || /\/(?:dev|self)\/fd\//.test(arg))) return false;
+  if (!RESTARTABLE.has(command)) return soleAgentOf(args) !== undefined;
   // The manifest of a stored run is not here yet.
   if (command === "replay" && rest.some((arg) => arg.startsWith("s3://"))) return true;
   return rest.some(
     (arg) => mentionsAgents(arg) || mentionsAgents(join(arg.replace(/journal\.tsj$/, ""), "manifest.json")),
   );
+}
+
+function soleAgentOf([command = "", ...rest]: readonly string[]): string | undefined {
+  return SINGLE_AGENT.has(command) ? rest.find((arg) => /\.[cm]?[jt]s$/.test(arg)) : undefined;
 }
 
 /** Parsing the scenario here too would double the start-up time, and a false positive costs only an idle process. */

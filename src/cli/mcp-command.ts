@@ -6,7 +6,7 @@ import { join, resolve } from "node:path";
 
 import { serveStdio, StdioServerTransport } from "@modelcontextprotocol/server/stdio";
 
-import type { ClientPoll } from "../agents/ai/client-loop.ts";
+import type { ClientOffer, ClientPoll } from "../agents/ai/client-loop.ts";
 import { CLIENT_SERVICE } from "../agents/ai/client-loop.ts";
 import { formatDuration } from "../core/duration.ts";
 import { ExitCode, UserError } from "../core/errors.ts";
@@ -17,11 +17,15 @@ import { loadFiles } from "../runs/inputs/load-files.ts";
 import { readSingleRun } from "../runs/inputs/read-scenario.ts";
 import { withRecordingDate } from "../runs/inputs/recording-date.ts";
 import { announceStandIns } from "../runs/inputs/stand-ins.ts";
+import type { OperatorJournal } from "../runs/journal-recorder.ts";
 import { currentCommit, currentVersions } from "../runs/manifest.ts";
+import { RunDirectory } from "../runs/run-directory.ts";
+import { Handover } from "../runs/watchdog/handover.ts";
 import { CallQueue } from "../server/mcp/call-queue.ts";
 import type { Seat } from "../server/mcp/client-seat.ts";
 import { withClient } from "../server/mcp/client-seat.ts";
 import { mcpServer } from "../server/mcp/mcp-server.ts";
+import { OpenCalls } from "../server/mcp/open-calls.ts";
 import { onInterrupt } from "./interrupt.ts";
 import type { FlightParts } from "./recorded-flight.ts";
 import { flyRecorded } from "./recorded-flight.ts";
@@ -62,10 +66,24 @@ export async function mcpCommand(file: string | undefined, options: McpCommandOp
     isOverrun = true;
     process.stdin.destroy();
   };
-  const queue: CallQueue = new CallQueue((offer) => {
-    connection ??= serveStdio(() => mcpServer(offer, queue), { transport, onerror });
-  });
-  const services = { ...loaded.services, [CLIENT_SERVICE]: (poll: unknown) => queue.poll(poll as ClientPoll) };
+  const offers = new Handover<ClientOffer>("mcpOffer");
+  const serve = (offer: ClientOffer): void => {
+    if (connection !== undefined) return;
+    offers.add(offer);
+    const open = new OpenCalls();
+    connection = serveStdio(() => mcpServer(offer, queue, open), { transport, onerror });
+    open.follow(transport);
+  };
+  const queue: CallQueue = new CallQueue(serve);
+  for (const offer of offers.inherited) serve(offer);
+  let journal: OperatorJournal | undefined;
+  const poll = (request: unknown): unknown => {
+    // A session that resumes must know of every call whose result the client has seen.
+    journal?.flush();
+    return queue.poll(request as ClientPoll);
+  };
+  const services = { ...loaded.services, [CLIENT_SERVICE]: poll };
+  const folders = new Handover<string>("mcpRun");
   const mode = options.arm === true ? "armed" : "read-only (--arm allows trading)";
   try {
     const { run, exitCode } = await flyRecorded({
@@ -74,7 +92,12 @@ export async function mcpCommand(file: string | undefined, options: McpCommandOp
       // Progress lines would fill the client's log.
       terminal: { ...terminal, isQuiet: true },
       signal,
-      onDirectory: ({ path }) => terminal.log(`MCP server on stdio, ${mode}; recording to ${path}`),
+      resumes: folders.inherited.length === 0 ? undefined : RunDirectory.open(folders.inherited[0]),
+      onJournal: (opened) => (journal = opened),
+      onDirectory: ({ path }) => {
+        folders.add(path);
+        terminal.log(`MCP server on stdio, ${mode}; recording to ${path}`);
+      },
     });
     queue.close();
     terminal.log(`the session has ended; see it with: tradeswarm decisions ${shellWord(resolve(run))}`);
@@ -120,7 +143,7 @@ async function prepare(file: string, options: McpCommandOptions): Promise<Omit<F
       new WallDriver(kernel, {
         clock: systemClock,
         outside,
-        originMs: systemClock.nowMs() - warmUpNs / NS_PER_MILLISECOND,
+        originMs: systemClock.nowMs() - Math.max(warmUpNs, kernel.nowNs) / NS_PER_MILLISECOND,
       }),
   };
 }

@@ -13,6 +13,7 @@ import { LOST_HANDOVER_BYTES, SUPERVISOR_FD } from "../runs/watchdog/culprits.ts
 const RESTARTS_MAX = 20;
 /** How V8 and native code end a process. */
 const CRASH = /^SIG(?:ABRT|SEGV|TRAP|ILL|BUS|FPE)$/;
+const CRASHED = "ran out of memory or crashed in native code";
 
 interface Ending {
   readonly code: number | null;
@@ -24,21 +25,28 @@ interface Ending {
 /**
  * The last resort against an agent that cannot be stopped within its process. Runs the command in a child, and starts it
  * again with the culprit set aside: a run repeats itself up to that call, and a desk or a market resumes from its journal.
+ * @param soleAgent the file that the command tests: its failure ends the command
  * @returns the exit code
  */
-export async function supervise(args: readonly string[], handover: number): Promise<number> {
+export async function supervise(args: readonly string[], handover: number, soleAgent?: string): Promise<number> {
   const culprits: Culprit[] = [];
   process.stderr.on("error", () => undefined);
   for (;;) {
     const ending = await runChild(args, culprits, handover);
     const culprit = culpritOf(ending);
     if (culprit === undefined) {
+      // The watchdog sees neither into worker threads nor into very short calls.
+      if (soleAgent !== undefined && CRASH.test(ending.signal ?? "")) {
+        process.stderr.write(`error: the process that ran ${soleAgent} ${CRASHED} (${ending.signal})\n`);
+        return ExitCode.usage;
+      }
       if (ending.signal !== null) process.kill(process.pid, ending.signal);
       return ending.code ?? ExitCode.failed;
     }
     const { name, subject, message } = culprit;
     process.stderr.write(`error: ${name} took the process down: ${message}\n`);
     if (ending.isInterrupted) return ExitCode.interrupted;
+    if (soleAgent !== undefined) return ExitCode.usage;
     if (fstatSync(handover).size === LOST_HANDOVER_BYTES) {
       process.stderr.write("it cannot start again: TMPDIR is full\n");
       return ExitCode.failed;
@@ -71,7 +79,7 @@ export function openHandover(): number | undefined {
 
 function culpritOf({ signal, suspect }: Ending): Culprit | undefined {
   if (suspect === null || signal === null) return undefined;
-  if (CRASH.test(signal)) return { ...suspect, message: `it ran out of memory or crashed in native code (${signal})` };
+  if (CRASH.test(signal)) return { ...suspect, message: `it ${CRASHED} (${signal})` };
   const { message } = suspect;
   return signal === "SIGKILL" && message !== undefined ? { ...suspect, message } : undefined;
 }

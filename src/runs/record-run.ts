@@ -7,7 +7,7 @@ import { JournalUnusable } from "../store/journal/journal-error.ts";
 import type { WorldOptions } from "../world/world.ts";
 import { World } from "../world/world.ts";
 import { CORRECTIONS } from "./corrections.ts";
-import { writeDecisions } from "./decisions/decision-file.ts";
+import { rewriteDecisions, writeDecisions } from "./decisions/decision-file.ts";
 import type { FlightOptions } from "./flight.ts";
 import { fly, guardsOf } from "./flight.ts";
 import type { OperatorJournal } from "./journal-recorder.ts";
@@ -26,7 +26,8 @@ import type { AgentStop } from "../agents/guard/isolation.ts";
 import { withPathsFrom } from "./inputs/moved-files.ts";
 import { watchBehaviour } from "./events/watch-behaviour.ts";
 
-const RESUME_ADVICE = "Put agents that use callbacks, the clock or Math.random on a desk";
+const RESUME_ADVICE =
+  "An agent that uses callbacks, the clock or Math.random survives a restart only on a paper or live desk";
 
 export interface RecordOptions extends Omit<FlightOptions, "onChange"> {
   readonly manifest: Manifest;
@@ -78,12 +79,14 @@ export async function recordRun(options: RecordOptions): Promise<Recorded> {
   await options.onWorld?.(world, recorder);
   const directory = options.createDirectory();
   manifest.files = withPathsFrom(directory.path, manifest.files);
-  writeDecisions(world.desks, directory.path);
+  const onResumed = earlier && rewriteDecisions(world.desks, directory.path);
   if (earlier === undefined) {
+    writeDecisions(world.desks, directory.path);
     directory.writeJson("manifest.json", manifest);
     session.begin(directory.journal, manifest);
   }
   const questions = earlier ? await session.resume(directory.journal, earlier, world.kernel, RESUME_ADVICE) : [];
+  onResumed?.();
   world.failures.onStop = (stop) => recorder.stop(world.kernel.nowNs, stop);
   for (const stop of world.failures.stops.slice(earlier?.stops.length)) world.failures.onStop(stop);
 

@@ -6,6 +6,8 @@ import type { AddressInfo } from "node:net";
 import { join, resolve } from "node:path";
 import { text as readText } from "node:stream/consumers";
 
+import { Client } from "@modelcontextprotocol/client";
+import { StdioClientTransport } from "@modelcontextprotocol/client/stdio";
 import { afterAll, expect, onTestFinished, test } from "vitest";
 
 import type { Summary } from "../../src/runs/summary/summary.ts";
@@ -18,7 +20,11 @@ import { POPULATION, scenarioText } from "../../src/testing/scenario-text.ts";
 const folder = new RunsFolder();
 afterAll(() => folder[Symbol.dispose]());
 
-const env = { ...process.env, TRADESWARM_SECRET: "secret", TRADESWARM_KEY: keyOf("secret", "alpha") };
+const env: NodeJS.ProcessEnv = {
+  ...process.env,
+  TRADESWARM_SECRET: "secret",
+  TRADESWARM_KEY: keyOf("secret", "alpha"),
+};
 const WAIT = "execSync('sleep 600')";
 const BLOCK = "readFileSync('pipe')";
 execFileSync("mkfifo", ["pipe"], { cwd: folder.path });
@@ -152,7 +158,8 @@ test("a run that starts over keeps the faults that were typed", async () => {
   expect(stdout).toMatch(/cut.*east.*west/);
 });
 
-test("a run that starts over pays for no answer twice", async () => {
+/** A population with an AI trader, whose paid model is a local server. */
+async function withPaidModel(): Promise<{ population: string[]; requests: string[] }> {
   const requests: string[] = [];
   const server = createServer((request, response) => {
     const choices = [{ message: { role: "assistant", content: "I wait." }, finish_reason: "stop" }];
@@ -166,6 +173,11 @@ test("a run that starts over pays for no answer twice", async () => {
   const url = `http://127.0.0.1:${(server.address() as AddressInfo).port}/v1`;
   const model = `{ provider: openai, name: local, baseUrl: "${url}", usdPerMillionTokens: { input: 1, output: 1 } }`;
   const population = [...POPULATION, `{ kind: aiTrader, name: ai, desk: alpha, parameters: { model: ${model} } }`];
+  return { population, requests };
+}
+
+test("a run that starts over pays for no answer twice", async () => {
+  const { population, requests } = await withPaidModel();
   const fly = async (act: string): Promise<number> => {
     const later = `if (agent.nowNs < 12e11) agent.setTimer(12e11); else ${act}`;
     writeScenario(later, "timeout: 300ms", { population, duration: "40m" });
@@ -176,6 +188,70 @@ test("a run that starts over pays for no answer twice", async () => {
   const withoutRestart = await fly("throw new Error('oops')");
   expect(withoutRestart).toBeGreaterThan(2);
   expect(await fly(BLOCK)).toBe(withoutRestart);
+});
+
+/** An agent that buys another quantity in each process, and then blocks. */
+function writeErraticAgent(blocksNs: number): void {
+  const source = `import { appendFileSync, readFileSync } from "node:fs";
+    appendFileSync("starts", "x");
+    const qtyLots = 50 * readFileSync("starts").length;
+    export default ({ market }) => ({
+      onStart(agent) { agent.setTimer(${blocksNs / 20}, 1); agent.setTimer(${blocksNs}); },
+      onTimer(agent, tag) { if (tag === 1) agent.submit(market, { side: "buy", qtyLots, orderType: "market" }); else ${BLOCK}; },
+    });`;
+  writeFileSync(join(folder.path, "bad.mjs"), source);
+}
+
+test("a paid run that cannot repeat its past ends before it asks its model again", async () => {
+  const { population, requests } = await withPaidModel();
+  writeScenario("", "timeout: 300ms, account: { cash: 10000000 }", { population, duration: "40m" });
+  writeErraticAgent(12e11);
+  const run = start("run", "s.yaml");
+  await run.logs(/starting again/);
+  const paid = requests.length;
+  const { code, stderr } = await run.ended;
+  expect(stderr).toContain("this run cannot start over");
+  expect([code, requests.length]).toEqual([1, paid]);
+});
+
+test("a paper market that cannot repeat its past says why, and its desks end", async () => {
+  writeScenario("", "timeout: 300ms, account: { cash: 10000000 }");
+  writeErraticAgent(8e9);
+  const { code, stderr } = await start("paper", "s.yaml").ended;
+  expect(stderr).toMatch(/bad-1 took the process down.*cannot be continued.*Math\.random/s);
+  expect(code).toBe(2);
+});
+
+test("an MCP session keeps its client and its orders when an agent blocks the process", async () => {
+  const population = [...POPULATION, "{ kind: aiTrader, name: ai, desk: alpha }"];
+  writeScenario("", "timeout: 300ms", { population });
+  const source = `import { existsSync, readFileSync } from "node:fs";
+    const wasDue = existsSync("due");
+    export default () => ({
+      onStart(agent) { agent.setTimer(2e7); },
+      onTimer(agent) { if (!wasDue && existsSync("due")) ${BLOCK}; agent.setTimer(2e7); },
+    });`;
+  writeFileSync(join(folder.path, "bad.mjs"), source);
+  const client = new Client({ name: "test", version: "1" });
+  onTestFinished(() => client.close());
+  const args = [resolve("bin/tradeswarm.js"), "mcp", "s.yaml", "--arm", "--warm-up", "1m"];
+  await client.connect(
+    new StdioClientTransport({ command: process.execPath, args, cwd: folder.path, stderr: "ignore" }),
+  );
+  const call = async (name: string, input = {}): Promise<unknown> =>
+    (await client.callTool({ name, arguments: input })).structuredContent;
+  const buy = { reason: "A test.", symbol: "ACME", side: "buy", effect: "open", base_quantity: "1", stop_price: "950" };
+  expect(await call("place_market_order", buy)).toMatchObject({ filled_quantity: "1" });
+
+  const calls = Array.from({ length: 250 }, () => call("get_current_price", { symbol: "ACME" }));
+  await calls[0];
+  writeFileSync(join(folder.path, "due"), "");
+  expect(await Promise.all(calls)).toContainEqual(expect.objectContaining({ status: "unknown" }));
+  expect(await call("place_market_order", buy)).toMatchObject({ rule: "duplicateOrder" });
+  await client.close();
+  const steps = readFileSync(join(folder.path, "runs/latest/decisions.jsonl"), "utf8").split("\n");
+  expect(new Set(steps).size).toBe(steps.length);
+  expect((await start("replay", "runs/latest").ended).stdout).toMatch(/^equal/);
 });
 
 async function startLive(desk: string) {
@@ -200,9 +276,17 @@ if (process.platform === "linux") {
     expect((await live.ended).code).toBe(130);
   });
 
-  test.each(["parent", "child"])("SIGSTOP of live suspends the desk, and SIGKILL of the %s ends both", async (who) => {
+  test.each([
+    ["parent", "linux"],
+    ["child", "linux"],
+    ["parent", "darwin"],
+    ["child", "darwin"],
+  ])("SIGSTOP of live suspends the desk, and SIGKILL of the %s ends both (as on %s)", async (who, platform) => {
+    env["NODE_OPTIONS"] =
+      `--import=data:text/javascript,Object.defineProperty(process,'platform',{value:'${platform}'})`;
+    onTestFinished(() => void delete env["NODE_OPTIONS"]);
     writeScenario("", "desk: alpha");
-    const { live, deskPid } = await startLive(who);
+    const { live, deskPid } = await startLive(who + platform);
     const isStopped = (): boolean => readFileSync(`/proc/${deskPid()}/stat`, "latin1").includes(") T ");
     for (const signal of ["SIGSTOP", "SIGCONT", "SIGSTOP"] as const) {
       live.child.kill(signal);
@@ -241,14 +325,29 @@ if (process.platform === "linux") {
   });
 }
 
+const rows = [1, 2, 3, 4].map((day) => `2024-01-0${day},10,11,9,10,5\n`);
+writeFileSync(join(folder.path, "bars.csv"), `date,open,high,low,close,volume\n${rows.join("")}`);
+
+test.each([
+  [["backtest"], "'x'.repeat(3e8).split('')"],
+  [["sweep", "--vary", "n=1,2"], "'x'.repeat(3e8).split('')"],
+  [["sweep", "--vary", "n=1,2"], "for (const kept = []; ; ) if (kept.length < 300) kept.push(Buffer.alloc(1e7, 1))"],
+])("%j names an agent that runs out of memory in %s", async (args, act) => {
+  writeFileSync(
+    join(folder.path, "greedy.mjs"),
+    `export default ({ parameters: { n } }) => ({ onBar() { ${act}; } });`,
+  );
+  const { code, stderr } = await start(...args, "greedy.mjs", "--data", "bars.csv", "--timeout", "1m").ended;
+  expect(stderr).toMatch(/error: .*greedy.* memory/);
+  expect(code).toBe(2);
+});
+
 test.each([
   ["backtest", WAIT, []],
   ["backtest", BLOCK, []],
   ["sweep", WAIT, ["--vary", "n=1,2"]],
   ["sweep", BLOCK, ["--vary", "n=1,2"]],
 ])("%s names an agent that blocks in %s, and obeys Ctrl-C", async (command, act, flags) => {
-  const rows = [1, 2, 3, 4].map((day) => `2024-01-0${day},10,11,9,10,5\n`);
-  writeFileSync(join(folder.path, "bars.csv"), `date,open,high,low,close,volume\n${rows.join("")}`);
   const source = `import { execSync } from "node:child_process";
     import { readFileSync, writeSync } from "node:fs";
     export default ({ parameters: { n } }) => ({ onBar() { writeSync(2, "acting"); ${act.replace("600", "30")}; } });`;
@@ -256,7 +355,7 @@ test.each([
   const args = [command, "stuck.mjs", "--data", "bars.csv", ...flags, "--timeout"];
   const { code, stderr } = await start(...args, "1s").ended;
   expect(stderr).toMatch(/stuck .*not return/);
-  expect(code).not.toBe(0);
+  expect(code).toBe(2);
   const run = start(...args, "1h");
   await run.logs(/acting/);
   run.child.kill("SIGINT");

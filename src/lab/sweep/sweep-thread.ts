@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { extname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
+import type { HeapInfo } from "node:v8";
 import { Worker } from "node:worker_threads";
 import { messageOf } from "../../agents/guard/isolation.ts";
 import { UserError } from "../../core/errors.ts";
@@ -14,6 +15,8 @@ const LOOK_MS = 100;
 /** Each run imports the agent anew, and a thread can never free a module. */
 const RUNS_PER_WORKER = 1_000;
 const LOSSES_IN_A_ROW_MAX = 3;
+/** Of a thread's heap, and again of the buffers that it adds during one run. */
+const MEMORY_MIB_MAX = 1_024;
 const TERMINATE_MS = 1_000;
 /** Threads that wait in a system call, where they cannot be terminated. */
 const blocked = new Set<Worker>();
@@ -71,14 +74,20 @@ export class SweepThread {
   }
 
   #start(): Worker {
-    const resourceLimits = { maxOldGenerationSizeMb: 1_024 };
+    const resourceLimits = { maxOldGenerationSizeMb: MEMORY_MIB_MAX };
     // An error between two runs belongs to neither; the next one starts a new thread.
     return new Worker(WORKER_URL, { workerData: this.#inputs, resourceLimits }).on("error", () => undefined);
   }
 
   #watch(worker: Worker, lost: AbortController): NodeJS.Timeout {
     let [lastCall, stuckMs] = [0, 0];
+    let startBytes: number | undefined;
+    const meter = ({ external_memory: bytes }: HeapInfo): void => {
+      if (bytes - (startBytes ??= bytes) > MEMORY_MIB_MAX * 2 ** 20)
+        lost.abort(`it took more than ${MEMORY_MIB_MAX} MiB of memory`);
+    };
     return setInterval(() => {
+      if (this.#watched !== undefined) worker.getHeapStatistics().then(meter, () => undefined);
       const [call, timeoutMs] = [WatchWord.call, WatchWord.timeoutMs].map((word) => this.#watched?.[word] ?? 0);
       stuckMs = call !== 0 && call === lastCall ? stuckMs + LOOK_MS : 0;
       lastCall = call;

@@ -1,4 +1,4 @@
-import { appendFileSync, createReadStream, existsSync } from "node:fs";
+import { appendFileSync, createReadStream, existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 
@@ -17,6 +17,23 @@ export function writeDecisions(desks: readonly Desk[], folder: string): void {
   if (existsSync(path)) appendFileSync(path, "\n");
   for (const { decisions } of desks)
     decisions.listeners.add((event) => appendFileSync(path, `${JSON.stringify(event)}\n`));
+}
+
+/**
+ * For a run that replays its journal to resume, and so repeats its steps.
+ * @returns what to call after the replay: it replaces the file, which may hold steps that the journal has lost
+ */
+export function rewriteDecisions(desks: readonly Desk[], folder: string): () => void {
+  const lines: string[] = [];
+  let isReplaying = true;
+  for (const { decisions } of desks)
+    decisions.listeners.add((event) => void (isReplaying && lines.push(JSON.stringify(event))));
+  return () => {
+    isReplaying = false;
+    const path = join(folder, DECISIONS_FILE);
+    if (existsSync(path)) writeFileSync(path, lines.splice(0).join("\n"));
+    writeDecisions(desks, folder);
+  };
 }
 
 export interface ReadDecisions {

@@ -27,4 +27,4 @@ delete process.env["TRADESWARM_CULPRITS"];
 export const HAS_SUPERVISOR: boolean = inherited !== undefined;
 export const CULPRITS = JSON.parse(inherited ?? "[]") as readonly Culprit[];
 /** The process that the user started. It outlasts restarts, and its signals act on this one. */
-export const COMMAND_PID: number = HAS_SUPERVISOR && process.platform === "linux" ? process.ppid : process.pid;
+export const COMMAND_PID: number = HAS_SUPERVISOR ? process.ppid : process.pid;

@@ -1,4 +1,4 @@
-// What Linux tells a thread about its process's parent and children. Elsewhere these functions do nothing.
+// What the system tells a thread about its process's parent and children.
 import { spawnSync } from "node:child_process";
 import { globSync, readFileSync } from "node:fs";
 import { uptime } from "node:os";
@@ -6,22 +6,36 @@ import { uptime } from "node:os";
 const CLOCK_TICK_MS = 10;
 const StatField = { state: 0, startTicks: 19 } as const;
 
+/** Where there is no /proc, each look at a process starts a program. */
+const PS_INTERVAL_MS = 500;
+const STATE_BY_PROC = `state() { read -r stat < /proc/$1/stat || stat=Z; stat=\${stat##*) }; echo \${stat%% *}; }`;
+const STATE_BY_PS = `state() { printf %.1s $(ps -o state= -p $1 || echo Z); }`;
+
 /** Two stopped processes cannot see each other die, so a shell looks after the parent ($1) and the child ($2). */
 const SUSPEND = `
-  state() { read -r stat < /proc/$1/stat || stat=Z; stat=\${stat##*) }; echo \${stat%% *}; }
   kill -STOP $2
   while [ $(state $1) = T ] && [ $(state $2) != Z ]; do kill -STOP $2; sleep 0.05; done
   if [ $(state $1) = Z ]; then kill -KILL -$2; elif [ $(state $2) = Z ]; then kill -CONT $1; else kill -CONT $2; fi`;
 
+let nextPsMs = 0;
+
 /** Suspends this process for as long as its parent is suspended, which cannot pass SIGSTOP on. */
-export function suspendWithParent(): void {
+export function suspendWithParent(platform: NodeJS.Platform): void {
   const { pid, ppid } = process;
-  if (statOf(ppid)[StatField.state] !== "T") return;
-  const { error } = spawnSync("/bin/sh", ["-c", SUSPEND, "sh", String(ppid), String(pid)], { stdio: "ignore" });
+  const hasProc = platform === "linux";
+  if ((hasProc ? statOf(ppid)[StatField.state] : stateByPs(ppid)) !== "T") return;
+  const script = (hasProc ? STATE_BY_PROC : STATE_BY_PS) + SUSPEND;
+  const { error } = spawnSync("/bin/sh", ["-c", script, "sh", String(ppid), String(pid)], { stdio: "ignore" });
   if (error !== undefined) process.kill(pid, "SIGSTOP");
 }
 
-/** Kills the programs that this process started in the last `ageMs`, and their children, so that an `execSync` returns. */
+function stateByPs(pid: number): string | undefined {
+  if (performance.now() < nextPsMs) return undefined;
+  nextPsMs = performance.now() + PS_INTERVAL_MS;
+  return String(spawnSync("ps", ["-o", "state=", "-p", String(pid)], { timeout: PS_INTERVAL_MS }).stdout).trim()[0];
+}
+
+/** On Linux, kills the programs started in the last `ageMs`, and their children, so that an `execSync` returns. */
 export function endRecentPrograms(ageMs: number): void {
   const sinceMs = uptime() * 1000 - ageMs - CLOCK_TICK_MS;
   const pids = childrenOf(process.pid).filter(

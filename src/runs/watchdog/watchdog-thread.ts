@@ -23,6 +23,7 @@ export interface WatchdogData {
   readonly callBytesMax: number;
   readonly largeBytes: number;
   readonly hasSupervisor: boolean;
+  readonly platform: NodeJS.Platform;
 }
 
 const LOOK_MS = 20;
@@ -38,7 +39,7 @@ const STUCK_MS = 2_000;
 /** The timeout after Ctrl-C. */
 const INTERRUPTED_MS = 500;
 
-const { state, callBytesMax, largeBytes, hasSupervisor } = workerData as WatchdogData;
+const { state, callBytesMax, largeBytes, hasSupervisor, platform } = workerData as WatchdogData;
 const subjects: Subject[] = [];
 const time = new MainThreadTime();
 let isEnding = false;
@@ -60,7 +61,7 @@ supervisor
   .on("close", () => process.kill(-process.pid, "SIGKILL"));
 
 function look(): void {
-  if (hasSupervisor) suspendWithParent();
+  if (hasSupervisor) suspendWithParent(platform);
   const afterMs = lookedMs;
   lookedMs = performance.now();
   const bytes = process.memoryUsage.rss();

@@ -156,6 +156,7 @@ function startThread(): void {
     callBytesMax: CALL_BYTES_MAX,
     largeBytes: MEMORY_BYTES / 4,
     hasSupervisor: HAS_SUPERVISOR,
+    platform: process.platform,
   };
   thread = new Worker(new URL(`./watchdog-thread${extname(import.meta.url)}`, import.meta.url), {
     workerData,

@@ -8,7 +8,10 @@ export const CALL_CHARS_MAX = 16_384;
 /** A poll is answered before the kernel gives up on it. */
 export const IDLE_MS = ANSWER_MS_MAX / 10;
 
-const CUT_OFF = { status: "unknown", next: "The call was cut off and may have acted. Do not send it again." };
+export const CUT_OFF: Facts = {
+  status: "unknown",
+  next: "The call was cut off and may have acted. Do not send it again.",
+};
 const ENDED = refused("sessionEnded", "The scenario has ended. Restart the server for a new session.");
 
 interface Waiting {
