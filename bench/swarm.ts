@@ -8,8 +8,10 @@ import type { BenchRow } from "./row.ts";
 import { median } from "./row.ts";
 
 const SIZES = [10, 100, 1_000, 10_000];
-const MESSAGES = 200_000;
+const ROUNDS = 15;
+const MESSAGES_PER_ROUND = 20_000;
 const NEIGHBOURS = 8;
+const LIGHT = 100_000;
 
 interface Habit {
   /** Every peer takes one turn, so that the run's tables are full; this many go on. */
@@ -48,53 +50,59 @@ const gossiper = defineAgent(({ market, number, peers, parameters }) => {
 
 /** The cost of a peer message by the number of agents, and of an hour of a large swarm. */
 export function benchSwarm(): BenchRow[] {
-  const costs = [
+  return [
     ...costsBySize("peer message, ten talk", () => ({ active: 10, isSilent: false })),
     ...costsBySize("peer message, all talk", (peers) => ({ active: peers, isSilent: false })),
     ...costsBySize("waking a peer, no message", (peers) => ({ active: peers, isSilent: true })),
-  ];
-  const hour = run({ peers: 1_000, light: 100_000, seconds: 3_600 });
-  const bench = "1,000 peers, 100,000 light agents";
-  return [
-    ...costs,
-    { bench, case: "an hour, with setup", value: hour.setup + hour.running, unit: "CPU s", target: "about 60 CPU s" },
-    { bench, case: "delivered", value: hour.delivered, unit: "peer messages" },
-    { bench, case: "in all", value: hour.events, unit: "events" },
+    ...largeHour(),
   ];
 }
 
 function costsBySize(bench: string, habitOf: (peers: number) => Habit): BenchRow[] {
-  const costOf = (peers: number): number => {
+  const sizes = SIZES.map((peers) => {
     const habit = habitOf(peers);
-    return (1e6 * run({ peers, light: 0, seconds: 1 + MESSAGES / habit.active }, habit).running) / MESSAGES;
-  };
-  // The sizes take turns, so that a busy machine slows them alike.
-  const turns = [0, 1, 2].map(() => SIZES.map(costOf));
-  return SIZES.map((peers, size) => ({
+    const seconds = MESSAGES_PER_ROUND / habit.active;
+    const { kernel } = swarm({ peers, light: 0, seconds: ROUNDS * seconds }, habit);
+    return { peers, kernel, roundNs: seconds * NS_PER_SECOND, costsUs: [] as number[] };
+  });
+  // The sizes take short turns, so that a busy machine slows them alike.
+  for (let round = 1; round <= ROUNDS; round++) {
+    for (const { kernel, roundNs, costsUs } of sizes) {
+      const start = cpuSeconds();
+      kernel.run(round * roundNs);
+      costsUs.push((1e6 * (cpuSeconds() - start)) / MESSAGES_PER_ROUND);
+    }
+  }
+  return sizes.map(({ peers, costsUs }) => ({
     bench,
     case: `${peers.toLocaleString("en-US")} peers`,
-    value: median(turns.map((turn) => turn[size])),
+    value: median(costsUs),
     unit: "CPU us",
+    ratio: median(costsUs.map((cost, round) => cost / sizes[0].costsUs[round])),
+    against: "10 peers",
   }));
 }
 
-function run(
-  { peers, light, seconds }: Record<"peers" | "light" | "seconds", number>,
-  habit: Habit = { active: peers, isSilent: false },
-): Record<"setup" | "running" | "delivered" | "events", number> {
+function largeHour(): BenchRow[] {
+  const start = cpuSeconds();
+  const world = swarm({ peers: 1_000, light: LIGHT, seconds: 3_600 }, { active: 1_000, isSilent: false });
+  world.kernel.run(world.endNs);
+  const bench = "1,000 peers, 100,000 light agents";
+  return [
+    { bench, case: "an hour, with setup", value: cpuSeconds() - start, unit: "CPU s", target: "about 60 CPU s" },
+    { bench, case: "delivered", value: world.peers.counts.delivered, unit: "peer messages" },
+    { bench, case: "in all", value: world.kernel.events, unit: "events" },
+  ];
+}
+
+function swarm({ peers, light, seconds }: Record<"peers" | "light" | "seconds", number>, habit: Habit): World {
   const noise = { kind: "noise", name: "light", count: light, parameters: { leadIn: "0s", day: "1h", typicalLots: 5 } };
   const scenario = scenarioFrom({
     ...slowDealerScenario({ name: "swarm", seed: 1, simulatedSeconds: seconds }, [noise]),
     ...(light === 0 ? { population: [], sampling: "1h" } : {}),
     agents: [{ file: "gossiper", name: "peer", count: peers, parameters: { ...habit } }],
   });
-  const start = cpuSeconds();
-  const world = new World(scenario, { journal: discardingJournal, factories: new Map([["gossiper", gossiper]]) });
-  world.kernel.run(NS_PER_SECOND);
-  const ready = cpuSeconds();
-  world.kernel.run(world.endNs);
-  const { delivered } = world.peers.counts;
-  return { setup: ready - start, running: cpuSeconds() - ready, delivered, events: world.kernel.events };
+  return new World(scenario, { journal: discardingJournal, factories: new Map([["gossiper", gossiper]]) });
 }
 
 function cpuSeconds(): number {

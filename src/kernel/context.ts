@@ -15,7 +15,7 @@ export interface ContextHost {
   composeStale(actor: number): number;
   dispatch(from: number, to: number, message: number): void;
   setTimer(actor: number, atNs: Nanos, tag: number): TimerHandle;
-  cancelTimer(timer: TimerHandle): boolean;
+  cancelTimer(timer: TimerHandle, actor: number): boolean;
   spend(actor: number, durationNs: Nanos): void;
   ask(actor: number, question: Pick<Question, "service" | "request" | "latencyNs">): number;
   waitingFor(actor: number): number;
@@ -77,7 +77,7 @@ export class Context implements ActorContext {
   }
 
   cancelTimer(timer: TimerHandle): boolean {
-    return this.#kernel.cancelTimer(timer);
+    return this.#kernel.cancelTimer(timer, this.self);
   }
 
   spend(durationNs: Nanos): void {

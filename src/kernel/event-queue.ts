@@ -95,6 +95,12 @@ export class EventQueue {
     return true;
   }
 
+  /** Whether the handle names a pending event of this kind and target. */
+  holds(handle: number, kind: number, target: number): boolean {
+    const at = this.#slots.find(handle) << 2;
+    return at >= 0 && this.#slots.words[at] === kind && this.#slots.words[at | Slot.target] === target;
+  }
+
   /** Takes an event out. @returns false when it has happened or was canceled before */
   cancel(handle: number): boolean {
     const slot = this.#slots.find(handle);

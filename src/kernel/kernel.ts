@@ -229,9 +229,9 @@ export class Kernel extends DeliverySource implements ContextHost, CarrierHost {
     return this.#queue.push(atNs > this.nowNs ? atNs : this.nowNs, TIMER, actor, tag);
   }
 
-  /** For contexts. */
-  cancelTimer(timer: TimerHandle): boolean {
-    return this.#queue.cancel(timer);
+  /** For contexts. Handles are numbered across the run, so a stray one may name somebody else's event. */
+  cancelTimer(timer: TimerHandle, actor?: number): boolean {
+    return (actor === undefined || this.#queue.holds(timer, TIMER, actor)) && this.#queue.cancel(timer);
   }
 
   /** For contexts. */

@@ -1,10 +1,17 @@
 import type { Nanos } from "../core/units.ts";
 import type { ActorContext, TimerHandle } from "../kernel/actor.ts";
 
+interface Timer {
+  readonly handle: TimerHandle;
+  readonly run: () => void;
+  /** The agent that set it, and that alone may cancel it; undefined for the desk's own. */
+  readonly agent: number | undefined;
+}
+
 /** All of a desk's timers: maps the kernel's timer numbers to callbacks. */
 export class DeskTimers {
   readonly #context: () => ActorContext;
-  readonly #pending = new Map<number, { readonly handle: TimerHandle; readonly run: () => void }>();
+  readonly #pending = new Map<number, Timer>();
   #next = 0;
 
   constructor(context: () => ActorContext) {
@@ -12,20 +19,20 @@ export class DeskTimers {
   }
 
   /** @returns a number by which it is canceled */
-  after(delayNs: Nanos, run: () => void): number {
+  after(delayNs: Nanos, run: () => void, agent?: number): number {
     const context = this.#context();
     // Numbers are int32 to the kernel; those that come round again are long over.
     const number = this.#next;
     this.#next = (this.#next + 1) & 0x3fff_ffff;
     const handle = context.setTimer(Math.ceil(context.nowNs + delayNs), number);
-    this.#pending.set(number, { handle, run });
+    this.#pending.set(number, { handle, run, agent });
     return number;
   }
 
   /** Also cancels a timer that has fired but is still queued. */
-  cancel(number: number): void {
+  cancel(number: number, agent?: number): void {
     const timer = this.#pending.get(number);
-    if (timer === undefined) return;
+    if (timer === undefined || timer.agent !== agent) return;
     this.#context().cancelTimer(timer.handle);
     this.#pending.delete(number);
   }

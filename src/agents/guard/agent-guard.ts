@@ -88,35 +88,31 @@ export class AgentGuard implements Gate {
     );
   }
 
-  action<A, B, C, Result>(call: (a: A, b: B, c: C) => Result): (a?: A, b?: B, c?: C) => Result {
-    return (a, b, c) => {
-      if (this.#depth === 0 && this.#watch !== undefined) {
-        // To throw into a promise or a callback of the agent's would end the process.
-        if (!this.#calledOutside) this.#options.isolation?.onFailedIdle?.(this.#name);
-        this.#calledOutside = true;
-        return 0 as Result;
-      }
-      this.#countCall();
-      this.#watch?.shield();
-      try {
-        return call(a as A, b as B, c as C);
-      } finally {
-        if (this.#stopped === undefined) this.#step++;
-        this.#watch?.unshield();
-        this.#throwIfStopped();
-      }
-    };
+  action<Result>(call: () => Result): Result {
+    if (this.#depth === 0 && this.#watch !== undefined) {
+      // To throw into a promise or a callback of the agent's would end the process.
+      if (!this.#calledOutside) this.#options.isolation?.onFailedIdle?.(this.#name);
+      this.#calledOutside = true;
+      return 0 as Result;
+    }
+    this.#countCall();
+    this.#watch?.shield();
+    try {
+      return call();
+    } finally {
+      if (this.#stopped === undefined) this.#step++;
+      this.#watch?.unshield();
+      this.#throwIfStopped();
+    }
   }
 
-  query<A, B, Result>(call: (a: A, b: B) => Result): (a?: A, b?: B) => Result {
-    return (a, b) => {
-      this.#watch?.shield();
-      try {
-        return call(a as A, b as B);
-      } finally {
-        this.#watch?.unshield();
-      }
-    };
+  query<Result>(call: () => Result): Result {
+    this.#watch?.shield();
+    try {
+      return call();
+    } finally {
+      this.#watch?.unshield();
+    }
   }
 
   onQuestion(): void {

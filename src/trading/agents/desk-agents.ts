@@ -268,12 +268,13 @@ export class DeskAgents {
       listen: (topic) => this.notes.listen(agent, topic),
       setTimer: (delayNs, tag) => {
         const epoch = this.#supervisor?.epochOf(agent);
-        return timers.after(delayNs, () => {
+        const fire = (): void => {
           const timed = this.members[agent];
           if (this.#supervisor?.epochOf(agent) === epoch) timed?.handlers.onTimer?.(timed, tag);
-        });
+        };
+        return timers.after(delayNs, fire, agent);
       },
-      cancelTimer: (timer) => timers.cancel(timer),
+      cancelTimer: (timer) => timers.cancel(timer, agent),
       position: (market) =>
         strategies.pathOf(agent).portfolio.subAccounts[agent].positions[markets.indexOf(market)].lots,
       spend: (durationNs) => context().spend(durationNs),
