@@ -1,4 +1,3 @@
-import { readFileSync } from "node:fs";
 import { ExitCode } from "../core/errors.ts";
 import type { BacktestInputs, BacktestSources } from "../lab/backtest/backtest-inputs.ts";
 import { loadInputs } from "../lab/backtest/backtest-inputs.ts";
@@ -16,6 +15,7 @@ import { resultsText } from "../runs/report/results/results-text.ts";
 import { writeResults } from "../runs/report/results/write-results.ts";
 import { BACKTEST_FILE, RunDirectory } from "../runs/run-directory.ts";
 import { withConsole } from "../lab/backtest/agent-console.ts";
+import { boundedFile, BytesMax } from "../store/bounded-read.ts";
 import type { BacktestFlags } from "./backtest-options.ts";
 import { settingsOfFlags, sourcesOfFlags } from "./backtest-options.ts";
 import { onInterrupt } from "./interrupt.ts";
@@ -146,7 +146,7 @@ function periodWarnings({ bars }: BacktestInputs, { reading }: BacktestSources):
 }
 
 function warningsOf({ warnings }: BacktestInputs, code: readonly ManifestFile[], settings: BacktestSettings): string[] {
-  const source = code.map(({ path }) => readFileSync(path, "utf8")).join("\n");
+  const source = code.map(({ path }) => boundedFile(path, BytesMax.text).toString()).join("\n");
   const unknown = Object.keys(settings.parameters).filter((name) => !source.includes(name));
   return [...unknown.map((name) => `--set ${name}: ${code[0].name} never mentions this parameter`), ...warnings];
 }

@@ -1,4 +1,4 @@
-import { globSync, readFileSync } from "node:fs";
+import { globSync } from "node:fs";
 import { join } from "node:path";
 import { ExitCode, UserError } from "../core/errors.ts";
 import { readSingleRun } from "../runs/inputs/read-scenario.ts";
@@ -7,6 +7,7 @@ import { applyControl, checkControl, listenForCommands, sendCommand } from "../s
 import type { ExchangeOptions } from "../server/exchange/exchange-server.ts";
 import { ExchangeServer } from "../server/exchange/exchange-server.ts";
 import { EXCHANGE_SCENARIO } from "../server/exchange/open-session.ts";
+import { boundedFile, BytesMax } from "../store/bounded-read.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { shellWord } from "./shell-word.ts";
 import { createTerminal } from "./terminal.ts";
@@ -98,7 +99,7 @@ function answerText({ accounts, url }: ControlAnswer): string {
 
 function readPem(path: string | undefined): string | undefined {
   try {
-    return path === undefined ? undefined : readFileSync(path, "utf8");
+    return path === undefined ? undefined : boundedFile(path, BytesMax.note).toString();
   } catch (error) {
     throw new UserError(`cannot read ${path}: ${error instanceof Error ? error.message : String(error)}`);
   }

@@ -1,9 +1,11 @@
 import { createInterface } from "node:readline/promises";
-import { text } from "node:stream/consumers";
 import { ExitCode, UserError } from "../core/errors.ts";
+import { boundedText } from "../store/bounded-read.ts";
 import { changeKeyStore, readKeyStore } from "../store/keys/key-store.ts";
 import { keyStorePath } from "../store/keys/secrets.ts";
 import { createTerminal } from "./terminal.ts";
+
+const VALUE_BYTES_MAX = 65_536;
 
 /** `tradeswarm keys <action> [name]` @returns the exit code */
 export async function keysCommand(action: "set" | "list" | "remove", name = ""): Promise<number> {
@@ -29,7 +31,7 @@ export async function keysCommand(action: "set" | "list" | "remove", name = ""):
 }
 
 async function readValue(name: string): Promise<string> {
-  if (!process.stdin.isTTY) return text(process.stdin);
+  if (!process.stdin.isTTY) return boundedText(process.stdin, VALUE_BYTES_MAX, "standard input");
   process.stderr.write(`${name} (not shown): `);
   // Without an output, nothing is echoed.
   const lines = createInterface({ input: process.stdin, terminal: true });

@@ -1,6 +1,7 @@
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
 import { ExitCode, UserError } from "../core/errors.ts";
+import { boundedFile, BytesMax } from "../store/bounded-read.ts";
 import { agentTemplate, scenarioTemplate, testTemplate } from "./new-templates.ts";
 import { shellWord } from "./shell-word.ts";
 import { createTerminal } from "./terminal.ts";
@@ -48,6 +49,7 @@ function writeAgent(path: string): string[] {
 /** Whether Node takes a `.ts` file in this folder for an ES module. */
 function isInModule(folder: string): boolean {
   const manifest = join(folder, "package.json");
-  if (existsSync(manifest)) return (JSON.parse(readFileSync(manifest, "utf8")) as { type?: unknown }).type === "module";
+  if (existsSync(manifest))
+    return (JSON.parse(boundedFile(manifest, BytesMax.note).toString()) as { type?: unknown }).type === "module";
   return dirname(folder) !== folder && isInModule(dirname(folder));
 }

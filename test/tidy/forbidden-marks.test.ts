@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 
 import { lineOf } from "./code-text.ts";
-import { projectFiles, readText, sourceFiles } from "./project-files.ts";
+import { projectFiles, readText, sourceFiles, type SourceFile } from "./project-files.ts";
 
 interface ForbiddenMark {
   readonly name: string;
@@ -55,3 +55,38 @@ function findMark({ pattern, allowedIn }: ForbiddenMark, path: string, text: str
   if (allowedIn?.test(path)) return [];
   return [...text.matchAll(pattern)].map((match) => `${path}:${lineOf(text, match.index)} ${match[0]}`);
 }
+
+/** Files that may read without `store/bounded-read.ts`, by what bounds them. */
+const OTHER_READERS = {
+  "the package's own files, or a run's report": [
+    "chain/local/deploy-uniswap",
+    "runs/manifest",
+    "runs/report/report",
+    "server/dashboard/files",
+  ],
+  "/proc": ["runs/watchdog/main-thread-time", "runs/watchdog/related-processes", "store/desk-journal/process-identity"],
+  "our own child process, or a terminal": [
+    "cli/compare-command",
+    "cli/keys-command",
+    "cli/supervisor",
+    "server/paper/supervised-process",
+  ],
+  "a check of the size first": [
+    "cli/launch",
+    "llm/openai",
+    "server/dashboard/access",
+    "server/dashboard/dashboard-server",
+  ],
+  "the memory limit of the agent that reads": ["lab/backtest/checks/cut-files"],
+};
+
+test("whatever is read whole, or by lines, has a limit", () => {
+  const isUnbounded = ({ withoutLiterals: code, imports }: SourceFile): boolean =>
+    /\b(?:readFileSync|await readFile|createInterface)\(|\b(?:response|answer|clone\(\))\.(?:text|json|arrayBuffer)\(\)/.test(
+      code,
+    ) || imports.includes("node:stream/consumers");
+  const found = sourceFiles()
+    .filter((file) => /^src\/(?!testing\/)[^.]*\.ts$/.test(file.path) && isUnbounded(file))
+    .map(({ path }) => path.slice("src/".length, -".ts".length));
+  expect(found.sort()).toEqual(Object.values(OTHER_READERS).flat().sort());
+});

@@ -1,7 +1,7 @@
-import { readFileSync } from "node:fs";
 import { relative } from "node:path";
 
 import { UserError } from "../../core/errors.ts";
+import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { withOptionalPackages } from "../../store/optional-package.ts";
 import { SOLC } from "../packages.ts";
 import { checkAccessControl } from "./access-control.ts";
@@ -100,7 +100,7 @@ function bySeverityAndPlace(a: AuditFinding, b: AuditFinding): number {
 }
 
 function isIgnored({ file, line, rule }: AuditFinding): boolean {
-  const lines = readFileSync(file, "utf8").split("\n");
+  const lines = boundedFile(file, BytesMax.text).toString().split("\n");
   const mark = `// audit-ignore ${rule}`;
   return lines[line - 1].includes(mark) || (line > 1 && lines[line - 2].trim().startsWith(mark));
 }

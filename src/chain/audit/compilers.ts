@@ -1,9 +1,10 @@
-import { existsSync, readdirSync, readFileSync } from "node:fs";
+import { existsSync, readdirSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, join, resolve } from "node:path";
 import { setFlagsFromString } from "node:v8";
 
 import { UserError } from "../../core/errors.ts";
+import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 
 const require = createRequire(import.meta.url);
 
@@ -37,7 +38,9 @@ function compilerIn(folder: string): Compiler {
   let version: string;
   try {
     require.resolve(join(folder, "soljson.js"));
-    ({ version } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as { version: string });
+    ({ version } = JSON.parse(boundedFile(join(folder, "package.json"), BytesMax.note).toString()) as {
+      version: string;
+    });
   } catch {
     throw new UserError(`${folder}: expected the folder of an npm package of solc, with package.json and soljson.js`);
   }

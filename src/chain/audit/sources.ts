@@ -1,7 +1,8 @@
-import { existsSync, readdirSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { existsSync, readdirSync, realpathSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
 
 import { UserError } from "../../core/errors.ts";
+import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 
 /** A Solidity file, ready for any compiler. Its lines are where they were. */
 export interface Source {
@@ -82,7 +83,8 @@ export class SourceReader {
     const imports: string[] = [];
     const missingImports: string[] = [];
     const versions: string[] = [];
-    const text = readFileSync(path, "utf8")
+    const text = boundedFile(path, BytesMax.text)
+      .toString()
       .replace(/^\uFEFF/, "")
       .replaceAll(STRING_OR_COMMENT, (match) => (match.startsWith("/") ? blank(match) : match))
       .replaceAll(/\bpragma\s+solidity\b[^;"]*;/g, (pragma) => {
@@ -133,7 +135,7 @@ export class SourceReader {
     const known = this.remappings.get(folder);
     if (known !== undefined) return known;
     const read = (name: string): string =>
-      existsSync(join(folder, name)) ? readFileSync(join(folder, name), "utf8") : "";
+      existsSync(join(folder, name)) ? boundedFile(join(folder, name), BytesMax.text).toString() : "";
     const list = /^\s*remappings\s*=\s*\[([^\]]*)\]/m.exec(read("foundry.toml").replaceAll(/#.*/g, ""))?.[1] ?? "";
     const found = [...read("remappings.txt").split("\n"), ...list.split(/["']/)].flatMap((text) =>
       parseRemapping(text, folder),

@@ -1,5 +1,5 @@
 import { randomBytes } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import {
   type Address,
@@ -15,6 +15,7 @@ import {
 } from "viem";
 
 import { UserError } from "../../core/errors.ts";
+import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { renameDurably } from "../../store/durable-name.ts";
 import type { Call } from "../call.ts";
 import { HASH_TIME_LOCK } from "../compiled/hash-time-lock.ts";
@@ -182,7 +183,7 @@ export class SwapParty {
 
   private readSecret(): Hex {
     const path = `${this.secretPath}.${this.hasRevealed ? "revealed" : "secret"}`;
-    const secret = existsSync(path) ? readFileSync(path, "utf8") : "";
+    const secret = existsSync(path) ? boundedFile(path, BytesMax.note).toString() : "";
     if (isHash(secret) && sha256(secret) === this.options.terms.hashlock) return secret;
     throw new UserError(`${path}: expected the swap's secret, found ${secret === "" ? "nothing" : "something else"}`);
   }

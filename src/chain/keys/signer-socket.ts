@@ -1,11 +1,11 @@
 import { once } from "node:events";
 import { lstatSync, rmSync } from "node:fs";
 import { createServer, type IncomingMessage, request } from "node:http";
-import { text } from "node:stream/consumers";
 import { getAddress, type Hex, keccak256, recoverTransactionAddress, type TransactionSerialized } from "viem";
 
 import { UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
+import { boundedText, BytesMax } from "../../store/bounded-read.ts";
 import { ChainError, TransactionRefused } from "../errors.ts";
 import type { Signer } from "./signer.ts";
 
@@ -22,7 +22,7 @@ export async function serveSigner(signer: Signer, path: string, log: (text: stri
     if (incoming.method === "GET") return signer.address;
     if (!(Number(incoming.headers["content-length"]) <= BODY_BYTES_MAX))
       throw new Error(`expected at most ${BODY_BYTES_MAX} bytes`);
-    const raw = await signer.sign((await text(incoming)) as Hex);
+    const raw = await signer.sign((await boundedText(incoming, BODY_BYTES_MAX, "the request")) as Hex);
     log(`signed ${keccak256(raw)}`);
     return raw;
   };
@@ -71,7 +71,7 @@ async function ask(socketPath: string, body?: Hex): Promise<Hex> {
         .on("error", reject)
         .end(body);
     });
-    answer = await text(response);
+    answer = await boundedText(response, BytesMax.note, socketPath);
   } catch (error) {
     throw new ChainError(
       `no signer answers at ${socketPath} (${(error as NodeJS.ErrnoException).code}): start tradeswarm wallet signer`,

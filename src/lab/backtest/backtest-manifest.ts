@@ -1,10 +1,11 @@
 import { hash } from "node:crypto";
-import { readFileSync, realpathSync } from "node:fs";
+import { realpathSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { UserError } from "../../core/errors.ts";
 import { modulesOf } from "../../runs/inputs/agent-modules.ts";
 import type { Manifest, ManifestFile } from "../../runs/manifest.ts";
 import { BACKTEST_FILE } from "../../runs/run-directory.ts";
+import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import type { RecordedAnswer } from "./answers.ts";
 import type { BacktestSources } from "./backtest-inputs.ts";
 import type { Checkpoint } from "./order-tape.ts";
@@ -29,7 +30,7 @@ export function codeFiles(agent: string): ManifestFile[] {
     role: index === 0 ? "agent" : "module",
     name: basename(path),
     path,
-    sha256: hash("sha256", readFileSync(path)),
+    sha256: hash("sha256", boundedFile(path, BytesMax.state)),
   }));
 }
 
@@ -53,7 +54,9 @@ export function sealed(manifest: BacktestManifest): BacktestManifest & { readonl
 export function readBacktestManifest(run: string): BacktestManifest {
   const path = join(realpathSync(run), BACKTEST_FILE);
   try {
-    const { checksum, ...manifest } = JSON.parse(readFileSync(path, "utf8")) as ReturnType<typeof sealed>;
+    const { checksum, ...manifest } = JSON.parse(boundedFile(path, BytesMax.state).toString()) as ReturnType<
+      typeof sealed
+    >;
     if (sealed(manifest).checksum === checksum) return manifest;
   } catch (error) {
     throw new UserError(`${path} cannot be read: ${String(error)}`);

@@ -4,6 +4,7 @@ import { dirname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { ExitCode, UserError } from "../../core/errors.ts";
+import { boundedText, BytesMax } from "../../store/bounded-read.ts";
 import { renameDurably } from "../../store/durable-name.ts";
 import { excerpt } from "../../store/import/quarantine.ts";
 
@@ -53,7 +54,7 @@ async function transfer(
   timer: NodeJS.Timeout,
 ): Promise<Outcome> {
   const listed = await fetch(`${url}.CHECKSUM`, { signal });
-  const text = await listed.text();
+  const text = await boundedText(listed.body, BytesMax.note, "its checksum");
   if (listed.status === 404) return "missing";
   const expected = /^[\da-f]{64}\b/.exec(text.toLowerCase())?.[0];
   if (!listed.ok || expected === undefined)

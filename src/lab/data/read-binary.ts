@@ -1,10 +1,10 @@
-import { readFileSync } from "node:fs";
 import { zstdCompressSync, zstdDecompressSync } from "node:zlib";
 
 import type { DuckDBConnection } from "@duckdb/node-api";
 
 import { UserError } from "../../core/errors.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
+import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { RowFlag, RowKind } from "../../store/columnar/recording-chunk.ts";
 import { openDataset } from "../../store/columnar/recording-reader.ts";
 import { columnKey } from "../../store/import/delimited-text.ts";
@@ -82,9 +82,9 @@ async function readFeather(job: Job): Promise<void> {
   });
   setCompressionCodec(CompressionType.ZSTD, {
     encode: zstdCompressSync,
-    decode: (bytes) => new Uint8Array(zstdDecompressSync(bytes)),
+    decode: (bytes) => new Uint8Array(zstdDecompressSync(bytes, { maxOutputLength: BytesMax.table })),
   });
-  const table = tableFromIPC(new Uint8Array(readFileSync(job.path)), { useDate: true, useBigInt: true });
+  const table = tableFromIPC(new Uint8Array(boundedFile(job.path, BytesMax.table)), { useDate: true, useBigInt: true });
   const names = table.schema.fields.map(({ name }) => name);
   let reader: TableReader | undefined;
   for (let row = 0; row < table.numRows; row++) {

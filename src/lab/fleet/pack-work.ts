@@ -1,11 +1,12 @@
 import { hash } from "node:crypto";
-import { readFileSync, realpathSync, statSync } from "node:fs";
+import { realpathSync, statSync } from "node:fs";
 import { createRequire } from "node:module";
 import { basename, dirname, isAbsolute, relative, resolve, sep } from "node:path";
 import { UserError } from "../../core/errors.ts";
 import { modulesOf } from "../../runs/inputs/agent-modules.ts";
 import { hashFile } from "../../runs/inputs/load-files.ts";
 import { readScenarioFile } from "../../runs/inputs/read-scenario.ts";
+import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { storeUrlOf, writerSuffix } from "../../store/s3/store-paths.ts";
 import type { BacktestInputs, BacktestSources } from "../backtest/backtest-inputs.ts";
 import type { BacktestSettings } from "../backtest/settings.ts";
@@ -82,7 +83,7 @@ class Packer {
       throw new UserError(
         `${path}: a queue carries at most ${FILE_BYTES_MAX / MIB} MiB of files, found ${Math.ceil(this.#bytes / MIB)}: copy the data to a store with tradeswarm upload, and name it as s3://…`,
       );
-    const bytes = readFileSync(path);
+    const bytes = boundedFile(path, FILE_BYTES_MAX);
     this.#files[name] = Array.from({ length: Math.ceil(bytes.length / CHUNK_BYTES) }, (_, index) =>
       this.#addBlob(bytes.subarray(index * CHUNK_BYTES, (index + 1) * CHUNK_BYTES)),
     );
@@ -100,7 +101,7 @@ class Packer {
 function codeOf(path: string): string[] {
   const found = new Set(modulesOf(path));
   for (const file of found) {
-    for (const [, specifier] of readFileSync(file, "utf8").matchAll(RELATIVE_REQUIRE)) {
+    for (const [, specifier] of boundedFile(file, BytesMax.text).toString().matchAll(RELATIVE_REQUIRE)) {
       try {
         for (const module of modulesOf(createRequire(file).resolve(specifier))) found.add(module);
       } catch {

@@ -1,5 +1,5 @@
 import { hash } from "node:crypto";
-import { existsSync, globSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { existsSync, globSync, realpathSync, statSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { isDeepStrictEqual } from "node:util";
 import type { AgentFactory } from "../../agents/port.ts";
@@ -9,6 +9,7 @@ import { loadFreshAgent } from "../../runs/inputs/agent-modules.ts";
 import { layoutsOf } from "../../runs/inputs/moved-files.ts";
 import type { ManifestFile } from "../../runs/manifest.ts";
 import { currentVersions } from "../../runs/manifest.ts";
+import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { type AgentBacktest, SessionBacktest } from "./backtest-session.ts";
 import { FAILS } from "./decisions.ts";
 import type { Difference, Rerun } from "./rerun-session.ts";
@@ -53,7 +54,7 @@ export async function checkParity(path: string, agents?: string): Promise<Parity
   if (files === undefined)
     throw new UserError(`there is no file ${layouts[0].find(isMissing)?.path}; name its folder with --agents`);
   const changedFiles = files
-    .filter((file) => !existsSync(file.path) || hash("sha256", readFileSync(file.path)) !== file.sha256)
+    .filter((file) => !existsSync(file.path) || hash("sha256", boundedFile(file.path, BytesMax.text)) !== file.sha256)
     .map((file) => basename(file.path));
   const run = async (backtest?: SessionBacktest): Promise<Rerun> => {
     const factories = new Map<string, AgentFactory>();

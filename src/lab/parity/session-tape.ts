@@ -1,5 +1,4 @@
 import { createReadStream } from "node:fs";
-import { createInterface } from "node:readline";
 import { pipeline } from "node:stream";
 import { constants, createGunzip } from "node:zlib";
 import { messageOf } from "../../agents/guard/isolation.ts";
@@ -9,6 +8,7 @@ import type { Nanos } from "../../core/units.ts";
 import type { JournaledEntry } from "../../desk/journal/desk-journal.ts";
 import type { IdentityEntry } from "../../desk/model/entries/identity-entry.ts";
 import type { Manifest } from "../../runs/manifest.ts";
+import { boundedLines, BytesMax } from "../../store/bounded-read.ts";
 import type { Decision } from "./decisions.ts";
 
 /** The first line of a tape. One tape holds one epoch of one desk, as gzipped lines of JSON. */
@@ -57,7 +57,7 @@ export async function* readTape(
   );
   let isTorn = false;
   try {
-    for await (const text of createInterface({ input })) {
+    for await (const text of boundedLines(input, BytesMax.state, "the tape")) {
       if (isTorn) throw new Error("expected lines of JSON");
       const line = parseLine(text);
       if (line === undefined) isTorn = true;

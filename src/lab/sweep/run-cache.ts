@@ -1,9 +1,10 @@
 import { createHash, hash } from "node:crypto";
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { deserialize, serialize } from "node:v8";
 import { UserError } from "../../core/errors.ts";
+import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { stagingFolder, storeUrlOf } from "../../store/s3/store-paths.ts";
 import { codeFiles, fundingHash } from "../backtest/backtest-manifest.ts";
 import { spooledBars } from "../data/spooled-bars.ts";
@@ -45,7 +46,7 @@ export class RunCache {
   read(task: RunTask): RunSummary | undefined {
     const path = this.#pathOf(task);
     if (!existsSync(path)) return undefined;
-    const bytes = readFileSync(path);
+    const bytes = boundedFile(path, BytesMax.state);
     const body = bytes.subarray(CHECKSUM_BYTES);
     return hash("sha256", body, "buffer").equals(bytes.subarray(0, CHECKSUM_BYTES))
       ? (deserialize(body) as RunSummary)

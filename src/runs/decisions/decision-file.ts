@@ -1,8 +1,8 @@
 import { appendFileSync, createReadStream, existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
 
 import type { DecisionEvent } from "../../agents/decision-event.ts";
+import { boundedLines, BytesMax } from "../../store/bounded-read.ts";
 import type { Desk } from "../../trading/desk.ts";
 import type { DecisionRecord } from "./decision-record.ts";
 import { applyStep } from "./decision-record.ts";
@@ -46,7 +46,7 @@ export async function readDecisions(path: string): Promise<ReadDecisions> {
   const records = new Map<string, DecisionRecord>();
   const damagedLines: number[] = [];
   let number = 0;
-  for await (const line of createInterface({ input: createReadStream(path), crlfDelay: Infinity })) {
+  for await (const line of boundedLines(createReadStream(path), BytesMax.text, path)) {
     number++;
     try {
       if (line.trim() !== "") applyStep(records, JSON.parse(line.trim()) as DecisionEvent);

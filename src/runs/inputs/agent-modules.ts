@@ -1,10 +1,11 @@
-import { existsSync, readFileSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import { dirname, resolve } from "node:path";
 import type { AgentFactory } from "../../agents/port.ts";
 import type { Problem } from "../../core/errors.ts";
 import { UserError } from "../../core/errors.ts";
 import type { Services } from "../../kernel/outside.ts";
+import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { importAgentFile } from "./module-hooks.ts";
 import { AgentStopped } from "../../agents/guard/isolation.ts";
 import type { Nanos } from "../../core/units.ts";
@@ -85,7 +86,7 @@ export async function loadFreshModule(path: string): Promise<AgentModule> {
 export function modulesOf(path: string): readonly string[] {
   const found = new Set([path]);
   for (const file of found) {
-    for (const [, specifier] of readFileSync(file, "utf8").matchAll(RELATIVE_IMPORT)) {
+    for (const [, specifier] of boundedFile(file, BytesMax.text).toString().matchAll(RELATIVE_IMPORT)) {
       const module = resolve(dirname(file), specifier);
       if (existsSync(module)) found.add(module);
     }

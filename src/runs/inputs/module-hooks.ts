@@ -1,7 +1,7 @@
-import { readFileSync } from "node:fs";
 import type { LoadHookSync } from "node:module";
 import { registerHooks, stripTypeScriptTypes } from "node:module";
-import { pathToFileURL } from "node:url";
+import { fileURLToPath, pathToFileURL } from "node:url";
+import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { withSafepoints } from "../watchdog/safepoints.ts";
 
 const OWN_MODULES = new URL("../../", import.meta.url).href;
@@ -46,7 +46,7 @@ export async function importAgentFile(path: string, copy = 0): Promise<unknown> 
 
 const loadModule: LoadHookSync = (url, context, next) => {
   if (!url.startsWith("file:") || !new URL(url).pathname.endsWith(".ts")) return next(url, context);
-  const source = readFileSync(new URL(url), "utf8");
+  const source = boundedFile(fileURLToPath(url), BytesMax.text).toString();
   if (!ESM_SYNTAX.test(source)) return next(url, context);
   if (!url.includes("/node_modules/")) return { format: "module-typescript", source, shortCircuit: true };
   return { format: "module", source: stripTypes(source, url), shortCircuit: true };

@@ -1,7 +1,8 @@
 import { hash } from "node:crypto";
-import { appendFileSync, globSync, mkdirSync, readFileSync } from "node:fs";
+import { appendFileSync, globSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
+import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { mirrorPath, storeUrlOf, writerSuffix } from "../../store/s3/store-paths.ts";
 import { dailyReturns, periodsPerYear } from "./performance.ts";
 import { blockSums, overfittingProbability } from "./statistics/overfitting.ts";
@@ -49,7 +50,7 @@ export function countTrials(log: { readonly runs: string; readonly data: string 
   const cwd = url === undefined ? folder : mirrorPath(url);
   const stored = globSync(`${name}*.ndjson`, { cwd })
     .sort()
-    .flatMap((file) => readFileSync(join(cwd, file), "utf8").split("\n").flatMap(parseTrial));
+    .flatMap((file) => boundedFile(join(cwd, file), BytesMax.state).toString().split("\n").flatMap(parseTrial));
   const known = new Set(stored.map(({ id }) => id));
   mkdirSync(folder, { recursive: true });
   // The line break comes first, so that a line cut short by a kill cannot spoil the next.

@@ -1,5 +1,6 @@
-import { copyFileSync, existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { escapeHtml } from "./html.ts";
 
 /**
@@ -22,7 +23,9 @@ export function linkDeskReports(run: string, desks: readonly string[]): string[]
     const note = `<p>This page describes the market. <strong>Strategy results, by desk: ${links.join(", ")}</strong></p>`;
     writeFileSync(
       `${page}.new`,
-      readFileSync(page, "utf8").replace("</header>", (end) => note + end),
+      boundedFile(page, BytesMax.state)
+        .toString()
+        .replace("</header>", (end) => note + end),
     );
     renameSync(`${page}.new`, page);
   }

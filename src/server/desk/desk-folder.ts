@@ -6,7 +6,6 @@ import {
   ftruncateSync,
   mkdirSync,
   openSync,
-  readFileSync,
   renameSync,
   rmSync,
   statSync,
@@ -14,6 +13,7 @@ import {
 } from "node:fs";
 import { join, resolve } from "node:path";
 import { ExitCode, UserError } from "../../core/errors.ts";
+import { boundedFile } from "../../store/bounded-read.ts";
 import { syncName } from "../../store/durable-name.ts";
 
 /** What `stat` counts a file's room in, whatever the disk's own blocks are. */
@@ -57,7 +57,7 @@ export function readText(path: string): string | undefined {
     // Reading a pipe or a device may never end.
     if (!stats.isFile()) throw new Error("expected a regular file");
     if (stats.size > TEXT_BYTES_MAX) throw new Error(`expected at most ${TEXT_BYTES_MAX} bytes, found ${stats.size}`);
-    return readFileSync(path, "utf8");
+    return boundedFile(path, TEXT_BYTES_MAX).toString();
   } catch (error) {
     const { code, message } = error as NodeJS.ErrnoException;
     if (code === "ENOENT") return undefined;

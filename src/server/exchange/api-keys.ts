@@ -1,10 +1,11 @@
 import type { KeyObject } from "node:crypto";
 import { createPublicKey, randomBytes } from "node:crypto";
-import { existsSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
 import { UserError } from "../../core/errors.ts";
 import { mismatches } from "../../core/expectation.ts";
+import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { parseJson } from "../../venues/broker/params.ts";
 import type { Verifier } from "./signatures.ts";
 import { hmacVerifier, publicKeyVerifier } from "./signatures.ts";
@@ -45,7 +46,7 @@ export class ApiKeys {
   constructor(folder: string) {
     this.#path = join(folder, KEYS_FILE);
     if (!existsSync(this.#path)) return;
-    const stored = storedKeys.safeParse(parseJson(readFileSync(this.#path, "utf8")));
+    const stored = storedKeys.safeParse(parseJson(boundedFile(this.#path, BytesMax.state).toString()));
     if (!stored.success)
       throw new UserError(`${this.#path} is damaged: expected a JSON list of keys. Write [] into it to get new keys`);
     for (const key of stored.data) this.#add(key);

@@ -1,8 +1,9 @@
-import { existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { z } from "zod";
 import { UserError } from "../../core/errors.ts";
 import { mismatches } from "../../core/expectation.ts";
+import { boundedFile, boundedText, BytesMax } from "../../store/bounded-read.ts";
 import { isGone, thisProcess } from "../../store/desk-journal/process-identity.ts";
 import { parseJson } from "../../venues/broker/params.ts";
 import type { Credentials } from "./api-keys.ts";
@@ -83,15 +84,15 @@ export async function listenForCommands(path: string, exchange: Promise<Exchange
 /** Sends a command to the exchange that holds the file. @returns undefined, and removes the file, if that one is gone */
 export async function sendCommand(path: string, request: ControlRequest): Promise<ControlAnswer | undefined> {
   if (!existsSync(path)) return undefined;
-  const holder = controlFile.safeParse(parseJson(readFileSync(path, "utf8"))).data;
+  const holder = controlFile.safeParse(parseJson(boundedFile(path, BytesMax.note).toString())).data;
   if (holder !== undefined && !isGone(holder)) {
     const signal = AbortSignal.timeout(PATIENCE_MS);
     const response = await fetch(holder.control, { method: "POST", body: JSON.stringify(request), signal }).catch(
       () => undefined,
     );
     if (signal.aborted) throw new UserError(`the exchange in process ${holder.process} does not answer`);
-    if (response?.status === 400) throw new UserError(await response.text());
-    if (response?.ok) return (await response.json()) as ControlAnswer;
+    if (response?.status === 400) throw new UserError(await boundedText(response.body, BytesMax.note, path));
+    if (response?.ok) return JSON.parse(await boundedText(response.body, BytesMax.state, path)) as ControlAnswer;
   }
   rmSync(path, { force: true });
   return undefined;

@@ -1,6 +1,9 @@
+import { readFileSync } from "node:fs";
+import { Readable } from "node:stream";
 import fc from "fast-check";
 import { describe, expect, test } from "vitest";
 
+import { boundedFile, boundedLines, boundedText } from "../bounded-read.ts";
 import { LineReader, pushLines, type TextSource } from "./line-reader.ts";
 import { LINE_BYTES_MAX, LineSplitter } from "./line-splitter.ts";
 
@@ -100,4 +103,24 @@ test("reading stops at a line without an end", async () => {
   await reader.next();
   expect(reader.damage).toMatch(/^line 1: .* found no end/);
   expect(await pushLines(source, { onLine: () => undefined, onOverlongLine: () => undefined }, {})).toBe(reader.damage);
+});
+
+test("bounded readers take input up to their limit, and stop at once beyond it", async () => {
+  const stream = (...pieces: string[]): Readable => Readable.from(pieces.map((text) => Buffer.from(text)));
+  const endless = (): Readable =>
+    new Readable({
+      read() {
+        this.push("x");
+      },
+    });
+  const linesOf = (input: Readable): Promise<unknown[]> => Readable.from(boundedLines(input, 3, "log")).toArray();
+  expect(await linesOf(stream("a", "bc\nd\r\n", "e"))).toEqual(["abc", "d", "e"]);
+  await expect(linesOf(stream("a\nbcde\n"))).rejects.toThrow("log, line 2: expected at most 3 bytes, found more");
+  await expect(linesOf(endless())).rejects.toThrow("log, line 1");
+  expect(await boundedText(stream("a", "bc"), 3, "body")).toBe("abc");
+  await expect(boundedText(endless(), 3, "body")).rejects.toThrow("body: expected at most 3 bytes");
+  const own = readFileSync(import.meta.filename);
+  expect(boundedFile(import.meta.filename, own.length).equals(own)).toBe(true);
+  expect(() => boundedFile(import.meta.filename, own.length - 1)).toThrow(`found ${own.length}`);
+  expect(() => boundedFile("/dev/zero", 200_000)).toThrow("/dev/zero: expected at most 200000 bytes, found more");
 });

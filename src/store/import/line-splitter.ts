@@ -40,6 +40,11 @@ export class LineSplitter {
     return this.#lines;
   }
 
+  /** Whether the current line is already too long. */
+  get isSkipping(): boolean {
+    return this.#skippedBytes > 0;
+  }
+
   /** Why reading should stop here, if it should. */
   get damage(): string | undefined {
     const limit = ENDLESS_FACTOR * this.#lineBytesMax;

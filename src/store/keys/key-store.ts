@@ -1,8 +1,9 @@
 import { createCipheriv, createDecipheriv, randomBytes, scryptSync } from "node:crypto";
-import { mkdirSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { mkdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname } from "node:path";
 import { z } from "zod";
 import { UserError } from "../../core/errors.ts";
+import { boundedFile } from "../bounded-read.ts";
 import { renameDurably } from "../durable-name.ts";
 
 /** 128 MiB and a few tenths of a second for each guess at the passphrase. */
@@ -71,7 +72,7 @@ export function readOwnerOnly(path: string): string | undefined {
     // Windows has no such mode bits.
     if (process.platform !== "win32" && (stats.mode & 0o077) !== 0)
       throw new Error(`expected access for its owner only (chmod 600), found mode ${(stats.mode & 0o777).toString(8)}`);
-    return readFileSync(path, "utf8");
+    return boundedFile(path, FILE_BYTES_MAX).toString();
   } catch (error) {
     throw new UserError(`${path} cannot be used: ${(error as Error).message}`);
   }

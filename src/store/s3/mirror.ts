@@ -1,17 +1,8 @@
 import { hash, randomUUID } from "node:crypto";
-import {
-  existsSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  renameSync,
-  rmSync,
-  statSync,
-  utimesSync,
-  writeFileSync,
-} from "node:fs";
+import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { ExitCode, UserError } from "../../core/errors.ts";
+import { boundedFile, BytesMax } from "../bounded-read.ts";
 import type { ObjectStore, StoredObject } from "./object-store.ts";
 import { openStore } from "./open-store.ts";
 import { INCOMPLETE, mirrorPath, partsOf, stagingFolder, storeUrlOf, urlOf } from "./store-paths.ts";
@@ -71,7 +62,16 @@ async function followLatest(store: ObjectStore, parts: readonly string[]): Promi
   const link = at < 1 ? undefined : await store.find(urlOf(parts.slice(0, at + 1)));
   return link === undefined
     ? parts
-    : partsOf(urlOf(parts.with(at, readFileSync(await mirrorObject(store, link), "utf8").slice(0, 1_024))));
+    : partsOf(
+        urlOf(
+          parts.with(
+            at,
+            boundedFile(await mirrorObject(store, link), BytesMax.note)
+              .toString()
+              .slice(0, 1_024),
+          ),
+        ),
+      );
 }
 
 async function mirrorObject(store: ObjectStore, { url, etag, modified }: StoredObject): Promise<string> {
@@ -83,7 +83,7 @@ async function mirrorObject(store: ObjectStore, { url, etag, modified }: StoredO
   };
   const partial = `${note}-${randomUUID()}.partial`;
   try {
-    if (etag !== "" && existsSync(note) && readFileSync(note, "utf8") === versionOf(path)) return path;
+    if (etag !== "" && existsSync(note) && boundedFile(note, BytesMax.note).toString() === versionOf(path)) return path;
     for (const file of [path, note]) mkdirSync(dirname(file), { recursive: true });
     await store.download(url, partial);
     // Readers of candles tell from this time whether the last one was finished.

@@ -1,18 +1,9 @@
 import { randomBytes } from "node:crypto";
-import {
-  type Dirent,
-  globSync,
-  mkdirSync,
-  readdirSync,
-  readFileSync,
-  readlinkSync,
-  rmSync,
-  statSync,
-  writeFileSync,
-} from "node:fs";
+import { type Dirent, globSync, mkdirSync, readdirSync, readlinkSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join, relative, sep } from "node:path";
 import { DatabaseSync } from "node:sqlite";
 import { ExitCode, UserError } from "../../core/errors.ts";
+import { boundedFile, BytesMax } from "../bounded-read.ts";
 import { syncName } from "../durable-name.ts";
 import type { ObjectStore } from "./object-store.ts";
 import { INCOMPLETE, partsOf, stagingFolder, urlOf } from "./store-paths.ts";
@@ -55,7 +46,7 @@ export class Outbox implements Disposable {
     // The oldest first, so that the newest version of a file stays.
     for (const file of files.sort((a, b) => createdMs(a) - createdMs(b))) {
       try {
-        using outbox = new Outbox(dirname(file), readFileSync(file, "utf8"));
+        using outbox = new Outbox(dirname(file), boundedFile(file, BytesMax.note).toString());
         yield outbox;
       } catch {
         // Its command is running, or has just finished.

@@ -2,6 +2,7 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Exchange as Client } from "ccxt";
 import { UserError } from "../../core/errors.ts";
+import { boundedText, BytesMax } from "../../store/bounded-read.ts";
 import { readRetryAfterMs } from "../../store/retry-after.ts";
 import { ConnectorError } from "../connector.ts";
 import type { Dialect, RawAnswer } from "./dialect.ts";
@@ -140,8 +141,9 @@ export class Transport {
         redirect: "error",
         signal: AbortSignal.any([closed, late.signal]),
       });
-      attempt.answer = { status: response.status, headers: response.headers, text: await response.clone().text() };
-      return response;
+      const text = await boundedText(response.body, BytesMax.state, "the answer");
+      attempt.answer = { status: response.status, headers: response.headers, text };
+      return new Response(response.body && text, response);
     } finally {
       clearTimeout(timer);
     }

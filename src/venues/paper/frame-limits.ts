@@ -1,3 +1,5 @@
+import { boundedText } from "../../store/bounded-read.ts";
+
 /** Of a frame or a snapshot. A snapshot of 5,000 levels a side has about 320 kB. */
 export const FRAME_BYTES_MAX = 4 * 1024 * 1024;
 export const FRAME_NESTING_MAX = 16;
@@ -22,14 +24,7 @@ export function frameProblem(text: string): string | undefined {
 
 /** Reads a response's body. @throws {Error} as soon as it is beyond the limits of a frame */
 export async function readBoundedBody({ body }: Response): Promise<string> {
-  const chunks: Uint8Array[] = [];
-  let bytes = 0;
-  for await (const chunk of (body ?? []) as AsyncIterable<Uint8Array>) {
-    bytes += chunk.length;
-    if (bytes > FRAME_BYTES_MAX) throw new Error(`expected at most ${FRAME_BYTES_MAX} bytes, found more`);
-    chunks.push(chunk);
-  }
-  const text = Buffer.concat(chunks).toString();
+  const text = await boundedText(body, FRAME_BYTES_MAX, "the answer");
   const problem = frameProblem(text);
   if (problem !== undefined) throw new Error(problem);
   return text;

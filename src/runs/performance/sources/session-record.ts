@@ -1,8 +1,8 @@
 import { createReadStream } from "node:fs";
 import { join } from "node:path";
-import { createInterface } from "node:readline";
 import { UserError } from "../../../core/errors.ts";
 import { NS_PER_MILLISECOND } from "../../../core/units.ts";
+import { boundedLines, BytesMax } from "../../../store/bounded-read.ts";
 import type { EquityRow, FillRow, SessionSummary } from "../../summary/session-results.ts";
 import { RESULT_FILES } from "../../summary/session-results.ts";
 import type { TrackFill, TrackRecord } from "../track-record.ts";
@@ -64,7 +64,7 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
 
 async function* rowsOf<Row>(path: string): AsyncGenerator<Row> {
   let number = 0;
-  for await (const line of createInterface({ input: createReadStream(path) })) {
+  for await (const line of boundedLines(createReadStream(path), BytesMax.text, path)) {
     number++;
     try {
       yield JSON.parse(line) as Row;

@@ -1,6 +1,8 @@
 // The process that serves a desk's dashboard. It ends when the desk does.
 import { once } from "node:events";
-import { readFile, writeFile } from "node:fs/promises";
+import { createReadStream } from "node:fs";
+import { writeFile } from "node:fs/promises";
+import { boundedText, BytesMax } from "../../../store/bounded-read.ts";
 import { DeskFolder } from "../../desk/desk-folder.ts";
 import type { DashboardAddress } from "../dashboard-server.ts";
 import { DashboardServer } from "../dashboard-server.ts";
@@ -36,7 +38,7 @@ async function serve(snapshot: DeskMessage): Promise<void> {
   const open = (at: number): Promise<DashboardServer> => DashboardServer.open(source, { host, port: at }, folder.path);
   // A restarted desk takes its last port if it can, so that an open page finds it.
   const file = folder.file("dashboard-port");
-  const server = await readFile(file, "utf8")
+  const server = await boundedText(createReadStream(file), BytesMax.note, file)
     .then((last) => open(port || Number(last)))
     .catch(() => open(port));
   send({ log: server.url });

@@ -3,6 +3,7 @@ import type { Server, TLSSocket } from "node:tls";
 import { connect, createServer } from "node:tls";
 import { z } from "zod";
 import { UserError } from "../../../core/errors.ts";
+import { boundedLines, BytesMax } from "../../../store/bounded-read.ts";
 import type { Address } from "../../session/open-session.ts";
 
 /** The only cipher needs the shared key on both sides. TLS 1.3 would let a server offer a certificate instead. */
@@ -23,8 +24,8 @@ export class PairLink {
 
   private constructor(socket: TLSSocket, silenceMs: number) {
     this.#socket = socket;
-    this.#lines = linesOf(socket);
-    socket.setEncoding("utf8").setNoDelay(true).setTimeout(silenceMs);
+    this.#lines = boundedLines(socket, BytesMax.state, "the other host");
+    socket.setNoDelay(true).setTimeout(silenceMs);
     socket.on("timeout", () => {
       const { bytesRead } = socket;
       // This process may have been the slow one: read what has arrived first.
@@ -92,15 +93,5 @@ export class PairLink {
 
   close(): void {
     this.#socket.destroy();
-  }
-}
-
-async function* linesOf(chunks: AsyncIterable<string>): AsyncGenerator<string, void> {
-  let rest = "";
-  for await (const chunk of chunks) {
-    const lines = chunk.split("\n");
-    lines[0] = rest + lines[0];
-    rest = lines.pop() ?? "";
-    yield* lines;
   }
 }
