@@ -11,6 +11,7 @@ import { zipOf } from "../import/made-up-zip.ts";
 import { fileOf, HEADER, hoursCsv, rowsOf, START_MS as T } from "./files.ts";
 
 const PLAIN = `${HEADER}\n${T},2,4.5,1,3,5\n`;
+const CANDLE = { time: T, open: 2, high: 4.5, low: 1, close: 3, volume: 5 };
 const range = (length: number): number[] => Array.from({ length }, (_, i) => i);
 const defectsOf = ({ defects }: Bars): unknown[] =>
   defects.map(({ kind, count, firstLine }) => [kind, count, firstLine]);
@@ -31,6 +32,14 @@ test.each<[string, string | Uint8Array, number?]>([
     "<DATE>\t<TIME>\t<OPEN>\t<HIGH>\t<LOW>\t<CLOSE>\t<TICKVOL>\t<VOL>\n2024.01.16\t02:00:00\t2\t4.5\t1\t3\t9\t0",
     NaN,
   ],
+  ["Coinbase", JSON.stringify([[T / 1000, 1, 4.5, 2, 3, 5]])],
+  ["KuCoin", JSON.stringify([[T / 1000, 2, 3, 4.5, 1, 5, 15].map(String)])],
+  ["Polygon", `ticker,volume,open,close,high,low,window_start,transactions\nA,5,2,3,4.5,1,${T}000000,7`],
+  ["quantmod", "Index,A.Open,A.High,A.Low,A.Close,A.Volume,A.Adjusted\n2024-01-16,4,9,2,6,5,3"],
+  ["JSON objects", JSON.stringify([{ note: 'a, "b" }', ...CANDLE }], undefined, 2)],
+  ["JSON objects in UTF-16", Buffer.from(JSON.stringify([CANDLE]), "utf16le")],
+  ["CCXT in UTF-16", Buffer.from(`\uFEFF[[${T},2,4.5,1,3,5]]`, "utf16le")],
+  ["JSON lines", `${JSON.stringify(CANDLE)}\n`],
   ["MetaTrader 4", "2024.01.16,02:00,2,4.5,1,3,9", NaN],
   ["HistData", "20240115 190000;2;4.5;1;3;0", NaN],
   ["a damaged first row without a header", `${T},?,4.5,1,3,5\n${T},2,4.5,1,3,5`],
@@ -159,4 +168,13 @@ test("resamples to local days, weeks from Monday and calendar months", async () 
 test("reads funding rates at the second they were due", async () => {
   const { timeMs, rate } = await openFunding(fileOf("Time;Funding Rate\n2024-01-16 00:00:00.006;-0,0001"));
   expect([...timeMs, ...rate]).toEqual([T, -0.0001]);
+});
+
+test.each([
+  ["unpack it with tar", gzipSync(`${"a.csv".padEnd(257, "\0")}${"ustar".padEnd(255, "\0")}${PLAIN}`)],
+  ["pretty_px", `ts_event,rtype,open,high,low,close\n${T}000000,35${",2000000000".repeat(4)}`],
+  ["add a header row", `${T},2,5\n${T},3,5`],
+  ["is not closed", JSON.stringify([CANDLE, CANDLE]).slice(0, -5)],
+])("a file that would be misread is refused with: %s", async (advice, content) => {
+  await expect(openBars(fileOf(content))).rejects.toThrow(advice);
 });

@@ -15,12 +15,13 @@ export interface BarColumns {
   /** Sources with conventions of their own. */
   readonly origin: "metatrader" | "histdata" | "yahoo" | "binance" | undefined;
   readonly isStampedAtClose: boolean;
+  readonly assumption?: string;
 }
 
 /** Column keys, the most trusted first. */
 const NAMES = {
   time: [
-    /^(?:opentime|timeopen|starttime|unix|timeperiodstart)/,
+    /^(?:opentime|timeopen|starttime|unix|timeperiodstart|windowstart)/,
     /^(?:timestamp|datetime|transacttime|tsevent|calctime|fundingtime)/,
     /^(?:date|datum|day$|tradedate)/,
     /^(?:(?:gmt|local|utc)?time(?:utc|ms|s)?|ts?|start|epoch|indexlevel0)$/,
@@ -55,6 +56,11 @@ const SHAPES: readonly (readonly [shape: RegExp, columns: string])[] = [
   [/^t[nt]{4,6}$/, "time open high low close volume"],
 ];
 
+const PRICE_ORDERS = {
+  "KuCoin and Bitfinex": ["open", "close", "high", "low"],
+  Coinbase: ["low", "high", "open", "close"],
+} as const;
+
 /** @returns undefined for a table of anything else. @throws {UserError} where candles lack a column or have it twice */
 export function findColumns(layout: Pick<TableLayout, "columns" | "firstRow">, place: string): BarColumns | undefined {
   const shape = layout.firstRow.map((field) => shapeOf(field)).join("");
@@ -62,7 +68,7 @@ export function findColumns(layout: Pick<TableLayout, "columns" | "firstRow">, p
     layout.columns.some((key) => /^(?:\d?open|high|low|close|price|c$)|fundingrate/.test(key)) ||
     (layout.columns.length >= shape.length && /[a-z]/.test(layout.columns.join("")));
   const keys = hasHeader
-    ? layout.columns
+    ? withoutPrefix(layout.columns)
     : (SHAPES.find(([sign]) => sign.test(shape))?.[1]
         .split(" ")
         .slice(0, shape.length) ?? []);
@@ -105,6 +111,10 @@ export function findColumns(layout: Pick<TableLayout, "columns" | "firstRow">, p
   if (keys[at.close + 1] === keys[at.close]) {
     throw new UserError(`${place}: has several columns named ${keys[at.close]}: save one instrument per file`);
   }
+  if (header.startsWith("tsevent,rtype") && /^\d{7,}$/.test(layout.firstRow[at.close] ?? ""))
+    throw new UserError(
+      `${place}: expected decimal prices, found ${layout.firstRow[at.close]} in Databento's units of 1e-9: export it with pretty_px`,
+    );
   const origin = originOf(header, hasHeader ? "" : layout.firstRow[0], basename(place));
   if (!hasHeader && (origin === "metatrader" || origin === "histdata")) at.volume = -1;
   if (origin !== "binance") at.quoteVolume = -1;
@@ -113,6 +123,32 @@ export function findColumns(layout: Pick<TableLayout, "columns" | "firstRow">, p
   const isStampedAtClose =
     isCandles && (keys[at.time].startsWith("closetime") || /^timestamp,symbol,open,.*,trades,volume,vwap/.test(header));
   return { kind, at, origin, isStampedAtClose };
+}
+
+/** For a table without a header: the order of prices in which most of its rows are candles. */
+export function withPriceOrder(columns: BarColumns, rows: readonly (readonly number[])[]): BarColumns {
+  if (columns.kind !== "candles") return columns;
+  const soundRows = ({ at: { open, high, low, close } }: BarColumns): number =>
+    rows.filter((row) => row[high] >= Math.max(row[open], row[close]) && row[low] <= Math.min(row[open], row[close]))
+      .length;
+  const others = Object.entries(PRICE_ORDERS).map(([source, order]) => ({
+    ...columns,
+    at: { ...columns.at, ...Object.fromEntries(order.map((role, index) => [role, columns.at.open + index])) },
+    assumption: `Prices were read as ${order.join(", ")}, the order of ${source}.`,
+  }));
+  return others.reduce<BarColumns>((best, each) => (soundRows(each) > soundRows(best) ? each : best), columns);
+}
+
+/** R's quantmod puts the symbol before each name, as in `AAPL.Open`. */
+function withoutPrefix(keys: readonly string[]): readonly string[] {
+  const opens = keys.filter((key) => key.endsWith("open"));
+  const prefix = opens.length === 1 ? opens[0].slice(0, -"open".length) : "";
+  if (prefix === "" || !keys.includes(`${prefix}high`)) return keys;
+  return keys.map((key) =>
+    key.startsWith(prefix) && /^(?:open|high|low|close|volume|adjusted)$/.test(key.slice(prefix.length))
+      ? key.slice(prefix.length).replace("adjusted", "adjclose")
+      : key,
+  );
 }
 
 /** The instrument, as exporters write it into a file's name. */

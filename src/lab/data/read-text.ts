@@ -4,9 +4,10 @@ import { LineReader, OVERLONG, pushLines, readHead, type TextSource } from "../.
 import type { LineHandler } from "../../store/import/line-splitter.ts";
 import { excerpt } from "../../store/import/quarantine.ts";
 import { dataFields, detectLayout, type TableLayout } from "../../store/import/table-layout.ts";
-import { type BarColumns, findColumns } from "./bar-columns.ts";
+import { findColumns, type BarColumns, withPriceOrder } from "./bar-columns.ts";
 import type { BarOptions } from "./bar-types.ts";
-import { YEAR_LAST } from "./field-text.ts";
+import { readNumber, YEAR_LAST } from "./field-text.ts";
+import { withoutJson } from "./json-table.ts";
 import { type Reading, TableReader } from "./table-reader.ts";
 
 /** Enough to see a table's dialect, and cheap beside reading it. */
@@ -20,10 +21,10 @@ interface TextTable {
   readonly ticker: string | undefined;
 }
 
-/** Recognises candles, trades or funding rates in delimited text or in a JSON array of arrays. */
+/** Recognises candles, trades or funding rates in delimited text or in JSON. */
 export async function textTable(text: TextSource): Promise<TextTable | undefined> {
   const start = await readHead(text);
-  const source = /^\s*\[\s*\[/.test(start.slice(0, 3).join("")) ? jsonRows(text) : text;
+  const source = withoutJson(text, start);
   const head = (source === text ? start : await readHead(source)).slice(0, LAYOUT_LINES);
   let layout = detectLayout(widened(head));
   let columns = findColumns(layout, text.place);
@@ -36,10 +37,13 @@ export async function textTable(text: TextSource): Promise<TextTable | undefined
   // Rows without prices at the top of a table are defects, not titles.
   const linesAbove = above.findLastIndex((fields) => !/^\d/.test(fields[columns.at.time] ?? "")) + 1;
   layout = { ...layout, linesAbove };
+  const rows = head
+    .slice(linesAbove)
+    .map((line) => splitFields(line, layout).map((field) => readNumber(field, layout) ?? NaN));
   return {
     source,
     layout,
-    columns,
+    columns: layout.columns.length === 0 ? withPriceOrder(columns, rows) : columns,
     ticker: above.slice(1).find((fields) => fields[0] === "Ticker" && fields[1] === fields[2])?.[1],
   };
 }
@@ -53,9 +57,13 @@ export async function readText(text: TextSource, reading: Reading, options: BarO
       format === "other" || format === "candles"
         ? "expected candles (time, open, high, low, close) or trades (time, price, quantity)"
         : "which must be imported first: run tradeswarm data import";
-    throw new UserError(`${text.place}: holds ${name}, ${expected}`);
+    const advice = /begins with "[[\d]/.test(name)
+      ? ": if it is such a table, save it as CSV and add a header row"
+      : "";
+    throw new UserError(`${text.place}: holds ${name}, ${expected}${advice}`);
   }
   const { source, layout, columns, ticker } = table;
+  if (columns.assumption !== undefined) reading.assumptions.add(columns.assumption);
   const dateOrder = options.dateOrder ?? (await findDateOrder(table));
   const reader = new TableReader(reading, { place: source.place, columns, dialect: layout }, { ...options, dateOrder });
   // Binance's archive names the instrument only in the file's name.
@@ -111,32 +119,4 @@ async function findDateOrder({ source, layout, columns }: TextTable): Promise<Ba
 
 function ambiguous(date: string): string {
   return `${excerpt(date)} may begin with the day or the month: import the file with --date-order dmy or mdy`;
-}
-
-/** `[[1, 2], [3, 4]]` as the lines `1,2` and `3,4`, without holding the whole array. */
-function jsonRows(source: TextSource): TextSource {
-  const [opening, closing, space, lineFeed] = Buffer.from("[] \n");
-  return {
-    ...source,
-    async *pieces(options) {
-      const pieces = source.pieces(options);
-      let depth = 0;
-      try {
-        let piece = await pieces.next();
-        for (; piece.done !== true; piece = await pieces.next()) {
-          const bytes = piece.value;
-          let length = 0;
-          for (let i = 0; i < bytes.length; i++) {
-            if (bytes[i] === opening) depth++;
-            else if (bytes[i] === closing && depth-- === 2) bytes[length++] = lineFeed;
-            else if (depth >= 2 && bytes[i] > space) bytes[length++] = bytes[i];
-          }
-          yield bytes.subarray(0, length);
-        }
-        return piece.value ?? (depth === 0 ? undefined : "the JSON array is not closed");
-      } finally {
-        await pieces.return(undefined);
-      }
-    },
-  };
 }

@@ -1,3 +1,4 @@
+import { UserError } from "../../core/errors.ts";
 import { LINE_BYTES_MAX, type LineHandler, LineSplitter } from "./line-splitter.ts";
 import type { LineFault } from "./quarantine.ts";
 
@@ -120,6 +121,9 @@ export async function readHead(source: TextSource): Promise<string[]> {
       if (line === undefined) break;
       head.push(line.text);
     }
+    // Read as text, it would lose the first line of each file.
+    if (/^[^]{0,256}\0ustar/.test(head[0] ?? ""))
+      throw new UserError(`${source.place}: is a tar archive, expected text or a zip: unpack it with tar -xf`);
     return head;
   } finally {
     await reader.close();
@@ -127,7 +131,7 @@ export async function readHead(source: TextSource): Promise<string[]> {
 }
 
 /** Decides by the first piece how to turn a text into UTF-8 with line feeds. */
-function transcoder(first: Buffer): (piece: Buffer) => Buffer {
+export function transcoder(first: Buffer): (piece: Buffer) => Buffer {
   const encoding = encodingOf(first);
   const endsWithReturns = !first.includes("\n") && first.subarray(0, -2).includes("\r");
   if (encoding === "utf-8" && !endsWithReturns) return (piece) => piece;
