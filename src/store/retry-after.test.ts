@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 
 import { readRetryAfterMs } from "./retry-after.ts";
 
@@ -10,3 +10,12 @@ test.each([
 ])("Retry-After: %s", (value, ms) => {
   expect(readRetryAfterMs(new Headers({ "retry-after": value, date: "Fri, 01 Mar 2024 10:00:00 GMT" }))).toBe(ms);
 });
+
+test.each(["Fri, 01 Mar 2024 10:02:00 GMT", "Fri Mar  1 10:02:00 2024"])(
+  "%s needs no Date header, and is GMT in any zone",
+  (value) => {
+    vi.stubEnv("TZ", "Asia/Tokyo").setSystemTime("2024-03-01T10:00:00Z");
+    onTestFinished(() => void vi.unstubAllEnvs().useRealTimers());
+    expect(readRetryAfterMs(new Headers({ "retry-after": value }))).toBe(120_000);
+  },
+);

@@ -53,13 +53,19 @@ const ARCHIVE: Readonly<Record<string, Buffer | undefined>> = {
   "spot/daily/klines/ABC/1h/ABC-1h-2024-02-01.zip": zipOf({ "ABC-1h-2024-02-01.csv": hoursCsv([384]) }),
 };
 
-async function archive(fault?: "corrupt" | "cut"): Promise<{ args: string[]; folder: string; offsets: number[] }> {
+async function archive(
+  fault?: "corrupt" | "cut" | "busy",
+): Promise<{ args: string[]; folder: string; offsets: number[] }> {
   const offsets: number[] = [];
   const server = createServer(({ url = "", headers }, response) => {
     const zip = ARCHIVE[url.replace("/data/", "").replace(".CHECKSUM", "")];
     if (zip === undefined) return void response.writeHead(404).end();
     if (url.endsWith("CHECKSUM")) return void response.end(`${hash("sha256", zip)}  a.zip\n`);
     const offset = Number(/\d+/.exec(headers.range ?? "0"));
+    if (fault === "busy") {
+      offsets.push(offset);
+      return void response.writeHead(429, { "retry-after": "600" }).end();
+    }
     response.writeHead(offset > 0 ? 206 : 200);
     if (offsets.push(offset) === 1 && fault === "cut") response.write(zip.subarray(0, 50), () => response.destroy());
     else response.end(zip.subarray(fault === "corrupt" ? 1 : offset));
@@ -89,4 +95,10 @@ test("a file with the wrong checksum is not kept", async () => {
   const { code, stderr } = await cli(...args);
   expect([code, stderr]).toEqual([1, expect.stringContaining("expected the checksum")]);
   expect(readdirSync(dirname(join(folder, MONTH)))).toEqual([]);
+});
+
+test("a download does not ask again while the server wants a pause", async () => {
+  const { args, offsets } = await archive("busy");
+  expect((await cli(...args)).stderr).toContain("asks for a pause of 600 s");
+  expect(offsets).toHaveLength(1);
 });

@@ -7,8 +7,11 @@ import { ExitCode, UserError } from "../../core/errors.ts";
 import { boundedText, BytesMax } from "../../store/bounded-read.ts";
 import { renameDurably } from "../../store/durable-name.ts";
 import { excerpt } from "../../store/import/quarantine.ts";
+import { readRetryAfterMs } from "../../store/retry-after.ts";
 
 const RETRY_DELAYS_MS = [0, 1_000];
+/** The longest `Retry-After` that is waited out. */
+const PAUSE_MS_MAX = 60_000;
 const SILENCE_MS_MAX = 30_000;
 
 interface Download {
@@ -26,6 +29,7 @@ type Outcome = "downloaded" | "cached" | "missing";
  */
 export async function downloadChecked(download: Download): Promise<Outcome> {
   for (let attempt = 0; ; attempt++) {
+    let pauseMs = 0;
     const silence = new AbortController();
     const timer = setTimeout(
       () => silence.abort(new Error(`no answer for ${SILENCE_MS_MAX / 1000} s`)),
@@ -36,7 +40,8 @@ export async function downloadChecked(download: Download): Promise<Outcome> {
     } catch (error) {
       download.signal?.throwIfAborted();
       const { message, cause } = error as Error;
-      if (attempt === RETRY_DELAYS_MS.length) {
+      if (error instanceof PauseRequested) ({ pauseMs } = error);
+      if (attempt === RETRY_DELAYS_MS.length || pauseMs > PAUSE_MS_MAX) {
         const why = cause instanceof Error ? `${message} (${cause.message})` : message;
         throw new UserError(`${download.url}: ${why}; run the command again to resume`, { exitCode: ExitCode.failed });
       }
@@ -44,7 +49,7 @@ export async function downloadChecked(download: Download): Promise<Outcome> {
       clearTimeout(timer);
       silence.abort();
     }
-    await sleep(RETRY_DELAYS_MS[attempt], undefined, { signal: download.signal });
+    await sleep(Math.max(pauseMs, RETRY_DELAYS_MS[attempt]), undefined, { signal: download.signal });
   }
 }
 
@@ -53,7 +58,7 @@ async function transfer(
   signal: AbortSignal,
   timer: NodeJS.Timeout,
 ): Promise<Outcome> {
-  const listed = await fetch(`${url}.CHECKSUM`, { signal });
+  const listed = await request(`${url}.CHECKSUM`, { signal });
   const text = await boundedText(listed.body, BytesMax.note, "its checksum");
   if (listed.status === 404) return "missing";
   const expected = /^[\da-f]{64}\b/.exec(text.toLowerCase())?.[0];
@@ -62,7 +67,7 @@ async function transfer(
   if (existsSync(path) && (await sha256Of(path)) === expected) return "cached";
   const partial = `${path}.partial`;
   let bytes = statSync(partial, { throwIfNoEntry: false })?.size ?? 0;
-  const response = await fetch(url, { signal, headers: bytes > 0 ? { range: `bytes=${bytes}-` } : {} });
+  const response = await request(url, { signal, headers: bytes > 0 ? { range: `bytes=${bytes}-` } : {} });
   // 416 means that nothing is left to fetch.
   if (response.status !== 416) {
     if (!response.ok || response.body === null) throw new Error(`the server answered with status ${response.status}`);
@@ -85,6 +90,22 @@ async function transfer(
   }
   renameDurably(partial, path);
   return "downloaded";
+}
+
+class PauseRequested extends Error {
+  readonly pauseMs: number;
+
+  constructor(status: number, pauseMs: number) {
+    super(`the server answered with status ${status}, and asks for a pause of ${Math.ceil(pauseMs / 1000)} s`);
+    this.pauseMs = pauseMs;
+  }
+}
+
+async function request(url: string, init: RequestInit): Promise<Response> {
+  const response = await fetch(url, init);
+  const pauseMs = response.ok ? undefined : readRetryAfterMs(response.headers);
+  if (pauseMs !== undefined) throw new PauseRequested(response.status, pauseMs);
+  return response;
 }
 
 async function sha256Of(path: string): Promise<string> {

@@ -69,6 +69,22 @@ test("the log gets a line that names the runbook", async () => {
 });
 
 describe("a webhook", () => {
+  test("gets the login of its URL, and is left alone for as long as it asks", async () => {
+    const logins: unknown[] = [];
+    const server = createServer(({ headers }, response) => {
+      logins.push(headers.authorization);
+      response.writeHead(429, { "retry-after": "120" }).end();
+    });
+    servers.push(server);
+    await once(server.listen(0, "127.0.0.1"), "listening");
+    const url = `http://ann:a%2Fb@127.0.0.1:${(server.address() as AddressInfo).port}`;
+    const { sender: alerts } = sender(100);
+    alerts.send("alpha", notice({ kind: "webhook", url }));
+    await once(server, "request");
+    await alerts.close();
+    expect(logins).toEqual([`Basic ${btoa("ann:a/b")}`]);
+  });
+
   test("gets JSON, again until it has taken it, and in order", async () => {
     const { to, bodies } = await webhook(500, 429, 204);
     const { sender: alerts, outcomes } = sender();

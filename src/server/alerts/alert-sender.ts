@@ -12,6 +12,8 @@ export const ATTEMPTS_MAX = 5;
 const ATTEMPT_MS_MAX = 10_000;
 /** Each further attempt waits twice as long as the one before. */
 const FIRST_PAUSE_MS = 1_000;
+/** An alert cannot wait longer, whatever a server asks for. */
+const RETRY_AFTER_MS_MAX = 300_000;
 const CLOSING_MS = 5_000;
 
 export const ALERT_OUTCOMES = ["delivered", "failed", "dropped"] as const;
@@ -95,11 +97,13 @@ export class AlertSender {
   async #deliver(to: RemoteChannel, message: string): Promise<AlertOutcome> {
     const { firstPauseMs = FIRST_PAUSE_MS } = this.#options;
     const { signal } = this.#closing;
+    let pauseMs = 0;
     for (let attempt = 0; attempt < ATTEMPTS_MAX && !signal.aborted; attempt++) {
-      if (attempt > 0) await pause(firstPauseMs * 2 ** (attempt - 1), undefined, { signal }).catch(() => {});
+      if (attempt > 0) await pause(pauseMs, undefined, { signal }).catch(() => {});
       const delivery = await deliverOnce(to, message, AbortSignal.any([signal, AbortSignal.timeout(ATTEMPT_MS_MAX)]));
       if (delivery.isDelivered) return "delivered";
       if (!delivery.mayTryAgain) return "failed";
+      pauseMs = Math.max(firstPauseMs * 2 ** attempt, Math.min(delivery.retryAfterMs ?? 0, RETRY_AFTER_MS_MAX));
     }
     return "failed";
   }

@@ -1,21 +1,37 @@
+import { unescape } from "node:querystring";
+import { readRetryAfterMs } from "../../store/retry-after.ts";
+
 /** Responses worth a retry: rate limits, timeouts and server errors. */
 const isPassing = (status: number): boolean => status === 408 || status === 429 || status >= 500;
 
 /** Outcome of a delivery attempt. */
-export type Delivery = { readonly isDelivered: true } | { readonly isDelivered: false; readonly mayTryAgain: boolean };
+export type Delivery =
+  | { readonly isDelivered: true }
+  | { readonly isDelivered: false; readonly mayTryAgain: boolean; readonly retryAfterMs?: number | undefined };
 
 /** Posts JSON to a URL. Redirects are not followed: an alert goes where the configuration says. */
 export async function postWebhook(url: string, body: string, signal: AbortSignal): Promise<Delivery> {
   try {
-    const response = await fetch(url, {
+    // `fetch` refuses a URL with a login.
+    const { origin, pathname, search, username, password } = new URL(url);
+    const login = Buffer.from(unescape(`${username}:${password}`)).toString("base64");
+    const response = await fetch(origin + pathname + search, {
       method: "POST",
-      headers: { "content-type": "application/json" },
+      headers: {
+        "content-type": "application/json",
+        ...(username + password !== "" && { authorization: `Basic ${login}` }),
+      },
       body,
       redirect: "manual",
       signal,
     });
     await response.body?.cancel();
-    return response.ok ? { isDelivered: true } : { isDelivered: false, mayTryAgain: isPassing(response.status) };
+    if (response.ok) return { isDelivered: true };
+    return {
+      isDelivered: false,
+      mayTryAgain: isPassing(response.status),
+      retryAfterMs: readRetryAfterMs(response.headers),
+    };
   } catch {
     return { isDelivered: false, mayTryAgain: true };
   }

@@ -1,11 +1,12 @@
 import type { KeyObject } from "node:crypto";
 import { createPublicKey, randomBytes } from "node:crypto";
-import { existsSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { z } from "zod";
 import { UserError } from "../../core/errors.ts";
 import { mismatches } from "../../core/expectation.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
+import { renameDurably } from "../../store/durable-name.ts";
 import { parseJson } from "../../venues/broker/params.ts";
 import type { Verifier } from "./signatures.ts";
 import { hmacVerifier, publicKeyVerifier } from "./signatures.ts";
@@ -73,7 +74,7 @@ export class ApiKeys {
       createTime: Date.now(),
     };
     writeFileSync(`${this.#path}.new`, JSON.stringify([...this.all, key], undefined, 2), { mode: 0o600, flush: true });
-    renameSync(`${this.#path}.new`, this.#path);
+    renameDurably(`${this.#path}.new`, this.#path);
     this.#add(key);
     return key;
   }

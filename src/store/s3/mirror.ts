@@ -1,8 +1,9 @@
 import { hash, randomUUID } from "node:crypto";
-import { existsSync, mkdirSync, readdirSync, renameSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, rmSync, statSync, utimesSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { boundedFile, BytesMax } from "../bounded-read.ts";
+import { renameDurably } from "../durable-name.ts";
 import type { ObjectStore, StoredObject } from "./object-store.ts";
 import { openStore } from "./open-store.ts";
 import { INCOMPLETE, mirrorPath, partsOf, stagingFolder, storeUrlOf, urlOf } from "./store-paths.ts";
@@ -89,7 +90,7 @@ async function mirrorObject(store: ObjectStore, { url, etag, modified }: StoredO
     // Readers of candles tell from this time whether the last one was finished.
     utimesSync(partial, modified, modified);
     writeFileSync(note, versionOf(partial));
-    renameSync(partial, path);
+    renameDurably(partial, path);
     return path;
   } catch (error) {
     rmSync(partial, { force: true });
