@@ -4,7 +4,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { loadavg } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { Browser } from "playwright-core";
+import type { Browser, CDPSession, Page } from "playwright-core";
 
 import { DashboardClient } from "../src/testing/dashboard-client.ts";
 import { Harness, settled } from "../test/browser/harness.ts";
@@ -57,6 +57,7 @@ const harness = new Harness();
 try {
   const page = await harness.newPage();
   await page.addInitScript(PROBE);
+  await stopRecordingTraffic(page);
   let pace = 10;
   const { url } = await harness.fly(longScenario(), pace);
   await page.goto(url);
@@ -106,6 +107,13 @@ try {
   );
 } finally {
   await harness.close();
+}
+
+/** Playwright has the page copy every update to it, which no user's page does. Only its internals can turn that off. */
+async function stopRecordingTraffic(page: Page): Promise<void> {
+  type Internals = { delegate: { _mainFrameSession: { _client: CDPSession } } };
+  const connection = Reflect.get(page, "_connection") as { toImpl(page: Page): Internals };
+  await connection.toImpl(page).delegate["_mainFrameSession"]["_client"].send("Network.disable");
 }
 
 function longScenario(): string {

@@ -15,7 +15,9 @@ import { useEntries } from "../decisions/entries.ts";
 import type { IntentRow } from "../../src/runs/dashboard/state.ts";
 import type { ReactNode } from "react";
 
-const Price = paced(PricePanel, "chart");
+// The panel's text changes with the tables, so that the chart's frame needs no layout.
+const Price = paced(PricePanel, "tables");
+const Chart = paced(PriceChart, "chart");
 const Book = paced(BookPanel, "tables");
 const Orders = paced(OrdersPanel, "tables");
 const Positions = paced(PositionsPanel, "tables");
@@ -70,7 +72,7 @@ function PricePanel(): ReactNode {
       tabs={<Tabs labels={labels} selected={market} onSelect={(index) => go({ market: String(index) })} />}
     >
       {history.bars.some((bar) => bar.market === market) ? (
-        <PriceChart key={market} />
+        <Chart key={market} />
       ) : (
         <Empty title="No prices yet">The chart starts with the first price.</Empty>
       )}

@@ -77,10 +77,11 @@ export class OwnOrdersOverlay implements ISeriesPrimitive {
       context.stroke();
       // Labels run along the top, clear of the candles and of each other.
       if (x < freeX) continue;
-      context.fillRect(x, 6, 1, 14);
       const label = labelText(refusal.rule === null ? refusal.verdict : `${refusal.verdict}: ${refusal.rule}`);
-      context.fillText(label, x + 4, 16);
       freeX = x + context.measureText(label).width + LABEL_GAP_PX;
+      if (freeX > width) continue;
+      context.fillRect(x, 6, 1, 14);
+      context.fillText(label, x + 4, 16);
     }
   }
 }
