@@ -9,6 +9,7 @@ const ROOT = join(import.meta.dirname, "..");
 const MODULES: Readonly<Record<string, string>> = {
   "contracts/HashTimeLock.sol": "src/chain/compiled/hash-time-lock.ts",
   "contracts/Settlement.sol": "src/chain/compiled/settlement.ts",
+  "contracts/ShareRouter.sol": "src/chain/compiled/share-router.ts",
   "contracts/TestToken.sol": "src/chain/compiled/test-token.ts",
   "contracts/test/OddToken.sol": "src/testing/compiled/odd-token.ts",
 };

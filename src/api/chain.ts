@@ -5,6 +5,7 @@ export type { AuditFinding } from "../chain/audit/finding.ts";
 export type { Call } from "../chain/call.ts";
 export { HASH_TIME_LOCK } from "../chain/compiled/hash-time-lock.ts";
 export { SETTLEMENT } from "../chain/compiled/settlement.ts";
+export { SHARE_ROUTER } from "../chain/compiled/share-router.ts";
 export { TEST_TOKEN } from "../chain/compiled/test-token.ts";
 export { planArbitrage } from "../chain/cross-chain/arbitrage.ts";
 export type { ArbitrageLimits, ArbitragePlan, ChainMarket } from "../chain/cross-chain/arbitrage.ts";

@@ -1,4 +1,4 @@
-import type { ExactAmount, Pool, SwapAmounts } from "./uniswap/pool.ts";
+import type { ExactAmount, Pool, Route, SwapAmounts } from "./uniswap/pool.ts";
 import type { Position, TokenAmounts } from "./uniswap/position.ts";
 
 /** The decimals of every token on a run's chain. */
@@ -12,18 +12,20 @@ export interface PlannedPool {
   /** V3 only; see `NewPool`. */
   readonly fee: number | undefined;
   readonly tickRadius: number;
+  /** V2 only. */
+  readonly tradesShares: boolean;
 }
 
 export interface PlannedSwap extends ExactAmount {
-  /** The pool's place among the planned ones. */
-  readonly pool: number;
-  readonly zeroForOne: boolean;
+  /** A pool among its tokens stands for its shares. */
+  readonly route: Route;
   readonly limit: bigint;
   readonly deadlineSeconds: number;
 }
 
 /** Opens or closes a V3 position. */
 export interface PlannedChange {
+  /** The pool's place among the planned ones. */
   readonly pool: number;
   /** Tells the sender's positions in the pool apart. */
   readonly order: number;

@@ -1,4 +1,14 @@
-import { type Address, encodeFunctionData, erc20Abi, formatUnits, parseUnits } from "viem";
+import {
+  type Address,
+  encodeFunctionData,
+  erc20Abi,
+  formatUnits,
+  getAddress,
+  isAddressEqual,
+  type Log,
+  parseEventLogs,
+  parseUnits,
+} from "viem";
 
 import { UserError } from "../core/errors.ts";
 import { printable } from "../core/printable.ts";
@@ -32,6 +42,17 @@ export function approveCall(token: Token, spender: Address, amount: bigint): Cal
 
 export function balanceCall(token: Token, holder: Address): Call {
   return { to: token.address, data: encodeFunctionData({ abi: erc20Abi, functionName: "balanceOf", args: [holder] }) };
+}
+
+/** What a holder has gained in a receipt's logs, by checksummed token address. */
+export function netTransfers(logs: Log[], holder: Address): Partial<Record<Address, bigint>> {
+  const received: Partial<Record<Address, bigint>> = {};
+  for (const { address, args } of parseEventLogs({ abi: erc20Abi, eventName: "Transfer", logs })) {
+    const sign = BigInt(isAddressEqual(args.to, holder)) - BigInt(isAddressEqual(args.from, holder));
+    const token = getAddress(address);
+    if (sign !== 0n) received[token] = (received[token] ?? 0n) + sign * args.value;
+  }
+  return received;
 }
 
 export function amountText({ symbol, decimals }: Asset, amount: bigint): string {

@@ -51,6 +51,7 @@ function chainText({
   tokens,
   pools,
   uniswap,
+  shareRouter,
   settlement,
   hashTimeLock,
   accounts,
@@ -64,7 +65,10 @@ function chainText({
       pool.address,
       `${pool.pair}, V${pool.version}, ${pool.version === 2 ? 0.3 : pool.fee / 10_000} %`,
     ]),
-    Contracts: Object.entries({ ...uniswap, settlement, hashTimeLock }).map(([name, address]) => [address, name]),
+    Contracts: Object.entries({ ...uniswap, shareRouter, settlement, hashTimeLock }).map(([name, address]) => [
+      address,
+      name,
+    ]),
     "Accounts with ether and tokens": accounts.map(({ address, role }) => [address, role]),
   };
   const texts = Object.entries(sections).map(

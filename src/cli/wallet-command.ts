@@ -19,6 +19,7 @@ import { bySymbol, readSettings, SETTINGS_FILE, walletFolder, type WalletSetting
 import { unlockSigner, Wallet } from "../chain/wallet/wallet.ts";
 import { ExitCode, UserError } from "../core/errors.ts";
 import { printable } from "../core/printable.ts";
+import { isOpenOrder } from "../venues/ethereum/range-keeper.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { createTerminal, table } from "./terminal.ts";
 
@@ -127,11 +128,13 @@ export function addLiquidityCommand(
 
 /** `tradeswarm wallet liquidity remove` */
 export function removeLiquidityCommand(name: string, position: string, options: WalletOptions): Promise<number> {
-  return changeLiquidity(name, options, (wallet) =>
-    /^\d{1,30}$/.test(position)
-      ? planV3Withdrawal(wallet, BigInt(position))
-      : planV2Withdrawal(wallet, bySymbol(wallet.settings.policy.tokens, position)),
-  );
+  return changeLiquidity(name, options, async (wallet) => {
+    if (!/^\d{1,30}$/.test(position))
+      return planV2Withdrawal(wallet, bySymbol(wallet.settings.policy.tokens, position));
+    if (await isOpenOrder(wallet, BigInt(position)))
+      throw new UserError(`position ${position} is a desk's open order: withdraw it with tradeswarm kill`);
+    return planV3Withdrawal(wallet, BigInt(position));
+  });
 }
 
 /** `tradeswarm wallet resume` and `cancel` */

@@ -34,7 +34,7 @@ export class ChainMiner {
     const { plans, venue } = this.#actor;
     const { pools, log } = venue;
     const lazy = await withChainPackages("a local chain", () => import("../chain/local/run-chain.ts"));
-    const chain = (this.#chain ??= await lazy.RunChain.start(pools.map(({ curve }) => curve.planned)));
+    const chain = (this.#chain ??= await lazy.RunChain.start(pools.flatMap(({ curve }) => curve.planned ?? [])));
     while (chain.blocks.length <= number && !this.#isStopped) await chain.mine(plans[chain.blocks.length - 1]);
     const found = chain.blocks.at(log.blocks)?.stateRoot;
     if (log.stateRoot !== undefined && found !== log.stateRoot)

@@ -18,8 +18,11 @@ export interface ExchangeSpec {
     readonly symbol: string;
     readonly base: string;
     readonly quote: string;
-    /** Only for a pool, which has no tick of its own. */
+    /** Only for a pool, which has no grid of its own. */
     readonly tick?: string | undefined;
+    readonly lot?: string | undefined;
+    /** The base asset is a share of the V2 pool of this token and the quote asset. */
+    readonly sharesOf?: string | undefined;
     /** Tokens that a swap passes between base and quote, each with the fee of the pool before it. */
     readonly via?: readonly { readonly token: string; readonly fee?: number | undefined }[] | undefined;
   }[];
@@ -133,6 +136,8 @@ export interface ExchangeOrderRequest {
   readonly timeInForce: "GTC" | "IOC" | "FOK" | "postOnly";
   /** Whether the account's own orders that it meets should be canceled. */
   readonly cancelsOwn: boolean;
+  /** A post-only order that would trade may move to the nearest price at which it rests. Only pools do that. */
+  readonly slides?: true;
   /** Set only if the filters have `exemptsReduceOnly`. */
   readonly reduceOnly?: true;
 }

@@ -139,10 +139,16 @@ export class World {
     this.ledger = new Ledger(this.assets.assets.length);
     this.#payments = new PeerPayments(this.ledger);
     this.peers = createPeerRouter(scenario, peerActorsOf(scenario, this.kernel), this.#payments);
-    this.venues = scenario.venues.map(({ name, localChain }, index) => {
+    this.venues = scenario.venues.map(({ name, localChain, instruments }, index) => {
       const listed = specs[index].map((instrument, place) => this.assets.list(instrument, place));
       if (localChain !== undefined)
-        return createChain(localChain, { name, listed, ledger: this.ledger, journal, topics: this.topics });
+        return createChain(localChain, instruments, {
+          name,
+          listed,
+          ledger: this.ledger,
+          journal,
+          topics: this.topics,
+        });
       return createVenue(scenario, { venue: index, listed, ledger: this.ledger, journal });
     });
     this.exchange = scenario.exchange && new Exchange(scenario.exchange, this.venues, this.kernel);

@@ -6,7 +6,9 @@ import { expect, test } from "vitest";
 import { compileContracts, compiledModules } from "../../scripts/build-contracts.ts";
 import { HASH_TIME_LOCK } from "../../src/chain/compiled/hash-time-lock.ts";
 import { SETTLEMENT } from "../../src/chain/compiled/settlement.ts";
+import { SHARE_ROUTER } from "../../src/chain/compiled/share-router.ts";
 import { contractPackageFile, CONTRACTS_DIRECTORY } from "../../src/chain/local/contract-packages.ts";
+import { uniswapArtifact } from "../../src/chain/local/deploy-uniswap.ts";
 import { ODD_TOKEN } from "../../src/testing/compiled/odd-token.ts";
 import { extent } from "../../src/testing/extent.ts";
 import { scratchFolder } from "../import/scratch-folder.ts";
@@ -28,6 +30,8 @@ function forge(code: Record<string, string>, ...flags: string[]): Record<string,
       FOUNDRY_INVARIANT_FAILURE_PERSIST_DIR: failures,
       Settlement: SETTLEMENT.bytecode,
       HashTimeLock: HASH_TIME_LOCK.bytecode,
+      ShareRouter: SHARE_ROUTER.bytecode,
+      UniswapV2Factory: uniswapArtifact("v2-core", "UniswapV2Factory").bytecode,
       OddToken: ODD_TOKEN.bytecode,
       ...code,
     },
@@ -49,7 +53,7 @@ test("the shipped bytecode is what `npm run build:contracts` writes", () => {
 test("the unit, fuzz and invariant tests pass", () => {
   const results = Object.entries(forge({}));
   expect(results.filter(([, status]) => status !== "Success")).toEqual([]);
-  expect(results.length).toBeGreaterThanOrEqual(30);
+  expect(results.length).toBeGreaterThanOrEqual(37);
 });
 
 const PLANTED_BUGS = [
@@ -73,6 +77,10 @@ const PLANTED_BUGS = [
   ["HashTimeLock", "timestamp >= terms.deadline", "timestamp > terms.deadline", "fromTheDeadline"],
   ["HashTimeLock", "safeTransfer(terms.receiver", "safeTransfer(msg.sender", "PaysTheReceiver"],
   ["HashTimeLock", "sha256(abi.encode(secret)) != terms.hashlock", "false", "onlyTheSecret"],
+  ["ShareRouter", "root > lastRoot", "false", "invariant"],
+  ["ShareRouter", "cost + deposit > mostIn", "cost > mostIn", "aPurchaseKeeps"],
+  ["ShareRouter", "redeemed + proceeds < leastOut", "false", "aSaleKeeps"],
+  ["ShareRouter", "pair.sync();", "", "aRoundTrip"],
 ];
 
 test.each(PLANTED_BUGS.filter((_, index) => index % extent({ suite: 4, soak: 1 }) === 0))(
@@ -80,7 +88,9 @@ test.each(PLANTED_BUGS.filter((_, index) => index % extent({ suite: 4, soak: 1 }
   (name, sound, broken, finder) => {
     const source = readFileSync(join(CONTRACTS_DIRECTORY, `${name}.sol`), "utf8");
     expect(source).toContain(sound);
-    const { evm } = compileContracts(new Map([[name, source.replace(sound, broken)]]), {})[name][name];
+    // The router has too many variables for the faster pipeline.
+    const settings = name === "ShareRouter" ? { viaIR: true, optimizer: { enabled: true } } : {};
+    const { evm } = compileContracts(new Map([[name, source.replace(sound, broken)]]), settings)[name][name];
     const results = forge({ [name]: `0x${evm.bytecode.object}` }, `--match-contract=${name}`, `--match-test=${finder}`);
     expect(Object.entries(results)).toEqual([[expect.stringContaining(finder), "Failure"]]);
   },

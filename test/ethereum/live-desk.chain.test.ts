@@ -1,24 +1,28 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { erc20Abi, parseEther, parseUnits } from "viem";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import type { NewOrder } from "../../src/agents/port.ts";
 import { deployMarket } from "../../src/chain/local/deploy-market.ts";
 import { testTokenCall } from "../../src/chain/local/deploy-uniswap.ts";
 import { LocalChain } from "../../src/chain/local/local-chain.ts";
+import { addV3LiquidityCall } from "../../src/chain/uniswap/liquidity.ts";
 import { swapCall } from "../../src/chain/uniswap/swaps.ts";
 import { createLocalWallet } from "../../src/chain/wallet/create.ts";
 import { SETTINGS_FILE, walletFolder } from "../../src/chain/wallet/settings.ts";
+import { removeLiquidityCommand } from "../../src/cli/wallet-command.ts";
 import { summarizeDesk } from "../../src/runs/summary/desk-summary.ts";
 import { cancelAtExchange } from "../../src/server/connectors/cancel-at-exchange.ts";
 import { exchangeContactOf } from "../../src/server/desk/venue-contact.ts";
-import { HONEST, startProxy } from "../../src/testing/chain/rpc-proxy.ts";
+import { HONEST, startProxy, type Tamper } from "../../src/testing/chain/rpc-proxy.ts";
 import { OWNER } from "../../src/testing/chain/wallet-bench.ts";
 import { eventually, LiveDesk } from "../../src/testing/desk/connected-desk.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 
 /** One WETH. */
 const BUY = { side: "buy", qtyLots: 10_000, orderType: "market" } as const;
-
+const WITHHOLDING: Tamper = (request, forward) =>
+  request.method === "eth_sendRawTransaction" ? { result: "0x" } : forward(request);
 const ETHUSD = "symbol: ETHUSD, base: WETH, referencePrice: 2500";
 
 function editWallet(edit: (text: string) => string): void {
@@ -26,7 +30,10 @@ function editWallet(edit: (text: string) => string): void {
   writeFileSync(file, edit(readFileSync(file, "utf8")));
 }
 
-async function setUp(exchange: string, base = ETHUSD, limit = "grossExposureMax, value: 6000") {
+async function setUp(
+  exchange: string,
+  { base = ETHUSD, limit = "grossExposureMax, value: 6000", hasWeth = true } = {},
+) {
   const rig = new LiveDesk(`
 version: 1
 name: pool
@@ -56,6 +63,8 @@ desks:
     uniswap,
   } = market;
   await chain.execute(testTokenCall(USDC.address, "approve", [uniswap.v2Router, parseEther("1")]));
+  if (!hasWeth)
+    await chain.execute(testTokenCall(WETH.address, "transfer", [chain.deployer.address, parseEther("400")]), OWNER);
   await createLocalWallet(walletFolder("local"), { ...chain, url: proxy.url }, market);
   await rig.start();
   const startWei = await chain.client.getBalance(OWNER);
@@ -93,8 +102,7 @@ desks:
     },
     /** Removes the desk's swap, and lets somebody else buy for so many USDC before it can come back. */
     overtake: async (usdc: string): Promise<void> => {
-      proxy.tamper = (request, forward) =>
-        request.method === "eth_sendRawTransaction" ? { result: "0x" } : forward(request);
+      proxy.tamper = WITHHOLDING;
       await chain.reorganise(1);
       await chain.execute(
         swapCall(uniswap, {
@@ -127,7 +135,7 @@ desks:
 
 test("a desk buys and sells over two hops with different fees", async () => {
   const base = "symbol: BTCUSD, base: WBTC, via: [{ token: WETH, fee: 3000 }], referencePrice: 100000";
-  const { rig, chain, pooled, holds, balances, gas } = await setUp("uniswap-v3-500", base);
+  const { rig, chain, pooled, holds, balances, gas } = await setUp("uniswap-v3-500", { base });
   expect(rig.desk.path.risk.desk.references[0].askTicks / 100).toBeCloseTo(100_000 / 0.997 / 0.9995, 0);
   for (const [side, heldLots] of [
     ["buy", 100],
@@ -237,8 +245,8 @@ test("a pending swap is canceled from outside the desk, and its order ends when 
 });
 
 test("gas alone trips the loss limit", async () => {
-  const { rig, chain, pooled, gas } = await setUp("uniswap-v2", ETHUSD, "drawdownMax, value: 0.05");
-  // One lot loses less than 0.002 USDC to the pool.
+  const { rig, chain, pooled, gas } = await setUp("uniswap-v2", { limit: "drawdownMax, value: 0.05", hasWeth: false });
+  // One lot loses less than 0.002 USDC to the pool. Held WETH would gain more than the gas from a single tick.
   rig.wanted.push({ ...BUY, qtyLots: 1 });
   await pooled(2);
   await chain.mine();
@@ -254,4 +262,173 @@ test("a desk does not start without WETH to value its gas", async () => {
   editWallet((text) => text.replaceAll("WETH", "OTHER"));
   rig.scenario = rig.scenario.replace("WETH", "OTHER");
   await expect(rig.start()).rejects.toThrow("POOL: gas cannot be valued in USDC");
+});
+
+test("a desk provides V2 liquidity by buying the pool's shares within its limits, and withdraws when it flattens", async () => {
+  const shares = "symbol: LP, base: WETH_USDC, sharesOf: WETH, referencePrice: 100";
+  const { rig, chain, market, pooled, holds, balances } = await setUp("uniswap-v2", { base: shares });
+  const supply = (): Promise<bigint> =>
+    chain.client.readContract({ address: market.pools[0].address, abi: erc20Abi, functionName: "totalSupply" });
+  const before = await supply();
+  rig.wanted.push({ ...BUY, qtyLots: 1_000_000 });
+  await pooled(2);
+  await chain.mine();
+  // 6,000 USDC buy up to 60 shares.
+  await eventually(() => expect(rig.fillLots[0] / 600_000).toBeCloseTo(0.96, 1));
+  expect(((await supply()) - before) / 10n ** 8n).toBe(BigInt(rig.fillLots[0]));
+  await balances();
+  rig.flatten();
+  await pooled(2);
+  await chain.mine(4);
+  await holds(0, 0);
+  await balances();
+});
+
+describe.each([
+  ["sell", -1],
+  ["buy", 1],
+] as const)("a range order to %s", (side, sign) => {
+  const RANGE = { side, qtyLots: 10_000, priceTicks: 250_000 - sign * 100, postOnly: "reject" } as const;
+
+  async function deposited(...orders: NewOrder[]) {
+    const bench = await setUp("uniswap-v3-500");
+    const { rig, chain, market, pooled } = bench;
+    const { WETH, USDC } = market.tokens;
+    for (const { address } of [WETH, USDC])
+      for (const spender of [market.uniswap.v3Router, market.uniswap.v3Positions])
+        await chain.execute(testTokenCall(address, "approve", [spender, parseEther("1000")]));
+    rig.wanted.push(...orders);
+    await pooled(2 * orders.length);
+    await chain.mine();
+    await rig.ready();
+    const positions = (): Promise<bigint> =>
+      chain.client.readContract({
+        address: market.uniswap.v3Positions,
+        abi: erc20Abi,
+        functionName: "balanceOf",
+        args: [OWNER.address],
+      });
+    expect(await positions()).toBe(BigInt(orders.length));
+    return {
+      ...bench,
+      /** Somebody trades so many WETH against the order. 11 WETH move the price by one range. */
+      trade: (weth: number): Promise<unknown> => {
+        const isSale = side === "buy";
+        const tokens = isSale ? [WETH.address, USDC.address] : [USDC.address, WETH.address];
+        return chain.execute(
+          swapCall(market.uniswap, {
+            route: { version: 3, tokens, fees: [500] },
+            exact: isSale ? "in" : "out",
+            amount: parseEther(`${weth}`),
+            limit: isSale ? 1n : parseEther("1"),
+            recipient: chain.deployer.address,
+            deadline: 1n << 40n,
+          }),
+        );
+      },
+      /** Mines until the desk's orders have ended. */
+      ended: async (): Promise<void> => {
+        await eventually(async () => {
+          await chain.mine();
+          expect(rig.desk.path.execution.orders.working).toHaveLength(0);
+        });
+        expect(await positions()).toBe(0n);
+        await bench.balances();
+      },
+    };
+  }
+
+  test("goes on if a reorganisation undoes its crossing, then fills once and earns the pool's fee", async () => {
+    const { rig, chain, trade, pooled, ended, holds } = await deposited(RANGE);
+    await trade(50);
+    await pooled(1);
+    await chain.mine();
+    await rig.ready();
+    await chain.reorganise(2);
+    await pooled(1);
+    await chain.mine(5);
+    await rig.ready();
+    expect([rig.fillLots, rig.desk.path.execution.orders.working.length]).toEqual([[], 1]);
+    await trade(50);
+    await ended();
+    await holds(sign * 10_000, 0);
+    // 5 bp of 2,500 USDC, less the gas.
+    const { charged } = rig.desk.path.portfolio;
+    const gasWei = parseEther("10000") - (await chain.client.getBalance(OWNER));
+    const cost = Number(charged[0].fee + charged[0].gas) + rig.feeUnits[0];
+    expect((2500 * Number(gasWei)) / 1e18 - cost / 1e6).toBeCloseTo(1.25, 1);
+    rig.wanted.push(RANGE);
+    await eventually(() => expect(rig.statuses.at(-1)).toBe("rejected postOnlyWouldTrade"));
+    rig.wanted.push({ ...RANGE, qtyLots: 100, postOnly: "slide" });
+    await pooled(2);
+  });
+
+  test("fills in part if the desk ends with the price inside its range", async () => {
+    const { rig, trade, pooled, ended } = await deposited(RANGE);
+    await trade(16);
+    await rig.stop();
+    await pooled(1);
+    await rig.start();
+    await ended();
+    expect(sign * rig.desk.path.portfolio.positions[0].lots).toBeGreaterThan(100);
+    expect(sign * rig.desk.path.portfolio.positions[0].lots).toBeLessThan(9900);
+  });
+
+  test("is withdrawn from outside the desk, also after a reorganisation has given its number to an equal one", async () => {
+    const { rig, chain, proxy, market, pooled, ended } = await deposited(RANGE, {
+      ...RANGE,
+      priceTicks: RANGE.priceTicks + 1,
+    });
+    await expect(removeLiquidityCommand("local", "3", {})).rejects.toThrow("position 3 is a desk's open order");
+    const halt = cancelAtExchange(exchangeContactOf(parseScenario(rig.scenario, "desk.yaml"), "alpha").exchanges[0]);
+    await pooled(2);
+    await chain.mine();
+    expect(await halt).toMatchObject({ kind: "canceled", resting: 0 });
+    proxy.tamper = WITHHOLDING;
+    await chain.reorganise(2);
+    const terms = { fee: 500, tickLower: -887_270, tickUpper: 887_270, amount0: 10n ** 9n, amount1: 10n ** 9n };
+    const bounds = { amount0Min: 1n, amount1Min: 1n, recipient: chain.deployer.address, deadline: 1n << 40n };
+    await chain.execute(addV3LiquidityCall(market.uniswap, { ...market.pools[2], ...terms, ...bounds }));
+    proxy.tamper = HONEST;
+    await ended();
+    expect(rig.fillLots).toEqual([]);
+  });
+});
+
+test("a desk can sell all that it has bought, although a canceled range order has lost some dust", async () => {
+  const { rig, chain, market, buy, pooled, holds, balances } = await setUp("uniswap-v3-500", { hasWeth: false });
+  await buy();
+  const range = { side: "sell", qtyLots: 10_000, priceTicks: 251_000, postOnly: "reject" } as const;
+  for (const [action, transactions] of [
+    [range, 2],
+    ["cancelAll", 1],
+  ] as const) {
+    rig.wanted.push(action);
+    await pooled(transactions);
+    await chain.mine(4);
+  }
+  await eventually(() => expect(rig.statuses.at(-1)).toMatch(/^canceled/));
+  expect(
+    await chain.client.readContract({
+      ...market.tokens.WETH,
+      abi: erc20Abi,
+      functionName: "balanceOf",
+      args: [OWNER.address],
+    }),
+  ).toBeLessThan(parseEther("1"));
+  rig.flatten();
+  await pooled(2);
+  await chain.mine(4);
+  await holds(0, 0);
+  await balances();
+});
+
+test("a range order is refused if the policy would forbid its withdrawal", async () => {
+  const { rig, pooled } = await setUp("uniswap-v3-500");
+  await rig.stop();
+  editWallet((text) => text.replace("- burn", ""));
+  await rig.start();
+  rig.wanted.push({ side: "buy", qtyLots: 100, priceTicks: 249_000, postOnly: "reject" });
+  await eventually(() => expect(rig.log.join()).toContain("burn is not among the methods"));
+  await pooled(0);
 });

@@ -301,6 +301,75 @@ test.each([1, 5, 100])(
   },
 );
 
+/** A chain whose first instrument, `X`, has no pool of its own. Agents trade it unless they are named `eth`. */
+function derived(instrument: string, uniswap: string, names: readonly string[]): ScenarioSections {
+  const instruments = [
+    `symbol: X, ${instrument}, quote: USDC`,
+    "symbol: ETH, base: WETH, quote: USDC, referencePrice: 2500",
+    "symbol: ETHSOL, base: WETH, quote: SOL, referencePrice: 20",
+  ].map((fields) => `{ ${fields}, tick: 0.01, lot: 0.01 }`);
+  const pools = ["X", "ETH", "ETHSOL"].map(
+    (symbol) =>
+      `${symbol}: { uniswap: ${uniswap}, liquidity: 1000, feeBps: ${uniswap === "v3" && symbol === "ETHSOL" ? 5 : 30} }`,
+  );
+  return {
+    venues: [
+      `{ name: DEX, instruments: [${instruments.join()}], localChain: { etherPrice: { USDC: 2500, SOL: 20 }, pools: { ${pools.join()} } } }`,
+    ],
+    agents: names.map(
+      (name) =>
+        `{ file: ${name}, name: ${name}, symbol: ${name === "eth" ? "ETH" : "X"}, ${name.startsWith(ON_DESK) ? "desk: alpha" : ""} }`,
+    ),
+  };
+}
+
+test.each([
+  ["v2", "{ token: WETH }", 0.997 * 0.997],
+  ["v3", "{ token: WETH, fee: 500 }", 0.9995 * 0.997],
+])(
+  "an order over two hops of %s pays both fees, and can be overtaken in one of its pools",
+  async (uniswap, hop, kept) => {
+    const small = { ...BUY, qtyLots: 10 };
+    const scripts: Record<string, Script> = {
+      "desk-a": [[1, small]],
+      b: [
+        [13, { ...small, side: "sell" }],
+        [25, small],
+      ],
+      eth: [[26, { ...BUY, qtyLots: 10_000, priorityFeeGwei: 5 }]],
+    };
+    const { agents } = await play(
+      scripts,
+      derived(`base: SOL, via: [${hop}], referencePrice: 125`, uniswap, Object.keys(scripts)),
+    );
+    expect(agents["desk-a"].paid / 1000).toBeCloseTo(125 / kept, 2);
+    expect(agents["b"].paid / 1000).toBeCloseTo(125 * kept, 2);
+    expect(agents["b"].events).toEqual(["filled at 24", "swapReverted"]);
+  },
+);
+
+test("a V2 pool's shares are bought within the desk's limits, and earn the fees of the swaps in between", async () => {
+  const large = { ...BUY, qtyLots: 10_000 };
+  const scripts: Record<string, Script> = {
+    "desk-a": [
+      [1, large],
+      [37, { ...BUY, side: "sell" }],
+    ],
+    eth: [
+      [13, large],
+      [25, { ...large, side: "sell" }],
+    ],
+  };
+  const sections = derived("base: LP, sharesOf: WETH, referencePrice: 100", "v2", Object.keys(scripts));
+  const [busy, quiet] = [await play(scripts, sections), await play({ ...scripts, eth: [] }, sections)].map(
+    ({ agents }) => agents["desk-a"],
+  );
+  expect(busy).toMatchObject({ events: ["filled at 12", "filled at 48"], lots: 2000 });
+  expect(quiet.paid / quiet.lots / 100).toBeCloseTo(100, 1);
+  // By V2's formula the swaps leave 1,503 USDC in the pool. The desk owns 1/5,001 of it, worth twice its part of the USDC.
+  expect((busy.paid - quiet.paid) / 10_000).toBeCloseTo((2 * 1503) / 5001, 2);
+});
+
 function withOtherRoot(content: { answer: object }): object {
   return { ...content, answer: { ...content.answer, stateRoot: `0x${"0".repeat(64)}` } };
 }

@@ -46,10 +46,11 @@ const DECODED = [
   "mint",
   "decreaseLiquidity",
   "collect",
+  "burn",
   "multicall",
 ];
 /** These spend nothing and pay only the account. */
-const BATCHED = ["decreaseLiquidity", "collect"];
+const BATCHED = ["decreaseLiquidity", "collect", "burn"];
 /** A hop of a V3 path is a token's 20 bytes and a fee's 3. */
 const HOP_BYTES = 23;
 
@@ -68,6 +69,8 @@ export function checkPolicy(policy: Policy, own: Address, transaction: Transacti
     refuse(`expected a fee of at most ${formatGwei(policy.feeCapWeiMax)} gwei, found ${formatGwei(maxFeePerGas)}`);
   const to = getAddress(transaction.to ?? refuse("it would create a contract"));
   const { receiver = own, spendings = [] } = data === "0x" ? { receiver: to } : effectOf(policy, own, to, data);
+  // The position manager burns only empty positions, but other contracts burn tokens by the same method.
+  if (data.slice(0, 10) === DECODED_METHODS.get("burn")) refuse("burn is allowed only within a multicall");
   if (receiver !== own && !policy.receivers.includes(receiver)) refuse(`${receiver} is not among the receivers`);
   if (value > 0n && isDecoded(data.slice(0, 10))) refuse("this method takes no ether");
   return [{ asset: ETHER, amount: value + gas * maxFeePerGas }, ...spendings];
@@ -141,10 +144,12 @@ function effectOf(policy: Policy, own: Address, to: Address, data: Hex): Effect 
     case "collect":
       checkLiquidity(args[0]);
       return {};
+    case "burn":
+      return {};
     case "multicall":
       for (const call of args[0]) {
         if (!BATCHED.some((name) => call.slice(0, 10) === DECODED_METHODS.get(name)))
-          refuse(`a multicall may hold only ${BATCHED.join(" and ")}`);
+          refuse(`a multicall may hold only ${BATCHED.join(", ")}`);
         effectOf(policy, own, to, call);
       }
       return {};

@@ -77,6 +77,7 @@ test.each<[string, object]>([
   ["among the receivers", swap({ recipient: STRANGER, route: V3 })],
   ["among the contracts", { to: STRANGER, data: "0x12345678" }],
   ["among the contracts", approveCall(TOKEN, STRANGER, 1n)],
+  ["only within a multicall", { to: A, data: encodeFunctionData({ abi: V3_ABI, functionName: "burn", args: [1n] }) }],
   ["among the methods", { to: ROUTER, data: "0x12345678" }],
   ["among the tokens", swap({ route: { ...V3, tokens: [A, STRANGER] } })],
   ["exceeds perDay", approveCall(TOKEN, ROUTER, maxUint256)],

@@ -1,5 +1,6 @@
 import type { Address } from "viem";
 import { parseUnits } from "viem";
+import { SHARE_ROUTER } from "../compiled/share-router.ts";
 import { TEST_TOKEN } from "../compiled/test-token.ts";
 import type { UniswapContracts } from "../uniswap/abi.ts";
 import type { PoolKey } from "../uniswap/read-pool.ts";
@@ -25,6 +26,7 @@ const POOLS: readonly (readonly [base: TokenSymbol, quote: TokenSymbol, v3Fee?: 
 
 export interface LocalMarket {
   readonly uniswap: UniswapContracts;
+  readonly shareRouter: Address;
   readonly tokens: Readonly<Record<TokenSymbol, { readonly address: Address; readonly decimals: number }>>;
   readonly pools: readonly (PoolKey & { readonly pair: string })[];
 }
@@ -48,11 +50,12 @@ export async function deployMarket(chain: LocalChain, holders: readonly Address[
     });
     pools.push({ ...key, pair: `${base}/${quote}` });
   }
+  const shareRouter = await chain.deploy(SHARE_ROUTER);
   for (const symbol of Object.keys(TOKENS) as TokenSymbol[])
     for (const holder of holders)
       await chain.send(testTokenCall(tokens[symbol].address, "mint", [holder, unitsOf(symbol, "held")]));
   await chain.mine();
-  return { uniswap, tokens, pools };
+  return { uniswap, shareRouter, tokens, pools };
 }
 
 function unitsOf(symbol: TokenSymbol, amount: "pooled" | "held"): bigint {

@@ -5,13 +5,15 @@ import { assert } from "../../core/assert.ts";
 import type { BlockPlan, MinedBlock, PlannedChange, PlannedPool, PlannedSwap, Receipt } from "../block-plan.ts";
 import { RUN_TOKEN_DECIMALS } from "../block-plan.ts";
 import type { Call } from "../call.ts";
+import { SHARE_ROUTER } from "../compiled/share-router.ts";
 import { TEST_TOKEN } from "../compiled/test-token.ts";
+import { netTransfers } from "../erc20.ts";
 import type { UniswapContracts } from "../uniswap/abi.ts";
 import { addV3LiquidityCall, positionsOf, removeV3LiquidityCall, withdrawalOf } from "../uniswap/liquidity.ts";
 import type { Pool } from "../uniswap/pool.ts";
-import { isToken0, routeThrough } from "../uniswap/pool.ts";
+import { isToken0 } from "../uniswap/pool.ts";
 import { readPool } from "../uniswap/read-pool.ts";
-import { swapCall, swapsOf } from "../uniswap/swaps.ts";
+import { swapCall } from "../uniswap/swaps.ts";
 import { createPool, deployUniswap } from "./deploy-uniswap.ts";
 import { LocalChain } from "./local-chain.ts";
 
@@ -23,6 +25,9 @@ const WALLET_FUNDS = 1n << 160n;
 /** Where OpenZeppelin's ERC20 keeps its two mappings. */
 const BALANCES_SLOT = "0x00";
 const ALLOWANCES_SLOT = "0x01";
+/** The same in a V2 pool. */
+const SHARES_SLOT = "0x01";
+const SHARE_ALLOWANCES_SLOT = "0x02";
 
 interface Wallet {
   readonly account: LocalAccount;
@@ -37,6 +42,8 @@ export class RunChain {
   readonly #contracts: UniswapContracts;
   readonly #tokens = new Map<string, Address>();
   readonly #pools: Pool[] = [];
+  /** By the pools whose shares are traded. */
+  readonly #shareRouters = new Map<Address, Address>();
   readonly #wallets = new Map<string, Wallet>();
   /** By `positionKey`. */
   readonly #tokenIds = new Map<string, bigint>();
@@ -90,13 +97,15 @@ export class RunChain {
     const receipts: Receipt[] = [];
     for (const [place, hash] of hashes.entries()) {
       const { from, gasUsed, logs } = await client.getTransactionReceipt({ hash });
-      const swap = swapsOf(logs).at(0);
       const minted = positionsOf(logs).at(0);
-      const { change } = transactions[place];
+      const { swap, change } = transactions[place];
+      const received = netTransfers(logs, from);
+      const changes = swap?.route.tokens.map((token) => received[token]) ?? [];
+      const [paid, amountOut = 0n] = [changes.at(0), changes.at(-1)];
       if (minted && change) this.#tokenIds.set(positionKey(from, change), minted.tokenId);
       receipts.push({
         gas: Number(gasUsed),
-        ...(swap && { swapped: { amountIn: swap.amountIn, amountOut: swap.amountOut } }),
+        ...(paid !== undefined && { swapped: { amountIn: -paid, amountOut } }),
         ...(minted && { moved: { amount0: minted.amount0, amount1: minted.amount1 } }),
         ...withdrawalOf(logs),
       });
@@ -105,13 +114,11 @@ export class RunChain {
   }
 
   #callOf(swap: PlannedSwap, recipient: Address): Call {
-    const route = routeThrough(this.#pools[swap.pool], swap);
-    return swapCall(this.#contracts, {
-      ...swap,
-      route,
-      recipient,
-      deadline: BigInt(START_SECONDS + swap.deadlineSeconds),
-    });
+    const [v2Router = this.#contracts.v2Router] = swap.route.tokens.flatMap(
+      (token) => this.#shareRouters.get(token) ?? [],
+    );
+    const deadline = BigInt(START_SECONDS + swap.deadlineSeconds);
+    return swapCall({ ...this.#contracts, v2Router }, { ...swap, recipient, deadline });
   }
 
   #changeCall(change: PlannedChange, recipient: Address, blockSeconds: number): Call {
@@ -132,8 +139,10 @@ export class RunChain {
     for (const pool of planned) {
       const tokens = [await this.#tokenOf(pool.base), await this.#tokenOf(pool.quote)] as const;
       const key = await createPool(this.#node, this.#contracts, { ...pool, tokens });
+      if (pool.tradesShares) this.#shareRouters.set(key.address, await this.#node.deploy(SHARE_ROUTER));
+      const shareRouter = this.#shareRouters.get(key.address);
       // The position's edges are rounded outwards, by less than the widest tick spacing.
-      const state = await readPool(client, key, { tickRadius: pool.tickRadius + 200 });
+      const state = await readPool(client, key, { tickRadius: pool.tickRadius + 200, shareRouter });
       this.#pools.push(state);
       pools.push({ state, isBaseToken0: isToken0(...tokens) });
     }
@@ -153,15 +162,17 @@ export class RunChain {
     const wallet = { account: privateKeyToAccount(keccak256(toHex(name))), nonce: 0 };
     const owner = wallet.account.address;
     await control.setBalance({ address: owner, value: WALLET_FUNDS });
-    const routers = [this.#contracts.v2Router, this.#contracts.v3Router];
+    const routers = [this.#contracts.v2Router, this.#contracts.v3Router, ...this.#shareRouters.values()];
     await this.#fund([entryOf(BALANCES_SLOT, owner), ...routers.map((router) => allowanceSlot(owner, router))]);
+    for (const [pool, router] of this.#shareRouters)
+      await this.#fund([entryOf(SHARES_SLOT, owner), entryOf(entryOf(SHARE_ALLOWANCES_SLOT, owner), router)], [pool]);
     this.#wallets.set(name, wallet);
     return wallet;
   }
 
-  /** Fills these storage slots of every token. */
-  async #fund(slots: readonly Hash[]): Promise<void> {
-    for (const address of this.#tokens.values())
+  /** Fills these storage slots of tokens. */
+  async #fund(slots: readonly Hash[], tokens = [...this.#tokens.values()]): Promise<void> {
+    for (const address of tokens)
       for (const index of slots)
         await this.#node.control.setStorageAt({ address, index, value: toHex(WALLET_FUNDS, { size: 32 }) });
   }

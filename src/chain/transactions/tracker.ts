@@ -1,14 +1,12 @@
 import {
   type Address,
-  erc20Abi,
   formatTransactionReceipt,
-  getAddress,
   isAddressEqual,
-  parseEventLogs,
   type PublicClient,
   type TransactionReceipt,
 } from "viem";
 
+import { netTransfers } from "../erc20.ts";
 import { ChainError } from "../errors.ts";
 import { BlockFollower, type BlockFollowerOptions, type ChainTip } from "../rpc/block-follower.ts";
 import type { Outcome, Slot, TransactionJournal } from "./journal.ts";
@@ -99,12 +97,7 @@ async function ownReceipt(client: PublicClient, { attempts }: Slot): Promise<Tra
 
 function readOutcome(receipt: TransactionReceipt, { attempts }: Slot): Outcome {
   const { transactionHash: hash, blockNumber, blockHash, from, logs, status } = receipt;
-  const received: Record<Address, bigint> = {};
-  for (const { address, args } of parseEventLogs({ abi: erc20Abi, eventName: "Transfer", logs })) {
-    const sign = BigInt(isAddressEqual(args.to, from)) - BigInt(isAddressEqual(args.from, from));
-    const token = getAddress(address);
-    if (sign !== 0n) received[token] = (received[token] ?? 0n) + sign * args.value;
-  }
+  const received = netTransfers(logs, from);
   const attempt = attempts.find((each) => each.hash === hash);
   const result =
     attempt === undefined

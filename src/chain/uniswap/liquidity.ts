@@ -49,16 +49,18 @@ export function addV3LiquidityCall(
   return { to: v3Positions, data: encodeFunctionData({ abi: V3_ABI, functionName: "mint", args: [checked(terms)] }) };
 }
 
-/** Withdraws liquidity from a position, along with all the fees that it has earned. */
+/** Withdraws liquidity from a position, along with all the fees that it has earned. With `burns`, it must be all of it. */
 export function removeV3LiquidityCall(
   { v3Positions }: Pick<UniswapContracts, "v3Positions">,
-  terms: V3Position & LiquidityTerms,
+  terms: V3Position & LiquidityTerms & { readonly burns?: boolean },
 ): Call {
   const everything = { ...terms, amount0Max: maxUint128, amount1Max: maxUint128 };
   const calls = [
     encodeFunctionData({ abi: V3_ABI, functionName: "decreaseLiquidity", args: [checked(terms)] }),
     encodeFunctionData({ abi: V3_ABI, functionName: "collect", args: [everything] }),
   ];
+  if (terms.burns === true)
+    calls.push(encodeFunctionData({ abi: V3_ABI, functionName: "burn", args: [terms.tokenId] }));
   return { to: v3Positions, data: encodeFunctionData({ abi: V3_ABI, functionName: "multicall", args: [calls] }) };
 }
 

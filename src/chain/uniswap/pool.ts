@@ -14,6 +14,8 @@ export interface V2Pool extends Pair {
   readonly version: 2;
   readonly reserve0: bigint;
   readonly reserve1: bigint;
+  /** All of its shares. Read only where they are traded. */
+  readonly supply?: bigint;
 }
 
 export interface V3Pool extends Pair {

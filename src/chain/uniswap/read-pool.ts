@@ -1,6 +1,7 @@
 import type { Address, Hash, PublicClient } from "viem";
 import { zeroAddress } from "viem";
 import { UserError } from "../../core/errors.ts";
+import { SHARE_ROUTER } from "../compiled/share-router.ts";
 import type { UniswapContracts } from "./abi.ts";
 import { V2_ABI, V3_ABI } from "./abi.ts";
 import type { Pool, Route, V2Pool, V3Pool } from "./pool.ts";
@@ -54,13 +55,15 @@ export interface ReadPoolOptions {
   readonly blockHash?: Hash | undefined;
   /** V3: how many ticks to read on each side of the price; 1,000 by default, about 10 %. Each initialised one costs a call. */
   readonly tickRadius?: number;
+  /** V2: also reads the supply of shares, through this contracts/ShareRouter.sol. */
+  readonly shareRouter?: Address | undefined;
 }
 
 /** Reads the state that a twin needs. */
 export async function readPool(
   client: Reader,
   key: PoolKey,
-  { blockHash, tickRadius = 1000 }: ReadPoolOptions = {},
+  { blockHash, tickRadius = 1000, shareRouter }: ReadPoolOptions = {},
 ): Promise<Pool> {
   const { address } = key;
   if (key.version === 2) {
@@ -70,7 +73,10 @@ export async function readPool(
       abi: V2_ABI,
       functionName: "getReserves",
     });
-    return { ...key, reserve0, reserve1 };
+    if (shareRouter === undefined) return { ...key, reserve0, reserve1 };
+    const router = { address: shareRouter, blockHash, abi: SHARE_ROUTER.abi };
+    const supply = await client.readContract({ ...router, functionName: "supplyOf", args: [address] });
+    return { ...key, reserve0, reserve1, supply };
   }
   const contract = { address, blockHash, abi: V3_ABI };
   const [sqrtPriceX96, tick] = await client.readContract({ ...contract, functionName: "slot0" });

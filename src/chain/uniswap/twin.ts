@@ -1,8 +1,14 @@
 import { assert } from "../../core/assert.ts";
 import type { Address, ExactAmount, Pool, PoolSwap, SwapAmounts, Swapped, V2Pool } from "./pool.ts";
+import { divideUp } from "./tick-math.ts";
 import { swapV3 } from "./v3-twin.ts";
 
 const RESERVE_MAX = (1n << 112n) - 1n;
+
+export interface Routed extends SwapAmounts {
+  /** Their states afterwards. */
+  readonly pools: readonly Pool[];
+}
 
 /**
  * Computes a swap as the pool's contract does, to the last unit, without changing `pool`.
@@ -14,11 +20,28 @@ export function swapInTwin(pool: Pool, swap: PoolSwap): Swapped | undefined {
 }
 
 /** The same over several hops, each in a different pool. @returns undefined unless every hop is filled in full */
-export function quoteInTwins(
+export function quoteInTwins(pools: readonly Pool[], tokenIn: Address, swap: ExactAmount): SwapAmounts | undefined {
+  const routed = swapInTwins(pools, tokenIn, swap);
+  return routed && { amountIn: routed.amountIn, amountOut: routed.amountOut };
+}
+
+/**
+ * Sells (`in`) or buys (`out`) an exact amount of a route's first token for its last. If the first is the pool itself, its
+ * shares are traded as by contracts/ShareRouter.sol.
+ */
+export function tradeInTwins(
   pools: readonly Pool[],
-  tokenIn: Address,
-  { exact, amount }: ExactAmount,
-): SwapAmounts | undefined {
+  tokens: readonly Address[],
+  trade: ExactAmount,
+): Routed | undefined {
+  const [first, base, quote] = [pools[0], tokens[0], tokens[tokens.length - 1]];
+  if (first.version === 2 && first.address === base) return tradeShares(first, quote, trade);
+  if (trade.exact === "in") return swapInTwins(pools, base, trade);
+  const routed = swapInTwins(pools.toReversed(), quote, trade);
+  return routed && { ...routed, pools: routed.pools.toReversed() };
+}
+
+function swapInTwins(pools: readonly Pool[], tokenIn: Address, { exact, amount }: ExactAmount): Routed | undefined {
   let token = BigInt(tokenIn);
   const hops = pools.map((pool) => {
     const zeroForOne = token === BigInt(pool.token0);
@@ -27,12 +50,36 @@ export function quoteInTwins(
     return { pool, zeroForOne };
   });
   let carried = amount;
-  for (const { pool, zeroForOne } of exact === "in" ? hops : hops.toReversed()) {
-    const swapped = swapInTwin(pool, { zeroForOne, exact, amount: carried });
+  for (const hop of exact === "in" ? hops : hops.toReversed()) {
+    const swapped = swapInTwin(hop.pool, { zeroForOne: hop.zeroForOne, exact, amount: carried });
     if (swapped === undefined || (exact === "in" ? swapped.amountIn : swapped.amountOut) !== carried) return undefined;
     carried = exact === "in" ? swapped.amountOut : swapped.amountIn;
+    hop.pool = swapped.pool;
   }
-  return exact === "in" ? { amountIn: amount, amountOut: carried } : { amountIn: carried, amountOut: amount };
+  const [amountIn, amountOut] = exact === "in" ? [amount, carried] : [carried, amount];
+  return { amountIn, amountOut, pools: hops.map(({ pool }) => pool) };
+}
+
+/** The other token leaves the pool and returns, so only the reserve of `token` and the supply change. */
+function tradeShares(pool: V2Pool, token: Address, { exact, amount: shares }: ExactAmount): Routed | undefined {
+  const { supply = 0n } = pool;
+  if (shares <= 0n || shares >= supply) return undefined;
+  const isToken0 = token === pool.token0;
+  const [own, other] = isToken0 ? (["reserve0", "reserve1"] as const) : (["reserve1", "reserve0"] as const);
+  if (exact === "in") {
+    const [redeemed, sold] = [(shares * pool[own]) / supply, (shares * pool[other]) / supply];
+    const rest = { ...pool, [own]: pool[own] - redeemed, [other]: pool[other] - sold, supply: supply - shares };
+    const sale = swapV2(rest, { zeroForOne: !isToken0, exact, amount: sold });
+    return sale && { amountIn: shares, amountOut: redeemed + sale.amountOut, pools: [sale.pool] };
+  }
+  const bought = divideUp(shares * pool[other], supply + shares);
+  const purchase = swapV2(pool, { zeroForOne: isToken0, exact, amount: bought });
+  if (purchase === undefined) return undefined;
+  const deposit = divideUp(shares * purchase.pool[own], supply);
+  const [byOwn, byOther] = [(deposit * supply) / purchase.pool[own], (bought * supply) / purchase.pool[other]];
+  const after = { ...pool, [own]: purchase.pool[own] + deposit, supply: supply + (byOwn < byOther ? byOwn : byOther) };
+  if (after[own] > RESERVE_MAX) return undefined;
+  return { amountIn: purchase.amountIn + deposit, amountOut: shares, pools: [after] };
 }
 
 function swapV2(pool: V2Pool, { zeroForOne, exact, amount }: PoolSwap): Swapped<V2Pool> | undefined {

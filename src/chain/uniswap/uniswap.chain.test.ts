@@ -15,17 +15,17 @@ import { positionAmounts } from "./position.ts";
 import type { Route, V2Pool, V3Pool } from "./pool.ts";
 import { findPools, readPool } from "./read-pool.ts";
 import { quoteOnChain, swapCall, swapsOf } from "./swaps.ts";
-import { quoteInTwins } from "./twin.ts";
+import { quoteInTwins, tradeInTwins } from "./twin.ts";
 
 const chain = await LocalChain.start();
 afterAll(chain.stop);
 const { client } = chain;
 const recipient = chain.deployer.address;
-const { uniswap, tokens, pools } = await deployMarket(chain, [recipient]);
+const { uniswap, shareRouter, tokens, pools } = await deployMarket(chain, [recipient]);
 const [wbtc, weth, usdc] = [tokens.WBTC.address, tokens.WETH.address, tokens.USDC.address];
 const delivery = { recipient, deadline: 1n << 40n };
 for (const token of [wbtc, weth, usdc, pools[0].address])
-  for (const spender of [uniswap.v2Router, uniswap.v3Router, uniswap.v3Positions])
+  for (const spender of [uniswap.v2Router, uniswap.v3Router, uniswap.v3Positions, shareRouter])
     await chain.execute(testTokenCall(token, "approve", [spender, maxUint256]));
 
 function balance(address: Address): Promise<bigint> {
@@ -109,3 +109,29 @@ test("a V3 position costs and returns the computed amounts", async () => {
   expect(await balance(pool.token0)).toBe(before + amount0);
   expect(await readPool(client, pool)).toEqual(pool);
 });
+
+test.each([weth, usdc])(
+  "the twin trades a V2 pool's shares for %s as the contract does, to the last unit",
+  async (token) => {
+    const path = [pools[0].address, token];
+    let state = await readPool(client, pools[0], { shareRouter });
+    for (let step = 0n; step < 40n; step++) {
+      const trade = {
+        exact: step % 3n === 0n ? "in" : "out",
+        amount: 10n ** 6n + (7n ** (step + 20n) % 10n ** (step % 16n)),
+      } as const;
+      const { amountIn, amountOut, pools: after } = tradeInTwins([state], path, trade)!;
+      const [limit, gain, order] =
+        trade.exact === "in" ? [amountOut, amountOut, path] : [amountIn, -amountIn, path.toReversed()];
+      const before = await balance(token);
+      await chain.execute(
+        swapCall(
+          { ...uniswap, v2Router: shareRouter },
+          { ...trade, ...delivery, limit, route: { version: 2, tokens: order } },
+        ),
+      );
+      state = await readPool(client, pools[0], { shareRouter });
+      expect([state, (await balance(token)) - before]).toEqual([after[0], gain]);
+    }
+  },
+);

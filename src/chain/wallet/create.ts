@@ -36,7 +36,7 @@ export function createWallet(folder: string): Address {
 export async function createLocalWallet(
   folder: string,
   chain: Pick<LocalChain, "url" | "chainId" | "client">,
-  { tokens, uniswap, pools }: LocalMarket,
+  { tokens, uniswap, shareRouter, pools }: LocalMarket,
 ): Promise<void> {
   const file = join(folder, SETTINGS_FILE);
   if (existsSync(join(folder, KEY_FILE)) || (existsSync(file) && readSettings(folder).devAccount === undefined))
@@ -72,9 +72,10 @@ export async function createLocalWallet(
         "addLiquidity",
         "removeLiquidity",
       ),
+      shareRouter: await pinned(shareRouter, "swapExactTokensForTokens", "swapTokensForExactTokens"),
       v3Factory: await pinned(uniswap.v3Factory),
       v3Router: await pinned(uniswap.v3Router, "exactInput", "exactOutput"),
-      v3Positions: await pinned(uniswap.v3Positions, "mint", "multicall", "decreaseLiquidity", "collect"),
+      v3Positions: await pinned(uniswap.v3Positions, "mint", "multicall", "decreaseLiquidity", "collect", "burn"),
     },
     receivers: [devAccount(3).address],
     perDay,

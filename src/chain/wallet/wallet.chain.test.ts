@@ -37,7 +37,7 @@ describe("connecting", () => {
       [withToken({ codeHash: zeroHash }), `tokens.ODD: unverified: expected the code hash ${zeroHash}`],
       [withToken({ decimals: 18 }), "tokens.ODD: expected 18 decimals, found 6"],
       [withToken({ address: RECEIVER.replace("F", "f") }), /10:\d+ tokens.ODD.address: .* checksum/],
-      [withToken({ methods: ["burn"] }), "tokens.ODD.methods.0: expected "],
+      [withToken({ methods: ["steal"] }), "tokens.ODD.methods.0: expected "],
       [{ contracts: { router: { address: RECEIVER } } }, "contracts.router: there is no contract"],
       [{ contracts: { router: { ...entry, decimals: undefined } } }, "listed twice"],
       [{ perDay: { ODD: "0.0000001", DAI: 1 } }, /at most 6 decimals.*\n.*\(ETH, ODD\), found DAI/],

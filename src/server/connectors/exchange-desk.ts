@@ -68,8 +68,8 @@ export class ExchangeDesk implements DeskVenues {
         const account = await checkAccount(await accessExchange(spec), scenario.venues[venue].instruments);
         accounts.push(account);
         announce(`${name} trades LIVE at ${exchangeText(spec, account.facts.account)}`);
-        // A swap ends at its deadline.
-        if (account.connector.armDeadMan === undefined && spec.wallet === undefined)
+        // A swap ends at its deadline, and only V3 has orders that rest.
+        if (account.connector.armDeadMan === undefined && spec.exchange !== "uniswap-v2")
           announce(
             `${spec.name} has no dead-man switch: run tradeswarm watch, or orders stay there if this process dies`,
           );

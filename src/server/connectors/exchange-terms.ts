@@ -76,7 +76,7 @@ export class ExchangeTerms {
   /** @returns a reason code if the order breaks a filter, or asks for something that connectors lack */
   requestOf(order: OutgoingOrder): ExchangeOrderRequest | string {
     const { symbol, tick, lot } = this.options.listing.markets[order.market].listed.instrument;
-    const { displayLots, isHidden } = order.handling ?? {};
+    const { displayLots, isHidden, slides } = order.handling ?? {};
     const timeInForce = IN_FORCE[order.timeInForce];
     if (
       timeInForce === undefined ||
@@ -101,6 +101,7 @@ export class ExchangeTerms {
       side: order.side === Side.buy ? "buy" : "sell",
       timeInForce: order.postOnly ? "postOnly" : timeInForce,
       cancelsOwn: order.cancelsOwn === true,
+      ...(order.postOnly && slides === true && { slides }),
       ...(isSmall && { reduceOnly: true }),
     };
   }

@@ -29,6 +29,7 @@ const exchange = z.strictObject({
       quote: z.string(),
       lot: z.string(),
       tick: z.string().optional(),
+      sharesOf: z.string().optional(),
       via: z.array(z.strictObject({ token: z.string(), fee: z.number().optional() })).optional(),
     }),
   ),
@@ -96,12 +97,12 @@ export function exchangeContactOf({ venues }: Scenario, desk: string): z.output<
       keys,
       wallet,
       uncheckedKey,
-      instruments: instruments.map(({ symbol, base, quote, lot, tick, via }) => ({
+      instruments: instruments.map(({ symbol, base, quote, lot, tick, via, sharesOf }) => ({
         symbol,
         base,
         quote,
         lot,
-        ...(wallet !== undefined && { tick, via }),
+        ...(wallet !== undefined && { tick, via, sharesOf }),
       })),
     };
   });

@@ -1,6 +1,6 @@
 import { endpointsOf, verifyChain } from "../../chain/wallet/connect.ts";
 import { bySymbol, readSettings, walletFolder } from "../../chain/wallet/settings.ts";
-import type { Route } from "../../chain/uniswap/pool.ts";
+import type { Address, Route } from "../../chain/uniswap/pool.ts";
 import { findPools } from "../../chain/uniswap/read-pool.ts";
 import { UserError } from "../../core/errors.ts";
 import type { Exchange, ExchangeSpec } from "../connector.ts";
@@ -15,17 +15,20 @@ type Instrument = ExchangeSpec["instruments"][number];
 export async function openUniswap({ name, exchange, wallet = "", instruments }: ExchangeSpec): Promise<Exchange> {
   const settings = readSettings(walletFolder(wallet));
   const [, version, fee] = exchange.split("-");
-  const [factory, router] = [`${version}Factory`, `${version}Router`].map((contract) => {
+  const addressOf = (contract: string): Address => {
     if (contract in settings.contracts) return settings.contracts[contract].address;
     throw new UserError(`${name}: ${exchange} needs contracts.${contract} in the settings of wallet ${wallet}`);
-  });
+  };
+  const [factory, router] = [`${version}Factory`, `${version}Router`].map(addressOf);
   // The feed and the connector log what is wrong with single endpoints.
   const endpoints = endpointsOf(settings, () => undefined);
   await verifyChain(settings, endpoints);
 
   const marketOf = async (instrument: Instrument): Promise<PoolMarket> => {
-    const [base, quote] = [instrument.base, instrument.quote].map((symbol) => bySymbol(settings.policy.tokens, symbol));
-    const { via = [] } = instrument;
+    const { via = [], sharesOf, tick = "0", lot = "0" } = instrument;
+    const [base, quote] = [sharesOf ?? instrument.base, instrument.quote].map((symbol) =>
+      bySymbol(settings.policy.tokens, symbol),
+    );
     const tokens = [base, ...via.map(({ token }) => bySymbol(settings.policy.tokens, token)), quote].map(
       ({ address }) => address,
     );
@@ -34,7 +37,16 @@ export async function openUniswap({ name, exchange, wallet = "", instruments }: 
     const keys = await endpoints.agreed(`the pool of ${instrument.symbol}`, (client) =>
       findPools(client, { v2Factory: factory, v3Factory: factory }, route),
     );
-    return new PoolMarket({ base, quote, route, keys, router, tick: instrument.tick ?? "0" });
+    if (sharesOf === undefined) return new PoolMarket({ base, quote, route, keys, router, tick, lot });
+    const { symbol, address } = bySymbol(settings.policy.tokens, instrument.base);
+    if (address !== keys[0].address)
+      throw new UserError(
+        `${name}: ${symbol}: expected the pool of ${sharesOf} and ${quote.symbol}, ${keys[0].address}, found ${address}`,
+      );
+    // A pool starts with the geometric mean of its amounts in shares. These decimals give them the same price as in a run.
+    const shares = { symbol, address, decimals: (base.decimals + quote.decimals) >> 1 };
+    const direct: Route = { version: 2, tokens: [address, quote.address] };
+    return new PoolMarket({ base: shares, quote, route: direct, keys, router: addressOf("shareRouter"), tick, lot });
   };
   const markets: Record<string, PoolMarket> = {};
   for (const instrument of instruments) markets[instrument.symbol] = await marketOf(instrument);

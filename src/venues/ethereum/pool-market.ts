@@ -1,19 +1,19 @@
 import { type Address, formatUnits, type Hash, parseUnits } from "viem";
 import type { Call } from "../../chain/call.ts";
-import { amountText, parseAmount, type Token } from "../../chain/erc20.ts";
+import { amountText, balanceCall, parseAmount, type Token } from "../../chain/erc20.ts";
 import type { Endpoints, Header } from "../../chain/rpc/endpoints.ts";
 import type { ExpectedChange } from "../../chain/transactions/simulation.ts";
 import { type Pool, reversed, type Route } from "../../chain/uniswap/pool.ts";
 import { type PoolKey, readPool } from "../../chain/uniswap/read-pool.ts";
 import { swapCall } from "../../chain/uniswap/swaps.ts";
-import { quoteInTwins } from "../../chain/uniswap/twin.ts";
+import { tradeInTwins } from "../../chain/uniswap/twin.ts";
 import type { Wallet } from "../../chain/wallet/wallet.ts";
 import { ConnectorError, type ExchangeOrderRequest } from "../connector.ts";
 import { FINEST_DECIMALS, nearestUnits } from "../remote/exchange-amounts.ts";
 
 type Side = ExchangeOrderRequest["side"];
 
-/** A route through pools as an instrument. The base amount is always the exact one, so that fills are whole lots. */
+/** A route through pools, or a V2 pool's shares, as an instrument. The base amount is always the exact one, so that fills are whole lots. */
 export class PoolMarket {
   readonly base: Token;
   readonly quote: Token;
@@ -22,6 +22,8 @@ export class PoolMarket {
   readonly keys: readonly PoolKey[];
   readonly router: Address;
   readonly tick: string;
+  /** In the base token's smallest unit. */
+  readonly lotAmount: bigint;
   #last: { readonly hash: Hash; readonly pools: readonly Pool[] } | undefined;
 
   constructor({
@@ -31,20 +33,39 @@ export class PoolMarket {
     keys,
     router,
     tick,
-  }: Pick<PoolMarket, "base" | "quote" | "route" | "keys" | "router" | "tick">) {
+    lot,
+  }: Pick<PoolMarket, "base" | "quote" | "route" | "keys" | "router" | "tick"> & { readonly lot: string }) {
     this.base = base;
     this.quote = quote;
     this.route = route;
     this.keys = keys;
     this.router = router;
     this.tick = tick;
+    this.lotAmount = parseUnits(lot, base.decimals);
+  }
+
+  /** Up to this much of the base token counts as rounding, of which each range order loses a few units. */
+  get dust(): bigint {
+    return this.lotAmount / 100n;
+  }
+
+  /** An order's amount of the base token. A sale of everything must not fail for lack of dust. */
+  async amountOf(wallet: Wallet, { side, qty }: ExchangeOrderRequest): Promise<bigint> {
+    const amount = parseAmount(this.base, qty);
+    if (side === "buy") return amount;
+    const [{ isSuccess, data }] = await wallet.sender.preview([balanceCall(this.base, wallet.address)]);
+    const held = isSuccess ? BigInt(data) : 0n;
+    return held < amount && amount - held <= this.dust ? held : amount;
   }
 
   async stateAt(endpoints: Endpoints, { hash }: Header): Promise<readonly Pool[]> {
     if (this.#last?.hash === hash) return this.#last.pools;
+    const shareRouter = this.base.address === this.keys[0].address ? this.router : undefined;
     const pools = await Promise.all(
       this.keys.map((key) =>
-        endpoints.agreed(`the pool ${key.address}`, (client) => readPool(client, key, { blockHash: hash })),
+        endpoints.agreed(`the pool ${key.address}`, (client) =>
+          readPool(client, key, { blockHash: hash, shareRouter }),
+        ),
       ),
     );
     this.#last = { hash, pools };
@@ -53,9 +74,8 @@ export class PoolMarket {
 
   /** What buying an amount of the base token costs, or selling it yields. Undefined if the pool is too small. */
   quoteFor(pools: readonly Pool[], side: Side, amount: bigint): bigint | undefined {
-    return side === "buy"
-      ? quoteInTwins(pools.toReversed(), this.quote.address, { exact: "out", amount })?.amountIn
-      : quoteInTwins(pools, this.base.address, { exact: "in", amount })?.amountOut;
+    const traded = tradeInTwins(pools, this.route.tokens, { exact: side === "buy" ? "out" : "in", amount });
+    return side === "buy" ? traded?.amountIn : traded?.amountOut;
   }
 
   /** The price of a trade in ticks, as a fraction. */
@@ -82,15 +102,13 @@ export class PoolMarket {
    * The allowance and the swap for an order, bounded by the tighter of its limit and the quote plus slippage.
    * @throws {ConnectorError} if the pool cannot fill it within its limit
    */
-  async plan(
-    wallet: Wallet,
-    { side, price, qty }: ExchangeOrderRequest,
-  ): Promise<{ calls: Call[]; changes: ExpectedChange[] }> {
+  async plan(wallet: Wallet, order: ExchangeOrderRequest): Promise<{ calls: Call[]; changes: ExpectedChange[] }> {
+    const { side, price, qty } = order;
     const { base, quote, router } = this;
     const { address: holder, settings } = wallet;
     const { head } = await wallet.sender.refresh();
     const pools = await this.stateAt(wallet.endpoints, head);
-    const amount = parseAmount(base, qty);
+    const amount = await this.amountOf(wallet, order);
     const quoted = this.quoteFor(pools, side, amount);
     if (quoted === undefined)
       throw new ConnectorError("refused", `the pool is too small for ${qty} ${base.symbol}`, { reason: "noLiquidity" });

@@ -15,20 +15,27 @@ import type {
 import { ConnectorError } from "../connector.ts";
 import type { EtherPrices } from "./ether-prices.ts";
 import type { PoolMarket } from "./pool-market.ts";
-import { orderOf, SwapBook } from "./swap-book.ts";
+import { RangeKeeper } from "./range-keeper.ts";
+import { orderOf, type Swap, SwapBook } from "./swap-book.ts";
 import { readBalances, SwapFollower } from "./swap-follower.ts";
 
 /** A single poll may fail because a block was replaced while it was read. */
 const FAILURES_MAX = 3;
 
-/** A wallet as an account at an exchange. Each order is one swap, which fills in full or not at all. */
+interface Account {
+  readonly wallet: Wallet;
+  readonly book: SwapBook;
+  readonly keeper: RangeKeeper;
+}
+
+/** A wallet as an account at an exchange. An order is one swap, which fills in full or not at all, or a V3 position. */
 export class SwapConnector implements Connector {
   readonly arrivalMs = 5_000;
   readonly #settings: WalletSettings;
   readonly #markets: Readonly<Record<string, PoolMarket>>;
   readonly #etherPrices: EtherPrices;
   readonly #traded = new Set<PoolMarket>();
-  #opened: { readonly wallet: Wallet; readonly book: SwapBook } | undefined;
+  #opened: Account | undefined;
   #listener: AccountListener | undefined;
   /** Only a desk has one. `kill` and the watcher open the same wallet, and leave the fills to the desk. */
   #follower: SwapFollower | undefined;
@@ -41,7 +48,7 @@ export class SwapConnector implements Connector {
     this.#etherPrices = etherPrices;
   }
 
-  get #account(): { readonly wallet: Wallet; readonly book: SwapBook } {
+  get #account(): Account {
     assert(this.#opened !== undefined, "a connector is synchronized first");
     return this.#opened;
   }
@@ -53,7 +60,8 @@ export class SwapConnector implements Connector {
   async synchronize(): Promise<void> {
     if (this.#opened === undefined) {
       const wallet = await Wallet.open(this.#settings, (text) => this.#notify(text));
-      this.#opened = { wallet, book: new SwapBook(databasePath(this.#settings, wallet.address, "swaps")) };
+      const book = new SwapBook(databasePath(this.#settings, wallet.address, "swaps"));
+      this.#opened = { wallet, book, keeper: new RangeKeeper(wallet, book, this.#markets) };
     }
     await this.#opened.wallet.sender.refresh();
   }
@@ -85,16 +93,18 @@ export class SwapConnector implements Connector {
   }
 
   async submit(order: ExchangeOrderRequest): Promise<ExchangeOrder | undefined> {
-    const { wallet, book } = this.#account;
+    const { wallet, book, keeper } = this.#account;
     const { clientOrderId: id, symbol, timeInForce } = order;
-    if (timeInForce !== "IOC" && timeInForce !== "FOK")
-      throw new ConnectorError("refused", `no order rests in a pool: expected IOC or FOK, found ${timeInForce}`, {
+    if (timeInForce === "GTC")
+      throw new ConnectorError("refused", "a pool expects IOC, FOK or post-only, found GTC", {
         reason: "invalidFlags",
       });
     if (book.find(id) !== undefined) throw new ConnectorError("unknown", `${id} was sent before`);
     try {
-      book.save({ order, status: "open", isFinal: false, excess: "0" });
-      await wallet.sender.submit({ id, ...(await this.#markets[symbol].plan(wallet, order)) });
+      const swap: Swap = { order, status: "open", isFinal: false, excess: "0" };
+      book.save(swap);
+      if (timeInForce === "postOnly") await keeper.deposit(swap);
+      else await wallet.sender.submit({ id, ...(await this.#markets[symbol].plan(wallet, order)) });
     } catch (error) {
       book.remove(id);
       throw error instanceof ConnectorError ? error : new ConnectorError("refused", (error as Error).message);
@@ -104,11 +114,11 @@ export class SwapConnector implements Connector {
   }
 
   async cancel({ clientOrderId, orderId = "" }: OrderReference): Promise<undefined> {
-    await this.#account.wallet.sender.cancel([clientOrderId ?? orderId]);
+    await this.#cancel([clientOrderId ?? orderId]);
   }
 
   async cancelAll(symbol: string): Promise<void> {
-    await this.#account.wallet.sender.cancel((await this.openOrders(symbol)).map(({ orderId }) => orderId));
+    await this.#cancel((await this.openOrders(symbol)).map(({ orderId }) => orderId));
   }
 
   order({ clientOrderId, orderId = "" }: OrderReference): Promise<ExchangeOrder | undefined> {
@@ -120,17 +130,12 @@ export class SwapConnector implements Connector {
   }
 
   openOrders(symbol: string): Promise<readonly ExchangeOrder[]> {
-    const { wallet, book } = this.#account;
-    const isOpen = ({ orderId, status }: ExchangeOrder): boolean => {
-      const state = wallet.sender.status(orderId)?.state;
-      return status === "open" && (this.#follower === undefined ? state === "pending" : state !== undefined);
-    };
-    return Promise.resolve(
-      book
-        .unsettled()
-        .map(orderOf)
-        .filter((order) => order.symbol === symbol && isOpen(order)),
-    );
+    const { book, keeper } = this.#account;
+    const isOpen = (swap: Swap): boolean =>
+      swap.status === "open" &&
+      (this.#follower === undefined ? keeper.isWorking(swap) : keeper.statusesOf(swap).length > 0);
+    const open = book.unsettled().filter((swap) => swap.order.symbol === symbol && isOpen(swap));
+    return Promise.resolve(open.map(orderOf));
   }
 
   fills(symbol: string, of: { sinceMs: number } | { orderId: string }): Promise<readonly ExchangeFill[]> {
@@ -142,7 +147,7 @@ export class SwapConnector implements Connector {
   async holdings(): Promise<ExchangeHoldings> {
     if (this.#follower !== undefined) return this.#follower.holdings;
     const { wallet } = this.#account;
-    const balances = await readBalances(wallet, (await wallet.endpoints.head()).hash);
+    const balances = await readBalances(wallet, this.#markets, (await wallet.endpoints.head()).hash);
     return { balances: Array.from(balances, ([asset, total]) => ({ asset, total })) };
   }
 
@@ -168,6 +173,19 @@ export class SwapConnector implements Connector {
     this.#opened.book.close();
   }
 
+  async #cancel(ids: readonly string[]): Promise<void> {
+    const { wallet, book, keeper } = this.#account;
+    const ranges = ids.flatMap((id) => book.find(id) ?? []).filter(({ range }) => range !== undefined);
+    for (const { order } of ranges) book.requestCancel(order.clientOrderId);
+    await wallet.sender.cancel(ids);
+    if (ranges.length === 0) return;
+    const { head } = await wallet.sender.poll();
+    // One withdrawal that is refused must not hold up the others.
+    const withdrawals = ranges.map((swap) => keeper.tend(swap, head));
+    await Promise.allSettled(withdrawals);
+    await Promise.all(withdrawals);
+  }
+
   async #follow(follower: SwapFollower, listener: AccountListener): Promise<void> {
     for (let failures = 0; !this.#isClosed;) {
       await sleep(POLL_MS);
@@ -180,10 +198,14 @@ export class SwapConnector implements Connector {
     }
   }
 
-  /** A purchase leaves its unused slippage approved, and a failed swap its whole amount. */
+  /** A purchase leaves its unused slippage approved, and a failed swap or deposit its whole amount. */
   async #revokeAllowances(): Promise<void> {
     const { wallet } = this.#account;
-    for (const { base, quote, router } of this.#traded) await wallet.revoke([base, quote], router);
+    const { contracts } = this.#settings;
+    for (const { base, quote, router } of this.#traded) {
+      await wallet.revoke([base, quote], router);
+      if ("v3Positions" in contracts) await wallet.revoke([base, quote], contracts["v3Positions"].address);
+    }
   }
 
   #notify(text: string): void {

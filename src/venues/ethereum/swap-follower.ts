@@ -1,13 +1,14 @@
 import { isDeepStrictEqual } from "node:util";
-import { formatEther, formatUnits, type Hash, parseEther, parseUnits } from "viem";
-import { ETHER } from "../../chain/erc20.ts";
+import { formatEther, formatUnits, type Hash, parseEther } from "viem";
 import type { Header } from "../../chain/rpc/endpoints.ts";
 import type { RequestStatus } from "../../chain/transactions/sender.ts";
 import type { Wallet } from "../../chain/wallet/wallet.ts";
 import type { AccountListener, ExchangeHoldings } from "../connector.ts";
-import { decimalSum, FINEST_DECIMALS, nearestUnits } from "../remote/exchange-amounts.ts";
+import { decimalSum } from "../remote/exchange-amounts.ts";
 import type { EtherPrices } from "./ether-prices.ts";
+import { afterMining, afterWithdrawal, product, unbooked } from "./order-outcome.ts";
 import type { PoolMarket } from "./pool-market.ts";
+import { hasSucceeded, type MinedStatus, RangeKeeper } from "./range-keeper.ts";
 import { orderOf, type Swap, type SwapBook } from "./swap-book.ts";
 
 /**
@@ -15,6 +16,8 @@ import { orderOf, type Swap, type SwapBook } from "./swap-book.ts";
  *
  * A swap that a reorganisation removes is usually mined again. Reversing its fill at once would free room under the limits
  * that the swap can still take, so the fill stands until the nonce has gone to something else.
+ *
+ * A range order stays open until its withdrawal is final: a reversal could not reopen it, and its position would trade on.
  */
 export class SwapFollower {
   /** They always match the fills that have been reported. */
@@ -23,9 +26,12 @@ export class SwapFollower {
   readonly #book: SwapBook;
   readonly #markets: Readonly<Record<string, PoolMarket>>;
   readonly #etherPrices: EtherPrices;
-  /** The sums of `Swap.excess` and of the value of `Swap.gas`, by symbol. */
+  readonly #keeper: RangeKeeper;
+  /** The sums of `Swap.excess`, and of the value of `Swap.gas` less that of `Swap.surplus`, by symbol. */
   readonly #excess = new Map<string, string>();
   readonly #gas = new Map<string, string>();
+  /** By asset. A desk counts whole lots, so this stays out of its balances. */
+  readonly #surplus = new Map<string, string>();
   #seen: Hash | undefined;
 
   constructor(wallet: Wallet, book: SwapBook, markets: Readonly<Record<string, PoolMarket>>, etherPrices: EtherPrices) {
@@ -33,6 +39,7 @@ export class SwapFollower {
     this.#book = book;
     this.#markets = markets;
     this.#etherPrices = etherPrices;
+    this.#keeper = new RangeKeeper(wallet, book, markets);
     for (const swap of book.all()) this.#count(swap, "1");
   }
 
@@ -44,17 +51,24 @@ export class SwapFollower {
     const swaps = this.#book
       .unsettled()
       .filter(({ order }) => order.symbol in this.#markets)
-      .map((swap) => ({ swap, status: sender.status(swap.order.clientOrderId) }));
-    const balances = await readBalances(this.#wallet, head.hash);
-    const mined: { swap: Swap; status: MinedStatus; gas: Swap["gas"] }[] = [];
-    for (const { swap, status } of swaps) {
-      if (status === undefined) continue;
-      if (status.state === "pending") this.#countUnmined(swap, balances);
-      else mined.push({ swap, status, gas: await this.#gasOf(swap, status, head) });
+      .map((swap) => ({ swap, statuses: this.#keeper.statusesOf(swap) }));
+    const balances = await readBalances(this.#wallet, this.#markets, head.hash);
+    const changes: { swap: Swap; next: Swap; mined: MinedStatus[] }[] = [];
+    for (const { swap, statuses } of swaps) {
+      const mined = statuses.filter((status) => status.state !== "pending");
+      changes.push({ swap, mined, next: mined.length === 0 ? swap : await this.#next(swap, statuses, head) });
     }
 
-    // Nothing is awaited from here on, so that fills and holdings change together.
-    for (const { swap, status, gas } of mined) this.#onMined(swap, status, gas, listener);
+    // Nothing is awaited until the holdings are set, so that they change together with the fills.
+    for (const { swap, next, mined } of changes) {
+      if (!isDeepStrictEqual(next, swap)) this.#onChanged(swap, next, mined[0], listener);
+      // This adds a deposit that is in its pool, and a fill whose swap is waiting to be mined again.
+      const market = this.#markets[swap.order.symbol];
+      const [base, quote] = unbooked(next, mined, market);
+      add(balances, market.base.symbol, product("-1", base));
+      add(balances, market.quote.symbol, product("-1", quote));
+    }
+    for (const [asset, qty] of this.#surplus) add(balances, asset, product("-1", qty));
     this.holdings = {
       balances: Array.from(balances, ([asset, total]) => ({ asset, total })),
       charges: [
@@ -64,45 +78,59 @@ export class SwapFollower {
     };
     this.#seen = head.hash;
     this.#reportFinality(listener);
+    for (const { next } of changes)
+      await this.#keeper
+        .tend(next, head)
+        .catch((error: unknown) =>
+          listener.onNotice?.(`order ${next.order.clientOrderId} cannot be withdrawn yet: ${(error as Error).message}`),
+        );
+  }
+
+  /** An order whose first transaction is mined, as it stands now. */
+  async #next({ gas: earlier, ...swap }: Swap, statuses: readonly RequestStatus[], head: Header): Promise<Swap> {
+    const { order, range } = swap;
+    const market = this.#markets[order.symbol];
+    const mined = statuses.filter((status) => status.state !== "pending");
+    const succeeded = mined.filter(hasSucceeded);
+    const isFinal = statuses.every(({ state }) => state === "final");
+    let next = swap;
+    if (range === undefined || (isFinal && succeeded.length === 0)) next = afterMining(swap, mined[0], market);
+    else if (isFinal && succeeded.length > 1) {
+      const moved = await this.#keeper.withdrawn(swap, succeeded[1]);
+      next = afterWithdrawal({ order, range, moved }, succeeded, market);
+    }
+    const gas = await this.#gasOf({ ...next, gas: earlier }, mined, head);
+    return { ...next, ...(gas && { gas }) };
   }
 
   /** Gas is valued when it is first seen, and again only if a reorganisation changes the amount. */
-  async #gasOf({ order, fill, gas }: Swap, { result, feeWei }: MinedStatus, head: Header): Promise<Swap["gas"]> {
-    const shownWei = result !== "succeeded" ? 0n : fill === undefined ? feeWei : parseEther(fill.fee);
-    if (shownWei === feeWei) return undefined;
-    const ether = formatEther(feeWei - shownWei);
+  async #gasOf({ order, fill, gas }: Swap, mined: readonly MinedStatus[], head: Header): Promise<Swap["gas"]> {
+    const unshownWei = mined.reduce((total, { feeWei }) => total + feeWei, -parseEther(fill?.fee ?? "0"));
+    if (unshownWei === 0n) return undefined;
+    const ether = formatEther(unshownWei);
     if (ether === gas?.ether) return gas;
     const price = await this.#etherPrices.read(this.#markets[order.symbol].quote.symbol, this.#wallet.endpoints, head);
     return { ether, value: product(ether, price) };
   }
 
-  #count({ order, excess, gas }: Swap, sign: "1" | "-1"): void {
+  #count({ order, excess, gas, surplus }: Swap, sign: "1" | "-1"): void {
     add(this.#excess, order.symbol, product(sign, excess));
     add(this.#gas, order.symbol, product(sign, gas?.value ?? "0"));
+    if (surplus === undefined) return;
+    add(this.#gas, order.symbol, product("-1", sign, surplus.value));
+    add(this.#surplus, surplus.asset, product(sign, surplus.qty));
   }
 
-  #onMined(swap: Swap, status: MinedStatus, gas: Swap["gas"], listener: AccountListener): void {
-    const { symbol, clientOrderId } = swap.order;
-    const next = { ...afterMining(swap, status, this.#markets[symbol]), ...(gas && { gas }) };
-    if (isDeepStrictEqual(next, swap)) return;
+  #onChanged(swap: Swap, next: Swap, first: MinedStatus, listener: AccountListener): void {
     this.#book.save(next);
     this.#count(swap, "-1");
     this.#count(next, "1");
     if (swap.fill === undefined && next.fill !== undefined) listener.onFill(next.fill);
     if (swap.status !== next.status) listener.onOrder(orderOf(next));
-    if (next.isFinal && next.fill === undefined)
+    if (next.isFinal && first.result !== "succeeded")
       listener.onNotice?.(
-        `swap ${clientOrderId} was ${status.result}, at a cost of ${formatEther(status.feeWei)} ETH: ${status.hash}`,
+        `order ${swap.order.clientOrderId} was ${first.result}, at a cost of ${formatEther(first.feeWei)} ETH: ${first.hash}`,
       );
-  }
-
-  /** Adds a fill whose swap is waiting to be mined again. */
-  #countUnmined({ fill, excess }: Swap, balances: Map<string, string>): void {
-    if (fill === undefined) return;
-    const { base, quote } = this.#markets[fill.symbol];
-    const qty = fill.side === "buy" ? fill.qty : `-${fill.qty}`;
-    add(balances, base.symbol, qty);
-    add(balances, quote.symbol, product("-1", decimalSum(product(qty, fill.price), excess)));
   }
 
   #reportFinality(listener: AccountListener): void {
@@ -114,49 +142,17 @@ export class SwapFollower {
   }
 }
 
-/** The balances of the wallet's tokens, by symbol. */
-export async function readBalances(wallet: Wallet, blockHash: Hash): Promise<Map<string, string>> {
-  const reads = wallet.settings.policy.tokens.map(
-    async (token) => [token.symbol, formatUnits(await wallet.balanceOf(token, blockHash), token.decimals)] as const,
-  );
+/** The balances of the wallet's tokens, by symbol. A pool's shares have the decimals of their market. */
+export async function readBalances(
+  wallet: Wallet,
+  markets: Readonly<Record<string, PoolMarket>>,
+  blockHash: Hash,
+): Promise<Map<string, string>> {
+  const reads = wallet.settings.policy.tokens.map(async (token) => {
+    const { decimals } = Object.values(markets).find(({ base }) => base.symbol === token.symbol)?.base ?? token;
+    return [token.symbol, formatUnits(await wallet.balanceOf(token, blockHash), decimals)] as const;
+  });
   return new Map(await Promise.all(reads));
-}
-
-type MinedStatus = Exclude<RequestStatus, { state: "pending" }>;
-
-function afterMining(swap: Swap, { state, result, hash, received, feeWei }: MinedStatus, market: PoolMarket): Swap {
-  const { order } = swap;
-  const isFinal = state === "final";
-  if (result !== "succeeded") {
-    const end = result === "canceled" ? "canceled" : "expired";
-    // Until the failure is final, a reorganisation can still turn it into a fill.
-    return { order, isFinal, status: isFinal || swap.status !== "open" ? end : "open", excess: "0" };
-  }
-  const { symbol, clientOrderId, side, qty } = order;
-  const sign = side === "buy" ? 1n : -1n;
-  const paid = -(received[market.quote.address] ?? 0n);
-  const timeMs = Date.now();
-  const fill = swap.fill ?? {
-    symbol,
-    clientOrderId,
-    side,
-    qty,
-    timeMs,
-    orderId: clientOrderId,
-    // A reversed fill that a second reorganisation brings back must not pass for a duplicate.
-    fillId: swap.status === "open" ? hash : `${hash}-${timeMs}`,
-    price: market.priceOf({ amount: parseUnits(qty, market.base.decimals), value: sign * paid }),
-    fee: formatEther(feeWei),
-    feeAsset: ETHER.symbol,
-    isMaker: false,
-    isProvisional: true,
-  };
-  const excess = decimalSum(formatUnits(paid, market.quote.decimals), product(String(-sign), fill.price, qty));
-  return { order, isFinal, status: "filled", fill, excess };
-}
-
-function product(...factors: readonly string[]): string {
-  return formatUnits(nearestUnits(FINEST_DECIMALS, ...factors), FINEST_DECIMALS);
 }
 
 function add(totals: Map<string, string>, key: string, amount: string): void {

@@ -79,7 +79,7 @@ export class ChainActor extends VenueActor {
     const deadlineSeconds = Math.floor(swap.deadlineNs / NS_PER_SECOND);
     return {
       ...empty,
-      swap: { ...curve.swapOf(swap), pool: swap.instrument, limit: curve.limitOf(swap), deadlineSeconds },
+      swap: { ...curve.swapOf(swap), route: curve.routeOf(swap), limit: curve.limitOf(swap), deadlineSeconds },
     };
   }
 

@@ -9,7 +9,8 @@ import type { LiquidityChange } from "./range-orders.ts";
 export interface Included {
   readonly swap: Swap;
   readonly curve: PoolCurve;
-  readonly before: Pool;
+  /** The curve's pools. */
+  readonly before: readonly Pool[];
   /** Undefined unless it is a swap that succeeds. */
   readonly result: PoolQuote | undefined;
   readonly change?: LiquidityChange;
@@ -17,7 +18,7 @@ export interface Included {
 
 type Traded = Included & { readonly result: PoolQuote };
 
-/** A swap between another account's swap on the same side and its reversal, all in one pool and block. */
+/** A swap between another account's swap on the same side and its reversal, all in one instrument and block. */
 export interface Sandwiched {
   readonly block: number;
   readonly victim: Swap;
@@ -73,11 +74,11 @@ export class ChainLog {
   }
 
   #addVictims({ swap: front, curve, before }: Traded, between: readonly Traded[]): void {
-    let pool = before;
+    let pools = before;
     for (const { swap: victim, result } of between) {
-      const undisturbed = curve.quote(pool, victim);
+      const undisturbed = curve.quote(pools, victim);
       if (undisturbed === undefined) continue;
-      pool = undisturbed.pool;
+      pools = undisturbed.pools;
       const lostTickLots = (victim.side === Side.buy ? 1 : -1) * (result.tickLots - undisturbed.tickLots);
       if (lostTickLots > 0) this.sandwiched.push({ block: this.blocks, victim, searcher: front.owner, lostTickLots });
     }

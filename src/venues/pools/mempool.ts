@@ -1,4 +1,4 @@
-import type { Position, TokenAmounts } from "../../chain/uniswap/position.ts";
+import type { RangePosition } from "../../chain/uniswap/range-order.ts";
 import type { Lots, Nanos, Ticks, Units } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
 import type { PoolQuote } from "./pool-curve.ts";
@@ -24,12 +24,7 @@ export interface Swap {
 /** A post-only order. It passes the mempool twice: as a deposit, and as a withdrawal. */
 export type RangeOrder = Swap & { readonly range: OrderRange };
 
-export interface OrderRange extends Position {
-  /** What the position manager is offered, and what it takes. */
-  readonly offered: TokenAmounts;
-  readonly deposit: TokenAmounts;
-  /** What it holds once the price has passed. */
-  readonly crossed: TokenAmounts;
+export interface OrderRange extends RangePosition {
   readonly expiryNs: Nanos;
   /** Whether a withdrawal is in the mempool. */
   isWithdrawing: boolean;

@@ -153,11 +153,11 @@ export class PoolBook {
     }
   }
 
-  /** Replaces the book's levels with those of this state. */
-  show(pool: Pool): void {
+  /** Replaces the book's levels with those of these states of all pools. */
+  show(states: readonly Pool[]): void {
     this.#clear();
     for (const side of [Side.buy, Side.sell])
-      for (const level of this.curve.levels(pool, side))
+      for (const level of this.curve.levels(this.curve.poolsIn(states), side))
         this.#submit({ ...level, flags: packFlags({ side: oppositeOf(side), postOnly: true }) });
   }
 

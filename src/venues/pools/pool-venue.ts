@@ -1,7 +1,7 @@
 import type { PendingSwap } from "../../agents/pending-swap.ts";
 import { throughTouch } from "../../agents/population/quantise.ts";
 import type { MinedBlock, Receipt } from "../../chain/block-plan.ts";
-import type { Pool } from "../../chain/uniswap/pool.ts";
+import type { Address, Pool } from "../../chain/uniswap/pool.ts";
 import { assert } from "../../core/assert.ts";
 import { exactJson } from "../../core/exact-json.ts";
 import type { Nanos } from "../../core/units.ts";
@@ -23,7 +23,7 @@ import type { PoolTerms } from "./pool-curve.ts";
 import { RangeOrders } from "./range-orders.ts";
 
 export const PENDING_MAX = 1_000;
-/** About twice what a swap takes. */
+/** About twice what a swap takes in one pool. */
 const RESERVED_GAS = 250_000;
 /** Enough for a deposit and a withdrawal. */
 const RANGE_GAS = 1_000_000;
@@ -47,7 +47,7 @@ export class PoolVenue extends Venue {
   readonly log = new ChainLog();
   /** New public swaps, for the actor to take and announce. */
   readonly announcements: (PendingSwap & { readonly index: number })[] = [];
-  /** By instrument: the twins after the newest sealed block. Empty until the pools are deployed. */
+  /** The twins after the newest sealed block. Empty until the pools are deployed. */
   #states: Pool[] = [];
   /** By instrument, for V3 pools. */
   readonly #ranges = new Map<number, RangeOrders>();
@@ -92,11 +92,11 @@ export class PoolVenue extends Venue {
     for (const swap of this.mempool.takeExpired(blockNs)) this.#drop(swap, "expired");
     for (const order of this.#positions) if (order.range.expiryNs <= blockNs) this.#withdraw(order, "expired");
     for (const swap of this.mempool.takeFirst(this.terms.swapsPerBlock)) {
-      const before = this.#states[swap.instrument];
       const { curve } = this.pools[swap.instrument];
+      const before = curve.poolsIn(this.#states);
       if (isRangeOrder(swap) && !swap.isCanceled) {
-        const { pool, change } = this.#rangesOf(swap).change(before, swap);
-        this.#states[swap.instrument] = pool;
+        const { pool, change } = this.#rangesOf(swap).change(before[0], swap);
+        curve.store([pool], this.#states);
         this.#sealed.push({ swap, curve, before, result: undefined, change });
         continue;
       }
@@ -107,7 +107,7 @@ export class PoolVenue extends Venue {
         continue;
       }
       const result = quote !== undefined && isWithinLimit(swap, quote) ? quote : undefined;
-      this.#states[swap.instrument] = result?.pool ?? before;
+      curve.store(result?.pools ?? before, this.#states);
       this.#sealed.push({ swap, curve, before, result });
     }
     return this.#sealed;
@@ -115,18 +115,28 @@ export class PoolVenue extends Venue {
 
   /** Books the block that was sealed last, or the deployment. */
   settle(block: MinedBlock): void {
-    for (const [index, { state, isBaseToken0 }] of (block.pools ?? []).entries()) {
-      this.#states[index] = state;
-      this.pools[index].curve.isBaseToken0 = isBaseToken0;
-      if (state.version === 3) this.#ranges.set(index, new RangeOrders(this.pools[index].curve, state));
-    }
+    if (block.pools !== undefined) this.#onDeployed(block.pools);
     for (const [place, included] of this.#sealed.entries()) this.#book(included, block.receipts[place], block.number);
     this.log.add(block, this.#sealed);
     this.#sealed = [];
     for (const order of this.#positions)
-      if (this.#rangesOf(order).isCrossed(this.#states[order.instrument], order)) this.#withdraw(order);
+      if (this.#rangesOf(order).isCrossed(this.#states, order)) this.#withdraw(order);
     // Unchanged pools too: without new sequence numbers a desk would take them for stale feeds.
-    for (const [index, pool] of this.pools.entries()) pool.show(this.#states[index]);
+    for (const pool of this.pools) pool.show(this.#states);
+  }
+
+  #onDeployed(deployed: NonNullable<MinedBlock["pools"]>): void {
+    this.#states = deployed.map(({ state }) => state);
+    const tokens = new Map<string, Address>();
+    for (const [index, { curve }] of this.pools.entries()) {
+      if (curve.planned === undefined) continue;
+      const { state, isBaseToken0 } = deployed[curve.hops[0]];
+      tokens.set(curve.planned.base, isBaseToken0 ? state.token0 : state.token1);
+      tokens.set(curve.planned.quote, isBaseToken0 ? state.token1 : state.token0);
+      if (state.version === 3) this.#ranges.set(index, new RangeOrders(curve, state));
+    }
+    for (const [index, { curve }] of this.pools.entries())
+      curve.onDeployed(this.#states, tokens.get(this.listed[index].instrument.quote) as Address);
   }
 
   #book({ swap, before, result, change }: Included, { gas, swapped, moved, fees }: Receipt, block: number): void {
@@ -142,7 +152,7 @@ export class PoolVenue extends Venue {
     if (result !== undefined) pool.fill(swap, { tickLots: result.tickLots, gasUnits });
     else if (this.#isInPool(swap)) pool.chargePart(swap, gasUnits);
     else if (isRangeOrder(swap) && moved !== undefined && fees !== undefined)
-      pool.withdraw(swap, this.#rangesOf(swap).conversionOf(before, swap, { moved, fees }), gasUnits);
+      pool.withdraw(swap, this.#rangesOf(swap).conversionOf(before[0], swap, { moved, fees }), gasUnits);
     else {
       if (!swap.isCanceled) pool.end(swap, change === undefined ? Reason.swapReverted : Reason.postOnlyWouldTrade);
       pool.charge(swap, gasUnits);
@@ -201,11 +211,11 @@ export class PoolVenue extends Venue {
     const pool = this.pools[instrument];
     const priorityFeeMwei = word("priorityFeeMwei") > 0 ? word("priorityFeeMwei") : terms.priorityFeeMwei;
     const order = { instrument, owner, orderId, flags, qtyLots, priorityFeeMwei, side: sideOf(flags) };
-    const before = this.#pendingState(instrument, mempool.placeOf(order));
+    const before = pool.curve.poolsIn(this.#pendingStates(mempool.placeOf(order)));
     const expiryNs = admission.expiryOf(flags, doubles[(at + CommandWord.expireTimeNs) >> 1], nowNs) || Infinity;
     const deadlineNs = Math.min(expiryNs, nowNs + terms.deadlineNs);
     if ((flags & FlagBits.postOnly) !== 0)
-      return this.#deposit({ ...order, limitTicks: word("priceTicks"), deadlineNs }, before, expiryNs);
+      return this.#deposit({ ...order, limitTicks: word("priceTicks"), deadlineNs }, before[0], expiryNs);
     const quote = pool.curve.quote(before, order);
     if (quote === undefined) return Reason.noLiquidity;
     const side = SIDE_NAMES[order.side];
@@ -218,14 +228,14 @@ export class PoolVenue extends Venue {
       ...order,
       limitTicks,
       deadlineNs,
-      gasUnits: pool.gasUnits({ gas: RESERVED_GAS, priceMwei: terms.baseFeeMwei + priorityFeeMwei }),
+      gasUnits: pool.gasUnits({ gas: RESERVED_GAS * before.length, priceMwei: terms.baseFeeMwei + priorityFeeMwei }),
       isCanceled: false,
     };
     if (!isWithinLimit(swap, quote)) return Reason.swapWouldRevert;
     if (!pool.reserve(swap)) return Reason.insufficientFunds;
     mempool.add(swap);
     if ((flags & FlagBits.hidden) === 0) {
-      const impactTicks = Math.abs(pool.curve.midTicks(quote.pool) - pool.curve.midTicks(before));
+      const impactTicks = Math.abs(pool.curve.midTicks(quote.pools) - pool.curve.midTicks(before));
       const priorityFeeGwei = priorityFeeMwei / MWEI_PER_GWEI;
       this.announcements.push({
         index: instrument,
@@ -272,15 +282,16 @@ export class PoolVenue extends Venue {
     return isRangeOrder(order) && this.#rangesOf(order).open.has(order);
   }
 
-  /** A pool after the first swaps of the next block. */
-  #pendingState(instrument: number, swaps: number): Pool {
-    let state = this.#states[instrument];
+  /** The pools after the first swaps of the next block. */
+  #pendingStates(swaps: number): Pool[] {
+    const states = [...this.#states];
     for (const swap of this.mempool.swaps.slice(0, Math.min(swaps, this.terms.swapsPerBlock))) {
-      if (swap.instrument !== instrument || swap.isCanceled || isRangeOrder(swap)) continue;
-      const quote = this.pools[instrument].curve.quote(state, swap);
-      if (quote !== undefined && isWithinLimit(swap, quote)) state = quote.pool;
+      if (swap.isCanceled || isRangeOrder(swap)) continue;
+      const { curve } = this.pools[swap.instrument];
+      const quote = curve.quote(curve.poolsIn(states), swap);
+      if (quote !== undefined && isWithinLimit(swap, quote)) curve.store(quote.pools, states);
     }
-    return state;
+    return states;
   }
 
   #cancel(swap: Swap): void {

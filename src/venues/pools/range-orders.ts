@@ -1,14 +1,9 @@
 import type { PlannedChange } from "../../chain/block-plan.ts";
 import type { Pool, V3Pool } from "../../chain/uniswap/pool.ts";
-import type { Position, TokenAmounts } from "../../chain/uniswap/position.ts";
-import { liquidityFor, positionAmounts, withPositions } from "../../chain/uniswap/position.ts";
-import {
-  SQRT_PRICE_MAX,
-  SQRT_PRICE_MIN,
-  sqrtPriceAtTick,
-  TICK_MAX,
-  tickAtSqrtPrice,
-} from "../../chain/uniswap/tick-math.ts";
+import type { TokenAmounts } from "../../chain/uniswap/position.ts";
+import { positionAmounts, withPositions } from "../../chain/uniswap/position.ts";
+import { covers, rangeBeyond, rangePosition } from "../../chain/uniswap/range-order.ts";
+import { sqrtPriceAtTick } from "../../chain/uniswap/tick-math.ts";
 import { assert } from "../../core/assert.ts";
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import { FlagBits } from "../../model/order-flags.ts";
@@ -50,41 +45,26 @@ export class RangeOrders {
     this.#deployed = deployed;
   }
 
-  /** The nearest range of one tick spacing that is nowhere worse than the limit. @returns a reason if there is none */
+  /** @returns a reason if the order fits no range */
   rangeOf(
     pool: Pool,
     order: Pick<Swap, "side" | "qtyLots" | "limitTicks" | "flags">,
     expiryNs: Nanos,
   ): OrderRange | number {
     assert(pool.version === 3, "only V3 has ranges");
-    const { tickSpacing, knownTicks } = pool;
-    // Token 0 is offered above the price, and token 1 below.
-    const { zeroForOne: isAbove, amount } = this.#curve.swapOf(order);
-    const beyond = (sqrtPrice: bigint): number =>
-      (Math.floor(tickAtSqrtPrice(sqrtPrice) / tickSpacing) + (isAbove ? 1 : -1)) * tickSpacing;
+    const swap = this.#curve.swapOf(order);
     const limit = this.#curve.sqrtPriceAt(order.limitTicks);
-    if (limit <= SQRT_PRICE_MIN || limit >= SQRT_PRICE_MAX) return Reason.invalidPrice;
-    const crosses = isAbove ? limit < pool.sqrtPriceX96 : limit > pool.sqrtPriceX96;
-    if (crosses && (order.flags & FlagBits.slide) === 0) return Reason.postOnlyWouldTrade;
-    const tickLower = beyond(crosses ? pool.sqrtPriceX96 : limit);
-    const ticks = { tickLower, tickUpper: tickLower + tickSpacing };
-    if (tickLower < Math.max(-TICK_MAX, knownTicks[0]) || ticks.tickUpper > Math.min(TICK_MAX, knownTicks[1]))
-      return Reason.invalidPrice;
-
-    const [low, high] = [sqrtPriceAtTick(tickLower), sqrtPriceAtTick(ticks.tickUpper)];
-    const [start, end] = isAbove ? [low, high] : [high, low];
-    if (this.#curve.midTicks({ ...pool, sqrtPriceX96: end }) > PRICE_TICKS_MAX) return Reason.invalidPrice;
-    const wanted = liquidityFor(order.side === Side.sell ? start : end, ticks, { amount0: amount, amount1: amount });
-    const offered = positionAmounts(start, { ...ticks, liquidity: wanted }, "up");
-    const position: Position = { ...ticks, liquidity: liquidityFor(start, ticks, offered) };
-    const crossed = positionAmounts(end, position, "down");
+    const ticks = rangeBeyond(pool, { ...swap, limit, slides: (order.flags & FlagBits.slide) !== 0 });
+    if (typeof ticks === "string") return Reason[ticks];
+    const end = sqrtPriceAtTick(swap.zeroForOne ? ticks.tickUpper : ticks.tickLower);
+    if (this.#curve.midTicks([{ ...pool, sqrtPriceX96: end }]) > PRICE_TICKS_MAX) return Reason.invalidPrice;
+    const position = rangePosition(ticks, swap);
     if (
       position.liquidity > LIQUIDITY_MAX ||
-      [offered, crossed].some(({ amount0, amount1 }) => amount0 + amount1 < AMOUNT_MIN)
+      [position.offered, position.crossed].some(({ amount0, amount1 }) => amount0 + amount1 < AMOUNT_MIN)
     )
       return Reason.invalidQty;
-    const deposit = positionAmounts(start, position, "up");
-    return { ...position, offered, deposit, crossed, expiryNs, isWithdrawing: false, end: undefined };
+    return { ...position, expiryNs, isWithdrawing: false, end: undefined };
   }
 
   /** Applies an order's next transaction to the twin. */
@@ -97,7 +77,7 @@ export class RangeOrders {
     const least = !isWithdrawing ? range.deposit : range.end === undefined ? range.crossed : amounts;
     const isDone = covers(amounts, least) && (isWithdrawing || covers(least, amounts));
     const planned = {
-      pool: order.instrument,
+      pool: this.#curve.hops[0],
       order: order.orderId,
       position: { tickLower, tickUpper, liquidity },
       offered: isWithdrawing ? undefined : range.offered,
@@ -114,7 +94,8 @@ export class RangeOrders {
     };
   }
 
-  isCrossed(pool: Pool, { range }: RangeOrder): boolean {
+  isCrossed(states: readonly Pool[], { range }: RangeOrder): boolean {
+    const [pool] = this.#curve.poolsIn(states);
     return pool.version === 3 && covers(positionAmounts(pool.sqrtPriceX96, range, "down"), range.crossed);
   }
 
@@ -127,7 +108,7 @@ export class RangeOrders {
     const [start, now, end, earned] = [range.deposit, moved, range.crossed, fees].map((each) =>
       this.#curve.sizeOf(each),
     );
-    const feeTickLots = Math.max(0, earned.tickLots + earned.lots * this.#curve.midTicks(pool));
+    const feeTickLots = Math.max(0, earned.tickLots + earned.lots * this.#curve.midTicks([pool]));
     const qtyLots = Math.min(orderLots, Math.floor(orderLots * ((now.lots - start.lots) / (end.lots - start.lots))));
     if (qtyLots <= 0 || now.tickLots === start.tickLots)
       return { qtyLots: 0, priceTicks: limitTicks, earnedTickLots: Math.floor(feeTickLots) };
@@ -140,8 +121,4 @@ export class RangeOrders {
       earnedTickLots: Math.floor(feeTickLots + Math.max(0, sign * (average - priceTicks)) * qtyLots),
     };
   }
-}
-
-function covers(amounts: TokenAmounts, least: TokenAmounts): boolean {
-  return amounts.amount0 >= least.amount0 && amounts.amount1 >= least.amount1;
 }

@@ -15,7 +15,10 @@ test.for([
   ["liquidity: 2000", "liquidity: 1000000000000", "more than can be counted exactly"],
   ["symbol: ETH-V2, base", "symbol: ETH-V2, minQty: 1, base", "does not apply to a pool"],
   ["name: DEX", "name: DEX\n    fees: { takerBps: 1 }", "does not apply to a pool"],
-  ["symbol: ETH-V2, base", "symbol: ETH-V2, via: [], base", "applies only to a Uniswap exchange"],
+  ["symbol: ETH, base", "symbol: ETH, via: [], base", "applies only to a Uniswap exchange"],
+  ["ETH-V2, base", "ETH-V2, via: [{ token: DAI }], base", "that is the V2 pool of DAI and WETH at 30 bp"],
+  ["ETH-V2, base: WETH", "ETH-V2, base: LP, sharesOf: WETH", "that is the V2 pool of USDC and WETH"],
+  ["ETH-V3, base: WETH", "ETH-V3, base: LP, sharesOf: WETH", "applies only to V2"],
   ["seed: 1", "recorded: { symbol: ETH-V2 }", "expected order books, found the pools of DEX"],
 ])("a chain with %j changed to %j is refused", ([from, to, message]) => {
   const problem: unknown = expect.objectContaining({ message: expect.stringContaining(message) as unknown });

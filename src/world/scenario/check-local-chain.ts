@@ -6,6 +6,7 @@ import { fees } from "./fees-schema.ts";
 import type { Finding, Path } from "./finding.ts";
 import type { LocalChainSpec } from "./local-chain-schema.ts";
 import { hint } from "./name-checks.ts";
+import { poolRouteOf } from "./pool-routes.ts";
 import { instrumentRules, venueRules } from "./rules-schema.ts";
 import type { Scenario } from "./schema.ts";
 
@@ -58,7 +59,8 @@ function checkChain(venue: VenueSpec, { deadline, blockTime, pools }: LocalChain
   return findings;
 }
 
-function checkPools({ instruments }: VenueSpec, { pools, etherPrice }: LocalChainSpec): Finding[] {
+function checkPools({ instruments }: VenueSpec, chain: LocalChainSpec): Finding[] {
+  const { pools, etherPrice } = chain;
   const findings: Finding[] = [];
   const report = (path: Path, message: string): unknown => findings.push({ path, message });
   const symbolOfPool = new Map<string, string>();
@@ -66,7 +68,7 @@ function checkPools({ instruments }: VenueSpec, { pools, etherPrice }: LocalChai
     if (!Object.hasOwn(etherPrice, quote))
       report(["localChain", "etherPrice"], `expected the price of one ether in ${quote}`);
   for (const [index, instrument] of instruments.entries()) {
-    const { symbol, base, quote, tick, lot } = instrument;
+    const { symbol, tick, lot } = instrument;
     const listed = ["instruments", index];
     for (const field of ["minQty", "maxQty", "minNotional", "bandPercent"] as const)
       if (instrument[field] !== undefined) report([...listed, field], NO_BOOK);
@@ -89,11 +91,19 @@ function checkPools({ instruments }: VenueSpec, { pools, etherPrice }: LocalChai
         [...path, "liquidity"],
         `expected at least ${LIQUIDITY_LOTS_MIN} whole lots of ${lot}, found ${liquidity}`,
       );
-    const key = [...(base < quote ? [base, quote] : [quote, base]), uniswap, feeBps].join(" ");
-    if (symbolOfPool.has(key))
-      report(path, `expected another pair, version or fee: ${symbolOfPool.get(key)} is the same pool`);
-    symbolOfPool.set(key, symbol);
+    const { kind, names } = poolRouteOf(instrument, chain);
+    if (kind !== "pool") {
+      if (rangePercent !== undefined)
+        report([...path, "rangePercent"], "applies only to an instrument with its own pool");
+      continue;
+    }
+    if (symbolOfPool.has(names[0]))
+      report(path, `expected another pair, version or fee: ${symbolOfPool.get(names[0])} is the same pool`);
+    symbolOfPool.set(names[0], symbol);
   }
+  for (const [index, instrument] of instruments.entries())
+    for (const name of Object.hasOwn(pools, instrument.symbol) ? poolRouteOf(instrument, chain).names : [])
+      if (!symbolOfPool.has(name)) report(["instruments", index], `expected another instrument that is the ${name}`);
   return findings;
 }
 

@@ -15,11 +15,12 @@ export function exchangesOf({ venues }: Scenario): ExchangeSpec[] {
             address,
             keys,
             wallet,
-            instruments: instruments.map(({ symbol, base, quote, via }) => ({
+            instruments: instruments.map(({ symbol, base, quote, via, sharesOf }) => ({
               symbol,
               base,
               quote,
               ...(via && { via }),
+              ...(sharesOf !== undefined && { sharesOf }),
             })),
           },
         ],
@@ -56,13 +57,18 @@ export function checkExchanges(scenario: Scenario): Finding[] {
 }
 
 function checkHops({ venues }: Scenario): Finding[] {
-  return venues.flatMap(({ exchange = "", instruments }, venue) =>
-    instruments.flatMap(({ base, quote, via }, index): Finding[] => {
-      const at = (message: string): Finding[] => [{ path: ["venues", venue, "instruments", index, "via"], message }];
-      if (via === undefined) return [];
-      if (!exchange.startsWith("uniswap")) return at("applies only to a Uniswap exchange");
-      if (exchange === "uniswap-v2" && via.some(({ fee }) => fee !== undefined)) return at("a fee applies only to V3");
-      const tokens = [base, ...via.map(({ token }) => token), quote];
+  return venues.flatMap(({ exchange = "", localChain, instruments }, venue) =>
+    instruments.flatMap(({ symbol, base, quote, via, sharesOf }, index): Finding[] => {
+      const path = ["venues", venue, "instruments", index, sharesOf === undefined ? "via" : "sharesOf"];
+      const at = (message: string): Finding[] => [{ path, message }];
+      const between = sharesOf === undefined ? via?.map(({ token }) => token) : [sharesOf];
+      if (between === undefined) return [];
+      if (!exchange.startsWith("uniswap") && localChain === undefined)
+        return at("applies only to a Uniswap exchange or a local chain");
+      const isV2 = exchange === "uniswap-v2" || localChain?.pools[symbol]?.uniswap === "v2";
+      if (sharesOf !== undefined && (!isV2 || via !== undefined)) return at("applies only to V2, and not with via");
+      if (isV2 && via?.some(({ fee }) => fee !== undefined) === true) return at("a fee applies only to V3");
+      const tokens = [base, ...between, quote];
       return new Set(tokens).size === tokens.length ? [] : at(`expected each token once, found ${tokens.join(", ")}`);
     }),
   );

@@ -9,7 +9,9 @@ const gwei = z.number().min(PRIORITY_FEE_GWEI_MIN).max(PRIORITY_FEE_GWEI_MAX);
 const pool = z
   .strictObject({
     uniswap: z.enum(["v2", "v3"]).describe("Version of the contracts"),
-    liquidity: positiveDecimal.describe("Base asset in the pool at the start, beside its worth in the quote asset"),
+    liquidity: positiveDecimal.describe(
+      "Base asset in the pool at the start, beside its worth in the quote asset; with via or sharesOf, it only sizes the book's levels",
+    ),
     feeBps: z.literal([1, 5, 30, 100]).default(30).describe("The pool's fee; always 30 in V2"),
     rangePercent: z
       .number()

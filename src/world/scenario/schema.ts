@@ -24,7 +24,7 @@ import { localChain } from "./local-chain-schema.ts";
 
 const hop = z
   .strictObject({
-    token: name.describe("One of the wallet's tokens"),
+    token: name.describe("One of the wallet's or the local chain's tokens"),
     fee: z
       .int()
       .min(1)
@@ -46,7 +46,10 @@ const instrument = z
     minNotional: positiveDecimal.optional().describe("Least price times quantity of a priced order"),
     bandPercent: z.number().min(0).max(100).optional().describe("How far limit prices may be from the last price"),
     referencePrice: positiveDecimal.optional().describe("Price before the first trade: the band's and the report's"),
-    via: z.array(hop).max(3).optional().describe("At a Uniswap exchange: the tokens between base and quote"),
+    via: z.array(hop).max(3).optional().describe("In Uniswap: the tokens between base and quote"),
+    sharesOf: name
+      .optional()
+      .describe("In Uniswap V2: the base asset is a share of the pool of this token and the quote asset"),
     rules: instrumentRules.prefault({}),
   })
   .describe("An instrument");
