@@ -1,5 +1,4 @@
 import { hash, randomUUID } from "node:crypto";
-import { isIP } from "node:net";
 import { hostname } from "node:os";
 import { fileURLToPath } from "node:url";
 import { Redis } from "ioredis";
@@ -13,7 +12,7 @@ import { outageMsMax, silenceMsMax } from "../../store/outage.ts";
 import { codeFiles } from "../backtest/backtest-manifest.ts";
 import { WORKER_URL } from "../sweep/sweep-thread.ts";
 import { JOB_MAIN } from "./job-process.ts";
-import type { QueueAddress } from "./queue-address.ts";
+import { clientOptions, type RedisAddress } from "../../store/redis-address.ts";
 
 /** Files and running jobs outlive their submitter by this many outage timeouts. */
 export const ORPHAN_OUTAGES = 10;
@@ -36,28 +35,18 @@ export class Broker {
   readonly self: Member;
   /** Each version has its own queue, so no result ever comes from other code. */
   readonly queueName: string;
-  readonly #address: QueueAddress;
+  readonly #address: RedisAddress;
   #connectionError: Error | undefined;
 
-  constructor(address: QueueAddress, role: Pick<Member, "slots" | "work">) {
-    const { host, port, db, username, password, hasTls } = address;
+  constructor(address: RedisAddress, role: Pick<Member, "slots" | "work">) {
     const version = fleetVersion();
     this.#address = address;
     this.self = { name: `${hostname()}-${randomUUID().slice(0, 4)}`, version, ...role };
     this.queueName = version.replaceAll(/\W+/g, "-");
     this.redis = new Redis({
-      host,
-      port,
-      db,
-      username,
-      password,
-      ...(hasTls && { tls: isIP(host) === 0 ? { servername: host } : {} }),
+      ...clientOptions(address, silenceMsMax()),
       lazyConnect: true,
-      enableOfflineQueue: false,
       retryStrategy: () => null,
-      connectTimeout: silenceMsMax(),
-      socketTimeout: silenceMsMax(),
-      disconnectTimeout: 0,
     }).on("error", (error: Error) => (this.#connectionError ??= error));
   }
 

@@ -7,7 +7,7 @@ import { printable } from "../../core/printable.ts";
 import { plural } from "../../runs/performance/figure-text.ts";
 import { Outage, outageMsMax } from "../../store/outage.ts";
 import { Broker, HEARTBEAT_MS, KEY_PREFIX, type Member } from "./broker.ts";
-import type { QueueAddress } from "./queue-address.ts";
+import type { RedisAddress } from "../../store/redis-address.ts";
 import type { JobData, Outcome, Parcel, Results, Task } from "./work.ts";
 
 const POLL_MS = 50;
@@ -16,7 +16,7 @@ const JOBS_PER_SLOT = 16;
 const ATTEMPTS = 3;
 
 export interface FleetOptions {
-  readonly address: QueueAddress;
+  readonly address: RedisAddress;
   readonly parcel: Parcel;
   /** False discards results that the queue already has. */
   readonly cache: boolean;

@@ -7,7 +7,7 @@ import { printable } from "../../core/printable.ts";
 import { Outage, outageMsMax, silenceMsMax } from "../../store/outage.ts";
 import { Broker, HEARTBEAT_MS, KEY_PREFIX, type Member, ORPHAN_OUTAGES, readBlob } from "./broker.ts";
 import { JobProcess } from "./job-process.ts";
-import type { QueueAddress } from "./queue-address.ts";
+import type { RedisAddress } from "../../store/redis-address.ts";
 import type { JobData } from "./work.ts";
 
 const RESULTS_KEPT = { age: 86_400, count: 10_000 };
@@ -17,7 +17,7 @@ const IDLE_PROCESSES_PER_SLOT = 3;
 const FAULT_PAUSE_MS = 1_000;
 
 export interface ServeOptions {
-  readonly address: QueueAddress;
+  readonly address: RedisAddress;
   /** Jobs at once. */
   readonly slots: number;
   readonly signal: AbortSignal;

@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import type { Redis } from "ioredis";
-import { UserError } from "../../../core/errors.ts";
 import { withOptionalPackages } from "../../../store/optional-package.ts";
+import { clientOptions, redisAddress } from "../../../store/redis-address.ts";
 import { errorText } from "../../dashboard/error-text.ts";
 
 /** A record counts only on the run of the server that wrote it: after a restart or failover it may be an old one. */
@@ -88,21 +88,14 @@ export class LeaseKeeper {
 
   /** Keeps reconnecting for as long as it is open. @throws {UserError} if the URL is not of a Redis server */
   static async open(url: string, { desk, leaseMs }: { desk: string; leaseMs: number }): Promise<LeaseKeeper> {
-    const parsed = URL.parse(url);
-    if (parsed === null || !/^rediss?:$/.test(parsed.protocol) || parsed.host === "")
-      throw new UserError(
-        `--lease: expected redis://host:port or rediss://host:port, found ${url.replace(/[^/]*:[^/].*@/, "")}`,
-      );
+    const address = redisAddress(url, "--lease");
     const ioredis = await withOptionalPackages("a desk on two hosts", ["ioredis"], () => import("ioredis"));
-    const redis = new ioredis.Redis(url, {
+    const redis = new ioredis.Redis({
+      ...clientOptions(address, leaseMs),
       // A request states what was true when it was made, so it is never queued or repeated.
-      enableOfflineQueue: false,
       autoResendUnfulfilledCommands: false,
       maxRetriesPerRequest: 0,
       commandTimeout: leaseMs,
-      socketTimeout: leaseMs,
-      connectTimeout: leaseMs,
-      disconnectTimeout: 0,
       retryStrategy: () => leaseMs / 8,
     });
     const keeper = new LeaseKeeper(redis, desk);
