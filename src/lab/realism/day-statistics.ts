@@ -1,7 +1,7 @@
 import type { Value } from "../study/estimate.ts";
 import { DayTape } from "./day-tape.ts";
-import { mean, sum } from "../../runs/performance/statistics/moments.ts";
-import { autocorrelations, correlation, excessKurtosis, hillIndex, powerLawExponent, variance } from "./moments.ts";
+import { correlation, mean, sum } from "../../runs/performance/statistics/moments.ts";
+import { autocorrelations, excessKurtosis, hillIndex, powerLawExponent, variance } from "./moments.ts";
 
 /** Numbers by name; null where a day cannot show one. */
 export type Statistics = Readonly<Record<string, Value>>;

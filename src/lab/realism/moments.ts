@@ -6,10 +6,6 @@ export function variance(values: readonly number[]): number {
   return covariance(values, values);
 }
 
-export function correlation(a: readonly number[], b: readonly number[]): number {
-  return covariance(a, b) / Math.sqrt(variance(a) * variance(b));
-}
-
 export function autocorrelations(values: readonly number[], lags: readonly number[]): number[] {
   const centre = mean(values);
   const centred = Float64Array.from(values, (value) => value - centre);

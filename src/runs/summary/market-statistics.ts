@@ -1,6 +1,6 @@
 import { NS_PER_MINUTE } from "../../core/units.ts";
 import type { Samples } from "../../world/observer.ts";
-import { mean } from "../performance/statistics/moments.ts";
+import { correlation, deviation, mean } from "../performance/statistics/moments.ts";
 
 export interface MarketStatistics {
   /** Mean of ask less bid over the samples with both sides, in ticks; NaN when there is none. */
@@ -21,7 +21,7 @@ export function marketStatistics(samples: Samples, intervalNs: number): MarketSt
   const returns = logReturns(minuteMids(samples, intervalNs));
   return {
     meanSpreadTicks: mean(spreads),
-    volatility1mBps: standardDeviation(returns) * 1e4,
+    volatility1mBps: deviation(returns) * 1e4,
     autocorrelation1m: correlation(returns.slice(0, -1), returns.slice(1)),
   };
 }
@@ -43,18 +43,4 @@ function minuteMids(samples: Samples, intervalNs: number): number[] {
 
 function logReturns(prices: readonly number[]): number[] {
   return prices.slice(1).map((price, index) => Math.log(price / prices[index]));
-}
-
-function standardDeviation(values: readonly number[]): number {
-  if (values.length < 2) return Number.NaN;
-  const centre = mean(values);
-  return Math.sqrt(values.reduce((sum, value) => sum + (value - centre) ** 2, 0) / (values.length - 1));
-}
-
-function correlation(x: readonly number[], y: readonly number[]): number {
-  const [mx, my] = [mean(x), mean(y)];
-  const products = x.map((value, index) => (value - mx) * (y[index] - my));
-  return (
-    products.reduce((sum, value) => sum + value, 0) / ((x.length - 1) * standardDeviation(x) * standardDeviation(y))
-  );
 }

@@ -27,6 +27,13 @@ export function deviation(values: readonly number[]): number {
   return result < DEVIATION_MIN ? 0 : result;
 }
 
+/** Pearson's coefficient. NaN for fewer than two pairs. */
+export function correlation(x: readonly number[], y: readonly number[]): number {
+  const [meanX, meanY] = [mean(x), mean(y)];
+  const products = sum(x.map((value, index) => (value - meanX) * (y[index] - meanY)));
+  return ratio(products, (x.length - 1) * deviation(x) * deviation(y)) ?? NaN;
+}
+
 /** m(order) / m(2)^(order / 2), from central moments without a correction for the sample size. */
 export function standardMoment(values: readonly number[], order: 3 | 4): number {
   const centre = mean(values);
