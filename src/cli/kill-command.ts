@@ -42,7 +42,7 @@ export async function killCommand(options: KillCommandOptions): Promise<number> 
   const name = scopeName(options);
   const by = userName();
   const haltAtVenues = async (why: string, folder: DeskFolder, contact?: DeskContact): Promise<number> => {
-    terminal.log(`the desk ${why}: it is halted at its venues, all of it`);
+    terminal.log(`the desk ${why}: halting all of it at its venues`);
     const halt = await haltFromOutside(folder, by, contact);
     if (options.json === true)
       terminal.outJson({

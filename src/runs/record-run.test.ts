@@ -237,3 +237,18 @@ describe("a run with messages from outside", () => {
     await expect(replay(without)).rejects.toThrow(Divergence);
   });
 });
+
+test("a run by the clock has its commands on disk long before a segment is full", async () => {
+  const stop = new AbortController();
+  let onDisk = 0;
+  await folder.record(scenarioOf({ population: FEW }), {
+    clock: new FakeClock(),
+    pace: 100,
+    signal: stop.signal,
+    onProgress: () => {
+      onDisk = readAll(readFileSync(join(folder.path, "latest/journal.tsj"))).entries.length;
+      stop.abort();
+    },
+  });
+  expect(onDisk).toBeGreaterThan(1);
+});

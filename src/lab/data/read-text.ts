@@ -53,8 +53,12 @@ export async function readText(text: TextSource, reading: Reading, options: BarO
   const table = await textTable(text);
   if (table === undefined) {
     const { format, name } = await (await import("./recognise-format.ts")).recogniseFormat(text);
+    if (format === "candles")
+      throw new UserError(
+        `${text.place}: holds candles in an unknown layout, expected a table, or a JSON array with nothing around it`,
+      );
     const expected =
-      format === "other" || format === "candles"
+      format === "other"
         ? "expected candles (time, open, high, low, close) or trades (time, price, quantity)"
         : "which must be imported first: run tradeswarm data import";
     const advice = /begins with "[[\d]/.test(name)
