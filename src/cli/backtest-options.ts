@@ -6,6 +6,7 @@ import type { BacktestSettings, GivenSettings } from "../lab/backtest/settings.t
 import { settingsOf } from "../lab/backtest/settings.ts";
 import { parseInterval } from "../lab/data/bar-time.ts";
 import { collect, milliseconds, positive, wholeNumber } from "./option-values.ts";
+import { usedAs } from "./path-use.ts";
 import { timeOption } from "./time-option.ts";
 
 /** The options that say what a backtest runs on and what it assumes. */
@@ -25,10 +26,13 @@ export interface BacktestFlags extends GivenSettings {
 
 export function addBacktestFlags(command: Command): Command {
   return command
-    .requiredOption(
-      "--data <file>",
-      "candles or trades: a file or a folder; repeat it for more periods or instruments",
-      (file, files?: string[]) => collect(file, files ?? []),
+    .addOption(
+      usedAs(
+        "input",
+        new Option("--data <file>", "candles or trades: a file or a folder; repeat it for more periods or instruments"),
+      )
+        .argParser((file, files?: string[]) => collect(file, files ?? []))
+        .makeOptionMandatory(),
     )
     .option("--from <date>", "first day or time, such as 2022-01-01")
     .option("--to <date>", "end of the period, which is not included")
@@ -40,7 +44,7 @@ export function addBacktestFlags(command: Command): Command {
     .option("--volume-share <rate>", "most of a bar's volume to fill; 0 for no limit (default: 10%)", rate(0, 100))
     .option("--leverage <factor>", "largest position as a multiple of equity (default: 1)", positive)
     .option("--maintenance <rate>", "margin at which the account is liquidated (default: 0.5%)", rate(0, 50))
-    .option("--funding <file>", "funding rates of a perpetual")
+    .addOption(usedAs("input", new Option("--funding <file>", "funding rates of a perpetual")))
     .option("--borrow <rate>", "yearly interest on shorts and borrowed cash (default: 0)", rate(0, 1000))
     .option("--limit <name=value>", "a risk limit, such as drawdownMax=2000; may be repeated", collect, [])
     .option("--tick <step>", "price step (default: from the data)")

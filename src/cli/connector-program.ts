@@ -1,7 +1,8 @@
 import type { Command } from "commander";
-import { Argument, InvalidArgumentError } from "commander";
+import { Argument, InvalidArgumentError, Option } from "commander";
 import { UserError } from "../core/errors.ts";
 import { milliseconds } from "./option-values.ts";
+import { usedAs } from "./path-use.ts";
 import type { RecordCommandOptions } from "./record-command.ts";
 
 export const CONNECTOR_EXAMPLES = {
@@ -21,7 +22,7 @@ export function addConnectorCommands(command: (name: string) => Command, exitWit
     .description("write an exchange's raw market data, for import, backtest and paper")
     .addArgument(new Argument("<exchange>", "whose data").choices(["binance", "binance-spot", "binance-usdm"]))
     .argument("<symbols...>", "such as BTCUSDT")
-    .option("--out <folder>", "where the files go", "recordings")
+    .addOption(usedAs("outputFolder", new Option("--out <folder>", "where the files go").default("recordings")))
     .option("--rotate <duration>", "how long one file is; 1h if left out", milliseconds)
     .option("--duration <duration>", "how long to record; until Ctrl-C if left out", milliseconds)
     .option("--testnet", "record the exchange's testnet")

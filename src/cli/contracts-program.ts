@@ -1,8 +1,9 @@
-import { type Command, Option } from "commander";
+import { Option, type Command } from "commander";
 
 import { SEVERITIES } from "../chain/audit/finding.ts";
 import type { AuditCommandOptions } from "./audit-command.ts";
 import { aboveZero, collect } from "./option-values.ts";
+import { runArgument } from "./path-use.ts";
 import type { SettleCommandOptions } from "./settle-command.ts";
 
 export const CONTRACTS_EXAMPLES = {
@@ -16,7 +17,7 @@ export const CONTRACTS_EXAMPLES = {
 export function addSettleCommand(command: Command, exitWith: (code: number) => void): void {
   command
     .description("settle a recorded run's trades on a local chain, and compare the balances with its ledger")
-    .argument("<run>", "folder of a run, such as runs/latest")
+    .addArgument(runArgument())
     .option("--batch <trades>", "the most trades in one batch", aboveZero, 1000)
     .action(async (run: string, options: SettleCommandOptions) => {
       const { settleCommand } = await import("./settle-command.ts");

@@ -2,6 +2,7 @@ import type { Command } from "commander";
 import { Option } from "commander";
 import type { DashboardCommandOptions } from "./dashboard-command.ts";
 import { address } from "./option-values.ts";
+import { runArgument } from "./path-use.ts";
 
 export function portOption(): Option {
   return new Option("--port <address>", "the dashboard's port, or host:port; any free port if 0 or left out").argParser(
@@ -12,7 +13,7 @@ export function portOption(): Option {
 export function addDashboardCommand(command: Command, exitWith: (code: number) => void): void {
   command
     .description("show a recorded run in the browser")
-    .argument("<run>", "folder of a run, such as runs/latest")
+    .addArgument(runArgument())
     .addOption(portOption())
     .action(async (run: string, options: DashboardCommandOptions) => {
       const { dashboardCommand } = await import("./dashboard-command.ts");

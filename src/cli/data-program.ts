@@ -1,8 +1,9 @@
-import { type Command, Option } from "commander";
+import { Argument, Option, type Command } from "commander";
 import type { DownloadOptions, ResampleOptions } from "./data-command.ts";
 import type { SqlOptions } from "./data-sql-command.ts";
 import type { DataOptions } from "./data-task.ts";
 import type { ImportCommandOptions } from "./import-command.ts";
+import { usedAs } from "./path-use.ts";
 
 export const DATA_EXAMPLES = {
   import: [
@@ -33,9 +34,16 @@ export function addDataCommands(command: (name: string) => Command, exitWith: (c
     sub("import", "store candles, trades and funding rates as Parquet, and recordings as .tsd"),
   ]) {
     reading(each)
-      .argument("<recording>", "file to read")
-      .argument("[more...]", "further files of the instrument; they are merged by time")
-      .option("-o, --out <file>", "file to write; by default in the current folder, named after the input")
+      .addArgument(usedAs("input", new Argument("<recording>", "file to read")))
+      .addArgument(
+        usedAs("input", new Argument("[more...]", "further files of the instrument; they are merged by time")),
+      )
+      .addOption(
+        usedAs(
+          "outputFile",
+          new Option("-o, --out <file>", "file to write; by default in the current folder, named after the input"),
+        ),
+      )
       .option("--tick <step>", "smallest price step of a recording; inferred by default")
       .option("--lot <step>", "smallest quantity step of a recording; inferred by default")
       .action(async (file: string, more: string[], options: ImportCommandOptions) => {
@@ -45,38 +53,38 @@ export function addDataCommands(command: (name: string) => Command, exitWith: (c
   }
 
   sub("list", "list the imported files in a folder")
-    .argument("[folder]", "the current folder by default", ".")
+    .addArgument(usedAs("input", new Argument("[folder]", "the current folder by default").default(".")))
     .action(async (folder: string, options: DataOptions) =>
       exitWith(await (await commands()).listCommand(folder, options)),
     );
 
   slicing(sub("inspect", "show what a file holds and what is wrong with it, without writing anything"))
-    .argument("<files...>", FILES)
+    .addArgument(usedAs("input", new Argument("<files...>", FILES)))
     .action(async (files: string[], options: DataOptions) =>
       exitWith(await (await commands()).inspectCommand(files, options)),
     );
 
   slicing(sub("resample", "merge trades or candles into longer candles"))
-    .argument("<files...>", FILES)
+    .addArgument(usedAs("input", new Argument("<files...>", FILES)))
     .requiredOption("--interval <interval>", "such as 5m, 4h, 1d, 1w or 1mo")
     .option("--align-to <zone>", "time zone whose midnight starts a day; --time-zone or UTC by default")
-    .option("-o, --out <file>", OUT)
+    .addOption(usedAs("outputFile", new Option("-o, --out <file>", OUT)))
     .action(async (files: string[], options: ResampleOptions) =>
       exitWith(await (await commands()).resampleCommand(files, options)),
     );
 
   slicing(sub("export", "write candles, trades or funding rates in another format"))
-    .argument("<files...>", FILES)
-    .requiredOption("-o, --out <file>", OUT)
+    .addArgument(usedAs("input", new Argument("<files...>", FILES)))
+    .addOption(usedAs("outputFile", new Option("-o, --out <file>", OUT).makeOptionMandatory()))
     .action(async (files: string[], options: DataOptions & { out: string }) =>
       exitWith(await (await commands()).exportCommand(files, options)),
     );
 
   slicing(sub("sql", "run a DuckDB query; each Parquet file in the folder is a table"))
-    .argument("<query>", "SQL; data list shows the tables' names")
-    .argument("[files...]", "market data in any format, as the table named data")
-    .option("--folder <folder>", "where the Parquet files are", ".")
-    .option("-o, --out <file>", OUT)
+    .addArgument(usedAs("text", new Argument("<query>", "SQL; data list shows the tables' names")))
+    .addArgument(usedAs("input", new Argument("[files...]", "market data in any format, as the table named data")))
+    .addOption(usedAs("input", new Option("--folder <folder>", "where the Parquet files are").default(".")))
+    .addOption(usedAs("outputFile", new Option("-o, --out <file>", OUT)))
     .action(async (query: string, files: string[], options: SqlOptions) => {
       const { sqlCommand } = await import("./data-sql-command.ts");
       exitWith(await sqlCommand(query, files, options));
@@ -99,7 +107,7 @@ export function addDataCommands(command: (name: string) => Command, exitWith: (c
     )
     .option("--base-url <url>", "the archive or a mirror of it", "https://data.binance.vision")
     .option("--cache <folder>", "where the downloaded zips are kept", "runs/downloads")
-    .option("-o, --out <file>", OUT)
+    .addOption(usedAs("outputFile", new Option("-o, --out <file>", OUT)))
     .action(async (symbol: string, options: DownloadOptions) =>
       exitWith(await (await commands()).downloadCommand(symbol, options)),
     );

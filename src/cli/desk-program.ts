@@ -11,6 +11,7 @@ import type { LiveCommandOptions } from "./live-command.ts";
 import { address, milliseconds, timeOfDay, wholeNumber } from "./option-values.ts";
 import type { PaperCommandOptions } from "./paper-command.ts";
 import type { ParityCommandOptions } from "./parity-command.ts";
+import { usedAs, runArgument } from "./path-use.ts";
 import type { ResumeCommandOptions } from "./resume-command.ts";
 import type { ServeCommandOptions } from "./serve-command.ts";
 import type { StatusCommandOptions } from "./status-command.ts";
@@ -78,10 +79,12 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     .description("trade on paper: a scenario's market by the clock, its desks and their watchers, each as a process")
     .argument("<scenario>", "scenario file (YAML)")
     .option("--desks <folder>", "where each desk has its folder; desks if left out")
-    .addOption(new Option("--data <file>", "imported recording that drives the scenario's recorded book"))
+    .addOption(
+      usedAs("input", new Option("--data <file>", "imported recording that drives the scenario's recorded book")),
+    )
     .addOption(portOption())
     .option("--metrics <address>", "serve the desks' metrics to Prometheus, from this port on, or host:port", address)
-    .addOption(new Option("--runs <folder>", "folder of the recorded runs").default("runs"))
+    .addOption(usedAs("outputFolder", new Option("--runs <folder>", "folder of the recorded runs")).default("runs"))
     .addOption(quiet)
     .action(async (file: string, options: PaperCommandOptions) => {
       const { paperCommand } = await import("./paper-command.ts");
@@ -90,8 +93,13 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
 
   command("parity")
     .description("backtest on what a paper or live session received, and show where decisions differ and why")
-    .argument("<run>", "folder of a paper run, or of a desk's results")
-    .option("--agents <folder>", "where the agents' files are, if they have moved or to try other versions")
+    .addArgument(runArgument("folder of a paper run, or of a desk's results"))
+    .addOption(
+      usedAs(
+        "tree",
+        new Option("--agents <folder>", "where the agents' files are, if they have moved or to try other versions"),
+      ),
+    )
     .addOption(json)
     .action(async (run: string, options: ParityCommandOptions) => {
       const { parityCommand } = await import("./parity-command.ts");
@@ -106,8 +114,10 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     .option("--no-supervise", "run in a single process, which such an agent ends")
     .option("--seed <number>", "another seed than the scenario's", wholeNumber)
     .addOption(start)
-    .addOption(new Option("--data <file>", "imported recording that drives the scenario's recorded book"))
-    .addOption(new Option("--runs <folder>", "folder of the recorded runs").default("runs"))
+    .addOption(
+      usedAs("input", new Option("--data <file>", "imported recording that drives the scenario's recorded book")),
+    )
+    .addOption(usedAs("outputFolder", new Option("--runs <folder>", "folder of the recorded runs")).default("runs"))
     .addOption(json)
     .addOption(quiet)
     .action(async (file: string, options: ServeCommandOptions) => {
@@ -125,7 +135,12 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     .option("--no-dashboard", "serve no dashboard, which saves a process")
     .option("--metrics <address>", "serve its metrics to Prometheus at a port, or host:port", address)
     .addOption(start)
-    .option("--data <file>", "the recording that the venues play, from which AI traders take the date")
+    .addOption(
+      usedAs(
+        "input",
+        new Option("--data <file>", "the recording that the venues play, from which AI traders take the date"),
+      ),
+    )
     .option("--paper", "label the report as paper trading")
     .option(
       "--results <folder>",

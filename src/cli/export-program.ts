@@ -1,6 +1,7 @@
-import { type Command, Option } from "commander";
+import { Option, type Command } from "commander";
 import type { ExportCommandOptions } from "./export-command.ts";
 import { collect } from "./option-values.ts";
+import { usedAs, runArgument } from "./path-use.ts";
 
 export const EXPORT_EXAMPLES = [
   ["tradeswarm export runs/latest --series --out series.parquet", "best prices, volume and trades each second"],
@@ -12,7 +13,7 @@ export const EXPORT_EXAMPLES = [
 export function addExportCommand(command: Command, exitWith: (code: number) => void): void {
   command
     .description("write down everything that happened in a recorded run: the compliance log, or its series")
-    .argument("<run>", "folder of a run, such as runs/latest")
+    .addArgument(runArgument())
     .addOption(
       new Option("--series", "best prices, volume and trades each second, in place of the log").conflicts([
         "agent",
@@ -26,9 +27,14 @@ export function addExportCommand(command: Command, exitWith: (code: number) => v
         "ndjson, parquet, or csv for the series; what the file's name ends with if left out",
       ).choices(["ndjson", "parquet", "csv"]),
     )
-    .option(
-      "-o, --out <file>",
-      "file to write; if left out, the log goes to stdout as lines of JSON, the series as CSV",
+    .addOption(
+      usedAs(
+        "outputFile",
+        new Option(
+          "-o, --out <file>",
+          "file to write; if left out, the log goes to stdout as lines of JSON, the series as CSV",
+        ),
+      ),
     )
     .option("--from <time>", "from this time of day (10:00) or time since the start (30m) on")
     .option("--to <time>", "and before this one")

@@ -1,5 +1,7 @@
 import type { Command } from "commander";
+import { Argument } from "commander";
 import { aboveZero } from "./option-values.ts";
+import { usedAs } from "./path-use.ts";
 import type { WorkerCommandOptions } from "./worker-command.ts";
 
 export const FLEET_EXAMPLES = {
@@ -24,7 +26,7 @@ export function addFleetCommands(command: (name: string) => Command, exitWith: (
   command("upload")
     .description("copy files to an S3-compatible store, or finish interrupted uploads")
     .argument("[path]", "file or folder")
-    .argument("[url]", "its name in the store; a trailing / keeps its own name")
+    .addArgument(usedAs("text", new Argument("[url]", "its name in the store; a trailing / keeps its own name")))
     .action(async (path: string | undefined, url: string | undefined) => {
       const { uploadCommand } = await import("./upload-command.ts");
       exitWith(await uploadCommand(path, url));

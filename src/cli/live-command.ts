@@ -164,7 +164,8 @@ async function trade({
   // A start with a wrong address or key must not replace those by which a running desk can be halted.
   if (findContact(folder) === undefined) writeContact(folder, contact);
   writeEscalation(folder, { desk: name, rules: escalationOf(monitor) });
-  const interrupt = pair === undefined ? onInterrupt() : { signal: pair.signal, release: () => undefined };
+  const interrupt =
+    pair === undefined ? onInterrupt({ stopsWithReader: true }) : { signal: pair.signal, release: () => undefined };
   const log = (text: string, fields?: object): void => terminal.log(text, { desk: name, ...fields });
   let watch: DeskWatch | undefined;
   let closeDashboard: (() => Promise<void>) | undefined;

@@ -43,7 +43,7 @@ export async function onEitherHost(
   }
   const host = await openHost(flags.peer, flags, hosted);
   const succession = new PairSuccession(host);
-  const { signal, release } = onInterrupt();
+  const { signal, release } = onInterrupt({ stopsWithReader: true });
   try {
     while (!signal.aborted) {
       await succession.prepare();

@@ -1,6 +1,7 @@
 import { Command, CommanderError } from "commander";
 import { ExitCode, UserError } from "../core/errors.ts";
 import { withStoreUrls } from "../store/s3/store-paths.ts";
+import { READER_GONE } from "./interrupt.ts";
 import { createProgram } from "./program.ts";
 import { styled } from "./terminal.ts";
 
@@ -47,7 +48,6 @@ function endWithReader(error: NodeJS.ErrnoException): void {
   // The terminal is gone, and SIGHUP ends the command.
   if (error.code === "EIO" && process.stderr.isTTY) return;
   if (error.code !== "EPIPE") throw error;
-  // A desk first cancels its orders.
-  if (process.argv[2] === "live" && process.emit("SIGHUP", "SIGHUP")) return;
+  if (process.stdout.emit(READER_GONE)) return;
   process.exit(process.exitCode ?? ExitCode.ok);
 }

@@ -1,9 +1,11 @@
-import { Command, Option } from "commander";
+import { Argument, Command, Option } from "commander";
 import { currentVersions } from "../runs/manifest.ts";
 import { addExchangeCommand, EXCHANGE_EXAMPLES } from "./exchange-program.ts";
 import { addAuditCommand, addSettleCommand, CONTRACTS_EXAMPLES } from "./contracts-program.ts";
 import { addFleetCommands, FLEET_EXAMPLES } from "./fleet-program.ts";
 import { addNewCommand, NEW_EXAMPLES } from "./new-program.ts";
+import { usedAs, runArgument } from "./path-use.ts";
+import { addStudyCommand, STUDY_EXAMPLES } from "./study-program.ts";
 import { addSweepCommand, SWEEP_EXAMPLES } from "./sweep-program.ts";
 import { addDashboardCommand, portOption } from "./dashboard-program.ts";
 import { addDataCommands, DATA_EXAMPLES } from "./data-program.ts";
@@ -20,7 +22,6 @@ import type { McpCommandOptions } from "./mcp-command.ts";
 import type { RunCommandOptions } from "./run-command.ts";
 import type { SurveilCommandOptions } from "./surveil-command.ts";
 import type { SoakCommandOptions } from "./soak-command.ts";
-import type { StudyCommandOptions } from "./study-command.ts";
 import type { DecisionsCommandOptions } from "./decisions-command.ts";
 import { WALLET_EXAMPLES, addWalletCommands } from "./wallet-program.ts";
 import { CONNECTOR_EXAMPLES, addConnectorCommands, acceptRawData } from "./connector-program.ts";
@@ -53,13 +54,7 @@ export const EXAMPLES: Readonly<Record<string, readonly (readonly [command: stri
     ["tradeswarm features runs/latest --out features.parquet", "what a desk's agents could read, second by second"],
     ["tradeswarm features runs/latest --out f.parquet --ahead 10s", "and how far the price had gone 10 s later"],
   ],
-  study: [
-    ["tradeswarm study", "the studies that there are"],
-    ["tradeswarm study latency-arbitrage", "what it is worth to be faster"],
-    ["tradeswarm study latency-arbitrage --seeds 50 --set jumpTicks=20", "more seeds, and wilder news"],
-    ["tradeswarm study stylised-facts scenarios/rmsc04.yaml --seeds 10", "how realistic a scenario is"],
-    ["tradeswarm study stylised-facts amzn.tsd", "the same scorecard for a real day"],
-  ],
+  study: STUDY_EXAMPLES,
   decisions: [
     ["tradeswarm decisions runs/latest", "every decision of the AI traders"],
     ["tradeswarm decisions runs/latest --denied --json", "those that met a limit, with all details"],
@@ -106,9 +101,17 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
     .addHelpText("before", examplesText(""));
   const json = new Option("--json", "print the result as JSON");
   const quiet = new Option("-q, --quiet", "no progress, no messages");
-  const data = new Option("--data <file>", "imported recording that drives the scenario's recorded book");
-  const agents = new Option("--agents <folder>", "where the files of the run's agents are, if they have moved");
-  const runs = new Option("--runs <folder>", "folder of the recorded runs").default("runs");
+  const data = usedAs(
+    "input",
+    new Option("--data <file>", "imported recording that drives the scenario's recorded book"),
+  );
+  const agents = usedAs(
+    "tree",
+    new Option("--agents <folder>", "where the files of the run's agents are, if they have moved"),
+  );
+  const localRuns = (): Option => new Option("--runs <folder>", "folder of the recorded runs").default("runs");
+  const runs = usedAs("outputFolder", localRuns());
+  const trials = usedAs("trialsFolder", localRuns());
   const command = (name: string): Command => program.command(name).addHelpText("before", examplesText(name));
 
   command("run")
@@ -142,14 +145,18 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
     });
 
   addDashboardCommand(command("dashboard").addOption(agents).addOption(data).addOption(runs), exitWith);
-  addBacktestCommand(command("backtest").addOption(runs).addOption(json).addOption(quiet), exitWith);
-  addSweepCommand(command("sweep").addOption(runs).addOption(json).addOption(quiet), exitWith);
+  addBacktestCommand(command("backtest").addOption(trials).addOption(json).addOption(quiet), exitWith);
+  addSweepCommand(command("sweep").addOption(trials).addOption(json).addOption(quiet), exitWith);
   addChainCommand(command("chain"), exitWith);
-  addExchangeCommand(command("exchange").addOption(data).addOption(runs).addOption(json).addOption(quiet), exitWith);
+  // An exchange locks its folder and resumes from it, as a desk does.
+  addExchangeCommand(
+    command("exchange").addOption(data).addOption(localRuns()).addOption(json).addOption(quiet),
+    exitWith,
+  );
 
   command("replay")
     .description("make a recorded run again and prove that it is the same")
-    .argument("<run>", "folder of a run, such as runs/latest")
+    .addArgument(runArgument())
     .option(
       "--until <point>",
       "stop at a time of day (10:30), a time since the start (45m) or an event number, and show the state",
@@ -173,8 +180,8 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
     .description(
       "make a recorded run again and write the features of its desk as a table (Parquet), to train models on",
     )
-    .argument("<run>", "folder of a run, such as runs/latest")
-    .requiredOption("-o, --out <file>", "file to write")
+    .addArgument(runArgument())
+    .addOption(usedAs("outputFile", new Option("-o, --out <file>", "file to write").makeOptionMandatory()))
     .option("--every <duration>", "time from one row of a market to its next", "1s")
     .option(
       "--ahead <duration>",
@@ -192,39 +199,15 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
       exitWith(await featuresCommand(run, options));
     });
 
-  command("study")
-    .description("run a paired experiment: every arm on the same seeds, with intervals, charts and what was found")
-    .argument("[name]", "which study; lists them if left out")
-    .argument("[file]", "the scenario for stylised-facts or market-impact; stylised-facts also takes a .tsd recording")
-    .option("--data <file>", "the recording that drives the scenario, or is scored by itself")
-    .option("--seeds <count>", "on how many seeds; the study's own number if left out", wholeNumber)
-    .option("--seed <number>", "the first of them", wholeNumber, 1)
-    .option(
-      "--set <parameter=value>",
-      "another value of one of the study's parameters; may be given several times",
-      collect,
-      [],
-    )
-    .option(
-      "--workers <count>",
-      "threads, which change nothing but the time; one for each core if left out",
-      wholeNumber,
-    )
-    .addOption(new Option("--queue <url>", "run on the workers of this Redis server").conflicts("workers"))
-    .option("--no-cache", "with --queue, repeat runs whose results the queue has")
-    .option("--out <folder>", "folder of the studies' results", "runs/studies")
-    .addOption(json)
-    .addOption(quiet)
-    .action(async (name: string | undefined, file: string | undefined, options: StudyCommandOptions) => {
-      const { studyCommand } = await import("./study-command.ts");
-      exitWith(await studyCommand(name, { ...options, file }));
-    });
+  addStudyCommand(command("study"), exitWith).addOption(json).addOption(quiet);
 
   command("decisions")
     .description("show what AI traders saw, why they acted, what was denied, and what came of it")
-    .argument("<run>", "folder of a run, such as runs/latest, or of a desk")
+    .addArgument(runArgument("folder of a run, such as runs/latest, or of a desk"))
     .option("--agent <name>", "only this agent's decisions")
-    .option("--search <text>", "only decisions with this text in their reasons or tool calls")
+    .addOption(
+      usedAs("text", new Option("--search <text>", "only decisions with this text in their reasons or tool calls")),
+    )
     .option("--denied", "only decisions in which a rule cut or refused a call")
     .addOption(json)
     .action(async (run: string, options: DecisionsCommandOptions) => {
@@ -243,7 +226,15 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
       milliseconds,
     )
     .option("--seed <number>", "another seed than the scenario's", wholeNumber)
-    .option("--runs <folder>", "folder of the recorded runs (default: runs, or ~/.tradeswarm/runs if not writable)")
+    .addOption(
+      usedAs(
+        "outputFolder",
+        new Option(
+          "--runs <folder>",
+          "folder of the recorded runs (default: runs, or ~/.tradeswarm/runs if not writable)",
+        ),
+      ),
+    )
     .addOption(data)
     .addOption(quiet)
     .action(async (file: string | undefined, options: McpCommandOptions) => {
@@ -253,7 +244,7 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
 
   command("surveil")
     .description("make a recorded run again with every detector on, and list what they find")
-    .argument("<run>", "folder of a run, such as runs/latest")
+    .addArgument(runArgument())
     .addOption(agents)
     .addOption(data)
     .addOption(json)
@@ -270,7 +261,7 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
   command("bench")
     .description("measure matching, kernel and replay, as ratios to their peers")
     .option("--only <part>", "one part: matching, venue, kernel or replay")
-    .addOption(new Option("--data <file>", "imported recording for the part replay"))
+    .addOption(usedAs("input", new Option("--data <file>", "imported recording for the part replay")))
     .addOption(json)
     .addOption(quiet)
     .action(async (options: BenchCommandOptions) => {
@@ -307,7 +298,7 @@ export function createProgram(exitWith: (code: number) => void, root: Command = 
 
   command("doctor")
     .description("check that this machine and this installation can run tradeswarm")
-    .argument("[run]", "a run whose journal is checked as well")
+    .addArgument(usedAs("run", new Argument("[run]", "a run whose journal is checked as well")))
     .addOption(json)
     .action(async (run: string | undefined, options: DoctorCommandOptions) => {
       const { doctorCommand } = await import("./doctor-command.ts");

@@ -1,4 +1,4 @@
-import type { Command } from "commander";
+import { type Argument, type Command, Option } from "commander";
 import { UserError } from "../core/errors.ts";
 import { parseLobsterName } from "../store/import/lobster-names.ts";
 import { mirror, mirrorFolder } from "../store/s3/mirror.ts";
@@ -6,24 +6,8 @@ import type { ObjectStore } from "../store/s3/object-store.ts";
 import { openStore } from "../store/s3/open-store.ts";
 import { Outbox } from "../store/s3/outbox.ts";
 import { isStoreUrl, partsOf, urlOf } from "../store/s3/store-paths.ts";
+import { useOf } from "./path-use.ts";
 import { createTerminal } from "./terminal.ts";
-
-// Arguments and options by name, whatever their command.
-const READ = new Set([
-  "run",
-  "file",
-  "files",
-  "folder",
-  "recording",
-  "more",
-  "--data",
-  "--funding",
-  "--folder",
-  "--agents",
-]);
-const WRITTEN = new Set(["--runs", "--out"]);
-const NOT_PATHS = new Set(["url", "query", "--search", "--reason"]);
-const WITH_SUBFOLDERS = new Set(["run", "--agents"]);
 
 /** Gives every command `s3://`: inputs are downloaded before it starts, and outputs are uploaded when it ends. */
 export class Staging {
@@ -34,11 +18,11 @@ export class Staging {
   /** Replaces the URLs among the command's values by local paths. @throws {UserError} */
   async prepare(command: Command): Promise<void> {
     for (const [index, argument] of command.registeredArguments.entries())
-      command.processedArgs[index] = await this.#local(command, argument.name(), command.processedArgs[index]);
+      command.processedArgs[index] = await this.#local(command, argument, command.processedArgs[index]);
     for (const option of command.options) {
       const value: unknown = command.getOptionValue(option.attributeName());
       if ([value].flat().some(isStoreUrl))
-        command.setOptionValue(option.attributeName(), await this.#local(command, `--${option.name()}`, value));
+        command.setOptionValue(option.attributeName(), await this.#local(command, option, value));
     }
   }
 
@@ -49,33 +33,34 @@ export class Staging {
     if (store !== undefined) await outbox?.send(store);
   }
 
-  async #local(command: Command, name: string, value: unknown): Promise<unknown> {
+  async #local(command: Command, parameter: Argument | Option, value: unknown): Promise<unknown> {
     if (Array.isArray(value)) {
       const paths: unknown[] = [];
-      for (const each of value) paths.push(await this.#local(command, name, each));
+      for (const each of value) paths.push(await this.#local(command, parameter, each));
       return paths;
     }
-    if (!isStoreUrl(value) || NOT_PATHS.has(name)) return value;
+    const use = useOf(parameter);
+    if (!isStoreUrl(value) || use === "text") return value;
+    const name = parameter instanceof Option ? `--${parameter.name()}` : parameter.name();
     const parts = partsOf(value);
     const url = urlOf(parts);
-    // An exchange locks its folder and resumes from it, as a desk does.
-    if (!READ.has(name) && (!WRITTEN.has(name) || command.name() === "exchange"))
+    if (use === undefined)
       throw new UserError(`${name}: expected a path on disk, found ${url}; tradeswarm upload copies a finished folder`);
-    const isFile = name === "--out" && command.options.some(({ flags }) => flags.endsWith("--out <file>"));
+    const isFile = use === "outputFile";
     if (isFile && (parts.length === 1 || value.endsWith("/")))
-      throw new UserError(`--out: expected a file, found the folder ${value}`);
+      throw new UserError(`${name}: expected a file, found the folder ${value}`);
     if (isFile && this.#inputs.has(url))
-      throw new UserError(`${url}: is an input file: choose another name with --out`);
+      throw new UserError(`${url}: is an input file: choose another name with ${name}`);
     const terminal = createTerminal(command.opts());
     const store = (this.#store ??= await openStore((text) => terminal.log(text)));
-    if (READ.has(name)) {
+    if (use === "input" || use === "tree" || use === "run") {
       this.#inputs.add(url);
       if (parseLobsterName(url) !== undefined) await mirrorLobsterPair(store, url);
-      const wanted = name === "run" ? url.replace(/\/journal\.tsj$/, "") : url;
-      return mirror(store, wanted, WITH_SUBFOLDERS.has(name) ? "deep" : "flat");
+      const wanted = use === "run" ? url.replace(/\/journal\.tsj$/, "") : url;
+      return mirror(store, wanted, use === "input" ? "flat" : "deep");
     }
     await store.check(url);
-    if (["backtest", "sweep"].includes(command.name())) await mirrorFolder(store, `${url}/.trials`, "flat");
+    if (use === "trialsFolder") await mirrorFolder(store, `${url}/.trials`, "flat");
     if ([...Outbox.abandoned()].length > 0)
       terminal.log("warning: an earlier command left files that are not in the store: run tradeswarm upload");
     return (this.#outbox ??= Outbox.create(store)).pathOf(url);
