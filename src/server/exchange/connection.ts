@@ -1,3 +1,4 @@
+import { writeSync } from "node:fs";
 import type { Duplex } from "node:stream";
 import type { WebSocket } from "ws";
 import type { TimeUnit } from "./time-unit.ts";
@@ -21,14 +22,14 @@ export class Outbox {
     this.#waiting.push(send);
   }
 
-  flush(): void {
-    const waiting = this.#waiting;
-    if (waiting.length === 0) return;
+  readonly flush = (): void => {
+    if (this.#waiting.length > 0) this.#commit(this.#send);
+  };
+
+  readonly #send = (): void => {
+    for (let at = 0; at < this.#waiting.length; at++) this.#waiting[at]();
     this.#waiting = [];
-    this.#commit(() => {
-      for (const send of waiting) send();
-    });
-  }
+  };
 }
 
 /**
@@ -101,12 +102,33 @@ export class Connection {
   }
 
   readonly #write = (): void => {
-    if (this.webSocket.readyState === this.webSocket.OPEN) this.#socket.write(this.#frames, "latin1");
+    if (this.webSocket.readyState === this.webSocket.OPEN) {
+      const taken = writeDirectly(this.#socket, this.#frames);
+      if (taken < this.#frames.length) {
+        this.#socket.write(this.#frames.slice(taken), "latin1");
+        this.#checkBacklog();
+      }
+    }
     this.#frames = "";
-    this.#checkBacklog();
   };
 
   #checkBacklog(): void {
     if (this.#socket.writableLength > BACKLOG_BYTES_MAX) this.webSocket.terminate();
+  }
+}
+
+/**
+ * Hands bytes straight to the operating system, which saves the stream's write request. That needs a plain socket with
+ * nothing queued, and a file descriptor, which Node does not document and Windows does not have.
+ * @returns how many bytes it took
+ */
+function writeDirectly(socket: Duplex, bytes: string): number {
+  const { encrypted, _handle: handle } = socket as { encrypted?: true; _handle?: { fd?: number } | null };
+  const fd = encrypted || socket.writableLength > 0 ? -1 : (handle?.fd ?? -1);
+  try {
+    return fd < 0 ? 0 : writeSync(fd, bytes, null, "latin1");
+  } catch {
+    // The socket is full or broken, and the stream deals with both.
+    return 0;
   }
 }

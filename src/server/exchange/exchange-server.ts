@@ -16,6 +16,7 @@ import { listen } from "./listen.ts";
 import type { SessionOptions } from "./open-session.ts";
 import { openSession } from "./open-session.ts";
 import { LimitError } from "./rate-limits.ts";
+import { readMessages } from "./read-messages.ts";
 import { NOT_FOUND, rawRefusal, readBody, readRequest, TOO_LARGE, writeReply } from "./rest.ts";
 import type { Session } from "./session.ts";
 import { combinedFrame, MarketStreams } from "./streams/market-streams.ts";
@@ -241,12 +242,10 @@ export class ExchangeServer {
         : new StreamSocket(connection, { broker: gateway.broker, markets, users, limitFactor });
       this.#connections.set(connection, handler);
       webSocket.on("close", () => this.#connections.delete(connection));
-      webSocket.on(
-        "message",
-        (data: Buffer) => connection.isOpen && this.#guard(() => handler.onMessage(data.toString())),
-      );
-      // This listener follows that of `ws`, which has delivered all messages of the chunk by then.
-      socket.on("data", () => this.#guard(() => this.#outbox.flush()));
+      readMessages(socket, webSocket, {
+        onMessage: (text) => connection.isOpen && this.#guard(() => handler.onMessage(text)),
+        onBatchEnd: () => this.#guard(this.#outbox.flush),
+      });
     });
   }
 }

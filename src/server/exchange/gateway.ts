@@ -105,7 +105,7 @@ export class Gateway {
       allowance.spend(weight, nowMs);
       if (route instanceof ApiError) return reply;
       this.#injectLimit(route, allowance, nowMs);
-      reply.body = refusal ?? this.#dispatch(route, key, this.#accepted(route, request.values), reply);
+      reply.body = refusal ?? this.#dispatch(route, key, this.#accepted(route, request.values), reply, nowMs);
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
       reply.body = error;
@@ -115,12 +115,12 @@ export class Gateway {
     return reply;
   }
 
-  #dispatch(route: Route, key: ApiKey | undefined, values: Values, reply: Reply): object {
+  #dispatch(route: Route, key: ApiKey | undefined, values: Values, reply: Reply, nowMs: number): object {
     const { session, users } = this.#parts;
     const { broker, limits } = this;
     const client = key && session.exchange.clients.get(key.account);
     if (client)
-      limits.ordersOf(key.account).refresh(this.product === "spot" ? client.spot.orderCredits : 0, Date.now());
+      limits.ordersOf(key.account).refresh(this.product === "spot" ? client.spot.orderCredits : 0, nowMs);
     if (typeof route.handler === "string") return this.#act(route, route.handler, key, values, reply);
     const call = { broker, params: new Params(values), now: session.now, limits, users, key, client };
     const body = route.handler(call as never);

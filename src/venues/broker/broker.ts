@@ -84,6 +84,8 @@ export abstract class Broker<Order extends ClientOrder = ClientOrder> {
   }
 
   marketOf(params: Params): BrokerMarket {
+    const market = this.findMarket(params.text("symbol") ?? "");
+    if (market !== undefined) return market;
     const symbol =
       this.markets[0].product === "spot"
         ? params.matching("symbol", /^[A-Z0-9-_.]{1,20}$/)
