@@ -175,6 +175,11 @@ export const CORRECTIONS: readonly Correction[] = [
     applies: ({ world }) => hasRule(world, "limitUpLimitDown"),
   },
   {
+    name: "usdm-stops",
+    rule: "the exchange refuses a USD-M stop that is priced over 5% through its trigger, or closes without reducing",
+    applies: ({ world }) => world.exchange?.usdm?.hasRefusedStop === true,
+  },
+  {
     name: "bumped-stops",
     rule: "a stop that would trade on arrival waits at a speed bump for takers",
     applies: ({ orderFlags, world }) => orderFlags.some(isStop) && hasRule(world, "speedBump"),

@@ -124,9 +124,21 @@ test("wrong and unsupported requests get Binance's errors", async () => {
     ["GET /fapi/v1/indexPriceKlines", { pair: "NONE" }, -4144],
     ["POST /fapi/v1/multiAssetsMargin", { multiAssetsMargin: false }, -4171],
     ["POST /fapi/v1/feeBurn", { feeBurn: true }, -1020],
-    ["GET /futures/data/basis", {}, -5000],
+    ["POST /fapi/v1/algoOrder", { ...stop, quantity: undefined, closePosition: true, reduceOnly: false }, -4138],
+    ["POST /fapi/v1/algoOrder", { ...stop, type: "STOP", price: 73_501 }, -4183],
+    ["POST /fapi/v1/algoOrder", { ...stop, type: "TAKE_PROFIT", side: "SELL", price: 66_499 }, -4184],
+    ["GET /futures/data/basis", { pair: symbol, period: "5m" }, -1102],
+    ["GET /futures/data/openInterestHist", { symbol, period: "1m" }, -1130],
+    ["GET /fapi/v1/assetIndex", { symbol }, -1121],
+    ["GET /fapi/v1/income/asyn", { startTime: 1, endTime: Date.now() }, -4165],
+    ["POST /fapi/v1/convert/getQuote", { fromAsset: "USDT", toAsset: "BTC", fromAmount: 1 }, -1126],
+    ["GET /fapi/v1/pmAccountInfo", { asset: "USDT" }, -21001],
+    ["GET /fapi/v1/nothing", {}, -5000],
   ];
   for (const [route, params, code] of cases) expect(await alice.call(route, params)).toMatchObject({ code });
+  expect(await alice.call("POST /fapi/v1/algoOrder", { ...stop, type: "STOP", price: 73_500 })).toHaveProperty(
+    "algoId",
+  );
 });
 
 test("USD-M lists modifications, margin moves and pages of income, and sends TRADE_LITE", async () => {

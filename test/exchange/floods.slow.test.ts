@@ -2,7 +2,7 @@ import type { AgentOptions } from "node:http";
 import { Agent, get } from "node:http";
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import type { TestAccount, TestExchange } from "../../src/testing/test-exchange.ts";
-import { scene, symbol } from "./scene.ts";
+import { PATIENCE, scene, symbol } from "./scene.ts";
 
 const HEAVY = `depth?symbol=${symbol}&limit=1000`;
 const LIMITED_THEN_BANNED = [200, 429, 418];
@@ -41,22 +41,43 @@ async function flood(send: () => ReturnType<Client>): Promise<unknown[]> {
 }
 
 test.each([
-  ["one connection", {}],
-  ["a pool", { maxSockets: 10 }],
-  ["a connection per request", { keepAlive: false, maxSockets: Infinity }],
-])("a keyless flood on %s is banned, and the other clients are served", async (_, options) => {
+  ["one connection", {}, 200],
+  ["a pool", { maxSockets: 10 }, 200],
+  ["a connection per request", { keepAlive: false, maxSockets: Infinity }, 418],
+])("a keyless flood on %s is banned, and the other clients are served", async (_, options, newcomer) => {
   const { exchange, alice, bob } = await scene();
   const [flooder, keyless, keyed] = [options, {}, {}].map((each) => clientOf(exchange, each));
   await keyless("time");
   expect(await flood(() => flooder(HEAVY))).toEqual(LIMITED_THEN_BANNED);
   expect({
-    reconnected: await clientOf(exchange)("time"),
+    newcomer: await clientOf(exchange)("time"),
     keyless: await keyless(HEAVY),
     signed: await readAccount(keyed, alice),
     afterSigning: await keyed(HEAVY),
     withKey: await clientOf(exchange)(HEAVY, bob.apiKey),
-  }).toEqual({ reconnected: 418, keyless: 200, signed: 200, afterSigning: 200, withKey: 200 });
+  }).toEqual({ newcomer, keyless: 200, signed: 200, afterSigning: 200, withKey: 200 });
   expect(await flood(() => keyless(HEAVY))).toEqual(LIMITED_THEN_BANNED);
+});
+
+test("a flooder gains one more limit by further connections, and nothing by reconnecting", async () => {
+  const { exchange } = await scene();
+  for (const client of [clientOf(exchange), clientOf(exchange)])
+    expect(await flood(() => client(HEAVY))).toEqual(LIMITED_THEN_BANNED);
+  expect(await clientOf(exchange)("time")).toBe(418);
+
+  const other = (await scene()).exchange;
+  const socket = await other.connect("/ws-api/v3");
+  for (let id = 0; id < 200; id++)
+    socket.webSocket.send(JSON.stringify({ id, method: "depth", params: { symbol, limit: 1_000 } }));
+  await socket.closed;
+  await expect.poll(() => clientOf(other)("time"), PATIENCE).toBe(418);
+});
+
+test("during a flood of bad requests another client still gets its own errors", async () => {
+  const { exchange } = await scene();
+  const flooder = clientOf(exchange);
+  expect(await flood(() => flooder("openOrders"))).toEqual([401, 429, 418]);
+  expect(await clientOf(exchange)("openOrders")).toBe(401);
 });
 
 test("a stranger with only the API key is banned, and its owner is not", async () => {

@@ -79,6 +79,10 @@ test.each([
   await user.find((event) => JSON.stringify(event).includes("autoclose-"));
   expect(await positionsOf(alice)).toEqual([]);
   expect(await walletOf(alice)).toBe(wallet);
+  const [{ income }] = await alice.call<Body[]>("GET /fapi/v1/income", { incomeType: "INSURANCE_CLEAR" });
+  expect(await alice.call("GET /fapi/v1/insuranceBalance", { symbol })).toMatchObject({
+    assets: [{ asset: "USDT", marginBalance: (1_000_000 - Number(income)).toFixed(8) }],
+  });
 });
 
 test("the countdown cancels open orders", async () => {
@@ -94,4 +98,52 @@ test("only a key that may withdraw moves funds between wallets", async () => {
   expect(await alice.call(...transfer)).toMatchObject({ code: -2015 });
   await exchange.account("alice", { permission: "withdraw" }).call(...transfer);
   expect(await walletOf(alice)).toBe(100_005);
+});
+
+test("the statistics show positions, takers' volumes and the premium, also after a restart", async () => {
+  const { exchange, alice, bob } = await scene({
+    ...FAST,
+    pace: 600,
+    edit: (text) => text.replace("venue: USDM,", "$& fundingInterval: 1000h,"),
+  });
+  await bob.call(USDM, order("SELL", 3, 60_600));
+  await alice.call(USDM, order("BUY", 1));
+  await exchange.account("carol").call(USDM, order("BUY", 2));
+  const query = { symbol, pair: symbol, contractType: "PERPETUAL", period: "5m", interval: "1m", limit: 1 };
+  await expect
+    .poll(() => alice.call("GET /futures/data/openInterestHist", query), PATIENCE)
+    .toMatchObject([{ sumOpenInterest: "3.00000000" }]);
+  await tradeAt(bob, 60_000);
+  await exchange.restart();
+  for (const [path, expected] of Object.entries({
+    "futures/data/globalLongShortAccountRatio": [{ longShortRatio: "2.0000", longAccount: "0.6667" }],
+    "futures/data/basis": [{ basis: "600.00000000", basisRate: "0.0100" }],
+    "fapi/v1/premiumIndexKlines": [expect.arrayContaining(["0.01000000"])],
+    "fapi/v1/constituents": { constituents: [{ price: "60000.00000000" }] },
+  }))
+    expect(await alice.call(`GET /${path}`, query)).toMatchObject(expected);
+  // Alice has paid the least in fees, so she is the top trader once the mark price has reached the last price.
+  for (const name of ["Account", "Position"])
+    await expect
+      .poll(() => alice.call(`GET /futures/data/topLongShort${name}Ratio`, query), PATIENCE)
+      .toMatchObject([{ longAccount: "1.0000" }]);
+  const takers = await alice.call<Body[]>("GET /futures/data/takerlongshortRatio", { ...query, limit: 500 });
+  expect(takers.reduce((sum, { buyVol, sellVol }) => sum + Number(buyVol) - Number(sellVol), 0)).toBe(3);
+});
+
+test("an account downloads its own histories", async () => {
+  const { alice, bob } = await scene({ limits: 10 });
+  await bob.call(USDM, order("SELL", 1, 60_000));
+  await alice.call(USDM, order("BUY", 1));
+  const span = { startTime: Date.now() - 3_600_000, endTime: Date.now() + 3_600_000 };
+  for (const [name, text] of Object.entries({
+    order: /^orderId,.*\n2,.*FILLED.*\n$/,
+    trade: /^symbol,.*\n.*,BUY,60000.00,1.000,.*\n$/,
+    income: /\nBTCUSDT,COMMISSION,-30.00000000,/,
+  })) {
+    const { downloadId } = await alice.call(`GET /fapi/v1/${name}/asyn`, span);
+    const { url } = await alice.call<{ url: string }>(`GET /fapi/v1/${name}/asyn/id`, { downloadId });
+    expect(await (await fetch(url)).text()).toMatch(text);
+    expect(await bob.call(`GET /fapi/v1/${name}/asyn/id`, { downloadId })).toMatchObject({ code: -1130 });
+  }
 });

@@ -216,7 +216,7 @@ export class ExchangeServer {
     const timeUnit = timeUnitOf(gateway.product === "spot" ? url.searchParams.get("timeUnit") : undefined);
     if (timeUnit instanceof ApiError) return turnDown(socket, timeUnit);
     const peer = peerOf(request);
-    const { connections } = gateway.callers.unknown(peer);
+    const connections = gateway.callers.socketsOf(peer);
     if (connections.add(1, Date.now()) > connections.limit)
       return turnDown(
         socket,

@@ -7,6 +7,7 @@ import { Params } from "../../venues/broker/params.ts";
 import type { ApiKey, ApiKeys } from "./api-keys.ts";
 import type { Peer } from "./callers.ts";
 import { Callers } from "./callers.ts";
+import { Downloads } from "./downloads.ts";
 import type { Faults } from "./faults.ts";
 import type { Depth } from "./market-views.ts";
 import { depthOf } from "./market-views.ts";
@@ -16,8 +17,11 @@ import type { PublicCall, Route } from "./routes/route.ts";
 import { SPOT_ACCOUNT } from "./routes/spot-account.ts";
 import { SPOT_MARKET } from "./routes/spot-market.ts";
 import { SPOT_TRADING } from "./routes/spot-trading.ts";
+import { USDM_ABSENT } from "./routes/usdm-absent.ts";
 import { USDM_ACCOUNT } from "./routes/usdm-account.ts";
+import { USDM_DOWNLOADS } from "./routes/usdm-downloads.ts";
 import { USDM_MARKET } from "./routes/usdm-market.ts";
+import { USDM_STATISTICS } from "./routes/usdm-statistics.ts";
 import { WALLET } from "./routes/wallet.ts";
 import type { Session } from "./session.ts";
 import { TIMEOUT } from "./session.ts";
@@ -28,7 +32,7 @@ export const REQUEST_BYTES_MAX = 16_384;
 
 export const ROUTES = {
   spot: [...SPOT_MARKET, ...SPOT_TRADING, ...SPOT_ACCOUNT, ...WALLET],
-  usdm: [...USDM_MARKET, ...USDM_ACCOUNT],
+  usdm: [...USDM_MARKET, ...USDM_STATISTICS, ...USDM_ACCOUNT, ...USDM_DOWNLOADS, ...USDM_ABSENT],
 };
 const ENVELOPE = new Set(["apiKey", "signature", "timestamp", "recvWindow", "returnRateLimits"]);
 const UNKNOWN = {
@@ -72,6 +76,7 @@ export class Gateway {
   readonly callers: Callers;
   readonly routes: ReadonlyMap<string, Route>;
   readonly #parts: GatewayParts;
+  readonly #downloads = new Downloads();
   #staleBooks: readonly Depth[] = [];
 
   constructor(broker: Broker, parts: GatewayParts) {
@@ -97,7 +102,7 @@ export class Gateway {
     const refusal = route instanceof ApiError ? route : attempt(() => authenticate(request, route, key, nowMs));
     const { callers } = this;
     let allowance: Allowance;
-    if (route instanceof ApiError || refusal) allowance = callers.unknown(peer, key?.account);
+    if (route instanceof ApiError || refusal) allowance = callers.refused(peer, key?.account, weight || 1, nowMs);
     else if (key && route.security === "signature") allowance = callers.signed(peer, key.account);
     else allowance = callers.unsigned(peer, key?.account, weight, nowMs);
     const reply: Reply = { body: route, meters: [allowance.weight], delayMs: 0 };
@@ -105,7 +110,7 @@ export class Gateway {
       allowance.spend(weight, nowMs);
       if (route instanceof ApiError) return reply;
       this.#injectLimit(route, allowance, nowMs);
-      reply.body = refusal ?? this.#dispatch(route, key, this.#accepted(route, request.values), reply, nowMs);
+      reply.body = refusal ?? this.#dispatch(route, key, request, reply, nowMs);
     } catch (error) {
       if (!(error instanceof ApiError)) throw error;
       reply.body = error;
@@ -115,14 +120,25 @@ export class Gateway {
     return reply;
   }
 
-  #dispatch(route: Route, key: ApiKey | undefined, values: Values, reply: Reply, nowMs: number): object {
+  #dispatch(route: Route, key: ApiKey | undefined, request: ApiRequest, reply: Reply, nowMs: number): object {
+    const values = this.#accepted(route, request.values);
     const { session, users } = this.#parts;
     const { broker, limits } = this;
     const client = key && session.exchange.clients.get(key.account);
-    if (client)
-      limits.ordersOf(key.account).refresh(this.product === "spot" ? client.spot.orderCredits : 0, nowMs);
+    if (client) limits.ordersOf(key.account).refresh(this.product === "spot" ? client.spot.orderCredits : 0, nowMs);
     if (typeof route.handler === "string") return this.#act(route, route.handler, key, values, reply);
-    const call = { broker, params: new Params(values), now: session.now, limits, users, key, client };
+    const [downloads, { origin }] = [this.#downloads, request.peer];
+    const call = {
+      broker,
+      params: new Params(values),
+      now: session.now,
+      limits,
+      users,
+      downloads,
+      origin,
+      key,
+      client,
+    };
     const body = route.handler(call as never);
     return "bids" in body ? this.#injectSnapshot(route, call, body as Depth, reply) : body;
   }

@@ -49,7 +49,11 @@ export function readMessages(socket: Duplex, webSocket: WebSocket, reader: Messa
     reader.onBatchEnd();
   };
   const handOver = (rest: Buffer): void => {
-    socket.on("data", toLibrary).on("data", () => reader.onBatchEnd()).off("data", onData).emit("data", rest);
+    socket
+      .on("data", toLibrary)
+      .on("data", () => reader.onBatchEnd())
+      .off("data", onData)
+      .emit("data", rest);
   };
 
   webSocket.on("message", (data: Buffer) => reader.onMessage(data.toString()));

@@ -2,6 +2,7 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import { ApiError, attempt, refuse } from "../../venues/broker/api-error.ts";
 import type { Values } from "../../venues/broker/params.ts";
 import { peerOf } from "./callers.ts";
+import { Download } from "./downloads.ts";
 import type { ApiRequest, Gateway, Reply } from "./gateway.ts";
 import { REQUEST_BYTES_MAX } from "./gateway.ts";
 import { LimitError } from "./rate-limits.ts";
@@ -55,9 +56,10 @@ function wantedUnit({ url, headers }: IncomingMessage): TimeUnit | ApiError {
 }
 
 export function writeReply(response: ServerResponse, { body, meters }: Reply): void {
-  const [json, unit] = [JSON.stringify(body), wantedUnit(response.req)];
+  const [json, unit] = [body instanceof Download ? body.csv : JSON.stringify(body), wantedUnit(response.req)];
   const text = unit instanceof ApiError ? json : unit(json);
-  const headers = ["content-type", "application/json;charset=UTF-8", "content-length", String(Buffer.byteLength(text))];
+  const type = body instanceof Download ? "text/csv;charset=UTF-8" : "application/json;charset=UTF-8";
+  const headers = ["content-type", type, "content-length", String(Buffer.byteLength(text))];
   for (const { header, count } of meters) headers.push(header, String(count));
   if (response.req.url?.startsWith("/api/")) headers.push("x-mbx-used-weight", String(meters.at(-1)?.count));
   if (body instanceof LimitError) headers.push("retry-after", retryAfter(body));

@@ -31,6 +31,7 @@ export function klines(
   { broker, params, now }: PublicCall,
   market = broker.marketOf(params),
   candles = market.tape.candles,
+  priceText = (ticks: number): string => market.priceText(ticks),
 ): object {
   const interval = params.text("interval") ?? params.missing("interval");
   if (!INTERVALS.includes(interval)) params.invalid("interval");
@@ -46,7 +47,7 @@ export function klines(
       time,
       step(time, 1),
     );
-    const prices = [open, high, low, close].map((ticks) => market.priceText(ticks));
+    const prices = [open, high, low, close].map(priceText);
     rows.push([
       time,
       ...prices,

@@ -4,6 +4,7 @@ import type { BrokerMarket, Product } from "../../../venues/broker/broker-market
 import type { Action, Client } from "../../../venues/broker/exchange.ts";
 import type { Params } from "../../../venues/broker/params.ts";
 import type { ApiKey } from "../api-keys.ts";
+import type { Downloads } from "../downloads.ts";
 import type { RateLimits } from "../rate-limits.ts";
 import type { UserStreams } from "../streams/user-streams.ts";
 
@@ -14,6 +15,9 @@ export interface PublicCall<Of extends Broker = Broker> {
   readonly now: number;
   readonly limits: RateLimits;
   readonly users: UserStreams;
+  readonly downloads: Downloads;
+  /** The exchange's address, as the client knows it. */
+  readonly origin: string;
 }
 
 export interface PrivateCall<Of extends Broker = Broker> extends PublicCall<Of> {

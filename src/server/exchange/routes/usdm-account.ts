@@ -3,7 +3,7 @@ import type { Amount } from "../../../venues/broker/amount.ts";
 import { amountText } from "../../../venues/broker/amount.ts";
 import { refuse } from "../../../venues/broker/api-error.ts";
 import { BRACKETS } from "../../../venues/broker/usdm/contract.ts";
-import type { Holding, UsdmAccount } from "../../../venues/broker/usdm/usdm-account.ts";
+import type { Holding, Income, UsdmAccount } from "../../../venues/broker/usdm/usdm-account.ts";
 import { holdingOf, readPlainOrder } from "../../../venues/broker/usdm/usdm-actions.ts";
 import type { UsdmBroker } from "../../../venues/broker/usdm/usdm-broker.ts";
 import { algoOrder, usdmOrder } from "../../../venues/broker/usdm/usdm-payloads.ts";
@@ -138,7 +138,7 @@ export const USDM_ACCOUNT: readonly Route[] = [
   listenKey("DELETE /fapi/v1/listenKey, userDataStream.stop", "stop"),
 ];
 
-function read(names: string, weight: Route["weight"], accepts: string, handler: (call: Call) => object): Route {
+export function read(names: string, weight: Route["weight"], accepts: string, handler: (call: Call) => object): Route {
   return signed<UsdmBroker>(names, weight, accepts, (call) => {
     assert(call.client.usdm !== undefined, "where there are futures, every client has a futures account");
     return handler({ ...call, account: call.client.usdm });
@@ -194,27 +194,30 @@ function leverageBrackets({ broker, params }: Call): object {
 function userTrades(call: Call): object {
   const orderId = call.params.integer("orderId");
   const fills = holdingOf(call).fills.filter(({ order }) => orderId === undefined || order.id === orderId);
-  return page(fills, limitSpan(call.params, "usdm")).map(
-    ({ id, order, ticks, lots, fee, feeAsset, realizedPnl, time, isMaker }) => ({
-      symbol: order.market.symbol,
-      id,
-      orderId: order.id,
-      side: order.side,
-      price: order.market.priceText(ticks),
-      qty: order.market.qtyText(lots),
-      realizedPnl: amountText(realizedPnl),
-      quoteQty: amountText(order.market.notional(ticks, lots)),
-      commission: amountText(fee),
-      commissionAsset: feeAsset,
-      marginAsset: feeAsset,
-      pair: order.market.symbol,
-      baseQty: "0",
-      time,
-      positionSide: order.position.side,
-      buyer: order.side === "BUY",
-      maker: isMaker,
-    }),
-  );
+  return page(fills, limitSpan(call.params, "usdm")).map(tradeRow);
+}
+
+export function tradeRow(fill: Holding["fills"][number]): object {
+  const { id, order, ticks, lots, fee, feeAsset, realizedPnl, time, isMaker } = fill;
+  return {
+    symbol: order.market.symbol,
+    id,
+    orderId: order.id,
+    side: order.side,
+    price: order.market.priceText(ticks),
+    qty: order.market.qtyText(lots),
+    realizedPnl: amountText(realizedPnl),
+    quoteQty: amountText(order.market.notional(ticks, lots)),
+    commission: amountText(fee),
+    commissionAsset: feeAsset,
+    marginAsset: feeAsset,
+    pair: order.market.symbol,
+    baseQty: "0",
+    time,
+    positionSide: order.position.side,
+    buyer: order.side === "BUY",
+    maker: isMaker,
+  };
 }
 
 function income({ broker, account, params }: Call): object {
@@ -225,7 +228,11 @@ function income({ broker, account, params }: Call): object {
   const rows = account.income.filter(
     ({ symbol, type }) => (only.symbol ?? symbol) === symbol && (only.type ?? type) === type,
   );
-  return page(rows, params, "fromId", 100).map(({ id, symbol, type, amount, time, tradeId }) => ({
+  return page(rows, params, "fromId", 100).map((row) => incomeRow(row, account));
+}
+
+export function incomeRow({ id, symbol, type, amount, time, tradeId }: Income, account: UsdmAccount): object {
+  return {
     symbol,
     incomeType: type,
     income: amountText(amount),
@@ -234,5 +241,5 @@ function income({ broker, account, params }: Call): object {
     time,
     tranId: id,
     tradeId,
-  }));
+  };
 }

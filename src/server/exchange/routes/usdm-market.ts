@@ -1,9 +1,11 @@
-import { amountText, DECIMALS, ONE } from "../../../venues/broker/amount.ts";
+import { amountText, DECIMALS, ONE, ZERO_TEXT } from "../../../venues/broker/amount.ts";
 import { refuse } from "../../../venues/broker/api-error.ts";
 import type { BrokerMarket } from "../../../venues/broker/broker-market.ts";
 import { OPEN_ORDERS_MAX } from "../../../venues/broker/client-order.ts";
 import { Params } from "../../../venues/broker/params.ts";
+import type { Contract } from "../../../venues/broker/usdm/contract.ts";
 import { FUNDING_RATE_MAX, INTEREST_RATE, LIQUIDATION_FEE } from "../../../venues/broker/usdm/contract.ts";
+import { openLotsOf } from "../../../venues/broker/usdm/positioning.ts";
 import type { UsdmBroker } from "../../../venues/broker/usdm/usdm-broker.ts";
 import { PRICE_BOUND, TIMES_IN_FORCE, USDM_TYPES } from "../../../venues/broker/usdm/usdm-checks.ts";
 import { DAY_MS, depthOf, tickerOf, touchOf, updateId } from "../market-views.ts";
@@ -27,6 +29,10 @@ export const USDM_MARKET: readonly Route[] = [
   candles("GET /fapi/v1/continuousKlines", "pair"),
   candles("GET /fapi/v1/markPriceKlines", "symbol", "markCandles"),
   candles("GET /fapi/v1/indexPriceKlines", "pair", "indexCandles"),
+  candles("GET /fapi/v1/premiumIndexKlines", "symbol", "premiumCandles"),
+  open("GET /fapi/v1/constituents", 2, "symbol", constituents),
+  open("GET /fapi/v1/insuranceBalance", 1, "symbol", insuranceBalance),
+  open("GET /fapi/v1/assetIndex", bySymbol(1, 10), "symbol", assetIndex),
   open("GET /fapi/v1/premiumIndex", bySymbol(1, 10), "symbol", perMarket(premiumIndex)),
   // Binance gives these two a limit of their own instead of a weight.
   open("GET /fapi/v1/fundingRate", 1, `symbol ${PAGE}`, fundingRates),
@@ -65,19 +71,28 @@ export const USDM_MARKET: readonly Route[] = [
   ),
 ];
 
-function candles(names: string, symbolName: string, series?: "markCandles" | "indexCandles"): Route {
+function candles(
+  names: string,
+  symbolName: "symbol" | "pair",
+  series?: `${"mark" | "index" | "premium"}Candles`,
+): Route {
   return open(
     names,
     byLimit(500, { 99: 1, 499: 2, 1_000: 5, 1_500: 10 }),
     `${symbolName} contractType interval ${PAGE}`,
     (call: Call) => {
-      call.params.choice("contractType", ["PERPETUAL"]);
-      const pair = call.params.text("pair")?.toUpperCase();
-      if (pair !== undefined && call.broker.findMarket(pair) === undefined) refuse(-4144, "Invalid pair");
-      const market = call.broker.marketOf(new Params(call.params.values, () => symbolName));
-      return klines(call, market, series && call.broker.contracts[market.listed.index][series]);
+      const contract = contractOf(call, symbolName);
+      const priceText = series === "premiumCandles" ? (ticks: number) => amountText(BigInt(ticks)) : undefined;
+      return klines(call, contract.market, series && contract[series], priceText);
     },
   );
+}
+
+export function contractOf({ broker, params }: Call, name: "symbol" | "pair" = "symbol"): Contract {
+  params.choice("contractType", ["PERPETUAL"]);
+  const pair = params.text("pair")?.toUpperCase();
+  if (pair !== undefined && broker.findMarket(pair) === undefined) refuse(-4144, "Invalid pair");
+  return broker.contracts[broker.marketOf(new Params(params.values, () => name)).listed.index];
 }
 
 function depth({ broker, params, now }: Call): object {
@@ -126,12 +141,36 @@ function fundingInfo({ broker }: Call): object {
   }));
 }
 
-function openInterest({ broker, params, now }: Call): object {
-  const market = broker.marketOf(params);
-  let lots = 0;
-  for (let owner = 0; owner < broker.actor.venue.ledger.accountCount; owner++)
-    lots += Math.max(0, market.book.position(owner));
-  return { openInterest: market.qtyText(lots), symbol: market.symbol, time: now };
+function openInterest(call: Call): object {
+  const contract = contractOf(call);
+  const { market } = contract;
+  return { openInterest: market.qtyText(openLotsOf(call.broker, contract)), symbol: market.symbol, time: call.now };
+}
+
+function constituents(call: Call): object {
+  const { market, index } = contractOf(call);
+  const { symbol } = market;
+  const own = { exchange: "binance", symbol, price: amountText(index), weight: amountText(ONE) };
+  return { symbol, time: call.now, constituents: [own] };
+}
+
+function insuranceBalance({ broker, params, now }: Call): object {
+  const [{ quote }] = broker.marketsOf(params);
+  const fund = {
+    symbols: broker.markets.map(({ symbol }) => symbol),
+    assets: [{ asset: quote, marginBalance: amountText(broker.insuranceFund), updateTime: now }],
+  };
+  return params.has("symbol") ? fund : [fund];
+}
+
+/** The only margin asset counts as one dollar, without a haircut. */
+function assetIndex({ broker, params, now }: Call): object {
+  const [symbol, par] = [`${broker.markets[0].quote}USD`, amountText(ONE)];
+  const row: Record<string, unknown> = { symbol, time: now, index: par };
+  for (const side of ["bid", "ask", "autoExchangeBid", "autoExchangeAsk"])
+    Object.assign(row, { [`${side}Buffer`]: ZERO_TEXT, [`${side}Rate`]: par });
+  if (!params.has("symbol")) return [row];
+  return params.text("symbol")?.toUpperCase() === symbol ? row : refuse(-1121, "Invalid symbol.");
 }
 
 function exchangeInfo({ broker, limits, now }: Call): object {

@@ -1,4 +1,4 @@
-import { amountText } from "../../../venues/broker/amount.ts";
+import { amountText, ONE } from "../../../venues/broker/amount.ts";
 import type { Broker } from "../../../venues/broker/broker.ts";
 import type { BrokerMarket } from "../../../venues/broker/broker-market.ts";
 import { UsdmBroker } from "../../../venues/broker/usdm/usdm-broker.ts";
@@ -38,9 +38,30 @@ const TICKER = {
 export function feedOf(broker: Broker, stream: string): Feed | undefined {
   if (/^!(bookTicker|(miniTicker|ticker(_\w+)?|forceOrder)@arr(@[13]000ms)?|markPrice@arr(@1s)?)$/.test(stream))
     return ofAllMarkets(broker, stream.slice(1).replace(/@arr(@\d+ms)?/, ""));
+  if (broker instanceof UsdmBroker && stream.includes("assetIndex")) return assetIndex(broker, stream);
   const [, symbol = "", channel = ""] = /^([^@A-Z]+?)(?:_perpetual)?@(.+)$/.exec(stream) ?? [];
   const market = broker.findMarket(symbol.toUpperCase());
   return market && ofMarket(broker, market, channel);
+}
+
+function assetIndex({ markets }: UsdmBroker, stream: string): Feed | undefined {
+  const [s, i, b] = [`${markets[0].quote}USD`, amountText(ONE), amountText(0n)];
+  const event = (E: number): object => ({
+    e: "assetIndexUpdate",
+    E,
+    s,
+    i,
+    b,
+    a: b,
+    B: i,
+    A: i,
+    q: b,
+    g: b,
+    Q: i,
+    G: i,
+  });
+  if (stream === "!assetIndex@arr") return periodic(1_000, (now) => [event(now)]);
+  return stream === `${s.toLowerCase()}@assetIndex` ? periodic(1_000, event) : undefined;
 }
 
 function ofAllMarkets(broker: Broker, channel: string): Feed | undefined {

@@ -27,6 +27,18 @@ export const BRACKETS = (
   deduction: deduction * ONE,
 }));
 
+export type Sides = Readonly<Record<"long" | "short", number>>;
+
+/** A contract's prices and positions at one time. */
+export interface Positioning extends Readonly<Record<"accounts" | "topAccounts" | "topLots", Sides>> {
+  readonly id: number;
+  readonly time: number;
+  readonly index: Amount;
+  readonly mark: Amount;
+  readonly price: Amount;
+  readonly openLots: number;
+}
+
 /** The index price, mark price and funding rate of a perpetual. */
 export class Contract {
   readonly market: BrokerMarket;
@@ -35,6 +47,9 @@ export class Contract {
     [];
   readonly markCandles = new Candles();
   readonly indexCandles = new Candles();
+  /** Their ticks are 10^-8 of the index price. */
+  readonly premiumCandles = new Candles();
+  readonly positioning: Positioning[] = [];
   index: Amount;
   mark: Amount;
   nextFundingTime = 0;
@@ -69,8 +84,10 @@ export class Contract {
     const basis = this.market.mid - this.index;
     this.#basis += (basis - this.#basis) / BASIS_SECONDS;
     this.mark = larger(this.index + this.#basis, this.market.tick);
-    this.#premiums += over(basis, this.index);
+    const premium = over(basis, this.index);
+    this.#premiums += premium;
     this.#samples++;
+    this.premiumCandles.add({ id: 0, time, ticks: Number(premium), lots: 0, isBuyerMaker: true }, 0n);
     this.markCandles.add({ id: 0, time, ticks: this.markTicks, lots: 0, isBuyerMaker: true }, 0n);
     this.indexCandles.add(
       { id: 0, time, ticks: Number(this.index / this.market.tick), lots: 0, isBuyerMaker: true },

@@ -2,6 +2,7 @@ import type { Amount } from "../amount.ts";
 import { amountText, magnitude, smaller, sumOf, times } from "../amount.ts";
 import { remember } from "../history.ts";
 import { LIQUIDATION_FEE } from "./contract.ts";
+import { notePositioning } from "./positioning.ts";
 import type { Holding, Position } from "./usdm-account.ts";
 import { UsdmOrder } from "./usdm-account.ts";
 import type { UsdmBroker } from "./usdm-broker.ts";
@@ -13,6 +14,7 @@ const MARGIN_CALL_INTERVAL_MS = 3_600_000;
 export function markToMarket(broker: UsdmBroker): void {
   for (const contract of broker.contracts) {
     const rate = contract.sample(broker.clock.now);
+    notePositioning(broker, contract);
     for (const account of broker.accounts) {
       if (rate !== undefined) payFunding(broker, account.in(contract.market), rate);
       expireOrders(broker, account.in(contract.market));
@@ -84,6 +86,7 @@ function liquidate(broker: UsdmBroker, positions: readonly Position[], margin: A
   }
   for (const position of positions) closeOut(broker, position);
   const cleared = -smaller(fee, account.wallet - protectedFunds);
+  broker.insuranceFund -= cleared;
   broker.pay(account, "INSURANCE_CLEAR", cleared, holding.contract.market);
   account.listener?.(accountUpdate(account, "INSURANCE_CLEAR", positions, cleared));
 }

@@ -16,6 +16,7 @@ import {
   readPosition,
   readTicks,
   readUsdmOrder,
+  stopRefusalOf,
   USDM_TYPES,
   usdmTicks,
 } from "./usdm-checks.ts";
@@ -160,6 +161,11 @@ function placeAlgo(call: UsdmCall): object {
   if (trigger.isReachedAt(ticks)) refuse(-2021, "Order would immediately trigger.");
   if (account.algos.open.has(order.clientId)) refuse(-4116, "ClientOrderId is duplicated.");
   if (account.algos.open.size >= OPEN_ORDERS_MAX) refuse(-4045, "Reach max stop order limit.");
+  const refusal = stopRefusalOf(order, trigger.stopTicks, params);
+  if (refusal) {
+    broker.hasRefusedStop = true;
+    throw refusal;
+  }
   trigger.follow(ticks, time);
   const clientId = (order.clientId ||= broker.newClientId());
   const algo: AlgoOrder = {

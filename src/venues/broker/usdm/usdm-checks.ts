@@ -1,6 +1,6 @@
 import type { Amount } from "../amount.ts";
 import { amountOf, amountText, larger, ONE, times } from "../amount.ts";
-import { refuse } from "../api-error.ts";
+import { ApiError, refuse } from "../api-error.ts";
 import type { BrokerMarket } from "../broker-market.ts";
 import { OPEN_ORDERS_MAX, PREVENTION_MODES, SIDES } from "../client-order.ts";
 import type { Params } from "../params.ts";
@@ -10,7 +10,7 @@ import { POSITION_SIDES, UsdmOrder } from "./usdm-account.ts";
 export const ALGO_TYPES = ["STOP", "STOP_MARKET", "TAKE_PROFIT", "TAKE_PROFIT_MARKET", "TRAILING_STOP_MARKET"] as const;
 export const USDM_TYPES = ["LIMIT", "MARKET", ...ALGO_TYPES] as const;
 export const TIMES_IN_FORCE = ["GTC", "IOC", "FOK", "GTX", "GTD"] as const;
-/** How far through the mark price an order may be priced. */
+/** How far through the mark price, or its trigger price, an order may be priced. */
 export const PRICE_BOUND = amountOf("0.05");
 
 const PRICE_MATCHES = [
@@ -98,6 +98,20 @@ export function usdmTicks({ tick, book }: BrokerMarket, price: Amount, kind: "li
   if (price / tick <= book.rules.priceTicksMax) return Number(price / tick);
   if (kind === "trigger") refuse(-4007, "Stop price greater than max price.");
   refuse(-4002, "Price greater than max price.");
+}
+
+/** @returns the error if a conditional order's terms contradict each other */
+export function stopRefusalOf(order: UsdmOrder, stopTicks: number, params: Params): ApiError | undefined {
+  const { market, side, ticks } = order;
+  if (order.closesPosition && params.flag("reduceOnly") === false)
+    return new ApiError(-4138, "Reduce only must be true with closePosition equals true");
+  if (!params.has("price")) return undefined;
+  const sign = side === "BUY" ? 1n : -1n;
+  const bound = times(market.price(stopTicks), ONE + sign * PRICE_BOUND);
+  if (sign * market.price(ticks) <= sign * bound) return undefined;
+  return side === "BUY"
+    ? new ApiError(-4183, `Limit price can't be higher than ${amountText(bound)}.`)
+    : new ApiError(-4184, `Limit price can't be lower than ${amountText(bound)}.`);
 }
 
 /** Checks a new order against its account and the market. It changes nothing. */
