@@ -161,7 +161,13 @@ export interface ExchangeOrder {
   readonly status: "open" | "filled" | "canceled" | "expired";
 }
 
-export interface ExchangeFill {
+export interface ExchangeFee {
+  /** Positive if charged. */
+  readonly fee: string;
+  readonly feeAsset: string;
+}
+
+export interface ExchangeFill extends ExchangeFee {
   readonly symbol: string;
   /** The same in the stream and in `fills`. */
   readonly fillId: string;
@@ -171,9 +177,8 @@ export interface ExchangeFill {
   readonly side: "buy" | "sell";
   readonly price: string;
   readonly qty: string;
-  /** Positive if charged. */
-  readonly fee: string;
-  readonly feeAsset: string;
+  /** Further fees, if the exchange charged in several assets. */
+  readonly otherFees?: readonly ExchangeFee[];
   readonly isMaker: boolean;
   /** See `AccountListener.onFinality`. */
   readonly isProvisional?: true;

@@ -123,6 +123,17 @@ test.each<[string, string, (right: string) => unknown, string, string]>([
     "orders",
     "withdraw",
   ],
+  ["bitflyer", "GET /v1/me/getpermissions", (right) => [`/v1/me/${right}`], "getwithdrawals", "withdraw"],
+  [
+    "coinsph",
+    "GET /openapi/v1/api-keys",
+    (right) => [
+      { apiKey: "other", apiType: ["Enable Fiat"] },
+      { apiKey: KEYS.key, apiType: [right] },
+    ],
+    "Enable Spot",
+    "Enable Crypto Wallet",
+  ],
   [
     "bitget",
     "GET /api/v2/spot/account/info",

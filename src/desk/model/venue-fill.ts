@@ -1,15 +1,7 @@
 import type { Lots, Nanos, Ticks, Units } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
 
-/** A trade of ours, as a venue reports it. Venues may report it late, more than once, and in any order. */
-export interface VenueFill {
-  readonly market: number;
-  /** The venue's name of the fill: never used twice for the same order. */
-  readonly fillId: string;
-  readonly clientOrderId: string;
-  readonly side: Side;
-  readonly priceTicks: Ticks;
-  readonly qtyLots: Lots;
+export interface VenueFee {
   /** In the fee asset's smallest unit; negative for a rebate. */
   readonly feeUnits: Units;
   readonly feeAsset: number;
@@ -17,6 +9,19 @@ export interface VenueFill {
   readonly feeQuoteUnits?: Units;
   /** It was paid in an asset that the desk does not list. `feeUnits` is its worth, and leaves no balance. */
   readonly isFeePaidElsewhere?: true;
+}
+
+/** A trade of ours, as a venue reports it. Venues may report it late, more than once, and in any order. */
+export interface VenueFill extends VenueFee {
+  readonly market: number;
+  /** The venue's name of the fill: never used twice for the same order. */
+  readonly fillId: string;
+  readonly clientOrderId: string;
+  readonly side: Side;
+  readonly priceTicks: Ticks;
+  readonly qtyLots: Lots;
+  /** Further fees, if the venue charged in several assets. */
+  readonly otherFees?: readonly VenueFee[];
   readonly liquidity: "maker" | "taker";
   /** The venue's timestamp, in kernel time. */
   readonly venueTimeNs: Nanos;
@@ -27,10 +32,24 @@ export interface VenueFill {
 /** The trade that undoes a fill: the other side at the same price, with the fee refunded. */
 export function reversalOf(fill: VenueFill): VenueFill {
   return {
-    ...fill,
+    ...refundOf(fill),
     side: fill.side === Side.buy ? Side.sell : Side.buy,
-    feeUnits: 0 - fill.feeUnits,
-    ...(fill.feeQuoteUnits !== undefined && { feeQuoteUnits: 0 - fill.feeQuoteUnits }),
+    ...(fill.otherFees && { otherFees: fill.otherFees.map(refundOf) }),
     isProvisional: false,
+  };
+}
+
+/** The value of all of a fill's fees. */
+export function sumOfFees(fill: VenueFill, valueOf: (fee: VenueFee) => number): number {
+  let sum = valueOf(fill);
+  if (fill.otherFees) for (const fee of fill.otherFees) sum += valueOf(fee);
+  return sum;
+}
+
+function refundOf<Fee extends VenueFee>(fee: Fee): Fee {
+  return {
+    ...fee,
+    feeUnits: 0 - fee.feeUnits,
+    ...(fee.feeQuoteUnits !== undefined && { feeQuoteUnits: 0 - fee.feeQuoteUnits }),
   };
 }

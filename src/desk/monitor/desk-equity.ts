@@ -84,13 +84,20 @@ export class DeskEquity implements DeskObserver {
     this.isOpen = true;
   }
 
-  onFill({ market, priceTicks, feeAsset, feeUnits }: VenueFill, _order: unknown, { kind }: FillOutcome): void {
+  onFill(
+    { market, priceTicks, feeAsset, feeUnits, otherFees }: VenueFill,
+    _order: unknown,
+    { kind }: FillOutcome,
+  ): void {
     if (kind !== "booked") return;
     // A fill's price serves as the mark until the market provides one.
     this.#rates.learn(market, priceTicks);
     const { equity, valuation } = this.#desk;
     for (const { number, markets } of this.#instruments) {
-      if (markets.includes(market)) equity.charge(number, valuation.worthOf(feeAsset, feeUnits) ?? 0);
+      if (!markets.includes(market)) continue;
+      equity.charge(number, valuation.worthOf(feeAsset, feeUnits) ?? 0);
+      if (otherFees)
+        for (const fee of otherFees) equity.charge(number, valuation.worthOf(fee.feeAsset, fee.feeUnits) ?? 0);
     }
   }
 

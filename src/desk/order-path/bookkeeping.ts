@@ -132,9 +132,10 @@ export class Bookkeeping {
     }
   }
 
-  #reportFunds({ market, feeAsset }: VenueFill): void {
+  #reportFunds({ market, feeAsset, otherFees }: VenueFill): void {
     const { venue, listed } = this.#options.portfolio.listing.markets[market];
     for (const asset of [listed.baseAsset, listed.quoteAsset, feeAsset]) this.#reportFundsOf(venue, asset);
+    if (otherFees) for (const fee of otherFees) this.#reportFundsOf(venue, fee.feeAsset);
   }
 
   #reportFundsOf(venue: number, asset: number): void {

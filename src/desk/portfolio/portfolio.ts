@@ -3,7 +3,7 @@ import type { Lots, Ticks } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
 import type { DeskListing } from "../model/listing.ts";
 import type { AccountCharge, VenueOrder } from "../model/venue-account.ts";
-import type { VenueFill } from "../model/venue-fill.ts";
+import type { VenueFee, VenueFill } from "../model/venue-fill.ts";
 import { reversalOf } from "../model/venue-fill.ts";
 import type { FinalityEvent } from "../model/venue-port.ts";
 import { Balances } from "./balances.ts";
@@ -188,14 +188,19 @@ export class Portfolio {
   }
 
   #post(fill: VenueFill, subAccount: number): void {
-    const { market, priceTicks, feeAsset } = fill;
+    const { market, priceTicks } = fill;
     const lots = fill.side === Side.buy ? fill.qtyLots : 0 - fill.qtyLots;
-    const fee = BigInt(fill.feeUnits);
     this.#trade(market, subAccount, lots, priceTicks);
-    this.subAccounts[subAccount].fees.add(feeAsset, fee);
     const { venue, listed } = this.listing.markets[market];
     this.balances[venue].trade(listed, lots, priceTicks);
-    if (fill.isFeePaidElsewhere === true) this.balances[venue].paidElsewhere.add(feeAsset, fee);
+    this.#payFee(fill, venue, subAccount);
+    if (fill.otherFees) for (const fee of fill.otherFees) this.#payFee(fee, venue, subAccount);
+  }
+
+  #payFee({ feeAsset, feeUnits, isFeePaidElsewhere }: VenueFee, venue: number, subAccount: number): void {
+    const fee = BigInt(feeUnits);
+    this.subAccounts[subAccount].fees.add(feeAsset, fee);
+    if (isFeePaidElsewhere === true) this.balances[venue].paidElsewhere.add(feeAsset, fee);
     else this.balances[venue].add(feeAsset, -fee);
   }
 

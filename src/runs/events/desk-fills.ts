@@ -1,7 +1,7 @@
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
-import { reversalOf } from "../../desk/model/venue-fill.ts";
+import { reversalOf, sumOfFees } from "../../desk/model/venue-fill.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
 import type { Desk } from "../../trading/desk.ts";
 import { executionCosts } from "../performance/execution-costs.ts";
@@ -49,7 +49,8 @@ export function valueFill(desk: Desk, fill: VenueFill): ValuedFill {
     { side: SIDE_NAMES[fill.side], price, qty },
     { bid, ask, isMaker: fill.liquidity === "maker" },
   );
-  return { price, qty, fee: reported(desk, { asset: fill.feeAsset, units: fill.feeUnits }), ...costs };
+  const fee = sumOfFees(fill, ({ feeAsset, feeUnits }) => reported(desk, { asset: feeAsset, units: feeUnits }));
+  return { price, qty, fee, ...costs };
 }
 
 /** By symbol: the bid and ask at which the desk values positions, in its reporting asset. A side never quoted is 0. */

@@ -43,6 +43,8 @@ export interface FillRow {
   readonly qty: string;
   readonly fee: string;
   readonly feeAsset: string;
+  /** Only if the venue charged in several assets. */
+  readonly otherFees?: readonly Pick<FillRow, "fee" | "feeAsset">[];
   readonly liquidity: "maker" | "taker";
   readonly clientOrderId: string;
   /** A reversal has the ids of the fill that it undoes, and the other side. */

@@ -109,3 +109,33 @@ test("all fills of a spot order are read, also beyond one page", async () => {
   expect(await connector.fills(symbol, { orderId: String(orderId) })).toHaveLength(1_100);
   await connector.close();
 });
+
+test("fees in three assets on one fill all count, also after a restart", async () => {
+  const rig = await ConnectedDesk.open({ ...SPOT, exchange: "binance-ccxt" });
+  // The server charges in ETH alone, so ccxt's trade gets two more fees on its way. BTC costs 60,000 here.
+  const { prototype } = (await import("ccxt")).default.binance;
+  const parseTrade = Reflect.get(prototype, "parseTrade");
+  vi.spyOn(prototype, "parseTrade").mockImplementation(function (this: typeof prototype, ...raw) {
+    const trade = parseTrade.apply(this, raw);
+    return { ...trade, fees: [{ currency: "USDT", cost: 0.000002 }, trade.fee, { currency: "BTC", cost: 0.00001 }] };
+  });
+  for (const side of ["BUY", "SELL"])
+    await rig.exchange
+      .account(side)
+      .call("POST /api/v3/order", {
+        symbol: "BTCUSDT",
+        side,
+        type: "LIMIT",
+        timeInForce: "GTC",
+        quantity: 1,
+        price: 60_000,
+      });
+  await rig.start();
+  rig.wanted.push({ side: "buy", priceTicks: 301_000, qtyLots: 100 });
+  await eventually(() => expect(rig.feeUnits).toEqual([2 + 30_100 + 600_000]));
+  await rig.stop();
+  await rig.start();
+  const { subAccounts, listing } = rig.desk.path.portfolio;
+  const paid = subAccounts.map(({ fees }) => ["USDT", "ETH"].map((code) => fees.of(listing.assets.indexOf(code))));
+  expect(paid).toContainEqual([600_002n, 1_000n]);
+});

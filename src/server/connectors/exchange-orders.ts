@@ -185,7 +185,7 @@ export class ExchangeOrders {
     const { terms, tell } = this.#parts;
     if (!terms.markets.has(reported.symbol)) return;
     // Without a lookup the fill stays ahead of its order's report.
-    const needsLookup = reported.clientOrderId === undefined || terms.unpricedPairOf(reported) !== undefined;
+    const needsLookup = reported.clientOrderId === undefined || terms.unpricedPairsOf(reported).length > 0;
     const fill = needsLookup ? await this.fillOf(reported) : terms.fillOf(reported);
     if (fill.qtyLots > 0) tell({ kind: "filled", clientOrderId: fill.clientOrderId, fill });
   }
@@ -202,8 +202,8 @@ export class ExchangeOrders {
     if (clientOrderId === undefined)
       throw new Error(`fill ${fill.fillId} is of order ${orderId}, which the exchange does not show`);
     this.#note({ symbol, orderId, clientOrderId });
-    const pair = terms.unpricedPairOf(fill);
-    if (pair !== undefined) await this.#firstPriceOf(pair);
+    const pairs = terms.unpricedPairsOf(fill);
+    if (pairs.length > 0) await Promise.all(pairs.map((pair) => this.#firstPriceOf(pair)));
     return terms.fillOf({ ...fill, clientOrderId });
   }
 

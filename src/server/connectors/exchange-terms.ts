@@ -4,11 +4,17 @@ import type { Nanos } from "../../core/units.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { DeskListing, DeskMarket } from "../../desk/model/listing.ts";
 import type { VenueOrder } from "../../desk/model/venue-account.ts";
-import type { VenueFill } from "../../desk/model/venue-fill.ts";
+import type { VenueFee, VenueFill } from "../../desk/model/venue-fill.ts";
 import type { OutgoingOrder } from "../../desk/model/venue-port.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
 import { Side } from "../../model/side.ts";
-import type { ExchangeFill, ExchangeOrder, ExchangeOrderRequest, InstrumentFilters } from "../../venues/connector.ts";
+import type {
+  ExchangeFee,
+  ExchangeFill,
+  ExchangeOrder,
+  ExchangeOrderRequest,
+  InstrumentFilters,
+} from "../../venues/connector.ts";
 import { FINEST_DECIMALS, nearestSteps, nearestUnits } from "../../venues/remote/exchange-amounts.ts";
 
 const TAG_CHARS = 6;
@@ -118,33 +124,35 @@ export class ExchangeTerms {
       ...this.#common(fill),
       fillId: fill.fillId,
       ...this.#feeOf(fill),
+      ...(fill.otherFees && { otherFees: fill.otherFees.map((fee) => this.#feeOf(fill, fee)) }),
       liquidity: fill.isMaker ? "maker" : "taker",
       venueTimeNs: this.nsOf(fill.timeMs),
       ...(fill.isProvisional && { isProvisional: true }),
     };
   }
 
-  /** The pair, such as `BNB/USDT`, whose price the fill's fee needs and `feePrices` lacks. */
-  unpricedPairOf(fill: ExchangeFill): string | undefined {
+  /** The pairs, such as `BNB/USDT`, whose prices the fill's fees need and `feePrices` lacks. */
+  unpricedPairsOf(fill: ExchangeFill): string[] {
     const { base, quote } = this.#marketOf(fill).listed.instrument;
-    if (Number(fill.fee) === 0 || fill.feeAsset === base || fill.feeAsset === quote) return undefined;
-    const pair = `${fill.feeAsset}/${quote}`;
-    return this.feePrices.has(pair) ? undefined : pair;
+    return [fill, ...(fill.otherFees ?? [])]
+      .filter(({ fee, feeAsset }) => Number(fee) !== 0 && feeAsset !== base && feeAsset !== quote)
+      .map(({ feeAsset }) => `${feeAsset}/${quote}`)
+      .filter((pair) => !this.feePrices.has(pair));
   }
 
-  #feeOf(fill: ExchangeFill): Pick<VenueFill, "feeAsset" | "feeUnits" | "feeQuoteUnits" | "isFeePaidElsewhere"> {
+  #feeOf(fill: ExchangeFill, { fee, feeAsset: code }: ExchangeFee = fill): VenueFee {
     const { assets } = this.options.listing;
     const { baseAsset, quoteAsset, instrument } = this.#marketOf(fill).listed;
-    const feeAsset = Number(fill.fee) === 0 ? quoteAsset : assets.indexOf(fill.feeAsset);
+    const feeAsset = Number(fee) === 0 ? quoteAsset : assets.indexOf(code);
     const unitsOf = (asset: number, price = "1"): number =>
-      Number(nearestUnits(assets.assets[asset].decimals, fill.fee, price));
+      Number(nearestUnits(assets.assets[asset].decimals, fee, price));
     if (feeAsset === quoteAsset) return { feeAsset, feeUnits: unitsOf(feeAsset) };
-    const price = feeAsset === baseAsset ? fill.price : this.feePrices.get(`${fill.feeAsset}/${instrument.quote}`);
+    const price = feeAsset === baseAsset ? fill.price : this.feePrices.get(`${code}/${instrument.quote}`);
     const feeQuoteUnits = unitsOf(quoteAsset, price ?? "0");
     if (feeAsset >= 0) return { feeAsset, feeUnits: unitsOf(feeAsset), feeQuoteUnits };
     if (price === undefined)
       this.options.log(
-        `fees paid in ${fill.feeAsset} are missing from the profit: list an instrument with ${fill.feeAsset}, or stop paying fees in it`,
+        `fees paid in ${code} are missing from the profit: list an instrument with ${code}, or stop paying fees in it`,
       );
     return { feeAsset: quoteAsset, feeUnits: feeQuoteUnits, isFeePaidElsewhere: true };
   }

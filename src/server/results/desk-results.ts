@@ -3,7 +3,7 @@ import { join } from "node:path";
 import { formatOnGrid } from "../../core/decimal.ts";
 import { UserError } from "../../core/errors.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
-import type { VenueFill } from "../../desk/model/venue-fill.ts";
+import type { VenueFee, VenueFill } from "../../desk/model/venue-fill.ts";
 import { Side } from "../../model/side.ts";
 import { exitPrices, valueFill, watchFills } from "../../runs/events/desk-fills.ts";
 import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
@@ -131,7 +131,10 @@ export class DeskResults implements DeskObserver {
     const { roster, listing } = this.#desk.options;
     const { venue, listed } = listing.markets[fill.market];
     const { symbol, tick, lot } = listed.instrument;
-    const feeAsset = listing.assets.assets[fill.feeAsset];
+    const feeOf = ({ feeAsset, feeUnits }: VenueFee): Pick<FillRow, "fee" | "feeAsset"> => {
+      const { code, decimals } = listing.assets.assets[feeAsset];
+      return { fee: unitsText(BigInt(feeUnits), decimals), feeAsset: code };
+    };
     const agent = roster.agents[subAccount];
     const row: FillRow = {
       timeNs: fill.venueTimeNs,
@@ -144,8 +147,8 @@ export class DeskResults implements DeskObserver {
       side: fill.side === Side.buy ? "buy" : "sell",
       price: formatOnGrid(fill.priceTicks, tick),
       qty: formatOnGrid(fill.qtyLots, lot),
-      fee: unitsText(BigInt(fill.feeUnits), feeAsset.decimals),
-      feeAsset: feeAsset.code,
+      ...feeOf(fill),
+      ...(fill.otherFees && { otherFees: fill.otherFees.map(feeOf) }),
       liquidity: fill.liquidity,
       clientOrderId: fill.clientOrderId,
       fillId: fill.fillId,

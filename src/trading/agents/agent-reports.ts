@@ -4,7 +4,7 @@ import type { Market } from "../../agents/market.ts";
 import type { Lots } from "../../core/units.ts";
 import type { OrderPlan } from "../../desk/model/order-record.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
-import { reversalOf } from "../../desk/model/venue-fill.ts";
+import { reversalOf, sumOfFees } from "../../desk/model/venue-fill.ts";
 import { Side, SIDE_NAMES } from "../../model/side.ts";
 import type { DeskTimers } from "../desk-timers.ts";
 import { serve } from "./supervised-handlers.ts";
@@ -101,7 +101,7 @@ export class AgentReports {
       qtyLots: fill.qtyLots,
       leavesLots,
       liquidity: fill.liquidity,
-      feeUnits: fill.feeQuoteUnits ?? fill.feeUnits,
+      feeUnits: sumOfFees(fill, (fee) => fee.feeQuoteUnits ?? fee.feeUnits),
       tradeId: Number(fill.fillId),
       ...(isReversal && { isReversal }),
     };

@@ -11,7 +11,7 @@ import type {
   FundingPayment,
   OrderReference,
 } from "../connector.ts";
-import { amount, amountOrZero, decimalOf, side } from "./amounts.ts";
+import { amount, amountOrZero, decimalOf, feesOf, side } from "./amounts.ts";
 import type { CcxtVenue } from "./ccxt-venue.ts";
 import type { Params } from "./dialect.ts";
 import { invoke } from "./dialect.ts";
@@ -235,17 +235,13 @@ const unifiedFill = z
     takerOrMaker: z.string().optional(),
     fees: z.array(z.object({ cost: amountOrZero, currency: z.string().default("") })).default([]),
   })
-  .transform((trade): FillRow => {
-    const fee = trade.fees.find(({ cost }) => cost !== "0");
-    return {
-      fillId: trade.id,
-      orderId: trade.order,
-      side: trade.side,
-      price: trade.price,
-      qty: trade.amount,
-      fee: fee?.cost ?? "0",
-      feeAsset: fee?.currency ?? "",
-      isMaker: trade.takerOrMaker === "maker",
-      timeMs: trade.timestamp,
-    };
-  });
+  .transform((trade): FillRow => ({
+    fillId: trade.id,
+    orderId: trade.order,
+    side: trade.side,
+    price: trade.price,
+    qty: trade.amount,
+    ...feesOf(trade.fees.map(({ cost, currency }) => ({ fee: cost, feeAsset: currency }))),
+    isMaker: trade.takerOrMaker === "maker",
+    timeMs: trade.timestamp,
+  }));

@@ -1,6 +1,7 @@
 import type { MarketInterface } from "ccxt";
 import { z } from "zod";
 import { plainDecimal } from "../../core/plain-decimal.ts";
+import type { ExchangeFee, ExchangeFill } from "../connector.ts";
 import { FINEST_DECIMALS, nearestUnits } from "../remote/exchange-amounts.ts";
 
 /** The shortest decimal text of a number, which restores up to 15 digits that ccxt has parsed into a float. */
@@ -19,6 +20,11 @@ export const side = z
   .string()
   .toLowerCase()
   .pipe(z.enum(["buy", "sell"]));
+
+export function feesOf(fees: readonly ExchangeFee[]): Pick<ExchangeFill, "fee" | "feeAsset" | "otherFees"> {
+  const [first = { fee: "0", feeAsset: "" }, ...otherFees] = fees.filter(({ fee }) => fee !== "0");
+  return { ...first, ...(otherFees.length > 0 && { otherFees }) };
+}
 
 export function negated(text: string): string {
   return decimalOf(text.startsWith("-") ? text.slice(1) : `-${text}`);

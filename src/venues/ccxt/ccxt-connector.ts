@@ -5,6 +5,7 @@ import type {
   AccountFacts,
   AccountListener,
   Connector,
+  ExchangeFee,
   ExchangeFill,
   ExchangeHoldings,
   ExchangeKeys,
@@ -263,11 +264,16 @@ export class CcxtConnector implements Connector {
   }
 
   #fillOf(symbol: string, row: FillRow): ExchangeFill {
+    const named = ({ fee, feeAsset }: ExchangeFee): ExchangeFee => ({
+      fee,
+      feeAsset: this.#client.commonCurrencyCode(feeAsset),
+    });
     return {
       ...row,
       symbol,
       qty: baseQty(this.#market(symbol), row.qty),
-      feeAsset: this.#client.commonCurrencyCode(row.feeAsset),
+      ...named(row),
+      ...(row.otherFees && { otherFees: row.otherFees.map(named) }),
     };
   }
 

@@ -25,10 +25,21 @@ export const WITHDRAWAL_RIGHTS: Readonly<Partial<Record<string, (ask: Ask, apiKe
     const rows = await ask("privatePostAuthRPermissions", {}, z.array(z.tuple([z.string(), amount, amount])).min(1));
     return rows.flatMap(([scope, , write]) => (scope.includes("withdraw") && write !== "0" ? scope : []));
   },
+  async bitflyer(ask) {
+    const routes = await ask("privateGetGetpermissions", {}, z.array(z.string()).min(1));
+    return routes.filter((route) => /\/(?:withdraw|sendcoin)$/.test(route));
+  },
   async bitget(ask) {
     const key = z.object({ authorities: z.array(z.string()).min(1) });
     const { authorities } = await ask("privateSpotGetV2SpotAccountInfo", {}, inData(key));
     return authorities.filter((right) => /wwow|wtow|withdraw|transfer/.test(right));
+  },
+  async coinsph(ask, apiKey) {
+    const keys = z.array(z.object({ apiKey: z.string(), apiType: z.array(z.string()) }));
+    const own = (await ask("privateGetOpenapiV1ApiKeys", {}, keys)).find((key) => key.apiKey === apiKey);
+    if (own === undefined) throw new Error("the account's list lacks the key");
+    // No permission is called withdrawing, so only those known to be safe pass.
+    return own.apiType.filter((right) => !/Spot|Convert|Read/i.test(right));
   },
   async htx(ask, accessKey) {
     const uid = await ask("spotPrivateGetV2UserUid", {}, inData(amount));

@@ -6,7 +6,7 @@ import type { ExchangeOrderRequest, OrderReference } from "../../connector.ts";
 import { nearestUnits } from "../../remote/exchange-amounts.ts";
 import type { AccountStream, FillRow, KeyFacts, OrderRow, StreamSink } from "../account.ts";
 import { Account } from "../account.ts";
-import { amount, amountOrZero, decimalOf, side } from "../amounts.ts";
+import { amount, amountOrZero, decimalOf, feesOf, side } from "../amounts.ts";
 import type { Dialect, Params } from "../dialect.ts";
 import { consecutive } from "../dialect.ts";
 import { allPages } from "../pages.ts";
@@ -182,8 +182,7 @@ const fillRow = z
     side: row.side,
     price: row.last_price,
     qty: row.last_qty,
-    fee: row.fees.at(0)?.qty ?? "0",
-    feeAsset: row.fees.at(0)?.asset ?? "",
+    ...feesOf(row.fees.map(({ qty, asset }) => ({ fee: qty, feeAsset: asset }))),
     isMaker: row.liquidity_ind === "m",
     timeMs: Date.parse(row.timestamp),
   }));
