@@ -26,7 +26,7 @@ export interface Dialect {
   /** The limit that a request counts against; one for all by default. */
   bucket?(path: string, method: string): string;
   /** Corrects ccxt's cost of a request. */
-  costMs?(bucket: string, usualMs: number): number;
+  costMs?(bucket: string, usualMs: number, params: Params): number;
   /** The share of a limit that is used according to the headers, and when it resets. */
   usage?(headers: Headers, nowMs: number): { readonly share: number; readonly forMs: number } | undefined;
   /** Levels per side to subscribe to. */

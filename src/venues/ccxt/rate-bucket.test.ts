@@ -5,7 +5,12 @@ test("reads leave room for orders, and orders for cancels, in every window", () 
   const bucket = new RateBucket(1_000);
   const admitted = (nowMs: number): number[] =>
     (["read", "order", "cancel"] as const).map(
-      (kind) => Array.from({ length: 200 }).filter(() => bucket.take(kind, 10, nowMs) === 0).length,
+      (kind) =>
+        Array.from({ length: 200 }).filter(() => {
+          const waitMs = bucket.take(kind, 10, nowMs);
+          bucket.answered({ takenMs: nowMs, nowMs });
+          return waitMs === 0;
+        }).length,
     );
   expect(admitted(500)).toEqual([70, 10, 20]);
   expect(bucket.take("cancel", 10, 1_499)).toBe(1);
@@ -14,4 +19,11 @@ test("reads leave room for orders, and orders for cancels, in every window", () 
   bucket.observe(0.9, 4_000);
   expect(admitted(3_200)).toEqual([0, 0, 100]);
   expect(admitted(4_500)).toEqual([70, 10, 20]);
+});
+
+test("a request counts for a window after its answer, and not for ever without one", () => {
+  const bucket = new RateBucket(1_000);
+  bucket.take("read", 700, 0);
+  bucket.answered({ takenMs: 0, nowMs: 900 });
+  expect([1_000, 1_900, 5_899, 5_900].map((nowMs) => bucket.take("read", 700, nowMs))).toEqual([900, 0, 1, 0]);
 });

@@ -4,11 +4,14 @@ export type RequestKind = "read" | "order" | "cancel";
 const SHARES: Readonly<Record<RequestKind, number>> = { read: 0.7, order: 0.8, cancel: 1 };
 /** Room that a cancel has asked for in vain is kept for it this long. */
 const HEAD_START_MS = 300;
+/** A request without an answer is taken to have arrived after this long, so that it cannot hold up cancels for longer. */
+const TRAVEL_MS_MAX = 3_000;
 
 /** One rate limit, as a sliding window. As in ccxt, a request's cost is the time that it takes up at the highest rate. */
 export class RateBucket {
   readonly windowMs: number;
-  readonly #sent: { readonly atMs: number; readonly costMs: number }[] = [];
+  /** In order of `atMs`, the latest time at which the exchange may have counted a request. */
+  readonly #sent: { readonly takenMs: number; atMs: number; readonly costMs: number }[] = [];
   readonly #closedUntilMs = { read: 0, order: 0, cancel: 0 };
   #usedMs = 0;
 
@@ -27,13 +30,21 @@ export class RateBucket {
     const besideReadsMs = kind === "order" ? Math.min(this.windowMs, SHARES.read * this.windowMs + chargeMs) : 0;
     const roomMs = Math.max(SHARES[kind] * this.windowMs, besideReadsMs);
     if (sent.length > 0 && this.#usedMs + chargeMs > roomMs) {
-      const freeMs = sent[0].atMs + this.windowMs;
+      const freeMs = Math.min(sent[0].atMs, nowMs) + this.windowMs;
       if (kind === "cancel") this.observe(SHARES.order, freeMs + HEAD_START_MS);
       return freeMs - nowMs;
     }
-    sent.push({ atMs: nowMs, costMs: chargeMs });
+    sent.push({ takenMs: nowMs, atMs: nowMs + TRAVEL_MS_MAX, costMs: chargeMs });
     this.#usedMs += chargeMs;
     return 0;
+  }
+
+  /** A request's window begins with its answer: a delayed burst could otherwise arrive together with the next one. */
+  answered({ takenMs, nowMs }: Record<"takenMs" | "nowMs", number>): void {
+    const request = this.#sent.findLast((each) => each.takenMs === takenMs && each.atMs > nowMs);
+    if (request === undefined) return;
+    request.atMs = nowMs;
+    this.#sent.sort((one, other) => one.atMs - other.atMs);
   }
 
   /** Takes the exchange's own count, which includes other clients of the account. */

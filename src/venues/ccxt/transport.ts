@@ -86,7 +86,7 @@ export class Transport {
       const cost = Number(client.calculateRateLimiterCost(api ?? [], method, path, params, config));
       // ccxt rates requests as free where it does not model their limit.
       const usualMs = (cost > 0 ? cost : 1) * rateLimit;
-      await this.#admit(bucket, this.#dialect.costMs?.(name, usualMs) ?? usualMs, signal);
+      const takenMs = await this.#admit(bucket, this.#dialect.costMs?.(name, usualMs, params) ?? usualMs, signal);
       const attempt: Attempt = { isSent: false, isOrder: false };
       try {
         return await attempts.run(attempt, () => signAndSend(path, api, method, params, config));
@@ -95,14 +95,18 @@ export class Transport {
           this.#failures.set(error, { error: this.#judge(error, attempt, bucket), isOrder: attempt.isOrder });
         throw error;
       } finally {
+        bucket.answered({ takenMs, nowMs: performance.now() });
         const usage = attempt.answer && this.#dialect.usage?.(attempt.answer.headers, this.#nowMs());
         if (usage !== undefined && usage.forMs > 0) bucket.observe(usage.share, performance.now() + usage.forMs);
       }
     };
   }
 
-  /** An order never waits for room. Nor does a cancel, which the caller repeats, unless that would lose its progress. */
-  async #admit(bucket: RateBucket, costMs: number, signal: AbortSignal): Promise<void> {
+  /**
+   * An order never waits for room. Nor does a cancel, which the caller repeats, unless that would lose its progress.
+   * @returns when the bucket took the request
+   */
+  async #admit(bucket: RateBucket, costMs: number, signal: AbortSignal): Promise<number> {
     const operation = operations.getStore() ?? { kind: "read" as const, requests: 0 };
     const { kind } = operation;
     const mayWait = kind === "read" || (kind === "cancel" && operation.requests++ > 0);
@@ -111,7 +115,7 @@ export class Transport {
       const nowMs = performance.now();
       const isBanned = nowMs < this.#bannedUntilMs;
       const retryAfterMs = Math.ceil(isBanned ? this.#bannedUntilMs - nowMs : bucket.take(kind, costMs, nowMs));
-      if (retryAfterMs === 0) return;
+      if (retryAfterMs === 0) return nowMs;
       if (isBanned || !mayWait || nowMs + retryAfterMs > untilMs)
         throw new ConnectorError("limited", "the exchange's rate limit is reached", { retryAfterMs });
       await sleep(retryAfterMs, undefined, { signal: AbortSignal.any([signal]) });

@@ -66,6 +66,9 @@ export const BYBIT: Dialect = {
   banMs: ({ status, text }) => (status === 403 && /too frequent/i.test(text) ? 600_000 : undefined),
   windowMs: 1_000,
   bucket: (path) => path,
+  /** ccxt assumes spot's 20 orders a second, and contracts have 10. */
+  costMs: (path, usualMs, { category }) =>
+    category === "linear" && /order\/(?:create|cancel)$/.test(path) ? 100 : usualMs,
   usage(headers) {
     const [left, limit] = [headers.get("x-bapi-limit-status"), headers.get("x-bapi-limit")];
     // The header with the time of the reset shows the present until the limit is passed.
