@@ -8,6 +8,7 @@ const sign = (text: string): string => createHmac("sha256", KEYS.secret).update(
 /** Bybit v5, with a unified account. Closed orders are in the history only, as after a restart of its servers. */
 export class BybitVenue extends LoopbackVenue {
   readonly orderRoute = "POST /v5/order/create";
+  readonly orderLimit = { orders: this.isPerp ? 10 : 20, ms: 1_000 };
   readonly errors = {
     funds: { retCode: 170131, retMsg: "Insufficient balance." },
     timeout: { retCode: 10016, retMsg: "Server error." },
@@ -16,12 +17,12 @@ export class BybitVenue extends LoopbackVenue {
   readonly #market = { category: this.isPerp ? "linear" : "spot", symbol: "BTCUSDT" };
   #update = 10;
 
-  sendBook(bids?: Levels): void {
+  sendBook(bids?: Levels, asks: Levels = []): void {
     this.push("book", {
       topic: "orderbook.200.BTCUSDT",
       type: bids ? "delta" : "snapshot",
       ts: this.nowMs,
-      data: { s: "BTCUSDT", b: bids ?? this.book.bids, a: bids ? [] : this.book.asks, u: ++this.#update },
+      data: { s: "BTCUSDT", b: bids ?? this.book.bids, a: bids ? asks : this.book.asks, u: ++this.#update },
     });
   }
 
@@ -53,8 +54,8 @@ export class BybitVenue extends LoopbackVenue {
                 quoteCoin: "USDT",
                 status: "Trading",
                 ...(this.isPerp && { settleCoin: "USDT", contractType: "LinearPerpetual" }),
-                priceFilter: { tickSize: "0.1" },
-                lotSizeFilter: { [this.isPerp ? "qtyStep" : "basePrecision"]: "0.0001", minOrderQty: "0.0001" },
+                priceFilter: { tickSize: this.grid.tick },
+                lotSizeFilter: { [this.isPerp ? "qtyStep" : "basePrecision"]: this.grid.lot, minOrderQty: "0.0001" },
               },
             ],
       );
@@ -67,7 +68,7 @@ export class BybitVenue extends LoopbackVenue {
     switch (path) {
       case "user/query-api":
         return ok({
-          userID: 42,
+          userID: Number(this.accountId),
           uta: 1,
           permissions: { Spot: ["SpotTrade"], Wallet: this.mayWithdraw ? ["Withdraw"] : [] },
         });
@@ -76,7 +77,14 @@ export class BybitVenue extends LoopbackVenue {
           list: [{ coin: Object.entries(this.balances).map(([coin, walletBalance]) => ({ coin, walletBalance })) }],
         });
       case "position/list":
-        return page([{ positionIdx: 0, side: "Sell", size: this.shortQty, avgPrice: "100.7" }]);
+        return page([
+          {
+            positionIdx: 0,
+            side: Number(this.position.qty) > 0 ? "Buy" : "Sell",
+            size: this.position.qty.replace("-", ""),
+            avgPrice: this.position.price,
+          },
+        ]);
       case "order/create":
         return ok({ orderId: this.place({ clientId: orderLinkId, side, price, qty }).id, orderLinkId });
       case "order/cancel":
@@ -92,7 +100,10 @@ export class BybitVenue extends LoopbackVenue {
         );
       case "execution/list": {
         const fills = this.fills.filter(({ timeMs }) => execType !== "Funding" && timeMs >= Number(startTime));
-        return page([...fills.map((fill) => this.#fill(fill)), ...this.fundingMs.map((ms) => this.#funding(ms))]);
+        return page([
+          ...fills.map((fill) => this.#fill(fill)),
+          ...this.fundings.map(({ timeMs, amount }) => this.#funding(timeMs, amount)),
+        ]);
       }
       default:
         return undefined;
@@ -119,7 +130,7 @@ export class BybitVenue extends LoopbackVenue {
     this.push("account", { topic: "order", data: [this.#order(order)] });
   }
 
-  #funding(timeMs: number): object {
+  #funding(timeMs: number, amount = "-0.3"): object {
     const order = {
       id: "f",
       clientId: "",
@@ -129,7 +140,10 @@ export class BybitVenue extends LoopbackVenue {
       filled: "0",
       state: "filled",
     } as const;
-    return { ...this.#fill({ id: "f", order, qty: "0.07", fee: "0.3", timeMs }), execType: "Funding" };
+    return {
+      ...this.#fill({ id: `f${timeMs}`, order, price: "100", qty: "0.07", fee: String(-Number(amount)), timeMs }),
+      execType: "Funding",
+    };
   }
 
   #ids({ id, clientId, side }: Order): object {
@@ -151,12 +165,12 @@ export class BybitVenue extends LoopbackVenue {
     };
   }
 
-  #fill({ id, order, qty, fee, timeMs }: Fill): object {
+  #fill({ id, order, price, qty, fee, timeMs }: Fill): object {
     return {
       ...this.#ids(order),
       execId: id,
       execType: "Trade",
-      execPrice: order.price,
+      execPrice: price,
       execQty: qty,
       execFee: fee,
       feeCurrency: this.isPerp ? "" : "USDT",

@@ -1,6 +1,7 @@
+import { createPrivateKey, verify } from "node:crypto";
 import type { WebSocket } from "ws";
 import type { Fields, Levels, Order, Request } from "./loopback-venue.ts";
-import { LoopbackVenue, pageOf } from "./loopback-venue.ts";
+import { KEYS, LoopbackVenue, pageOf } from "./loopback-venue.ts";
 
 const failed = (reason: string): object => ({
   success: false,
@@ -13,6 +14,7 @@ const product = { product_id: "BTC-USDT" };
 /** Coinbase Advanced Trade. */
 export class CoinbaseVenue extends LoopbackVenue {
   readonly orderRoute = "POST /api/v3/brokerage/orders";
+  readonly orderLimit = { orders: 30, ms: 1_000 };
   readonly errors = {
     funds: failed("INSUFFICIENT_FUND"),
     timeout: failed("UNKNOWN_FAILURE_REASON"),
@@ -20,11 +22,11 @@ export class CoinbaseVenue extends LoopbackVenue {
   };
   readonly #sequences = new Map<WebSocket | undefined, number>();
 
-  sendBook(bids?: Levels): void {
+  sendBook(bids?: Levels, asks: Levels = []): void {
     this.#send("book", "l2_data", {
       ...product,
       type: bids ? "update" : "snapshot",
-      updates: [...updates("bid", bids ?? this.book.bids), ...updates("offer", bids ? [] : this.book.asks)],
+      updates: [...updates("bid", bids ?? this.book.bids), ...updates("offer", bids ? asks : this.book.asks)],
     });
   }
 
@@ -35,9 +37,11 @@ export class CoinbaseVenue extends LoopbackVenue {
     });
   }
 
-  protected answer({ route, body, params }: Request): unknown {
+  protected answer({ route, body, headers, params }: Request): unknown {
     const path = route.split("/brokerage/")[1];
     const { client_order_id: clientId, side, cursor: offset } = params;
+    if (!/^(?:time|market)/.test(path) && !isSigned(headers.authorization))
+      return { error: "unauthorized", error_description: "invalid signature" };
     switch (path) {
       case "time":
         return { epochSeconds: String(Math.floor(this.nowMs / 1_000)) };
@@ -52,8 +56,8 @@ export class CoinbaseVenue extends LoopbackVenue {
                     product_type: "SPOT",
                     base_currency_id: "BTC",
                     quote_currency_id: "USDT",
-                    price_increment: "0.1",
-                    base_increment: "0.0001",
+                    price_increment: this.grid.tick,
+                    base_increment: this.grid.lot,
                     base_min_size: "0.0001",
                   },
                 ],
@@ -61,7 +65,7 @@ export class CoinbaseVenue extends LoopbackVenue {
       case "transaction_summary":
         return {};
       case "key_permissions":
-        return { can_trade: true, can_transfer: this.mayWithdraw, portfolio_uuid: "42" };
+        return { can_trade: true, can_transfer: this.mayWithdraw, portfolio_uuid: this.accountId };
       case "accounts":
         return {
           accounts: Object.entries(this.balances).map(([currency, total]) => ({
@@ -96,13 +100,13 @@ export class CoinbaseVenue extends LoopbackVenue {
         const [fills, cursor] = pageOf(this.fills, 100, offset);
         return {
           cursor,
-          fills: fills.map(({ id, order, qty, fee, timeMs }) => ({
+          fills: fills.map(({ id, order, price, qty, fee, timeMs }) => ({
             trade_id: id,
             order_id: order.id,
             trade_type: "FILL",
             trade_time: new Date(timeMs),
             side: order.side.toUpperCase(),
-            price: order.price,
+            price,
             size: qty,
             size_in_quote: false,
             commission: fee,
@@ -146,4 +150,12 @@ function orderOf({ id, clientId, side, price, qty, filled, state }: Order): obje
     filled_size: filled,
     order_configuration: { limit_limit_gtc: { base_size: qty, limit_price: price } },
   };
+}
+
+/** The token is a JWT, and the secret begins with the seed of an Ed25519 key. */
+function isSigned(authorization = ""): boolean {
+  const [head, claims, signature = ""] = authorization.replace("Bearer ", "").split(".");
+  const pkcs8 = [Buffer.from("302e020100300506032b657004220420", "hex"), Buffer.from(KEYS.secret, "base64")];
+  const key = createPrivateKey({ key: Buffer.concat(pkcs8, 48), format: "der", type: "pkcs8" });
+  return verify(null, Buffer.from(`${head}.${claims}`), key, Buffer.from(signature, "base64url"));
 }

@@ -86,8 +86,8 @@ test.each(["okx-perp", "bybit", "coinbase", "kraken"] as const)(
     venue.fill(venue.orders[0], venue.isPerp ? "7" : "0.07", "0.01");
     venue.balances.USDT = decimalSum(venue.balances.USDT, "-0.01", venue.isPerp ? "-0.3" : "7.049");
     if (venue.isPerp) {
-      venue.shortQty = "7";
-      venue.fundingMs.push(venue.nowMs);
+      venue.position.qty = "-7";
+      venue.fundings.push({ amount: "-0.3", timeMs: venue.nowMs });
     } else venue.balances.BTC = "1.43";
     await eventually(() => expect(fills("results")).toHaveLength(1));
     venue.requests.length = 0;

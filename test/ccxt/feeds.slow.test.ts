@@ -27,10 +27,6 @@ describe.each(EXCHANGES)("market data of %s", (exchange) => {
     expect(log).toContain("the book is withdrawn");
     expect(events.slice(length).map(({ kind }) => kind)).not.toContain("bookDelta");
     expect(log[0]).toMatch(/expected .* found|invalid nonce/);
-
-    venue.subscribers.get("book")!.terminate();
-    venue.bid("100.5", "1");
-    await eventually(isRight);
   });
 
   test("trades come once each with the taker's side, and old ones not at all", async () => {

@@ -1,7 +1,8 @@
+import { createHmac, hash } from "node:crypto";
 import { crc32 } from "node:zlib";
 import type { WebSocket } from "ws";
 import type { Fields, Fill, Levels, Order, Request } from "./loopback-venue.ts";
-import { LoopbackVenue, pageOf } from "./loopback-venue.ts";
+import { KEYS, LoopbackVenue, pageOf } from "./loopback-venue.ts";
 
 const ok = (result: object): object => ({ error: [], result });
 const numeric = (levels: Levels): object[] =>
@@ -13,6 +14,7 @@ const symbol = "BTC/USDT";
 /** Kraken spot: REST, and WebSocket v2. */
 export class KrakenVenue extends LoopbackVenue {
   readonly orderRoute = "POST /0/private/AddOrder";
+  readonly orderLimit = { orders: 60, ms: 1_000 };
   readonly errors = {
     funds: { error: ["EOrder:Insufficient funds"] },
     timeout: { error: ["EService:Deadline elapsed"] },
@@ -20,13 +22,17 @@ export class KrakenVenue extends LoopbackVenue {
   };
   #sequence = 0;
 
-  sendBook(change?: Levels): void {
+  sendBook(change?: Levels, changedAsks: Levels = []): void {
     const { bids, asks } = this.book;
-    const checksum = crc32([...asks, ...bids].map(([price, qty]) => digits(price, 1) + digits(qty, 4)).join(""));
+    const checksum = crc32(
+      [...asks.slice(0, 10), ...bids.slice(0, 10)]
+        .map(([price, qty]) => digits(price, this.grid.tick.length - 2) + digits(qty, 4))
+        .join(""),
+    );
     this.push("book", {
       channel: "book",
       type: change ? "update" : "snapshot",
-      data: [{ symbol, bids: numeric(change ?? bids), asks: change ? [] : numeric(asks), checksum }],
+      data: [{ symbol, bids: numeric(change ?? bids), asks: numeric(change ? changedAsks : asks), checksum }],
     });
   }
 
@@ -38,7 +44,12 @@ export class KrakenVenue extends LoopbackVenue {
     });
   }
 
-  protected answer({ route, params }: Request): unknown {
+  protected answer({ route, url, body, headers, params }: Request): unknown {
+    const signature = createHmac("sha512", Buffer.from(KEYS.secret, "base64"))
+      .update(url)
+      .update(hash("sha256", params["nonce"] + body, "buffer"))
+      .digest("base64");
+    if (url.includes("private") && headers["api-sign"] !== signature) return { error: ["EAPI:Invalid signature"] };
     const { cl_ord_id: clientId, type: side, price, volume: qty, txid, ofs, start } = params;
     const listed = (orders: Order[]): object =>
       Object.fromEntries(
@@ -58,7 +69,7 @@ export class KrakenVenue extends LoopbackVenue {
             wsname: "XBT/USDT",
             base: "XXBT",
             quote: "USDT",
-            pair_decimals: 1,
+            pair_decimals: this.grid.tick.length - 2,
             lot_decimals: 4,
             ordermin: "0.0001",
             status: "online",
@@ -66,7 +77,7 @@ export class KrakenVenue extends LoopbackVenue {
         });
       case "GetApiKeyInfo":
         return ok({
-          iban: "42",
+          iban: this.accountId,
           nonceWindow: 10_000,
           permissions: ["modify-trades", ...(this.mayWithdraw ? ["withdraw-funds"] : [])],
         });
@@ -100,14 +111,14 @@ export class KrakenVenue extends LoopbackVenue {
         );
         return ok({
           trades: Object.fromEntries(
-            fills.map(({ id, order, qty: vol, fee, timeMs }) => [
+            fills.map(({ id, order, price: paid, qty: vol, fee, timeMs }) => [
               id,
               {
                 ordertxid: order.id,
                 pair: "XBTUSDT",
                 time: (timeMs + 0.5) / 1_000,
                 type: order.side,
-                price: order.price,
+                price: paid,
                 vol,
                 fee,
                 maker: true,
@@ -136,7 +147,7 @@ export class KrakenVenue extends LoopbackVenue {
           symbol,
           side,
           last_qty: Number(fill.qty),
-          last_price: Number(price),
+          last_price: Number(fill.price),
           liquidity_ind: "m",
           fees: [{ asset: "USDT", qty: Number(fill.fee) }],
           timestamp: new Date(fill.timeMs),

@@ -25,6 +25,7 @@ export interface Request {
   readonly body: string;
   readonly headers: IncomingHttpHeaders;
   readonly params: Fields;
+  readonly atMs: number;
 }
 
 /** Quantities are in the exchange's unit. */
@@ -41,6 +42,7 @@ export interface Order {
 export interface Fill {
   readonly id: string;
   readonly order: Order;
+  readonly price: string;
   readonly qty: string;
   /** In USDT; positive if charged. */
   readonly fee: string;
@@ -55,9 +57,22 @@ export interface Fault {
   readonly body?: unknown;
 }
 
+/** A market that decides in place of the test. */
+export interface Backing {
+  place(order: Order): void;
+  cancel(order: Order): void;
+  /** Brings the venue up to date. */
+  refresh(): void;
+  faultOf(route: string): Fault | undefined;
+  /** How often the next frame is sent. */
+  copiesOf(channel: string): number;
+}
+
 /** One account and the market BTC/USDT on loopback. Subclasses speak an exchange's protocol; tests decide what fills. */
 export abstract class LoopbackVenue {
   abstract readonly orderRoute: string;
+  /** The exchange's limit, or ccxt's figure where it publishes none. */
+  abstract readonly orderLimit: Readonly<Record<"orders" | "ms", number>>;
   /** Bodies of failures with HTTP 200. */
   abstract readonly errors: Readonly<Record<"funds" | "timeout" | "duplicate", object>>;
   readonly exchange: string;
@@ -70,11 +85,14 @@ export abstract class LoopbackVenue {
   readonly answers = new Map<string, unknown>();
   readonly subscribers = new Map<"book" | "trades" | "account", WebSocket>();
   readonly book = { bids: [["100", "2"]] as Levels, asks: [["101", "3"]] as Levels };
-  readonly balances = { BTC: "1.5", USDT: "1000.12345678" };
-  /** In the exchange's unit. */
-  shortQty = "0";
-  /** The times at which 0.3 USDT of funding was paid. */
-  readonly fundingMs: number[] = [];
+  balances = { BTC: "1.5", USDT: "1000.12345678" };
+  /** In the exchange's unit; negative if short. */
+  position = { qty: "0", price: "100.7" };
+  /** In USDT; negative if paid. */
+  fundings: { readonly amount: string; readonly timeMs: number }[] = [];
+  grid = { tick: "0.1", lot: "0.0001" };
+  accountId = "42";
+  backing: Backing | undefined;
   address = "";
   aheadMs = 0;
   mayWithdraw = false;
@@ -86,8 +104,8 @@ export abstract class LoopbackVenue {
     this.isPerp = exchange.endsWith("-perp");
   }
 
-  /** Sends the book, or a change of its bids. */
-  abstract sendBook(change?: Levels): void;
+  /** Sends the book, or a change of it. */
+  abstract sendBook(bids?: Levels, asks?: Levels): void;
   /** A taker buys 1 at 101. */
   abstract sendTrade(id: number, timeMs: number): void;
   protected abstract answer(request: Request): unknown;
@@ -141,15 +159,25 @@ export abstract class LoopbackVenue {
     };
     this.orders.push(order);
     this.report(order);
+    this.backing?.place(order);
     return order;
   }
 
-  fill(order: Order, qty: string, fee: string): void {
-    const fill = { id: String(5_000 + this.fills.length), order, qty, fee, timeMs: this.nowMs };
+  fill(order: Order, qty: string, fee: string, price = order.price): void {
+    const fill = { id: String(5_000 + this.fills.length), order, price, qty, fee, timeMs: this.nowMs };
     this.fills.push(fill);
     order.filled = decimalSum(order.filled, qty);
     if (Number(order.filled) === Number(order.qty)) order.state = "filled";
     this.report(order, fill);
+  }
+
+  end(order: Order): void {
+    order.state = "canceled";
+    this.report(order);
+  }
+
+  cutSockets(): void {
+    for (const socket of this.subscribers.values()) socket.terminate();
   }
 
   /** Adds a best bid. */
@@ -161,8 +189,8 @@ export abstract class LoopbackVenue {
   protected cancel(id: string): boolean {
     const order = this.open.find((each) => each.id === id);
     if (order === undefined) return false;
-    order.state = "canceled";
-    this.report(order);
+    if (this.backing) this.backing.cancel(order);
+    else this.end(order);
     return true;
   }
 
@@ -173,7 +201,8 @@ export abstract class LoopbackVenue {
   }
 
   protected push(channel: "book" | "trades" | "account", frame: object): void {
-    if (!this.isLosing) this.subscribers.get(channel)?.send(JSON.stringify(frame));
+    for (let copies = this.isLosing ? 0 : (this.backing?.copiesOf(channel) ?? 1); copies > 0; copies--)
+      this.subscribers.get(channel)?.send(JSON.stringify(frame));
   }
 
   async #serve(incoming: IncomingMessage, response: ServerResponse): Promise<void> {
@@ -182,8 +211,10 @@ export abstract class LoopbackVenue {
     const params = /^[[{]/.test(body)
       ? (JSON.parse(body) as Fields)
       : Object.fromEntries(new URLSearchParams(search + body));
-    const request = { route: `${method} ${pathname}`, url, body, headers, params };
-    const fault = this.faults.get(request.route) ?? { takesEffect: true, status: 200 };
+    const request = { route: `${method} ${pathname}`, url, body, headers, params, atMs: performance.now() };
+    this.backing?.refresh();
+    const fault = this.faults.get(request.route) ??
+      this.backing?.faultOf(request.route) ?? { takesEffect: true, status: 200 };
     this.faults.delete(request.route);
     this.requests.push(request);
     const answer = fault.takesEffect === true ? (this.answers.get(request.route) ?? this.answer(request)) : {};

@@ -14,6 +14,7 @@ const sign = (text: string): string => createHmac("sha256", KEYS.secret).update(
 /** OKX v5. A contract is 0.01 BTC. */
 export class OkxVenue extends LoopbackVenue {
   readonly orderRoute = "POST /api/v5/trade/order";
+  readonly orderLimit = { orders: 60, ms: 2_000 };
   readonly errors = {
     funds: failed("51008", "Order failed. Insufficient USDT balance"),
     timeout: { code: "50013", msg: "Systems are busy", data: [] },
@@ -24,8 +25,8 @@ export class OkxVenue extends LoopbackVenue {
     : { instType: "SPOT", instId: "BTC-USDT" };
   #seqId = 10;
 
-  sendBook(bids?: Levels): void {
-    const levels = bids === undefined ? { ...this.book, prevSeqId: -1 } : { bids, asks: [], prevSeqId: this.#seqId };
+  sendBook(bids?: Levels, asks: Levels = []): void {
+    const levels = bids === undefined ? { ...this.book, prevSeqId: -1 } : { bids, asks, prevSeqId: this.#seqId };
     this.#seqId += 3;
     this.push("book", {
       arg: { channel: "books", instId: this.#market.instId },
@@ -52,11 +53,11 @@ export class OkxVenue extends LoopbackVenue {
           ctType: "linear",
           ctVal: "0.01",
           ctValCcy: "BTC",
-          lotSz: "0.01",
+          lotSz: String(100 * Number(this.grid.lot)),
           minSz: "0.01",
         }
-      : { baseCcy: "BTC", quoteCcy: "USDT", lotSz: "0.0001", minSz: "0.0001" };
-    if (path === "public/instruments") return ok({ ...this.#market, ...terms, tickSz: "0.1", state: "live" });
+      : { baseCcy: "BTC", quoteCcy: "USDT", lotSz: this.grid.lot, minSz: "0.0001" };
+    if (path === "public/instruments") return ok({ ...this.#market, ...terms, tickSz: this.grid.tick, state: "live" });
     const time = String(headers["ok-access-timestamp"]);
     if (headers["ok-access-sign"] !== sign(time + method + url + body)) return { code: "50113", msg: "Invalid Sign" };
     if (Math.abs(Date.parse(time) - this.nowMs) > 30_000) return { code: "50102", msg: "Timestamp request expired" };
@@ -69,7 +70,7 @@ export class OkxVenue extends LoopbackVenue {
     switch (path) {
       case "account/config":
         return ok({
-          uid: "42",
+          uid: this.accountId,
           acctLv: "2",
           posMode: "net_mode",
           perm: `read_only,${this.mayWithdraw ? "withdraw," : ""}trade`,
@@ -86,14 +87,20 @@ export class OkxVenue extends LoopbackVenue {
       case "account/positions":
         return ok({
           ...this.#market,
-          pos: String(-Number(this.shortQty)),
-          avgPx: "100.7",
+          pos: this.position.qty,
+          avgPx: this.position.price,
           mgnMode: "cross",
           posSide: "net",
         });
       case "account/bills":
         return ok(
-          ...this.fundingMs.map((ms) => ({ ...this.#market, billId: "1", type: "8", balChg: "-0.3", ts: String(ms) })),
+          ...this.fundings.map(({ amount, timeMs }, id) => ({
+            ...this.#market,
+            billId: String(id),
+            type: "8",
+            balChg: amount,
+            ts: String(timeMs),
+          })),
         );
       case "trade/order": {
         if (method === "POST")
@@ -157,7 +164,7 @@ export class OkxVenue extends LoopbackVenue {
     };
   }
 
-  #fill({ id, order, qty, fee, timeMs }: Fill): object {
+  #fill({ id, order, price, qty, fee, timeMs }: Fill): object {
     return {
       ...this.#market,
       billId: id,
@@ -165,7 +172,7 @@ export class OkxVenue extends LoopbackVenue {
       ordId: order.id,
       clOrdId: order.clientId,
       side: order.side,
-      fillPx: order.price,
+      fillPx: price,
       fillSz: qty,
       fee: String(-Number(fee)),
       feeCcy: "USDT",

@@ -22,8 +22,8 @@ describe.each(EXCHANGES)("an account at %s", (exchange) => {
   test("shows its filters, holdings and key permissions, by a clock that is an hour off", async () => {
     const venue = await startVenue(exchange);
     venue.aheadMs = 3_600_000;
-    venue.shortQty = part;
-    venue.fundingMs.push(venue.nowMs);
+    venue.position.qty = `-${part}`;
+    venue.fundings.push({ amount: "-0.3", timeMs: venue.nowMs });
     const connector = await connect(venue.spec);
     await connector.listen(DEAF);
     expect(connector.nowMs() - Date.now()).toBeGreaterThan(3_500_000);
@@ -39,11 +39,9 @@ describe.each(EXCHANGES)("an account at %s", (exchange) => {
       ],
       ...(venue.isPerp && { positions: [{ symbol, qty: "-0.07", entryPrice: "100.7" }] }),
     });
-    expect(await connector.funding!(venue.fundingMs[0])).toMatchObject(
+    expect(await connector.funding!(venue.fundings[0].timeMs)).toMatchObject(
       venue.isPerp ? [{ symbol, amount: "-0.3" }] : [],
     );
-    venue.mayWithdraw = true;
-    expect((await connector.describe()).withdrawalRights).toHaveLength(1);
   });
 
   test("reports the same fills in events and in lists, with exact amounts and fees", async () => {
@@ -160,12 +158,6 @@ describe.each(EXCHANGES)("an account at %s", (exchange) => {
     await expect(connector.cancelAll(symbol)).rejects.toMatchObject({ outcome: "limited" });
     await expect(connector.submit(ORDER)).rejects.toMatchObject({ outcome: "limited" });
     expect(venue.requests).toEqual([]);
-  });
-
-  test("arms the dead-man switch only where every account has one", async () => {
-    const venue = await startVenue(exchange);
-    await (await connect(venue.spec)).armDeadMan?.(60_000);
-    expect(/timeout\W+60\b/i.test(venue.requests.at(-1)!.body)).toBe(/okx|kraken/.test(exchange));
   });
 });
 

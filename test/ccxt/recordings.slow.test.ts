@@ -5,7 +5,7 @@ import { plainDecimal } from "../../src/core/plain-decimal.ts";
 import { describeWithRecording } from "../recordings.ts";
 import type { VenueFrame } from "../recordings/venue-frames.ts";
 import { bybitFrame, framesOf, krakenFrame, okxFrame } from "../recordings/venue-frames.ts";
-import type { LoopbackVenue } from "./loopback-venue.ts";
+import type { Levels, LoopbackVenue } from "./loopback-venue.ts";
 import { eventually, follow, startVenue } from "./setup.ts";
 
 /** Follows a pair at a venue that sends only what the test plays. */
@@ -23,7 +23,7 @@ async function replaying(
 }
 
 /** The best 200 levels after some frames. */
-function bookAfter(frames: readonly VenueFrame[]): number[][][] {
+function bookAfter(frames: readonly Pick<VenueFrame, "bids" | "asks">[]): number[][][] {
   return (["bids", "asks"] as const).map((side) =>
     [...new Map(frames.flatMap((frame) => frame[side].map(([price, qty]) => [Number(price), Number(qty)] as const)))]
       .filter(([, qty]) => qty > 0)
@@ -98,6 +98,30 @@ describeWithRecording("market/exchange-raw-frames/KRAKEN.0.xz", "Kraken through 
         bookAfter(frames).map((side) => side.slice(0, 100)),
       ),
     );
+    expect(log).toEqual([]);
+  });
+});
+
+describeWithRecording("market/exchange-raw-frames/COINBASE.ws.28.0.xz", "Coinbase through ccxt", (path) => {
+  // The recording is of Coinbase Pro, so its levels go into the frames of Advanced Trade.
+  test("the recorded changes give the book", async () => {
+    const venue = await startVenue("coinbase");
+    const [snapshot] = framesOf(path, '"snapshot","product_id":"SKL-USD"') as (typeof venue.book)[];
+    const updates = (framesOf(path, '"l2update","product_id":"SKL-USD"') as { changes: string[][] }[]).map(
+      ({ changes }) => {
+        const [bids, asks] = ["buy", "sell"].map((wanted): Levels =>
+          changes.filter(([side]) => side === wanted).map(([, price, qty]) => [price, qty]),
+        );
+        return { bids, asks };
+      },
+    );
+    Object.assign(venue.book, snapshot);
+    venue.grid = { tick: "0.0001", lot: "0.1" };
+    const { book, log } = await follow(venue.spec, venue.grid);
+    await eventually(() => expect(book()).toBeDefined());
+    expect(updates.length).toBeGreaterThan(500);
+    for (const { bids, asks } of updates) venue.sendBook(bids, asks);
+    await eventually(() => expect(book()).toEqual(bookAfter([snapshot, ...updates])));
     expect(log).toEqual([]);
   });
 });

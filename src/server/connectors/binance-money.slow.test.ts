@@ -120,16 +120,14 @@ test("fees in three assets on one fill all count, also after a restart", async (
     return { ...trade, fees: [{ currency: "USDT", cost: 0.000002 }, trade.fee, { currency: "BTC", cost: 0.00001 }] };
   });
   for (const side of ["BUY", "SELL"])
-    await rig.exchange
-      .account(side)
-      .call("POST /api/v3/order", {
-        symbol: "BTCUSDT",
-        side,
-        type: "LIMIT",
-        timeInForce: "GTC",
-        quantity: 1,
-        price: 60_000,
-      });
+    await rig.exchange.account(side).call("POST /api/v3/order", {
+      symbol: "BTCUSDT",
+      side,
+      type: "LIMIT",
+      timeInForce: "GTC",
+      quantity: 1,
+      price: 60_000,
+    });
   await rig.start();
   rig.wanted.push({ side: "buy", priceTicks: 301_000, qtyLots: 100 });
   await eventually(() => expect(rig.feeUnits).toEqual([2 + 30_100 + 600_000]));

@@ -1,3 +1,3 @@
 import { connectorContract } from "./connector.contract.ts";
 
-connectorContract({ exchange: "binance-usdm", product: "usdm" });
+connectorContract({ exchange: "binance-usdm", product: "usdm", hasDeadMan: true });

@@ -64,7 +64,7 @@ function orderCases(subject: ConnectorSubject): void {
     [[`unknown-executed ${ORDER}`]],
     [[`no-answer ${ORDER}`, "skip-ids count=2 on=user"]],
     [["skip-ids count=2 on=user"]],
-    [["duplicates count=3 on=user"]],
+    [[`duplicates count=${subject.front ? 2 : 3} on=user`]],
   ])("an order is sent once and its fill booked once under %j", async (faults) => {
     const rig = await started(subject);
     for (const fault of faults) rig.exchange.inject(fault);
@@ -88,6 +88,7 @@ function orderCases(subject: ConnectorSubject): void {
       await eventually(async () => expect(await rig.read("openOrders")).toHaveLength(1));
       if (round === 0) await rig.exchange.restart();
       else rig.exchange.inject(round === 1 ? "expire-listen-keys" : "kill-sockets");
+      rig.front?.cutSockets();
       await eventually(() => rig.read("openOrders"));
       await rig.other("SELL", "0.011", "3000.01");
       await eventually(() => expect(rig.fillLots).toHaveLength(round + 1));
@@ -110,8 +111,10 @@ function orderCases(subject: ConnectorSubject): void {
     rig.wanted.push("cancelAll");
     await eventually(() => expect(rig.desk.path.execution.orders.working).toHaveLength(0));
     expect(
-      answers.mock.results.filter((result) => result.type === "return" && result.value.body instanceof LimitError),
-    ).toHaveLength(0);
+      rig.front?.requestsOverLimit ??
+        answers.mock.results.filter((result) => result.type === "return" && result.value.body instanceof LimitError)
+          .length,
+    ).toBe(0);
   });
 }
 
@@ -119,14 +122,15 @@ function feedCases(subject: ConnectorSubject): void {
   test("the desk's book is the exchange's after every fault", async () => {
     const rig = await started(subject);
     const bids = [[299_000, lotsOf(subject, "5")]];
-    for (const faults of [
-      ["skip-ids"],
-      ["duplicates"],
+    const ofSnapshots = [
       ["kill-sockets", "late-snapshot"],
       ["stale-snapshot", "skip-ids"],
       ["429 on=depth", "skip-ids"],
-    ]) {
+    ];
+    // Other exchanges send their snapshots on the stream.
+    for (const faults of [["skip-ids"], ["duplicates"], ...(rig.front ? [["kill-sockets"]] : ofSnapshots)]) {
       for (const fault of faults) rig.exchange.inject(fault);
+      if (faults.includes("kill-sockets")) rig.front?.cutSockets();
       // The second change reveals the loss of the first.
       for (let change = 0; change < 2; change++) {
         await rig.other("BUY", "1", String(2990 + bids.length));
@@ -149,7 +153,7 @@ function accountCases(subject: ConnectorSubject): void {
     const rig = await started(subject);
     await rig.stop();
     rig.useKeys({ apiKey: rig.exchange.account().apiKey, secret: "wrong" });
-    await expect(rig.start()).rejects.toThrow(/signature/i);
+    await expect(rig.start()).rejects.toThrow(/sign/i);
     rig.useKeys(rig.exchange.account("default", { permission: "withdraw" }));
     await expect(rig.start()).rejects.toThrow("the key may withdraw");
     rig.useKeys(rig.exchange.account("other"));
@@ -180,9 +184,9 @@ function accountCases(subject: ConnectorSubject): void {
     const answers = vi.spyOn(Gateway.prototype, "answer");
     onTestFinished(() => answers.mockRestore());
     const rig = await started(subject);
-    expect(answers.mock.calls.some(([{ values }]) => values["countdownTime"] === "60000")).toBe(
-      subject.product === "usdm",
-    );
+    expect(
+      rig.front?.isDeadManArmed ?? answers.mock.calls.some(([{ values }]) => values["countdownTime"] === "60000"),
+    ).toBe(subject.hasDeadMan === true);
     rig.wanted.push(bid(subject, 300_000));
     await eventually(async () => expect(await rig.read("openOrders")).toHaveLength(1));
     rig.wanted.push(bid(subject, 300_001));

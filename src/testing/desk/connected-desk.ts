@@ -12,6 +12,7 @@ import { DeskProcess } from "../../server/desk/desk-process.ts";
 import { haltOfEverything, KillLatch } from "../../server/desk/kill-latch.ts";
 import { LatchKeeper } from "../../server/desk/latch-keeper.ts";
 import type { Desk } from "../../trading/desk.ts";
+import type { ExchangeKeys } from "../../venues/connector.ts";
 import { parseScenario } from "../../world/scenario/parse.ts";
 import type { Body, TestAccount, TestExchangeOptions } from "../test-exchange.ts";
 import { TestExchange } from "../test-exchange.ts";
@@ -21,6 +22,19 @@ export interface ConnectorSubject {
   /** The venue's `exchange`. */
   readonly exchange: string;
   readonly product: "spot" | "usdm";
+  readonly hasDeadMan?: boolean;
+  /** For a connector that does not speak Binance's protocol. */
+  readonly front?: (exchange: TestExchange) => Promise<Front>;
+}
+
+/** A server that translates between another exchange's protocol and `tradeswarm exchange`. */
+export interface Front {
+  readonly isDeadManArmed: boolean;
+  readonly requestsOverLimit: number;
+  /** Points a scenario at the front. */
+  adapt(scenario: string): string;
+  keysFor(account: Pick<TestAccount, "apiKey" | "secret">): ExchangeKeys;
+  cutSockets(): void;
 }
 
 export const PRODUCTS = {
@@ -148,6 +162,7 @@ export class LiveDesk {
 /** A desk at an exchange where only one other account trades. */
 export class ConnectedDesk extends LiveDesk {
   readonly exchange: TestExchange;
+  front: Front | undefined;
   readonly #api: string;
 
   private constructor(subject: ConnectorSubject, exchange: TestExchange) {
@@ -159,6 +174,8 @@ export class ConnectedDesk extends LiveDesk {
   /** Opens the exchange with a market of 2990 to 3010. Everything ends with the test. */
   static async open(subject: ConnectorSubject, options: TestExchangeOptions = {}): Promise<ConnectedDesk> {
     const rig = new ConnectedDesk(subject, await TestExchange.start({ market: "empty", limits: 20, ...options }));
+    rig.front = await subject.front?.(rig.exchange);
+    rig.scenario = rig.front?.adapt(rig.scenario) ?? rig.scenario;
     onTestFinished(async ({ task }) => {
       if (task.result?.state === "fail") process.stderr.write(`${[...rig.log, ...rig.statuses].join("\n")}\n`);
       await rig.stop();
@@ -173,8 +190,10 @@ export class ConnectedDesk extends LiveDesk {
   }
 
   useKeys({ apiKey, secret }: Pick<TestAccount, "apiKey" | "secret">): void {
-    vi.stubEnv("LOCAL_API_KEY", apiKey);
-    vi.stubEnv("LOCAL_API_SECRET", secret);
+    const keys = this.front?.keysFor({ apiKey, secret }) ?? { key: apiKey, secret };
+    vi.stubEnv("LOCAL_API_KEY", keys.key);
+    vi.stubEnv("LOCAL_API_SECRET", keys.secret);
+    vi.stubEnv("LOCAL_API_PASSPHRASE", keys.passphrase);
   }
 
   async other(side: "BUY" | "SELL", quantity: string, price: string): Promise<void> {

@@ -1,0 +1,5 @@
+import { connectorContract } from "../../src/server/connectors/connector.contract.ts";
+import { behindFront } from "./exchange-front.ts";
+
+connectorContract(behindFront("bybit"));
+connectorContract(behindFront("bybit-perp"));

@@ -1,0 +1,12 @@
+import { afterAll, beforeAll } from "vitest";
+import { connectorContract } from "../../src/server/connectors/connector.contract.ts";
+import { KRAKEN } from "../../src/venues/ccxt/dialects/kraken.ts";
+import { behindFront } from "./exchange-front.ts";
+
+// Kraken allows a read every three seconds, at which each case would take minutes. Orders keep their limit.
+beforeAll(
+  () => void Reflect.set(KRAKEN, "costMs", (bucket: string, ms: number) => (bucket === "AddOrder" ? ms : ms / 100)),
+);
+afterAll(() => void Reflect.deleteProperty(KRAKEN, "costMs"));
+
+connectorContract(behindFront("kraken"));
