@@ -1,3 +1,4 @@
+import { Buffer } from "node:buffer";
 import { truncateSync } from "node:fs";
 import { setImmediate } from "node:timers/promises";
 import type { AgentStop } from "../agents/guard/isolation.ts";

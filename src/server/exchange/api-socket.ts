@@ -1,4 +1,5 @@
 import { ApiError, attempt, refuse } from "../../venues/broker/api-error.ts";
+import { jsonOf } from "../../venues/broker/json-text.ts";
 import type { Values } from "../../venues/broker/params.ts";
 import { isObject } from "../../agents/guard/shape.ts";
 import { Params, parseJson, valuesOf } from "../../venues/broker/params.ts";
@@ -166,7 +167,7 @@ export class ApiSocket {
 }
 
 function outcomeOf(body: object): string {
-  if (!(body instanceof ApiError)) return `"status":200,"result":${JSON.stringify(body)}`;
+  if (!(body instanceof ApiError)) return `"status":200,"result":${jsonOf(body)}`;
   const error =
     body instanceof LimitError
       ? { ...body.toJSON(), data: { serverTime: Date.now(), retryAfter: body.untilMs } }

@@ -32,7 +32,7 @@ export function readMessages(socket: Duplex, webSocket: WebSocket, reader: Messa
   const onData = (chunk: Buffer): void => {
     const bytes = partial === undefined ? chunk : Buffer.concat([partial, chunk]);
     let at = 0;
-    while (at + 4 <= bytes.length) {
+    while (at + 2 <= bytes.length) {
       const kind = bytes[at];
       const code = bytes[at + 1] ^ MASKED;
       const length = code === LONG ? (bytes[at + 2] << 8) | bytes[at + 3] : code;

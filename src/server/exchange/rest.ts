@@ -1,5 +1,6 @@
 import type { IncomingMessage, ServerResponse } from "node:http";
 import { ApiError, attempt, refuse } from "../../venues/broker/api-error.ts";
+import { jsonOf } from "../../venues/broker/json-text.ts";
 import type { Values } from "../../venues/broker/params.ts";
 import { peerOf } from "./callers.ts";
 import { Download } from "./downloads.ts";
@@ -56,7 +57,7 @@ function wantedUnit({ url, headers }: IncomingMessage): TimeUnit | ApiError {
 }
 
 export function writeReply(response: ServerResponse, { body, meters }: Reply): void {
-  const [json, unit] = [body instanceof Download ? body.csv : JSON.stringify(body), wantedUnit(response.req)];
+  const [json, unit] = [body instanceof Download ? body.csv : jsonOf(body), wantedUnit(response.req)];
   const text = unit instanceof ApiError ? json : unit(json);
   const type = body instanceof Download ? "text/csv;charset=UTF-8" : "application/json;charset=UTF-8";
   const headers = ["content-type", type, "content-length", String(Buffer.byteLength(text))];

@@ -1,3 +1,4 @@
+import { performance } from "node:perf_hooks";
 import { assert } from "../../core/assert.ts";
 import type { Nanos } from "../../core/units.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";

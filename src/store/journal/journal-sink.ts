@@ -60,13 +60,16 @@ export class FileSink implements JournalSink {
   }
 
   write(bytes: Uint8Array): void {
-    attempt(this.name, "write", () => {
-      writeFully(bytes, this.#position, (all, offset, position) =>
-        writeSync(this.#fd, all, offset, all.length - offset, position),
-      );
-    });
+    try {
+      writeFully(bytes, this.#position, this.#writeSome);
+    } catch (cause) {
+      throw unusable(this.name, "write", cause);
+    }
     this.#position += bytes.length;
   }
+
+  readonly #writeSome: WriteSome = (bytes, offset, position) =>
+    writeSync(this.#fd, bytes, offset, bytes.length - offset, position);
 
   sync(): void {
     attempt(this.name, "bring it to the disk", () => {
@@ -83,10 +86,10 @@ function attempt<T>(path: string, what: string, action: () => T): T {
   try {
     return action();
   } catch (cause) {
-    throw new JournalUnusable(
-      path,
-      `can not ${what}: ${cause instanceof Error ? cause.message : String(cause)}`,
-      cause,
-    );
+    throw unusable(path, what, cause);
   }
+}
+
+function unusable(path: string, what: string, cause: unknown): JournalUnusable {
+  return new JournalUnusable(path, `can not ${what}: ${cause instanceof Error ? cause.message : String(cause)}`, cause);
 }

@@ -18,7 +18,7 @@ export function amountOf(text: string): Amount {
 }
 
 /** Most amounts fit into a number, which is much faster to read than a bigint. @returns NaN for the others */
-function shortAmountOf(text: string): number {
+export function shortAmountOf(text: string): number {
   let units = text === "" ? NaN : 0;
   let decimals = 0;
   for (let at = 0; at < text.length; at++) {

@@ -1,5 +1,5 @@
 import type { Amount } from "./amount.ts";
-import { amountOf } from "./amount.ts";
+import { amountOf, shortAmountOf } from "./amount.ts";
 import { refuse } from "./api-error.ts";
 import { isObject } from "../../agents/guard/shape.ts";
 
@@ -58,18 +58,26 @@ export class Params {
   }
 
   amount(name: string): Amount | undefined {
-    const text = this.matching(name, DECIMAL);
+    const text = this.text(name);
     if (text === undefined) return undefined;
-    if (text.length > 10 && TOO_PRECISE.test(text))
-      refuse(-1111, `Parameter '${this.#nameOf(name)}' has too much precision.`);
+    const short = text.length <= 20 ? shortAmountOf(text) : NaN;
+    if (short <= Number.MAX_SAFE_INTEGER) return BigInt(short);
+    this.matching(name, DECIMAL);
+    if (TOO_PRECISE.test(text)) refuse(-1111, `Parameter '${this.#nameOf(name)}' has too much precision.`);
     return amountOf(text);
   }
 
   integer(name: string): number | undefined {
-    const text = this.matching(name, INTEGER);
+    const text = this.text(name);
     if (text === undefined) return undefined;
-    if (!Number.isSafeInteger(Number(text))) refuse(-1108, `Parameter '${this.#nameOf(name)}' overflowed.`);
-    return Number(text);
+    let value = text.length <= 20 ? 0 : NaN;
+    for (let at = 0; at < text.length; at++) {
+      const digit = text.charCodeAt(at) - 48;
+      value = digit >= 0 && digit <= 9 ? 10 * value + digit : NaN;
+    }
+    if (value <= Number.MAX_SAFE_INTEGER) return value;
+    this.matching(name, INTEGER);
+    refuse(-1108, `Parameter '${this.#nameOf(name)}' overflowed.`);
   }
 
   /** A time in milliseconds, which may have been sent in microseconds. */

@@ -1,5 +1,6 @@
 import { amountText, ZERO_TEXT } from "../amount.ts";
 import type { ClientFill } from "../client-order.ts";
+import { JsonText } from "../json-text.ts";
 import type { Peg } from "./peg.ts";
 import type { OrderList, SpotOrder } from "./spot-account.ts";
 
@@ -54,8 +55,11 @@ export function orderResult(order: SpotOrder): Payload {
 }
 
 /** The `FULL` response, for an order that has just been placed. */
-export function orderFull(order: SpotOrder): Payload {
+export function orderFull(order: SpotOrder): object {
   const { market } = order;
+  const matches = order.account.in(market).preventedMatches;
+  const hasPrevented = matches.at(-1)?.orderIds[0] === order.id;
+  if (!hasPrevented && isPlainAndResting(order)) return plainAndResting(order);
   const result = orderResult(order);
   result["fills"] = fillsOf(order).map(({ ticks, lots, fee, feeAsset, id }) => ({
     price: market.priceText(ticks),
@@ -64,12 +68,28 @@ export function orderFull(order: SpotOrder): Payload {
     commissionAsset: feeAsset,
     tradeId: id,
   }));
-  const matches = order.account.in(market).preventedMatches;
-  if (matches.at(-1)?.orderIds[0] === order.id)
+  if (hasPrevented)
     result["preventedMatches"] = matches
       .slice(matches.findLastIndex(({ orderIds }) => orderIds[0] !== order.id) + 1)
       .map(({ body }) => body);
   return result;
+}
+
+function isPlainAndResting({ status, type, icebergLots, list, peg, strategyId, strategyType }: SpotOrder): boolean {
+  return (
+    status === "NEW" &&
+    type === "LIMIT" &&
+    icebergLots === 0 &&
+    (list ?? peg ?? strategyId ?? strategyType) === undefined
+  );
+}
+
+/** The most frequent response, written out for speed. Symbols and client ids have no character to escape. */
+function plainAndResting(order: SpotOrder): JsonText {
+  const { market, id, clientId, updateTime, ticks, lots, timeInForce, side, workingTime, prevention } = order;
+  return new JsonText(
+    `{"symbol":"${market.symbol}","orderId":${id},"orderListId":-1,"clientOrderId":"${clientId}","transactTime":${updateTime},"price":"${market.priceText(ticks)}","origQty":"${market.qtyText(lots)}","executedQty":"0.00000000","origQuoteOrderQty":"0.00000000","cummulativeQuoteQty":"0.00000000","status":"NEW","timeInForce":"${timeInForce}","type":"LIMIT","side":"${side}","workingTime":${workingTime},"selfTradePreventionMode":"${prevention}","fills":[]}`,
+  );
 }
 
 export function fillsOf(order: SpotOrder): ClientFill<SpotOrder>[] {
