@@ -74,7 +74,7 @@ function basis({ price, index }: Positioning, { symbol }: BrokerMarket): object 
     indexPrice: amountText(index),
     futuresPrice: amountText(price),
     basis: amountText(price - index),
-    basisRate: amountText(over(price - index, index), 4),
+    basisRate: amountText(over(price - index, index), 4).replace("-0.0000", "0.0000"),
     annualizedBasisRate: "",
   };
 }
