@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Algorithm } from "../../model/parent-plan.ts";
-import { slicesOf, targetOf } from "./plan.ts";
+import { isWorkable, slicesOf, targetOf } from "./plan.ts";
 
 const durationNs = 1e9;
 
@@ -68,4 +68,9 @@ test("every schedule rises, ends with the order and gives nothing twice", () => 
       expect(targets).toEqual(targets.toSorted((a, b) => a - b));
     }),
   );
+});
+
+test("volumes whose product with the lots would overflow are not workable", () => {
+  expect(isWorkable({ kind: "vwap", durationNs: 1_000, volumes: [1e24, 3] })).toBe(true);
+  expect(isWorkable({ kind: "vwap", durationNs: 1_000, volumes: [1e300, 3] })).toBe(false);
 });

@@ -18,7 +18,7 @@ export function isWorkable(algorithm: Algorithm): boolean {
   switch (algorithm.kind) {
     case "vwap": {
       const sum = algorithm.volumes.reduce((total, volume) => total + (volume >= 0 ? volume : Number.NaN), 0);
-      return sum > 0 && sum < Infinity;
+      return sum > 0 && sum <= VOLUME_MAX;
     }
     case "pov":
       return algorithm.share > 0 && algorithm.share <= 1;
@@ -31,6 +31,8 @@ export function isWorkable(algorithm: Algorithm): boolean {
   }
 }
 
+/** Far above any volume in any unit, and far below where its product with an order's lots overflows. */
+const VOLUME_MAX = 1e100;
 /** Beyond it all is traded in the first slice, and a hyperbolic sine overflows. */
 const URGENCY_MAX = 100;
 
