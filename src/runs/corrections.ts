@@ -117,6 +117,11 @@ export const CORRECTIONS: readonly Correction[] = [
     applies: ({ world }) => hasUsed(world, "reduceOnly"),
   },
   {
+    name: "displaced-parts",
+    rule: "a large order pauses after a part that was canceled before it left the desk",
+    applies: ({ world }) => hasUsed(world, "reduceOnly"),
+  },
+  {
     name: "exits",
     rule: "neither a wide spread nor the desk's own orders hold up a stop or a flatten",
     applies: ({ world }) => world.desks.some(({ path }) => path.exits.attempts > 0) || hasDenied(world, "flattening"),

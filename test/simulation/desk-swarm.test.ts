@@ -9,6 +9,7 @@ import { rowsOf } from "../../src/desk/risk/scope.ts";
 import { Side } from "../../src/model/side.ts";
 import { deskWorld } from "../../src/testing/desk/desk-world.ts";
 import { quote, scripted } from "../../src/testing/desk/scripted-agent.ts";
+import { extent } from "../../src/testing/extent.ts";
 import { VENUE } from "../../src/testing/scenario-text.ts";
 import { compareBooks } from "../../src/world/audit/compare-books.ts";
 
@@ -40,7 +41,8 @@ function order(random: RandomStream): NewOrder | SizedOrder {
   const { priceTicks: _price, ...unpriced } = plain;
   const durationNs = number(1, 10) * NS_PER_SECOND;
   const slices = number(1, 20);
-  switch (random.integer(0, 9)) {
+  const timeInForce = pick(random, ["GTC", "IOC", "FOK", "DAY"] as const);
+  switch (random.integer(0, 17)) {
     case 0:
       return { ...unpriced, orderType: "market", timeInForce: "IOC" };
     case 1:
@@ -61,8 +63,52 @@ function order(random: RandomStream): NewOrder | SizedOrder {
       const { side: way, priceTicks } = plain;
       return { side: way, priceTicks, size: { kind: "fixedFraction", fraction: number(0, 1) }, exits };
     }
+    case 9:
+      return { ...plain, algorithm: { kind: "pov", durationNs, slices, share: number(1, 10) / 10 }, timeInForce };
+    case 10:
+      return {
+        ...unpriced,
+        orderType: "market",
+        algorithm: { kind: "shortfall", durationNs, slices, urgency: number(0, 5) },
+      };
+    case 11:
+      return { ...plain, orderType: "stopLimit", triggerTicks: price(), timeInForce, exits };
+    case 12:
+      return { ...plain, postOnly: pick(random, ["reject", "slide"] as const), displayLots: number(1, 9) };
+    case 13:
+      return {
+        ...plain,
+        timeInForce: "GTD",
+        expireTimeNs: number(1, SECONDS) * NS_PER_SECOND,
+        hidden: random.chance(0.5),
+      };
+    case 14: {
+      const size = {
+        kind: "kelly",
+        winProbability: number(5, 9) / 10,
+        payoff: number(1, 3),
+        fractionMax: number(1, 9) / 1000,
+      } as const;
+      return {
+        side,
+        orderType: "market",
+        size: random.chance(0.5) ? size : { kind: "volatilityTarget", dailyVolatility: number(1, 9) / 1000 },
+      };
+    }
+    case 15:
+      return { ...plain, reduceOnly: true, timeInForce };
+    case 16:
+      return { ...plain, timeInForce };
     default:
       return plain;
+  }
+}
+
+/** An agent may use its objects again once it has handed them over. */
+function scribbleOn(terms: object): void {
+  for (const [key, value] of Object.entries<unknown>({ ...terms })) {
+    if (typeof value === "object" && value !== null) scribbleOn(value);
+    else Reflect.set(terms, key, Number.NaN);
   }
 }
 
@@ -76,7 +122,11 @@ const gremlin: AgentFactory = ({ markets }) => {
     else if (number <= 4) agent.cancel(market, known);
     else if (number <= 7)
       agent.replace(market, known, { priceTicks: random.integer(99_900, 100_100), qtyLots: random.integer(-5, 99) });
-    else last = agent.submit(market, order(random));
+    else {
+      const terms = order(random);
+      last = agent.submit(market, terms);
+      scribbleOn(terms);
+    }
   };
   return {
     onStart: (agent) => void agent.setTimer(1.5 * NS_PER_SECOND),
@@ -103,7 +153,9 @@ const VENUES = [VENUE, VENUE.replace("XSIM", "YSIM")];
 const NETWORK =
   "{ kind: routed, topology: { kind: mesh, places: [one, two, office] }, link: { delay: 2ms, loss: { kind: bernoulli, probability: 0.02 } }, transport: { orders: datagram }, at: { XSIM: one, YSIM: two, alpha: office, maker: one }, faults: [{ kind: crash, at: 15s, for: 10s, who: [XSIM] }] }";
 
-test("whatever a swarm of agents gone wrong wants, no limit is passed at any event, and the books are the venues'", () => {
+const SEEDS = Array.from({ length: extent({ suite: 3, soak: 200 }) }, (_, number) => number + 1);
+
+test.each(SEEDS)("whatever a swarm gone wrong wants, no limit is passed and the books are the venues' (%i)", (seed) => {
   const names = Array.from({ length: AGENTS }, (_, number) => `gremlin${number}`);
   const agentLimits = names.map(
     (name) => `{ scope: agent, of: ${name}-1, limit: positionLotsMax, value: ${AGENT_LOTS} }`,
@@ -127,7 +179,8 @@ test("whatever a swarm of agents gone wrong wants, no limit is passed at any eve
       maker: scripted(moving),
       other: ({ markets, ...setup }) => scripted(moving)({ ...setup, markets, market: markets[1] }),
     },
-    desk: `limits: [${limits.join(", ")}], reconcileEvery: 2s, kill: [{ at: ${SECONDS}s, grade: halt }]`,
+    desk: `limits: [${limits.join(", ")}], ${seed % 2 === 0 ? "netting: { window: 5ms }, " : ""}reconcileEvery: 2s, kill: [{ at: ${SECONDS}s, grade: halt }]`,
+    seed,
     venues: VENUES,
     network: NETWORK,
     rest: "expect: [{ value: desks.alpha.audit.breaches, is: 0 }]\n",
@@ -164,7 +217,16 @@ test("whatever a swarm of agents gone wrong wants, no limit is passed at any eve
   };
   const watcher: DeskObserver = { onDecided: look, onFill: look, onFinal: look, onAccepted: look, onValued };
   desk.observers.add(watcher);
+  // Whoever sent such an order would wait for its end for ever.
+  const endedUnannounced: number[] = [];
+  desk.observers.add({
+    onDecided: (_intent, outcome) => {
+      if (outcome.kind === "placed" && outcome.order.closedNs < Infinity)
+        endedUnannounced.push(outcome.order.plan.number);
+    },
+  });
   world.kernel.run((SECONDS + 100) * NS_PER_SECOND);
+  expect(endedUnannounced).toEqual([]);
   expect(worst.agent).toBeLessThanOrEqual(AGENT_LOTS);
   expect(worst.desk).toBeLessThanOrEqual(DESK_LOTS);
   expect(worst.beyondFor).toBeLessThanOrEqual(1);

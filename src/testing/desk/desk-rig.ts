@@ -217,7 +217,7 @@ export class DeskRig {
       onFill: (fill, order, { kind }) => {
         if (order !== undefined && kind === "booked") parents.onFill(order.plan, fill);
       },
-      onFinal: ({ plan }) => parents.onChildDone(plan),
+      onFinal: (order) => parents.onChildDone(order),
     });
     for (const stage of [path.memory, contingent, parents, limits, kill]) memory.add(stage);
     return { path: Object.assign(path, { roster: desk.roster }), kill, limits, contingent, parents, memory, journal };

@@ -110,8 +110,8 @@ export class LargeOrders implements DeskObserver {
     this.#reports.fill(fill, { agent, orderId: this.#agentOrders.agentOrderOf(number)?.orderId ?? 0, leavesLots });
   }
 
-  onFinal({ plan }: OrderRecord): void {
-    this.#with(plan.parent ?? 0).onChildDone(plan);
+  onFinal(order: OrderRecord): void {
+    this.#with(order.plan.parent ?? 0).onChildDone(order);
   }
 
   /** Cancels a strategy's parent orders when it is switched. */

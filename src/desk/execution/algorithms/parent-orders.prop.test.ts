@@ -109,7 +109,7 @@ class Market {
 
   #end(order: number): void {
     if (!this.#working.delete(order)) return;
-    this.parents.onChildDone({ number: order, parent: PARENT });
+    this.parents.onChildDone({ plan: { number: order, parent: PARENT }, isUnwanted: false, sentNs: 0 });
   }
 
   #delay(): number {

@@ -1,10 +1,10 @@
 import { assert } from "../../../core/assert.ts";
 import type { Lots, Nanos } from "../../../core/units.ts";
-import { NS_PER_SECOND } from "../../../core/units.ts";
+import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../../core/units.ts";
 import type { DeskEntry } from "../../model/entries/desk-entry.ts";
 import type { DurableStage } from "../../model/durable-stage.ts";
 import type { VenueFill } from "../../model/venue-fill.ts";
-import type { OrderPlan } from "../../model/order-record.ts";
+import type { OrderPlan, OrderRecord } from "../../model/order-record.ts";
 import type { Orders } from "../orders.ts";
 import type { ParentEntry } from "../../model/entries/parent-entry.ts";
 import type { Child, MarketView } from "./parent-order.ts";
@@ -20,6 +20,8 @@ const RETRIES_A_SLICE = 4;
 const RETRY_NS_MAX: Nanos = 10 * NS_PER_SECOND;
 /** The time that a restarted desk allows for market data before it resumes parents without a working part. */
 const RESUMED_NS: Nanos = NS_PER_SECOND;
+/** The pause after a part that was canceled before it left. */
+const DISPLACED_NS: Nanos = 100 * NS_PER_MILLISECOND;
 /** How often a sweep looks for offers: prices that it sees may be gone when it comes, again and again. */
 export const SWEEPS_MAX = 100;
 
@@ -31,6 +33,10 @@ export interface Part {
 
 /** Which order of the desk something has happened to, and of which large order it is a part. */
 export type ChildOrder = Pick<OrderPlan, "number" | "parent">;
+
+export interface EndedChild extends Pick<OrderRecord, "isUnwanted" | "sentNs"> {
+  readonly plan: ChildOrder;
+}
 
 export interface ParentOrdersHost {
   /** The desk's orders, among them the parts. */
@@ -122,10 +128,19 @@ export class ParentOrders implements DurableStage {
     if (leavesLots !== undefined) worked.parts.set(order, Math.max(0, leavesLots - qtyLots));
   }
 
-  onChildDone({ number: order, parent: number = 0 }: ChildOrder): void {
+  onChildDone({ plan: { number: order, parent: number = 0 }, isUnwanted, sentNs }: EndedChild): void {
     const worked = this.#worked.get(number);
     // A part from an earlier epoch may finish before this epoch is active.
     if (worked?.parts.delete(order) !== true) return;
+    // An unsent part ends in the middle of the order that displaces it, and a successor would displace that in turn.
+    const isDisplaced = isUnwanted && sentNs === undefined && !worked.isUnwanted;
+    if (isDisplaced) this.#host.after(DISPLACED_NS, () => this.#goOn(number));
+    else this.#goOn(number);
+  }
+
+  #goOn(number: number): void {
+    const worked = this.#worked.get(number);
+    if (worked === undefined) return;
     const isAlone = [...worked.parts.keys()].every((other) => this.#host.isInDoubt(other));
     if (isAlone) this.#step(number);
     // Others of the same part are under way still. A sweep goes on beside them, the rest waits for its slice.
