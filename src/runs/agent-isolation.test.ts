@@ -85,6 +85,7 @@ describe.each(["without a desk", "on a desk"] as const)("a bad argument %s", (pl
     ],
     ['did you mean "trades"?', (agent, market) => agent.subscribe(market, { depth: "trade" as never })],
     ['did you mean "latencyNs"?', (agent) => agent.ask("model", 1, { latency: 1 } as never)],
+    ["read only property 'qtyLotsMin'", (_agent, { instrument }) => Object.assign(instrument, { qtyLotsMin: 9 })],
     ["at most 256 open questions", (agent) => Array.from({ length: 257 }, () => agent.ask("model", 1))],
   ])("fails that agent alone: %s", async (reason, act) => {
     expectSetAside(await runBeside(acting(1e9, act), place), reason);

@@ -17,6 +17,7 @@ import { agentNameOf } from "./scenario/groups.ts";
 import type { GroupSpec, Scenario } from "./scenario/schema.ts";
 import type { GuardOptions } from "../agents/guard/agent-guard.ts";
 import { AgentGuard } from "../agents/guard/agent-guard.ts";
+import { makeReadOnly } from "../agents/guard/read-only.ts";
 import { historyOf } from "./scenario/history-of.ts";
 
 /** A group of a scenario, whose agents were made and are not in a run yet. */
@@ -110,6 +111,7 @@ export class AgentMaker {
     const { markets, isolation, onSetAside, onSlow, isUnguarded } = this.#options;
     const own = this.#scenario.agents.find((group) => group === spec);
     if (own === undefined || isUnguarded === true) return undefined;
+    for (const market of markets) makeReadOnly(market);
     const desk = this.#scenario.desks.find(({ name }) => name === own.desk);
     const isSupervised = this.#options.isSupervised ?? desk?.supervise !== undefined;
     const { timeout: timeoutNs, callsPerSecondMax } = own;

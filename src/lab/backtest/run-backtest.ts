@@ -1,5 +1,6 @@
 import { createAgent } from "../../agents/create-agent.ts";
 import { AgentGuard } from "../../agents/guard/agent-guard.ts";
+import { makeReadOnly } from "../../agents/guard/read-only.ts";
 import { messageOf } from "../../agents/guard/isolation.ts";
 import type { AgentFactory, AgentHandlers, AgentSetup } from "../../agents/port.ts";
 import { UserError } from "../../core/errors.ts";
@@ -257,6 +258,7 @@ function guardedAgent(
 ): AgentHandlers {
   const { name, market } = own;
   const { timeoutMs } = options;
+  makeReadOnly(market);
   const guard = new AgentGuard(name, {
     stoppedPeers: new Set(),
     markets: [market],
