@@ -55,7 +55,7 @@ const HANDLERS: { readonly [Name in HandlerName]-?: HandlerDoc<Name> } = {
   },
   onFill: {
     event: "fill",
-    when: "One of the agent's orders has traded.",
+    when: "One of the agent's orders has traded. A desk that flattens the position sends no fill: `agent.position` shows it.",
     fields: {
       orderId: "The id that `submit` returned.",
       side: "`buy` or `sell`.",

@@ -127,6 +127,11 @@ export const CORRECTIONS: readonly Correction[] = [
     applies: ({ world }) => world.desks.some(({ path }) => path.exits.attempts > 0) || hasDenied(world, "flattening"),
   },
   {
+    name: "competing-stops",
+    rule: "neither a resting stop-limit nor a renewed order holds up a stop or a flatten",
+    applies: ({ world }) => hasUsed(world, "stop"),
+  },
+  {
     name: "exact-amounts",
     rule: "sizes and limits lose no lot to binary fractions",
     applies: ({ world }) =>

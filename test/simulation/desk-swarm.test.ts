@@ -1,13 +1,13 @@
 import { expect, test } from "vitest";
 
-import type { Agent, AgentFactory, Exits, Market, NewOrder, SizedOrder } from "../../src/api/agents.ts";
-import type { RandomStream } from "../../src/core/random.ts";
-import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../src/core/units.ts";
+import { NS_PER_SECOND } from "../../src/core/units.ts";
 import type { DeskObserver } from "../../src/desk/model/desk-observer.ts";
 import type { OrderRecord } from "../../src/desk/model/order-record.ts";
 import { rowsOf } from "../../src/desk/risk/scope.ts";
 import { Side } from "../../src/model/side.ts";
+import type { DeskWorldOptions } from "../../src/testing/desk/desk-world.ts";
 import { deskWorld } from "../../src/testing/desk/desk-world.ts";
+import { gremlin } from "../../src/testing/desk/gremlin.ts";
 import { quote, scripted } from "../../src/testing/desk/scripted-agent.ts";
 import { extent } from "../../src/testing/extent.ts";
 import { VENUE } from "../../src/testing/scenario-text.ts";
@@ -21,123 +21,6 @@ const DESK_LOTS = 150;
 /** From that time on no more than so many. */
 const LOWERED = { atNs: 28 * NS_PER_SECOND, lots: 80 };
 
-/** Anything that a program gone wrong may come up with, beside what makes sense. */
-const WEIRD = [Number.NaN, Infinity, -Infinity, -1, 0, 0.5, 2 ** 31, 2 ** 53, 1e300];
-
-function pick<Item>(random: RandomStream, items: readonly Item[]): Item {
-  return items[random.integer(0, items.length - 1)];
-}
-
-function order(random: RandomStream): NewOrder | SizedOrder {
-  const number = (low: number, high: number): number =>
-    random.chance(0.05) ? pick(random, WEIRD) : random.integer(low, high);
-  const price = (): number => number(99_900, 100_100);
-  const side = pick(random, ["buy", "sell"] as const);
-  const exits: Exits = {
-    ...(random.chance(0.5) ? { stopTicks: price() } : { trailTicks: number(1, 100) }),
-    ...(random.chance(0.5) ? { profitTicks: price() } : {}),
-  };
-  const plain = { side, qtyLots: number(1, 100), priceTicks: price(), reduceOnly: random.chance(0.1) } as const;
-  const { priceTicks: _price, ...unpriced } = plain;
-  const durationNs = number(1, 10) * NS_PER_SECOND;
-  const slices = number(1, 20);
-  const timeInForce = pick(random, ["GTC", "IOC", "FOK", "DAY"] as const);
-  switch (random.integer(0, 17)) {
-    case 0:
-      return { ...unpriced, orderType: "market", timeInForce: "IOC" };
-    case 1:
-      return { ...plain, exits };
-    case 2:
-      return { ...unpriced, orderType: "stop", triggerTicks: price(), trailTicks: number(1, 50) };
-    case 3:
-      return { ...plain, oco: { side: pick(random, ["buy", "sell"] as const), triggerTicks: price() } };
-    case 4:
-      return { ...plain, algorithm: { kind: "twap", durationNs, slices }, exits };
-    case 5:
-      return { ...plain, algorithm: { kind: "iceberg", durationNs, slices, displayLots: number(1, 9) }, route: "best" };
-    case 6:
-      return { ...plain, algorithm: { kind: "vwap", durationNs, volumes: [number(0, 3), number(0, 3)] } };
-    case 7:
-      return { ...plain, route: "best", timeInForce: pick(random, ["GTC", "IOC"] as const) };
-    case 8: {
-      const { side: way, priceTicks } = plain;
-      return { side: way, priceTicks, size: { kind: "fixedFraction", fraction: number(0, 1) }, exits };
-    }
-    case 9:
-      return { ...plain, algorithm: { kind: "pov", durationNs, slices, share: number(1, 10) / 10 }, timeInForce };
-    case 10:
-      return {
-        ...unpriced,
-        orderType: "market",
-        algorithm: { kind: "shortfall", durationNs, slices, urgency: number(0, 5) },
-      };
-    case 11:
-      return { ...plain, orderType: "stopLimit", triggerTicks: price(), timeInForce, exits };
-    case 12:
-      return { ...plain, postOnly: pick(random, ["reject", "slide"] as const), displayLots: number(1, 9) };
-    case 13:
-      return {
-        ...plain,
-        timeInForce: "GTD",
-        expireTimeNs: number(1, SECONDS) * NS_PER_SECOND,
-        hidden: random.chance(0.5),
-      };
-    case 14: {
-      const size = {
-        kind: "kelly",
-        winProbability: number(5, 9) / 10,
-        payoff: number(1, 3),
-        fractionMax: number(1, 9) / 1000,
-      } as const;
-      return {
-        side,
-        orderType: "market",
-        size: random.chance(0.5) ? size : { kind: "volatilityTarget", dailyVolatility: number(1, 9) / 1000 },
-      };
-    }
-    case 15:
-      return { ...plain, reduceOnly: true, timeInForce };
-    case 16:
-      return { ...plain, timeInForce };
-    default:
-      return plain;
-  }
-}
-
-/** An agent may use its objects again once it has handed them over. */
-function scribbleOn(terms: object): void {
-  for (const [key, value] of Object.entries<unknown>({ ...terms })) {
-    if (typeof value === "object" && value !== null) scribbleOn(value);
-    else Reflect.set(terms, key, Number.NaN);
-  }
-}
-
-/** Ten times a second does whatever comes to its mind. */
-const gremlin: AgentFactory = ({ markets }) => {
-  let last = 0;
-  const act = (agent: Agent, market: Market, random: RandomStream): void => {
-    const known = random.integer(1, last + 1);
-    const number = random.integer(0, 19);
-    if (number === 0) agent.cancelAll(market);
-    else if (number <= 4) agent.cancel(market, known);
-    else if (number <= 7)
-      agent.replace(market, known, { priceTicks: random.integer(99_900, 100_100), qtyLots: random.integer(-5, 99) });
-    else {
-      const terms = order(random);
-      last = agent.submit(market, terms);
-      scribbleOn(terms);
-    }
-  };
-  return {
-    onStart: (agent) => void agent.setTimer(1.5 * NS_PER_SECOND),
-    onTimer: (agent) => {
-      agent.setTimer(100 * NS_PER_MILLISECOND);
-      const random = agent.random("ideas");
-      act(agent, pick(random, markets), random);
-    },
-  };
-};
-
 /** What may still be filled of orders that nobody has taken back. */
 function wantedLots(working: readonly OrderRecord[], market: number, side: Side): number {
   let lots = 0;
@@ -148,16 +31,26 @@ function wantedLots(working: readonly OrderRecord[], market: number, side: Side)
   return lots;
 }
 
-const VENUES = [VENUE, VENUE.replace("XSIM", "YSIM")];
+const NAMES = Array.from({ length: AGENTS }, (_, number) => `gremlin${number}`);
+const maker = scripted(
+  Object.fromEntries(
+    Array.from({ length: SECONDS }, (_, second) => [second + 1, quote(100_000 + 30 * ((second * 7) % 5) - 60, 60)]),
+  ),
+);
+const SWARM: DeskWorldOptions = {
+  inside: Object.fromEntries(NAMES.map((name) => [name, gremlin])),
+  outside: { maker, other: (setup) => maker({ ...setup, market: setup.markets[1] }) },
+  venues: [VENUE, VENUE.replace("XSIM", "YSIM")],
+};
 /** One packet in fifty is lost, and one venue dies for a while. */
 const NETWORK =
   "{ kind: routed, topology: { kind: mesh, places: [one, two, office] }, link: { delay: 2ms, loss: { kind: bernoulli, probability: 0.02 } }, transport: { orders: datagram }, at: { XSIM: one, YSIM: two, alpha: office, maker: one }, faults: [{ kind: crash, at: 15s, for: 10s, who: [XSIM] }] }";
 
-const SEEDS = Array.from({ length: extent({ suite: 3, soak: 200 }) }, (_, number) => number + 1);
+/** With seed 12, orders keep displacing one another before they have left. */
+const SEEDS = extent({ suite: [1, 12], soak: Array.from({ length: 200 }, (_, number) => number + 1) });
 
 test.each(SEEDS)("whatever a swarm gone wrong wants, no limit is passed and the books are the venues' (%i)", (seed) => {
-  const names = Array.from({ length: AGENTS }, (_, number) => `gremlin${number}`);
-  const agentLimits = names.map(
+  const agentLimits = NAMES.map(
     (name) => `{ scope: agent, of: ${name}-1, limit: positionLotsMax, value: ${AGENT_LOTS} }`,
   );
   const limits = [
@@ -170,18 +63,10 @@ test.each(SEEDS)("whatever a swarm gone wrong wants, no limit is passed and the 
     "{ scope: portfolio, limit: orderLotsMax, value: 50, at: 20s }",
     `{ scope: portfolio, limit: positionLotsMax, value: ${LOWERED.lots}, at: ${LOWERED.atNs / NS_PER_SECOND}s }`,
   ];
-  const moving = Object.fromEntries(
-    Array.from({ length: SECONDS }, (_, second) => [second + 1, quote(100_000 + 30 * ((second * 7) % 5) - 60, 60)]),
-  );
   const world = deskWorld({
-    inside: Object.fromEntries(names.map((name) => [name, gremlin])),
-    outside: {
-      maker: scripted(moving),
-      other: ({ markets, ...setup }) => scripted(moving)({ ...setup, markets, market: markets[1] }),
-    },
+    ...SWARM,
     desk: `limits: [${limits.join(", ")}], ${seed % 2 === 0 ? "netting: { window: 5ms }, " : ""}reconcileEvery: 2s, kill: [{ at: ${SECONDS}s, grade: halt }]`,
     seed,
-    venues: VENUES,
     network: NETWORK,
     rest: "expect: [{ value: desks.alpha.audit.breaches, is: 0 }]\n",
   });
@@ -240,4 +125,17 @@ test.each(SEEDS)("whatever a swarm gone wrong wants, no limit is passed and the 
   expect(compareBooks(desk, world)).toEqual([]);
   const reasons = new Set(desk.record.denials.flatMap((denials) => [...denials.keys()]));
   expect([...reasons]).toEqual(expect.arrayContaining(["invalidIntent", "position", "orderRate", "priceCollar"]));
+});
+
+test.each(SEEDS)("whatever such a swarm has left waiting, a flatten closes every position (%i)", (seed) => {
+  const limit = `{ scope: portfolio, limit: positionLotsMax, value: ${10 * DESK_LOTS} }`;
+  const world = deskWorld({ ...SWARM, seed, desk: `limits: [${limit}], kill: [{ at: 15s, grade: flatten }]` });
+  const [{ path }] = world.desks;
+  const held = (): number[] =>
+    path.portfolio.subAccounts.flatMap(({ positions }) => positions.map(({ lots }) => lots)).filter(Boolean);
+  world.kernel.run(15 * NS_PER_SECOND);
+  expect(held().length).toBeGreaterThan(AGENTS / 2);
+  world.kernel.run(SECONDS * NS_PER_SECOND);
+  expect(held()).toEqual([]);
+  expect(path.execution.orders.working).toEqual([]);
 });

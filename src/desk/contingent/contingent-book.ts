@@ -3,7 +3,7 @@ import type { DeskEntry } from "../model/entries/desk-entry.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
 import type { OrderPlan } from "../model/order-record.ts";
 import type { ContingentOrder } from "../model/contingent-order.ts";
-import { copyOf, isTriggered, restingLeg } from "../model/contingent-order.ts";
+import { activeLeg, copyOf, isTriggered, restingLeg } from "../model/contingent-order.ts";
 import { exitLegs } from "../model/exits.ts";
 import type { Calm, Touch } from "./leg.ts";
 import { allCalm, isCalm, isReached, narrow, trailed } from "./leg.ts";
@@ -47,11 +47,10 @@ export class ContingentBook {
     return this.#orders.get(number);
   }
 
-  /** Whether one of an agent's exits has been triggered, and has lots left to trade at the market on this side. */
-  isStopping(agent: number, market: number, side: Side): boolean {
+  /** Whether an agent has such an exit among those that are triggered, and have lots left to trade on this side. */
+  hasStop(agent: number, market: number, side: Side, isMeant: (order: ContingentOrder) => boolean): boolean {
     for (const order of this.exitsOf(agent, market)) {
-      const leg = order.legs[order.active ?? 0];
-      if (isTriggered(order) && order.lots > 0 && leg.side === side && leg.limitTicks === undefined) return true;
+      if (isTriggered(order) && order.lots > 0 && activeLeg(order).side === side && isMeant(order)) return true;
     }
     return false;
   }

@@ -10,14 +10,14 @@ import type { Intent } from "../model/intent.ts";
 import type { IntentOutcome } from "../model/intent-outcome.ts";
 import type { MarketEvent } from "../model/market-event.ts";
 import type { FillOutcome } from "../model/fill-outcome.ts";
-import { isClosing } from "../risk/trading-window.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
-import type { OrderPlan, OrderRecord } from "../model/order-record.ts";
+import type { OrderRecord } from "../model/order-record.ts";
 import { ContingentBook } from "./contingent-book.ts";
 import type { ContingentOrder, PartOf } from "../model/contingent-order.ts";
-import { copyOf, isBracket, isRetried, isTriggered } from "../model/contingent-order.ts";
+import { activeLeg, copyOf, isBracket, isRetried, isTriggered, reachOf } from "../model/contingent-order.ts";
 import type { ContingentOrdersHost } from "./contingent-host.ts";
 import type { Touch } from "./leg.ts";
+import { clearWay, mustStandBack } from "./right-of-way.ts";
 
 /** Contingent orders that a desk keeps; orders with exits are refused beyond it too. */
 export const CONTINGENT_ORDERS_MAX = 10_000;
@@ -46,7 +46,9 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   constructor(host: ContingentOrdersHost, markets: number, next?: number) {
     this.#host = host;
     this.#book = new ContingentBook(markets, next);
-    host.path.exits.isStopping = ({ agent, market, side }) => this.#book.isStopping(agent, market, side);
+    // A stop-limit needs room only until it has left.
+    const needsRoom = (stop: ContingentOrder): boolean => reachOf(stop) === Infinity || !this.#parts.has(stop.number);
+    host.path.exits.isStopping = ({ agent, market, side }) => this.#book.hasStop(agent, market, side, needsRoom);
   }
 
   get isFull(): boolean {
@@ -211,9 +213,9 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     const leaves = leavesOf(parts);
     if (leaves > open) this.#cancel(parts);
     else if (leaves < open && this.#host.nowNs >= (this.#pauses.get(order)?.untilNs ?? 0)) {
-      if (this.#isClear(order, parts)) this.#send(order, active, open - leaves);
-      // No event signals when a take-profit may be sent again.
-      else if (isExit && !isTriggered(order)) this.#pause(order);
+      // No event signals when it may be sent again.
+      if (mustStandBack(order, this.#book, this.#host)) this.#pause(order);
+      else if (this.#isClear(order, parts)) this.#send(order, active, open - leaves);
     }
   }
 
@@ -226,9 +228,9 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   }
 
   /** The agent's position on the side that the order closes. */
-  #heldLots({ agent, market, legs, active }: ContingentOrder): Lots {
-    const held = this.#host.path.risk.desk.exposure.held(agent, market);
-    return legs[active ?? 0].side === Side.sell ? held : 0 - held;
+  #heldLots(order: ContingentOrder): Lots {
+    const held = this.#host.path.risk.desk.exposure.held(order.agent, order.market);
+    return activeLeg(order).side === Side.sell ? held : 0 - held;
   }
 
   /** The lots that an exit may close: the position, less the agent's other closing orders unless they must yield. */
@@ -236,37 +238,14 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     const held = this.#heldLots(order);
     if (isTriggered(order)) return held;
     const { exposure } = this.#host.path.risk.desk;
-    const working = exposure.working(order.agent, order.market, order.legs[order.active ?? 0].side);
+    const working = exposure.working(order.agent, order.market, activeLeg(order).side);
     return held - (working - leavesOf(this.#parts.get(order.number) ?? NONE));
   }
 
-  /**
-   * Whether the next part may be sent. A triggered stop first cancels its agent's other orders that could close the
-   * position. A take-profit waits during that time, and while only closing is allowed, so that it blocks no exit.
-   */
+  /** Whether the next part may be sent. Only a take-profit grows by further parts. */
   #isClear(order: ContingentOrder, parts: ReadonlySet<OrderRecord>): boolean {
-    const { path, nowNs } = this.#host;
     if (!order.isExit) return parts.size === 0;
-    const { execution, risk } = path;
-    if (!isTriggered(order)) {
-      const { desk } = risk;
-      for (const other of this.#book.exitsOf(order.agent, order.market)) if (isTriggered(other)) return false;
-      const lyingIn = desk.scopes.of(order.market, order.agent);
-      return !isClosing(lyingIn, desk, nowNs) && lyingIn.every(({ number }) => desk.trading[number] === "active");
-    }
-    if (parts.size > 0) return false;
-    const { side } = order.legs[order.active ?? 0];
-    const inTheWay = execution.orders.working.filter(
-      ({ plan }) => plan.agent === order.agent && plan.market === order.market && plan.side === side,
-    );
-    this.#cancel(inTheWay.filter(({ plan }) => !this.#isStop(plan)));
-    return inTheWay.length === 0;
-  }
-
-  /** Whether an order is that of a stop that was reached. */
-  #isStop({ part }: OrderPlan): boolean {
-    const order = part === undefined ? undefined : this.#book.find(part.number);
-    return order !== undefined && isTriggered(order);
+    return !isTriggered(order) || (parts.size === 0 && clearWay(order, this.#book, this.#host));
   }
 
   #send(order: ContingentOrder, active: number, lots: Lots): void {

@@ -1,5 +1,6 @@
 import type { Lots, Nanos } from "../../core/units.ts";
 import type { TimeInForce } from "../../model/order-flags.ts";
+import { Side } from "../../model/side.ts";
 import type { Exits } from "./exits.ts";
 import type { Leg } from "./order-leg.ts";
 
@@ -43,6 +44,18 @@ export function isBracket({ number }: ContingentOrder): boolean {
 /** Whether its trigger was reached: it goes to the venue, whatever was there before. */
 export function isTriggered({ active, legs }: ContingentOrder): boolean {
   return active !== undefined && legs[active].triggerTicks !== undefined;
+}
+
+/** The leg that trades, or the first one while all wait. */
+export function activeLeg({ legs, active }: ContingentOrder): Leg {
+  return legs[active ?? 0];
+}
+
+/** How bad a price it accepts. Of two orders on one side, the one with the greater reach can trade whenever the other can. */
+export function reachOf(order: ContingentOrder): number {
+  const { side, limitTicks } = activeLeg(order);
+  if (limitTicks === undefined) return Infinity;
+  return side === Side.buy ? limitTicks : 0 - limitTicks;
 }
 
 /** Whether it is sent again until the position is closed. */

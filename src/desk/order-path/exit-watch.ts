@@ -18,7 +18,7 @@ interface Failures {
 /** Prices exits at the market, and raises an alarm when one fails twice in a row: a single miss is an ordinary race. */
 export class ExitWatch {
   attempts = 0;
-  /** Whether a triggered stop is closing this position at the market. Set by whoever holds the stops. */
+  /** Whether a triggered stop needs this side clear of orders. Set by whoever holds the stops. */
   isStopping: (exit: Exit) => boolean = () => false;
   readonly #desk: RiskDesk;
   readonly #alarm: (alarm: ExecutionAlarm) => void;
