@@ -132,6 +132,11 @@ export const CORRECTIONS: readonly Correction[] = [
     applies: ({ world }) => hasUsed(world, "stop"),
   },
   {
+    name: "overtaken-replace",
+    rule: "a fill that overtakes the answer to a replace is reported against the new quantity",
+    applies: ({ world }) => hasUsed(world, "overtakenReplace"),
+  },
+  {
     name: "exact-amounts",
     rule: "sizes and limits lose no lot to binary fractions",
     applies: ({ world }) =>

@@ -21,7 +21,8 @@ export type OrderFeature =
   | "stop"
   | "reduceOnly"
   | "market"
-  | "share";
+  | "share"
+  | "overtakenReplace";
 
 /** A desk's event counts, for the summary. */
 export class DeskRecord implements DeskObserver {

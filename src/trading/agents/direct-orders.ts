@@ -1,5 +1,6 @@
 import type { OrderRequest, OrderTerms } from "../../agents/hosted-agent.ts";
 import type { Lots } from "../../core/units.ts";
+import { fillableLots } from "../../desk/execution/replace.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import type { OrderRecord, ReplaceOutcome } from "../../desk/model/order-record.ts";
 import { isSettled } from "../../desk/model/order-status.ts";
@@ -171,7 +172,11 @@ export class DirectOrders implements DeskObserver {
     const { plan, filledLots } = order;
     const agentOrder = this.#agentOrders.agentOrderOf(plan.number);
     if (agentOrder === undefined) return;
-    const leavesLots = plan.qtyLots - filledLots - fill.qtyLots;
+    const allLots = filledLots + fill.qtyLots;
+    // A fill beyond the order's quantity has overtaken the answer to a replace.
+    const isReplaced = allLots > plan.qtyLots;
+    if (isReplaced) this.#dependencies.record.features.add("overtakenReplace");
+    const leavesLots = (isReplaced ? fillableLots(order) : plan.qtyLots) - allLots;
     this.#reports.fill(fill, { agent: plan.agent, orderId: agentOrder.orderId, leavesLots });
   }
 
@@ -195,7 +200,7 @@ export class DirectOrders implements DeskObserver {
       this.#reports.order(asItRests(order), reported, reason);
     }
     // Of what has ended by itself no change can be made, or none has come in time.
-    const wasToChange = replace !== undefined || change !== undefined;
+    const wasToChange = (replace !== undefined && filledLots <= plan.qtyLots) || change !== undefined;
     if (wasToChange && (status === "filled" || !isMakingRoom)) this.#reports.refused(plan, orderId);
   }
 
