@@ -122,6 +122,11 @@ export const CORRECTIONS: readonly Correction[] = [
     applies: ({ world }) => hasUsed(world, "reduceOnly"),
   },
   {
+    name: "remembered-orders",
+    rule: "a desk that remembers very many finished orders forgets them sooner",
+    applies: ({ world }) => world.desks.some(({ path }) => path.isCrowded),
+  },
+  {
     name: "exits",
     rule: "neither a wide spread nor the desk's own orders hold up a stop or a flatten",
     applies: ({ world }) => world.desks.some(({ path }) => path.exits.attempts > 0) || hasDenied(world, "flattening"),

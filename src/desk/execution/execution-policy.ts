@@ -47,8 +47,10 @@ export const DEFAULT_EXECUTION_POLICY: ExecutionPolicy = {
   exclusionNs: 60 * NS_PER_SECOND,
 };
 
+export const SETTLED_FILLS_NS: Nanos = NS_PER_MINUTE;
+
 /** For a desk whose journal has checkpoints, each of which holds every remembered order. */
 export const CHECKPOINTED_EXECUTION_POLICY: ExecutionPolicy = {
   ...DEFAULT_EXECUTION_POLICY,
-  settledFillsNs: NS_PER_MINUTE,
+  settledFillsNs: SETTLED_FILLS_NS,
 };

@@ -4,8 +4,10 @@ import type { DeskEntry } from "../model/entries/desk-entry.ts";
 import type { DeskObservers } from "../model/desk-observer.ts";
 import type { Execution } from "../execution/execution.ts";
 import type { ExecutionPolicy } from "../execution/execution-policy.ts";
+import { SETTLED_FILLS_NS } from "../execution/execution-policy.ts";
 import type { OrderRecord } from "../model/order-record.ts";
 import type { Mismatch, ReconciliationPolicy } from "../model/reconciliation.ts";
+import { KNOWN_ORDERS_MAX } from "../portfolio/known-orders.ts";
 import type { Portfolio } from "../portfolio/portfolio.ts";
 import { HOUSE } from "../model/roster.ts";
 import type { SeenAccount } from "./path-memory.ts";
@@ -16,6 +18,8 @@ import type { VenuePort } from "../model/venue-port.ts";
 
 /** How often an account is asked for again at once. */
 const STALES_MAX = 10;
+
+const DONE_ORDERS_MAX = 0.8 * KNOWN_ORDERS_MAX;
 
 /** The first account snapshot sets the opening positions and balances. */
 const OPENING_POLICY = { positionDiffers: "venueWins", balanceDiffers: "venueWins" } as const;
@@ -36,6 +40,8 @@ export interface AccountSyncOptions {
 export class AccountSync {
   /** By venue. */
   readonly seen: readonly SeenAccount[];
+  /** Whether it has once remembered too many finished orders, and forgets them early since. */
+  isCrowded = false;
   readonly #options: AccountSyncOptions;
 
   constructor(options: AccountSyncOptions) {
@@ -50,8 +56,7 @@ export class AccountSync {
   fillsSinceNs(venue: number): Nanos {
     const { host, executionPolicy, portfolio } = this.#options;
     const { settledNs, stales, takenOverNs = -Infinity } = this.seen[venue];
-    const { fillsNs, settledFillsNs = Infinity } = executionPolicy;
-    const earliestNs = Math.max(host.nowNs - fillsNs, settledNs - settledFillsNs, takenOverNs);
+    const earliestNs = Math.max(host.nowNs - executionPolicy.fillsNs, settledNs - this.#settledFillsNs, takenOverNs);
     if (stales > 1) return earliestNs;
     let sinceNs = settledNs;
     for (const { venueTimeNs } of portfolio.unconfirmed[venue].values()) sinceNs = Math.min(sinceNs, venueTimeNs);
@@ -65,11 +70,15 @@ export class AccountSync {
     risk.desk.arePositionsKnown[venue] = false;
   }
 
+  get #settledFillsNs(): Nanos {
+    return this.#options.executionPolicy.settledFillsNs ?? (this.isCrowded ? SETTLED_FILLS_NS : Infinity);
+  }
+
   #forgetDone(): void {
     const { host, executionPolicy, books } = this.#options;
-    const { fillsNs, settledFillsNs = Infinity } = executionPolicy;
+    this.isCrowded ||= books.done.length >= DONE_ORDERS_MAX;
     const settledNs = Math.min(...this.seen.map((account) => account.settledNs));
-    const closedBeforeNs = Math.max(host.nowNs - 2 * fillsNs, settledNs - 2 * settledFillsNs);
+    const closedBeforeNs = Math.max(host.nowNs - 2 * executionPolicy.fillsNs, settledNs - 2 * this.#settledFillsNs);
     if (!books.hasClosedBefore(closedBeforeNs)) return;
     host.write({ kind: "ordersForgotten", closedBeforeNs });
     books.forgetClosedBefore(closedBeforeNs);

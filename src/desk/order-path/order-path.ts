@@ -85,10 +85,15 @@ export class OrderPath {
     this.memory = new PathMemory({ risk, portfolio, execution, books: this.#books, accounts: this.#accounts.seen });
   }
 
+  /** Whether it forgets finished orders early, because there were too many. */
+  get isCrowded(): boolean {
+    return this.#accounts.isCrowded;
+  }
+
   /** Lets an intent become an order, if nothing speaks against it. */
   onIntent(intent: Intent): IntentOutcome {
     const venue = this.portfolio.listing.markets[intent.market]?.venue;
-    if (intent.isExit !== true && venue !== undefined && !this.execution.hasRoom(venue)) {
+    if (intent.isExit !== true && venue !== undefined && !this.#hasRoom(venue)) {
       return { kind: "denied", reason: "tooManyWorking", finding: { scope: undefined, limit: 0, found: 0 } };
     }
     if (intent.isExit !== true && mayRest(intent) && this.exits.isStopping(intent)) {
@@ -112,6 +117,10 @@ export class OrderPath {
     for (const { order, keptLots } of yielding)
       if (keptLots === 0 && mayRest(order.plan)) this.execution.cancel(order.plan.number);
     return outcome;
+  }
+
+  #hasRoom(venue: number): boolean {
+    return this.execution.hasRoom(venue) && this.portfolio.orders[venue].hasRoom;
   }
 
   #cut({ order: { plan, filledLots, restsAtTicks = plan.worstTicks }, keptLots }: Yielding): void {

@@ -22,6 +22,11 @@ export interface KnownOrder {
 export class KnownOrders {
   readonly #orders = new Map<string, KnownOrder>();
 
+  /** Whether a new order may be registered. The last twentieth is kept for exits, second attempts and strays. */
+  get hasRoom(): boolean {
+    return this.#orders.size < 0.95 * KNOWN_ORDERS_MAX;
+  }
+
   /** Registers an order. It may be registered again, as after a restart, and its fills may arrive first. */
   expect(expected: ExpectedOrder): void {
     const known = this.#orders.get(expected.clientOrderId);
