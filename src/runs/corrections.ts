@@ -117,9 +117,9 @@ export const CORRECTIONS: readonly Correction[] = [
     applies: ({ world }) => hasUsed(world, "reduceOnly"),
   },
   {
-    name: "displaced-parts",
-    rule: "a large order pauses after a part that was canceled before it left the desk",
-    applies: ({ world }) => hasUsed(world, "reduceOnly"),
+    name: "fruitless-parts",
+    rule: "a large order pauses after a part that has traded nothing",
+    applies: ({ world }) => hasUsed(world, "inParts"),
   },
   {
     name: "remembered-orders",

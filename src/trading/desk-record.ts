@@ -16,6 +16,7 @@ import type { Transfer } from "../desk/model/entries/ensemble-entry.ts";
 export type OrderFeature =
   | "fillOrKill"
   | "expiry"
+  | "inParts"
   | "postOnlyInParts"
   | "iocInParts"
   | "stop"
@@ -61,6 +62,7 @@ export class DeskRecord implements DeskObserver {
     route,
     postOnly,
   }: OrderRequest): void {
+    if ((algorithm ?? route) !== undefined) this.features.add("inParts");
     if (postOnly && (algorithm ?? route) !== undefined) this.features.add("postOnlyInParts");
     if (timeInForce === TimeInForce.IOC && algorithm !== undefined) this.features.add("iocInParts");
     if (timeInForce === TimeInForce.FOK) this.features.add("fillOrKill");

@@ -58,7 +58,7 @@ test.each(SEEDS)("whatever a swarm gone wrong wants, no limit is passed and the 
     `{ scope: portfolio, limit: positionLotsMax, value: ${DESK_LOTS} }`,
     "{ scope: portfolio, limit: grossExposureMax, value: 250000 }",
     "{ scope: venue, of: YSIM, limit: netExposureMax, value: 100000 }",
-    "{ scope: portfolio, limit: ordersPerSecondMax, value: 40 }",
+    "{ scope: portfolio, limit: ordersPerSecondMax, value: 20 }",
     "{ scope: portfolio, limit: collarMax, value: 0.1% }",
     "{ scope: portfolio, limit: orderLotsMax, value: 50, at: 20s }",
     `{ scope: portfolio, limit: positionLotsMax, value: ${LOWERED.lots}, at: ${LOWERED.atNs / NS_PER_SECOND}s }`,

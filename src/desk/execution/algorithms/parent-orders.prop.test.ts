@@ -42,6 +42,8 @@ class Market {
   /** Open lots by order. */
   readonly #working = new Map<number, number>();
   readonly #inDoubt = new Set<number>();
+  readonly #canceled = new Set<number>();
+  readonly #filledOf = new Map<number, number>();
   filled = 0;
   sentMax = 0;
   #orders = 0;
@@ -61,6 +63,7 @@ class Market {
       }),
       send: (_, plan, child) => this.#send(child.qtyLots, child.style, plan.side),
       cancel: (order) => {
+        this.#canceled.add(order);
         if (!this.#inDoubt.has(order)) this.line.plan(this.#delay(), () => this.#end(order));
       },
       isInDoubt: (order) => this.#inDoubt.has(order),
@@ -99,6 +102,7 @@ class Market {
     if (left === 0) return;
     const lots = this.#random.integer(1, left);
     this.filled += lots;
+    this.#filledOf.set(order, (this.#filledOf.get(order) ?? 0) + lots);
     this.#working.set(order, left - lots);
     this.parents.onFill(
       { number: order, parent: PARENT },
@@ -109,7 +113,9 @@ class Market {
 
   #end(order: number): void {
     if (!this.#working.delete(order)) return;
-    this.parents.onChildDone({ plan: { number: order, parent: PARENT }, isUnwanted: false, sentNs: 0 });
+    const filledLots = this.#filledOf.get(order) ?? 0;
+    const isUnwanted = this.#canceled.has(order);
+    this.parents.onChildDone({ plan: { number: order, parent: PARENT }, isUnwanted, filledLots });
   }
 
   #delay(): number {

@@ -15,13 +15,12 @@ import type { ExecutionReport } from "./shortfall.ts";
 
 /** Parent orders that may be worked at once. */
 export const PARENT_ORDERS_MAX = 10_000;
-/** A part that was denied, or refused by the venue, is wanted again after this much of a slice, and at most so long. */
+/** A part that was denied or came to nothing is wanted again after this much of a slice, and at most so long. */
 const RETRIES_A_SLICE = 4;
 const RETRY_NS_MAX: Nanos = 10 * NS_PER_SECOND;
+const SWEEP_PAUSE_NS: Nanos = 100 * NS_PER_MILLISECOND;
 /** The time that a restarted desk allows for market data before it resumes parents without a working part. */
 const RESUMED_NS: Nanos = NS_PER_SECOND;
-/** The pause after a part that was canceled before it left. */
-const DISPLACED_NS: Nanos = 100 * NS_PER_MILLISECOND;
 /** How often a sweep looks for offers: prices that it sees may be gone when it comes, again and again. */
 export const SWEEPS_MAX = 100;
 
@@ -34,7 +33,7 @@ export interface Part {
 /** Which order of the desk something has happened to, and of which large order it is a part. */
 export type ChildOrder = Pick<OrderPlan, "number" | "parent">;
 
-export interface EndedChild extends Pick<OrderRecord, "isUnwanted" | "sentNs"> {
+export interface EndedChild extends Pick<OrderRecord, "isUnwanted" | "filledLots"> {
   readonly plan: ChildOrder;
 }
 
@@ -61,6 +60,8 @@ interface Worked {
   /** The open lots of each part that is not known to be done, by the desk's number of the order. */
   readonly parts: Map<number, Lots>;
   isUnwanted: boolean;
+  /** Whether it has canceled its parts itself, to send the next slice's. */
+  isRenewing: boolean;
   sweeps: number;
   timer: number | undefined;
 }
@@ -128,21 +129,15 @@ export class ParentOrders implements DurableStage {
     if (leavesLots !== undefined) worked.parts.set(order, Math.max(0, leavesLots - qtyLots));
   }
 
-  onChildDone({ plan: { number: order, parent: number = 0 }, isUnwanted, sentNs }: EndedChild): void {
+  onChildDone(child: EndedChild): void {
+    const { number: order, parent: number = 0 } = child.plan;
     const worked = this.#worked.get(number);
     // A part from an earlier epoch may finish before this epoch is active.
     if (worked?.parts.delete(order) !== true) return;
-    // An unsent part ends in the middle of the order that displaces it, and a successor would displace that in turn.
-    const isDisplaced = isUnwanted && sentNs === undefined && !worked.isUnwanted;
-    if (isDisplaced) this.#host.after(DISPLACED_NS, () => this.#goOn(number));
-    else this.#goOn(number);
-  }
-
-  #goOn(number: number): void {
-    const worked = this.#worked.get(number);
-    if (worked === undefined) return;
     const isAlone = [...worked.parts.keys()].every((other) => this.#host.isInDoubt(other));
-    if (isAlone) this.#step(number);
+    if (isFruitless(child, worked)) {
+      if (isAlone) this.#pause(number, worked);
+    } else if (isAlone) this.#step(number);
     // Others of the same part are under way still. A sweep goes on beside them, the rest waits for its slice.
     else if (worked.parent.plan.algorithm.kind === "sweep") this.#sendDue(number, worked);
   }
@@ -199,7 +194,14 @@ export class ParentOrders implements DurableStage {
   }
 
   #hold(number: number, parent: ParentOrder): Worked {
-    const worked: Worked = { parent, parts: new Map(), isUnwanted: false, sweeps: 0, timer: undefined };
+    const worked: Worked = {
+      parent,
+      parts: new Map(),
+      isUnwanted: false,
+      isRenewing: false,
+      sweeps: 0,
+      timer: undefined,
+    };
     this.#worked.set(number, worked);
     return worked;
   }
@@ -215,6 +217,7 @@ export class ParentOrders implements DurableStage {
     if (worked === undefined) return;
     const { parent, parts } = worked;
     const orders = [...parts.keys()];
+    worked.isRenewing = true;
     for (const order of orders) this.#host.cancel(order);
     if (orders.some((order) => parts.has(order) && !this.#host.isInDoubt(order))) {
       const { nowNs } = this.#host.view(parent.plan);
@@ -232,6 +235,7 @@ export class ParentOrders implements DurableStage {
       if (parts.size === 0) this.#finish(number, worked);
       return;
     }
+    worked.isRenewing = false;
     const child = parent.nextChild(view, openLots(parts));
     const sent = child === undefined ? [] : this.#send(number, worked, child);
     let sentLots = 0;
@@ -246,9 +250,19 @@ export class ParentOrders implements DurableStage {
       else if (untilNextNs < Infinity) this.#wait(number, worked, untilNextNs);
       return;
     }
-    const pauseNs = Math.min(RETRY_NS_MAX, Math.ceil(durationOf(algorithm) / RETRIES_A_SLICE / slicesOf(algorithm)));
-    const isDenied = child !== undefined && sent.length === 0;
-    this.#wait(number, worked, isDenied ? Math.min(untilNextNs, pauseNs) : untilNextNs);
+    if (child !== undefined && sent.length === 0) this.#pause(number, worked);
+    else this.#wait(number, worked, untilNextNs);
+  }
+
+  #pause(number: number, worked: Worked): void {
+    const { parent } = worked;
+    const { algorithm } = parent.plan;
+    const { nowNs } = this.#host.view(parent.plan);
+    const pauseNs =
+      algorithm.kind === "sweep"
+        ? SWEEP_PAUSE_NS
+        : Math.min(RETRY_NS_MAX, Math.ceil(durationOf(algorithm) / RETRIES_A_SLICE / slicesOf(algorithm)));
+    this.#wait(number, worked, parent.isOver(nowNs) ? 0 : Math.min(parent.nextSliceNs(nowNs) - nowNs, pauseNs));
   }
 
   #send(number: number, worked: Worked, child: Child): readonly Part[] {
@@ -278,6 +292,14 @@ export class ParentOrders implements DurableStage {
     const { plan } = worked.parent;
     this.#host.onDone(number, plan, worked.parent.report(this.#host.view(plan)));
   }
+}
+
+/** Whether a part's successor would end the same way if it were sent at once, and so on at every round trip. */
+function isFruitless({ isUnwanted, filledLots }: EndedChild, worked: Worked): boolean {
+  if (worked.isUnwanted || worked.isRenewing || filledLots > 0) return false;
+  // Another order has displaced it, and a successor would displace that in turn.
+  if (isUnwanted) return true;
+  return worked.parent.plan.algorithm.kind !== "sweep" || worked.sweeps > SWEEPS_MAX;
 }
 
 function openLots(parts: ReadonlyMap<number, Lots>): Lots {
