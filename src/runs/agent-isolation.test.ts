@@ -78,6 +78,7 @@ describe.each(["without a desk", "on a desk"] as const)("a bad argument %s", (pl
     ["algorithm.volumes: expected a list", order({ algorithm: { kind: "vwap", durationNs: 9 } })],
     ["oco.triggerTicks: expected a number, found nothing", order({ oco: {} })],
     ["order.signal: expected a signal from onSignal", order({ signal: { name: "up" } })],
+    ["expected a signal from onSignal", order({ signal: { expiresNs: 9e9, basis: { midHalfTicks: Number.NaN } } })],
     ['one of its `markets`, found "ACME"', (agent) => agent.submit("ACME" as never, BID)],
     [
       'change.priceTick: unknown key; did you mean "priceTicks"?',

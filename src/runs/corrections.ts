@@ -122,6 +122,11 @@ export const CORRECTIONS: readonly Correction[] = [
     applies: ({ world }) => hasUsed(world, "inParts"),
   },
   {
+    name: "invalid-prices",
+    rule: "a large or waiting order with a price that no market can have is denied at once",
+    applies: ({ world }) => hasDenied(world, "invalidIntent") && (hasUsed(world, "inParts") || hasUsed(world, "stop")),
+  },
+  {
     name: "remembered-orders",
     rule: "a desk that remembers very many finished orders forgets them sooner",
     applies: ({ world }) => world.desks.some(({ path }) => path.isCrowded),

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 
+import { exactJson } from "../../src/core/exact-json.ts";
 import { NS_PER_SECOND } from "../../src/core/units.ts";
 import type { DeskObserver } from "../../src/desk/model/desk-observer.ts";
 import type { OrderRecord } from "../../src/desk/model/order-record.ts";
@@ -102,6 +103,8 @@ test.each(SEEDS)("whatever a swarm gone wrong wants, no limit is passed and the 
   };
   const watcher: DeskObserver = { onDecided: look, onFill: look, onFinal: look, onAccepted: look, onValued };
   desk.observers.add(watcher);
+  // A journal on disk refuses what JSON cannot hold.
+  desk.memory.listeners.add((entry) => void exactJson(entry));
   // Whoever sent such an order would wait for its end for ever.
   const endedUnannounced: number[] = [];
   desk.observers.add({

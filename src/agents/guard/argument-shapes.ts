@@ -73,7 +73,11 @@ const OTHER_LEG = fields<OtherLeg>({
 
 const RECEIVED_SIGNAL = valueThat(
   "a signal from onSignal or desk.signals()",
-  (value) => isObject(value) && isObject(value["basis"]) && typeof value["expiresNs"] === "number",
+  (value) =>
+    isObject(value) &&
+    isObject(value["basis"]) &&
+    Number.isFinite(value["basis"]["midHalfTicks"]) &&
+    typeof value["expiresNs"] === "number",
 );
 
 export const ORDER = fields<DecimalOrder>(

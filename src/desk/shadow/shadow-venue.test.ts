@@ -156,6 +156,11 @@ test("a replaced order keeps priority only if it shrinks at the same price", () 
   expect(told.at(-1)).toBe("replaceRejected");
 });
 
+test("an order that expires later than any run ends needs no timer", () => {
+  submit({ limitTicks: 99, timeInForce: TimeInForce.GTD, handling: { expireTimeNs: 1.8e18 } });
+  expect(told).toEqual(["accepted"]);
+});
+
 test.each(["DAY", "GTD"] as const)("a %s order expires", (name) => {
   submit({ limitTicks: 99, timeInForce: TimeInForce[name], handling: { expireTimeNs: 50 } });
   trade(98, 10, Side.sell);

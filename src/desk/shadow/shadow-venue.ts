@@ -157,6 +157,8 @@ export class ShadowVenue implements VenuePort {
   #expireLater({ clientOrderId, timeInForce, handling }: OutgoingOrder): void {
     const { nowNs, dayEndNs, after } = this.#dependencies;
     const dueNs = timeInForce === TimeInForce.DAY ? nextDayEndNs(nowNs(), dayEndNs) : (handling?.expireTimeNs ?? 0);
+    // No run lasts that long, and no timer can be set for it.
+    if (dueNs > Number.MAX_SAFE_INTEGER) return;
     after(Math.max(0, dueNs - nowNs()), () => {
       if (this.#resting.delete(clientOrderId)) this.#report({ kind: "expired", clientOrderId });
     });

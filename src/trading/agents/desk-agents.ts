@@ -7,6 +7,7 @@ import { assert } from "../../core/assert.ts";
 import type { RandomStream } from "../../core/random.ts";
 import type { DurableStage } from "../../desk/model/durable-stage.ts";
 import { isWorkable } from "../../desk/execution/algorithms/plan.ts";
+import { isPrice } from "../../model/instrument.ts";
 import { isSoundLeg } from "../../desk/contingent/leg.ts";
 import type { ShadowDesk } from "../../desk/shadow/shadow-desk.ts";
 import { HOUSE } from "../../desk/model/roster.ts";
@@ -171,7 +172,9 @@ export class DeskAgents {
       (legs ?? []).every(isSoundLeg) &&
       (algorithm === undefined || isWorkable(algorithm)) &&
       // The desk chooses the handling of child orders, so requested handling is denied rather than ignored.
-      (isPlain || request.handling === undefined);
+      (isPlain || request.handling === undefined) &&
+      // Such orders are journaled before the risk stage has seen a part of them.
+      (isPlain || hasSoundPrices(request));
     // A reserve's order is denied at once: if it waited at the desk, it would repeat the primary's after a promotion.
     if (strategies.benched.has(agent)) return this.#direct.start(agent, market, request);
     if (isSound && isPlain && this.#netted.hold(agent, market, request)) return;
@@ -285,4 +288,9 @@ export class DeskAgents {
 /** Whether venues have such a feed. */
 function isFeed({ depth = "quotes", mode = "everyChange", levels = 0, intervalNs = 0 }: FeedOptions): boolean {
   return channelOf({ instrument: 0, depth: Depth[depth], mode: FeedMode[mode], levels, intervalNs }) !== undefined;
+}
+
+function hasSoundPrices({ limitTicks, exits = {} }: OrderRequest): boolean {
+  const prices = [limitTicks, exits.stopTicks, exits.trailTicks, exits.profitTicks];
+  return prices.every((ticks) => ticks === undefined || isPrice(ticks));
 }
