@@ -30,3 +30,8 @@ test("the report names a service that is missing", async () => {
   const { answers } = await runWithServices(OPTIONS, {});
   expect(serviceFindings(answers)[0].sentence).toContain("2 failed, the first with: there is no service lots");
 });
+
+test("a request that JSON cannot hold is refused by the service's name", () => {
+  const asking = defineAgent(() => ({ onBar: (self) => void self.ask("lots", 1n) }));
+  expect(() => runBacktest({ ...OPTIONS, agent: asking })).toThrow("the request for lots: expected a JSON value");
+});

@@ -1,4 +1,5 @@
 import { hash } from "node:crypto";
+import { messageOf } from "../../agents/guard/isolation.ts";
 import type { Answer } from "../../agents/port.ts";
 import { UserError } from "../../core/errors.ts";
 import type { Nanos } from "../../core/units.ts";
@@ -51,5 +52,9 @@ export function serviceFindings(answers: readonly RecordedAnswer[]): Finding[] {
 }
 
 export function keyOf({ service, request }: Pick<Question, "service" | "request">): string {
-  return hash("sha256", JSON.stringify([service, request])).slice(0, 32);
+  try {
+    return hash("sha256", JSON.stringify([service, request])).slice(0, 32);
+  } catch (error) {
+    throw new UserError(`the request for ${service}: expected a JSON value; ${messageOf(error).split("\n")[0]}`);
+  }
 }
