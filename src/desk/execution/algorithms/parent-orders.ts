@@ -219,6 +219,8 @@ export class ParentOrders implements DurableStage {
     const orders = [...parts.keys()];
     worked.isRenewing = true;
     for (const order of orders) this.#host.cancel(order);
+    // A part that had not left ends at once, and may take the whole order with it.
+    if (!this.#worked.has(number)) return;
     if (orders.some((order) => parts.has(order) && !this.#host.isInDoubt(order))) {
       const { nowNs } = this.#host.view(parent.plan);
       this.#wait(number, worked, parent.nextSliceNs(nowNs) - nowNs);
