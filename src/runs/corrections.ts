@@ -118,7 +118,7 @@ export const CORRECTIONS: readonly Correction[] = [
   },
   {
     name: "fruitless-parts",
-    rule: "a large order pauses after a part that has traded nothing",
+    rule: "a large order pauses after a displaced part, or repeated ones that trade nothing",
     applies: ({ world }) => hasUsed(world, "inParts"),
   },
   {

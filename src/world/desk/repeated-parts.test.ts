@@ -21,10 +21,10 @@ function work(quotes: Parameters<typeof scripted>[0]): { heldLots: number; inten
   return { heldLots: path.risk.desk.exposure.held(1, 0), intents: record.intents[1] };
 }
 
-test("a last slice that misses its limit is tried four times, and not at every round trip", () => {
-  expect(work({})).toEqual({ heldLots: 0, intents: 1 + 4 });
+test("a last slice that misses its limit is tried again at once and then each quarter, and not at every round trip", () => {
+  expect(work({})).toEqual({ heldLots: 0, intents: 1 + 2 + 3 });
 });
 
 test("it trades once the price is within its limit", () => {
-  expect(work({ 30: quote(99_800) })).toEqual({ heldLots: 10, intents: 1 + 3 });
+  expect(work({ 30: quote(99_800) })).toEqual({ heldLots: 10, intents: 1 + 2 + 2 });
 });

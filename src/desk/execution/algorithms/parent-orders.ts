@@ -62,6 +62,8 @@ interface Worked {
   isUnwanted: boolean;
   /** Whether it has canceled its parts itself, to send the next slice's. */
   isRenewing: boolean;
+  /** Parts in a row that have ended by themselves without a fill. */
+  misses: number;
   sweeps: number;
   timer: number | undefined;
 }
@@ -134,6 +136,7 @@ export class ParentOrders implements DurableStage {
     const worked = this.#worked.get(number);
     // A part from an earlier epoch may finish before this epoch is active.
     if (worked?.parts.delete(order) !== true) return;
+    worked.misses = child.filledLots > 0 || child.isUnwanted ? 0 : worked.misses + 1;
     const isAlone = [...worked.parts.keys()].every((other) => this.#host.isInDoubt(other));
     if (isFruitless(child, worked)) {
       if (isAlone) this.#pause(number, worked);
@@ -199,6 +202,7 @@ export class ParentOrders implements DurableStage {
       parts: new Map(),
       isUnwanted: false,
       isRenewing: false,
+      misses: 0,
       sweeps: 0,
       timer: undefined,
     };
@@ -301,7 +305,8 @@ function isFruitless({ isUnwanted, filledLots }: EndedChild, worked: Worked): bo
   if (worked.isUnwanted || worked.isRenewing || filledLots > 0) return false;
   // Another order has displaced it, and a successor would displace that in turn.
   if (isUnwanted) return true;
-  return worked.parent.plan.algorithm.kind !== "sweep" || worked.sweeps > SWEEPS_MAX;
+  // A single miss is an ordinary race.
+  return worked.parent.plan.algorithm.kind === "sweep" ? worked.sweeps > SWEEPS_MAX : worked.misses > 1;
 }
 
 function openLots(parts: ReadonlyMap<number, Lots>): Lots {
