@@ -53,6 +53,8 @@ export class AgentMaker {
   constructor(scenario: Scenario, options: AgentMakerOptions) {
     this.#scenario = scenario;
     this.#options = options;
+    // Before any agent can have added a field of its own.
+    if (scenario.agents.length > 0) for (const market of options.markets) makeReadOnly(market);
     for (const spec of scenario.fundamentals) {
       const { tick } = marketOf(options.markets, spec).instrument;
       const meanTicks = parseOnGrid(spec.mean, tick);
@@ -111,7 +113,6 @@ export class AgentMaker {
     const { markets, isolation, onSetAside, onSlow, isUnguarded } = this.#options;
     const own = this.#scenario.agents.find((group) => group === spec);
     if (own === undefined || isUnguarded === true) return undefined;
-    for (const market of markets) makeReadOnly(market);
     const desk = this.#scenario.desks.find(({ name }) => name === own.desk);
     const isSupervised = this.#options.isSupervised ?? desk?.supervise !== undefined;
     const { timeout: timeoutNs, callsPerSecondMax } = own;
