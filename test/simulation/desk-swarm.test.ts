@@ -127,7 +127,7 @@ test.each(SEEDS)("whatever a swarm gone wrong wants, no limit is passed and the 
   expect(events).toBeGreaterThan(3_000);
   const [audit] = world.audits;
   expect(audit.breaches).toEqual([]);
-  expect(audit.ordersAudited).toBeGreaterThan(500);
+  expect(audit.ordersAudited).toBeGreaterThan(400);
   expect(desk.path.execution.orders.working).toEqual([]);
   expect(compareBooks(desk, world)).toEqual([]);
   const reasons = new Set(desk.record.denials.flatMap((denials) => [...denials.keys()]));

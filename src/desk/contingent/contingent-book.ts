@@ -47,7 +47,7 @@ export class ContingentBook {
     return this.#orders.get(number);
   }
 
-  /** Whether an agent has such an exit among those that are triggered, and have lots left to trade on this side. */
+  /** Whether any of an agent's triggered exits, with lots left to trade on this side, passes the test. */
   hasStop(agent: number, market: number, side: Side, isMeant: (order: ContingentOrder) => boolean): boolean {
     for (const order of this.exitsOf(agent, market)) {
       if (isTriggered(order) && order.lots > 0 && activeLeg(order).side === side && isMeant(order)) return true;

@@ -19,6 +19,7 @@ import type { VenuePort } from "../model/venue-port.ts";
 /** How often an account is asked for again at once. */
 const STALES_MAX = 10;
 
+/** Leaves room for the orders that finish until the next reconciliation. */
 const DONE_ORDERS_MAX = 0.8 * KNOWN_ORDERS_MAX;
 
 /** The first account snapshot sets the opening positions and balances. */
@@ -40,7 +41,7 @@ export interface AccountSyncOptions {
 export class AccountSync {
   /** By venue. */
   readonly seen: readonly SeenAccount[];
-  /** Whether it has once remembered too many finished orders, and forgets them early since. */
+  /** Set for good once there are too many finished orders. They are then forgotten early. */
   isCrowded = false;
   readonly #options: AccountSyncOptions;
 
