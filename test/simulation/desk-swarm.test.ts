@@ -47,7 +47,8 @@ const SWARM: DeskWorldOptions = {
 const NETWORK =
   "{ kind: routed, topology: { kind: mesh, places: [one, two, office] }, link: { delay: 2ms, loss: { kind: bernoulli, probability: 0.02 } }, transport: { orders: datagram }, at: { XSIM: one, YSIM: two, alpha: office, maker: one }, faults: [{ kind: crash, at: 15s, for: 10s, who: [XSIM] }] }";
 
-const SEEDS = extent({ suite: [1, 5], soak: Array.from({ length: 200 }, (_, number) => number + 1) });
+/** The desk nets orders with the even ones. */
+const SEEDS = extent({ suite: [1, 5, 14], soak: Array.from({ length: 200 }, (_, number) => number + 1) });
 
 test.each(SEEDS)("whatever a swarm gone wrong wants, no limit is passed and the books are the venues' (%i)", (seed) => {
   const agentLimits = NAMES.map(
@@ -127,7 +128,7 @@ test.each(SEEDS)("whatever a swarm gone wrong wants, no limit is passed and the 
   expect(events).toBeGreaterThan(3_000);
   const [audit] = world.audits;
   expect(audit.breaches).toEqual([]);
-  expect(audit.ordersAudited).toBeGreaterThan(400);
+  expect(audit.ordersAudited).toBeGreaterThan(extent({ suite: 500, soak: 400 }));
   expect(desk.path.execution.orders.working).toEqual([]);
   expect(compareBooks(desk, world)).toEqual([]);
   const reasons = new Set(desk.record.denials.flatMap((denials) => [...denials.keys()]));
