@@ -132,6 +132,21 @@ export const CORRECTIONS: readonly Correction[] = [
     applies: ({ world }) => world.desks.some(({ path }) => path.isCrowded),
   },
   {
+    name: "turns",
+    rule: "a desk's agents take turns while an order has waited for more than a second",
+    applies: ({ world }) => world.desks.some(({ path }) => path.execution.hasTakenTurns),
+  },
+  {
+    name: "floods",
+    rule: "a desk sets aside an agent whose orders leave no room for those of the others",
+    applies: ({ world }) => hasUsed(world, "flood"),
+  },
+  {
+    name: "repeated-follow",
+    rule: "an agent that follows the same signals again, as after a restart, receives each once",
+    applies: ({ world }) => world.desks.some(({ signals }) => signals.wasFollowedTwice),
+  },
+  {
     name: "exits",
     rule: "neither a wide spread nor the desk's own orders hold up a stop or a flatten",
     applies: ({ world }) => world.desks.some(({ path }) => path.exits.attempts > 0) || hasDenied(world, "flattening"),

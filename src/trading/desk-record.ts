@@ -23,7 +23,8 @@ export type OrderFeature =
   | "reduceOnly"
   | "market"
   | "share"
-  | "overtakenReplace";
+  | "overtakenReplace"
+  | "flood";
 
 /** A desk's event counts, for the summary. */
 export class DeskRecord implements DeskObserver {

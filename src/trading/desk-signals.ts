@@ -7,11 +7,15 @@ import type { MarketEvent } from "../desk/model/market-event.ts";
 import { FEATURE_KINDS } from "../desk/signal/features/feature-kinds.ts";
 import type { FeatureDeclaration } from "../desk/signal/features/feature-spec.ts";
 import { FEATURES_MAX, FeatureStore } from "../desk/signal/features/feature-store.ts";
+import { SUBSCRIPTIONS_MAX } from "../desk/signal/pool/local-signal-pool.ts";
 import { SharedSignalPool } from "../desk/signal/pool/shared-signal-pool.ts";
 import type { SignalFilter } from "../desk/signal/pool/signal-pool.ts";
 import type { Signal } from "../desk/signal/signal.ts";
 import { SIDE_NAMES } from "../model/side.ts";
 import type { DeskFeed } from "./desk-feed.ts";
+
+/** One agent must not use up the subscriptions that all share. */
+const OWN_FILTERS_MAX = SUBSCRIPTIONS_MAX / 2;
 
 export interface DeskSignalsDependencies {
   /** By the desk's number of the market. */
@@ -29,6 +33,8 @@ export class DeskSignals implements DeskObserver {
   readonly #dependencies: DeskSignalsDependencies;
   /** Signals withheld because their market's data was untrusted. */
   withheld = 0;
+  /** Whether an agent has repeated a filter. */
+  wasFollowedTwice = false;
   #hasStarted = false;
   #followsTrades = false;
 
@@ -74,6 +80,7 @@ export class DeskSignals implements DeskObserver {
   deskOf(agent: string, notify: (signal: AgentSignal) => void): AgentDesk {
     // By feature: when the agent last read it. Features read in the event that publishes a signal form its basis.
     const readNs = new Float64Array(FEATURES_MAX).fill(-1);
+    const followed = new Set<string>();
     return {
       feature: (market, name) => {
         const place = this.features.find(name);
@@ -95,7 +102,17 @@ export class DeskSignals implements DeskObserver {
         this.pool.publish(this.#signalOf(agent, signal, features));
       },
       follow: (choice = {}) => {
-        this.pool.subscribe(filterOf(choice), (signal) => {
+        const filter = filterOf(choice);
+        // A restarted agent follows everything again.
+        const key = JSON.stringify(filter);
+        if (followed.has(key)) {
+          this.wasFollowedTwice = true;
+          return;
+        }
+        if (followed.size === OWN_FILTERS_MAX)
+          throw new RangeError(`desk.follow: expected at most ${OWN_FILTERS_MAX} different filters`);
+        followed.add(key);
+        this.pool.subscribe(filter, (signal) => {
           if (signal.from !== agent) notify(this.#notificationOf(signal));
         });
       },

@@ -130,7 +130,7 @@ export class AgentGuard implements Gate {
     );
   }
 
-  /** Sets the agent aside for a full mailbox. Its orders are canceled at its next event. @returns whether it is out */
+  /** Sets the agent aside for filling what others need too. It fails at its next call or event. @returns whether it is out */
   onOverflow(reason: string): boolean {
     if (this.#watch === undefined) return false;
     if (this.#handlers !== undefined && this.#overflow === undefined)
@@ -202,6 +202,7 @@ export class AgentGuard implements Gate {
   #countCall(): void {
     this.#throwIfStopped();
     if (this.#watch === undefined) return;
+    if (this.#overflow !== undefined) this.#stop(this.#overflow);
     const nowNs = this.#checked?.nowNs ?? 0;
     if (nowNs >= this.#secondEndNs) {
       const minutes =

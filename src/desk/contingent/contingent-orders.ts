@@ -55,6 +55,11 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     return this.#book.count >= CONTINGENT_ORDERS_MAX;
   }
 
+  /** The agent of each order. */
+  get owners(): readonly number[] {
+    return Array.from(this.#book.all, ({ agent }) => agent);
+  }
+
   exitsOf(agent: number, market: number): ReadonlySet<ContingentOrder> {
     return this.#book.exitsOf(agent, market);
   }

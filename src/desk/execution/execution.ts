@@ -85,6 +85,11 @@ export class Execution {
     return this.#dispatcher.hasRoom(venue);
   }
 
+  /** Whether an order has ever overtaken another agent's in a backlog. */
+  get hasTakenTurns(): boolean {
+    return this.#dispatcher.hasTakenTurns;
+  }
+
   /** Messages that wait to be sent to a venue. */
   waiting(venue: number): number {
     return this.#dispatcher.waiting(venue);
@@ -244,8 +249,9 @@ export class Execution {
     durableAfter: number,
     after?: readonly Yielding[],
   ): void {
-    const untilNs = this.#host.nowNs + this.#options.policy.waitNsMax;
-    const outgoing = { kind, order: order.plan.number, durableAfter, untilNs };
+    const sinceNs = this.#host.nowNs;
+    const untilNs = sinceNs + this.#options.policy.waitNsMax;
+    const outgoing = { kind, order: order.plan.number, agent: order.plan.agent, durableAfter, sinceNs, untilNs };
     this.#held.delete(order);
     if (after?.some(isInTheWay) === true) this.#held.set(order, { outgoing, after });
     else this.#dispatcher.add(this.#tracker.venueOf(order), outgoing);

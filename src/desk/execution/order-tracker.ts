@@ -63,9 +63,9 @@ export class OrderTracker {
   }
 
   requestCancel(order: OrderRecord, durableAfter: number): void {
-    const { dispatcher, policy, listing } = this.#options;
+    const { policy, listing } = this.#options;
     this.step(order, "askCancel");
-    dispatcher.add(this.venueOf(order), { kind: "cancel", order: order.plan.number, durableAfter, untilNs: Infinity });
+    this.#send("cancel", order, durableAfter);
     this.waitFor(order, policy.answerNs + listing.cancelNs[this.venueOf(order)]);
   }
 
@@ -87,19 +87,27 @@ export class OrderTracker {
   }
 
   query(order: OrderRecord): void {
-    const { host, policy, dispatcher } = this.#options;
+    const { host, policy } = this.#options;
     order.queries++;
     order.query = 0;
     if (order.queries === policy.queriesUntilAlarm) {
       host.alarm({ kind: "orderUnknown", order: order.plan.number, queries: order.queries });
     }
+    this.#send("query", order, 0);
+    this.waitFor(order, Math.min(doubled(policy.answerNs, order.queries - 1), policy.queryNsMax));
+  }
+
+  #send(kind: "cancel" | "query", order: OrderRecord, durableAfter: number): void {
+    const { dispatcher, host } = this.#options;
+    const { number, agent } = order.plan;
     dispatcher.add(this.venueOf(order), {
-      kind: "query",
-      order: order.plan.number,
-      durableAfter: 0,
+      kind,
+      order: number,
+      agent,
+      durableAfter,
+      sinceNs: host.nowNs,
       untilNs: Infinity,
     });
-    this.waitFor(order, Math.min(doubled(policy.answerNs, order.queries - 1), policy.queryNsMax));
   }
 
   close(order: OrderRecord, status: OrderStatus, reason = "none"): void {

@@ -1,4 +1,5 @@
 import type { Nanos } from "../../core/units.ts";
+import { NS_PER_SECOND } from "../../core/units.ts";
 import { assert } from "../../core/assert.ts";
 import type { RateLimit } from "./send-budget.ts";
 import { SendBudget } from "./send-budget.ts";
@@ -6,12 +7,17 @@ import { SendBudget } from "./send-budget.ts";
 /** Messages that may wait for one venue. */
 export const OUTBOX_MESSAGES_MAX = 10_000;
 
+/** A shorter wait is a burst, which leaves in the order in which it came. */
+const BACKLOG_NS = NS_PER_SECOND;
+
 /** Something to send. It leaves only when the journal holds everything up to `durableAfter`. */
 export interface Outgoing {
   /** An exit is an order that does nothing but close a position. */
   readonly kind: "cancel" | "query" | "exit" | "replace" | "submit";
   readonly order: number;
+  readonly agent: number;
   readonly durableAfter: number;
+  readonly sinceNs: Nanos;
   /** Until when it is worth sending. */
   readonly untilNs: Nanos;
 }
@@ -26,7 +32,7 @@ const COUNTED = { cancel: "messages", query: "messages", exit: "orders", replace
 /**
  * One venue's outgoing messages, which wait for the journal to be durable, and for the venue's rate limits. Cancels go
  * before queries, then exits, and all of them before changed and new orders. A desk that cannot reduce risk must not
- * add any.
+ * add any. While a change or a new order has waited long, the agents take turns, so that one cannot starve the others.
  */
 export class Outbox {
   readonly budget: SendBudget;
@@ -37,6 +43,12 @@ export class Outbox {
     replace: [],
     submit: [],
   };
+
+  /** Whether an order has ever left before another agent's that was ahead of it. */
+  hasTakenTurns = false;
+  /** By agent: the number of its last turn. */
+  readonly #turns: number[] = [];
+  #turn = 0;
 
   constructor(limits: readonly RateLimit[]) {
     this.budget = new SendBudget(limits);
@@ -86,9 +98,32 @@ export class Outbox {
       // Lower priorities wait too: orders must not overtake a throttled cancel.
       if (this.budget.freeNs(counted) > nowNs) return undefined;
       this.budget.spend(counted, nowNs);
-      return queue.shift();
+      return (kind === "replace" || kind === "submit") && this.#isBacklogged(nowNs)
+        ? this.#takeInTurn(queue[0], durable)
+        : queue.shift();
     }
     return undefined;
+  }
+
+  #isBacklogged(nowNs: Nanos): boolean {
+    const { replace, submit } = this.#queues;
+    return nowNs - Math.min(replace.at(0)?.sinceNs ?? nowNs, submit.at(0)?.sinceNs ?? nowNs) > BACKLOG_NS;
+  }
+
+  /** The first change, or else new order, of the agent whose last turn is longest ago. */
+  #takeInTurn(first: Outgoing, durable: number): Outgoing {
+    const turns = this.#turns;
+    let next = first;
+    for (const queue of [this.#queues.replace, this.#queues.submit]) {
+      for (const other of queue) {
+        if (other.durableAfter <= durable && (turns[other.agent] ?? 0) < (turns[next.agent] ?? 0)) next = other;
+      }
+    }
+    turns[next.agent] = ++this.#turn;
+    this.hasTakenTurns ||= next !== first;
+    const queue = this.#queues[next.kind];
+    queue.splice(queue.indexOf(next), 1);
+    return next;
   }
 
   /** When something may leave that the journal does not hold back; Infinity where nothing waits. */

@@ -27,6 +27,15 @@ export class KnownOrders {
     return this.#orders.size < 0.95 * KNOWN_ORDERS_MAX;
   }
 
+  get isNearlyFull(): boolean {
+    return this.#orders.size >= 0.9 * KNOWN_ORDERS_MAX;
+  }
+
+  /** The agent of each registered order. */
+  get owners(): readonly number[] {
+    return [...this.#orders.values()].flatMap(({ expected }) => expected?.subAccount ?? []);
+  }
+
   /** Registers an order. It may be registered again, as after a restart, and its fills may arrive first. */
   expect(expected: ExpectedOrder): void {
     const known = this.#orders.get(expected.clientOrderId);

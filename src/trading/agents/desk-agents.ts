@@ -24,6 +24,7 @@ import { AgentGroups } from "./agent-groups.ts";
 import { DeskAccount } from "./desk-account.ts";
 import { DeskNotes } from "./desk-notes.ts";
 import { DirectOrders } from "./direct-orders.ts";
+import { FloodWatch, sharedTables } from "./flood-watch.ts";
 import { LargeOrders } from "./large-orders.ts";
 import { NettedOrders } from "./netted-orders.ts";
 import { Reserves } from "./reserves.ts";
@@ -40,7 +41,8 @@ export class DeskAgents {
   readonly members: (HostedAgent | undefined)[];
   readonly #dependencies: DeskAgentsDependencies;
   readonly #groups: AgentGroups;
-  readonly #guards: NonNullable<MadeAgent["guard"]>[] = [];
+  readonly #guards = new Map<number, NonNullable<MadeAgent["guard"]>>();
+  readonly #floods: FloodWatch;
   readonly notes: DeskNotes;
   readonly #numbers = new Map<string, number>();
   /** Orders that the desk looks after for agents, and must not forget: stops and the like, and large ones. */
@@ -69,6 +71,11 @@ export class DeskAgents {
     this.reserves = new Reserves(dependencies, reports, (agent, market) => this.#cancelAll(agent, market));
     if (dependencies.options.reserves !== undefined) dependencies.observers.addActing(this.reserves);
     this.durable = [this.#waiting.contingent, this.#large.parents, this.reserves];
+    // An agent that is alone beside the house crowds out nobody.
+    const tables =
+      this.members.length > 2 ? sharedTables(dependencies.path, this.#waiting.contingent, this.#large.parents) : [];
+    this.#floods = new FloodWatch(tables, (agent, reason) => this.#setAside(agent, reason));
+    dependencies.observers.addActing(this.#floods);
     this.#supervisor = this.#createSupervisor();
     for (const observer of [this.#waiting, this.#direct, this.#large, reports]) dependencies.toAgents.add(observer);
   }
@@ -83,7 +90,7 @@ export class DeskAgents {
     const number = this.#dependencies.options.roster.agents.indexOf(name);
     assert(number > HOUSE && this.members[number] === undefined, () => `${name} is on the roster, and hosted once`);
     this.#numbers.set(name, number);
-    if (guard !== undefined) this.#guards.push(guard);
+    if (guard !== undefined) this.#guards.set(number, guard);
     if (group !== undefined) this.#groups.add(number, group);
     this.members[number] = new HostedAgent(
       name,
@@ -125,11 +132,18 @@ export class DeskAgents {
 
   /** Sets aside the agent that causes the most work. @returns false if none causes enough to explain a backlog */
   shedLoad(events: number): boolean {
-    const busiest = this.#guards.toSorted((a, b) => b.load - a.load).at(0);
+    const busiest = [...this.#guards.values()].toSorted((a, b) => b.load - a.load).at(0);
     if (busiest === undefined || busiest.load < events / 16) return false;
     // What it has set off may fill the mailbox again, but so may another agent.
     busiest.load /= 2;
     return busiest.onOverflow(`it caused most of the work that filled a mailbox (${events} events)`);
+  }
+
+  /** Its orders are canceled whatever the supervision says, and without waiting for its next event. */
+  #setAside(agent: number, reason: string): void {
+    if (this.#guards.get(agent)?.onOverflow(reason) !== true) return;
+    this.#dependencies.record.features.add("flood");
+    this.#reports.serve(() => this.#cancelEverywhere(agent));
   }
 
   /** See `wakeUpCall`. */
@@ -201,6 +215,10 @@ export class DeskAgents {
     this.#direct.cancelAll(agent, market);
   }
 
+  #cancelEverywhere(agent: number): void {
+    for (const market of this.#dependencies.options.markets.keys()) this.#cancelAll(agent, market);
+  }
+
   #createSupervisor(): AgentSupervisor | undefined {
     const { options, timers, context, observers } = this.#dependencies;
     if (options.supervision === undefined) return undefined;
@@ -208,9 +226,7 @@ export class DeskAgents {
       nowNs: () => context().nowNs,
       after: (delayNs, run) => timers.after(delayNs, run),
       member: (agent) => this.members[agent],
-      cancelOrders: (agent) => {
-        for (const market of options.markets.keys()) this.#cancelAll(agent, market);
-      },
+      cancelOrders: (agent) => this.#cancelEverywhere(agent),
       onFailed: (agent, error, restartsNs) => {
         if (error instanceof AgentStopped) this.#dependencies.feed.ingest.excuseDelays(context().nowNs + STALL_NS);
         observers.onAlarm({ kind: "agentFailed", agent, message: messageOf(error), restartsNs });
@@ -253,7 +269,10 @@ export class DeskAgents {
         streams.set(purpose, stream);
         return stream;
       },
-      submit: (market, request) => reports.serve(() => this.#submit(agent, markets.indexOf(market), request)),
+      submit: (market, request) => {
+        reports.serve(() => this.#submit(agent, markets.indexOf(market), request));
+        this.#floods.look(context().nowNs);
+      },
       cancel: (market, orderId) => reports.serve(() => this.#cancel(agent, markets.indexOf(market), orderId)),
       replace: (market, orderId, change) =>
         reports.serve(() => this.#direct.replace(agent, markets.indexOf(market), orderId, change)),

@@ -90,9 +90,18 @@ export class ParentOrders implements DurableStage {
     return this.#next;
   }
 
+  get isFull(): boolean {
+    return this.#worked.size >= PARENT_ORDERS_MAX;
+  }
+
+  /** The agent of each parent. */
+  get owners(): readonly number[] {
+    return Array.from(this.#worked.values(), ({ parent }) => parent.plan.agent);
+  }
+
   /** @returns the parent's number; undefined where there are as many as may be */
   start(plan: ParentPlan): number | undefined {
-    if (this.#worked.size >= PARENT_ORDERS_MAX) return undefined;
+    if (this.isFull) return undefined;
     const number = this.#next++;
     const progress = progressFrom(this.#host.view(plan));
     this.#host.write({ kind: "parentHeld", number, plan, progress, isUnwanted: false });

@@ -1,0 +1,119 @@
+import { afterAll, expect, test } from "vitest";
+
+import type { AgentFactory } from "../../src/agents/port.ts";
+import { NS_PER_SECOND } from "../../src/core/units.ts";
+import { deskScenario, deskWorld } from "../../src/testing/desk/desk-world.ts";
+import { quote, scripted } from "../../src/testing/desk/scripted-agent.ts";
+import { RunsFolder, manifestOf, replay } from "../../src/testing/recorded-run.ts";
+
+const folder = new RunsFolder();
+afterAll(() => folder[Symbol.dispose]());
+
+const outside = { maker: scripted({ 1: quote(1_000, 10_000) }) };
+const BID = { side: "buy", qtyLots: 1, priceTicks: 1 } as const;
+const TAKE = { side: "buy", qtyLots: 1, priceTicks: 1_010, timeInForce: "IOC" } as const;
+const STOP = { side: "buy", qtyLots: 1, priceTicks: 0, orderType: "stop", triggerTicks: 5_000 } as const;
+const TWAP = { ...BID, algorithm: { kind: "twap", durationNs: 3600 * NS_PER_SECOND, slices: 2 } } as const;
+const THROTTLED = "rateLimits: [{ messages: 10, per: 1s }]";
+
+/** From the second second on, sends `count` orders every `seconds`. */
+function sending(order: object, count: number, seconds: number): AgentFactory {
+  return ({ market }) => ({
+    onStart: (agent) => void agent.setTimer(2 * NS_PER_SECOND),
+    onTimer: (agent) => {
+      for (let sent = 0; sent < count; sent++) agent.submit(market, order as typeof BID);
+      agent.setTimer(seconds * NS_PER_SECOND);
+    },
+  });
+}
+
+/** Changes each of its 50 orders ten times a second. */
+const restless: AgentFactory = ({ market }) => {
+  let orders: number[] = [];
+  let priceTicks = 1;
+  return {
+    onStart: (agent) => void agent.setTimer(2 * NS_PER_SECOND),
+    onTimer: (agent) => {
+      if (orders.length === 0) orders = Array.from({ length: 50 }, () => agent.submit(market, BID));
+      priceTicks++;
+      for (const order of orders) agent.replace(market, order, { priceTicks, qtyLots: 1 });
+      agent.setTimer(NS_PER_SECOND / 10);
+    },
+  };
+};
+
+test.each([
+  ["new orders", sending(BID, 10, 0.1)],
+  ["changes", restless],
+])("an agent whose %s exceed the venue's rate limit leaves the others their turn", (_, bad) => {
+  const world = deskWorld({ inside: { bad, good: sending(TAKE, 1, 3.01) }, outside, desk: THROTTLED });
+  world.kernel.run(31 * NS_PER_SECOND);
+  expect([...world.desks[0].record.ends[2]]).toEqual([["filled", 10]]);
+});
+
+/** Runs guarded agents, and proves the replay. */
+async function run(agents: Record<string, AgentFactory>, desk = "") {
+  const denials = new Set<string>();
+  const noting = Object.entries(agents).map(([name, make]): [string, AgentFactory] => [
+    name,
+    (setup) => ({
+      ...make(setup),
+      onOrder: (_, { status, reason }) => void (status === "denied" && denials.add(`${name} ${reason}`)),
+    }),
+  ]);
+  const inside = Object.fromEntries(noting);
+  const options = { inside, outside, desk, duration: "6s" };
+  const [scenario, factories] = [deskScenario(options), { ...inside, ...outside }];
+  const manifest = { ...manifestOf(scenario), guardsAgents: true };
+  const { summary, directory } = await folder.record(scenario, { factories, manifest });
+  expect((await replay(directory.journal, { factories })).proof).toBe("equal");
+  return { setAside: summary.setAside ?? [], denials: [...denials] };
+}
+
+test.each([
+  ["orders that wait to leave", BID, 6_000, THROTTLED],
+  ["orders that wait to leave", BID, 6_000, `${THROTTLED}, supervise: { orders: keep }`],
+  ["orders that wait for a price", STOP, 6_000, ""],
+  ["large orders", TWAP, 6_000, ""],
+])("an agent is set aside if its %s fill the desk (%#)", async (holds, order, count, desk) => {
+  const { setAside, denials } = await run({ bad: sending(order, count, 0.2), good: sending(order, 1, 0.7) }, desk);
+  expect(setAside.map(({ agent }) => agent)).toEqual(["bad-1"]);
+  expect(setAside[0].reason).toContain(holds);
+  expect(denials).toEqual([]);
+});
+
+test("an agent that is alone on its desk is only denied", async () => {
+  expect(await run({ bad: sending(STOP, 10_001, 60) })).toEqual({ setAside: [], denials: ["bad tooManyWorking"] });
+});
+
+test("nobody is set aside if no agent holds most of what is full", async () => {
+  const each = sending(STOP, 3_400, 60);
+  expect(await run({ ann: each, ben: each, cai: each })).toEqual({ setAside: [], denials: ["cai tooManyWorking"] });
+});
+
+test("an agent that follows signals again at each restart receives each once", () => {
+  let [lives, received] = [0, 0];
+  const follower: AgentFactory = () => ({
+    onStart: (agent) => {
+      agent.desk?.follow({ name: "up" });
+      if (++lives < 3) throw new Error("not yet");
+    },
+    onSignal: () => void received++,
+  });
+  const publisher: AgentFactory = ({ market }) => ({
+    onStart: (agent) => void agent.setTimer(20 * NS_PER_SECOND),
+    onTimer: (agent) => agent.desk?.publish({ name: "up", market, side: "buy", horizonNs: 1e9, confidence: 1 }),
+  });
+  deskWorld({ inside: { follower, publisher }, outside, desk: "supervise: {}" }).kernel.run(30 * NS_PER_SECOND);
+  expect([lives, received]).toEqual([3, 1]);
+});
+
+test("an agent cannot use up the subscriptions to signals", async () => {
+  const bad: AgentFactory = () => ({
+    onStart: (agent) => {
+      for (let name = 0; ; name++) agent.desk?.follow({ name: `${name}` });
+    },
+  });
+  const { setAside } = await run({ bad, good: () => ({ onStart: (agent) => agent.desk?.follow() }) });
+  expect(setAside.map(({ reason }) => reason)).toEqual(["desk.follow: expected at most 2048 different filters"]);
+});
