@@ -147,6 +147,12 @@ export const CORRECTIONS: readonly Correction[] = [
     applies: ({ world }) => world.desks.some(({ signals }) => signals.wasFollowedTwice),
   },
   {
+    name: "dust",
+    rule: "a stop ends when its remainder is below the venue's minimum",
+    applies: ({ world }) =>
+      hasUsed(world, "stop") && (hasDenied(world, "invalidIntent") || hasDenied(world, "minNotional")),
+  },
+  {
     name: "exits",
     rule: "neither a wide spread nor the desk's own orders hold up a stop or a flatten",
     applies: ({ world }) => world.desks.some(({ path }) => path.exits.attempts > 0) || hasDenied(world, "flattening"),

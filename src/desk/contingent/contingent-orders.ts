@@ -274,8 +274,17 @@ export class ContingentOrders implements DeskObserver, DurableStage {
       part: { number, leg: active },
     });
     if (outcome.kind !== "denied") this.#partsOf(number).add(outcome.order);
-    else if (isRetried(order)) this.#pause(order);
+    else if (isRetried(order) && !this.#isStuck(order, lots, outcome)) this.#pause(order);
     else this.#end(order, outcome.reason);
+  }
+
+  /** Whether what is left of a stop is too small for the venue. It is tried twice, which raises the alarm. */
+  #isStuck(order: ContingentOrder, lots: Lots, { reason, clampedBy }: IntentOutcome & { kind: "denied" }): boolean {
+    const { execution, portfolio } = this.#host.path;
+    const { qtyLotsMin } = portfolio.listing.markets[order.market].listed.instrument;
+    const isDust = lots < qtyLotsMin || (reason === "minNotional" && clampedBy === undefined);
+    const mayGrow = isBracket(order) && execution.orders.find(order.number) !== undefined;
+    return isDust && !mayGrow && isTriggered(order) && this.#pauses.has(order);
   }
 
   #cancel(records: Iterable<OrderRecord>): void {

@@ -168,6 +168,14 @@ test.each<[string, Step]>([
   expect(play({ ann: [LONG, step], zoe: BOOK }).lots).toBe(10);
 });
 
+test("a stop gives up a remainder that the venue does not take, and leaves the next position alone", () => {
+  const zoe = [buy(1, 500, 990), sell(1, 100, 1000), cancelAll(3000), buy(3000, 7, 970), buy(3500, 500, 960)];
+  const ann = [PROTECTED, buy(6000, 20, 1000, { exits: { profitTicks: 1010 } })];
+  const played = play({ ann, zoe: [...zoe, sell(5000, 20, 1000), buy(8000, 20, 1010)], instrument: "minQty: 5" });
+  expect([played.lots, blocked(played)]).toEqual([3, [expect.stringContaining("3 lots are open")]]);
+  expect(played.fills.map(({ lotsAfter }) => lotsAfter)).toEqual([10, 3, 23, 3]);
+});
+
 test("DAY orders expire at midnight, at the venue and at the desk", () => {
   const day = { timeInForce: "DAY" } as const;
   const ann = [buy(1000, 1, 900, day), buy(1000, 1, 1100, { ...day, orderType: "stopLimit", triggerTicks: 1100 })];
