@@ -76,14 +76,14 @@ export function PriceChart(): ReactNode {
     const isOwn = (row: FillRow | IntentRow): boolean =>
       row.market === market && (row.desk === null || row.desk === deskName);
     const markedFromNs = { buy: Infinity, sell: Infinity };
-    for (const fill of fills.toReversed()) {
+    for (let index = fills.length - 1; index >= 0; index--) {
+      const fill = fills[index];
       const { timeNs, side, priceTicks } = fill;
       if (timeNs >= markedFromNs[side] || !isOwn(fill)) continue;
       markedFromNs[side] = timeNs - (timeNs % run.barNs);
       filled.push({ time: barTime(run, timeNs), side, priceTicks });
     }
-    for (const intent of intents) {
-      if (intent.verdict === "allowed") continue;
+    for (const intent of intents.filter(({ verdict }) => verdict !== "allowed")) {
       const { timeNs, side } = intent;
       const priceTicks = intent.midTicks ?? intent.priceTicks;
       if (intent.isShadow || !isOwn(intent) || priceTicks === null) continue;

@@ -36,8 +36,11 @@ export function filterHistory(history: History, isKept: (row: Row) => boolean): 
 function merge<T extends Row>(rows: readonly T[], changed: readonly T[], max: number): readonly T[] {
   if (changed.length === 0) return rows;
   if (rows.length === 0 || changed.length === max) return changed;
-  const merged = [...rows];
-  for (const row of changed) merged[row.id - rows[0].id] = row;
-  merged.splice(0, merged.length - max);
+  // One copy of the right length: this runs sixty times a second.
+  const endId = Math.max(rows[0].id + rows.length, changed[changed.length - 1].id + 1);
+  const firstId = Math.max(rows[0].id, endId - max);
+  const merged = new Array<T>(endId - firstId);
+  for (let from = firstId - rows[0].id, to = 0; from < rows.length;) merged[to++] = rows[from++];
+  for (const row of changed) if (row.id >= firstId) merged[row.id - firstId] = row;
   return merged;
 }
