@@ -1,6 +1,7 @@
 import { globSync } from "node:fs";
 import { join } from "node:path";
 
+import { NS_PER_DAY } from "../../src/core/units.ts";
 import { discardingJournal } from "../../src/kernel/journal-port.ts";
 import { systemClock } from "../../src/kernel/system-clock.ts";
 import { planContest } from "../../src/lab/contest/contest.ts";
@@ -67,8 +68,11 @@ export function auditedMarkets(): AuditedMarket[] {
   return [...shipped, ...planted];
 }
 
-/** Runs a market with every detector on. A contest's entrants take turns by seed, and no language model is asked. */
-export async function judge(market: AuditedMarket, seed: number, untilNs = Infinity): Promise<Verdict> {
+/**
+ * Runs a market with every detector on, for a day at most: the local exchange's lasts for months. A contest's entrants
+ * take turns by seed, and no language model is asked.
+ */
+export async function judge(market: AuditedMarket, seed: number, untilNs = NS_PER_DAY): Promise<Verdict> {
   const entrants = planContest(market.scenario, {})?.entrants ?? [market];
   const given = entrants[seed % entrants.length].scenario;
   const scenario = { ...given, seed, population: given.population.map(withStandIn) };
