@@ -7,7 +7,7 @@ export interface MadeAgent {
   readonly group?: { readonly name: string; readonly parameters: Record<string, unknown> };
   readonly handlers: AgentHandlers;
   /** Only users' agents have one: see `AgentGuard`. */
-  readonly guard?: { load: number; onOverflow(reason: string): boolean } | undefined;
+  readonly guard?: { load: number; busyNs: number; onOverflow(reason: string): boolean } | undefined;
   /** Makes it once more, as if it had never lived. */
   readonly makeAnew: () => AgentHandlers;
 }

@@ -147,6 +147,11 @@ export const CORRECTIONS: readonly Correction[] = [
     applies: ({ world }) => world.desks.some(({ signals }) => signals.wasFollowedTwice),
   },
   {
+    name: "signal-floods",
+    rule: "an agent that holds most of a desk's signals displaces only its own",
+    applies: ({ world }) => world.desks.some(({ signals }) => signals.pool.dropped > 0),
+  },
+  {
     name: "dust",
     rule: "a stop ends when its remainder is below the venue's minimum",
     applies: ({ world }) =>

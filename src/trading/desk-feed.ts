@@ -125,7 +125,8 @@ export class DeskFeed implements FeedSink {
   }
 
   /** @returns whether the venue has such a feed */
-  subscribe(agent: number, market: Market, options: FeedOptions): boolean {
+  subscribe(agent: number, market: Market, wanted: FeedOptions): boolean {
+    const options = this.#feasible(wanted);
     const { depth = "quotes", mode = "everyChange", intervalNs = 0 } = options;
     const number = this.#markets.indexOf(market);
     if (depth === "quotes" && mode !== "everyChange") {
@@ -152,11 +153,16 @@ export class DeskFeed implements FeedSink {
 
   /** @returns whether the agent had such a feed */
   unsubscribe(agent: number, market: Market, options: FeedOptions): boolean {
-    const { depth = "quotes", mode = "everyChange", intervalNs = 0 } = options;
+    const { depth = "quotes", mode = "everyChange", intervalNs = 0 } = this.#feasible(options);
     const number = this.#markets.indexOf(market);
     return depth === "quotes" && mode !== "everyChange"
       ? this.#intervals.remove(agent, { market: number, mode, intervalNs })
       : this.#agents.followersOf(number, depth, mode).delete(agent);
+  }
+
+  #feasible(options: FeedOptions): FeedOptions {
+    const { intervalNsMin = 0 } = this.#dependencies.options;
+    return (options.intervalNs ?? Infinity) < intervalNsMin ? { ...options, intervalNs: intervalNsMin } : options;
   }
 
   onMessage(message: FeedMessage): IngestOutcome {

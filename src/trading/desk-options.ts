@@ -40,6 +40,8 @@ export interface DeskOptions {
   readonly reportingAsset: number;
   /** How long it is busy with each event. */
   readonly computeDelayNs: Nanos;
+  /** Shorter intervals of feeds are raised to this. */
+  readonly intervalNsMin?: Nanos | undefined;
   /** When the first day ends: midnight, in time of the run. */
   readonly dayEndNs: Nanos;
   readonly limits: readonly LimitSetting[];

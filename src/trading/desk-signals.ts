@@ -14,7 +14,8 @@ import type { Signal } from "../desk/signal/signal.ts";
 import { SIDE_NAMES } from "../model/side.ts";
 import type { DeskFeed } from "./desk-feed.ts";
 
-/** One agent must not use up the subscriptions that all share. */
+/** One agent must not use up the subscriptions or the features that all share. */
+const OWN_FEATURES_MAX = FEATURES_MAX / 4;
 const OWN_FILTERS_MAX = SUBSCRIPTIONS_MAX / 2;
 
 export interface DeskSignalsDependencies {
@@ -79,7 +80,8 @@ export class DeskSignals implements DeskObserver {
   /** An agent's view of the stage; `notify` is called with each signal that it follows. */
   deskOf(agent: string, notify: (signal: AgentSignal) => void): AgentDesk {
     // By feature: when the agent last read it. Features read in the event that publishes a signal form its basis.
-    const readNs = new Float64Array(FEATURES_MAX).fill(-1);
+    const readNs: Nanos[] = [];
+    let declared = 0;
     const followed = new Set<string>();
     return {
       feature: (market, name) => {
@@ -90,7 +92,13 @@ export class DeskSignals implements DeskObserver {
         const value = this.features.valueAt(this.#dependencies.markets.indexOf(market), place, nowNs);
         return Number.isNaN(value) ? undefined : value;
       },
-      declareFeature: (declaration) => this.#declare(declaration),
+      declareFeature: (declaration) => {
+        const isNew = this.features.find(declaration.name) === undefined;
+        if (isNew && declared === OWN_FEATURES_MAX)
+          throw new RangeError(`desk.declareFeature: expected at most ${OWN_FEATURES_MAX} features of one agent`);
+        this.#declare(declaration);
+        if (isNew) declared++;
+      },
       publish: (signal) => {
         // A signal from incomplete data would mislead other agents.
         if (!this.#dependencies.feed.isTrusted(this.#dependencies.markets.indexOf(signal.market))) {

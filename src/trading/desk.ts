@@ -144,6 +144,7 @@ export class Desk {
       signals,
       path,
       toAgents,
+      lateness: () => this.monitor.health.lateness,
     });
     for (const observer of [this.restingRisk, this.monitor, this.history, equityMemory]) observers.add(observer);
     if (options.allocation !== undefined) this.#allocateBy(options.allocation);

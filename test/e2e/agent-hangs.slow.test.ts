@@ -122,6 +122,17 @@ test("a paper desk starts again once, and trades without the agent that blocked 
   expect(stderr).not.toMatch(/epoch 3|epoch 2.*bad accepted/s);
 });
 
+test("a paper desk sets aside an agent whose handlers return in time, but leave it no rest", async () => {
+  writeScenario(
+    "for (const end = Date.now() + 1500; Date.now() < end; ); agent.setTimer(1)",
+    "timeout: 5s, desk: alpha",
+  );
+  const paper = start("paper", "s.yaml");
+  await paper.logs(/agentFailed.* bad-1: it kept its desk behind/);
+  paper.child.kill("SIGINT");
+  expect((await paper.ended).stderr).not.toMatch(/good-1: it kept|epoch 2/);
+});
+
 test.each([
   BLOCK,
   "queueMicrotask(() => /(a+)+b/.test('a'.repeat(60)))",

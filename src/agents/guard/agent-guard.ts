@@ -1,6 +1,6 @@
 import type { Nanos } from "../../core/units.ts";
 import { formatDuration } from "../../core/duration.ts";
-import { NS_PER_MINUTE, NS_PER_SECOND } from "../../core/units.ts";
+import { NS_PER_MILLISECOND, NS_PER_MINUTE, NS_PER_SECOND } from "../../core/units.ts";
 import { describeReturned, isThenable } from "../../kernel/handler-result.ts";
 import { QUESTIONS_OPEN_MAX } from "../../kernel/questions.ts";
 import { HANDLER_NAMES } from "../create-agent.ts";
@@ -10,6 +10,7 @@ import type { Gate } from "./checked-agent.ts";
 import { checkedAgent } from "./checked-agent.ts";
 import type { AgentCode, AgentStop, Isolation, Watch } from "./isolation.ts";
 import { AgentStopped, DeskFailure, messageOf } from "./isolation.ts";
+import { ownEvent } from "./own-event.ts";
 
 /** Calls of an agent in one second of the run's time, unless its group sets another limit. */
 const CALLS_PER_SECOND_MAX = 100_000;
@@ -39,6 +40,8 @@ export interface GuardOptions {
 export class AgentGuard implements Gate {
   /** Its recent calls plus the microseconds it made its desk spend. It halves each minute. */
   load = 0;
+  /** Real time in its handlers, if the isolation has a clock. Whoever reads it may reset it. */
+  busyNs: Nanos = 0;
   readonly #name: string;
   readonly #options: GuardOptions;
   readonly #watch: Watch | undefined;
@@ -159,7 +162,8 @@ export class AgentGuard implements Gate {
       // Callbacks run by the wall clock, so in a replay the journal says when they failed.
       if (this.#recordedStop === undefined) this.#checkCallbacks();
       if (this.#overflow !== undefined) this.#stop(this.#overflow);
-      const returned = this.#run(handlers, (handlers as Partial<Record<string, AgentCode>>)[name], event);
+      const code = (handlers as Partial<Record<string, AgentCode>>)[name];
+      const returned = this.#run(handlers, code, agent.desk === undefined ? event : ownEvent(name, event));
       if (returned !== undefined && (agent.desk === undefined || name === "onBar" || isThenable(returned)))
         throw new TypeError(describeReturned(returned));
       this.#throwIfStopped();
@@ -181,7 +185,11 @@ export class AgentGuard implements Gate {
     // It would fail anyway, after sending what comes before its first `await`.
     if (Symbol.toStringTag in code)
       throw new TypeError("expected a synchronous handler, found an async function or a generator");
-    return this.#watch.run(this.#timeoutNs, code, handlers, this.#checked, event);
+    const clock = this.#options.isolation?.clock;
+    const startMs = clock?.nowMs() ?? 0;
+    const returned = this.#watch.run(this.#timeoutNs, code, handlers, this.#checked, event);
+    if (clock !== undefined) this.busyNs += (clock.nowMs() - startMs) * NS_PER_MILLISECOND;
+    return returned;
   }
 
   #fail(handler: string, agent: RunningAgent, error: unknown): void {

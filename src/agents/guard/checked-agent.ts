@@ -20,6 +20,7 @@ import {
   TEXT,
 } from "./argument-shapes.ts";
 import { orderInSteps, termsInSteps } from "./decimal-amounts.ts";
+import { ownSignal } from "./own-event.ts";
 import { check, isObject, mismatch, oneOf } from "./shape.ts";
 
 /** Stands between an agent's calls and the run. */
@@ -196,7 +197,7 @@ function checkedDesk(desk: AgentDesk, markets: readonly Market[], gate: Gate): A
         desk.publish({ ...signal, market: marketOf("desk.publish", signal.market, markets) });
       }),
     follow: (filter) => gate.action(() => desk.follow(filterOf("desk.follow", filter))),
-    signals: (filter) => gate.query(() => desk.signals(filterOf("desk.signals", filter))),
+    signals: (filter) => gate.query(() => desk.signals(filterOf("desk.signals", filter)).map(ownSignal)),
   };
 }
 

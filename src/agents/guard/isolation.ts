@@ -1,4 +1,5 @@
 import type { Nanos } from "../../core/units.ts";
+import type { Clock } from "../../kernel/clock.ts";
 import { RecordKind } from "../../model/record.ts";
 import { structuredRecords } from "../../model/structured.ts";
 
@@ -48,6 +49,8 @@ export interface Isolation {
   readonly watchdog: Watchdog;
   /** For groups that set no `timeout`. */
   readonly timeoutNs: Nanos;
+  /** Times the handlers, where the run goes by the clock. */
+  readonly clock?: Pick<Clock, "nowMs"> | undefined;
   /** Those of the run that is replayed. */
   readonly stops?: readonly AgentStop[] | undefined;
   readonly onStop?: ((stop: AgentStop) => void) | undefined;

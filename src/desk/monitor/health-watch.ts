@@ -60,6 +60,11 @@ export class HealthWatch {
     return nowNs - Math.max(this.#path.risk.desk.references[market].updatedNs, this.#startNs ?? nowNs);
   }
 
+  /** The lag as a share of what is allowed. */
+  get lateness(): number {
+    return this.lagNs / this.#policy.lagNsMax;
+  }
+
   onReconciled({ venue, isStale }: Reconciliation, nowNs: Nanos): void {
     if (!isStale) this.#comparedNs[venue] = nowNs;
   }

@@ -148,7 +148,11 @@ export class DeskProcess {
       },
       onFenced: () => lose(REPLACED),
     });
-    const isolation = { ...DESK_ISOLATION, onFailedIdle: (agent: string) => notify(wakeUpCall(agent)) };
+    const isolation = {
+      ...DESK_ISOLATION,
+      clock: systemClock,
+      onFailedIdle: (agent: string) => notify(wakeUpCall(agent)),
+    };
     try {
       venues.checkJournal?.(options.journal, journal.market);
       let desk = prepareDesk(scenario, { ...options, journal, isolation });

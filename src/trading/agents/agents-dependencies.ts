@@ -22,6 +22,8 @@ export interface DeskAgentsDependencies extends DeskDependencies {
   readonly expenses: Expenses;
   readonly kill: KillSwitch;
   readonly alerts: AlertBook;
+  /** See `HealthWatch`. */
+  readonly lateness: () => number;
   readonly decisions: DecisionLog;
   readonly signals: DeskSignals;
   /** The way of real orders. */

@@ -21,6 +21,7 @@ import { AgentReports } from "./agent-reports.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import { AgentSupervisor } from "./agent-supervisor.ts";
 import { AgentGroups } from "./agent-groups.ts";
+import { BusyWatch } from "./busy-watch.ts";
 import { DeskAccount } from "./desk-account.ts";
 import { DeskNotes } from "./desk-notes.ts";
 import { DirectOrders } from "./direct-orders.ts";
@@ -42,7 +43,7 @@ export class DeskAgents {
   readonly #dependencies: DeskAgentsDependencies;
   readonly #groups: AgentGroups;
   readonly #guards = new Map<number, NonNullable<MadeAgent["guard"]>>();
-  readonly #floods: FloodWatch;
+  readonly #floods: FloodWatch | undefined;
   readonly notes: DeskNotes;
   readonly #numbers = new Map<string, number>();
   /** Orders that the desk looks after for agents, and must not forget: stops and the like, and large ones. */
@@ -71,11 +72,7 @@ export class DeskAgents {
     this.reserves = new Reserves(dependencies, reports, (agent, market) => this.#cancelAll(agent, market));
     if (dependencies.options.reserves !== undefined) dependencies.observers.addActing(this.reserves);
     this.durable = [this.#waiting.contingent, this.#large.parents, this.reserves];
-    // An agent that is alone beside the house crowds out nobody.
-    const tables =
-      this.members.length > 2 ? sharedTables(dependencies.path, this.#waiting.contingent, this.#large.parents) : [];
-    this.#floods = new FloodWatch(tables, (agent, reason) => this.#setAside(agent, reason));
-    dependencies.observers.addActing(this.#floods);
+    this.#floods = this.#watchForHogs();
     this.#supervisor = this.#createSupervisor();
     for (const observer of [this.#waiting, this.#direct, this.#large, reports]) dependencies.toAgents.add(observer);
   }
@@ -137,6 +134,17 @@ export class DeskAgents {
     // What it has set off may fill the mailbox again, but so may another agent.
     busiest.load /= 2;
     return busiest.onOverflow(`it caused most of the work that filled a mailbox (${events} events)`);
+  }
+
+  #watchForHogs(): FloodWatch | undefined {
+    // An agent that is alone beside the house holds up nobody.
+    if (this.members.length <= 2) return undefined;
+    const { path, observers, lateness } = this.#dependencies;
+    const setAside = (agent: number, reason: string): void => this.#setAside(agent, reason);
+    const floods = new FloodWatch(sharedTables(path, this.#waiting.contingent, this.#large.parents), setAside);
+    observers.addActing(floods);
+    observers.addActing(new BusyWatch({ guards: this.#guards, lateness, setAside }));
+    return floods;
   }
 
   /** Its orders are canceled whatever the supervision says, and without waiting for its next event. */
@@ -271,7 +279,7 @@ export class DeskAgents {
       },
       submit: (market, request) => {
         reports.serve(() => this.#submit(agent, markets.indexOf(market), request));
-        this.#floods.look(context().nowNs);
+        this.#floods?.look(context().nowNs);
       },
       cancel: (market, orderId) => reports.serve(() => this.#cancel(agent, markets.indexOf(market), orderId)),
       replace: (market, orderId, change) =>

@@ -1,3 +1,4 @@
+import type { Nanos } from "../../core/units.ts";
 import type { Market } from "../../agents/market.ts";
 import type { Topics } from "../../agents/topics.ts";
 import { NS_PER_DAY } from "../../core/units.ts";
@@ -34,13 +35,15 @@ export interface DeskSurroundings {
   readonly journal: DeskJournal;
   /** Venues are simulated ones if left out. */
   readonly openVenue?: OpenVenue | undefined;
+  /** See `DeskOptions`. */
+  readonly intervalNsMin?: Nanos;
 }
 
 /** Makes a desk of a scenario, without its agents. */
 export function createDesk(
   spec: DeskSpec,
   scenario: Scenario,
-  { markets, assets, topics, peers, journal, openVenue = openSimulatedVenue }: DeskSurroundings,
+  { markets, assets, topics, peers, journal, intervalNsMin, openVenue = openSimulatedVenue }: DeskSurroundings,
 ): Desk {
   const listing = new DeskListing(
     scenario.venues.map(({ name, localChain }) => ({
@@ -67,6 +70,7 @@ export function createDesk(
     openVenue,
     roster,
     reportingAsset,
+    intervalNsMin,
     computeDelayNs: spec.computeDelay,
     dayEndNs: NS_PER_DAY - scenario.start,
     limits: spec.limits.filter(({ at }) => at === undefined).map((limit) => settingOf(limit, decimals)),

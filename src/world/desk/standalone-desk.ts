@@ -2,6 +2,7 @@ import type { Isolation } from "../../agents/guard/isolation.ts";
 import type { AgentFactory } from "../../agents/port.ts";
 import { assert } from "../../core/assert.ts";
 import type { Nanos } from "../../core/units.ts";
+import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { Actor } from "../../kernel/actor.ts";
 import { Kernel } from "../../kernel/kernel.ts";
 import { ConstantLink } from "../../kernel/links.ts";
@@ -67,6 +68,8 @@ export function prepareDesk(
       nameOf: (actor) => actors[actor],
     }),
     journal,
+    // Real timers are no finer, and trying would take all of the process's time.
+    intervalNsMin: NS_PER_MILLISECOND,
     openVenue: openVenue ?? (isLive ? openExchangeVenue : undefined),
   });
   const maker = new AgentMaker(scenario, {

@@ -8,7 +8,7 @@ import { DECLARED, isSameFeature, problemsOfFeature, settleFeature } from "./fea
 import { MarketFeatures } from "./market-features.ts";
 
 /** How many features a desk may have, each in all of its markets. */
-export const FEATURES_MAX = 256;
+export const FEATURES_MAX = 1_024;
 
 /**
  * A desk's features, computed per market from events as they are received. A value does not depend on later events, on

@@ -4,7 +4,7 @@ import type { Signal } from "../signal.ts";
 import type { SignalFilter, SignalPool } from "./signal-pool.ts";
 import { fits } from "./signal-pool.ts";
 
-/** How many signals are kept. One more takes the place of the oldest. */
+/** How many signals are kept. One more takes the place of its publisher's oldest if that has most, or else of the oldest. */
 export const SIGNALS_MAX = 4_096;
 export const SUBSCRIPTIONS_MAX = 4_096;
 /** Stops an endless exchange of signals at one instant. */
@@ -29,6 +29,10 @@ export class LocalSignalPool implements SignalPool {
   /** Keyed by publisher, name and market; the latest signal comes last. */
   readonly #signals = new Map<string, Signal>();
   readonly #subscriptions = new Set<Subscription>();
+  /** The keys of each publisher's signals, oldest first. */
+  readonly #keys = new Map<string, Set<string>>();
+  /** No signal expires before this. */
+  #firstExpiryNs: Nanos = Infinity;
   #lastNs = -1;
   #atOnce = 0;
 
@@ -68,9 +72,11 @@ export class LocalSignalPool implements SignalPool {
 
   protected keep(signal: Signal): void {
     const key = keyOf(signal);
-    this.#signals.delete(key);
-    if (this.#signals.size === SIGNALS_MAX) this.#makeRoom();
+    this.#remove(key);
+    if (this.#signals.size === SIGNALS_MAX) this.#makeRoom(signal.from);
     this.#signals.set(key, signal);
+    this.#keys.set(signal.from, (this.#keys.get(signal.from) ?? new Set<string>()).add(key));
+    this.#firstExpiryNs = Math.min(this.#firstExpiryNs, signal.expiresNs);
   }
 
   protected latestLike(signal: Signal): Signal | undefined {
@@ -81,12 +87,28 @@ export class LocalSignalPool implements SignalPool {
     return this.#host.nowNs <= expiresNs;
   }
 
-  #makeRoom(): void {
-    for (const [key, signal] of this.#signals) if (!this.#holds(signal)) this.#signals.delete(key);
+  #makeRoom(from: string): void {
+    if (this.#firstExpiryNs < this.#host.nowNs) this.#removeExpired();
     if (this.#signals.size < SIGNALS_MAX) return;
-    const [oldest] = this.#signals.keys();
-    this.#signals.delete(oldest);
+    const own = this.#keys.get(from);
+    const [oldest] = own !== undefined && own.size > SIGNALS_MAX / 2 ? own : this.#signals.keys();
+    this.#remove(oldest);
     this.dropped++;
+  }
+
+  #removeExpired(): void {
+    this.#firstExpiryNs = Infinity;
+    for (const [key, signal] of this.#signals) {
+      if (this.#holds(signal)) this.#firstExpiryNs = Math.min(this.#firstExpiryNs, signal.expiresNs);
+      else this.#remove(key);
+    }
+  }
+
+  #remove(key: string): void {
+    const signal = this.#signals.get(key);
+    if (signal === undefined) return;
+    this.#signals.delete(key);
+    this.#keys.get(signal.from)?.delete(key);
   }
 
   #countAtOnce({ name, from }: Signal): void {

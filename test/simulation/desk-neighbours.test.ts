@@ -1,10 +1,13 @@
 import { afterAll, expect, test } from "vitest";
 
-import type { AgentFactory } from "../../src/agents/port.ts";
+import type { AgentDesk } from "../../src/agents/agent-desk.ts";
+import type { Market } from "../../src/agents/market.ts";
+import type { Agent, AgentFactory } from "../../src/agents/port.ts";
 import { NS_PER_SECOND } from "../../src/core/units.ts";
 import { deskScenario, deskWorld } from "../../src/testing/desk/desk-world.ts";
 import { quote, scripted } from "../../src/testing/desk/scripted-agent.ts";
 import { RunsFolder, manifestOf, replay } from "../../src/testing/recorded-run.ts";
+import { prepareDesk, StandaloneDesk } from "../../src/world/desk/standalone-desk.ts";
 
 const folder = new RunsFolder();
 afterAll(() => folder[Symbol.dispose]());
@@ -108,12 +111,87 @@ test("an agent that follows signals again at each restart receives each once", (
   expect([lives, received]).toEqual([3, 1]);
 });
 
-test("an agent cannot use up the subscriptions to signals", async () => {
+test.each<[string, (desk: AgentDesk | undefined, name: string) => void]>([
+  ["desk.follow: expected at most 2048 different filters", (desk, name) => desk?.follow({ name })],
+  [
+    "desk.declareFeature: expected at most 256 features of one agent",
+    (desk, name) => desk?.declareFeature({ name, kind: "mid" }),
+  ],
+])("an agent leaves the others their share: %s", async (expected, take) => {
   const bad: AgentFactory = () => ({
     onStart: (agent) => {
-      for (let name = 0; ; name++) agent.desk?.follow({ name: `${name}` });
+      for (let name = 0; ; name++) take(agent.desk, `bad${name}`);
     },
   });
-  const { setAside } = await run({ bad, good: () => ({ onStart: (agent) => agent.desk?.follow() }) });
-  expect(setAside.map(({ reason }) => reason)).toEqual(["desk.follow: expected at most 2048 different filters"]);
+  const { setAside } = await run({ bad, good: () => ({ onStart: (agent) => take(agent.desk, "good") }) });
+  expect(setAside.map(({ reason }) => reason)).toEqual([expected]);
+});
+
+test("an agent's signals displace only its own", () => {
+  let names: string[] | undefined;
+  const publish = (agent: Agent, market: Market, name: string): void =>
+    agent.desk?.publish({ name, market, side: "buy", horizonNs: 1e12, confidence: 1 });
+  const bad = scripted({
+    3: (agent, market) => {
+      for (let name = 0; name < 5_000; name++) publish(agent, market, `${name}`);
+    },
+  });
+  const good = scripted({
+    2: (agent, market) => publish(agent, market, "up"),
+    4: (agent) => void (names = agent.desk?.signals().map(({ name }) => name)),
+  });
+  deskWorld({ inside: { bad, good }, outside }).kernel.run(5 * NS_PER_SECOND);
+  expect([names?.length, names?.[0], names?.at(-1)]).toEqual([4_096, "up", "4999"]);
+});
+
+test("an agent that changes its events changes nothing for the others", () => {
+  const scribble = (data: object): void => {
+    for (const [key, value] of Object.entries<unknown>({ ...data })) {
+      if (typeof value !== "object") Reflect.set(data, key, -7);
+      else if (value !== null && key !== "market") scribble(value);
+    }
+  };
+  const handlers = ["onQuote", "onTrade", "onLevel", "onSnapshot", "onOrderChange", "onPhase", "onNote", "onSignal"];
+  const listening =
+    (onEvent: (handler: string, event: object) => void): AgentFactory =>
+    ({ market }) => ({
+      ...Object.fromEntries(handlers.map((name) => [name, (_: Agent, event: object) => onEvent(name, event)])),
+      onStart: (agent) => {
+        for (const depth of ["quotes", "trades", "levels", "orders", "auctions"] as const)
+          agent.subscribe(market, { depth });
+        agent.listen(1);
+        agent.desk?.follow();
+        agent.setTimer(3 * NS_PER_SECOND);
+      },
+      onTimer: (agent) => onEvent("signals", agent.desk?.signals() ?? []),
+    });
+  const talker = scripted({
+    2: (agent, market) => {
+      agent.submit(market, TAKE);
+      agent.publish(1, { prices: [1, 2] });
+      agent.desk?.publish({ name: "up", market, side: "buy", horizonNs: 1e12, confidence: 1 });
+    },
+  });
+  const seenBeside = (act: (event: object) => void): string[][] => {
+    const seen: string[][] = [];
+    const good = listening((handler, event) => void seen.push([handler, JSON.stringify(event)]));
+    const inside = { bad: listening((_, event) => act(event)), good, talker };
+    const late = { maker: scripted({ 0: quote(1_000), 1: quote(1_000, 10) }) };
+    deskWorld({ inside, outside: late }).kernel.run(4 * NS_PER_SECOND);
+    return seen;
+  };
+  const seen = seenBeside(scribble);
+  expect(new Set(seen.map(([handler]) => handler))).toEqual(new Set([...handlers, "signals"]));
+  expect(seen).toEqual(seenBeside(() => undefined));
+});
+
+test("a desk that goes by the clock looks at a feed once a millisecond at most", () => {
+  const eager = scripted({ 0: (agent, market) => agent.subscribe(market, { mode: "snapshots", intervalNs: 1_000 }) });
+  const scenario = deskScenario({ inside: { eager } });
+  const journal = { earlier: [], onDurable: () => undefined, write: () => 0 };
+  const desk = prepareDesk(scenario, { name: "alpha", factories: new Map([["eager", eager]]), journal });
+  const { kernel } = new StandaloneDesk(scenario, { desk, startNs: 0, life: 1 });
+  kernel.run(NS_PER_SECOND / 10);
+  expect(kernel.events).toBeGreaterThan(100);
+  expect(kernel.events).toBeLessThan(120);
 });

@@ -1,0 +1,33 @@
+import type { AgentSignal } from "../agent-desk.ts";
+import type { AgentHandlers, BookSnapshot, Note } from "../port.ts";
+
+/** A desk hands the same market data, note or signal to all of its agents. A user's agent gets a copy, which it may change. */
+export function ownEvent(handler: keyof AgentHandlers, event: unknown): unknown {
+  switch (handler) {
+    case "onQuote":
+    case "onLevel":
+    case "onTrade":
+    case "onOrderChange":
+    case "onPhase":
+    case "onIndication":
+      return { ...(event as object) };
+    case "onSnapshot": {
+      const book = event as BookSnapshot;
+      return { ...book, bids: book.bids.map(copyOf), asks: book.asks.map(copyOf) };
+    }
+    case "onNote":
+      return structuredClone(event as Note);
+    case "onSignal":
+      return ownSignal(event as AgentSignal);
+    default:
+      return event;
+  }
+}
+
+export function ownSignal(signal: AgentSignal): AgentSignal {
+  return { ...signal, basis: structuredClone(signal.basis) };
+}
+
+function copyOf<Fields extends object>(fields: Fields): Fields {
+  return { ...fields };
+}
