@@ -39,6 +39,19 @@ describe("circular trading", () => {
     expect(venue.named).toEqual([[1, 2, 3]]);
   });
 
+  test.each([
+    [5, true],
+    [15, false],
+  ])("blames a pair that also trades with others only if it goes on: %i rounds", (count, isInconclusive) => {
+    const venue = new WatchedVenue("circularTrading");
+    for (let round = 0; round < count; round++) {
+      hand(venue, 1, 3, 3);
+      hand(venue, 1, 2);
+      hand(venue, 2, 1);
+    }
+    expect([venue.named, venue.alerts[0].isInconclusive]).toEqual([[[1, 2]], isInconclusive]);
+  });
+
   test("ignores accounts that trade more with others than with one another", () => {
     const venue = rounds(3 * trades, [1, 2, 3], (market) => {
       hand(market, 1, 4, 15);

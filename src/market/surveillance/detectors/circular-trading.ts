@@ -16,6 +16,9 @@ export interface CircularTradingThresholds {
   readonly netShare: number;
   /** An account that orders this many times what it trades is a maker. A ring with one is only a notice. */
   readonly makerFactor: number;
+  /** A ring of two is only a notice unless it reaches this share or this many trades. */
+  readonly sureShare: number;
+  readonly sureTrades: number;
   /** Half-life of the weight of older trades. */
   readonly halfLifeNs: Nanos;
 }
@@ -23,13 +26,15 @@ export interface CircularTradingThresholds {
 /**
  * Above half of an account's sells, at most one buyer can be its main one. So each account has at most one edge, and
  * rings are found by following the edges. Unrelated accounts trade mostly with makers, whose trades are spread over
- * many accounts.
+ * many accounts. Where the makers are gone, two of them may meet a few times by chance.
  */
 export const CIRCULAR_TRADING_THRESHOLDS: CircularTradingThresholds = {
   share: 0.5,
   trades: 3,
   netShare: 0.6,
   makerFactor: 5,
+  sureShare: 0.9,
+  sureTrades: 30,
   halfLifeNs: 5 * NS_PER_MINUTE,
 };
 
@@ -121,16 +126,17 @@ export class CircularTradingDetector implements Detector {
       next = this.#nextOf(instrument, next, timeNs);
     }
     const states = ring.map((account) => this.#states.of(instrument, account));
-    const { netShare, share, makerFactor } = this.#thresholds;
+    const { netShare, share, makerFactor, sureShare, sureTrades } = this.#thresholds;
     const isFlat = ({ bought, sold }: CircularState): boolean => Math.abs(bought - sold) <= netShare * (bought + sold);
     if (!states.every(isFlat)) return;
     const edges = states.map((state, place) => edgeOf(state, ring[(place + 1) % ring.length]));
     const least = Math.min(...states.map((state, place) => edges[place].lots / state.sold));
     const trades = edges.reduce((sum, edge) => sum + edge.trades, 0);
     const what = ring.length === 2 ? "round trips of two accounts" : `a ring of ${ring.length} accounts`;
+    const hasMaker = states.some(({ ordered, bought, sold }) => ordered > makerFactor * (bought + sold));
     this.#log.raise("circularTrading", event, {
       accounts: ring,
-      isInconclusive: states.some(({ ordered, bought, sold }) => ordered > makerFactor * (bought + sold)),
+      isInconclusive: hasMaker || (ring.length === 2 && least < sureShare && trades < sureTrades),
       score: least / share,
       finding: `${what}: each sells at least ${(100 * least).toFixed(0)} % to the next one, in ${trades} trades, and holds in the end what it held before`,
       evidence: edges.flatMap(({ sequences }) => sequences),
