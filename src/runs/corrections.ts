@@ -152,6 +152,11 @@ export const CORRECTIONS: readonly Correction[] = [
     applies: ({ world }) => world.desks.some(({ signals }) => signals.pool.dropped > 0),
   },
   {
+    name: "kept-stops",
+    rule: "the position of an agent that fails keeps its reduce-only stops",
+    applies: ({ world }) => hasUsed(world, "keptStop"),
+  },
+  {
     name: "dust",
     rule: "a stop ends when its remainder is below the venue's minimum",
     applies: ({ world }) =>

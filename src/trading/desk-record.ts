@@ -24,7 +24,8 @@ export type OrderFeature =
   | "market"
   | "share"
   | "overtakenReplace"
-  | "flood";
+  | "flood"
+  | "keptStop";
 
 /** A desk's event counts, for the summary. */
 export class DeskRecord implements DeskObserver {

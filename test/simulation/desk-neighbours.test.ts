@@ -1,4 +1,4 @@
-import { afterAll, expect, test } from "vitest";
+import { afterAll, describe, expect, test } from "vitest";
 
 import type { AgentDesk } from "../../src/agents/agent-desk.ts";
 import type { Market } from "../../src/agents/market.ts";
@@ -183,6 +183,34 @@ test("an agent that changes its events changes nothing for the others", () => {
   const seen = seenBeside(scribble);
   expect(new Set(seen.map(([handler]) => handler))).toEqual(new Set([...handlers, "signals"]));
   expect(seen).toEqual(seenBeside(() => undefined));
+});
+
+describe.each(["", "supervise: { pause: 10s }"])("an agent that fails (%s)", (desk) => {
+  const SALE = { side: "sell", qtyLots: 10, reduceOnly: true, orderType: "stop", triggerTicks: 950 } as const;
+  const maker = scripted({ 1: quote(1_000), 4: quote(900) });
+  const fillsAfter = async (...orders: object[]): Promise<number> => {
+    const bad = scripted({
+      2: (agent, market) => {
+        for (const order of orders) agent.submit(market, order as typeof BID);
+      },
+      3: () => expect.unreachable(),
+    });
+    const scenario = deskScenario({ inside: { bad }, outside: { maker }, desk, duration: "6s" });
+    const manifest = { ...manifestOf(scenario), guardsAgents: true };
+    const { directory } = await folder.record(scenario, { factories: { bad, maker }, manifest });
+    const { world } = await replay(directory.journal, { factories: { bad, maker } });
+    expect([...world.desks[0].agents.durable[0].remembered()]).toEqual([]);
+    return world.desks[0].record.fills[1];
+  };
+
+  test("keeps the stop of its position", async () => {
+    expect(await fillsAfter({ ...TAKE, qtyLots: 10 }, SALE)).toBe(2);
+  });
+
+  test("loses stops that protect nothing, or would open a position", async () => {
+    expect(await fillsAfter(SALE)).toBe(0);
+    expect(await fillsAfter({ ...TAKE, qtyLots: 10 }, { ...SALE, reduceOnly: false })).toBe(1);
+  });
 });
 
 test("a desk that goes by the clock looks at a feed once a millisecond at most", () => {

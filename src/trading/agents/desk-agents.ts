@@ -5,6 +5,7 @@ import type { Market } from "../../agents/market.ts";
 import type { Answer, AskOptions, FeedOptions } from "../../agents/port.ts";
 import { assert } from "../../core/assert.ts";
 import type { RandomStream } from "../../core/random.ts";
+import type { ExecutionAlarm } from "../../desk/model/alarm.ts";
 import type { DurableStage } from "../../desk/model/durable-stage.ts";
 import { isWorkable } from "../../desk/execution/algorithms/plan.ts";
 import { isPrice } from "../../model/instrument.ts";
@@ -74,6 +75,7 @@ export class DeskAgents {
     this.durable = [this.#waiting.contingent, this.#large.parents, this.reserves];
     this.#floods = this.#watchForHogs();
     this.#supervisor = this.#createSupervisor();
+    if (this.#supervisor === undefined) dependencies.observers.add({ onAlarm: (alarm) => this.#onAlarm(alarm) });
     for (const observer of [this.#waiting, this.#direct, this.#large, reports]) dependencies.toAgents.add(observer);
   }
 
@@ -223,7 +225,18 @@ export class DeskAgents {
     this.#direct.cancelAll(agent, market);
   }
 
+  /** Without a supervisor, the guard of an agent that fails cancels its orders, right after the alarm. */
+  #onAlarm(alarm: ExecutionAlarm): void {
+    if (alarm.kind === "agentFailed") this.#reports.serve(() => this.#keepStops(alarm.agent));
+  }
+
+  #keepStops(agent: number): void {
+    if (this.#waiting.keepStops(agent)) this.#dependencies.record.features.add("keptStop");
+  }
+
+  /** Of an agent that has failed. */
   #cancelEverywhere(agent: number): void {
+    this.#keepStops(agent);
     for (const market of this.#dependencies.options.markets.keys()) this.#cancelAll(agent, market);
   }
 

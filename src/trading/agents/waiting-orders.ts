@@ -17,7 +17,12 @@ import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import type { AgentOrder } from "./agent-orders.ts";
 import { AgentOrders } from "./agent-orders.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
+import { Side } from "../../model/side.ts";
+import { copyOf } from "../../desk/model/contingent-order.ts";
 import { nextDayEndNs } from "../../model/trading-day.ts";
+
+/** The newest ones. An agent that has more was probably leaking them. */
+const KEPT_STOPS_MAX = 100;
 
 /** An order that waits, as its agent knows it. */
 interface WaitingOrder extends AgentOrder {
@@ -101,6 +106,30 @@ export class WaitingOrders implements DeskObserver {
     for (const order of this.#agentOrders.of(agent)) {
       if (this.#find(order)?.market === market) this.#cancel(order);
     }
+  }
+
+  /**
+   * Turns the reduce-only stops of an agent that has failed into exits of its positions, which outlast its orders.
+   * @returns whether there were any
+   */
+  keepStops(agent: number): boolean {
+    const contingent = this.of(agent);
+    const { exposure } = this.#dependencies.strategies.pathOf(agent).risk.desk;
+    const protects = ({ number, isExit, market, legs }: ContingentOrder): boolean =>
+      isExit &&
+      this.#agentOrders.agentOrderOf(number)?.isBracket === false &&
+      legs.some(({ triggerTicks }) => triggerTicks !== undefined) &&
+      exposure.held(agent, market) * (legs[0].side === Side.sell ? 1 : -1) > 0;
+    const stops = this.#agentOrders
+      .of(agent)
+      .flatMap((order) => contingent.find(order) ?? [])
+      .filter(protects);
+    for (const stop of stops.slice(-KEPT_STOPS_MAX)) {
+      const { number, active: _, ...terms } = copyOf(stop);
+      contingent.cancel(number);
+      contingent.hold({ ...terms, endsWhenFlat: true });
+    }
+    return stops.length > 0;
   }
 
   onFill(fill: VenueFill, order: OrderRecord | undefined, outcome: FillOutcome): void {
