@@ -157,6 +157,11 @@ export const CORRECTIONS: readonly Correction[] = [
     applies: ({ world }) => hasUsed(world, "keptStop"),
   },
   {
+    name: "overtaken-orders",
+    rule: "an order that a closing one has overtaken at the desk is canceled instead of trading with it",
+    applies: ({ world }) => world.desks.some(({ path }) => path.execution.hasOvertaken),
+  },
+  {
     name: "dust",
     rule: "a stop ends when its remainder is below the venue's minimum",
     applies: ({ world }) =>

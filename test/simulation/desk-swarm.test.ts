@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 
+import type { Agent, AgentFactory } from "../../src/agents/port.ts";
 import { exactJson } from "../../src/core/exact-json.ts";
 import { NS_PER_SECOND } from "../../src/core/units.ts";
 import type { DeskObserver } from "../../src/desk/model/desk-observer.ts";
@@ -146,4 +147,37 @@ test.each(SEEDS)("whatever such a swarm has left waiting, a flatten closes every
   world.kernel.run(SECONDS * NS_PER_SECOND);
   expect(held()).toEqual([]);
   expect(path.execution.orders.working).toEqual([]);
+});
+
+/** Throws now and then, and is restarted. */
+const flaky: AgentFactory = (setup) => {
+  const mayThrow = (agent: Agent): void => {
+    if (agent.random("failures").chance(0.01)) throw new Error("oops");
+  };
+  return { ...gremlin(setup), onFill: mayThrow, onOrder: mayThrow };
+};
+
+test.each(SEEDS)("behind a rate limit, such a swarm never trades with itself or past a position (%i)", (seed) => {
+  const world = deskWorld({
+    ...SWARM,
+    inside: Object.fromEntries(NAMES.map((name) => [name, flaky])),
+    seed,
+    desk: "supervise: { pause: 200ms, pauseMax: 1s, failures: 100 }, rateLimits: [{ messages: 12, per: 1s }]",
+  });
+  const [desk] = world.desks;
+  const trades: string[] = [];
+  const overshot: number[] = [];
+  desk.observers.add({
+    onFill: ({ market, side, fillId }, order, { kind }) => {
+      if (kind !== "booked" || order === undefined) return;
+      trades.push(`${market} ${fillId}`);
+      const { lots } = desk.path.portfolio.subAccounts[order.plan.agent].positions[market];
+      if (order.plan.reduceOnly && (side === Side.buy ? lots > 0 : lots < 0)) overshot.push(order.plan.number);
+    },
+  });
+  world.kernel.run(SECONDS * NS_PER_SECOND);
+  expect(desk.path.execution.hasTakenTurns).toBe(true);
+  expect(trades.length).toBeGreaterThan(50);
+  expect(trades).toEqual([...new Set(trades)]);
+  expect(overshot).toEqual([]);
 });

@@ -1,5 +1,7 @@
 import { assert } from "../../core/assert.ts";
-import type { Lots } from "../../core/units.ts";
+import type { Lots, Ticks } from "../../core/units.ts";
+import { isImmediate } from "../../model/order-flags.ts";
+import { Side } from "../../model/side.ts";
 import type { DeskListing } from "../model/listing.ts";
 import type { FillOutcome } from "../model/fill-outcome.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
@@ -58,6 +60,8 @@ export class Execution {
   /** Messages that wait for other orders to end. */
   readonly #held = new Map<OrderRecord, { readonly outgoing: Outgoing; readonly after: readonly Yielding[] }>();
   readonly orders: Orders;
+  /** Whether an order has been dropped because a closing one overtook it. */
+  hasOvertaken = false;
 
   constructor(options: ExecutionOptions) {
     this.#options = options;
@@ -282,18 +286,34 @@ export class Execution {
       case "replace":
         // Since it was wanted the order has been lost track of: the venue's answer will find that it never left.
         if (order.status !== "pendingReplace" || order.replace === undefined) break;
+        if (this.#isOvertaken(order, order.replace.limitTicks))
+          return this.#tracker.endReplace(order, "kept", "selfCross");
         order.replace.sentNs = host.nowNs;
         this.#tracker.waitFor(order, policy.answerNs);
         port.replace?.(market, order.clientOrderId, order.replace);
         break;
       case "exit":
       case "submit":
+        if (this.#isOvertaken(order, order.plan.worstTicks)) return this.#tracker.close(order, "canceled", "selfCross");
         this.#tracker.step(order, "send");
         order.sentNs = host.nowNs;
         this.#tracker.waitFor(order, policy.answerNs);
         port.submit(outgoingOf(order));
         host.onSent(order);
     }
+  }
+
+  /** Whether it would trade with a closing order of the desk's that has left ahead of it, and so could not cancel it. */
+  #isOvertaken({ plan: { market, side, cancelsOwn } }: OrderRecord, priceTicks: Ticks): boolean {
+    if (cancelsOwn === true) return false;
+    for (const { plan, sentNs, restsAtTicks = plan.worstTicks } of this.orders.closers) {
+      if (plan.market !== market || plan.side === side || sentNs === undefined || isImmediate(plan.timeInForce))
+        continue;
+      if (side === Side.buy ? priceTicks < restsAtTicks : priceTicks > restsAtTicks) continue;
+      this.hasOvertaken = true;
+      return true;
+    }
+    return false;
   }
 }
 

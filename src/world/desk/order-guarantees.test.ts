@@ -176,6 +176,17 @@ test("a stop gives up a remainder that the venue does not take, and leaves the n
   expect(played.fills.map(({ lotsAfter }) => lotsAfter)).toEqual([10, 3, 23, 3]);
 });
 
+test.each<[string, Step]>([
+  ["a new order", buy(5002, 10, 995)],
+  ["a change", replace(5002, 1, 10, 995)],
+])("%s that a closing order has overtaken at a rate limit does not trade with it", (_, step) => {
+  const ann = [LONG, sell(5003, 10, 994, REDUCE)];
+  const ben = [buy(3000, 10, 900), buy(5000, 1, 800), step];
+  const { lots, world } = play({ ann, ben, zoe: BOOK, desk: "rateLimits: [{ messages: 1, per: 1s, counts: orders }]" });
+  expect([lots, world.desks[0].record.fills[2]]).toEqual([10, 0]);
+  expect(compareBooks(world.desks[0], world)).toEqual([]);
+});
+
 test("DAY orders expire at midnight, at the venue and at the desk", () => {
   const day = { timeInForce: "DAY" } as const;
   const ann = [buy(1000, 1, 900, day), buy(1000, 1, 1100, { ...day, orderType: "stopLimit", triggerTicks: 1100 })];
