@@ -1,4 +1,4 @@
-import { NS_PER_DAY } from "../core/units.ts";
+import { NS_PER_DAY, NS_PER_SECOND } from "../core/units.ts";
 import type { DeniedReason } from "../desk/model/denied-reason.ts";
 import type { Limits } from "../desk/model/limits.ts";
 import type { EquityPoint } from "../desk/risk/equity-watch.ts";
@@ -160,6 +160,14 @@ export const CORRECTIONS: readonly Correction[] = [
     name: "overtaken-orders",
     rule: "an order that a closing one has overtaken at the desk is canceled instead of trading with it",
     applies: ({ world }) => world.desks.some(({ path }) => path.execution.hasOvertaken),
+  },
+  {
+    name: "withheld-orders",
+    rule: "an order that waits at the desk does not leave at the moment of a kill",
+    applies: ({ world }) =>
+      world.desks.some(({ kill }) =>
+        kill.engaged.some(({ atNs, orders }) => orders.length > 0 && atNs >= world.kernel.nowNs - NS_PER_SECOND),
+      ),
   },
   {
     name: "dust",

@@ -131,6 +131,12 @@ export class Execution {
     } else if (order.status !== "unknown") this.#tracker.requestCancel(order, entry);
   }
 
+  /** Keeps an order, or its change, from leaving. The caller must go on to cancel it. */
+  withhold(order: OrderRecord): void {
+    if (order.status === "initialized" || order.status === "pendingReplace")
+      this.#dispatcher.withdraw(this.#tracker.venueOf(order), order.plan.number);
+  }
+
   /** Whether orders of a market can be changed where they stand. */
   canReplaceAt(market: number): boolean {
     const { ports, listing } = this.#options;

@@ -78,6 +78,8 @@ export class KillSwitch implements DurableStage {
         ? openingOrders(scope, this.#path)
         : orders.working.filter((order) => this.#isIn(scope, order));
     const kill: Kill = { scope, grade, by, atNs: nowNs, orders: inScope.map(({ plan }) => plan.number) };
+    // Each write and each cancel lets the outbox send what is due.
+    for (const order of inScope) this.#path.execution.withhold(order);
     this.#kills.push(kill);
     this.#apply();
     this.#write(entryOf(kill));

@@ -187,6 +187,11 @@ test.each<[string, Step]>([
   expect(compareBooks(world.desks[0], world)).toEqual([]);
 });
 
+test("no order leaves once a halt is engaged, though the rate limit lets it at that moment", () => {
+  const desk = "rateLimits: [{ messages: 1, per: 1s, counts: orders }], kill: [{ at: 3050ms, grade: halt }]";
+  expect(play({ ann: [buy(2000, 1, 1000), buy(2000, 2, 1000)], zoe: BOOK, desk }).lots).toBe(1);
+});
+
 test("DAY orders expire at midnight, at the venue and at the desk", () => {
   const day = { timeInForce: "DAY" } as const;
   const ann = [buy(1000, 1, 900, day), buy(1000, 1, 1100, { ...day, orderType: "stopLimit", triggerTicks: 1100 })];
