@@ -4,10 +4,13 @@ import type { AgentDesk } from "../../src/agents/agent-desk.ts";
 import type { Market } from "../../src/agents/market.ts";
 import type { Agent, AgentFactory } from "../../src/agents/port.ts";
 import { NS_PER_SECOND } from "../../src/core/units.ts";
-import { deskScenario, deskWorld } from "../../src/testing/desk/desk-world.ts";
+import { discardingJournal } from "../../src/kernel/journal-port.ts";
+import { RUN_ISOLATION } from "../../src/runs/watchdog/watchdog.ts";
+import { deskScenario, deskWorld, factoriesOf } from "../../src/testing/desk/desk-world.ts";
 import { quote, scripted } from "../../src/testing/desk/scripted-agent.ts";
 import { RunsFolder, manifestOf, replay } from "../../src/testing/recorded-run.ts";
 import { prepareDesk, StandaloneDesk } from "../../src/world/desk/standalone-desk.ts";
+import { World } from "../../src/world/world.ts";
 
 const folder = new RunsFolder();
 afterAll(() => folder[Symbol.dispose]());
@@ -83,6 +86,36 @@ test.each([
   expect(setAside.map(({ agent }) => agent)).toEqual(["bad-1"]);
   expect(setAside[0].reason).toContain(holds);
   expect(denials).toEqual([]);
+});
+
+test.each([
+  { sender: "another agent", good: sending(BID, 1, 0.7), expected: ["bad-1"] },
+  { sender: "nobody else", good: scripted({}), expected: [] },
+])("an agent that uses up a limit which the desk does not know, while $sender sends", ({ good, expected }) => {
+  const inside = { bad: sending(BID, 60, 0.1), good };
+  const world = new World(deskScenario({ inside, outside }), {
+    journal: discardingJournal,
+    factories: factoriesOf({ inside, outside }),
+    isolation: RUN_ISOLATION,
+  });
+  const [
+    {
+      ports: [port],
+      path,
+    },
+  ] = world.desks;
+  const refusal = { reason: "rateLimited", isRetryable: false, isOrdinary: true };
+  const submit = port.submit.bind(port);
+  const refused: string[] = [];
+  let sent = 0;
+  port.submit = (order) => void (++sent <= 20 ? submit(order) : refused.push(order.clientOrderId));
+  world.desks[0].observers.add({
+    onValued: () => {
+      for (const clientOrderId of refused.splice(0)) path.onVenueEvent(0, { kind: "rejected", clientOrderId, refusal });
+    },
+  });
+  world.kernel.run(5 * NS_PER_SECOND);
+  expect(world.failures.setAside.map(({ failure }) => failure.actor)).toEqual(expected);
 });
 
 test("an agent that is alone on its desk is only denied", async () => {

@@ -15,6 +15,8 @@ const RETRY_MS_MIN = 50;
 const RETRY_MS = 500;
 /** Each request on its way needs a connection, and a burst of them would delay the cancels. */
 const IN_FLIGHT_MAX = 40;
+/** More room, for exits alone. */
+const EXITS_IN_FLIGHT = 10;
 const QUERIES_AT_ONCE = 4;
 
 interface OrderQuery {
@@ -64,7 +66,8 @@ export class ExchangeOrders {
     const request = terms.requestOf(order);
     if (typeof request === "string")
       return this.refuse(clientOrderId, { reason: request, isRetryable: false, isOrdinary: true });
-    if (this.#waiting.size > 0 || this.#inFlight.size >= IN_FLIGHT_MAX) return this.refuse(clientOrderId, LIMITED);
+    const inFlightMax = IN_FLIGHT_MAX + (request.cancelsOwn ? EXITS_IN_FLIGHT : 0);
+    if (this.#waiting.size > 0 || this.#inFlight.size >= inFlightMax) return this.refuse(clientOrderId, LIMITED);
     const sent = connector
       .submit(request)
       .then((answer) => {

@@ -29,6 +29,7 @@ import { DirectOrders } from "./direct-orders.ts";
 import { FloodWatch, sharedTables } from "./flood-watch.ts";
 import { LargeOrders } from "./large-orders.ts";
 import { NettedOrders } from "./netted-orders.ts";
+import { RefusalWatch } from "./refusal-watch.ts";
 import { Reserves } from "./reserves.ts";
 import { WaitingOrders } from "./waiting-orders.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
@@ -146,6 +147,7 @@ export class DeskAgents {
     const floods = new FloodWatch(sharedTables(path, this.#waiting.contingent, this.#large.parents), setAside);
     observers.addActing(floods);
     observers.addActing(new BusyWatch({ guards: this.#guards, lateness, setAside }));
+    observers.addActing(new RefusalWatch(path.portfolio.listing, setAside));
     return floods;
   }
 

@@ -129,7 +129,11 @@ export class CcxtConnector implements Connector {
       acknowledgement.parse(
         await invoke(client, "createOrder", market.symbol, "limit", side, qty, price, account.orderParams(order)),
       ).id;
-    sent.orderId = await this.#venue.transport.run("order", create, account.wireId(clientOrderId));
+    sent.orderId = await this.#venue.transport.run(
+      order.cancelsOwn ? "exit" : "order",
+      create,
+      account.wireId(clientOrderId),
+    );
     this.#polls.get(symbol)?.wake(sent.orderId);
   }
 

@@ -1,7 +1,7 @@
-export type RequestKind = "read" | "order" | "cancel";
+export type RequestKind = "read" | "order" | "exit" | "cancel";
 
 /** The share of a limit that each kind may fill. Reads can wait, and cancels must always find room. */
-const SHARES: Readonly<Record<RequestKind, number>> = { read: 0.7, order: 0.8, cancel: 1 };
+const SHARES: Readonly<Record<RequestKind, number>> = { read: 0.7, order: 0.8, exit: 0.9, cancel: 1 };
 /** Room that a cancel has asked for in vain is kept for it this long. */
 const HEAD_START_MS = 300;
 /** A request without an answer is taken to have arrived after this long, so that it cannot hold up cancels for longer. */
@@ -12,7 +12,7 @@ export class RateBucket {
   readonly windowMs: number;
   /** In order of `atMs`, the latest time at which the exchange may have counted a request. */
   readonly #sent: { readonly takenMs: number; atMs: number; readonly costMs: number }[] = [];
-  readonly #closedUntilMs = { read: 0, order: 0, cancel: 0 };
+  readonly #closedUntilMs = { read: 0, order: 0, exit: 0, cancel: 0 };
   #usedMs = 0;
 
   constructor(windowMs: number) {
@@ -27,11 +27,12 @@ export class RateBucket {
     // A request that costs more than its share would never leave, or would take the reserve.
     const chargeMs = Math.min(costMs, SHARES.read * this.windowMs);
     // Reads alone must not keep out an order that costs more than the difference of their shares.
-    const besideReadsMs = kind === "order" ? Math.min(this.windowMs, SHARES.read * this.windowMs + chargeMs) : 0;
+    const besideReadsMs =
+      kind === "order" || kind === "exit" ? Math.min(this.windowMs, SHARES.read * this.windowMs + chargeMs) : 0;
     const roomMs = Math.max(SHARES[kind] * this.windowMs, besideReadsMs);
     if (sent.length > 0 && this.#usedMs + chargeMs > roomMs) {
       const freeMs = Math.min(sent[0].atMs, nowMs) + this.windowMs;
-      if (kind === "cancel") this.observe(SHARES.order, freeMs + HEAD_START_MS);
+      if (kind === "cancel") this.observe(SHARES.exit, freeMs + HEAD_START_MS);
       return freeMs - nowMs;
     }
     sent.push({ takenMs: nowMs, atMs: nowMs + TRAVEL_MS_MAX, costMs: chargeMs });
@@ -49,7 +50,7 @@ export class RateBucket {
 
   /** Takes the exchange's own count, which includes other clients of the account. */
   observe(share: number, untilMs: number): void {
-    for (const kind of ["read", "order", "cancel"] as const)
+    for (const kind of ["read", "order", "exit", "cancel"] as const)
       if (share >= SHARES[kind]) this.#closedUntilMs[kind] = Math.max(this.#closedUntilMs[kind], untilMs);
   }
 }

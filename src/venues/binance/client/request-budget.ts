@@ -2,6 +2,8 @@ import { readRetryAfterMs } from "../../../store/retry-after.ts";
 
 /** The share of the request weight that each kind of request may fill. The rest is kept for more urgent ones. */
 const SHARES = { cancel: 1, exit: 0.95, read: 0.9, order: 0.8 } as const;
+/** The same for the count of orders, of which the rest is kept for exits. */
+const ORDERS_SHARE = 0.9;
 const INTERVAL_MS = { SECOND: 1_000, MINUTE: 60_000, HOUR: 3_600_000, DAY: 86_400_000 } as const;
 /** A request that leaves this close to the end of a window may be counted in either window. */
 const EDGE_MS = 500;
@@ -69,7 +71,7 @@ export class RequestBudget {
     let waitMs = Math.max(this.#pausedUntilMs, isOrder ? this.#ordersPausedUntilMs : 0) - this.#steadyMs();
     for (const { type, windowMs, limit, used } of this.#counters) {
       if (type === "ORDERS" && !isOrder) continue;
-      const room = (type === "ORDERS" ? limit : limit * SHARES[kind]) - costOf(type);
+      const room = limit * (type !== "ORDERS" ? SHARES[kind] : kind === "exit" ? 1 : ORDERS_SHARE) - costOf(type);
       for (const window of windowsOf(windowMs))
         if ((used.get(window) ?? 0) > room) waitMs = Math.max(waitMs, (window + 1) * windowMs + EDGE_MS - nowMs);
     }

@@ -128,3 +128,12 @@ test("orders leave weight for reads, exits and cancels, and other clients' use c
   nowMs += budget.take("order", 1);
   expect(admitted("order")).toBe(80);
 });
+
+test("new orders leave a tenth of the order count to exits", () => {
+  const budget = new RequestBudget(() => 0);
+  budget.setClock(1_000);
+  budget.setLimits([{ rateLimitType: "ORDERS", interval: "SECOND", intervalNum: 10, limit: 100 }]);
+  const admitted = (kind: RequestKind): number =>
+    Array.from({ length: 200 }).filter(() => budget.take(kind, 1) === 0).length;
+  expect([admitted("order"), admitted("exit"), admitted("cancel")]).toEqual([90, 10, 200]);
+});
