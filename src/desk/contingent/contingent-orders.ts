@@ -182,6 +182,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     // An entry that its own stop has canceled must not be sent again.
     const isOver = leg === order.active && (!record.isUnwanted || order.exits !== undefined) && order.lots > 0;
     if (isOver && !isRetried(order)) this.#end(order, "none");
+    else if (isOver && this.#isDust(order, record) && this.#mayGiveUp(order)) this.#end(order, record.reason);
     else if (isOver && record.filledLots === 0) this.#pause(order);
     else this.#soon(order);
   }
@@ -263,7 +264,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
       return;
     }
     const timeInForce = isTriggered(order) ? order.timeInForce : undefined;
-    const { qtyLotsMax } = portfolio.listing.markets[market].listed.instrument;
+    const { qtyLotsMin, qtyLotsMax } = portfolio.listing.markets[market].listed.instrument;
     const outcome = this.#host.intend(agent, market, {
       side,
       qtyLots: timeInForce === TimeInForce.FOK ? order.lots : Math.min(lots, qtyLotsMax),
@@ -273,18 +274,21 @@ export class ContingentOrders implements DeskObserver, DurableStage {
       exits: order.exits,
       part: { number, leg: active },
     });
-    if (outcome.kind !== "denied") this.#partsOf(number).add(outcome.order);
-    else if (isRetried(order) && !this.#isStuck(order, lots, outcome)) this.#pause(order);
+    if (outcome.kind !== "denied") return void this.#partsOf(number).add(outcome.order);
+    const isDust = lots < qtyLotsMin || (outcome.reason === "minNotional" && outcome.clampedBy === undefined);
+    if (isRetried(order) && !(isDust && this.#mayGiveUp(order))) this.#pause(order);
     else this.#end(order, outcome.reason);
   }
 
-  /** Whether what is left of a stop is too small for the venue. It is tried twice, which raises the alarm. */
-  #isStuck(order: ContingentOrder, lots: Lots, { reason, clampedBy }: IntentOutcome & { kind: "denied" }): boolean {
-    const { execution, portfolio } = this.#host.path;
-    const { qtyLotsMin } = portfolio.listing.markets[order.market].listed.instrument;
-    const isDust = lots < qtyLotsMin || (reason === "minNotional" && clampedBy === undefined);
-    const mayGrow = isBracket(order) && execution.orders.find(order.number) !== undefined;
-    return isDust && !mayGrow && isTriggered(order) && this.#pauses.has(order);
+  /** Whether a venue has refused all that is left of an order, and not just a part that a limit had cut. */
+  #isDust(order: ContingentOrder, { plan, reason }: OrderRecord): boolean {
+    return reason === "minNotional" && plan.qtyLots >= Math.min(order.lots, this.#heldLots(order));
+  }
+
+  /** Whether a stop may end, after an attempt was too small for the venue. It makes two, which raises the alarm. */
+  #mayGiveUp(order: ContingentOrder): boolean {
+    const mayGrow = isBracket(order) && this.#host.path.execution.orders.find(order.number) !== undefined;
+    return !mayGrow && isTriggered(order) && this.#pauses.has(order);
   }
 
   #cancel(records: Iterable<OrderRecord>): void {

@@ -176,6 +176,21 @@ test("a stop gives up a remainder that the venue does not take, and leaves the n
   expect(played.fills.map(({ lotsAfter }) => lotsAfter)).toEqual([10, 3, 23, 3]);
 });
 
+test("a stop gives up what a venue rejects twice as below its minimum notional, as Binance spot does", () => {
+  const { world } = play({ ann: [PROTECTED], zoe: [...BOOK, ...requote(970, 975)], untilMs: 2_000 });
+  const [{ ports, path, observers, record }] = world.desks;
+  const refusal = { reason: "minNotional", isRetryable: false, isOrdinary: true };
+  const sent: string[] = [];
+  ports[0].submit = ({ clientOrderId }) => void sent.push(clientOrderId);
+  observers.add({
+    onValued: () => {
+      for (const clientOrderId of sent.splice(0)) path.onVenueEvent(0, { kind: "rejected", clientOrderId, refusal });
+    },
+  });
+  world.kernel.run(20e9);
+  expect([record.ends[1].get("rejected"), record.alarms.map(({ kind }) => kind)]).toEqual([2, ["exitBlocked"]]);
+});
+
 test.each<[string, Step]>([
   ["a new order", buy(5002, 10, 995)],
   ["a change", replace(5002, 1, 10, 995)],
