@@ -22,6 +22,7 @@ import {
 } from "./decode.ts";
 import { checkInt32, checkNeedsNoDesk, orderCommand } from "./order-command.ts";
 import { OwnCommits } from "./own-commits.ts";
+import { RestingCount } from "./resting-count.ts";
 import type {
   AgentHandlers,
   Answer,
@@ -63,6 +64,7 @@ export class AgentActor implements Actor, RunningAgent {
   readonly #streams = new Map<string, RandomStream>();
   #context: ActorContext | undefined;
   readonly #commits = new OwnCommits();
+  readonly #resting = new RestingCount();
   #nextOrderId = 1;
   /** Actors that get a copy of every new order. */
   #listeners: readonly number[] = [];
@@ -107,6 +109,8 @@ export class AgentActor implements Actor, RunningAgent {
     const received: Received = { market, words, doubles: context.doubles, at };
     if (isOverheard) return handlers.onOverheard?.(this, decodeOverheard(received));
     this.observer?.onReceived(received);
+    const charge = this.onOverflow && this.#resting.see(words, at);
+    if (charge !== undefined) this.onOverflow?.(charge);
     if (endsCommit(words, at)) this.#commits.forget(words[at + CollateralWord.orderId]);
     switch (kind) {
       case Kind.quote:

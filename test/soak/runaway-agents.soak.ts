@@ -15,6 +15,15 @@ test.each([
   ["loops at import", "for (;;);", "the import of its file did not return", 1],
   ["allocates without end", onTimer("for (;;) this.kept.push(new Array(1e5).fill(1));"), "of memory at once", 1],
   ["leaks", onTimer("this.kept.push(new Array(1e5).fill(1)); agent.setTimer(1e6);"), "running out of memory", 1],
+  [
+    "fills the book",
+    `export default ({ market }) => ({ onStart: (agent) => void agent.setTimer(1e9), onTimer(agent) {
+      for (let order = 0; order < 90; order++) agent.submit(market, { side: "buy", qtyLots: 1, priceTicks: 1 });
+      agent.setTimer(1e6);
+    } });`,
+    "left no room in the book",
+    1,
+  ],
   ["loops during Ctrl-C", onTimer("process.kill(process.pid, 'SIGINT'); for (;;);"), "did not return", 130],
   [
     "allocates in a callback",
