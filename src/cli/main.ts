@@ -1,5 +1,6 @@
 import { Command, CommanderError } from "commander";
 import { ExitCode, UserError } from "../core/errors.ts";
+import { withConsole } from "../lab/backtest/agent-console.ts";
 import { withStoreUrls } from "../store/s3/store-paths.ts";
 import { READER_GONE } from "./interrupt.ts";
 import { createProgram } from "./program.ts";
@@ -21,7 +22,9 @@ export async function main(args: readonly string[]): Promise<number> {
   const fail = (error: unknown): void => {
     exitCode = report(error, args);
   };
-  await program.parseAsync([...args], { from: "user" }).catch(fail);
+  const run = (): Promise<unknown> => program.parseAsync([...args], { from: "user" }).catch(fail);
+  // What an agent logs must not end up in data.
+  await (args.includes("--json") || args[0] === "export" ? withConsole("stderr", run) : run());
   // The journal of a run that failed is worth keeping, too.
   await staging?.finish().catch(fail);
   return exitCode;

@@ -61,3 +61,18 @@ test("agents that fail outside of their handlers are set aside, the other trades
   expect(replay.stdout).toMatch(/^equal/);
   expect(replay.status).toBe(0);
 }, 120_000);
+
+test("what an agent logs stays out of the data on stdout", () => {
+  using folder = new RunsFolder();
+  writeFileSync(join(folder.path, "a.mjs"), 'export default () => ({ onStart: () => console.log("hello") });');
+  writeFileSync(join(folder.path, "s.yaml"), scenarioText({ duration: "1s", agents: ["{ file: a.mjs, name: a }"] }));
+  for (const args of [
+    ["run", "s.yaml", "--json"],
+    ["export", "runs/latest"],
+    ["study", "stylised-facts", "s.yaml", "--seeds", "2", "--json"],
+  ]) {
+    const options = { cwd: folder.path, encoding: "utf8" } as const;
+    const { status, stdout, stderr } = spawnSync(process.execPath, [resolve("bin/tradeswarm.js"), ...args], options);
+    expect([status, stdout.includes("hello"), stderr.includes("hello")]).toEqual([0, false, true]);
+  }
+});

@@ -1,3 +1,4 @@
+import { Console } from "node:console";
 import { parentPort, workerData } from "node:worker_threads";
 import { assert } from "../../core/assert.ts";
 import type { Problem } from "../../core/errors.ts";
@@ -17,6 +18,8 @@ export type WorkerAnswer =
 if (parentPort !== null) serve(parentPort, findStudy(workerData as string));
 
 function serve(port: NonNullable<typeof parentPort>, study: ReturnType<typeof findStudy>): void {
+  // stdout is for the result, and users' agents may print.
+  globalThis.console = new Console(process.stderr);
   const run = runHere(study);
   port.on("message", (task: ArmTask) => {
     run(task).then(
