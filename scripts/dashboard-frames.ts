@@ -13,6 +13,7 @@ const EVENTS_PER_SECOND = 5_000;
 const PACE_MAX = 60;
 const STEER_MS = 5_000;
 const TRACE_MS = 10_000;
+const RECOVERY_MS = 1_500;
 
 // The event counter is drawn with the book, the orders and the positions. Each time it changes, a probe is painted with it, and
 // Element Timing reports when that frame was presented. Its events are spread evenly since the update drawn before.
@@ -80,6 +81,8 @@ try {
   const startMs = performance.now();
   print("Times are the median / 95th / 99th percentile / maximum.");
   for (let minute = 1; minute <= Math.ceil(minutes); minute++) {
+    // The page has yet to recover from this script's own trace and collection.
+    await sleep(RECOVERY_MS);
     const before = await read();
     do await holdRate();
     while (performance.now() < startMs + Math.min(minute, minutes) * 60_000 - TRACE_MS);
@@ -128,10 +131,9 @@ function longScenario(): string {
 
 /** All CPU time of the page's main thread from one frame to the next, in milliseconds. */
 function frameTimes(trace: Buffer): number[] {
-  const { traceEvents } = JSON.parse(trace.toString()) as { traceEvents: { name: string; tts: number }[] };
+  const { traceEvents } = JSON.parse(trace.toString()) as { traceEvents: { name: string; tts?: number }[] };
   const ends = traceEvents
-    .filter(({ name }) => name === "Layerize")
-    .map(({ tts }) => tts / 1e3)
+    .flatMap(({ name, tts }) => (name === "Layerize" && tts !== undefined ? [tts / 1e3] : []))
     .sort((a, b) => a - b);
   return ends.slice(1).map((end, index) => end - ends[index]);
 }
