@@ -123,10 +123,7 @@ test("a paper desk starts again once, and trades without the agent that blocked 
 });
 
 test("a paper desk sets aside an agent whose handlers return in time, but leave it no rest", async () => {
-  writeScenario(
-    "for (const end = Date.now() + 1500; Date.now() < end; ); agent.setTimer(1)",
-    "timeout: 5s, desk: alpha",
-  );
+  writeScenario("for (const end = Date.now() + 700; Date.now() < end; ); agent.setTimer(1)", "desk: alpha");
   const paper = start("paper", "s.yaml");
   await paper.logs(/agentFailed.* bad-1: it kept its desk behind/);
   paper.child.kill("SIGINT");

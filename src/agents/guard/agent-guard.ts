@@ -46,6 +46,7 @@ export class AgentGuard implements Gate {
   readonly #options: GuardOptions;
   readonly #watch: Watch | undefined;
   readonly #timeoutNs: Nanos;
+  readonly #clock: Isolation["clock"];
   readonly #recordedStop: AgentStop | undefined;
   /** Undefined while the agent is out, which also frees its memory. */
   #handlers: AgentHandlers | undefined;
@@ -68,6 +69,8 @@ export class AgentGuard implements Gate {
     this.#options = options;
     this.#watch = isolation?.watchdog.watch(name, options.onSlow);
     this.#timeoutNs = options.timeoutNs ?? isolation?.timeoutNs ?? Infinity;
+    // A group that asks for a longer timeout is slow on purpose.
+    this.#clock = this.#timeoutNs > (isolation?.timeoutNs ?? 0) ? undefined : isolation?.clock;
     this.#recordedStop = isolation?.stops?.find(({ agent }) => agent === name);
     if (isolation?.onFailedIdle !== undefined) this.#watch?.onFailure(isolation.onFailedIdle.bind(undefined, name));
   }
@@ -133,7 +136,7 @@ export class AgentGuard implements Gate {
     );
   }
 
-  /** Sets the agent aside for filling what others need too. It fails at its next call or event. @returns whether it is out */
+  /** Sets the agent aside for taking what others need. It fails at its next call or event. @returns whether it is out */
   onOverflow(reason: string): boolean {
     if (this.#watch === undefined) return false;
     if (this.#handlers !== undefined && this.#overflow === undefined)
@@ -185,7 +188,7 @@ export class AgentGuard implements Gate {
     // It would fail anyway, after sending what comes before its first `await`.
     if (Symbol.toStringTag in code)
       throw new TypeError("expected a synchronous handler, found an async function or a generator");
-    const clock = this.#options.isolation?.clock;
+    const clock = this.#clock;
     const startMs = clock?.nowMs() ?? 0;
     const returned = this.#watch.run(this.#timeoutNs, code, handlers, this.#checked, event);
     if (clock !== undefined) this.busyNs += (clock.nowMs() - startMs) * NS_PER_MILLISECOND;

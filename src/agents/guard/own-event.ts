@@ -1,7 +1,7 @@
 import type { AgentSignal } from "../agent-desk.ts";
 import type { AgentHandlers, BookSnapshot, Note } from "../port.ts";
 
-/** A desk hands the same market data, note or signal to all of its agents. A user's agent gets a copy, which it may change. */
+/** A desk hands one event to all of its agents. A user's agent gets a copy, which it may change. */
 export function ownEvent(handler: keyof AgentHandlers, event: unknown): unknown {
   switch (handler) {
     case "onQuote":

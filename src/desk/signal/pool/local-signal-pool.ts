@@ -4,7 +4,7 @@ import type { Signal } from "../signal.ts";
 import type { SignalFilter, SignalPool } from "./signal-pool.ts";
 import { fits } from "./signal-pool.ts";
 
-/** How many signals are kept. One more takes the place of its publisher's oldest if that has most, or else of the oldest. */
+/** How many signals are kept. One more replaces the oldest: its publisher's own, if that holds most of them. */
 export const SIGNALS_MAX = 4_096;
 export const SUBSCRIPTIONS_MAX = 4_096;
 /** Stops an endless exchange of signals at one instant. */
