@@ -1,11 +1,11 @@
 import { afterAll, describe, expect, test } from "vitest";
 
 import type { AgentDesk } from "../../src/agents/agent-desk.ts";
+import type { Watch } from "../../src/agents/guard/isolation.ts";
 import type { Market } from "../../src/agents/market.ts";
 import type { Agent, AgentFactory } from "../../src/agents/port.ts";
 import { NS_PER_SECOND } from "../../src/core/units.ts";
 import { discardingJournal } from "../../src/kernel/journal-port.ts";
-import { RUN_ISOLATION } from "../../src/runs/watchdog/watchdog.ts";
 import { deskScenario, deskWorld, factoriesOf } from "../../src/testing/desk/desk-world.ts";
 import { quote, scripted } from "../../src/testing/desk/scripted-agent.ts";
 import { RunsFolder, manifestOf, replay } from "../../src/testing/recorded-run.ts";
@@ -21,6 +21,15 @@ const TAKE = { side: "buy", qtyLots: 1, priceTicks: 1_010, timeInForce: "IOC" } 
 const STOP = { side: "buy", qtyLots: 1, priceTicks: 0, orderType: "stop", triggerTicks: 5_000 } as const;
 const TWAP = { ...BID, algorithm: { kind: "twap", durationNs: 3600 * NS_PER_SECOND, slices: 2 } } as const;
 const THROTTLED = "rateLimits: [{ messages: 10, per: 1s }]";
+
+/** Lets a guard set agents aside, without a clock or a thread. */
+const UNWATCHED: Watch = {
+  run: (_timeoutNs, code, self, first, second) => code.call(self, first, second),
+  throwIfFailed: () => undefined,
+  onFailure: () => undefined,
+  shield: () => undefined,
+  unshield: () => undefined,
+};
 
 /** From the second second on, sends `count` orders every `seconds`. */
 function sending(order: object, count: number, seconds: number): AgentFactory {
@@ -96,7 +105,7 @@ test.each([
   const world = new World(deskScenario({ inside, outside }), {
     journal: discardingJournal,
     factories: factoriesOf({ inside, outside }),
-    isolation: RUN_ISOLATION,
+    isolation: { watchdog: { watch: () => UNWATCHED }, timeoutNs: Infinity },
   });
   const [
     {

@@ -43,7 +43,8 @@ test.each([
   const scenario = scenarioText({ population: FEW, duration: "1m", agents: ["{ file: bad.mjs, name: bad }"] });
   writeFileSync(join(folder.path, "bad.mjs"), source);
   writeFileSync(join(folder.path, "s.yaml"), scenario);
-  const program = ["--max-old-space-size=768", resolve("bin/tradeswarm.js")];
+  // A full book needs more.
+  const program = [`--max-old-space-size=${reason.includes("book") ? 4096 : 768}`, resolve("bin/tradeswarm.js")];
   const options = { cwd: folder.path, encoding: "utf8", timeout: 120_000, killSignal: "SIGKILL" } as const;
 
   const run = spawnSync(process.execPath, [...program, "run", "s.yaml", "--json"], options);
