@@ -22,7 +22,7 @@ const STOP = { side: "buy", qtyLots: 1, priceTicks: 0, orderType: "stop", trigge
 const TWAP = { ...BID, algorithm: { kind: "twap", durationNs: 3600 * NS_PER_SECOND, slices: 2 } } as const;
 const THROTTLED = "rateLimits: [{ messages: 10, per: 1s }]";
 
-/** Lets a guard set agents aside, without a clock or a thread. */
+/** Lets a guard set agents aside. A real watchdog would pause `kernel.run` after a slow call. */
 const UNWATCHED: Watch = {
   run: (_timeoutNs, code, self, first, second) => code.call(self, first, second),
   throwIfFailed: () => undefined,

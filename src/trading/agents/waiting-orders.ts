@@ -17,7 +17,6 @@ import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import type { AgentOrder } from "./agent-orders.ts";
 import { AgentOrders } from "./agent-orders.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
-import { Side } from "../../model/side.ts";
 import { copyOf } from "../../desk/model/contingent-order.ts";
 import { nextDayEndNs } from "../../model/trading-day.ts";
 
@@ -119,7 +118,7 @@ export class WaitingOrders implements DeskObserver {
       isExit &&
       this.#agentOrders.agentOrderOf(number)?.isBracket === false &&
       legs.some(({ triggerTicks }) => triggerTicks !== undefined) &&
-      exposure.held(agent, market) * (legs[0].side === Side.sell ? 1 : -1) > 0;
+      exposure.closable(agent, market, legs[0].side) > 0;
     const stops = this.#agentOrders
       .of(agent)
       .flatMap((order) => contingent.find(order) ?? [])
