@@ -13,6 +13,7 @@ import type { Desk } from "../../trading/desk.ts";
 import { prepareDesk, StandaloneDesk } from "../../world/desk/standalone-desk.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { DeskJournalFile } from "../standby/desk-journal-file.ts";
+import type { Timing } from "./timed-actor.ts";
 import { TimedActor } from "./timed-actor.ts";
 import { DESK_ISOLATION } from "../../runs/watchdog/watchdog.ts";
 import type { SessionRecorderOptions } from "../../lab/parity/session-recorder.ts";
@@ -81,13 +82,17 @@ export class DeskProcess {
     this.recorder = tape && new SessionRecorder(desk, { ...tape, scenario, epoch, startNs, log });
     const clock = { events: 0, nowNs: 0 };
     options.onDesk?.(desk, clock);
-    const count = (): void => {
-      clock.events++;
-      clock.nowNs = kernel.nowNs;
+    const timing: Timing = {
+      trailNs: () => this.#driver.clockNs - kernel.nowNs,
+      onBegin: () => {
+        clock.events++;
+        clock.nowNs = kernel.nowNs;
+      },
+      onHandled: (spentNs) => this.recorder?.onHandled(kernel.nowNs, spentNs),
     };
     this.standalone = new StandaloneDesk(scenario, {
       desk,
-      timed: (actor) => new TimedActor(actor, (spentNs) => this.recorder?.onHandled(kernel.nowNs, spentNs), count),
+      timed: (actor) => new TimedActor(actor, timing),
       journal: this.recorder?.journal,
       startNs,
       life: epoch,

@@ -23,7 +23,7 @@ test("what comes while an actor computes waits until it is done, and its timers 
     onTimer: (context) => void handled.push({ atNs: context.nowNs, waiting: context.waiting }),
   };
   const kernel = new Kernel({ seed: 1, link: new ConstantLink(0) });
-  const actor = kernel.add("thinker", new TimedActor(thinker));
+  const actor = kernel.add("thinker", new TimedActor(thinker, { trailNs: () => 0 }));
   kernel.run(0);
   // Its start has taken some time as well.
   const startNs = 1e9;
@@ -34,4 +34,19 @@ test("what comes while an actor computes waits until it is done, and its timers 
   expect([first.atNs, first.waiting, second.waiting, third.waiting]).toEqual([startNs, 0, 1, 0]);
   expect(second.atNs).toBeGreaterThanOrEqual(startNs + THINKS_MS * 1e6);
   expect(third.atNs).toBeGreaterThanOrEqual(second.atNs + THINKS_MS * 1e6);
+});
+
+test("time that passes between an actor's events makes its timers late, instead of leaving the run behind the clock", () => {
+  const kernel = new Kernel({ seed: 1, link: new ConstantLink(0) });
+  let clockNs = 0;
+  const ticker: Actor = {
+    onStart: (context) => void context.setTimer(1, 0),
+    onMessage: () => undefined,
+    onTimer: (context) => void context.setTimer(context.nowNs + 1e6, 0),
+  };
+  const onBegin = (): void => void (clockNs += 1e9);
+  kernel.add("ticker", new TimedActor(ticker, { trailNs: () => clockNs - kernel.nowNs, onBegin }));
+  kernel.run(Infinity, 10);
+  // The last event began when the one before it was over, nine seconds in.
+  expect(kernel.nowNs / 1e9).toBeCloseTo(9, 1);
 });

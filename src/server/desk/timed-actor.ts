@@ -1,19 +1,31 @@
 import type { Actor, ActorContext } from "../../kernel/actor.ts";
 import type { Nanos } from "../../core/units.ts";
+import { NS_PER_MILLISECOND } from "../../core/units.ts";
+
+/** How far the run's time may trail the clock. It covers a late wake-up, which the next idle moment makes up for. */
+const TRAIL_NS_MAX = 10 * NS_PER_MILLISECOND;
+
+export interface Timing {
+  /** How far the run's time is behind the clock. */
+  trailNs(): Nanos;
+  onBegin?(): void;
+  onHandled?(spentNs: Nanos): void;
+}
 
 /**
  * An actor that is busy for as long as it really computes. A run that goes by the clock then knows when it falls behind: what
  * comes meanwhile waits in its mailbox, and its timers come late by as much as they do.
+ *
+ * Time that passes outside its handlers counts too, once the run trails the clock. Otherwise a busy actor would fall ever
+ * further behind, and its timers would seem punctual and its prices fresh.
  */
 export class TimedActor implements Actor {
-  readonly #onBegin: (() => void) | undefined;
   readonly #actor: Actor;
-  readonly #onHandled: ((spentNs: Nanos) => void) | undefined;
+  readonly #timing: Timing;
 
-  constructor(actor: Actor, onHandled?: (spentNs: Nanos) => void, onBegin?: () => void) {
-    this.#onBegin = onBegin;
-    this.#onHandled = onHandled;
+  constructor(actor: Actor, timing: Timing) {
     this.#actor = actor;
+    this.#timing = timing;
   }
 
   onStart(context: ActorContext): void {
@@ -43,14 +55,15 @@ export class TimedActor implements Actor {
   }
 
   #begin(): number {
-    this.#onBegin?.();
+    this.#timing.onBegin?.();
     return performance.now();
   }
 
   /** What was sent has left already: nothing waits for the end of the computing but what comes next. */
   #spendSince(context: ActorContext, startMs: number): void {
-    const spentNs = Math.floor((performance.now() - startMs) * 1e6);
+    const computedNs = Math.floor((performance.now() - startMs) * NS_PER_MILLISECOND);
+    const spentNs = Math.max(computedNs, this.#timing.trailNs() - TRAIL_NS_MAX);
     context.spend(spentNs);
-    this.#onHandled?.(spentNs);
+    this.#timing.onHandled?.(spentNs);
   }
 }
