@@ -1,13 +1,21 @@
 import type { AgentHandlers } from "./port.ts";
 
+/** What a desk needs of an `AgentGuard`. */
+export interface Guard {
+  load: number;
+  busyNs: number;
+  onBehalf<Result>(work: () => Result): Result;
+  onOverflow(reason: string): boolean;
+}
+
 /** An agent that was made and is not in a run yet. */
 export interface MadeAgent {
   readonly name: string;
   /** Its group in the scenario, with the parameters that all members read. */
   readonly group?: { readonly name: string; readonly parameters: Record<string, unknown> };
   readonly handlers: AgentHandlers;
-  /** Only users' agents have one: see `AgentGuard`. */
-  readonly guard?: { load: number; busyNs: number; onOverflow(reason: string): boolean } | undefined;
+  /** Only users' agents have one. */
+  readonly guard?: Guard | undefined;
   /** Makes it once more, as if it had never lived. */
   readonly makeAnew: () => AgentHandlers;
 }

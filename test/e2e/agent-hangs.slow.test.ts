@@ -5,6 +5,7 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join, resolve } from "node:path";
 import { text as readText } from "node:stream/consumers";
+import { setTimeout as sleep } from "node:timers/promises";
 
 import { Client } from "@modelcontextprotocol/client";
 import { StdioClientTransport } from "@modelcontextprotocol/client/stdio";
@@ -128,6 +129,42 @@ test("a paper desk sets aside an agent whose handlers return in time, but leave 
   await paper.logs(/agentFailed.* bad-1: it kept its desk behind/);
   paper.child.kill("SIGINT");
   expect((await paper.ended).stderr).not.toMatch(/good-1: it kept|epoch 2/);
+});
+
+test("a paper desk sets aside the publisher of notes that it cannot copy in time, and none of their listeners", async () => {
+  writeScenario("for (let n = 0; n < 99; n++) agent.publish(1, Array(5000).fill(1)); agent.setTimer(1)", "desk: alpha");
+  const listener = "export default () => ({ onStart(agent) { agent.listen(1); }, onNote() {} });";
+  writeFileSync(join(folder.path, "good.mjs"), listener);
+  const path = join(folder.path, "s.yaml");
+  writeFileSync(path, readFileSync(path, "utf8").replace("name: good,", "name: good, count: 60,"));
+  const paper = start("paper", "s.yaml");
+  await paper.logs(/agentFailed.* bad-1: it kept its desk behind/);
+  paper.child.kill("SIGINT");
+  expect((await paper.ended).stderr).not.toMatch(/good-\d+: it kept|epoch 2/);
+});
+
+test("a desk that was suspended goes on at the clock's time, and does not make up for the timers that it missed", async () => {
+  writeScenario("", "desk: alpha");
+  const ticker = `let lastNs;
+    export default () => ({
+      onStart(agent) { agent.setTimer(1e8); },
+      onTimer(agent) {
+        if (agent.nowNs - lastNs > 2e9) console.error("skipped");
+        if (lastNs === undefined) console.error("pid", process.pid);
+        lastNs = agent.nowNs;
+        agent.setTimer(1e8);
+      },
+    });`;
+  writeFileSync(join(folder.path, "good.mjs"), ticker);
+  const paper = start("paper", "s.yaml");
+  await paper.logs(/acting/);
+  const pid = Number(/pid (\d+)/.exec(paper.text.stderr)?.[1]);
+  process.kill(pid, "SIGSTOP");
+  await sleep(2500);
+  process.kill(pid, "SIGCONT");
+  await paper.logs(/skipped/);
+  paper.child.kill("SIGINT");
+  expect((await paper.ended).stderr).not.toMatch(/agentFailed|epoch 2/);
 });
 
 test.each([

@@ -40,7 +40,7 @@ export interface GuardOptions {
 export class AgentGuard implements Gate {
   /** Its recent calls plus the microseconds it made its desk spend. It halves each minute. */
   load = 0;
-  /** Real time in its handlers, if the isolation has a clock. Whoever reads it may reset it. */
+  /** Real time in its handlers and in work on its behalf, if the isolation has a clock. Whoever reads it may reset it. */
   busyNs: Nanos = 0;
   readonly #name: string;
   readonly #options: GuardOptions;
@@ -145,6 +145,18 @@ export class AgentGuard implements Gate {
     return true;
   }
 
+  /** Runs work that the agent has caused its desk, and counts it as the agent's. */
+  onBehalf<Result>(work: () => Result): Result {
+    const startMs = this.#clock?.nowMs() ?? 0;
+    const result = work();
+    this.#countSince(startMs);
+    return result;
+  }
+
+  #countSince(startMs: number): void {
+    if (this.#clock !== undefined) this.busyNs += (this.#clock.nowMs() - startMs) * NS_PER_MILLISECOND;
+  }
+
   /**
    * The guard needs the start and the answers itself, and fills and inputs to cancel the orders of an agent that has
    * failed since its last event. Other events are not even decoded for an agent that ignores them.
@@ -188,10 +200,9 @@ export class AgentGuard implements Gate {
     // It would fail anyway, after sending what comes before its first `await`.
     if (Symbol.toStringTag in code)
       throw new TypeError("expected a synchronous handler, found an async function or a generator");
-    const clock = this.#clock;
-    const startMs = clock?.nowMs() ?? 0;
+    const startMs = this.#clock?.nowMs() ?? 0;
     const returned = this.#watch.run(this.#timeoutNs, code, handlers, this.#checked, event);
-    if (clock !== undefined) this.busyNs += (clock.nowMs() - startMs) * NS_PER_MILLISECOND;
+    this.#countSince(startMs);
     return returned;
   }
 

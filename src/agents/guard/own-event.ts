@@ -1,7 +1,7 @@
 import type { AgentSignal } from "../agent-desk.ts";
-import type { AgentHandlers, BookSnapshot, Note } from "../port.ts";
+import type { AgentHandlers, BookSnapshot } from "../port.ts";
 
-/** A desk hands one event to all of its agents. A user's agent gets a copy, which it may change. */
+/** A desk hands one event to all of its agents. A user's agent gets a copy, which it may change. `DeskNotes` copies notes. */
 export function ownEvent(handler: keyof AgentHandlers, event: unknown): unknown {
   switch (handler) {
     case "onQuote":
@@ -15,8 +15,6 @@ export function ownEvent(handler: keyof AgentHandlers, event: unknown): unknown 
       const book = event as BookSnapshot;
       return { ...book, bids: book.bids.map(copyOf), asks: book.asks.map(copyOf) };
     }
-    case "onNote":
-      return structuredClone(event as Note);
     case "onSignal":
       return ownSignal(event as AgentSignal);
     default:

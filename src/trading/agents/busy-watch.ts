@@ -4,6 +4,9 @@ import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 
 /** Long enough to let a slow start or a burst pass. */
 const WINDOW_NS = 10 * NS_PER_SECOND;
+/** If all agents together take less of the desk's time, something else keeps it behind. */
+const AGENTS_SHARE_MAX = 0.5;
+const BLAMELESS_SHARE = 0.1;
 
 export interface BusyWatchHost {
   /** By agent. The watch resets their times. */
@@ -13,7 +16,7 @@ export interface BusyWatchHost {
   setAside(agent: number, reason: string): void;
 }
 
-/** Sets aside an agent whose handlers each return in time, but together keep a desk that goes by the clock behind. */
+/** Sets aside the busiest agents, whose handlers each return in time, but together keep a desk that goes by the clock behind. */
 export class BusyWatch implements DeskObserver {
   readonly #host: BusyWatchHost;
   #startNs: Nanos | undefined;
@@ -29,13 +32,20 @@ export class BusyWatch implements DeskObserver {
     this.#excess += host.lateness() - 1;
     const windowNs = nowNs - (this.#startNs ??= nowNs);
     if (windowNs < WINDOW_NS) return;
-    for (const [agent, guard] of host.guards) {
-      const share = Math.min(1, guard.busyNs / windowNs);
-      guard.busyNs = 0;
-      if (this.#excess > 0 && share > 0.5)
-        host.setAside(agent, `it kept its desk behind, by computing for ${Math.round(100 * share)} % of the time`);
-    }
+    if (this.#excess > 0) this.#shed(windowNs);
+    for (const guard of host.guards.values()) guard.busyNs = 0;
     this.#startNs = nowNs;
     this.#excess = 0;
+  }
+
+  #shed(windowNs: Nanos): void {
+    const shares = Array.from(this.#host.guards, ([agent, { busyNs }]) => ({ agent, share: busyNs / windowNs }));
+    let total = shares.reduce((sum, { share }) => sum + share, 0);
+    for (const { agent, share } of shares.toSorted((a, b) => b.share - a.share)) {
+      if (total <= AGENTS_SHARE_MAX || share <= BLAMELESS_SHARE) return;
+      total -= share;
+      const percent = Math.round(100 * Math.min(1, share));
+      this.#host.setAside(agent, `it kept its desk behind, by computing for ${percent} % of the time`);
+    }
   }
 }

@@ -17,7 +17,7 @@ import { channelOf } from "../../market/feed/subscription.ts";
 import { Depth, FeedMode } from "../../model/market-data.ts";
 import { RecordKind } from "../../model/record.ts";
 import { readStructured } from "../../model/structured.ts";
-import type { MadeAgent } from "../../agents/made-agent.ts";
+import type { Guard, MadeAgent } from "../../agents/made-agent.ts";
 import { AgentReports } from "./agent-reports.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import { AgentSupervisor } from "./agent-supervisor.ts";
@@ -44,7 +44,7 @@ export class DeskAgents {
   readonly members: (HostedAgent | undefined)[];
   readonly #dependencies: DeskAgentsDependencies;
   readonly #groups: AgentGroups;
-  readonly #guards = new Map<number, NonNullable<MadeAgent["guard"]>>();
+  readonly #guards = new Map<number, Guard>();
   readonly #floods: FloodWatch | undefined;
   readonly notes: DeskNotes;
   readonly #numbers = new Map<string, number>();
@@ -64,7 +64,8 @@ export class DeskAgents {
     this.#dependencies = dependencies;
     this.members = dependencies.options.roster.agents.map(() => undefined);
     this.#groups = new AgentGroups(dependencies.timers);
-    this.notes = new DeskNotes({ ...dependencies, topics: dependencies.options.topics, members: this.members });
+    const { topics } = dependencies.options;
+    this.notes = new DeskNotes({ ...dependencies, topics, members: this.members, guards: this.#guards });
     const reports = new AgentReports(this.members, dependencies.options.markets, dependencies.timers);
     this.#reports = reports;
     this.#waiting = new WaitingOrders(dependencies, reports);

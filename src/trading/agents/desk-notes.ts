@@ -1,4 +1,5 @@
 import type { HostedAgent } from "../../agents/hosted-agent.ts";
+import type { Guard } from "../../agents/made-agent.ts";
 import type { StructuredNote } from "../../agents/send-note.ts";
 import { noteOf, receiveNote, sendNote } from "../../agents/send-note.ts";
 import type { Topics } from "../../agents/topics.ts";
@@ -12,6 +13,8 @@ export interface DeskNotesDependencies {
   readonly timers: DeskTimers;
   /** By number in the roster. */
   readonly members: readonly (HostedAgent | undefined)[];
+  /** Of users' agents, by the same numbers. */
+  readonly guards: ReadonlyMap<number, Guard>;
 }
 
 /**
@@ -38,13 +41,14 @@ export class DeskNotes {
   }
 
   publish(agent: number, topic: number, content: unknown): void {
-    const { topics, context, timers, members } = this.#dependencies;
+    const { topics, context, timers, members, guards } = this.#dependencies;
     // The publisher may mutate the value later.
     const note = { topic, content: structuredClone(content), sentNs: context().nowNs };
     sendNote(context(), topics, note);
     this.outside?.(note);
     const listeners = [...(this.#listeners.get(topic) ?? [])].filter((listener) => listener !== agent);
-    if (listeners.length > 0) timers.after(0, () => this.#deliver(listeners, noteOf(members[agent]?.name ?? "", note)));
+    if (listeners.length === 0) return;
+    timers.after(0, () => this.#deliver(listeners, noteOf(members[agent]?.name ?? "", note), guards.get(agent)));
   }
 
   onMessage(context: ActorContext, words: Int32Array, at: number): void {
@@ -57,10 +61,13 @@ export class DeskNotes {
     this.#deliver([...(this.#listeners.get(note.topic) ?? [])], noteOf(from, note));
   }
 
-  #deliver(listeners: readonly number[], note: Note): void {
+  /** A user's agent gets a copy, which it may change. The time to make it is the publisher's. */
+  #deliver(listeners: readonly number[], note: Note, publisher?: Guard): void {
+    const { members, guards } = this.#dependencies;
+    const copy = (): Note => structuredClone(note);
     for (const listener of listeners) {
-      const member = this.#dependencies.members[listener];
-      member?.handlers.onNote?.(member, note);
+      const member = members[listener];
+      member?.handlers.onNote?.(member, guards.has(listener) ? (publisher?.onBehalf(copy) ?? copy()) : note);
     }
   }
 }
