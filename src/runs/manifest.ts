@@ -55,14 +55,15 @@ export function currentVersions(): Manifest["versions"] {
 export function currentCommit(): string {
   // In an installed package, git would report the commit of the surrounding project.
   if (!existsSync(new URL("../../.git", import.meta.url))) return "";
-  const git = (...args: string[]): string =>
-    execFileSync("git", args, {
+  try {
+    // Lines that begin with # describe the branch; any other is a change.
+    const status = execFileSync("git", ["status", "--porcelain=v2", "--branch", "--no-ahead-behind"], {
       cwd: new URL("../..", import.meta.url),
       encoding: "utf8",
       stdio: ["ignore", "pipe", "ignore"],
-    }).trim();
-  try {
-    return git("rev-parse", "HEAD") + (git("status", "--porcelain") === "" ? "" : "+changes");
+    });
+    const commit = /^# branch\.oid (\w+)$/m.exec(status)?.[1];
+    return commit === undefined ? "" : commit + (/^[^#\n]/m.test(status) ? "+changes" : "");
   } catch {
     return "";
   }

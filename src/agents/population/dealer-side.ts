@@ -28,20 +28,18 @@ export class DealerSide {
     this.#side = side;
   }
 
-  /** Plans a level's order, and cancels the present one if its price is further off than the slack. */
-  plan(agent: Agent, level: number, wanted: { priceTicks: Ticks; qtyLots: Lots; slackTicks: number }): void {
-    this.#wantedTicks[level] = wanted.priceTicks;
-    this.#wantedLots[level] = wanted.qtyLots;
-    const order = this.#levels[level];
-    if (order !== undefined && Math.abs(order.priceTicks - wanted.priceTicks) > wanted.slackTicks)
-      this.#cancel(agent, level);
+  /** Plans a level's order. @returns by how many ticks the present one is off, 0 if there is none */
+  plan(level: number, priceTicks: Ticks, qtyLots: Lots): Ticks {
+    this.#wantedTicks[level] = priceTicks;
+    this.#wantedLots[level] = qtyLots;
+    return Math.abs((this.#levels[level]?.priceTicks ?? priceTicks) - priceTicks);
   }
 
   /** Sends the planned orders that are missing, as far as the position stays within its limit if all orders trade. */
   place(agent: Agent, limits: { readonly levels: number; readonly inventoryLotsMax: Lots }): void {
     const market = this.#market;
     const room = limits.inventoryLotsMax - this.sign * agent.position(market);
-    for (let level = limits.levels; level < this.#levels.length; level++) this.#cancel(agent, level);
+    for (let level = limits.levels; level < this.#levels.length; level++) this.cancel(agent, level);
     for (let level = 0; level < limits.levels; level++) {
       if (this.#levels[level] !== undefined) continue;
       // Half of the room stays free for the next change of the inner levels.
@@ -67,7 +65,7 @@ export class DealerSide {
     if (this.#levels[order.level] === order) this.#levels[order.level] = undefined;
   }
 
-  #cancel(agent: Agent, level: number): void {
+  cancel(agent: Agent, level: number): void {
     const order = this.#levels[level];
     if (order !== undefined) agent.cancel(this.#market, order.orderId);
     this.#levels[level] = undefined;

@@ -92,7 +92,7 @@ export const dealer: AgentFactory<DealerParameters> = (setup) => {
       const price =
         priceAt(held, 2 * level + (side.sign > 0 ? 1 : 2)) - side.sign * (halfSpread + level * parameters.levelTicks);
       const priceTicks = toTicks(side.sign > 0 ? Math.floor(price) : Math.ceil(price));
-      side.plan(agent, level, { priceTicks, qtyLots, slackTicks: SLACK * Math.abs(price - centre) });
+      if (side.plan(level, priceTicks, qtyLots) > SLACK * Math.abs(price - centre)) side.cancel(agent, level);
     }
   };
 

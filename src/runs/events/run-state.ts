@@ -124,7 +124,18 @@ function captureMarket(world: World, place: number): MarketState {
     ...totals,
     rejections: byReasonName(refusals),
     charges: byReasonName(charges),
-    samples: structuredClone(world.observer.samples[place]),
+    samples: copyOfSamples(world.observer.samples[place]),
+  };
+}
+
+/** `structuredClone` would take a number at a time. */
+function copyOfSamples({ bidTicks, askTicks, volumeLots, trades, ...names }: Samples): Samples {
+  return {
+    ...names,
+    bidTicks: [...bidTicks],
+    askTicks: [...askTicks],
+    volumeLots: [...volumeLots],
+    trades: [...trades],
   };
 }
 
