@@ -1,7 +1,7 @@
 #!/usr/bin/env node
 // The launcher is plain JavaScript for any Node from 18 on, because it must be able to say that a Node is too old.
 import { spawn } from "node:child_process";
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync, statSync } from "node:fs";
 import * as nodeModule from "node:module";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -21,15 +21,33 @@ if (majorOf(process.versions.node) >= NODE_MAJOR_MIN) {
 async function runHere() {
   // Without it, half of the time until a run begins goes into reading the same sources anew.
   nodeModule.enableCompileCache();
-  // A checkout runs its sources. The published package holds JavaScript, as Node strips no types in node_modules.
-  const source = new URL("../src/cli/launch.ts", import.meta.url);
-  const entry = existsSync(source) ? source : new URL("../dist/cli/launch.js", import.meta.url);
+  const entry = new URL(runsSources() ? "../src/cli/launch.ts" : "../dist/cli/launch.js", import.meta.url);
   /** @type {{ launch(args: readonly string[]): Promise<number> }} */
   const cli = await import(entry.href);
   process.exitCode = await cli.launch(process.argv.slice(2));
   // A timer or a socket that an agent has left open must not keep the process alive.
   if (process.exitCode !== 0 || /^(?:run|replay|backtest|sweep|worker|parity|serve|live)$/.test(process.argv[2]))
     setTimeout(() => process.stdout.write("", () => process.exit()), LINGER_MS).unref();
+}
+
+/**
+ * The bundle starts faster, and is all that the published package has. A checkout runs its sources once they differ
+ * from it, under a debugger, and for the commands that import them anyway.
+ */
+function runsSources() {
+  const src = fileURLToPath(new URL("../src/", import.meta.url));
+  if (!existsSync(`${src}cli/launch.ts`)) return false;
+  if (/^(?:bench|soak)$/.test(process.argv[2]) || process.getBuiltinModule("node:inspector").url()) return true;
+  try {
+    /** @type {[path: string, size: number, mtimeMs: number][]} */
+    const bundled = JSON.parse(readFileSync(new URL("../dist/sources.json", import.meta.url), "utf8"));
+    return bundled.some(([path, size, mtimeMs]) => {
+      const stats = statSync(src + path);
+      return stats.size !== size || stats.mtimeMs !== mtimeMs;
+    });
+  } catch {
+    return true;
+  }
 }
 
 /**

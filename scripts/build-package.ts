@@ -2,9 +2,8 @@ import { spawnSync } from "node:child_process";
 import { existsSync, rmSync } from "node:fs";
 import { join } from "node:path";
 
-// Compiles src/ to dist/ for the installed package, because Node strips no types under node_modules. npm runs this as
-// `prepare`: for `npm pack`, for an install from git, and after `npm ci`. It also bundles the dashboard into dist/web,
-// the only part of dist/ that a checkout uses.
+// Builds dist/: the program as JavaScript, because Node strips no types under node_modules, its declarations, and the
+// dashboard. npm runs this as `prepare`: for `npm pack`, for an install from git, and after `npm ci`.
 
 const root = join(import.meta.dirname, "..");
 const compiler = join(root, "node_modules", "typescript", "bin", "tsc");
@@ -15,6 +14,8 @@ if (existsSync(compiler)) {
   rmSync(join(root, "dist"), { recursive: true, force: true });
   const args = [compiler, "-p", join(root, "tsconfig.build.json")];
   process.exitCode = spawnSync(process.execPath, args, { stdio: "inherit" }).status ?? 1;
+  const { bundleProgram } = await import("./bundle-program.ts");
+  await bundleProgram(root);
   const { build } = await import("vite");
   await build({ configFile: join(root, "vite.config.ts") });
 } else if (!isInstalling) {

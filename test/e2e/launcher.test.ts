@@ -1,5 +1,5 @@
 import { spawn, spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, mkdtempSync, rmSync, statSync, symlinkSync, utimesSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -17,6 +17,7 @@ const COMMAND_LINE = `
   export async function launch(args: readonly string[]): Promise<number> {
     console.log(JSON.stringify({ major: process.versions.node.split(".")[0], args }));
     if (args[0] === "exit") return Number(args[1]);
+    if (args[0] === "bench") return 0;
     if (args[0] === "crash") process.kill(process.pid, "SIGKILL");
     let interrupts = 0;
     process.on("SIGINT", () => console.log("interrupts: " + ++interrupts));
@@ -44,6 +45,23 @@ beforeAll(() => {
 
 afterAll(() => {
   rmSync(checkout, { recursive: true, force: true });
+});
+
+test("a checkout runs its bundle until a source changes, but never under a debugger or for the bench", () => {
+  const edited = join(checkout, "src", "edited.ts");
+  writeFileSync(edited, "");
+  const { size, mtimeMs } = statSync(edited);
+  mkdirSync(join(checkout, "dist", "cli"), { recursive: true });
+  writeFileSync(join(checkout, "dist", "cli", "launch.js"), "export const launch = () => 42;");
+  writeFileSync(join(checkout, "dist", "sources.json"), JSON.stringify([["edited.ts", size, mtimeMs]]));
+  const runsBundle = (...args: string[]) => spawnSync(process.execPath, args, { cwd: checkout }).status === 42;
+  expect(runsBundle(LAUNCHER, "exit", "0")).toBe(true);
+  expect(runsBundle("--inspect=127.0.0.1:0", LAUNCHER, "exit", "0")).toBe(false);
+  expect(runsBundle(LAUNCHER, "bench")).toBe(false);
+  utimesSync(edited, 1, 1);
+  expect(runsBundle(LAUNCHER, "exit", "0")).toBe(false);
+  rmSync(edited);
+  expect(runsBundle(LAUNCHER, "exit", "0")).toBe(false);
 });
 
 describe.each([

@@ -90,6 +90,16 @@ describe("run", () => {
     expect(await place.json("replay", String(run))).toMatchObject({ proof: "equal" });
   });
 
+  test("an agent imports the very modules that run it, whether bundle or sources", async () => {
+    place.write(
+      "picky.ts",
+      'import { UserError } from "tradeswarm/core"; export default () => { throw new UserError("no"); };',
+    );
+    place.write("picky.yaml", scenarioText({ population: FEW, agents: ["{ file: picky.ts, name: a }"] }));
+    // An error of another class would come with its stack.
+    expect((await place.run("run", "picky.yaml")).stderr).toBe("error: a-1 cannot be made\n  picky.ts: no\n");
+  });
+
   test("refuses an agent that is none, and writes nothing", async () => {
     place.write("mistyped.ts", "export default () => ({ onQoute() {} });");
     place.write("mistyped.yaml", scenarioText({ population: FEW, agents: ["{ file: ./mistyped.ts, name: a }"] }));

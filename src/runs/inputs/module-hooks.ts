@@ -1,5 +1,6 @@
 import type { LoadHookSync } from "node:module";
 import { registerHooks, stripTypeScriptTypes } from "node:module";
+import { basename, extname } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { withSafepoints } from "../watchdog/safepoints.ts";
@@ -9,8 +10,13 @@ const ESM_SYNTAX = /^\s*(?:import|export)\s+(?!type\b|interface\b)/m;
 
 // An agent's file may be anywhere, even where no package is installed: `tradeswarm/…` is the program that runs it.
 registerHooks({
-  resolve: (specifier, context, next) =>
-    next(specifier, specifier.startsWith("tradeswarm/") ? { ...context, parentURL: import.meta.url } : context),
+  resolve: (specifier, context, next) => {
+    if (!specifier.startsWith("tradeswarm/")) return next(specifier, context);
+    const exported = next(specifier, { ...context, parentURL: import.meta.url });
+    if (!exported.url.endsWith(".js")) return exported;
+    // In a checkout the exports lead to the sources, even if the bundle runs.
+    return { url: `${OWN_MODULES}api/${basename(specifier)}${extname(import.meta.url)}` };
+  },
 });
 
 /**
