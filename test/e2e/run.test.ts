@@ -97,7 +97,7 @@ describe("run", () => {
     );
     place.write("picky.yaml", scenarioText({ population: FEW, agents: ["{ file: picky.ts, name: a }"] }));
     // An error of another class would come with its stack.
-    expect((await place.run("run", "picky.yaml")).stderr).toBe("error: a-1 cannot be made\n  picky.ts: no\n");
+    expect((await place.start("run", "picky.yaml").ended).stderr).toBe("error: a-1 cannot be made\n  picky.ts: no\n");
   });
 
   test("refuses an agent that is none, and writes nothing", async () => {
