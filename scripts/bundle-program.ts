@@ -15,7 +15,7 @@ const TO_DIST = "<to dist>";
  */
 export async function bundleProgram(root: string): Promise<void> {
   const src = join(root, "src");
-  const entries = globSync(ENTRIES, { cwd: src, exclude: ["testing", "**/*.test.ts"] });
+  const entries = globSync(ENTRIES, { cwd: src, exclude: ["testing", "**/*.test.ts"] }).sort();
   const sources: (readonly [path: string, size: number, mtimeMs: number])[] = [];
   const noteSources: Plugin = {
     name: "note-sources",

@@ -9,7 +9,7 @@ import { printable } from "../../core/printable.ts";
 import { currentVersions } from "../../runs/manifest.ts";
 import { withoutSecrets } from "../../store/keys/secrets.ts";
 import { outageMsMax, silenceMsMax } from "../../store/outage.ts";
-import { codeFiles } from "../backtest/backtest-manifest.ts";
+import { ownCodeHash } from "../sweep/code-hash.ts";
 import { WORKER_URL } from "../sweep/sweep-thread.ts";
 import { JOB_MAIN } from "./job-process.ts";
 import { clientOptions, type RedisAddress } from "../../store/redis-address.ts";
@@ -117,12 +117,6 @@ function blobKey(id: string): string {
 /** Two checkouts can share a version number, so it includes a hash of the code that runs jobs. */
 function fleetVersion(): string {
   const { tradeswarm, node } = currentVersions();
-  const code = hash(
-    "sha256",
-    [JOB_MAIN, fileURLToPath(WORKER_URL)]
-      .flatMap(codeFiles)
-      .map(({ sha256 }) => sha256)
-      .join(),
-  );
+  const code = hash("sha256", [JOB_MAIN, fileURLToPath(WORKER_URL)].map(ownCodeHash).join());
   return `${tradeswarm}+${code.slice(0, 12)} on Node ${node.split(".")[0]}`;
 }

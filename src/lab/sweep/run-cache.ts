@@ -6,8 +6,9 @@ import { deserialize, serialize } from "node:v8";
 import { UserError } from "../../core/errors.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { stagingFolder, storeUrlOf } from "../../store/s3/store-paths.ts";
-import { codeFiles, fundingHash } from "../backtest/backtest-manifest.ts";
+import { fundingHash } from "../backtest/backtest-manifest.ts";
 import { spooledBars } from "../data/spooled-bars.ts";
+import { codeHash, ownCodeHash } from "./code-hash.ts";
 import { WORKER_URL } from "./sweep-thread.ts";
 import type { RunSummary, RunTask, SweepInputs } from "./sweep-worker.ts";
 
@@ -28,7 +29,7 @@ export class RunCache {
       inputs.book && inputs.sha256,
       fundingHash(inputs.funding),
     ];
-    const code = [inputs.name, this.#agentHash, codeHash(fileURLToPath(WORKER_URL)), process.versions.v8];
+    const code = [inputs.name, this.#agentHash, ownCodeHash(fileURLToPath(WORKER_URL)), process.versions.v8];
     const key = createHash("sha256").update(
       JSON.stringify([market, code, { ...inputs.settings, seed: 0, parameters: {}, timeoutMs: 0 }]),
     );
@@ -73,10 +74,4 @@ export class RunCache {
     );
     return join(this.#folder, hash("sha256", JSON.stringify([all, seed])).slice(0, 32));
   }
-}
-
-function codeHash(path: string): string {
-  return codeFiles(path)
-    .map(({ sha256 }) => sha256)
-    .join();
 }
