@@ -157,6 +157,11 @@ export const CORRECTIONS: readonly Correction[] = [
     applies: ({ world }) => hasUsed(world, "keptStop"),
   },
   {
+    name: "kept-stops-of-entries",
+    rule: "an agent that fails keeps the reduce-only stops of an entry that may still fill",
+    applies: ({ world }) => hasUsed(world, "keptStopOfEntry"),
+  },
+  {
     name: "overtaken-orders",
     rule: "an order that a closing one has overtaken at the desk is canceled instead of trading with it",
     applies: ({ world }) => world.desks.some(({ path }) => path.execution.hasOvertaken),

@@ -25,7 +25,8 @@ export type OrderFeature =
   | "share"
   | "overtakenReplace"
   | "flood"
-  | "keptStop";
+  | "keptStop"
+  | "keptStopOfEntry";
 
 /** A desk's event counts, for the summary. */
 export class DeskRecord implements DeskObserver {

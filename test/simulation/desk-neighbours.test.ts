@@ -230,10 +230,12 @@ test("an agent that changes its events changes nothing for the others", () => {
 describe.each(["", "supervise: { pause: 10s }"])("an agent that fails (%s)", (desk) => {
   const SALE = { side: "sell", qtyLots: 10, reduceOnly: true, orderType: "stop", triggerTicks: 950 } as const;
   const maker = scripted({ 1: quote(1_000), 4: quote(900) });
+  const THROW = {};
   const fillsAfter = async (...orders: object[]): Promise<number> => {
     const bad = scripted({
       2: (agent, market) => {
-        for (const order of orders) agent.submit(market, order as typeof BID);
+        for (const order of orders)
+          agent.submit(market, order === THROW ? expect.unreachable() : (order as typeof BID));
       },
       3: () => expect.unreachable(),
     });
@@ -247,6 +249,11 @@ describe.each(["", "supervise: { pause: 10s }"])("an agent that fails (%s)", (de
 
   test("keeps the stop of its position", async () => {
     expect(await fillsAfter({ ...TAKE, qtyLots: 10 }, SALE)).toBe(2);
+  });
+
+  test("keeps the stop of an entry that is under way, unless that does not fill", async () => {
+    expect(await fillsAfter({ ...TAKE, qtyLots: 10 }, SALE, THROW)).toBe(2);
+    expect(await fillsAfter(BID, SALE, THROW)).toBe(0);
   });
 
   test("loses stops that protect nothing, or would open a position", async () => {

@@ -227,10 +227,9 @@ export class ContingentOrders implements DeskObserver, DurableStage {
 
   /** Exits are over when there is nothing to close; those that stand alone may wait for a position until their trigger. */
   #isOver(order: ContingentOrder): boolean {
-    return (
-      order.lots === 0 ||
-      ((isBracket(order) || order.endsWhenFlat === true || isTriggered(order)) && this.#heldLots(order) <= 0)
-    );
+    if (order.lots === 0) return true;
+    if (order.entry !== undefined && this.#host.path.execution.orders.find(order.entry) !== undefined) return false;
+    return (isBracket(order) || order.endsWhenFlat === true || isTriggered(order)) && this.#heldLots(order) <= 0;
   }
 
   /** The agent's position on the side that the order closes. */

@@ -30,6 +30,8 @@ export interface ContingentOrder {
   readonly expiresNs?: Nanos | undefined;
   /** Whether it protects the present position only. Other exits that stand alone wait for the next one. */
   readonly endsWhenFlat?: true;
+  /** An order that may still open that position. */
+  readonly entry?: number;
   /** The remaining lots, shared by all legs. */
   lots: Lots;
   /** The leg that trades: one that rests does so from the start, the others wait; undefined where all wait. */

@@ -230,16 +230,12 @@ export class DeskAgents {
 
   /** Without a supervisor, the guard of an agent that fails cancels its orders, right after the alarm. */
   #onAlarm(alarm: ExecutionAlarm): void {
-    if (alarm.kind === "agentFailed") this.#reports.serve(() => this.#keepStops(alarm.agent));
-  }
-
-  #keepStops(agent: number): void {
-    if (this.#waiting.keepStops(agent)) this.#dependencies.record.features.add("keptStop");
+    if (alarm.kind === "agentFailed") this.#reports.serve(() => this.#waiting.keepStops(alarm.agent));
   }
 
   /** Of an agent that has failed. */
   #cancelEverywhere(agent: number): void {
-    this.#keepStops(agent);
+    this.#waiting.keepStops(agent);
     for (const market of this.#dependencies.options.markets.keys()) this.#cancelAll(agent, market);
   }
 

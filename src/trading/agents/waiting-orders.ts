@@ -17,6 +17,7 @@ import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import type { AgentOrder } from "./agent-orders.ts";
 import { AgentOrders } from "./agent-orders.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
+import { oppositeOf } from "../../model/side.ts";
 import { copyOf } from "../../desk/model/contingent-order.ts";
 import { nextDayEndNs } from "../../model/trading-day.ts";
 
@@ -107,28 +108,32 @@ export class WaitingOrders implements DeskObserver {
     }
   }
 
-  /**
-   * Turns the reduce-only stops of an agent that has failed into exits of its positions, which outlast its orders.
-   * @returns whether there were any
-   */
-  keepStops(agent: number): boolean {
+  /** Turns the reduce-only stops of an agent that has failed into exits of its positions, which outlast its orders. */
+  keepStops(agent: number): void {
     const contingent = this.of(agent);
-    const { exposure } = this.#dependencies.strategies.pathOf(agent).risk.desk;
-    const protects = ({ number, isExit, market, legs }: ContingentOrder): boolean =>
+    const { strategies, record } = this.#dependencies;
+    const { risk, execution } = strategies.pathOf(agent);
+    // By market and side: the newest order, which may fill before its cancel arrives.
+    const entries = new Map<string, number>();
+    for (const { plan } of execution.orders.working)
+      if (plan.agent === agent) entries.set(`${plan.market} ${oppositeOf(plan.side)}`, plan.number);
+    const isStop = ({ number, isExit, legs }: ContingentOrder): boolean =>
       isExit &&
       this.#agentOrders.agentOrderOf(number)?.isBracket === false &&
-      legs.some(({ triggerTicks }) => triggerTicks !== undefined) &&
-      exposure.closable(agent, market, legs[0].side) > 0;
-    const stops = this.#agentOrders
-      .of(agent)
-      .flatMap((order) => contingent.find(order) ?? [])
-      .filter(protects);
-    for (const stop of stops.slice(-KEPT_STOPS_MAX)) {
-      const { number, active: _, ...terms } = copyOf(stop);
+      legs.some(({ triggerTicks }) => triggerTicks !== undefined);
+    const stops = this.#agentOrders.of(agent).flatMap((order) => {
+      const stop = contingent.find(order);
+      if (stop === undefined || !isStop(stop)) return [];
+      const { side } = stop.legs[0];
+      if (risk.desk.exposure.closable(agent, stop.market, side) > 0) return [copyOf(stop)];
+      const entry = entries.get(`${stop.market} ${side}`);
+      return entry === undefined ? [] : [{ ...copyOf(stop), entry }];
+    });
+    for (const { number, active: _, ...terms } of stops.slice(-KEPT_STOPS_MAX)) {
       contingent.cancel(number);
       contingent.hold({ ...terms, endsWhenFlat: true });
+      record.features.add(terms.entry === undefined ? "keptStop" : "keptStopOfEntry");
     }
-    return stops.length > 0;
   }
 
   onFill(fill: VenueFill, order: OrderRecord | undefined, outcome: FillOutcome): void {
