@@ -76,6 +76,8 @@ export class Desk {
   readonly #next: (() => void)[] = [];
   /** By venue: the desk's account in the run's ledger. */
   readonly accounts: number[] = [];
+  /** How far its time is behind the clock, in a process that goes by one. */
+  trailNs: () => Nanos = () => 0;
 
   constructor(options: DeskOptions) {
     const { listing, roster, reportingAsset, dayEndNs, journal } = options;
@@ -144,7 +146,7 @@ export class Desk {
       signals,
       path,
       toAgents,
-      lateness: () => this.monitor.health.lateness,
+      lateness: () => this.monitor.health.lateness(this.trailNs()),
     });
     for (const observer of [this.restingRisk, this.monitor, this.history, equityMemory]) observers.add(observer);
     if (options.allocation !== undefined) this.#allocateBy(options.allocation);

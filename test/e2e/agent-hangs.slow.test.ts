@@ -1,6 +1,6 @@
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { readFileSync, writeFileSync } from "node:fs";
+import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join, resolve } from "node:path";
@@ -128,7 +128,25 @@ test("a paper desk sets aside an agent whose handlers return in time, but leave 
   const paper = start("paper", "s.yaml");
   await paper.logs(/agentFailed.* bad-1: it kept its desk behind/);
   paper.child.kill("SIGINT");
-  expect((await paper.ended).stderr).not.toMatch(/good-1: it kept|epoch 2/);
+  expect((await paper.ended).stderr).not.toMatch(/good-1: it kept|epoch.*epoch/s);
+});
+
+const WORK = "for (const end = Date.now() + 700; Date.now() < end; );";
+
+test.each([
+  ["an interval", `setInterval(() => { ${WORK} })`, ""],
+  ["a service", "agent.ask('work', 0); agent.setTimer(7e8)", `work() { ${WORK} return 0; }`],
+])("a paper desk sets aside an agent that leaves it no rest through %s, and catches up", async (_, act, services) => {
+  writeScenario(act, "desk: alpha");
+  appendFileSync(join(folder.path, "bad.mjs"), `export const services = { ${services} };`);
+  const idler = `let turns = 0;
+    export default () => ({ onStart() { setInterval(() => ++turns === 3000 && console.error("at rest"), 1).unref(); } });`;
+  writeFileSync(join(folder.path, "good.mjs"), idler);
+  const paper = start("paper", "s.yaml");
+  await paper.logs(/agentFailed.* bad-1: .*it kept its desk behind/);
+  await paper.logs(/at rest/);
+  paper.child.kill("SIGINT");
+  expect((await paper.ended).stderr).not.toMatch(/good-1: it kept|epoch.*epoch/s);
 });
 
 test("a paper desk sets aside the publisher of notes that it cannot copy in time, and none of their listeners", async () => {
@@ -140,7 +158,7 @@ test("a paper desk sets aside the publisher of notes that it cannot copy in time
   const paper = start("paper", "s.yaml");
   await paper.logs(/agentFailed.* bad-1: it kept its desk behind/);
   paper.child.kill("SIGINT");
-  expect((await paper.ended).stderr).not.toMatch(/good-\d+: it kept|epoch 2/);
+  expect((await paper.ended).stderr).not.toMatch(/good-\d+: it kept|epoch.*epoch/s);
 });
 
 test("a desk that was suspended goes on at the clock's time, and does not make up for the timers that it missed", async () => {
@@ -164,7 +182,7 @@ test("a desk that was suspended goes on at the clock's time, and does not make u
   process.kill(pid, "SIGCONT");
   await paper.logs(/skipped/);
   paper.child.kill("SIGINT");
-  expect((await paper.ended).stderr).not.toMatch(/agentFailed|epoch 2/);
+  expect((await paper.ended).stderr).not.toMatch(/agentFailed|epoch.*epoch/s);
 });
 
 test.each([

@@ -40,8 +40,7 @@ export interface GuardOptions {
 export class AgentGuard implements Gate {
   /** Its recent calls plus the microseconds it made its desk spend. It halves each minute. */
   load = 0;
-  /** Real time in its handlers and in work on its behalf, if the isolation has a clock. Whoever reads it may reset it. */
-  busyNs: Nanos = 0;
+  #busyNs: Nanos = 0;
   readonly #name: string;
   readonly #options: GuardOptions;
   readonly #watch: Watch | undefined;
@@ -145,6 +144,19 @@ export class AgentGuard implements Gate {
     return true;
   }
 
+  /** The time of its handlers, its callbacks and work on its behalf since the last call; 0 unless it is timed. */
+  takeBusyNs(): Nanos {
+    if (this.#clock === undefined || this.#handlers === undefined || this.#overflow !== undefined) return 0;
+    const busyNs = this.#busyNs + (this.#watch?.takeCallbackNs?.() ?? 0);
+    this.#busyNs = 0;
+    return busyNs;
+  }
+
+  /** See `Watch`. */
+  stopCallbacks(reason: string, sparedNs: Nanos): void {
+    this.#watch?.stopCallbacks?.(reason, sparedNs);
+  }
+
   /** Runs work that the agent has caused its desk, and counts it as the agent's. */
   onBehalf<Result>(work: () => Result): Result {
     const startMs = this.#clock?.nowMs() ?? 0;
@@ -154,7 +166,7 @@ export class AgentGuard implements Gate {
   }
 
   #countSince(startMs: number): void {
-    if (this.#clock !== undefined) this.busyNs += (this.#clock.nowMs() - startMs) * NS_PER_MILLISECOND;
+    if (this.#clock !== undefined) this.#busyNs += (this.#clock.nowMs() - startMs) * NS_PER_MILLISECOND;
   }
 
   /**

@@ -37,6 +37,10 @@ export interface Watch {
   throwIfFailed(): void;
   /** Calls `listener` as soon as that is the case. */
   onFailure(listener: () => void): void;
+  /** The time that its callbacks and its file's services have taken since the last call. */
+  takeCallbackNs?(): Nanos;
+  /** Interrupts its callbacks from now on, and its file's, where they took more than `sparedNs` of that time. */
+  stopCallbacks?(reason: string, sparedNs: Nanos): void;
   /** Between these two the agent has called the run's own code, which must not be left half done. */
   shield(): void;
   unshield(): void;

@@ -81,6 +81,11 @@ export class Ingest implements DurableStage {
     for (const { quality } of this.#providers) quality.excuseDelays(untilNs);
   }
 
+  /** For delays that have turned out to be the desk's own. */
+  forgetDelays(): void {
+    for (const { quality } of this.#providers) quality.forgetDelays();
+  }
+
   follow(entry: DeskEntry): void {
     if (entry.kind === "marketIngested") this.#markets[entry.market].follow(entry);
   }

@@ -94,3 +94,13 @@ test("availability is the share of time in which it was up", () => {
   quality.onUp(60);
   expect(quality.report(100).availability).toBe(0.7);
 });
+
+test("delays that were the desk's own can be forgotten at once", () => {
+  const quality = new ProviderQuality();
+  quality.start(0);
+  send(quality, { fromNs: 0, count: 100, delayNs: 10 * NS_PER_MILLISECOND });
+  send(quality, { fromNs: 10e9, count: 100, delayNs: 2e9 });
+  expect(quality.judge(25e9, DEFAULT_INGEST_POLICY)).toMatch(/^delays/);
+  quality.forgetDelays();
+  expect(quality.judge(25e9, DEFAULT_INGEST_POLICY)).toBeUndefined();
+});

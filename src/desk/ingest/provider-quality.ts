@@ -82,6 +82,11 @@ export class ProviderQuality {
     this.#excusedUntilNs = untilNs;
   }
 
+  forgetDelays(): void {
+    this.#current = { ...this.#current, delays: new DurationHistogram() };
+    this.#before = { ...this.#before, delays: new DurationHistogram() };
+  }
+
   count(what: Exclude<keyof FeedCounts, "messages">): void {
     this.#current.counts[what]++;
     this.total[what]++;

@@ -60,9 +60,9 @@ export class HealthWatch {
     return nowNs - Math.max(this.#path.risk.desk.references[market].updatedNs, this.#startNs ?? nowNs);
   }
 
-  /** The lag as a share of what is allowed. */
-  get lateness(): number {
-    return this.lagNs / this.#policy.lagNsMax;
+  /** The lag, with that of the desk's time behind the clock, as a share of what is allowed. */
+  lateness(trailNs: Nanos): number {
+    return (this.lagNs + trailNs) / this.#policy.lagNsMax;
   }
 
   onReconciled({ venue, isStale }: Reconciliation, nowNs: Nanos): void {

@@ -122,10 +122,12 @@ function after(id: number): void {
   chargeMemory(owner, startBytes);
   owner.report();
   if (spentNs.size === 0) setImmediate(() => spentNs.clear());
-  spentNs.set(owner, (spentNs.get(owner) ?? 0) + cpuNs() - startNs);
+  const tookNs = cpuNs() - startNs;
+  spentNs.set(owner, (spentNs.get(owner) ?? 0) + tookNs);
+  owner.callbackNs += tookNs;
 }
 
-function cpuNs(): Nanos {
+export function cpuNs(): Nanos {
   const { user, system } = process.threadCpuUsage();
   return (user + system) * 1000;
 }

@@ -11,6 +11,8 @@ export class CodeOwner {
   timeoutNs: Nanos = 0;
   /** Calls of its factory and handlers so far. */
   turns = 0;
+  /** Processor time of its callbacks and services. */
+  callbackNs: Nanos = 0;
   /** An agent fails with its file. */
   file: CodeOwner | undefined;
   failure: AgentStopped | undefined;
@@ -23,6 +25,12 @@ export class CodeOwner {
   constructor(name: string, subject: number) {
     this.name = name;
     this.subject = subject;
+  }
+
+  takeCallbackNs(): Nanos {
+    const { callbackNs } = this;
+    this.callbackNs = 0;
+    return callbackNs;
   }
 
   /** @returns the first failure, which is final */

@@ -4,7 +4,7 @@ import type { AgentFactory } from "../../agents/port.ts";
 import type { Nanos } from "../../core/units.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import type { Service } from "../../kernel/outside.ts";
-import { watchCallbacks } from "./callback-watch.ts";
+import { cpuNs, watchCallbacks } from "./callback-watch.ts";
 import { CodeOwner } from "./code-owner.ts";
 import { CULPRITS } from "./culprits.ts";
 import { beginCall, endCall, isCondemned, register, runAs, runningOwner, setOwner } from "./watched-call.ts";
@@ -46,6 +46,7 @@ export class FileWatch {
     } finally {
       clearInterval(poll);
       endCall(owner);
+      owner.callbackNs = 0;
     }
   }
 
@@ -66,7 +67,10 @@ export class FileWatch {
       // The question is asked from within a handler, and calls do not nest.
       await Promise.resolve();
       try {
-        return await this.#untilFailure(() => runAs(this.#owner, service as AgentCode, undefined, request, signal));
+        const startNs = cpuNs();
+        const answer = this.#untilFailure(() => runAs(this.#owner, service as AgentCode, undefined, request, signal));
+        this.#owner.callbackNs += cpuNs() - startNs;
+        return await answer;
       } finally {
         this.#owner.report();
       }

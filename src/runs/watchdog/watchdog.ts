@@ -32,6 +32,7 @@ function watch(
   const owner = new CodeOwner(name, register({ name, isOnDesk }));
   owner.isSynchronous = isSynchronous;
   const culprit = CULPRITS.find((each) => each.name === name && (isOnDesk || each.subject === owner.subject));
+  let taken: readonly { readonly code: CodeOwner; readonly tookNs: number }[] = [];
   return {
     run: (timeoutNs, code, self, first, second) => {
       owner.turns++;
@@ -60,6 +61,16 @@ function watch(
       if (owner.failure !== undefined) throw owner.failure;
     },
     onFailure: (listener) => void owner.onReport.add(listener),
+    takeCallbackNs: () => {
+      taken = [owner, ...(owner.file ? [owner.file] : [])].map((code) => ({ code, tookNs: code.takeCallbackNs() }));
+      return taken.reduce((sum, { tookNs }) => sum + tookNs, 0);
+    },
+    stopCallbacks: (reason, sparedNs) => {
+      for (const { code } of taken.filter(({ tookNs }) => tookNs > sparedNs)) {
+        code.fail(new AgentStopped(reason));
+        code.report();
+      }
+    },
     shield,
     unshield,
   };

@@ -82,8 +82,9 @@ export class DeskProcess {
     this.recorder = tape && new SessionRecorder(desk, { ...tape, scenario, epoch, startNs, log });
     const clock = { events: 0, nowNs: 0 };
     options.onDesk?.(desk, clock);
+    desk.trailNs = () => this.#driver.clockNs - kernel.nowNs;
     const timing: Timing = {
-      trailNs: () => this.#driver.clockNs - kernel.nowNs,
+      trailNs: desk.trailNs,
       onBegin: () => {
         clock.events++;
         clock.nowNs = kernel.nowNs;

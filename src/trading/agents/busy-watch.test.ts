@@ -9,9 +9,11 @@ test.each([
   ["three take most of it together", 2, [0.3, 0.01, 0.32, 0.31], [2, 3]],
   ["many take a little each", 2, Array.from({ length: 12 }, () => 0.08), []],
 ])("who is set aside when %s", (_, lateness, shares, expected) => {
-  const guards = new Map(shares.map((share, agent) => [agent, { busyNs: share * 10e9 }]));
+  const guards = new Map(
+    shares.map((share, agent) => [agent, { takeBusyNs: () => share * 10e9, stopCallbacks: () => undefined }]),
+  );
   const setAside: number[] = [];
   const watch = new BusyWatch({ guards, lateness: () => lateness, setAside: (agent) => void setAside.push(agent) });
-  for (let second = 0; second <= 25; second++) watch.onValued(second * 1e9);
+  for (let second = 0; second <= 15; second++) watch.onValued(second * 1e9);
   expect(setAside).toEqual(expected);
 });

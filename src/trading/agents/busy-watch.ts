@@ -1,3 +1,4 @@
+import type { Guard } from "../../agents/made-agent.ts";
 import type { Nanos } from "../../core/units.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
@@ -9,14 +10,16 @@ const AGENTS_SHARE_MAX = 0.5;
 const BLAMELESS_SHARE = 0.1;
 
 export interface BusyWatchHost {
-  /** By agent. The watch resets their times. */
-  readonly guards: ReadonlyMap<number, { busyNs: Nanos }>;
+  /** By agent. */
+  readonly guards: ReadonlyMap<number, Pick<Guard, "takeBusyNs" | "stopCallbacks">>;
   /** How late the desk's last valuation was, as a share of what is allowed. */
   lateness(): number;
   setAside(agent: number, reason: string): void;
+  /** Called after that. */
+  onRelieved?(): void;
 }
 
-/** Sets aside the busiest agents, whose handlers each return in time, but together keep a desk that goes by the clock behind. */
+/** Sets aside the busiest agents, whose handlers and callbacks each return in time, but together keep a desk that goes by the clock behind. */
 export class BusyWatch implements DeskObserver {
   readonly #host: BusyWatchHost;
   #startNs: Nanos | undefined;
@@ -32,20 +35,21 @@ export class BusyWatch implements DeskObserver {
     this.#excess += host.lateness() - 1;
     const windowNs = nowNs - (this.#startNs ??= nowNs);
     if (windowNs < WINDOW_NS) return;
-    if (this.#excess > 0) this.#shed(windowNs);
-    for (const guard of host.guards.values()) guard.busyNs = 0;
+    const shares = Array.from(host.guards, ([agent, guard]) => ({
+      agent,
+      guard,
+      share: guard.takeBusyNs() / windowNs,
+    }));
+    let total = shares.reduce((sum, { share }) => sum + share, 0);
+    for (const { agent, guard, share } of shares.toSorted((a, b) => b.share - a.share)) {
+      if (this.#excess <= 0 || total <= AGENTS_SHARE_MAX || share <= BLAMELESS_SHARE) break;
+      total -= share;
+      const reason = `it kept its desk behind, by computing for ${Math.round(100 * Math.min(1, share))} % of the time`;
+      host.setAside(agent, reason);
+      guard.stopCallbacks(reason, BLAMELESS_SHARE * windowNs);
+      host.onRelieved?.();
+    }
     this.#startNs = nowNs;
     this.#excess = 0;
-  }
-
-  #shed(windowNs: Nanos): void {
-    const shares = Array.from(this.#host.guards, ([agent, { busyNs }]) => ({ agent, share: busyNs / windowNs }));
-    let total = shares.reduce((sum, { share }) => sum + share, 0);
-    for (const { agent, share } of shares.toSorted((a, b) => b.share - a.share)) {
-      if (total <= AGENTS_SHARE_MAX || share <= BLAMELESS_SHARE) return;
-      total -= share;
-      const percent = Math.round(100 * Math.min(1, share));
-      this.#host.setAside(agent, `it kept its desk behind, by computing for ${percent} % of the time`);
-    }
   }
 }

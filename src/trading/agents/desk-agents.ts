@@ -143,11 +143,12 @@ export class DeskAgents {
   #watchForHogs(): FloodWatch | undefined {
     // An agent that is alone beside the house holds up nobody.
     if (this.members.length <= 2) return undefined;
-    const { path, observers, lateness } = this.#dependencies;
+    const { path, observers, lateness, feed } = this.#dependencies;
     const setAside = (agent: number, reason: string): void => this.#setAside(agent, reason);
     const floods = new FloodWatch(sharedTables(path, this.#waiting.contingent, this.#large.parents), setAside);
     observers.addActing(floods);
-    observers.addActing(new BusyWatch({ guards: this.#guards, lateness, setAside }));
+    const onRelieved = (): void => feed.ingest.forgetDelays();
+    observers.addActing(new BusyWatch({ guards: this.#guards, lateness, setAside, onRelieved }));
     observers.addActing(new RefusalWatch(path.portfolio.listing, setAside));
     return floods;
   }
