@@ -3,7 +3,7 @@ import type { AgentHandlers } from "./port.ts";
 /** What a desk needs of an `AgentGuard`. */
 export interface Guard {
   load: number;
-  takeBusyNs(): number;
+  takeBusyNs(otherNs: number): number;
   stopCallbacks(reason: string, sparedNs: number): void;
   onBehalf<Result>(work: () => Result): Result;
   onOverflow(reason: string): boolean;

@@ -161,6 +161,16 @@ test("a paper desk sets aside the publisher of notes that it cannot copy in time
   expect((await paper.ended).stderr).not.toMatch(/good-\d+: it kept|epoch.*epoch/s);
 });
 
+test("paper passes on what an agent logs, instead of holding all of it until the end", async () => {
+  writeScenario("for (let n = 0; n < 2000; n++) console.log('line', n, 'x'.repeat(1000))", "desk: alpha");
+  const paper = start("paper", "s.yaml");
+  await paper.logs(/alpha: line 0 x.*good accepted/s);
+  paper.child.kill("SIGINT");
+  const { stdout, stderr } = await paper.ended;
+  expect((stderr + stdout).match(/line \d+ x{1000}\n/g)).toHaveLength(2000);
+  expect(stdout).toMatch(/line 1999 .*Desk alpha/s);
+});
+
 test("a desk that was suspended goes on at the clock's time, and does not make up for the timers that it missed", async () => {
   writeScenario("", "desk: alpha");
   const ticker = `let lastNs;

@@ -8,6 +8,8 @@ import { RestartBudget } from "./restart-budget.ts";
 
 /** How long a process that was asked to end may take: a desk waits for its venues. */
 const ENDED_MS = 10_000;
+/** Far more than a final report. The rest is what agents have logged. */
+const OUTPUT_CHARS_MAX = 1 << 20;
 
 export interface SupervisedOptions {
   /** For people. */
@@ -27,7 +29,7 @@ export interface SupervisedOptions {
  * terminal reaches only the supervisor; when the supervisor is gone, it ends by itself.
  */
 export class SupervisedProcess {
-  /** What it has written to stdout since its last start. */
+  /** The latest of what it has written to stdout since its last start. */
   output = "";
   readonly #options: SupervisedOptions;
   readonly #budget = new RestartBudget();
@@ -78,6 +80,17 @@ export class SupervisedProcess {
     await ended;
   }
 
+  /** Passes the older half on as messages when there is too much. */
+  #keep(text: string): void {
+    this.output += text;
+    if (this.output.length <= OUTPUT_CHARS_MAX) return;
+    const { name, log } = this.#options;
+    const half = this.output.length - OUTPUT_CHARS_MAX / 2;
+    const end = this.output.lastIndexOf("\n", half) + 1 || half;
+    for (const line of this.output.slice(0, end).replace(/\n$/, "").split("\n")) log(`${name}: ${line}`);
+    this.output = this.output.slice(end);
+  }
+
   async #start(): Promise<[code: number | null, signal: NodeJS.Signals | null]> {
     const { name, args, env, log, onMessage } = this.#options;
     const child = spawn(process.execPath, [process.argv[1], ...args], {
@@ -89,7 +102,7 @@ export class SupervisedProcess {
     this.#child = child;
     this.output = "";
     if (onMessage !== undefined) child.on("message", onMessage);
-    child.stdout?.setEncoding("utf8").on("data", (text: string) => (this.output += text));
+    child.stdout?.setEncoding("utf8").on("data", (text: string) => this.#keep(text));
     if (child.stderr !== null) createInterface(child.stderr).on("line", (line) => log(`${name}: ${line}`));
     return (await once(child, "close")) as [number | null, NodeJS.Signals | null];
   }

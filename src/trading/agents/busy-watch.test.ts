@@ -17,3 +17,15 @@ test.each([
   for (let second = 0; second <= 15; second++) watch.onValued(second * 1e9);
   expect(setAside).toEqual(expected);
 });
+
+test("an agent's orders count, also where the desk sends them for it", () => {
+  const guard = { takeBusyNs: (otherNs: number) => otherNs, stopCallbacks: () => undefined };
+  const setAside: number[] = [];
+  const guards = new Map([1, 2].map((agent) => [agent, guard]));
+  const watch = new BusyWatch({ guards, lateness: () => 2, setAside: (agent) => void setAside.push(agent) });
+  watch.onValued(0);
+  for (let sent = 0; sent < 200_000; sent++) watch.onDecided({ agent: sent < 1000 ? 1 : 2 });
+  watch.onValued(10e9);
+  watch.onValued(20e9);
+  expect(setAside).toEqual([2]);
+});

@@ -2,12 +2,15 @@ import type { Guard } from "../../agents/made-agent.ts";
 import type { Nanos } from "../../core/units.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
+import type { Intent } from "../../desk/model/intent.ts";
 
 /** Long enough to let a slow start or a burst pass. */
 const WINDOW_NS = 10 * NS_PER_SECOND;
 /** If all agents together take less of the desk's time, something else keeps it behind. */
 const AGENTS_SHARE_MAX = 0.5;
 const BLAMELESS_SHARE = 0.1;
+/** About what an order costs a desk outside of any handler: its reports and journal entries, or its slicing. */
+const INTENT_NS = 30_000;
 
 export interface BusyWatchHost {
   /** By agent. */
@@ -22,12 +25,18 @@ export interface BusyWatchHost {
 /** Sets aside the busiest agents, whose handlers and callbacks each return in time, but together keep a desk that goes by the clock behind. */
 export class BusyWatch implements DeskObserver {
   readonly #host: BusyWatchHost;
+  /** By agent, in this window. */
+  readonly #intents: number[] = [];
   #startNs: Nanos | undefined;
   /** Above 0 if the window's valuations were too late on average. */
   #excess = 0;
 
   constructor(host: BusyWatchHost) {
     this.#host = host;
+  }
+
+  onDecided({ agent }: Pick<Intent, "agent">): void {
+    this.#intents[agent] = (this.#intents[agent] ?? 0) + 1;
   }
 
   onValued(nowNs: Nanos): void {
@@ -38,7 +47,7 @@ export class BusyWatch implements DeskObserver {
     const shares = Array.from(host.guards, ([agent, guard]) => ({
       agent,
       guard,
-      share: guard.takeBusyNs() / windowNs,
+      share: guard.takeBusyNs(INTENT_NS * (this.#intents[agent] ?? 0)) / windowNs,
     }));
     let total = shares.reduce((sum, { share }) => sum + share, 0);
     for (const { agent, guard, share } of shares.toSorted((a, b) => b.share - a.share)) {
@@ -51,5 +60,6 @@ export class BusyWatch implements DeskObserver {
     }
     this.#startNs = nowNs;
     this.#excess = 0;
+    this.#intents.fill(0);
   }
 }
