@@ -147,6 +147,7 @@ export class Desk {
       path,
       toAgents,
       lateness: () => this.monitor.health.lateness(this.trailNs()),
+      isJournalBehind: () => this.monitor.health.isJournalBehind,
     });
     for (const observer of [this.restingRisk, this.monitor, this.history, equityMemory]) observers.add(observer);
     if (options.allocation !== undefined) this.#allocateBy(options.allocation);

@@ -135,6 +135,11 @@ const WORK = "for (const end = Date.now() + 700; Date.now() < end; );";
 
 test.each([
   ["an interval", `setInterval(() => { ${WORK} })`, ""],
+  [
+    "its last handlers",
+    `${WORK} if ((globalThis.n = (globalThis.n ?? 0) + 1) < 6) for (const _ of [1, 2]) agent.setTimer(1)`,
+    "",
+  ],
   ["a service", "agent.ask('work', 0); agent.setTimer(7e8)", `work() { ${WORK} return 0; }`],
 ])("a paper desk sets aside an agent that leaves it no rest through %s, and catches up", async (_, act, services) => {
   writeScenario(act, "desk: alpha");

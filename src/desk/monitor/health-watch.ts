@@ -40,6 +40,8 @@ export class HealthWatch {
   #lookedNs: Nanos | undefined;
   /** How late the desk came to its last look. */
   lagNs: Nanos = 0;
+  /** As of that look. */
+  isJournalBehind = false;
 
   constructor({ path, kill, journal, raise }: HealthDependencies, policy: HealthPolicy) {
     this.#path = path;
@@ -88,7 +90,8 @@ export class HealthWatch {
   #lookAtJournal(nowNs: Nanos): void {
     const { journalLagNsMax } = this.#policy;
     const lagNs = this.#journal.lagNs(nowNs);
-    if (lagNs <= journalLagNsMax) return;
+    this.isJournalBehind = lagNs > journalLagNsMax;
+    if (!this.isJournalBehind) return;
     const detail = `${milliseconds(lagNs)} until an entry is durable, ${this.#journal.waiting} wait`;
     const isOver = (): boolean => this.#journal.lagNs(this.#lookedNs ?? nowNs) <= journalLagNsMax;
     this.#raise({ name: "journalBehind", subject: "desk", detail, isOver });

@@ -24,6 +24,7 @@ export interface DeskAgentsDependencies extends DeskDependencies {
   readonly alerts: AlertBook;
   /** See `HealthWatch`. */
   readonly lateness: () => number;
+  readonly isJournalBehind: () => boolean;
   readonly decisions: DecisionLog;
   readonly signals: DeskSignals;
   /** The way of real orders. */

@@ -143,12 +143,25 @@ export class DeskAgents {
   #watchForHogs(): FloodWatch | undefined {
     // An agent that is alone beside the house holds up nobody.
     if (this.members.length <= 2) return undefined;
-    const { path, observers, lateness, feed } = this.#dependencies;
+    const { path, observers, lateness, isJournalBehind, feed, timers } = this.#dependencies;
     const setAside = (agent: number, reason: string): void => this.#setAside(agent, reason);
     const floods = new FloodWatch(sharedTables(path, this.#waiting.contingent, this.#large.parents), setAside);
     observers.addActing(floods);
-    const onRelieved = (): void => feed.ingest.forgetDelays();
-    observers.addActing(new BusyWatch({ guards: this.#guards, lateness, setAside, onRelieved }));
+    const busy = new BusyWatch({
+      guards: this.#guards,
+      lateness,
+      isJournalBehind,
+      isDegraded: () => path.risk.desk.references.some(({ isDegraded }) => isDegraded),
+      setAside: (agent, reason) => {
+        setAside(agent, reason);
+        timers.after(0, () => {
+          // It may have no further event by which to fail.
+          this.#wake(this.members[agent]?.name);
+          feed.ingest.forgetDelays();
+        });
+      },
+    });
+    observers.addActing(busy);
     observers.addActing(new RefusalWatch(path.portfolio.listing, setAside));
     return floods;
   }
