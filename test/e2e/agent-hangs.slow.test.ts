@@ -137,7 +137,7 @@ test.each([
   ["an interval", `setInterval(() => { ${WORK} })`, ""],
   [
     "its last handlers",
-    `${WORK} if ((globalThis.n = (globalThis.n ?? 0) + 1) < 6) for (const _ of [1, 2]) agent.setTimer(1)`,
+    `agent.cancelAll(market); ${WORK} if ((globalThis.n = (globalThis.n ?? 0) + 1) < 6) for (const _ of [1, 2]) agent.setTimer(1)`,
     "",
   ],
   ["a service", "agent.ask('work', 0); agent.setTimer(7e8)", `work() { ${WORK} return 0; }`],
