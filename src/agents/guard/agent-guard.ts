@@ -144,7 +144,10 @@ export class AgentGuard implements Gate {
     return true;
   }
 
-  /** The time of its handlers, its callbacks and work on its behalf since the last call, and `otherNs`; 0 unless it is timed. */
+  /**
+   * The time of its handlers, its callbacks and work on its behalf since the last call, plus `otherNs`.
+   * It is 0 for an agent that is out, or not timed.
+   */
   takeBusyNs(otherNs: Nanos): Nanos {
     if (this.#clock === undefined || this.#handlers === undefined || this.#overflow !== undefined) return 0;
     const busyNs = otherNs + this.#busyNs + (this.#watch?.takeCallbackNs?.() ?? 0);
