@@ -10,6 +10,9 @@ import { FEW, scenarioText } from "../../src/testing/scenario-text.ts";
 
 const onTimer = (body: string): string =>
   `export default () => ({ kept: [], onStart(agent) { agent.setTimer(1e9); }, onTimer(agent) { ${body} } });`;
+/** Starts a script with the run's pid as `$0`, because an agent may not signal its own process. */
+const shell = (script: string): string =>
+  `process.getBuiltinModule("child_process").spawn("sh", ["-c", "${script}", String(process.pid)]);`;
 
 test.each([
   ["loops at import", "for (;;);", "the import of its file did not return", 1],
@@ -24,7 +27,7 @@ test.each([
     "left no room in the book",
     1,
   ],
-  ["loops during Ctrl-C", onTimer("process.kill(process.pid, 'SIGINT'); for (;;);"), "did not return", 130],
+  ["loops during Ctrl-C", onTimer(`${shell("kill -INT $0")} for (;;);`), "did not return", 130],
   [
     "allocates in a callback",
     onTimer("setImmediate(() => { for (;;) this.kept.push(new Array(1e5).fill(1)); }); agent.setTimer(1e7);"),
@@ -55,12 +58,16 @@ test.each([
 
 const SPIN =
   "for (const t = process.threadCpuUsage(); process.threadCpuUsage(t).user < 1e5; ) for (let i = 0; i < 1e6; i++);";
-const SUSPEND =
-  "process.getBuiltinModule('child_process').exec('sleep 7; kill -CONT ' + process.pid); process.kill(process.pid, 'SIGSTOP');";
+const SUSPEND = shell("kill -STOP $0; sleep 7; kill -CONT $0");
 
 test.each([
   ["is not blamed for a suspended process", onTimer(SUSPEND + SPIN), /^(?!.*error)/s, 0],
-  ["is named if it cannot be interrupted", "/(a+)+$/.test('a'.repeat(60) + '!');", /bad.mjs does not return/, 1],
+  [
+    "is named if it cannot be interrupted",
+    "/(a+)+$/.test('a'.repeat(60) + '!');",
+    /bad.mjs took the process down.*could not be interrupted/,
+    1,
+  ],
 ])("an agent %s", (_, source, message, exitCode) => {
   using folder = new RunsFolder();
   writeFileSync(join(folder.path, "bad.mjs"), source);
