@@ -15,6 +15,30 @@ import { ROWS_MAX } from "./reduce.ts";
 import type { DecisionRecord } from "../decisions/decision-record.ts";
 import type { DecisionRow, FillRow, IntentRow, Row } from "./state.ts";
 
+const BLANK_ROW: IntentRow = {
+  id: 0,
+  timeNs: 0,
+  event: 0,
+  desk: null,
+  agent: "",
+  market: 0,
+  side: "buy",
+  priceTicks: null,
+  lots: 0,
+  midTicks: null,
+  bidTicks: null,
+  askTicks: null,
+  positionLots: 0,
+  isShadow: false,
+  purpose: "new",
+  verdict: "allowed",
+  allowedLots: 0,
+  rule: null,
+  explanation: null,
+  filledLots: 0,
+  status: "",
+};
+
 /** Turns a desk's intents, fills and AI decisions into rows. */
 export class DeskRows implements DeskObserver {
   readonly #desk: Desk;
@@ -54,30 +78,27 @@ export class DeskRows implements DeskObserver {
     const path = this.#path;
     const { risk, portfolio } = path;
     const { bidTicks, askTicks } = risk.desk.references[intent.market];
-    const row = this.#tables.intents.add({
-      id: 0,
-      timeNs: 0,
-      event: 0,
-      desk: this.#desk.name,
-      agent: this.#desk.roster.agents[intent.agent],
-      market: intent.market,
-      side: SIDE_NAMES[intent.side],
-      priceTicks: intent.limitTicks ?? null,
-      lots: intent.qtyLots,
-      midTicks: intent.basis.midHalfTicks / 2 || null,
-      bidTicks: bidTicks || null,
-      askTicks: askTicks || null,
-      positionLots: portfolio.subAccounts[intent.agent].positions[intent.market].lots,
-      isShadow: path !== this.#desk.path,
-      purpose: purposeOf(intent),
-      verdict: isDenied ? "denied" : rule === undefined ? "allowed" : "cut",
-      allowedLots: isDenied ? 0 : (outcome.order.replace ?? outcome.order.plan).qtyLots,
-      rule: rule ?? null,
-      explanation:
-        rule === undefined ? null : explanation(risk.desk, rule, isDenied ? outcome.finding : risk.lastFinding),
-      filledLots: 0,
-      status: isDenied ? "denied" : "working",
-    });
+    const row = this.#spareRow();
+    row.desk = this.#desk.name;
+    row.agent = this.#desk.roster.agents[intent.agent];
+    row.market = intent.market;
+    row.side = SIDE_NAMES[intent.side];
+    row.priceTicks = intent.limitTicks ?? null;
+    row.lots = intent.qtyLots;
+    row.midTicks = intent.basis.midHalfTicks / 2 || null;
+    row.bidTicks = bidTicks || null;
+    row.askTicks = askTicks || null;
+    row.positionLots = portfolio.subAccounts[intent.agent].positions[intent.market].lots;
+    row.isShadow = path !== this.#desk.path;
+    row.purpose = purposeOf(intent);
+    row.verdict = isDenied ? "denied" : rule === undefined ? "allowed" : "cut";
+    row.allowedLots = isDenied ? 0 : (outcome.order.replace ?? outcome.order.plan).qtyLots;
+    row.rule = rule ?? null;
+    row.explanation =
+      rule === undefined ? null : explanation(risk.desk, rule, isDenied ? outcome.finding : risk.lastFinding);
+    row.filledLots = 0;
+    row.status = isDenied ? "denied" : "working";
+    this.#tables.intents.add(row);
     if (isDenied) return;
     const { plan, closedNs, status } = outcome.order;
     if (closedNs < Infinity) row.status = status;
@@ -104,6 +125,15 @@ export class DeskRows implements DeskObserver {
   onFinal({ plan, status }: OrderRecord): void {
     this.#close(this.#working, plan.number, status);
     this.#close(this.#replacing, plan.number, "rejected");
+  }
+
+  /**
+   * Reuses the row that is about to leave its table, unless an order still refers to it. New rows would live just long
+   * enough to be copied by the garbage collector, which costs a busy desk more than filling them does.
+   */
+  #spareRow(): Draft<IntentRow> {
+    const row = this.#tables.intents.leaving;
+    return row === undefined || row.desk === null || row.status === "working" ? { ...BLANK_ROW } : row;
   }
 
   #close(rows: Map<number, Draft<IntentRow>>, order: number, status: string): void {

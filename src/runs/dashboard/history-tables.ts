@@ -80,7 +80,12 @@ class Table<T extends Row> {
     this.#changedAt = new Float64Array(capacity);
   }
 
-  /** Takes ownership of `fields`. A frequent row is cheaper if it already has the fields of `Row`, which are overwritten. */
+  /** The row that the next `add` pushes out, once the ring is full. */
+  get leaving(): Draft<T> | undefined {
+    return this.#rows[this.#count % this.#changedAt.length];
+  }
+
+  /** Takes ownership of `fields`, and overwrites those of `Row`. */
   add(fields: Omit<T, keyof Row> & Partial<Row>, timeNs: number = this.#owner.kernel.nowNs): Draft<T> {
     const row = fields as Draft<T>;
     row.id = this.#count++;
