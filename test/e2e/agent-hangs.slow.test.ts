@@ -1,69 +1,26 @@
-import { execFileSync, spawn } from "node:child_process";
+import { execFileSync } from "node:child_process";
 import { once } from "node:events";
-import { appendFileSync, readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { join, resolve } from "node:path";
 import { text as readText } from "node:stream/consumers";
-import { setTimeout as sleep } from "node:timers/promises";
 
 import { Client } from "@modelcontextprotocol/client";
 import { StdioClientTransport } from "@modelcontextprotocol/client/stdio";
-import { afterAll, expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 
 import type { Summary } from "../../src/runs/summary/summary.ts";
 import { DeskFolder } from "../../src/server/desk/desk-folder.ts";
 import { readHeartbeat } from "../../src/server/desk/heartbeat.ts";
-import { keyOf } from "../../src/server/session/handshake.ts";
-import { RunsFolder } from "../../src/testing/recorded-run.ts";
-import { POPULATION, scenarioText } from "../../src/testing/scenario-text.ts";
+import { POPULATION } from "../../src/testing/scenario-text.ts";
+import { badAgentFixture } from "./bad-agent.ts";
 
-const folder = new RunsFolder();
-afterAll(() => folder[Symbol.dispose]());
+const { folder, env, start, writeScenario } = badAgentFixture();
 
-const env: NodeJS.ProcessEnv = {
-  ...process.env,
-  TRADESWARM_SECRET: "secret",
-  TRADESWARM_KEY: keyOf("secret", "alpha"),
-};
 const WAIT = "execSync('sleep 600')";
 const BLOCK = "readFileSync('pipe')";
 execFileSync("mkfifo", ["pipe"], { cwd: folder.path });
-
-/** Both agents bid. A second later the bad one acts, and after another the good one bids again. */
-function writeScenario(act: string, fields: string, more: Parameters<typeof scenarioText>[0] = {}): void {
-  const acts = { bad: [1.5e9, `console.error("acting"); ${act}`], good: [2.5e9, "bid(agent)"] };
-  for (const [name, [atNs, code]] of Object.entries(acts)) {
-    const source = `import { execSync } from "node:child_process";
-      import { readFileSync } from "node:fs";
-      export default ({ market }) => {
-        const bid = (agent) => void agent.submit(market, { side: "buy", qtyLots: 1, priceTicks: 100 });
-        return {
-          onStart(agent) { agent.setTimer(5e8, 1); agent.setTimer(${atNs}); },
-          onTimer(agent, tag) { if (tag === 1) bid(agent); else { ${code}; } },
-          onOrder(agent, { status }) { console.error("${name}", status); },
-        };
-      };`;
-    writeFileSync(join(folder.path, `${name}.mjs`), source);
-  }
-  const agents = ["{ file: good.mjs, name: good, desk: alpha }", `{ file: bad.mjs, name: bad, ${fields} }`];
-  const desks = ["{ name: alpha, cash: { USD: 1000000 } }"];
-  writeFileSync(join(folder.path, "s.yaml"), scenarioText({ population: [], duration: "1h", agents, desks, ...more }));
-}
-
-function start(...args: string[]) {
-  const child = spawn(process.execPath, [resolve("bin/tradeswarm.js"), ...args], { cwd: folder.path, env });
-  onTestFinished(() => void child.kill("SIGKILL"));
-  const text = { stdout: "", stderr: "" };
-  child.stdout.on("data", (chunk) => (text.stdout += String(chunk)));
-  child.stderr.on("data", (chunk) => (text.stderr += String(chunk)));
-  return {
-    child,
-    text,
-    logs: (pattern: RegExp) => expect.poll(() => text.stderr, { timeout: 60_000 }).toMatch(pattern),
-    ended: once(child, "close").then(([code]: unknown[]) => ({ code, ...text })),
-  };
-}
 
 const THROW = "queueMicrotask(() => { throw new Error('oops'); })";
 
@@ -121,83 +78,6 @@ test("a paper desk starts again once, and trades without the agent that blocked 
   const { code, stderr } = await paper.ended;
   expect(code).toBe(130);
   expect(stderr).not.toMatch(/epoch 3|epoch 2.*bad accepted/s);
-});
-
-test("a paper desk sets aside an agent whose handlers return in time, but leave it no rest", async () => {
-  writeScenario("for (const end = Date.now() + 700; Date.now() < end; ); agent.setTimer(1)", "desk: alpha");
-  const paper = start("paper", "s.yaml");
-  await paper.logs(/agentFailed.* bad-1: it kept its desk behind/);
-  paper.child.kill("SIGINT");
-  expect((await paper.ended).stderr).not.toMatch(/good-1: it kept|epoch.*epoch/s);
-});
-
-const WORK = "for (const end = Date.now() + 700; Date.now() < end; );";
-
-test.each([
-  ["an interval", `setInterval(() => { ${WORK} })`, ""],
-  [
-    "its last handlers",
-    `agent.cancelAll(market); ${WORK} if ((globalThis.n = (globalThis.n ?? 0) + 1) < 6) for (const _ of [1, 2]) agent.setTimer(1)`,
-    "",
-  ],
-  ["a service", "agent.ask('work', 0); agent.setTimer(7e8)", `work() { ${WORK} return 0; }`],
-])("a paper desk sets aside an agent that leaves it no rest through %s, and catches up", async (_, act, services) => {
-  writeScenario(act, "desk: alpha");
-  appendFileSync(join(folder.path, "bad.mjs"), `export const services = { ${services} };`);
-  const idler = `let turns = 0;
-    export default () => ({ onStart() { setInterval(() => ++turns === 3000 && console.error("at rest"), 1).unref(); } });`;
-  writeFileSync(join(folder.path, "good.mjs"), idler);
-  const paper = start("paper", "s.yaml");
-  await paper.logs(/agentFailed.* bad-1: .*it kept its desk behind/);
-  await paper.logs(/at rest/);
-  paper.child.kill("SIGINT");
-  expect((await paper.ended).stderr).not.toMatch(/good-1: it kept|epoch.*epoch/s);
-});
-
-test("a paper desk sets aside the publisher of notes that it cannot copy in time, and none of their listeners", async () => {
-  writeScenario("for (let n = 0; n < 99; n++) agent.publish(1, Array(5000).fill(1)); agent.setTimer(1)", "desk: alpha");
-  const listener = "export default () => ({ onStart(agent) { agent.listen(1); }, onNote() {} });";
-  writeFileSync(join(folder.path, "good.mjs"), listener);
-  const path = join(folder.path, "s.yaml");
-  writeFileSync(path, readFileSync(path, "utf8").replace("name: good,", "name: good, count: 60,"));
-  const paper = start("paper", "s.yaml");
-  await paper.logs(/agentFailed.* bad-1: it kept its desk behind/);
-  paper.child.kill("SIGINT");
-  expect((await paper.ended).stderr).not.toMatch(/good-\d+: it kept|epoch.*epoch/s);
-});
-
-test("paper passes on what an agent logs, instead of holding all of it until the end", async () => {
-  writeScenario("for (let n = 0; n < 2000; n++) console.log('line', n, 'x'.repeat(1000))", "desk: alpha");
-  const paper = start("paper", "s.yaml");
-  await paper.logs(/alpha: line 0 x.*good accepted/s);
-  paper.child.kill("SIGINT");
-  const { stdout, stderr } = await paper.ended;
-  expect((stderr + stdout).match(/line \d+ x{1000}\n/g)).toHaveLength(2000);
-  expect(stdout).toMatch(/line 1999 .*Desk alpha/s);
-});
-
-test("a desk that was suspended goes on at the clock's time, and does not make up for the timers that it missed", async () => {
-  writeScenario("", "desk: alpha");
-  const ticker = `let lastNs;
-    export default () => ({
-      onStart(agent) { agent.setTimer(1e8); },
-      onTimer(agent) {
-        if (agent.nowNs - lastNs > 2e9) console.error("skipped");
-        if (lastNs === undefined) console.error("pid", process.pid);
-        lastNs = agent.nowNs;
-        agent.setTimer(1e8);
-      },
-    });`;
-  writeFileSync(join(folder.path, "good.mjs"), ticker);
-  const paper = start("paper", "s.yaml");
-  await paper.logs(/acting/);
-  const pid = Number(/pid (\d+)/.exec(paper.text.stderr)?.[1]);
-  process.kill(pid, "SIGSTOP");
-  await sleep(2500);
-  process.kill(pid, "SIGCONT");
-  await paper.logs(/skipped/);
-  paper.child.kill("SIGINT");
-  expect((await paper.ended).stderr).not.toMatch(/agentFailed|epoch.*epoch/s);
 });
 
 test.each([
