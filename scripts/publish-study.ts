@@ -4,8 +4,8 @@ import { dirname, join } from "node:path";
 import { format } from "oxfmt";
 
 import type { StudyResult } from "../src/lab/study/study-result.ts";
-import { publishedPath } from "./study-docs.ts";
-import type { PublishedStudy } from "./study-docs.ts";
+import { publishedPath } from "./published-study.ts";
+import type { PublishedStudy } from "./published-study.ts";
 
 // Makes a study's result the one that the docs show: node scripts/publish-study.ts runs/studies/<name>/<utc>/result.json
 

@@ -4,21 +4,11 @@ import { join } from "node:path";
 import { STUDIES } from "../src/lab/studies/registry.ts";
 import { StudyFindings } from "../src/lab/study/findings.ts";
 import { drawChart } from "../src/lab/study/study-charts.ts";
-import type { StudyResult } from "../src/lab/study/study-result.ts";
 import { meansOf } from "../src/lab/study/study-tables.ts";
 import type { Study } from "../src/lab/study/study.ts";
 import type { GeneratedDoc } from "./generated-doc.ts";
-
-/** A result that the docs show: the numbers of a real run, from which tables, charts and sentences follow. */
-export type PublishedStudy = Pick<
-  StudyResult,
-  "study" | "command" | "parameters" | "seeds" | "samples" | "versions" | "commit"
->;
-
-/** Where a study's published result stands, relative to the root. `scripts/publish-study.ts` writes it. */
-export function publishedPath(name: string): string {
-  return `docs/studies/${name}.json`;
-}
+import type { PublishedStudy } from "./published-study.ts";
+import { publishedPath } from "./published-study.ts";
 
 /** Every study with its question, what was found, its chart, and its parameters. */
 export function renderStudies(): string {

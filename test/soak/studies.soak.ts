@@ -3,8 +3,8 @@ import { join } from "node:path";
 
 import { expect, test } from "vitest";
 
-import { publishedPath } from "../../scripts/study-docs.ts";
-import type { PublishedStudy } from "../../scripts/study-docs.ts";
+import { publishedPath } from "../../scripts/published-study.ts";
+import type { PublishedStudy } from "../../scripts/published-study.ts";
 import { STUDIES } from "../../src/lab/studies/registry.ts";
 import { runHere, runStudy } from "../../src/lab/study/run-study.ts";
 import { ROOT } from "../tidy/project-files.ts";
