@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 
+import type { AgentFactory } from "../../agents/port.ts";
 import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../core/units.ts";
 import { discardingJournal } from "../../kernel/journal-port.ts";
 import { scenarioOf } from "../../testing/scenario-text.ts";
@@ -11,14 +12,14 @@ import { ROWS_MAX } from "./reduce.ts";
 const DENIED = ROWS_MAX.intents + 500;
 
 /** Rests one order, has more denied than the table holds, and then cancels the first. */
-const flooder = ({ market }) => {
-  let resting;
+const flooder: AgentFactory = ({ market }) => {
+  let resting = 0;
   return {
     onStart: (agent) => agent.setTimer(10 * NS_PER_SECOND, 0),
     onTimer: (agent, count) => {
       if (count > DENIED) return agent.cancel(market, resting);
       const id = agent.submit(market, { side: "buy", qtyLots: 1 + count, priceTicks: 99_000 });
-      resting ??= id;
+      if (count === 0) resting = id;
       agent.setTimer(10 * NS_PER_MILLISECOND, count + 1);
     },
   };
