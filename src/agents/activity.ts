@@ -3,6 +3,8 @@ import type { Nanos } from "../core/units.ts";
 import { NS_PER_MINUTE, NS_PER_SECOND } from "../core/units.ts";
 import { CounterStream } from "./counter-stream.ts";
 import { PATH_SECONDS_MAX } from "./fundamental.ts";
+import type { HeadlineOptions } from "./headlines.ts";
+import { Headlines } from "./headlines.ts";
 import type { FundamentalPath } from "./port.ts";
 
 export interface ActivityOptions {
@@ -15,20 +17,26 @@ export interface ActivityOptions {
   /** Standard deviations of the fast and the slow random part of the logarithm of activity. */
   readonly bursts: number;
   readonly waves: number;
+  /** How the rush and the overnight news fade: exponentially, or along a bell curve. */
+  readonly fade?: keyof typeof FADES | undefined;
+  readonly headlines?: HeadlineOptions | undefined;
 }
 
 /** Activity is constant for this long. */
 const STEP_NS = 10 * NS_PER_SECOND;
 const BURST_KEPT = exp(-STEP_NS / (20 * NS_PER_SECOND));
 const WAVE_KEPT = exp(-STEP_NS / (30 * NS_PER_MINUTE));
-/** The rush fades by a factor of e in this share of the day. */
-const RUSH_SHARE = 1 / 6;
+/** What is left of the rush after a share of the day. */
+const FADES = {
+  sharp: (share: number): number => exp(-share / (1 / 6)),
+  round: (share: number): number => exp(-9 * share * share),
+};
 const PATH_NS_MAX = (PATH_SECONDS_MAX - 1) * NS_PER_SECOND;
 
 /**
  * A value whose news comes unevenly: the given path, read by a clock that runs fast while the market is busy (Clark 1973).
  * Trading keeps pace with activity and variance with its square, so volatility is proportional to volume. Both clocks
- * are expected to gain one day a day, and depend on seed, name and time alone.
+ * are expected to gain one day a day, headlines apart, and depend on seed, name and time alone.
  */
 export class ActivePath implements FundamentalPath {
   readonly meanTicks: number;
@@ -36,6 +44,7 @@ export class ActivePath implements FundamentalPath {
   readonly #path: FundamentalPath;
   readonly #options: ActivityOptions;
   readonly #noise: CounterStream;
+  readonly #headlines: Headlines | undefined;
   /** What the two clocks show at the start of each step, as far as anybody has asked. */
   readonly #businessNs = [0];
   readonly #newsNs = [0];
@@ -51,10 +60,11 @@ export class ActivePath implements FundamentalPath {
     this.#path = path;
     this.#options = options;
     this.#noise = CounterStream.named(options.seed, options.name, "activity");
+    this.#headlines = options.headlines && new Headlines({ ...options, ...options.headlines });
     this.#burst = this.#noise.normal(0, 2);
     this.#wave = this.#noise.normal(0, 3);
     const steps = Math.ceil(options.day / STEP_NS);
-    const fading = Array.from({ length: steps }, (_, step) => exp(-step / steps / RUSH_SHARE));
+    const fading = Array.from({ length: steps }, (_, step) => FADES[options.fade ?? "sharp"](step / steps));
     const levels = fading.map((early, step) => 1 + options.rush * (early + fading[steps - 1 - step]));
     this.#businessGainsNs = gainsOf(levels);
     this.#newsGainsNs = gainsOf(
@@ -63,7 +73,8 @@ export class ActivePath implements FundamentalPath {
   }
 
   valueAt(timeNs: Nanos): number {
-    return this.#path.valueAt(Math.min(PATH_NS_MAX, this.#read(this.#newsNs, timeNs)));
+    const value = this.#path.valueAt(Math.min(PATH_NS_MAX, this.#read(this.#newsNs, timeNs)));
+    return this.#headlines === undefined ? value : value * this.#headlines.factorAt(withinPath(timeNs));
   }
 
   timeAfter(fromNs: Nanos, businessNs: Nanos): Nanos {
@@ -84,13 +95,15 @@ export class ActivePath implements FundamentalPath {
 
   #extendPast(last: number): void {
     const { bursts, waves } = this.#options;
+    const headlines = this.#headlines;
     const variance = bursts * bursts + waves * waves;
     for (let step = this.#newsNs.length - 1; step <= last; step++) {
       this.#burst = faded(this.#burst, BURST_KEPT, this.#noise.normal(step, 0));
       this.#wave = faded(this.#wave, WAVE_KEPT, this.#noise.normal(step, 1));
       const log = bursts * this.#burst + waves * this.#wave;
       const ofDay = step % this.#newsGainsNs.length;
-      this.#businessNs.push(this.#businessNs[step] + this.#businessGainsNs[ofDay] * exp(log - variance / 2));
+      const surgeNs = headlines ? headlines.surgeAt((step + 1) * STEP_NS) - headlines.surgeAt(step * STEP_NS) : 0;
+      this.#businessNs.push(this.#businessNs[step] + this.#businessGainsNs[ofDay] * exp(log - variance / 2) + surgeNs);
       this.#newsNs.push(this.#newsNs[step] + this.#newsGainsNs[ofDay] * exp(2 * (log - variance)));
     }
   }

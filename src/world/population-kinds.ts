@@ -149,6 +149,7 @@ export const POPULATION_KINDS: readonly PopulationKind[] = [
       newsDelay: duration.describe("How late it learns the value, in business time"),
       leanTicks: rate.describe("n times sizeLots of inventory move its prices by this times n^leanExponent"),
       leanExponent: probability.describe("0.5: a square root; 1: a straight line"),
+      linearOrders: z.number().min(0.01).max(1e6).describe("The lean is a straight line up to about this n"),
     },
     defaults: defaultDealerParameters,
     readOnce: ["startSigmaPerSqrtNs"],

@@ -39,8 +39,8 @@ function run(world: World, untilNs: number): Print[] {
   return prints;
 }
 
-function makersOf(world: World): readonly number[] {
-  return world.groups.flatMap(({ name, accounts }) => (name === "maker" ? accounts : []));
+function accountsOf(world: World, group: string): readonly number[] {
+  return world.groups.flatMap(({ name, accounts }) => (name === group ? accounts : []));
 }
 
 function boughtBy(account: number, { buyer, seller, lots }: Print): number {
@@ -60,7 +60,7 @@ async function earningsOf(seed: number): Promise<number[]> {
   const [{ bidTicks, askTicks }] = world.observer.samples;
   const midAt = (second: number): number =>
     mean([bidTicks, askTicks].map((side) => side[Math.min(second, side.length) - 1]));
-  const makers = makersOf(world);
+  const makers = accountsOf(world, "maker");
   const continuous = prints.filter(({ second }) => second > 30);
   const markedAfter = (seconds: number): number =>
     sum(
@@ -129,10 +129,13 @@ describe("an agent with money to burn", () => {
       0,
     );
     expect(furthest).toBeLessThan(0.05);
-    for (const maker of makersOf(world)) {
+    for (const maker of accountsOf(world, "maker")) {
       let held = 0;
       expect(prints.every((print) => Math.abs((held += boughtBy(maker, print))) <= 100_000)).toBe(true);
     }
-    expect(gainOf(world, "whale", values[3_600])).toBeLessThan(0);
+    // Each trade counts against the value of its moment: what the value does later is luck.
+    const [account] = accountsOf(world, "whale");
+    const gains = prints.map((print) => boughtBy(account, print) * (values[print.second] - print.priceTicks));
+    expect(sum(gains)).toBeLessThan(0);
   });
 });

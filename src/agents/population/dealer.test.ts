@@ -16,10 +16,10 @@ const buyer: AgentFactory<{ orders: number; qtyLots: number }> = ({ market, para
   onTimer: (agent) => void agent.submit(market, { side: "buy", qtyLots, priceTicks: 2 * VALUE, timeInForce: "IOC" }),
 });
 
-function after(orders: number, qtyLots: number): { leanTicks: number; heldLots: number | undefined } {
+function after(orders: number, qtyLots: number, linearOrders = 1): { leanTicks: number; heldLots: number | undefined } {
   const fundamental = { meanTicks: VALUE, kappaPerNs: 0, valueAt: () => VALUE };
   const bench = new AgentBench({ fundamental, endNs: NS_PER_MINUTE, link: new ConstantLink(NS_PER_SECOND / 20) });
-  bench.add("dealer", dealer, { ...defaultDealerParameters, sizeLots: 100, leanTicks: 20 });
+  bench.add("dealer", dealer, { ...defaultDealerParameters, sizeLots: 100, leanTicks: 20, linearOrders });
   bench.add("buyer", buyer, { orders, qtyLots });
   bench.run();
   const [book] = bench.venue.books;
@@ -34,6 +34,11 @@ test.each([
   [100, 100, 200],
 ])("%i orders of %i lots lift its price by %i ticks", (orders, qtyLots, ticks) => {
   expect(after(orders, qtyLots).leanTicks).toBeCloseTo(ticks, -1);
+});
+
+test("below linearOrders, twice the purchase lifts its price twice as far", () => {
+  const [small, large] = [2_500, 5_000].map((qtyLots) => after(1, qtyLots, 400).leanTicks);
+  expect([small, large]).toEqual([expect.closeTo(25, -0.5), expect.closeTo(50, -0.5)]);
 });
 
 test("it keeps its limit although fills cross its cancels", () => {

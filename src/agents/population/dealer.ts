@@ -15,9 +15,10 @@ export interface DealerParameters extends InventoryMarketMakerParameters {
   /** An inventory of n times `sizeLots` moves its prices by about `leanTicks` times n to the power `leanExponent`. */
   readonly leanTicks: number;
   readonly leanExponent: number;
+  /** The lean is a straight line up to about this many times `sizeLots`. */
+  readonly linearOrders?: number;
 }
 
-/** As in the default scenario. */
 export const defaultDealerParameters: DealerParameters = {
   requoteInterval: 1_500 * NS_PER_MILLISECOND,
   sizeLots: 150,
@@ -34,6 +35,7 @@ export const defaultDealerParameters: DealerParameters = {
   newsDelay: 3 * NS_PER_SECOND,
   leanTicks: 14,
   leanExponent: 0.5,
+  linearOrders: 1,
 };
 
 /** Each level is this many times as large as the one before, so that few orders make a deep book. */
@@ -61,16 +63,18 @@ export const dealer: AgentFactory<DealerParameters> = (setup) => {
   let isReacting = false;
 
   /** By place in the supply curve. The inventory rarely changes between two quotes, and powers are costly. */
-  const powers: { orders: number; exponent: number; factor: number }[] = [];
+  const powers: { base: number; exponent: number; factor: number }[] = [];
 
-  /** Linear within about one order of a flat position, where a root would be infinitely steep. */
+  /** Linear near a flat position, where a root would be infinitely steep (Bucci et al. 2019). */
   const priceAt = (heldLots: number, place: number): number => {
-    const orders = heldLots / parameters.sizeLots;
-    const power = (powers[place] ??= { orders: Number.NaN, exponent: Number.NaN, factor: Number.NaN });
-    if (power.orders !== orders || power.exponent !== parameters.leanExponent) {
-      power.orders = orders;
-      power.exponent = parameters.leanExponent;
-      power.factor = exp(((power.exponent - 1) / 2) * ln(1 + orders * orders));
+    const { sizeLots, leanExponent, linearOrders = 1 } = parameters;
+    const orders = heldLots / sizeLots;
+    const base = linearOrders * linearOrders + orders * orders;
+    const power = (powers[place] ??= { base: Number.NaN, exponent: Number.NaN, factor: Number.NaN });
+    if (power.base !== base || power.exponent !== leanExponent) {
+      power.base = base;
+      power.exponent = leanExponent;
+      power.factor = exp(((leanExponent - 1) / 2) * ln(base));
     }
     return value - parameters.leanTicks * orders * power.factor;
   };

@@ -23,7 +23,6 @@ export interface InvestorParameters {
   readonly limitPercent: number;
 }
 
-/** As in the default scenario. */
 export const defaultInvestorParameters: InvestorParameters = {
   meanInterval: 140 * NS_PER_SECOND,
   sliceInterval: 1_800 * NS_PER_MILLISECOND,

@@ -1,4 +1,5 @@
 import { z } from "zod";
+import { NS_PER_MINUTE } from "../../core/units.ts";
 import { POPULATION_KINDS } from "../population-kinds.ts";
 import { desk } from "./desk-schema.ts";
 import { exchange } from "./exchange-schema.ts";
@@ -109,6 +110,20 @@ const activity = z
       .describe("Extra variance at the start of the day, as a multiple"),
     bursts: z.number().min(0).max(1).default(0).describe("Deviation of log activity that fades in 20 seconds"),
     waves: z.number().min(0).max(1).default(0).describe("Deviation of log activity that fades in 30 minutes"),
+    fade: z
+      .enum(["sharp", "round"])
+      .default("sharp")
+      .describe("Whether rush and overnight news fade exponentially, or along a bell curve"),
+    headlines: z
+      .strictObject({
+        every: positiveDuration
+          .refine((ns) => ns >= NS_PER_MINUTE, { error: "expected a duration of 1m or more" })
+          .describe("One comes in each stretch of this length, at a random time"),
+        percent: z.number().min(0).max(50).describe("How far it moves the value within ten seconds, up or down"),
+        surge: duration.prefault("0s").describe("The business time that it adds in those ten seconds"),
+      })
+      .optional()
+      .describe("News that moves the value at one stroke"),
   })
   .describe("Makes news, investors and dealers faster at some times than at others");
 

@@ -21,18 +21,19 @@ const ARMS: readonly Arm<Omission>[] = [
   { name: "all", label: "everything", treatment: { hasImpact: true } },
   { name: "pattern", label: "no daily pattern", treatment: { activity: { rush: 0, overnightNews: 0 } } },
   { name: "bursts", label: "no random activity", treatment: { activity: { bursts: 0, waves: 0 } } },
+  { name: "headlines", label: "no headlines", treatment: { activity: { headlines: undefined } } },
   // More decisions keep the number of orders about the same.
   {
     name: "splitting",
     label: "no splitting",
-    treatment: { groups: { investor: { slicesMax: 1, meanInterval: 44 * NS_PER_SECOND } } },
+    treatment: { groups: { investor: { slicesMax: 1, meanInterval: 24 * NS_PER_SECOND } } },
   },
   { name: "informed", label: "no informed flow", treatment: { groups: { investor: { informedShare: 0 } } } },
   // The line meets the root at about 2 % of the day's volume.
   {
     name: "lean",
     label: "a linear lean",
-    treatment: { hasImpact: true, groups: { maker: { leanExponent: 1, leanTicks: 2.7 } } },
+    treatment: { hasImpact: true, groups: { maker: { leanExponent: 1, leanTicks: 2.8 } } },
   },
   {
     name: "value",
