@@ -49,18 +49,29 @@ export class Headlines {
     return this.#options.surge * (stretch + this.#shareTakenIn(stretch, timeNs));
   }
 
+  /** When the headline with this number, from 0, begins, and by what percentage it moves the value. */
+  numbered(stretch: number): { readonly timeNs: Nanos; readonly percent: number } {
+    this.#drawUpTo(stretch);
+    const direction = this.#sums[stretch + 1] - this.#sums[stretch];
+    return { timeNs: this.#timesNs[stretch], percent: direction * this.#options.percent };
+  }
+
   #shareTakenIn(stretch: number, timeNs: Nanos): number {
     return Math.min(1, Math.max(0, (timeNs - this.#timesNs[stretch]) / HEADLINE_NS));
   }
 
   #stretchAt(timeNs: Nanos): number {
+    const stretch = Math.floor(timeNs / this.#options.every);
+    this.#drawUpTo(stretch);
+    return stretch;
+  }
+
+  #drawUpTo(stretch: number): void {
     const { every } = this.#options;
-    const stretch = Math.floor(timeNs / every);
     for (let next = this.#timesNs.length; next <= stretch; next++) {
       const [when, direction] = this.#noise.block(next, 0, 0, 0);
       this.#timesNs.push(next * every + ((when >>> 0) / 0x1_0000_0000) * (every - HEADLINE_NS));
       this.#sums.push(this.#sums[next] + (direction < 0 ? -1 : 1));
     }
-    return stretch;
   }
 }

@@ -8,7 +8,7 @@ import type { SummarySection } from "./summary-section.ts";
 import { countText } from "./summary-section.ts";
 import { surveillanceSection } from "./surveillance-section.ts";
 import { historySections } from "./history-section.ts";
-import { auctionSections, incidentSections, leaderSections } from "./timeline-sections.ts";
+import { auctionSections, headlineSections, incidentSections, leaderSections } from "./timeline-sections.ts";
 import { chainSection } from "./chain-section.ts";
 
 const PLACE_ROWS_MAX = 20;
@@ -23,6 +23,7 @@ export function summarySections(summary: Summary): readonly SummarySection[] {
     ...(summary.chains ?? []).map(chainSection),
     ...incidentSections(summary),
     ...auctionSections(summary),
+    ...headlineSections(summary),
     ...(groups.length === 0 ? [] : [groupSection(groups)]),
     ...(summary.places === undefined ? [] : [placeSection(summary.places)]),
     ...(summary.setAside === undefined ? [] : [setAsideSection(summary.setAside)]),

@@ -49,6 +49,16 @@ export function auctionSections(summary: Summary): SummarySection[] {
   ];
 }
 
+export function headlineSections(summary: Summary): SummarySection[] {
+  const rows = summary.headlines?.map(({ symbol, timeNs, percent }) => [
+    clockText(summary, timeNs),
+    symbol,
+    `${percent < 0 ? "down" : "up"} ${Math.abs(percent)} %`,
+  ]);
+  if (rows === undefined) return [];
+  return [{ title: "Headlines", tables: [{ head: ["time", "instrument", "value"], rows, terminalRows: 10 }] }];
+}
+
 export function leaderSections(summary: Summary): SummarySection[] {
   const { leaders, ledger } = summary;
   if (leaders === undefined) return [];

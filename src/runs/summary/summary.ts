@@ -26,6 +26,7 @@ import type { HistorySummary } from "./history-summary.ts";
 import { summarizeHistory } from "./history-summary.ts";
 import type { Performance } from "../performance/performance.ts";
 import { faultNotes, summarizeFaults } from "./fault-summary.ts";
+import { type HeadlineSummary, summarizeHeadlines } from "./headline-summary.ts";
 import type { Incident } from "./incident.ts";
 import { type LeaderSummary, summarizeLeaders } from "./leader-summary.ts";
 import { type AuctionSummary, summarizeAuctions, summarizeHalts } from "./phase-summary.ts";
@@ -58,6 +59,7 @@ export interface Summary {
   /** Faults that never happened, or are not listed. */
   readonly faultNotes?: readonly string[] | undefined;
   readonly auctions?: readonly AuctionSummary[] | undefined;
+  readonly headlines?: readonly HeadlineSummary[] | undefined;
   readonly leaders?: readonly LeaderSummary[] | undefined;
   readonly chains?: readonly ChainSummary[] | undefined;
   readonly money: readonly AssetSummary[];
@@ -190,6 +192,7 @@ function summarizeWorld(world: World, ended: Summary["ended"]): Omit<Summary, "e
     faults: unlessEmpty(summarizeFaults(world, simulatedNs, leaders)),
     faultNotes: unlessEmpty(faultNotes(world, simulatedNs)),
     auctions: unlessEmpty(summarizeAuctions(world)),
+    headlines: unlessEmpty(summarizeHeadlines(world.scenario, Math.min(simulatedNs, world.endNs))),
     leaders: unlessEmpty(leaders),
     chains: unlessEmpty(summarizeChains(world)),
     desks,
