@@ -7,51 +7,68 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Browser, CDPSession, Page } from "playwright-core";
 
 import { DashboardClient } from "../src/testing/dashboard-client.ts";
+import { type Frame, FRAME_CATEGORIES, framesOf } from "../test/browser/frames.ts";
 import { Harness, settled } from "../test/browser/harness.ts";
 
 const EVENTS_PER_SECOND = 5_000;
+const FRAME_MS_MAX = 16;
+const LATENCY_MS_MAX = 100;
 const PACE_MAX = 60;
 const STEER_MS = 5_000;
 const TRACE_MS = 10_000;
 const RECOVERY_MS = 1_500;
 
-// The event counter is drawn with the book, the orders and the positions. Each time it changes, a probe is painted with it, and
-// Element Timing reports when that frame was presented. Its events are spread evenly since the update drawn before.
+// The positions are drawn with the book, and the chart with the orders. Each time one of these shows a later event, a dot
+// is painted with it, and Element Timing reports when that frame was presented. The events are spread evenly since the
+// update that the panel drew before.
 const PROBE = `
   const sent = new Map();
-  window.probe = { latencies: [] };
+  const fieldOf = (data, name) => parseInt(data.substr(data.indexOf('"' + name + '":') + name.length + 3, 20));
+  window.probe = { latencies: [], isOn: false };
   window.EventSource = class extends EventSource {
     constructor(url) {
       super(url);
       this.addEventListener("message", ({ data }) => {
-        const field = (name) => Number(new RegExp('"' + name + '":([0-9]+)').exec(data)[1]);
-        Object.assign(probe, { event: field("event"), timeNs: field("timeNs"), atMs: field("sentMs"), serverBytes: field("memoryBytes") });
-        sent.set(probe.event, probe.atMs);
+        if (!probe.isOn) return;
+        for (const name of ["event", "timeNs", "sentMs", "memoryBytes"]) probe[name] = fieldOf(data, name);
+        if (!sent.has(probe.event)) sent.set(probe.event, probe.sentMs);
         if (sent.size > 200) sent.delete(sent.keys().next().value);
       });
     }
   };
   window.watch = () => {
-    const counter = document.querySelector(".event");
     const box = document.body.appendChild(document.createElement("div"));
-    box.style.cssText = "position: fixed; top: 0; width: 9px; height: 99px; contain: strict";
-    let beforeMs;
-    new MutationObserver(() => {
-      const dot = Object.assign(document.createElement("div"), { textContent: "." });
-      dot.setAttribute("elementtiming", sent.get(Number(counter.textContent.replace(/[^0-9]/g, ""))));
-      box.append(dot);
-      if (box.children.length > 5) box.firstChild.remove();
-    }).observe(counter, { characterData: true, subtree: true });
-    new PerformanceObserver((list) => {
-      for (const { identifier, renderTime } of list.getEntries()) {
-        const shownMs = Date.now() - performance.now() + renderTime;
-        for (let ms = beforeMs; ms < Number(identifier); ms += 5) probe.latencies.push(shownMs - ms);
-        beforeMs = Number(identifier);
+    box.style.cssText = "position: fixed; top: 0; width: 9px; height: 199px; contain: strict; will-change: transform";
+    const drawnMs = {};
+    const mutations = new MutationObserver((records) => {
+      for (const { target } of records) {
+        const dot = Object.assign(document.createElement("div"), { textContent: "." });
+        dot.setAttribute("elementtiming", target.ariaLabel + " " + sent.get(Number(target.dataset.event)));
+        box.append(dot);
+        if (box.children.length > 10) box.firstChild.remove();
       }
-    }).observe({ type: "element" });
+    });
+    for (const name of ["Book", "Orders"])
+      mutations.observe(document.querySelector(".panel[aria-label=" + name + "]"), { attributeFilter: ["data-event"] });
+    const timings = new PerformanceObserver((list) => {
+      for (const { identifier, renderTime } of list.getEntries()) {
+        const [name, sentMs] = identifier.split(" ");
+        const shownMs = Date.now() - performance.now() + renderTime;
+        for (let ms = drawnMs[name]; ms < Number(sentMs); ms += 5) probe.latencies.push(shownMs - ms);
+        drawnMs[name] = Number(sentMs);
+      }
+    });
+    timings.observe({ type: "element" });
+    probe.isOn = true;
+    window.unwatch = () => {
+      probe.isOn = false;
+      mutations.disconnect();
+      timings.disconnect();
+      box.remove();
+    };
   };`;
 
-type Reading = Record<"event" | "atMs" | "serverBytes", number> & { latencies: number[] };
+type Reading = Record<"event" | "sentMs" | "memoryBytes", number> & { latencies: number[] };
 
 const minutes = Number(process.argv[2] ?? 3);
 const harness = new Harness();
@@ -64,6 +81,7 @@ try {
   await page.goto(url);
   await settled(page);
   await page.evaluate("watch()");
+  await sleep(RECOVERY_MS);
   const session = await page.context().newCDPSession(page);
   const browser = page.context().browser() as Browser;
   const read = (): Promise<Reading> => page.evaluate("({ ...probe, latencies: probe.latencies.splice(0) })");
@@ -77,37 +95,48 @@ try {
     await new DashboardClient(url).post({ key: String(performance.now()), kind: "pace", pace });
   };
   await holdRate();
-  const all = { frames: [] as number[][], latencies: [] as number[][] };
+  const all = { frames: [] as Frame[][], latencies: [] as number[][] };
   const startMs = performance.now();
-  print("Times are the median / 95th / 99th percentile / maximum.");
+  print("Times are the median / 99th / 99.9th percentile / maximum.");
   for (let minute = 1; minute <= Math.ceil(minutes); minute++) {
-    // The page has yet to recover from this script's own trace and collection.
-    await sleep(RECOVERY_MS);
     const before = await read();
     do await holdRate();
     while (performance.now() < startMs + Math.min(minute, minutes) * 60_000 - TRACE_MS);
-    const { event, atMs, serverBytes, latencies } = await read();
-    await browser.startTracing(page, { categories: ["devtools.timeline"] });
+    const { event, sentMs, memoryBytes, latencies } = await read();
+    // The dots would add their own layout and painting to each frame.
+    await page.evaluate("unwatch()");
+    await browser.startTracing(page, { categories: FRAME_CATEGORIES });
     await sleep(TRACE_MS);
-    const frames = frameTimes(await browser.stopTracing());
+    const frames = framesOf(await browser.stopTracing());
     await session.send("HeapProfiler.collectGarbage");
     const { usedSize } = await session.send("Runtime.getHeapUsage");
     const { nodes } = await session.send("Memory.getDOMCounters");
     all.frames.push(frames);
     all.latencies.push(latencies);
     print(
-      `minute ${minute}: ${Math.round((1e3 * (event - before.event)) / (atMs - before.atMs))} events/s`,
-      `${Math.round((1e3 * frames.length) / TRACE_MS)} frames/s of ${spread(frames)}`,
+      `minute ${minute}: ${Math.round((1e3 * (event - before.event)) / (sentMs - before.sentMs))} events/s`,
+      `${Math.round((1e3 * frames.length) / TRACE_MS)} frames/s of ${spread(frames.map(({ workMs }) => workMs))}`,
       `event to pixel ${spread(latencies)}`,
-      `heap ${(usedSize / 1e6).toFixed(1)} MB, ${nodes} nodes, run ${Math.round(serverBytes / 1e6)} MB`,
+      `heap ${(usedSize / 1e6).toFixed(1)} MB, ${nodes} nodes, run ${Math.round(memoryBytes / 1e6)} MB`,
       `load ${loadavg()[0].toFixed(1)}`,
     );
+    // The page has yet to recover from this script's own trace and collection.
+    await page.evaluate("watch()");
+    await sleep(RECOVERY_MS);
   }
-  print(
-    `in all: frames ${spread(all.frames.flat())}`,
-    `event to pixel ${spread(all.latencies.flat())}`,
-    `${harness.errors.length} console errors`,
+  const frames = all.frames.flat();
+  print(`In all, with ${frames.length} frames and ${harness.errors.length} console errors:`);
+  printTotal(
+    "a frame's work",
+    frames.map(({ workMs }) => workMs),
+    FRAME_MS_MAX,
   );
+  printTotal(
+    "with the collector's tasks",
+    frames.map(({ workMs, collectorMs }) => workMs + collectorMs),
+    FRAME_MS_MAX,
+  );
+  printTotal("event to pixel", all.latencies.flat(), LATENCY_MS_MAX);
 } finally {
   await harness.close();
 }
@@ -129,18 +158,14 @@ function longScenario(): string {
   return path;
 }
 
-/** All CPU time of the page's main thread from one frame to the next, in milliseconds. */
-function frameTimes(trace: Buffer): number[] {
-  const { traceEvents } = JSON.parse(trace.toString()) as { traceEvents: { name: string; tts?: number }[] };
-  const ends = traceEvents
-    .flatMap(({ name, tts }) => (name === "Layerize" && tts !== undefined ? [tts / 1e3] : []))
-    .sort((a, b) => a - b);
-  return ends.slice(1).map((end, index) => end - ends[index]);
-}
-
 function spread(values: readonly number[]): string {
   const sorted = Float64Array.from(values).sort();
-  return `${[0.5, 0.95, 0.99, 1].map((share) => sorted.at(Math.ceil(share * sorted.length) - 1)?.toFixed(1)).join(" / ")} ms`;
+  return `${[0.5, 0.99, 0.999, 1].map((share) => sorted.at(Math.ceil(share * sorted.length) - 1)?.toFixed(1)).join(" / ")} ms`;
+}
+
+function printTotal(name: string, times: readonly number[], targetMs: number): void {
+  const percent = (100 * times.filter((ms) => ms > targetMs).length) / times.length;
+  print(`${name}: ${spread(times)}`, `${percent.toFixed(3)} % above ${targetMs} ms`);
 }
 
 function print(...parts: readonly string[]): void {

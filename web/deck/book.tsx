@@ -28,10 +28,9 @@ export function BookPanel(): ReactNode {
   const flight = useFlight();
   const { run, now, desk, market } = flight;
   const { bids = [], asks = [], phase } = now.markets.at(market) ?? {};
-  const ageNs = desk?.positions.find((position) => position.market === market)?.quoteAgeNs ?? null;
   const spreadTicks = bids.length > 0 && asks.length > 0 ? asks[0][0] - bids[0][0] : null;
   return (
-    <Panel title="Book" note={ageNs !== null && `Quote ${durationText(ageNs)} old`}>
+    <Panel title="Book" note={<QuoteAge />}>
       {bids.length + asks.length === 0 ? (
         phase === "auction" ? (
           <Empty title="In auction">Its orders stay hidden until it ends.</Empty>
@@ -54,6 +53,12 @@ export function BookPanel(): ReactNode {
     </Panel>
   );
 }
+
+const QuoteAge = paced(() => {
+  const { desk, market } = useFlight();
+  const ageNs = desk?.positions.find((position) => position.market === market)?.quoteAgeNs ?? null;
+  return ageNs !== null && `Quote ${durationText(ageNs)} old`;
+}, 500);
 
 const LevelList = paced(
   () => (

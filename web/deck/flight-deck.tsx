@@ -19,7 +19,7 @@ import type { ReactNode } from "react";
 const Price = paced(PricePanel, "tables");
 const Chart = paced(PriceChart, "chart");
 const Book = paced(BookPanel, "tables");
-const Orders = paced(OrdersPanel, "tables");
+const Orders = paced(OrdersPanel, "chart");
 const Positions = paced(PositionsPanel, "tables");
 const Decisions = paced(LatestDecisions, 333);
 const Alerts = paced(AlertsPanel, 500);

@@ -1,6 +1,7 @@
 import { EarlierButton } from "../time/earlier.tsx";
 import { clockText, labelText, marketText, priceText, quantityText } from "../format.ts";
 import { useFlight } from "../session/flight.ts";
+import { paced } from "../session/paced.tsx";
 import { type Column, Table } from "../parts/table.tsx";
 import { Panel, Tabs } from "../parts/panel.tsx";
 import { WorkingOrders } from "./working-orders.tsx";
@@ -43,7 +44,7 @@ export function OrdersPanel(): ReactNode {
     <Panel
       title="Orders"
       note={tab > 0 && <EarlierButton rows={tab === 1 ? history.fills : history.intents} />}
-      tabs={<Tabs labels={[`Working ${desk.orders.length}`, "Fills", "Denied"]} selected={tab} onSelect={setTab} />}
+      tabs={<Tabs labels={[<WorkingCount key="working" />, "Fills", "Denied"]} selected={tab} onSelect={setTab} />}
     >
       {tab === 0 && <WorkingOrders />}
       {fills}
@@ -71,3 +72,5 @@ export function OrdersPanel(): ReactNode {
     </Panel>
   );
 }
+
+const WorkingCount = paced(() => `Working ${useFlight().desk?.orders.length}`, 500);

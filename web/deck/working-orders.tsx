@@ -8,6 +8,7 @@ import type { OrderView } from "../../src/runs/dashboard/state.ts";
 import { type ReactNode, useRef } from "react";
 
 const ROW_PX = 24;
+const SPARE_ROWS_MAX = 30;
 const BASELINE_PX = 16;
 const CHARACTER_PX = 6;
 /** Headings, with shares of the width. */
@@ -27,11 +28,13 @@ const HEADINGS = (
 export function WorkingOrders(): ReactNode {
   const flight = useFlight();
   const orders = sortedOrders(flight);
-  const { ref, indexes, abovePx } = useVisibleRows({ count: orders.length, rowPx: ROW_PX });
-  const visible = indexes.map((index) => orders[index]);
-  // Resizing a canvas is slow, so it only grows.
-  const rowsMax = useRef(0);
-  rowsMax.current = Math.max(rowsMax.current, visible.length);
+  // A new height needs a layout and a new canvas, so a running desk keeps the room that it is likely to need again.
+  const room = useRef(0);
+  const spare = room.current - orders.length;
+  if (spare < 0 || spare > SPARE_ROWS_MAX || orders.length === 0 || flight.status.phase !== "running")
+    room.current = orders.length;
+  const { ref, indexes, abovePx } = useVisibleRows({ count: room.current, rowPx: ROW_PX });
+  const visible = indexes.flatMap((index) => orders[index] ?? []);
   return (
     <div className="scroll" ref={ref} tabIndex={0}>
       {orders.length > 0 ? (
@@ -39,8 +42,8 @@ export function WorkingOrders(): ReactNode {
       ) : (
         <Empty title="No working orders">An order stays here until it is filled or canceled.</Empty>
       )}
-      <div style={{ contain: "strict", height: orders.length * ROW_PX, paddingTop: abovePx }}>
-        <Canvas heightPx={rowsMax.current * ROW_PX} draw={(surface) => draw(surface, flight, visible)}>
+      <div style={{ contain: "strict", height: room.current * ROW_PX, paddingTop: abovePx }}>
+        <Canvas heightPx={indexes.length * ROW_PX} draw={(surface) => draw(surface, flight, visible)}>
           <OrderList />
         </Canvas>
       </div>

@@ -1,4 +1,5 @@
 import { errorText } from "../format.ts";
+import { useFlight } from "../session/flight.ts";
 import { Component, type ReactNode } from "react";
 import { CircleDashed } from "lucide-react";
 
@@ -13,8 +14,9 @@ export function Panel({
   note?: ReactNode;
   children: ReactNode;
 }): ReactNode {
+  // Panels are renewed in turns, so each says up to which event it has drawn the run.
   return (
-    <section className="panel" aria-label={title}>
+    <section className="panel" aria-label={title} data-event={useFlight().now.event}>
       <header>
         {tabs ?? <h2>{title}</h2>}
         {note && <small className="clip">{note}</small>}

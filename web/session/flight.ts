@@ -1,23 +1,40 @@
 import type { Address } from "./address.ts";
+import type { Connection } from "./stream.ts";
 import type { DashboardState, DeskView } from "../../src/runs/dashboard/state.ts";
 import { createContext, useContext } from "react";
 
-/** The run at the moment shown, which may be in the past, and the user's selection. */
-export interface Flight extends DashboardState {
-  /** The present, for the run bar, the kill switch and the timeline. */
-  readonly live: DashboardState;
+/** What the user has chosen to see. */
+export interface Selection {
   readonly past: DashboardState | undefined;
   readonly isSeeking: boolean;
-  readonly isOffline: boolean;
-  /** Wall time of the last update. */
-  readonly receivedMs: number;
-  readonly desk: DeskView | undefined;
-  readonly deskIndex: number;
-  readonly market: number;
   readonly theme: string;
   readonly toggleTheme: () => void;
   readonly address: Address;
   readonly go: (change: Address) => void;
+}
+
+/** The run at the moment shown, which may be in the past, and the user's selection. */
+export interface Flight extends DashboardState, Connection, Selection {
+  /** The present, for the run bar, the kill switch and the timeline. */
+  readonly live: DashboardState;
+  readonly desk: DeskView | undefined;
+  readonly deskIndex: number;
+  readonly market: number;
+}
+
+/** @returns undefined before the first snapshot */
+export function flightOf(connection: Connection, selection: Selection): Flight | undefined {
+  const { live } = connection;
+  if (live === undefined) return undefined;
+  const { run, status } = live;
+  const { address, past: shown = live } = selection;
+  const deskIndex = Math.max(
+    0,
+    shown.now.desks.findIndex(({ name }) => name === address.desk),
+  );
+  const market = Number(address.market) in run.markets ? Number(address.market) : 0;
+  const desk = shown.now.desks.at(deskIndex);
+  return { ...shown, ...connection, ...selection, run, status, live, desk, deskIndex, market };
 }
 
 export const FlightContext = createContext<Flight | undefined>(undefined);

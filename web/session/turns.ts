@@ -1,63 +1,91 @@
+import { type Connection, UNCONNECTED } from "./stream.ts";
+import { useLayoutEffect, useReducer, useState } from "react";
 import { flushSync } from "react-dom";
 
 /** The chart and the tables are drawn in every round. A number is the least time between two renderings, in milliseconds. */
 export type Turn = "chart" | "tables" | number;
 
-interface Job {
-  /** `update` hands the newest state to the page, which makes its panels ask for their turns. */
-  readonly turn: Turn | "update";
-  readonly dueMs?: number;
-  readonly draw: () => void;
+/** A part of the page that shows the run. */
+interface Follower {
+  readonly turn: Turn;
+  readonly render: () => void;
+  shown: Connection;
+  dueMs: number;
 }
 
-const waiting = new Set<Job>();
+const followers = new Set<Follower>();
+let latest = UNCONNECTED;
 let isDrawing = false;
+let isUrgent = false;
 
-/** Runs a job when its turn comes, so that no frame does all the work. @returns a function that cancels it */
-export function schedule(job: Job): () => void {
-  waiting.add(job);
-  if (!isDrawing) {
-    isDrawing = true;
-    void drawInTurns().finally(() => (isDrawing = false));
-  }
-  return () => void waiting.delete(job);
+/** The newest state of the run. It renders the component again only in its turn, so that no frame does all the work. */
+export function useConnection(turn: Turn): Connection {
+  const [, render] = useReducer((count: number) => count + 1, 0);
+  const [follower] = useState((): Follower => ({ turn, render, shown: latest, dueMs: 0 }));
+  useLayoutEffect(() => {
+    followers.add(follower);
+    wake();
+    return () => void followers.delete(follower);
+  }, []);
+  follower.shown = latest;
+  return latest;
 }
 
-/** A round takes two frames, or three if a slow panel is due. */
+/** Only the newest state is drawn, so a slow page does not fall behind the run. */
+export function publish(next: Connection): void {
+  isUrgent ||= !isRunning(latest) || !isRunning(next) || latest.live?.run !== next.live?.run;
+  latest = next;
+  wake();
+}
+
+function isRunning({ live, isOffline }: Connection): boolean {
+  return live?.status.phase === "running" && !isOffline;
+}
+
+function wake(): void {
+  if (isDrawing) return;
+  isDrawing = true;
+  void drawInTurns().finally(() => (isDrawing = false));
+}
+
+/** A round takes two frames. The first has the tables and one slow panel, so that the second needs no layout. */
 async function drawInTurns(): Promise<void> {
-  do {
+  while (behind().length > 0) {
     await new Promise(requestAnimationFrame);
-    drawNewest("tables");
-    // The chart takes its data between two frames, and paints itself in the second.
-    await afterFrame();
-    drawNewest("chart");
+    const [slow] = behind()
+      .filter(({ turn, dueMs }) => typeof turn === "number" && dueMs <= performance.now())
+      .sort((a, b) => a.dueMs - b.dueMs);
+    draw((follower) => follower.turn === "tables" || follower === slow);
     await new Promise(requestAnimationFrame);
-    if (nextDue() === undefined) continue;
-    await new Promise(requestAnimationFrame);
-    const next = nextDue();
-    draw((job) => job === next);
-  } while (nextDue() !== undefined || [...waiting].some(({ turn }) => typeof turn === "string"));
+    paintingAtOnce(() => draw(({ turn }) => turn === "chart"));
+  }
 }
 
-/** Without a priority, the next frame often comes first. */
-function afterFrame(): Promise<unknown> {
-  return "scheduler" in globalThis
-    ? scheduler.postTask(() => undefined, { priority: "user-blocking" })
-    : new Promise((resolve) => setTimeout(resolve));
+function behind(): Follower[] {
+  return [...followers].filter(({ shown }) => shown !== latest);
 }
 
-function nextDue(): Job | undefined {
-  const due = [...waiting].filter(({ dueMs = Infinity }) => dueMs <= performance.now());
-  return due.sort((a, b) => Number(a.dueMs) - Number(b.dueMs)).at(0);
-}
-
-function drawNewest(turn: Turn): void {
-  draw((job) => job.turn === "update");
-  draw((job) => job.turn === turn);
-}
-
-function draw(isChosen: (job: Job) => boolean): void {
+function draw(hasTurn: (follower: Follower) => boolean): void {
+  const chosen = isUrgent ? behind() : behind().filter(hasTurn);
+  isUrgent = false;
   flushSync(() => {
-    for (const job of waiting) if (isChosen(job) && waiting.delete(job)) job.draw();
+    for (const follower of chosen) {
+      if (typeof follower.turn === "number") follower.dueMs = performance.now() + follower.turn;
+      follower.render();
+    }
   });
+}
+
+/** The chart library asks for the next frame to paint a change in, and cannot be told to paint now. This gives it the present one. */
+function paintingAtOnce(change: () => void): void {
+  const request = requestAnimationFrame;
+  const painters: FrameRequestCallback[] = [];
+  // No real request has a negative number, so canceling one of these cancels nothing else.
+  window.requestAnimationFrame = (paint) => -painters.push(paint);
+  try {
+    change();
+  } finally {
+    window.requestAnimationFrame = request;
+  }
+  for (const paint of painters) paint(performance.now());
 }

@@ -1,20 +1,21 @@
 import { currentView, Navigation } from "./navigation.tsx";
 import { RunBar } from "./run-bar.tsx";
-import type { Flight } from "../session/flight.ts";
+import { flightOf } from "../session/flight.ts";
 import { type Address, NOW, useAddress } from "../session/address.ts";
-import { useStream } from "../session/stream.ts";
+import { useConnection } from "../session/turns.ts";
 import { usePast } from "../session/past.ts";
 import { ErrorBoundary } from "../parts/panel.tsx";
 import { Timeline } from "../time/timeline.tsx";
 import { type ReactNode, useEffect, useMemo, useState } from "react";
-import { LatestFlight, paced } from "../session/paced.tsx";
+import { paced, SelectionContext } from "../session/paced.tsx";
 
 const PacedBar = paced(RunBar, 250);
 const PacedNavigation = paced(Navigation, 1_000);
 const PacedTimeline = paced(Timeline, 500);
 
 export function App(): ReactNode {
-  const { live, isOffline, receivedMs } = useStream();
+  const connection = useConnection(500);
+  const { live, isOffline, receivedMs } = connection;
   const [asked, change] = useAddress();
   const id = live?.status.folder.split("/").slice(-2).join("/") || undefined;
   const isOtherRun = id !== undefined && asked.run !== undefined && asked.run !== id;
@@ -25,7 +26,13 @@ export function App(): ReactNode {
   }, [asked.run, id]);
   const [theme, toggleTheme] = useTheme();
   const { past, error, isSeeking } = usePast(address, isOffline ? undefined : live);
-  if (live === undefined)
+  // A new selection renders every panel at once.
+  const selection = useMemo(
+    () => ({ past, isSeeking, theme, toggleTheme, address, go }),
+    [past, isSeeking, theme, address, id],
+  );
+  const flight = flightOf(connection, selection);
+  if (flight === undefined)
     return (
       <main className="splash">
         <div className="empty" role="status">
@@ -35,33 +42,10 @@ export function App(): ReactNode {
       </main>
     );
 
-  const { run, status } = live;
-  const shown = past ?? live;
-  const deskIndex = Math.max(
-    0,
-    shown.now.desks.findIndex(({ name }) => name === address.desk),
-  );
-  const market = Number(address.market) in run.markets ? Number(address.market) : 0;
-  const flight: Flight = {
-    ...shown,
-    run,
-    status,
-    live,
-    past,
-    isSeeking,
-    isOffline,
-    receivedMs,
-    desk: shown.now.desks.at(deskIndex),
-    deskIndex,
-    market,
-    theme,
-    toggleTheme,
-    address,
-    go,
-  };
+  const { run, status } = flight;
   const view = currentView(flight);
   return (
-    <LatestFlight value={flight}>
+    <SelectionContext value={selection}>
       <title>{`${run.mode} ${run.name} · tradeswarm`}</title>
       <div className={isOffline ? "app offline" : "app"}>
         <PacedBar />
@@ -101,9 +85,9 @@ export function App(): ReactNode {
             <view.Content />
           </ErrorBoundary>
         </main>
-        <ErrorBoundary>{live.now.markets.length > 0 && <PacedTimeline />}</ErrorBoundary>
+        <ErrorBoundary>{flight.live.now.markets.length > 0 && <PacedTimeline />}</ErrorBoundary>
       </div>
-    </LatestFlight>
+    </SelectionContext>
   );
 }
 

@@ -11,7 +11,7 @@ import { useKeys } from "../session/keys.ts";
 import { Dialog } from "../parts/dialog.tsx";
 import { FactList } from "../parts/figures.tsx";
 import { DecisionsView } from "../decisions/decisions-view.tsx";
-import { type ReactNode, useState } from "react";
+import { type ComponentType, type ReactNode, useState } from "react";
 import {
   Activity,
   FileChartColumn,
@@ -29,7 +29,7 @@ interface View {
   readonly name: string;
   readonly icon: ReactNode;
   readonly applies?: (flight: Flight) => boolean;
-  readonly Content: () => ReactNode;
+  readonly Content: ComponentType;
 }
 
 const VIEWS: readonly View[] = [

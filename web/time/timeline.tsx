@@ -1,4 +1,3 @@
-import { paced } from "../session/paced.tsx";
 import { numberText } from "../format.ts";
 import { useFlight } from "../session/flight.ts";
 import { useCommand } from "../session/api.ts";
@@ -15,7 +14,7 @@ const PLAYBACK_TICK_MS = 100;
 
 /** At the present of a running simulation, play and speed steer the run itself. In the past they steer the replay. */
 export function Timeline(): ReactNode {
-  const { run, live, now, history, status, address, go } = useFlight();
+  const { run, live, now, history, status, address, isSeeking, go } = useFlight();
   const [receipt, send] = useCommand(status.commands);
   const [replaySpeed, setReplaySpeed] = useState(10);
   const isPast = (address.time ?? address.event) !== undefined;
@@ -87,7 +86,7 @@ export function Timeline(): ReactNode {
               {steersRun && <option value="max">Max</option>}
             </select>
           )}
-          <EventCounter />
+          <small className="event">{isSeeking && !address.play ? "Seeking…" : `Event ${numberText(now.event)}`}</small>
         </div>
       </div>
       <Track timeNs={timeNs} />
@@ -107,11 +106,6 @@ export function Timeline(): ReactNode {
     </section>
   );
 }
-
-const EventCounter = paced(() => {
-  const { now, isSeeking, address } = useFlight();
-  return <small className="event">{isSeeking && !address.play ? "Seeking…" : `Event ${numberText(now.event)}`}</small>;
-}, "tables");
 
 function usePlayback(isOn: boolean, onTick: (elapsedMs: number) => void): void {
   const tick = useEffectEvent(onTick);
