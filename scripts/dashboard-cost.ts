@@ -8,33 +8,30 @@ import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { json } from "node:stream/consumers";
 import { assert } from "../src/core/assert.ts";
+import { estimate } from "../src/lab/study/estimate.ts";
 
 const REPORT_CPU = `data:text/javascript,process.on("exit", () => {
   const { user, system } = process.threadCpuUsage();
   process.stderr.write("cpu " + (user + system) + "\\n");
 })`;
 
-const [scenario = "scenarios/default.yaml", rounds = "7"] = process.argv.slice(2);
+const [scenario = "scenarios/default.yaml", rounds = "30"] = process.argv.slice(2);
 const runs = mkdtempSync(join(tmpdir(), "tradeswarm-cost-"));
-const speeds = { "with the dashboard": [] as number[], "of a second plain run": [] as number[] };
+const speeds: number[] = [];
 try {
   for (let round = 0; round < Number(rounds); round++) {
-    // Side by side, all runs meet the same load from other programs. The second plain one shows the noise.
-    const [plain, ...others] = await Promise.all([run([]), run(["--dashboard"]), run([])]);
-    assert(
-      others.every(({ tape }) => tape === plain.tape),
-      "the dashboard leaves the hash alone",
-    );
-    for (const [index, list] of Object.values(speeds).entries())
-      list.push(Math.round((100 * plain.cpuUs) / others[index].cpuUs));
+    // Side by side, both runs meet the same load from other programs. They take turns at starting first.
+    const early = round % 2 === 0 ? undefined : run(["--dashboard"]);
+    const [plain, watched] = await Promise.all([run([]), early ?? run(["--dashboard"])]);
+    assert(watched.tape === plain.tape, "the dashboard leaves the hash alone");
+    speeds.push((100 * plain.cpuUs) / watched.cpuUs);
   }
 } finally {
   rmSync(runs, { recursive: true });
 }
-for (const [name, list] of Object.entries(speeds)) {
-  list.sort((a, b) => a - b);
-  process.stdout.write(`${scenario}: same hash, speed ${name} ${list[list.length >> 1]} % (${list.join(", ")})\n`);
-}
+const { mean, low, high } = estimate(speeds);
+const [speed, from, to] = [mean, low, high].map((percent) => percent?.toFixed(1));
+process.stdout.write(`${scenario}: same hash, ${speed} % of the speed (95 % interval: ${from} to ${to})\n`);
 
 async function run(flags: readonly string[]): Promise<{ tape: string; cpuUs: number }> {
   const launcher = join(import.meta.dirname, "../bin/tradeswarm.js");

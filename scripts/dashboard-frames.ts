@@ -7,8 +7,8 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Browser, CDPSession, Page } from "playwright-core";
 
 import { DashboardClient } from "../src/testing/dashboard-client.ts";
-import { type Frame, FRAME_CATEGORIES, framesOf } from "../test/browser/frames.ts";
 import { Harness, settled } from "../test/browser/harness.ts";
+import { type Frame, FRAME_CATEGORIES, framesOf } from "./trace-frames.ts";
 
 const EVENTS_PER_SECOND = 5_000;
 const FRAME_MS_MAX = 16;

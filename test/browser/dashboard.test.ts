@@ -79,6 +79,34 @@ test("the book and the working orders are painted for each moment, and listed fo
   expect((await pictures()).filter((picture) => !before.includes(picture))).toHaveLength(2);
 });
 
+test("panels take turns, the chart paints in its own, and a pause brings all to the same event", async () => {
+  const served = await harness.fly(DESK, 10);
+  const page = await harness.open(served.url);
+  await shows(panel(page, "Orders"), /Working [1-9]/);
+  // By what was drawn, the frames in which it was, until the slowest panel has been renewed twice.
+  const frames = await page.evaluate<Record<string, number[]>>(`new Promise((resolve) => {
+    const frames = {};
+    const note = (name) => (frames[name] ??= []).push(document.timeline.currentTime);
+    const chart = document.querySelector(".panel .chart canvas").getContext("2d");
+    chart.fillRect = () => frames.chart?.at(-1) === document.timeline.currentTime || note("chart");
+    new MutationObserver((records) => {
+      for (const { target } of records) note(target.ariaLabel);
+      if (frames.Agents?.length >= 2 && frames.chart?.length >= 20) resolve(frames);
+    }).observe(document.body, { subtree: true, attributeFilter: ["data-event"] });
+  })`);
+  const withOrders = (name: string): number =>
+    frames[name].filter((frame) => frames["Orders"].includes(frame)).length / frames[name].length;
+  expect(["Book", "Positions", "Decisions", "Agents", "Alerts"].map(withOrders)).toEqual([0, 0, 0, 0, 0]);
+  expect(withOrders("chart")).toBeGreaterThan(0.5);
+
+  await button(page, "Pause").click();
+  await shows(page.getByRole("banner"), /Paused/);
+  const events = await page.evaluate("[...document.querySelectorAll('.panel')].map(({ dataset }) => dataset.event)");
+  expect(events).toEqual(Array.from({ length: 7 }).fill(String(await shownEvent(page))));
+  await page.close();
+  await served.stop();
+});
+
 test("a fork changes one parameter and is shown beside the run", async () => {
   const page = await harness.open(`${url}&time=${MINUTE_NS}`);
   await press(page, "f");

@@ -1,4 +1,5 @@
 import { type Connection, UNCONNECTED } from "./stream.ts";
+import { paintingAtOnce } from "./painting-at-once.ts";
 import { useLayoutEffect, useReducer, useState } from "react";
 import { flushSync } from "react-dom";
 
@@ -74,18 +75,4 @@ function draw(hasTurn: (follower: Follower) => boolean): void {
       follower.render();
     }
   });
-}
-
-/** The chart library asks for the next frame to paint a change in, and cannot be told to paint now. This gives it the present one. */
-function paintingAtOnce(change: () => void): void {
-  const request = requestAnimationFrame;
-  const painters: FrameRequestCallback[] = [];
-  // No real request has a negative number, so canceling one of these cancels nothing else.
-  window.requestAnimationFrame = (paint) => -painters.push(paint);
-  try {
-    change();
-  } finally {
-    window.requestAnimationFrame = request;
-  }
-  for (const paint of painters) paint(performance.now());
 }
