@@ -1,5 +1,5 @@
 // Measures what an open dashboard costs a run at full speed: node scripts/dashboard-cost.ts SCENARIO [ROUNDS]
-import { spawn } from "node:child_process";
+import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { get } from "node:http";
@@ -10,6 +10,7 @@ import { json } from "node:stream/consumers";
 import { assert } from "../src/core/assert.ts";
 import { estimate } from "../src/lab/study/estimate.ts";
 
+const HELPERS_STARTED_MS = 50;
 const REPORT_CPU = `data:text/javascript,process.on("exit", () => {
   const { user, system } = process.threadCpuUsage();
   process.stderr.write("cpu " + (user + system) + "\\n");
@@ -47,6 +48,8 @@ async function run(flags: readonly string[]): Promise<{ tape: string; cpuUs: num
     runs,
     ...flags,
   ]);
+  // Two cores of a virtual machine differ by more than is measured here, so the main threads share one. Their helpers do not.
+  setTimeout(() => execFile("taskset", ["--pid", "--cpu-list", "0", String(child.pid)]), HELPERS_STARTED_MS);
   let cpuUs = NaN;
   const closed = once(child, "close");
   createInterface(child.stderr).on("line", (line) => {

@@ -7,6 +7,8 @@ export interface Driver {
    * @throws {ActorFailure} as `Kernel.run`
    */
   run(options?: RunOptions): Promise<RunEnd>;
+  /** Kernel time per wall time at present, where an operator can change it. */
+  readonly pace?: number;
   /** Hands a message to an actor from outside, between two slices. */
   hand?(to: number, records: Int32Array): unknown;
 }

@@ -39,6 +39,8 @@ export type OperatorJournal = Pick<JournalRecorder, "flush" | "steer">;
 
 /** Writes a run down, from `begin` to `end`. The world gets it before there is a journal to write to. */
 export class JournalRecorder implements JournalPort {
+  /** Whether something has come from outside since the last `flush`. */
+  hasNewInput = false;
   #writer: JournalWriter | undefined;
   readonly #words = new Int32Array(16);
   readonly #doubles = new Float64Array(this.#words.buffer);
@@ -69,31 +71,29 @@ export class JournalRecorder implements JournalPort {
     const entry: InputEntry = isStructured(kind)
       ? { value: { to, kind, content: JSON.parse(exactJson(readStructured(records, 0))) as unknown } }
       : { message: { to, words: [...records] } };
-    this.#open().appendJson(EntryKind.input, timeNs, entry);
+    this.#input(timeNs, entry);
   }
 
   directive(timeNs: Nanos, directive: unknown): void {
-    const entry: InputEntry = { directive };
-    this.#open().appendJson(EntryKind.input, timeNs, entry);
+    this.#input(timeNs, { directive });
   }
 
   change(timeNs: Nanos, change: Change): void {
-    const entry: InputEntry = { change };
-    this.#open().appendJson(EntryKind.input, timeNs, entry);
+    this.#input(timeNs, { change });
   }
 
   steer(timeNs: Nanos, entry: Extract<InputEntry, { steer: unknown }>): void {
-    this.#open().appendJson(EntryKind.input, timeNs, entry);
+    this.#input(timeNs, entry);
   }
 
   /** Writes the open segment, which then survives the death of the process. */
   flush(onWritten?: () => void): void {
+    this.hasNewInput = false;
     this.#open().flush(onWritten);
   }
 
   stop(timeNs: Nanos, stop: AgentStop): void {
-    const entry: InputEntry = { stop };
-    this.#open().appendJson(EntryKind.input, timeNs, entry);
+    this.#input(timeNs, { stop });
   }
 
   end(kernel: Kernel, options: { readonly reason: string; readonly failure?: string | undefined }): void {
@@ -101,6 +101,11 @@ export class JournalRecorder implements JournalPort {
     const entry: EndEntry = { ...options, events: kernel.events, tape: kernel.tape.digest() };
     this.#open().appendJson(EntryKind.end, kernel.nowNs, entry);
     this.#open().close();
+  }
+
+  #input(timeNs: Nanos, entry: InputEntry): void {
+    this.#open().appendJson(EntryKind.input, timeNs, entry);
+    this.hasNewInput = true;
   }
 
   #open(): JournalWriter {

@@ -1,10 +1,11 @@
-import { existsSync, readFileSync, readdirSync, readlinkSync } from "node:fs";
+import { existsSync, readFileSync, readdirSync, readlinkSync, statSync } from "node:fs";
 import { join } from "node:path";
 
 import { afterAll, describe, expect, test } from "vitest";
 
 import type { Agent, AgentFactory } from "../agents/port.ts";
 import type { Market } from "../agents/market.ts";
+import type { RunEnd } from "../kernel/driver.ts";
 import { WallDriver } from "../kernel/wall-driver.ts";
 import { RECORD_WORDS, RecordKind } from "../model/record.ts";
 import { EntryKind } from "../store/journal/entry-kind.ts";
@@ -13,6 +14,7 @@ import { FakeClock } from "../testing/fake-clock.ts";
 import { readAll } from "../testing/journal-samples.ts";
 import { RunsFolder, manifestOf, replay } from "../testing/recorded-run.ts";
 import { FEW, scenarioOf } from "../testing/scenario-text.ts";
+import type { OperatorJournal } from "./journal-recorder.ts";
 import { Divergence } from "./journal-verifier.ts";
 import type { Recorded } from "./record-run.ts";
 import { readOutline } from "./replay-run.ts";
@@ -59,6 +61,34 @@ test("a run leaves manifest, journal, result and report, and `latest` points to 
     kind: EntryKind.end,
     json: { reason: summary.ended, events: summary.events, tape: summary.tape },
   });
+});
+
+test("a steered run is flushed while it is held back, and at full speed after an input", async () => {
+  let journal: OperatorJournal | undefined;
+  const flushed: boolean[] = [];
+  await folder.record(scenarioOf({ duration: "1m" }), {
+    onWorld: (_world, opened) => void (journal = opened),
+    createDriver: ({ kernel }) => ({
+      pace: Infinity,
+      run({ onProgress } = {}): Promise<RunEnd> {
+        const sizeOf = (): number => statSync(join(folder.path, "latest", "journal.tsj")).size;
+        const leg = (untilSeconds: number): void => {
+          const before = sizeOf();
+          kernel.run(untilSeconds * 1e9);
+          onProgress?.({ timeNs: kernel.nowNs, events: kernel.events, messages: kernel.messages });
+          flushed.push(sizeOf() > before);
+        };
+        leg(15);
+        journal?.steer(kernel.nowNs, { steer: { isPaused: false, pace: null } });
+        leg(30);
+        leg(45);
+        Object.assign(this, { pace: 10 });
+        leg(60);
+        return Promise.resolve("time");
+      },
+    }),
+  });
+  expect(flushed).toEqual([false, true, false, true]);
 });
 
 describe("an actor that fails stops the run, which is written down whole", () => {

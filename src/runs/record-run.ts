@@ -2,7 +2,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import type { AgentFactory } from "../agents/port.ts";
 import { ActorFailure } from "../kernel/actor-failure.ts";
-import type { RunEnd } from "../kernel/driver.ts";
+import type { Driver, RunEnd } from "../kernel/driver.ts";
 import { JournalUnusable } from "../store/journal/journal-error.ts";
 import type { WorldOptions } from "../world/world.ts";
 import { World } from "../world/world.ts";
@@ -92,14 +92,16 @@ export async function recordRun(options: RecordOptions): Promise<Recorded> {
 
   // Such a run fills a segment slowly, and its inputs cannot be produced again.
   const isRealTime = options.pace !== undefined || options.createDriver !== undefined;
+  let steered: Driver | undefined;
   const { ended, failure } = await flyOrFail(world, {
     ...options,
     onProgress: (progress) => {
-      if (isRealTime) recorder.flush();
+      // At full speed segments fill by themselves, so only an input is worth a flush.
+      if (isRealTime && (steered?.pace !== Infinity || recorder.hasNewInput)) recorder.flush();
       options.onProgress?.(progress);
     },
     onDriver: (driver) => {
-      world.failures.driver = driver;
+      world.failures.driver = steered = driver;
       for (const question of questions) world.kernel.questions.onAsked?.(question);
     },
     onChange: (change) => recorder.change(world.kernel.nowNs, change),

@@ -35,7 +35,7 @@ export class RunsFolder implements Disposable {
   record(
     scenario: Scenario,
     options: { readonly factories?: Record<string, AgentFactory> } & Pick<RecordOptions, "recording"> &
-      Partial<FlightOptions & Pick<RecordOptions, "manifest">> = {},
+      Partial<FlightOptions & Pick<RecordOptions, "manifest" | "onWorld">> = {},
   ): Promise<Recorded> {
     return recordRun({
       clock: systemClock,

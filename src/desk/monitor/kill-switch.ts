@@ -1,3 +1,4 @@
+import { Listeners } from "../../core/listeners.ts";
 import { assert } from "../../core/assert.ts";
 import type { Nanos } from "../../core/units.ts";
 import type { DeskEntry } from "../model/entries/desk-entry.ts";
@@ -57,13 +58,18 @@ const STATE_OF: Readonly<Record<KillGrade, TradingState>> = {
  */
 export class KillSwitch implements DurableStage {
   readonly #path: OrderPath;
-  readonly #write: (entry: KillEntry) => number;
+  /** Notified of each kill and release, once it is in the journal. */
+  readonly listeners = new Listeners<(entry: KillEntry) => void>();
+  readonly #write: (entry: KillEntry) => void;
   #kills: Kill[] = [];
 
   /** @param write appends to the journal */
   constructor(path: OrderPath, write: (entry: KillEntry) => number) {
     this.#path = path;
-    this.#write = write;
+    this.#write = (entry): void => {
+      write(entry);
+      for (const listener of this.listeners.all) listener(entry);
+    };
   }
 
   get engaged(): readonly Kill[] {

@@ -124,7 +124,7 @@ export class DeskRows implements DeskObserver {
 
   onFinal({ plan, status }: OrderRecord): void {
     this.#close(this.#working, plan.number, status);
-    this.#close(this.#replacing, plan.number, "rejected");
+    if (this.#replacing.size > 0) this.#close(this.#replacing, plan.number, "rejected");
   }
 
   /**

@@ -94,11 +94,11 @@ export function deskAgents(desk: Desk, failed: ReadonlySet<string>): AgentView[]
   });
 }
 
-/** In the order of `deskAgents`. */
-export function deskProfits(desk: Desk): Money[] {
+/** For charts, in the order of `deskAgents`. */
+export function deskProfits(desk: Desk): (number | null)[] {
   const { roster, equity } = desk;
   return roster.strategyOf.flatMap((strategy, agent) =>
-    strategy in roster.strategies ? moneyOf(desk, equity.profitOf(agent)) : [],
+    strategy in roster.strategies ? chartValueOf(desk, equity.profitOf(agent)) : [],
   );
 }
 
@@ -123,7 +123,7 @@ export function feedMarket(desk: Desk, market: number): MarketView {
 /** In ordinary units, for charts. */
 export function equityOf(desk: Desk): number | null {
   const { equity, scopes } = desk.path.risk.desk;
-  return desk.equity.isOpen ? Math.round(equity.equity(scopes.portfolio.number)) / 10 ** assetOf(desk).decimals : null;
+  return desk.equity.isOpen ? chartValueOf(desk, equity.equity(scopes.portfolio.number)) : null;
 }
 
 function agentState({ kill, path, strategies, roster }: Desk, agent: number): string {
@@ -171,6 +171,10 @@ export function limitViews(risk: RiskDesk): LimitView[] {
 
 function moneyOf(desk: Desk, units: number): Money {
   return Number.isFinite(units) ? unitsText(BigInt(Math.round(units)), assetOf(desk).decimals) : null;
+}
+
+function chartValueOf(desk: Desk, units: number): number | null {
+  return Number.isFinite(units) ? Math.round(units) / 10 ** assetOf(desk).decimals : null;
 }
 
 function assetOf({ path }: Desk): { readonly code: string; readonly decimals: number } {

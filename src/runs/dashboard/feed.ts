@@ -1,6 +1,5 @@
 import type { Kernel } from "../../kernel/kernel.ts";
 import { PHASE_NAMES, PhaseChangedWord } from "../../model/phase.ts";
-import { RecordKind } from "../../model/record.ts";
 import { TradeWord } from "../../model/report.ts";
 import type { Desk } from "../../trading/desk.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
@@ -96,9 +95,9 @@ export class DashboardFeed {
     };
   }
 
-  /** Valuing a whole population is the dearest part of a sample, and a sparkline needs only a hundred points. */
+  /** Valuing a whole population is the dearest part of a sample, and a sparkline needs only ninety points. */
   get #profitStride(): number {
-    return this.#world ? Math.ceil(this.#run.durationNs / this.#run.barNs / 100) : 1;
+    return this.#world ? Math.ceil(this.#run.durationNs / this.#run.barNs / 90) : 1;
   }
 
   #agents(): AgentView[] {
@@ -113,8 +112,7 @@ export class DashboardFeed {
   }
 
   #profits(): (number | null)[] {
-    const profits = [...this.#subject.desks.flatMap(deskProfits), ...(this.#world ? groupProfits(this.#world) : [])];
-    return profits.map((profit) => (profit === null ? null : Number(profit)));
+    return this.#subject.desks.flatMap(deskProfits).concat(this.#world ? groupProfits(this.#world) : []);
   }
 
   #watchWorld(world: World): void {
@@ -128,8 +126,7 @@ export class DashboardFeed {
     for (const { venue, listeners } of venues) {
       const first = markets.findIndex((market) => market.venue === venue.name);
       listeners.add({
-        report: (_timeNs, words, at) => {
-          if (words[at] !== RecordKind.phaseChanged) return;
+        phase: (words, _doubles, at) => {
           const { symbol } = markets[first + words[at + PhaseChangedWord.instrument]];
           this.#marks.onPhase(`${symbol} at ${venue.name}`, PHASE_NAMES[words[at + PhaseChangedWord.phase]]);
         },

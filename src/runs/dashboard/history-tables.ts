@@ -88,11 +88,12 @@ class Table<T extends Row> {
   /** Takes ownership of `fields`, and overwrites those of `Row`. */
   add(fields: Omit<T, keyof Row> & Partial<Row>, timeNs: number = this.#owner.kernel.nowNs): Draft<T> {
     const row = fields as Draft<T>;
+    const place = this.#count % this.#changedAt.length;
     row.id = this.#count++;
     row.timeNs = timeNs;
     row.event = this.#owner.kernel.events;
-    this.#rows[row.id % this.#changedAt.length] = row;
-    this.touch(row);
+    this.#rows[place] = row;
+    this.#changedAt[place] = ++this.#owner.sequence;
     return row;
   }
 

@@ -23,8 +23,7 @@ export class Marks {
 
   watch(desk: Desk): void {
     const kills = new Map<Draft<MarkRow>, { scope: string; by: string }>();
-    desk.memory.listeners.add((entry) => {
-      if (entry.kind !== "killEngaged" && entry.kind !== "killReleased") return;
+    desk.kill.listeners.add((entry) => {
       const scope = scopeText({ kind: entry.scope, name: entry.name });
       if (entry.kind === "killEngaged") {
         kills.set(this.#begin("kill", `${desk.name}: ${entry.grade} ${scope}, by ${entry.by}`), {

@@ -3,7 +3,7 @@ import { PHASE_NAMES } from "../../model/phase.ts";
 import { Side } from "../../model/side.ts";
 import { agentNameOf } from "../../world/scenario/groups.ts";
 import type { Group, World } from "../../world/world.ts";
-import { summarizeGroup } from "../summary/summary.ts";
+import { type ProfitMeter, profitMeter } from "../summary/profit-meter.ts";
 import { BOOK_LEVELS } from "./desk-view.ts";
 import type { AgentView, Level, MarketView } from "./state.ts";
 
@@ -42,9 +42,9 @@ export function groupAgents(world: World, failed: ReadonlySet<string>): AgentVie
   });
 }
 
-/** In the order of `groupAgents`. */
-export function groupProfits(world: World): string[] {
-  return world.groups.filter(hasAccounts).map((group) => profitOf(world, group));
+/** For charts, in the order of `groupAgents`. */
+export function groupProfits(world: World): number[] {
+  return world.groups.filter(hasAccounts).map((group) => Number(profitOf(world, group)));
 }
 
 export function isCrashed({ kernel }: World, actor: string): boolean {
@@ -55,14 +55,18 @@ function hasAccounts({ accounts }: Group): boolean {
   return accounts.length > 0;
 }
 
+const meters = new WeakMap<Group, ProfitMeter>();
+
 function profitOf(world: World, group: Group): string {
-  return summarizeGroup(world, group, (asset) => BigInt(heldBy(world, group, asset))).profit;
+  const meter = meters.get(group) ?? profitMeter(world, group);
+  meters.set(group, meter);
+  return meter((asset) => BigInt(heldBy(world, group, asset)));
 }
 
 /** The ledger bounds each asset's supply, so the sum is exact. */
 function heldBy({ ledger }: World, { accounts }: Group, asset: number): number {
   let units = 0;
-  for (const account of accounts) units += ledger.balance(account, asset);
+  for (let place = 0; place < accounts.length; place++) units += ledger.balance(accounts[place], asset);
   return units;
 }
 

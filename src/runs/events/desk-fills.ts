@@ -15,11 +15,15 @@ export type ValuedFill = Readonly<Record<"price" | "qty" | "fee" | "spread" | "s
  */
 export function watchFills(desk: Desk, listener: (fill: VenueFill, agent: number) => void): () => void {
   const quarantined = new Map<number, VenueFill>();
-  for (const { number, fill } of desk.path.portfolio.quarantine.list()) quarantined.set(number, fill);
+  // A desk writes several entries for each order, and only a claim of a quarantined fill matters here.
+  const keep = (number: number, fill: VenueFill): void => {
+    quarantined.set(number, fill);
+    desk.memory.listeners.replace(onEntry, onEntry);
+  };
   const observer: DeskObserver = {
     onFill: (fill, _order, outcome) => {
       if (outcome.kind === "booked") listener(fill, outcome.subAccount);
-      else if (outcome.kind === "quarantined") quarantined.set(outcome.number, fill);
+      else if (outcome.kind === "quarantined") keep(outcome.number, fill);
     },
     onInternalFill: listener,
     onFillReverted: (fill, agent) => listener(reversalOf(fill), agent),
@@ -31,7 +35,7 @@ export function watchFills(desk: Desk, listener: (fill: VenueFill, agent: number
     if (fill !== undefined) listener(fill, entry.subAccount);
   };
   desk.observers.add(observer);
-  desk.memory.listeners.add(onEntry);
+  for (const { number, fill } of desk.path.portfolio.quarantine.list()) keep(number, fill);
   return () => {
     desk.observers.remove(observer);
     desk.memory.listeners.remove(onEntry);

@@ -1,13 +1,10 @@
-import { assert } from "../../core/assert.ts";
 import { formatOnGrid } from "../../core/decimal.ts";
 import { FEE_ACCOUNT } from "../../market/ledger.ts";
 import type { DropCause, NetworkCounts } from "../../network/network-counts.ts";
 import { DROP_CAUSES } from "../../network/network-counts.ts";
-import { Side } from "../../model/side.ts";
 import type { RecordedFlowCounts } from "../../venues/simulated/recorded-flow.ts";
 import { inputNotes } from "./input-notes.ts";
 import type { Group, World } from "../../world/world.ts";
-import { wholeUnits } from "../../world/scenario/amounts.ts";
 import { groupsOf } from "../../world/scenario/groups.ts";
 import { eventsOf } from "../events/event-stream.ts";
 import type { RunState } from "../events/run-state.ts";
@@ -21,6 +18,7 @@ import { summarizeLedger } from "./ledger-summary.ts";
 import type { Expectation } from "./expectations.ts";
 import { expectationsMet } from "./expectations.ts";
 import { marketStatistics } from "./market-statistics.ts";
+import { profitMeter } from "./profit-meter.ts";
 import { unitsText } from "./units-text.ts";
 import type { HistorySummary } from "./history-summary.ts";
 import { summarizeHistory } from "./history-summary.ts";
@@ -261,44 +259,15 @@ function byReason<T>(sums: Readonly<Record<string, number>>, text: (sum: number)
   return Object.fromEntries(sorted.map(([reason, sum]) => [reason, text(sum)]));
 }
 
-/** @param held returns the units of an asset that the group holds in all */
-export function summarizeGroup(world: World, group: Group, held: (asset: number) => bigint): GroupSummary {
-  const { listed } = world.listing(group.market);
-  const { assets } = world.assets;
-  const spec = groupsOf(world.scenario).find(({ spec: { name } }) => name === group.name)?.spec;
-  assert(spec !== undefined, "a group comes out of the scenario");
-  const { cash, inventory } = spec.account;
-  const agents = BigInt(group.accounts.length);
-  // What the agents have less what they were given.
-  const gained = (asset: number): bigint => {
-    let units = held(asset);
-    if (asset === listed.quoteAsset) units -= agents * BigInt(wholeUnits(cash, assets[asset].decimals));
-    if (asset === listed.baseAsset) units -= agents * BigInt(wholeUnits(inventory, assets[asset].decimals));
-    return units;
-  };
-  const profit = assets.reduce((sum, _, asset) => {
-    if (asset === listed.quoteAsset) return sum + gained(asset);
-    return sum + valueOf(world, { units: gained(asset), asset, quoteAsset: listed.quoteAsset });
-  }, 0n);
+function summarizeGroup(world: World, group: Group, held: (asset: number) => bigint): GroupSummary {
+  const { name, kind, accounts, market } = group;
   return {
-    name: group.name,
-    kind: group.kind,
-    agents: group.accounts.length,
-    profit: unitsText(profit, assets[listed.quoteAsset].decimals),
-    asset: group.market.instrument.quote,
+    name,
+    kind,
+    agents: accounts.length,
+    profit: profitMeter(world, group)(held),
+    asset: market.instrument.quote,
   };
-}
-
-/** What an amount is worth at the last price, or at the bid where there was no trade; 0 where no market has the pair. */
-function valueOf(world: World, amount: { units: bigint; asset: number; quoteAsset: number }): bigint {
-  for (const market of world.markets) {
-    const { actor, listed } = world.listing(market);
-    if (listed.baseAsset !== amount.asset || listed.quoteAsset !== amount.quoteAsset) continue;
-    const book = actor.venue.books[market.index];
-    const priceTicks = BigInt(book.lastPriceTicks || book.bestPriceTicks(Side.buy));
-    if (priceTicks !== 0n) return (amount.units * priceTicks * BigInt(listed.tickLotUnits)) / BigInt(listed.lotUnits);
-  }
-  return 0n;
 }
 
 function quoteDecimals(world: World, asset: number): number {

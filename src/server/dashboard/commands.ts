@@ -20,17 +20,19 @@ const SHOWN_MAX = 20;
 const key = z.string().min(1).max(100);
 const text = z.string().trim().min(1).max(1_000);
 const target = { key, desk: z.string(), scope: z.enum(SCOPE_KINDS), name: z.string() };
-const schema: z.ZodType<Command> = z.discriminatedUnion("kind", [
-  z.strictObject({ kind: z.literal("kill"), ...target, grade: z.enum(KILL_GRADES) }),
-  z.strictObject({ kind: z.literal("resume"), ...target, reason: text }),
-  z.strictObject({ kind: z.literal("limit"), ...target, limit: text, value: text }),
-  z.strictObject({ kind: z.literal("switch"), key, desk: z.string(), strategy: text, to: z.enum(STRATEGY_STATES) }),
-  z.strictObject({ kind: z.literal("pause"), key }),
-  z.strictObject({ kind: z.literal("play"), key }),
-  z.strictObject({ kind: z.literal("pace"), key, pace: z.number().min(0.1).max(1_000).nullable() }),
-  z.strictObject({ kind: z.literal("fault"), key, fault: text }),
-  z.strictObject({ kind: z.literal("fork"), key, event: z.int().min(0), set: text }),
-]);
+const schema: z.ZodType<Command> = z.lazy(() =>
+  z.discriminatedUnion("kind", [
+    z.strictObject({ kind: z.literal("kill"), ...target, grade: z.enum(KILL_GRADES) }),
+    z.strictObject({ kind: z.literal("resume"), ...target, reason: text }),
+    z.strictObject({ kind: z.literal("limit"), ...target, limit: text, value: text }),
+    z.strictObject({ kind: z.literal("switch"), key, desk: z.string(), strategy: text, to: z.enum(STRATEGY_STATES) }),
+    z.strictObject({ kind: z.literal("pause"), key }),
+    z.strictObject({ kind: z.literal("play"), key }),
+    z.strictObject({ kind: z.literal("pace"), key, pace: z.number().min(0.1).max(1_000).nullable() }),
+    z.strictObject({ kind: z.literal("fault"), key, fault: text }),
+    z.strictObject({ kind: z.literal("fork"), key, event: z.int().min(0), set: text }),
+  ]),
+);
 const NEEDS = {
   kill: "kill",
   resume: "kill",

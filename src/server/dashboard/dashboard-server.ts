@@ -18,11 +18,13 @@ import { UpdateStream } from "./update-stream.ts";
 // An import would also load the WebSocket client, which a short run would notice.
 const { createServer } = process.getBuiltinModule("node:http");
 
-const TICK_MS = 15;
-/** Ticks between two updates of a run that is paused, is over or goes as fast as it can. */
-const SLOW_TICKS = 66;
-/** Ticks between two full updates of a fast run, each of which can be a megabyte. */
-const FULL_TICKS = 5 * SLOW_TICKS;
+const SMOOTH_TICK_MS = 15;
+/** For a run that is paused, is over or goes as fast as it can. Even a tick that sends nothing slows that down. */
+const SLOW_TICK_MS = 200;
+/** Slow ticks between two updates. */
+const UPDATE_TICKS = 5;
+/** Slow ticks between two full updates of a fast run, each of which can be a megabyte. */
+const FULL_TICKS = 10 * UPDATE_TICKS;
 /** A faster run is likely to need the whole core. */
 const SMOOTH_PACE_MAX = 100;
 const COMMAND_BYTES_MAX = 16_384;
@@ -43,7 +45,7 @@ export class DashboardServer {
   readonly #access: Access;
   readonly #commands: Commands;
   readonly #stream: UpdateStream;
-  readonly #timer: NodeJS.Timeout;
+  #timer: NodeJS.Timeout | undefined;
   #ticks = 0;
   #phase: RunStatus["phase"] | undefined;
   #load = { atMs: performance.now(), events: 0, eventsPerSecond: 0, memoryBytes: process.memoryUsage.rss() };
@@ -54,7 +56,7 @@ export class DashboardServer {
     this.#access = new Access(server.address() as AddressInfo, secretIn(home));
     this.#commands = new Commands(source);
     this.#stream = new UpdateStream(source);
-    this.#timer = setInterval(() => this.#tick(), TICK_MS);
+    this.#tickIn(SMOOTH_TICK_MS);
     server.on("request", (request, response) => {
       this.#answer(request, response).catch((error: unknown) =>
         sendError(response, error instanceof UserError ? 400 : 500, errorText(error)),
@@ -87,7 +89,8 @@ export class DashboardServer {
 
   /** Sends a last update, and gives clients a moment to read it. */
   async close(): Promise<void> {
-    clearInterval(this.#timer);
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
     this.#publish();
     this.#stream.end();
     this.#source.archive?.close();
@@ -116,6 +119,11 @@ export class DashboardServer {
     return archive;
   }
 
+  #tickIn(ms: number): void {
+    clearTimeout(this.#timer);
+    this.#timer = setTimeout(() => this.#tick(), ms);
+  }
+
   #tick(): void {
     const { events, status } = this.#source;
     const atMs = performance.now();
@@ -130,9 +138,10 @@ export class DashboardServer {
       };
     }
     const isSmooth = status.phase === "running" && (status.pace ?? Infinity) <= SMOOTH_PACE_MAX;
+    this.#tickIn(isSmooth ? SMOOTH_TICK_MS : SLOW_TICK_MS);
     const ticks = this.#ticks++;
     if (ticks % FULL_TICKS === 0 || isSmooth || status.phase !== this.#phase) this.#publish();
-    else if (ticks % SLOW_TICKS === 0) this.#publish(status.phase === "running" ? "brief" : "full");
+    else if (ticks % UPDATE_TICKS === 0) this.#publish(status.phase === "running" ? "brief" : "full");
     this.#phase = status.phase;
   }
 
@@ -167,6 +176,7 @@ export class DashboardServer {
       sendJson(response, JSON.stringify(this.#commands.submit(await text(request))));
       // The next tick publishes the outcome.
       this.#ticks = 0;
+      if (this.#timer !== undefined) this.#tickIn(SMOOTH_TICK_MS);
     } else sendError(response, 405, `expected GET, or POST to /api/commands; found ${request.method}`);
   }
 

@@ -16,6 +16,8 @@ export interface VenueListener {
   report?(timeNs: Nanos, words: Int32Array, at: number): void;
   /** A settled report of a trade. */
   readonly trade?: RecordHandler;
+  /** A report that an instrument's phase has changed. */
+  readonly phase?: RecordHandler;
 }
 
 type Only<Name extends keyof VenueListener> = Required<Pick<VenueListener, Name>>;
@@ -26,9 +28,17 @@ export class VenueSource {
   #witness: Only<"happened"> | undefined;
   #watcher: Only<"command" | "report"> | undefined;
   #onTrade: VenueListener | undefined;
+  #sorted = { all: this.listeners.all, eager: this.listeners.all };
+
+  /** Those that want more than trades and phases. The others cost nothing on most records. */
+  get #eager(): readonly VenueListener[] {
+    const { all } = this.listeners;
+    if (all !== this.#sorted.all) this.#sorted = { all, eager: all.filter(isEager) };
+    return this.#sorted.eager;
+  }
 
   protected notifyCommand(timeNs: Nanos, words: Int32Array, doubles: Float64Array, at: number): void {
-    const { all } = this.listeners;
+    const all = this.#eager;
     for (let place = 0; place < all.length; place++) {
       all[place].happened?.(words, doubles, at);
       all[place].command?.(timeNs, words, at);
@@ -36,16 +46,18 @@ export class VenueSource {
   }
 
   protected notifyReport(timeNs: Nanos, words: Int32Array, doubles: Float64Array, at: number): void {
-    const { all } = this.listeners;
+    const kind = words[at];
+    const all = kind === RecordKind.trade || kind === RecordKind.phaseChanged ? this.listeners.all : this.#eager;
     for (let place = 0; place < all.length; place++) {
       all[place].happened?.(words, doubles, at);
       all[place].report?.(timeNs, words, at);
-      if (words[at] === RecordKind.trade) all[place].trade?.(words, doubles, at);
+      if (kind === RecordKind.trade) all[place].trade?.(words, doubles, at);
+      else if (kind === RecordKind.phaseChanged) all[place].phase?.(words, doubles, at);
     }
   }
 
   protected notifyDeltas(deltas: RecordRing): void {
-    const { all } = this.listeners;
+    const all = this.#eager;
     for (let place = 0; place < all.length; place++) {
       for (let number = deltas.taken; number !== deltas.written; number = (number + 1) | 0)
         all[place].happened?.(deltas.words, deltas.doubles, deltas.offsetOf(number));
@@ -78,4 +90,8 @@ export class VenueSource {
   set onTrade(trade: RecordHandler | undefined) {
     this.#onTrade = this.listeners.replace(this.#onTrade, trade && { trade });
   }
+}
+
+function isEager(listener: VenueListener): boolean {
+  return "happened" in listener || "command" in listener || "report" in listener;
 }

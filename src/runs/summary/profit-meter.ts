@@ -1,0 +1,42 @@
+import { assert } from "../../core/assert.ts";
+import { Side } from "../../model/side.ts";
+import { groupsOf } from "../../world/scenario/groups.ts";
+import { wholeUnits } from "../../world/scenario/amounts.ts";
+import type { Group, World } from "../../world/world.ts";
+import { unitsText } from "./units-text.ts";
+
+/** @param held returns the units of an asset that the group holds in all */
+export type ProfitMeter = (held: (asset: number) => bigint) => string;
+
+/** Values what a group has, less what it was given, in its market's quote asset. */
+export function profitMeter(world: World, group: Group): ProfitMeter {
+  const { baseAsset, quoteAsset } = world.listing(group.market).listed;
+  const { assets } = world.assets;
+  const spec = groupsOf(world.scenario).find(({ spec: { name } }) => name === group.name)?.spec;
+  assert(spec !== undefined, "a group comes out of the scenario");
+  const { cash, inventory } = spec.account;
+  const given = assets.map(({ decimals }, asset) => {
+    if (asset !== quoteAsset && asset !== baseAsset) return 0n;
+    return BigInt(group.accounts.length) * BigInt(wholeUnits(asset === quoteAsset ? cash : inventory, decimals));
+  });
+  return (held) => {
+    let profit = 0n;
+    for (let asset = 0; asset < given.length; asset++) {
+      const units = held(asset) - given[asset];
+      profit += asset === quoteAsset ? units : valueOf(world, { units, asset, quoteAsset });
+    }
+    return unitsText(profit, assets[quoteAsset].decimals);
+  };
+}
+
+/** What an amount is worth at the last price, or at the bid where there was no trade; 0 where no market has the pair. */
+function valueOf(world: World, amount: { units: bigint; asset: number; quoteAsset: number }): bigint {
+  for (const market of world.markets) {
+    const { actor, listed } = world.listing(market);
+    if (listed.baseAsset !== amount.asset || listed.quoteAsset !== amount.quoteAsset) continue;
+    const book = actor.venue.books[market.index];
+    const priceTicks = BigInt(book.lastPriceTicks || book.bestPriceTicks(Side.buy));
+    if (priceTicks !== 0n) return (amount.units * priceTicks * BigInt(listed.tickLotUnits)) / BigInt(listed.lotUnits);
+  }
+  return 0n;
+}
