@@ -67,7 +67,7 @@ test("a steered run is flushed while it is held back, and at full speed after an
   let journal: OperatorJournal | undefined;
   const flushed: boolean[] = [];
   await folder.record(scenarioOf({ duration: "1m" }), {
-    onWorld: (_world, opened) => void (journal = opened),
+    onWorld: (_world, opened) => Promise.resolve(void (journal = opened)),
     createDriver: ({ kernel }) => ({
       pace: Infinity,
       run({ onProgress } = {}): Promise<RunEnd> {

@@ -25,6 +25,8 @@ export const HALTING_VENUE = "venue";
  */
 export const OUTSIDE_HANDS = ["operator", "watcher", FAILING_JOURNAL, "bus"] as const;
 
+type SwitchEntry = Extract<KillEntry, { kind: "killEngaged" | "killReleased" }>;
+
 /** Each engaged kill is on record until it is released. */
 export interface Kill {
   readonly scope: Scope;
@@ -59,8 +61,8 @@ const STATE_OF: Readonly<Record<KillGrade, TradingState>> = {
 export class KillSwitch implements DurableStage {
   readonly #path: OrderPath;
   /** Notified of each kill and release, once it is in the journal. */
-  readonly listeners = new Listeners<(entry: KillEntry) => void>();
-  readonly #write: (entry: KillEntry) => void;
+  readonly listeners = new Listeners<(entry: SwitchEntry) => void>();
+  readonly #write: (entry: SwitchEntry) => void;
   #kills: Kill[] = [];
 
   /** @param write appends to the journal */
@@ -165,6 +167,6 @@ export class KillSwitch implements DurableStage {
   }
 }
 
-function entryOf({ scope, grade, by, atNs, orders }: Kill): KillEntry {
+function entryOf({ scope, grade, by, atNs, orders }: Kill): SwitchEntry {
   return { kind: "killEngaged", scope: scope.kind, name: scope.name, grade, by, atNs, orders };
 }

@@ -110,7 +110,7 @@ test("a source is tapped only while it has a subscriber", () => {
   const taps = (): number[] => sources.map(({ listeners }) => listeners.all.length);
   const leaveVenues = eventsOf(world).subscribe(() => {}, { sources: ["venue"] });
   const leaveAll = eventsOf(world).subscribe(() => {});
-  expect(taps()).toEqual([1, 1, 2, 1]);
+  expect(taps()).toEqual([1, 1, 1, 1]);
   leaveAll();
   expect(taps()).toEqual([1, 0, 0, 0]);
   leaveVenues();
