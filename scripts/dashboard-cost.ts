@@ -1,5 +1,5 @@
 // Measures what an open dashboard costs a run at full speed: node scripts/dashboard-cost.ts SCENARIO [ROUNDS]
-import { execFile, spawn } from "node:child_process";
+import { execFile, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { get } from "node:http";
@@ -11,7 +11,11 @@ import { assert } from "../src/core/assert.ts";
 import { estimate } from "../src/lab/study/estimate.ts";
 
 const HELPERS_STARTED_MS = 50;
-const REPORT_CPU = `data:text/javascript,process.on("exit", () => {
+const CAN_PIN = spawnSync("taskset", ["--version"]).status === 0;
+// On a shared core a run takes twice as long, so its timers must too, or it would send twice as many updates.
+const PRELOAD = `data:text/javascript,const later = setTimeout;
+globalThis.setTimeout = (callback, ms, ...rest) => later(callback, ${CAN_PIN ? 2 : 1} * ms, ...rest);
+process.on("exit", () => {
   const { user, system } = process.threadCpuUsage();
   process.stderr.write("cpu " + (user + system) + "\\n");
 })`;
@@ -38,7 +42,7 @@ async function run(flags: readonly string[]): Promise<{ tape: string; cpuUs: num
   const launcher = join(import.meta.dirname, "../bin/tradeswarm.js");
   const child = spawn(process.execPath, [
     "--import",
-    REPORT_CPU,
+    PRELOAD,
     launcher,
     "run",
     scenario,
@@ -49,7 +53,8 @@ async function run(flags: readonly string[]): Promise<{ tape: string; cpuUs: num
     ...flags,
   ]);
   // Two cores of a virtual machine differ by more than is measured here, so the main threads share one. Their helpers do not.
-  setTimeout(() => execFile("taskset", ["--pid", "--cpu-list", "0", String(child.pid)]), HELPERS_STARTED_MS);
+  if (CAN_PIN)
+    setTimeout(() => execFile("taskset", ["--pid", "--cpu-list", "0", String(child.pid)]), HELPERS_STARTED_MS);
   let cpuUs = NaN;
   const closed = once(child, "close");
   createInterface(child.stderr).on("line", (line) => {
