@@ -15,7 +15,7 @@ export type ValuedFill = Readonly<Record<"price" | "qty" | "fee" | "spread" | "s
  */
 export function watchFills(desk: Desk, listener: (fill: VenueFill, agent: number) => void): () => void {
   const quarantined = new Map<number, VenueFill>();
-  // A desk writes several entries for each order, and only a claim of a quarantined fill matters here.
+  // A desk writes several entries for each order, so they are followed only once there is a fill to claim.
   const keep = (number: number, fill: VenueFill): void => {
     quarantined.set(number, fill);
     desk.memory.listeners.replace(onEntry, onEntry);

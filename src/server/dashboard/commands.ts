@@ -20,6 +20,7 @@ const SHOWN_MAX = 20;
 const key = z.string().min(1).max(100);
 const text = z.string().trim().min(1).max(1_000);
 const target = { key, desk: z.string(), scope: z.enum(SCOPE_KINDS), name: z.string() };
+/** Built for the first command, since most runs get none. */
 const schema: z.ZodType<Command> = z.lazy(() =>
   z.discriminatedUnion("kind", [
     z.strictObject({ kind: z.literal("kill"), ...target, grade: z.enum(KILL_GRADES) }),

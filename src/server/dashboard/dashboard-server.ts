@@ -46,6 +46,7 @@ export class DashboardServer {
   readonly #commands: Commands;
   readonly #stream: UpdateStream;
   #timer: NodeJS.Timeout | undefined;
+  #isTickFar = false;
   #ticks = 0;
   #phase: RunStatus["phase"] | undefined;
   #load = { atMs: performance.now(), events: 0, eventsPerSecond: 0, memoryBytes: process.memoryUsage.rss() };
@@ -90,7 +91,7 @@ export class DashboardServer {
   /** Sends a last update, and gives clients a moment to read it. */
   async close(): Promise<void> {
     clearTimeout(this.#timer);
-    this.#timer = undefined;
+    this.#isTickFar = false;
     this.#publish();
     this.#stream.end();
     this.#source.archive?.close();
@@ -122,6 +123,7 @@ export class DashboardServer {
   #tickIn(ms: number): void {
     clearTimeout(this.#timer);
     this.#timer = setTimeout(() => this.#tick(), ms);
+    this.#isTickFar = ms > SMOOTH_TICK_MS;
   }
 
   #tick(): void {
@@ -176,7 +178,7 @@ export class DashboardServer {
       sendJson(response, JSON.stringify(this.#commands.submit(await text(request))));
       // The next tick publishes the outcome.
       this.#ticks = 0;
-      if (this.#timer !== undefined) this.#tickIn(SMOOTH_TICK_MS);
+      if (this.#isTickFar) this.#tickIn(SMOOTH_TICK_MS);
     } else sendError(response, 405, `expected GET, or POST to /api/commands; found ${request.method}`);
   }
 
