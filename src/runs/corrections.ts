@@ -127,11 +127,6 @@ export const CORRECTIONS: readonly Correction[] = [
     applies: ({ world }) => hasDenied(world, "invalidIntent") && (hasUsed(world, "inParts") || hasUsed(world, "stop")),
   },
   {
-    name: "remembered-orders",
-    rule: "a desk that remembers very many finished orders forgets them sooner",
-    applies: ({ world }) => world.desks.some(({ path }) => path.isCrowded),
-  },
-  {
     name: "turns",
     rule: "a desk's agents take turns while an order has waited for more than a second",
     applies: ({ world }) => world.desks.some(({ path }) => path.execution.hasTakenTurns),
@@ -257,6 +252,11 @@ export const CORRECTIONS: readonly Correction[] = [
     name: "bumped-stops",
     rule: "a stop that would trade on arrival waits at a speed bump for takers",
     applies: ({ orderFlags, world }) => orderFlags.some(isStop) && hasRule(world, "speedBump"),
+  },
+  {
+    name: "busy-desks",
+    rule: "a desk that remembers 10,000 finished orders forgets them sooner",
+    applies: ({ world }) => world.desks.some(({ path }) => path.isCrowded),
   },
 ];
 

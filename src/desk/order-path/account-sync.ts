@@ -7,7 +7,6 @@ import type { ExecutionPolicy } from "../execution/execution-policy.ts";
 import { SETTLED_FILLS_NS } from "../execution/execution-policy.ts";
 import type { OrderRecord } from "../model/order-record.ts";
 import type { Mismatch, ReconciliationPolicy } from "../model/reconciliation.ts";
-import { KNOWN_ORDERS_MAX } from "../portfolio/known-orders.ts";
 import type { Portfolio } from "../portfolio/portfolio.ts";
 import { HOUSE } from "../model/roster.ts";
 import type { SeenAccount } from "./path-memory.ts";
@@ -19,8 +18,8 @@ import type { VenuePort } from "../model/venue-port.ts";
 /** How often an account is asked for again at once. */
 const STALES_MAX = 10;
 
-/** Leaves room for the orders that finish until the next reconciliation. */
-const DONE_ORDERS_MAX = 0.8 * KNOWN_ORDERS_MAX;
+/** Each takes about a kilobyte, and full garbage collections take longer with every one. */
+const DONE_ORDERS_MAX = 10_000;
 
 /** The first account snapshot sets the opening positions and balances. */
 const OPENING_POLICY = { positionDiffers: "venueWins", balanceDiffers: "venueWins" } as const;

@@ -54,6 +54,8 @@ export class OrderHistory {
   readonly working = new Map<number, RememberedOrder>();
   readonly account: number;
   readonly #done = new Map<number, RememberedOrder>();
+  /** One iterator for good: a new one would first step over the holes of all deleted keys. */
+  readonly #oldestDone: Iterator<number> = this.#done.keys();
   readonly #fills: RememberedFill[] = [];
   readonly #positions: Lots[];
   /** By instrument: net non-trade charges. */
@@ -70,7 +72,7 @@ export class OrderHistory {
   }
 
   fillsSince(timeNs: Nanos): readonly RememberedFill[] {
-    return this.#fills.filter((fill) => fill.timeNs >= timeNs);
+    return this.#fills.slice(this.#fills.findLastIndex((fill) => fill.timeNs < timeNs) + 1);
   }
 
   find(instrument: number, orderId: number): Readonly<RememberedOrder> | undefined {
@@ -180,10 +182,6 @@ export class OrderHistory {
     order.endedNs = nowNs;
     this.working.delete(key);
     this.#done.set(key, order);
-    if (this.#done.size <= DONE_ORDERS_MAX) return;
-    for (const oldest of this.#done.keys()) {
-      this.#done.delete(oldest);
-      break;
-    }
+    if (this.#done.size > DONE_ORDERS_MAX) this.#done.delete(this.#oldestDone.next().value as number);
   }
 }
