@@ -10,11 +10,14 @@ export function Table<T>({
   rows,
   columns,
   rowPx = 24,
+  keyOf = (_, index) => index,
   empty,
 }: {
   rows: readonly T[];
   columns: readonly Column<T>[];
   rowPx?: number;
+  /** For a table that grows at the top, where keys by position would rewrite every row for each new one. */
+  keyOf?: (row: T, index: number) => number;
   empty: readonly [title: string, text: string];
 }): ReactNode {
   const { ref, indexes, abovePx, belowPx } = useVisibleRows({ count: rows.length, rowPx });
@@ -37,7 +40,7 @@ export function Table<T>({
           <tbody>
             <tr aria-hidden style={{ height: abovePx }} />
             {indexes.map((index) => (
-              <tr key={index} aria-rowindex={index + 2} style={{ height: rowPx }}>
+              <tr key={keyOf(rows[index], index)} aria-rowindex={index + 2} style={{ height: rowPx }}>
                 {columns.map(([heading, , cell, align]) => (
                   <td key={heading} className={align}>
                     {cell(rows[index])}
