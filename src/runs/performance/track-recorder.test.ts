@@ -50,3 +50,8 @@ test("a tiny position left by reversing a huge one can be closed", () => {
   const record = dailyRecord([100, 100], [fillOn(0, 5_000.1, 7), fillOn(0, -5_000.10001, 7), fillOn(0, 0.00001, 7)]);
   expect([record.trades.length, record.openTrades.length]).toEqual([2, 0]);
 });
+
+test("fills come back as they were given, and an unknown cost stays unknown", () => {
+  const fills = [{ ...fillOn(0, 2, 7.5, 0.25), spread: -1, slippage: 0, impact: 3 }, fillOn(1, -2, 8)];
+  expect(dailyRecord([100, 100, 100], fills).fills).toEqual(fills);
+});

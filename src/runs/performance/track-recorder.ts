@@ -1,5 +1,6 @@
 import { assert } from "../../core/assert.ts";
 import { Calendar } from "./calendar.ts";
+import { FillLog } from "./fill-log.ts";
 import { RoundTrips } from "./round-trips.ts";
 import { DrawdownTracker } from "./statistics/drawdown.ts";
 import type { EquitySeries, TrackCharge, TrackDetails, TrackFill, TrackRecord, TrackSetup } from "./track-record.ts";
@@ -13,7 +14,7 @@ export class TrackRecorder {
   readonly #calendar: Calendar;
   readonly #drawdowns: DrawdownTracker;
   readonly #trips = new RoundTrips();
-  readonly #fills: TrackFill[] = [];
+  readonly #fills = new FillLog();
   readonly #overheads = new Map<string, number>();
   readonly #costs = { fees: 0, spread: 0, slippage: 0, impact: 0, funding: 0, borrow: 0, model: 0 };
   readonly #daily: EquitySeries = { timeMs: [], equity: [], price: [], drawdown: [] };
@@ -54,9 +55,9 @@ export class TrackRecorder {
     if (++this.#marksSincePoint === this.#marksPerPoint) this.#addPoint();
   }
 
-  /** Keeps the object. Fills and charges do not change the equity: only marks do. */
+  /** Fills and charges do not change the equity: only marks do. */
   fill(fill: TrackFill): void {
-    this.#fills.push(fill);
+    this.#fills.add(fill);
     this.#trips.add(fill);
     this.#costs.fees += fill.fee;
     this.#costs.spread += fill.spread ?? 0;
@@ -85,7 +86,7 @@ export class TrackRecorder {
       endMs,
       daily: this.#daily,
       curve: this.#curve,
-      fills: this.#fills,
+      fills: this.#fills.list(),
       trades: this.#trips.closed,
       openTrades: this.#trips.openAt(
         endMs,
