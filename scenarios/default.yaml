@@ -20,14 +20,14 @@ fundamentals:
   - symbol: ACME
     mean: 1000.00
     kappaPerNs: 1.67e-16
-    sigmaTicksPerSqrtNs: 1.55e-4
+    sigmaTicksPerSqrtNs: 1.49e-4
     activity:
-      rush: 3.3
-      overnightNews: 16
+      rush: 4.3
+      overnightNews: 17
       fade: round
-      bursts: 0.23
+      bursts: 0.11
       waves: 0.03
-      headlines: { every: 3h15m, percent: 0.27, surge: 5m }
+      headlines: { every: 3h15m, percent: 0.32, surge: 6m }
 population:
   - kind: noise
     name: noise
@@ -40,22 +40,52 @@ population:
     count: 102
     computeDelay: 1ms
     account: { cash: 1000000000, inventoryCredit: 1000000 }
-    parameters: { meanInterval: 20m, observationVariance: 25, kappaPerNs: 0, aggression: 1, gapTicks: 88 }
+    parameters: { meanInterval: 20m, observationVariance: 25, kappaPerNs: 0, aggression: 1, gapTicks: 110 }
   - kind: momentum
     name: momentum
     count: 12
     computeDelay: 1ms
     account: { cash: 1000000000, inventoryCredit: 1000000 }
     parameters: { meanInterval: 10m, shortMids: 2, longMids: 5, typicalLots: 5, limitPercent: 2 }
+  # They act on news within a second, in one to five orders.
   - kind: investor
     name: investor
-    count: 12
+    count: 5
     computeDelay: 1ms
     account: { cash: 1000000000, inventoryCredit: 1000000 }
-    parameters: { meanInterval: 73s, tail: 1.24, typicalLots: 110, positionLotsMax: 340 }
+    parameters:
+      meanInterval: 11s
+      sliceInterval: 150ms
+      tail: 1.2
+      slicesMax: 5
+      typicalLots: 150
+      positionLotsMax: 270
+      newsWindow: 1800ms
+  # It is always working one decision, in small orders over some minutes.
+  - kind: investor
+    name: fund
+    count: 1
+    computeDelay: 1ms
+    account: { cash: 1000000000, inventoryCredit: 1000000 }
+    parameters:
+      meanInterval: 2s
+      sliceInterval: 1900ms
+      tail: 0.1
+      slicesMax: 85
+      typicalLots: 110
+      positionLotsMax: 420
+      newsWindow: 1700ms
   - kind: dealer
     name: maker
     count: 4
     computeDelay: 100us
     account: { cash: 1000000000, inventoryCredit: 1000000 }
-    parameters: { requoteInterval: 1300ms, newsDelay: 2s, priceHalfLife: 400ms, leanExponent: 0.45, linearOrders: 4 }
+    parameters:
+      requoteInterval: 1s
+      newsDelay: 800ms
+      priceHalfLife: 1800ms
+      sizeLots: 240
+      inventoryLotsMax: 300000
+      leanTicks: 18
+      linearOrders: 1.5
+      slack: 0.038

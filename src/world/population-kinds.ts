@@ -150,6 +150,7 @@ export const POPULATION_KINDS: readonly PopulationKind[] = [
       leanTicks: rate.describe("n times sizeLots of inventory move its prices by this times n^leanExponent"),
       leanExponent: probability.describe("0.5: a square root; 1: a straight line"),
       linearOrders: z.number().min(0.01).max(1e6).describe("The lean is a straight line up to about this n"),
+      slack: probability.describe("An order stays while it is off by less than this share of its distance"),
     },
     defaults: defaultDealerParameters,
     readOnce: ["startSigmaPerSqrtNs"],

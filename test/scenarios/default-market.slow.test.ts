@@ -131,7 +131,7 @@ describe("an agent with money to burn", () => {
     expect(furthest).toBeLessThan(0.05);
     for (const maker of accountsOf(world, "maker")) {
       let held = 0;
-      expect(prints.every((print) => Math.abs((held += boughtBy(maker, print))) <= 100_000)).toBe(true);
+      expect(prints.every((print) => Math.abs((held += boughtBy(maker, print))) <= 300_000)).toBe(true);
     }
     // Each trade counts against the value of its moment: what the value does later is luck.
     const [account] = accountsOf(world, "whale");

@@ -4,6 +4,7 @@ import { NS_PER_MINUTE, NS_PER_SECOND } from "../../core/units.ts";
 import { ConstantLink } from "../../kernel/links.ts";
 import { Side } from "../../model/side.ts";
 import { AgentBench } from "../../testing/agent-bench.ts";
+import { CommandLog } from "../../testing/command-log.ts";
 import type { AgentFactory } from "../port.ts";
 import { dealer, defaultDealerParameters } from "./dealer.ts";
 
@@ -39,6 +40,20 @@ test.each([
 test("below linearOrders, twice the purchase lifts its price twice as far", () => {
   const [small, large] = [2_500, 5_000].map((qtyLots) => after(1, qtyLots, 400).leanTicks);
   expect([small, large]).toEqual([expect.closeTo(25, -0.5), expect.closeTo(50, -0.5)]);
+});
+
+test("it replaces an order once that is off by its slack", () => {
+  const fundamental = { meanTicks: VALUE, kappaPerNs: 0, valueAt: (timeNs: number) => VALUE + timeNs / NS_PER_SECOND };
+  const [tight, loose] = [0.1, 0.4].map((slack) => {
+    const journal = new CommandLog();
+    const bench = new AgentBench({ fundamental, journal, endNs: 10 * NS_PER_MINUTE });
+    const parameters = { ...defaultDealerParameters, levels: 1, leanTicks: 200, slack };
+    const account = bench.add("dealer", dealer, parameters);
+    bench.run();
+    return journal.submitsOf(account).filter(({ side }) => side === "buy").length;
+  });
+  // The value rises by 600 ticks, and the bid lies about 180 below it.
+  expect([tight, loose]).toEqual([expect.closeTo(33, -1), expect.closeTo(9, -0.5)]);
 });
 
 test("it keeps its limit although fills cross its cancels", () => {

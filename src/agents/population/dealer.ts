@@ -17,7 +17,11 @@ export interface DealerParameters extends InventoryMarketMakerParameters {
   readonly leanExponent: number;
   /** The lean is a straight line up to about this many times `sizeLots`. */
   readonly linearOrders?: number;
+  /** An order stays while its price is off by less than this share of its distance from the dealer's own price. */
+  readonly slack?: number;
 }
+
+const SLACK = 0.17;
 
 export const defaultDealerParameters: DealerParameters = {
   requoteInterval: 1_500 * NS_PER_MILLISECOND,
@@ -36,12 +40,11 @@ export const defaultDealerParameters: DealerParameters = {
   leanTicks: 14,
   leanExponent: 0.5,
   linearOrders: 1,
+  slack: SLACK,
 };
 
 /** Each level is this many times as large as the one before, so that few orders make a deep book. */
 const LEVEL_GROWTH = 3;
-/** An order stays while its price is off by less than this share of its distance from the dealer's own price. */
-const SLACK = 0.17;
 /** It answers a fill after this time, by which the other fills of the same sweep have arrived. */
 const REACTION_NS = 20 * NS_PER_MILLISECOND;
 const REACTION_TAG = 1;
@@ -88,6 +91,7 @@ export const dealer: AgentFactory<DealerParameters> = (setup) => {
 
   /** Each order is priced for the inventory that its fill would leave, so no round trip through the book pays. */
   const plan = (agent: Agent, side: DealerSide, halfSpread: number): void => {
+    const { slack = SLACK } = parameters;
     let held = agent.position(market);
     const centre = priceAt(held, 0);
     for (let level = 0, lots = parameters.sizeLots; level < parameters.levels; level++, lots *= LEVEL_GROWTH) {
@@ -96,7 +100,7 @@ export const dealer: AgentFactory<DealerParameters> = (setup) => {
       const price =
         priceAt(held, 2 * level + (side.sign > 0 ? 1 : 2)) - side.sign * (halfSpread + level * parameters.levelTicks);
       const priceTicks = toTicks(side.sign > 0 ? Math.floor(price) : Math.ceil(price));
-      if (side.plan(level, priceTicks, qtyLots) > SLACK * Math.abs(price - centre)) side.cancel(agent, level);
+      if (side.plan(level, priceTicks, qtyLots) > slack * Math.abs(price - centre)) side.cancel(agent, level);
     }
   };
 

@@ -25,10 +25,19 @@ const ARMS: readonly Arm<Omission>[] = [
   // More decisions keep the number of orders about the same.
   {
     name: "splitting",
-    label: "no splitting",
-    treatment: { groups: { investor: { slicesMax: 1, meanInterval: 24 * NS_PER_SECOND } } },
+    label: "no quick splitting",
+    treatment: { groups: { investor: { slicesMax: 1, meanInterval: 5.5 * NS_PER_SECOND } } },
   },
-  { name: "informed", label: "no informed flow", treatment: { groups: { investor: { informedShare: 0 } } } },
+  {
+    name: "fund",
+    label: "no slow splitting",
+    treatment: { groups: { fund: { slicesMax: 1, typicalLots: 5 } } },
+  },
+  {
+    name: "informed",
+    label: "no informed flow",
+    treatment: { groups: { investor: { informedShare: 0 }, fund: { informedShare: 0 } } },
+  },
   // The line meets the root at about 2 % of the day's volume.
   {
     name: "lean",
