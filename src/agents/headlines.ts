@@ -13,7 +13,7 @@ export interface HeadlineOptions {
 }
 
 /** The market takes this long to take a headline in. */
-const HEADLINE_NS = 10 * NS_PER_SECOND;
+export const HEADLINE_NS: Nanos = 10 * NS_PER_SECOND;
 
 /**
  * Rare news that makes the value jump and trading surge (Andersen, Bollerslev, Diebold and Vega 2003). Times and

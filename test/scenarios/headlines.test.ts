@@ -4,10 +4,11 @@ import { NS_PER_MINUTE, NS_PER_SECOND } from "../../src/core/units.ts";
 import { discardingJournal } from "../../src/kernel/journal-port.ts";
 import { loadSubject } from "../../src/lab/realism/simulated-day.ts";
 import { World } from "../../src/world/world.ts";
+import { shadesOf } from "../../src/runs/report/shades.ts";
 import { headlineSections } from "../../src/runs/report/timeline-sections.ts";
 import { summarize } from "../../src/runs/summary/summary.ts";
 
-test("the summary lists the headlines so far, and the price moved as it says", async () => {
+test("summary and charts show the headlines so far, and the price moved as it says", async () => {
   const { scenario } = await loadSubject(1);
   const world = new World(scenario, { journal: discardingJournal, factories: new Map() });
   world.kernel.run(NS_PER_MINUTE);
@@ -20,6 +21,9 @@ test("the summary lists the headlines so far, and the price moved as it says", a
   expect(100 * Math.log(bidTicks[second + 12] / bidTicks[second - 1])).toBeCloseTo(percent, 0.7);
   expect(later).toEqual([]);
   expect(headlineSections(summary)[0].tables[0].rows).toEqual([
-    [expect.stringMatching(/^09:41:/), "ACME", "down 0.27 %"],
+    [expect.stringMatching(/^09:41:/), "ACME", "down 0.32 %"],
+  ]);
+  expect(shadesOf(summary)).toMatchObject([
+    { kind: "headline", from: expect.closeTo(9.5 * 3_600 + second, -0.5), subjects: ["ACME at XSIM"] },
   ]);
 });

@@ -6,7 +6,7 @@ import { quote, scripted } from "../../testing/desk/scripted-agent.ts";
 import { manifestOf } from "../../testing/recorded-run.ts";
 import { summarize } from "../summary/summary.ts";
 import type { Chart } from "./chart.ts";
-import { renderReport } from "./report.ts";
+import { renderReport, sectionHtml } from "./report.ts";
 
 test("a report shows a desk's story, and each chart has its place", () => {
   const ann = scripted({
@@ -26,4 +26,11 @@ test("a report shows a desk's story, and each chart has its place", () => {
   for (const chart of charts) {
     for (const values of chart.series) expect(values).toHaveLength(chart.seconds.length);
   }
+});
+
+test("the tile of an indented figure names what it is a part of", () => {
+  const rows = ["trades", "rejected", "  unknownOrder", "  outsideBand", "halts"].map((name) => [name, "1"]);
+  const page = sectionHtml({ title: "ACME", tables: [{ head: [], rows, isFigures: true }] });
+  const names = [...page.matchAll(/<dt>(.*?)</g)].map(([, name]) => name);
+  expect(names).toEqual(["trades", "rejected", "rejected, unknownOrder", "rejected, outsideBand", "halts"]);
 });

@@ -1,8 +1,10 @@
+import { HEADLINE_NS } from "../../agents/headlines.ts";
 import type { Nanos } from "../../core/units.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import type { AlertName } from "../../desk/monitor/alert-kinds.ts";
 import type { Incident } from "../summary/incident.ts";
 import type { Summary } from "../summary/summary.ts";
+import { moveText } from "./timeline-sections.ts";
 
 /** Alerts that stop a desk from trading. */
 const DESK_HALTS: ReadonlySet<string> = new Set<AlertName>([
@@ -18,7 +20,7 @@ const DESK_HALTS: ReadonlySet<string> = new Set<AlertName>([
 
 /** A shaded stretch of the charts, in seconds since midnight. */
 interface Shade {
-  readonly kind: "halt" | "fault";
+  readonly kind: "halt" | "fault" | "headline";
   readonly from: number;
   readonly to: number;
   readonly label: string;
@@ -28,7 +30,8 @@ interface Shade {
   readonly subjects: readonly string[] | undefined;
 }
 
-export function shadesOf({ halts = [], faults = [], desks, instruments, startNs = 0, simulatedNs }: Summary): Shade[] {
+export function shadesOf(summary: Summary): Shade[] {
+  const { halts = [], faults = [], headlines = [], desks, instruments, startNs = 0, simulatedNs } = summary;
   const seconds = (ns: Nanos | null): number => (startNs + (ns ?? simulatedNs)) / NS_PER_SECOND;
   const subjectsOf = ({ venue, symbol }: Incident): string[] => [
     ...instruments
@@ -47,6 +50,14 @@ export function shadesOf({ halts = [], faults = [], desks, instruments, startNs 
   return [
     ...faults.map((fault, index) => shade("fault", fault, `F${index + 1}`)),
     ...halts.map((halt, index) => shade("halt", halt, `H${index + 1}`)),
+    ...headlines.map(({ symbol, timeNs, percent }): Shade => ({
+      kind: "headline",
+      from: seconds(timeNs),
+      to: seconds(timeNs + HEADLINE_NS),
+      label: "headline",
+      text: `a headline moved the value of ${symbol} ${moveText(percent)}`,
+      subjects: instruments.filter((each) => each.symbol === symbol).map(({ venue }) => `${symbol} at ${venue}`),
+    })),
     ...desks.flatMap(({ name, alerts }) =>
       alerts
         .filter(({ alert }) => DESK_HALTS.has(alert))

@@ -53,10 +53,14 @@ export function headlineSections(summary: Summary): SummarySection[] {
   const rows = summary.headlines?.map(({ symbol, timeNs, percent }) => [
     clockText(summary, timeNs),
     symbol,
-    `${percent < 0 ? "down" : "up"} ${Math.abs(percent)} %`,
+    moveText(percent),
   ]);
   if (rows === undefined) return [];
   return [{ title: "Headlines", tables: [{ head: ["time", "instrument", "value"], rows, terminalRows: 10 }] }];
+}
+
+export function moveText(percent: number): string {
+  return `${percent < 0 ? "down" : "up"} ${Math.abs(percent)} %`;
 }
 
 export function leaderSections(summary: Summary): SummarySection[] {
