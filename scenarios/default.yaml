@@ -89,3 +89,4 @@ population:
       leanTicks: 18
       linearOrders: 1.5
       slack: 0.038
+      amends: true

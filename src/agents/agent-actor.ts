@@ -223,11 +223,12 @@ export class AgentActor implements Actor, RunningAgent {
   }
 
   replace(market: Market, orderId: number, change: { readonly priceTicks: number; readonly qtyLots: number }): void {
-    checkInt32(change.priceTicks, "priceTicks");
-    checkInt32(change.qtyLots, "qtyLots");
+    const { priceTicks, qtyLots } = change;
+    checkInt32(priceTicks, "priceTicks");
+    checkInt32(qtyLots, "qtyLots");
     const context = this.#actor();
     const message = context.compose();
-    writeReplace(context.words, message << 4, { instrument: market.index, owner: 0, orderId, ...change });
+    writeReplace(context.words, message << 4, { instrument: market.index, owner: 0, orderId, priceTicks, qtyLots });
     this.observer?.onSent(market, context.words, message << 4);
     context.send(market.venueActor, message);
   }

@@ -151,6 +151,7 @@ export const POPULATION_KINDS: readonly PopulationKind[] = [
       leanExponent: probability.describe("0.5: a square root; 1: a straight line"),
       linearOrders: z.number().min(0.01).max(1e6).describe("The lean is a straight line up to about this n"),
       slack: probability.describe("An order stays while it is off by less than this share of its distance"),
+      amends: z.boolean().describe("Moves an order with one replace, instead of a cancel and a new order"),
     },
     defaults: defaultDealerParameters,
     readOnce: ["startSigmaPerSqrtNs"],

@@ -19,6 +19,8 @@ export interface DealerParameters extends InventoryMarketMakerParameters {
   readonly linearOrders?: number;
   /** An order stays while its price is off by less than this share of its distance from the dealer's own price. */
   readonly slack?: number;
+  /** Whether it moves an order with one replace, instead of a cancel and a new order. */
+  readonly amends?: boolean;
 }
 
 const SLACK = 0.17;
@@ -41,6 +43,7 @@ export const defaultDealerParameters: DealerParameters = {
   leanExponent: 0.5,
   linearOrders: 1,
   slack: SLACK,
+  amends: false,
 };
 
 /** Each level is this many times as large as the one before, so that few orders make a deep book. */
@@ -91,7 +94,7 @@ export const dealer: AgentFactory<DealerParameters> = (setup) => {
 
   /** Each order is priced for the inventory that its fill would leave, so no round trip through the book pays. */
   const plan = (agent: Agent, side: DealerSide, halfSpread: number): void => {
-    const { slack = SLACK } = parameters;
+    const { slack = SLACK, amends = false } = parameters;
     let held = agent.position(market);
     const centre = priceAt(held, 0);
     for (let level = 0, lots = parameters.sizeLots; level < parameters.levels; level++, lots *= LEVEL_GROWTH) {
@@ -100,7 +103,9 @@ export const dealer: AgentFactory<DealerParameters> = (setup) => {
       const price =
         priceAt(held, 2 * level + (side.sign > 0 ? 1 : 2)) - side.sign * (halfSpread + level * parameters.levelTicks);
       const priceTicks = toTicks(side.sign > 0 ? Math.floor(price) : Math.ceil(price));
-      if (side.plan(level, priceTicks, qtyLots) > slack * Math.abs(price - centre)) side.cancel(agent, level);
+      if (side.plan(level, priceTicks, qtyLots) <= slack * Math.abs(price - centre)) continue;
+      if (amends) side.amend(agent, level);
+      else side.cancel(agent, level);
     }
   };
 
@@ -109,7 +114,7 @@ export const dealer: AgentFactory<DealerParameters> = (setup) => {
     const { riskAversion, fillDecayPerTick: fillDecay, sigmaMaxPerSqrtNs: sigmaMax, holdingTime } = parameters;
     const variance = Math.min(volatility.varianceTicks2PerNs, sigmaMax * sigmaMax) * holdingTime;
     const halfSpread = reservationQuotes({ mid: 0, inventory: 0, riskAversion, variance, fillDecay }).ask;
-    // All cancels go first, so that no new order meets an old one.
+    // Both sides retreat before either advances, so that no order meets one of its own.
     plan(agent, bids, halfSpread);
     plan(agent, asks, halfSpread);
     bids.place(agent, parameters);
@@ -138,8 +143,9 @@ export const dealer: AgentFactory<DealerParameters> = (setup) => {
       if (!isReacting) agent.setTimer(REACTION_NS, REACTION_TAG);
       isReacting = true;
     },
-    onOrder: (_agent, { orderId, status, leavesLots }) => {
-      if (status !== "requestRejected" && leavesLots === 0) update(orderId, 0);
+    onOrder: (agent, { orderId, status, leavesLots }) => {
+      if (status === "requestRejected") for (const side of [bids, asks]) side.withdraw(agent, orderId);
+      else if (leavesLots === 0) update(orderId, 0);
     },
   };
 };
