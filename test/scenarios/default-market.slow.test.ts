@@ -47,10 +47,12 @@ function boughtBy(account: number, { buyer, seller, lots }: Print): number {
   return lots * (Number(buyer === account) - Number(seller === account));
 }
 
-test("a short scorecard has ten facts in band", { timeout: 900_000 }, async () => {
+test("a short scorecard has ten facts in band, and nine on each day", { timeout: 900_000 }, async () => {
   const plan = { seeds: [1, 2, 3], parameters: { impact: 1 }, lanes: 1, run: runHere(stylisedFacts) };
-  const held = namesWith(scoresOf((await runStudy(stylisedFacts, plan)).samples["market"]), "yes");
-  expect(held.length).toBeGreaterThanOrEqual(10);
+  const scores = scoresOf((await runStudy(stylisedFacts, plan)).samples["market"]);
+  expect(namesWith(scores, "yes").length).toBeGreaterThanOrEqual(10);
+  for (const day of plan.seeds.keys())
+    expect(scores.filter(({ daily }) => daily[day]).length).toBeGreaterThanOrEqual(9);
 });
 
 /** In USD: the dealers' trades against the mid before them and five minutes later, and their profit before rebates. */

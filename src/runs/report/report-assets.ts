@@ -36,7 +36,7 @@ const shade = (shades) => (plot) => {
   for (const { kind, from, to, label } of shades) {
     const left = Math.max(bbox.left, plot.valToPos(from, "x", true)), right = Math.min(end, plot.valToPos(to, "x", true));
     if (right < left) continue;
-    const colour = COLOURS[{ headline: 2, fault: 3, halt: 4 }[kind]];
+    const colour = COLOURS[{ headline: 5, fault: 3, halt: 4 }[kind]];
     ctx.fillStyle = colour + "26";
     ctx.fillRect(left, bbox.top, right - left, bbox.height);
     ctx.fillStyle = colour;
