@@ -23,7 +23,6 @@ test("summary and charts show the headlines so far, and the price moved as it sa
   expect(headlineSections(summary)[0].tables[0].rows).toEqual([
     [expect.stringMatching(/^09:41:/), "ACME", "down 0.32 %"],
   ]);
-  expect(shadesOf(summary)).toMatchObject([
-    { kind: "headline", from: expect.closeTo(9.5 * 3_600 + second, -0.5), subjects: ["ACME at XSIM"] },
-  ]);
+  const marks = shadesOf(summary).map(({ kind, from, subjects }) => [kind, Math.floor(from), subjects]);
+  expect(marks).toEqual([["headline", 9.5 * 3_600 + second, ["ACME at XSIM"]]]);
 });
