@@ -9,8 +9,7 @@ import { RecordKind } from "../src/model/record.ts";
 import { TradeWord } from "../src/model/report.ts";
 import type { Flow } from "./flows.ts";
 import { hostileFlow, jumpingFlow, mixOf, neutralFlow, roamingFlow } from "./flows.ts";
-import type { Percentiles } from "./percentiles.ts";
-import { percentilesOf } from "./percentiles.ts";
+import { latenciesOf } from "./latencies.ts";
 import { PEERS, createPeer, runPeer, translateFlow } from "./peer-books.ts";
 import type { PeerCommand, PeerName } from "./peer-books.ts";
 import type { BenchRow } from "./row.ts";
@@ -48,16 +47,14 @@ function benchFlow(flow: Flow, settings: Required<MatchingBenchOptions>): BenchR
   for (let round = 0; round < settings.rounds; round++) {
     silent.round(bookRun(flow, "nothing"));
     publishing.round(bookRun(flow, "every change"));
-    resetBare();
-    bare.round(runBare.bind(undefined, flow.words));
+    bare.round(bareRun(flow));
   }
   const book = createBook(flow.rules, "nothing");
   runFast(book, flow, 0, flow.commands);
   const bareTrades = runBare(flow.words, 0, 0);
   assert(bareTrades === book.tradeCount, `the bare book made ${bareTrades} trades, the real one ${book.tradeCount}`);
-  const [{ percentiles, clockNs }] = [latencies(flow), latencies(flow), latencies(flow)].toSorted(
-    (a, b) => a.percentiles.p999 - b.percentiles.p999,
-  );
+  const { percentiles, clockNs } = latenciesOf(flow, () => bookRun(flow, "nothing"));
+  const bareLatencies = latenciesOf(flow, () => bareRun(flow));
   const count = (number: number): string => number.toLocaleString("en-US");
   return [
     {
@@ -78,7 +75,7 @@ function benchFlow(flow: Flow, settings: Required<MatchingBenchOptions>): BenchR
       ratio: publishing.rate / silent.rate,
       against: "the same book silent",
     },
-    { bench, case: `${flow.name}, the bare book`, value: bare.rate, unit },
+    { bench, case: `${flow.name}, the bare book`, value: bare.rate, unit, percentiles: bareLatencies.percentiles },
     ...benchPeers(flow, { commands: settings.peerCommands, ownRate: silent.rate }),
     { bench, case: `${flow.name}, reading the clock (subtracted)`, value: clockNs, unit: "ns" },
     {
@@ -132,6 +129,12 @@ export function bookRun(flow: Flow, publishes: NonNullable<BookRules["publishes"
   return runFast.bind(undefined, createBook(flow.rules, publishes), flow);
 }
 
+/** The emptied bare book. */
+function bareRun(flow: Flow): Run {
+  resetBare();
+  return runBare.bind(undefined, flow.words);
+}
+
 function timePeer(
   name: PeerName,
   commands: readonly PeerCommand[],
@@ -162,32 +165,6 @@ function fastTrades(flow: Flow, end: number): TradeSum {
   }
   assert(words === book.reports.words, "the ring has not grown");
   return sum;
-}
-
-/** Nanoseconds of a command, less the median time of the same loop without one. */
-function latencies(flow: Flow): { percentiles: Percentiles; clockNs: number } {
-  const book = createBook(flow.rules, "nothing");
-  runFast(book, flow, 0, flow.opening);
-  // Filled, so that no stamp is the first to touch its page of memory.
-  const stamps = new BigInt64Array(flow.commands - flow.opening + 1).fill(1n);
-  stamp(undefined, flow, stamps);
-  const clockNs = percentilesOf(differences(stamps.subarray(-100_000))).p50;
-  stamp(book, flow, stamps);
-  return { percentiles: percentilesOf(differences(stamps).map((ns) => Math.max(0, ns - clockNs))), clockNs };
-}
-
-function stamp(book: FastBook | undefined, flow: Flow, stamps: BigInt64Array): void {
-  const { hrtime } = process;
-  stamps[0] = hrtime.bigint();
-  for (let i = 1; i < stamps.length; i++) {
-    book?.apply(flow.words, flow.doubles, (flow.opening + i - 1) << 4, 0);
-    book?.reports.clear();
-    stamps[i] = hrtime.bigint();
-  }
-}
-
-function differences(stamps: BigInt64Array): Float64Array {
-  return new Float64Array(stamps.length - 1).map((_, i) => Number(stamps[i + 1] - stamps[i]));
 }
 
 /** Runs the flow again and again on new books; making them is left out of the count. */
