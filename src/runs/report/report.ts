@@ -51,10 +51,11 @@ function tableHtml({ head, rows, align, isFigures, isProse, terminalRows }: Text
   if (terminalRows !== undefined)
     return `<div class="list${isProse === true ? " prose" : ""}" tabindex="0">${tableOf(head, rows, align)}</div>`;
   if (isFigures !== true) return tableOf(head, rows, align);
-  const tiles = rows.map(([name, figure], row) => {
-    // An indented row is a part of the last one that is not, and a tile must say so.
-    const whole = rows.findLast(([other], above) => above <= row && !other.startsWith(" "))?.[0] ?? name;
-    const label = whole === name ? name : `${whole}, ${name.trim()}`;
+  // An indented row is a part of the last one that is not, and a tile must say so.
+  let whole: string | undefined;
+  const tiles = rows.map(([name, figure]) => {
+    if (!name.startsWith(" ")) whole = name;
+    const label = whole === undefined || whole === name ? name : `${whole}, ${name.trim()}`;
     return `<div><dt>${escape(label)}</dt><dd>${escape(figure)}</dd></div>`;
   });
   return `<dl>${tiles.join("")}</dl>`;
