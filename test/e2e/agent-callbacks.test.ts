@@ -71,7 +71,8 @@ test("what an agent logs stays out of the data on stdout", () => {
     ["export", "runs/latest"],
     ["study", "stylised-facts", "s.yaml", "--seeds", "2", "--json"],
   ]) {
-    const options = { cwd: folder.path, encoding: "utf8" } as const;
+    // The export is longer than the megabyte at which Node would otherwise terminate it.
+    const options = { cwd: folder.path, encoding: "utf8", maxBuffer: Infinity } as const;
     const { status, stdout, stderr } = spawnSync(process.execPath, [resolve("bin/tradeswarm.js"), ...args], options);
     expect([status, stdout.includes("hello"), stderr.includes("hello")]).toEqual([0, false, true]);
   }
