@@ -4,7 +4,8 @@ import { writeReplace } from "../../model/command.ts";
 import { RECORD_WORDS, RecordKind } from "../../model/record.ts";
 import { Reason } from "../../model/reason.ts";
 import { ChargeWord, ReportWord, TradeWord } from "../../model/report.ts";
-import { DONE_ORDERS_MAX, OrderHistory } from "./order-history.ts";
+import { OrderHistory } from "./order-history.ts";
+import { DONE_ORDERS_MAX } from "./past-records.ts";
 
 const ACCOUNT = 2;
 
@@ -62,7 +63,7 @@ test("the oldest finished orders are forgotten first", () => {
     }
   }
   const last = 2 * DONE_ORDERS_MAX;
-  expect([1, last, last + 1].map((id) => history.find(0, id)?.endedNs)).toEqual([undefined, undefined, last + 1]);
+  expect([1, last, last + 1].map((id) => history.endedNs(0, id))).toEqual([undefined, undefined, last + 1]);
 });
 
 test("the fills since a time include those at that time", () => {

@@ -6,11 +6,10 @@ import { RecordKind } from "../../model/record.ts";
 import { Reason } from "../../model/reason.ts";
 import { ChargeWord, ReportWord, TradeWord } from "../../model/report.ts";
 import { Side } from "../../model/side.ts";
+import type { RememberedFill } from "./past-records.ts";
+import { DoneOrders, PastFills } from "./past-records.ts";
 
 const Kind = { ...RecordKind };
-/** Orders that are done, and fills, that a venue remembers of an account: the latest. */
-export const DONE_ORDERS_MAX = 100_000;
-export const FILLS_MAX = 100_000;
 /** Ids of orders are int32, so an instrument and an id make one safe integer. */
 const IDS = 2_147_483_648;
 
@@ -24,20 +23,6 @@ export interface RememberedOrder {
   /** Of the last replace that has changed it, and of the last that has come; 0 before that. */
   revision: number;
   lastRevision: number;
-  /** When it ended; Infinity while it works. */
-  endedNs: Nanos;
-}
-
-export interface RememberedFill {
-  readonly instrument: number;
-  readonly orderId: number;
-  readonly side: Side;
-  readonly priceTicks: Ticks;
-  readonly qtyLots: Lots;
-  readonly isMaker: boolean;
-  readonly tradeId: number;
-  readonly feeUnits: Units;
-  readonly timeNs: Nanos;
 }
 
 /** The total charged, and the time of the last charge; 0 if there was none. */
@@ -53,10 +38,8 @@ interface Charged {
 export class OrderHistory {
   readonly working = new Map<number, RememberedOrder>();
   readonly account: number;
-  readonly #done = new Map<number, RememberedOrder>();
-  /** One iterator for good: a new one would first step over the holes of all deleted keys. */
-  readonly #oldestDone: Iterator<number> = this.#done.keys();
-  readonly #fills: RememberedFill[] = [];
+  readonly #done = new DoneOrders();
+  readonly #fills = new PastFills();
   readonly #positions: Lots[];
   /** By instrument: net non-trade charges. */
   readonly charged: readonly { readonly funding: Charged; readonly other: Charged }[];
@@ -72,12 +55,13 @@ export class OrderHistory {
   }
 
   fillsSince(timeNs: Nanos): readonly RememberedFill[] {
-    return this.#fills.slice(this.#fills.findLastIndex((fill) => fill.timeNs < timeNs) + 1);
+    return this.#fills.since(timeNs);
   }
 
-  find(instrument: number, orderId: number): Readonly<RememberedOrder> | undefined {
+  /** @returns Infinity while the order works, and undefined if it is not known */
+  endedNs(instrument: number, orderId: number): Nanos | undefined {
     const key = instrument * IDS + orderId;
-    return this.working.get(key) ?? this.#done.get(key);
+    return this.working.has(key) ? Infinity : this.#done.get(key)?.endedNs;
   }
 
   stateOf(
@@ -132,7 +116,6 @@ export class OrderHistory {
           filledLots: 0,
           revision: 0,
           lastRevision: 0,
-          endedNs: Infinity,
         });
         break;
       case Kind.orderReplaced:
@@ -159,7 +142,7 @@ export class OrderHistory {
     const side = isMaker === (takerSide === Side.sell) ? Side.buy : Side.sell;
     const qtyLots = words[at + TradeWord.qtyLots];
     this.#positions[instrument] += side === Side.buy ? qtyLots : 0 - qtyLots;
-    this.#fills.push({
+    this.#fills.add({
       instrument,
       orderId,
       side,
@@ -170,7 +153,6 @@ export class OrderHistory {
       feeUnits: doubles[(at + (isMaker ? TradeWord.makerFeeUnits : TradeWord.takerFeeUnits)) >> 1],
       timeNs: nowNs,
     });
-    if (this.#fills.length > FILLS_MAX) this.#fills.splice(0, FILLS_MAX >> 1);
     const order = this.working.get(instrument * IDS + orderId);
     if (order === undefined) return;
     order.filledLots += qtyLots;
@@ -179,9 +161,7 @@ export class OrderHistory {
   }
 
   #finish(key: number, order: RememberedOrder, nowNs: Nanos): void {
-    order.endedNs = nowNs;
     this.working.delete(key);
-    this.#done.set(key, order);
-    if (this.#done.size > DONE_ORDERS_MAX) this.#done.delete(this.#oldestDone.next().value as number);
+    this.#done.add(key, order, nowNs);
   }
 }

@@ -40,7 +40,7 @@ export function inFlight(
   const orders = execution.orders.working.filter(({ plan, clientOrderId, sentNs = nowNs }) => {
     const market = portfolio.listing.markets[plan.market];
     if (market.venue !== venue) return false;
-    const changedNs = history.find(market.listed.index, toOrderId(name, clientOrderId))?.endedNs ?? sentNs;
+    const changedNs = history.endedNs(market.listed.index, toOrderId(name, clientOrderId)) ?? sentNs;
     return changedNs >= sinceNs && changedNs < Infinity;
   });
   return { balances, orders: orders.length };
