@@ -1,4 +1,5 @@
-// Watches a desk on the flight deck, and measures frames, latency and memory: node scripts/dashboard-frames.ts [MINUTES]
+// Watches a desk on the flight deck, and measures frames, latency and memory:
+// node scripts/dashboard-frames.ts [MINUTES] [CLOSED,PANELS]
 // docs/dashboard.md explains the method.
 import { readFileSync, writeFileSync } from "node:fs";
 import { loadavg } from "node:os";
@@ -71,6 +72,7 @@ const PROBE = `
 type Reading = Record<"event" | "sentMs" | "memoryBytes", number> & { latencies: number[] };
 
 const minutes = Number(process.argv[2] ?? 3);
+const closed = process.argv[3] ?? "";
 const harness = new Harness();
 try {
   const page = await harness.newPage();
@@ -78,7 +80,7 @@ try {
   await stopRecordingTraffic(page);
   let pace = 10;
   const { url } = await harness.fly(longScenario(), pace);
-  await page.goto(url);
+  await page.goto(`${url}&closed=${closed}`);
   await settled(page);
   await page.evaluate("watch()");
   await sleep(RECOVERY_MS);

@@ -107,6 +107,23 @@ test("panels take turns, the chart paints in its own, and a pause brings all to 
   await served.stop();
 });
 
+test("a closed panel leaves its room to the others, stays closed after a reload, and opens again", async () => {
+  const page = await harness.open(url);
+  const widthOf = async (name: string) => Math.round(Number((await panel(page, name).boundingBox())?.width));
+  const [price, book, positions] = [await widthOf("Price"), await widthOf("Book"), await widthOf("Positions")];
+  for (const name of ["Book", "Positions", "Decisions", "Alerts"]) await button(page, `Close ${name}`).press("Enter");
+  await page.waitForURL(/closed=.*alerts/);
+  await page.reload();
+  await settled(page);
+  expect(await page.locator(".panel").count()).toBe(3);
+  expect(await widthOf("Price")).toBeCloseTo(price + book + positions + 2, -1);
+  expect(await violations(page)).toEqual([]);
+
+  for (const name of ["Book", "Positions"]) await button(page, `Open ${name}`).press("Enter");
+  await shows(panel(page, "Book"), /Spread/);
+  expect([await widthOf("Price"), await widthOf("Book")]).toEqual([price, book]);
+});
+
 test("a fork changes one parameter and is shown beside the run", async () => {
   const page = await harness.open(`${url}&time=${MINUTE_NS}`);
   await press(page, "f");
@@ -143,7 +160,7 @@ test("an AI decision shows its inputs, tool calls, verdict, fills and outcome, a
   await button(page, "Show on chart").click();
   await settled(page);
   await panel(page, "Price").waitFor();
-  expect(await panel(page, "Decisions").getByRole("button").first().innerText()).toContain(title);
+  expect(await panel(page, "Decisions").locator(".entry").first().innerText()).toContain(title);
   await press(page, "2");
   const event = await shownEvent(page);
   await button(page, "Replay from here").click();

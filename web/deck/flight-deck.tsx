@@ -5,6 +5,7 @@ import { AgentsPanel } from "./agents.tsx";
 import { PriceChart } from "./price-chart.tsx";
 import { MarketPanel } from "./market.tsx";
 import { BookPanel } from "./book.tsx";
+import { type Tile, Tiles } from "./tiles.tsx";
 import { useFlight } from "../session/flight.ts";
 import { atEvent } from "../session/address.ts";
 import { Table } from "../parts/table.tsx";
@@ -15,16 +16,31 @@ import { useEntries } from "../decisions/entries.ts";
 import type { IntentRow } from "../../src/runs/dashboard/state.ts";
 import type { ReactNode } from "react";
 
-// The panel's text changes with the tables, so that the chart's frame needs no layout.
-const Price = paced(PricePanel, "tables");
 const Chart = paced(PriceChart, "chart");
-const Book = paced(BookPanel, "tables");
-const Orders = paced(OrdersPanel, "chart");
-const Positions = paced(PositionsPanel, "tables");
-const Decisions = paced(LatestDecisions, 333);
-const Alerts = paced(AlertsPanel, 500);
-const Market = paced(MarketPanel, 500);
-const Agents = paced(AgentsPanel, 1_000);
+const PANELS = {
+  // The panel's text changes with the tables, so that the chart's frame needs no layout.
+  price: paced(PricePanel, "tables"),
+  book: paced(BookPanel, "tables"),
+  orders: paced(OrdersPanel, "chart"),
+  positions: paced(PositionsPanel, "tables"),
+  decisions: paced(LatestDecisions, 333),
+  alerts: paced(AlertsPanel, 500),
+  market: paced(MarketPanel, 500),
+  agents: paced(AgentsPanel, 1_000),
+};
+type Layout = Tile<keyof typeof PANELS>[];
+
+const tile = (share: number, ...content: Layout): Layout[number] => [share, content];
+const PRICE_AND_BOOK = tile(22, [80, "price"], [22, "book"]);
+const AGENTS_AND_ORDERS = tile(17, [54, "agents"], [48, "orders"]);
+const WITH_DESK: Layout = [
+  tile(102, PRICE_AND_BOOK, AGENTS_AND_ORDERS),
+  tile(36, [10, "positions"], [20, "decisions"], [9, "alerts"]),
+];
+const ON_BARS: Layout = [tile(102, [37, "price"], AGENTS_AND_ORDERS), tile(36, [3, "positions"], [16, "decisions"])];
+const withoutDesk = (middle: "orders" | "market"): Layout => [
+  tile(1, tile(22, [110, "price"], [28, "book"]), tile(17, [65, "agents"], [45, middle], [28, "alerts"])),
+];
 
 export function FlightDeck(): ReactNode {
   const { run, desk, now, history, status } = useFlight();
@@ -34,27 +50,8 @@ export function FlightDeck(): ReactNode {
         The deck needs the run’s journal.
       </Empty>
     );
-  if (run.isOnBars === true)
-    return (
-      <div className="view bar-deck">
-        <Price />
-        <Positions />
-        <Decisions />
-        <Agents />
-        <Orders />
-      </div>
-    );
-  return (
-    <div className={desk ? "view deck" : "view market-deck"}>
-      <Price />
-      <Book />
-      {desk && <Positions />}
-      {desk && <Decisions />}
-      <Agents />
-      {desk || history.fills.length > 0 ? <Orders /> : <Market />}
-      <Alerts />
-    </div>
-  );
+  const onBook = desk ? WITH_DESK : withoutDesk(history.fills.length > 0 ? "orders" : "market");
+  return <Tiles layout={run.isOnBars === true ? ON_BARS : onBook} panels={PANELS} />;
 }
 
 function PricePanel(): ReactNode {

@@ -1,7 +1,10 @@
 import { errorText } from "../format.ts";
 import { useFlight } from "../session/flight.ts";
-import { Component, type ReactNode } from "react";
-import { CircleDashed } from "lucide-react";
+import { Component, createContext, memo, type ReactNode, useContext } from "react";
+import { CircleDashed, X } from "lucide-react";
+
+/** Provided around a panel that the user may close. */
+export const ClosePanelContext = createContext<(() => void) | undefined>(undefined);
 
 export function Panel({
   title,
@@ -20,6 +23,7 @@ export function Panel({
       <header>
         {tabs ?? <h2>{title}</h2>}
         {note && <small className="clip">{note}</small>}
+        <CloseButton title={title} />
       </header>
       <div className="panel-body" tabIndex={0}>
         <ErrorBoundary>{children}</ErrorBoundary>
@@ -27,6 +31,17 @@ export function Panel({
     </section>
   );
 }
+
+const CloseButton = memo(({ title }: { title: string }): ReactNode => {
+  const close = useContext(ClosePanelContext);
+  return (
+    close && (
+      <button className="close" aria-label={`Close ${title}`} title="Close" onClick={close}>
+        <X size={14} />
+      </button>
+    )
+  );
+});
 
 export function Tabs({
   labels,

@@ -4,7 +4,7 @@ import { useCallback, useEffect, useState } from "react";
 export type Address = Readonly<
   Partial<
     Record<
-      "run" | "view" | "time" | "event" | "market" | "desk" | "decision" | "play" | "other" | "change",
+      "run" | "view" | "time" | "event" | "market" | "desk" | "decision" | "play" | "other" | "change" | "closed",
       string | undefined
     >
   >
