@@ -1,7 +1,6 @@
 import { clockText, marketText, priceText, quantityText } from "../format.ts";
 import { useFlight } from "../session/flight.ts";
 import { type OrderMarker, OwnOrdersOverlay } from "./own-orders-overlay.ts";
-import { fillOpaque } from "../parts/canvas.tsx";
 import { cssToken } from "../parts/series-chart.tsx";
 import type { FillRow, IntentRow, RunInfo } from "../../src/runs/dashboard/state.ts";
 import { type ReactNode, useLayoutEffect, useMemo, useRef } from "react";
@@ -202,8 +201,6 @@ function build(
       )
     : undefined;
   api.panes()[0].setStretchFactor(5);
-  // The library has two canvases for each part of the chart, and always paints all of the lower one.
-  for (const canvas of element.querySelectorAll<HTMLCanvasElement>("canvas:first-of-type")) fillOpaque(canvas, panel);
   const overlay = new OwnOrdersOverlay();
   candles.attachPrimitive(overlay);
   const cost = candles.createPriceLine({ price: 0, color: grey, lineStyle: LineStyle.Dashed });

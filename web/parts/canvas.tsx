@@ -11,7 +11,7 @@ export const MARGIN_PX = 12;
 export interface Surface {
   readonly context: CanvasRenderingContext2D;
   readonly width: number;
-  readonly colours: Readonly<Record<SideName | "text" | "muted" | "bar" | "line" | "panel", string>>;
+  readonly colours: Readonly<Record<SideName | "text" | "muted" | "bar" | "line", string>>;
 }
 
 /**
@@ -29,7 +29,7 @@ export function Canvas({
 }): ReactNode {
   const { theme } = useFlight();
   const ref = useRef<HTMLCanvasElement>(null);
-  const [surface, setSurface] = useState<Omit<Surface, "context">>();
+  const [surface, setSurface] = useState<Surface>();
   useLayoutEffect(() => {
     const canvas = ref.current as HTMLCanvasElement;
     const renew = (): void => setSurface(surfaceOf(canvas));
@@ -43,13 +43,13 @@ export function Canvas({
   }, [theme]);
   useLayoutEffect(() => {
     if (surface === undefined) return;
-    const { width, colours } = surface;
-    const canvas = ref.current as HTMLCanvasElement;
+    const { context, width } = surface;
+    const { canvas } = context;
     const size = { width: Math.round(width * devicePixelRatio), height: Math.round(heightPx * devicePixelRatio) };
     if (canvas.width !== size.width || canvas.height !== size.height) Object.assign(canvas, size);
-    const context = fillOpaque(canvas, colours.panel);
-    context.scale(devicePixelRatio, devicePixelRatio);
-    draw({ context, width, colours });
+    context.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, 0, 0);
+    context.clearRect(0, 0, width, heightPx);
+    draw(surface);
   });
   return (
     <canvas ref={ref} className="canvas" style={{ height: heightPx }}>
@@ -58,19 +58,8 @@ export function Canvas({
   );
 }
 
-function surfaceOf(canvas: HTMLCanvasElement): Omit<Surface, "context"> {
+function surfaceOf(canvas: HTMLCanvasElement): Surface {
   const [buy, sell, text, muted, bar, line] = ["gain", "loss", "text", "text-2", "market-soft", "line"].map(cssToken);
-  return { width: canvas.clientWidth, colours: { buy, sell, text, muted, bar, line, panel: cssToken("panel") } };
-}
-
-/**
- * Fills a canvas with a colour, and makes it opaque if nobody has drawn on it yet. Without a GPU, blending canvases with
- * what lies behind them is a third of the compositor's work.
- */
-export function fillOpaque(canvas: HTMLCanvasElement, colour: string): CanvasRenderingContext2D {
-  const context = canvas.getContext("2d", { alpha: false }) as CanvasRenderingContext2D;
-  context.resetTransform();
-  context.fillStyle = colour;
-  context.fillRect(0, 0, canvas.width, canvas.height);
-  return context;
+  const context = canvas.getContext("2d") as CanvasRenderingContext2D;
+  return { context, width: canvas.clientWidth, colours: { buy, sell, text, muted, bar, line } };
 }
