@@ -1,4 +1,4 @@
-// These hold numbers, not objects: every full garbage collection would have to visit the objects, and stall the run.
+// These hold numbers, not objects: those would be more than half of what a long run's garbage collector has to visit.
 import type { Lots, Nanos, Ticks, Units } from "../../core/units.ts";
 import type { Side } from "../../model/side.ts";
 
