@@ -1,38 +1,46 @@
-import { globSync, statSync, writeFileSync } from "node:fs";
+import { globSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join, posix, relative, sep } from "node:path";
 import type { Plugin } from "rolldown";
 import { build } from "rolldown";
 import { transformSync } from "rolldown/utils";
+import { bindConstants } from "./bind-constants.ts";
 
 /** What is imported or started by its path: the package's modules, the command line, threads and child processes. */
 const ENTRIES = ["api/*.ts", "cli/launch.ts", "**/*-{main,thread,worker}.ts"];
+/** Packages of many files that most commands load. Those that sign and hash stay outside, where users can update them. */
+const BUNDLED = ["commander", "yaml", "zod"];
 /** Stands for the way from a file of the bundle to `dist/`, until that is known. */
 const TO_DIST = "<to dist>";
 
-/**
- * Bundles src/ into dist/. A command needs up to a thousand modules, and Node loads them faster in a few files.
- * Packages stay outside.
- */
+/** Bundles src/ into dist/. A command needs up to a thousand modules, and Node loads them faster in a few files. */
 export async function bundleProgram(root: string): Promise<void> {
   const src = join(root, "src");
   const entries = globSync(ENTRIES, { cwd: src, exclude: ["testing", "**/*.test.ts"] }).sort();
-  const sources: (readonly [path: string, size: number, mtimeMs: number])[] = [];
+  const sources = BUNDLED.map((name) => join(root, "node_modules", name, "package.json"));
   const noteSources: Plugin = {
     name: "note-sources",
     load: (id) => {
-      const stats = id.startsWith(src) ? statSync(id) : undefined;
-      if (stats !== undefined) sources.push([withSlashes(relative(src, id)), stats.size, stats.mtimeMs]);
+      if (id.startsWith(src)) sources.push(id);
     },
   };
   await build({
     input: Object.fromEntries(entries.map((path) => [withSlashes(path).replace(/\.ts$/, ""), join(src, path)])),
     platform: "node",
-    external: (specifier, _importer, isResolved) => !isResolved && /^[@a-z][^\\]*$/.test(specifier),
-    plugins: [noteSources, keepPlaces(src)],
+    external: (specifier, _importer, isResolved) =>
+      !isResolved && /^[@a-z][^\\]*$/.test(specifier) && !BUNDLED.includes(specifier),
+    plugins: [noteSources, keepPlaces(src), bindConstants],
     output: { dir: join(root, "dist"), chunkFileNames: "chunks/[name].js", comments: false },
   });
   // By this list the launcher knows whether the bundle is still that of a checkout's sources.
-  writeFileSync(join(root, "dist", "sources.json"), JSON.stringify(sources));
+  const stamps = sources.map((path) => {
+    const { size, mtimeMs } = statSync(path);
+    return [withSlashes(relative(src, path)), size, mtimeMs];
+  });
+  writeFileSync(join(root, "dist", "sources.json"), JSON.stringify(stamps));
+  const licenses = BUNDLED.map(
+    (name) => `## ${name}\n\n${readFileSync(join(root, "node_modules", name, "LICENSE"), "utf8")}`,
+  );
+  writeFileSync(join(root, "dist", "licenses.md"), ["# Licences of the bundled packages\n", ...licenses].join("\n"));
 }
 
 /** Gives each module the `import.meta` that it would have as a file of its own in dist/, so that relative paths hold. */

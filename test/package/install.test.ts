@@ -46,6 +46,7 @@ describe.each(["tarball", "git URL"])("installed from a %s", (source) => {
     const links = [...readme.matchAll(/\]\(([^):#]+)[)#]/g)].map(([, path]) => path);
     expect(links).toContain("docs/agents.md");
     expect(files).toContain("dist/web/index.html");
+    expect(files).toContain("dist/licenses.md");
     expect(links.filter((path) => !files.includes(path))).toEqual([]);
     expect(files.filter((path) => /\.(test|contract|soak)\./.test(path))).toEqual([]);
   });
