@@ -2,10 +2,14 @@ import { hashParts } from "../core/hash.ts";
 import { ln } from "../core/portable-math.ts";
 
 const ROUNDS = 10;
-const MULTIPLIER_A = 0xd2511f53 | 0;
-const MULTIPLIER_B = 0xcd9e8d57 | 0;
+const MULTIPLIER_A = 0xd2511f53n;
+const MULTIPLIER_B = 0xcd9e8d57n;
 const WEYL_A = 0x9e3779b9 | 0;
 const WEYL_B = 0xbb67ae85 | 0;
+
+/** Two products, and their lower and upper halves. V8 compiles a bigint product that is stored here to one multiply. */
+const products = new BigUint64Array(2);
+const halves = new Int32Array(products.buffer);
 
 /**
  * Random numbers by number: the one called (a, b) is the same whenever it is asked for and whatever was asked before.
@@ -48,11 +52,12 @@ export class CounterStream {
     let keyA = this.#keyA | 0;
     let keyB = this.#keyB | 0;
     for (let round = 0; round < ROUNDS; round++) {
-      const nextThird = highProduct(MULTIPLIER_A, first) ^ fourth ^ keyB;
-      fourth = Math.imul(MULTIPLIER_A, first);
-      first = highProduct(MULTIPLIER_B, third) ^ second ^ keyA;
-      second = Math.imul(MULTIPLIER_B, third);
-      third = nextThird;
+      products[0] = BigInt(first >>> 0) * MULTIPLIER_A;
+      products[1] = BigInt(third >>> 0) * MULTIPLIER_B;
+      first = halves[3] ^ second ^ keyA;
+      second = halves[2];
+      third = halves[1] ^ fourth ^ keyB;
+      fourth = halves[0];
       keyA = (keyA + WEYL_A) | 0;
       keyB = (keyB + WEYL_B) | 0;
     }
@@ -64,17 +69,6 @@ export class CounterStream {
     return words;
   }
 }
-
-/** The upper 32 bits of the product of two uint32, by halves of 16 bits: no step passes 2^32. */
-const highProduct = (a: number, b: number): number => {
-  const aHigh = a >>> 16;
-  const aLow = a & 0xffff;
-  const bHigh = b >>> 16;
-  const bLow = b & 0xffff;
-  const upper = (Math.imul(aHigh, bLow) + (Math.imul(aLow, bLow) >>> 16)) | 0;
-  const lower = (Math.imul(aLow, bHigh) + (upper & 0xffff)) | 0;
-  return (Math.imul(aHigh, bHigh) + (upper >>> 16) + (lower >>> 16)) | 0;
-};
 
 /** Uniform in [0, 1), with 53 random bits. */
 function uniform(high: number, low: number): number {

@@ -47,9 +47,9 @@ export class MeanRevertingPath implements FundamentalPath {
   /** Distances from the mean at whole seconds, as far as they are known. */
   #seconds = new Float64Array(1024);
   #known = 1;
-  /** By halving: the place on the path that was drawn last, and its noise. Nearby times share the first halvings. */
-  readonly #places = new Float64Array(HALVINGS);
-  readonly #noises = new Float64Array(HALVINGS);
+  /** By part of a second: the last distance that was drawn there, and for which second. Nearby times share halvings. */
+  readonly #values = new Float64Array(PARTS + 1);
+  readonly #secondOf = new Int32Array(PARTS).fill(-1);
 
   constructor(options: MeanRevertingPathOptions) {
     const { kappaPerNs, sigmaPerSqrtNs } = options;
@@ -80,26 +80,19 @@ export class MeanRevertingPath implements FundamentalPath {
   /** The distance from the mean at that part of a second, by halving the second until a part is left. */
   #within(second: number, part: number): number {
     if (part === 0) return this.#atSecond(second);
-    let low = 0;
-    let high = PARTS;
-    let atLow = this.#atSecond(second);
-    let atHigh = this.#atSecond(second + 1);
-    for (let halving = 0; halving < HALVINGS; halving++) {
-      const middle = (low + high) >> 1;
-      if (this.#places[halving] !== second * PARTS + middle) {
-        this.#places[halving] = second * PARTS + middle;
-        this.#noises[halving] = this.#deviations[halving] * this.#noise.normal(second, middle);
-      }
-      const atMiddle = this.#weights[halving] * (atLow + atHigh) + this.#noises[halving];
-      if (part < middle) {
-        high = middle;
-        atHigh = atMiddle;
-      } else {
-        low = middle;
-        atLow = atMiddle;
-      }
+    const values = this.#values;
+    const secondOf = this.#secondOf;
+    const index = Math.min(PARTS - 1, Math.max(0, part | 0));
+    values[0] = this.#atSecond(second);
+    values[PARTS] = this.#atSecond(second + 1);
+    for (let halving = 0, half = PARTS >> 1; half > 0; halving++, half >>= 1) {
+      const middle = (index & -half) | half;
+      if (secondOf[middle] === second) continue;
+      secondOf[middle] = second;
+      const noise = this.#deviations[halving] * this.#noise.normal(second, middle);
+      values[middle] = this.#weights[halving] * (values[middle - half] + values[middle + half]) + noise;
     }
-    return atLow + (part - low) * (atHigh - atLow);
+    return values[index] + (part - index) * (values[index + 1] - values[index]);
   }
 
   /** The distance from the mean at a whole second. Number 0 of a second's draws leads to the next second. */
