@@ -55,7 +55,10 @@ export class DealerSide {
     const market = this.#market;
     const room = limits.inventoryLotsMax - this.sign * agent.position(market);
     for (let level = limits.levels; level < this.#levels.length; level++) this.cancel(agent, level);
-    for (const order of this.#levels) if (order?.isBehind === true) this.#move(agent, order);
+    for (let level = 0; level < this.#levels.length; level++) {
+      const order = this.#levels[level];
+      if (order?.isBehind === true) this.#move(agent, order);
+    }
     for (let level = 0; level < limits.levels; level++) {
       if (this.#levels[level] !== undefined) continue;
       // Half of the room stays free for the next change of the inner levels.

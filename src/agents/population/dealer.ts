@@ -1,4 +1,3 @@
-import { exp, ln } from "../../core/portable-math.ts";
 import type { Nanos } from "../../core/units.ts";
 import { NS_PER_MILLISECOND, NS_PER_MINUTE, NS_PER_SECOND } from "../../core/units.ts";
 import type { Agent, AgentFactory } from "../port.ts";
@@ -6,17 +5,14 @@ import { BusinessTime } from "./business-time.ts";
 import { DealerSide } from "./dealer-side.ts";
 import type { InventoryMarketMakerParameters } from "./inventory-market-maker.ts";
 import { MovingVolatility, shareGone } from "./moving-volatility.ts";
-import { toLots, toTicks } from "./quantise.ts";
+import { toTicks } from "./quantise.ts";
 import { reservationQuotes } from "./reservation-quotes.ts";
+import type { SupplyCurveShape } from "./supply-curve.ts";
+import { SupplyCurve } from "./supply-curve.ts";
 
-export interface DealerParameters extends InventoryMarketMakerParameters {
+export interface DealerParameters extends InventoryMarketMakerParameters, SupplyCurveShape {
   /** How late it learns the value, in business time. */
   readonly newsDelay: Nanos;
-  /** An inventory of n times `sizeLots` moves its prices by about `leanTicks` times n to the power `leanExponent`. */
-  readonly leanTicks: number;
-  readonly leanExponent: number;
-  /** The lean is a straight line up to about this many times `sizeLots`. */
-  readonly linearOrders?: number;
   /** An order stays while its price is off by less than this share of its distance from the dealer's own price. */
   readonly slack?: number;
   /** Whether it moves an order with one replace, instead of a cancel and a new order. */
@@ -46,8 +42,6 @@ export const defaultDealerParameters: DealerParameters = {
   amends: false,
 };
 
-/** Each level is this many times as large as the one before, so that few orders make a deep book. */
-const LEVEL_GROWTH = 3;
 /** It answers a fill after this time, by which the other fills of the same sweep have arrived. */
 const REACTION_NS = 20 * NS_PER_MILLISECOND;
 const REACTION_TAG = 1;
@@ -63,27 +57,11 @@ export const dealer: AgentFactory<DealerParameters> = (setup) => {
   const time = new BusinessTime(setup);
   const bids = new DealerSide(market, "buy");
   const asks = new DealerSide(market, "sell");
+  const curve = new SupplyCurve(market.instrument, parameters);
   const volatility = new MovingVolatility(parameters.startSigmaPerSqrtNs * parameters.startSigmaPerSqrtNs);
   let value = 0;
   let valueTimeNs: Nanos = 0;
   let isReacting = false;
-
-  /** By place in the supply curve. The inventory rarely changes between two quotes, and powers are costly. */
-  const powers: { base: number; exponent: number; factor: number }[] = [];
-
-  /** Linear near a flat position, where a root would be infinitely steep (Bucci et al. 2019). */
-  const priceAt = (heldLots: number, place: number): number => {
-    const { sizeLots, leanExponent, linearOrders = 1 } = parameters;
-    const orders = heldLots / sizeLots;
-    const base = linearOrders * linearOrders + orders * orders;
-    const power = (powers[place] ??= { base: Number.NaN, exponent: Number.NaN, factor: Number.NaN });
-    if (power.base !== base || power.exponent !== leanExponent) {
-      power.base = base;
-      power.exponent = leanExponent;
-      power.factor = exp(((leanExponent - 1) / 2) * ln(base));
-    }
-    return value - parameters.leanTicks * orders * power.factor;
-  };
 
   const readNews = (agent: Agent): void => {
     const weight = value === 0 ? 1 : shareGone(agent.nowNs - valueTimeNs, parameters.priceHalfLife);
@@ -92,18 +70,13 @@ export const dealer: AgentFactory<DealerParameters> = (setup) => {
     volatility.see(agent.nowNs, value, parameters.volatilityHalfLife);
   };
 
-  /** Each order is priced for the inventory that its fill would leave, so no round trip through the book pays. */
-  const plan = (agent: Agent, side: DealerSide, halfSpread: number): void => {
-    const { slack = SLACK, amends = false } = parameters;
-    let held = agent.position(market);
-    const centre = priceAt(held, 0);
-    for (let level = 0, lots = parameters.sizeLots; level < parameters.levels; level++, lots *= LEVEL_GROWTH) {
-      const qtyLots = toLots(lots, market.instrument);
-      held += side.sign * qtyLots;
-      const price =
-        priceAt(held, 2 * level + (side.sign > 0 ? 1 : 2)) - side.sign * (halfSpread + level * parameters.levelTicks);
+  const plan = (agent: Agent, side: DealerSide, leans: readonly number[], halfSpread: number): void => {
+    const { levels, levelTicks, slack = SLACK, amends = false } = parameters;
+    const centre = value - curve.lean;
+    for (let level = 0; level < levels; level++) {
+      const price = value - leans[level] - side.sign * (halfSpread + level * levelTicks);
       const priceTicks = toTicks(side.sign > 0 ? Math.floor(price) : Math.ceil(price));
-      if (side.plan(level, priceTicks, qtyLots) <= slack * Math.abs(price - centre)) continue;
+      if (side.plan(level, priceTicks, curve.lots[level]) <= slack * Math.abs(price - centre)) continue;
       if (amends) side.amend(agent, level);
       else side.cancel(agent, level);
     }
@@ -114,9 +87,10 @@ export const dealer: AgentFactory<DealerParameters> = (setup) => {
     const { riskAversion, fillDecayPerTick: fillDecay, sigmaMaxPerSqrtNs: sigmaMax, holdingTime } = parameters;
     const variance = Math.min(volatility.varianceTicks2PerNs, sigmaMax * sigmaMax) * holdingTime;
     const halfSpread = reservationQuotes({ mid: 0, inventory: 0, riskAversion, variance, fillDecay }).ask;
+    curve.fit(agent.position(market), parameters);
     // Both sides retreat before either advances, so that no order meets one of its own.
-    plan(agent, bids, halfSpread);
-    plan(agent, asks, halfSpread);
+    plan(agent, bids, curve.bidLeans, halfSpread);
+    plan(agent, asks, curve.askLeans, halfSpread);
     bids.place(agent, parameters);
     asks.place(agent, parameters);
   };
