@@ -227,7 +227,7 @@ export class AgentActor implements Actor, RunningAgent {
     checkInt32(priceTicks, "priceTicks");
     checkInt32(qtyLots, "qtyLots");
     const context = this.#actor();
-    const message = context.compose();
+    const message = context.composeStale();
     writeReplace(context.words, message << 4, { instrument: market.index, owner: 0, orderId, priceTicks, qtyLots });
     this.observer?.onSent(market, context.words, message << 4);
     context.send(market.venueActor, message);

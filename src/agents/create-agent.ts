@@ -26,6 +26,7 @@ const HANDLERS: { readonly [Name in keyof Required<AgentHandlers>]: true } = {
 };
 
 export const HANDLER_NAMES = Object.keys(HANDLERS) as readonly (keyof AgentHandlers)[];
+const BY_LOWER_CASE = new Map(HANDLER_NAMES.map((name) => [name.toLowerCase(), name]));
 
 /**
  * Makes one agent, and checks that it is one: a mistyped handler would be silently ignored.
@@ -80,8 +81,7 @@ function handlerProblem(handlers: object): string | undefined {
 function spellingProblem(handlers: object): string | undefined {
   for (let part: unknown = handlers; part instanceof Object; part = Object.getPrototypeOf(part)) {
     for (const name of Object.getOwnPropertyNames(part)) {
-      const plain = name.replaceAll("_", "").toLowerCase();
-      const meant = HANDLER_NAMES.find((handler) => handler.toLowerCase() === plain);
+      const meant = BY_LOWER_CASE.get(name.replaceAll("_", "").toLowerCase());
       if (meant !== undefined && !(meant in handlers)) return `there is no handler ${name}; did you mean ${meant}?`;
     }
   }

@@ -14,7 +14,8 @@ export class EventHeap {
   declare private readonly slots: EventSlots;
   /** The place after the last. */
   #end = ROOT;
-  #times = new Float64Array(ROOT + ENTRIES_AT_START);
+  /** The root of an empty heap holds Infinity. */
+  #times = new Float64Array(ROOT + ENTRIES_AT_START).fill(Infinity);
   #slotAt = new Int32Array(ROOT + ENTRIES_AT_START);
 
   constructor(slots: EventSlots) {
@@ -27,7 +28,7 @@ export class EventHeap {
 
   /** Time of the earliest event; Infinity when there is none. */
   get firstTimeNs(): Nanos {
-    return this.#end === ROOT ? Infinity : this.#times[ROOT];
+    return this.#times[ROOT];
   }
 
   /** Slot of the earliest event; only while there is one. */
@@ -58,7 +59,7 @@ export class EventHeap {
     const end = --this.#end;
     const times = this.#times;
     const slotAt = this.#slotAt;
-    const timeNs = times[end];
+    const timeNs = end === ROOT ? Infinity : times[end];
     const slot = slotAt[end];
     let place = ROOT;
     for (;;) {
@@ -85,7 +86,8 @@ export class EventHeap {
 
   /** Takes any one event out, cheaply. @returns its slot */
   takeLast(): number {
-    return this.#slotAt[--this.#end];
+    if (--this.#end === ROOT) this.#times[ROOT] = Infinity;
+    return this.#slotAt[this.#end];
   }
 
   #isBefore(a: number, b: number): boolean {

@@ -60,6 +60,11 @@ export class EventQueue {
 
   /** @returns a handle for `cancel` */
   push(timeNs: Nanos, kind: number, target: number, payload: number): number {
+    return this.#slots.handleOf(this.add(timeNs, kind, target, payload));
+  }
+
+  /** Like `push`, without the handle, for which V8 would allocate a number. @returns the event's slot */
+  add(timeNs: Nanos, kind: number, target: number, payload: number): number {
     const slots = this.#slots;
     if (slots.used === slots.capacity) this.#makeRoom();
     const slot = slots.take();
@@ -72,7 +77,7 @@ export class EventQueue {
     slots.sequences[slot] = this.#sequence++;
     this.#place(slot, timeNs);
     if (this.#near.size === 0) this.#advance();
-    return slots.handleOf(slot);
+    return slot;
   }
 
   /** Takes the earliest event into the fields above. @returns false when there is none */

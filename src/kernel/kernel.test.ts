@@ -212,7 +212,7 @@ describe("computing takes time", () => {
   });
 
   test("a waiting event does not go through the queue again when nothing else is due before its turn", () => {
-    const pushed = vi.spyOn(EventQueue.prototype, "push");
+    const pushed = vi.spyOn(EventQueue.prototype, "add");
     const popped = vi.spyOn(EventQueue.prototype, "pop");
     const count = 2_000;
     const { kernel, log } = scriptedKernel({ alice: { computeDelayNs: 1_000 } });

@@ -130,7 +130,7 @@ export class Kernel extends DeliverySource implements ContextHost, CarrierHost {
     if (options.disk !== undefined) this.outages.giveDisk(id, options.disk);
     this.#mailboxes.join(id);
     (this.#carrier ?? this.#link).join(id, name);
-    this.#queue.push(this.nowNs, START, id, 0);
+    this.#queue.add(this.nowNs, START, id, 0);
     return id;
   }
 
@@ -181,7 +181,7 @@ export class Kernel extends DeliverySource implements ContextHost, CarrierHost {
     const message = this.pool.allocate(records.length / RECORD_WORDS, NO_ACTOR, this.events);
     this.pool.words.set(records, message << 4);
     this.pool.hold(message);
-    this.#queue.push(timeNs, MESSAGE, to, message);
+    this.#queue.add(timeNs, MESSAGE, to, message);
     this.questions.onInput(records);
     this.journal.input(timeNs, to, records);
   }
@@ -219,7 +219,7 @@ export class Kernel extends DeliverySource implements ContextHost, CarrierHost {
     const delayNs = this.#link.delayNs(from, to, departureNs);
     check(delayNs >= 0 && delayNs === Math.floor(delayNs), "a link's delay is 0 or more whole nanoseconds");
     this.pool.hold(message);
-    this.#queue.push(departureNs + delayNs, MESSAGE, to, message);
+    this.#queue.add(departureNs + delayNs, MESSAGE, to, message);
   }
 
   /** For contexts. */
@@ -258,7 +258,7 @@ export class Kernel extends DeliverySource implements ContextHost, CarrierHost {
   /** For carriers. */
   schedule(atNs: Nanos, step: number): void {
     check(Number.isSafeInteger(atNs), "a step happens at a whole nanosecond");
-    this.#queue.push(atNs, STEP, NO_ACTOR, step);
+    this.#queue.add(atNs, STEP, NO_ACTOR, step);
   }
 
   /** For carriers. */
@@ -286,7 +286,7 @@ export class Kernel extends DeliverySource implements ContextHost, CarrierHost {
   #handleWaiting(actor: number, eventsMax: number): void {
     for (const mailboxes = this.#mailboxes; ;) {
       const pausedUntilNs = this.outages.takePause(actor);
-      if (pausedUntilNs > this.nowNs) return void this.#queue.push(pausedUntilNs, READY, actor, 0);
+      if (pausedUntilNs > this.nowNs) return void this.#queue.add(pausedUntilNs, READY, actor, 0);
       mailboxes.take(actor);
       this.#handle(actor, mailboxes.kind, mailboxes.payload);
       if (mailboxes.count(actor) === 0) return;
@@ -300,7 +300,7 @@ export class Kernel extends DeliverySource implements ContextHost, CarrierHost {
 
   /** Has the actor take the oldest event of its mailbox when it is free. Until then everything else waits behind it. */
   #giveTurn(actor: number): void {
-    this.#queue.push(this.#facts[4 * actor + FREE_AT_NS], READY, actor, 0);
+    this.#queue.add(this.#facts[4 * actor + FREE_AT_NS], READY, actor, 0);
     this.#facts[4 * actor + FREE_AT_NS] = TAKES_TURNS;
   }
 

@@ -53,15 +53,17 @@ export class Observer implements Actor {
 
   onTimer(context: ActorContext): void {
     let place = 0;
-    for (const [venueIndex, { venue, statistics }] of this.#venues.entries()) {
-      venue.books.forEach((book, index) => {
+    for (let venue = 0; venue < this.#venues.length; venue++) {
+      const { books } = this.#venues[venue].venue;
+      const { turnovers } = this.#venues[venue].statistics;
+      for (let index = 0; index < books.length; index++) {
         const samples = this.samples[place++];
-        samples.bidTicks.push(book.bestPriceTicks(Side.buy));
-        samples.askTicks.push(book.bestPriceTicks(Side.sell));
-        samples.volumeLots.push(statistics.turnovers[index].volumeLots);
-        samples.trades.push(statistics.turnovers[index].trades);
-        for (const listener of this.listeners.all) listener(venueIndex, index);
-      });
+        samples.bidTicks.push(books[index].bestPriceTicks(Side.buy));
+        samples.askTicks.push(books[index].bestPriceTicks(Side.sell));
+        samples.volumeLots.push(turnovers[index].volumeLots);
+        samples.trades.push(turnovers[index].trades);
+        for (const listener of this.listeners.all) listener(venue, index);
+      }
     }
     const nextNs = context.nowNs + this.intervalNs;
     if (nextNs <= this.#endNs) context.setTimer(nextNs, 0);

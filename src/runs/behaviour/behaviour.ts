@@ -47,18 +47,25 @@ interface Flow {
   timeNs: Nanos;
 }
 
+interface Holding extends Flow {
+  lots: number;
+  meanEntryNs: Nanos;
+}
+
 interface Trader {
+  readonly agent: string;
   readonly group: string;
   readonly tally: Tally;
   /** By symbol, over all venues. */
-  readonly holdings: Map<string, Flow & { lots: number; meanEntryNs: Nanos }>;
-  lastTake?: SeenFill;
+  readonly holdings: Map<string, Holding>;
+  lastTake: SeenFill | undefined;
+  hasChanged: boolean;
 }
 
 /** Measures how agents trade, from their fills alone. Memory grows with the agents that trade, not with their fills. */
 export class Behaviour {
   readonly #traders = new Map<string, Trader>();
-  readonly #changed = new Map<string, Trader>();
+  readonly #changed: Trader[] = [];
   readonly #flows = new Map<string, Flow>();
   readonly #prices: ({ mid: number; average: number; timeNs: Nanos } | undefined)[] = [];
   readonly #reactions = new Reactions();
@@ -72,12 +79,8 @@ export class Behaviour {
 
   onFill(fill: SeenFill): void {
     const { agent, symbol, timeNs } = fill;
-    const trader = entryOf(this.#traders, agent, () => ({
-      group: agent.replace(/-\d+$/, ""),
-      tally: new Tally(),
-      holdings: new Map(),
-    }));
-    const held = entryOf(trader.holdings, symbol, () => ({ lots: 0, meanEntryNs: 0, net: 0, gross: 0, timeNs }));
+    const trader = this.#traders.get(agent) ?? this.#addTrader(agent);
+    const held = trader.holdings.get(symbol) ?? addHolding(trader, fill);
     const { sums } = trader.tally;
     const lots = Math.abs(fill.lots);
     const closed = held.lots * fill.lots < 0 ? Math.min(lots, Math.abs(held.lots)) : 0;
@@ -89,17 +92,18 @@ export class Behaviour {
     if (lots > closed) held.meanEntryNs += ((timeNs - held.meanEntryNs) * (lots - closed)) / Math.abs(held.lots);
     trader.tally.addTurnover(fill.asset, fill.notional);
     if (fill.isTaker) this.#onTake(trader, held, fill);
-    this.#changed.set(agent, trader);
+    if (!trader.hasChanged) this.#changed.push(trader);
+    trader.hasChanged = true;
   }
 
   /** The agents that have traded since the last call. */
   takeChanged(): { agent: string; behaviour: AgentBehaviour }[] {
-    const changed = Array.from(this.#changed, ([agent, { group, tally }]) => {
+    return this.#changed.splice(0).map((trader) => {
+      const { agent, group, tally } = trader;
+      trader.hasChanged = false;
       const reactsTo = this.#reactions.of(group).map(({ leader }) => leader);
       return { agent, behaviour: { ...tally.profile, style: tally.style, reactsTo } };
     });
-    this.#changed.clear();
-    return changed;
   }
 
   summary(): BehaviourSummary {
@@ -112,6 +116,13 @@ export class Behaviour {
     const groups = Array.from(byGroup, ([name, { total, styles }]) => ({ name, ...total.profile, styles }));
     groups.sort((a, b) => (a.name < b.name ? -1 : 1));
     return { groups, reactions: groups.flatMap(({ name }) => this.#reactions.of(name)) };
+  }
+
+  #addTrader(agent: string): Trader {
+    const group = agent.replace(/-\d+$/, "");
+    const trader = { agent, group, tally: new Tally(), holdings: new Map(), lastTake: undefined, hasChanged: false };
+    this.#traders.set(agent, trader);
+    return trader;
   }
 
   #onTake(trader: Trader, own: Flow, fill: SeenFill): void {
@@ -136,6 +147,12 @@ export class Behaviour {
     sums.chasing += price === undefined ? 0 : sign * Math.sign(price.mid - price.average);
     this.#reactions.onTake(trader.group, fill);
   }
+}
+
+function addHolding({ holdings }: Trader, { symbol, timeNs }: SeenFill): Holding {
+  const holding = { lots: 0, meanEntryNs: 0, net: 0, gross: 0, timeNs };
+  holdings.set(symbol, holding);
+  return holding;
 }
 
 function addTake(flow: Flow, { timeNs, lots }: SeenFill): void {

@@ -30,7 +30,8 @@ export function parseScenario(text: string, file: string, readFile: ReadFile = n
   }
   refusePastedKey(text, file);
   const source = new YamlSource(text, file);
-  const result = scenarioSchema.safeParse(source.value, { error: expectation });
+  // Compiling the schema takes longer than checking one scenario without.
+  const result = scenarioSchema.safeParse(source.value, { error: expectation, jitless: true });
   if (!result.success) {
     const { issues } = result.error;
     const findings = [
