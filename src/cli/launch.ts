@@ -5,6 +5,7 @@ import { join } from "node:path";
 import { HAS_SUPERVISOR } from "../runs/watchdog/culprits.ts";
 import { logFormat, writeAsRecords } from "./json-log.ts";
 import { resolveOwnModule } from "./own-modules.ts";
+import { keepPausesShort } from "./short-pauses.ts";
 
 /** Commands that can start over, or resume from their journal. */
 const RESTARTABLE = new Set(["run", "replay", "live", "serve", "mcp"]);
@@ -25,6 +26,7 @@ export async function launch(args: readonly string[]): Promise<number> {
     if (handover !== undefined) return supervise(args, handover, soleAgentOf(args));
     process.stderr.write("warning: TMPDIR is not writable, so an agent that cannot be interrupted ends the process\n");
   }
+  keepPausesShort();
   return (await import("./main.ts")).main(args);
 }
 
