@@ -1,5 +1,5 @@
 // Watches a desk on the flight deck, and measures frames, latency and memory:
-// node scripts/dashboard-frames.ts [MINUTES] [CLOSED,PANELS]
+// node scripts/dashboard-frames.ts [MINUTES] [CLOSED,PANELS | blank]
 // docs/dashboard.md explains the method.
 import { readFileSync, writeFileSync } from "node:fs";
 import { loadavg } from "node:os";
@@ -69,6 +69,17 @@ const PROBE = `
     };
   };`;
 
+// Takes the place of the dashboard's script, to measure the browser, the machine and the run without it.
+const BLANK = `
+  document.body.innerHTML = "<p class=panel aria-label=Book></p><p class=panel aria-label=Orders></p>";
+  let request;
+  new EventSource("api/stream").addEventListener("message", () => {
+    request ??= requestAnimationFrame(() => {
+      request = undefined;
+      for (const panel of document.querySelectorAll(".panel")) panel.textContent = panel.dataset.event = probe.event;
+    });
+  });`;
+
 type Reading = Record<"event" | "sentMs" | "memoryBytes", number> & { latencies: number[] };
 
 const minutes = Number(process.argv[2] ?? 3);
@@ -77,11 +88,13 @@ const harness = new Harness();
 try {
   const page = await harness.newPage();
   await page.addInitScript(PROBE);
-  await stopRecordingTraffic(page);
   let pace = 10;
   const { url } = await harness.fly(longScenario(), pace);
+  if (closed === "blank")
+    await page.route("**/*.js", (route) => route.fulfill({ body: BLANK, contentType: "text/javascript" }));
   await page.goto(`${url}&closed=${closed}`);
-  await settled(page);
+  if (closed !== "blank") await settled(page);
+  await stopRecordingTraffic(page);
   await page.evaluate("watch()");
   await sleep(RECOVERY_MS);
   const session = await page.context().newCDPSession(page);
