@@ -5,7 +5,7 @@ import { expect, test } from "vitest";
 test("V8 knows the flag, and gets it only after the delay", () => {
   const program = `
     import { cachedDataVersionTag as tag } from "node:v8";
-    import { keepPausesShort } from ${JSON.stringify(new URL("short-pauses.ts", import.meta.url))};
+    import { keepPausesShort } from ${JSON.stringify(new URL("./short-pauses.ts", import.meta.url))};
     const before = tag();
     keepPausesShort(1);
     console.log(tag() !== before);
