@@ -1,5 +1,5 @@
 // Watches a desk on the flight deck, and measures frames, latency and memory:
-// node scripts/dashboard-frames.ts [MINUTES] [CLOSED,PANELS | blank]
+// node scripts/dashboard-frames.ts [MINUTES] [CLOSED,PANELS | control]
 // docs/dashboard.md explains the method.
 import { readFileSync, writeFileSync } from "node:fs";
 import { loadavg } from "node:os";
@@ -9,28 +9,27 @@ import type { Browser, CDPSession, Page } from "playwright-core";
 
 import { DashboardClient } from "../src/testing/dashboard-client.ts";
 import { Harness, settled } from "../test/browser/harness.ts";
-import { type Frame, FRAME_CATEGORIES, framesOf } from "./trace-frames.ts";
+import { type Frame, FRAME_CATEGORIES, framesOf, latenciesOf } from "./trace-frames.ts";
 
 const EVENTS_PER_SECOND = 5_000;
 const FRAME_MS_MAX = 16;
 const LATENCY_MS_MAX = 100;
 const PACE_MAX = 60;
 const STEER_MS = 5_000;
-const TRACE_MS = 10_000;
+const TRACE_MS = 45_000;
 const RECOVERY_MS = 1_500;
+const LIBRARY = new URL("./lightweight-charts.standalone.production.js", import.meta.resolve("lightweight-charts"));
 
-// The positions are drawn with the book, and the chart with the orders. Each time one of these shows a later event, a dot
-// is painted with it, and Element Timing reports when that frame was presented. The events are spread evenly since the
-// update that the panel drew before.
+// The positions are drawn with the book, and the chart with the orders. Each time one of these shows a later event, the
+// trace gets a mark with the age of its update. The probe paints nothing, which would add a layout to the frame.
 const PROBE = `
   const sent = new Map();
   const fieldOf = (data, name) => parseInt(data.substr(data.indexOf('"' + name + '":') + name.length + 3, 20));
-  window.probe = { latencies: [], isOn: false };
+  window.probe = {};
   window.EventSource = class extends EventSource {
     constructor(url) {
       super(url);
       this.addEventListener("message", ({ data }) => {
-        if (!probe.isOn) return;
         for (const name of ["event", "timeNs", "sentMs", "memoryBytes"]) probe[name] = fieldOf(data, name);
         if (!sent.has(probe.event)) sent.set(probe.event, probe.sentMs);
         if (sent.size > 200) sent.delete(sent.keys().next().value);
@@ -38,39 +37,17 @@ const PROBE = `
     }
   };
   window.watch = () => {
-    const box = document.body.appendChild(document.createElement("div"));
-    box.style.cssText = "position: fixed; top: 0; width: 9px; height: 199px; contain: strict; will-change: transform";
-    const drawnMs = {};
     const mutations = new MutationObserver((records) => {
-      for (const { target } of records) {
-        const dot = Object.assign(document.createElement("div"), { textContent: "." });
-        dot.setAttribute("elementtiming", target.ariaLabel + " " + sent.get(Number(target.dataset.event)));
-        box.append(dot);
-        if (box.children.length > 10) box.firstChild.remove();
-      }
+      for (const { target } of records)
+        console.timeStamp(target.ariaLabel + " " + (Date.now() - sent.get(Number(target.dataset.event))));
     });
     for (const name of ["Book", "Orders"])
       mutations.observe(document.querySelector(".panel[aria-label=" + name + "]"), { attributeFilter: ["data-event"] });
-    const timings = new PerformanceObserver((list) => {
-      for (const { identifier, renderTime } of list.getEntries()) {
-        const [name, sentMs] = identifier.split(" ");
-        const shownMs = Date.now() - performance.now() + renderTime;
-        for (let ms = drawnMs[name]; ms < Number(sentMs); ms += 5) probe.latencies.push(shownMs - ms);
-        drawnMs[name] = Number(sentMs);
-      }
-    });
-    timings.observe({ type: "element" });
-    probe.isOn = true;
-    window.unwatch = () => {
-      probe.isOn = false;
-      mutations.disconnect();
-      timings.disconnect();
-      box.remove();
-    };
   };`;
 
-// Takes the place of the dashboard's script, to measure the browser, the machine and the run without it.
-const BLANK = `
+// Takes the place of the dashboard's script, to measure the browser, the machine and the run without it. It shows the
+// number of the event, and paints one candle with the chart library in every second frame.
+const CONTROL = `${readFileSync(LIBRARY, "utf8")}
   document.body.innerHTML = "<p class=panel aria-label=Book></p><p class=panel aria-label=Orders></p>";
   let request;
   new EventSource("api/stream").addEventListener("message", () => {
@@ -78,9 +55,12 @@ const BLANK = `
       request = undefined;
       for (const panel of document.querySelectorAll(".panel")) panel.textContent = panel.dataset.event = probe.event;
     });
-  });`;
+  });
+  const chart = LightweightCharts.createChart(document.body, { width: 800, height: 370, layout: { attributionLogo: false } });
+  const candles = chart.addSeries(LightweightCharts.CandlestickSeries);
+  setInterval(() => candles.update({ time: 0, open: 50, high: 100, low: 0, close: probe.event % 100 || 0 }), 34);`;
 
-type Reading = Record<"event" | "sentMs" | "memoryBytes", number> & { latencies: number[] };
+type Reading = Record<"event" | "sentMs" | "memoryBytes", number>;
 
 const minutes = Number(process.argv[2] ?? 3);
 const closed = process.argv[3] ?? "";
@@ -90,16 +70,16 @@ try {
   await page.addInitScript(PROBE);
   let pace = 10;
   const { url } = await harness.fly(longScenario(), pace);
-  if (closed === "blank")
-    await page.route("**/*.js", (route) => route.fulfill({ body: BLANK, contentType: "text/javascript" }));
+  if (closed === "control")
+    await page.route("**/*.js", (route) => route.fulfill({ body: CONTROL, contentType: "text/javascript" }));
   await page.goto(`${url}&closed=${closed}`);
-  if (closed !== "blank") await settled(page);
+  if (closed !== "control") await settled(page);
   await stopRecordingTraffic(page);
   await page.evaluate("watch()");
   await sleep(RECOVERY_MS);
   const session = await page.context().newCDPSession(page);
   const browser = page.context().browser() as Browser;
-  const read = (): Promise<Reading> => page.evaluate("({ ...probe, latencies: probe.latencies.splice(0) })");
+  const read = (): Promise<Reading> => page.evaluate("probe");
   // The market is busier at some hours than at others, so the pace follows it.
   const holdRate = async (): Promise<void> => {
     const count = (): Promise<number[]> => page.evaluate("[probe.event, probe.timeNs]");
@@ -113,16 +93,13 @@ try {
   const all = { frames: [] as Frame[][], latencies: [] as number[][] };
   const startMs = performance.now();
   print("Times are the median / 99th / 99.9th percentile / maximum.");
-  for (let minute = 1; minute <= Math.ceil(minutes); minute++) {
-    const before = await read();
-    do await holdRate();
-    while (performance.now() < startMs + Math.min(minute, minutes) * 60_000 - TRACE_MS);
-    const { event, sentMs, memoryBytes, latencies } = await read();
-    // The dots would add their own layout and painting to each frame.
-    await page.evaluate("unwatch()");
+  for (let minute = 1; minute <= minutes; minute++) {
     await browser.startTracing(page, { categories: FRAME_CATEGORIES });
-    await sleep(TRACE_MS);
-    const frames = framesOf(await browser.stopTracing());
+    const before = await read();
+    for (let ms = 0; ms < TRACE_MS; ms += STEER_MS) await holdRate();
+    const { event, sentMs, memoryBytes } = await read();
+    const trace = await browser.stopTracing();
+    const [frames, latencies] = [framesOf(trace), latenciesOf(trace)];
     await session.send("HeapProfiler.collectGarbage");
     const { usedSize } = await session.send("Runtime.getHeapUsage");
     const { nodes } = await session.send("Memory.getDOMCounters");
@@ -130,14 +107,13 @@ try {
     all.latencies.push(latencies);
     print(
       `minute ${minute}: ${Math.round((1e3 * (event - before.event)) / (sentMs - before.sentMs))} events/s`,
-      `${Math.round((1e3 * frames.length) / TRACE_MS)} frames/s of ${spread(frames.map(({ workMs }) => workMs))}`,
+      `${Math.round((1e3 * frames.length) / (sentMs - before.sentMs))} frames/s of ${spread(frames.map(({ workMs }) => workMs))}`,
       `event to pixel ${spread(latencies)}`,
       `heap ${(usedSize / 1e6).toFixed(1)} MB, ${nodes} nodes, run ${Math.round(memoryBytes / 1e6)} MB`,
       `load ${loadavg()[0].toFixed(1)}`,
     );
     // The page has yet to recover from this script's own trace and collection.
-    await page.evaluate("watch()");
-    await sleep(RECOVERY_MS);
+    await sleep(Math.max(RECOVERY_MS, startMs + minute * 60_000 - performance.now()));
   }
   const frames = all.frames.flat();
   print(`In all, with ${frames.length} frames and ${harness.errors.length} console errors:`);

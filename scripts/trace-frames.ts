@@ -8,9 +8,12 @@ export interface Frame {
   readonly collectorMs: number;
 }
 
-/** `tts` and `tdur` are in microseconds of the thread's CPU time. */
+/** `ts` is in microseconds of wall time, and `tts` and `tdur` of the thread's CPU time. */
 interface Span {
   readonly name: string;
+  readonly ph: string;
+  readonly ts: number;
+  readonly args?: { readonly id?: string; readonly data?: { readonly message?: string } };
   readonly pid: number;
   readonly tid: number;
   readonly tts: number;
@@ -34,9 +37,45 @@ export function framesOf(trace: Buffer): Frame[] {
   return frames;
 }
 
+/** Events count as evenly spread between two updates, one in this many milliseconds. */
+const EVENT_MS = 5;
+
+/**
+ * The times from events to their pixels, in milliseconds. Whenever a panel draws a later update, the page must call
+ * `console.timeStamp` with the panel's name and the update's age in milliseconds.
+ */
+export function latenciesOf(trace: Buffer): number[] {
+  const spans = spansOf(trace).sort((a, b) => a.ts - b.ts);
+  const presentedUs = new Map(
+    spans.filter(({ name }) => name === "AnimationFrame::Presentation").map(({ args, ts }) => [args?.id, ts]),
+  );
+  const latencies: number[] = [];
+  const drawnMs = new Map<string, number>();
+  let frameUs: number | undefined;
+  let waitingMs: number[] = [];
+  for (const { name, ph, ts, args } of spans) {
+    if (name === "AnimationFrame" && ph === "b") frameUs = presentedUs.get(args?.id);
+    if (name === "TimeStamp") {
+      const [panel, ageMs] = String(args?.data?.message).split(" ");
+      const sentMs = ts / 1e3 - Number(ageMs);
+      for (let ms = drawnMs.get(panel) ?? sentMs; ms < sentMs; ms += EVENT_MS) waitingMs.push(ms);
+      drawnMs.set(panel, sentMs);
+    }
+    // What a dropped frame drew appears with the next one.
+    if (frameUs === undefined) continue;
+    for (const ms of waitingMs) latencies.push(frameUs / 1e3 - ms);
+    waitingMs = [];
+  }
+  return latencies;
+}
+
+function spansOf(trace: Buffer): Span[] {
+  return (JSON.parse(trace.toString()) as { traceEvents: Span[] }).traceEvents;
+}
+
 /** Each task of the thread that lays the page out, followed by what ran within it. */
 function mainTasks(trace: Buffer): Span[][] {
-  const { traceEvents } = JSON.parse(trace.toString()) as { traceEvents: Span[] };
+  const traceEvents = spansOf(trace);
   const main = traceEvents.find(({ name }) => name === "Layout");
   const spans = traceEvents
     .filter(({ pid, tid, tdur }) => pid === main?.pid && tid === main.tid && tdur !== undefined)
