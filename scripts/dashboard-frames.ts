@@ -9,7 +9,7 @@ import type { Browser, CDPSession, Page } from "playwright-core";
 
 import { DashboardClient } from "../src/testing/dashboard-client.ts";
 import { Harness, settled } from "../test/browser/harness.ts";
-import { type Frame, FRAME_CATEGORIES, framesOf, latenciesOf } from "./trace-frames.ts";
+import { type Frame, FRAME_CATEGORIES, framesOf, latenciesOf, spansOf } from "./trace-frames.ts";
 
 const EVENTS_PER_SECOND = 5_000;
 const FRAME_MS_MAX = 16;
@@ -93,12 +93,12 @@ try {
   const all = { frames: [] as Frame[][], latencies: [] as number[][] };
   const startMs = performance.now();
   print("Times are the median / 99th / 99.9th percentile / maximum.");
-  for (let minute = 1; minute <= minutes; minute++) {
+  for (let minute = 1; minute <= Math.ceil(minutes); minute++) {
     await browser.startTracing(page, { categories: FRAME_CATEGORIES });
     const before = await read();
     for (let ms = 0; ms < TRACE_MS; ms += STEER_MS) await holdRate();
     const { event, sentMs, memoryBytes } = await read();
-    const trace = await browser.stopTracing();
+    const trace = spansOf(await browser.stopTracing());
     const [frames, latencies] = [framesOf(trace), latenciesOf(trace)];
     await session.send("HeapProfiler.collectGarbage");
     const { usedSize } = await session.send("Runtime.getHeapUsage");

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 
-import { framesOf, latenciesOf } from "./trace-frames.ts";
+import { framesOf, latenciesOf, spansOf } from "./trace-frames.ts";
 
 /** A task from one millisecond of the thread's CPU time to another, with what ran within it. */
 function task(fromMs: number, toMs: number, inner: string[], tid = 1): object[] {
@@ -21,7 +21,7 @@ test("a frame has all of its thread's time since the last one, and only the coll
     task(15, 24, ["FunctionCall", "MajorGC"]),
     task(24, 25, ["Commit"]),
   ].flat();
-  expect(framesOf(Buffer.from(JSON.stringify({ traceEvents })))).toEqual([
+  expect(framesOf(spansOf(Buffer.from(JSON.stringify({ traceEvents }))))).toEqual([
     { workMs: 7, collectorMs: 3 },
     { workMs: 10, collectorMs: 0 },
   ]);
@@ -47,5 +47,5 @@ test("an event waits for its panel's next update, and for a frame that is presen
     frame(150, "Orders 1"),
   ].flat();
   const [dropped, orders, book] = [[60, 55], [55, 50], [60]];
-  expect(latenciesOf(Buffer.from(JSON.stringify({ traceEvents })))).toEqual([...dropped, ...orders, ...book]);
+  expect(latenciesOf(spansOf(Buffer.from(JSON.stringify({ traceEvents }))))).toEqual([...dropped, ...orders, ...book]);
 });

@@ -21,7 +21,11 @@ interface Span {
 }
 
 /** Reads a trace of `FRAME_CATEGORIES`. */
-export function framesOf(trace: Buffer): Frame[] {
+export function spansOf(trace: Buffer): Span[] {
+  return (JSON.parse(trace.toString()) as { traceEvents: Span[] }).traceEvents;
+}
+
+export function framesOf(trace: readonly Span[]): Frame[] {
   const frames: Frame[] = [];
   let startUs: number | undefined;
   let collectorUs = 0;
@@ -44,8 +48,8 @@ const EVENT_MS = 5;
  * The times from events to their pixels, in milliseconds. Whenever a panel draws a later update, the page must call
  * `console.timeStamp` with the panel's name and the update's age in milliseconds.
  */
-export function latenciesOf(trace: Buffer): number[] {
-  const spans = spansOf(trace).sort((a, b) => a.ts - b.ts);
+export function latenciesOf(trace: readonly Span[]): number[] {
+  const spans = trace.toSorted((a, b) => a.ts - b.ts);
   const presentedUs = new Map(
     spans.filter(({ name }) => name === "AnimationFrame::Presentation").map(({ args, ts }) => [args?.id, ts]),
   );
@@ -69,15 +73,10 @@ export function latenciesOf(trace: Buffer): number[] {
   return latencies;
 }
 
-function spansOf(trace: Buffer): Span[] {
-  return (JSON.parse(trace.toString()) as { traceEvents: Span[] }).traceEvents;
-}
-
 /** Each task of the thread that lays the page out, followed by what ran within it. */
-function mainTasks(trace: Buffer): Span[][] {
-  const traceEvents = spansOf(trace);
-  const main = traceEvents.find(({ name }) => name === "Layout");
-  const spans = traceEvents
+function mainTasks(trace: readonly Span[]): Span[][] {
+  const main = trace.find(({ name }) => name === "Layout");
+  const spans = trace
     .filter(({ pid, tid, tdur }) => pid === main?.pid && tid === main.tid && tdur !== undefined)
     .sort((a, b) => a.tts - b.tts || Number(b.tdur) - Number(a.tdur));
   const tasks: Span[][] = [];
