@@ -1,10 +1,9 @@
-import { randomUUID } from "node:crypto";
-import { closeSync, openSync, readSync, unlinkSync, writeFileSync } from "node:fs";
+import { readSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
 
 import { assert } from "../../core/assert.ts";
 import { UserError } from "../../core/errors.ts";
+import { openScratchFile } from "../../store/scratch-file.ts";
 
 /** The numbers of a row. `extra` is a trade's id, or a candle's adjusted close or second volume. */
 export const RowSlot = {
@@ -34,8 +33,6 @@ export interface Spool {
   readonly fd: number | undefined;
 }
 
-const openFiles = new FinalizationRegistry<number>((fd) => closeSync(fd));
-
 export class SpoolWriter {
   readonly #memory: Float64Array[] = [];
   #block: Float64Array = new Float64Array(new SharedArrayBuffer(BLOCK_BYTES));
@@ -62,13 +59,7 @@ export class SpoolWriter {
       return;
     }
     try {
-      if (this.#fd === undefined) {
-        const path = join(tmpdir(), `tradeswarm-${randomUUID()}`);
-        this.#fd = openSync(path, "wx+", 0o600);
-        openFiles.register(this.#memory, this.#fd);
-        // Without a name, the file disappears even if the process is killed.
-        unlinkSync(path);
-      }
+      this.#fd ??= openScratchFile(this.#memory);
       writeFileSync(this.#fd, this.#block);
     } catch (error) {
       throw new UserError(`${tmpdir()}: cannot hold the rows being read: ${(error as Error).message}`);

@@ -16,9 +16,13 @@ interface Position {
 
 /** Groups fills into trades from flat to flat. A fill that reverses a position is split, along with its fee. */
 export class RoundTrips {
-  readonly closed: RoundTrip[] = [];
+  readonly #onClosed: (trip: RoundTrip) => void;
   /** By agent, then by instrument. */
   readonly #positions = new Map<string, Map<string, Position>>();
+
+  constructor(onClosed: (trip: RoundTrip) => void) {
+    this.#onClosed = onClosed;
+  }
 
   add(fill: TrackFill): void {
     const { agent, instrument, price, qty, fee } = fill;
@@ -41,7 +45,7 @@ export class RoundTrips {
     position.exitNotional += exitQty * price;
     position.fees += exitFee;
     if (position.heldQty > dust) return;
-    this.closed.push(tripOf(position, { exitMs: fill.timeMs, heldValue: 0 }));
+    this.#onClosed(tripOf(position, { exitMs: fill.timeMs, heldValue: 0 }));
     positions.delete(instrument);
     if (exitQty < qty) this.add({ ...fill, qty: withoutDust(qty - exitQty, dust), fee: fee - exitFee });
   }

@@ -55,3 +55,14 @@ test("fills come back as they were given, and an unknown cost stays unknown", ()
   const fills = [{ ...fillOn(0, 2, 7.5, 0.25), spread: -1, slippage: 0, impact: 3 }, fillOn(1, -2, 8)];
   expect(dailyRecord([100, 100, 100], fills).fills).toEqual(fills);
 });
+
+test("fills and trades that waited in a file give the same record", () => {
+  const recordOf = (rowsInMemory?: number) => {
+    const recorder = new TrackRecorder({ ...SETUP, rowsInMemory });
+    for (let day = 1; day <= 21; day++) recorder.fill(fillOn(day, (-1) ** day, 100 + day, 0.1));
+    recorder.mark(START_MS + 22 * MS_PER_DAY, 100, 100);
+    return recorder.finish(DETAILS);
+  };
+  expect(recordOf(4).trades).toHaveLength(10);
+  expect(recordOf(4)).toStrictEqual(recordOf(undefined));
+});

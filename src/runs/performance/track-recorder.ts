@@ -1,20 +1,36 @@
 import { assert } from "../../core/assert.ts";
+import { SpillingList } from "../../store/spilling-list.ts";
 import { Calendar } from "./calendar.ts";
-import { FillLog } from "./fill-log.ts";
 import { RoundTrips } from "./round-trips.ts";
 import { DrawdownTracker } from "./statistics/drawdown.ts";
-import type { EquitySeries, TrackCharge, TrackDetails, TrackFill, TrackRecord, TrackSetup } from "./track-record.ts";
+import type {
+  EquitySeries,
+  RoundTrip,
+  TrackCharge,
+  TrackDetails,
+  TrackFill,
+  TrackRecord,
+  TrackSetup,
+} from "./track-record.ts";
 
 /** A full curve drops every other point. The number is odd so that the first and last points stay. */
 export const CURVE_POINTS_MAX = 4_097;
+
+interface RecorderOptions extends TrackSetup {
+  /** Where the benchmark is bought; by default, the price of the first mark. */
+  readonly startPrice?: number | undefined;
+  /** Fills and trades beyond this many wait for the end in a temporary file. By default, all stay in memory. */
+  readonly rowsInMemory?: number | undefined;
+}
 
 /** Builds a track record from calls in order of time. Memory grows with days and fills, not with marks or charges. */
 export class TrackRecorder {
   readonly #setup: TrackSetup;
   readonly #calendar: Calendar;
   readonly #drawdowns: DrawdownTracker;
-  readonly #trips = new RoundTrips();
-  readonly #fills = new FillLog();
+  readonly #trips = new RoundTrips((trip) => this.#trades.add(trip));
+  readonly #trades: SpillingList<RoundTrip>;
+  readonly #fills: SpillingList<TrackFill>;
   readonly #overheads = new Map<string, number>();
   readonly #costs = { fees: 0, spread: 0, slippage: 0, impact: 0, funding: 0, borrow: 0, model: 0 };
   readonly #daily: EquitySeries = { timeMs: [], equity: [], price: [], drawdown: [] };
@@ -28,8 +44,9 @@ export class TrackRecorder {
   #marksPerPoint = 1;
   #marksSincePoint = 0;
 
-  /** @param setup its `startPrice` is where the benchmark is bought; by default, the price of the first mark */
-  constructor({ startPrice = NaN, ...setup }: TrackSetup & { readonly startPrice?: number | undefined }) {
+  constructor({ startPrice = NaN, rowsInMemory = Infinity, ...setup }: RecorderOptions) {
+    this.#trades = new SpillingList(rowsInMemory);
+    this.#fills = new SpillingList(rowsInMemory);
     this.#setup = setup;
     this.#calendar = new Calendar(setup.calendar);
     this.#drawdowns = new DrawdownTracker(setup.startMs, setup.startingCash);
@@ -57,12 +74,13 @@ export class TrackRecorder {
 
   /** Fills and charges do not change the equity: only marks do. */
   fill(fill: TrackFill): void {
-    this.#fills.add(fill);
+    const { timeMs, agent, instrument, side, price, qty, fee, spread, slippage, impact } = fill;
+    this.#fills.add({ timeMs, agent, instrument, side, price, qty, fee, spread, slippage, impact });
     this.#trips.add(fill);
-    this.#costs.fees += fill.fee;
-    this.#costs.spread += fill.spread ?? 0;
-    this.#costs.slippage += fill.slippage ?? 0;
-    this.#costs.impact += fill.impact ?? 0;
+    this.#costs.fees += fee;
+    this.#costs.spread += spread ?? 0;
+    this.#costs.slippage += slippage ?? 0;
+    this.#costs.impact += impact ?? 0;
   }
 
   charge(charge: TrackCharge): void {
@@ -87,7 +105,7 @@ export class TrackRecorder {
       daily: this.#daily,
       curve: this.#curve,
       fills: this.#fills.list(),
-      trades: this.#trips.closed,
+      trades: this.#trades.list(),
       openTrades: this.#trips.openAt(
         endMs,
         priceOf ?? (({ instrument }) => (instrument === details.instrument ? this.#price : undefined)),

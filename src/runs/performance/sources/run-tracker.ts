@@ -1,4 +1,5 @@
 import { NS_PER_MILLISECOND } from "../../../core/units.ts";
+import { SpillingList } from "../../../store/spilling-list.ts";
 import type { Desk } from "../../../trading/desk.ts";
 import type { World } from "../../../world/world.ts";
 import { exitPrices } from "../../events/desk-fills.ts";
@@ -12,6 +13,9 @@ import type { Finding, TrackCharge, TrackFill, TrackRecord } from "../track-reco
 import { TrackRecorder } from "../track-recorder.ts";
 import { deskCharges, deskDetails } from "./desk-details.ts";
 import { liveBooksOf } from "../../../world/scenario/exchange-venues.ts";
+
+/** A run may go on for days. Writing this many rows holds it up for about a millisecond. */
+const ROWS_IN_MEMORY = 512;
 
 /** The user's side of a run: a desk, or a group under `agents` with accounts of its own. */
 interface Party {
@@ -40,7 +44,7 @@ export class RunTracker {
   #cash = 0;
   /** By market, in ordinary units; 0 while unknown. */
   readonly #prices: { bid: number; ask: number; last: number }[];
-  readonly #charges: TrackCharge[] = [];
+  readonly #charges = new SpillingList<TrackCharge>(ROWS_IN_MEMORY);
   /** Marks wait here until the opening inventory has a price. */
   readonly #waiting: [number, number, number][] = [];
   #recorder: TrackRecorder | undefined;
@@ -76,7 +80,7 @@ export class RunTracker {
     const recorder = this.#begin();
     const desks = summary.desks.filter(({ name }) => this.#desks.some((desk) => desk.name === name));
     this.#mark(Math.max(summary.simulatedNs, this.#world.kernel.nowNs));
-    for (const charge of [...this.#charges, ...desks.flatMap(deskCharges)]) recorder.charge(charge);
+    for (const charge of [...this.#charges.list(), ...desks.flatMap(deskCharges)]) recorder.charge(charge);
     const details = deskDetails(desks);
     const otherMode = liveBooksOf(scenario).length === 0 ? "simulation" : "paper";
     return recorder.finish(
@@ -123,7 +127,7 @@ export class RunTracker {
     } else if (this.#accounts.has(event.account)) {
       const amount = (event.fee ?? 0) / this.#unitsPerWhole;
       this.#cash -= amount;
-      this.#charges.push({ kind: "fees", agent, amount });
+      this.#charges.add({ kind: "fees", agent, amount });
     }
   }
 
@@ -167,7 +171,12 @@ export class RunTracker {
     const held = assets.map(({ decimals }, asset) => sum(balances.map((each) => each[asset])) / 10 ** decimals);
     const startingCash = sum(held.map((amount, asset) => amount * this.#rateOf(asset)));
     this.#startingCash = startingCash;
-    this.#recorder = new TrackRecorder({ currency: assets[this.#asset].code, startingCash, startMs: this.#startMs });
+    this.#recorder = new TrackRecorder({
+      currency: assets[this.#asset].code,
+      startingCash,
+      startMs: this.#startMs,
+      rowsInMemory: ROWS_IN_MEMORY,
+    });
     for (const [timeMs, profit, price] of this.#waiting.splice(0))
       this.#recorder.mark(timeMs, startingCash + profit, price);
     return this.#recorder;
