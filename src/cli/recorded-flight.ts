@@ -23,6 +23,7 @@ import type { OperatorJournal } from "../runs/journal-recorder.ts";
 import type { World } from "../world/world.ts";
 import type { FaultConsole } from "./fault-console.ts";
 import { ProgressBar, showRun } from "./progress.ts";
+import { keepYoungGenerationSmall } from "./short-pauses.ts";
 import type { RunDashboard } from "./run-dashboard.ts";
 import type { Terminal } from "./terminal.ts";
 import type { AgentStop } from "../agents/guard/isolation.ts";
@@ -82,9 +83,9 @@ export async function flyRecorded(options: FlightParts): Promise<RecordedFlight>
     bar.clear();
     terminal.log(text);
   };
-  // A run by the clock has its summary too late to warn anybody.
-  if (pace !== undefined || createDriver !== undefined)
-    for (const note of inputNotes(manifest.scenario, loaded.recording)) log(`note: ${note}`);
+  const isByTheClock = pace !== undefined || createDriver !== undefined;
+  // Its summary comes too late to warn anybody.
+  if (isByTheClock) for (const note of inputNotes(manifest.scenario, loaded.recording)) log(`note: ${note}`);
   let watch: DeskWatch | undefined;
   let shown: SimulationSource | undefined;
   let run = "";
@@ -100,6 +101,7 @@ export async function flyRecorded(options: FlightParts): Promise<RecordedFlight>
     return shown?.drive(driver, { folder: run, runs: options.runs, pace }) ?? driver;
   };
   const onWorld = async (world: World, journal: OperatorJournal): Promise<void> => {
+    if (isByTheClock) keepYoungGenerationSmall();
     world.failures.onSetAside = ({ failure }) => {
       bar.clear();
       // An error is shown even with --quiet. One stack is enough where a whole group fails.
