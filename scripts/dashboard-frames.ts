@@ -9,6 +9,7 @@ import type { Browser, CDPSession, Page } from "playwright-core";
 
 import { DashboardClient } from "../src/testing/dashboard-client.ts";
 import { Harness, settled } from "../test/browser/harness.ts";
+import { StallWatch } from "./stall-watch.ts";
 import { type Frame, FRAME_CATEGORIES, framesOf, latenciesOf, spansOf } from "./trace-frames.ts";
 
 const EVENTS_PER_SECOND = 5_000;
@@ -65,6 +66,7 @@ type Reading = Record<"event" | "sentMs" | "memoryBytes", number>;
 const minutes = Number(process.argv[2] ?? 3);
 const closed = process.argv[3] ?? "";
 const harness = new Harness();
+const stalls = new StallWatch();
 try {
   const page = await harness.newPage();
   await page.addInitScript(PROBE);
@@ -90,14 +92,16 @@ try {
     await new DashboardClient(url).post({ key: String(performance.now()), kind: "pace", pace });
   };
   await holdRate();
-  const all = { frames: [] as Frame[][], latencies: [] as number[][] };
+  const all = { frames: [] as Frame[][], latencies: [] as number[][], stallsMs: [] as number[] };
   const startMs = performance.now();
   print("Times are the median / 99th / 99.9th percentile / maximum.");
   for (let minute = 1; minute <= Math.ceil(minutes); minute++) {
     await browser.startTracing(page, { categories: FRAME_CATEGORIES });
+    stalls.takeLongestMs();
     const before = await read();
     for (let ms = 0; ms < TRACE_MS; ms += STEER_MS) await holdRate();
     const { event, sentMs, memoryBytes } = await read();
+    const stallMs = stalls.takeLongestMs();
     const trace = spansOf(await browser.stopTracing());
     const [frames, latencies] = [framesOf(trace), latenciesOf(trace)];
     await session.send("HeapProfiler.collectGarbage");
@@ -105,12 +109,13 @@ try {
     const { nodes } = await session.send("Memory.getDOMCounters");
     all.frames.push(frames);
     all.latencies.push(latencies);
+    all.stallsMs.push(stallMs);
     print(
       `minute ${minute}: ${Math.round((1e3 * (event - before.event)) / (sentMs - before.sentMs))} events/s`,
       `${Math.round((1e3 * frames.length) / (sentMs - before.sentMs))} frames/s of ${spread(frames.map(({ workMs }) => workMs))}`,
       `event to pixel ${spread(latencies)}`,
       `heap ${(usedSize / 1e6).toFixed(1)} MB, ${nodes} nodes, run ${Math.round(memoryBytes / 1e6)} MB`,
-      `load ${loadavg()[0].toFixed(1)}`,
+      `load ${loadavg()[0].toFixed(1)}, longest stall ${stallMs} ms`,
     );
     // The page has yet to recover from this script's own trace and collection.
     await sleep(Math.max(RECOVERY_MS, startMs + minute * 60_000 - performance.now()));
@@ -128,6 +133,7 @@ try {
     FRAME_MS_MAX,
   );
   printTotal("event to pixel", all.latencies.flat(), LATENCY_MS_MAX);
+  print(`the machine's longest stall: ${Math.max(...all.stallsMs)} ms`);
 } finally {
   await harness.close();
 }
