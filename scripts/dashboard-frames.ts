@@ -21,8 +21,8 @@ const TRACE_MS = 45_000;
 const RECOVERY_MS = 1_500;
 const LIBRARY = new URL("./lightweight-charts.standalone.production.js", import.meta.resolve("lightweight-charts"));
 
-// The positions are drawn with the book, and the chart with the orders. Each time one of these shows a later event, the
-// trace gets a mark with the age of its update. The probe paints nothing, which would add a layout to the frame.
+// Each time the canvas of the chart, the book, the orders or the positions shows a later event, the trace gets a mark with
+// the age of its update. The probe paints nothing, which would add a layout to the frame.
 const PROBE = `
   const sent = new Map();
   const fieldOf = (data, name) => parseInt(data.substr(data.indexOf('"' + name + '":') + name.length + 3, 20));
@@ -40,21 +40,22 @@ const PROBE = `
   window.watch = () => {
     const mutations = new MutationObserver((records) => {
       for (const { target } of records)
-        console.timeStamp(target.ariaLabel + " " + (Date.now() - sent.get(Number(target.dataset.event))));
+        console.timeStamp(target.closest(".panel").ariaLabel + " " + (Date.now() - sent.get(Number(target.dataset.event))));
     });
-    for (const name of ["Book", "Orders"])
-      mutations.observe(document.querySelector(".panel[aria-label=" + name + "]"), { attributeFilter: ["data-event"] });
+    for (const canvas of document.querySelectorAll(".panel [data-event]"))
+      mutations.observe(canvas, { attributeFilter: ["data-event"] });
   };`;
 
 // Takes the place of the dashboard's script, to measure the browser, the machine and the run without it. It shows the
 // number of the event, and paints one candle with the chart library in every second frame.
 const CONTROL = `${readFileSync(LIBRARY, "utf8")}
-  document.body.innerHTML = "<p class=panel aria-label=Book></p><p class=panel aria-label=Orders></p>";
+  document.body.innerHTML = "<div class=panel aria-label=Event><p data-event></p></div>";
   let request;
   new EventSource("api/stream").addEventListener("message", () => {
     request ??= requestAnimationFrame(() => {
       request = undefined;
-      for (const panel of document.querySelectorAll(".panel")) panel.textContent = panel.dataset.event = probe.event;
+      const line = document.querySelector("p");
+      line.textContent = line.dataset.event = probe.event;
     });
   });
   const chart = LightweightCharts.createChart(document.body, { width: 800, height: 370, layout: { attributionLogo: false } });

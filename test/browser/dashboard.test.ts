@@ -65,48 +65,6 @@ test("the timeline scrubs, steps and plays, and a reload keeps its place", async
   await shows(page.locator(".flag"), /09:33:00/);
 });
 
-test("the book and the working orders are painted for each moment, and listed for screen readers", async () => {
-  const page = await harness.open(`${url}&time=${MINUTE_NS}`);
-  const pictures = (): Promise<string[]> =>
-    page.evaluate("[...document.querySelectorAll('.canvas')].map((canvas) => canvas.toDataURL())");
-  const { now } = await new DashboardClient(url).get(`/api/moment?timeNs=${MINUTE_NS}`);
-  const [[ticks, lots]] = now.markets[0].bids;
-  const price = (ticks / 100).toLocaleString("en", { minimumFractionDigits: 2 });
-  expect(await panel(page, "Book").textContent()).toContain(`Bid ${lots} at ${price}`);
-  expect(await panel(page, "Orders").locator("li").count()).toBe(now.desks[0].orders.length);
-  const before = await pictures();
-  await press(page, "n");
-  expect((await pictures()).filter((picture) => !before.includes(picture))).toHaveLength(2);
-});
-
-test("panels take turns, the chart paints in its own, and a pause brings all to the same event", async () => {
-  const served = await harness.fly(DESK, 10);
-  const page = await harness.open(served.url);
-  await shows(panel(page, "Orders"), /Working [1-9]/);
-  // By what was drawn, the frames in which it was, until the slowest panel has been renewed twice.
-  const frames = await page.evaluate<Record<string, number[]>>(`new Promise((resolve) => {
-    const frames = {};
-    const note = (name) => (frames[name] ??= []).push(document.timeline.currentTime);
-    const chart = document.querySelector(".panel .chart canvas").getContext("2d");
-    chart.fillRect = () => frames.chart?.at(-1) === document.timeline.currentTime || note("chart");
-    new MutationObserver((records) => {
-      for (const { target } of records) note(target.ariaLabel);
-      if (frames.Agents?.length >= 2 && frames.chart?.length >= 20) resolve(frames);
-    }).observe(document.body, { subtree: true, attributeFilter: ["data-event"] });
-  })`);
-  const withOrders = (name: string): number =>
-    frames[name].filter((frame) => frames["Orders"].includes(frame)).length / frames[name].length;
-  expect(["Book", "Positions", "Decisions", "Agents", "Alerts"].map(withOrders)).toEqual([0, 0, 0, 0, 0]);
-  expect(withOrders("chart")).toBeGreaterThan(0.5);
-
-  await button(page, "Pause").click();
-  await shows(page.getByRole("banner"), /Paused/);
-  const events = await page.evaluate("[...document.querySelectorAll('.panel')].map(({ dataset }) => dataset.event)");
-  expect(events).toEqual(Array.from({ length: 7 }).fill(String(await shownEvent(page))));
-  await page.close();
-  await served.stop();
-});
-
 test("a closed panel leaves its room to the others, stays closed after a reload, and opens again", async () => {
   const page = await harness.open(url);
   const widthOf = async (name: string) => Math.round(Number((await panel(page, name).boundingBox())?.width));
@@ -120,7 +78,7 @@ test("a closed panel leaves its room to the others, stays closed after a reload,
   expect(await violations(page)).toEqual([]);
 
   for (const name of ["Book", "Positions"]) await button(page, `Open ${name}`).press("Enter");
-  await shows(panel(page, "Book"), /Spread/);
+  await shows(panel(page, "Book"), /Ours/);
   expect([await widthOf("Price"), await widthOf("Book")]).toEqual([price, book]);
 });
 
@@ -238,10 +196,10 @@ test("a short press sends no kill, and a kill without the token is refused", asy
 test("the last values stay while the server is down, and a damaged run on the same port says what is missing", async () => {
   const served = await harness.serve(["dashboard", folder]);
   const page = await harness.open(served.url);
-  const positions = await panel(page, "Positions").innerText();
+  const positions = await panel(page, "Positions").textContent();
   await served.stop();
   await shows(page.getByRole("alert"), /No connection/);
-  expect(await panel(page, "Positions").innerText()).toBe(positions);
+  expect(await panel(page, "Positions").textContent()).toBe(positions);
   expect(await violations(page)).toEqual([]);
 
   const damaged = join(harness.folder, "damaged");

@@ -11,7 +11,7 @@ const SCENARIO = "test/browser/two-desks.yaml";
 
 /** In the order of their keys: what each view says with data, and before the first event. */
 const VIEWS = [
-  ["Deck", /ACME \d.*BOLT \d.*Spread.*quoter-1/s, /No prices yet.*Empty book/s],
+  ["Deck", /ACME \d.*BOLT \d.*Ours.*quoter-1/s, /No prices yet.*Empty book/s],
   ["Decisions", /Own position.*(Buy|Sell) \d+ ACME.*takes the position.*Parameters/s, /No decisions/],
   ["Risk", /Gross exposure max.*3,000,000.*%.*trial.*Shadow/s, /Nothing is stopped.*No denials/s],
   ["Network", /Blocks \d+ to \d+, \d+ fork.*Sum of USD\s+206,000,000[.0]*, conserved.*Mines/s, /with its first block/],

@@ -1,8 +1,9 @@
 import { durationText, priceText, quantityText } from "../format.ts";
 import { type Flight, useFlight } from "../session/flight.ts";
-import { paced } from "../session/paced.tsx";
+import { paced, useLiveValue } from "../session/paced.tsx";
+import { Canvas } from "../parts/canvas.tsx";
 import { Empty, Panel } from "../parts/panel.tsx";
-import { Canvas, FONTS, MARGIN_PX, PADDING_PX, type Surface } from "../parts/canvas.tsx";
+import { type Cell, type Column, type Pen, PENS, rule } from "../parts/surface.ts";
 import type { Level, SideName } from "../../src/runs/dashboard/state.ts";
 import type { ReactNode } from "react";
 
@@ -21,55 +22,61 @@ interface Rung {
 const DEPTH = 10;
 const ROW_PX = 16;
 const SPREAD_PX = 24;
-const HEIGHT_PX = 2 * DEPTH * ROW_PX + SPREAD_PX;
-const BASELINE_PX = 12;
+const SPREAD_Y = DEPTH * ROW_PX;
+const OWN: Column = { from: 0, to: 1 / 3, align: "right" };
+const PRICE: Column = { from: 1 / 3, to: 2 / 3, align: "right" };
+const SIZE: Column = { from: 2 / 3, to: 1, align: "left" };
+const SPREAD: Column = { from: 0, to: 1, align: "center" };
+const OWN_PENS: Record<SideName, Pen> = {
+  buy: { font: "figures", colour: "buy" },
+  sell: { font: "figures", colour: "sell" },
+};
 
 export function BookPanel(): ReactNode {
-  const flight = useFlight();
-  const { run, now, desk, market } = flight;
-  const { bids = [], asks = [], phase } = now.markets.at(market) ?? {};
-  const spreadTicks = bids.length > 0 && asks.length > 0 ? asks[0][0] - bids[0][0] : null;
+  const { desk, position } = useFlight();
+  const state = useLiveValue(stateOf);
+  const ageNs = position?.quoteAgeNs ?? null;
   return (
-    <Panel title="Book" note={<QuoteAge />}>
-      {bids.length + asks.length === 0 ? (
-        phase === "auction" ? (
-          <Empty title="In auction">Its orders stay hidden until it ends.</Empty>
-        ) : (
-          <Empty title="Empty book">Resting orders appear here.</Empty>
-        )
-      ) : (
+    <Panel title="Book" note={ageNs !== null && `Quote ${durationText(ageNs)} old`}>
+      {state === "auction" && <Empty title="In auction">Its orders stay hidden until it ends.</Empty>}
+      {state === "empty" && <Empty title="Empty book">Resting orders appear here.</Empty>}
+      {state === "quoted" && (
         <div className="book">
           <div className="headings" aria-hidden>
             <small>{desk && "Ours"}</small>
             <small>Price</small>
             <small className="text">Size</small>
           </div>
-          <Canvas heightPx={HEIGHT_PX} draw={(surface) => draw(surface, rungsOf(flight))}>
+          <Canvas heightPx={2 * SPREAD_Y + SPREAD_PX} cellsOf={cellsOf}>
             <LevelList />
           </Canvas>
-          <p>{`Spread ${priceText(run, market, spreadTicks)}`}</p>
         </div>
       )}
     </Panel>
   );
 }
 
-const QuoteAge = paced(() => {
-  const { desk, market } = useFlight();
-  const ageNs = desk?.positions.find((position) => position.market === market)?.quoteAgeNs ?? null;
-  return ageNs !== null && `Quote ${durationText(ageNs)} old`;
-}, 500);
-
-const LevelList = paced(
-  () => (
+const LevelList = paced(() => {
+  const flight = useFlight();
+  return (
     <ul>
-      {rungsOf(useFlight()).map(({ side, own, price, size }, index) => (
+      <li>{spreadText(flight)}</li>
+      {rungsOf(flight).map(({ side, own, price, size }, index) => (
         <li key={index}>{`${side === "buy" ? "Bid" : "Ask"} ${size} at ${price}${own && `, ours ${own}`}`}</li>
       ))}
     </ul>
-  ),
-  1_000,
-);
+  );
+}, 1_000);
+
+function stateOf({ now, market }: Flight): "quoted" | "auction" | "empty" {
+  const { bids = [], asks = [], phase } = now.markets.at(market) ?? {};
+  return bids.length + asks.length > 0 ? "quoted" : phase === "auction" ? "auction" : "empty";
+}
+
+function spreadText({ run, now, market }: Flight): string {
+  const { bids = [], asks = [] } = now.markets.at(market) ?? {};
+  return `Spread ${priceText(run, market, bids.length > 0 && asks.length > 0 ? asks[0][0] - bids[0][0] : null)}`;
+}
 
 /** From the highest price to the lowest. */
 function rungsOf({ run, now, desk, market }: Flight): Rung[] {
@@ -77,9 +84,9 @@ function rungsOf({ run, now, desk, market }: Flight): Rung[] {
   const largest = Math.max(...[...bids, ...asks].map(([, lots]) => lots));
   const rungs = (levels: readonly Level[], side: SideName): Rung[] =>
     levels.map(([ticks, lots], depth) => {
-      const ownLots = (desk?.orders ?? [])
-        .filter((order) => order.priceTicks === ticks && order.market === market && order.side === side)
-        .reduce((sum, { openLots }) => sum + openLots, 0);
+      let ownLots = 0;
+      for (const order of desk?.orders ?? [])
+        if (order.priceTicks === ticks && order.market === market && order.side === side) ownLots += order.openLots;
       return {
         side,
         depth,
@@ -92,28 +99,19 @@ function rungsOf({ run, now, desk, market }: Flight): Rung[] {
   return [...rungs(asks, "sell").reverse(), ...rungs(bids, "buy")];
 }
 
-function draw({ context, width, colours }: Surface, rungs: readonly Rung[]): void {
-  const third = Math.round(width / 3);
-  const barX = 2 * third + PADDING_PX;
-  const write = (column: "own" | "price" | "size", x: number, rows = rungs): void => {
-    for (const rung of rows) context.fillText(rung[column], x, topOf(rung) + BASELINE_PX, third - 2 * PADDING_PX);
-  };
-  context.font = FONTS.figures;
-  context.fillStyle = colours.bar;
-  for (const rung of rungs)
-    context.fillRect(barX, topOf(rung) + 1, Math.round(rung.share * (width - barX - MARGIN_PX)), ROW_PX - 2);
-  context.fillStyle = colours.muted;
-  context.textAlign = "left";
-  write("size", barX + PADDING_PX);
-  context.textAlign = "right";
-  write("price", 2 * third - PADDING_PX);
-  for (const side of ["buy", "sell"] as const) {
-    const ours = rungs.filter((rung) => rung.side === side && rung.own !== "");
-    context.fillStyle = colours[side];
-    write("own", third - PADDING_PX, ours);
+function cellsOf(flight: Flight): Cell[] {
+  const cells: Cell[] = [
+    rule(SPREAD_Y),
+    { column: SPREAD, y: SPREAD_Y + 1, height: SPREAD_PX - 2, text: spreadText(flight), pen: PENS.figures },
+    rule(SPREAD_Y + SPREAD_PX - 1),
+  ];
+  for (const { side, depth, own, price, size, share } of rungsOf(flight)) {
+    const y = side === "sell" ? SPREAD_Y - (depth + 1) * ROW_PX : SPREAD_Y + SPREAD_PX + depth * ROW_PX;
+    cells.push(
+      { column: OWN, y, height: ROW_PX, text: own, pen: OWN_PENS[side] },
+      { column: PRICE, y, height: ROW_PX, text: price, pen: PENS.muted },
+      { column: SIZE, y, height: ROW_PX, text: size, pen: PENS.muted, bar: share },
+    );
   }
-}
-
-function topOf({ side, depth }: Rung): number {
-  return side === "sell" ? (DEPTH - 1 - depth) * ROW_PX : (DEPTH + depth) * ROW_PX + SPREAD_PX;
+  return cells;
 }

@@ -1,28 +1,26 @@
 import { paced } from "../session/paced.tsx";
-import { clockText, durationText, labelText, marketText, moneyText, priceText, quantityText } from "../format.ts";
+import { clockText, durationText, labelText, marketText, priceText } from "../format.ts";
 import { OrdersPanel } from "./orders.tsx";
 import { AgentsPanel } from "./agents.tsx";
 import { PriceChart } from "./price-chart.tsx";
 import { MarketPanel } from "./market.tsx";
+import { PositionsPanel } from "./positions.tsx";
 import { BookPanel } from "./book.tsx";
 import { type Tile, Tiles } from "./tiles.tsx";
 import { useFlight } from "../session/flight.ts";
 import { atEvent } from "../session/address.ts";
-import { Table } from "../parts/table.tsx";
 import { Empty, Panel, Tabs } from "../parts/panel.tsx";
-import { Profit } from "../parts/figures.tsx";
 import { DecisionList } from "../decisions/decision-list.tsx";
 import { useEntries } from "../decisions/entries.ts";
 import type { IntentRow } from "../../src/runs/dashboard/state.ts";
 import type { ReactNode } from "react";
 
-const Chart = paced(PriceChart, "chart");
+const Chart = paced(PriceChart, 250);
 const PANELS = {
-  // The panel's text changes with the tables, so that the chart's frame needs no layout.
-  price: paced(PricePanel, "tables"),
-  book: paced(BookPanel, "tables"),
-  orders: paced(OrdersPanel, "chart"),
-  positions: paced(PositionsPanel, "tables"),
+  price: paced(PricePanel, 500),
+  book: paced(BookPanel, 500),
+  orders: paced(OrdersPanel, 500),
+  positions: paced(PositionsPanel, 500),
   decisions: paced(LatestDecisions, 333),
   alerts: paced(AlertsPanel, 500),
   market: paced(MarketPanel, 500),
@@ -73,56 +71,6 @@ function PricePanel(): ReactNode {
       ) : (
         <Empty title="No prices yet">The chart starts with the first price.</Empty>
       )}
-    </Panel>
-  );
-}
-
-function PositionsPanel(): ReactNode {
-  const { run, now, desk } = useFlight();
-  if (desk === undefined) return null;
-  return (
-    <Panel title="Positions" note={`Net ${moneyText(desk.netExposure)}`}>
-      <Table
-        rows={desk.positions}
-        rowPx={42}
-        empty={["No positions", "The first fill opens one."]}
-        columns={[
-          [
-            "Instrument, last",
-            11,
-            ({ market }) => (
-              <>
-                <b>{marketText(run, market)}</b>
-                <small>{priceText(run, market, now.markets[market].lastTicks)}</small>
-              </>
-            ),
-            "text",
-          ],
-          [
-            "Position, cost",
-            10,
-            ({ market, lots, costTicks }) =>
-              lots === 0 ? (
-                "Flat"
-              ) : (
-                <>
-                  <b className="large">{quantityText(run, market, lots)}</b>
-                  <small>at {priceText(run, market, costTicks)}</small>
-                </>
-              ),
-          ],
-          [
-            "Open, realized P&L",
-            13,
-            ({ unrealized, realized }) => (
-              <>
-                <Profit value={unrealized} />
-                <small>{moneyText(realized)}</small>
-              </>
-            ),
-          ],
-        ]}
-      />
     </Panel>
   );
 }

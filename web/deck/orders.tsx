@@ -4,14 +4,12 @@ import { useFlight } from "../session/flight.ts";
 import { paced } from "../session/paced.tsx";
 import { type Column, Table } from "../parts/table.tsx";
 import { Panel, Tabs } from "../parts/panel.tsx";
-import { WorkingOrders } from "./working-orders.tsx";
+import { WorkingOrders } from "./working-orders.ts";
 import type { FillRow, IntentRow, RunInfo } from "../../src/runs/dashboard/state.ts";
 import { type ReactNode, useState } from "react";
 
-// These need a layout, for which the chart's frame has no room.
 const Fills = paced(FillTable, 50);
 const Denials = paced(DenialTable, 50);
-const WorkingCount = paced(() => `Working ${useFlight().desk?.orders.length}`, 500);
 
 export function OrdersPanel(): ReactNode {
   const { run, desk, history } = useFlight();
@@ -26,7 +24,7 @@ export function OrdersPanel(): ReactNode {
     <Panel
       title="Orders"
       note={tab > 0 && <EarlierButton rows={tab === 1 ? history.fills : history.intents} />}
-      tabs={<Tabs labels={[<WorkingCount key="working" />, "Fills", "Denied"]} selected={tab} onSelect={setTab} />}
+      tabs={<Tabs labels={[`Working ${desk.orders.length}`, "Fills", "Denied"]} selected={tab} onSelect={setTab} />}
     >
       {tab === 0 && <WorkingOrders />}
       {tab === 1 && <Fills />}

@@ -1,9 +1,13 @@
 import { clockText, marketText, priceText, quantityText } from "../format.ts";
 import { useFlight } from "../session/flight.ts";
-import { type OrderMarker, OwnOrdersOverlay } from "./own-orders-overlay.ts";
-import { cssToken } from "../parts/series-chart.tsx";
-import type { FillRow, IntentRow, RunInfo } from "../../src/runs/dashboard/state.ts";
-import { type ReactNode, useLayoutEffect, useMemo, useRef } from "react";
+import { useLive } from "../session/paced.tsx";
+import { ChartEdge } from "./chart-edge.ts";
+import { MarkerOverlay } from "./marker-overlay.ts";
+import { barStart, barTime } from "./bar-time.ts";
+import { markersOf } from "./order-markers.ts";
+import { cssToken } from "../parts/drawing.ts";
+import type { RunInfo } from "../../src/runs/dashboard/state.ts";
+import { type ReactNode, useCallback, useLayoutEffect, useMemo, useRef } from "react";
 import {
   BaselineSeries,
   CandlestickSeries,
@@ -13,36 +17,34 @@ import {
   type ISeriesApi,
   LineStyle,
   LineType,
-  type UTCTimestamp,
 } from "lightweight-charts";
 
 const FITTED_BARS_MIN = 100;
+/** The edge paints the last bar. The library still needs it, to scale its axes. */
+const BLANK = { color: "transparent", borderColor: "transparent", wickColor: "transparent" };
 
 interface Chart {
   readonly api: IChartApi;
   readonly candles: ISeriesApi<"Candlestick">;
   readonly position: ISeriesApi<"Baseline"> | undefined;
   readonly cost: IPriceLine;
-  readonly overlay: OwnOrdersOverlay;
+  readonly overlay: MarkerOverlay;
+  readonly edge: ChartEdge;
 }
 
 /** Grey candles under the desk's fills, denials and working orders. Values stay in ticks and lots until labelled. */
 export function PriceChart(): ReactNode {
-  const {
-    run,
-    history: { bars, points, fills, intents },
-    desk,
-    deskIndex,
-    market,
-    theme,
-  } = useFlight();
+  const flight = useFlight();
+  const { run, history, desk, deskIndex, market, theme } = flight;
+  const { bars, points, fills, intents } = history;
   const ref = useRef<HTMLDivElement>(null);
+  const edgeRef = useRef<HTMLCanvasElement>(null);
   const chart = useRef<Chart>(undefined);
   const deskName = desk?.name ?? null;
   // A new setup means a new chart, which every effect below fills again.
   const setup = useMemo(() => ({ run, market, hasPosition: deskName !== null }), [run, market, theme, deskName]);
   useLayoutEffect(() => {
-    if (ref.current !== null) chart.current = build(ref.current, setup);
+    if (ref.current !== null && edgeRef.current !== null) chart.current = build(ref.current, edgeRef.current, setup);
     return () => {
       chart.current?.api.remove();
       chart.current = undefined;
@@ -51,12 +53,13 @@ export function PriceChart(): ReactNode {
 
   useLayoutEffect(() => {
     const own = bars.filter((bar) => bar.market === market);
-    plot(chart.current?.candles, own, ({ timeNs, open, high, low, close }) => ({
+    plot(chart.current?.candles, own, ({ id, timeNs, open, high, low, close }) => ({
       time: barTime(run, timeNs),
       open,
       high,
       low,
       close,
+      ...(id === own.at(-1)?.id && BLANK),
     }));
     if (run.isOnBars === true && own.length > FITTED_BARS_MIN) chart.current?.api.timeScale().fitContent();
   }, [setup, bars]);
@@ -69,48 +72,21 @@ export function PriceChart(): ReactNode {
     }));
   }, [setup, points]);
 
-  const markers = useMemo(() => {
-    // One marker for each bar and kind, or a busy desk would hide the prices.
-    const filled: OrderMarker[] = [];
-    const refused = new Map<number, OrderMarker>();
-    const isOwn = (row: FillRow | IntentRow): boolean =>
-      row.market === market && (row.desk === null || row.desk === deskName);
-    const markedFromNs = { buy: Infinity, sell: Infinity };
-    for (let index = fills.length - 1; index >= 0; index--) {
-      const fill = fills[index];
-      const { timeNs, side, priceTicks } = fill;
-      if (timeNs >= markedFromNs[side] || !isOwn(fill)) continue;
-      markedFromNs[side] = timeNs - (timeNs % run.barNs);
-      filled.push({ time: barTime(run, timeNs), side, priceTicks });
-    }
-    for (const intent of intents.filter(({ verdict }) => verdict !== "allowed")) {
-      const { timeNs, side } = intent;
-      const priceTicks = intent.midTicks ?? intent.priceTicks;
-      if (intent.isShadow || !isOwn(intent) || priceTicks === null) continue;
-      const time = barTime(run, timeNs);
-      refused.set(time, { time, side, priceTicks, refusal: intent });
-    }
-    return [...filled, ...refused.values()];
-  }, [run, fills, intents, market, deskName]);
-
-  const orders = desk?.orders.filter((order) => order.market === market) ?? [];
-  // Each update brings new objects, but only a new side or price needs a repaint.
-  const ordersKey = orders.map(({ side, priceTicks }) => `${side}${priceTicks}`).join();
-  const costTicks = desk?.positions.find((held) => held.market === market && held.lots !== 0)?.costTicks ?? null;
+  const edgeNs = barStart(run, bars.findLast((bar) => bar.market === market)?.timeNs ?? 0);
+  const costTicks = flight.position?.costTicks ?? null;
   useLayoutEffect(() => {
-    const isHeld = costTicks !== null;
-    chart.current?.overlay.show(markers, orders);
+    chart.current?.overlay.show(markersOf(flight), edgeNs);
     // This repaints the overlay too. Its own `requestUpdate` would lay the chart out again and paint it in two frames.
-    chart.current?.cost.applyOptions({ price: costTicks ?? 0, lineVisible: isHeld, axisLabelVisible: isHeld });
-  }, [setup, markers, ordersKey, costTicks]);
+    chart.current?.cost.applyOptions({ price: costTicks ?? 0, lineVisible: costTicks !== null });
+  }, [setup, fills, intents, deskName, edgeNs, costTicks]);
+
+  useLive(useCallback((newest) => chart.current?.edge.show(newest), [setup]));
 
   return (
-    <div
-      className="chart"
-      ref={ref}
-      role="img"
-      aria-label={`Price of ${marketText(run, market)} with own fills and orders`}
-    />
+    <div className="chart" role="img" aria-label={`Price of ${marketText(run, market)} with own fills and orders`}>
+      <div ref={ref} />
+      <canvas ref={edgeRef} />
+    </div>
   );
 }
 
@@ -131,12 +107,9 @@ function plot<Row extends object, Item extends { time: unknown }>(
   else series.setData([...new Map(rows.map(itemOf).map((item) => [item.time, item])).values()]);
 }
 
-function barTime({ startNs, barNs }: RunInfo, timeNs: number): UTCTimestamp {
-  return ((startNs + timeNs - (timeNs % barNs)) / 1e9) as UTCTimestamp;
-}
-
 function build(
   element: HTMLElement,
+  edgeCanvas: HTMLCanvasElement,
   { run, market, hasPosition }: { run: RunInfo; market: number; hasPosition: boolean },
 ): Chart {
   const [grey, fill, line, panel] = ["market", "market-fill", "line", "panel"].map(cssToken);
@@ -171,8 +144,8 @@ function build(
     downColor: grey,
     borderColor: grey,
     wickColor: grey,
-    priceLineColor: cssToken("text"),
-    priceLineStyle: LineStyle.SparseDotted,
+    priceLineVisible: false,
+    lastValueVisible: false,
     priceFormat: { type: "custom", minMove: 1, formatter: (ticks: number) => priceText(run, market, ticks) },
   });
   const position = hasPosition
@@ -201,8 +174,9 @@ function build(
       )
     : undefined;
   api.panes()[0].setStretchFactor(5);
-  const overlay = new OwnOrdersOverlay();
+  const edge = new ChartEdge(edgeCanvas, api, candles);
+  const overlay = new MarkerOverlay(run, edge);
   candles.attachPrimitive(overlay);
-  const cost = candles.createPriceLine({ price: 0, color: grey, lineStyle: LineStyle.Dashed });
-  return { api, cost, candles, position, overlay };
+  const cost = candles.createPriceLine({ price: 0, color: grey, lineStyle: LineStyle.Dashed, axisLabelVisible: false });
+  return { api, cost, candles, position, overlay, edge };
 }

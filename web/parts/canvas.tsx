@@ -1,30 +1,20 @@
-import { cssToken } from "./series-chart.tsx";
-import { useFlight } from "../session/flight.ts";
-import type { SideName } from "../../src/runs/dashboard/state.ts";
-import { type ReactNode, useLayoutEffect, useRef, useState } from "react";
-
-export const FONTS = { text: '12px "Inter Variable", sans-serif', figures: '12px "Inter Figures", sans-serif' };
-/** As in a table: the padding of a cell, and that at the panel's edge. */
-export const PADDING_PX = 5;
-export const MARGIN_PX = 12;
-
-export interface Surface {
-  readonly context: CanvasRenderingContext2D;
-  readonly width: number;
-  readonly colours: Readonly<Record<SideName | "text" | "muted" | "bar" | "line", string>>;
-}
+import { type Flight, useFlight } from "../session/flight.ts";
+import { useLive } from "../session/paced.tsx";
+import { type Cell, Surface } from "./surface.ts";
+import { type ReactNode, useCallback, useLayoutEffect, useRef, useState } from "react";
+import { flushSync } from "react-dom";
 
 /**
- * For figures that all change at once, where laying out a table would take most of a frame.
+ * For figures that change in every round, where rendering and laying out a table would take most of a frame.
  * Screen readers get the children instead.
  */
 export function Canvas({
   heightPx,
-  draw,
+  cellsOf,
   children,
 }: {
   heightPx: number;
-  draw: (surface: Surface) => void;
+  cellsOf: (flight: Flight) => readonly Cell[];
   children: ReactNode;
 }): ReactNode {
   const { theme } = useFlight();
@@ -32,34 +22,30 @@ export function Canvas({
   const [surface, setSurface] = useState<Surface>();
   useLayoutEffect(() => {
     const canvas = ref.current as HTMLCanvasElement;
-    const renew = (): void => setSurface(surfaceOf(canvas));
+    // A new surface is blank, and must be painted before the frame is shown.
+    const renew = (): void => flushSync(() => setSurface(new Surface(canvas)));
     const observer = new ResizeObserver(renew);
     observer.observe(canvas);
-    document.fonts.addEventListener("loadingdone", renew);
+    const listening = new AbortController();
+    document.fonts.addEventListener("loadingdone", renew, listening);
+    canvas.addEventListener("contextrestored", renew, listening);
     return () => {
       observer.disconnect();
-      document.fonts.removeEventListener("loadingdone", renew);
+      listening.abort();
     };
-  }, [theme]);
-  useLayoutEffect(() => {
-    if (surface === undefined) return;
-    const { context, width } = surface;
-    const { canvas } = context;
-    const size = { width: Math.round(width * devicePixelRatio), height: Math.round(heightPx * devicePixelRatio) };
-    if (canvas.width !== size.width || canvas.height !== size.height) Object.assign(canvas, size);
-    context.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, 0, 0);
-    context.clearRect(0, 0, width, heightPx);
-    draw(surface);
-  });
+  }, [theme, devicePixelRatio]);
+  useLive(
+    useCallback(
+      (flight) => {
+        surface?.show(cellsOf(flight));
+        ref.current?.setAttribute("data-event", String(flight.now.event));
+      },
+      [surface, cellsOf],
+    ),
+  );
   return (
     <canvas ref={ref} className="canvas" style={{ height: heightPx }}>
       {children}
     </canvas>
   );
-}
-
-function surfaceOf(canvas: HTMLCanvasElement): Surface {
-  const [buy, sell, text, muted, bar, line] = ["gain", "loss", "text", "text-2", "market-soft", "line"].map(cssToken);
-  const context = canvas.getContext("2d") as CanvasRenderingContext2D;
-  return { context, width: canvas.clientWidth, colours: { buy, sell, text, muted, bar, line } };
 }

@@ -1,13 +1,9 @@
 import { clockText, numberText } from "../format.ts";
 import { type Flight, useFlight } from "../session/flight.ts";
+import { cssToken } from "./drawing.ts";
 import type { DashboardState, Row } from "../../src/runs/dashboard/state.ts";
 import { type ReactNode, useEffect, useRef, useState } from "react";
 import UPlot from "uplot";
-
-/** A design token's value, for canvases, which cannot read CSS variables. */
-export function cssToken(name: string): string {
-  return getComputedStyle(document.documentElement).getPropertyValue(`--${name}`);
-}
 
 /** The desk's equity, or the price in a run without a desk. */
 export function mainSeries(

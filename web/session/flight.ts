@@ -1,6 +1,6 @@
 import type { Address } from "./address.ts";
 import type { Connection } from "./stream.ts";
-import type { DashboardState, DeskView } from "../../src/runs/dashboard/state.ts";
+import type { DashboardState, DeskView, PositionView } from "../../src/runs/dashboard/state.ts";
 import { createContext, useContext } from "react";
 
 /** What the user has chosen to see. */
@@ -20,6 +20,8 @@ export interface Flight extends DashboardState, Connection, Selection {
   readonly desk: DeskView | undefined;
   readonly deskIndex: number;
   readonly market: number;
+  /** The desk's, in that market. */
+  readonly position: PositionView | undefined;
 }
 
 /** @returns undefined before the first snapshot */
@@ -34,7 +36,8 @@ export function flightOf(connection: Connection, selection: Selection): Flight |
   );
   const market = Number(address.market) in run.markets ? Number(address.market) : 0;
   const desk = shown.now.desks.at(deskIndex);
-  return { ...shown, ...connection, ...selection, run, status, live, desk, deskIndex, market };
+  const position = desk?.positions.find((each) => each.market === market);
+  return { ...shown, ...connection, ...selection, run, status, live, desk, deskIndex, market, position };
 }
 
 export const FlightContext = createContext<Flight | undefined>(undefined);

@@ -3,8 +3,8 @@ import { paintingAtOnce } from "./painting-at-once.ts";
 import { useLayoutEffect, useReducer, useState } from "react";
 import { flushSync } from "react-dom";
 
-/** The chart and the tables are drawn in every round. A number is the least time between two renderings, in milliseconds. */
-export type Turn = "chart" | "tables" | number;
+/** What is live is drawn in every round. A number is the least time between two renderings, in milliseconds. */
+type Turn = "live" | number;
 
 /** A part of the page that shows the run. */
 interface Follower {
@@ -20,16 +20,19 @@ let isDrawing = false;
 let isUrgent = false;
 
 /** The newest state of the run. It renders the component again only in its turn, so that no frame does all the work. */
-export function useConnection(turn: Turn): Connection {
+export function useConnection(intervalMs: number): Connection {
   const [, render] = useReducer((count: number) => count + 1, 0);
-  const [follower] = useState((): Follower => ({ turn, render, shown: latest, dueMs: 0 }));
-  useLayoutEffect(() => {
-    followers.add(follower);
-    wake();
-    return () => void followers.delete(follower);
-  }, []);
+  const [follower] = useState((): Follower => ({ turn: intervalMs, render, shown: latest, dueMs: 0 }));
+  useLayoutEffect(() => join(follower), []);
   follower.shown = latest;
   return latest;
+}
+
+/** Calls `paint` now and in every round with news, until the returned function is called. */
+export function followLive(paint: (connection: Connection) => void): () => void {
+  const follower: Follower = { turn: "live", render: () => paint((follower.shown = latest)), shown: latest, dueMs: 0 };
+  follower.render();
+  return join(follower);
 }
 
 /** Only the newest state is drawn, so a slow page does not fall behind the run. */
@@ -43,22 +46,28 @@ function isRunning({ live, isOffline }: Connection): boolean {
   return live?.status.phase === "running" && !isOffline;
 }
 
+function join(follower: Follower): () => void {
+  followers.add(follower);
+  wake();
+  return () => void followers.delete(follower);
+}
+
 function wake(): void {
   if (isDrawing) return;
   isDrawing = true;
   void drawInTurns().finally(() => (isDrawing = false));
 }
 
-/** A round takes two frames. The first has the tables and one slow panel, so that the second needs no layout. */
+/** A round takes two frames. The first paints what is live and needs no layout, and the second renders one other part. */
 async function drawInTurns(): Promise<void> {
   while (behind().length > 0) {
     await new Promise(requestAnimationFrame);
-    const [slow] = behind()
-      .filter(({ turn, dueMs }) => typeof turn === "number" && dueMs <= performance.now())
-      .sort((a, b) => a.dueMs - b.dueMs);
-    draw((follower) => follower.turn === "tables" || follower === slow);
+    draw(({ turn }) => turn === "live");
     await new Promise(requestAnimationFrame);
-    paintingAtOnce(() => draw(({ turn }) => turn === "chart"));
+    const [slow] = behind()
+      .filter(({ turn, dueMs }) => turn !== "live" && dueMs <= performance.now())
+      .sort((a, b) => a.dueMs - b.dueMs);
+    draw((follower) => follower === slow);
   }
 }
 
@@ -69,10 +78,13 @@ function behind(): Follower[] {
 function draw(hasTurn: (follower: Follower) => boolean): void {
   const chosen = isUrgent ? behind() : behind().filter(hasTurn);
   isUrgent = false;
-  flushSync(() => {
-    for (const follower of chosen) {
-      if (typeof follower.turn === "number") follower.dueMs = performance.now() + follower.turn;
-      follower.render();
-    }
-  });
+  if (chosen.length === 0) return;
+  paintingAtOnce(() =>
+    flushSync(() => {
+      for (const follower of chosen) {
+        if (follower.turn !== "live") follower.dueMs = performance.now() + follower.turn;
+        follower.render();
+      }
+    }),
+  );
 }

@@ -1,0 +1,27 @@
+/** A design token's value, for canvases, which cannot read CSS variables. */
+export function cssToken(name: string): string {
+  return getComputedStyle(document.documentElement).getPropertyValue(`--${name}`);
+}
+
+/** Sizes a canvas for the screen's pixels and clears it. The context works in CSS pixels. */
+export function blankContext(canvas: HTMLCanvasElement, width: number, height: number): CanvasRenderingContext2D {
+  const size = { width: Math.round(width * devicePixelRatio), height: Math.round(height * devicePixelRatio) };
+  if (canvas.width !== size.width || canvas.height !== size.height) Object.assign(canvas, size);
+  const context = canvas.getContext("2d") as CanvasRenderingContext2D;
+  context.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, 0, 0);
+  context.clearRect(0, 0, width + 1, height + 1);
+  return context;
+}
+
+/** A triangle with its tip at a point. It points up for a positive size, which is half its width. */
+export function traceTriangle(
+  context: CanvasRenderingContext2D,
+  { x, y }: { x: number; y: number },
+  size: number,
+): void {
+  context.beginPath();
+  context.moveTo(x, y);
+  context.lineTo(x - size, y + 2 * size);
+  context.lineTo(x + size, y + 2 * size);
+  context.closePath();
+}

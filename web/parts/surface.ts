@@ -1,0 +1,132 @@
+import { blankContext, cssToken, traceTriangle } from "./drawing.ts";
+
+const FONTS = {
+  text: '12px "Inter Variable", sans-serif',
+  strong: '640 12px "Inter Variable", sans-serif',
+  figures: '12px "Inter Figures", sans-serif',
+  small: '11px "Inter Figures", sans-serif',
+  large: '640 16px "Inter Figures", sans-serif',
+};
+const TOKENS = { buy: "gain", sell: "loss", text: "text", muted: "text-2", faint: "text-3" };
+/** As in a table: the padding of a cell, and that at the panel's edge. */
+const PADDING_PX = 5;
+const MARGIN_PX = 12;
+/** From the middle of a line down to its baseline. */
+const BASELINE_PX = 4;
+const CHARACTER_PX = 6;
+const ARROW_PX = 4;
+
+/** How a text is written. Pens are compared by identity. */
+export interface Pen {
+  readonly font: keyof typeof FONTS;
+  readonly colour: keyof typeof TOKENS;
+  /** Puts an arrow before a right-aligned text: 1 for up, -1 for down. */
+  readonly arrow?: 1 | -1;
+}
+
+export const PENS: Readonly<Record<"text" | "strong" | "buy" | "sell" | "figures" | "muted" | "small" | "large", Pen>> =
+  {
+    text: { font: "text", colour: "text" },
+    strong: { font: "strong", colour: "text" },
+    buy: { font: "text", colour: "buy" },
+    sell: { font: "text", colour: "sell" },
+    figures: { font: "figures", colour: "text" },
+    muted: { font: "figures", colour: "muted" },
+    small: { font: "small", colour: "faint" },
+    large: { font: "large", colour: "text" },
+  };
+
+export interface Column {
+  /** As shares of the width. */
+  readonly from: number;
+  readonly to: number;
+  readonly align: "left" | "right" | "center";
+}
+
+/** Cells must not overlap. Words are shortened to fit, and figures are squeezed. */
+export interface Cell {
+  readonly column: Column;
+  readonly y: number;
+  readonly height: number;
+  readonly text: string;
+  readonly pen: Pen;
+  /** Of a bar behind the text, as a share of the column. */
+  readonly bar?: number;
+}
+
+const RULE: Column = { from: 0, to: 1, align: "left" };
+
+/** A line across the canvas. */
+export function rule(y: number): Cell {
+  return { column: RULE, y, height: 1, text: "", pen: PENS.text };
+}
+
+/** Keeps cells on a canvas of one size and theme, and paints only those that changed: shaping text is the dear part. */
+export class Surface {
+  readonly #context: CanvasRenderingContext2D;
+  readonly #width: number;
+  readonly #colours = new Map(Object.entries(TOKENS).map(([name, token]) => [name, cssToken(token)]));
+  readonly #bar = cssToken("market-soft");
+  readonly #line = cssToken("line");
+  readonly #scale = devicePixelRatio;
+  #shown: readonly Cell[] = [];
+  #font: Pen["font"] | undefined;
+
+  constructor(canvas: HTMLCanvasElement) {
+    this.#width = canvas.clientWidth;
+    this.#context = blankContext(canvas, this.#width, canvas.clientHeight);
+  }
+
+  /** Each cell is compared with the one that had its index. */
+  show(cells: readonly Cell[]): void {
+    const shown = this.#shown;
+    for (let at = 0; at < shown.length; at++)
+      if (!isSame(shown[at], cells[at])) this.#context.clearRect(...this.#boxOf(shown[at]));
+    for (let at = 0; at < cells.length; at++) if (!isSame(cells[at], shown[at])) this.#paint(cells[at]);
+    this.#shown = cells;
+  }
+
+  /** On whole pixels of the screen, or clearing it would leave a trace. */
+  #boxOf({ column: { from, to }, y, height }: Cell): [x: number, y: number, width: number, height: number] {
+    const snap = (px: number): number => Math.round(px * this.#scale) / this.#scale;
+    const [left, top] = [snap(from * this.#width), snap(y)];
+    return [left, top, snap(to * this.#width) - left, snap(y + height) - top];
+  }
+
+  #paint(cell: Cell): void {
+    const context = this.#context;
+    const { column, y, height, text, pen, bar } = cell;
+    if (column === RULE) {
+      context.fillStyle = this.#line;
+      return context.fillRect(...this.#boxOf(cell));
+    }
+    let left = Math.round(Math.max(MARGIN_PX, column.from * this.#width + PADDING_PX));
+    const right = Math.round(Math.min(this.#width - MARGIN_PX, column.to * this.#width - PADDING_PX));
+    if (bar !== undefined) {
+      context.fillStyle = this.#bar;
+      context.fillRect(left, y + 1, Math.round(bar * (right - left)), height - 2);
+      left += PADDING_PX;
+    }
+    if (text === "") return;
+    if (pen.font !== this.#font) context.font = FONTS[(this.#font = pen.font)];
+    context.fillStyle = this.#colours.get(pen.colour) as string;
+    context.textAlign = column.align;
+    const room = right - left - (pen.arrow === undefined ? 0 : 3 * ARROW_PX);
+    const fitted =
+      pen.font === "text" || pen.font === "strong" ? shortened(text, Math.ceil(room / CHARACTER_PX)) : text;
+    const x = column.align === "left" ? left : column.align === "right" ? right : (left + right) / 2;
+    context.fillText(fitted, x, y + height / 2 + BASELINE_PX, room);
+    if (pen.arrow === undefined) return;
+    const arrowX = right - Math.min(room, context.measureText(text).width) - 2 * ARROW_PX;
+    traceTriangle(context, { x: arrowX, y: y + height / 2 - pen.arrow * ARROW_PX }, pen.arrow * ARROW_PX);
+    context.fill();
+  }
+}
+
+function isSame(a: Cell, b: Cell | undefined): boolean {
+  return a.text === b?.text && a.pen === b.pen && a.bar === b.bar && a.y === b.y && a.column === b.column;
+}
+
+function shortened(text: string, lengthMax: number): string {
+  return text.length > lengthMax ? `${text.slice(0, lengthMax - 1)}…` : text;
+}
