@@ -3,7 +3,6 @@ import { join } from "node:path";
 
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 
-import { DashboardClient } from "../../src/testing/dashboard-client.ts";
 import { Harness, settled, violations, WAIT_MS } from "./harness.ts";
 import { button, holdEnter, panel, press, shownEvent, shows } from "./page.ts";
 
@@ -196,10 +195,10 @@ test("a short press sends no kill, and a kill without the token is refused", asy
 test("the last values stay while the server is down, and a damaged run on the same port says what is missing", async () => {
   const served = await harness.serve(["dashboard", folder]);
   const page = await harness.open(served.url);
-  const positions = await panel(page, "Positions").textContent();
+  const positions = await panel(page, "Positions").innerText();
   await served.stop();
   await shows(page.getByRole("alert"), /No connection/);
-  expect(await panel(page, "Positions").textContent()).toBe(positions);
+  expect(await panel(page, "Positions").innerText()).toBe(positions);
   expect(await violations(page)).toEqual([]);
 
   const damaged = join(harness.folder, "damaged");

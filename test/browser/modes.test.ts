@@ -77,7 +77,7 @@ test("a strategy goes live after two questions, and a hung desk is halted at its
   expect(await violations(page)).toEqual([]);
   await press(page, "Escape");
   await press(page, "1");
-  await expect.poll(() => panel(page, "Orders").textContent(), { timeout: WAIT_MS }).toMatch(/for quoter/);
+  await expect.poll(() => panel(page, "Orders").textContent(), { timeout: WAIT_MS }).toMatch(/Agent: quoter/);
 
   // Scrubbing takes the panels back to the time in shadow, while the desk keeps trading.
   const tradingEvent = await shownEvent(page);

@@ -3,7 +3,7 @@ import { type Flight, useFlight } from "../session/flight.ts";
 import { paced, useLiveValue } from "../session/paced.tsx";
 import { Canvas } from "../parts/canvas.tsx";
 import { Empty, Panel } from "../parts/panel.tsx";
-import { type Cell, type Column, type Pen, PENS, rule } from "../parts/surface.ts";
+import { type Cell, type Place, type Pen, PENS, rule } from "../parts/surface.ts";
 import type { Level, SideName } from "../../src/runs/dashboard/state.ts";
 import type { ReactNode } from "react";
 
@@ -23,10 +23,10 @@ const DEPTH = 10;
 const ROW_PX = 16;
 const SPREAD_PX = 24;
 const SPREAD_Y = DEPTH * ROW_PX;
-const OWN: Column = { from: 0, to: 1 / 3, align: "right" };
-const PRICE: Column = { from: 1 / 3, to: 2 / 3, align: "right" };
-const SIZE: Column = { from: 2 / 3, to: 1, align: "left" };
-const SPREAD: Column = { from: 0, to: 1, align: "center" };
+const OWN: Place = { from: 0, to: 1 / 3, align: "right" };
+const PRICE: Place = { from: 1 / 3, to: 2 / 3, align: "right" };
+const SIZE: Place = { from: 2 / 3, to: 1, align: "left" };
+const SPREAD: Place = { from: 0, to: 1, align: "center" };
 const OWN_PENS: Record<SideName, Pen> = {
   buy: { font: "figures", colour: "buy" },
   sell: { font: "figures", colour: "sell" },
@@ -102,15 +102,15 @@ function rungsOf({ run, now, desk, market }: Flight): Rung[] {
 function cellsOf(flight: Flight): Cell[] {
   const cells: Cell[] = [
     rule(SPREAD_Y),
-    { column: SPREAD, y: SPREAD_Y + 1, height: SPREAD_PX - 2, text: spreadText(flight), pen: PENS.figures },
+    { place: SPREAD, y: SPREAD_Y + 1, height: SPREAD_PX - 2, text: spreadText(flight), pen: PENS.figures },
     rule(SPREAD_Y + SPREAD_PX - 1),
   ];
   for (const { side, depth, own, price, size, share } of rungsOf(flight)) {
     const y = side === "sell" ? SPREAD_Y - (depth + 1) * ROW_PX : SPREAD_Y + SPREAD_PX + depth * ROW_PX;
     cells.push(
-      { column: OWN, y, height: ROW_PX, text: own, pen: OWN_PENS[side] },
-      { column: PRICE, y, height: ROW_PX, text: price, pen: PENS.muted },
-      { column: SIZE, y, height: ROW_PX, text: size, pen: PENS.muted, bar: share },
+      { place: OWN, y, height: ROW_PX, text: own, pen: OWN_PENS[side] },
+      { place: PRICE, y, height: ROW_PX, text: price, pen: PENS.muted },
+      { place: SIZE, y, height: ROW_PX, text: size, pen: PENS.muted, bar: share },
     );
   }
   return cells;

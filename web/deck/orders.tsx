@@ -1,15 +1,11 @@
 import { EarlierButton } from "../time/earlier.tsx";
-import { clockText, labelText, marketText, priceText, quantityText } from "../format.ts";
+import { clockText, durationText, labelText, marketText, priceText, quantityText } from "../format.ts";
 import { useFlight } from "../session/flight.ts";
-import { paced } from "../session/paced.tsx";
-import { type Column, Table } from "../parts/table.tsx";
+import { type LiveColumn, liveTable } from "../parts/live-table.tsx";
 import { Panel, Tabs } from "../parts/panel.tsx";
-import { WorkingOrders } from "./working-orders.ts";
-import type { FillRow, IntentRow, RunInfo } from "../../src/runs/dashboard/state.ts";
+import { PENS } from "../parts/surface.ts";
+import type { FillRow, IntentRow, OrderView } from "../../src/runs/dashboard/state.ts";
 import { type ReactNode, useState } from "react";
-
-const Fills = paced(FillTable, 50);
-const Denials = paced(DenialTable, 50);
 
 export function OrdersPanel(): ReactNode {
   const { run, desk, history } = useFlight();
@@ -33,59 +29,53 @@ export function OrdersPanel(): ReactNode {
   );
 }
 
-function FillTable(): ReactNode {
-  const { run, desk, history } = useFlight();
-  return (
-    <Table
-      rows={history.fills.filter((fill) => fill.desk === null || fill.desk === desk?.name).reverse()}
-      keyOf={({ id }) => id}
-      columns={commonColumns(run)}
-      empty={["No fills", "Fills of a desk or of your own agents appear here."]}
-    />
-  );
-}
+const SIDES = { buy: "Buy", sell: "Sell" };
 
-function DenialTable(): ReactNode {
-  const { run, desk, history } = useFlight();
-  return (
-    <Table
-      rows={history.intents
-        .filter((intent) => intent.desk === desk?.name && !intent.isShadow && intent.verdict === "denied")
-        .reverse()}
-      keyOf={({ id }) => id}
-      empty={["No recent denials", "Orders that the risk stage refuses appear here."]}
-      columns={[
-        ...commonColumns(run),
-        [
-          "Reason",
-          26,
-          ({ rule, explanation }) => (
-            <span className="warning" title={explanation ?? undefined}>
-              {labelText(rule ?? "")}
-            </span>
-          ),
-          "text",
-        ],
-      ]}
-    />
-  );
-}
-
-function commonColumns(run: RunInfo): Column<FillRow | IntentRow>[] {
-  return [
-    [
-      "Side",
-      22,
-      ({ side, market }) => (
-        <>
-          <span className={`arrow ${side}`}>{labelText(side)}</span> {marketText(run, market)}
-        </>
-      ),
-      "text",
+const ORDER_COLUMNS: LiveColumn<OrderView | FillRow | IntentRow>[] = [
+  ["Side", 23, ({ side, market }, { run }) => [[`${SIDES[side]} ${marketText(run, market)}`, PENS[side]]], "text"],
+  ["Agent", 20, ({ agent }) => [[agent, PENS.text]], "text"],
+  [
+    "Price",
+    17,
+    ({ market, priceTicks }, { run }) => [
+      [priceTicks === null ? "Market" : priceText(run, market, priceTicks), PENS.figures],
     ],
-    ["Agent", 18, ({ agent }) => agent, "text"],
-    ["Price", 16, ({ market, priceTicks }) => (priceTicks === null ? "Market" : priceText(run, market, priceTicks))],
-    ["Size", 13, ({ market, lots }) => <b>{quantityText(run, market, lots)}</b>],
-    ["Time", run.isOnBars === true ? 24 : 16, ({ timeNs }) => clockText(run, timeNs)],
-  ];
-}
+  ],
+];
+
+const HISTORY_COLUMNS: LiveColumn<FillRow | IntentRow>[] = [
+  ...ORDER_COLUMNS,
+  ["Size", 13, ({ market, lots }, { run }) => [[quantityText(run, market, lots), PENS.figures]]],
+  ["Time", 25, ({ timeNs }, { run }) => [[clockText(run, timeNs), PENS.figures]]],
+];
+
+const WorkingOrders = liveTable<OrderView>({
+  rowsOf: ({ desk }) =>
+    desk?.orders.toSorted((a, b) => a.market - b.market || (b.priceTicks ?? 0) - (a.priceTicks ?? 0)) ?? [],
+  empty: ["No working orders", "An order stays here until it is filled or canceled."],
+  columns: [
+    ...ORDER_COLUMNS,
+    ["Open", 12, ({ market, openLots }, { run }) => [[quantityText(run, market, openLots), PENS.figures]]],
+    ["Filled", 11, ({ market, filledLots }, { run }) => [[quantityText(run, market, filledLots), PENS.figures]]],
+    ["Age", 15, ({ sentNs }, { now }) => [[durationText(sentNs === null ? null : now.timeNs - sentNs), PENS.figures]]],
+  ],
+});
+
+const Fills = liveTable<FillRow>({
+  rowsOf: ({ history, desk }) =>
+    history.fills.filter((fill) => fill.desk === null || fill.desk === desk?.name).reverse(),
+  empty: ["No fills", "Fills of a desk or of your own agents appear here."],
+  columns: HISTORY_COLUMNS,
+});
+
+const Denials = liveTable<IntentRow>({
+  rowsOf: ({ history, desk }) =>
+    history.intents
+      .filter((intent) => intent.verdict === "denied" && intent.desk === desk?.name && !intent.isShadow)
+      .reverse(),
+  empty: ["No recent denials", "Orders that the risk stage refuses appear here."],
+  columns: [
+    ...HISTORY_COLUMNS,
+    ["Reason", 28, ({ rule, explanation }) => [[labelText(rule ?? ""), PENS.warning, explanation ?? ""]], "text"],
+  ],
+});

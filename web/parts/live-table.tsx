@@ -2,37 +2,36 @@ import { type Flight, useFlight } from "../session/flight.ts";
 import { paced, useLive } from "../session/paced.tsx";
 import { Canvas } from "./canvas.tsx";
 import { Empty } from "./panel.tsx";
-import { type Cell, type Column, type Pen, rule } from "./surface.ts";
-import { useVisibleRows } from "./table.tsx";
+import { type Cell, type Pen, type Place, rule, styleOf } from "./surface.ts";
+import { type Column, TableRows, useVisibleRows } from "./table.tsx";
 import { type ComponentType, type ReactNode, useCallback, useState } from "react";
 
-export type Line = readonly [text: string, pen: Pen];
+export type Line = readonly [text: string, pen: Pen, tooltip?: string];
+
+/** As a table's column, but with the lines of a cell. */
+export type LiveColumn<Row> = readonly [
+  heading: string,
+  width: number,
+  linesOf: (row: Row, flight: Flight) => readonly Line[],
+  align?: "text",
+];
 
 interface Definition<Row> {
   readonly rowsOf: (flight: Flight) => readonly Row[];
-  /** A heading, a relative width and the lines of a cell. Columns are aligned as numbers unless marked as text. */
-  readonly columns: readonly (readonly [
-    heading: string,
-    width: number,
-    linesOf: (row: Row, flight: Flight) => readonly Line[],
-    align?: "text",
-  ])[];
-  readonly linesPerRow: number;
+  readonly columns: readonly LiveColumn<Row>[];
+  readonly linesPerRow?: number;
   readonly empty: readonly [title: string, text: string];
 }
 
 const LINE_PX = 18;
 const ROW_PADDING_PX = 3;
 const SPARE_ROWS_MAX = 30;
+const SPOKEN_ROWS_MAX = 30;
 
-/** Makes a table that is painted on a canvas in every round. Screen readers get an ordinary one, once a second. */
-export function liveTable<Row>({ rowsOf, columns, linesPerRow, empty }: Definition<Row>): ComponentType {
+/** Makes a table that is painted in every round while the run moves. Otherwise it is an ordinary one, to copy from. */
+export function liveTable<Row>({ rowsOf, columns, linesPerRow = 1, empty }: Definition<Row>): ComponentType {
   const rowPx = linesPerRow * LINE_PX + 2 * ROW_PADDING_PX;
-  const shareBefore = (end: number): number => columns.slice(0, end).reduce((sum, [, width]) => sum + width, 0);
-  const places = columns.map(([, , , align], index): Column => {
-    const [from, to] = [index, index + 1].map((end) => shareBefore(end) / shareBefore(columns.length));
-    return { from, to, align: align === "text" ? "left" : "right" };
-  });
+  const places = placesOf(columns);
 
   const headings = (
     <div className="headings" aria-hidden>
@@ -44,73 +43,108 @@ export function liveTable<Row>({ rowsOf, columns, linesPerRow, empty }: Definiti
     </div>
   );
 
-  const cellsOf = (flight: Flight, rows: readonly Row[]): Cell[] => {
+  const cellsOf = (rows: readonly Row[], flight: Flight): Cell[] => {
     const cells: Cell[] = [];
-    for (const [index, row] of rows.entries()) {
-      for (const [place, [, , linesOf]] of columns.entries())
-        for (const [line, [text, pen]] of linesOf(row, flight).entries())
-          cells.push({
-            column: places[place],
-            y: index * rowPx + ROW_PADDING_PX + line * LINE_PX,
-            height: LINE_PX,
-            text,
-            pen,
-          });
+    rows.forEach((row, index) => {
+      const top = index * rowPx + ROW_PADDING_PX;
+      columns.forEach(([, , linesOf], column) =>
+        linesOf(row, flight).forEach(([text, pen], line) =>
+          cells.push({ place: places[column], y: top + line * LINE_PX, height: LINE_PX, text, pen }),
+        ),
+      );
       cells.push(rule((index + 1) * rowPx - 1));
-    }
+    });
     return cells;
   };
 
   const Spoken = paced(() => {
     const flight = useFlight();
-    const textOf = (row: Row): string =>
-      columns
-        .map(
-          ([heading, , linesOf]) =>
-            `${heading}: ${linesOf(row, flight)
-              .map(([text]) => text)
-              .join(", ")}`,
-        )
-        .join(". ");
+    const textOf = (row: Row): string[] =>
+      columns.map(
+        ([heading, , linesOf]) =>
+          `${heading}: ${linesOf(row, flight)
+            .map(([text]) => text)
+            .join(", ")}. `,
+      );
+    const rows = rowsOf(flight).slice(0, SPOKEN_ROWS_MAX);
     return (
       <ul>
-        {rowsOf(flight).map((row, index) => (
-          <li key={index}>{textOf(row)}</li>
+        {rows.map((row, index) => (
+          <li key={index}>{textOf(row).join("")}</li>
         ))}
       </ul>
     );
   }, 1_000);
 
   return function LiveTable(): ReactNode {
+    const flight = useFlight();
     const room = useRoom(rowsOf);
-    const { ref, indexes, abovePx } = useVisibleRows({ count: room, rowPx });
-    const [first, count] = [abovePx / rowPx, indexes.length];
+    const stillRows = isMoving(flight) ? undefined : rowsOf(flight);
+    const count = stillRows?.length ?? room;
+    const visible = useVisibleRows({ count, rowPx });
+    const [first, shown] = [visible.abovePx / rowPx, visible.indexes.length];
     const visibleCells = useCallback(
-      (flight: Flight) => cellsOf(flight, rowsOf(flight).slice(first, first + count)),
-      [first, count],
+      (newest: Flight) => cellsOf(rowsOf(newest).slice(first, first + shown), newest),
+      [first, shown],
     );
     return (
-      <div className="scroll" ref={ref} tabIndex={0}>
-        {room > 0 ? headings : <Empty title={empty[0]}>{empty[1]}</Empty>}
-        <div style={{ contain: "strict", height: room * rowPx, paddingTop: abovePx }}>
-          <Canvas heightPx={count * rowPx} cellsOf={visibleCells}>
-            <Spoken />
-          </Canvas>
-        </div>
+      <div className="scroll" ref={visible.ref} tabIndex={0}>
+        {count === 0 && <Empty title={empty[0]}>{empty[1]}</Empty>}
+        {stillRows ? (
+          count > 0 && (
+            <TableRows rows={stillRows} columns={ordinary(columns, flight)} rowPx={rowPx} visible={visible} />
+          )
+        ) : (
+          <>
+            {count > 0 && headings}
+            <div style={{ contain: "strict", height: count * rowPx, paddingTop: visible.abovePx }}>
+              <Canvas heightPx={shown * rowPx} cellsOf={visibleCells}>
+                <Spoken />
+              </Canvas>
+            </div>
+          </>
+        )}
       </div>
     );
   };
 }
 
-/** A new height needs a layout and a new canvas, so a running desk keeps the rows that it is likely to need again. */
+function isMoving({ status, past }: Flight): boolean {
+  return status.phase === "running" && past === undefined;
+}
+
+function placesOf<Row>(columns: readonly LiveColumn<Row>[]): Place[] {
+  const widthBefore = (end: number): number => columns.slice(0, end).reduce((sum, [, width]) => sum + width, 0);
+  return columns.map(([, , , align], index) => ({
+    from: widthBefore(index) / widthBefore(columns.length),
+    to: widthBefore(index + 1) / widthBefore(columns.length),
+    align: align === "text" ? "left" : "right",
+  }));
+}
+
+function ordinary<Row>(columns: readonly LiveColumn<Row>[], flight: Flight): Column<Row>[] {
+  const lineOf = ([text, pen, tooltip]: Line, index: number): ReactNode => (
+    <div key={index} className="clip" title={tooltip} style={styleOf(pen, LINE_PX)}>
+      <span className={pen.arrow && `arrow ${pen.arrow > 0 ? "gain" : "loss"}`}>{text}</span>
+    </div>
+  );
+  return columns.map(([heading, width, linesOf, align]) => [
+    heading,
+    width,
+    (row) => linesOf(row, flight).map(lineOf),
+    align,
+  ]);
+}
+
+/** A new height needs a layout, so a moving table keeps rows that it is likely to need. */
 function useRoom(rowsOf: (flight: Flight) => readonly unknown[]): number {
   const [room, setRoom] = useState(0);
   useLive(
     useCallback(
       (flight) => {
         const count = rowsOf(flight).length;
-        const spare = room - count;
-        if (spare < 0 || spare > SPARE_ROWS_MAX || count === 0 || flight.status.phase !== "running") setRoom(count);
+        if (count > room || room - count > 2 * SPARE_ROWS_MAX || count === 0)
+          setRoom(count + Math.min(SPARE_ROWS_MAX, Math.floor(count / 4)));
       },
       [room],
     ),

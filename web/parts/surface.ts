@@ -7,7 +7,7 @@ const FONTS = {
   small: '11px "Inter Figures", sans-serif',
   large: '640 16px "Inter Figures", sans-serif',
 };
-const TOKENS = { buy: "gain", sell: "loss", text: "text", muted: "text-2", faint: "text-3" };
+const TOKENS = { buy: "gain", sell: "loss", text: "text", muted: "text-2", faint: "text-3", warning: "warning" };
 /** As in a table: the padding of a cell, and that at the panel's edge. */
 const PADDING_PX = 5;
 const MARGIN_PX = 12;
@@ -24,19 +24,27 @@ export interface Pen {
   readonly arrow?: 1 | -1;
 }
 
-export const PENS: Readonly<Record<"text" | "strong" | "buy" | "sell" | "figures" | "muted" | "small" | "large", Pen>> =
-  {
-    text: { font: "text", colour: "text" },
-    strong: { font: "strong", colour: "text" },
-    buy: { font: "text", colour: "buy" },
-    sell: { font: "text", colour: "sell" },
-    figures: { font: "figures", colour: "text" },
-    muted: { font: "figures", colour: "muted" },
-    small: { font: "small", colour: "faint" },
-    large: { font: "large", colour: "text" },
-  };
+type PenName = "text" | "strong" | "buy" | "sell" | "warning" | "figures" | "muted" | "small" | "large";
 
-export interface Column {
+export const PENS: Readonly<Record<PenName, Pen>> = {
+  text: { font: "text", colour: "text" },
+  strong: { font: "strong", colour: "text" },
+  buy: { font: "text", colour: "buy" },
+  sell: { font: "text", colour: "sell" },
+  warning: { font: "text", colour: "warning" },
+  figures: { font: "figures", colour: "text" },
+  muted: { font: "figures", colour: "muted" },
+  small: { font: "small", colour: "faint" },
+  large: { font: "large", colour: "text" },
+};
+
+/** For the same text outside a canvas. */
+export function styleOf({ font, colour }: Pen, linePx: number): { font: string; color: string } {
+  return { font: FONTS[font].replace("px", `px/${linePx}px`), color: `var(--${TOKENS[colour]})` };
+}
+
+/** A column of cells. */
+export interface Place {
   /** As shares of the width. */
   readonly from: number;
   readonly to: number;
@@ -45,20 +53,20 @@ export interface Column {
 
 /** Cells must not overlap. Words are shortened to fit, and figures are squeezed. */
 export interface Cell {
-  readonly column: Column;
+  readonly place: Place;
   readonly y: number;
   readonly height: number;
   readonly text: string;
   readonly pen: Pen;
-  /** Of a bar behind the text, as a share of the column. */
+  /** Of a bar behind the text, as a share of the cell. */
   readonly bar?: number;
 }
 
-const RULE: Column = { from: 0, to: 1, align: "left" };
+const RULE: Place = { from: 0, to: 1, align: "left" };
 
 /** A line across the canvas. */
 export function rule(y: number): Cell {
-  return { column: RULE, y, height: 1, text: "", pen: PENS.text };
+  return { place: RULE, y, height: 1, text: "", pen: PENS.text };
 }
 
 /** Keeps cells on a canvas of one size and theme, and paints only those that changed: shaping text is the dear part. */
@@ -87,7 +95,7 @@ export class Surface {
   }
 
   /** On whole pixels of the screen, or clearing it would leave a trace. */
-  #boxOf({ column: { from, to }, y, height }: Cell): [x: number, y: number, width: number, height: number] {
+  #boxOf({ place: { from, to }, y, height }: Cell): [x: number, y: number, width: number, height: number] {
     const snap = (px: number): number => Math.round(px * this.#scale) / this.#scale;
     const [left, top] = [snap(from * this.#width), snap(y)];
     return [left, top, snap(to * this.#width) - left, snap(y + height) - top];
@@ -95,13 +103,13 @@ export class Surface {
 
   #paint(cell: Cell): void {
     const context = this.#context;
-    const { column, y, height, text, pen, bar } = cell;
-    if (column === RULE) {
+    const { place, y, height, text, pen, bar } = cell;
+    if (place === RULE) {
       context.fillStyle = this.#line;
       return context.fillRect(...this.#boxOf(cell));
     }
-    let left = Math.round(Math.max(MARGIN_PX, column.from * this.#width + PADDING_PX));
-    const right = Math.round(Math.min(this.#width - MARGIN_PX, column.to * this.#width - PADDING_PX));
+    let left = Math.round(Math.max(MARGIN_PX, place.from * this.#width + PADDING_PX));
+    const right = Math.round(Math.min(this.#width - MARGIN_PX, place.to * this.#width - PADDING_PX));
     if (bar !== undefined) {
       context.fillStyle = this.#bar;
       context.fillRect(left, y + 1, Math.round(bar * (right - left)), height - 2);
@@ -110,11 +118,11 @@ export class Surface {
     if (text === "") return;
     if (pen.font !== this.#font) context.font = FONTS[(this.#font = pen.font)];
     context.fillStyle = this.#colours.get(pen.colour) as string;
-    context.textAlign = column.align;
+    context.textAlign = place.align;
     const room = right - left - (pen.arrow === undefined ? 0 : 3 * ARROW_PX);
     const fitted =
       pen.font === "text" || pen.font === "strong" ? shortened(text, Math.ceil(room / CHARACTER_PX)) : text;
-    const x = column.align === "left" ? left : column.align === "right" ? right : (left + right) / 2;
+    const x = place.align === "left" ? left : place.align === "right" ? right : (left + right) / 2;
     context.fillText(fitted, x, y + height / 2 + BASELINE_PX, room);
     if (pen.arrow === undefined) return;
     const arrowX = right - Math.min(room, context.measureText(text).width) - 2 * ARROW_PX;
@@ -124,7 +132,7 @@ export class Surface {
 }
 
 function isSame(a: Cell, b: Cell | undefined): boolean {
-  return a.text === b?.text && a.pen === b.pen && a.bar === b.bar && a.y === b.y && a.column === b.column;
+  return a.text === b?.text && a.pen === b.pen && a.bar === b.bar && a.y === b.y && a.place === b.place;
 }
 
 function shortened(text: string, lengthMax: number): string {

@@ -3,56 +3,69 @@ import { type ReactNode, type RefObject, useRef } from "react";
 import { useVirtualizer } from "@tanstack/react-virtual";
 
 /** A heading, a relative width and a cell. Columns are aligned as numbers unless marked as text. */
-export type Column<T> = readonly [heading: string, width: number, cell: (row: T) => ReactNode, align?: "text"];
+export type Column<T> = readonly [
+  heading: string,
+  width: number,
+  cell: (row: T) => ReactNode,
+  align?: "text" | undefined,
+];
+
+interface Content<T> {
+  readonly rows: readonly T[];
+  readonly columns: readonly Column<T>[];
+  readonly rowPx?: number;
+}
+
+const ROW_PX = 24;
 
 /** Renders only the rows in sight. */
 export function Table<T>({
+  empty,
+  ...content
+}: Content<T> & { empty: readonly [title: string, text: string] }): ReactNode {
+  const { rows, rowPx = ROW_PX } = content;
+  const visible = useVisibleRows({ count: rows.length, rowPx });
+  return (
+    <div className="scroll" ref={visible.ref} tabIndex={0}>
+      {rows.length === 0 ? <Empty title={empty[0]}>{empty[1]}</Empty> : <TableRows {...content} visible={visible} />}
+    </div>
+  );
+}
+
+/** A table without the element that scrolls it. */
+export function TableRows<T>({
   rows,
   columns,
-  rowPx = 24,
-  keyOf = (_, index) => index,
-  empty,
-}: {
-  rows: readonly T[];
-  columns: readonly Column<T>[];
-  rowPx?: number;
-  /** For a table that grows at the top, where keys by position would rewrite every row for each new one. */
-  keyOf?: (row: T, index: number) => number;
-  empty: readonly [title: string, text: string];
-}): ReactNode {
-  const { ref, indexes, abovePx, belowPx } = useVisibleRows({ count: rows.length, rowPx });
+  rowPx = ROW_PX,
+  visible,
+}: Content<T> & { visible: VisibleRows }): ReactNode {
+  const { indexes, abovePx, belowPx } = visible;
   const total = columns.reduce((sum, [, width]) => sum + width, 0);
   return (
-    <div className="scroll" ref={ref} tabIndex={0}>
-      {rows.length === 0 ? (
-        <Empty title={empty[0]}>{empty[1]}</Empty>
-      ) : (
-        <table className="table" aria-rowcount={rows.length + 1}>
-          <thead>
-            <tr>
-              {columns.map(([heading, width, , align]) => (
-                <th key={heading} className={align} style={{ width: `${(width / total) * 100}%` }}>
-                  {heading}
-                </th>
-              ))}
-            </tr>
-          </thead>
-          <tbody>
-            <tr aria-hidden style={{ height: abovePx }} />
-            {indexes.map((index) => (
-              <tr key={keyOf(rows[index], index)} aria-rowindex={index + 2} style={{ height: rowPx }}>
-                {columns.map(([heading, , cell, align]) => (
-                  <td key={heading} className={align}>
-                    {cell(rows[index])}
-                  </td>
-                ))}
-              </tr>
+    <table className="table" aria-rowcount={rows.length + 1}>
+      <thead>
+        <tr>
+          {columns.map(([heading, width, , align]) => (
+            <th key={heading} className={align} style={{ width: `${(width / total) * 100}%` }}>
+              {heading}
+            </th>
+          ))}
+        </tr>
+      </thead>
+      <tbody>
+        <tr aria-hidden style={{ height: abovePx }} />
+        {indexes.map((index) => (
+          <tr key={index} aria-rowindex={index + 2} style={{ height: rowPx }}>
+            {columns.map(([heading, , cell, align]) => (
+              <td key={heading} className={align}>
+                {cell(rows[index])}
+              </td>
             ))}
-            <tr aria-hidden style={{ height: belowPx }} />
-          </tbody>
-        </table>
-      )}
-    </div>
+          </tr>
+        ))}
+        <tr aria-hidden style={{ height: belowPx }} />
+      </tbody>
+    </table>
   );
 }
 
