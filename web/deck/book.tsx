@@ -3,7 +3,7 @@ import { type Flight, useFlight } from "../session/flight.ts";
 import { paced, useLiveValue } from "../session/paced.tsx";
 import { Canvas } from "../parts/canvas.tsx";
 import { Empty, Panel } from "../parts/panel.tsx";
-import { type Cell, type Place, type Pen, PENS, rule } from "../parts/surface.ts";
+import { ACROSS, type Cell, type Place, type Pen, PENS, rule } from "../parts/surface.ts";
 import type { Level, SideName } from "../../src/runs/dashboard/state.ts";
 import type { ReactNode } from "react";
 
@@ -26,7 +26,6 @@ const SPREAD_Y = DEPTH * ROW_PX;
 const OWN: Place = { from: 0, to: 1 / 3, align: "right" };
 const PRICE: Place = { from: 1 / 3, to: 2 / 3, align: "right" };
 const SIZE: Place = { from: 2 / 3, to: 1, align: "left" };
-const SPREAD: Place = { from: 0, to: 1, align: "center" };
 const OWN_PENS: Record<SideName, Pen> = {
   buy: { font: "figures", colour: "buy" },
   sell: { font: "figures", colour: "sell" },
@@ -102,7 +101,7 @@ function rungsOf({ run, now, desk, market }: Flight): Rung[] {
 function cellsOf(flight: Flight): Cell[] {
   const cells: Cell[] = [
     rule(SPREAD_Y),
-    { place: SPREAD, y: SPREAD_Y + 1, height: SPREAD_PX - 2, text: spreadText(flight), pen: PENS.figures },
+    { place: ACROSS, y: SPREAD_Y + 1, height: SPREAD_PX - 2, text: spreadText(flight), pen: PENS.figures },
     rule(SPREAD_Y + SPREAD_PX - 1),
   ];
   for (const { side, depth, own, price, size, share } of rungsOf(flight)) {

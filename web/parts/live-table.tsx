@@ -2,7 +2,7 @@ import { type Flight, useFlight } from "../session/flight.ts";
 import { paced, useLive } from "../session/paced.tsx";
 import { Canvas } from "./canvas.tsx";
 import { Empty } from "./panel.tsx";
-import { type Cell, type Pen, type Place, rule, styleOf } from "./surface.ts";
+import { ACROSS, type Cell, type Pen, PENS, type Place, rule, styleOf } from "./surface.ts";
 import { type Column, TableRows, useVisibleRows } from "./table.tsx";
 import { type ComponentType, type ReactNode, useCallback, useState } from "react";
 
@@ -44,6 +44,7 @@ export function liveTable<Row>({ rowsOf, columns, linesPerRow = 1, empty }: Defi
   );
 
   const cellsOf = (rows: readonly Row[], flight: Flight): Cell[] => {
+    if (rows.length === 0) return [{ place: ACROSS, y: 0, height: rowPx, text: empty[0], pen: PENS.muted }];
     const cells: Cell[] = [];
     rows.forEach((row, index) => {
       const top = index * rowPx + ROW_PADDING_PX;
@@ -136,14 +137,14 @@ function ordinary<Row>(columns: readonly LiveColumn<Row>[], flight: Flight): Col
   ]);
 }
 
-/** A new height needs a layout, so a moving table keeps rows that it is likely to need. */
+/** A new height needs a layout, so a moving table keeps rows that it is likely to need, even while it is empty. */
 function useRoom(rowsOf: (flight: Flight) => readonly unknown[]): number {
   const [room, setRoom] = useState(0);
   useLive(
     useCallback(
       (flight) => {
         const count = rowsOf(flight).length;
-        if (count > room || room - count > 2 * SPARE_ROWS_MAX || count === 0)
+        if (count > room || room - count > 2 * SPARE_ROWS_MAX)
           setRoom(count + Math.min(SPARE_ROWS_MAX, Math.floor(count / 4)));
       },
       [room],

@@ -62,7 +62,8 @@ export interface Cell {
   readonly bar?: number;
 }
 
-const RULE: Place = { from: 0, to: 1, align: "left" };
+export const ACROSS: Place = { from: 0, to: 1, align: "center" };
+const RULE: Place = { ...ACROSS };
 
 /** A line across the canvas. */
 export function rule(y: number): Cell {
