@@ -31,7 +31,7 @@ const DOT_GAP_PX = 5;
 
 /**
  * The library can only paint the whole chart, which takes longer than all other live panels together. So it is given
- * news a few times a second, and this strip over its right edge has the rest in every round: the open bar and any after
+ * news a few times a second, and this strip over its right edge has the rest live: the open bar and any after
  * it, their markers, the working orders, and the labels of the last price and the cost.
  */
 export class ChartEdge {

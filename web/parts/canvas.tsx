@@ -5,7 +5,7 @@ import { type ReactNode, useCallback, useLayoutEffect, useRef, useState } from "
 import { flushSync } from "react-dom";
 
 /**
- * For figures that change in every round, where rendering and laying out a table would take most of a frame.
+ * For figures that change all the time, where rendering and laying out a table would take most of a frame.
  * Screen readers get the children instead.
  */
 export function Canvas({

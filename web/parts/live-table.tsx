@@ -28,7 +28,7 @@ const ROW_PADDING_PX = 3;
 const SPARE_ROWS_MAX = 30;
 const SPOKEN_ROWS_MAX = 30;
 
-/** Makes a table that is painted in every round while the run moves. Otherwise it is an ordinary one, to copy from. */
+/** Makes a table that is painted live while the run moves. Otherwise it is an ordinary one, to copy from. */
 export function liveTable<Row>({ rowsOf, columns, linesPerRow = 1, empty }: Definition<Row>): ComponentType {
   const rowPx = linesPerRow * LINE_PX + 2 * ROW_PADDING_PX;
   const places = placesOf(columns);

@@ -13,7 +13,7 @@ export function paced(Component: ComponentType, intervalMs: number): ComponentTy
   });
 }
 
-/** Calls `paint` with the newest flight in every round, without rendering. A new `paint` is called at once. */
+/** Calls `paint` with the newest flight thirty times a second, without rendering. A new `paint` is called at once. */
 export function useLive(paint: (flight: Flight) => void): void {
   const selection = useContext(SelectionContext) as Selection;
   const [, fail] = useState();

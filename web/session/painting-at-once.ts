@@ -1,6 +1,6 @@
 /**
  * The chart library paints a change in the next frame, and cannot be told to paint now. Within a frame that would cost
- * 17 ms and load the tables' turn, so whatever `change` requests a frame for runs right after it.
+ * 17 ms and load the live panels' turn, so whatever `change` requests a frame for runs right after it.
  */
 export function paintingAtOnce(change: () => void): void {
   const [request, cancel] = [requestAnimationFrame, cancelAnimationFrame];

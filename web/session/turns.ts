@@ -3,12 +3,15 @@ import { paintingAtOnce } from "./painting-at-once.ts";
 import { useLayoutEffect, useReducer, useState } from "react";
 import { flushSync } from "react-dom";
 
-/** What is live is drawn in every round. A number is the least time between two renderings, in milliseconds. */
-type Turn = "live" | number;
+/** Every second frame of a 60 Hz screen. */
+const LIVE_MS = 25;
+const PATIENCE_MS = 250;
 
 /** A part of the page that shows the run. */
 interface Follower {
-  readonly turn: Turn;
+  readonly isLive: boolean;
+  /** The least time between two renderings. */
+  readonly intervalMs: number;
   readonly render: () => void;
   shown: Connection;
   dueMs: number;
@@ -22,16 +25,17 @@ let isUrgent = false;
 /** The newest state of the run. It renders the component again only in its turn, so that no frame does all the work. */
 export function useConnection(intervalMs: number): Connection {
   const [, render] = useReducer((count: number) => count + 1, 0);
-  const [follower] = useState((): Follower => ({ turn: intervalMs, render, shown: latest, dueMs: 0 }));
+  const [follower] = useState((): Follower => ({ isLive: false, intervalMs, render, shown: latest, dueMs: 0 }));
   useLayoutEffect(() => join(follower), []);
   follower.shown = latest;
   return latest;
 }
 
-/** Calls `paint` now and in every round with news, until the returned function is called. */
+/** Calls `paint` now and about thirty times a second while there is news, until the returned function is called. */
 export function followLive(paint: (connection: Connection) => void): () => void {
-  const follower: Follower = { turn: "live", render: () => paint((follower.shown = latest)), shown: latest, dueMs: 0 };
-  follower.render();
+  const render = (): void => paint((follower.shown = latest));
+  const follower: Follower = { isLive: true, intervalMs: LIVE_MS, render, shown: latest, dueMs: 0 };
+  render();
   return join(follower);
 }
 
@@ -58,16 +62,19 @@ function wake(): void {
   void drawInTurns().finally(() => (isDrawing = false));
 }
 
-/** A round takes two frames. The first paints what is live and needs no layout, and the second renders one other part. */
+/** A frame either paints all that is live, which needs no layout, or renders the one other part that has waited longest. */
 async function drawInTurns(): Promise<void> {
+  let wasLive = false;
   while (behind().length > 0) {
-    await new Promise(requestAnimationFrame);
-    draw(({ turn }) => turn === "live");
-    await new Promise(requestAnimationFrame);
-    const [slow] = behind()
-      .filter(({ turn, dueMs }) => turn !== "live" && dueMs <= performance.now())
+    const frameMs = await new Promise(requestAnimationFrame);
+    const live = behind().filter(({ isLive }) => isLive);
+    const slow = behind()
+      .filter(({ isLive, dueMs }) => !isLive && dueMs <= frameMs)
       .sort((a, b) => a.dueMs - b.dueMs);
-    draw((follower) => follower === slow);
+    // Where frames are rare, the live parts are due in every one.
+    const isStarving: boolean = wasLive && slow.length > 0 && frameMs - slow[0].dueMs > PATIENCE_MS;
+    wasLive = live.length > 0 && live.every(({ dueMs }) => dueMs <= frameMs) && !isStarving;
+    draw(isUrgent ? behind() : wasLive ? live : slow.slice(0, 1), frameMs);
   }
 }
 
@@ -75,16 +82,9 @@ function behind(): Follower[] {
   return [...followers].filter(({ shown }) => shown !== latest);
 }
 
-function draw(hasTurn: (follower: Follower) => boolean): void {
-  const chosen = isUrgent ? behind() : behind().filter(hasTurn);
+function draw(chosen: readonly Follower[], frameMs: number): void {
   isUrgent = false;
   if (chosen.length === 0) return;
-  paintingAtOnce(() =>
-    flushSync(() => {
-      for (const follower of chosen) {
-        if (follower.turn !== "live") follower.dueMs = performance.now() + follower.turn;
-        follower.render();
-      }
-    }),
-  );
+  for (const follower of chosen) follower.dueMs = frameMs + follower.intervalMs;
+  paintingAtOnce(() => flushSync(() => chosen.forEach(({ render }) => render())));
 }
