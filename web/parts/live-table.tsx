@@ -43,10 +43,11 @@ export function liveTable<Row>({ rowsOf, columns, linesPerRow = 1, empty }: Defi
     </div>
   );
 
-  const cellsOf = (rows: readonly Row[], flight: Flight): Cell[] => {
+  const cellsOf = (flight: Flight, first: number, count: number): Cell[] => {
+    const rows = rowsOf(flight);
     if (rows.length === 0) return [{ place: ACROSS, y: 0, height: rowPx, text: empty[0], pen: PENS.muted }];
     const cells: Cell[] = [];
-    rows.forEach((row, index) => {
+    rows.slice(first, first + count).forEach((row, index) => {
       const top = index * rowPx + ROW_PADDING_PX;
       columns.forEach(([, , linesOf], column) =>
         linesOf(row, flight).forEach(([text, pen], line) =>
@@ -60,18 +61,13 @@ export function liveTable<Row>({ rowsOf, columns, linesPerRow = 1, empty }: Defi
 
   const Spoken = paced(() => {
     const flight = useFlight();
-    const textOf = (row: Row): string[] =>
-      columns.map(
-        ([heading, , linesOf]) =>
-          `${heading}: ${linesOf(row, flight)
-            .map(([text]) => text)
-            .join(", ")}. `,
-      );
+    const textOf = (row: Row): string =>
+      columns.map(([heading, , linesOf]) => `${heading}: ${spoken(linesOf(row, flight))}. `).join("");
     const rows = rowsOf(flight).slice(0, SPOKEN_ROWS_MAX);
     return (
       <ul>
         {rows.map((row, index) => (
-          <li key={index}>{textOf(row).join("")}</li>
+          <li key={index}>{textOf(row)}</li>
         ))}
       </ul>
     );
@@ -84,10 +80,7 @@ export function liveTable<Row>({ rowsOf, columns, linesPerRow = 1, empty }: Defi
     const count = stillRows?.length ?? room;
     const visible = useVisibleRows({ count, rowPx });
     const [first, shown] = [visible.abovePx / rowPx, visible.indexes.length];
-    const visibleCells = useCallback(
-      (newest: Flight) => cellsOf(rowsOf(newest).slice(first, first + shown), newest),
-      [first, shown],
-    );
+    const visibleCells = useCallback((newest: Flight) => cellsOf(newest, first, shown), [first, shown]);
     return (
       <div className="scroll" ref={visible.ref} tabIndex={0}>
         {count === 0 && <Empty title={empty[0]}>{empty[1]}</Empty>}
@@ -114,6 +107,10 @@ function isMoving({ status, past }: Flight): boolean {
   return status.phase === "running" && past === undefined;
 }
 
+function spoken(lines: readonly Line[]): string {
+  return lines.map(([text]) => text).join(", ");
+}
+
 function placesOf<Row>(columns: readonly LiveColumn<Row>[]): Place[] {
   const widthBefore = (end: number): number => columns.slice(0, end).reduce((sum, [, width]) => sum + width, 0);
   return columns.map(([, , , align], index) => ({
@@ -125,7 +122,7 @@ function placesOf<Row>(columns: readonly LiveColumn<Row>[]): Place[] {
 
 function ordinary<Row>(columns: readonly LiveColumn<Row>[], flight: Flight): Column<Row>[] {
   const lineOf = ([text, pen, tooltip]: Line, index: number): ReactNode => (
-    <div key={index} className="clip" title={tooltip} style={styleOf(pen, LINE_PX)}>
+    <div key={index} title={tooltip} style={styleOf(pen, LINE_PX)}>
       <span className={pen.arrow && `arrow ${pen.arrow > 0 ? "gain" : "loss"}`}>{text}</span>
     </div>
   );

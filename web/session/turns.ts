@@ -5,6 +5,7 @@ import { flushSync } from "react-dom";
 
 /** Every second frame of a 60 Hz screen. */
 const LIVE_MS = 25;
+/** How long the live parts may keep another one waiting. */
 const PATIENCE_MS = 250;
 
 /** A part of the page that shows the run. */
