@@ -15,7 +15,7 @@ interface Pane {
   readonly fillPx: number;
 }
 
-interface Place extends Pane {
+interface Strip extends Pane {
   readonly left: number;
   readonly axisPx: number;
   /** Of the bar of `fromNs`. */
@@ -46,7 +46,7 @@ export class ChartEdge {
   };
   readonly #font = `11px ${cssToken("font")}`;
   #flight: Flight | undefined;
-  #place: Place | undefined;
+  #strip: Strip | undefined;
 
   constructor(canvas: HTMLCanvasElement, api: IChartApi, candles: ISeriesApi<"Candlestick">) {
     this.#canvas = canvas;
@@ -66,7 +66,7 @@ export class ChartEdge {
     const firstX = scale.timeToCoordinate(barTime(this.#flight.run, pane.fromNs)) ?? pane.width;
     const left = Math.max(0, Math.floor(Math.min(pane.width - ORDER_PX, firstX - spacing / 2 - MARKER_PX)));
     const axisPx = this.#candles.priceScale().width();
-    this.#place = { ...pane, left, axisPx, firstX, spacing };
+    this.#strip = { ...pane, left, axisPx, firstX, spacing };
     Object.assign(this.#canvas.style, {
       left: `${left}px`,
       width: `${pane.width + axisPx - left}px`,
@@ -76,10 +76,10 @@ export class ChartEdge {
   }
 
   #paint(): void {
-    const [flight, place] = [this.#flight, this.#place];
-    if (flight === undefined || place === undefined) return;
+    const [flight, strip] = [this.#flight, this.#strip];
+    if (flight === undefined || strip === undefined) return;
     const { run, history, desk, market, now } = flight;
-    const { fromNs, left, width, height, axisPx, firstX, spacing, fillPx } = place;
+    const { fromNs, left, width, height, axisPx, firstX, spacing, fillPx } = strip;
     const context = blankContext(this.#canvas, width + axisPx - left, height);
     context.translate(-left, 0);
     this.#canvas.setAttribute("data-event", String(now.event));
@@ -93,7 +93,7 @@ export class ChartEdge {
       if (x >= width) break;
       this.#drawCandle(context, bar, { x: Math.round(x), spacing });
       for (const marker of markers)
-        if (marker.barNs === barStart(run, bar.timeNs))
+        if (marker.timeNs === barStart(run, bar.timeNs))
           drawMarker(context, marker, { x, y: this.#yOf(marker.priceTicks), fillPx, colours: this.#colours });
     }
     for (const order of desk?.orders ?? []) {
@@ -107,7 +107,7 @@ export class ChartEdge {
     const lastY = this.#yOf(last.close);
     for (let x = width - ORDER_PX - DOT_GAP_PX; x > firstX + bars.length * spacing; x -= DOT_GAP_PX)
       context.fillRect(x, lastY, 1, 1);
-    this.#drawLabels(context, flight, { place, lastTicks: last.close });
+    this.#drawLabels(context, flight, { strip, lastTicks: last.close });
   }
 
   #drawCandle(context: CanvasRenderingContext2D, bar: BarRow, { x, spacing }: { x: number; spacing: number }): void {
@@ -126,17 +126,17 @@ export class ChartEdge {
   #drawLabels(
     context: CanvasRenderingContext2D,
     flight: Flight,
-    { place, lastTicks }: { place: Place; lastTicks: number },
+    { strip, lastTicks }: { strip: Strip; lastTicks: number },
   ): void {
     const draw = (ticks: number, y: number, colour: string): void => {
       context.fillStyle = colour;
-      context.fillRect(place.width, y - LABEL_PX / 2, place.axisPx, LABEL_PX);
+      context.fillRect(strip.width, y - LABEL_PX / 2, strip.axisPx, LABEL_PX);
       context.fillStyle = this.#colours.panel;
       const text = priceText(flight.run, flight.market, ticks);
-      context.fillText(text, place.width + LABEL_INDENT_PX, y + 4, place.axisPx - LABEL_INDENT_PX);
+      context.fillText(text, strip.width + LABEL_INDENT_PX, y + 4, strip.axisPx - LABEL_INDENT_PX);
     };
     context.font = this.#font;
-    const lastY = Math.max(LABEL_PX / 2, Math.min(place.height - LABEL_PX / 2, this.#yOf(lastTicks)));
+    const lastY = Math.max(LABEL_PX / 2, Math.min(strip.height - LABEL_PX / 2, this.#yOf(lastTicks)));
     draw(lastTicks, lastY, this.#colours.text);
     const costTicks = flight.position?.costTicks ?? null;
     if (costTicks === null) return;

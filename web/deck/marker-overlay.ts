@@ -54,13 +54,13 @@ export class MarkerOverlay implements ISeriesPrimitive {
     const from = Number(chart.timeScale().getVisibleRange()?.from);
     let freeX = 0;
     for (const marker of this.#markers) {
-      const { barNs, priceTicks, refusal } = marker;
-      const time = barTime(this.#run, barNs);
+      const { timeNs, priceTicks, refusal } = marker;
+      const time = barTime(this.#run, timeNs);
       if (time < from) continue;
       const x = chart.timeScale().timeToCoordinate(time);
       const y = series.priceToCoordinate(priceTicks);
       if (x === null || y === null || x < 0) continue;
-      if (barNs < this.#edgeNs) drawMarker(context, marker, { x, y, fillPx, colours: this.#colours });
+      if (timeNs < this.#edgeNs) drawMarker(context, marker, { x, y, fillPx, colours: this.#colours });
       // Labels run along the top, clear of the candles and of each other.
       if (refusal === undefined || x < freeX) continue;
       const label = labelText(refusal.rule === null ? refusal.verdict : `${refusal.verdict}: ${refusal.rule}`);

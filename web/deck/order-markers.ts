@@ -5,7 +5,7 @@ import type { FillRow, IntentRow, SideName } from "../../src/runs/dashboard/stat
 
 export interface OrderMarker {
   /** The start of its bar. */
-  readonly barNs: number;
+  readonly timeNs: number;
   readonly priceTicks: number;
   readonly side: SideName;
   /** Set for an order that was cut or denied; otherwise the marker is a fill. */
@@ -32,7 +32,7 @@ export function markersOf(
     if (timeNs < fromNs) break;
     if (timeNs >= marked[side] || !isOwn(fills[index])) continue;
     marked[side] = barStart(run, timeNs);
-    markers.push({ barNs: marked[side], side, priceTicks });
+    markers.push({ timeNs: marked[side], side, priceTicks });
   }
   for (let index = intents.length - 1; index >= 0 && marked.refusal > fromNs; index--) {
     const intent = intents[index];
@@ -41,7 +41,7 @@ export function markersOf(
     const priceTicks = intent.midTicks ?? intent.priceTicks;
     if (priceTicks === null) continue;
     marked.refusal = barStart(run, intent.timeNs);
-    markers.push({ barNs: marked.refusal, side: intent.side, priceTicks, refusal: intent });
+    markers.push({ timeNs: marked.refusal, side: intent.side, priceTicks, refusal: intent });
   }
   return markers;
 }
