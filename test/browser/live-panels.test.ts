@@ -13,16 +13,20 @@ const MINUTE_NS = 60e9;
 /** Keeps the texts that are on the live canvases, and ends the stream with the update that `isLast` picks. */
 const READER = `
   const texts = new WeakMap();
-  const { fillText, clearRect } = CanvasRenderingContext2D.prototype;
+  const { fillText, fillRect, clearRect } = CanvasRenderingContext2D.prototype;
   Object.assign(CanvasRenderingContext2D.prototype, {
     fillText(text, x, y, room) {
       texts.set(this.canvas, [...(texts.get(this.canvas) ?? []), { text, x, y }]);
       fillText.call(this, text, x, y, room ?? 1e4);
     },
-    clearRect(left, top, width, height) {
+    fillRect(left, top, width, height) {
       const isKept = ({ x, y }) => x < left || x > left + width || y < top || y > top + height;
-      texts.set(this.canvas, this.canvas.matches(".chart > *") ? [] : (texts.get(this.canvas) ?? []).filter(isKept));
-      clearRect.call(this, left, top, width, height);
+      if (this.canvas.matches(".canvas")) texts.set(this.canvas, (texts.get(this.canvas) ?? []).filter(isKept));
+      fillRect.call(this, left, top, width, height);
+    },
+    clearRect(...box) {
+      texts.delete(this.canvas);
+      clearRect.apply(this, box);
     },
   });
   window.EventSource = class extends EventSource {

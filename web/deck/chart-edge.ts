@@ -1,6 +1,6 @@
 import { priceText } from "../format.ts";
 import type { Flight } from "../session/flight.ts";
-import { blankContext, cssToken } from "../parts/drawing.ts";
+import { cssToken, sizedContext } from "../parts/drawing.ts";
 import { barStart, barTime } from "./bar-time.ts";
 import { drawMarker, markerColours, markersOf } from "./order-markers.ts";
 import type { BarRow } from "../../src/runs/dashboard/state.ts";
@@ -80,8 +80,9 @@ export class ChartEdge {
     if (flight === undefined || strip === undefined) return;
     const { run, history, desk, market, now } = flight;
     const { fromNs, left, width, height, axisPx, firstX, spacing, fillPx } = strip;
-    const context = blankContext(this.#canvas, width + axisPx - left, height);
+    const context = sizedContext(this.#canvas, { width: width + axisPx - left, height, alpha: true });
     context.translate(-left, 0);
+    context.clearRect(0, 0, width + axisPx + 1, height + 1);
     this.#canvas.setAttribute("data-event", String(now.event));
 
     const bars = history.bars

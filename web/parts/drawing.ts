@@ -3,13 +3,15 @@ export function cssToken(name: string): string {
   return getComputedStyle(document.documentElement).getPropertyValue(`--${name}`);
 }
 
-/** Sizes a canvas for the screen's pixels and clears it. The context works in CSS pixels. */
-export function blankContext(canvas: HTMLCanvasElement, width: number, height: number): CanvasRenderingContext2D {
+/** Sizes a canvas for the screen's pixels. The context works in CSS pixels. */
+export function sizedContext(
+  canvas: HTMLCanvasElement,
+  { width, height, alpha }: { width: number; height: number; alpha: boolean },
+): CanvasRenderingContext2D {
   const size = { width: Math.round(width * devicePixelRatio), height: Math.round(height * devicePixelRatio) };
   if (canvas.width !== size.width || canvas.height !== size.height) Object.assign(canvas, size);
-  const context = canvas.getContext("2d") as CanvasRenderingContext2D;
+  const context = canvas.getContext("2d", { alpha }) as CanvasRenderingContext2D;
   context.setTransform(devicePixelRatio, 0, 0, devicePixelRatio, 0, 0);
-  context.clearRect(0, 0, width + 1, height + 1);
   return context;
 }
 

@@ -1,4 +1,4 @@
-import { blankContext, cssToken, traceTriangle } from "./drawing.ts";
+import { cssToken, sizedContext, traceTriangle } from "./drawing.ts";
 
 const FONTS = {
   text: '12px "Inter Variable", sans-serif',
@@ -75,6 +75,7 @@ export class Surface {
   readonly #context: CanvasRenderingContext2D;
   readonly #width: number;
   readonly #colours = new Map(Object.entries(TOKENS).map(([name, token]) => [name, cssToken(token)]));
+  readonly #ground = cssToken("panel");
   readonly #bar = cssToken("market-soft");
   readonly #line = cssToken("line");
   readonly #scale = devicePixelRatio;
@@ -83,14 +84,18 @@ export class Surface {
 
   constructor(canvas: HTMLCanvasElement) {
     this.#width = canvas.clientWidth;
-    this.#context = blankContext(canvas, this.#width, canvas.clientHeight);
+    // The browser need neither blend an opaque canvas nor draw what is behind it.
+    this.#context = sizedContext(canvas, { width: this.#width, height: canvas.clientHeight, alpha: false });
+    this.#context.fillStyle = this.#ground;
+    this.#context.fillRect(0, 0, this.#width + 1, canvas.clientHeight + 1);
   }
 
   /** Each cell is compared with the one that had its index. */
   show(cells: readonly Cell[]): void {
     const shown = this.#shown;
+    this.#context.fillStyle = this.#ground;
     for (let at = 0; at < shown.length; at++)
-      if (!isSame(shown[at], cells[at])) this.#context.clearRect(...this.#boxOf(shown[at]));
+      if (!isSame(shown[at], cells[at])) this.#context.fillRect(...this.#boxOf(shown[at]));
     for (let at = 0; at < cells.length; at++) if (!isSame(cells[at], shown[at])) this.#paint(cells[at]);
     this.#shown = cells;
   }
