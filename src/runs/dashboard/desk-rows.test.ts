@@ -25,17 +25,79 @@ const flooder: AgentFactory = ({ market }) => {
   };
 };
 
-test("an order that outlives its row changes no other row", () => {
+function watch(factory: AgentFactory, positionLotsMax: number) {
+  const limit = `{ scope: portfolio, limit: positionLotsMax, value: ${positionLotsMax} }`;
   const scenario = scenarioOf({
     duration: "50s",
-    agents: ["{ name: flooder, file: flooder, desk: alpha }"],
-    desks: [
-      "{ name: alpha, cash: { USD: 5000000 }, limits: [{ scope: portfolio, limit: positionLotsMax, value: 1 }] }",
-    ],
+    agents: ["{ name: trader, file: trader, desk: alpha }"],
+    desks: [`{ name: alpha, cash: { USD: 5000000 }, limits: [${limit}] }`],
   });
-  const world = new World(scenario, { journal: discardingJournal, factories: new Map([["flooder", flooder]]) });
+  const world = new World(scenario, { journal: discardingJournal, factories: new Map([["trader", factory]]) });
   const tables = new HistoryTables(world.kernel);
   new DeskRows(world.desks[0], tables).attach(() => undefined);
+  return { world, tables };
+}
+
+test("an intent's row has its terms, the verdict and the outcome", () => {
+  const orders = [
+    { side: "buy", qtyLots: 2, orderType: "market" },
+    { side: "buy", qtyLots: 7, priceTicks: 99_000 },
+    { side: "buy", qtyLots: 1, priceTicks: 99_001 },
+  ] as const;
+  const { world, tables } = watch(
+    ({ market }) => ({
+      onStart: (agent) => orders.forEach((_, place) => agent.setTimer((10 + place) * NS_PER_SECOND, place)),
+      onTimer: (agent, place) => void agent.submit(market, orders[place]),
+    }),
+    5,
+  );
+  world.kernel.run(13 * NS_PER_SECOND);
+  const { intents } = tables.since(0);
+  const common = { desk: "alpha", agent: "trader-1", market: 0, side: "buy", purpose: "new", isShadow: false };
+  expect(intents).toMatchObject([
+    {
+      ...common,
+      priceTicks: null,
+      lots: 2,
+      positionLots: 0,
+      verdict: "allowed",
+      rule: null,
+      allowedLots: 2,
+      filledLots: 2,
+      status: "filled",
+    },
+    {
+      ...common,
+      priceTicks: 99_000,
+      lots: 7,
+      positionLots: 2,
+      verdict: "cut",
+      rule: "position",
+      allowedLots: 3,
+      filledLots: 0,
+      status: "working",
+    },
+    {
+      ...common,
+      priceTicks: 99_001,
+      lots: 1,
+      positionLots: 2,
+      verdict: "denied",
+      rule: "position",
+      allowedLots: 0,
+      filledLots: 0,
+      status: "denied",
+    },
+  ]);
+  for (const { id, timeNs, bidTicks, midTicks, askTicks } of intents) {
+    expect(timeNs / NS_PER_SECOND).toBeCloseTo(10 + id, 1);
+    expect(bidTicks).toBeLessThan(Number(askTicks));
+    expect(midTicks).toBe((Number(bidTicks) + Number(askTicks)) / 2);
+  }
+});
+
+test("an order that outlives its row changes no other row", () => {
+  const { world, tables } = watch(flooder, 1);
   world.kernel.run(10.005 * NS_PER_SECOND);
   expect(tables.since(0).intents).toMatchObject([{ lots: 1, status: "working" }]);
   world.kernel.run(world.endNs);

@@ -9,51 +9,27 @@ import { SIDE_NAMES } from "../../model/side.ts";
 import type { Desk } from "../../trading/desk.ts";
 import { applyStep } from "../decisions/decision-record.ts";
 import { watchFills } from "../events/desk-fills.ts";
-import { explanation } from "./explanation.ts";
-import type { Draft, HistoryTables } from "./history-tables.ts";
+import type { HistoryTables } from "./history-tables.ts";
+import { PackedIntents } from "./packed-intents.ts";
 import { ROWS_MAX } from "./reduce.ts";
 import type { DecisionRecord } from "../decisions/decision-record.ts";
-import type { DecisionRow, FillRow, IntentRow, Row } from "./state.ts";
-
-const BLANK_ROW: IntentRow = {
-  id: 0,
-  timeNs: 0,
-  event: 0,
-  desk: null,
-  agent: "",
-  market: 0,
-  side: "buy",
-  priceTicks: null,
-  lots: 0,
-  midTicks: null,
-  bidTicks: null,
-  askTicks: null,
-  positionLots: 0,
-  isShadow: false,
-  purpose: "new",
-  verdict: "allowed",
-  allowedLots: 0,
-  rule: null,
-  explanation: null,
-  filledLots: 0,
-  status: "",
-};
+import type { DecisionRow, FillRow, Row } from "./state.ts";
 
 /** Turns a desk's intents, fills and AI decisions into rows. */
 export class DeskRows implements DeskObserver {
   readonly #desk: Desk;
-  readonly #path: Desk["path"];
+  readonly #intents: PackedIntents;
   readonly #tables: HistoryTables;
-  /** By order number: the intent that set its terms, and the one whose replace is pending. */
-  readonly #working = new Map<number, Draft<IntentRow>>();
-  readonly #replacing = new Map<number, Draft<IntentRow>>();
+  /** By order number: the id of the intent that set its terms, and of the one whose replace is pending. */
+  readonly #working = new Map<number, number>();
+  readonly #replacing = new Map<number, number>();
   readonly #records = new Map<string, DecisionRecord>();
   readonly #decisions = new Map<string, DecisionRow>();
   /** The intent of the fill that is being booked. */
   #filled: number | null = null;
 
   constructor(desk: Desk, tables: HistoryTables, path: Desk["path"] = desk.path) {
-    this.#path = path;
+    this.#intents = new PackedIntents(desk, path, tables);
     this.#desk = desk;
     this.#tables = tables;
   }
@@ -73,44 +49,18 @@ export class DeskRows implements DeskObserver {
   onDecided(intent: Intent, outcome: IntentOutcome): void {
     // An agent may name a market that does not exist. Its denial is still counted by reason.
     if (this.#desk.options.listing.markets[intent.market] === undefined) return;
-    const isDenied = outcome.kind === "denied";
-    const rule = isDenied ? outcome.reason : outcome.clampedBy;
-    const path = this.#path;
-    const { risk, portfolio } = path;
-    const { bidTicks, askTicks } = risk.desk.references[intent.market];
-    const row = this.#spareRow();
-    row.desk = this.#desk.name;
-    row.agent = this.#desk.roster.agents[intent.agent];
-    row.market = intent.market;
-    row.side = SIDE_NAMES[intent.side];
-    row.priceTicks = intent.limitTicks ?? null;
-    row.lots = intent.qtyLots;
-    row.midTicks = intent.basis.midHalfTicks / 2 || null;
-    row.bidTicks = bidTicks || null;
-    row.askTicks = askTicks || null;
-    row.positionLots = portfolio.subAccounts[intent.agent].positions[intent.market].lots;
-    row.isShadow = path !== this.#desk.path;
-    row.purpose = purposeOf(intent);
-    row.verdict = isDenied ? "denied" : rule === undefined ? "allowed" : "cut";
-    row.allowedLots = isDenied ? 0 : (outcome.order.replace ?? outcome.order.plan).qtyLots;
-    row.rule = rule ?? null;
-    row.explanation =
-      rule === undefined ? null : explanation(risk.desk, rule, isDenied ? outcome.finding : risk.lastFinding);
-    row.filledLots = 0;
-    row.status = isDenied ? "denied" : "working";
-    this.#tables.intents.add(row);
-    if (isDenied) return;
+    const id = this.#intents.add(intent, outcome);
+    if (outcome.kind === "denied") return;
     const { plan, closedNs, status } = outcome.order;
-    if (closedNs < Infinity) row.status = status;
-    else (outcome.kind === "placed" ? this.#working : this.#replacing).set(plan.number, row);
+    if (closedNs < Infinity) this.#intents.setStatus(id, status);
+    else (outcome.kind === "placed" ? this.#working : this.#replacing).set(plan.number, id);
   }
 
   onFill(fill: VenueFill, order: OrderRecord | undefined, { kind }: FillOutcome): void {
-    const row = order && this.#working.get(order.plan.number);
-    if (row === undefined || kind !== "booked") return;
-    this.#filled = row.id;
-    row.filledLots += fill.qtyLots;
-    this.#tables.intents.touch(row);
+    const id = order && this.#working.get(order.plan.number);
+    if (id === undefined || kind !== "booked") return;
+    this.#filled = id;
+    this.#intents.addFill(id, fill.qtyLots);
   }
 
   onReplaced({ plan: { number } }: OrderRecord, outcome: ReplaceOutcome): void {
@@ -127,21 +77,11 @@ export class DeskRows implements DeskObserver {
     if (this.#replacing.size > 0) this.#close(this.#replacing, plan.number, "rejected");
   }
 
-  /**
-   * Reuses the row that is about to leave its table, unless an order still refers to it. New rows would live just long
-   * enough to be copied by the garbage collector, which costs a busy desk more than filling them does.
-   */
-  #spareRow(): Draft<IntentRow> {
-    const row = this.#tables.intents.leaving;
-    return row === undefined || row.desk === null || row.status === "working" ? { ...BLANK_ROW } : row;
-  }
-
-  #close(rows: Map<number, Draft<IntentRow>>, order: number, status: string): void {
-    const row = rows.get(order);
-    if (row === undefined) return;
-    rows.delete(order);
-    row.status = status;
-    this.#tables.intents.touch(row);
+  #close(ids: Map<number, number>, order: number, status: string): void {
+    const id = ids.get(order);
+    if (id === undefined) return;
+    ids.delete(order);
+    this.#intents.setStatus(id, status);
   }
 
   #onStep(step: DecisionEvent): void {
@@ -156,10 +96,4 @@ export class DeskRows implements DeskObserver {
     this.#decisions.delete(oldest);
     this.#records.delete(oldest);
   }
-}
-
-function purposeOf({ isExit, replaces, parent }: Intent): IntentRow["purpose"] {
-  if (isExit === true) return "exit";
-  if (replaces !== undefined) return "replace";
-  return parent === undefined ? "new" : "slice";
 }

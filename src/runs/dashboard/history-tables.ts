@@ -15,6 +15,10 @@ import type {
 
 export type Draft<T> = { -readonly [Name in keyof T]: T[Name] };
 
+export interface RowSource<T> {
+  rowOf(id: number): T;
+}
+
 /** A run's recent history. Each row remembers when it last changed, so no client needs a queue. */
 export class HistoryTables {
   sequence = 0;
@@ -71,7 +75,7 @@ export class HistoryTables {
 /** A ring of the latest rows. */
 class Table<T extends Row> {
   readonly #owner: HistoryTables;
-  readonly #rows: T[] = [];
+  readonly #rows: (T | RowSource<T>)[] = [];
   readonly #changedAt: Float64Array;
   #count = 0;
 
@@ -80,34 +84,47 @@ class Table<T extends Row> {
     this.#changedAt = new Float64Array(capacity);
   }
 
-  /** The row that the next `add` pushes out, once the ring is full. */
-  get leaving(): Draft<T> | undefined {
-    return this.#rows[this.#count % this.#changedAt.length];
-  }
-
   /** Takes ownership of `fields`, and overwrites those of `Row`. */
   add(fields: Omit<T, keyof Row> & Partial<Row>, timeNs: number = this.#owner.kernel.nowNs): Draft<T> {
     const row = fields as Draft<T>;
-    const place = this.#count % this.#changedAt.length;
-    row.id = this.#count++;
+    row.id = this.#push(row);
     row.timeNs = timeNs;
     row.event = this.#owner.kernel.events;
-    this.#rows[place] = row;
-    this.#changedAt[place] = ++this.#owner.sequence;
     return row;
   }
 
-  /** Marks a row as changed, unless it has left the ring. */
+  /** Adds a row that `source` builds when a client needs it. @returns its id */
+  addFrom(source: RowSource<T>): number {
+    return this.#push(source);
+  }
+
   touch({ id }: Row): void {
+    this.touchId(id);
+  }
+
+  /** Marks a row as changed. @returns false if it has left the ring */
+  touchId(id: number): boolean {
     const capacity = this.#changedAt.length;
-    if (id >= this.#count - capacity) this.#changedAt[id % capacity] = ++this.#owner.sequence;
+    if (id < this.#count - capacity) return false;
+    this.#changedAt[id % capacity] = ++this.#owner.sequence;
+    return true;
   }
 
   since(sequence: number): T[] {
     const capacity = this.#changedAt.length;
     const rows: T[] = [];
-    for (let id = Math.max(0, this.#count - capacity); id < this.#count; id++)
-      if (this.#changedAt[id % capacity] > sequence) rows.push(this.#rows[id % capacity]);
+    for (let id = Math.max(0, this.#count - capacity); id < this.#count; id++) {
+      if (this.#changedAt[id % capacity] <= sequence) continue;
+      const entry = this.#rows[id % capacity];
+      rows.push("rowOf" in entry ? entry.rowOf(id) : entry);
+    }
     return rows;
+  }
+
+  #push(entry: T | RowSource<T>): number {
+    const place = this.#count % this.#changedAt.length;
+    this.#rows[place] = entry;
+    this.#changedAt[place] = ++this.#owner.sequence;
+    return this.#count++;
   }
 }

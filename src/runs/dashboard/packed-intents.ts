@@ -1,0 +1,135 @@
+import type { Intent } from "../../desk/model/intent.ts";
+import type { IntentOutcome } from "../../desk/model/intent-outcome.ts";
+import { type Side, SIDE_NAMES } from "../../model/side.ts";
+import type { Desk } from "../../trading/desk.ts";
+import { explanation } from "./explanation.ts";
+import type { HistoryTables, RowSource } from "./history-tables.ts";
+import { ROWS_MAX } from "./reduce.ts";
+import type { IntentRow } from "./state.ts";
+
+const CAPACITY = ROWS_MAX.intents;
+/** Where a row keeps its numbers. */
+const Field = {
+  timeNs: 0,
+  event: 1,
+  agent: 2,
+  market: 3,
+  side: 4,
+  priceTicks: 5,
+  lots: 6,
+  midHalfTicks: 7,
+  bidTicks: 8,
+  askTicks: 9,
+  positionLots: 10,
+  allowedLots: 11,
+  filledLots: 12,
+} as const;
+const FIELDS = Object.keys(Field).length;
+
+/** Why the risk stage cut or denied an intent. */
+type Objection = Pick<IntentRow, "verdict" | "rule" | "explanation">;
+
+/**
+ * Keeps the intents of one order path as numbers, and builds a row only for a client. In a fast run most intents leave
+ * the table unseen, and an object for each would be the dashboard's largest cost.
+ */
+export class PackedIntents implements RowSource<IntentRow> {
+  readonly #desk: Desk;
+  readonly #path: Desk["path"];
+  readonly #tables: HistoryTables;
+  readonly #numbers = new Float64Array(CAPACITY * FIELDS);
+  readonly #purposes = new Array<IntentRow["purpose"]>(CAPACITY).fill("new");
+  readonly #objections = new Array<Objection | null>(CAPACITY).fill(null);
+  readonly #statuses = new Array<string>(CAPACITY).fill("");
+
+  constructor(desk: Desk, path: Desk["path"], tables: HistoryTables) {
+    this.#desk = desk;
+    this.#path = path;
+    this.#tables = tables;
+  }
+
+  /** @returns the row's id */
+  add(intent: Intent, outcome: IntentOutcome): number {
+    const { risk, portfolio } = this.#path;
+    const { kernel, intents } = this.#tables;
+    const { bidTicks, askTicks } = risk.desk.references[intent.market];
+    const id = intents.addFrom(this);
+    const place = id % CAPACITY;
+    const at = place * FIELDS;
+    const numbers = this.#numbers;
+    numbers[at + Field.timeNs] = kernel.nowNs;
+    numbers[at + Field.event] = kernel.events;
+    numbers[at + Field.agent] = intent.agent;
+    numbers[at + Field.market] = intent.market;
+    numbers[at + Field.side] = intent.side;
+    numbers[at + Field.priceTicks] = intent.limitTicks ?? NaN;
+    numbers[at + Field.lots] = intent.qtyLots;
+    numbers[at + Field.midHalfTicks] = intent.basis.midHalfTicks;
+    numbers[at + Field.bidTicks] = bidTicks;
+    numbers[at + Field.askTicks] = askTicks;
+    numbers[at + Field.positionLots] = portfolio.subAccounts[intent.agent].positions[intent.market].lots;
+    numbers[at + Field.allowedLots] =
+      outcome.kind === "denied" ? 0 : (outcome.order.replace ?? outcome.order.plan).qtyLots;
+    numbers[at + Field.filledLots] = 0;
+    this.#purposes[place] = purposeOf(intent);
+    this.#objections[place] = this.#objectionIn(outcome);
+    this.#statuses[place] = outcome.kind === "denied" ? "denied" : "working";
+    return id;
+  }
+
+  addFill(id: number, lots: number): void {
+    if (this.#tables.intents.touchId(id)) this.#numbers[(id % CAPACITY) * FIELDS + Field.filledLots] += lots;
+  }
+
+  setStatus(id: number, status: string): void {
+    if (this.#tables.intents.touchId(id)) this.#statuses[id % CAPACITY] = status;
+  }
+
+  rowOf(id: number): IntentRow {
+    const place = id % CAPACITY;
+    const at = place * FIELDS;
+    const numbers = this.#numbers;
+    const priceTicks = numbers[at + Field.priceTicks];
+    const objection = this.#objections[place];
+    return {
+      id,
+      timeNs: numbers[at + Field.timeNs],
+      event: numbers[at + Field.event],
+      desk: this.#desk.name,
+      agent: this.#desk.roster.agents[numbers[at + Field.agent]],
+      market: numbers[at + Field.market],
+      side: SIDE_NAMES[numbers[at + Field.side] as Side],
+      priceTicks: Number.isNaN(priceTicks) ? null : priceTicks,
+      lots: numbers[at + Field.lots],
+      midTicks: numbers[at + Field.midHalfTicks] / 2 || null,
+      bidTicks: numbers[at + Field.bidTicks] || null,
+      askTicks: numbers[at + Field.askTicks] || null,
+      positionLots: numbers[at + Field.positionLots],
+      isShadow: this.#path !== this.#desk.path,
+      purpose: this.#purposes[place],
+      verdict: objection?.verdict ?? "allowed",
+      allowedLots: numbers[at + Field.allowedLots],
+      rule: objection?.rule ?? null,
+      explanation: objection?.explanation ?? null,
+      filledLots: numbers[at + Field.filledLots],
+      status: this.#statuses[place],
+    };
+  }
+
+  #objectionIn(outcome: IntentOutcome): Objection | null {
+    const { risk } = this.#path;
+    if (outcome.kind === "denied") {
+      const { reason: rule, finding } = outcome;
+      return { verdict: "denied", rule, explanation: explanation(risk.desk, rule, finding) };
+    }
+    const rule = outcome.clampedBy;
+    if (rule === undefined) return null;
+    return { verdict: "cut", rule, explanation: explanation(risk.desk, rule, risk.lastFinding) };
+  }
+}
+
+function purposeOf({ isExit, replaces, parent }: Intent): IntentRow["purpose"] {
+  if (isExit === true) return "exit";
+  if (replaces !== undefined) return "replace";
+  return parent === undefined ? "new" : "slice";
+}
