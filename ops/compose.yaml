@@ -1,5 +1,5 @@
 # A desk with a standby in a simulated market: docker compose -f ops/compose.yaml up
-# The default secrets are for trying it out. See docs/deployment.md.
+# The default secrets are for trying it out. See docs/live/deployment.md.
 name: tradeswarm
 
 x-tradeswarm: &tradeswarm

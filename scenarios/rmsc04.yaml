@@ -1,5 +1,5 @@
 # The reference configuration of ABIDES (rmsc04): 1,000 noise, 102 value and 12 momentum agents, 2 market makers,
-# one exchange without fees, 09:30 to 16:00. docs/population.md compares its figures with the published ones.
+# one exchange without fees, 09:30 to 16:00. docs/simulation/population.md compares its figures with the published ones.
 version: 1
 name: rmsc04
 seed: 1

@@ -19,7 +19,7 @@ const RANGE = {
 
 const PHASE = {
   phase: "`continuous`, `auction`, `halted` or `closed`.",
-  reason: "Why the phase began: a [reason](reasons.md).",
+  reason: "Why the phase began: a [reason](../reference/reasons.md).",
   untilNs: "Planned end of the phase; 0 if there is none.",
   priceTicks: "Auction price; 0 if nothing could trade.",
   volumeLots: "Lots that trade at that price.",
@@ -28,7 +28,7 @@ const PHASE = {
   lastSequence: "Last change of the public book that the message covers.",
 };
 
-/** Every handler, in the order in which docs/agents.md shows them. */
+/** Every handler, in the order in which docs/strategies/agents.md shows them. */
 const HANDLERS: { readonly [Name in HandlerName]-?: HandlerDoc<Name> } = {
   onStart: { when: "Once, at time 0 of the run, before any other event.", fields: {} },
   onTimer: {
@@ -49,7 +49,8 @@ const HANDLERS: { readonly [Name in HandlerName]-?: HandlerDoc<Name> } = {
         "Total quantity if accepted, rejected or replaced; open quantity if triggered; quantity taken out if canceled or expired.",
       leavesLots: "Open quantity.",
       filledLots: "Quantity filled so far.",
-      reason: "Why: a [reason](reasons.md) of the venue, or of the [desk](desk.md#why-an-intent-is-denied).",
+      reason:
+        "Why: a [reason](../reference/reasons.md) of the venue, or of the [desk](../live/desk.md#why-an-intent-is-denied).",
       clampedBy: "With a denial as `minNotional`: the check that cut the order below the minimum.",
     },
   },
@@ -204,7 +205,7 @@ const HANDLERS: { readonly [Name in HandlerName]-?: HandlerDoc<Name> } = {
   },
   onOverheard: {
     event: "order",
-    when: "A copy of another agent's order on its way to the venue, if that agent's group [leaks](population.md#rogue-agents) to this one.",
+    when: "A copy of another agent's order on its way to the venue, if that agent's group [leaks](../simulation/population.md#rogue-agents) to this one.",
     fields: {
       side: "`buy` or `sell`.",
       qtyLots: "Quantity.",
@@ -213,7 +214,7 @@ const HANDLERS: { readonly [Name in HandlerName]-?: HandlerDoc<Name> } = {
   },
 };
 
-/** Every handler of an agent with its event's fields, for docs/agents.md. */
+/** Every handler of an agent with its event's fields, for docs/strategies/agents.md. */
 export function renderAgentEvents(): string {
   return Object.entries(HANDLERS)
     .map(([name, { event, when, fields }]) => {

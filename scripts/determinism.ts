@@ -132,7 +132,7 @@ export const BANNED_SYNTAX = {
   dynamicImport: "import() is asynchronous: import statically, or let the caller pass the module's value.",
 } as const;
 
-/** The ban list in Markdown, for docs/determinism.md. */
+/** The ban list in Markdown, for docs/internals/determinism.md. */
 export function renderBanList(): string {
   const row = (names: readonly string[], why: string): string => `| ${names.join(", ")} | ${why} |`;
   const code = (names: readonly string[], prefix = ""): string[] => names.map((name) => `\`${prefix}${name}\``);
@@ -152,7 +152,7 @@ export function renderBanList(): string {
   ].join("\n");
 }
 
-/** The folders and the excused files in Markdown, for docs/determinism.md. */
+/** The folders and the excused files in Markdown, for docs/internals/determinism.md. */
 export function renderDeterministicFolders(): string {
   const list = (names: readonly string[]): string => names.map((name) => `\`${name}\``).join(", ");
   return `Under \`src/\`: ${list(DETERMINISTIC_FOLDERS)}. Excused: ${list(NOT_DETERMINISTIC_FILES)}, and tests.`;

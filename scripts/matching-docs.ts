@@ -8,14 +8,14 @@ import { REASONS } from "../src/model/reason.ts";
 import { RECORD_WORDS, RecordKind, recordLength } from "../src/model/record.ts";
 import { ReportWord, TradeWord } from "../src/model/report.ts";
 
-/** docs/reasons.md: every reason code of the registry. */
+/** docs/reference/reasons.md: every reason code of the registry. */
 export function renderReasons(): string {
   const rows = REASONS.map(({ code, name, meaning }) => `| ${code} | \`${name}\` | ${meaning} |`);
   return [
     "# Reasons",
     "",
     "Why a venue did what the owner of an order did not ask for. Codes are stable: journals and clients keep them.",
-    "They stand in word 9 of every report but trades; docs/matching.md says when each is given.",
+    "They stand in word 9 of every report but trades; docs/reference/matching.md says when each is given.",
     "",
     "| code | name | meaning |",
     "| --- | --- | --- |",

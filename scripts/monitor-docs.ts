@@ -7,7 +7,7 @@ import { METRICS } from "../src/server/metrics/metric-table.ts";
 export function renderAlerts(): string {
   const rows = ALERT_KINDS.map(
     ({ name, severity, meaning, runbook }) =>
-      `| [\`${name}\`](${runbook.replace("docs/", "")}) | ${severity} | ${meaning} |`,
+      `| [\`${name}\`](${runbook.replace("docs/", "../")}) | ${severity} | ${meaning} |`,
   );
   return ["| alert | severity | meaning |", "| --- | --- | --- |", ...rows].join("\n");
 }

@@ -50,7 +50,7 @@ function publishedText(study: Study, published: PublishedStudy): string[] {
   const { command, versions, commit } = published;
   return [
     `_What was found:_ ${study.find(new StudyFindings(study, published)).join(" ")}`,
-    ...study.charts.map((chart, place) => `![${chart.title}](${imagePath(study, place)})`),
+    ...study.charts.map((chart, place) => `![${chart.title}](../${imagePath(study, place)})`),
     ...tables.flatMap(({ title, head, rows }, place) => [
       place > 0
         ? `${title}:`

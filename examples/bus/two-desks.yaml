@@ -1,5 +1,5 @@
 # One desk publishes the direction of the order flow, and another trades on it. Signals pass between desks only over
-# a bus: see docs/bus.md.
+# a bus: see docs/live/bus.md.
 version: 1
 name: two-desks
 description: Signals from one desk to another, over NATS

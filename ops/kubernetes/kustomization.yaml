@@ -1,5 +1,5 @@
 # kubectl apply -k ops/kubernetes
-# The pods wait for the Secret "tradeswarm": see docs/deployment.md.
+# The pods wait for the Secret "tradeswarm": see docs/live/deployment.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 namespace: tradeswarm

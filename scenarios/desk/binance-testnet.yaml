@@ -1,4 +1,4 @@
-# A desk at a real exchange: Binance's spot testnet, whose money is not real (docs/connectors.md).
+# A desk at a real exchange: Binance's spot testnet, whose money is not real (docs/live/connectors.md).
 #   tradeswarm paper scenarios/desk/binance-testnet.yaml                  # its market data only; no key needed
 #   tradeswarm live scenarios/desk/binance-testnet.yaml --confirm=alpha   # BINANCE_TESTNET_API_KEY and _API_SECRET
 version: 1

@@ -1,4 +1,4 @@
-# An order book and two Uniswap pools on a local Ethereum chain (docs/pools.md). Wallets swap, a searcher sandwiches
+# An order book and two Uniswap pools on a local Ethereum chain (docs/ethereum/pools.md). Wallets swap, a searcher sandwiches
 # the large swaps that it can see, and a desk arbitrages the pools against the book.
 version: 1
 name: cex-dex

@@ -1,4 +1,4 @@
-# A desk that trades a Uniswap pool over RPC (docs/ethereum.md).
+# A desk that trades a Uniswap pool over RPC (docs/ethereum/ethereum.md).
 #   tradeswarm chain up --wallet local
 #   tradeswarm live scenarios/ethereum/live-pool.yaml --confirm=dex   # in a second terminal
 version: 1

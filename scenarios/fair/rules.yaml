@@ -1,4 +1,4 @@
-# Every rule of a venue that looks at single commands, and agents that run into them. docs/venue-rules.md explains each.
+# Every rule of a venue that looks at single commands, and agents that run into them. docs/reference/venue-rules.md explains each.
 version: 1
 name: rules
 description: All gates of a venue at once, and agents that run into them

@@ -6,7 +6,7 @@ export interface Market {
   readonly symbol: string;
   readonly venue: string;
   readonly instrument: Instrument;
-  /** When its batches take commits and reveals, where orders must be committed to (docs/commit-reveal.md). */
+  /** When its batches take commits and reveals, where orders must be committed to (docs/reference/commit-reveal.md). */
   readonly commits?: CommitSchedule | undefined;
   /** The venue's actor, and the instrument's number there. */
   readonly venueActor: number;

@@ -19,7 +19,7 @@ export { importRecording } from "../lab/data/import-recording.ts";
 export type { ImportGap, ImportOptions, ImportProgress, ImportSummary } from "../store/import/import-types.ts";
 export { type LineFault, QUARANTINE_CODES, type QuarantineCode } from "../store/import/quarantine.ts";
 
-/** The journal on disk: a run's flight recorder, described in docs/journal.md. */
+/** The journal on disk: a run's flight recorder, described in docs/internals/journal.md. */
 export { ENTRY_KINDS, EntryKind, entryKindName, isRecordEntryKind } from "../store/journal/entry-kind.ts";
 export type { EntryKindFacts, EntryKindName, JsonEntryKind, RecordEntryKind } from "../store/journal/entry-kind.ts";
 export { MemorySource } from "../store/journal/byte-source.ts";

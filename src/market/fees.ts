@@ -12,7 +12,7 @@ export interface FeeTier extends FeeRates {
   readonly volumeUnits: Units;
 }
 
-/** What trades cost: the rates, and optional terms on top of them (docs/accounts.md). */
+/** What trades cost: the rates, and optional terms on top of them (docs/reference/accounts.md). */
 export interface FeeSchedule extends FeeRates {
   /** By rising volume. Below the first tier, the schedule's own rates hold. */
   readonly tiers?: readonly FeeTier[];

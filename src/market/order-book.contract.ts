@@ -55,7 +55,7 @@ const REASONS_OF_THE_VENUE = ["unknownInstrument"];
 /** Codes from here on are about market data. */
 const FEED_REASONS_FROM = 70;
 
-/** The contract of every order book: the rules of docs/matching.md, as scripts. */
+/** The contract of every order book: the rules of docs/reference/matching.md, as scripts. */
 export function describeOrderBook(name: string, create: (rules: BookRules) => OrderBook): void {
   describe(name, () => {
     for (const [subject, cases] of SUBJECTS) {

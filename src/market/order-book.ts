@@ -66,12 +66,12 @@ export interface OrderView {
 export type AdmitTriggered = (order: OrderView) => number;
 
 /**
- * One instrument's book under price-time priority. docs/matching.md states every rule; in short:
+ * One instrument's book under price-time priority. docs/reference/matching.md states every rule; in short:
  *
  * - Commands are 16-word records (model/command.ts); each appends its reports to `reports` and what changed in the
  *   public book to `deltas`, in the order in which it happened.
  * - Best price first; at one price visible orders before hidden ones; each in order of arrival.
- * - In an auction (`phase`) nothing trades until its end, and then everything at one price: docs/auctions.md.
+ * - In an auction (`phase`) nothing trades until its end, and then everything at one price: docs/reference/auctions.md.
  * - Triggered stops run after the command, buy stops first, each to completion before the next.
  */
 export interface OrderBook {

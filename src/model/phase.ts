@@ -3,7 +3,7 @@ import { EVERY_INSTRUMENT } from "./command.ts";
 import { RecordKind } from "./record.ts";
 
 /**
- * An instrument's trading phase (docs/auctions.md):
+ * An instrument's trading phase (docs/reference/auctions.md):
  *
  * - `continuous`: orders trade on arrival;
  * - `auction`: orders collect, and trade at one price when the auction ends;

@@ -63,14 +63,14 @@ const table = {
   unknownSubscription: [71, "The sender has no such subscription."],
   tooManySubscriptions: [72, "The feed has reached its limit of subscribers, or the instrument its limit of feeds."],
 
-  // Why an instrument enters a phase (docs/auctions.md).
+  // Why an instrument enters a phase (docs/reference/auctions.md).
   scheduled: [80, "The phase was planned for this time."],
   reopening: [81, "After a halt, a reopening auction comes before continuous trading."],
   circuitBreaker: [82, "The price moved too far in too short a time."],
   limitState: [83, "The market stayed at a limit of its price band for too long."],
   marketHalt: [84, "The market as a whole has fallen too far."],
 
-  // Refusals by a venue's rules (docs/venue-rules.md).
+  // Refusals by a venue's rules (docs/reference/venue-rules.md).
   orderTooLarge: [100, "The quantity is above the venue's limit for one order."],
   notionalLimit: [101, "Price times quantity is above the venue's limit for one order."],
   rateLimited: [102, "The owner sends more orders than its rate limit allows."],
@@ -91,7 +91,7 @@ const table = {
   ],
   orderIdTooOld: [121, "The id is too far below the owner's highest one to know whether it was used."],
 
-  // Commits and reveals (docs/commit-reveal.md).
+  // Commits and reveals (docs/reference/commit-reveal.md).
   commitRequired: [130, "Orders of this instrument must be committed to and revealed; a replace would be neither."],
   noBatch: [131, "There is no auction in progress to commit to."],
   wrongBatch: [132, "The commit is for another batch: it is a copy, or was delayed for too long."],
@@ -104,7 +104,7 @@ const table = {
   notRevealed: [139, "The batch is over, and the committed order was not revealed."],
   batchVoid: [140, "The auction ended early, before orders could be revealed: the commit is void."],
 
-  // Pools on a chain (docs/pools.md).
+  // Pools on a chain (docs/ethereum/pools.md).
   swapWouldRevert: [160, "Behind the pending swaps ahead of it, the swap would miss its limit. It was not sent."],
   swapReverted: [161, "The swap was mined, but the price had moved beyond its limit."],
   gas: [162, "The gas of a transaction that did not trade: a revert, a cancel, or a change of liquidity."],
@@ -118,7 +118,7 @@ export const Reason = Object.fromEntries(Object.entries(table).map(([name, [code
   readonly [Name in ReasonName]: (typeof table)[Name][0];
 };
 
-/** All reasons, by code; docs/reasons.md is generated from this. */
+/** All reasons, by code; docs/reference/reasons.md is generated from this. */
 export const REASONS: readonly Reason[] = Object.entries(table).map(([name, [code, meaning]]) => ({
   code,
   name,

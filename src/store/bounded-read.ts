@@ -1,4 +1,4 @@
-// Reads files, streams and lines up to a limit. docs/input-limits.md lists the readers.
+// Reads files, streams and lines up to a limit. docs/reference/input-limits.md lists the readers.
 import { closeSync, fstatSync, openSync, readSync } from "node:fs";
 import { UserError } from "../core/errors.ts";
 import { LineSplitter } from "./import/line-splitter.ts";

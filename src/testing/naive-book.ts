@@ -39,7 +39,7 @@ import { NaiveQueues } from "./naive-queues.ts";
 import { NaiveReports } from "./naive-reports.ts";
 
 /**
- * The naive twin of the fast book: sorted arrays of plain objects, written straight from docs/matching.md. It is slow
+ * The naive twin of the fast book: sorted arrays of plain objects, written straight from docs/reference/matching.md. It is slow
  * and it is meant to be read; every test of the fast book compares with it.
  */
 export class NaiveBook implements OrderBook {

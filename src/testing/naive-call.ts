@@ -18,7 +18,7 @@ interface NaiveFill {
   lots: number;
 }
 
-/** The phases and calls of a naive book, written from docs/auctions.md. */
+/** The phases and calls of a naive book, written from docs/reference/auctions.md. */
 export class NaiveCall {
   phase: TradingPhase = TradingPhase.continuous;
   isOpen = false;

@@ -14,7 +14,7 @@ export interface CallFill {
   readonly notional: bigint;
 }
 
-/** Fees as docs/accounts.md describes them: keeps every trade, adds up anew each time, and counts in bigints. */
+/** Fees as docs/reference/accounts.md describes them: keeps every trade, adds up anew each time, and counts in bigints. */
 export class NaiveFees {
   readonly #areOne: (owner: number, other: number) => boolean;
   readonly #trades: NaiveTrade[] = [];

@@ -17,7 +17,7 @@ import { isHidden, isReduceOnly, reaches, reducibleLots } from "./naive-order.ts
 import type { NaiveQueues } from "./naive-queues.ts";
 import { NaiveReports } from "./naive-reports.ts";
 
-/** What happens when an order comes in: section "execution" of docs/matching.md. */
+/** What happens when an order comes in: section "execution" of docs/reference/matching.md. */
 export class NaiveMatching {
   lastPriceTicks = 0;
   tradeCount = 0;

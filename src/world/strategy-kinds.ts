@@ -43,7 +43,7 @@ const ARBITRAGE = {
   ...BASKET,
 };
 
-/** The strategy library (docs/strategies.md). */
+/** The strategy library (docs/strategies/strategies.md). */
 export const STRATEGY_KINDS: readonly PopulationKind[] = [
   describeKind({
     kind: "trend",

@@ -8,8 +8,8 @@ import type { ScriptStep } from "./data-script.ts";
 import { argOf, readScript } from "./data-script.ts";
 import { ScriptCluster } from "./raft-script-cluster.ts";
 
-/** What does not apply here, and why: docs/consensus-raft.md has the same list. */
-const LISTED = readFileSync(new URL("../../docs/consensus-raft.md", import.meta.url), "utf8")
+/** What does not apply here, and why: docs/internals/consensus-raft.md has the same list. */
+const LISTED = readFileSync(new URL("../../docs/internals/consensus-raft.md", import.meta.url), "utf8")
   .split("\n")
   .flatMap((line) => /^\| `(\w+\.txt)` +\| \S/.exec(line)?.[1] ?? []);
 

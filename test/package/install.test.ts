@@ -44,7 +44,7 @@ describe.each(["tarball", "git URL"])("installed from a %s", (source) => {
     const files = readdirSync(project.file(INSTALLED), { recursive: true, encoding: "utf8" });
     const readme = readFileSync(project.file(`${INSTALLED}/README.md`), "utf8");
     const links = [...readme.matchAll(/\]\(([^):#]+)[)#]/g)].map(([, path]) => path);
-    expect(links).toContain("docs/agents.md");
+    expect(links).toContain("docs/strategies/agents.md");
     expect(files).toContain("dist/web/index.html");
     expect(files).toContain("dist/licenses.md");
     expect(links.filter((path) => !files.includes(path))).toEqual([]);

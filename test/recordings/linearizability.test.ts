@@ -14,7 +14,7 @@ import { parseKeyValueLog } from "../../src/testing/linearizability/parse-key-va
 import { REGISTER_MODEL } from "../../src/testing/linearizability/register-model.ts";
 import { describeWithRecording } from "../recordings.ts";
 
-const DOC = readFileSync(new URL("../../docs/checkers.md", import.meta.url), "utf8");
+const DOC = readFileSync(new URL("../../docs/internals/checkers.md", import.meta.url), "utf8");
 
 describeWithRecording("linearizability", "the linearizability checker on recorded histories", (folder) => {
   test("agrees with the verdicts on all 102 histories of etcd", () => {

@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 
 import { AMZN, BINANCE } from "./published.ts";
 
-const PAGE = readFileSync(new URL("../../docs/proofs-on-recordings.md", import.meta.url), "utf8");
+const PAGE = readFileSync(new URL("../../docs/internals/proofs-on-recordings.md", import.meta.url), "utf8");
 
 test("every number that the proofs pin stands on their page", () => {
   const published = new Set(PAGE.match(/\d+(?:,\d{3})*/g));

@@ -1,4 +1,4 @@
-/** The numbers of docs/proofs-on-recordings.md, which says what each class means. */
+/** The numbers of docs/internals/proofs-on-recordings.md, which says what each class means. */
 
 export const AMZN = {
   messages: 155_935,

@@ -6,7 +6,7 @@ import { expect, test } from "vitest";
 
 import { scratchFolder } from "../import/scratch-folder.ts";
 
-const DOC = new URL("../../docs/checkers.md", import.meta.url);
+const DOC = new URL("../../docs/internals/checkers.md", import.meta.url);
 const folder = scratchFolder();
 
 test("the page's example runs and prints what the page says", () => {

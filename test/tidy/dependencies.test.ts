@@ -14,7 +14,7 @@ interface Row {
   readonly reason: string;
 }
 
-test("docs/dependencies.md has one row for each dependency, with purpose, licence and reason", () => {
+test("docs/internals/dependencies.md has one row for each dependency, with purpose, licence and reason", () => {
   const rows = documentedRows();
   expect(rows.map(({ name }) => name).toSorted(byCodeUnits)).toEqual(DECLARED.toSorted(byCodeUnits));
   expect(rows.filter(({ purpose, licence, reason }) => [purpose, licence, reason].includes(""))).toEqual([]);
@@ -60,7 +60,7 @@ function mayImport(path: string, name: string): boolean {
 }
 
 function documentedRows(): Row[] {
-  return readText("docs/dependencies.md")
+  return readText("docs/internals/dependencies.md")
     .split("\n")
     .filter((line) => /^\|\s*`/.test(line))
     .map((line) => {

@@ -26,12 +26,10 @@ test("every page under docs/ that a source file names exists", () => {
   expect(dead).toEqual([]);
 });
 
-test("the README links to every page of docs/, and ARCHITECTURE.md to none of them twice", () => {
-  const linkedBy = (page: string): string[] =>
-    Array.from(readText(page).matchAll(/\]\((docs\/[\w-]+\.md)(?:#[\w-]+)?\)/g), ([, link]) => link);
-  const missing = PAGES.filter((path) => /^docs\/[^/]+$/.test(path) && !linkedBy("README.md").includes(path));
-  expect(missing).toEqual([]);
-  expect(linkedBy("ARCHITECTURE.md")).toEqual([...new Set(linkedBy("ARCHITECTURE.md"))]);
+test("the manual's index links to every page but the runbooks", () => {
+  const index = readText("docs/README.md");
+  const pages = PAGES.filter((path) => /^docs\/(?!runbooks\/|README)/.test(path));
+  expect(pages.filter((path) => !index.includes(`](${posix.relative("docs", path)})`))).toEqual([]);
 });
 
 function leadsSomewhere(page: string, link: string): boolean {

@@ -19,7 +19,7 @@ import { WakeWatch } from "./wake-watch.ts";
 
 const TICK_NS = NS_PER_SECOND;
 
-/** An agent that a language model leads: the model proposes, the runtime and the desk decide (docs/ai-trader.md). */
+/** An agent that a language model leads: the model proposes, the runtime and the desk decide (docs/ai/ai-trader.md). */
 export function aiTrader(setup: AgentSetup<TraderSettings>, run: RunFacts): AgentHandlers<RunningAgent> {
   let session: TradingSession | undefined;
   let loop: DecisionLoop | undefined;

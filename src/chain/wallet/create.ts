@@ -12,7 +12,7 @@ import type { LocalChain } from "../local/local-chain.ts";
 import { readSettings, SETTINGS_FILE } from "./settings.ts";
 import { KEY_FILE } from "./wallet.ts";
 
-const TEMPLATE = `# docs/ethereum.md describes the fields. The signer allows only what is listed here.
+const TEMPLATE = `# docs/ethereum/ethereum.md describes the fields. The signer allows only what is listed here.
 chainId: 31337
 endpoints: [http://127.0.0.1:8545] # URLs, or names of secrets such as MAINNET_URL
 tokens: {} # USDC: { address: 0x…, decimals: 6, codeHash: 0x…, methods: [transfer, approve] }

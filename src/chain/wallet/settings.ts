@@ -59,7 +59,7 @@ const schema = z.strictObject({
   deadlineSeconds: whole(1, 3600).default(120),
 });
 
-/** A wallet's `wallet.yaml`, as docs/ethereum.md describes it. Fees are in wei. */
+/** A wallet's `wallet.yaml`, as docs/ethereum/ethereum.md describes it. Fees are in wei. */
 export type WalletSettings = Omit<z.output<typeof schema>, "receivers" | "perDay" | "tipGwei" | "feeGweiMax"> & {
   readonly folder: string;
   readonly tipWei: bigint;

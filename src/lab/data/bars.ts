@@ -13,7 +13,7 @@ import { blocksWithin, chunksOf, extentOf, type SpooledBars, spooledBars } from 
 export type { BarChunk, BarFacts, BarOptions, Bars, Funding } from "./bar-types.ts";
 
 /**
- * Reads candles or trades from a file, a folder or several files, in any format of docs/data.md. Each file is parsed
+ * Reads candles or trades from a file, a folder or several files, in any format of docs/backtesting/data.md. Each file is parsed
  * once; long series wait in a temporary file.
  *
  * @throws {UserError} where the files hold something else or several instruments, or no bar is in the period

@@ -20,7 +20,7 @@ const SUPPORTED =
   "archive, Tardis incremental_book_L2 and trades, and LOBSTER; tradeswarm data import also reads candles (time, open, high, low, close)";
 
 /**
- * Imports one or more files of a recording into a dataset. The format is recognised by content: docs/recordings.md lists
+ * Imports one or more files of a recording into a dataset. The format is recognised by content: docs/backtesting/recordings.md lists
  * them. Lines that cannot be imported go to `<outputPath>.quarantine.ndjson`, each with its number and reason, and are
  * counted. A failed or aborted import leaves no file.
  *

@@ -33,7 +33,7 @@ export interface CallAuctionParts {
 
 /**
  * The phase and the call auctions of one book. During an auction new orders collect unseen beside those in the book;
- * at its end everything that can trade does so at one price (docs/auctions.md).
+ * at its end everything that can trade does so at one price (docs/reference/auctions.md).
  */
 export class CallAuction {
   phase: TradingPhase = Phase.continuous;

@@ -34,7 +34,7 @@ export interface CommitRevealOptions {
 
 /**
  * Accepts orders in auctions only after a commit: before the reveal window nobody knows them, the venue included, and
- * during it nobody can still react to them (docs/commit-reveal.md).
+ * during it nobody can still react to them (docs/reference/commit-reveal.md).
  */
 export class CommitReveal implements VenueRule {
   declare private readonly site: RuleSite;

@@ -50,7 +50,7 @@ export type RuleName = keyof RuleOptions;
 
 export interface RuleKind {
   readonly name: RuleName;
-  /** One sentence for docs/venue-rules.md. */
+  /** One sentence for docs/reference/venue-rules.md. */
   readonly does: string;
   /**
    * Whether instruments with the same options object share one rule, which then counts over all of them, or have one

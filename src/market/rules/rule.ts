@@ -12,7 +12,7 @@ import type { OwnerValues } from "./owner-values.ts";
 export const DEFERRED = -1;
 
 /**
- * A rule of a venue. Each rule has one or more of these parts (docs/venue-rules.md):
+ * A rule of a venue. Each rule has one or more of these parts (docs/reference/venue-rules.md):
  *
  * - a **gate** (`admit`, `admitCancel`) checks each order and replace, or cancel, before the funds check and the
  * book;

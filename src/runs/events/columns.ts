@@ -16,7 +16,7 @@ const column = <Name extends string, Type extends ColumnType>(
   meaning: string,
 ): Column<Name, Type> => ({ name, type, meaning });
 
-/** Every column of the compliance log, in order. docs/compliance-log.md is generated from this. */
+/** Every column of the compliance log, in order. docs/reference/compliance-log.md is generated from this. */
 export const COLUMNS = [
   column("sequence", "int", "Number of the row in the whole log, from 0; a filtered export leaves gaps."),
   column("event", "int", "Number of the kernel's event in which it happened: `replay --until` takes it."),
@@ -143,7 +143,7 @@ export function columnPlace(name: string): number {
   return places.get(name) ?? -1;
 }
 
-/** The columns in Markdown, for docs/compliance-log.md. */
+/** The columns in Markdown, for docs/reference/compliance-log.md. */
 export function renderColumns(): string {
   const rows = COLUMNS.map(({ name, type, meaning }) => `| \`${name}\` | ${type} | ${meaning} |`);
   return ["| column | type | what it is |", "| --- | --- | --- |", ...rows].join("\n");

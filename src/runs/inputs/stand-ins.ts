@@ -44,5 +44,5 @@ export function announceStandIns({ population }: Scenario, screen: { log(text: s
     .filter((group) => traderSettingsOf(group)?.model.provider === "standIn")
     .map(({ name }) => name);
   if (names.length > 0)
-    screen.log(`a scripted stand-in, not a language model, decides for ${names.join(", ")} (docs/ai-trader.md)`);
+    screen.log(`a scripted stand-in, not a language model, decides for ${names.join(", ")} (docs/ai/ai-trader.md)`);
 }

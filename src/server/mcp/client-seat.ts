@@ -25,7 +25,7 @@ export function withClient(scenario: Scenario, { agent, arm }: Seat): Scenario {
     const named = agent === undefined ? "" : ` named ${agent}`;
     const found = traders.map(({ name }) => name).join(", ") || "none";
     throw new UserError(
-      `${scenario.name}: expected a group of the kind aiTrader${named}, found ${found} (docs/mcp.md)`,
+      `${scenario.name}: expected a group of the kind aiTrader${named}, found ${found} (docs/ai/mcp.md)`,
     );
   }
   if (seat.count !== 1)

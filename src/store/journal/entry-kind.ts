@@ -14,7 +14,7 @@ export interface EntryKindFacts {
   readonly doc: string;
 }
 
-/** Every kind of entry with what it holds, the source of the table in docs/journal.md. */
+/** Every kind of entry with what it holds, the source of the table in docs/internals/journal.md. */
 export const ENTRY_KINDS: { readonly [Name in EntryKindName]: EntryKindFacts } = {
   manifest: {
     code: EntryKind.manifest,
@@ -57,7 +57,7 @@ export function entryKindName(kind: EntryKind): EntryKindName {
   return names[kind - EntryKind.manifest];
 }
 
-/** The registry as a table in Markdown, for docs/journal.md. */
+/** The registry as a table in Markdown, for docs/internals/journal.md. */
 export function renderEntryKindTable(): string {
   const rows = Object.entries(ENTRY_KINDS).map(
     ([name, { code, holds, doc }]) => `| ${code} | ${name} | ${holds} | ${doc} |`,

@@ -14,7 +14,7 @@ import type { ChainPosition } from "./segment-encoder.ts";
 
 /**
  * The usual size of a segment. It bounds what a killed process loses (some 20,000 commands), fits the processor's
- * second-level cache, and is large enough to make the cost per segment vanish: see docs/journal.md.
+ * second-level cache, and is large enough to make the cost per segment vanish: see docs/internals/journal.md.
  */
 export const SEGMENT_BUFFER_BYTES = 256 * 1024;
 

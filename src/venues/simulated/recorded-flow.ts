@@ -66,7 +66,7 @@ export interface RecordedFlowCounts extends BookMirrorCounts {
  *
  * Order-level recordings (L3) are played order by order; lots of which only the level is known (the snapshot's, and
  * those that come into the recorded window from beyond its edge) become orders without a number. Level recordings (L2)
- * have no others: more is an order at the end of the queue, less is taken from the newest ones. docs/recordings.md says
+ * have no others: more is an order at the end of the queue, less is taken from the newest ones. docs/backtesting/recordings.md says
  * more.
  */
 export class RecordedFlow implements OrderFlow {

@@ -9,7 +9,7 @@ const breaker = z
   .strictObject({
     measure: z
       .enum(BREAKER_MEASURES.map((measure) => measure.name) as [string, ...string[]])
-      .describe("What is watched; docs/desk-monitor.md gives the units"),
+      .describe("What is watched; docs/live/desk-monitor.md gives the units"),
     above: z
       .union([z.number(), z.string()])
       .describe(

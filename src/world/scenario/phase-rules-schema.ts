@@ -24,7 +24,7 @@ export const auctions = z
       .default("time")
       .describe("How the orders of the last price that trades share what is too little for all"),
   })
-  .describe("Lets orders gather and trade at one price; docs/auctions.md");
+  .describe("Lets orders gather and trade at one price; docs/reference/auctions.md");
 
 export const circuitBreaker = z
   .strictObject({

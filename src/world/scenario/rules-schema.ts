@@ -103,7 +103,7 @@ const commitReveal = z
       .describe("What of it is lost when the order is not revealed, is another one, or is refused"),
     commitsMax: z.int().min(1).max(1_000).default(32).describe("Commits of an owner in one batch"),
   })
-  .describe("Takes orders only that were committed to as a hash before; docs/commit-reveal.md");
+  .describe("Takes orders only that were committed to as a hash before; docs/reference/commit-reveal.md");
 
 const uniqueOrderIds = z
   .strictObject({
@@ -179,7 +179,7 @@ export const instrumentRules = z.strictObject(INSTRUMENT_RULES).describe("Rules 
 /** Rules of a venue, which hold for all of its instruments. */
 export const venueRules = z
   .strictObject({ ...INSTRUMENT_RULES, uniqueOrderIds: uniqueOrderIds.optional(), killSwitch: killSwitch.optional() })
-  .describe("What keeps the market fair and orderly; docs/venue-rules.md has each rule");
+  .describe("What keeps the market fair and orderly; docs/reference/venue-rules.md has each rule");
 
 export type InstrumentRulesSpec = z.output<typeof instrumentRules>;
 export type VenueRulesSpec = z.output<typeof venueRules>;

@@ -29,7 +29,7 @@ interface Suspect {
   readonly copy: readonly SequentialTest[];
 }
 
-/** Finds a dishonest minority among peers who estimate the same number in rounds. docs/swarm.md defines honesty. */
+/** Finds a dishonest minority among peers who estimate the same number in rounds. docs/strategies/swarm.md defines honesty. */
 export class PeerScreen {
   readonly #peers: readonly string[];
   readonly #tolerance: number;
