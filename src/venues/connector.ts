@@ -35,9 +35,23 @@ export interface ExchangeKeys {
   readonly passphrase?: string | undefined;
 }
 
+export interface CandleSpan {
+  /** An interval that the exchange lacks is gathered from a shorter one, or refused with a `UserError`. */
+  readonly intervalMs: number;
+  readonly fromMs: number;
+  /** Exclusive. */
+  readonly toMs: number;
+}
+
+export type ExchangeCandle = Readonly<Record<"openMs" | "open" | "high" | "low" | "close" | "volume", number>>;
+
 export interface Exchange {
   /** Public market data, with `providers` set for the spec. */
   readonly feed: LiveSource;
+  /** The rules of the spec's symbols, read without a key. An instrument's `base` and `quote` may be empty here. */
+  instruments?(): Promise<readonly InstrumentFilters[]>;
+  /** The closed candles that open in a span, oldest first and of all pages, read without a key. */
+  candles?(symbol: string, span: CandleSpan): Promise<readonly ExchangeCandle[]>;
   /** Sends nothing yet. */
   connector(keys: ExchangeKeys): Connector;
 }
@@ -55,6 +69,14 @@ export interface Connector {
   synchronize(): Promise<void>;
   /** @throws {UserError} if the account's settings are not supported */
   describe(): Promise<AccountFacts>;
+  /** Reads the instruments' rules again. Left out on a chain, whose wallet is the desk's alone. */
+  filters?(): Promise<readonly InstrumentFilters[]>;
+  /** The prices that the exchange takes right now; undefined if it has no band. */
+  band?(symbol: string): Promise<{ readonly lowestSell: string; readonly highestBuy: string } | undefined>;
+  /** Changes of balances since a time, other than trades and funding in the spec's instruments. */
+  movements?(
+    sinceMs: number,
+  ): Promise<readonly { readonly asset: string; readonly amount: string; readonly timeMs: number }[]>;
   /** Resolves once the account's events flow. After `onLost` or a failure, the caller calls it again. */
   listen(listener: AccountListener): Promise<void>;
   /** @returns undefined if the exchange only acknowledges the request */
@@ -79,8 +101,10 @@ export interface Connector {
    * @param pairs those that fills have needed, for a connector that cannot know them in advance
    */
   feePrices?(pairs: readonly string[]): Promise<ReadonlyMap<string, string>>;
-  /** Has the exchange cancel all orders unless it is called again in time. Left out if there is no such switch. */
+  /** Has the exchange cancel all orders unless it is called again in time; 0 disarms it. Left out if there is no such switch. */
   armDeadMan?(afterMs: number): Promise<void>;
+  /** Whether that switch leaves stops alone. */
+  readonly deadManSparesStops?: boolean;
   /** Ends sockets, timers and requests. */
   close(): Promise<void>;
 }
@@ -109,6 +133,15 @@ export interface InstrumentFilters {
   readonly maxNotional?: string | undefined;
   /** Whether reduce-only orders may be below `minNotional`. */
   readonly exemptsReduceOnly?: boolean | undefined;
+  /** A linear contract, which takes reduce-only orders; spot if left out. */
+  readonly isContract?: boolean | undefined;
+  /** The stops that can rest there; none if left out. */
+  readonly stops?: "alone" | "withTarget" | undefined;
+  /** The exchange's word for its state, if it does not trade. */
+  readonly haltedAs?: string | undefined;
+  /** As fractions: the account's rates, or without a key the exchange's usual ones. */
+  readonly makerFee?: string | undefined;
+  readonly takerFee?: string | undefined;
 }
 
 /** Events may repeat and come in any order. */
@@ -125,7 +158,7 @@ export interface AccountListener {
   onNotice?(text: string): void;
 }
 
-/** Always a limit order, already on the exchange's grids. */
+/** A limit order or a protective stop, already on the exchange's grids. */
 export interface ExchangeOrderRequest {
   readonly symbol: string;
   /** Up to 18 small letters and digits. */
@@ -138,8 +171,14 @@ export interface ExchangeOrderRequest {
   readonly cancelsOwn: boolean;
   /** A post-only order that would trade may move to the nearest price at which it rests. Only pools do that. */
   readonly slides?: true;
-  /** Set only if the filters have `exemptsReduceOnly`. */
+  /** Set only for a contract. */
   readonly reduceOnly?: true;
+  /**
+   * Makes it a stop on the last price, in place of `price` and `timeInForce`. The connector shows it as one order under
+   * this client id, whatever the exchange makes of it (a list, an algo order and its child), also after a restart: it
+   * is open while any part is, and has the fills of all parts.
+   */
+  readonly stop?: { readonly triggerPrice: string; readonly limitPrice?: string; readonly targetPrice?: string };
 }
 
 /** Has at least one of the ids. */
@@ -147,6 +186,8 @@ export interface OrderReference {
   readonly symbol: string;
   readonly clientOrderId?: string | undefined;
   readonly orderId?: string | undefined;
+  /** It was sent with `stop`. */
+  readonly isStop?: boolean | undefined;
 }
 
 export interface ExchangeOrder {
@@ -159,6 +200,7 @@ export interface ExchangeOrder {
   readonly qty: string;
   readonly filledQty: string;
   readonly status: "open" | "filled" | "canceled" | "expired";
+  readonly isStop?: boolean | undefined;
 }
 
 export interface ExchangeFee {

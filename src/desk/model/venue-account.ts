@@ -51,6 +51,11 @@ export interface VenueAccount {
   }[];
   /** Cumulative; an omitted charge is zero. Undefined if the venue has none. */
   readonly charges?: readonly AccountCharge[] | undefined;
+  /**
+   * Recent changes of balances that no fill or charge in the desk's markets shows, oldest first: transfers, and the
+   * results of other positions. They may repeat in later snapshots.
+   */
+  readonly movements?: readonly { readonly asset: number; readonly units: bigint; readonly atNs: Nanos }[] | undefined;
   /** Assets that are left out have none. Undefined where the venue does not report them with the rest. */
   readonly balances: readonly AccountBalance[] | undefined;
 }

@@ -1,6 +1,7 @@
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import type { TimeInForce } from "../../model/order-flags.ts";
 import type { Side } from "../../model/side.ts";
+import type { MarketRules } from "./market-rules.ts";
 import type { AccountCoverage, VenueAccount } from "./venue-account.ts";
 import type { VenueFill } from "./venue-fill.ts";
 
@@ -18,6 +19,14 @@ export interface OrderHandling {
   readonly priorityFeeGwei?: number | undefined;
 }
 
+/** A stop that rests at a venue. With a target it is still one order: both share its id and its lots. */
+export interface RestingStop {
+  readonly triggerTicks: Ticks;
+  /** The worst price once it is triggered; any if left out. */
+  readonly limitTicks?: Ticks | undefined;
+  readonly targetTicks?: Ticks | undefined;
+}
+
 /** An order as it leaves the desk. */
 export interface OutgoingOrder {
   readonly market: number;
@@ -33,6 +42,10 @@ export interface OutgoingOrder {
   readonly handling?: OrderHandling | undefined;
   /** Whether orders of ours that it meets are canceled, where otherwise it would trade with them. */
   readonly cancelsOwn?: boolean | undefined;
+  /** It only reduces the account's position, and the venue is to see to that if it can. Only with `MarketRules`. */
+  readonly reducesAccount?: true | undefined;
+  /** Makes it a protective stop, whose prices replace `limitTicks`. Only if the market's rules offer that. */
+  readonly stop?: RestingStop | undefined;
 }
 
 /** A working order's new terms. */
@@ -60,7 +73,7 @@ export interface VenuePort {
   replace?(market: number, clientOrderId: string, replacement: OrderReplacement): void;
   /** Requests an order's status. The answer carries the query's number. */
   query(market: number, clientOrderId: string, query: number): void;
-  /** Cancels everything that rests there of ours, known to us or not. */
+  /** Cancels everything that rests there of ours, known to us or not, except protective stops. */
   cancelAll(): void;
   /** Makes the venue refuse all further orders of the account. Left out if it has no such switch. */
   halt?(): void;
@@ -136,6 +149,8 @@ export type SessionEvent =
   | { readonly kind: "account"; readonly account: VenueAccount }
   /** Funding was paid or received; the account snapshot has the amount. */
   | { readonly kind: "funded" }
+  /** Comes before the first `sessionUp`, and again for the markets whose rules change. */
+  | { readonly kind: "rules"; readonly rules: readonly MarketRules[] }
   | { readonly kind: "sessionUp" }
   | { readonly kind: "sessionDown" };
 

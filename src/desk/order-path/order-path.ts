@@ -174,6 +174,8 @@ export class OrderPath {
       case "fillReverted":
         this.#onFinality(event);
         break;
+      case "rules":
+        break;
       case "funded":
         // At once, so that each funding is reported separately and allocated by the positions at that time.
         this.requestAccount(venue);

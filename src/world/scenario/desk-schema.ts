@@ -82,6 +82,18 @@ export const desk = z
       .default({})
       .describe("What its account holds of each asset at each venue that lists it"),
     credit: z.record(name, decimalFromZero).default({}).describe("How far below 0 each asset may go at each venue"),
+    stops: z
+      .enum(["exchange", "desk"])
+      .optional()
+      .describe("Where the stops of positions wait when it trades live; at the exchange if left out"),
+    deadManSwitch: z
+      .enum(["unlessStops", "always", "never"])
+      .optional()
+      .describe("When an exchange's dead-man switch is armed; unless it would cancel a stop if left out"),
+    sellsHoldings: z
+      .boolean()
+      .optional()
+      .describe("Whether its agents may sell coins of a live spot account that they have not bought; no if left out"),
     cancelOnDisconnect: z
       .boolean()
       .default(false)

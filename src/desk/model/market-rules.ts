@@ -1,0 +1,25 @@
+import type { Lots, Units } from "../../core/units.ts";
+
+/**
+ * What a real exchange allows in a market at present, in the desk's numbers. A venue that states rules also says that
+ * the account is an ordinary one: its owner and the exchange trade on it and move money, and the desk follows.
+ */
+export interface MarketRules {
+  readonly market: number;
+  /** On `spot` an order locks the coins that it sells. A `contract` has a position, and reduce-only orders. */
+  readonly kind: "spot" | "contract";
+  /** Whether a stop can rest there, and whether it can share its coins with a target. */
+  readonly stops: "none" | "alone" | "withTarget";
+  /** Quantities are multiples of this. It is above 1 after the exchange has made its lot coarser. */
+  readonly stepLots: Lots;
+  readonly lotsMin: Lots;
+  /** The most for one order of any type. */
+  readonly lotsMax: Lots;
+  /** In the quote asset. */
+  readonly notionalUnitsMin: Units;
+  /** Whether reduce-only orders may be worth less than that. */
+  readonly exemptsReduceOnly: boolean;
+  /** The account's fee rates, if the exchange tells them. */
+  readonly makerMillionths?: number | undefined;
+  readonly takerMillionths?: number | undefined;
+}
