@@ -1,23 +1,23 @@
 import { assert } from "../../core/assert.ts";
-import type { Lots, Nanos } from "../../core/units.ts";
 import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../core/units.ts";
+import type { Lots, Nanos } from "../../core/units.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
 import { Side } from "../../model/side.ts";
-import type { DeskEntry } from "../model/entries/desk-entry.ts";
-import type { DurableStage } from "../model/durable-stage.ts";
-import type { DeskObserver } from "../model/desk-observer.ts";
-import type { Intent } from "../model/intent.ts";
-import type { IntentOutcome } from "../model/intent-outcome.ts";
-import type { MarketEvent } from "../model/market-event.ts";
-import type { FillOutcome } from "../model/fill-outcome.ts";
-import type { VenueFill } from "../model/venue-fill.ts";
-import type { OrderRecord } from "../model/order-record.ts";
-import { ContingentBook } from "./contingent-book.ts";
+import { activeLeg, claimOf, copyOf, isBracket, isRetried, isTriggered } from "../model/contingent-order.ts";
 import type { ContingentOrder, PartOf } from "../model/contingent-order.ts";
-import { activeLeg, copyOf, isBracket, isRetried, isTriggered, reachOf } from "../model/contingent-order.ts";
+import type { DeskObserver } from "../model/desk-observer.ts";
+import type { DurableStage } from "../model/durable-stage.ts";
+import type { DeskEntry } from "../model/entries/desk-entry.ts";
+import type { FillOutcome } from "../model/fill-outcome.ts";
+import type { IntentOutcome } from "../model/intent-outcome.ts";
+import type { Intent } from "../model/intent.ts";
+import type { MarketEvent } from "../model/market-event.ts";
+import type { OrderRecord } from "../model/order-record.ts";
+import type { VenueFill } from "../model/venue-fill.ts";
+import { clearWay, mustStandBack } from "./clear-way.ts";
+import { ContingentBook } from "./contingent-book.ts";
 import type { ContingentOrdersHost } from "./contingent-host.ts";
 import type { Touch } from "./leg.ts";
-import { clearWay, mustStandBack } from "./right-of-way.ts";
 
 /** Contingent orders that a desk keeps; orders with exits are refused beyond it too. */
 export const CONTINGENT_ORDERS_MAX = 10_000;
@@ -47,7 +47,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     this.#host = host;
     this.#book = new ContingentBook(markets, next);
     // A stop-limit needs room only until it has left.
-    const needsRoom = (stop: ContingentOrder): boolean => reachOf(stop) === Infinity || !this.#parts.has(stop.number);
+    const needsRoom = (stop: ContingentOrder): boolean => !claimOf(stop).rests || !this.#parts.has(stop.number);
     host.path.exits.isStopping = ({ agent, market, side }) => this.#book.hasStop(agent, market, side, needsRoom);
   }
 

@@ -1,8 +1,9 @@
 import type { Lots, Nanos } from "../../core/units.ts";
 import type { TimeInForce } from "../../model/order-flags.ts";
-import { Side } from "../../model/side.ts";
 import type { Exits } from "./exits.ts";
 import type { Leg } from "./order-leg.ts";
+import { reachAt } from "./right-of-way.ts";
+import type { Closer } from "./right-of-way.ts";
 
 /** Of which contingent order an order is a part, and which of its legs it is. */
 export interface PartOf {
@@ -53,11 +54,11 @@ export function activeLeg({ legs, active }: ContingentOrder): Leg {
   return legs[active ?? 0];
 }
 
-/** How bad a price it accepts. Of two orders on one side, the one with the greater reach can trade whenever the other can. */
-export function reachOf(order: ContingentOrder): number {
+/** Its place in the ranking of closing orders. */
+export function claimOf(order: ContingentOrder): Closer {
   const { side, limitTicks } = activeLeg(order);
-  if (limitTicks === undefined) return Infinity;
-  return side === Side.buy ? limitTicks : 0 - limitTicks;
+  const kind = isTriggered(order) ? "stop" : "target";
+  return { kind, reach: reachAt(side, limitTicks), rests: limitTicks !== undefined };
 }
 
 /** Whether it is sent again until the position is closed. */

@@ -1,29 +1,30 @@
 import type { Nanos } from "../../core/units.ts";
 import type { TimerHandle } from "../../kernel/actor.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
-import { AccountSync } from "./account-sync.ts";
-import { Bookkeeping } from "./bookkeeping.ts";
-import type { DeskEntry } from "../model/entries/desk-entry.ts";
-import type { DurableStage } from "../model/durable-stage.ts";
-import type { DeskObservers } from "../model/desk-observer.ts";
-import { Execution, type Yielding } from "../execution/execution.ts";
+import { SIDE_NAMES, Side } from "../../model/side.ts";
 import type { ExecutionHost } from "../execution/execution-host.ts";
 import type { ExecutionPolicy } from "../execution/execution-policy.ts";
-import type { OrderPlan, OrderRecord } from "../model/order-record.ts";
+import { Execution, type Yielding } from "../execution/execution.ts";
 import type { RateLimit } from "../execution/send-budget.ts";
-import type { Intent } from "../model/intent.ts";
+import type { DeskObservers } from "../model/desk-observer.ts";
+import type { DurableStage } from "../model/durable-stage.ts";
+import type { DeskEntry } from "../model/entries/desk-entry.ts";
+import type { Transfer } from "../model/entries/ensemble-entry.ts";
 import type { IntentOutcome } from "../model/intent-outcome.ts";
+import type { Intent } from "../model/intent.ts";
+import type { OrderPlan, OrderRecord } from "../model/order-record.ts";
 import type { ReconciliationPolicy } from "../model/reconciliation.ts";
+import { mayRest } from "../model/right-of-way.ts";
+import type { VenueFill } from "../model/venue-fill.ts";
+import type { FinalityEvent, VenueEvent, VenuePort } from "../model/venue-port.ts";
 import type { Portfolio } from "../portfolio/portfolio.ts";
-import { PathMemory } from "./path-memory.ts";
 import { ordersInTheWay } from "../risk/in-the-way.ts";
 import type { RiskDecision, RiskEngine } from "../risk/risk-engine.ts";
-import type { FinalityEvent, VenueEvent, VenuePort } from "../model/venue-port.ts";
-import { Side, SIDE_NAMES } from "../../model/side.ts";
+import { AccountSync } from "./account-sync.ts";
+import { Bookkeeping } from "./bookkeeping.ts";
 import { ExitWatch } from "./exit-watch.ts";
-import { mayRest, openLotsOf, yieldedLots, yieldingOrders } from "./yielding-orders.ts";
-import type { Transfer } from "../model/entries/ensemble-entry.ts";
-import type { VenueFill } from "../model/venue-fill.ts";
+import { PathMemory } from "./path-memory.ts";
+import { openLotsOf, yieldedLots, yieldingOrders } from "./yielding-orders.ts";
 
 /** The order path's dependencies. */
 export interface OrderPathHost {

@@ -1,10 +1,10 @@
-import { isImmediate } from "../../model/order-flags.ts";
 import { Side } from "../../model/side.ts";
 import type { Execution, Yielding } from "../execution/execution.ts";
 import { fillableLots } from "../execution/replace.ts";
 import type { Intent } from "../model/intent.ts";
 import type { OrderRecord } from "../model/order-record.ts";
 import { isSettled } from "../model/order-status.ts";
+import { closerOf, givesWay, mayRest, reachAt } from "../model/right-of-way.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
 
 const NONE: readonly Yielding[] = [];
@@ -23,16 +23,18 @@ export function yieldingOrders(intent: Intent, execution: Execution, desk: RiskD
   const rivals = orders.working.filter(
     ({ plan }) => plan.agent === agent && plan.market === market && plan.side === side && plan.number !== replaces,
   );
+  const claim = closerOf(intent, isTaking(intent, desk));
   const mayYield = (order: OrderRecord): boolean => {
-    if (!reduceOnly) return orders.closers.has(order) && !(isSettled(order) && rankOf(order) < rankOfIntent(intent));
-    if (order.isUnwanted) return true;
-    if (!mayRest(order.plan) || rankOf(order) <= rankOfIntent(intent)) return false;
-    return orders.closers.has(order) || isTaking(intent, desk);
+    if (reduceOnly && order.isUnwanted) return true;
+    const kind = orders.closers.has(order) ? "reduceOnly" : "plain";
+    // A plain order may overtake one that is still on its way.
+    const reach = reduceOnly || isSettled(order) ? workingReach(order) : -Infinity;
+    return givesWay({ kind, reach, rests: mayRest(order.plan) }, claim);
   };
   // Orders that are being canceled anyway go first, then those that would trade last.
   const candidates = rivals
     .filter(mayYield)
-    .sort((a, b) => Number(b.isUnwanted) - Number(a.isUnwanted) || rankOf(b) - rankOf(a));
+    .sort((a, b) => Number(b.isUnwanted) - Number(a.isUnwanted) || workingReach(a) - workingReach(b));
   let excess = openLotsOf(rivals) + intent.qtyLots - closable;
   const yielding: Yielding[] = [];
   for (const order of candidates) {
@@ -72,22 +74,12 @@ export function openLotsOf(orders: readonly OrderRecord[]): number {
   return lots;
 }
 
-export function mayRest({ limitTicks, timeInForce }: Pick<Intent, "limitTicks" | "timeInForce">): boolean {
-  return limitTicks !== undefined && !isImmediate(timeInForce);
-}
-
 function isTaking({ market, side, limitTicks }: Intent, { references }: RiskDesk): boolean {
   if (limitTicks === undefined) return true;
   const { bidTicks, askTicks } = references[market];
   return side === Side.sell ? limitTicks <= bidTicks : askTicks > 0 && limitTicks >= askTicks;
 }
 
-/** Of two orders on one side, the one with the lower rank trades first. */
-function rankOf({ plan, restsAtTicks = plan.worstTicks }: OrderRecord): number {
-  return plan.side === Side.sell ? restsAtTicks : 0 - restsAtTicks;
-}
-
-function rankOfIntent({ side, limitTicks }: Intent): number {
-  if (limitTicks === undefined) return -Infinity;
-  return side === Side.sell ? limitTicks : 0 - limitTicks;
+function workingReach({ plan, restsAtTicks = plan.worstTicks }: OrderRecord): number {
+  return reachAt(plan.side, restsAtTicks);
 }

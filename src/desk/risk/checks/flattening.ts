@@ -1,6 +1,6 @@
-import { isImmediate } from "../../../model/order-flags.ts";
-import type { RiskCheck } from "../request.ts";
+import { FLATTEN, WINDOW_END, closerOf, givesWay } from "../../model/right-of-way.ts";
 import { allow } from "../request.ts";
+import type { RiskCheck } from "../request.ts";
 import { isClosing } from "../trading-window.ts";
 
 /** The desk closes a position only when no order of its agent is working, so new quotes would hold it up for ever. */
@@ -10,9 +10,10 @@ export const flattening: RiskCheck = {
   lotsAllowed(request, desk) {
     const { intent, scopes, nowNs, lots } = request;
     for (const scope of scopes) {
-      if (desk.isFlattening[scope.number]) return allow(request, 0, { scope, limit: 0, found: lots });
+      if (desk.isFlattening[scope.number] && givesWay(closerOf(intent), FLATTEN))
+        return allow(request, 0, { scope, limit: 0, found: lots });
     }
-    const mayRest = intent.limitTicks !== undefined && !isImmediate(intent.timeInForce);
-    return mayRest && isClosing(scopes, desk, nowNs) ? allow(request, 0, { limit: 0, found: lots }) : lots;
+    const mustWait = isClosing(scopes, desk, nowNs) && givesWay(closerOf(intent), WINDOW_END);
+    return mustWait ? allow(request, 0, { limit: 0, found: lots }) : lots;
   },
 };
