@@ -12,9 +12,10 @@ import { onInterrupt } from "./interrupt.ts";
 import { shellWord } from "./shell-word.ts";
 import { createTerminal } from "./terminal.ts";
 
-export interface ExchangeCommandOptions extends Omit<ExchangeOptions, "scenario" | "file" | "port"> {
+export interface ExchangeCommandOptions extends Omit<ExchangeOptions, "scenario" | "file" | "port" | "holds"> {
   readonly port?: number | undefined;
   readonly account: readonly string[];
+  readonly holds?: readonly string[] | undefined;
   readonly publicKey?: string | undefined;
   readonly permission?: string | undefined;
   readonly inject: readonly string[];
@@ -58,6 +59,7 @@ export async function exchangeCommand(named: string | undefined, options: Exchan
       scenario,
       file,
       port: options.port ?? 8080,
+      holds: request.accounts.find(({ account }) => account === "default")?.holds,
       tls: readPem(options.tls),
       log,
     });
@@ -78,11 +80,28 @@ export async function exchangeCommand(named: string | undefined, options: Exchan
   }
 }
 
-function requestOf({ account: names, publicKey, permission, inject }: ExchangeCommandOptions): ControlRequest {
+function requestOf({
+  account: names,
+  publicKey,
+  permission,
+  inject,
+  holds: pairs = [],
+}: ExchangeCommandOptions): ControlRequest {
   if (names.length === 0 && (publicKey ?? permission) !== undefined)
     throw new UserError("--public-key and --permission need --account");
+  const amounts = pairs.map((pair) => {
+    const [, asset, amount] = /^([^=]+)=(.+)$/.exec(pair) ?? [];
+    if (!asset) throw new UserError(`--holds: expected ASSET=AMOUNT, such as USDT=10000; found ${pair}`);
+    return [asset, amount] as const;
+  });
+  const holds = amounts.length > 0 ? Object.fromEntries(amounts) : undefined;
   return checkControl({
-    accounts: names.map((account) => ({ account, publicKey: readPem(publicKey), permission })),
+    accounts: (holds && names.length === 0 ? ["default"] : names).map((account) => ({
+      account,
+      publicKey: readPem(publicKey),
+      permission,
+      holds,
+    })),
     inject,
   });
 }

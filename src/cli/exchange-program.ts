@@ -18,6 +18,7 @@ export function addExchangeCommand(command: Command, exitWith: (code: number) =>
     .option("--host <address>", "address to listen at (default: 127.0.0.1)")
     .option("--tls <file>", "serve https and wss with the certificate and private key in this PEM file")
     .option("--account <name>", "add an account and print its key, also to a running exchange; repeatable", collect, [])
+    .option("--holds <asset=amount>", "all that the new account holds, such as USDT=10000; repeatable", collect, [])
     .option("--public-key <file>", "with --account: register an RSA or Ed25519 key instead of issuing a secret")
     .addOption(
       new Option("--permission <level>", "with --account: what the key may do (default: trade)").choices([
@@ -26,12 +27,7 @@ export function addExchangeCommand(command: Command, exitWith: (code: number) =>
         "withdraw",
       ]),
     )
-    .option(
-      "--inject <fault>",
-      "send a fault to the running exchange: KIND [count=N] [on=TEXT] [for=DURATION]",
-      collect,
-      [],
-    )
+    .option("--inject <fault>", "send a fault to the running exchange: KIND [NAME=VALUE ...]", collect, [])
     .option("--pace <factor>", "market time per real time; 1440 makes a day pass in a minute", positive)
     .option("--limits <factor>", "multiply Binance's rate limits, for load tests", positive)
     .option("--seed <number>", "another seed than the scenario's", wholeNumber)

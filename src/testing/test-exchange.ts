@@ -11,12 +11,15 @@ import { ExchangeServer } from "../server/exchange/exchange-server.ts";
 import { EXCHANGE_SCENARIO } from "../server/exchange/open-session.ts";
 import { parseScenario } from "../world/scenario/parse.ts";
 
-export interface TestExchangeOptions extends Pick<ExchangeOptions, "pace" | "limits"> {
+export interface TestExchangeOptions extends Pick<ExchangeOptions, "pace" | "limits" | "holds"> {
   /** `empty` leaves the population out, so that only the test's accounts trade. */
   readonly market?: "living" | "empty";
   /** Changes the text of the shipped scenario. */
   readonly edit?: (scenario: string) => string;
 }
+
+/** An ordinary account, which has no coins that could hide a mistake. */
+export const ONLY_USDT = { USDT: "100000" };
 
 export type Body = Record<string, unknown>;
 type Fields = Readonly<Record<string, unknown>>;

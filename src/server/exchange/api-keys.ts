@@ -22,6 +22,13 @@ export const keyRequest = z.object({
   /** RSA or Ed25519, as PEM. Without it the key gets an HMAC secret. */
   publicKey: z.string().max(4_096).optional(),
   permission: z.enum(PERMISSIONS).default("trade"),
+  /** All that a new account holds, in place of the scenario's balances. */
+  holds: z
+    .record(
+      z.string(),
+      z.string().regex(/^\d{1,12}(\.\d{1,8})?$/, { error: "expected an amount with at most 8 decimals" }),
+    )
+    .optional(),
 });
 const storedKeys = z.array(
   keyRequest.extend({
@@ -59,7 +66,7 @@ export class ApiKeys {
 
   /** The same request always gets the same key. */
   issue(request: KeyRequest): Credentials {
-    const { account, publicKey, permission } = checkKeyRequest(request);
+    const { account, publicKey, permission, holds } = checkKeyRequest(request);
     const known = this.all.find(
       (key) => key.account === account && key.publicKey === publicKey && key.permission === permission,
     );
@@ -71,6 +78,7 @@ export class ApiKeys {
       secret: publicKey === undefined ? newToken() : undefined,
       publicKey,
       permission,
+      holds,
       createTime: Date.now(),
     };
     writeFileSync(`${this.#path}.new`, JSON.stringify([...this.all, key], undefined, 2), { mode: 0o600, flush: true });

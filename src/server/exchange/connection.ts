@@ -2,6 +2,7 @@ import { Buffer } from "node:buffer";
 import { writeSync } from "node:fs";
 import type { Duplex } from "node:stream";
 import type { WebSocket } from "ws";
+import type { DelayLine } from "./delay-line.ts";
 import type { TimeUnit } from "./time-unit.ts";
 
 /** A client that is this far behind is disconnected. */
@@ -56,6 +57,7 @@ export class Connection {
   readonly openedMs = Date.now();
   readonly #socket: Duplex;
   readonly #outbox: Outbox;
+  readonly #delay: DelayLine;
   #frames = "";
   #isClosing = false;
 
@@ -65,6 +67,7 @@ export class Connection {
     readonly url: URL;
     readonly timeUnit: TimeUnit;
     readonly outbox: Outbox;
+    readonly delay: DelayLine;
     readonly product: "spot" | "usdm";
   }) {
     const { webSocket } = parts;
@@ -73,6 +76,7 @@ export class Connection {
     this.timeUnit = parts.timeUnit;
     this.#socket = parts.socket;
     this.#outbox = parts.outbox;
+    this.#delay = parts.delay;
     const [pingMs, patienceMs] = KEEP_ALIVE[parts.product];
     let pongMs = this.openedMs;
     const timer = setInterval(() => {
@@ -99,19 +103,23 @@ export class Connection {
   /** Closes after what has been sent. */
   close(code: number, reason: string): void {
     this.#isClosing = true;
-    this.#outbox.afterCommit(() => this.webSocket.close(code, reason));
+    this.#outbox.afterCommit(() => this.#delay.pass(() => this.webSocket.close(code, reason)));
   }
 
   readonly #write = (): void => {
-    if (this.webSocket.readyState === this.webSocket.OPEN) {
-      const taken = writeDirectly(this.#socket, this.#frames);
-      if (taken < this.#frames.length) {
-        this.#socket.write(this.#frames.slice(taken), "latin1");
-        this.#checkBacklog();
-      }
-    }
+    const frames = this.#frames;
     this.#frames = "";
+    if (this.#delay.isOff) this.#deliver(frames);
+    else this.#delay.pass(() => this.#deliver(frames));
   };
+
+  #deliver(frames: string): void {
+    if (this.webSocket.readyState !== this.webSocket.OPEN) return;
+    const taken = writeDirectly(this.#socket, frames);
+    if (taken === frames.length) return;
+    this.#socket.write(frames.slice(taken), "latin1");
+    this.#checkBacklog();
+  }
 
   #checkBacklog(): void {
     if (this.#socket.writableLength > BACKLOG_BYTES_MAX) this.webSocket.terminate();

@@ -44,12 +44,9 @@ export function checkControl(request: unknown): ControlRequest {
 }
 
 export function applyControl(server: ExchangeServer, { accounts, inject }: ControlRequest): ControlAnswer {
+  const keys = accounts.map((each) => server.addAccount(each));
   for (const fault of inject) server.inject(fault);
-  return {
-    url: server.url,
-    run: server.session.directory.path,
-    accounts: accounts.map((each) => server.addAccount(each)),
-  };
+  return { url: server.url, run: server.session.directory.path, accounts: keys };
 }
 
 /**

@@ -2,13 +2,17 @@ import { open } from "node:fs/promises";
 import type { IncomingMessage, Server, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
+import { isDeepStrictEqual } from "node:util";
 import { WebSocketServer } from "ws";
+import { UserError } from "../../core/errors.ts";
 import { ApiError } from "../../venues/broker/api-error.ts";
 import type { Credentials, KeyRequest } from "./api-keys.ts";
 import { ApiKeys } from "./api-keys.ts";
 import { ApiSocket } from "./api-socket.ts";
 import { peerOf } from "./callers.ts";
 import { Connection, frameOf, Outbox } from "./connection.ts";
+import { DelayLine } from "./delay-line.ts";
+import type { IncidentFault } from "./faults.ts";
 import { Faults, parseFault } from "./faults.ts";
 import { Gateway, REQUEST_BYTES_MAX } from "./gateway.ts";
 import type { ListenOptions } from "./listen.ts";
@@ -27,6 +31,8 @@ import { SBE_DISABLED, timeUnitOf } from "./time-unit.ts";
 export interface ExchangeOptions extends SessionOptions, ListenOptions {
   /** Multiplies Binance's rate limits. */
   readonly limits?: number | undefined;
+  /** All that the account `default` holds in a new session. */
+  readonly holds?: KeyRequest["holds"];
 }
 
 const TICK_MS = 5;
@@ -34,7 +40,7 @@ const SYNC_MS = 1_000;
 /** A banned client waits for its refusals, so that it takes little time from the others. */
 const BANNED_DELAY_MS = 20;
 const API_PATH = /^\/(ws-api\/v3|ws-fapi\/v1)\/?$/;
-const USDM_PATH = /^\/(fapi|dapi|futures|ws-fapi|public|market|private)\//;
+const USDM_PATH = /^\/(fapi|dapi|futures|ws-fapi|public|market|private|usdm)\//;
 
 /** Binance's REST API, WebSocket API and streams on one port, in front of a session. */
 export class ExchangeServer {
@@ -53,6 +59,7 @@ export class ExchangeServer {
   readonly #outbox = new Outbox((onWritten) => this.session.journal.recorder.flush(onWritten));
   readonly #webSockets = new WebSocketServer({ noServer: true, clientTracking: false, maxPayload: REQUEST_BYTES_MAX });
   readonly #connections = new Map<Connection, ApiSocket | StreamSocket>();
+  readonly #delay = new DelayLine();
   #syncDueMs = 0;
   #isStopped = false;
 
@@ -61,9 +68,12 @@ export class ExchangeServer {
     const { server, url } = await listen(options);
     const turnAway = (socket: Socket): unknown => socket.destroy();
     server.on("connection", turnAway);
+    let session: Session | undefined;
     try {
-      return new ExchangeServer(await openSession(options), server, url, options.limits ?? 1);
+      session = await openSession(options);
+      return new ExchangeServer(session, server, url, options);
     } catch (error) {
+      session?.close();
       server.close();
       throw error;
     } finally {
@@ -71,19 +81,19 @@ export class ExchangeServer {
     }
   }
 
-  private constructor(session: Session, server: Server, url: string, limitFactor: number) {
+  private constructor(session: Session, server: Server, url: string, { limits = 1, holds }: ExchangeOptions) {
     this.url = url;
     this.session = session;
-    this.limitFactor = limitFactor;
+    this.limitFactor = limits;
     this.keys = new ApiKeys(session.directory.path);
     this.#server = server;
     this.#gateways = [session.exchange.spot, session.exchange.usdm].flatMap((broker) =>
       broker ? new Gateway(broker, this) : [],
     );
     // A crash may have come between writing a key and journaling its account.
-    for (const key of [{ account: "default" }, ...this.keys.all]) this.addAccount(key);
+    for (const key of [...this.keys.all, { account: "default", holds }]) this.addAccount(key);
     server.on("request", (request, response) =>
-      readBody(request, (body) => this.#guard(() => this.#answer(request, response, body))),
+      readBody(request, (body) => this.#delay.pass(() => this.#guard(() => this.#answer(request, response, body)))),
     );
     server.on("upgrade", (request: IncomingMessage, socket: Duplex, head: Buffer) =>
       this.#guard(() => this.#upgrade(request, socket, head)),
@@ -102,8 +112,27 @@ export class ExchangeServer {
   /** Opens the account unless it exists, and issues its key. @throws {UserError} */
   addAccount(request: KeyRequest): Credentials {
     const { exchange, journal } = this.session;
+    const { account, holds } = request;
+    const assets = new Set(
+      this.#gateways.flatMap(({ broker, product }) =>
+        broker.markets.flatMap(({ base, quote }) => (product === "spot" ? [base, quote] : quote)),
+      ),
+    );
+    const stranger = Object.keys(holds ?? {}).find((asset) => !assets.has(asset));
+    if (stranger !== undefined)
+      throw new UserError(
+        `account ${account}: expected one of the assets ${[...assets].join(", ")}, found ${stranger}`,
+      );
+    if (
+      holds &&
+      exchange.clients.has(account) &&
+      !this.keys.all.some((each) => each.account === account && isDeepStrictEqual(each.holds, holds))
+    )
+      throw new UserError(
+        `account ${account} was opened with other holdings. Choose another name, or inject a deposit`,
+      );
     const key = this.keys.issue(request);
-    if (!exchange.clients.has(key.account)) this.session.enter(exchange.spot, { open: key.account });
+    if (!exchange.clients.has(key.account)) this.session.enter(exchange.spot, { open: key.account, holds });
     journal.recorder.flush();
     return key;
   }
@@ -111,12 +140,25 @@ export class ExchangeServer {
   /** @throws {UserError} unless the text is a fault */
   inject(text: string): void {
     const fault = parseFault(text);
+    if ("incident" in fault) return this.#cause(fault);
     if (fault.kind === "stale-snapshot") for (const gateway of this.#gateways) gateway.freezeBooks();
     if (fault.kind === "expire-listen-keys") this.users.expire(Infinity);
+    else if (fault.kind === "delay") this.#delay.oneWayMs = fault.ms / 2;
     else if (fault.kind !== "kill-sockets") this.faults.add(fault);
     else
       for (const { url, webSocket } of this.#connections.keys())
         if ((url.pathname + url.search).includes(fault.on)) webSocket.terminate();
+  }
+
+  #cause({ product, ...input }: IncidentFault): void {
+    const { exchange, journal } = this.session;
+    const broker = exchange[product];
+    if (broker === undefined) throw new UserError(`${input.incident}: this exchange has no USD-M market`);
+    if (!exchange.clients.has(input.account))
+      throw new UserError(`${input.incident}: there is no account ${input.account}`);
+    const result = this.session.enter(broker, input);
+    journal.recorder.flush();
+    if (result instanceof ApiError) throw new UserError(`${input.incident}: ${result.message}`);
   }
 
   /** Says goodbye to the clients and ends the journal. */
@@ -167,6 +209,8 @@ export class ExchangeServer {
   readonly #tick = (): void =>
     this.#guard(() => {
       const { session, users } = this;
+      this.#delay.release(performance.now());
+      if (this.#isStopped) return;
       const events = users.count;
       const hasCaughtUp = session.advance();
       if (users.count !== events) session.pin();
@@ -201,7 +245,7 @@ export class ExchangeServer {
     const reply = gateway.answer(readRequest(gateway, request, body));
     const delayMs = reply.body instanceof LimitError && reply.body.status === 418 ? BANNED_DELAY_MS : reply.delayMs;
     this.session.journal.recorder.flush();
-    if (delayMs === 0) writeReply(response, reply);
+    if (delayMs === 0) this.#delay.pass(() => writeReply(response, reply));
     else if (delayMs === Infinity) response.destroy();
     else setTimeout(writeReply, delayMs, response, reply).unref();
     this.#outbox.flush();
@@ -235,6 +279,7 @@ export class ExchangeServer {
         url,
         timeUnit,
         outbox: this.#outbox,
+        delay: this.#delay,
         product: gateway.product,
       });
       const handler = API_PATH.test(url.pathname)
@@ -243,7 +288,7 @@ export class ExchangeServer {
       this.#connections.set(connection, handler);
       webSocket.on("close", () => this.#connections.delete(connection));
       readMessages(socket, webSocket, {
-        onMessage: (text) => connection.isOpen && this.#guard(() => handler.onMessage(text)),
+        onMessage: (text) => connection.isOpen && this.#delay.pass(() => this.#guard(() => handler.onMessage(text))),
         onBatchEnd: () => this.#guard(this.#outbox.flush),
       });
     });

@@ -1,5 +1,7 @@
 import { parseDuration } from "../../core/duration.ts";
 import { UserError } from "../../core/errors.ts";
+import type { Incident } from "../../venues/broker/incidents.ts";
+import type { Values } from "../../venues/broker/params.ts";
 
 export const FAULT_KINDS = [
   "skip-ids",
@@ -13,6 +15,8 @@ export const FAULT_KINDS = [
   "unknown-lost",
   "no-answer",
   "expire-listen-keys",
+  "late-lists",
+  "delay",
 ] as const;
 type FaultKind = (typeof FAULT_KINDS)[number];
 
@@ -25,18 +29,46 @@ export interface Fault {
   ms: number;
 }
 
+/** A fault that changes an account or a symbol at once. */
+export interface IncidentFault {
+  readonly incident: Incident;
+  readonly product: "spot" | "usdm";
+  readonly account: string;
+  readonly params: Values;
+}
+
+const INCIDENT_USAGE: Readonly<Record<Incident, string>> = {
+  "owner-order": "symbol=NAME side=buy|sell qty=N [price=N] [on=spot|usdm] [account=NAME]",
+  deposit: "asset=NAME amount=N [on=spot|usdm] [account=NAME]",
+  withdrawal: "asset=NAME amount=N [on=spot|usdm] [account=NAME]",
+  liquidation: "symbol=NAME [on=usdm] [account=NAME]",
+  grid: "symbol=NAME [tick=N] [lot=N] [on=spot|usdm]",
+  band: "symbol=NAME percent=N [on=spot|usdm]",
+};
+const VALUE_PATTERNS: Values = { NAME: String.raw`[\w.-]{1,64}`, N: String.raw`\d{1,12}(\.\d{1,8})?` };
+
 const FAULTS_MAX = 1_000;
 
-/** Reads `KIND [count=N] [on=TEXT] [for=DURATION]`. @throws {UserError} */
-export function parseFault(text: string): Fault {
+/** Reads `KIND [count=N] [on=TEXT] [for=DURATION]`, or an incident with its own settings. @throws {UserError} */
+export function parseFault(text: string): Fault | IncidentFault {
   const [word, ...settings] = text.trim().split(/\s+/);
+  if (Object.hasOwn(INCIDENT_USAGE, word)) return parseIncident(word as Incident, settings);
   const kind = FAULT_KINDS.find((each) => each === word);
   if (kind === undefined)
-    throw new UserError(`expected one of the faults ${FAULT_KINDS.join(", ")}; found ${JSON.stringify(word)}`);
-  const fault = { kind, count: 1, on: kind === "skip-ids" || kind === "duplicates" ? "@depth" : "", ms: 1_000 };
+    throw new UserError(
+      `expected one of the faults ${[...FAULT_KINDS, ...Object.keys(INCIDENT_USAGE)].join(", ")}; found ${JSON.stringify(word)}`,
+    );
+  const fault = {
+    kind,
+    count: 1,
+    on: kind === "skip-ids" || kind === "duplicates" ? "@depth" : "",
+    ms: kind === "delay" ? 240 : 1_000,
+  };
   for (const setting of settings) {
     const [, name, value = ""] = /^(\w+)=(.*)$/.exec(setting) ?? [];
     const ms = Math.ceil((parseDuration(value) ?? NaN) / 1e6);
+    if (kind === "delay" && !(name === "for" && ms <= 10_000))
+      throw new UserError(`delay: expected for=DURATION of at most 10s, found ${JSON.stringify(setting)}`);
     if (name === "on") fault.on = value;
     else if (name === "count" && /^[1-9]\d{0,8}$/.test(value)) fault.count = Number(value);
     else if (name === "for" && ms <= 72 * 3_600_000) fault.ms = ms;
@@ -46,6 +78,22 @@ export function parseFault(text: string): Fault {
       );
   }
   return fault;
+}
+
+function parseIncident(incident: Incident, settings: readonly string[]): IncidentFault {
+  const usage = INCIDENT_USAGE[incident];
+  const values: Record<string, string | undefined> = {};
+  let isWhole = true;
+  for (const [, bracket, name, form] of usage.matchAll(/(\[?)(\w+)=([\w|]+)/g)) {
+    const pattern = new RegExp(`^${name}=(${VALUE_PATTERNS[form] ?? form})$`);
+    const setting = settings.find((each) => pattern.test(each));
+    if (setting !== undefined) values[name] = setting.slice(name.length + 1);
+    else if (bracket === "") isWhole = false;
+  }
+  if (!isWhole || Object.keys(values).length < settings.length)
+    throw new UserError(`${incident}: expected ${usage}, found ${JSON.stringify(settings.join(" "))}`);
+  const { on, account = "default", ...params } = values;
+  return { incident, product: on === "usdm" || incident === "liquidation" ? "usdm" : "spot", account, params };
 }
 
 /** Faults that wait for a message or request to hit. */

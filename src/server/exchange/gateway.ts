@@ -39,6 +39,8 @@ const UNKNOWN = {
   spot: TIMEOUT,
   usdm: new ApiError(-1000, "Unknown error, please check your request or try again later.", 503),
 };
+const ACCOUNT_LIST = /\/((open|all)(Algo)?Order(s|List)|(my|user)Trades)/;
+type ListRow = Partial<Record<"time" | "createTime" | "transactionTime", number>>;
 const BAD_KEY = "Invalid API-key, IP, or permissions for action.";
 
 /** A request, whichever way it came. */
@@ -140,6 +142,7 @@ export class Gateway {
       client,
     };
     const body = route.handler(call as never);
+    if (Array.isArray(body) && ACCOUNT_LIST.test(route.names)) return this.#injectLag(route, body as ListRow[]);
     return "bids" in body ? this.#injectSnapshot(route, call, body as Depth, reply) : body;
   }
 
@@ -186,6 +189,13 @@ export class Gateway {
   #injectLimit({ names }: Route, allowance: Allowance, nowMs: number): void {
     const fault = this.#parts.faults.take("429", names) ?? this.#parts.faults.take("418", names);
     if (fault) throw allowance.block(fault.kind === "429" ? 429 : 418, nowMs + fault.ms);
+  }
+
+  #injectLag({ names }: Route, rows: ListRow[]): ListRow[] {
+    const { faults, session } = this.#parts;
+    const fault = faults.take("late-lists", names);
+    if (fault === undefined) return rows;
+    return rows.filter((row) => (row.time ?? row.createTime ?? row.transactionTime ?? 0) <= session.now - fault.ms);
   }
 
   #injectSnapshot({ names }: Route, { broker, params }: PublicCall, depth: Depth, reply: Reply): Depth {

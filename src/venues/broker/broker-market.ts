@@ -7,6 +7,11 @@ import { Tape } from "./tape.ts";
 
 export type Product = "spot" | "usdm";
 
+const BANDS = {
+  spot: { up: amountOf("5"), down: amountOf("0.2") },
+  usdm: { up: amountOf("1.05"), down: amountOf("0.95") },
+};
+
 /** A book of the simulated venue as a Binance symbol. */
 export class BrokerMarket {
   readonly product: Product;
@@ -21,6 +26,10 @@ export class BrokerMarket {
   readonly tape = new Tape();
   /** The number of the book's last change. */
   sequence = 0;
+  /** The steps of clients' new orders, which are multiples of the book's. */
+  grid: Readonly<Record<"tick" | "lot", Amount>>;
+  /** Bounds of an order's price, as factors of the average price on spot and of the mark price on USD-M. */
+  band: Readonly<Record<"up" | "down", Amount>>;
   readonly #tickLot: Amount;
   #average = { minute: -1, trades: 0, price: 0n };
 
@@ -34,6 +43,8 @@ export class BrokerMarket {
     this.book = book;
     this.tick = amountOf(tick.text);
     this.lot = amountOf(lot.text);
+    this.grid = { tick: this.tick, lot: this.lot };
+    this.band = BANDS[terms.product];
     this.#tickLot = times(this.tick, this.lot);
     const ofVenue = (BigInt(listed.notionalUnitsMin) * this.#tickLot) / BigInt(listed.tickLotUnits);
     this.minNotional = larger(amountOf(terms.minNotional), ofVenue);

@@ -5,9 +5,11 @@ import type { Kernel } from "../../kernel/kernel.ts";
 import { RecordKind } from "../../model/record.ts";
 import { readStructured } from "../../model/structured.ts";
 import type { VenueActor } from "../simulated/venue-actor.ts";
-import { amountText, smaller } from "./amount.ts";
+import { smaller } from "./amount.ts";
 import { attempt, refuse } from "./api-error.ts";
 import type { Broker, BrokerSite, BrokerTerms, MarketClock } from "./broker.ts";
+import type { Incident } from "./incidents.ts";
+import { INCIDENTS, moveMargin } from "./incidents.ts";
 import type { Values } from "./params.ts";
 import { Params } from "./params.ts";
 import type { SpotAccount } from "./spot/spot-account.ts";
@@ -18,14 +20,14 @@ import type { UsdmAccount } from "./usdm/usdm-account.ts";
 import { USDM_ACTIONS } from "./usdm/usdm-actions.ts";
 import type { UsdmTerms } from "./usdm/usdm-broker.ts";
 import { UsdmBroker } from "./usdm/usdm-broker.ts";
-import { accountUpdate } from "./usdm/usdm-payloads.ts";
 
 export type Action = keyof typeof SPOT_ACTIONS | keyof typeof USDM_ACTIONS | "transfer";
 
 /** An input of the journal, addressed to the venue of its product. It holds no key and no signature. */
 export type ExchangeInput =
   | { readonly account: string; readonly action: Action; readonly params: Values }
-  | { readonly open: string }
+  | { readonly account: string; readonly incident: Incident; readonly params: Values }
+  | { readonly open: string; readonly holds?: BrokerTerms["balances"] | undefined }
   | { readonly epochMs: number; readonly pace: number };
 
 export interface Client {
@@ -56,7 +58,6 @@ export class Exchange implements MarketClock {
   expected: ExchangeInput | undefined;
   readonly #kernel: Kernel;
   readonly #house: number;
-  #transfers = 0;
 
   constructor(terms: ExchangeTerms, venues: readonly VenueActor[], kernel: Kernel) {
     this.#kernel = kernel;
@@ -108,20 +109,24 @@ export class Exchange implements MarketClock {
       ({ epochMs: this.epochMs, pace: this.pace } = input);
       return {};
     }
-    if ("open" in input) return this.#open(input.open);
+    if ("open" in input) return this.#open(input.open, input.holds);
     const client = this.clients.get(input.account);
     assert(client !== undefined, "a request comes from an open account");
     const params = new Params(input.params);
+    if ("incident" in input) {
+      INCIDENTS[input.incident]({ broker, client, params });
+      return {};
+    }
     if (input.action === "transfer") return this.#transfer(client, params);
     if (broker instanceof UsdmBroker && client.usdm)
       return USDM_ACTIONS[input.action as keyof typeof USDM_ACTIONS]({ broker, account: client.usdm, params });
     return SPOT_ACTIONS[input.action as keyof typeof SPOT_ACTIONS]({ broker: this.spot, account: client.spot, params });
   }
 
-  #open(name: string): object {
+  #open(name: string, holds: BrokerTerms["balances"] | undefined): object {
     const { ledger } = this.spot.actor.venue;
     for (let asset = 0; asset < ledger.assets; asset++) ledger.grantCredit(this.#house, asset, ledger.unissued(asset));
-    this.clients.set(name, { spot: this.spot.openAccount(), usdm: this.usdm?.openAccount() });
+    this.clients.set(name, { spot: this.spot.openAccount(holds), usdm: this.usdm?.openAccount(holds) });
     return {};
   }
 
@@ -135,10 +140,8 @@ export class Exchange implements MarketClock {
     if (amount > (isDeposit ? balance.free : smaller(usdm.available, usdm.crossWallet)))
       refuse(-5013, "Asset transfer failed: insufficient balance");
     const change = isDeposit ? amount : -amount;
-    this.spot.credit(spot, balance, -change);
-    this.usdm?.pay(usdm, "TRANSFER", change);
-    spot.listener?.({ e: "balanceUpdate", E: this.now, a: usdm.asset, d: amountText(-change), T: this.now });
-    usdm.listener?.(accountUpdate(usdm, isDeposit ? "DEPOSIT" : "WITHDRAW", [], change));
-    return { tranId: ++this.#transfers };
+    if (this.usdm) moveMargin(this.usdm, usdm, change);
+    const type = isDeposit ? "MAIN_UMFUTURE" : "UMFUTURE_MAIN";
+    return { tranId: this.spot.move(spot, { type, asset: usdm.asset, change: -change }) };
   }
 }

@@ -72,13 +72,18 @@ export function zoneOffsetMs(params: Params): number {
 
 export function gridFilters(market: BrokerMarket): object[] {
   const { priceTicksMax, qtyLotsMin, qtyLotsMax } = market.book.rules;
-  const sizes = { minQty: market.qtyText(qtyLotsMin), maxQty: market.qtyText(qtyLotsMax), stepSize: market.qtyText(1) };
+  const [ticks, lots] = [Number(market.grid.tick / market.tick), Number(market.grid.lot / market.lot)];
+  const sizes = {
+    minQty: market.qtyText(Math.ceil(qtyLotsMin / lots) * lots),
+    maxQty: market.qtyText(qtyLotsMax - (qtyLotsMax % lots)),
+    stepSize: market.qtyText(lots),
+  };
   return [
     {
       filterType: "PRICE_FILTER",
-      minPrice: market.priceText(1),
-      maxPrice: market.priceText(priceTicksMax),
-      tickSize: market.priceText(1),
+      minPrice: market.priceText(ticks),
+      maxPrice: market.priceText(priceTicksMax - (priceTicksMax % ticks)),
+      tickSize: market.priceText(ticks),
     },
     { filterType: "LOT_SIZE", ...sizes },
     { filterType: "MARKET_LOT_SIZE", ...sizes },

@@ -120,8 +120,8 @@ function exchangeInfo(call: PublicCall): object {
 }
 
 export function spotFilters(market: BrokerMarket): object[] {
-  const { trailBpsMin, trailBpsMax, priceFactor } = SpotLimit;
-  const [up, down] = [String(priceFactor), String(1 / Number(priceFactor))];
+  const { trailBpsMin, trailBpsMax } = SpotLimit;
+  const [up, down] = [market.band.up, market.band.down].map((factor) => String(Number(amountText(factor))));
   return [
     ...gridFilters(market).toSpliced(2, 0, { filterType: "ICEBERG_PARTS", limit: SpotLimit.icebergParts }),
     {

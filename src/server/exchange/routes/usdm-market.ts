@@ -195,15 +195,15 @@ function exchangeInfo({ broker, limits, now }: Call): object {
     settlePlan: 0,
     triggerProtect: amountText(PRICE_BOUND, 4),
     liquidationFee: amountText(LIQUIDATION_FEE, 6),
-    marketTakeBound: amountText(PRICE_BOUND, 2),
+    marketTakeBound: String(Number(amountText(market.band.up - ONE))),
     filters: [
       ...gridFilters(market),
       { filterType: "MAX_NUM_ORDERS", limit: OPEN_ORDERS_MAX },
       { filterType: "MIN_NOTIONAL", notional: amountText(market.minNotional) },
       {
         filterType: "PERCENT_PRICE",
-        multiplierUp: amountText(ONE + PRICE_BOUND, 4),
-        multiplierDown: amountText(ONE - PRICE_BOUND, 4),
+        multiplierUp: amountText(market.band.up, 4),
+        multiplierDown: amountText(market.band.down, 4),
         multiplierDecimal: "4",
       },
     ],

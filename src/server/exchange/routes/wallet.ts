@@ -1,7 +1,8 @@
 import type { Amount } from "../../../venues/broker/amount.ts";
-import { amountText, ONE, over, times } from "../../../venues/broker/amount.ts";
+import { amountText, magnitude, ONE, over, times } from "../../../venues/broker/amount.ts";
+import type { Movement } from "../../../venues/broker/spot/spot-account.ts";
 import type { PrivateCall, Route } from "./route.ts";
-import { signed } from "./route.ts";
+import { PAGE, signed } from "./route.ts";
 
 const NOT_MOVABLE = { minWithdrawAmount: "0", depositStatus: false, withdrawFee: 0, withdrawStatus: false };
 
@@ -27,9 +28,18 @@ export const WALLET: readonly Route[] = [
   })),
   signed("POST /sapi/v3/asset/getUserAsset", 5, "asset needBtcValuation", userAssets),
   signed("GET /sapi/v1/bnbBurn", 1, "", () => ({ spotBNBBurn: false, interestBNBBurn: false })),
-  // There is no margin trading, and nothing can be deposited or withdrawn.
+  signed("GET /sapi/v1/capital/deposit/hisrec", 1, `coin offset ${PAGE}`, (call) =>
+    capitalRows(call, "DEPOSIT", (time) => ({ status: 1, insertTime: time, completeTime: time })),
+  ),
+  signed("GET /sapi/v1/capital/withdraw/history", 1, `coin offset ${PAGE}`, (call) =>
+    capitalRows(call, "WITHDRAWAL", (time) => {
+      const applyTime = new Date(time).toISOString().slice(0, 19).replace("T", " ");
+      return { status: 6, transactionFee: "0", applyTime, completeTime: applyTime };
+    }),
+  ),
+  signed("GET /sapi/v1/asset/transfer", 1, "type startTime endTime current size", transfers),
+  // There is no margin trading, and a client can neither deposit nor withdraw.
   signed("GET /sapi/v1/asset/assetDetail", 1, "asset", assetDetails),
-  signed("GET /sapi/v1/capital/deposit/hisrec, GET /sapi/v1/capital/withdraw/history", 1, "", () => []),
   signed("POST /sapi/v1/asset/get-funding-asset", 1, "", () => []),
   signed("GET /sapi/v1/capital/config/getall", 10, "", () => []),
   {
@@ -37,6 +47,45 @@ export const WALLET: readonly Route[] = [
     security: "key",
   },
 ];
+
+/** Newest first. */
+function movementsOf({ client, params }: PrivateCall, wanted: string): Movement[] {
+  const [start = 0, end = Infinity] = [params.time("startTime"), params.time("endTime")];
+  return client.spot.movements.filter(({ type, time }) => type === wanted && time >= start && time <= end).reverse();
+}
+
+function capitalRows(call: PrivateCall, type: Movement["type"], fieldsAt: (time: number) => object): object {
+  const { params } = call;
+  return movementsOf(call, type)
+    .filter(({ asset }) => (params.text("coin") ?? asset) === asset)
+    .slice(params.integer("offset"))
+    .slice(0, params.limit(1_000, 1_000))
+    .map(({ id, time, asset, change }) => ({
+      id: String(id),
+      amount: amountText(magnitude(change)),
+      coin: asset,
+      network: asset,
+      address: "",
+      txId: `Internal transfer ${id}`,
+      transferType: 1,
+      ...fieldsAt(time),
+    }));
+}
+
+function transfers(call: PrivateCall): object {
+  const { params } = call;
+  const found = movementsOf(call, params.matching("type", /^[A-Z]+_[A-Z_]+$/) ?? params.missing("type"));
+  const [current, size] = [params.integer("current") || 1, Math.min(params.integer("size") || 10, 100)];
+  const rows = found.slice((current - 1) * size, current * size).map(({ id, time, type, asset, change }) => ({
+    timestamp: time,
+    asset,
+    amount: amountText(magnitude(change)),
+    type,
+    status: "CONFIRMED",
+    tranId: id,
+  }));
+  return { total: found.length, rows };
+}
 
 function userAssets({ broker, client, params }: PrivateCall): object {
   const only = params.text("asset");

@@ -11,7 +11,7 @@ import type { UserStreams } from "./user-streams.ts";
 import { sendExpiry } from "./user-streams.ts";
 
 /** The route of USD-M, the form, and stream names. ccxt adds `/ws` to a base that must contain `/stream`. */
-export const STREAM_PATH = /^(?:\/(public|market|private))?\/(stream\/ws|stream|ws)(?:\/(.*))?$/;
+export const STREAM_PATH = /^(?:\/(public|market|private|usdm))?\/(stream\/ws|stream|ws)(?:\/(.*))?$/;
 const LISTEN_KEY = /^[0-9a-f]{64}$/;
 const STREAMS_MAX = 1_024;
 const NAME_CHARS_MAX = 128;
@@ -39,7 +39,8 @@ export class StreamSocket implements Subscriber {
     this.connection = connection;
     this.isCombined = form === "stream";
     this.#sources = sources;
-    this.#route = route;
+    // `/usdm` is not Binance's: it serves all three routes, for a client with a single address.
+    this.#route = route === "usdm" ? undefined : route;
     this.#rate = new RateWindow({ eventsMax: (route ? 10 : 5) * Math.max(1, sources.limitFactor) });
     const names = [
       path.replaceAll("%40", "@"),
@@ -106,7 +107,7 @@ export class StreamSocket implements Subscriber {
     if (this.#streams.size >= STREAMS_MAX) return this.connection.close(1008, "Too many streams");
     this.#streams.set(
       name,
-      this.#route === "private" || (!this.#route && LISTEN_KEY.test(name))
+      this.#route === "private" || (this.#route === undefined && LISTEN_KEY.test(name))
         ? this.#followAccount(name)
         : this.#followMarket(name),
     );

@@ -12,6 +12,14 @@ export interface Balance {
   locked: Amount;
 }
 
+export interface Movement {
+  readonly id: number;
+  readonly time: number;
+  readonly type: "DEPOSIT" | "WITHDRAWAL" | "MAIN_UMFUTURE" | "UMFUTURE_MAIN";
+  readonly asset: string;
+  readonly change: Amount;
+}
+
 /** A row of a history that is kept as clients read it. */
 export interface OrderNote {
   readonly id: number;
@@ -31,6 +39,7 @@ export class SpotActivity {
 export class SpotAccount {
   readonly owner: number;
   readonly balances = new Map<string, Balance>();
+  readonly movements: Movement[] = [];
   readonly lists = new OrderIndex<OrderList>();
   /** Balances that the next `outboundAccountPosition` reports. */
   readonly changed: Balance[] = [];

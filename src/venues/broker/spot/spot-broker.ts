@@ -7,7 +7,7 @@ import type { BrokerMarket } from "../broker-market.ts";
 import type { ClientFill, Match } from "../client-order.ts";
 import { remember } from "../history.ts";
 import { costOf } from "./market-sweep.ts";
-import type { Balance, OrderList, SpotOrder } from "./spot-account.ts";
+import type { Balance, Movement, OrderList, SpotOrder } from "./spot-account.ts";
 import { SpotAccount } from "./spot-account.ts";
 import { applyPeg } from "./spot-filters.ts";
 import { executionReport, fillsOf, listEvent } from "./spot-payloads.ts";
@@ -17,14 +17,15 @@ export class SpotBroker extends Broker<SpotOrder> {
   /** The id of the last execution report. */
   executions = 0;
   #lists = 0;
+  #movements = 0;
   #preventedMatches = 0;
   /** By market: orders that wait for their triggers. */
   readonly #waiting = this.markets.map(() => new Set<SpotOrder>());
 
-  openAccount(): SpotAccount {
+  openAccount(balances = this.terms.balances): SpotAccount {
     const account = new SpotAccount(this.actor.venue.ledger.openAccount());
     for (const asset of this.markets.flatMap(({ base, quote }) => [base, quote]))
-      account.balance(asset).free = amountOf(this.terms.balances[asset] ?? "0");
+      account.balance(asset).free = amountOf(balances[asset] ?? "0");
     account.updateTime = this.clock.now;
     return account;
   }
@@ -83,6 +84,15 @@ export class SpotBroker extends Broker<SpotOrder> {
       body: { symbol: market.symbol, orderId, executionId: id, ...change, time },
     });
     return true;
+  }
+
+  /** Moves funds into or out of the wallet. @returns the movement's id */
+  move(account: SpotAccount, movement: Omit<Movement, "id" | "time">): number {
+    const [{ asset, change }, time] = [movement, this.clock.now];
+    this.credit(account, account.balance(asset), change);
+    remember(account.movements, { ...movement, id: ++this.#movements, time });
+    account.listener?.({ e: "balanceUpdate", E: time, a: asset, d: amountText(change), T: time });
+    return this.#movements;
   }
 
   /** Adds to a free balance, and reports it once the current command is done. */

@@ -81,18 +81,18 @@ export function admit(orders: readonly SpotOrder[]): void {
   }
 }
 
-export function lotsOf({ lot, book }: BrokerMarket, qty: Amount): number {
+export function lotsOf({ lot, grid, book }: BrokerMarket, qty: Amount): number {
   if (qty === 0n) refuse(-1013, "Invalid quantity.");
   const lots = Number(qty / lot);
-  return qty % lot === 0n && lots >= book.rules.qtyLotsMin && lots <= book.rules.qtyLotsMax
+  return qty % grid.lot === 0n && lots >= book.rules.qtyLotsMin && lots <= book.rules.qtyLotsMax
     ? lots
     : failFilter("LOT_SIZE");
 }
 
-function ticksOf({ tick, book }: BrokerMarket, price: Amount): number {
+function ticksOf({ tick, grid, book }: BrokerMarket, price: Amount): number {
   if (price === 0n) refuse(-1013, "Invalid price.");
   const ticks = Number(price / tick);
-  return price % tick === 0n && ticks <= book.rules.priceTicksMax ? ticks : failFilter("PRICE_FILTER");
+  return price % grid.tick === 0n && ticks <= book.rules.priceTicksMax ? ticks : failFilter("PRICE_FILTER");
 }
 
 function readTrigger({ type, side, market }: SpotOrder, params: Params): Trigger | undefined {

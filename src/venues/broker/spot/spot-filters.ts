@@ -1,11 +1,10 @@
-import { times } from "../amount.ts";
+import { ONE, times } from "../amount.ts";
 import { refuse } from "../api-error.ts";
 import { peggedTicks } from "./peg.ts";
 import type { SpotOrder } from "./spot-account.ts";
 
 /** The filters that are the same for every symbol. */
 export const SpotLimit = {
-  priceFactor: 5n,
   notional: 900_000_000_000_000n,
   icebergParts: 100,
   trailBpsMin: 10,
@@ -27,7 +26,7 @@ export function checkValue(order: SpotOrder, now: number): void {
   const { market } = order;
   const average = market.averagePrice(now);
   const price = market.price(order.ticks) || average;
-  if (average > 0n && (price > average * SpotLimit.priceFactor || price * SpotLimit.priceFactor < average))
+  if (average > 0n && (price * ONE > average * market.band.up || price * ONE < average * market.band.down))
     failFilter("PERCENT_PRICE_BY_SIDE");
   const notional = order.quoteOrderQty || times(price, market.qty(order.lots));
   if (notional < market.minNotional || (order.ticks > 0 && notional > SpotLimit.notional)) failFilter("NOTIONAL");

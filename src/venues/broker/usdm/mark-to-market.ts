@@ -72,7 +72,7 @@ function watchMargin(broker: UsdmBroker, positions: readonly Position[], margin:
 }
 
 /** The insurance fund takes its fee from the margin that is left, and covers any loss beyond the margin. */
-function liquidate(broker: UsdmBroker, positions: readonly Position[], margin: Amount): void {
+export function liquidate(broker: UsdmBroker, positions: readonly Position[], margin: Amount): void {
   const { holding } = positions[0];
   const { account } = holding;
   const protectedFunds = account.wallet - margin;

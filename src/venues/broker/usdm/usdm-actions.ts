@@ -181,7 +181,8 @@ function placeAlgo(call: UsdmCall): object {
     updateTime: time,
   };
   broker.setAlgoStatus(algo, "NEW");
-  return algoOrder(algo);
+  // Only this answer has the fields of a trailing stop for every type.
+  return algo.trigger.trailBps > 0 ? algoOrder(algo) : { ...algoOrder(algo), activatePrice: "", callbackRate: "" };
 }
 
 function readTrigger({ market, side }: UsdmOrder, type: string, params: Params): Trigger {

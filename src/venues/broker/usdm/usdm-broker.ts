@@ -41,12 +41,12 @@ export class UsdmBroker extends Broker<UsdmOrder> {
     );
   }
 
-  openAccount(): UsdmAccount {
+  openAccount(balances = this.terms.balances): UsdmAccount {
     const account = new UsdmAccount(
       this.contracts,
       POSITION_SIDES.map(() => this.actor.venue.ledger.openAccount()),
     );
-    this.pay(account, "TRANSFER", amountOf(this.terms.balances[account.asset] ?? "0"));
+    this.pay(account, "TRANSFER", amountOf(balances[account.asset] ?? "0"));
     this.accounts.push(account);
     return account;
   }

@@ -10,7 +10,7 @@ import { POSITION_SIDES, UsdmOrder } from "./usdm-account.ts";
 export const ALGO_TYPES = ["STOP", "STOP_MARKET", "TAKE_PROFIT", "TAKE_PROFIT_MARKET", "TRAILING_STOP_MARKET"] as const;
 export const USDM_TYPES = ["LIMIT", "MARKET", ...ALGO_TYPES] as const;
 export const TIMES_IN_FORCE = ["GTC", "IOC", "FOK", "GTX", "GTD"] as const;
-/** How far through the mark price, or its trigger price, an order may be priced. */
+/** How far the last price may be from the mark price when an order with `priceProtect` triggers. */
 export const PRICE_BOUND = amountOf("0.05");
 
 const PRICE_MATCHES = [
@@ -70,11 +70,11 @@ export function readUsdmOrder(holding: Holding, params: Params, type: string, no
   return order;
 }
 
-export function readLots({ lot, book }: BrokerMarket, params: Params): number {
+export function readLots({ lot, grid, book }: BrokerMarket, params: Params): number {
   const qty = params.amount("quantity") ?? params.missing("quantity");
   if (qty === 0n) refuse(-4003, "Quantity less than or equal to zero.");
   checkPrecision(qty, lot);
-  if (qty % lot !== 0n) refuse(-4023, "Qty not increased by step size.");
+  if (qty % grid.lot !== 0n) refuse(-4023, "Qty not increased by step size.");
   const lots = Number(qty / lot);
   if (lots < book.rules.qtyLotsMin) refuse(-4004, "Quantity less than min quantity.");
   return lots <= book.rules.qtyLotsMax ? lots : refuse(-4005, "Quantity greater than max quantity.");
@@ -91,10 +91,14 @@ export function readTicks(order: UsdmOrder, params: Params): number {
   );
 }
 
-export function usdmTicks({ tick, book }: BrokerMarket, price: Amount, kind: "limit" | "trigger" = "limit"): number {
+export function usdmTicks(
+  { tick, grid, book }: BrokerMarket,
+  price: Amount,
+  kind: "limit" | "trigger" = "limit",
+): number {
   checkPrecision(price, tick);
   if (price < tick) refuse(-4013, "Price less than min price.");
-  if (price % tick !== 0n) refuse(-4014, "Price not increased by tick size.");
+  if (price % grid.tick !== 0n) refuse(-4014, "Price not increased by tick size.");
   if (price / tick <= book.rules.priceTicksMax) return Number(price / tick);
   if (kind === "trigger") refuse(-4007, "Stop price greater than max price.");
   refuse(-4002, "Price greater than max price.");
@@ -107,7 +111,7 @@ export function stopRefusalOf(order: UsdmOrder, stopTicks: number, params: Param
     return new ApiError(-4138, "Reduce only must be true with closePosition equals true");
   if (!params.has("price")) return undefined;
   const sign = side === "BUY" ? 1n : -1n;
-  const bound = times(market.price(stopTicks), ONE + sign * PRICE_BOUND);
+  const bound = times(market.price(stopTicks), side === "BUY" ? market.band.up : market.band.down);
   if (sign * market.price(ticks) <= sign * bound) return undefined;
   return side === "BUY"
     ? new ApiError(-4183, `Limit price can't be higher than ${amountText(bound)}.`)
@@ -139,7 +143,7 @@ export function checkMargin(order: UsdmOrder, { ticks, lots }: Pick<UsdmOrder, "
   const { account, contract, leverage } = position.holding;
   const price = market.price(ticks || market.book.bestPriceTicks(order.oppositeSide)) || contract.mark;
   const sign = side === "BUY" ? 1n : -1n;
-  const bound = times(contract.mark, ONE + sign * PRICE_BOUND);
+  const bound = times(contract.mark, side === "BUY" ? market.band.up : market.band.down);
   if (sign * price > sign * bound) {
     if (ticks === 0) refuse(-4131, "The counterparty's best price does not meet the PERCENT_PRICE filter limit.");
     if (side === "BUY") refuse(-4016, `Limit price can't be higher than ${amountText(bound)}.`);
