@@ -18,6 +18,9 @@ import { replay, RunsFolder } from "../../src/testing/recorded-run.ts";
 import { prepareDesk } from "../../src/world/desk/standalone-desk.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import { Workplace } from "../e2e/command-line.ts";
+import { surfaceOf } from "./surface.ts";
+import { checkParity } from "../../src/lab/parity/parity.ts";
+import { checkTape } from "../../src/lab/parity/session-tape.ts";
 
 const HERE = import.meta.dirname;
 const place = new Workplace();
@@ -73,14 +76,9 @@ test.each([
   { name: "crashed", lots: 214, working: 20, kills: ["reduceOnly"] },
   { name: "stopped", lots: 295, working: 0, kills: ["reduceOnly", "halt"] },
 ])("the folder of a desk that $name has its position, orders and kills", async ({ name, lots, working, kills }) => {
-  const sample = join(HERE, "desks", name);
-  for (const file of readdirSync(sample))
-    place.write(join(name, file.replace(/\.gz$/, "")), gunzipSync(readFileSync(join(sample, file))));
   const scenario = parseScenario(readFileSync(join(HERE, "desks/floor.yaml"), "utf8"), "floor.yaml");
-  const folder = new DeskFolder(place.file(name));
-  const ignore = (): void => undefined;
-  const listeners = { onDurable: ignore, onTrouble: ignore, onFenced: ignore };
-  const journal = await DeskJournalFile.open({ path: folder.file("journal.db"), desk: "alpha", ...listeners });
+  const folder = unpack(name);
+  const journal = await openJournal(folder);
   try {
     const { memory, path } = prepareDesk(scenario, { name: "alpha", factories: new Map(), journal });
     await leadAtOnce(journal);
@@ -103,3 +101,52 @@ test("a dataset has its rows", () => {
     "4@10000",
   ]);
 });
+
+test("every export, command and flag is still there", async () => {
+  const surface = await surfaceOf(join(HERE, "../.."));
+  for (const line of readFileSync(join(HERE, "surface.txt"), "utf8").trim().split("\n")) {
+    const [owner, names] = line.split(":");
+    expect(surface).toHaveProperty([owner], expect.arrayContaining(names.split(" ").slice(1)));
+  }
+}, 60_000);
+
+test("the tape of a live desk with a stop and a target reruns", async () => {
+  place.write("live/holder.mjs", gunzipSync(readFileSync(place.file("live/holder.mjs.gz"))));
+  expect(await checkParity(place.file("live/results/session-1.ndjson.gz"))).toMatchObject({
+    difference: null,
+    equal: 2,
+    changedFiles: [],
+  });
+});
+
+test("the folder of a live desk has its position, stop, target and limit", async () => {
+  const { scenario } = await checkTape(place.file("live/results/session-1.ndjson.gz"));
+  const journal = await openJournal(unpack("live"));
+  try {
+    const { memory, path } = prepareDesk(scenario, {
+      name: "alpha",
+      factories: new Map([["holder.mjs", () => ({})]]),
+      journal,
+    });
+    for (const entry of journal.earlier) memory.follow(entry);
+    expect(path.portfolio.subAccounts[1].positions[0].lots).toBe(10_000);
+    expect(path.risk.desk.scopes.portfolio.limits).toEqual({ dailyLossMax: 500e7 });
+    expect([...memory.entries()].filter(({ kind }) => kind === "contingentHeld")).toMatchObject([
+      { order: { lots: 10_000, legs: [{ limitTicks: 6_100_000 }, { triggerTicks: 5_940_000 }] } },
+    ]);
+  } finally {
+    await journal.close();
+  }
+});
+
+function unpack(name: string): DeskFolder {
+  const sample = join(HERE, "desks", name);
+  for (const file of readdirSync(sample))
+    place.write(join(name, file.replace(/\.gz$/, "")), gunzipSync(readFileSync(join(sample, file))));
+  return new DeskFolder(place.file(name));
+}
+
+function openJournal({ journal: path }: DeskFolder): Promise<DeskJournalFile> {
+  const ignore = (): void => undefined;
+  return DeskJournalFile.open({ path, desk: "alpha", onDurable: ignore, onTrouble: ignore, onFenced: ignore });
+}
