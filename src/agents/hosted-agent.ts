@@ -141,7 +141,7 @@ export class HostedAgent implements RunningAgent {
 
   replace(market: Market, orderId: number, change: OrderTerms): void {
     checkInt32(change.priceTicks, "priceTicks");
-    checkInt32(change.qtyLots, "qtyLots");
+    assert(Number.isSafeInteger(change.qtyLots), () => `qtyLots is a whole number, found ${change.qtyLots}`);
     this.#host.replace(market, orderId, change);
   }
 

@@ -78,7 +78,10 @@ export interface LiveCommandOptions extends PairFlags {
 export async function liveCommand(file: string, given: LiveCommandOptions): Promise<number> {
   // After a restart the account is already this desk's.
   const options = CULPRITS.length > 0 ? { ...given, takeOver: false } : given;
-  const scenario = withRecordingDate(readSingleRun(file, undefined, options.start), options.data);
+  const scenario = withRecordingDate(
+    readSingleRun(file, undefined, options.start, { isOpenEnded: true }),
+    options.data,
+  );
   const names = scenario.desks.map(({ name }) => name);
   if (names.length === 0) throw new UserError(`${file} has no desk, so nobody would trade`);
   const spec = scenario.desks.find(({ name }) => name === options.confirm);

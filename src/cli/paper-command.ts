@@ -28,7 +28,7 @@ const LOOK_MS = 500;
 /** `tradeswarm paper <scenario>` @returns the exit code */
 export async function paperCommand(file: string, options: PaperCommandOptions): Promise<number> {
   const terminal = createTerminal({ quiet: options.quiet });
-  const scenario = readSingleRun(file, undefined);
+  const scenario = readSingleRun(file, undefined, undefined, { isOpenEnded: true });
   const { desks, name } = scenario;
   if (desks.length === 0) throw new UserError(`${file} has no desk, so nobody would trade`);
   for (const desk of desks) refuseExchangeFolder(new DeskFolder(join(options.desks ?? DESKS, desk.name)), "--desks");

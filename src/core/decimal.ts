@@ -131,9 +131,13 @@ export function parseOnGrid(text: string, grid: DecimalGrid): number {
 /**
  * Writes a number of grid steps as decimal text with all the grid's decimals: 3 on the grid 0.50 is "1.5".
  *
- * @param steps a safe integer; anything else is a bug of the caller.
+ * @param steps a safe integer or a bigint; anything else is a bug of the caller.
  */
-export function formatOnGrid(steps: number, grid: DecimalGrid): string {
+export function formatOnGrid(steps: number | bigint, grid: DecimalGrid): string {
+  if (typeof steps === "bigint")
+    return (
+      (steps < 0n ? "-" : "") + withPoint(String((steps < 0n ? -steps : steps) * BigInt(grid.stepUnits)), grid.scale)
+    );
   if (!Number.isSafeInteger(steps)) throw new DecimalError({ code: "too-large", text: String(steps), grid: grid.text });
   const magnitude = steps < 0 ? -steps : steps;
   const units = magnitude * grid.stepUnits;

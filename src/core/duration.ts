@@ -26,12 +26,12 @@ const DURATION = new RegExp(`^(?=.)${UNITS.map(([unit]) => String.raw`(?:(\d+(?:
  * Parses a duration such as `50ns`, `1.5ms`, `30s`, `6h30m`. Only whole nanoseconds: `0.5ns` is invalid.
  * @returns nanoseconds, or undefined for an invalid text
  */
-export function parseDuration(text: string): Nanos | undefined {
+export function parseDuration(text: string, maxNs = Number.MAX_SAFE_INTEGER): Nanos | undefined {
   const amounts = DURATION.exec(text)?.slice(1);
   if (amounts === undefined) return undefined;
   let total = 0;
   for (const [place, [, sizeNs]] of UNITS.entries()) total += scaled(amounts[place] ?? "0", sizeNs);
-  return Number.isSafeInteger(total) ? total : undefined;
+  return Number.isInteger(total) && total <= maxNs ? total : undefined;
 }
 
 /** Decimal digits are scaled as integers: 0.1 s is exactly 100,000,000 ns. */

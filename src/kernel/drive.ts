@@ -3,6 +3,7 @@ import type { Clock } from "./clock.ts";
 import type { RunEnd, RunOptions } from "./driver.ts";
 import type { ExternalInput, InputSource } from "./external-input.ts";
 import type { Kernel } from "./kernel.ts";
+import { earlierNs } from "../core/instants.ts";
 
 /** What the drivers differ in. */
 export interface Course {
@@ -93,7 +94,7 @@ export async function drive(kernel: Kernel, course: Course, options: RunOptions)
  */
 function advance(kernel: Kernel, { inputs }: Course, stop: { untilNs: Nanos; eventsMax: number }): void {
   while (inputs.nextTimeNs <= stop.untilNs && inputs.nextTimeNs < Infinity) {
-    kernel.run(inputs.nextTimeNs - 1, stop.eventsMax);
+    kernel.run(earlierNs(inputs.nextTimeNs), stop.eventsMax);
     if (kernel.events >= stop.eventsMax || kernel.questions.heldNs <= inputs.nextTimeNs) return;
     // The kernel was paused.
     if (kernel.nextTimeNs < inputs.nextTimeNs) return;

@@ -26,6 +26,7 @@ import { shedMessages } from "./overflow.ts";
 import { Questions } from "./questions.ts";
 import type { Question } from "./questions.ts";
 import { Tapes } from "./tapes.ts";
+import { earlierNs } from "../core/instants.ts";
 
 // V8 folds a module's own constants.
 const check: typeof assert = assert;
@@ -155,7 +156,7 @@ export class Kernel extends DeliverySource implements ContextHost, CarrierHost {
    */
   run(untilNs: Nanos, eventsMax = Infinity): void {
     const queue = this.#queue;
-    this.#limitNs = Math.min(untilNs, this.questions.heldNs - 1);
+    this.#limitNs = Math.min(untilNs, earlierNs(this.questions.heldNs));
     while (this.events < eventsMax && queue.nextTimeNs <= this.#limitNs && queue.pop()) {
       if (queue.kind === STEP) {
         // Time is what actors see, so a step that delivers nothing leaves it as it was.
@@ -225,7 +226,7 @@ export class Kernel extends DeliverySource implements ContextHost, CarrierHost {
   /** For contexts. */
   setTimer(actor: number, atNs: Nanos, tag: number): TimerHandle {
     check(actor === this.#acting, "an actor sets a timer only while it handles an event");
-    check(Number.isSafeInteger(atNs) && tag === (tag | 0), "a timer needs whole nanoseconds and an int32 as tag");
+    check(Number.isInteger(atNs) && tag === (tag | 0), "a timer needs whole nanoseconds and an int32 as tag");
     return this.#queue.push(atNs > this.nowNs ? atNs : this.nowNs, TIMER, actor, tag);
   }
 
@@ -246,7 +247,7 @@ export class Kernel extends DeliverySource implements ContextHost, CarrierHost {
   ask(actor: number, question: Pick<Question, "service" | "request" | "latencyNs">): number {
     check(actor === this.#acting, "an actor asks only while it handles an event");
     const number = this.questions.ask({ ...question, actor, askedNs: this.nowNs + this.#durationNs });
-    this.#limitNs = Math.min(this.#limitNs, this.questions.heldNs - 1);
+    this.#limitNs = Math.min(this.#limitNs, earlierNs(this.questions.heldNs));
     return number;
   }
 
@@ -257,7 +258,7 @@ export class Kernel extends DeliverySource implements ContextHost, CarrierHost {
 
   /** For carriers. */
   schedule(atNs: Nanos, step: number): void {
-    check(Number.isSafeInteger(atNs), "a step happens at a whole nanosecond");
+    check(Number.isInteger(atNs), "a step happens at a whole nanosecond");
     this.#queue.add(atNs, STEP, NO_ACTOR, step);
   }
 

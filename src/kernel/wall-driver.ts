@@ -9,6 +9,7 @@ import type { Kernel } from "./kernel.ts";
 import { MESSAGE_RECORDS_MAX } from "./message-pool.ts";
 import type { Outside } from "./outside.ts";
 import type { Question } from "./questions.ts";
+import { laterNs } from "../core/instants.ts";
 
 /** Inputs that may wait for the kernel. Beyond that it cannot keep up, and `hand` refuses them. */
 export const INPUTS_WAITING_MAX = 65_536;
@@ -92,7 +93,7 @@ export class WallDriver implements Driver {
   }
 
   #enter(to: number, records: Int32Array): Nanos {
-    const timeNs = Math.max(this.#clockNs(), this.#kernel.nowNs + 1, this.#horizonNs + 1, this.#lastStampNs);
+    const timeNs = Math.max(this.#clockNs(), laterNs(Math.max(this.#kernel.nowNs, this.#horizonNs)), this.#lastStampNs);
     this.#lastStampNs = timeNs;
     this.#inputs.add({ timeNs, to, records });
     this.#waiting.end();

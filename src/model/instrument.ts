@@ -32,6 +32,8 @@ export interface InstrumentSpec {
   readonly bandPercent?: number | undefined;
   /** Centre of the band before the first trade. */
   readonly referencePrice?: string | undefined;
+  /** No book of ours matches it, so lots may exceed 32 bits, and amounts 2^53 units. */
+  readonly isExternal?: true | undefined;
 }
 
 /** An instrument in the market's units: ticks, lots, and the smallest units of its two assets. */
@@ -56,6 +58,7 @@ export interface Instrument {
   readonly bandMillionths: number;
   /** 0: none. */
   readonly referencePriceTicks: Ticks;
+  readonly isExternal?: true;
 }
 
 /**
@@ -88,8 +91,9 @@ export function createInstrument(spec: InstrumentSpec): Instrument {
     }
     return otherwise;
   };
-  const qtyLotsMin = count("minQty", lot, { min: 1, max: INT32_MAX, otherwise: 1 });
-  const qtyLotsMax = count("maxQty", lot, { min: qtyLotsMin, max: INT32_MAX, otherwise: INT32_MAX });
+  const lotsMax = spec.isExternal === true ? Number.MAX_SAFE_INTEGER : INT32_MAX;
+  const qtyLotsMin = count("minQty", lot, { min: 1, max: lotsMax, otherwise: 1 });
+  const qtyLotsMax = count("maxQty", lot, { min: qtyLotsMin, max: lotsMax, otherwise: lotsMax });
   const referencePriceTicks = count("referencePrice", tick, { min: 1, max: PRICE_TICKS_MAX, otherwise: 0 });
   const tickLotUnits = BigInt(tick.stepUnits) * BigInt(lot.stepUnits);
   if (tickLotUnits > BigInt(INT32_MAX)) {
@@ -97,6 +101,8 @@ export function createInstrument(spec: InstrumentSpec): Instrument {
   }
   const quoteDecimals = tick.scale + lot.scale;
   const notionalUnitsMin = spec.minNotional === undefined ? 0 : notionalOf(spec.minNotional, quoteDecimals, problems);
+  if (notionalUnitsMin > Number.MAX_SAFE_INTEGER && spec.isExternal !== true)
+    problem("minNotional", `expected at most 2^53 of the quote's smallest unit, found ${BigInt(notionalUnitsMin)}`);
   if (problems.length > 0) throw fail(spec.symbol, problems);
   return {
     symbol: spec.symbol,
@@ -113,6 +119,7 @@ export function createInstrument(spec: InstrumentSpec): Instrument {
     notionalUnitsMin,
     bandMillionths,
     referencePriceTicks,
+    ...(spec.isExternal && { isExternal: true }),
   };
 }
 
@@ -157,14 +164,7 @@ function notionalOf(text: string, decimals: number, problems: Problem[]): number
   const { units, scale } = parseDecimal(text);
   const shifted = units * 10n ** BigInt(Math.max(0, decimals - scale));
   const divisor = 10n ** BigInt(Math.max(0, scale - decimals));
-  const notional = (shifted + divisor - 1n) / divisor;
-  if (notional > BigInt(Number.MAX_SAFE_INTEGER)) {
-    problems.push({
-      path: "minNotional",
-      message: `expected at most 2^53 of the quote's smallest unit, found ${notional}`,
-    });
-  }
-  return Number(notional);
+  return Number((shifted + divisor - 1n) / divisor);
 }
 
 function fail(symbol: string, problems: readonly Problem[]): UserError {

@@ -63,7 +63,9 @@ export class AssetTable {
       const { code, decimals: finest } = this.assets[asset];
       assert(finest >= decimals, "an instrument is one of those given to the asset table");
       const scaled = BigInt(units) * 10n ** BigInt(finest - decimals);
-      if (scaled > BigInt(Number.MAX_SAFE_INTEGER)) {
+      // A desk's books are bigint, and need only exact factors. Powers of ten are exact floats up to 10^22.
+      const isExact = instrument.isExternal === true && (path === "minNotional" || BigInt(Number(scaled)) === scaled);
+      if (scaled > BigInt(Number.MAX_SAFE_INTEGER) && !isExact) {
         const message = `it is ${scaled} of ${code}'s smallest unit, 10^-${finest}, which another instrument requires; expected at most 2^53`;
         problems.push({ path, message });
       }

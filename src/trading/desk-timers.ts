@@ -1,5 +1,6 @@
 import type { Nanos } from "../core/units.ts";
 import type { ActorContext, TimerHandle } from "../kernel/actor.ts";
+import { laterNs } from "../core/instants.ts";
 
 interface Timer {
   readonly handle: TimerHandle;
@@ -24,7 +25,10 @@ export class DeskTimers {
     // Numbers are int32 to the kernel; those that come round again are long over.
     const number = this.#next;
     this.#next = (this.#next + 1) & 0x3fff_ffff;
-    const handle = context.setTimer(Math.ceil(context.nowNs + delayNs), number);
+    const { nowNs } = context;
+    const atNs = Math.ceil(nowNs + delayNs);
+    // On an old desk a short delay would be rounded away, and a timer that sets itself again would stop the clock.
+    const handle = context.setTimer(atNs === nowNs && delayNs >= 1 ? laterNs(nowNs) : atNs, number);
     this.#pending.set(number, { handle, run, agent });
     return number;
   }

@@ -83,7 +83,7 @@ export function roomFacts(session: TradingSession): readonly Facts[] {
 
 /** A limit's value with its unit. */
 export function amountText(notation: Notation, market: Market, unit: LimitEntry["unit"], value: number): string | null {
-  if (!(Math.abs(value) <= Number.MAX_SAFE_INTEGER)) return null;
+  if (unit !== "money" && !(Math.abs(value) <= Number.MAX_SAFE_INTEGER)) return null;
   switch (unit) {
     case "lots":
       return `${notation.quantity(market, value)} ${notation.symbol(market)}`;

@@ -67,7 +67,7 @@ export class Notation {
 
   /** Rounded down, so that a model never plans with more than there is. */
   money(units: Units): string | null {
-    return Number.isSafeInteger(Math.floor(units)) ? formatOnGrid(Math.floor(units), this.#money) : null;
+    return Number.isFinite(units) ? formatOnGrid(BigInt(Math.floor(units)), this.#money) : null;
   }
 
   /** The date and time in UTC on a recording; else the run's day and the time of day. */

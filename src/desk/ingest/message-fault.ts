@@ -36,7 +36,7 @@ function faultOfContent(message: FeedMessage): RejectReason | undefined {
       return faultOfUpdates(message.updates);
     case "ticker":
       if (!isPrice(message.lastTicks) || !(isFinite(message.vwapTicks) && message.vwapTicks >= 0)) return "badPrice";
-      return isCount(message.volumeLots) ? undefined : "badQuantity";
+      return isVolume(message.volumeLots) ? undefined : "badQuantity";
     case "bar":
       return faultOfBar(message);
     case "markPrice":
@@ -81,7 +81,7 @@ function faultOfBar(bar: FeedMessage & { readonly kind: "bar" }): RejectReason |
   if (!isPrice(lowTicks) || !isPrice(highTicks)) return "badPrice";
   const isInside = (ticks: number): boolean => isPrice(ticks) && ticks >= lowTicks && ticks <= highTicks;
   if (!isInside(openTicks) || !isInside(closeTicks)) return "badPrice";
-  if (!isCount(bar.volumeLots)) return "badQuantity";
+  if (!isVolume(bar.volumeLots)) return "badQuantity";
   return isFinite(bar.openNs) && isFinite(bar.closeNs) && bar.openNs <= bar.closeNs ? undefined : "badTime";
 }
 
@@ -96,6 +96,11 @@ function isWhole(value: number): boolean {
 
 function isCount(value: number): boolean {
   return value >= 0 && Number.isSafeInteger(value);
+}
+
+/** A day's volume of a cheap coin can exceed 2^53 lots. */
+function isVolume(value: number): boolean {
+  return value >= 0 && Number.isInteger(value);
 }
 
 function isQuantity(value: number): boolean {

@@ -95,7 +95,7 @@ export function problemsOfSetting(setting: LimitSetting, path: string): readonly
   if (entry === undefined) problem(`there is no limit ${JSON.stringify(setting.limit)}`);
   const { value } = setting;
   if (value === undefined || entry === undefined) return problems;
-  if (!Number.isSafeInteger(value) || value < 0) {
+  if (!(entry.unit === "money" ? Number.isInteger(value) : Number.isSafeInteger(value)) || value < 0) {
     problem(`${entry.name}: expected a whole number of ${entry.unit} from 0 on, found ${value}`);
   } else if (entry.unit === "yes or no" && value > 1) {
     problem(`${entry.name}: expected 1 for yes or 0 for no, found ${value}`);

@@ -10,6 +10,8 @@ export class Funds {
   readonly #held: Float64Array;
   readonly #credit: Float64Array;
   readonly #reserved: Float64Array;
+  /** By cell: the exact sum of reservations, while it is beyond 2^53. Adding and subtracting floats would leave a rest. */
+  readonly #large = new Map<number, bigint>();
 
   constructor(venues: number, assets: number) {
     this.#assets = assets;
@@ -43,12 +45,24 @@ export class Funds {
   }
 
   reserve(venue: number, asset: number, units: Units): void {
-    this.#reserved[venue * this.#assets + asset] += units;
+    this.#add(venue * this.#assets + asset, units);
   }
 
   release(venue: number, asset: number, units: Units): void {
     const cell = venue * this.#assets + asset;
     assert(this.#reserved[cell] >= units, "no more can be released than was reserved");
-    this.#reserved[cell] -= units;
+    this.#add(cell, 0 - units);
+  }
+
+  #add(cell: number, units: Units): void {
+    const before = this.#reserved[cell];
+    if (Math.max(before, before + units) <= Number.MAX_SAFE_INTEGER) {
+      this.#reserved[cell] = before + units;
+      return;
+    }
+    const sum = (this.#large.get(cell) ?? BigInt(before)) + BigInt(units);
+    this.#reserved[cell] = Number(sum);
+    if (sum > Number.MAX_SAFE_INTEGER) this.#large.set(cell, sum);
+    else this.#large.delete(cell);
   }
 }

@@ -87,7 +87,7 @@ export class Reservations {
     const lots = lotsOf(reservation);
     const units = unitsOf(reservation);
     reservation.instead = instead;
-    this.#setAside(reservation, lotsOf(reservation) - lots, unitsOf(reservation) - units);
+    this.#recount(reservation, lots, units);
     this.#in.ownPrices[reservation.market].add(reservation.side, instead.priceTicks);
   }
 
@@ -101,7 +101,7 @@ export class Reservations {
     const [kept, gone] = outcome === "replaced" ? [instead, terms] : [terms, instead];
     reservation.terms = kept;
     reservation.instead = undefined;
-    this.#release(reservation, lots - lotsOf(reservation), units - unitsOf(reservation));
+    this.#recount(reservation, lots, units);
     this.#in.ownPrices[market].remove(side, gone.priceTicks);
     this.#forgetIfDone(order, reservation);
   }
@@ -115,7 +115,7 @@ export class Reservations {
     const units = unitsOf(reservation);
     terms.leavesLots = Math.max(0, terms.leavesLots - filledLots);
     if (instead !== undefined) instead.leavesLots = Math.max(0, instead.leavesLots - filledLots);
-    this.#release(reservation, lots - lotsOf(reservation), units - unitsOf(reservation));
+    this.#recount(reservation, lots, units);
     this.#forgetIfDone(order, reservation);
   }
 
@@ -130,6 +130,13 @@ export class Reservations {
     this.#orders.delete(order);
     this.#in.ownPrices[market].remove(side, terms.priceTicks);
     if (instead !== undefined) this.#in.ownPrices[market].remove(side, instead.priceTicks);
+  }
+
+  /** Gives back all that was reserved and reserves anew, because the difference of two large amounts is not exact. */
+  #recount(reservation: Reservation, lotsBefore: Lots, unitsBefore: Units): void {
+    this.#release(reservation, lotsBefore, unitsBefore);
+    const lots = lotsOf(reservation);
+    if (lots > 0) this.#setAside(reservation, lots, unitsOf(reservation));
   }
 
   #setAside({ agent, venue, market, side, asset }: Reservation, lots: Lots, units: Units): void {

@@ -8,6 +8,7 @@ import type { VenueFill } from "../model/venue-fill.ts";
 import type { OrderReplacement, OutgoingOrder, VenueEvent, VenuePort, VenueRefusal } from "../model/venue-port.ts";
 import { MarketTouch } from "../signal/market-touch.ts";
 import { nextDayEndNs } from "../../model/trading-day.ts";
+import { NEVER_NS } from "../../core/instants.ts";
 
 /** Fees as a share of a trade's value, in millionths; negative for a rebate. */
 export interface ShadowFees {
@@ -158,7 +159,7 @@ export class ShadowVenue implements VenuePort {
     const { nowNs, dayEndNs, after } = this.#dependencies;
     const dueNs = timeInForce === TimeInForce.DAY ? nextDayEndNs(nowNs(), dayEndNs) : (handling?.expireTimeNs ?? 0);
     // No run lasts that long, and no timer can be set for it.
-    if (dueNs > Number.MAX_SAFE_INTEGER) return;
+    if (dueNs > NEVER_NS) return;
     after(Math.max(0, dueNs - nowNs()), () => {
       if (this.#resting.delete(clientOrderId)) this.#report({ kind: "expired", clientOrderId });
     });

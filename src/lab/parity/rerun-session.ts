@@ -9,6 +9,7 @@ import type { Decision } from "./decisions.ts";
 import { watchDecisions } from "./decisions.ts";
 import type { TapeHeader } from "./session-tape.ts";
 import { readTape } from "./session-tape.ts";
+import { earlierNs } from "../../core/instants.ts";
 
 export interface Difference {
   readonly timeNs: Nanos;
@@ -100,7 +101,7 @@ export class TapedDesk {
   }
 
   input(timeNs: Nanos, to: number, base64: string): void {
-    this.#kernel.run(timeNs - 1);
+    this.#kernel.run(earlierNs(timeNs));
     this.#kernel.inject(to, new Int32Array(new Uint8Array(Buffer.from(base64, "base64")).buffer), timeNs);
   }
 

@@ -6,25 +6,26 @@ import type { Scenario } from "../../world/scenario/schema.ts";
 import { withOwnDesks } from "./own-desks.ts";
 import { withStandIns } from "./stand-ins.ts";
 import { readText } from "./read-text.ts";
+import type { ScenarioUse } from "../../world/scenario/parse.ts";
 
 /**
  * Reads a scenario's file and the files that it names, and gives it another seed or time of day where one is asked for.
  * @throws {UserError} with everything that is wrong with it
  */
-export function readScenario(file: string, seed: number | undefined, start?: Nanos): Scenario {
-  const scenario = readScenarioFile(file);
+export function readScenario(file: string, seed: number | undefined, start?: Nanos, use?: ScenarioUse): Scenario {
+  const scenario = readScenarioFile(file, undefined, use);
   return { ...withStandIns(scenario), seed: seed ?? scenario.seed, start: start ?? scenario.start };
 }
 
 /** For commands that go by the clock. @throws {UserError} also for a contest, whose entrants must not trade together */
-export function readSingleRun(file: string, seed: number | undefined, start?: Nanos): Scenario {
-  const scenario = readScenario(file, seed, start);
+export function readSingleRun(file: string, seed: number | undefined, start?: Nanos, use?: ScenarioUse): Scenario {
+  const scenario = readScenario(file, seed, start, use);
   if (scenario.contest !== undefined) throw new UserError(`${file} is a contest of many runs: start it with run`);
   return scenario;
 }
 
 /** A scenario without stand-ins, for commands that run none of its agents. `onRead` gets each path that it reads. */
-export function readScenarioFile(file: string, onRead?: (path: string) => void): Scenario {
+export function readScenarioFile(file: string, onRead?: (path: string) => void, use?: ScenarioUse): Scenario {
   let text: string;
   try {
     text = readText(file, SCENARIO_CHARS_MAX);
@@ -35,5 +36,5 @@ export function readScenarioFile(file: string, onRead?: (path: string) => void):
     onRead?.(path);
     return readText(resolve(dirname(file), path), SCENARIO_CHARS_MAX);
   };
-  return withOwnDesks(parseScenario(text, file, readFile), readFile);
+  return withOwnDesks(parseScenario(text, file, readFile, use), readFile);
 }

@@ -4,6 +4,7 @@ import { parseExactJson } from "../../core/exact-json.ts";
 import type { Nanos } from "../../core/units.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
 import { notJsonProblem } from "../../model/structured.ts";
+import { NEVER_NS } from "../../core/instants.ts";
 
 export const BUS_VERSION = 1;
 export const ENVELOPE_BYTES_MAX = PEER_MESSAGE_BYTES_MAX + 1_024;
@@ -68,7 +69,7 @@ export function readEnvelope(bytes: Uint8Array): BusEnvelope | string {
 
 /** Moves a message's times to another clock. */
 export function shifted(read: BusBody, byNs: Nanos): BusBody {
-  const move = (timeNs: Nanos): Nanos => Math.min(timeNs + byNs, Number.MAX_SAFE_INTEGER);
+  const move = (timeNs: Nanos): Nanos => Math.min(timeNs + byNs, NEVER_NS);
   if (read.kind === "heartbeat") return read;
   if (read.kind === "note") return { ...read, sentNs: move(read.sentNs) };
   if (read.kind === "signal") {

@@ -18,6 +18,7 @@ import type { PeerCarrier } from "../peers/peer-carrier.ts";
 import type { BusBody, BusEnvelope } from "./bus-envelope.ts";
 import { BUS_VERSION, ENVELOPE_BYTES_MAX, readEnvelope, shifted } from "./bus-envelope.ts";
 import type { BusLink, OpenBusLink } from "./bus-link.ts";
+import { NEVER_NS } from "../../core/instants.ts";
 
 /** From one desk; a message counts once per started KiB. */
 export const MESSAGES_PER_SECOND_MAX = 10_000;
@@ -127,9 +128,7 @@ export class BusMember implements PeerCarrier {
 
   #sendSignal(signal: Signal): void {
     // JSON has no Infinity.
-    const [horizonNs, expiresNs] = [signal.horizonNs, signal.expiresNs].map((ns) =>
-      Math.min(ns, Number.MAX_SAFE_INTEGER),
-    );
+    const [horizonNs, expiresNs] = [signal.horizonNs, signal.expiresNs].map((ns) => Math.min(ns, NEVER_NS));
     this.#publishOrCount(signal.from, { kind: "signal", signal: { ...signal, horizonNs, expiresNs } });
   }
 

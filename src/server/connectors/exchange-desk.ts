@@ -12,11 +12,13 @@ import { exchangeContactOf } from "../desk/venue-contact.ts";
 import { cancelAtExchange } from "./cancel-at-exchange.ts";
 import type { CheckedAccount } from "./exchange-access.ts";
 import { accessExchange, checkAccount } from "./exchange-access.ts";
-import { JOURNAL_MS_MAX, bindExchangeJournal, refuseIfTrading } from "./exchange-journal.ts";
+import { bindExchangeJournal, refuseIfTrading } from "./exchange-journal.ts";
 import { ExchangeLine } from "./exchange-line.ts";
 import { exchangeText } from "./exchange-text.ts";
 import type { BoundJournal } from "./exchange-journal.ts";
 import type { DeskLead, DeskVenues, LineHost } from "../desk/desk-venues.ts";
+import { NEVER_NS } from "../../core/instants.ts";
+import { formatDuration } from "../../core/duration.ts";
 
 const LOOK_MS = 200;
 /** Beyond this, as after the machine has slept, the desk would ask for the fills of the wrong time. */
@@ -33,7 +35,7 @@ export interface ExchangeDeskOptions {
 /** A desk's accounts at real exchanges, from the checks before its start to its last cancel. */
 export class ExchangeDesk implements DeskVenues {
   /** A real market goes on, so a desk ends there only by a signal, after canceling its orders. */
-  readonly endNs = Number.MAX_SAFE_INTEGER;
+  readonly endNs = NEVER_NS;
   /** The scenario by the journal's clock: it starts when the journal began, and ends its duration from now. */
   readonly scenario: Scenario;
   readonly #options: ExchangeDeskOptions;
@@ -54,7 +56,7 @@ export class ExchangeDesk implements DeskVenues {
     this.#accounts = accounts;
     this.#originUnixMs = originUnixMs;
     const ageNs = Math.round(accounts[0].connector.nowMs() - originUnixMs) * NS_PER_MILLISECOND;
-    const duration = Math.min(ageNs + options.scenario.duration, JOURNAL_MS_MAX * NS_PER_MILLISECOND);
+    const duration = Math.min(ageNs + options.scenario.duration, NEVER_NS);
     this.scenario = { ...options.scenario, duration, start: (originUnixMs % 86_400_000) * NS_PER_MILLISECOND };
   }
 
@@ -92,7 +94,7 @@ export class ExchangeDesk implements DeskVenues {
     return performance.now() - (this.#accounts[0].connector.nowMs() - this.#originUnixMs);
   }
 
-  /** Aborts when the desk has traded for the scenario's duration, or its journal has reached its age limit. */
+  /** Aborts when the desk has traded for the scenario's duration. */
   get over(): AbortSignal {
     return this.#over.signal;
   }
@@ -112,7 +114,11 @@ export class ExchangeDesk implements DeskVenues {
       if (isFenced()) onRefused("it was halted from outside");
       if (Math.abs(this.originMs - originMs) > DRIFT_MS_MAX)
         onRefused("its clock has left the exchange's: start it again");
-      if (driver.clockNs >= this.scenario.duration) this.#over.abort();
+      if (driver.clockNs < this.scenario.duration || this.over.aborted) return;
+      log(
+        `${name} ends, because the scenario's duration of ${formatDuration(scenario.duration)} is over: leave it out to trade on`,
+      );
+      this.#over.abort();
     }, LOOK_MS);
     this.#lines = standalone.venues.map(({ actor, relay }, venue) => {
       const line = new ExchangeLine({

@@ -5,10 +5,6 @@ import type { DeskFolder } from "../desk/desk-folder.ts";
 import { mayBeAlive, readHeartbeat } from "../desk/heartbeat.ts";
 import type { CheckedAccount } from "./exchange-access.ts";
 
-/** A desk's clock is exact for 104 days, and Binance lists funding payments for three months. */
-export const JOURNAL_DAYS_MAX = 85;
-export const JOURNAL_MS_MAX = JOURNAL_DAYS_MAX * 86_400_000;
-
 /** The market of a journal at real exchanges: when it began, and a digest of the accounts. */
 const MARKET = /^live-(\d+)-(\w+)$/;
 
@@ -37,7 +33,7 @@ export interface ExchangeJournalOptions {
 
 /**
  * Ties a desk's journal to its accounts.
- * @throws {UserError} if the journal is of other accounts, or too old
+ * @throws {UserError} if the journal is of other accounts
  */
 export function bindExchangeJournal({ folder, desk, accounts, beginsAnew }: ExchangeJournalOptions): BoundJournal {
   const places = accounts.map(({ spec, facts }) => [
@@ -62,8 +58,6 @@ export function bindExchangeJournal({ folder, desk, accounts, beginsAnew }: Exch
       throw new UserError(
         `${folder.journal} belongs to another exchange or account: check the keys, or name another folder with --desk`,
       );
-    if (nowMs - Number(origin) >= JOURNAL_MS_MAX)
-      throw new UserError(`${folder.journal} is ${JOURNAL_DAYS_MAX} days old: begin a new one with --take-over`);
     return { market: bound, originUnixMs: Number(origin) };
   } finally {
     database.close();

@@ -30,7 +30,7 @@ export function limitValue(
     case "time of day":
       return typeof value === "string" ? parseTimeOfDay(value) : undefined;
     case "money":
-      return shifted(value, decimals);
+      return shifted(value, decimals, Number.MAX_VALUE);
     case "millionths":
       // Without the sign, percent and millionths would be ambiguous, and the limit could be ineffective.
       return typeof value === "string" && value.endsWith("%") ? shifted(value.slice(0, -1), 4) : undefined;
@@ -45,13 +45,17 @@ export function expectedValue(unit: LimitEntry["unit"]): string {
 }
 
 /** The number times a power of ten, where that is a whole number from 0 on. */
-function shifted(value: number | string | boolean, decimals: number): number | undefined {
+function shifted(
+  value: number | string | boolean,
+  decimals: number,
+  max = Number.MAX_SAFE_INTEGER,
+): number | undefined {
   if (typeof value === "boolean" || (typeof value === "number" && !Number.isFinite(value))) return undefined;
   try {
     const { units, scale } = parseDecimal(String(value));
     if (scale > decimals) return undefined;
     const whole = Number(units * 10n ** BigInt(decimals - scale));
-    return Number.isSafeInteger(whole) && whole >= 0 ? whole : undefined;
+    return whole <= max && whole >= 0 ? whole : undefined;
   } catch {
     return undefined;
   }

@@ -32,10 +32,12 @@ export function checkListings(scenario: Scenario): Finding[] {
 }
 
 function makePlaces({ venues }: Scenario, findings: Finding[]): Place[] {
-  return venues.flatMap(({ name, instruments }, v) =>
+  return venues.flatMap(({ name, exchange, instruments }, v) =>
     instruments.flatMap((spec, i) => {
       const path = ["venues", v, "instruments", i];
-      const instrument = attempt(path, findings, () => createInstrument(spec));
+      const instrument = attempt(path, findings, () =>
+        createInstrument({ ...spec, ...(exchange !== undefined && { isExternal: true }) }),
+      );
       return instrument === undefined ? [] : [{ path, venue: name, instrument }];
     }),
   );

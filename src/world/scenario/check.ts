@@ -17,13 +17,15 @@ import type { Scenario } from "./schema.ts";
 import { hint, isAgentOf, repeated } from "./name-checks.ts";
 import { checkAnonymised } from "./history-of.ts";
 import { checkContest } from "./entrants.ts";
-import { checkExchanges } from "./exchange-venues.ts";
+import { checkExchanges, checkLeftOut, exchangesOf, lacksListings } from "./exchange-venues.ts";
 import { checkPeers } from "./check-peers.ts";
 import { checkTracking } from "./check-tracking.ts";
 import { checkLocalChains } from "./check-local-chain.ts";
+import { NEVER_NS } from "../../core/instants.ts";
+import { DURATION } from "./fields.ts";
 
 /** The longest run: as long as a fundamental's path can be. */
-const DURATION_NS_MAX = PATH_SECONDS_MAX * NS_PER_SECOND;
+export const DURATION_NS_MAX = PATH_SECONDS_MAX * NS_PER_SECOND;
 
 /** Agents of all groups together. */
 export const AGENTS_MAX = 1_000_000;
@@ -45,6 +47,9 @@ export function checkScenario(scenario: Scenario): Finding[] {
     return [
       { path: [], message: `has ${chars} characters with all its defaults: expected at most ${RESOLVED_CHARS_MAX}` },
     ];
+  // The other checks need every instrument's assets and grid, so they wait until the exchange has told them.
+  if (lacksListings(scenario))
+    return [checkWhole, checkLeftOut, checkExchanges, checkNames, checkReferences].flatMap((check) => check(scenario));
   const findings = [
     ...checkWhole(scenario),
     ...checkFees(scenario),
@@ -75,10 +80,12 @@ function checkWhole(scenario: Scenario): Finding[] {
   const findings: Finding[] = [];
   const { recorded, live } = scenario;
   const report = (key: string, message: string): unknown => findings.push({ path: [key], message });
-  if (scenario.duration > DURATION_NS_MAX)
+  if (scenario.duration > DURATION_NS_MAX && exchangesOf(scenario).length === 0)
     report(
       "duration",
-      `expected at most ${formatDuration(DURATION_NS_MAX)}, found ${formatDuration(scenario.duration)}`,
+      scenario.duration === NEVER_NS
+        ? `missing; ${DURATION}`
+        : `expected at most ${formatDuration(DURATION_NS_MAX)}, found ${formatDuration(scenario.duration)}`,
     );
   if (scenario.name === LATEST) report("name", `expected another name: runs/${LATEST} always points to the newest run`);
   if (live !== undefined && live.symbol === recorded?.symbol)

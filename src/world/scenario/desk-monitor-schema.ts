@@ -3,7 +3,7 @@ import { ALERT_KINDS, SEVERITIES } from "../../desk/monitor/alert-kinds.ts";
 import { BREAKER_MEASURES } from "../../desk/monitor/breaker-measures.ts";
 import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
 import { SCOPE_KINDS } from "../../desk/model/scope-kind.ts";
-import { duration, name, positiveDuration } from "./fields.ts";
+import { duration, positiveDuration, ticker } from "./fields.ts";
 
 const breaker = z
   .strictObject({
@@ -24,7 +24,7 @@ const breaker = z
 
 const volatilityHalt = z
   .strictObject({
-    instrument: name.describe("Whose trading pauses, at every venue"),
+    instrument: ticker.describe("Whose trading pauses, at every venue"),
     movePercent: z.number().min(0.0001).max(100).describe("Beyond such a move from the lowest to the highest mid"),
     within: positiveDuration.prefault("1m").describe("In such a time"),
     pause: positiveDuration.prefault("2m").describe("For how long"),

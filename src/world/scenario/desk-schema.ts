@@ -10,7 +10,7 @@ import { monitor } from "./desk-monitor-schema.ts";
 import { supervision } from "./desk-supervision-schema.ts";
 import { reconciliation } from "./desk-reconciliation-schema.ts";
 import { feature, strategy } from "./desk-signal-schema.ts";
-import { decimalFromZero, duration, name, positiveDuration } from "./fields.ts";
+import { decimalFromZero, duration, name, positiveDuration, ticker } from "./fields.ts";
 import { ENSEMBLE_FIELDS } from "./ensemble-schema.ts";
 
 const limit = z
@@ -71,17 +71,17 @@ export const desk = z
       .string()
       .regex(/^[a-z]{2,6}$/, "expected 2 to 6 small letters, which stand in every order's id")
       .describe("Name of the desk"),
-    reports: name
+    reports: ticker
       .optional()
       .describe("Asset in which it counts limits and equity; the first instrument's quote if left out"),
     computeDelay: duration
       .prefault("0s")
       .describe("How long the desk is busy with each event; market data that newer news makes old takes no time"),
     cash: z
-      .record(name, decimalFromZero)
+      .record(ticker, decimalFromZero)
       .default({})
       .describe("What its account holds of each asset at each venue that lists it"),
-    credit: z.record(name, decimalFromZero).default({}).describe("How far below 0 each asset may go at each venue"),
+    credit: z.record(ticker, decimalFromZero).default({}).describe("How far below 0 each asset may go at each venue"),
     stops: z
       .enum(["exchange", "desk"])
       .optional()

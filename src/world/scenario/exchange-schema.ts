@@ -1,6 +1,6 @@
 import { z } from "zod";
 import { NS_PER_SECOND } from "../../core/units.ts";
-import { decimalFromZero, duration, name } from "./fields.ts";
+import { decimalFromZero, duration, name, ticker } from "./fields.ts";
 
 const bps = z.number().min(0).max(100);
 
@@ -9,7 +9,7 @@ const PRODUCT = {
   makerBps: bps.default(10).describe("Clients' maker commission in basis points"),
   takerBps: bps.default(10).describe("Clients' taker commission in basis points"),
   minNotional: decimalFromZero.prefault("5").describe("Minimum notional of a client's order"),
-  balances: z.record(name, decimalFromZero).describe("What a new account holds, by asset"),
+  balances: z.record(ticker, decimalFromZero).describe("What a new account holds, by asset"),
 };
 
 export const exchange = z

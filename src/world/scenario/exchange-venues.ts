@@ -1,6 +1,7 @@
 import type { Finding } from "./finding.ts";
 import type { ExchangeSpec } from "../../venues/connector.ts";
 import type { Scenario } from "./schema.ts";
+import { DECIMAL, TICKER } from "./fields.ts";
 
 /** The venues that are real exchanges. */
 export function exchangesOf({ venues }: Scenario): ExchangeSpec[] {
@@ -38,6 +39,30 @@ export function liveBooksOf(scenario: Scenario): { readonly symbol: string; read
 /** The scenario of a desk that trades at simulated venues in place of the exchanges. */
 export function withoutExchanges(scenario: Scenario): Scenario {
   return { ...scenario, venues: scenario.venues.map(({ exchange: _exchange, ...venue }) => venue) };
+}
+
+/** The fields of an instrument that an exchange tells. */
+const LISTED = [
+  ["base", TICKER],
+  ["quote", TICKER],
+  ["tick", DECIMAL],
+  ["lot", DECIMAL],
+] as const;
+
+export function lacksListings({ venues }: Scenario): boolean {
+  return venues.some(({ instruments }) => instruments.some((each) => LISTED.some(([field]) => each[field] === "")));
+}
+
+/** Fields that are left out where no exchange can tell them. */
+export function checkLeftOut({ venues }: Scenario): Finding[] {
+  return venues.flatMap(({ exchange, wallet, instruments }, venue) =>
+    (exchange !== undefined && wallet === undefined ? [] : instruments).flatMap((instrument, index) =>
+      LISTED.filter(([field]) => instrument[field] === "").map(([field, expected]) => ({
+        path: ["venues", venue, "instruments", index, field],
+        message: `missing; ${expected}`,
+      })),
+    ),
+  );
 }
 
 export function checkExchanges(scenario: Scenario): Finding[] {

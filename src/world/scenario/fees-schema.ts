@@ -9,6 +9,10 @@ const RATES = {
 export const fees = z
   .strictObject({
     ...RATES,
+    ofExchange: z
+      .boolean()
+      .optional()
+      .describe("Whether the exchange's rates replace these two; true at an exchange if `fees` is left out"),
     tiers: z
       .array(
         z.strictObject({

@@ -3,12 +3,14 @@ import { isDecimalText } from "../../core/decimal.ts";
 import { parseDuration, parseTimeOfDay } from "../../core/duration.ts";
 import { parseBandwidth, parseBytes } from "../../network/amount-text.ts";
 import { plainDecimal } from "../../core/plain-decimal.ts";
+import { NEVER_NS } from "../../core/instants.ts";
 
-const DECIMAL = "expected a decimal number such as 0.01";
-const DURATION = "expected a duration such as 50ns, 1.5ms, 30s or 6h30m (whole nanoseconds, at most 104 days)";
+export const DECIMAL = "expected a decimal number such as 0.01";
+export const DURATION = "expected a duration such as 50ns, 1.5ms, 30s or 6h30m (whole nanoseconds, at most 104 days)";
 const TIME_OF_DAY = "expected a time of day such as 09:30 or 16:00:00";
 const BANDWIDTH = "expected a bandwidth such as 100Mbit or 10Gbit (1 bit to 1,000 Tbit a second)";
 const BYTES = "expected a size such as 64kB, 256KiB or 1MB (whole bytes)";
+export const TICKER = "expected a name as text: a letter or digit, then up to 63 letters, digits, '.', '_' or '-'";
 const NAME = "expected a name: a letter, then up to 63 letters, digits, '.', '_' or '-'";
 
 /** An exact decimal number, as text; YAML's numbers are taken as they are written. */
@@ -32,6 +34,15 @@ export const duration = z
 
 export const positiveDuration = duration.refine((ns) => ns > 0, { error: "expected a duration above 0" });
 
+/** How long a scenario runs, which at an exchange may be years; `NEVER_NS` if left out. */
+export const lifetime = z
+  .string({ error: DURATION })
+  .meta({ examples: ["50ns", "1.5ms", "30s", "6h30m"] })
+  .refine((text) => parseDuration(text, NEVER_NS) !== undefined, { error: DURATION, abort: true })
+  .optional()
+  .transform((text) => parseDuration(text ?? "", NEVER_NS) ?? NEVER_NS)
+  .refine((ns) => ns > 0, { error: "expected a duration above 0" });
+
 /** Bits a second, such as `10Gbit`; a number once read. */
 export const bandwidth = z
   .string({ error: BANDWIDTH })
@@ -54,6 +65,11 @@ export const timeOfDay = z
   .transform((text) => parseTimeOfDay(text) ?? 0);
 
 export const name = z.string({ error: NAME }).regex(/^[A-Za-z][A-Za-z0-9_.-]{0,63}$/, { error: NAME });
+
+/** A symbol or an asset. Exchanges list some that begin with a digit, or are not ASCII. */
+export const ticker = z
+  .string({ error: TICKER })
+  .refine((text) => /^[\p{L}\p{N}$][\p{L}\p{M}\p{N}$_.-]{0,63}$/u.test(text), { error: TICKER, abort: true });
 
 export const probability = z.number().min(0).max(1);
 export const count = z.int().min(1).max(1_000_000);

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import { PRIORITY_FEE_GWEI_MAX, PRIORITY_FEE_GWEI_MIN } from "../../model/command.ts";
-import { name, positiveDecimal, positiveDuration } from "./fields.ts";
+import { positiveDecimal, positiveDuration, ticker } from "./fields.ts";
 
 const seconds = positiveDuration.refine((ns) => ns % NS_PER_SECOND === 0, { error: "expected whole seconds" });
 const gwei = z.number().min(PRIORITY_FEE_GWEI_MIN).max(PRIORITY_FEE_GWEI_MAX);
@@ -37,8 +37,8 @@ export const localChain = z
       .default(50)
       .describe("How much worse than its quote a market order may trade"),
     deadline: seconds.prefault("2m").describe("How long a swap may wait for a block"),
-    etherPrice: z.record(name, positiveDecimal).describe("The price at which gas is charged, in each quote asset"),
-    pools: z.record(name, pool).describe("The pool of each instrument, by symbol"),
+    etherPrice: z.record(ticker, positiveDecimal).describe("The price at which gas is charged, in each quote asset"),
+    pools: z.record(ticker, pool).describe("The pool of each instrument, by symbol"),
   })
   .describe("Makes the venue an Ethereum chain that the run mines on a local node, with pools in place of order books");
 

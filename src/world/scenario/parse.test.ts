@@ -135,9 +135,9 @@ describe("values of the wrong type, or impossible ones", () => {
   });
 
   test("in what a scenario must have", () => {
-    expect(problemsOf("version: 2\nname: latest\nduration: 200d\nvenues: []\n")).toEqual([
+    expect(problemsOf("version: 2\nname: latest\nduration: 2y\nvenues: []\n")).toEqual([
       "1:1 version: expected 1, found 2",
-      `3:1 duration: ${DURATION}, found 200d`,
+      `3:1 duration: ${DURATION}, found 2y`,
       "4:1 venues: expected at least 1 entry, found a list",
     ]);
     expect(problemsOf("{}")).toEqual([

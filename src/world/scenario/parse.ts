@@ -1,7 +1,7 @@
 import type { z } from "zod";
 import type { Problem } from "../../core/errors.ts";
 import { UserError } from "../../core/errors.ts";
-import { checkScenario } from "./check.ts";
+import { checkScenario, DURATION_NS_MAX } from "./check.ts";
 import { expectation, innermost } from "../../core/expectation.ts";
 import type { Finding, Path } from "./finding.ts";
 import { PROBLEMS_MAX, pathText } from "./finding.ts";
@@ -13,9 +13,16 @@ import type { Scenario } from "./schema.ts";
 import { scenarioSchema } from "./schema.ts";
 import { nearest } from "../../core/suggestion.ts";
 import { YamlSource } from "./yaml-source.ts";
+import { NEVER_NS } from "../../core/instants.ts";
+import { exchangesOf } from "./exchange-venues.ts";
 
 /** Characters that a scenario may have. */
 export const SCENARIO_CHARS_MAX = 4_000_000;
+
+export interface ScenarioUse {
+  /** Whether a simulated market without a `duration` runs for as long as one can. */
+  readonly isOpenEnded?: boolean;
+}
 
 /**
  * Reads a scenario.
@@ -24,7 +31,12 @@ export const SCENARIO_CHARS_MAX = 4_000_000;
  * @param readFile reads what the scenario names, by a path relative to it
  * @throws {UserError} with every problem at once, each with its line and column
  */
-export function parseScenario(text: string, file: string, readFile: ReadFile = noFiles): Scenario {
+export function parseScenario(
+  text: string,
+  file: string,
+  readFile: ReadFile = noFiles,
+  use: ScenarioUse = {},
+): Scenario {
   if (text.length > SCENARIO_CHARS_MAX) {
     throw new UserError(`${file} has ${text.length} characters: expected at most ${SCENARIO_CHARS_MAX}`);
   }
@@ -40,9 +52,21 @@ export function parseScenario(text: string, file: string, readFile: ReadFile = n
     ];
     throw refuse(file, findings, source);
   }
-  const { scenario, findings } = checked(result.data, readFile);
+  const { scenario, findings } = checked(withDefaults(result.data, source, use), readFile);
   if (findings.length > 0) throw refuse(file, findings, source);
   return scenario;
+}
+
+/** Defaults that depend on other fields. */
+function withDefaults(scenario: Scenario, source: YamlSource, { isOpenEnded = false }: ScenarioUse): Scenario {
+  if (exchangesOf(scenario).length === 0)
+    return isOpenEnded && scenario.duration === NEVER_NS ? { ...scenario, duration: DURATION_NS_MAX } : scenario;
+  const venues = scenario.venues.map((venue, index) =>
+    venue.exchange === undefined || valueAt(source.value, ["venues", index, "fees"]) !== undefined
+      ? venue
+      : { ...venue, fees: { ...venue.fees, ofExchange: true } },
+  );
+  return { ...scenario, venues };
 }
 
 function noFiles(): never {

@@ -18,6 +18,8 @@ import {
   positiveDecimal,
   positiveDuration,
   timeOfDay,
+  ticker,
+  lifetime,
 } from "./fields.ts";
 import { contest } from "./contest-schema.ts";
 import { peers } from "./peers-schema.ts";
@@ -25,7 +27,7 @@ import { localChain } from "./local-chain-schema.ts";
 
 const hop = z
   .strictObject({
-    token: name.describe("One of the wallet's or the local chain's tokens"),
+    token: ticker.describe("One of the wallet's or the local chain's tokens"),
     fee: z
       .int()
       .min(1)
@@ -35,20 +37,30 @@ const hop = z
   })
   .describe("A token that a swap passes through");
 
+/** A field that an exchange tells. Until it has, the field is empty. */
+function listed(field: z.ZodType<string>, meaning: string): z.ZodType<string> {
+  return field
+    .optional()
+    .transform((text) => text ?? "")
+    .describe(`${meaning}; required unless an exchange lists it`);
+}
+
 const instrument = z
   .strictObject({
-    symbol: name.describe("Name of the instrument at its venue"),
-    base: name.describe("What is bought and sold"),
-    quote: name.describe("What it is paid with"),
-    tick: positiveDecimal.describe("Smallest step of the price"),
-    lot: positiveDecimal.describe("Smallest step of the quantity"),
+    symbol: ticker.describe("Name of the instrument at its venue"),
+    base: listed(ticker, "What is bought and sold"),
+    quote: listed(ticker, "What it is paid with"),
+    tick: listed(positiveDecimal, "Smallest step of the price"),
+    lot: listed(positiveDecimal, "Smallest step of the quantity"),
     minQty: positiveDecimal.optional().describe("Least quantity of an order; one lot if left out"),
-    maxQty: positiveDecimal.optional().describe("Greatest quantity of an order; 2^31 - 1 lots if left out"),
+    maxQty: positiveDecimal
+      .optional()
+      .describe("Greatest quantity of an order; the exchange's, or 2^31 - 1 lots, if left out"),
     minNotional: positiveDecimal.optional().describe("Least price times quantity of a priced order"),
     bandPercent: z.number().min(0).max(100).optional().describe("How far limit prices may be from the last price"),
     referencePrice: positiveDecimal.optional().describe("Price before the first trade: the band's and the report's"),
     via: z.array(hop).max(3).optional().describe("In Uniswap: the tokens between base and quote"),
-    sharesOf: name
+    sharesOf: ticker
       .optional()
       .describe("In Uniswap V2: the base asset is a share of the pool of this token and the quote asset"),
     rules: instrumentRules.prefault({}),
@@ -129,14 +141,14 @@ const activity = z
 
 const fundamental = z
   .strictObject({
-    symbol: name.describe("Instrument whose value it is"),
+    symbol: ticker.describe("Instrument whose value it is"),
     mean: positiveDecimal.describe("Long-run mean, as a price"),
     start: positiveDecimal.optional().describe("Value at the start; the mean if left out"),
     kappaPerNs: z.number().min(0).max(1e-9).describe("Speed of reversion to the mean, per nanosecond"),
     sigmaTicksPerSqrtNs: z.number().min(0).max(1).describe("Volatility, in ticks per square root of a nanosecond"),
     activity: activity.optional(),
     tracks: z
-      .record(name, z.number().min(-10).max(10))
+      .record(ticker, z.number().min(-10).max(10))
       .optional()
       .describe("Earlier fundamentals that it also moves with, each with a power: 1 in proportion, -1 inversely"),
   })
@@ -149,7 +161,7 @@ const account = z
     cashCredit: decimalFromZero.prefault("0").describe("How far the cash may go below 0"),
     inventoryCredit: decimalFromZero.prefault("100000").describe("How far the inventory may go below 0: short sales"),
     credit: z
-      .record(name, decimalFromZero)
+      .record(ticker, decimalFromZero)
       .optional()
       .describe("Credit in further assets, for agents that trade several instruments"),
     owner: name
@@ -171,7 +183,7 @@ const colocation = z
 const EVERY_AGENT = {
   name: name.describe("Name of the group; its agents are called name-1, name-2 and so on"),
   count: count.default(1).describe("How many there are"),
-  symbol: name.optional().describe("Instrument that the agents trade; the first one if left out"),
+  symbol: ticker.optional().describe("Instrument that the agents trade; the first one if left out"),
   venue: name.optional().describe("Venue where they trade it; the first one that lists it if left out"),
   computeDelay: duration.prefault("0s").describe("How long an agent is busy with each event"),
   leaksTo: name
@@ -210,7 +222,7 @@ const agentGroup = z
 
 const recorded = z
   .strictObject({
-    symbol: name.describe("Instrument whose book the recording drives"),
+    symbol: ticker.describe("Instrument whose book the recording drives"),
     venue: name.optional().describe("Venue of that book; the first one that lists the instrument if left out"),
     speed: z
       .number()
@@ -230,10 +242,10 @@ const recorded = z
 
 const live = z
   .strictObject({
-    symbol: name.describe("Instrument whose book the live market drives"),
+    symbol: ticker.describe("Instrument whose book the live market drives"),
     venue: name.optional().describe("Venue of that book; the first one that lists the instrument if left out"),
     feed: z.enum(["binance-spot", "binance-usdm"]).describe("Whose public market data it is"),
-    as: name.optional().describe("What the instrument is called there; the same if left out"),
+    as: ticker.optional().describe("What the instrument is called there; the same if left out"),
     providers: z
       .array(
         z.strictObject({
@@ -258,7 +270,7 @@ export const scenarioSchema = z
     description: z.string().default("").describe("For people"),
     seed: z.int().min(0).default(1).describe("All chance follows from it; `--seed` takes another one"),
     start: timeOfDay.prefault("09:30").describe("Time of day at which the run begins"),
-    duration: positiveDuration.describe("How long it runs, in simulated time"),
+    duration: lifetime.describe("How long it runs, in simulated time; required except for `paper` and `live`"),
     venues: z.array(venue).min(1).max(1_000).describe("Where the agents trade"),
     network: network.prefault({ kind: "constant", delay: "0s" }),
     ledger: ledger.optional(),

@@ -3,6 +3,7 @@ import type { Nanos } from "../../../core/units.ts";
 import { FINITE, INT32 } from "../../guard/argument-shapes.ts";
 import { fields, numberThat } from "../../guard/shape.ts";
 import { messageType } from "../peers/message-type.ts";
+import { NEVER_NS } from "../../../core/instants.ts";
 
 /** Will the mid be above the strike, one round after the answers close? */
 export interface Tender {
@@ -21,7 +22,7 @@ interface Payment {
   readonly amount: number;
 }
 
-const TIME = numberThat("a time", (ns) => ns >= 0 && Number.isSafeInteger(2 * ns));
+const TIME = numberThat("a time", (ns) => ns >= 0 && ns <= NEVER_NS && Number.isInteger(2 * ns));
 const PROBABILITY = numberThat("a number from 0 to 1", (value) => value >= 0 && value <= 1);
 
 export const TENDER = messageType<Tender>("broker.tender", fields<Tender>({ closesNs: TIME, strikeTicks: FINITE }));

@@ -11,6 +11,7 @@ import type { PeerDirectory } from "./peer-directory.ts";
 import type { InboxLimits } from "./peer-inbox.ts";
 import { PeerInbox } from "./peer-inbox.ts";
 import type { PeerMessage, PeerPort } from "./peer-port.ts";
+import { NEVER_NS } from "../../../core/instants.ts";
 
 export interface PeerLimits extends InboxLimits {
   readonly messagesPerSecondMax: number;
@@ -77,7 +78,7 @@ export class PeerRouter {
       send: (to, { type, content, ttlNs = this.#limits.ttl }) => {
         const context = acting();
         const sentNs = context.nowNs;
-        const expiresNs = Math.min(sentNs + ttlNs, Number.MAX_SAFE_INTEGER);
+        const expiresNs = Math.min(sentNs + ttlNs, NEVER_NS);
         this.#send(context, { from, to, type, content, sentNs, expiresNs }, undefined);
       },
       members: (group) => this.#resolve(group)?.members ?? [],
