@@ -86,7 +86,11 @@ async function namedDesk({ scenario: file, venue, desk }: KillCommandOptions): P
   const name = names.length === 1 ? names[0] : basename(desk ?? "");
   if (!names.includes(name))
     throw new UserError(`--desk: expected one of ${names.join(", ")}, found ${desk ?? "nothing"}`);
-  const contact = venue === undefined ? exchangeContactOf(scenario, name) : contactOf(scenario, name, venue);
+  const { withPublicListings } = await import("../server/connectors/listed-scenario.ts");
+  const contact =
+    venue === undefined
+      ? exchangeContactOf(await withPublicListings(scenario), name)
+      : contactOf(scenario, name, venue);
   announceExchanges(contact);
   return [new DeskFolder(desk === undefined || desk === name ? join(DESKS, name) : desk), contact];
 }

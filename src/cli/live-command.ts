@@ -52,6 +52,7 @@ import { onEitherHost } from "./live-pair.ts";
 import type { StartTraces } from "./live-services.ts";
 import { loadBus, loadTraces } from "./live-services.ts";
 import type { OpenBusLink } from "../server/bus/bus-link.ts";
+import { Relisted } from "../server/standby/start-over.ts";
 
 /** Starting the dashboard's process would slow a takeover down. */
 const DASHBOARD_DELAY_MS = 2_000;
@@ -102,8 +103,22 @@ export async function liveCommand(file: string, given: LiveCommandOptions): Prom
   const bus = await loadBus(spec, options.bus);
   const startTraces = await loadTraces(options.traces);
   return onEitherHost(options, { folder, desk: name, log: (text) => terminal.log(text, { desk: name }) }, (pair) =>
-    openAndTrade({ file, scenario, spec, folder, terminal, options, pair, bus, startTraces }),
+    tradeThroughChanges({ file, scenario, spec, folder, terminal, options, pair, bus, startTraces }),
   );
+}
+
+/** Makes the desk anew whenever its instruments change. */
+async function tradeThroughChanges(setup: Omit<Trading, "contact" | "venues">): Promise<number> {
+  // A standby may take over meanwhile, and then this process becomes its standby.
+  for (let { options } = setup; ; options = { ...options, takeOver: false, standby: true }) {
+    try {
+      return await openAndTrade({ ...setup, options });
+    } catch (error) {
+      // One of two hosts starts over by itself.
+      if (!(error instanceof Relisted) || setup.pair !== undefined) throw error;
+      setup.terminal.log(`${error.message}, so ${setup.spec.name} starts over`, { desk: setup.spec.name });
+    }
+  }
 }
 
 async function openAndTrade(setup: Omit<Trading, "contact" | "venues">): Promise<number> {
@@ -115,7 +130,8 @@ async function openAndTrade(setup: Omit<Trading, "contact" | "venues">): Promise
     const venues = new ServedVenues(scenario, { ...contact, log: (text) => terminal.log(text, { desk: name }) });
     return trade({ ...setup, scenario: withoutExchanges(scenario), contact, venues });
   }
-  const contact = exchangeContactOf(scenario, name);
+  // Refuses a venue that names no exchange.
+  exchangeContactOf(scenario, name);
   for (const flag of ["paper", "start", "data"] as const)
     if (options[flag] !== undefined)
       throw new UserError(`--${flag} needs --venue: without it, orders go to a real exchange`);
@@ -125,6 +141,7 @@ async function openAndTrade(setup: Omit<Trading, "contact" | "venues">): Promise
     (text) => process.stderr.write(`${text}\n`),
   );
   try {
+    const contact = exchangeContactOf(exchanges.scenario, name);
     return await trade({ ...setup, scenario: exchanges.scenario, contact, venues: exchanges });
   } finally {
     await exchanges.close();
@@ -176,8 +193,8 @@ async function trade({
   let endTraces: (() => Promise<void>) | undefined;
   let started: DeskProcess | undefined;
   try {
-    if (options.takeOver === true) {
-      if ("key" in contact) await takeOverAccount(folder, contact);
+    if (options.takeOver === true && "key" in contact) {
+      await takeOverAccount(folder, contact);
       log(
         `${name} is taken over: its orders are canceled, the house holds its positions, and it is halted until tradeswarm resume`,
       );

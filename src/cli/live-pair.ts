@@ -6,8 +6,8 @@ import { refusePairedFolder } from "../server/standby/pair/pair-file.ts";
 import { PairHost } from "../server/standby/pair/pair-host.ts";
 import { PairSuccession } from "../server/standby/pair/pair-succession.ts";
 import type { Succession } from "../server/standby/succession.ts";
-import { StartOver } from "../server/standby/succession.ts";
 import { onInterrupt } from "./interrupt.ts";
+import { StartOver } from "../server/standby/start-over.ts";
 
 const SECRET_CHARS_MIN = 32;
 const LEASE_MS_MIN = 100;

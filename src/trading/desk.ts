@@ -153,7 +153,7 @@ export class Desk {
     if (options.allocation !== undefined) this.#allocateBy(options.allocation);
 
     const durable = [
-      new DeskIdentity({ roster, listing, write, remembered: () => this.memory.entries() }),
+      new DeskIdentity({ roster, listing, reportingAsset, write, remembered: () => this.memory.entries() }),
       feed.ingest,
       strategies.scoreMemory,
       path.memory,

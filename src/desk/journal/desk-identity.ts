@@ -10,6 +10,8 @@ import type { Roster } from "../model/roster.ts";
 export interface DeskIdentityOptions {
   readonly roster: Roster;
   readonly listing: DeskListing;
+  /** The first market's quote asset if left out. */
+  readonly reportingAsset?: number;
   /** The desk's durable state. */
   readonly remembered: () => Iterable<DeskEntry>;
   /** Appends to the journal. */
@@ -28,17 +30,13 @@ export class DeskIdentity implements DurableStage {
 
   constructor(options: DeskIdentityOptions) {
     const { agents, strategies, strategyOf } = options.roster;
-    const { markets, venues } = options.listing;
     this.#options = options;
     this.#own = {
       kind: "deskOpened",
       agents,
       strategies,
       strategyOf,
-      markets: markets.map(({ venue, listed: { instrument } }) => {
-        const { symbol, tick, lot } = instrument;
-        return `${symbol} at ${venues[venue]} in ticks of ${tick.text} and lots of ${lot.text}`;
-      }),
+      ...listingIdentity(options.listing, options.reportingAsset ?? options.listing.markets[0].listed.quoteAsset),
     };
   }
 
@@ -83,4 +81,32 @@ export class DeskIdentity implements DurableStage {
     this.#written = this.#own;
     write(this.#own);
   }
+}
+
+/** How a journal names a listing. */
+export function listingIdentity(
+  { markets, venues, assets }: DeskListing,
+  reportingAsset: number,
+): Pick<IdentityEntry, "markets" | "pairs" | "reports"> {
+  return {
+    markets: markets.map(({ venue, listed: { instrument } }) => {
+      const { symbol, tick, lot } = instrument;
+      return `${symbol} at ${venues[venue]} in ticks of ${tick.text} and lots of ${lot.text}`;
+    }),
+    ...(markets[0].listed.instrument.isExternal && {
+      pairs: markets.map(({ listed: { instrument } }) => [instrument.base, instrument.quote]),
+      reports: assets.assets[reportingAsset].code,
+    }),
+  };
+}
+
+export type JournaledMarket = Readonly<Record<"symbol" | "venue" | "tick" | "lot" | "base" | "quote", string>>;
+
+/** The reverse. The assets are empty in a journal that does not name them. */
+export function journaledMarkets({ markets, pairs }: IdentityEntry): JournaledMarket[] {
+  return markets.map((text, number) => {
+    const [symbol, venue, tick, lot] = text.split(/ (?:at|in ticks of|and lots of) /);
+    const [base, quote] = pairs?.[number] ?? ["", ""];
+    return { symbol, venue, tick, lot, base, quote };
+  });
 }

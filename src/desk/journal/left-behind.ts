@@ -13,19 +13,29 @@ export function leftBehind(
   { agents, former }: Roster,
   markets: readonly string[],
 ): readonly Problem[] {
-  const problems: Problem[] = [];
-  const add = (agent: number, message: string): void => {
-    if (former.has(agent)) problems.push({ path: agents[agent], message });
-  };
+  return commitmentsOf(entries, markets)
+    .filter(({ agent }) => former.has(agent))
+    .map(({ agent, message }) => ({ path: agents[agent], message }));
+}
+
+interface Commitment {
+  readonly agent: number;
+  readonly market: number;
+  readonly message: string;
+}
+
+/** The positions and orders in a desk's durable state. */
+export function commitmentsOf(entries: Iterable<DeskEntry>, markets: readonly string[]): readonly Commitment[] {
+  const found: Commitment[] = [];
+  const add = ({ agent, market }: Omit<Commitment, "message">, what: string): void =>
+    void found.push({ agent, market, message: `${what} ${markets[market]}` });
   for (const entry of entries) {
     if (entry.kind === "positionKept" && entry.position.lots !== 0)
-      add(entry.subAccount ?? 0, `it holds ${entry.position.lots} lots of ${markets[entry.market]}`);
+      add({ agent: entry.subAccount ?? 0, market: entry.market }, `it holds ${entry.position.lots} lots of`);
     else if (entry.kind === "orderKept" && entry.closed === undefined)
-      add(entry.plan.agent, `an order of it may be working: ${markets[entry.plan.market]}`);
-    else if (entry.kind === "contingentHeld")
-      add(entry.order.agent, `an order of it waits for its price: ${markets[entry.order.market]}`);
-    else if (entry.kind === "parentHeld")
-      add(entry.plan.agent, `a large order of it is being worked: ${markets[entry.plan.market]}`);
+      add(entry.plan, "an order of it may be working:");
+    else if (entry.kind === "contingentHeld") add(entry.order, "an order of it waits for its price:");
+    else if (entry.kind === "parentHeld") add(entry.plan, "a large order of it is being worked:");
   }
-  return problems;
+  return found;
 }

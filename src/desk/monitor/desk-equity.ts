@@ -11,6 +11,7 @@ import { rowsOf } from "../risk/scope.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
 import { AssetRates } from "./asset-rates.ts";
 import type { Expenses } from "../portfolio/expenses.ts";
+import { HOUSE } from "../model/roster.ts";
 
 /** Valuations that a desk waits for the prices of all its markets after a restart. */
 export const VALUATIONS_MISSED_MAX = 10;
@@ -81,7 +82,21 @@ export class DeskEquity implements DeskObserver {
       all += units;
     }
     if (!equity.isKept) equity.open(scopes.portfolio.number, all);
+    if (equity.isOfOtherAssets) this.#rebase(all);
     this.isOpen = true;
+  }
+
+  /** Assets that came or went with an instrument are neither profit nor loss. What the agents made meanwhile is. */
+  #rebase(all: Units): void {
+    const { equity, scopes, roster } = this.#desk;
+    this.#takePrices();
+    let made = 0;
+    for (const agent of roster.agents.keys()) if (agent !== HOUSE) made += this.profitOf(agent) - equity.equity(agent);
+    const rebase = ({ number }: Scope, units: Units): void => equity.shift(number, units - equity.equity(number));
+    rebase(scopes.portfolio, all - made);
+    for (const [venue, balances] of this.#portfolio.balances.entries())
+      rebase(this.#venues[venue], this.#valueOf(venue, balances).units - (this.#venues.length === 1 ? made : 0));
+    equity.isOfOtherAssets = false;
   }
 
   onFill(
@@ -185,12 +200,13 @@ export class DeskEquity implements DeskObserver {
     }
     for (const [asset, units] of account.fees) profit -= this.#known(asset, units);
     for (const [asset, units] of account.funding) profit += this.#known(asset, units);
+    for (const [asset, units] of account.delisted) profit += this.#known(asset, units);
     return profit;
   }
 
   /** The same by where it came from. For people: it looks at every purchase that is still held. */
   partsOf(agent: number): ProfitParts {
-    const { positions, fees, funding } = this.#portfolio.subAccounts[agent];
+    const { positions, fees, funding, delisted } = this.#portfolio.subAccounts[agent];
     const parts = { realizedUnits: 0, realizedFifoUnits: 0, unrealizedUnits: 0, feeUnits: 0, fundingUnits: 0 };
     for (const [market, position] of positions.entries()) {
       const { quoteAsset } = this.#desk.listing.markets[market].listed;
@@ -202,6 +218,10 @@ export class DeskEquity implements DeskObserver {
     }
     for (const [asset, units] of fees) parts.feeUnits += this.#known(asset, units);
     for (const [asset, units] of funding) parts.fundingUnits += this.#known(asset, units);
+    for (const [asset, units] of delisted) {
+      parts.realizedUnits += this.#known(asset, units);
+      parts.realizedFifoUnits += this.#known(asset, units);
+    }
     return parts;
   }
 

@@ -15,7 +15,14 @@ export function* rememberPortfolio(portfolio: Portfolio): IterableIterator<Portf
       // Most agents trade few of the markets.
       if (position.hasTraded) yield { kind: "positionKept", subAccount, market, position: position.state };
     }
-    yield { kind: "paymentsKept", subAccount, fees: [...account.fees], funding: [...account.funding] };
+    const delisted = [...account.delisted];
+    yield {
+      kind: "paymentsKept",
+      subAccount,
+      fees: [...account.fees],
+      funding: [...account.funding],
+      ...(delisted.length > 0 && { delisted }),
+    };
   }
   for (const venue of balances.keys()) {
     const paidElsewhere = [...balances[venue].paidElsewhere];
@@ -52,6 +59,7 @@ export function restorePortfolio(portfolio: Portfolio, entry: PortfolioEntry): v
     case "paymentsKept":
       fillUp(portfolio.subAccounts[entry.subAccount].fees, entry.fees);
       fillUp(portfolio.subAccounts[entry.subAccount].funding, entry.funding);
+      fillUp(portfolio.subAccounts[entry.subAccount].delisted, entry.delisted ?? []);
       break;
     case "balancesKept":
       fillUp(portfolio.balances[entry.venue], entry.balances);

@@ -11,6 +11,8 @@ export class SubAccount {
   readonly fees = new Amounts();
   /** Net funding received, by asset. */
   readonly funding = new Amounts();
+  /** Profit realized in markets that the desk no longer lists, by asset. */
+  readonly delisted = new Amounts();
 
   constructor(name: string, listed: readonly Listed[]) {
     this.name = name;

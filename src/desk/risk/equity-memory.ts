@@ -13,6 +13,7 @@ export class EquityMemory implements DeskObserver, DurableStage {
   readonly #write: (entry: RiskEntry) => number;
   /** By scope: the last point written. */
   readonly #written: EquityPoint[];
+  #isOfOtherAssets = false;
 
   /** @param write appends to the journal */
   constructor(equity: EquityWatch, scopes: Scopes, write: (entry: RiskEntry) => number) {
@@ -23,6 +24,7 @@ export class EquityMemory implements DeskObserver, DurableStage {
   }
 
   onValued(): void {
+    if (this.#equity.isOfOtherAssets) return;
     const marks: EquityMark[] = [];
     for (const [scope, point] of this.#equity.points().entries()) {
       const { equity, dayStart, peak } = this.#written[scope];
@@ -30,12 +32,14 @@ export class EquityMemory implements DeskObserver, DurableStage {
       this.#written[scope] = point;
       marks.push(this.#markOf(scope, point));
     }
-    if (marks.length > 0) this.#write({ kind: "equityMarked", marks });
+    if (marks.length > 0 || this.#isOfOtherAssets) this.#write({ kind: "equityMarked", marks });
+    this.#isOfOtherAssets = false;
   }
 
   follow(entry: DeskEntry, atNs: Nanos): void {
     if (entry.kind !== "equityMarked") return;
     this.#equity.valuedNs = atNs;
+    this.#isOfOtherAssets = this.#equity.isOfOtherAssets = entry.isOfOtherAssets === true;
     for (const [kind, name, equity, dayStart, peak] of entry.marks) {
       const scope = this.#scopes.find(kind, name);
       if (scope === undefined) continue;
@@ -46,7 +50,9 @@ export class EquityMemory implements DeskObserver, DurableStage {
 
   remembered(): readonly RiskEntry[] {
     const marks = this.#written.map((point, scope) => this.#markOf(scope, point));
-    return this.#written.every((point) => point === NOTHING) ? [] : [{ kind: "equityMarked", marks }];
+    return this.#written.every((point) => point === NOTHING)
+      ? []
+      : [{ kind: "equityMarked", marks, ...(this.#isOfOtherAssets && { isOfOtherAssets: true }) }];
   }
 
   #markOf(scope: number, { equity, dayStart, peak }: EquityPoint): EquityMark {

@@ -19,6 +19,8 @@ export class EquityWatch {
   readonly #peak: Float64Array;
   /** Whether it was restored from an earlier epoch, in which case opening values are not reset. */
   isKept = false;
+  /** The kept equity of the accounts counted other assets than the desk lists now. */
+  isOfOtherAssets = false;
   /** Time of the last change, in this epoch or an earlier one. */
   valuedNs: Nanos = 0;
   /** Brings a scope's equity up to date between valuations. Set by whoever values the desk. */

@@ -158,10 +158,6 @@ function accountCases(subject: ConnectorSubject): void {
     await expect(rig.start()).rejects.toThrow("the key may withdraw");
     rig.useKeys(rig.exchange.account("other"));
     await expect(rig.start()).rejects.toThrow("belongs to another exchange or account");
-    rig.scenario = rig.scenario.replace("tick: 0.01", "tick: 0.1");
-    await expect(rig.start()).rejects.toMatchObject({
-      problems: [{ path: "ETHUSDT.tick", message: "expected 0.01, found 0.1" }],
-    });
   });
 
   test("balances agree through fees, funding, a reversal, a restart and a new journal", async () => {

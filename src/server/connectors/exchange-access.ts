@@ -7,7 +7,6 @@ import type { AccountFacts, Connector, ExchangeKeys, ExchangeSpec } from "../../
 import { ConnectorError } from "../../venues/connector.ts";
 import { openExchange } from "../../venues/exchanges.ts";
 import type { LiveSource } from "../../venues/paper/live-source.ts";
-import { decimalSum } from "../../venues/remote/exchange-amounts.ts";
 import { keyPrefixOf } from "./exchange-text.ts";
 
 /** An exchange together with the keys of an account there. */
@@ -86,11 +85,9 @@ function differences(instrument: InstrumentSpec, { instruments }: AccountFacts):
   const { symbol } = instrument;
   const listed = instruments.find((each) => each.symbol === symbol);
   if (listed === undefined) return [{ path: symbol, message: "the exchange does not list it" }];
-  return (["base", "quote", "tick", "lot"] as const).flatMap((field) => {
-    const [expected, found] = [listed[field], instrument[field]].map((text) =>
-      field === "tick" || field === "lot" ? decimalSum(text) : text,
-    );
-    return expected === found || expected === "0"
+  return (["base", "quote"] as const).flatMap((field) => {
+    const [expected, found] = [listed[field], instrument[field]];
+    return expected === found
       ? []
       : [{ path: `${symbol}.${field}`, message: `expected ${printable(expected)}, found ${found}` }];
   });

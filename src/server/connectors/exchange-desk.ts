@@ -12,17 +12,25 @@ import { exchangeContactOf } from "../desk/venue-contact.ts";
 import { cancelAtExchange } from "./cancel-at-exchange.ts";
 import type { CheckedAccount } from "./exchange-access.ts";
 import { accessExchange, checkAccount } from "./exchange-access.ts";
-import { bindExchangeJournal, refuseIfTrading } from "./exchange-journal.ts";
+import { bindExchangeJournal, refuseIfTrading, withPairs } from "./exchange-journal.ts";
 import { ExchangeLine } from "./exchange-line.ts";
 import { exchangeText } from "./exchange-text.ts";
 import type { BoundJournal } from "./exchange-journal.ts";
 import type { DeskLead, DeskVenues, LineHost } from "../desk/desk-venues.ts";
 import { NEVER_NS } from "../../core/instants.ts";
 import { formatDuration } from "../../core/duration.ts";
+import type { IdentityEntry } from "../../desk/model/entries/identity-entry.ts";
+import { journaledMarkets, listingIdentity } from "../../desk/journal/desk-identity.ts";
+import { listedScenario, withPublicListings } from "./listed-scenario.ts";
+import type { Desk } from "../../trading/desk.ts";
+import type { CarryOver } from "../../world/desk/earlier-desk.ts";
+import { earlierDesk } from "../../world/desk/earlier-desk.ts";
 
 const LOOK_MS = 200;
 /** Beyond this, as after the machine has slept, the desk would ask for the fills of the wrong time. */
 const DRIFT_MS_MAX = 20_000;
+const WITHOUT_JOURNAL =
+  "without a journal, the house holds its contracts, and coins count as the owner's, which flatten does not sell. The desk has no stop for either";
 
 export interface ExchangeDeskOptions {
   readonly scenario: Scenario;
@@ -62,7 +70,8 @@ export class ExchangeDesk implements DeskVenues {
 
   /** Checks keys, instruments and journal, and announces the accounts. @throws {UserError} if the desk must not trade */
   static async open(options: ExchangeDeskOptions, announce: (text: string) => void): Promise<ExchangeDesk> {
-    const { scenario, name, folder, takesOver = false } = options;
+    const { name, folder, takesOver = false, log } = options;
+    const scenario = await withPublicListings(options.scenario);
     const { exchanges } = exchangeContactOf(scenario, name);
     const accounts: CheckedAccount[] = [];
     try {
@@ -78,11 +87,17 @@ export class ExchangeDesk implements DeskVenues {
       }
       folder.create();
       if (takesOver) await clearAccounts(folder, exchanges);
-      return new ExchangeDesk(
-        options,
-        accounts,
-        bindExchangeJournal({ folder, desk: name, accounts, beginsAnew: takesOver }),
-      );
+      const bound = bindExchangeJournal({ folder, desk: name, accounts, takesOver });
+      if (takesOver)
+        log(
+          `${name} is taken over, and halted until tradeswarm resume: ${bound.opened === undefined ? WITHOUT_JOURNAL : "its agents keep their positions and stops"}`,
+        );
+      const listed = listedScenario(options.scenario, {
+        filters: accounts.map(({ facts }) => facts.instruments),
+        journaled: bound.opened === undefined ? [] : journaledMarkets(bound.opened),
+        log,
+      });
+      return new ExchangeDesk({ ...options, scenario: listed }, accounts, bound);
     } catch (error) {
       for (const { connector } of accounts) await connector.close();
       throw error;
@@ -99,6 +114,14 @@ export class ExchangeDesk implements DeskVenues {
     return this.#over.signal;
   }
 
+  relistingFor(desk: Desk, found: IdentityEntry): Pick<CarryOver, "from" | "opened" | "reopens"> | undefined {
+    const { folder, takesOver: reopens = false } = this.#options;
+    const { markets } = listingIdentity(desk.options.listing, desk.options.reportingAsset);
+    if (markets.join() === found.markets.join() && !reopens) return undefined;
+    const opened = withPairs(found, folder, this.scenario);
+    return { from: earlierDesk(this.scenario, desk, opened), opened, reopens };
+  }
+
   connect({ market }: DeskLead): Promise<string> {
     return market === this.#market
       ? Promise.resolve(market)
@@ -107,7 +130,14 @@ export class ExchangeDesk implements DeskVenues {
 
   openLines({ standalone, driver, hand, mayTrade, onRefused }: LineHost): readonly ExchangeLine[] {
     const { scenario, name, folder, log } = this.#options;
-
+    // The flatten that emptied an instrument before its removal is still latched.
+    const latch = new KillLatch(folder);
+    for (const kill of latch.read())
+      if (
+        kill.scope === "instrument" &&
+        standalone.desk.path.risk.desk.scopes.find(kill.scope, kill.name) === undefined
+      )
+        latch.release(kill);
     const { originMs } = this;
     const isFenced = watchFence(folder);
     this.#looks = setInterval(() => {

@@ -1,9 +1,23 @@
 import { hash } from "node:crypto";
 import { UserError } from "../../core/errors.ts";
-import { beginAnew, bindIfNew, marketOf, openJournalDatabase } from "../../store/desk-journal/journal-database.ts";
+import {
+  beginAnew,
+  bindIfNew,
+  marketOf,
+  openJournalDatabase,
+  lastOfKind,
+} from "../../store/desk-journal/journal-database.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
 import { mayBeAlive, readHeartbeat } from "../desk/heartbeat.ts";
 import type { CheckedAccount } from "./exchange-access.ts";
+import type { IdentityEntry } from "../../desk/model/entries/identity-entry.ts";
+import type { DatabaseSync } from "node:sqlite";
+import { JournalFollower } from "../../store/desk-journal/journal-follower.ts";
+import { parseExactJson } from "../../core/exact-json.ts";
+import { findContact } from "../desk/venue-contact.ts";
+import { journaledMarkets } from "../../desk/journal/desk-identity.ts";
+import type { Scenario } from "../../world/scenario/schema.ts";
+import type { ExchangeSpec } from "../../venues/connector.ts";
 
 /** The market of a journal at real exchanges: when it began, and a digest of the accounts. */
 const MARKET = /^live-(\d+)-(\w+)$/;
@@ -21,21 +35,23 @@ export interface BoundJournal {
   readonly market: string;
   /** When the desk's clock shows 0; the same in every epoch. */
   readonly originUnixMs: number;
+  /** Undefined in a new journal. */
+  readonly opened: IdentityEntry | undefined;
 }
 
 export interface ExchangeJournalOptions {
   readonly folder: DeskFolder;
   readonly desk: string;
   readonly accounts: readonly CheckedAccount[];
-  /** Whether to put aside the journal that is there. */
-  readonly beginsAnew: boolean;
+  /** Whether to put aside a journal that is damaged, or of other accounts. */
+  readonly takesOver: boolean;
 }
 
 /**
  * Ties a desk's journal to its accounts.
  * @throws {UserError} if the journal is of other accounts
  */
-export function bindExchangeJournal({ folder, desk, accounts, beginsAnew }: ExchangeJournalOptions): BoundJournal {
+export function bindExchangeJournal({ folder, desk, accounts, takesOver }: ExchangeJournalOptions): BoundJournal {
   const places = accounts.map(({ spec, facts }) => [
     spec.exchange,
     spec.testnet === true,
@@ -49,7 +65,10 @@ export function bindExchangeJournal({ folder, desk, accounts, beginsAnew }: Exch
   try {
     // A leader and its standby may start together; the first one sets the time.
     if (marketOf(database) === "") bindIfNew(database, market);
-    else if (beginsAnew || !isExchangeMarket(marketOf(database))) {
+    else if (
+      (takesOver && !(marketOf(database).endsWith(digest) && isWhole(folder, database))) ||
+      !isExchangeMarket(marketOf(database))
+    ) {
       refuseIfTrading(folder);
       beginAnew(folder.journal, database, { market, body: "" });
     }
@@ -58,10 +77,46 @@ export function bindExchangeJournal({ folder, desk, accounts, beginsAnew }: Exch
       throw new UserError(
         `${folder.journal} belongs to another exchange or account: check the keys, or name another folder with --desk`,
       );
-    return { market: bound, originUnixMs: Number(origin) };
+    const identity = lastOfKind(database, "deskOpened");
+    const opened = identity === undefined ? undefined : (parseExactJson(identity) as IdentityEntry);
+    return { market: bound, originUnixMs: Number(origin), opened };
   } finally {
     database.close();
   }
+}
+
+function isWhole(folder: DeskFolder, database: DatabaseSync): boolean {
+  try {
+    const follower = new JournalFollower(folder.journal, database);
+    follower.begin();
+    for (const entry of follower.read()) void entry;
+    return true;
+  } catch (error) {
+    if (error instanceof UserError) return false;
+    throw error;
+  }
+}
+
+/**
+ * Adds the markets' assets to the identity of an older journal, from the last start's contact or from the scenario.
+ * @throws {UserError} if neither has them
+ */
+export function withPairs(opened: IdentityEntry, folder: DeskFolder, { venues }: Scenario): IdentityEntry {
+  if (opened.pairs !== undefined) return opened;
+  const contact = findContact(folder);
+  const known: readonly Pick<ExchangeSpec, "name" | "instruments">[] = [
+    ...(contact !== undefined && "exchanges" in contact ? contact.exchanges : []),
+    ...venues,
+  ];
+  const pairs = journaledMarkets(opened).map(({ venue, symbol }) => {
+    const found = known
+      .flatMap(({ name, instruments }) => (name === venue ? instruments : []))
+      .find((each) => each.symbol === symbol);
+    if (found === undefined)
+      throw new UserError(`the journal does not name the assets of ${symbol} at ${venue}: start once with it`);
+    return [found.base, found.quote] as const;
+  });
+  return { ...opened, pairs };
 }
 
 export function refuseIfTrading(folder: DeskFolder): void {

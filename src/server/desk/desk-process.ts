@@ -23,7 +23,9 @@ import { DeskBus } from "../bus/desk-bus.ts";
 import { connectPeers } from "../peers/connect-peers.ts";
 import type { DeskLead, DeskLine, DeskVenues } from "./desk-venues.ts";
 import type { Succession } from "../standby/succession.ts";
-import { sharedFolder, StartOver } from "../standby/succession.ts";
+import { sharedFolder } from "../standby/succession.ts";
+import { StartOver, Relisted } from "../standby/start-over.ts";
+import { carriedOver } from "../../world/desk/earlier-desk.ts";
 
 export interface DeskProcessOptions {
   readonly scenario: Scenario;
@@ -108,6 +110,7 @@ export class DeskProcess {
       mayTrade: () => this.isLeader,
       // A venue may be the first to tell a suspended process that it has a successor.
       onRefused: (reason) => this.#endFor(succession.isLeader ? reason : REPLACED),
+      onFinerGrid: () => this.#endFor(FINER_GRID),
     });
     const host = { scenario, standalone: this.standalone, market: journal.market, driver: this.#driver, log };
     this.bus = options.bus && new DeskBus(options.bus, { ...host, maySend: () => this.isLeader });
@@ -162,8 +165,11 @@ export class DeskProcess {
     try {
       venues.checkJournal?.(options.journal, journal.market);
       let desk = prepareDesk(scenario, { ...options, journal, isolation });
+      const { opened } = journal;
+      const relisting = opened && venues.relistingFor?.(desk, opened);
+      const { memory } = relisting?.from ?? desk;
       if (role === "standby") log(`${name} follows`);
-      const epoch = await succession.awaitLead(journal, desk.memory, {
+      const epoch = await succession.awaitLead(journal, memory, {
         signal,
         onSafe: (entry) => notify(journalChange(entry)),
         onLost: (loss) => lose(LOSSES[loss]),
@@ -183,6 +189,10 @@ export class DeskProcess {
           );
         // Agents that left the desk in the old market never existed in this one.
         desk = prepareDesk(scenario, { ...options, journal, isolation });
+      }
+      if (relisting !== undefined) {
+        for (const entry of journal.earlier) memory.follow(entry);
+        journal.restate(carriedOver({ ...relisting, to: desk, log }), memory.lastNs);
       }
       process = new DeskProcess(options, { desk, journal, succession, epoch });
       log(`${name} trades, epoch ${epoch}`);
@@ -273,9 +283,11 @@ const REPLACED = "another process has taken its place";
 const LAPSED = "its lease has run out";
 const OVERSLEPT = "its lease ran out while the process was suspended";
 const LOSSES = { replaced: REPLACED, lapsed: LAPSED, overslept: OVERSLEPT };
+const FINER_GRID = "the exchange has made a grid finer";
 const HANDED_OVER = "its disk fails, so the standby takes over";
 
 function endError(reason: string): UserError {
+  if (reason === FINER_GRID) return new Relisted(reason, { exitCode: ExitCode.failed });
   const Kind = Object.values(LOSSES).includes(reason) ? StartOver : UserError;
   return new Kind(`the desk may not trade any more: ${reason}`, { exitCode: ExitCode.failed });
 }

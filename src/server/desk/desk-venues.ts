@@ -2,6 +2,9 @@ import type { Nanos } from "../../core/units.ts";
 import type { WallDriver } from "../../kernel/wall-driver.ts";
 import type { StandaloneDesk } from "../../world/desk/standalone-desk.ts";
 import type { PeerCarrier } from "../peers/peer-carrier.ts";
+import type { Desk } from "../../trading/desk.ts";
+import type { IdentityEntry } from "../../desk/model/entries/identity-entry.ts";
+import type { CarryOver } from "../../world/desk/earlier-desk.ts";
 
 /** Where a desk's process trades: a served market, or accounts at real venues. Methods are listed in call order. */
 export interface DeskVenues {
@@ -13,6 +16,8 @@ export interface DeskVenues {
   readonly originMs: number;
   /** Called before the process competes for the lead. @throws {UserError} if the journal does not belong here */
   checkJournal?(path: string, market: string): void;
+  /** Present where instruments may change. @returns how to carry a journal over to this desk, if that is needed */
+  relistingFor?(desk: Desk, opened: IdentityEntry): Pick<CarryOver, "from" | "opened" | "reopens"> | undefined;
   /**
    * Called once the process leads.
    * @returns the market's id, or undefined if the signal came first. A journal of another market begins anew.
@@ -44,6 +49,8 @@ export interface LineHost {
   readonly mayTrade: () => boolean;
   /** Ends the process. */
   readonly onRefused: (reason: string) => void;
+  /** Has the process start over, because a venue's grid has become finer than the desk's. */
+  readonly onFinerGrid: () => void;
 }
 
 /** A desk's connection to one venue. */

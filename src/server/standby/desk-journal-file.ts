@@ -17,6 +17,8 @@ import { JournalFollower } from "../../store/desk-journal/journal-follower.ts";
 import { DeskJournalWriter } from "../../store/desk-journal/desk-journal-writer.ts";
 import type { Leader } from "../../store/desk-journal/leadership.ts";
 import { leaderOf, LeaderWatch, takeLeadership } from "../../store/desk-journal/leadership.ts";
+import { isRestatement } from "../../store/desk-journal/journal-format.ts";
+import { Relisted } from "./start-over.ts";
 
 /**
  * After so long without a word from the leader its standby takes over. Of a process that is gone it knows at once: this is
@@ -49,6 +51,7 @@ export class DeskJournalFile implements DeskJournal {
   readonly #writer: DeskJournalWriter;
   #follower: JournalFollower | undefined;
   #isLeading = false;
+  #restated: JournaledEntry[] | undefined;
 
   private constructor(options: DeskJournalFileOptions) {
     const { path, desk, leaseMs = LEASE_MS, pagesMax = JOURNAL_PAGES_MAX } = options;
@@ -127,19 +130,34 @@ export class DeskJournalFile implements DeskJournal {
     this.#writer.keep({ atNs, body: texts.join("\n") });
   }
 
+  /** Replaces all that the journal holds, in one step. `earlier` yields these entries next. */
+  restate(entries: readonly DeskEntry[], atNs: Nanos): void {
+    assert(this.#isLeading, "only the leader writes");
+    const texts = entries.map((entry) => exactJson(entry));
+    this.#writer.append(atNs, texts.join("\n"));
+    this.#restated = texts.map((text) => entryOf(atNs, text));
+  }
+
   async close(): Promise<void> {
     await this.#writer.close();
     if (this.#database.isOpen) this.#database.close();
   }
 
   *#read(): IterableIterator<JournaledEntry> {
+    if (this.#restated !== undefined) {
+      yield* this.#restated.splice(0);
+      return;
+    }
     if (this.#follower === undefined) {
       this.#follower = new JournalFollower(this.#options.path, this.#database);
       const checkpoint = this.#follower.begin();
       if (checkpoint !== undefined && checkpoint.body !== "")
         for (const body of checkpoint.body.split("\n")) yield entryOf(checkpoint.atNs, body);
     }
-    for (const { atNs, body } of this.#follower.read()) yield entryOf(atNs, body);
+    for (const { atNs, body } of this.#follower.read()) {
+      if (isRestatement(body)) throw new Relisted("the leader's instruments have changed");
+      yield entryOf(atNs, body);
+    }
   }
 }
 

@@ -1,4 +1,3 @@
-import { UserError } from "../../core/errors.ts";
 import type { DeskMemory } from "../../desk/journal/desk-memory.ts";
 import { followAndLead, leadAtOnce } from "./await-lead.ts";
 import type { DeskJournalFile } from "./desk-journal-file.ts";
@@ -21,9 +20,6 @@ export interface Succession {
   onDurable(entry: number): void;
   resign?(): Promise<void>;
 }
-
-/** The desk in memory is out of date, but a new one made from the journal could stand by. */
-export class StartOver extends UserError {}
 
 /** Succession among processes that share a folder. */
 export function sharedFolder(role: "leader" | "standby"): Succession {

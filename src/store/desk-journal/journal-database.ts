@@ -3,10 +3,10 @@ import { existsSync, linkSync, renameSync, rmSync } from "node:fs";
 import { DatabaseSync } from "node:sqlite";
 import { UserError } from "../../core/errors.ts";
 import { renameDurably, syncName } from "../durable-name.ts";
+import { JOURNAL_FORMAT, JOURNAL_FORMAT_MAX } from "./journal-format.ts";
 
 /** Stands in the file's head, where `file` and SQLite's own tools show it: "tsdj". */
 const APPLICATION_ID = 0x7473646a;
-export const JOURNAL_FORMAT = 3;
 /** How long a connection waits for another one that writes. */
 const BUSY_MS = 5_000;
 /** A journal that has grown to this has lost its checkpoints: 16 GiB in pages of 4 KiB. */
@@ -178,7 +178,7 @@ export function lastOfKind(database: DatabaseSync, kind: string): string | undef
   const later = database
     .prepare("SELECT body FROM entries WHERE number > ? AND substr(body, 1, ?) = ? ORDER BY number DESC LIMIT 1")
     .get(after, head.length, head) as { readonly body: string } | undefined;
-  return later?.body ?? body.split("\n").find((line) => line.startsWith(head));
+  return (later?.body ?? body).split("\n").find((line) => line.startsWith(head));
 }
 
 /** Turns an SQLite error into a message for the user. */
@@ -240,6 +240,8 @@ function checkFormat(path: string, database: DatabaseSync): void {
     format: number;
   };
   if (id !== APPLICATION_ID) throw new UserError(`${path} is a database, but no journal of a desk`);
-  if (format !== JOURNAL_FORMAT)
-    throw new UserError(`${path} has format ${format}; this version reads format ${JOURNAL_FORMAT}`);
+  if (format < JOURNAL_FORMAT || format > JOURNAL_FORMAT_MAX)
+    throw new UserError(
+      `${path} has format ${format}; this version reads formats ${JOURNAL_FORMAT} to ${JOURNAL_FORMAT_MAX}`,
+    );
 }

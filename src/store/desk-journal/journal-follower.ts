@@ -31,19 +31,30 @@ export class JournalFollower {
   readonly #path: string;
   readonly #entries: StatementSync;
   readonly #checkpoint: StatementSync;
+  readonly #restatement: StatementSync;
 
   constructor(path: string, database: DatabaseSync) {
     this.#path = path;
     this.#entries = database.prepare(
       `SELECT number, at_ns AS atNs, body, chain FROM entries WHERE number > ? ORDER BY number LIMIT ${ENTRIES_AT_ONCE}`,
     );
+    this.#restatement = database.prepare(
+      "SELECT number FROM entries WHERE number > ? AND instr(body, char(10)) ORDER BY number DESC LIMIT 1",
+    );
     this.#checkpoint = database.prepare(
       "SELECT after, at_ns AS atNs, body, chain, seal FROM checkpoints ORDER BY after DESC LIMIT 1",
     );
   }
 
-  /** Goes to the last checkpoint. Call it before `read`. @returns undefined where there is none yet */
+  /** Goes to the last checkpoint or restatement. Call it before `read`. @returns undefined where there is none yet */
   begin(): StoredCheckpoint | undefined {
+    const checkpoint = this.#lastCheckpoint();
+    const after = this.#guarded(() => this.#restatement.get(this.number))?.["number"];
+    if (after !== undefined) for (const entry of this.read()) if (this.number === after) return { ...entry, after };
+    return checkpoint;
+  }
+
+  #lastCheckpoint(): StoredCheckpoint | undefined {
     const row = this.#guarded(() => this.#checkpoint.get()) as CheckpointRow | undefined;
     if (row === undefined) return undefined;
     if (row.seal !== sealOf(row)) this.#fail(`the checkpoint after entry ${row.after}`);

@@ -3,6 +3,7 @@ import { z } from "zod";
 import { UserError } from "../../core/errors.ts";
 import { archive, chained, headOf, marketOf, openJournalDatabase, sealOf } from "./journal-database.ts";
 import { leaderOf } from "./leadership.ts";
+import { raiseFormatFor } from "./journal-format.ts";
 
 /** Where a journal ends, and the seal of its last checkpoint. */
 export const positionSchema = z.object({
@@ -67,6 +68,7 @@ export class JournalReplica {
       for (const { number, atNs, body, chain } of entries) {
         if (number !== head.number + 1 || chain !== chained(head.chain, number, atNs, body))
           throw new UserError(`the leader's entry ${number} does not continue ${this.#path}`);
+        raiseFormatFor(database, body);
         insert.run(number, atNs, body, chain);
         head = { number, chain };
       }
@@ -104,6 +106,7 @@ export class JournalReplica {
   #keep(checkpoint: NonNullable<JournalChanges["checkpoint"]>): void {
     const { after, atNs, body, chain, seal } = checkpoint;
     if (seal !== sealOf(checkpoint)) throw new UserError(`the leader's checkpoint after entry ${after} is damaged`);
+    for (const line of body.split("\n")) raiseFormatFor(this.#database, line);
     this.#database.exec(`
       DELETE FROM entries WHERE number <= (SELECT max(after) FROM checkpoints);
       DELETE FROM checkpoints WHERE after < (SELECT max(after) FROM checkpoints)`);

@@ -22,7 +22,11 @@ export function nearestSteps(text: string, { scale, stepUnits }: DecimalGrid): n
 }
 
 export function decimalSum(...terms: readonly string[]): string {
-  const sum = terms.reduce((units, term) => units + nearestUnits(FINEST_DECIMALS, term), 0n);
+  return finestText(terms.reduce((units, term) => units + nearestUnits(FINEST_DECIMALS, term), 0n));
+}
+
+/** Units of 10^-18 as the shortest decimal text. */
+export function finestText(sum: bigint): string {
   const digits = String(sum < 0n ? -sum : sum).padStart(FINEST_DECIMALS + 1, "0");
   return `${sum < 0n ? "-" : ""}${digits.slice(0, -FINEST_DECIMALS)}.${digits.slice(-FINEST_DECIMALS)}`.replace(
     /\.?0*$/,

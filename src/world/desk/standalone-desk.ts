@@ -42,9 +42,27 @@ export interface PrepareDeskOptions extends Pick<DeskSurroundings, "journal" | "
  * all that a standby does.
  * @throws {UserError} when an agent cannot be made
  */
-export function prepareDesk(
+export function prepareDesk(scenario: Scenario, options: PrepareDeskOptions): Desk {
+  const { name, factories, isolation } = options;
+  const desk = vacantDesk(scenario, options);
+  const maker = new AgentMaker(scenario, {
+    mode: exchangesOf(scenario).length > 0 ? "live" : "paper",
+    markets: desk.options.markets,
+    factories,
+    isolation,
+    isSupervised: true,
+  });
+  for (const { spec: group } of groupsOf(scenario)) {
+    if (group.desk !== name) continue;
+    for (const agent of maker.make(group).agents) desk.host(agent);
+  }
+  return desk;
+}
+
+/** The same without its agents, which is enough to read its journal. */
+export function vacantDesk(
   scenario: Scenario,
-  { name, factories, journal, openVenue, isolation }: PrepareDeskOptions,
+  { name, journal, openVenue }: Omit<PrepareDeskOptions, "factories">,
 ): Desk {
   const spec = scenario.desks.find((desk) => desk.name === name);
   assert(spec !== undefined, () => `the scenario has no desk ${name}`);
@@ -59,7 +77,7 @@ export function prepareDesk(
   // A standalone desk always supervises its agents, even if the scenario does not ask for it.
   const supervise = spec.supervise ?? supervision.parse({});
   // Here time passes by itself while it computes.
-  const desk = createDesk({ ...spec, supervise, computeDelay: 0 }, scenario, {
+  return createDesk({ ...spec, supervise, computeDelay: 0 }, scenario, {
     markets,
     assets: new AssetTable(instruments.flat()),
     topics,
@@ -72,18 +90,6 @@ export function prepareDesk(
     intervalNsMin: NS_PER_MILLISECOND,
     openVenue: openVenue ?? (isLive ? openExchangeVenue : undefined),
   });
-  const maker = new AgentMaker(scenario, {
-    mode: isLive ? "live" : "paper",
-    markets,
-    factories,
-    isolation,
-    isSupervised: true,
-  });
-  for (const { spec: group } of groupsOf(scenario)) {
-    if (group.desk !== name) continue;
-    for (const agent of maker.make(group).agents) desk.host(agent);
-  }
-  return desk;
 }
 
 export interface StandaloneDeskOptions {

@@ -4,4 +4,7 @@ import type { EarlierRoster } from "../roster.ts";
 export interface IdentityEntry extends EarlierRoster {
   readonly kind: "deskOpened";
   readonly markets: readonly string[];
+  /** At exchanges: the markets' assets and the desk's reporting asset, with which the journal outlives its scenario. */
+  readonly pairs?: readonly (readonly [base: string, quote: string])[];
+  readonly reports?: string;
 }

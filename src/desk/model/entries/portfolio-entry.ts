@@ -42,6 +42,7 @@ export type PortfolioEntry =
       readonly subAccount: number;
       readonly fees: AssetUnits;
       readonly funding: AssetUnits;
+      readonly delisted?: AssetUnits;
     }
   | {
       readonly kind: "balancesKept";

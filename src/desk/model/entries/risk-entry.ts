@@ -9,7 +9,7 @@ export type RiskEntry =
   /** A change after those that the configuration makes. */
   | { readonly kind: "limitsChanged"; readonly change: LimitChange }
   /** Equity, and from where losses and drawdowns are measured, where that has changed. */
-  | { readonly kind: "equityMarked"; readonly marks: readonly EquityMark[] }
+  | { readonly kind: "equityMarked"; readonly marks: readonly EquityMark[]; readonly isOfOtherAssets?: true }
   /** The number of the next order, working lots in each market, and by scope until when its order rate is used up. */
   | {
       readonly kind: "riskKept";

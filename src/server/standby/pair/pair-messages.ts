@@ -1,7 +1,7 @@
 // The host that listens sends a greeting, and the other one a request. After `follow` they take turns: the standby
 // sends a receipt, the leader an update. Greeting and requests must stay readable for every version.
 import { z } from "zod";
-import { JOURNAL_FORMAT } from "../../../store/desk-journal/journal-database.ts";
+import { JOURNAL_FORMAT } from "../../../store/desk-journal/journal-format.ts";
 import { changesSchema, positionSchema } from "../../../store/desk-journal/journal-replica.ts";
 
 /** Raise the first number when receipts or updates change. */

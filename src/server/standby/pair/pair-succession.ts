@@ -3,9 +3,9 @@ import { ExitCode, UserError } from "../../../core/errors.ts";
 import type { DeskMemory } from "../../../desk/journal/desk-memory.ts";
 import type { DeskJournalFile } from "../desk-journal-file.ts";
 import type { Succession, SuccessionEvents } from "../succession.ts";
-import { StartOver } from "../succession.ts";
 import type { PairHost } from "./pair-host.ts";
 import type { PairStatus } from "./pair-lease.ts";
+import { StartOver } from "../start-over.ts";
 
 const LOOK_MS = 5;
 

@@ -1,0 +1,143 @@
+import { ExitCode, UserError } from "../../core/errors.ts";
+import { printable } from "../../core/printable.ts";
+import type { JournaledMarket } from "../../desk/journal/desk-identity.ts";
+import type { ExchangeSpec, InstrumentFilters } from "../../venues/connector.ts";
+import { ConnectorError } from "../../venues/connector.ts";
+import { openExchange } from "../../venues/exchanges.ts";
+import { decimalSum, FINEST_DECIMALS, nearestUnits, finestText } from "../../venues/remote/exchange-amounts.ts";
+import { isOnGrid } from "../../world/scenario/amounts.ts";
+import { checkScenario } from "../../world/scenario/check.ts";
+import { exchangesOf } from "../../world/scenario/exchange-venues.ts";
+import { pathText } from "../../world/scenario/finding.ts";
+import type { Scenario } from "../../world/scenario/schema.ts";
+
+type Venue = Scenario["venues"][number];
+type Typed = Venue["instruments"][number];
+
+export interface Listings {
+  /** By venue. */
+  readonly filters: readonly (readonly InstrumentFilters[])[];
+  readonly journaled: readonly JournaledMarket[];
+  readonly log: (text: string) => void;
+}
+
+/**
+ * Fills in the assets and grids that a scenario leaves out. It needs no key.
+ * @throws {UserError} if an exchange does not answer, or does not list a symbol
+ */
+export async function withPublicListings(scenario: Scenario): Promise<Scenario> {
+  const specs = exchangesOf(scenario);
+  const venues = scenario.venues.map(async (venue): Promise<Venue> => {
+    const spec = specs.find(({ name }) => name === venue.name);
+    const isWhole = venue.instruments.every(({ base, quote, tick, lot }) => ![base, quote, tick, lot].includes(""));
+    if (spec === undefined || isWhole) return venue;
+    const filters = await publicFilters(spec);
+    const instruments = venue.instruments.map((typed) => {
+      const { base, quote, tick, lot } = filtersOf(typed, filters);
+      return {
+        ...typed,
+        base: typed.base || base,
+        quote: typed.quote || quote,
+        tick: typed.tick || decimalSum(tick),
+        lot: typed.lot || decimalSum(lot),
+      };
+    });
+    return { ...venue, instruments };
+  });
+  return { ...scenario, venues: await Promise.all(venues) };
+}
+
+async function publicFilters(spec: ExchangeSpec): Promise<readonly InstrumentFilters[]> {
+  try {
+    return (await (await openExchange(spec)).instruments?.()) ?? [];
+  } catch (error) {
+    if (error instanceof UserError) throw error;
+    throw new UserError(`${spec.name} (${spec.exchange}): ${printable((error as Error).message)}`, {
+      exitCode: error instanceof ConnectorError && error.outcome === "refused" ? ExitCode.usage : ExitCode.failed,
+    });
+  }
+}
+
+/**
+ * The scenario of a desk at exchanges, with their assets, grids, minimums and fees.
+ * @throws {UserError} with the problems that only these show
+ */
+export function listedScenario(scenario: Scenario, { filters, journaled, log }: Listings): Scenario {
+  const venues = scenario.venues.map((venue, index): Venue => {
+    const instruments = venue.instruments.map((typed) => {
+      const earlier = journaled.find((market) => market.venue === venue.name && market.symbol === typed.symbol);
+      // A pool has no grid of its own.
+      const listed =
+        venue.wallet === undefined ? instrumentOf(typed, filtersOf(typed, filters[index]), earlier) : typed;
+      for (const grid of ["tick", "lot"] as const)
+        if (typed[grid] !== "" && Number(typed[grid]) !== Number(listed[grid]))
+          log(
+            `${typed.symbol} counts in ${grid}s of ${listed[grid]}, not the scenario's ${typed[grid]}: check what is given in ${grid}s`,
+          );
+      return { ...listed, isExternal: true };
+    });
+    return { ...venue, instruments, fees: feesOf(venue, filters[index]) };
+  });
+  return checked({ ...scenario, venues });
+}
+
+/** Makes the checks that had to wait for the listings. @throws {UserError} */
+export function checked(scenario: Scenario): Scenario {
+  const problems = checkScenario(scenario).map(({ path, message }) => ({ path: pathText(path), message }));
+  if (problems.length > 0) throw new UserError("the scenario does not fit the exchange's instruments", { problems });
+  return scenario;
+}
+
+function filtersOf({ symbol }: Typed, filters: readonly InstrumentFilters[]): InstrumentFilters {
+  const found = filters.find((each) => each.symbol === symbol);
+  if (found === undefined) throw new UserError(`${symbol}: the exchange does not list it`);
+  return found;
+}
+
+/**
+ * A desk's grid only gets finer, so that what it remembers stays exact. Its lot also divides a typed one, so that a
+ * number of lots never means more than its author thought.
+ */
+function instrumentOf(typed: Typed, filters: InstrumentFilters, earlier: JournaledMarket | undefined): Typed {
+  const tick = commonStep(Number(filters.tick) > 0 ? filters.tick : typed.tick, earlier?.tick);
+  const lot = commonStep(filters.lot, typed.lot, earlier?.lot);
+  if (tick === "0" || lot === "0")
+    throw new UserError(`${typed.symbol}: the exchange states no grid, so give its tick and lot`);
+  const step = unitsOf(lot);
+  const minLots = (unitsOf(typed.minQty ?? filters.minQty) + step - 1n) / step;
+  const maxLots = unitsOf(typed.maxQty ?? filters.maxQty) / step;
+  const [minQty, maxQty] = [minLots, maxLots].map((lots) =>
+    lots === 0n || lots > Number.MAX_SAFE_INTEGER ? undefined : finestText(lots * step),
+  );
+  const { referencePrice, minNotional = filters.minNotional } = typed;
+  return {
+    ...typed,
+    base: filters.base,
+    quote: filters.quote,
+    tick,
+    lot,
+    minQty,
+    maxQty,
+    minNotional,
+    referencePrice: referencePrice !== undefined && isOnGrid(referencePrice, tick) ? referencePrice : undefined,
+  };
+}
+
+/** A venue has one pair of rates, for shadow strategies and parity: the highest of its instruments. */
+function feesOf({ fees }: Venue, filters: readonly InstrumentFilters[]): Venue["fees"] {
+  if (fees.ofExchange !== true) return fees;
+  const [makerBps, takerBps] = (["makerFee", "takerFee"] as const).map(
+    (rate) => Math.round(1e6 * Math.max(...filters.map((each) => Number(each[rate] ?? 0)))) / 100,
+  );
+  return { ...fees, makerBps, takerBps };
+}
+
+/** The greatest step that divides all that are given. */
+function commonStep(...steps: readonly (string | undefined)[]): string {
+  const divisor = (a: bigint, b: bigint): bigint => (b === 0n ? a : divisor(b, a % b));
+  return finestText(steps.map((step) => unitsOf(step)).reduce((a, b) => divisor(a, b)));
+}
+
+function unitsOf(text = ""): bigint {
+  return text === "" ? 0n : nearestUnits(FINEST_DECIMALS, text);
+}

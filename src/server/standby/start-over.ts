@@ -1,0 +1,7 @@
+import { UserError } from "../../core/errors.ts";
+
+/** The desk in memory is out of date, but a new one made from the journal could stand by. */
+export class StartOver extends UserError {}
+
+/** Its instruments have changed, so its process makes a new one. */
+export class Relisted extends StartOver {}

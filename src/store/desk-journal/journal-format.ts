@@ -1,0 +1,35 @@
+import type { DatabaseSync } from "node:sqlite";
+
+/** A journal keeps this format for as long as the first release could continue it. */
+export const JOURNAL_FORMAT = 3;
+export const JOURNAL_FORMAT_MAX = 4;
+
+/** A version that reads only format 3 would skip any other kind of entry, and trade without it. Never add to this. */
+const KINDS_OF_FORMAT_3: ReadonlySet<string> = new Set(
+  `accountCharged accountOpened accountSettled accountTakenOver balanceTaken balancesKept cancelWanted contingentEnded
+  contingentHeld contingentTrailed contingentTriggered deskOpened drawdownForgiven equityMarked expensesKept fillBooked
+  fillClaimed fillFinalized fillQuarantined fillReverted fillUnconfirmed hashed intentsKept killEngaged killReleased
+  knownOrderKept limitsChanged marketIngested orderAdopted orderClosed orderKept orderPlaced orderRetried ordersForgotten
+  parentCanceled parentEnded parentHeld parentsCounted paymentsKept positionKept positionTaken positionTransferred
+  provisionalKept quarantineKept replaceEnded replaceWanted reserveChanged riskKept scoreKept strategySwitched`.split(
+    /\s+/,
+  ),
+);
+const KIND = /^\{"kind":"(\w+)"/;
+/** Nor does it know a resting stop, or profit in a market that is gone. */
+const LATER_FIELD = /"(?:stop|delisted)":[[{]/;
+
+/**
+ * An entry of several lines holds a desk's whole state under another listing, and replaces all before it. Unlike a
+ * checkpoint it is part of the chain, so no follower or replica can miss it.
+ */
+export function isRestatement(body: string): boolean {
+  return body.includes("\n");
+}
+
+/** Raises the format if an entry needs that. Call it in the transaction that writes the entry. */
+export function raiseFormatFor(database: DatabaseSync, body: string): void {
+  const kind = KIND.exec(body)?.[1];
+  if ((kind !== undefined && !KINDS_OF_FORMAT_3.has(kind)) || LATER_FIELD.test(body) || isRestatement(body))
+    database.exec(`PRAGMA user_version = ${JOURNAL_FORMAT_MAX}`);
+}
