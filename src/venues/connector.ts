@@ -72,22 +72,22 @@ export interface Connector {
   /** Reads the instruments' rules again. Left out on a chain, whose wallet is the desk's alone. */
   filters?(): Promise<readonly InstrumentFilters[]>;
   /** The prices that the exchange takes right now; undefined if it has no band. */
-  band?(symbol: string): Promise<{ readonly lowestSell: string; readonly highestBuy: string } | undefined>;
+  band?(symbol: string): Promise<PriceBand | undefined>;
   /** Changes of balances since a time, other than trades and funding in the spec's instruments. */
-  movements?(
-    sinceMs: number,
-  ): Promise<readonly { readonly asset: string; readonly amount: string; readonly timeMs: number }[]>;
+  movements?(sinceMs: number): Promise<readonly BalanceMovement[]>;
   /** Resolves once the account's events flow. After `onLost` or a failure, the caller calls it again. */
   listen(listener: AccountListener): Promise<void>;
   /** @returns undefined if the exchange only acknowledges the request */
   submit(order: ExchangeOrderRequest): Promise<ExchangeOrder | undefined>;
   /** @returns undefined if the exchange only acknowledges the request */
   cancel(order: OrderReference): Promise<ExchangeOrder | undefined>;
-  /** Succeeds also if nothing rests. */
+  /** Cancels stops and other people's orders too. Succeeds also if nothing rests. */
   cancelAll(symbol: string): Promise<void>;
   /** @returns undefined only if the exchange says that it has no such order, open or closed */
   order(order: OrderReference): Promise<ExchangeOrder | undefined>;
   openOrders(symbol: string): Promise<readonly ExchangeOrder[]>;
+  /** Those of all symbols, where that costs less than asking for twenty. */
+  allOpenOrders?(): Promise<readonly ExchangeOrder[]>;
   /** All pages of the fills since a time, or of one order. */
   fills(
     symbol: string,
@@ -102,7 +102,9 @@ export interface Connector {
    */
   feePrices?(pairs: readonly string[]): Promise<ReadonlyMap<string, string>>;
   /** Has the exchange cancel all orders unless it is called again in time; 0 disarms it. Left out if there is no such switch. */
-  armDeadMan?(afterMs: number): Promise<void>;
+  armDeadMan?(afterMs: number, symbols?: readonly string[]): Promise<void>;
+  /** Whether each symbol has a switch of its own. If not, `symbols` is ignored. */
+  readonly isDeadManBySymbol?: boolean;
   /** Whether that switch leaves stops alone. */
   readonly deadManSparesStops?: boolean;
   /** Ends sockets, timers and requests. */
@@ -171,6 +173,8 @@ export interface ExchangeOrderRequest {
   readonly cancelsOwn: boolean;
   /** A post-only order that would trade may move to the nearest price at which it rests. Only pools do that. */
   readonly slides?: true;
+  /** It closes or protects a position, and may use the reserve of the rate limits. */
+  readonly isExit?: true;
   /** Set only for a contract. */
   readonly reduceOnly?: true;
   /**
@@ -234,6 +238,18 @@ export interface ExchangeHoldings {
   readonly charges?: readonly { readonly symbol: string; readonly kind?: "fee" | "gas"; readonly amount: string }[];
   /** Of linear contracts; `qty` is negative if short. Left out for a spot account. */
   readonly positions?: readonly { readonly symbol: string; readonly qty: string; readonly entryPrice: string }[];
+}
+
+export interface PriceBand {
+  readonly lowestSell: string;
+  readonly highestBuy: string;
+}
+
+export interface BalanceMovement {
+  readonly asset: string;
+  /** Positive if received. */
+  readonly amount: string;
+  readonly timeMs: number;
 }
 
 export interface FundingPayment {

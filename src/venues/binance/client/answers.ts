@@ -1,6 +1,29 @@
 import { z } from "zod";
 import { isDecimalText } from "../../../core/decimal.ts";
-import type { AccountListener, ExchangeFill, ExchangeOrder, InstrumentFilters } from "../../connector.ts";
+import type { ExchangeFill, ExchangeOrder } from "../../connector.ts";
+
+/** The second code is for an order that ended unfilled long ago. */
+export const NO_SUCH_ORDER = [-2013, -2026] as const;
+export const NOTHING_TO_CANCEL = [-2011] as const;
+/** The parts of a stop carry its client id and a suffix, so any process can tell what they belong to. */
+export const STOP_SUFFIX = "-stop";
+export const TARGET_SUFFIX = "-target";
+
+export interface BinanceOrder extends ExchangeOrder {
+  /** It is one of the two orders of a stop with a target. */
+  readonly isLeg: boolean;
+}
+
+export function withoutSuffix(clientId: string): string {
+  return /^([a-z0-9]+)-(?:stop|target)$/.exec(clientId)?.[1] ?? clientId;
+}
+
+/** Another's order in a list counts as a stop too, because canceling it cancels the whole list. */
+function roleOf(clientId: string, type = "", listId = "-1"): Pick<BinanceOrder, "clientOrderId" | "isStop" | "isLeg"> {
+  const clientOrderId = withoutSuffix(clientId);
+  const [isPart, isListed] = [clientOrderId !== clientId, listId !== "-1"];
+  return { clientOrderId, isStop: isPart || isListed || type.includes("STOP"), isLeg: isPart && isListed };
+}
 
 /** Parses JSON, and keeps integers beyond 2^53 as text, as USD-M's order ids need. @returns undefined if it is not JSON */
 export function parseAnswer(text: string): unknown {
@@ -15,7 +38,7 @@ export function parseAnswer(text: string): unknown {
 
 export const amountField = z.string().refine(isDecimalText, "expected a decimal number");
 export const idField = z.union([z.int(), z.string()]).transform(String);
-const side = z.enum(["BUY", "SELL"]).transform((name) => (name === "BUY" ? "buy" : "sell"));
+export const sideField = z.enum(["BUY", "SELL"]).transform((name) => (name === "BUY" ? "buy" : "sell"));
 
 const FINAL: Readonly<Partial<Record<string, ExchangeOrder["status"]>>> = {
   FILLED: "filled",
@@ -24,7 +47,7 @@ const FINAL: Readonly<Partial<Record<string, ExchangeOrder["status"]>>> = {
   EXPIRED_IN_MATCH: "expired",
   REJECTED: "expired",
 };
-const status = z.string().transform((name) => FINAL[name] ?? "open");
+export const statusField = z.string().transform((name) => FINAL[name] ?? "open");
 
 export const orderAnswer = z
   .object({
@@ -32,16 +55,18 @@ export const orderAnswer = z
     orderId: idField,
     clientOrderId: z.string(),
     origClientOrderId: z.string().optional(),
-    side,
+    side: sideField,
+    type: z.string().optional(),
+    orderListId: idField.optional(),
     price: amountField,
     origQty: amountField,
     executedQty: amountField,
-    status,
+    status: statusField,
   })
   // In the answer to a cancel on spot, `clientOrderId` names the request.
-  .transform(({ origClientOrderId, origQty, executedQty, ...order }): ExchangeOrder => ({
+  .transform(({ origClientOrderId, origQty, executedQty, type, orderListId, ...order }): BinanceOrder => ({
     ...order,
-    clientOrderId: origClientOrderId ?? order.clientOrderId,
+    ...roleOf(origClientOrderId ?? order.clientOrderId, type, orderListId),
     qty: origQty,
     filledQty: executedQty,
   }));
@@ -78,11 +103,13 @@ const report = z.object({
   i: idField,
   c: z.string(),
   C: z.string().nullish(),
-  S: side,
+  S: sideField,
+  o: z.string().optional(),
+  g: idField.optional(),
   p: amountField,
   q: amountField,
   z: amountField,
-  X: status,
+  X: statusField,
   x: z.string(),
   l: amountField,
   L: amountField,
@@ -93,73 +120,16 @@ const report = z.object({
   m: z.boolean(),
 });
 
-/** Passes on spot's `executionReport`, or the `o` of USD-M's `ORDER_TRADE_UPDATE`. @throws {Error} if it is neither */
-export function passReport(event: unknown, listener: AccountListener): void {
+/** Reads spot's `executionReport`, or the `o` of USD-M's `ORDER_TRADE_UPDATE`. @throws {Error} if it is neither */
+export function readReport(event: unknown): { readonly order: BinanceOrder; readonly fill: ExchangeFill | undefined } {
   const e = report.parse(event);
-  const order = {
-    symbol: e.s,
-    orderId: e.i,
-    clientOrderId: typeof e.C === "string" && e.C !== "" ? e.C : e.c,
-    side: e.S,
-  } as const;
-  if (e.x === "TRADE" || e.x === "CALCULATED")
-    listener.onFill({
-      ...order,
-      fillId: e.t,
-      price: e.L,
-      qty: e.l,
-      fee: e.n,
-      feeAsset: e.N ?? "",
-      isMaker: e.m,
-      timeMs: e.T,
-    });
-  listener.onOrder({ ...order, price: e.p, qty: e.q, filledQty: e.z, status: e.X });
+  const role = roleOf(typeof e.C === "string" && e.C !== "" ? e.C : e.c, e.o, e.g);
+  const head = { symbol: e.s, orderId: e.i, clientOrderId: role.clientOrderId, side: e.S } as const;
+  return {
+    order: { ...head, ...role, price: e.p, qty: e.q, filledQty: e.z, status: e.X },
+    fill:
+      e.x === "TRADE" || e.x === "CALCULATED"
+        ? { ...head, fillId: e.t, price: e.L, qty: e.l, fee: e.n, feeAsset: e.N ?? "", isMaker: e.m, timeMs: e.T }
+        : undefined,
+  };
 }
-
-const listing = z
-  .object({
-    symbol: z.string(),
-    baseAsset: z.string(),
-    quoteAsset: z.string(),
-    filters: z.array(z.looseObject({ filterType: z.string() })),
-  })
-  .transform(({ symbol, baseAsset, quoteAsset, filters }): InstrumentFilters => {
-    const field = (type: string, name: string): string | undefined =>
-      amountField.safeParse(filters.find(({ filterType }) => filterType === type)?.[name]).data;
-    return {
-      symbol,
-      base: baseAsset,
-      quote: quoteAsset,
-      tick: field("PRICE_FILTER", "tickSize") ?? "0",
-      lot: field("LOT_SIZE", "stepSize") ?? "0",
-      minQty: field("LOT_SIZE", "minQty"),
-      maxQty: field("LOT_SIZE", "maxQty"),
-      minPrice: field("PRICE_FILTER", "minPrice"),
-      maxPrice: field("PRICE_FILTER", "maxPrice"),
-      minNotional:
-        field("NOTIONAL", "minNotional") ?? field("MIN_NOTIONAL", "minNotional") ?? field("MIN_NOTIONAL", "notional"),
-      maxNotional: field("NOTIONAL", "maxNotional"),
-      exemptsReduceOnly: field("MIN_NOTIONAL", "notional") !== undefined,
-    };
-  });
-
-export const exchangeInfoAnswer = z.object({
-  rateLimits: z.array(
-    z.object({
-      rateLimitType: z.string(),
-      interval: z.enum(["SECOND", "MINUTE", "HOUR", "DAY"]),
-      intervalNum: z.int().min(1),
-      limit: z.int(),
-    }),
-  ),
-  symbols: z.array(listing),
-});
-
-/** The permissions of a key that move funds. */
-export const restrictionsAnswer = z
-  .object({
-    enableWithdrawals: z.boolean(),
-    enableInternalTransfer: z.boolean().optional(),
-    permitsUniversalTransfer: z.boolean().optional(),
-  })
-  .transform((rights) => Object.entries(rights).flatMap(([name, isGranted]) => (isGranted === true ? [name] : [])));

@@ -1,21 +1,37 @@
 import { z } from "zod";
+import { UserError } from "../../../core/errors.ts";
 import type {
   AccountFacts,
-  Connector,
   ExchangeFill,
   ExchangeOrder,
   ExchangeOrderRequest,
+  InstrumentFilters,
   OrderReference,
+  PriceBand,
 } from "../../connector.ts";
-import { amountField, exchangeInfoAnswer, fillAnswer, orderAnswer, restrictionsAnswer } from "./answers.ts";
+import type { BinanceOrder } from "./answers.ts";
+import { amountField, fillAnswer, NO_SUCH_ORDER, NOTHING_TO_CANCEL, orderAnswer } from "./answers.ts";
+import type { BinanceMarket, Listing } from "./listings.ts";
+import { NO_SUCH_SYMBOL, readListings, stopLimitOf } from "./listings.ts";
 import type { BinanceRest, Query } from "./rest.ts";
 import { RECV_WINDOW_MS } from "./rest.ts";
 import type { UserSocket } from "./user-socket.ts";
 
 export const PAGE_ROWS = 1_000;
-const NO_SUCH_SYMBOL = -1121;
-const NO_SUCH_ORDER = -2013;
-const NOTHING_TO_CANCEL = -2011;
+export const DAY_MS = 86_400_000;
+const FEES_MS = 3_600_000;
+const WITHDRAWAL_RIGHTS = ["enableWithdrawals", "enableInternalTransfer", "permitsUniversalTransfer"];
+
+export type FeeRates = Pick<InstrumentFilters, "makerFee" | "takerFee">;
+
+/** Shows the parts of each stop as one order. */
+export interface BinanceStops {
+  submit(order: ExchangeOrderRequest, limitPrice: string | undefined): Promise<ExchangeOrder>;
+  cancel(symbol: string, clientOrderId: string): Promise<ExchangeOrder | undefined>;
+  find(symbol: string, clientOrderId: string): Promise<ExchangeOrder | undefined>;
+  /** All open orders, given a way to list the ordinary ones. */
+  withOpen(listOrders: () => Promise<BinanceOrder[]>, symbol: string | undefined): Promise<ExchangeOrder[]>;
+}
 
 export interface BinanceConnectorOptions {
   readonly rest: BinanceRest;
@@ -27,13 +43,16 @@ export interface BinanceConnectorOptions {
 
 /** How spot and USD-M differ in the requests that both have. */
 export interface BinanceDialect {
+  readonly market: BinanceMarket;
+  /** The permission that a key needs. */
+  readonly tradingRight: string;
   readonly postOnly: Query;
   readonly cancelAllPath: string;
   readonly fillsPath: string;
-  /** Makes the fills of one order begin with the oldest. */
-  readonly firstPage: Query;
+  /** The longest span of one request for fills. */
+  readonly fillsSpanMs: number;
   readonly pricePath: string;
-  readonly weights: Readonly<Record<"order" | "openOrders" | "fills", number>>;
+  readonly weights: Readonly<Record<"order" | "openOrders" | "allOpenOrders" | "fills", number>>;
 }
 
 /** What Binance's spot and USD-M connectors have in common. */
@@ -41,10 +60,14 @@ export abstract class BinanceConnector {
   /** The request's window, and then the time for which Binance waits for its matching engine. */
   readonly arrivalMs = RECV_WINDOW_MS + 10_000;
   protected abstract readonly dialect: BinanceDialect;
+  protected abstract readonly stops: BinanceStops;
   protected readonly options: BinanceConnectorOptions;
   protected readonly rest: BinanceRest;
   protected socket: UserSocket | undefined;
-  #quotes: ReadonlySet<string> = new Set();
+  #listings: ReadonlyMap<string, Listing> = new Map();
+  /** By quote asset. */
+  readonly #fees = new Map<string, FeeRates>();
+  #feesMs = -Infinity;
 
   constructor(options: BinanceConnectorOptions) {
     this.options = options;
@@ -59,16 +82,32 @@ export abstract class BinanceConnector {
     return this.rest.synchronize();
   }
 
-  submit({
-    symbol,
-    clientOrderId,
-    side,
-    price,
-    qty,
-    timeInForce,
-    cancelsOwn,
-    reduceOnly,
-  }: ExchangeOrderRequest): Promise<ExchangeOrder> {
+  async filters(): Promise<readonly InstrumentFilters[]> {
+    const listings = await readListings(this.rest, this.dialect.market, this.options.symbols);
+    this.#listings = new Map(listings.map((listing) => [listing.filters.symbol, listing]));
+    if (performance.now() - this.#feesMs > FEES_MS) {
+      this.#feesMs = performance.now();
+      // A request weighs 20, so one symbol stands for all of its quote asset.
+      for (const [quote, [{ filters }]] of Map.groupBy(listings, (listing) => listing.filters.quote)) {
+        const rates = await this.feeRates(filters.symbol).catch(() => undefined);
+        if (rates !== undefined) this.#fees.set(quote, rates);
+      }
+    }
+    return listings.map(({ filters }) => ({ ...filters, ...this.#fees.get(filters.quote) }));
+  }
+
+  async band(symbol: string): Promise<PriceBand | undefined> {
+    const band = this.#listings.get(symbol)?.band;
+    if (band === undefined) return undefined;
+    const price = Number(await this.bandCenter(symbol));
+    return price > 0
+      ? { lowestSell: (price * band.down).toFixed(12), highestBuy: (price * band.up).toFixed(12) }
+      : undefined;
+  }
+
+  submit(order: ExchangeOrderRequest): Promise<ExchangeOrder> {
+    const { symbol, clientOrderId, side, price, qty, timeInForce, cancelsOwn, reduceOnly, isExit, stop } = order;
+    if (stop !== undefined) return this.stops.submit(order, stopLimitOf(order, this.#listings.get(symbol)));
     const query = {
       symbol,
       side: side.toUpperCase(),
@@ -81,12 +120,14 @@ export abstract class BinanceConnector {
       selfTradePreventionMode: cancelsOwn ? "EXPIRE_MAKER" : undefined,
     };
     return this.rest.send(
-      { method: "POST", path: "order", query, weight: 1, kind: cancelsOwn ? "exit" : "order" },
+      { method: "POST", path: "order", query, weight: 1, kind: cancelsOwn || isExit ? "exit" : "order" },
       orderAnswer,
     );
   }
 
-  cancel(order: OrderReference): Promise<ExchangeOrder> {
+  cancel(order: OrderReference): Promise<ExchangeOrder | undefined> {
+    if (order.isStop === true && order.clientOrderId !== undefined)
+      return this.stops.cancel(order.symbol, order.clientOrderId);
     return this.rest.send(
       { method: "DELETE", path: "order", query: queryOf(order), weight: 1, kind: "cancel" },
       orderAnswer,
@@ -96,54 +137,43 @@ export abstract class BinanceConnector {
   async cancelAll(symbol: string): Promise<void> {
     const path = this.dialect.cancelAllPath;
     await this.rest.send(
-      { method: "DELETE", path, query: { symbol }, weight: 1, kind: "cancel", absentCode: NOTHING_TO_CANCEL },
+      { method: "DELETE", path, query: { symbol }, weight: 1, kind: "cancel", absentCodes: NOTHING_TO_CANCEL },
       z.unknown(),
     );
   }
 
-  order(order: OrderReference): Promise<ExchangeOrder | undefined> {
-    const weight = this.dialect.weights.order;
-    return this.rest.send(
-      { path: "order", query: queryOf(order), weight, absentCode: NO_SUCH_ORDER },
+  async order(order: OrderReference): Promise<ExchangeOrder | undefined> {
+    if (order.isStop === true && order.clientOrderId !== undefined)
+      return this.stops.find(order.symbol, order.clientOrderId);
+    const found = await this.rest.send(
+      { path: "order", query: queryOf(order), weight: this.dialect.weights.order, absentCodes: NO_SUCH_ORDER },
       orderAnswer.optional(),
     );
+    return found?.isLeg === true ? this.stops.find(found.symbol, found.clientOrderId) : found;
   }
 
-  openOrders(symbol: string): Promise<readonly ExchangeOrder[]> {
-    return this.rest.send(
-      { path: "openOrders", query: { symbol }, weight: this.dialect.weights.openOrders },
-      orderAnswer.array(),
+  openOrders(symbol?: string): Promise<readonly ExchangeOrder[]> {
+    const weight = this.dialect.weights[symbol === undefined ? "allOpenOrders" : "openOrders"];
+    return this.stops.withOpen(
+      () => this.rest.send({ path: "openOrders", query: { symbol }, weight }, orderAnswer.array()),
+      symbol,
     );
   }
 
-  async fills(symbol: string, of: Parameters<Connector["fills"]>[1]): Promise<readonly ExchangeFill[]> {
-    const { fillsPath: path, weights } = this.dialect;
-    const query = { symbol, orderId: "orderId" in of ? of.orderId : undefined, limit: PAGE_ROWS };
-    const fills = new Map<string, ExchangeFill>();
-    let from: Query = "sinceMs" in of ? { startTime: of.sinceMs } : this.dialect.firstPage;
-    for (;;) {
-      const page: ExchangeFill[] = await this.rest.send(
-        { path, query: { ...query, ...from }, weight: weights.fills },
-        fillAnswer.array(),
-      );
-      const known = fills.size;
-      for (const fill of page) fills.set(`${fill.fillId} ${fill.orderId}`, fill);
-      if (page.length < PAGE_ROWS || fills.size === known) return [...fills.values()];
-      // Pages overlap by one trade, since both of its sides may be the account's.
-      from = { fromId: page[PAGE_ROWS - 1].fillId };
-    }
+  allOpenOrders(): Promise<readonly ExchangeOrder[]> {
+    return this.openOrders();
   }
 
   async feePrices(): Promise<ReadonlyMap<string, string>> {
     const prices = new Map<string, string>();
-    for (const quote of this.#quotes) {
+    for (const quote of new Set(Array.from(this.#listings.values(), ({ filters }) => filters.quote))) {
       const ticker = await this.rest.send(
         {
           path: this.dialect.pricePath,
           query: { symbol: `BNB${quote}` },
           weight: 2,
           security: "none",
-          absentCode: NO_SUCH_SYMBOL,
+          absentCodes: [NO_SUCH_SYMBOL],
         },
         z.object({ price: amountField }).optional(),
       );
@@ -158,23 +188,51 @@ export abstract class BinanceConnector {
     return Promise.resolve();
   }
 
-  protected async rules(query: Query): Promise<Omit<AccountFacts, "account">> {
-    const { symbols, wallet } = this.options;
-    const info = await this.rest.send(
-      { path: "exchangeInfo", query, weight: 20, security: "none" },
-      exchangeInfoAnswer,
+  protected abstract feeRates(symbol: string): Promise<FeeRates>;
+
+  protected abstract bandCenter(symbol: string): Promise<string>;
+
+  /** @throws {UserError} if the key may not trade */
+  protected async rules(): Promise<Omit<AccountFacts, "account">> {
+    const { wallet } = this.options;
+    const { tradingRight } = this.dialect;
+    const instruments = await this.filters();
+    if (wallet === undefined) return { withdrawalRights: [], instruments };
+    const rights = await this.rest.send(
+      { path: `${wallet}/sapi/v1/account/apiRestrictions`, weight: 1 },
+      z.looseObject({ enableWithdrawals: z.boolean() }),
     );
-    this.rest.budget.setLimits(info.rateLimits);
-    const withdrawalRights =
-      wallet === undefined
-        ? []
-        : await this.rest.send({ path: `${wallet}/sapi/v1/account/apiRestrictions`, weight: 1 }, restrictionsAnswer);
-    const instruments = info.symbols.filter(({ symbol }) => symbols.includes(symbol));
-    this.#quotes = new Set(instruments.map(({ quote }) => quote));
-    return { withdrawalRights, instruments };
+    if (rights[tradingRight] === false) throw new UserError(`the key cannot trade: it lacks ${tradingRight}`);
+    return { withdrawalRights: WITHDRAWAL_RIGHTS.filter((name) => rights[name] === true), instruments };
+  }
+
+  protected fillsPage(query: Query): Promise<ExchangeFill[]> {
+    const { fillsPath: path, weights } = this.dialect;
+    return this.rest.send({ path, query: { ...query, limit: PAGE_ROWS }, weight: weights.fills }, fillAnswer.array());
+  }
+
+  /** The fills from an id or a time on: by spans of time until a page is full, and from there by ids. */
+  protected async fillsFrom(
+    query: Query,
+    first: { readonly fromId?: string; readonly startTime?: number },
+  ): Promise<ExchangeFill[]> {
+    const fills = new Map<string, ExchangeFill>();
+    for (let from = first; ;) {
+      const nextMs = (from.startTime ?? Infinity) + this.dialect.fillsSpanMs;
+      const endTime = nextMs < this.nowMs() ? nextMs - 1 : undefined;
+      const page = await this.fillsPage({ ...query, ...from, endTime });
+      const known = fills.size;
+      for (const fill of page) fills.set(`${fill.fillId} ${fill.orderId}`, fill);
+      // Pages overlap by one trade, since both of its sides may be the account's.
+      if (page.length >= PAGE_ROWS && fills.size > known) from = { fromId: page[PAGE_ROWS - 1].fillId };
+      else if (endTime === undefined) return [...fills.values()];
+      else from = { startTime: nextMs };
+    }
   }
 }
 
 function queryOf({ symbol, orderId, clientOrderId }: OrderReference): Query {
-  return orderId === undefined ? { symbol, origClientOrderId: clientOrderId } : { symbol, orderId };
+  return orderId === undefined
+    ? { symbol, origClientOrderId: clientOrderId }
+    : { symbol, orderId: orderId.split("+")[0] };
 }

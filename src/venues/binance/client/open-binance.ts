@@ -1,5 +1,7 @@
 import type { Exchange, ExchangeSpec } from "../../connector.ts";
 import { binanceFeed } from "../feeds.ts";
+import { readCandles } from "./candles.ts";
+import { readListings } from "./listings.ts";
 import { RequestBudget } from "./request-budget.ts";
 import { BinanceRest } from "./rest.ts";
 import { SpotConnector } from "./spot-connector.ts";
@@ -37,12 +39,16 @@ export function openBinance({ exchange, testnet = false, address, instruments }:
     { rateLimitType: "REQUEST_WEIGHT", interval: "MINUTE", intervalNum: 1, limit: market === "spot" ? 6_000 : 2_400 },
   ]);
   const feed = binanceFeed(`binance-${market}`, budget);
+  const symbols = instruments.map(({ symbol }) => symbol);
+  const keyless = new BinanceRest({ api, keys: { key: "", secret: "" }, budget });
   return {
     feed: origin === undefined && !testnet ? feed : { ...feed, providers: [{ stream, snapshots: api }] },
+    instruments: async () => (await readListings(keyless, market, symbols)).map(({ filters }) => filters),
+    candles: (symbol, span) => readCandles(keyless, market, symbol, span),
     connector: (keys) =>
       new (market === "spot" ? SpotConnector : UsdmConnector)({
         rest: new BinanceRest({ api, keys, budget }),
-        symbols: instruments.map(({ symbol }) => symbol),
+        symbols,
         userStream: user,
         wallet: origin ?? (testnet ? undefined : HOSTS.spot.live[0]),
       }),

@@ -1,7 +1,7 @@
 import { readRetryAfterMs } from "../../../store/retry-after.ts";
 
 /** The share of the request weight that each kind of request may fill. The rest is kept for more urgent ones. */
-const SHARES = { cancel: 1, exit: 0.95, read: 0.9, order: 0.8 } as const;
+const SHARES = { cancel: 1, exit: 0.95, read: 0.9, order: 0.8, history: 0.6 } as const;
 /** The same for the count of orders, of which the rest is kept for exits. */
 const ORDERS_SHARE = 0.9;
 const INTERVAL_MS = { SECOND: 1_000, MINUTE: 60_000, HOUR: 3_600_000, DAY: 86_400_000 } as const;
@@ -31,6 +31,8 @@ interface Counter {
 
 /** Binance's clock, and its rate limits in that clock's windows. Response headers reveal what other clients have used. */
 export class RequestBudget {
+  /** Whether the clock has been set. */
+  hasClock = false;
   readonly #steadyMs: () => number;
   #offsetMs: number;
   #counters: readonly Counter[] = [];
@@ -47,6 +49,7 @@ export class RequestBudget {
   }
 
   setClock(nowMs: number): void {
+    this.hasClock = true;
     this.#offsetMs = nowMs - this.#steadyMs();
   }
 
@@ -56,7 +59,9 @@ export class RequestBudget {
       header: `x-mbx-${{ ORDERS: "order-count", REQUEST_WEIGHT: "used-weight" }[type] ?? "requests"}-${intervalNum}${interval[0]}`,
       windowMs: intervalNum * INTERVAL_MS[interval],
       limit,
-      used: new Map(),
+      used:
+        this.#counters.find((old) => old.type === type && old.windowMs === intervalNum * INTERVAL_MS[interval])?.used ??
+        new Map<number, number>(),
     }));
   }
 

@@ -13,16 +13,35 @@ const REQUEST_MS_MAX = 12_000;
 const UNKNOWN_CODES: ReadonlySet<number> = new Set([-1000, -1001, -1006, -1007, -4116]);
 const TOO_MANY_ORDERS = -1015;
 const BAD_TIMESTAMP = -1021;
+/** Stands for the code that an answer with this HTTP status lacks. */
+export const NO_SUCH_ROUTE = 404;
 
-/** Refusals that concern the order, by Binance's message. */
-const REASONS: readonly (readonly [RegExp, string])[] = [
-  [/insufficient/i, "insufficientFunds"],
-  [/immediately match|post only/i, "postOnlyWouldTrade"],
-  [/FOK/, "fokNotFillable"],
-  [/notional|ReduceOnly/i, "minNotional"],
-  [/LOT_SIZE|quantity/i, "invalidQty"],
-  [/price/i, "invalidPrice"],
-];
+/** Refusals that concern the order, by Binance's codes. */
+const REASONS: Readonly<Record<string, readonly number[]>> = {
+  insufficientFunds: [-2018, -2019, -2027],
+  postOnlyWouldTrade: [-5022],
+  fokNotFillable: [-5021],
+  minNotional: [-4164],
+  invalidQty: [-1111, -4003, -4004, -4005, -4023],
+  invalidPrice: [-4001, -4002, -4007, -4013, -4014],
+  priceBand: [-4016, -4024, -4131, -4183, -4184],
+  reduceOnlyWouldIncrease: [-2022, -4118],
+  onlyReducing: [-4189, -4400, -4401],
+  stopWouldTrigger: [-2021],
+  tooManyOrders: [-2025, -4045],
+};
+/** Spot has two codes for nearly all of them, and documents their messages. */
+const SHARED_CODES: ReadonlySet<number> = new Set([-1013, -2010]);
+const MESSAGES: Readonly<Record<string, RegExp>> = {
+  insufficientFunds: /insufficient/i,
+  postOnlyWouldTrade: /immediately match/,
+  stopWouldTrigger: /trigger immediately|relationship of the prices/,
+  minNotional: /NOTIONAL/,
+  priceBand: /PERCENT_PRICE/,
+  tooManyOrders: /MAX_NUM/,
+  invalidQty: /LOT_SIZE|quantity/i,
+  invalidPrice: /price/i,
+};
 
 export type Query = Readonly<Record<string, string | number | undefined>>;
 
@@ -34,8 +53,8 @@ export interface RestRequest {
   readonly weight: number;
   readonly kind?: RequestKind;
   readonly security?: "none" | "key" | "signed";
-  /** An error code that means "there is none", and is read as an undefined answer. */
-  readonly absentCode?: number;
+  /** Error codes that mean "there is none", and are read as an undefined answer. */
+  readonly absentCodes?: readonly number[];
 }
 
 interface BinanceRestOptions {
@@ -77,7 +96,7 @@ export class BinanceRest {
   }
 
   async send<Answer>(request: RestRequest, schema: z.ZodType<Answer>): Promise<Answer> {
-    const { path, weight, kind = "read", absentCode } = request;
+    const { path, weight, kind = "read", absentCodes = [] } = request;
     const waitMs = this.budget.take(kind, weight);
     if (waitMs > 0) throw new ConnectorError("limited", "the rate limit is used up", { retryAfterMs: waitMs });
     const sentMs = this.budget.nowMs;
@@ -87,7 +106,7 @@ export class BinanceRest {
       (ok ? undefined : z.object({ code: z.number(), msg: z.string() }).safeParse(body).data) ?? {};
     const retryAfterMs = this.budget.onResponse(response, sentMs, code === TOO_MANY_ORDERS ? "orders" : "all");
     if (ok && body === undefined) throw new ConnectorError("unknown", `${path}: the answer is not JSON`);
-    if (ok || (status < 500 && code === absentCode)) {
+    if (ok || (status < 500 && absentCodes.includes(status === NO_SUCH_ROUTE ? status : code))) {
       const answer = schema.safeParse(ok ? body : undefined);
       if (answer.success) return answer.data;
       const [issue] = answer.error.issues;
@@ -98,12 +117,13 @@ export class BinanceRest {
     if (status >= 500 || status === 408 || status === 409 || UNKNOWN_CODES.has(code) || /duplicate/i.test(msg))
       throw new ConnectorError("unknown", message);
     // Without a code it may be the answer of a proxy that has passed the order on.
-    if (code === 0 && (kind === "order" || kind === "exit")) throw new ConnectorError("unknown", message);
+    if (code === 0 && status !== NO_SUCH_ROUTE && (kind === "order" || kind === "exit"))
+      throw new ConnectorError("unknown", message);
     if (code === BAD_TIMESTAMP && request.security !== "none") {
       await this.synchronize().catch(() => undefined);
       throw new ConnectorError("limited", message);
     }
-    throw new ConnectorError("refused", message, { reason: REASONS.find(([words]) => words.test(msg))?.[1] });
+    throw new ConnectorError("refused", message, { reason: reasonOf(code, msg) });
   }
 
   close(): void {
@@ -133,6 +153,12 @@ export class BinanceRest {
       );
     }
   }
+}
+
+function reasonOf(code: number, message: string): string | undefined {
+  return SHARED_CODES.has(code)
+    ? Object.keys(MESSAGES).find((reason) => MESSAGES[reason].test(message))
+    : Object.keys(REASONS).find((reason) => REASONS[reason].includes(code));
 }
 
 /** Signs by HMAC, or by RSA or Ed25519 if the secret is a private key. @throws {UserError} for a damaged key */

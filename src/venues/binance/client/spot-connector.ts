@@ -1,14 +1,17 @@
 import { z } from "zod";
-import type { AccountFacts, AccountListener, Connector, ExchangeHoldings } from "../../connector.ts";
+import { UserError } from "../../../core/errors.ts";
+import type { AccountFacts, AccountListener, Connector, ExchangeFill, ExchangeHoldings } from "../../connector.ts";
 import { ConnectorError } from "../../connector.ts";
 import { decimalSum } from "../../remote/exchange-amounts.ts";
-import { amountField, idField, passReport } from "./answers.ts";
-import type { BinanceDialect } from "./binance-connector.ts";
-import { BinanceConnector } from "./binance-connector.ts";
+import { amountField, idField, readReport } from "./answers.ts";
+import type { BinanceDialect, FeeRates } from "./binance-connector.ts";
+import { BinanceConnector, DAY_MS, PAGE_ROWS } from "./binance-connector.ts";
+import { SpotStops } from "./spot-stops.ts";
 import { UserSocket } from "./user-socket.ts";
 
 const account = z.object({
   uid: idField.default(""),
+  canTrade: z.boolean().default(true),
   balances: z.array(z.object({ asset: z.string(), free: amountField, locked: amountField })),
 });
 const ACCOUNT = { path: "account", query: { omitZeroBalances: "true" }, weight: 20 } as const;
@@ -16,17 +19,21 @@ const ACCOUNT = { path: "account", query: { omitZeroBalances: "true" }, weight: 
 /** An account at Binance spot, which has no dead-man switch. */
 export class SpotConnector extends BinanceConnector implements Connector {
   protected readonly dialect: BinanceDialect = {
+    market: "spot",
+    tradingRight: "enableSpotAndMarginTrading",
     postOnly: { type: "LIMIT_MAKER" },
     cancelAllPath: "openOrders",
     fillsPath: "myTrades",
-    firstPage: { fromId: 0 },
+    fillsSpanMs: DAY_MS,
     pricePath: "ticker/price",
-    weights: { order: 4, openOrders: 6, fills: 20 },
+    weights: { order: 4, openOrders: 6, allOpenOrders: 80, fills: 20 },
   };
+  protected readonly stops = new SpotStops(this.rest);
 
   async describe(): Promise<AccountFacts> {
-    const rules = await this.rules({ symbols: JSON.stringify(this.options.symbols) });
-    const { uid } = await this.rest.send(ACCOUNT, account);
+    const rules = await this.rules();
+    const { uid, canTrade } = await this.rest.send(ACCOUNT, account);
+    if (!canTrade) throw new UserError("the account cannot trade: Binance shows canTrade as false");
     return { ...rules, account: uid };
   }
 
@@ -38,7 +45,11 @@ export class SpotConnector extends BinanceConnector implements Connector {
       url: `${this.options.userStream}/ws-api/v3`,
       subscription: () => ({ id: 1, method: "userDataStream.subscribe.signature", params: this.rest.credentials() }),
       onEvent: (event) => {
-        if (event["e"] === "executionReport") passReport(event, listener);
+        if (event["e"] !== "executionReport") return;
+        const { order, fill } = readReport(event);
+        if (fill !== undefined) listener.onFill(fill);
+        const whole = this.stops.wholeOf(order);
+        if (whole !== undefined) listener.onOrder(whole);
       },
       onLost: (reason) => listener.onLost(reason),
     });
@@ -48,5 +59,30 @@ export class SpotConnector extends BinanceConnector implements Connector {
   async holdings(): Promise<ExchangeHoldings> {
     const { balances } = await this.rest.send(ACCOUNT, account);
     return { balances: balances.map(({ asset, free, locked }) => ({ asset, total: decimalSum(free, locked) })) };
+  }
+
+  async fills(symbol: string, of: Parameters<Connector["fills"]>[1]): Promise<readonly ExchangeFill[]> {
+    if ("orderId" in of) {
+      const legs = of.orderId.split("+").map((orderId) => this.fillsFrom({ symbol, orderId }, { fromId: "0" }));
+      return (await Promise.all(legs)).flat();
+    }
+    if (this.nowMs() - of.sinceMs > DAY_MS) {
+      // The latest fills nearly always reach back far enough, which saves a request for each day.
+      const latest = await this.fillsPage({ symbol });
+      const wanted = latest.filter(({ timeMs }) => timeMs >= of.sinceMs);
+      if (wanted.length < PAGE_ROWS) return wanted;
+    }
+    return this.fillsFrom({ symbol }, { startTime: of.sinceMs });
+  }
+
+  protected async feeRates(): Promise<FeeRates> {
+    const rates = z.object({ commissionRates: z.object({ maker: amountField, taker: amountField }) });
+    const { maker, taker } = (await this.rest.send(ACCOUNT, rates)).commissionRates;
+    return { makerFee: maker, takerFee: taker };
+  }
+
+  protected async bandCenter(symbol: string): Promise<string> {
+    const request = { path: "avgPrice", query: { symbol }, weight: 2, security: "none" } as const;
+    return (await this.rest.send(request, z.object({ price: amountField }))).price;
   }
 }

@@ -1,50 +1,81 @@
 import { z } from "zod";
 import { UserError } from "../../../core/errors.ts";
-import type { AccountFacts, AccountListener, Connector, ExchangeHoldings, FundingPayment } from "../../connector.ts";
-import { amountField, passReport } from "./answers.ts";
-import type { BinanceDialect } from "./binance-connector.ts";
-import { BinanceConnector, PAGE_ROWS } from "./binance-connector.ts";
-import { RECV_WINDOW_MS } from "./rest.ts";
+import type {
+  AccountFacts,
+  AccountListener,
+  BalanceMovement,
+  Connector,
+  ExchangeFill,
+  ExchangeHoldings,
+  FundingPayment,
+} from "../../connector.ts";
+import { amountField, NO_SUCH_ORDER, NOTHING_TO_CANCEL, readReport } from "./answers.ts";
+import type { BinanceDialect, FeeRates } from "./binance-connector.ts";
+import { BinanceConnector, DAY_MS, PAGE_ROWS } from "./binance-connector.ts";
+import { NO_SUCH_ROUTE, RECV_WINDOW_MS } from "./rest.ts";
+import { ALGO_PREFIX, readAlgoUpdate, UsdmStops } from "./usdm-stops.ts";
 import { UserSocket } from "./user-socket.ts";
 
 /** A listen key expires after an hour. */
 const KEEP_ALIVE_MS = 20 * 60_000;
+/** Binance lists fills and income for three months. */
+const HISTORY_MS = 89 * DAY_MS;
+/** The kinds of income that a desk books from fills and funding payments. */
+const OF_TRADING: ReadonlySet<string> = new Set(["REALIZED_PNL", "COMMISSION", "FUNDING_FEE"]);
 
 const balances = z.array(z.object({ accountAlias: z.string().default(""), asset: z.string(), balance: amountField }));
 const positions = z.array(z.object({ symbol: z.string(), positionAmt: amountField, entryPrice: amountField }));
-const incomes = z.array(z.object({ symbol: z.string(), income: amountField, time: z.number() }));
+const incomes = z.array(
+  z.object({ symbol: z.string(), incomeType: z.string(), asset: z.string(), income: amountField, time: z.number() }),
+);
 const BALANCES = { path: "/fapi/v3/balance", weight: 5 } as const;
 const LISTEN_KEY = { path: "listenKey", weight: 1, kind: "cancel", security: "key" } as const;
 
 /** An account at Binance USD-M, in one-way mode. */
 export class UsdmConnector extends BinanceConnector implements Connector {
   protected readonly dialect: BinanceDialect = {
+    market: "usdm",
+    tradingRight: "enableFutures",
     postOnly: { type: "LIMIT", timeInForce: "GTX" },
     cancelAllPath: "allOpenOrders",
     fillsPath: "userTrades",
-    firstPage: {},
+    fillsSpanMs: 7 * DAY_MS,
     pricePath: "/fapi/v2/ticker/price",
-    weights: { order: 1, openOrders: 1, fills: 5 },
+    weights: { order: 1, openOrders: 1, allOpenOrders: 40, fills: 5 },
   };
+  protected readonly stops = new UsdmStops(this.rest);
+  readonly isDeadManBySymbol = true;
   #keepAlive: NodeJS.Timeout | undefined;
 
   async describe(): Promise<AccountFacts> {
-    const rules = await this.rules({});
+    const rules = await this.rules();
     const mode = await this.rest.send(
       { path: "positionSide/dual", weight: 30 },
       z.object({ dualSidePosition: z.boolean() }),
     );
     if (mode.dualSidePosition) throw new UserError("expected a USD-M account in one-way mode, found hedge mode");
     const wallets = await this.rest.send(BALANCES, balances);
+    const holds = (code: string): boolean =>
+      wallets.some(({ asset, balance }) => asset === code && Number(balance) !== 0);
+    if (holds("BNFCR"))
+      throw new UserError("the account is in credits trading mode, which settles in BNFCR and is not supported");
+    const lacking = rules.instruments.find(({ quote }) => !holds(quote))?.quote;
+    if (lacking !== undefined && (await this.#isMultiAssets()))
+      throw new UserError(
+        `the account is in multi-assets mode and holds no ${lacking}: other collateral is not supported`,
+      );
     return { ...rules, account: wallets.at(0)?.accountAlias ?? "" };
   }
 
   async listen(listener: AccountListener): Promise<void> {
     const { listenKey } = await this.rest.send({ ...LISTEN_KEY, method: "POST" }, z.object({ listenKey: z.string() }));
     this.socket = new UserSocket({
-      url: `${this.options.userStream}/private/ws?listenKey=${encodeURIComponent(listenKey)}&events=ORDER_TRADE_UPDATE/listenKeyExpired`,
+      url: `${this.options.userStream}/private/ws?listenKey=${encodeURIComponent(listenKey)}&events=ORDER_TRADE_UPDATE/ALGO_UPDATE/listenKeyExpired`,
       onEvent: (event) => {
-        if (event["e"] === "ORDER_TRADE_UPDATE") passReport(event["o"], listener);
+        const report = event["e"] === "ORDER_TRADE_UPDATE" ? readReport(event["o"]) : undefined;
+        if (report?.fill !== undefined) listener.onFill(report.fill);
+        const order = event["e"] === "ALGO_UPDATE" ? readAlgoUpdate(event["o"]) : report?.order;
+        if (order !== undefined) listener.onOrder(order);
       },
       onLost: (reason) => listener.onLost(reason),
     });
@@ -67,33 +98,91 @@ export class UsdmConnector extends BinanceConnector implements Connector {
     };
   }
 
-  async funding(sinceMs: number): Promise<readonly FundingPayment[]> {
-    const payments: FundingPayment[] = [];
-    // The clock may lag Binance's by up to the window.
-    const query = {
-      incomeType: "FUNDING_FEE",
-      startTime: sinceMs,
-      endTime: this.nowMs() + RECV_WINDOW_MS,
-      limit: PAGE_ROWS,
-    };
-    for (let page = 1; ; page++) {
-      const rows = await this.rest.send({ path: "income", query: { ...query, page }, weight: 30 }, incomes);
-      payments.push(...rows.map(({ symbol, income, time }) => ({ symbol, amount: income, timeMs: time })));
-      if (rows.length < PAGE_ROWS) return payments;
-    }
+  override async cancelAll(symbol: string): Promise<void> {
+    const absentCodes = [...NOTHING_TO_CANCEL, NO_SUCH_ROUTE];
+    await Promise.all([
+      super.cancelAll(symbol),
+      this.rest.send(
+        { method: "DELETE", path: "algoOpenOrders", query: { symbol }, weight: 1, kind: "cancel", absentCodes },
+        z.unknown(),
+      ),
+    ]);
   }
 
-  async armDeadMan(countdownTime: number): Promise<void> {
+  async fills(symbol: string, of: Parameters<Connector["fills"]>[1]): Promise<readonly ExchangeFill[]> {
+    const oldestMs = this.nowMs() - HISTORY_MS;
+    if ("sinceMs" in of) return this.fillsFrom({ symbol }, { startTime: Math.max(of.sinceMs, oldestMs) });
+    const { orderId } = of;
+    if (orderId.startsWith(ALGO_PREFIX)) {
+      const child = await this.stops.query({ algoId: orderId.slice(ALGO_PREFIX.length) });
+      return child === undefined || child.orderId === orderId ? [] : this.fills(symbol, child);
+    }
+    // Without a time Binance looks at the last seven days only.
+    const order = await this.rest.send(
+      { path: "order", query: { symbol, orderId }, weight: 1, absentCodes: NO_SUCH_ORDER },
+      z.object({ time: z.number().optional() }).optional(),
+    );
+    return this.fillsFrom(
+      { symbol, orderId },
+      order?.time === undefined ? {} : { startTime: Math.max(order.time - 1_000, oldestMs) },
+    );
+  }
+
+  async funding(sinceMs: number): Promise<readonly FundingPayment[]> {
+    const rows = await this.#income(sinceMs, "FUNDING_FEE");
+    return rows.map(({ symbol, income, time }) => ({ symbol, amount: income, timeMs: time }));
+  }
+
+  async movements(sinceMs: number): Promise<readonly BalanceMovement[]> {
+    return (await this.#income(sinceMs))
+      .filter(({ symbol, incomeType }) => !OF_TRADING.has(incomeType) || !this.options.symbols.includes(symbol))
+      .map(({ asset, income, time }) => ({ asset, amount: income, timeMs: time }));
+  }
+
+  async armDeadMan(countdownTime: number, symbols = this.options.symbols): Promise<void> {
     const request = { method: "POST", path: "countdownCancelAll", weight: 10, kind: "cancel" } as const;
     await Promise.all(
-      this.options.symbols.map((symbol) =>
-        this.rest.send({ ...request, query: { symbol, countdownTime } }, z.unknown()),
-      ),
+      symbols.map((symbol) => this.rest.send({ ...request, query: { symbol, countdownTime } }, z.unknown())),
     );
   }
 
   override close(): Promise<void> {
     clearInterval(this.#keepAlive);
     return super.close();
+  }
+
+  protected async feeRates(symbol: string): Promise<FeeRates> {
+    const rates = await this.rest.send(
+      { path: "commissionRate", query: { symbol }, weight: 20 },
+      z.object({ makerCommissionRate: amountField, takerCommissionRate: amountField }),
+    );
+    return { makerFee: rates.makerCommissionRate, takerFee: rates.takerCommissionRate };
+  }
+
+  protected async bandCenter(symbol: string): Promise<string> {
+    const request = { path: "premiumIndex", query: { symbol }, weight: 1, security: "none" } as const;
+    return (await this.rest.send(request, z.object({ markPrice: amountField }))).markPrice;
+  }
+
+  async #isMultiAssets(): Promise<boolean> {
+    const request = { path: "multiAssetsMargin", weight: 30, absentCodes: [NO_SUCH_ROUTE] };
+    const mode = await this.rest.send(request, z.object({ multiAssetsMargin: z.boolean() }).optional());
+    return mode?.multiAssetsMargin === true;
+  }
+
+  async #income(sinceMs: number, incomeType?: string): Promise<z.infer<typeof incomes>> {
+    const all: z.infer<typeof incomes> = [];
+    // The clock may lag Binance's by up to the window.
+    const query = {
+      incomeType,
+      startTime: Math.max(sinceMs, this.nowMs() - HISTORY_MS),
+      endTime: this.nowMs() + RECV_WINDOW_MS,
+      limit: PAGE_ROWS,
+    };
+    for (let page = 1; ; page++) {
+      const rows = await this.rest.send({ path: "income", query: { ...query, page }, weight: 30 }, incomes);
+      all.push(...rows);
+      if (rows.length < PAGE_ROWS) return all;
+    }
   }
 }

@@ -1,0 +1,84 @@
+import { setTimeout as sleep } from "node:timers/promises";
+import { z } from "zod";
+import { UserError } from "../../../core/errors.ts";
+import type { CandleSpan, ExchangeCandle } from "../../connector.ts";
+import { ConnectorError } from "../../connector.ts";
+import { amountField } from "./answers.ts";
+import type { BinanceMarket } from "./listings.ts";
+import type { BinanceRest } from "./rest.ts";
+
+/** Longest first. Longer ones do not begin at multiples of their length. */
+const SECONDS = {
+  "1d": 86_400,
+  "12h": 43_200,
+  "8h": 28_800,
+  "6h": 21_600,
+  "4h": 14_400,
+  "2h": 7_200,
+  "1h": 3_600,
+  "30m": 1_800,
+  "15m": 900,
+  "5m": 300,
+  "3m": 180,
+  "1m": 60,
+  "1s": 1,
+} as const;
+/** The largest pages that weigh 2. */
+const ROWS = { spot: 1_000, usdm: 499 } as const;
+const WAITS_MAX = 3;
+
+const amount = amountField.transform(Number);
+const rows = z.array(z.tuple([z.number(), amount, amount, amount, amount, amount], z.unknown()));
+
+/** See `Exchange.candles`. It waits for room in the rate limit. */
+export async function readCandles(
+  rest: BinanceRest,
+  market: BinanceMarket,
+  symbol: string,
+  span: CandleSpan,
+): Promise<ExchangeCandle[]> {
+  const { intervalMs, fromMs, toMs } = span;
+  const found = Object.entries(SECONDS).find(
+    ([name, seconds]) => intervalMs % (seconds * 1_000) === 0 && (name !== "1s" || market === "spot"),
+  );
+  if (found === undefined)
+    throw new UserError(
+      `${symbol}: Binance has candles of whole ${market === "spot" ? "seconds" : "minutes"}, not of ${intervalMs / 1_000} s`,
+    );
+  const [interval, seconds] = found;
+  if (!rest.budget.hasClock) await patiently(() => rest.synchronize());
+  const endTime = Math.min(Math.ceil(toMs / intervalMs), Math.floor(rest.budget.nowMs / intervalMs)) * intervalMs - 1;
+  const candles = new Map<number, ExchangeCandle>();
+  for (let startTime = Math.max(0, Math.ceil(fromMs / intervalMs)) * intervalMs; startTime < endTime;) {
+    const query = { symbol, interval, startTime, endTime, limit: ROWS[market] };
+    const answer = await patiently(() =>
+      rest.send({ path: "klines", query, weight: 2, kind: "history", security: "none" }, rows),
+    );
+    const page = answer.filter(([timeMs]) => timeMs >= query.startTime && timeMs <= endTime);
+    for (const [timeMs, open, high, low, close, volume] of page) {
+      const openMs = timeMs - (timeMs % intervalMs);
+      const sum = candles.get(openMs) ?? { openMs, open, high, low, volume: 0 };
+      candles.set(openMs, {
+        ...sum,
+        high: Math.max(sum.high, high),
+        low: Math.min(sum.low, low),
+        close,
+        volume: sum.volume + volume,
+      });
+      startTime = timeMs + seconds * 1_000;
+    }
+    if (page.length < query.limit) break;
+  }
+  return [...candles.values()];
+}
+
+async function patiently<Answer>(ask: () => Promise<Answer>): Promise<Answer> {
+  for (let waits = 0; ; waits++) {
+    try {
+      return await ask();
+    } catch (error) {
+      if (!(error instanceof ConnectorError) || error.outcome !== "limited" || waits === WAITS_MAX) throw error;
+      await sleep(error.retryAfterMs);
+    }
+  }
+}
