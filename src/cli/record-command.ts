@@ -9,6 +9,7 @@ import { FollowedMarket } from "../server/live-feed/followed-market.ts";
 import { FrameFiles } from "../server/live-feed/frame-files.ts";
 import { EarlyUploads } from "../store/s3/early-uploads.ts";
 import { exchangeInfoAnswer, parseAnswer } from "../venues/binance/client/answers.ts";
+import { listingOf } from "../venues/binance/client/listings.ts";
 import { openBinance } from "../venues/binance/client/open-binance.ts";
 import type { InstrumentFilters } from "../venues/connector.ts";
 import { readBoundedBody } from "../venues/paper/frame-limits.ts";
@@ -116,6 +117,6 @@ async function listed(api: string, symbols: readonly string[]): Promise<readonly
   return symbols.map((symbol) => {
     const found = all.find((each) => each.symbol === symbol);
     if (found === undefined) throw new UserError(`${api} does not list ${symbol}`);
-    return found;
+    return listingOf(found, api.includes("/fapi/") ? "usdm" : "spot").filters;
   });
 }

@@ -8,6 +8,7 @@ import { DEFAULT_INGEST_POLICY } from "../../src/desk/ingest/ingest-policy.ts";
 import { Side } from "../../src/model/side.ts";
 import { FollowedMarket } from "../../src/server/live-feed/followed-market.ts";
 import { exchangeInfoAnswer } from "../../src/venues/binance/client/answers.ts";
+import { listingOf } from "../../src/venues/binance/client/listings.ts";
 import { openExchange } from "../../src/venues/exchanges.ts";
 import { describeWithRecording } from "../recordings.ts";
 import { framesOf } from "./venue-frames.ts";
@@ -26,7 +27,9 @@ for (const [file, exchange, symbol, filters] of [
       const [info] = framesOf(path, "/exchangeInfo");
       const [depth] = framesOf(path.replace(".0.xz", ".http.0.0.xz"), `depth?symbol=${symbol}`);
       const frames = framesOf(path.replace(".0.xz", ".ws.1.0.xz"), `"stream":"${symbol.toLowerCase()}@`) as Frame[];
-      const listed = exchangeInfoAnswer.parse(info).symbols;
+      const listed = exchangeInfoAnswer
+        .parse(info)
+        .symbols.map((row) => listingOf(row, exchange === "binance-usdm" ? "usdm" : "spot").filters);
       expect(listed.find((each) => each.symbol === symbol)).toMatchObject(filters);
       expect(listed.filter(({ tick, lot }) => tick === "0" || lot === "0")).toEqual([]);
 

@@ -91,6 +91,11 @@ export class OrderPath {
     return this.#accounts.isCrowded;
   }
 
+  /** By venue. */
+  get seenAccounts(): AccountSync["seen"] {
+    return this.#accounts.seen;
+  }
+
   /** Lets an intent become an order, if nothing speaks against it. */
   onIntent(intent: Intent): IntentOutcome {
     const venue = this.portfolio.listing.markets[intent.market]?.venue;

@@ -41,6 +41,8 @@ export class Portfolio {
   readonly provisional: readonly Map<string, ProvisionalFill>[];
   /** By market: cumulative non-trade charges. */
   readonly charged: readonly Record<AccountCharge["kind"], bigint>[];
+  /** By market: the time of the last funding in `charged`, from which a restart goes on. */
+  readonly fundedNs: number[];
   readonly quarantine = new FillQuarantine();
   /** By venue: orders for which fills may come. */
   readonly orders: readonly KnownOrders[];
@@ -52,6 +54,7 @@ export class Portfolio {
     this.positions = listed.map((each) => new Position(each));
     this.provisional = listed.map(() => new Map());
     this.charged = listed.map(() => ({ funding: 0n, fee: 0n, gas: 0n }));
+    this.fundedNs = listed.map(() => 0);
     this.balances = listing.venues.map(() => new Balances());
     this.unconfirmed = listing.venues.map(() => new Map());
     this.orders = listing.venues.map(() => new KnownOrders());
@@ -126,9 +129,10 @@ export class Portfolio {
    * proportion, and other charges for the house.
    * @param heldLots what each sub-account held; undefined where the balances already include it
    */
-  charge({ market, kind, units }: AccountCharge, heldLots: readonly Lots[] | undefined): void {
+  charge({ market, kind, units, atNs }: AccountCharge, heldLots: readonly Lots[] | undefined): void {
     const more = units - this.charged[market][kind];
     this.charged[market][kind] = units;
+    if (kind === "funding") this.fundedNs[market] = atNs;
     if (heldLots === undefined) return;
     const { venue, listed } = this.listing.markets[market];
     if (kind === "gas") this.balances[venue].paidElsewhere.add(listed.quoteAsset, more);

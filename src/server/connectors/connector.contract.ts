@@ -11,6 +11,7 @@ import { exchangeContactOf } from "../desk/venue-contact.ts";
 import { Gateway } from "../exchange/gateway.ts";
 import { LimitError } from "../exchange/rate-limits.ts";
 import { haltFromOutside } from "../halt/halt-from-outside.ts";
+import { stopCases } from "./stops.contract.ts";
 
 /** What every connector must do for a whole desk, at `tradeswarm exchange` under faults. */
 export function connectorContract(subject: ConnectorSubject): void {
@@ -18,6 +19,7 @@ export function connectorContract(subject: ConnectorSubject): void {
     orderCases(subject);
     feedCases(subject);
     accountCases(subject);
+    stopCases(subject);
   });
 }
 
@@ -180,11 +182,13 @@ function accountCases(subject: ConnectorSubject): void {
     const answers = vi.spyOn(Gateway.prototype, "answer");
     onTestFinished(() => answers.mockRestore());
     const rig = await started(subject);
-    expect(
-      rig.front?.isDeadManArmed ?? answers.mock.calls.some(([{ values }]) => values["countdownTime"] === "60000"),
-    ).toBe(subject.hasDeadMan === true);
     rig.wanted.push(bid(subject, 300_000));
-    await eventually(async () => expect(await rig.read("openOrders")).toHaveLength(1));
+    await eventually(async () => {
+      expect(await rig.read("openOrders")).toHaveLength(1);
+      expect(
+        rig.front?.isDeadManArmed ?? answers.mock.calls.some(([{ values }]) => values["countdownTime"] === "60000"),
+      ).toBe(subject.hasDeadMan === true);
+    });
     rig.wanted.push(bid(subject, 300_001));
     const halt = await haltFromOutside(
       rig.folder,

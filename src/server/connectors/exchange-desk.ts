@@ -15,6 +15,7 @@ import { accessExchange, checkAccount } from "./exchange-access.ts";
 import { bindExchangeJournal, refuseIfTrading, withPairs } from "./exchange-journal.ts";
 import { ExchangeLine } from "./exchange-line.ts";
 import { exchangeText } from "./exchange-text.ts";
+import { booksAt } from "./line-parts.ts";
 import type { BoundJournal } from "./exchange-journal.ts";
 import type { DeskLead, DeskVenues, LineHost } from "../desk/desk-venues.ts";
 import { NEVER_NS } from "../../core/instants.ts";
@@ -160,7 +161,8 @@ export class ExchangeDesk implements DeskVenues {
         driver,
         cancelsOnDisconnect: scenario.desks.some((desk) => desk.name === name && desk.cancelOnDisconnect),
         mayTrade: () => mayTrade() && !isFenced(),
-        provisionalFills: () => standalone.desk.path.portfolio.provisionalAt(venue),
+        books: booksAt(standalone.desk.path, venue),
+        deadManSwitch: scenario.desks.find((desk) => desk.name === name)?.deadManSwitch,
         tell: (message) => {
           try {
             hand(actor, structuredRecords(RecordKind.structured, message));
@@ -186,6 +188,7 @@ export class ExchangeDesk implements DeskVenues {
 
   async close(): Promise<void> {
     clearInterval(this.#looks);
+    await Promise.all(this.#lines.map((line) => line.release()));
     for (const { connector } of this.#accounts) await connector.close();
   }
 }

@@ -1,21 +1,31 @@
 import { setTimeout as sleep } from "node:timers/promises";
+import { isDeepStrictEqual } from "node:util";
 import { printable } from "../../core/printable.ts";
-import type { VenueFill } from "../../desk/model/venue-fill.ts";
+import type { InstrumentFilters } from "../../venues/connector.ts";
 import type { LineMessage, LineRequest } from "../../venues/remote/exchange-adapter.ts";
 import type { FollowedMarketOptions } from "../live-feed/followed-market.ts";
 import { AccountSnapshots } from "./account-snapshots.ts";
+import type { DeadManPolicy } from "./dead-man-switch.ts";
+import { DeadManSwitch } from "./dead-man-switch.ts";
 import type { CheckedAccount } from "./exchange-access.ts";
+import { ExchangeFills, NO_FEE_PRICES } from "./exchange-fills.ts";
 import { ExchangeMarket } from "./exchange-market.ts";
-import type { LineParts } from "./exchange-orders.ts";
-import { ExchangeOrders, NO_FEE_PRICES } from "./exchange-orders.ts";
+import { ExchangeOrders } from "./exchange-orders.ts";
 import type { ExchangeTermsOptions } from "./exchange-terms.ts";
-import { ExchangeTerms } from "./exchange-terms.ts";
+import { ExchangeTerms, isExit } from "./exchange-terms.ts";
+import type { DeskBooks, LineParts } from "./line-parts.ts";
+import { PriceBands } from "./price-bands.ts";
 
 const RECONNECT_MS = 200;
 const RECONNECT_MS_MAX = 10_000;
-/** The dead-man switch survives two missed renewals. */
-const DEAD_MAN_MS = 60_000;
-const RENEWAL_MS = 15_000;
+const DEAD_MAN_MS = 1_000;
+const RULES_MS = 60_000;
+/** The least time between two reads of the rules, and the most that a refusal waits for one. */
+const RULES_MS_MIN = 2_000;
+/** The same least time if only a feed has failed, which mostly has other causes. */
+const FEED_RULES_MS_MIN = 10_000;
+/** The bands of further markets are read with their first order. */
+const BANDS_AT_START = 5;
 const CLOCK_MS = 60_000;
 /** A message is logged once in this time. */
 const REPEAT_MS = 60_000;
@@ -26,8 +36,10 @@ export interface ExchangeLineOptions extends Omit<ExchangeTermsOptions, "filters
   readonly driver: FollowedMarketOptions["driver"];
   readonly cancelsOnDisconnect: boolean;
   readonly tell: (message: LineMessage) => void;
-  /** The fills at this venue that the desk holds as provisional. */
-  readonly provisionalFills: () => readonly VenueFill[];
+  readonly books: DeskBooks;
+  readonly deadManSwitch?: DeadManPolicy | undefined;
+  /** Called with all filters when a tick or lot has changed. */
+  readonly onFilters?: (filters: readonly InstrumentFilters[]) => void;
   /** Asked before each order. */
   readonly mayTrade: () => boolean;
 }
@@ -38,10 +50,14 @@ export class ExchangeLine {
   readonly #options: ExchangeLineOptions;
   readonly #parts: LineParts;
   readonly #orders: ExchangeOrders;
+  readonly #fills: ExchangeFills;
+  readonly #deadMan: DeadManSwitch;
   readonly #snapshots: AccountSnapshots;
   readonly #markets = new Map<number, ExchangeMarket>();
   readonly #ended = new AbortController();
   readonly #logged = new Set<string>();
+  #rulesRead = { atMs: -Infinity, done: Promise.resolve() };
+  #isCleared = false;
 
   constructor(options: ExchangeLineOptions) {
     const { account, driver } = options;
@@ -56,19 +72,27 @@ export class ExchangeLine {
       connector,
       terms,
       tell,
+      books: options.books,
+      isUp: () => this.isUp,
       nowNs: () => driver.clockNs,
       report: (what, error) => this.#log(`${what}: ${explain(error)}`),
       pause: (ms) => sleep(ms, true, { signal: AbortSignal.any([signal]) }).catch(() => false),
     };
-    this.#orders = new ExchangeOrders(this.#parts);
-    this.#snapshots = new AccountSnapshots(this.#parts, this.#orders);
-    for (const [
-      symbol,
-      {
-        number: market,
-        listed: { instrument },
-      },
-    ] of terms.markets) {
+    const bands = new PriceBands(this.#parts, (market, side) => this.#markets.get(market)?.bestTicks(side) ?? 0);
+    this.#fills = new ExchangeFills(this.#parts);
+    this.#deadMan = new DeadManSwitch(this.#parts, options.deadManSwitch ?? "unlessStops");
+    const refreshRules = (): Promise<unknown> => Promise.race([this.#refreshRules(), this.#parts.pause(RULES_MS_MIN)]);
+    this.#orders = new ExchangeOrders({
+      ...this.#parts,
+      fills: this.#fills,
+      deadMan: this.#deadMan,
+      bands,
+      refreshRules,
+    });
+    this.#snapshots = new AccountSnapshots(this.#parts, this.#fills);
+    if (connector.filters !== undefined) tell({ kind: "rules", rules: terms.rules });
+    for (const [symbol, { number: market, listed }] of terms.markets) {
+      if (this.#markets.size < BANDS_AT_START) void bands.read(market);
       const name = `${spec.name} ${symbol}`;
       this.#markets.set(
         market,
@@ -76,7 +100,9 @@ export class ExchangeLine {
           name,
           market,
           feed,
-          instrument,
+          instrument: listed.instrument,
+          grids: terms.gridsOf(symbol),
+          onDoubt: () => void this.#refreshRules(FEED_RULES_MS_MIN),
           driver,
           tell,
           log: options.log,
@@ -85,36 +111,55 @@ export class ExchangeLine {
       );
     }
     void this.#listen();
-    void this.#every(CLOCK_MS, "the clock cannot be synchronized", () => connector.synchronize());
-    void this.#every(CLOCK_MS, NO_FEE_PRICES, () => this.#orders.priceFees());
-    void this.#every(RENEWAL_MS, "the dead-man switch cannot be renewed", () => this.#arm());
+    void this.#every(CLOCK_MS, () => {
+      this.#attempt("the clock cannot be synchronized", connector.synchronize());
+      this.#attempt(NO_FEE_PRICES, this.#fills.priceFees());
+    });
+    void this.#every(RULES_MS, () => void this.#refreshRules());
+    void this.#every(DEAD_MAN_MS, () => this.#deadMan.tend());
+    this.#deadMan.tend();
   }
 
   request(request: LineRequest): void {
     if (!this.#ended.signal.aborted) this.#attempt(`${request.kind} failed`, this.#perform(request));
   }
 
-  /** Cancels everything, for a desk that ends with orders that may still rest. */
+  /** Cancels the desk's orders but for its stops, for a desk that ends with orders that may still rest. */
   async cancelLast(): Promise<void> {
-    const canceled = this.#orders
-      .cancelAll()
-      .catch((error: unknown) => this.#parts.report("orders may still rest", error));
-    const isLate = await Promise.race([canceled, this.#parts.pause(LAST_CANCEL_MS)]);
-    if (isLate === true || this.#orders.mayArrive) this.#log("orders may still rest: run tradeswarm kill");
+    const { report, pause } = this.#parts;
+    const canceled = this.#orders.cancelAll().then(
+      () => "canceled",
+      (error: unknown) => report("the last cancel failed", error),
+    );
+    this.#isCleared = (await Promise.race([canceled, pause(LAST_CANCEL_MS)])) === "canceled" && !this.#orders.mayArrive;
+    if (!this.#isCleared) this.#log("orders may still rest: run tradeswarm kill");
   }
 
-  /** The dead-man switch stays armed. The connector is its owner's to close. */
+  /** After the end: disarms the dead-man switch, unless orders are left for it to cancel. */
+  async release(): Promise<void> {
+    if (this.#isCleared || this.#options.books.working().every(({ plan }) => plan.stop !== undefined))
+      await Promise.race([this.#deadMan.release(), sleep(LAST_CANCEL_MS, undefined, { ref: false })]);
+  }
+
+  /** The connector is its owner's to close. */
   end(): void {
     if (this.#ended.signal.aborted) return;
     this.#ended.abort();
     for (const market of this.#markets.values()) market.end();
   }
 
+  /** An exchange answers requests without its stream. A chain's connector does not. */
+  get #isReachable(): boolean {
+    return this.isUp || this.#parts.connector.filters !== undefined;
+  }
+
   async #perform(request: LineRequest): Promise<void> {
     switch (request.kind) {
       case "submit":
-        // Exits, which alone cancel own orders, need no reconciled account.
-        if (this.isUp && this.#options.mayTrade() && (!this.#snapshots.isFailing || request.order.cancelsOwn === true))
+        if (
+          this.#options.mayTrade() &&
+          (isExit(request.order) ? this.#isReachable : this.isUp && !this.#snapshots.isFailing)
+        )
           this.#orders.submit(request.order);
         else
           this.#orders.refuse(request.order.clientOrderId, {
@@ -133,8 +178,7 @@ export class ExchangeLine {
         await this.#orders.query(request.market, request.clientOrderId, request.query);
         break;
       case "requestAccount":
-        // The desk asks again when the session is up.
-        if (this.isUp) await this.#snapshots.request(request.fillsSinceNs);
+        if (this.#isReachable) await this.#snapshots.request(request.fillsSinceNs);
         break;
       case "subscribe":
         this.#markets.get(request.market)?.subscribe(request.stream);
@@ -148,23 +192,23 @@ export class ExchangeLine {
       const lost = Promise.withResolvers<string>();
       try {
         await connector.synchronize();
-        await this.#orders.priceFees().catch((error: unknown) => report(NO_FEE_PRICES, error));
+        await this.#fills.priceFees().catch((error: unknown) => report(NO_FEE_PRICES, error));
         await connector.listen({
           onOrder: (order) => this.#orders.onOrder(order),
-          onFill: (fill) => this.#attempt("a fill is left to the next reconciliation", this.#orders.onFill(fill)),
+          onFill: (fill) => this.#attempt("a fill is left to the next reconciliation", this.#fills.onFill(fill)),
           onLost: lost.resolve,
           onNotice: (text) => this.#log(text),
           onFinality: (verdictOf) => {
-            for (const fill of this.#options.provisionalFills()) {
+            for (const fill of this.#options.books.provisionalFills()) {
               const kind = verdictOf(terms.exchangeId(fill.clientOrderId), fill.fillId);
               if (kind !== undefined) tell({ kind, fill });
             }
           },
         });
-        // Only now, so that the switch fires while attempts to get the account's events fail.
-        if (!(await this.#armFirst())) return;
         const upMs = performance.now();
         this.isUp = true;
+        if (this.#ended.signal.aborted) return;
+        this.#deadMan.tend();
         if (!isFirst) this.#log("the session is up again");
         tell({ kind: "sessionUp" });
         report("the session is lost", await lost.promise);
@@ -174,31 +218,43 @@ export class ExchangeLine {
         if (performance.now() - upMs > RECONNECT_MS_MAX) pauseMs = RECONNECT_MS;
       } catch (error) {
         report("no session, trying again", error);
+        // The desk then protects its positions by requests alone.
+        if (isFirst && this.#isReachable) tell({ kind: "sessionDown" });
       }
       if (!(await pause(pauseMs * (0.5 + Math.random() / 2)))) return;
       pauseMs = Math.min(2 * pauseMs, RECONNECT_MS_MAX);
     }
   }
 
-  /** Tries until it succeeds. @returns false if the line has ended meanwhile */
-  async #armFirst(): Promise<boolean> {
-    for (let pauseMs = RECONNECT_MS; ; pauseMs = Math.min(2 * pauseMs, RECONNECT_MS_MAX)) {
-      try {
-        await this.#arm();
-        return true;
-      } catch (error) {
-        this.#parts.report("the dead-man switch cannot be armed, trying again", error);
-        if (!(await this.#parts.pause(pauseMs))) return false;
-      }
+  #refreshRules(pauseMs = RULES_MS_MIN): Promise<void> {
+    if (performance.now() - this.#rulesRead.atMs >= pauseMs) {
+      const done = this.#readRules().catch((error: unknown) => this.#parts.report("the rules cannot be read", error));
+      this.#rulesRead = { atMs: performance.now(), done };
     }
+    return this.#rulesRead.done;
   }
 
-  async #arm(): Promise<void> {
-    await this.#parts.connector.armDeadMan?.(DEAD_MAN_MS);
+  async #readRules(): Promise<void> {
+    const { connector, terms, tell } = this.#parts;
+    const filters = await connector.filters?.();
+    if (filters === undefined || this.#ended.signal.aborted) return;
+    const regridded = filters.filter(
+      ({ symbol, tick, lot }) => tick !== terms.filtersOf(symbol)?.tick || lot !== terms.filtersOf(symbol)?.lot,
+    );
+    for (const { symbol, tick, lot } of regridded) this.#log(`${symbol} now has a tick of ${tick} and a lot of ${lot}`);
+    for (const { symbol, haltedAs } of filters)
+      if (haltedAs !== terms.filtersOf(symbol)?.haltedAs)
+        this.#log(`${symbol} ${haltedAs === undefined ? "trades again" : `does not trade: ${haltedAs}`}`);
+    const known = terms.rules;
+    terms.setFilters(filters);
+    const rules = terms.rules.filter((each, place) => !isDeepStrictEqual(each, known[place]));
+    if (rules.length > 0) tell({ kind: "rules", rules });
+    for (const [symbol, { number }] of terms.markets) this.#markets.get(number)?.readOn(terms.gridsOf(symbol));
+    if (regridded.length > 0) this.#options.onFilters?.(filters);
   }
 
-  async #every(ms: number, failure: string, act: () => Promise<void>): Promise<void> {
-    while (await this.#parts.pause(ms)) if (this.isUp) this.#attempt(failure, act());
+  async #every(ms: number, act: () => void): Promise<void> {
+    while (await this.#parts.pause(ms)) act();
   }
 
   #attempt(failure: string, work: Promise<void>): void {

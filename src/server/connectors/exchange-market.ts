@@ -1,28 +1,38 @@
+import type { Ticks } from "../../core/units.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import { DEFAULT_INGEST_POLICY } from "../../desk/ingest/ingest-policy.ts";
 import type { FeedStream } from "../../desk/ingest/feed-message.ts";
-import type { Ingest } from "../../desk/ingest/ingest.ts";
-import { wholeBook } from "../../desk/ingest/whole-book.ts";
-import type { MarketEvent } from "../../desk/model/market-event.ts";
+import type { MarketEvent, PriceLevel } from "../../desk/model/market-event.ts";
 import { Side } from "../../model/side.ts";
 import type { LineMessage } from "../../venues/remote/exchange-adapter.ts";
 import type { FollowedMarketOptions } from "../live-feed/followed-market.ts";
 import { FollowedMarket } from "../live-feed/followed-market.ts";
+import { stepsOf } from "./exchange-rules.ts";
 
 /** As many levels a side as fit into a message with room to spare. */
 const LEVELS_MAX = 5_000;
+/** A book on a finer grid than the desk's is sent whole with each change, so it is kept short. */
+const MERGED_LEVELS_MAX = 50;
 /** On shorter delays the desk's own ingest stops new risk, while exits still have prices. */
 const POLICY = { ...DEFAULT_INGEST_POLICY, delayNsMax: 5 * NS_PER_SECOND };
 
+type Grids = Pick<FollowedMarketOptions["instrument"], "tick" | "lot">;
+
 interface ExchangeMarketOptions extends Omit<FollowedMarketOptions, "onEvent" | "onState"> {
   readonly market: number;
+  /** The grids on which the feed is read: the instrument's, or finer ones. */
+  readonly grids: Grids;
+  /** The feed fails in a way that a changed grid would explain. */
+  readonly onDoubt: () => void;
   readonly tell: (message: LineMessage) => void;
 }
 
 /** Gives a desk the streams of one market that it subscribes to. While the feed is lost, the book is empty. */
 export class ExchangeMarket {
   readonly #options: ExchangeMarketOptions;
-  readonly #followed: FollowedMarket;
+  #followed: FollowedMarket;
+  /** How many of the feed's steps make one of the desk's. */
+  #per = { tick: 1, lot: 1 };
   readonly #streams = new Set<FeedStream>();
   #isWhole = false;
   #sequence = 0;
@@ -31,17 +41,21 @@ export class ExchangeMarket {
 
   constructor(options: ExchangeMarketOptions) {
     this.#options = options;
-    this.#followed = new FollowedMarket({
-      ...options,
-      policy: POLICY,
-      onEvent: (event) => this.#onEvent(event),
-      onState: (state) => {
-        this.#isWhole = false;
-        if (state === "recovered") return;
-        this.#sendBook();
-        this.#sendQuote(this.#now);
-      },
-    });
+    this.#followed = this.#follow(options.grids);
+  }
+
+  /** Begins the feed anew if these are not its grids. */
+  readOn(grids: Grids): void {
+    const { tick, lot } = this.#stepsOf(grids);
+    if (tick === this.#per.tick && lot === this.#per.lot) return;
+    this.#followed.end();
+    this.#onLost();
+    this.#followed = this.#follow(grids);
+  }
+
+  /** @returns 0 if that side is empty */
+  bestTicks(side: Side): Ticks {
+    return this.#levels(side, 1).at(0)?.priceTicks ?? 0;
   }
 
   /** The last quote is not repeated, because that would make a silent feed look fresh. */
@@ -59,8 +73,63 @@ export class ExchangeMarket {
     return { eventNs: clockNs, receiveNs: clockNs };
   }
 
-  get #book(): ReturnType<Ingest["bookOf"]> {
-    return this.#isWhole ? this.#followed.ingest.bookOf(0) : undefined;
+  get #isFiner(): boolean {
+    return this.#per.tick > 1 || this.#per.lot > 1;
+  }
+
+  #stepsOf(grids: Grids): Record<keyof Grids, number> {
+    const { tick, lot } = this.#options.instrument;
+    return { tick: stepsOf(grids.tick, tick.text), lot: stepsOf(grids.lot, lot.text) };
+  }
+
+  #follow(grids: Grids): FollowedMarket {
+    const { instrument, onDoubt } = this.#options;
+    this.#per = this.#stepsOf(grids);
+    return new FollowedMarket({
+      ...this.#options,
+      instrument: { symbol: instrument.symbol, ...grids },
+      policy: POLICY,
+      onUnreadable: onDoubt,
+      onEvent: (event) => this.#onEvent(this.#isFiner ? this.#coarsened(event) : event),
+      onState: (state) => {
+        this.#isWhole = false;
+        if (state === "lost") this.#onLost();
+      },
+    });
+  }
+
+  #onLost(): void {
+    this.#isWhole = false;
+    this.#sendBook();
+    this.#sendQuote(this.#now);
+  }
+
+  /** The fields of market events end in their units. */
+  #coarsened(event: MarketEvent): MarketEvent {
+    const fields = Object.entries(event).map(([name, value]: [string, unknown]) => {
+      if (typeof value !== "number") return [name, value];
+      if (name.endsWith("Ticks")) return [name, Math.round(value / this.#per.tick)];
+      return [name, name.endsWith("Lots") ? Math.ceil(value / this.#per.lot) : value];
+    });
+    return Object.fromEntries(fields) as MarketEvent;
+  }
+
+  /** The best levels on the desk's grids. Bids are rounded down and asks up, so each price can be traded at. */
+  #levels(side: Side, count: number): PriceLevel[] {
+    const levels = this.#isWhole ? this.#followed.ingest.bookOf(0)?.levels : undefined;
+    if (levels === undefined) return [];
+    const round = side === Side.buy ? Math.floor : Math.ceil;
+    const merged: { priceTicks: Ticks; lots: number }[] = [];
+    for (let place = 0; place < levels.levelCount(side); place++) {
+      const priceTicks = round(levels.ticksAt(side, place) / this.#per.tick);
+      if (merged.at(-1)?.priceTicks !== priceTicks) {
+        if (merged.length === count || priceTicks === 0) break;
+        merged.push({ priceTicks, lots: 0 });
+      }
+      merged[merged.length - 1].lots += levels.lotsAt(side, place);
+    }
+    for (const level of merged) level.lots = Math.max(1, Math.floor(level.lots / this.#per.lot));
+    return merged;
   }
 
   #onEvent(event: MarketEvent): void {
@@ -70,7 +139,9 @@ export class ExchangeMarket {
       this.#sendQuote(event);
     } else if (event.kind === "bookDelta") {
       if (!this.#isWhole) return;
-      if (event.updates.length > 2 * LEVELS_MAX) this.#sendBook();
+      // Readers drop levels that are off their grid, so a finer tick empties the book.
+      if (this.bestTicks(Side.buy) === 0 || this.bestTicks(Side.sell) === 0) this.#options.onDoubt();
+      if (this.#isFiner || event.updates.length > 2 * LEVELS_MAX) this.#sendBook();
       else if (this.#streams.has("levels")) this.#send({ ...event, sequence: ++this.#sequence });
       this.#sendQuote(event);
     } else if (event.kind === "trade") {
@@ -82,25 +153,22 @@ export class ExchangeMarket {
 
   #sendBook(): void {
     if (!this.#streams.has("levels")) return;
-    const book = this.#book;
-    const { bids, asks } = book === undefined ? { bids: [], asks: [] } : wholeBook(0, book, 0);
+    const count = this.#isFiner ? MERGED_LEVELS_MAX : LEVELS_MAX;
     this.#send({
       kind: "bookSnapshot",
       market: 0,
       sequence: ++this.#sequence,
       ...this.#now,
-      bids: bids.slice(0, LEVELS_MAX),
-      asks: asks.slice(0, LEVELS_MAX),
+      bids: this.#levels(Side.buy, count),
+      asks: this.#levels(Side.sell, count),
     });
   }
 
   #sendQuote({ eventNs, receiveNs }: Pick<MarketEvent, "eventNs" | "receiveNs">): void {
-    const levels = this.#book?.levels;
-    const [[bidTicks, bidLots], [askTicks, askLots]] = [Side.buy, Side.sell].map((side) =>
-      levels === undefined || levels.levelCount(side) === 0
-        ? [0, 0]
-        : [levels.ticksAt(side, 0), levels.lotsAt(side, 0)],
-    );
+    const [{ priceTicks: bidTicks, lots: bidLots }, { priceTicks: askTicks, lots: askLots }] = [
+      Side.buy,
+      Side.sell,
+    ].map((side) => this.#levels(side, 1).at(0) ?? { priceTicks: 0, lots: 0 });
     const traded = { ...(this.#lastTicks > 0 && { lastTicks: this.#lastTicks }), volumeLots: this.#volumeLots };
     this.#send({
       kind: "quote",

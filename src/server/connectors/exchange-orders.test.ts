@@ -1,66 +1,9 @@
 import { setImmediate as turn } from "node:timers/promises";
 import { expect, test, vi } from "vitest";
-import { DeskListing } from "../../desk/model/listing.ts";
-import type { OutgoingOrder } from "../../desk/model/venue-port.ts";
-import { createInstrument } from "../../model/instrument.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
-import { Side } from "../../model/side.ts";
-import type { Connector, ExchangeFill } from "../../venues/connector.ts";
+import { FILL, lineWith, ORDER } from "../../testing/desk/scripted-line.ts";
+import type { Connector } from "../../venues/connector.ts";
 import { ConnectorError } from "../../venues/connector.ts";
-import type { LineMessage } from "../../venues/remote/exchange-adapter.ts";
-import { withFeeUnits } from "../../venues/remote/exchange-amounts.ts";
-import { AccountSnapshots } from "./account-snapshots.ts";
-import type { LineParts } from "./exchange-orders.ts";
-import { ExchangeOrders } from "./exchange-orders.ts";
-import { ExchangeTerms } from "./exchange-terms.ts";
-
-const BTC = { symbol: "BTCUSDT", base: "BTC", quote: "USDT", tick: "0.1", lot: "0.001" };
-const ORDER: OutgoingOrder = {
-  market: 0,
-  clientOrderId: "alpha-1-0",
-  side: Side.buy,
-  qtyLots: 10,
-  limitTicks: 600_000,
-  timeInForce: TimeInForce.GTC,
-  postOnly: false,
-};
-const FILL: ExchangeFill = {
-  symbol: "BTCUSDT",
-  fillId: "9",
-  orderId: "7",
-  clientOrderId: "alphazz10",
-  side: "buy",
-  price: "60000",
-  qty: "0.010",
-  fee: "0.00001",
-  feeAsset: "BTC",
-  isMaker: true,
-  timeMs: 2_000,
-};
-
-/** The connector is scripted, to force orders of events that a server gives only by chance. */
-function lineWith(connector: Partial<Connector>) {
-  const told: LineMessage[] = [];
-  const listing = new DeskListing([{ name: "X", instruments: [withFeeUnits(createInstrument(BTC))] }]);
-  const terms = new ExchangeTerms({
-    desk: "alpha",
-    listing,
-    venue: 0,
-    originMs: Number.parseInt("zz", 36),
-    filters: [{ ...BTC, minNotional: "100", maxQty: "1" }],
-    log: () => undefined,
-  });
-  const parts: LineParts = {
-    connector: connector as Connector,
-    terms,
-    nowNs: () => 0,
-    tell: (message) => told.push(message),
-    report: () => undefined,
-    pause: () => turn(true),
-  };
-  const orders = new ExchangeOrders(parts);
-  return { told, terms, orders, snapshots: new AccountSnapshots(parts, orders) };
-}
 
 test.each([
   [{ qtyLots: 1 }, "minNotional"],
@@ -177,21 +120,21 @@ test("an accepted order is not given up because a query does not find it yet", a
 
 test("a fee in an unlisted token is priced from its first fill on, and the price is renewed", async () => {
   const prices = ["10", "20"];
-  const { orders, told } = lineWith({
+  const { fills, told } = lineWith({
     feePrices: (pairs) => Promise.resolve(new Map(pairs.map((pair) => [pair, prices.shift()!]))),
   });
   const fill = { ...FILL, fee: "0.5", feeAsset: "KCS" };
-  await Promise.all([orders.onFill(fill), orders.onFill(fill)]);
-  await orders.priceFees();
-  await orders.onFill(fill);
-  const { feeUnits } = await orders.fillOf({ ...FILL, fee: "1", feeAsset: "USDT" });
+  await Promise.all([fills.onFill(fill), fills.onFill(fill)]);
+  await fills.priceFees();
+  await fills.onFill(fill);
+  const { feeUnits } = await fills.fillOf({ ...FILL, fee: "1", feeAsset: "USDT" });
   expect(told).toMatchObject(
     [5, 5, 10].map((fee) => ({ fill: { feeUnits: fee * feeUnits, isFeePaidElsewhere: true } })),
   );
 });
 
 test("a fill is reported even if the price of its fee never comes", async () => {
-  const { orders, told } = lineWith({ feePrices: () => Promise.withResolvers<never>().promise });
-  await orders.onFill({ ...FILL, feeAsset: "KCS" });
+  const { fills, told } = lineWith({ feePrices: () => Promise.withResolvers<never>().promise });
+  await fills.onFill({ ...FILL, feeAsset: "KCS" });
   expect(told).toMatchObject([{ fill: { qtyLots: 10, feeUnits: 0 } }]);
 });

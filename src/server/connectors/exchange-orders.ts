@@ -1,16 +1,15 @@
-import type { Nanos } from "../../core/units.ts";
-import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import type { OutgoingOrder, VenueRefusal } from "../../desk/model/venue-port.ts";
-import type { Connector, ExchangeFill, ExchangeOrder, OrderReference, RequestOutcome } from "../../venues/connector.ts";
+import type { ExchangeOrder, OrderReference, RequestOutcome } from "../../venues/connector.ts";
 import { ConnectorError } from "../../venues/connector.ts";
-import type { LineMessage } from "../../venues/remote/exchange-adapter.ts";
-import type { ExchangeTerms } from "./exchange-terms.ts";
+import type { DeadManSwitch } from "./dead-man-switch.ts";
+import type { ExchangeFills } from "./exchange-fills.ts";
+import { remember } from "./exchange-fills.ts";
+import { isExit } from "./exchange-terms.ts";
+import type { LineParts } from "./line-parts.ts";
+import { mayRest } from "./line-parts.ts";
+import { askEach, openOrdersIn } from "./many-symbols.ts";
+import type { PriceBands } from "./price-bands.ts";
 
-export const NO_FEE_PRICES = "the prices of fees cannot be read";
-/** How long a fill waits for the price of its fee. The position matters more. */
-const FEE_PRICE_MS = 2_000;
-/** Older orders are looked up at the exchange when they are needed. */
-const ORDERS_REMEMBERED = 100_000;
 const RETRY_MS_MIN = 50;
 const RETRY_MS = 500;
 /** Each request on its way needs a connection, and a burst of them would delay the cancels. */
@@ -18,6 +17,9 @@ const IN_FLIGHT_MAX = 40;
 /** More room, for exits alone. */
 const EXITS_IN_FLIGHT = 10;
 const QUERIES_AT_ONCE = 4;
+/** Refusals that may mean that the exchange's rules have changed. */
+const OF_FILTERS: ReadonlySet<string | undefined> = new Set(["invalidPrice", "invalidQty", "minNotional", "priceBand"]);
+const REMAINDERS: Readonly<Partial<Record<string, string>>> = { IOC: "iocRemainder", FOK: "fokNotFillable" };
 
 interface OrderQuery {
   readonly market: number;
@@ -25,59 +27,75 @@ interface OrderQuery {
   readonly query: number;
 }
 
-/** What the parts of a line share. */
-export interface LineParts {
-  readonly connector: Connector;
-  readonly terms: ExchangeTerms;
-  /** The desk's clock. */
-  readonly nowNs: () => Nanos;
-  readonly tell: (message: LineMessage) => void;
-  /** Logs a failure. */
-  readonly report: (what: string, error: unknown) => void;
-  /** @returns false if the line has ended meanwhile */
-  readonly pause: (ms: number) => Promise<boolean>;
+export interface OrderParts extends LineParts {
+  readonly fills: ExchangeFills;
+  readonly bands: PriceBands;
+  readonly deadMan: DeadManSwitch;
+  /** Reads the exchange's rules again, and never fails. */
+  readonly refreshRules: () => Promise<unknown>;
 }
 
 /** Sends a desk's orders, each once, and tells it what became of them. */
 export class ExchangeOrders {
-  readonly #parts: LineParts;
-  /** By pair: the first request for the price of a fee. */
-  readonly #feePairs = new Map<string, Promise<unknown>>();
+  readonly #parts: OrderParts;
   /** By the desk's id. */
   readonly #inFlight = new Map<string, Promise<void>>();
   readonly #sentMs = new Map<string, number>();
-  readonly #orderIds = new Map<string, string>();
-  /** By symbol and the exchange's id. */
-  readonly #clientIds = new Map<string, string>();
-  /** Cancels that wait for the exchange. No order leaves before them. */
+  readonly #orderIds: ReadonlyMap<string, string>;
+  /** For orders that cannot rest: why they end unfilled, and whether the band has tightened their limit. */
+  readonly #immediate = new Map<string, { readonly reason: string; readonly isClamped: boolean }>();
+  /** Cancels that wait for the exchange. Only exits leave before them. */
   readonly #waiting = new Set<string>();
   /** The latest unanswered query about each order. */
   readonly #queries = new Map<string, OrderQuery>();
   #isQuerying = false;
   readonly #startMs = performance.now();
 
-  constructor(parts: LineParts) {
+  constructor(parts: OrderParts) {
     this.#parts = parts;
+    this.#orderIds = parts.fills.orderIds;
   }
 
   submit(order: OutgoingOrder): void {
-    const { connector, terms } = this.#parts;
     const { clientOrderId } = order;
-    const request = terms.requestOf(order);
-    if (typeof request === "string")
-      return this.refuse(clientOrderId, { reason: request, isRetryable: false, isOrdinary: true });
-    const inFlightMax = IN_FLIGHT_MAX + (request.cancelsOwn ? EXITS_IN_FLIGHT : 0);
-    if (this.#waiting.size > 0 || this.#inFlight.size >= inFlightMax) return this.refuse(clientOrderId, LIMITED);
-    const sent = connector
-      .submit(request)
-      .then((answer) => {
-        // An exchange's queries lag behind its matching engine, so even an accepted order may not be found at first.
-        remember(this.#sentMs, clientOrderId, performance.now());
-        if (answer !== undefined) this.onOrder(answer);
-      })
-      .catch((error: unknown) => this.#onFailure(clientOrderId, error))
+    const isCrowded = isExit(order)
+      ? this.#inFlight.size >= IN_FLIGHT_MAX + EXITS_IN_FLIGHT
+      : this.#inFlight.size >= IN_FLIGHT_MAX || this.#waiting.size > 0;
+    if (isCrowded) return this.refuse(clientOrderId, LIMITED);
+    const sent = this.#send(order)
+      .catch((error: unknown) => this.#onFailure(order, error))
       .finally(() => this.#inFlight.delete(clientOrderId));
     this.#inFlight.set(clientOrderId, sent);
+  }
+
+  async #send(order: OutgoingOrder): Promise<void> {
+    const { connector, terms, bands, deadMan } = this.#parts;
+    const { clientOrderId } = order;
+    const disarmed = deadMan.before(order);
+    if (disarmed !== undefined) await disarmed;
+    const limit = bands.limitOf(order);
+    const limitTicks = typeof limit === "number" ? limit : await limit;
+    const request = terms.requestOf({ ...order, limitTicks });
+    if (typeof request === "string")
+      return this.refuse(clientOrderId, { reason: request, isRetryable: false, isOrdinary: true });
+    const reason = REMAINDERS[request.timeInForce];
+    // A swap that fails on a chain has cost gas, and is not sent again.
+    if (reason !== undefined && connector.filters !== undefined)
+      remember(this.#immediate, clientOrderId, { reason, isClamped: limitTicks !== order.limitTicks });
+    const answer = await connector.submit(request);
+    // An exchange's queries lag behind its matching engine, so even an accepted order may not be found at first.
+    remember(this.#sentMs, clientOrderId, performance.now());
+    await this.#onAnswer(answer);
+  }
+
+  /** Without the stream, nothing else would bring the fills before the next snapshot. */
+  async #onAnswer(answer: ExchangeOrder | undefined): Promise<void> {
+    if (answer === undefined) return;
+    const { fills, isUp, report } = this.#parts;
+    fills.note(answer);
+    if (!isUp() && Number(answer.filledQty) > 0)
+      await fills.fetch(answer).catch((error: unknown) => report("a fill is left to the next reconciliation", error));
+    this.onOrder(answer);
   }
 
   refuse(clientOrderId: string, refusal: VenueRefusal): void {
@@ -92,28 +110,61 @@ export class ExchangeOrders {
       const answer = await this.#insist(clientOrderId, ["limited"], () =>
         connector.cancel(this.#referenceTo(market, clientOrderId)),
       );
-      if (answer !== undefined) this.onOrder(answer);
+      await this.#onAnswer(answer);
     } catch {
       tell({ kind: "cancelRejected", clientOrderId });
     }
   }
 
-  /** Cancels at once, and again after the orders that were on their way. */
+  /** Cancels the desk's orders but for its stops: at once, and again after the orders that were on their way. */
   async cancelAll(): Promise<void> {
-    const { connector, terms, pause } = this.#parts;
+    const { connector, terms, books } = this.#parts;
     const inFlight = [...this.#inFlight.values()];
-    const cancel = async (symbol: string): Promise<void> => {
-      await this.#insist(symbol, ["limited", "unknown"], () => connector.cancelAll(symbol));
-      // An earlier call may be the one that repeats it.
-      while (this.#waiting.has(symbol)) if (!(await pause(RETRY_MS))) return;
-    };
-    const cancels = [...terms.markets.keys()].map(async (symbol) => {
-      await Promise.all([cancel(symbol), ...inFlight]);
-      if (inFlight.length > 0) await cancel(symbol);
+    const symbols = [...terms.markets.keys()];
+    // A wallet on a chain is the desk's alone.
+    if (connector.filters === undefined) {
+      const cancel = (): Promise<unknown> =>
+        askEach(symbols, (symbol) => this.#complete(symbol, () => connector.cancelAll(symbol)));
+      await Promise.all([cancel(), ...inFlight]);
+      if (inFlight.length > 0) await cancel();
+      return;
+    }
+    // Known orders need not wait for a list, which may be late or refused.
+    const known = books.working().filter(({ plan }) => plan.stop === undefined && mayRest(plan));
+    await askEach(known, async ({ plan, clientOrderId }) => {
+      await this.#inFlight.get(clientOrderId);
+      await this.#remove(plan.market, clientOrderId);
     });
-    // A refusal in one instrument must not cut short the cancels in the others.
-    await Promise.allSettled(cancels);
-    await Promise.all(cancels);
+    await this.#complete("all", async () => {
+      const own = (await openOrdersIn(connector, symbols)).filter(
+        (order) => terms.isOurs(order) && order.isStop !== true,
+      );
+      // Orders that the desk has sent since, such as those of a flatten, stay.
+      const later = new Set(books.working().map(({ clientOrderId }) => clientOrderId));
+      for (const { clientOrderId } of known) later.delete(clientOrderId);
+      const left = own.filter((order) => !later.has(terms.deskId(order)));
+      for (const order of left) this.#parts.fills.note(order);
+      const removed = await askEach(left, (order) => this.#remove(terms.orderOf(order).market, terms.deskId(order)));
+      for (const order of left.filter((_, place) => !removed[place]))
+        if ((await connector.order(order))?.status === "open")
+          throw new Error(`the exchange refuses to cancel order ${order.orderId}`);
+    });
+  }
+
+  /** @returns false if the exchange refuses, as it does for an order that has ended */
+  #remove(market: number, clientOrderId: string): Promise<boolean> {
+    const cancel = async (): Promise<void> =>
+      this.#onAnswer(await this.#parts.connector.cancel(this.#referenceTo(market, clientOrderId)));
+    return this.#complete(clientOrderId, cancel).then(
+      () => true,
+      () => false,
+    );
+  }
+
+  async #complete(subject: string, cancel: () => Promise<void>): Promise<void> {
+    await this.#insist(subject, ["limited", "unknown"], cancel);
+    // An earlier call may be the one that repeats it.
+    while (this.#waiting.has(subject)) if (!(await this.#parts.pause(RETRY_MS))) return;
   }
 
   /** Whether an order of unknown outcome can still take effect. */
@@ -151,7 +202,7 @@ export class ExchangeOrders {
   }
 
   async #answer({ market, clientOrderId, query }: OrderQuery, listed: ExchangeOrder | undefined): Promise<void> {
-    const { connector, terms, tell } = this.#parts;
+    const { connector, terms, fills, tell } = this.#parts;
     // The order's own answer is still to come, and otherwise the desk asks again.
     if (this.#inFlight.has(clientOrderId) && !this.#orderIds.has(clientOrderId)) return;
     // An order of the previous epoch left before this line began.
@@ -162,74 +213,38 @@ export class ExchangeOrders {
         tell({ kind: "status", query, clientOrderId, status: "notFound", filledLots: 0 });
       return;
     }
-    this.#note({ ...order, clientOrderId: terms.exchangeId(clientOrderId) });
+    const named = { ...order, clientOrderId: terms.exchangeId(clientOrderId) };
+    fills.note(named);
     const { filledLots } = terms.orderOf(order);
     // After a long outage, the fills are older than those that the desk asks for.
-    if (filledLots > 0)
-      for (const fill of await connector.fills(order.symbol, { orderId: order.orderId })) await this.onFill(fill);
+    const fetchedLots = filledLots > 0 ? await fills.fetch(named) : 0;
+    // A status has no reason, and the desk needs one to send a remainder again.
+    if (
+      this.#immediate.has(clientOrderId) &&
+      fetchedLots >= filledLots &&
+      order.status !== "open" &&
+      order.status !== "filled"
+    )
+      this.onOrder(named);
     tell({ kind: "status", query, clientOrderId, status: order.status === "open" ? "working" : "done", filledLots });
   }
 
   onOrder(order: ExchangeOrder): void {
-    const { terms, tell } = this.#parts;
+    const { terms, fills, bands, tell } = this.#parts;
     if (!terms.markets.has(order.symbol) || !terms.isOurs(order)) return;
-    this.#note(order);
-    const { clientOrderId, filledLots } = terms.orderOf(order);
+    fills.note(order);
+    const { market, clientOrderId, filledLots } = terms.orderOf(order);
     const { status } = order;
     if (status !== "open" && filledLots === 0) this.#queries.delete(clientOrderId);
-    tell(
-      status === "open" || status === "filled"
-        ? { kind: "accepted", clientOrderId }
-        : { kind: status, clientOrderId, filledLots },
-    );
+    if (status === "open" || status === "filled") return tell({ kind: "accepted", clientOrderId });
+    const immediate = this.#immediate.get(clientOrderId);
+    if (immediate?.isClamped === true) bands.doubt(market);
+    tell({ kind: status, clientOrderId, filledLots, ...(immediate && { reason: immediate.reason }) });
   }
 
-  async onFill(reported: ExchangeFill): Promise<void> {
-    const { terms, tell } = this.#parts;
-    if (!terms.markets.has(reported.symbol)) return;
-    // Without a lookup the fill stays ahead of its order's report.
-    const needsLookup = reported.clientOrderId === undefined || terms.unpricedPairsOf(reported).length > 0;
-    const fill = needsLookup ? await this.fillOf(reported) : terms.fillOf(reported);
-    if (fill.qtyLots > 0) tell({ kind: "filled", clientOrderId: fill.clientOrderId, fill });
-  }
-
-  /** Translates a fill, and looks up its order and the price of its fee if necessary. */
-  async fillOf(fill: ExchangeFill): Promise<VenueFill> {
-    const { connector, terms } = this.#parts;
-    const { symbol, orderId } = fill;
-    const clientOrderId =
-      fill.clientOrderId ??
-      this.#clientIds.get(`${symbol} ${orderId}`) ??
-      (await connector.order({ symbol, orderId }))?.clientOrderId;
-    // Passed on under another id, it could be booked twice.
-    if (clientOrderId === undefined)
-      throw new Error(`fill ${fill.fillId} is of order ${orderId}, which the exchange does not show`);
-    this.#note({ symbol, orderId, clientOrderId });
-    const pairs = terms.unpricedPairsOf(fill);
-    if (pairs.length > 0) await Promise.all(pairs.map((pair) => this.#firstPriceOf(pair)));
-    return terms.fillOf({ ...fill, clientOrderId });
-  }
-
-  /** Renews the prices of the tokens in which fees are paid. */
-  async priceFees(pairs = [...this.#feePairs.keys()]): Promise<void> {
-    const { connector, terms } = this.#parts;
-    for (const [pair, price] of (await connector.feePrices?.(pairs)) ?? []) terms.feePrices.set(pair, price);
-  }
-
-  #firstPriceOf(pair: string): Promise<unknown> {
-    const { report, pause } = this.#parts;
-    const asked =
-      this.#feePairs.get(pair) ??
-      Promise.race([
-        this.priceFees([pair]).catch((error: unknown) => report(NO_FEE_PRICES, error)),
-        pause(FEE_PRICE_MS),
-      ]);
-    this.#feePairs.set(pair, asked);
-    return asked;
-  }
-
-  #onFailure(clientOrderId: string, error: unknown): void {
-    const { tell, report } = this.#parts;
+  async #onFailure(order: OutgoingOrder, error: unknown): Promise<void> {
+    const { connector, terms, bands, refreshRules, tell, report } = this.#parts;
+    const { market, clientOrderId } = order;
     if (!(error instanceof ConnectorError) || error.outcome === "unknown") {
       report("an order's outcome is unknown, and is being asked for", error);
       remember(this.#sentMs, clientOrderId, performance.now());
@@ -237,12 +252,21 @@ export class ExchangeOrders {
     }
     report("an order was refused", error);
     const { outcome, reason } = error;
-    this.refuse(
-      clientOrderId,
-      outcome === "limited"
-        ? LIMITED
-        : { reason: reason ?? "refusedByExchange", isRetryable: false, isOrdinary: reason !== undefined },
-    );
+    if (outcome === "limited") return this.refuse(clientOrderId, LIMITED);
+    const isOutsideBand =
+      order.isAtMarket === true &&
+      connector.band !== undefined &&
+      (reason === "priceBand" || reason === "invalidPrice");
+    if (isOutsideBand) bands.doubt(market);
+    const tickOf = (): string | undefined => terms.filtersOf(terms.symbolOf(market))?.tick;
+    const tick = tickOf();
+    // The desk learns the new rules first, so that its next order keeps them.
+    if (OF_FILTERS.has(reason)) await refreshRules();
+    this.refuse(clientOrderId, {
+      reason: reason ?? "refusedByExchange",
+      isRetryable: isOutsideBand || tickOf() !== tick,
+      isOrdinary: reason !== undefined,
+    });
   }
 
   /** Repeats a cancel while it fails in one of these ways, unless the same one is being repeated already. */
@@ -275,25 +299,15 @@ export class ExchangeOrders {
     }
   }
 
-  #note(order: Pick<ExchangeOrder, "symbol" | "orderId" | "clientOrderId">): void {
-    remember(this.#orderIds, this.#parts.terms.deskId(order), order.orderId);
-    remember(this.#clientIds, `${order.symbol} ${order.orderId}`, order.clientOrderId);
-  }
-
   #referenceTo(market: number, clientOrderId: string): OrderReference {
-    const { terms } = this.#parts;
+    const { terms, books } = this.#parts;
     return {
       symbol: terms.symbolOf(market),
       clientOrderId: terms.exchangeId(clientOrderId),
       orderId: this.#orderIds.get(clientOrderId),
+      ...(books.isStop(clientOrderId) && { isStop: true }),
     };
   }
 }
 
 const LIMITED: VenueRefusal = { reason: "rateLimited", isRetryable: true, isOrdinary: true };
-
-function remember<Value>(map: Map<string, Value>, key: string, value: Value): void {
-  map.set(key, value);
-  if (map.size <= ORDERS_REMEMBERED) return;
-  for (const old of [...map.keys()].slice(0, ORDERS_REMEMBERED / 2)) map.delete(old);
-}

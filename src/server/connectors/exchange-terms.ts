@@ -1,8 +1,10 @@
 import { assert } from "../../core/assert.ts";
+import type { DecimalGrid } from "../../core/decimal.ts";
 import { formatOnGrid } from "../../core/decimal.ts";
 import type { Nanos } from "../../core/units.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { DeskListing, DeskMarket } from "../../desk/model/listing.ts";
+import type { MarketRules } from "../../desk/model/market-rules.ts";
 import type { VenueOrder } from "../../desk/model/venue-account.ts";
 import type { VenueFee, VenueFill } from "../../desk/model/venue-fill.ts";
 import type { OutgoingOrder } from "../../desk/model/venue-port.ts";
@@ -16,6 +18,7 @@ import type {
   InstrumentFilters,
 } from "../../venues/connector.ts";
 import { FINEST_DECIMALS, nearestSteps, nearestUnits } from "../../venues/remote/exchange-amounts.ts";
+import { rulesOf, sharedGrid, stepsOf } from "./exchange-rules.ts";
 
 const TAG_CHARS = 6;
 const FOREIGN = "~";
@@ -35,6 +38,16 @@ export interface ExchangeTermsOptions {
   readonly log: (text: string) => void;
 }
 
+/** How the ids of a journal's orders begin. Earlier journals had the same numbers. */
+export function orderPrefixOf(desk: string, originMs: number): string {
+  return desk + originMs.toString(36).slice(-TAG_CHARS);
+}
+
+/** Whether an order closes or protects a position. Nothing in the line holds such an order back. */
+export function isExit({ cancelsOwn, reducesAccount, stop }: OutgoingOrder): boolean {
+  return cancelsOwn === true || reducesAccount === true || stop !== undefined;
+}
+
 /** Translates between an exchange's terms and a desk's: symbols, amounts, times and order ids. */
 export class ExchangeTerms {
   /** By symbol. */
@@ -42,7 +55,7 @@ export class ExchangeTerms {
   readonly options: ExchangeTermsOptions;
   /** The latest answers of `Connector.feePrices`. */
   readonly feePrices = new Map<string, string>();
-  /** Tells this journal's orders from those of earlier journals, which had the same numbers. */
+  readonly #filters = new Map<string, InstrumentFilters>();
   readonly #prefix: string;
 
   constructor(options: ExchangeTermsOptions) {
@@ -53,7 +66,35 @@ export class ExchangeTerms {
         .filter((market) => market.venue === venue)
         .map((market) => [market.listed.instrument.symbol, market]),
     );
-    this.#prefix = desk + originMs.toString(36).slice(-TAG_CHARS);
+    this.#prefix = orderPrefixOf(desk, originMs);
+    this.setFilters(options.filters);
+  }
+
+  /** A symbol that is left out keeps the filters that it had. */
+  setFilters(filters: readonly InstrumentFilters[]): void {
+    for (const each of filters) this.#filters.set(each.symbol, each);
+  }
+
+  filtersOf(symbol: string): InstrumentFilters | undefined {
+    return this.#filters.get(symbol);
+  }
+
+  get rules(): MarketRules[] {
+    return [...this.markets].flatMap(([symbol, { number }]) => {
+      const filters = this.#filters.get(symbol);
+      return filters === undefined ? [] : [rulesOf(this.options.listing, number, filters)];
+    });
+  }
+
+  /** Grids that hold the exchange's prices and quantities: the instrument's own, unless the exchange's have become finer. */
+  gridsOf(symbol: string): { readonly tick: DecimalGrid; readonly lot: DecimalGrid } {
+    const { tick, lot } = this.#marketOf({ symbol }).listed.instrument;
+    const filters = this.#filters.get(symbol);
+    return { tick: sharedGrid(tick, filters?.tick), lot: sharedGrid(lot, filters?.lot) };
+  }
+
+  msOf(ns: Nanos): number {
+    return this.options.originMs + Math.round(ns / NS_PER_MILLISECOND);
   }
 
   symbolOf(market: number): string {
@@ -83,7 +124,8 @@ export class ExchangeTerms {
   requestOf(order: OutgoingOrder): ExchangeOrderRequest | string {
     const { symbol, tick, lot } = this.options.listing.markets[order.market].listed.instrument;
     const { displayLots, isHidden, slides } = order.handling ?? {};
-    const timeInForce = IN_FORCE[order.timeInForce];
+    const { stop } = order;
+    const timeInForce = stop ? "GTC" : IN_FORCE[order.timeInForce];
     if (
       timeInForce === undefined ||
       displayLots !== undefined ||
@@ -91,15 +133,18 @@ export class ExchangeTerms {
       (order.postOnly && timeInForce !== "GTC")
     )
       return "invalidFlags";
-    const [price, qty] = [formatOnGrid(order.limitTicks, tick), formatOnGrid(order.qtyLots, lot)];
-    const { minPrice, maxPrice, minQty, maxQty, minNotional, maxNotional, exemptsReduceOnly } =
-      this.options.filters.find((each) => each.symbol === symbol) ?? {};
-    if (!isWithin([price], minPrice, maxPrice)) return "invalidPrice";
-    if (!isWithin([qty], minQty, maxQty)) return "invalidQty";
-    const isSmall = !isWithin([price, qty], minNotional);
-    if (isSmall && !(exemptsReduceOnly === true && order.cancelsOwn === true)) return "minNotional";
-    if (!isWithin([price, qty], "0", maxNotional)) return "notionalLimit";
-    return {
+    const filters = this.#filters.get(symbol);
+    const step = stepsOf(tick, filters?.tick);
+    // On a coarser tick a sale's prices go up and a purchase's down: no limit gets worse, and no trigger looser.
+    const round = order.side === Side.buy ? Math.floor : Math.ceil;
+    const priceOf = (ticks: number): string => formatOnGrid(round(ticks / step) * step, tick);
+    const [price, qty] = [priceOf(stop?.triggerTicks ?? order.limitTicks), formatOnGrid(order.qtyLots, lot)];
+    if (order.qtyLots % stepsOf(lot, filters?.lot) !== 0) return "invalidQty";
+    const isSmall = !isWithin([price, qty], filters?.minNotional);
+    const reduces =
+      (filters?.isContract === true && (order.reducesAccount === true || stop !== undefined)) ||
+      (isSmall && order.cancelsOwn === true);
+    const request: ExchangeOrderRequest = {
       symbol,
       price,
       qty,
@@ -108,8 +153,17 @@ export class ExchangeTerms {
       timeInForce: order.postOnly ? "postOnly" : timeInForce,
       cancelsOwn: order.cancelsOwn === true,
       ...(order.postOnly && slides === true && { slides }),
-      ...(isSmall && { reduceOnly: true }),
+      ...(isExit(order) && { isExit: true }),
+      ...(reduces && { reduceOnly: true }),
+      ...(stop && {
+        stop: {
+          triggerPrice: price,
+          ...(stop.limitTicks !== undefined && { limitPrice: priceOf(stop.limitTicks) }),
+          ...(stop.targetTicks !== undefined && { targetPrice: priceOf(stop.targetTicks) }),
+        },
+      }),
     };
+    return (filters && brokenFilter(request, filters)) ?? request;
   }
 
   orderOf(order: ExchangeOrder): VenueOrder {
@@ -174,6 +228,18 @@ export class ExchangeTerms {
     assert(market !== undefined, "only reports about the desk's instruments are translated");
     return market;
   }
+}
+
+/** @returns the reason code of the first bound that an order breaks */
+export function brokenFilter(
+  { price, qty, reduceOnly }: ExchangeOrderRequest,
+  filters: InstrumentFilters,
+): string | undefined {
+  if (!isWithin([price], filters.minPrice, filters.maxPrice)) return "invalidPrice";
+  if (!isWithin([qty], filters.minQty, filters.maxQty)) return "invalidQty";
+  if (!isWithin([price, qty], filters.minNotional) && !(reduceOnly && filters.exemptsReduceOnly === true))
+    return "minNotional";
+  return isWithin([price, qty], "0", filters.maxNotional) ? undefined : "notionalLimit";
 }
 
 function isWithin(factors: readonly string[], min = "0", max = "0"): boolean {

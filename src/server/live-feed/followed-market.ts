@@ -34,6 +34,7 @@ export interface FollowedMarketOptions {
   readonly onState: (state: "lost" | "recovered") => void;
   /** Receives every frame and snapshot as it came. */
   readonly onText?: (text: string) => void;
+  readonly onUnreadable?: () => void;
   readonly log: (text: string) => void;
 }
 
@@ -73,8 +74,10 @@ export class FollowedMarket {
           options.onText?.(text);
           const times = { receiveNs: driver.clockNs, epochNs: unixMs() * 1e6 - driver.clockNs };
           const messages = feed.read(text, instrument, times);
-          if (messages === "unreadable") this.ingest.onUnreadable(provider, text);
-          else if (messages.length === 0) this.ingest.onReceived(provider);
+          if (messages === "unreadable") {
+            this.ingest.onUnreadable(provider, text);
+            options.onUnreadable?.();
+          } else if (messages.length === 0) this.ingest.onReceived(provider);
           else for (const message of messages) this.ingest.onMessage(provider, message);
         },
       })),

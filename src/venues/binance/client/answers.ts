@@ -133,3 +133,34 @@ export function readReport(event: unknown): { readonly order: BinanceOrder; read
         : undefined,
   };
 }
+
+export const symbolAnswer = z.object({
+  symbol: z.string(),
+  status: z.string().default("TRADING"),
+  baseAsset: z.string(),
+  quoteAsset: z.string(),
+  orderTypes: z.array(z.string()).default([]),
+  ocoAllowed: z.boolean().default(false),
+  filters: z.array(z.looseObject({ filterType: z.string() })),
+});
+
+export const exchangeInfoAnswer = z.object({
+  rateLimits: z.array(
+    z.object({
+      rateLimitType: z.string(),
+      interval: z.enum(["SECOND", "MINUTE", "HOUR", "DAY"]),
+      intervalNum: z.int().min(1),
+      limit: z.int(),
+    }),
+  ),
+  symbols: z.array(symbolAnswer),
+});
+
+/** The permissions of a key that move funds. */
+export const restrictionsAnswer = z
+  .object({
+    enableWithdrawals: z.boolean(),
+    enableInternalTransfer: z.boolean().optional(),
+    permitsUniversalTransfer: z.boolean().optional(),
+  })
+  .transform((rights) => Object.entries(rights).flatMap(([name, isGranted]) => (isGranted === true ? [name] : [])));

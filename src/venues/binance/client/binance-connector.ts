@@ -10,7 +10,14 @@ import type {
   PriceBand,
 } from "../../connector.ts";
 import type { BinanceOrder } from "./answers.ts";
-import { amountField, fillAnswer, NO_SUCH_ORDER, NOTHING_TO_CANCEL, orderAnswer } from "./answers.ts";
+import {
+  amountField,
+  fillAnswer,
+  NO_SUCH_ORDER,
+  NOTHING_TO_CANCEL,
+  orderAnswer,
+  restrictionsAnswer,
+} from "./answers.ts";
 import type { BinanceMarket, Listing } from "./listings.ts";
 import { NO_SUCH_SYMBOL, readListings, stopLimitOf } from "./listings.ts";
 import type { BinanceRest, Query } from "./rest.ts";
@@ -20,7 +27,6 @@ import type { UserSocket } from "./user-socket.ts";
 export const PAGE_ROWS = 1_000;
 export const DAY_MS = 86_400_000;
 const FEES_MS = 3_600_000;
-const WITHDRAWAL_RIGHTS = ["enableWithdrawals", "enableInternalTransfer", "permitsUniversalTransfer"];
 
 export type FeeRates = Pick<InstrumentFilters, "makerFee" | "takerFee">;
 
@@ -203,7 +209,7 @@ export abstract class BinanceConnector {
       z.looseObject({ enableWithdrawals: z.boolean() }),
     );
     if (rights[tradingRight] === false) throw new UserError(`the key cannot trade: it lacks ${tradingRight}`);
-    return { withdrawalRights: WITHDRAWAL_RIGHTS.filter((name) => rights[name] === true), instruments };
+    return { withdrawalRights: restrictionsAnswer.parse(rights), instruments };
   }
 
   protected fillsPage(query: Query): Promise<ExchangeFill[]> {

@@ -1,7 +1,8 @@
-import { z } from "zod";
+import type { z } from "zod";
 import { decimalGrid, formatOnGrid } from "../../../core/decimal.ts";
 import type { ExchangeOrderRequest, InstrumentFilters } from "../../connector.ts";
-import { amountField } from "./answers.ts";
+import type { symbolAnswer } from "./answers.ts";
+import { amountField, exchangeInfoAnswer } from "./answers.ts";
 import type { BinanceRest } from "./rest.ts";
 
 export type BinanceMarket = "spot" | "usdm";
@@ -23,28 +24,6 @@ export interface Listing {
   readonly band: { readonly down: number; readonly up: number } | undefined;
   readonly hasMarketStops: boolean;
 }
-
-const symbolAnswer = z.object({
-  symbol: z.string(),
-  status: z.string().default("TRADING"),
-  baseAsset: z.string(),
-  quoteAsset: z.string(),
-  orderTypes: z.array(z.string()).default([]),
-  ocoAllowed: z.boolean().default(false),
-  filters: z.array(z.looseObject({ filterType: z.string() })),
-});
-
-const exchangeInfoAnswer = z.object({
-  rateLimits: z.array(
-    z.object({
-      rateLimitType: z.string(),
-      interval: z.enum(["SECOND", "MINUTE", "HOUR", "DAY"]),
-      intervalNum: z.int().min(1),
-      limit: z.int(),
-    }),
-  ),
-  symbols: z.array(symbolAnswer),
-});
 
 /** Reads those of the symbols that Binance lists, and gives the budget the present rate limits. */
 export async function readListings(
@@ -83,7 +62,7 @@ export function stopLimitOf({ side, stop }: ExchangeOrderRequest, listing: Listi
   return formatOnGrid(Math.round(price / Number(filters.tick)), decimalGrid(filters.tick));
 }
 
-function listingOf(row: z.infer<typeof symbolAnswer>, market: BinanceMarket): Listing {
+export function listingOf(row: z.infer<typeof symbolAnswer>, market: BinanceMarket): Listing {
   const field = (type: string, name: string): string | undefined =>
     amountField.safeParse(row.filters.find(({ filterType }) => filterType === type)?.[name]).data;
   const [hasMarketStops, hasLimitStops] = (
