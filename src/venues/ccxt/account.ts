@@ -3,6 +3,7 @@ import { z } from "zod";
 import { UserError } from "../../core/errors.ts";
 import type {
   AccountFacts,
+  BalanceMovement,
   Connector,
   ExchangeFill,
   ExchangeHoldings,
@@ -10,6 +11,7 @@ import type {
   ExchangeOrderRequest,
   FundingPayment,
   OrderReference,
+  PriceBand,
 } from "../connector.ts";
 import { amount, amountOrZero, decimalOf, feesOf, side } from "./amounts.ts";
 import type { CcxtVenue } from "./ccxt-venue.ts";
@@ -24,6 +26,8 @@ export type OrderRow = Omit<ExchangeOrder, "symbol">;
 export type FillRow = Omit<ExchangeFill, "symbol">;
 export type FillQuery = Parameters<Connector["fills"]>[1];
 export type KeyFacts = Omit<AccountFacts, "instruments">;
+export type FeeRates = Readonly<Record<"makerFee" | "takerFee", string>>;
+export type StopRequest = ExchangeOrderRequest & Required<Pick<ExchangeOrderRequest, "stop">>;
 
 export interface StreamSink {
   onReady(): void;
@@ -71,6 +75,11 @@ export class Account {
   /** Perpetuals can be traded only where these two exist: ccxt's balances and signs differ between exchanges. */
   position?(market: MarketInterface): Promise<{ readonly qty: string; readonly entryPrice: string }>;
   funding?(market: MarketInterface, sinceMs: number): Promise<Omit<FundingPayment, "symbol">[]>;
+  band?(market: MarketInterface): Promise<PriceBand | undefined>;
+  /** See `Connector.movements`. May return older ones too. */
+  movements?(markets: readonly MarketInterface[], sinceMs: number): Promise<BalanceMovement[]>;
+  /** ccxt's own stops have no common way to be found again. @returns its id, or its row if no event will report it */
+  placeStop?(market: MarketInterface, order: StopRequest): Promise<string | OrderRow>;
 
   get hasDeadMan(): boolean {
     return PLAIN_DEAD_MAN.test(this.client.id);
@@ -111,9 +120,41 @@ export class Account {
     return clientOrderId;
   }
 
-  orderParams({ clientOrderId, timeInForce }: ExchangeOrderRequest): Params {
+  /** The account's rates, by market. */
+  async feeRates(markets: readonly MarketInterface[]): Promise<(FeeRates | undefined)[]> {
+    if (this.client.has["fetchTradingFees"] !== true) return [];
+    const fees = await this.client.fetchTradingFees();
+    return markets.map(({ symbol }) => unifiedRates.safeParse(fees[symbol]).data);
+  }
+
+  /** Only the id of ccxt's answer is used: it makes up the other fields where an exchange merely acknowledges. */
+  async place({ symbol }: MarketInterface, order: ExchangeOrderRequest, type = "limit"): Promise<string> {
+    const answer = await invoke(
+      this.client,
+      "createOrder",
+      symbol,
+      type,
+      order.side,
+      order.qty,
+      decimalOf(order.price),
+      this.orderParams(order),
+    );
+    return z.object({ id: z.string().min(1) }).parse(answer).id;
+  }
+
+  /** @returns the order, if no event will report it */
+  async cancel(
+    { symbol }: MarketInterface,
+    order: { readonly orderId: string; readonly isStop?: boolean | undefined },
+  ): Promise<OrderRow | undefined> {
+    await this.client.cancelOrder(order.orderId, symbol);
+    return undefined;
+  }
+
+  orderParams({ clientOrderId, timeInForce, reduceOnly }: ExchangeOrderRequest): Params {
     return {
       clientOrderId,
+      ...(reduceOnly && { reduceOnly }),
       ...(timeInForce === "postOnly" ? { postOnly: true } : timeInForce !== "GTC" && { timeInForce }),
     };
   }
@@ -202,6 +243,10 @@ const ENDS: Readonly<Partial<Record<string, OrderRow["status"]>>> = {
   expired: "expired",
   rejected: "expired",
 };
+
+const unifiedRates = z
+  .object({ maker: amount, taker: amount })
+  .transform(({ maker, taker }): FeeRates => ({ makerFee: maker, takerFee: taker }));
 
 const unifiedOrder = z
   .object({

@@ -1,7 +1,7 @@
 import type { MarketInterface } from "ccxt";
 import { z } from "zod";
 import { plainDecimal } from "../../core/plain-decimal.ts";
-import type { ExchangeFee, ExchangeFill } from "../connector.ts";
+import type { ExchangeFee, ExchangeFill, PriceBand } from "../connector.ts";
 import { FINEST_DECIMALS, nearestUnits } from "../remote/exchange-amounts.ts";
 
 /** The shortest decimal text of a number, which restores up to 15 digits that ccxt has parsed into a float. */
@@ -20,6 +20,13 @@ export const side = z
   .string()
   .toLowerCase()
   .pipe(z.enum(["buy", "sell"]));
+
+/** A price band as OKX and Bybit state it. The limits are empty where none applies. */
+export const bandOf = z
+  .object({ buyLmt: amountOrZero, sellLmt: amountOrZero })
+  .transform(({ buyLmt, sellLmt }): PriceBand | undefined =>
+    buyLmt === "0" ? undefined : { lowestSell: sellLmt, highestBuy: buyLmt },
+  );
 
 export function feesOf(fees: readonly ExchangeFee[]): Pick<ExchangeFill, "fee" | "feeAsset" | "otherFees"> {
   const [first = { fee: "0", feeAsset: "" }, ...otherFees] = fees.filter(({ fee }) => fee !== "0");
@@ -46,4 +53,10 @@ export function exchangeQty(market: MarketInterface, qty: string): string {
 export function quotient(dividend: string, divisor: string): string {
   const units = nearestUnits(2 * FINEST_DECIMALS, dividend) / nearestUnits(FINEST_DECIMALS, divisor);
   return decimalOf(`${units}e-${FINEST_DECIMALS}`);
+}
+
+/** A positive amount as a whole number of steps. */
+export function onGrid(text: string, step: string, way: "down" | "up"): string {
+  const [units, stepUnits] = [text, step].map((each) => nearestUnits(FINEST_DECIMALS, each));
+  return decimalOf(`${((units + (way === "up" ? stepUnits - 1n : 0n)) / stepUnits) * stepUnits}e-${FINEST_DECIMALS}`);
 }

@@ -1,9 +1,9 @@
 import type { Exchange as Client, MarketInterface } from "ccxt";
-import { z } from "zod";
 import { UserError } from "../../core/errors.ts";
 import type {
   AccountFacts,
   AccountListener,
+  BalanceMovement,
   Connector,
   ExchangeFee,
   ExchangeFill,
@@ -14,13 +14,16 @@ import type {
   FundingPayment,
   InstrumentFilters,
   OrderReference,
+  PriceBand,
 } from "../connector.ts";
 import { ConnectorError } from "../connector.ts";
 import { AccountPoll } from "./account-poll.ts";
-import type { Account, FillQuery, FillRow, OrderRow } from "./account.ts";
+import type { Account, FeeRates, FillQuery, FillRow, OrderRow } from "./account.ts";
 import { baseQty, decimalOf, exchangeQty } from "./amounts.ts";
 import type { CcxtVenue } from "./ccxt-venue.ts";
-import { invoke } from "./dialect.ts";
+import { checkCredentials } from "./key-permissions.ts";
+import { filtersOf, TICK_SIZE } from "./listing.ts";
+import { refuseRounding, unsupported } from "./order-checks.ts";
 import { DAY_MS } from "./pages.ts";
 import type { RequestKind } from "./rate-bucket.ts";
 import { SocketSession } from "./socket-session.ts";
@@ -32,8 +35,8 @@ const ORDERS_REMEMBERED = 10_000;
 /** How far lists are searched for an order of an earlier process, and before the sending of one of this process. */
 const SEARCH_MS = 7 * DAY_MS;
 const SEARCH_MARGIN_MS = 60_000;
-/** ccxt's `precisionMode` in which a precision is a step. */
-const TICK_SIZE = 4;
+const STOP_SEARCH_MS = 365 * DAY_MS;
+const FEES_MS = 3_600_000;
 
 /** An account at any exchange of ccxt, in the scenario's symbols and in quantities of the base asset. */
 export class CcxtConnector implements Connector {
@@ -48,8 +51,9 @@ export class CcxtConnector implements Connector {
   readonly #contracts: readonly string[];
   readonly #closed = new AbortController();
   /** By client order id. */
-  readonly #sent = new Map<string, { readonly atMs: number; orderId?: string }>();
+  readonly #sent = new Map<string, { readonly atMs: number; readonly isStop: boolean; orderId?: string }>();
   readonly #polls = new Map<string, AccountPoll>();
+  #fees = { dueMs: 0, rates: [] as (FeeRates | undefined)[] };
   #session: SocketSession | undefined;
 
   constructor(venue: CcxtVenue, AccountClass: typeof Account, keys: ExchangeKeys) {
@@ -85,11 +89,25 @@ export class CcxtConnector implements Connector {
         `perpetuals of ${id} can be traded on paper only: live trading has binance-usdm, okx-perp and bybit-perp`,
       );
     if (precisionMode !== TICK_SIZE) throw new UserError(`${id} has no fixed ticks: only paper trading is possible`);
-    const instruments = this.#symbols.map((symbol) => filtersOf(symbol, this.#market(symbol)));
     const key = await this.#run("read", () => this.#account.key());
     // Shows a wrong key or an unsupported position mode before the desk starts.
     await this.holdings();
-    return { ...key, instruments };
+    return { ...key, instruments: await this.#filters() };
+  }
+
+  async filters(): Promise<readonly InstrumentFilters[]> {
+    await this.#run("read", () => this.#venue.reload(this.#client));
+    return this.#filters();
+  }
+
+  band(symbol: string): Promise<PriceBand | undefined> {
+    return this.#run("read", async () => await this.#account.band?.(this.#market(symbol)));
+  }
+
+  async movements(sinceMs: number): Promise<readonly BalanceMovement[]> {
+    const markets = this.#symbols.map((symbol) => this.#market(symbol));
+    const rows = await this.#run("read", async () => (await this.#account.movements?.(markets, sinceMs)) ?? []);
+    return rows.filter(({ timeMs, amount }) => timeMs >= sinceMs && amount !== "0").sort((a, b) => a.timeMs - b.timeMs);
   }
 
   async listen(listener: AccountListener): Promise<void> {
@@ -113,38 +131,38 @@ export class CcxtConnector implements Connector {
     await ready.promise.finally(() => clearTimeout(timer));
   }
 
-  /** Only the id of ccxt's answer is used: it makes up the other fields where an exchange merely acknowledges. */
-  async submit(order: ExchangeOrderRequest): Promise<undefined> {
-    const { symbol, clientOrderId, side, timeInForce } = order;
+  async submit(request: ExchangeOrderRequest): Promise<ExchangeOrder | undefined> {
+    const { symbol, clientOrderId, timeInForce, stop } = request;
     const [client, account, market] = [this.#client, this.#account, this.#market(symbol)];
-    const [qty, price] = [exchangeQty(market, order.qty), decimalOf(order.price)];
-    if (!account.supports(timeInForce))
-      throw new ConnectorError("refused", `${client.id} has no ${timeInForce} orders`, { reason: "invalidFlags" });
-    refuseRounding(qty, () => client.amountToPrecision(market.symbol, qty), "invalidQty");
-    refuseRounding(price, () => client.priceToPrecision(market.symbol, price), "invalidPrice");
-    const sent = this.#sent.get(clientOrderId) ?? { atMs: this.nowMs() };
+    const order = { ...request, qty: exchangeQty(market, request.qty) };
+    const { stops } = this.#venue.options.dialect.filters?.(market) ?? {};
+    if (stop?.targetPrice !== undefined && stops !== "withTarget")
+      throw unsupported(`${client.id} has no stop with a target`);
+    if (stop ? !account.placeStop : !account.supports(timeInForce))
+      throw unsupported(`${client.id} has no ${stop ? "stop" : timeInForce} orders`);
+    refuseRounding(client, market, order);
+    const sent = this.#sent.get(clientOrderId) ?? { atMs: this.nowMs(), isStop: stop !== undefined };
     this.#sent.set(clientOrderId, sent);
     if (this.#sent.size > ORDERS_REMEMBERED) this.#sent.delete(this.#sent.keys().next().value ?? "");
-    const create = async (): Promise<string> =>
-      acknowledgement.parse(
-        await invoke(client, "createOrder", market.symbol, "limit", side, qty, price, account.orderParams(order)),
-      ).id;
-    sent.orderId = await this.#venue.transport.run(
-      order.cancelsOwn ? "exit" : "order",
-      create,
+    const placed = await this.#venue.transport.run(
+      order.cancelsOwn || order.isExit || stop ? "exit" : "order",
+      () => (stop && account.placeStop ? account.placeStop(market, { ...order, stop }) : account.place(market, order)),
       account.wireId(clientOrderId),
     );
+    sent.orderId = typeof placed === "string" ? placed : placed.orderId;
     this.#polls.get(symbol)?.wake(sent.orderId);
+    return typeof placed === "string" ? undefined : this.#orderOf(symbol, placed);
   }
 
-  async cancel(order: OrderReference): Promise<undefined> {
-    await this.#run("cancel", async () => {
-      const orderId =
-        order.orderId ?? this.#sent.get(order.clientOrderId ?? "")?.orderId ?? (await this.order(order))?.orderId;
+  cancel(order: OrderReference): Promise<ExchangeOrder | undefined> {
+    return this.#run("cancel", async () => {
+      const sent = this.#sent.get(order.clientOrderId ?? "");
+      const { symbol, isStop = sent?.isStop, orderId = sent?.orderId ?? (await this.order(order))?.orderId } = order;
       if (orderId === undefined)
         throw new ConnectorError("refused", `the exchange has no order ${order.clientOrderId}`);
-      await this.#client.cancelOrder(orderId, this.#market(order.symbol).symbol);
-      this.#polls.get(order.symbol)?.wake(orderId);
+      const row = await this.#account.cancel(this.#market(symbol), { orderId, isStop });
+      this.#polls.get(symbol)?.wake(orderId);
+      return row && this.#orderOf(symbol, row);
     });
   }
 
@@ -167,10 +185,11 @@ export class CcxtConnector implements Connector {
 
   async order(reference: OrderReference): Promise<ExchangeOrder | undefined> {
     const sent = this.#sent.get(reference.clientOrderId ?? "");
-    const { symbol, orderId = sent?.orderId } = reference;
-    const sinceMs = sent === undefined ? this.nowMs() - SEARCH_MS : sent.atMs - SEARCH_MARGIN_MS;
+    const { symbol, orderId = sent?.orderId, isStop = sent?.isStop } = reference;
+    const searchMs = isStop === true ? STOP_SEARCH_MS : SEARCH_MS;
+    const sinceMs = sent === undefined ? this.nowMs() - searchMs : sent.atMs - SEARCH_MARGIN_MS;
     const row = await this.#run("read", () =>
-      this.#account.order(this.#market(symbol), { ...reference, orderId }, sinceMs),
+      this.#account.order(this.#market(symbol), { ...reference, orderId, isStop }, sinceMs),
     );
     return row && this.#orderOf(symbol, row);
   }
@@ -226,6 +245,17 @@ export class CcxtConnector implements Connector {
     this.#closed.abort();
     this.#session?.lose("closed");
     return Promise.resolve();
+  }
+
+  /** Where the account's fee rates cannot be read, the last ones stay, or the exchange's usual ones. */
+  async #filters(): Promise<InstrumentFilters[]> {
+    const markets = this.#symbols.map((symbol) => this.#market(symbol));
+    if (this.nowMs() >= this.#fees.dueMs) {
+      const rates = await this.#run("read", () => this.#account.feeRates(markets)).catch(() => this.#fees.rates);
+      this.#fees = { dueMs: this.nowMs() + FEES_MS, rates };
+    }
+    const { dialect } = this.#venue.options;
+    return markets.map((market, i) => ({ ...filtersOf(this.#symbols[i], market, dialect), ...this.#fees.rates[i] }));
   }
 
   async #subscribe(session: SocketSession, listener: AccountListener, onReady: () => void): Promise<void> {
@@ -288,45 +318,4 @@ export class CcxtConnector implements Connector {
   #run<T>(kind: RequestKind, act: () => Promise<T>): Promise<T> {
     return this.#venue.transport.run(kind, act);
   }
-}
-
-const acknowledgement = z.object({ id: z.string().min(1) });
-
-/** ccxt rounds to the exchange's grids without a word. */
-function refuseRounding(text: string, round: () => string | undefined, reason: string): void {
-  try {
-    if (decimalOf(round()) === text) return;
-  } catch {
-    // It throws where the result would be zero.
-  }
-  throw new ConnectorError("refused", `${text} is not on the exchange's grid`, { reason });
-}
-
-function checkCredentials({ id, requiredCredentials }: Client, { passphrase = "" }: ExchangeKeys): void {
-  const others = Object.entries(requiredCredentials).flatMap(([name, isRequired]) =>
-    isRequired && !["apiKey", "secret", "password"].includes(name) ? [name] : [],
-  );
-  if (others.length > 0)
-    throw new UserError(
-      `${id} signs with ${others.join(" and ")}, not with an API key alone: only paper trading is possible`,
-    );
-  if (requiredCredentials.password && passphrase === "")
-    throw new UserError(`${id} needs the key's passphrase: set it beside the key, with the suffix _API_PASSPHRASE`);
-}
-
-function filtersOf(symbol: string, market: MarketInterface): InstrumentFilters {
-  const { base, quote, precision, limits } = market;
-  return {
-    symbol,
-    base,
-    quote,
-    tick: decimalOf(precision.price ?? 0),
-    lot: baseQty(market, precision.amount ?? 0),
-    minQty: baseQty(market, limits.amount?.min ?? 0),
-    maxQty: baseQty(market, limits.amount?.max ?? 0),
-    minPrice: decimalOf(limits.price?.min ?? 0),
-    maxPrice: decimalOf(limits.price?.max ?? 0),
-    minNotional: decimalOf(limits.cost?.min ?? 0),
-    maxNotional: decimalOf(limits.cost?.max ?? 0),
-  };
 }

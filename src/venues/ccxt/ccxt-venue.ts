@@ -1,8 +1,10 @@
+import { createPrivateKey } from "node:crypto";
 import { Agent } from "node:http";
 import type { Exchange as Client, MarketInterface } from "ccxt";
 import { UserError } from "../../core/errors.ts";
+import { nearest } from "../../core/suggestion.ts";
 import type { ExchangeKeys, ExchangeSpec } from "../connector.ts";
-import type { Dialect } from "./dialect.ts";
+import type { Dialect, Params } from "./dialect.ts";
 import { Transport } from "./transport.ts";
 
 export type ClientClass = new (config: object) => Client;
@@ -18,6 +20,7 @@ export interface CcxtVenueOptions {
 export class CcxtVenue {
   readonly options: CcxtVenueOptions;
   readonly transport: Transport;
+  readonly #byName = new Map<string, MarketInterface>();
   #offsetMs = 0;
   #loading: Promise<Client> | undefined;
 
@@ -34,7 +37,7 @@ export class CcxtVenue {
   client(signal: AbortSignal, keys?: ExchangeKeys): Client {
     const { spec, kind, dialect, Client } = this.options;
     const client = new Client({
-      ...(keys && { apiKey: keys.key, secret: keys.secret, password: keys.passphrase }),
+      ...(keys && { apiKey: keys.key, secret: secretOf(keys), password: keys.passphrase }),
       enableRateLimit: false,
       // On some exchanges ccxt would add a fee of its own to each order.
       options: { defaultType: kind, maxRetriesOnFailure: 0, adjustForTimeDifference: false, builderFee: false },
@@ -74,6 +77,17 @@ export class CcxtVenue {
     if (client.markets !== source.markets) client.setMarketsFromExchange(source);
   }
 
+  /** Reads the markets again. One of the venue's that has gone stays as inactive, so that the others can still be traded. */
+  async reload(client: Client): Promise<void> {
+    const before = this.options.spec.instruments.map(({ symbol }) => this.marketOf(client, symbol));
+    const markets = await client.loadMarkets(true);
+    const gone = before
+      .filter(({ symbol }) => !(symbol in markets))
+      .map((market) => ({ ...market, active: false, info: { ...(market.info as object), status: "delisted" } }));
+    if (gone.length > 0) client.setMarkets([...Object.values(markets), ...gone], client.currencies);
+    this.#loading = Promise.resolve(client);
+  }
+
   async synchronize(client: Client): Promise<void> {
     if (client.has["fetchTime"] !== true) return;
     const beforeMs = Date.now();
@@ -84,10 +98,11 @@ export class CcxtVenue {
     if (this.#offsetMs < low || this.#offsetMs > high) this.#offsetMs = Math.round((low + high) / 2);
   }
 
-  /** Finds an instrument's market by its assets. @throws {UserError} if there is none, or its symbol names another */
+  /** Finds an instrument's market by its assets, or else by its name. @throws {UserError} if there is none, or they differ */
   marketOf(client: Client, symbol: string): MarketInterface {
     const { spec, kind } = this.options;
-    const { base, quote } = spec.instruments.find((each) => each.symbol === symbol) ?? {};
+    const given = spec.instruments.find((each) => each.symbol === symbol);
+    const { base, quote } = given && given.base !== "" && given.quote !== "" ? given : this.#named(client, symbol);
     const unified = kind === "spot" ? `${base}/${quote}` : `${base}/${quote}:${quote}`;
     const market = client.markets?.[unified] as MarketInterface | undefined;
     if (market === undefined)
@@ -97,6 +112,36 @@ export class CcxtVenue {
     if (market.id !== symbol && client.markets_by_id?.[symbol] !== undefined)
       throw new UserError(`${symbol}: its base and quote select ${market.id}, which is another market of ${client.id}`);
     return market;
+  }
+
+  /** Takes the exchange's own name, or the two assets with or without a separator. */
+  #named(client: Client, symbol: string): MarketInterface {
+    const known = this.#byName.get(symbol);
+    if (known !== undefined) return known;
+    const { kind } = this.options;
+    const markets = (Object.values(client.markets ?? {}) as MarketInterface[]).filter(
+      (market) => market[kind] === true && market.inverse !== true,
+    );
+    const exact = markets.filter(
+      ({ id, info }) => id === symbol || (info as Params | undefined)?.["altname"] === symbol,
+    );
+    const found =
+      exact.length > 0
+        ? exact
+        : markets.filter(({ base, quote }) => ["", "-", "_", "/"].some((mark) => base + mark + quote === symbol));
+    if (found.length > 1)
+      throw new UserError(`${symbol} may mean ${found.map(({ id }) => id).join(" or ")}: give its base and quote`);
+    if (found.length === 0) {
+      const near = nearest(
+        symbol,
+        markets.map(({ base, quote }) => base + quote),
+      );
+      throw new UserError(
+        `${symbol}: ${client.id} lists no such ${kind === "spot" ? "spot market" : "linear perpetual"}${near === undefined ? "" : `; did you mean ${near}?`}`,
+      );
+    }
+    this.#byName.set(symbol, found[0]);
+    return found[0];
   }
 
   async #fetchMarkets(client: Client): Promise<Client> {
@@ -113,4 +158,16 @@ function useTestnet(client: Client, { name }: ExchangeSpec): void {
   if (Object.keys(client.urls.test ?? {}).length > 0) client.setSandboxMode(true);
   if (JSON.stringify([client.urls.api, client.headers]) === before)
     throw new UserError(`${name}: ccxt knows no testnet of ${client.id}: use tradeswarm paper, without testnet`);
+}
+
+/** A key in PEM may come on one line, with `\n` for its line ends. ccxt reads an EC key in SEC 1 only. */
+function secretOf({ secret }: ExchangeKeys): string {
+  if (!secret.includes("-----BEGIN")) return secret;
+  const pem = secret.replaceAll(/(?:\\r)?\\n/g, "\n").trim();
+  try {
+    const key = createPrivateKey(pem);
+    return key.asymmetricKeyType === "ec" ? key.export({ type: "sec1", format: "pem" }).toString() : pem;
+  } catch {
+    throw new UserError("the secret begins like a private key in PEM, and cannot be read as one");
+  }
 }

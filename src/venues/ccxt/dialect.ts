@@ -1,5 +1,5 @@
 import type { Exchange as Client, MarketInterface, Trade } from "ccxt";
-import type { RequestOutcome } from "../connector.ts";
+import type { InstrumentFilters, RequestOutcome } from "../connector.ts";
 
 export type Params = Readonly<Record<string, unknown>>;
 
@@ -19,6 +19,10 @@ export interface Dialect {
   prepare?(client: Client, kind: "spot" | "swap"): void;
   /** Classifies an error below HTTP 500. ccxt's error classes decide if this returns undefined. */
   outcome?(answer: RawAnswer): RequestOutcome | undefined;
+  /** Reason codes by the exchange's own codes, which come before any reading of its words. */
+  readonly reasons?: readonly (readonly [RegExp, string])[];
+  /** Those of a market's rules that ccxt lacks or misreads. */
+  filters?(market: MarketInterface): Partial<InstrumentFilters>;
   /** For how long an answer bans all requests, where no `Retry-After` says so. */
   banMs?(answer: RawAnswer): number | undefined;
   /** The period over which the exchange counts requests. */

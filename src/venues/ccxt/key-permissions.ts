@@ -1,5 +1,8 @@
+import type { Exchange as Client } from "ccxt";
 import { z } from "zod";
+import { UserError } from "../../core/errors.ts";
 import { restrictionsAnswer } from "../binance/client/answers.ts";
+import type { ExchangeKeys } from "../connector.ts";
 import { amount } from "./amounts.ts";
 import type { Params } from "./dialect.ts";
 
@@ -58,6 +61,22 @@ export const WITHDRAWAL_RIGHTS: Readonly<Partial<Record<string, (ask: Ask, apiKe
     return permissions.filter((right) => /(?:WITHDRAW|TRANSFER)_W/.test(right));
   },
 };
+
+export function cannotTrade(permission: string): UserError {
+  return new UserError(`the key cannot trade: it lacks the permission ${permission}`);
+}
+
+export function checkCredentials({ id, requiredCredentials }: Client, { passphrase = "" }: ExchangeKeys): void {
+  const others = Object.entries(requiredCredentials).flatMap(([name, isRequired]) =>
+    isRequired && !["apiKey", "secret", "password"].includes(name) ? [name] : [],
+  );
+  if (others.length > 0)
+    throw new UserError(
+      `${id} signs with ${others.join(" and ")}, not with an API key alone: only paper trading is possible`,
+    );
+  if (requiredCredentials.password && passphrase === "")
+    throw new UserError(`${id} needs the key's passphrase: set it beside the key, with the suffix _API_PASSPHRASE`);
+}
 
 function inData<T>(shape: z.ZodType<T>): z.ZodType<T> {
   return z

@@ -1,8 +1,10 @@
+import type { Exchange as CcxtClient } from "ccxt";
 import { UserError } from "../../core/errors.ts";
 import { nearest } from "../../core/suggestion.ts";
 import { withOptionalPackages } from "../../store/optional-package.ts";
 import type { Exchange, ExchangeSpec } from "../connector.ts";
 import { Account } from "./account.ts";
+import { readCandles } from "./candles.ts";
 import { CcxtConnector } from "./ccxt-connector.ts";
 import type { ClientClass } from "./ccxt-venue.ts";
 import { CcxtVenue } from "./ccxt-venue.ts";
@@ -13,6 +15,7 @@ import { COINBASE, CoinbaseAccount } from "./dialects/coinbase.ts";
 import { KRAKEN, KrakenAccount } from "./dialects/kraken.ts";
 import { OKX, OkxAccount } from "./dialects/okx.ts";
 import { ccxtFeed } from "./feed.ts";
+import { filtersOf, TICK_SIZE } from "./listing.ts";
 
 /** This folder hooks into ccxt's internals, which change between patch releases. */
 const VERSION = "4.5.92";
@@ -49,12 +52,42 @@ export async function openCcxt(spec: ExchangeSpec): Promise<Exchange & { readonl
   const misplaced = instruments.find(({ symbol }) => kind === "spot" && /(?:SWAP|PERP)$/i.test(symbol));
   if (misplaced !== undefined)
     throw new UserError(`${name}: ${exchange} is a spot market; for ${misplaced.symbol} write exchange: ${id}-perp`);
-  if (new Set(instruments.map(({ base, quote }) => `${base}/${quote}`)).size < instruments.length)
-    throw new UserError(`${name}: two instruments have the same base and quote, and would be one market at ${id}`);
+  refuseTwins(
+    spec,
+    instruments.filter(({ base, quote }) => base !== "" && quote !== ""),
+  );
   const Client = (Reflect.get(ccxt.pro, id) ?? Reflect.get(ccxt, id)) as ClientClass;
   const [, dialect = {}, AccountClass = Account] = dialects().find(([known]) => known.test(id)) ?? [];
   const venue = new CcxtVenue({ spec, kind, dialect, Client });
   if (venue.client(AbortSignal.abort()).has[kind] !== true)
     throw new UserError(`${name}: ccxt has no ${kind === "spot" ? "spot markets" : "perpetuals"} at ${id}`);
-  return { venue, feed: ccxtFeed(venue), connector: (keys) => new CcxtConnector(venue, AccountClass, keys) };
+  const read = <T>(act: (client: CcxtClient) => T | Promise<T>): Promise<T> =>
+    venue.transport.run("read", async () => {
+      const client = venue.client(new AbortController().signal);
+      await venue.load(client);
+      return act(client);
+    });
+  let hasListed = false;
+  return {
+    venue,
+    feed: ccxtFeed(venue),
+    instruments: () =>
+      read(async (client) => {
+        if (hasListed) await venue.reload(client);
+        hasListed = true;
+        const listed = instruments.map(({ symbol }) => filtersOf(symbol, venue.marketOf(client, symbol), dialect));
+        refuseTwins(spec, listed);
+        // Where precisions count digits, the scenario must give the grids.
+        return client.precisionMode === TICK_SIZE ? listed : listed.map((each) => ({ ...each, tick: "0", lot: "0" }));
+      }),
+    candles: (symbol, span) => read((client) => readCandles(client, venue.marketOf(client, symbol), span)),
+    connector: (keys) => new CcxtConnector(venue, AccountClass, keys),
+  };
+}
+
+function refuseTwins({ name, exchange }: ExchangeSpec, instruments: ExchangeSpec["instruments"]): void {
+  if (new Set(instruments.map(({ base, quote }) => `${base}/${quote}`)).size < instruments.length)
+    throw new UserError(
+      `${name}: two instruments have the same base and quote, and would be one market at ${exchange}`,
+    );
 }

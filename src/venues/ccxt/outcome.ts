@@ -1,5 +1,9 @@
 import type { RequestOutcome } from "../connector.ts";
+import { ConnectorError } from "../connector.ts";
 import type { Dialect, RawAnswer } from "./dialect.ts";
+
+/** HTTP 404: the server does not offer this. */
+export class MissingRoute extends ConnectorError {}
 
 /** The only classes of ccxt that mean a definite refusal. It also uses the general ones for errors that it does not know. */
 const REFUSALS = new Set([
@@ -35,8 +39,8 @@ export function outcomeOf(error: Error, answer: RawAnswer | undefined, dialect: 
 }
 
 /** The reason code of a refusal that concerns the order. */
-export function reasonOf({ name, message }: Error): string | undefined {
-  return REASONS.find(([words]) => words.test(`${name} ${message}`))?.[1];
+export function reasonOf({ name, message }: Error, { reasons = [] }: Dialect): string | undefined {
+  return [...reasons, ...REASONS].find(([words]) => words.test(`${name} ${message}`))?.[1];
 }
 
 /** ccxt quotes addresses with their queries, which hold signatures and session tokens. */

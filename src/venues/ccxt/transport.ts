@@ -6,7 +6,7 @@ import { boundedText, BytesMax } from "../../store/bounded-read.ts";
 import { readRetryAfterMs } from "../../store/retry-after.ts";
 import { ConnectorError } from "../connector.ts";
 import type { Dialect, RawAnswer } from "./dialect.ts";
-import { messageOf, outcomeOf, reasonOf } from "./outcome.ts";
+import { messageOf, MissingRoute, outcomeOf, reasonOf } from "./outcome.ts";
 import type { RequestKind } from "./rate-bucket.ts";
 import { RateBucket } from "./rate-bucket.ts";
 
@@ -69,6 +69,9 @@ export class Transport {
       // Once an order has left, only the answer to that very request can refuse it.
       if (operation.isOrderSent && failure?.isOrder !== true) throw new ConnectorError("unknown", messageOf(error));
       if (error instanceof ConnectorError || error instanceof UserError) throw error;
+      // A read that had to precede an order has failed.
+      if (clientOrderId !== undefined && !operation.isOrderSent && (failure?.error.outcome ?? "unknown") === "unknown")
+        throw new ConnectorError("refused", messageOf(error));
       throw failure?.error ?? new ConnectorError("unknown", messageOf(error));
     }
   }
@@ -153,11 +156,13 @@ export class Transport {
     }
   }
 
-  #judge(error: Error, { isSent, answer }: Attempt, bucket: RateBucket): ConnectorError {
+  #judge(error: Error, { isSent, isOrder, answer }: Attempt, bucket: RateBucket): ConnectorError {
+    if (answer?.status === 404)
+      return new MissingRoute("refused", messageOf(error), { reason: isOrder ? "invalidFlags" : undefined });
     const outcome = isSent ? outcomeOf(error, answer, this.#dialect) : "refused";
     if (outcome !== "limited" || answer === undefined)
       return new ConnectorError(outcome, messageOf(error), {
-        reason: outcome === "refused" ? reasonOf(error) : undefined,
+        reason: outcome === "refused" ? reasonOf(error, this.#dialect) : undefined,
       });
     const askedMs = readRetryAfterMs(answer.headers) ?? 0;
     const banMs = askedMs > 0 ? askedMs : this.#dialect.banMs?.(answer);

@@ -5,6 +5,7 @@ import type { ExchangeOrderRequest } from "../../connector.ts";
 import type { KeyFacts } from "../account.ts";
 import { Account } from "../account.ts";
 import type { Dialect, Params } from "../dialect.ts";
+import { cannotTrade } from "../key-permissions.ts";
 
 const RECV_WINDOW_MS = 5_000;
 const WINDOW_MS = 10_000;
@@ -71,9 +72,15 @@ export class BinanceAccount extends Account {
   override async key(): Promise<KeyFacts> {
     if (this.venue.options.spec.testnet === true) return super.key();
     const { uid } = await this.ask("privateGetAccount", {}, z.object({ uid: z.number() }));
+    const rights = await this.ask(
+      "sapiGetAccountApiRestrictions",
+      {},
+      z.looseObject({ enableSpotAndMarginTrading: z.boolean() }),
+    );
+    if (!rights.enableSpotAndMarginTrading) throw cannotTrade("enableSpotAndMarginTrading");
     return {
       account: String(uid),
-      withdrawalRights: await this.ask("sapiGetAccountApiRestrictions", {}, restrictionsAnswer),
+      withdrawalRights: restrictionsAnswer.parse(rights),
     };
   }
 

@@ -1,12 +1,20 @@
 import type { Exchange as Client, MarketInterface } from "ccxt";
 import { z } from "zod";
 import { UserError } from "../../../core/errors.ts";
-import type { ExchangeHoldings, ExchangeOrderRequest, FundingPayment, OrderReference } from "../../connector.ts";
-import type { AccountStream, FillQuery, FillRow, KeyFacts, OrderRow, StreamSink } from "../account.ts";
-import { Account } from "../account.ts";
-import { amount, amountOrZero, negated, side } from "../amounts.ts";
+import type {
+  BalanceMovement,
+  ExchangeHoldings,
+  ExchangeOrderRequest,
+  FundingPayment,
+  PriceBand,
+} from "../../connector.ts";
+import { decimalSum } from "../../remote/exchange-amounts.ts";
+import type { AccountStream, FeeRates, KeyFacts, StreamSink } from "../account.ts";
+import { amount, amountOrZero, bandOf, negated } from "../amounts.ts";
 import type { Dialect, Params } from "../dialect.ts";
-import { allPages, periodsOf } from "../pages.ts";
+import { cannotTrade } from "../key-permissions.ts";
+import { leastQty } from "../listing.ts";
+import { BybitOrders, executionRow, orderRow, TRADES } from "./bybit-orders.ts";
 
 const RECV_WINDOW_MS = 5_000;
 /** Timeouts, server errors, requests still being processed, and duplicate ids. */
@@ -29,15 +37,6 @@ const UNKNOWN = new Set([
   "3400214",
 ]);
 const LIMITED = new Set(["429", "10006", "10018", "10429", "170005", "170222"]);
-/** Executions also list funding and settlements, each with the position's quantity. */
-const TRADES = new Set(["Trade", "AdlTrade", "BustTrade", "BlockTrade"]);
-const ENDS: Readonly<Partial<Record<string, OrderRow["status"]>>> = {
-  Filled: "filled",
-  Cancelled: "canceled",
-  PartiallyFilledCanceled: "canceled",
-  Deactivated: "canceled",
-  Rejected: "expired",
-};
 
 interface Frame<Data> {
   readonly op?: string;
@@ -63,6 +62,26 @@ export const BYBIT: Dialect = {
     if (code === undefined) return undefined;
     return UNKNOWN.has(code) ? "unknown" : LIMITED.has(code) ? "limited" : "refused";
   },
+  reasons: [
+    [/"retCode":\s*(?:17019[34]|110003)\b/, "priceBand"],
+    [/"retCode":\s*11009[23]\b/, "invalidTrigger"],
+    [/"retCode":\s*110017\b/, "reduceOnlyWouldIncrease"],
+    [/"retCode":\s*110023\b/, "notPermitted"],
+    [/"retCode":\s*(?:110094|170140)\b/, "minNotional"],
+  ],
+  filters(market) {
+    const { lotSizeFilter: sizes = {} } = market.info as { lotSizeFilter?: Params };
+    const limits = [
+      sizes["maxLimitOrderQty"] ?? sizes["maxOrderQty"],
+      sizes["maxMarketOrderQty"],
+      sizes["maxMktOrderQty"],
+    ];
+    return {
+      stops: "alone",
+      maxQty: leastQty(market, limits),
+      ...(market.contract === true && { exemptsReduceOnly: true }),
+    };
+  },
   banMs: ({ status, text }) => (status === 403 && /too frequent/i.test(text) ? 600_000 : undefined),
   windowMs: 1_000,
   bucket: (path) => path,
@@ -87,7 +106,7 @@ export const BYBIT: Dialect = {
 };
 
 /** Reads Bybit's own rows: ccxt finds only recent orders, and gives funding the wrong sign. */
-export class BybitAccount extends Account {
+export class BybitAccount extends BybitOrders {
   override readonly arrivalMs = RECV_WINDOW_MS + 10_000;
 
   override async key(): Promise<KeyFacts> {
@@ -95,10 +114,25 @@ export class BybitAccount extends Account {
       "privateGetV5UserQueryApi",
       {},
       z.object({
-        result: z.object({ userID: amount, uta: amount, permissions: z.object({ Wallet: z.array(z.string()) }) }),
+        result: z.object({
+          userID: amount,
+          uta: amount,
+          readOnly: amount,
+          permissions: z.object({
+            Wallet: z.array(z.string()),
+            Spot: rights,
+            ContractTrade: rights,
+            Derivatives: rights,
+          }),
+        }),
       }),
     );
     if (result.uta !== "1") throw new UserError("expected a unified trading account, found a classic one");
+    const { Spot, ContractTrade, Derivatives } = result.permissions;
+    if (result.readOnly !== "0") throw cannotTrade("Read-Write");
+    if (this.category === "spot" && !Spot.includes("SpotTrade")) throw cannotTrade("SpotTrade");
+    if (this.category === "linear" && !ContractTrade.includes("Order") && !Derivatives.includes("DerivativesTrade"))
+      throw cannotTrade("ContractTrade: Order");
     return {
       account: result.userID,
       withdrawalRights: result.permissions.Wallet.filter((right) => /Withdraw|SubMemberTransfer/.test(right)),
@@ -118,52 +152,44 @@ export class BybitAccount extends Account {
         if (op === "subscribe" && success === true && ++confirmed === subscriptions.length) sink.onReady();
         if (topic !== "order" && topic !== "execution") return;
         // A spot market and its perpetual have the same symbol.
-        for (const row of data.filter(({ category }) => category === this.#category)) {
+        for (const row of data.filter(({ category }) => category === this.category)) {
           if (topic === "order") sink.onOrder(row["symbol"], orderRow.parse(row));
-          else if (TRADES.has(row["execType"])) sink.onFill(row["symbol"], this.#fillOf(executionRow.parse(row)));
+          else if (TRADES.has(row["execType"])) sink.onFill(row["symbol"], this.fillOf(executionRow.parse(row)));
         }
       },
     };
   }
 
-  override cancelAll({ symbol }: MarketInterface): Promise<unknown> {
-    return this.client.cancelAllOrders(symbol);
+  override async band({ id }: MarketInterface): Promise<PriceBand | undefined> {
+    const params = { category: this.category, symbol: id };
+    return (await this.ask("publicGetV5MarketPriceLimit", params, z.object({ result: bandOf }))).result;
   }
 
-  override async order(
-    { id }: MarketInterface,
-    { orderId, clientOrderId }: OrderReference,
-  ): Promise<OrderRow | undefined> {
-    const params = { symbol: id, ...(orderId === undefined ? { orderLinkId: clientOrderId } : { orderId }) };
-    return (
-      (await this.#page("privateGetV5OrderRealtime", params, orderRow)).rows.at(0) ??
-      (await this.#page("privateGetV5OrderHistory", params, orderRow)).rows.at(0)
+  override async feeRates(markets: readonly MarketInterface[]): Promise<(FeeRates | undefined)[]> {
+    const { rows } = await this.page(
+      "privateGetV5AccountFeeRate",
+      {},
+      z.object({ symbol: z.string(), makerFeeRate: amount, takerFeeRate: amount }),
     );
+    const rates = new Map(rows.map((row) => [row.symbol, { makerFee: row.makerFeeRate, takerFee: row.takerFeeRate }]));
+    return markets.map(({ id }) => rates.get(id));
   }
 
-  override openOrders({ id }: MarketInterface): Promise<OrderRow[]> {
-    return allPages((cursor) => this.#page("privateGetV5OrderRealtime", { symbol: id, limit: 50, cursor }, orderRow));
-  }
-
-  override async fills({ id }: MarketInterface, of: FillQuery): Promise<FillRow[]> {
-    const rows = await this.#executions({ symbol: id }, of);
-    return rows.filter(({ execType }) => TRADES.has(execType)).map((row) => this.#fillOf(row));
-  }
-
+  /** Bybit counts borrowed coins into the wallet. */
   override async balances(): Promise<ExchangeHoldings["balances"]> {
-    const { rows } = await this.#page(
+    const { rows } = await this.page(
       "privateGetV5AccountWalletBalance",
       { accountType: "UNIFIED", category: undefined },
-      z.object({ coin: z.array(z.object({ coin: z.string(), walletBalance: amount })) }),
+      z.object({ coin: z.array(z.object({ coin: z.string(), walletBalance: amount, spotBorrow: amountOrZero })) }),
     );
-    return rows[0].coin.map(({ coin, walletBalance }) => ({
+    return rows[0].coin.map(({ coin, walletBalance, spotBorrow }) => ({
       asset: this.client.commonCurrencyCode(coin),
-      total: walletBalance,
+      total: decimalSum(walletBalance, negated(spotBorrow)),
     }));
   }
 
   override async position({ id }: MarketInterface): Promise<{ qty: string; entryPrice: string }> {
-    const { rows } = await this.#page(
+    const { rows } = await this.page(
       "privateGetV5PositionList",
       { symbol: id },
       z.object({ positionIdx: amount, side: z.string(), size: amountOrZero, avgPrice: amountOrZero }),
@@ -175,85 +201,36 @@ export class BybitAccount extends Account {
   }
 
   override async funding({ id }: MarketInterface, sinceMs: number): Promise<Omit<FundingPayment, "symbol">[]> {
-    const rows = await this.#executions({ symbol: id, execType: "Funding" }, { sinceMs });
+    const rows = await this.history(
+      "privateGetV5ExecutionList",
+      { symbol: id, execType: "Funding", limit: 100 },
+      executionRow,
+      sinceMs,
+    );
     return rows.map(({ execFee, execTime }) => ({ amount: negated(execFee), timeMs: Number(execTime) }));
   }
 
-  get #category(): string {
-    return this.venue.options.kind === "spot" ? "spot" : "linear";
-  }
-
-  async #executions(params: Params, of: FillQuery): Promise<Execution[]> {
-    const parts =
-      "orderId" in of
-        ? [of]
-        : periodsOf({ ...of, nowMs: this.venue.nowMs(), days: 7 }).map(([startTime, endTime]) => ({
-            startTime,
-            endTime,
-          }));
-    const pages: Execution[][] = [];
-    for (const part of parts)
-      pages.push(
-        await allPages((cursor) =>
-          this.#page("privateGetV5ExecutionList", { ...params, ...part, limit: 100, cursor }, executionRow),
-        ),
-      );
-    return pages.flat();
-  }
-
-  async #page<Row>(
-    method: string,
-    params: Params,
-    row: z.ZodType<Row>,
-  ): Promise<{ rows: Row[]; next: string | undefined }> {
-    const { result } = await this.ask(
-      method,
-      { category: this.#category, ...params },
-      z.object({ result: z.object({ list: z.array(row), nextPageCursor: z.string().nullish() }) }),
+  override async movements(markets: readonly MarketInterface[], sinceMs: number): Promise<BalanceMovement[]> {
+    const rows = await this.history(
+      "privateGetV5AccountTransactionLog",
+      { accountType: "UNIFIED", category: undefined, limit: 50 },
+      z.object({
+        symbol: z.string(),
+        category: z.string(),
+        currency: z.string(),
+        change: amountOrZero,
+        transactionTime: amount,
+      }),
+      sinceMs,
     );
-    return { rows: result.list, next: result.nextPageCursor ?? undefined };
-  }
-
-  #fillOf(row: Execution): FillRow {
-    const { base, quote, spot } = this.client.safeMarket(row.symbol, undefined, undefined, this.venue.options.kind);
-    // A spot fee is taken from the asset received, and a rebate is paid in the other one.
-    const isInBase = spot === true && (row.side === "buy") !== row.execFee.startsWith("-");
-    return {
-      fillId: row.execId,
-      orderId: row.orderId,
-      clientOrderId: row.orderLinkId,
-      side: row.side,
-      price: row.execPrice,
-      qty: row.execQty,
-      fee: row.execFee,
-      feeAsset: row.feeCurrency === "" ? (isInBase ? base : quote) : row.feeCurrency,
-      isMaker: row.isMaker,
-      timeMs: Number(row.execTime),
-    };
+    return rows
+      .filter(({ symbol, category }) => category !== this.category || !markets.some(({ id }) => id === symbol))
+      .map((row) => ({
+        asset: this.client.commonCurrencyCode(row.currency),
+        amount: row.change,
+        timeMs: Number(row.transactionTime),
+      }));
   }
 }
 
-const ids = { orderId: z.string(), orderLinkId: z.string(), side };
-
-const orderRow = z
-  .object({ ...ids, price: amountOrZero, qty: amount, cumExecQty: amountOrZero, orderStatus: z.string() })
-  .transform(({ orderLinkId, cumExecQty, orderStatus, ...rest }): OrderRow => ({
-    ...rest,
-    clientOrderId: orderLinkId,
-    filledQty: cumExecQty,
-    status: ENDS[orderStatus] ?? "open",
-  }));
-
-const executionRow = z.object({
-  ...ids,
-  symbol: z.string(),
-  execId: z.string(),
-  execType: z.string(),
-  execPrice: amount,
-  execQty: amount,
-  execFee: amount,
-  feeCurrency: z.string().default(""),
-  isMaker: z.boolean(),
-  execTime: amount,
-});
-type Execution = z.infer<typeof executionRow>;
+const rights = z.array(z.string()).default([]);

@@ -1,14 +1,15 @@
-import type { Exchange as Client, MarketInterface, OrderBook, Trade } from "ccxt";
+import type { Exchange as Client, MarketInterface, Order, OrderBook, Trade } from "ccxt";
 import { z } from "zod";
 import { crc32 } from "../../../core/crc32.ts";
 import { UserError } from "../../../core/errors.ts";
-import type { ExchangeOrderRequest, OrderReference } from "../../connector.ts";
-import { nearestUnits } from "../../remote/exchange-amounts.ts";
-import type { AccountStream, FillRow, KeyFacts, OrderRow, StreamSink } from "../account.ts";
+import type { BalanceMovement, ExchangeHoldings, ExchangeOrderRequest, OrderReference } from "../../connector.ts";
+import { decimalSum, nearestUnits } from "../../remote/exchange-amounts.ts";
+import type { AccountStream, FeeRates, FillRow, KeyFacts, OrderRow, StopRequest, StreamSink } from "../account.ts";
 import { Account } from "../account.ts";
-import { amount, amountOrZero, decimalOf, feesOf, side } from "../amounts.ts";
+import { amount, amountOrZero, decimalOf, feesOf, negated, quotient, side } from "../amounts.ts";
 import type { Dialect, Params } from "../dialect.ts";
 import { consecutive } from "../dialect.ts";
+import { cannotTrade } from "../key-permissions.ts";
 import { allPages } from "../pages.ts";
 
 const DEADLINE_MS = 10_000;
@@ -33,10 +34,18 @@ export const KRAKEN: Dialect = {
       ? "refused"
       : "unknown";
   },
+  filters({ info }) {
+    const { tick_size: tick, status } = info as Params;
+    return {
+      stops: "alone",
+      ...(typeof tick === "string" && { tick: decimalOf(tick) }),
+      ...(status === "limit_only" && { haltedAs: undefined, stops: undefined }),
+    };
+  },
   banMs: ({ text }) => (text.includes("EGeneral:Temporary lockout") ? LOCKOUT_MS : undefined),
   /** The lowest tier's counter holds 15 calls, and loses one every three seconds. */
   windowMs: 45_000,
-  bucket: (path) => (/^(?:Add|Cancel|Time|Asset)/.test(path) ? path : ""),
+  bucket: (path) => (/^(?:Add|Cancel|Time|Asset|OHLC)/.test(path) ? path : ""),
   depth: 100,
   continuity(client, market) {
     const numbered = consecutive("sequence");
@@ -82,11 +91,71 @@ export class KrakenAccount extends Account {
       throw new UserError(
         "the key has no nonce window, so requests that overtake each other would fail: set it to 10000 at Kraken",
       );
+    const missing = ["modify-trades", "close-trades"].find((right) => !result.permissions.includes(right));
+    if (missing !== undefined) throw cannotTrade(missing);
     return { account: result.iban, withdrawalRights: result.permissions.filter((right) => right.includes("withdraw")) };
   }
 
-  override orderParams({ clientOrderId, timeInForce, cancelsOwn }: ExchangeOrderRequest): Params {
+  override async feeRates(markets: readonly MarketInterface[]): Promise<FeeRates[]> {
+    const percents = z.record(
+      z.string(),
+      z.object({ fee: amount }).transform(({ fee }) => quotient(fee, "100")),
+    );
+    const { result } = await this.ask(
+      "privatePostTradeVolume",
+      { pair: markets.map(({ id }) => id).join(",") },
+      z.object({ result: z.object({ fees: percents, fees_maker: percents }) }),
+    );
+    return markets.map(({ id }) => ({ makerFee: result.fees_maker[id] ?? result.fees[id], takerFee: result.fees[id] }));
+  }
+
+  override async balances(): Promise<ExchangeHoldings["balances"]> {
+    const { result } = await this.ask(
+      "privatePostBalanceEx",
+      {},
+      z.object({ result: z.record(z.string(), z.object({ balance: amount })) }),
+    );
+    return Object.entries(result).map(([id, { balance }]) => ({ asset: this.#assetOf(id), total: balance }));
+  }
+
+  /** The ledger names no market, so a trade is told by the assets of the rows that share its reference. */
+  override async movements(markets: readonly MarketInterface[], sinceMs: number): Promise<BalanceMovement[]> {
+    const entries = await allPages(async (ofs = "0") => {
+      const { result } = await this.ask(
+        "privatePostLedgers",
+        { start: Math.floor(sinceMs / 1_000) - 1, ofs },
+        ledgerPage,
+      );
+      const rows = Object.entries(result.ledger);
+      return { rows, next: rows.length < PAGE_ROWS ? undefined : String(Number(ofs) + rows.length) };
+    });
+    return [...Map.groupBy(new Map(entries).values(), ({ refid }) => refid).values()].flatMap((rows) => {
+      const assets = rows.map(({ asset }) => this.#assetOf(asset));
+      if (
+        rows[0].type === "trade" &&
+        markets.some(({ base, quote }) => assets.includes(base) && assets.includes(quote))
+      )
+        return [];
+      return rows.map((row, i) => ({
+        asset: assets[i],
+        amount: decimalSum(row.amount, negated(row.fee)),
+        timeMs: Math.floor(Number(row.time) * 1_000),
+      }));
+    });
+  }
+
+  override placeStop(market: MarketInterface, order: StopRequest): Promise<string> {
+    const { triggerPrice, limitPrice } = order.stop;
+    return this.place(
+      market,
+      { ...order, price: limitPrice ?? triggerPrice, timeInForce: "GTC" },
+      limitPrice === undefined ? "market" : "limit",
+    );
+  }
+
+  override orderParams({ clientOrderId, timeInForce, cancelsOwn, stop }: ExchangeOrderRequest): Params {
     return {
+      ...(stop && { stopLossPrice: stop.triggerPrice }),
       clientOrderId,
       // The history states every fee in the quote asset, so it must be charged in that.
       ...(timeInForce === "postOnly" ? { oflags: "fciq,post" } : { oflags: "fciq", timeInForce }),
@@ -131,6 +200,15 @@ export class KrakenAccount extends Account {
     return undefined;
   }
 
+  protected override orderRow(order: Order): OrderRow {
+    const { descr, misc = "" } = order.info as { descr?: { ordertype?: string }; misc?: string };
+    return { ...super.orderRow(order), ...(`${descr?.ordertype} ${misc}`.includes("stop") && { isStop: true }) };
+  }
+
+  #assetOf(id: string): string {
+    return this.client.safeCurrencyCode(id) ?? id;
+  }
+
   /** The history has all markets together. By default it merges a taker's fills, which the stream reports one by one. */
   protected override async trades({ symbol }: MarketInterface, sinceMs: number): Promise<Trade[]> {
     const trades = await allPages(async (ofs = "0") => {
@@ -145,6 +223,16 @@ export class KrakenAccount extends Account {
   }
 }
 
+const ledgerRow = z.object({
+  refid: z.string(),
+  type: z.string(),
+  asset: z.string(),
+  amount,
+  fee: amount,
+  time: amount,
+});
+const ledgerPage = z.object({ result: z.object({ ledger: z.record(z.string(), ledgerRow) }) });
+
 const ids = { order_id: z.string(), cl_ord_id: z.string().optional(), side };
 
 const orderRow = z
@@ -154,6 +242,7 @@ const orderRow = z
     order_qty: amountOrZero,
     cum_qty: amountOrZero,
     order_status: z.string(),
+    triggers: z.object({}).optional(),
   })
   .transform((row): OrderRow => ({
     orderId: row.order_id,
@@ -163,6 +252,7 @@ const orderRow = z
     qty: row.order_qty,
     filledQty: row.cum_qty,
     status: (["filled", "canceled", "expired"] as const).find((end) => end === row.order_status) ?? "open",
+    ...(row.triggers && { isStop: true }),
   }));
 
 const fillRow = z

@@ -1,15 +1,23 @@
 import type { Exchange as Client, MarketInterface } from "ccxt";
 import { z } from "zod";
 import { UserError } from "../../../core/errors.ts";
-import type { ExchangeHoldings, ExchangeOrderRequest, FundingPayment, OrderReference } from "../../connector.ts";
-import type { AccountStream, FillQuery, FillRow, KeyFacts, OrderRow, StreamSink } from "../account.ts";
-import { Account } from "../account.ts";
-import { amount, amountOrZero, negated, side } from "../amounts.ts";
+import type {
+  BalanceMovement,
+  ExchangeHoldings,
+  ExchangeOrderRequest,
+  FundingPayment,
+  PriceBand,
+} from "../../connector.ts";
+import type { AccountStream, FeeRates, KeyFacts, StreamSink } from "../account.ts";
+import { amount, amountOrZero, bandOf, negated } from "../amounts.ts";
 import type { Dialect, Params } from "../dialect.ts";
-import { DAY_MS, allPages } from "../pages.ts";
+import { cannotTrade } from "../key-permissions.ts";
+import { leastQty } from "../listing.ts";
+import { DAY_MS } from "../pages.ts";
+import { fillRow, OkxOrders, orderRow } from "./okx-orders.ts";
 
-const PAGE_ROWS = 100;
-const CANCELS_MAX = 20;
+/** The bills of trades, liquidations, funding and deleveraging. */
+const OF_POSITION = new Set(["2", "5", "8", "9"]);
 const EXPIRY_MS = 5_000;
 /** Timeouts, system errors, a duplicate id, and a failure that gives no code for the order. */
 const UNKNOWN = new Set(["0", "1", "2", "50001", "50004", "50013", "50026", "51016", "51054", "51149", "51412"]);
@@ -45,6 +53,18 @@ export const OKX: Dialect = {
     if (code === undefined || UNKNOWN.has(code)) return "unknown";
     return code === "50011" || code === "50061" ? "limited" : "refused";
   },
+  reasons: [
+    [/"(?:51006|5113[78])"/, "priceBand"],
+    [/"(?:5127[789]|51280)"/, "invalidTrigger"],
+    [/"(?:51169|51170)"/, "reduceOnlyWouldIncrease"],
+    [/"(?:51020|51121)"/, "invalidQty"],
+  ],
+  filters(market) {
+    const { maxLmtSz, maxStopSz } = market.info as Params;
+    if (market.contract === true) return { stops: "alone", maxQty: leastQty(market, [maxLmtSz, maxStopSz]) };
+    // The limit of a spot market order is in dollars, which ccxt takes for the quote asset.
+    return { stops: "withTarget", ...(!market.quote.startsWith("USD") && { maxNotional: "0" }) };
+  },
   bucket: (path, method) => `${method} ${path}`,
   continuity() {
     let last: number | undefined;
@@ -60,22 +80,33 @@ export const OKX: Dialect = {
 };
 
 /** Reads OKX's own rows: ccxt gives streamed fees the wrong sign, and counts unrealized profit into balances. */
-export class OkxAccount extends Account {
+export class OkxAccount extends OkxOrders {
   override readonly arrivalMs = EXPIRY_MS + 10_000;
 
   override async key(): Promise<KeyFacts> {
-    const [{ uid, perm, acctLv, posMode }] = await this.#rows(
+    const [{ uid, perm, acctLv, posMode, enableSpotBorrow }] = await this.rows(
       "privateGetAccountConfig",
       {},
-      z.object({ uid: z.string(), perm: z.string().min(1), acctLv: z.string(), posMode: z.string() }),
+      z.object({
+        uid: z.string(),
+        perm: z.string().min(1),
+        acctLv: z.string(),
+        posMode: z.string(),
+        enableSpotBorrow: z.boolean().optional(),
+      }),
     );
-    if (this.#type === "SPOT" && Number(acctLv) > 2)
+    if (!perm.split(",").includes("trade")) throw cannotTrade("trade");
+    if (this.instType === "SPOT" && acctLv === "1" && enableSpotBorrow === true)
+      throw new UserError("expected an account whose spot orders cannot borrow, found spot borrowing switched on");
+    if (this.instType === "SWAP" && acctLv === "4")
+      throw new UserError("expected an account in futures or multi-currency margin mode, found portfolio margin");
+    if (this.instType === "SPOT" && Number(acctLv) > 2)
       throw new UserError(
         "expected an account in spot or futures mode, found a margin mode, in which spot orders may borrow",
       );
-    if (this.#type === "SWAP" && acctLv === "1")
+    if (this.instType === "SWAP" && acctLv === "1")
       throw new UserError("expected an account that may trade perpetuals, found spot mode");
-    if (this.#type === "SWAP" && posMode !== "net_mode")
+    if (this.instType === "SWAP" && posMode !== "net_mode")
       throw new UserError("expected an account in one-way mode, found hedge mode");
     return { account: uid, withdrawalRights: perm.split(",").filter((right) => /withdraw|transfer/.test(right)) };
   }
@@ -93,56 +124,53 @@ export class OkxAccount extends Account {
         if (arg?.channel !== "orders") return;
         if (event === "subscribe") sink.onReady();
         for (const row of data) {
-          if (row.instType !== this.#type) continue;
+          if (row.instType !== this.instType) continue;
           // Here `fee` is the sum over the order's fills.
           const { fillFee: fee, fillFeeCcy: feeCcy } = row as Params;
-          if ((row.tradeId ?? "") !== "") sink.onFill(row.instId, fillRow.parse({ ...row, fee, feeCcy }));
-          sink.onOrder(row.instId, orderRow.parse(row));
+          const { row: order, parent } = orderRow.parse(row);
+          if ((row.tradeId ?? "") !== "")
+            sink.onFill(row.instId, { ...fillRow.parse({ ...row, fee, feeCcy }), ...parent });
+          if (parent === undefined) sink.onOrder(row.instId, order);
+          // The stop may have further children. If this fails, the next comparison finds its end.
+          else if (order.status !== "open")
+            this.stop(row.instId, parent)
+              .then((stop) => stop && sink.onOrder(row.instId, stop.row))
+              .catch(() => undefined);
         }
       },
     };
   }
 
-  override async cancelAll(market: MarketInterface): Promise<void> {
-    const ids = (await this.openOrders(market)).map(({ orderId }) => orderId);
-    // A batch fails in part or as a whole for orders that have just ended, so only the list tells.
-    const batches = Array.from({ length: Math.ceil(ids.length / CANCELS_MAX) }, (_, i) =>
-      ids.slice(i * CANCELS_MAX, (i + 1) * CANCELS_MAX),
-    );
-    await Promise.allSettled(batches.map((batch) => this.client.cancelOrders(batch, market.symbol)));
-    if (ids.length > 0 && (await this.openOrders(market)).some(({ orderId }) => ids.includes(orderId)))
-      throw new Error(`orders of ${market.id} still rest`);
+  override async band({ id }: MarketInterface): Promise<PriceBand | undefined> {
+    return (await this.rows("publicGetPublicPriceLimit", { instId: id }, bandOf)).at(0);
   }
 
-  override async order(
-    { id }: MarketInterface,
-    { orderId, clientOrderId }: OrderReference,
-  ): Promise<OrderRow | undefined> {
-    try {
-      const params = { instId: id, ...(orderId === undefined ? { clOrdId: clientOrderId } : { ordId: orderId }) };
-      return (await this.ask("privateGetTradeOrder", params, z.object({ data: z.tuple([orderRow]) }))).data[0];
-    } catch (error) {
-      if (/"code":\s*"51603"/.test((error as Error).message)) return undefined;
-      throw error;
+  override async feeRates(markets: readonly MarketInterface[]): Promise<FeeRates[]> {
+    const byGroup = new Map<string, FeeRates>();
+    const rates: FeeRates[] = [];
+    for (const { id, baseId, quoteId, contract, info } of markets) {
+      const group = JSON.stringify([quoteId, (info as Params)["groupId"]]);
+      const suffix = contract !== true ? "" : quoteId === "USDT" ? "U" : "USDC";
+      // OKX states a charge as a negative rate.
+      const row = z
+        .looseObject({})
+        .transform((fees) => ({
+          makerFee: negated(amount.parse(fees[`maker${suffix}`])),
+          takerFee: negated(amount.parse(fees[`taker${suffix}`])),
+        }));
+      const params = {
+        instType: this.instType,
+        ...(contract === true ? { instFamily: `${baseId}-${quoteId}` } : { instId: id }),
+      };
+      const found = byGroup.get(group) ?? (await this.rows("privateGetAccountTradeFee", params, row))[0];
+      byGroup.set(group, found);
+      rates.push(found);
     }
-  }
-
-  override openOrders(market: MarketInterface): Promise<OrderRow[]> {
-    return this.#pages("privateGetTradeOrdersPending", { instId: market.id }, orderRow);
-  }
-
-  override fills(market: MarketInterface, of: FillQuery): Promise<FillRow[]> {
-    // The list of the last three days has the higher rate limit.
-    const isRecent = "sinceMs" in of && this.venue.nowMs() - of.sinceMs < 2 * DAY_MS;
-    return this.#pages(
-      isRecent ? "privateGetTradeFills" : "privateGetTradeFillsHistory",
-      { instId: market.id, ...("sinceMs" in of ? { begin: of.sinceMs - 1 } : { ordId: of.orderId }) },
-      fillRow,
-    );
+    return rates;
   }
 
   override async balances(): Promise<ExchangeHoldings["balances"]> {
-    const [{ details }] = await this.#rows(
+    const [{ details }] = await this.rows(
       "privateGetAccountBalance",
       {},
       z.object({ details: z.array(z.object({ ccy: z.string(), cashBal: amount })) }),
@@ -151,7 +179,7 @@ export class OkxAccount extends Account {
   }
 
   override async position({ id }: MarketInterface): Promise<{ qty: string; entryPrice: string }> {
-    const rows = await this.#rows(
+    const rows = await this.rows(
       "privateGetAccountPositions",
       { instId: id },
       z.object({ pos: amountOrZero, avgPx: amountOrZero, mgnMode: z.string(), posSide: z.string() }),
@@ -163,70 +191,36 @@ export class OkxAccount extends Account {
   }
 
   override async funding({ id }: MarketInterface, sinceMs: number): Promise<Omit<FundingPayment, "symbol">[]> {
-    const method =
-      this.venue.nowMs() - sinceMs < 6 * DAY_MS ? "privateGetAccountBills" : "privateGetAccountBillsArchive";
-    const bills = await this.#pages(
-      method,
-      { instId: id, type: "8", begin: sinceMs - 1 },
-      z.object({ instId: z.string(), balChg: amount, ts: amount }),
-    );
-    return bills
+    return (await this.#bills(sinceMs, { instId: id, type: "8" }))
       .filter(({ instId }) => instId === id)
       .map(({ balChg, ts }) => ({ amount: balChg, timeMs: Number(ts) }));
   }
 
-  get #type(): string {
-    return this.venue.options.kind.toUpperCase();
+  override async movements(markets: readonly MarketInterface[], sinceMs: number): Promise<BalanceMovement[]> {
+    return (await this.#bills(sinceMs, { instType: undefined }))
+      .filter(
+        ({ instId, instType, type }) =>
+          !(OF_POSITION.has(type) && instType !== "MARGIN" && markets.some(({ id }) => id === instId)),
+      )
+      .map(({ ccy, balChg, ts }) => ({
+        asset: this.client.commonCurrencyCode(ccy),
+        amount: balChg,
+        timeMs: Number(ts),
+      }));
   }
 
-  async #rows<Row>(method: string, params: Params, row: z.ZodType<Row>): Promise<Row[]> {
-    return (await this.ask(method, params, z.object({ data: z.array(row) }))).data;
-  }
-
-  #pages<Row>(method: string, params: Params, row: z.ZodType<Row>): Promise<Row[]> {
-    return allPages(async (after) => {
-      const rows = await this.#rows(method, { ...params, instType: this.#type, limit: PAGE_ROWS, after }, pagedRow);
-      const last = rows.at(PAGE_ROWS - 1);
-      return { rows: rows.map((each) => row.parse(each)), next: last?.billId ?? last?.ordId };
-    });
+  #bills(sinceMs: number, params: Params): Promise<z.output<typeof billRow>[]> {
+    const method =
+      this.venue.nowMs() - sinceMs < 6 * DAY_MS ? "privateGetAccountBills" : "privateGetAccountBillsArchive";
+    return this.pages(method, { ...params, begin: sinceMs - 1 }, billRow);
   }
 }
 
-const pagedRow = z.looseObject({ billId: z.string().optional(), ordId: z.string().optional() });
-const ids = { ordId: z.string(), clOrdId: z.string(), side };
-
-const orderRow = z
-  .object({ ...ids, px: amountOrZero, sz: amount, accFillSz: amountOrZero, state: z.string() })
-  .transform((row): OrderRow => ({
-    orderId: row.ordId,
-    clientOrderId: row.clOrdId,
-    side: row.side,
-    price: row.px,
-    qty: row.sz,
-    filledQty: row.accFillSz,
-    status: row.state === "filled" ? "filled" : row.state.endsWith("canceled") ? "canceled" : "open",
-  }));
-
-const fillRow = z
-  .object({
-    ...ids,
-    tradeId: z.string(),
-    fillPx: amount,
-    fillSz: amount,
-    fee: amount,
-    feeCcy: z.string(),
-    execType: z.string(),
-    fillTime: amount,
-  })
-  .transform((row): FillRow => ({
-    fillId: row.tradeId,
-    orderId: row.ordId,
-    clientOrderId: row.clOrdId,
-    side: row.side,
-    price: row.fillPx,
-    qty: row.fillSz,
-    fee: negated(row.fee),
-    feeAsset: row.feeCcy,
-    isMaker: row.execType === "M",
-    timeMs: Number(row.fillTime),
-  }));
+const billRow = z.object({
+  instId: z.string(),
+  instType: z.string().optional(),
+  type: z.string(),
+  ccy: z.string(),
+  balChg: amount,
+  ts: amount,
+});

@@ -1,0 +1,37 @@
+import type { MarketInterface } from "ccxt";
+import type { InstrumentFilters } from "../connector.ts";
+import { baseQty, decimalOf } from "./amounts.ts";
+import type { Dialect, Params } from "./dialect.ts";
+
+/** ccxt's `precisionMode` in which a precision is a step. */
+export const TICK_SIZE = 4;
+
+/** A market's rules, with the exchange's usual fees. */
+export function filtersOf(symbol: string, market: MarketInterface, dialect: Dialect): InstrumentFilters {
+  const { base, quote, precision, limits, maker, taker } = market;
+  const { status, state } = (market.info ?? {}) as Params;
+  const word = [status, state].find((each) => typeof each === "string") ?? "inactive";
+  return {
+    symbol,
+    base,
+    quote,
+    tick: decimalOf(precision.price ?? 0),
+    lot: baseQty(market, precision.amount ?? 0),
+    minQty: baseQty(market, limits.amount?.min ?? 0),
+    maxQty: baseQty(market, limits.amount?.max ?? 0),
+    minPrice: decimalOf(limits.price?.min ?? 0),
+    maxPrice: decimalOf(limits.price?.max ?? 0),
+    minNotional: decimalOf(limits.cost?.min ?? 0),
+    maxNotional: decimalOf(limits.cost?.max ?? 0),
+    ...(market.contract === true && { isContract: true }),
+    ...(market.active === false && { haltedAs: word }),
+    ...(maker !== undefined && taker !== undefined && { makerFee: decimalOf(maker), takerFee: decimalOf(taker) }),
+    ...dialect.filters?.(market),
+  };
+}
+
+/** The tightest of the size limits for several order types, in the base asset; "0" if there is none. */
+export function leastQty(market: MarketInterface, limits: readonly unknown[]): string {
+  const given = limits.map(Number).filter((limit) => limit > 0);
+  return baseQty(market, given.length > 0 ? Math.min(...given) : 0);
+}
