@@ -1,8 +1,12 @@
 import { createHmac } from "node:crypto";
 import type { WebSocket } from "ws";
-import type { Fill, Levels, Order, Request } from "./loopback-venue.ts";
+import type { Levels, Request } from "./loopback-venue.ts";
 import { KEYS, LoopbackVenue, pageOf } from "./loopback-venue.ts";
+import type { Fill, Order } from "./venue-model.ts";
+import { minuteCandles } from "./venue-model.ts";
 
+const WEEK_MS = 7 * 86_400_000;
+const BAD_PARAMETER = { retCode: 10001, retMsg: "Request parameter error" };
 const sign = (text: string): string => createHmac("sha256", KEYS.secret).update(text).digest("hex");
 
 /** Bybit v5, with a unified account. Closed orders are in the history only, as after a restart of its servers. */
@@ -13,6 +17,12 @@ export class BybitVenue extends LoopbackVenue {
     funds: { retCode: 170131, retMsg: "Insufficient balance." },
     timeout: { retCode: 10016, retMsg: "Server error." },
     duplicate: { retCode: 110072, retMsg: "OrderLinkedID is duplicate" },
+    grid: { retCode: 170137, retMsg: "Order quantity has too many decimals." },
+    notional: { retCode: this.isPerp ? 110094 : 170140, retMsg: "Order value is below the lower limit." },
+    reduceOnly: { retCode: 110017, retMsg: "Reduce-only rule not satisfied" },
+    ...(this.isPerp
+      ? { trigger: { retCode: 110093, retMsg: "expect Falling, but trigger_price >= current" } }
+      : { band: { retCode: 170194, retMsg: "Sell order price cannot be lower than the limit." } }),
   };
   readonly #market = { category: this.isPerp ? "linear" : "spot", symbol: "BTCUSDT" };
   #update = 10;
@@ -36,13 +46,34 @@ export class BybitVenue extends LoopbackVenue {
 
   protected answer({ route, url, body, headers, params }: Request): unknown {
     const path = route.split(" /v5/")[1];
-    const { orderId, orderLinkId, side, price, qty, cursor, limit = "20", startTime = "0", execType, status } = params;
+    const {
+      orderId,
+      orderLinkId,
+      side,
+      price = "0",
+      qty,
+      cursor,
+      limit = "20",
+      execType,
+      status,
+      orderFilter = "Order",
+    } = params;
+    const { startTime = this.nowMs - WEEK_MS, endTime = Number(startTime) + WEEK_MS } = params;
+    if (Number(endTime) - Number(startTime) > WEEK_MS) return BAD_PARAMETER;
+    const isInSpan = ({ timeMs }: { timeMs: number }): boolean =>
+      timeMs >= Number(startTime) && timeMs <= Number(endTime);
+    const isOfKind = ({ isWaiting }: Order): boolean =>
+      this.isPerp || orderFilter === (isWaiting ? "tpslOrder" : "Order");
     const ok = (result: object): object => ({ retCode: 0, retMsg: "OK", result, time: this.nowMs });
     const page = (rows: object[]): object => {
       const [list, nextPageCursor] = pageOf(rows, Number(limit), cursor);
       return ok({ category: this.#market.category, list, nextPageCursor });
     };
     if (path === "market/time") return ok({});
+    if (path === "market/price-limit") return ok(this.band);
+    if (path === "market/tickers") return page([{ lastPrice: this.last }]);
+    if (path === "market/kline")
+      return ok({ list: minuteCandles(Number(params["start"]), this.nowMs).slice(-Number(limit)) });
     if (path === "market/instruments-info")
       return page(
         status === "PreLaunch"
@@ -52,10 +83,14 @@ export class BybitVenue extends LoopbackVenue {
                 symbol: "BTCUSDT",
                 baseCoin: "BTC",
                 quoteCoin: "USDT",
-                status: "Trading",
+                status: this.isHalted ? "Closed" : "Trading",
                 ...(this.isPerp && { settleCoin: "USDT", contractType: "LinearPerpetual" }),
                 priceFilter: { tickSize: this.grid.tick },
-                lotSizeFilter: { [this.isPerp ? "qtyStep" : "basePrecision"]: this.grid.lot, minOrderQty: "0.0001" },
+                lotSizeFilter: {
+                  [this.isPerp ? "qtyStep" : "basePrecision"]: this.grid.lot,
+                  minOrderQty: this.grid.lot,
+                  [this.isPerp ? "minNotionalValue" : "minOrderAmt"]: "5",
+                },
               },
             ],
       );
@@ -70,7 +105,12 @@ export class BybitVenue extends LoopbackVenue {
         return ok({
           userID: Number(this.accountId),
           uta: 1,
-          permissions: { Spot: ["SpotTrade"], Wallet: this.mayWithdraw ? ["Withdraw"] : [] },
+          readOnly: Number(!this.mayTrade),
+          permissions: {
+            Spot: ["SpotTrade"],
+            ContractTrade: ["Order", "Position"],
+            Wallet: this.mayWithdraw ? ["Withdraw"] : [],
+          },
         });
       case "account/wallet-balance":
         return ok({
@@ -85,24 +125,58 @@ export class BybitVenue extends LoopbackVenue {
             avgPrice: this.position.price,
           },
         ]);
-      case "order/create":
-        return ok({ orderId: this.place({ clientId: orderLinkId, side, price, qty }).id, orderLinkId });
+      case "account/fee-rate":
+        return page([{ symbol: "BTCUSDT", makerFeeRate: "0.0007", takerFeeRate: "0.0011" }]);
+      case "account/transaction-log":
+        return page([
+          ...this.transfers
+            .filter(isInSpan)
+            .map(({ asset, amount, timeMs }) => ({
+              symbol: "",
+              category: "",
+              currency: asset,
+              change: amount,
+              transactionTime: String(timeMs),
+            })),
+          ...this.fills
+            .filter(isInSpan)
+            .map(({ timeMs }) => ({ ...this.#market, currency: "USDT", change: "1", transactionTime: String(timeMs) })),
+        ]);
+      case "order/create": {
+        const stop = "triggerPrice" in params ? { trigger: params["triggerPrice"] } : undefined;
+        if (
+          stop &&
+          (this.isPerp ? Number(params["triggerDirection"]) !== (side === "Buy" ? 1 : 2) : orderFilter !== "tpslOrder")
+        )
+          return BAD_PARAMETER;
+        const reduceOnly = body.includes('"reduceOnly":true');
+        return this.admit({ clientId: orderLinkId, side, price, qty, stop, reduceOnly }, (id) =>
+          ok({ orderId: id, orderLinkId }),
+        );
+      }
       case "order/cancel":
-        return this.cancel(orderId) ? ok({ orderId }) : { retCode: 110001, retMsg: "Order does not exist" };
+        return this.open.some((order) => order.id === orderId && isOfKind(order)) && this.cancel(orderId)
+          ? ok({ orderId })
+          : { retCode: 110001, retMsg: "Order does not exist" };
       case "order/cancel-all":
-        return ok({ list: this.open.filter(({ id }) => this.cancel(id)).map(({ id }) => ({ orderId: id })) });
+        return ok({
+          list: this.open
+            .filter((order) => isOfKind(order) && this.cancel(order.id))
+            .map(({ id }) => ({ orderId: id })),
+        });
       case "order/realtime":
       case "order/history":
         return page(
           this.orders
             .filter((order) => isWanted(order) && (order.state === "open") === (path === "order/realtime"))
+            .filter((order) => order.state === "open" || isInSpan(order))
             .map((order) => this.#order(order)),
         );
       case "execution/list": {
-        const fills = this.fills.filter(({ timeMs }) => execType !== "Funding" && timeMs >= Number(startTime));
+        const fills = this.fills.filter((fill) => execType !== "Funding" && isInSpan(fill));
         return page([
           ...fills.map((fill) => this.#fill(fill)),
-          ...this.fundings.map(({ timeMs, amount }) => this.#funding(timeMs, amount)),
+          ...this.fundings.filter(isInSpan).map(({ timeMs, amount }) => this.#funding(timeMs, amount)),
         ]);
       }
       default:
@@ -139,9 +213,19 @@ export class BybitVenue extends LoopbackVenue {
       qty: "0",
       filled: "0",
       state: "filled",
+      isWaiting: false,
+      timeMs,
     } as const;
     return {
-      ...this.#fill({ id: `f${timeMs}`, order, price: "100", qty: "0.07", fee: String(-Number(amount)), timeMs }),
+      ...this.#fill({
+        id: `f${timeMs}`,
+        order,
+        price: "100",
+        qty: "0.07",
+        fee: String(-Number(amount)),
+        feeAsset: "USDT",
+        timeMs,
+      }),
       execType: "Funding",
     };
   }
@@ -157,15 +241,20 @@ export class BybitVenue extends LoopbackVenue {
       price,
       qty,
       cumExecQty: filled,
+      triggerPrice: order.stop?.trigger ?? "0.00",
       orderStatus: {
-        open: "New",
+        open: order.isWaiting ? "Untriggered" : "New",
         filled: "Filled",
-        canceled: this.isPerp || filled === "0" ? "Cancelled" : "PartiallyFilledCanceled",
+        canceled: order.isWaiting
+          ? "Deactivated"
+          : this.isPerp || filled === "0"
+            ? "Cancelled"
+            : "PartiallyFilledCanceled",
       }[state],
     };
   }
 
-  #fill({ id, order, price, qty, fee, timeMs }: Fill): object {
+  #fill({ id, order, price, qty, fee, feeAsset, timeMs }: Fill): object {
     return {
       ...this.#ids(order),
       execId: id,
@@ -173,7 +262,7 @@ export class BybitVenue extends LoopbackVenue {
       execPrice: price,
       execQty: qty,
       execFee: fee,
-      feeCurrency: this.isPerp ? "" : "USDT",
+      feeCurrency: this.isPerp ? "" : feeAsset,
       isMaker: true,
       execTime: String(timeMs),
     };

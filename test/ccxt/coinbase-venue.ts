@@ -1,7 +1,10 @@
 import { createPrivateKey, verify } from "node:crypto";
 import type { WebSocket } from "ws";
-import type { Fields, Levels, Order, Request } from "./loopback-venue.ts";
+import { decimalSum } from "../../src/venues/remote/exchange-amounts.ts";
+import type { Fields, Levels, Request } from "./loopback-venue.ts";
 import { KEYS, LoopbackVenue, pageOf } from "./loopback-venue.ts";
+import type { Order } from "./venue-model.ts";
+import { minuteCandles } from "./venue-model.ts";
 
 const failed = (reason: string): object => ({
   success: false,
@@ -19,6 +22,8 @@ export class CoinbaseVenue extends LoopbackVenue {
     funds: failed("INSUFFICIENT_FUND"),
     timeout: failed("UNKNOWN_FAILURE_REASON"),
     duplicate: failed("DUPLICATE_CLIENT_ORDER_ID"),
+    grid: failed("INVALID_SIZE_PRECISION"),
+    trigger: failed("PREVIEW_STOP_PRICE_ABOVE_LAST_TRADE_PRICE"),
   };
   readonly #sequences = new Map<WebSocket | undefined, number>();
 
@@ -42,7 +47,39 @@ export class CoinbaseVenue extends LoopbackVenue {
     const { client_order_id: clientId, side, cursor: offset } = params;
     if (!/^(?:time|market)/.test(path) && !isSigned(headers.authorization))
       return { error: "unauthorized", error_description: "invalid signature" };
+    if (route.endsWith("/transactions")) {
+      const rows = [
+        ...this.transfers.filter(({ asset }) => route.includes(`/wallet-${asset}/`)),
+        ...this.fills.map(({ timeMs, fee }) => ({
+          timeMs,
+          amount: "1",
+          advanced_trade_fill: { ...product, commission: fee },
+        })),
+      ].sort((a, b) => b.timeMs - a.timeMs);
+      return {
+        pagination: { next_starting_after: null },
+        data: rows.map(({ timeMs, amount, ...row }) => ({
+          ...row,
+          status: "completed",
+          amount: { amount },
+          created_at: new Date(timeMs),
+        })),
+      };
+    }
     switch (path) {
+      case "market/products/BTC-USDT/candles":
+        return {
+          candles: minuteCandles(Number(params["start"]) * 1_000, Number(params["end"]) * 1_000)
+            .slice(0, 350)
+            .map(([ms, open, high, low, close, volume]) => ({
+              start: String(Number(ms) / 1_000),
+              open,
+              high,
+              low,
+              close,
+              volume,
+            })),
+        };
       case "time":
         return { epochSeconds: String(Math.floor(this.nowMs / 1_000)) };
       case "market/products":
@@ -58,32 +95,42 @@ export class CoinbaseVenue extends LoopbackVenue {
                     quote_currency_id: "USDT",
                     price_increment: this.grid.tick,
                     base_increment: this.grid.lot,
-                    base_min_size: "0.0001",
+                    base_min_size: this.grid.lot,
+                    quote_min_size: "1",
+                    status: "online",
+                    cancel_only: this.isHalted,
                   },
                 ],
         };
       case "transaction_summary":
-        return {};
+        return { fee_tier: { maker_fee_rate: "0.0007", taker_fee_rate: "0.0011" } };
       case "key_permissions":
-        return { can_trade: true, can_transfer: this.mayWithdraw, portfolio_uuid: this.accountId };
+        return { can_trade: this.mayTrade, can_transfer: this.mayWithdraw, portfolio_uuid: this.accountId };
       case "accounts":
         return {
           accounts: Object.entries(this.balances).map(([currency, total]) => ({
             currency,
+            uuid: `wallet-${currency}`,
             type: "ACCOUNT_TYPE_CRYPTO",
-            available_balance: { currency, value: (Number(total) - 1).toFixed(8) },
+            available_balance: { currency, value: decimalSum(total, "-1") },
             hold: { currency, value: "1" },
           })),
         };
       case "orders": {
-        const [{ base_size: qty, limit_price: price }] = Object.values(
+        const [{ base_size: qty, limit_price: limit, ...more }] = Object.values(
           (JSON.parse(body) as { order_configuration: Record<string, Fields> }).order_configuration,
         );
         if (!/^[\da-f]{8}(?:-[\da-f]{4}){3}-[\da-f]{12}$/.test(clientId)) return failed("INVALID_REQUEST");
-        return {
+        if ("stop_price" in more && more["stop_direction"] !== `STOP_DIRECTION_STOP_${side === "BUY" ? "UP" : "DOWN"}`)
+          return failed("INVALID_REQUEST");
+        const prices =
+          "stop_trigger_price" in more
+            ? { price: "0", stop: { trigger: more["stop_trigger_price"], target: limit } }
+            : { price: limit, ...("stop_price" in more && { stop: { trigger: more["stop_price"] } }) };
+        return this.admit({ clientId, side, qty, ...prices }, (id) => ({
           success: true,
-          success_response: { ...product, order_id: this.place({ clientId, side, price, qty }).id },
-        };
+          success_response: { ...product, order_id: id },
+        }));
       }
       case "orders/batch_cancel":
         return {
@@ -93,7 +140,13 @@ export class CoinbaseVenue extends LoopbackVenue {
           })),
         };
       case "orders/historical/batch": {
-        const [orders, cursor] = pageOf("order_status" in params ? this.open : this.orders, 100, offset);
+        const [orders, cursor] = pageOf(
+          "order_status" in params
+            ? this.open
+            : this.orders.filter(({ timeMs }) => timeMs >= Date.parse(params["start_date"])),
+          100,
+          offset,
+        );
         return { orders: orders.map((order) => orderOf(order)), cursor, has_next: cursor !== "" };
       }
       case "orders/historical/fills": {
@@ -140,7 +193,7 @@ export class CoinbaseVenue extends LoopbackVenue {
   }
 }
 
-function orderOf({ id, clientId, side, price, qty, filled, state }: Order): object {
+function orderOf({ id, clientId, side, price, qty, filled, state, stop }: Order): object {
   return {
     ...product,
     order_id: id,
@@ -148,7 +201,16 @@ function orderOf({ id, clientId, side, price, qty, filled, state }: Order): obje
     side: side.toUpperCase(),
     status: state === "canceled" ? "CANCELLED" : state.toUpperCase(),
     filled_size: filled,
-    order_configuration: { limit_limit_gtc: { base_size: qty, limit_price: price } },
+    order_configuration:
+      stop?.target === undefined
+        ? {
+            [stop ? "stop_limit_stop_limit_gtc" : "limit_limit_gtc"]: {
+              base_size: qty,
+              limit_price: price,
+              stop_price: stop?.trigger,
+            },
+          }
+        : { trigger_bracket_gtc: { base_size: qty, limit_price: stop.target, stop_trigger_price: stop.trigger } },
   };
 }
 

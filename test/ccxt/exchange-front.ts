@@ -4,14 +4,17 @@ import type { ConnectorSubject, Front } from "../../src/testing/desk/connected-d
 import { PRODUCTS } from "../../src/testing/desk/connected-desk.ts";
 import type { TestAccount, TestExchange } from "../../src/testing/test-exchange.ts";
 import type { Amount } from "../../src/venues/broker/amount.ts";
-import { amountOf, amountText, over, sumOf } from "../../src/venues/broker/amount.ts";
+import { amountOf, amountText, over } from "../../src/venues/broker/amount.ts";
 import type { Broker } from "../../src/venues/broker/broker.ts";
 import type { ClientFill, ClientOrder } from "../../src/venues/broker/client-order.ts";
+import type { Values } from "../../src/venues/broker/params.ts";
+import { decimalOf } from "../../src/venues/ccxt/amounts.ts";
 import { CcxtConnector } from "../../src/venues/ccxt/ccxt-connector.ts";
-import type { Backing, Fault, Fields, Levels, LoopbackVenue, Order } from "./loopback-venue.ts";
+import type { Backing, Fault, Levels, LoopbackVenue } from "./loopback-venue.ts";
 import { KEYS } from "./loopback-venue.ts";
 import type { EXCHANGES } from "./setup.ts";
 import { startVenue } from "./setup.ts";
+import type { Order } from "./venue-model.ts";
 
 const symbol = "ETHUSDT";
 
@@ -39,6 +42,11 @@ class ExchangeFront implements Front, Backing {
   readonly #api: string;
   /** The venue's units of quantity in one coin. */
   readonly #units: bigint;
+  /** The venue's orders by their client ids at the exchange. */
+  readonly #orders = new Map<string, Order>();
+  /** The ids of the movements that only turn a fee in coins into one in USDT. */
+  readonly #feeSwaps = new Set<number>();
+  #isMirroring = false;
 
   constructor(venue: LoopbackVenue, backend: TestExchange) {
     const { api, lot } = PRODUCTS[venue.isPerp ? "usdm" : "spot"];
@@ -76,14 +84,25 @@ class ExchangeFront implements Front, Backing {
     this.#venue.cutSockets();
   }
 
-  place({ id, side, price, qty }: Order): void {
+  place(order: Order): void {
+    if (this.#isMirroring) return;
+    const { id, side, price, qty, stop, reduceOnly } = order;
     const quantity = amountText(amountOf(qty) / this.#units);
-    const timeInForce = /ioc/i.test(this.#venue.sent().at(-1)!.body) ? "IOC" : "GTC";
-    this.#enter("order.place", { type: "LIMIT", timeInForce, side, price, quantity, newClientOrderId: id });
+    const body = stop ? "" : this.#venue.sent().at(-1)!.body;
+    const type =
+      price === "0" ? { type: "MARKET" } : { type: "LIMIT", price, timeInForce: /ioc/i.test(body) ? "IOC" : "GTC" };
+    this.#orders.set(id, order);
+    this.#enter("order.place", {
+      ...type,
+      side: side.toUpperCase(),
+      quantity,
+      newClientOrderId: id,
+      ...(reduceOnly === true && { reduceOnly: "true" }),
+    });
   }
 
-  cancel({ id }: Order): void {
-    this.#enter("order.cancel", { origClientOrderId: id });
+  cancel(order: Order): void {
+    this.#enter("order.cancel", { origClientOrderId: [...this.#orders].find(([, each]) => each === order)![0] });
   }
 
   faultOf(route: string): Fault | undefined {
@@ -109,11 +128,35 @@ class ExchangeFront implements Front, Backing {
     const market = this.#broker.findMarket(symbol)!;
     const { spot, usdm } = this.#backend.server.session.exchange.clients.get("default")!;
     const { fills, orders } = (venue.isPerp ? usdm! : spot).in(market);
+    venue.grid = { tick: decimalOf(amountText(market.grid.tick)), lot: decimalOf(amountText(market.grid.lot)) };
+    for (const order of orders.open.values()) this.#mirror(order);
     for (const fill of fills.slice(venue.fills.length)) {
-      const order = venue.orders.find(({ id }) => id === fill.order.clientId)!;
-      venue.fill(order, this.#qtyText(market.qty(fill.lots)), amountText(feeOf(fill)), market.priceText(fill.ticks));
+      const isInCoins = fill.feeAsset !== "USDT" && /okx|bybit/.test(venue.exchange);
+      const fee = amountText(isInCoins ? fill.fee : feeOf(fill));
+      if (fill.feeAsset !== "USDT" && !isInCoins && fill.fee > 0n) {
+        this.#backend.inject(`deposit asset=ETH amount=${amountText(fill.fee)}`);
+        this.#backend.inject(`withdrawal asset=USDT amount=${fee}`);
+        for (const { id } of spot.movements.slice(-2)) this.#feeSwaps.add(id);
+      }
+      venue.fill(
+        this.#mirror(fill.order),
+        this.#qtyText(market.qty(fill.lots)),
+        fee,
+        market.priceText(fill.ticks),
+        isInCoins ? "BTC" : "USDT",
+      );
     }
-    for (const order of venue.open) if (!orders.open.has(order.id)) venue.end(order);
+    for (const [id, order] of this.#orders) if (order.state === "open" && !orders.open.has(id)) venue.end(order);
+    const moved = venue.isPerp
+      ? usdm!.income
+          .filter(({ type }) => type === "TRANSFER" || type === "INSURANCE_CLEAR")
+          .map(({ amount, time }) => ({ asset: "USDT", change: amount, time }))
+      : spot.movements.filter(({ id }) => !this.#feeSwaps.has(id));
+    venue.transfers = moved.map(({ asset, change, time }) => ({
+      asset: asset.replace("ETH", "BTC"),
+      amount: amountText(change),
+      timeMs: time,
+    }));
 
     if (venue.isPerp) {
       const [{ qty, cost }] = usdm!.in(market).positions;
@@ -124,11 +167,7 @@ class ExchangeFront implements Front, Backing {
         .map(({ amount }, i) => venue.fundings.at(i) ?? { amount: amountText(amount), timeMs: venue.nowMs });
     } else {
       const [base, quote] = ["ETH", "USDT"].map((asset) => spot.balance(asset).free + spot.balance(asset).locked);
-      const buys = spot.in(market).fills.filter(({ order }) => order.side === "BUY");
-      venue.balances = {
-        BTC: amountText(base + sumOf(buys, ({ fee }) => fee)),
-        USDT: amountText(quote - sumOf(buys, feeOf)),
-      };
+      venue.balances = { BTC: amountText(base), USDT: amountText(quote) };
     }
 
     const depth = depthOf(market, 100);
@@ -141,6 +180,18 @@ class ExchangeFront implements Front, Backing {
         .map((price) => [price, after.get(price) ?? "0"]);
     });
     if (bids.length + asks.length > 0) venue.sendBook(bids, asks);
+    venue.tradeAt(market.priceText(market.lastTicks));
+  }
+
+  /** Shows an order at the venue, also one that the owner or the exchange has placed. */
+  #mirror({ clientId, side, market, ticks, lots }: ClientOrder): Order {
+    this.#isMirroring = true;
+    const order =
+      this.#orders.get(clientId) ??
+      this.#venue.place({ clientId: "", side, price: market.priceText(ticks), qty: this.#qtyText(market.qty(lots)) });
+    this.#isMirroring = false;
+    this.#orders.set(clientId, order);
+    return order;
   }
 
   get #broker(): Broker {
@@ -152,15 +203,15 @@ class ExchangeFront implements Front, Backing {
     return amountText(qty * this.#units);
   }
 
-  #enter(action: "order.place" | "order.cancel", params: Fields): void {
+  #enter(action: "order.place" | "order.cancel", params: Values): void {
     const { session } = this.#backend.server;
-    const answer = session.enter(this.#broker, { account: "default", action, params: { symbol, ...params } });
-    if (answer instanceof Error) throw answer;
+    // An order that the exchange refuses ends unfilled.
+    session.enter(this.#broker, { account: "default", action, params: { symbol, ...params } });
     this.refresh();
   }
 }
 
-/** The venues charge in USDT, also where the exchange takes its fee from a purchase. */
+/** Coinbase and Kraken charge in USDT, also where the exchange takes its fee from a purchase. */
 function feeOf({ fee, feeAsset, ticks }: ClientFill<ClientOrder>): Amount {
   return feeAsset === "USDT" ? fee : (fee * BigInt(ticks)) / 100n;
 }

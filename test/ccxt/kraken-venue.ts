@@ -1,8 +1,10 @@
 import { createHmac, hash } from "node:crypto";
 import { crc32 } from "node:zlib";
 import type { WebSocket } from "ws";
-import type { Fields, Fill, Levels, Order, Request } from "./loopback-venue.ts";
+import type { Fields, Levels, Request } from "./loopback-venue.ts";
 import { KEYS, LoopbackVenue, pageOf } from "./loopback-venue.ts";
+import type { Fill, Order } from "./venue-model.ts";
+import { minuteCandles } from "./venue-model.ts";
 
 const ok = (result: object): object => ({ error: [], result });
 const numeric = (levels: Levels): object[] =>
@@ -19,6 +21,8 @@ export class KrakenVenue extends LoopbackVenue {
     funds: { error: ["EOrder:Insufficient funds"] },
     timeout: { error: ["EService:Deadline elapsed"] },
     duplicate: { error: ["EGeneral:Invalid arguments:cl_ord_id not unique"] },
+    grid: { error: ["EOrder:Tick size check failed"] },
+    notional: { error: ["EOrder:Cost minimum not met"] },
   };
   #sequence = 0;
 
@@ -26,7 +30,7 @@ export class KrakenVenue extends LoopbackVenue {
     const { bids, asks } = this.book;
     const checksum = crc32(
       [...asks.slice(0, 10), ...bids.slice(0, 10)]
-        .map(([price, qty]) => digits(price, this.grid.tick.length - 2) + digits(qty, 4))
+        .map(([price, qty]) => digits(price, this.grid.tick.length - 2) + digits(qty, this.grid.lot.length - 2))
         .join(""),
     );
     this.push("book", {
@@ -70,16 +74,24 @@ export class KrakenVenue extends LoopbackVenue {
             base: "XXBT",
             quote: "USDT",
             pair_decimals: this.grid.tick.length - 2,
-            lot_decimals: 4,
+            lot_decimals: this.grid.lot.length - 2,
+            tick_size: this.grid.tick,
+            costmin: "0.5",
+            fees: [[0, 0.26]],
+            fees_maker: [[0, 0.16]],
             ordermin: "0.0001",
-            status: "online",
+            status: this.isHalted ? "cancel_only" : "online",
           },
         });
       case "GetApiKeyInfo":
         return ok({
           iban: this.accountId,
           nonceWindow: 10_000,
-          permissions: ["modify-trades", ...(this.mayWithdraw ? ["withdraw-funds"] : [])],
+          permissions: [
+            "close-trades",
+            ...(this.mayTrade ? ["modify-trades"] : []),
+            ...(this.mayWithdraw ? ["withdraw-funds"] : []),
+          ],
         });
       case "GetWebSocketsToken":
         return ok({ token: "token", expires: 900 });
@@ -88,11 +100,33 @@ export class KrakenVenue extends LoopbackVenue {
           XXBT: { balance: this.balances.BTC, hold_trade: "0.1" },
           USDT: { balance: this.balances.USDT, hold_trade: "0" },
         });
-      case "AddOrder":
+      case "OHLC":
         return ok({
-          descr: { order: `${side} ${qty} XBTUSDT @ limit ${price}` },
-          txid: [this.place({ clientId, side, price, qty }).id],
+          XBTUSDT: minuteCandles(Number(params["since"]) * 1_000, this.nowMs)
+            .slice(0, 720)
+            .reverse()
+            .map(([ms, ...rest]) => [Number(ms) / 1_000, ...rest.toSpliced(4, 0, "100")]),
         });
+      case "TradeVolume":
+        return ok({ fees: { XBTUSDT: { fee: "0.1100" } }, fees_maker: { XBTUSDT: { fee: "0.0700" } } });
+      case "Ledgers": {
+        const rows = [
+          ...this.transfers.map((row, i) => ({ ...row, refid: `D${i}`, type: "deposit" })),
+          ...this.fills.flatMap(({ id, timeMs }) =>
+            ["BTC", "USDT"].map((asset) => ({ asset, amount: "1", timeMs, refid: id, type: "trade" })),
+          ),
+        ].map(
+          ({ timeMs, asset, ...row }, i) =>
+            [`L${i}`, { ...row, asset: asset.replace("BTC", "XXBT"), fee: "0", time: (timeMs + 0.5) / 1_000 }] as const,
+        );
+        return ok({ ledger: Object.fromEntries(pageOf(rows, 50, ofs)[0]) });
+      }
+      case "AddOrder": {
+        const { ordertype, price2 = "0" } = params;
+        const prices = ordertype.startsWith("stop-loss") ? { price: price2, stop: { trigger: price } } : { price };
+        const order = `${side} ${qty} XBTUSDT @ ${ordertype.replaceAll("-", " ")} ${price}`;
+        return this.admit({ clientId, side, qty, ...prices }, (id) => ok({ descr: { order }, txid: [id] }));
+      }
       case "CancelOrder":
         return this.cancel(txid) ? ok({ count: 1 }) : { error: ["EOrder:Unknown order"] };
       case "CancelAllOrdersAfter":
@@ -139,7 +173,7 @@ export class KrakenVenue extends LoopbackVenue {
     if (params["channel"] === "executions") for (const order of this.open) this.report(order);
   }
 
-  protected report({ id, clientId, side, price, qty, filled, state }: Order, fill?: Fill): void {
+  protected report({ id, clientId, side, price, qty, filled, state, stop }: Order, fill?: Fill): void {
     const change = fill
       ? {
           exec_type: "trade",
@@ -153,7 +187,15 @@ export class KrakenVenue extends LoopbackVenue {
           timestamp: new Date(fill.timeMs),
         }
       : state === "open"
-        ? { exec_type: "new", cl_ord_id: clientId, symbol, side, order_qty: Number(qty), limit_price: Number(price) }
+        ? {
+            exec_type: "new",
+            cl_ord_id: clientId,
+            symbol,
+            side,
+            order_qty: Number(qty),
+            limit_price: Number(price),
+            triggers: stop && { reference: "last", price: Number(stop.trigger) },
+          }
         : { exec_type: state };
     this.push("account", {
       channel: "executions",
@@ -164,12 +206,18 @@ export class KrakenVenue extends LoopbackVenue {
   }
 }
 
-function orderOf({ clientId, side, price, qty, filled, state }: Order): object {
+function orderOf({ clientId, side, price, qty, filled, state, stop }: Order): object {
   return {
     cl_ord_id: clientId,
     status: state === "filled" ? "closed" : state,
     opentm: 1_700_000_000,
-    descr: { pair: "XBTUSDT", type: side, ordertype: "limit", price },
+    descr: {
+      pair: "XBTUSDT",
+      type: side,
+      ...(stop
+        ? { ordertype: price === "0" ? "stop-loss" : "stop-loss-limit", price: stop.trigger, price2: price }
+        : { ordertype: "limit", price }),
+    },
     vol: qty,
     vol_exec: filled,
   };

@@ -6,8 +6,11 @@ import { text } from "node:stream/consumers";
 import { onTestFinished } from "vitest";
 import type { WebSocket } from "ws";
 import { WebSocketServer } from "ws";
+import { decimalOf, onGrid, quotient } from "../../src/venues/ccxt/amounts.ts";
 import type { ExchangeSpec } from "../../src/venues/connector.ts";
 import { decimalSum } from "../../src/venues/remote/exchange-amounts.ts";
+import type { Fill, Order, Rule, Terms } from "./venue-model.ts";
+import { BITCOIN, isReached } from "./venue-model.ts";
 
 export const KEYS = {
   key: "canary-key",
@@ -26,27 +29,6 @@ export interface Request {
   readonly headers: IncomingHttpHeaders;
   readonly params: Fields;
   readonly atMs: number;
-}
-
-/** Quantities are in the exchange's unit. */
-export interface Order {
-  readonly id: string;
-  readonly clientId: string;
-  readonly side: string;
-  readonly price: string;
-  readonly qty: string;
-  filled: string;
-  state: "open" | "filled" | "canceled";
-}
-
-export interface Fill {
-  readonly id: string;
-  readonly order: Order;
-  readonly price: string;
-  readonly qty: string;
-  /** In USDT; positive if charged. */
-  readonly fee: string;
-  readonly timeMs: number;
 }
 
 /** Replaces one answer. Without a status the connection is cut. */
@@ -73,8 +55,8 @@ export abstract class LoopbackVenue {
   abstract readonly orderRoute: string;
   /** The exchange's limit, or ccxt's figure where it publishes none. */
   abstract readonly orderLimit: Readonly<Record<"orders" | "ms", number>>;
-  /** Bodies of failures with HTTP 200. */
-  abstract readonly errors: Readonly<Record<"funds" | "timeout" | "duplicate", object>>;
+  /** Bodies of failures with HTTP 200. A rule without one is not enforced. */
+  abstract readonly errors: Readonly<Record<"funds" | "timeout" | "duplicate", object> & Partial<Record<Rule, object>>>;
   readonly exchange: string;
   readonly isPerp: boolean;
   readonly requests: Request[] = [];
@@ -90,7 +72,12 @@ export abstract class LoopbackVenue {
   position = { qty: "0", price: "100.7" };
   /** In USDT; negative if paid. */
   fundings: { readonly amount: string; readonly timeMs: number }[] = [];
-  grid = { tick: "0.1", lot: "0.0001" };
+  /** Deposits, and negative ones. */
+  transfers: { readonly asset: string; readonly amount: string; readonly timeMs: number }[] = [];
+  grid: Record<"tick" | "lot", string>;
+  last = "100.5";
+  isHalted = false;
+  mayTrade = true;
   accountId = "42";
   backing: Backing | undefined;
   address = "";
@@ -102,6 +89,7 @@ export abstract class LoopbackVenue {
   constructor(exchange: string) {
     this.exchange = exchange;
     this.isPerp = exchange.endsWith("-perp");
+    this.grid = BITCOIN[exchange];
   }
 
   /** Sends the book, or a change of it. */
@@ -129,6 +117,16 @@ export abstract class LoopbackVenue {
     return this.orders.filter(({ state }) => state === "open");
   }
 
+  get band(): Record<"buyLmt" | "sellLmt", string> {
+    const { band } = BITCOIN[this.exchange];
+    const [bid, ask] = [this.book.bids, this.book.asks].map((levels) => Number(levels.at(0)?.[0] ?? this.last));
+    const edge = (way: number): string =>
+      band === undefined
+        ? ""
+        : onGrid((((bid + ask) / 2) * (1 + way * band)).toFixed(8), this.grid.tick, way > 0 ? "down" : "up");
+    return { buyLmt: edge(1), sellLmt: edge(-1) };
+  }
+
   async start(): Promise<this> {
     const server = createServer((request, response) => void this.#serve(request, response)).listen(0, "127.0.0.1");
     const sockets = new WebSocketServer({ server }).on("connection", (socket) =>
@@ -149,22 +147,35 @@ export abstract class LoopbackVenue {
     return this.requests.filter((request) => request.route === route);
   }
 
-  place(terms: Pick<Order, "clientId" | "side" | "price" | "qty">): Order {
+  place(terms: Terms): Order {
     const order: Order = {
       ...terms,
       side: terms.side.toLowerCase(),
       id: String(1_000 + this.orders.length),
       filled: "0",
       state: "open",
+      timeMs: this.nowMs,
+      isWaiting: terms.stop !== undefined,
     };
     this.orders.push(order);
     this.report(order);
-    this.backing?.place(order);
+    if (!order.isWaiting) this.backing?.place(order);
     return order;
   }
 
-  fill(order: Order, qty: string, fee: string, price = order.price): void {
-    const fill = { id: String(5_000 + this.fills.length), order, price, qty, fee, timeMs: this.nowMs };
+  /** Sets the last price, which may trigger stops. */
+  tradeAt(price: string): void {
+    this.last = price;
+    for (const order of this.open) {
+      if (!order.isWaiting || !isReached(order, price)) continue;
+      order.isWaiting = false;
+      this.report(order);
+      this.backing?.place(order);
+    }
+  }
+
+  fill(order: Order, qty: string, fee: string, price = order.price, feeAsset = "USDT"): void {
+    const fill = { id: String(5_000 + this.fills.length), order, price, qty, fee, feeAsset, timeMs: this.nowMs };
     this.fills.push(fill);
     order.filled = decimalSum(order.filled, qty);
     if (Number(order.filled) === Number(order.qty)) order.state = "filled";
@@ -186,10 +197,36 @@ export abstract class LoopbackVenue {
     this.sendBook([[price, qty]]);
   }
 
+  /** Places an order that keeps the rules. @returns the answer */
+  protected admit(terms: Terms, acknowledge: (id: string) => object): object {
+    const { side, price, stop, reduceOnly = false } = terms;
+    const [isBuy, { buyLmt, sellLmt }] = [/buy/i.test(side), this.band];
+    const qty = this.exchange === "okx-perp" ? quotient(terms.qty, "100") : terms.qty;
+    const isOff = (text: string, step: string): boolean => onGrid(text, step, "down") !== decimalOf(text);
+    const locked = this.open
+      .filter((order) => order.side === "sell")
+      .flatMap((order) => [order.qty, `-${order.filled}`]);
+    const broken: Record<Rule, boolean> = {
+      grid: isOff(qty, this.grid.lot) || [price, stop?.trigger ?? "0"].some((each) => isOff(each, this.grid.tick)),
+      notional: !reduceOnly && Number(qty) * Number(stop?.trigger ?? price) < BITCOIN[this.exchange].minNotional,
+      band: !stop && buyLmt !== "" && (isBuy ? Number(price) > Number(buyLmt) : Number(price) < Number(sellLmt)),
+      trigger: isReached(terms, this.last),
+      reduceOnly: reduceOnly && Number(this.position.qty) * (isBuy ? -1 : 1) <= 0,
+      // Only a backing keeps the balances up to date.
+      funds:
+        this.backing !== undefined &&
+        !this.isPerp &&
+        !isBuy &&
+        Number(decimalSum(qty, ...locked)) > Number(this.balances.BTC),
+    };
+    const rule = (Object.keys(broken) as Rule[]).find((each) => broken[each] && each in this.errors);
+    return rule === undefined ? acknowledge(this.place(terms).id) : this.errors[rule]!;
+  }
+
   protected cancel(id: string): boolean {
     const order = this.open.find((each) => each.id === id);
     if (order === undefined) return false;
-    if (this.backing) this.backing.cancel(order);
+    if (this.backing && !order.isWaiting) this.backing.cancel(order);
     else this.end(order);
     return true;
   }

@@ -1,7 +1,9 @@
 import { createHmac } from "node:crypto";
 import type { WebSocket } from "ws";
-import type { Fields, Fill, Levels, Order, Request } from "./loopback-venue.ts";
+import type { Fields, Levels, Request } from "./loopback-venue.ts";
 import { KEYS, LoopbackVenue } from "./loopback-venue.ts";
+import type { Fill, Order } from "./venue-model.ts";
+import { minuteCandles } from "./venue-model.ts";
 
 const ok = (...data: object[]): object => ({ code: "0", msg: "", data });
 const failed = (sCode: string, sMsg: string): object => ({
@@ -9,6 +11,7 @@ const failed = (sCode: string, sMsg: string): object => ({
   msg: "All operations failed",
   data: [{ sCode, sMsg }],
 });
+const NO_ORDER = { code: "51603", msg: "Order does not exist", data: [] };
 const sign = (text: string): string => createHmac("sha256", KEYS.secret).update(text).digest("base64");
 
 /** OKX v5. A contract is 0.01 BTC. */
@@ -19,6 +22,10 @@ export class OkxVenue extends LoopbackVenue {
     funds: failed("51008", "Order failed. Insufficient USDT balance"),
     timeout: { code: "50013", msg: "Systems are busy", data: [] },
     duplicate: failed("51016", "Duplicated clOrdId"),
+    grid: failed("51121", "Order quantity must be a multiple of the lot size."),
+    band: failed("51006", "Order price is not within the price limit"),
+    trigger: failed("51280", "SL trigger price can not be higher than the last price"),
+    reduceOnly: failed("51169", "You don't have any positions in this direction for this contract to reduce or close."),
   };
   readonly #market = this.isPerp
     ? { instType: "SWAP", instId: "BTC-USDT-SWAP" }
@@ -56,8 +63,16 @@ export class OkxVenue extends LoopbackVenue {
           lotSz: String(100 * Number(this.grid.lot)),
           minSz: "0.01",
         }
-      : { baseCcy: "BTC", quoteCcy: "USDT", lotSz: this.grid.lot, minSz: "0.0001" };
-    if (path === "public/instruments") return ok({ ...this.#market, ...terms, tickSz: this.grid.tick, state: "live" });
+      : { baseCcy: "BTC", quoteCcy: "USDT", lotSz: this.grid.lot, minSz: "0.00001" };
+    if (path === "public/instruments")
+      return ok({ ...this.#market, ...terms, tickSz: this.grid.tick, state: this.isHalted ? "suspend" : "live" });
+    if (path === "public/price-limit") return ok({ ...this.#market, ...this.band, enabled: this.isPerp });
+    if (path.endsWith("candles"))
+      return ok(
+        ...minuteCandles(Number(params["before"]) + 1, Number(params["after"]) - 1)
+          .slice(0, 300)
+          .map((row) => (this.isPerp ? [...row.with(5, "200"), "2"] : row)),
+      );
     const time = String(headers["ok-access-timestamp"]);
     if (headers["ok-access-sign"] !== sign(time + method + url + body)) return { code: "50113", msg: "Invalid Sign" };
     if (Math.abs(Date.parse(time) - this.nowMs) > 30_000) return { code: "50102", msg: "Timestamp request expired" };
@@ -67,13 +82,14 @@ export class OkxVenue extends LoopbackVenue {
         .filter(({ id }) => id < after)
         .toReversed()
         .slice(0, 100);
+    const reduceOnly = body.includes('"reduceOnly":true');
     switch (path) {
       case "account/config":
         return ok({
           uid: this.accountId,
           acctLv: "2",
           posMode: "net_mode",
-          perm: `read_only,${this.mayWithdraw ? "withdraw," : ""}trade`,
+          perm: `read_only${this.mayWithdraw ? ",withdraw" : ""}${this.mayTrade ? ",trade" : ""}`,
         });
       case "account/balance":
         return ok({
@@ -92,22 +108,67 @@ export class OkxVenue extends LoopbackVenue {
           mgnMode: "cross",
           posSide: "net",
         });
-      case "account/bills":
+      case "account/trade-fee":
         return ok(
+          this.isPerp
+            ? { maker: "-0.1", taker: "-0.1", makerU: "-0.0007", takerU: "-0.0011" }
+            : { maker: "-0.0007", taker: "-0.0011" },
+        );
+      case "account/bills":
+      case "account/bills-archive":
+        return ok(
+          ...("type" in params
+            ? []
+            : [
+                ...this.transfers.map(({ asset, amount, timeMs }) => ({
+                  instId: "",
+                  type: "1",
+                  ccy: asset,
+                  balChg: amount,
+                  ts: String(timeMs),
+                })),
+                ...this.fills
+                  .slice(-20)
+                  .map(({ timeMs }) => ({ ...this.#market, type: "2", ccy: "USDT", balChg: "1", ts: String(timeMs) })),
+              ]),
           ...this.fundings.map(({ amount, timeMs }, id) => ({
             ...this.#market,
             billId: String(id),
             type: "8",
+            ccy: "USDT",
             balChg: amount,
             ts: String(timeMs),
           })),
         );
       case "trade/order": {
         if (method === "POST")
-          return ok({ ordId: this.place({ clientId: clOrdId, side, price: px, qty: sz }).id, clOrdId, sCode: "0" });
-        const order = this.orders.find(({ id, clientId }) => id === ordId || clientId === clOrdId);
-        return order ? ok(this.#order(order)) : { code: "51603", msg: "Order does not exist", data: [] };
+          return this.admit({ clientId: clOrdId, side, price: px, qty: sz, reduceOnly }, (id) =>
+            ok({ ordId: id, clOrdId, sCode: "0" }),
+          );
+        const order = this.orders.find(
+          ({ id, clientId, stop, isWaiting }) => !isWaiting && (id === ordId || (!stop && clientId === clOrdId)),
+        );
+        return order ? ok(this.#order(order)) : NO_ORDER;
       }
+      case "trade/order-algo": {
+        const { algoId, algoClOrdId: clientId, slTriggerPx: trigger, slOrdPx, tpTriggerPx, ordType } = params;
+        if (method === "POST") {
+          const stop = { trigger, target: ordType === "oco" ? tpTriggerPx : undefined };
+          return this.admit(
+            { clientId, side, price: slOrdPx === "-1" ? "0" : slOrdPx, qty: sz, reduceOnly, stop },
+            (id) => ok({ algoId: `7${id}`, sCode: "0" }),
+          );
+        }
+        const order = this.orders.find((each) => each.stop && (`7${each.id}` === algoId || each.clientId === clientId));
+        return order ? ok(this.#algo(order)) : NO_ORDER;
+      }
+      case "trade/cancel-algos": {
+        const [{ algoId }] = JSON.parse(body) as Fields[];
+        const order = this.open.find(({ id, isWaiting }) => isWaiting && `7${id}` === algoId);
+        return order && this.cancel(order.id) ? ok({ algoId, sCode: "0" }) : failed("51400", "Cancellation failed");
+      }
+      case "trade/orders-algo-pending":
+        return ok(...this.open.filter(({ isWaiting }) => isWaiting).map((order) => this.#algo(order)));
       case "trade/cancel-order":
         return this.cancel(ordId) ? ok({ ordId, sCode: "0" }) : failed("51400", "Cancellation failed");
       case "trade/cancel-batch-orders":
@@ -119,10 +180,12 @@ export class OkxVenue extends LoopbackVenue {
       case "trade/cancel-all-after":
         return ok({ ts: String(this.nowMs) });
       case "trade/orders-pending":
-        return ok(...page(this.open).map((order) => this.#order(order)));
+        return ok(...page(this.open.filter(({ isWaiting }) => !isWaiting)).map((order) => this.#order(order)));
       case "trade/fills":
-      case "trade/fills-history":
-        return ok(...page(this.fills.filter(({ timeMs }) => timeMs > Number(begin))).map((fill) => this.#fill(fill)));
+      case "trade/fills-history": {
+        const sinceMs = Math.max(Number(begin), this.nowMs - (path === "trade/fills" ? 3 : 90) * 86_400_000);
+        return ok(...page(this.fills.filter(({ timeMs }) => timeMs > sinceMs)).map((fill) => this.#fill(fill)));
+      }
       default:
         return undefined;
     }
@@ -142,19 +205,35 @@ export class OkxVenue extends LoopbackVenue {
   }
 
   protected report(order: Order, fill?: Fill): void {
+    if (order.isWaiting) return;
     const fee = -this.fills.filter((each) => each.order === order).reduce((sum, each) => sum + Number(each.fee), 0);
-    const traded = fill && { ...this.#fill(fill), fillFee: String(-Number(fill.fee)), fillFeeCcy: "USDT" };
+    const traded = fill && { ...this.#fill(fill), fillFee: String(-Number(fill.fee)), fillFeeCcy: fill.feeAsset };
     this.push("account", {
       arg: { channel: "orders", instType: "ANY" },
       data: [{ ...this.#order(order), tradeId: "", ...traded, fee: String(fee) }],
     });
   }
 
-  #order({ id, clientId, side, price, qty, filled, state }: Order): object {
+  #algo({ id, clientId, side, qty, stop, state, isWaiting }: Order): object {
+    return {
+      ...this.#market,
+      algoId: `7${id}`,
+      algoClOrdId: clientId,
+      side,
+      sz: qty,
+      slTriggerPx: stop?.trigger,
+      ordIdList: isWaiting ? [] : [id],
+      state: isWaiting ? (state === "open" ? "live" : "canceled") : "effective",
+    };
+  }
+
+  #order({ id, clientId, side, price, qty, filled, state, stop }: Order): object {
     return {
       ...this.#market,
       ordId: id,
-      clOrdId: clientId,
+      ...(stop
+        ? { clOrdId: "", algoId: `7${id}`, algoClOrdId: clientId }
+        : { clOrdId: clientId, algoId: "", algoClOrdId: "" }),
       side,
       px: price,
       sz: qty,
@@ -164,18 +243,18 @@ export class OkxVenue extends LoopbackVenue {
     };
   }
 
-  #fill({ id, order, price, qty, fee, timeMs }: Fill): object {
+  #fill({ id, order, price, qty, fee, feeAsset, timeMs }: Fill): object {
     return {
       ...this.#market,
       billId: id,
       tradeId: id,
       ordId: order.id,
-      clOrdId: order.clientId,
+      clOrdId: order.stop ? "" : order.clientId,
       side: order.side,
       fillPx: price,
       fillSz: qty,
       fee: String(-Number(fee)),
-      feeCcy: "USDT",
+      feeCcy: feeAsset,
       execType: "M",
       fillTime: String(timeMs),
     };

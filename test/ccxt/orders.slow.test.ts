@@ -1,26 +1,19 @@
-import { describe, expect, onTestFinished, test } from "vitest";
-import type { Connector, ExchangeFill, ExchangeOrder, ExchangeSpec } from "../../src/venues/connector.ts";
-import { openExchange } from "../../src/venues/exchanges.ts";
+import { describe, expect, test } from "vitest";
+import type { ExchangeFill, ExchangeOrder } from "../../src/venues/connector.ts";
 import { KEYS } from "./loopback-venue.ts";
-import { EXCHANGES, eventually, startVenue } from "./setup.ts";
+import { connect, EXCHANGES, eventually, startVenue } from "./setup.ts";
 
 const symbol = "BTCUSDT";
 const TERMS = { symbol, clientOrderId: "zzzzzzzzzzzzzzzzz0", side: "sell", price: "100.7", qty: "0.29" } as const;
 const ORDER = { ...TERMS, timeInForce: "GTC", cancelsOwn: false } as const;
 const DEAF = { onOrder: () => undefined, onFill: () => undefined, onLost: () => undefined };
 
-async function connect(spec: ExchangeSpec, keys = KEYS): Promise<Connector> {
-  const connector = (await openExchange(spec)).connector(keys);
-  onTestFinished(() => connector.close());
-  await connector.synchronize();
-  return connector;
-}
-
 describe.each(EXCHANGES)("an account at %s", (exchange) => {
   const [whole, part] = exchange === "okx-perp" ? ["29", "7"] : ["0.29", "0.07"];
 
   test("shows its filters, holdings and key permissions, by a clock that is an hour off", async () => {
     const venue = await startVenue(exchange);
+    venue.balances.USDT = "9993.955159287654321";
     venue.aheadMs = 3_600_000;
     venue.position.qty = `-${part}`;
     venue.fundings.push({ amount: "-0.3", timeMs: venue.nowMs });
@@ -30,12 +23,12 @@ describe.each(EXCHANGES)("an account at %s", (exchange) => {
     expect(await connector.describe()).toMatchObject({
       account: "42",
       withdrawalRights: [],
-      instruments: [{ symbol, tick: "0.1", lot: "0.0001", minQty: "0.0001" }],
+      instruments: [{ symbol, tick: venue.grid.tick, lot: venue.grid.lot, makerFee: "0.0007", takerFee: "0.0011" }],
     });
     expect(await connector.holdings()).toEqual({
       balances: [
         { asset: "BTC", total: "1.5" },
-        { asset: "USDT", total: "1000.12345678" },
+        { asset: "USDT", total: "9993.955159287654321" },
       ],
       ...(venue.isPerp && { positions: [{ symbol, qty: "-0.07", entryPrice: "100.7" }] }),
     });
@@ -108,9 +101,9 @@ describe.each(EXCHANGES)("an account at %s", (exchange) => {
     venue.faults.set(venue.orderRoute, { status: 200, body: venue.errors.funds });
     for (const [change, reason] of [
       [{}, "insufficientFunds"],
-      [{ qty: "0.29005" }, "invalidQty"],
-      [{ qty: "0.00001" }, "invalidQty"],
-      [{ price: "100.75" }, "invalidPrice"],
+      [{ qty: "0.290000005" }, "invalidQty"],
+      [{ qty: "0.000000001" }, "invalidQty"],
+      [{ price: "100.755" }, "invalidPrice"],
     ] as const)
       await expect(connector.submit({ ...ORDER, ...change })).rejects.toMatchObject({ outcome: "refused", reason });
     expect(venue.sent()).toHaveLength(1);
@@ -206,6 +199,18 @@ test.each([
     "hedge mode",
   ],
   ["okx", "GET /api/v5/account/config", { code: "0", data: [{ uid: "1", acctLv: "2", posMode: "net_mode" }] }, "perm"],
+  [
+    "okx-perp",
+    "GET /api/v5/account/config",
+    { code: "0", data: [{ uid: "1", perm: "trade", acctLv: "4", posMode: "net_mode" }] },
+    "portfolio margin",
+  ],
+  [
+    "okx",
+    "GET /api/v5/account/config",
+    { code: "0", data: [{ uid: "1", perm: "trade", acctLv: "1", posMode: "net_mode", enableSpotBorrow: true }] },
+    "spot borrowing",
+  ],
   [
     "bybit-perp",
     "GET /v5/position/list",

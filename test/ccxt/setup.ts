@@ -4,12 +4,13 @@ import { DEFAULT_INGEST_POLICY } from "../../src/desk/ingest/ingest-policy.ts";
 import { wholeBook } from "../../src/desk/ingest/whole-book.ts";
 import type { MarketEvent } from "../../src/desk/model/market-event.ts";
 import { FollowedMarket } from "../../src/server/live-feed/followed-market.ts";
-import type { ExchangeSpec } from "../../src/venues/connector.ts";
+import type { Connector, ExchangeSpec } from "../../src/venues/connector.ts";
 import { openExchange } from "../../src/venues/exchanges.ts";
 import { BybitVenue } from "./bybit-venue.ts";
 import { CoinbaseVenue } from "./coinbase-venue.ts";
 import { KrakenVenue } from "./kraken-venue.ts";
 import type { LoopbackVenue } from "./loopback-venue.ts";
+import { KEYS } from "./loopback-venue.ts";
 import { OkxVenue } from "./okx-venue.ts";
 
 const VENUES = {
@@ -24,6 +25,13 @@ export const EXCHANGES = Object.keys(VENUES) as (keyof typeof VENUES)[];
 
 export function startVenue(exchange: keyof typeof VENUES): Promise<LoopbackVenue> {
   return new VENUES[exchange](exchange).start();
+}
+
+export async function connect(spec: ExchangeSpec, keys = KEYS): Promise<Connector> {
+  const connector = (await openExchange(spec)).connector(keys);
+  onTestFinished(() => connector.close());
+  await connector.synchronize();
+  return connector;
 }
 
 export function eventually<T>(check: () => T | Promise<T>): Promise<T> {

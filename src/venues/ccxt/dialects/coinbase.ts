@@ -31,7 +31,7 @@ export const COINBASE: Dialect = {
   outcome: ({ status, text }) =>
     status >= 400 || /"(?:error|\w*failure_reason)":\s*"(?!UNKNOWN)\w/.test(text) ? "refused" : "unknown",
   reasons: [
-    [/STOP_PRICE|STOP_ALREADY|BRACKET_\w*PRICE/, "invalidTrigger"],
+    [/STOP_(?:TRIGGER_)?PRICE|BRACKET_LIMIT_PRICE/, "invalidTrigger"],
     [/TOO_FAR_FROM_MARKET|BREACHED_PRICE_LIMIT/, "priceBand"],
   ],
   filters(market) {
