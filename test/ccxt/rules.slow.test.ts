@@ -43,7 +43,8 @@ describe.each(EXCHANGES)("%s", (exchange) => {
     await (await connect(venue.spec)).describe();
     const connector = await connect(venue.spec);
     venue.faults.set(venue.requests.findLast(({ route }) => /fee|summary|Volume/.test(route))!.route, { status: 503 });
-    expect((await connector.describe()).instruments[0].takerFee).not.toBe("0.0011");
+    expect(Number((await connector.describe()).instruments[0].takerFee)).toBeGreaterThan(0);
+    expect(venue.faults.size).toBe(0);
     venue.grid = { tick: "0.001", lot: "0.01" };
     expect(await connector.filters!()).toMatchObject([venue.grid]);
     await connector.submit({ ...ORDER, price: "100.701" });

@@ -120,7 +120,7 @@ test.each(EXCHANGES.filter((name) => name !== "kraken"))(
   async (exchange) => {
     const { venue, connector, request } = await withPosition(exchange);
     venue.tradeAt("94");
-    await expect(connector.submit(request)).rejects.toMatchObject({ outcome: "refused", reason: "invalidTrigger" });
+    await expect(connector.submit(request)).rejects.toMatchObject({ outcome: "refused", reason: "stopWouldTrigger" });
     expect(venue.orders).toEqual([]);
   },
 );

@@ -35,7 +35,7 @@ export class BybitOrders extends Account {
       const { rows } = await this.page("publicGetV5MarketTickers", { symbol: id }, z.object({ lastPrice: amount }));
       if ((Number(triggerPrice) - Number(rows[0].lastPrice)) * (isBuy ? 1 : -1) <= 0)
         throw new ConnectorError("refused", `the price has already passed ${triggerPrice}`, {
-          reason: "invalidTrigger",
+          reason: "stopWouldTrigger",
         });
     }
     const { result } = await this.ask(

@@ -64,9 +64,9 @@ export const BYBIT: Dialect = {
   },
   reasons: [
     [/"retCode":\s*(?:17019[34]|110003)\b/, "priceBand"],
-    [/"retCode":\s*11009[23]\b/, "invalidTrigger"],
+    [/"retCode":\s*11009[23]\b/, "stopWouldTrigger"],
     [/"retCode":\s*110017\b/, "reduceOnlyWouldIncrease"],
-    [/"retCode":\s*110023\b/, "notPermitted"],
+    [/"retCode":\s*110023\b/, "onlyReducing"],
     [/"retCode":\s*(?:110094|170140)\b/, "minNotional"],
   ],
   filters(market) {
@@ -172,7 +172,7 @@ export class BybitAccount extends BybitOrders {
       z.object({ symbol: z.string(), makerFeeRate: amount, takerFeeRate: amount }),
     );
     const rates = new Map(rows.map((row) => [row.symbol, { makerFee: row.makerFeeRate, takerFee: row.takerFeeRate }]));
-    return markets.map(({ id }) => rates.get(id));
+    return markets.map(({ id = "" }) => rates.get(id));
   }
 
   /** Bybit counts borrowed coins into the wallet. */

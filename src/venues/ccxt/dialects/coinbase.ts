@@ -31,7 +31,9 @@ export const COINBASE: Dialect = {
   outcome: ({ status, text }) =>
     status >= 400 || /"(?:error|\w*failure_reason)":\s*"(?!UNKNOWN)\w/.test(text) ? "refused" : "unknown",
   reasons: [
-    [/STOP_(?:TRIGGER_)?PRICE|BRACKET_LIMIT_PRICE/, "invalidTrigger"],
+    [/PRICE_PRECISION/, "invalidPrice"],
+    [/SIZE_PRECISION|BASE_SIZE_TOO/, "invalidQty"],
+    [/STOP_PRICE_\w+_LAST_TRADE_PRICE/, "stopWouldTrigger"],
     [/TOO_FAR_FROM_MARKET|BREACHED_PRICE_LIMIT/, "priceBand"],
   ],
   filters(market) {

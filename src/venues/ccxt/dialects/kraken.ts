@@ -34,6 +34,10 @@ export const KRAKEN: Dialect = {
       ? "refused"
       : "unknown";
   },
+  reasons: [
+    [/Tick size|Invalid price/, "invalidPrice"],
+    [/Order minimum|Invalid arguments:volume/, "invalidQty"],
+  ],
   filters({ info }) {
     const { tick_size: tick, status } = info as Params;
     return {
@@ -106,7 +110,10 @@ export class KrakenAccount extends Account {
       { pair: markets.map(({ id }) => id).join(",") },
       z.object({ result: z.object({ fees: percents, fees_maker: percents }) }),
     );
-    return markets.map(({ id }) => ({ makerFee: result.fees_maker[id] ?? result.fees[id], takerFee: result.fees[id] }));
+    return markets.map(({ id = "" }) => ({
+      makerFee: result.fees_maker[id] ?? result.fees[id],
+      takerFee: result.fees[id],
+    }));
   }
 
   override async balances(): Promise<ExchangeHoldings["balances"]> {

@@ -129,7 +129,7 @@ export class OkxOrders extends Account {
   }
 
   protected async stop(
-    instId: string,
+    instId: MarketInterface["id"],
     { orderId, clientOrderId }: Omit<OrderReference, "symbol">,
   ): Promise<{ row: OrderRow; children: OrderRow[] } | undefined> {
     const params = orderId === undefined ? { algoClOrdId: clientOrderId } : { algoId: orderId.slice(STOP.length) };
@@ -173,7 +173,7 @@ export class OkxOrders extends Account {
     });
   }
 
-  async #plain(instId: string, params: Params): Promise<z.output<typeof orderRow> | undefined> {
+  async #plain(instId: MarketInterface["id"], params: Params): Promise<z.output<typeof orderRow> | undefined> {
     const order = await this.#one("privateGetTradeOrder", { instId, ...params }, orderRow);
     if (order !== undefined) this.#parents.set(order.row.orderId, order.parent);
     if (this.#parents.size > ORDERS_REMEMBERED) this.#parents.delete(this.#parents.keys().next().value ?? "");

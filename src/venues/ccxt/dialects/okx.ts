@@ -55,7 +55,7 @@ export const OKX: Dialect = {
   },
   reasons: [
     [/"(?:51006|5113[78])"/, "priceBand"],
-    [/"(?:5127[789]|51280)"/, "invalidTrigger"],
+    [/"(?:5127[789]|51280)"/, "stopWouldTrigger"],
     [/"(?:51169|51170)"/, "reduceOnlyWouldIncrease"],
     [/"(?:51020|51121)"/, "invalidQty"],
   ],
@@ -152,12 +152,10 @@ export class OkxAccount extends OkxOrders {
       const group = JSON.stringify([quoteId, (info as Params)["groupId"]]);
       const suffix = contract !== true ? "" : quoteId === "USDT" ? "U" : "USDC";
       // OKX states a charge as a negative rate.
-      const row = z
-        .looseObject({})
-        .transform((fees) => ({
-          makerFee: negated(amount.parse(fees[`maker${suffix}`])),
-          takerFee: negated(amount.parse(fees[`taker${suffix}`])),
-        }));
+      const row = z.looseObject({}).transform((fees) => ({
+        makerFee: negated(amount.parse(fees[`maker${suffix}`])),
+        takerFee: negated(amount.parse(fees[`taker${suffix}`])),
+      }));
       const params = {
         instType: this.instType,
         ...(contract === true ? { instFamily: `${baseId}-${quoteId}` } : { instId: id }),
