@@ -238,6 +238,7 @@ function addControlCommands(command: (name: string) => Command, exitWith: (code:
 
   command("reconcile")
     .description("have a desk compare its orders, positions and balances with the venues' now")
+    .option("--accept", "book what a real exchange shows and nothing explains, without counting it as profit or loss")
     .addOption(desk)
     .addOption(json)
     .action(async (options: StatusCommandOptions) => {

@@ -1,12 +1,13 @@
-import { grouped } from "../runs/summary/grouped.ts";
-import type { DeskStatus, KillProgress } from "../server/desk/desk-status.ts";
 import { formatDuration } from "../core/duration.ts";
 import { NS_PER_SECOND } from "../core/units.ts";
 import { BOOK_HEAD, bookRows } from "../runs/report/book-rows.ts";
+import { modelText } from "../runs/report/decision-rows.ts";
 import { feedRows } from "../runs/report/feed-rows.ts";
 import { STRATEGY_HEAD, strategyRows } from "../runs/report/strategy-rows.ts";
+import { grouped } from "../runs/summary/grouped.ts";
+import type { DeskStatus, KillProgress } from "../server/desk/desk-status.ts";
+import { differenceText, holdingText } from "../server/desk/holdings-status.ts";
 import { styled, table } from "./terminal.ts";
-import { modelText } from "../runs/report/decision-rows.ts";
 
 /** Ids and fills that are named; the rest is in the JSON. */
 const IDS_SHOWN = 5;
@@ -14,6 +15,8 @@ const IDS_SHOWN = 5;
 /** How a running desk stands, for people. */
 export function statusText(status: DeskStatus): string {
   const { name, profit, asset, pid, life, nowNs, sessions, positions, orders, kills, agents } = status;
+  // A desk of an older version may still be running.
+  const { holdings = [], waiting = [], differences = [] }: Partial<DeskStatus> = status;
   const time = formatDuration(Math.floor(nowNs / NS_PER_SECOND) * NS_PER_SECOND);
   const lines = sessions.map(({ venue, isUp }) => `${venue} ${isUp ? styled("green", "up") : styled("red", "DOWN")}`);
   const held = positions.map(({ venue, symbol, lots, bid, ask, holders }) => [
@@ -50,6 +53,7 @@ export function statusText(status: DeskStatus): string {
     ...kills.map((kill) => `  ${styled("red", killText(kill))}`),
     ...strayFillLines(status),
     ...alertLines(status),
+    ...differences.map((each) => `  ${styled("red", `${differenceText(each)}: see tradeswarm reconcile`)}`),
     ...(status.aiTraders ?? []).map((each) => `  ${each.agent}: ${modelText(each)}; rung: ${each.rung}`),
     "",
     table([["", "strategy", "P&L", "intents", "fills", "denied"], ...byAgent], { indent: "  " }),
@@ -59,6 +63,13 @@ export function statusText(status: DeskStatus): string {
     table([BOOK_HEAD, ...bookRows(status)], { indent: "  " }),
     "",
     table([["", "lots", "bid", "ask", "held by"], ...held], { indent: "  " }),
+    ...holdings
+      .filter((each) => each.stopPrices.length + each.targetPrices.length > 0)
+      .map((each) => `  ${holdingText(each)}`),
+    ...waiting.map(
+      ({ agent, side, qty, symbol, triggerPrice }) =>
+        `  ${agent} waits to ${side} ${qty} ${symbol} at a stop of ${triggerPrice}`,
+    ),
     "",
     ...facts.map(([what, found]) => `  ${what.padEnd(18)} ${found}`),
   ].join("\n");

@@ -20,6 +20,7 @@ export const DeskAction = {
   claimFill: 5,
   retryMessage: 6,
   changeLimit: 7,
+  acceptAccounts: 8,
 } as const;
 export type DeskAction = (typeof DeskAction)[keyof typeof DeskAction];
 

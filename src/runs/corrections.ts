@@ -258,6 +258,12 @@ export const CORRECTIONS: readonly Correction[] = [
     rule: "a desk that remembers 10,000 finished orders forgets them sooner",
     applies: ({ world }) => world.desks.some(({ path }) => path.isCrowded),
   },
+  {
+    name: "ways-out",
+    rule: "neither a take-profit nor an automatic halt keeps a position from being closed, and a stop ends its large entry",
+    applies: ({ world }) =>
+      hasUsed(world, "stop") || hasUsed(world, "reduceOnly") || world.desks.some(({ path }) => path.exits.attempts > 0),
+  },
 ];
 
 /** The corrections made after a run was recorded. */

@@ -103,7 +103,8 @@ export class DeskActor implements Actor {
     if (event === undefined) return;
     desk.path.onVenueEvent(venue, event);
     if (event.kind === "sessionUp") desk.feed.onSessionUp(venue);
-    if (event.kind === "sessionDown") desk.feed.onSessionDown(venue);
+    // An exchange's prices do not come by the account's stream.
+    if (event.kind === "sessionDown" && !desk.path.accounts.followers.has(venue)) desk.feed.onSessionDown(venue);
   }
 
   #reconcile(): void {

@@ -17,9 +17,11 @@ export class DeskDisk {
   /** @returns whether the message was about the journal */
   onMessage({ nowNs, doubles }: ActorContext, words: Int32Array, at: number): boolean {
     if (words[at] !== RecordKind.journalChanged) return false;
+    const wasFailing = this.#isFailing;
     this.#isFailing = words[at + JournalWord.isFailing] === 1;
     if (this.#isFailing) this.#halt(nowNs);
     else this.#desk.onDurable(doubles[(at + JournalWord.entry) >> 1]);
+    if (this.#isFailing !== wasFailing) this.#desk.path.accounts.onDisk(this.#isFailing ? "failing" : "working");
     return true;
   }
 

@@ -49,6 +49,10 @@ export class DeskOperator {
           strategies.switch(options.roster.strategies.indexOf(scope.name), to, OPERATOR);
         }
         break;
+      case DeskAction.acceptAccounts:
+        for (const follower of path.accounts.followers.values()) follower.accept();
+        this.#desk.reconcile();
+        break;
       case DeskAction.reconcile:
         this.#desk.reconcile();
         break;

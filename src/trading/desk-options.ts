@@ -67,6 +67,10 @@ export interface DeskOptions {
   readonly supervision: SupervisionPolicy | undefined;
   /** How differences are resolved. */
   readonly reconciliationPolicy: ReconciliationPolicy;
+  /** How it treats an account at a real exchange; see the scenario's fields. */
+  readonly stops?: "exchange" | "desk" | undefined;
+  readonly sellsHoldings?: boolean | undefined;
+  readonly exclusiveAccount?: boolean | undefined;
   /** By strategy. */
   readonly strategies: readonly StrategySetting[];
   readonly allocation?: AllocationPolicy | undefined;

@@ -94,7 +94,8 @@ export class DeskRecord implements DeskObserver {
     else if (outcome.kind === "quarantined") this.quarantined++;
   }
 
-  onInternalFill({ qtyLots }: VenueFill, agent: number, cause: Transfer["cause"]): void {
+  onInternalFill({ qtyLots }: VenueFill, agent: number, cause: Transfer["cause"] | "fee"): void {
+    if (cause === "fee" || cause === "dust") return;
     this.fills[agent]++;
     if (cause === "netting") this.nettedLots[agent] += qtyLots;
   }

@@ -1,36 +1,37 @@
 import type { MadeAgent } from "../agents/made-agent.ts";
 import { assert } from "../core/assert.ts";
-import type { Nanos, Units } from "../core/units.ts";
 import { NS_PER_SECOND } from "../core/units.ts";
-import type { DeskEntry } from "../desk/model/entries/desk-entry.ts";
+import type { Nanos, Units } from "../core/units.ts";
+import type { Ingest } from "../desk/ingest/ingest.ts";
 import { DeskIdentity } from "../desk/journal/desk-identity.ts";
 import { DeskMemory } from "../desk/journal/desk-memory.ts";
 import { DeskObservers } from "../desk/model/desk-observer.ts";
+import type { DeskEntry } from "../desk/model/entries/desk-entry.ts";
+import type { LimitChange, LimitSetting } from "../desk/model/limits.ts";
 import type { VenuePort } from "../desk/model/venue-port.ts";
-import type { Ingest } from "../desk/ingest/ingest.ts";
 import { DeskEquity } from "../desk/monitor/desk-equity.ts";
 import { DeskMonitor } from "../desk/monitor/desk-monitor.ts";
 import { KillSwitch } from "../desk/monitor/kill-switch.ts";
+import { PositionAlerts } from "../desk/monitor/position-alerts.ts";
 import { RestingRisk } from "../desk/monitor/resting-risk.ts";
 import { WindowEnd } from "../desk/monitor/window-end.ts";
 import type { OrderPath } from "../desk/order-path/order-path.ts";
 import { Expenses } from "../desk/portfolio/expenses.ts";
 import { Portfolio } from "../desk/portfolio/portfolio.ts";
 import { EquityMemory } from "../desk/risk/equity-memory.ts";
-import type { LimitChange, LimitSetting } from "../desk/model/limits.ts";
 import { LimitBook } from "../desk/risk/limit-book.ts";
 import { openRiskDesk } from "../desk/risk/risk-desk.ts";
 import { VolatilityWatch } from "../desk/risk/volatility-watch.ts";
-import type { AllocationPolicy } from "../desk/strategies/allocation.ts";
 import { ALLOCATED, Allocation } from "../desk/strategies/allocation.ts";
+import type { AllocationPolicy } from "../desk/strategies/allocation.ts";
 import type { Strategies } from "../desk/strategies/strategies.ts";
 import type { ActorContext } from "../kernel/actor.ts";
 import { DeskAgents } from "./agents/desk-agents.ts";
-import { DecisionLog } from "./decision-log.ts";
-import { DeskFeed } from "./desk-feed.ts";
-import type { DeskDependencies } from "./desk-dependencies.ts";
-import { DeskHistory } from "./desk-history.ts";
 import { DeskIntents } from "./agents/desk-intents.ts";
+import { DecisionLog } from "./decision-log.ts";
+import type { DeskDependencies } from "./desk-dependencies.ts";
+import { DeskFeed } from "./desk-feed.ts";
+import { DeskHistory } from "./desk-history.ts";
 import type { DeskOptions } from "./desk-options.ts";
 import { DeskRecord } from "./desk-record.ts";
 import { DeskSignals } from "./desk-signals.ts";
@@ -91,7 +92,7 @@ export class Desk {
     const dependencies: DeskDependencies = { options, venues: this.venues, context, nowNs, timers, observers, write };
     this.memory = new DeskMemory(journal, nowNs);
     this.record = new DeskRecord(roster.agents.length);
-    const risk = openRiskDesk({ dayEndNs, listing, roster, reportingAsset });
+    const risk = openRiskDesk({ dayEndNs, listing, roster, reportingAsset, sellsHoldings: options.sellsHoldings });
     const portfolio = new Portfolio({ listing, subAccounts: roster.agents.slice(1) });
 
     this.feed = new DeskFeed({
@@ -149,6 +150,9 @@ export class Desk {
       lateness: () => this.monitor.health.lateness(this.trailNs()),
       isJournalBehind: () => this.monitor.health.isJournalBehind,
     });
+    observers.add(
+      new PositionAlerts(path, this.agents.contingent, (cause) => this.monitor.alerts.raise(cause, nowNs())),
+    );
     for (const observer of [this.restingRisk, this.monitor, this.history, equityMemory]) observers.add(observer);
     if (options.allocation !== undefined) this.#allocateBy(options.allocation);
 
@@ -229,6 +233,7 @@ export class Desk {
     const { nowNs } = this.acting;
     this.ingest.tick();
     this.memory.keep();
+    for (const follower of this.path.accounts.followers.values()) follower.tick(nowNs);
     this.equity.update(nowNs);
     this.observers.onValued(nowNs);
     this.kill.tick(nowNs);

@@ -33,6 +33,7 @@ export function openPath(dependencies: DeskPathDependencies): OrderPath {
     rateLimits,
     executionPolicy: options.journal.keep === undefined ? DEFAULT_EXECUTION_POLICY : CHECKPOINTED_EXECUTION_POLICY,
     reconciliationPolicy,
+    isExclusive: options.exclusiveAccount,
     host: {
       get nowNs() {
         return context().nowNs;

@@ -1,13 +1,14 @@
-import type { Ticks } from "../../core/units.ts";
-import type { DeskEntry } from "../model/entries/desk-entry.ts";
-import type { VenueFill } from "../model/venue-fill.ts";
-import type { OrderPlan } from "../model/order-record.ts";
-import type { ContingentOrder } from "../model/contingent-order.ts";
-import { activeLeg, copyOf, isTriggered, restingLeg } from "../model/contingent-order.ts";
-import { exitLegs } from "../model/exits.ts";
-import type { Calm, Touch } from "./leg.ts";
-import { allCalm, isCalm, isReached, narrow, trailed } from "./leg.ts";
+import type { Lots, Ticks } from "../../core/units.ts";
 import type { Side } from "../../model/side.ts";
+import { activeLeg, copyOf, isTriggered, restingLeg, restingStopOf, standsFor } from "../model/contingent-order.ts";
+import type { ContingentOrder } from "../model/contingent-order.ts";
+import type { DeskEntry } from "../model/entries/desk-entry.ts";
+import { exitLegs } from "../model/exits.ts";
+import type { OrderPlan } from "../model/order-record.ts";
+import type { VenueFill } from "../model/venue-fill.ts";
+import type { RestingStop } from "../model/venue-port.ts";
+import { allCalm, isCalm, isReached, narrow, trailed } from "./leg.ts";
+import type { Calm, Touch } from "./leg.ts";
 
 /** A price's effect on a leg: its trigger is reached or moved. */
 export interface LegEvent {
@@ -90,6 +91,7 @@ export class ContingentBook {
   onFilled(plan: OrderPlan, { qtyLots, priceTicks }: VenueFill): ContingentOrder | undefined {
     const { part, exits, number, agent, market, side } = plan;
     const whole = part && this.#orders.get(part.number);
+    if (plan.stop !== undefined) this.#takeOffAlike(plan, plan.stop, qtyLots - (whole?.lots ?? 0));
     if (whole !== undefined) whole.lots = Math.max(0, whole.lots - qtyLots);
     const bracket = this.#orders.get(number);
     if (bracket !== undefined) bracket.lots += qtyLots;
@@ -98,6 +100,15 @@ export class ContingentBook {
       this.#add({ number, agent, market, legs, isExit: true, lots: qtyLots, active: restingLeg(legs) });
     }
     return whole;
+  }
+
+  /** One stop at an exchange stands for all exits with its prices. */
+  #takeOffAlike({ agent, market, part }: OrderPlan, stop: RestingStop, lots: Lots): void {
+    let leftLots = lots;
+    for (const order of this.exitsOf(agent, market)) {
+      if (leftLots <= 0 || order.number === part?.number || !standsFor(stop, restingStopOf(order))) continue;
+      [order.lots, leftLots] = [Math.max(0, order.lots - leftLots), leftLots - order.lots];
+    }
   }
 
   /** Applies a journal entry. */

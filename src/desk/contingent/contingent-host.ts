@@ -9,6 +9,8 @@ import type { OrderPath } from "../order-path/order-path.ts";
 export interface ContingentOrdersHost {
   readonly nowNs: Nanos;
   readonly path: OrderPath;
+  /** Whether stops rest at the exchanges that offer it. */
+  readonly restsStops?: boolean;
   intend(agent: number, market: number, terms: IntentTerms): IntentOutcome;
   write(entry: DeskEntry): number;
   after(delayNs: Nanos, run: () => void): unknown;

@@ -1,9 +1,7 @@
 import { assert } from "../../core/assert.ts";
 import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../core/units.ts";
 import type { Lots, Nanos } from "../../core/units.ts";
-import { TimeInForce } from "../../model/order-flags.ts";
-import { Side } from "../../model/side.ts";
-import { activeLeg, claimOf, copyOf, isBracket, isRetried, isTriggered } from "../model/contingent-order.ts";
+import { claimOf, copyOf, isBracket, isRetried, isTriggered } from "../model/contingent-order.ts";
 import type { ContingentOrder, PartOf } from "../model/contingent-order.ts";
 import type { DeskObserver } from "../model/desk-observer.ts";
 import type { DurableStage } from "../model/durable-stage.ts";
@@ -13,11 +11,14 @@ import type { IntentOutcome } from "../model/intent-outcome.ts";
 import type { Intent } from "../model/intent.ts";
 import type { MarketEvent } from "../model/market-event.ts";
 import type { OrderRecord } from "../model/order-record.ts";
+import { reachAt } from "../model/right-of-way.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
 import { clearWay, mustStandBack } from "./clear-way.ts";
 import { ContingentBook } from "./contingent-book.ts";
 import type { ContingentOrdersHost } from "./contingent-host.ts";
+import { isRefusedAsDust, isSpent, leavesOf, partTerms, wantedLots } from "./contingent-parts.ts";
 import type { Touch } from "./leg.ts";
+import { RestingStops } from "./resting-stops.ts";
 
 /** Contingent orders that a desk keeps; orders with exits are refused beyond it too. */
 export const CONTINGENT_ORDERS_MAX = 10_000;
@@ -26,11 +27,12 @@ const PAUSE_NS: Nanos = 100 * NS_PER_MILLISECOND;
 const PAUSE_NS_MAX: Nanos = 10 * NS_PER_SECOND;
 
 /**
- * Stops, take-profits, trailing stops, brackets and OCO, which the desk emulates whatever a venue offers. A trigger that is
+ * Stops, take-profits, trailing stops, brackets and OCO, which the desk watches whatever rests at a venue. A trigger that is
  * reached first takes back what the order has at the venue, and only when that is known to be gone sends the rest: so no
  * part of it trades twice, and exits never close more than there is.
  */
 export class ContingentOrders implements DeskObserver, DurableStage {
+  readonly stops: RestingStops;
   readonly #host: ContingentOrdersHost;
   readonly #book: ContingentBook;
   /** Parts that work, by the desk's number of the order. */
@@ -46,6 +48,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   constructor(host: ContingentOrdersHost, markets: number, next?: number) {
     this.#host = host;
     this.#book = new ContingentBook(markets, next);
+    this.stops = new RestingStops(host, this.#book);
     // A stop-limit needs room only until it has left.
     const needsRoom = (stop: ContingentOrder): boolean => !claimOf(stop).rests || !this.#parts.has(stop.number);
     host.path.exits.isStopping = ({ agent, market, side }) => this.#book.hasStop(agent, market, side, needsRoom);
@@ -58,6 +61,10 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   /** The agent of each order. */
   get owners(): readonly number[] {
     return Array.from(this.#book.all, ({ agent }) => agent);
+  }
+
+  get all(): readonly ContingentOrder[] {
+    return [...this.#book.all];
   }
 
   exitsOf(agent: number, market: number): ReadonlySet<ContingentOrder> {
@@ -92,9 +99,27 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   }
 
   onMarketEvent(event: MarketEvent): void {
-    if (event.kind === "quote") this.#look(event.market, event);
-    else if (event.kind === "trade")
+    if (event.kind === "quote") {
+      this.#look(event.market, event);
+      for (const order of this.stops.heldTargets[event.market]) if (this.stops.isAtTarget(order)) this.#soon(order);
+    } else if (event.kind === "trade")
       for (const { order, leg } of this.#book.triggeredBy(event.market, event.priceTicks)) this.#trigger(order, leg);
+  }
+
+  /** What rests at an exchange depends on its rules, on halts and on other agents too, so all is reviewed regularly. */
+  onValued(): void {
+    const { accounts, execution } = this.#host.path;
+    if (accounts.followers.size === 0) return;
+    for (const order of this.#book.all) this.#soon(order);
+    for (const { plan } of execution.orders.stops) this.stops.reviewSoon(plan);
+  }
+
+  onReconciled(): void {
+    this.onValued();
+  }
+
+  onSettled({ plan }: OrderRecord): void {
+    if (plan.stop !== undefined) this.stops.reviewSoon(plan);
   }
 
   #look(market: number, touch: Touch): void {
@@ -117,6 +142,14 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     if (order === undefined || outcome.kind !== "booked") return;
     const filled = this.#book.onFilled(order.plan, fill);
     if (filled !== undefined) this.#pauses.delete(filled);
+    const { stop, part, side } = order.plan;
+    const isStopped =
+      stop !== undefined &&
+      reachAt(side, fill.priceTicks) > (stop.targetTicks === undefined ? -Infinity : reachAt(side, stop.targetTicks));
+    if (isStopped && filled !== undefined && part !== undefined && !isTriggered(filled)) {
+      this.#trigger(filled, part.leg);
+      clearWay(filled, this.#book, this.#host);
+    }
     this.#exitsMayChange(order.plan.agent, fill.market);
   }
 
@@ -130,7 +163,8 @@ export class ContingentOrders implements DeskObserver, DurableStage {
 
   onFinal(record: OrderRecord): void {
     const { agent, market, part } = record.plan;
-    if (part !== undefined) this.#onPartDone(record, part);
+    if (record.plan.stop !== undefined) this.stops.onFinal(record);
+    else if (part !== undefined) this.#onPartDone(record, part);
     this.#exitsMayChange(agent, market);
   }
 
@@ -162,6 +196,8 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   #trigger(order: ContingentOrder, leg: number): void {
     this.#host.write({ kind: "contingentTriggered", number: order.number, leg });
     this.#book.activate(order, leg);
+    // A stop does not sit out the pause of its target.
+    this.#pauses.delete(order);
     // What of an order with exits has not been bought yet need not be any more.
     if (isBracket(order)) this.#host.path.execution.cancel(order.number);
     this.#host.onTriggered?.(order);
@@ -182,7 +218,8 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     // An entry that its own stop has canceled must not be sent again.
     const isOver = leg === order.active && (!record.isUnwanted || order.exits !== undefined) && order.lots > 0;
     if (isOver && !isRetried(order)) this.#end(order, "none");
-    else if (isOver && this.#isDust(order, record) && this.#mayGiveUp(order)) this.#end(order, record.reason);
+    else if (isOver && isRefusedAsDust(order, record, this.#host.path) && this.#mayGiveUp(order))
+      this.#end(order, record.reason);
     else if (isOver && record.filledLots === 0) this.#pause(order);
     else this.#soon(order);
   }
@@ -191,6 +228,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   #end(order: ContingentOrder, reason: string): void {
     this.#host.write({ kind: "contingentEnded", number: order.number });
     this.#book.remove(order);
+    this.stops.heldTargets[order.market].delete(order);
     this.#pauses.delete(order);
     this.#exitsMayChange(order.agent, order.market);
     const parts = this.#parts.get(order.number);
@@ -204,15 +242,15 @@ export class ContingentOrders implements DeskObserver, DurableStage {
 
   /** Brings what works of an order to what should: nothing of another leg, and of the active one as much as is left. */
   #step(order: ContingentOrder): void {
-    const { number, active, isExit } = order;
+    const { number, active } = order;
     if (this.#book.find(number) !== order) return;
     const parts = this.#parts.get(number) ?? NONE;
     const others = [...parts].filter(({ plan }) => plan.part?.leg !== active);
     this.#cancel(others);
     if (others.length > 0) return;
-    const open = isExit ? Math.min(order.lots, this.#closableLots(order)) : order.lots;
+    const open = this.stops.holdsTarget(order) ? 0 : wantedLots(order, parts, this.#host.path);
     if (open <= 0 && parts.size === 0) {
-      if (this.#isOver(order)) this.#end(order, "none");
+      if (isSpent(order, this.#host.path)) this.#end(order, "none");
       return;
     }
     if (active === undefined) return;
@@ -225,28 +263,6 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     }
   }
 
-  /** Exits are over when there is nothing to close; those that stand alone may wait for a position until their trigger. */
-  #isOver(order: ContingentOrder): boolean {
-    if (order.lots === 0) return true;
-    if (order.entry !== undefined && this.#host.path.execution.orders.find(order.entry) !== undefined) return false;
-    return (isBracket(order) || order.endsWhenFlat === true || isTriggered(order)) && this.#heldLots(order) <= 0;
-  }
-
-  /** The agent's position on the side that the order closes. */
-  #heldLots(order: ContingentOrder): Lots {
-    const held = this.#host.path.risk.desk.exposure.held(order.agent, order.market);
-    return activeLeg(order).side === Side.sell ? held : 0 - held;
-  }
-
-  /** The lots that an exit may close: the position, less the agent's other closing orders unless they must yield. */
-  #closableLots(order: ContingentOrder): Lots {
-    const held = this.#heldLots(order);
-    if (isTriggered(order)) return held;
-    const { exposure } = this.#host.path.risk.desk;
-    const working = exposure.working(order.agent, order.market, activeLeg(order).side);
-    return held - (working - leavesOf(this.#parts.get(order.number) ?? NONE));
-  }
-
   /** Whether the next part may be sent. Only a take-profit grows by further parts. */
   #isClear(order: ContingentOrder, parts: ReadonlySet<OrderRecord>): boolean {
     if (!order.isExit) return parts.size === 0;
@@ -254,34 +270,18 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   }
 
   #send(order: ContingentOrder, active: number, lots: Lots): void {
-    const { agent, market, isExit, legs, number } = order;
-    const { exits, portfolio } = this.#host.path;
-    const { side, limitTicks } = legs[active];
-    const worstTicks = limitTicks ?? (isExit ? exits.attempt({ agent, market, side }) : undefined);
-    if (isExit && worstTicks === undefined) {
-      this.#pause(order);
-      return;
-    }
-    const timeInForce = isTriggered(order) ? order.timeInForce : undefined;
-    const { qtyLotsMin, qtyLotsMax } = portfolio.listing.markets[market].listed.instrument;
-    const outcome = this.#host.intend(agent, market, {
-      side,
-      qtyLots: timeInForce === TimeInForce.FOK ? order.lots : Math.min(lots, qtyLotsMax),
-      limitTicks: worstTicks,
-      timeInForce: timeInForce ?? (limitTicks === undefined ? TimeInForce.IOC : TimeInForce.GTC),
-      isExit,
-      exits: order.exits,
-      part: { number, leg: active },
-    });
+    const { agent, market, number } = order;
+    const terms = partTerms(order, active, lots, this.#host.path);
+    if (terms === undefined) return this.#pause(order);
+    const outcome = this.#host.intend(agent, market, terms);
+    const { qtyLotsMin } = this.#host.path.portfolio.listing.markets[market].listed.instrument;
     if (outcome.kind !== "denied") return void this.#partsOf(number).add(outcome.order);
-    const isDust = lots < qtyLotsMin || (outcome.reason === "minNotional" && outcome.clampedBy === undefined);
+    const isDust =
+      lots < qtyLotsMin ||
+      outcome.reason === "lotStep" ||
+      (outcome.reason === "minNotional" && outcome.clampedBy === undefined);
     if (isRetried(order) && !(isDust && this.#mayGiveUp(order))) this.#pause(order);
     else this.#end(order, outcome.reason);
-  }
-
-  /** Whether a venue has refused all that is left of an order, and not just a part that a limit had cut. */
-  #isDust(order: ContingentOrder, { plan, reason }: OrderRecord): boolean {
-    return reason === "minNotional" && plan.qtyLots >= Math.min(order.lots, this.#heldLots(order));
   }
 
   /** Whether a stop may end, after an attempt was too small for the venue. It makes two, which raises the alarm. */
@@ -302,11 +302,14 @@ export class ContingentOrders implements DeskObserver, DurableStage {
 
   #exitsMayChange(agent: number, market: number): void {
     for (const order of this.#book.exitsOf(agent, market)) this.#soon(order);
+    if (this.#host.path.execution.orders.stops.size > 0) this.stops.reviewSoon({ agent, market });
   }
 
   #pause(order: ContingentOrder): void {
     const { nextNs } = this.#pauses.get(order) ?? { nextNs: PAUSE_NS };
-    this.#pauses.set(order, { untilNs: this.#host.nowNs + nextNs, nextNs: Math.min(2 * nextNs, PAUSE_NS_MAX) });
+    const isUrgent = isTriggered(order) && this.#host.path.risk.desk.rules[order.market] !== undefined;
+    const longerNs = Math.min(2 * nextNs, isUrgent ? NS_PER_SECOND : PAUSE_NS_MAX);
+    this.#pauses.set(order, { untilNs: this.#host.nowNs + nextNs, nextNs: longerNs });
     this.#host.after(nextNs, () => this.#soon(order));
   }
 
@@ -323,13 +326,8 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     const { references } = this.#host.path.risk.desk;
     for (const market of new Set(due.map((order) => order.market))) this.#look(market, references[market]);
     for (const order of due) this.#step(order);
+    for (const order of due) this.stops.reviewSoon(order);
   }
 }
 
 const NONE: ReadonlySet<OrderRecord> = new Set();
-
-function leavesOf(parts: Iterable<OrderRecord>): Lots {
-  let leaves = 0;
-  for (const { plan, filledLots } of parts) leaves += plan.qtyLots - filledLots;
-  return leaves;
-}

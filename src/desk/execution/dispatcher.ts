@@ -65,6 +65,11 @@ export class Dispatcher {
     this.#pump(venue);
   }
 
+  sendUnwritten(venue: number, belowOrder: number): void {
+    this.#outboxes[venue].unwrittenBelow = belowOrder;
+    this.#pump(venue);
+  }
+
   withdraw(venue: number, order: number): void {
     this.#outboxes[venue].withdraw(order);
   }

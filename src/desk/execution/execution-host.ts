@@ -19,6 +19,8 @@ export interface ExecutionHost {
   expect(order: OrderRecord): void;
   /** Hands a fill to the portfolio, and to the risk stage what was booked of it. */
   book(fill: VenueFill, order: OrderRecord | undefined): FillOutcome;
+  /** Whether `book` journals the fills of a market itself, ahead of what follows from them. */
+  writesFills?(market: number): boolean;
   /** An order has left for its venue. */
   onSent(order: OrderRecord): void;
   /** The venue has acknowledged the order. */

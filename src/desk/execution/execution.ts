@@ -131,6 +131,16 @@ export class Execution {
     } else if (order.status !== "unknown") this.#tracker.requestCancel(order, entry);
   }
 
+  /** Asks the venue about an order that was known to work. */
+  doubt(order: OrderRecord): void {
+    this.#tracker.loseTrack(order);
+  }
+
+  /** See `Outbox.unwrittenBelow`. */
+  sendUnwritten(venue: number, belowOrder: number): void {
+    this.#dispatcher.sendUnwritten(venue, belowOrder);
+  }
+
   /** Keeps an order, or its change, from leaving. The caller must go on to cancel it. */
   withhold(order: OrderRecord): void {
     if (order.status === "initialized" || order.status === "pendingReplace")
@@ -200,7 +210,7 @@ export class Execution {
     this.health[venue].isUp = session === "up";
     if (session === "down") this.#dispatcher.onSession(venue, "down");
     // Messages in flight when the session broke may or may not have arrived.
-    for (const order of this.orders.working) {
+    for (const order of this.orders.unfinished) {
       if (this.#tracker.venueOf(order) === venue && order.sentNs !== undefined) this.#tracker.loseTrack(order);
     }
     // Questions first, so that what waited meanwhile leaves behind them.
@@ -227,7 +237,7 @@ export class Execution {
 
   /** Asks venues about the orders that were followed and are not known to be done: each may have been sent. */
   takeOver(): void {
-    for (const order of this.orders.working) {
+    for (const order of this.orders.unfinished) {
       // The previous epoch booked the last fill but stopped before closing the order.
       if (order.filledLots >= fillableLots(order)) {
         this.#tracker.close(order, "filled");
@@ -323,9 +333,8 @@ export class Execution {
   }
 }
 
-/** Only exits cancel the desk's own orders that they meet. */
 function orderKind({ plan }: OrderRecord): "exit" | "submit" {
-  return plan.cancelsOwn === true ? "exit" : "submit";
+  return plan.cancelsOwn === true || plan.reducesAccount === true ? "exit" : "submit";
 }
 
 function isInTheWay({ order, keptLots }: Yielding): boolean {

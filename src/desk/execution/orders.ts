@@ -12,19 +12,30 @@ export class Orders {
   /** The working reduce-only orders and exits. */
   readonly closers = new Set<OrderRecord>();
 
+  /** The protective stops that may rest at a venue. They reserve nothing, and no kill cancels them. */
+  readonly stops = new Set<OrderRecord>();
+
   /** @param desk its name in client order ids */
   constructor(desk: string) {
     this.#desk = desk;
   }
 
-  /** Orders that are not done, oldest first. */
+  /** Orders that are not done, but for `stops`, oldest first. */
   get working(): readonly OrderRecord[] {
+    return this.stops.size === 0 ? this.unfinished : this.unfinished.filter(({ plan }) => plan.stop === undefined);
+  }
+
+  get unfinished(): readonly OrderRecord[] {
     return [...this.#working.values()];
   }
 
   /** An order that is not done. */
   find(number: number): OrderRecord | undefined {
     return this.#working.get(number);
+  }
+
+  stopsOf(agent: number, market: number): readonly OrderRecord[] {
+    return [...this.stops].filter(({ plan }) => plan.agent === agent && plan.market === market);
   }
 
   /** The order that bears an id, done ones included until they are forgotten. */
@@ -37,7 +48,8 @@ export class Orders {
     assert(!this.#working.has(plan.number), "each number is one order's");
     const order = newOrder(plan);
     this.#working.set(plan.number, order);
-    if (plan.reduceOnly || plan.cancelsOwn === true) this.closers.add(order);
+    if (plan.stop !== undefined) this.stops.add(order);
+    else if (plan.reduceOnly || plan.cancelsOwn === true) this.closers.add(order);
     for (let attempt = 0; attempt <= attempts; attempt++) this.name(order, attempt);
     return order;
   }
@@ -53,6 +65,7 @@ export class Orders {
   close(order: OrderRecord): void {
     this.#working.delete(order.plan.number);
     this.closers.delete(order);
+    this.stops.delete(order);
   }
 
   /** @returns the ids that the order had */

@@ -46,6 +46,8 @@ export class Outbox {
 
   /** Whether an order has ever left before another agent's that was ahead of it. */
   hasTakenTurns = false;
+  /** While the disk fails, cancels and exits of orders with lower numbers do not wait for the journal. */
+  unwrittenBelow = 0;
   /** By agent: the number of its last turn. */
   readonly #turns: number[] = [];
   #turn = 0;
@@ -93,7 +95,7 @@ export class Outbox {
   take(nowNs: Nanos, durable: number): Outgoing | undefined {
     for (const kind of KINDS) {
       const queue = this.#queues[kind];
-      if (queue.length === 0 || queue[0].durableAfter > durable) continue;
+      if (queue.length === 0 || !this.#mayLeave(queue[0], durable)) continue;
       const counted = COUNTED[kind];
       // Lower priorities wait too: orders must not overtake a throttled cancel.
       if (this.budget.freeNs(counted) > nowNs) return undefined;
@@ -103,6 +105,10 @@ export class Outbox {
         : queue.shift();
     }
     return undefined;
+  }
+
+  #mayLeave({ kind, order, durableAfter }: Outgoing, durable: number): boolean {
+    return durableAfter <= durable || (order < this.unwrittenBelow && (kind === "cancel" || kind === "exit"));
   }
 
   #isBacklogged(nowNs: Nanos): boolean {
@@ -130,7 +136,7 @@ export class Outbox {
   nextNs(durable: number): Nanos {
     for (const kind of KINDS) {
       const queue = this.#queues[kind];
-      if (queue.length > 0 && queue[0].durableAfter <= durable) return this.budget.freeNs(COUNTED[kind]);
+      if (queue.length > 0 && this.#mayLeave(queue[0], durable)) return this.budget.freeNs(COUNTED[kind]);
     }
     return Infinity;
   }

@@ -14,10 +14,22 @@ export function queryAt(nowNs: Nanos): number {
  * so that a thin book cannot exceed the reservation.
  */
 export function outgoingOf({ plan, clientOrderId }: OrderRecord): OutgoingOrder {
-  const { market, side, qtyLots, postOnly, handling, cancelsOwn } = plan;
+  const { market, side, qtyLots, postOnly, handling, cancelsOwn, reducesAccount, stop } = plan;
   const isAtMarket =
     plan.limitTicks === undefined || (cancelsOwn === true && isImmediate(plan.timeInForce)) || undefined;
   const limitTicks = plan.limitTicks ?? plan.worstTicks;
   const timeInForce = isAtMarket && plan.timeInForce !== TimeInForce.FOK ? TimeInForce.IOC : plan.timeInForce;
-  return { market, clientOrderId, side, qtyLots, limitTicks, isAtMarket, timeInForce, postOnly, handling, cancelsOwn };
+  const order = {
+    market,
+    clientOrderId,
+    side,
+    qtyLots,
+    limitTicks,
+    isAtMarket,
+    timeInForce,
+    postOnly,
+    handling,
+    cancelsOwn,
+  };
+  return reducesAccount === undefined ? order : { ...order, reducesAccount, stop };
 }

@@ -94,7 +94,7 @@ export class VenueAnswers {
   #onBooked(order: OrderRecord, fill: VenueFill): void {
     const { host, tracker } = this.#options;
     order.filledLots += fill.qtyLots;
-    host.write({ kind: "fillBooked", order: order.plan.number, fill });
+    if (host.writesFills?.(fill.market) !== true) host.write({ kind: "fillBooked", order: order.plan.number, fill });
     if (isFinal(order.status)) return;
     if (order.filledLots >= fillableLots(order)) tracker.close(order, "filled");
     else if (order.status === "submitted") tracker.settle(order, "fill");
@@ -105,7 +105,9 @@ export class VenueAnswers {
   #onRejected(order: OrderRecord, refusal: VenueRefusal): void {
     const { host, policy, health, tracker } = this.#options;
     const venue = tracker.venueOf(order);
-    if (refusal.isOrdinary !== true && health[venue].onFailure(host.nowNs, policy, refusal))
+    // An exchange that takes no stops may well take other orders.
+    const isOrdinary = refusal.isOrdinary === true || order.plan.stop !== undefined;
+    if (!isOrdinary && health[venue].onFailure(host.nowNs, policy, refusal))
       host.alarm({ kind: "venueExcluded", venue });
     const mayTryAgain =
       refusal.isRetryable &&

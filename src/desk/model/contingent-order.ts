@@ -4,6 +4,7 @@ import type { Exits } from "./exits.ts";
 import type { Leg } from "./order-leg.ts";
 import { reachAt } from "./right-of-way.ts";
 import type { Closer } from "./right-of-way.ts";
+import type { RestingStop } from "./venue-port.ts";
 
 /** Of which contingent order an order is a part, and which of its legs it is. */
 export interface PartOf {
@@ -75,4 +76,26 @@ export function restingLeg(legs: readonly Leg[]): number | undefined {
 /** Entries keep what an order was when they were written. */
 export function copyOf(order: ContingentOrder): ContingentOrder {
   return { ...order, legs: order.legs.map((leg) => ({ ...leg })) };
+}
+
+/** The prices of an exit's stop and target; undefined if it has no stop that an exchange could keep for it. */
+export function restingStopOf({ isExit, legs, timeInForce }: ContingentOrder): RestingStop | undefined {
+  const { triggerTicks, limitTicks } = legs.find((leg) => leg.triggerTicks !== undefined) ?? {};
+  if (
+    !isExit ||
+    triggerTicks === undefined ||
+    timeInForce !== undefined ||
+    legs.some(({ side }) => side !== legs[0].side)
+  )
+    return undefined;
+  return { triggerTicks, limitTicks, targetTicks: legs.find((leg) => leg.triggerTicks === undefined)?.limitTicks };
+}
+
+/** Whether a stop at the exchange has an exit's prices. It need not carry the target. */
+export function standsFor(resting: RestingStop, exit: RestingStop | undefined): boolean {
+  return (
+    resting.triggerTicks === exit?.triggerTicks &&
+    resting.limitTicks === exit.limitTicks &&
+    (resting.targetTicks ?? exit.targetTicks) === exit.targetTicks
+  );
 }

@@ -40,6 +40,7 @@ const table = {
   minNotional: [32, "The order is below the venue's minimum notional; `clampedBy` names a limit that cut it."],
   flattening: [33, "The desk is closing the position, for a stop, a kill or a window's end."],
   inReserve: [34, "The agent stands by for another, or its reserve has replaced it."],
+  lotStep: [35, "The exchange now has a coarser lot, or a smaller largest order, than the quantity needs."],
 } as const satisfies Record<string, readonly [code: number, meaning: string]>;
 
 export type DeniedReason = keyof typeof table;

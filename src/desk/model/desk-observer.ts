@@ -26,7 +26,9 @@ export interface DeskObserver {
   /** A provisional fill has been taken out of the books again. */
   onFillReverted?(fill: VenueFill, agent: number): void;
   /** One side of a trade between two agents of the desk has been booked. No venue knows of it. */
-  onInternalFill?(fill: VenueFill, agent: number, cause: Transfer["cause"]): void;
+  onInternalFill?(fill: VenueFill, agent: number, cause: Transfer["cause"] | "fee"): void;
+  /** A deposit or the like has been booked, which is no profit or loss. */
+  onMoved?(venue: number, asset: number, units: bigint): void;
   /** It is known what came of a replace; `reason` is why the order was kept as it was. */
   onReplaced?(order: OrderRecord, outcome: ReplaceOutcome, reason: string): void;
   /** It is known that an order works, and nothing is under way that would change it. */
@@ -91,12 +93,24 @@ export class DeskObservers implements Required<DeskObserver> {
     for (const observer of this.#with.onAccepted) observer.onAccepted?.(order);
   }
 
-  onFill(fill: VenueFill, order: OrderRecord | undefined, outcome: FillOutcome): void {
-    for (const observer of this.#with.onFill) observer.onFill?.(fill, order, outcome);
+  /** @param settle books what follows from the fill: after it is recorded, and before an agent can act on it */
+  onFill(fill: VenueFill, order: OrderRecord | undefined, outcome: FillOutcome, settle?: () => void): void {
+    if (settle === undefined) {
+      for (const observer of this.#with.onFill) observer.onFill?.(fill, order, outcome);
+      return;
+    }
+    const [all, recording] = [this.#observers, this.#observers.length - this.#acting];
+    for (const observer of all.slice(0, recording)) observer.onFill?.(fill, order, outcome);
+    settle();
+    for (const observer of all.slice(recording)) observer.onFill?.(fill, order, outcome);
   }
 
-  onInternalFill(fill: VenueFill, agent: number, cause: Transfer["cause"]): void {
+  onInternalFill(fill: VenueFill, agent: number, cause: Transfer["cause"] | "fee"): void {
     for (const observer of this.#observers) observer.onInternalFill?.(fill, agent, cause);
+  }
+
+  onMoved(venue: number, asset: number, units: bigint): void {
+    for (const observer of this.#observers) observer.onMoved?.(venue, asset, units);
   }
 
   onFillReverted(fill: VenueFill, agent: number): void {

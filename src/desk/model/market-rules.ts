@@ -23,3 +23,16 @@ export interface MarketRules {
   readonly makerMillionths?: number | undefined;
   readonly takerMillionths?: number | undefined;
 }
+
+/** The most of so many lots that an order may close, given the value of one; 0 if the exchange would refuse them. */
+export function closableUnder(rules: MarketRules, lots: Lots, unitsOfLot: Units): Lots {
+  const whole = onStep(rules, lots);
+  return whole >= rules.lotsMin && (rules.exemptsReduceOnly || whole * unitsOfLot >= rules.notionalUnitsMin)
+    ? whole
+    : 0;
+}
+
+export function onStep({ stepLots, lotsMax }: MarketRules, lots: Lots): Lots {
+  const most = Math.min(lots, lotsMax);
+  return most - (most % stepLots);
+}

@@ -5,8 +5,8 @@ import type { Intent } from "./intent.ts";
 
 /** Something that wants to trade the lots of one agent's position. A part of a large order counts as that order. */
 export interface Closer {
-  /** A `stop` has been triggered. A `plain` order may open a position too. */
-  readonly kind: "flatten" | "windowEnd" | "stop" | "target" | "reduceOnly" | "plain";
+  /** A `stop` has been triggered, and a `restingStop` waits at the exchange. A `plain` order may open a position too. */
+  readonly kind: "flatten" | "windowEnd" | "stop" | "restingStop" | "target" | "reduceOnly" | "plain";
   /** How bad a price it accepts: see `reachAt`. */
   readonly reach: number;
   /** Whether it may stay in the book. */
@@ -16,6 +16,7 @@ export interface Closer {
 }
 
 export const FLATTEN: Closer = { kind: "flatten", reach: Infinity, rests: false };
+export const RESTING_STOP: Closer = { kind: "restingStop", reach: -Infinity, rests: true };
 export const WINDOW_END: Closer = { kind: "windowEnd", reach: Infinity, rests: false };
 
 /**
@@ -23,12 +24,17 @@ export const WINDOW_END: Closer = { kind: "windowEnd", reach: Infinity, rests: f
  * canceled if it works already; otherwise it waits, or is denied.
  */
 export function givesWay(one: Closer, to: Closer): boolean {
+  // It comes back for whatever the other one leaves.
+  if (one.kind === "restingStop") return to.kind !== "restingStop" && !givesWay(to, one);
   switch (to.kind) {
     case "flatten":
     case "stop":
       return !isUrgent(one) || one.reach < to.reach;
     case "windowEnd":
       return one.rests;
+    case "restingStop":
+      // The target waits at the desk until the price is there.
+      return one.kind === "target" && one.takes !== true;
     case "target":
       return false;
     case "reduceOnly":

@@ -27,6 +27,8 @@ export interface VenueFill extends VenueFee {
   readonly venueTimeNs: Nanos;
   /** The venue may still revert it, as a chain does in a reorganisation. A `FinalityEvent` follows. */
   readonly isProvisional?: boolean | undefined;
+  /** Set by the desk: it sent no such order. The owner traded by hand, or the exchange liquidated. */
+  readonly isOutside?: true;
 }
 
 /** The trade that undoes a fill: the other side at the same price, with the fee refunded. */

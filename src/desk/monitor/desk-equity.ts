@@ -116,6 +116,13 @@ export class DeskEquity implements DeskObserver {
     }
   }
 
+  onMoved(venue: number, asset: number, units: bigint): void {
+    const { equity, scopes, valuation } = this.#desk;
+    const worth = valuation.worthOf(asset, Number(units));
+    if (worth === undefined) this.#unvalued[venue].set(asset, (this.#unvalued[venue].get(asset) ?? 0n) + units);
+    else for (const { number } of [this.#venues[venue], scopes.portfolio]) equity.shift(number, worth);
+  }
+
   /** Values one scope at the latest prices and fills. */
   #revalue(scope: Scope, nowNs: Nanos): void {
     if (!this.isOpen) return;

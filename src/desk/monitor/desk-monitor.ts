@@ -114,13 +114,16 @@ export class DeskMonitor implements DeskObserver {
   }
 
   onFinal({ status, plan }: OrderRecord): void {
-    if (status === "rejected") this.breakers.count("rejects", plan.market, plan.agent, this.#dependencies.nowNs());
+    if (status === "rejected" && plan.stop === undefined)
+      this.breakers.count("rejects", plan.market, plan.agent, this.#dependencies.nowNs());
   }
 
   onFill(fill: VenueFill, order: OrderRecord | undefined, outcome: FillOutcome): void {
     const nowNs = this.#dependencies.nowNs();
     const agent = order?.plan.agent ?? HOUSE;
     if (outcome.kind === "booked") {
+      // It may have traded long ago, while the desk was away.
+      if (fill.isOutside === true || order?.plan.stop !== undefined) return;
       this.breakers.found("offMarket", this.#offMarketMillionths(fill), fill.market, agent, nowNs);
     } else if (outcome.kind !== "duplicate") {
       this.breakers.count("strayFills", fill.market, agent, nowNs);

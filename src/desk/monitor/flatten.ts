@@ -2,10 +2,11 @@ import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
 import { Side } from "../../model/side.ts";
 import type { Intent } from "../model/intent.ts";
-import type { OrderPath } from "../order-path/order-path.ts";
 import { midHalfTicks } from "../model/reference.ts";
-import type { RiskDesk } from "../risk/risk-desk.ts";
+import { HOUSE } from "../model/roster.ts";
 import type { Scope } from "../model/scope.ts";
+import type { OrderPath } from "../order-path/order-path.ts";
+import type { RiskDesk } from "../risk/risk-desk.ts";
 
 /**
  * Intents that close a scope's positions at the market: one for each agent and market without working orders, since only
@@ -33,6 +34,8 @@ export function closingIntent(
   market: number,
   nowNs: Nanos,
 ): Intent | undefined {
+  // On a real spot account the house has the owner's coins, and dust.
+  if (agent === HOUSE && risk.desk.rules[market]?.kind === "spot") return undefined;
   const { lots } = portfolio.subAccounts[agent].positions[market];
   const side = lots > 0 ? Side.sell : Side.buy;
   const worstTicks = lots === 0 ? undefined : exits.attempt({ agent, market, side });

@@ -1,14 +1,14 @@
 import type { Nanos } from "../../core/units.ts";
 import type { JournalLag } from "../journal/journal-lag.ts";
-import type { OrderPath } from "../order-path/order-path.ts";
 import type { Reconciliation } from "../model/reconciliation.ts";
-import type { AlertCause } from "./alert-book.ts";
+import type { OrderPath } from "../order-path/order-path.ts";
 import { SETTLE_NS } from "./alert-book.ts";
+import type { AlertCause } from "./alert-book.ts";
 import type { AlertName } from "./alert-kinds.ts";
-import type { HealthPolicy } from "./health-policy.ts";
-import type { KillSwitch } from "./kill-switch.ts";
-import { FAILING_JOURNAL, HALTING_VENUE } from "./kill-switch.ts";
 import { isByBreaker } from "./circuit-breakers.ts";
+import type { HealthPolicy } from "./health-policy.ts";
+import { FAILING_JOURNAL, HALTING_VENUE, SHUTDOWN } from "./kill-switch.ts";
+import type { KillSwitch } from "./kill-switch.ts";
 import { scopeText } from "./scope-text.ts";
 import { VOLATILITY_HALT } from "./volatility-halts.ts";
 
@@ -126,6 +126,8 @@ export class HealthWatch {
   #lookAtKills(nowNs: Nanos): void {
     for (const kill of this.#kill.engaged) {
       const { scope, grade, by, atNs } = kill;
+      // A desk that starts finds its last shutdown in the journal, and releases it.
+      if (by === SHUTDOWN) continue;
       const isOver = (): boolean => !this.#kill.engaged.some((other) => other.scope === scope && other.by === by);
       const name = isByBreaker(by) ? "breakerTripped" : (ALERT_OF[by] ?? "killEngaged");
       // A harder grade at the same scope is news.

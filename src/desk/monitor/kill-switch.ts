@@ -19,11 +19,24 @@ export const FAILING_JOURNAL = "journal";
 /** The source of a kill when a venue has halted the desk's account. */
 export const HALTING_VENUE = "venue";
 
+/** The source of the halt with which a desk ends. */
+export const SHUTDOWN = "shutdown";
+
+/** Stands for any of the desk's own guards, in a kill that the latch has kept over a restart. */
+export const OWN_GUARD = "the desk";
+
 /**
  * External sources of a kill: an operator, a watchdog process, the latch on disk, left by an earlier epoch that
  * could write nothing else, and an outage of the bus.
  */
-export const OUTSIDE_HANDS = ["operator", "watcher", FAILING_JOURNAL, "bus"] as const;
+export const OUTSIDE_HANDS = ["operator", "watcher", FAILING_JOURNAL, "bus", SHUTDOWN, OWN_GUARD] as const;
+
+const AUTOMATIC: ReadonlySet<string> = new Set([...OUTSIDE_HANDS.slice(1), "volatility halt", "full quarantine"]);
+
+/** Whether no person has engaged a kill. Such a halt lets exits through, unless it is the venue's own. */
+export function isAutomatic(by: string): boolean {
+  return AUTOMATIC.has(by) || by.startsWith("circuit breaker: ");
+}
 
 type SwitchEntry = Extract<KillEntry, { kind: "killEngaged" | "killReleased" }>;
 
@@ -152,10 +165,12 @@ export class KillSwitch implements DurableStage {
   }
 
   #apply(): void {
-    const { trading, isFlattening, scopes } = this.#path.risk.desk;
+    const { trading, isFlattening, holdsExits, scopes } = this.#path.risk.desk;
     for (const { number } of scopes.all) trading[number] = "active";
     isFlattening.fill(false);
-    for (const { scope, grade } of this.#kills) {
+    holdsExits.fill(false);
+    for (const { scope, grade, by } of this.#kills) {
+      holdsExits[scope.number] ||= grade === "halt" && !isAutomatic(by);
       isFlattening[scope.number] ||= grade === "flatten";
       trading[scope.number] = stricter(trading[scope.number], STATE_OF[grade]);
     }

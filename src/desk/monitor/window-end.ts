@@ -1,5 +1,6 @@
 import type { Nanos } from "../../core/units.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
+import { HOUSE } from "../model/roster.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
 import { isClosing } from "../risk/trading-window.ts";
 import { closingIntent } from "./flatten.ts";
@@ -20,6 +21,8 @@ export class WindowEnd {
     const { desk } = this.#path.risk;
     for (const agent of desk.roster.agents.keys()) {
       for (const market of desk.listing.markets.keys()) {
+        // The owner's own positions keep no trading hours.
+        if (agent === HOUSE && desk.rules[market] !== undefined) continue;
         const isIdle = desk.exposure.held(agent, market) === 0 && desk.exposure.worstOfBoth(agent, market) === 0;
         if (!isIdle && isClosing(desk.scopes.of(market, agent), desk, nowNs)) this.#close(agent, market, nowNs);
       }

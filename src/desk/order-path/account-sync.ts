@@ -1,19 +1,22 @@
 import type { Nanos } from "../../core/units.ts";
-import type { Bookkeeping } from "./bookkeeping.ts";
-import type { DeskEntry } from "../model/entries/desk-entry.ts";
-import type { DeskObservers } from "../model/desk-observer.ts";
-import type { Execution } from "../execution/execution.ts";
-import type { ExecutionPolicy } from "../execution/execution-policy.ts";
 import { SETTLED_FILLS_NS } from "../execution/execution-policy.ts";
+import type { ExecutionPolicy } from "../execution/execution-policy.ts";
+import type { Execution } from "../execution/execution.ts";
+import type { DeskObservers } from "../model/desk-observer.ts";
+import type { DeskEntry } from "../model/entries/desk-entry.ts";
+import type { MarketRules } from "../model/market-rules.ts";
 import type { OrderRecord } from "../model/order-record.ts";
 import type { Mismatch, ReconciliationPolicy } from "../model/reconciliation.ts";
-import type { Portfolio } from "../portfolio/portfolio.ts";
 import { HOUSE } from "../model/roster.ts";
-import type { SeenAccount } from "./path-memory.ts";
-import { reconcile } from "../portfolio/reconcile.ts";
-import type { RiskEngine } from "../risk/risk-engine.ts";
 import type { VenueAccount } from "../model/venue-account.ts";
 import type { VenuePort } from "../model/venue-port.ts";
+import type { Portfolio } from "../portfolio/portfolio.ts";
+import { reconcile } from "../portfolio/reconcile.ts";
+import type { RiskEngine } from "../risk/risk-engine.ts";
+import { AccountFollower } from "./account-follower.ts";
+import type { Bookkeeping } from "./bookkeeping.ts";
+import type { InnerTrades } from "./inner-trades.ts";
+import type { SeenAccount } from "./path-memory.ts";
 
 /** How often an account is asked for again at once. */
 const STALES_MAX = 10;
@@ -21,10 +24,16 @@ const STALES_MAX = 10;
 /** Each takes about a kilobyte, and full garbage collections take longer with every one. */
 const DONE_ORDERS_MAX = 10_000;
 
+/** How many exits may leave while the disk fails. */
+const UNWRITTEN_ORDERS_MAX = 2_000;
+
 /** The first account snapshot sets the opening positions and balances. */
 const OPENING_POLICY = { positionDiffers: "venueWins", balanceDiffers: "venueWins" } as const;
 
 export interface AccountSyncOptions {
+  readonly name: string;
+  readonly isExclusive?: boolean | undefined;
+  readonly inner: InnerTrades;
   readonly risk: RiskEngine;
   readonly portfolio: Portfolio;
   readonly execution: Execution;
@@ -42,6 +51,8 @@ export class AccountSync {
   readonly seen: readonly SeenAccount[];
   /** Set for good once there are too many finished orders. They are then forgotten early. */
   isCrowded = false;
+  /** By venue, for real exchanges. */
+  readonly followers = new Map<number, AccountFollower>();
   readonly #options: AccountSyncOptions;
 
   constructor(options: AccountSyncOptions) {
@@ -54,6 +65,8 @@ export class AccountSync {
    * shown yet. Messages may have been on their way for as long as any can; where that does not help, for longer.
    */
   fillsSinceNs(venue: number): Nanos {
+    const follower = this.followers.get(venue);
+    if (follower !== undefined) return follower.fillsSinceNs;
     const { host, executionPolicy, portfolio } = this.#options;
     const { settledNs, stales, takenOverNs = -Infinity } = this.seen[venue];
     const earliestNs = Math.max(host.nowNs - executionPolicy.fillsNs, settledNs - this.#settledFillsNs, takenOverNs);
@@ -61,6 +74,31 @@ export class AccountSync {
     let sinceNs = settledNs;
     for (const { venueTimeNs } of portfolio.unconfirmed[venue].values()) sinceNs = Math.min(sinceNs, venueTimeNs);
     return Math.max(earliestNs, sinceNs - executionPolicy.arrivalNs);
+  }
+
+  onRules(venue: number, rules: readonly MarketRules[]): void {
+    const { risk, host, execution } = this.#options;
+    const isFirst = this.followers.size === 0;
+    if (!this.followers.has(venue))
+      this.followers.set(venue, new AccountFollower(venue, this.seen[venue], this.#options));
+    for (const each of rules) {
+      risk.desk.rules[each.market] = each;
+      if (each.kind === "spot") risk.desk.exposure.leaveOutHouse(each.market);
+    }
+    const { exposure, roster, listing } = risk.desk;
+    const holds = (market: number): boolean => roster.agents.some((_, agent) => exposure.held(agent, market) !== 0);
+    if (!isFirst || (execution.orders.unfinished.length === 0 && ![...listing.markets.keys()].some(holds))) return;
+    // The last epoch may have sent exits that its disk did not take. Their ids must not be used again.
+    const skipped = { ...risk.state, nextOrder: risk.state.nextOrder + 2 * UNWRITTEN_ORDERS_MAX };
+    risk.restore(skipped);
+    host.write(skipped);
+  }
+
+  /** Lets exits leave for real exchanges while the journal cannot be written. */
+  onDisk(state: "failing" | "working"): void {
+    const { risk, execution } = this.#options;
+    for (const venue of this.followers.keys())
+      execution.sendUnwritten(venue, state === "failing" ? risk.state.nextOrder + UNWRITTEN_ORDERS_MAX : 0);
   }
 
   /** Marks a venue's state as unknown until its account is reconciled. */
@@ -78,7 +116,10 @@ export class AccountSync {
     const { host, executionPolicy, books } = this.#options;
     this.isCrowded ||= books.done.length >= DONE_ORDERS_MAX;
     const settledNs = Math.min(...this.seen.map((account) => account.settledNs));
-    const closedBeforeNs = Math.max(host.nowNs - 2 * executionPolicy.fillsNs, settledNs - 2 * this.#settledFillsNs);
+    // A fill of a forgotten order would pass for a trade by hand.
+    const oldestNs =
+      this.followers.size > 0 ? settledNs - 2 * SETTLED_FILLS_NS : host.nowNs - 2 * executionPolicy.fillsNs;
+    const closedBeforeNs = Math.max(oldestNs, settledNs - 2 * this.#settledFillsNs);
     if (!books.hasClosedBefore(closedBeforeNs)) return;
     host.write({ kind: "ordersForgotten", closedBeforeNs });
     books.forgetClosedBefore(closedBeforeNs);
@@ -93,6 +134,12 @@ export class AccountSync {
     if (asOfNs <= seen.asOfNs) return;
     seen.asOfNs = asOfNs;
     risk.desk.health[venue].isSilent = false;
+    const follower = this.followers.get(venue);
+    if (follower !== undefined) {
+      if (follower.lacksFills(account)) return execution.requestAccount(venue);
+      observers.onReconciled(follower.onAccount(account));
+      return this.#forgetDone();
+    }
     const isEarlier = !seen.isOpen;
     // An order may have arrived after the venue made its answer, or be done since: it is missed on one side then.
     const isSettled = ({ plan, status, sentNs }: OrderRecord): boolean =>

@@ -1,16 +1,16 @@
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
-import type { OrderRecord } from "../model/order-record.ts";
 import type { Orders } from "../execution/orders.ts";
-import type { FillOutcome } from "../model/fill-outcome.ts";
-import type { Portfolio } from "../portfolio/portfolio.ts";
-import { HOUSE } from "../model/roster.ts";
-import type { RiskEngine } from "../risk/risk-engine.ts";
-import type { AccountCharge } from "../model/venue-account.ts";
-import type { VenueFill } from "../model/venue-fill.ts";
-import { reversalOf } from "../model/venue-fill.ts";
-import type { FinalityEvent } from "../model/venue-port.ts";
-import type { ProvisionalFill } from "../model/entries/portfolio-entry.ts";
 import type { Transfer } from "../model/entries/ensemble-entry.ts";
+import type { FeeInKind, ProvisionalFill } from "../model/entries/portfolio-entry.ts";
+import type { FillOutcome } from "../model/fill-outcome.ts";
+import type { OrderPlan, OrderRecord } from "../model/order-record.ts";
+import { HOUSE } from "../model/roster.ts";
+import type { AccountCharge } from "../model/venue-account.ts";
+import { reversalOf } from "../model/venue-fill.ts";
+import type { VenueFill } from "../model/venue-fill.ts";
+import type { FinalityEvent } from "../model/venue-port.ts";
+import type { Portfolio } from "../portfolio/portfolio.ts";
+import type { RiskEngine } from "../risk/risk-engine.ts";
 
 export interface BookkeepingOptions {
   readonly risk: RiskEngine;
@@ -83,6 +83,18 @@ export class Bookkeeping {
     portfolio.transfer(transfer);
     risk.desk.exposure.hold(transfer.buyer, transfer.market, transfer.qtyLots);
     risk.desk.exposure.hold(transfer.seller, transfer.market, 0 - transfer.qtyLots);
+  }
+
+  takeFeeInKind(fee: FeeInKind): void {
+    this.#options.portfolio.takeFeeInKind(fee);
+    this.#options.risk.desk.exposure.hold(fee.agent, fee.market, 0 - fee.lots);
+  }
+
+  /** Reserves for an order that needs no decision. Of a resting stop only its target's price counts, against self-trades. */
+  reserve(plan: OrderPlan, leavesLots: Lots): void {
+    const { risk } = this.#options;
+    risk.resume({ ...plan, priceTicks: plan.worstTicks, leavesLots: plan.stop === undefined ? leavesLots : 0 });
+    if (plan.stop !== undefined && plan.stop.targetTicks === undefined) risk.onDone(plan.number);
   }
 
   /** Adopts a venue's position. */

@@ -9,6 +9,9 @@ import type { RiskDesk } from "../risk/risk-desk.ts";
 
 type Exit = Pick<Intent, "agent" | "market" | "side">;
 
+/** Inside the narrowest price band of the exchanges that we connect to. */
+const NARROW_BAND = 0.003;
+
 /** An exit's failures since its agent last traded in the market. */
 interface Failures {
   readonly reported: Set<string>;
@@ -40,11 +43,19 @@ export class ExitWatch {
     else if (side === Side.buy ? worstTicks < touch : worstTicks > touch)
       this.#fail(exit, `the best ${name} is beyond collarMax`);
     // A venue may have price limits that the desk does not know. The best price is the likeliest to pass them.
-    else return this.#failures.get(this.#keyOf(exit))?.wasRejected === true ? touch : worstTicks;
+    else if (this.#failures.get(this.#keyOf(exit))?.wasRejected !== true) return worstTicks;
+    // A real market moves on while the order travels, so the best price is not enough there.
+    else if (this.#desk.rules[market] === undefined) return touch;
+    else
+      return (
+        touch + Math.sign(worstTicks - touch) * Math.min(Math.abs(worstTicks - touch), Math.floor(touch * NARROW_BAND))
+      );
     return undefined;
   }
 
   onDenied(intent: Intent, reason: string): void {
+    // At a real exchange this lasts seconds at most.
+    if (reason === "reconciling" && this.#desk.rules[intent.market] !== undefined) return;
     if (intent.isExit === true && isImmediate(intent.timeInForce)) this.#fail(intent, `denied as ${reason}`);
   }
 

@@ -1,30 +1,37 @@
+import { assert } from "../../core/assert.ts";
 import type { Nanos } from "../../core/units.ts";
 import type { TimerHandle } from "../../kernel/actor.ts";
-import { TimeInForce } from "../../model/order-flags.ts";
 import { SIDE_NAMES, Side } from "../../model/side.ts";
 import type { ExecutionHost } from "../execution/execution-host.ts";
 import type { ExecutionPolicy } from "../execution/execution-policy.ts";
 import { Execution, type Yielding } from "../execution/execution.ts";
 import type { RateLimit } from "../execution/send-budget.ts";
+import type { DeniedReason } from "../model/denied-reason.ts";
 import type { DeskObservers } from "../model/desk-observer.ts";
 import type { DurableStage } from "../model/durable-stage.ts";
 import type { DeskEntry } from "../model/entries/desk-entry.ts";
 import type { Transfer } from "../model/entries/ensemble-entry.ts";
-import type { IntentOutcome } from "../model/intent-outcome.ts";
+import type { FillOutcome } from "../model/fill-outcome.ts";
+import type { IntentOutcome, RiskVerdict } from "../model/intent-outcome.ts";
 import type { Intent } from "../model/intent.ts";
-import type { OrderPlan, OrderRecord } from "../model/order-record.ts";
+import type { OrderRecord } from "../model/order-record.ts";
 import type { ReconciliationPolicy } from "../model/reconciliation.ts";
 import { mayRest } from "../model/right-of-way.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
 import type { FinalityEvent, VenueEvent, VenuePort } from "../model/venue-port.ts";
 import type { Portfolio } from "../portfolio/portfolio.ts";
+import { isTaking } from "../risk/exit-price.ts";
 import { ordersInTheWay } from "../risk/in-the-way.ts";
 import type { RiskDecision, RiskEngine } from "../risk/risk-engine.ts";
 import { AccountSync } from "./account-sync.ts";
 import { Bookkeeping } from "./bookkeeping.ts";
+import { asClosing, takeBackClosers, yieldingStops } from "./closing-orders.ts";
 import { ExitWatch } from "./exit-watch.ts";
+import { InnerTrades } from "./inner-trades.ts";
+import { planOf, stopPlanOf } from "./order-plan.ts";
+import type { StopTerms } from "./order-plan.ts";
 import { PathMemory } from "./path-memory.ts";
-import { openLotsOf, yieldedLots, yieldingOrders } from "./yielding-orders.ts";
+import { yieldedLots, yieldedUnits, yieldingOrders } from "./yielding-orders.ts";
 
 /** The order path's dependencies. */
 export interface OrderPathHost {
@@ -45,6 +52,8 @@ export interface OrderPathOptions {
   readonly rateLimits: readonly (readonly RateLimit[])[];
   readonly executionPolicy: ExecutionPolicy;
   readonly reconciliationPolicy: ReconciliationPolicy;
+  /** Whether what others do on a real account counts as a mismatch. */
+  readonly isExclusive?: boolean | undefined;
   readonly host: OrderPathHost;
   /** Observers of order events. */
   readonly observers: DeskObservers;
@@ -59,11 +68,12 @@ export class OrderPath {
   readonly portfolio: Portfolio;
   readonly execution: Execution;
   readonly exits: ExitWatch;
+  readonly accounts: AccountSync;
   /** Its durable state. */
   readonly memory: DurableStage;
   readonly #options: OrderPathOptions;
   readonly #books: Bookkeeping;
-  readonly #accounts: AccountSync;
+  readonly #inner: InnerTrades;
 
   constructor(options: OrderPathOptions) {
     this.#options = options;
@@ -82,13 +92,14 @@ export class OrderPath {
     const { execution } = this;
     this.exits = new ExitWatch(risk.desk, (alarm) => options.observers.onAlarm(alarm));
     this.#books = new Bookkeeping({ risk, portfolio, orders: execution.orders });
-    this.#accounts = new AccountSync({ ...options, execution, books: this.#books });
-    this.memory = new PathMemory({ risk, portfolio, execution, books: this.#books, accounts: this.#accounts.seen });
+    this.#inner = new InnerTrades({ ...options, execution, books: this.#books });
+    this.accounts = new AccountSync({ ...options, execution, books: this.#books, inner: this.#inner });
+    this.memory = new PathMemory({ risk, portfolio, execution, books: this.#books, accounts: this.accounts.seen });
   }
 
   /** Whether it forgets finished orders early, because there were too many. */
   get isCrowded(): boolean {
-    return this.#accounts.isCrowded;
+    return this.accounts.isCrowded;
   }
 
   /** By venue. */
@@ -97,19 +108,22 @@ export class OrderPath {
   }
 
   /** Lets an intent become an order, if nothing speaks against it. */
-  onIntent(intent: Intent): IntentOutcome {
+  onIntent(wanted: Intent): IntentOutcome {
+    const isSound = wanted.side in SIDE_NAMES && wanted.market in this.portfolio.listing.markets;
+    const intent = isSound ? asClosing(wanted, this.execution, this.risk.desk) : wanted;
+    if (isSound && this.#closesDust(intent)) return deniedAs("minNotional");
     const venue = this.portfolio.listing.markets[intent.market]?.venue;
     if (intent.isExit !== true && venue !== undefined && !this.#hasRoom(venue)) {
-      return { kind: "denied", reason: "tooManyWorking", finding: { scope: undefined, limit: 0, found: 0 } };
+      return deniedAs("tooManyWorking");
     }
     if (intent.isExit !== true && mayRest(intent) && this.exits.isStopping(intent)) {
-      return { kind: "denied", reason: "flattening", finding: { scope: undefined, limit: 0, found: 0 } };
+      return deniedAs("flattening");
     }
     const { orders } = this.execution;
-    const yielding =
-      intent.side in SIDE_NAMES && venue !== undefined ? yieldingOrders(intent, this.execution, this.risk.desk) : [];
+    const yielding = isSound ? yieldingOrders(intent, this.execution, this.risk.desk) : [];
     const filledLots = intent.replaces === undefined ? 0 : orders.find(intent.replaces)?.filledLots;
-    const decision = this.risk.decide(intent, this.#options.host.nowNs, yieldedLots(yielding), filledLots);
+    const units = yieldedUnits(yielding, this.risk);
+    const decision = this.risk.decide(intent, this.#options.host.nowNs, yieldedLots(yielding), filledLots, units);
     if (intent.isExit === true) {
       const [rule, lots] = decision.kind === "denied" ? [decision.reason, 0] : [decision.clampedBy, decision.lots];
       for (const order of ordersInTheWay(this.risk, intent, { rule, lots })) this.execution.cancel(order);
@@ -123,6 +137,28 @@ export class OrderPath {
     for (const { order, keptLots } of yielding)
       if (keptLots === 0 && mayRest(order.plan)) this.execution.cancel(order.plan.number);
     return outcome;
+  }
+
+  /** What the risk stage would say, once the orders that give way are gone. */
+  preview(wanted: Intent): RiskVerdict {
+    const intent = asClosing(wanted, this.execution, this.risk.desk);
+    const yielding = yieldingOrders(intent, this.execution, this.risk.desk);
+    return this.risk.preview(intent, intent.madeNs, yieldedLots(yielding), yieldedUnits(yielding, this.risk));
+  }
+
+  /** Rests a stop at an exchange. It adds no risk, so no limit applies. */
+  placeStop(terms: StopTerms): void {
+    const { agent, market, side, qtyLots } = terms;
+    assert(qtyLots <= this.risk.desk.exposure.closable(agent, market, side), "a stop is for lots that are held");
+    const plan = stopPlanOf(terms, this.risk);
+    this.#books.reserve(plan, 0);
+    this.execution.place(plan);
+  }
+
+  #closesDust(intent: Intent): boolean {
+    const { agent, market, side, reduceOnly } = intent;
+    if (reduceOnly !== true || side !== Side.sell || !isTaking(intent, this.risk.desk)) return false;
+    return this.#inner.sweepDust(agent, market, this.risk.desk.references[market].bidTicks);
   }
 
   #hasRoom(venue: number): boolean {
@@ -147,40 +183,27 @@ export class OrderPath {
       return { kind: "replacing", order, clampedBy: decision.clampedBy };
     }
     this.#options.observers.stopwatch?.allowed(decision.order);
-    // Only a closing order passes the risk stage with such a price.
-    const meetsOwn = this.risk.desk.ownPrices[intent.market].wouldMeet(intent.side, decision.priceTicks);
-    const plan: OrderPlan = {
-      number: decision.order,
-      agent: intent.agent,
-      intent: intent.number,
-      market: intent.market,
-      side: intent.side,
-      qtyLots: decision.lots,
-      limitTicks: intent.limitTicks,
-      worstTicks: decision.priceTicks,
-      midHalfTicks: intent.basis.midHalfTicks,
-      timeInForce: intent.timeInForce ?? TimeInForce.GTC,
-      postOnly: intent.postOnly ?? false,
-      reduceOnly: intent.reduceOnly ?? false,
-      handling: intent.handling,
-      cancelsOwn: meetsOwn || intent.isExit,
-      exits: intent.exits,
-      part: intent.part,
-      parent: intent.parent,
-    };
+    const plan = planOf(intent, decision, this.execution, this.risk.desk);
+    if (this.execution.orders.stops.size > 0) {
+      const stops = yieldingStops(plan, this.execution, this.risk.desk);
+      const order = this.execution.place(plan, [...after, ...stops]);
+      for (const stop of stops) this.execution.cancel(stop.order.plan.number);
+      return { kind: "placed", order, clampedBy: decision.clampedBy };
+    }
     return { kind: "placed", order: this.execution.place(plan, after), clampedBy: decision.clampedBy };
   }
 
   onVenueEvent(venue: number, event: VenueEvent): void {
     switch (event.kind) {
       case "account":
-        this.#accounts.onAccount(event.account);
+        this.accounts.onAccount(event.account);
         break;
       case "fillFinalized":
       case "fillReverted":
         this.#onFinality(event);
         break;
       case "rules":
+        this.accounts.onRules(venue, event.rules);
         break;
       case "funded":
         // At once, so that each funding is reported separately and allocated by the positions at that time.
@@ -188,12 +211,18 @@ export class OrderPath {
         break;
       case "sessionUp":
         // Reconcile before taking new risk.
-        this.#accounts.doubt(venue);
+        if (this.accounts.followers.has(venue)) this.risk.desk.isReconciling[venue] = true;
+        else this.accounts.doubt(venue);
         this.execution.onSession(venue, "up");
         this.execution.requestAccount(venue);
         break;
       case "sessionDown":
-        this.#accounts.doubt(venue);
+        if (this.accounts.followers.has(venue)) {
+          // Only the account's stream is lost. Exits, cancels and queries still get through.
+          this.risk.desk.health[venue].isUp = false;
+          break;
+        }
+        this.accounts.doubt(venue);
         this.execution.onSession(venue, "down");
         break;
       default:
@@ -218,7 +247,7 @@ export class OrderPath {
   /** Takes no new risk anywhere until all accounts have been compared. */
   distrust(): void {
     for (const venue of this.#options.ports.keys()) {
-      this.#accounts.doubt(venue);
+      this.accounts.doubt(venue);
       this.requestAccount(venue);
     }
   }
@@ -232,29 +261,24 @@ export class OrderPath {
 
   /** Books a trade between two agents. @returns the buyer's fill and the seller's */
   transfer(terms: Omit<Transfer, "kind">): readonly VenueFill[] {
-    const { host, observers } = this.#options;
-    const { market, buyer, seller, qtyLots, priceTicks, cause } = terms;
-    const entry: Transfer = { kind: "positionTransferred", ...terms };
-    this.#books.transfer(entry);
-    host.write(entry);
-    return [buyer, seller].map((agent) => {
-      const fill: VenueFill = {
-        market,
-        fillId: "0",
-        clientOrderId: "",
-        side: agent === buyer ? Side.buy : Side.sell,
-        priceTicks,
-        qtyLots,
-        feeUnits: 0,
-        feeAsset: this.portfolio.listing.markets[market].listed.quoteAsset,
-        // Neither side has crossed the spread.
-        liquidity: "maker",
-        venueTimeNs: host.nowNs,
-      };
-      observers.onInternalFill(fill, agent, cause);
-      this.#takeBackClosers(agent, market);
-      return fill;
-    });
+    return this.#inner.transfer(terms);
+  }
+
+  #book(reported: VenueFill, order: OrderRecord | undefined): FillOutcome {
+    const { host, observers, isExclusive = false } = this.#options;
+    const follower = this.accounts.followers.get(this.portfolio.listing.markets[reported.market].venue);
+    const isOutside = follower !== undefined && order === undefined && !isExclusive;
+    // So old a fill has been booked, and its order forgotten.
+    if (isOutside && reported.venueTimeNs < follower.fillsSinceNs) return { kind: "duplicate" };
+    const fill = isOutside ? { ...reported, isOutside } : reported;
+    const outcome = this.#books.book(fill, order?.plan.number);
+    const isBooked = outcome.kind === "booked";
+    if (outcome.kind === "quarantined") host.write({ kind: "fillQuarantined", fill });
+    else if (isBooked && (order === undefined || follower !== undefined))
+      host.write({ kind: "fillBooked", order: order?.plan.number ?? 0, fill });
+    observers.onFill(fill, order, outcome, isBooked && follower ? () => this.#inner.onFill(fill, order) : undefined);
+    if (isBooked && order !== undefined) takeBackClosers(this.execution, this.risk.desk, order.plan, order);
+    return outcome;
   }
 
   #onFinality(event: FinalityEvent): void {
@@ -265,17 +289,7 @@ export class OrderPath {
     const reverted = this.#books.resolve(event);
     if (reverted === undefined) return;
     observers.onFillReverted(reverted.fill, reverted.subAccount);
-    this.#takeBackClosers(reverted.subAccount, reverted.fill.market);
-  }
-
-  /** Cancels closing orders that could open a position now that another order has reduced it. */
-  #takeBackClosers(agent: number, market: number, filled?: OrderRecord): void {
-    const { exposure } = this.risk.desk;
-    for (const order of this.execution.orders.closers) {
-      const { plan } = order;
-      if (order === filled || !plan.reduceOnly || plan.agent !== agent || plan.market !== market) continue;
-      if (openLotsOf([order]) > exposure.closable(agent, market, plan.side)) this.execution.cancel(plan.number);
-    }
+    takeBackClosers(this.execution, this.risk.desk, { agent: reverted.subAccount, market: reverted.fill.market });
   }
 
   /** Whether a reduce-only order has lost its room while it waited: the orders that yielded to it were filled instead. */
@@ -290,18 +304,10 @@ export class OrderPath {
       write: (entry) => host.write(entry),
       setTimer: (delayNs, tag) => host.setTimer(delayNs, tag),
       cancelTimer: (timer) => host.cancelTimer(timer),
-      fillsSinceNs: (venue) => this.#accounts.fillsSinceNs(venue),
+      fillsSinceNs: (venue) => this.accounts.fillsSinceNs(venue),
       expect: (order) => this.#books.expect(order),
-      book: (fill, order) => {
-        const outcome = this.#books.book(fill, order?.plan.number);
-        if (outcome.kind === "quarantined") host.write({ kind: "fillQuarantined", fill });
-        // Of an order that was adopted the execution knows nothing, and writes nothing.
-        else if (outcome.kind === "booked" && order === undefined) host.write({ kind: "fillBooked", order: 0, fill });
-        observers.onFill(fill, order, outcome);
-        if (outcome.kind === "booked" && order !== undefined)
-          this.#takeBackClosers(order.plan.agent, fill.market, order);
-        return outcome;
-      },
+      book: (fill, order) => this.#book(fill, order),
+      writesFills: (market) => this.risk.desk.rules[market] !== undefined,
       onSent: ({ plan }) => observers.stopwatch?.sent(plan.number),
       onAccepted: (order) => observers.onAccepted(order),
       onReplaced: (order, outcome, reason) => {
@@ -321,4 +327,8 @@ export class OrderPath {
       alarm: (alarm) => observers.onAlarm(alarm),
     };
   }
+}
+
+function deniedAs(reason: DeniedReason): IntentOutcome {
+  return { kind: "denied", reason, finding: { scope: undefined, limit: 0, found: 0 } };
 }

@@ -32,6 +32,8 @@ export interface SeenAccount {
   stales: number;
   /** Fills before this time are part of the opening positions. */
   takenOverNs?: Nanos;
+  /** When an earlier epoch wrote its last entry. */
+  resumedNs?: Nanos;
 }
 
 /**
@@ -48,6 +50,7 @@ export class PathMemory implements DurableStage {
 
   follow(entry: DeskEntry, atNs: Nanos): void {
     const { risk, portfolio, books, accounts } = this.#options;
+    for (const account of accounts) account.resumedNs = atNs;
     switch (entry.kind) {
       case "orderPlaced":
       case "orderRetried":
@@ -65,6 +68,12 @@ export class PathMemory implements DurableStage {
         break;
       case "positionTransferred":
         books.transfer(entry);
+        break;
+      case "feeTakenInKind":
+        books.takeFeeInKind(entry);
+        break;
+      case "outsideForgotten":
+        portfolio.orders[entry.venue].forgetOutsideBefore(entry.beforeNs);
         break;
       case "balanceTaken":
         books.takeBalance(entry.venue, entry.asset, entry.units);
@@ -126,7 +135,7 @@ export class PathMemory implements DurableStage {
     // Fills that no account has shown since then are among what the portfolio remembers.
     yield* rememberPortfolio(portfolio);
     for (const order of books.done) yield keptOf(order);
-    for (const order of execution.orders.working) yield keptOf(order);
+    for (const order of execution.orders.unfinished) yield keptOf(order);
     yield risk.state;
     yield { kind: "intentsKept", lastIntents: [...risk.desk.lastIntents] };
   }
@@ -141,8 +150,8 @@ export class PathMemory implements DurableStage {
     if (entry.kind === "orderPlaced") {
       const { plan } = entry;
       books.expect(execution.follow(plan));
-      risk.resume({ ...plan, priceTicks: plan.worstTicks, leavesLots: plan.qtyLots });
-      risk.countRates(plan.market, plan.agent, atNs);
+      books.reserve(plan, plan.qtyLots);
+      if (plan.stop === undefined) risk.countRates(plan.market, plan.agent, atNs);
       return;
     }
     if (entry.kind === "orderKept") {
@@ -189,14 +198,14 @@ export class PathMemory implements DurableStage {
   }
 
   #restoreOrder({ plan, closed, ...known }: Extract<ExecutionEntry, { kind: "orderKept" }>): void {
-    const { risk, execution, books } = this.#options;
+    const { execution, books } = this.#options;
     const { attempt, filledLots, isUnwanted, revision = 0, replacement } = known;
     const order = execution.follow(plan, attempt);
     Object.assign(order, { filledLots, isUnwanted, revision });
     if (closed === undefined) {
       // While it is being replaced, more of it may be filled than it was at first.
       const leavesLots = Math.max(0, plan.qtyLots - filledLots);
-      risk.resume({ ...plan, priceTicks: plan.worstTicks, leavesLots });
+      books.reserve(plan, leavesLots);
       if (replacement !== undefined) this.#followReplace(order, replacement);
       return;
     }

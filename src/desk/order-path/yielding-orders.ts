@@ -1,11 +1,13 @@
-import { Side } from "../../model/side.ts";
+import type { Units } from "../../core/units.ts";
 import type { Execution, Yielding } from "../execution/execution.ts";
 import { fillableLots } from "../execution/replace.ts";
 import type { Intent } from "../model/intent.ts";
 import type { OrderRecord } from "../model/order-record.ts";
 import { isSettled } from "../model/order-status.ts";
 import { closerOf, givesWay, mayRest, reachAt } from "../model/right-of-way.ts";
+import { isTaking } from "../risk/exit-price.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
+import type { RiskEngine } from "../risk/risk-engine.ts";
 
 const NONE: readonly Yielding[] = [];
 
@@ -61,6 +63,14 @@ function mayCut(order: OrderRecord): boolean {
   );
 }
 
+/** The funds that are set aside for the lots that yield. */
+export function yieldedUnits(yielding: readonly Yielding[], { reservations }: RiskEngine): Units {
+  let units = 0;
+  for (const each of yielding)
+    units += yieldedLots([each]) * (reservations.find(each.order.plan.number)?.terms.unitsOfLot ?? 0);
+  return units;
+}
+
 export function yieldedLots(yielding: readonly Yielding[]): number {
   let lots = 0;
   for (const { order, keptLots } of yielding) lots += fillableLots(order) - Math.max(keptLots, order.filledLots);
@@ -72,12 +82,6 @@ export function openLotsOf(orders: readonly OrderRecord[]): number {
   let lots = 0;
   for (const order of orders) lots += fillableLots(order) - order.filledLots;
   return lots;
-}
-
-function isTaking({ market, side, limitTicks }: Intent, { references }: RiskDesk): boolean {
-  if (limitTicks === undefined) return true;
-  const { bidTicks, askTicks } = references[market];
-  return side === Side.sell ? limitTicks <= bidTicks : askTicks > 0 && limitTicks >= askTicks;
 }
 
 function workingReach({ plan, restsAtTicks = plan.worstTicks }: OrderRecord): number {

@@ -1,5 +1,5 @@
 import { assert } from "../../core/assert.ts";
-import type { Lots } from "../../core/units.ts";
+import type { Lots, Nanos } from "../../core/units.ts";
 import type { ExpectedOrder, KnownOrderState } from "../model/entries/portfolio-entry.ts";
 
 /** Orders that fills may still come for. */
@@ -12,6 +12,8 @@ export interface KnownOrder {
   /** Undefined before the first: most orders never have one. */
   fillIds: Set<string> | undefined;
   filledLots: Lots;
+  /** The time of its last fill, if the desk did not send it. */
+  outsideNs?: Nanos;
 }
 
 /**
@@ -80,13 +82,21 @@ export class KnownOrders {
     this.#orders.delete(clientOrderId);
   }
 
+  hasOutsideBefore(timeNs: Nanos): boolean {
+    return [...this.#orders.values()].some(({ outsideNs = Infinity }) => outsideNs < timeNs);
+  }
+
+  forgetOutsideBefore(timeNs: Nanos): void {
+    for (const [id, { outsideNs = Infinity }] of this.#orders) if (outsideNs < timeNs) this.#orders.delete(id);
+  }
+
   *states(): IterableIterator<KnownOrderState> {
-    for (const [clientOrderId, { expected, fillIds, filledLots }] of this.#orders) {
-      yield { clientOrderId, expected, fillIds: [...(fillIds ?? [])], filledLots };
+    for (const [clientOrderId, { expected, fillIds, ...rest }] of this.#orders) {
+      yield { clientOrderId, expected, fillIds: [...(fillIds ?? [])], ...rest };
     }
   }
 
-  restore({ clientOrderId, expected, fillIds, filledLots }: KnownOrderState): void {
-    this.#orders.set(clientOrderId, { expected, fillIds: new Set(fillIds), filledLots });
+  restore({ clientOrderId, expected, fillIds, ...rest }: KnownOrderState): void {
+    this.#orders.set(clientOrderId, { expected, fillIds: new Set(fillIds), ...rest });
   }
 }

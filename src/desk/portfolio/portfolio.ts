@@ -1,22 +1,22 @@
 import { assert } from "../../core/assert.ts";
 import type { Lots, Ticks } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
+import type { Transfer } from "../model/entries/ensemble-entry.ts";
+import type { ExpectedOrder, FeeInKind, ProvisionalFill } from "../model/entries/portfolio-entry.ts";
+import type { FillOutcome, QuarantineReason } from "../model/fill-outcome.ts";
 import type { DeskListing } from "../model/listing.ts";
+import { HOUSE } from "../model/roster.ts";
 import type { AccountCharge, VenueOrder } from "../model/venue-account.ts";
-import type { VenueFee, VenueFill } from "../model/venue-fill.ts";
 import { reversalOf } from "../model/venue-fill.ts";
+import type { VenueFee, VenueFill } from "../model/venue-fill.ts";
 import type { FinalityEvent } from "../model/venue-port.ts";
 import { Balances } from "./balances.ts";
-import type { ExpectedOrder, ProvisionalFill } from "../model/entries/portfolio-entry.ts";
-import type { KnownOrder } from "./known-orders.ts";
 import { KnownOrders } from "./known-orders.ts";
+import type { KnownOrder } from "./known-orders.ts";
 import { Position } from "./position.ts";
-import type { QuarantineReason, FillOutcome } from "../model/fill-outcome.ts";
 import { FillQuarantine } from "./quarantine.ts";
 import { shareOut } from "./share-out.ts";
 import { SubAccount } from "./sub-account.ts";
-import { HOUSE } from "../model/roster.ts";
-import type { Transfer } from "../model/entries/ensemble-entry.ts";
 
 export interface PortfolioOptions {
   readonly listing: DeskListing;
@@ -99,12 +99,13 @@ export class Portfolio {
     const pending = this.provisional[fill.market];
     if (pending.size > 0 && pending.has(fillKey(fill))) return { kind: "duplicate" };
     if (found?.fillIds?.has(fill.fillId) === true) return { kind: "duplicate" };
-    const reason = whyNotBooked(found, fill);
+    const reason = fill.isOutside === true ? undefined : whyNotBooked(found, fill);
     if (reason !== undefined && this.quarantine.isFull) return { kind: "refused" };
     const known = found ?? orders.of(fill.clientOrderId);
     (known.fillIds ??= new Set()).add(fill.fillId);
     if (reason === undefined) {
-      const { subAccount } = known.expected as ExpectedOrder;
+      const subAccount = known.expected?.subAccount ?? HOUSE;
+      if (fill.isOutside === true) known.outsideNs = Math.max(known.outsideNs ?? 0, fill.venueTimeNs);
       known.filledLots += fill.qtyLots;
       this.#book(fill, subAccount);
       return { kind: "booked", subAccount };
@@ -149,6 +150,15 @@ export class Portfolio {
   transfer({ market, buyer, seller, qtyLots, priceTicks }: Transfer): void {
     this.subAccounts[buyer].positions[market].trade(qtyLots, priceTicks);
     this.subAccounts[seller].positions[market].trade(0 - qtyLots, priceTicks);
+  }
+
+  /** Whole lots leave the position. What they exceed the fees by stays the agent's, and pays its next fee. */
+  takeFeeInKind({ agent, market, lots, priceTicks }: FeeInKind): void {
+    const { baseAsset, quoteAsset, lotUnits, tickLotUnits } = this.listing.markets[market].listed;
+    const { fees } = this.subAccounts[agent];
+    this.#trade(market, agent, 0 - lots, priceTicks);
+    fees.add(baseAsset, -BigInt(lots) * BigInt(lotUnits));
+    fees.add(quoteAsset, BigInt(lots) * BigInt(priceTicks) * BigInt(tickLotUnits));
   }
 
   /** Adopts the venue's position: the difference is the house's, at that price. */

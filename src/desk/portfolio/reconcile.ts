@@ -55,7 +55,7 @@ export function reconcile(options: ReconcileOptions): Reconciliation {
   };
 }
 
-function resolutionOf(mismatch: Mismatch, policy: ReconciliationPolicy): Resolution {
+export function resolutionOf(mismatch: Mismatch, policy: ReconciliationPolicy): Resolution {
   // A fill of an unknown order needs an operator, regardless of the policy.
   if (mismatch.kind === "fillMissed" && mismatch.outcome.kind !== "booked") return "halt";
   // Without a price the difference would be booked for nothing, and count as profit.

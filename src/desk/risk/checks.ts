@@ -8,6 +8,7 @@ import { freeBalance } from "./checks/free-balance.ts";
 import { grossExposure } from "./checks/gross-exposure.ts";
 import { intentExpired } from "./checks/intent-expired.ts";
 import { invalidIntent } from "./checks/invalid-intent.ts";
+import { lotStep } from "./checks/lot-step.ts";
 import { marketMoved } from "./checks/market-moved.ts";
 import { minNotional } from "./checks/min-notional.ts";
 import { netExposure } from "./checks/net-exposure.ts";
@@ -64,6 +65,7 @@ export const RISK_CHECKS: readonly RiskCheck[] = [
   dailyLoss,
   drawdown,
   freeBalance,
+  lotStep,
   minNotional,
   slippage,
   selfCross,

@@ -23,6 +23,11 @@ export class EquityMemory implements DeskObserver, DurableStage {
     this.#written = equity.points().map(() => NOTHING);
   }
 
+  /** In one commit with the new balance, or a crash would turn a withdrawal into a loss. */
+  onMoved(): void {
+    this.onValued();
+  }
+
   onValued(): void {
     if (this.#equity.isOfOtherAssets) return;
     const marks: EquityMark[] = [];

@@ -1,11 +1,12 @@
 import type { Ticks } from "../../core/units.ts";
+import { PRICE_TICKS_MAX } from "../../model/instrument.ts";
 import { Side } from "../../model/side.ts";
 import type { Intent } from "../model/intent.ts";
 import type { Limits } from "../model/limits.ts";
+import { onStep } from "../model/market-rules.ts";
 import type { OrderRecord } from "../model/order-record.ts";
 import { midHalfTicks } from "../model/reference.ts";
 import type { RiskDesk } from "./risk-desk.ts";
-import { PRICE_TICKS_MAX } from "../../model/instrument.ts";
 
 /** How far a market order may trade from the mid, or in a wider spread from the best price. */
 const REACH_MILLIONTHS = 50_000;
@@ -62,7 +63,17 @@ export function exitTicks(
   for (const { limits } of desk.scopes.of(market, agent)) {
     if (limits.collarMax !== undefined) worst = Math.min(worst, worseBy(sign * mid, limits.collarMax));
   }
+  if (side === Side.sell) worst = Math.min(worst, 0 - leastTicksToSell(desk, agent, market));
   return Math.min(PRICE_TICKS_MAX, Math.max(1, sign * worst));
+}
+
+/** An exchange values an order at its limit, so a small position cannot be offered far below the market. */
+function leastTicksToSell({ rules, exposure, listing, references }: RiskDesk, agent: number, market: number): Ticks {
+  const own = rules[market];
+  const lots = own === undefined || own.exemptsReduceOnly ? 0 : onStep(own, exposure.held(agent, market));
+  if (own === undefined || lots <= 0) return 0;
+  const leastTicks = Math.ceil(own.notionalUnitsMin / (lots * listing.markets[market].listed.tickLotUnits));
+  return Math.min(leastTicks, references[market].bidTicks);
 }
 
 function worseBy(signedTicks: number, millionths: number): number {
@@ -82,4 +93,13 @@ export function takingTicks(desk: RiskDesk, intent: Intent): Ticks | undefined {
   const { bidTicks, askTicks } = desk.references[market];
   const isOfUse = side === Side.buy ? clearTicks >= askTicks : clearTicks <= bidTicks;
   return isOfUse ? clearTicks : worstTicks;
+}
+
+export function isTaking(
+  { market, side, limitTicks }: Pick<Intent, "market" | "side" | "limitTicks">,
+  { references }: RiskDesk,
+): boolean {
+  if (limitTicks === undefined) return true;
+  const { bidTicks, askTicks } = references[market];
+  return side === Side.sell ? limitTicks <= bidTicks : askTicks > 0 && limitTicks >= askTicks;
 }

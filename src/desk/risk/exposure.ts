@@ -1,6 +1,7 @@
 import { assert } from "../../core/assert.ts";
 import type { Lots } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
+import { HOUSE } from "../model/roster.ts";
 import type { Roster } from "../model/roster.ts";
 import { rowsOf } from "./scope.ts";
 
@@ -18,6 +19,7 @@ export class Exposure {
   readonly #total: number;
   readonly #markets: number;
   readonly #held: Float64Array;
+  readonly #withoutHouse = new Set<number>();
   readonly #working: readonly [buys: Float64Array, sells: Float64Array];
 
   constructor(roster: Roster, markets: number) {
@@ -73,7 +75,13 @@ export class Exposure {
 
   /** A fill was booked, or a position taken over: negative when sold. */
   hold(agent: number, market: number, lots: Lots): void {
-    this.#addTo(this.#held, agent, market, lots);
+    if (agent !== HOUSE || !this.#withoutHouse.has(market)) this.#addTo(this.#held, agent, market, lots);
+  }
+
+  /** The house's lots in this market are the owner's coins from now on: no limit counts them, and no flatten sells them. */
+  leaveOutHouse(market: number): void {
+    this.hold(HOUSE, market, 0 - this.held(HOUSE, market));
+    this.#withoutHouse.add(market);
   }
 
   #addTo(cells: Float64Array, agent: number, market: number, lots: Lots): void {

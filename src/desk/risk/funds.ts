@@ -35,6 +35,10 @@ export class Funds {
     this.#credit.set(other.#credit);
   }
 
+  credit(venue: number, asset: number): Units {
+    return this.#credit[venue * this.#assets + asset];
+  }
+
   free(venue: number, asset: number): Units {
     const cell = venue * this.#assets + asset;
     return this.#held[cell] + this.#credit[cell] - this.#reserved[cell];

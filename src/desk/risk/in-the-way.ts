@@ -21,7 +21,7 @@ export function ordersInTheWay(
   const orders: number[] = [];
   for (const [order, reservation] of reservations.all.toReversed()) {
     if (missing <= 0) break;
-    const isSame = reservation.venue === market.venue && reservation.asset === asset;
+    const isSame = reservation.venue === market.venue && reservation.asset === asset && unitsOf(reservation) > 0;
     if (!isSame || desk.exposure.worst(reservation.agent, reservation.market, reservation.side) <= 0) continue;
     orders.push(order);
     missing -= unitsOf(reservation);

@@ -7,8 +7,8 @@ import { allow } from "./request.ts";
  * The part of an order that only reduces its agent's position, whatever happens to the agent's other orders. This part
  * may pass while new risk is blocked, so that a position can always be closed.
  */
-export function reducibleLots({ intent, market }: RiskRequest, { exposure }: RiskDesk): Lots {
-  return exposure.reducible(intent.agent, market.number, intent.side);
+export function reducibleLots({ intent, market, yieldingLots }: RiskRequest, { exposure }: RiskDesk): Lots {
+  return Math.max(0, yieldingLots - exposure.worst(intent.agent, market.number, intent.side));
 }
 
 /**
@@ -18,4 +18,9 @@ export function reducibleLots({ intent, market }: RiskRequest, { exposure }: Ris
 export function allowReducing(request: RiskRequest, desk: RiskDesk, why: Partial<Reach> = {}): Lots {
   const lots = reducibleLots(request, desk);
   return lots >= request.lots ? request.lots : allow(request, lots, { limit: lots, found: request.lots, ...why });
+}
+
+/** Whether it is a way out at a real exchange, which no limit on positions may block, even if it ends a hedge. */
+export function leavesRealPosition({ intent }: RiskRequest, { rules }: RiskDesk): boolean {
+  return intent.reduceOnly === true && rules[intent.market] !== undefined;
 }

@@ -18,8 +18,9 @@ export interface RiskRequest {
   reference: Reference;
   /** The remainder of the intent's quantity after the checks so far. */
   lots: Lots;
-  /** Lots of the agent's working orders that will be gone before this one is sent. */
+  /** Lots of the agent's working orders that will be gone before this reduce-only one is sent, and their funds. */
   yieldingLots: Lots;
+  yieldingUnits: Units;
   /** Lots already filled of the order that it replaces. */
   filledLots: Lots;
   /** The worst price at which the order would trade: its limit, or as far as a market order may reach. */

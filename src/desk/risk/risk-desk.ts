@@ -1,5 +1,8 @@
-import type { Nanos } from "../../core/units.ts";
+import type { Lots, Nanos } from "../../core/units.ts";
 import type { DeskListing } from "../model/listing.ts";
+import type { MarketRules } from "../model/market-rules.ts";
+import { unknownReference } from "../model/reference.ts";
+import type { Reference } from "../model/reference.ts";
 import type { Roster } from "../model/roster.ts";
 import type { TradingState } from "../model/trading-state.ts";
 import { VenueHealth } from "../model/venue-health.ts";
@@ -8,8 +11,6 @@ import { Exposure } from "./exposure.ts";
 import { Funds } from "./funds.ts";
 import { OrderRates } from "./order-rates.ts";
 import { OwnPrices } from "./own-prices.ts";
-import type { Reference } from "../model/reference.ts";
-import { unknownReference } from "../model/reference.ts";
 import { Scopes } from "./scope.ts";
 import { Valuation } from "./valuation.ts";
 
@@ -33,6 +34,14 @@ export interface RiskDesk {
   readonly lastIntents: number[];
   /** By scope: set by circuit breakers and the kill switch. */
   readonly trading: TradingState[];
+  /** By scope: whether its halt holds exits back too. */
+  readonly holdsExits: boolean[];
+  /** By market; undefined except at a real exchange. */
+  readonly rules: (MarketRules | undefined)[];
+  /** By spot market: lots that the books have and the exchange does not show. */
+  readonly missingLots: Lots[];
+  /** Whether agents may sell coins of a real spot account that they have not bought. */
+  readonly sellsHoldings: boolean;
   /** By scope: whether the kill switch is closing its positions. */
   readonly isFlattening: boolean[];
   /** By venue: whether it is being reconciled. */
@@ -49,10 +58,17 @@ export interface RiskDeskOptions {
   readonly roster: Roster;
   /** The asset in which limits and equity are counted. */
   readonly reportingAsset: number;
+  readonly sellsHoldings?: boolean | undefined;
 }
 
 /** A desk that has done nothing yet. Venues count as being reconciled until they are marked as ready. */
-export function openRiskDesk({ dayEndNs, listing, roster, reportingAsset }: RiskDeskOptions): RiskDesk {
+export function openRiskDesk({
+  dayEndNs,
+  listing,
+  roster,
+  reportingAsset,
+  sellsHoldings = false,
+}: RiskDeskOptions): RiskDesk {
   const scopes = new Scopes(listing, roster);
   const assets = listing.assets.assets.length;
   return {
@@ -69,9 +85,19 @@ export function openRiskDesk({ dayEndNs, listing, roster, reportingAsset }: Risk
     ownPrices: listing.markets.map(() => new OwnPrices()),
     lastIntents: roster.agents.map(() => 0),
     trading: scopes.all.map(() => "active"),
+    holdsExits: scopes.all.map(() => true),
+    rules: listing.markets.map(() => undefined),
+    missingLots: listing.markets.map(() => 0),
+    sellsHoldings,
     isFlattening: scopes.all.map(() => false),
     isReconciling: listing.venues.map(() => true),
     arePositionsKnown: listing.venues.map(() => false),
     health: listing.venues.map(() => new VenueHealth()),
   };
+}
+
+/** Whether an agent can sell no more in a market than it holds. */
+export function sellsOwnCoinsOnly({ rules, sellsHoldings, funds, listing }: RiskDesk, market: number): boolean {
+  const { venue, listed } = listing.markets[market];
+  return rules[market]?.kind === "spot" && !sellsHoldings && funds.credit(venue, listed.baseAsset) === 0;
 }

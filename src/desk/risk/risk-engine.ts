@@ -78,12 +78,11 @@ export class RiskEngine {
     this.#request = emptyRequest(desk, this.#finding);
   }
 
-  /** `yieldingLots` and `filledLots` are as in `RiskRequest`. */
-  decide(intent: Intent, nowNs: Nanos, yieldingLots = 0, filledLots = 0): RiskDecision {
+  /** The last three are as in `RiskRequest`. */
+  decide(intent: Intent, nowNs: Nanos, yieldingLots = 0, filledLots = 0, yieldingUnits = 0): RiskDecision {
     if (!this.#isOfDesk(intent))
       return { kind: "denied", reason: "invalidIntent", finding: { scope: undefined, limit: 0, found: 0 } };
-    const request = this.#fill(intent, nowNs);
-    request.yieldingLots = yieldingLots;
+    const request = this.#fill(intent, nowNs, yieldingLots, yieldingUnits);
     request.filledLots = filledLots;
     const replaced = this.#replacedBy(intent);
     // Exclude the replaced order, so that only the difference is checked.
@@ -102,9 +101,9 @@ export class RiskEngine {
   }
 
   /** What `decide` would answer for a new order, without reserving or counting anything. */
-  preview(intent: Intent, nowNs: Nanos): RiskVerdict {
+  preview(intent: Intent, nowNs: Nanos, yieldingLots = 0, yieldingUnits = 0): RiskVerdict {
     if (!this.#isOfDesk(intent)) return { lots: 0, rule: "invalidIntent", finding: undefined };
-    const request = this.#fill(intent, nowNs);
+    const request = this.#fill(intent, nowNs, yieldingLots, yieldingUnits);
     const reason = this.#reasonAgainst(request);
     return {
       lots: reason === undefined ? request.lots : 0,
@@ -283,7 +282,7 @@ export class RiskEngine {
     });
   }
 
-  #fill(intent: Intent, nowNs: Nanos): RiskRequest {
+  #fill(intent: Intent, nowNs: Nanos, yieldingLots = 0, yieldingUnits = 0): RiskRequest {
     const { desk } = this;
     const request = this.#request;
     request.intent = intent;
@@ -293,7 +292,8 @@ export class RiskEngine {
     request.scopes = desk.scopes.of(intent.market, intent.agent);
     request.reference = desk.references[intent.market];
     request.lots = intent.qtyLots;
-    request.yieldingLots = 0;
+    request.yieldingLots = intent.reduceOnly === true ? yieldingLots : 0;
+    request.yieldingUnits = intent.reduceOnly === true ? yieldingUnits : 0;
     request.filledLots = 0;
     // 0 for a market order if the opposite side is empty.
     request.priceTicks = intent.limitTicks ?? takingTicks(desk, intent) ?? 0;
@@ -336,6 +336,7 @@ function emptyRequest({ listing, references }: RiskDesk, finding: Finding): Risk
     reference: references[0],
     lots: 0,
     yieldingLots: 0,
+    yieldingUnits: 0,
     filledLots: 0,
     priceTicks: 0,
     unitsOfLot: 0,

@@ -18,5 +18,5 @@ export function lotsUpToWorst(request: RiskRequest, { exposure }: RiskDesk, scop
   const market = request.market.number;
   const { side, isExit } = request.intent;
   const allowed = Math.max(worstMax, isExit === true ? exposure.worstOfBoth(scope.row, market) : 0);
-  return allowed - exposure.worst(scope.row, market, side);
+  return allowed - exposure.worst(scope.row, market, side) + request.yieldingLots;
 }

@@ -120,7 +120,7 @@ export class Strategies {
   preview(intent: Intent): RiskVerdict {
     if (this.benched.has(intent.agent)) return { lots: 0, rule: "inReserve", finding: undefined };
     if (this.#stateOf(intent.agent) === "disabled") return { lots: 0, rule: "strategyDisabled", finding: undefined };
-    return this.pathOf(intent.agent).risk.preview(intent, intent.madeNs);
+    return this.pathOf(intent.agent).preview(intent);
   }
 
   /** The shadow desk, if the agent trades there. */

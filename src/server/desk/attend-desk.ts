@@ -1,20 +1,27 @@
 import { setTimeout as sleep } from "node:timers/promises";
+
 import { UserError } from "../../core/errors.ts";
+import { protectionOf } from "../../desk/contingent/protection.ts";
+import { UNCONFIRMED } from "../../desk/contingent/resting-stops.ts";
 import type { Ingest } from "../../desk/ingest/ingest.ts";
-import type { Beat } from "../../desk/monitor/heartbeat-watch.ts";
 import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
+import { isSettled } from "../../desk/model/order-status.ts";
+import { STRATEGY_STATES } from "../../desk/model/strategy-state.ts";
+import type { Beat } from "../../desk/monitor/heartbeat-watch.ts";
+import { OUTSIDE_HANDS, SHUTDOWN } from "../../desk/monitor/kill-switch.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
 import type { Scopes } from "../../desk/risk/scope.ts";
-import { STRATEGY_STATES } from "../../desk/model/strategy-state.ts";
 import type { RunEnd } from "../../kernel/driver.ts";
 import { DeskAction, deskOperation } from "../../model/desk-control.ts";
+import type { Desk } from "../../trading/desk.ts";
 import type { ControlAnswer, ControlRequest } from "../control/control-requests.ts";
 import { listenForControl } from "../control/control-socket.ts";
 import type { DeskFolder } from "./desk-folder.ts";
 import type { DeskProcess } from "./desk-process.ts";
-import type { DeskStatus } from "./desk-status.ts";
 import { statusOf } from "./desk-status.ts";
-import { Heartbeat, HEARTBEAT_MS } from "./heartbeat.ts";
+import type { DeskStatus } from "./desk-status.ts";
+import { HEARTBEAT_MS, Heartbeat } from "./heartbeat.ts";
+import { holdingText, holdingsOf } from "./holdings-status.ts";
 import { KillLatch } from "./kill-latch.ts";
 import { LatchKeeper } from "./latch-keeper.ts";
 
@@ -74,7 +81,14 @@ export async function attendDesk(desk: DeskProcess, { folder, signal, log }: Att
       trouble = error.message;
     }
   };
+  let namesAtMs = performance.now() + LAST_ORDERS_MS;
   const beat = setInterval(() => {
+    const { risk } = standalone.desk.path;
+    const isKnown = !risk.desk.arePositionsKnown.includes(false) && !isPlacingStops(standalone.desk);
+    if (namesAtMs < Infinity && (isKnown || performance.now() > namesAtMs)) {
+      namesAtMs = Infinity;
+      for (const text of holdingTexts(standalone.desk)) log(text);
+    }
     write(() => {
       heartbeat.write("trading");
       if (!signal.aborted) keeper.follow();
@@ -116,7 +130,8 @@ function perform(
   { keeper, operate, path, ingest }: PerformDependencies,
 ): Extract<ControlAnswer, { problem: string }> | undefined {
   try {
-    if (request.ask === "reconcile") operate(deskOperation(DeskAction.reconcile));
+    if (request.ask === "reconcile")
+      operate(deskOperation(request.accepts === true ? DeskAction.acceptAccounts : DeskAction.reconcile));
     else if (request.ask === "switch") operate(switchOf(request, path.risk.desk.scopes));
     else if (request.ask === "claim") operate(claimOf(request, path));
     else if (request.ask === "retry") operate(retryOf(request, ingest));
@@ -162,7 +177,7 @@ function retryOf({ message }: ControlRequest & { ask: "retry" }, { quarantine }:
   return deskOperation(DeskAction.retryMessage, { item: message });
 }
 
-/** Halts everything and waits until nothing of the desk rests anywhere, as far as the venues confirm it in time. */
+/** Halts everything and waits until nothing but stops rests anywhere, as far as the venues confirm it in time. */
 async function lastOrders(
   { standalone: { desk } }: DeskProcess,
   operate: (operation: Int32Array) => void,
@@ -170,10 +185,31 @@ async function lastOrders(
 ): Promise<void> {
   const { execution, risk } = desk.path;
   const scope = risk.desk.scopes.find(EVERYTHING.scope, EVERYTHING.name)?.number;
-  operate(deskOperation(DeskAction.engageKill, { scope, grade: KILL_GRADES.indexOf("halt") }));
+  operate(
+    deskOperation(DeskAction.engageKill, {
+      scope,
+      grade: KILL_GRADES.indexOf("halt"),
+      item: OUTSIDE_HANDS.indexOf(SHUTDOWN),
+    }),
+  );
   const untilMs = performance.now() + LAST_ORDERS_MS;
   do await sleep(LOOK_MS);
-  while (execution.orders.working.length > 0 && performance.now() < untilMs);
+  while ((execution.orders.working.length > 0 || isPlacingStops(desk)) && performance.now() < untilMs);
   const left = execution.orders.working.map(({ clientOrderId }) => clientOrderId);
   if (left.length > 0) log(`no venue has confirmed that these orders are gone: ${left.join(", ")}`);
+  for (const text of holdingTexts(desk)) log(text);
+}
+
+function isPlacingStops({ path, agents }: Desk): boolean {
+  return (
+    ![...path.execution.orders.stops].every(isSettled) ||
+    protectionOf(agents.contingent, path).some(({ problem }) => problem === UNCONFIRMED)
+  );
+}
+
+/** At a real exchange all positions, elsewhere those with a stop. */
+function holdingTexts(desk: Desk): readonly string[] {
+  return holdingsOf(desk)
+    .filter(({ problem }) => problem !== null || desk.path.accounts.followers.size > 0)
+    .map(holdingText);
 }

@@ -1,15 +1,17 @@
 import { formatOnGrid } from "../../core/decimal.ts";
 import type { Nanos } from "../../core/units.ts";
-import type { OrderRecord } from "../../desk/model/order-record.ts";
 import type { KillGrade } from "../../desk/model/kill-grade.ts";
+import type { OrderRecord } from "../../desk/model/order-record.ts";
 import type { ScopeKind } from "../../desk/model/scope-kind.ts";
-import type { DeskSummary } from "../../runs/summary/desk-summary.ts";
-import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
-import { COMMAND_PID } from "../../runs/watchdog/culprits.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
+import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
+import type { DeskSummary } from "../../runs/summary/desk-summary.ts";
+import { COMMAND_PID } from "../../runs/watchdog/culprits.ts";
 import type { Desk } from "../../trading/desk.ts";
 import type { BusStatus } from "../bus/desk-bus.ts";
 import type { PairStatus } from "../standby/pair/pair-lease.ts";
+import { differencesOf, holdingsOf, waitingOf } from "./holdings-status.ts";
+import type { DifferenceStatus, HoldingStatus, WaitingStatus } from "./holdings-status.ts";
 
 /** Status of a running desk, as `tradeswarm status --json` prints it. */
 export interface DeskStatus extends DeskSummary {
@@ -32,6 +34,11 @@ export interface DeskStatus extends DeskSummary {
     readonly ask: string;
   }[];
   readonly orders: { readonly working: number; readonly unknown: readonly string[] };
+  readonly holdings: readonly HoldingStatus[];
+  readonly waiting: readonly WaitingStatus[];
+  readonly differences: readonly DifferenceStatus[];
+  /** Whether a difference has been seen once, and the next comparison will decide. */
+  readonly isComparing: boolean;
   readonly kills: readonly KillProgress[];
   /** Fills that fit no order, by the numbers by which they are claimed. */
   readonly strayFills: readonly StrayFill[];
@@ -79,12 +86,16 @@ export function statusOf(
     positions: listing.markets.map(({ number, venue, listed }) => ({
       venue: listing.venues[venue],
       symbol: listed.instrument.symbol,
-      lots: portfolio.positions[number].lots,
+      lots: risk.desk.exposure.held(risk.desk.scopes.portfolio.row, number),
       holders: holdersOf(desk, number),
       bid: priceText(number, risk.desk.references[number].bidTicks),
       ask: priceText(number, risk.desk.references[number].askTicks),
     })),
     orders: { working: working.length, unknown: idsOf(working.filter(({ status }) => status === "unknown")) },
+    holdings: holdingsOf(desk),
+    waiting: waitingOf(desk),
+    differences: differencesOf(desk),
+    isComparing: [...desk.path.accounts.followers.values()].some(({ isUndecided }) => isUndecided),
     strayFills: portfolio.quarantine.list().map(({ number, reason, fill }) => {
       const { venue, listed } = listing.markets[fill.market];
       return {
@@ -115,6 +126,6 @@ export function statusOf(
 }
 
 function holdersOf({ roster, path }: Desk, market: number): Readonly<Record<string, number>> {
-  const lots = path.portfolio.subAccounts.map(({ positions }, agent) => [roster.agents[agent], positions[market].lots]);
+  const lots = roster.agents.map((name, agent) => [name, path.risk.desk.exposure.held(agent, market)]);
   return Object.fromEntries(lots.filter(([, held]) => held !== 0)) as Record<string, number>;
 }

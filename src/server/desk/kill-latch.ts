@@ -1,10 +1,12 @@
 import { existsSync } from "node:fs";
 import { z } from "zod";
+
 import { UserError } from "../../core/errors.ts";
 import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
 import { SCOPE_KINDS } from "../../desk/model/scope-kind.ts";
-import type { DeskFolder } from "./desk-folder.ts";
+import { isAutomatic } from "../../desk/monitor/kill-switch.ts";
 import { readText, replaceFile } from "./desk-folder.ts";
+import type { DeskFolder } from "./desk-folder.ts";
 
 const FILE = "kill.json";
 
@@ -121,8 +123,8 @@ export function isAt({ scope, name }: LatchedScope, kill: LatchedScope): boolean
 
 /** Whether two kills do the same. */
 export function isSame(
-  a: Pick<LatchedKill, "scope" | "name" | "grade">,
-  b: Pick<LatchedKill, "scope" | "name" | "grade">,
+  a: Pick<LatchedKill, "scope" | "name" | "grade" | "by">,
+  b: Pick<LatchedKill, "scope" | "name" | "grade" | "by">,
 ): boolean {
-  return a.scope === b.scope && a.name === b.name && a.grade === b.grade;
+  return isAt(a, b) && a.grade === b.grade && (a.grade !== "halt" || isAutomatic(a.by) === isAutomatic(b.by));
 }

@@ -1,12 +1,12 @@
 import { UserError } from "../../core/errors.ts";
-import type { Kill } from "../../desk/monitor/kill-switch.ts";
-import { OUTSIDE_HANDS } from "../../desk/monitor/kill-switch.ts";
 import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
+import { OUTSIDE_HANDS, OWN_GUARD, isAutomatic } from "../../desk/monitor/kill-switch.ts";
+import type { Kill } from "../../desk/monitor/kill-switch.ts";
 import { VOLATILITY_HALT } from "../../desk/monitor/volatility-halts.ts";
 import { DeskAction, deskOperation } from "../../model/desk-control.ts";
 import type { Desk } from "../../trading/desk.ts";
-import type { KillLatch, LatchedKill, LatchedScope } from "./kill-latch.ts";
 import { isAt, isSame } from "./kill-latch.ts";
+import type { KillLatch, LatchedKill, LatchedScope } from "./kill-latch.ts";
 
 /** Keeps a running desk's kill switch and the latch on disk in step. */
 export class LatchKeeper {
@@ -88,9 +88,8 @@ export class LatchKeeper {
   #operate(action: DeskAction, kill: LatchedScope & Partial<Pick<LatchedKill, "grade" | "by">>): void {
     const grade = kill.grade === undefined ? 0 : KILL_GRADES.indexOf(kill.grade);
     // People have names, which a record has no room for.
-    const item = Math.max(
-      0,
-      OUTSIDE_HANDS.findIndex((hand) => hand === kill.by),
+    const item = OUTSIDE_HANDS.indexOf(
+      OUTSIDE_HANDS.find((hand) => hand === kill.by) ?? (isAutomatic(kill.by ?? "") ? OWN_GUARD : "operator"),
     );
     this.#hand(deskOperation(action, { scope: this.#scopeOf(kill), grade, item }));
   }

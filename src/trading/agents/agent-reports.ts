@@ -114,6 +114,11 @@ export class AgentReports {
     this.fill(reversalOf(fill), { agent, orderId: 0, leavesLots: 0, isReversal: true });
   }
 
+  /** An agent that goes by its fills must learn that someone else has closed its position. */
+  onInternalFill(fill: VenueFill, agent: number, cause: string): void {
+    if (cause === "outside") this.serve(() => this.fill(fill, { agent, orderId: 0, leavesLots: 0 }));
+  }
+
   /** Whether no agent call is in progress and no report is queued. */
   get #isFree(): boolean {
     return this.#calls === 0 && this.#waiting.length === 0;

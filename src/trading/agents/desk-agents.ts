@@ -1,27 +1,30 @@
 import { AgentStopped, messageOf } from "../../agents/guard/isolation.ts";
-import type { AgentHost, OrderRequest } from "../../agents/hosted-agent.ts";
 import { HostedAgent } from "../../agents/hosted-agent.ts";
+import type { AgentHost, OrderRequest } from "../../agents/hosted-agent.ts";
+import type { Guard, MadeAgent } from "../../agents/made-agent.ts";
 import type { Market } from "../../agents/market.ts";
 import type { Answer, AskOptions, FeedOptions } from "../../agents/port.ts";
+import type { PeerMessage } from "../../agents/swarm/peers/peer-port.ts";
 import { assert } from "../../core/assert.ts";
 import type { RandomStream } from "../../core/random.ts";
+import { NS_PER_SECOND } from "../../core/units.ts";
+import type { ContingentOrders } from "../../desk/contingent/contingent-orders.ts";
+import { isSoundLeg } from "../../desk/contingent/leg.ts";
+import { isWorkable } from "../../desk/execution/algorithms/plan.ts";
 import type { ExecutionAlarm } from "../../desk/model/alarm.ts";
 import type { DurableStage } from "../../desk/model/durable-stage.ts";
-import { isWorkable } from "../../desk/execution/algorithms/plan.ts";
-import { isPrice } from "../../model/instrument.ts";
-import { isSoundLeg } from "../../desk/contingent/leg.ts";
-import type { ShadowDesk } from "../../desk/shadow/shadow-desk.ts";
 import { HOUSE } from "../../desk/model/roster.ts";
+import type { ShadowDesk } from "../../desk/shadow/shadow-desk.ts";
 import type { ActorContext } from "../../kernel/actor.ts";
 import { channelOf } from "../../market/feed/subscription.ts";
+import { isPrice } from "../../model/instrument.ts";
 import { Depth, FeedMode } from "../../model/market-data.ts";
 import { RecordKind } from "../../model/record.ts";
 import { readStructured } from "../../model/structured.ts";
-import type { Guard, MadeAgent } from "../../agents/made-agent.ts";
-import { AgentReports } from "./agent-reports.ts";
-import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
-import { AgentSupervisor } from "./agent-supervisor.ts";
 import { AgentGroups } from "./agent-groups.ts";
+import { AgentReports } from "./agent-reports.ts";
+import { AgentSupervisor } from "./agent-supervisor.ts";
+import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import { BusyWatch } from "./busy-watch.ts";
 import { DeskAccount } from "./desk-account.ts";
 import { DeskNotes } from "./desk-notes.ts";
@@ -32,8 +35,6 @@ import { NettedOrders } from "./netted-orders.ts";
 import { RefusalWatch } from "./refusal-watch.ts";
 import { Reserves } from "./reserves.ts";
 import { WaitingOrders } from "./waiting-orders.ts";
-import { NS_PER_SECOND } from "../../core/units.ts";
-import type { PeerMessage } from "../../agents/swarm/peers/peer-port.ts";
 
 /** Covers the stall that a runaway agent causes, and the backlog after it. */
 const STALL_NS = 10 * NS_PER_SECOND;
@@ -51,6 +52,7 @@ export class DeskAgents {
   /** Orders that the desk looks after for agents, and must not forget: stops and the like, and large ones. */
   readonly durable: readonly DurableStage[];
   readonly reserves: Reserves;
+  readonly contingent: ContingentOrders;
   readonly #netted: NettedOrders;
   readonly #waiting: WaitingOrders;
   readonly #direct: DirectOrders;
@@ -69,6 +71,7 @@ export class DeskAgents {
     const reports = new AgentReports(this.members, dependencies.options.markets, dependencies.timers);
     this.#reports = reports;
     this.#waiting = new WaitingOrders(dependencies, reports);
+    this.contingent = this.#waiting.contingent;
     this.#direct = new DirectOrders(dependencies, reports, this.#waiting);
     this.#large = new LargeOrders(dependencies, reports, this.#waiting);
     this.#netted = new NettedOrders(dependencies, reports, this.#direct);
@@ -112,6 +115,7 @@ export class DeskAgents {
       if (plan.agent !== HOUSE && plan.part === undefined && plan.parent === undefined) execution.cancel(plan.number);
     }
     this.#large.cancelSweeps();
+    this.#waiting.cancelEarlierEntries();
   }
 
   /** @returns whether the message was for agents */

@@ -1,26 +1,29 @@
 import type { OrderRequest } from "../../agents/hosted-agent.ts";
 import type { Ticks } from "../../core/units.ts";
-import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import type { Child } from "../../desk/execution/algorithms/parent-order.ts";
-import type { Algorithm, ParentPlan } from "../../desk/model/parent-plan.ts";
-import type { ParentOrdersHost, Part } from "../../desk/execution/algorithms/parent-orders.ts";
 import { ParentOrders } from "../../desk/execution/algorithms/parent-orders.ts";
+import type { ParentOrdersHost, Part } from "../../desk/execution/algorithms/parent-orders.ts";
 import type { ExecutionReport } from "../../desk/execution/algorithms/shortfall.ts";
-import type { Route } from "../../desk/execution/routing/router.ts";
 import { restingMarket, takingRoutes } from "../../desk/execution/routing/router.ts";
-import type { OrderRecord } from "../../desk/model/order-record.ts";
+import type { Route } from "../../desk/execution/routing/router.ts";
+import { activeLeg, isBracket } from "../../desk/model/contingent-order.ts";
+import type { ContingentOrder } from "../../desk/model/contingent-order.ts";
+import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import type { ParentEntry } from "../../desk/model/entries/parent-entry.ts";
-import { SHADOW_ORDERS_FROM } from "../../desk/shadow/shadow-desk.ts";
 import type { StrategyEntry } from "../../desk/model/entries/strategy-entry.ts";
 import type { FillOutcome } from "../../desk/model/fill-outcome.ts";
+import type { OrderRecord } from "../../desk/model/order-record.ts";
+import type { Algorithm, ParentPlan } from "../../desk/model/parent-plan.ts";
+import { reachAt } from "../../desk/model/right-of-way.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
+import { SHADOW_ORDERS_FROM } from "../../desk/shadow/shadow-desk.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
 import { nextDayEndNs } from "../../model/trading-day.ts";
 import { DeskRoutes } from "../desk-routes.ts";
+import { AgentOrders } from "./agent-orders.ts";
 import type { AgentReports } from "./agent-reports.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import type { WaitingOrders } from "./waiting-orders.ts";
-import { AgentOrders } from "./agent-orders.ts";
 
 type PartRoute = Pick<Route, "market" | "lots"> & { readonly limitTicks: Ticks | undefined };
 
@@ -41,6 +44,7 @@ export class LargeOrders implements DeskObserver {
     this.#dependencies = dependencies;
     this.#reports = reports;
     this.#waiting = waiting;
+    waiting.onStopped = (stop) => this.#cancelWhere((plan) => isEntryOf(plan, stop));
     this.#routes = new DeskRoutes(dependencies);
     this.parents = this.#open(dependencies.write);
     this.#shadow = this.#open(() => 0, SHADOW_ORDERS_FROM);
@@ -199,4 +203,12 @@ export class LargeOrders implements DeskObserver {
 function sweepOf({ limitTicks, timeInForce }: OrderRequest): Algorithm {
   const rests = limitTicks !== undefined && (timeInForce === TimeInForce.GTC || timeInForce === TimeInForce.DAY);
   return { kind: "sweep", rests };
+}
+
+/** Whether a large order would go on adding to the position that a stop is closing, under a stop that is no wider. */
+function isEntryOf({ agent, markets, side, exits }: ParentPlan, stop: ContingentOrder): boolean {
+  const { side: exitSide, triggerTicks } = activeLeg(stop);
+  if (agent !== stop.agent || !markets.includes(stop.market) || side === exitSide) return false;
+  if (exits?.stopTicks === undefined || exits.trailTicks !== undefined || !isBracket(stop)) return true;
+  return reachAt(exitSide, exits.stopTicks) <= reachAt(exitSide, triggerTicks);
 }

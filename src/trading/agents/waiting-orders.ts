@@ -1,25 +1,26 @@
 import type { OrderRequest } from "../../agents/hosted-agent.ts";
-import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
-import type { DeskObserver } from "../../desk/model/desk-observer.ts";
-import type { ContingentOrder } from "../../desk/model/contingent-order.ts";
-import type { Leg } from "../../desk/model/order-leg.ts";
 import type { ContingentOrdersHost } from "../../desk/contingent/contingent-host.ts";
 import { ContingentOrders } from "../../desk/contingent/contingent-orders.ts";
-import type { OrderRecord } from "../../desk/model/order-record.ts";
-import type { OrderPath } from "../../desk/order-path/order-path.ts";
+import { copyOf, isBracket, isTriggered } from "../../desk/model/contingent-order.ts";
+import type { ContingentOrder } from "../../desk/model/contingent-order.ts";
+import type { DeskObserver } from "../../desk/model/desk-observer.ts";
+import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
 import type { FillOutcome } from "../../desk/model/fill-outcome.ts";
-import type { ShadowDesk } from "../../desk/shadow/shadow-desk.ts";
-import { SHADOW_ORDERS_FROM } from "../../desk/shadow/shadow-desk.ts";
-import { DISABLED } from "../../desk/strategies/strategies.ts";
+import type { Leg } from "../../desk/model/order-leg.ts";
+import type { OrderRecord } from "../../desk/model/order-record.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
+import type { OrderPath } from "../../desk/order-path/order-path.ts";
+import { sellsOwnCoinsOnly } from "../../desk/risk/risk-desk.ts";
+import { SHADOW_ORDERS_FROM } from "../../desk/shadow/shadow-desk.ts";
+import type { ShadowDesk } from "../../desk/shadow/shadow-desk.ts";
+import { DISABLED } from "../../desk/strategies/strategies.ts";
+import { TimeInForce } from "../../model/order-flags.ts";
+import { Side, oppositeOf } from "../../model/side.ts";
+import { nextDayEndNs } from "../../model/trading-day.ts";
+import { AgentOrders } from "./agent-orders.ts";
+import type { AgentOrder } from "./agent-orders.ts";
 import type { AgentReports, ReportedOrder } from "./agent-reports.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
-import type { AgentOrder } from "./agent-orders.ts";
-import { AgentOrders } from "./agent-orders.ts";
-import { TimeInForce } from "../../model/order-flags.ts";
-import { oppositeOf } from "../../model/side.ts";
-import { copyOf } from "../../desk/model/contingent-order.ts";
-import { nextDayEndNs } from "../../model/trading-day.ts";
 
 /** The newest ones. An agent that has more was probably leaking them. */
 const KEPT_STOPS_MAX = 100;
@@ -35,6 +36,8 @@ interface WaitingOrder extends AgentOrder {
 export class WaitingOrders implements DeskObserver {
   /** Real contingent orders, which are journaled. */
   readonly contingent: ContingentOrders;
+  /** Called when the stop of a position has been triggered. */
+  onStopped: (stop: ContingentOrder) => void = () => undefined;
   #shadow: ContingentOrders | undefined;
   readonly #dependencies: DeskAgentsDependencies;
   readonly #reports: AgentReports;
@@ -81,13 +84,56 @@ export class WaitingOrders implements DeskObserver {
       market,
       legs,
       lots: qtyLots,
-      isExit: reduceOnly,
+      isExit: reduceOnly || this.#protectsRealPosition({ agent, market, legs, exits, lots: qtyLots }),
       ...(exits !== undefined && !reduceOnly && { exits }),
       ...(isOnce && { timeInForce }),
       ...(timeInForce === TimeInForce.DAY && { expiresNs: nextDayEndNs(nowNs(), options.dayEndNs) }),
     });
     this.#agentOrders.add(order.number, { agent, orderId, wantedLots: qtyLots, isBracket: false });
     this.#report(order, "accepted");
+  }
+
+  /** Whether a stop that is not marked reduce-only can only be meant to close a position at a real exchange. */
+  #protectsRealPosition({
+    agent,
+    market,
+    legs,
+    exits,
+    lots,
+  }: Omit<ContingentOrder, "number" | "active" | "isExit">): boolean {
+    const { desk } = this.#dependencies.strategies.pathOf(agent).risk;
+    const [{ side }] = legs;
+    if (desk.rules[market] === undefined || exits !== undefined || legs.some((leg) => leg.side !== side)) return false;
+    return (
+      lots <= desk.exposure.closable(agent, market, side) || (side === Side.sell && sellsOwnCoinsOnly(desk, market))
+    );
+  }
+
+  /**
+   * Ends the waiting orders of earlier epochs, which agents no longer know. One that would close a position stays as its
+   * exit, and ends with it.
+   */
+  cancelEarlierEntries(isKept: (agent: number) => boolean = () => false): void {
+    const { risk, execution } = this.#dependencies.path;
+    for (const order of this.contingent.all) {
+      if (
+        isKept(order.agent) ||
+        isBracket(order) ||
+        order.endsWhenFlat === true ||
+        (order.isExit && isTriggered(order))
+      )
+        continue;
+      const { number, active: _, exits: __, ...terms } = copyOf(order);
+      const { agent, market, legs } = terms;
+      // It may have filled while the desk was away.
+      const entry = execution.orders.working.findLast(
+        ({ plan }) => plan.agent === agent && plan.market === market && plan.side !== legs[0].side,
+      )?.plan.number;
+      const closes = legs.every(({ side }) => risk.desk.exposure.closable(agent, market, side) > 0);
+      this.contingent.cancel(number);
+      if (closes || (order.isExit && entry !== undefined))
+        this.contingent.hold({ ...terms, isExit: true, endsWhenFlat: true, ...(entry !== undefined && { entry }) });
+    }
   }
 
   /** Registers an order with exits, which are reported under its id. */
@@ -159,13 +205,17 @@ export class WaitingOrders implements DeskObserver {
         return context().nowNs;
       },
       path,
+      restsStops: options.stops !== "desk",
       // A strategy that has been switched over since closes here what it has left behind, and sends nothing more.
       intend: (agent, market, terms) =>
         strategies.pathOf(agent) === path ? intents.intend(agent, market, terms) : DISABLED,
       write,
       after: (delayNs, run) => timers.after(delayNs, run),
       followTrades: (market) => this.#dependencies.feed.follow(market, "trades"),
-      onTriggered: (order) => this.#report(order, "triggered"),
+      onTriggered: (order) => {
+        if (order.isExit) this.onStopped(order);
+        this.#report(order, "triggered");
+      },
       onEnded: (order, reason) => this.#onEnded(order, reason),
     };
     return new ContingentOrders(host, options.markets.length, next);

@@ -94,6 +94,10 @@ export const desk = z
       .boolean()
       .optional()
       .describe("Whether its agents may sell coins of a live spot account that they have not bought; no if left out"),
+    exclusiveAccount: z
+      .boolean()
+      .optional()
+      .describe("Whether orders, trades and transfers of others on a live account stop its entries; no if left out"),
     cancelOnDisconnect: z
       .boolean()
       .default(false)

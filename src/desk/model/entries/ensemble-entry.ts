@@ -3,7 +3,8 @@ import type { Lots, Nanos, Ticks } from "../../../core/units.ts";
 /** A trade between two sub-accounts. The desk's account does not change, and one entry holds both sides. */
 export interface Transfer {
   readonly kind: "positionTransferred";
-  readonly cause: "netting" | "promotion";
+  /** The house takes over what was closed `outside` the desk, and `dust` that is too small to sell. */
+  readonly cause: "netting" | "promotion" | "outside" | "dust";
   readonly market: number;
   readonly buyer: number;
   readonly seller: number;

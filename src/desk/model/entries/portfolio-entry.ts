@@ -55,9 +55,21 @@ export type PortfolioEntry =
   /** At that moment the desk knew every fill of a venue, and the venue had shown each that the desk had booked. */
   | { readonly kind: "accountSettled"; readonly venue: number; readonly asOfNs: Nanos }
   | FinalityEvent
+  | FeeInKind
+  /** Trades that the desk did not make are not asked for again before this time. */
+  | { readonly kind: "outsideForgotten"; readonly venue: number; readonly beforeNs: Nanos }
   | ({ readonly kind: "provisionalKept" } & ProvisionalFill)
   /** A fill that was booked and that no account of the venue's has shown yet. */
   | { readonly kind: "fillUnconfirmed"; readonly fill: VenueFill };
+
+/** Fees that were charged in the base asset leave the position, and count in the quote asset at this price. */
+export interface FeeInKind {
+  readonly kind: "feeTakenInKind";
+  readonly agent: number;
+  readonly market: number;
+  readonly lots: Lots;
+  readonly priceTicks: Ticks;
+}
 
 /** A booked fill that the venue may still revert. */
 export interface ProvisionalFill {
@@ -108,5 +120,6 @@ export interface KnownOrderState {
   readonly clientOrderId: string;
   readonly expected: ExpectedOrder | undefined;
   readonly fillIds: readonly string[];
+  readonly outsideNs?: Nanos;
   readonly filledLots: Lots;
 }

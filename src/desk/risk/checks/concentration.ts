@@ -1,7 +1,8 @@
-import type { RiskCheck } from "../request.ts";
-import { allow } from "../request.ts";
-import { lotsUpToWorst, lotValueOfRequest } from "../room.ts";
 import { roundDown } from "../../../core/nearly-whole.ts";
+import { leavesRealPosition } from "../reducible.ts";
+import { allow } from "../request.ts";
+import type { RiskCheck } from "../request.ts";
+import { lotValueOfRequest, lotsUpToWorst } from "../room.ts";
 
 const MILLIONTHS = 1_000_000;
 
@@ -9,6 +10,7 @@ const MILLIONTHS = 1_000_000;
 export const concentration: RiskCheck = {
   reason: "concentration",
   lotsAllowed(request, desk) {
+    if (leavesRealPosition(request, desk)) return request.lots;
     const equity = desk.equity.equity(desk.scopes.portfolio.number);
     for (const scope of request.scopes) {
       const limit = scope.limits.concentrationMax;

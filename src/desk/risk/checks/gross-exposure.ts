@@ -1,12 +1,14 @@
 import { grossElsewhere, lotsWithin } from "../market-value.ts";
-import type { RiskCheck } from "../request.ts";
+import { leavesRealPosition } from "../reducible.ts";
 import { allow } from "../request.ts";
-import { lotsUpToWorst, lotValueOfRequest } from "../room.ts";
+import type { RiskCheck } from "../request.ts";
+import { lotValueOfRequest, lotsUpToWorst } from "../room.ts";
 
 /** The values of all positions, long and short alike, in the worst case. */
 export const grossExposure: RiskCheck = {
   reason: "grossExposure",
   lotsAllowed(request, desk) {
+    if (leavesRealPosition(request, desk)) return request.lots;
     for (const scope of request.scopes) {
       const limit = scope.limits.grossExposureMax;
       if (limit === undefined) continue;

@@ -5,7 +5,9 @@ import { allow } from "../request.ts";
 /** Denies a limit order that the venue would reject as too small. Market orders and exits at the market have no minimum. */
 export const minNotional: RiskCheck = {
   reason: "minNotional",
-  lotsAllowed(request) {
+  lotsAllowed(request, { rules }) {
+    if (request.intent.reduceOnly === true && rules[request.market.number]?.exemptsReduceOnly === true)
+      return request.lots;
     const { limitTicks, isExit, timeInForce } = request.intent;
     if (limitTicks === undefined || (isExit === true && isImmediate(timeInForce))) return request.lots;
     const { tickLotUnits, notionalUnitsMin: limit } = request.market.listed;

@@ -1,15 +1,17 @@
 import type { Lots } from "../../../core/units.ts";
-import { lotsWithin, lotValue, valueOf } from "../market-value.ts";
-import type { RiskCheck, RiskRequest } from "../request.ts";
-import { allow } from "../request.ts";
-import { lotValueOfRequest } from "../room.ts";
-import type { RiskDesk } from "../risk-desk.ts";
 import type { Scope } from "../../model/scope.ts";
+import { lotValue, lotsWithin, valueOf } from "../market-value.ts";
+import { leavesRealPosition } from "../reducible.ts";
+import { allow } from "../request.ts";
+import type { RiskCheck, RiskRequest } from "../request.ts";
+import type { RiskDesk } from "../risk-desk.ts";
+import { lotValueOfRequest } from "../room.ts";
 
 /** Long positions less short ones, if every working order of the order's side is filled and none of the other. */
 export const netExposure: RiskCheck = {
   reason: "netExposure",
   lotsAllowed(request, desk) {
+    if (leavesRealPosition(request, desk)) return request.lots;
     for (const scope of request.scopes) {
       const limit = scope.limits.netExposureMax;
       if (limit === undefined) continue;
@@ -23,10 +25,11 @@ export const netExposure: RiskCheck = {
 };
 
 /** The scope's worst-case net exposure: long for a purchase, short for a sale. */
-function netWorst({ intent }: RiskRequest, desk: RiskDesk, { row, markets }: Scope): number {
+function netWorst({ intent, yieldingLots }: RiskRequest, desk: RiskDesk, { row, markets }: Scope): number {
   let net = 0;
   for (const market of markets) {
-    const units = valueOf(desk.exposure.worst(row, market, intent.side), lotValue(desk, market));
+    const lots = desk.exposure.worst(row, market, intent.side) - (market === intent.market ? yieldingLots : 0);
+    const units = valueOf(lots, lotValue(desk, market));
     // An offsetting position of unknown value does not count.
     if (units !== -Infinity) net += units;
   }

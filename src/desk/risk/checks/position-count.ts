@@ -1,4 +1,4 @@
-import { allowReducing } from "../reducible.ts";
+import { allowReducing, leavesRealPosition } from "../reducible.ts";
 import type { RiskCheck } from "../request.ts";
 
 /**
@@ -8,6 +8,7 @@ import type { RiskCheck } from "../request.ts";
 export const positionCount: RiskCheck = {
   reason: "positionCount",
   lotsAllowed(request, desk) {
+    if (leavesRealPosition(request, desk)) return request.lots;
     for (const scope of request.scopes) {
       const limit = scope.limits.positionsMax;
       if (limit === undefined) continue;

@@ -1,15 +1,17 @@
-import type { RiskCheck } from "../request.ts";
+import { leavesRealPosition } from "../reducible.ts";
 import { allow } from "../request.ts";
+import type { RiskCheck } from "../request.ts";
 
 /** The position in this market after this order and every working one of its side has been filled. */
 export const position: RiskCheck = {
   reason: "position",
   lotsAllowed(request, desk) {
+    if (leavesRealPosition(request, desk)) return request.lots;
     const { side } = request.intent;
     for (const scope of request.scopes) {
       const limit = scope.limits.positionLotsMax;
       if (limit === undefined) continue;
-      const worst = desk.exposure.worst(scope.row, request.market.number, side);
+      const worst = desk.exposure.worst(scope.row, request.market.number, side) - request.yieldingLots;
       if (worst + request.lots > limit) {
         return allow(request, limit - worst, { scope, limit, found: worst + request.lots });
       }

@@ -1,0 +1,46 @@
+import type { Lots } from "../../core/units.ts";
+import type { Exits } from "../model/exits.ts";
+import type { OrderPath } from "../order-path/order-path.ts";
+import { openLotsOf } from "../order-path/yielding-orders.ts";
+import type { ContingentOrders } from "./contingent-orders.ts";
+import { exitsOf, pricesOf } from "./position-exits.ts";
+
+/** How an agent's position is protected. */
+export interface Protection {
+  readonly agent: number;
+  readonly market: number;
+  /** Negative when short. */
+  readonly lots: Lots;
+  readonly exits: readonly Exits[];
+  /** The lots that have a stop, and those whose stop is known to rest at the venue. */
+  readonly stopLots: Lots;
+  readonly restingLots: Lots;
+  /** Why the two differ. */
+  readonly problem: string | undefined;
+}
+
+/** Of every open position. */
+export function protectionOf(contingent: ContingentOrders, { risk, execution }: OrderPath): readonly Protection[] {
+  const { roster, listing, exposure, rules } = risk.desk;
+  const found: Protection[] = [];
+  for (const agent of roster.agents.keys()) {
+    for (const market of listing.markets.keys()) {
+      const lots = exposure.held(agent, market);
+      if (lots === 0) continue;
+      const exits = exitsOf(contingent, { agent, market, lots });
+      const stops = exits.filter((exit) => pricesOf(exit).stopTicks !== undefined);
+      const stopLots = Math.min(
+        Math.abs(lots),
+        stops.reduce((sum, stop) => sum + stop.lots, 0),
+      );
+      const resting = execution.orders
+        .stopsOf(agent, market)
+        .filter(({ isAcknowledged, isUnwanted }) => isAcknowledged && !isUnwanted);
+      const restingLots = Math.min(stopLots, openLotsOf(resting));
+      const isCovered = stopLots - restingLots < (restingLots === 0 ? 1 : (rules[market]?.stepLots ?? 1));
+      const problem = isCovered ? undefined : contingent.stops.whyNotResting({ agent, market });
+      found.push({ agent, market, lots, exits: exits.map(pricesOf), stopLots, restingLots, problem });
+    }
+  }
+  return found;
+}

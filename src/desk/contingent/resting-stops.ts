@@ -1,0 +1,249 @@
+import { NS_PER_MINUTE, NS_PER_SECOND } from "../../core/units.ts";
+import type { Lots, Nanos } from "../../core/units.ts";
+import { PRICE_TICKS_MAX } from "../../model/instrument.ts";
+import { Side } from "../../model/side.ts";
+import { activeLeg, claimOf, isTriggered, restingStopOf, standsFor } from "../model/contingent-order.ts";
+import type { ContingentOrder } from "../model/contingent-order.ts";
+import { closableUnder } from "../model/market-rules.ts";
+import type { OrderRecord } from "../model/order-record.ts";
+import { isSettled } from "../model/order-status.ts";
+import { RESTING_STOP, givesWay, reachAt } from "../model/right-of-way.ts";
+import type { RestingStop } from "../model/venue-port.ts";
+import { accountLots, isSoleHolder, lotsForStops } from "../order-path/closing-orders.ts";
+import type { Holder } from "../order-path/closing-orders.ts";
+import { openLotsOf } from "../order-path/yielding-orders.ts";
+import { isTaking } from "../risk/exit-price.ts";
+import type { RiskDesk } from "../risk/risk-desk.ts";
+import type { ContingentBook } from "./contingent-book.ts";
+import type { ContingentOrdersHost } from "./contingent-host.ts";
+
+/** The least time between two stops for a position that grows, and for a trigger that trails. */
+const GROW_NS = NS_PER_SECOND;
+const TRAIL_NS = 5 * NS_PER_SECOND;
+/** The pause after a stop was refused, or canceled by someone else. It doubles each time. */
+const PAUSE_NS = NS_PER_SECOND;
+const PAUSE_NS_MAX = NS_PER_MINUTE;
+
+export const UNCONFIRMED = "the exchange has not confirmed it yet";
+
+/** An agent's position in a market of a real exchange, while it has exits or stops. */
+interface Guarded {
+  placedNs: Nanos;
+  pausedUntilNs: Nanos;
+  failures: number;
+  refusal: string | undefined;
+  /** The exchange has refused a stop with its target, so the stop goes alone. */
+  goesAlone: boolean;
+}
+
+/** One stop for all of a position's exits that have the same prices. */
+interface WantedStop {
+  readonly exit: ContingentOrder;
+  readonly stop: RestingStop;
+  lots: Lots;
+}
+
+/**
+ * Keeps a copy of each position's stop at the exchange, so that it holds while the desk is away. The desk still watches the
+ * trigger itself, and whichever is first closes the position. It needs no journal of its own: the copies are orders.
+ */
+export class RestingStops {
+  /** By market: the exits whose targets wait at the desk for their price. */
+  readonly heldTargets: readonly Set<ContingentOrder>[];
+  readonly #due = new Map<string, Holder>();
+  readonly #host: ContingentOrdersHost;
+  readonly #book: ContingentBook;
+  readonly #desk: RiskDesk;
+  /** By market and agent. */
+  readonly #guarded: readonly Map<number, Guarded>[];
+
+  constructor(host: ContingentOrdersHost, book: ContingentBook) {
+    this.#host = host;
+    this.#book = book;
+    this.#desk = host.path.risk.desk;
+    this.heldTargets = this.#desk.rules.map(() => new Set());
+    this.#guarded = this.#desk.rules.map(() => new Map());
+  }
+
+  /** Whether an exit's target stays out of the book, because the stop has it or needs its lots. */
+  holdsTarget(exit: ContingentOrder): boolean {
+    const { agent, market } = exit;
+    this.heldTargets[market].delete(exit);
+    if (this.#desk.rules[market] === undefined || isTriggered(exit)) return false;
+    const stop = restingStopOf(exit);
+    if (stop?.targetTicks === undefined || this.#obstacle(exit) !== undefined || isSoleHolder(this.#desk, exit))
+      return false;
+    const resting = this.#host.path.execution.orders.stopsOf(agent, market);
+    if (resting.some(({ plan }) => plan.stop?.targetTicks === stop.targetTicks)) return true;
+    const isHeld = givesWay({ ...claimOf(exit), takes: this.isAtTarget(exit) }, RESTING_STOP);
+    if (isHeld) this.heldTargets[market].add(exit);
+    return isHeld;
+  }
+
+  isAtTarget(exit: ContingentOrder): boolean {
+    const { side, limitTicks } = activeLeg(exit);
+    return isTaking({ market: exit.market, side, limitTicks }, this.#desk);
+  }
+
+  /** Why some of a position's stops do not rest, if that is so. */
+  whyNotResting(holder: Holder): string {
+    const { agent, market } = holder;
+    const { exposure } = this.#desk;
+    const side = exposure.held(agent, market) > 0 ? Side.sell : Side.buy;
+    const exits = [...this.#book.exitsOf(agent, market)];
+    const { refusal } = this.#guarded[market].get(agent) ?? {};
+    const obstacle = this.#obstacle(holder);
+    if (obstacle !== undefined) return obstacle;
+    if (this.#isHeldBack(holder)) return "an operator has halted trading";
+    if (exits.some(isTriggered)) return "it has been triggered, and the desk is closing the position";
+    if (refusal !== undefined) return refusal;
+    if (exits.every((exit) => restingStopOf(exit) === undefined)) return "the exchange has no such order";
+    if (lotsForStops(this.#host.path.execution, this.#desk, holder, side) < exposure.closable(agent, market, side))
+      return "other orders of the agent hold the lots";
+    const isDue =
+      this.#wanted(holder, side).reduce((sum, { lots }) => sum + lots, 0) >
+      openLotsOf(this.#host.path.execution.orders.stopsOf(agent, market).filter(isSettled));
+    return isDue ? UNCONFIRMED : "the lots are too few for the exchange, or missing there";
+  }
+
+  onFinal({ plan, status, reason, isUnwanted, filledLots }: OrderRecord): void {
+    if (isUnwanted || filledLots > 0) return;
+    const guarded = this.#guardedOf(plan);
+    guarded.refusal = `it was ${status} at the exchange${reason === "none" ? "" : ` (${reason})`}`;
+    const isTargetsFault = status === "rejected" && plan.stop?.targetTicks !== undefined && !PASSING.has(reason);
+    if (isTargetsFault) guarded.goesAlone = true;
+    else
+      guarded.pausedUntilNs =
+        this.#host.nowNs + Math.min(PAUSE_NS * 2 ** (PASSING.has(reason) ? 0 : guarded.failures++), PAUSE_NS_MAX);
+  }
+
+  reviewSoon(holder: Holder): void {
+    if (this.#desk.rules[holder.market] === undefined) return;
+    if (this.#due.size === 0)
+      this.#host.after(0, () => {
+        const due = [...this.#due.values()];
+        this.#due.clear();
+        for (const each of due) this.#review(each);
+      });
+    this.#due.set(`${holder.agent} ${holder.market}`, holder);
+  }
+
+  /** Brings the stops that rest for a position to what its exits ask for. */
+  #review(holder: Holder): void {
+    const { path, nowNs } = this.#host;
+    const { agent, market } = holder;
+    const { exposure, listing, arePositionsKnown } = this.#desk;
+    const side = exposure.held(agent, market) > 0 ? Side.sell : Side.buy;
+    const resting = path.execution.orders.stopsOf(agent, market);
+    const spare = new Set(resting.filter(({ isUnwanted }) => !isUnwanted));
+    const guarded = this.#guardedOf(holder);
+    const mayPlace =
+      arePositionsKnown[listing.markets[market].venue] && nowNs >= guarded.pausedUntilNs && !this.#isHeldBack(holder);
+    const isShared = isSoleHolder(this.#desk, holder);
+    const missing: WantedStop[] = [];
+    let isConfirmed = true;
+    for (const wanted of this.#wanted(holder, side)) {
+      const match = [...spare].findLast(
+        (order) => order.plan.side === side && serves(order, wanted, nowNs - guarded.placedNs),
+      );
+      if (match !== undefined) spare.delete(match);
+      else if (!isTriggered(wanted.exit)) missing.push(wanted);
+      isConfirmed &&= match !== undefined && isSettled(match);
+    }
+    // An outdated stop is better than none. It stays until the next can follow at once, or even rests beside it.
+    const fits = openLotsOf(resting) <= exposure.closable(agent, market, side);
+    const keepsSpare = !isConfirmed && (isShared || (fits && !mayPlace));
+    for (const { plan } of spare) if (!keepsSpare || plan.side !== side) path.execution.cancel(plan.number);
+    if (isConfirmed && nowNs - guarded.placedNs > PAUSE_NS_MAX) guarded.failures = 0;
+    if (isConfirmed) guarded.refusal = undefined;
+    if (exposure.held(agent, market) === 0) this.#guarded[market].delete(agent);
+    const isClear = isShared
+      ? resting.every(({ isAcknowledged }) => isAcknowledged)
+      : resting.every(({ isUnwanted }) => !isUnwanted);
+    if (mayPlace && isClear) for (const wanted of missing) this.#place(guarded, wanted);
+  }
+
+  #place(guarded: Guarded, { exit, stop, lots }: WantedStop): void {
+    const { agent, market, number, legs } = exit;
+    const part = { number, leg: legs.findIndex(({ triggerTicks }) => triggerTicks !== undefined) };
+    guarded.placedNs = this.#host.nowNs;
+    this.#host.path.placeStop({ agent, market, side: legs[0].side, qtyLots: lots, stop, part });
+  }
+
+  #wanted(holder: Holder, side: Side): readonly WantedStop[] {
+    const { agent, market } = holder;
+    const rules = this.#desk.rules[market];
+    if (rules === undefined || this.#obstacle(holder) !== undefined) return [];
+    const hasTarget = rules.stops === "withTarget" && this.#guarded[market].get(agent)?.goesAlone !== true;
+    const byPrices = new Map<string, WantedStop>();
+    for (const exit of this.#book.exitsOf(agent, market)) {
+      const prices = restingStopOf(exit);
+      if (prices === undefined || exit.legs[0].side !== side || exit.lots === 0) continue;
+      const stop = hasTarget ? prices : { ...prices, targetTicks: undefined };
+      const key = `${stop.triggerTicks} ${stop.limitTicks} ${stop.targetTicks}`;
+      const wanted = byPrices.get(key) ?? { exit, stop, lots: 0 };
+      wanted.lots += exit.lots;
+      byPrices.set(key, wanted);
+    }
+    const { tickLotUnits } = this.#desk.listing.markets[market].listed;
+    let roomLots = Math.min(
+      lotsForStops(this.#host.path.execution, this.#desk, holder, side),
+      accountLots(this.#desk, market, side),
+    );
+    // Where the lots do not suffice for all, the stop that the price meets first gets them. One that it has met has its own order.
+    const distanceOf = ({ exit, stop }: WantedStop): number =>
+      isTriggered(exit) ? PRICE_TICKS_MAX : reachAt(side, stop.triggerTicks);
+    const all = [...byPrices.values()].toSorted((a, b) => distanceOf(a) - distanceOf(b));
+    for (const wanted of all) {
+      const { limitTicks, triggerTicks } = wanted.stop;
+      wanted.lots = closableUnder(rules, Math.min(wanted.lots, roomLots), (limitTicks ?? triggerTicks) * tickLotUnits);
+      roomLots -= wanted.lots;
+    }
+    return all.filter(({ lots }) => lots > 0);
+  }
+
+  /** Why no stop at all can rest for a position. */
+  #obstacle({ agent, market }: Holder): string | undefined {
+    const { rules, exposure, roster } = this.#desk;
+    const { stops = "none", kind } = rules[market] ?? {};
+    if (stops === "none") return "the venue has no such order";
+    if (this.#host.restsStops !== true) return "the scenario keeps stops at the desk";
+    const lots = exposure.held(agent, market);
+    if (kind === "spot") return lots < 0 ? "the agent is short of a spot market" : undefined;
+    const opposite = roster.agents.find((_, other) => exposure.held(other, market) * lots < 0);
+    return opposite === undefined ? undefined : `${opposite} is on the other side of the account`;
+  }
+
+  #isHeldBack({ agent, market }: Holder): boolean {
+    const { scopes, trading, holdsExits } = this.#desk;
+    return scopes.of(market, agent).some(({ number }) => trading[number] === "halted" && holdsExits[number]);
+  }
+
+  #guardedOf({ agent, market }: Holder): Guarded {
+    const guarded = this.#guarded[market].get(agent) ?? {
+      placedNs: -Infinity,
+      pausedUntilNs: -Infinity,
+      failures: 0,
+      refusal: undefined,
+      goesAlone: false,
+    };
+    this.#guarded[market].set(agent, guarded);
+    return guarded;
+  }
+}
+
+/** Refusals that say nothing about the order. */
+const PASSING: ReadonlySet<string> = new Set(["none", "notConnected", "rateLimited", "tooLate"]);
+
+/** Whether a resting stop will do for now, so long after the last one was placed. */
+function serves(order: OrderRecord, { exit, stop, lots }: WantedStop, ageNs: Nanos): boolean {
+  const { stop: resting, part } = order.plan;
+  const restingLots = openLotsOf([order]);
+  if (resting === undefined || restingLots > lots) return false;
+  const isOwn = part?.number === exit.number;
+  if (isTriggered(exit)) return isOwn || standsFor(resting, stop);
+  // The first fill of a list's target ends its stop.
+  if (resting.targetTicks !== undefined && order.filledLots > 0) return false;
+  if (restingLots < lots && ageNs >= GROW_NS) return false;
+  return standsFor(resting, stop) || (isOwn && ageNs < TRAIL_NS);
+}

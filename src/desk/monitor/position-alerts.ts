@@ -1,0 +1,61 @@
+import { formatOnGrid } from "../../core/decimal.ts";
+import { NS_PER_SECOND } from "../../core/units.ts";
+import type { Lots, Nanos } from "../../core/units.ts";
+import type { ContingentOrders } from "../contingent/contingent-orders.ts";
+import { protectionOf } from "../contingent/protection.ts";
+import type { DeskObserver } from "../model/desk-observer.ts";
+import { HOUSE } from "../model/roster.ts";
+import type { VenueFill } from "../model/venue-fill.ts";
+import type { OrderPath } from "../order-path/order-path.ts";
+import type { AlertCause } from "./alert-book.ts";
+
+/** A stop that is being placed or moved is missing for less time than this. */
+const GRACE_NS = 3 * NS_PER_SECOND;
+
+/** Tells people when a position at a real exchange lacks its stop there, or has been closed without the desk. */
+export class PositionAlerts implements DeskObserver {
+  readonly #path: OrderPath;
+  readonly #contingent: ContingentOrders;
+  readonly #raise: (cause: AlertCause) => void;
+  /** By position: since when its stop does not rest. */
+  #bareNs = new Map<string, Nanos>();
+
+  constructor(path: OrderPath, contingent: ContingentOrders, raise: (cause: AlertCause) => void) {
+    this.#path = path;
+    this.#contingent = contingent;
+    this.#raise = raise;
+  }
+
+  onValued(nowNs: Nanos): void {
+    if (this.#path.accounts.followers.size === 0) return;
+    const before = this.#bareNs;
+    this.#bareNs = new Map();
+    for (const { agent, market, problem, stopLots, restingLots } of protectionOf(this.#contingent, this.#path)) {
+      if (problem === undefined) continue;
+      const subject = this.#subjectOf(agent, market);
+      const sinceNs = before.get(subject) ?? nowNs;
+      this.#bareNs.set(subject, sinceNs);
+      if (nowNs - sinceNs < GRACE_NS) continue;
+      const detail = `${this.#qtyText(market, stopLots - restingLots)}: ${problem}`;
+      this.#raise({ name: "stopNotResting", subject, detail, isOver: () => !this.#bareNs.has(subject) });
+    }
+  }
+
+  onInternalFill({ market, qtyLots }: VenueFill, agent: number, cause: string): void {
+    if (agent === HOUSE) return;
+    const [subject, qty] = [this.#subjectOf(agent, market), this.#qtyText(market, qtyLots)];
+    if (cause === "outside") this.#raise({ name: "accountChanged", subject, detail: `${qty} closed without the desk` });
+    if (cause === "dust") this.#raise({ name: "dustLeft", subject, detail: `${qty} stay in the account` });
+  }
+
+  #subjectOf(agent: number, market: number): string {
+    const { listing, roster } = this.#path.risk.desk;
+    const { venue, listed } = listing.markets[market];
+    return `${roster.agents[agent]} ${listed.instrument.symbol} at ${listing.venues[venue]}`;
+  }
+
+  #qtyText(market: number, lots: Lots): string {
+    const { lot, base } = this.#path.risk.desk.listing.markets[market].listed.instrument;
+    return `${formatOnGrid(lots, lot)} ${base}`;
+  }
+}

@@ -1,0 +1,266 @@
+import { NS_PER_MINUTE, NS_PER_SECOND } from "../../core/units.ts";
+import type { Nanos, Ticks } from "../../core/units.ts";
+import { Side } from "../../model/side.ts";
+import { parseClientOrderId } from "../execution/client-order-id.ts";
+import type { DeskMarket } from "../model/listing.ts";
+import { closableUnder } from "../model/market-rules.ts";
+import { isSettled } from "../model/order-status.ts";
+import type { Mismatch, Reconciliation } from "../model/reconciliation.ts";
+import type { VenueAccount } from "../model/venue-account.ts";
+import { accountDifferences, isAlike, isRounding, surplusOf } from "../portfolio/account-differences.ts";
+import type { Difference } from "../portfolio/account-differences.ts";
+import { heldAt } from "../portfolio/held-at.ts";
+import { fillKey } from "../portfolio/portfolio.ts";
+import { resolutionOf } from "../portfolio/reconcile.ts";
+import type { AccountSyncOptions } from "./account-sync.ts";
+import type { SeenAccount } from "./path-memory.ts";
+
+/** An exchange's lists may be this late, so each request for fills overlaps the last. */
+const OVERLAP_NS = 30 * NS_PER_SECOND;
+/** A difference counts once it has lasted so long. Until then it may be a late list. */
+const CONFIRM_NS = 3 * NS_PER_SECOND;
+/** Fills that would explain a difference are looked for so long. */
+const SEARCH_NS = 10 * NS_PER_MINUTE;
+/** After a start or a stall, exits wait this long at most to learn what has become of their positions. */
+const BLIND_NS = 10 * NS_PER_SECOND;
+
+/**
+ * Keeps the books equal to an account at a real exchange, on which the owner and the exchange act too. A difference that
+ * nothing explains blocks entries until it goes away or an operator accepts it. It never blocks an exit.
+ */
+export class AccountFollower {
+  /** The differences that block entries. */
+  unexplained: readonly Difference[] = [];
+  readonly #venue: number;
+  readonly #seen: SeenAccount;
+  readonly #options: AccountSyncOptions;
+  readonly #markets: readonly DeskMarket[];
+  #suspected: readonly Difference[] = [];
+  #suspectedNs: Nanos = Infinity;
+  #hasAnswer = false;
+  #askNs: Nanos = Infinity;
+  #blindUntilNs: Nanos = Infinity;
+  #acceptsUntilNs: Nanos = -Infinity;
+  /** By asset: the last deposit. If it was a payment whose record came late, it is taken back. */
+  readonly #deposits = new Map<number, { readonly units: bigint; readonly atNs: Nanos }>();
+
+  constructor(venue: number, seen: SeenAccount, options: AccountSyncOptions) {
+    this.#venue = venue;
+    this.#seen = seen;
+    this.#options = options;
+    this.#markets = options.portfolio.listing.markets.filter((market) => market.venue === venue);
+  }
+
+  /** Trades by hand count however long the desk was away. Older versions forgot orders two hours after their end. */
+  get fillsSinceNs(): Nanos {
+    const { settledNs, takenOverNs = -Infinity, resumedNs = -Infinity } = this.#seen;
+    return Math.max(settledNs - OVERLAP_NS, takenOverNs, resumedNs - this.#options.executionPolicy.fillsNs);
+  }
+
+  /** Whether the last comparison has found a difference that the next one must confirm. */
+  get isUndecided(): boolean {
+    return this.#suspected.length > 0 && this.unexplained.length === 0;
+  }
+
+  /** Has the next comparisons book whatever differs. */
+  accept(): void {
+    this.#acceptsUntilNs = this.#options.host.nowNs + OVERLAP_NS;
+  }
+
+  tick(nowNs: Nanos): void {
+    const { risk, execution, inner, portfolio } = this.#options;
+    const { arePositionsKnown, references } = risk.desk;
+    this.#blindUntilNs = arePositionsKnown[this.#venue] ? Infinity : Math.min(this.#blindUntilNs, nowNs + BLIND_NS);
+    if (nowNs >= this.#blindUntilNs) arePositionsKnown[this.#venue] = true;
+    // Older journals have such fees in their positions, and a fee may be paid in the coin of another market.
+    for (const { number } of this.#markets) {
+      if (portfolio.positions[number].lots === 0 || references[number].bidTicks === 0) continue;
+      for (const agent of portfolio.subAccounts.keys()) inner.takeFees(agent, number, references[number].bidTicks);
+    }
+    if (nowNs < this.#askNs) return;
+    this.#askNs = Infinity;
+    execution.requestAccount(this.#venue);
+  }
+
+  /** The first snapshot may have been asked for before the venue was known to be a real one, with too few fills. */
+  lacksFills({ fillsSinceNs }: VenueAccount): boolean {
+    const isFirst = !this.#hasAnswer;
+    this.#hasAnswer = true;
+    return isFirst && fillsSinceNs > Math.max(0, this.fillsSinceNs);
+  }
+
+  onAccount(account: VenueAccount): Reconciliation {
+    const { risk, host, reconciliationPolicy } = this.#options;
+    const { venue, asOfNs } = account;
+    const found = [...this.#bookFills(account), ...this.#compareOrders(account)];
+    const mismatches = found.map((mismatch) => ({
+      mismatch,
+      resolution: resolutionOf(mismatch, reconciliationPolicy),
+    }));
+    if (account.balances !== undefined)
+      for (const mismatch of this.#compareHoldings(account)) mismatches.push({ mismatch, resolution: "venueWins" });
+    for (const mismatch of this.unexplained) mismatches.push({ mismatch, resolution: "halt" });
+    const isStale = !this.#seen.isOpen;
+    const isHalted = mismatches.some(({ resolution }) => resolution === "halt");
+    if (isStale) this.#askNs = host.nowNs;
+    else if (this.#suspected.length === 0 || asOfNs - this.#suspectedNs > SEARCH_NS) this.#settle(asOfNs);
+    risk.desk.isReconciling[venue] = isHalted || isStale || !risk.desk.health[venue].isUp;
+    risk.desk.arePositionsKnown[venue] = true;
+    return { venue, mismatches, isStale, isHalted };
+  }
+
+  #bookFills(account: VenueAccount): Mismatch[] {
+    const { portfolio, execution, books, host } = this.#options;
+    const missed: Mismatch[] = [];
+    const unconfirmed = portfolio.unconfirmed[this.#venue];
+    for (const fill of account.fills) {
+      const outcome = execution.bookFill(fill);
+      if (outcome.kind !== "duplicate") missed.push({ kind: "fillMissed", fill, outcome });
+      unconfirmed.delete(fillKey(fill));
+    }
+    // A fill that the exchange has busted shows as a difference from then on.
+    const listedFromNs = Math.max(account.fillsSinceNs, account.asOfNs - OVERLAP_NS);
+    for (const [key, { venueTimeNs }] of unconfirmed) if (venueTimeNs < listedFromNs) unconfirmed.delete(key);
+    for (const charge of account.charges ?? []) {
+      if (portfolio.charged[charge.market][charge.kind] === charge.units) continue;
+      const heldLots = this.#seen.isOpen ? heldAt(portfolio, charge, account.fills) : undefined;
+      books.charge(charge, heldLots);
+      host.write({ kind: "accountCharged", charge, heldLots });
+    }
+    return missed;
+  }
+
+  /** A list may be late, so it never ends an order: the desk asks about it. */
+  #compareOrders({ orders, asOfNs }: VenueAccount): Mismatch[] {
+    const { execution, ports, portfolio, executionPolicy, name, isExclusive } = this.#options;
+    const listed = new Map(orders.map((order) => [order.clientOrderId, order]));
+    const beforeNs = asOfNs - executionPolicy.arrivalNs;
+    for (const order of execution.orders.unfinished) {
+      if (portfolio.listing.markets[order.plan.market].venue !== this.#venue || !isSettled(order)) continue;
+      const { filledLots = Infinity } = listed.get(order.clientOrderId) ?? {};
+      if (filledLots > order.filledLots && (order.sentNs ?? Infinity) < beforeNs) execution.doubt(order);
+    }
+    const foreign: Mismatch[] = [];
+    for (const order of orders) {
+      const { market, clientOrderId } = order;
+      if (parseClientOrderId(name, clientOrderId) === undefined) foreign.push({ kind: "orderNotOurs", order });
+      else if ((execution.orders.of(clientOrderId)?.closedNs ?? -Infinity) < beforeNs)
+        ports[this.#venue].cancel(market, clientOrderId);
+    }
+    return isExclusive === true ? foreign : [];
+  }
+
+  /** @returns the differences that were booked */
+  #compareHoldings(account: VenueAccount): readonly Difference[] {
+    const { portfolio, host, risk } = this.#options;
+    const all = accountDifferences(portfolio, account);
+    for (const each of all) if (isRounding(each) || !this.#seen.isOpen) this.#take(each);
+    const found = this.#seen.isOpen ? all.filter((each) => !isRounding(each)) : [];
+    if (!this.#seen.isOpen) host.write({ kind: "accountOpened", venue: this.#venue });
+    this.#seen.isOpen = true;
+    const isKnown = (one: Difference): boolean => this.#suspected.some((other) => subjectOf(one) === subjectOf(other));
+    if (found.length === 0 || !found.every(isKnown)) this.#suspectedNs = account.asOfNs;
+    const isConfirmed = account.asOfNs - this.#suspectedNs >= CONFIRM_NS;
+    const isBooked = isConfirmed && found.every((each) => this.#mayBook(each, account));
+    if (isBooked) this.#book(found);
+    this.#suspected = isBooked ? [] : found;
+    if (this.#suspected.length === 0) this.#acceptsUntilNs = -Infinity;
+    if (isConfirmed || found.length === 0) this.unexplained = this.#suspected;
+    else this.#askNs = this.#suspectedNs + CONFIRM_NS;
+    for (const { number, listed } of this.#markets) {
+      const coins = this.unexplained.find((each) => each.kind === "balanceDiffers" && each.asset === listed.baseAsset);
+      risk.desk.missingLots[number] =
+        coins === undefined ? 0 : Math.max(0, Math.ceil(Number(-surplusOf(coins)) / listed.lotUnits));
+    }
+    return isBooked ? found : [];
+  }
+
+  #mayBook(difference: Difference, account: VenueAccount): boolean {
+    const { reconciliationPolicy, host, isExclusive, risk } = this.#options;
+    if (difference.kind === "positionDiffers" && this.#priceOf(difference) === 0) return false;
+    if (reconciliationPolicy[difference.kind] === "venueWins" || host.nowNs < this.#acceptsUntilNs) return true;
+    if (isExclusive === true || difference.kind === "positionDiffers") return false;
+    const { asset } = difference;
+    const units = surplusOf(difference);
+    // A trade that the desk has missed would also have taken something away.
+    if (units > 0n) return true;
+    const deposit = this.#deposits.get(asset);
+    if (
+      deposit !== undefined &&
+      host.nowNs - deposit.atNs < SEARCH_NS &&
+      isAlike(account, asset, -deposit.units, units)
+    )
+      return true;
+    let moved = 0n;
+    for (const movement of (account.movements ?? []).toReversed()) {
+      if (movement.asset === asset) moved += movement.units;
+      if (isAlike(account, asset, moved, units)) return true;
+    }
+    // The owner has converted dust.
+    return this.#markets.some(({ number, listed }) => {
+      const [rules, priceTicks] = [risk.desk.rules[number], risk.desk.references[number].bidTicks];
+      if (listed.baseAsset !== asset || rules?.kind !== "spot" || priceTicks === 0) return false;
+      return closableUnder(rules, Number(-units) / listed.lotUnits, priceTicks * listed.tickLotUnits) === 0;
+    });
+  }
+
+  #book(found: readonly Difference[]): void {
+    const { inner, observers, risk, portfolio, host } = this.#options;
+    for (const each of found) {
+      this.#take(each);
+      const units = surplusOf(each);
+      if (each.kind === "positionDiffers") inner.onPositionTaken(each.market, Number(units), this.#priceOf(each));
+      else {
+        this.#deposits.set(each.asset, { units, atNs: host.nowNs });
+        observers.onMoved(this.#venue, each.asset, units);
+      }
+    }
+    const { rules, exposure, scopes } = risk.desk;
+    for (const { number: market, listed } of this.#markets) {
+      const thereLots = Number(portfolio.balances[this.#venue].of(listed.baseAsset) / BigInt(listed.lotUnits));
+      const qtyLots = exposure.held(scopes.portfolio.row, market) - thereLots;
+      if (rules[market]?.kind !== "spot" || qtyLots <= 0) continue;
+      const markTicks = this.#priceOf({ market });
+      inner.closeOutside({ market, side: Side.sell, qtyLots, priceTicks: markTicks });
+      const ours = portfolio.positions[market].lots;
+      this.#take({ kind: "positionDiffers", market, ours, venues: ours - qtyLots, markTicks });
+    }
+  }
+
+  #take(difference: Difference): void {
+    const { books, host } = this.#options;
+    if (difference.kind === "balanceDiffers") {
+      books.takeBalance(this.#venue, difference.asset, difference.venues);
+      host.write({ kind: "balanceTaken", venue: this.#venue, asset: difference.asset, units: difference.venues });
+      return;
+    }
+    const { market, venues: lots } = difference;
+    const markTicks = this.#priceOf(difference);
+    books.takePosition(market, lots, markTicks);
+    host.write({ kind: "positionTaken", market, lots, markTicks });
+  }
+
+  /** The exchange's figure, the market, or else what the position cost; 0 without any. */
+  #priceOf({ market, markTicks }: { readonly market: number; readonly markTicks?: Ticks | undefined }): Ticks {
+    const { risk, portfolio } = this.#options;
+    const { lots, average, listed } = portfolio.positions[market];
+    const costTicks = lots === 0 ? 0 : Math.round(Math.abs(Number(average.costUnits) / lots / listed.tickLotUnits));
+    return markTicks ?? (risk.desk.references[market].bidTicks || costTicks);
+  }
+
+  #settle(asOfNs: Nanos): void {
+    const { host, portfolio } = this.#options;
+    const venue = this.#venue;
+    this.#seen.settledNs = asOfNs;
+    host.write({ kind: "accountSettled", venue, asOfNs });
+    const beforeNs = asOfNs - SEARCH_NS;
+    if (!portfolio.orders[venue].hasOutsideBefore(beforeNs)) return;
+    portfolio.orders[venue].forgetOutsideBefore(beforeNs);
+    host.write({ kind: "outsideForgotten", venue, beforeNs });
+  }
+}
+
+function subjectOf(difference: Difference): string {
+  const sign = surplusOf(difference) > 0n ? "more" : "less";
+  return difference.kind === "balanceDiffers" ? `${sign} of ${difference.asset}` : `${sign} in ${difference.market}`;
+}

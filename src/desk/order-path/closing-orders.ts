@@ -1,0 +1,109 @@
+import type { Lots } from "../../core/units.ts";
+import { Side } from "../../model/side.ts";
+import type { Execution, Yielding } from "../execution/execution.ts";
+import type { Intent } from "../model/intent.ts";
+import type { OrderPlan, OrderRecord } from "../model/order-record.ts";
+import { RESTING_STOP, closerOf, givesWay, mayRest } from "../model/right-of-way.ts";
+import { isTaking } from "../risk/exit-price.ts";
+import { sellsOwnCoinsOnly } from "../risk/risk-desk.ts";
+import type { RiskDesk } from "../risk/risk-desk.ts";
+import { openLotsOf, yieldedLots, yieldingOrders } from "./yielding-orders.ts";
+
+/**
+ * Makes an order reduce-only if closing is all that it can be meant for. It then gets the lots and funds of the orders that
+ * yield to it, passes whatever only blocks new risk, and is dropped if the position goes first.
+ */
+export function asClosing(intent: Intent, execution: Execution, desk: RiskDesk): Intent {
+  const { agent, market, side, qtyLots } = intent;
+  const isReal = desk.rules[market] !== undefined;
+  if (intent.reduceOnly === true || (!isReal && execution.orders.closers.size === 0)) return intent;
+  if (intent.isExit === true) return isReal ? { ...intent, reduceOnly: true } : intent;
+  if (intent.replaces !== undefined || intent.postOnly === true || !isTaking(intent, desk)) return intent;
+  const yielded = yieldedLots(yieldingOrders(intent, execution, desk));
+  const roomLots = yielded - desk.exposure.worst(agent, market, side);
+  const isCutAnyway = roomLots > 0 && side === Side.sell && sellsOwnCoinsOnly(desk, market);
+  return (isReal || yielded > 0) && (qtyLots <= roomLots || isCutAnyway) ? { ...intent, reduceOnly: true } : intent;
+}
+
+export type Holder = Pick<Intent, "agent" | "market">;
+
+/**
+ * Whether an agent's position in a contract is the account's. The exchange then keeps reduce-only orders within it, so a
+ * stop can rest beside other orders for the same lots.
+ */
+export function isSoleHolder({ rules, exposure, scopes }: RiskDesk, { agent, market }: Holder): boolean {
+  return (
+    rules[market]?.kind === "contract" && exposure.held(agent, market) === exposure.held(scopes.portfolio.row, market)
+  );
+}
+
+/** The lots that the desk can close at a real exchange, for all of its agents together. */
+export function accountLots(desk: RiskDesk, market: number, side: Side): Lots {
+  const { rules, exposure, scopes, funds, listing, missingLots } = desk;
+  if (rules[market]?.kind === "contract") return exposure.closable(scopes.portfolio.row, market, side);
+  if (side === Side.buy) return Infinity;
+  const {
+    venue,
+    listed: { baseAsset, lotUnits },
+  } = listing.markets[market];
+  const units = funds.free(venue, baseAsset) + funds.reserved(venue, baseAsset) - funds.credit(venue, baseAsset);
+  return Math.floor(units / lotUnits) - missingLots[market];
+}
+
+/** Whether the exchange is to keep an order that has just been reserved for from opening a position. */
+export function reducesAccount(intent: Intent, lots: Lots, { orders }: Execution, desk: RiskDesk): boolean {
+  const { agent, market, side } = intent;
+  if (desk.rules[market] === undefined || lots > accountLots(desk, market, side)) return false;
+  // A plain order beside a stop serves as its target.
+  return (
+    intent.reduceOnly === true ||
+    (desk.exposure.worst(agent, market, side) <= 0 && orders.stopsOf(agent, market).length > 0)
+  );
+}
+
+/** The lots of a position that its other orders leave to resting stops. */
+export function lotsForStops({ orders }: Execution, desk: RiskDesk, holder: Holder, side: Side): Lots {
+  const { agent, market } = holder;
+  if (!isSoleHolder(desk, holder)) return desk.exposure.reducible(agent, market, side);
+  const rivals = orders.working.filter(
+    ({ plan }) => plan.agent === agent && plan.market === market && plan.side === side && !sharesLots(plan),
+  );
+  return Math.max(0, desk.exposure.closable(agent, market, side) - openLotsOf(rivals));
+}
+
+/** The resting stops that must be gone before an order leaves that has just been reserved for. */
+export function yieldingStops(plan: OrderPlan, { orders }: Execution, desk: RiskDesk): readonly Yielding[] {
+  const { agent, market, side } = plan;
+  const stops = orders.stopsOf(agent, market);
+  // A stop of the last position must not meet the next one.
+  const yielding = desk.exposure.held(agent, market) === 0 ? [...stops] : [];
+  if (
+    yielding.length === 0 &&
+    !(isSoleHolder(desk, plan) && sharesLots(plan)) &&
+    givesWay(RESTING_STOP, closerOf(plan))
+  ) {
+    const isFirst = (stop: OrderRecord): number =>
+      Number(stop.isUnwanted || stop.plan.part?.number === plan.part?.number);
+    const kept = stops.filter((stop) => stop.plan.side === side).toSorted((a, b) => isFirst(a) - isFirst(b));
+    while (openLotsOf(kept) > desk.exposure.reducible(agent, market, side)) yielding.push(...kept.splice(-1));
+  }
+  return yielding.map((order) => ({ order, keptLots: 0 }));
+}
+
+function sharesLots(plan: OrderPlan): boolean {
+  return plan.reducesAccount === true || mayRest(plan);
+}
+
+/** Cancels closing orders that could open a position now that something else has reduced it. */
+export function takeBackClosers(
+  execution: Execution,
+  { exposure }: RiskDesk,
+  { agent, market }: Holder,
+  filled?: OrderRecord,
+): void {
+  for (const order of execution.orders.closers) {
+    const { plan } = order;
+    if (order === filled || !plan.reduceOnly || plan.agent !== agent || plan.market !== market) continue;
+    if (openLotsOf([order]) > exposure.closable(agent, market, plan.side)) execution.cancel(plan.number);
+  }
+}

@@ -1,0 +1,163 @@
+import type { Lots, Ticks } from "../../core/units.ts";
+import { Side, oppositeOf } from "../../model/side.ts";
+import type { Transfer } from "../model/entries/ensemble-entry.ts";
+import { closableUnder } from "../model/market-rules.ts";
+import type { OrderRecord } from "../model/order-record.ts";
+import { HOUSE } from "../model/roster.ts";
+import type { VenueFill } from "../model/venue-fill.ts";
+import type { AccountSyncOptions } from "./account-sync.ts";
+import { takeBackClosers } from "./closing-orders.ts";
+import { openLotsOf } from "./yielding-orders.ts";
+
+/** Trades by hand that a late fill of the desk's may still turn out to precede. */
+const UNMATCHED_MAX = 100;
+
+type InnerTradesOptions = Pick<AccountSyncOptions, "risk" | "portfolio" | "execution" | "books" | "host" | "observers">;
+
+type Cut = Pick<VenueFill, "market" | "side" | "qtyLots" | "priceTicks">;
+
+/** Moves lots between sub-accounts. At a real exchange this keeps each agent's position at what it can still close. */
+export class InnerTrades {
+  readonly #options: InnerTradesOptions;
+  #unmatched: VenueFill[] = [];
+
+  constructor(options: InnerTradesOptions) {
+    this.#options = options;
+  }
+
+  /** Books a trade between two agents. @returns the buyer's fill and the seller's */
+  transfer(terms: Omit<Transfer, "kind">): readonly VenueFill[] {
+    const { host, observers, books, execution, risk } = this.#options;
+    const entry: Transfer = { kind: "positionTransferred", ...terms };
+    books.transfer(entry);
+    host.write(entry);
+    return [terms.buyer, terms.seller].map((agent) => {
+      const fill = this.#fillOf({ ...terms, side: agent === terms.buyer ? Side.buy : Side.sell });
+      observers.onInternalFill(fill, agent, terms.cause);
+      takeBackClosers(execution, risk.desk, { agent, market: terms.market });
+      return fill;
+    });
+  }
+
+  /** Books what follows from a fill at a real exchange. */
+  onFill(fill: VenueFill, order: OrderRecord | undefined): void {
+    const { market, side, priceTicks, venueTimeNs } = fill;
+    const { agent = HOUSE, reduceOnly = false } = order?.plan ?? {};
+    if (order === undefined) this.#absorb(fill);
+    this.takeFees(agent, market, priceTicks);
+    if (order === undefined) return;
+    // The owner has closed the position at the same moment. The lots that went beyond it were not the agent's.
+    const beyondLots =
+      reduceOnly && agent !== HOUSE ? Math.min(fill.qtyLots, this.#closable(agent, market, oppositeOf(side))) : 0;
+    if (beyondLots > 0) {
+      this.#toHouse(agent, { ...fill, side: oppositeOf(side), qtyLots: beyondLots }, "outside");
+      this.#absorb({ ...fill, qtyLots: beyondLots });
+    }
+    const later = this.#unmatched.filter(
+      (each) => each.market === market && each.side !== side && each.venueTimeNs > venueTimeNs,
+    );
+    this.#unmatched = this.#unmatched.filter((each) => !later.includes(each));
+    for (const each of later) this.#absorb(each);
+    if (side === Side.sell && (order.plan.stop === undefined || openLotsOf([order]) <= fill.qtyLots))
+      this.sweepDust(agent, market, priceTicks);
+  }
+
+  /** Takes the fees that an agent has paid in a market's base asset off its position. */
+  takeFees(agent: number, market: number, priceTicks: Ticks): void {
+    const { portfolio, books, host, observers, risk } = this.#options;
+    if (risk.desk.rules[market]?.kind !== "spot") return;
+    const { baseAsset, lotUnits } = portfolio.listing.markets[market].listed;
+    const owedLots = Number(
+      (portfolio.subAccounts[agent].fees.of(baseAsset) + BigInt(lotUnits) - 1n) / BigInt(lotUnits),
+    );
+    const lots = Math.min(owedLots, this.#closable(agent, market, Side.sell));
+    if (lots <= 0) return;
+    const entry = { kind: "feeTakenInKind", agent, market, lots, priceTicks } as const;
+    books.takeFeeInKind(entry);
+    host.write(entry);
+    observers.onInternalFill(this.#fillOf({ market, side: Side.sell, qtyLots: lots, priceTicks }), agent, "fee");
+  }
+
+  /** Leaves an agent flat if its coins are too few to sell and no order may change that. @returns whether it did */
+  sweepDust(agent: number, market: number, priceTicks: Ticks): boolean {
+    const { rules, exposure, listing } = this.#options.risk.desk;
+    const [own, qtyLots] = [rules[market], exposure.held(agent, market)];
+    if (own?.kind !== "spot" || qtyLots <= 0 || priceTicks === 0) return false;
+    if (exposure.working(agent, market, Side.buy) + exposure.working(agent, market, Side.sell) > 0) return false;
+    if (closableUnder(own, qtyLots, priceTicks * listing.markets[market].listed.tickLotUnits) > 0) return false;
+    this.#toHouse(agent, { market, side: Side.sell, qtyLots, priceTicks }, "dust");
+    return true;
+  }
+
+  /** Closes so many lots of the agents' positions, the largest first. @returns the lots that nobody held */
+  closeOutside(cut: Cut): Lots {
+    const { market, side } = cut;
+    const agents = [...this.#options.portfolio.subAccounts.keys()].slice(1);
+    let leftLots = cut.qtyLots;
+    for (const agent of agents.toSorted((a, b) => this.#closable(b, market, side) - this.#closable(a, market, side))) {
+      const qtyLots = Math.min(leftLots, this.#closable(agent, market, side));
+      if (qtyLots <= 0) break;
+      this.#toHouse(agent, { ...cut, qtyLots }, "outside");
+      this.sweepDust(agent, market, cut.priceTicks);
+      leftLots -= qtyLots;
+    }
+    return leftLots;
+  }
+
+  /** The venue's position has been adopted, by a trade of the house's of so many lots. */
+  onPositionTaken(market: number, lots: Lots, priceTicks: Ticks): void {
+    this.#absorb(this.#fillOf({ market, side: lots > 0 ? Side.buy : Side.sell, qtyLots: Math.abs(lots), priceTicks }));
+  }
+
+  /** A trade by hand first closes what the owner has opened by hand, and then what the agents hold. */
+  #absorb(fill: VenueFill): void {
+    const { portfolio, risk, books, host } = this.#options;
+    const { market, side, priceTicks } = fill;
+    const houseLots = this.#closable(HOUSE, market, oppositeOf(side));
+    const accountLots = portfolio.positions[market].lots;
+    const isSpot = risk.desk.rules[market]?.kind === "spot";
+    if (isSpot && side === Side.buy) {
+      // The owner's earlier sales were of older coins, and are no short position that this purchase would cover.
+      const soldLots = fill.qtyLots - portfolio.subAccounts[HOUSE].positions[market].lots;
+      if (soldLots <= 0) return;
+      books.takePosition(market, accountLots + soldLots, priceTicks);
+      host.write({ kind: "positionTaken", market, lots: accountLots + soldLots, markTicks: priceTicks });
+      return;
+    }
+    // What adds to the account's position in a contract closes nothing.
+    const addedLots = isSpot ? 0 : Math.max(0, side === Side.buy ? accountLots : 0 - accountLots);
+    const qtyLots = Math.max(0, Math.min(houseLots, fill.qtyLots - addedLots));
+    const leftLots = fill.qtyLots - qtyLots + this.closeOutside({ ...fill, qtyLots });
+    if (leftLots > 0) this.#unmatched = [...this.#unmatched.slice(-UNMATCHED_MAX), { ...fill, qtyLots: leftLots }];
+    if (isSpot || accountLots !== 0) return;
+    // Of agents on opposite sides neither is left with anything that an exit could close.
+    for (const each of [Side.buy, Side.sell]) this.closeOutside({ ...fill, side: each, qtyLots: Infinity });
+  }
+
+  #closable(agent: number, market: number, side: Side): Lots {
+    const { lots } = this.#options.portfolio.subAccounts[agent].positions[market];
+    return Math.max(0, side === Side.sell ? lots : 0 - lots);
+  }
+
+  #toHouse(agent: number, { market, side, qtyLots, priceTicks }: Cut, cause: Transfer["cause"]): void {
+    const [buyer, seller] = side === Side.buy ? [agent, HOUSE] : [HOUSE, agent];
+    this.transfer({ cause, market, buyer, seller, qtyLots, priceTicks });
+  }
+
+  #fillOf({ market, side, qtyLots, priceTicks }: Cut): VenueFill {
+    const { portfolio, host } = this.#options;
+    return {
+      market,
+      fillId: "0",
+      clientOrderId: "",
+      side,
+      priceTicks,
+      qtyLots,
+      feeUnits: 0,
+      feeAsset: portfolio.listing.markets[market].listed.quoteAsset,
+      // Neither side has crossed the spread.
+      liquidity: "maker",
+      venueTimeNs: host.nowNs,
+    };
+  }
+}

@@ -1,0 +1,117 @@
+import { formatOnGrid } from "../../core/decimal.ts";
+import { protectionOf } from "../../desk/contingent/protection.ts";
+import { SIDE_NAMES } from "../../model/side.ts";
+import { unitsText } from "../../runs/summary/units-text.ts";
+import type { Desk } from "../../trading/desk.ts";
+
+/** An agent's position and its exits, in decimal text. */
+export interface HoldingStatus {
+  readonly agent: string;
+  readonly venue: string;
+  readonly symbol: string;
+  readonly qty: string;
+  readonly entryPrice: string;
+  readonly stopPrices: readonly string[];
+  readonly targetPrices: readonly string[];
+  /** How much of it has a stop that rests at the exchange. */
+  readonly restingQty: string;
+  /** Why a stop that was asked for does not. */
+  readonly problem: string | null;
+}
+
+/** An order that waits at the desk for its price, and protects no open position. */
+export interface WaitingStatus extends Pick<HoldingStatus, "agent" | "venue" | "symbol" | "qty"> {
+  readonly side: string;
+  readonly triggerPrice: string;
+}
+
+/** A difference between the books and an exchange's account that blocks entries. */
+export interface DifferenceStatus {
+  readonly venue: string;
+  /** An asset or a contract. */
+  readonly of: string;
+  readonly desk: string;
+  readonly exchange: string;
+}
+
+export function holdingsOf(desk: Desk): readonly HoldingStatus[] {
+  return protectionOf(desk.agents.contingent, desk.path).map(({ agent, market, lots, exits, restingLots, problem }) => {
+    const { average, listed } = desk.path.portfolio.subAccounts[agent].positions[market];
+    const { tick, lot } = listed.instrument;
+    const prices = (field: "stopTicks" | "profitTicks"): string[] =>
+      Array.from(new Set(exits.flatMap((exit) => exit[field] ?? [])), (ticks) => formatOnGrid(ticks, tick));
+    return {
+      ...namesOf(desk, agent, market),
+      qty: formatOnGrid(lots, lot),
+      entryPrice: formatOnGrid(Math.round(Math.abs(Number(average.costUnits) / lots / listed.tickLotUnits)), tick),
+      stopPrices: prices("stopTicks"),
+      targetPrices: prices("profitTicks"),
+      restingQty: formatOnGrid(restingLots, lot),
+      problem: problem ?? null,
+    };
+  });
+}
+
+export function waitingOf(desk: Desk): readonly WaitingStatus[] {
+  const { exposure, listing } = desk.path.risk.desk;
+  return desk.agents.contingent.all.flatMap(({ agent, market, legs, lots, isExit }) => {
+    const { tick, lot } = listing.markets[market].listed.instrument;
+    return legs.flatMap(({ side, triggerTicks }) => {
+      if (triggerTicks === undefined || (isExit && exposure.closable(agent, market, side) > 0)) return [];
+      return {
+        ...namesOf(desk, agent, market),
+        side: SIDE_NAMES[side],
+        qty: formatOnGrid(lots, lot),
+        triggerPrice: formatOnGrid(triggerTicks, tick),
+      };
+    });
+  });
+}
+
+export function differencesOf({ path }: Desk): readonly DifferenceStatus[] {
+  const { venues, markets, assets } = path.portfolio.listing;
+  return [...path.accounts.followers].flatMap(([venue, { unexplained }]) =>
+    unexplained.map((each) => {
+      if (each.kind === "positionDiffers") {
+        const { symbol, lot } = markets[each.market].listed.instrument;
+        return {
+          venue: venues[venue],
+          of: symbol,
+          desk: formatOnGrid(each.ours, lot),
+          exchange: formatOnGrid(each.venues, lot),
+        };
+      }
+      const { code, decimals } = assets.assets[each.asset];
+      return {
+        venue: venues[venue],
+        of: code,
+        desk: unitsText(each.ours, decimals),
+        exchange: unitsText(each.venues, decimals),
+      };
+    }),
+  );
+}
+
+export function holdingText(holding: HoldingStatus): string {
+  const { agent, qty, symbol, venue, entryPrice, stopPrices, targetPrices, restingQty, problem } = holding;
+  const target = targetPrices.length === 0 ? "" : `, target ${targetPrices.join(" and ")}`;
+  const held = `${agent} holds ${qty} ${symbol} at ${venue} from ${entryPrice}${target}`;
+  if (stopPrices.length === 0) return `${held}, with no stop`;
+  const stop = `stop ${stopPrices.join(" and ")}`;
+  const rests = `rests at the exchange${Number(restingQty) < Math.abs(Number(qty)) ? ` for ${restingQty}` : ""}`;
+  if (problem === null) return `${held}; its ${stop} ${rests}`;
+  return `${held}; its ${stop} ${Number(restingQty) > 0 ? `${rests}, and the remainder is` : "waits at the desk, so it is"} UNPROTECTED while the desk is away: ${problem}`;
+}
+
+export function differenceText({ venue, of, desk, exchange }: DifferenceStatus): string {
+  return `${venue} shows ${exchange} ${of}, and the desk has ${desk}`;
+}
+
+function namesOf(
+  { roster, options: { listing } }: Desk,
+  agent: number,
+  market: number,
+): Pick<HoldingStatus, "agent" | "venue" | "symbol"> {
+  const { venue, listed } = listing.markets[market];
+  return { agent: roster.agents[agent], venue: listing.venues[venue], symbol: listed.instrument.symbol };
+}

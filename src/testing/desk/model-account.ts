@@ -1,0 +1,160 @@
+import type { Lots, Nanos, Ticks } from "../../core/units.ts";
+import type { MarketRules } from "../../desk/model/market-rules.ts";
+import type { VenueFill } from "../../desk/model/venue-fill.ts";
+import type { OutgoingOrder, VenueOrderEvent } from "../../desk/model/venue-port.ts";
+import type { Listed } from "../../model/listing.ts";
+import { Side } from "../../model/side.ts";
+
+export interface ModelOrder extends Pick<
+  OutgoingOrder,
+  "clientOrderId" | "side" | "qtyLots" | "limitTicks" | "stop" | "reducesAccount"
+> {
+  readonly rests: boolean;
+  filledLots: Lots;
+  isOpen: boolean;
+}
+
+/**
+ * One account in one market of an exchange, in simulated time and in the desk's numbers. It shares no code with the desk,
+ * and refuses what Binance refuses: locked coins, small orders, a wrong lot, a stop that would trigger at once, a
+ * reduce-only order with nothing to reduce. The fee of a spot purchase is taken in the coin.
+ */
+export class ModelAccount {
+  readonly orders = new Map<string, ModelOrder>();
+  readonly fills: VenueFill[] = [];
+  /** Ids that came twice. */
+  readonly repeated: string[] = [];
+  rules: MarketRules;
+  bidTicks: Ticks = 300_000;
+  /** What one fill has at most. */
+  depthLots: Lots = Infinity;
+  baseUnits = 0;
+  quoteUnits = 100_000e6;
+  readonly #listed: Listed;
+  readonly #host: { readonly nowNs: () => Nanos; readonly report: (event: VenueOrderEvent) => void };
+
+  constructor(
+    rules: MarketRules,
+    listed: Listed,
+    host: { nowNs: () => Nanos; report: (event: VenueOrderEvent) => void },
+  ) {
+    this.rules = rules;
+    this.#listed = listed;
+    this.#host = host;
+  }
+
+  get lots(): number {
+    return this.baseUnits / this.#listed.lotUnits;
+  }
+
+  get open(): readonly ModelOrder[] {
+    return [...this.orders.values()].filter(({ isOpen }) => isOpen);
+  }
+
+  get freeLots(): number {
+    return this.open.reduce(
+      (free, order) => free - (order.side === Side.sell ? order.qtyLots - order.filledLots : 0),
+      this.lots,
+    );
+  }
+
+  /** @returns why it was refused */
+  place(terms: Omit<ModelOrder, "filledLots" | "isOpen">): string | undefined {
+    const order = { ...terms, filledLots: 0, isOpen: true };
+    if (this.orders.has(order.clientOrderId)) this.repeated.push(order.clientOrderId);
+    const refusal = this.#refusalOf(order);
+    if (refusal !== undefined) return refusal;
+    this.orders.set(order.clientOrderId, order);
+    this.#host.report({ kind: "accepted", clientOrderId: order.clientOrderId });
+    if (order.stop === undefined && this.#takes(order.side, order.limitTicks))
+      this.#fill(order, this.#touch(order.side), "taker");
+    if (!order.rests) this.cancel(order, "iocRemainder");
+    return undefined;
+  }
+
+  cancel(order: ModelOrder, reason = "none"): void {
+    if (!order.isOpen) return;
+    order.isOpen = false;
+    this.#host.report({ kind: "canceled", clientOrderId: order.clientOrderId, filledLots: order.filledLots, reason });
+  }
+
+  move(bidTicks: Ticks): void {
+    this.bidTicks = bidTicks;
+    for (const order of this.open) {
+      const limitTicks = order.stop === undefined ? order.limitTicks : order.stop.targetTicks;
+      if (this.#triggers(order)) this.#fill(order, this.#touch(order.side), "taker");
+      else if (limitTicks !== undefined && this.#takes(order.side, limitTicks)) this.#fill(order, limitTicks, "maker");
+    }
+  }
+
+  #refusalOf(order: ModelOrder): string | undefined {
+    const { side, qtyLots, stop, reducesAccount = false } = order;
+    const { kind, stepLots, notionalUnitsMin, stops } = this.rules;
+    const isReduceOnly = kind === "contract" && reducesAccount;
+    if (qtyLots % stepLots !== 0) return "invalidQty";
+    if (
+      !isReduceOnly &&
+      qtyLots * (stop?.triggerTicks ?? order.limitTicks) * this.#listed.tickLotUnits < notionalUnitsMin
+    )
+      return "minNotional";
+    if (isReduceOnly && this.#closable(side) === 0) return "reduceOnlyWouldIncrease";
+    if (kind === "spot" && side === Side.sell && qtyLots > this.freeLots) return "insufficientFunds";
+    if (stop === undefined) return undefined;
+    if (stop.targetTicks !== undefined && (stops !== "withTarget" || this.#takes(side, stop.targetTicks)))
+      return "invalidPrice";
+    return stops === "none" || this.#triggers(order) ? "invalidPrice" : undefined;
+  }
+
+  #fill(order: ModelOrder, priceTicks: Ticks, liquidity: VenueFill["liquidity"]): void {
+    const { clientOrderId, side } = order;
+    const { lotUnits, tickLotUnits, baseAsset, quoteAsset } = this.#listed;
+    const isReduceOnly = this.rules.kind === "contract" && order.reducesAccount === true;
+    while (order.isOpen) {
+      const qtyLots = Math.min(
+        order.qtyLots - order.filledLots,
+        this.depthLots,
+        isReduceOnly ? this.#closable(side) : Infinity,
+      );
+      if (qtyLots === 0) return this.cancel(order);
+      const [base, quote, sign] = [qtyLots * lotUnits, qtyLots * priceTicks * tickLotUnits, side === Side.buy ? 1 : -1];
+      const isInCoin = this.rules.kind === "spot" && side === Side.buy;
+      const feeUnits = Math.round((isInCoin ? base : quote) / 1_000);
+      this.baseUnits += sign * base - (isInCoin ? feeUnits : 0);
+      this.quoteUnits -= sign * quote + (isInCoin ? 0 : feeUnits);
+      order.filledLots += qtyLots;
+      order.isOpen = order.filledLots < order.qtyLots;
+      const traded = {
+        market: 0,
+        clientOrderId,
+        side,
+        priceTicks,
+        qtyLots,
+        liquidity,
+        feeUnits,
+        feeAsset: isInCoin ? baseAsset : quoteAsset,
+      };
+      const fill = { ...traded, fillId: String(this.fills.length + 1), venueTimeNs: this.#host.nowNs() };
+      this.fills.push(fill);
+      this.#host.report({ kind: "filled", clientOrderId, fill });
+      // A fill of a list's target ends its stop, and the remainder rests on.
+      if (liquidity === "maker") return void Object.assign(order, { stop: undefined });
+    }
+  }
+
+  #closable(side: Side): Lots {
+    return Math.max(0, side === Side.sell ? this.lots : 0 - this.lots);
+  }
+
+  #touch(side: Side): Ticks {
+    return this.bidTicks + (side === Side.buy ? 10 : 0);
+  }
+
+  #takes(side: Side, limitTicks: Ticks): boolean {
+    return side === Side.buy ? limitTicks >= this.#touch(side) : limitTicks <= this.#touch(side);
+  }
+
+  #triggers({ side, stop }: ModelOrder): boolean {
+    if (stop === undefined) return false;
+    return side === Side.sell ? this.bidTicks + 5 <= stop.triggerTicks : this.bidTicks + 5 >= stop.triggerTicks;
+  }
+}

@@ -1,0 +1,306 @@
+import type { NewOrder } from "../../agents/new-order.ts";
+import type { AgentFactory } from "../../agents/port.ts";
+import { assert } from "../../core/assert.ts";
+import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../core/units.ts";
+import type { Lots, Nanos, Ticks } from "../../core/units.ts";
+import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
+import type { KillGrade } from "../../desk/model/kill-grade.ts";
+import type { MarketRules } from "../../desk/model/market-rules.ts";
+import type { OrderPlan } from "../../desk/model/order-record.ts";
+import type { VenueAccount } from "../../desk/model/venue-account.ts";
+import { OUTSIDE_HANDS } from "../../desk/monitor/kill-switch.ts";
+import { DeskAction, deskOperation, journalChange } from "../../model/desk-control.ts";
+import { TimeInForce } from "../../model/order-flags.ts";
+import { RecordKind } from "../../model/record.ts";
+import { Side } from "../../model/side.ts";
+import { readStructured, structuredRecords } from "../../model/structured.ts";
+import type { Desk } from "../../trading/desk.ts";
+import type { LineMessage, LineRequest } from "../../venues/remote/exchange-adapter.ts";
+import { StandaloneDesk, prepareDesk } from "../../world/desk/standalone-desk.ts";
+import { parseScenario } from "../../world/scenario/parse.ts";
+import type { Scenario } from "../../world/scenario/schema.ts";
+import { ModelAccount } from "./model-account.ts";
+import { hearing } from "./scripted-agent.ts";
+import type { Act } from "./scripted-agent.ts";
+import { SimulatedJournal } from "./simulated-journal.ts";
+
+const STEP_NS = 20 * NS_PER_MILLISECOND;
+
+export interface UnattendedOptions extends Partial<Pick<MarketRules, "kind" | "stops">> {
+  /** More fields of the desk, in YAML. */
+  readonly fields?: string;
+}
+
+/** A whole live desk with the agents 1 and 2, at a `ModelAccount` in simulated time. A lot is 0.0001 ether, at 3,000 USDT. */
+export class UnattendedDesk {
+  readonly account: ModelAccount;
+  readonly faults = {
+    delayMs: 20,
+    listLagMs: 0,
+    isStreamDown: false,
+    isUnreachable: false,
+    losesAnswers: false,
+    isDiskFull: false,
+  };
+  readonly movements: NonNullable<VenueAccount["movements"]>[number][] = [];
+  /** By id: every order that has left. */
+  readonly sent = new Map<string, OrderPlan>();
+  readonly told: string[] = [];
+  nowNs: Nanos = 0;
+  readonly #scenario: Scenario;
+  readonly #journal = new SimulatedJournal(() => undefined, []);
+  readonly #acts = new Map<number, Act>();
+  #running: StandaloneDesk | undefined;
+  #due: { readonly atNs: Nanos; readonly run: () => void }[] = [];
+  #epoch = 0;
+  #hands = 0;
+
+  constructor({
+    kind = "spot",
+    stops = kind === "spot" ? "withTarget" : "alone",
+    fields = "",
+  }: UnattendedOptions = {}) {
+    const instrument = "{ symbol: ETHUSDT, base: ETH, quote: USDT, tick: 0.01, lot: 0.0001, referencePrice: 3000 }";
+    this.#scenario = parseScenario(
+      `{ version: 1, name: alone, duration: 90d, venues: [{ name: X, exchange: binance, instruments: [${instrument}] }],
+         agents: [{ name: a, file: a.ts, desk: alpha, count: 2 }], desks: [{ name: alpha, ${fields} }] }`,
+      "alone.yaml",
+    );
+    const rules = {
+      market: 0,
+      kind,
+      stops,
+      stepLots: 1,
+      lotsMin: 1,
+      lotsMax: 1e8,
+      notionalUnitsMin: 5e6,
+      exemptsReduceOnly: kind === "contract",
+    };
+    this.account = new ModelAccount(rules, this.#prepare().options.listing.markets[0].listed, {
+      nowNs: () => this.nowNs,
+      report: (event) => {
+        const isHeard = event.kind === "filled" || !event.clientOrderId.startsWith("~");
+        if (isHeard && !this.faults.isStreamDown) this.#answer(event);
+      },
+    });
+  }
+
+  get isRunning(): boolean {
+    return this.#running !== undefined;
+  }
+
+  get desk(): Desk {
+    assert(this.#running !== undefined, "the desk runs");
+    return this.#running.desk;
+  }
+
+  get alerts(): readonly string[] {
+    return Array.from(this.desk.monitor.alerts.active, ({ kind }) => kind.name);
+  }
+
+  held(agent = 1): Lots {
+    return this.desk.path.portfolio.subAccounts[agent].positions[0].lots;
+  }
+
+  start(): this {
+    this.#running = new StandaloneDesk(this.#scenario, {
+      desk: this.#prepare(),
+      startNs: this.nowNs,
+      life: ++this.#epoch,
+    });
+    this.#running.venues[0].relay.outside = (words) => {
+      const request = readStructured(words, 0) as LineRequest;
+      const order =
+        request.kind === "submit" ? this.desk.path.execution.orders.of(request.order.clientOrderId) : undefined;
+      if (order !== undefined) this.sent.set(order.clientOrderId, order.plan);
+      if (!this.faults.isUnreachable) this.#later(() => this.#perform(request));
+    };
+    this.#running.kernel.run(this.nowNs);
+    this.changeRules({});
+    if (!this.faults.isStreamDown) this.#tell({ kind: "sessionUp" });
+    return this.run(1);
+  }
+
+  /** What is not on the disk is lost. Orders on their way still arrive. */
+  crash(): this {
+    this.#running = undefined;
+    this.#acts.clear();
+    this.#journal.lose(0);
+    this.faults.isDiskFull = false;
+    return this;
+  }
+
+  run(seconds: number): this {
+    for (const untilNs = this.nowNs + seconds * NS_PER_SECOND; this.nowNs < untilNs;) {
+      this.nowNs += STEP_NS;
+      const due = this.#due.filter(({ atNs }) => atNs <= this.nowNs);
+      this.#due = this.#due.filter(({ atNs }) => atNs > this.nowNs);
+      for (const { run } of due) run();
+      if (this.nowNs % (25 * STEP_NS) === 0) this.move(this.account.bidTicks);
+      if (!this.faults.isDiskFull && this.#journal.durable < this.#journal.entries.length)
+        this.hand(journalChange((this.#journal.durable = this.#journal.entries.length)));
+      this.#running?.kernel.run(this.nowNs);
+    }
+    return this;
+  }
+
+  submit(order: NewOrder, agent = 1): this {
+    return this.act((self, market) => void self.submit(market, order), agent);
+  }
+
+  /** The agent acts within a tenth of a second. */
+  act(act: Act, agent = 1): this {
+    if (this.isRunning) this.#acts.set(agent, act);
+    return this.run(0.1);
+  }
+
+  move(bidTicks: Ticks): this {
+    this.account.move(bidTicks);
+    const head = { market: 0, sequence: 0, eventNs: this.nowNs, receiveNs: this.nowNs };
+    this.#tell({
+      kind: "marketData",
+      event: { kind: "quote", ...head, bidTicks, askTicks: bidTicks + 10, bidLots: 1e6, askLots: 1e6 },
+    });
+    return this;
+  }
+
+  /** An order of the owner's; at the market without a price. */
+  byHand(side: Side, qtyLots: Lots, limitTicks?: Ticks): this {
+    const clientOrderId = `~ETHUSDT:${++this.#hands}`;
+    const marketTicks = this.account.bidTicks + (side === Side.buy ? 10 : 0);
+    this.account.place({
+      clientOrderId,
+      side,
+      qtyLots,
+      limitTicks: limitTicks ?? marketTicks,
+      rests: limitTicks !== undefined,
+    });
+    return this;
+  }
+
+  changeRules(change: Partial<MarketRules>): this {
+    this.account.rules = { ...this.account.rules, ...change };
+    this.#tell({ kind: "rules", rules: [this.account.rules] });
+    return this;
+  }
+
+  stream(state: "up" | "down"): this {
+    this.faults.isStreamDown = state === "down";
+    this.#tell({ kind: state === "up" ? "sessionUp" : "sessionDown" });
+    return this;
+  }
+
+  fillDisk(): this {
+    this.faults.isDiskFull = this.isRunning;
+    return this.hand(journalChange("failing"));
+  }
+
+  kill(grade: KillGrade | "release", by: (typeof OUTSIDE_HANDS)[number] = "operator"): this {
+    const scope = this.#running?.desk.path.risk.desk.scopes.portfolio.number;
+    if (grade === "release") return this.hand(deskOperation(DeskAction.releaseKill, { scope }));
+    return this.hand(
+      deskOperation(DeskAction.engageKill, {
+        scope,
+        grade: KILL_GRADES.indexOf(grade),
+        item: OUTSIDE_HANDS.indexOf(by),
+      }),
+    );
+  }
+
+  hand(records: Int32Array, actor = this.#running?.actor ?? 0): this {
+    this.#running?.kernel.inject(actor, records, this.nowNs + 1);
+    return this;
+  }
+
+  /** The state at which a standby arrives by the journal. */
+  standbyHash(): string {
+    this.#journal.durable = this.#journal.entries.length;
+    this.hand(journalChange(this.#journal.durable));
+    const { memory, options } = this.#prepare();
+    for (const entry of options.journal.earlier) memory.follow(entry);
+    return memory.hash();
+  }
+
+  #prepare(): Desk {
+    const factory: AgentFactory = ({ market, name }) => ({
+      ...hearing(this.told),
+      onStart: (agent) => void agent.setTimer(1),
+      onTimer: (agent) => {
+        const number = Number(name.slice(-1));
+        agent.setTimer(5 * STEP_NS);
+        this.#acts.get(number)?.(agent, market);
+        this.#acts.delete(number);
+      },
+    });
+    return prepareDesk(this.#scenario, {
+      name: "alpha",
+      factories: new Map([["a.ts", factory]]),
+      journal: this.#journal.open(),
+    });
+  }
+
+  #perform(request: LineRequest): void {
+    const { account } = this;
+    if (request.kind === "subscribe") return;
+    if (request.kind === "requestAccount")
+      return this.#answer({ kind: "account", account: this.#snapshot(request.fillsSinceNs) });
+    if (request.kind === "cancelAll") {
+      for (const order of account.open)
+        if (order.stop === undefined && this.sent.has(order.clientOrderId)) account.cancel(order);
+      return;
+    }
+    if (request.kind === "submit") {
+      const reason = account.place({ ...request.order, rests: request.order.timeInForce === TimeInForce.GTC });
+      if (reason !== undefined)
+        this.#answer({
+          kind: "rejected",
+          clientOrderId: request.order.clientOrderId,
+          refusal: { reason, isRetryable: false, isOrdinary: true },
+        });
+      return;
+    }
+    const { clientOrderId } = request;
+    const order = account.orders.get(clientOrderId);
+    if (request.kind === "cancel")
+      return order?.isOpen === true ? account.cancel(order) : this.#answer({ kind: "cancelRejected", clientOrderId });
+    for (const fill of account.fills)
+      if (fill.clientOrderId === clientOrderId) this.#answer({ kind: "filled", clientOrderId, fill });
+    const status = order?.isOpen === true ? "working" : "done";
+    this.#answer({
+      kind: "status",
+      query: request.query,
+      clientOrderId,
+      status: order ? status : "notFound",
+      filledLots: order?.filledLots ?? 0,
+    });
+  }
+
+  #snapshot(fillsSinceNs: Nanos): VenueAccount {
+    const { open, fills, rules, lots, bidTicks, baseUnits, quoteUnits } = this.account;
+    const listedNs = this.nowNs - this.faults.listLagMs * NS_PER_MILLISECOND;
+    return {
+      venue: 0,
+      asOfNs: this.nowNs,
+      orders:
+        this.faults.listLagMs > 0 ? [] : open.map((order) => ({ ...order, market: 0, priceTicks: order.limitTicks })),
+      fillsSinceNs,
+      fills: fills.filter(({ venueTimeNs }) => venueTimeNs >= fillsSinceNs && venueTimeNs <= listedNs),
+      positions: rules.kind === "spot" ? [] : [{ market: 0, lots, markTicks: bidTicks }],
+      movements: [...this.movements],
+      balances: [baseUnits, quoteUnits].map((units, asset) => ({ asset, units: BigInt(units) })),
+    };
+  }
+
+  #answer(message: LineMessage): void {
+    const epoch = this.#epoch;
+    if (!this.faults.losesAnswers) this.#later(() => void (epoch === this.#epoch && this.#tell(message)));
+  }
+
+  #tell(message: LineMessage): void {
+    this.hand(structuredRecords(RecordKind.structured, message), 0);
+  }
+
+  #later(run: () => void): void {
+    this.#due.push({ atNs: this.nowNs + this.faults.delayMs * NS_PER_MILLISECOND, run });
+  }
+}

@@ -1,0 +1,189 @@
+import { describe, expect, test } from "vitest";
+
+import { NS_PER_DAY } from "../../src/core/units.ts";
+import { DeskAction, deskOperation } from "../../src/model/desk-control.ts";
+import { SIDE_NAMES, Side } from "../../src/model/side.ts";
+import { differencesOf, holdingText, holdingsOf, waitingOf } from "../../src/server/desk/holdings-status.ts";
+import { UnattendedDesk } from "../../src/testing/desk/unattended-desk.ts";
+import type { UnattendedOptions } from "../../src/testing/desk/unattended-desk.ts";
+
+const BUY = { side: "buy", qtyLots: 1_000, orderType: "market" } as const;
+const BRACKET = { ...BUY, exits: { stopTicks: 297_000, profitTicks: 305_000 } };
+const long = (options: UnattendedOptions = {}) => new UnattendedDesk(options).start().submit(BRACKET).run(1);
+const stopsOf = ({ account }: UnattendedDesk) =>
+  account.open.flatMap(({ stop, qtyLots }) => (stop ? `${qtyLots} at ${stop.triggerTicks}` : []));
+const withOwnersCoins = (fields = "") => {
+  const rig = new UnattendedDesk({ fields });
+  rig.account.baseUnits = 10e8;
+  return rig.start();
+};
+
+describe.each([
+  ["spot", 999],
+  ["contract", 1_000],
+] as const)("a position in a %s market", (kind, lots) => {
+  test("has a stop at the exchange that follows its size, and ends with it", () => {
+    const rig = long({ kind });
+    expect([rig.held(), stopsOf(rig)]).toEqual([lots, [`${lots} at 297000`]]);
+    expect(stopsOf(rig.submit(BRACKET).run(3))).toEqual([`${2 * lots} at 297000`]);
+    expect(stopsOf(rig.submit({ ...BUY, side: "sell", qtyLots: 500 }).run(1))).toEqual([`${2 * lots - 500} at 297000`]);
+    rig.move(305_100).run(2);
+    expect([rig.held(), rig.account.lots, rig.account.open, rig.alerts]).toEqual([0, 0, [], []]);
+  });
+
+  test("is stopped out while the desk is away for a month, and the agent gets the loss", () => {
+    const rig = long({ kind }).kill("halt", "shutdown").run(1).crash().move(296_000);
+    expect(rig.account.lots).toBe(0);
+    rig.nowNs += 30 * NS_PER_DAY;
+    rig.start().kill("release").run(2);
+    expect(rig.desk.equity.profitOf(1) / 1e6).toBeCloseTo(-4.6, 1);
+    expect(rig.submit(BUY).run(1).held()).toBe(lots);
+  });
+
+  test("is closed by hand while the desk is away for a day", () => {
+    const rig = long({ kind, stops: "none" }).kill("halt", "shutdown").run(1).crash().byHand(Side.sell, lots);
+    rig.nowNs += NS_PER_DAY;
+    rig.move(296_000).start().run(12);
+    expect([rig.held(), rig.account.fills.length, rig.alerts]).toEqual([0, 2, ["accountChanged"]]);
+  });
+
+  test("trails at the exchange", () => {
+    const rig = new UnattendedDesk({ kind })
+      .start()
+      .submit({ ...BUY, exits: { trailTicks: 2_000 } })
+      .run(1);
+    expect(stopsOf(rig.move(310_000).run(7))).toEqual([`${lots} at 308000`]);
+  });
+
+  test("gets its stop back after the owner cancels it", () => {
+    const rig = long({ kind });
+    for (const order of rig.account.open) rig.account.cancel(order);
+    expect(stopsOf(rig.run(3))).toEqual([`${lots} at 297000`]);
+  });
+
+  test.each<[string, (rig: UnattendedDesk) => unknown]>([
+    ["an order by hand", (rig) => rig.byHand(Side.buy, 100, 200_000)],
+    ["money that is missing", (rig) => (rig.account.quoteUnits -= 100e6)],
+    ["a lost stream", (rig) => rig.stream("down")],
+    ["the watcher's halt", (rig) => rig.kill("halt", "watcher")],
+    ["a full disk", (rig) => rig.fillDisk()],
+    ["late lists", (rig) => (rig.faults.listLagMs = 5_000)],
+  ])("is closed by the desk's stop, a flatten or its agent, despite %s", (_, happen) => {
+    const ways = [
+      ["stops: desk", (rig) => rig.move(296_000)],
+      ["", (rig) => rig.kill("flatten")],
+      ["", (rig) => rig.submit({ ...BUY, side: "sell", qtyLots: lots })],
+    ] satisfies [string, (rig: UnattendedDesk) => UnattendedDesk][];
+    for (const [fields, close] of ways) {
+      const rig = long({ kind, fields });
+      happen(rig);
+      close(rig.run(15)).run(6);
+      expect([rig.account.lots, rig.held(), stopsOf(rig)]).toEqual([0, 0, []]);
+    }
+  });
+
+  test("waits under an operator's halt, and is named if its stop is at the desk", () => {
+    const rig = long({ kind, fields: "stops: desk" }).run(5);
+    expect([rig.alerts, holdingText(holdingsOf(rig.desk)[0])]).toEqual([
+      ["stopNotResting"],
+      expect.stringContaining("UNPROTECTED"),
+    ]);
+    expect(rig.kill("halt").run(1).move(296_000).run(30).held()).toBe(lots);
+    expect(rig.kill("release").run(2).held()).toBe(0);
+  });
+
+  test("keeps its stop and target beside another agent's", () => {
+    const rig = long({ kind, stops: "alone" })
+      .submit({ ...BUY, exits: { stopTicks: 290_000 } }, 2)
+      .run(3);
+    expect(stopsOf(rig).toSorted()).toEqual([`${lots} at 290000`, `${lots} at 297000`]);
+    rig.move(305_000).run(1);
+    expect([rig.held(1), rig.held(2), stopsOf(rig)]).toEqual([0, lots, [`${lots} at 290000`]]);
+  });
+
+  test("gets no further slices after its stop", () => {
+    const algorithm = { kind: "twap", durationNs: 30e9, slices: 10 } as const;
+    const rig = new UnattendedDesk({ kind })
+      .start()
+      .submit({ ...BRACKET, timeInForce: "IOC", algorithm })
+      .run(5);
+    rig.move(296_000).run(30);
+    expect(rig.account.fills.map(({ side }) => SIDE_NAMES[side])).toEqual(["buy", "buy", "sell"]);
+  });
+});
+
+test("a contract is sold short without credit, up to the equity, and opposite positions are named", () => {
+  const rig = long({ kind: "contract" })
+    .submit({ ...BUY, side: "sell", qtyLots: 1e6, exits: { stopTicks: 303_000 } }, 2)
+    .run(2);
+  expect(rig.held(2) * 0.3).toBeCloseTo(-99_000, -2);
+  expect(holdingsOf(rig.desk).map(({ problem }) => problem)).toEqual(
+    ["a-2", "a-1"].map((name) => `${name} is on the other side of the account`),
+  );
+});
+
+test("the owner's other coins are sold by no order and no flatten, unless the scenario says so", () => {
+  const rig = withOwnersCoins().byHand(Side.buy, 1_000).submit(BUY).run(1);
+  rig
+    .submit({ ...BUY, side: "sell" })
+    .run(1)
+    .submit({ ...BUY, side: "sell" })
+    .kill("flatten")
+    .run(3);
+  expect([rig.account.lots, rig.held()]).toEqual([100_999, 0]);
+  expect(
+    withOwnersCoins("sellsHoldings: true")
+      .submit({ ...BUY, side: "sell" })
+      .run(1)
+      .held(),
+  ).toBe(-1_000);
+});
+
+test("a sale by hand takes what the owner has bought by hand, and then ends the agent's position and exits", () => {
+  const rig = withOwnersCoins().submit(BRACKET).run(1);
+  expect(rig.byHand(Side.sell, 100).run(1).byHand(Side.buy, 1_000).run(1).byHand(Side.sell, 999).run(1).held()).toBe(
+    899,
+  );
+  rig.byHand(Side.sell, 899).run(1).move(296_000).run(2);
+  expect([rig.held(), rig.account.lots]).toEqual([0, 100_000]);
+});
+
+test("a coarser lot leaves named dust, and the agent flat", () => {
+  const rig = long({ stops: "none" }).changeRules({ stepLots: 10 }).move(296_000).run(2);
+  expect([rig.held(), rig.account.lots, rig.alerts]).toEqual([0, 9, ["dustLeft"]]);
+});
+
+test("deposits and listed withdrawals are no profit or loss; other losses block entries until they are accepted", () => {
+  const rig = new UnattendedDesk({ fields: "limits: [{ scope: portfolio, limit: drawdownMax, value: 50 }]" }).start();
+  rig.account.quoteUnits += 500e6;
+  rig.run(15).account.quoteUnits -= 300e6;
+  rig.movements.push({ asset: 1, units: -300_000_000n, atNs: rig.nowNs });
+  expect(rig.run(15).submit(BUY).run(1).held()).toBe(999);
+  rig.account.quoteUnits -= 100e6;
+  expect(rig.run(15).submit(BUY).run(1).held()).toBe(999);
+  expect(differencesOf(rig.desk)).toMatchObject([{ of: "USDT" }]);
+  rig.hand(deskOperation(DeskAction.acceptAccounts)).run(0.2).crash().start();
+  expect(rig.run(2).submit(BUY).run(1).held()).toBe(1_998);
+});
+
+test("an exit is cut to the coins that are left after a withdrawal", () => {
+  const rig = new UnattendedDesk({ stops: "none" })
+    .start()
+    .submit({ ...BUY, exits: { stopTicks: 297_000 } })
+    .run(1);
+  rig.account.baseUnits -= 400e4;
+  expect(rig.run(15).move(296_000).run(2).account.lots).toBe(0);
+  expect(rig.hand(deskOperation(DeskAction.acceptAccounts)).run(1).held()).toBe(0);
+});
+
+test("with an exclusive account an order by hand blocks entries", () => {
+  const rig = new UnattendedDesk({ fields: "exclusiveAccount: true" }).start().byHand(Side.buy, 100, 200_000);
+  expect([rig.run(11).submit(BUY).run(1).held(), rig.alerts]).toEqual([0, ["reconciliationHalted"]]);
+});
+
+test("a stop entry is listed while it waits, and does not outlast a restart", () => {
+  const entry = { ...BUY, orderType: "stop", triggerTicks: 301_000 } as const;
+  const rig = new UnattendedDesk().start().submit(entry).run(1).crash().start().submit(entry).run(1);
+  expect(waitingOf(rig.desk)).toMatchObject([{ side: "buy", triggerPrice: "3010.00" }]);
+  expect(rig.move(302_000).run(1).held()).toBe(999);
+});
