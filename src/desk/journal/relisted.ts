@@ -125,6 +125,8 @@ function notInCheckpoints(
     | `position${"Taken" | "Transferred"}`
     | `replace${"Wanted" | "Ended"}`
     | "balanceTaken"
+    | "feeTakenInKind"
+    | "outsideForgotten"
     | "cancelWanted"
     | "killReleased"
     | "hashed",

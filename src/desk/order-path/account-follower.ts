@@ -154,7 +154,8 @@ export class AccountFollower {
   #compareHoldings(account: VenueAccount): readonly Difference[] {
     const { portfolio, host, risk } = this.#options;
     const all = accountDifferences(portfolio, account);
-    for (const each of all) if (isRounding(each) || !this.#seen.isOpen) this.#take(each);
+    for (const each of all) if (isRounding(each)) this.#take(each);
+    if (!this.#seen.isOpen) this.#book(all.filter((each) => !isRounding(each)));
     const found = this.#seen.isOpen ? all.filter((each) => !isRounding(each)) : [];
     if (!this.#seen.isOpen) host.write({ kind: "accountOpened", venue: this.#venue });
     this.#seen.isOpen = true;
@@ -210,7 +211,7 @@ export class AccountFollower {
       this.#take(each);
       const units = surplusOf(each);
       if (each.kind === "positionDiffers") inner.onPositionTaken(each.market, Number(units), this.#priceOf(each));
-      else {
+      else if (this.#seen.isOpen) {
         this.#deposits.set(each.asset, { units, atNs: host.nowNs });
         observers.onMoved(this.#venue, each.asset, units);
       }

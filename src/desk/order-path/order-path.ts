@@ -102,11 +102,6 @@ export class OrderPath {
     return this.accounts.isCrowded;
   }
 
-  /** By venue. */
-  get seenAccounts(): AccountSync["seen"] {
-    return this.#accounts.seen;
-  }
-
   /** Lets an intent become an order, if nothing speaks against it. */
   onIntent(wanted: Intent): IntentOutcome {
     const isSound = wanted.side in SIDE_NAMES && wanted.market in this.portfolio.listing.markets;

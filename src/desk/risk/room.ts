@@ -17,6 +17,9 @@ export function lotValueOfRequest(request: RiskRequest, desk: RiskDesk): Units {
 export function lotsUpToWorst(request: RiskRequest, { exposure }: RiskDesk, scope: Scope, worstMax: Lots): Lots {
   const market = request.market.number;
   const { side, isExit } = request.intent;
-  const allowed = Math.max(worstMax, isExit === true ? exposure.worstOfBoth(scope.row, market) : 0);
-  return allowed - exposure.worst(scope.row, market, side) + request.yieldingLots;
+  const allowed = Math.max(
+    worstMax,
+    isExit === true || request.yieldingLots > 0 ? exposure.worstOfBoth(scope.row, market) : 0,
+  );
+  return allowed - exposure.worst(scope.row, market, side);
 }

@@ -39,10 +39,10 @@ export function booksAt(path: OrderPath, venue: number): DeskBooks {
   return {
     isStop: (clientOrderId) => execution.orders.of(clientOrderId)?.plan.stop !== undefined,
     working: () =>
-      execution.orders.working.filter(({ plan }) => portfolio.listing.markets[plan.market].venue === venue),
+      execution.orders.unfinished.filter(({ plan }) => portfolio.listing.markets[plan.market].venue === venue),
     provisionalFills: () => portfolio.provisionalAt(venue),
     funding: (market) => ({ units: portfolio.charged[market].funding, atNs: portfolio.fundedNs[market] }),
-    account: () => path.seenAccounts[venue],
+    account: () => path.accounts.seen[venue],
   };
 }
 
