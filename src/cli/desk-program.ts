@@ -23,6 +23,7 @@ export const DESK_EXAMPLES: Readonly<Record<string, Examples>> = {
   paper: [
     ["tradeswarm paper scenarios/desk/paper.yaml", "a market in real time, and desks that trade there until Ctrl-C"],
   ],
+  report: [["tradeswarm report runs/latest", "the results of a paper or live desk so far"]],
   parity: [["tradeswarm parity runs/latest", "whether a backtest decides as the paper session did"]],
   serve: [
     ["tradeswarm serve scenarios/desk/two-strategies.yaml", "its market in real time; desks trade there from outside"],
@@ -74,11 +75,15 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     "--start <time>",
     "time of day when the market begins; the scenario's if left out",
   ).argParser(timeOfDay);
+  const keepAll = new Option("--keep-all", "delete no old tape, and keep every row of the equity curve");
 
   command("paper")
     .description("trade on paper: a scenario's market by the clock, its desks and their watchers, each as a process")
     .argument("<scenario>", "scenario file (YAML)")
     .option("--desks <folder>", "where each desk has its folder; desks if left out")
+    .option("--fresh", "put the paper account at an exchange aside, and begin a new one")
+    .option("--simulated", "mirror an exchange's books in a simulated market, whose accounts begin anew at each start")
+    .addOption(keepAll)
     .addOption(
       usedAs("input", new Option("--data <file>", "imported recording that drives the scenario's recorded book")),
     )
@@ -89,6 +94,15 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     .action(async (file: string, options: PaperCommandOptions) => {
       const { paperCommand } = await import("./paper-command.ts");
       exitWith(await paperCommand(file, options));
+    });
+
+  command("report")
+    .description("write the report of a paper or live desk, also while it trades")
+    .argument("<run>", "folder of a paper run, or of a desk's results")
+    .addOption(json)
+    .action(async (run: string, options: { readonly json?: boolean }) => {
+      const { reportCommand } = await import("./report-command.ts");
+      exitWith(await reportCommand(run, options));
     });
 
   command("parity")
@@ -141,7 +155,8 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
         new Option("--data <file>", "the recording that the venues play, from which AI traders take the date"),
       ),
     )
-    .option("--paper", "label the report as paper trading")
+    .option("--paper", "trade on a paper account; with --venue, only label the report so")
+    .addOption(keepAll)
     .option(
       "--results <folder>",
       "write its summary, equity curve, fills and report there, and continue them after a restart",
@@ -149,7 +164,7 @@ export function addDeskCommands(command: (name: string) => Command, exitWith: (c
     .addOption(
       new Option(
         "--take-over",
-        "go on without the account's journal: cancel its orders, adopt its positions, begin halted",
+        "go on even without the account's journal: cancel its orders, adopt what it holds, begin halted",
       ).conflicts(["standby", "peer"]),
     )
     .option("--supervise", "restart without an agent that blocks or crashes the process (the default)")

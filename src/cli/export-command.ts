@@ -29,6 +29,7 @@ import type { Scenario } from "../world/scenario/schema.ts";
 
 export interface ExportCommandOptions {
   readonly series?: boolean | undefined;
+  readonly todaysRules?: boolean | undefined;
   readonly format?: string | undefined;
   readonly out?: string | undefined;
   readonly from?: string | undefined;
@@ -76,6 +77,7 @@ export async function exportCommand(run: string, options: ExportCommandOptions):
       clock: systemClock,
       signal: interrupt.signal,
       query,
+      usesTodaysRules: options.todaysRules,
       createWriter: (world) => createWriter(world, { format, out }),
       onProgress: showRun(bar, scenario),
     });
@@ -87,10 +89,15 @@ export async function exportCommand(run: string, options: ExportCommandOptions):
     }
     const { departure } = exported.replayed;
     if (departure !== undefined) terminal.log(departureText(departure));
+    const { cutNs } = exported;
+    if (cutNs !== undefined)
+      terminal.log(
+        `the log ends at ${(cutNs / 1e9).toFixed(3)} s: --todays-rules adds the rest, which is not what happened`,
+      );
     if (out === undefined) terminal.log(exportText(exported, wallMs));
-    else if (json === true) terminal.outJson({ ...summaryOf(exported), departure, out, format, wallMs });
+    else if (json === true) terminal.outJson({ ...summaryOf(exported), departure, cutNs, out, format, wallMs });
     else terminal.out(`${exportText(exported, wallMs)}\nwritten to ${out}`);
-    return exported.isProven || (departure !== undefined && outline.end !== undefined)
+    return exported.isProven || (departure !== undefined && cutNs === undefined && outline.end !== undefined)
       ? ExitCode.ok
       : ExitCode.inconclusive;
   } catch (error) {
@@ -132,11 +139,12 @@ function summaryOf({ replayed, rowsInAll, rows, isProven }: Exported): Record<st
   return { rows, rowsInAll, proven: isProven, entriesCompared: replayed.compared, tape: kernel.tape.digest() };
 }
 
-function exportText({ replayed, rowsInAll, rows, isProven }: Exported, wallMs: number): string {
+function exportText({ replayed, rowsInAll, rows, isProven, cutNs }: Exported, wallMs: number): string {
   const { departure } = replayed;
+  const departed = cutNs === undefined ? "under today's rules" : "proven up to the departure";
   const verdict = isProven
     ? styled("green", "proven")
-    : styled("yellow", departure === undefined ? "proven as far as the journal goes" : "under today's rules");
+    : styled("yellow", departure === undefined ? "proven as far as the journal goes" : departed);
   const compared = `${grouped(String(replayed.compared))} journal entries compared`;
   return `${verdict}: ${grouped(String(rows))} of ${grouped(String(rowsInAll))} rows, ${compared}, ${seconds(wallMs)}`;
 }

@@ -36,6 +36,7 @@ export function addExportCommand(command: Command, exitWith: (code: number) => v
         ),
       ),
     )
+    .option("--todays-rules", "go on where a corrected rule makes an old run differ from what happened")
     .option("--from <time>", "from this time of day (10:00) or time since the start (30m) on")
     .option("--to <time>", "and before this one")
     .option("--agent <name>", "an agent, or a group of agents; may be given several times, as those below", collect, [])

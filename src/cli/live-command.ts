@@ -1,13 +1,6 @@
-import { writeFileSync } from "node:fs";
-import { join, relative, resolve } from "node:path";
+import { join, resolve } from "node:path";
 import { ExitCode, UserError } from "../core/errors.ts";
-import { NS_PER_MILLISECOND } from "../core/units.ts";
 import type { Nanos } from "../core/units.ts";
-import type { Performance } from "../runs/performance/performance.ts";
-import { sessionRecord } from "../runs/performance/sources/session-record.ts";
-import { resultsText } from "../runs/report/results/results-text.ts";
-import { writeResults } from "../runs/report/results/write-results.ts";
-import type { SessionSummary } from "../runs/summary/session-results.ts";
 import type { Scenario } from "../world/scenario/schema.ts";
 import { summarizeDesk } from "../runs/summary/desk-summary.ts";
 import { deskSection } from "../runs/report/desk-section.ts";
@@ -53,6 +46,8 @@ import type { StartTraces } from "./live-services.ts";
 import { loadBus, loadTraces } from "./live-services.ts";
 import type { OpenBusLink } from "../server/bus/bus-link.ts";
 import { Relisted } from "../server/standby/start-over.ts";
+import { servedScenario } from "../server/connectors/listed-scenario.ts";
+import { retireResults, writeLastReport } from "../server/results/session-report.ts";
 
 /** Starting the dashboard's process would slow a takeover down. */
 const DASHBOARD_DELAY_MS = 2_000;
@@ -65,6 +60,7 @@ export interface LiveCommandOptions extends PairFlags {
   readonly desk?: string | undefined;
   readonly takeOver?: boolean | undefined;
   readonly paper?: boolean | undefined;
+  readonly keepAll?: boolean | undefined;
   readonly results?: string | undefined;
   readonly metrics?: MetricsAddress | undefined;
   readonly bus?: string | undefined;
@@ -97,6 +93,8 @@ export async function liveCommand(file: string, given: LiveCommandOptions): Prom
     throw new UserError(
       `--peer cannot be used with ${onChain.name}: its wallet's pending transactions are kept on one host only`,
     );
+  if (options.peer !== undefined && options.venue === undefined && options.paper === true)
+    throw new UserError("--peer cannot be used with --paper at an exchange: the account is kept on one host only");
   const { name } = spec;
   const folder = new DeskFolder(options.desk ?? join(DESKS, name));
   const terminal = createTerminal({ quiet: options.quiet });
@@ -127,21 +125,33 @@ async function openAndTrade(setup: Omit<Trading, "contact" | "venues">): Promise
   if (options.venue !== undefined) {
     const contact = contactOf(scenario, name, options.venue);
     refuseExchangeFolder(folder, "--desk");
-    const venues = new ServedVenues(scenario, { ...contact, log: (text) => terminal.log(text, { desk: name }) });
-    return trade({ ...setup, scenario: withoutExchanges(scenario), contact, venues });
+    const served = await servedScenario(scenario);
+    const venues = new ServedVenues(served, { ...contact, log: (text) => terminal.log(text, { desk: name }) });
+    return trade({ ...setup, scenario: withoutExchanges(served), contact, venues });
   }
   // Refuses a venue that names no exchange.
   exchangeContactOf(scenario, name);
-  for (const flag of ["paper", "start", "data"] as const)
+  for (const flag of ["start", "data"] as const)
     if (options[flag] !== undefined)
       throw new UserError(`--${flag} needs --venue: without it, orders go to a real exchange`);
   const exchanges = await ExchangeDesk.open(
-    { scenario, name, folder, takesOver: options.takeOver, log: (text) => terminal.log(text, { desk: name }) },
+    {
+      scenario,
+      name,
+      folder,
+      takesOver: options.takeOver,
+      isPaper: options.paper,
+      log: (text) => terminal.log(text, { desk: name }),
+    },
     // Not even --quiet hides whose money is at risk.
     (text) => process.stderr.write(`${text}\n`),
   );
   try {
-    const contact = exchangeContactOf(exchanges.scenario, name);
+    const { contact, market } = exchanges;
+    if (options.takeOver === true && options.results !== undefined) {
+      const aside = retireResults(options.results, market);
+      if (aside !== undefined) terminal.log(`the results of the earlier journal are now in ${aside}`, { desk: name });
+    }
     return await trade({ ...setup, scenario: exchanges.scenario, contact, venues: exchanges });
   } finally {
     await exchanges.close();
@@ -219,7 +229,7 @@ async function trade({
         venues,
         bus,
         journal: folder.journal,
-        tape: options.results === undefined ? undefined : { folder: options.results, files },
+        tape: options.results === undefined ? undefined : { folder: options.results, files, keepsAll: options.keepAll },
         onDesk: (own, kernel) => feed.resolve(new DashboardFeed({ scenario, mode, kernel, desks: [own] })),
         succession: pair?.succession,
         role: options.standby === true || pair !== undefined ? "standby" : "leader",
@@ -238,6 +248,8 @@ async function trade({
             folder: options.results,
             market: desk.market,
             epoch: desk.life,
+            mode: options.paper === true ? "paper" : "live",
+            keepsAll: options.keepAll,
             isLeader: () => desk.isLeader,
             log,
           });
@@ -265,9 +277,11 @@ async function trade({
     const end = await attendDesk(desk, { folder, signal, log });
     const session = results?.finish();
     const summary = session ?? summarizeDesk(desk.standalone.desk);
-    const report = session && (await writeReport(session, { scenario, options, nowNs: desk.nowNs }));
+    const report =
+      session &&
+      (await writeLastReport(options.results ?? "", session, (text) => process.stderr.write(`warning: ${text}\n`)));
     if (options.json === true) terminal.outJson({ ...summary, performance: report?.performance });
-    else terminal.out(sectionText(deskSection(summary)) + (report?.text ?? ""));
+    else terminal.out(sectionText(deskSection(summary)) + (report === undefined ? "" : `\n\n${report.text}`));
     return end === "stopped" && interrupt.signal.aborted ? ExitCode.interrupted : ExitCode.ok;
   } finally {
     clearTimeout(dashboardTimer);
@@ -276,33 +290,5 @@ async function trade({
     await closeDashboard?.();
     await endTraces?.();
     interrupt.release();
-  }
-}
-
-/** Adds the report and the CSV files to the results folder. The desk has ended in order, so a failure here only warns. */
-async function writeReport(
-  summary: SessionSummary,
-  { scenario, options, nowNs }: { scenario: Scenario; options: LiveCommandOptions; nowNs: Nanos },
-): Promise<{ performance: Performance; text: string } | undefined> {
-  const folder = options.results;
-  if (folder === undefined) return undefined;
-  try {
-    const record = await sessionRecord(folder, {
-      summary,
-      mode: options.paper === true ? "paper" : "live",
-      originMs: Date.now() - nowNs / NS_PER_MILLISECOND,
-      instrument: scenario.venues[0].instruments[0].symbol,
-    });
-    if (record === undefined) return undefined;
-    const results = writeResults(folder, record);
-    const { performance } = results;
-    writeFileSync(join(folder, "performance.json"), `${JSON.stringify({ performance }, undefined, 2)}\n`);
-    return {
-      performance,
-      text: `\n\n${resultsText(results)}\nreport        ${relative(".", join(folder, "report.html"))}`,
-    };
-  } catch (error) {
-    process.stderr.write(`warning: the report in ${folder} cannot be written: ${(error as Error).message}\n`);
-    return undefined;
   }
 }

@@ -37,7 +37,8 @@ function* linesOf(parity: Parity): Iterable<string> {
   if (difference === null) {
     yield `${title}: ${decisions === 0 ? "nothing was decided" : `no difference in ${plural(decisions, "decision")}`} on ${plural(inputs, "input")}`;
     if (changedFiles.length > 0) yield `  ${changedFiles.join(", ")} changed since, without effect here.`;
-    if (!parity.hasEnded) yield "  The tape has no end: the desk still runs, was killed, or could not write.";
+    if (!parity.hasEnded)
+      yield "  The tape has no end: the desk still runs, was killed, could not write, or has filled it.";
     yield* backtestLines(parity);
     return;
   }

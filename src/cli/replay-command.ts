@@ -3,7 +3,7 @@ import { ExitCode, UserError } from "../core/errors.ts";
 import { systemClock } from "../kernel/system-clock.ts";
 import { reloadFiles } from "../runs/inputs/load-files.ts";
 import { readOutline, replayRun } from "../runs/replay-run.ts";
-import { contestRuns, isBacktest, RunDirectory } from "../runs/run-directory.ts";
+import { contestRuns, isBacktest, RunDirectory, isPaperAccount } from "../runs/run-directory.ts";
 import { stateOf } from "../runs/state.ts";
 import { forkRun } from "./fork.ts";
 import { onInterrupt } from "./interrupt.ts";
@@ -43,6 +43,8 @@ export async function replayCommand(run: string, options: ReplayCommandOptions):
 
 async function replayOne(run: string, options: ReplayCommandOptions): Promise<number> {
   if (isBacktest(run)) return (await import("./replay-backtest.ts")).replayBacktest(run, options);
+  if (isPaperAccount(run) && (options.until ?? options.fork) === undefined)
+    return (await import("./parity-command.ts")).parityCommand(run, options);
   const { until, fork, set, data, json, quiet } = options;
   if (fork === true && until === undefined)
     throw new UserError("--fork needs --until: where does the new run part from the old one?");

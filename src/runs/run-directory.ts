@@ -14,6 +14,15 @@ export function isBacktest(folder: string): boolean {
   return existsSync(join(folder, BACKTEST_FILE));
 }
 
+/** Whether a run has only its desks' results, as that of `paper` at an exchange has. */
+export function isPaperAccount(folder: string): boolean {
+  return (
+    existsSync(join(folder, "desks")) &&
+    !existsSync(join(folder, "journal.tsj")) &&
+    globSync("*/summary.json", { cwd: join(folder, "desks") }).length > 0
+  );
+}
+
 /** The files of one run. */
 export class RunDirectory {
   readonly path: string;
@@ -66,9 +75,20 @@ export class RunDirectory {
       refuseContest(path);
       if (isBacktest(folder))
         throw new UserError(`${path} is a backtest on bars, which has no journal: see its report.html and CSV files`);
+      if (isPaperAccount(folder))
+        throw new UserError(
+          `${path} is of a paper account, which has no simulated market: see tradeswarm report and parity, or trade with paper --simulated`,
+        );
       throw new UserError(`${path} is no run: there is no journal.tsj in ${folder}`);
     }
     return new RunDirectory(realpathSync(folder));
+  }
+
+  /** A run that goes on, with `latest` below `root` pointing to it again. */
+  static resume(root: string, path: string): RunDirectory {
+    mkdirSync(root, { recursive: true });
+    moveLatest(root, path);
+    return new RunDirectory(path);
   }
 
   /** A new folder for one of a contest's runs. */

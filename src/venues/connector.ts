@@ -1,4 +1,7 @@
 import type { LiveSource } from "./paper/live-source.ts";
+import type { MarketEvent, PriceLevel } from "../desk/model/market-event.ts";
+import type { Instrument } from "../model/instrument.ts";
+import type { Side } from "../model/side.ts";
 
 /** A real exchange as a scenario's venue names it. It holds no secret. */
 export interface ExchangeSpec {
@@ -13,6 +16,8 @@ export interface ExchangeSpec {
   readonly uncheckedKey?: boolean | undefined;
   /** The wallet that trades on a chain, in place of keys. */
   readonly wallet?: string | undefined;
+  /** Set if the account is on paper. */
+  readonly paper?: PaperTerms | undefined;
   /** Connectors and feeds take and return these symbols. */
   readonly instruments: readonly {
     readonly symbol: string;
@@ -26,6 +31,24 @@ export interface ExchangeSpec {
     /** Tokens that a swap passes between base and quote, each with the fee of the pool before it. */
     readonly via?: readonly { readonly token: string; readonly fee?: number | undefined }[] | undefined;
   }[];
+}
+
+export interface PaperTerms {
+  /** Where the account is kept. */
+  readonly file: string;
+  /** What a new account holds. */
+  readonly cash: Readonly<Record<string, string>>;
+  /** In place of the exchange's usual rates. */
+  readonly fees?: Pick<InstrumentFilters, "makerFee" | "takerFee"> | undefined;
+  /** Whether a spot purchase pays its fee in what it buys. */
+  readonly chargesBoughtAsset: boolean;
+}
+
+/** An exchange's book as a desk follows it. */
+export interface FollowedBook {
+  readonly instrument: Instrument;
+  /** Best first; none while the feed is lost. */
+  levels(side: Side, count: number): readonly PriceLevel[];
 }
 
 export interface ExchangeKeys {
@@ -107,6 +130,8 @@ export interface Connector {
   readonly isDeadManBySymbol?: boolean;
   /** Whether that switch leaves stops alone. */
   readonly deadManSparesStops?: boolean;
+  /** For an account on paper, which fills its own orders: each market event, before the desk has it. */
+  onMarketEvent?(event: MarketEvent, book: FollowedBook): void;
   /** Ends sockets, timers and requests. */
   close(): Promise<void>;
 }

@@ -39,7 +39,7 @@ import { Observer } from "./observer.ts";
 import { PeerPayments } from "./peer-payments.ts";
 import { PhaseLog } from "./phase-log.ts";
 import { unitsIn, wholeUnits } from "./scenario/amounts.ts";
-import { OBSERVER_NAME } from "./scenario/check.ts";
+import { OBSERVER_NAME, simulatedEndOf } from "./scenario/check.ts";
 import { agentNameOf, groupsOf, watcherNameOf } from "./scenario/groups.ts";
 import type { DeskSpec } from "./scenario/desk-schema.ts";
 import type { LedgerSection } from "./scenario/ledger-schema.ts";
@@ -122,7 +122,7 @@ export class World {
 
   constructor(scenario: Scenario, options: WorldOptions) {
     this.scenario = scenario;
-    this.endNs = scenario.duration;
+    this.endNs = simulatedEndOf(scenario);
     const link = createLink(scenario);
     this.network = link instanceof Network ? link : undefined;
     this.kernel = new Kernel({

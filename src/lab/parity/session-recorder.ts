@@ -1,5 +1,4 @@
-import { mkdirSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { mkdirSync } from "node:fs";
 import { gzipSync } from "node:zlib";
 import { messageOf } from "../../agents/guard/isolation.ts";
 import { exactJson } from "../../core/exact-json.ts";
@@ -13,18 +12,13 @@ import type { Desk } from "../../trading/desk.ts";
 import type { Decision } from "./decisions.ts";
 import { watchDecisions } from "./decisions.ts";
 import type { TapeHeader, TapeLine, WrittenTape } from "./session-tape.ts";
-import { tapeName } from "./session-tape.ts";
+import type { TapeFilesOptions } from "./tape-files.ts";
+import { TapeFiles } from "./tape-files.ts";
 
-/** A tape must not fill the disk that the desk's journal needs. */
-const BYTES_MAX = 2 ** 30;
 /** Small batches keep the desk's pauses short. */
 const BATCH_CHARS = 32_768;
 
-export interface SessionRecorderOptions extends Pick<TapeHeader, "scenario" | "files" | "epoch" | "startNs"> {
-  readonly folder: string;
-  readonly log: (text: string) => void;
-  readonly bytesMax?: number;
-}
+export type SessionRecorderOptions = TapeFilesOptions & Pick<TapeHeader, "scenario" | "files" | "startNs">;
 
 /** Records what enters a desk's process, and what the desk decides. A failing disk ends the tape, never the desk. */
 export class SessionRecorder {
@@ -36,9 +30,9 @@ export class SessionRecorder {
   };
   written: WrittenTape | undefined;
   readonly #options: SessionRecorderOptions;
+  readonly #files: TapeFiles;
   readonly #decisions: Decision[] = [];
   #batch = "";
-  #bytes = 0;
   #steps = 0;
   #flushedNs = 0;
   #isOpen = true;
@@ -49,6 +43,7 @@ export class SessionRecorder {
     const { memory } = desk;
     const { journal } = desk.options;
     this.#options = options;
+    this.#files = new TapeFiles(options);
     // Like a standby, the desk reads its journal early. Its memory then stands for all earlier epochs.
     for (const entry of journal.earlier) memory.follow(entry);
     const earlier =
@@ -87,14 +82,10 @@ export class SessionRecorder {
   }
 
   #flush(): void {
-    const { folder, epoch, bytesMax = BYTES_MAX } = this.#options;
     this.#attempt(() => {
-      const packed = gzipSync(this.#batch, { level: 1 });
-      if (this.#bytes + packed.length > bytesMax) throw new Error(`its tape has reached ${bytesMax} bytes`);
-      const path = join(folder, tapeName(epoch));
-      writeFileSync(path, packed, { flag: this.#bytes === 0 ? "w" : "a", mode: 0o600 });
-      this.#bytes += packed.length;
-      this.written = { path, bytes: this.#bytes, event: this.#steps, timeNs: this.#flushedNs };
+      this.#files.append(gzipSync(this.#batch, { level: 1 }));
+      const { part, path, bytes } = this.#files;
+      if (part === 1) this.written = { path, bytes, event: this.#steps, timeNs: this.#flushedNs };
     });
     this.#batch = "";
   }

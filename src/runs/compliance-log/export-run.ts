@@ -13,6 +13,8 @@ import type { LogWriter } from "./log-row.ts";
 
 export interface ExportOptions extends Omit<ReplayOptions, "untilNs" | "eventsMax" | "onWorld"> {
   readonly query: LogQuery;
+  /** Whether the log goes on where a corrected rule makes the replay depart from what happened. */
+  readonly usesTodaysRules?: boolean | undefined;
   readonly createWriter: (world: World) => LogWriter;
 }
 
@@ -24,6 +26,8 @@ export interface Exported {
   readonly rows: number;
   /** Whether every row is vouched for by a hash of the run's journal. */
   readonly isProven: boolean;
+  /** Set if rows that were asked for are left out from this time on, because the replay departs. */
+  readonly cutNs?: Nanos | undefined;
 }
 
 /**
@@ -36,16 +40,26 @@ export async function exportRun(path: string, outline: JournalOutline, options: 
   const end = query.toNs === undefined ? undefined : checkpointBehind(path, query.toNs);
   // Under corrected rules the same number of events may end at another time.
   const mayDepart = correctionsSince(outline.manifest).length > 0;
+  const reach = end && (mayDepart ? { untilNs: end.timeNs } : { eventsMax: end.events });
+  // Rows cannot be taken back, so a first replay finds out how far they hold.
+  const { departure } =
+    mayDepart && options.usesTodaysRules !== true ? await replayRun(path, outline, { ...options, ...reach }) : {};
+  const cutNs =
+    departure !== undefined && departure.provenNs < (query.toNs ?? Infinity) ? departure.provenNs : undefined;
   const made: { log?: EventLog; writer?: LogWriter } = {};
   let isCommitted = false;
   try {
     const replayed = await replayRun(path, outline, {
       ...options,
       // The rows that are asked for end before this checkpoint, which vouches for them.
-      ...(end && (mayDepart ? { untilNs: end.timeNs } : { eventsMax: end.events })),
+      ...reach,
       onWorld: (world) => {
         made.writer = createWriter(world);
-        made.log = new EventLog(world, new LogFilter(query), made.writer);
+        made.log = new EventLog(
+          world,
+          new LogFilter(cutNs === undefined ? query : { ...query, toNs: cutNs }),
+          made.writer,
+        );
       },
     });
     const { rowsInAll = 0, rows = 0 } = made.log ?? {};
@@ -56,7 +70,7 @@ export async function exportRun(path: string, outline: JournalOutline, options: 
       made.writer?.commit();
       isCommitted = true;
     }
-    return { replayed, rowsInAll, rows, isProven: replayed.proof === "equal" || isReached };
+    return { replayed, rowsInAll, rows, cutNs, isProven: replayed.proof === "equal" || isReached };
   } catch (error) {
     throw made.log?.failure ?? error;
   } finally {

@@ -2,6 +2,7 @@ import { copyFileSync, existsSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { escapeHtml } from "./html.ts";
+import { isPaperAccount } from "../run-directory.ts";
 
 /**
  * Links a paper market's report to those of its desks, which other processes may finish after it.
@@ -16,7 +17,8 @@ export function linkDeskReports(run: string, desks: readonly string[]): string[]
       copyFileSync(join(run, "desks", desk, table), join(run, desks.length === 1 ? table : `${desk}-${table}`));
   }
   const page = join(run, "report.html");
-  if (reported.length > 0 && existsSync(page)) {
+  if (reported.length > 0 && isPaperAccount(run)) copyFileSync(reportOf(reported[0]), page);
+  else if (reported.length > 0 && existsSync(page)) {
     const links = reported.map(
       (desk) => `<a href="desks/${encodeURIComponent(desk)}/report.html">${escapeHtml(desk)}</a>`,
     );

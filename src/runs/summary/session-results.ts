@@ -13,6 +13,9 @@ export interface SessionSummary extends DeskSummary {
   readonly epochs: number;
   /** False while the desk runs, and after it was killed. */
   readonly hasEnded: boolean;
+  readonly mode?: "paper" | "live" | undefined;
+  /** The desk's first instrument. */
+  readonly instrument?: string;
 }
 
 /** A valuation, in the reporting asset. */

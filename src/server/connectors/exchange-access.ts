@@ -8,6 +8,7 @@ import { ConnectorError } from "../../venues/connector.ts";
 import { openExchange } from "../../venues/exchanges.ts";
 import type { LiveSource } from "../../venues/paper/live-source.ts";
 import { keyPrefixOf } from "./exchange-text.ts";
+import { PaperConnector } from "../paper/paper-connector.ts";
 
 /** An exchange together with the keys of an account there. */
 export interface ExchangeAccess {
@@ -29,13 +30,14 @@ const MESSAGE_CHARS_MAX = 500;
 /** Loads an exchange's code and keys, and signs nothing. @throws {UserError} if either is missing */
 export async function accessExchange(spec: ExchangeSpec): Promise<ExchangeAccess> {
   const exchange = await openExchange(spec);
+  const { paper } = spec;
   // A wallet signs for itself.
-  const keys = spec.wallet === undefined ? readKeys(spec) : { key: "", secret: "" };
+  const keys = (spec.wallet ?? paper) === undefined ? readKeys(spec) : { key: "", secret: "" };
   const secrets = [keys.key, keys.secret, keys.passphrase].filter((text) => text !== "");
   return {
     spec,
     feed: exchange.feed,
-    connect: () => exchange.connector(keys),
+    connect: () => (paper === undefined ? exchange.connector(keys) : new PaperConnector(exchange, paper)),
     explain: (error) =>
       printable(
         withoutSecrets(error instanceof Error ? error.message : String(error), secrets)

@@ -7,12 +7,12 @@ import type { Scenario } from "../../world/scenario/schema.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
 import { watchFence } from "../desk/fence.ts";
 import { KillLatch, haltOfEverything } from "../desk/kill-latch.ts";
-import type { ExchangeContact } from "../desk/venue-contact.ts";
-import { exchangeContactOf } from "../desk/venue-contact.ts";
+import type { ExchangeContact, DeskContact } from "../desk/venue-contact.ts";
+import { exchangeContactOf, exchangeModeOf, paperContactOf } from "../desk/venue-contact.ts";
 import { cancelAtExchange } from "./cancel-at-exchange.ts";
 import type { CheckedAccount } from "./exchange-access.ts";
 import { accessExchange, checkAccount } from "./exchange-access.ts";
-import { bindExchangeJournal, refuseIfTrading, withPairs } from "./exchange-journal.ts";
+import { bindExchangeJournal, refuseIfTrading, withPairs, refuseLiveJournal } from "./exchange-journal.ts";
 import { ExchangeLine } from "./exchange-line.ts";
 import { exchangeText } from "./exchange-text.ts";
 import { booksAt } from "./line-parts.ts";
@@ -22,7 +22,7 @@ import { NEVER_NS } from "../../core/instants.ts";
 import { formatDuration } from "../../core/duration.ts";
 import type { IdentityEntry } from "../../desk/model/entries/identity-entry.ts";
 import { journaledMarkets, listingIdentity } from "../../desk/journal/desk-identity.ts";
-import { listedScenario, withPublicListings } from "./listed-scenario.ts";
+import { listedScenario, withPublicListings, isFinerAt } from "./listed-scenario.ts";
 import type { Desk } from "../../trading/desk.ts";
 import type { CarryOver } from "../../world/desk/earlier-desk.ts";
 import { earlierDesk } from "../../world/desk/earlier-desk.ts";
@@ -37,6 +37,8 @@ export interface ExchangeDeskOptions {
   readonly scenario: Scenario;
   readonly name: string;
   readonly folder: DeskFolder;
+  /** Whether its accounts are kept in its folder, and no order goes to an exchange. */
+  readonly isPaper?: boolean | undefined;
   readonly takesOver?: boolean | undefined;
   readonly log: (text: string) => void;
 }
@@ -50,7 +52,7 @@ export class ExchangeDesk implements DeskVenues {
   readonly #options: ExchangeDeskOptions;
   readonly #accounts: readonly CheckedAccount[];
   readonly #originUnixMs: number;
-  readonly #market: string;
+  readonly market: string;
   readonly #over = new AbortController();
   #lines: readonly ExchangeLine[] = [];
   #looks: NodeJS.Timeout | undefined;
@@ -60,7 +62,7 @@ export class ExchangeDesk implements DeskVenues {
     accounts: readonly CheckedAccount[],
     { market, originUnixMs }: BoundJournal,
   ) {
-    this.#market = market;
+    this.market = market;
     this.#options = options;
     this.#accounts = accounts;
     this.#originUnixMs = originUnixMs;
@@ -71,17 +73,19 @@ export class ExchangeDesk implements DeskVenues {
 
   /** Checks keys, instruments and journal, and announces the accounts. @throws {UserError} if the desk must not trade */
   static async open(options: ExchangeDeskOptions, announce: (text: string) => void): Promise<ExchangeDesk> {
-    const { name, folder, takesOver = false, log } = options;
+    const { name, folder, takesOver = false, isPaper = false, log } = options;
+    if (isPaper) refuseLiveJournal(folder, name);
     const scenario = await withPublicListings(options.scenario);
-    const { exchanges } = exchangeContactOf(scenario, name);
+    const { exchanges } = contactFor({ ...options, scenario });
+    if (isPaper) folder.create();
     const accounts: CheckedAccount[] = [];
     try {
       for (const [venue, spec] of exchanges.entries()) {
         const account = await checkAccount(await accessExchange(spec), scenario.venues[venue].instruments);
         accounts.push(account);
-        announce(`${name} trades LIVE at ${exchangeText(spec, account.facts.account)}`);
+        announce(`${name} trades ${isPaper ? "on paper" : "LIVE"} at ${exchangeText(spec, account.facts.account)}`);
         // A swap ends at its deadline, and only V3 has orders that rest.
-        if (account.connector.armDeadMan === undefined && spec.exchange !== "uniswap-v2")
+        if (!isPaper && account.connector.armDeadMan === undefined && spec.exchange !== "uniswap-v2")
           announce(
             `${spec.name} has no dead-man switch: run tradeswarm watch, or orders stay there if this process dies`,
           );
@@ -89,6 +93,12 @@ export class ExchangeDesk implements DeskVenues {
       folder.create();
       if (takesOver) await clearAccounts(folder, exchanges);
       const bound = bindExchangeJournal({ folder, desk: name, accounts, takesOver });
+      if (isPaper && bound.opened !== undefined)
+        log(
+          `${name} continues its paper account of ${new Date(bound.originUnixMs).toISOString().slice(0, 10)}; paper --fresh begins anew`,
+        );
+      if (!isPaper && exchangeModeOf(folder) === "paper")
+        log(`the paper account in ${folder.path} ends here; its journal is kept beside the new one`);
       if (takesOver)
         log(
           `${name} is taken over, and halted until tradeswarm resume: ${bound.opened === undefined ? WITHOUT_JOURNAL : "its agents keep their positions and stops"}`,
@@ -103,6 +113,10 @@ export class ExchangeDesk implements DeskVenues {
       for (const { connector } of accounts) await connector.close();
       throw error;
     }
+  }
+
+  get contact(): DeskContact {
+    return contactFor(this.#options);
   }
 
   /** The value of `performance.now()` at which the desk's clock shows 0. */
@@ -124,12 +138,12 @@ export class ExchangeDesk implements DeskVenues {
   }
 
   connect({ market }: DeskLead): Promise<string> {
-    return market === this.#market
+    return market === this.market
       ? Promise.resolve(market)
       : Promise.reject(new UserError("the journal has begun anew: start the standby again"));
   }
 
-  openLines({ standalone, driver, hand, mayTrade, onRefused }: LineHost): readonly ExchangeLine[] {
+  openLines({ standalone, driver, hand, mayTrade, onRefused, onFinerGrid }: LineHost): readonly ExchangeLine[] {
     const { scenario, name, folder, log } = this.#options;
     // The flatten that emptied an instrument before its removal is still latched.
     const latch = new KillLatch(folder);
@@ -163,6 +177,9 @@ export class ExchangeDesk implements DeskVenues {
         mayTrade: () => mayTrade() && !isFenced(),
         books: booksAt(standalone.desk.path, venue),
         deadManSwitch: scenario.desks.find((desk) => desk.name === name)?.deadManSwitch,
+        onFilters: (filters) => {
+          if (scenario.venues[venue].instruments.some((instrument) => isFinerAt(filters, instrument))) onFinerGrid();
+        },
         tell: (message) => {
           try {
             hand(actor, structuredRecords(RecordKind.structured, message));
@@ -191,6 +208,10 @@ export class ExchangeDesk implements DeskVenues {
     await Promise.all(this.#lines.map((line) => line.release()));
     for (const { connector } of this.#accounts) await connector.close();
   }
+}
+
+function contactFor({ scenario, name, folder, isPaper }: ExchangeDeskOptions): ReturnType<typeof exchangeContactOf> {
+  return isPaper === true ? paperContactOf(scenario, name, folder) : exchangeContactOf(scenario, name);
 }
 
 async function clearAccounts(folder: DeskFolder, exchanges: readonly ExchangeContact[]): Promise<void> {

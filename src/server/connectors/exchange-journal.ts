@@ -14,13 +14,14 @@ import type { IdentityEntry } from "../../desk/model/entries/identity-entry.ts";
 import type { DatabaseSync } from "node:sqlite";
 import { JournalFollower } from "../../store/desk-journal/journal-follower.ts";
 import { parseExactJson } from "../../core/exact-json.ts";
-import { findContact } from "../desk/venue-contact.ts";
+import { findContact, exchangeModeOf } from "../desk/venue-contact.ts";
 import { journaledMarkets } from "../../desk/journal/desk-identity.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import type { ExchangeSpec } from "../../venues/connector.ts";
+import { existsSync } from "node:fs";
 
 /** The market of a journal at real exchanges: when it began, and a digest of the accounts. */
-const MARKET = /^live-(\d+)-(\w+)$/;
+const MARKET = /^(?:live|paper)-(\d+)-(\w+)$/;
 
 export function isExchangeMarket(market: string): boolean {
   return MARKET.test(market);
@@ -60,14 +61,15 @@ export function bindExchangeJournal({ folder, desk, accounts, takesOver }: Excha
   ]);
   const digest = hash("sha256", JSON.stringify(places)).slice(0, 16);
   const nowMs = Math.floor(accounts[0].connector.nowMs());
-  const market = `live-${nowMs}-${digest}`;
+  const mode = accounts[0].spec.paper === undefined ? "live" : "paper";
+  const market = `${mode}-${nowMs}-${digest}`;
   const database = openJournalDatabase(folder.journal, desk);
   try {
     // A leader and its standby may start together; the first one sets the time.
     if (marketOf(database) === "") bindIfNew(database, market);
     else if (
       (takesOver && !(marketOf(database).endsWith(digest) && isWhole(folder, database))) ||
-      !isExchangeMarket(marketOf(database))
+      !marketOf(database).startsWith(`${mode}-`)
     ) {
       refuseIfTrading(folder);
       beginAnew(folder.journal, database, { market, body: "" });
@@ -75,7 +77,7 @@ export function bindExchangeJournal({ folder, desk, accounts, takesOver }: Excha
     const [bound = "", origin, found] = MARKET.exec(marketOf(database)) ?? [];
     if (found !== digest)
       throw new UserError(
-        `${folder.journal} belongs to another exchange or account: check the keys, or name another folder with --desk`,
+        `${folder.journal} belongs to another exchange or account: ${mode === "live" ? "check the keys" : "begin anew with paper --fresh"}, or name another folder with --desk`,
       );
     const identity = lastOfKind(database, "deskOpened");
     const opened = identity === undefined ? undefined : (parseExactJson(identity) as IdentityEntry);
@@ -83,6 +85,22 @@ export function bindExchangeJournal({ folder, desk, accounts, takesOver }: Excha
   } finally {
     database.close();
   }
+}
+
+/** Paper trading must never replace the journal of real money. @throws {UserError} */
+export function refuseLiveJournal(folder: DeskFolder, desk: string): void {
+  const isLive = (): boolean => {
+    const database = openJournalDatabase(folder.journal, desk);
+    try {
+      return marketOf(database).startsWith("live-");
+    } finally {
+      database.close();
+    }
+  };
+  if (exchangeModeOf(folder) === "live" || (existsSync(folder.journal) && isLive()))
+    throw new UserError(
+      `${folder.path} belongs to a desk at a real exchange: name another folder with paper --desks, or live --desk`,
+    );
 }
 
 function isWhole(folder: DeskFolder, database: DatabaseSync): boolean {

@@ -102,6 +102,7 @@ export class ExchangeLine {
           feed,
           instrument: listed.instrument,
           grids: terms.gridsOf(symbol),
+          tap: (event, levels) => connector.onMarketEvent?.(event, { instrument: listed.instrument, levels }),
           onDoubt: () => void this.#refreshRules(FEED_RULES_MS_MIN),
           driver,
           tell,

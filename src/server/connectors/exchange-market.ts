@@ -8,6 +8,7 @@ import type { LineMessage } from "../../venues/remote/exchange-adapter.ts";
 import type { FollowedMarketOptions } from "../live-feed/followed-market.ts";
 import { FollowedMarket } from "../live-feed/followed-market.ts";
 import { stepsOf } from "./exchange-rules.ts";
+import type { FollowedBook } from "../../venues/connector.ts";
 
 /** As many levels a side as fit into a message with room to spare. */
 const LEVELS_MAX = 5_000;
@@ -24,6 +25,8 @@ interface ExchangeMarketOptions extends Omit<FollowedMarketOptions, "onEvent" | 
   readonly grids: Grids;
   /** The feed fails in a way that a changed grid would explain. */
   readonly onDoubt: () => void;
+  /** Sees each event first. */
+  readonly tap?: ((event: MarketEvent, levels: FollowedBook["levels"]) => void) | undefined;
   readonly tell: (message: LineMessage) => void;
 }
 
@@ -133,8 +136,9 @@ export class ExchangeMarket {
   }
 
   #onEvent(event: MarketEvent): void {
+    this.#isWhole ||= event.kind === "bookSnapshot";
+    this.#options.tap?.(event, (side, count) => this.#levels(side, count));
     if (event.kind === "bookSnapshot") {
-      this.#isWhole = true;
       this.#sendBook();
       this.#sendQuote(event);
     } else if (event.kind === "bookDelta") {

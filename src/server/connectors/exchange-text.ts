@@ -13,6 +13,7 @@ export function exchangeText(spec: ExchangeSpec, account = ""): string {
   if (wallet !== undefined)
     return `${name}: ${exchange}, with the funds of wallet ${wallet}${account === "" ? "" : ` (${account})`}`;
   const where = `${exchange}${testnet === true ? " testnet" : ""}${address === undefined ? "" : ` at ${address}`}`;
+  if (spec.paper !== undefined) return `${name}: ${where}, which gets no order`;
   const money = testnet === true ? "test money" : address === undefined ? "REAL MONEY" : "money";
   return `${name}: ${where}, with the ${money} of ${account === "" ? "the account" : `account ${printable(account)}`} (key ${keyPrefixOf(spec)}_API_KEY)`;
 }
@@ -20,5 +21,8 @@ export function exchangeText(spec: ExchangeSpec, account = ""): string {
 /** Announces the real exchanges of a desk, if it has any. */
 export function announceExchanges(contact: DeskContact | undefined): void {
   if (contact === undefined || !("exchanges" in contact)) return;
-  for (const spec of contact.exchanges) process.stderr.write(`${contact.desk} is LIVE at ${exchangeText(spec)}\n`);
+  for (const spec of contact.exchanges)
+    process.stderr.write(
+      `${contact.desk} is ${spec.paper === undefined ? "LIVE" : "on paper"} at ${exchangeText(spec)}\n`,
+    );
 }

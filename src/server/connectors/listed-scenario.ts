@@ -6,10 +6,11 @@ import { ConnectorError } from "../../venues/connector.ts";
 import { openExchange } from "../../venues/exchanges.ts";
 import { decimalSum, FINEST_DECIMALS, nearestUnits, finestText } from "../../venues/remote/exchange-amounts.ts";
 import { isOnGrid } from "../../world/scenario/amounts.ts";
-import { checkScenario } from "../../world/scenario/check.ts";
+import { checkScenario, DURATION_NS_MAX } from "../../world/scenario/check.ts";
 import { exchangesOf } from "../../world/scenario/exchange-venues.ts";
 import { pathText } from "../../world/scenario/finding.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
+import { NEVER_NS } from "../../core/instants.ts";
 
 type Venue = Scenario["venues"][number];
 type Typed = Venue["instruments"][number];
@@ -81,8 +82,21 @@ export function listedScenario(scenario: Scenario, { filters, journaled, log }: 
   return checked({ ...scenario, venues });
 }
 
+/** The scenario of a simulated market that follows its exchanges' books. @throws {UserError} */
+export async function servedScenario(scenario: Scenario): Promise<Scenario> {
+  if (exchangesOf(scenario).length === 0) return scenario;
+  const duration = scenario.duration === NEVER_NS ? DURATION_NS_MAX : scenario.duration;
+  const served = { ...(await withPublicListings(scenario)), duration };
+  return checked(served);
+}
+
+/** Whether the exchange has prices or quantities that the desk's grid cannot hold. */
+export function isFinerAt(filters: readonly InstrumentFilters[], { symbol, tick, lot }: Typed): boolean {
+  return filters.some((each) => each.symbol === symbol && !(isOnGrid(each.tick, tick) && isOnGrid(each.lot, lot)));
+}
+
 /** Makes the checks that had to wait for the listings. @throws {UserError} */
-export function checked(scenario: Scenario): Scenario {
+function checked(scenario: Scenario): Scenario {
   const problems = checkScenario(scenario).map(({ path, message }) => ({ path: pathText(path), message }));
   if (problems.length > 0) throw new UserError("the scenario does not fit the exchange's instruments", { problems });
   return scenario;

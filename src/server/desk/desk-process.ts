@@ -44,7 +44,7 @@ export interface DeskProcessOptions {
   /** Connects it to desks on other hosts. */
   readonly bus?: OpenBusLink | undefined;
   /** Where to record the session for `tradeswarm parity`. */
-  readonly tape?: Pick<SessionRecorderOptions, "folder" | "files"> | undefined;
+  readonly tape?: Pick<SessionRecorderOptions, "folder" | "files" | "keepsAll"> | undefined;
   /** Called before the desk's first event. The clock counts the events that it handles, as its tape does. */
   readonly onDesk?: (desk: Desk, clock: { readonly events: number; readonly nowNs: Nanos }) => void;
   readonly log: (text: string) => void;

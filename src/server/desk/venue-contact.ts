@@ -22,6 +22,14 @@ const exchange = z.strictObject({
   address: z.string().optional(),
   keys: z.string().optional(),
   wallet: z.string().optional(),
+  paper: z
+    .strictObject({
+      file: z.string(),
+      cash: z.record(z.string(), z.string()),
+      fees: z.strictObject({ makerFee: z.string(), takerFee: z.string() }).optional(),
+      chargesBoughtAsset: z.boolean(),
+    })
+    .optional(),
   instruments: z.array(
     z.strictObject({
       symbol: z.string(),
@@ -52,7 +60,11 @@ export function readContact(folder: DeskFolder): DeskContact {
   const text = readText(folder.file(FILE));
   if (text === undefined) throw new UserError(`${folder.path} is no desk's folder: there is no ${FILE}`);
   try {
-    return contact.or(exchangesContact).parse(JSON.parse(text));
+    const found = contact.or(exchangesContact).parse(JSON.parse(text));
+    // The folder may have moved.
+    for (const { name, paper } of "exchanges" in found ? found.exchanges : [])
+      if (paper !== undefined) paper.file = paperFile(folder, name);
+    return found;
   } catch {
     throw new UserError(`${folder.file(FILE)} cannot be understood; the desk writes it anew when it starts`);
   }
@@ -109,8 +121,43 @@ export function exchangeContactOf({ venues }: Scenario, desk: string): z.output<
   return { desk, exchanges };
 }
 
+/** The contact of a desk whose accounts at those exchanges are on paper. @throws {UserError} */
+export function paperContactOf(
+  scenario: Scenario,
+  desk: string,
+  folder: DeskFolder,
+): z.output<typeof exchangesContact> {
+  const cash = scenario.desks.find(({ name }) => name === desk)?.cash ?? {};
+  const exchanges = exchangeContactOf(scenario, desk).exchanges.map((spec, venue) => {
+    if (spec.wallet !== undefined)
+      throw new UserError(`${spec.name} is a pool, which has no paper accounts: start it with tradeswarm paper`);
+    const { ofExchange, makerBps, takerBps } = scenario.venues[venue].fees;
+    const [makerFee, takerFee] = [makerBps, takerBps].map((bps) => (bps / 10_000).toFixed(6));
+    const fees = ofExchange === true ? undefined : { makerFee, takerFee };
+    const chargesBoughtAsset = /binance|okx|bybit/.test(spec.exchange);
+    return { ...spec, paper: { file: paperFile(folder, spec.name), cash, fees, chargesBoughtAsset } };
+  });
+  return { desk, exchanges };
+}
+
+function paperFile(folder: DeskFolder, venue: string): string {
+  return folder.file(`paper-${venue}.db`);
+}
+
+/** Whether the folder's desk last traded at exchanges, and how. */
+export function exchangeModeOf(folder: DeskFolder): "live" | "paper" | undefined {
+  const found = findContact(folder);
+  if (found === undefined || !("exchanges" in found)) return undefined;
+  return found.exchanges.every(({ paper }) => paper !== undefined) ? "paper" : "live";
+}
+
 /** A simulated market would replace the journal, and the contact that `kill` needs. @throws {UserError} */
 export function refuseExchangeFolder(folder: DeskFolder, flag: string): void {
-  if ("exchanges" in (findContact(folder) ?? {}))
+  const mode = exchangeModeOf(folder);
+  if (mode === "paper")
+    throw new UserError(
+      `${folder.path} holds a paper account at an exchange: name another folder with ${flag}, or put it aside with paper --fresh`,
+    );
+  if (mode === "live")
     throw new UserError(`${folder.path} belongs to a desk at a real exchange: name another folder with ${flag}`);
 }

@@ -24,6 +24,9 @@ export interface PaperTradingOptions {
   readonly startsAt: string | undefined;
   /** Arguments that name the recording, for the market and the desks. */
   readonly dataArgs: readonly string[];
+  /** For desks with paper accounts at exchanges, which need no market: the folder of their run. */
+  readonly accountsRun?: string | undefined;
+  readonly keepsAll?: boolean | undefined;
   readonly log: (text: string) => void;
 }
 
@@ -81,13 +84,17 @@ export class PaperTrading {
     ];
   }
 
-  /** Runs until the signal or the market's end. @returns the market's exit code */
+  /** Runs until the signal or the end of the market, or without one of the desks. @returns its exit code */
   async run(signal: AbortSignal): Promise<number> {
     const opened = new Promise<OpenedMarket>((resolve) => (this.#open = resolve));
-    const ended = this.#market.run();
-    const address = await Promise.race([opened, ended]);
+    const { accountsRun } = this.#options;
+    const market = accountsRun === undefined ? this.#market.run() : undefined;
+    const address = await (market === undefined ? { run: accountsRun ?? "" } : Promise.race([opened, market]));
     if (typeof address === "number") return address;
-    const running = this.#startDesks(address);
+    this.#prepareDesks(address);
+    const desks = Promise.all(this.#desks.map(({ process }) => process.run()));
+    const running = Promise.all([desks, ...this.#watchers.map((watcher) => watcher.run())]);
+    const ended = market ?? desks.then((codes) => Math.max(...codes));
     const interrupted = new Promise<void>((resolve) => {
       if (signal.aborted) resolve();
       signal.addEventListener("abort", () => resolve(), { once: true });
@@ -122,12 +129,14 @@ export class PaperTrading {
     return this.#received.has(name) ? silence : "starts";
   }
 
-  async #startDesks({ host, port, run }: OpenedMarket): Promise<void> {
+  #prepareDesks({ host, port, run }: Partial<Address> & Pick<OpenedMarket, "run">): void {
     const { scenario, desks, folders, metrics, dashboard, log } = this.#options;
     this.#desks = desks.map((name, desk) => {
       const folder = new DeskFolder(join(folders, name));
-      const args = ["live", scenario, "--venue", `${host}:${port}`, `--confirm=${name}`, "--desk", folder.path];
+      const args = ["live", scenario, `--confirm=${name}`, "--desk", folder.path];
       args.push("--paper", "--results", join(run, "desks", name), ...this.#start, ...this.#options.dataArgs);
+      if (host !== undefined) args.push("--venue", `${host}:${port}`);
+      if (this.#options.keepsAll === true) args.push("--keep-all");
       // Port 0 is any that is free, for each of them.
       if (metrics !== undefined) args.push("--metrics", `${metrics.host}:${metrics.port && metrics.port + desk}`);
       if (dashboard !== undefined) args.push("--port", `${dashboard.host}:${dashboard.port && dashboard.port + desk}`);
@@ -144,6 +153,5 @@ export class PaperTrading {
           log,
         }),
     );
-    await Promise.all([...this.#desks.map(({ process }) => process), ...this.#watchers].map((each) => each.run()));
   }
 }

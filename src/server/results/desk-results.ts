@@ -11,13 +11,18 @@ import type { EquityRow, FillRow, SessionSummary } from "../../runs/summary/sess
 import { continueSummary, RESULT_FILES } from "../../runs/summary/session-results.ts";
 import { unitsText } from "../../runs/summary/units-text.ts";
 import type { Desk } from "../../trading/desk.ts";
-import { readText } from "../desk/desk-folder.ts";
 import { RowFile } from "./row-file.ts";
+import { readSummary } from "./session-report.ts";
+import { thinEquity } from "./thin-equity.ts";
+import { NS_PER_HOUR } from "../../core/units.ts";
 
 export interface DeskResultsOptions {
   readonly folder: string;
   readonly market: string;
   readonly epoch: number;
+  readonly mode?: SessionSummary["mode"];
+  /** Whether to keep every row of the equity curve. */
+  readonly keepsAll?: boolean | undefined;
   /** Rows wait while this is false, because a successor may be writing the same fills. */
   readonly isLeader: () => boolean;
   readonly log: (text: string) => void;
@@ -37,6 +42,8 @@ export class DeskResults implements DeskObserver {
   readonly #earlierFills = new Set<string>();
   readonly #fillCounts = new Map<string, number>();
   #trouble: string | undefined;
+  #thinning = Promise.resolve();
+  #thinnedNs = -Infinity;
 
   /** @throws {UserError} if the folder cannot be used, or holds the results of another desk or market */
   constructor(desk: Desk, options: DeskResultsOptions) {
@@ -48,8 +55,7 @@ export class DeskResults implements DeskObserver {
     this.#equity = new RowFile(join(folder, RESULT_FILES.equity));
     try {
       mkdirSync(folder, { recursive: true });
-      const text = readText(this.#summaryPath) ?? "";
-      const earlier = text === "" ? undefined : (JSON.parse(text) as SessionSummary);
+      const earlier = readSummary(folder);
       if (earlier !== undefined && (earlier.market !== market || earlier.name !== desk.name))
         throw new Error(
           `expected those of ${desk.name} in market ${market}, found ${earlier.name} in ${earlier.market}`,
@@ -79,6 +85,14 @@ export class DeskResults implements DeskObserver {
     const summary = this.#summary();
     this.#addEquity(summary);
     this.#flush(summary);
+    if (summary.timeNs - this.#thinnedNs < NS_PER_HOUR) return;
+    this.#thinnedNs = summary.timeNs;
+    this.#thinning = this.#thinning.then(() => this.#thin());
+  }
+
+  /** Settles when the equity curve is not being thinned. */
+  get thinned(): Promise<void> {
+    return this.#thinning;
   }
 
   /** Writes the last rows of a desk that has ended in order. @returns the summary over all epochs */
@@ -89,6 +103,15 @@ export class DeskResults implements DeskObserver {
     if (isOpen) this.#addEquity(summary);
     this.#flush(summary);
     return summary;
+  }
+
+  async #thin(): Promise<void> {
+    const { keepsAll = false, isLeader, folder, log } = this.#options;
+    if (keepsAll) return;
+    const times = { lastNs: this.#thinnedNs, dayEndNs: this.#desk.options.dayEndNs };
+    await this.#equity
+      .shorten((path, bytes) => thinEquity(path, { ...times, bytes }), isLeader)
+      .catch((error: unknown) => log(`the equity curve in ${folder} cannot be thinned: ${(error as Error).message}`));
   }
 
   #recover(): void {
@@ -111,6 +134,8 @@ export class DeskResults implements DeskObserver {
       timeNs: this.#desk.acting.nowNs,
       epochs: (this.#earlier?.epochs ?? 0) + 1,
       hasEnded: false,
+      mode: this.#options.mode,
+      instrument: this.#desk.options.markets[0].symbol,
     };
   }
 

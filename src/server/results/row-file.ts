@@ -1,4 +1,16 @@
-import { closeSync, fstatSync, ftruncateSync, openSync, readSync, writeFileSync } from "node:fs";
+import {
+  closeSync,
+  fstatSync,
+  ftruncateSync,
+  openSync,
+  readSync,
+  writeFileSync,
+  appendFileSync,
+  renameSync,
+  rmSync,
+  statSync,
+} from "node:fs";
+import { writeFile } from "node:fs/promises";
 
 /** How much of a file's end is read at a restart: some 4,000 fills. */
 const TAIL_BYTES = 1024 * 1024;
@@ -45,6 +57,27 @@ export class RowFile<Row> {
       }
     });
     this.#waiting = [];
+  }
+
+  /** Replaces the rows so far by fewer. Rows may be added meanwhile. It gives up if another process has replaced the file. */
+  async shorten(keptOf: (path: string, bytes: number) => Promise<Buffer>, mayWrite: () => boolean): Promise<void> {
+    const { size: bytes, ino } = statSync(this.#path);
+    if (bytes === 0) return;
+    const kept = await keptOf(this.#path, bytes);
+    if (kept.length === bytes) return;
+    const next = `${this.#path}.${process.pid}.new`;
+    try {
+      await writeFile(next, kept, { flush: true });
+      if (!mayWrite() || statSync(this.#path).ino !== ino) return;
+      this.#withFile((file, size) => {
+        const added = Buffer.alloc(size - bytes);
+        readSync(file, added, 0, added.length, bytes);
+        appendFileSync(next, added);
+      });
+      renameSync(next, this.#path);
+    } finally {
+      rmSync(next, { force: true });
+    }
   }
 
   #withFile<Result>(act: (file: number, size: number) => Result): Result {

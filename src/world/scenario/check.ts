@@ -23,6 +23,7 @@ import { checkTracking } from "./check-tracking.ts";
 import { checkLocalChains } from "./check-local-chain.ts";
 import { NEVER_NS } from "../../core/instants.ts";
 import { DURATION } from "./fields.ts";
+import { UserError } from "../../core/errors.ts";
 
 /** The longest run: as long as a fundamental's path can be. */
 export const DURATION_NS_MAX = PATH_SECONDS_MAX * NS_PER_SECOND;
@@ -74,6 +75,12 @@ export function checkScenario(scenario: Scenario): Finding[] {
   ];
   // A mistake in the whole would be found again for each entrant.
   return [...findings, ...checkContest(scenario, findings.length > 0 ? () => [] : checkScenario)];
+}
+
+/** @throws {UserError} for a duration that only a desk at an exchange can have */
+export function simulatedEndOf({ name, duration }: Scenario): number {
+  if (duration <= DURATION_NS_MAX) return duration;
+  throw new UserError(`${name}: a simulated market needs a duration of at most ${formatDuration(DURATION_NS_MAX)}`);
 }
 
 function checkWhole(scenario: Scenario): Finding[] {

@@ -62,14 +62,17 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
   );
 }
 
+/** Leaves out a last line that is still being written, or that a crash has torn. */
 async function* rowsOf<Row>(path: string): AsyncGenerator<Row> {
   let number = 0;
+  let damage: UserError | undefined;
   for await (const line of boundedLines(createReadStream(path), BytesMax.text, path)) {
+    if (damage !== undefined) throw damage;
     number++;
     try {
       yield JSON.parse(line) as Row;
     } catch {
-      throw new UserError(`${path}:${number}: expected a line of JSON, found ${JSON.stringify(line.slice(0, 40))}`);
+      damage = new UserError(`${path}:${number}: expected a line of JSON, found ${JSON.stringify(line.slice(0, 40))}`);
     }
   }
 }

@@ -1,0 +1,222 @@
+import { setImmediate as nextTurn } from "node:timers/promises";
+import { assert } from "../../core/assert.ts";
+import { formatOnGrid } from "../../core/decimal.ts";
+import { NS_PER_SECOND } from "../../core/units.ts";
+import type { FundingRateEvent, MarketEvent } from "../../desk/model/market-event.ts";
+import type { Instrument } from "../../model/instrument.ts";
+import { unitsText } from "../../runs/summary/units-text.ts";
+import type {
+  AccountFacts,
+  AccountListener,
+  Connector,
+  Exchange,
+  ExchangeFill,
+  ExchangeHoldings,
+  ExchangeOrder,
+  ExchangeOrderRequest,
+  FollowedBook,
+  FundingPayment,
+  InstrumentFilters,
+  OrderReference,
+  PaperTerms,
+} from "../../venues/connector.ts";
+import { ConnectorError } from "../../venues/connector.ts";
+import { decimalSum, nearestSteps, nearestUnits } from "../../venues/remote/exchange-amounts.ts";
+import type { PaperOrder } from "./paper-account.ts";
+import { PaperAccount } from "./paper-account.ts";
+import type { PaperMatch } from "./paper-book.ts";
+import { PaperBook } from "./paper-book.ts";
+
+/** How far behind the desk's last question about fills the history is kept. */
+const HISTORY_MS = 86_400_000;
+
+/** An account on paper, with a real exchange's market, rules and fees. It needs no key, and sends the exchange no order. */
+export class PaperConnector implements Connector {
+  readonly arrivalMs = 100;
+  readonly #exchange: Pick<Exchange, "instruments">;
+  readonly #terms: PaperTerms;
+  readonly #account: PaperAccount;
+  /** By symbol. */
+  readonly #books = new Map<string, PaperBook>();
+  readonly #marks = new Map<string, number>();
+  readonly #rates = new Map<string, FundingRateEvent>();
+  #filters: readonly InstrumentFilters[] = [];
+  #listener: AccountListener | undefined;
+
+  constructor(exchange: Pick<Exchange, "instruments">, terms: PaperTerms) {
+    this.#exchange = exchange;
+    this.#terms = terms;
+    this.#account = new PaperAccount(terms);
+  }
+
+  nowMs(): number {
+    return Date.now();
+  }
+
+  synchronize(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  async describe(): Promise<AccountFacts> {
+    return { account: this.#account.name, withdrawalRights: [], instruments: await this.filters() };
+  }
+
+  async filters(): Promise<readonly InstrumentFilters[]> {
+    const listed = (await this.#exchange.instruments?.()) ?? [];
+    if (listed.length > 0) this.#filters = listed.map((filters) => ({ ...filters, ...this.#terms.fees }));
+    return this.#filters;
+  }
+
+  listen(listener: AccountListener): Promise<void> {
+    this.#listener = listener;
+    return Promise.resolve();
+  }
+
+  async submit(request: ExchangeOrderRequest): Promise<ExchangeOrder> {
+    await nextTurn();
+    const { symbol, clientOrderId, stop } = request;
+    if (this.#account.order(request) !== undefined)
+      throw new ConnectorError("unknown", `${clientOrderId} was sent before`);
+    if (this.#filtersOf(symbol).haltedAs !== undefined)
+      throw new ConnectorError("refused", `${symbol} does not trade`, { reason: "halted" });
+    const book = this.#books.get(symbol);
+    if (book === undefined)
+      throw new ConnectorError("limited", `a paper order needs a running desk that has the book of ${symbol}`, {
+        retryAfterMs: 200,
+      });
+    return book.submit({
+      ...request,
+      orderId: clientOrderId,
+      filledQty: "0",
+      status: "open",
+      isStop: stop !== undefined,
+    });
+  }
+
+  async cancel(reference: OrderReference): Promise<ExchangeOrder> {
+    await nextTurn();
+    const order = this.#account.order(reference);
+    if (order?.status !== "open")
+      throw new ConnectorError("refused", "no such order rests", { reason: "unknownOrder" });
+    return this.#cancel(order);
+  }
+
+  async cancelAll(symbol: string): Promise<void> {
+    await nextTurn();
+    for (const order of this.#account.openOrders) if (order.symbol === symbol) this.#cancel(order);
+  }
+
+  order(reference: OrderReference): Promise<ExchangeOrder | undefined> {
+    return Promise.resolve(this.#account.order(reference));
+  }
+
+  openOrders(symbol: string): Promise<readonly ExchangeOrder[]> {
+    return Promise.resolve(this.#account.openOrders.filter((order) => order.symbol === symbol));
+  }
+
+  fills(symbol: string, of: Parameters<Connector["fills"]>[1]): Promise<readonly ExchangeFill[]> {
+    // Only the desk listens, and it asks from where its books are settled.
+    if ("sinceMs" in of && this.#listener !== undefined) this.#account.forgetBefore(of.sinceMs - HISTORY_MS);
+    return Promise.resolve(this.#account.fills(symbol, of));
+  }
+
+  holdings(): Promise<ExchangeHoldings> {
+    const positions = this.#filters
+      .filter(({ isContract }) => isContract === true)
+      .map(({ symbol }) => this.#account.position(symbol));
+    return Promise.resolve({ balances: this.#account.balances, ...(positions.length > 0 && { positions }) });
+  }
+
+  funding(sinceMs: number): Promise<readonly FundingPayment[]> {
+    return Promise.resolve(this.#account.funding(sinceMs));
+  }
+
+  onMarketEvent(event: MarketEvent, market: FollowedBook): void {
+    const { instrument } = market;
+    const { symbol } = instrument;
+    try {
+      if (event.kind === "bookSnapshot" && !this.#books.has(symbol)) this.#books.set(symbol, this.#openBook(market));
+      if (event.kind === "markPrice") this.#marks.set(symbol, event.markTicks);
+      if (event.kind === "fundingRate") this.#fund(event, instrument);
+      this.#books.get(symbol)?.onEvent(event);
+    } catch (error) {
+      if (!(error instanceof Error && "errcode" in error)) throw error;
+      this.#listener?.onNotice?.(`nothing is filled while the paper account cannot be written: ${error.message}`);
+    }
+  }
+
+  close(): Promise<void> {
+    this.#account.close();
+    return Promise.resolve();
+  }
+
+  #openBook(market: FollowedBook): PaperBook {
+    const { symbol, lot } = market.instrument;
+    return new PaperBook(
+      market,
+      {
+        heldLots: () => nearestSteps(this.#account.position(symbol).qty, lot),
+        record: (order, matches) => this.#record(order, matches, market.instrument),
+      },
+      this.#account.openOrders.filter((order) => order.symbol === symbol),
+    );
+  }
+
+  #cancel(open: PaperOrder): PaperOrder {
+    const order = { ...open, status: "canceled" } as const;
+    this.#account.save(order, this.nowMs());
+    this.#books.get(order.symbol)?.forget(order);
+    this.#listener?.onOrder(order);
+    return order;
+  }
+
+  #record(before: PaperOrder, matches: readonly PaperMatch[], instrument: Instrument): PaperOrder {
+    // A watcher may have canceled it, or a successor filled it.
+    const stored = this.#account.order(before);
+    if (stored !== undefined && (stored.status !== "open" || stored.filledQty !== before.filledQty)) return stored;
+    const { symbol, orderId, clientOrderId, side } = before;
+    const filters = this.#filtersOf(symbol);
+    const isFeeInBase = this.#terms.chargesBoughtAsset && side === "buy" && filters.isContract !== true;
+    let { filledQty } = before;
+    const fills = matches.map(({ priceTicks, lots, isMaker }): ExchangeFill => {
+      const [price, qty] = [formatOnGrid(priceTicks, instrument.tick), formatOnGrid(lots, instrument.lot)];
+      const rate = (isMaker ? filters.makerFee : filters.takerFee) ?? "0";
+      const fee = isFeeInBase
+        ? { fee: product(instrument.baseDecimals, qty, rate), feeAsset: filters.base }
+        : { fee: product(instrument.quoteDecimals, price, qty, rate), feeAsset: filters.quote };
+      filledQty = decimalSum(filledQty, qty);
+      const fillId = `${orderId}-${filledQty}`;
+      return { symbol, fillId, orderId, clientOrderId, side, price, qty, ...fee, isMaker, timeMs: this.nowMs() };
+    });
+    const order = {
+      ...before,
+      filledQty,
+      status: filledQty === decimalSum(before.qty) ? "filled" : before.status,
+    } as const;
+    if (fills.length === 0) this.#account.save(order, this.nowMs());
+    else this.#account.book(order, fills, filters);
+    for (const fill of fills) this.#listener?.onFill(fill);
+    this.#listener?.onOrder(order);
+    return order;
+  }
+
+  /** When the time of the next payment moves on, the last one is due at the last rate. */
+  #fund(event: FundingRateEvent, { symbol, quote, tick, quoteDecimals }: Instrument): void {
+    const [last, markTicks] = [this.#rates.get(symbol), this.#marks.get(symbol)];
+    this.#rates.set(symbol, { ...event });
+    if (last === undefined || markTicks === undefined || event.nextNs - last.nextNs < NS_PER_SECOND) return;
+    const mark = formatOnGrid(Math.round(markTicks), tick);
+    const amount = product(quoteDecimals, this.#account.position(symbol).qty, mark, (-last.rate).toFixed(12));
+    if (Number(amount) !== 0) this.#account.pay({ symbol, amount, timeMs: this.nowMs() }, quote);
+  }
+
+  #filtersOf(symbol: string): InstrumentFilters {
+    const filters = this.#filters.find((each) => each.symbol === symbol);
+    assert(filters !== undefined, "only listed symbols are traded");
+    return filters;
+  }
+}
+
+function product(decimals: number, ...factors: readonly string[]): string {
+  return unitsText(nearestUnits(decimals, ...factors), decimals);
+}
