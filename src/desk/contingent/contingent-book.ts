@@ -122,6 +122,7 @@ export class ContingentBook {
     if (order === undefined) return;
     if (entry.kind === "contingentTriggered") this.activate(order, entry.leg);
     else if (entry.kind === "contingentTrailed") order.legs[entry.leg].triggerTicks = entry.triggerTicks;
+    else if (entry.kind === "contingentGrown") order.lots += entry.lots;
     else if (entry.kind === "contingentEnded") this.remove(order);
   }
 

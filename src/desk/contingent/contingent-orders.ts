@@ -16,7 +16,7 @@ import type { VenueFill } from "../model/venue-fill.ts";
 import { clearWay, mustStandBack } from "./clear-way.ts";
 import { ContingentBook } from "./contingent-book.ts";
 import type { ContingentOrdersHost } from "./contingent-host.ts";
-import { isRefusedAsDust, isSpent, leavesOf, partTerms, wantedLots } from "./contingent-parts.ts";
+import { heirOf, isRefusedAsDust, isSpent, leavesOf, partTerms, wantedLots } from "./contingent-parts.ts";
 import type { Touch } from "./leg.ts";
 import { RestingStops } from "./resting-stops.ts";
 
@@ -254,6 +254,12 @@ export class ContingentOrders implements DeskObserver, DurableStage {
       return;
     }
     if (active === undefined) return;
+    const heir = parts.size === 0 ? heirOf(order, this.#book, this.#host.path) : undefined;
+    if (heir !== undefined) {
+      this.#host.write({ kind: "contingentGrown", number: heir.number, lots: order.lots });
+      heir.lots += order.lots;
+      return this.#end(order, "none");
+    }
     const leaves = leavesOf(parts);
     if (leaves > open) this.#cancel(parts);
     else if (leaves < open && this.#host.nowNs >= (this.#pauses.get(order)?.untilNs ?? 0)) {

@@ -4,8 +4,10 @@ import { Side } from "../../model/side.ts";
 import { activeLeg, isBracket, isTriggered } from "../model/contingent-order.ts";
 import type { ContingentOrder } from "../model/contingent-order.ts";
 import type { IntentTerms } from "../model/intent.ts";
+import { closableUnder } from "../model/market-rules.ts";
 import type { OrderRecord } from "../model/order-record.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
+import type { ContingentBook } from "./contingent-book.ts";
 
 /** The next order to send for a leg; undefined if an exit finds no price. */
 export function partTerms(
@@ -43,6 +45,21 @@ export function isSpent(order: ContingentOrder, path: OrderPath): boolean {
   if (order.lots === 0) return true;
   if (order.entry !== undefined && path.execution.orders.find(order.entry) !== undefined) return false;
   return (isBracket(order) || order.endsWhenFlat === true || isTriggered(order)) && heldLots(order, path) <= 0;
+}
+
+/** The exit that is to close the lots of one which has too few for a real exchange; undefined if there is no need, or none. */
+export function heirOf(order: ContingentOrder, book: ContingentBook, path: OrderPath): ContingentOrder | undefined {
+  const { agent, market, lots } = order;
+  const { rules, references, listing } = path.risk.desk;
+  const unitsOfLot = references[market].bidTicks * listing.markets[market].listed.tickLotUnits;
+  const real = rules[market];
+  if (real === undefined || !order.isExit || unitsOfLot === 0 || closableUnder(real, lots, unitsOfLot) > 0)
+    return undefined;
+  // Its entry may bring more.
+  if (path.execution.orders.find(order.number) !== undefined) return undefined;
+  return [...book.exitsOf(agent, market)].find(
+    (other) => other !== order && other.lots > 0 && other.legs[0].side === order.legs[0].side,
+  );
 }
 
 /** Whether a venue has refused all that is left of an order, and not just a part that a limit had cut. */

@@ -194,10 +194,14 @@ export class RestingStops {
     const distanceOf = ({ exit, stop }: WantedStop): number =>
       isTriggered(exit) ? PRICE_TICKS_MAX : reachAt(side, stop.triggerTicks);
     const all = [...byPrices.values()].toSorted((a, b) => distanceOf(a) - distanceOf(b));
+    // What is too little for one stop goes with the next.
+    let oddLots = 0;
     for (const wanted of all) {
+      const lots = wanted.lots + oddLots;
       const { limitTicks, triggerTicks } = wanted.stop;
-      wanted.lots = closableUnder(rules, Math.min(wanted.lots, roomLots), (limitTicks ?? triggerTicks) * tickLotUnits);
+      wanted.lots = closableUnder(rules, Math.min(lots, roomLots), (limitTicks ?? triggerTicks) * tickLotUnits);
       roomLots -= wanted.lots;
+      oddLots = lots - wanted.lots;
     }
     return all.filter(({ lots }) => lots > 0);
   }
@@ -245,5 +249,5 @@ function serves(order: OrderRecord, { exit, stop, lots }: WantedStop, ageNs: Nan
   // The first fill of a list's target ends its stop.
   if (resting.targetTicks !== undefined && order.filledLots > 0) return false;
   if (restingLots < lots && ageNs >= GROW_NS) return false;
-  return standsFor(resting, stop) || (isOwn && ageNs < TRAIL_NS);
+  return resting.targetTicks === stop.targetTicks && (standsFor(resting, stop) || (isOwn && ageNs < TRAIL_NS));
 }

@@ -120,7 +120,7 @@ function notInCheckpoints(
   kind:
     | `order${"Placed" | "Retried" | "Closed" | "Adopted" | "sForgotten"}`
     | `fill${"Booked" | "Quarantined" | "Claimed" | "Finalized" | "Reverted"}`
-    | `contingent${"Triggered" | "Trailed" | "Ended"}`
+    | `contingent${"Triggered" | "Trailed" | "Grown" | "Ended"}`
     | `parent${"Canceled" | "Ended"}`
     | `position${"Taken" | "Transferred"}`
     | `replace${"Wanted" | "Ended"}`

@@ -90,6 +90,14 @@ export function yieldingStops(plan: OrderPlan, { orders }: Execution, desk: Risk
   return yielding.map((order) => ({ order, keptLots: 0 }));
 }
 
+/** Whether an order has lost its room while it waited: the orders that yielded to it were filled instead. */
+export function wouldOpen(plan: OrderPlan, { orders }: Execution, desk: RiskDesk): boolean {
+  const { agent, market, side } = plan;
+  if (!plan.reduceOnly && plan.reducesAccount !== true) return false;
+  const stops = isSoleHolder(desk, plan) ? [] : orders.stopsOf(agent, market).filter((stop) => stop.plan.side === side);
+  return desk.exposure.worst(agent, market, side) + openLotsOf(stops) > 0;
+}
+
 function sharesLots(plan: OrderPlan): boolean {
   return plan.reducesAccount === true || mayRest(plan);
 }

@@ -6,7 +6,7 @@ import type { OrderRecord } from "../model/order-record.ts";
 import { HOUSE } from "../model/roster.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
 import type { AccountSyncOptions } from "./account-sync.ts";
-import { takeBackClosers } from "./closing-orders.ts";
+import { accountLots, takeBackClosers } from "./closing-orders.ts";
 import { openLotsOf } from "./yielding-orders.ts";
 
 /** Trades by hand that a late fill of the desk's may still turn out to precede. */
@@ -46,6 +46,7 @@ export class InnerTrades {
     if (order === undefined) this.#absorb(fill);
     this.takeFees(agent, market, priceTicks);
     if (order === undefined) return;
+    if (side === Side.buy) this.#dropMissingFractions(agent, fill);
     // The owner has closed the position at the same moment. The lots that went beyond it were not the agent's.
     const beyondLots =
       reduceOnly && agent !== HOUSE ? Math.min(fill.qtyLots, this.#closable(agent, market, oppositeOf(side))) : 0;
@@ -54,7 +55,7 @@ export class InnerTrades {
       this.#absorb({ ...fill, qtyLots: beyondLots });
     }
     const later = this.#unmatched.filter(
-      (each) => each.market === market && each.side !== side && each.venueTimeNs > venueTimeNs,
+      (each) => each.market === market && each.side !== side && each.venueTimeNs >= venueTimeNs,
     );
     this.#unmatched = this.#unmatched.filter((each) => !later.includes(each));
     for (const each of later) this.#absorb(each);
@@ -114,24 +115,33 @@ export class InnerTrades {
     const { portfolio, risk, books, host } = this.#options;
     const { market, side, priceTicks } = fill;
     const houseLots = this.#closable(HOUSE, market, oppositeOf(side));
-    const accountLots = portfolio.positions[market].lots;
+    const allLots = portfolio.positions[market].lots;
     const isSpot = risk.desk.rules[market]?.kind === "spot";
     if (isSpot && side === Side.buy) {
       // The owner's earlier sales were of older coins, and are no short position that this purchase would cover.
       const soldLots = fill.qtyLots - portfolio.subAccounts[HOUSE].positions[market].lots;
       if (soldLots <= 0) return;
-      books.takePosition(market, accountLots + soldLots, priceTicks);
-      host.write({ kind: "positionTaken", market, lots: accountLots + soldLots, markTicks: priceTicks });
+      books.takePosition(market, allLots + soldLots, priceTicks);
+      host.write({ kind: "positionTaken", market, lots: allLots + soldLots, markTicks: priceTicks });
       return;
     }
     // What adds to the account's position in a contract closes nothing.
-    const addedLots = isSpot ? 0 : Math.max(0, side === Side.buy ? accountLots : 0 - accountLots);
+    const addedLots = isSpot ? 0 : Math.max(0, side === Side.buy ? allLots : 0 - allLots);
     const qtyLots = Math.max(0, Math.min(houseLots, fill.qtyLots - addedLots));
     const leftLots = fill.qtyLots - qtyLots + this.closeOutside({ ...fill, qtyLots });
     if (leftLots > 0) this.#unmatched = [...this.#unmatched.slice(-UNMATCHED_MAX), { ...fill, qtyLots: leftLots }];
-    if (isSpot || accountLots !== 0) return;
+    if (isSpot || allLots !== 0) return;
     // Of agents on opposite sides neither is left with anything that an exit could close.
     for (const each of [Side.buy, Side.sell]) this.closeOutside({ ...fill, side: each, qtyLots: Infinity });
+  }
+
+  /** The owner may have sold the fractions of a lot with which agents were to pay their next fees. */
+  #dropMissingFractions(agent: number, { market, priceTicks }: VenueFill): void {
+    const { desk } = this.#options.risk;
+    if (desk.rules[market]?.kind !== "spot") return;
+    const qtyLots = desk.exposure.held(desk.scopes.portfolio.row, market) - accountLots(desk, market, Side.sell);
+    if (qtyLots > 0 && qtyLots < Math.min(desk.roster.agents.length, desk.exposure.held(agent, market)))
+      this.#toHouse(agent, { market, side: Side.sell, qtyLots, priceTicks }, "dust");
   }
 
   #closable(agent: number, market: number, side: Side): Lots {

@@ -25,7 +25,7 @@ import { ordersInTheWay } from "../risk/in-the-way.ts";
 import type { RiskDecision, RiskEngine } from "../risk/risk-engine.ts";
 import { AccountSync } from "./account-sync.ts";
 import { Bookkeeping } from "./bookkeeping.ts";
-import { asClosing, takeBackClosers, yieldingStops } from "./closing-orders.ts";
+import { asClosing, takeBackClosers, wouldOpen, yieldingStops } from "./closing-orders.ts";
 import { ExitWatch } from "./exit-watch.ts";
 import { InnerTrades } from "./inner-trades.ts";
 import { planOf, stopPlanOf } from "./order-plan.ts";
@@ -287,9 +287,7 @@ export class OrderPath {
     takeBackClosers(this.execution, this.risk.desk, { agent: reverted.subAccount, market: reverted.fill.market });
   }
 
-  /** Whether a reduce-only order has lost its room while it waited: the orders that yielded to it were filled instead. */
-  readonly #wouldOpen = ({ plan }: OrderRecord): boolean =>
-    plan.reduceOnly && this.risk.desk.exposure.worst(plan.agent, plan.market, plan.side) > 0;
+  readonly #wouldOpen = ({ plan }: OrderRecord): boolean => wouldOpen(plan, this.execution, this.risk.desk);
 
   #executionHost({ host, observers }: OrderPathOptions): ExecutionHost {
     return {

@@ -1,4 +1,4 @@
-import type { Ticks } from "../../../core/units.ts";
+import type { Lots, Ticks } from "../../../core/units.ts";
 import type { ContingentOrder } from "../contingent-order.ts";
 
 /**
@@ -16,4 +16,6 @@ export type ContingentEntry =
       readonly leg: number;
       readonly triggerTicks: Ticks;
     }
+  /** An exit takes over the lots of another, which are too few for an order of their own. */
+  | { readonly kind: "contingentGrown"; readonly number: number; readonly lots: Lots }
   | { readonly kind: "contingentEnded"; readonly number: number };

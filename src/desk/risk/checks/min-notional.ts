@@ -6,11 +6,12 @@ import { allow } from "../request.ts";
 export const minNotional: RiskCheck = {
   reason: "minNotional",
   lotsAllowed(request, { rules }) {
-    if (request.intent.reduceOnly === true && rules[request.market.number]?.exemptsReduceOnly === true)
-      return request.lots;
+    const real = rules[request.market.number];
+    if (request.intent.reduceOnly === true && real?.exemptsReduceOnly === true) return request.lots;
     const { limitTicks, isExit, timeInForce } = request.intent;
     if (limitTicks === undefined || (isExit === true && isImmediate(timeInForce))) return request.lots;
-    const { tickLotUnits, notionalUnitsMin: limit } = request.market.listed;
+    const { tickLotUnits } = request.market.listed;
+    const limit = (real ?? request.market.listed).notionalUnitsMin;
     const found = limitTicks * (request.lots + request.filledLots) * tickLotUnits;
     return found >= limit ? request.lots : allow(request, 0, { limit, found });
   },
