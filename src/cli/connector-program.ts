@@ -1,11 +1,16 @@
 import type { Command } from "commander";
 import { Argument, InvalidArgumentError, Option } from "commander";
 import { UserError } from "../core/errors.ts";
+import type { CheckFlightOptions } from "./check-flight-command.ts";
 import { milliseconds } from "./option-values.ts";
 import { usedAs } from "./path-use.ts";
 import type { RecordCommandOptions } from "./record-command.ts";
 
 export const CONNECTOR_EXAMPLES = {
+  "check-flight": [
+    ["tradeswarm check-flight --exchange binance --symbol BTCUSDT --testnet", "with test money"],
+    ["tradeswarm check-flight scenarios/desk/binance-testnet.yaml", "at a scenario's exchange"],
+  ],
   record: [
     ["tradeswarm record binance BTCUSDT ETHUSDT", "raw frames into recordings/, a file an hour for each symbol"],
     ["tradeswarm record binance-usdm BTCUSDT --duration 10m", "ten minutes of a perpetual contract"],
@@ -18,6 +23,23 @@ export const CONNECTOR_EXAMPLES = {
 
 /** Commands around real exchanges that need no desk. */
 export function addConnectorCommands(command: (name: string) => Command, exitWith: (code: number) => void): void {
+  command("check-flight")
+    .description("try all that a desk relies on at an exchange, in one round trip of the smallest size")
+    .argument("[scenario]", "scenario file with a venue at an exchange")
+    .option("--venue <name>", "which of the scenario's exchanges, if it has several")
+    .option("--symbol <symbol>", "such as BTCUSDT; the venue's first if left out")
+    .option("--exchange <name>", "without a scenario: binance, binance-usdm, okx, bybit-perp, …")
+    .option("--testnet", "use the exchange's testnet")
+    .option("--address <url>", "another address than the exchange's, such as that of tradeswarm exchange")
+    .option("--keys <prefix>", "read PREFIX_API_KEY and PREFIX_API_SECRET")
+    .option("--confirm", "trade outside a testnet; without it, the flight only reads and prints what it can cost")
+    .option("--out <file>", "where the report goes; below runs/check-flight/ if left out")
+    .option("--json", "print the report as JSON")
+    .action(async (file: string | undefined, options: CheckFlightOptions) => {
+      const { checkFlightCommand } = await import("./check-flight-command.ts");
+      exitWith(await checkFlightCommand(file, options));
+    });
+
   command("record")
     .description("write an exchange's raw market data, for import, backtest and paper")
     .addArgument(new Argument("<exchange>", "whose data").choices(["binance", "binance-spot", "binance-usdm"]))

@@ -95,7 +95,7 @@ export class CoinbaseVenue extends LoopbackVenue {
                     quote_currency_id: "USDT",
                     price_increment: this.grid.tick,
                     base_increment: this.grid.lot,
-                    base_min_size: this.grid.lot,
+                    base_min_size: this.minQty,
                     quote_min_size: "1",
                     status: "online",
                     cancel_only: this.isHalted,

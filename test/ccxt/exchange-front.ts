@@ -55,6 +55,8 @@ class ExchangeFront implements Front, Backing {
     this.#api = api;
     this.#units = venue.exchange === "okx-perp" ? 100n : 1n;
     venue.grid = { tick: "0.01", lot };
+    // About the exchange's minimum value.
+    venue.minQty = venue.isPerp ? "0.002" : "0.0018";
     venue.backing = this;
     const timer = setInterval(() => this.refresh(), 20);
     onTestFinished(() => clearInterval(timer));
@@ -86,11 +88,18 @@ class ExchangeFront implements Front, Backing {
 
   place(order: Order): void {
     if (this.#isMirroring) return;
-    const { id, side, price, qty, stop, reduceOnly } = order;
+    const { side, qty, stop, reduceOnly, isWaiting } = order;
+    // Of a waiting stop, only the target of Coinbase's bracket is in the book.
+    const [targetId, target] = [`${order.id}t`, this.#venue.exchange === "coinbase" ? stop?.target : undefined];
+    const [id, price] = isWaiting ? [targetId, target] : [order.id, order.price];
+    if (price === undefined) return;
+    if (this.#orders.delete(targetId)) this.#enter("order.cancel", { origClientOrderId: targetId });
     const quantity = amountText(amountOf(qty) / this.#units);
     const body = stop ? "" : this.#venue.sent().at(-1)!.body;
     const type =
-      price === "0" ? { type: "MARKET" } : { type: "LIMIT", price, timeInForce: /ioc/i.test(body) ? "IOC" : "GTC" };
+      price === "0"
+        ? { type: "MARKET" }
+        : { type: "LIMIT", price, timeInForce: /(?<![a-z\d])(?:ioc|fok)\b/i.exec(body)?.[0].toUpperCase() ?? "GTC" };
     this.#orders.set(id, order);
     this.#enter("order.place", {
       ...type,
@@ -102,7 +111,9 @@ class ExchangeFront implements Front, Backing {
   }
 
   cancel(order: Order): void {
-    this.#enter("order.cancel", { origClientOrderId: [...this.#orders].find(([, each]) => each === order)![0] });
+    const [origClientOrderId] = [...this.#orders].find(([, each]) => each === order) ?? [];
+    if (origClientOrderId === undefined) this.#venue.end(order);
+    else this.#enter("order.cancel", { origClientOrderId });
   }
 
   faultOf(route: string): Fault | undefined {

@@ -79,7 +79,7 @@ export class KrakenVenue extends LoopbackVenue {
             costmin: "0.5",
             fees: [[0, 0.26]],
             fees_maker: [[0, 0.16]],
-            ordermin: "0.0001",
+            ordermin: this.minQty,
             status: this.isHalted ? "cancel_only" : "online",
           },
         });

@@ -41,6 +41,7 @@ export interface Fault {
 
 /** A market that decides in place of the test. */
 export interface Backing {
+  /** Called again when a stop triggers. */
   place(order: Order): void;
   cancel(order: Order): void;
   /** Brings the venue up to date. */
@@ -75,6 +76,7 @@ export abstract class LoopbackVenue {
   /** Deposits, and negative ones. */
   transfers: { readonly asset: string; readonly amount: string; readonly timeMs: number }[] = [];
   grid: Record<"tick" | "lot", string>;
+  minQty = "0.00001";
   last = "100.5";
   isHalted = false;
   mayTrade = true;
@@ -159,7 +161,7 @@ export abstract class LoopbackVenue {
     };
     this.orders.push(order);
     this.report(order);
-    if (!order.isWaiting) this.backing?.place(order);
+    this.backing?.place(order);
     return order;
   }
 
@@ -177,6 +179,7 @@ export abstract class LoopbackVenue {
   fill(order: Order, qty: string, fee: string, price = order.price, feeAsset = "USDT"): void {
     const fill = { id: String(5_000 + this.fills.length), order, price, qty, fee, feeAsset, timeMs: this.nowMs };
     this.fills.push(fill);
+    order.isWaiting = false;
     order.filled = decimalSum(order.filled, qty);
     if (Number(order.filled) === Number(order.qty)) order.state = "filled";
     this.report(order, fill);
@@ -226,7 +229,7 @@ export abstract class LoopbackVenue {
   protected cancel(id: string): boolean {
     const order = this.open.find((each) => each.id === id);
     if (order === undefined) return false;
-    if (this.backing && !order.isWaiting) this.backing.cancel(order);
+    if (this.backing) this.backing.cancel(order);
     else this.end(order);
     return true;
   }

@@ -61,9 +61,9 @@ export class OkxVenue extends LoopbackVenue {
           ctVal: "0.01",
           ctValCcy: "BTC",
           lotSz: String(100 * Number(this.grid.lot)),
-          minSz: "0.01",
+          minSz: String(Math.max(0.01, 100 * Number(this.minQty))),
         }
-      : { baseCcy: "BTC", quoteCcy: "USDT", lotSz: this.grid.lot, minSz: "0.00001" };
+      : { baseCcy: "BTC", quoteCcy: "USDT", lotSz: this.grid.lot, minSz: this.minQty };
     if (path === "public/instruments")
       return ok({ ...this.#market, ...terms, tickSz: this.grid.tick, state: this.isHalted ? "suspend" : "live" });
     if (path === "public/price-limit") return ok({ ...this.#market, ...this.band, enabled: this.isPerp });

@@ -56,6 +56,7 @@ export function stopCases(subject: ConnectorSubject): void {
   test.for([{ targetPrice: "3005" }, { limitPrice: "2994" }])(
     "a stop with %j stays open while a part of it can fill",
     async (terms, context) => {
+      context.skip(subject.exchange === "okx" && "targetPrice" in terms, "a target there is not in the book");
       const { rig, connector, restart, fall, events } = await withStop(subject, terms, context);
       if (terms.limitPrice !== undefined) await fall();
       await rig.other("BUY", "0.03", "3005");

@@ -1,0 +1,162 @@
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test, vi } from "vitest";
+import type { FlightReport } from "../../src/server/check-flight/check-flight.ts";
+import { CheckFlight } from "../../src/server/check-flight/check-flight.ts";
+import { checkFees, readBooks, reconcile } from "../../src/server/check-flight/flight-books.ts";
+import { accessExchange } from "../../src/server/connectors/exchange-access.ts";
+import type { ConnectorSubject } from "../../src/testing/desk/connected-desk.ts";
+import { ConnectedDesk } from "../../src/testing/desk/connected-desk.ts";
+import { ONLY_USDT } from "../../src/testing/test-exchange.ts";
+import { amountOf } from "../../src/venues/broker/amount.ts";
+import { KRAKEN } from "../../src/venues/ccxt/dialects/kraken.ts";
+import { exchangesOf } from "../../src/world/scenario/exchange-venues.ts";
+import { parseScenario } from "../../src/world/scenario/parse.ts";
+import { behindFront } from "../ccxt/exchange-front.ts";
+import { EXCHANGES } from "../ccxt/setup.ts";
+import { balancesOf } from "./scene.ts";
+
+vi.setConfig({ testTimeout: 120_000 });
+
+const SPOT = { exchange: "binance", product: "spot" } as const;
+const USDM = { exchange: "binance-usdm", product: "usdm" } as const;
+
+async function field(subject: ConnectorSubject) {
+  const rig = await ConnectedDesk.open(subject, { holds: ONLY_USDT });
+  const account = rig.exchange.account();
+  const access = await accessExchange(exchangesOf(parseScenario(rig.scenario, "desk.yaml"))[0]);
+  const inject = (fault: string): void => rig.exchange.inject(`${fault} symbol=ETHUSDT on=${subject.product}`);
+  const fly = (after: Partial<Record<string, () => void>> = {}): Promise<FlightReport> =>
+    new CheckFlight({
+      access,
+      mayTrade: true,
+      signal: new AbortController().signal,
+      onPlan: () => undefined,
+      onStep: ({ name }) => after[name]?.(),
+    }).fly();
+  /** By the exchange's own records: the open orders, and the position in whole lots. */
+  const state = async (): Promise<unknown> =>
+    subject.product === "spot"
+      ? [await rig.read("openOrders"), Math.floor((await balancesOf(account))["ETH"][0] * 1e4 + 1e-6)]
+      : [
+          await rig.read("openOrders"),
+          await rig.read("openAlgoOrders"),
+          (await account.call<{ positionAmt: string }[]>("GET /fapi/v3/positionRisk")).map(
+            ({ positionAmt }) => positionAmt,
+          ),
+        ];
+  return { rig, account, access, inject, fly, state };
+}
+
+function troubleOf({ steps }: FlightReport): string[] {
+  return steps.flatMap(({ name, status, detail }) => (status === "failed" ? `${name}: ${detail}` : []));
+}
+
+test.each([SPOT, USDM, ...EXCHANGES.map((name) => behindFront(name))])(
+  "every step passes at $exchange with only USDT",
+  async (subject) => {
+    // Kraken allows a read every three seconds.
+    Reflect.set(KRAKEN, "costMs", () => 1);
+    onTestFinished(() => void Reflect.deleteProperty(KRAKEN, "costMs"));
+    const { fly, state } = await field(subject);
+    const before = await state();
+    const report = await fly();
+    expect(report.steps.filter(({ status }) => status !== "ok")).toEqual([]);
+    expect(await state()).toEqual(before);
+    expect(Number(report.cost)).toBeGreaterThan(0);
+    expect(Number(report.cost)).toBeLessThanOrEqual(Number(report.plan?.likelyCost));
+    expect(Number(report.plan?.mostCost)).toBeLessThan(7);
+  },
+);
+
+test.each([
+  [SPOT, "buy"],
+  [USDM, "buy"],
+  [USDM, "sell"],
+] as const)("%j in a narrow band: the owner's orders and %s stay as they are", async (subject, side) => {
+  const { rig, inject, fly, state } = await field(subject);
+  inject(`owner-order side=${side} qty=1`);
+  inject("owner-order side=buy qty=0.1 price=2989.99");
+  inject("owner-order side=sell qty=0.1 price=3010.01");
+  inject("band percent=0.9");
+  rig.exchange.inject("late-lists count=4 for=1s on=Trades");
+  const before = await state();
+  const report = await fly({ fill: () => rig.exchange.inject(`deposit asset=USDT amount=5 on=${subject.product}`) });
+  expect([troubleOf(report), report.plan?.side]).toEqual([[], side]);
+  expect(await state()).toEqual(before);
+
+  inject("owner-order side=buy qty=0.1 price=2995");
+  expect(troubleOf(await fly()).join()).toMatch(/^order: the account's order \d+ is at the best price/);
+});
+
+test.each([
+  [SPOT, "account", "unknown-executed", ["order"]],
+  [SPOT, "cancel", "no-answer", ["fill"]],
+  [SPOT, "fill", "unknown-executed", ["stop"]],
+  [USDM, "fill", "no-answer", ["stop"]],
+  [USDM, "stop", "unknown-executed", []],
+] as const)("%j cleans up when %s is followed by %s", async (subject, step, fault, failed) => {
+  const { rig, inject, fly, state } = await field(subject);
+  inject("owner-order side=buy qty=1");
+  const before = await state();
+  const report = await fly({ [step]: () => rig.exchange.inject(fault) });
+  expect(troubleOf(report).map((text) => text.split(":")[0])).toEqual(failed);
+  expect(await state()).toEqual(before);
+});
+
+test("what cannot be closed is named, and so are a high fee and money that nothing explains", async () => {
+  const { rig, access, inject, fly } = await field(SPOT);
+  const report = await fly({ stop: () => inject("grid lot=1") });
+  expect(report).toMatchObject({ result: "failed", left: { orders: [], qty: "0.001998" } });
+  expect(troubleOf(report).join()).toMatch(/^close: .*LOT_SIZE/);
+
+  const [connector, filters] = [access.connect(), report.filters!];
+  onTestFinished(() => connector.close());
+  expect(() => checkFees(report.fills!, { ...filters, takerFee: "0.0005" })).toThrow(
+    "0.1%, where the exchange states 0.05%",
+  );
+  await connector.synchronize();
+  const before = await readBooks(connector, filters, connector.nowMs());
+  rig.exchange.server.session.exchange.clients.get("default")!.spot.balance("USDT").free -= amountOf("0.001");
+  await expect(reconcile(connector, filters, before, [])).rejects.toThrow("expected USDT to change by 0, found -0.001");
+});
+
+test("the command needs --confirm, cleans up on Ctrl-C, and shows no key", async () => {
+  const { rig, account, state } = await field(USDM);
+  const cwd = mkdtempSync(join(tmpdir(), "check-flight-"));
+  onTestFinished(() => rmSync(cwd, { recursive: true }));
+  writeFileSync(join(cwd, "desk.yaml"), rig.scenario);
+  const run = async (line: string, interruptAt?: RegExp) => {
+    const child = spawn(
+      process.execPath,
+      [join(import.meta.dirname, "../../bin/tradeswarm.js"), ...`check-flight --out report.json ${line}`.split(" ")],
+      { cwd },
+    );
+    const texts = { stdout: "", stderr: "" };
+    for (const name of ["stdout", "stderr"] as const)
+      child[name].on("data", (data: Buffer) => {
+        texts[name] += String(data);
+        if (interruptAt?.test(String(data)) === true) child.kill("SIGINT");
+      });
+    const [code] = (await once(child, "close")) as [number];
+    const report = readFileSync(join(cwd, "report.json"), "utf8");
+    expect(report + texts.stdout + texts.stderr).not.toMatch(new RegExp(`${account.apiKey}|${account.secret}`));
+    return { code, report, ...texts };
+  };
+  const named = `--exchange binance-usdm --symbol ETHUSDT --keys LOCAL --address ${rig.exchange.url}`;
+  const unconfirmed = await run(named);
+  expect(unconfirmed.stdout).toMatch(/at most 6\.\d+ USDT.*\n.*add --confirm/);
+  expect([unconfirmed.code, await rig.read("allOrders")]).toEqual([2, []]);
+  const { code, stdout, report } = await run(`${named} --testnet --json`);
+  expect([code, stdout]).toEqual([0, report]);
+
+  rig.exchange.inject("delay");
+  expect(await run("desk.yaml --confirm", /ok +fill/)).toMatchObject({ code: 130 });
+  expect([await state(), (await rig.read("userTrades")).length]).toEqual([[[], [], []], 4]);
+  rig.useKeys(rig.exchange.account("default", { permission: "read" }));
+  const refused = await run("desk.yaml --confirm");
+  expect([refused.code, refused.stdout.includes("the key cannot trade")]).toEqual([2, true]);
+});
