@@ -25,6 +25,8 @@ export interface AccountCharge {
   readonly units: bigint;
   /** When the last of it was charged. */
   readonly atNs: Nanos;
+  /** The total goes on from the journal after a restart, so the desk must remember `atNs` too. */
+  readonly isContinued?: true;
 }
 
 export interface AccountBalance {

@@ -130,10 +130,10 @@ export class Portfolio {
    * proportion, and other charges for the house.
    * @param heldLots what each sub-account held; undefined where the balances already include it
    */
-  charge({ market, kind, units, atNs }: AccountCharge, heldLots: readonly Lots[] | undefined): void {
+  charge({ market, kind, units, atNs, isContinued }: AccountCharge, heldLots: readonly Lots[] | undefined): void {
     const more = units - this.charged[market][kind];
     this.charged[market][kind] = units;
-    if (kind === "funding") this.fundedNs[market] = atNs;
+    if (isContinued) this.fundedNs[market] = atNs;
     if (heldLots === undefined) return;
     const { venue, listed } = this.listing.markets[market];
     if (kind === "gas") this.balances[venue].paidElsewhere.add(listed.quoteAsset, more);

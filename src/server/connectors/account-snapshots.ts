@@ -1,6 +1,7 @@
 import { isDeepStrictEqual } from "node:util";
 import { laterNs } from "../../core/instants.ts";
 import type { Nanos } from "../../core/units.ts";
+import { NS_PER_MINUTE } from "../../core/units.ts";
 import type { AccountCharge, VenueAccount } from "../../desk/model/venue-account.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import { fillKey } from "../../desk/portfolio/portfolio.ts";
@@ -20,10 +21,12 @@ const PAUSE_MS = 250;
 const PAUSE_MS_MAX = 8_000;
 /** After so many failures in a row the desk's books cannot be trusted. */
 const FAILURES_MAX = 8;
-/** Lists and balances may be this late. A change that no fill explains is passed on only when it has lasted as long. */
+/** Balances may lack the fills of this much time. */
 const LATE_MS = 2_000;
 /** How far the time of a fill may be off by the line's clock. */
 const CLOCK_ERROR_MS = 50;
+/** A transfer is listed by when it was ordered, and a busy account may show it only later. */
+const MOVEMENTS_LAG_NS = 5 * NS_PER_MINUTE;
 const ORDERS_NAMED = 10;
 /** As many fills as fit into a message with room to spare. */
 const FILLS_MAX = 2_000;
@@ -51,8 +54,6 @@ export class AccountSnapshots {
   readonly #symbols: ActiveSymbols;
   #funding: FundingTotals | undefined;
   #anchor: Anchor | undefined;
-  /** Since when fills and funding have not explained the holdings. */
-  #unexplainedMs: number | undefined;
   #lastHoldings: ExchangeHoldings | undefined;
   #wantedNs = Infinity;
   #isReading = false;
@@ -97,18 +98,19 @@ export class AccountSnapshots {
     const { connector, terms, books, tell } = this.#parts;
     const funding = (this.#funding ??= new FundingTotals(this.#parts));
     const asOfNs = this.#parts.nowNs();
+    // The desk has not agreed with the last balances.
+    const isInDoubt = books.account().settledNs < (this.#anchor?.asOfNs ?? -Infinity);
+    if (isInDoubt) this.#symbols.sweep();
     // Orders come before fills, so that no order shows more than the fills explain.
     const [before, open] = await Promise.all([
       this.#look(),
       openOrdersIn(connector, this.#symbols.withOrders, (ask) => this.#patiently(ask)),
     ]);
     if (this.#lastHoldings === undefined) this.#nameOthers(open);
-    const isInDoubt =
-      this.#unexplainedMs !== undefined || books.account().settledNs < (this.#anchor?.asOfNs ?? Infinity);
     // The ledger is dear, and has no news while the holdings stay as they are.
     const [listed, movements] = await Promise.all([
       this.#listFills(sinceNs),
-      isInDoubt ? this.#movements(Math.min(sinceNs, this.#anchor?.sinceNs ?? Infinity)) : undefined,
+      isInDoubt ? this.#movements(Math.max(0, sinceNs - MOVEMENTS_LAG_NS)) : undefined,
       isInDoubt || !isDeepStrictEqual(before.holdings, this.#lastHoldings) ? funding.read() : undefined,
     ]);
     this.#lastHoldings = before.holdings;
@@ -146,15 +148,7 @@ export class AccountSnapshots {
   /** What the account holds after exactly these fills; undefined if that cannot be told yet. */
   #held(looks: readonly Look[], fills: readonly VenueFill[], funding: readonly AccountCharge[]): Held | undefined {
     const explained = this.#anchor && this.#explained(this.#anchor, looks[1], fills, funding);
-    if (explained === undefined && this.#anchor !== undefined) {
-      this.#unexplainedMs ??= looks[1].toMs;
-      // The second read in a row: it is no funding that was paid during the first.
-      if (this.#misses === 2) this.#symbols.sweep();
-      if (looks[1].toMs - this.#unexplainedMs < LATE_MS) return undefined;
-    }
-    const held = explained ?? this.#betweenFills(looks, fills);
-    if (held !== undefined) this.#unexplainedMs = undefined;
-    return held;
+    return explained ?? this.#betweenFills(looks, fills);
   }
 
   /** An answer does not say which of the latest fills it includes, so each cut is tried against the last snapshot. */

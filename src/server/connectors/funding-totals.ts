@@ -46,7 +46,7 @@ export class FundingTotals {
       if (total === undefined || total.lastMs === terms.options.originMs) return [];
       const { decimals } = terms.options.listing.assets.assets[listed.quoteAsset];
       const units = total.journaledUnits - nearestUnits(decimals, total.received);
-      return [{ market, kind: "funding", units, atNs: terms.nsOf(total.lastMs) }];
+      return [{ market, kind: "funding", units, atNs: terms.nsOf(total.lastMs), isContinued: true }];
     });
   }
 

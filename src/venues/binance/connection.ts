@@ -1,7 +1,7 @@
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { FeedLine, FeedLineOptions } from "../paper/live-source.ts";
 import type { SnapshotEndpoint } from "./snapshot-endpoint.ts";
-import { StreamSocket } from "./stream-socket.ts";
+import type { SharedSockets, SocketUse } from "./shared-sockets.ts";
 
 /** A part of Binance's streams that has an address of its own. */
 export interface StreamPart {
@@ -13,6 +13,7 @@ export interface StreamPart {
 
 export interface BinanceLineOptions extends FeedLineOptions {
   readonly parts: readonly StreamPart[];
+  readonly shared: SharedSockets;
   readonly endpoint: SnapshotEndpoint;
   /** The age at which its connections are renewed. */
   readonly lifetimeMs: number;
@@ -23,7 +24,7 @@ export class BinanceLine implements FeedLine {
   readonly #options: BinanceLineOptions;
   readonly #requests = new AbortController();
   /** One for each part; they are up together or not at all. */
-  #sockets: readonly StreamSocket[] = [];
+  #sockets: readonly SocketUse[] = [];
   /** Why the last snapshot failed; a repeated failure is logged once. */
   #failure: string | undefined;
 
@@ -32,28 +33,31 @@ export class BinanceLine implements FeedLine {
   }
 
   open(): void {
-    const { stream, symbol, parts, policy, lifetimeMs, nowMs, onUp, onDown, onText, log } = this.#options;
+    const { stream, symbol, parts, shared, policy, lifetimeMs, nowMs, onUp, onDown, onText, log } = this.#options;
     // An earlier attempt may still be waiting for an answer.
     this.close();
     // With several sockets, the traffic of one hides the age of another's data from the ingest.
     const silenceNsMax = Math.min(policy.silenceNsMax, parts.length > 1 ? policy.ageNsMax : Infinity);
-    this.#sockets = parts.map(
-      ({ path, streams }) =>
-        new StreamSocket({
-          url: `${stream}${path}?streams=${streams.map((each) => `${symbol.toLowerCase()}@${each}`).join("/")}`,
-          lifetimeMs,
-          silenceMsMax: silenceNsMax / NS_PER_MILLISECOND,
-          nowMs,
-          onText,
-          onOpen: () => {
-            if (this.#sockets.every(({ isOpen }) => isOpen)) onUp();
-          },
-          onLost: () => {
-            this.close();
-            onDown();
-          },
-          log: (text) => log(`${stream}${path}: ${text}`),
-        }),
+    const names = shared.groupOf(symbol).map((each) => each.toLowerCase());
+    let isUp = false;
+    this.#sockets = parts.map(({ path, streams }) =>
+      shared.join(symbol, {
+        url: `${stream}${path}?streams=${names.flatMap((name) => streams.map((each) => `${name}@${each}`)).join("/")}`,
+        lifetimeMs,
+        silenceMsMax: silenceNsMax / NS_PER_MILLISECOND,
+        nowMs,
+        onText,
+        onOpen: () => {
+          if (isUp || !this.#sockets.every(({ isOpen }) => isOpen)) return;
+          isUp = true;
+          onUp();
+        },
+        onLost: () => {
+          this.close();
+          onDown();
+        },
+        log: (text) => log(`${stream}${path}: ${text}`),
+      }),
     );
   }
 

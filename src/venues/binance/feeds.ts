@@ -4,7 +4,7 @@ import type { StreamPart } from "./connection.ts";
 import { BinanceLine } from "./connection.ts";
 import type { FeedAddress, LiveSource } from "../paper/live-source.ts";
 import { readBinanceMessage } from "./messages.ts";
-import type { SnapshotLimits } from "./snapshot-endpoint.ts";
+import { SharedSockets } from "./shared-sockets.ts";
 import { statisticsProblem } from "./statistics.ts";
 import { SnapshotEndpoint } from "./snapshot-endpoint.ts";
 import type { RequestBudget } from "./client/request-budget.ts";
@@ -12,10 +12,14 @@ import type { RequestBudget } from "./client/request-budget.ts";
 /** Binance ends a connection after 24 hours. Each provider renews its own earlier, and at another time. */
 const LIFETIME_MS = 23 * 3_600_000;
 const STAGGER_MS = 11 * 60_000;
+/** The share of a minute's request weight that a snapshot of every book may take. */
+const BOOKS_SHARE = 1 / 6;
 
 /** A Binance market's feed: its streams, sequence rules and endpoints, best first. */
 interface BinanceFeed {
-  readonly snapshot: SnapshotLimits;
+  readonly weightPerMinute: number;
+  /** The sizes of snapshots, deepest first. */
+  readonly depths: readonly { readonly levels: number; readonly weight: number }[];
   readonly rules: FeedRules;
   readonly parts: readonly StreamPart[];
   readonly providers: readonly FeedAddress[];
@@ -25,8 +29,13 @@ type FeedName = "binance-spot" | "binance-usdm";
 
 const FEEDS: Readonly<Record<FeedName, BinanceFeed>> = {
   "binance-spot": {
-    // A request weighs 250, of 6,000 a minute. Two of our windows may fall into one of Binance's.
-    snapshot: { levels: 5000, perMinute: 12, weight: 250 },
+    weightPerMinute: 6_000,
+    depths: [
+      { levels: 5000, weight: 250 },
+      { levels: 1000, weight: 50 },
+      { levels: 500, weight: 25 },
+      { levels: 100, weight: 5 },
+    ],
     rules: FEED_RULES.binanceSpot,
     parts: [{ path: "/stream", streams: ["depth@100ms", "trade", "ticker", "kline_1m"] }],
     providers: [
@@ -36,8 +45,13 @@ const FEEDS: Readonly<Record<FeedName, BinanceFeed>> = {
     ],
   },
   "binance-usdm": {
-    // A request weighs 20, of 2,400 a minute.
-    snapshot: { levels: 1000, perMinute: 60, weight: 20 },
+    weightPerMinute: 2_400,
+    depths: [
+      { levels: 1000, weight: 20 },
+      { levels: 500, weight: 10 },
+      { levels: 100, weight: 5 },
+      { levels: 50, weight: 2 },
+    ],
     rules: FEED_RULES.binanceFutures,
     // Books and everything else come from two addresses since April 2026 (developers.binance.com, "Important WebSocket
     // Change Notice").
@@ -54,9 +68,18 @@ export const BINANCE_FEEDS: Readonly<Record<FeedName, LiveSource>> = {
   "binance-usdm": binanceFeed("binance-usdm"),
 };
 
-/** @param budget the rate limits that snapshots share with other requests */
-export function binanceFeed(name: FeedName, budget?: RequestBudget): LiveSource {
-  const { rules, providers, parts, snapshot } = FEEDS[name];
+/**
+ * @param budget the rate limits that snapshots share with other requests
+ * @param symbols those that will be followed together: they share sockets, and many get shallower snapshots
+ */
+export function binanceFeed(name: FeedName, budget?: RequestBudget, symbols: readonly string[] = []): LiveSource {
+  const { rules, providers, parts, depths, weightPerMinute } = FEEDS[name];
+  const depth =
+    depths.find(({ weight }) => weight * symbols.length * providers.length <= weightPerMinute * BOOKS_SHARE) ??
+    depths[depths.length - 1];
+  // Two of our windows may fall into one of Binance's.
+  const snapshot = { ...depth, perMinute: weightPerMinute / depths[0].weight / 2 };
+  const shared = new SharedSockets(symbols);
   return {
     rules,
     providers,
@@ -74,6 +97,7 @@ export function binanceFeed(name: FeedName, budget?: RequestBudget): LiveSource 
           new BinanceLine({
             ...line,
             parts,
+            shared,
             endpoint: endpoints.get(line.snapshots) as SnapshotEndpoint,
             lifetimeMs: LIFETIME_MS - provider * STAGGER_MS,
           }),

@@ -38,8 +38,8 @@ export function openBinance({ exchange, testnet = false, address, instruments }:
   budget.setLimits([
     { rateLimitType: "REQUEST_WEIGHT", interval: "MINUTE", intervalNum: 1, limit: market === "spot" ? 6_000 : 2_400 },
   ]);
-  const feed = binanceFeed(`binance-${market}`, budget);
   const symbols = instruments.map(({ symbol }) => symbol);
+  const feed = binanceFeed(`binance-${market}`, budget, symbols);
   const keyless = new BinanceRest({ api, keys: { key: "", secret: "" }, budget });
   return {
     feed: origin === undefined && !testnet ? feed : { ...feed, providers: [{ stream, snapshots: api }] },

@@ -52,6 +52,8 @@ export interface RestRequest {
   readonly query?: Query;
   readonly weight: number;
   readonly kind?: RequestKind;
+  /** Its route has a rate limit of its own, so a refusal must not hold up orders. */
+  readonly hasOwnLimit?: boolean;
   readonly security?: "none" | "key" | "signed";
   /** Error codes that mean "there is none", and are read as an undefined answer. */
   readonly absentCodes?: readonly number[];
@@ -104,7 +106,10 @@ export class BinanceRest {
     const { status, ok } = response;
     const { code = 0, msg = "" } =
       (ok ? undefined : z.object({ code: z.number(), msg: z.string() }).safeParse(body).data) ?? {};
-    const retryAfterMs = this.budget.onResponse(response, sentMs, code === TOO_MANY_ORDERS ? "orders" : "all");
+    const retryAfterMs =
+      request.hasOwnLimit === true
+        ? 0
+        : this.budget.onResponse(response, sentMs, code === TOO_MANY_ORDERS ? "orders" : "all");
     if (ok && body === undefined) throw new ConnectorError("unknown", `${path}: the answer is not JSON`);
     if (ok || (status < 500 && absentCodes.includes(status === NO_SUCH_ROUTE ? status : code))) {
       const answer = schema.safeParse(ok ? body : undefined);

@@ -1,13 +1,24 @@
 import { z } from "zod";
 import { UserError } from "../../../core/errors.ts";
-import type { AccountFacts, AccountListener, Connector, ExchangeFill, ExchangeHoldings } from "../../connector.ts";
+import type {
+  AccountFacts,
+  AccountListener,
+  BalanceMovement,
+  Connector,
+  ExchangeFill,
+  ExchangeHoldings,
+} from "../../connector.ts";
 import { ConnectorError } from "../../connector.ts";
 import { decimalSum } from "../../remote/exchange-amounts.ts";
 import { amountField, idField, readReport } from "./answers.ts";
 import type { BinanceDialect, FeeRates } from "./binance-connector.ts";
 import { BinanceConnector, DAY_MS, PAGE_ROWS } from "./binance-connector.ts";
+import { readSpotMovements } from "./spot-movements.ts";
 import { SpotStops } from "./spot-stops.ts";
 import { UserSocket } from "./user-socket.ts";
+
+/** The list of withdrawals may be asked for ten times a minute. */
+const MOVEMENTS_MS = 7_000;
 
 const account = z.object({
   uid: idField.default(""),
@@ -29,6 +40,7 @@ export class SpotConnector extends BinanceConnector implements Connector {
     weights: { order: 4, openOrders: 6, allOpenOrders: 80, fills: 20 },
   };
   protected readonly stops = new SpotStops(this.rest);
+  #movements = { atMs: -Infinity, rows: Promise.resolve<BalanceMovement[]>([]) };
 
   async describe(): Promise<AccountFacts> {
     const rules = await this.rules();
@@ -73,6 +85,13 @@ export class SpotConnector extends BinanceConnector implements Connector {
       if (wanted.length < PAGE_ROWS) return wanted;
     }
     return this.fillsFrom({ symbol }, { startTime: of.sinceMs });
+  }
+
+  movements(sinceMs: number): Promise<readonly BalanceMovement[]> {
+    const { wallet } = this.options;
+    if (wallet !== undefined && performance.now() - this.#movements.atMs >= MOVEMENTS_MS)
+      this.#movements = { atMs: performance.now(), rows: readSpotMovements(this.rest, wallet, sinceMs) };
+    return this.#movements.rows;
   }
 
   protected async feeRates(): Promise<FeeRates> {
