@@ -223,6 +223,7 @@ function addControlCommands(command: (name: string) => Command, exitWith: (code:
       "halt the account without the desk's folder; a served market needs --venue and TRADESWARM_KEY",
     )
     .option("--venue <host:port>", "where the venues are", address)
+    .option("--all-orders", "at an exchange, also cancel stops and other people's orders; a running desk ends")
     .addOption(json)
     .action(async (options: KillCommandOptions) => {
       const { killCommand } = await import("./kill-command.ts");

@@ -6,11 +6,12 @@ import type { KillGrade } from "../desk/model/kill-grade.ts";
 import type { ScopeKind } from "../desk/model/scope-kind.ts";
 import { requestDesk } from "../server/control/control-socket.ts";
 import { DeskFolder } from "../server/desk/desk-folder.ts";
-import type { KillProgress } from "../server/desk/desk-status.ts";
+import type { DeskStatus, KillProgress } from "../server/desk/desk-status.ts";
+import { holdingText } from "../server/desk/holdings-status.ts";
 import type { VenueHalt } from "../server/halt/cancel-session.ts";
 import { haltFromOutside } from "../server/halt/halt-from-outside.ts";
 import { DESKS, findDesk } from "./find-desk.ts";
-import { haltText, isHalted } from "./halt-text.ts";
+import { haltText, isFlat, isHalted } from "./halt-text.ts";
 import { PATIENCE_MS } from "./status-command.ts";
 import { killText } from "./status-text.ts";
 import type { Terminal } from "./terminal.ts";
@@ -27,6 +28,7 @@ export interface KillCommandOptions {
   readonly desk?: string | undefined;
   readonly scenario?: string | undefined;
   readonly venue?: Address | undefined;
+  readonly allOrders?: boolean | undefined;
   readonly json?: boolean | undefined;
 }
 
@@ -38,25 +40,43 @@ const TOGETHER = "expected --scenario and --venue together, found only one";
 /** `tradeswarm kill` @returns 0 when everything is gone that is to go, else 1 */
 export async function killCommand(options: KillCommandOptions): Promise<number> {
   const terminal = createTerminal({});
-  const { grade, scope } = options;
+  const { grade, scope, allOrders = false } = options;
+  if (allOrders && (scope !== "portfolio" || grade === "reduceOnly"))
+    throw new UserError("--all-orders stops the whole desk: expected no --scope, and the grade halt or flatten");
+  const closesAll = grade === "flatten" && scope === "portfolio";
   const name = scopeName(options);
   const by = userName();
   const haltAtVenues = async (why: string, folder: DeskFolder, contact?: DeskContact): Promise<number> => {
-    terminal.log(`the desk ${why}: halting all of it at its venues`);
-    const halt = await haltFromOutside(folder, by, contact);
+    terminal.log(`the desk ${why}: ${closesAll ? "flattening" : "halting"} all of it at its venues`);
+    const halt = await haltFromOutside(folder, by, contact, {
+      grade: closesAll ? "flatten" : "halt",
+      allOrders,
+      mayBeStale: contact !== undefined,
+    });
+    const partly = {
+      positions: [],
+      problems: [`only a running desk can flatten one ${scope}: leave out --scope to close everything`],
+    };
+    const flatten = halt.flatten ?? (grade === "flatten" ? partly : undefined);
     if (options.json === true)
       terminal.outJson({
         by: "venues",
         halts: halt.venues.map(plain),
         notLatched: halt.notLatched,
         peerNotHalted: halt.peerNotHalted,
+        flatten,
       });
-    else terminal.out(haltText(halt));
-    return isHalted(halt) ? ExitCode.ok : ExitCode.failed;
+    else terminal.out(haltText({ ...halt, flatten }));
+    if (options.json !== true && !closesAll && !allOrders) {
+      const { journaledLines, journaledStatus } = await import("../server/halt/journaled-status.ts");
+      for (const line of journaledLines(journaledStatus(folder))) terminal.out(line);
+    }
+    return isHalted(halt) && (flatten === undefined || isFlat(flatten)) ? ExitCode.ok : ExitCode.failed;
   };
   if (options.scenario !== undefined || options.venue !== undefined)
     return haltAtVenues("is not asked", ...(await namedDesk(options)));
   const folder = findDesk(options.desk);
+  if (allOrders) return haltAtVenues("is not asked", folder);
   const request = { ask: "kill", scope, name, grade, by } as const;
   const answer = await requestDesk(folder, request, { patienceMs: PATIENCE_MS }).catch(() => undefined);
   if (answer === undefined) return haltAtVenues("cannot be reached", folder);
@@ -137,6 +157,10 @@ async function follow(
       if (!isDone && hasFallback) return ExitCode.failed;
       if (isJson) terminal.outJson({ by: "desk", kill });
       else terminal.out(kill === undefined ? "the desk has not engaged it yet" : killText(kill));
+      // A desk of an older version does not send them.
+      const { holdings = [] }: Partial<DeskStatus> = answer.status;
+      const stopped = isJson ? [] : holdings.filter(({ restingQty }) => Number(restingQty) > 0);
+      for (const holding of stopped) terminal.out(holdingText(holding));
       return isDone ? ExitCode.ok : ExitCode.failed;
     }
     await sleep(LOOK_MS);

@@ -40,8 +40,10 @@ export async function statusCommand(options: StatusCommandOptions): Promise<numb
       leader,
       kills: new KillLatch(folder).read(),
     };
-    if (options.json === true) terminal.outJson(silent);
-    else terminal.out(silentText(folder, silent));
+    const { journaledLines, journaledStatus } = await import("../server/halt/journaled-status.ts");
+    const journal = journaledStatus(folder);
+    if (options.json === true) terminal.outJson({ ...silent, journal });
+    else terminal.out([silentText(folder, silent), ...journaledLines(journal)].join("\n"));
     return ExitCode.failed;
   }
   if ("problem" in answer) throw new UserError(answer.problem);

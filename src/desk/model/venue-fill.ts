@@ -29,6 +29,8 @@ export interface VenueFill extends VenueFee {
   readonly isProvisional?: boolean | undefined;
   /** Set by the desk: it sent no such order. The owner traded by hand, or the exchange liquidated. */
   readonly isOutside?: true;
+  /** It has closed the agents' positions while the desk did not run. */
+  readonly isFlatten?: true;
 }
 
 /** The trade that undoes a fill: the other side at the same price, with the fee refunded. */

@@ -114,10 +114,10 @@ export class InnerTrades {
   #absorb(fill: VenueFill): void {
     const { portfolio, risk, books, host } = this.#options;
     const { market, side, priceTicks } = fill;
-    const houseLots = this.#closable(HOUSE, market, oppositeOf(side));
     const allLots = portfolio.positions[market].lots;
+    const houseLots = fill.isFlatten ? fill.qtyLots : this.#closable(HOUSE, market, oppositeOf(side));
     const isSpot = risk.desk.rules[market]?.kind === "spot";
-    if (isSpot && side === Side.buy) {
+    if (isSpot && side === Side.buy && !fill.isFlatten) {
       // The owner's earlier sales were of older coins, and are no short position that this purchase would cover.
       const soldLots = fill.qtyLots - portfolio.subAccounts[HOUSE].positions[market].lots;
       if (soldLots <= 0) return;

@@ -237,6 +237,6 @@ function whyNotBooked(known: KnownOrder | undefined, fill: VenueFill): Quarantin
 }
 
 /** A fill's unique key within its venue. */
-export function fillKey({ clientOrderId, fillId }: VenueFill): string {
+export function fillKey({ clientOrderId, fillId }: Pick<VenueFill, "clientOrderId" | "fillId">): string {
   return `${clientOrderId} ${fillId}`;
 }

@@ -58,19 +58,22 @@ test("an agent is told in the quote asset of a fee that was taken from its purch
   await eventually(() => expect(rig.feeUnits).toEqual([30_100]));
 });
 
-test("the dead-man switch is not renewed while the user stream cannot be opened", async () => {
+test("the dead-man switch is not renewed while the user stream cannot be opened, and is disarmed at the end", async () => {
   const rig = await ConnectedDesk.open(USDM);
   await rig.start();
+  const arm = vi.spyOn(UsdmConnector.prototype, "armDeadMan").mockRejectedValue(new Error("busy"));
+  rig.wanted.push({ side: "buy", priceTicks: 300_000, qtyLots: 37 });
+  await eventually(() => expect(arm).toHaveBeenCalled());
   const listen = vi.spyOn(UsdmConnector.prototype, "listen").mockRejectedValue(new Error("down"));
   rig.exchange.inject("kill-sockets on=private");
   await eventually(() => expect(listen).toHaveBeenCalled());
-  const arm = vi.spyOn(UsdmConnector.prototype, "armDeadMan").mockRejectedValueOnce(new Error("busy"));
-  listen.mockClear();
-  await eventually(() => expect(listen).toHaveBeenCalled());
+  arm.mockReset();
+  await eventually(() => expect(listen.mock.calls.length).toBeGreaterThan(3));
   expect(arm).not.toHaveBeenCalled();
   listen.mockRestore();
-  await rig.ready();
-  expect(arm).toHaveResolved();
+  await eventually(() => expect(arm).toHaveResolved());
+  await rig.stop();
+  expect(arm).toHaveBeenLastCalledWith(0, ["ETHUSDT"]);
 });
 
 test("on USD-M an exit below the minimum notional goes out as reduce-only", async () => {

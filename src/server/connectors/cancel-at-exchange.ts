@@ -1,20 +1,46 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { decimalGrid } from "../../core/decimal.ts";
-import type { Connector } from "../../venues/connector.ts";
+import { marketOf } from "../../store/desk-journal/journal-database.ts";
+import type { Connector, ExchangeOrder } from "../../venues/connector.ts";
 import { ConnectorError } from "../../venues/connector.ts";
 import { nearestSteps } from "../../venues/remote/exchange-amounts.ts";
+import type { DeskFolder } from "../desk/desk-folder.ts";
 import type { ExchangeContact } from "../desk/venue-contact.ts";
-import type { VenueHalt } from "../halt/cancel-session.ts";
+import type { SparedOrders, VenueHalt } from "../halt/cancel-session.ts";
+import { qtyHeld } from "./active-symbols.ts";
 import type { ExchangeAccess } from "./exchange-access.ts";
 import { accessExchange } from "./exchange-access.ts";
+import { originUnixMsOf, readJournal } from "./exchange-journal.ts";
+import { orderPrefixOf } from "./exchange-terms.ts";
+import { askEach, openOrdersIn } from "./many-symbols.ts";
 
 const PATIENCE_MS = 10_000;
 const PAUSE_MS = 250;
 /** An order may be on its way when the first answer is made. */
 const CLEAR_ANSWERS = 2;
 
-/** Cancels all orders in a desk's instruments, without the desk, and asks until none rests. Any key that may trade will do. */
-export async function cancelAtExchange(spec: ExchangeContact): Promise<VenueHalt> {
+export interface CancelScope {
+  /** How the desk's ids begin. If it is unknown, all orders but stops are canceled. */
+  readonly prefix?: string | undefined;
+  /** Stops and other people's orders too. */
+  readonly allOrders?: boolean | undefined;
+}
+
+/** How the ids of a desk's orders begin; undefined if its journal cannot be read. */
+export function ownPrefixIn(folder: DeskFolder, desk: string): string | undefined {
+  try {
+    const originMs = originUnixMsOf(readJournal(folder, marketOf));
+    return originMs === 0 ? undefined : orderPrefixOf(desk, originMs);
+  } catch {
+    return undefined;
+  }
+}
+
+/** Cancels a desk's orders but for its stops, without the desk, and asks until none rests. Any key that may trade will do. */
+export async function cancelAtExchange(
+  spec: ExchangeContact,
+  { prefix = "", allOrders = false }: CancelScope = {},
+): Promise<VenueHalt> {
   const venue = spec.name;
   let connector: Connector | undefined;
   let access: ExchangeAccess | undefined;
@@ -22,19 +48,20 @@ export async function cancelAtExchange(spec: ExchangeContact): Promise<VenueHalt
     access = await accessExchange(spec);
     connector = access.connect();
     const canceledMs = performance.now();
-    const resting = await cancelUntilClear(
+    const isMeant = ({ clientOrderId, isStop }: ExchangeOrder): boolean =>
+      isStop !== true && clientOrderId.startsWith(prefix);
+    const left = await cancelUntilClear(
       connector,
       spec.instruments.map(({ symbol }) => symbol),
+      // A wallet on a chain is the desk's alone.
+      allOrders || connector.filters === undefined ? undefined : isMeant,
     );
     const holdings = await connector.holdings().catch(() => undefined);
     const held = spec.instruments.map(({ symbol, base, lot }) => {
-      const qty =
-        holdings?.positions === undefined
-          ? holdings?.balances.find(({ asset }) => asset === base)?.total
-          : holdings.positions.find((each) => each.symbol === symbol)?.qty;
+      const qty = holdings && qtyHeld(holdings, { symbol, base });
       return [symbol, nearestSteps(qty ?? "0", decimalGrid(lot))] as const;
     });
-    return { venue, kind: "canceled", canceledMs, resting, positions: new Map(held.filter(([, lots]) => lots !== 0)) };
+    return { venue, kind: "canceled", canceledMs, ...left, positions: new Map(held.filter(([, lots]) => lots !== 0)) };
   } catch (error) {
     return { venue, kind: "failed", message: access?.explain(error) ?? (error as Error).message };
   } finally {
@@ -42,19 +69,52 @@ export async function cancelAtExchange(spec: ExchangeContact): Promise<VenueHalt
   }
 }
 
-/** @returns how many orders still rest */
-async function cancelUntilClear(connector: Connector, symbols: readonly string[]): Promise<number> {
+/**
+ * @param isMeant chooses the orders; all if left out
+ * @returns how many of them still rest, and how many were spared
+ */
+export async function cancelUntilClear(
+  connector: Connector,
+  symbols: readonly string[],
+  isMeant?: (order: ExchangeOrder) => boolean,
+): Promise<{ readonly resting: number; readonly spared?: SparedOrders }> {
   const untilMs = performance.now() + PATIENCE_MS;
   for (let clear = 0; ; await sleep(PAUSE_MS)) {
-    try {
+    const open = await persistently(async () => {
       await connector.synchronize();
-      // A failure in one instrument must not abort the cancels in the others.
-      const cancels = symbols.map((symbol) => connector.cancelAll(symbol));
-      await Promise.allSettled(cancels);
-      await Promise.all(cancels);
-      const resting = (await Promise.all(symbols.map((symbol) => connector.openOrders(symbol)))).flat().length;
-      clear = resting === 0 ? clear + 1 : 0;
-      if (clear >= CLEAR_ANSWERS || performance.now() > untilMs) return resting;
+      if (isMeant === undefined) await askEach(symbols, (symbol) => connector.cancelAll(symbol));
+      return openOrdersIn(connector, symbols);
+    }, untilMs);
+    const {
+      meant = [],
+      stops = [],
+      others = [],
+    } = Object.groupBy(open, (order) =>
+      isMeant?.(order) !== false ? "meant" : order.isStop === true ? "stops" : "others",
+    );
+    clear = meant.length === 0 ? clear + 1 : 0;
+    const isLate = performance.now() > untilMs;
+    // An order may have ended meanwhile, so a refusal counts only at last.
+    if (isMeant !== undefined)
+      await askEach(meant, (order) => connector.cancel(order)).catch((error: unknown) => {
+        if (isLate) throw error;
+      });
+    if (clear >= CLEAR_ANSWERS || isLate)
+      return {
+        resting: meant.length,
+        ...(meant.length < open.length && { spared: { stops: stops.length, others: others.length } }),
+      };
+  }
+}
+
+/** Repeats a request that is safe to repeat, until it is answered or refused, or the time is up. */
+export async function persistently<Answer>(
+  ask: () => Promise<Answer>,
+  untilMs = performance.now() + PATIENCE_MS,
+): Promise<Answer> {
+  for (; ; await sleep(PAUSE_MS)) {
+    try {
+      return await ask();
     } catch (error) {
       if (performance.now() > untilMs || (error instanceof ConnectorError && error.outcome === "refused")) throw error;
     }

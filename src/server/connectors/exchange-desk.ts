@@ -9,7 +9,7 @@ import { watchFence } from "../desk/fence.ts";
 import { KillLatch, haltOfEverything } from "../desk/kill-latch.ts";
 import type { ExchangeContact, DeskContact } from "../desk/venue-contact.ts";
 import { exchangeContactOf, exchangeModeOf, paperContactOf } from "../desk/venue-contact.ts";
-import { cancelAtExchange } from "./cancel-at-exchange.ts";
+import { cancelAtExchange, ownPrefixIn } from "./cancel-at-exchange.ts";
 import type { CheckedAccount } from "./exchange-access.ts";
 import { accessExchange, checkAccount } from "./exchange-access.ts";
 import { bindExchangeJournal, refuseIfTrading, withPairs, refuseLiveJournal } from "./exchange-journal.ts";
@@ -91,7 +91,7 @@ export class ExchangeDesk implements DeskVenues {
           );
       }
       folder.create();
-      if (takesOver) await clearAccounts(folder, exchanges);
+      if (takesOver) await clearAccounts(folder, name, exchanges);
       const bound = bindExchangeJournal({ folder, desk: name, accounts, takesOver });
       if (isPaper && bound.opened !== undefined)
         log(
@@ -174,7 +174,7 @@ export class ExchangeDesk implements DeskVenues {
         originMs: this.#originUnixMs,
         driver,
         cancelsOnDisconnect: scenario.desks.some((desk) => desk.name === name && desk.cancelOnDisconnect),
-        mayTrade: () => mayTrade() && !isFenced(),
+        mayTrade: (order) => mayTrade(order) && !isFenced(),
         books: booksAt(standalone.desk.path, venue),
         deadManSwitch: scenario.desks.find((desk) => desk.name === name)?.deadManSwitch,
         onFilters: (filters) => {
@@ -214,10 +214,12 @@ function contactFor({ scenario, name, folder, isPaper }: ExchangeDeskOptions): R
   return isPaper === true ? paperContactOf(scenario, name, folder) : exchangeContactOf(scenario, name);
 }
 
-async function clearAccounts(folder: DeskFolder, exchanges: readonly ExchangeContact[]): Promise<void> {
+async function clearAccounts(folder: DeskFolder, desk: string, exchanges: readonly ExchangeContact[]): Promise<void> {
   refuseIfTrading(folder);
   new KillLatch(folder).engage(haltOfEverything("--take-over"));
-  for (const halt of await Promise.all(exchanges.map((spec) => cancelAtExchange(spec)))) {
+  // The journal that is there may not be the last one.
+  const prefix = ownPrefixIn(folder, desk) === undefined ? undefined : desk;
+  for (const halt of await Promise.all(exchanges.map((spec) => cancelAtExchange(spec, { prefix })))) {
     if (halt.kind === "canceled" && halt.resting === 0) continue;
     throw new UserError(
       `${halt.venue} cannot be taken over: ${halt.kind === "failed" ? halt.message : "orders still rest"}`,

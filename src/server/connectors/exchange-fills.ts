@@ -1,7 +1,7 @@
 import type { Lots, Nanos } from "../../core/units.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import type { ExchangeFill, ExchangeOrder } from "../../venues/connector.ts";
-import type { LineParts } from "./line-parts.ts";
+import type { AccountParts } from "./line-parts.ts";
 
 export const NO_FEE_PRICES = "the prices of fees cannot be read";
 /** How long a fill waits for the price of its fee. The position matters more. */
@@ -17,7 +17,7 @@ export class ExchangeFills {
   readonly orderIds = new Map<string, string>();
   /** By symbol: the time of the latest fill. */
   readonly lastMs = new Map<string, number>();
-  readonly #parts: LineParts;
+  readonly #parts: AccountParts;
   /** By pair: the first request for the price of a fee. */
   readonly #feePairs = new Map<string, Promise<unknown>>();
   /** By symbol and the exchange's id. */
@@ -25,7 +25,7 @@ export class ExchangeFills {
   /** The latest fills, and when the desk was told of each. */
   readonly #told = new Map<VenueFill, number>();
 
-  constructor(parts: LineParts) {
+  constructor(parts: AccountParts) {
     this.#parts = parts;
   }
 

@@ -11,7 +11,7 @@ import type { DeskFolder } from "../desk/desk-folder.ts";
 import { mayBeAlive, readHeartbeat } from "../desk/heartbeat.ts";
 import type { CheckedAccount } from "./exchange-access.ts";
 import type { IdentityEntry } from "../../desk/model/entries/identity-entry.ts";
-import type { DatabaseSync } from "node:sqlite";
+import { DatabaseSync } from "node:sqlite";
 import { JournalFollower } from "../../store/desk-journal/journal-follower.ts";
 import { parseExactJson } from "../../core/exact-json.ts";
 import { findContact, exchangeModeOf } from "../desk/venue-contact.ts";
@@ -53,13 +53,7 @@ export interface ExchangeJournalOptions {
  * @throws {UserError} if the journal is of other accounts
  */
 export function bindExchangeJournal({ folder, desk, accounts, takesOver }: ExchangeJournalOptions): BoundJournal {
-  const places = accounts.map(({ spec, facts }) => [
-    spec.exchange,
-    spec.testnet === true,
-    spec.address !== undefined,
-    facts.account,
-  ]);
-  const digest = hash("sha256", JSON.stringify(places)).slice(0, 16);
+  const digest = accountsDigest(accounts);
   const nowMs = Math.floor(accounts[0].connector.nowMs());
   const mode = accounts[0].spec.paper === undefined ? "live" : "paper";
   const market = `${mode}-${nowMs}-${digest}`;
@@ -101,6 +95,27 @@ export function refuseLiveJournal(folder: DeskFolder, desk: string): void {
     throw new UserError(
       `${folder.path} belongs to a desk at a real exchange: name another folder with paper --desks, or live --desk`,
     );
+}
+
+/** How the market of a journal of these accounts ends. */
+export function accountsDigest(accounts: readonly CheckedAccount[]): string {
+  const places = accounts.map(({ spec, facts }) => [
+    spec.exchange,
+    spec.testnet === true,
+    spec.address !== undefined,
+    facts.account,
+  ]);
+  return hash("sha256", JSON.stringify(places)).slice(0, 16);
+}
+
+/** Opens a journal for a moment, and neither creates nor changes it. @throws {Error} if that fails */
+export function readJournal<Result>(folder: DeskFolder, read: (database: DatabaseSync) => Result): Result {
+  const database = new DatabaseSync(folder.journal, { readOnly: true, timeout: 1_000 });
+  try {
+    return read(database);
+  } finally {
+    database.close();
+  }
 }
 
 function isWhole(folder: DeskFolder, database: DatabaseSync): boolean {

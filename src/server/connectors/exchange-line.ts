@@ -41,7 +41,7 @@ export interface ExchangeLineOptions extends Omit<ExchangeTermsOptions, "filters
   /** Called with all filters when a tick or lot has changed. */
   readonly onFilters?: (filters: readonly InstrumentFilters[]) => void;
   /** Asked before each order. */
-  readonly mayTrade: () => boolean;
+  readonly mayTrade: (order: "entry" | "exit") => boolean;
 }
 
 /** A desk's connection to a real exchange. Its session is up while the account's events flow. */
@@ -158,7 +158,7 @@ export class ExchangeLine {
     switch (request.kind) {
       case "submit":
         if (
-          this.#options.mayTrade() &&
+          this.#options.mayTrade(isExit(request.order) ? "exit" : "entry") &&
           (isExit(request.order) ? this.#isReachable : this.isUp && !this.#snapshots.isFailing)
         )
           this.#orders.submit(request.order);

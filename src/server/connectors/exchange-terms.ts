@@ -22,6 +22,8 @@ import { rulesOf, sharedGrid, stepsOf } from "./exchange-rules.ts";
 
 const TAG_CHARS = 6;
 const FOREIGN = "~";
+/** In place of the desk's name, which has no digit. */
+const FLATTEN = "f0";
 const IN_FORCE: Readonly<Partial<Record<TimeInForce, ExchangeOrderRequest["timeInForce"]>>> = {
   [TimeInForce.GTC]: "GTC",
   [TimeInForce.IOC]: "IOC",
@@ -55,6 +57,8 @@ export class ExchangeTerms {
   readonly options: ExchangeTermsOptions;
   /** The latest answers of `Connector.feePrices`. */
   readonly feePrices = new Map<string, string>();
+  /** How the ids of a flatten without the desk begin. */
+  readonly flattenPrefix: string;
   readonly #filters = new Map<string, InstrumentFilters>();
   readonly #prefix: string;
 
@@ -67,6 +71,7 @@ export class ExchangeTerms {
         .map((market) => [market.listed.instrument.symbol, market]),
     );
     this.#prefix = orderPrefixOf(desk, originMs);
+    this.flattenPrefix = orderPrefixOf(FLATTEN, originMs);
     this.setFilters(options.filters);
   }
 
@@ -181,6 +186,7 @@ export class ExchangeTerms {
       ...(fill.otherFees && { otherFees: fill.otherFees.map((fee) => this.#feeOf(fill, fee)) }),
       liquidity: fill.isMaker ? "maker" : "taker",
       venueTimeNs: this.nsOf(fill.timeMs),
+      ...(fill.clientOrderId?.startsWith(this.flattenPrefix) === true && { isFlatten: true }),
       ...(fill.isProvisional && { isProvisional: true }),
     };
   }

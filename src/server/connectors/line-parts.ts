@@ -23,6 +23,9 @@ export interface LineParts {
   readonly pause: (ms: number) => Promise<boolean>;
 }
 
+/** Those that need no running desk. */
+export type AccountParts = Omit<LineParts, "books" | "nowNs" | "isUp">;
+
 /** What a line reads of its desk's books at its venue. They outlast a restart, and the line does not. */
 export interface DeskBooks {
   isStop(clientOrderId: string): boolean;

@@ -1,7 +1,7 @@
 import type { Ticks } from "../../core/units.ts";
 import type { OutgoingOrder } from "../../desk/model/venue-port.ts";
 import { Side } from "../../model/side.ts";
-import type { LineParts } from "./line-parts.ts";
+import type { AccountParts } from "./line-parts.ts";
 
 /** How much of the band's width an order uses, counted from the best price. The rest allows for a mark price that lags. */
 const USUAL_SHARE = 0.5;
@@ -19,7 +19,7 @@ interface Band {
 
 /** Keeps market orders inside an exchange's price bands. A band moves with the price, but its width hardly changes. */
 export class PriceBands {
-  readonly #parts: LineParts;
+  readonly #parts: AccountParts;
   readonly #bestTicks: (market: number, side: Side) => Ticks;
   /** By market: from the middle to an edge, as a fraction. Infinity if there is no band. */
   readonly #widths = new Map<number, number>();
@@ -27,7 +27,7 @@ export class PriceBands {
   readonly #doubtedMs = new Map<number, number>();
 
   /** @param bestTicks the best price on a side of a book; 0 if there is none */
-  constructor(parts: LineParts, bestTicks: (market: number, side: Side) => Ticks) {
+  constructor(parts: AccountParts, bestTicks: (market: number, side: Side) => Ticks) {
     this.#parts = parts;
     this.#bestTicks = bestTicks;
   }

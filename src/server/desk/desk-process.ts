@@ -107,7 +107,8 @@ export class DeskProcess {
       standalone: this.standalone,
       driver: this.#driver,
       hand: (actor, records) => this.hand(actor, records),
-      mayTrade: () => this.isLeader,
+      // A full disk cannot renew the lease, and must not hold an exit back.
+      mayTrade: (order) => this.isLeader || (order === "exit" && succession.isLeader && journal.hasTerm(epoch)),
       // A venue may be the first to tell a suspended process that it has a successor.
       onRefused: (reason) => this.#endFor(succession.isLeader ? reason : REPLACED),
       onFinerGrid: () => this.#endFor(FINER_GRID),

@@ -46,7 +46,7 @@ export interface LineHost {
   readonly driver: WallDriver;
   readonly hand: (actor: number, records: Int32Array) => void;
   /** Whether the process still holds the lease. Ask right before sending anything that adds risk. */
-  readonly mayTrade: () => boolean;
+  readonly mayTrade: (order?: "entry" | "exit") => boolean;
   /** Ends the process. */
   readonly onRefused: (reason: string) => void;
   /** Has the process start over, because a venue's grid has become finer than the desk's. */

@@ -104,10 +104,14 @@ function accountRequest(request: number): Int32Array {
   return words;
 }
 
+/** Orders that were left resting on purpose: stops, and those of other people. */
+export type SparedOrders = Readonly<Record<"stops" | "others", number>>;
+
 /** What came of it at one venue. */
 export type VenueHalt =
   | ({ readonly venue: string; readonly kind: "canceled" } & Omit<CanceledAccount, "positions"> & {
         /** By symbol: lots held, where there are any. */
         readonly positions: ReadonlyMap<string, number>;
+        readonly spared?: SparedOrders;
       })
   | { readonly venue: string; readonly kind: "failed"; readonly message: string };

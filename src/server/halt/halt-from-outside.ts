@@ -3,12 +3,14 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { UserError } from "../../core/errors.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
 import { readHeartbeat } from "../desk/heartbeat.ts";
+import type { LatchedKill } from "../desk/kill-latch.ts";
 import { haltOfEverything, KillLatch } from "../desk/kill-latch.ts";
 import { findContact } from "../desk/venue-contact.ts";
 import type { VenueContact, DeskContact } from "../desk/venue-contact.ts";
 import { openSession } from "../session/open-session.ts";
 import type { VenueHalt } from "./cancel-session.ts";
 import { cancelEverything } from "./cancel-session.ts";
+import type { OutsideFlatten } from "./flatten-at-exchanges.ts";
 import { raiseFence } from "../desk/fence.ts";
 import { askPeer } from "../standby/pair/ask-peer.ts";
 
@@ -22,43 +24,71 @@ export interface OutsideHalt {
   readonly notLatched: string | undefined;
   /** Why the desk's other host, if it has one, does not know of the halt. */
   readonly peerNotHalted?: string | undefined;
+  /** Set if positions were to be closed. */
+  readonly flatten?: OutsideFlatten | undefined;
+}
+
+export interface OutsideHaltOptions {
+  readonly grade?: "halt" | "flatten";
+  /** At an exchange: whether to cancel stops and other people's orders too. */
+  readonly allOrders?: boolean | undefined;
+  /** The folder may be an old copy, so the orders of any journal of that desk count as its own. */
+  readonly mayBeStale?: boolean;
 }
 
 /**
  * Stops a desk without its help, because it hangs or is gone: latches the halt on disk, takes its place at every venue,
- * which ignore it from then on, and cancels everything that rests on its account, whatever the disk says.
+ * which ignore it from then on, and cancels everything that rests on its account, whatever the disk says. At a
+ * real exchange it cancels only the desk's own orders, and leaves its stops.
  * @param by the origin of the halt, for display
  */
 export async function haltFromOutside(
   folder: DeskFolder,
   by: string,
   contact: DeskContact | undefined = findContact(folder),
+  options: OutsideHaltOptions = {},
 ): Promise<OutsideHalt> {
-  const notLatched = latch(folder, by);
+  const { grade = "halt" } = options;
+  const notLatched = latch(folder, { ...haltOfEverything(by), grade });
   raiseFence(folder);
   // First, or the other host might take over and trade on.
   const { problem: peerNotHalted } = await askPeer(folder, { haltBy: by });
-  return { venues: await haltVenues(folder, contact), notLatched, peerNotHalted };
+  const halt = { venues: await haltVenues(folder, contact, options), notLatched, peerNotHalted };
+  if (grade === "halt") return halt;
+  if (contact !== undefined && "exchanges" in contact) {
+    const { flattenAtExchanges } = await import("./flatten-at-exchanges.ts");
+    return { ...halt, flatten: await flattenAtExchanges(folder, contact.desk, contact.exchanges) };
+  }
+  const problems = halt.venues
+    .filter((each) => each.kind === "canceled" && each.positions.size > 0)
+    .map(({ venue }) => `${venue}: in a served market only the desk closes positions, so start it`);
+  return { ...halt, flatten: { positions: [], problems } };
 }
 
-async function haltVenues(folder: DeskFolder, contact: DeskContact | undefined): Promise<readonly VenueHalt[]> {
+async function haltVenues(
+  folder: DeskFolder,
+  contact: DeskContact | undefined,
+  { allOrders, mayBeStale = false }: OutsideHaltOptions,
+): Promise<readonly VenueHalt[]> {
   if (contact === undefined) {
     const message = `${folder.file("venues.json")} is missing or unreadable: run tradeswarm kill with --scenario and --venue`;
     return [{ venue: "all venues", kind: "failed", message }];
   }
   if ("exchanges" in contact) {
-    const { cancelAtExchange } = await import("../connectors/cancel-at-exchange.ts");
-    return Promise.all(contact.exchanges.map((spec) => cancelAtExchange(spec)));
+    const { cancelAtExchange, ownPrefixIn } = await import("../connectors/cancel-at-exchange.ts");
+    const own = ownPrefixIn(folder, contact.desk);
+    const prefix = own !== undefined && mayBeStale ? contact.desk : own;
+    return Promise.all(contact.exchanges.map((spec) => cancelAtExchange(spec, { prefix, allOrders })));
   }
   const epoch = readHeartbeat(folder)?.life ?? 1;
   return Promise.all(contact.venues.map((venue) => haltAt(venue, contact, epoch)));
 }
 
 /** @returns why the disk did not take it */
-function latch(folder: DeskFolder, by: string): string | undefined {
+function latch(folder: DeskFolder, kill: LatchedKill): string | undefined {
   try {
     folder.create();
-    new KillLatch(folder).engage(haltOfEverything(by));
+    new KillLatch(folder).engage(kill);
     return undefined;
   } catch (error) {
     if (!(error instanceof UserError)) throw error;

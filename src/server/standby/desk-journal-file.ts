@@ -94,6 +94,15 @@ export class DeskJournalFile implements DeskJournal {
     return this.#writer.isLeader;
   }
 
+  /** Whether nobody has taken the lead since that term, even if its lease has run out. */
+  hasTerm(term: number): boolean {
+    try {
+      return leaderOf(this.#database).term === term;
+    } catch {
+      return false;
+    }
+  }
+
   /**
    * Takes the lead from the process that had it when `isVacant` was asked last.
    * @returns the term, which is higher than every one before; undefined if another process was faster

@@ -1,0 +1,141 @@
+import { rmSync } from "node:fs";
+import { afterEach, describe, expect, test, vi } from "vitest";
+import type { KillCommandOptions } from "../../cli/kill-command.ts";
+import { killCommand } from "../../cli/kill-command.ts";
+import type { ConnectorSubject } from "../../testing/desk/connected-desk.ts";
+import { ConnectedDesk, eventually, PRODUCTS } from "../../testing/desk/connected-desk.ts";
+import { ONLY_USDT } from "../../testing/test-exchange.ts";
+import { UsdmConnector } from "../../venues/binance/client/usdm-connector.ts";
+import { parseScenario } from "../../world/scenario/parse.ts";
+import { holdingsOf } from "../desk/holdings-status.ts";
+import { KillLatch } from "../desk/kill-latch.ts";
+import { exchangeContactOf, writeContact } from "../desk/venue-contact.ts";
+import { DeskJournalFile } from "../standby/desk-journal-file.ts";
+
+const SPOT = { exchange: "binance", product: "spot" } as const;
+const USDM = { exchange: "binance-usdm", product: "usdm" } as const;
+
+vi.setConfig({ testTimeout: 300_000 });
+afterEach(() => void vi.restoreAllMocks());
+
+/** A desk that has bought 0.1 at 3010, and whose stop rests at 2900. */
+async function long(subject: ConnectorSubject, holds: Record<string, string> = ONLY_USDT): Promise<ConnectedDesk> {
+  const rig = await ConnectedDesk.open(subject, { holds });
+  rig.scenario = rig.scenario.replace("reconcileEvery: 2s", "reconcileEvery: 1s");
+  writeContact(rig.folder, exchangeContactOf(parseScenario(rig.scenario, "desk.yaml"), "alpha"));
+  await rig.start();
+  rig.wanted.push({
+    side: "buy",
+    priceTicks: 301_000,
+    qtyLots: subject === SPOT ? 1_000 : 100,
+    exits: { stopTicks: 290_000 },
+  });
+  await eventually(() => expect(Number(holdingsOf(rig.desk)[0].restingQty)).toBeGreaterThan(0.09));
+  return rig;
+}
+
+async function kill(rig: ConnectedDesk, options: Partial<KillCommandOptions>): Promise<[number, string]> {
+  const [out, log] = [process.stdout, process.stderr].map((stream) => vi.spyOn(stream, "write").mockReturnValue(true));
+  const code = await killCommand({ grade: "halt", scope: "portfolio", desk: rig.folder.path, ...options });
+  const text = out.mock.calls.map(([line]) => String(line)).join("");
+  for (const spy of [out, log]) spy.mockRestore();
+  return [code, text];
+}
+
+async function sales(rig: ConnectedDesk, { product }: ConnectorSubject): Promise<number[]> {
+  const fills = await rig.read(PRODUCTS[product].fills);
+  return fills.filter(({ isBuyer, buyer }) => (isBuyer ?? buyer) === false).map(({ qty }) => Number(qty));
+}
+
+async function resting(rig: ConnectedDesk, { product }: ConnectorSubject): Promise<string[]> {
+  const orders = [...(await rig.read("openOrders")), ...(product === "usdm" ? await rig.read("openAlgoOrders") : [])];
+  return orders.map(({ type, price }) => (type === "LIMIT" ? `bid ${Number(price)}` : "stop")).toSorted();
+}
+
+function byHand(
+  rig: ConnectedDesk,
+  { product }: ConnectorSubject,
+  order: object,
+  account = "default",
+): Promise<unknown> {
+  return rig.exchange
+    .account(account)
+    .call(`POST ${PRODUCTS[product].api}/order`, { symbol: "ETHUSDT", type: "MARKET", ...order });
+}
+
+describe.each([SPOT, USDM])("at $exchange", (subject) => {
+  test("a kill without the desk spares the stop and the owner's order, unless all are asked for", async () => {
+    const rig = await long(subject);
+    await byHand(rig, subject, { side: "BUY", type: "LIMIT", timeInForce: "GTC", quantity: 0.1, price: 2000 });
+    rig.wanted.push({ side: "buy", priceTicks: 295_000, qtyLots: 100 });
+    await eventually(async () => expect(await resting(rig, subject)).toHaveLength(3));
+    expect(await kill(rig, {})).toEqual([0, expect.stringMatching(/trader.* holds .* its stop 2900.00 rests/)]);
+    await rig.stop();
+    expect(await resting(rig, subject)).toEqual(["bid 2000", "stop"]);
+    rmSync(rig.folder.journal);
+    expect(await kill(rig, { grade: "flatten" })).toEqual([1, expect.stringContaining("NOT CLOSED")]);
+    expect(await resting(rig, subject)).toEqual(["stop"]);
+    await kill(rig, { allOrders: true });
+    expect(await resting(rig, subject)).toEqual([]);
+  });
+
+  test("a flatten without the desk closes what a sale by hand has left, once, and the next start agrees", async () => {
+    const rig = await long(subject, { ...ONLY_USDT, ETH: "3" });
+    await rig.stop();
+    await byHand(rig, subject, { side: "SELL", quantity: 0.03 });
+    if (subject === SPOT) await byHand(rig, subject, { side: "BUY", quantity: 0.05 });
+    rig.exchange.inject(`band symbol=ETHUSDT percent=1 on=${subject.product}`);
+    for (let round = 0; round < 2; round++)
+      expect(await kill(rig, { grade: "flatten" })).toEqual([0, expect.stringContaining("the desk is flat")]);
+    expect(await resting(rig, subject)).toEqual([]);
+    expect(new KillLatch(rig.folder).read()).toMatchObject([{ grade: "flatten" }]);
+    await rig.start();
+    expect(holdingsOf(rig.desk)).toEqual([]);
+    expect(await sales(rig, subject)).toEqual([0.03, subject === SPOT ? 0.0699 : 0.07]);
+  });
+});
+
+test("a flatten sells none of the owner's coins after a stop whose fill is not listed yet", async () => {
+  const rig = await long(SPOT, { ...ONLY_USDT, ETH: "3" });
+  await rig.stop();
+  await rig.other("BUY", "5", "2890");
+  await byHand(rig, SPOT, { side: "SELL", quantity: 5.1 }, "third");
+  rig.exchange.inject("late-lists count=9 on=myTrades for=1m");
+  expect(await kill(rig, { grade: "flatten" })).toEqual([0, expect.stringContaining("closed 0.0000")]);
+  expect(await rig.read("allOrders")).toMatchObject([{ side: "BUY" }, { type: "STOP_LOSS", status: "FILLED" }]);
+});
+
+test("a flatten names the dust that a coarser lot leaves", async () => {
+  const rig = await long(SPOT);
+  await rig.stop();
+  rig.exchange.inject("grid symbol=ETHUSDT lot=0.001");
+  expect(await kill(rig, { grade: "flatten" })).toEqual([0, expect.stringContaining("0.0009 is left as dust")]);
+});
+
+test("a desk whose user stream is down closes its position, and books the fill", async () => {
+  const rig = await long(USDM);
+  const listen = vi.spyOn(UsdmConnector.prototype, "listen").mockRejectedValue(new Error("down"));
+  rig.exchange.inject("kill-sockets on=private");
+  await eventually(() => expect(listen).toHaveBeenCalled());
+  rig.flatten();
+  await eventually(async () => expect([holdingsOf(rig.desk), await resting(rig, USDM)]).toEqual([[], []]));
+  expect(await sales(rig, USDM)).toEqual([0.1]);
+});
+
+test("a desk whose journal is full closes its position after its lease has run out", async () => {
+  const open = DeskJournalFile.open.bind(DeskJournalFile);
+  const opened = vi.spyOn(DeskJournalFile, "open").mockImplementation((options) => open({ ...options, pagesMax: 16 }));
+  const rig = await long(SPOT);
+  const journal = await (opened.mock.results[0].value as Promise<DeskJournalFile>);
+  await eventually(() => {
+    if (!rig.log.join().includes("is full"))
+      rig.wanted.push(
+        ...[2951, 2952, 2953].map(
+          (price) => ({ side: "buy", priceTicks: 100 * price, qtyLots: 100, timeInForce: "IOC" }) as const,
+        ),
+      );
+    expect([rig.log.join().includes("is full"), journal.isLeader]).toEqual([true, false]);
+  });
+  rig.flatten();
+  await eventually(async () => expect(await sales(rig, SPOT)).toEqual([0.0999]));
+});

@@ -1,0 +1,90 @@
+import { formatOnGrid } from "../../core/decimal.ts";
+import { NS_PER_MILLISECOND } from "../../core/units.ts";
+import type { Portfolio } from "../../desk/portfolio/portfolio.ts";
+import { unitsText } from "../../runs/summary/units-text.ts";
+import { originUnixMsOf } from "../connectors/exchange-journal.ts";
+import type { DeskFolder } from "../desk/desk-folder.ts";
+import type { HoldingStatus } from "../desk/holdings-status.ts";
+import { holdingText } from "../desk/holdings-status.ts";
+import { findContact } from "../desk/venue-contact.ts";
+import { JournaledBooks } from "./journaled-books.ts";
+
+/** The last state of a desk at exchanges that does not run. */
+export type JournaledStatus =
+  | {
+      readonly at: string;
+      /** Only stops that were sent to the exchange are named: no other works now. */
+      readonly holdings: readonly HoldingStatus[];
+      /** By quote asset: the agents' realized profit, with funding and after the fees in that asset. */
+      readonly realized: Readonly<Record<string, string>>;
+    }
+  | { readonly problem: string };
+
+/** @returns undefined for a desk in a served market */
+export function journaledStatus(folder: DeskFolder): JournaledStatus | undefined {
+  const contact = findContact(folder);
+  if (contact === undefined || !("exchanges" in contact)) return undefined;
+  try {
+    const books = JournaledBooks.read(folder, contact.desk, contact.exchanges);
+    const at = new Date(originUnixMsOf(books.market) + books.lastNs / NS_PER_MILLISECOND).toISOString();
+    return { at, holdings: holdingsOf(books), realized: realizedOf(books.portfolio) };
+  } catch (error) {
+    return { problem: `${folder.journal} cannot be read: ${(error as Error).message}` };
+  }
+}
+
+export function journaledLines(status: JournaledStatus | undefined): string[] {
+  if (status === undefined) return [];
+  if ("problem" in status) return [status.problem];
+  const realized = Object.entries(status.realized).map(([asset, amount]) => `${amount} ${asset}`);
+  const holdings = status.holdings.map(
+    (each) => `  ${holdingText(each)}${each.stopPrices.length === 0 ? " at the exchange" : ""}`,
+  );
+  return [
+    `by its journal, at ${status.at}:`,
+    ...(holdings.length === 0 ? ["  no agent holds anything"] : holdings),
+    `  realized profit: ${realized.join(", ")}`,
+  ];
+}
+
+function holdingsOf({ portfolio, orders }: JournaledBooks): HoldingStatus[] {
+  const { listing, subAccounts } = portfolio;
+  return [...subAccounts.entries()].slice(1).flatMap(([agent, { name, positions }]) =>
+    positions.flatMap(({ lots, average, listed }, market) => {
+      if (lots === 0) return [];
+      const { symbol, tick, lot } = listed.instrument;
+      const stops = orders.stopsOf(agent, market);
+      const prices = (field: "triggerTicks" | "targetTicks"): string[] =>
+        stops.flatMap(({ plan }) => plan.stop?.[field] ?? []).map((ticks) => formatOnGrid(ticks, tick));
+      const restingLots = stops.reduce(
+        (sum, { plan, clientOrderId }) => sum + plan.qtyLots - portfolio.filledLots(market, clientOrderId),
+        0,
+      );
+      return {
+        agent: name,
+        venue: listing.venues[listing.markets[market].venue],
+        symbol,
+        qty: formatOnGrid(lots, lot),
+        entryPrice: formatOnGrid(Math.round(Math.abs(Number(average.costUnits) / lots / listed.tickLotUnits)), tick),
+        stopPrices: prices("triggerTicks"),
+        targetPrices: prices("targetTicks"),
+        restingQty: formatOnGrid(restingLots, lot),
+        problem: null,
+      };
+    }),
+  );
+}
+
+function realizedOf({ listing, subAccounts }: Portfolio): Record<string, string> {
+  const realized: Record<string, string> = {};
+  for (const [asset, markets] of Map.groupBy(listing.markets, ({ listed }) => listed.quoteAsset)) {
+    let units = 0n;
+    for (const { positions, fees, funding, delisted } of subAccounts.slice(1)) {
+      units += funding.of(asset) + delisted.of(asset) - fees.of(asset);
+      for (const { number } of markets) units += positions[number].realizedUnits("average");
+    }
+    const { code, decimals } = listing.assets.assets[asset];
+    realized[code] = unitsText(units, decimals);
+  }
+  return realized;
+}
