@@ -158,7 +158,9 @@ export class Transport {
 
   #judge(error: Error, { isSent, isOrder, answer }: Attempt, bucket: RateBucket): ConnectorError {
     if (answer?.status === 404)
-      return new MissingRoute("refused", messageOf(error), { reason: isOrder ? "invalidFlags" : undefined });
+      return new MissingRoute("refused", `HTTP 404: ${messageOf(error)}`, {
+        reason: isOrder ? "invalidFlags" : undefined,
+      });
     const outcome = isSent ? outcomeOf(error, answer, this.#dialect) : "refused";
     if (outcome !== "limited" || answer === undefined)
       return new ConnectorError(outcome, messageOf(error), {
