@@ -187,3 +187,38 @@ test("a stop entry is listed while it waits, and does not outlast a restart", ()
   expect(waitingOf(rig.desk)).toMatchObject([{ side: "buy", triggerPrice: "3010.00" }]);
   expect(rig.move(302_000).run(1).held()).toBe(999);
 });
+
+test("an exit sells the coins that an offer by hand has not locked", () => {
+  const rig = new UnattendedDesk({ stops: "none" })
+    .start()
+    .submit({ ...BUY, exits: { stopTicks: 297_000 } })
+    .run(1);
+  expect(rig.byHand(Side.sell, 400, 400_000).run(11).move(296_000).run(2).account.lots).toBe(400);
+  expect(rig.alerts).toContain("exitBlocked");
+});
+
+test.each(["spot", "contract"] as const)(
+  "a stop order that only closes rests in a %s market, also after a restart",
+  (kind) => {
+    const rig = new UnattendedDesk({ kind }).start().submit(BUY).run(1);
+    rig
+      .submit({ ...BUY, side: "sell", orderType: "stop", triggerTicks: 297_000 })
+      .run(1)
+      .crash()
+      .start()
+      .run(2);
+    expect([stopsOf(rig), rig.sent.size]).toEqual([[`${rig.held()} at 297000`], 2]);
+  },
+);
+
+test("a target that the exchange refuses does not take the stop with it", () => {
+  const rig = new UnattendedDesk().start();
+  rig.account.rules = { ...rig.account.rules, stops: "alone" };
+  expect(stopsOf(rig.submit(BRACKET).run(1))).toEqual(["999 at 297000"]);
+  expect(rig.move(305_000).run(1).account.lots).toBe(0);
+});
+
+test("after an exit that the disk did not take, no id is used again", () => {
+  const rig = long().fillDisk().run(1).kill("flatten").run(3).crash().start().run(3);
+  expect([rig.held(), rig.submit(BRACKET).run(2).held(), rig.account.repeated]).toEqual([0, 999, []]);
+});

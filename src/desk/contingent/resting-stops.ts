@@ -188,7 +188,11 @@ export class RestingStops {
     const { tickLotUnits } = this.#desk.listing.markets[market].listed;
     let roomLots = Math.min(
       lotsForStops(this.#host.path.execution, this.#desk, holder, side),
-      accountLots(this.#desk, market, side),
+      // What rests proves that its coins are there, whatever the last snapshot said.
+      Math.max(
+        accountLots(this.#desk, market, side),
+        openLotsOf(this.#host.path.execution.orders.stopsOf(agent, market)),
+      ),
     );
     // Where the lots do not suffice for all, the stop that the price meets first gets them. One that it has met has its own order.
     const distanceOf = ({ exit, stop }: WantedStop): number =>

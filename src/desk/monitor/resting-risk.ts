@@ -78,8 +78,8 @@ export class RestingRisk implements DeskObserver {
 export function openingOrders(scope: Scope, { execution, risk }: OrderPath): readonly OrderRecord[] {
   const { scopes, exposure } = risk.desk;
   return execution.orders.working.filter(
-    ({ plan: { agent, market, side } }) =>
-      scopes.of(market, agent).includes(scope) && exposure.worst(agent, market, side) > 0,
+    ({ plan: { agent, market, side, reduceOnly } }) =>
+      !reduceOnly && scopes.of(market, agent).includes(scope) && exposure.worst(agent, market, side) > 0,
   );
 }
 

@@ -100,6 +100,7 @@ export class AccountFollower {
     if (account.balances !== undefined)
       for (const mismatch of this.#compareHoldings(account)) mismatches.push({ mismatch, resolution: "venueWins" });
     for (const mismatch of this.unexplained) mismatches.push({ mismatch, resolution: "halt" });
+    this.#countMissing(account);
     const isStale = !this.#seen.isOpen;
     const isHalted = mismatches.some(({ resolution }) => resolution === "halt");
     if (isStale) this.#askNs = host.nowNs;
@@ -152,7 +153,7 @@ export class AccountFollower {
 
   /** @returns the differences that were booked */
   #compareHoldings(account: VenueAccount): readonly Difference[] {
-    const { portfolio, host, risk } = this.#options;
+    const { portfolio, host } = this.#options;
     const all = accountDifferences(portfolio, account);
     for (const each of all) if (isRounding(each)) this.#take(each);
     if (!this.#seen.isOpen) this.#book(all.filter((each) => !isRounding(each)));
@@ -168,12 +169,25 @@ export class AccountFollower {
     if (this.#suspected.length === 0) this.#acceptsUntilNs = -Infinity;
     if (isConfirmed || found.length === 0) this.unexplained = this.#suspected;
     else this.#askNs = this.#suspectedNs + CONFIRM_NS;
+    return isBooked ? found : [];
+  }
+
+  #countMissing({ orders }: VenueAccount): void {
+    const { risk, name } = this.#options;
+    const { missingLots } = risk.desk;
     for (const { number, listed } of this.#markets) {
       const coins = this.unexplained.find((each) => each.kind === "balanceDiffers" && each.asset === listed.baseAsset);
-      risk.desk.missingLots[number] =
+      missingLots[number] =
         coins === undefined ? 0 : Math.max(0, Math.ceil(Number(-surplusOf(coins)) / listed.lotUnits));
     }
-    return isBooked ? found : [];
+    // The owner's offers lock coins too. The two orders of a list lock the same ones, so equal quantities count once.
+    const offers = orders.filter(
+      ({ side, clientOrderId }) => side === Side.sell && parseClientOrderId(name, clientOrderId) === undefined,
+    );
+    for (const { market, qtyLots, filledLots } of new Map(
+      offers.map((offer) => [`${offer.market} ${offer.qtyLots}`, offer]),
+    ).values())
+      missingLots[market] += qtyLots - filledLots;
   }
 
   #mayBook(difference: Difference, account: VenueAccount): boolean {

@@ -38,7 +38,7 @@ export interface RiskDesk {
   readonly holdsExits: boolean[];
   /** By market; undefined except at a real exchange. */
   readonly rules: (MarketRules | undefined)[];
-  /** By spot market: lots that the books have and the exchange does not show. */
+  /** By spot market: lots that the books have and the exchange does not show, or that the owner has on offer. */
   readonly missingLots: Lots[];
   /** Whether agents may sell coins of a real spot account that they have not bought. */
   readonly sellsHoldings: boolean;
