@@ -102,6 +102,7 @@ test("help begins with examples, and names every command", async () => {
     "bench",
     "soak",
     "paper",
+    "report",
     "parity",
     "serve",
     "live",

@@ -37,6 +37,7 @@ export class DeskRecord implements DeskObserver {
   readonly fills: number[];
   readonly nettedLots: number[];
   readonly alarms: ExecutionAlarm[] = [];
+  readonly alarmCounts = new Map<ExecutionAlarm["kind"], number>();
   readonly mismatches = new Map<MismatchKind, number>();
   /** Orders that were worked off in parts, as they ended. */
   readonly executions: { readonly agent: number; readonly algorithm: string; readonly report: ExecutionReport }[] = [];
@@ -85,8 +86,14 @@ export class DeskRecord implements DeskObserver {
     countUp(this.ends[plan.agent], status);
   }
 
+  /** Keeps only the latest alarms and executions. The alarms' counts stay. */
+  forgetBeyond(count: number): void {
+    for (const list of [this.alarms, this.executions]) list.splice(0, list.length - count);
+  }
+
   onAlarm(alarm: ExecutionAlarm): void {
     this.alarms.push(alarm);
+    countUp(this.alarmCounts, alarm.kind);
   }
 
   onFill(_fill: VenueFill, _order: OrderRecord | undefined, outcome: FillOutcome): void {

@@ -42,6 +42,7 @@ import type { VenueAdapter } from "./venue-adapter.ts";
 
 /** How often the desk values what it holds. */
 export const VALUE_NS = NS_PER_SECOND;
+const LISTED_MAX = 200;
 
 /**
  * A desk of a run: its six stages, each made of those before it, and the agents that it hosts. The venues know nothing but
@@ -103,7 +104,7 @@ export class Desk {
     });
     this.signals = new DeskSignals({ ...options, nowNs, soon: (run) => void timers.after(0, run), feed: this.feed });
 
-    this.limits = new LimitBook(risk.scopes, { settings: options.limits, nowNs, write });
+    this.limits = new LimitBook(risk.scopes, { settings: options.limits, nowNs, write, changesMax: this.#listedMax });
     const path = openPath({ ...dependencies, risk, portfolio });
     this.path = path;
     journal.onDurable = (entry) => this.onDurable(entry);
@@ -233,6 +234,7 @@ export class Desk {
     const { nowNs } = this.acting;
     this.ingest.tick();
     this.memory.keep();
+    this.record.forgetBeyond(this.#listedMax);
     for (const follower of this.path.accounts.followers.values()) follower.tick(nowNs);
     this.equity.update(nowNs);
     this.observers.onValued(nowNs);
@@ -240,6 +242,11 @@ export class Desk {
     this.windowEnd.tick(nowNs);
     this.restingRisk.tick(nowNs);
     this.strategies.tick();
+  }
+
+  /** How long its lists of past events may get. A desk at an exchange has no end, while a run reports them all. */
+  get #listedMax(): number {
+    return this.options.markets[0].instrument.isExternal ? LISTED_MAX : Infinity;
   }
 
   #allocateBy(policy: AllocationPolicy): void {

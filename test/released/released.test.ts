@@ -36,7 +36,7 @@ test("a run replays with its hash", async () => {
 describe("a run made under a rule that has been corrected", () => {
   const journal = place.file("flatten/journal.tsj");
 
-  test.each(["replay", "replay --until 15s", "export --to 15s --out log.ndjson", "surveil"])(
+  test.each(["replay", "replay --until 15s", "export --to 15s --out log.ndjson --todays-rules", "surveil"])(
     "%s names the rule and the entry",
     async (command) => {
       const { code, stdout, stderr } = await place.run(...command.split(" "), "flatten");
@@ -44,6 +44,12 @@ describe("a run made under a rule that has been corrected", () => {
       expect(code).toBe(0);
     },
   );
+
+  test("has a log without the rows that no hash vouches for", async () => {
+    const { code, stdout, stderr } = await place.run("export", "flatten", "--from", "11s");
+    expect([code, stdout]).toEqual([3, ""]);
+    expect(stderr).toContain("--todays-rules adds the rest");
+  });
 
   test("is replayed to its end, and is not called equal", async () => {
     const { world, proof } = await replay(journal);

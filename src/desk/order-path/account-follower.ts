@@ -124,7 +124,9 @@ export class AccountFollower {
     for (const [key, { venueTimeNs }] of unconfirmed) if (venueTimeNs < listedFromNs) unconfirmed.delete(key);
     for (const charge of account.charges ?? []) {
       if (portfolio.charged[charge.market][charge.kind] === charge.units) continue;
-      const heldLots = this.#seen.isOpen ? heldAt(portfolio, charge, account.fills) : undefined;
+      // An account is opened again after a change of instruments.
+      const isOurs = this.#seen.isOpen || portfolio.positions[charge.market].hasTraded;
+      const heldLots = isOurs ? heldAt(portfolio, charge, account.fills) : undefined;
       books.charge(charge, heldLots);
       host.write({ kind: "accountCharged", charge, heldLots });
     }

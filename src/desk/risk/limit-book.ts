@@ -18,6 +18,8 @@ export interface ConfiguredLimits {
   readonly nowNs: () => Nanos;
   /** Appends to the journal. */
   readonly write: (entry: RiskEntry) => number;
+  /** Beyond so many changes, those are forgotten that their author has overwritten since. */
+  readonly changesMax?: number;
 }
 
 const NOTHING: ConfiguredLimits = { settings: [], nowNs: () => 0, write: () => 0 };
@@ -37,7 +39,7 @@ export class LimitBook implements DurableStage {
 
   /** 0 before the first change. */
   get version(): number {
-    return this.#changes.length;
+    return this.#changes.at(-1)?.version ?? 0;
   }
 
   /** Every change so far, oldest first. */
@@ -54,14 +56,14 @@ export class LimitBook implements DurableStage {
     this.check(settings);
     const applied = settings.map((setting) => ({ ...setting, before: this.#set(setting) }));
     const change = { version: this.version + 1, atNs, by, settings: applied };
-    this.#changes.push(change);
+    this.#add(change);
     return change;
   }
 
   follow(entry: DeskEntry): void {
     if (entry.kind !== "limitsChanged") return;
     for (const setting of entry.change.settings) this.#set(setting);
-    this.#changes.push(entry.change);
+    this.#add(entry.change);
   }
 
   remembered(): readonly RiskEntry[] {
@@ -92,6 +94,15 @@ export class LimitBook implements DurableStage {
   check(settings: readonly LimitSetting[]): void {
     const problems = settings.flatMap((setting, place) => this.#problemsOf(setting, `limits[${place}]`));
     if (problems.length > 0) throw new UserError("the limits are left as they were", { problems });
+  }
+
+  #add(change: LimitChange): void {
+    if (this.#changes.push(change) <= (this.#configured.changesMax ?? Infinity)) return;
+    const keys = new Set(change.settings.map(keyOf));
+    const oldest = this.#changes.findIndex(
+      ({ by, settings }) => by === change.by && settings.every((setting) => keys.has(keyOf(setting))),
+    );
+    if (this.#changes[oldest] !== change) this.#changes.splice(oldest, 1);
   }
 
   #problemsOf(setting: LimitSetting, path: string): readonly Problem[] {

@@ -8,7 +8,6 @@ import type { VenueFill } from "../model/venue-fill.ts";
 import type { OrderReplacement, OutgoingOrder, VenueEvent, VenuePort, VenueRefusal } from "../model/venue-port.ts";
 import { MarketTouch } from "../signal/market-touch.ts";
 import { nextDayEndNs } from "../../model/trading-day.ts";
-import { NEVER_NS } from "../../core/instants.ts";
 
 /** Fees as a share of a trade's value, in millionths; negative for a rebate. */
 export interface ShadowFees {
@@ -158,8 +157,8 @@ export class ShadowVenue implements VenuePort {
   #expireLater({ clientOrderId, timeInForce, handling }: OutgoingOrder): void {
     const { nowNs, dayEndNs, after } = this.#dependencies;
     const dueNs = timeInForce === TimeInForce.DAY ? nextDayEndNs(nowNs(), dayEndNs) : (handling?.expireTimeNs ?? 0);
-    // No run lasts that long, and no timer can be set for it.
-    if (dueNs > NEVER_NS) return;
+    // An order for more than 104 days counts as good till canceled.
+    if (dueNs - nowNs() > Number.MAX_SAFE_INTEGER) return;
     after(Math.max(0, dueNs - nowNs()), () => {
       if (this.#resting.delete(clientOrderId)) this.#report({ kind: "expired", clientOrderId });
     });

@@ -35,7 +35,7 @@ export class Allocation {
   /** By strategy. `ceiling` is the limit that the scenario or an operator has set, which no allocation exceeds. */
   readonly #records: { sum: number; squares: number; last?: Units | undefined; isEnabled: boolean; ceiling: Units }[];
   #dueNs: Nanos = -Infinity;
-  #changesRead = 0;
+  #versionRead = 0;
 
   constructor(policy: AllocationPolicy, dependencies: AllocationDependencies) {
     this.#policy = policy;
@@ -88,8 +88,11 @@ export class Allocation {
 
   #readCeilings(): void {
     const { limits, roster } = this.#dependencies;
-    while (this.#changesRead < limits.changes.length) {
-      const { by, settings } = limits.changes[this.#changesRead++];
+    const unread = limits.changes.slice(
+      limits.changes.findLastIndex(({ version }) => version <= this.#versionRead) + 1,
+    );
+    for (const { by, settings, version } of unread) {
+      this.#versionRead = version;
       for (const { scope, name, limit, value = Infinity } of settings) {
         if (by === ALLOCATED || scope !== "strategy" || limit !== "grossExposureMax") continue;
         this.#records[roster.strategies.indexOf(name)].ceiling = value;

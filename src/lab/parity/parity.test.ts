@@ -102,8 +102,9 @@ test("a torn tape is compared as far as it goes, and a damaged one is refused", 
   await expect(checkParity(tape)).rejects.toThrow("is damaged");
 });
 
-test("a tape at its limit ends with one message, and the desk goes on", async () => {
+test("a tape at its limit goes on in parts, and its beginning can still be rerun", async () => {
   const { tape, logs } = await record("2", 10);
-  expect(logs).toEqual([expect.stringContaining("has reached 10 bytes")]);
-  expect(() => findTapes(join(tape, ".."))).toThrow("expected a session");
+  expect(logs[0]).toContain("goes on in parts");
+  expect(findTapes(join(tape, ".."))).toEqual([tape]);
+  expect(await checkParity(tape)).toMatchObject({ difference: null, hasEnded: false });
 });

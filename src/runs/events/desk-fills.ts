@@ -13,7 +13,7 @@ export type ValuedFill = Readonly<Record<"price" | "qty" | "fee" | "spread" | "s
  * Reports each fill that enters an agent's books, including reversals, internal fills and fills claimed from quarantine.
  * @returns a function that stops the reports
  */
-export function watchFills(desk: Desk, listener: (fill: VenueFill, agent: number) => void): () => void {
+export function watchFills(desk: Desk, listener: (fill: VenueFill, agent: number, cause?: string) => void): () => void {
   const quarantined = new Map<number, VenueFill>();
   // A desk writes several entries for each order, so they are followed only once there is a fill to claim.
   const keep = (number: number, fill: VenueFill): void => {

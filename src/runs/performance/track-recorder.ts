@@ -83,6 +83,11 @@ export class TrackRecorder {
     this.#costs.impact += impact ?? 0;
   }
 
+  /** Changes a position without a trade, as a fee in the bought asset does. */
+  transfer(fill: TrackFill): void {
+    this.#trips.add(fill);
+  }
+
   charge(charge: TrackCharge): void {
     const { kind, agent, amount } = charge;
     this.#costs[kind] += amount;

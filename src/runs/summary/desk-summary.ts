@@ -113,8 +113,7 @@ export function summarizeDesk(desk: Desk, audit?: AuditSummary): DeskSummary {
       },
     ];
   });
-  const alarms: Record<string, number> = {};
-  for (const { kind } of record.alarms) alarms[kind] = (alarms[kind] ?? 0) + 1;
+  const alarms = Object.fromEntries(record.alarmCounts);
   return {
     name: desk.name,
     asset: code,

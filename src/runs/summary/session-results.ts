@@ -3,7 +3,12 @@ import type { DecisionTotals } from "../../trading/decision-log.ts";
 import type { ValuedFill } from "../events/desk-fills.ts";
 
 /** The files in which a desk process leaves its results. Amounts are decimal text, times count from the market's start. */
-export const RESULT_FILES = { summary: "summary.json", equity: "equity.ndjson", fills: "fills.ndjson" } as const;
+export const RESULT_FILES = {
+  summary: "summary.json",
+  equity: "equity.ndjson",
+  fills: "fills.ndjson",
+  transfers: "transfers.ndjson",
+} as const;
 
 /** A desk's summary over all its epochs in one market. */
 export interface SessionSummary extends DeskSummary {
@@ -53,6 +58,8 @@ export interface FillRow {
   /** A reversal has the ids of the fill that it undoes, and the other side. */
   readonly fillId: string;
   readonly valued?: ValuedFill;
+  /** Only in a transfer, which changes a position without a trade: `fee`, `dust` or `outside`. */
+  readonly cause?: string;
 }
 
 /** The latest alerts and executions that a summary keeps. */

@@ -1,4 +1,4 @@
-import { mkdirSync, renameSync, writeFileSync } from "node:fs";
+import { mkdirSync, renameSync, writeFileSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { formatOnGrid } from "../../core/decimal.ts";
 import { UserError } from "../../core/errors.ts";
@@ -37,11 +37,13 @@ export class DeskResults implements DeskObserver {
   readonly #options: DeskResultsOptions;
   readonly #summaryPath: string;
   readonly #fills: RowFile<FillRow>;
+  readonly #transfers: RowFile<FillRow>;
   readonly #equity: RowFile<EquityRow>;
   readonly #earlier: SessionSummary | undefined;
   readonly #earlierFills = new Set<string>();
   readonly #fillCounts = new Map<string, number>();
   #trouble: string | undefined;
+  #last: { readonly bookedNs: number; readonly timeNs: number; readonly isKnown: boolean } | undefined;
   #thinning = Promise.resolve();
   #thinnedNs = -Infinity;
 
@@ -52,6 +54,7 @@ export class DeskResults implements DeskObserver {
     this.#options = options;
     this.#summaryPath = join(folder, RESULT_FILES.summary);
     this.#fills = new RowFile(join(folder, RESULT_FILES.fills));
+    this.#transfers = new RowFile(join(folder, RESULT_FILES.transfers));
     this.#equity = new RowFile(join(folder, RESULT_FILES.equity));
     try {
       mkdirSync(folder, { recursive: true });
@@ -71,7 +74,7 @@ export class DeskResults implements DeskObserver {
       );
     }
     desk.observers.add(this);
-    watchFills(desk, (fill, agent) => this.#addFill(fill, agent));
+    watchFills(desk, (fill, agent, cause) => this.#addFill(fill, agent, cause));
   }
 
   /** Values a new desk before its first fill, so that the curve starts at the opening balance. */
@@ -117,6 +120,7 @@ export class DeskResults implements DeskObserver {
   #recover(): void {
     for (const { name, fills } of this.#earlier?.agents ?? []) this.#fillCounts.set(name, fills);
     this.#equity.recover();
+    if (existsSync(join(this.#options.folder, RESULT_FILES.transfers))) this.#transfers.recover();
     for (const line of this.#fills.recover()) {
       const row = JSON.parse(line) as FillRow;
       this.#earlierFills.add(keyOf(row));
@@ -152,7 +156,7 @@ export class DeskResults implements DeskObserver {
     });
   }
 
-  #addFill(fill: VenueFill, subAccount: number): void {
+  #addFill(fill: VenueFill, subAccount: number, cause: string | undefined): void {
     const { roster, listing } = this.#desk.options;
     const { venue, listed } = listing.markets[fill.market];
     const { symbol, tick, lot } = listed.instrument;
@@ -179,9 +183,18 @@ export class DeskResults implements DeskObserver {
       fillId: fill.fillId,
       valued: valueFill(this.#desk, fill),
     };
-    if (this.#earlierFills.has(keyOf(row))) return;
-    this.#fillCounts.set(agent, row.number);
-    this.#fills.add(row);
+    const { nowNs } = this.#desk.acting;
+    if (cause === undefined)
+      this.#last = { bookedNs: nowNs, timeNs: row.timeNs, isKnown: this.#earlierFills.has(keyOf(row)) };
+    // An internal fill has no id. It shares the fate and the time of the venue's fill that brought it about.
+    const { timeNs = nowNs, isKnown = false } = this.#last?.bookedNs === nowNs ? this.#last : {};
+    if (isKnown) return;
+    if (cause === "fee" || cause === "dust" || cause === "outside")
+      this.#transfers.add({ ...row, number: 0, timeNs, cause });
+    else {
+      this.#fillCounts.set(agent, row.number);
+      this.#fills.add(row);
+    }
     if (this.#trouble === undefined && this.#options.isLeader()) this.#flush();
   }
 
@@ -189,6 +202,7 @@ export class DeskResults implements DeskObserver {
   #flush(summary?: SessionSummary): void {
     try {
       this.#fills.flush();
+      this.#transfers.flush();
       this.#equity.flush();
       if (summary === undefined) return;
       writeFileSync(`${this.#summaryPath}.new`, `${JSON.stringify(summary, undefined, 2)}\n`);

@@ -86,11 +86,11 @@ export class LiveDesk {
     return this.#process.standalone.desk;
   }
 
-  async start({ takesOver = false } = {}): Promise<void> {
+  async start({ takesOver = false, isPaper = false } = {}): Promise<void> {
     const log = (text: string): void => void this.log.push(text);
     const { folder } = this;
     const exchanges = await ExchangeDesk.open(
-      { scenario: parseScenario(this.scenario, "desk.yaml"), name: "alpha", folder, takesOver, log },
+      { scenario: parseScenario(this.scenario, "desk.yaml"), name: "alpha", folder, takesOver, isPaper, log },
       log,
     );
     const ended = new AbortController();

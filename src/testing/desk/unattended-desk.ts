@@ -23,12 +23,15 @@ import { ModelAccount } from "./model-account.ts";
 import { hearing } from "./scripted-agent.ts";
 import type { Act } from "./scripted-agent.ts";
 import { SimulatedJournal } from "./simulated-journal.ts";
+import { laterNs } from "../../core/instants.ts";
+import { listedScenario } from "../../server/connectors/listed-scenario.ts";
 
 const STEP_NS = 20 * NS_PER_MILLISECOND;
 
 export interface UnattendedOptions extends Partial<Pick<MarketRules, "kind" | "stops">> {
   /** More fields of the desk, in YAML. */
   readonly fields?: string;
+  readonly journal?: Pick<SimulatedJournal, "open" | "lose" | "durable"> & { readonly entries: { length: number } };
 }
 
 /** A whole live desk with the agents 1 and 2, at a `ModelAccount` in simulated time. A lot is 0.0001 ether, at 3,000 USDT. */
@@ -47,8 +50,8 @@ export class UnattendedDesk {
   readonly sent = new Map<string, OrderPlan>();
   readonly told: string[] = [];
   nowNs: Nanos = 0;
-  readonly #scenario: Scenario;
-  readonly #journal = new SimulatedJournal(() => undefined, []);
+  readonly scenario: Scenario;
+  readonly #journal: NonNullable<UnattendedOptions["journal"]>;
   readonly #acts = new Map<number, Act>();
   #running: StandaloneDesk | undefined;
   #due: { readonly atNs: Nanos; readonly run: () => void }[] = [];
@@ -59,13 +62,17 @@ export class UnattendedDesk {
     kind = "spot",
     stops = kind === "spot" ? "withTarget" : "alone",
     fields = "",
+    journal = new SimulatedJournal(() => undefined, []),
   }: UnattendedOptions = {}) {
     const instrument = "{ symbol: ETHUSDT, base: ETH, quote: USDT, tick: 0.01, lot: 0.0001, referencePrice: 3000 }";
-    this.#scenario = parseScenario(
-      `{ version: 1, name: alone, duration: 90d, venues: [{ name: X, exchange: binance, instruments: [${instrument}] }],
+    this.#journal = journal;
+    const parsed = parseScenario(
+      `{ version: 1, name: alone, venues: [{ name: X, exchange: binance, instruments: [${instrument}] }],
          agents: [{ name: a, file: a.ts, desk: alpha, count: 2 }], desks: [{ name: alpha, ${fields} }] }`,
       "alone.yaml",
     );
+    const filters = [parsed.venues[0].instruments];
+    this.scenario = listedScenario(parsed, { filters, journaled: [], log: () => undefined });
     const rules = {
       market: 0,
       kind,
@@ -103,7 +110,7 @@ export class UnattendedDesk {
   }
 
   start(): this {
-    this.#running = new StandaloneDesk(this.#scenario, {
+    this.#running = new StandaloneDesk(this.scenario, {
       desk: this.#prepare(),
       startNs: this.nowNs,
       life: ++this.#epoch,
@@ -208,7 +215,7 @@ export class UnattendedDesk {
   }
 
   hand(records: Int32Array, actor = this.#running?.actor ?? 0): this {
-    this.#running?.kernel.inject(actor, records, this.nowNs + 1);
+    this.#running?.kernel.inject(actor, records, laterNs(this.nowNs));
     return this;
   }
 
@@ -232,7 +239,7 @@ export class UnattendedDesk {
         this.#acts.delete(number);
       },
     });
-    return prepareDesk(this.#scenario, {
+    return prepareDesk(this.scenario, {
       name: "alpha",
       factories: new Map([["a.ts", factory]]),
       journal: this.#journal.open(),

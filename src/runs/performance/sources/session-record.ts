@@ -1,4 +1,4 @@
-import { createReadStream } from "node:fs";
+import { createReadStream, existsSync } from "node:fs";
 import { join } from "node:path";
 import { UserError } from "../../../core/errors.ts";
 import { NS_PER_MILLISECOND } from "../../../core/units.ts";
@@ -25,12 +25,14 @@ export interface SessionFacts {
  */
 export async function sessionRecord(folder: string, facts: SessionFacts): Promise<TrackRecord | undefined> {
   const { summary, mode, originMs } = facts;
-  const fills: TrackFill[] = [];
-  for await (const { timeNs, agent, symbol, side, price, qty, fee, valued } of rowsOf<FillRow>(
-    join(folder, RESULT_FILES.fills),
-  )) {
-    const amounts = valued ?? { price: Number(price), qty: Number(qty), fee: Number(fee) };
-    fills.push({ timeMs: originMs + timeNs / NS_PER_MILLISECOND, agent, instrument: symbol, side, ...amounts });
+  const fills: (TrackFill & Pick<FillRow, "cause">)[] = [];
+  const transfers = join(folder, RESULT_FILES.transfers);
+  for (const path of [join(folder, RESULT_FILES.fills), ...(existsSync(transfers) ? [transfers] : [])]) {
+    for await (const { timeNs, agent, symbol, side, price, qty, fee, valued, cause } of rowsOf<FillRow>(path)) {
+      const amounts = valued ?? { price: Number(price), qty: Number(qty), fee: Number(fee) };
+      const timeMs = originMs + timeNs / NS_PER_MILLISECOND;
+      fills.push({ timeMs, agent, instrument: symbol, side, ...amounts, ...(cause !== undefined && { cause }) });
+    }
   }
   // Fills made while the desk was down are written late.
   fills.sort((a, b) => a.timeMs - b.timeMs);
@@ -54,7 +56,10 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
     recorder.mark(timeMs, startingCash + profit, bid > 0 && ask > 0 ? (bid + ask) / 2 : NaN);
   }
   if (recorder === undefined) return undefined;
-  for (const fill of fills) recorder.fill(fill);
+  for (const fill of fills) {
+    if (fill.cause === undefined) recorder.fill(fill);
+    else recorder.transfer(fill);
+  }
   for (const charge of deskCharges(summary)) recorder.charge(charge);
   return recorder.finish(
     { name: summary.name, mode, instrument, ...deskDetails([summary]) },
