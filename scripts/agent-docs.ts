@@ -71,10 +71,10 @@ const HANDLERS: { readonly [Name in HandlerName]-?: HandlerDoc<Name> } = {
   },
   onBar: {
     event: "bar",
-    when: "A bar of the agent's market has closed. In a backtest it is a candle of the file. Elsewhere an agent with this handler is subscribed to `trades`, which are gathered into bars of its group's `barInterval`, 1m by default. An interval without a trade has no bar.",
+    when: "A bar of the agent's market has closed. It is a candle of the file or of the exchange, or is gathered from a simulated market's trades. See [strategies on bars](bars.md).",
     fields: {
       openMs:
-        "Start of the bar, in milliseconds since 1970 UTC. A scenario has no date, so its first day is 1970-01-01.",
+        "Start of the bar, in milliseconds since 1970 UTC. A simulated market without a `date` begins on 1970-01-01.",
       closeMs: "End of the bar.",
       open: "First price, as a plain number such as 61800.5.",
       high: "Highest price.",
@@ -82,6 +82,11 @@ const HANDLERS: { readonly [Name in HandlerName]-?: HandlerDoc<Name> } = {
       close: "Last price.",
       volume: "Quantity traded, in the base asset.",
     },
+  },
+  onBars: {
+    event: "bars",
+    when: "A close of a [portfolio](portfolios.md): a list with the bar of each market that has one, in the order of their symbols.",
+    fields: {} as never,
   },
   onQuote: {
     event: "quote",

@@ -30,7 +30,7 @@ import type {
   FeedOptions,
   Fill,
   NewOrder,
-  RunningAgent,
+  ConnectedAgent,
   SizedOrder,
 } from "./port.ts";
 import type { Market } from "./market.ts";
@@ -50,7 +50,7 @@ export interface AgentObserver {
 }
 
 /** Carries one agent in the kernel: turns its calls into messages, and messages into calls of its handlers. */
-export class AgentActor implements Actor, RunningAgent {
+export class AgentActor implements Actor, ConnectedAgent {
   readonly name: string;
   readonly desk = undefined;
   onOverflow: Actor["onOverflow"];

@@ -13,17 +13,19 @@ export interface BarOptions {
   readonly intervalNs?: Nanos | undefined;
   /** The clock's reading at time 0 of the run. Bars begin at whole multiples of the interval on that clock. */
   readonly startNs: Nanos;
+  /** The midnight at which that clock showed 0, in Unix milliseconds. */
+  readonly dateMs: number;
 }
 
-/** Gathers a market's trades into bars, by time of receipt, for an agent that has `onBar`. */
+/** Gathers a market's trades into bars, by time of receipt, for an agent that has `onBar` and no desk, or `legacyBars`. */
 export function withBars(handlers: AgentHandlers, options: BarOptions): AgentHandlers {
   if (handlers.onBar === undefined) return handlers;
-  const { market, startNs, intervalNs = NS_PER_MINUTE } = options;
+  const { market, startNs, dateMs, intervalNs = NS_PER_MINUTE } = options;
   const { tick, lot } = market.instrument;
   const bar = { endNs: Infinity, open: 0, high: 0, low: 0, close: 0, lots: 0 };
   const closeIfDue = (agent: Agent): void => {
     if (agent.nowNs < bar.endNs) return;
-    const closeMs = (startNs + bar.endNs) / NS_PER_MILLISECOND;
+    const closeMs = dateMs + (startNs + bar.endNs) / NS_PER_MILLISECOND;
     bar.endNs = Infinity;
     handlers.onBar?.(agent, {
       market,

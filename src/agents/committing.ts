@@ -10,7 +10,7 @@ import type {
   Fill,
   NewOrder,
   OrderEvent,
-  RunningAgent,
+  ConnectedAgent,
 } from "./port.ts";
 import type { Market } from "./market.ts";
 import { HANDLER_NAMES } from "./create-agent.ts";
@@ -49,7 +49,7 @@ export function committing<Parameters>(create: AgentFactory<Parameters>): AgentF
 }
 
 /** Stands between an agent and its port, on both ways. */
-class Committing implements AgentHandlers<RunningAgent>, RunningAgent {
+class Committing implements AgentHandlers<ConnectedAgent>, ConnectedAgent {
   readonly #handlers: AgentHandlers;
   readonly #pending = new Map<number, Pending>();
   /** Ids of orders that live at the venue, both ways. */
@@ -58,7 +58,7 @@ class Committing implements AgentHandlers<RunningAgent>, RunningAgent {
   /** For when the timers are set; Infinity for not at all. */
   #commitTimerNs: Nanos = Infinity;
   #revealTimerNs: Nanos = Infinity;
-  #agent: RunningAgent | undefined;
+  #agent: ConnectedAgent | undefined;
   /** Ids below 0, so that none is one of the orders that go to the venue as they are. */
   #nextId = -1;
 
@@ -68,7 +68,7 @@ class Committing implements AgentHandlers<RunningAgent>, RunningAgent {
     // All other events pass through. A handler that the agent lacks stays absent: `onBar` implies a subscription.
     for (const name of HANDLER_NAMES) {
       if (name in this || codes[name] === undefined) continue;
-      const pass = (agent: RunningAgent, event: unknown): unknown =>
+      const pass = (agent: ConnectedAgent, event: unknown): unknown =>
         codes[name]?.call(handlers, this.#around(agent), event);
       Object.assign(this, { [name]: pass });
     }
@@ -173,12 +173,12 @@ class Committing implements AgentHandlers<RunningAgent>, RunningAgent {
 
   // Events passed on to the agent.
 
-  onStart(agent: RunningAgent): void {
+  onStart(agent: ConnectedAgent): void {
     this.#agent = agent;
     return this.#handlers.onStart?.(this);
   }
 
-  onTimer(agent: RunningAgent, tag: number): void {
+  onTimer(agent: ConnectedAgent, tag: number): void {
     this.#agent = agent;
     if (tag === COMMIT_TAG) {
       this.#commitTimerNs = Infinity;
@@ -190,7 +190,7 @@ class Committing implements AgentHandlers<RunningAgent>, RunningAgent {
     return undefined;
   }
 
-  onOrder(agent: RunningAgent, event: OrderEvent): void {
+  onOrder(agent: ConnectedAgent, event: OrderEvent): void {
     this.#agent = agent;
     const ownId = this.#ownIds.get(event.orderId);
     if (ownId === undefined) return this.#handlers.onOrder?.(this, event);
@@ -213,19 +213,19 @@ class Committing implements AgentHandlers<RunningAgent>, RunningAgent {
     return this.#handlers.onOrder?.(this, { ...event, status, orderId: ownId });
   }
 
-  onFill(agent: RunningAgent, fill: Fill): void {
+  onFill(agent: ConnectedAgent, fill: Fill): void {
     this.#agent = agent;
     const ownId = this.#ownIds.get(fill.orderId) ?? fill.orderId;
     if (fill.leavesLots === 0) this.#forget(ownId, fill.orderId);
     return this.#handlers.onFill?.(this, { ...fill, orderId: ownId });
   }
 
-  #around(agent: RunningAgent): this {
+  #around(agent: ConnectedAgent): this {
     this.#agent = agent;
     return this;
   }
 
-  get #port(): RunningAgent {
+  get #port(): ConnectedAgent {
     if (this.#agent === undefined) throw new Error("an agent acts only while one of its handlers runs");
     return this.#agent;
   }

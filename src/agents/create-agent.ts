@@ -7,6 +7,7 @@ import { AgentStopped } from "./guard/isolation.ts";
 const HANDLERS: { readonly [Name in keyof Required<AgentHandlers>]: true } = {
   onStart: true,
   onBar: true,
+  onBars: true,
   onQuote: true,
   onLevel: true,
   onSnapshot: true,

@@ -1,4 +1,16 @@
-import type { AgentFactory, AgentHandlers, AgentSetup, RunningAgent } from "./port.ts";
+import type { AgentFactory, AgentHandlers, AgentSetup, Fill, OrderEvent, RunningAgent } from "./port.ts";
+import type { Indicators } from "./strategy/indicators/declare-indicators.ts";
+import type { PlainFill, PlainReport } from "./strategy/strategy-calls.ts";
+
+export interface OwnSetup<Parameters> extends AgentSetup<Parameters> {
+  /** Declares indicators, which makes the agent a strategy. Call it here, not in a handler. */
+  readonly indicators: Indicators;
+}
+
+export interface OwnHandlers<State> extends AgentHandlers<RunningAgent<State>> {
+  onOrder?(agent: RunningAgent<State>, event: OrderEvent & PlainReport): void;
+  onFill?(agent: RunningAgent<State>, fill: Fill & PlainFill): void;
+}
 
 /**
  * Marks a file's default export as an agent. The function is called once for each agent that the scenario asks for.
@@ -8,8 +20,8 @@ import type { AgentFactory, AgentHandlers, AgentSetup, RunningAgent } from "./po
  *       onQuote: (agent, quote) => { … },
  *     }));
  */
-export function defineAgent<Parameters = Readonly<Record<string, unknown>>>(
-  create: (setup: AgentSetup<Parameters>) => AgentHandlers<RunningAgent>,
+export function defineAgent<Parameters = Readonly<Record<string, unknown>>, State = Record<string, unknown>>(
+  create: (setup: OwnSetup<Parameters>) => OwnHandlers<State>,
 ): AgentFactory<Parameters> {
-  return create;
+  return create as AgentFactory<Parameters>;
 }

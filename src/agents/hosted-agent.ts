@@ -1,33 +1,22 @@
 import { assert } from "../core/assert.ts";
 import type { RandomStream } from "../core/random.ts";
-import type { Nanos, Ticks } from "../core/units.ts";
-import type { Algorithm } from "../desk/model/parent-plan.ts";
-import type { IntentTerms } from "../desk/model/intent.ts";
-import type { Leg } from "../desk/model/order-leg.ts";
-import type { PositionSize } from "../desk/risk/sizing/position-size.ts";
-import type { OrderHandling } from "../desk/model/venue-port.ts";
-import type { OrderTypeName } from "../model/order-flags.ts";
-import { OrderType, TimeInForce } from "../model/order-flags.ts";
-import { Side } from "../model/side.ts";
-import type { AgentDesk, AgentSignal } from "./agent-desk.ts";
-import { checkInt32, codeOf } from "./order-command.ts";
-import type { AgentHandlers, AskOptions, FeedOptions, NewOrder, Routing, RunningAgent, SizedOrder } from "./port.ts";
+import type { Nanos } from "../core/units.ts";
+import type { AgentDesk } from "./agent-desk.ts";
+import { checkInt32 } from "./order-command.ts";
+import type { AgentHandlers, AskOptions, FeedOptions, NewOrder, ConnectedAgent, SizedOrder } from "./port.ts";
 import type { Market } from "./market.ts";
 import type { NewPeerMessage, PeerPort } from "./swarm/peers/peer-port.ts";
 import { NO_PEERS } from "./swarm/peers/peer-port.ts";
+import type { Exits } from "../desk/model/exits.ts";
+import type { Bar } from "./bar.ts";
+import type { OrderRequest } from "./order-request.ts";
+import { requestOf } from "./order-request.ts";
+import { priceOf, qtyOf } from "./strategy/plain-numbers.ts";
+import type { BarCalls, PlainHolding, WorkingOrder } from "./strategy/strategy-calls.ts";
+import type { StrategyPort } from "./strategy/strategy-port.ts";
+import type { WorkingOrders } from "./strategy/working-orders.ts";
 
-/** An agent's order in the desk's numbers: the terms of an intent, and how the desk is to work it. */
-export interface OrderRequest extends IntentTerms {
-  /** The agent's own id of the order. */
-  readonly orderId: number;
-  /** The rule by which the desk computes `qtyLots`, if the agent gave none. */
-  readonly size: PositionSize | undefined;
-  readonly algorithm: Algorithm | undefined;
-  readonly route: Routing;
-  /** The legs of a stop or OCO order. */
-  readonly legs: readonly Leg[] | undefined;
-  readonly signal: AgentSignal | undefined;
-}
+export type { OrderRequest } from "./order-request.ts";
 
 /** An order's new terms; `qtyLots` includes filled lots. */
 export interface OrderTerms {
@@ -39,6 +28,7 @@ export interface OrderTerms {
 export interface AgentHost {
   readonly nowNs: Nanos;
   readonly desk: AgentDesk;
+  readonly port: StrategyPort;
   /** Left out where the agent is alone. */
   readonly peers?: PeerPort;
   random(purpose: string): RandomStream;
@@ -58,28 +48,97 @@ export interface AgentHost {
   spend(durationNs: Nanos): void;
 }
 
+/** What the strategy layer adds to any agent on bars. */
+export interface AgentLayer extends Pick<BarCalls, "isWarmingUp" | "late" | "plot"> {
+  readonly desk: AgentDesk;
+  lastClose(market: Market): number | undefined;
+  history(market: Market, count?: number, interval?: string): Bar[];
+}
+
+/** What it adds to a strategy. */
+export interface StrategyLayer extends Pick<BarCalls, "target"> {
+  readonly state: { value: unknown };
+  readonly orders: OrderOutlet;
+  /** Kept for the length of one handler, because it takes a pass over all markets. */
+  equity: number | undefined;
+}
+
+/** Takes an agent's commands in place of its host. */
+export interface OrderOutlet
+  extends Pick<AgentHost, "cancel" | "cancelAll" | "replace">, Pick<StrategyPort, "setExits"> {
+  readonly working: WorkingOrders;
+  submit(market: Market, order: NewOrder | SizedOrder): number;
+}
+
 /**
  * An agent on a desk. It has the same API as any agent, but each order is a request that the desk checks first. A
  * refused request is reported as a denied order.
  */
-export class HostedAgent implements RunningAgent {
+export class HostedAgent implements ConnectedAgent {
   readonly name: string;
   readonly handlers: AgentHandlers;
-  readonly #host: AgentHost;
+  readonly host: AgentHost;
+  layer: AgentLayer | undefined;
+  strategy: StrategyLayer | undefined;
+  /** Only users' agents have them listed. The host hands each report to `take`. */
+  working: WorkingOrders | undefined;
   #submitted = 0;
 
   constructor(name: string, handlers: AgentHandlers, host: AgentHost) {
     this.name = name;
     this.handlers = handlers;
-    this.#host = host;
+    this.host = host;
   }
 
   get nowNs(): Nanos {
-    return this.#host.nowNs;
+    return this.host.nowNs;
   }
 
   get desk(): AgentDesk {
-    return this.#host.desk;
+    return this.layer?.desk ?? this.host.desk;
+  }
+
+  get equity(): number {
+    const {
+      strategy,
+      host: { port },
+    } = this;
+    const equity = strategy?.equity ?? port.markets.reduce((sum, market) => sum + this.#valueOf(market), port.cash());
+    if (strategy !== undefined) strategy.equity = equity;
+    return equity;
+  }
+
+  get orders(): WorkingOrder[] {
+    return (this.strategy?.orders ?? this).working?.list() ?? [];
+  }
+
+  holding(market: Market): PlainHolding {
+    const { averageTicks, stopTicks, profitTicks } = this.host.port.holding(market);
+    return {
+      qty: qtyOf(market, this.position(market)),
+      entryPrice: priceOf(market, averageTicks),
+      value: this.#valueOf(market),
+      stopPrice: stopTicks && priceOf(market, stopTicks),
+      profitPrice: profitTicks && priceOf(market, profitTicks),
+    };
+  }
+
+  #valueOf(market: Market): number {
+    const { port } = this.host;
+    const lots = this.position(market);
+    return lots && qtyOf(market, lots) * (this.layer?.lastClose(market) ?? port.price(market)) * port.rate(market);
+  }
+
+  close(market: Market, tag?: string): number {
+    const lots = this.position(market);
+    const side = lots > 0 ? "sell" : "buy";
+    return lots && this.submit(market, { side, orderType: "market", qtyLots: Math.abs(lots), reduceOnly: true, tag });
+  }
+
+  setExits(market: Market, exits: Exits): boolean {
+    if (this.position(market) === 0) return false;
+    (this.strategy?.orders ?? this.host.port).setExits(market, exits);
+    return true;
   }
 
   /** How many orders it has wanted: they are numbered from 1 on. */
@@ -88,38 +147,15 @@ export class HostedAgent implements RunningAgent {
   }
 
   random(purpose: string): RandomStream {
-    return this.#host.random(purpose);
+    return this.host.random(purpose);
   }
 
   submit(market: Market, order: NewOrder | SizedOrder): number {
-    const { orderType = "limit", side, priceTicks, timeInForce = "GTC", exits, algorithm } = order;
-    codeOf(OrderType, orderType, "orderType");
-    const legs = legsOf(order);
-    assert(
-      order.oco === undefined || exits === undefined,
-      () => `${this.name} sends an OCO order, which cannot have exits`,
-    );
-    assert(
-      legs === undefined || (algorithm ?? order.route) === undefined,
-      () => `${this.name} sends an order that waits for a price, which cannot have an algorithm or a route`,
-    );
+    if (this.strategy !== undefined) return this.strategy.orders.submit(market, order);
+    const request = requestOf(this.name, order, this.#submitted + 1);
     const orderId = ++this.#submitted;
-    this.#host.submit(market, {
-      orderId,
-      side: codeOf(Side, side, "side"),
-      qtyLots: "qtyLots" in order ? order.qtyLots : 0,
-      size: "size" in order ? order.size : undefined,
-      limitTicks: limitOf(orderType, priceTicks),
-      timeInForce: codeOf(TimeInForce, timeInForce, "timeInForce"),
-      postOnly: order.postOnly !== undefined,
-      reduceOnly: order.reduceOnly ?? false,
-      handling: handlingOf(order),
-      algorithm,
-      route: order.route,
-      exits,
-      legs,
-      signal: order.signal,
-    });
+    this.working?.add(orderId, market, order);
+    this.host.submit(market, request);
     return orderId;
   }
 
@@ -132,37 +168,37 @@ export class HostedAgent implements RunningAgent {
   }
 
   cancel(market: Market, orderId: number): void {
-    this.#host.cancel(market, orderId);
+    (this.strategy?.orders ?? this.host).cancel(market, orderId);
   }
 
   cancelAll(market: Market): void {
-    this.#host.cancelAll(market);
+    (this.strategy?.orders ?? this.host).cancelAll(market);
   }
 
   replace(market: Market, orderId: number, change: OrderTerms): void {
     checkInt32(change.priceTicks, "priceTicks");
     assert(Number.isSafeInteger(change.qtyLots), () => `qtyLots is a whole number, found ${change.qtyLots}`);
-    this.#host.replace(market, orderId, change);
+    (this.strategy?.orders ?? this.host).replace(market, orderId, change);
   }
 
   subscribe(market: Market, options: FeedOptions = {}): void {
-    this.#host.subscribe(market, options);
+    this.host.subscribe(market, options);
   }
 
   unsubscribe(market: Market, options: FeedOptions = {}): void {
-    this.#host.unsubscribe(market, options);
+    this.host.unsubscribe(market, options);
   }
 
   requestQuote(market: Market): void {
-    this.#host.requestQuote(market);
+    this.host.requestQuote(market);
   }
 
   ask(service: string, request: unknown, options?: AskOptions): number {
-    return this.#host.ask(service, request, options);
+    return this.host.ask(service, request, options);
   }
 
   get peers(): PeerPort {
-    return this.#host.peers ?? NO_PEERS;
+    return this.host.peers ?? NO_PEERS;
   }
 
   send(to: string, message: NewPeerMessage): void {
@@ -170,78 +206,29 @@ export class HostedAgent implements RunningAgent {
   }
 
   publish(topic: number, content: unknown): void {
-    this.#host.publish(topic, content);
+    this.host.publish(topic, content);
   }
 
   listen(topic: number): void {
     checkInt32(topic, "topic");
-    this.#host.listen(topic);
+    this.host.listen(topic);
   }
 
   setTimer(delayNs: Nanos, tag = 0): number {
     assert(delayNs >= 0, () => `a timer's delay is a number of nanoseconds, found ${delayNs}`);
     checkInt32(tag, "tag");
-    return this.#host.setTimer(delayNs, tag);
+    return this.host.setTimer(delayNs, tag);
   }
 
   cancelTimer(timer: number): void {
-    this.#host.cancelTimer(timer);
+    this.host.cancelTimer(timer);
   }
 
   position(market: Market): number {
-    return this.#host.position(market);
+    return this.host.position(market);
   }
 
   spend(durationNs: Nanos): void {
-    this.#host.spend(durationNs);
+    this.host.spend(durationNs);
   }
-}
-
-/** Undefined for most orders. */
-function handlingOf(order: NewOrder | SizedOrder): OrderHandling | undefined {
-  const { displayLots, hidden, postOnly, expireTimeNs, priorityFeeGwei } = order;
-  const slides = postOnly === "slide";
-  const isPlain =
-    displayLots === undefined &&
-    hidden !== true &&
-    !slides &&
-    expireTimeNs === undefined &&
-    priorityFeeGwei === undefined;
-  return isPlain ? undefined : { displayLots, isHidden: hidden, slides, expireTimeNs, priorityFeeGwei };
-}
-
-/**
- * The worst price of an order; undefined for any. A limit order without a price must not go at the market: it gets NaN,
- * and is denied.
- */
-function limitOf(orderType: OrderTypeName, priceTicks: Ticks | undefined): Ticks | undefined {
-  return orderType === "limit" || orderType === "stopLimit" ? (priceTicks ?? Number.NaN) : undefined;
-}
-
-/** The ways in which an order may trade, where one of them waits for a price. */
-function legsOf({
-  side,
-  orderType = "limit",
-  priceTicks,
-  triggerTicks,
-  trailTicks,
-  oco,
-}: NewOrder | SizedOrder): Leg[] | undefined {
-  const isStop = orderType === "stop" || orderType === "stopLimit";
-  assert(!isStop || triggerTicks !== undefined, "a stop has a trigger");
-  if (!isStop && oco === undefined) return undefined;
-  const limitTicks = limitOf(orderType, priceTicks);
-  // Other orders have no use for one, as at any venue.
-  const waits = isStop ? { triggerTicks, trailTicks } : { triggerTicks: undefined };
-  const legs: Leg[] = [{ side: Side[side], ...waits, limitTicks }];
-  if (oco !== undefined) {
-    const { triggerTicks: other, priceTicks: worst, trailTicks: trail } = oco;
-    legs.push({
-      side: codeOf(Side, oco.side ?? side, "side"),
-      triggerTicks: other,
-      trailTicks: trail,
-      limitTicks: worst,
-    });
-  }
-  return legs;
 }

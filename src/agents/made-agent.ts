@@ -17,6 +17,11 @@ export interface MadeAgent {
   readonly handlers: AgentHandlers;
   /** Only users' agents have one. */
   readonly guard?: Guard | undefined;
+  /** Set if the strategy layer stands around it. */
+  readonly onBars?: "plain" | "strategy" | undefined;
+  /** Its starting cash, if that is not all of the desk's, and the most that its targets may hold for each 1 of equity. */
+  readonly capital?: number | undefined;
+  readonly leverage?: number | undefined;
   /** Makes it once more, as if it had never lived. */
   readonly makeAnew: () => AgentHandlers;
 }

@@ -54,6 +54,8 @@ export interface NewOrder {
    * was made in, and does not send it once the signal has expired.
    */
   readonly signal?: AgentSignal;
+  /** Comes back with its reports, and is recorded with its fills and trades. */
+  readonly tag?: string | undefined;
 }
 
 /** A new order that the desk sizes; less than one lot is denied. A desk's agents only. */

@@ -8,6 +8,7 @@ import type { Bar } from "./bar.ts";
 import type { DecimalOrder, DecimalTerms, NewOrder, SizedOrder } from "./new-order.ts";
 import type { SideName } from "../model/side.ts";
 import type { AgentPeers, NewPeerMessage, PeerMessage } from "./swarm/peers/peer-port.ts";
+import type { AccountCalls, BarCalls } from "./strategy/strategy-calls.ts";
 
 export type { NewOrder, OtherLeg, Routing, SizedOrder } from "./new-order.ts";
 
@@ -83,7 +84,7 @@ export interface Agent {
 }
 
 /** Further methods of every agent in a run. */
-export interface RunningAgent extends Agent {
+export interface ConnectedAgent extends Agent {
   readonly peers: AgentPeers;
   /** Sends a message over the network to an agent, or to a group's other members. It arrives as `onPeerMessage`. */
   send(to: string, message: NewPeerMessage): void;
@@ -98,6 +99,9 @@ export interface RunningAgent extends Agent {
    */
   ask(service: string, request: unknown, options?: AskOptions): number;
 }
+
+/** The agent that a user's handlers get. */
+export interface RunningAgent<State = Record<string, unknown>> extends ConnectedAgent, AccountCalls, BarCalls<State> {}
 
 export interface AskOptions {
   /**
@@ -282,6 +286,8 @@ export interface AgentHandlers<Self extends Agent = Agent> {
   onStart?(agent: Self): void;
   /** A bar of the agent's market has closed. It needs no subscription. */
   onBar?(agent: Self, bar: Bar): void;
+  /** One call for each close, with the bars that its markets have, in the order of their symbols. */
+  onBars?(agent: Self, bars: readonly Bar[]): void;
   onQuote?(agent: Self, quote: Quote): void;
   onLevel?(agent: Self, level: LevelChange): void;
   onSnapshot?(agent: Self, snapshot: BookSnapshot): void;

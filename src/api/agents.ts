@@ -44,6 +44,15 @@ export { median, trimmedMean } from "../agents/swarm/distrust/aggregate.ts";
 export { PeerScreen } from "../agents/swarm/distrust/peer-screen.ts";
 export type { PendingSwap } from "../agents/pending-swap.ts";
 export { pendingSwapOf, pendingTopic } from "../agents/pending-swap.ts";
+export type { BarSettings } from "../agents/strategy/bar-settings.ts";
+export type { Indicator, IndicatorOptions, Indicators } from "../agents/strategy/indicators/declare-indicators.ts";
+export type {
+  PlainFill,
+  PlainHolding,
+  PlainReport,
+  TargetOptions,
+  WorkingOrder,
+} from "../agents/strategy/strategy-calls.ts";
 export type { Bar } from "../agents/bar.ts";
 export type { Amount, DecimalOrder } from "../agents/new-order.ts";
 export type { Market } from "../agents/market.ts";

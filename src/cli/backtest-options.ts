@@ -44,7 +44,12 @@ export function addBacktestFlags(command: Command): Command {
     .option("--volume-share <rate>", "most of a bar's volume to fill; 0 for no limit (default: 10%)", rate(0, 100))
     .option("--leverage <factor>", "largest position as a multiple of equity (default: 1)", positive)
     .option("--maintenance <rate>", "margin at which the account is liquidated (default: 0.5%)", rate(0, 50))
-    .addOption(usedAs("input", new Option("--funding <file>", "funding rates of a perpetual")))
+    .addOption(
+      usedAs(
+        "input",
+        new Option("--funding <file>", "funding rates of a perpetual, or a folder with those of each symbol"),
+      ),
+    )
     .option("--borrow <rate>", "yearly interest on shorts and borrowed cash (default: 0)", rate(0, 1000))
     .option("--limit <name=value>", "a risk limit, such as drawdownMax=2000; may be repeated", collect, [])
     .option("--tick <step>", "price step (default: from the data)")
@@ -55,6 +60,7 @@ export function addBacktestFlags(command: Command): Command {
     .option("--symbol <symbol>", "which instrument, if the data has several")
     .option("--time-zone <zone>", "zone of trading days and of times written without one (default: UTC)")
     .addOption(new Option("--date-order <order>", "how to read 01/02/2024").choices(["dmy", "mdy"]))
+    .option("--legacy-bars", "the rules of version 0.1: no warm-up, files in their order, ended instruments kept")
     .option("--seed <number>", "seed of agent.random (default: 1)", wholeNumber)
     .option("--timeout <duration>", "real time that one handler may take (default: 5s)", milliseconds);
 }

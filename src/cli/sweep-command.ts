@@ -50,8 +50,6 @@ export async function sweepCommand(
   ).finally(() => bar.clear());
   const { name, bars, others, book, funding, sha256, warnings } = inputs;
   const settings = { ...given, marketModel: marketModelOf(options, { bars, book }) };
-  if (options.walkForward !== undefined && others.length > 0)
-    throw new UserError(`--walk-forward needs a single instrument, found ${others.length + 1}`);
   for (const warning of warnings) terminal.log(`warning: ${warning}`);
   const { signal, release } = onInterrupt();
   try {

@@ -27,3 +27,14 @@ function daysIn(year: number, month: number): number {
   const isLeap = year % 4 === 0 && (year % 100 !== 0 || year % 400 === 0);
   return month === 2 && isLeap ? 29 : MONTH_DAYS[month - 1];
 }
+
+/** The Unix milliseconds of a time in UTC, such as `2024-03-01T09:30:00Z`. */
+export function unixMsOf(iso: string): number {
+  const [year, month, day] = iso.slice(0, 10).split("-").map(Number);
+  const [hours, minutes, seconds = 0] = iso.slice(11, -1).split(":").map(Number);
+  // Years are counted from March, which puts the leap day last.
+  const years = month > 2 ? year : year - 1;
+  const leapDays = Math.floor(years / 4) - Math.floor(years / 100) + Math.floor(years / 400);
+  const days = 365 * years + leapDays + Math.floor((153 * ((month + 9) % 12) + 2) / 5) + day - 719_469;
+  return Math.round(1000 * (86_400 * days + 3600 * hours + 60 * minutes + seconds));
+}

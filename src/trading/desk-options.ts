@@ -81,6 +81,12 @@ export interface DeskOptions {
   readonly switches: readonly { readonly atNs: Nanos; readonly strategy: number; readonly to: StrategyState }[];
   /** Of the imaginary venues of strategies in shadow: fees by venue, and how long a message takes. */
   readonly shadow: { readonly fees: readonly ShadowFees[]; readonly delayNs: Nanos };
+  /** Time 0 in UTC, and where bars come from. A simulation's are of its trades too, after a made-up past. */
+  readonly bars?: {
+    readonly originMs: number;
+    readonly source: "candles" | "trades" | "simulation";
+    readonly seed: number;
+  };
   readonly journal: DeskJournal;
   /** The topics that connect its agents to the rest of the run. */
   readonly topics: Topics;

@@ -12,6 +12,10 @@ import type { VenueFill } from "../desk/model/venue-fill.ts";
 import type { OrderRequest } from "../agents/hosted-agent.ts";
 import { TimeInForce } from "../model/order-flags.ts";
 import type { Transfer } from "../desk/model/entries/ensemble-entry.ts";
+import type { PlotPoint } from "../agents/strategy/strategy-port.ts";
+import { Listeners } from "../core/listeners.ts";
+
+const NOTICES_MAX = 100;
 
 export type OrderFeature =
   | "fillOrKill"
@@ -33,6 +37,8 @@ export class DeskRecord implements DeskObserver {
   /** By agent. */
   readonly intents: number[];
   readonly denials: Map<DeniedReason, number>[];
+  /** Orders that were made smaller, by reason. */
+  readonly cuts: Map<string, number>[];
   readonly ends: Map<OrderStatus, number>[];
   readonly fills: number[];
   readonly nettedLots: number[];
@@ -43,6 +49,10 @@ export class DeskRecord implements DeskObserver {
   readonly executions: { readonly agent: number; readonly algorithm: string; readonly report: ExecutionReport }[] = [];
   /** What the agents' orders have used, so that a replay can tell which rules were in play. */
   readonly features = new Set<OrderFeature>();
+  /** What the strategy layer had to say, and how often. */
+  readonly notices = new Map<string, number>();
+  readonly noticeListeners = new Listeners<(text: string) => void>();
+  readonly plotListeners = new Listeners<(point: PlotPoint) => void>();
   reconciliations = 0;
   halts = 0;
   quarantined = 0;
@@ -50,6 +60,7 @@ export class DeskRecord implements DeskObserver {
   constructor(agents: number) {
     this.intents = Array.from({ length: agents }, () => 0);
     this.denials = Array.from({ length: agents }, () => new Map<DeniedReason, number>());
+    this.cuts = Array.from({ length: agents }, () => new Map<string, number>());
     this.ends = Array.from({ length: agents }, () => new Map<OrderStatus, number>());
     this.nettedLots = Array.from({ length: agents }, () => 0);
     this.fills = Array.from({ length: agents }, () => 0);
@@ -80,6 +91,26 @@ export class DeskRecord implements DeskObserver {
   onDecided({ agent }: Intent, outcome: IntentOutcome): void {
     this.intents[agent]++;
     if (outcome.kind === "denied") countUp(this.denials[agent], outcome.reason);
+    // A reduce-only order asks to be cut to the position.
+    else if (outcome.clampedBy !== undefined && outcome.clampedBy !== "reducingOnly")
+      this.onCut(agent, outcome.clampedBy);
+  }
+
+  onCut(agent: number, reason: string): void {
+    countUp(this.cuts[agent], reason);
+  }
+
+  /** Listeners hear a repeated text the 1st, 2nd, 4th, 8th … time. */
+  notice(text: string): void {
+    const count = (this.notices.get(text) ?? 0) + 1;
+    this.notices.set(text, count);
+    if (this.notices.size > NOTICES_MAX) this.notices.delete([...this.notices.keys()][0]);
+    if ((count & (count - 1)) !== 0) return;
+    for (const listener of this.noticeListeners.all) listener(count === 1 ? text : `${text} (${count} times)`);
+  }
+
+  plot(point: PlotPoint): void {
+    for (const listener of this.plotListeners.all) listener(point);
   }
 
   onFinal({ plan, status }: OrderRecord): void {

@@ -171,6 +171,7 @@ export class Desk {
       strategies.switches,
     ];
     for (const stage of durable) this.memory.add(stage);
+    this.memory.listeners.add((entry) => this.agents.onBars.memory.follow(entry));
   }
 
   /** The event that is being handled. */

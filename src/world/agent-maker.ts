@@ -7,7 +7,7 @@ import type { AgentFactory, AgentHandlers, FundamentalPath } from "../agents/por
 import type { MadeAgent } from "../agents/made-agent.ts";
 import type { Market } from "../agents/market.ts";
 import { trackingPath } from "../agents/tracking-path.ts";
-import { withBars } from "../agents/bars-from-trades.ts";
+import { makeOwnAgent } from "./own-agent.ts";
 import { createAgent } from "../agents/create-agent.ts";
 import { distrustingLoneQuotes } from "../agents/population/lone-quotes.ts";
 import { liveBooksOf } from "./scenario/exchange-venues.ts";
@@ -16,7 +16,6 @@ import { populationKind } from "./population-kinds.ts";
 import { agentNameOf } from "./scenario/groups.ts";
 import type { GroupSpec, Scenario } from "./scenario/schema.ts";
 import type { GuardOptions } from "../agents/guard/agent-guard.ts";
-import { AgentGuard } from "../agents/guard/agent-guard.ts";
 import { makeReadOnly } from "../agents/guard/read-only.ts";
 import { historyOf } from "./scenario/history-of.ts";
 
@@ -86,8 +85,7 @@ export class AgentMaker {
     const guarding = this.#guardingOf(spec);
     // An agent may sort its list.
     const ownMarkets = guarding === undefined ? markets : [...markets];
-    const intervalNs = this.#scenario.agents.find((group) => group === spec)?.barInterval;
-    const bars = { market, intervalNs, startNs: this.#scenario.start };
+    const own = this.#scenario.agents.find((group) => group === spec);
     const agents = Array.from({ length: spec.count }, (_, index) => {
       const name = agentNameOf(spec.name, index + 1);
       const setup = {
@@ -100,10 +98,11 @@ export class AgentMaker {
         endNs: this.#scenario.duration,
         fundamental: this.#fundamentals.get(market.symbol),
       };
-      const guard = guarding && new AgentGuard(name, guarding);
-      const make = (): AgentHandlers => createAgent(create, setup, { origin: kind, isLenient: guard === undefined });
-      const makeAnew = guard === undefined ? make : (): AgentHandlers => withBars(guard.create(make), bars);
-      return { name, group: { name: spec.name, parameters }, handlers: makeAnew(), makeAnew, guard };
+      const group = { name: spec.name, parameters };
+      if (own !== undefined && guarding !== undefined)
+        return { group, ...makeOwnAgent(create, setup, { scenario: this.#scenario, spec: own, guarding }) };
+      const makeAnew = (): AgentHandlers => createAgent(create, setup, { origin: kind, isLenient: true });
+      return { name, group, handlers: makeAnew(), makeAnew };
     });
     return { kind, market, parameters, agents };
   }

@@ -5,12 +5,12 @@ import { describeReturned, isThenable } from "../../kernel/handler-result.ts";
 import { QUESTIONS_OPEN_MAX } from "../../kernel/questions.ts";
 import { HANDLER_NAMES } from "../create-agent.ts";
 import type { Market } from "../market.ts";
-import type { AgentHandlers, RunningAgent } from "../port.ts";
-import type { Gate } from "./checked-agent.ts";
+import type { AgentHandlers, ConnectedAgent, Fill } from "../port.ts";
+import type { Gate } from "./gate.ts";
 import { checkedAgent } from "./checked-agent.ts";
 import type { AgentCode, AgentStop, Isolation, Watch } from "./isolation.ts";
 import { AgentStopped, DeskFailure, messageOf } from "./isolation.ts";
-import { ownEvent } from "./own-event.ts";
+import { ownEvent, plainReport } from "./own-event.ts";
 
 /** Calls of an agent in one second of the run's time, unless its group sets another limit. */
 const CALLS_PER_SECOND_MAX = 100_000;
@@ -49,7 +49,7 @@ export class AgentGuard implements Gate {
   readonly #recordedStop: AgentStop | undefined;
   /** Undefined while the agent is out, which also frees its memory. */
   #handlers: AgentHandlers | undefined;
-  #checked: RunningAgent | undefined;
+  #checked: ConnectedAgent | undefined;
   /** Kept, because the agent may catch it. */
   #stopped: AgentStopped | undefined;
   #calledOutside = false;
@@ -77,6 +77,7 @@ export class AgentGuard implements Gate {
   /** Begins a life of the agent. One that is stopped in its factory fails at its start. @returns guarded handlers */
   create(factory: () => AgentHandlers): AgentHandlers {
     this.#openQuestions = 0;
+    this.#checked = undefined;
     try {
       this.#advance();
       this.#handlers = this.#watch?.run(this.#timeoutNs, factory) ?? factory();
@@ -88,9 +89,25 @@ export class AgentGuard implements Gate {
     }
     return Object.fromEntries(
       HANDLER_NAMES.map(
-        (name) => [name, (agent: RunningAgent, event: unknown) => this.#handle(name, agent, event)] as const,
+        (name) => [name, (agent: ConnectedAgent, event: unknown) => this.#handle(name, agent, event)] as const,
       ).filter(([name]) => this.#wants(name)),
     );
+  }
+
+  /** Whether its present life has failed. */
+  get isOut(): boolean {
+    return this.#handlers === undefined;
+  }
+
+  /** The time by the agent's clock; 0 in its factory. */
+  get nowNs(): Nanos {
+    return this.#checked?.nowNs ?? 0;
+  }
+
+  /** Treats an error as if the handler had thrown it. One that has passed the guard already is thrown on. */
+  fail(handler: string, agent: ConnectedAgent, error: unknown): void {
+    if (this.isOut || this.#watch === undefined || error instanceof DeskFailure) throw error;
+    this.#fail(handler, agent, error);
   }
 
   action<Result>(call: () => Result): Result {
@@ -180,7 +197,7 @@ export class AgentGuard implements Gate {
     return ["onStart", "onAnswer", "onFill", "onInput"].includes(name) || this.#handlers?.[name] !== undefined;
   }
 
-  #handle(name: keyof AgentHandlers, agent: RunningAgent, event: unknown): void {
+  #handle(name: keyof AgentHandlers, agent: ConnectedAgent, event: unknown): void {
     const handlers = this.#handlers;
     if (handlers === undefined) return;
     if (name === "onAnswer") this.#openQuestions--;
@@ -193,8 +210,10 @@ export class AgentGuard implements Gate {
       if (this.#recordedStop === undefined) this.#checkCallbacks();
       if (this.#overflow !== undefined) this.#stop(this.#overflow);
       const code = (handlers as Partial<Record<string, AgentCode>>)[name];
-      const returned = this.#run(handlers, code, agent.desk === undefined ? event : ownEvent(name, event));
-      if (returned !== undefined && (agent.desk === undefined || name === "onBar" || isThenable(returned)))
+      const isReport = code !== undefined && (name === "onFill" || name === "onOrder");
+      const own = agent.desk === undefined ? event : ownEvent(name, event);
+      const returned = this.#run(handlers, code, isReport ? plainReport(event as Fill) : own);
+      if (returned !== undefined && (agent.desk === undefined || name.startsWith("onBar") || isThenable(returned)))
         throw new TypeError(describeReturned(returned));
       this.#throwIfStopped();
     } catch (error) {
@@ -221,7 +240,7 @@ export class AgentGuard implements Gate {
     return returned;
   }
 
-  #fail(handler: string, agent: RunningAgent, error: unknown): void {
+  #fail(handler: string, agent: ConnectedAgent, error: unknown): void {
     if (this.#handlers === undefined) return;
     this.#handlers = undefined;
     const { isolation, isSupervised, markets, onSetAside } = this.#options;
@@ -240,7 +259,7 @@ export class AgentGuard implements Gate {
     this.#throwIfStopped();
     if (this.#watch === undefined) return;
     if (this.#overflow !== undefined) this.#stop(this.#overflow);
-    const nowNs = this.#checked?.nowNs ?? 0;
+    const { nowNs } = this;
     if (nowNs >= this.#secondEndNs) {
       const minutes =
         Math.floor((nowNs + NS_PER_SECOND) / NS_PER_MINUTE) - Math.floor(this.#secondEndNs / NS_PER_MINUTE);

@@ -15,11 +15,15 @@ import type { NewPeerMessage } from "../swarm/peers/peer-port.ts";
 import { PRIORITY_FEE_GWEI_MAX, PRIORITY_FEE_GWEI_MIN } from "../../model/command.ts";
 
 export const TEXT = valueThat("a text", (value) => typeof value === "string");
+export const TAG = valueThat(
+  "a text of up to 100 characters",
+  (value) => typeof value === "string" && value.length <= 100,
+);
 export const INT32 = numberThat("a whole number of at most 2^31 - 1", (value) => value === (value | 0));
 export const DURATION = numberThat("0 or more nanoseconds", (value) => value >= 0);
 
 /** For computed prices and sizes. One out of range is no misuse of the API: the desk denies the order. */
-const NUMBER = numberThat("a number", () => true);
+export const NUMBER = numberThat("a number", () => true);
 /** Already converted to ticks or lots. Such fields are listed so that errors can suggest them. */
 const DECIMAL = optional(NUMBER);
 const FLAG = valueThat("true or false", (value) => typeof value === "boolean");
@@ -106,6 +110,7 @@ export const ORDER = fields<DecimalOrder>(
     oco: optional(OTHER_LEG),
     route: optional(oneOf(["best"])),
     signal: optional(RECEIVED_SIGNAL),
+    tag: optional(TAG),
   },
   conflictOf,
 );

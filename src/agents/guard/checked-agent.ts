@@ -1,7 +1,6 @@
-import type { Nanos } from "../../core/units.ts";
 import type { AgentDesk, SignalChoice } from "../agent-desk.ts";
 import type { Market } from "../market.ts";
-import type { NewOrder, RunningAgent, SizedOrder } from "../port.ts";
+import type { ConnectedAgent, NewOrder, RunningAgent, SizedOrder } from "../port.ts";
 import {
   AMOUNT,
   ASK,
@@ -21,34 +20,15 @@ import {
 } from "./argument-shapes.ts";
 import { orderInSteps, termsInSteps } from "./decimal-amounts.ts";
 import { ownSignal } from "./own-event.ts";
-import { check, isObject, mismatch, oneOf } from "./shape.ts";
+import { check, oneOf } from "./shape.ts";
+import { checkedStrategyCalls, GETTERS, INNER, isWarmingUp } from "./checked-strategy.ts";
+import type { Gate } from "./gate.ts";
+import { marketOf } from "./market-of.ts";
 
-/** Stands between an agent's calls and the run. */
-export interface Gate {
-  /** Makes a call that changes the run. */
-  action<Result>(call: () => Result): Result;
-  /** Makes a call that only reads. */
-  query<Result>(call: () => Result): Result;
-  /** Both throw if the agent takes more than its share. */
-  onQuestion(): void;
-  onDeskTime(durationNs: Nanos): void;
-}
-
-type Self = RunningAgent;
-type Clocked = Record<typeof CLOCK, () => Nanos>;
-
-const CLOCK = Symbol("clock");
-
-/** One getter for all agents: with one each, V8 would turn every agent into a hash table. */
-const NOW: PropertyDescriptor = {
-  enumerable: true,
-  get(this: Clocked): Nanos {
-    return this[CLOCK]();
-  },
-};
+type Self = ConnectedAgent;
 
 /** The agent as a user's code sees it: every argument is checked before anything is done with it. */
-export function checkedAgent(agent: Self, markets: readonly Market[], gate: Gate): Self {
+export function checkedAgent(agent: Self, markets: readonly Market[], gate: Gate): RunningAgent {
   const feed =
     (name: "subscribe" | "unsubscribe"): Self["subscribe"] =>
     (market, options) =>
@@ -59,13 +39,16 @@ export function checkedAgent(agent: Self, markets: readonly Market[], gate: Gate
   const send =
     (name: "submit" | "commit", place: string): Self["submit"] =>
     (market, order) =>
-      gate.action(() => {
-        const known = marketOf(name, market, markets);
-        return agent[name](known, orderOf(place, orderInSteps(place, order, known.instrument), agent));
-      });
-  const calls: Omit<Self, "nowNs"> & Clocked = {
+      // Amounts from indicators that are not ready are NaN, so an order is not even checked during the warm-up.
+      isWarmingUp(agent)
+        ? 0
+        : gate.action(() => {
+            const known = marketOf(name, market, markets);
+            return agent[name](known, orderOf(place, orderInSteps(place, order, known.instrument), agent));
+          });
+  const calls: Omit<Self, "nowNs"> & Record<typeof INNER, () => Self> = {
     name: agent.name,
-    [CLOCK]: () => agent.nowNs,
+    [INNER]: () => agent,
     desk: agent.desk && checkedDesk(agent.desk, markets, gate),
     random: (purpose) => {
       check("random: purpose", TEXT, purpose);
@@ -89,6 +72,7 @@ export function checkedAgent(agent: Self, markets: readonly Market[], gate: Gate
     replace: (market, orderId, given) =>
       gate.action(() => {
         const known = marketOf("replace", market, markets);
+        if (isWarmingUp(agent)) return;
         check("replace: orderId", INT32, orderId);
         const change = termsInSteps("replace: change", given, known.instrument);
         check("replace: change", CHANGE, change);
@@ -138,8 +122,9 @@ export function checkedAgent(agent: Self, markets: readonly Market[], gate: Gate
         if (agent.desk !== undefined) gate.onDeskTime(durationNs);
         agent.spend(durationNs);
       }),
+    ...checkedStrategyCalls(agent, markets, gate),
   };
-  return Object.defineProperty(calls, "nowNs", NOW) as Self & Clocked;
+  return Object.defineProperties(calls, GETTERS) as typeof calls & RunningAgent;
 }
 
 function checkedPeers(agent: Self, gate: Gate): Self["peers"] {
@@ -199,15 +184,6 @@ function checkedDesk(desk: AgentDesk, markets: readonly Market[], gate: Gate): A
     follow: (filter) => gate.action(() => desk.follow(filterOf("desk.follow", filter))),
     signals: (filter) => gate.query(() => desk.signals(filterOf("desk.signals", filter)).map(ownSignal)),
   };
-}
-
-/** The run's own object for a market. A copy, such as one that came in a note, names the same market. */
-function marketOf(call: string, given: Market, markets: readonly Market[]): Market {
-  if (markets.includes(given)) return given;
-  const found =
-    isObject(given) && markets.find(({ symbol, venue }) => symbol === given.symbol && venue === given.venue);
-  if (found !== false && found !== undefined) return found;
-  throw new TypeError(`${call}: market${mismatch("the setup's `market` or one of its `markets`", given)}`);
 }
 
 function orderOf<Order extends NewOrder | SizedOrder>(place: string, order: Order, agent: Self): Order {

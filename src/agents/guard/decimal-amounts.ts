@@ -11,9 +11,12 @@ type Aliases = ReadonlyMap<string, string>;
 const PRICES = { price: "priceTicks", triggerPrice: "triggerTicks", trail: "trailTicks" };
 const ORDER: Aliases = new Map(Object.entries({ qty: "qtyLots", ...PRICES }));
 const TERMS: Aliases = new Map(Object.entries({ qty: "qtyLots", price: "priceTicks" }));
+const EXITS: Aliases = new Map(
+  Object.entries({ stopPrice: "stopTicks", profitPrice: "profitTicks", trail: "trailTicks" }),
+);
 const PARTS = new Map<string, Aliases>([
   ["oco", new Map(Object.entries(PRICES))],
-  ["exits", new Map(Object.entries({ stopPrice: "stopTicks", profitPrice: "profitTicks", trail: "trailTicks" }))],
+  ["exits", EXITS],
 ]);
 
 /** Converts an order's decimal amounts to ticks and lots. Its shape is checked afterwards. @throws {TypeError} */
@@ -27,6 +30,11 @@ export function orderInSteps(place: string, order: DecimalOrder, instrument: Ins
 /** The same for the terms of a replace. */
 export function termsInSteps(place: string, terms: DecimalTerms, instrument: Instrument): OrderTerms {
   return (hasDecimals(terms, TERMS) ? convert(place, terms, TERMS, instrument) : terms) as OrderTerms;
+}
+
+/** The same for the exits of a position. */
+export function exitsInSteps(place: string, exits: unknown, instrument: Instrument): unknown {
+  return convert(place, exits, EXITS, instrument);
 }
 
 function hasDecimals(value: unknown, aliases: Aliases): boolean {

@@ -1,5 +1,7 @@
 import type { AgentSignal } from "../agent-desk.ts";
-import type { AgentHandlers, BookSnapshot } from "../port.ts";
+import type { AgentHandlers, BookSnapshot, Fill, OrderEvent } from "../port.ts";
+import { priceOf, qtyOf } from "../strategy/plain-numbers.ts";
+import type { PlainReport } from "../strategy/strategy-calls.ts";
 
 /** A desk hands one event to all of its agents. A user's agent gets a copy, which it may change. `DeskNotes` copies notes. */
 export function ownEvent(handler: keyof AgentHandlers, event: unknown): unknown {
@@ -20,6 +22,17 @@ export function ownEvent(handler: keyof AgentHandlers, event: unknown): unknown 
     default:
       return event;
   }
+}
+
+/** Adds price and quantities to a fill or an order event. */
+export function plainReport(report: Fill | OrderEvent): PlainReport {
+  const { market, priceTicks, qtyLots, leavesLots } = report;
+  return {
+    price: priceOf(market, priceTicks),
+    qty: qtyOf(market, qtyLots),
+    leavesQty: qtyOf(market, leavesLots),
+    ...report,
+  };
 }
 
 export function ownSignal(signal: AgentSignal): AgentSignal {

@@ -29,6 +29,7 @@ export function partTerms(
     timeInForce: timeInForce ?? (limitTicks === undefined ? TimeInForce.IOC : TimeInForce.GTC),
     isExit,
     exits: order.exits,
+    label: order.label,
     part: { number, leg },
   };
 }

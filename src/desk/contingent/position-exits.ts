@@ -21,7 +21,7 @@ export function exitsOf(orders: ContingentOrders, { agent, market, lots }: HeldP
     : [...orders.exitsOf(agent, market)].filter((order) => order.lots > 0 && order.legs[0]?.side === side);
 }
 
-export function pricesOf({ legs }: ContingentOrder): Exits {
+export function pricesOf({ legs }: Pick<ContingentOrder, "legs">): Exits {
   const stop = legs.find(({ triggerTicks }) => triggerTicks !== undefined);
   const profitTicks = legs.find(({ triggerTicks }) => triggerTicks === undefined)?.limitTicks;
   return {

@@ -167,7 +167,7 @@ export class RestingStops {
     const { agent, market, number, legs } = exit;
     const part = { number, leg: legs.findIndex(({ triggerTicks }) => triggerTicks !== undefined) };
     guarded.placedNs = this.#host.nowNs;
-    this.#host.path.placeStop({ agent, market, side: legs[0].side, qtyLots: lots, stop, part });
+    this.#host.path.placeStop({ agent, market, side: legs[0].side, qtyLots: lots, stop, part, label: exit.label });
   }
 
   #wanted(holder: Holder, side: Side): readonly WantedStop[] {

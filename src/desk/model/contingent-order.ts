@@ -5,6 +5,7 @@ import type { Leg } from "./order-leg.ts";
 import { reachAt } from "./right-of-way.ts";
 import type { Closer } from "./right-of-way.ts";
 import type { RestingStop } from "./venue-port.ts";
+import type { OrderLabel } from "./order-label.ts";
 
 /** Of which contingent order an order is a part, and which of its legs it is. */
 export interface PartOf {
@@ -26,6 +27,7 @@ export interface ContingentOrder {
   readonly isExit: boolean;
   /** For the position that a stop entry opens. */
   readonly exits?: Exits | undefined;
+  readonly label?: OrderLabel | undefined;
   /** IOC or FOK for a triggered leg that gets one attempt only. */
   readonly timeInForce?: TimeInForce | undefined;
   /** When it ends by itself; never if left out. */

@@ -4,6 +4,7 @@ import type { Side } from "../../model/side.ts";
 import type { PartOf } from "./contingent-order.ts";
 import type { OrderHandling } from "./venue-port.ts";
 import type { Exits } from "./exits.ts";
+import type { OrderLabel } from "./order-label.ts";
 
 /** The inputs to an agent's decision, for reproducing it and measuring its age. */
 export interface IntentBasis {
@@ -45,6 +46,7 @@ export interface Intent {
   readonly part?: PartOf | undefined;
   /** Of which large order it is a part. */
   readonly parent?: number | undefined;
+  readonly label?: OrderLabel | undefined;
   /** When it was made, and until when it may be sent. */
   readonly madeNs: Nanos;
   readonly expiresNs: Nanos;

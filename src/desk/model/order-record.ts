@@ -4,6 +4,7 @@ import type { OrderReplacement, OutgoingOrder } from "./venue-port.ts";
 import type { PartOf } from "./contingent-order.ts";
 import type { Exits } from "./exits.ts";
 import type { OrderStatus } from "./order-status.ts";
+import type { OrderLabel } from "./order-label.ts";
 
 /** The order to send, as approved by the risk stage. */
 export interface OrderPlan extends Omit<OutgoingOrder, "clientOrderId" | "limitTicks" | "isAtMarket"> {
@@ -26,6 +27,7 @@ export interface OrderPlan extends Omit<OutgoingOrder, "clientOrderId" | "limitT
   readonly part?: PartOf | undefined;
   /** Of which large order it is a part. */
   readonly parent?: number | undefined;
+  readonly label?: OrderLabel | undefined;
 }
 
 /** An order's new terms, and the mid at which they were decided, in half ticks. */

@@ -1,6 +1,7 @@
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import type { Side } from "../../model/side.ts";
 import type { Exits } from "./exits.ts";
+import type { OrderLabel } from "./order-label.ts";
 
 /** How a large order is worked. */
 export type Algorithm =
@@ -39,6 +40,7 @@ export interface ParentPlan {
   readonly expiresNs?: Nanos;
   /** Exits for the resulting position. */
   readonly exits?: Exits | undefined;
+  readonly label?: OrderLabel | undefined;
 }
 
 /** From where a parent order is measured, and how far it has come: with its plan, all that is to be known of it. */

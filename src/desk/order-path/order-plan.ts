@@ -35,12 +35,13 @@ export function planOf(
     exits: intent.exits,
     part: intent.part,
     parent: intent.parent,
+    label: intent.label,
   };
   return reducesAccount(intent, decision.lots, execution, desk) ? { ...plan, reducesAccount: true } : plan;
 }
 
 /** A protective stop for lots that an agent holds. */
-export interface StopTerms extends Pick<OrderPlan, "agent" | "market" | "side" | "qtyLots"> {
+export interface StopTerms extends Pick<OrderPlan, "agent" | "market" | "side" | "qtyLots" | "label"> {
   readonly stop: RestingStop;
   readonly part: PartOf;
 }

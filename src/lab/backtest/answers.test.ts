@@ -20,8 +20,8 @@ test.each([
   const { record, answers } = await runWithServices(options, { lots: () => Promise.resolve(++calls) });
   expect(record.fills.map(({ qty, price }) => `${qty}@${price}`)).toEqual(expected);
   expect(runBacktest({ ...options, answers }).fills).toEqual(record.fills);
-  const { loop, finish } = openBacktest({ ...options, answers });
-  for (const chunk of options.bars.chunks()) for (const row of chunk.openMs.keys()) loop.step(chunk, row);
+  const { nextMs, step, finish } = openBacktest({ ...options, answers });
+  while (nextMs() < Infinity) step();
   expect(finish().fills).toEqual(record.fills);
   expect(() => runBacktest(options)).toThrow("a new question for lots");
 });

@@ -59,7 +59,7 @@ export class BacktestBooks {
 
   #tracked(
     timeMs: number,
-    { side, priceTicks, qtyLots, feeUnits, slippageTicks, spreadTicks = 0, impactTicks = 0 }: BarFill,
+    { order, exit, side, priceTicks, qtyLots, feeUnits, slippageTicks, spreadTicks = 0, impactTicks = 0 }: BarFill,
   ): TrackFill {
     const { agent, instrument } = this.#options;
     return {
@@ -69,6 +69,8 @@ export class BacktestBooks {
       side: SIDE_NAMES[side],
       price: numberOnGrid(priceTicks, instrument.tick),
       qty: numberOnGrid(qtyLots, instrument.lot),
+      exit,
+      tag: exit === undefined ? order?.request.label?.tag : undefined,
       fee: feeUnits / this.#unitsPerMoney,
       spread: (spreadTicks * qtyLots * instrument.tickLotUnits) / this.#unitsPerMoney,
       impact: (impactTicks * qtyLots * instrument.tickLotUnits) / this.#unitsPerMoney,

@@ -5,11 +5,13 @@ import type { Services } from "../../kernel/outside.ts";
 import { loadFreshModule } from "../../runs/inputs/agent-modules.ts";
 import { symbolOfName } from "../data/bar-columns.ts";
 import type { BarOptions } from "../data/bars.ts";
-import { openBars, openFunding } from "../data/bars.ts";
+import { openBars } from "../data/bars.ts";
 import type { SpooledBars } from "../data/spooled-bars.ts";
 import { defectSentences } from "./describe-backtest.ts";
 import type { BacktestOptions } from "./run-backtest.ts";
 import { openBook } from "./layers/recorded-book.ts";
+import { dataFiles } from "../data/read-files.ts";
+import { openFundingOf } from "./funding-by-symbol.ts";
 
 /** The files of a backtest, and how to read them. */
 export interface BacktestSources {
@@ -48,11 +50,12 @@ export async function loadInputs(
         ]
       : [];
   const { timeZone, dateOrder } = sources.reading;
+  const series = await openData(sources.data, { ...sources.reading, onProgress }, warnings);
+  const symbols = series.map(({ symbol }) => symbol);
   const funding =
-    sources.funding === undefined ? undefined : await openFunding(sources.funding, { timeZone, dateOrder });
-  const series = await openInstruments(sources.data, { ...sources.reading, onProgress });
+    sources.funding === undefined ? undefined : await openFundingOf(sources.funding, symbols, { timeZone, dateOrder });
   const [bars, ...others] = series;
-  if (bars.count < 2)
+  if (series.every(({ count }) => count < 2))
     throw new UserError(
       `${sources.data[0]}: expected at least 2 ${bars.kind}, one to decide on and one to trade in, found 1`,
     );
@@ -73,8 +76,21 @@ export async function loadInputs(
   };
 }
 
+/** A folder whose files make no single series is taken file by file. */
+async function openData(paths: readonly string[], options: BarOptions, warnings: string[]): Promise<SpooledBars[]> {
+  const files = dataFiles(paths);
+  if (files.length === paths.length) return openInstruments(paths, options, warnings);
+  const whole = await openInstruments(paths, options, warnings).catch(() => undefined);
+  const isSound = whole?.every(({ defects }) => defects.every(({ kind }) => kind !== "conflict")) === true;
+  return isSound ? whole : openInstruments(files, options, warnings);
+}
+
 /** Paths that contradict each other, or cover one period with different rows, are grouped by their symbols. */
-async function openInstruments(paths: readonly string[], options: BarOptions): Promise<SpooledBars[]> {
+async function openInstruments(
+  paths: readonly string[],
+  options: BarOptions,
+  warnings: string[],
+): Promise<SpooledBars[]> {
   const joining = openBars(paths, options);
   const joined = await joining.catch(() => undefined);
   const sharesRows = joined?.defects.some(({ kind }) => kind === "duplicate") === true;
@@ -86,8 +102,18 @@ async function openInstruments(paths: readonly string[], options: BarOptions): P
   const overlaps = parts.some((a) => parts.some((b) => a !== b && a.firstMs < b.lastMs && b.firstMs < a.lastMs));
   if (groups.size === 1 || !overlaps) return [await joining];
   const series: SpooledBars[] = [];
-  for (const group of groups.values()) series.push(await openBars(group, options));
-  return series;
+  const { fromMs = -Infinity, toMs = Infinity } = options;
+  for (const [symbol, group] of groups) {
+    const own = parts.filter((part) => part.symbol === symbol);
+    if (own.every(({ firstMs, lastMs }) => firstMs >= toMs || lastMs < fromMs))
+      warnings.push(`${symbol} has no bars in the period, and is left out`);
+    else
+      series.push(
+        own.length === 1 && fromMs === -Infinity && toMs === Infinity ? own[0] : await openBars(group, options),
+      );
+  }
+  // That names the period which the data covers.
+  return series.length > 0 ? series : [await openBars(paths[0], options)];
 }
 
 function timersPending(): number {

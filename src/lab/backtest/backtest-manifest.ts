@@ -57,7 +57,8 @@ export function readBacktestManifest(run: string): BacktestManifest {
     const { checksum, ...manifest } = JSON.parse(boundedFile(path, BytesMax.state).toString()) as ReturnType<
       typeof sealed
     >;
-    if (sealed(manifest).checksum === checksum) return manifest;
+    if (sealed(manifest).checksum === checksum)
+      return { ...manifest, settings: { legacyBars: true, ...manifest.settings } };
   } catch (error) {
     throw new UserError(`${path} cannot be read: ${String(error)}`);
   }

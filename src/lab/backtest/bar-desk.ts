@@ -1,6 +1,6 @@
 import type { OrderTerms } from "../../agents/hosted-agent.ts";
 import type { Market } from "../../agents/market.ts";
-import type { Fill, OrderEvent } from "../../agents/port.ts";
+import type { OrderEvent } from "../../agents/port.ts";
 import { powerOfTen } from "../../core/decimal.ts";
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import type { Leg } from "../../desk/model/order-leg.ts";
@@ -13,6 +13,7 @@ import { MarginAccount } from "../../venues/bars/margin-account.ts";
 import { BarAlgorithms } from "./bar-algorithms.ts";
 import { BarRisk } from "./bar-risk.ts";
 import type { BacktestSettings } from "./settings.ts";
+import type { HostedFill } from "../../agents/strategy/working-orders.ts";
 
 export interface BarDeskObserver {
   onDecided(order: BarOrder, leg: Leg, lots: Lots, decision: RiskDecision): void;
@@ -35,12 +36,14 @@ export class BarDesk implements BarClient {
   readonly risk: BarRisk;
   readonly venue: BarVenue;
   readonly algorithms: BarAlgorithms;
-  readonly reports: (Fill | OrderEvent)[] = [];
+  readonly reports: (HostedFill | OrderEvent)[] = [];
   /** How many orders were denied, rejected or cut, by reason. */
   readonly refusals: Record<string, number> = {};
   /** How often a loss limit was reached. */
   lossLimitsReached = 0;
   nowNs: Nanos = 0;
+  /** The cash that all fills have brought, less their fees. */
+  tradedUnits = 0;
   observer: BarDeskObserver | undefined;
   verdicts: Verdicts | undefined;
   readonly #onFill: (fill: BarFill) => void;
@@ -48,7 +51,7 @@ export class BarDesk implements BarClient {
   #replaces = 0;
   #isAtLossLimit = false;
 
-  constructor(market: Market, settings: BacktestSettings, onFill: (fill: BarFill) => void) {
+  constructor(market: Market, settings: BacktestSettings, onFill: (fill: BarFill) => void, sibling?: BarDesk) {
     const { tickLotUnits, quoteDecimals, notionalUnitsMin } = market.instrument;
     const { cash, leverage, maintenance: maintenanceRate, fee, makerFee = fee, slippage, intrabar } = settings;
     const rules: FillRules = {
@@ -61,7 +64,7 @@ export class BarDesk implements BarClient {
     const cashUnits = Math.round(cash * powerOfTen(quoteDecimals));
     this.market = market;
     this.account = new MarginAccount({ cashUnits, tickLotUnits, leverage, maintenanceRate });
-    this.risk = new BarRisk(market.instrument, this.account, rules, settings.limits);
+    this.risk = new BarRisk(market.instrument, this.account, rules, settings.limits, sibling?.risk);
     this.venue = new BarVenue(this.account, rules, this);
     this.algorithms = new BarAlgorithms(this.venue.orders, this);
     this.#onFill = onFill;
@@ -117,11 +120,17 @@ export class BarDesk implements BarClient {
     else this.onOrder(order, "requestRejected", "invalidFlags");
   }
 
+  /** Cuts a new order for want of cash. */
+  cut(order: BarOrder, lots: Lots): void {
+    if (lots === 0) return this.venue.orders.end(order, "canceled", "insufficientFunds");
+    if (lots < order.leavesLots) this.#count("freeBalance");
+    order.lotsMax = lots;
+  }
+
   lotsOf(order: BarOrder, marketTicks: Ticks): Lots {
-    return Math.min(
-      this.risk.lotsOf(order, marketTicks),
-      this.verdicts?.acceptedLots.get(order.request.orderId) ?? Infinity,
-    );
+    const lots = this.risk.lotsOf(order, marketTicks);
+    if (order.request.size !== undefined && lots === this.market.instrument.qtyLotsMax) this.#count("maxQty");
+    return Math.min(lots, order.lotsMax, this.verdicts?.acceptedLots.get(order.request.orderId) ?? Infinity);
   }
 
   admit(order: BarOrder, leg: Leg, lots: Lots, marketTicks: Ticks): Lots {
@@ -181,6 +190,7 @@ export class BarDesk implements BarClient {
   onFill(fill: BarFill): void {
     const { order, priceTicks, qtyLots, liquidity, feeUnits } = fill;
     this.risk.onFill(fill);
+    this.tradedUnits -= signOf(fill.side) * qtyLots * priceTicks * this.account.terms.tickLotUnits + feeUnits;
     this.#onFill(fill);
     this.observer?.onFill(fill);
     this.reports.push({
@@ -193,6 +203,8 @@ export class BarDesk implements BarClient {
       liquidity,
       feeUnits,
       tradeId: ++this.#fills,
+      fee: feeUnits / powerOfTen(this.market.instrument.quoteDecimals),
+      exit: fill.exit,
     });
     if (order?.reservation !== undefined) return;
     // Working orders that were to close these lots would now open a position.

@@ -7,8 +7,21 @@ import type { TickBar } from "../../venues/bars/bar-order.ts";
 import type { Quote, Trade } from "../../agents/port.ts";
 import { Side } from "../../model/side.ts";
 
-/** `agent.desk` in a backtest. Features see each bar as four quotes without a spread, and one trade. */
-export class BarFeatures implements AgentDesk {
+/** `agent.desk` in a backtest, which passes on notes, but no signals. */
+export function deskOf(markets: readonly Market[], featuresOf: (market: Market) => BarFeatures): AgentDesk {
+  return {
+    declareFeature: (declaration) => {
+      for (const market of markets) featuresOf(market).declareFeature(declaration);
+    },
+    feature: (market, name) => featuresOf(market).feature(name),
+    publish: () => undefined,
+    follow: () => undefined,
+    signals: () => [],
+  };
+}
+
+/** One market's features, other than those that follow the agent's bars. They see a row as four quotes and one trade. */
+export class BarFeatures {
   /** Until a feature is declared, bars need not be added. */
   isUsed = false;
   readonly #store = new FeatureStore(1);
@@ -78,23 +91,11 @@ export class BarFeatures implements AgentDesk {
     this.isUsed = true;
   }
 
-  feature(_market: Market, name: string): number | undefined {
+  feature(name: string): number | undefined {
     const place = this.#store.find(name);
     if (place === undefined)
       throw new TypeError(`desk.feature: ${name} is not declared; call desk.declareFeature first`);
     const value = this.#values.at(0)?.at(place);
     return Number.isNaN(value) ? undefined : value;
-  }
-
-  publish(): void {
-    // A backtest passes on notes, but no signals.
-  }
-
-  follow(): void {
-    // See `publish`.
-  }
-
-  signals(): [] {
-    return [];
   }
 }

@@ -9,18 +9,18 @@ import type { Nanos } from "../../core/units.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
 import { barOrder } from "../../venues/bars/bar-order.ts";
 import type { BarDesk } from "./bar-desk.ts";
-import { BarFeatures } from "./bar-features.ts";
+import { deskOf } from "./bar-features.ts";
 import type { BarMail } from "./bar-mail.ts";
+import type { AgentDesk } from "../../agents/agent-desk.ts";
+import { WorkingOrders } from "../../agents/strategy/working-orders.ts";
+import type { BarCommand } from "./bar-command.ts";
+import type { BarPortOptions, Lane } from "./bar-port.ts";
+import { BarPort } from "./bar-port.ts";
+import { joined } from "./past-bars.ts";
 
-/** An agent's call that concerns its orders. */
-export type BarCommand =
-  | { readonly kind: "submit"; readonly request: OrderRequest }
-  | { readonly kind: "replace"; readonly orderId: number; readonly change: OrderTerms }
-  | { readonly kind: "cancel"; readonly orderId: number }
-  | { readonly kind: "cancelAll" };
+export type { BarCommand } from "./bar-command.ts";
 
-export interface BarHostOptions {
-  readonly name: string;
+export interface BarHostOptions extends BarPortOptions {
   readonly mail: BarMail;
   readonly seed: number;
   readonly delayBars: number;
@@ -29,98 +29,124 @@ export interface BarHostOptions {
 
 /** Hosts the agent of a backtest. The agent runs only when a bar closes: reports first, then the bar, then timers. */
 export class BarHost implements AgentHost {
-  readonly desk: BarFeatures;
+  readonly desk: AgentDesk;
+  readonly port: BarPort;
+  ordersSent = 0;
   readonly agent: HostedAgent;
-  readonly #trading: BarDesk;
+  /** The market whose bar closed last has the latest time. */
+  #clock: BarDesk;
   readonly #options: BarHostOptions;
-  readonly #outbox: BarCommand[] = [];
+  /** Bars that wait for those of the other markets. */
+  #closed: Bar[] = [];
   /** Delaying the bars, and not the orders, keeps an agent that goes by its position from sending each order twice. */
-  readonly #delayed: Bar[] = [];
+  readonly #delayed: Bar[][] = [];
   readonly #streams = new Map<string, RandomStream>();
   /** Latest first, once sorted. */
   readonly #timers: { readonly id: number; readonly dueNs: Nanos; readonly tag: number }[] = [];
   readonly #liveTimers = new Set<number>();
-  readonly #wants = { quotes: false, trades: false, oneQuote: false };
   #areTimersSorted = true;
   #timersSet = 0;
   #bars = 0;
-  #lots = 0;
-  #volume = 0;
 
-  constructor(handlers: AgentHandlers, trading: BarDesk, options: BarHostOptions) {
-    this.#trading = trading;
+  constructor(handlers: AgentHandlers, first: Lane, options: BarHostOptions) {
+    this.#clock = first.desk;
     this.#options = options;
-    this.desk = new BarFeatures(options.delayBars);
+    this.port = new BarPort(options, (market, exits) => this.send(market, { kind: "setExits", exits }));
+    this.port.add(first);
+    this.desk = deskOf(this.port.markets, (market) => this.port.laneOf(market).features);
     this.agent = new HostedAgent(options.name, handlers, this);
+    this.agent.working = new WorkingOrders();
   }
 
   get nowNs(): Nanos {
-    return this.#trading.nowNs;
+    return this.#clock.nowNs;
   }
 
   onBar(closed: Bar): void {
-    const { agent } = this;
-    const wants = this.#wants;
+    const lane = this.port.laneOf(closed.market);
+    const bar = lane.fragment === undefined ? closed : joined(lane.fragment, closed);
+    lane.fragment = undefined;
+    this.#clock = lane.desk;
+    if (this.port.lanes.length === 1) this.#onClose([bar]);
+    else this.#closed.push(bar);
+  }
+
+  /** All markets have closed their bars of this time. */
+  closeTogether(): void {
+    if (this.#closed.length === 0) return;
+    // A short day or month shows only in a series that has a next row.
+    const closeMs = Math.min(...this.#closed.map((bar) => bar.closeMs));
+    const bars = this.#closed.map((bar) => (bar.closeMs === closeMs ? bar : { ...bar, closeMs }));
+    this.#closed = [];
+    this.#onClose(bars);
+  }
+
+  #onClose(closed: Bar[]): void {
+    const { agent, port } = this;
     this.deliverReports();
     const { delayBars } = this.#options;
-    if (this.desk.isUsed) this.desk.onClose(this.nowNs);
+    for (const { features } of port.lanes) if (features.isUsed) features.onClose(this.nowNs);
     if (delayBars > 0 && this.#delayed.push(closed) <= delayBars) return;
-    const bar = delayBars > 0 ? (this.#delayed.shift() ?? closed) : closed;
+    const bars = delayBars > 0 ? (this.#delayed.shift() ?? closed) : closed;
     this.#bars++;
-    this.#volume += bar.volume;
-    agent.handlers.onBar?.(agent, bar);
+    if (port.listener === undefined) agent.handlers.onBar?.(agent, bars[0]);
+    else port.listener.onBars(bars, bars[0].closeMs);
     if (this.#timers.length > 0) this.fireTimers();
-    if (wants.quotes || wants.trades || wants.oneQuote) this.#deliverClose(bar);
+    for (const bar of bars) {
+      const lane = port.laneOf(bar.market);
+      lane.volume += bar.volume;
+      if (lane.wants.quotes || lane.wants.trades || lane.wants.oneQuote) this.#deliverClose(lane, bar);
+    }
   }
 
-  /** Hands the agent's commands to the desk, just before a bar opens. */
-  flush(dayEndNs: Nanos): void {
-    const outbox = this.#outbox;
-    if (outbox.length > 0) for (const command of outbox.splice(0)) this.execute(command, dayEndNs);
+  /** Hands the agent's commands to a market's desk, just before a bar opens. */
+  flush({ outbox, desk }: Lane, dayEndNs: Nanos): void {
+    if (outbox.length > 0) for (const command of outbox.splice(0)) this.execute(desk, command, dayEndNs);
   }
 
-  protected execute(command: BarCommand, dayEndNs: Nanos): void {
-    const trading = this.#trading;
+  protected execute(trading: BarDesk, command: BarCommand, dayEndNs: Nanos): void {
     if (command.kind === "submit") {
       const { timeInForce, handling } = command.request;
       const expiresNs = timeInForce === TimeInForce.DAY ? dayEndNs : (handling?.expireTimeNs ?? Infinity);
       trading.submit(barOrder(command.request, expiresNs));
     } else if (command.kind === "replace") trading.replace(command.orderId, command.change);
     else if (command.kind === "cancel") trading.cancel(command.orderId);
+    else if (command.kind === "setExits") trading.venue.orders.setExits(command.exits);
     else trading.cancelAll();
   }
 
-  submit(_market: Market, request: OrderRequest): void {
-    this.send({
+  submit(market: Market, request: OrderRequest): void {
+    this.ordersSent++;
+    this.send(market, {
       kind: "submit",
       request: request.size === undefined ? request : { ...request, size: { ...request.size } },
     });
   }
 
-  cancel(_market: Market, orderId: number): void {
-    this.send({ kind: "cancel", orderId });
+  cancel(market: Market, orderId: number): void {
+    this.send(market, { kind: "cancel", orderId });
   }
 
-  replace(_market: Market, orderId: number, change: OrderTerms): void {
-    this.send({ kind: "replace", orderId, change });
+  replace(market: Market, orderId: number, change: OrderTerms): void {
+    this.send(market, { kind: "replace", orderId, change });
   }
 
-  cancelAll(): void {
-    this.send({ kind: "cancelAll" });
+  cancelAll(market: Market): void {
+    this.send(market, { kind: "cancelAll" });
   }
 
-  subscribe(_market: Market, { depth = "quotes" }: FeedOptions): void {
+  subscribe(market: Market, { depth = "quotes" }: FeedOptions): void {
     if (depth !== "quotes" && depth !== "trades")
       throw new TypeError(`subscribe: a backtest on bars has no feed of ${depth}; run the agent in a scenario`);
-    this.#wants[depth] = true;
+    this.port.laneOf(market).wants[depth] = true;
   }
 
-  unsubscribe(_market: Market, { depth = "quotes" }: FeedOptions): void {
-    if (depth === "quotes" || depth === "trades") this.#wants[depth] = false;
+  unsubscribe(market: Market, { depth = "quotes" }: FeedOptions): void {
+    if (depth === "quotes" || depth === "trades") this.port.laneOf(market).wants[depth] = false;
   }
 
-  requestQuote(): void {
-    this.#wants.oneQuote = true;
+  requestQuote(market: Market): void {
+    this.port.laneOf(market).wants.oneQuote = true;
   }
 
   setTimer(delayNs: Nanos, tag: number): number {
@@ -135,8 +161,8 @@ export class BarHost implements AgentHost {
     this.#liveTimers.delete(timer);
   }
 
-  position(): number {
-    return this.#lots;
+  position(market: Market): number {
+    return this.port.laneOf(market).lots;
   }
 
   random(purpose: string): RandomStream {
@@ -161,19 +187,22 @@ export class BarHost implements AgentHost {
     // Bars are too coarse for processing time; `delayBars` stands for it.
   }
 
-  protected send(command: BarCommand): void {
-    this.#options.onCommand(command);
-    this.#outbox.push(command);
+  protected send(market: Market, command: BarCommand): void {
+    this.#options.onCommand(this.port.lanes.length === 1 ? command : { ...command, symbol: market.symbol });
+    this.port.laneOf(market).outbox.push(command);
   }
 
   protected deliverReports(): void {
-    if (this.#trading.reports.length === 0) return;
     const { agent } = this;
-    for (const report of this.#trading.reports.splice(0)) {
-      if ("status" in report) agent.handlers.onOrder?.(agent, report);
-      else {
-        this.#lots += report.side === "buy" ? report.qtyLots : 0 - report.qtyLots;
-        agent.handlers.onFill?.(agent, report);
+    for (const lane of this.port.lanes) {
+      if (lane.desk.reports.length === 0) continue;
+      for (const given of lane.desk.reports.splice(0)) {
+        const report = agent.working?.take(given) ?? given;
+        if ("status" in report) agent.handlers.onOrder?.(agent, report);
+        else {
+          lane.onFill(report);
+          agent.handlers.onFill?.(agent, report);
+        }
       }
     }
   }
@@ -194,13 +223,13 @@ export class BarHost implements AgentHost {
       if (this.#liveTimers.delete(id)) this.agent.handlers.onTimer?.(this.agent, tag);
   }
 
-  #deliverClose({ market, close, volume }: Bar): void {
+  #deliverClose(lane: Lane, { market, close, volume }: Bar): void {
     const { agent } = this;
-    const { quotes, trades, oneQuote } = this.#wants;
+    const { quotes, trades, oneQuote } = lane.wants;
     const priceTicks = Math.round(close * stepsPerUnit(market.instrument.tick));
     const lotsPerUnit = stepsPerUnit(market.instrument.lot);
     const qtyLots = Math.round(volume * lotsPerUnit);
-    this.#wants.oneQuote = false;
+    lane.wants.oneQuote = false;
     if (trades) agent.handlers.onTrade?.(agent, { market, side: "none", priceTicks, qtyLots, tradeId: this.#bars });
     if (!quotes && !oneQuote) return;
     agent.handlers.onQuote?.(agent, {
@@ -210,7 +239,7 @@ export class BarHost implements AgentHost {
       lastTicks: priceTicks,
       bidLots: qtyLots,
       askLots: qtyLots,
-      volumeLots: Math.round(this.#volume * lotsPerUnit),
+      volumeLots: Math.round(lane.volume * lotsPerUnit),
       firstSequence: this.#bars,
       lastSequence: this.#bars,
     });

@@ -1,16 +1,18 @@
 import { stepsPerUnit } from "../../core/decimal.ts";
 import type { Calendar } from "../../runs/performance/calendar.ts";
 import type { TickBar } from "../../venues/bars/bar-order.ts";
-import { DAY_MS, WEEK_MS } from "../data/bar-time.ts";
+import { startOfBar } from "../../core/bar-interval.ts";
 import type { BarChunk, BarFacts } from "../data/bar-types.ts";
 import type { BacktestBooks } from "./backtest-books.ts";
 import type { BarDesk } from "./bar-desk.ts";
 import type { BarHost } from "./bar-host.ts";
+import type { Lane } from "./bar-port.ts";
 
 export interface LoopParts {
   readonly bars: BarFacts;
   readonly desk: BarDesk;
   readonly host: BarHost;
+  readonly lane: Lane;
   readonly books: BacktestBooks;
   readonly calendar: Calendar;
   /** Time 0 of the agent's clock. Whole milliseconds after it are exact as nanoseconds for 18 years, seconds for 2,000. */
@@ -93,12 +95,12 @@ export class BarLoop {
   }
 
   protected trade(ticks: TickBar, volume: number, _taker: number): void {
-    const { host, desk, bars } = this.#parts;
-    host.flush(this.enterDay(this.nowMs));
+    const { host, lane, desk, bars } = this.#parts;
+    host.flush(lane, this.enterDay(this.nowMs));
     if (desk.algorithms.parents.size > 0)
       desk.algorithms.work(desk.nowNs, bars.intervalMs * 1e6, ticks.open, this.lotsOf(volume));
     if (volume !== 0 || ticks.high > ticks.low) desk.venue.open(ticks);
-    if (host.desk.isUsed) host.desk.add(ticks, this.lotsOf(volume));
+    if (lane.features.isUsed) lane.features.add(ticks, this.lotsOf(volume));
   }
 
   /** Starts a new day if it is due. @returns its end, in nanoseconds on the agent's clock */
@@ -158,10 +160,4 @@ export class BarLoop {
     this.nowMs = nowMs;
     this.#parts.desk.nowNs = (nowMs - this.#parts.originMs) * 1e6;
   }
-}
-
-/** Weeks begin on Monday, four days after the epoch. */
-function startOfBar(timeMs: number, intervalMs: number): number {
-  const offsetMs = intervalMs % WEEK_MS === 0 ? 4 * DAY_MS : 0;
-  return Math.floor((timeMs - offsetMs) / intervalMs) * intervalMs + offsetMs;
 }

@@ -8,6 +8,8 @@ import type { BacktestSettings } from "./settings.ts";
 
 const QUOTE = /^(.{2,}?)[-_/]?(USDT|USDC|USD|EUR|GBP|JPY|CHF|BTC|ETH)(?![A-Z])/;
 
+const MONEY_DECIMALS = 5;
+
 interface Survey {
   readonly first: number;
   readonly lowest: number;
@@ -40,6 +42,18 @@ export function marketOfBars(bars: Bars, settings: BacktestSettings): Market {
     );
   }
   return { symbol, venue: "bars", instrument, venueActor: 0, index: 0 };
+}
+
+/** Counts money at least as finely as the default grids do, so that the fees of whole shares are not cut to cents. */
+export function withFineMoney(market: Market, { cash, leverage }: BacktestSettings): Market {
+  const { instrument } = market;
+  if (instrument.quoteDecimals >= MONEY_DECIMALS || cash * leverage > 1e8) return market;
+  const scale = powerOfTen(MONEY_DECIMALS - instrument.quoteDecimals);
+  const units = {
+    tickLotUnits: instrument.tickLotUnits * scale,
+    notionalUnitsMin: instrument.notionalUnitsMin * scale,
+  };
+  return { ...market, instrument: { ...instrument, ...units, quoteDecimals: MONEY_DECIMALS } };
 }
 
 /** One pass over the bars, shared by all runs on them. */

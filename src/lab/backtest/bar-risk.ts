@@ -22,6 +22,9 @@ import { signOf, takerTicks } from "../../venues/bars/bar-order.ts";
 import type { MarginAccount } from "../../venues/bars/margin-account.ts";
 import { expectedValue, limitValue } from "../../world/desk/limit-value.ts";
 import type { BacktestSettings } from "./settings.ts";
+import { powerOfTen } from "../../core/decimal.ts";
+import { Side } from "../../model/side.ts";
+import { noUsage, SummedLimits } from "./summed-limits.ts";
 
 const AGENT = 1;
 /** The memory of the volatility estimate, which is also the history that it needs. */
@@ -40,18 +43,35 @@ const UNSUPPORTED = new Set<LimitName>([
 export class BarRisk {
   readonly #engine: RiskEngine;
   readonly #account: MarginAccount;
+  readonly #limits: Limits;
+  /** Shared by all markets; undefined without such limits. */
+  readonly #sums: SummedLimits | undefined;
+  readonly #usage = noUsage();
+  readonly #scale: number;
   #closes = 0;
   #closeTicks = 0;
   #closeNs = NaN;
   #squares = 0;
   #spanNs = 0;
 
-  constructor(instrument: Instrument, account: MarginAccount, rules: FillRules, limits: BacktestSettings["limits"]) {
+  /** @param sibling that of another market on the same account */
+  constructor(
+    instrument: Instrument,
+    account: MarginAccount,
+    rules: FillRules,
+    limits: BacktestSettings["limits"],
+    sibling?: BarRisk,
+  ) {
     const listing = new DeskListing([{ name: "bars", instruments: [instrument] }]);
     const roster = new Roster([{ name: "agent", strategy: "strategy" }]);
-    const desk = openRiskDesk({ dayEndNs: 0, listing, roster, reportingAsset: listing.markets[0].listed.quoteAsset });
+    const own = openRiskDesk({ dayEndNs: 0, listing, roster, reportingAsset: listing.markets[0].listed.quoteAsset });
+    const desk = sibling === undefined ? own : { ...own, rates: sibling.desk.rates };
     desk.isReconciling[0] = false;
-    desk.scopes.portfolio.limits = parseLimits(limits, instrument);
+    this.#limits = desk.scopes.portfolio.limits = parseLimits(limits, instrument);
+    const { grossExposureMax, netExposureMax, positionsMax } = this.#limits;
+    if ((grossExposureMax ?? netExposureMax ?? positionsMax) !== undefined)
+      this.#sums = sibling === undefined ? new SummedLimits() : sibling.#sums;
+    this.#scale = powerOfTen(instrument.quoteDecimals);
     desk.equity.open(desk.scopes.portfolio.number, account.cashUnits);
     const checks = RISK_CHECKS.map((check) => (check.reason === "freeBalance" ? freeMargin(account, rules) : check));
     this.#engine = new RiskEngine(desk, { checks });
@@ -60,6 +80,19 @@ export class BarRisk {
 
   get desk(): RiskEngine["desk"] {
     return this.#engine.desk;
+  }
+
+  /** 0 before the first close. */
+  get closeTicks(): Ticks {
+    return this.#closeTicks;
+  }
+
+  /** Tells the other markets how much of the summed limits this one takes. */
+  share(markTicks: Ticks): void {
+    if (this.#sums === undefined) return;
+    const { exposure } = this.#engine.desk;
+    const lot = (markTicks * this.#account.terms.tickLotUnits) / this.#scale;
+    this.#sums.update(this.#usage, exposure.worst(AGENT, 0, Side.buy) * lot, exposure.worst(AGENT, 0, Side.sell) * lot);
   }
 
   /** Values the account at a close. @returns the loss limit that it has reached, if any */
@@ -87,7 +120,7 @@ export class BarRisk {
   lotsOf({ request, legs: [leg] }: BarOrder, marketTicks: Ticks): Lots {
     const { size, side, exits } = request;
     if (size === undefined) return request.qtyLots;
-    this.#moveTo(marketTicks);
+    this.#moveTo(marketTicks, side);
     const priceTicks = leg.limitTicks ?? leg.triggerTicks ?? marketTicks;
     return sizedLots(this.#engine.desk, size, {
       market: 0,
@@ -101,7 +134,7 @@ export class BarRisk {
     const engine = this.#engine;
     const { timeInForce, reduceOnly, handling, exits, legs } = order.request;
     const isStop = legs !== undefined;
-    this.#moveTo(marketTicks);
+    this.#moveTo(marketTicks, side);
     const intent: Intent = {
       number: engine.nextIntent(AGENT),
       agent: AGENT,
@@ -135,7 +168,7 @@ export class BarRisk {
   /** The reservations that break a limit after a fill that had none, such as an exit's. */
   beyondLimits({ side, priceTicks }: BarFill, nowNs: Nanos): readonly number[] {
     if (this.#engine.desk.exposure.working(AGENT, 0, side) === 0) return [];
-    this.#moveTo(priceTicks);
+    this.#moveTo(priceTicks, side);
     return this.#engine.ordersBeyondLimits(nowNs);
   }
 
@@ -144,9 +177,11 @@ export class BarRisk {
     order.reservation = undefined;
   }
 
-  #moveTo(marketTicks: Ticks): void {
+  #moveTo(marketTicks: Ticks, side: Side): void {
     const { references, equity, scopes } = this.#engine.desk;
     const reference = references[0];
+    if (this.#sums !== undefined)
+      scopes.portfolio.limits = this.#sums.leftOf(this.#limits, this.#usage, side, this.#scale);
     reference.bidTicks = reference.askTicks = marketTicks;
     if (this.#closes > VOLATILITY_BARS)
       reference.volatilityMillionths = Math.sqrt((this.#squares / this.#spanNs) * NS_PER_MINUTE) * 1e6;

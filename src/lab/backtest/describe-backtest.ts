@@ -4,6 +4,7 @@ import type { Finding, TrackDetails, TrackRecord } from "../../runs/performance/
 import { intervalText, timeText } from "../data/bar-time.ts";
 import type { BarFacts, Funding } from "../data/bar-types.ts";
 import type { BacktestSettings } from "./settings.ts";
+import { fundingOf } from "./funding-by-symbol.ts";
 
 export interface BacktestCounts {
   readonly bars: number;
@@ -23,11 +24,13 @@ interface Backtest {
   readonly settings: BacktestSettings;
   readonly counts: BacktestCounts;
   readonly gatherMs: number;
+  readonly notices: ReadonlyMap<string, number>;
   readonly layers: readonly [string, string][];
 }
 
 const HINTS: Readonly<Record<string, string>> = {
   freeBalance: "trade less, or raise --cash",
+  maxQty: "use a larger --lot",
   invalidIntent: "check for quantities below one lot and for missing prices",
 };
 
@@ -38,9 +41,14 @@ export function describeBacktest(
   const { series, counts, gatherMs } = backtest;
   const layer = backtest.settings.marketModel?.layer ?? "bars";
   return {
-    market: `${series.map(({ symbol }) => symbol).join(", ")}, ${intervalText(gatherMs || series[0].intervalMs)} bars${layer === "bars" ? "" : `, ${layer}`}`,
+    market: `${series.length > 10 ? `${series.length} instruments` : series.map(({ symbol }) => symbol).join(", ")}, ${intervalText(gatherMs || series[0].intervalMs)} bars${layer === "bars" ? "" : `, ${layer}`}`,
     assumptions: [...new Map([...assumptionsOf(backtest), ...backtest.layers])],
-    findings: [...orderFindings(backtest), ...fundingFindings(backtest), dataFinding(series)],
+    findings: [
+      ...orderFindings(backtest),
+      ...fundingFindings(backtest),
+      ...noticeFindings(backtest),
+      dataFinding(series),
+    ],
     limitsBroken: counts.lossLimitsReached + Number(counts.isLiquidated),
   };
 }
@@ -94,12 +102,32 @@ function* orderFindings({ record, counts }: Backtest): Iterable<Finding> {
   };
 }
 
-function* fundingFindings({ record, funding }: Backtest): Iterable<Finding> {
+function* fundingFindings({ record, funding, series }: Backtest): Iterable<Finding> {
   if (funding === undefined) return;
-  const [firstMs, lastMs] = [funding.timeMs[0], funding.timeMs[funding.timeMs.length - 1]];
-  if (firstMs > record.startMs + MS_PER_DAY || lastMs < record.endMs - MS_PER_DAY) {
-    const sentence = `Funding is known only from ${timeText(firstMs)} to ${timeText(lastMs)}: test that period alone.`;
-    yield { check: "funding", severity: "warning", sentence };
+  const sentences = series.flatMap((bars) => {
+    const times = fundingOf(funding, bars.symbol)?.timeMs;
+    if (times === undefined) return `${bars.symbol} has no funding rates.`;
+    const [firstMs, lastMs] = [times[0], times[times.length - 1]];
+    const [startMs, endMs] = [
+      Math.max(record.startMs, bars.firstMs),
+      Math.min(record.endMs, bars.lastMs + bars.intervalMs),
+    ];
+    if (firstMs <= startMs + MS_PER_DAY && lastMs >= endMs - MS_PER_DAY) return [];
+    const whose = series.length > 1 ? ` of ${bars.symbol}` : "";
+    return `Funding${whose} is known only from ${timeText(firstMs)} to ${timeText(lastMs)}: test that period alone.`;
+  });
+  if (sentences.length > 0) yield { check: "funding", severity: "warning", sentence: sentences.join(" ") };
+}
+
+/** To warm up on the first rows of a file is the usual case, and only a note. */
+function* noticeFindings({ notices }: Backtest): Iterable<Finding> {
+  for (const [isWarmUp, alike] of Map.groupBy(notices, ([text]) => text.startsWith("too little history"))) {
+    const sentence = alike
+      .map(([text, count]) => `${text[0].toUpperCase()}${text.slice(1)}${count > 1 ? ` (${count} times)` : ""}.`)
+      .join(" ");
+    yield isWarmUp
+      ? { check: "history", severity: "note", sentence }
+      : { check: "universe", severity: "warning", sentence };
   }
 }
 

@@ -1,25 +1,19 @@
-import { createAgent } from "../../agents/create-agent.ts";
-import { AgentGuard } from "../../agents/guard/agent-guard.ts";
-import { makeReadOnly } from "../../agents/guard/read-only.ts";
-import { messageOf } from "../../agents/guard/isolation.ts";
-import type { AgentFactory, AgentHandlers, AgentSetup } from "../../agents/port.ts";
+import type { AgentFactory } from "../../agents/port.ts";
 import { UserError } from "../../core/errors.ts";
 import { Outside, type Services } from "../../kernel/outside.ts";
 import { Calendar } from "../../runs/performance/calendar.ts";
 import type { TrackRecord } from "../../runs/performance/track-record.ts";
 import { TrackRecorder } from "../../runs/performance/track-recorder.ts";
-import { BACKTEST_ISOLATION } from "../../runs/watchdog/watchdog.ts";
-import { intervalText, timeText } from "../data/bar-time.ts";
+import { intervalText, parseInterval, timeText } from "../data/bar-time.ts";
 import type { Bars, Funding } from "../data/bar-types.ts";
 import { answerer, askService, type RecordedAnswer } from "./answers.ts";
 import { BacktestBooks } from "./backtest-books.ts";
 import { BarDesk, type Verdicts } from "./bar-desk.ts";
 import type { BarCommand } from "./bar-host.ts";
-import type { BarLoop } from "./bar-loop.ts";
 import { type Asking, BarMail } from "./bar-mail.ts";
 import { BarCursor, play, type Playback } from "./play.ts";
-import { Portfolio, type Sleeve } from "./portfolio.ts";
-import { marketOfBars, surveyOf } from "./bar-market.ts";
+import { BASKET, Portfolio, type Sleeve } from "./portfolio.ts";
+import { marketOfBars, surveyOf, withFineMoney } from "./bar-market.ts";
 import type { BacktestCounts } from "./describe-backtest.ts";
 import { describeBacktest } from "./describe-backtest.ts";
 import type { BacktestSettings, GivenSettings } from "./settings.ts";
@@ -28,11 +22,18 @@ import { DEFAULT_MODEL, layerAssumptions, planOf } from "./layers/market-layers.
 import type { OpenMarket } from "./layers/open-market.ts";
 import { openMarket } from "./layers/open-market.ts";
 import type { RecordedBook } from "./layers/recorded-book.ts";
+import type { Market } from "../../agents/market.ts";
+import type { BarSettings } from "../../agents/strategy/bar-settings.ts";
+import { barSettingsOf } from "../../agents/strategy/declared-agent.ts";
+import { bySymbol } from "../../agents/strategy/universe.ts";
+import { type BacktestAgent, backtestAgents } from "./backtest-agents.ts";
+import { type BarPortOptions, Lane } from "./bar-port.ts";
+import { fundingOf } from "./funding-by-symbol.ts";
 
 export interface BacktestOptions extends GivenSettings {
   readonly agent: AgentFactory<never>;
   readonly bars: Bars;
-  /** Further instruments on the same account. Each gets its own instance of the agent. */
+  /** Further instruments on the same account. Each gets its own instance of the agent, unless that has `onBars`. */
   readonly others?: readonly Bars[] | undefined;
   /** The answers that services gave in an earlier run. */
   readonly answers?: readonly RecordedAnswer[] | undefined;
@@ -68,35 +69,40 @@ export function runBacktest(options: BacktestOptions): BacktestRecord {
 }
 
 export interface OpenBacktest {
-  readonly desk: BarDesk;
-  readonly loop: Pick<BarLoop, "step" | "isRuined">;
+  /** By instrument. */
+  readonly desks: readonly BarDesk[];
+  readonly cursors: readonly BarCursor[];
+  readonly originMs: number;
+  /** When the next rows open; Infinity at the end. */
+  readonly nextMs: () => number;
+  readonly step: () => void;
   readonly finish: () => BacktestRecord;
 }
 
-/** A backtest before its first bar, for a caller that steps the loop itself. @throws {UserError} for several instruments */
+/** A backtest before its first bar, for a caller that steps it itself. */
 export function openBacktest(options: BacktestOptions): OpenBacktest {
   const stage = stageOf(options);
-  const { series, mail, originMs } = stage;
-  if (series.length > 1)
-    throw new UserError(`a backtest of ${series.length} instruments cannot be shown bar by bar: open its report.html`);
-  const sleeve = openSleeve(options.bars, stage);
-  const { bars, desk, host, loop } = sleeve;
+  const { mail, originMs, recorder } = stage;
+  const { sleeves, portfolio } = start(stage);
   const answer = answerer(options.answers ?? []);
-  host.agent.handlers.onStart?.(host.agent);
-  return {
-    desk,
-    loop: {
-      get isRuined() {
-        return loop.isRuined;
-      },
-      step(chunk, row) {
-        loop.advanceTo(chunk.openMs[row]);
-        if (!mail.isEmpty) complete(mail.deliver((chunk.openMs[row] + bars.intervalMs - originMs) * 1e6), answer);
-        loop.step(chunk, row);
-      },
-    },
-    finish: () => recordOf(stage, [sleeve]),
+  const shared = {
+    desks: sleeves.map(({ desk }) => desk),
+    originMs,
+    finish: () => recordOf(stage, sleeves, portfolio),
   };
+  if (portfolio !== undefined) {
+    const step = (): void => complete(portfolio.step(recorder), answer);
+    return { ...shared, cursors: portfolio.cursors, nextMs: () => portfolio.nextMs, step };
+  }
+  const [{ bars, loop }] = sleeves;
+  const cursor = new BarCursor(bars, stage.fromMs);
+  const step = (): void => {
+    loop.advanceTo(cursor.openMs);
+    if (!mail.isEmpty) complete(mail.deliver((cursor.openMs + bars.intervalMs - originMs) * 1e6), answer);
+    loop.step(cursor.chunk, cursor.row);
+    cursor.next();
+  };
+  return { ...shared, cursors: [cursor], nextMs: () => (loop.isRuined ? Infinity : cursor.openMs), step };
 }
 
 function complete<Result>(run: Asking<Result>, answer: ReturnType<typeof answerer>): Result {
@@ -127,40 +133,59 @@ export async function runWithServices(
 }
 
 /** What the instruments of a backtest share. */
-interface Stage extends Playback {
+interface Stage extends Playback, Pick<BarPortOptions, "plots" | "notices"> {
+  readonly gatherMs: number;
+  readonly agents: readonly BacktestAgent[];
+  readonly barsOf: ReadonlyMap<Market, Bars>;
   readonly options: BacktestOptions;
   readonly name: string;
   readonly settings: BacktestSettings;
-  readonly series: readonly Bars[];
   readonly recorder: TrackRecorder;
   readonly calendar: Calendar;
   readonly startMs: number;
 }
 
 function* backtest(options: BacktestOptions): Asking<BacktestRecord> {
-  const { bars, others = [], funding } = options;
   const stage = stageOf(options);
-  const { settings, recorder } = stage;
-  const sleeves = stage.series.map((each) => openSleeve(each, stage));
-  const portfolio = others.length === 0 ? undefined : new Portfolio(sleeves, settings, stage, funding);
-  for (const { host } of sleeves) host.agent.handlers.onStart?.(host.agent);
-  yield* portfolio?.play(recorder) ?? play(sleeves[0].loop, bars, stage);
+  const { sleeves, portfolio } = start(stage);
+  yield* portfolio?.play(stage.recorder) ?? play(sleeves[0].loop, sleeves[0].bars, stage);
   return recordOf(stage, sleeves, portfolio);
 }
 
+function start(stage: Stage): { sleeves: Sleeve[]; portfolio: Portfolio | undefined } {
+  const sleeves: Sleeve[] = [];
+  for (const agent of stage.agents)
+    for (const market of agent.markets) sleeves.push(openSleeve(stage, agent, market, sleeves.at(0)));
+  const portfolio = sleeves.length === 1 ? undefined : new Portfolio(sleeves, stage.settings, stage);
+  for (const agent of new Set(sleeves.map(({ host }) => host.agent))) agent.handlers.onStart?.(agent);
+  return { sleeves, portfolio };
+}
+
 function recordOf(stage: Stage, sleeves: readonly Sleeve[], portfolio?: Portfolio): BacktestRecord {
-  const { options, name, settings, recorder } = stage;
-  const { bars, funding } = options;
+  const { options, name, settings, recorder, gatherMs, plots, notices, agents } = stage;
+  const [{ funding }, series] = [options, sleeves.map((sleeve) => sleeve.bars)];
+  const [bars] = series;
+  const lacks = agents.map(({ universe }) => universe?.lack());
+  if (stage.toMs === Infinity && !lacks.includes(undefined))
+    throw new UserError(`${name} has too little history: ${lacks[0]}`);
+  for (const symbol of portfolio?.delisted ?? [])
+    notices.set(`the data of ${symbol} ends early, so its position was closed at the last price`, 1);
   const record = recorder.finish(
-    { name, mode: "backtest", instrument: bars.symbol, parameters: settings.parameters },
+    {
+      name,
+      mode: "backtest",
+      instrument: portfolio ? BASKET.name : bars.symbol,
+      plots,
+      parameters: settings.parameters,
+    },
     portfolio && (({ instrument }) => portfolio.priceOf(instrument)),
   );
   const plan = planOf(settings.marketModel ?? DEFAULT_MODEL, options);
-  const [counts, gatherMs, layers] = [countsOf(sleeves), gatherMsOf(bars, settings), layerAssumptions(plan, options)];
+  const [counts, layers] = [countsOf(sleeves), layerAssumptions(plan, options)];
   const instruments = sleeves.map(({ desk }) => desk.market.instrument);
   return {
     ...record,
-    ...describeBacktest({ record, series: stage.series, funding, instruments, settings, counts, gatherMs, layers }),
+    ...describeBacktest({ record, series, notices, funding, instruments, settings, counts, gatherMs, layers }),
     counts,
     hasTicks: plan.hasTicks,
     barMs: gatherMs || bars.intervalMs,
@@ -170,7 +195,8 @@ function recordOf(stage: Stage, sleeves: readonly Sleeve[], portfolio?: Portfoli
 function stageOf(options: BacktestOptions): Stage {
   const { bars, book, name = "strategy", fromMs = -Infinity, toMs = Infinity, onProgress } = options;
   const settings = settingsOf({ ...options, tick: options.tick ?? book?.bookTick, lot: options.lot ?? book?.lot });
-  const series = [bars, ...(options.others ?? [])];
+  const declared = settings.legacyBars === true ? undefined : barSettingsOf(options.agent);
+  const series = seriesOf([bars, ...(options.others ?? [])], declared);
   const starts = series.map((each) => new BarCursor(each, fromMs));
   const { startMs = Math.min(...starts.map(({ openMs }) => openMs)) } = options;
   if (startMs >= toMs)
@@ -181,15 +207,27 @@ function stageOf(options: BacktestOptions): Stage {
     timeZone: settings.timeZone,
     periodsPerYear: Math.max(...series.map((each) => surveyOf(each).periodsPerYear)),
   };
-  const currency = marketOfBars(bars, settings).instrument.quote;
-  const startPrice = starts[0].chunk.open.at(starts[0].row);
+  const isFine = declared !== undefined || (series.length > 1 && settings.legacyBars !== true);
+  const markets = series
+    .map((each) => marketOfBars(each, settings))
+    .map((market) => (isFine ? withFineMoney(market, settings) : market));
+  const barsOf = new Map(markets.map((market, at) => [market, series[at]]));
+  const currency = markets[0].instrument.quote;
+  const startPrice = series.length > 1 ? BASKET.start : starts[0].chunk.open.at(starts[0].row);
   const recorder = new TrackRecorder({ currency, startingCash: settings.cash, calendar, startMs, startPrice });
   const times = { originMs: Math.min(...series.map(({ firstMs }) => firstMs)), startMs, fromMs, toMs };
+  const gatherMs = gatherMsOf(series[0], settings, declared);
+  const endsNs = series.map(({ lastMs, intervalMs }) => (lastMs + intervalMs - times.originMs) * 1e6);
+  const [create, barMs] = [options.agent as AgentFactory, gatherMs || series[0].intervalMs];
   return {
     options,
+    gatherMs,
+    barsOf,
+    plots: [],
+    notices: new Map(),
+    agents: backtestAgents({ create, name, settings, markets, barMs, endsNs, ...times }),
     name,
     settings,
-    series,
     recorder,
     calendar: new Calendar(calendar),
     mail: new BarMail(),
@@ -198,17 +236,30 @@ function stageOf(options: BacktestOptions): Stage {
   };
 }
 
-function openSleeve(bars: Bars, stage: Stage): Sleeve {
-  const { options, settings, series, recorder, calendar, mail, originMs, startMs } = stage;
-  const { seed, delayBars, borrow, volumeShare } = settings;
-  const { book, funding } = options;
-  const number = series.indexOf(bars) + 1;
-  const name = series.length === 1 ? stage.name : `${stage.name}-${number}`;
-  const market = marketOfBars(bars, settings);
-  const desk = new BarDesk(market, settings, (fill) => {
-    books.fill(loop.nowMs, fill);
-    loop.isRuined ||= fill.order === undefined;
-  });
+/** A strategy gets the instruments that it names, in an order that the files have no say in. */
+function seriesOf(given: Bars[], declared: BarSettings | undefined): Bars[] {
+  if (declared === undefined) return given;
+  const { symbols } = declared;
+  const named = Array.isArray(symbols) ? given.filter(({ symbol }) => symbols.includes(symbol)) : [];
+  return (named.length === (symbols?.length || NaN) ? named : given).sort(bySymbol);
+}
+
+/** @param first the backtest's first sleeve, unless this is it */
+function openSleeve(stage: Stage, { name, handlers, markets }: BacktestAgent, market: Market, first?: Sleeve): Sleeve {
+  const { options, settings, recorder, calendar, mail, originMs, startMs, gatherMs, plots, notices } = stage;
+  const { seed, delayBars, borrow, volumeShare, cash, leverage } = settings;
+  const { book } = options;
+  const bars = stage.barsOf.get(market) ?? options.bars;
+  const funding = fundingOf(options.funding, market.symbol);
+  const desk = new BarDesk(
+    market,
+    settings,
+    (fill) => {
+      books.fill(loop.nowMs, fill);
+      loop.isRuined ||= fill.exit === "liquidation";
+    },
+    first?.desk,
+  );
   desk.verdicts = options.verdicts;
   const carry = { funding, borrow, daysPerYear: calendar.periodsPerYear < 365 ? 360 : 365 };
   const books: BacktestBooks = new BacktestBooks({
@@ -218,14 +269,15 @@ function openSleeve(bars: Bars, stage: Stage): Sleeve {
     recorder,
     ...carry,
   });
-  const endNs = (bars.lastMs + bars.intervalMs - originMs) * 1e6;
-  const handlers = guardedAgent(stage, { name, number, market, endNs }, () => loop.nowMs);
-  const onCommand = (command: BarCommand): void => options.onCommand?.(loop.knownMs, command);
-  const hosting = { name, seed, delayBars, mail, onCommand };
+  const lane = new Lane(desk, bars, delayBars);
+  const shared = markets.length > 1 ? first?.host : undefined;
+  const onCommand = (command: BarCommand): void =>
+    options.onCommand?.(markets.length > 1 ? originMs + Math.round(host.nowNs / 1e6) : loop.knownMs, command);
+  const hosting = { name, seed, delayBars, mail, onCommand, cash, leverage, startMs, plots, notices };
   const parts = { bars, book, desk, books, calendar, originMs, startMs, volumeShare, handlers, hosting };
   const plan = planOf(settings.marketModel ?? DEFAULT_MODEL, parts);
-  const { host, loop }: OpenMarket = openMarket(plan, { ...parts, gatherMs: gatherMsOf(bars, settings) });
-  return { bars, desk, host, loop };
+  const { host, loop }: OpenMarket = openMarket(plan, { ...parts, gatherMs, lane, shared });
+  return { bars, desk, lane, host, loop };
 }
 
 function countsOf(sleeves: readonly Sleeve[]): BacktestCounts {
@@ -233,7 +285,7 @@ function countsOf(sleeves: readonly Sleeve[]): BacktestCounts {
   const reasons = new Set(sleeves.flatMap(({ desk }) => Object.keys(desk.refusals)));
   return {
     bars: sum(({ loop }) => loop.rows),
-    orders: sum(({ host }) => host.agent.ordersSubmitted),
+    orders: sum(({ host, lane }) => (lane === host.port.lanes[0] ? host.ordersSent : 0)),
     ambiguousBars: sum(({ desk }) => desk.venue.ambiguousBars),
     refusals: Object.fromEntries([...reasons].map((reason) => [reason, sum(({ desk }) => desk.refusals[reason] ?? 0)])),
     lossLimitsReached: Math.max(...sleeves.map(({ desk }) => desk.lossLimitsReached)),
@@ -241,49 +293,12 @@ function countsOf(sleeves: readonly Sleeve[]): BacktestCounts {
   };
 }
 
-function gatherMsOf(bars: Bars, { intervalMs }: BacktestSettings): number {
+function gatherMsOf(bars: Bars, settings: BacktestSettings, declared: BarSettings | undefined): number {
+  const { intervalMs = parseInterval(declared?.interval ?? "") } = settings;
   if (bars.kind === "trades") return intervalMs ?? 60_000;
   if (intervalMs === undefined || intervalMs === bars.intervalMs) return 0;
   if (intervalMs % bars.intervalMs === 0) return intervalMs;
   throw new UserError(
-    `--interval: expected a multiple of the data's ${intervalText(bars.intervalMs)}, found ${intervalText(intervalMs)}`,
+    `${settings.intervalMs === undefined ? "bars.interval" : "--interval"}: expected a multiple of the data's ${intervalText(bars.intervalMs)}, found ${intervalText(intervalMs)}`,
   );
-}
-
-/** An agent's failure ends the backtest. */
-function guardedAgent(
-  { options, series, name: file }: Stage,
-  own: Pick<AgentSetup, "name" | "number" | "market" | "endNs">,
-  nowMs: () => number,
-): AgentHandlers {
-  const { name, market } = own;
-  const { timeoutMs } = options;
-  makeReadOnly(market);
-  const guard = new AgentGuard(name, {
-    stoppedPeers: new Set(),
-    markets: [market],
-    isolation: BACKTEST_ISOLATION,
-    timeoutNs: timeoutMs === undefined ? undefined : timeoutMs * 1e6,
-    callsPerSecondMax: undefined,
-    isSupervised: false,
-    onSetAside: (_agent, handler, error) => {
-      throw new UserError(
-        `${name} failed in ${handler} at ${timeText(nowMs())}: ${messageOf(error)}${placeOf(error, file)}`,
-      );
-    },
-  });
-  const parameters = structuredClone(options.parameters ?? {});
-  const setup = { ...own, parameters, peers: series.length, markets: [market], fundamental: undefined };
-  return guard.create(() => {
-    const handlers = createAgent(options.agent as AgentFactory, setup, { origin: name });
-    if ("onBar" in handlers || "onStart" in handlers) return handlers;
-    throw new UserError(`${name} would never be called: expected a handler onBar or onStart, found neither`);
-  });
-}
-
-/** The innermost stack frame in the agent's file, if the agent is named after it. */
-function placeOf(error: unknown, name: string): string {
-  const frame =
-    error instanceof Error ? error.stack?.split("\n").find((line) => line.includes(`/${name}.`)) : undefined;
-  return frame === undefined ? "" : `\n${frame.replace(/\?copy=\d+/, "")}`;
 }

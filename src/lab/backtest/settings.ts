@@ -29,6 +29,8 @@ export interface BacktestSettings {
   readonly timeZone?: string | undefined;
   /** Real time that one handler may take. */
   readonly timeoutMs?: number | undefined;
+  /** Repeats a backtest from before the strategy layer: no past, no waiting for sales, no end of an instrument. */
+  readonly legacyBars?: boolean | undefined;
   /** Bars if left out. */
   readonly marketModel?: MarketModel | undefined;
 }
@@ -39,8 +41,20 @@ export type GivenSettings = { readonly [Name in keyof BacktestSettings]?: Backte
 export function settingsOf(given: GivenSettings): BacktestSettings {
   const { seed = 1, parameters = {}, cash = 10_000, leverage = 1, maintenance = 0.005, limits = {} } = given;
   const { fee = 0.001, slippage = 0, borrow = 0, volumeShare = 0.1, delayBars = 0, intrabar = "worst" } = given;
-  const { makerFee, tick, lot, minNotional, intervalMs, timeZone, timeoutMs } = given;
+  const { makerFee, tick, lot, minNotional, intervalMs, timeZone, timeoutMs, legacyBars = false } = given;
   const account = { cash, leverage, maintenance, borrow, limits };
   const fills = { fee, makerFee, slippage, volumeShare, delayBars, intrabar, marketModel: given.marketModel };
-  return { seed, parameters, ...account, ...fills, tick, lot, minNotional, intervalMs, timeZone, timeoutMs };
+  return {
+    seed,
+    parameters,
+    ...account,
+    ...fills,
+    tick,
+    lot,
+    minNotional,
+    intervalMs,
+    timeZone,
+    timeoutMs,
+    legacyBars,
+  };
 }

@@ -4,6 +4,8 @@ import type { Defect } from "./defects.ts";
 export interface Bars extends BarFacts {
   /** Can be called many times. A chunk is valid until the next is taken, and must not be changed. */
   chunks(): Iterable<BarChunk>;
+  /** The same with the rows outside of the chosen period. */
+  allChunks?(): Iterable<BarChunk>;
 }
 
 export interface BarFacts {
@@ -60,5 +62,7 @@ export interface BarOptions {
 export interface Funding {
   readonly timeMs: Float64Array;
   readonly rate: Float64Array;
+  /** For several instruments: each has the payments from one index up to another. */
+  readonly parts?: readonly { readonly symbol: string; readonly from: number; readonly to: number }[];
   readonly defects: readonly Defect[];
 }

@@ -11,6 +11,7 @@ export function spooledBars(source: SpooledBars["source"]): SpooledBars {
   return {
     ...facts,
     source,
+    allChunks: () => chunksOf(blocksWithin(spool, { fromMs: -Infinity, toMs: Infinity })),
     chunks: () => chunksOf(blocksWithin(spool, { fromMs: facts.firstMs, toMs: facts.lastMs + 1 })),
   };
 }

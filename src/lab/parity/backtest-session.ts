@@ -12,6 +12,8 @@ import { AgentTrace } from "./agent-trace.ts";
 import { compareTraces, SLACK_NS, type TraceComparison } from "./compare-traces.ts";
 import { SessionMarket } from "./session-market.ts";
 import type { TapeHeader } from "./session-tape.ts";
+import { barSettingsOf, onBarsOf } from "../../agents/strategy/declared-agent.ts";
+import { originMsOf } from "../../world/scenario/origin-of.ts";
 
 type Session = Pick<TapeHeader, "scenario" | "desk" | "epoch">;
 
@@ -30,11 +32,12 @@ export class SessionBacktest {
   }
 
   traced(factory: AgentFactory, path: string): AgentFactory {
-    return (setup) => {
+    const create: AgentFactory = (setup) => {
       const trace = this.#agents.get(setup.name)?.trace ?? new AgentTrace(setup);
       this.#agents.set(setup.name, { path, trace });
       return trace.around(factory(setup));
     };
+    return onBarsOf(create, barSettingsOf(factory));
   }
 
   watch(desk: Desk): void {
@@ -68,7 +71,7 @@ export class SessionBacktest {
     const { scenario, desk, epoch } = this.#header;
     const { setup, start } = session;
     const recorded = this.#markets.get(`${setup.market.venue} ${setup.market.symbol}`);
-    const originMs = Math.floor(scenario.start / 1e6);
+    const originMs = originMsOf(scenario);
     const endNs = Math.min(this.#endNs, recorded?.fullNs ?? 0);
     const data = recorded?.toData(setup.market.instrument, { originMs, endNs });
     if (data === undefined || start === undefined || start.timeNs >= endNs)

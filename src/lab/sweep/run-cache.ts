@@ -25,16 +25,27 @@ export class RunCache {
     this.#agentHash = codeHash(inputs.agentPath);
     const series = [inputs.bars, ...(inputs.others ?? [])].map((source) => spooledBars(source));
     const market = [
-      series.map((bars) => [bars.kind, bars.symbol, bars.intervalMs, bars.tick, bars.lot, bars.hasVolume]),
+      series.map((bars) => [
+        bars.kind,
+        bars.symbol,
+        bars.intervalMs,
+        bars.tick,
+        bars.lot,
+        bars.hasVolume,
+        bars.firstMs,
+        bars.lastMs,
+      ]),
       inputs.book && inputs.sha256,
       fundingHash(inputs.funding),
+      inputs.funding?.parts,
     ];
     const code = [inputs.name, this.#agentHash, ownCodeHash(fileURLToPath(WORKER_URL)), process.versions.v8];
     const key = createHash("sha256").update(
       JSON.stringify([market, code, { ...inputs.settings, seed: 0, parameters: {}, timeoutMs: 0 }]),
     );
     for (const bars of series)
-      for (const chunk of bars.chunks()) for (const column of Object.values(chunk)) key.update(column as Float64Array);
+      for (const chunk of bars.allChunks?.() ?? [])
+        for (const column of Object.values(chunk)) key.update(column as Float64Array);
     // An outbox lasts for one command only.
     this.#folder = join(
       storeUrlOf(runs) === undefined ? runs : stagingFolder(),

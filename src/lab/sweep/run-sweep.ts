@@ -11,6 +11,7 @@ import { parametersAt, parametersText, type Point, RUNS_MAX, type Space } from "
 import { SweepThread } from "./sweep-thread.ts";
 import type { RunTask, SweepInputs } from "./sweep-worker.ts";
 import { joinFolds, type Objective, trainingScores, type WalkForward, type Windows } from "./walk-forward.ts";
+import { spooledBars } from "../data/spooled-bars.ts";
 
 /** Where a backtest runs: on a thread or on another machine. */
 type Lane = Pick<SweepThread, "run"> & Partial<Pick<SweepThread, "close">>;
@@ -90,7 +91,8 @@ export async function runSweep(plan: SweepPlan): Promise<Sweep> {
     const needed = [...new Set([variants[0], ...chosen])];
     const records = await runner.recordsOf(needed);
     const choices = chosen.map((variant) => ({ ...variant, record: records[needed.indexOf(variant)] }));
-    const walkForward = windows && joinFolds(choices, windows, settings.fee + settings.slippage);
+    const series = [plan.inputs.bars, ...(plan.inputs.others ?? [])].map((source) => spooledBars(source));
+    const walkForward = windows && joinFolds(choices, windows, settings.fee + settings.slippage, series);
     return { plan, variants, failures, runs, cached, best: records[0], walkForward };
   } finally {
     await runner.close();

@@ -8,6 +8,8 @@ import { sortino } from "../../runs/performance/statistics/sortino.ts";
 import type { TrackRecord } from "../../runs/performance/track-record.ts";
 import { TrackRecorder } from "../../runs/performance/track-recorder.ts";
 import type { Value } from "./space.ts";
+import { BarCursor } from "../backtest/play.ts";
+import type { Bars } from "../data/bar-types.ts";
 
 /** What a sweep can maximise, computed from daily returns. Only the order of the scores matters. */
 const OBJECTIVES = {
@@ -64,7 +66,12 @@ export function trainingScores(equity: Float64Array, objective: Objective, { tra
 }
 
 /** Joins each choice's test window. Moving from one variant's position to the next one's costs `costRate` of the difference. */
-export function joinFolds(choices: readonly Choice[], windows: Windows, costRate: number): WalkForward {
+export function joinFolds(
+  choices: readonly Choice[],
+  windows: Windows,
+  costRate: number,
+  series: readonly Bars[] = [],
+): WalkForward {
   const { trainDays, testDays } = windows;
   const [{ record: first }] = choices;
   const { currency, startingCash, calendar, name, mode, instrument } = first;
@@ -77,20 +84,21 @@ export function joinFolds(choices: readonly Choice[], windows: Windows, costRate
   });
   const periods = periodsPerYear(first);
   const folds: Fold[] = [];
-  let [balance, exposure] = [startingCash, 0];
+  const pricesAt = series.length > 1 ? lastCloses(series) : undefined;
+  let [balance, exposure] = [startingCash, new Map<string, number>()];
   for (const [index, { parameters, record }] of choices.entries()) {
     if (balance <= 0) break;
     const { timeMs, equity, price } = record.daily;
     const start = trainDays + index * testDays;
     const end = Math.min(start + testDays, equity.length - 1);
-    const scale = (balance * (1 - costRate * Math.abs(exposureOf(record, start) - exposure))) / equity[start];
+    const scale = (balance * (1 - costRate * distance(exposureOf(record, start, pricesAt), exposure))) / equity[start];
     const traded = [balance];
     for (let day = start + 1; day <= end; day++) {
       balance = scale * equity[day];
       traded.push(balance);
       recorder.mark(timeMs[day], balance, price[day]);
     }
-    exposure = exposureOf(record, end);
+    exposure = exposureOf(record, end, pricesAt);
     folds.push({
       fromMs: timeMs[start],
       toMs: timeMs[end],
@@ -106,9 +114,36 @@ export function joinFolds(choices: readonly Choice[], windows: Windows, costRate
   return { ...windows, inSampleSharpe, sharpe: outOfSample, totalReturn, maxDrawdown, folds, record };
 }
 
-/** The position at the end of a day, as a multiple of the equity. */
-function exposureOf({ fills, daily }: TrackRecord, day: number): number {
-  let position = 0;
-  for (const { timeMs, side, qty } of fills) if (timeMs < daily.timeMs[day]) position += side === "buy" ? qty : -qty;
-  return (position * daily.price[day]) / daily.equity[day];
+type BySymbol = ReadonlyMap<string, number>;
+
+/** The positions at the end of a day, as multiples of the equity. A single instrument is its own benchmark. */
+function exposureOf(
+  { fills, daily }: TrackRecord,
+  day: number,
+  pricesAt?: (timeMs: number) => BySymbol,
+): Map<string, number> {
+  const prices = pricesAt?.(daily.timeMs[day]);
+  const exposure = new Map<string, number>();
+  for (const { timeMs, instrument, side, qty } of fills) {
+    if (timeMs >= daily.timeMs[day]) continue;
+    const share = (qty * (prices?.get(instrument) ?? daily.price[day])) / daily.equity[day];
+    exposure.set(instrument, (exposure.get(instrument) ?? 0) + (side === "buy" ? share : -share));
+  }
+  return exposure;
+}
+
+function distance(one: BySymbol, other: BySymbol): number {
+  const symbols = [...new Set([...one.keys(), ...other.keys()])];
+  return symbols.reduce((sum, symbol) => sum + Math.abs((one.get(symbol) ?? 0) - (other.get(symbol) ?? 0)), 0);
+}
+
+/** For times that never go back. */
+function lastCloses(series: readonly Bars[]): (timeMs: number) => BySymbol {
+  const cursors = series.map((bars) => new BarCursor(bars, -Infinity));
+  const closes = new Map<string, number>();
+  return (timeMs) => {
+    for (const [at, cursor] of cursors.entries())
+      for (; cursor.openMs < timeMs; cursor.next()) closes.set(series[at].symbol, cursor.chunk.close[cursor.row]);
+    return closes;
+  };
 }

@@ -10,6 +10,7 @@ import { importAgentFile } from "./module-hooks.ts";
 import { AgentStopped } from "../../agents/guard/isolation.ts";
 import type { Nanos } from "../../core/units.ts";
 import { FileWatch } from "../watchdog/file-watch.ts";
+import { onBarsOf } from "../../agents/strategy/declared-agent.ts";
 
 /** Relative imports, static and dynamic. One in a comment names a file that is there, or it is passed over. */
 const RELATIVE_IMPORT = /\b(?:from|import)\s*\(?\s*["'](\.{1,2}\/[^"'\n]+)["']/g;
@@ -32,7 +33,7 @@ export async function loadAgent(
 ): Promise<AgentModule | Pick<Problem, "message">> {
   if (!existsSync(path)) return { message: `there is no file ${path}` };
   const watch = new FileWatch(path, timeoutNs);
-  let loaded: { readonly default?: unknown; readonly services?: unknown };
+  let loaded: { readonly default?: unknown; readonly services?: unknown; readonly bars?: unknown };
   try {
     loaded = (await watch.import(() => importAgentFile(path, copy))) as typeof loaded;
   } catch (error) {
@@ -61,7 +62,10 @@ export async function loadAgent(
   const watched = Object.entries(services as Services).map(
     ([name, service]) => [name, watch.service(service)] as const,
   );
-  return { create: watch.factory(create as AgentFactory), services: Object.fromEntries(watched) };
+  return {
+    create: onBarsOf(watch.factory(create as AgentFactory), loaded.bars),
+    services: Object.fromEntries(watched),
+  };
 }
 
 let copies = 0;

@@ -45,7 +45,9 @@ export class RoundTrips {
     position.exitNotional += exitQty * price;
     position.fees += exitFee;
     if (position.heldQty > dust) return;
-    this.#onClosed(tripOf(position, { exitMs: fill.timeMs, heldValue: 0 }));
+    this.#onClosed(
+      tripOf(position, { exitMs: fill.timeMs, heldValue: 0, exitReason: fill.exit ?? fill.tag ?? "order" }),
+    );
     positions.delete(instrument);
     if (exitQty < qty) this.add({ ...fill, qty: withoutDust(qty - exitQty, dust), fee: fee - exitFee });
   }
@@ -78,7 +80,10 @@ function emptyPosition(first: TrackFill): Position {
   return { first, heldQty: 0, enteredQty: 0, entryNotional: 0, exitNotional: 0, lastPrice: 0, fees: 0, funding: 0 };
 }
 
-function tripOf(position: Position, { exitMs, heldValue }: { exitMs: number; heldValue: number }): RoundTrip {
+function tripOf(
+  position: Position,
+  { exitMs, heldValue, exitReason }: { exitMs: number; heldValue: number; exitReason?: string },
+): RoundTrip {
   const { first, enteredQty, entryNotional, fees, funding } = position;
   const exitNotional = position.exitNotional + heldValue;
   const profit = (first.side === "buy" ? 1 : -1) * (exitNotional - entryNotional) - fees - funding;
@@ -95,5 +100,7 @@ function tripOf(position: Position, { exitMs, heldValue }: { exitMs: number; hel
     funding,
     // Rounding must not turn a break-even trade into a win.
     profit: Math.abs(profit) < DUST * entryNotional ? 0 : profit,
+    tag: first.tag,
+    exitReason,
   };
 }

@@ -1,4 +1,6 @@
 import type { CalendarOptions } from "./calendar.ts";
+import type { PlotPoint } from "../../agents/strategy/strategy-port.ts";
+import type { ExitReason } from "../../desk/model/order-label.ts";
 
 /**
  * What a strategy did in a run of any kind, as plain data that can pass between threads. `TrackRecorder` builds it.
@@ -47,6 +49,8 @@ export interface TrackDetails {
   readonly assumptions?: readonly (readonly [string, string])[] | undefined;
   /** Results of reruns and data checks. Each replaces the report's own finding with the same `check`. */
   readonly findings?: readonly Finding[] | undefined;
+  /** What agents gave to `plot`. */
+  readonly plots?: readonly PlotPoint[] | undefined;
   /** Labels that every view of the results must show, such as "scripted stand-in". */
   readonly stamps?: readonly string[] | undefined;
   /** Risk limits that were broken, and liquidations. */
@@ -99,6 +103,9 @@ export interface TrackFill {
   readonly spread?: number | undefined;
   readonly slippage?: number | undefined;
   readonly impact?: number | undefined;
+  /** Its order's. */
+  readonly tag?: string | undefined;
+  readonly exit?: ExitReason | undefined;
 }
 
 export interface TrackCharge {
@@ -128,4 +135,8 @@ export interface RoundTrip {
   readonly funding: number;
   /** Net of fees and funding. */
   readonly profit: number;
+  /** The tag of its first entry. */
+  readonly tag?: string | undefined;
+  /** An `ExitReason`, the tag of the order that closed it, or "order". An open trade has none. */
+  readonly exitReason?: string | undefined;
 }

@@ -74,8 +74,8 @@ export class TrackRecorder {
 
   /** Fills and charges do not change the equity: only marks do. */
   fill(fill: TrackFill): void {
-    const { timeMs, agent, instrument, side, price, qty, fee, spread, slippage, impact } = fill;
-    this.#fills.add({ timeMs, agent, instrument, side, price, qty, fee, spread, slippage, impact });
+    const { timeMs, agent, instrument, side, price, qty, fee, spread, slippage, impact, tag, exit } = fill;
+    this.#fills.add({ timeMs, agent, instrument, side, price, qty, fee, spread, slippage, impact, tag, exit });
     this.#trips.add(fill);
     this.#costs.fees += fee;
     this.#costs.spread += spread ?? 0;

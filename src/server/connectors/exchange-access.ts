@@ -3,7 +3,7 @@ import { ExitCode, UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
 import type { InstrumentSpec } from "../../model/instrument.ts";
 import { readSecrets, withoutSecrets } from "../../store/keys/secrets.ts";
-import type { AccountFacts, Connector, ExchangeKeys, ExchangeSpec } from "../../venues/connector.ts";
+import type { AccountFacts, Connector, Exchange, ExchangeKeys, ExchangeSpec } from "../../venues/connector.ts";
 import { ConnectorError } from "../../venues/connector.ts";
 import { openExchange } from "../../venues/exchanges.ts";
 import type { LiveSource } from "../../venues/paper/live-source.ts";
@@ -14,6 +14,7 @@ import { PaperConnector } from "../paper/paper-connector.ts";
 export interface ExchangeAccess {
   readonly spec: ExchangeSpec;
   readonly feed: LiveSource;
+  readonly candles?: Exchange["candles"] | undefined;
   readonly connect: () => Connector;
   /** An error's message, without keys. Nothing from an exchange is shown in any other way. */
   readonly explain: (error: unknown) => string;
@@ -37,6 +38,7 @@ export async function accessExchange(spec: ExchangeSpec): Promise<ExchangeAccess
   return {
     spec,
     feed: exchange.feed,
+    candles: exchange.candles?.bind(exchange),
     connect: () => (paper === undefined ? exchange.connector(keys) : new PaperConnector(exchange, paper)),
     explain: (error) =>
       printable(

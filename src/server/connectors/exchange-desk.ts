@@ -26,6 +26,9 @@ import { listedScenario, withPublicListings, isFinerAt } from "./listed-scenario
 import type { Desk } from "../../trading/desk.ts";
 import type { CarryOver } from "../../world/desk/earlier-desk.ts";
 import { earlierDesk } from "../../world/desk/earlier-desk.ts";
+import { CANDLE_SERVICE } from "../../agents/strategy/candle-service.ts";
+import type { Services } from "../../kernel/outside.ts";
+import { candleService } from "./candle-service.ts";
 
 const LOOK_MS = 200;
 /** Beyond this, as after the machine has slept, the desk would ask for the fills of the wrong time. */
@@ -49,6 +52,7 @@ export class ExchangeDesk implements DeskVenues {
   readonly endNs = NEVER_NS;
   /** The scenario by the journal's clock: it starts when the journal began, and ends its duration from now. */
   readonly scenario: Scenario;
+  readonly services: Services;
   readonly #options: ExchangeDeskOptions;
   readonly #accounts: readonly CheckedAccount[];
   readonly #originUnixMs: number;
@@ -68,7 +72,9 @@ export class ExchangeDesk implements DeskVenues {
     this.#originUnixMs = originUnixMs;
     const ageNs = Math.round(accounts[0].connector.nowMs() - originUnixMs) * NS_PER_MILLISECOND;
     const duration = Math.min(ageNs + options.scenario.duration, NEVER_NS);
-    this.scenario = { ...options.scenario, duration, start: (originUnixMs % 86_400_000) * NS_PER_MILLISECOND };
+    this.services = { [CANDLE_SERVICE]: candleService(accounts) };
+    const date = new Date(originUnixMs).toISOString();
+    this.scenario = { ...options.scenario, duration, date, start: (originUnixMs % 86_400_000) * NS_PER_MILLISECOND };
   }
 
   /** Checks keys, instruments and journal, and announces the accounts. @throws {UserError} if the desk must not trade */

@@ -101,7 +101,8 @@ export class DeskProcess {
       life: epoch,
     });
     const { kernel } = this.standalone;
-    this.#outside = new Outside(services);
+    this.#outside = new Outside({ ...services, ...venues.services });
+    desk.record.noticeListeners.add(log);
     this.#driver = new WallDriver(kernel, { clock: systemClock, originMs, outside: this.#outside });
     this.#lines = venues.openLines({
       standalone: this.standalone,

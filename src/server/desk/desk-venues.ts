@@ -5,11 +5,14 @@ import type { PeerCarrier } from "../peers/peer-carrier.ts";
 import type { Desk } from "../../trading/desk.ts";
 import type { IdentityEntry } from "../../desk/model/entries/identity-entry.ts";
 import type { CarryOver } from "../../world/desk/earlier-desk.ts";
+import type { Services } from "../../kernel/outside.ts";
 
 /** Where a desk's process trades: a served market, or accounts at real venues. Methods are listed in call order. */
 export interface DeskVenues {
   /** When the desk stops by itself, without canceling its orders. */
   readonly endNs: Nanos;
+  /** What the desk itself may ask for, such as candles. */
+  readonly services?: Services;
   /** Aborts when the desk should cancel its orders and end. */
   readonly over?: AbortSignal;
   /** The value of `performance.now()` at which the desk's clock shows 0. Read after `connect`. */

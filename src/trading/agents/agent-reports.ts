@@ -8,6 +8,10 @@ import { reversalOf, sumOfFees } from "../../desk/model/venue-fill.ts";
 import { Side, SIDE_NAMES } from "../../model/side.ts";
 import type { DeskTimers } from "../desk-timers.ts";
 import { serve } from "./supervised-handlers.ts";
+import type { HostedFill } from "../../agents/strategy/working-orders.ts";
+import type { OrderPath } from "../../desk/order-path/order-path.ts";
+import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
+import { exitReasonOf, plainFeeOf } from "./fill-details.ts";
 
 /** The fields that identify an order in every report. */
 export type ReportedOrder = Pick<OrderPlan, "agent" | "market" | "side" | "limitTicks">;
@@ -32,9 +36,12 @@ interface Report {
  * call, because the agent does not know the order's id until the call returns.
  */
 export class AgentReports {
+  /** Called when an agent's order has ended, whether or not the agent listens. */
+  onEnded: (agent: number, orderId: number) => void = () => undefined;
   readonly #members: readonly (HostedAgent | undefined)[];
   readonly #markets: readonly Market[];
   readonly #timers: DeskTimers;
+  readonly #path: OrderPath;
   /** The number of agent calls in progress. */
   #calls = 0;
   /** Deferred reports, in order. */
@@ -49,10 +56,16 @@ export class AgentReports {
     }
   };
 
-  constructor(members: readonly (HostedAgent | undefined)[], markets: readonly Market[], timers: DeskTimers) {
+  constructor(members: readonly (HostedAgent | undefined)[], { options, timers, path }: DeskAgentsDependencies) {
     this.#members = members;
-    this.#markets = markets;
+    this.#markets = options.markets;
+    this.#path = path;
     this.#timers = timers;
+  }
+
+  /** Delivers the deferred reports now, so that the orders that an agent knows of agree with its positions. */
+  flush(): void {
+    if (this.#waiting.length > 0) this.#reportWaiting();
   }
 
   /** Does what an agent has asked for. */
@@ -71,10 +84,13 @@ export class AgentReports {
     reason = "none",
   ): void {
     const agent = this.#members[number];
-    if (agent?.handlers.onOrder === undefined) return;
+    if (agent === undefined || (agent.handlers.onOrder === undefined && agent.working === undefined)) return;
+    if (report.leavesLots === 0 && report.status !== "requestRejected") this.onEnded(number, report.orderId);
     const where = { market: this.#markets[market], side: SIDE_NAMES[side], priceTicks: limitTicks ?? 0, reason };
-    const event = { ...report, ...where };
-    if (this.#isFree) agent.handlers.onOrder(agent, event);
+    const made = { ...report, ...where };
+    const event = agent.working?.take(made) ?? made;
+    if (agent.handlers.onOrder === undefined) return;
+    if (this.#isFreeFor(agent)) agent.handlers.onOrder(agent, event);
     else this.#reportLater({ agent, order: event, fill: undefined });
   }
 
@@ -93,7 +109,7 @@ export class AgentReports {
   fill(fill: VenueFill, { agent: number, orderId, leavesLots, isReversal }: ReportedFill): void {
     const agent = this.#members[number];
     if (agent?.handlers.onFill === undefined) return;
-    const event: Fill = {
+    let event: HostedFill = {
       market: this.#markets[fill.market],
       orderId,
       side: SIDE_NAMES[fill.side],
@@ -105,7 +121,13 @@ export class AgentReports {
       tradeId: Number(fill.fillId),
       ...(isReversal && { isReversal }),
     };
-    if (this.#isFree) agent.handlers.onFill(agent, event);
+    if (agent.working !== undefined) {
+      const plan = this.#path.execution.orders.of(fill.clientOrderId)?.plan;
+      const exit = plan && exitReasonOf(fill, plan);
+      event = agent.working.take({ ...event, fee: plainFeeOf(fill, this.#path.portfolio.listing), exit });
+      if (leavesLots === 0 && exit === undefined) this.onEnded(number, orderId);
+    }
+    if (this.#isFreeFor(agent)) agent.handlers.onFill(agent, event);
     else this.#reportLater({ agent, order: undefined, fill: event });
   }
 
@@ -119,9 +141,9 @@ export class AgentReports {
     if (cause === "outside") this.serve(() => this.fill(fill, { agent, orderId: 0, leavesLots: 0 }));
   }
 
-  /** Whether no agent call is in progress and no report is queued. */
-  get #isFree(): boolean {
-    return this.#calls === 0 && this.#waiting.length === 0;
+  /** Whether no agent call is in progress and no report is queued. A strategy hears of a fill only once it is journaled. */
+  #isFreeFor({ strategy }: HostedAgent): boolean {
+    return strategy === undefined && this.#calls === 0 && this.#waiting.length === 0;
   }
 
   #reportLater(report: Report): void {

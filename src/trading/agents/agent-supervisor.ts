@@ -59,6 +59,10 @@ export class AgentSupervisor {
     return handlers.guarded;
   }
 
+  attempt(agent: number, run: () => void): void {
+    this.#agents.get(agent)?.handlers.attempt(run);
+  }
+
   #onFailure(agent: number, error: unknown): void {
     const { orders, pauseNs, pauseNsMax, failuresMax, steadyNs } = this.#policy;
     const supervised = this.#agents.get(agent);

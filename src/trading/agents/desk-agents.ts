@@ -3,38 +3,36 @@ import { HostedAgent } from "../../agents/hosted-agent.ts";
 import type { AgentHost, OrderRequest } from "../../agents/hosted-agent.ts";
 import type { Guard, MadeAgent } from "../../agents/made-agent.ts";
 import type { Market } from "../../agents/market.ts";
-import type { Answer, AskOptions, FeedOptions } from "../../agents/port.ts";
+import type { Answer, AskOptions } from "../../agents/port.ts";
 import type { PeerMessage } from "../../agents/swarm/peers/peer-port.ts";
 import { assert } from "../../core/assert.ts";
 import type { RandomStream } from "../../core/random.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import type { ContingentOrders } from "../../desk/contingent/contingent-orders.ts";
-import { isSoundLeg } from "../../desk/contingent/leg.ts";
-import { isWorkable } from "../../desk/execution/algorithms/plan.ts";
 import type { ExecutionAlarm } from "../../desk/model/alarm.ts";
 import type { DurableStage } from "../../desk/model/durable-stage.ts";
 import { HOUSE } from "../../desk/model/roster.ts";
 import type { ShadowDesk } from "../../desk/shadow/shadow-desk.ts";
 import type { ActorContext } from "../../kernel/actor.ts";
-import { channelOf } from "../../market/feed/subscription.ts";
-import { isPrice } from "../../model/instrument.ts";
-import { Depth, FeedMode } from "../../model/market-data.ts";
 import { RecordKind } from "../../model/record.ts";
 import { readStructured } from "../../model/structured.ts";
 import { AgentGroups } from "./agent-groups.ts";
 import { AgentReports } from "./agent-reports.ts";
 import { AgentSupervisor } from "./agent-supervisor.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
-import { BusyWatch } from "./busy-watch.ts";
+import { BarAgents } from "./bar-agents.ts";
 import { DeskAccount } from "./desk-account.ts";
 import { DeskNotes } from "./desk-notes.ts";
 import { DirectOrders } from "./direct-orders.ts";
-import { FloodWatch, sharedTables } from "./flood-watch.ts";
+import { type FloodWatch, sharedTables } from "./flood-watch.ts";
 import { LargeOrders } from "./large-orders.ts";
 import { NettedOrders } from "./netted-orders.ts";
-import { RefusalWatch } from "./refusal-watch.ts";
 import { Reserves } from "./reserves.ts";
 import { WaitingOrders } from "./waiting-orders.ts";
+import { WorkingOrders } from "../../agents/strategy/working-orders.ts";
+import { DeskQuestions } from "./desk-questions.ts";
+import { isFeed, isSoundOrder } from "./sound-requests.ts";
+import { watchForHogs } from "./watch-for-hogs.ts";
 
 /** Covers the stall that a runaway agent causes, and the backlog after it. */
 const STALL_NS = 10 * NS_PER_SECOND;
@@ -59,8 +57,8 @@ export class DeskAgents {
   readonly #large: LargeOrders;
   readonly #supervisor: AgentSupervisor | undefined;
   readonly #reports: AgentReports;
-  /** By question number: the agent that awaits the answer. */
-  readonly #questions = new Map<number, { readonly agent: number; readonly epoch: number | undefined }>();
+  readonly #questions: DeskQuestions;
+  readonly onBars: BarAgents;
 
   constructor(dependencies: DeskAgentsDependencies) {
     this.#dependencies = dependencies;
@@ -68,7 +66,7 @@ export class DeskAgents {
     this.#groups = new AgentGroups(dependencies.timers);
     const { topics } = dependencies.options;
     this.notes = new DeskNotes({ ...dependencies, topics, members: this.members, guards: this.#guards });
-    const reports = new AgentReports(this.members, dependencies.options.markets, dependencies.timers);
+    const reports = new AgentReports(this.members, dependencies);
     this.#reports = reports;
     this.#waiting = new WaitingOrders(dependencies, reports);
     this.contingent = this.#waiting.contingent;
@@ -77,9 +75,17 @@ export class DeskAgents {
     this.#netted = new NettedOrders(dependencies, reports, this.#direct);
     this.reserves = new Reserves(dependencies, reports, (agent, market) => this.#cancelAll(agent, market));
     if (dependencies.options.reserves !== undefined) dependencies.observers.addActing(this.reserves);
-    this.durable = [this.#waiting.contingent, this.#large.parents, this.reserves];
-    this.#floods = this.#watchForHogs();
+    this.#floods = watchForHogs(dependencies, {
+      guards: this.#guards,
+      tables: sharedTables(dependencies.path, this.contingent, this.#large.parents),
+      setAside: (agent, reason) => this.#setAside(agent, reason),
+      wake: (agent) => this.#wake(this.members[agent]?.name),
+    });
     this.#supervisor = this.#createSupervisor();
+    this.#questions = new DeskQuestions(dependencies.context);
+    const parts = { members: this.members, questions: this.#questions, supervisor: this.#supervisor, reports };
+    this.onBars = new BarAgents(dependencies, { ...parts, send: this.#submit.bind(this) });
+    this.durable = [this.contingent, this.#large.parents, this.reserves, this.onBars.memory];
     if (this.#supervisor === undefined) dependencies.observers.add({ onAlarm: (alarm) => this.#onAlarm(alarm) });
     for (const observer of [this.#waiting, this.#direct, this.#large, reports]) dependencies.toAgents.add(observer);
   }
@@ -90,37 +96,46 @@ export class DeskAgents {
   }
 
   /** Takes an agent of the roster in, before the run begins. */
-  host({ name, handlers, makeAnew, group, guard }: MadeAgent): void {
+  host(made: MadeAgent): void {
+    const { name, handlers, makeAnew, group, guard } = made;
     const number = this.#dependencies.options.roster.agents.indexOf(name);
     assert(number > HOUSE && this.members[number] === undefined, () => `${name} is on the roster, and hosted once`);
     this.#numbers.set(name, number);
     if (guard !== undefined) this.#guards.set(number, guard);
     if (group !== undefined) this.#groups.add(number, group);
-    this.members[number] = new HostedAgent(
-      name,
-      this.#supervisor?.supervise(number, handlers, makeAnew) ?? handlers,
-      this.#hostOf(number, name),
-    );
+    const supervised = this.#supervisor?.supervise(number, handlers, makeAnew) ?? handlers;
+    const member = new HostedAgent(name, supervised, this.#hostOf(number, made));
+    if (guard !== undefined) member.working = new WorkingOrders();
+    this.members[number] = member;
   }
 
   start(): void {
-    if (this.#dependencies.options.supervision?.orders === "cancel") this.#cancelEarlierOrders();
+    this.#takeEarlierOrders();
     for (const agent of this.members) agent?.handlers.onStart?.(agent);
   }
 
-  /** Cancels orders of earlier epochs, which agents no longer know. Exits and parent orders continue. */
-  #cancelEarlierOrders(): void {
+  /** Strategies get their orders back. Other agents no longer know theirs, so only exits and parent orders continue. */
+  #takeEarlierOrders(): void {
     const { execution } = this.#dependencies.path;
-    for (const { plan } of execution.orders.working) {
-      if (plan.agent !== HOUSE && plan.part === undefined && plan.parent === undefined) execution.cancel(plan.number);
+    const cancels = this.#dependencies.options.supervision?.orders === "cancel";
+    const claim = this.onBars.claim.bind(this.onBars);
+    for (const order of execution.orders.working) {
+      const { plan } = order;
+      if (plan.agent === HOUSE || (plan.part ?? plan.parent) !== undefined) continue;
+      const orderId = claim(plan);
+      if (orderId !== undefined) this.#direct.adopt(order, orderId);
+      else if (cancels) execution.cancel(plan.number);
     }
-    this.#large.cancelSweeps();
+    this.#waiting.adopt(claim);
+    this.#large.adopt(claim);
+    if (!cancels) return;
+    this.#large.cancelSweeps(claim);
     this.#waiting.cancelEarlierEntries();
   }
 
   /** @returns whether the message was for agents */
   onMessage(context: ActorContext, words: Int32Array, at: number): boolean {
-    if (words[at] === RecordKind.answer) this.#onAnswer(readStructured(words, at) as Answer);
+    if (words[at] === RecordKind.answer) this.#questions.onAnswer(readStructured(words, at) as Answer);
     else if (words[at] === RecordKind.peerMessage) this.#dependencies.options.peers.receive(context, at, this);
     else if (words[at] === RecordKind.note || (words[at] === RecordKind.structured && context.sender >= 0))
       this.notes.onMessage(context, words, at);
@@ -144,32 +159,6 @@ export class DeskAgents {
     return busiest.onOverflow(`it caused most of the work that filled a mailbox (${events} events)`);
   }
 
-  #watchForHogs(): FloodWatch | undefined {
-    // An agent that is alone beside the house holds up nobody.
-    if (this.members.length <= 2) return undefined;
-    const { path, observers, lateness, isJournalBehind, feed, timers } = this.#dependencies;
-    const setAside = (agent: number, reason: string): void => this.#setAside(agent, reason);
-    const floods = new FloodWatch(sharedTables(path, this.#waiting.contingent, this.#large.parents), setAside);
-    observers.addActing(floods);
-    const busy = new BusyWatch({
-      guards: this.#guards,
-      lateness,
-      isJournalBehind,
-      isDegraded: () => path.risk.desk.references.some(({ isDegraded }) => isDegraded),
-      setAside: (agent, reason) => {
-        setAside(agent, reason);
-        timers.after(0, () => {
-          // It may have no further event by which to fail.
-          this.#wake(this.members[agent]?.name);
-          feed.ingest.forgetDelays();
-        });
-      },
-    });
-    observers.addActing(busy);
-    observers.addActing(new RefusalWatch(path.portfolio.listing, setAside));
-    return floods;
-  }
-
   /** Its orders are canceled whatever the supervision says, and without waiting for its next event. */
   #setAside(agent: number, reason: string): void {
     if (this.#guards.get(agent)?.onOverflow(reason) !== true) return;
@@ -185,23 +174,15 @@ export class DeskAgents {
 
   /** The desk asks for its agents. An agent that has failed since does not get its earlier self's answers. */
   #ask(agent: number, service: string, request: unknown, options: AskOptions | undefined): number {
-    const question = this.#dependencies.context().ask?.(service, request, options);
-    assert(question !== undefined, "a desk in a run can ask services");
-    this.#questions.set(question, { agent, epoch: this.#supervisor?.epochOf(agent) });
-    return question;
-  }
-
-  #onAnswer(answer: Answer): void {
-    const asked = this.#questions.get(answer.question);
-    this.#questions.delete(answer.question);
-    if (asked === undefined || asked.epoch !== this.#supervisor?.epochOf(asked.agent)) return;
-    const member = this.members[asked.agent];
-    member?.handlers.onAnswer?.(member, answer);
+    const [member, epoch] = [this.members[agent], this.#supervisor?.epochOf(agent)];
+    return this.#questions.ask(service, request, options, (answer) => {
+      if (epoch === this.#supervisor?.epochOf(agent)) member?.handlers.onAnswer?.(member, answer);
+    });
   }
 
   #submit(agent: number, market: number, submitted: OrderRequest): void {
     const { algorithm, route, legs, size } = submitted;
-    const { intents, record, strategies } = this.#dependencies;
+    const { intents, record, strategies, options } = this.#dependencies;
     record.onRequested(submitted);
     // A stop entry risks the distance from its trigger, wherever the market is now.
     const priced =
@@ -210,16 +191,9 @@ export class DeskAgents {
         : submitted;
     const request =
       size === undefined ? submitted : { ...submitted, qtyLots: intents.lotsOf(size, agent, market, priced) };
-    const isWhole = Number.isSafeInteger(request.qtyLots) && request.qtyLots >= 1;
-    const isPlain = (legs ?? algorithm ?? route) === undefined;
-    const isSound =
-      isWhole &&
-      (legs ?? []).every(isSoundLeg) &&
-      (algorithm === undefined || isWorkable(algorithm)) &&
-      // The desk chooses the handling of child orders, so requested handling is denied rather than ignored.
-      (isPlain || request.handling === undefined) &&
-      // Such orders are journaled before the risk stage has seen a part of them.
-      (isPlain || hasSoundPrices(request));
+    if (size !== undefined && request.qtyLots === options.markets[market].instrument.qtyLotsMax)
+      record.onCut(agent, "maxQty");
+    const [isSound, isPlain] = [isSoundOrder(request), (legs ?? algorithm ?? route) === undefined];
     // A reserve's order is denied at once: if it waited at the desk, it would repeat the primary's after a promotion.
     if (strategies.benched.has(agent)) return this.#direct.start(agent, market, request);
     if (isSound && isPlain && this.#netted.hold(agent, market, request)) return;
@@ -232,6 +206,7 @@ export class DeskAgents {
   }
 
   #cancel(agent: number, market: number, orderId: number): void {
+    if (this.onBars.purchases.cancel(agent, market, orderId)) return;
     this.#netted.release(agent, market);
     const isWaiting = this.#waiting.cancel(agent, orderId);
     const isDirect = this.#direct.cancel(agent, orderId);
@@ -240,6 +215,7 @@ export class DeskAgents {
   }
 
   #cancelAll(agent: number, market: number): void {
+    this.onBars.purchases.cancel(agent, market);
     this.#netted.release(agent, market);
     this.#waiting.cancelAll(agent, market);
     this.#large.cancelAll(agent, market);
@@ -272,7 +248,8 @@ export class DeskAgents {
     });
   }
 
-  #hostOf(agent: number, name: string): AgentHost {
+  #hostOf(agent: number, made: MadeAgent): AgentHost {
+    const { name } = made;
     const { context, options, feed, timers, strategies, signals } = this.#dependencies;
     const { markets } = options;
     const reports = this.#reports;
@@ -300,6 +277,7 @@ export class DeskAgents {
           if (!strategies.benched.has(agent)) pooled.publish(signal);
         },
       },
+      port: this.onBars.portOf(agent, made, account),
       peers: options.peers.portOf(name, context),
       random: (purpose) => {
         // The desk draws for its agents, each from streams of its own.
@@ -308,12 +286,15 @@ export class DeskAgents {
         return stream;
       },
       submit: (market, request) => {
-        reports.serve(() => this.#submit(agent, markets.indexOf(market), request));
+        reports.serve(() => this.onBars.submit(agent, markets.indexOf(market), request));
         this.#floods?.look(context().nowNs);
       },
       cancel: (market, orderId) => reports.serve(() => this.#cancel(agent, markets.indexOf(market), orderId)),
       replace: (market, orderId, change) =>
-        reports.serve(() => this.#direct.replace(agent, markets.indexOf(market), orderId, change)),
+        reports.serve(() => {
+          this.onBars.purchases.releaseFor(agent, markets.indexOf(market), orderId);
+          this.#direct.replace(agent, markets.indexOf(market), orderId, change);
+        }),
       cancelAll: (market) => reports.serve(() => this.#cancelAll(agent, markets.indexOf(market))),
       subscribe: (market, feedOptions) => {
         if (!isFeed(feedOptions) || !feed.subscribe(agent, market, feedOptions)) refuse(market, "invalidSubscription");
@@ -340,14 +321,4 @@ export class DeskAgents {
       spend: (durationNs) => context().spend(durationNs),
     };
   }
-}
-
-/** Whether venues have such a feed. */
-function isFeed({ depth = "quotes", mode = "everyChange", levels = 0, intervalNs = 0 }: FeedOptions): boolean {
-  return channelOf({ instrument: 0, depth: Depth[depth], mode: FeedMode[mode], levels, intervalNs }) !== undefined;
-}
-
-function hasSoundPrices({ limitTicks, exits = {} }: OrderRequest): boolean {
-  const prices = [limitTicks, exits.stopTicks, exits.trailTicks, exits.profitTicks];
-  return prices.every((ticks) => ticks === undefined || isPrice(ticks));
 }

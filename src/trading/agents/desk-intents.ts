@@ -77,6 +77,7 @@ export class DeskIntents {
       replaces: terms.replaces,
       part: terms.part,
       parent: terms.parent,
+      label: terms.label,
       madeNs: nowNs,
       expiresNs: signal?.expiresNs ?? nowNs,
       horizonNs: signal?.horizonNs,

@@ -83,6 +83,21 @@ export class DirectOrders implements DeskObserver {
     } else this.#reports.denied({ agent, market, ...terms }, orderId, denial.reason, denial.clampedBy);
   }
 
+  /** Reports an order of an earlier epoch under its old id. */
+  adopt({ plan }: OrderRecord, orderId: number): void {
+    const terms = {
+      ...plan,
+      orderId,
+      size: undefined,
+      algorithm: undefined,
+      route: undefined,
+      legs: undefined,
+      signal: undefined,
+    };
+    const unchanged = { filledBeforeLots: undefined, change: undefined, isMakingRoom: false };
+    this.#agentOrders.add(plan.number, { agent: plan.agent, orderId, terms, isNetted: false, ...unchanged });
+  }
+
   /** @returns whether there was such an order */
   cancel(agent: number, orderId: number): boolean {
     const order = this.#agentOrders.orderOf(agent, orderId);

@@ -24,6 +24,7 @@ import { AgentOrders } from "./agent-orders.ts";
 import type { AgentReports } from "./agent-reports.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import type { WaitingOrders } from "./waiting-orders.ts";
+import type { Claim } from "../../desk/model/order-label.ts";
 
 type PartRoute = Pick<Route, "market" | "lots"> & { readonly limitTicks: Ticks | undefined };
 
@@ -65,6 +66,7 @@ export class LargeOrders implements DeskObserver {
       algorithm,
       reduceOnly,
       exits,
+      label: request.label,
       ...expiry,
       ...(request.timeInForce === TimeInForce.IOC && request.algorithm !== undefined && { takesOnly: true }),
     };
@@ -98,9 +100,18 @@ export class LargeOrders implements DeskObserver {
     this.#cancelWhere((plan) => plan.agent === agent && plan.market === market);
   }
 
+  /** Reports the claimed orders of earlier epochs under their old ids. */
+  adopt(claim: Claim): void {
+    for (const entry of this.parents.remembered()) {
+      if (entry.kind !== "parentHeld") continue;
+      const orderId = claim(entry.plan);
+      if (orderId !== undefined) this.#agentOrders.add(entry.number, { agent: entry.plan.agent, orderId });
+    }
+  }
+
   /** All others end by themselves. */
-  cancelSweeps(): void {
-    this.#cancelWhere(({ algorithm }) => algorithm.kind === "sweep");
+  cancelSweeps(claim: Claim): void {
+    this.#cancelWhere((plan) => plan.algorithm.kind === "sweep" && claim(plan) === undefined);
   }
 
   onFill(fill: VenueFill, order: OrderRecord | undefined, outcome: FillOutcome): void {
@@ -169,6 +180,7 @@ export class LargeOrders implements DeskObserver {
         postOnly: false,
         reduceOnly,
         exits,
+        label: plan.label,
         parent,
       });
       if (outcome.kind === "denied") return [];

@@ -49,6 +49,16 @@ export class SupervisedHandlers {
     this.#call("onStart", agent, undefined);
   }
 
+  /** Runs code whose errors are the agent's. */
+  attempt(run: () => void): void {
+    try {
+      run();
+    } catch (error) {
+      if (error instanceof DeskFailure) throw error;
+      this.#fail(error);
+    }
+  }
+
   #call(name: HandlerName, agent: Agent, event: unknown): void {
     const handlers = this.#present;
     if (handlers === undefined) return;

@@ -21,6 +21,7 @@ import { AgentOrders } from "./agent-orders.ts";
 import type { AgentOrder } from "./agent-orders.ts";
 import type { AgentReports, ReportedOrder } from "./agent-reports.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
+import type { Claim } from "../../desk/model/order-label.ts";
 
 /** The newest ones. An agent that has more was probably leaking them. */
 const KEPT_STOPS_MAX = 100;
@@ -66,7 +67,7 @@ export class WaitingOrders implements DeskObserver {
   start(
     agent: number,
     market: number,
-    { orderId, qtyLots, reduceOnly = false, timeInForce, exits }: OrderRequest,
+    { orderId, qtyLots, reduceOnly = false, timeInForce, exits, label }: OrderRequest,
     legs: readonly Leg[],
   ): void {
     const contingent = this.of(agent);
@@ -86,6 +87,7 @@ export class WaitingOrders implements DeskObserver {
       lots: qtyLots,
       isExit: reduceOnly || this.#protectsRealPosition({ agent, market, legs, exits, lots: qtyLots }),
       ...(exits !== undefined && !reduceOnly && { exits }),
+      label,
       ...(isOnce && { timeInForce }),
       ...(timeInForce === TimeInForce.DAY && { expiresNs: nextDayEndNs(nowNs(), options.dayEndNs) }),
     });
@@ -113,11 +115,11 @@ export class WaitingOrders implements DeskObserver {
    * Ends the waiting orders of earlier epochs, which agents no longer know. One that would close a position stays as its
    * exit, and ends with it.
    */
-  cancelEarlierEntries(isKept: (agent: number) => boolean = () => false): void {
+  cancelEarlierEntries(): void {
     const { risk, execution } = this.#dependencies.path;
     for (const order of this.contingent.all) {
       if (
-        isKept(order.agent) ||
+        this.#agentOrders.agentOrderOf(order.number) !== undefined ||
         isBracket(order) ||
         order.endsWhenFlat === true ||
         (order.isExit && isTriggered(order))
@@ -132,7 +134,21 @@ export class WaitingOrders implements DeskObserver {
       const closes = legs.every(({ side }) => risk.desk.exposure.closable(agent, market, side) > 0);
       this.contingent.cancel(number);
       if (closes || (order.isExit && entry !== undefined))
-        this.contingent.hold({ ...terms, isExit: true, endsWhenFlat: true, ...(entry !== undefined && { entry }) });
+        this.contingent.hold({
+          ...terms,
+          label: undefined,
+          isExit: true,
+          endsWhenFlat: true,
+          ...(entry !== undefined && { entry }),
+        });
+    }
+  }
+
+  /** Reports the claimed orders of earlier epochs under their old ids. */
+  adopt(claim: Claim): void {
+    for (const order of this.contingent.all) {
+      const [{ number, agent, lots }, orderId] = [order, claim(order)];
+      if (orderId !== undefined) this.#agentOrders.add(number, { agent, orderId, wantedLots: lots, isBracket: false });
     }
   }
 
@@ -177,7 +193,7 @@ export class WaitingOrders implements DeskObserver {
     });
     for (const { number, active: _, ...terms } of stops.slice(-KEPT_STOPS_MAX)) {
       contingent.cancel(number);
-      contingent.hold({ ...terms, endsWhenFlat: true });
+      contingent.hold({ ...terms, label: undefined, endsWhenFlat: true });
       record.features.add(terms.entry === undefined ? "keptStop" : "keptStopOfEntry");
     }
   }

@@ -4,6 +4,7 @@ import type { Lots, Nanos, Ticks, Units } from "../../core/units.ts";
 import type { Leg } from "../../desk/model/order-leg.ts";
 import type { ReasonName } from "../../model/reason.ts";
 import { Side } from "../../model/side.ts";
+import type { ExitReason } from "../../desk/model/order-label.ts";
 
 /** An order at the bar venue. A leg with neither trigger nor limit trades at the market. */
 export interface BarOrder {
@@ -18,6 +19,8 @@ export interface BarOrder {
   /** A replace that takes effect at the next opening. */
   change: OrderTerms | undefined;
   exit: BarOrder | undefined;
+  /** What a shortage of cash leaves of a target. */
+  lotsMax: Lots;
   /** Whether it was created after the current bar opened. */
   isIntrabar: boolean;
   /** The risk stage's number of its reservation. */
@@ -25,8 +28,9 @@ export interface BarOrder {
 }
 
 export interface BarFill {
-  /** Undefined for a liquidation. */
+  /** Undefined for a liquidation or a delisting. */
   readonly order: BarOrder | undefined;
+  readonly exit: ExitReason | undefined;
   readonly side: Side;
   readonly priceTicks: Ticks;
   readonly qtyLots: Lots;
@@ -78,6 +82,7 @@ export function barOrder(request: OrderRequest, expiresNs: Nanos, exitLegs?: rea
     state: "new",
     change: undefined,
     exit: undefined,
+    lotsMax: Infinity,
     isIntrabar: false,
     reservation: undefined,
   };

@@ -11,6 +11,9 @@ import type { BarClient, BarFill, BarOrder, FillRules } from "./bar-order.ts";
 import { barOrder, onlyReduces, reachedAt, signOf, takerTicks } from "./bar-order.ts";
 import type { MarginAccount } from "./margin-account.ts";
 import type { Liquidity, Offer } from "./liquidity.ts";
+import { requestOf } from "../../agents/order-request.ts";
+import { pricesOf } from "../../desk/contingent/position-exits.ts";
+import type { Exits } from "../../desk/model/exits.ts";
 
 /** Every bar looks at every open order. */
 export const OPEN_ORDERS_MAX = 1_000;
@@ -74,14 +77,45 @@ export class BarOrders {
     this.#client.onOrder(order, status, reason);
   }
 
-  /** Closes the position, whatever the volume. The venue keeps what is left of the maintenance margin. */
-  liquidate(priceTicks: Ticks): void {
+  /** Closes the position, whatever the volume. In a liquidation the venue keeps what is left of the maintenance margin. */
+  liquidate(priceTicks: Ticks, exit: "liquidation" | "delisting" = "liquidation"): void {
     const account = this.#account;
     for (const order of this.all) this.end(order, "canceled", "canceledByVenue");
     const side = account.lots > 0 ? Side.sell : Side.buy;
-    const feeUnits = Math.max(0, account.equityAt(priceTicks));
+    const feeUnits = exit === "delisting" ? 0 : Math.max(0, account.equityAt(priceTicks));
     const qtyLots = Math.abs(account.lots);
-    this.#book({ order: undefined, side, priceTicks, qtyLots, liquidity: "taker", feeUnits, slippageTicks: 0 });
+    if (qtyLots > 0)
+      this.#book({ order: undefined, exit, side, priceTicks, qtyLots, liquidity: "taker", feeUnits, slippageTicks: 0 });
+  }
+
+  /** The exits of the position, and the reduce-only stops that stand alone. */
+  exits(): BarOrder[] {
+    return this.all.filter(
+      (order) =>
+        order.state !== "done" &&
+        this.#closable(order.legs[0]) > 0 &&
+        (order.isExit || (onlyReduces(order) && order.request.legs !== undefined)),
+    );
+  }
+
+  /** As on a desk: changes the prices of all exits, covers the lots that had none, and lets a fired stop finish. */
+  setExits(change: Exits): void {
+    const { lots } = this.#account;
+    const request = requestOf("", { side: lots > 0 ? "buy" : "sell", qtyLots: Math.abs(lots) }, 0);
+    const exitFor = (leavesLots: Lots, exits: Exits): BarOrder =>
+      Object.assign(barOrder(request, Infinity, exitLegs(request.side, 0, exits)), { leavesLots });
+    const made: BarOrder[] = [];
+    let uncovered = request.qtyLots;
+    for (const order of this.exits()) {
+      const prices = pricesOf(order);
+      uncovered -= order.leavesLots;
+      if ((prices.stopTicks ?? prices.profitTicks) === undefined) continue;
+      made.push(exitFor(order.leavesLots, { ...prices, ...change }));
+      this.end(order, "canceled", "canceledByOwner");
+    }
+    if (uncovered > 0) made.push(exitFor(uncovered, change));
+    // Ahead of orders that are still to arrive, which may close the position.
+    this.all.unshift(...made);
   }
 
   sweep(): void {
@@ -181,7 +215,19 @@ export class BarOrders {
       const midTicks = this.liquidity?.midTicks ?? 0;
       const spreadTicks = midTicks === 0 ? 0 : signOf(side) * (touchTicks - midTicks);
       const slippageTicks = Math.abs(signOf(side) * (priceTicks - touchTicks) - impactTicks);
-      this.#book({ order, side, priceTicks, qtyLots, liquidity, feeUnits, slippageTicks, spreadTicks, impactTicks });
+      const exit = order.isExit ? exitOf(leg) : undefined;
+      this.#book({
+        order,
+        exit,
+        side,
+        priceTicks,
+        qtyLots,
+        liquidity,
+        feeUnits,
+        slippageTicks,
+        spreadTicks,
+        impactTicks,
+      });
       if (!order.isExit) this.#protect(order, priceTicks, Math.min(qtyLots, signOf(side) * this.#account.lots));
     }
     if (qtyLots === room)
@@ -217,6 +263,10 @@ export class BarOrders {
   #closable({ side }: Leg): Lots {
     return Math.max(0, -signOf(side) * this.#account.lots);
   }
+}
+
+function exitOf({ limitTicks }: Leg): BarFill["exit"] {
+  return limitTicks === undefined ? "stop" : "takeProfit";
 }
 
 function isMarketable({ side, limitTicks }: Leg, marketTicks: Ticks): boolean {

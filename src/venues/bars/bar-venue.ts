@@ -2,7 +2,7 @@ import type { Ticks } from "../../core/units.ts";
 import type { Leg } from "../../desk/model/order-leg.ts";
 import { Side } from "../../model/side.ts";
 import type { BarClient, BarOrder, FillRules, TickBar } from "./bar-order.ts";
-import { reachedAt, signOf } from "./bar-order.ts";
+import { onlyReduces, reachedAt, signOf } from "./bar-order.ts";
 import { BarOrders } from "./bar-orders.ts";
 import type { MarginAccount } from "./margin-account.ts";
 
@@ -14,6 +14,9 @@ export class BarVenue {
   readonly orders: BarOrders;
   /** Bars in which the order of high and low decided about a stop or a liquidation. */
   ambiguousBars = 0;
+  /** Whether `open` stops at the first new order that adds to the position, so that other markets can sell first. */
+  holdsPurchases = false;
+  #held: { readonly bar: TickBar; readonly at: number } | undefined;
   readonly #account: MarginAccount;
   readonly #rules: FillRules;
   #isAmbiguous = false;
@@ -32,11 +35,36 @@ export class BarVenue {
     if (orders.all.length === 0 && this.#liquidationAt(against, extremeOf(bar, against)) === 0) return;
     orders.lotsLeft = bar.lots;
     if (this.#liquidationAt(against, bar.open) > 0) orders.liquidate(bar.open);
-    for (const order of orders.all) {
+    this.#meetFrom(0, bar, this.holdsPurchases);
+    this.#isOpen = true;
+  }
+
+  /** The orders that `open` has left for `release`. */
+  get held(): readonly BarOrder[] {
+    return this.#held === undefined ? [] : this.orders.all.slice(this.#held.at);
+  }
+
+  release(): void {
+    if (this.#held !== undefined) this.#meetFrom(this.#held.at, this.#held.bar, false);
+    this.#held = undefined;
+  }
+
+  #meetFrom(first: number, bar: TickBar, holds: boolean): void {
+    const { orders } = this;
+    for (let at = first; at < orders.all.length; at++) {
+      const order = orders.all[at];
+      if (
+        holds &&
+        order.state === "new" &&
+        !onlyReduces(order) &&
+        signOf(order.request.side) * this.#account.lots >= 0
+      ) {
+        this.#held = { bar, at };
+        return;
+      }
       if (bar.openNs >= order.expiresNs) orders.end(order, "expired", "none");
       else orders.meet(order, bar.open);
     }
-    this.#isOpen = true;
   }
 
   /** Trades through the rest of the bar. */

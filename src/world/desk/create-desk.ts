@@ -25,6 +25,8 @@ import { strategySettingOf } from "./strategy-setting.ts";
 import { rateLimitsOf } from "./published-rates.ts";
 import type { PeerRouter } from "../../agents/swarm/peers/peer-router.ts";
 import { ensembleOptionsOf } from "./ensemble-options.ts";
+import { exchangesOf, liveBooksOf } from "../scenario/exchange-venues.ts";
+import { originMsOf } from "../scenario/origin-of.ts";
 
 /** A desk's markets, numbered as in its venues' run, and its journal. */
 export interface DeskSurroundings {
@@ -100,6 +102,7 @@ export function createDesk(
         takerMillionths: Math.round(fees.takerBps * 100),
       })),
     },
+    bars: { originMs: originMsOf(scenario), source: barSourceOf(scenario, openVenue), seed: scenario.seed },
     journal,
     topics,
     peers,
@@ -108,6 +111,13 @@ export function createDesk(
     for (const venue of scenario.venues.keys()) desk.setCredit(venue, asset, units);
   }
   return desk;
+}
+
+function barSourceOf(scenario: Scenario, openVenue: OpenVenue): "candles" | "trades" | "simulation" {
+  if (exchangesOf(scenario).length > 0 && openVenue !== openSimulatedVenue) return "candles";
+  const isReal =
+    scenario.recorded !== undefined || liveBooksOf(scenario).length > 0 || scenario.date?.includes("T") === true;
+  return isReal ? "trades" : "simulation";
 }
 
 function supervisionOf({ orders, pause, pauseMax, failures, steady }: SupervisionSpec): SupervisionPolicy {

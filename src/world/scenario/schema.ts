@@ -209,7 +209,25 @@ const agentGroup = z
     timeout: positiveDuration
       .optional()
       .describe("Real time that one handler may take; 5s if left out, 1s in a desk's own process"),
-    barInterval: positiveDuration.optional().describe("Length of the bars that `onBar` receives; 1m if left out"),
+    barInterval: positiveDuration
+      .optional()
+      .describe("Length of its bars; that of the file's `bars`, or 1m, if left out"),
+    capital: z
+      .number()
+      .positive()
+      .optional()
+      .describe("Starting cash in `agent.equity`; all of its desk's if left out"),
+    leverage: z
+      .number()
+      .positive()
+      .max(1_000)
+      .optional()
+      .describe("Most that `agent.target` may hold, as a multiple of equity; 1 if left out"),
+    // Stored scenarios of version 0.1 lack the field, which counts as true.
+    legacyBars: z
+      .boolean()
+      .default(false)
+      .describe("Bars as in version 0.1: from the trades received, without a date or a past"),
     callsPerSecondMax: z
       .int()
       .min(1)
@@ -269,6 +287,10 @@ export const scenarioSchema = z
     name: name.describe("Name of the scenario; its runs are recorded below runs/<name>/"),
     description: z.string().default("").describe("For people"),
     seed: z.int().min(0).default(1).describe("All chance follows from it; `--seed` takes another one"),
+    date: z.iso
+      .date()
+      .optional()
+      .describe("Day in UTC on which a simulated market begins, for the times of bars; 1970-01-01 if left out"),
     start: timeOfDay.prefault("09:30").describe("Time of day at which the run begins"),
     duration: lifetime.describe("How long it runs, in simulated time; required except for `paper` and `live`"),
     venues: z.array(venue).min(1).max(1_000).describe("Where the agents trade"),

@@ -10,6 +10,7 @@ import type { RiskEntry } from "./risk-entry.ts";
 import type { ScoreEntry } from "./score-entry.ts";
 import type { StrategyEntry } from "./strategy-entry.ts";
 import type { ReserveEntry, Transfer } from "./ensemble-entry.ts";
+import type { SavedStrategyEntry } from "./saved-strategy.ts";
 
 /**
  * The entries from which a restarted desk or its standby resumes: events as they happen and, in checkpoints, kinds
@@ -25,6 +26,7 @@ export type DeskEntry =
   | ParentEntry
   | PortfolioEntry
   | RiskEntry
+  | SavedStrategyEntry
   | ScoreEntry
   | StrategyEntry
   | ReserveEntry

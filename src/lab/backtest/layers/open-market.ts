@@ -28,6 +28,8 @@ export interface MarketParts extends Omit<LoopParts, "host"> {
   readonly handlers: AgentHandlers;
   readonly hosting: BarHostOptions;
   readonly startMs: number;
+  /** The host of an agent that has other markets already. */
+  readonly shared: BarHost | undefined;
 }
 
 export interface OpenMarket {
@@ -37,7 +39,7 @@ export interface OpenMarket {
 
 /** Builds the layers of a plan around a desk. @throws {UserError} if the data does not support them */
 export function openMarket(plan: LayerPlan, parts: MarketParts): OpenMarket {
-  const { desk, book, handlers, hosting, startMs } = parts;
+  const { desk, lane, shared, book, handlers, hosting, startMs } = parts;
   const { orders } = desk.venue;
   const obstacle = obstacleTo(plan.layer, parts);
   if (obstacle !== undefined) throw new UserError(`--market ${plan.layer} ${obstacle}`);
@@ -46,7 +48,8 @@ export function openMarket(plan: LayerPlan, parts: MarketParts): OpenMarket {
   const impact = plan.hasImpact ? impactOf(plan, parts) : undefined;
   if (!plan.hasTicks) {
     orders.liquidity = impact && barImpact(impact);
-    const host = new BarHost(handlers, desk, hosting);
+    const host = shared ?? new BarHost(handlers, lane, hosting);
+    shared?.port.add(lane);
     if (impact !== undefined && plan.layer === "reactive")
       return { host, loop: new ReactiveBarLoop({ ...parts, host, impact }, startMs) };
     return { host, loop: new BarLoop({ ...parts, host }, startMs) };
@@ -56,7 +59,7 @@ export function openMarket(plan: LayerPlan, parts: MarketParts): OpenMarket {
   const liquidity = new TickLiquidity({ book: tape?.book, hasDepth: queue !== undefined, impact });
   const venue = new TickVenue({ orders, account: desk.account, liquidity, tape, queue });
   const feed = new TickFeed(desk.market, liquidity, tape?.book);
-  const host = new TickHost(handlers, desk, { ...hosting, feed, latencyNs: Math.round(plan.latencyMs * 1e6) });
+  const host = new TickHost(handlers, lane, { ...hosting, feed, latencyNs: Math.round(plan.latencyMs * 1e6) });
   return { host, loop: new TickLoop({ ...parts, host, venue, liquidity, feed, tape }, startMs) };
 }
 

@@ -2,7 +2,7 @@ import type { Bar } from "../../../agents/bar.ts";
 import type { Market } from "../../../agents/market.ts";
 import type { AgentHandlers, FeedOptions } from "../../../agents/port.ts";
 import type { Nanos } from "../../../core/units.ts";
-import type { BarDesk } from "../bar-desk.ts";
+import type { Lane } from "../bar-port.ts";
 import type { BarCommand, BarHostOptions } from "../bar-host.ts";
 import { BarHost } from "../bar-host.ts";
 import type { TickFeed } from "./tick-feed.ts";
@@ -20,8 +20,8 @@ export class TickHost extends BarHost {
   readonly #inFlight: { readonly dueNs: Nanos; readonly command: BarCommand }[] = [];
   #busyUntilNs = 0;
 
-  constructor(handlers: AgentHandlers, trading: BarDesk, options: TickHostOptions) {
-    super(handlers, trading, options);
+  constructor(handlers: AgentHandlers, lane: Lane, options: TickHostOptions) {
+    super(handlers, lane, options);
     this.#options = options;
   }
 
@@ -33,7 +33,7 @@ export class TickHost extends BarHost {
   wake(): void {
     this.isAtClose = false;
     this.deliverReports();
-    this.#options.feed.deliver(this.agent, this.desk);
+    this.#options.feed.deliver(this.agent, this.port.lanes[0].features);
     this.fireTimers();
   }
 
@@ -42,7 +42,7 @@ export class TickHost extends BarHost {
     const next = this.#inFlight.at(0);
     if (next === undefined || next.dueNs > this.nowNs) return false;
     this.#inFlight.shift();
-    this.execute(next.command, dayEndNs);
+    this.execute(this.port.lanes[0].desk, next.command, dayEndNs);
     return true;
   }
 
@@ -67,7 +67,7 @@ export class TickHost extends BarHost {
     this.#busyUntilNs = Math.max(this.#busyUntilNs, this.nowNs) + durationNs;
   }
 
-  protected override send(command: BarCommand): void {
+  protected override send(_market: Market, command: BarCommand): void {
     this.#options.onCommand(command);
     this.#inFlight.push({ dueNs: Math.max(this.#busyUntilNs, this.nowNs) + this.#options.latencyNs, command });
   }

@@ -1,7 +1,7 @@
 import { stepsPerUnit } from "../../../core/decimal.ts";
 import type { Leg } from "../../../desk/model/order-leg.ts";
 import type { RiskDecision } from "../../../desk/risk/risk-engine.ts";
-import type { BarDesk, BarDeskObserver } from "../../../lab/backtest/bar-desk.ts";
+import type { BarDesk } from "../../../lab/backtest/bar-desk.ts";
 import type { BarChunk, BarFacts } from "../../../lab/data/bar-types.ts";
 import { SIDE_NAMES } from "../../../model/side.ts";
 import { limitViews } from "../../../runs/dashboard/desk-view.ts";
@@ -17,24 +17,42 @@ import { signOf } from "../../../venues/bars/bar-order.ts";
 
 const DESK = "backtest";
 
+interface Position {
+  readonly market: number;
+  readonly desk: BarDesk;
+  lots: number;
+  costTicks: number;
+  paidTickLots: number;
+  seenTicks: number;
+  closeTicks: number;
+}
+
 /** Produces a dashboard's updates from a backtest on bars. A moment is a whole row, dated by its opening. */
-export class BacktestFeed implements BarDeskObserver {
+export class BacktestFeed {
   readonly clock = { events: 0, nowNs: 0 };
   readonly #tables = new HistoryTables(this.clock);
   readonly #intents = new WeakMap<BarOrder, Draft<IntentRow>>();
+  /** The first market's, which knows the whole account. */
   readonly #desk: BarDesk;
   readonly #run: RunInfo;
   readonly #denials: Record<string, number> = {};
-  readonly #position = { lots: 0, costTicks: 0, paidTickLots: 0, fills: 0 };
+  readonly #positions: readonly Position[];
   #point: Draft<PointRow> | undefined;
-  #seenTicks = 0;
-  #closeTicks = 0;
+  #fills = 0;
 
-  constructor(desk: BarDesk, { name, seed, bars }: { name: string; seed: number; bars: BarFacts }) {
-    const { symbol, quote, tick, lot } = desk.market.instrument;
+  constructor(desks: readonly BarDesk[], { name, seed, bars }: { name: string; seed: number; bars: BarFacts }) {
     const spanMs = bars.lastMs - bars.firstMs;
     const stepMs = Math.max(1_000, bars.intervalMs);
-    this.#desk = desk;
+    this.#desk = desks[0];
+    this.#positions = desks.map((desk, market) => ({
+      market,
+      desk,
+      lots: 0,
+      costTicks: 0,
+      paidTickLots: 0,
+      seenTicks: 0,
+      closeTicks: 0,
+    }));
     this.#run = {
       name,
       mode: "BACKTEST",
@@ -44,20 +62,24 @@ export class BacktestFeed implements BarDeskObserver {
       startNs: bars.firstMs * 1e6,
       durationNs: spanMs * 1e6,
       barNs: Math.ceil((spanMs + stepMs) / ROWS_MAX.points / stepMs) * stepMs * 1e6,
-      markets: [{ venue: DESK, symbol, quote, tick: tick.text, lot: lot.text }],
+      markets: desks.map(({ market }) => {
+        const { symbol, quote, tick, lot } = market.instrument;
+        return { venue: DESK, symbol, quote, tick: tick.text, lot: lot.text };
+      }),
       parameters: {},
     };
-    desk.observer = this;
+    for (const position of this.#positions)
+      position.desk.observer = {
+        onDecided: (order, leg, lots, decision) => this.#onDecided(position, order, { ...leg, lots }, decision),
+        onOrder: this.#onOrder.bind(this),
+        onFill: this.#onFill.bind(this, position),
+      };
   }
 
-  beginRow(timeNs: number, { open, high, low, close }: BarChunk, row: number): void {
+  beginRow(timeNs: number): void {
     const { barNs } = this.#run;
-    const scale = stepsPerUnit(this.#desk.market.instrument.tick);
     this.clock.events++;
     this.clock.nowNs = timeNs;
-    this.#seenTicks = this.#closeTicks;
-    this.#closeTicks = Math.round(close[row] * scale);
-    for (const prices of [open, high, low, close]) this.#tables.addPrice(0, Math.round(prices[row] * scale), 0, barNs);
     if (this.#point === undefined || timeNs >= this.#point.timeNs + barNs)
       this.#point = this.#tables.points.add(
         { equity: [], profits: [], positionLots: [], buys: 0, sells: 0 },
@@ -65,36 +87,50 @@ export class BacktestFeed implements BarDeskObserver {
       );
   }
 
+  addBar(market: number, { open, high, low, close }: BarChunk, row: number): void {
+    const position = this.#positions[market];
+    const scale = stepsPerUnit(position.desk.market.instrument.tick);
+    position.seenTicks = position.closeTicks;
+    position.closeTicks = Math.round(close[row] * scale);
+    for (const prices of [open, high, low, close])
+      this.#tables.addPrice(market, Math.round(prices[row] * scale), 0, this.#run.barNs);
+  }
+
   endRow(): void {
     const { account, market } = this.#desk;
     const point = this.#point as Draft<PointRow>;
     const scale = 10 ** market.instrument.quoteDecimals;
-    const units = account.equityAt(this.#closeTicks);
+    const units = account.equityAt(this.#positions[0].closeTicks);
     point.equity = [units / scale];
     point.profits = [(units - account.terms.cashUnits) / scale];
-    point.positionLots = [[account.lots]];
+    point.positionLots = [this.#positions.map(({ lots }) => lots)];
     this.#tables.points.touch(point);
   }
 
-  onDecided(order: BarOrder, { side, limitTicks }: Leg, lots: number, decision: RiskDecision): void {
+  #onDecided(
+    position: Position,
+    order: BarOrder,
+    { side, limitTicks, lots }: Leg & { lots: number },
+    decision: RiskDecision,
+  ): void {
     const isDenied = decision.kind === "denied";
     const rule = isDenied ? decision.reason : decision.clampedBy;
     const before = this.#intents.get(order);
     const row = this.#tables.intents.add({
-      ...this.#owner,
+      ...this.#ownerOf(position),
       side: SIDE_NAMES[side],
       priceTicks: limitTicks ?? null,
       lots,
-      midTicks: this.#seenTicks || null,
+      midTicks: position.seenTicks || null,
       bidTicks: null,
       askTicks: null,
-      positionLots: this.#position.lots,
+      positionLots: position.lots,
       purpose: order.isExit ? "exit" : before ? "replace" : "new",
       verdict: isDenied ? "denied" : rule === undefined ? "allowed" : "cut",
       allowedLots: isDenied ? 0 : decision.lots,
       rule: rule ?? null,
       explanation:
-        rule === undefined ? null : explanation(this.#desk.risk.desk, rule, isDenied ? decision.finding : undefined),
+        rule === undefined ? null : explanation(position.desk.risk.desk, rule, isDenied ? decision.finding : undefined),
       filledLots: 0,
       status: isDenied ? "denied" : "working",
     });
@@ -105,23 +141,28 @@ export class BacktestFeed implements BarDeskObserver {
     }
   }
 
-  onOrder(order: BarOrder, status: string): void {
+  #onOrder(order: BarOrder, status: string): void {
     if (order.state === "done") this.#setStatus(this.#intents.get(order), status);
   }
 
-  onFill({ order, side, priceTicks, qtyLots: lots }: BarFill): void {
+  #onFill(position: Position, { order, side, priceTicks, qtyLots: lots }: BarFill): void {
     const intent = order && this.#intents.get(order);
     if (intent !== undefined) intent.filledLots += lots;
     this.#setStatus(intent, order?.leavesLots === 0 ? "filled" : "working");
-    this.#tables.fills.add({ ...this.#owner, side: SIDE_NAMES[side], priceTicks, lots, intent: intent?.id ?? null });
-    const position = this.#position;
+    this.#tables.fills.add({
+      ...this.#ownerOf(position),
+      side: SIDE_NAMES[side],
+      priceTicks,
+      lots,
+      intent: intent?.id ?? null,
+    });
     const change = signOf(side) * lots;
     const after = position.lots + change;
     if (position.lots * after <= 0) position.costTicks = priceTicks;
     else if (change * after > 0) position.costTicks += ((priceTicks - position.costTicks) * change) / after;
     position.lots = after;
     position.paidTickLots += change * priceTicks;
-    position.fills++;
+    this.#fills++;
     if (this.#point !== undefined) this.#point[change > 0 ? "buys" : "sells"]++;
   }
 
@@ -134,51 +175,63 @@ export class BacktestFeed implements BarDeskObserver {
       strategy: name,
       count: 1,
       isAi: false,
-      profit: this.#money(account.equityAt(this.#closeTicks) - account.terms.cashUnits),
-      positionLots: [account.lots],
-      fills: this.#position.fills,
+      profit: this.#money(account.equityAt(this.#positions[0].closeTicks) - account.terms.cashUnits),
+      positionLots: this.#positions.map(({ lots }) => lots),
+      fills: this.#fills,
       denied: Object.values(this.#denials).reduce((sum, count) => sum + count, 0),
       state: "trading",
     };
-    const markets = [{ phase: "continuous", lastTicks: this.#closeTicks || null, bids: [], asks: [] }];
+    const markets = this.#positions.map(({ closeTicks }) => ({
+      phase: "continuous",
+      lastTicks: closeTicks || null,
+      bids: [],
+      asks: [],
+    }));
     const now = { timeNs: this.clock.nowNs, event: this.clock.events, markets, desks: [this.#view()], agents: [agent] };
     return this.#tables.update({ run: this.#run, status, now }, after);
   }
 
   #view(): DeskView {
-    const { account, venue, risk, market } = this.#desk;
-    const { lots, costTicks, paidTickLots } = this.#position;
-    const { tickLotUnits, quote } = market.instrument;
+    const { quote, quoteDecimals } = this.#desk.market.instrument;
+    // A market that has not begun has not been valued.
+    const { desk: valued } = this.#positions.find(({ closeTicks }) => closeTicks > 0) ?? this.#positions[0];
+    const { risk } = valued;
     const { equity, dayStart, peak } = risk.desk.equity.points()[risk.desk.scopes.portfolio.number];
-    const value = account.valueAt(this.#closeTicks);
-    const unrealized = this.#money(value - lots * costTicks * tickLotUnits);
-    const realized = this.#money((lots * costTicks - paidTickLots) * tickLotUnits);
+    const values = this.#positions.map(
+      ({ desk, closeTicks }) =>
+        desk.account.valueAt(closeTicks) * 10 ** (quoteDecimals - desk.market.instrument.quoteDecimals),
+    );
     return {
       name: DESK,
       asset: quote,
-      equity: this.#money(equity),
-      dayProfit: this.#money(equity - dayStart),
-      drawdown: this.#money(peak - equity),
-      grossExposure: this.#money(Math.abs(value)),
-      netExposure: this.#money(value),
+      equity: this.#money(equity, valued),
+      dayProfit: this.#money(equity - dayStart, valued),
+      drawdown: this.#money(peak - equity, valued),
+      grossExposure: this.#money(values.reduce((sum, value) => sum + Math.abs(value), 0)),
+      netExposure: this.#money(values.reduce((sum, value) => sum + value, 0)),
       lagNs: 0,
-      positions: [
-        { market: 0, lots, costTicks: lots === 0 ? null : costTicks, unrealized, realized, quoteAgeNs: null },
-      ],
-      orders: venue.orders.all
-        .filter(({ state }) => state !== "done")
-        .flatMap((order) =>
-          order.legs.map(({ side, limitTicks, triggerTicks }) => ({
-            ...this.#owner,
-            id: order.request.orderId,
-            side: SIDE_NAMES[side],
-            priceTicks: limitTicks ?? triggerTicks ?? null,
-            openLots: order.leavesLots,
-            filledLots: order.filledLots,
-            status: order.state,
-            sentNs: this.#intents.get(order)?.timeNs ?? null,
-          })),
-        ),
+      positions: this.#positions.map(({ market, desk, lots, costTicks, paidTickLots, closeTicks }) => {
+        const { tickLotUnits } = desk.market.instrument;
+        const unrealized = this.#money(lots * (closeTicks - costTicks) * tickLotUnits, desk);
+        const realized = this.#money((lots * costTicks - paidTickLots) * tickLotUnits, desk);
+        return { market, lots, costTicks: lots === 0 ? null : costTicks, unrealized, realized, quoteAgeNs: null };
+      }),
+      orders: this.#positions.flatMap((position) =>
+        position.desk.venue.orders.all
+          .filter(({ state }) => state !== "done")
+          .flatMap((order) =>
+            order.legs.map(({ side, limitTicks, triggerTicks }) => ({
+              ...this.#ownerOf(position),
+              id: order.request.orderId,
+              side: SIDE_NAMES[side],
+              priceTicks: limitTicks ?? triggerTicks ?? null,
+              openLots: order.leavesLots,
+              filledLots: order.filledLots,
+              status: order.state,
+              sentNs: this.#intents.get(order)?.timeNs ?? null,
+            })),
+          ),
+      ),
       limits: limitViews(risk.desk),
       denials: this.#denials,
       strategies: [],
@@ -189,15 +242,15 @@ export class BacktestFeed implements BarDeskObserver {
     };
   }
 
-  get #owner(): Pick<IntentRow, "desk" | "agent" | "market"> {
-    return { desk: DESK, agent: this.#run.name, market: 0 };
+  #ownerOf({ market }: Position): Pick<IntentRow, "desk" | "agent" | "market"> {
+    return { desk: DESK, agent: this.#run.name, market };
   }
 
   #setStatus(row: Draft<IntentRow> | undefined, status: string): void {
     if (row !== undefined) this.#tables.intents.touch(Object.assign(row, { status }));
   }
 
-  #money(units: number): string {
-    return unitsText(BigInt(Math.round(units)), this.#desk.market.instrument.quoteDecimals);
+  #money(units: number, desk = this.#desk): string {
+    return unitsText(BigInt(Math.round(units)), desk.market.instrument.quoteDecimals);
   }
 }

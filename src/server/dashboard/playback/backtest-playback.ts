@@ -14,19 +14,20 @@ const SLICE_ROWS = 10_000;
 export async function backtestPlayback(location: RunLocation): Promise<Playback> {
   const manifest = readBacktestManifest(location.folder);
   const options = { ...manifest.settings, ...(await reloadInputs(manifest, realpathSync(location.folder), location)) };
-  const { bars } = options;
-  const { desk, loop, finish } = openBacktest(options);
-  const feed = new BacktestFeed(desk, options);
+  const { desks, cursors, originMs, nextMs, step, finish } = openBacktest(options);
+  const lastMs = Math.max(...[options.bars, ...options.others].map((bars) => bars.lastMs));
+  const feed = new BacktestFeed(desks, { ...options, bars: { ...options.bars, firstMs: originMs, lastMs } });
   const problems: string[] = [];
   const rows = (function* (): Generator<number, void> {
-    for (const chunk of bars.chunks())
-      for (let row = 0; row < chunk.openMs.length && !loop.isRuined; row++) {
-        const timeNs = (chunk.openMs[row] - bars.firstMs) * 1e6;
-        yield timeNs;
-        feed.beginRow(timeNs, chunk, row);
-        loop.step(chunk, row);
-        feed.endRow();
-      }
+    for (let openMs = nextMs(); openMs < Infinity; openMs = nextMs()) {
+      const timeNs = (openMs - originMs) * 1e6;
+      yield timeNs;
+      feed.beginRow(timeNs);
+      for (const [market, cursor] of cursors.entries())
+        if (cursor.openMs === openMs) feed.addBar(market, cursor.chunk, cursor.row);
+      step();
+      feed.endRow();
+    }
     if (resultHash(finish()) !== manifest.result)
       problems.push(
         "This replay differs from the recorded backtest, which only the report shows. tradeswarm replay says where.",

@@ -1,0 +1,138 @@
+import type { Exits } from "../../desk/model/exits.ts";
+import { isPrice } from "../../model/instrument.ts";
+import type { AgentLayer, StrategyLayer } from "../hosted-agent.ts";
+import { HostedAgent } from "../hosted-agent.ts";
+import type { Market } from "../market.ts";
+import type { Agent } from "../port.ts";
+import { COUNT, INTERVAL } from "../strategy/bar-settings.ts";
+import type { AccountCalls, BarCalls, TargetOptions } from "../strategy/strategy-calls.ts";
+import { NUMBER, TAG } from "./argument-shapes.ts";
+import { exitsInSteps } from "./decimal-amounts.ts";
+import type { Gate } from "./gate.ts";
+import { marketNamed } from "./market-of.ts";
+import { check, fields, isObject, numberThat, oneOf, optional, valueThat } from "./shape.ts";
+
+type Calls = AccountCalls & BarCalls;
+
+const PRICE = optional(numberThat("a price above 0", isPrice));
+const EXITS = fields<Record<"stopPrice" | "profitPrice" | "stopTicks" | "profitTicks", number | undefined>>(
+  { stopPrice: PRICE, profitPrice: PRICE, stopTicks: PRICE, profitTicks: PRICE },
+  (exits) =>
+    (exits.stopTicks ?? exits.profitTicks) ? undefined : ": expected stopPrice or profitPrice, found neither",
+);
+const CLOSE = optional(fields({ tag: optional(TAG) }));
+const HISTORY = optional(fields({ interval: INTERVAL }));
+// A Map would read as no weights at all, and close everything.
+const WEIGHTS = valueThat(
+  "a plain object of weights by symbol",
+  (value) => isObject(value) && !(Symbol.toStringTag in value),
+);
+const TARGET = optional(
+  fields<TargetOptions>({
+    tolerance: optional(numberThat("a share of equity from 0 to 1", (share) => share >= 0 && share <= 1)),
+    late: optional(oneOf(["keep", "trade"])),
+    tag: optional(TAG),
+  }),
+);
+
+export const INNER = Symbol("agent");
+type Checked = Readonly<Record<typeof INNER, () => Agent>>;
+
+/** Shared by all agents: with getters of its own, V8 would turn each agent into a hash table. */
+export const GETTERS: PropertyDescriptorMap = {
+  nowNs: {
+    enumerable: true,
+    get(this: Checked) {
+      return this[INNER]().nowNs;
+    },
+  },
+  ...field("equity", (agent) => onDesk("equity", agent).equity),
+  ...field("cash", (agent) => onDesk("cash", agent).host.port.cash()),
+  ...field("orders", (agent) => onDesk("orders", agent).orders),
+  ...field("late", (agent) => onBars("late", agent).late),
+  ...field("isWarmingUp", isWarmingUp),
+  ...field("state", (agent) => strategyOf(agent)?.state.value),
+};
+
+export function isWarmingUp(agent: Agent): boolean {
+  return agent instanceof HostedAgent && agent.layer?.isWarmingUp === true;
+}
+
+/** The calls in plain numbers, with their arguments checked. */
+export function checkedStrategyCalls(
+  agent: Agent,
+  markets: readonly Market[],
+  gate: Gate,
+): Pick<Calls, "holding" | "close" | "setExits" | "history" | "target" | "plot"> {
+  return {
+    holding: (market) => onDesk("holding", agent).holding(marketNamed("holding", market, markets)),
+    close: (market, options) =>
+      gate.action(() => {
+        check("close: options", CLOSE, options);
+        return onDesk("close", agent).close(marketNamed("close", market, markets), options?.tag);
+      }),
+    setExits: (market, given) =>
+      !isWarmingUp(agent) &&
+      gate.action(() => {
+        const known = marketNamed("setExits", market, markets);
+        const exits = exitsInSteps("setExits: exits", given, known.instrument);
+        check("setExits: exits", EXITS, exits);
+        return onDesk("setExits", agent).setExits(known, exits as Exits);
+      }),
+    history: (market, count, options) => {
+      check("history: count", COUNT, count);
+      check("history: options", HISTORY, options);
+      return onBars("history", agent).history(marketNamed("history", market, markets), count, options?.interval);
+    },
+    target: (weights, options) =>
+      gate.action(() => {
+        check("target: weights", WEIGHTS, weights);
+        check("target: options", TARGET, options);
+        asStrategy("target", agent).target(weights, options);
+      }),
+    plot: (name, value) =>
+      gate.query(() => {
+        check("plot: name", TAG, name);
+        check("plot: value", NUMBER, value);
+        onBars("plot", agent).plot(name, value);
+      }),
+  };
+}
+
+function field(name: keyof Calls, read: (agent: Agent) => unknown): PropertyDescriptorMap {
+  const descriptor = {
+    configurable: true,
+    get(this: Checked): unknown {
+      return read(this[INNER]());
+    },
+    set(this: Checked, value: unknown): void {
+      const strategy = strategyOf(this[INNER]());
+      // Other agents have always been free to keep fields of their own here.
+      if (strategy === undefined) Object.defineProperty(this, name, { value, writable: true });
+      else if (name === "state") strategy.state.value = value;
+      else throw new TypeError(`${name} can only be read`);
+    },
+  };
+  return { [name]: descriptor };
+}
+
+function strategyOf(agent: Agent): StrategyLayer | undefined {
+  return agent instanceof HostedAgent ? agent.strategy : undefined;
+}
+
+function onDesk(call: string, agent: Agent): HostedAgent {
+  if (agent instanceof HostedAgent) return agent;
+  throw new TypeError(`${call} takes a desk: list one under \`desks\`, and name it as the group's \`desk\``);
+}
+
+function onBars(call: string, agent: Agent): AgentLayer {
+  const { layer } = onDesk(call, agent);
+  if (layer !== undefined) return layer;
+  throw new TypeError(`${call} is for agents on bars: expected a handler onBar or onBars, and no legacyBars`);
+}
+
+function asStrategy(call: string, agent: Agent): StrategyLayer {
+  const { strategy } = onDesk(call, agent);
+  if (strategy !== undefined) return strategy;
+  throw new TypeError(`${call} is for strategies: add \`export const bars = { interval: "1h" }\` to the file`);
+}

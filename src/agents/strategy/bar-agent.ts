@@ -1,0 +1,90 @@
+import type { AgentDesk } from "../agent-desk.ts";
+import type { Bar } from "../bar.ts";
+import type { AgentLayer, HostedAgent } from "../hosted-agent.ts";
+import type { Market } from "../market.ts";
+import type { AgentHandlers } from "../port.ts";
+import { FeaturesOnBars } from "./features-on-bars.ts";
+import type { BarListener } from "./strategy-port.ts";
+import { PAST_BARS_MAX } from "./strategy-port.ts";
+import type { Universe } from "./universe.ts";
+import { bySymbol } from "./universe.ts";
+
+const PLOTS_MAX = 100;
+
+/** An agent with `onBar` that has declared nothing. Past and late bars reach its history and features, but not its handler. */
+export class BarAgent implements AgentLayer, BarListener {
+  isWarmingUp = false;
+  readonly desk: AgentDesk;
+  protected readonly agent: HostedAgent;
+  protected readonly handlers: AgentHandlers;
+  protected readonly universe: Universe;
+  /** The latest close that has had a bar. */
+  protected closeMs = -Infinity;
+  readonly #features: FeaturesOnBars;
+  readonly #plots = new Set<string>();
+
+  constructor(agent: HostedAgent, handlers: AgentHandlers, universe: Universe) {
+    this.agent = agent;
+    this.handlers = handlers;
+    this.universe = universe;
+    this.#features = new FeaturesOnBars(agent.host, universe);
+    this.desk = this.#features.desk;
+  }
+
+  start(): void {
+    this.agent.layer = this;
+    this.handlers.onStart?.(this.agent);
+    this.follow(undefined);
+  }
+
+  get late(): string[] {
+    const { universe, closeMs } = this;
+    return universe.markets
+      .filter((market) => (universe.last(market)?.closeMs ?? closeMs) < closeMs)
+      .map(({ symbol }) => symbol);
+  }
+
+  lastClose(market: Market): number | undefined {
+    return this.universe.last(market)?.close;
+  }
+
+  history(market: Market, count?: number, interval?: string): Bar[] {
+    return this.universe.history(market, count, interval);
+  }
+
+  plot(name: string, value: number): void {
+    if (this.#plots.add(name).size > PLOTS_MAX)
+      throw new RangeError(`plot: expected at most ${PLOTS_MAX} names, found ${name} as one more`);
+    if (!this.isWarmingUp && Number.isFinite(value + this.closeMs))
+      this.agent.host.port.plot(name, this.closeMs, value);
+  }
+
+  onPast({ bars }: Parameters<BarListener["onPast"]>[0]): void {
+    this.onBars(bars, Infinity);
+  }
+
+  onBars(bars: readonly Bar[], latestMs: number): void {
+    if (bars.length === 1) return this.#take(bars, latestMs);
+    const sorted = bars.toSorted((a, b) => a.closeMs - b.closeMs || bySymbol(a.market, b.market));
+    for (const together of Map.groupBy(sorted, ({ closeMs }) => closeMs).values()) this.#take(together, latestMs);
+  }
+
+  /** Asks for bars. It comes after `onStart`, where features are declared. */
+  protected follow(sinceMs: number | undefined): void {
+    const { markets, intervalMs, pastBars } = this.universe;
+    const count = Math.min(PAST_BARS_MAX, Math.max(pastBars, this.#features.pastBars));
+    this.agent.host.port.follow({ markets, intervalMs, count, sinceMs }, this);
+  }
+
+  protected onClose(bars: readonly Bar[], latestMs: number): void {
+    if (this.closeMs >= latestMs) this.handlers.onBar?.(this.agent, bars[0]);
+  }
+
+  #take(bars: readonly Bar[], latestMs: number): void {
+    for (const bar of bars) this.universe.add(bar);
+    // A close is handled once, with the bars that it had in time.
+    if (bars[0].closeMs <= this.closeMs) return;
+    this.closeMs = bars[0].closeMs;
+    this.onClose(bars, latestMs);
+  }
+}

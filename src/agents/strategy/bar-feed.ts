@@ -1,0 +1,235 @@
+import { intervalText, startOfBar } from "../../core/bar-interval.ts";
+import type { Bar } from "../bar.ts";
+import type { Market } from "../market.ts";
+import { BarGatherer } from "./bar-series.ts";
+import type { CandleAnswer, CandleQuestion } from "./candle-service.ts";
+import { CANDLES_A_PAGE } from "./candle-service.ts";
+import { priceOf, qtyOf } from "./plain-numbers.ts";
+import type { BarListener, BarRequest } from "./strategy-port.ts";
+import { PAST_BARS_MAX } from "./strategy-port.ts";
+
+/** After its first candle, a close waits for the others for a third of the interval, and at most this long. */
+export const GRACE_MS_MAX = 30_000;
+/** An exchange needs a moment to finish a candle: a tenth of the interval, and at most this long. */
+const SETTLING_MS_MAX = 1_000;
+const RETRY_MS = 2_000;
+
+export interface BarFeedHost {
+  /** In UTC. */
+  nowMs(): number;
+  at(timeMs: number, run: () => void): void;
+  /** Left out where bars are gathered from trades. An error is answered as text. */
+  readonly ask?: ((question: CandleQuestion, onAnswer: (answer: CandleAnswer | string) => void) => void) | undefined;
+  /** @returns from when on `onTrade` gets all of them */
+  followTrades(market: Market): number;
+  /** Empty for a real market. */
+  madeUpPast(market: Market, request: BarRequest, endMs: number): readonly Bar[];
+  notice(text: string): void;
+}
+
+interface Source {
+  readonly market: Market;
+  /** The close of its last candle. */
+  untilMs: number;
+  isAsking: boolean;
+  trades?: BarGatherer;
+}
+
+interface Follower {
+  readonly markets: ReadonlySet<Market>;
+  readonly listener: BarListener;
+  /** Collects its bars until all of its past has come. */
+  past: Bar[] | undefined;
+}
+
+/**
+ * The bars of one interval, by the clock. A close is delivered to all followers together, once all markets have it or its
+ * grace is over. A bar that comes later goes with the next close, and one that never comes is not made up.
+ */
+export class BarFeed {
+  readonly #host: BarFeedHost;
+  readonly #intervalMs: number;
+  readonly #sources = new Map<Market, Source>();
+  readonly #followers = new Map<number, Follower>();
+  /** The sources that the present close waits for. */
+  readonly #awaited = new Set<Source>();
+  #bars: Bar[] = [];
+  #closeMs: number;
+
+  constructor(host: BarFeedHost, intervalMs: number) {
+    this.#host = host;
+    this.#intervalMs = intervalMs;
+    this.#closeMs = startOfBar(host.nowMs() - this.#settlingMs, intervalMs);
+    this.#awaitClose();
+  }
+
+  /** Begins to gather trades for a follower that is still to come. */
+  watch(markets: readonly Market[]): void {
+    if (this.#host.ask === undefined) for (const market of markets) this.#sourceOf(market);
+  }
+
+  /** @param agent a later life replaces an earlier one */
+  follow(agent: number, request: BarRequest, listener: BarListener): void {
+    const { markets, count, sinceMs = Infinity } = request;
+    const [host, closeMs] = [this.#host, this.#closeMs];
+    const follower: Follower = { markets: new Set(markets), listener, past: [] };
+    this.#followers.set(agent, follower);
+    const sources = markets.map((market) => this.#sourceOf(market));
+    if (host.ask === undefined) {
+      follower.past = undefined;
+      const bars = markets.flatMap((market) => host.madeUpPast(market, request, closeMs));
+      return listener.onPast({ bars, closeMs, isMadeUp: true });
+    }
+    const earliestMs = closeMs - PAST_BARS_MAX * this.#intervalMs;
+    if (sinceMs < earliestMs) host.notice(`only the last ${PAST_BARS_MAX} missed bars are caught up`);
+    // At least one, to learn whether the exchange has such candles.
+    const fromMs = startOfBar(Math.min(sinceMs, closeMs), this.#intervalMs) - Math.max(1, count) * this.#intervalMs;
+    const past = follower.past ?? [];
+    let loading = sources.length;
+    const onLoaded = (): void => {
+      if (--loading > 0) return;
+      follower.past = undefined;
+      const unique = new Map(past.map((bar) => [`${bar.market.symbol} ${bar.openMs}`, bar]));
+      listener.onPast({ bars: [...unique.values()], closeMs: this.#closeMs });
+    };
+    for (const source of sources)
+      this.#load(source, { fromMs: Math.max(0, earliestMs, fromMs), toMs: closeMs }, past, onLoaded);
+  }
+
+  onTrade(market: Market, priceTicks: number, lots: number): void {
+    const trades = this.#sources.get(market)?.trades;
+    if (trades === undefined) return;
+    const [nowMs, price] = [this.#host.nowMs(), priceOf(market, priceTicks)];
+    // Volume is summed in lots, which is exact.
+    trades.add({
+      market,
+      openMs: nowMs,
+      closeMs: nowMs,
+      open: price,
+      high: price,
+      low: price,
+      close: price,
+      volume: lots,
+    });
+  }
+
+  get #settlingMs(): number {
+    return this.#host.ask === undefined ? 0 : Math.min(SETTLING_MS_MAX, this.#intervalMs / 10);
+  }
+
+  #sourceOf(market: Market): Source {
+    // The last candle is asked for once more, in case it is missing from the past.
+    const source = this.#sources.get(market) ?? { market, untilMs: this.#closeMs - this.#intervalMs, isAsking: false };
+    this.#sources.set(market, source);
+    if (this.#host.ask === undefined) this.#useTrades(source);
+    return source;
+  }
+
+  #useTrades(source: Source): void {
+    const { market } = source;
+    const onBar = (bar: Bar): void => void this.#bars.push({ ...bar, volume: qtyOf(market, bar.volume) });
+    source.trades ??= new BarGatherer(this.#intervalMs, onBar, this.#host.followTrades(market));
+  }
+
+  #awaitClose(): void {
+    this.#host.at(this.#closeMs + this.#intervalMs + this.#settlingMs, () => this.#onClose());
+  }
+
+  #onClose(): void {
+    const closeMs = (this.#closeMs += this.#intervalMs);
+    this.#awaitClose();
+    for (const source of this.#sources.values()) {
+      if (source.trades === undefined) this.#awaited.add(source);
+      else source.trades.closeBy(closeMs);
+    }
+    if (this.#awaited.size === 0) return this.#deliver();
+    for (const source of this.#awaited) this.#poll(source, this.#settlingMs);
+  }
+
+  /** The grace begins with the first bar of a close: without any, there is nothing to decide on. */
+  #onCame(source: Source): void {
+    const [host, closeMs] = [this.#host, this.#closeMs];
+    if (!this.#awaited.delete(source)) return;
+    if (this.#awaited.size === 0) return this.#deliver();
+    host.at(host.nowMs() + Math.min(GRACE_MS_MAX, this.#intervalMs / 3), () => {
+      if (this.#awaited.size === 0 || closeMs !== this.#closeMs) return;
+      for (const { market } of this.#awaited) host.notice(`a bar of ${market.symbol} was late`);
+      this.#deliver();
+    });
+  }
+
+  #poll(source: Source, pauseMs: number): void {
+    if (source.isAsking || !this.#awaited.has(source)) return;
+    const closeMs = this.#closeMs;
+    source.isAsking = true;
+    this.#ask(source, { fromMs: source.untilMs, toMs: closeMs }, (bars, toMs) => {
+      source.isAsking = false;
+      this.#bars.push(...(bars ?? []));
+      if (bars !== undefined) source.untilMs = toMs < closeMs ? toMs : (bars.at(-1)?.closeMs ?? source.untilMs);
+      if (source.untilMs >= this.#closeMs || source.trades !== undefined) this.#onCame(source);
+      else if (closeMs < this.#closeMs) this.#poll(source, this.#settlingMs);
+      else
+        this.#host.at(this.#host.nowMs() + pauseMs, () => {
+          if (closeMs === this.#closeMs) this.#poll(source, Math.min(2 * pauseMs, GRACE_MS_MAX));
+        });
+    });
+  }
+
+  #load(source: Source, span: Pick<CandleQuestion, "fromMs" | "toMs">, into: Bar[], onLoaded: () => void): void {
+    this.#ask(source, span, (bars, toMs) => {
+      into.push(...(bars ?? []));
+      if (bars === undefined)
+        this.#host.at(this.#host.nowMs() + RETRY_MS, () => this.#load(source, span, into, onLoaded));
+      else if (toMs < span.toMs && source.trades === undefined)
+        this.#load(source, { ...span, fromMs: toMs }, into, onLoaded);
+      else onLoaded();
+    });
+  }
+
+  /** Asks for the first page of a span. Its bars are undefined after an error. */
+  #ask(
+    source: Source,
+    span: Pick<CandleQuestion, "fromMs" | "toMs">,
+    onPage: (bars: Bar[] | undefined, toMs: number) => void,
+  ): void {
+    const { market } = source;
+    const [{ venue, symbol }, { fromMs }, intervalMs] = [market, span, this.#intervalMs];
+    const toMs = Math.min(span.toMs, fromMs + CANDLES_A_PAGE * intervalMs);
+    this.#host.ask?.({ venue, symbol, intervalMs, fromMs, toMs }, (answer) => {
+      if (typeof answer === "string") {
+        this.#host.notice(`the candles of ${symbol} cannot be read, and are asked for again: ${answer}`);
+        return onPage(undefined, toMs);
+      }
+      if ("unsupported" in answer) {
+        const what = `${intervalText(intervalMs)} bars of ${symbol} are gathered from trades, without a past`;
+        this.#host.notice(`${what}: ${answer.unsupported}`);
+        this.#useTrades(source);
+        return onPage([], toMs);
+      }
+      const bars = answer.rows.map(([openMs, open, high, low, close, volume]) => ({
+        market,
+        openMs,
+        closeMs: openMs + intervalMs,
+        open,
+        high,
+        low,
+        close,
+        volume,
+      }));
+      onPage(bars, toMs);
+    });
+  }
+
+  #deliver(): void {
+    const closeMs = this.#closeMs;
+    const due = this.#bars.filter((bar) => bar.closeMs <= closeMs);
+    this.#bars = this.#bars.filter((bar) => bar.closeMs > closeMs);
+    this.#awaited.clear();
+    for (const { markets, listener, past } of this.#followers.values()) {
+      // Copies, because agents may change them.
+      const bars = due.filter(({ market }) => markets.has(market)).map((bar) => Object.assign({}, bar));
+      if (past === undefined) listener.onBars(bars, closeMs);
+      else for (const bar of bars) past.push(bar);
+    }
+  }
+}

@@ -1,0 +1,38 @@
+import { parseInterval } from "../../core/bar-interval.ts";
+import { fields, numberThat, optional, valueThat } from "../guard/shape.ts";
+import { PAST_BARS_MAX } from "./strategy-port.ts";
+
+/** A strategy's `export const bars`. */
+export interface BarSettings {
+  /** Such as "1h". `--interval` and a scenario's `barInterval` override it. */
+  readonly interval?: string;
+  /** How many bars it must have seen before its first decision. Indicators add their own need. */
+  readonly warmUp?: number;
+  /** Longer intervals that `agent.history` is asked for. Those of indicators need not be listed. */
+  readonly intervals?: readonly string[];
+  /** How many bars `agent.history` keeps: by default 500, and always more than `warmUp`. */
+  readonly history?: number;
+  /** The universe of `onBars`; by default all markets of the venue or of the data. */
+  readonly symbols?: readonly string[];
+  /** Default 1. Raise it when `agent.state` changes its form. */
+  readonly stateVersion?: number;
+  /** Converts the saved state of another version. */
+  readonly migrate?: (state: unknown, version: number) => unknown;
+}
+
+const isInterval = (value: unknown): boolean => typeof value === "string" && parseInterval(value) !== undefined;
+
+export const INTERVAL = optional(valueThat('a length such as "15m", "4h" or "1d"', isInterval));
+export const COUNT = optional(
+  numberThat(`a whole number up to ${PAST_BARS_MAX}`, (n) => Number.isInteger(n) && n >= 0 && n <= PAST_BARS_MAX),
+);
+
+export const BAR_SETTINGS = fields<BarSettings>({
+  interval: INTERVAL,
+  warmUp: COUNT,
+  intervals: optional(valueThat('a list such as ["1d"]', (list) => Array.isArray(list) && list.every(isInterval))),
+  history: COUNT,
+  symbols: optional(valueThat("a list of symbols", (list) => Array.isArray(list) && list.length > 0)),
+  stateVersion: optional(numberThat("a whole number", Number.isInteger)),
+  migrate: optional(valueThat("a function", (value) => typeof value === "function")),
+});

@@ -1,0 +1,28 @@
+/** The service by which a desk's process reads an exchange's candles. Its answers are recorded like all others. */
+export const CANDLE_SERVICE = "tradeswarm.candles";
+
+/** So many fit into one answer. */
+export const CANDLES_A_PAGE = 5_000;
+
+/** For the closed candles that open in a span. */
+export interface CandleQuestion {
+  readonly venue: string;
+  readonly symbol: string;
+  readonly intervalMs: number;
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+export type CandleAnswer =
+  | {
+      readonly rows: readonly (readonly [
+        openMs: number,
+        open: number,
+        high: number,
+        low: number,
+        close: number,
+        volume: number,
+      ])[];
+    }
+  /** Why the exchange will never have them. */
+  | { readonly unsupported: string };

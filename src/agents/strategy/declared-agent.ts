@@ -1,0 +1,101 @@
+import { parseInterval } from "../../core/bar-interval.ts";
+import { UserError } from "../../core/errors.ts";
+import { createAgent } from "../create-agent.ts";
+import type { AgentGuard } from "../guard/agent-guard.ts";
+import { messageOf } from "../guard/isolation.ts";
+import { check, isObject, oneOf } from "../guard/shape.ts";
+import type { Market } from "../market.ts";
+import type { AgentFactory, AgentHandlers, AgentSetup } from "../port.ts";
+import type { BarSettings } from "./bar-settings.ts";
+import { BAR_SETTINGS } from "./bar-settings.ts";
+import type { DeclaredIndicator } from "./indicators/declare-indicators.ts";
+import { indicatorsInto } from "./indicators/declare-indicators.ts";
+import { bySymbol, Universe } from "./universe.ts";
+
+/** Joins an agent and the `bars` that its file exports. An export of that name that is no object means something else. */
+export function onBarsOf<Factory extends AgentFactory<never>>(create: Factory, bars: unknown): Factory {
+  return isObject(bars) && bars.constructor === Object ? Object.assign(create, { bars }) : create;
+}
+
+export function barSettingsOf(create: AgentFactory<never>): BarSettings | undefined {
+  return (create as { readonly bars?: BarSettings }).bars;
+}
+
+interface Making {
+  readonly guard: AgentGuard;
+  /** Names the file in errors. */
+  readonly origin: string;
+  /** Whether it runs without the strategy layer, as runs did that were recorded before there was one. */
+  readonly isLegacy: boolean;
+}
+
+/** One life of a user's agent behind its guard, with what it has declared about its bars. */
+export class DeclaredAgent {
+  readonly guard: AgentGuard;
+  readonly handlers: AgentHandlers;
+  readonly settings: BarSettings;
+  /** It exports `bars`, has `onBars` or declares indicators. It is warmed up, and its state and orders are saved. */
+  readonly isStrategy: boolean;
+  readonly isOnBars: boolean;
+  /** Nothing would call it unless other agents write to it. */
+  isIdle = false;
+  /** The markets whose bars it gets. */
+  readonly markets: readonly Market[];
+  readonly intervalMs: number | undefined;
+  readonly #indicators: DeclaredIndicator[] = [];
+  readonly #names: { readonly name: string; readonly origin: string };
+
+  /** @throws {UserError} if it cannot be made */
+  constructor(create: AgentFactory, given: AgentSetup, { guard, origin, isLegacy }: Making) {
+    const settings = isLegacy ? undefined : barSettingsOf(create);
+    this.#names = { name: given.name, origin };
+    const setup = settings === undefined ? given : this.#checked(() => setupFor(settings, given));
+    const indicators = indicatorsInto(this.#indicators, setup);
+    this.guard = guard;
+    this.handlers = guard.create(() => {
+      const handlers = createAgent(create, { ...setup, indicators } as AgentSetup, { origin });
+      this.isIdle = !("onStart" in handlers || "onBar" in handlers || "onBars" in handlers);
+      return handlers;
+    });
+    Object.freeze(this.#indicators);
+    const isPortfolio = this.handlers.onBars !== undefined;
+    this.settings = settings ?? {};
+    this.isStrategy = isPortfolio || settings !== undefined || this.#indicators.length > 0;
+    this.isOnBars = this.isStrategy || (this.handlers.onBar !== undefined && !isLegacy);
+    if (this.isStrategy && isLegacy) throw this.#error("onBars and indicators cannot be used with legacy bars");
+    this.markets = isPortfolio ? setup.markets.filter(({ venue }) => venue === given.market.venue) : [setup.market];
+    this.intervalMs = parseInterval(settings?.interval ?? "");
+    if (settings?.symbols !== undefined && this.handlers.onBar !== undefined && !isPortfolio)
+      throw this.#error("bars.symbols: expected the handler onBars, found only onBar, which has one market");
+  }
+
+  /** @throws {UserError} if its declarations do not fit bars of that length */
+  universe(intervalMs: number): Universe {
+    const { markets, settings } = this;
+    return this.#checked(() => new Universe({ markets, intervalMs, settings, indicators: this.#indicators }));
+  }
+
+  #checked<Result>(make: () => Result): Result {
+    try {
+      return make();
+    } catch (error) {
+      throw this.#error(messageOf(error));
+    }
+  }
+
+  #error(message: string): UserError {
+    return new UserError(`${this.#names.name} cannot be made`, { problems: [{ path: this.#names.origin, message }] });
+  }
+}
+
+/** The markets come in the order of `symbols`, or sorted, and so alike in every mode. */
+function setupFor(settings: BarSettings, setup: AgentSetup): AgentSetup {
+  check("bars", BAR_SETTINGS, settings);
+  const listed = setup.markets.filter(({ venue }) => venue === setup.market.venue).sort(bySymbol);
+  const symbols = listed.map(({ symbol }) => symbol);
+  const markets = Array.from(new Set(settings.symbols ?? symbols), (symbol) => {
+    check("bars.symbols", oneOf(symbols), symbol);
+    return listed[symbols.indexOf(symbol)];
+  });
+  return { ...setup, markets, market: settings.symbols ? markets[0] : setup.market, fundamental: undefined };
+}

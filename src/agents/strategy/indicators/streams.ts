@@ -1,0 +1,113 @@
+/** Takes the next value of a series. @returns NaN until it has enough. It skips NaN, so streams can be chained */
+export type Stream = (value: number) => number;
+
+/** After this many periods, the start of Wilder's average has a weight of e^-15: less than a millionth. */
+export const SETTLING_PERIODS = 15;
+
+/** Computes each result from the last values alone, oldest first, so that it is the same wherever the series began. */
+export function windowed(length: number, compute: (values: Float64Array) => number): Stream {
+  const values = new Float64Array(length);
+  let count = 0;
+  return (value) => {
+    if (Number.isNaN(value)) return NaN;
+    values.copyWithin(0, 1)[length - 1] = value;
+    return ++count < length ? NaN : compute(values);
+  };
+}
+
+export function sumOf(values: Float64Array): number {
+  let total = 0;
+  for (let at = 0; at < values.length; at++) total += values[at];
+  return total;
+}
+
+/** The mean of a function of each value's distance from the mean, and of its index. */
+export function moment(length: number, term: (distance: number, at: number) => number): Stream {
+  return windowed(length, (values) => {
+    const mean = sumOf(values) / length;
+    let total = 0;
+    for (let at = 0; at < length; at++) total += term(values[at] - mean, at);
+    return total / length;
+  });
+}
+
+export const sum = (length: number): Stream => windowed(length, sumOf);
+export const sma = (length: number): Stream => windowed(length, (values) => sumOf(values) / length);
+export const ago = (bars: number): Stream => windowed(bars + 1, (values) => values[0]);
+export const ema = (length: number): Stream => smoothed(length, 2 / (length + 1));
+export const wilder = (length: number): Stream => smoothed(length, 1 / length);
+export const highest = (length: number): Stream => windowed(length, (values) => values[extremeAt(values, 1)]);
+export const lowest = (length: number): Stream => windowed(length, (values) => values[extremeAt(values, -1)]);
+export const deviation = (length: number): Stream =>
+  chain(
+    moment(length, (distance) => distance * distance),
+    Math.sqrt,
+  );
+
+export function wma(length: number): Stream {
+  const weights = (length * (length + 1)) / 2;
+  return windowed(length, (values) => values.reduce((total, value, at) => total + value * (at + 1), 0) / weights);
+}
+
+/** Of the least-squares line, per bar. */
+export function slope(length: number): Stream {
+  return moment(length, (distance, at) => ratio(12 * distance * at, length * length - 1));
+}
+
+/** In per cent. */
+export function roc(bars: number): Stream {
+  return windowed(bars + 1, (values) => 100 * ratio(values[bars] - values[0], values[0]));
+}
+
+export function change(bars: number): Stream {
+  return windowed(bars + 1, (values) => values[bars] - values[0]);
+}
+
+/** Compares Wilder's averages of gains and of losses. */
+export function strength(length: number, compare: (gain: number, loss: number) => number): Stream {
+  const [gains, losses] = [wilder(length), wilder(length)];
+  return chain(change(1), (step) => compare(gains(Math.max(0, step)), losses(Math.max(0, -step))));
+}
+
+export const rsi = (length: number): Stream => strength(length, (gain, loss) => 100 * ratio(gain, gain + loss));
+
+export function chain(...streams: Stream[]): Stream {
+  return (value) => streams.reduce((input, stream) => stream(input), value);
+}
+
+/** Ignores the first values. */
+export function skip(count: number): Stream {
+  let seen = 0;
+  return (value) => (seen++ < count ? NaN : value);
+}
+
+/** A weighted sum of an EMA, the EMA of that, and so on. */
+export function emaCascade(length: number, weights: readonly number[]): Stream {
+  const stages = weights.map(() => ema(length));
+  return (value) => {
+    let input = value;
+    return weights.reduce((total, weight, at) => total + weight * (input = stages[at](input)), 0);
+  };
+}
+
+/** The index of the latest highest (sign 1) or lowest (-1) value. */
+export function extremeAt(values: Float64Array, sign: number): number {
+  let best = 0;
+  for (let at = 1; at < values.length; at++) if (sign * values[at] >= sign * values[best]) best = at;
+  return best;
+}
+
+/** 0 where nothing has moved, as in TA-Lib. */
+export function ratio(part: number, whole: number): number {
+  return whole === 0 ? 0 : part / whole;
+}
+
+/** Begins with the mean of the first `length` values. */
+export function smoothed(length: number, weight: number): Stream {
+  let [count, level] = [0, 0];
+  return (value) => {
+    if (Number.isNaN(value)) return NaN;
+    level += ++count <= length ? value / length : weight * (value - level);
+    return count < length ? NaN : level;
+  };
+}

@@ -1,0 +1,209 @@
+import type { SavedFill, SavedStrategy, StrategyChange } from "../../desk/model/entries/saved-strategy.ts";
+import type { Exits } from "../../desk/model/exits.ts";
+import { powerOfTen } from "../../core/decimal.ts";
+import type { AgentHost, OrderOutlet, OrderTerms } from "../hosted-agent.ts";
+import type { Market } from "../market.ts";
+import { requestOf } from "../order-request.ts";
+import type { NewOrder, OrderEvent, SizedOrder } from "../port.ts";
+import { fromPlain, lotsOf, ticksOf, toPlain } from "./plain-numbers.ts";
+import type { HostedFill, OwnOrder } from "./working-orders.ts";
+import { WorkingOrders } from "./working-orders.ts";
+
+type OrderChanges = Pick<StrategyChange, "lastOrderId" | "orders" | "endedOrders" | "exits">;
+
+/** A strategy's orders. Its commands wait here until its handler has returned and what it decided is saved. */
+export class StrategyOrders implements OrderOutlet {
+  readonly working = new WorkingOrders();
+  /** Saved orders that the host does not have: they never left, or were canceled while the strategy was away. */
+  readonly dormant = new Set<number>();
+  isOff = false;
+  /** The last close that the strategy has handled for real. */
+  closeMs: number | undefined;
+  readonly #name: string;
+  readonly #host: AgentHost;
+  readonly #changed = new Set<number>();
+  #commands: (() => void)[] = [];
+  #exits: (readonly [Market, Exits])[] = [];
+  #lastId = 0;
+
+  constructor(name: string, host: AgentHost) {
+    this.#name = name;
+    this.#host = host;
+  }
+
+  get hasChanges(): boolean {
+    return this.#changed.size + this.#commands.length > 0;
+  }
+
+  submit(market: Market, order: NewOrder | SizedOrder, source?: "target"): number {
+    if (this.isOff) return 0;
+    // It throws for an impossible order, which must leave no trace.
+    requestOf(this.#name, order, 0);
+    const own = this.working.add(++this.#lastId, market, order);
+    own.isTarget = source === "target";
+    own.decidedMs = this.closeMs;
+    this.#place(own);
+    return own.id;
+  }
+
+  cancel(market: Market, orderId: number): void {
+    this.#amend(orderId, { isUnwanted: true }, () => this.#host.cancel(market, orderId));
+  }
+
+  cancelAll(market: Market): void {
+    for (const own of this.working.byId.values())
+      if (own.market === market && own.isUnwanted !== true) this.cancel(market, own.id);
+  }
+
+  replace(market: Market, orderId: number, change: OrderTerms): void {
+    this.#amend(orderId, { change }, () => this.#host.replace(market, orderId, change));
+  }
+
+  setExits(market: Market, exits: Exits): void {
+    if (this.isOff) return;
+    this.#exits.push([market, exits]);
+    this.#commands.push(() => this.#host.port.setExits(market, exits));
+  }
+
+  take<Report extends HostedFill | OrderEvent>(report: Report): Report {
+    if (this.working.byId.has(report.orderId)) this.#changed.add(report.orderId);
+    return this.working.take(report);
+  }
+
+  /** What has changed since the last `send`. */
+  changes(): OrderChanges {
+    const { byId } = this.working;
+    const changed = [...this.#changed];
+    const plain = (market: Market, terms: object): OrderChanges["exits"][number] => ({
+      venue: market.venue,
+      symbol: market.symbol,
+      terms: toPlain(market, terms),
+    });
+    return {
+      lastOrderId: this.#lastId,
+      orders: changed
+        .flatMap((id) => byId.get(id) ?? [])
+        .map(({ id, market, ...own }) => ({
+          id,
+          ...plain(market, { ...own, order: { ...own.order, signal: undefined } }),
+        })),
+      endedOrders: changed.filter((id) => !byId.has(id)),
+      exits: this.#exits.map(([market, exits]) => plain(market, exits)),
+    };
+  }
+
+  send(): void {
+    const commands = this.#commands;
+    this.#commands = [];
+    this.#exits = [];
+    this.#changed.clear();
+    for (const command of commands) command();
+  }
+
+  /** Takes up what an earlier life has saved, and repeats the commands that may not have reached the host. */
+  restore(saved: SavedStrategy, atHost: ReadonlySet<number>): void {
+    this.#lastId = saved.lastOrderId;
+    this.closeMs = saved.closeMs;
+    for (const { id, terms, ...name } of saved.orders) {
+      const market = this.#marketOf(name);
+      if (market === undefined) {
+        this.#changed.add(id);
+        this.#host.port.notice(`order ${id} is dropped: ${name.symbol} is no longer listed`);
+        continue;
+      }
+      const own = { ...(fromPlain(market, terms) as OwnOrder), id, market };
+      this.working.byId.set(id, own);
+      if (!atHost.has(id)) this.dormant.add(id);
+      else if (own.isUnwanted === true) this.cancel(market, id);
+      else if (own.change !== undefined) this.replace(market, id, own.change);
+    }
+    for (const exits of saved.exits) {
+      const market = this.#marketOf(exits);
+      if (market !== undefined) this.setExits(market, fromPlain(market, exits.terms));
+    }
+  }
+
+  /** The report of a fill that was booked while the strategy was away. Call it when all earlier ones are taken. */
+  reportOf({ price, qty, tradeId, orderId, side, fee, liquidity, exit, ...name }: SavedFill): HostedFill | undefined {
+    const market = this.#marketOf(name);
+    if (market === undefined) return undefined;
+    const qtyLots = lotsOf(market, qty);
+    const own = this.working.byId.get(orderId);
+    const leavesLots = own === undefined ? 0 : Math.max(0, wantedLots(own) - qtyLots);
+    const feeUnits = Math.round(fee * powerOfTen(market.instrument.quoteDecimals));
+    const amounts = { priceTicks: ticksOf(market, price), qtyLots, leavesLots, fee, feeUnits };
+    return { market, orderId, side, liquidity, exit, tradeId: Number(tradeId), ...amounts };
+  }
+
+  /**
+   * Places what is left of the dormant orders, under their old ids, as far as their markets can be traded.
+   * @param staleMs market orders that were decided on before this are placed only if they reduce a position
+   * @returns the reports of those that end instead
+   */
+  wake(staleMs: number, mayTrade: (market: Market) => boolean): OrderEvent[] {
+    const ended: OrderEvent[] = [];
+    let isSaleBlocked = false;
+    for (const id of this.dormant) {
+      const own = this.working.byId.get(id);
+      const status = own && this.#endOf(own, staleMs);
+      if (own !== undefined && status !== undefined) {
+        const { market, order, leavesLots: qtyLots, filledLots } = own;
+        const amounts = { priceTicks: order.priceTicks ?? 0, qtyLots, leavesLots: 0, filledLots };
+        ended.push({ market, status, orderId: id, side: order.side, reason: "none", ...amounts });
+      } else if (own !== undefined) {
+        const isAtMarket = own.order.orderType === "market";
+        if (!mayTrade(own.market) || (isAtMarket && isSaleBlocked && !this.#reduces(own))) {
+          isSaleBlocked ||= isAtMarket && this.#reduces(own);
+          continue;
+        }
+        this.#placeRest(own);
+      }
+      this.dormant.delete(id);
+    }
+    return ended;
+  }
+
+  #endOf(own: OwnOrder, staleMs: number): "canceled" | "expired" | undefined {
+    const { orderType, timeInForce = "GTC", algorithm, expireTimeNs = 0 } = own.order;
+    if (own.isUnwanted === true || (own.filledLots > 0 && wantedLots(own) <= 0)) return "canceled";
+    const isFresh = (own.decidedMs ?? Infinity) >= staleMs;
+    if (orderType === "market" || algorithm !== undefined) return isFresh || this.#reduces(own) ? undefined : "expired";
+    // An IOC or FOK order may have had its one try.
+    const lasts = timeInForce === "GTC" || expireTimeNs > this.#host.nowNs || (timeInForce === "DAY" && isFresh);
+    return lasts ? undefined : "expired";
+  }
+
+  #reduces({ market, order, leavesLots }: OwnOrder): boolean {
+    const closable = this.#host.position(market) * (order.side === "sell" ? 1 : -1);
+    return closable > 0 && (order.reduceOnly === true || (leavesLots > 0 && leavesLots <= closable));
+  }
+
+  #placeRest(own: OwnOrder): void {
+    const qtyLots = wantedLots(own);
+    const { size: _size, ...order } = own.order as SizedOrder;
+    if (qtyLots > 0) own.order = { ...order, ...own.change, qtyLots };
+    Object.assign(own, { filledLots: 0, leavesLots: qtyLots, change: undefined });
+    this.#place(own);
+  }
+
+  #place({ id, market, order, isTarget }: OwnOrder): void {
+    const request = { ...requestOf(this.#name, order, id), label: { orderId: id, tag: order.tag }, isTarget };
+    this.#changed.add(id);
+    this.#commands.push(() => this.#host.submit(market, request));
+  }
+
+  #amend(orderId: number, fields: Pick<OwnOrder, "isUnwanted" | "change">, command: () => void): void {
+    if (this.isOff) return;
+    const own = this.working.byId.get(orderId);
+    if (own !== undefined) this.#changed.add(Object.assign(own, fields).id);
+    if (!this.dormant.has(orderId)) this.#commands.push(command);
+  }
+
+  #marketOf(name: Pick<Market, "venue" | "symbol">): Market | undefined {
+    return this.#host.port.markets.find(({ venue, symbol }) => venue === name.venue && symbol === name.symbol);
+  }
+}
+
+function wantedLots({ change, filledLots, leavesLots }: OwnOrder): number {
+  return change === undefined ? leavesLots : change.qtyLots - filledLots;
+}

@@ -1,0 +1,71 @@
+import type { SavedStrategy, StrategyChange } from "../../desk/model/entries/saved-strategy.ts";
+import type { Exits } from "../../desk/model/exits.ts";
+import type { Bar } from "../bar.ts";
+import type { Market } from "../market.ts";
+
+/** All that the strategy layer needs of a host besides orders. Money is in the account's currency. */
+export interface StrategyPort {
+  readonly markets: readonly Market[];
+  /** The most that targets may hold, as a multiple of equity. */
+  readonly leverage: number;
+  /** Left out where nothing ever restarts. */
+  readonly store?: StrategyStore;
+  /** Whether other agents can read the features that this one declares. */
+  readonly sharesFeatures: boolean;
+  /** The agent's starting cash, plus all that it has received and less all that it has paid. */
+  cash(): number;
+  /** The last price that the host knows. */
+  price(market: Market): number;
+  /** What 1 of the market's quote asset is worth. */
+  rate(market: Market): number;
+  holding(
+    market: Market,
+  ): { readonly averageTicks: number } & Readonly<Record<"stopTicks" | "profitTicks", number | undefined>>;
+  setExits(market: Market, exits: Exits): void;
+  /** Calls `onPast` once, and then `onBars` for each close. */
+  follow(request: BarRequest, listener: BarListener): void;
+  plot(name: string, timeMs: number, value: number): void;
+  /** Tells the person who runs the strategy. */
+  notice(text: string): void;
+}
+
+export interface PlotPoint {
+  readonly agent: string;
+  readonly name: string;
+  readonly timeMs: number;
+  readonly value: number;
+}
+
+export interface BarRequest {
+  readonly markets: readonly Market[];
+  readonly intervalMs: number;
+  /** How many past bars of each market are wanted. */
+  readonly count: number;
+  /** The last close handled before a restart. `count` goes back from there, and all later bars are wanted too. */
+  readonly sinceMs: number | undefined;
+}
+
+export interface BarListener {
+  /** @param closeMs the latest close that has passed */
+  onPast(past: { readonly bars: readonly Bar[]; readonly closeMs: number; readonly isMadeUp?: boolean }): void;
+  /** Bars in any order. Those that closed before `closeMs` are late. */
+  onBars(bars: readonly Bar[], closeMs: number): void;
+}
+
+/** What a strategy needs to go on where it was. */
+export interface StrategyStore {
+  /** The host is shutting down and cancels orders. The strategy must not take that for their end. */
+  readonly isEnding: boolean;
+  /** Calls back once the account is reconciled and the fate of earlier orders is known. */
+  whenReady(bars: Pick<BarRequest, "markets" | "intervalMs">, run: () => void): void;
+  load(): SavedStrategy | undefined;
+  save(change: StrategyChange): void;
+  /** The ids of the strategy's orders that the host still has. */
+  workingIds(): ReadonlySet<number>;
+  /** False during a halt, or while the market's data or account is in doubt. */
+  mayTrade(market: Market): boolean;
+  after(delayMs: number, run: () => void): void;
+}
+
+/** The most past bars that are loaded of one market. */
+export const PAST_BARS_MAX = 200_000;

@@ -1,0 +1,11 @@
+/** How an agent knows an order. It is journaled with the order, so it outlasts a restart. */
+export interface OrderLabel {
+  readonly orderId: number;
+  readonly tag?: string | undefined;
+}
+
+/** Asked after a restart about an order of an earlier epoch. @returns its id, if its agent still knows it */
+export type Claim = (order: { readonly agent: number; readonly label?: OrderLabel | undefined }) => number | undefined;
+
+/** Why a position was reduced without an order of its agent. */
+export type ExitReason = "stop" | "takeProfit" | "liquidation" | "delisting";

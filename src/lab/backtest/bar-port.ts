@@ -1,0 +1,132 @@
+import type { Bar } from "../../agents/bar.ts";
+import type { Market } from "../../agents/market.ts";
+import type { Fill } from "../../agents/port.ts";
+import { priceOf } from "../../agents/strategy/plain-numbers.ts";
+import type { BarListener, BarRequest, PlotPoint, StrategyPort } from "../../agents/strategy/strategy-port.ts";
+import { assert } from "../../core/assert.ts";
+import { powerOfTen } from "../../core/decimal.ts";
+import { pricesOf } from "../../desk/contingent/position-exits.ts";
+import type { Exits } from "../../desk/model/exits.ts";
+import type { Bars } from "../data/bar-types.ts";
+import type { BarCommand } from "./bar-command.ts";
+import type { BarDesk } from "./bar-desk.ts";
+import { BarFeatures } from "./bar-features.ts";
+import { pastBars } from "./past-bars.ts";
+
+/** One market of an agent, as far as the agent has been told. */
+export class Lane {
+  readonly desk: BarDesk;
+  readonly bars: Bars;
+  readonly features: BarFeatures;
+  /** Commands that wait for the next opening. */
+  readonly outbox: BarCommand[] = [];
+  readonly wants = { quotes: false, trades: false, oneQuote: false };
+  /** The part of its first bar that lies before the start. */
+  fragment: Bar | undefined;
+  lots = 0;
+  averageTicks = 0;
+  volume = 0;
+  /** The part of `BarDesk.tradedUnits` that has been reported. */
+  toldUnits = 0;
+
+  constructor(desk: BarDesk, bars: Bars, delayBars: number) {
+    this.desk = desk;
+    this.bars = bars;
+    this.features = new BarFeatures(delayBars);
+  }
+
+  onFill({ side, qtyLots, priceTicks, feeUnits, market }: Fill): void {
+    const before = this.lots;
+    this.lots += side === "buy" ? qtyLots : 0 - qtyLots;
+    this.toldUnits -= (this.lots - before) * priceTicks * market.instrument.tickLotUnits + feeUnits;
+    if (before * this.lots <= 0) this.averageTicks = this.lots && priceTicks;
+    else if (this.lots / before > 1)
+      this.averageTicks += ((priceTicks - this.averageTicks) * qtyLots) / Math.abs(this.lots);
+  }
+}
+
+export interface BarPortOptions {
+  readonly name: string;
+  readonly cash: number;
+  readonly leverage: number;
+  readonly startMs: number;
+  readonly plots: PlotPoint[];
+  /** How often each was given. */
+  readonly notices: Map<string, number>;
+}
+
+/** A backtest as the strategy layer sees it, for one agent. */
+export class BarPort implements StrategyPort {
+  readonly markets: Market[] = [];
+  readonly lanes: Lane[] = [];
+  readonly leverage: number;
+  readonly sharesFeatures = false;
+  readonly setExits: StrategyPort["setExits"];
+  listener: BarListener | undefined;
+  readonly #options: BarPortOptions;
+  readonly #byMarket = new Map<Market, Lane>();
+
+  constructor(options: BarPortOptions, setExits: StrategyPort["setExits"]) {
+    this.#options = options;
+    this.leverage = options.leverage;
+    this.setExits = setExits;
+  }
+
+  add(lane: Lane): void {
+    this.markets.push(lane.desk.market);
+    this.lanes.push(lane);
+    this.#byMarket.set(lane.desk.market, lane);
+  }
+
+  laneOf(market: Market): Lane {
+    const lane = this.lanes.length === 1 ? this.lanes[0] : this.#byMarket.get(market);
+    assert(lane !== undefined, "the guard lets only the agent's own markets pass");
+    return lane;
+  }
+
+  cash(): number {
+    let { cash } = this.#options;
+    for (const { desk, toldUnits } of this.lanes) {
+      const { cashUnits, terms } = desk.account;
+      cash +=
+        (cashUnits - terms.cashUnits - desk.tradedUnits + toldUnits) / powerOfTen(desk.market.instrument.quoteDecimals);
+    }
+    return cash;
+  }
+
+  price(market: Market): number {
+    const { desk, averageTicks } = this.laneOf(market);
+    return priceOf(market, desk.risk.closeTicks || averageTicks);
+  }
+
+  rate(): number {
+    return 1;
+  }
+
+  holding(market: Market): ReturnType<StrategyPort["holding"]> {
+    const { desk, averageTicks } = this.laneOf(market);
+    const exits: Exits = {};
+    for (const order of desk.venue.orders.exits()) Object.assign(exits, pricesOf(order));
+    return { averageTicks, stopTicks: exits.stopTicks, profitTicks: exits.profitTicks };
+  }
+
+  follow({ intervalMs, count }: BarRequest, listener: BarListener): void {
+    const { startMs } = this.#options;
+    const bars = this.lanes.flatMap((lane) => {
+      const past = count === 0 ? [] : pastBars(lane.bars, lane.desk.market, { intervalMs, count, startMs });
+      if ((past.at(-1)?.closeMs ?? startMs) > startMs) lane.fragment = past.pop();
+      return past.slice(-count);
+    });
+    this.listener = listener;
+    listener.onPast({ bars, closeMs: startMs });
+  }
+
+  plot(name: string, timeMs: number, value: number): void {
+    this.#options.plots.push({ agent: this.#options.name, name, timeMs, value });
+  }
+
+  notice(text: string): void {
+    const { notices } = this.#options;
+    notices.set(text, (notices.get(text) ?? 0) + 1);
+  }
+}

@@ -1,0 +1,35 @@
+import { basename } from "node:path";
+import { UserError } from "../../core/errors.ts";
+import type { BarOptions, Funding } from "../data/bars.ts";
+import { openFunding } from "../data/bars.ts";
+import { dataFiles } from "../data/read-files.ts";
+
+/** Reads the funding rates of a backtest. Of several instruments, each has the files named after it. @throws {UserError} */
+export async function openFundingOf(path: string, symbols: readonly string[], options: BarOptions): Promise<Funding> {
+  if (symbols.length === 1) return openFunding(path, options);
+  const longestFirst = symbols.toSorted((a, b) => b.length - a.length);
+  const files = Map.groupBy(dataFiles([path]), (file) =>
+    longestFirst.find((symbol) => [".", "-", "_"].some((mark) => basename(file).startsWith(symbol + mark))),
+  );
+  const all: (Funding & { readonly symbol: string })[] = [];
+  for (const [symbol, own] of files)
+    if (symbol !== undefined) all.push({ symbol, ...(await openFunding(own, options)) });
+  if (all.length === 0)
+    throw new UserError(
+      `--funding: expected files named after the instruments, such as ${symbols[0]}.csv, found ${path}`,
+    );
+  let to = 0;
+  return {
+    timeMs: Float64Array.from(all.flatMap(({ timeMs }) => Array.from(timeMs))),
+    rate: Float64Array.from(all.flatMap(({ rate }) => Array.from(rate))),
+    defects: all.flatMap(({ defects }) => defects),
+    parts: all.map(({ symbol, rate }) => ({ symbol, from: to, to: (to += rate.length) })),
+  };
+}
+
+export function fundingOf(funding: Funding | undefined, symbol: string): Funding | undefined {
+  if (funding?.parts === undefined) return funding;
+  const part = funding.parts.find((each) => each.symbol === symbol);
+  const { timeMs, rate, defects } = funding;
+  return part && { timeMs: timeMs.subarray(part.from, part.to), rate: rate.subarray(part.from, part.to), defects };
+}

@@ -1,0 +1,45 @@
+import type { Bar } from "../../agents/bar.ts";
+import type { Market } from "../../agents/market.ts";
+import { BarGatherer } from "../../agents/strategy/bar-series.ts";
+import type { Bars } from "../data/bar-types.ts";
+
+interface Wanted {
+  readonly intervalMs: number;
+  readonly count: number;
+  readonly startMs: number;
+}
+
+/** At least the last `count` bars before a start, if the files have them. The last one may be unfinished. */
+export function pastBars(bars: Bars, market: Market, { intervalMs, count, startMs }: Wanted): Bar[] {
+  const past: Bar[] = [];
+  const keep = (bar: Bar): void => {
+    if (past.push(bar) > 2 * count + 2) past.splice(0, count);
+  };
+  const gatherer = intervalMs === bars.intervalMs ? undefined : new BarGatherer(intervalMs, keep, -Infinity);
+  for (const { openMs, open, high, low, close, volume } of bars.allChunks?.() ?? bars.chunks()) {
+    if (openMs[0] >= startMs) break;
+    for (let row = 0; row < openMs.length && openMs[row] < startMs; row++) {
+      const bar = {
+        market,
+        openMs: openMs[row],
+        closeMs: Math.min(openMs[row] + bars.intervalMs, openMs.at(row + 1) ?? startMs, startMs),
+        open: open[row],
+        high: high[row],
+        low: low[row],
+        close: close[row],
+        volume: bars.hasVolume ? volume[row] || 0 : 0,
+      };
+      if (gatherer === undefined) keep(bar);
+      else gatherer.add(bar);
+    }
+  }
+  gatherer?.closeBy(Infinity);
+  return past;
+}
+
+/** Completes a bar with its part from before the start. */
+export function joined(fragment: Bar, bar: Bar): Bar {
+  if (fragment.openMs !== bar.openMs) return bar;
+  const [high, low] = [Math.max(fragment.high, bar.high), Math.min(fragment.low, bar.low)];
+  return { ...bar, open: fragment.open, high, low, volume: fragment.volume + bar.volume };
+}

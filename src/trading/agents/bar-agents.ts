@@ -1,0 +1,92 @@
+import type { HostedAgent, OrderRequest } from "../../agents/hosted-agent.ts";
+import type { MadeAgent } from "../../agents/made-agent.ts";
+import { qtyOf } from "../../agents/strategy/plain-numbers.ts";
+import { powerOfTen } from "../../core/decimal.ts";
+import type { Units } from "../../core/units.ts";
+import type { OrderLabel } from "../../desk/model/order-label.ts";
+import type { AgentSupervisor } from "./agent-supervisor.ts";
+import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
+import type { DeskAccount } from "./desk-account.ts";
+import { DeskBars } from "./desk-bars.ts";
+import { DeskPort } from "./desk-port.ts";
+import type { DeskQuestions } from "./desk-questions.ts";
+import type { PurchaseHost } from "./held-purchases.ts";
+import { HeldPurchases } from "./held-purchases.ts";
+import { StrategyMemory } from "./strategy-memory.ts";
+
+interface BarAgentsHost extends Omit<PurchaseHost, "roomOf"> {
+  readonly members: readonly (HostedAgent | undefined)[];
+  readonly questions: DeskQuestions;
+  readonly supervisor: AgentSupervisor | undefined;
+}
+
+/** What a desk does for its agents on bars. */
+export class BarAgents {
+  readonly bars: DeskBars;
+  readonly memory: StrategyMemory;
+  readonly purchases: HeldPurchases;
+  readonly #desk: DeskAgentsDependencies;
+  readonly #host: BarAgentsHost;
+  readonly #ports = new Map<number, DeskPort>();
+  readonly #strategies = new Set<number>();
+
+  constructor(desk: DeskAgentsDependencies, host: BarAgentsHost) {
+    this.#desk = desk;
+    this.#host = host;
+    this.bars = new DeskBars(desk, host.questions);
+    this.memory = new StrategyMemory(desk.options, (id) => desk.path.execution.orders.of(id)?.plan);
+    this.purchases = new HeldPurchases(desk, { ...host, roomOf: (agent) => this.#roomOf(agent) });
+    host.reports.onEnded = (agent, orderId) => {
+      if (this.#ports.get(agent)?.ids.delete(orderId) === true) this.purchases.onEnded(agent, orderId);
+    };
+  }
+
+  /** Every agent has a port, through which it can read its account. */
+  portOf(agent: number, made: MadeAgent, account: DeskAccount): DeskPort {
+    const { supervisor, reports } = this.#host;
+    const inLife = (): ((run: () => void) => void) => {
+      const epoch = supervisor?.epochOf(agent);
+      return (run) => {
+        reports.flush();
+        if (supervisor === undefined) run();
+        else if (supervisor.epochOf(agent) === epoch) supervisor.attempt(agent, run);
+      };
+    };
+    const port = new DeskPort(agent, made, { desk: this.#desk, account, bars: this.bars, memory: this.memory, inLife });
+    if (made.onBars !== undefined) this.#ports.set(agent, port);
+    if (made.onBars === "strategy") this.#strategies.add(agent);
+    return port;
+  }
+
+  /** Takes the orders of all agents. */
+  submit(agent: number, market: number, request: OrderRequest): void {
+    const port = this.#ports.get(agent);
+    if (port === undefined) return this.#host.send(agent, market, request);
+    const { orderId, label = { orderId } } = request;
+    port.ids.add(orderId);
+    this.purchases.submit(agent, market, { ...request, label });
+  }
+
+  /** Gives a strategy an order of an earlier epoch back. @returns its id; undefined if no strategy knows it */
+  claim({ agent, label }: { readonly agent: number; readonly label?: OrderLabel | undefined }): number | undefined {
+    const saved = label && this.memory.orderOf(this.#desk.options.roster.agents[agent], label.orderId);
+    if (saved === undefined || !this.#strategies.has(agent)) return undefined;
+    this.#ports.get(agent)?.ids.add(saved.id);
+    const { orderType, reduceOnly } = saved.terms["order"] as Record<string, unknown>;
+    if (orderType === "market" && reduceOnly === true) this.purchases.awaitSale(agent, saved.id);
+    return saved.id;
+  }
+
+  #roomOf(agent: number): Units {
+    const { markets, listing, reportingAsset } = this.#desk.options;
+    const [port, member] = [this.#ports.get(agent), this.#host.members[agent]];
+    if (port === undefined || member === undefined) return 0;
+    let room = port.leverage * port.cash();
+    for (const market of markets) {
+      const lots = member.position(market);
+      const value = lots && qtyOf(market, lots) * port.price(market) * port.rate(market);
+      room += port.leverage * value - Math.abs(value);
+    }
+    return room * powerOfTen(listing.assets.assets[reportingAsset].decimals);
+  }
+}

@@ -1,0 +1,163 @@
+import type { MadeAgent } from "../../agents/made-agent.ts";
+import type { Market } from "../../agents/market.ts";
+import { priceOf } from "../../agents/strategy/plain-numbers.ts";
+import type { BarListener, BarRequest, StrategyPort, StrategyStore } from "../../agents/strategy/strategy-port.ts";
+import { powerOfTen } from "../../core/decimal.ts";
+import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../core/units.ts";
+import type { SavedStrategy, StrategyChange } from "../../desk/model/entries/saved-strategy.ts";
+import type { Exits } from "../../desk/model/exits.ts";
+import { isSettled } from "../../desk/model/order-status.ts";
+import { midHalfTicks } from "../../desk/model/reference.ts";
+import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
+import type { DeskAccount } from "./desk-account.ts";
+import type { DeskBars } from "./desk-bars.ts";
+import { cashFlowOf, startingCashOf } from "./own-cash.ts";
+import type { StrategyMemory } from "./strategy-memory.ts";
+import { serve } from "./supervised-handlers.ts";
+import { SHUTDOWN } from "../../desk/monitor/kill-switch.ts";
+
+const LOOK_MS = 50;
+/** A start waits this long for prices, and says after it what else it waits for. */
+const PATIENCE_NS = 10 * NS_PER_SECOND;
+
+export interface PortParts {
+  readonly desk: DeskAgentsDependencies;
+  readonly account: DeskAccount;
+  readonly bars: DeskBars;
+  readonly memory: StrategyMemory;
+  /** Binds code to the agent's present life: it runs after all earlier reports, and its errors are the agent's. */
+  readonly inLife: () => (run: () => void) => void;
+}
+
+/** A desk as the strategy layer sees it, for one agent. */
+export class DeskPort implements StrategyPort, StrategyStore {
+  readonly markets: readonly Market[];
+  readonly leverage: number;
+  readonly store = this;
+  readonly sharesFeatures = true;
+  /** Of a strategy's orders that the desk has taken and not reported as ended. */
+  readonly ids = new Set<number>();
+  readonly #agent: number;
+  readonly #made: MadeAgent;
+  readonly #parts: PortParts;
+  #startingUnits = 0;
+
+  constructor(agent: number, made: MadeAgent, parts: PortParts) {
+    this.#agent = agent;
+    this.#made = made;
+    this.#parts = parts;
+    this.markets = parts.desk.options.markets;
+    this.leverage = made.leverage ?? 1;
+  }
+
+  get isEnding(): boolean {
+    return this.#parts.desk.kill.engaged.some(({ by }) => by === SHUTDOWN);
+  }
+
+  cash(): number {
+    const { desk, account } = this.#parts;
+    const scale = powerOfTen(account.currency.decimals);
+    if (this.#startingUnits <= 0 && account.isOpen) this.#startingUnits = startingCashOf(desk);
+    const flow = cashFlowOf(desk.strategies.shadowOf(this.#agent) ?? desk, this.#agent);
+    return ((this.#made.capital === undefined ? this.#startingUnits : this.#made.capital * scale) + flow) / scale;
+  }
+
+  price(market: Market): number {
+    const reference = this.#parts.desk.path.risk.desk.references[this.markets.indexOf(market)];
+    return priceOf(market, midHalfTicks(reference) / 2 || reference.lastTicks || this.holding(market).averageTicks);
+  }
+
+  rate({ instrument }: Market): number {
+    const { desk, account } = this.#parts;
+    if (instrument.quote === account.currency.code) return 1;
+    const { listing, valuation } = desk.path.risk.desk;
+    const asset = listing.assets.indexOf(instrument.quote);
+    const units = valuation.unitsOf(asset, powerOfTen(listing.assets.assets[asset].decimals));
+    return units === Infinity ? NaN : units / powerOfTen(account.currency.decimals);
+  }
+
+  holding(market: Market): ReturnType<StrategyPort["holding"]> {
+    const { averageTicks, exits } = this.#parts.account.holding(market);
+    return {
+      averageTicks,
+      stopTicks: exits.findLast(({ stopTicks }) => stopTicks !== undefined)?.stopTicks,
+      profitTicks: exits.findLast(({ profitTicks }) => profitTicks !== undefined)?.profitTicks,
+    };
+  }
+
+  setExits(market: Market, exits: Exits): void {
+    if (!this.#parts.account.setExits(market, exits))
+      this.notice(`the exits of ${market.symbol} were not set: the position is being closed, or too many orders wait`);
+  }
+
+  follow(request: BarRequest, listener: BarListener): void {
+    const { desk, bars, account, inLife } = this.#parts;
+    const run = inLife();
+    // On a desk, `onBar` has always implied this subscription.
+    if (this.#made.onBars === "plain" && this.#made.handlers.onTrade !== undefined)
+      desk.feed.subscribe(this.#agent, request.markets[0], { depth: "trades" });
+    bars.feedOf(request.intervalMs).follow(this.#agent, request, {
+      onPast: (past) => run(() => listener.onPast(past)),
+      // Without the account, no bar is fit for a decision.
+      onBars: (closed, closeMs) => run(() => listener.onBars(closed, account.isOpen ? closeMs : Infinity)),
+    });
+  }
+
+  plot(name: string, timeMs: number, value: number): void {
+    this.#parts.desk.record.plot({ agent: this.#made.name, name, timeMs, value });
+  }
+
+  notice(text: string): void {
+    this.#parts.desk.record.notice(`${this.#made.name}: ${text}`);
+  }
+
+  whenReady({ markets, intervalMs }: Pick<BarRequest, "markets" | "intervalMs">, run: () => void): void {
+    const { desk, account, bars } = this.#parts;
+    const { risk, execution } = desk.path;
+    const untilNs = desk.nowNs() + PATIENCE_NS;
+    let hasTold = false;
+    bars.feedOf(intervalMs).watch(markets);
+    const look = (): void => {
+      const isLate = desk.nowNs() >= untilNs;
+      const isInDoubt = execution.orders.working.some(
+        (order) => order.plan.agent === this.#agent && (!isSettled(order) || order.isUnwanted),
+      );
+      const isKnown = account.isOpen && !risk.desk.isReconciling.includes(true) && !isInDoubt && !this.isEnding;
+      if (isKnown && (isLate || markets.every((market) => this.#hasPrices(market)))) return run();
+      if (isLate && !hasTold) this.notice("it does not start until its account and its orders are reconciled");
+      hasTold = isLate;
+      this.after(LOOK_MS, look);
+    };
+    this.after(0, look);
+  }
+
+  load(): SavedStrategy | undefined {
+    return this.#parts.memory.of(this.#made.name);
+  }
+
+  save(change: StrategyChange): void {
+    serve(() => this.#parts.desk.write({ kind: "strategySaved", agent: this.#made.name, ...change }));
+  }
+
+  workingIds(): ReadonlySet<number> {
+    return this.ids;
+  }
+
+  mayTrade(market: Market): boolean {
+    const { scopes, trading, isReconciling } = this.#parts.desk.path.risk.desk;
+    const isActive = scopes
+      .of(this.markets.indexOf(market), this.#agent)
+      .every(({ number }) => trading[number] !== "halted");
+    return isActive && !isReconciling.includes(true) && this.#hasPrices(market);
+  }
+
+  after(delayMs: number, run: () => void): void {
+    const inLife = this.#parts.inLife();
+    this.#parts.desk.timers.after(delayMs * NS_PER_MILLISECOND, () => inLife(run));
+  }
+
+  #hasPrices(market: Market): boolean {
+    const reference = this.#parts.desk.path.risk.desk.references[this.markets.indexOf(market)];
+    return !reference.isDegraded && reference.bidTicks + reference.askTicks > 0;
+  }
+}

@@ -1,0 +1,26 @@
+import type { Answer, AskOptions } from "../../agents/port.ts";
+import { assert } from "../../core/assert.ts";
+import type { ActorContext } from "../../kernel/actor.ts";
+
+/** A desk's open questions to services, each with what awaits its answer. */
+export class DeskQuestions {
+  readonly #context: () => ActorContext;
+  readonly #open = new Map<number, (answer: Answer) => void>();
+
+  constructor(context: () => ActorContext) {
+    this.#context = context;
+  }
+
+  ask(service: string, request: unknown, options: AskOptions | undefined, onAnswer: (answer: Answer) => void): number {
+    const question = this.#context().ask?.(service, request, options);
+    assert(question !== undefined, "a desk in a run can ask services");
+    this.#open.set(question, onAnswer);
+    return question;
+  }
+
+  onAnswer(answer: Answer): void {
+    const onAnswer = this.#open.get(answer.question);
+    this.#open.delete(answer.question);
+    onAnswer?.(answer);
+  }
+}

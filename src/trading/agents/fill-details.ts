@@ -1,0 +1,21 @@
+import { powerOfTen } from "../../core/decimal.ts";
+import type { DeskListing } from "../../desk/model/listing.ts";
+import type { ExitReason } from "../../desk/model/order-label.ts";
+import type { OrderPlan } from "../../desk/model/order-record.ts";
+import type { VenueFill } from "../../desk/model/venue-fill.ts";
+import { sumOfFees } from "../../desk/model/venue-fill.ts";
+import { TimeInForce } from "../../model/order-flags.ts";
+
+/** Undefined for the fill of an order that its agent sent itself. */
+export function exitReasonOf({ liquidity }: VenueFill, plan: OrderPlan): ExitReason | undefined {
+  if (plan.part === undefined || plan.label !== undefined || plan.cancelsOwn !== true) return undefined;
+  if (plan.stop !== undefined)
+    return plan.stop.targetTicks !== undefined && liquidity === "maker" ? "takeProfit" : "stop";
+  return plan.timeInForce === TimeInForce.GTC ? "takeProfit" : "stop";
+}
+
+/** In the quote asset. */
+export function plainFeeOf(fill: VenueFill, { markets, assets }: DeskListing): number {
+  const { decimals } = assets.assets[markets[fill.market].listed.quoteAsset];
+  return sumOfFees(fill, (fee) => fee.feeQuoteUnits ?? fee.feeUnits) / powerOfTen(decimals);
+}

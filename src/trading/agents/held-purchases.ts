@@ -1,0 +1,169 @@
+import type { OrderRequest } from "../../agents/hosted-agent.ts";
+import { cutToFit } from "../../agents/strategy/targets.ts";
+import type { Units } from "../../core/units.ts";
+import { NS_PER_SECOND } from "../../core/units.ts";
+import { exitTicks } from "../../desk/risk/exit-price.ts";
+import { unitsGivenForLot } from "../../desk/risk/given.ts";
+import type { RiskDesk } from "../../desk/risk/risk-desk.ts";
+import { TimeInForce } from "../../model/order-flags.ts";
+import { Side } from "../../model/side.ts";
+import type { AgentReports } from "./agent-reports.ts";
+import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
+
+/** A sale that takes longer holds nothing up any more. */
+const SALE_NS_MAX = 30 * NS_PER_SECOND;
+/** The least that a purchase may pay above the ask, where the account cannot reserve for the usual worst price. */
+const REACH_MIN = 1.002;
+
+interface Held {
+  readonly agent: number;
+  readonly market: number;
+  request: OrderRequest;
+}
+
+export interface PurchaseHost {
+  readonly reports: AgentReports;
+  send(agent: number, market: number, request: OrderRequest): void;
+  /** What the agent's equity and leverage allow it to add, in the reporting asset. */
+  roomOf(agent: number): Units;
+}
+
+/** Orders of agents on bars that add to a position wait here until the market orders that reduce one are done. */
+export class HeldPurchases {
+  readonly #desk: DeskAgentsDependencies;
+  readonly #host: PurchaseHost;
+  /** By agent and market. An order keeps its place behind an earlier one in its market. */
+  readonly #held = new Map<string, Held[]>();
+  /** By agent and order id: the timer at which it is given up. */
+  readonly #sales = new Map<string, number>();
+  #isDue = false;
+
+  constructor(desk: DeskAgentsDependencies, host: PurchaseHost) {
+    this.#desk = desk;
+    this.#host = host;
+  }
+
+  submit(agent: number, market: number, request: OrderRequest): void {
+    const { legs, algorithm, route, reduceOnly, isTarget, side, limitTicks, orderId } = request;
+    const isPlain = (legs ?? algorithm ?? route) === undefined;
+    const reduces =
+      reduceOnly === true || (isTarget !== true && this.#riskOf(agent).exposure.closable(agent, market, side) > 0);
+    const queue = this.#held.get(`${agent} ${market}`);
+    if (queue !== undefined) queue.push({ agent, market, request });
+    else if (isPlain && !reduces) {
+      this.#held.set(`${agent} ${market}`, [{ agent, market, request }]);
+      this.#lookSoon();
+    } else {
+      if (isPlain && limitTicks === undefined) this.awaitSale(agent, orderId);
+      this.#host.send(agent, market, request);
+    }
+  }
+
+  awaitSale(agent: number, orderId: number): void {
+    this.#sales.set(
+      `${agent} ${orderId}`,
+      this.#desk.timers.after(SALE_NS_MAX, () => this.onEnded(agent, orderId)),
+    );
+  }
+
+  onEnded(agent: number, orderId: number): void {
+    const timer = this.#sales.get(`${agent} ${orderId}`);
+    if (timer === undefined) return;
+    this.#desk.timers.cancel(timer);
+    this.#sales.delete(`${agent} ${orderId}`);
+    this.#lookSoon();
+  }
+
+  /** @param orderId all of that market if left out @returns whether there was such an order */
+  cancel(agent: number, market: number, orderId?: number): boolean {
+    const queue = this.#held.size === 0 ? undefined : this.#held.get(`${agent} ${market}`);
+    if (queue === undefined) return false;
+    const meant = queue.filter(({ request }) => request.orderId === (orderId ?? request.orderId));
+    for (const held of meant) {
+      const { request } = held;
+      queue.splice(queue.indexOf(held), 1);
+      const report = { orderId: request.orderId, qtyLots: request.qtyLots, leavesLots: 0, filledLots: 0 };
+      this.#host.reports.order({ ...request, agent, market }, { status: "canceled", ...report }, "canceledByOwner");
+    }
+    if (queue.length === 0) this.#held.delete(`${agent} ${market}`);
+    return meant.length > 0;
+  }
+
+  /** An order must be at the desk before it can be replaced. */
+  releaseFor(agent: number, market: number, orderId: number): void {
+    const queue = this.#held.size === 0 ? undefined : this.#held.get(`${agent} ${market}`);
+    if (queue?.some(({ request }) => request.orderId === orderId) !== true) return;
+    this.#held.delete(`${agent} ${market}`);
+    for (const { request } of queue) this.#host.send(agent, market, request);
+  }
+
+  /** By a timer, so that all agents have had the close. */
+  #lookSoon(): void {
+    if (this.#isDue || this.#held.size === 0) return;
+    this.#isDue = true;
+    this.#desk.timers.after(0, () => {
+      this.#isDue = false;
+      if (this.#sales.size === 0) this.#host.reports.serve(() => this.#release());
+    });
+  }
+
+  #release(): void {
+    const all = [...this.#held.values()].flat();
+    this.#held.clear();
+    for (const [agent, orders] of Map.groupBy(all, (held) => held.agent)) {
+      const targets = orders.filter(({ request }) => request.isTarget === true && request.reduceOnly !== true);
+      if (targets.length > 0) this.#fit(agent, targets);
+      for (const { market, request } of orders) {
+        if (request.isTarget !== true || request.qtyLots > 0) this.#host.send(agent, market, request);
+        else this.#host.reports.denied({ ...request, agent, market }, request.orderId, "freeBalance");
+      }
+    }
+  }
+
+  /** Cuts a target's purchases to the agent's own means, and then to the account's. */
+  #fit(agent: number, orders: readonly Held[]): void {
+    const { listing, valuation, references } = this.#riskOf(agent);
+    const wanted = orders.map(({ request }) => request.qtyLots);
+    cut(orders, this.#host.roomOf(agent), ({ market }) => {
+      const fee = this.#desk.options.shadow.fees[listing.markets[market].venue].takerMillionths / 1e6;
+      return valuation.unitsOfLot(listing.markets[market], references[market].askTicks) * (1 + fee);
+    });
+    const buys = orders.filter(({ request, market }) => request.side === Side.buy && references[market].askTicks > 0);
+    for (const paidAlike of Map.groupBy(buys, ({ market }) => listing.markets[market].listed.quoteAsset).values())
+      this.#fitToFunds(agent, paidAlike);
+    for (const [at, { request }] of orders.entries())
+      if (request.qtyLots < wanted[at]) this.#desk.record.onCut(agent, "freeBalance");
+  }
+
+  /** A market order reserves for a price far above the ask. With little to spare, a nearer limit buys more. */
+  #fitToFunds(agent: number, orders: readonly Held[]): void {
+    const risk = this.#riskOf(agent);
+    const { listing, references, funds } = risk;
+    const { venue, listed } = listing.markets[orders[0].market];
+    const free = funds.free(venue, listed.quoteAsset);
+    const worstOf = (market: number): number => exitTicks(risk, { agent, market, side: Side.buy }) ?? 0;
+    const limitOf = (market: number, reach: number): number =>
+      Math.min(worstOf(market), Math.floor(references[market].askTicks * reach));
+    const costOf = (market: number, reach: number): Units =>
+      unitsGivenForLot({ market: listing.markets[market], side: Side.buy, priceTicks: limitOf(market, reach) });
+    const totalAt = (reach: number): Units =>
+      orders.reduce((sum, { market, request }) => sum + request.qtyLots * costOf(market, reach), 0);
+    if (totalAt(Infinity) <= free) return;
+    const reach = Math.max(REACH_MIN, free / totalAt(REACH_MIN));
+    cut(orders, free, ({ market }) => costOf(market, reach));
+    for (const held of orders)
+      held.request = { ...held.request, limitTicks: limitOf(held.market, reach), timeInForce: TimeInForce.IOC };
+  }
+
+  #riskOf(agent: number): RiskDesk {
+    return this.#desk.strategies.pathOf(agent).risk.desk;
+  }
+}
+
+function cut(orders: readonly Held[], room: Units, lotCostOf: (held: Held) => Units): void {
+  const lots = cutToFit(
+    orders.map((held) => ({ lots: held.request.qtyLots, lotCost: lotCostOf(held) })),
+    room,
+  );
+  for (const [at, held] of orders.entries()) held.request = { ...held.request, qtyLots: lots[at] };
+}

@@ -1,0 +1,33 @@
+import type { Units } from "../../core/units.ts";
+import { HOUSE } from "../../desk/model/roster.ts";
+import type { DeskEquity } from "../../desk/monitor/desk-equity.ts";
+import type { OrderPath } from "../../desk/order-path/order-path.ts";
+
+interface Books {
+  readonly path: OrderPath;
+  readonly equity: DeskEquity;
+}
+
+/** What an agent has received less what it has paid, in the reporting asset. */
+export function cashFlowOf({ path, equity }: Books, agent: number): Units {
+  let flow = equity.profitOf(agent);
+  for (const [market, position] of path.portfolio.subAccounts[agent].positions.entries()) {
+    if (position.lots === 0) continue;
+    const ticks = equity.exitTicksOf(market)[position.lots > 0 ? 0 : 1];
+    // The profit leaves out a position that has no price yet.
+    const units = ticks === 0 ? position.cashUnits : -position.valueUnits(ticks);
+    flow += path.risk.desk.valuation.worthOf(position.listed.quoteAsset, Number(units)) ?? 0;
+  }
+  return flow;
+}
+
+/** The cash that the accounts would hold had no agent traded. What the owner got for other coins does not count. */
+export function startingCashOf(books: Books): Units {
+  const { portfolio, risk } = books.path;
+  let cash = 0;
+  for (const balances of portfolio.balances)
+    for (const [asset, units] of balances) if (asset === risk.desk.valuation.reportingAsset) cash += Number(units);
+  for (const agent of portfolio.subAccounts.keys())
+    cash -= Math.max(cashFlowOf(books, agent), agent === HOUSE ? 0 : -Infinity);
+  return cash;
+}

@@ -1,0 +1,53 @@
+import { withBars } from "../agents/bars-from-trades.ts";
+import type { GuardOptions } from "../agents/guard/agent-guard.ts";
+import { AgentGuard } from "../agents/guard/agent-guard.ts";
+import type { MadeAgent } from "../agents/made-agent.ts";
+import type { AgentFactory, AgentHandlers, AgentSetup } from "../agents/port.ts";
+import { DeclaredAgent } from "../agents/strategy/declared-agent.ts";
+import { withStrategy } from "../agents/strategy/with-strategy.ts";
+import { DAY_MS } from "../core/bar-interval.ts";
+import { UserError } from "../core/errors.ts";
+import { NS_PER_MILLISECOND } from "../core/units.ts";
+import { originMsOf } from "./scenario/origin-of.ts";
+import type { Scenario } from "./scenario/schema.ts";
+
+interface Surroundings {
+  readonly scenario: Scenario;
+  readonly spec: Scenario["agents"][number];
+  readonly guarding: GuardOptions;
+}
+
+/** Makes a user's agent behind its guard, and with bars if it wants them. @throws {UserError} if it cannot be made */
+export function makeOwnAgent(
+  create: AgentFactory,
+  setup: AgentSetup,
+  { scenario, spec, guarding }: Surroundings,
+): MadeAgent {
+  const { name, market } = setup;
+  const { file: origin, barInterval: intervalNs, capital, leverage } = spec;
+  const isLegacy = (spec as Partial<typeof spec>).legacyBars ?? true;
+  const guard = new AgentGuard(name, guarding);
+  let onBars: MadeAgent["onBars"];
+  const makeAnew = (): AgentHandlers => {
+    const declared = new DeclaredAgent(create, setup, { guard, origin, isLegacy });
+    const intervalMs = intervalNs === undefined ? (declared.intervalMs ?? 60_000) : intervalNs / NS_PER_MILLISECOND;
+    if (declared.isOnBars && spec.desk !== undefined && Number.isInteger(intervalMs)) {
+      onBars = declared.isStrategy ? "strategy" : "plain";
+      return withStrategy(declared, declared.universe(intervalMs));
+    }
+    if (declared.isStrategy)
+      throw new UserError(
+        spec.desk === undefined
+          ? `${name} is a strategy, which takes a desk: list one under \`desks\`, and name it as the group's \`desk\``
+          : `${name}: expected a barInterval of whole milliseconds, found ${intervalMs}`,
+      );
+    const originMs = originMsOf(scenario);
+    const clock = { dateMs: originMs - (originMs % DAY_MS), startNs: (originMs % DAY_MS) * NS_PER_MILLISECOND };
+    return withBars(declared.handlers, {
+      market,
+      intervalNs,
+      ...(isLegacy ? { dateMs: 0, startNs: scenario.start } : clock),
+    });
+  };
+  return { name, handlers: makeAnew(), makeAnew, guard, onBars, capital, leverage };
+}
