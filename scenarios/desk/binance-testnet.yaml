@@ -4,15 +4,11 @@
 version: 1
 name: binance-testnet
 description: A desk that trades bitcoin on Binance's testnet
-duration: 24h
 venues:
   - name: BINANCE
     exchange: binance
     testnet: true
-    fees: { makerBps: 10, takerBps: 10 }
-    instruments:
-      - { symbol: BTCUSDT, base: BTC, quote: USDT, tick: 0.01, lot: 0.00001, minNotional: 5, referencePrice: 60000 }
-sampling: 10s
+    instruments: [{ symbol: BTCUSDT, lot: 0.00001 }] # The lot is given because typicalLots counts in it.
 population:
   - kind: momentum
     name: follower

@@ -26,6 +26,15 @@ const AGENT = `export default ({ market }) => {
   };
 };`;
 
+const HOLDER = `export default ({ market }) => ({
+  onStart: (agent) => (console.error("starts with", agent.position(market)), void agent.setTimer(2e9)),
+  onTimer: (agent) => {
+    if (agent.position(market) > 0) return;
+    agent.submit(market, { side: "buy", qty: "0.1", orderType: "market", timeInForce: "FOK", exits: { stopPrice: 2800 } });
+    agent.setTimer(2e9);
+  },
+});`;
+
 let exchange: TestExchange;
 let folder: string;
 let product: keyof typeof PRODUCTS;
@@ -198,7 +207,7 @@ test("a desk cancels its orders when its duration is over", async () => {
     join(folder, "desk.yaml"),
     readFileSync(join(folder, "desk.yaml"), "utf8").replace("duration: 1h", "duration: 15s"),
   );
-  await run(LIVE);
+  expect(await run(LIVE)).toContain("duration of 15s is over");
   expect(await read("allOrders")).toContainEqual(expect.objectContaining({ status: "CANCELED" }));
   expect(await read("openOrders")).toEqual([]);
 });
@@ -218,8 +227,36 @@ async function tradeOnPaper(args: string): Promise<void> {
   await run("replay runs/latest");
 }
 
-test("paper trades on the exchange's data without a key, and sends it no order", async () => {
-  await tradeOnPaper("desk.yaml");
+test("a simulated market follows the exchange's data without a key, and sends it no order", async () => {
+  await tradeOnPaper("desk.yaml --simulated");
+  expect(await read("allOrders")).toEqual([]);
+});
+
+test("a paper account needs only a symbol, and lasts through a kill and a finer tick until --fresh", async () => {
+  const scenario = readFileSync(join(folder, "desk.yaml"), "utf8");
+  writeFileSync(join(folder, "desk.yaml"), scenario.replace("duration: 1h", "").replace(/, base:.*\}/, " }"));
+  writeFileSync(join(folder, "agent.ts"), HOLDER);
+  const report = async (): Promise<unknown> => JSON.parse(await run("report runs/latest --json"));
+  exchange.inject("grid symbol=ETHUSDT tick=0.1");
+  const first = start("paper desk.yaml");
+  await eventually(async () => expect(await run("status")).toContain("rests at the exchange"));
+  const { pid } = JSON.parse(readFileSync(join(folder, "desks/alpha/heartbeat.json"), "utf8")) as { pid: number };
+  first.child.kill("SIGKILL");
+  process.kill(pid, "SIGKILL");
+  exchange.inject("grid symbol=ETHUSDT tick=0.01");
+  const second = start("paper desk.yaml");
+  await eventually(() => expect(second.output).toMatch(/holds 0.0999 ETHUSDT.* stop 2800.00 rests/));
+  expect(await report()).toMatchObject({ desks: [{ hasEnded: false, mode: "paper" }] });
+  second.child.kill("SIGINT");
+  await second.exit;
+  expect(await report()).toMatchObject({
+    desks: [{ epochs: 2, halts: 0, agents: [{ fills: expect.toSatisfy((count: number) => count > 0) as unknown }] }],
+  });
+  await run("replay runs/latest");
+  const third = start("paper desk.yaml --fresh");
+  await eventually(() => expect(third.output).toContain("starts with 0"));
+  third.child.kill("SIGINT");
+  await third.exit;
   expect(await read("allOrders")).toEqual([]);
 });
 

@@ -3,7 +3,7 @@ import { z } from "zod";
 import { UserError } from "../../core/errors.ts";
 import { archive, chained, headOf, marketOf, openJournalDatabase, sealOf } from "./journal-database.ts";
 import { leaderOf } from "./leadership.ts";
-import { raiseFormatFor } from "./journal-format.ts";
+import { raiseFormatFor, JOURNAL_FORMAT, JOURNAL_FORMAT_MAX } from "./journal-format.ts";
 
 /** Where a journal ends, and the seal of its last checkpoint. */
 export const positionSchema = z.object({
@@ -12,6 +12,8 @@ export const positionSchema = z.object({
   number: z.int(),
   chain: z.string(),
   seal: z.string(),
+  /** The highest format that its host reads. */
+  formatMax: z.int().default(JOURNAL_FORMAT),
 });
 export type JournalPosition = z.output<typeof positionSchema>;
 
@@ -41,13 +43,22 @@ export class JournalReplica {
   get position(): JournalPosition {
     const database = this.#database;
     const seal = database.prepare("SELECT seal FROM checkpoints ORDER BY after DESC LIMIT 1").get()?.["seal"] ?? "";
-    return { term: leaderOf(database).term, market: marketOf(database), ...headOf(database), seal: String(seal) };
+    return {
+      term: leaderOf(database).term,
+      market: marketOf(database),
+      ...headOf(database),
+      seal: String(seal),
+      formatMax: JOURNAL_FORMAT_MAX,
+    };
   }
 
-  /** @returns what brings a copy up to date, or undefined if it is */
+  /** @returns what brings a copy up to date, or undefined if it is @throws {UserError} if its host could not read that */
   changesSince(copy: JournalPosition): JournalChanges | undefined {
     return this.#inTransaction("BEGIN", () => {
       const { term, market, number, seal } = this.position;
+      const format = Number(this.#database.prepare("PRAGMA user_version").get()?.["user_version"]);
+      if (format > copy.formatMax)
+        throw new UserError(`the journal has format ${format}, which the standby's version cannot read: upgrade it`);
       const replaces = copy.market !== market || !this.#continues(copy, number);
       if (!replaces && copy.number === number && copy.seal === seal && copy.term === term) return undefined;
       const checkpoint = replaces || copy.seal !== seal ? this.#lastCheckpoint() : undefined;
