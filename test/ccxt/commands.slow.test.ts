@@ -18,7 +18,7 @@ const AGENT = `export default ({ market }) => {
     onQuote: (agent, { bidTicks }) => {
       if (isOut || bidTicks === 0) return;
       isOut = true;
-      agent.submit(market, { side: "sell", qtyLots: 2900, priceTicks: 1007 });
+      agent.submit(market, { side: "sell", qty: "0.29", price: "100.7" });
     },
   };
 };`;
@@ -37,9 +37,9 @@ venues:
     exchange: ${venue.exchange}
     address: ${venue.address}
     keys: X
-    instruments: [{ symbol: BTCUSDT, base: BTC, quote: USDT, tick: 0.1, lot: 0.0001, referencePrice: 100 }]
+    instruments: [{ symbol: BTCUSDT }]
 agents: [{ name: trader, file: agent.ts, desk: alpha, timeout: 1m }]
-desks: [{ name: alpha, reconcileEvery: ${venue.exchange === "kraken" ? "1m" : "1s"}, cash: { USDT: 1000, BTC: 1 } }]
+desks: [{ name: alpha, reconcileEvery: ${venue.exchange === "kraken" ? "1m" : "1s"}, sellsHoldings: true, cash: { USDT: 1000, BTC: 1 } }]
 `,
   );
   const changes = setInterval(() => {
@@ -122,15 +122,11 @@ test("live refuses a key that may withdraw, and kill cancels with it", async () 
 test("paper fills by the exchange's trades, and sends it only public requests", async () => {
   const venue = await startVenue("okx");
   const { start, fills } = deskAt(venue);
-  const paper = start("paper desk.yaml --port 0");
+  start("paper desk.yaml --port 0");
   let id = 0;
   await eventually(() => {
     venue.sendTrade(++id, venue.nowMs);
     expect(fills("runs/latest/desks/alpha")).not.toEqual([]);
   });
   expect(venue.requests.filter(({ route }) => !route.includes("/public/"))).toEqual([]);
-  expect(paper.output).not.toContain("use a larger lot");
-  venue.book.bids = [...venue.book.bids, ["99", "900000000"]];
-  venue.subscribers.get("book")!.terminate();
-  await eventually(() => expect(paper.output).toContain("use a larger lot"));
 });

@@ -55,6 +55,15 @@ test("a feed starts although the first request for the markets fails", async () 
   await eventually(() => expect(book()).toBeDefined());
 });
 
+test("Kraken's checksums fit again after its tick has gained a decimal", async () => {
+  const venue = await startVenue("kraken");
+  const { book } = await follow(venue.spec);
+  await eventually(() => expect(book()).toBeDefined());
+  venue.grid = { ...venue.grid, tick: "0.01" };
+  venue.bid("100.2", "1");
+  await eventually(() => expect(book()?.[0][0]).toEqual([100.2, 1]));
+});
+
 test("a wrong tick and an unlisted pair are explained", async () => {
   const { spec } = await startVenue("okx");
   const coarse = await follow(spec, { tick: "7", lot: "1" });

@@ -67,7 +67,7 @@ export class OkxVenue extends LoopbackVenue {
     if (path === "public/instruments")
       return ok({ ...this.#market, ...terms, tickSz: this.grid.tick, state: this.isHalted ? "suspend" : "live" });
     if (path === "public/price-limit") return ok({ ...this.#market, ...this.band, enabled: this.isPerp });
-    if (path.endsWith("candles"))
+    if (route.endsWith("candles"))
       return ok(
         ...minuteCandles(Number(params["before"]) + 1, Number(params["after"]) - 1)
           .slice(0, 300)

@@ -8,7 +8,7 @@ import { gunzipSync } from "node:zlib";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { DashboardClient, WHOLE_DESK } from "../../src/testing/dashboard-client.ts";
 import { connectedScenario, eventually, PRODUCTS } from "../../src/testing/desk/connected-desk.ts";
-import { TestExchange } from "../../src/testing/test-exchange.ts";
+import { ONLY_USDT, TestExchange } from "../../src/testing/test-exchange.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const LIVE = "live desk.yaml --confirm=alpha --results results --port 0";
@@ -43,7 +43,7 @@ let commands: { child: ChildProcess; output: string; exit: Promise<number> }[];
 vi.setConfig({ testTimeout: 400_000 });
 
 beforeEach(async () => {
-  exchange = await TestExchange.start({ limits: 20 });
+  exchange = await TestExchange.start({ limits: 20, holds: ONLY_USDT });
   folder = mkdtempSync(join(tmpdir(), "real-exchange-"));
   commands = [];
   product = "spot";

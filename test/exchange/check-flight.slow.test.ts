@@ -10,7 +10,6 @@ import { checkFees, readBooks, reconcile } from "../../src/server/check-flight/f
 import { accessExchange } from "../../src/server/connectors/exchange-access.ts";
 import type { ConnectorSubject } from "../../src/testing/desk/connected-desk.ts";
 import { ConnectedDesk } from "../../src/testing/desk/connected-desk.ts";
-import { ONLY_USDT } from "../../src/testing/test-exchange.ts";
 import { amountOf } from "../../src/venues/broker/amount.ts";
 import { KRAKEN } from "../../src/venues/ccxt/dialects/kraken.ts";
 import { exchangesOf } from "../../src/world/scenario/exchange-venues.ts";
@@ -25,7 +24,7 @@ const SPOT = { exchange: "binance", product: "spot" } as const;
 const USDM = { exchange: "binance-usdm", product: "usdm" } as const;
 
 async function field(subject: ConnectorSubject) {
-  const rig = await ConnectedDesk.open(subject, { holds: ONLY_USDT });
+  const rig = await ConnectedDesk.open(subject);
   const account = rig.exchange.account();
   const access = await accessExchange(exchangesOf(parseScenario(rig.scenario, "desk.yaml"))[0]);
   const inject = (fault: string): void => rig.exchange.inject(`${fault} symbol=ETHUSDT on=${subject.product}`);

@@ -164,6 +164,7 @@ function accountCases(subject: ConnectorSubject): void {
 
   test("balances agree through fees, funding, a reversal, a restart and a new journal", async () => {
     const rig = await started(subject, {
+      holds: { USDT: "100000", ETH: "1" },
       edit: (text) => text.replace("venue: USDM, makerBps", "fundingInterval: 2s, $&"),
     });
     await rig.other("SELL", "0.013", "3003.37");

@@ -15,7 +15,7 @@ import type { Desk } from "../../trading/desk.ts";
 import type { ExchangeKeys } from "../../venues/connector.ts";
 import { parseScenario } from "../../world/scenario/parse.ts";
 import type { Body, TestAccount, TestExchangeOptions } from "../test-exchange.ts";
-import { TestExchange } from "../test-exchange.ts";
+import { ONLY_USDT, TestExchange } from "../test-exchange.ts";
 
 /** A connector, and the part of `tradeswarm exchange` that it trades in. */
 export interface ConnectorSubject {
@@ -171,9 +171,12 @@ export class ConnectedDesk extends LiveDesk {
     this.#api = PRODUCTS[subject.product].api;
   }
 
-  /** Opens the exchange with a market of 2990 to 3010. Everything ends with the test. */
+  /** Opens the exchange with a market of 2990 to 3010, and only USDT in the account. Everything ends with the test. */
   static async open(subject: ConnectorSubject, options: TestExchangeOptions = {}): Promise<ConnectedDesk> {
-    const rig = new ConnectedDesk(subject, await TestExchange.start({ market: "empty", limits: 20, ...options }));
+    const rig = new ConnectedDesk(
+      subject,
+      await TestExchange.start({ market: "empty", limits: 20, holds: ONLY_USDT, ...options }),
+    );
     rig.front = await subject.front?.(rig.exchange);
     rig.scenario = rig.front?.adapt(rig.scenario) ?? rig.scenario;
     onTestFinished(async ({ task }) => {

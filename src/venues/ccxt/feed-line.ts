@@ -104,6 +104,8 @@ export class CcxtFeedLine implements FeedLine {
     const { client } = session;
     const { dialect } = this.#venue.options;
     await this.#venue.load(client);
+    // A checksum depends on the decimals of the grids, which may have changed.
+    if (this.#failure.includes("checksum")) await this.#venue.reload(client);
     const market = this.#venue.marketOf(client, this.#options.symbol);
     const { symbol } = market;
     const check = dialect.continuity?.(client, market);
