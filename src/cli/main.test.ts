@@ -114,6 +114,7 @@ test("help begins with examples, and names every command", async () => {
     "retry",
     "claim",
     "watch",
+    "check-flight",
     "record",
     "keys",
     "wallet",

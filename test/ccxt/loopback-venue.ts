@@ -205,7 +205,7 @@ export abstract class LoopbackVenue {
     const { side, price, stop, reduceOnly = false } = terms;
     const [isBuy, { buyLmt, sellLmt }] = [/buy/i.test(side), this.band];
     const qty = this.exchange === "okx-perp" ? quotient(terms.qty, "100") : terms.qty;
-    const isOff = (text: string, step: string): boolean => onGrid(text, step, "down") !== decimalOf(text);
+    const isOff = (value: string, step: string): boolean => onGrid(value, step, "down") !== decimalOf(value);
     const locked = this.open
       .filter((order) => order.side === "sell")
       .flatMap((order) => [order.qty, `-${order.filled}`]);

@@ -236,10 +236,13 @@ export class CheckFlight {
       return checkFees(fills, filters);
     });
     await this.#step("stream", () => patiently(() => checkStream(fills, orders), options));
-    await this.#step("ledger", async () => {
-      const { length } = (await connector.movements?.(before.sinceMs - LEDGER_MS)) ?? [];
-      return `other changes of the balances in the last hour: ${length}`;
-    });
+    if (connector.movements === undefined)
+      this.#note({ name: "ledger", status: "skipped", detail: "this exchange's ledger is not read", ms: 0 });
+    else
+      await this.#step("ledger", async () => {
+        const { length } = (await connector.movements?.(before.sinceMs - LEDGER_MS)) ?? [];
+        return `other changes of the balances in the last hour: ${length}`;
+      });
     await this.#step("reconciliation", () => patiently(() => reconcile(connector, filters, before, fills), options));
   }
 

@@ -2,8 +2,8 @@ import type { Amount } from "./amount.ts";
 import { amountText, ONE, smaller } from "./amount.ts";
 import { refuse } from "./api-error.ts";
 import type { Broker } from "./broker.ts";
-import type { Client } from "./exchange.ts";
 import { Params } from "./params.ts";
+import type { SpotAccount } from "./spot/spot-account.ts";
 import { SPOT_ACTIONS } from "./spot/spot-actions.ts";
 import type { SpotBroker } from "./spot/spot-broker.ts";
 import { liquidate } from "./usdm/mark-to-market.ts";
@@ -14,7 +14,7 @@ import { accountUpdate } from "./usdm/usdm-payloads.ts";
 
 interface Scene {
   readonly broker: Broker;
-  readonly client: Client;
+  readonly client: { readonly spot: SpotAccount; readonly usdm: UsdmAccount | undefined };
   readonly params: Params;
 }
 

@@ -42,6 +42,7 @@ const FEES_MS = 3_600_000;
 export class CcxtConnector implements Connector {
   readonly arrivalMs: number;
   readonly armDeadMan?: (afterMs: number) => Promise<void>;
+  readonly movements?: (sinceMs: number) => Promise<readonly BalanceMovement[]>;
   readonly #venue: CcxtVenue;
   readonly #keys: ExchangeKeys;
   readonly #client: Client;
@@ -68,6 +69,7 @@ export class CcxtConnector implements Connector {
       this.armDeadMan = async (afterMs) => {
         await this.#run("cancel", () => this.#client.cancelAllOrdersAfter(afterMs));
       };
+    if (this.#account.movements !== undefined) this.movements = (sinceMs) => this.#movements(sinceMs);
     checkCredentials(this.#client, keys);
   }
 
@@ -104,7 +106,7 @@ export class CcxtConnector implements Connector {
     return this.#run("read", async () => await this.#account.band?.(this.#market(symbol)));
   }
 
-  async movements(sinceMs: number): Promise<readonly BalanceMovement[]> {
+  async #movements(sinceMs: number): Promise<readonly BalanceMovement[]> {
     const markets = this.#symbols.map((symbol) => this.#market(symbol));
     const rows = await this.#run("read", async () => (await this.#account.movements?.(markets, sinceMs)) ?? []);
     return rows.filter(({ timeMs, amount }) => timeMs >= sinceMs && amount !== "0").sort((a, b) => a.timeMs - b.timeMs);
