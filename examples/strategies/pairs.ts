@@ -1,6 +1,6 @@
 import { defineAgent } from "tradeswarm/agents";
 
-export const bars = { interval: "1h", warmUp: 100 };
+export const bars = { interval: "1h", warmUp: 50 };
 
 /** When the ratio of two prices is far from its mean, sells the dear one short and buys the cheap one until it is back. */
 export default defineAgent<{ length?: number; z?: number; weight?: number }>(

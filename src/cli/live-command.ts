@@ -36,7 +36,7 @@ import { withRecordingDate } from "../runs/inputs/recording-date.ts";
 import type { DeskContact } from "../server/desk/venue-contact.ts";
 import { ExchangeDesk } from "../server/connectors/exchange-desk.ts";
 import type { Terminal } from "./terminal.ts";
-import { withoutExchanges } from "../world/scenario/exchange-venues.ts";
+import { liveBooksOf, withoutExchanges } from "../world/scenario/exchange-venues.ts";
 import type { DeskVenues } from "../server/desk/desk-venues.ts";
 import { ServedVenues } from "../server/desk/served-venues.ts";
 import type { Succession } from "../server/standby/succession.ts";
@@ -48,6 +48,7 @@ import type { OpenBusLink } from "../server/bus/bus-link.ts";
 import { Relisted } from "../server/standby/start-over.ts";
 import { servedScenario } from "../server/connectors/listed-scenario.ts";
 import { retireResults, writeLastReport } from "../server/results/session-report.ts";
+import { withBarDesks } from "../runs/inputs/bar-desks.ts";
 
 /** Starting the dashboard's process would slow a takeover down. */
 const DASHBOARD_DELAY_MS = 2_000;
@@ -76,7 +77,7 @@ export async function liveCommand(file: string, given: LiveCommandOptions): Prom
   // After a restart the account is already this desk's.
   const options = CULPRITS.length > 0 ? { ...given, takeOver: false } : given;
   const scenario = withRecordingDate(
-    readSingleRun(file, undefined, options.start, { isOpenEnded: true }),
+    await withBarDesks(readSingleRun(file, undefined, options.start, { isOpenEnded: true }), file),
     options.data,
   );
   const names = scenario.desks.map(({ name }) => name);
@@ -127,7 +128,9 @@ async function openAndTrade(setup: Omit<Trading, "contact" | "venues">): Promise
     refuseExchangeFolder(folder, "--desk");
     const served = await servedScenario(scenario);
     const venues = new ServedVenues(served, { ...contact, log: (text) => terminal.log(text, { desk: name }) });
-    return trade({ ...setup, scenario: withoutExchanges(served), contact, venues });
+    // The exact time follows once the market has told its clock.
+    const date = liveBooksOf(served).length > 0 ? new Date().toISOString() : served.date;
+    return trade({ ...setup, scenario: { ...withoutExchanges(served), date }, contact, venues });
   }
   // Refuses a venue that names no exchange.
   exchangeContactOf(scenario, name);

@@ -16,6 +16,7 @@ import { refuseExchangeFolder } from "../server/desk/venue-contact.ts";
 import { needOfSimulation, paperRun, retirePaperAccount } from "../server/paper/paper-folders.ts";
 import { refuseLiveJournal } from "../server/connectors/exchange-journal.ts";
 import type { Scenario } from "../world/scenario/schema.ts";
+import { withBarDesks } from "../runs/inputs/bar-desks.ts";
 
 export interface PaperCommandOptions {
   readonly desks?: string | undefined;
@@ -34,7 +35,7 @@ const LOOK_MS = 500;
 /** `tradeswarm paper <scenario>` @returns the exit code */
 export async function paperCommand(file: string, options: PaperCommandOptions): Promise<number> {
   const terminal = createTerminal({ quiet: options.quiet });
-  const scenario = readSingleRun(file, undefined, undefined, { isOpenEnded: true });
+  const scenario = await withBarDesks(readSingleRun(file, undefined, undefined, { isOpenEnded: true }), file);
   const { desks, name } = scenario;
   if (desks.length === 0) throw new UserError(`${file} has no desk, so nobody would trade`);
   const accountsRun = prepareFolders(scenario, options, (text) => terminal.log(text));

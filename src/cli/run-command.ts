@@ -21,6 +21,7 @@ import type { ContestOptions } from "../lab/contest/contest.ts";
 import { planContest } from "../lab/contest/contest.ts";
 import { costText, flyContest } from "./contest-flight.ts";
 import { liveBooksOf } from "../world/scenario/exchange-venues.ts";
+import { withBarDesks } from "../runs/inputs/bar-desks.ts";
 
 export interface RunCommandOptions extends ContestOptions {
   readonly seed?: number | undefined;
@@ -40,7 +41,7 @@ export interface RunCommandOptions extends ContestOptions {
 /** `tradeswarm run <scenario>` @returns the exit code */
 export async function runCommand(file: string, options: RunCommandOptions): Promise<number> {
   const terminal = createTerminal({ quiet: options.quiet });
-  const scenario = readScenario(file, options.seed);
+  const scenario = await withBarDesks(readScenario(file, options.seed), file);
   if (liveBooksOf(scenario).length > 0)
     throw new UserError(
       `${scenario.name} follows a live market, so it goes by the clock: start it with paper or serve`,

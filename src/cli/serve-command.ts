@@ -21,6 +21,7 @@ import { createTerminal } from "./terminal.ts";
 import type { OpenedMarket } from "../server/paper/paper-trading.ts";
 import { withRecordingDate } from "../runs/inputs/recording-date.ts";
 import { servedScenario } from "../server/connectors/listed-scenario.ts";
+import { withBarDesks } from "../runs/inputs/bar-desks.ts";
 
 export interface ServeCommandOptions {
   readonly listen: Address;
@@ -38,7 +39,9 @@ const MARGIN_MS = 1_000;
 /** `tradeswarm serve <scenario>` @returns the exit code */
 export async function serveCommand(file: string, options: ServeCommandOptions): Promise<number> {
   const terminal = createTerminal({ quiet: options.quiet });
-  const read = await servedScenario(readSingleRun(file, options.seed, options.start, { isOpenEnded: true }));
+  const read = await servedScenario(
+    await withBarDesks(readSingleRun(file, options.seed, options.start, { isOpenEnded: true }), file),
+  );
   if (read.desks.length === 0) throw new UserError(`${file} has no desk, so nobody could trade in its market`);
   // Its desks come from outside. The manifest says so, and a replay needs none of them.
   const scenario = { ...read, desks: read.desks.map((desk) => ({ ...desk, remote: true })) };

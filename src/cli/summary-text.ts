@@ -17,6 +17,7 @@ export function summaryText(summary: Summary, wallMs: number, results?: Results)
   const title = `${summary.scenario}: ${timeText(summary.simulatedNs)} simulated in ${seconds.toFixed(2)} s`;
   const pace = `${grouped(String(summary.agents))} agents, ${grouped(String(summary.events))} events, ${compact(summary.events / seconds)} events/s, ${compact(speed)} x real time`;
   return [
+    ...(summary.lookAhead === undefined ? [] : [styled("yellow", `warning: ${summary.lookAhead}`)]),
     styled("bold", title),
     `  ${pace}, seed ${summary.seed}${summary.ended === "interrupted" ? styled("yellow", ", interrupted") : ""}`,
     "",

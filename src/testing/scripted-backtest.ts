@@ -12,15 +12,15 @@ export type Row = number | readonly number[];
 /** What the agent does just before a bar opens. */
 export type Step = DecimalOrder | ((agent: RunningAgent, market: Market) => void);
 
-/** Candles from 1970 on, of an hour by default. */
-export function barsOf(rows: readonly Row[], intervalMs = 3_600_000): Bars {
+/** Candles of an hour from 1970 on, by default. */
+export function barsOf(rows: readonly Row[], intervalMs = 3_600_000, firstMs = 0): Bars {
   const full = rows.map((row) => (typeof row === "number" ? [row, row, row, row] : row));
   const [open, high, low, close, volume] = [0, 1, 2, 3, 4].map((at) =>
     Float64Array.from(full, (row) => row.at(at) ?? 1e6),
   );
-  const openMs = Float64Array.from(rows, (_, row) => row * intervalMs);
+  const openMs = Float64Array.from(rows, (_, row) => firstMs + row * intervalMs);
   const facts = { symbol: "TEST", tick: "1", lot: "1", hasVolume: true, sha256: "", defects: [], assumptions: [] };
-  const extent = { intervalMs, firstMs: 0, lastMs: (rows.length - 1) * intervalMs, count: rows.length };
+  const extent = { intervalMs, firstMs, lastMs: firstMs + (rows.length - 1) * intervalMs, count: rows.length };
   return { kind: "candles", ...facts, ...extent, chunks: () => [{ openMs, open, high, low, close, volume }] };
 }
 

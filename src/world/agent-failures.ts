@@ -16,6 +16,8 @@ export interface SetAside {
 export class AgentFailures {
   readonly setAside: SetAside[] = [];
   readonly stops: AgentStop[] = [];
+  /** Users' agents that have read a later value of the fundamental. */
+  readonly lookedAhead = new Set<string>();
   onSetAside: ((agent: SetAside) => void) | undefined;
   onStop: ((stop: AgentStop) => void) | undefined;
   /** Takes wake-up calls. A replay has none: they are in its journal. */
@@ -25,7 +27,7 @@ export class AgentFailures {
   connect(
     { kernel, desks }: { readonly kernel: Kernel; readonly desks: readonly Desk[] },
     isolation: Isolation | undefined,
-  ): Pick<AgentMakerOptions, "isolation" | "onSetAside" | "onSlow"> {
+  ): Pick<AgentMakerOptions, "isolation" | "onSetAside" | "onSlow" | "onLookAhead"> {
     const onStop = (stop: AgentStop): void => {
       this.stops.push(stop);
       this.onStop?.(stop);
@@ -36,6 +38,7 @@ export class AgentFailures {
     };
     return {
       isolation: isolation && { ...isolation, onStop, onFailedIdle },
+      onLookAhead: (agent) => void this.lookedAhead.add(agent),
       onSlow: () => kernel.pause(),
       onSetAside: (actor, event, error) => {
         const reason = messageOf(error);

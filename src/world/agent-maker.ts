@@ -32,6 +32,8 @@ export interface MadeGroup {
 export interface AgentMakerOptions extends Partial<
   Pick<GuardOptions, "isolation" | "onSetAside" | "onSlow" | "isSupervised">
 > {
+  /** A user's agent has asked the fundamental for a time that has not come. */
+  readonly onLookAhead?: (agent: string) => void;
   /** Leaves out the guards, to repeat a run that was recorded without them. */
   readonly isUnguarded?: boolean | undefined;
   /** Lets the population follow any quote, to repeat a run that was recorded so. */
@@ -100,7 +102,15 @@ export class AgentMaker {
       };
       const group = { name: spec.name, parameters };
       if (own !== undefined && guarding !== undefined)
-        return { group, ...makeOwnAgent(create, setup, { scenario: this.#scenario, spec: own, guarding }) };
+        return {
+          group,
+          ...makeOwnAgent(create, setup, {
+            scenario: this.#scenario,
+            spec: own,
+            guarding,
+            onLookAhead: this.#options.onLookAhead,
+          }),
+        };
       const makeAnew = (): AgentHandlers => createAgent(create, setup, { origin: kind, isLenient: true });
       return { name, group, handlers: makeAnew(), makeAnew };
     });

@@ -7,7 +7,7 @@ import { DeclaredAgent } from "../agents/strategy/declared-agent.ts";
 import { withStrategy } from "../agents/strategy/with-strategy.ts";
 import { DAY_MS } from "../core/bar-interval.ts";
 import { UserError } from "../core/errors.ts";
-import { NS_PER_MILLISECOND } from "../core/units.ts";
+import { type Nanos, NS_PER_MILLISECOND } from "../core/units.ts";
 import { originMsOf } from "./scenario/origin-of.ts";
 import type { Scenario } from "./scenario/schema.ts";
 
@@ -15,21 +15,35 @@ interface Surroundings {
   readonly scenario: Scenario;
   readonly spec: Scenario["agents"][number];
   readonly guarding: GuardOptions;
+  readonly onLookAhead: ((agent: string) => void) | undefined;
 }
 
 /** Makes a user's agent behind its guard, and with bars if it wants them. @throws {UserError} if it cannot be made */
 export function makeOwnAgent(
   create: AgentFactory,
   setup: AgentSetup,
-  { scenario, spec, guarding }: Surroundings,
+  { scenario, spec, guarding, onLookAhead }: Surroundings,
 ): MadeAgent {
   const { name, market } = setup;
   const { file: origin, barInterval: intervalNs, capital, leverage } = spec;
   const isLegacy = (spec as Partial<typeof spec>).legacyBars ?? true;
   const guard = new AgentGuard(name, guarding);
   let onBars: MadeAgent["onBars"];
+  const path = setup.fundamental;
+  const reach = (timeNs: Nanos): Nanos => {
+    if (timeNs <= guard.nowNs) return timeNs;
+    if (onBars === "strategy") throw new RangeError("fundamental.valueAt: a strategy cannot read the future");
+    onLookAhead?.(name);
+    return timeNs;
+  };
+  const fundamental = path && {
+    meanTicks: path.meanTicks,
+    kappaPerNs: path.kappaPerNs,
+    valueAt: (timeNs: Nanos) => path.valueAt(reach(timeNs)),
+    ...(path.timeAfter && { timeAfter: path.timeAfter.bind(path) }),
+  };
   const makeAnew = (): AgentHandlers => {
-    const declared = new DeclaredAgent(create, setup, { guard, origin, isLegacy });
+    const declared = new DeclaredAgent(create, { ...setup, fundamental }, { guard, origin, isLegacy });
     const intervalMs = intervalNs === undefined ? (declared.intervalMs ?? 60_000) : intervalNs / NS_PER_MILLISECOND;
     if (declared.isOnBars && spec.desk !== undefined && Number.isInteger(intervalMs)) {
       onBars = declared.isStrategy ? "strategy" : "plain";

@@ -29,6 +29,7 @@ export class BarAgent implements AgentLayer, BarListener {
     this.universe = universe;
     this.#features = new FeaturesOnBars(agent.host, universe);
     this.desk = this.#features.desk;
+    agent.host.port.prepare?.(universe);
   }
 
   start(): void {

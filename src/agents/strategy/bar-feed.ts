@@ -22,8 +22,8 @@ export interface BarFeedHost {
   readonly ask?: ((question: CandleQuestion, onAnswer: (answer: CandleAnswer | string) => void) => void) | undefined;
   /** @returns from when on `onTrade` gets all of them */
   followTrades(market: Market): number;
-  /** Empty for a real market. */
-  madeUpPast(market: Market, request: BarRequest, endMs: number): readonly Bar[];
+  /** Empty for a real market, or while no price is known. */
+  madeUpPast(market: Market, request: BarRequest, endMs: number, price?: number): readonly Bar[];
   notice(text: string): void;
 }
 
@@ -40,6 +40,8 @@ interface Follower {
   readonly listener: BarListener;
   /** Collects its bars until all of its past has come. */
   past: Bar[] | undefined;
+  /** Makes up the past of a market that had no price before this bar. */
+  pastOf?: (bar: Bar) => readonly Bar[];
 }
 
 /**
@@ -59,7 +61,7 @@ export class BarFeed {
   constructor(host: BarFeedHost, intervalMs: number) {
     this.#host = host;
     this.#intervalMs = intervalMs;
-    this.#closeMs = startOfBar(host.nowMs() - this.#settlingMs, intervalMs);
+    this.#closeMs = startOfBar(host.nowMs(), intervalMs);
     this.#awaitClose();
   }
 
@@ -78,6 +80,9 @@ export class BarFeed {
     if (host.ask === undefined) {
       follower.past = undefined;
       const bars = markets.flatMap((market) => host.madeUpPast(market, request, closeMs));
+      const done = new Set(bars.map(({ market }) => market));
+      follower.pastOf = ({ market, open }) =>
+        done.size < done.add(market).size ? host.madeUpPast(market, request, closeMs, open) : [];
       return listener.onPast({ bars, closeMs, isMadeUp: true });
     }
     const earliestMs = closeMs - PAST_BARS_MAX * this.#intervalMs;
@@ -92,8 +97,10 @@ export class BarFeed {
       const unique = new Map(past.map((bar) => [`${bar.market.symbol} ${bar.openMs}`, bar]));
       listener.onPast({ bars: [...unique.values()], closeMs: this.#closeMs });
     };
-    for (const source of sources)
-      this.#load(source, { fromMs: Math.max(0, earliestMs, fromMs), toMs: closeMs }, past, onLoaded);
+    host.at(closeMs + this.#settlingMs, () => {
+      for (const source of sources)
+        this.#load(source, { fromMs: Math.max(0, earliestMs, fromMs), toMs: closeMs }, past, onLoaded);
+    });
   }
 
   onTrade(market: Market, priceTicks: number, lots: number): void {
@@ -225,10 +232,11 @@ export class BarFeed {
     const due = this.#bars.filter((bar) => bar.closeMs <= closeMs);
     this.#bars = this.#bars.filter((bar) => bar.closeMs > closeMs);
     this.#awaited.clear();
-    for (const { markets, listener, past } of this.#followers.values()) {
+    for (const { markets, listener, past, pastOf } of this.#followers.values()) {
       // Copies, because agents may change them.
       const bars = due.filter(({ market }) => markets.has(market)).map((bar) => Object.assign({}, bar));
-      if (past === undefined) listener.onBars(bars, closeMs);
+      if (past === undefined)
+        listener.onBars(pastOf === undefined ? bars : [...bars.flatMap(pastOf), ...bars], closeMs);
       else for (const bar of bars) past.push(bar);
     }
   }

@@ -50,7 +50,7 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     const { store } = this.#port;
     this.agent.layer = this.agent.strategy = this;
     if (store === undefined) this.#begin();
-    else store.whenReady(this.universe, () => this.#begin());
+    else store.whenReady(this.universe.markets, () => this.#begin());
   }
 
   /** Any event but the start and bars. */

@@ -22,6 +22,8 @@ export interface StrategyPort {
     market: Market,
   ): { readonly averageTicks: number } & Readonly<Record<"stopTicks" | "profitTicks", number | undefined>>;
   setExits(market: Market, exits: Exits): void;
+  /** Called first, so that a host which gathers bars misses no trade. */
+  prepare?(universe: Pick<BarRequest, "markets" | "intervalMs">): void;
   /** Calls `onPast` once, and then `onBars` for each close. */
   follow(request: BarRequest, listener: BarListener): void;
   plot(name: string, timeMs: number, value: number): void;
@@ -57,7 +59,7 @@ export interface StrategyStore {
   /** The host is shutting down and cancels orders. The strategy must not take that for their end. */
   readonly isEnding: boolean;
   /** Calls back once the account is reconciled and the fate of earlier orders is known. */
-  whenReady(bars: Pick<BarRequest, "markets" | "intervalMs">, run: () => void): void;
+  whenReady(markets: readonly Market[], run: () => void): void;
   load(): SavedStrategy | undefined;
   save(change: StrategyChange): void;
   /** The ids of the strategy's orders that the host still has. */

@@ -36,7 +36,8 @@ export class BarDesk implements BarClient {
   readonly risk: BarRisk;
   readonly venue: BarVenue;
   readonly algorithms: BarAlgorithms;
-  readonly reports: (HostedFill | OrderEvent)[] = [];
+  /** Shared by the markets of one agent, which so hears of them in order. */
+  reports: (HostedFill | OrderEvent)[] = [];
   /** How many orders were denied, rejected or cut, by reason. */
   readonly refusals: Record<string, number> = {};
   /** How often a loss limit was reached. */

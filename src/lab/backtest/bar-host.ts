@@ -194,15 +194,14 @@ export class BarHost implements AgentHost {
 
   protected deliverReports(): void {
     const { agent } = this;
-    for (const lane of this.port.lanes) {
-      if (lane.desk.reports.length === 0) continue;
-      for (const given of lane.desk.reports.splice(0)) {
-        const report = agent.working?.take(given) ?? given;
-        if ("status" in report) agent.handlers.onOrder?.(agent, report);
-        else {
-          lane.onFill(report);
-          agent.handlers.onFill?.(agent, report);
-        }
+    const { reports } = this.#clock;
+    if (reports.length === 0) return;
+    for (const given of reports.splice(0)) {
+      const report = agent.working?.take(given) ?? given;
+      if ("status" in report) agent.handlers.onOrder?.(agent, report);
+      else {
+        this.port.laneOf(report.market).onFill(report);
+        agent.handlers.onFill?.(agent, report);
       }
     }
   }

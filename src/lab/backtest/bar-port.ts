@@ -75,6 +75,7 @@ export class BarPort implements StrategyPort {
   add(lane: Lane): void {
     this.markets.push(lane.desk.market);
     this.lanes.push(lane);
+    lane.desk.reports = this.lanes[0].desk.reports;
     this.#byMarket.set(lane.desk.market, lane);
   }
 

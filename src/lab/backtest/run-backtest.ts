@@ -42,13 +42,15 @@ export interface BacktestOptions extends GivenSettings {
   readonly startMs?: number | undefined;
   /** The order book behind the trades. It sets tick and lot. */
   readonly book?: RecordedBook | undefined;
+  /** By symbol, in place of the settings. */
+  readonly grids?: ReadonlyMap<string, Pick<GivenSettings, "tick" | "lot" | "minNotional">>;
   readonly name?: string | undefined;
   readonly funding?: Funding | undefined;
   /** Runs only the bars that open in this period. The market and the agent's clock stay those of all bars. */
   readonly fromMs?: number | undefined;
   readonly toMs?: number | undefined;
   /** Receives each order, replace and cancel as the agent sends it. The run may change the object later. */
-  readonly onCommand?: ((timeMs: number, command: BarCommand) => void) | undefined;
+  readonly onCommand?: ((timeMs: number, command: BarCommand, symbol?: string) => void) | undefined;
   readonly onProgress?: ((share: number, timeMs: number) => void) | undefined;
 }
 
@@ -209,7 +211,7 @@ function stageOf(options: BacktestOptions): Stage {
   };
   const isFine = declared !== undefined || (series.length > 1 && settings.legacyBars !== true);
   const markets = series
-    .map((each) => marketOfBars(each, settings))
+    .map((each) => marketOfBars(each, { ...settings, ...options.grids?.get(each.symbol) }))
     .map((market) => (isFine ? withFineMoney(market, settings) : market));
   const barsOf = new Map(markets.map((market, at) => [market, series[at]]));
   const currency = markets[0].instrument.quote;
@@ -272,7 +274,11 @@ function openSleeve(stage: Stage, { name, handlers, markets }: BacktestAgent, ma
   const lane = new Lane(desk, bars, delayBars);
   const shared = markets.length > 1 ? first?.host : undefined;
   const onCommand = (command: BarCommand): void =>
-    options.onCommand?.(markets.length > 1 ? originMs + Math.round(host.nowNs / 1e6) : loop.knownMs, command);
+    options.onCommand?.(
+      markets.length > 1 ? originMs + Math.round(host.nowNs / 1e6) : loop.knownMs,
+      command,
+      command.symbol ?? market.symbol,
+    );
   const hosting = { name, seed, delayBars, mail, onCommand, cash, leverage, startMs, plots, notices };
   const parts = { bars, book, desk, books, calendar, originMs, startMs, volumeShare, handlers, hosting };
   const plan = planOf(settings.marketModel ?? DEFAULT_MODEL, parts);

@@ -5,6 +5,8 @@ import type { Nanos } from "../../core/units.ts";
 import { RISK_CHECKS } from "../../desk/risk/checks.ts";
 import { keyOf, type RecordedAnswer } from "../backtest/answers.ts";
 
+const ON_BARS = new Set(["onStart", "onBar", "onBars", "onOrder", "onFill", "onNote"]);
+
 /** An order or a replace, as the agent wrote it. */
 export interface TracedOrder {
   readonly timeNs: Nanos;
@@ -28,6 +30,8 @@ export class AgentTrace {
   /** From each order to its acceptance. */
   readonly roundTripsNs: Nanos[] = [];
   start: { readonly timeNs: Nanos; readonly lots: number } | undefined;
+  /** It reads what candles do not hold: a feed, a timer, a service or random numbers. */
+  needsMoreThanBars = false;
   readonly #sentNs = new Map<number, Nanos>();
   readonly #questions = new Map<number, Pick<RecordedAnswer, "key" | "askedNs">>();
   /** By order id: the number of its latest replace. */
@@ -42,6 +46,7 @@ export class AgentTrace {
   /** @param overrides replace methods of the agent */
   around(handlers: AgentHandlers, overrides: Partial<RunningAgent> = {}): AgentHandlers {
     const codes = handlers as Partial<Record<string, AgentCode>>;
+    this.needsMoreThanBars ||= HANDLER_NAMES.some((name) => codes[name] !== undefined && !ON_BARS.has(name));
     let traced: RunningAgent | undefined;
     const names = HANDLER_NAMES.filter(
       (name) => codes[name] !== undefined || ["onStart", "onOrder", "onFill", "onAnswer"].includes(name),
@@ -57,7 +62,7 @@ export class AgentTrace {
     return Object.fromEntries(names.map((name) => [name, handlerOf(name)]));
   }
 
-  #callsOf(agent: RunningAgent): Pick<RunningAgent, "submit" | "replace" | "ask"> {
+  #callsOf(agent: RunningAgent): Pick<RunningAgent, "submit" | "replace" | "ask" | "random"> {
     const add = (verb: string, terms: object): void => {
       const fields = Object.entries(terms).map(([name, value]) =>
         `${name} ${JSON.stringify(value)}`.replaceAll('"', ""),
@@ -65,6 +70,10 @@ export class AgentTrace {
       this.orders.push({ timeNs: agent.nowNs, action: `${verb}: ${fields.join(", ")}`, handler: this.#handler });
     };
     return {
+      random: (purpose) => {
+        this.needsMoreThanBars = true;
+        return agent.random(purpose);
+      },
       submit: (market, order) => {
         const orderId = agent.submit(market, order);
         add(market.symbol, order);

@@ -14,6 +14,8 @@ import { SessionMarket } from "./session-market.ts";
 import type { TapeHeader } from "./session-tape.ts";
 import { barSettingsOf, onBarsOf } from "../../agents/strategy/declared-agent.ts";
 import { originMsOf } from "../../world/scenario/origin-of.ts";
+import type { HostedAgent } from "../../agents/hosted-agent.ts";
+import { startingCashOf } from "../../trading/agents/own-cash.ts";
 
 type Session = Pick<TapeHeader, "scenario" | "desk" | "epoch">;
 
@@ -26,6 +28,7 @@ export class SessionBacktest {
   /** By venue and symbol. */
   readonly #markets = new Map<string, SessionMarket>();
   #endNs: Nanos = 0;
+  #desk: Desk | undefined;
 
   constructor(header: Session) {
     this.#header = header;
@@ -41,6 +44,7 @@ export class SessionBacktest {
   }
 
   watch(desk: Desk): void {
+    this.#desk = desk;
     for (const {
       trace: { setup },
     } of this.#agents.values())
@@ -54,10 +58,40 @@ export class SessionBacktest {
     });
   }
 
+  /** The files of the agents that `BarSession` compares instead, by name. A lone agent on gathered trades stays here. */
+  get onCandles(): ReadonlyMap<string, string> {
+    const chosen = [...this.#agents].filter(([name, { trace }]) => {
+      const member = this.#memberOf(name);
+      if (member?.layer === undefined || trace.needsMoreThanBars) return false;
+      return (
+        this.#desk?.options.bars?.source === "candles" ||
+        member.strategy !== undefined ||
+        member.handlers.onNote !== undefined
+      );
+    });
+    return new Map(chosen.map(([name, { path }]) => [name, path]));
+  }
+
+  #memberOf(name: string): HostedAgent | undefined {
+    return this.#desk?.agents.members.find((member) => member?.name === name);
+  }
+
+  /** At an exchange it is the account's balance, whatever the scenario says. */
+  #cashIn(quote: string): number {
+    const [{ scenario }, desk] = [this.#header, this.#desk];
+    if (desk?.options.bars?.source !== "candles")
+      return Number(scenario.desks.find(({ name }) => name === this.#header.desk)?.cash[quote] ?? 0);
+    return startingCashOf(desk) / 10 ** desk.options.listing.assets.assets[desk.options.reportingAsset].decimals;
+  }
+
   async run(): Promise<AgentBacktest[]> {
     const results: AgentBacktest[] = [];
+    const { onCandles } = this;
     for (const [agent, { path, trace }] of this.#agents) {
+      if (onCandles.has(agent)) continue;
       try {
+        if (this.#memberOf(agent)?.strategy !== undefined)
+          throw new UserError("it is a strategy that also reads a feed, a timer, a service or random numbers");
         results.push({ agent, ...this.#backtest(trace, await loadFreshAgent(path)) });
       } catch (error) {
         if (!(error instanceof UserError)) throw error;
@@ -96,14 +130,15 @@ export class SessionBacktest {
 
   /** Funds and limits depend on the desk's other agents, so the rerun's verdicts stand in for them. */
   #termsOf({ setup, roundTripsNs, answers, verdicts }: AgentTrace): Omit<BacktestOptions, "agent" | "bars"> {
-    const { scenario, desk } = this.#header;
+    const { scenario } = this.#header;
     const group = scenario.agents.find(({ name }) => agentNameOf(name, setup.number) === setup.name);
     const fees = scenario.venues.find(({ name }) => name === setup.market.venue)?.fees;
     assert(group !== undefined && fees !== undefined, "a traced agent is in the scenario");
     const latencyMs = (roundTripsNs.toSorted((a, b) => a - b).at(roundTripsNs.length >> 1) ?? 0) / 1e6;
     return {
       name: setup.name,
-      cash: Number(scenario.desks.find(({ name }) => name === desk)?.cash[setup.market.instrument.quote] ?? 0),
+      cash: this.#cashIn(setup.market.instrument.quote),
+      legacyBars: this.#memberOf(setup.name)?.layer === undefined,
       verdicts,
       leverage: 1_000,
       maintenance: 0,

@@ -16,6 +16,7 @@ import type { Difference, Rerun } from "./rerun-session.ts";
 import { rerunSession } from "./rerun-session.ts";
 import type { TapeHeader } from "./session-tape.ts";
 import { checkTape, tapeName } from "./session-tape.ts";
+import type { BarSession } from "./bar-session.ts";
 
 export interface Parity extends Readonly<Rerun> {
   readonly desk: string;
@@ -46,7 +47,7 @@ export function findTapes(run: string): string[] {
 }
 
 /** Runs today's agent files on a tape. @param agents the folder that holds them, if they have moved */
-export async function checkParity(path: string, agents?: string): Promise<Parity> {
+export async function checkParity(path: string, agents?: string, onBars?: BarSession): Promise<Parity> {
   const header = await checkTape(path);
   const layouts = layoutsOf(header.files, { run: realpathSync(dirname(path)), agents });
   const isMissing = (file: ManifestFile): boolean => file.role === "agent" && !existsSync(file.path);
@@ -62,7 +63,10 @@ export async function checkParity(path: string, agents?: string): Promise<Parity
       const factory = await loadFreshAgent(file.path);
       factories.set(file.name, backtest?.traced(factory, file.path) ?? factory);
     }
-    return rerunSession(path, header, factories, (desk) => backtest?.watch(desk));
+    return rerunSession(path, header, factories, (desk) => {
+      backtest?.watch(desk);
+      if (backtest !== undefined) onBars?.watch(desk, header.scenario);
+    });
   };
   const rerun = await run();
   const { difference } = rerun;
@@ -71,6 +75,7 @@ export async function checkParity(path: string, agents?: string): Promise<Parity
   // Traced in a run of its own, so that tracing cannot change the verdict above.
   const backtest = new SessionBacktest(header);
   if (difference === null && files.length > 0) await run(backtest);
+  for (const [name, file] of backtest.onCandles) onBars?.loaders.set(name, () => loadFreshAgent(file));
   const backtests = await backtest.run();
   return {
     desk: header.desk,

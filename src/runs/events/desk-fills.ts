@@ -5,9 +5,12 @@ import { reversalOf, sumOfFees } from "../../desk/model/venue-fill.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
 import type { Desk } from "../../trading/desk.ts";
 import { executionCosts } from "../performance/execution-costs.ts";
+import { exitReasonOf } from "../../trading/agents/fill-details.ts";
+import type { TrackFill } from "../performance/track-record.ts";
 
 /** A fill in ordinary units of the desk's reporting asset, at the exchange rates of the moment. */
-export type ValuedFill = Readonly<Record<"price" | "qty" | "fee" | "spread" | "slippage", number>>;
+export type ValuedFill = Readonly<Record<"price" | "qty" | "fee" | "spread" | "slippage", number>> &
+  Pick<TrackFill, "tag" | "exit">;
 
 /**
  * Reports each fill that enters an agent's books, including reversals, internal fills and fills claimed from quarantine.
@@ -54,7 +57,9 @@ export function valueFill(desk: Desk, fill: VenueFill): ValuedFill {
     { bid, ask, isMaker: fill.liquidity === "maker" },
   );
   const fee = sumOfFees(fill, ({ feeAsset, feeUnits }) => reported(desk, { asset: feeAsset, units: feeUnits }));
-  return { price, qty, fee, ...costs };
+  const plan = desk.path.execution.orders.of(fill.clientOrderId)?.plan;
+  const [tag, exit] = [plan?.label?.tag, plan && exitReasonOf(fill, plan)];
+  return { price, qty, fee, ...costs, ...(tag !== undefined && { tag }), ...(exit && { exit }) };
 }
 
 /** By symbol: the bid and ask at which the desk values positions, in its reporting asset. A side never quoted is 0. */

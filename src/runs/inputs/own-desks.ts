@@ -10,17 +10,22 @@ type Group = Scenario["agents"][number];
 const DESK_ORDER = /["'](?:fixedFraction|volatilityTarget|kelly)["']|[{,]\s*(?:exits|algorithm|trailTicks|oco)\s*[:,}]/;
 
 /**
- * Gives each strategy on bars whose orders need a desk one of its own, as a backtest does. The manifest keeps the result.
+ * Gives a desk to each agent whose text shows that it needs one. `withBarDesks` finds the other agents on bars.
  * For a real exchange, desks and their limits must be written out.
  */
 export function withOwnDesks(scenario: Scenario, readFile: ReadFile): Scenario {
-  if (scenario.contest !== undefined || exchangesOf(scenario).length > 0) return scenario;
-  return scenario.agents.filter((group) => needsDesk(group, readFile)).reduce(withOwnDesk, scenario);
+  return scenario.agents
+    .filter((group) => mayHaveOwnDesk(scenario, group) && needsDesk(group, readFile))
+    .reduce(withOwnDesk, scenario);
 }
 
-function needsDesk({ file, desk, count, colocation, leaksTo, account }: Group, readFile: ReadFile): boolean {
+export function mayHaveOwnDesk(scenario: Scenario, { desk, count, colocation, leaksTo, account }: Group): boolean {
+  if (scenario.contest !== undefined || exchangesOf(scenario).length > 0) return false;
   // A desk would pool the accounts of a group, and drop these settings.
-  if (count !== 1 || (desk ?? colocation ?? leaksTo ?? account.owner) !== undefined) return false;
+  return count === 1 && (desk ?? colocation ?? leaksTo ?? account.owner) === undefined;
+}
+
+function needsDesk({ file }: Group, readFile: ReadFile): boolean {
   try {
     const code = readFile(file).replaceAll(/\s\/\/.*/g, "");
     return /\bonBar\b/.test(code) && DESK_ORDER.test(code);
@@ -30,7 +35,8 @@ function needsDesk({ file, desk, count, colocation, leaksTo, account }: Group, r
   }
 }
 
-function withOwnDesk(scenario: Scenario, group: Group): Scenario {
+/** @returns the same scenario if that is impossible */
+export function withOwnDesk(scenario: Scenario, group: Group): Scenario {
   const { venue, symbol, account, computeDelay } = group;
   // Its place or its faults would no longer apply.
   if (

@@ -47,6 +47,13 @@ export function deskSection(desk: DeskSummary): SummarySection {
 
 function factsOf(desk: DeskSummary): readonly (readonly string[])[] {
   return [
+    ...desk.agents.flatMap(({ name, cut }) =>
+      cut === undefined ? [] : [["orders cut", `${name}: ${countsText(cut)}`]],
+    ),
+    ...Object.entries(desk.notices ?? {}).map(([text, count]) => [
+      "note",
+      count > 1 ? `${text} (${count} times)` : text,
+    ]),
     ["accounts compared", `${countText(desk.reconciliations)}, halted by it ${desk.halts}`],
     ["mismatches", countsText(desk.mismatches)],
     ["alarms", countsText(desk.alarms)],

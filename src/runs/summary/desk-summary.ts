@@ -20,6 +20,8 @@ export interface DeskSummary extends FeedsSummary, EnsembleSummary {
   readonly name: string;
   readonly asset: string;
   readonly profit: string;
+  /** What the strategy layer had to say, and how often. */
+  readonly notices?: Readonly<Record<string, number>>;
   readonly agents: readonly DeskAgentSummary[];
   /** Left out on a desk without AI traders. */
   readonly aiTraders?: readonly DecisionTotals[];
@@ -87,6 +89,8 @@ export interface DeskAgentSummary {
   readonly profit: string;
   readonly intents: number;
   readonly fills: number;
+  /** Why orders were made smaller; left out if none was. */
+  readonly cut?: Readonly<Record<string, number>>;
   /** Why intents were denied, and how orders ended, by name. */
   readonly denied: Readonly<Record<string, number>>;
   readonly ended: Readonly<Record<string, number>>;
@@ -109,6 +113,7 @@ export function summarizeDesk(desk: Desk, audit?: AuditSummary): DeskSummary {
         intents: record.intents[agent],
         fills: record.fills[agent],
         denied: Object.fromEntries(record.denials[agent]),
+        ...(record.cuts[agent].size > 0 && { cut: Object.fromEntries(record.cuts[agent]) }),
         ended: Object.fromEntries(record.ends[agent]),
       },
     ];
@@ -119,6 +124,7 @@ export function summarizeDesk(desk: Desk, audit?: AuditSummary): DeskSummary {
     asset: code,
     profit: text(roster.agents.reduce((sum, _, agent) => sum + desk.equity.profitOf(agent), 0)),
     agents,
+    ...(record.notices.size > 0 && { notices: Object.fromEntries(record.notices) }),
     ...(desk.decisions.totals.length > 0 && { aiTraders: desk.decisions.totals }),
     strategies: roster.strategies.map((name, strategy) => {
       const { state, last, score, profitUnits } = desk.strategies.standingOf(strategy);

@@ -8,6 +8,7 @@ export const RESULT_FILES = {
   equity: "equity.ndjson",
   fills: "fills.ndjson",
   transfers: "transfers.ndjson",
+  plots: "plots.ndjson",
 } as const;
 
 /** A desk's summary over all its epochs in one market. */
@@ -77,6 +78,7 @@ export function continueSummary(earlier: SessionSummary, now: DeskSummary): Desk
         ...agent,
         intents: before.intents + agent.intents,
         denied: added(before.denied, agent.denied),
+        ...(before.cut && { cut: added(before.cut, agent.cut ?? {}) }),
         ended: added(before.ended, agent.ended),
       };
     }),

@@ -48,6 +48,8 @@ export interface Summary {
   readonly agents: number;
   /** Agents that failed, and that the run went on without; left out if there are none. */
   readonly setAside?: readonly SetAsideSummary[] | undefined;
+  /** A warning, if a user's agent has read the future. */
+  readonly lookAhead?: string;
   readonly instruments: readonly InstrumentSummary[];
   readonly groups: readonly GroupSummary[];
   /** These lists are left out when they are empty. */
@@ -160,6 +162,7 @@ export function summarize(world: World, ended: Summary["ended"]): Summary {
 
 function summarizeWorld(world: World, ended: Summary["ended"]): Omit<Summary, "expectations"> {
   const state = eventsOf(world).state();
+  const seers = [...world.failures.lookedAhead].slice(0, 5).join(", ");
   const setAside = world.failures.setAside.map(({ failure, reason }) => ({
     agent: failure.actor,
     timeNs: failure.timeNs,
@@ -183,6 +186,9 @@ function summarizeWorld(world: World, ended: Summary["ended"]): Omit<Summary, "e
     messages: world.kernel.messages,
     agents: groupsOf(world.scenario).reduce((sum, { spec }) => sum + spec.count, 0),
     ...(setAside.length === 0 ? {} : { setAside }),
+    ...(seers !== "" && {
+      lookAhead: `${seers} read the future with fundamental.valueAt, so these results cannot be had in a real market.`,
+    }),
     instruments: world.markets.map((_, place) => summarizeInstrument(world, state, place)),
     groups: world.groups.filter(({ accounts }) => accounts.length > 0).map(profitOf),
     places: unlessEmpty(summarizePlaces(world, desks, profitOf)),

@@ -74,8 +74,14 @@ export class DeskProcess {
   #refusal: string | undefined;
 
   private constructor(options: DeskProcessOptions, { desk, journal, succession, epoch }: Opening) {
-    const { scenario, venues, services = {}, tape, log } = options;
+    const { venues, services = {}, tape, log } = options;
     const { originMs } = venues;
+    let { scenario } = options;
+    if (desk.options.bars?.source === "trades" && scenario.recorded === undefined) {
+      // A served market follows a real one, so its bars go by the real time.
+      desk.agents.onBars.bars.originMs = Math.round(Date.now() - (systemClock.nowMs() - originMs));
+      scenario = { ...scenario, date: new Date(desk.agents.onBars.bars.originMs).toISOString() };
+    }
     this.#venues = venues;
     this.succession = succession;
     this.life = epoch;

@@ -15,6 +15,7 @@ import { RowFile } from "./row-file.ts";
 import { readSummary } from "./session-report.ts";
 import { thinEquity } from "./thin-equity.ts";
 import { NS_PER_HOUR } from "../../core/units.ts";
+import type { PlotPoint } from "../../agents/strategy/strategy-port.ts";
 
 export interface DeskResultsOptions {
   readonly folder: string;
@@ -39,6 +40,7 @@ export class DeskResults implements DeskObserver {
   readonly #fills: RowFile<FillRow>;
   readonly #transfers: RowFile<FillRow>;
   readonly #equity: RowFile<EquityRow>;
+  readonly #plots: RowFile<PlotPoint>;
   readonly #earlier: SessionSummary | undefined;
   readonly #earlierFills = new Set<string>();
   readonly #fillCounts = new Map<string, number>();
@@ -55,6 +57,7 @@ export class DeskResults implements DeskObserver {
     this.#summaryPath = join(folder, RESULT_FILES.summary);
     this.#fills = new RowFile(join(folder, RESULT_FILES.fills));
     this.#transfers = new RowFile(join(folder, RESULT_FILES.transfers));
+    this.#plots = new RowFile(join(folder, RESULT_FILES.plots));
     this.#equity = new RowFile(join(folder, RESULT_FILES.equity));
     try {
       mkdirSync(folder, { recursive: true });
@@ -74,6 +77,7 @@ export class DeskResults implements DeskObserver {
       );
     }
     desk.observers.add(this);
+    desk.record.plotListeners.add((point) => this.#plots.add(point));
     watchFills(desk, (fill, agent, cause) => this.#addFill(fill, agent, cause));
   }
 
@@ -120,6 +124,7 @@ export class DeskResults implements DeskObserver {
   #recover(): void {
     for (const { name, fills } of this.#earlier?.agents ?? []) this.#fillCounts.set(name, fills);
     this.#equity.recover();
+    if (existsSync(join(this.#options.folder, RESULT_FILES.plots))) this.#plots.recover();
     if (existsSync(join(this.#options.folder, RESULT_FILES.transfers))) this.#transfers.recover();
     for (const line of this.#fills.recover()) {
       const row = JSON.parse(line) as FillRow;
@@ -204,6 +209,7 @@ export class DeskResults implements DeskObserver {
       this.#fills.flush();
       this.#transfers.flush();
       this.#equity.flush();
+      this.#plots.flush();
       if (summary === undefined) return;
       writeFileSync(`${this.#summaryPath}.new`, `${JSON.stringify(summary, undefined, 2)}\n`);
       renameSync(`${this.#summaryPath}.new`, this.#summaryPath);

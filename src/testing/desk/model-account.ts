@@ -4,6 +4,8 @@ import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import type { OutgoingOrder, VenueOrderEvent } from "../../desk/model/venue-port.ts";
 import type { Listed } from "../../model/listing.ts";
 import { Side } from "../../model/side.ts";
+import { TimeInForce } from "../../model/order-flags.ts";
+import type { LineMessage, LineRequest } from "../../venues/remote/exchange-adapter.ts";
 
 export interface ModelOrder extends Pick<
   OutgoingOrder,
@@ -28,6 +30,8 @@ export class ModelAccount {
   bidTicks: Ticks = 300_000;
   /** What one fill has at most. */
   depthLots: Lots = Infinity;
+  spreadTicks: Ticks = 10;
+  feeRate = 0.001;
   baseUnits = 0;
   quoteUnits = 100_000e6;
   readonly #listed: Listed;
@@ -56,6 +60,37 @@ export class ModelAccount {
       (free, order) => free - (order.side === Side.sell ? order.qtyLots - order.filledLots : 0),
       this.lots,
     );
+  }
+
+  /** Does what a desk asks about one order. */
+  serve(
+    request: Exclude<LineRequest, { kind: "subscribe" | "requestAccount" | "cancelAll" }>,
+    answer: (event: LineMessage) => void,
+  ): void {
+    if (request.kind === "submit") {
+      const reason = this.place({ ...request.order, rests: request.order.timeInForce === TimeInForce.GTC });
+      if (reason !== undefined)
+        answer({
+          kind: "rejected",
+          clientOrderId: request.order.clientOrderId,
+          refusal: { reason, isRetryable: false, isOrdinary: true },
+        });
+      return;
+    }
+    const { clientOrderId } = request;
+    const order = this.orders.get(clientOrderId);
+    if (request.kind === "cancel")
+      return order?.isOpen === true ? this.cancel(order) : answer({ kind: "cancelRejected", clientOrderId });
+    for (const fill of this.fills)
+      if (fill.clientOrderId === clientOrderId) answer({ kind: "filled", clientOrderId, fill });
+    const status = order?.isOpen === true ? "working" : "done";
+    answer({
+      kind: "status",
+      query: request.query,
+      clientOrderId,
+      status: order ? status : "notFound",
+      filledLots: order?.filledLots ?? 0,
+    });
   }
 
   /** @returns why it was refused */
@@ -118,13 +153,13 @@ export class ModelAccount {
       if (qtyLots === 0) return this.cancel(order);
       const [base, quote, sign] = [qtyLots * lotUnits, qtyLots * priceTicks * tickLotUnits, side === Side.buy ? 1 : -1];
       const isInCoin = this.rules.kind === "spot" && side === Side.buy;
-      const feeUnits = Math.round((isInCoin ? base : quote) / 1_000);
+      const feeUnits = Math.round((isInCoin ? base : quote) / (1 / this.feeRate));
       this.baseUnits += sign * base - (isInCoin ? feeUnits : 0);
       this.quoteUnits -= sign * quote + (isInCoin ? 0 : feeUnits);
       order.filledLots += qtyLots;
       order.isOpen = order.filledLots < order.qtyLots;
       const traded = {
-        market: 0,
+        market: this.rules.market,
         clientOrderId,
         side,
         priceTicks,
@@ -146,7 +181,7 @@ export class ModelAccount {
   }
 
   #touch(side: Side): Ticks {
-    return this.bidTicks + (side === Side.buy ? 10 : 0);
+    return this.bidTicks + (side === Side.buy ? this.spreadTicks : 0);
   }
 
   #takes(side: Side, limitTicks: Ticks): boolean {

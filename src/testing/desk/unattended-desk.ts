@@ -10,7 +10,6 @@ import type { OrderPlan } from "../../desk/model/order-record.ts";
 import type { VenueAccount } from "../../desk/model/venue-account.ts";
 import { OUTSIDE_HANDS } from "../../desk/monitor/kill-switch.ts";
 import { DeskAction, deskOperation, journalChange } from "../../model/desk-control.ts";
-import { TimeInForce } from "../../model/order-flags.ts";
 import { RecordKind } from "../../model/record.ts";
 import { Side } from "../../model/side.ts";
 import { readStructured, structuredRecords } from "../../model/structured.ts";
@@ -256,30 +255,7 @@ export class UnattendedDesk {
         if (order.stop === undefined && this.sent.has(order.clientOrderId)) account.cancel(order);
       return;
     }
-    if (request.kind === "submit") {
-      const reason = account.place({ ...request.order, rests: request.order.timeInForce === TimeInForce.GTC });
-      if (reason !== undefined)
-        this.#answer({
-          kind: "rejected",
-          clientOrderId: request.order.clientOrderId,
-          refusal: { reason, isRetryable: false, isOrdinary: true },
-        });
-      return;
-    }
-    const { clientOrderId } = request;
-    const order = account.orders.get(clientOrderId);
-    if (request.kind === "cancel")
-      return order?.isOpen === true ? account.cancel(order) : this.#answer({ kind: "cancelRejected", clientOrderId });
-    for (const fill of account.fills)
-      if (fill.clientOrderId === clientOrderId) this.#answer({ kind: "filled", clientOrderId, fill });
-    const status = order?.isOpen === true ? "working" : "done";
-    this.#answer({
-      kind: "status",
-      query: request.query,
-      clientOrderId,
-      status: order ? status : "notFound",
-      filledLots: order?.filledLots ?? 0,
-    });
+    account.serve(request, (event) => this.#answer(event));
   }
 
   #snapshot(fillsSinceNs: Nanos): VenueAccount {

@@ -8,7 +8,7 @@ import type { AgentSupervisor } from "./agent-supervisor.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import type { DeskAccount } from "./desk-account.ts";
 import { DeskBars } from "./desk-bars.ts";
-import { DeskPort } from "./desk-port.ts";
+import { type BarWitness, DeskPort } from "./desk-port.ts";
 import type { DeskQuestions } from "./desk-questions.ts";
 import type { PurchaseHost } from "./held-purchases.ts";
 import { HeldPurchases } from "./held-purchases.ts";
@@ -25,6 +25,7 @@ export class BarAgents {
   readonly bars: DeskBars;
   readonly memory: StrategyMemory;
   readonly purchases: HeldPurchases;
+  witness: BarWitness | undefined;
   readonly #desk: DeskAgentsDependencies;
   readonly #host: BarAgentsHost;
   readonly #ports = new Map<number, DeskPort>();
@@ -52,7 +53,14 @@ export class BarAgents {
         else if (supervisor.epochOf(agent) === epoch) supervisor.attempt(agent, run);
       };
     };
-    const port = new DeskPort(agent, made, { desk: this.#desk, account, bars: this.bars, memory: this.memory, inLife });
+    const port = new DeskPort(agent, made, {
+      desk: this.#desk,
+      account,
+      bars: this.bars,
+      memory: this.memory,
+      inLife,
+      witness: () => this.witness,
+    });
     if (made.onBars !== undefined) this.#ports.set(agent, port);
     if (made.onBars === "strategy") this.#strategies.add(agent);
     return port;
@@ -64,6 +72,7 @@ export class BarAgents {
     if (port === undefined) return this.#host.send(agent, market, request);
     const { orderId, label = { orderId } } = request;
     port.ids.add(orderId);
+    this.witness?.onOrder(agent, port.markets[market], request);
     this.purchases.submit(agent, market, { ...request, label });
   }
 

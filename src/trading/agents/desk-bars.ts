@@ -13,6 +13,7 @@ import type { MarketEvent } from "../../desk/model/market-event.ts";
 import { midHalfTicks } from "../../desk/model/reference.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import type { DeskQuestions } from "./desk-questions.ts";
+import { ticksOf } from "../../agents/strategy/plain-numbers.ts";
 
 /** A wide universe must not open a connection for each symbol at once. */
 const QUESTIONS_MAX = 16;
@@ -66,10 +67,10 @@ export class DeskBars implements BarFeedHost, DeskObserver {
     return options.bars?.source === "simulation" && nowNs() === 0 ? -Infinity : this.nowMs();
   }
 
-  madeUpPast(market: Market, { intervalMs, count }: BarRequest, endMs: number): readonly Bar[] {
+  madeUpPast(market: Market, { intervalMs, count }: BarRequest, endMs: number, price = 0): readonly Bar[] {
     const { options, path } = this.#desk;
     const reference = path.risk.desk.references[options.markets.indexOf(market)];
-    const endTicks = midHalfTicks(reference) / 2 || market.instrument.referencePriceTicks;
+    const endTicks = ticksOf(market, price) || midHalfTicks(reference) / 2 || market.instrument.referencePriceTicks;
     if (options.bars?.source !== "simulation" || endTicks === 0) return [];
     const random = RandomStream.named(options.bars.seed, market.symbol, "past");
     return simulatedPast(market, { intervalMs, count, endMs, endTicks }, random);

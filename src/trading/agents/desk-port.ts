@@ -15,12 +15,22 @@ import { cashFlowOf, startingCashOf } from "./own-cash.ts";
 import type { StrategyMemory } from "./strategy-memory.ts";
 import { serve } from "./supervised-handlers.ts";
 import { SHUTDOWN } from "../../desk/monitor/kill-switch.ts";
+import type { OrderRequest } from "../../agents/order-request.ts";
 
 const LOOK_MS = 50;
 /** A start waits this long for prices, and says after it what else it waits for. */
 const PATIENCE_NS = 10 * NS_PER_SECOND;
 
+/** Sees what agents on bars get and send. */
+export interface BarWitness {
+  onStart(agent: number, universe: Pick<BarRequest, "markets" | "intervalMs">): void;
+  /** @param isFresh whether the agent may trade on the latest close */
+  onBars(agent: number, bars: Parameters<BarListener["onPast"]>[0], isFresh: boolean): void;
+  onOrder(agent: number, market: Market, request: OrderRequest): void;
+}
+
 export interface PortParts {
+  readonly witness: () => BarWitness | undefined;
   readonly desk: DeskAgentsDependencies;
   readonly account: DeskAccount;
   readonly bars: DeskBars;
@@ -90,16 +100,29 @@ export class DeskPort implements StrategyPort, StrategyStore {
       this.notice(`the exits of ${market.symbol} were not set: the position is being closed, or too many orders wait`);
   }
 
+  prepare(universe: Pick<BarRequest, "markets" | "intervalMs">): void {
+    this.#parts.witness()?.onStart(this.#agent, universe);
+    this.#parts.bars.feedOf(universe.intervalMs).watch(universe.markets);
+  }
+
   follow(request: BarRequest, listener: BarListener): void {
-    const { desk, bars, account, inLife } = this.#parts;
+    const { desk, bars, account, inLife, witness } = this.#parts;
     const run = inLife();
     // On a desk, `onBar` has always implied this subscription.
     if (this.#made.onBars === "plain" && this.#made.handlers.onTrade !== undefined)
       desk.feed.subscribe(this.#agent, request.markets[0], { depth: "trades" });
     bars.feedOf(request.intervalMs).follow(this.#agent, request, {
-      onPast: (past) => run(() => listener.onPast(past)),
-      // Without the account, no bar is fit for a decision.
-      onBars: (closed, closeMs) => run(() => listener.onBars(closed, account.isOpen ? closeMs : Infinity)),
+      onPast: (past) =>
+        run(() => {
+          witness()?.onBars(this.#agent, past, past.isMadeUp !== true && past.closeMs > (request.sinceMs ?? Infinity));
+          listener.onPast(past);
+        }),
+      onBars: (closed, closeMs) =>
+        run(() => {
+          witness()?.onBars(this.#agent, { bars: closed, closeMs }, account.isOpen && !this.isEnding);
+          // Without the account, no bar is fit for a decision.
+          listener.onBars(closed, account.isOpen && !this.isEnding ? closeMs : Infinity);
+        }),
     });
   }
 
@@ -111,12 +134,11 @@ export class DeskPort implements StrategyPort, StrategyStore {
     this.#parts.desk.record.notice(`${this.#made.name}: ${text}`);
   }
 
-  whenReady({ markets, intervalMs }: Pick<BarRequest, "markets" | "intervalMs">, run: () => void): void {
-    const { desk, account, bars } = this.#parts;
+  whenReady(markets: readonly Market[], run: () => void): void {
+    const { desk, account } = this.#parts;
     const { risk, execution } = desk.path;
     const untilNs = desk.nowNs() + PATIENCE_NS;
     let hasTold = false;
-    bars.feedOf(intervalMs).watch(markets);
     const look = (): void => {
       const isLate = desk.nowNs() >= untilNs;
       const isInDoubt = execution.orders.working.some(

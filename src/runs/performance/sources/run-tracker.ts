@@ -13,6 +13,8 @@ import type { Finding, TrackCharge, TrackFill, TrackRecord } from "../track-reco
 import { TrackRecorder } from "../track-recorder.ts";
 import { deskCharges, deskDetails } from "./desk-details.ts";
 import { liveBooksOf } from "../../../world/scenario/exchange-venues.ts";
+import type { PlotPoint } from "../../../agents/strategy/strategy-port.ts";
+import { originMsOf } from "../../../world/scenario/origin-of.ts";
 
 /** A run may go on for days. Writing this many rows holds it up for about a millisecond. */
 const ROWS_IN_MEMORY = 512;
@@ -45,6 +47,7 @@ export class RunTracker {
   /** By market, in ordinary units; 0 while unknown. */
   readonly #prices: { bid: number; ask: number; last: number }[];
   readonly #charges = new SpillingList<TrackCharge>(ROWS_IN_MEMORY);
+  readonly #plots = new SpillingList<PlotPoint>(ROWS_IN_MEMORY);
   /** Marks wait here until the opening inventory has a price. */
   readonly #waiting: [number, number, number][] = [];
   #recorder: TrackRecorder | undefined;
@@ -67,8 +70,9 @@ export class RunTracker {
     this.#desks = this.#parties.flatMap(({ desk }) => desk ?? []);
     this.#accounts = new Set(this.#parties.flatMap(({ desk, accounts }) => (desk === undefined ? accounts : [])));
     this.#prices = world.markets.map(() => ({ bid: 0, ask: 0, last: 0 }));
-    const { recorded, start } = world.scenario;
-    this.#startMs = recorded?.startsAt === undefined ? start / NS_PER_MILLISECOND : Date.parse(recorded.startsAt);
+    const { recorded } = world.scenario;
+    this.#startMs = recorded?.startsAt === undefined ? originMsOf(world.scenario) : Date.parse(recorded.startsAt);
+    for (const { record } of world.desks) record.plotListeners.add((point) => this.#plots.add(point));
     stream.subscribe((event) => this.#apply(event), {
       sources: this.#accounts.size === 0 ? ["sample", "portfolio"] : ["sample", "portfolio", "venue"],
       filter: ({ kind }) => kind === "trade" || kind === "marketSampled" || kind === "agentFilled" || kind === "charge",
@@ -89,7 +93,9 @@ export class RunTracker {
         name: this.#parties.map(({ name }) => name).join(", "),
         mode: recording === undefined ? otherMode : "recording",
         instrument: markets[this.#parties[0].market].symbol,
-        isUndated: scenario.recorded?.startsAt === undefined,
+        stamps: [...(summary.lookAhead === undefined ? [] : [summary.lookAhead]), ...details.stamps],
+        plots: this.#plots.list(),
+        isUndated: (scenario.recorded?.startsAt ?? scenario.date) === undefined,
         findings: [...details.findings, ...this.#findings(summary)],
       },
       ({ agent, instrument, side }) => {
@@ -207,8 +213,9 @@ export class RunTracker {
     return this.#startMs + (timeNs * (this.#world.scenario.recorded?.speed ?? 1)) / NS_PER_MILLISECOND;
   }
 
-  #findings({ setAside = [], ended }: Summary): Finding[] {
+  #findings({ setAside = [], ended, lookAhead }: Summary): Finding[] {
     const findings: Finding[] = [];
+    if (lookAhead !== undefined) findings.push({ check: "look-ahead", severity: "critical", sentence: lookAhead });
     if (setAside.length > 0 || ended === "failed") {
       const sentence = `${setAside.at(0)?.agent ?? "The run"} failed before the end: fix the error and run again.`;
       findings.push({ check: "failure", severity: "critical", sentence });

@@ -17,21 +17,30 @@ export function writeResults(folder: string, record: TrackRecord): Results {
   return results;
 }
 
-/** Writes trades.csv (closed trades only), fills.csv and equity.csv. */
+/** Writes trades.csv (closed trades only), fills.csv, equity.csv and, if there are any, plots.csv. */
 export function writeResultTables(folder: string, record: TrackRecord): void {
   const { timeMs, equity, drawdown, price } = daysOf(record) < DAILY_ROWS_FROM_DAYS ? record.curve : record.daily;
   const write = (file: string, head: string, rows: readonly string[]): void =>
     writeFileSync(join(folder, file), `${[head, ...rows].join("\n")}\n`);
   write(
     "trades.csv",
-    "entryTime,exitTime,agent,instrument,side,qty,entryPrice,exitPrice,fees,funding,profit",
+    "entryTime,exitTime,agent,instrument,side,qty,entryPrice,exitPrice,fees,funding,profit,tag,exitReason",
     record.trades.map(tradeRow),
   );
   write(
     "fills.csv",
-    "time,agent,instrument,side,qty,price,fee",
+    "time,agent,instrument,side,qty,price,fee,tag",
     record.fills.map((fill) =>
-      csvRow([iso(fill.timeMs), fill.agent, fill.instrument, fill.side, fill.qty, fill.price, fill.fee]),
+      csvRow([
+        iso(fill.timeMs),
+        fill.agent,
+        fill.instrument,
+        fill.side,
+        fill.qty,
+        fill.price,
+        fill.fee,
+        fill.exit ?? fill.tag ?? "",
+      ]),
     ),
   );
   write(
@@ -39,6 +48,8 @@ export function writeResultTables(folder: string, record: TrackRecord): void {
     "time,equity,drawdown,price",
     timeMs.map((time, point) => csvRow([iso(time), equity[point], drawdown[point], price[point]])),
   );
+  const plots = record.plots?.map((point) => csvRow([iso(point.timeMs), point.agent, point.name, point.value])) ?? [];
+  if (plots.length > 0) write("plots.csv", "time,agent,name,value", plots);
 }
 
 function tradeRow(trade: RoundTrip): string {
@@ -55,6 +66,8 @@ function tradeRow(trade: RoundTrip): string {
     fees,
     funding,
     Number(profit.toFixed(9)),
+    trade.tag ?? "",
+    trade.exitReason ?? "",
   ]);
 }
 

@@ -1,0 +1,192 @@
+import type { Bar } from "../../agents/bar.ts";
+import type { Market } from "../../agents/market.ts";
+import type { AgentFactory } from "../../agents/port.ts";
+import { startOfBar } from "../../core/bar-interval.ts";
+import { powerOfTen } from "../../core/decimal.ts";
+import { UserError } from "../../core/errors.ts";
+import type { Desk } from "../../trading/desk.ts";
+import { agentNameOf } from "../../world/scenario/groups.ts";
+import type { Scenario } from "../../world/scenario/schema.ts";
+import { runBacktest } from "../backtest/run-backtest.ts";
+import type { Bars } from "../data/bar-types.ts";
+import type { BarComparison, BarOrder, SessionFacts } from "./compare-on-bars.ts";
+import { barOrderOf, compareOnBars } from "./compare-on-bars.ts";
+import { qtyOf } from "../../agents/strategy/plain-numbers.ts";
+import { Side } from "../../model/side.ts";
+
+export type CandleBacktest = { readonly agents: readonly string[] } & (BarComparison | { readonly skipped: string });
+
+/** One agent over all epochs. */
+interface Watched extends SessionFacts {
+  readonly spec: Scenario["agents"][number];
+  readonly fees: Scenario["venues"][number]["fees"];
+  /** By symbol and opening. */
+  readonly candles: Map<string, Map<number, Bar>>;
+  /** A strategy's order that is placed again after a restart is no new decision. */
+  lastOrderId: number;
+  cash: number | undefined;
+  beganFlat: boolean;
+}
+
+/**
+ * Watches a desk's agents on bars through all its epochs, and holds their orders against a plain backtest. That gets the
+ * candles, the starting cash and the fees, and nothing of what the session decided, filled or was refused.
+ */
+export class BarSession {
+  /** By the name of each agent that is to be compared. */
+  readonly loaders = new Map<string, () => Promise<AgentFactory>>();
+  readonly #agents = new Map<string, Watched>();
+
+  /** Call it for each epoch in order, before the desk starts. */
+  watch(desk: Desk, scenario: Scenario): void {
+    const { members, onBars } = desk.agents;
+    const watchedOf = (agent: number): Watched | undefined => this.#agents.get(desk.roster.agents[agent]);
+    const isFirst = this.#agents.size === 0;
+    let closingNs = NaN;
+    onBars.witness = {
+      onStart: (agent, { markets, intervalMs }) => {
+        const name = desk.roster.agents[agent];
+        const spec = scenario.agents.find((group) => agentNameOf(group.name, Number(name.split("-").at(-1))) === name);
+        const fees = scenario.venues.find((venue) => venue.name === markets[0].venue)?.fees;
+        if (members[agent]?.strategy === undefined) watchedOf(agent)?.forgotMs.push(onBars.bars.nowMs());
+        if (spec === undefined || fees === undefined || this.#agents.has(name)) return;
+        const beganFlat =
+          markets.every((market) => members[agent]?.position(market) === 0) && onBars.memory.of(name) === undefined;
+        const seen = { orders: [], fills: [], refusals: [], forgotMs: [], closes: new Map(), candles: new Map() };
+        this.#agents.set(name, { ...seen, spec, fees, intervalMs, beganFlat, lastOrderId: 0, cash: undefined });
+      },
+      onBars: (agent, { bars, closeMs, isMadeUp }, isFresh) => {
+        const watched = watchedOf(agent);
+        if (watched === undefined || (isMadeUp === true && !isFirst)) return;
+        for (const bar of bars) {
+          const { symbol } = bar.market;
+          watched.candles.set(
+            symbol,
+            (watched.candles.get(symbol) ?? new Map<number, Bar>()).set(bar.openMs, { ...bar }),
+          );
+        }
+        if (!isFresh) return;
+        closingNs = desk.acting.nowNs;
+        watched.cash ??= members[agent]?.equity;
+        watched.closes.set(closeMs, bars.filter((bar) => bar.closeMs === closeMs).length);
+      },
+      onOrder: (agent, market, request) => {
+        const watched = watchedOf(agent);
+        if (watched === undefined || (members[agent]?.strategy !== undefined && request.orderId <= watched.lastOrderId))
+          return;
+        watched.lastOrderId = request.orderId;
+        const order = barOrderOf(market, request, startOfBar(onBars.bars.nowMs(), watched.intervalMs));
+        watched.orders.push({ ...order, isAtClose: desk.acting.nowNs === closingNs });
+      },
+    };
+    const about = (market: number): { timeMs: number; symbol: string } => ({
+      timeMs: onBars.bars.nowMs(),
+      symbol: desk.options.markets[market].symbol,
+    });
+    desk.observers.add({
+      onDecided: ({ agent, market, label }, outcome) => {
+        const reason = outcome.kind === "denied" ? outcome.reason : outcome.clampedBy;
+        if (label !== undefined && reason !== undefined && reason !== "reducingOnly")
+          watchedOf(agent)?.refusals.push({ ...about(market), reason, isCut: outcome.kind !== "denied" });
+      },
+      onFinal: ({ plan, status, reason }) => {
+        if (status === "rejected" && plan.label !== undefined)
+          watchedOf(plan.agent)?.refusals.push({ ...about(plan.market), reason, isCut: false });
+      },
+      onFill: ({ market, side, qtyLots }, _order, outcome) => {
+        const qty = (side === Side.buy ? 1 : -1) * qtyOf(desk.options.markets[market], qtyLots);
+        if (outcome.kind === "booked") watchedOf(outcome.subAccount)?.fills.push({ ...about(market), qty });
+      },
+    });
+  }
+
+  /** Instances of one file with the same settings, each in a market of its own, run together as with several `--data`. */
+  async run(): Promise<CandleBacktest[]> {
+    const { loaders } = this;
+    const taken = new Set<string>();
+    const groups = Map.groupBy(
+      [...this.#agents].filter(([name]) => loaders.has(name)),
+      ([name, { spec, intervalMs, candles }]) => {
+        const key = JSON.stringify([spec.file, spec.parameters, spec.capital, intervalMs]);
+        const [before, symbols] = [taken.size, [...candles.keys()]];
+        return symbols.length === 1 && taken.add(key + symbols[0]).size > before ? key : name;
+      },
+    );
+    const results: CandleBacktest[] = [];
+    for (const group of groups.values()) {
+      const agents = group.map(([name]) => name);
+      try {
+        const agent = await loaders.get(agents[0])?.();
+        if (agent !== undefined)
+          results.push({
+            agents,
+            ...backtest(
+              group.map(([, watched]) => watched),
+              agent,
+            ),
+          });
+      } catch (error) {
+        if (!(error instanceof UserError)) throw error;
+        results.push({ agents, skipped: error.message.split("\n")[0] });
+      }
+    }
+    return results;
+  }
+}
+
+function backtest(group: readonly Watched[], agent: AgentFactory): BarComparison {
+  const [{ spec, fees, intervalMs, cash, closes }] = group;
+  const series = group.flatMap(({ candles }) =>
+    Array.from(candles.values(), (bars) => [...bars.values()].sort((a, b) => a.openMs - b.openMs)),
+  );
+  if (cash === undefined || series.length === 0) throw new UserError("it received no bar");
+  if (group.some(({ beganFlat }) => !beganFlat))
+    throw new UserError("the tapes begin with a position or a state, and a backtest begins without");
+  const markets = new Map(series.map(([{ market }]) => [market.symbol, market]));
+  const [bars, ...others] = series.map((each) => barsOf(each, intervalMs));
+  const orders: BarOrder[] = [];
+  const record = runBacktest({
+    agent,
+    bars,
+    others,
+    cash,
+    intervalMs,
+    name: spec.name,
+    parameters: spec.parameters,
+    leverage: spec.leverage,
+    fee: fees.takerBps / 1e4,
+    makerFee: fees.makerBps / 1e4,
+    volumeShare: 0,
+    grids: new Map(Array.from(markets, ([symbol, market]) => [symbol, gridOf(market)])),
+    fromMs: [...closes.keys()][0] - intervalMs,
+    onCommand: (timeMs, command, symbol = "") => {
+      const market = markets.get(symbol);
+      if (command.kind === "submit" && market !== undefined) orders.push(barOrderOf(market, command.request, timeMs));
+    },
+  });
+  const all = <Item>(of: (watched: Watched) => Item[]): Item[] => group.flatMap(of);
+  const session = {
+    orders: all((each) => each.orders),
+    fills: all((each) => each.fills),
+    refusals: all((each) => each.refusals),
+  };
+  return compareOnBars({ ...group[0], ...session }, { orders, record, markets: group[0].candles.size });
+}
+
+function gridOf({ instrument }: Market): { tick: string; lot: string; minNotional: string | undefined } {
+  const { tick, lot, notionalUnitsMin, quoteDecimals } = instrument;
+  const minNotional = Number(
+    (notionalUnitsMin / powerOfTen(quoteDecimals)).toFixed(Math.min(6, tick.scale + lot.scale)),
+  );
+  return { tick: tick.text, lot: lot.text, minNotional: minNotional > 0 ? String(minNotional) : undefined };
+}
+
+function barsOf(bars: readonly Bar[], intervalMs: number): Bars {
+  const [{ market, openMs: firstMs }] = bars;
+  const [openMs, open, high, low, close, volume] = (["openMs", "open", "high", "low", "close", "volume"] as const).map(
+    (column) => Float64Array.from(bars, (bar) => bar[column]),
+  );
+  const extent = { intervalMs, firstMs, lastMs: openMs[bars.length - 1], count: bars.length };
+  const facts = { symbol: market.symbol, ...gridOf(market), hasVolume: true, sha256: "", defects: [], assumptions: [] };
+  return { kind: "candles", ...facts, ...extent, chunks: () => [{ openMs, open, high, low, close, volume }] };
+}

@@ -1,0 +1,45 @@
+import { dirname, resolve } from "node:path";
+import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
+import { AgentMaker } from "../../world/agent-maker.ts";
+import { instrumentsOf, marketsOf } from "../../world/markets.ts";
+import type { Scenario } from "../../world/scenario/schema.ts";
+import { BACKTEST_ISOLATION } from "../watchdog/watchdog.ts";
+import { loadFreshAgent, modulesOf } from "./agent-modules.ts";
+import { mayHaveOwnDesk, withOwnDesk } from "./own-desks.ts";
+
+/** Code that has none of this cannot be on bars, and is not loaded a second time. */
+const MAY_USE_BARS = /bar|indicators|require\s*\(|\b(?:from|import)\s*\(?\s*["'](?!\.|node:|tradeswarm\/)/i;
+
+/**
+ * Gives each agent on bars that names no desk one of its own. Only its handlers can tell, so a copy of its module is
+ * loaded, and one agent is made on trial. The manifest keeps the result.
+ */
+export async function withBarDesks(given: Scenario, file: string): Promise<Scenario> {
+  let scenario = given;
+  for (const [index, group] of given.agents.entries()) {
+    if (group.legacyBars || !mayHaveOwnDesk(given, group)) continue;
+    const hosted = withOwnDesk(scenario, group);
+    if (hosted !== scenario && (await isOnBars(hosted, index, resolve(dirname(file), group.file)))) scenario = hosted;
+  }
+  return scenario;
+}
+
+async function isOnBars(scenario: Scenario, index: number, path: string): Promise<boolean> {
+  const spec = scenario.agents[index];
+  let create;
+  try {
+    if (!modulesOf(path).some((module) => MAY_USE_BARS.test(boundedFile(module, BytesMax.text).toString())))
+      return false;
+    create = await loadFreshAgent(path);
+  } catch {
+    // Loading the file for the run reports why.
+    return false;
+  }
+  const markets = marketsOf(scenario, instrumentsOf(scenario), () => 0);
+  const maker = new AgentMaker(scenario, {
+    markets,
+    factories: new Map([[spec.file, create]]),
+    isolation: BACKTEST_ISOLATION,
+  });
+  return maker.make(spec).agents[0].onBars !== undefined;
+}

@@ -1,0 +1,67 @@
+// The shipped strategies on a live desk in simulated time, held against their backtests as `parity` does it.
+import { resolve } from "node:path";
+import { expect, test } from "vitest";
+import type { AgentFactory } from "../../src/agents/port.ts";
+import { RandomStream } from "../../src/core/random.ts";
+import type { CandleBacktest } from "../../src/lab/parity/bar-session.ts";
+import { BarSession } from "../../src/lab/parity/bar-session.ts";
+import { loadFreshAgent } from "../../src/runs/inputs/agent-modules.ts";
+import type { CandleDeskOptions } from "../../src/testing/desk/candle-desk.ts";
+import { CandleDesk } from "../../src/testing/desk/candle-desk.ts";
+import { scripted } from "./script.ts";
+
+function walk(symbol: string, drift: number): number[] {
+  const random = RandomStream.named(3, symbol, "closes");
+  let price = 50;
+  return Array.from({ length: 380 }, () => Number((price *= random.logNormal(drift, 0.004)).toFixed(2)));
+}
+const PRICES = { closes: { A: walk("A", 0.0006), B: walk("B", 0) }, past: 320 };
+
+async function compared(
+  agent: AgentFactory,
+  options: CandleDeskOptions,
+  play: (rig: CandleDesk) => unknown,
+): Promise<CandleBacktest> {
+  const session = new BarSession();
+  session.loaders.set("mine-1", () => Promise.resolve(agent));
+  play(
+    new CandleDesk(agent, PRICES, { ...options, onDesk: (desk, scenario) => session.watch(desk, scenario) }).start(),
+  );
+  return (await session.run())[0];
+}
+
+test.each([
+  ["rsi-bollinger", "spot", "{ length: 5, width: 1, oversold: 60, slow: 40s }"],
+  ["pairs", "contract", "{ length: 8, z: 1 }"],
+  ["rotation", "spot", "{ look: 5, top: 1, everyMs: 20000 }"],
+  ["grid", "spot", "{ step: 0.0031, qty: 300 }, symbol: B"],
+] as const)(
+  "%s decides as its backtest does, though it is killed with positions open",
+  async (name, kind, parameters) => {
+    const agent = await loadFreshAgent(resolve(`examples/strategies/${name}.ts`));
+    let kills = 0;
+    const result = await compared(agent, { kind, group: `parameters: ${parameters}` }, (rig) => {
+      for (let bars = 1.4; bars < 60; bars += 3) {
+        if (rig.runTo(bars).accounts.every(({ lots }) => lots === 0)) continue;
+        rig
+          .crash()
+          .runTo(bars + 0.2)
+          .start();
+        kills++;
+      }
+    });
+    expect(result).toMatchObject({ difference: null });
+    expect(Math.min(kills, "orders" in result ? result.orders : 0)).toBeGreaterThan(3);
+  },
+);
+
+test.each<[string, CandleDeskOptions, (rig: CandleDesk) => unknown]>([
+  ["refusal", { kind: "spot" }, (rig) => rig.runTo(4.5)],
+  ["away", { kind: "contract" }, (rig) => rig.runTo(1.5).crash().runTo(3.2).start().runTo(4.5)],
+  ["late", { kind: "contract", lagMs: (symbol) => (symbol === "B" ? 3_000 : 0) }, (rig) => rig.runTo(4.5)],
+])("a difference is found, with its cause: %s", async (kind, options, play) => {
+  const result = await compared(scripted({ 2: (agent) => agent.target({ B: -0.2 }) }), options, play);
+  expect(result).toMatchObject({
+    difference: { backtest: expect.stringContaining("B: sell") as string, cause: { kind } },
+  });
+});

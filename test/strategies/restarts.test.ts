@@ -1,0 +1,212 @@
+import { expect, test } from "vitest";
+import type { AgentFactory, RunningAgent } from "../../src/agents/port.ts";
+import type { BarSettings } from "../../src/agents/strategy/bar-settings.ts";
+import { CandleDesk } from "../../src/testing/desk/candle-desk.ts";
+import type { Prices } from "../../src/testing/strategy-hosts.ts";
+import type { Steps } from "./script.ts";
+import { closeOf, failuresOf, scripted } from "./script.ts";
+
+const PRICES: Prices = {
+  closes: {
+    A: [103, 103, 103, 103, 103, 103, 101, 101],
+    B: [47, 47, 47, 47, 47, 47, 47, 47],
+    C: [20, 20, 20, 20, 19.5, 20.5, 20, 20],
+  },
+  past: 2,
+};
+
+const note = ({ state }: RunningAgent, list: string, item: unknown): void =>
+  void ((state[list] ??= []) as unknown[]).push(item);
+const stateOf = (rig: CandleDesk): Record<string, unknown[]> =>
+  JSON.parse(rig.standby().agents.onBars.memory.of("mine-1")?.state?.json ?? "{}") as never;
+
+/** Notes closes and fills in its state, and answers the fill of a rung with a sale. */
+function noting(
+  steps: Steps,
+  bars: BarSettings = {},
+  onStart: (agent: RunningAgent) => void = () => undefined,
+): AgentFactory {
+  return scripted(
+    steps,
+    {
+      onStart,
+      onBars: (agent, [{ closeMs }]) => note(agent, agent.isWarmingUp ? "caughtUp" : "closes", closeOf(closeMs)),
+      onFill(agent, { market, side, qty, tag, exit }) {
+        note(agent, market.symbol, `${side} ${qty} ${exit ?? tag}`);
+        if (tag === "rung") agent.submit(market, { side: "sell", qty, price: 20.4, tag: "back" });
+      },
+    },
+    { warmUp: 2, ...bars },
+  );
+}
+
+const rungs: Steps[0] = (agent, _a, _b, c) => {
+  agent.submit(c, { side: "buy", qty: 10, price: 19.6, tag: "rung" });
+  agent.submit(c, { side: "buy", qty: 11, price: 19.2, tag: "deep" });
+  agent.submit(c, { side: "buy", qty: 12, orderType: "stop", triggerPrice: 20.9, tag: "breakout" });
+};
+
+test("a kill after any journal entry repeats no order, and skips no order, bar or fill", () => {
+  // Each price lasts four bars, because a restart waits some seconds for the fate of an order that never left.
+  const closes = Object.entries(PRICES.closes).map(
+    ([symbol, all]) => [symbol, all.flatMap((close) => [close, close, close, close])] as const,
+  );
+  const prices = { closes: Object.fromEntries(closes), past: 8 };
+  const agent = noting({
+    1: (self, ...markets) => [self.target({ B: 0.9 }, { tag: "in" }), rungs(self, ...markets)],
+    5: (self, _a, _b, c) => [self.target({ A: 0.9 }, { tag: "switch" }), self.replace(c, 3, { price: 19.3, qty: 9 })],
+    12: (self, a, _b, c) => [self.setExits(a, { stopPrice: 102 }), self.cancel(c, 4)],
+    24: (self) =>
+      note(
+        self,
+        "orders",
+        self.orders.map(({ id, qty, price, tag }) => `${id} ${qty} ${price} ${tag}`),
+      ),
+  });
+  const outcomeOf = (rig: CandleDesk): object => ({
+    trades: rig.trades.map((all) => all.map((trade) => trade.split(": ")[1])),
+    state: { ...stateOf(rig), closes: undefined, caughtUp: undefined },
+    bars: [stateOf(rig)["closes"], stateOf(rig)["caughtUp"] ?? []].flat().sort((a, b) => Number(a) - Number(b)),
+    resting: rig.accounts.flatMap(({ open }) => open.map(({ qtyLots }) => qtyLots)),
+    isStandbyEqual: rig.standby().memory.hash() === rig.desk.memory.hash(),
+  });
+  const whole = new CandleDesk(agent, prices).start().runTo();
+  const outcome = outcomeOf(whole);
+  expect(outcome).toEqual({
+    trades: [
+      ["buy 873", "sell 873"],
+      ["buy 1914", "sell 1914"],
+      ["buy 10", "sell 10"],
+    ],
+    state: {
+      A: ["buy 873 switch", "sell 873 stop"],
+      B: ["buy 1914 in", "sell 1914 switch"],
+      C: ["buy 10 rung", "sell 10 back"],
+      orders: [["3 9 19.3 deep"]],
+    },
+    bars: Array.from({ length: 24 }, (_, at) => at + 1),
+    resting: [9],
+    isStandbyEqual: true,
+  });
+  for (const [at, { entry }] of whole.journal.entries.entries()) {
+    const rig = new CandleDesk(agent, prices, { diesAfter: at + 1 }).start().runTo();
+    expect.soft(outcomeOf(rig), `after entry ${at + 1}, ${entry.kind}`).toEqual(outcome);
+  }
+}, 60_000);
+
+test.each(["crash", "end"] as const)(
+  "%s after a checkpoint: its orders are back in onStart, and at the exchange",
+  (how) => {
+    const starts: unknown[] = [];
+    const agent = noting(
+      { 1: rungs },
+      {},
+      ({ orders }) => void starts.push(orders.map(({ id, tag }) => `${id} ${tag}`)),
+    );
+    const rig = new CandleDesk(agent, PRICES).start().runTo(1.3);
+    rig.desk.memory.keepNow();
+    rig.runTo(1.4)[how]();
+    expect(rig.accounts[2].open).toHaveLength(how === "end" ? 0 : 2);
+    rig.start().runTo();
+    expect(starts).toEqual([[], ["1 rung", "2 deep", "3 breakout"]]);
+    expect(stateOf(rig)["C"]).toEqual(["buy 10 rung", "sell 10 back"]);
+    expect([rig.accounts[2].open.length, [...rig.desk.agents.contingent.all].length]).toEqual([1, 1]);
+  },
+);
+
+test("missed bars are caught up without orders, and only the latest is traded on", () => {
+  const buy: Steps[0] = (agent, a) => agent.submit(a, { side: "buy", orderType: "market", qty: 1 });
+  const rig = new CandleDesk(noting({ 1: rungs, 2: buy, 3: buy, 4: buy }), PRICES)
+    .start()
+    .runTo(1.5)
+    .crash()
+    .runTo(4.2)
+    .start()
+    .runTo();
+  expect(stateOf(rig)).toMatchObject({ closes: [1, 4, 5, 6], caughtUp: [2, 3], C: ["buy 10 rung", "sell 10 back"] });
+  expect(rig.trades[0]).toEqual(["4: buy 1"]);
+});
+
+test("a purchase that never left is not made long afterwards", () => {
+  const prices = { closes: { A: Array.from({ length: 22 }, () => 50) }, past: 2 };
+  const rig = new CandleDesk(noting({ 1: (agent) => agent.target({ A: 0.5 }) }), prices).start().runTo(1);
+  const decided = (): number => rig.journal.entries.findIndex(({ entry }) => entry.kind === "orderPlaced");
+  for (let bars = 1; decided() < 0; bars += 0.002) rig.runTo(bars);
+  rig.journal.durable = decided();
+  rig.crash().runTo(18.2).start().runTo();
+  expect([rig.trades, [...rig.desk.record.notices.keys()]]).toEqual([
+    [[]],
+    [expect.stringContaining("order 1 in A has expired")],
+  ]);
+});
+
+test("a call that leaves a bad state sends nothing, and the saved state stays", () => {
+  const rig = new CandleDesk(noting({ 2: (agent) => [agent.target({ A: 0.5 }), note(agent, "closes", NaN)] }), PRICES)
+    .start()
+    .runTo();
+  expect(failuresOf(rig)[0]).toContain("state.closes[2]: expected JSON, found NaN");
+  expect([rig.trades.flat(), stateOf(rig)]).toEqual([[], { closes: [1] }]);
+});
+
+test("a state of another version is refused and kept, until the strategy converts it", () => {
+  const rig = new CandleDesk(noting({}), PRICES).start().runTo(1.5).crash();
+  rig.agent = noting({}, { stateVersion: 2 });
+  expect(failuresOf(rig.start().runTo(2.5))[0]).toContain("state: expected version 2, found 1");
+  rig.agent = noting({}, { stateVersion: 2, migrate: (old) => ({ old }) });
+  expect(stateOf(rig.crash().start().runTo(3.5))).toEqual({ old: { closes: [1] }, closes: [2, 3] });
+});
+
+test.each([
+  { lagMs: 1_000, late: [], trades: ["1: buy 1063", "2: sell 1063"] },
+  { lagMs: 3_000, late: ["B"], trades: ["1: buy 1063"] },
+])("a candle that is $lagMs ms late", ({ lagMs, late, trades }) => {
+  const agent = noting({
+    1: (self) => self.target({ B: 0.5 }),
+    2: (self) => [self.target({ A: 0.3 }), note(self, "late", self.late)],
+    3: (self) =>
+      note(
+        self,
+        "history",
+        self.history("B", 3).map(({ closeMs }) => closeOf(closeMs)),
+      ),
+  });
+  const rig = new CandleDesk(agent, PRICES, {
+    lagMs: (symbol, closeMs) => (symbol === "B" && closeOf(closeMs) === 2 ? lagMs : 0),
+  })
+    .start()
+    .runTo(3.5);
+  expect(stateOf(rig)).toMatchObject({ closes: [1, 2, 3], late: [late], history: [[1, 2, 3]] });
+  expect(rig.trades).toEqual([["2: buy 291"], trades, []]);
+  expect([...rig.desk.record.notices.keys()].join().includes("a target left B as it was")).toBe(late.length > 0);
+});
+
+test("too little history is named, and the first decision waits for the rest", () => {
+  const rig = new CandleDesk(noting({}, { warmUp: 4 }), PRICES).start().runTo();
+  expect([...rig.desk.record.notices.keys()].join()).toContain("too little history: expected 5 bars of 4s");
+  expect(stateOf(rig)).toEqual({ closes: [3, 4, 5, 6] });
+});
+
+test.each([
+  ["", 485],
+  ["capital: 10000", 48],
+])("targets neither count nor sell the owner's coins (%s)", (group, qty) => {
+  const rig = new CandleDesk(
+    noting({ 1: (agent) => agent.target({ A: 0.5 }), 2: (agent) => agent.target({}) }),
+    PRICES,
+    { group },
+  );
+  for (const [market, account] of rig.accounts.entries())
+    account.baseUnits = 700 * rig.desk.options.listing.markets[market].listed.lotUnits;
+  expect(rig.start().runTo().trades).toEqual([[`1: buy ${qty}`, `2: sell ${qty}`], [], []]);
+});
+
+test("purchases beyond the account are cut in proportion, and counted", () => {
+  const rig = new CandleDesk(noting({ 1: (agent) => agent.target({ A: 0.6, B: 0.3 }) }), PRICES, {
+    group: "capital: 200000",
+  })
+    .start()
+    .runTo(2);
+  const [a, b] = [rig.accounts[0].lots * 103, rig.accounts[1].lots * 47];
+  expect([a / b, (a + b) / 1e5]).toEqual([expect.closeTo(2, 2), expect.closeTo(0.987, 2)]);
+  expect(Object.fromEntries(rig.desk.record.cuts[1])).toEqual({ freeBalance: 2 });
+});
