@@ -157,14 +157,20 @@ async function follow(
       if (!isDone && hasFallback) return ExitCode.failed;
       if (isJson) terminal.outJson({ by: "desk", kill });
       else terminal.out(kill === undefined ? "the desk has not engaged it yet" : killText(kill));
-      // A desk of an older version does not send them.
-      const { holdings = [] }: Partial<DeskStatus> = answer.status;
-      const stopped = isJson ? [] : holdings.filter(({ restingQty }) => Number(restingQty) > 0);
-      for (const holding of stopped) terminal.out(holdingText(holding));
+      if (!isJson) for (const line of leftLines(answer.status, wanted.grade)) terminal.out(line);
       return isDone ? ExitCode.ok : ExitCode.failed;
     }
     await sleep(LOOK_MS);
   }
+}
+
+/** The stops and the dust that stay. A desk of an older version sends no holdings. */
+function leftLines({ holdings = [], alerts = [] }: Partial<DeskStatus>, grade: KillGrade): string[] {
+  const dust = alerts.filter(({ alert, endedNs }) => grade === "flatten" && alert === "dustLeft" && endedNs === null);
+  return [
+    ...holdings.filter(({ restingQty }) => Number(restingQty) > 0).map((holding) => holdingText(holding)),
+    ...dust.map(({ subject, detail }) => `dust of ${subject}: ${detail}`),
+  ];
 }
 
 function plain(halt: VenueHalt): unknown {

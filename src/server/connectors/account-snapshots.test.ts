@@ -86,3 +86,16 @@ test("a fill whose order is never shown reaches the desk as another's, but not w
   await snapshots.request(0);
   expect(told).toMatchObject([{ account: { fills: [{ clientOrderId: "~BTCUSDT:7" }] } }]);
 });
+
+test("a trade by hand that is in the opening balances, and listed only later, is not passed on", async () => {
+  const fills = vi
+    .fn<Connector["fills"]>()
+    .mockResolvedValueOnce([])
+    .mockResolvedValue(
+      [2_000, 4_000].map((timeMs) => ({ ...FILL, clientOrderId: "web", fillId: String(timeMs), timeMs })),
+    );
+  let nowMs = 0;
+  const { snapshots, told } = lineWith({ ...IDLE, fills, nowMs: () => nowMs }, { pause });
+  for (nowMs of [3_000, 5_000]) await snapshots.request(0);
+  expect(told.at(-1)).toMatchObject({ account: { fills: [{ fillId: "4000" }] } });
+});

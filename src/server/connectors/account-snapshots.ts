@@ -10,6 +10,7 @@ import { ConnectorError } from "../../venues/connector.ts";
 import { decimalSum, nearestUnits } from "../../venues/remote/exchange-amounts.ts";
 import { ActiveSymbols } from "./active-symbols.ts";
 import type { ExchangeFills } from "./exchange-fills.ts";
+import { isForeign } from "./exchange-terms.ts";
 import { FundingTotals } from "./funding-totals.ts";
 import type { Held } from "./held-amounts.ts";
 import { heldAfter, heldOf, isSameHeld } from "./held-amounts.ts";
@@ -19,6 +20,8 @@ import { askEach, openOrdersIn } from "./many-symbols.ts";
 /** The least time between two snapshots, which cost much of the rate limit; doubled with each failure. */
 const PAUSE_MS = 250;
 const PAUSE_MS_MAX = 8_000;
+/** A busy account needs several tries until an answer falls between two fills. */
+const MISSES_PER_DOUBLING = 4;
 /** After so many failures in a row the desk's books cannot be trusted. */
 const FAILURES_MAX = 8;
 /** Balances may lack the fills of this much time. */
@@ -54,6 +57,8 @@ export class AccountSnapshots {
   readonly #symbols: ActiveSymbols;
   #funding: FundingTotals | undefined;
   #anchor: Anchor | undefined;
+  /** Trades by hand before this time are in the opening balances, even if their list came too late to show them. */
+  #openedNs: Nanos = -Infinity;
   #lastHoldings: ExchangeHoldings | undefined;
   #wantedNs = Infinity;
   #isReading = false;
@@ -89,8 +94,12 @@ export class AccountSnapshots {
         this.#failures++;
       }
       if (this.#misses > 0) this.#wantedNs = Math.min(this.#wantedNs, sinceNs);
-    } while ((await pause(Math.min(PAUSE_MS * 2 ** this.#misses, PAUSE_MS_MAX))) && this.#wantedNs < Infinity);
+    } while ((await pause(this.#pauseMs)) && this.#wantedNs < Infinity);
     this.#isReading = false;
+  }
+
+  get #pauseMs(): number {
+    return Math.min(PAUSE_MS * 2 ** Math.max(this.#failures, this.#misses / MISSES_PER_DOUBLING), PAUSE_MS_MAX);
   }
 
   /** Tells the desk what it finds. @returns whether that included balances */
@@ -126,6 +135,7 @@ export class AccountSnapshots {
     const held = isChain ? this.#steady([before, after], fills) : this.#held([before, after], fills, charges);
     if (held !== undefined)
       this.#anchor = { held, fillKeys: new Set(fills.map(fillKey)), funding: charges, sinceNs, asOfNs };
+    if (held !== undefined && !isChain && !books.account().isOpen) this.#openedNs = terms.nsOf(before.fromMs);
     const isUsable = held !== undefined || (!isChain && books.account().isOpen);
     // Fills that cannot travel in a snapshot must not wait for one.
     const apart = fills.splice(0, isUsable ? Math.max(0, fills.length - FILLS_MAX) : Infinity);
@@ -215,7 +225,11 @@ export class AccountSnapshots {
     );
     const fills: VenueFill[] = [];
     for (const fill of pages.flat()) fills.push(await this.#patiently(() => this.#fills.fillOf(fill)));
-    return fills.filter(({ qtyLots }) => qtyLots > 0);
+    return fills.filter(
+      (fill) =>
+        fill.qtyLots > 0 &&
+        (fill.venueTimeNs >= this.#openedNs || !isForeign(fill) || this.#anchor?.fillKeys.has(fillKey(fill)) === true),
+    );
   }
 
   async #movements(sinceNs: Nanos): Promise<VenueAccount["movements"]> {

@@ -138,5 +138,6 @@ test("fees in three assets on one fill all count, also after a restart", async (
   await rig.start();
   const { subAccounts, listing } = rig.desk.path.portfolio;
   const paid = subAccounts.map(({ fees }) => ["USDT", "ETH"].map((code) => fees.of(listing.assets.indexOf(code))));
-  expect(paid).toContainEqual([600_002n, 1_000n]);
+  // A whole lot has left the position for a fee of a tenth of one, and the rest of it stays the agent's.
+  expect(paid).toContainEqual([600_002n + 301_000n, 1_000n - 10_000n]);
 });

@@ -10,6 +10,8 @@ const RENEWAL_MS_EACH = 2_500;
 const RENEWALS = 4;
 /** A stop that the switch might cancel is better than none, so it waits no longer. */
 const DISARM_MS = 2_000;
+/** The pause after a failure, doubled up to the time between renewals. */
+const RETRY_MS = 500;
 /** The scope of a switch for all symbols. */
 const ACCOUNT = "";
 
@@ -25,6 +27,7 @@ export class DeadManSwitch {
   readonly #disarmed = new Set<string>();
   /** By scope: the last request. They go one by one, so that a renewal cannot overtake a disarming. */
   readonly #requests = new Map<string, Promise<void>>();
+  #retry = { atMs: -Infinity, pauseMs: RETRY_MS };
 
   constructor(parts: LineParts, policy: DeadManPolicy) {
     this.#parts = parts;
@@ -47,7 +50,7 @@ export class DeadManSwitch {
   /** Called each second. Without the account's events nothing is renewed, so the switch fires. */
   tend(): void {
     const { connector, terms, books, isUp } = this.#parts;
-    if (connector.armDeadMan === undefined) return;
+    if (connector.armDeadMan === undefined || performance.now() < this.#retry.atMs) return;
     const plans = books.working().map(({ plan }) => plan);
     const stopped = new Set(
       plans.filter(({ stop }) => stop !== undefined && this.#yieldsToStops).map(({ market }) => this.#scopeOf(market)),
@@ -93,14 +96,17 @@ export class DeadManSwitch {
       await earlier;
       if (this.#disarmed.has(scope)) return;
       await connector.armDeadMan?.(RENEWALS * renewalMs, scope === ACCOUNT ? undefined : [scope]);
+      this.#retry.pauseMs = RETRY_MS;
       if (renewalMs > 0) return void this.#dueMs.set(scope, performance.now() + renewalMs);
       this.#dueMs.delete(scope);
       this.#disarmed.add(scope);
     };
     const request: Promise<void> = send(this.#requests.get(scope))
-      .catch((error: unknown) =>
-        report(`the dead-man switch cannot be ${renewalMs > 0 ? "armed" : "disarmed"}, trying again`, error),
-      )
+      .catch((error: unknown) => {
+        const { pauseMs } = this.#retry;
+        this.#retry = { atMs: performance.now() + pauseMs, pauseMs: Math.min(2 * pauseMs, RENEWAL_MS) };
+        report(`the dead-man switch cannot be ${renewalMs > 0 ? "armed" : "disarmed"}, trying again`, error);
+      })
       .finally(() => {
         if (this.#requests.get(scope) === request) this.#requests.delete(scope);
       });

@@ -45,6 +45,11 @@ export function orderPrefixOf(desk: string, originMs: number): string {
   return desk + originMs.toString(36).slice(-TAG_CHARS);
 }
 
+/** Whether the desk has not sent a fill's order. */
+export function isForeign({ clientOrderId }: VenueFill): boolean {
+  return clientOrderId.startsWith(FOREIGN);
+}
+
 /** Whether an order closes or protects a position. Nothing in the line holds such an order back. */
 export function isExit({ cancelsOwn, reducesAccount, stop }: OutgoingOrder): boolean {
   return cancelsOwn === true || reducesAccount === true || stop !== undefined;

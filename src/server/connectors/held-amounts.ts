@@ -63,7 +63,7 @@ export function heldAfter(listing: DeskListing, held: Held, fills: readonly Venu
   const positions = held.positions.map((position) => ({ ...position }));
   for (const fill of fills) {
     const { baseAsset, quoteAsset, lotUnits, tickLotUnits } = listing.markets[fill.market].listed;
-    const lots = fill.side === Side.buy ? fill.qtyLots : -fill.qtyLots;
+    const lots = fill.side === Side.buy ? fill.qtyLots : 0 - fill.qtyLots;
     balances[baseAsset].units += BigInt(lots) * BigInt(lotUnits);
     balances[quoteAsset].units -= BigInt(lots) * BigInt(fill.priceTicks) * BigInt(tickLotUnits);
     for (const fee of [fill, ...(fill.otherFees ?? [])])

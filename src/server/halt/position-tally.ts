@@ -7,6 +7,7 @@ import type { ExchangeOrder } from "../../venues/connector.ts";
 import { FINEST_DECIMALS, nearestUnits } from "../../venues/remote/exchange-amounts.ts";
 import { qtyHeld } from "../connectors/active-symbols.ts";
 import { ExchangeFills } from "../connectors/exchange-fills.ts";
+import { isForeign } from "../connectors/exchange-terms.ts";
 import type { AccountParts } from "../connectors/line-parts.ts";
 import type { JournaledBooks } from "./journaled-books.ts";
 
@@ -67,15 +68,15 @@ export class PositionTally {
         for (const fee of [fill, ...(fill.otherFees ?? [])]) if (fee.feeAsset === baseAsset) feeUnits += fee.feeUnits;
       } else {
         byHandLots = Math.max(0, byHandLots) + signedLots(fill);
-        lots -= Math.max(0, Math.min(lots, -byHandLots));
+        lots -= Math.max(0, Math.min(lots, 0 - byHandLots));
       }
     }
     lots += unlistedLots;
     return lots > 0 ? Math.max(0, lots - Math.max(0, Math.ceil(feeUnits / lotUnits))) : Math.max(leastLots, lots);
   }
 
-  #isOwn({ isFlatten, clientOrderId }: VenueFill): boolean {
-    return isFlatten === true || clientOrderId.startsWith(this.#parts.terms.options.desk);
+  #isOwn(fill: VenueFill): boolean {
+    return fill.isFlatten === true || !isForeign(fill);
   }
 
   /** Those that the exchange lists and the journal lacks, oldest first. */
@@ -122,5 +123,5 @@ export class PositionTally {
 }
 
 function signedLots({ side, qtyLots }: Pick<VenueFill, "side" | "qtyLots">): Lots {
-  return side === Side.buy ? qtyLots : -qtyLots;
+  return side === Side.buy ? qtyLots : 0 - qtyLots;
 }

@@ -1,16 +1,16 @@
 import { rmSync } from "node:fs";
 import { afterEach, describe, expect, test, vi } from "vitest";
-import type { KillCommandOptions } from "../../cli/kill-command.ts";
-import { killCommand } from "../../cli/kill-command.ts";
-import type { ConnectorSubject } from "../../testing/desk/connected-desk.ts";
-import { ConnectedDesk, eventually, PRODUCTS } from "../../testing/desk/connected-desk.ts";
-import { ONLY_USDT } from "../../testing/test-exchange.ts";
-import { UsdmConnector } from "../../venues/binance/client/usdm-connector.ts";
-import { parseScenario } from "../../world/scenario/parse.ts";
-import { holdingsOf } from "../desk/holdings-status.ts";
-import { KillLatch } from "../desk/kill-latch.ts";
-import { exchangeContactOf, writeContact } from "../desk/venue-contact.ts";
-import { DeskJournalFile } from "../standby/desk-journal-file.ts";
+import type { KillCommandOptions } from "../../src/cli/kill-command.ts";
+import { killCommand } from "../../src/cli/kill-command.ts";
+import type { ConnectorSubject } from "../../src/testing/desk/connected-desk.ts";
+import { ConnectedDesk, eventually, PRODUCTS } from "../../src/testing/desk/connected-desk.ts";
+import { ONLY_USDT } from "../../src/testing/test-exchange.ts";
+import { UsdmConnector } from "../../src/venues/binance/client/usdm-connector.ts";
+import { parseScenario } from "../../src/world/scenario/parse.ts";
+import { holdingsOf } from "../../src/server/desk/holdings-status.ts";
+import { KillLatch } from "../../src/server/desk/kill-latch.ts";
+import { exchangeContactOf, writeContact } from "../../src/server/desk/venue-contact.ts";
+import { DeskJournalFile } from "../../src/server/standby/desk-journal-file.ts";
 
 const SPOT = { exchange: "binance", product: "spot" } as const;
 const USDM = { exchange: "binance-usdm", product: "usdm" } as const;
