@@ -212,6 +212,35 @@ test("a desk cancels its orders when its duration is over", async () => {
   expect(await read("openOrders")).toEqual([]);
 });
 
+test("a desk and its standby start over when the tick gets finer, and the stop stays where it is", async () => {
+  const { url } = exchange;
+  await exchange.close();
+  exchange = await TestExchange.start({ market: "empty", limits: 20 });
+  writeFileSync(join(folder, "desk.yaml"), readFileSync(join(folder, "desk.yaml"), "utf8").replace(url, exchange.url));
+  const place = (account: string, side: string, price: string): Promise<unknown> =>
+    exchange
+      .account(account)
+      .call("POST /api/v3/order", { symbol: "ETHUSDT", type: "LIMIT", timeInForce: "GTC", quantity: "1", side, price });
+  await place("other", "BUY", "2990");
+  await place("other", "SELL", "3010");
+  await storeKeys();
+  writeFileSync(join(folder, "agent.ts"), HOLDER);
+  exchange.inject("grid symbol=ETHUSDT tick=0.1");
+  const desks = [start(LIVE)];
+  await eventually(async () => expect(await read("openOrders")).toMatchObject([{ origQty: "0.09990000" }]));
+  const stops = await read("openOrders");
+  desks.push(start(`${LIVE} --standby`));
+  await eventually(() => expect(desks[1].output).toContain("alpha follows"));
+  exchange.inject("grid symbol=ETHUSDT tick=0.01");
+  await place("other", "SELL", "3000.01");
+  await place("third", "BUY", "3000.01");
+  await eventually(() => {
+    for (const { output } of desks) expect(output).toMatch(/starts over.*alpha follows/s);
+    expect(desks.map(({ output }) => output).join()).toMatch(/now counts in ticks of 0.01.*stop 2800.00 rests/s);
+  });
+  expect(await read("openOrders")).toEqual(stops);
+});
+
 test("an AI trader without its model's key is refused", async () => {
   appendFileSync(join(folder, "desk.yaml"), "population: [{ kind: aiTrader, name: model, desk: alpha }]\n");
   expect(await run(LIVE, 2)).toContain("would trade in a real market without its model");
@@ -232,20 +261,20 @@ test("a simulated market follows the exchange's data without a key, and sends it
   expect(await read("allOrders")).toEqual([]);
 });
 
-test("a paper account needs only a symbol, and lasts through a kill and a finer tick until --fresh", async () => {
+test("a paper account needs only a symbol, and lasts through a kill and a finer lot until --fresh", async () => {
   const scenario = readFileSync(join(folder, "desk.yaml"), "utf8");
   writeFileSync(join(folder, "desk.yaml"), scenario.replace("duration: 1h", "").replace(/, base:.*\}/, " }"));
   writeFileSync(join(folder, "agent.ts"), HOLDER);
   const report = async (): Promise<unknown> => JSON.parse(await run("report runs/latest --json"));
-  exchange.inject("grid symbol=ETHUSDT tick=0.1");
+  exchange.inject("grid symbol=ETHUSDT lot=0.0002");
   const first = start("paper desk.yaml");
   await eventually(async () => expect(await run("status")).toContain("rests at the exchange"));
   const { pid } = JSON.parse(readFileSync(join(folder, "desks/alpha/heartbeat.json"), "utf8")) as { pid: number };
   first.child.kill("SIGKILL");
   process.kill(pid, "SIGKILL");
-  exchange.inject("grid symbol=ETHUSDT tick=0.01");
+  exchange.inject("grid symbol=ETHUSDT lot=0.0001");
   const second = start("paper desk.yaml");
-  await eventually(() => expect(second.output).toMatch(/holds 0.0999 ETHUSDT.* stop 2800.00 rests/));
+  await eventually(() => expect(second.output).toMatch(/holds 0.099\d ETHUSDT.* stop 2800.00 rests/));
   expect(await report()).toMatchObject({ desks: [{ hasEnded: false, mode: "paper" }] });
   second.child.kill("SIGINT");
   await second.exit;

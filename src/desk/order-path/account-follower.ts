@@ -234,6 +234,8 @@ export class AccountFollower {
     }
     const { rules, exposure, scopes } = risk.desk;
     for (const { number: market, listed } of this.#markets) {
+      // The position in an older journal still includes the coins that went in fees.
+      for (const agent of portfolio.subAccounts.keys()) inner.takeFees(agent, market, this.#priceOf({ market }));
       const thereLots = Number(portfolio.balances[this.#venue].of(listed.baseAsset) / BigInt(listed.lotUnits));
       const qtyLots = exposure.held(scopes.portfolio.row, market) - thereLots;
       if (rules[market]?.kind !== "spot" || qtyLots <= 0) continue;

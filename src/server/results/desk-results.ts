@@ -115,9 +115,9 @@ export class DeskResults implements DeskObserver {
   async #thin(): Promise<void> {
     const { keepsAll = false, isLeader, folder, log } = this.#options;
     if (keepsAll) return;
-    const times = { lastNs: this.#thinnedNs, dayEndNs: this.#desk.options.dayEndNs };
+    const { dayEndNs } = this.#desk.options;
     await this.#equity
-      .shorten((path, bytes) => thinEquity(path, { ...times, bytes }), isLeader)
+      .shorten((path, bytes) => thinEquity(path, { bytes, dayEndNs }), isLeader)
       .catch((error: unknown) => log(`the equity curve in ${folder} cannot be thinned: ${(error as Error).message}`));
   }
 

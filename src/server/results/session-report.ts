@@ -1,7 +1,7 @@
 import { statSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { UserError } from "../../core/errors.ts";
-import { NS_PER_MILLISECOND } from "../../core/units.ts";
+import { NS_PER_MILLISECOND, NS_PER_DAY } from "../../core/units.ts";
 import type { Performance } from "../../runs/performance/performance.ts";
 import { sessionRecord } from "../../runs/performance/sources/session-record.ts";
 import { resultsText } from "../../runs/report/results/results-text.ts";
@@ -11,9 +11,12 @@ import { RESULT_FILES } from "../../runs/summary/session-results.ts";
 import { originUnixMsOf } from "../connectors/exchange-journal.ts";
 import { readText } from "../desk/desk-folder.ts";
 import { putAside } from "../../store/put-aside.ts";
+import { thinEquity } from "./thin-equity.ts";
 
 /** Some 80,000 fills. A service manager gives a desk only so long to end. */
 const LAST_REPORT_BYTES_MAX = 32 * 1024 * 1024;
+/** A curve that is longer than that is thinned as it is read, so it may be this many times as long. */
+const CURVE_FACTOR = 16;
 
 export interface SessionReport {
   readonly performance: Performance;
@@ -40,7 +43,11 @@ export async function writeSessionReport(folder: string, summary: SessionSummary
   // A served market's clock has no date, but the summary was written at its time.
   const originMs =
     originUnixMsOf(market) || statSync(join(folder, RESULT_FILES.summary)).mtimeMs - timeNs / NS_PER_MILLISECOND;
-  const record = await sessionRecord(folder, { summary, mode, originMs, instrument });
+  const path = join(folder, RESULT_FILES.equity);
+  const { size: bytes } = statSync(path);
+  const dayEndNs = -(originMs % (NS_PER_DAY / NS_PER_MILLISECOND)) * NS_PER_MILLISECOND;
+  const curve = bytes > LAST_REPORT_BYTES_MAX ? await thinEquity(path, { bytes, dayEndNs }) : undefined;
+  const record = await sessionRecord(folder, { summary, mode, originMs, instrument, curve });
   if (record === undefined) return undefined;
   const results = writeResults(folder, record);
   const { performance } = results;
@@ -56,7 +63,7 @@ export async function writeLastReport(
 ): Promise<SessionReport | undefined> {
   try {
     const [fills, equity] = [RESULT_FILES.fills, RESULT_FILES.equity].map((file) => statSync(join(folder, file)).size);
-    if (fills + equity <= LAST_REPORT_BYTES_MAX) return await writeSessionReport(folder, summary);
+    if (fills + equity / CURVE_FACTOR <= LAST_REPORT_BYTES_MAX) return await writeSessionReport(folder, summary);
     warn(`the report is not renewed, because its rows would hold up the end: run tradeswarm report ${folder}`);
   } catch (error) {
     warn(`the report in ${folder} cannot be written: ${(error as Error).message}`);

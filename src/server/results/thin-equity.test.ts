@@ -20,9 +20,9 @@ test("a thinned curve has its start, each day's extremes and close, the last hou
     file.flush();
   };
   write(rows.slice(0, -2));
-  const times = { lastNs: rows[19_997].timeNs, dayEndNs: 7.3 * NS_PER_HOUR };
+  const dayEndNs = 7.3 * NS_PER_HOUR;
   const thinning = file.shorten(
-    (_, bytes) => thinEquity(path, { ...times, bytes }),
+    (_, bytes) => thinEquity(path, { bytes, dayEndNs }),
     () => true,
   );
   write(rows.slice(-2));
@@ -34,13 +34,10 @@ test("a thinned curve has its start, each day's extremes and close, the last hou
   const essence = (curve: typeof rows): unknown[] => [
     curve[0],
     curve.slice(-14),
-    ...Array.from(
-      Map.groupBy(curve, ({ timeNs }) => Math.ceil((timeNs - times.dayEndNs) / NS_PER_DAY)).values(),
-      (day) => {
-        const profits = day.map(({ profit }) => Number(profit));
-        return [Math.min(...profits), Math.max(...profits), day.at(-1)];
-      },
-    ),
+    ...Array.from(Map.groupBy(curve, ({ timeNs }) => Math.ceil((timeNs - dayEndNs) / NS_PER_DAY)).values(), (day) => {
+      const profits = day.map(({ profit }) => Number(profit));
+      return [Math.min(...profits), Math.max(...profits), day.at(-1)];
+    }),
   ];
   expect(essence(kept)).toEqual(essence(rows));
   expect(kept.length).toBeLessThan(2_600);

@@ -2,6 +2,7 @@ import { createReadStream } from "node:fs";
 import type { Nanos } from "../../core/units.ts";
 import { NS_PER_DAY, NS_PER_HOUR, NS_PER_MINUTE } from "../../core/units.ts";
 import { BytesMax } from "../../store/bounded-read.ts";
+import { text } from "node:stream/consumers";
 
 /** From an age on, each span of this length keeps three rows. Oldest first. */
 const TIERS = [
@@ -9,6 +10,7 @@ const TIERS = [
   { ageNs: NS_PER_DAY, spanNs: NS_PER_HOUR },
   { ageNs: NS_PER_HOUR, spanNs: NS_PER_MINUTE },
 ] as const;
+const TAIL_BYTES = 256 * 1024;
 /** Several times as fast as parsing the row. */
 const TIME_AND_PROFIT = /"timeNs":([^,]+),.*?"profit":"([^"]*)"/;
 
@@ -19,9 +21,8 @@ interface Row {
 }
 
 export interface Thinning {
-  /** How much of the file to read: whole lines. */
+  /** How much of the file to read. */
   readonly bytes: number;
-  readonly lastNs: Nanos;
   /** The end of any one day. */
   readonly dayEndNs: Nanos;
 }
@@ -30,7 +31,9 @@ export interface Thinning {
  * The rows of an equity curve that are worth keeping: the first, all of the last hour, and of each older span the
  * lowest, the highest and the last. So daily returns stay exact, and so does a drawdown that is longer than a span.
  */
-export async function thinEquity(path: string, { bytes, lastNs, dayEndNs }: Thinning): Promise<Buffer> {
+export async function thinEquity(path: string, { bytes, dayEndNs }: Thinning): Promise<Buffer> {
+  const tail = await text(createReadStream(path, { start: Math.max(0, bytes - TAIL_BYTES), end: bytes - 1 }));
+  const lastNs = Math.max(...Array.from(tail.matchAll(/"timeNs":([^,]+),/g), ([, time]) => Number(time)));
   // Buffers, because a line cut from a chunk would keep the whole chunk in memory.
   const kept: Buffer[] = [];
   let span: { endNs: Nanos; low: Row; high: Row; last: Row } | undefined;

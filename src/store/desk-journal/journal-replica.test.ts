@@ -18,7 +18,7 @@ function open() {
     rmSync(folder, { recursive: true });
   });
   /** Writes each small letter as an entry, and each capital as a checkpoint. */
-  const write = (letters: string): void => {
+  const write = (letters: Iterable<string>): void => {
     const commits = new JournalCommits({ path, pagesMax: JOURNAL_PAGES_MAX }, replica.position);
     let after = replica.position.number;
     for (const body of letters) {
@@ -60,4 +60,15 @@ test("damaged changes leave the copy as it was", () => {
   changes.entries[2].body = "z";
   expect(() => copy.replica.apply(changes)).toThrow("entry 3 does not continue");
   expect(copy.read()).toBe("x");
+});
+
+test("a restatement replaces what came before, and is withheld from a host that would misread it", () => {
+  const [leader, copy] = [open(), open()];
+  const older = { ...copy.replica.position, formatMax: 3 };
+  leader.write("aKb");
+  expect(leader.replica.changesSince(older)).toBeDefined();
+  leader.write(["c\nd", "e"]);
+  copy.replica.apply(leader.replica.changesSince(copy.replica.position)!);
+  expect(copy.read()).toBe("c\nde");
+  for (const { replica } of [leader, copy]) expect(() => replica.changesSince(older)).toThrow("has format 4");
 });

@@ -8,6 +8,7 @@ import { RESULT_FILES } from "../../summary/session-results.ts";
 import type { TrackFill, TrackRecord } from "../track-record.ts";
 import { TrackRecorder } from "../track-recorder.ts";
 import { deskCharges, deskDetails } from "./desk-details.ts";
+import { Readable } from "node:stream";
 
 export interface SessionFacts {
   readonly summary: SessionSummary;
@@ -16,6 +17,8 @@ export interface SessionFacts {
   readonly originMs: number;
   /** The benchmark of a desk without fills. */
   readonly instrument: string;
+  /** Rows to read in place of the folder's equity curve. */
+  readonly curve?: Buffer | undefined;
 }
 
 /**
@@ -41,7 +44,7 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
   let startingCash = 0;
   let timeMs = 0;
   let quotes: EquityRow["quotes"];
-  for await (const row of rowsOf<EquityRow>(join(folder, RESULT_FILES.equity))) {
+  for await (const row of rowsOf<EquityRow>(join(folder, RESULT_FILES.equity), facts.curve)) {
     const profit = Number(row.profit);
     if (Number.isNaN(profit)) continue;
     // A successor's clock may be slightly behind.
@@ -68,10 +71,14 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
 }
 
 /** Leaves out a last line that is still being written, or that a crash has torn. */
-async function* rowsOf<Row>(path: string): AsyncGenerator<Row> {
+async function* rowsOf<Row>(path: string, content?: Buffer): AsyncGenerator<Row> {
   let number = 0;
   let damage: UserError | undefined;
-  for await (const line of boundedLines(createReadStream(path), BytesMax.text, path)) {
+  for await (const line of boundedLines(
+    content === undefined ? createReadStream(path) : Readable.from(content),
+    BytesMax.text,
+    path,
+  )) {
     if (damage !== undefined) throw damage;
     number++;
     try {
