@@ -47,6 +47,28 @@ describe.each([
     expect([rig.held(), rig.account.fills.length, rig.alerts]).toEqual([0, 2, ["accountChanged"]]);
   });
 
+  test("is closed by its last price while the feed is lost, and nothing is opened", () => {
+    const [flattened, closed] = [
+      long({ kind, fields: "limits: [{ scope: portfolio, limit: collarMax, value: 1% }]" }),
+      long({ kind }),
+    ];
+    for (const rig of [flattened, closed]) rig.faults.isFeedLost = true;
+    expect(flattened.run(5).kill("flatten").run(3).account.lots).toBe(0);
+    closed
+      .run(5)
+      .submit({ ...BUY, side: "sell", qtyLots: lots })
+      .run(1);
+    expect(closed.submit(BUY).run(1).account.lots).toBe(0);
+  });
+
+  test("gets several stops if it is too large for one order", () => {
+    const rig = long({ kind }).changeRules({ lotsMax: 600 }).run(5);
+    expect([stopsOf(rig), rig.run(20).sent.size]).toEqual([
+      ["600 at 297000", `${lots - 600} at 297000`],
+      kind === "spot" ? 4 : 5,
+    ]);
+  });
+
   test("trails at the exchange", () => {
     const rig = new UnattendedDesk({ kind })
       .start()

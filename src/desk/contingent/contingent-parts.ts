@@ -14,10 +14,17 @@ export function partTerms(
   order: ContingentOrder,
   leg: number,
   lots: Lots,
-  { exits, portfolio }: OrderPath,
+  { exits, portfolio, risk, execution }: OrderPath,
 ): IntentTerms | undefined {
   const { agent, market, isExit, legs, number } = order;
   const { side, limitTicks } = legs[leg];
+  // An order at a stale price is worse than the stop that it would displace.
+  const { bidTicks, askTicks } = risk.desk.references[market];
+  if (
+    bidTicks + askTicks === 0 &&
+    execution.orders.stopsOf(agent, market).some(({ plan }) => plan.part?.number === number)
+  )
+    return undefined;
   const worstTicks = limitTicks ?? (isExit ? exits.attempt({ agent, market, side }) : undefined);
   if (isExit && worstTicks === undefined) return undefined;
   const timeInForce = isTriggered(order) ? order.timeInForce : undefined;

@@ -143,9 +143,9 @@ export class RestingStops {
     const missing: WantedStop[] = [];
     let isConfirmed = true;
     for (const wanted of this.#wanted(holder, side)) {
-      const match = [...spare].findLast(
-        (order) => order.plan.side === side && serves(order, wanted, nowNs - guarded.placedNs),
-      );
+      const match = [...spare]
+        .toSorted((a, b) => a.plan.qtyLots - b.plan.qtyLots)
+        .findLast((order) => order.plan.side === side && serves(order, wanted, nowNs - guarded.placedNs));
       if (match !== undefined) spare.delete(match);
       else if (!isTriggered(wanted.exit)) missing.push(wanted);
       isConfirmed &&= match !== undefined && isSettled(match);
@@ -206,6 +206,9 @@ export class RestingStops {
       wanted.lots = closableUnder(rules, Math.min(lots, roomLots), (limitTicks ?? triggerTicks) * tickLotUnits);
       roomLots -= wanted.lots;
       oddLots = lots - wanted.lots;
+      if (lots <= rules.lotsMax || wanted.lots === 0) continue;
+      // The rest of a position that is too large for one order comes next.
+      all.splice(all.indexOf(wanted) + 1, 0, { ...wanted, lots: 0 });
     }
     return all.filter(({ lots }) => lots > 0);
   }

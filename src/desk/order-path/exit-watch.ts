@@ -4,7 +4,7 @@ import { Side } from "../../model/side.ts";
 import type { ExecutionAlarm } from "../model/alarm.ts";
 import type { Intent } from "../model/intent.ts";
 import type { OrderRecord } from "../model/order-record.ts";
-import { exitTicks } from "../risk/exit-price.ts";
+import { exitTicks, touchTicks } from "../risk/exit-price.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
 
 type Exit = Pick<Intent, "agent" | "market" | "side">;
@@ -36,8 +36,7 @@ export class ExitWatch {
   attempt(exit: Exit): Ticks | undefined {
     const { market, side } = exit;
     this.attempts++;
-    const { bidTicks, askTicks } = this.#desk.references[market];
-    const [name, touch] = side === Side.buy ? ["ask", askTicks] : ["bid", bidTicks];
+    const [name, touch] = [side === Side.buy ? "ask" : "bid", touchTicks(this.#desk, exit)];
     const worstTicks = exitTicks(this.#desk, exit);
     if (worstTicks === undefined) this.#fail(exit, `there is no ${name}`);
     else if (side === Side.buy ? worstTicks < touch : worstTicks > touch)

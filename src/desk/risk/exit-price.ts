@@ -46,7 +46,7 @@ export function exitTicks(
   { market, agent, side, isRemainder }: Pick<Intent, "market" | "agent" | "side" | "isRemainder">,
 ): Ticks | undefined {
   const reference = desk.references[market];
-  const touch = side === Side.buy ? reference.askTicks : reference.bidTicks;
+  const touch = touchTicks(desk, { market, agent, side });
   if (touch === 0) return undefined;
   // With one side of the book alone there is no mid, and the touch must do.
   const mid = midHalfTicks(reference) / 2 || touch;
@@ -65,6 +65,16 @@ export function exitTicks(
   }
   if (side === Side.sell) worst = Math.min(worst, 0 - leastTicksToSell(desk, agent, market));
   return Math.min(PRICE_TICKS_MAX, Math.max(1, sign * worst));
+}
+
+/** The best opposite price. Without any prices, a position at a real exchange is closed by the last that were known. */
+export function touchTicks(
+  { references, lastMidTicks, exposure }: RiskDesk,
+  { market, agent, side }: Pick<Intent, "market" | "agent" | "side">,
+): Ticks {
+  const { bidTicks, askTicks } = references[market];
+  if (bidTicks + askTicks === 0 && exposure.closable(agent, market, side) > 0) return lastMidTicks[market];
+  return side === Side.buy ? askTicks : bidTicks;
 }
 
 /** An exchange values an order at its limit, so a small position cannot be offered far below the market. */
@@ -87,10 +97,10 @@ function worseBy(signedTicks: number, millionths: number): number {
 export function takingTicks(desk: RiskDesk, intent: Intent): Ticks | undefined {
   const { market, side } = intent;
   const worstTicks = exitTicks(desk, intent);
-  if (worstTicks === undefined) return undefined;
+  const { bidTicks, askTicks } = desk.references[market];
+  if (worstTicks === undefined || (bidTicks + askTicks === 0 && intent.reduceOnly !== true)) return undefined;
   if (intent.isRemainder === true && closesAtMarket(desk, intent)) return worstTicks;
   const clearTicks = desk.ownPrices[market].clearOf(side, worstTicks);
-  const { bidTicks, askTicks } = desk.references[market];
   const isOfUse = side === Side.buy ? clearTicks >= askTicks : clearTicks <= bidTicks;
   return isOfUse ? clearTicks : worstTicks;
 }

@@ -1,4 +1,4 @@
-import type { Lots, Nanos } from "../../core/units.ts";
+import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import type { DeskListing } from "../model/listing.ts";
 import type { MarketRules } from "../model/market-rules.ts";
 import { unknownReference } from "../model/reference.ts";
@@ -38,6 +38,8 @@ export interface RiskDesk {
   readonly holdsExits: boolean[];
   /** By market; undefined except at a real exchange. */
   readonly rules: (MarketRules | undefined)[];
+  /** By market of a real exchange: the last mid, by which exits are priced while the feed is lost. Otherwise 0. */
+  readonly lastMidTicks: Ticks[];
   /** By spot market: lots that the books have and the exchange does not show, or that the owner has on offer. */
   readonly missingLots: Lots[];
   /** Whether agents may sell coins of a real spot account that they have not bought. */
@@ -87,6 +89,7 @@ export function openRiskDesk({
     trading: scopes.all.map(() => "active"),
     holdsExits: scopes.all.map(() => true),
     rules: listing.markets.map(() => undefined),
+    lastMidTicks: listing.markets.map(() => 0),
     missingLots: listing.markets.map(() => 0),
     sellsHoldings,
     isFlattening: scopes.all.map(() => false),

@@ -40,6 +40,7 @@ export class UnattendedDesk {
     delayMs: 20,
     listLagMs: 0,
     isStreamDown: false,
+    isFeedLost: false,
     isUnreachable: false,
     losesAnswers: false,
     isDiskFull: false,
@@ -162,10 +163,11 @@ export class UnattendedDesk {
 
   move(bidTicks: Ticks): this {
     this.account.move(bidTicks);
+    const prices = this.faults.isFeedLost ? { bidTicks: 0, askTicks: 0 } : { bidTicks, askTicks: bidTicks + 10 };
     const head = { market: 0, sequence: 0, eventNs: this.nowNs, receiveNs: this.nowNs };
     this.#tell({
       kind: "marketData",
-      event: { kind: "quote", ...head, bidTicks, askTicks: bidTicks + 10, bidLots: 1e6, askLots: 1e6 },
+      event: { kind: "quote", ...head, ...prices, bidLots: 1e6, askLots: 1e6 },
     });
     return this;
   }

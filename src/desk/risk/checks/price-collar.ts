@@ -1,8 +1,8 @@
 import { Side } from "../../../model/side.ts";
 import { midHalfTicks } from "../../model/reference.ts";
-import { closesAtMarket } from "../exit-price.ts";
-import type { RiskCheck } from "../request.ts";
+import { closesAtMarket, touchTicks } from "../exit-price.ts";
 import { allow } from "../request.ts";
+import type { RiskCheck } from "../request.ts";
 
 const MILLIONTHS = 1_000_000;
 
@@ -14,7 +14,9 @@ export const priceCollar: RiskCheck = {
     // An exit must get out of a one-sided book too, where the only price stands in for the mid.
     const mid =
       midHalfTicks(reference) ||
-      (intent.isExit === true || closesAtMarket(desk, intent) ? 2 * (reference.bidTicks + reference.askTicks) : 0);
+      (intent.isExit === true || closesAtMarket(desk, intent)
+        ? 2 * (reference.bidTicks + reference.askTicks || touchTicks(desk, intent))
+        : 0);
     for (const scope of request.scopes) {
       const limit = scope.limits.collarMax;
       if (limit === undefined) continue;
