@@ -244,3 +244,8 @@ test("after an exit that the disk did not take, no id is used again", () => {
   const rig = long().fillDisk().run(1).kill("flatten").run(3).crash().start().run(3);
   expect([rig.held(), rig.submit(BRACKET).run(2).held(), rig.account.repeated]).toEqual([0, 999, []]);
 });
+
+test("a desk that starts without its stream knows its equity, and opens nothing", () => {
+  const rig = long().crash().stream("down").start().run(2);
+  expect([rig.desk.equity.isOpen, rig.submit(BUY).run(1).held()]).toEqual([true, 999]);
+});

@@ -77,6 +77,7 @@ test.each(SEEDS)("a desk that is left alone with random agents, owners, faults a
     () => (faults.isUnreachable = !faults.isUnreachable),
     () => rig.kill(pick("halt", "reduceOnly", "flatten", "release"), pick("operator", "watcher")),
     () => rig.fillDisk(),
+    () => (faults.isFeedLost = !faults.isFeedLost),
     () => rig.isRunning && rig.desk.memory.keepNow(),
     () => (rig.isRunning ? rig.crash() : rig.start()),
     () => rig.crash().start(),
@@ -123,7 +124,13 @@ test.each(SEEDS)("a desk that is left alone with random agents, owners, faults a
       if (signs.length === 1)
         expect(signs[0] * (account.lots - ownersLots), "no exit opens a position").toBeGreaterThanOrEqual(0);
     }
-    Object.assign(faults, { listLagMs: 0, losesAnswers: false, isUnreachable: false, isDiskFull: false });
+    Object.assign(faults, {
+      listLagMs: 0,
+      losesAnswers: false,
+      isUnreachable: false,
+      isDiskFull: false,
+      isFeedLost: false,
+    });
     if (!rig.isRunning) rig.start();
     rig.stream("up").run(1).kill("release").run(70);
     check();

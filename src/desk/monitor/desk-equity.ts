@@ -1,17 +1,18 @@
-import type { Nanos, Ticks, Units } from "../../core/units.ts";
 import { NS_PER_DAY } from "../../core/units.ts";
+import type { Nanos, Ticks, Units } from "../../core/units.ts";
 import type { DeskObserver } from "../model/desk-observer.ts";
-import type { Balances } from "../portfolio/balances.ts";
 import type { FillOutcome } from "../model/fill-outcome.ts";
-import type { Portfolio } from "../portfolio/portfolio.ts";
+import type { Reconciliation } from "../model/reconciliation.ts";
 import { midHalfTicks } from "../model/reference.ts";
-import type { RiskDesk } from "../risk/risk-desk.ts";
-import type { Scope } from "../model/scope.ts";
-import { rowsOf } from "../risk/scope.ts";
-import type { VenueFill } from "../model/venue-fill.ts";
-import { AssetRates } from "./asset-rates.ts";
-import type { Expenses } from "../portfolio/expenses.ts";
 import { HOUSE } from "../model/roster.ts";
+import type { Scope } from "../model/scope.ts";
+import type { VenueFill } from "../model/venue-fill.ts";
+import type { Balances } from "../portfolio/balances.ts";
+import type { Expenses } from "../portfolio/expenses.ts";
+import type { Portfolio } from "../portfolio/portfolio.ts";
+import type { RiskDesk } from "../risk/risk-desk.ts";
+import { rowsOf } from "../risk/scope.ts";
+import { AssetRates } from "./asset-rates.ts";
 
 /** Valuations that a desk waits for the prices of all its markets after a restart. */
 export const VALUATIONS_MISSED_MAX = 10;
@@ -51,6 +52,8 @@ export class DeskEquity implements DeskObserver {
   /** By venue. */
   readonly #venues: readonly Scope[];
   readonly #instruments: readonly Scope[];
+  /** Real accounts that have been read. Doubt about one blocks entries, but agents need their equity to get out. */
+  readonly #followed = new Set<number>();
   /** Whether the accounts at all venues were known once. */
   isOpen = false;
   /** Valuations for which there was no equity yet. */
@@ -70,8 +73,12 @@ export class DeskEquity implements DeskObserver {
   }
 
   /** An account has been compared; with the last one of the first round the equity begins. */
-  onReconciled(): void {
-    if (this.isOpen || this.#desk.isReconciling.includes(true)) return;
+  onReconciled(result?: Reconciliation): void {
+    if (this.isOpen) return;
+    const { listing, rules, isReconciling } = this.#desk;
+    for (const { number, venue } of listing.markets)
+      if (venue === result?.venue && !result.isStale && rules[number] !== undefined) this.#followed.add(venue);
+    if (isReconciling.some((isInDoubt, venue) => isInDoubt && !this.#followed.has(venue))) return;
     this.#rates.update(this.#desk.references);
     if (this.#desk.equity.isKept && this.#lacksPrices()) return;
     const { equity, scopes } = this.#desk;

@@ -124,7 +124,7 @@ export class UnattendedDesk {
     };
     this.#running.kernel.run(this.nowNs);
     this.changeRules({});
-    if (!this.faults.isStreamDown) this.#tell({ kind: "sessionUp" });
+    this.stream(this.faults.isStreamDown ? "down" : "up");
     return this.run(1);
   }
 
@@ -164,10 +164,11 @@ export class UnattendedDesk {
   move(bidTicks: Ticks): this {
     this.account.move(bidTicks);
     const prices = this.faults.isFeedLost ? { bidTicks: 0, askTicks: 0 } : { bidTicks, askTicks: bidTicks + 10 };
+    const lots = this.faults.isFeedLost ? 0 : 1e6;
     const head = { market: 0, sequence: 0, eventNs: this.nowNs, receiveNs: this.nowNs };
     this.#tell({
       kind: "marketData",
-      event: { kind: "quote", ...head, ...prices, bidLots: 1e6, askLots: 1e6 },
+      event: { kind: "quote", ...head, ...prices, bidLots: lots, askLots: lots },
     });
     return this;
   }
