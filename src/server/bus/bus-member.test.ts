@@ -9,6 +9,7 @@ import type { BusLinkOptions, OpenBusLink } from "./bus-link.ts";
 import { busAddress } from "./bus-link.ts";
 import { MESSAGES_PER_SECOND_MAX, SILENT_BEATS_MAX } from "./bus-member.ts";
 import { describeBus, TestMember } from "./bus.contract.ts";
+import { NEVER_NS } from "../../core/instants.ts";
 
 const NOTE = { topic: 7, content: "news", sentNs: 5 };
 
@@ -59,7 +60,7 @@ test("times arrive on the receiver's clock", async () => {
   for (const type of ["first", "last"]) alpha.member.send(peerMessage({ type, expiresNs: 9 }));
   expect(await received).toMatchObject([{ sentNs: 3e6 + 1, expiresNs: 3e6 + 9 }]);
   expect(beta.inputs).toMatchObject([
-    { signal: { madeNs: 3e6, expiresNs: Number.MAX_SAFE_INTEGER } },
+    { signal: { madeNs: 3e6, expiresNs: NEVER_NS } },
     { from: "alpha", note: { sentNs: 3e6 + 5 } },
   ]);
 });

@@ -47,7 +47,7 @@ async function valued({ desk }: ConnectedDesk): Promise<void> {
 test.each(SUBJECTS)(
   "$exchange: a position, its stop and the losses outlast finer grids and other instruments",
   async (subject) => {
-    const rig = await ConnectedDesk.open(subject);
+    const rig = await ConnectedDesk.open(subject, { holds: undefined });
     const { api, lot } = PRODUCTS[subject.product];
     for (const [side, price] of [
       ["BUY", "59990"],
@@ -106,4 +106,16 @@ test("a take-over keeps positions and stops, and without a journal says that it 
   rmSync(rig.folder.journal);
   await rig.start({ takesOver: true });
   expect(rig.log.join()).toContain("coins count as the owner's");
+});
+
+test("on paper, ticks and lots mean what the scenario says", async () => {
+  const rig = await ConnectedDesk.open(SUBJECTS[0]);
+  await rig.other("SELL", "1.0001", "3003.37");
+  rig.scenario = rig.scenario.replace("tick: 0.01, lot: 0.0001", "tick: 1, lot: 0.01");
+  await rig.start({ isPaper: true });
+  rig.wanted.push({ side: "buy", qtyLots: 150, priceTicks: 3_005 });
+  await eventually(() => expect(rig.fillLots).toEqual([100]));
+  await rig.ready();
+  expect(rig.desk.path.portfolio.balances[0].of(1)).toBe(96_996_000_000n);
+  expect([summarizeDesk(rig.desk).halts, await rig.read("allOrders")]).toEqual([0, []]);
 });

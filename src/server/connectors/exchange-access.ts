@@ -39,7 +39,8 @@ export async function accessExchange(spec: ExchangeSpec): Promise<ExchangeAccess
     spec,
     feed: exchange.feed,
     candles: exchange.candles?.bind(exchange),
-    connect: () => (paper === undefined ? exchange.connector(keys) : new PaperConnector(exchange, paper)),
+    connect: () =>
+      paper === undefined ? exchange.connector(keys) : new PaperConnector(exchange, paper, spec.instruments),
     explain: (error) =>
       printable(
         withoutSecrets(error instanceof Error ? error.message : String(error), secrets)

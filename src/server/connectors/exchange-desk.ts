@@ -111,6 +111,7 @@ export class ExchangeDesk implements DeskVenues {
         );
       const listed = listedScenario(options.scenario, {
         filters: accounts.map(({ facts }) => facts.instruments),
+        isPaper,
         journaled: bound.opened === undefined ? [] : journaledMarkets(bound.opened),
         log,
       });
@@ -184,6 +185,7 @@ export class ExchangeDesk implements DeskVenues {
         books: booksAt(standalone.desk.path, venue),
         deadManSwitch: scenario.desks.find((desk) => desk.name === name)?.deadManSwitch,
         onFilters: (filters) => {
+          if (this.#options.isPaper === true) return;
           if (scenario.venues[venue].instruments.some((instrument) => isFinerAt(filters, instrument))) onFinerGrid();
         },
         tell: (message) => {

@@ -109,6 +109,15 @@ export class ExchangeMarket {
 
   /** The fields of market events end in their units. */
   #coarsened(event: MarketEvent): MarketEvent {
+    if (event.kind === "bookDelta") {
+      // Only the tap sees this change. It names the merged level, whose lots it cannot tell.
+      const updates = event.updates.map(({ side, priceTicks }) => ({
+        side,
+        priceTicks: (side === Side.buy ? Math.floor : Math.ceil)(priceTicks / this.#per.tick),
+        lots: Infinity,
+      }));
+      return { ...event, updates };
+    }
     const fields = Object.entries(event).map(([name, value]: [string, unknown]) => {
       if (typeof value !== "number") return [name, value];
       if (name.endsWith("Ticks")) return [name, Math.round(value / this.#per.tick)];

@@ -19,6 +19,8 @@ export interface Listings {
   /** By venue. */
   readonly filters: readonly (readonly InstrumentFilters[])[];
   readonly journaled: readonly JournaledMarket[];
+  /** On paper no fill comes at another price than the desk can have, so a typed tick holds. */
+  readonly isPaper?: boolean;
   readonly log: (text: string) => void;
 }
 
@@ -63,13 +65,16 @@ async function publicFilters(spec: ExchangeSpec): Promise<readonly InstrumentFil
  * The scenario of a desk at exchanges, with their assets, grids, minimums and fees.
  * @throws {UserError} with the problems that only these show
  */
-export function listedScenario(scenario: Scenario, { filters, journaled, log }: Listings): Scenario {
+export function listedScenario(scenario: Scenario, { filters, journaled, isPaper = false, log }: Listings): Scenario {
   const venues = scenario.venues.map((venue, index): Venue => {
     const instruments = venue.instruments.map((typed) => {
       const earlier = journaled.find((market) => market.venue === venue.name && market.symbol === typed.symbol);
+      const own = isPaper && typed.tick !== "" && { tick: typed.tick };
       // A pool has no grid of its own.
       const listed =
-        venue.wallet === undefined ? instrumentOf(typed, filtersOf(typed, filters[index]), earlier) : typed;
+        venue.wallet === undefined
+          ? instrumentOf(typed, { ...filtersOf(typed, filters[index]), ...own }, earlier)
+          : typed;
       for (const grid of ["tick", "lot"] as const)
         if (typed[grid] !== "" && Number(typed[grid]) !== Number(listed[grid]))
           log(

@@ -12,9 +12,11 @@ import { PaperConnector } from "./paper-connector.ts";
 const FILTERS = { symbol: "XUSD", base: "X", quote: "USD", tick: "1", lot: "1", makerFee: "0.001", takerFee: "0.002" };
 
 /** An account of 10,000 USD, at a book with ten lots each at 98, 99, 101 and 102. */
-async function open({ isContract = false, folder = mkdtempSync(join(tmpdir(), "paper-")) } = {}) {
+async function open({ isContract = false, lot = "1", folder = mkdtempSync(join(tmpdir(), "paper-")) } = {}) {
   const terms = { file: join(folder, "paper.db"), cash: { USD: "10000" }, chargesBoughtAsset: true };
-  const connector = new PaperConnector({ instruments: () => Promise.resolve([{ ...FILTERS, isContract }]) }, terms);
+  const connector = new PaperConnector({ instruments: () => Promise.resolve([{ ...FILTERS, isContract }]) }, terms, [
+    { ...FILTERS, lot },
+  ]);
   onTestFinished(() => connector.close().then(() => rmSync(folder, { recursive: true, force: true })));
   await connector.describe();
   const book = {
@@ -96,4 +98,12 @@ test("a contract realizes at average cost, pays funding, and is not reversed by 
   expect(await submit("sell", "9", "98", { reduceOnly: true })).toMatchObject({ status: "expired", filledQty: "6" });
   // 20 of spread, 4 of fees, 6 of funding.
   expect(await balances()).toEqual({ USD: "9970" });
+});
+
+test.each([
+  ["10", "10"],
+  ["0.1", "1"],
+])("with a typed lot of %s the account trades in lots of %s", async (lot, traded) => {
+  const { connector } = await open({ lot });
+  expect(await connector.filters()).toMatchObject([{ lot: traded }]);
 });

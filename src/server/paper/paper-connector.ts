@@ -19,6 +19,7 @@ import type {
   InstrumentFilters,
   OrderReference,
   PaperTerms,
+  ExchangeSpec,
 } from "../../venues/connector.ts";
 import { ConnectorError } from "../../venues/connector.ts";
 import { decimalSum, nearestSteps, nearestUnits } from "../../venues/remote/exchange-amounts.ts";
@@ -26,6 +27,7 @@ import type { PaperOrder } from "./paper-account.ts";
 import { PaperAccount } from "./paper-account.ts";
 import type { PaperMatch } from "./paper-book.ts";
 import { PaperBook } from "./paper-book.ts";
+import { isOnGrid } from "../../world/scenario/amounts.ts";
 
 /** How far behind the desk's last question about fills the history is kept. */
 const HISTORY_MS = 86_400_000;
@@ -35,6 +37,7 @@ export class PaperConnector implements Connector {
   readonly arrivalMs = 100;
   readonly #exchange: Pick<Exchange, "instruments">;
   readonly #terms: PaperTerms;
+  readonly #typed: ExchangeSpec["instruments"];
   readonly #account: PaperAccount;
   /** By symbol. */
   readonly #books = new Map<string, PaperBook>();
@@ -43,7 +46,8 @@ export class PaperConnector implements Connector {
   #filters: readonly InstrumentFilters[] = [];
   #listener: AccountListener | undefined;
 
-  constructor(exchange: Pick<Exchange, "instruments">, terms: PaperTerms) {
+  constructor(exchange: Pick<Exchange, "instruments">, terms: PaperTerms, typed: ExchangeSpec["instruments"] = []) {
+    this.#typed = typed;
     this.#exchange = exchange;
     this.#terms = terms;
     this.#account = new PaperAccount(terms);
@@ -63,7 +67,8 @@ export class PaperConnector implements Connector {
 
   async filters(): Promise<readonly InstrumentFilters[]> {
     const listed = (await this.#exchange.instruments?.()) ?? [];
-    if (listed.length > 0) this.#filters = listed.map((filters) => ({ ...filters, ...this.#terms.fees }));
+    if (listed.length > 0)
+      this.#filters = listed.map((filters) => ({ ...filters, ...this.#terms.fees, lot: this.#lotOf(filters) }));
     return this.#filters;
   }
 
@@ -148,6 +153,12 @@ export class PaperConnector implements Connector {
   close(): Promise<void> {
     this.#account.close();
     return Promise.resolve();
+  }
+
+  /** On paper no fill comes in a finer lot, so a scenario may choose a multiple of the exchange's. */
+  #lotOf({ symbol, lot }: InstrumentFilters): string {
+    const typed = this.#typed.find((each) => each.symbol === symbol)?.lot ?? lot;
+    return Number(lot) > 0 && isOnGrid(typed, lot) ? typed : lot;
   }
 
   #openBook(market: FollowedBook): PaperBook {

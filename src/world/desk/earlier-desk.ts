@@ -1,7 +1,7 @@
 import { UserError } from "../../core/errors.ts";
 import { journaledMarkets } from "../../desk/journal/desk-identity.ts";
-import { ListingChange } from "../../desk/journal/listing-change.ts";
-import { relisted } from "../../desk/journal/relisted.ts";
+import { ListingChange } from "../../trading/relisting/listing-change.ts";
+import { relisted } from "../../trading/relisting/relisted.ts";
 import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
 import type { IdentityEntry } from "../../desk/model/entries/identity-entry.ts";
 import type { Desk } from "../../trading/desk.ts";

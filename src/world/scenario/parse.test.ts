@@ -143,7 +143,6 @@ describe("values of the wrong type, or impossible ones", () => {
     expect(problemsOf("{}")).toEqual([
       "1:1 version: missing; expected 1",
       `1:1 name: missing; ${NAME}`,
-      `1:1 duration: missing; ${DURATION}`,
       "1:1 venues: missing; expected a list",
     ]);
   });
@@ -443,4 +442,12 @@ test("a scenario is filled in with what it leaves out", () => {
 test("a mistake in a group is not also blamed on its desk", () => {
   const text = `${HEAD}agents: [{ file: a, name: a, count: -1, desk: alpha }]\ndesks: [{ name: alpha }]`;
   expect(() => parseScenario(text, "s.yaml")).toThrow("has 1 problem");
+});
+
+test("a duration and an instrument's terms may be left out only at an exchange", () => {
+  const text =
+    "{ version: 1, name: a, venues: [{ name: X, exchange: binance, instruments: [{ symbol: 1000PEPEUSDT }] }] }";
+  expect(parseScenario(text, "a.yaml").venues[0].fees.ofExchange).toBe(true);
+  const missing = problemsOf(text.replace("exchange: binance,", "")).map((line) => /(\w+): missing/.exec(line)?.[1]);
+  expect(missing).toEqual(["duration", "base", "quote", "tick", "lot"]);
 });

@@ -1,15 +1,15 @@
 import { assert } from "../../core/assert.ts";
 import { UserError } from "../../core/errors.ts";
-import type { DeskEntry } from "../model/entries/desk-entry.ts";
-import type { IdentityEntry } from "../model/entries/identity-entry.ts";
-import type { LimitChange } from "../model/limits.ts";
-import { LIMITS } from "../model/limits.ts";
-import { HOUSE } from "../model/roster.ts";
-import type { VenueFee, VenueFill } from "../model/venue-fill.ts";
-import { Amounts } from "../portfolio/amounts.ts";
-import { CONFIGURED } from "../risk/limit-book.ts";
-import { listingIdentity } from "./desk-identity.ts";
-import { commitmentsOf } from "./left-behind.ts";
+import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
+import type { IdentityEntry } from "../../desk/model/entries/identity-entry.ts";
+import type { LimitChange } from "../../desk/model/limits.ts";
+import { LIMITS } from "../../desk/model/limits.ts";
+import { HOUSE } from "../../desk/model/roster.ts";
+import type { VenueFee, VenueFill } from "../../desk/model/venue-fill.ts";
+import { Amounts } from "../../desk/portfolio/amounts.ts";
+import { CONFIGURED } from "../../desk/risk/limit-book.ts";
+import { listingIdentity } from "../../desk/journal/desk-identity.ts";
+import { commitmentsOf } from "../../desk/journal/left-behind.ts";
 import type { ListingChange } from "./listing-change.ts";
 
 export interface Relisting {

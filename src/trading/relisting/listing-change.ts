@@ -1,7 +1,7 @@
 import type { DecimalGrid } from "../../core/decimal.ts";
 import { UserError } from "../../core/errors.ts";
-import type { AssetUnits } from "../model/entries/portfolio-entry.ts";
-import type { DeskListing, DeskMarket } from "../model/listing.ts";
+import type { AssetUnits } from "../../desk/model/entries/portfolio-entry.ts";
+import type { DeskListing, DeskMarket } from "../../desk/model/listing.ts";
 
 /** A market's number in a new listing, and how many new ticks and lots an old one is. */
 export interface MovedMarket {
