@@ -2,7 +2,6 @@ import { createReadStream } from "node:fs";
 import type { Nanos } from "../../core/units.ts";
 import { NS_PER_DAY, NS_PER_HOUR, NS_PER_MINUTE } from "../../core/units.ts";
 import { BytesMax } from "../../store/bounded-read.ts";
-import { text } from "node:stream/consumers";
 
 /** From an age on, each span of this length keeps three rows. Oldest first. */
 const TIERS = [
@@ -32,7 +31,9 @@ export interface Thinning {
  * lowest, the highest and the last. So daily returns stay exact, and so does a drawdown that is longer than a span.
  */
 export async function thinEquity(path: string, { bytes, dayEndNs }: Thinning): Promise<Buffer> {
-  const tail = await text(createReadStream(path, { start: Math.max(0, bytes - TAIL_BYTES), end: bytes - 1 }));
+  let tail = "";
+  for await (const chunk of createReadStream(path, { start: Math.max(0, bytes - TAIL_BYTES), end: bytes - 1 }))
+    tail += String(chunk);
   const lastNs = Math.max(...Array.from(tail.matchAll(/"timeNs":([^,]+),/g), ([, time]) => Number(time)));
   // Buffers, because a line cut from a chunk would keep the whole chunk in memory.
   const kept: Buffer[] = [];
