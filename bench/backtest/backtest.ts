@@ -12,6 +12,7 @@ import type { BenchRow } from "../row.ts";
 import { writeCandles } from "./candles.ts";
 import { fastest, PEERS } from "./peers.ts";
 import agent from "./strategy.ts";
+import { defineAgent } from "../../src/agents/define-agent.ts";
 
 const LAUNCHER = join(import.meta.dirname, "../../bin/tradeswarm.js");
 const PRINT_USAGE = 'data:text/javascript,process.on("exit",()=>console.log(JSON.stringify(process.resourceUsage())))';
@@ -43,6 +44,7 @@ export async function benchBacktest(say: (text: string) => void): Promise<BenchR
     });
     return [
       ...rows,
+      await portfolioRow(candles(200, HOUR_MS)),
       { bench, case: "start: 10 bars", value: start, unit: "CPU s" },
       timed("6 years of hours", commandCost(hours).seconds, 1),
       timed("5 years of minutes", five.seconds, 10),
@@ -58,6 +60,30 @@ export async function benchBacktest(say: (text: string) => void): Promise<BenchR
   } finally {
     rmSync(folder, { recursive: true });
   }
+}
+
+/** Every market trades at every close, under a limit over all of them. */
+async function portfolioRow(path: string): Promise<BenchRow> {
+  const candles = await openBars(path);
+  const rebalancer = defineAgent(({ markets }) => ({
+    onBars: (self) =>
+      self.target(
+        Object.fromEntries(markets.map(({ symbol }) => [symbol, self.random("weights").uniform() / markets.length])),
+      ),
+  }));
+  const [few, many] = [10, 500].map((length) => {
+    const [bars, ...others] = Array.from({ length }, (_, at) => ({ ...candles, symbol: `S${at}` }));
+    const options = { agent: rebalancer, bars, others, cash: 1e7, limits: { grossExposureMax: 1e8 } };
+    return (fastest(() => void runBacktest(options)) / length / candles.count) * 1e9;
+  });
+  return {
+    bench: "backtest engine",
+    case: "rebalancing 500 instruments",
+    value: many,
+    unit: "ns/bar",
+    ratio: few / many,
+    against: "10 instruments",
+  };
 }
 
 async function engineRows(path: string, say: (text: string) => void): Promise<BenchRow[]> {

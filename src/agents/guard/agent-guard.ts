@@ -5,12 +5,12 @@ import { describeReturned, isThenable } from "../../kernel/handler-result.ts";
 import { QUESTIONS_OPEN_MAX } from "../../kernel/questions.ts";
 import { HANDLER_NAMES } from "../create-agent.ts";
 import type { Market } from "../market.ts";
-import type { AgentHandlers, ConnectedAgent, Fill } from "../port.ts";
+import type { AgentHandlers, ConnectedAgent } from "../port.ts";
 import type { Gate } from "./gate.ts";
 import { checkedAgent } from "./checked-agent.ts";
 import type { AgentCode, AgentStop, Isolation, Watch } from "./isolation.ts";
 import { AgentStopped, DeskFailure, messageOf } from "./isolation.ts";
-import { ownEvent, plainReport } from "./own-event.ts";
+import { ownEvent } from "./own-event.ts";
 
 /** Calls of an agent in one second of the run's time, unless its group sets another limit. */
 const CALLS_PER_SECOND_MAX = 100_000;
@@ -210,9 +210,8 @@ export class AgentGuard implements Gate {
       if (this.#recordedStop === undefined) this.#checkCallbacks();
       if (this.#overflow !== undefined) this.#stop(this.#overflow);
       const code = (handlers as Partial<Record<string, AgentCode>>)[name];
-      const isReport = code !== undefined && (name === "onFill" || name === "onOrder");
-      const own = agent.desk === undefined ? event : ownEvent(name, event);
-      const returned = this.#run(handlers, code, isReport ? plainReport(event as Fill) : own);
+      const isOwn = name === "onBar" || code === undefined;
+      const returned = this.#run(handlers, code, isOwn ? event : ownEvent(name, event, agent));
       if (returned !== undefined && (agent.desk === undefined || name.startsWith("onBar") || isThenable(returned)))
         throw new TypeError(describeReturned(returned));
       this.#throwIfStopped();

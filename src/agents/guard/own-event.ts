@@ -1,10 +1,12 @@
 import type { AgentSignal } from "../agent-desk.ts";
-import type { AgentHandlers, BookSnapshot, Fill, OrderEvent } from "../port.ts";
+import type { Agent, AgentHandlers, BookSnapshot, Fill, OrderEvent } from "../port.ts";
 import { priceOf, qtyOf } from "../strategy/plain-numbers.ts";
 import type { PlainReport } from "../strategy/strategy-calls.ts";
 
 /** A desk hands one event to all of its agents. A user's agent gets a copy, which it may change. `DeskNotes` copies notes. */
-export function ownEvent(handler: keyof AgentHandlers, event: unknown): unknown {
+export function ownEvent(handler: keyof AgentHandlers, event: unknown, { desk }: Agent): unknown {
+  if (handler === "onFill" || handler === "onOrder") return plainReport(event as Fill);
+  if (desk === undefined) return event;
   switch (handler) {
     case "onQuote":
     case "onLevel":
@@ -25,7 +27,7 @@ export function ownEvent(handler: keyof AgentHandlers, event: unknown): unknown 
 }
 
 /** Adds price and quantities to a fill or an order event. */
-export function plainReport(report: Fill | OrderEvent): PlainReport {
+function plainReport(report: Fill | OrderEvent): PlainReport {
   const { market, priceTicks, qtyLots, leavesLots } = report;
   return {
     price: priceOf(market, priceTicks),

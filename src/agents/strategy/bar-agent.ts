@@ -8,6 +8,7 @@ import type { BarListener } from "./strategy-port.ts";
 import { PAST_BARS_MAX } from "./strategy-port.ts";
 import type { Universe } from "./universe.ts";
 import { bySymbol } from "./universe.ts";
+import type { BarSeries } from "./bar-series.ts";
 
 const PLOTS_MAX = 100;
 
@@ -21,12 +22,14 @@ export class BarAgent implements AgentLayer, BarListener {
   /** The latest close that has had a bar. */
   protected closeMs = -Infinity;
   readonly #features: FeaturesOnBars;
+  readonly #first: BarSeries;
   readonly #plots = new Set<string>();
 
   constructor(agent: HostedAgent, handlers: AgentHandlers, universe: Universe) {
     this.agent = agent;
     this.handlers = handlers;
     this.universe = universe;
+    this.#first = universe.seriesOf(universe.markets[0]);
     this.#features = new FeaturesOnBars(agent.host, universe);
     this.desk = this.#features.desk;
     agent.host.port.prepare?.(universe);
@@ -68,6 +71,12 @@ export class BarAgent implements AgentLayer, BarListener {
     if (bars.length === 1) return this.#take(bars, latestMs);
     const sorted = bars.toSorted((a, b) => a.closeMs - b.closeMs || bySymbol(a.market, b.market));
     for (const together of Map.groupBy(sorted, ({ closeMs }) => closeMs).values()) this.#take(together, latestMs);
+  }
+
+  onBar(bar: Bar): void {
+    this.#first.add(bar);
+    this.closeMs = bar.closeMs;
+    this.handlers.onBar?.(this.agent, bar);
   }
 
   /** Asks for bars. It comes after `onStart`, where features are declared. */

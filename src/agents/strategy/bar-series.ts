@@ -48,15 +48,18 @@ export class BarSeries {
   last: Bar | undefined;
   readonly #ring: Bar[] = [];
   readonly #size: number;
+  #next = 0;
 
   constructor(size: number) {
     this.#size = size;
   }
 
   add(bar: Bar): void {
-    this.#ring[this.count++ % this.#size] = bar;
+    this.#ring[this.#next] = bar;
+    if (++this.#next === this.#size) this.#next = 0;
+    this.count++;
     this.last = bar;
-    for (const reader of this.readers) reader.add(bar);
+    if (this.readers.length > 0) for (const reader of this.readers) reader.add(bar);
   }
 
   /** Oldest first. */

@@ -53,10 +53,11 @@ export class FeaturesOnBars {
     if (this.#features.has(name)) return true;
     const features = new Map(universe.markets.map((market) => [market, FEATURE_KINDS[kind].create(parameters)]));
     for (const [market, feature] of features) {
+      const { readers } = universe.seriesOf(market);
       const add = (step: Bar): void => endStep(feature, step);
       if (feature.onQuote !== undefined || feature.onTrade !== undefined)
-        universe.read(market, { add: (bar) => showClose(feature, bar) });
-      universe.read(market, stepBars === 1 ? { add } : new BarGatherer(stepMs, add, -Infinity));
+        readers.push({ add: (bar) => showClose(feature, bar) });
+      readers.push(stepBars === 1 ? { add } : new BarGatherer(stepMs, add, -Infinity));
     }
     this.#features.set(name, features);
     const steps = (parameters.length + parameters.signal) * (SMOOTHED.has(kind) ? SETTLING_PERIODS : 1) + 2;

@@ -96,6 +96,10 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     super.onBars(bars, latestMs);
   }
 
+  override onBar(bar: Bar): void {
+    this.onBars([bar], bar.closeMs);
+  }
+
   target(given: Readonly<Record<string, number>>, { tolerance = 0, late = "keep", tag }: TargetOptions = {}): void {
     // Weights of indicators that are not ready are NaN.
     if (this.isWarmingUp) return;

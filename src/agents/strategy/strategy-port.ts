@@ -52,6 +52,8 @@ export interface BarListener {
   onPast(past: { readonly bars: readonly Bar[]; readonly closeMs: number; readonly isMadeUp?: boolean }): void;
   /** Bars in any order. Those that closed before `closeMs` are late. */
   onBars(bars: readonly Bar[], closeMs: number): void;
+  /** The same for the next bar of a single market, on time. A backtest's speed depends on it. */
+  onBar?(bar: Bar): void;
 }
 
 /** What a strategy needs to go on where it was. */

@@ -5,6 +5,7 @@ import { BarGatherer, BarSeries } from "./bar-series.ts";
 import type { BarSettings } from "./bar-settings.ts";
 import type { DeclaredIndicator } from "./indicators/declare-indicators.ts";
 import { PAST_BARS_MAX } from "./strategy-port.ts";
+import { assert } from "../../core/assert.ts";
 
 const HISTORY_BARS = 500;
 
@@ -65,9 +66,11 @@ export class Universe {
     if (bar.openMs > (series?.last?.openMs ?? -Infinity)) series?.add(bar);
   }
 
-  /** Hands a reader each further bar of a market. */
-  read(market: Market, reader: BarSeries["readers"][number]): void {
-    this.#base.get(market)?.readers.push(reader);
+  /** At the agent's own interval. */
+  seriesOf(market: Market): BarSeries {
+    const series = this.#base.get(market);
+    assert(series !== undefined, "the market is in the universe");
+    return series;
   }
 
   last(market: Market): Bar | undefined {

@@ -67,8 +67,16 @@ export class BarHost implements AgentHost {
     const bar = lane.fragment === undefined ? closed : joined(lane.fragment, closed);
     lane.fragment = undefined;
     this.#clock = lane.desk;
-    if (this.port.lanes.length === 1) this.#onClose([bar]);
-    else this.#closed.push(bar);
+    const { lanes, listener } = this.port;
+    if (lanes.length > 1) return void this.#closed.push(bar);
+    if (listener?.onBar === undefined || lane.features.isUsed || this.#options.delayBars > 0)
+      return this.#onClose([bar]);
+    // The usual case, without its lists.
+    this.deliverReports();
+    this.#bars++;
+    listener.onBar(bar);
+    if (this.#timers.length > 0) this.fireTimers();
+    this.#afterBar(lane, bar);
   }
 
   /** All markets have closed their bars of this time. */
@@ -92,11 +100,13 @@ export class BarHost implements AgentHost {
     if (port.listener === undefined) agent.handlers.onBar?.(agent, bars[0]);
     else port.listener.onBars(bars, bars[0].closeMs);
     if (this.#timers.length > 0) this.fireTimers();
-    for (const bar of bars) {
-      const lane = port.laneOf(bar.market);
-      lane.volume += bar.volume;
-      if (lane.wants.quotes || lane.wants.trades || lane.wants.oneQuote) this.#deliverClose(lane, bar);
-    }
+    for (const bar of bars) this.#afterBar(port.laneOf(bar.market), bar);
+  }
+
+  #afterBar(lane: Lane, bar: Bar): void {
+    const { wants } = lane;
+    lane.volume += bar.volume;
+    if (wants.quotes || wants.trades || wants.oneQuote) this.#deliverClose(lane, bar);
   }
 
   /** Hands the agent's commands to a market's desk, just before a bar opens. */

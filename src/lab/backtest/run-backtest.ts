@@ -60,6 +60,8 @@ export interface BacktestRecord extends TrackRecord {
   readonly barMs: number;
   /** Whether the agent ran at every event. */
   readonly hasTicks: boolean;
+  /** Whether it gets the rows before its start. */
+  readonly isWarmed?: boolean;
 }
 
 /**
@@ -190,6 +192,7 @@ function recordOf(stage: Stage, sleeves: readonly Sleeve[], portfolio?: Portfoli
     ...describeBacktest({ record, series, notices, funding, instruments, settings, counts, gatherMs, layers }),
     counts,
     hasTicks: plan.hasTicks,
+    isWarmed: (agents[0].universe?.pastBars ?? 0) > 0,
     barMs: gatherMs || bars.intervalMs,
   };
 }

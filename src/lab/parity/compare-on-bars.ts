@@ -48,7 +48,7 @@ export interface BarCause {
 
 export interface BarComparison {
   readonly orders: number;
-  /** Orders of the session before the first difference. */
+  /** Orders of the session that agree, up to the bar of the first difference. */
   readonly equal: number;
   readonly difference: {
     readonly timeMs: number;
@@ -107,7 +107,7 @@ export function compareOnBars(session: SessionFacts, backtest: Backtest): BarCom
     "reason" in first
       ? { session: `${textIn(orders)} (refused)`, backtest: textIn(backtest.orders) }
       : { session: textIn(unpaired), backtest: textIn(left) };
-  const equal = orders.filter((order) => order.timeMs < timeMs).length;
+  const equal = orders.filter((order) => order.timeMs <= timeMs && !unpaired.includes(order)).length;
   return { orders: orders.length, equal, difference: { timeMs, ...sides, cause: causeOf(first, session, backtest) } };
 }
 
@@ -133,6 +133,14 @@ function causeOf(
     sentence: `An order in ${symbol} was cut or refused in the session: ${reason}.`,
   });
   if ("reason" in first) return refusedFor(first.reason);
+  if (
+    !first.isAtClose &&
+    session.fills.some((fill) => fill.timeMs >= timeMs && fill.timeMs < timeMs + session.intervalMs)
+  )
+    return {
+      kind: "fills",
+      sentence: "It answered a fill within the bar. A backtest tells of fills at the close, and may have others.",
+    };
   const bars = session.closes.get(timeMs) ?? 0;
   if (bars === 0)
     return {
@@ -146,8 +154,7 @@ function causeOf(
     symbol: fill.instrument,
     qty: fill.side === "buy" ? fill.qty : -fill.qty,
   }));
-  const until = { symbol, timeMs: timeMs + (first.isAtClose ? 0 : session.intervalMs) };
-  const [held, there] = [session.fills, fills].map((each) => Number(heldBefore(each, until).toFixed(8)));
+  const [held, there] = [session.fills, fills].map((each) => Number(heldBefore(each, first).toFixed(8)));
   if (Math.abs(held - there) > QTY_SLACK * Math.max(Math.abs(held), first.qty)) {
     const cut = session.refusals.findLast((each) => each.symbol === symbol && each.timeMs < timeMs);
     return cut

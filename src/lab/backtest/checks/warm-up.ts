@@ -32,14 +32,18 @@ export async function checkWarmUp({ record, rerun }: CheckSubject): Promise<Omit
     if (lastMs > -Infinity) lags.push(Math.ceil((lastMs - fromMs) / barMs));
   }
   if (traded === 0) return undefined;
+  const [starts, otherwise, advice] =
+    record.isWarmed === true
+      ? ["later starts", "in the full run", "raise bars.warmUp, unless its rule depends on when it began"]
+      : ["starts without history", "with it", "let its indicators warm up before it trades"];
   if (lags.length === 0)
     return {
       severity: "passed",
-      sentence: `In ${STARTS} starts without history, the agent took no position that it would not take with it.`,
+      sentence: `In ${STARTS} ${starts}, the agent took no position that it would not take ${otherwise}.`,
     };
   return {
     severity: "warning",
-    sentence: `In ${lags.length} of ${STARTS} starts without history, the agent took other positions for up to ${plural(Math.max(...lags), "bar")}: let its indicators warm up before it trades.`,
+    sentence: `In ${lags.length} of ${STARTS} ${starts}, the agent took other positions for up to ${plural(Math.max(...lags), "bar")}: ${advice}.`,
   };
 }
 

@@ -1,0 +1,64 @@
+// The shipped strategies as a user runs them. examples.test.ts does the same on given prices, where nothing may differ.
+import { existsSync, readFileSync } from "node:fs";
+import { afterAll, test, vi } from "vitest";
+import type { BarComparison } from "../../src/lab/parity/compare-on-bars.ts";
+import type { Parity } from "../../src/lab/parity/parity.ts";
+import type { FillRow } from "../../src/runs/summary/session-results.ts";
+import { eventually } from "../../src/testing/desk/connected-desk.ts";
+import { TestExchange } from "../../src/testing/test-exchange.ts";
+import { ROOT, Workplace } from "../e2e/command-line.ts";
+
+const place = new Workplace();
+const exchange = await TestExchange.start({ limits: 20, edit: (text) => text.replace("warmUp: 20s", "warmUp: 6m") });
+afterAll(async () => {
+  vi.unstubAllEnvs();
+  await exchange.close();
+});
+
+// Contracts have no candles below a minute, so the pair's short leg sells coins that the account holds.
+test.concurrent.for([
+  ["rsi-bollinger", "{ length: 2, width: 0.5, oversold: 101, slow: 10s, slack: 0.1 }", ""],
+  ["pairs", "{ length: 4, z: 0.3 }", "sellsHoldings: true"],
+  ["rotation", "{ look: 1, top: 1, everyMs: 1000 }", ""],
+  ["grid", "{ step: 0.00002, levels: 3 }", ""],
+])(
+  "%s is killed with a position, goes on, and is held against its backtest",
+  { timeout: 240_000, retry: 0 },
+  async ([name, parameters, fields], { expect }) => {
+    const keys = name.slice(0, 3).toUpperCase();
+    const { apiKey, secret } = exchange.account(keys.toLowerCase());
+    vi.stubEnv(`${keys}_API_KEY`, apiKey).stubEnv(`${keys}_API_SECRET`, secret);
+    const scenario = place.write(
+      `${name}.yaml`,
+      `version: 1
+name: examples
+venues: [{ name: X, exchange: binance, address: "${exchange.url}", keys: ${keys}, instruments: [{ symbol: BTCUSDT }, { symbol: ETHUSDT }] }]
+desks: [{ name: alpha, ${fields} }]
+agents: [{ name: mine, file: "${ROOT}/examples/strategies/${name}.ts", desk: alpha, barInterval: 5s, capital: 5000, timeout: 1m, parameters: ${parameters} }]`,
+    );
+    const live = ["live", scenario, "--confirm=alpha", "--desk", `${name}-desk`, "--results", name, "--no-dashboard"];
+    const path = place.file(`${name}/fills.ndjson`);
+    const fills = (): FillRow[] =>
+      (existsSync(path) ? readFileSync(path, "utf8") : "")
+        .split("\n")
+        .slice(0, -1)
+        .map((line) => JSON.parse(line) as FillRow);
+    const valuedNs = (): number =>
+      (JSON.parse(readFileSync(place.file(`${name}/summary.json`), "utf8")) as { timeNs: number }).timeNs;
+    const first = place.start(...live);
+    // The tape is written each second.
+    await eventually(() => expect(valuedNs()).toBeGreaterThan((fills().at(-1)?.timeNs ?? Infinity) + 1.2e9));
+    first.child.kill("SIGKILL");
+    await first.ended;
+    const second = place.start(...live);
+    await eventually(() => expect(fills().at(-1)?.epoch).toBe(2));
+    second.child.kill("SIGINT");
+    expect((await second.ended).stderr).not.toMatch(/agentFailed|too little history/);
+    const { stdout } = await place.start("parity", name, "--json").ended;
+    const { sessions, candles } = JSON.parse(stdout) as { sessions: Parity[]; candles: BarComparison[] };
+    expect(sessions.map(({ difference }) => difference)).toEqual([null, null]);
+    expect(candles[0].equal).toBeGreaterThan(0);
+    // A restart may outlast a bar, and resting orders fill by other rules.
+    expect([undefined, "away", "late", "fills"]).toContain(candles[0].difference?.cause.kind);
+  },
+);
