@@ -17,6 +17,8 @@ import { renderRules } from "./rule-docs.ts";
 import { renderScenarioReference } from "./scenario-docs.ts";
 import { renderFeatures, renderSwitchReasons } from "./signal-docs.ts";
 import { STUDY_CHARTS, renderStudies } from "./study-docs.ts";
+import { renderDifferences } from "../test/strategies/differences.ts";
+import { renderIndicators } from "./indicator-docs.ts";
 
 /**
  * Every generated document. A reason code, a metric or a command is listed in one registry, and its table in the
@@ -27,6 +29,10 @@ export const GENERATED_DOCS: readonly GeneratedDoc[] = [
   { path: "README.md", region: "agent", render: () => renderExample("touch-maker.ts") },
   { path: "docs/strategies/agents.md", region: "events", render: renderAgentEvents },
   { path: "docs/backtesting/backtests.md", region: "strategy", render: () => renderExample("ema-cross.ts") },
+  { path: "docs/strategies/bars.md", region: "example", render: () => renderExample("strategies/rsi-bollinger.ts") },
+  { path: "docs/strategies/portfolios.md", region: "example", render: () => renderExample("strategies/rotation.ts") },
+  { path: "docs/strategies/indicators.md", region: "indicators", render: renderIndicators },
+  { path: "docs/start/modes.md", region: "differences", render: renderDifferences },
   { path: "docs/reference/cli.md", region: "commands", render: renderCommands },
   { path: "docs/reference/cli.md", region: "exit-codes", render: renderExitCodes },
   { path: "docs/reference/compliance-log.md", region: "columns", render: renderColumns },

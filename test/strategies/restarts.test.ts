@@ -210,3 +210,12 @@ test("purchases beyond the account are cut in proportion, and counted", () => {
   expect([a / b, (a + b) / 1e5]).toEqual([expect.closeTo(2, 2), expect.closeTo(0.987, 2)]);
   expect(Object.fromEntries(rig.desk.record.cuts[1])).toEqual({ freeBalance: 2 });
 });
+
+test("a close waits for an account that is being reconciled, so that its orders are not denied", () => {
+  const rig = new CandleDesk(noting({ 1: (agent) => agent.target({ A: 0.5 }) }), PRICES).start().runTo(1);
+  const { isReconciling } = rig.desk.path.risk.desk;
+  isReconciling[0] = true;
+  rig.runTo(1.3);
+  isReconciling[0] = false;
+  expect(rig.runTo(2).trades[0]).toEqual(["1: buy 485"]);
+});

@@ -209,7 +209,9 @@ export class AgentGuard implements Gate {
       // Callbacks run by the wall clock, so in a replay the journal says when they failed.
       if (this.#recordedStop === undefined) this.#checkCallbacks();
       if (this.#overflow !== undefined) this.#stop(this.#overflow);
-      const code = (handlers as Partial<Record<string, AgentCode>>)[name];
+      const codes = handlers as Partial<Record<string, AgentCode>>;
+      // A constant key is faster, and a backtest does little else.
+      const code = name === "onBar" ? codes["onBar"] : codes[name];
       const isOwn = name === "onBar" || code === undefined;
       const returned = this.#run(handlers, code, isOwn ? event : ownEvent(name, event, agent));
       if (returned !== undefined && (agent.desk === undefined || name.startsWith("onBar") || isThenable(returned)))

@@ -12,6 +12,7 @@ import { PAST_BARS_MAX } from "./strategy-port.ts";
 export const GRACE_MS_MAX = 30_000;
 /** An exchange needs a moment to finish a candle: a tenth of the interval, and at most this long. */
 const SETTLING_MS_MAX = 1_000;
+const LOOK_MS = 50;
 const RETRY_MS = 2_000;
 
 export interface BarFeedHost {
@@ -24,6 +25,8 @@ export interface BarFeedHost {
   followTrades(market: Market): number;
   /** Empty for a real market, or while no price is known. */
   madeUpPast(market: Market, request: BarRequest, endMs: number, price?: number): readonly Bar[];
+  /** Whether an order in one of these markets would be denied for now, for want of a known account or of sound data. */
+  isInDoubt(markets: ReadonlyMap<Market, unknown>): boolean;
   notice(text: string): void;
 }
 
@@ -120,6 +123,10 @@ export class BarFeed {
     });
   }
 
+  get #graceMs(): number {
+    return Math.min(GRACE_MS_MAX, this.#intervalMs / 3);
+  }
+
   get #settlingMs(): number {
     return this.#host.ask === undefined ? 0 : Math.min(SETTLING_MS_MAX, this.#intervalMs / 10);
   }
@@ -158,7 +165,7 @@ export class BarFeed {
     const [host, closeMs] = [this.#host, this.#closeMs];
     if (!this.#awaited.delete(source)) return;
     if (this.#awaited.size === 0) return this.#deliver();
-    host.at(host.nowMs() + Math.min(GRACE_MS_MAX, this.#intervalMs / 3), () => {
+    host.at(host.nowMs() + this.#graceMs, () => {
       if (this.#awaited.size === 0 || closeMs !== this.#closeMs) return;
       for (const { market } of this.#awaited) host.notice(`a bar of ${market.symbol} was late`);
       this.#deliver();
@@ -227,11 +234,15 @@ export class BarFeed {
     });
   }
 
-  #deliver(): void {
-    const closeMs = this.#closeMs;
+  #deliver(untilMs = this.#host.nowMs() + this.#graceMs): void {
+    const [host, closeMs] = [this.#host, this.#closeMs];
+    this.#awaited.clear();
+    if (host.nowMs() + LOOK_MS <= untilMs && host.isInDoubt(this.#sources))
+      return host.at(host.nowMs() + LOOK_MS, () => {
+        if (closeMs === this.#closeMs) this.#deliver(untilMs);
+      });
     const due = this.#bars.filter((bar) => bar.closeMs <= closeMs);
     this.#bars = this.#bars.filter((bar) => bar.closeMs > closeMs);
-    this.#awaited.clear();
     for (const { markets, listener, past, pastOf } of this.#followers.values()) {
       // Copies, because agents may change them.
       const bars = due.filter(({ market }) => markets.has(market)).map((bar) => Object.assign({}, bar));

@@ -76,6 +76,18 @@ export class DeskBars implements BarFeedHost, DeskObserver {
     return simulatedPast(market, { intervalMs, count, endMs, endTicks }, random);
   }
 
+  isInDoubt(markets: ReadonlyMap<Market, unknown>): boolean {
+    const { path, equity, options } = this.#desk;
+    const { isReconciling, references, listing } = path.risk.desk;
+    return (
+      !equity.isOpen ||
+      listing.markets.some(
+        ({ number, venue }) =>
+          markets.has(options.markets[number]) && (isReconciling[venue] || references[number].isDegraded),
+      )
+    );
+  }
+
   notice(text: string): void {
     this.#desk.record.notice(text);
   }
