@@ -119,12 +119,16 @@ describeWithRecording("market/exchange-raw-frames", "an order of 10,000 USD pass
     expect(
       listed.flatMap((each) => [each.symbol, each.base]).filter((text) => !ticker.safeParse(text).success),
     ).toEqual([]);
+    // Kraken quotes more digits: 10,000 ticks of dogecoin are a tenth of a cent.
+    const lowestTicks = name === "KRAKEN" ? 10_000 : 100;
     // On one desk, so that the finest of them sets the unit of money for all.
-    expect([...Map.groupBy(listed, ({ quote }) => quote).values()].flatMap(failuresOf)).toEqual([]);
+    expect(
+      [...Map.groupBy(listed, ({ quote }) => quote).values()].flatMap((filters) => failuresOf(filters, lowestTicks)),
+    ).toEqual([]);
   });
 });
 
-function failuresOf(filters: readonly InstrumentFilters[]): string[] {
+function failuresOf(filters: readonly InstrumentFilters[], lowestTicks: number): string[] {
   const [venue] = SCENARIO.venues;
   const venues = [{ ...venue, instruments: filters.map(({ symbol }) => ({ ...venue.instruments[0], symbol })) }];
   const scenario = listedScenario(
@@ -140,9 +144,9 @@ function failuresOf(filters: readonly InstrumentFilters[]): string[] {
   risk.desk.isReconciling[0] = false;
   return options.listing.markets.flatMap(({ number: market, listed }) => {
     const { symbol, quote, tick, lot, qtyLotsMin } = listed.instrument;
-    return [100, 1e5, 1e8].flatMap((limitTicks) => {
+    return [lowestTicks, 1e5, 1e8].flatMap((limitTicks) => {
       const qtyLots = Math.floor((AMOUNTS[quote] ?? 2e4) / (limitTicks * Number(tick.text) * Number(lot.text)));
-      if (qtyLots < qtyLotsMin && limitTicks > 100) return [];
+      if (qtyLots < qtyLotsMin && limitTicks > lowestTicks) return [];
       Object.assign(risk.desk.references[market], {
         bidTicks: limitTicks,
         askTicks: limitTicks + 1,

@@ -19,7 +19,8 @@ async function restart(rig: ConnectedDesk, symbols: readonly string[], options =
     .replace(/credit: \{.*?\}/, LIMITS)
     .replace("duration: 1h", "");
   await rig.start(options);
-  await eventually(() => expect(rig.desk.equity.isOpen && rig.desk.history.points.length > 0).toBe(true));
+  await eventually(() => expect(rig.desk.equity.isOpen).toBe(true));
+  await valued(rig);
 }
 
 /** In USDT, to the cent. */
@@ -82,6 +83,7 @@ test.each(SUBJECTS)(
       .call(`POST ${api}/order`, { symbol: "ETHUSDT", type: "MARKET", side: "SELL", quantity: "5.1" });
     await eventually(() => expect(rig.desk.path.portfolio.subAccounts[1].positions[1].lots).toBe(0));
     await rig.ready();
+    await valued(rig);
     expect(summarizeDesk(rig.desk)).toMatchObject({ halts: 0, quarantined: 0 });
 
     const closed = moneyOf(rig);
