@@ -69,9 +69,8 @@ const PROBES: readonly Probe[] = [
   },
   {
     what: "Bars before the start",
-    closes: [93, 100, 100],
     agent: (show) =>
-      scripted({ 1: (agent) => show(agent.history("A", 2)[0].close === 93 ? "real" : "made up") }, {}, { warmUp: 1 }),
+      scripted({ 1: (agent) => show(agent.history("A", 2)[0].volume === 2 ? "real" : "made up") }, {}, { warmUp: 1 }),
   },
 ];
 

@@ -11,7 +11,7 @@ import type { Row } from "../../src/testing/scripted-backtest.ts";
 import { barsOf } from "../../src/testing/scripted-backtest.ts";
 
 const { rows, values } = JSON.parse(
-  gunzipSync(readFileSync(new URL("ta-lib.json.gz", import.meta.url))).toString(),
+  gunzipSync(readFileSync(new URL("./ta-lib.json.gz", import.meta.url))).toString(),
 ) as {
   rows: number[][];
   values: Record<string, Record<string, (number | null)[]>>;

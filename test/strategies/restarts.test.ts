@@ -200,13 +200,17 @@ test.each([
   expect(rig.start().runTo().trades).toEqual([[`1: buy ${qty}`, `2: sell ${qty}`], [], []]);
 });
 
-test("purchases beyond the account are cut in proportion, and counted", () => {
-  const rig = new CandleDesk(noting({ 1: (agent) => agent.target({ A: 0.6, B: 0.3 }) }), PRICES, {
+test.each([
+  ["spot", 0.3],
+  ["contract", -0.3],
+] as const)("%s: a target beyond the account is cut in proportion, and counted", (kind, B) => {
+  const rig = new CandleDesk(noting({ 1: (agent) => agent.target({ A: 0.6, B }) }), PRICES, {
+    kind,
     group: "capital: 200000",
   })
     .start()
     .runTo(2);
-  const [a, b] = [rig.accounts[0].lots * 103, rig.accounts[1].lots * 47];
+  const [a, b] = [rig.accounts[0].lots * 103, Math.abs(rig.accounts[1].lots) * 47];
   expect([a / b, (a + b) / 1e5]).toEqual([expect.closeTo(2, 2), expect.closeTo(0.987, 2)]);
   expect(Object.fromEntries(rig.desk.record.cuts[1])).toEqual({ freeBalance: 2 });
 });
@@ -218,4 +222,33 @@ test("a close waits for an account that is being reconciled, so that its orders 
   rig.runTo(1.3);
   isReconciling[0] = false;
   expect(rig.runTo(2).trades[0]).toEqual(["1: buy 485"]);
+});
+
+test("after a restart with a balance that nothing explains, it still closes its position by its rule", () => {
+  const agent = noting({ 1: (self) => self.target({ A: 0.5 }), 4: (self, a) => self.close(a) });
+  const rig = new CandleDesk(agent, PRICES).start().runTo(1.5).crash();
+  rig.accounts[0].quoteUnits = Math.round(1.1 * rig.accounts[0].quoteUnits);
+  expect(rig.start().runTo().trades[0]).toEqual(["1: buy 485", "4: sell 485"]);
+  expect(rig.desk.path.risk.desk.isReconciling).toEqual([true]);
+});
+
+test.each(["crash", "end"] as const)("%s: a large order and a stop that stands alone go on under their tags", (how) => {
+  const agent = noting({
+    1: (self, a, b) => [
+      self.submit(a, { side: "buy", orderType: "market", qty: 5, tag: "in" }),
+      self.submit(a, { side: "sell", orderType: "stop", qty: 5, triggerPrice: 102, reduceOnly: true, tag: "own" }),
+      self.submit(b, {
+        side: "buy",
+        orderType: "market",
+        qty: 40,
+        algorithm: { kind: "twap", durationNs: 8e9, slices: 4 },
+        tag: "slow",
+      }),
+    ],
+    6: (self) => note(self, "orders", self.orders.length),
+  });
+  const rig = new CandleDesk(agent, PRICES).start().runTo(2.3)[how]().start().runTo();
+  expect(rig.accounts.map(({ lots }) => lots)).toEqual([0, 40, 0]);
+  expect(stateOf(rig)).toMatchObject({ A: ["buy 5 in", "sell 5 own"], orders: [0] });
+  expect(stateOf(rig)["B"].at(-1)).toMatch(/slow$/);
 });

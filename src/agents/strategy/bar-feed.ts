@@ -150,6 +150,7 @@ export class BarFeed {
   }
 
   #onClose(): void {
+    this.#nameLate();
     const closeMs = (this.#closeMs += this.#intervalMs);
     this.#awaitClose();
     for (const source of this.#sources.values()) {
@@ -167,9 +168,13 @@ export class BarFeed {
     if (this.#awaited.size === 0) return this.#deliver();
     host.at(host.nowMs() + this.#graceMs, () => {
       if (this.#awaited.size === 0 || closeMs !== this.#closeMs) return;
-      for (const { market } of this.#awaited) host.notice(`a bar of ${market.symbol} was late`);
+      this.#nameLate();
       this.#deliver();
     });
+  }
+
+  #nameLate(): void {
+    for (const { market } of this.#awaited) this.#host.notice(`a bar of ${market.symbol} was late or missing`);
   }
 
   #poll(source: Source, pauseMs: number): void {

@@ -165,7 +165,7 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     if (store === undefined) return;
     let ended: OrderEvent[] = [];
     this.#transact("onStart", "live", () => {
-      ended = this.orders.wake(this.#latestMs - OWED_MS_MAX + 1, (market) => store.mayTrade(market));
+      ended = this.orders.wake(this.#latestMs - OWED_MS_MAX + 1, store);
     });
     for (const event of ended) {
       if (event.status === "expired")

@@ -8,6 +8,7 @@ import type { NewOrder, OrderEvent, SizedOrder } from "../port.ts";
 import { fromPlain, lotsOf, ticksOf, toPlain } from "./plain-numbers.ts";
 import type { HostedFill, OwnOrder } from "./working-orders.ts";
 import { WorkingOrders } from "./working-orders.ts";
+import type { StrategyStore } from "./strategy-port.ts";
 
 type OrderChanges = Pick<StrategyChange, "lastOrderId" | "orders" | "endedOrders" | "exits">;
 
@@ -140,7 +141,7 @@ export class StrategyOrders implements OrderOutlet {
    * @param staleMs market orders that were decided on before this are placed only if they reduce a position
    * @returns the reports of those that end instead
    */
-  wake(staleMs: number, mayTrade: (market: Market) => boolean): OrderEvent[] {
+  wake(staleMs: number, store: StrategyStore): OrderEvent[] {
     const ended: OrderEvent[] = [];
     let isSaleBlocked = false;
     for (const id of this.dormant) {
@@ -152,7 +153,8 @@ export class StrategyOrders implements OrderOutlet {
         ended.push({ market, status, orderId: id, side: order.side, reason: "none", ...amounts });
       } else if (own !== undefined) {
         const isAtMarket = own.order.orderType === "market";
-        if (!mayTrade(own.market) || (isAtMarket && isSaleBlocked && !this.#reduces(own))) {
+        const purpose = isAtMarket && own.order.reduceOnly === true ? "exit" : "other";
+        if (!store.mayTrade(own.market, purpose) || (isAtMarket && isSaleBlocked && !this.#reduces(own))) {
           isSaleBlocked ||= isAtMarket && this.#reduces(own);
           continue;
         }

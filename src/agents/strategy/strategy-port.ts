@@ -66,8 +66,8 @@ export interface StrategyStore {
   save(change: StrategyChange): void;
   /** The ids of the strategy's orders that the host still has. */
   workingIds(): ReadonlySet<number>;
-  /** False during a halt, or while the market's data or account is in doubt. */
-  mayTrade(market: Market): boolean;
+  /** False during a halt, or while the market's data or account is in doubt. An exit at the market passes more. */
+  mayTrade(market: Market, purpose: "exit" | "other"): boolean;
   after(delayMs: number, run: () => void): void;
 }
 

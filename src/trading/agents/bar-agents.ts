@@ -30,6 +30,7 @@ export class BarAgents {
   readonly #host: BarAgentsHost;
   readonly #ports = new Map<number, DeskPort>();
   readonly #strategies = new Set<number>();
+  readonly #withoutCapital: string[] = [];
 
   constructor(desk: DeskAgentsDependencies, host: BarAgentsHost) {
     this.#desk = desk;
@@ -63,7 +64,16 @@ export class BarAgents {
     });
     if (made.onBars !== undefined) this.#ports.set(agent, port);
     if (made.onBars === "strategy") this.#strategies.add(agent);
+    if (made.onBars === "strategy" && made.capital === undefined) this.#withoutCapital.push(made.name);
     return port;
+  }
+
+  start(): void {
+    if (this.#strategies.size < 2 || this.#withoutCapital.length === 0) return;
+    const names = this.#withoutCapital.slice(0, 5).join(", ");
+    this.#desk.record.notice(
+      `several strategies share the account, and all its cash counts as the equity of ${names}: divide it with \`capital\``,
+    );
   }
 
   /** Takes the orders of all agents. */

@@ -111,6 +111,7 @@ export class DeskAgents {
 
   start(): void {
     this.#takeEarlierOrders();
+    this.onBars.start();
     for (const agent of this.members) agent?.handlers.onStart?.(agent);
   }
 

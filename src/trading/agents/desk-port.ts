@@ -144,7 +144,9 @@ export class DeskPort implements StrategyPort, StrategyStore {
       const isInDoubt = execution.orders.working.some(
         (order) => order.plan.agent === this.#agent && (!isSettled(order) || order.isUnwanted),
       );
-      const isKnown = account.isOpen && !risk.desk.isReconciling.includes(true) && !isInDoubt && !this.isEnding;
+      // A balance in doubt must not keep it from closing its positions.
+      const arePositionsKnown = risk.desk.isReconciling.every((is, venue) => !is || risk.desk.arePositionsKnown[venue]);
+      const isKnown = account.isOpen && arePositionsKnown && !isInDoubt && !this.isEnding;
       if (isKnown && (isLate || markets.every((market) => this.#hasPrices(market)))) return run();
       if (isLate && !hasTold) this.notice("it does not start until its account and its orders are reconciled");
       hasTold = isLate;
@@ -165,12 +167,14 @@ export class DeskPort implements StrategyPort, StrategyStore {
     return this.ids;
   }
 
-  mayTrade(market: Market): boolean {
-    const { scopes, trading, isReconciling } = this.#parts.desk.path.risk.desk;
-    const isActive = scopes
-      .of(this.markets.indexOf(market), this.#agent)
-      .every(({ number }) => trading[number] !== "halted");
-    return isActive && !isReconciling.includes(true) && this.#hasPrices(market);
+  mayTrade(market: Market, purpose: "exit" | "other"): boolean {
+    const { scopes, trading, holdsExits, isReconciling, arePositionsKnown, listing } = this.#parts.desk.path.risk.desk;
+    const { number: at, venue } = listing.markets[this.markets.indexOf(market)];
+    const isExit = purpose === "exit";
+    const isHalted = scopes
+      .of(at, this.#agent)
+      .some(({ number }) => trading[number] === "halted" && (!isExit || holdsExits[number]));
+    return !isHalted && (!isReconciling[venue] || (isExit && arePositionsKnown[venue])) && this.#hasPrices(market);
   }
 
   after(delayMs: number, run: () => void): void {

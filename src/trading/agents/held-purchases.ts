@@ -122,13 +122,17 @@ export class HeldPurchases {
 
   /** Cuts a target's purchases to the agent's own means, and then to the account's. */
   #fit(agent: number, orders: readonly Held[]): void {
-    const { listing, valuation, references } = this.#riskOf(agent);
+    const { listing, valuation, references, rules } = this.#riskOf(agent);
     const wanted = orders.map(({ request }) => request.qtyLots);
     cut(orders, this.#host.roomOf(agent), ({ market }) => {
       const fee = this.#desk.options.shadow.fees[listing.markets[market].venue].takerMillionths / 1e6;
       return valuation.unitsOfLot(listing.markets[market], references[market].askTicks) * (1 + fee);
     });
-    const buys = orders.filter(({ request, market }) => request.side === Side.buy && references[market].askTicks > 0);
+    // A short contract takes margin, like a long one.
+    const buys = orders.filter(
+      ({ request, market }) =>
+        (request.side === Side.buy || rules[market]?.kind === "contract") && references[market].askTicks > 0,
+    );
     for (const paidAlike of Map.groupBy(buys, ({ market }) => listing.markets[market].listed.quoteAsset).values())
       this.#fitToFunds(agent, paidAlike);
     for (const [at, { request }] of orders.entries())
@@ -140,7 +144,13 @@ export class HeldPurchases {
     const risk = this.#riskOf(agent);
     const { listing, references, funds } = risk;
     const { venue, listed } = listing.markets[orders[0].market];
-    const free = funds.free(venue, listed.quoteAsset);
+    let free = funds.free(venue, listed.quoteAsset);
+    for (const { number, venue: at, listed: other } of listing.markets) {
+      if (risk.rules[number]?.kind !== "contract" || at !== venue || other.quoteAsset !== listed.quoteAsset) continue;
+      // The books count a short's proceeds as cash. They are not free, and nor is its margin.
+      const shortLots = risk.exposure.closable(risk.scopes.portfolio.row, number, Side.buy);
+      free -= 2 * shortLots * references[number].askTicks * other.tickLotUnits;
+    }
     const worstOf = (market: number): number => exitTicks(risk, { agent, market, side: Side.buy }) ?? 0;
     const limitOf = (market: number, reach: number): number =>
       Math.min(worstOf(market), Math.floor(references[market].askTicks * reach));
@@ -151,7 +161,7 @@ export class HeldPurchases {
     if (totalAt(Infinity) <= free) return;
     const reach = Math.max(REACH_MIN, free / totalAt(REACH_MIN));
     cut(orders, free, ({ market }) => costOf(market, reach));
-    for (const held of orders)
+    for (const held of orders.filter(({ request }) => request.side === Side.buy))
       held.request = { ...held.request, limitTicks: limitOf(held.market, reach), timeInForce: TimeInForce.IOC };
   }
 

@@ -19,7 +19,9 @@ function written(record: TrackRecord): Record<"text" | "page" | "trades" | "equi
 
 test("the CSV files hold the closed trades and the equity from the start", () => {
   const { trades, equity } = written(dailyRecord([100, 90.1], fillsFor([-9.9])));
-  expect(trades.split("\n")[1]).toBe("2020-01-01T00:00:00Z,2020-01-02T00:00:00Z,ann,ACME,long,1,2000,1990.1,0,0,-9.9");
+  expect(trades.split("\n")[1]).toBe(
+    "2020-01-01T00:00:00Z,2020-01-02T00:00:00Z,ann,ACME,long,1,2000,1990.1,0,0,-9.9,,order",
+  );
   expect(equity).toBe(
     "time,equity,drawdown,price\n2020-01-01T00:00:00Z,100,0,100\n2020-01-02T00:00:00Z,90.1,-0.099,90.1\n",
   );
