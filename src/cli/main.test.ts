@@ -79,7 +79,7 @@ test("help begins with examples, and names every command", async () => {
   expect(await main(["--help"])).toBe(0);
   expect(stdout).toMatch(/^Examples:\n {2}tradeswarm run scenarios\/default\.yaml /);
   const [, commands] = stdout.split("Commands:\n");
-  const named = Array.from(commands.matchAll(/^ {2}(\w+) /gm), ([, name]) => name);
+  const named = Array.from(commands.matchAll(/^ {2}([\w-]+) /gm), ([, name]) => name);
   expect(named).toEqual([
     "run",
     "dashboard",

@@ -1,6 +1,6 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import type { Body } from "../../src/testing/test-exchange.ts";
-import { balancesOf, order, scene, SPOT, symbol, tradeAt, USDM } from "./scene.ts";
+import { balancesOf, order, PATIENCE, scene, SPOT, symbol, tradeAt, USDM } from "./scene.ts";
 
 test("an account of USDT alone cannot sell what its fee took, and its owner's doings survive a restart", async () => {
   const { exchange, bob } = await scene({ holds: { USDT: "1000" } });
@@ -72,6 +72,22 @@ test.each([
   exchange.inject("late-lists on=openOrders for=1h");
   expect(await alice.call(`GET ${api}/openOrders`, { symbol })).toHaveLength(0);
   expect(await alice.call(`GET ${api}/openOrders`, { symbol })).toHaveLength(1);
+});
+
+test("the population follows a coarser grid, also in the replay of a restart", async () => {
+  const { exchange, alice } = await scene({ market: "living", pace: 100 });
+  exchange.inject("grid symbol=BTCUSDT tick=0.1 lot=0.0001");
+  await vi.waitFor(
+    async () => {
+      const { bids, asks } = await alice.call<Record<string, string[][]>>("GET /api/v3/depth", { symbol, limit: 20 });
+      expect(
+        [...bids, ...asks].filter(([price, qty]) => price.endsWith("0000000") && qty.endsWith("0000")),
+      ).toHaveLength(40);
+    },
+    { ...PATIENCE, interval: 100 },
+  );
+  await exchange.restart();
+  expect(await alice.call(SPOT, order("BUY", 0.001))).toMatchObject({ status: "FILLED" });
 });
 
 test("a delay ages requests, and one path has all streams of USD-M", async () => {

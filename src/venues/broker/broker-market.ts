@@ -1,5 +1,7 @@
 import type { FastBook } from "../../market/fast-book.ts";
+import { CommandWord } from "../../model/command.ts";
 import type { Listed } from "../../model/listing.ts";
+import { sideOf } from "../../model/order-flags.ts";
 import { Side } from "../../model/side.ts";
 import type { Amount } from "./amount.ts";
 import { amountOf, amountText, DECIMALS, larger, over, times } from "./amount.ts";
@@ -26,7 +28,7 @@ export class BrokerMarket {
   readonly tape = new Tape();
   /** The number of the book's last change. */
   sequence = 0;
-  /** The steps of clients' new orders, which are multiples of the book's. */
+  /** The steps of new orders, which are multiples of the book's. */
   grid: Readonly<Record<"tick" | "lot", Amount>>;
   /** Bounds of an order's price, as factors of the average price on spot and of the mark price on USD-M. */
   band: Readonly<Record<"up" | "down", Amount>>;
@@ -68,6 +70,15 @@ export class BrokerMarket {
     const { quote, lots } = this.tape.candles.between(minute - 300_000, minute + 60_000);
     this.#average = { minute, trades, price: lots > 0 ? over(quote, this.qty(lots)) : this.price(this.lastTicks) };
     return this.#average.price;
+  }
+
+  /** Rounds an order of the population, which knows only the book's grid. One of less than a step is then rejected. */
+  fitToGrid(words: Int32Array, at: number): void {
+    if (this.grid.tick === this.tick && this.grid.lot === this.lot) return;
+    const step = Number(this.grid.tick / this.tick);
+    const round = sideOf(words[at + CommandWord.flags]) === Side.buy ? Math.floor : Math.ceil;
+    words[at + CommandWord.priceTicks] = round(words[at + CommandWord.priceTicks] / step) * step;
+    words[at + CommandWord.qtyLots] -= words[at + CommandWord.qtyLots] % Number(this.grid.lot / this.lot);
   }
 
   /** The price of a side's level, counted from 1; 0 if the book is not that deep. */

@@ -2,6 +2,7 @@ import { assert } from "../../core/assert.ts";
 import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../core/units.ts";
 import type { Actor, ActorContext } from "../../kernel/actor.ts";
 import type { Kernel } from "../../kernel/kernel.ts";
+import { CommandWord } from "../../model/command.ts";
 import { RecordKind } from "../../model/record.ts";
 import { readStructured } from "../../model/structured.ts";
 import type { VenueActor } from "../simulated/venue-actor.ts";
@@ -91,7 +92,11 @@ export class Exchange implements MarketClock {
           const input = (this.handled = this.expected ?? (readStructured(words, at) as ExchangeInput));
           this.expected = undefined;
           this.response = attempt(() => this.#handle(broker, input));
-        } else venue.onMessage(context, words, at);
+        } else {
+          if (words[at] === RecordKind.submitOrder || words[at] === RecordKind.replaceOrder)
+            broker.markets.at(words[at + CommandWord.instrument])?.fitToGrid(words, at);
+          venue.onMessage(context, words, at);
+        }
         broker.settle();
       },
       onTimer: (context, tag) => {
