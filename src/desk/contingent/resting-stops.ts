@@ -2,6 +2,7 @@ import { NS_PER_MINUTE, NS_PER_SECOND } from "../../core/units.ts";
 import type { Lots, Nanos } from "../../core/units.ts";
 import { PRICE_TICKS_MAX } from "../../model/instrument.ts";
 import { Side } from "../../model/side.ts";
+import { doubled } from "../execution/order-timers.ts";
 import { activeLeg, claimOf, isTriggered, restingStopOf, standsFor } from "../model/contingent-order.ts";
 import type { ContingentOrder } from "../model/contingent-order.ts";
 import { closableUnder } from "../model/market-rules.ts";
@@ -114,7 +115,7 @@ export class RestingStops {
     if (isTargetsFault) guarded.goesAlone = true;
     else
       guarded.pausedUntilNs =
-        this.#host.nowNs + Math.min(PAUSE_NS * 2 ** (PASSING.has(reason) ? 0 : guarded.failures++), PAUSE_NS_MAX);
+        this.#host.nowNs + Math.min(doubled(PAUSE_NS, PASSING.has(reason) ? 0 : guarded.failures++), PAUSE_NS_MAX);
   }
 
   reviewSoon(holder: Holder): void {

@@ -1,7 +1,7 @@
 import type { Ticks } from "../../core/units.ts";
 import { isImmediate } from "../../model/order-flags.ts";
+import type { TimeInForce } from "../../model/order-flags.ts";
 import { Side } from "../../model/side.ts";
-import type { Intent } from "./intent.ts";
 
 /** Something that wants to trade the lots of one agent's position. A part of a large order counts as that order. */
 export interface Closer {
@@ -51,7 +51,12 @@ export function reachAt(side: Side, limitTicks: Ticks | undefined): number {
   return side === Side.buy ? limitTicks : 0 - limitTicks;
 }
 
-type Terms = Pick<Intent, "side" | "limitTicks" | "timeInForce" | "reduceOnly">;
+interface Terms {
+  readonly side: Side;
+  readonly limitTicks: Ticks | undefined;
+  readonly timeInForce?: TimeInForce | undefined;
+  readonly reduceOnly?: boolean | undefined;
+}
 
 /** An agent's own order. */
 export function closerOf(order: Terms, takes = false): Closer {
@@ -59,7 +64,7 @@ export function closerOf(order: Terms, takes = false): Closer {
   return { kind, reach: reachAt(order.side, order.limitTicks), rests: mayRest(order), takes };
 }
 
-export function mayRest({ limitTicks, timeInForce }: Pick<Intent, "limitTicks" | "timeInForce">): boolean {
+export function mayRest({ limitTicks, timeInForce }: Pick<Terms, "limitTicks" | "timeInForce">): boolean {
   return limitTicks !== undefined && !isImmediate(timeInForce);
 }
 

@@ -13,7 +13,7 @@ import type { Difference } from "../portfolio/account-differences.ts";
 import { heldAt } from "../portfolio/held-at.ts";
 import { fillKey } from "../portfolio/portfolio.ts";
 import { resolutionOf } from "../portfolio/reconcile.ts";
-import type { AccountSyncOptions } from "./account-sync.ts";
+import type { AccountSyncOptions } from "./account-sync-options.ts";
 import type { SeenAccount } from "./path-memory.ts";
 
 /** An exchange's lists may be this late, so each request for fills overlaps the last. */

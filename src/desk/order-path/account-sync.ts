@@ -1,21 +1,13 @@
 import type { Nanos } from "../../core/units.ts";
 import { SETTLED_FILLS_NS } from "../execution/execution-policy.ts";
-import type { ExecutionPolicy } from "../execution/execution-policy.ts";
-import type { Execution } from "../execution/execution.ts";
-import type { DeskObservers } from "../model/desk-observer.ts";
-import type { DeskEntry } from "../model/entries/desk-entry.ts";
 import type { MarketRules } from "../model/market-rules.ts";
 import type { OrderRecord } from "../model/order-record.ts";
-import type { Mismatch, ReconciliationPolicy } from "../model/reconciliation.ts";
+import type { Mismatch } from "../model/reconciliation.ts";
 import { HOUSE } from "../model/roster.ts";
 import type { VenueAccount } from "../model/venue-account.ts";
-import type { VenuePort } from "../model/venue-port.ts";
-import type { Portfolio } from "../portfolio/portfolio.ts";
 import { reconcile } from "../portfolio/reconcile.ts";
-import type { RiskEngine } from "../risk/risk-engine.ts";
 import { AccountFollower } from "./account-follower.ts";
-import type { Bookkeeping } from "./bookkeeping.ts";
-import type { InnerTrades } from "./inner-trades.ts";
+import type { AccountSyncOptions } from "./account-sync-options.ts";
 import type { SeenAccount } from "./path-memory.ts";
 
 /** How often an account is asked for again at once. */
@@ -29,21 +21,6 @@ const UNWRITTEN_ORDERS_MAX = 2_000;
 
 /** The first account snapshot sets the opening positions and balances. */
 const OPENING_POLICY = { positionDiffers: "venueWins", balanceDiffers: "venueWins" } as const;
-
-export interface AccountSyncOptions {
-  readonly name: string;
-  readonly isExclusive?: boolean | undefined;
-  readonly inner: InnerTrades;
-  readonly risk: RiskEngine;
-  readonly portfolio: Portfolio;
-  readonly execution: Execution;
-  readonly books: Bookkeeping;
-  readonly ports: readonly VenuePort[];
-  readonly executionPolicy: ExecutionPolicy;
-  readonly reconciliationPolicy: ReconciliationPolicy;
-  readonly host: { readonly nowNs: Nanos; write(entry: DeskEntry): number };
-  readonly observers: DeskObservers;
-}
 
 /** Reconciles the venues' account snapshots with the desk's books, and blocks new risk while they disagree. */
 export class AccountSync {

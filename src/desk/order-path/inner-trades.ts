@@ -1,18 +1,30 @@
-import type { Lots, Ticks } from "../../core/units.ts";
+import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import { Side, oppositeOf } from "../../model/side.ts";
+import type { Execution } from "../execution/execution.ts";
+import type { DeskObservers } from "../model/desk-observer.ts";
+import type { DeskEntry } from "../model/entries/desk-entry.ts";
 import type { Transfer } from "../model/entries/ensemble-entry.ts";
 import { closableUnder } from "../model/market-rules.ts";
 import type { OrderRecord } from "../model/order-record.ts";
 import { HOUSE } from "../model/roster.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
-import type { AccountSyncOptions } from "./account-sync.ts";
+import type { Portfolio } from "../portfolio/portfolio.ts";
+import type { RiskEngine } from "../risk/risk-engine.ts";
+import type { Bookkeeping } from "./bookkeeping.ts";
 import { accountLots, takeBackClosers } from "./closing-orders.ts";
 import { openLotsOf } from "./yielding-orders.ts";
 
 /** Trades by hand that a late fill of the desk's may still turn out to precede. */
 const UNMATCHED_MAX = 100;
 
-type InnerTradesOptions = Pick<AccountSyncOptions, "risk" | "portfolio" | "execution" | "books" | "host" | "observers">;
+export interface InnerTradesOptions {
+  readonly risk: RiskEngine;
+  readonly portfolio: Portfolio;
+  readonly execution: Execution;
+  readonly books: Bookkeeping;
+  readonly host: { readonly nowNs: Nanos; write(entry: DeskEntry): number };
+  readonly observers: DeskObservers;
+}
 
 type Cut = Pick<VenueFill, "market" | "side" | "qtyLots" | "priceTicks">;
 
