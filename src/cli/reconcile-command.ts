@@ -31,7 +31,7 @@ export async function reconcileCommand(options: StatusCommandOptions & { readonl
     const more = count - (before.mismatches[kind] ?? 0);
     return more > 0 ? [[kind, more] as const] : [];
   });
-  const { differences = [] }: Partial<DeskStatus> = after;
+  const { differences = [] } = after as Partial<DeskStatus>;
   const isAccepted = options.accept === true && differences.length === 0 && after.halts === before.halts;
   const text = found.map(([kind, count]) => `${kind} ${count}`).join(", ");
   if (options.json === true)

@@ -16,7 +16,7 @@ const IDS_SHOWN = 5;
 export function statusText(status: DeskStatus): string {
   const { name, profit, asset, pid, life, nowNs, sessions, positions, orders, kills, agents } = status;
   // A desk of an older version may still be running.
-  const { holdings = [], waiting = [], differences = [] }: Partial<DeskStatus> = status;
+  const { holdings = [], waiting = [], differences = [] } = status as Partial<DeskStatus>;
   const time = formatDuration(Math.floor(nowNs / NS_PER_SECOND) * NS_PER_SECOND);
   const lines = sessions.map(({ venue, isUp }) => `${venue} ${isUp ? styled("green", "up") : styled("red", "DOWN")}`);
   const held = positions.map(({ venue, symbol, lots, bid, ask, holders }) => [

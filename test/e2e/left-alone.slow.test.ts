@@ -126,7 +126,7 @@ describe.each(["spot", "usdm"] as const)("a desk that is left alone at %s", (pro
       };
       let desk = live();
       await eventually(isProtected);
-      const incidents = [
+      const incidents: (() => unknown)[] = [
         () => undefined,
         () => inject("deposit asset=USDT amount=50"),
         () => inject("withdrawal asset=USDT amount=20"),

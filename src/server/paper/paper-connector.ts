@@ -44,6 +44,7 @@ export class PaperConnector implements Connector {
   readonly #marks = new Map<string, number>();
   readonly #rates = new Map<string, FundingRateEvent>();
   #filters: readonly InstrumentFilters[] = [];
+  #lastFillId = 0;
   #listener: AccountListener | undefined;
 
   constructor(exchange: Pick<Exchange, "instruments">, terms: PaperTerms, typed: ExchangeSpec["instruments"] = []) {
@@ -196,7 +197,8 @@ export class PaperConnector implements Connector {
         ? { fee: product(instrument.baseDecimals, qty, rate), feeAsset: filters.base }
         : { fee: product(instrument.quoteDecimals, price, qty, rate), feeAsset: filters.quote };
       filledQty = decimalSum(filledQty, qty);
-      const fillId = `${orderId}-${filledQty}`;
+      // Agents get it as a number, which must not repeat after a restart.
+      const fillId = String((this.#lastFillId = Math.max(this.#lastFillId + 1, this.nowMs() * 1_000)));
       return { symbol, fillId, orderId, clientOrderId, side, price, qty, ...fee, isMaker, timeMs: this.nowMs() };
     });
     const order = {
