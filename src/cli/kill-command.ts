@@ -158,6 +158,15 @@ async function follow(
       if (isJson) terminal.outJson({ by: "desk", kill });
       else terminal.out(kill === undefined ? "the desk has not engaged it yet" : killText(kill));
       if (!isJson) for (const line of leftLines(answer.status, wanted.grade)) terminal.out(line);
+      if (
+        !isDone &&
+        wanted.grade === "flatten" &&
+        wanted.scope !== "portfolio" &&
+        answer.status.kills.some(({ grade, scope }) => grade === "halt" && scope !== wanted.scope)
+      )
+        terminal.log(
+          "a halt of another scope holds a flatten back: resume that, or leave out --scope to close everything",
+        );
       return isDone ? ExitCode.ok : ExitCode.failed;
     }
     await sleep(LOOK_MS);

@@ -114,6 +114,12 @@ describe.each([
     expect(rig.kill("release").run(2).held()).toBe(0);
   });
 
+  test("is closed by an operator who halts and then flattens, and the halt still stops entries", () => {
+    const rig = long({ kind }).kill("halt").run(2).kill("flatten").run(5);
+    expect([rig.account.lots, stopsOf(rig)]).toEqual([0, []]);
+    expect(rig.submit(BUY).run(2).held()).toBe(0);
+  });
+
   test("keeps its stop and target beside another agent's", () => {
     const rig = long({ kind, stops: "alone" })
       .submit({ ...BUY, exits: { stopTicks: 290_000 } }, 2)

@@ -171,6 +171,11 @@ export class KillSwitch implements DurableStage {
     holdsExits.fill(false);
     for (const { scope, grade, by } of this.#kills) {
       holdsExits[scope.number] ||= grade === "halt" && !isAutomatic(by);
+      // Whoever halts and then flattens means the latter.
+      if (grade === "flatten" && by === "operator") {
+        if (scope.kind === "portfolio") holdsExits.fill(false);
+        else holdsExits[scope.number] = false;
+      }
       isFlattening[scope.number] ||= grade === "flatten";
       trading[scope.number] = stricter(trading[scope.number], STATE_OF[grade]);
     }
