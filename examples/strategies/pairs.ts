@@ -17,7 +17,7 @@ export default defineAgent<{ length?: number; z?: number; weight?: number }>(
       const [{ qty }, side] = [agent.holding(a), -Math.sign(score)];
       agent.plot("score", score);
       if (qty === 0 && Math.abs(score) > z)
-        agent.target({ [a.symbol]: side * weight, [b.symbol]: -side * weight }, { tag: "apart" });
+        agent.target({ [a.symbol]: side * weight, [b.symbol]: -side * weight }, { tag: "apart", late: "skip" });
       else if (qty * score > 0) agent.target({}, { tag: "together" });
     },
   }),

@@ -64,10 +64,13 @@ export interface StrategyLayer extends Pick<BarCalls, "target"> {
 }
 
 /** Takes an agent's commands in place of its host. */
-export interface OrderOutlet
-  extends Pick<AgentHost, "cancel" | "cancelAll" | "replace">, Pick<StrategyPort, "setExits"> {
+export interface OrderOutlet extends Pick<AgentHost, "cancel" | "cancelAll" | "replace"> {
   readonly working: WorkingOrders;
   submit(market: Market, order: NewOrder | SizedOrder): number;
+  /** Ends what targets want in a market. @returns the id of an order that closes the position already */
+  prepareClose(market: Market): number | undefined;
+  /** For the position, and for the market orders of the running handler that add to it. @returns false without either */
+  setExits(market: Market, exits: Exits): boolean;
 }
 
 /**
@@ -130,14 +133,17 @@ export class HostedAgent implements ConnectedAgent {
   }
 
   close(market: Market, tag?: string): number {
+    const closingId = this.strategy?.orders.prepareClose(market);
+    if (closingId !== undefined) return closingId;
     const lots = this.position(market);
     const side = lots > 0 ? "sell" : "buy";
     return lots && this.submit(market, { side, orderType: "market", qtyLots: Math.abs(lots), reduceOnly: true, tag });
   }
 
   setExits(market: Market, exits: Exits): boolean {
+    if (this.strategy !== undefined) return this.strategy.orders.setExits(market, exits);
     if (this.position(market) === 0) return false;
-    (this.strategy?.orders ?? this.host.port).setExits(market, exits);
+    this.host.port.setExits(market, exits);
     return true;
   }
 

@@ -129,15 +129,13 @@ export class BybitVenue extends LoopbackVenue {
         return page([{ symbol: "BTCUSDT", makerFeeRate: "0.0007", takerFeeRate: "0.0011" }]);
       case "account/transaction-log":
         return page([
-          ...this.transfers
-            .filter(isInSpan)
-            .map(({ asset, amount, timeMs }) => ({
-              symbol: "",
-              category: "",
-              currency: asset,
-              change: amount,
-              transactionTime: String(timeMs),
-            })),
+          ...this.transfers.filter(isInSpan).map(({ asset, amount, timeMs }) => ({
+            symbol: "",
+            category: "",
+            currency: asset,
+            change: amount,
+            transactionTime: String(timeMs),
+          })),
           ...this.fills
             .filter(isInSpan)
             .map(({ timeMs }) => ({ ...this.#market, currency: "USDT", change: "1", transactionTime: String(timeMs) })),

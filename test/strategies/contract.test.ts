@@ -47,7 +47,7 @@ describe.each(Object.entries(HOSTS))("%s", (name, host) => {
           seen.push([
             bars.map(({ close }) => close),
             self.history(market, 2).map(({ open }) => open),
-            mean.value,
+            Number(mean),
             high.value,
             self.late,
             longer,
@@ -167,6 +167,41 @@ describe.each(Object.entries(HOSTS))("%s", (name, host) => {
       4: (agent) => agent.target({}, { tolerance: 1 }),
     });
     expect(told).toEqual(["B buy 1063", "B buy 851", "B sell 1914 switch", "A buy 941 switch", "A sell 941"]);
+  });
+
+  test("a stop covers a target's entry and all that is added, as one order", () => {
+    const { told } = run(
+      {
+        1: (agent) => [agent.target({ A: 0.2 }), agent.setExits("A", { stopPrice: 102 })],
+        2: (agent) => agent.target({ A: 0.6 }),
+        3: (agent, a) => agent.submit(a, BUY),
+      },
+      { closes: { A: [103, 103, 103, 103, 103, 101] }, past: 0 },
+    );
+    expect(told).toEqual(["A buy 194", "A buy 388", "A buy 100", "A sell 682 stop"]);
+  });
+
+  test("a new position does not inherit the stop of one that the same bar closes", () => {
+    const { seen } = run({
+      1: (agent, a) => agent.submit(a, { ...BUY, exits: { stopPrice: 102 } }),
+      2: (agent, a) => agent.close(a) + agent.submit(a, BUY),
+      3: (agent) => agent.holding("A"),
+    });
+    expect(seen).toMatchObject([{ qty: 100, stopPrice: undefined }]);
+  });
+
+  test("of the closes and targets of one bar, the last counts", () => {
+    const { told } = run({
+      1: (agent) => agent.target({ A: 0.6 }),
+      2: (agent) => [agent.close("A"), agent.close("A"), agent.target({ A: 0.3 })],
+      3: (agent) => [agent.target({ A: 0.8 }), agent.close("A"), agent.close("A")],
+    });
+    expect(told).toEqual(["A buy 582", "A sell 291", "A sell 291"]);
+  });
+
+  test("a pair is held whole or not at all", () => {
+    const { told } = run({ 1: (agent) => agent.target({ A: 0.3, B: -0.3 }, { tag: "pair" }) });
+    expect(told).toEqual(name === "spot" ? ["denied pair"] : ["A buy 291 pair", "B sell 638 pair"]);
   });
 
   test("a plain purchase waits for a sale of the same bar", () => {

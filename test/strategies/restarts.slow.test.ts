@@ -252,3 +252,38 @@ test.each(["crash", "end"] as const)("%s: a large order and a stop that stands a
   expect(stateOf(rig)).toMatchObject({ A: ["buy 5 in", "sell 5 own"], orders: [0] });
   expect(stateOf(rig)["B"].at(-1)).toMatch(/slow$/);
 });
+
+test.each(["spot", "contract"] as const)(
+  "a kill at any point leaves all of a growing position under its stop (%s)",
+  (kind) => {
+    const agent = noting({
+      1: (self) => [self.target({ A: 0.2 }), self.setExits("A", { stopPrice: 102 })],
+      2: (self) => self.target({ A: 0.6 }),
+    });
+    const whole = new CandleDesk(agent, PRICES, { kind }).start().runTo(3.9);
+    for (let diesAfter = 1; diesAfter <= whole.journal.entries.length; diesAfter++) {
+      const rig = new CandleDesk(agent, PRICES, { kind, diesAfter }).start().runTo(3.9);
+      const held = rig.accounts[0].lots;
+      expect([diesAfter, held, rig.crash().runTo().accounts[0].lots]).toEqual([diesAfter, 582, 0]);
+    }
+  },
+);
+
+test("a target that skips late markets sends nothing", () => {
+  const pair: Steps[0] = (agent) => agent.target({ A: 0.3, B: 0.3 }, { late: "skip" });
+  const lagMs = (symbol: string, closeMs: number): number => (symbol === "B" && closeOf(closeMs) === 2 ? 3_000 : 0);
+  const rig = new CandleDesk(noting({ 2: pair, 3: pair }), PRICES, { lagMs }).start().runTo();
+  expect(rig.trades).toEqual([["3: buy 291"], ["3: buy 638"], []]);
+});
+
+test("a replace after a restart counts what filled before an earlier replace", () => {
+  const agent = noting({
+    1: (self, _a, b) => self.submit(b, { side: "buy", qty: 10, price: 46.9 }),
+    2: (self, _a, b) => self.replace(b, 1, { qty: 10, price: 46.8 }),
+    4: (self, _a, b) => self.replace(b, 1, { qty: 10, price: 47.1 }),
+  });
+  const rig = new CandleDesk(agent, PRICES, { desk: "supervise: { orders: keep }" }).start().runTo(1.6);
+  const account = rig.accounts[1];
+  account.fillPart(account.open[0], 4);
+  expect(rig.runTo(2.9).crash().start().runTo().trades[1]).toEqual(["1: buy 4", "4: buy 6"]);
+});

@@ -30,7 +30,7 @@ const WEIGHTS = valueThat(
 const TARGET = optional(
   fields<TargetOptions>({
     tolerance: optional(numberThat("a share of equity from 0 to 1", (share) => share >= 0 && share <= 1)),
-    late: optional(oneOf(["keep", "trade"])),
+    late: optional(oneOf(["keep", "trade", "skip"])),
     tag: optional(TAG),
   }),
 );

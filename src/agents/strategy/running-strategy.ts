@@ -6,6 +6,7 @@ import type { AgentHandlers, OrderEvent } from "../port.ts";
 import { BarAgent } from "./bar-agent.ts";
 import type { DeclaredAgent } from "./declared-agent.ts";
 import type { TargetOptions } from "./strategy-calls.ts";
+import { directionOf } from "./position-orders.ts";
 import { StrategyOrders } from "./strategy-orders.ts";
 import type { BarListener, StrategyPort } from "./strategy-port.ts";
 import { StrategyState } from "./strategy-state.ts";
@@ -107,18 +108,30 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     const weights = new Map(Object.entries(given));
     checkWeights(weights, universe.markets, this.#port.leverage);
     const working = Map.groupBy(orders.working.byId.values(), ({ market }) => market);
+    const unpriced: string[] = [];
     const markets = universe.markets.flatMap((market): TargetMarket[] => {
       const [weight, heldLots, last] = [weights.get(market.symbol) ?? 0, agent.position(market), universe.last(market)];
       if (weight === 0 && heldLots === 0 && !working.has(market)) return [];
       const equity = agent.equity / this.#port.rate(market);
       if (last !== undefined && (last.closeMs >= this.closeMs || late === "trade") && Number.isFinite(equity))
         return [{ market, weight, heldLots, equity, price: last.close, working: working.get(market) ?? [] }];
-      this.#port.notice(`a target left ${market.symbol} as it was: it had no price at that close`);
+      unpriced.push(market.symbol);
       return [];
     });
+    if (late === "skip" && unpriced.length > 0)
+      return this.#port.notice(`a target was skipped: ${unpriced[0]} had no price at that close`);
+    for (const symbol of unpriced)
+      this.#port.notice(`a target left ${symbol} as it was: it had no price at that close`);
+    const spot = markets.find(({ market, weight }) => weight < 0 && this.#port.canShort?.(market) === false);
+    if (spot !== undefined)
+      this.#port.notice(
+        `a target bought nothing, for want of its hedge: ${spot.market.symbol} cannot be short on spot`,
+      );
     const plan = planTargets(markets, tolerance);
-    for (const { market, id } of plan.cancels) orders.cancel(market, id);
-    for (const [market, order] of plan.orders) orders.submit(market, { ...order, tag }, "target");
+    for (const own of plan.cancels) orders.withdraw(own);
+    for (const [market, order] of plan.orders)
+      if (spot === undefined || order.side === "sell" || order.reduceOnly === true)
+        orders.submit(market, { ...order, tag }, "target");
   }
 
   protected override onClose(bars: readonly Bar[], latestMs: number): void {
@@ -151,13 +164,18 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
   #report(given: HostedFill | OrderEvent): void {
     const { agent, handlers } = this;
     // Hosts differ in what they say about exits, and under which id.
-    const isKnown = this.orders.working.byId.has(given.orderId);
-    if ("status" in given && !isKnown && given.status !== "requestRejected") return;
+    const own = this.orders.working.byId.get(given.orderId);
+    if ("status" in given && own === undefined && given.status !== "requestRejected") return;
     const report = this.orders.take("exit" in given && given.exit !== undefined ? { ...given, orderId: 0 } : given);
     if ("status" in report) return this.#transact("onOrder", "live", () => handlers.onOrder?.(agent, report));
     const { market, side, tradeId } = report;
     const seen = { symbol: market.symbol, side, tradeId: String(tradeId) };
-    this.#transact("onFill", "live", () => handlers.onFill?.(agent, report), seen);
+    const hasAdded = own?.leavesLots === 0 && directionOf(own) * agent.position(market) > own.filledLots;
+    const onFill = (): void => {
+      handlers.onFill?.(agent, report);
+      if (hasAdded) this.orders.onAdded(own);
+    };
+    this.#transact("onFill", "live", onFill, seen);
   }
 
   #wakeOrders(): void {

@@ -16,7 +16,7 @@ export interface AccountCalls {
   holding(market: Market | string): PlainHolding;
   /** Closes the whole position at the market. @returns the order's id; 0 if there is nothing to close */
   close(market: Market | string, options?: { readonly tag?: string }): number;
-  /** Sets the stop or the take-profit of the whole position, and keeps the other. @returns false without a position */
+  /** Sets the stop or the take-profit of the whole position, and keeps the other. @returns false without a position or an entry for one */
   setExits(market: Market | string, exits: { readonly stopPrice?: Amount; readonly profitPrice?: Amount }): boolean;
 }
 
@@ -39,8 +39,8 @@ export interface BarCalls<State = Record<string, unknown>> {
 export interface TargetOptions {
   /** A holding within this share of equity of its target is left alone, unless the target is 0. Default 0. */
   readonly tolerance?: number;
-  /** For a market without a bar at this close: `keep` (default) leaves it as it is, `trade` sizes it at its last close. */
-  readonly late?: "keep" | "trade";
+  /** For a market without a bar at this close: `keep` (default) leaves it as it is, `trade` sizes it at its last close, `skip` sends nothing at all. */
+  readonly late?: "keep" | "trade" | "skip";
   readonly tag?: string;
 }
 

@@ -5,7 +5,8 @@ import type { AgentHost, OrderOutlet, OrderTerms } from "../hosted-agent.ts";
 import type { Market } from "../market.ts";
 import { requestOf } from "../order-request.ts";
 import type { NewOrder, OrderEvent, SizedOrder } from "../port.ts";
-import { fromPlain, lotsOf, ticksOf, toPlain } from "./plain-numbers.ts";
+import { fromPlain, lotsOf, priceOf, ticksOf, toPlain } from "./plain-numbers.ts";
+import { directionOf, isAtMarket, lotsAfter } from "./position-orders.ts";
 import type { HostedFill, OwnOrder } from "./working-orders.ts";
 import { WorkingOrders } from "./working-orders.ts";
 import type { StrategyStore } from "./strategy-port.ts";
@@ -23,8 +24,10 @@ export class StrategyOrders implements OrderOutlet {
   readonly #name: string;
   readonly #host: AgentHost;
   readonly #changed = new Set<number>();
+  /** Orders of the running handler, which it can still change or take back. */
+  readonly #unsent = new Set<OwnOrder>();
   #commands: (() => void)[] = [];
-  #exits: (readonly [Market, Exits])[] = [];
+  readonly #exits = new Map<Market, Exits>();
   #lastId = 0;
 
   constructor(name: string, host: AgentHost) {
@@ -43,12 +46,28 @@ export class StrategyOrders implements OrderOutlet {
     const own = this.working.add(++this.#lastId, market, order);
     own.isTarget = source === "target";
     own.decidedMs = this.closeMs;
+    if (order.exits === undefined && order.reduceOnly !== true) this.#inheritExits(own);
     this.#place(own);
     return own.id;
   }
 
   cancel(market: Market, orderId: number): void {
     this.#amend(orderId, { isUnwanted: true }, () => this.#host.cancel(market, orderId));
+  }
+
+  /** Overrules an order. If it has not left yet, nobody hears of it. */
+  withdraw(own: OwnOrder): void {
+    if (this.#unsent.delete(own)) this.working.byId.delete(own.id);
+    else this.cancel(own.market, own.id);
+  }
+
+  prepareClose(market: Market): number | undefined {
+    if (this.isOff) return 0;
+    const lots = this.#host.position(market);
+    const coming = this.#workingIn(market).filter(isAtMarket);
+    const closing = coming.find((own) => lots !== 0 && own.order.reduceOnly === true && lotsAfter(lots, [own]) === 0);
+    for (const own of coming) if (own.isTarget === true && own !== closing) this.withdraw(own);
+    return closing?.id;
   }
 
   cancelAll(market: Market): void {
@@ -60,9 +79,50 @@ export class StrategyOrders implements OrderOutlet {
     this.#amend(orderId, { change }, () => this.#host.replace(market, orderId, change));
   }
 
-  setExits(market: Market, exits: Exits): void {
-    if (this.isOff) return;
-    this.#exits.push([market, exits]);
+  setExits(market: Market, exits: Exits): boolean {
+    if (this.isOff) return false;
+    const heldLots = this.#host.position(market);
+    const working = this.#workingIn(market);
+    const lots = lotsAfter(heldLots, working);
+    const entries = working.filter(
+      (own) => this.#unsent.has(own) && isAtMarket(own) && own.order.reduceOnly !== true && directionOf(own) * lots > 0,
+    );
+    for (const own of entries) own.order = { ...own.order, exits: { ...own.order.exits, ...exits } };
+    if (entries.length === 0 ? heldLots !== 0 : heldLots * lots > 0) this.#setHeldExits(market, exits);
+    return heldLots !== 0 || entries.length > 0;
+  }
+
+  /** An order has added its last lots to a position. */
+  onAdded({ market, order }: OwnOrder): void {
+    // Without prices this only joins equal exits, of which an exchange takes few.
+    if (order.exits !== undefined) this.#setHeldExits(market, {});
+    else if (!this.#exits.has(market) && this.#exitsOf(market)?.stopTicks !== undefined)
+      this.#host.port.notice(`an order added to ${market.symbol} without a stop: give it exits, or call setExits`);
+  }
+
+  #inheritExits(own: OwnOrder): void {
+    const heldLots = this.#host.position(own.market);
+    const exits = isAtMarket(own) && directionOf(own) * heldLots > 0 ? this.#exitsOf(own.market) : undefined;
+    if (exits === undefined) return;
+    const others = this.#workingIn(own.market).filter((other) => other !== own);
+    if (lotsAfter(heldLots, others) * heldLots > 0) own.order = { ...own.order, exits };
+  }
+
+  /** The position's exits, unless the strategy keeps closing orders of its own. */
+  #exitsOf(market: Market): Exits | undefined {
+    const { stopTicks, profitTicks } = this.#host.port.holding(market);
+    const exits = { ...(stopTicks !== undefined && { stopTicks }), ...(profitTicks !== undefined && { profitTicks }) };
+    Object.assign(exits, this.#exits.get(market));
+    if (Object.keys(exits).length === 0) return undefined;
+    return this.#workingIn(market).some((own) => own.order.reduceOnly === true && !isAtMarket(own)) ? undefined : exits;
+  }
+
+  #workingIn(market: Market): OwnOrder[] {
+    return [...this.working.byId.values()].filter((own) => own.market === market);
+  }
+
+  #setHeldExits(market: Market, exits: Exits): void {
+    this.#exits.set(market, { ...this.#exits.get(market), ...exits });
     this.#commands.push(() => this.#host.port.setExits(market, exits));
   }
 
@@ -89,15 +149,16 @@ export class StrategyOrders implements OrderOutlet {
           ...plain(market, { ...own, order: { ...own.order, signal: undefined } }),
         })),
       endedOrders: changed.filter((id) => !byId.has(id)),
-      exits: this.#exits.map(([market, exits]) => plain(market, exits)),
+      exits: Array.from(this.#exits, ([market, exits]) => plain(market, exits)),
     };
   }
 
   send(): void {
     const commands = this.#commands;
     this.#commands = [];
-    this.#exits = [];
+    if (this.#exits.size > 0) this.#exits.clear();
     this.#changed.clear();
+    this.#unsent.clear();
     for (const command of commands) command();
   }
 
@@ -120,7 +181,7 @@ export class StrategyOrders implements OrderOutlet {
     }
     for (const exits of saved.exits) {
       const market = this.#marketOf(exits);
-      if (market !== undefined) this.setExits(market, fromPlain(market, exits.terms));
+      if (market !== undefined) this.#setHeldExits(market, fromPlain(market, exits.terms));
     }
   }
 
@@ -152,10 +213,10 @@ export class StrategyOrders implements OrderOutlet {
         const amounts = { priceTicks: order.priceTicks ?? 0, qtyLots, leavesLots: 0, filledLots };
         ended.push({ market, status, orderId: id, side: order.side, reason: "none", ...amounts });
       } else if (own !== undefined) {
-        const isAtMarket = own.order.orderType === "market";
-        const purpose = isAtMarket && own.order.reduceOnly === true ? "exit" : "other";
-        if (!store.mayTrade(own.market, purpose) || (isAtMarket && isSaleBlocked && !this.#reduces(own))) {
-          isSaleBlocked ||= isAtMarket && this.#reduces(own);
+        const isMarket = own.order.orderType === "market";
+        const purpose = isMarket && own.order.reduceOnly === true ? "exit" : "other";
+        if (!store.mayTrade(own.market, purpose) || (isMarket && isSaleBlocked && !this.#reduces(own))) {
+          isSaleBlocked ||= isMarket && this.#reduces(own);
           continue;
         }
         this.#placeRest(own);
@@ -188,10 +249,22 @@ export class StrategyOrders implements OrderOutlet {
     this.#place(own);
   }
 
-  #place({ id, market, order, isTarget }: OwnOrder): void {
-    const request = { ...requestOf(this.#name, order, id), label: { orderId: id, tag: order.tag }, isTarget };
-    this.#changed.add(id);
-    this.#commands.push(() => this.#host.submit(market, request));
+  #place(own: OwnOrder): void {
+    this.#changed.add(own.id);
+    this.#unsent.add(own);
+    this.#commands.push(() => {
+      const { id, market, order, isTarget } = own;
+      if (!this.working.byId.has(id)) return;
+      const { port } = this.#host;
+      const stopTicks = isAtMarket(own) ? order.exits?.stopTicks : undefined;
+      if (stopTicks !== undefined && directionOf(own) * (priceOf(market, stopTicks) - (port.price(market) || NaN)) > 0)
+        port.notice(`an entry in ${market.symbol} had its stop beyond the price, which closes it at once`);
+      this.#host.submit(market, {
+        ...requestOf(this.#name, order, id),
+        label: { orderId: id, tag: order.tag },
+        isTarget,
+      });
+    });
   }
 
   #amend(orderId: number, fields: Pick<OwnOrder, "isUnwanted" | "change">, command: () => void): void {

@@ -21,6 +21,9 @@ export interface StrategyPort {
   holding(
     market: Market,
   ): { readonly averageTicks: number } & Readonly<Record<"stopTicks" | "profitTicks", number | undefined>>;
+  /** True if left out. */
+  canShort?(market: Market): boolean;
+  /** Changes the prices that are given, and then joins exits with equal prices. */
   setExits(market: Market, exits: Exits): void;
   /** Called first, so that a host which gathers bars misses no trade. */
   prepare?(universe: Pick<BarRequest, "markets" | "intervalMs">): void;

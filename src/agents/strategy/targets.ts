@@ -23,7 +23,7 @@ export interface TargetMarket {
 }
 
 export interface TargetPlan {
-  /** Orders of earlier targets that are in the way. */
+  /** Orders of earlier targets and closes that are in the way. */
   readonly cancels: OwnOrder[];
   /** All reductions come first. */
   readonly orders: (readonly [Market, NewOrder])[];
@@ -65,8 +65,14 @@ export function planTargets(markets: readonly TargetMarket[], tolerance: number)
     let comingLots = 0;
     for (const own of working.filter(isComing)) {
       const isTowards = own.order.side === side;
-      if (own.isTarget === true && (!isTowards || comingLots + own.leavesLots > gapLots)) plan.cancels.push(own);
-      else if (isTowards) comingLots += own.leavesLots;
+      const yields = own.isTarget === true || own.order.reduceOnly === true;
+      // Reduce-only orders sell no more than is held, however many there are.
+      const lots =
+        own.order.reduceOnly === true
+          ? Math.min(own.leavesLots, Math.max(0, Math.abs(heldLots) - comingLots))
+          : own.leavesLots;
+      if (yields && (!isTowards || comingLots + lots > gapLots)) plan.cancels.push(own);
+      else if (isTowards) comingLots += lots;
     }
     const lots = gapLots - comingLots;
     if (lots <= 0 || (weight !== 0 && qtyOf(market, lots) * price <= tolerance * equity)) continue;

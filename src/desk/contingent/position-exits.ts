@@ -53,3 +53,26 @@ export function setExits(orders: ContingentOrders, position: HeldPosition, chang
   if (uncovered > 0) hold(uncovered, change);
   return uncovered > 0 || waiting.length > 0;
 }
+
+/** The sets of two or more exits with equal prices. */
+export function equalExits<Order extends Pick<ContingentOrder, "legs">>(exits: readonly Order[]): Order[][] {
+  const byPrices = Map.groupBy(exits, (order) => JSON.stringify(pricesOf(order)));
+  return [...byPrices.values()].filter(({ length }) => length > 1);
+}
+
+/** Makes one exit of those with equal prices. It is journaled before they end. */
+export function joinExits(orders: ContingentOrders, position: HeldPosition): void {
+  const { agent, market } = position;
+  for (const equal of equalExits(
+    exitsOf(orders, position).filter((order) => order.label === undefined && !isTriggered(order)),
+  )) {
+    if (orders.isFull) return;
+    const lots = Math.min(
+      Math.abs(position.lots),
+      equal.reduce((sum, order) => sum + order.lots, 0),
+    );
+    const legs = exitLegs(position.lots > 0 ? Side.buy : Side.sell, 0, pricesOf(equal[0]));
+    orders.hold({ agent, market, legs, lots, isExit: true, endsWhenFlat: true });
+    for (const { number } of equal) orders.cancel(number);
+  }
+}

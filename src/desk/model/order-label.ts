@@ -2,6 +2,8 @@
 export interface OrderLabel {
   readonly orderId: number;
   readonly tag?: string | undefined;
+  /** Filled by the desk's earlier orders under this id. */
+  readonly filledLots?: number | undefined;
 }
 
 /** Asked after a restart about an order of an earlier epoch. @returns its id, if its agent still knows it */

@@ -1,6 +1,13 @@
 import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
-import type { AccountListener, Connector, ExchangeFill, ExchangeOrder, ExchangeOrderRequest, OrderReference } from "../../venues/connector.ts";
+import type {
+  AccountListener,
+  Connector,
+  ExchangeFill,
+  ExchangeOrder,
+  ExchangeOrderRequest,
+  OrderReference,
+} from "../../venues/connector.ts";
 import { ConnectorError } from "../../venues/connector.ts";
 import { decimalSum } from "../../venues/remote/exchange-amounts.ts";
 
@@ -55,7 +62,12 @@ export class FlightOrders implements AccountListener {
 
   async send(terms: Omit<ExchangeOrderRequest, "symbol" | "clientOrderId" | "cancelsOwn">): Promise<FlightOrder> {
     const ids = { symbol: this.#symbol, clientOrderId: this.prefix + String(++this.#count) };
-    const order: FlightOrder = { ...ids, isStop: terms.stop !== undefined, sentMs: performance.now(), isAcknowledged: false };
+    const order: FlightOrder = {
+      ...ids,
+      isStop: terms.stop !== undefined,
+      sentMs: performance.now(),
+      isAcknowledged: false,
+    };
     this.all.add(order);
     try {
       order.state = await this.#connector.submit({ ...terms, ...ids, cancelsOwn: false });
@@ -70,26 +82,31 @@ export class FlightOrders implements AccountListener {
   /** Cancels an order if it rests, and waits until it has ended or can no longer arrive. */
   async settle(order: FlightOrder): Promise<void> {
     const connector = this.#connector;
-    await patiently(async () => {
-      let refusal: unknown;
-      if (order.state?.status === "open")
-        try {
-          order.state = (await connector.cancel(order)) ?? order.state;
-        } catch (error) {
-          refusal = error;
-        }
-      if (!this.unsettled.includes(order)) return;
-      const mayArrive = performance.now() - order.sentMs <= connector.arrivalMs;
-      order.state = (await connector.order(order)) ?? order.state;
-      if (order.state === undefined && !order.isAcknowledged && !mayArrive) this.all.delete(order);
-      if (this.unsettled.includes(order)) throw refusal instanceof Error ? refusal : new Error(`order ${order.clientOrderId} has not ended`);
-    }, { extraMs: order.isAcknowledged ? 0 : connector.arrivalMs });
+    await patiently(
+      async () => {
+        let refusal: unknown;
+        if (order.state?.status === "open")
+          try {
+            order.state = (await connector.cancel(order)) ?? order.state;
+          } catch (error) {
+            refusal = error;
+          }
+        if (!this.unsettled.includes(order)) return;
+        const mayArrive = performance.now() - order.sentMs <= connector.arrivalMs;
+        order.state = (await connector.order(order)) ?? order.state;
+        if (order.state === undefined && !order.isAcknowledged && !mayArrive) this.all.delete(order);
+        if (this.unsettled.includes(order))
+          throw refusal instanceof Error ? refusal : new Error(`order ${order.clientOrderId} has not ended`);
+      },
+      { extraMs: order.isAcknowledged ? 0 : connector.arrivalMs },
+    );
   }
 
   /** An order's fills from the exchange's list. @throws {Error} unless they add up to what it has filled */
   async listedFills({ symbol, orderId, clientOrderId, filledQty }: ExchangeOrder): Promise<readonly ExchangeFill[]> {
     const fills = await this.#connector.fills(symbol, { orderId });
-    if (qtyOf(fills) !== decimalSum(filledQty)) throw new Error(`order ${clientOrderId} has filled ${filledQty}, and its listed fills add up to ${qtyOf(fills)}`);
+    if (qtyOf(fills) !== decimalSum(filledQty))
+      throw new Error(`order ${clientOrderId} has filled ${filledQty}, and its listed fills add up to ${qtyOf(fills)}`);
     return fills;
   }
 
@@ -101,7 +118,10 @@ export class FlightOrders implements AccountListener {
 }
 
 /** Repeats a check until it passes, since an exchange's lists lag. @throws its last error */
-export async function patiently<T>(check: () => T | Promise<T>, { signal, extraMs = 0 }: { readonly signal?: AbortSignal; readonly extraMs?: number } = {}): Promise<T> {
+export async function patiently<T>(
+  check: () => T | Promise<T>,
+  { signal, extraMs = 0 }: { readonly signal?: AbortSignal; readonly extraMs?: number } = {},
+): Promise<T> {
   const untilMs = performance.now() + PATIENCE_MS + extraMs;
   for (let pauseMs = 100; ; pauseMs = Math.min(2 * pauseMs, PAUSE_MS_MAX)) {
     try {

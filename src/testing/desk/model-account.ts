@@ -3,8 +3,8 @@ import type { MarketRules } from "../../desk/model/market-rules.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import type { OutgoingOrder, VenueOrderEvent } from "../../desk/model/venue-port.ts";
 import type { Listed } from "../../model/listing.ts";
-import { Side } from "../../model/side.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
+import { Side } from "../../model/side.ts";
 import type { LineMessage, LineRequest } from "../../venues/remote/exchange-adapter.ts";
 
 export interface ModelOrder extends Pick<
@@ -140,13 +140,22 @@ export class ModelAccount {
     return stops === "none" || this.#triggers(order) ? "invalidPrice" : undefined;
   }
 
-  #fill(order: ModelOrder, priceTicks: Ticks, liquidity: VenueFill["liquidity"]): void {
+  fillPart(order: ModelOrder, lots: Lots): void {
+    this.#fill(order, order.limitTicks ?? this.#touch(order.side), "maker", order.filledLots + lots);
+  }
+
+  #fill(
+    order: ModelOrder,
+    priceTicks: Ticks,
+    liquidity: VenueFill["liquidity"],
+    untilLots: Lots = order.qtyLots,
+  ): void {
     const { clientOrderId, side } = order;
     const { lotUnits, tickLotUnits, baseAsset, quoteAsset } = this.#listed;
     const isReduceOnly = this.rules.kind === "contract" && order.reducesAccount === true;
-    while (order.isOpen) {
+    while (order.isOpen && order.filledLots < untilLots) {
       const qtyLots = Math.min(
-        order.qtyLots - order.filledLots,
+        untilLots - order.filledLots,
         this.depthLots,
         isReduceOnly ? this.#closable(side) : Infinity,
       );

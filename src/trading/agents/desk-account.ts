@@ -12,7 +12,7 @@ import { assert } from "../../core/assert.ts";
 import type { Units } from "../../core/units.ts";
 import { NS_PER_DAY } from "../../core/units.ts";
 import type { HeldPosition } from "../../desk/contingent/position-exits.ts";
-import { exitsOf, pricesOf, setExits } from "../../desk/contingent/position-exits.ts";
+import { exitsOf, joinExits, pricesOf, setExits } from "../../desk/contingent/position-exits.ts";
 import { wholeBook } from "../../desk/ingest/whole-book.ts";
 import type { Expense } from "../../desk/model/entries/expense-entry.ts";
 import type { Exits } from "../../desk/model/exits.ts";
@@ -175,6 +175,10 @@ export class DeskAccount implements AgentAccount {
       isSet = setExits(this.#desk.waiting.of(this.#agent), position, exits);
     });
     return isSet;
+  }
+
+  joinExits(market: Market): void {
+    this.#desk.reports.serve(() => joinExits(this.#desk.waiting.of(this.#agent), this.#positionIn(market)));
   }
 
   close(market: Market): void {

@@ -1,5 +1,6 @@
 import type { MadeAgent } from "../../agents/made-agent.ts";
 import type { Market } from "../../agents/market.ts";
+import type { OrderRequest } from "../../agents/order-request.ts";
 import { priceOf } from "../../agents/strategy/plain-numbers.ts";
 import type { BarListener, BarRequest, StrategyPort, StrategyStore } from "../../agents/strategy/strategy-port.ts";
 import { powerOfTen } from "../../core/decimal.ts";
@@ -8,14 +9,14 @@ import type { SavedStrategy, StrategyChange } from "../../desk/model/entries/sav
 import type { Exits } from "../../desk/model/exits.ts";
 import { isSettled } from "../../desk/model/order-status.ts";
 import { midHalfTicks } from "../../desk/model/reference.ts";
+import { SHUTDOWN } from "../../desk/monitor/kill-switch.ts";
+import { sellsOwnCoinsOnly } from "../../desk/risk/risk-desk.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import type { DeskAccount } from "./desk-account.ts";
 import type { DeskBars } from "./desk-bars.ts";
 import { cashFlowOf, startingCashOf } from "./own-cash.ts";
 import type { StrategyMemory } from "./strategy-memory.ts";
 import { serve } from "./supervised-handlers.ts";
-import { SHUTDOWN } from "../../desk/monitor/kill-switch.ts";
-import type { OrderRequest } from "../../agents/order-request.ts";
 
 const LOOK_MS = 50;
 /** A start waits this long for prices, and says after it what else it waits for. */
@@ -95,9 +96,14 @@ export class DeskPort implements StrategyPort, StrategyStore {
     };
   }
 
+  canShort(market: Market): boolean {
+    return !sellsOwnCoinsOnly(this.#parts.desk.path.risk.desk, this.markets.indexOf(market));
+  }
+
   setExits(market: Market, exits: Exits): void {
-    if (!this.#parts.account.setExits(market, exits))
+    if (Object.keys(exits).length > 0 && !this.#parts.account.setExits(market, exits))
       this.notice(`the exits of ${market.symbol} were not set: the position is being closed, or too many orders wait`);
+    this.#parts.account.joinExits(market);
   }
 
   prepare(universe: Pick<BarRequest, "markets" | "intervalMs">): void {

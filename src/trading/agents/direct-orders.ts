@@ -94,7 +94,7 @@ export class DirectOrders implements DeskObserver {
       legs: undefined,
       signal: undefined,
     };
-    const unchanged = { filledBeforeLots: undefined, change: undefined, isMakingRoom: false };
+    const unchanged = { filledBeforeLots: plan.label?.filledLots, change: undefined, isMakingRoom: false };
     this.#agentOrders.add(plan.number, { agent: plan.agent, orderId, terms, isNetted: false, ...unchanged });
   }
 
@@ -281,7 +281,12 @@ export class DirectOrders implements DeskObserver {
     if (change === undefined) return "none";
     const qtyLots = change.qtyLots - filledLots;
     if (qtyLots <= 0) return "replacedAway";
-    const changed = { ...terms, limitTicks: change.priceTicks, qtyLots };
+    const changed = {
+      ...terms,
+      limitTicks: change.priceTicks,
+      qtyLots,
+      label: terms.label && { ...terms.label, filledLots },
+    };
     return this.#send(market, {
       ...agentOrder,
       terms: changed,

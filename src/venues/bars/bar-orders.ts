@@ -1,19 +1,19 @@
 import type { OrderTerms } from "../../agents/hosted-agent.ts";
+import { requestOf } from "../../agents/order-request.ts";
 import type { Lots, Ticks } from "../../core/units.ts";
-import type { Leg } from "../../desk/model/order-leg.ts";
+import { equalExits, pricesOf } from "../../desk/contingent/position-exits.ts";
 import { exitLegs } from "../../desk/model/exits.ts";
+import type { Exits } from "../../desk/model/exits.ts";
+import type { Leg } from "../../desk/model/order-leg.ts";
 import { feeOf } from "../../market/fees.ts";
 import { isPrice } from "../../model/instrument.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
 import type { ReasonName } from "../../model/reason.ts";
 import { Side } from "../../model/side.ts";
-import type { BarClient, BarFill, BarOrder, FillRules } from "./bar-order.ts";
 import { barOrder, onlyReduces, reachedAt, signOf, takerTicks } from "./bar-order.ts";
-import type { MarginAccount } from "./margin-account.ts";
+import type { BarClient, BarFill, BarOrder, FillRules } from "./bar-order.ts";
 import type { Liquidity, Offer } from "./liquidity.ts";
-import { requestOf } from "../../agents/order-request.ts";
-import { pricesOf } from "../../desk/contingent/position-exits.ts";
-import type { Exits } from "../../desk/model/exits.ts";
+import type { MarginAccount } from "./margin-account.ts";
 
 /** Every bar looks at every open order. */
 export const OPEN_ORDERS_MAX = 1_000;
@@ -98,8 +98,17 @@ export class BarOrders {
     );
   }
 
-  /** As on a desk: changes the prices of all exits, covers the lots that had none, and lets a fired stop finish. */
   setExits(change: Exits): void {
+    if (Object.keys(change).length > 0) this.#changeExits(change);
+    for (const [first, ...others] of equalExits(this.exits().filter(({ isExit }) => isExit))) {
+      const lots = others.reduce((sum, { leavesLots }) => sum + leavesLots, first.leavesLots);
+      first.leavesLots = Math.min(lots, Math.abs(this.#account.lots));
+      for (const order of others) this.end(order, "canceled", "canceledByOwner");
+    }
+  }
+
+  /** As on a desk: changes the prices of all exits, covers the lots that had none, and lets a fired stop finish. */
+  #changeExits(change: Exits): void {
     const { lots } = this.#account;
     const request = requestOf("", { side: lots > 0 ? "buy" : "sell", qtyLots: Math.abs(lots) }, 0);
     const exitFor = (leavesLots: Lots, exits: Exits): BarOrder =>

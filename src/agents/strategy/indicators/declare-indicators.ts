@@ -69,6 +69,8 @@ export function indicatorsInto(
     const formula = kind.create(...parameters);
     let present = { value: NaN, ...Object.fromEntries(lines.map((line) => [line, NaN])) };
     const indicator = { ...present, isReady: false, previous: present };
+    // Otherwise `fast > slow` would be false for ever.
+    Object.defineProperty(indicator, "valueOf", { value: (): number => indicator.value });
     let count = 0;
     const add = (bar: Bar): void => {
       const result = formula(bar[source], bar);
