@@ -157,7 +157,7 @@ function sweepText(sweep: JudgedSweep): string {
     table(rankingRows(sweep, 5), { indent: "  " }),
     table(sweepHeadline(sweep), { align: "left" }),
     doubts
-      .slice(0, 2)
+      .filter(({ check }, at) => at < 2 || check === "history" || check === "failures")
       .map(({ severity, sentence }) => wrapped(`${severity}: ${sentence}`))
       .join("\n"),
   ].join("\n\n");

@@ -98,3 +98,24 @@ test.each([
 ])("sweep %s is refused", async (flags, message) => {
   await expect(run(fileOf(AGENT, "a.mjs"), `sweep ${flags}`)).rejects.toThrow(message);
 });
+
+test("variants with too little history are named, also from the cache", async () => {
+  const agent = fileOf(
+    `export const bars = {};
+export default ({ market, indicators, parameters: { look } }) => {
+  indicators.sma(look);
+  return { onBars: (agent) => agent.target({ [market.symbol]: 0.5 }) };
+};`,
+    "a.mjs",
+  );
+  const data = "examples/synthetic-1d.csv";
+  const from = readFileSync(data, "utf8").split("\n")[30].slice(0, 10);
+  const line = `sweep --vary look=5,60,9000 --from ${from} --workers 1`;
+  const warning = /1 of 2 variants had too little history[^"]*look=60/;
+  const { stdout } = await cli(...line.split(" "), agent, "--data", data, "--runs", dirname(agent));
+  expect(stdout).toMatch(warning);
+  expect(stdout).toContain("1 run failed");
+  const again = await run(agent, line);
+  expect(again.cached).toBe(2);
+  expect(readFileSync(join(again.run, "sweep.json"), "utf8")).toMatch(warning);
+});

@@ -8,7 +8,7 @@ import { BarSession } from "../../src/lab/parity/bar-session.ts";
 import { loadFreshAgent } from "../../src/runs/inputs/agent-modules.ts";
 import type { CandleDeskOptions } from "../../src/testing/desk/candle-desk.ts";
 import { CandleDesk } from "../../src/testing/desk/candle-desk.ts";
-import { scripted } from "./script.ts";
+import { closeOf, scripted } from "./script.ts";
 
 function walk(symbol: string, drift: number): number[] {
   const random = RandomStream.named(3, symbol, "closes");
@@ -64,4 +64,42 @@ test.each<[string, CandleDeskOptions, (rig: CandleDesk) => unknown]>([
   expect(result).toMatchObject({
     difference: { backtest: expect.stringContaining("B: sell") as string, cause: { kind } },
   });
+});
+
+test("a refusal is not excused by a cut elsewhere in the backtest", async () => {
+  const agent = scripted({
+    1: (self) => self.target({ B: -0.2 }),
+    3: (self, a) => self.submit(a, { side: "buy", orderType: "market", qty: 5_000 }),
+  });
+  expect(await compared(agent, { kind: "spot" }, (rig) => rig.runTo(5.5))).toMatchObject({
+    difference: { session: expect.stringContaining("B: sell (refused)") as string, cause: { kind: "refusal" } },
+  });
+});
+
+test("an order that both refuse is no difference", async () => {
+  const agent = scripted({ 2: (self, a) => self.submit(a, { side: "buy", orderType: "market", qty: 0.1 }) });
+  expect(await compared(agent, {}, (rig) => rig.runTo(4.5))).toMatchObject({ orders: 1, difference: null });
+});
+
+test.each([
+  ["history", 4, Infinity],
+  ["history", 9, Infinity],
+  ["prices", 9, 0],
+])("after a restart, a strategy's cause is %s at close %i", async (kind, close, lagMs) => {
+  let [isBack, count] = [false, 0];
+  const agent = scripted(
+    { [close]: (self) => count === close && self.target({ A: 0.2 }) },
+    { onStart: () => void (count = 0), onBars: (self) => void (count += Number(!self.isWarmingUp)) },
+    { warmUp: 4 },
+  );
+  const result = await compared(
+    agent,
+    { lagMs: (_, closeMs) => (isBack && closeOf(closeMs) < 3 ? lagMs : 0) },
+    (rig) => {
+      rig.runTo(2.4).crash();
+      isBack = true;
+      rig.start().runTo(10.5);
+    },
+  );
+  expect(result).toMatchObject({ difference: { session: null, cause: { kind } } });
 });

@@ -1,9 +1,11 @@
+import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { defineAgent } from "../../src/agents/define-agent.ts";
 import { loadInputs } from "../../src/lab/backtest/backtest-inputs.ts";
 import type { BacktestRecord } from "../../src/lab/backtest/run-backtest.ts";
 import { openBacktest, runBacktest } from "../../src/lab/backtest/run-backtest.ts";
 import { joinFolds } from "../../src/lab/sweep/walk-forward.ts";
+import { writeResults } from "../../src/runs/report/results/write-results.ts";
 import { barsOf } from "../../src/testing/scripted-backtest.ts";
 import { BAR_MS, inBacktest, START_MS } from "../../src/testing/strategy-hosts.ts";
 import { Workplace } from "../e2e/command-line.ts";
@@ -110,4 +112,41 @@ test("walk-forward pays for moving from one instrument to another", () => {
     return { parameters: {}, record: runBacktest({ agent, bars: series[0], others: [series[1]], fee: 0 }) };
   });
   expect(joinFolds(choices, { trainDays: 2, testDays: 2 }, 0.01, series).totalReturn).toBeCloseTo(0.995 * 0.99 - 1, 9);
+});
+
+const FLAT = { closes: { A: [10, 10, 10, 10], B: [20, 20, 20, 20] }, past: 0 };
+const aboutOrders = ({ findings = [] }: BacktestRecord): string[] =>
+  findings.flatMap(({ severity, sentence }) => (sentence.includes(" cut ") ? `${severity}: ${sentence}` : []));
+
+test.each([
+  [false, ["price,benchmark", "10,100", "10,100", "15,125"], 0.25],
+  [true, ["price", "10", "10", "15"], 0.5],
+])("the price in equity.csv is the first instrument's; legacyBars: %s", (legacyBars, columns, benchmarkReturn) => {
+  const agent = defineAgent(() => ({ onBar: () => undefined }));
+  const record = inBacktest(agent, { closes: { B: [10, 15], A: [20, 20] }, past: 0 }, { legacyBars });
+  expect(writeResults(place.file("."), record)).toMatchObject({ benchmarkReturn });
+  const rows = readFileSync(place.file("equity.csv"), "utf8").trim().split("\n");
+  expect(rows.map((row) => row.split(",").slice(3).join())).toEqual(columns);
+});
+
+test.each([[{ A: 0.5, B: -0.5 }], [{ A: 1 }]])("room for the fee of %o is no reason to warn", (weights) => {
+  const agent = defineAgent(() => ({ onBars: (self) => self.target(weights) }));
+  const prices = "B" in weights ? FLAT : { ...FLAT, closes: { A: FLAT.closes.A } };
+  expect(aboutOrders(inBacktest(agent, prices, { fee: 0.001 }))).toEqual([expect.stringMatching(/^note: .* fees/)]);
+});
+
+test("each reason for a refusal has its own advice", () => {
+  const agent = scripted({
+    1(self, a, b) {
+      self.submit(a, { side: "sell", orderType: "market", qty: 1, reduceOnly: true });
+      self.submit(b, { side: "buy", orderType: "market", qty: self.equity / 10 });
+    },
+  });
+  expect(aboutOrders(inBacktest(agent, FLAT))).toEqual([expect.stringMatching(/nothing left to close.*--leverage/)]);
+});
+
+test("a strategy's notes come before all warnings", () => {
+  const agent = scripted({ 3: (self) => self.target({ A: 0.5 }) }, {}, { warmUp: 2 });
+  const { findings } = writeResults(place.file("."), inBacktest(agent, FLAT));
+  expect(findings.find(({ severity }) => severity !== "critical")?.check).toBe("history");
 });

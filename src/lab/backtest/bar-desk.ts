@@ -15,6 +15,9 @@ import { BarRisk } from "./bar-risk.ts";
 import type { BacktestSettings } from "./settings.ts";
 import type { HostedFill } from "../../agents/strategy/working-orders.ts";
 
+/** A target that lacks no more than this share of the buying power is only trimmed. */
+export const TRIM_MAX = 0.01;
+
 export interface BarDeskObserver {
   onDecided(order: BarOrder, leg: Leg, lots: Lots, decision: RiskDecision): void;
   onOrder(order: BarOrder, status: OrderEvent["status"]): void;
@@ -40,6 +43,8 @@ export class BarDesk implements BarClient {
   reports: (HostedFill | OrderEvent)[] = [];
   /** How many orders were denied, rejected or cut, by reason. */
   readonly refusals: Record<string, number> = {};
+  /** How many orders of targets were trimmed. They are not among the refusals. */
+  trims = 0;
   /** How often a loss limit was reached. */
   lossLimitsReached = 0;
   nowNs: Nanos = 0;
@@ -47,6 +52,7 @@ export class BarDesk implements BarClient {
   tradedUnits = 0;
   observer: BarDeskObserver | undefined;
   verdicts: Verdicts | undefined;
+  onRefused: (() => void) | undefined;
   readonly #onFill: (fill: BarFill) => void;
   #fills = 0;
   #replaces = 0;
@@ -122,10 +128,10 @@ export class BarDesk implements BarClient {
   }
 
   /** Cuts a new order for want of cash. */
-  cut(order: BarOrder, lots: Lots): void {
-    if (lots === 0) return this.venue.orders.end(order, "canceled", "insufficientFunds");
-    if (lots < order.leavesLots) this.#count("freeBalance");
+  cut(order: BarOrder, lots: Lots, isTrim: boolean): void {
+    if (lots < order.leavesLots) this.#count(lots === 0 ? "insufficientFunds" : "freeBalance", isTrim);
     order.lotsMax = lots;
+    if (lots === 0) this.venue.orders.end(order, "canceled", "insufficientFunds");
   }
 
   lotsOf(order: BarOrder, marketTicks: Ticks): Lots {
@@ -152,7 +158,7 @@ export class BarDesk implements BarClient {
     const decision = this.risk.decide(order, leg, lots, marketTicks, this.nowNs);
     this.observer?.onDecided(order, leg, lots, decision);
     if (decision.kind === "denied") {
-      this.#count(decision.reason);
+      this.#count(decision.reason, decision.reason === "freeBalance" && this.#isTrim(order, lots, marketTicks));
       this.onOrder(order, order.legs.includes(leg) ? "denied" : "requestRejected", decision.reason);
       return 0;
     }
@@ -160,7 +166,8 @@ export class BarDesk implements BarClient {
     // A share of equity leaves out the fee, and reduce-only asks to be cut.
     const isForFee =
       clampedBy === "freeBalance" && order.request.size !== undefined && decision.lots + 1 >= 0.98 * lots;
-    if (clampedBy !== undefined && clampedBy !== "reducingOnly" && !isForFee) this.#count(clampedBy);
+    if (clampedBy !== undefined && clampedBy !== "reducingOnly" && !isForFee)
+      this.#count(clampedBy, clampedBy === "freeBalance" && this.#isTrim(order, lots - decision.lots, marketTicks));
     return decision.lots;
   }
 
@@ -171,7 +178,10 @@ export class BarDesk implements BarClient {
   onOrder(order: BarOrder, status: OrderEvent["status"], reason: string): void {
     this.observer?.onOrder(order, status);
     if (order.isExit) return;
-    if (status === "rejected" || reason === "insufficientFunds") this.#count(reason);
+    const isRefused = status === "rejected" || reason === "insufficientFunds";
+    // An order that was cut to nothing is counted already.
+    if (isRefused && order.lotsMax > 0) this.#count(reason);
+    if (isRefused || status === "denied") this.onRefused?.();
     if (this.algorithms.parentOf(order) !== undefined) return;
     const { leavesLots, filledLots, legs } = order;
     const isOver = order.state === "done" || status === "denied";
@@ -226,7 +236,16 @@ export class BarDesk implements BarClient {
     return undefined;
   }
 
-  #count(reason: string): void {
-    this.refusals[reason] = (this.refusals[reason] ?? 0) + 1;
+  #isTrim({ request }: BarOrder, lostLots: Lots, ticks: Ticks): boolean {
+    const { account } = this;
+    const { tickLotUnits, leverage } = account.terms;
+    return (
+      request.isTarget === true && lostLots * ticks * tickLotUnits <= TRIM_MAX * leverage * account.equityAt(ticks)
+    );
+  }
+
+  #count(reason: string, isTrim = false): void {
+    if (isTrim) this.trims++;
+    else this.refusals[reason] = (this.refusals[reason] ?? 0) + 1;
   }
 }

@@ -3,6 +3,7 @@ import { MS_PER_DAY } from "../../runs/performance/calendar.ts";
 import type { Finding, TrackDetails, TrackRecord } from "../../runs/performance/track-record.ts";
 import { intervalText, timeText } from "../data/bar-time.ts";
 import type { BarFacts, Funding } from "../data/bar-types.ts";
+import { TRIM_MAX } from "./bar-desk.ts";
 import type { BacktestSettings } from "./settings.ts";
 import { fundingOf } from "./funding-by-symbol.ts";
 
@@ -12,6 +13,8 @@ export interface BacktestCounts {
   readonly ambiguousBars: number;
   /** Orders that were denied, rejected or cut, by reason. */
   readonly refusals: Readonly<Record<string, number>>;
+  /** Orders of targets that were cut only a little. */
+  readonly trims: number;
   readonly lossLimitsReached: number;
   readonly isLiquidated: boolean;
 }
@@ -28,8 +31,11 @@ interface Backtest {
   readonly layers: readonly [string, string][];
 }
 
+const FUNDS_HINT = "trade a smaller share of the equity, or raise --leverage";
 const HINTS: Readonly<Record<string, string>> = {
-  freeBalance: "trade less, or raise --cash",
+  freeBalance: FUNDS_HINT,
+  insufficientFunds: FUNDS_HINT,
+  reducingOnly: "a closing order found nothing left to close",
   maxQty: "use a larger --lot",
   invalidIntent: "check for quantities below one lot and for missing prices",
 };
@@ -86,15 +92,21 @@ function assumptionsOf({ series, funding, instruments, settings }: Backtest): [s
   ];
 }
 
-function* orderFindings({ record, counts }: Backtest): Iterable<Finding> {
+function* orderFindings({ record, counts, settings }: Backtest): Iterable<Finding> {
   if (counts.isLiquidated) {
     const sentence = `The account was liquidated by ${timeText(record.endMs)}, which ended the run: use a stop or less leverage.`;
     yield { check: "liquidation", severity: "critical", sentence };
   }
+  if (counts.trims > 0) {
+    const sentence = `Targets were cut by up to ${rateText(TRIM_MAX)} of the buying power (${counts.trims} of ${counts.orders} orders), to cover fees and price moves: slightly smaller weights avoid it.`;
+    yield { check: "targets", severity: "note", sentence };
+  }
   const refusals = Object.entries(counts.refusals).toSorted(([, a], [, b]) => b - a);
   if (refusals.length === 0) return;
   const reasons = refusals.map(([reason, count]) => `${count} for ${reason}`).join(", ");
-  const hint = HINTS[refusals[0][0]] ?? "check the limits";
+  const other =
+    Object.keys(settings.limits).length > 0 ? "check the limits" : "check the orders' sizes, prices and flags";
+  const hint = [...new Set(refusals.map(([reason]) => HINTS[reason] ?? other))].join("; ");
   yield {
     check: "orders",
     severity: record.fills.length === 0 ? "critical" : "warning",

@@ -4,7 +4,7 @@ import type { Ticks } from "../../core/units.ts";
 import type { TrackRecorder } from "../../runs/performance/track-recorder.ts";
 import { intervalText, timeText } from "../data/bar-time.ts";
 import type { Bars } from "../data/bar-types.ts";
-import type { BarDesk } from "./bar-desk.ts";
+import { type BarDesk, TRIM_MAX } from "./bar-desk.ts";
 import type { Asking } from "./bar-mail.ts";
 import type { OpenMarket } from "./layers/open-market.ts";
 import type { Playback } from "./play.ts";
@@ -111,7 +111,9 @@ export class Portfolio {
     const closeMs = (this.#closeMs = this.#close());
     const equity = this.#settings.cash + this.#profit;
     const growth = holdings.reduce((sum, { markTicks, firstTicks }) => sum + (markTicks / firstTicks || 1), 0);
-    recorder.mark(closeMs, first.isRuined ? Math.min(0, equity) : equity, (BASKET.start * growth) / holdings.length);
+    const leadPrice = this.priceOf(bars.symbol);
+    const benchmark = this.#settings.legacyBars === true ? leadPrice : (BASKET.start * growth) / holdings.length;
+    recorder.mark(closeMs, first.isRuined ? Math.min(0, equity) : equity, benchmark, leadPrice);
     this.#closeBars(closeMs);
     if ((first.rows & 255) === 0) onProgress?.(first.rows / bars.count, closeMs);
   }
@@ -158,8 +160,11 @@ export class Portfolio {
         .filter(({ request, state }) => request.isTarget === true && request.reduceOnly !== true && state === "new")
         .map((order) => ({ desk, order, lots: order.leavesLots, lotCost }));
     });
-    const lots = cutToFit(targets, (cash + this.#profit) * leverage - this.#exposure);
-    for (const [at, { desk, order }] of targets.entries()) desk.cut(order, lots[at]);
+    const power = (cash + this.#profit) * leverage;
+    const room = Math.max(0, power - this.#exposure);
+    const lots = cutToFit(targets, room);
+    const isTrim = targets.reduce((sum, each) => sum + each.lots * each.lotCost, 0) - room <= TRIM_MAX * power;
+    for (const [at, { desk, order }] of targets.entries()) desk.cut(order, lots[at], isTrim);
     for (const each of buyers) {
       this.#share(each);
       each.desk.venue.release();

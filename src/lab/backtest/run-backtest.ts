@@ -51,6 +51,8 @@ export interface BacktestOptions extends GivenSettings {
   readonly toMs?: number | undefined;
   /** Receives each order, replace and cancel as the agent sends it. The run may change the object later. */
   readonly onCommand?: ((timeMs: number, command: BarCommand, symbol?: string) => void) | undefined;
+  /** Hears of each order that is refused whole. */
+  readonly onRefused?: ((timeMs: number, symbol: string) => void) | undefined;
   readonly onProgress?: ((share: number, timeMs: number) => void) | undefined;
 }
 
@@ -178,7 +180,7 @@ function recordOf(stage: Stage, sleeves: readonly Sleeve[], portfolio?: Portfoli
     {
       name,
       mode: "backtest",
-      instrument: portfolio ? BASKET.name : bars.symbol,
+      instrument: portfolio && settings.legacyBars !== true ? BASKET.name : bars.symbol,
       plots,
       parameters: settings.parameters,
     },
@@ -212,14 +214,16 @@ function stageOf(options: BacktestOptions): Stage {
     timeZone: settings.timeZone,
     periodsPerYear: Math.max(...series.map((each) => surveyOf(each).periodsPerYear)),
   };
-  const isFine = declared !== undefined || (series.length > 1 && settings.legacyBars !== true);
+  const isBasket = series.length > 1 && settings.legacyBars !== true;
+  const isFine = declared !== undefined || isBasket;
   const markets = series
     .map((each) => marketOfBars(each, { ...settings, ...options.grids?.get(each.symbol) }))
     .map((market) => (isFine ? withFineMoney(market, settings) : market));
   const barsOf = new Map(markets.map((market, at) => [market, series[at]]));
   const currency = markets[0].instrument.quote;
-  const startPrice = series.length > 1 ? BASKET.start : starts[0].chunk.open.at(starts[0].row);
-  const recorder = new TrackRecorder({ currency, startingCash: settings.cash, calendar, startMs, startPrice });
+  const price = starts[0].chunk.open.at(starts[0].row) ?? NaN;
+  const prices = isBasket ? { startPrice: BASKET.start, leadPrice: price } : { startPrice: price };
+  const recorder = new TrackRecorder({ currency, startingCash: settings.cash, calendar, startMs, ...prices });
   const times = { originMs: Math.min(...series.map(({ firstMs }) => firstMs)), startMs, fromMs, toMs };
   const gatherMs = gatherMsOf(series[0], settings, declared);
   const endsNs = series.map(({ lastMs, intervalMs }) => (lastMs + intervalMs - times.originMs) * 1e6);
@@ -266,6 +270,7 @@ function openSleeve(stage: Stage, { name, handlers, markets }: BacktestAgent, ma
     first?.desk,
   );
   desk.verdicts = options.verdicts;
+  desk.onRefused = () => options.onRefused?.(loop.nowMs, market.symbol);
   const carry = { funding, borrow, daysPerYear: calendar.periodsPerYear < 365 ? 360 : 365 };
   const books: BacktestBooks = new BacktestBooks({
     agent: name,
@@ -297,6 +302,7 @@ function countsOf(sleeves: readonly Sleeve[]): BacktestCounts {
     orders: sum(({ host, lane }) => (lane === host.port.lanes[0] ? host.ordersSent : 0)),
     ambiguousBars: sum(({ desk }) => desk.venue.ambiguousBars),
     refusals: Object.fromEntries([...reasons].map((reason) => [reason, sum(({ desk }) => desk.refusals[reason] ?? 0)])),
+    trims: sum(({ desk }) => desk.trims),
     lossLimitsReached: Math.max(...sleeves.map(({ desk }) => desk.lossLimitsReached)),
     isLiquidated: sleeves[0].loop.isRuined,
   };

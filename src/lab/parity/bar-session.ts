@@ -12,6 +12,7 @@ import type { Bars } from "../data/bar-types.ts";
 import type { BarComparison, BarOrder, SessionFacts } from "./compare-on-bars.ts";
 import { barOrderOf, compareOnBars } from "./compare-on-bars.ts";
 import { qtyOf } from "../../agents/strategy/plain-numbers.ts";
+import { RunningStrategy } from "../../agents/strategy/running-strategy.ts";
 import { Side } from "../../model/side.ts";
 
 export type CandleBacktest = { readonly agents: readonly string[] } & (BarComparison | { readonly skipped: string });
@@ -26,6 +27,9 @@ interface Watched extends SessionFacts {
   lastOrderId: number;
   cash: number | undefined;
   beganFlat: boolean;
+  wasWarm: boolean;
+  /** The latest close that a strategy was given. What it made of it shows only afterwards. */
+  given?: { readonly closeMs: number; readonly strategy: RunningStrategy } | undefined;
 }
 
 /**
@@ -48,12 +52,22 @@ export class BarSession {
         const name = desk.roster.agents[agent];
         const spec = scenario.agents.find((group) => agentNameOf(group.name, Number(name.split("-").at(-1))) === name);
         const fees = scenario.venues.find((venue) => venue.name === markets[0].venue)?.fees;
-        if (members[agent]?.strategy === undefined) watchedOf(agent)?.forgotMs.push(onBars.bars.nowMs());
+        if (onBars.memory.of(name) === undefined) watchedOf(agent)?.forgotMs.push(onBars.bars.nowMs());
         if (spec === undefined || fees === undefined || this.#agents.has(name)) return;
         const beganFlat =
           markets.every((market) => members[agent]?.position(market) === 0) && onBars.memory.of(name) === undefined;
         const seen = { orders: [], fills: [], refusals: [], forgotMs: [], closes: new Map(), candles: new Map() };
-        this.#agents.set(name, { ...seen, spec, fees, intervalMs, beganFlat, lastOrderId: 0, cash: undefined });
+        this.#agents.set(name, {
+          ...seen,
+          coldMs: [],
+          wasWarm: false,
+          spec,
+          fees,
+          intervalMs,
+          beganFlat,
+          lastOrderId: 0,
+          cash: undefined,
+        });
       },
       onBars: (agent, { bars, closeMs, isMadeUp }, isFresh) => {
         const watched = watchedOf(agent);
@@ -65,7 +79,11 @@ export class BarSession {
             (watched.candles.get(symbol) ?? new Map<number, Bar>()).set(bar.openMs, { ...bar }),
           );
         }
+        noteWarmth(watched);
+        const strategy = members[agent]?.strategy;
         if (!isFresh) return;
+        if (strategy instanceof RunningStrategy && bars.some((bar) => bar.closeMs === closeMs))
+          watched.given = { closeMs, strategy };
         closingNs = desk.acting.nowNs;
         watched.cash ??= members[agent]?.equity;
         watched.closes.set(closeMs, bars.filter((bar) => bar.closeMs === closeMs).length);
@@ -103,6 +121,7 @@ export class BarSession {
   /** Instances of one file with the same settings, each in a market of its own, run together as with several `--data`. */
   async run(): Promise<CandleBacktest[]> {
     const { loaders } = this;
+    for (const watched of this.#agents.values()) noteWarmth(watched);
     const taken = new Set<string>();
     const groups = Map.groupBy(
       [...this.#agents].filter(([name]) => loaders.has(name)),
@@ -134,6 +153,14 @@ export class BarSession {
   }
 }
 
+function noteWarmth(watched: Watched): void {
+  if (watched.given === undefined) return;
+  const { closeMs, strategy } = watched.given;
+  watched.given = undefined;
+  if ((strategy.orders.closeMs ?? -Infinity) >= closeMs) watched.wasWarm = true;
+  else if (watched.wasWarm) watched.coldMs.push(closeMs);
+}
+
 function backtest(group: readonly Watched[], agent: AgentFactory): BarComparison {
   const [{ spec, fees, intervalMs, cash, closes }] = group;
   const series = group.flatMap(({ candles }) =>
@@ -145,6 +172,7 @@ function backtest(group: readonly Watched[], agent: AgentFactory): BarComparison
   const markets = new Map(series.map(([{ market }]) => [market.symbol, market]));
   const [bars, ...others] = series.map((each) => barsOf(each, intervalMs));
   const orders: BarOrder[] = [];
+  const refusals: { timeMs: number; symbol: string }[] = [];
   const record = runBacktest({
     agent,
     bars,
@@ -159,6 +187,7 @@ function backtest(group: readonly Watched[], agent: AgentFactory): BarComparison
     volumeShare: 0,
     grids: new Map(Array.from(markets, ([symbol, market]) => [symbol, gridOf(market)])),
     fromMs: [...closes.keys()][0] - intervalMs,
+    onRefused: (timeMs, symbol) => void refusals.push({ timeMs, symbol }),
     onCommand: (timeMs, command, symbol = "") => {
       const market = markets.get(symbol);
       if (command.kind === "submit" && market !== undefined) orders.push(barOrderOf(market, command.request, timeMs));
@@ -170,7 +199,7 @@ function backtest(group: readonly Watched[], agent: AgentFactory): BarComparison
     fills: all((each) => each.fills),
     refusals: all((each) => each.refusals),
   };
-  return compareOnBars({ ...group[0], ...session }, { orders, record, markets: group[0].candles.size });
+  return compareOnBars({ ...group[0], ...session }, { orders, refusals, record, markets: group[0].candles.size });
 }
 
 function gridOf({ instrument }: Market): { tick: string; lot: string; minNotional: string | undefined } {

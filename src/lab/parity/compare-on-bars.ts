@@ -2,6 +2,7 @@ import type { Market } from "../../agents/market.ts";
 import type { OrderRequest } from "../../agents/order-request.ts";
 import { priceOf, qtyOf } from "../../agents/strategy/plain-numbers.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
+import { plural } from "../../runs/performance/figure-text.ts";
 import type { BacktestRecord } from "../backtest/run-backtest.ts";
 
 /** Fills at other prices move the equity, and so later sizes. As a share of the order, or of the position if that is larger. */
@@ -33,16 +34,19 @@ export interface SessionFacts {
   readonly closes: Map<number, number>;
   /** When it restarted without a saved state. */
   readonly forgotMs: number[];
+  /** The closes that it spent warming up for a second time. */
+  readonly coldMs: number[];
 }
 
 interface Backtest {
   readonly orders: readonly BarOrder[];
+  readonly refusals: readonly Event[];
   readonly record: BacktestRecord;
   readonly markets: number;
 }
 
 export interface BarCause {
-  readonly kind: "away" | "refusal" | "late" | "fills" | "restart" | "prices";
+  readonly kind: "away" | "history" | "refusal" | "late" | "fills" | "restart" | "prices";
   readonly sentence: string;
 }
 
@@ -94,7 +98,15 @@ export function compareOnBars(session: SessionFacts, backtest: Backtest): BarCom
   const left = [...open.values()].flat().filter(({ timeMs }) => timeMs <= lastMs);
   // An order that was refused on one side only is a difference, even if no later decision shows it.
   const refused = session.refusals.filter(
-    ({ isCut, reason }) => !isCut && !(reason in backtest.record.counts.refusals),
+    ({ isCut, reason, symbol, timeMs }) =>
+      !isCut &&
+      !backtest.refusals.some(
+        (other) =>
+          other.symbol === symbol &&
+          // The backtest ends before it tries the orders of the last close.
+          (Math.abs(other.timeMs - timeMs) < intervalMs ||
+            (timeMs >= lastMs && reason in backtest.record.counts.refusals)),
+      ),
   );
   const first = [...unpaired, ...left, ...refused].sort((a, b) => a.timeMs - b.timeMs).at(0);
   if (first === undefined) return { orders: orders.length, equal: orders.length, difference: null };
@@ -127,12 +139,12 @@ function causeOf(
   session: SessionFacts,
   backtest: Backtest,
 ): BarCause {
-  const { timeMs, symbol } = first;
-  const refusedFor = (reason: string): BarCause => ({
+  const { timeMs } = first;
+  const refusedFor = ({ symbol, reason }: SessionFacts["refusals"][number]): BarCause => ({
     kind: "refusal",
     sentence: `An order in ${symbol} was cut or refused in the session: ${reason}.`,
   });
-  if ("reason" in first) return refusedFor(first.reason);
+  if ("reason" in first) return refusedFor(first);
   if (
     !first.isAtClose &&
     session.fills.some((fill) => fill.timeMs >= timeMs && fill.timeMs < timeMs + session.intervalMs)
@@ -147,6 +159,12 @@ function causeOf(
       kind: "away",
       sentence: "The session had no fresh bar at that close: the desk was away, or the candle came too late.",
     };
+  const cold = session.coldMs.filter((closeMs) => closeMs <= timeMs);
+  const warmingUp: BarCause = {
+    kind: "history",
+    sentence: `After a restart it had too little history and warmed up again: by then it had sat out ${plural(cold.length, "close")}.`,
+  };
+  if (cold.includes(timeMs)) return warmingUp;
   if (bars < backtest.markets)
     return { kind: "late", sentence: `That close had only ${bars} of ${backtest.markets} bars in time.` };
   const fills = backtest.record.fills.map((fill) => ({
@@ -154,16 +172,20 @@ function causeOf(
     symbol: fill.instrument,
     qty: fill.side === "buy" ? fill.qty : -fill.qty,
   }));
-  const [held, there] = [session.fills, fills].map((each) => Number(heldBefore(each, first).toFixed(8)));
-  if (Math.abs(held - there) > QTY_SLACK * Math.max(Math.abs(held), first.qty)) {
+  // A position in another market moves the equity, and so this order.
+  for (const symbol of new Set([first, ...session.fills, ...fills].map((each) => each.symbol))) {
+    const [held, there] = [session.fills, fills].map((each) => Number(heldBefore(each, { timeMs, symbol }).toFixed(8)));
+    if (Math.abs(held - there) <= QTY_SLACK * Math.max(Math.abs(held), symbol === first.symbol ? first.qty : 0))
+      continue;
     const cut = session.refusals.findLast((each) => each.symbol === symbol && each.timeMs < timeMs);
     return cut
-      ? refusedFor(cut.reason)
+      ? refusedFor(cut)
       : {
           kind: "fills",
           sentence: `Fills differ: they add up to ${held} ${symbol} in the session, and ${there} in the backtest.`,
         };
   }
+  if (cold.length > 0) return warmingUp;
   if (session.forgotMs.some((forgotMs) => forgotMs < timeMs))
     return {
       kind: "restart",

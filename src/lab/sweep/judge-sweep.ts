@@ -39,6 +39,14 @@ export function judgeSweep(sweep: Sweep): JudgedSweep {
 
 function* searchFindings({ plan, variants, failures, walkForward }: Sweep): Generator<Finding> {
   const warning = (check: string, sentence: string): Finding => ({ check, severity: "warning", sentence });
+  const cold = variants.filter(({ runs }) => runs[0].lacksHistory);
+  if (cold.length > 0) {
+    const named = `${cold[0] === variants[0] ? "the best, " : ""}${parametersText(cold[0].parameters)}`;
+    yield warning(
+      "history",
+      `${cold.length} of ${plural(variants.length, "variant")} had too little history and sat in cash while warming up${variants.length > 1 ? ` (including ${named})` : ""}: start later with --from.`,
+    );
+  }
   if (failures.length > 0) {
     const [{ parameters, failure }] = failures;
     yield warning(

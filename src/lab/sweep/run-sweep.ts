@@ -39,6 +39,7 @@ export interface SweepPlan {
 export interface SweepRun extends RunTask {
   readonly performance: Performance;
   readonly trial: Trial;
+  readonly lacksHistory: boolean;
   readonly trainingScores: readonly number[];
 }
 export type FailedRun = RunTask & { readonly failure: string };
@@ -169,11 +170,12 @@ class SweepRunner {
     if ("failure" in answer) return { ...task, ...answer };
     if (known === undefined) this.#cache.write(task, answer);
     else this.cached++;
-    const { performance, trial, equity } = answer;
+    const { performance, trial, equity, lacksHistory = false } = answer;
     return {
       ...task,
       performance,
       trial,
+      lacksHistory,
       trainingScores: walkForward === undefined ? [] : trainingScores(equity, objective, walkForward),
     };
   }

@@ -97,6 +97,7 @@ export function sweepCsv({ plan, variants, failures }: Sweep): string {
     run.seed,
     ...names.map((name) => ("failure" in run ? NaN : (run.performance[name] ?? NaN))),
     "failure" in run ? run.failure : "",
+    "failure" in run ? "" : String(run.lacksHistory),
   ]);
-  return `${[[...axes, "seed", ...names, "failure"], ...rows].map((row) => csvRow(row)).join("\n")}\n`;
+  return `${[[...axes, "seed", ...names, "failure", "lacksHistory"], ...rows].map((row) => csvRow(row)).join("\n")}\n`;
 }

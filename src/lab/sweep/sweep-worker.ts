@@ -36,6 +36,8 @@ export interface RunSummary {
   readonly trial: Trial;
   /** At the start and at the end of each day. */
   readonly equity: Float64Array;
+  /** Whether it was still warming up when the period began. */
+  readonly lacksHistory?: boolean;
   readonly record?: TrackRecord;
 }
 
@@ -56,6 +58,7 @@ async function run({ parameters, seed, needsRecord = false }: RunTask): Promise<
     const summary = {
       performance: performanceOf(record),
       trial: trialOf(record),
+      lacksHistory: record.findings?.some(({ check }) => check === "history") === true,
       equity: Float64Array.from(record.daily.equity),
     };
     return needsRecord ? { ...summary, record } : summary;

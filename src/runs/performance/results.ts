@@ -25,7 +25,7 @@ import type { Finding, TrackRecord } from "./track-record.ts";
 export interface Results extends Evidence {
   /** The 95% interval of the annualised Sharpe ratio. */
   readonly sharpeInterval: readonly [number, number] | null;
-  /** The most severe first. */
+  /** The most severe first, but a strategy's own notes come before all warnings. */
   readonly findings: readonly Finding[];
   readonly checklist: readonly ChecklistItem[];
 }
@@ -77,7 +77,11 @@ function findingsOf(evidence: Evidence): Finding[] {
     const outcome = given.some((finding) => finding.check === check) ? undefined : run(evidence);
     return outcome === undefined ? [] : [{ check, severity: outcome[0], sentence: outcome[1] }];
   });
-  return [...given, ...own].toSorted((a, b) => SEVERITIES.indexOf(a.severity) - SEVERITIES.indexOf(b.severity));
+  return [...given, ...own].toSorted((a, b) => rankOf(a) - rankOf(b));
+}
+
+function rankOf({ check, severity }: Finding): number {
+  return Math.min(SEVERITIES.indexOf(severity), check === "history" || check === "universe" ? 0.5 : Infinity);
 }
 
 function checklistOf({ performance, record: { limitsBroken = 0 } }: Evidence): ChecklistItem[] {

@@ -79,6 +79,8 @@ export interface EquitySeries {
   readonly equity: number[];
   /** The benchmark's price, or NaN while there is none. */
   readonly price: number[];
+  /** The first instrument's price, where the benchmark is a basket. */
+  readonly leadPrice?: number[];
   /** The deepest drawdown since the previous point, as a negative fraction. */
   readonly drawdown: number[];
 }

@@ -19,6 +19,8 @@ export const CURVE_POINTS_MAX = 4_097;
 interface RecorderOptions extends TrackSetup {
   /** Where the benchmark is bought; by default, the price of the first mark. */
   readonly startPrice?: number | undefined;
+  /** Given where the benchmark is a basket: the first instrument's price, which each mark then brings too. */
+  readonly leadPrice?: number | undefined;
   /** Fills and trades beyond this many wait for the end in a temporary file. By default, all stay in memory. */
   readonly rowsInMemory?: number | undefined;
 }
@@ -33,18 +35,19 @@ export class TrackRecorder {
   readonly #fills: SpillingList<TrackFill>;
   readonly #overheads = new Map<string, number>();
   readonly #costs = { fees: 0, spread: 0, slippage: 0, impact: 0, funding: 0, borrow: 0, model: 0 };
-  readonly #daily: EquitySeries = { timeMs: [], equity: [], price: [], drawdown: [] };
-  readonly #curve: EquitySeries = { timeMs: [], equity: [], price: [], drawdown: [] };
+  readonly #daily: EquitySeries;
+  readonly #curve: EquitySeries;
   #timeMs = NaN;
   #equity = NaN;
   #price = NaN;
+  #leadPrice = NaN;
   #dayEndMs = NaN;
   #dayDrawdown = 0;
   #pointDrawdown = 0;
   #marksPerPoint = 1;
   #marksSincePoint = 0;
 
-  constructor({ startPrice = NaN, rowsInMemory = Infinity, ...setup }: RecorderOptions) {
+  constructor({ startPrice = NaN, leadPrice, rowsInMemory = Infinity, ...setup }: RecorderOptions) {
     this.#trades = new SpillingList(rowsInMemory);
     this.#fills = new SpillingList(rowsInMemory);
     this.#setup = setup;
@@ -53,12 +56,21 @@ export class TrackRecorder {
     this.#timeMs = setup.startMs;
     this.#equity = setup.startingCash;
     this.#price = startPrice;
+    this.#leadPrice = leadPrice ?? NaN;
+    this.#daily = {
+      timeMs: [],
+      equity: [],
+      price: [],
+      drawdown: [],
+      ...(leadPrice !== undefined && { leadPrice: [] }),
+    };
+    this.#curve = structuredClone(this.#daily);
     this.#dayEndMs = this.#calendar.dayOf(setup.startMs).endMs;
     for (const series of [this.#daily, this.#curve]) this.#append(series, setup.startMs, 0);
   }
 
   /** Records the equity after all costs, and the benchmark's price. A mark at midnight closes the day that ends then. */
-  mark(timeMs: number, equity: number, price: number): void {
+  mark(timeMs: number, equity: number, price: number, leadPrice = NaN): void {
     assert(timeMs >= this.#timeMs, "marks come in order of time");
     if (Number.isNaN(this.#price) && Number.isNaN(this.#curve.price[0]))
       this.#curve.price[0] = this.#daily.price[0] = price;
@@ -66,6 +78,7 @@ export class TrackRecorder {
     this.#timeMs = timeMs;
     this.#equity = equity;
     this.#price = price;
+    this.#leadPrice = leadPrice;
     const drawdown = this.#drawdowns.add(timeMs, equity);
     if (drawdown < this.#dayDrawdown) this.#dayDrawdown = drawdown;
     if (drawdown < this.#pointDrawdown) this.#pointDrawdown = drawdown;
@@ -144,14 +157,15 @@ export class TrackRecorder {
     series.timeMs.push(timeMs);
     series.equity.push(this.#equity);
     series.price.push(this.#price);
+    series.leadPrice?.push(this.#leadPrice);
     series.drawdown.push(drawdown);
   }
 }
 
-function halve({ timeMs, equity, price, drawdown }: EquitySeries): void {
+function halve({ timeMs, equity, price, drawdown, leadPrice }: EquitySeries): void {
   for (let point = 2; point < drawdown.length; point += 2)
     drawdown[point] = Math.min(drawdown[point], drawdown[point - 1]);
-  for (const column of [timeMs, equity, price, drawdown]) {
+  for (const column of [timeMs, equity, price, drawdown, ...(leadPrice ? [leadPrice] : [])]) {
     for (let point = 2; point < column.length; point += 2) column[point / 2] = column[point];
     column.length = (column.length + 1) / 2;
   }

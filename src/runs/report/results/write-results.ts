@@ -19,7 +19,9 @@ export function writeResults(folder: string, record: TrackRecord): Results {
 
 /** Writes trades.csv (closed trades only), fills.csv, equity.csv and, if there are any, plots.csv. */
 export function writeResultTables(folder: string, record: TrackRecord): void {
-  const { timeMs, equity, drawdown, price } = daysOf(record) < DAILY_ROWS_FROM_DAYS ? record.curve : record.daily;
+  const { timeMs, equity, drawdown, price, leadPrice } =
+    daysOf(record) < DAILY_ROWS_FROM_DAYS ? record.curve : record.daily;
+  const prices = leadPrice ? [leadPrice, price] : [price];
   const write = (file: string, head: string, rows: readonly string[]): void =>
     writeFileSync(join(folder, file), `${[head, ...rows].join("\n")}\n`);
   write(
@@ -45,8 +47,10 @@ export function writeResultTables(folder: string, record: TrackRecord): void {
   );
   write(
     "equity.csv",
-    "time,equity,drawdown,price",
-    timeMs.map((time, point) => csvRow([iso(time), equity[point], drawdown[point], price[point]])),
+    `time,equity,drawdown,price${leadPrice ? ",benchmark" : ""}`,
+    timeMs.map((time, point) =>
+      csvRow([iso(time), equity[point], drawdown[point], ...prices.map((each) => each[point])]),
+    ),
   );
   const plots = record.plots?.map((point) => csvRow([iso(point.timeMs), point.agent, point.name, point.value])) ?? [];
   if (plots.length > 0) write("plots.csv", "time,agent,name,value", plots);
