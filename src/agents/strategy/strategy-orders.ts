@@ -94,7 +94,7 @@ export class StrategyOrders implements OrderOutlet {
 
   /** An order has added its last lots to a position. */
   onAdded({ market, order }: OwnOrder): void {
-    // Without prices this only joins equal exits, of which an exchange takes few.
+    // Without prices this only joins equal exits, which would otherwise pile up.
     if (order.exits !== undefined) this.#setHeldExits(market, {});
     else if (!this.#exits.has(market) && this.#exitsOf(market)?.stopTicks !== undefined)
       this.#host.port.notice(`an order added to ${market.symbol} without a stop: give it exits, or call setExits`);
