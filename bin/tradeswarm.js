@@ -9,6 +9,7 @@ import { fileURLToPath } from "node:url";
 const NODE_MAJOR_MIN = 24;
 const EXIT_USAGE = 2;
 const LINGER_MS = 2_000;
+const LOOK_MS = 100;
 
 if (majorOf(process.versions.node) >= NODE_MAJOR_MIN) {
   await runHere();
@@ -19,6 +20,7 @@ if (majorOf(process.versions.node) >= NODE_MAJOR_MIN) {
 }
 
 async function runHere() {
+  dieWithLauncher();
   // Without it, half of the time until a run begins goes into reading the same sources anew.
   nodeModule.enableCompileCache();
   const entry = new URL(runsSources() ? "../src/cli/launch.ts" : "../dist/cli/launch.js", import.meta.url);
@@ -28,6 +30,16 @@ async function runHere() {
   // A timer or a socket that an agent has left open must not keep the process alive.
   if (process.exitCode !== 0 || /^(?:run|replay|backtest|sweep|worker|parity|serve|live)$/.test(process.argv[2]))
     setTimeout(() => process.stdout.write("", () => process.exit()), LINGER_MS).unref();
+}
+
+/** A launcher under an older Node cannot pass SIGKILL on, and a desk would trade on as an orphan. */
+function dieWithLauncher() {
+  const launcher = process.env["TRADESWARM_LAUNCHER"];
+  if (launcher === undefined) return;
+  delete process.env["TRADESWARM_LAUNCHER"];
+  setInterval(() => {
+    if (process.ppid !== Number(launcher)) process.kill(process.pid, "SIGKILL");
+  }, LOOK_MS).unref();
 }
 
 /**
@@ -70,7 +82,8 @@ function findBundledNode() {
 /** @param {string} executable */
 function runUnder(executable) {
   const launcher = fileURLToPath(import.meta.url);
-  const child = spawn(executable, [launcher, ...process.argv.slice(2)], { stdio: "inherit" });
+  const env = { ...process.env, TRADESWARM_LAUNCHER: String(process.pid) };
+  const child = spawn(executable, [launcher, ...process.argv.slice(2)], { stdio: "inherit", env });
   // On a terminal, Ctrl-C reaches every process of the foreground group, the child too: passing it on would make it
   // two, and a second Ctrl-C means "stop at once". Without a terminal it was sent to this process alone.
   const onTerminal = process.stdin.isTTY || process.stdout.isTTY || process.stderr.isTTY;

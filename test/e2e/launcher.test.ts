@@ -21,11 +21,11 @@ const COMMAND_LINE = `
     if (args[0] === "crash") process.kill(process.pid, "SIGKILL");
     let interrupts = 0;
     process.on("SIGINT", () => console.log("interrupts: " + ++interrupts));
-    const alive = setInterval(() => {}, 1_000);
+    const alive = setTimeout(() => console.log("left behind"), 20_000);
     const ended = new Promise<void>((resolve) => process.once("SIGTERM", () => resolve()));
     console.log("ready");
     await ended;
-    clearInterval(alive);
+    clearTimeout(alive);
     console.log("ended after " + interrupts);
     return 130;
   }
@@ -99,6 +99,16 @@ describe.each([
     }
     expect(printed.slice(1)).toEqual(["ready", "interrupts: 1", "ended after 1"]);
     expect(await exit).toBe(130);
+  });
+
+  test("takes the command with it when it is killed", async () => {
+    const launcher = spawn(process.execPath, [...nodeOptions, LAUNCHER, "wait"], { cwd: checkout });
+    const printed: string[] = [];
+    for await (const line of createInterface(launcher.stdout)) {
+      printed.push(line);
+      if (line === "ready") launcher.kill("SIGKILL");
+    }
+    expect(printed.slice(1)).toEqual(["ready"]);
   });
 });
 
