@@ -1,3 +1,4 @@
+import { plural } from "../runs/performance/figure-text.ts";
 import type { OutsideFlatten } from "../server/halt/flatten-at-exchanges.ts";
 import type { OutsideHalt } from "../server/halt/halt-from-outside.ts";
 import { styled } from "./terminal.ts";
@@ -14,13 +15,18 @@ export function isHalted({ venues, notLatched, peerNotHalted }: OutsideHalt): bo
 export function haltText({ venues, notLatched, peerNotHalted, flatten }: OutsideHalt): string {
   const lines = venues.map((halt) => {
     if (halt.kind === "failed") return `${halt.venue}: ${styled("red", "NOT HALTED")}: ${halt.message}`;
-    const resting = halt.resting === undefined ? "it has not said what rests" : `${halt.resting} orders rest`;
-    const held = [...halt.positions].map(([symbol, lots]) => `${lots} lots of ${symbol}`);
+    const resting =
+      halt.resting === undefined
+        ? "it has not said what rests"
+        : `${halt.resting} ${halt.resting === 1 ? "order rests" : "orders rest"}`;
+    const held = [...halt.positions].map(
+      ([symbol, lots]) => `${halt.quantities?.[symbol] ?? `${lots} ${lots === 1 ? "lot" : "lots"} of`} ${symbol}`,
+    );
     const { spared } = halt;
     const canceled =
       spared === undefined
         ? `everything canceled, ${resting}`
-        : `the desk's orders canceled, ${resting} besides ${spared.stops} stops and ${spared.others} orders of others`;
+        : `the desk's orders canceled, ${resting} besides ${plural(spared.stops, "stop")} and ${plural(spared.others, "order")} of others`;
     return `${halt.venue}: ${canceled}${held.length === 0 ? "" : `; held: ${held.join(", ")}`}`;
   });
   if (flatten !== undefined) lines.push(...flattenLines(flatten));

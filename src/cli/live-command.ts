@@ -29,7 +29,8 @@ import { DESKS } from "./find-desk.ts";
 import { onInterrupt } from "./interrupt.ts";
 import { createTerminal } from "./terminal.ts";
 import { takeOverAccount } from "../server/halt/take-over.ts";
-import { DeskResults } from "../server/results/desk-results.ts";
+import { KillLatch } from "../server/desk/kill-latch.ts";
+import { capitalOf, DeskResults } from "../server/results/desk-results.ts";
 import { writeDecisions } from "../runs/decisions/decision-file.ts";
 import { announceStandIns } from "../runs/inputs/stand-ins.ts";
 import { withRecordingDate } from "../runs/inputs/recording-date.ts";
@@ -232,6 +233,7 @@ async function trade({
         venues,
         bus,
         journal: folder.journal,
+        latch: new KillLatch(folder),
         tape: options.results === undefined ? undefined : { folder: options.results, files, keepsAll: options.keepAll },
         onDesk: (own, kernel) => feed.resolve(new DashboardFeed({ scenario, mode, kernel, desks: [own] })),
         succession: pair?.succession,
@@ -252,6 +254,7 @@ async function trade({
             market: desk.market,
             epoch: desk.life,
             mode: options.paper === true ? "paper" : "live",
+            capital: capitalOf(scenario, desk.standalone.desk),
             keepsAll: options.keepAll,
             isLeader: () => desk.isLeader,
             log,

@@ -297,7 +297,7 @@ test("an account whose folder is lost can be halted, taken over and traded on", 
   await first.ended;
   rmSync(place.file("desks/theta"), { recursive: true });
   const halted = await place.start("kill", "--scenario", "market.yaml", "--venue", address, "--desk", "theta").ended;
-  expect(halted.stdout).toMatch(/0 orders rest; held: \d+ lots/);
+  expect(halted.stdout).toMatch(/0 orders rest; held: \d+ lot/);
   // The second attempt has a higher epoch than the venue has seen.
   for (let attempt = 0; attempt < 2; attempt++) expect((await live("theta").ended).stderr).toContain("--take-over");
   const next = live("theta", "desks/theta", "market.yaml", "--take-over");

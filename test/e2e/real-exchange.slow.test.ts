@@ -268,7 +268,7 @@ test("a paper account needs only a symbol, and lasts through a kill and a finer 
   const report = async (): Promise<unknown> => JSON.parse(await run("report runs/latest --json"));
   exchange.inject("grid symbol=ETHUSDT lot=0.0002");
   const first = start("paper desk.yaml");
-  await eventually(async () => expect(await run("status")).toContain("rests at the exchange"));
+  await eventually(async () => expect(await run("status")).toContain("rests in the paper account"));
   await eventually(() => run("replay runs/latest"));
   const { pid } = JSON.parse(readFileSync(join(folder, "desks/alpha/heartbeat.json"), "utf8")) as { pid: number };
   first.child.kill("SIGKILL");

@@ -10,6 +10,7 @@ import { parseScenario } from "../../src/world/scenario/parse.ts";
 import { holdingsOf } from "../../src/server/desk/holdings-status.ts";
 import { KillLatch } from "../../src/server/desk/kill-latch.ts";
 import { exchangeContactOf, writeContact } from "../../src/server/desk/venue-contact.ts";
+import { journaledLines, journaledStatus } from "../../src/server/halt/journaled-status.ts";
 import { DeskJournalFile } from "../../src/server/standby/desk-journal-file.ts";
 
 const SPOT = { exchange: "binance", product: "spot" } as const;
@@ -42,6 +43,10 @@ async function kill(rig: ConnectedDesk, options: Partial<KillCommandOptions>): P
   return [code, text];
 }
 
+function statusOf({ folder }: ConnectedDesk): string {
+  return journaledLines(journaledStatus(folder)).join("\n");
+}
+
 async function sales(rig: ConnectedDesk, { product }: ConnectorSubject): Promise<number[]> {
   const fills = await rig.read(PRODUCTS[product].fills);
   return fills.filter(({ isBuyer, buyer }) => (isBuyer ?? buyer) === false).map(({ qty }) => Number(qty));
@@ -72,6 +77,7 @@ describe.each([SPOT, USDM])("at $exchange", (subject) => {
     expect(await kill(rig, {})).toEqual([0, expect.stringMatching(/trader.* holds .* its stop 2900.00 rests/)]);
     await rig.stop();
     expect(await resting(rig, subject)).toEqual(["bid 2000", "stop"]);
+    expect((await kill(rig, {}))[1]).toMatch(/besides 1 stop and 1 order of others; held: 0\.\d+ ETHUSDT/);
     rmSync(rig.folder.journal);
     expect(await kill(rig, { grade: "flatten" })).toEqual([1, expect.stringContaining("NOT CLOSED")]);
     expect(await resting(rig, subject)).toEqual(["stop"]);
@@ -85,9 +91,12 @@ describe.each([SPOT, USDM])("at $exchange", (subject) => {
     await byHand(rig, subject, { side: "SELL", quantity: 0.03 });
     if (subject === SPOT) await byHand(rig, subject, { side: "BUY", quantity: 0.05 });
     rig.exchange.inject(`band symbol=ETHUSDT percent=1 on=${subject.product}`);
+    expect(statusOf(rig)).toContain("its stop 2900.00 rests");
     for (let round = 0; round < 2; round++)
       expect(await kill(rig, { grade: "flatten" })).toEqual([0, expect.stringContaining("the desk is flat")]);
     expect(await resting(rig, subject)).toEqual([]);
+    expect(statusOf(rig)).toMatch(/held 0\.\d+ ETHUSDT .* a flatten has closed it since/);
+    expect(statusOf(rig)).not.toContain("rests");
     expect(new KillLatch(rig.folder).read()).toMatchObject([{ grade: "flatten" }]);
     await rig.start();
     expect(holdingsOf(rig.desk)).toEqual([]);
@@ -103,6 +112,17 @@ test("a flatten sells none of the owner's coins after a stop whose fill is not l
   rig.exchange.inject("late-lists count=9 on=myTrades for=1m");
   expect(await kill(rig, { grade: "flatten" })).toEqual([0, expect.stringContaining("closed 0.0000")]);
   expect(await rig.read("allOrders")).toMatchObject([{ side: "BUY" }, { type: "STOP_LOSS", status: "FILLED" }]);
+});
+
+test("the journal's status names a target that rests apart from its stop", async () => {
+  const rig = await long(USDM);
+  rig.wanted.push({
+    side: "buy",
+    priceTicks: 301_000,
+    qtyLots: 100,
+    exits: { stopTicks: 290_000, profitTicks: 305_000 },
+  });
+  await eventually(() => expect(statusOf(rig)).toContain("its target 3050.00 rests unless a halt has canceled it"));
 });
 
 test("a flatten names the dust that a coarser lot leaves", async () => {

@@ -40,6 +40,15 @@ describe.each([
     expect(rig.submit(BUY).run(1).held()).toBe(lots);
   });
 
+  test("is described with the target that a shutdown leaves, and on paper without an exchange", () => {
+    const [holding] = holdingsOf(long({ kind }).kill("halt", "shutdown").run(1).desk, true);
+    expect(holdingText(holding, "is canceled").split("3000.10")[1]).toBe(
+      kind === "spot"
+        ? ", target 3050.00; its stop 2970.00 rests in the paper account"
+        : "; its stop 2970.00 rests in the paper account; its target 3050.00 is canceled",
+    );
+  });
+
   test("is closed by hand while the desk is away for a day", () => {
     const rig = long({ kind, stops: "none" }).kill("halt", "shutdown").run(1).crash().byHand(Side.sell, lots);
     rig.nowNs += NS_PER_DAY;

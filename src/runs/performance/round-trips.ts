@@ -17,7 +17,7 @@ interface Position {
 /** Groups fills into trades from flat to flat. A fill that reverses a position is split, along with its fee. */
 export class RoundTrips {
   readonly #onClosed: (trip: RoundTrip) => void;
-  /** By agent, then by instrument. */
+  /** By agent, then by instrument and venue. */
   readonly #positions = new Map<string, Map<string, Position>>();
 
   constructor(onClosed: (trip: RoundTrip) => void) {
@@ -25,11 +25,12 @@ export class RoundTrips {
   }
 
   add(fill: TrackFill): void {
-    const { agent, instrument, price, qty, fee } = fill;
+    const { agent, instrument, price, qty, fee, venue } = fill;
+    const market = venue === undefined ? instrument : `${instrument} ${venue}`;
     const positions = this.#positions.get(agent) ?? new Map<string, Position>();
     this.#positions.set(agent, positions);
-    const position = positions.get(instrument) ?? emptyPosition(fill);
-    positions.set(instrument, position);
+    const position = positions.get(market) ?? emptyPosition(fill);
+    positions.set(market, position);
     position.lastPrice = price;
     if (position.first.side === fill.side) {
       position.heldQty += qty;
@@ -48,7 +49,7 @@ export class RoundTrips {
     this.#onClosed(
       tripOf(position, { exitMs: fill.timeMs, heldValue: 0, exitReason: fill.exit ?? fill.tag ?? "order" }),
     );
-    positions.delete(instrument);
+    positions.delete(market);
     if (exitQty < qty) this.add({ ...fill, qty: withoutDust(qty - exitQty, dust), fee: fee - exitFee });
   }
 
@@ -102,5 +103,6 @@ function tripOf(
     profit: Math.abs(profit) < DUST * entryNotional ? 0 : profit,
     tag: first.tag,
     exitReason,
+    venue: first.venue,
   };
 }

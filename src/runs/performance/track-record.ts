@@ -107,7 +107,10 @@ export interface TrackFill {
   readonly impact?: number | undefined;
   /** Its order's. */
   readonly tag?: string | undefined;
-  readonly exit?: ExitReason | undefined;
+  /** `outside` if the desk sent no order for it. */
+  readonly exit?: ExitReason | "outside" | undefined;
+  /** Only in paper and live sessions. */
+  readonly venue?: string | undefined;
 }
 
 export interface TrackCharge {
@@ -139,6 +142,7 @@ export interface RoundTrip {
   readonly profit: number;
   /** The tag of its first entry. */
   readonly tag?: string | undefined;
-  /** An `ExitReason`, the tag of the order that closed it, or "order". An open trade has none. */
+  readonly venue?: string | undefined;
+  /** The `exit` of its last fill, the tag of the order that closed it, or "order". An open trade has none. */
   readonly exitReason?: string | undefined;
 }

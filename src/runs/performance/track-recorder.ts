@@ -87,8 +87,8 @@ export class TrackRecorder {
 
   /** Fills and charges do not change the equity: only marks do. */
   fill(fill: TrackFill): void {
-    const { timeMs, agent, instrument, side, price, qty, fee, spread, slippage, impact, tag, exit } = fill;
-    this.#fills.add({ timeMs, agent, instrument, side, price, qty, fee, spread, slippage, impact, tag, exit });
+    const { timeMs, agent, instrument, side, price, qty, fee, spread, slippage, impact, tag, exit, venue } = fill;
+    this.#fills.add({ timeMs, agent, instrument, side, price, qty, fee, spread, slippage, impact, tag, exit, venue });
     this.#trips.add(fill);
     this.#costs.fees += fee;
     this.#costs.spread += spread ?? 0;

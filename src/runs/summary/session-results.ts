@@ -22,6 +22,8 @@ export interface SessionSummary extends DeskSummary {
   readonly mode?: "paper" | "live" | undefined;
   /** The desk's first instrument. */
   readonly instrument?: string;
+  /** The sum of the agents' `capital`, if each has one. Returns are measured against it. */
+  readonly capital?: number | undefined;
 }
 
 /** A valuation, in the reporting asset. */

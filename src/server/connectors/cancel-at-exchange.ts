@@ -1,5 +1,5 @@
 import { setTimeout as sleep } from "node:timers/promises";
-import { decimalGrid } from "../../core/decimal.ts";
+import { decimalGrid, formatOnGrid } from "../../core/decimal.ts";
 import { marketOf } from "../../store/desk-journal/journal-database.ts";
 import type { Connector, ExchangeOrder } from "../../venues/connector.ts";
 import { ConnectorError } from "../../venues/connector.ts";
@@ -57,11 +57,16 @@ export async function cancelAtExchange(
       allOrders || connector.filters === undefined ? undefined : isMeant,
     );
     const holdings = await connector.holdings().catch(() => undefined);
-    const held = spec.instruments.map(({ symbol, base, lot }) => {
+    const positions = new Map<string, number>();
+    const quantities: Record<string, string> = {};
+    for (const { symbol, base, lot } of spec.instruments) {
       const qty = holdings && qtyHeld(holdings, { symbol, base });
-      return [symbol, nearestSteps(qty ?? "0", decimalGrid(lot))] as const;
-    });
-    return { venue, kind: "canceled", canceledMs, ...left, positions: new Map(held.filter(([, lots]) => lots !== 0)) };
+      const lots = nearestSteps(qty ?? "0", decimalGrid(lot));
+      if (lots === 0) continue;
+      positions.set(symbol, lots);
+      quantities[symbol] = formatOnGrid(lots, decimalGrid(lot));
+    }
+    return { venue, kind: "canceled", canceledMs, ...left, positions, quantities };
   } catch (error) {
     return { venue, kind: "failed", message: access?.explain(error) ?? (error as Error).message };
   } finally {

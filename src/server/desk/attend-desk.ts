@@ -21,6 +21,7 @@ import type { DeskProcess } from "./desk-process.ts";
 import { statusOf } from "./desk-status.ts";
 import type { DeskStatus } from "./desk-status.ts";
 import { HEARTBEAT_MS, Heartbeat } from "./heartbeat.ts";
+import { exchangeModeOf } from "./venue-contact.ts";
 import { holdingText, holdingsOf } from "./holdings-status.ts";
 import { KillLatch } from "./kill-latch.ts";
 import { LatchKeeper } from "./latch-keeper.ts";
@@ -50,6 +51,7 @@ export async function attendDesk(desk: DeskProcess, { folder, signal, log }: Att
   const unreadable = latch.problem;
   if (unreadable !== undefined) log(`${unreadable}; everything is halted until tradeswarm resume`);
   keeper.begin();
+  const isPaper = exchangeModeOf(folder) === "paper";
   const status = (): DeskStatus => {
     const found = statusOf(standalone.desk, {
       life,
@@ -58,7 +60,11 @@ export async function attendDesk(desk: DeskProcess, { folder, signal, log }: Att
       pairProblems: desk.succession.status,
       bus: desk.bus?.status,
     });
-    return { ...found, kills: found.kills.map((kill) => ({ ...kill, by: keeper.engagedBy(kill) })) };
+    return {
+      ...found,
+      holdings: found.holdings.map((holding) => ({ ...holding, isPaper })),
+      kills: found.kills.map((kill) => ({ ...kill, by: keeper.engagedBy(kill) })),
+    };
   };
   const control = await listenForControl(folder, (request) => {
     const problem = perform(request, { keeper, operate, path: standalone.desk.path, ingest: standalone.desk.ingest });
@@ -87,7 +93,7 @@ export async function attendDesk(desk: DeskProcess, { folder, signal, log }: Att
     const isKnown = !risk.desk.arePositionsKnown.includes(false) && !isPlacingStops(standalone.desk);
     if (namesAtMs < Infinity && (isKnown || performance.now() > namesAtMs)) {
       namesAtMs = Infinity;
-      for (const text of holdingTexts(standalone.desk)) log(text);
+      for (const text of holdingTexts(standalone.desk, isPaper)) log(text);
     }
     write(() => {
       heartbeat.write("trading");
@@ -97,7 +103,12 @@ export async function attendDesk(desk: DeskProcess, { folder, signal, log }: Att
   const onSignal = (): void => {
     // Its last kill is how a desk ends, and no reason to begin stopped.
     write(() => latch.settle(EVERYTHING));
-    void lastOrders(desk, operate, log).then(() => ended.abort());
+    void lastOrders(desk, operate, log).then(() => {
+      const isClear = standalone.desk.path.execution.orders.working.length === 0;
+      const loneTarget = isClear ? "is canceled until the desk is back" : "may still rest";
+      for (const text of holdingTexts(standalone.desk, isPaper, loneTarget)) log(text);
+      return ended.abort();
+    });
   };
   signal.addEventListener("abort", onSignal, { once: true });
   if (signal.aborted) onSignal();
@@ -197,7 +208,6 @@ async function lastOrders(
   while ((execution.orders.working.length > 0 || isPlacingStops(desk)) && performance.now() < untilMs);
   const left = execution.orders.working.map(({ clientOrderId }) => clientOrderId);
   if (left.length > 0) log(`no venue has confirmed that these orders are gone: ${left.join(", ")}`);
-  for (const text of holdingTexts(desk)) log(text);
 }
 
 function isPlacingStops({ path, agents }: Desk): boolean {
@@ -208,8 +218,8 @@ function isPlacingStops({ path, agents }: Desk): boolean {
 }
 
 /** At a real exchange all positions, elsewhere those with a stop. */
-function holdingTexts(desk: Desk): readonly string[] {
-  return holdingsOf(desk)
+function holdingTexts(desk: Desk, isPaper: boolean, loneTarget?: string): readonly string[] {
+  return holdingsOf(desk, isPaper)
     .filter(({ problem }) => problem !== null || desk.path.accounts.followers.size > 0)
-    .map(holdingText);
+    .map((holding) => holdingText(holding, loneTarget));
 }

@@ -37,6 +37,7 @@ export interface DeskProcessOptions {
   readonly services?: Services | undefined;
   /** The file that holds what the desk must not forget. */
   readonly journal: string;
+  readonly latch?: { readonly haltsEverything: boolean };
   /** Whether it trades at once, or follows the process that does until that is gone. */
   readonly role: DeskLead["role"];
   /** Among processes that share the journal's file, if left out. */
@@ -203,7 +204,9 @@ export class DeskProcess {
         journal.restate(carriedOver({ ...relisting, to: desk, log }), memory.lastNs);
       }
       process = new DeskProcess(options, { desk, journal, succession, epoch });
-      log(`${name} trades, epoch ${epoch}`);
+      log(
+        `${name} ${options.latch?.haltsEverything === true ? "is halted until tradeswarm resume" : "trades"}, epoch ${epoch}`,
+      );
       return process;
     } finally {
       if (process === undefined) {

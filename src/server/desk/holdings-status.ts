@@ -13,6 +13,9 @@ export interface HoldingStatus {
   readonly entryPrice: string;
   readonly stopPrices: readonly string[];
   readonly targetPrices: readonly string[];
+  /** The targets that are no part of a resting stop, so that a halt cancels them. */
+  readonly loneTargetPrices?: readonly string[];
+  readonly isPaper?: boolean;
   /** How much of it has a stop that rests at the exchange. */
   readonly restingQty: string;
   /** Why a stop that was asked for does not. */
@@ -34,18 +37,24 @@ export interface DifferenceStatus {
   readonly exchange: string;
 }
 
-export function holdingsOf(desk: Desk): readonly HoldingStatus[] {
+export function holdingsOf(desk: Desk, isPaper = false): readonly HoldingStatus[] {
   return protectionOf(desk.agents.contingent, desk.path).map(({ agent, market, lots, exits, restingLots, problem }) => {
     const { average, listed } = desk.path.portfolio.subAccounts[agent].positions[market];
     const { tick, lot } = listed.instrument;
     const prices = (field: "stopTicks" | "profitTicks"): string[] =>
       Array.from(new Set(exits.flatMap((exit) => exit[field] ?? [])), (ticks) => formatOnGrid(ticks, tick));
+    const tied = desk.path.execution.orders
+      .stopsOf(agent, market)
+      .flatMap(({ plan }) => plan.stop?.targetTicks ?? [])
+      .map((ticks) => formatOnGrid(ticks, tick));
     return {
       ...namesOf(desk, agent, market),
       qty: formatOnGrid(lots, lot),
       entryPrice: formatOnGrid(Math.round(Math.abs(Number(average.costUnits) / lots / listed.tickLotUnits)), tick),
       stopPrices: prices("stopTicks"),
       targetPrices: prices("profitTicks"),
+      loneTargetPrices: prices("profitTicks").filter((price) => !tied.includes(price)),
+      isPaper,
       restingQty: formatOnGrid(restingLots, lot),
       problem: problem ?? null,
     };
@@ -92,13 +101,21 @@ export function differencesOf({ path }: Desk): readonly DifferenceStatus[] {
   );
 }
 
-export function holdingText(holding: HoldingStatus): string {
+/** @param loneTarget what has become of a target that is no part of a resting stop, if the desk does not keep it up */
+export function holdingText(holding: HoldingStatus, loneTarget?: string): string {
+  const { loneTargetPrices: lone = [] } = holding;
+  if (loneTarget === undefined || lone.length === 0) return positionText(holding);
+  const targetPrices = holding.targetPrices.filter((price) => !lone.includes(price));
+  return `${positionText({ ...holding, targetPrices })}; its target ${lone.join(" and ")} ${loneTarget}`;
+}
+
+function positionText(holding: HoldingStatus): string {
   const { agent, qty, symbol, venue, entryPrice, stopPrices, targetPrices, restingQty, problem } = holding;
   const target = targetPrices.length === 0 ? "" : `, target ${targetPrices.join(" and ")}`;
   const held = `${agent} holds ${qty} ${symbol} at ${venue} from ${entryPrice}${target}`;
   if (stopPrices.length === 0) return `${held}, with no stop`;
   const stop = `stop ${stopPrices.join(" and ")}`;
-  const rests = `rests at the exchange${Number(restingQty) < Math.abs(Number(qty)) ? ` for ${restingQty}` : ""}`;
+  const rests = `rests ${holding.isPaper === true ? "in the paper account" : "at the exchange"}${Number(restingQty) < Math.abs(Number(qty)) ? ` for ${restingQty}` : ""}`;
   if (problem === null) return `${held}; its ${stop} ${rests}`;
   return `${held}; its ${stop} ${Number(restingQty) > 0 ? `${rests}, and the remainder is` : "waits at the desk, so it is"} UNPROTECTED while the desk is away: ${problem}`;
 }

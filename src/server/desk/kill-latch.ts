@@ -46,6 +46,10 @@ export class KillLatch {
     return this.#read().kills;
   }
 
+  get haltsEverything(): boolean {
+    return this.read().some(({ scope, grade }) => scope === "portfolio" && grade !== "reduceOnly");
+  }
+
   /** Scopes in which the latch overrides the journal at startup. */
   get settled(): readonly LatchedScope[] {
     return this.#read().settled;

@@ -112,6 +112,8 @@ export type VenueHalt =
   | ({ readonly venue: string; readonly kind: "canceled" } & Omit<CanceledAccount, "positions"> & {
         /** By symbol: lots held, where there are any. */
         readonly positions: ReadonlyMap<string, number>;
+        /** The same in the base asset, where the lot is known. */
+        readonly quantities?: Readonly<Record<string, string>>;
         readonly spared?: SparedOrders;
       })
   | { readonly venue: string; readonly kind: "failed"; readonly message: string };

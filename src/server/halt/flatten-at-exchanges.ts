@@ -7,6 +7,7 @@ import { ExchangeTerms } from "../connectors/exchange-terms.ts";
 import { askEach } from "../connectors/many-symbols.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
 import type { ExchangeContact } from "../desk/venue-contact.ts";
+import { noteFlatten } from "./flatten-note.ts";
 import { JournaledBooks } from "./journaled-books.ts";
 import type { ClosedPosition } from "./position-closer.ts";
 import { PositionCloser } from "./position-closer.ts";
@@ -41,10 +42,9 @@ export async function flattenAtExchanges(
     if (problems.length === 0 && !journal.market.endsWith(accountsDigest(accounts)))
       problems.push(`${folder.journal} belongs to another exchange or account: check the keys`);
     if (problems.length > 0) return { positions: [], problems };
-    return {
-      positions: (await Promise.all(accounts.map((account) => closeAll(account, desk, journal)))).flat(),
-      problems,
-    };
+    const positions = (await Promise.all(accounts.map((account) => closeAll(account, desk, journal)))).flat();
+    noteFlatten(folder, journal, positions);
+    return { positions, problems };
   } finally {
     for (const { connector } of accounts) await connector.close();
   }

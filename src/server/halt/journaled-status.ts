@@ -2,11 +2,14 @@ import { formatOnGrid } from "../../core/decimal.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { Portfolio } from "../../desk/portfolio/portfolio.ts";
 import { unitsText } from "../../runs/summary/units-text.ts";
+import { exitReasonOf } from "../../trading/agents/fill-details.ts";
 import { originUnixMsOf } from "../connectors/exchange-journal.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
 import type { HoldingStatus } from "../desk/holdings-status.ts";
 import { holdingText } from "../desk/holdings-status.ts";
-import { findContact } from "../desk/venue-contact.ts";
+import { exchangeModeOf, findContact } from "../desk/venue-contact.ts";
+import type { NotedPosition } from "./flatten-note.ts";
+import { flattenedSince } from "./flatten-note.ts";
 import { JournaledBooks } from "./journaled-books.ts";
 
 /** The last state of a desk at exchanges that does not run. */
@@ -15,6 +18,8 @@ export type JournaledStatus =
       readonly at: string;
       /** Only stops that were sent to the exchange are named: no other works now. */
       readonly holdings: readonly HoldingStatus[];
+      /** What a flatten without the desk has done to them since. */
+      readonly flattened: readonly NotedPosition[];
       /** By quote asset: the agents' realized profit, with funding and after the fees in that asset. */
       readonly realized: Readonly<Record<string, string>>;
     }
@@ -27,7 +32,8 @@ export function journaledStatus(folder: DeskFolder): JournaledStatus | undefined
   try {
     const books = JournaledBooks.read(folder, contact.desk, contact.exchanges);
     const at = new Date(originUnixMsOf(books.market) + books.lastNs / NS_PER_MILLISECOND).toISOString();
-    return { at, holdings: holdingsOf(books), realized: realizedOf(books.portfolio) };
+    const holdings = holdingsOf(books, exchangeModeOf(folder) === "paper");
+    return { at, holdings, flattened: flattenedSince(folder, books), realized: realizedOf(books.portfolio) };
   } catch (error) {
     return { problem: `${folder.journal} cannot be read: ${(error as Error).message}` };
   }
@@ -37,17 +43,26 @@ export function journaledLines(status: JournaledStatus | undefined): string[] {
   if (status === undefined) return [];
   if ("problem" in status) return [status.problem];
   const realized = Object.entries(status.realized).map(([asset, amount]) => `${amount} ${asset}`);
-  const holdings = status.holdings.map(
-    (each) => `  ${holdingText(each)}${each.stopPrices.length === 0 ? " at the exchange" : ""}`,
-  );
+  const holdings = status.holdings.map((each) => `  ${holdingLine(each, status.flattened)}`);
   return [
     `by its journal, at ${status.at}:`,
     ...(holdings.length === 0 ? ["  no agent holds anything"] : holdings),
-    `  realized profit: ${realized.join(", ")}`,
+    `  realized profit${status.flattened.length === 0 ? "" : " before the flatten"}: ${realized.join(", ")}`,
   ];
 }
 
-function holdingsOf({ portfolio, orders }: JournaledBooks): HoldingStatus[] {
+function holdingLine(holding: HoldingStatus, flattened: readonly NotedPosition[]): string {
+  const { agent, qty, symbol, venue } = holding;
+  const outcome = flattened.find((each) => each.venue === venue && each.symbol === symbol);
+  if (outcome === undefined)
+    return holdingText(holding, "rests unless a halt has canceled it").replace("no stop", "no resting stop");
+  const { left, problem } = outcome;
+  const held = `${agent} held ${qty} ${symbol} at ${venue}`;
+  if (problem !== undefined) return `${held}; a flatten has FAILED since, with ${left} left in all: ${problem}`;
+  return `${held}; a flatten has closed it since${Number(left) === 0 ? "" : `, but for dust of ${left}`}`;
+}
+
+function holdingsOf({ portfolio, orders }: JournaledBooks, isPaper: boolean): HoldingStatus[] {
   const { listing, subAccounts } = portfolio;
   return [...subAccounts.entries()].slice(1).flatMap(([agent, { name, positions }]) =>
     positions.flatMap(({ lots, average, listed }, market) => {
@@ -56,6 +71,10 @@ function holdingsOf({ portfolio, orders }: JournaledBooks): HoldingStatus[] {
       const stops = orders.stopsOf(agent, market);
       const prices = (field: "triggerTicks" | "targetTicks"): string[] =>
         stops.flatMap(({ plan }) => plan.stop?.[field] ?? []).map((ticks) => formatOnGrid(ticks, tick));
+      const loneTargetPrices = orders.unfinished
+        .filter(({ plan }) => plan.agent === agent && plan.market === market && plan.stop === undefined)
+        .filter(({ plan }) => exitReasonOf({ liquidity: "maker" }, plan) === "takeProfit")
+        .map(({ plan }) => formatOnGrid(plan.worstTicks, tick));
       const restingLots = stops.reduce(
         (sum, { plan, clientOrderId }) => sum + plan.qtyLots - portfolio.filledLots(market, clientOrderId),
         0,
@@ -67,7 +86,9 @@ function holdingsOf({ portfolio, orders }: JournaledBooks): HoldingStatus[] {
         qty: formatOnGrid(lots, lot),
         entryPrice: formatOnGrid(Math.round(Math.abs(Number(average.costUnits) / lots / listed.tickLotUnits)), tick),
         stopPrices: prices("triggerTicks"),
-        targetPrices: prices("targetTicks"),
+        targetPrices: [...prices("targetTicks"), ...loneTargetPrices],
+        loneTargetPrices,
+        isPaper,
         restingQty: formatOnGrid(restingLots, lot),
         problem: null,
       };

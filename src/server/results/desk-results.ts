@@ -11,17 +11,22 @@ import type { EquityRow, FillRow, SessionSummary } from "../../runs/summary/sess
 import { continueSummary, RESULT_FILES } from "../../runs/summary/session-results.ts";
 import { unitsText } from "../../runs/summary/units-text.ts";
 import type { Desk } from "../../trading/desk.ts";
+import type { Scenario } from "../../world/scenario/schema.ts";
 import { RowFile } from "./row-file.ts";
 import { readSummary } from "./session-report.ts";
 import { thinEquity } from "./thin-equity.ts";
-import { NS_PER_HOUR } from "../../core/units.ts";
+import { NS_PER_HOUR, NS_PER_SECOND } from "../../core/units.ts";
 import type { PlotPoint } from "../../agents/strategy/strategy-port.ts";
+
+/** The present quote says nothing about the spread and slippage of a fill that is older than this. */
+const LATE_NS = 5 * NS_PER_SECOND;
 
 export interface DeskResultsOptions {
   readonly folder: string;
   readonly market: string;
   readonly epoch: number;
   readonly mode?: SessionSummary["mode"];
+  readonly capital?: SessionSummary["capital"];
   /** Whether to keep every row of the equity curve. */
   readonly keepsAll?: boolean | undefined;
   /** Rows wait while this is false, because a successor may be writing the same fills. */
@@ -36,6 +41,7 @@ export interface DeskResultsOptions {
 export class DeskResults implements DeskObserver {
   readonly #desk: Desk;
   readonly #options: DeskResultsOptions;
+  readonly #startNs: number;
   readonly #summaryPath: string;
   readonly #fills: RowFile<FillRow>;
   readonly #transfers: RowFile<FillRow>;
@@ -54,6 +60,7 @@ export class DeskResults implements DeskObserver {
     const { folder, market } = options;
     this.#desk = desk;
     this.#options = options;
+    this.#startNs = desk.acting.nowNs;
     this.#summaryPath = join(folder, RESULT_FILES.summary);
     this.#fills = new RowFile(join(folder, RESULT_FILES.fills));
     this.#transfers = new RowFile(join(folder, RESULT_FILES.transfers));
@@ -144,6 +151,7 @@ export class DeskResults implements DeskObserver {
       epochs: (this.#earlier?.epochs ?? 0) + 1,
       hasEnded: false,
       mode: this.#options.mode,
+      capital: this.#options.capital,
       instrument: this.#desk.options.markets[0].symbol,
     };
   }
@@ -170,6 +178,8 @@ export class DeskResults implements DeskObserver {
       return { fee: unitsText(BigInt(feeUnits), decimals), feeAsset: code };
     };
     const agent = roster.agents[subAccount];
+    const { nowNs } = this.#desk.acting;
+    const isLate = fill.venueTimeNs < Math.max(this.#startNs, nowNs - LATE_NS);
     const row: FillRow = {
       timeNs: fill.venueTimeNs,
       epoch: this.#options.epoch,
@@ -186,9 +196,8 @@ export class DeskResults implements DeskObserver {
       liquidity: fill.liquidity,
       clientOrderId: fill.clientOrderId,
       fillId: fill.fillId,
-      valued: valueFill(this.#desk, fill),
+      valued: { ...valueFill(this.#desk, fill), ...(isLate && { spread: 0, slippage: 0 }) },
     };
-    const { nowNs } = this.#desk.acting;
     if (cause === undefined)
       this.#last = { bookedNs: nowNs, timeNs: row.timeNs, isKnown: this.#earlierFills.has(keyOf(row)) };
     // An internal fill has no id. It shares the fate and the time of the venue's fill that brought it about.
@@ -221,6 +230,15 @@ export class DeskResults implements DeskObserver {
       this.#trouble = message;
     }
   }
+}
+
+/** @returns undefined unless each agent of the desk has a `capital`, in the reporting asset */
+export function capitalOf({ agents, population }: Scenario, { name, path }: Desk): number | undefined {
+  const { listing, valuation } = path.risk.desk;
+  if (listing.markets.some(({ listed }) => listed.quoteAsset !== valuation.reportingAsset)) return undefined;
+  if (population.some(({ desk }) => desk === name)) return undefined;
+  const own = agents.filter(({ desk }) => desk === name);
+  return own.reduce((sum, { count, capital = NaN }) => sum + count * capital, 0) || undefined;
 }
 
 function keyOf({ clientOrderId, fillId, side }: FillRow): string {

@@ -50,6 +50,8 @@ export class UnattendedDesk {
   readonly sent = new Map<string, OrderPlan>();
   readonly told: string[] = [];
   nowNs: Nanos = 0;
+  /** Called before a desk hears from the exchange. */
+  onStart: ((epoch: number) => void) | undefined;
   readonly scenario: Scenario;
   readonly #journal: NonNullable<UnattendedOptions["journal"]>;
   readonly #acts = new Map<number, Act>();
@@ -123,6 +125,7 @@ export class UnattendedDesk {
       if (!this.faults.isUnreachable) this.#later(() => this.#perform(request));
     };
     this.#running.kernel.run(this.nowNs);
+    this.onStart?.(this.#epoch);
     this.changeRules({});
     this.stream(this.faults.isStreamDown ? "down" : "up");
     return this.run(1);

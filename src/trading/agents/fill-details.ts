@@ -7,7 +7,7 @@ import { sumOfFees } from "../../desk/model/venue-fill.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
 
 /** Undefined for the fill of an order that its agent sent itself. */
-export function exitReasonOf({ liquidity }: VenueFill, plan: OrderPlan): ExitReason | undefined {
+export function exitReasonOf({ liquidity }: Pick<VenueFill, "liquidity">, plan: OrderPlan): ExitReason | undefined {
   if (plan.part === undefined || plan.label !== undefined || plan.cancelsOwn !== true) return undefined;
   if (plan.stop !== undefined)
     return plan.stop.targetTicks !== undefined && liquidity === "maker" ? "takeProfit" : "stop";

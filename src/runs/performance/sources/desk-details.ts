@@ -14,6 +14,7 @@ export function deskCharges({ aiTraders = [], books }: DeskSummary): TrackCharge
 /** The parts of a track record that simulated runs and desk processes describe in the same way. */
 export function deskDetails(
   desks: readonly DeskSummary[],
+  capital?: number,
 ): ReturnType<typeof modelCaveats> & Pick<TrackDetails, "limitsBroken" | "assumptions"> {
   const tripped = desks
     .flatMap(({ alerts }) => alerts)
@@ -24,7 +25,7 @@ export function deskDetails(
     assumptions: [
       [
         "equity",
-        "The accounts' opening value plus the profit from trading. A desk values positions at the bid or ask; other agents at the last trade.",
+        `The ${capital === undefined ? "accounts' opening value" : "strategies' capital"} plus the profit from trading. A desk values positions at the bid or ask; other agents at the last trade.`,
       ],
       [
         "costs",

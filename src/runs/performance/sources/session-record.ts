@@ -5,10 +5,15 @@ import { NS_PER_MILLISECOND } from "../../../core/units.ts";
 import { boundedLines, BytesMax } from "../../../store/bounded-read.ts";
 import type { EquityRow, FillRow, SessionSummary } from "../../summary/session-results.ts";
 import { RESULT_FILES } from "../../summary/session-results.ts";
-import type { TrackFill, TrackRecord } from "../track-record.ts";
+import type { TrackRecord } from "../track-record.ts";
 import { TrackRecorder } from "../track-recorder.ts";
 import { deskCharges, deskDetails } from "./desk-details.ts";
+import type { SessionFill } from "./session-fills.ts";
+import { attributeFills } from "./session-fills.ts";
 import { Readable } from "node:stream";
+
+/** The instruments that fit into a title. */
+const NAMED_MAX = 3;
 
 export interface SessionFacts {
   readonly summary: SessionSummary;
@@ -28,17 +33,13 @@ export interface SessionFacts {
  */
 export async function sessionRecord(folder: string, facts: SessionFacts): Promise<TrackRecord | undefined> {
   const { summary, mode, originMs } = facts;
-  const fills: (TrackFill & Pick<FillRow, "cause">)[] = [];
   const transfers = join(folder, RESULT_FILES.transfers);
-  for (const path of [join(folder, RESULT_FILES.fills), ...(existsSync(transfers) ? [transfers] : [])]) {
-    for await (const { timeNs, agent, symbol, side, price, qty, fee, valued, cause } of rowsOf<FillRow>(path)) {
-      const amounts = valued ?? { price: Number(price), qty: Number(qty), fee: Number(fee) };
-      const timeMs = originMs + timeNs / NS_PER_MILLISECOND;
-      fills.push({ timeMs, agent, instrument: symbol, side, ...amounts, ...(cause !== undefined && { cause }) });
-    }
-  }
-  // Fills made while the desk was down are written late.
-  fills.sort((a, b) => a.timeMs - b.timeMs);
+  const fills = attributeFills(
+    await readFills(join(folder, RESULT_FILES.fills), originMs),
+    existsSync(transfers) ? await readFills(transfers, originMs) : [],
+  );
+  const symbols = [...new Set(fills.map((fill) => fill.instrument))];
+  const market = symbols.length > NAMED_MAX ? `${symbols.length} instruments` : symbols.join(", ");
   const instrument = fills.at(0)?.instrument ?? facts.instrument;
   let recorder: TrackRecorder | undefined;
   let startingCash = 0;
@@ -50,7 +51,7 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
     // A successor's clock may be slightly behind.
     timeMs = Math.max(timeMs, originMs + row.timeNs / NS_PER_MILLISECOND);
     if (recorder === undefined) {
-      startingCash = Number(row.equity) - profit;
+      startingCash = summary.capital ?? Number(row.equity) - profit;
       const startMs = Math.min(timeMs, fills.at(0)?.timeMs ?? timeMs);
       recorder = new TrackRecorder({ currency: summary.asset, startingCash, startMs });
     }
@@ -65,9 +66,25 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
   }
   for (const charge of deskCharges(summary)) recorder.charge(charge);
   return recorder.finish(
-    { name: summary.name, mode, instrument, ...deskDetails([summary]) },
+    {
+      name: summary.name,
+      mode,
+      instrument,
+      ...(symbols.length > 1 && { market }),
+      ...deskDetails([summary], summary.capital),
+    },
     (entry) => quotes?.[entry.instrument]?.[entry.side === "buy" ? 0 : 1],
   );
+}
+
+async function readFills(path: string, originMs: number): Promise<SessionFill[]> {
+  const fills: SessionFill[] = [];
+  for await (const { timeNs, agent, venue, symbol, side, price, qty, fee, valued, cause } of rowsOf<FillRow>(path)) {
+    const amounts = valued ?? { price: Number(price), qty: Number(qty), fee: Number(fee) };
+    const timeMs = originMs + timeNs / NS_PER_MILLISECOND;
+    fills.push({ timeMs, agent, venue, instrument: symbol, side, ...amounts, cause });
+  }
+  return fills;
 }
 
 /** Leaves out a last line that is still being written, or that a crash has torn. */

@@ -23,7 +23,7 @@ export function resultsText(results: Results, table?: string): string {
       numberText(sortino),
       volatility === null ? "" : `volatility ${percentText(volatility)} a year`,
     ]),
-    ["Checklist", `${passed.length} of ${checklist.length}`, "common targets met"],
+    ["Targets met", `${passed.length} of ${checklist.length}`, "common ones, such as a Sharpe ratio above 1.5"],
   ];
   const lines = [
     `${record.name} on ${record.market ?? record.instrument} (${record.mode})`,

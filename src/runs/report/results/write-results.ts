@@ -24,14 +24,15 @@ export function writeResultTables(folder: string, record: TrackRecord): void {
   const prices = leadPrice ? [leadPrice, price] : [price];
   const write = (file: string, head: string, rows: readonly string[]): void =>
     writeFileSync(join(folder, file), `${[head, ...rows].join("\n")}\n`);
+  const venue = record.fills.at(0)?.venue === undefined ? "" : ",venue";
   write(
     "trades.csv",
-    "entryTime,exitTime,agent,instrument,side,qty,entryPrice,exitPrice,fees,funding,profit,tag,exitReason",
+    `entryTime,exitTime,agent,instrument,side,qty,entryPrice,exitPrice,fees,funding,profit,tag,exitReason${venue}`,
     record.trades.map(tradeRow),
   );
   write(
     "fills.csv",
-    "time,agent,instrument,side,qty,price,fee,tag",
+    `time,agent,instrument,side,qty,price,fee,tag${venue}`,
     record.fills.map((fill) =>
       csvRow([
         iso(fill.timeMs),
@@ -42,6 +43,7 @@ export function writeResultTables(folder: string, record: TrackRecord): void {
         fill.price,
         fill.fee,
         fill.exit ?? fill.tag ?? "",
+        ...(fill.venue === undefined ? [] : [fill.venue]),
       ]),
     ),
   );
@@ -72,6 +74,7 @@ function tradeRow(trade: RoundTrip): string {
     Number(profit.toFixed(9)),
     trade.tag ?? "",
     trade.exitReason ?? "",
+    ...(trade.venue === undefined ? [] : [trade.venue]),
   ]);
 }
 

@@ -1,0 +1,92 @@
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+
+import { describe, expect, onTestFinished, test } from "vitest";
+
+import { Side } from "../../model/side.ts";
+import type { FillRow } from "../../runs/summary/session-results.ts";
+import type { UnattendedOptions } from "../../testing/desk/unattended-desk.ts";
+import { UnattendedDesk } from "../../testing/desk/unattended-desk.ts";
+import { capitalOf, DeskResults } from "./desk-results.ts";
+import { RowFile } from "./row-file.ts";
+import { writeSessionReport } from "./session-report.ts";
+
+const BUY = { side: "buy", qtyLots: 1_000, orderType: "market", tag: "dip" } as const;
+const BRACKET = { ...BUY, exits: { stopTicks: 297_000, profitTicks: 305_000 } };
+
+function session(options: UnattendedOptions, capital?: number) {
+  const folder = mkdtempSync(join(tmpdir(), "session-trades-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const rig = new UnattendedDesk(options);
+  const shared = { folder, market: "one", keepsAll: true, isLeader: () => true, log: expect.unreachable };
+  const scenario = { ...rig.scenario, agents: rig.scenario.agents.map((group) => ({ ...group, capital })) };
+  let results: DeskResults;
+  rig.onStart = (epoch) =>
+    void (results = new DeskResults(rig.desk, { ...shared, epoch, capital: capitalOf(scenario, rig.desk) }));
+  const report = async () => {
+    const written = (await writeSessionReport(folder, results.finish())) ?? expect.unreachable();
+    const lines = readFileSync(join(folder, "trades.csv"), "utf8").trimEnd().split("\n");
+    const [head, ...rows] = lines.map((line) => line.split(","));
+    const trades = rows.map((row) => Object.fromEntries(head.map((name, column) => [name, row[column]])));
+    return { ...written, trades, costs: Number(/Costs +(\S+)/.exec(written.text)?.[1]) };
+  };
+  return { rig: rig.start(), report, folder };
+}
+
+describe.each(["spot", "contract"] as const)("in a %s market", (kind) => {
+  test("a sale without the desk closes the agents' trades, at its price and with its fee", async () => {
+    const { rig, report } = session({ kind });
+    rig.submit(BUY).submit(BUY, 2).run(1).crash().move(301_000).run(1).byHand(Side.sell, rig.account.lots);
+    // So the desk has a new quote by the time it hears of the sale.
+    rig.faults.delayMs = 400;
+    rig.run(1).move(280_000).start().run(12);
+    const { trades, costs } = await report();
+    expect(trades).toMatchObject(["a-1", "a-2"].map((agent) => ({ agent, tag: "dip", exitReason: "outside" })));
+    for (const { fees, exitPrice } of trades)
+      expect([Number(fees), Number(exitPrice)]).toEqual([expect.closeTo(0.6), expect.closeTo(3010, 1)]);
+    expect(costs).toBeCloseTo(1.21);
+  });
+
+  test("what the owner has bought remains the owner's trade", async () => {
+    const { rig, report } = session({ kind });
+    rig.submit(BUY).run(1).byHand(Side.buy, 2_000).run(1).byHand(Side.sell, rig.account.lots).run(1);
+    const { trades } = await report();
+    expect(trades.map(({ agent, side, qty, fees }) => [agent, side, qty, Number(fees).toFixed(2)].join())).toEqual([
+      "house,long,0.2,1.20",
+      "a-1,long,0.1,0.60",
+    ]);
+  });
+
+  test.each([
+    ["stop", 296_000],
+    ["takeProfit", 305_100],
+  ])("a %s is named, also if it filled while the desk was away", async (exitReason, ticks) => {
+    const { rig, report } = session({ kind });
+    rig.submit(BRACKET).run(1).move(ticks).run(2).move(300_000).run(1);
+    const before = await report();
+    rig.submit(BRACKET).run(1).crash().move(ticks).run(2).move(280_000).start().run(12);
+    const { trades, costs } = await report();
+    expect(trades).toMatchObject([0, 1].map(() => ({ tag: "dip", exitReason })));
+    expect(costs - before.costs).toBeCloseTo(0.6, 1);
+  });
+});
+
+test("a stop that leaves dust is still the reason for the exit", async () => {
+  const { rig, report } = session({});
+  rig.changeRules({ stepLots: 10 }).submit(BRACKET).run(1).move(296_000).run(2);
+  expect((await report()).trades).toMatchObject([{ agent: "a-1", exitReason: "stop" }]);
+});
+
+test("a report keeps venues apart, names all instruments, and measures against the strategies' capital", async () => {
+  const { rig, report, folder } = session({ kind: "contract" }, 50);
+  rig.byHand(Side.buy, 1_000).run(1).byHand(Side.sell, 1_000).run(1);
+  const fills = new RowFile<FillRow>(join(folder, "fills.ndjson"));
+  const rows = Array.from(fills.recover(), (line) => JSON.parse(line) as FillRow);
+  for (const other of [{ venue: "Y" }, { symbol: "BTCUSDT" }]) for (const row of rows) fills.add({ ...row, ...other });
+  fills.flush();
+  const { trades, text, performance } = await report();
+  expect(trades.map(({ venue, qty }) => `${venue} ${qty}`)).toEqual(["X 0.1", "Y 0.1", "X 0.1"]);
+  expect(text).toContain("alpha on ETHUSDT, BTCUSDT");
+  expect(performance.totalReturn).toBeCloseTo(-0.0061, 4);
+});
