@@ -93,10 +93,10 @@ export class KillLatch {
     if (!isHeld || problem !== undefined) this.#write({ kills: isHeld ? kills : [...kills, kill], settled });
   }
 
-  /** Releases every kill of a scope and notifies the desk. */
-  release(scope: LatchedScope): void {
+  /** Releases every kill of a scope but those to be `kept`. */
+  release(scope: LatchedScope, kept: readonly LatchedKill[] = []): void {
     const { kills, settled } = this.#read();
-    const left = kills.filter((kill) => !isAt(scope, kill));
+    const left = kills.filter((kill) => !isAt(scope, kill) || kept.some((each) => isSame(each, kill)));
     if (left.length < kills.length) this.#write({ kills: left, settled });
   }
 

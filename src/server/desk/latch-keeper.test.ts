@@ -207,3 +207,16 @@ test.each(['{"kills": [{"scope"', "", '{"kills":[{}]}'])(
     expect([engaged(), latch.read()]).toEqual([[], []]);
   },
 );
+
+test("a kill stays latched if a starting desk is slow to lift the halt of its last shutdown", () => {
+  const { keeper, turn, engaged } = stage();
+  keeper.engage({ ...EVERYTHING, by: "shutdown" });
+  turn();
+  const flatten = killOf("portfolio", "portfolio", "flatten");
+  latch.text = JSON.stringify({ kills: [flatten], settled: [{ scope: "portfolio", name: "portfolio" }] });
+  keeper.begin();
+  keeper.follow();
+  turn();
+  keeper.follow();
+  expect([engaged(), latch.read()]).toEqual([["flatten portfolio"], [flatten]]);
+});
