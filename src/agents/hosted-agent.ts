@@ -67,7 +67,7 @@ export interface StrategyLayer extends Pick<BarCalls, "target"> {
 export interface OrderOutlet extends Pick<AgentHost, "cancel" | "cancelAll" | "replace"> {
   readonly working: WorkingOrders;
   submit(market: Market, order: NewOrder | SizedOrder): number;
-  /** Ends what targets want in a market. @returns the id of an order that closes the position already */
+  /** Ends what targets want in a market, and market orders that would add to its position. @returns the id of an order that closes the position already */
   prepareClose(market: Market): number | undefined;
   /** For the position, and for the market orders of the running handler that add to it. @returns false without either */
   setExits(market: Market, exits: Exits): boolean;

@@ -66,7 +66,8 @@ export class StrategyOrders implements OrderOutlet {
     const lots = this.#host.position(market);
     const coming = this.#workingIn(market).filter(isAtMarket);
     const closing = coming.find((own) => lots !== 0 && own.order.reduceOnly === true && lotsAfter(lots, [own]) === 0);
-    for (const own of coming) if (own.isTarget === true && own !== closing) this.withdraw(own);
+    for (const own of coming)
+      if (own !== closing && (own.isTarget === true || directionOf(own) * lots > 0)) this.withdraw(own);
     return closing?.id;
   }
 

@@ -6,6 +6,7 @@ import { mismatch } from "../guard/shape.ts";
 import type { Market } from "../market.ts";
 import type { NewOrder } from "../new-order.ts";
 import { lotsOf, qtyOf } from "./plain-numbers.ts";
+import { isAtMarket } from "./position-orders.ts";
 import type { OwnOrder } from "./working-orders.ts";
 
 /** Weights such as 0.1 + 0.2 + 0.7 may exceed their sum by this much. */
@@ -23,7 +24,7 @@ export interface TargetMarket {
 }
 
 export interface TargetPlan {
-  /** Orders of earlier targets and closes that are in the way. */
+  /** Market orders that are in the way. */
   readonly cancels: OwnOrder[];
   /** All reductions come first. */
   readonly orders: (readonly [Market, NewOrder])[];
@@ -65,7 +66,7 @@ export function planTargets(markets: readonly TargetMarket[], tolerance: number)
     let comingLots = 0;
     for (const own of working.filter(isComing)) {
       const isTowards = own.order.side === side;
-      const yields = own.isTarget === true || own.order.reduceOnly === true;
+      const yields = isAtMarket(own);
       // Reduce-only orders sell no more than is held, however many there are.
       const lots =
         own.order.reduceOnly === true

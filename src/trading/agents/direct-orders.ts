@@ -203,7 +203,7 @@ export class DirectOrders implements DeskObserver {
     const { orderId, change, isMakingRoom, filledBeforeLots = 0 } = agentOrder;
     const allFilledLots = filledBeforeLots + filledLots;
     if (status !== "filled") {
-      if (this.#sendRemainder(order, agentOrder)) return;
+      if (this.#sendRemainder(order, agentOrder) || this.#priceAnew(order, agentOrder)) return;
       const reason = isMakingRoom
         ? this.#sendAgain(plan.market, agentOrder, allFilledLots)
         : reasonOfEnd(order, allFilledLots);
@@ -273,6 +273,14 @@ export class DirectOrders implements DeskObserver {
     if (!terms.isRemainder && !(isClosing && isAllowed())) return false;
     const next = { ...agentOrder, terms, resends: resends + 1, filledBeforeLots: filledBeforeLots + filledLots };
     return this.#send(plan.market, next) === undefined;
+  }
+
+  /** A take-profit has left ahead of a market order, and stands within its worst price. @returns whether it goes again */
+  #priceAnew({ plan, reason, sentNs, isUnwanted }: OrderRecord, agentOrder: DirectOrder): boolean {
+    if (reason !== "selfCross" || sentNs !== undefined || plan.limitTicks !== undefined || isUnwanted) return false;
+    // Stored runs of other agents repeat without this.
+    const { rules } = this.#dependencies.strategies.pathWith(plan.number).risk.desk;
+    return (plan.label ?? rules[plan.market]) !== undefined && this.#send(plan.market, agentOrder) === undefined;
   }
 
   /** @returns why nothing came in the order's place; undefined where something has */
