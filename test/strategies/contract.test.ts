@@ -199,6 +199,22 @@ describe.each(Object.entries(HOSTS))("%s", (name, host) => {
     expect(told).toEqual(["A buy 582", "A sell 291", "A sell 291"]);
   });
 
+  test("an entry and a limit order to leave can be sent together", () => {
+    const steps: Steps = {
+      1: (agent, a) => agent.submit(a, BUY) + agent.submit(a, { side: "sell", qty: 100, price: 101 }),
+    };
+    expect(run(steps, { closes: { A: [100, 100, 102] }, past: 0 }).told).toEqual(["A buy 100", "A sell 100"]);
+  });
+
+  if (name !== "spot")
+    test("a close and an entry the other way turn a position around", () => {
+      const { told } = run({
+        1: (agent, a) => agent.submit(a, BUY),
+        2: (agent, a) => agent.close(a) + agent.submit(a, { ...BUY, side: "sell", qty: 70 }),
+      });
+      expect(told).toEqual(["A buy 100", "A sell 100", "A sell 70"]);
+    });
+
   test("a pair is held whole or not at all", () => {
     const { told } = run({ 1: (agent) => agent.target({ A: 0.3, B: -0.3 }, { tag: "pair" }) });
     expect(told).toEqual(name === "spot" ? ["denied pair"] : ["A buy 291 pair", "B sell 638 pair"]);

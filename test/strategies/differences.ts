@@ -68,6 +68,17 @@ const PROBES: readonly Probe[] = [
     },
   },
   {
+    what: "A plain limit order to sell the position, after `close`",
+    closes: [100, 100, 100, 100, 100],
+    agent: (show) =>
+      scripted({
+        1: (agent, market) => agent.submit(market, BUY),
+        2: (agent, market) => agent.submit(market, { side: "sell", qty: 10, price: 101 }),
+        3: (agent, market) => agent.close(market),
+        4: (agent) => show(agent.orders.length > 0 ? "stays" : "is canceled"),
+      }),
+  },
+  {
     what: "Bars before the start",
     agent: (show) =>
       scripted({ 1: (agent) => show(agent.history("A", 2)[0].volume === 2 ? "real" : "made up") }, {}, { warmUp: 1 }),

@@ -72,8 +72,9 @@ export class StrategyOrders implements OrderOutlet {
   }
 
   cancelAll(market: Market): void {
-    for (const own of this.working.byId.values())
-      if (own.market === market && own.isUnwanted !== true) this.cancel(market, own.id);
+    // At an exchange the cancel would come too late for a market order, so a backtest must not honor it either.
+    for (const own of this.#workingIn(market))
+      if (own.isUnwanted !== true && !(this.#unsent.has(own) && isAtMarket(own))) this.cancel(market, own.id);
   }
 
   replace(market: Market, orderId: number, change: OrderTerms): void {

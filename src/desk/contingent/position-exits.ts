@@ -76,3 +76,16 @@ export function joinExits(orders: ContingentOrders, position: HeldPosition): voi
     for (const { number } of equal) orders.cancel(number);
   }
 }
+
+/** Of a position's stops and take-profits, those that the price would meet first. */
+export function nearestOf(
+  exits: readonly Exits[],
+  lots: Lots,
+): Record<"stopTicks" | "profitTicks", number | undefined> {
+  const first = (name: "stopTicks" | "profitTicks", sign: number): number | undefined =>
+    exits
+      .flatMap((each) => each[name] ?? [])
+      .sort((a, b) => sign * (a - b))
+      .at(0);
+  return { stopTicks: first("stopTicks", -lots), profitTicks: first("profitTicks", lots) };
+}

@@ -5,8 +5,7 @@ import { priceOf } from "../../agents/strategy/plain-numbers.ts";
 import type { BarListener, BarRequest, PlotPoint, StrategyPort } from "../../agents/strategy/strategy-port.ts";
 import { assert } from "../../core/assert.ts";
 import { powerOfTen } from "../../core/decimal.ts";
-import { pricesOf } from "../../desk/contingent/position-exits.ts";
-import type { Exits } from "../../desk/model/exits.ts";
+import { nearestOf, pricesOf } from "../../desk/contingent/position-exits.ts";
 import type { Bars } from "../data/bar-types.ts";
 import type { BarCommand } from "./bar-command.ts";
 import type { BarDesk } from "./bar-desk.ts";
@@ -106,9 +105,9 @@ export class BarPort implements StrategyPort {
 
   holding(market: Market): ReturnType<StrategyPort["holding"]> {
     const { desk, averageTicks } = this.laneOf(market);
-    const exits: Exits = {};
-    for (const order of desk.venue.orders.exits()) Object.assign(exits, pricesOf(order));
-    return { averageTicks, stopTicks: exits.stopTicks, profitTicks: exits.profitTicks };
+    const exits = desk.venue.orders.exits();
+    if (exits.length === 0) return { averageTicks, stopTicks: undefined, profitTicks: undefined };
+    return { averageTicks, ...nearestOf(exits.map(pricesOf), desk.account.lots) };
   }
 
   follow({ intervalMs, count }: BarRequest, listener: BarListener): void {

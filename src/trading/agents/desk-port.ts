@@ -5,6 +5,7 @@ import { priceOf } from "../../agents/strategy/plain-numbers.ts";
 import type { BarListener, BarRequest, StrategyPort, StrategyStore } from "../../agents/strategy/strategy-port.ts";
 import { powerOfTen } from "../../core/decimal.ts";
 import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../core/units.ts";
+import { nearestOf } from "../../desk/contingent/position-exits.ts";
 import type { SavedStrategy, StrategyChange } from "../../desk/model/entries/saved-strategy.ts";
 import type { Exits } from "../../desk/model/exits.ts";
 import { isSettled } from "../../desk/model/order-status.ts";
@@ -88,12 +89,8 @@ export class DeskPort implements StrategyPort, StrategyStore {
   }
 
   holding(market: Market): ReturnType<StrategyPort["holding"]> {
-    const { averageTicks, exits } = this.#parts.account.holding(market);
-    return {
-      averageTicks,
-      stopTicks: exits.findLast(({ stopTicks }) => stopTicks !== undefined)?.stopTicks,
-      profitTicks: exits.findLast(({ profitTicks }) => profitTicks !== undefined)?.profitTicks,
-    };
+    const { averageTicks, exits, lots } = this.#parts.account.holding(market);
+    return { averageTicks, ...nearestOf(exits, lots) };
   }
 
   canShort(market: Market): boolean {

@@ -36,6 +36,8 @@ export class HeldPurchases {
   readonly #held = new Map<string, Held[]>();
   /** By agent and order id: the timer at which it is given up. */
   readonly #sales = new Map<string, number>();
+  /** By agent and market: where one of those has left. What follows it there may open a position. */
+  readonly #selling = new Set<string>();
   #isDue = false;
 
   constructor(desk: DeskAgentsDependencies, host: PurchaseHost) {
@@ -44,17 +46,22 @@ export class HeldPurchases {
   }
 
   submit(agent: number, market: number, request: OrderRequest): void {
-    const { legs, algorithm, route, reduceOnly, isTarget, side, limitTicks, orderId } = request;
-    const isPlain = (legs ?? algorithm ?? route) === undefined;
+    const { reduceOnly, isTarget, side, orderId } = request;
     const reduces =
-      reduceOnly === true || (isTarget !== true && this.#riskOf(agent).exposure.closable(agent, market, side) > 0);
+      reduceOnly === true ||
+      (isTarget !== true &&
+        !this.#selling.has(`${agent} ${market}`) &&
+        this.#riskOf(agent).exposure.closable(agent, market, side) > 0);
     const queue = this.#held.get(`${agent} ${market}`);
     if (queue !== undefined) queue.push({ agent, market, request });
-    else if (isPlain && !reduces) {
+    else if (isPlain(request) && !reduces) {
       this.#held.set(`${agent} ${market}`, [{ agent, market, request }]);
       this.#lookSoon();
     } else {
-      if (isPlain && limitTicks === undefined) this.awaitSale(agent, orderId);
+      if (isAtMarket(request)) {
+        this.#selling.add(`${agent} ${market}`);
+        this.awaitSale(agent, orderId);
+      }
       this.#host.send(agent, market, request);
     }
   }
@@ -71,6 +78,7 @@ export class HeldPurchases {
     if (timer === undefined) return;
     this.#desk.timers.cancel(timer);
     this.#sales.delete(`${agent} ${orderId}`);
+    if (this.#sales.size === 0) this.#selling.clear();
     this.#lookSoon();
   }
 
@@ -108,8 +116,7 @@ export class HeldPurchases {
   }
 
   #release(): void {
-    const all = [...this.#held.values()].flat();
-    this.#held.clear();
+    const all = [...this.#held].flatMap(([key, queue]) => this.#takeDue(key, queue));
     for (const [agent, orders] of Map.groupBy(all, (held) => held.agent)) {
       const targets = orders.filter(({ request }) => request.isTarget === true && request.reduceOnly !== true);
       if (targets.length > 0) this.#fit(agent, targets);
@@ -118,6 +125,24 @@ export class HeldPurchases {
         else this.#host.reports.denied({ ...request, agent, market }, request.orderId, "freeBalance");
       }
     }
+  }
+
+  /** An order against a market order ahead of it would cross that, or lack its lots, and so waits for its end. Stops do not. */
+  #takeDue(key: string, queue: Held[]): Held[] {
+    const first = queue.findIndex(({ request }) => isAtMarket(request));
+    const against =
+      first < 0
+        ? -1
+        : queue.findIndex(
+            ({ request }, at) => at > first && isPlain(request) && request.side !== queue[first].request.side,
+          );
+    this.#held.delete(key);
+    if (against < 0) return queue;
+    const waits = ({ request }: Held, at: number): boolean => at >= against && request.legs === undefined;
+    for (const { agent, request } of queue.slice(0, against))
+      if (isAtMarket(request)) this.awaitSale(agent, request.orderId);
+    this.#held.set(key, queue.filter(waits));
+    return queue.filter((held, at) => !waits(held, at));
   }
 
   /** Cuts a target's purchases to the agent's own means, and then to the account's. */
@@ -168,6 +193,14 @@ export class HeldPurchases {
   #riskOf(agent: number): RiskDesk {
     return this.#desk.strategies.pathOf(agent).risk.desk;
   }
+}
+
+function isPlain({ legs, algorithm, route }: OrderRequest): boolean {
+  return (legs ?? algorithm ?? route) === undefined;
+}
+
+function isAtMarket(request: OrderRequest): boolean {
+  return isPlain(request) && request.limitTicks === undefined;
 }
 
 function cut(orders: readonly Held[], room: Units, lotCostOf: (held: Held) => Units): void {
