@@ -77,12 +77,11 @@ export function joinExits(orders: ContingentOrders, position: HeldPosition): voi
   }
 }
 
+type ExitPrices = Record<"stopTicks" | "profitTicks", number | undefined>;
+
 /** Of a position's stops and take-profits, those that the price would meet first. */
-export function nearestOf(
-  exits: readonly Exits[],
-  lots: Lots,
-): Record<"stopTicks" | "profitTicks", number | undefined> {
-  const first = (name: "stopTicks" | "profitTicks", sign: number): number | undefined =>
+export function nearestOf(exits: readonly Partial<ExitPrices>[], lots: Lots): ExitPrices {
+  const first = (name: keyof ExitPrices, sign: number): number | undefined =>
     exits
       .flatMap((each) => each[name] ?? [])
       .sort((a, b) => sign * (a - b))

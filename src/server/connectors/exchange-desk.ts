@@ -84,13 +84,12 @@ export class ExchangeDesk implements DeskVenues {
     const scenario = await withPublicListings(options.scenario);
     const { exchanges } = contactFor({ ...options, scenario });
     if (isPaper) folder.create();
-    const verb = new KillLatch(folder).haltsEverything ? "is" : "trades";
     const accounts: CheckedAccount[] = [];
     try {
       for (const [venue, spec] of exchanges.entries()) {
         const account = await checkAccount(await accessExchange(spec), scenario.venues[venue].instruments);
         accounts.push(account);
-        announce(`${name} ${verb} ${isPaper ? "on paper" : "LIVE"} at ${exchangeText(spec, account.facts.account)}`);
+        announce(`${name} trades ${isPaper ? "on paper" : "LIVE"} at ${exchangeText(spec, account.facts.account)}`);
         // A swap ends at its deadline, and only V3 has orders that rest.
         if (!isPaper && account.connector.armDeadMan === undefined && spec.exchange !== "uniswap-v2")
           announce(

@@ -204,9 +204,10 @@ export class DeskProcess {
         journal.restate(carriedOver({ ...relisting, to: desk, log }), memory.lastNs);
       }
       process = new DeskProcess(options, { desk, journal, succession, epoch });
-      log(
-        `${name} ${options.latch?.haltsEverything === true ? "is halted until tradeswarm resume" : "trades"}, epoch ${epoch}`,
-      );
+      // Scripts wait for the first line.
+      log(`${name} trades, epoch ${epoch}`);
+      if (options.latch?.haltsEverything === true)
+        log(`but ${name} is halted: no entry leaves until tradeswarm resume`);
       return process;
     } finally {
       if (process === undefined) {

@@ -35,10 +35,8 @@ export class DeskHost {
   /** What its process has last said that it does. */
   get state(): "trades" | "follows" | undefined {
     if (this.process.ended !== undefined) return undefined;
-    const last = this.process.output
-      .match(/alpha trades|alpha is halted|alpha follows|may not trade|new leader/g)
-      ?.at(-1);
-    if (last === "alpha trades" || last === "alpha is halted") return "trades";
+    const last = this.process.output.match(/alpha trades|alpha follows|may not trade|new leader/g)?.at(-1);
+    if (last === "alpha trades") return "trades";
     return last === "alpha follows" ? "follows" : undefined;
   }
 
