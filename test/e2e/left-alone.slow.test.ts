@@ -135,7 +135,7 @@ describe.each(["spot", "usdm"] as const)("a desk that is left alone at %s", (pro
         () =>
           eventually(() => inject(product === "spot" ? "grid symbol=ETHUSDT tick=0.1" : "liquidation symbol=ETHUSDT")),
         () => rig.exchange.inject("late-lists count=3"),
-        () => rig.exchange.inject("delay for=2s"),
+        () => rig.exchange.inject("delay for=240ms"),
         async () => {
           await desk.kill();
           desk = live();
