@@ -150,7 +150,9 @@ describeWithPrograms(REDIS, "a desk on two hosts", () => {
     expect(readFileSync(place.file("host1/kill.json"), "utf8")).toContain("halt");
     await eventually(async () => {
       const sent = await orders();
-      const lots = sum(sent.map(({ executedQty }) => Math.round(Number(executedQty) * 1e4)));
+      const bought = sum(sent.map(({ executedQty }) => Math.round(Number(executedQty) * 1e4)));
+      // The exchange takes its fee of 0.1 % from the coins.
+      const lots = bought - Math.ceil(bought / 1_000);
       expect(new Set(sent.map(({ clientOrderId }) => clientOrderId)).size).toBe(sent.length);
       expect(await place.json("status", "--desk", "host1")).toMatchObject({
         kills: [{ grade: "halt" }],

@@ -107,7 +107,8 @@ test("listeners share one decoded event, and one that fails or leaves disturbs n
 test("a source is tapped only while it has a subscriber", () => {
   const world = worldOf(SMALL);
   const sources = [world.venues[0], world.kernel, world.desks[0].memory, world.observer];
-  const taps = (): number[] => sources.map(({ listeners }) => listeners.all.length);
+  const own = sources.map(({ listeners }) => listeners.all.length);
+  const taps = (): number[] => sources.map(({ listeners }, at) => listeners.all.length - own[at]);
   const leaveVenues = eventsOf(world).subscribe(() => {}, { sources: ["venue"] });
   const leaveAll = eventsOf(world).subscribe(() => {});
   expect(taps()).toEqual([1, 1, 1, 1]);
