@@ -86,5 +86,5 @@ export function nearestOf(exits: readonly Partial<ExitPrices>[], lots: Lots): Ex
       .flatMap((each) => each[name] ?? [])
       .sort((a, b) => sign * (a - b))
       .at(0);
-  return { stopTicks: first("stopTicks", -lots), profitTicks: first("profitTicks", lots) };
+  return { stopTicks: first("stopTicks", 0 - lots), profitTicks: first("profitTicks", lots) };
 }
