@@ -220,3 +220,16 @@ test("a kill stays latched if a starting desk is slow to lift the halt of its la
   keeper.follow();
   expect([engaged(), latch.read()]).toEqual([["flatten portfolio"], [flatten]]);
 });
+
+test("the latch is left alone until a starting desk has lifted the halt of its last shutdown", () => {
+  const { keeper, turn, engaged } = stage();
+  keeper.engage({ ...EVERYTHING, by: "shutdown" });
+  turn();
+  latch.text = JSON.stringify({ kills: [], settled: [{ scope: "portfolio", name: "portfolio" }] });
+  keeper.begin();
+  keeper.follow();
+  expect([latch.read(), latch.settled.length]).toEqual([[], 1]);
+  turn();
+  keeper.follow();
+  expect([engaged(), latch.read(), latch.settled]).toEqual([[], [], []]);
+});

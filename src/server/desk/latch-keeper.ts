@@ -17,6 +17,8 @@ export class LatchKeeper {
   #seen: readonly LatchedKill[] = [];
   /** What the latch held then. */
   #latched: readonly LatchedKill[] = [];
+  /** Kills of the journal that `begin` has asked the desk to lift. */
+  #lifted: readonly Kill[] = [];
 
   constructor(latch: KillLatch, desk: Desk, hand: (operation: Int32Array) => void) {
     this.#latch = latch;
@@ -35,6 +37,9 @@ export class LatchKeeper {
     this.#latched = latched;
     const engaged = this.#engaged();
     const { settled } = this.#latch;
+    this.#lifted = this.#desk.kill.engaged.filter(
+      (kill) => kill.by !== VOLATILITY_HALT && settled.some((scope) => isAt(scope, latchedKillOf(kill))),
+    );
     const left = engaged.filter((kill) => !settled.some((scope) => isAt(scope, kill)));
     for (const kill of engaged) if (!left.includes(kill)) this.#operate(DeskAction.releaseKill, kill);
     for (const kill of latched) {
@@ -44,6 +49,8 @@ export class LatchKeeper {
 
   /** Persists the desk's own kills and releases, and applies those latched by other processes. */
   follow(): void {
+    // Seen now, their end would pass for a release of what the latch holds.
+    if (this.#lifted.some((kill) => this.#desk.kill.engaged.includes(kill))) return;
     this.#latch.forgetSettled();
     const engaged = this.#engaged();
     const has = (kills: readonly LatchedKill[], kill: LatchedKill): boolean => kills.some((held) => isSame(held, kill));
