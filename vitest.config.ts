@@ -84,8 +84,8 @@ export default defineConfig(({ mode }) => ({
     experimental: { viteModuleRunner: false, nodeLoader: false },
     restoreMocks: true,
     unstubEnvs: true,
-    // More than there are cores, because tests of real processes mostly wait for leases and timeouts.
-    maxWorkers: availableParallelism() + (mode === "slow" ? 2 : 1),
+    // One more than there are cores, because tests of real processes mostly wait for leases and timeouts.
+    maxWorkers: availableParallelism() + 1,
     globalSetup: "test/global-setup.ts",
     setupFiles: ["test/compile-cache.ts", "test/property-seed.ts"],
     env: { ...NO_KEYS, ...(mode === "soak" ? { MODE: mode } : { TRADESWARM_PROPERTY_SEED: PROPERTY_SEED }) },

@@ -58,7 +58,10 @@ agents: [{ name: mine, file: "${ROOT}/examples/strategies/${name}.ts", desk: alp
     const { sessions, candles } = JSON.parse(stdout) as { sessions: Parity[]; candles: BarComparison[] };
     expect(sessions.map(({ difference }) => difference)).toEqual([null, null]);
     expect(candles[0].equal).toBeGreaterThan(0);
-    // A restart may outlast a bar, and resting orders fill by other rules.
-    expect([undefined, "away", "late", "fills"]).toContain(candles[0].difference?.cause.kind);
+    // A restart may outlast a bar, resting orders fill by other rules, and a stalled desk distrusts its data and books.
+    const { kind = "none", sentence = "" } = candles[0].difference?.cause ?? {};
+    expect(`${kind}: ${sentence}`).toMatch(
+      /^(none|away|late|fills):|^refusal: .*: (reconciling|staleReference|feedDegraded)\.$/,
+    );
   },
 );

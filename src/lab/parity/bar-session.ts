@@ -1,19 +1,20 @@
 import type { Bar } from "../../agents/bar.ts";
 import type { Market } from "../../agents/market.ts";
 import type { AgentFactory } from "../../agents/port.ts";
+import { qtyOf } from "../../agents/strategy/plain-numbers.ts";
+import { RunningStrategy } from "../../agents/strategy/running-strategy.ts";
 import { startOfBar } from "../../core/bar-interval.ts";
 import { powerOfTen } from "../../core/decimal.ts";
 import { UserError } from "../../core/errors.ts";
+import { SHUTDOWN } from "../../desk/monitor/kill-switch.ts";
+import { Side } from "../../model/side.ts";
 import type { Desk } from "../../trading/desk.ts";
 import { agentNameOf } from "../../world/scenario/groups.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { runBacktest } from "../backtest/run-backtest.ts";
 import type { Bars } from "../data/bar-types.ts";
-import type { BarComparison, BarOrder, SessionFacts } from "./compare-on-bars.ts";
 import { barOrderOf, compareOnBars } from "./compare-on-bars.ts";
-import { qtyOf } from "../../agents/strategy/plain-numbers.ts";
-import { RunningStrategy } from "../../agents/strategy/running-strategy.ts";
-import { Side } from "../../model/side.ts";
+import type { BarComparison, BarOrder, SessionFacts } from "./compare-on-bars.ts";
 
 export type CandleBacktest = { readonly agents: readonly string[] } & (BarComparison | { readonly skipped: string });
 
@@ -103,6 +104,8 @@ export class BarSession {
     });
     desk.observers.add({
       onDecided: ({ agent, market, label }, outcome) => {
+        // What a shutdown holds back is sent at the next start.
+        if (desk.kill.engaged.some(({ by }) => by === SHUTDOWN)) return;
         const reason = outcome.kind === "denied" ? outcome.reason : outcome.clampedBy;
         if (label !== undefined && reason !== undefined && reason !== "reducingOnly")
           watchedOf(agent)?.refusals.push({ ...about(market), reason, isCut: outcome.kind !== "denied" });
