@@ -180,8 +180,10 @@ export interface InstrumentFilters {
   readonly maxNotional?: string | undefined;
   /** Whether reduce-only orders may be below `minNotional`. */
   readonly exemptsReduceOnly?: boolean | undefined;
-  /** A linear contract, which takes reduce-only orders; spot if left out. */
+  /** A linear contract; spot if left out. */
   readonly isContract?: boolean | undefined;
+  /** For a contract: the venue is not known to honor an order's `reduceOnly`. */
+  readonly lacksReduceOnly?: boolean | undefined;
   /**
    * The value of a point, which marks a dated future. Its quantities are contracts, its `base` is its symbol, and it is
    * `isContract`.

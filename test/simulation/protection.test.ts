@@ -264,3 +264,15 @@ test("a desk that starts without its stream knows its equity, and opens nothing"
   const rig = long().crash().stream("down").start().run(2);
   expect([rig.desk.equity.isOpen, rig.submit(BUY).run(1).held()]).toEqual([true, 999]);
 });
+
+test.each([
+  ["stop", 297_000],
+  ["target", 305_100],
+])("without reduce-only, the resting stop is gone before the desk sells at its %s", (_exit, bidTicks) => {
+  const rig = new UnattendedDesk({ kind: "contract" }).start().changeRules({ lacksReduceOnly: true });
+  rig.submit(BRACKET).run(1).move(bidTicks);
+  for (let step = 0; step < 50 && rig.account.lots > 0; step++) rig.run(0.02);
+  expect(rig.account.lots).toBe(0);
+  rig.move(296_000).run(2);
+  expect([rig.held(), rig.account.lots, rig.account.open]).toEqual([0, 0, []]);
+});

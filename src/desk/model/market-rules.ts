@@ -6,8 +6,10 @@ import type { Lots, Units } from "../../core/units.ts";
  */
 export interface MarketRules {
   readonly market: number;
-  /** On `spot` an order locks the coins that it sells. A `contract` has a position, and reduce-only orders. */
+  /** On `spot` an order locks the coins that it sells. A `contract` has a position. */
   readonly kind: "spot" | "contract";
+  /** The venue does not keep a contract's closing orders within the position, so two for the same lots can both fill. */
+  readonly lacksReduceOnly?: boolean | undefined;
   /** Whether a stop can rest there, and whether it can share its coins with a target. */
   readonly stops: "none" | "alone" | "withTarget";
   /** Quantities are multiples of this. It is above 1 after the exchange has made its lot coarser. */
@@ -35,4 +37,9 @@ export function closableUnder(rules: MarketRules, lots: Lots, unitsOfLot: Units)
 export function onStep({ stepLots, lotsMax }: MarketRules, lots: Lots): Lots {
   const most = Math.min(lots, lotsMax);
   return most - (most % stepLots);
+}
+
+/** Whether the venue keeps closing orders from opening a position. */
+export function hasReduceOnly(rules: MarketRules | undefined): boolean {
+  return rules?.kind === "contract" && rules.lacksReduceOnly !== true;
 }

@@ -2,6 +2,7 @@ import type { Lots } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
 import type { Execution, Yielding } from "../execution/execution.ts";
 import type { Intent } from "../model/intent.ts";
+import { hasReduceOnly } from "../model/market-rules.ts";
 import type { OrderPlan, OrderRecord } from "../model/order-record.ts";
 import { RESTING_STOP, closerOf, givesWay, mayRest } from "../model/right-of-way.ts";
 import { isTaking } from "../risk/exit-price.ts";
@@ -28,13 +29,11 @@ export function asClosing(intent: Intent, execution: Execution, desk: RiskDesk):
 export type Holder = Pick<Intent, "agent" | "market">;
 
 /**
- * Whether an agent's position in a contract is the account's. The exchange then keeps reduce-only orders within it, so a
- * stop can rest beside other orders for the same lots.
+ * Whether an agent's position in a contract is the account's, and the exchange keeps reduce-only orders within it. Only
+ * then can a stop rest beside other orders for the same lots.
  */
 export function isSoleHolder({ rules, exposure, scopes }: RiskDesk, { agent, market }: Holder): boolean {
-  return (
-    rules[market]?.kind === "contract" && exposure.held(agent, market) === exposure.held(scopes.portfolio.row, market)
-  );
+  return hasReduceOnly(rules[market]) && exposure.held(agent, market) === exposure.held(scopes.portfolio.row, market);
 }
 
 /** The lots that the desk can close at a real exchange, for all of its agents together. */

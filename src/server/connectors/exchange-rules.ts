@@ -15,6 +15,7 @@ export function rulesOf(listing: DeskListing, market: number, filters: Instrumen
   return {
     market,
     kind: filters.isContract === true ? "contract" : "spot",
+    ...(filters.lacksReduceOnly === true && { lacksReduceOnly: true }),
     stops: filters.stops ?? "none",
     stepLots,
     lotsMin: Math.max(1, Number((finest(minQty) + step - 1n) / step)) * stepLots,

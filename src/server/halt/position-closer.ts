@@ -3,7 +3,7 @@ import { formatOnGrid } from "../../core/decimal.ts";
 import type { Lots, Ticks } from "../../core/units.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { MarketRules } from "../../desk/model/market-rules.ts";
-import { closableUnder } from "../../desk/model/market-rules.ts";
+import { closableUnder, hasReduceOnly } from "../../desk/model/market-rules.ts";
 import type { OutgoingOrder } from "../../desk/model/venue-port.ts";
 import type { Listed } from "../../model/listing.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
@@ -78,9 +78,9 @@ export class PositionCloser {
     if (this.#leftLots !== 0) {
       const haltedAs = terms.filtersOf(this.#symbol)?.haltedAs;
       if (haltedAs !== undefined) throw new Error(`trading is halted (${haltedAs})`);
-      // The stop stays until there is a price to trade at. On spot it then has to free the coins, and may fill meanwhile.
+      // The stop stays until there is a price to trade at. Without reduce-only it must then go first, and may fill meanwhile.
       const worstTicks = (await this.#bestTicks()) * (1 - Math.sign(this.#leftLots) * SLIPPAGE);
-      if (rules.kind === "spot") {
+      if (!hasReduceOnly(rules)) {
         await this.#cancelStops();
         this.#leftLots = await persistently(() => this.#tally.heldLots());
       }

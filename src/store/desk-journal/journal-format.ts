@@ -2,7 +2,7 @@ import type { DatabaseSync } from "node:sqlite";
 
 /** A journal keeps this format for as long as the first release could continue it. */
 export const JOURNAL_FORMAT = 3;
-export const JOURNAL_FORMAT_MAX = 5;
+export const JOURNAL_FORMAT_MAX = 6;
 
 /** A version that reads only format 3 would skip any other kind of entry, and trade without it. Never add to this. */
 const KINDS_OF_FORMAT_3: ReadonlySet<string> = new Set(
@@ -18,6 +18,8 @@ const KINDS_OF_FORMAT_3: ReadonlySet<string> = new Set(
 const KIND = /^\{"kind":"(\w+)"/;
 /** Nor does it know a resting stop, or profit in a market that is gone. */
 const LATER_FIELD = /"(?:stop|delisted)":[[{]/;
+/** A position's plan of exits, in any line of an entry. */
+const OF_FORMAT_6 = /^\{"kind":"(?:positionPlanned|plansOpened)"/m;
 
 /**
  * An entry of several lines holds a desk's whole state under another listing, and replaces all before it. Unlike a
@@ -29,11 +31,19 @@ export function isRestatement(body: string): boolean {
 
 /** Raises the format if an entry needs that. Call it in the transaction that writes the entry. */
 export function raiseFormatFor(database: DatabaseSync, body: string): void {
-  const kind = KIND.exec(body)?.[1];
-  // A reader that skips signals loses no order or position, so they do not stand in the way of a rollback.
-  if ((kind === "signalPooled" || kind === "signalsKept") && !isRestatement(body)) return;
-  if ((kind === undefined || KINDS_OF_FORMAT_3.has(kind)) && !LATER_FIELD.test(body) && !isRestatement(body)) return;
-  const format = kind === "sessionKept" ? 5 : 4;
+  const format = formatFor(body);
+  if (format === JOURNAL_FORMAT) return;
   if (Number(database.prepare("PRAGMA user_version").get()?.["user_version"]) < format)
     database.exec(`PRAGMA user_version = ${format}`);
+}
+
+function formatFor(body: string): number {
+  if (OF_FORMAT_6.test(body)) return 6;
+  const kind = KIND.exec(body)?.[1];
+  if (kind === "sessionKept") return 5;
+  if (isRestatement(body)) return 4;
+  // A reader that skips signals loses no order or position, so they do not stand in the way of a rollback.
+  if (kind === "signalPooled" || kind === "signalsKept") return JOURNAL_FORMAT;
+  const isKnownKind = kind === undefined || KINDS_OF_FORMAT_3.has(kind);
+  return isKnownKind && !LATER_FIELD.test(body) ? JOURNAL_FORMAT : 4;
 }

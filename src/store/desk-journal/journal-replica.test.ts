@@ -73,10 +73,14 @@ test("a restatement replaces what came before, and is withheld from a host that 
   for (const { replica } of [leader, copy]) expect(() => replica.changesSince(older)).toThrow("has format 4");
 });
 
-test("a FIX session raises the format for good", () => {
+test.each([
+  ['{"kind":"sessionKept"}', 5],
+  ['{"kind":"positionPlanned"}', 6],
+  ['{"kind":"plansOpened"}', 6],
+])("%s raises the format to %i for good", (entry, format) => {
   const [leader, copy] = [open(), open()];
   const older = { ...copy.replica.position, formatMax: 4 };
-  leader.write(['{"kind":"sessionKept"}', '{"kind":"strategySaved"}']);
+  leader.write([entry, '{"kind":"strategySaved"}']);
   copy.replica.apply(leader.replica.changesSince(copy.replica.position)!);
-  for (const { replica } of [leader, copy]) expect(() => replica.changesSince(older)).toThrow("has format 5");
+  for (const { replica } of [leader, copy]) expect(() => replica.changesSince(older)).toThrow(`has format ${format}`);
 });

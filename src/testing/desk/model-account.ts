@@ -144,7 +144,7 @@ export class ModelAccount {
   #refusalOf(order: ModelOrder): string | undefined {
     const { side, qtyLots, stop, reducesAccount = false } = order;
     const { kind, stepLots, notionalUnitsMin, stops } = this.rules;
-    const isReduceOnly = kind === "contract" && reducesAccount;
+    const isReduceOnly = this.#hasReduceOnly() && reducesAccount;
     if (qtyLots % stepLots !== 0) return "invalidQty";
     if (
       !isReduceOnly &&
@@ -171,7 +171,7 @@ export class ModelAccount {
   ): void {
     const { clientOrderId, side } = order;
     const { lotUnits, tickLotUnits, baseAsset, quoteAsset } = this.#listed;
-    const isReduceOnly = this.rules.kind === "contract" && order.reducesAccount === true;
+    const isReduceOnly = this.#hasReduceOnly() && order.reducesAccount === true;
     while (order.isOpen && order.filledLots < untilLots) {
       const qtyLots = Math.min(
         untilLots - order.filledLots,
@@ -203,6 +203,10 @@ export class ModelAccount {
       // A fill of a list's target ends its stop, and the remainder rests on.
       if (liquidity === "maker") return void Object.assign(order, { stop: undefined });
     }
+  }
+
+  #hasReduceOnly(): boolean {
+    return this.rules.kind === "contract" && this.rules.lacksReduceOnly !== true;
   }
 
   #closable(side: Side): Lots {

@@ -15,6 +15,8 @@ export type FrameCheck = (frame: object) => string | undefined;
 
 /** What must be known about an exchange's protocol beyond ccxt. Each part has a cautious default. */
 export interface Dialect {
+  /** Whether its contracts are known to honor `reduceOnly`, for stops too. */
+  readonly hasReduceOnly?: boolean;
   /** Sets the options of a new client, whose addresses are final. */
   prepare?(client: Client, kind: "spot" | "swap"): void;
   /** Classifies an error below HTTP 500. ccxt's error classes decide if this returns undefined. */

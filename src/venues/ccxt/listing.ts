@@ -24,6 +24,7 @@ export function filtersOf(symbol: string, market: MarketInterface, dialect: Dial
     minNotional: decimalOf(limits.cost?.min ?? 0),
     maxNotional: decimalOf(limits.cost?.max ?? 0),
     ...(market.contract === true && { isContract: true }),
+    ...(market.contract === true && dialect.hasReduceOnly !== true && { lacksReduceOnly: true }),
     ...(market.active === false && { haltedAs: word }),
     ...(maker !== undefined && taker !== undefined && { makerFee: decimalOf(maker), takerFee: decimalOf(taker) }),
     ...dialect.filters?.(market),

@@ -47,6 +47,7 @@ interface Frame<Data> {
 }
 
 export const BYBIT: Dialect = {
+  hasReduceOnly: true,
   prepare(client, kind) {
     Object.assign(client.options, {
       fetchMarkets: { types: [kind === "spot" ? "spot" : "linear"] },

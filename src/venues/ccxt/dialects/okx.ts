@@ -36,6 +36,7 @@ interface Frame {
 }
 
 export const OKX: Dialect = {
+  hasReduceOnly: true,
   prepare(client, kind) {
     Object.assign(client.options, { fetchMarkets: { types: [kind] }, createOrder: "privatePostTradeOrder" });
     client.has["fetchCurrencies"] = false;

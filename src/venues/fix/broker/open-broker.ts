@@ -17,6 +17,7 @@ export function openBroker(spec: ExchangeSpec, data: Exchange | undefined): Exch
         ...filters,
         ...(spec.paper === undefined && { band: String(band ?? productOf(filters.tick, String(ASSUMED_BAND_TICKS))) }),
         stops: route.stops === false ? undefined : "alone",
+        ...(route.tags.reduceOnly === undefined && { lacksReduceOnly: true }),
         ...(perContract !== undefined && { feePerContract: perContract.toFixed(8) }),
       };
     });
