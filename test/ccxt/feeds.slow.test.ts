@@ -71,3 +71,12 @@ test("a wrong tick and an unlisted pair are explained", async () => {
   await eventually(() => expect(coarse.log.join()).toContain("the exchange's is 0.1"));
   await eventually(() => expect(unlisted.log.join()).toContain("okx lists no spot market ABC/USDT"));
 });
+
+test("a quiet book is confirmed by REST", async () => {
+  const venue = await startVenue("okx");
+  const { events, driver } = await follow(venue.spec);
+  await eventually(() => expect(events).toHaveLength(1));
+  venue.answers.set("GET /api/v5/market/books", { code: "0", data: [venue.book] });
+  driver.clockNs = 8e9;
+  await eventually(() => expect(events.map(({ kind }) => kind)).toEqual(["bookSnapshot", "bookSnapshot"]));
+});

@@ -39,6 +39,8 @@ export function eventually<T>(check: () => T | Promise<T>): Promise<T> {
 }
 
 interface Followed {
+  /** Its clock stands still unless a test sets it. */
+  readonly driver: { clockNs: number };
   readonly events: MarketEvent[];
   readonly log: string[];
   /** Bids and asks, each level as price and quantity. */
@@ -49,11 +51,13 @@ interface Followed {
 export async function follow(spec: ExchangeSpec, grids = { tick: "0.1", lot: "0.0001" }): Promise<Followed> {
   const [tick, lot] = [decimalGrid(grids.tick), decimalGrid(grids.lot)];
   const [events, log]: [MarketEvent[], string[]] = [[], []];
+  const driver = { clockNs: 0, isFallingBehind: false };
   const market = new FollowedMarket({
     name: "X",
     feed: (await openExchange(spec)).feed,
     instrument: { symbol: spec.instruments[0].symbol, tick, lot },
-    driver: { clockNs: 0, isFallingBehind: false },
+    driver,
+    checksQuietBook: true,
     policy: { ...DEFAULT_INGEST_POLICY, delayNsMax: Infinity, ageNsMax: Infinity, reconnectNsMin: 1e7 },
     onEvent: (event) => events.push(structuredClone(event)),
     onState: (state) => state === "lost" && events.length > 0 && log.push("the book is withdrawn"),
@@ -68,5 +72,5 @@ export async function follow(spec: ExchangeSpec, grids = { tick: "0.1", lot: "0.
       side.map(({ priceTicks, lots }) => [Number(formatOnGrid(priceTicks, tick)), Number(formatOnGrid(lots, lot))]),
     );
   };
-  return { events, log, book };
+  return { events, log, book, driver };
 }

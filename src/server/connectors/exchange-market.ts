@@ -92,6 +92,7 @@ export class ExchangeMarket {
       ...this.#options,
       instrument: { symbol: instrument.symbol, ...grids },
       policy: POLICY,
+      checksQuietBook: true,
       onUnreadable: onDoubt,
       onEvent: (event) => this.#onEvent(this.#isFiner ? this.#coarsened(event) : event),
       onState: (state) => {

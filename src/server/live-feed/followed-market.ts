@@ -14,6 +14,7 @@ import type { Instrument } from "../../model/instrument.ts";
 import { feedText } from "../../runs/report/feed-rows.ts";
 import { summarizeFeed } from "../../runs/summary/feeds-summary.ts";
 import type { FeedLine, LiveSource } from "../../venues/paper/live-source.ts";
+import { QuietBook } from "./quiet-book.ts";
 
 const TICK_MS = 1_000;
 /** Of a message that was refused. */
@@ -28,6 +29,8 @@ export interface FollowedMarketOptions {
   /** The exchange's clock; the machine's if left out. */
   readonly unixMs?: () => number;
   readonly policy?: IngestPolicy | undefined;
+  /** Whether a book that does not change is compared with the exchange, and passed on again if it is right. */
+  readonly checksQuietBook?: boolean;
   /** Takes a clean event, which is valid during the call only. */
   readonly onEvent: (event: MarketEvent) => void;
   /** A snapshot follows each recovery. */
@@ -44,6 +47,7 @@ export class FollowedMarket {
   readonly #options: FollowedMarketOptions;
   /** By provider. */
   readonly #lines: readonly FeedLine[];
+  readonly #quiet: QuietBook;
   readonly #ticks: NodeJS.Timeout;
   readonly #timers = new Map<number, NodeJS.Timeout>();
   #nextTimer = 0;
@@ -100,8 +104,16 @@ export class FollowedMarket {
         reported.set(about, text);
       }),
     });
+    this.#quiet = new QuietBook({
+      ingest: this.ingest,
+      lines: this.#lines,
+      tick: instrument.tick,
+      nowNs: () => driver.clockNs,
+      log: this.#log,
+    });
     this.#ticks = setInterval(() => {
       for (const line of this.#lines) line.tick();
+      if (options.checksQuietBook === true) this.#quiet.tick();
       this.ingest.tick();
       this.#reportRefused(feed);
     }, TICK_MS);
@@ -125,6 +137,7 @@ export class FollowedMarket {
   /** Ends everything, and logs each provider's statistics. */
   end(): void {
     for (const report of this.ingest.reports()) this.#log(`${report.name}: ${feedText(summarizeFeed(report))}`);
+    this.#quiet.end();
     clearInterval(this.#ticks);
     for (const timer of this.#timers.values()) clearTimeout(timer);
     for (const line of this.#lines) line.end();
@@ -143,6 +156,7 @@ export class FollowedMarket {
   }
 
   #emit(event: MarketEvent): void {
+    if (event.kind === "bookSnapshot" || event.kind === "bookDelta") this.#quiet.onBook();
     if (event.kind === "bookSnapshot") {
       // Nothing would clear this book if the degraded feed then failed altogether.
       if (this.#reference.isDegraded) return;

@@ -1,5 +1,6 @@
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
-import type { FeedLine, FeedLineOptions } from "../paper/live-source.ts";
+import type { BestPrices, FeedLine, FeedLineOptions } from "../paper/live-source.ts";
+import type { BookTickers } from "./book-tickers.ts";
 import type { SnapshotEndpoint } from "./snapshot-endpoint.ts";
 import type { SharedSockets, SocketUse } from "./shared-sockets.ts";
 
@@ -15,6 +16,7 @@ export interface BinanceLineOptions extends FeedLineOptions {
   readonly parts: readonly StreamPart[];
   readonly shared: SharedSockets;
   readonly endpoint: SnapshotEndpoint;
+  readonly tickers: BookTickers;
   /** The age at which its connections are renewed. */
   readonly lifetimeMs: number;
 }
@@ -73,6 +75,11 @@ export class BinanceLine implements FeedLine {
   end(): void {
     this.#requests.abort();
     this.close();
+  }
+
+  bestPrices(): Promise<BestPrices | undefined> {
+    const { tickers, symbol, nowMs } = this.#options;
+    return tickers.of(symbol, nowMs(), this.#requests.signal);
   }
 
   async requestSnapshot(): Promise<void> {

@@ -7,13 +7,16 @@ import { readBinanceMessage } from "./messages.ts";
 import { SharedSockets } from "./shared-sockets.ts";
 import { statisticsProblem } from "./statistics.ts";
 import { SnapshotEndpoint } from "./snapshot-endpoint.ts";
-import type { RequestBudget } from "./client/request-budget.ts";
+import { BookTickers } from "./book-tickers.ts";
+import { RequestBudget } from "./client/request-budget.ts";
 
 /** Binance ends a connection after 24 hours. Each provider renews its own earlier, and at another time. */
 const LIFETIME_MS = 23 * 3_600_000;
 const STAGGER_MS = 11 * 60_000;
 /** The share of a minute's request weight that a snapshot of every book may take. */
 const BOOKS_SHARE = 1 / 6;
+/** More symbols would make a request's address too long. */
+const NAMED_SYMBOLS_MAX = 100;
 
 /** A Binance market's feed: its streams, sequence rules and endpoints, best first. */
 interface BinanceFeed {
@@ -80,6 +83,13 @@ export function binanceFeed(name: FeedName, budget?: RequestBudget, symbols: rea
   // Two of our windows may fall into one of Binance's.
   const snapshot = { ...depth, perMinute: weightPerMinute / depths[0].weight / 2 };
   const shared = new SharedSockets(symbols);
+  const tickers = new Map<string, BookTickers>();
+  const tickersAt = (address: string): BookTickers => {
+    const url = `${address}/ticker/bookTicker${tickerQuery(name, symbols)}`;
+    const found = tickers.get(url) ?? new BookTickers(url, budget ?? new RequestBudget());
+    tickers.set(url, found);
+    return found;
+  };
   return {
     rules,
     providers,
@@ -99,9 +109,17 @@ export function binanceFeed(name: FeedName, budget?: RequestBudget, symbols: rea
             parts,
             shared,
             endpoint: endpoints.get(line.snapshots) as SnapshotEndpoint,
+            tickers: tickersAt(line.snapshots),
             lifetimeMs: LIFETIME_MS - provider * STAGGER_MS,
           }),
       );
     },
   };
+}
+
+/** Without a query, Binance answers for all its symbols. Only spot takes a list. */
+function tickerQuery(name: FeedName, symbols: readonly string[]): string {
+  if (symbols.length === 1) return `?symbol=${symbols[0]}`;
+  const isListed = name === "binance-spot" && symbols.length > 0 && symbols.length <= NAMED_SYMBOLS_MAX;
+  return isListed ? `?symbols=${encodeURIComponent(JSON.stringify(symbols))}` : "";
 }

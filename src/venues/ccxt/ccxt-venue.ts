@@ -7,6 +7,9 @@ import type { ExchangeKeys, ExchangeSpec } from "../connector.ts";
 import type { Dialect, Params } from "./dialect.ts";
 import { Transport } from "./transport.ts";
 
+/** Checks of quiet books leave most of the rate limit to orders: they are this many usual requests, and this long, apart. */
+const BOOK_CHECK_GAP = { requests: 5, msMin: 500 };
+
 export type ClientClass = new (config: object) => Client;
 
 export interface CcxtVenueOptions {
@@ -22,6 +25,7 @@ export class CcxtVenue {
   readonly transport: Transport;
   readonly #byName = new Map<string, MarketInterface>();
   #offsetMs = 0;
+  #nextBookCheckMs = -Infinity;
   #loading: Promise<Client> | undefined;
 
   constructor(options: CcxtVenueOptions) {
@@ -65,6 +69,13 @@ export class CcxtVenue {
     this.transport.attach(client, signal);
     dialect.prepare?.(client, kind);
     return client;
+  }
+
+  /** Counts a check of a quiet book, if one may be made now. */
+  admitsBookCheck({ rateLimit = 0 }: Client, nowMs: number): boolean {
+    if (nowMs < this.#nextBookCheckMs) return false;
+    this.#nextBookCheckMs = nowMs + Math.max(BOOK_CHECK_GAP.msMin, BOOK_CHECK_GAP.requests * rateLimit);
+    return true;
   }
 
   /** Gives a client the markets, which are fetched once for all. */

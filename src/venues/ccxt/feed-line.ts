@@ -4,7 +4,7 @@ import { printable } from "../../core/printable.ts";
 import { RateWindow } from "../../core/rate-window.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { FeedText, TextLevel } from "../paper/feed-text.ts";
-import type { FeedLine, FeedLineOptions } from "../paper/live-source.ts";
+import type { BestPrices, FeedLine, FeedLineOptions } from "../paper/live-source.ts";
 import { baseQty, decimalOf } from "./amounts.ts";
 import type { CcxtVenue } from "./ccxt-venue.ts";
 import { SocketSession } from "./socket-session.ts";
@@ -77,6 +77,19 @@ export class CcxtFeedLine implements FeedLine {
   requestSnapshot(): Promise<void> {
     this.#shown = undefined;
     return Promise.resolve();
+  }
+
+  async bestPrices(): Promise<BestPrices | undefined> {
+    const client = this.#session?.client;
+    if (client?.has["watchOrderBook"] !== true) return undefined;
+    if (!this.#venue.admitsBookCheck(client, this.#options.nowMs())) return undefined;
+    try {
+      const { symbol } = this.#venue.marketOf(client, this.#options.symbol);
+      const { bids, asks } = await client.fetchOrderBook(symbol);
+      return { bid: bids.at(0)?.[0] ?? 0, ask: asks.at(0)?.[0] ?? 0 };
+    } catch {
+      return undefined;
+    }
   }
 
   async #follow(session: SocketSession): Promise<void> {

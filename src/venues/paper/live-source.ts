@@ -56,4 +56,12 @@ export interface FeedLine {
   tick(): void;
   /** The snapshot goes to `onText`. If none comes, the caller asks again. */
   requestSnapshot(): Promise<void>;
+  /** Asks the exchange apart from the stream. @returns undefined if that fails, or the rate limits allow no request */
+  bestPrices?(): Promise<BestPrices | undefined>;
+}
+
+/** 0 stands for an empty side. */
+export interface BestPrices {
+  readonly bid: number;
+  readonly ask: number;
 }
