@@ -10,6 +10,7 @@ import type { OrderPlan } from "../../desk/model/order-record.ts";
 import type { VenueAccount } from "../../desk/model/venue-account.ts";
 import { OUTSIDE_HANDS } from "../../desk/monitor/kill-switch.ts";
 import { DeskAction, deskOperation, journalChange } from "../../model/desk-control.ts";
+import type { Listed } from "../../model/listing.ts";
 import { RecordKind } from "../../model/record.ts";
 import { Side } from "../../model/side.ts";
 import { readStructured, structuredRecords } from "../../model/structured.ts";
@@ -25,16 +26,26 @@ import { SimulatedJournal } from "./simulated-journal.ts";
 import { laterNs } from "../../core/instants.ts";
 import { listedScenario } from "../../server/connectors/listed-scenario.ts";
 
+export const AGENT_FILE = "a.ts";
 const STEP_NS = 20 * NS_PER_MILLISECOND;
 
 export interface UnattendedOptions extends Partial<Pick<MarketRules, "kind" | "stops">> {
   /** More fields of the desk, in YAML. */
   readonly fields?: string;
   readonly journal?: Pick<SimulatedJournal, "open" | "lose" | "durable"> & { readonly entries: { length: number } };
+  /** Another scenario, with one venue and one desk. All its agents are made by `agent`. */
+  readonly scenario?: Scenario;
+  readonly agent?: AgentFactory;
+  /** Answers the agents' questions, such as those for candles. */
+  readonly serve?: (request: unknown) => unknown;
+  readonly openAccount?: (...parts: ConstructorParameters<typeof ModelAccount>) => ModelAccount;
 }
 
 /** A whole live desk with the agents 1 and 2, at a `ModelAccount` in simulated time. A lot is 0.0001 ether, at 3,000 USDT. */
 export class UnattendedDesk {
+  /** By market. Their cash adds up. */
+  readonly accounts: readonly ModelAccount[];
+  /** That of the first market. */
   readonly account: ModelAccount;
   readonly faults = {
     delayMs: 20,
@@ -54,29 +65,23 @@ export class UnattendedDesk {
   onStart: ((epoch: number) => void) | undefined;
   readonly scenario: Scenario;
   readonly #journal: NonNullable<UnattendedOptions["journal"]>;
+  readonly #options: UnattendedOptions;
+  readonly #markets: readonly Listed[];
   readonly #acts = new Map<number, Act>();
   #running: StandaloneDesk | undefined;
   #due: { readonly atNs: Nanos; readonly run: () => void }[] = [];
   #epoch = 0;
   #hands = 0;
 
-  constructor({
-    kind = "spot",
-    stops = kind === "spot" ? "withTarget" : "alone",
-    fields = "",
-    journal = new SimulatedJournal(() => undefined, []),
-  }: UnattendedOptions = {}) {
-    const instrument = "{ symbol: ETHUSDT, base: ETH, quote: USDT, tick: 0.01, lot: 0.0001, referencePrice: 3000 }";
-    this.#journal = journal;
-    const parsed = parseScenario(
-      `{ version: 1, name: alone, venues: [{ name: X, exchange: binance, instruments: [${instrument}] }],
-         agents: [{ name: a, file: a.ts, desk: alpha, count: 2 }], desks: [{ name: alpha, ${fields} }] }`,
-      "alone.yaml",
-    );
+  constructor(options: UnattendedOptions = {}) {
+    const { kind = "spot", stops = kind === "spot" ? "withTarget" : "alone" } = options;
+    const { openAccount = (...parts) => new ModelAccount(...parts) } = options;
+    this.#options = options;
+    this.#journal = options.journal ?? new SimulatedJournal(() => undefined, []);
+    const parsed = options.scenario ?? twoAgentScenario(options.fields);
     const filters = [parsed.venues[0].instruments];
     this.scenario = listedScenario(parsed, { filters, journaled: [], log: () => undefined });
     const rules = {
-      market: 0,
       kind,
       stops,
       stepLots: 1,
@@ -85,13 +90,17 @@ export class UnattendedDesk {
       notionalUnitsMin: 5e6,
       exemptsReduceOnly: kind === "contract",
     };
-    this.account = new ModelAccount(rules, this.#prepare().options.listing.markets[0].listed, {
-      nowNs: () => this.nowNs,
-      report: (event) => {
-        const isHeard = event.kind === "filled" || !event.clientOrderId.startsWith("~");
-        if (isHeard && !this.faults.isStreamDown) this.#answer(event);
-      },
-    });
+    this.#markets = this.#prepare().options.listing.markets.map(({ listed }) => listed);
+    this.accounts = this.#markets.map((listed, market) =>
+      openAccount({ ...rules, market }, listed, {
+        nowNs: () => this.nowNs,
+        report: (event) => {
+          const isHeard = event.kind === "filled" || !event.clientOrderId.startsWith("~");
+          if (isHeard && !this.faults.isStreamDown) this.#answer(event);
+        },
+      }),
+    );
+    this.account = this.accounts[0];
   }
 
   get isRunning(): boolean {
@@ -124,6 +133,10 @@ export class UnattendedDesk {
       if (order !== undefined) this.sent.set(order.clientOrderId, order.plan);
       if (!this.faults.isUnreachable) this.#later(() => this.#perform(request));
     };
+    const { serve } = this.#options;
+    if (serve !== undefined)
+      this.#running.kernel.questions.onAsked = ({ number: question, request }) =>
+        this.#laterInEpoch(() => this.hand(structuredRecords(RecordKind.answer, { question, answer: serve(request) })));
     this.#running.kernel.run(this.nowNs);
     this.onStart?.(this.#epoch);
     this.changeRules({});
@@ -146,7 +159,8 @@ export class UnattendedDesk {
       const due = this.#due.filter(({ atNs }) => atNs <= this.nowNs);
       this.#due = this.#due.filter(({ atNs }) => atNs > this.nowNs);
       for (const { run } of due) run();
-      if (this.nowNs % (25 * STEP_NS) === 0) this.move(this.account.bidTicks);
+      if (this.nowNs % (25 * STEP_NS) === 0)
+        for (const { bidTicks, rules } of this.accounts) this.move(bidTicks, rules.market);
       if (!this.faults.isDiskFull && this.#journal.durable < this.#journal.entries.length)
         this.hand(journalChange((this.#journal.durable = this.#journal.entries.length)));
       this.#running?.kernel.run(this.nowNs);
@@ -164,11 +178,12 @@ export class UnattendedDesk {
     return this.run(0.1);
   }
 
-  move(bidTicks: Ticks): this {
-    this.account.move(bidTicks);
-    const prices = this.faults.isFeedLost ? { bidTicks: 0, askTicks: 0 } : { bidTicks, askTicks: bidTicks + 10 };
+  move(bidTicks: Ticks, market = 0): this {
+    this.accounts[market].move(bidTicks);
+    const askTicks = bidTicks + this.accounts[market].spreadTicks;
+    const prices = this.faults.isFeedLost ? { bidTicks: 0, askTicks: 0 } : { bidTicks, askTicks };
     const lots = this.faults.isFeedLost ? 0 : 1e6;
-    const head = { market: 0, sequence: 0, eventNs: this.nowNs, receiveNs: this.nowNs };
+    const head = { market, sequence: 0, eventNs: this.nowNs, receiveNs: this.nowNs };
     this.#tell({
       kind: "marketData",
       event: { kind: "quote", ...head, ...prices, bidLots: lots, askLots: lots },
@@ -198,8 +213,8 @@ export class UnattendedDesk {
   }
 
   changeRules(change: Partial<MarketRules>): this {
-    this.account.rules = { ...this.account.rules, ...change };
-    this.#tell({ kind: "rules", rules: [this.account.rules] });
+    for (const account of this.accounts) account.rules = { ...account.rules, ...change };
+    this.#tell({ kind: "rules", rules: this.accounts.map(({ rules }) => rules) });
     return this;
   }
 
@@ -252,44 +267,60 @@ export class UnattendedDesk {
       },
     });
     return prepareDesk(this.scenario, {
-      name: "alpha",
-      factories: new Map([["a.ts", factory]]),
+      name: this.scenario.desks[0].name,
+      factories: new Map([[AGENT_FILE, this.#options.agent ?? factory]]),
       journal: this.#journal.open(),
     });
   }
 
   #perform(request: LineRequest): void {
-    const { account } = this;
+    const { accounts } = this;
     if (request.kind === "subscribe") return;
     if (request.kind === "requestAccount")
       return this.#answer({ kind: "account", account: this.#snapshot(request.fillsSinceNs) });
     if (request.kind === "cancelAll") {
-      for (const order of account.open)
-        if (order.stop === undefined && this.sent.has(order.clientOrderId)) account.cancel(order);
+      for (const account of accounts)
+        for (const order of account.open)
+          if (order.stop === undefined && this.sent.has(order.clientOrderId)) account.cancel(order);
       return;
     }
+    const account = accounts[request.kind === "submit" ? request.order.market : request.market];
     account.serve(request, (event) => this.#answer(event));
   }
 
   #snapshot(fillsSinceNs: Nanos): VenueAccount {
-    const { open, fills, rules, lots, bidTicks, baseUnits, quoteUnits } = this.account;
+    const { accounts } = this;
+    const orders = accounts.flatMap(({ open }, market) =>
+      open.map((order) => ({ ...order, market, priceTicks: order.limitTicks })),
+    );
+    const fills = accounts.flatMap((account) => account.fills);
+    const coins = accounts.map(({ baseUnits }, market) => ({
+      asset: this.#markets[market].baseAsset,
+      units: BigInt(baseUnits),
+    }));
+    const cashUnits = accounts.reduce((sum, { quoteUnits }) => sum + BigInt(quoteUnits), 0n);
     const listedNs = this.nowNs - this.faults.listLagMs * NS_PER_MILLISECOND;
     return {
       venue: 0,
       asOfNs: this.nowNs,
-      orders:
-        this.faults.listLagMs > 0 ? [] : open.map((order) => ({ ...order, market: 0, priceTicks: order.limitTicks })),
+      orders: this.faults.listLagMs > 0 ? [] : orders,
       fillsSinceNs,
       fills: fills.filter(({ venueTimeNs }) => venueTimeNs >= fillsSinceNs && venueTimeNs <= listedNs),
-      positions: rules.kind === "spot" ? [] : [{ market: 0, lots, markTicks: bidTicks }],
+      positions: accounts.flatMap(({ rules, lots, bidTicks }, market) =>
+        rules.kind === "spot" ? [] : { market, lots, markTicks: bidTicks },
+      ),
       movements: [...this.movements],
-      balances: [baseUnits, quoteUnits].map((units, asset) => ({ asset, units: BigInt(units) })),
+      balances: [...coins, { asset: this.#markets[0].quoteAsset, units: cashUnits }],
     };
   }
 
   #answer(message: LineMessage): void {
+    if (!this.faults.losesAnswers) this.#laterInEpoch(() => this.#tell(message));
+  }
+
+  #laterInEpoch(run: () => void): void {
     const epoch = this.#epoch;
-    if (!this.faults.losesAnswers) this.#later(() => void (epoch === this.#epoch && this.#tell(message)));
+    this.#later(() => void (epoch === this.#epoch && run()));
   }
 
   #tell(message: LineMessage): void {
@@ -299,4 +330,13 @@ export class UnattendedDesk {
   #later(run: () => void): void {
     this.#due.push({ atNs: this.nowNs + this.faults.delayMs * NS_PER_MILLISECOND, run });
   }
+}
+
+function twoAgentScenario(fields = ""): Scenario {
+  const instrument = "{ symbol: ETHUSDT, base: ETH, quote: USDT, tick: 0.01, lot: 0.0001, referencePrice: 3000 }";
+  return parseScenario(
+    `{ version: 1, name: alone, venues: [{ name: X, exchange: binance, instruments: [${instrument}] }],
+       agents: [{ name: a, file: ${AGENT_FILE}, desk: alpha, count: 2 }], desks: [{ name: alpha, ${fields} }] }`,
+    "alone.yaml",
+  );
 }

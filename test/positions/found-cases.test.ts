@@ -1,0 +1,98 @@
+// Faults that the random search has found, as it shrank them.
+import { expect, test } from "vitest";
+import type { Call, CallStep, Case, MoveStep, Order, Side } from "./judge/steps.ts";
+import { failureText, tryCase } from "./trial.ts";
+
+const ETH = "ETHUSDT";
+const CLOSE: Call = ["close", ETH];
+
+function submit(side: Side, qty: number, more: Order = {}): CallStep {
+  const type: Order =
+    more.price === undefined ? { orderType: "market" } : { orderType: "limit", tag: `at ${more.price}` };
+  return { calls: [["submit", ETH, { side, qty, ...type, ...more }]] };
+}
+
+const stop = (stopPrice: number): Order => ({ exits: { stopPrice } });
+const setStop = (stopPrice: number): CallStep => ({ calls: [["setExits", ETH, { stopPrice }]] });
+const move = (to: number): MoveStep => ({ move: ETH, to });
+
+const CASES: Readonly<Record<string, Case>> = {
+  "a stop covers what a limit order adds": {
+    venue: "spot",
+    steps: [submit("buy", 0.11, { price: 2829 }), submit("buy", 0.32, { price: 2845, ...stop(2761) }), move(2826.5)],
+  },
+  "a stop that is set before the entry fills protects it": {
+    venue: "contracts",
+    steps: [submit("buy", 0.22, { price: 2939 }), setStop(2872), move(2921.5)],
+  },
+  "a later fill takes the moved stop": {
+    venue: "spot",
+    steps: [submit("buy", 0.38, { price: 2967, ...stop(2917) }), setStop(2938), move(2958.5)],
+  },
+  "close outlasts a 429": {
+    venue: "spot",
+    steps: [{ calls: [["target", { ETHUSDT: 0.11 }]] }, { calls: [CLOSE], trouble: "429" }],
+  },
+  "close outlasts a thin book": {
+    venue: "spot",
+    steps: [submit("buy", 0.37), { calls: [CLOSE], trouble: "thinBook" }],
+  },
+  "close waits for the coins of its canceled stop": {
+    venue: "spot",
+    steps: [submit("buy", 0.3), setStop(2898), { calls: [CLOSE], trouble: "lateRelease" }],
+  },
+  "close outlasts a restart": {
+    venue: "spot",
+    steps: [submit("buy", 0.12), { calls: [CLOSE], blockedUntil: "restart" }],
+  },
+  "a target outlasts a reconnect": {
+    venue: "spot",
+    steps: [{ calls: [["target", { BNBUSDT: 0.24 }]], trouble: "reconnect" }],
+  },
+  "a target outlasts a thin book": {
+    venue: "contracts",
+    steps: [{ calls: [["target", { BNBUSDT: -0.19 }]], trouble: "thinBook" }],
+  },
+  "a target that is given up raises an alert": {
+    venue: "broker",
+    steps: [{ calls: [["target", { ETHUSDT: 0.06 }]], blockedUntil: "timeout" }],
+  },
+  "a stop ends the limit order that was to reduce its position": {
+    venue: "contracts",
+    steps: [
+      submit("buy", 0.29, { exits: { stopPrice: 2975, profitPrice: 3079 } }),
+      submit("sell", 0.1537, { price: 3023 }),
+      move(2968.5),
+    ],
+  },
+  "a stop that fills while the desk is dead ends such an order too": {
+    venue: "contracts",
+    steps: [
+      submit("buy", 0.24, stop(2914)),
+      submit("sell", 0.1224, { price: 3021 }),
+      { ...move(2913.5), trouble: "away" },
+    ],
+  },
+  "a reduce-only stop ends with its position": {
+    venue: "spot",
+    steps: [
+      submit("buy", 0.2),
+      submit("sell", 0.163, { orderType: "stop", triggerPrice: 2979, reduceOnly: true, tag: "own" }),
+      { calls: [CLOSE] },
+    ],
+  },
+  "a stop sells once at a broker without reduce-only": {
+    venue: "broker",
+    steps: [submit("buy", 0.19, stop(2970)), move(2906.5)],
+  },
+  "dust is no position, in a backtest either": {
+    venue: "spot",
+    steps: [submit("buy", 0.25), submit("buy", 0.33), submit("sell", 0.5786)],
+  },
+};
+
+test.each(Object.entries(CASES))("%s", async (_name, found) => {
+  const outcome = await tryCase(found);
+  expect(outcome.violation && failureText(outcome)).toBeUndefined();
+  expect(outcome.unjudged).toBe(0);
+});

@@ -1,0 +1,159 @@
+import type { Evidence, StrategyView } from "./evidence.ts";
+import { assume, demand, isSameQty, Unspecified } from "./evidence.ts";
+import { assumeAtRest, levelsUpTo, movePrice, nextDeadlineMs, passTime } from "./market-events.ts";
+import { checkChat, checkExchange, checkHolding, checkOrders, checkStatus, hasBareLots } from "./statements.ts";
+import type { CallStep, MoveStep, Step, Venue } from "./steps.ts";
+import { CASH, FIRST_PRICES, rounded, SYMBOLS, totalQty } from "./steps.ts";
+import { Tape } from "./tape.ts";
+import type { Positions } from "./wanted-calls.ts";
+import { WantedCalls } from "./wanted-calls.ts";
+import { WantedPosition } from "./wanted-position.ts";
+
+/** Beyond the 5% within which a market order trades by default. */
+const RUNAWAY = 0.07;
+
+/** A model of what the user has asked for, which goes from one settled state to the next. */
+export class Judge {
+  positions: Positions;
+  /** False from the first step whose trouble has rightly changed what was traded. */
+  isLikeBacktest = true;
+  #before: Evidence;
+
+  constructor(venue: Venue, barMs: number, first: Evidence) {
+    this.#before = first;
+    this.positions = bySymbol(
+      (symbol) => new WantedPosition({ isSpot: venue === "spot", barMs, price: FIRST_PRICES[symbol] }),
+    );
+  }
+
+  get nowMs(): number {
+    return this.#before.view.closeMs;
+  }
+
+  /** When an age or an expiry next changes something. */
+  get deadlineMs(): number {
+    return Math.min(...Object.values(this.positions).map((position) => nextDeadlineMs(position)));
+  }
+
+  hasDeadlineAt(atMs: number): boolean {
+    return Object.values(this.positions).some((position) => nextDeadlineMs(position, atMs - 1) === atMs);
+  }
+
+  /** Whether the step makes sense now, and has one right outcome. */
+  allows(step: Step): boolean {
+    const positions = bySymbol((symbol) => this.positions[symbol].copy(new Tape()));
+    try {
+      this.#apply(step, positions, this.nowMs);
+    } catch (error) {
+      if (error instanceof Unspecified) return false;
+      throw error;
+    }
+    return Object.values(positions).every(({ qty, orders, price }) => (qty + totalQty(orders)) * price < 0.45 * CASH);
+  }
+
+  /**
+   * Goes on to the state after the step, if the evidence shows it.
+   * @throws {Violation} if it does not, or not yet
+   */
+  accept(step: Step, evidence: Evidence): void {
+    const { view, markets } = evidence;
+    const newFills = bySymbol((symbol) => markets[symbol].fills.slice(this.#before.markets[symbol].fills.length));
+    const positions = bySymbol((symbol) => this.positions[symbol].copy(new Tape(newFills[symbol])));
+    const raised = evidence.alerts.slice(this.#before.alerts.length);
+    demand(!raised.includes("agentFailed"), "the strategy's calls are taken", { chat: evidence.chat.slice(-2) });
+    const dueAlerts = this.#apply(step, positions, "calls" in step ? view.calledMs : this.nowMs);
+    let isLikeBacktest = !("blockedUntil" in step) && !("operator" in step && step.operator === "flatten");
+    for (const [symbol, position] of Object.entries(positions)) {
+      const working = view.orders.filter((order) => order.symbol === symbol);
+      assume(nextDeadlineMs(position) > view.closeMs, "no deadline falls into a step");
+      position.tape.demandAllClaimed();
+      if (settleDoubts(position, working) === "changed" || position.tape.hasShortfall) isLikeBacktest = false;
+      checkOrders(position, working);
+      checkExchange(position, markets[symbol].open);
+      checkHolding(position, view.holdings[symbol]);
+      checkStatus(position, markets[symbol]);
+      // A crash between a fill and its message loses the message.
+      const hasCrashed = "trouble" in step && typeof step.trouble === "object";
+      if (newFills[symbol].length > 0 && !hasCrashed) checkChat(position, this.#lastMessage(evidence, symbol));
+      // Only a desk that states `stopQty` has this alert.
+      if (hasBareLots(position) && view.holdings[symbol].stopQty !== undefined)
+        demand(evidence.alerts.includes("lotsWithoutStop"), "bare lots beside a stop raise an alert", { raised });
+    }
+    for (const alert of dueAlerts) demand(raised.includes(alert), "an alert says why not", { alert, raised });
+    if (!("blockedUntil" in step))
+      demand(!raised.includes("orderGivenUp"), "nothing is given up without a lasting cause", { raised });
+    this.positions = positions;
+    this.isLikeBacktest &&= isLikeBacktest;
+    this.#before = evidence;
+  }
+
+  /** The move that interrupts a blocked purchase, if a move does. */
+  interruptingMove({ calls: [call], blockedUntil }: CallStep): MoveStep | undefined {
+    if (blockedUntil !== "stop" && blockedUntil !== "runaway") return undefined;
+    assume(call[0] === "buy" || call[0] === "sell", "a move interrupts one purchase");
+    const position = this.positions[call[1]];
+    const sign = call[0] === "buy" ? 1 : -1;
+    if (blockedUntil === "stop") {
+      assume(position.stops.length > 0 && position.orders.length === 0, "only a stop is on the way");
+      return { move: call[1], to: rounded(position.stops[0].price - sign, 2) };
+    }
+    const to = rounded(position.price * (1 + sign * RUNAWAY), 2);
+    assume(levelsUpTo(position, to).length === 0, "nothing is on the way");
+    return { move: call[1], to };
+  }
+
+  /** @returns the alerts that are due */
+  #apply(step: Step, positions: Positions, atMs: number): Iterable<string> {
+    const all = Object.values(positions);
+    let alerts: Iterable<string> = [];
+    for (const position of all) position.nowMs = atMs;
+    if ("waitMs" in step) for (const position of all) passTime(position, atMs + step.waitMs);
+    else if ("operator" in step) for (const position of all) operate(position, step.operator);
+    else if ("move" in step) move(positions[step.move], step);
+    else {
+      if (step.blockedUntil !== undefined)
+        assume(step.calls.length === 1 && step.calls[0][0] !== "submit", "one call is repeated");
+      alerts = new WantedCalls(positions, step).make().alerts;
+      const interruption = this.interruptingMove(step);
+      if (interruption !== undefined) move(positions[interruption.move], interruption);
+      for (const position of all) operate(position, step.blockedUntil);
+    }
+    for (const position of all) assumeAtRest(position);
+    return alerts;
+  }
+
+  #lastMessage({ chat }: Evidence, symbol: string): string {
+    const news = chat.slice(this.#before.chat.length);
+    const message = news.findLast((text) => /ENTRY|EXIT/.test(text) && text.includes(symbol));
+    demand(message !== undefined, "the chat hears of each trade", { symbol, news });
+    return message ?? "";
+  }
+}
+
+export function bySymbol<Value>(valueOf: (symbol: string) => Value): Record<string, Value> {
+  return Object.fromEntries(SYMBOLS.map((symbol) => [symbol, valueOf(symbol)]));
+}
+
+function move(position: WantedPosition, { to, trouble }: MoveStep): void {
+  // A stop entry has one attempt, like any order of `submit`.
+  for (const order of position.orders)
+    order.isInDoubt = trouble !== undefined && order.isStop && order.sign * (to - order.price) > 0;
+  movePrice(position, to);
+}
+
+function operate(position: WantedPosition, action: string | undefined): void {
+  if (action !== "halt" && action !== "flatten") return;
+  for (const order of position.orders) order.isInDoubt ||= !(order.isStop && order.reduceOnly);
+  if (action === "flatten" && position.qty > 0) position.trade(-position.sign, { why: "flatten", qty: position.qty });
+}
+
+/** Takes the strategy's word for orders in doubt. The exchange must then agree with it. */
+function settleDoubts(position: WantedPosition, working: StrategyView["orders"]): "changed" | "unchanged" {
+  const qtyBefore = totalQty(position.orders);
+  for (const order of position.orders) {
+    if (order.isInDoubt) order.qty = Math.min(order.qty, working.find(({ tag }) => tag === order.tag)?.qty ?? 0);
+    order.isInDoubt = false;
+  }
+  position.orders = position.orders.filter(({ qty }) => qty > 0);
+  return isSameQty(qtyBefore, totalQty(position.orders)) ? "unchanged" : "changed";
+}

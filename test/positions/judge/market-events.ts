@@ -1,0 +1,126 @@
+// What prices and time are to do to a position.
+import { assume, QTY_SLACK } from "./evidence.ts";
+import { msOf, NOTIONAL_MIN, rounded } from "./steps.ts";
+import type { Parcel, Target } from "./wanted-exits.ts";
+import { deadlinesOf, earnStop, follow, priceOfGain, stopOf, targetsOf } from "./wanted-exits.ts";
+import type { WantedOrder, WantedPosition } from "./wanted-position.ts";
+
+/** A price keeps this far from any level, so that bid, ask and last trade agree on whether it was reached. */
+const CLEARANCE = 0.2;
+
+/** A price at which something is to happen. */
+export interface Level {
+  readonly kind: "stop" | "target" | "limit" | "stopOrder";
+  readonly price: number;
+  /** 1 if a rise reaches it, -1 if a fall does. */
+  readonly direction: number;
+  readonly happen: () => void;
+}
+
+export function levelsOf(position: WantedPosition): Level[] {
+  const levels = position.orders.map((order): Level => ({
+    kind: order.isStop ? "stopOrder" : "limit",
+    price: order.price,
+    direction: order.isStop ? order.sign : -order.sign,
+    happen: () => fillOrder(position, order),
+  }));
+  for (const parcel of position.parcels) {
+    const price = stopOf(parcel);
+    if (price !== undefined)
+      levels.push({ kind: "stop", price, direction: -parcel.sign, happen: () => fireStop(position, parcel) });
+    for (const target of targetsOf(parcel, position.nowMs))
+      levels.push({
+        kind: "target",
+        price: target.price,
+        direction: parcel.sign,
+        happen: () => takeProfit(position, parcel, target),
+      });
+  }
+  return levels;
+}
+
+/** In the order in which a move to that price reaches them. */
+export function levelsUpTo(position: WantedPosition, to: number): Level[] {
+  return levelsOf(position)
+    .filter(({ price, direction }) => direction * (to - price) > -CLEARANCE)
+    .sort((a, b) => a.direction * (a.price - b.price));
+}
+
+/** How far a move can jump without a race between orders. It may jump over several stops. */
+export function nextPrice(position: WantedPosition, to: number): number {
+  const levels = levelsUpTo(position, to);
+  const rival = levels.findIndex((level) => !goTogether(levels[0], level));
+  if (rival > 0) return rounded((levels[rival - 1].price + levels[rival].price) / 2, 2);
+  const first = levels.at(0);
+  // An entry brings levels of its own.
+  const passesLimit = first?.kind === "limit" && Math.abs(to - first.price) > 1;
+  return passesLimit ? rounded(first.price + first.direction, 2) : to;
+}
+
+export function movePrice(position: WantedPosition, to: number): void {
+  const levels = levelsUpTo(position, to);
+  assume(
+    levels.every((level) => goTogether(levels[0], level) && Math.abs(level.price - to) >= CLEARANCE),
+    "orders do not race",
+  );
+  position.price = to;
+  for (const parcel of position.parcels) follow(parcel, to);
+  for (const { happen } of levels) happen();
+}
+
+export function nextDeadlineMs({ parcels, orders, nowMs }: WantedPosition, afterMs = nowMs): number {
+  const all = [...parcels.flatMap((parcel) => deadlinesOf(parcel)), ...orders.map(({ expiresMs }) => expiresMs)];
+  return Math.min(...all.filter((atMs) => atMs > afterMs));
+}
+
+export function passTime(position: WantedPosition, nowMs: number): void {
+  position.nowMs = nowMs;
+  position.orders = position.orders.filter(({ expiresMs }) => expiresMs > nowMs);
+  for (const parcel of position.parcels) if (isOverdue(parcel, nowMs)) position.exit(parcel, "a time limit");
+  movePrice(position, position.price);
+}
+
+/** Nothing more is to happen at the present price, and each exit is large enough to be an order. */
+export function assumeAtRest(position: WantedPosition): void {
+  const { price, parcels, nowMs } = position;
+  assume(levelsUpTo(position, price).length === 0, "no level is reached already");
+  for (const parcel of parcels) {
+    const { trailAfter } = parcel.exits;
+    assume(parcel.qty * price > 4 * NOTIONAL_MIN, "each parcel can be sold alone");
+    assume(!isOverdue(parcel, nowMs), "no time limit is over already");
+    assume(
+      trailAfter === undefined || Math.abs(priceOfGain(parcel, trailAfter) - price) >= CLEARANCE,
+      "a trail is on or off",
+    );
+  }
+}
+
+function isOverdue({ exits: { holdMax }, sinceMs }: Parcel, nowMs: number): boolean {
+  return holdMax !== undefined && sinceMs + msOf(holdMax) <= nowMs;
+}
+
+function goTogether(a: Level, b: Level): boolean {
+  return a === b || (a.kind === b.kind && (a.kind === "stop" || (a.kind === "target" && a.price === b.price)));
+}
+
+function fireStop(position: WantedPosition, parcel: Parcel): void {
+  const reducing = position.opposing.filter(({ qty, reduceOnly }) => !reduceOnly && qty <= position.qty + QTY_SLACK);
+  position.orders = position.orders.filter((order) => !reducing.includes(order));
+  for (const order of position.opposing) order.isInDoubt ||= order.reduceOnly;
+  position.exit(parcel, stopOf(parcel) === parcel.earnedStop ? "a moved stop" : "a stop");
+}
+
+function takeProfit(position: WantedPosition, parcel: Parcel, { qty, thenStop }: Target): void {
+  parcel.targetsDone++;
+  if (thenStop === "entry") earnStop(parcel, parcel.entryPrice);
+  position.exit(parcel, qty < parcel.qty ? "a partial target" : "a take-profit", qty);
+}
+
+function fillOrder(position: WantedPosition, order: WantedOrder): void {
+  const { sign, isStop, reduceOnly } = order;
+  position.orders = position.orders.filter((other) => other !== order);
+  const qty = reduceOnly ? Math.min(order.qty, position.qty) : order.qty;
+  if (isStop && sign === -position.sign) for (const other of position.opposing) other.isInDoubt = true;
+  const claim = isStop ? { why: "a stop order", qty } : { why: "a limit order", qty, price: order.price };
+  position.trade(sign, { ...claim, least: order.isInDoubt && !reduceOnly ? 0 : qty }, order);
+}

@@ -1,0 +1,127 @@
+// Holds what rests at the exchange, and what the product says, against what the user has asked for.
+import type { ExchangeOrder, Holding, MarketEvidence, StrategyView } from "./evidence.ts";
+import { demand, isSamePrice, isSameQty, QTY_SLACK } from "./evidence.ts";
+import { sideOf, totalQty } from "./steps.ts";
+import { highest, targetsOf } from "./wanted-exits.ts";
+import type { WantedPosition } from "./wanted-position.ts";
+
+export function checkOrders({ orders }: WantedPosition, working: StrategyView["orders"]): void {
+  for (const order of working)
+    demand(
+      orders.some(({ tag }) => tag === order.tag),
+      "no order outlives its purpose",
+      order,
+    );
+  for (const { tag, qty } of orders)
+    demand(
+      working.some((order) => order.tag === tag && isSameQty(order.qty, qty)),
+      "an order works until it ends",
+      { tag, qty, working },
+    );
+}
+
+export function checkExchange(position: WantedPosition, open: readonly ExchangeOrder[]): void {
+  const { sign, qty, stops, orders, opposing } = position;
+  const targets = position.parcels.flatMap((parcel) => targetsOf(parcel, position.nowMs));
+  const asked = [
+    ...orders,
+    ...stops.map((stop) => ({ ...stop, sign: -sign, isStop: true })),
+    ...targets.map((target) => ({ ...target, sign: -sign, isStop: false })),
+  ].map((order) => ({ side: sideOf(order.sign), qty: order.qty, price: order.price, isStop: order.isStop }));
+  for (const order of open)
+    demand(qtyLike(order, open) <= qtyLike(order, asked) + QTY_SLACK, "nothing rests unasked", { order, asked });
+  for (const order of asked.slice(0, orders.length))
+    demand(order.isStop || qtyLike(order, open) >= order.qty - QTY_SLACK, "a limit order rests", { order, open });
+
+  // The strategy's own orders may hold lots that the stop then cannot have.
+  const dueQty = Math.min(totalQty(stops), qty - totalQty(opposing));
+  demand(restingQty(open) >= dueQty - QTY_SLACK, "the stop rests for all its lots", { qty, stops, open });
+}
+
+export function checkHolding(position: WantedPosition, holding: Holding): void {
+  const { sign, qty, stops, entryPrice } = position;
+  demand(isHeld(position, holding.qty), "holding has the position", { holding, qty: sign * qty });
+  demand(isSamePrice(holding.entryPrice, entryPrice), "holding has the entry price", { holding, entryPrice });
+
+  // A reduce-only order is a true stop or target too, whether or not `holding` counts it.
+  const counts = [stops, [...stops, ...ownStops(position)]];
+  const nearest = counts.map((counted) =>
+    highest(
+      sign,
+      counted.map(({ price }) => price),
+    ),
+  );
+  demand(
+    nearest.some((price) => isSamePrice(holding.stopPrice, price)),
+    "holding has the stop",
+    { holding, stops },
+  );
+  const { stopQty } = holding;
+  if (stopQty !== undefined)
+    demand(
+      counts.some((counted) => isSameQty(Math.abs(stopQty), Math.min(qty, totalQty(counted)))),
+      "holding has the stop's quantity",
+      { holding, stops },
+    );
+  const targets = position.parcels.flatMap((parcel) => targetsOf(parcel, position.nowMs)).map(({ price }) => price);
+  const limits = position.orders.filter(({ isStop, reduceOnly }) => reduceOnly && !isStop).map(({ price }) => price);
+  const hasTarget = [targets, [...targets, ...limits]].some((prices) =>
+    isSamePrice(holding.profitPrice, highest(-sign, prices)),
+  );
+  demand(hasTarget, "holding has the target", { holding, targets });
+}
+
+export function checkStatus(position: WantedPosition, { status, open }: MarketEvidence): void {
+  const { stops, qty } = position;
+  const row = status.find(({ agent }) => agent !== "house");
+  demand(isHeld(position, Number(row?.qty ?? 0)), "status has the position", { status, qty });
+  if (row === undefined) return;
+  demand(areStops(position, row.stopPrices.map(Number)), "status has the stops", { row, stops });
+  demand(isSameQty(Math.min(qty, Number(row.restingQty)), Math.min(qty, restingQty(open))), "status has what rests", {
+    row,
+    open,
+  });
+}
+
+/** @param message the last one about a trade in this market */
+export function checkChat(position: WantedPosition, message: string): void {
+  const { qty, stops } = position;
+  demand(isHeld(position, Number(/now holds (-?[\d.]+)/.exec(message)?.[1] ?? 0)), "the chat has the position", {
+    message,
+    qty,
+  });
+  if (!message.includes("ENTRY")) return;
+  const stated = Array.from(message.matchAll(/stop ([\d.]+)/g), ([, price]) => Number(price));
+  demand(areStops(position, stated), "the chat has the stops", { message, stops });
+}
+
+export function hasBareLots(position: WantedPosition): boolean {
+  const { stops, qty } = position;
+  return stops.length > 0 && totalQty([...stops, ...ownStops(position)]) < qty - QTY_SLACK;
+}
+
+export function restingQty(open: readonly ExchangeOrder[]): number {
+  return totalQty(open.filter(({ isStop }) => isStop));
+}
+
+/** Flat is exactly 0, since strategies test for that. */
+function isHeld({ sign, qty }: WantedPosition, stated: number): boolean {
+  return Math.sign(stated) === sign && isSameQty(stated, sign * qty);
+}
+
+function areStops(position: WantedPosition, stated: readonly number[]): boolean {
+  const { stops } = position;
+  const real = [...stops, ...ownStops(position)];
+  const areTrue = stated.every((each) => real.some(({ price }) => isSamePrice(each, price)));
+  return areTrue && stops.every(({ price }) => stated.some((each) => isSamePrice(each, price)));
+}
+
+function ownStops({ opposing }: WantedPosition): WantedPosition["orders"] {
+  return opposing.filter(({ isStop }) => isStop);
+}
+
+function qtyLike({ side, isStop, price }: ExchangeOrder, orders: readonly ExchangeOrder[]): number {
+  return totalQty(
+    orders.filter((order) => order.side === side && order.isStop === isStop && isSamePrice(order.price, price)),
+  );
+}

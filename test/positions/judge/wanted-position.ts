@@ -1,0 +1,178 @@
+import { isDeepStrictEqual } from "node:util";
+import type { ExchangeFill } from "./evidence.ts";
+import { assume, QTY_SLACK } from "./evidence.ts";
+import type { ExitChange, Exits } from "./steps.ts";
+import { CASH, FEE_RATE, NOTIONAL_MIN, sideOf, totalQty } from "./steps.ts";
+import type { Claim } from "./tape.ts";
+import { Tape } from "./tape.ts";
+import type { Parcel } from "./wanted-exits.ts";
+import { changed, earnStop, follow, stopOf } from "./wanted-exits.ts";
+
+/** The exits that an entry brings: its own, and what `setExits` has said since. */
+export interface Entry {
+  exits?: Exits | undefined;
+  changes?: ExitChange[];
+}
+
+/** A limit or stop order of the strategy's. */
+export interface WantedOrder extends Entry {
+  readonly tag: string | undefined;
+  readonly sign: number;
+  readonly price: number;
+  readonly isStop: boolean;
+  readonly reduceOnly: boolean;
+  readonly expiresMs: number;
+  qty: number;
+  /** It may rightly have been refused, cut or canceled in this step. */
+  isInDoubt: boolean;
+}
+
+/** What the user has asked to hold in one market. */
+export class WantedPosition {
+  readonly isSpot: boolean;
+  readonly barMs: number;
+  price: number;
+  nowMs = 0;
+  parcels: Parcel[] = [];
+  orders: WantedOrder[] = [];
+  entryPrice = 0;
+  cashFlow = 0;
+  tape = new Tape();
+  /** The reasons of all trades so far. */
+  reasons: string[] = [];
+
+  constructor({ isSpot, barMs, price }: Pick<WantedPosition, "isSpot" | "barMs" | "price">) {
+    this.isSpot = isSpot;
+    this.barMs = barMs;
+    this.price = price;
+  }
+
+  get sign(): number {
+    return this.parcels.at(0)?.sign ?? 0;
+  }
+
+  get qty(): number {
+    return totalQty(this.parcels);
+  }
+
+  /** The strategy's orders against the position. */
+  get opposing(): WantedOrder[] {
+    return this.orders.filter(({ sign }) => sign === -this.sign);
+  }
+
+  get stops(): { qty: number; price: number }[] {
+    return this.parcels.flatMap((parcel) => {
+      const price = stopOf(parcel);
+      return price === undefined ? [] : { qty: parcel.qty, price };
+    });
+  }
+
+  copy(tape: Tape): WantedPosition {
+    return Object.assign(new WantedPosition(this), structuredClone(this), { tape });
+  }
+
+  /** An order of the strategy's trades: it reduces, adds or flips. */
+  trade(sign: number, claim: Pick<Claim, "why" | "qty"> & Partial<Claim>, entry: Entry = {}): void {
+    const fill = this.#take(sign, claim);
+    const closedQty = sign === this.sign ? 0 : Math.min(fill.qty, this.qty);
+    if (closedQty > 0) this.#reduce(closedQty);
+    if (fill.qty - closedQty > QTY_SLACK) this.#add(sign, { ...fill, qty: fill.qty - closedQty }, entry);
+  }
+
+  exit(parcel: Parcel, why: string, qty = parcel.qty): void {
+    parcel.qty -= this.#take(-parcel.sign, { why, qty }).qty;
+    this.#afterReduction();
+  }
+
+  setExits(change: ExitChange): void {
+    const entries = this.orders.filter(({ sign, reduceOnly }) => !reduceOnly && sign !== -this.sign);
+    assume(new Set(entries.map(({ sign }) => sign)).size <= 1, "exits are set for one side");
+    for (const entry of entries) entry.changes = [...(entry.changes ?? []), change];
+    for (const parcel of this.parcels.splice(0)) {
+      parcel.exits = changed(parcel.exits, change);
+      if ("stopPrice" in change) parcel.earnedStop = undefined;
+      if ("targets" in change) parcel.targetsDone = 0;
+      if ("trail" in change) parcel.isTrailing = false;
+      follow(this.#join(parcel, this.#parcelWith(parcel.exits)), this.price);
+    }
+  }
+
+  #take(sign: number, claim: Pick<Claim, "why" | "qty"> & Partial<Claim>): ExchangeFill {
+    const fill = this.tape.take({ side: sideOf(sign), price: this.price, timeMs: this.nowMs, ...claim });
+    if (fill.qty === 0) return fill;
+    const paysInCoin = this.isSpot && sign > 0;
+    this.cashFlow -= fill.qty * fill.price * (sign + (paysInCoin ? 0 : FEE_RATE));
+    this.reasons.push(claim.why);
+    return paysInCoin ? { ...fill, qty: fill.qty * (1 - FEE_RATE) } : fill;
+  }
+
+  #add(sign: number, { qty, price, timeMs }: ExchangeFill, entry: Entry): void {
+    assume(sign > 0 || !this.isSpot, "spot is never short");
+    assume((this.qty + qty) * price < 0.45 * CASH, "the budget has room");
+    const exits = (entry.changes ?? []).reduce<Exits>((all, change) => changed(all, change), entry.exits ?? {});
+    const host = entry.exits === undefined ? this.#byStop().at(-1) : this.#parcelWith(exits);
+    if (entry.exits === undefined) this.#assumeRanked(this.parcels.length - 1);
+    this.entryPrice = (this.entryPrice * this.qty + price * qty) / (this.qty + qty);
+    const sinceMs = timeMs - (timeMs % this.barMs);
+    const parcel = this.#join({ sign, qty, enteredQty: qty, entryPrice: price, sinceMs, exits, targetsDone: 0 }, host);
+    if (host === undefined) follow(parcel, price);
+    follow(parcel, this.price);
+  }
+
+  #join(parcel: Parcel, host: Parcel | undefined): Parcel {
+    if (host === undefined) {
+      this.parcels.push(parcel);
+      return parcel;
+    }
+    host.entryPrice = (host.entryPrice * host.qty + parcel.entryPrice * parcel.qty) / (host.qty + parcel.qty);
+    host.qty += parcel.qty;
+    host.enteredQty += parcel.enteredQty;
+    earnStop(host, parcel.earnedStop);
+    return host;
+  }
+
+  #parcelWith(exits: Exits): Parcel | undefined {
+    return this.parcels.find((parcel) => isDeepStrictEqual(parcel.exits, exits));
+  }
+
+  #reduce(qty: number): void {
+    const isPartial = qty < this.qty - QTY_SLACK;
+    let left = qty;
+    for (const [rank, parcel] of this.#byStop().entries()) {
+      if (isPartial && left > 0) this.#assumeRanked(rank + 1);
+      const taken = Math.min(left, parcel.qty);
+      parcel.qty -= taken;
+      left -= taken;
+    }
+    this.#afterReduction();
+  }
+
+  #afterReduction(): void {
+    const { opposing } = this;
+    const isDust = this.isSpot && this.qty * this.price < NOTIONAL_MIN;
+    this.parcels = isDust ? [] : this.parcels.filter(({ qty }) => qty > QTY_SLACK);
+    if (totalQty(opposing) > this.qty)
+      for (const order of opposing) order.isInDoubt ||= this.isSpot || order.reduceOnly;
+    if (this.qty > 0) return;
+    this.entryPrice = 0;
+    this.orders = this.orders.filter(({ reduceOnly }) => !reduceOnly);
+  }
+
+  /** Bare lots first, and the nearest stop last. */
+  #byStop(): Parcel[] {
+    return this.parcels.toSorted((a, b) => nearness(a) - nearness(b));
+  }
+
+  /** The rules do not choose between parcels that have the same stop. */
+  #assumeRanked(rank: number): void {
+    const sorted = this.#byStop();
+    if (rank > 0 && rank < sorted.length)
+      assume(nearness(sorted[rank]) - nearness(sorted[rank - 1]) > 0.1, "stops differ");
+  }
+}
+
+function nearness(parcel: Parcel): number {
+  const stop = stopOf(parcel);
+  if (stop !== undefined) return parcel.sign * stop;
+  return Object.keys(parcel.exits).length === 0 ? -2e6 : -1e6;
+}

@@ -1,0 +1,37 @@
+// Random strategies on the desk of `live FILE`, in simulated time. search.ts tries any other seeds.
+import { randomInt } from "node:crypto";
+import { expect, test } from "vitest";
+import { extent } from "../../src/testing/extent.ts";
+import { failureText, shrink, trySeed } from "./trial.ts";
+
+const FIRST_SEED = extent({ suite: 1, soak: randomInt(1e9) });
+const SEEDS = extent({ suite: 80, soak: 2_000 });
+const REASONS = [
+  "submit",
+  "buy or sell",
+  "close",
+  "target",
+  "flatten",
+  "a limit order",
+  "a stop order",
+  "a stop",
+  "a moved stop",
+  "a take-profit",
+  "a partial target",
+  "a time limit",
+];
+
+test("what a random strategy asks for comes true, and what it is told is true", async () => {
+  const reasons = new Set<string>();
+  let unjudged = 0;
+  for (let seed = FIRST_SEED; seed < FIRST_SEED + SEEDS; seed++) {
+    const outcome = await trySeed(seed);
+    if (outcome.violation !== undefined)
+      throw new Error(`${failureText(await shrink(outcome))}\nTo repeat: npx node test/positions/search.ts ${seed}`);
+    for (const reason of outcome.reasons) reasons.add(reason);
+    unjudged += outcome.unjudged;
+  }
+  // A judge that allowed nothing would find no fault either.
+  expect(reasons).toEqual(new Set(REASONS));
+  expect(unjudged / SEEDS).toBeLessThan(3);
+});

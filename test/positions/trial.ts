@@ -1,0 +1,118 @@
+// Plays cases in simulated time, and shrinks those that fail.
+import { inspect } from "node:util";
+import { Unspecified, Violation } from "./judge/evidence.ts";
+import type { Judge } from "./judge/judge.ts";
+import type { Case, Step } from "./judge/steps.ts";
+import { LASTING_MS, Player } from "./player.ts";
+import type { Vocabulary } from "./random-steps.ts";
+import { RandomSteps } from "./random-steps.ts";
+import { demandSameInBacktest } from "./same-in-backtest.ts";
+import { SimulatedStage } from "./simulated-stage.ts";
+
+const STEPS = 16;
+const EXCHANGES: readonly Omit<Case, "steps">[] = [
+  { venue: "spot" },
+  { venue: "contracts" },
+  { venue: "broker" },
+  { venue: "spot", linksOrders: true },
+];
+/** Fields without which a step is still one. */
+const OPTIONAL = new Set(
+  "linksOrders trouble blockedUntil exits expireAfter stopPrice stopLoss profitPrice takeProfit afterFees targets thenStop trail trailAfter holdMax ETHUSDT BNBUSDT".split(
+    " ",
+  ),
+);
+
+export interface Outcome {
+  /** Up to the step that failed. */
+  readonly played: Case;
+  readonly violation: Violation | undefined;
+  /** Steps that the judge did not allow, or could not judge. */
+  readonly unjudged: number;
+  /** Why each trade was made. */
+  readonly reasons: readonly string[];
+  /** Chat messages, alerts and refusals. */
+  readonly said: readonly string[];
+}
+
+export function trySeed(seed: number, vocabulary: Vocabulary = {}): Promise<Outcome> {
+  const random = new RandomSteps(seed, vocabulary);
+  return trial(EXCHANGES[seed % EXCHANGES.length], STEPS, (_, judge) => random.next(judge.positions));
+}
+
+export function tryCase({ steps, ...exchange }: Case): Promise<Outcome> {
+  return trial(exchange, steps.length, (index) => steps[index]);
+}
+
+/** Leaves out steps, calls and fields for as long as the same rule is broken. */
+export async function shrink(failure: Outcome): Promise<Outcome> {
+  for (const candidate of smaller(failure.played)) {
+    const outcome = await tryCase(candidate as Case);
+    if (outcome.violation?.rule === failure.violation?.rule) return shrink(outcome);
+  }
+  return failure;
+}
+
+/** The broken rule, and the case as it is written in a test. */
+export function failureText({ played: { steps, ...exchange }, violation, said }: Outcome): string {
+  const text = (value: object): string => inspect(value, { depth: null, breakLength: Infinity, compact: true });
+  return [
+    violation?.message,
+    `${text(exchange).slice(0, -2)}, steps: [`,
+    ...steps.map((step) => `  ${text(step)},`),
+    "] }",
+    ...said.filter((line) => !line.startsWith("LIVE")).slice(-3),
+  ].join("\n");
+}
+
+async function trial(
+  exchange: Omit<Case, "steps">,
+  count: number,
+  stepAt: (index: number, judge: Judge) => Step,
+): Promise<Outcome> {
+  const stage = new SimulatedStage(exchange);
+  const player = await Player.open(stage, exchange.venue);
+  const steps: Step[] = [];
+  let judged = 0;
+  let violation = await violationOf(async () => {
+    for (let index = 0; index < count; index++) {
+      steps.push(stepAt(index, player.judge));
+      if (await player.play(steps[index])) judged++;
+    }
+    await player.play({ waitMs: LASTING_MS });
+  });
+  stage.close();
+  violation ??= await violationOf(() => demandSameInBacktest(player.comparable, exchange.venue, stage.barMs));
+  const reasons = Object.values(player.judge.positions).flatMap((position) => position.reasons);
+  return { played: { ...exchange, steps }, violation, unjudged: count - judged, reasons, said: stage.said };
+}
+
+async function violationOf(run: () => Promise<void> | void): Promise<Violation | undefined> {
+  try {
+    await run();
+  } catch (error) {
+    if (error instanceof Violation) return error;
+    if (!(error instanceof Unspecified)) return new Violation("nothing throws", inspect(error));
+  }
+  return undefined;
+}
+
+/** Copies of a value that each lack one part. */
+function* smaller(value: unknown, field = ""): Generator {
+  if (Array.isArray(value)) {
+    if ((field === "steps" || field === "calls") && value.length > 1)
+      for (let count = value.length >> 1; count > 0; count >>= 1)
+        for (let index = 0; index < value.length; index += count) yield value.toSpliced(index, count);
+    for (const [index, item] of value.entries()) for (const less of smaller(item)) yield value.with(index, less);
+  } else if (typeof value === "object" && value !== null) {
+    const entries = Object.entries(value);
+    for (const [key, item] of entries) {
+      const isNeeded =
+        entries.length === 1 ||
+        (key === "trail" && "trailAfter" in value) ||
+        (key === "takeProfit" && "afterFees" in value);
+      if (OPTIONAL.has(key) && !isNeeded) yield Object.fromEntries(entries.filter(([other]) => other !== key));
+      for (const less of smaller(item, key)) yield { ...value, [key]: less };
+    }
+  }
+}
