@@ -197,6 +197,8 @@ export interface InstrumentFilters {
   readonly hours?: Pick<InstrumentDescription, "calendar" | "timeZone" | "dayEnds" | "breakFrom"> | undefined;
   /** The stops that can rest there; none if left out. */
   readonly stops?: "alone" | "withTarget" | undefined;
+  /** Whether `submit` takes `supersedes`. */
+  readonly replacesStops?: boolean | undefined;
   /** The exchange's word for its state, if it does not trade. */
   readonly haltedAs?: string | undefined;
   /** As fractions: the account's rates, or without a key the exchange's usual ones. */
@@ -243,6 +245,8 @@ export interface ExchangeOrderRequest {
    * is open while any part is, and has the fills of all parts.
    */
   readonly stop?: { readonly triggerPrice: string; readonly limitPrice?: string; readonly targetPrice?: string };
+  /** A stop that the same request cancels first, unless it has traded. Even a refusal may have canceled it. */
+  readonly supersedes?: OrderReference;
 }
 
 /** Has at least one of the ids. */

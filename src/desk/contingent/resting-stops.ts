@@ -17,6 +17,7 @@ import { isTaking } from "../risk/exit-price.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
 import type { ContingentBook } from "./contingent-book.ts";
 import type { ContingentOrdersHost } from "./contingent-host.ts";
+import { canSupersede, successorOf } from "./moved-stops.ts";
 
 /** The least time between two stops for a position that grows, and for a trigger that trails. */
 const GROW_NS = NS_PER_SECOND;
@@ -107,8 +108,13 @@ export class RestingStops {
     return isDue ? UNCONFIRMED : "the lots are too few for the exchange, or missing there";
   }
 
-  onFinal({ plan, status, reason, isUnwanted, filledLots }: OrderRecord): void {
-    if (isUnwanted || filledLots > 0) return;
+  onFinal(order: OrderRecord): void {
+    const { plan, status, reason, isUnwanted, filledLots } = order;
+    const { execution } = this.#host.path;
+    const others = execution.orders.stopsOf(plan.agent, plan.market);
+    const superseded = others.find(({ clientOrderId }) => clientOrderId === plan.supersedes);
+    if (superseded !== undefined) execution.doubt(superseded);
+    if (isUnwanted || filledLots > 0 || successorOf(order, others) !== undefined) return;
     const guarded = this.#guardedOf(plan);
     guarded.refusal = `it was ${status} at the exchange${reason === "none" ? "" : ` (${reason})`}`;
     const isTargetsFault = status === "rejected" && plan.stop?.targetTicks !== undefined && !PASSING.has(reason);
@@ -135,11 +141,16 @@ export class RestingStops {
     const { agent, market } = holder;
     const { exposure, listing, arePositionsKnown } = this.#desk;
     const side = exposure.held(agent, market) > 0 ? Side.sell : Side.buy;
-    const resting = path.execution.orders.stopsOf(agent, market);
+    const resting = this.#dropSuperseded(holder);
     const spare = new Set(resting.filter(({ isUnwanted }) => !isUnwanted));
     const guarded = this.#guardedOf(holder);
+    // The old stop of an unresolved cancel-replace may still hold its lots.
+    const isReplacing = resting.length < path.execution.orders.stopsOf(agent, market).length;
     const mayPlace =
-      arePositionsKnown[listing.markets[market].venue] && nowNs >= guarded.pausedUntilNs && !this.#isHeldBack(holder);
+      !isReplacing &&
+      arePositionsKnown[listing.markets[market].venue] &&
+      nowNs >= guarded.pausedUntilNs &&
+      !this.#isHeldBack(holder);
     const isShared = isSoleHolder(this.#desk, holder);
     const missing: WantedStop[] = [];
     let isConfirmed = true;
@@ -153,6 +164,15 @@ export class RestingStops {
     }
     // An outdated stop is better than none. It stays until the next can follow at once, or even rests beside it.
     const fits = openLotsOf(resting) <= exposure.closable(agent, market, side);
+    const [old] = spare;
+    const isLoneChange = spare.size === 1 && missing.length === 1 && resting.every(({ isUnwanted }) => !isUnwanted);
+    // After a refusal the stop is canceled first, in case the exchange objects to the request and not to the stop.
+    const mayReplace = this.#desk.rules[market]?.replacesStops === true && guarded.failures === 0;
+    if (mayPlace && mayReplace && isLoneChange && canSupersede(old, missing[0].stop)) {
+      if (isSettled(old)) return this.#place(guarded, missing[0], old.clientOrderId);
+      // The next review comes once it is known whether the old stop rests.
+      if (fits) return;
+    }
     const keepsSpare = !isConfirmed && (isShared || (fits && !mayPlace));
     for (const { plan } of spare) if (!keepsSpare || plan.side !== side) path.execution.cancel(plan.number);
     if (isConfirmed && nowNs - guarded.placedNs > PAUSE_NS_MAX) guarded.failures = 0;
@@ -164,11 +184,25 @@ export class RestingStops {
     if (mayPlace && isClear) for (const wanted of missing) this.#place(guarded, wanted);
   }
 
-  #place(guarded: Guarded, { exit, stop, lots }: WantedStop): void {
-    const { agent, market, number, legs } = exit;
+  /** @returns a position's stops, of which one that is being replaced and its successor count as one */
+  #dropSuperseded({ agent, market }: Holder): readonly OrderRecord[] {
+    const { execution } = this.#host.path;
+    const stops = execution.orders.stopsOf(agent, market);
+    const current: OrderRecord[] = [];
+    for (const stop of stops) {
+      const successor = successorOf(stop, stops);
+      // The report of the old stop's end is late or lost.
+      if (successor !== undefined && isSettled(successor)) execution.doubt(stop);
+      if (successor === undefined) current.push(stop);
+    }
+    return current;
+  }
+
+  #place(guarded: Guarded, { exit, stop, lots }: WantedStop, supersedes?: string): void {
+    const { agent, market, number, legs, label } = exit;
     const part = { number, leg: legs.findIndex(({ triggerTicks }) => triggerTicks !== undefined) };
     guarded.placedNs = this.#host.nowNs;
-    this.#host.path.placeStop({ agent, market, side: legs[0].side, qtyLots: lots, stop, part, label: exit.label });
+    this.#host.path.placeStop({ agent, market, side: legs[0].side, qtyLots: lots, stop, part, label, supersedes });
   }
 
   #wanted(holder: Holder, side: Side): readonly WantedStop[] {
@@ -257,5 +291,6 @@ function serves(order: OrderRecord, { exit, stop, lots }: WantedStop, ageNs: Nan
   // The first fill of a list's target ends its stop.
   if (resting.targetTicks !== undefined && order.filledLots > 0) return false;
   if (restingLots < lots && ageNs >= GROW_NS) return false;
-  return resting.targetTicks === stop.targetTicks && (standsFor(resting, stop) || (isOwn && ageNs < TRAIL_NS));
+  const mayLag = isOwn && ageNs < TRAIL_NS && exit.legs.some(({ trailTicks }) => trailTicks !== undefined);
+  return resting.targetTicks === stop.targetTicks && (standsFor(resting, stop) || mayLag);
 }

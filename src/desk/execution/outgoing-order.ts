@@ -14,7 +14,7 @@ export function queryAt(nowNs: Nanos): number {
  * so that a thin book cannot exceed the reservation.
  */
 export function outgoingOf({ plan, clientOrderId }: OrderRecord): OutgoingOrder {
-  const { market, side, qtyLots, postOnly, handling, cancelsOwn, reducesAccount, stop } = plan;
+  const { market, side, qtyLots, postOnly, handling, cancelsOwn, reducesAccount, stop, supersedes } = plan;
   const isAtMarket =
     plan.limitTicks === undefined || (cancelsOwn === true && isImmediate(plan.timeInForce)) || undefined;
   const limitTicks = plan.limitTicks ?? plan.worstTicks;
@@ -31,5 +31,5 @@ export function outgoingOf({ plan, clientOrderId }: OrderRecord): OutgoingOrder 
     handling,
     cancelsOwn,
   };
-  return reducesAccount === undefined ? order : { ...order, reducesAccount, stop };
+  return reducesAccount === undefined ? order : { ...order, reducesAccount, stop, supersedes };
 }

@@ -12,6 +12,8 @@ export interface MarketRules {
   readonly lacksReduceOnly?: boolean | undefined;
   /** Whether a stop can rest there, and whether it can share its coins with a target. */
   readonly stops: "none" | "alone" | "withTarget";
+  /** Whether an order may have `supersedes`. */
+  readonly replacesStops?: boolean | undefined;
   /** Quantities are multiples of this. It is above 1 after the exchange has made its lot coarser. */
   readonly stepLots: Lots;
   readonly lotsMin: Lots;

@@ -46,6 +46,11 @@ export interface OutgoingOrder {
   readonly reducesAccount?: true | undefined;
   /** Makes it a protective stop, whose prices replace `limitTicks`. Only if the market's rules offer that. */
   readonly stop?: RestingStop | undefined;
+  /**
+   * The id of a stop that the same request cancels first. If that one has traded or ended, this one is refused. After
+   * a refusal the old stop may or may not be gone.
+   */
+  readonly supersedes?: string | undefined;
 }
 
 /** A working order's new terms. */

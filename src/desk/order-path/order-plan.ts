@@ -41,7 +41,7 @@ export function planOf(
 }
 
 /** A protective stop for lots that an agent holds. */
-export interface StopTerms extends Pick<OrderPlan, "agent" | "market" | "side" | "qtyLots" | "label"> {
+export interface StopTerms extends Pick<OrderPlan, "agent" | "market" | "side" | "qtyLots" | "label" | "supersedes"> {
   readonly stop: RestingStop;
   readonly part: PartOf;
 }

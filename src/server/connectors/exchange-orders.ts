@@ -69,8 +69,8 @@ export class ExchangeOrders {
   }
 
   async #send(order: OutgoingOrder): Promise<void> {
-    const { connector, terms, bands, deadMan } = this.#parts;
-    const { clientOrderId } = order;
+    const { connector, terms, bands, deadMan, tell } = this.#parts;
+    const { market, clientOrderId, supersedes } = order;
     const disarmed = deadMan.before(order);
     if (disarmed !== undefined) await disarmed;
     const limit = bands.limitOf(order);
@@ -82,7 +82,10 @@ export class ExchangeOrders {
     // A swap that fails on a chain has cost gas, and is not sent again.
     if (reason !== undefined && connector.filters !== undefined)
       remember(this.#immediate, clientOrderId, { reason, isClamped: limitTicks !== order.limitTicks });
-    const answer = await connector.submit(request);
+    const answer = await connector.submit(
+      supersedes === undefined ? request : { ...request, supersedes: this.#referenceTo(market, supersedes) },
+    );
+    if (supersedes !== undefined) tell({ kind: "canceled", clientOrderId: supersedes, filledLots: 0 });
     // An exchange's queries lag behind its matching engine, so even an accepted order may not be found at first.
     remember(this.#sentMs, clientOrderId, performance.now());
     await this.#onAnswer(answer);

@@ -17,6 +17,7 @@ export function rulesOf(listing: DeskListing, market: number, filters: Instrumen
     kind: filters.isContract === true ? "contract" : "spot",
     ...(filters.lacksReduceOnly === true && { lacksReduceOnly: true }),
     stops: filters.stops ?? "none",
+    ...(filters.replacesStops === true && { replacesStops: true }),
     stepLots,
     lotsMin: Math.max(1, Number((finest(minQty) + step - 1n) / step)) * stepLots,
     lotsMax: stepsMax * stepLots,

@@ -10,7 +10,7 @@ import type { LineMessage, LineRequest } from "../../venues/remote/exchange-adap
 
 export interface ModelOrder extends Pick<
   OutgoingOrder,
-  "clientOrderId" | "side" | "qtyLots" | "limitTicks" | "stop" | "reducesAccount"
+  "clientOrderId" | "side" | "qtyLots" | "limitTicks" | "stop" | "reducesAccount" | "supersedes"
 > {
   readonly rests: boolean;
   filledLots: Lots;
@@ -99,7 +99,7 @@ export class ModelAccount {
   place(terms: Omit<ModelOrder, "filledLots" | "isOpen">): string | undefined {
     const order = { ...terms, filledLots: 0, isOpen: true };
     if (this.orders.has(order.clientOrderId)) this.repeated.push(order.clientOrderId);
-    const refusal = this.#refusalOf(order);
+    const refusal = this.#cancelSuperseded(order) ?? this.#refusalOf(order);
     if (refusal !== undefined) return refusal;
     this.orders.set(order.clientOrderId, order);
     this.#host.report({ kind: "accepted", clientOrderId: order.clientOrderId });
@@ -139,6 +139,16 @@ export class ModelAccount {
     };
     this.fills.push(fill);
     this.#host.report({ kind: "filled", clientOrderId, fill });
+  }
+
+  /** @returns why the first half of a cancel-replace has failed */
+  #cancelSuperseded({ supersedes, stop }: ModelOrder): string | undefined {
+    if (supersedes === undefined) return undefined;
+    if (this.rules.replacesStops !== true || stop?.targetTicks !== undefined) return "invalidFlags";
+    const old = this.orders.get(supersedes);
+    if (old?.isOpen !== true || old.filledLots > 0) return "refusedByExchange";
+    this.cancel(old);
+    return undefined;
   }
 
   #refusalOf(order: ModelOrder): string | undefined {

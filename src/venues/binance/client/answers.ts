@@ -143,6 +143,7 @@ export const symbolAnswer = z.object({
   /** Only `tradeswarm exchange` sends these two, for a dated future. */
   pointValue: amountField.optional(),
   feePerContract: amountField.optional(),
+  cancelReplaceAllowed: z.boolean().default(false),
   ocoAllowed: z.boolean().default(false),
   filters: z.array(z.looseObject({ filterType: z.string() })),
 });

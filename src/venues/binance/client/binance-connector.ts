@@ -99,7 +99,7 @@ export abstract class BinanceConnector {
         if (rates !== undefined) this.#fees.set(quote, rates);
       }
     }
-    return listings.map(({ filters }) => ({ ...filters, ...this.#fees.get(filters.quote) }));
+    return listings.map(({ filters, requests }) => ({ ...filters, ...requests, ...this.#fees.get(filters.quote) }));
   }
 
   async band(symbol: string): Promise<PriceBand | undefined> {

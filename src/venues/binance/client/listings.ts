@@ -23,6 +23,8 @@ export interface Listing {
   /** The lowest sale and the highest purchase, as multiples of the mark price, or on spot of the average price. */
   readonly band: { readonly down: number; readonly up: number } | undefined;
   readonly hasMarketStops: boolean;
+  /** Apart from `filters`, which an account on paper shares. */
+  readonly requests: Pick<InstrumentFilters, "replacesStops">;
 }
 
 /** Reads those of the symbols that Binance lists, and gives the budget the present rate limits. */
@@ -74,6 +76,7 @@ export function listingOf(row: z.infer<typeof symbolAnswer>, market: BinanceMark
   const maxQtys = [field("LOT_SIZE", "maxQty"), field("MARKET_LOT_SIZE", "maxQty")].filter((qty) => Number(qty) > 0);
   return {
     hasMarketStops,
+    requests: { replacesStops: row.cancelReplaceAllowed },
     band: down === undefined || up === undefined ? undefined : { down: Number(down), up: Number(up) },
     filters: {
       symbol: row.symbol,

@@ -44,6 +44,17 @@ const MESSAGES: Readonly<Record<string, RegExp>> = {
   invalidPrice: /price/i,
 };
 
+const failure = z.object({ code: z.number(), msg: z.string() });
+/** Why a cancel-replace has placed no order: the new order's failure, or else the cancel's. */
+const replaceFailure = z.object({
+  data: z.union([
+    z.object({ newOrderResponse: failure }).transform(({ newOrderResponse }) => newOrderResponse),
+    z
+      .object({ newOrderResult: z.literal("NOT_ATTEMPTED"), cancelResponse: failure })
+      .transform(({ cancelResponse }) => cancelResponse),
+  ]),
+});
+
 export type Query = Readonly<Record<string, string | number | undefined>>;
 
 export interface RestRequest {
@@ -105,8 +116,7 @@ export class BinanceRest {
     const sentMs = this.budget.nowMs;
     const [response, body] = await this.#fetch(request);
     const { status, ok } = response;
-    const { code = 0, msg = "" } =
-      (ok ? undefined : z.object({ code: z.number(), msg: z.string() }).safeParse(body).data) ?? {};
+    const { code = 0, msg = "" } = (ok ? undefined : failure.safeParse(body).data) ?? {};
     const retryAfterMs =
       request.hasOwnLimit === true
         ? 0
@@ -120,6 +130,8 @@ export class BinanceRest {
     }
     const message = `${path}: HTTP ${status}${code === 0 ? "" : `, ${code} ${msg}`}`;
     if (retryAfterMs > 0) throw new ConnectorError("limited", message, { retryAfterMs });
+    const cause = replaceFailure.safeParse(body).data?.data;
+    if (cause !== undefined && status < 500) throw errorOf(cause.code, cause.msg);
     if (status >= 500 || status === 408 || status === 409 || UNKNOWN_CODES.has(code) || /duplicate/i.test(msg))
       throw new ConnectorError("unknown", message);
     // Without a code it may be the answer of a proxy that has passed the order on.

@@ -1,11 +1,11 @@
 import { z } from "zod";
-import type { ExchangeOrder, ExchangeOrderRequest } from "../../connector.ts";
+import type { ExchangeOrder, ExchangeOrderRequest, OrderReference } from "../../connector.ts";
 import { ConnectorError } from "../../connector.ts";
 import { decimalSum } from "../../remote/exchange-amounts.ts";
 import type { BinanceOrder } from "./answers.ts";
 import { NO_SUCH_ORDER, NOTHING_TO_CANCEL, orderAnswer, STOP_SUFFIX, TARGET_SUFFIX } from "./answers.ts";
 import type { BinanceStops } from "./binance-connector.ts";
-import type { BinanceRest } from "./rest.ts";
+import type { BinanceRest, Query } from "./rest.ts";
 
 /** An entry stays only if the other leg's event is lost, and then the desk asks for the order. */
 const ENDED_LEGS_MAX = 1_000;
@@ -26,7 +26,7 @@ export class SpotStops implements BinanceStops {
   }
 
   async submit(
-    { symbol, clientOrderId, side, qty, stop }: ExchangeOrderRequest,
+    { symbol, clientOrderId, side, qty, stop, supersedes }: ExchangeOrderRequest,
     price: string | undefined,
   ): Promise<ExchangeOrder> {
     const [type, timeInForce] = price === undefined ? ["STOP_LOSS"] : ["STOP_LOSS_LIMIT", "GTC"];
@@ -66,7 +66,25 @@ export class SpotStops implements BinanceStops {
               [`${profit}ClientOrderId`]: clientOrderId + TARGET_SUFFIX,
             },
           };
+    if (supersedes !== undefined) return this.#replace(supersedes, request.query);
     return joined(await this.#rest.send({ ...request, method: "POST", weight: 1, kind: "exit" }, legsAnswer));
+  }
+
+  async #replace({ orderId, clientOrderId = "" }: OrderReference, next: Query): Promise<ExchangeOrder> {
+    const query: Query = {
+      ...next,
+      ...(orderId === undefined
+        ? { cancelOrigClientOrderId: clientOrderId + STOP_SUFFIX }
+        : { cancelOrderId: orderId }),
+      cancelReplaceMode: "STOP_ON_FAILURE",
+      // After a partial fill, the new stop would sell those coins again.
+      cancelRestrictions: "ONLY_NEW",
+    };
+    const { newOrderResponse } = await this.#rest.send(
+      { method: "POST", path: "order/cancelReplace", query, weight: 1, kind: "exit" },
+      z.object({ newOrderResponse: orderAnswer }),
+    );
+    return newOrderResponse;
   }
 
   /** Canceling a leg cancels its list. After a fill of the target, only that leg is left. */
