@@ -5,6 +5,7 @@ import { twoVenueListing } from "../../testing/desk/two-venue-listing.ts";
 import type { DeskEntry } from "../model/entries/desk-entry.ts";
 import { DeskIdentity } from "./desk-identity.ts";
 import type { IdentityEntry } from "../model/entries/identity-entry.ts";
+import { handlerAdvice } from "./left-behind.ts";
 import { DeskListing } from "../model/listing.ts";
 import { Roster } from "../model/roster.ts";
 
@@ -55,6 +56,15 @@ test("an agent may not leave before it has nothing left", () => {
     "  ann: it holds -3 lots of BTC-USD at BETA in ticks of 0.5 and lots of 0.001",
   ]);
   expect(text).toContain("tradeswarm kill --grade flatten --scope agent --of NAME");
+});
+
+test.each([
+  ["dip.all-1", "dip.ETHUSDT-1", "dip has changed from onBars to onBar"],
+  ["dip.ETHUSDT-1", "dip.all-1", "dip has changed from onBar to onBars"],
+  ["dip.ETHUSDT-1", "dip.SOLUSDT-1", undefined],
+])("the edit that makes %s into %s is named if it is one of handlers", (before, now, expected) => {
+  const roster = new Roster([{ name: now, strategy: "dip" }], new Roster([{ name: before, strategy: "dip" }]));
+  expect(handlerAdvice([{ path: before, message: "" }], roster)?.split(",")[0]).toBe(expected);
 });
 
 test("a journal of other markets is refused, and they are named", () => {

@@ -3,7 +3,7 @@ import { UserError } from "../../core/errors.ts";
 import type { DeskEntry } from "../model/entries/desk-entry.ts";
 import type { DurableStage } from "../model/durable-stage.ts";
 import type { IdentityEntry } from "../model/entries/identity-entry.ts";
-import { leftBehind } from "./left-behind.ts";
+import { handlerAdvice, leftBehind } from "./left-behind.ts";
 import type { DeskListing } from "../model/listing.ts";
 import type { Roster } from "../model/roster.ts";
 
@@ -73,8 +73,9 @@ export class DeskIdentity implements DurableStage {
     const problems = roster.former.size === 0 ? [] : leftBehind(remembered(), roster, this.#own.markets);
     if (problems.length > 0)
       throw new UserError(
-        "removed agents still have positions or orders: bring them back, close what they have " +
-          "(tradeswarm kill --grade flatten --scope agent --of NAME), and take them out then",
+        handlerAdvice(problems, roster) ??
+          "removed agents still have positions or orders: bring them back, close what they have " +
+            "(tradeswarm kill --grade flatten --scope agent --of NAME), and take them out then",
         { problems },
       );
     if (JSON.stringify(this.#written) === JSON.stringify(this.#own)) return;

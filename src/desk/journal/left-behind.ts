@@ -18,6 +18,30 @@ export function leftBehind(
     .map(({ agent, message }) => ({ path: agents[agent], message }));
 }
 
+/**
+ * Advice for a strategy file that has changed between `onBars` and `onBar`; undefined if the names do not show that. With
+ * `onBars` its agent is called `STRATEGY.all-1`, and otherwise `STRATEGY.SYMBOL-1`.
+ */
+export function handlerAdvice(
+  problems: readonly Problem[],
+  { agents, strategies, former }: Roster,
+): string | undefined {
+  const present = agents.filter((_, agent) => !former.has(agent));
+  for (const strategy of strategies) {
+    const before = problems.find(({ path }) => path?.startsWith(`${strategy}.`))?.path;
+    const now = present.find((name) => name.startsWith(`${strategy}.`));
+    const ofOnBars = `${strategy}.all-1`;
+    if (before === undefined || now === undefined || (before !== ofOnBars && now !== ofOnBars)) continue;
+    const edit = before === ofOnBars ? "from onBars to onBar" : "from onBar to onBars";
+    return (
+      `${strategy} has changed ${edit}, which makes it another agent, but ${before} still has positions or orders: ` +
+      "undo that edit and start it again, wait until it is flat or close what it has " +
+      `(tradeswarm kill --grade flatten --scope agent --of ${before}), and make the edit then`
+    );
+  }
+  return undefined;
+}
+
 interface Commitment {
   readonly agent: number;
   readonly market: number;
