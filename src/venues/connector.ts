@@ -6,6 +6,9 @@ import type { Instrument } from "../model/instrument.ts";
 import type { Side } from "../model/side.ts";
 import type { InstrumentDescription } from "../model/instrument-description.ts";
 
+export { ConnectorError } from "./connector-error.ts";
+export type { RequestOutcome } from "./connector-error.ts";
+
 /** Names to suggest first. */
 export const USUAL_EXCHANGES =
   "binance binance-usdm local local-usdm okx okx-perp bybit bybit-perp coinbase kraken".split(" ");
@@ -199,6 +202,8 @@ export interface InstrumentFilters {
   readonly stops?: "alone" | "withTarget" | undefined;
   /** Whether `submit` takes `supersedes`. */
   readonly replacesStops?: boolean | undefined;
+  /** Whether `submit` takes `carries`. */
+  readonly carriesStops?: boolean | undefined;
   /** The exchange's word for its state, if it does not trade. */
   readonly haltedAs?: string | undefined;
   /** As fractions: the account's rates, or without a key the exchange's usual ones. */
@@ -247,6 +252,8 @@ export interface ExchangeOrderRequest {
   readonly stop?: { readonly triggerPrice: string; readonly limitPrice?: string; readonly targetPrice?: string };
   /** A stop that the same request cancels first, unless it has traded. Even a refusal may have canceled it. */
   readonly supersedes?: OrderReference;
+  /** A stop for what this purchase receives, once it has wholly filled. It is shown as an order of its own. */
+  readonly carries?: { readonly clientOrderId: string; readonly triggerPrice: string };
 }
 
 /** Has at least one of the ids. */
@@ -324,28 +331,4 @@ export interface FundingPayment {
   /** In the quote asset; positive if received. */
   readonly amount: string;
   readonly timeMs: number;
-}
-
-/**
- * `refused`: the request had no effect. `limited`: nor had this one, and it may succeed after `retryAfterMs`. `unknown`: it
- * may have taken effect, which includes the refusal of a duplicate id.
- */
-export type RequestOutcome = "refused" | "limited" | "unknown";
-
-export class ConnectorError extends Error {
-  readonly outcome: RequestOutcome;
-  /** A name from the registry of reason codes, if the refusal concerns the order and not the exchange's health. */
-  readonly reason: string | undefined;
-  readonly retryAfterMs: number;
-
-  constructor(
-    outcome: RequestOutcome,
-    message: string,
-    { reason, retryAfterMs = 0 }: { readonly reason?: string | undefined; readonly retryAfterMs?: number } = {},
-  ) {
-    super(message);
-    this.outcome = outcome;
-    this.reason = reason;
-    this.retryAfterMs = retryAfterMs;
-  }
 }

@@ -86,6 +86,7 @@ test("an OPO sells what its working order received, once that is filled", async 
   });
   await bob.call(SPOT, order("SELL", 0.5));
   expect(await statusesOf(alice)).toEqual(["PARTIALLY_FILLED", "PENDING_NEW"]);
+  expect(await balancesOf(alice)).toMatchObject({ BTC: [10, 0.4995] });
   await bob.call(SPOT, order("SELL", 0.5));
   expect(await balancesOf(alice)).toMatchObject({ BTC: [10, 0.999] });
   expect(await alice.call("DELETE /api/v3/orderList", { symbol, orderListId: 1 })).toMatchObject({

@@ -23,6 +23,8 @@ test.each(SEEDS)("a desk that is left alone with random agents, owners, faults a
     ...pick<UnattendedOptions>({}, {}, {}, { stops: "alone" }, { stops: "none" }),
   });
   const { account, faults } = rig;
+  const isLikeBinance = kind === "spot" && account.rules.stops !== "none" && seed % 3 !== 0;
+  if (isLikeBinance) rig.changeRules({ replacesStops: true, carriesStops: true });
   const ownersLots = kind === "spot" ? pick(0, 50_000) : 0;
   account.baseUnits = ownersLots * 1e4;
   account.depthLots = pick(Infinity, 370);
@@ -58,6 +60,10 @@ test.each(SEEDS)("a desk that is left alone with random agents, owners, faults a
       pick(...agents),
     );
   const move = () => rig.move(Math.max(250_000, account.bidTicks + below(6_001) - 3_000));
+  const fillPart = () => {
+    const entry = account.open.find(({ side, clientOrderId }) => side === Side.buy && rig.sent.has(clientOrderId));
+    if (entry !== undefined) account.fillPart(entry, Math.min(200, entry.qtyLots - entry.filledLots));
+  };
   const closeByHand = () => {
     // A sale of other coins while a stop rests can race with it, and no spot exchange prevents that.
     if (ownersLots > 0) return;
@@ -118,9 +124,15 @@ test.each(SEEDS)("a desk that is left alone with random agents, owners, faults a
 
   rig.start();
   for (let round = 0; round < 3; round++) {
+    let hasDiskFailed = false;
     for (let step = 0; step < 20; step++) {
       pick<() => unknown>(enter, enter, reduce, move, move, pick(...troubles), pick(...troubles))();
+      if (isLikeBinance && below(5) === 0) fillPart();
       rig.run(pick(0.02, 0.06, 0.3, 2));
+      // A stop that has left without the journal is unknown to the next start, until it compares the open orders.
+      hasDiskFailed ||= faults.isDiskFull;
+      if (isLikeBinance && !hasDiskFailed)
+        expect(account.freeLots, "no coin is offered twice").toBeGreaterThanOrEqual(ownersLots);
       if (signs.length === 1)
         expect(signs[0] * (account.lots - ownersLots), "no exit opens a position").toBeGreaterThanOrEqual(0);
     }

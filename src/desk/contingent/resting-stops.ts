@@ -10,6 +10,7 @@ import type { OrderRecord } from "../model/order-record.ts";
 import { isSettled } from "../model/order-status.ts";
 import { RESTING_STOP, givesWay, reachAt } from "../model/right-of-way.ts";
 import type { RestingStop } from "../model/venue-port.ts";
+import { leastLotsOf } from "../order-path/carried-stops.ts";
 import { accountLots, isSoleHolder, lotsForStops } from "../order-path/closing-orders.ts";
 import type { Holder } from "../order-path/closing-orders.ts";
 import { openLotsOf } from "../order-path/yielding-orders.ts";
@@ -63,6 +64,7 @@ export class RestingStops {
     this.#host = host;
     this.#book = book;
     this.#desk = host.path.risk.desk;
+    host.path.restsStops = host.restsStops === true;
     this.heldTargets = this.#desk.rules.map(() => new Set());
     this.#guarded = this.#desk.rules.map(() => new Map());
   }
@@ -114,6 +116,7 @@ export class RestingStops {
     const others = execution.orders.stopsOf(plan.agent, plan.market);
     const superseded = others.find(({ clientOrderId }) => clientOrderId === plan.supersedes);
     if (superseded !== undefined) execution.doubt(superseded);
+    if (plan.carriedBy !== undefined) return;
     if (isUnwanted || filledLots > 0 || successorOf(order, others) !== undefined) return;
     const guarded = this.#guardedOf(plan);
     guarded.refusal = `it was ${status} at the exchange${reason === "none" ? "" : ` (${reason})`}`;
@@ -141,13 +144,13 @@ export class RestingStops {
     const { agent, market } = holder;
     const { exposure, listing, arePositionsKnown } = this.#desk;
     const side = exposure.held(agent, market) > 0 ? Side.sell : Side.buy;
-    const resting = this.#dropSuperseded(holder);
+    const resting = this.#currentStops(holder);
     const spare = new Set(resting.filter(({ isUnwanted }) => !isUnwanted));
     const guarded = this.#guardedOf(holder);
-    // The old stop of an unresolved cancel-replace may still hold its lots.
-    const isReplacing = resting.length < path.execution.orders.stopsOf(agent, market).length;
+    // A stop that is not current may still hold its lots.
+    const isChanging = resting.length < path.execution.orders.stopsOf(agent, market).length;
     const mayPlace =
-      !isReplacing &&
+      !isChanging &&
       arePositionsKnown[listing.markets[market].venue] &&
       nowNs >= guarded.pausedUntilNs &&
       !this.#isHeldBack(holder);
@@ -163,7 +166,7 @@ export class RestingStops {
       isConfirmed &&= match !== undefined && isSettled(match);
     }
     // An outdated stop is better than none. It stays until the next can follow at once, or even rests beside it.
-    const fits = openLotsOf(resting) <= exposure.closable(agent, market, side);
+    const fits = leastLotsOf(resting) <= exposure.closable(agent, market, side);
     const [old] = spare;
     const isLoneChange = spare.size === 1 && missing.length === 1 && resting.every(({ isUnwanted }) => !isUnwanted);
     // After a refusal the stop is canceled first, in case the exchange objects to the request and not to the stop.
@@ -184,8 +187,8 @@ export class RestingStops {
     if (mayPlace && isClear) for (const wanted of missing) this.#place(guarded, wanted);
   }
 
-  /** @returns a position's stops, of which one that is being replaced and its successor count as one */
-  #dropSuperseded({ agent, market }: Holder): readonly OrderRecord[] {
+  /** A position's stops, except those that are superseded or wait for their entry. It sees to it that those end. */
+  #currentStops({ agent, market }: Holder): readonly OrderRecord[] {
     const { execution } = this.#host.path;
     const stops = execution.orders.stopsOf(agent, market);
     const current: OrderRecord[] = [];
@@ -193,7 +196,10 @@ export class RestingStops {
       const successor = successorOf(stop, stops);
       // The report of the old stop's end is late or lost.
       if (successor !== undefined && isSettled(successor)) execution.doubt(stop);
-      if (successor === undefined) current.push(stop);
+      const entry = execution.orders.carrierOf(stop);
+      // A partly filled entry's coins are locked for a stop that does not rest yet. The cancel frees them for one that does.
+      if (entry !== undefined && isSettled(entry)) execution.cancel(stop.plan.number);
+      if (successor === undefined && entry === undefined) current.push(stop);
     }
     return current;
   }
@@ -290,6 +296,8 @@ function serves(order: OrderRecord, { exit, stop, lots }: WantedStop, ageNs: Nan
   if (isTriggered(exit)) return isOwn || standsFor(resting, stop);
   // The first fill of a list's target ends its stop.
   if (resting.targetTicks !== undefined && order.filledLots > 0) return false;
+  // The exchange has sized a carried stop, so one of a known size takes its place.
+  if (order.plan.carriedBy !== undefined) return false;
   if (restingLots < lots && ageNs >= GROW_NS) return false;
   const mayLag = isOwn && ageNs < TRAIL_NS && exit.legs.some(({ trailTicks }) => trailTicks !== undefined);
   return resting.targetTicks === stop.targetTicks && (standsFor(resting, stop) || mayLag);

@@ -1,7 +1,5 @@
 import { assert } from "../../core/assert.ts";
 import type { Lots, Ticks } from "../../core/units.ts";
-import { isImmediate } from "../../model/order-flags.ts";
-import { Side } from "../../model/side.ts";
 import type { DeskListing } from "../model/listing.ts";
 import type { FillOutcome } from "../model/fill-outcome.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
@@ -11,7 +9,7 @@ import { Dispatcher } from "./dispatcher.ts";
 import type { ExecutionHost } from "./execution-host.ts";
 import type { ExecutionPolicy } from "./execution-policy.ts";
 import type { OrderPlan, OrderRecord, PlannedReplace } from "../model/order-record.ts";
-import { outgoingOf, queryAt } from "./outgoing-order.ts";
+import { isOvertaken, outgoingOf, queryAt } from "./outgoing-order.ts";
 import { isSettled } from "../model/order-status.ts";
 import { OrderTracker } from "./order-tracker.ts";
 import type { Outgoing } from "./outbox.ts";
@@ -81,6 +79,7 @@ export class Execution {
       ...dependencies,
       tracker: this.#tracker,
       requestAccount: (venue) => this.requestAccount(venue),
+      submitAgain: (order) => this.#submitAgain(order),
     });
   }
 
@@ -105,11 +104,15 @@ export class Execution {
     ports[venue].requestAccount(host.fillsSinceNs(venue));
   }
 
-  /** Sends an order, once the journal holds it and the orders in `after` have made room. */
-  place(plan: OrderPlan, after?: readonly Yielding[]): OrderRecord {
+  /** Sends an order and the stop that it carries, once the journal holds them and the orders in `after` have made room. */
+  place(plan: OrderPlan, after?: readonly Yielding[], carried?: OrderPlan): OrderRecord {
     const order = this.orders.open(plan);
     this.#host.expect(order);
-    const entry = this.#host.write({ kind: "orderPlaced", plan });
+    let entry = this.#host.write({ kind: "orderPlaced", plan });
+    if (carried !== undefined) {
+      this.#host.expect(this.orders.open(carried));
+      entry = this.#host.write({ kind: "orderPlaced", plan: carried });
+    }
     this.#sendSoon(order, orderKind(order), entry, after);
     return order;
   }
@@ -119,6 +122,8 @@ export class Execution {
     const order = this.orders.find(number);
     if (order === undefined || order.isUnwanted) return;
     order.isUnwanted = true;
+    const carrier = this.orders.carrierOf(order);
+    if (carrier?.sentNs !== undefined) carrier.isLosingStop = true;
     const venue = this.#tracker.venueOf(order);
     const entry = this.#host.write({ kind: "cancelWanted", order: number });
     // A second attempt that waits for its pause is in no outbox, and has not left either.
@@ -311,25 +316,16 @@ export class Execution {
       case "exit":
       case "submit":
         if (this.#isOvertaken(order, order.plan.worstTicks)) return this.#tracker.close(order, "canceled", "selfCross");
-        this.#tracker.step(order, "send");
-        order.sentNs = host.nowNs;
-        this.#tracker.waitFor(order, policy.answerNs);
-        port.submit(outgoingOf(order));
+        this.#tracker.markSent(order);
+        port.submit(outgoingOf(order, this.orders.carriedBy(order)));
         host.onSent(order);
     }
   }
 
-  /** Whether it would trade with a closing order of the desk's that has left ahead of it, and so could not cancel it. */
-  #isOvertaken({ plan: { market, side, cancelsOwn } }: OrderRecord, priceTicks: Ticks): boolean {
-    if (cancelsOwn === true) return false;
-    for (const { plan, sentNs, restsAtTicks = plan.worstTicks } of this.orders.closers) {
-      if (plan.market !== market || plan.side === side || sentNs === undefined || isImmediate(plan.timeInForce))
-        continue;
-      if (side === Side.buy ? priceTicks < restsAtTicks : priceTicks > restsAtTicks) continue;
-      this.hasOvertaken = true;
-      return true;
-    }
-    return false;
+  #isOvertaken(order: OrderRecord, priceTicks: Ticks): boolean {
+    const wouldMeet = isOvertaken(order, priceTicks, this.orders.closers);
+    this.hasOvertaken ||= wouldMeet;
+    return wouldMeet;
   }
 }
 

@@ -6,7 +6,7 @@ import type { ExecutionHost } from "./execution-host.ts";
 import type { ExecutionPolicy } from "./execution-policy.ts";
 import type { OrderRecord, ReplaceOutcome } from "../model/order-record.ts";
 import type { OrderStatus, OrderStep } from "../model/order-status.ts";
-import { isFinal, nextStatus } from "../model/order-status.ts";
+import { isFinal, isSettled, nextStatus } from "../model/order-status.ts";
 import { doubled, OrderTimers } from "./order-timers.ts";
 import type { Orders } from "./orders.ts";
 import { endReplace } from "./replace.ts";
@@ -40,6 +40,32 @@ export class OrderTracker {
   /** Something is due of the order, or of its venue, when that time is over. */
   waitFor(order: OrderRecord, delayNs: Nanos): void {
     this.#timers.start(order, delayNs);
+  }
+
+  /** The order leaves now, with the stop that it carries. */
+  markSent(order: OrderRecord): void {
+    const { host, orders, policy } = this.#options;
+    this.step(order, "send");
+    order.sentNs = host.nowNs;
+    this.waitFor(order, policy.answerNs);
+    const carried = orders.carriedBy(order);
+    if (carried !== undefined) this.markSent(carried);
+  }
+
+  /** Neither the order nor the stop that it carries is at the venue, and another attempt will follow. */
+  markUnsent(order: OrderRecord): void {
+    order.status = "initialized";
+    order.sentNs = undefined;
+    order.isLosingStop = false;
+    this.#timers.stop(order);
+    const carried = this.#options.orders.carriedBy(order);
+    if (carried !== undefined) this.markUnsent(carried);
+  }
+
+  /** The stop that an entry carries will never begin, because the attempt has ended without filling wholly. */
+  dropCarried(entry: OrderRecord): void {
+    const carried = this.#options.orders.carriedBy(entry);
+    if (carried !== undefined) this.close(carried, "canceled");
   }
 
   /** Records that the venue accepted the order, explicitly or not. */
@@ -120,5 +146,9 @@ export class OrderTracker {
     orders.close(order);
     host.write({ kind: "orderClosed", order: order.plan.number, status });
     host.onFinal(order);
+    if (status !== "filled") this.dropCarried(order);
+    // The entry has ended with its stop, or had filled before.
+    const carrier = orders.carrierOf(order);
+    if (carrier !== undefined && isSettled(carrier)) this.loseTrack(carrier);
   }
 }

@@ -34,8 +34,24 @@ export class Orders {
     return this.#working.get(number);
   }
 
+  /** A position's stops. A carried one is among them once it locks coins, which is from its entry's first fill on. */
   stopsOf(agent: number, market: number): readonly OrderRecord[] {
-    return [...this.stops].filter(({ plan }) => plan.agent === agent && plan.market === market);
+    return [...this.stops].filter((stop) => {
+      if (stop.plan.agent !== agent || stop.plan.market !== market) return false;
+      const entry = this.carrierOf(stop);
+      return entry === undefined || entry.hasTraded || entry.filledLots > 0;
+    });
+  }
+
+  /** The entry that carries a stop, unless it is done. */
+  carrierOf({ plan }: OrderRecord): OrderRecord | undefined {
+    return plan.carriedBy === undefined ? undefined : this.find(plan.carriedBy);
+  }
+
+  /** The stop that an entry carries, unless it is done. */
+  carriedBy({ plan }: OrderRecord): OrderRecord | undefined {
+    if (plan.exits === undefined) return undefined;
+    return [...this.stops].find((stop) => stop.plan.carriedBy === plan.number);
   }
 
   /** The order that bears an id, done ones included until they are forgotten. */
@@ -57,6 +73,7 @@ export class Orders {
   /** Gives an order its id for an attempt. */
   name(order: OrderRecord, attempt: number): void {
     order.attempt = attempt;
+    order.earlierLots = order.filledLots;
     order.clientOrderId = clientOrderIdOf(this.#desk, order.plan.number, attempt);
     this.#byId.set(order.clientOrderId, order);
   }

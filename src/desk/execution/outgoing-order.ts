@@ -1,6 +1,7 @@
-import type { Nanos } from "../../core/units.ts";
+import type { Nanos, Ticks } from "../../core/units.ts";
 import { INT32_MAX, NS_PER_MILLISECOND } from "../../core/units.ts";
 import { isImmediate, TimeInForce } from "../../model/order-flags.ts";
+import { Side } from "../../model/side.ts";
 import type { OutgoingOrder } from "../model/venue-port.ts";
 import type { OrderRecord } from "../model/order-record.ts";
 
@@ -13,7 +14,7 @@ export function queryAt(nowNs: Nanos): number {
  * The order as sent. A market order is limited to the worst price that was reserved for, and its remainder is canceled,
  * so that a thin book cannot exceed the reservation.
  */
-export function outgoingOf({ plan, clientOrderId }: OrderRecord): OutgoingOrder {
+export function outgoingOf({ plan, clientOrderId, earlierLots }: OrderRecord, carried?: OrderRecord): OutgoingOrder {
   const { market, side, qtyLots, postOnly, handling, cancelsOwn, reducesAccount, stop, supersedes } = plan;
   const isAtMarket =
     plan.limitTicks === undefined || (cancelsOwn === true && isImmediate(plan.timeInForce)) || undefined;
@@ -23,7 +24,7 @@ export function outgoingOf({ plan, clientOrderId }: OrderRecord): OutgoingOrder 
     market,
     clientOrderId,
     side,
-    qtyLots,
+    qtyLots: qtyLots - earlierLots,
     limitTicks,
     isAtMarket,
     timeInForce,
@@ -31,5 +32,20 @@ export function outgoingOf({ plan, clientOrderId }: OrderRecord): OutgoingOrder 
     handling,
     cancelsOwn,
   };
+  if (carried?.plan.stop !== undefined) {
+    const { triggerTicks } = carried.plan.stop;
+    return { ...order, carries: { clientOrderId: carried.clientOrderId, triggerTicks } };
+  }
   return reducesAccount === undefined ? order : { ...order, reducesAccount, stop, supersedes };
+}
+
+/** Whether an order would trade with a closing order of the desk's that has left ahead of it, and so could not cancel it. */
+export function isOvertaken(order: OrderRecord, priceTicks: Ticks, closers: Iterable<OrderRecord>): boolean {
+  const { market, side, cancelsOwn } = order.plan;
+  if (cancelsOwn === true) return false;
+  for (const { plan, sentNs, restsAtTicks = plan.worstTicks } of closers) {
+    if (plan.market !== market || plan.side === side || sentNs === undefined || isImmediate(plan.timeInForce)) continue;
+    if (side === Side.buy ? priceTicks >= restsAtTicks : priceTicks <= restsAtTicks) return true;
+  }
+  return false;
 }

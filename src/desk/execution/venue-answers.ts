@@ -19,6 +19,7 @@ export interface VenueAnswersOptions {
   /** By venue. */
   readonly health: readonly VenueHealth[];
   readonly requestAccount: (venue: number) => void;
+  readonly submitAgain: (order: OrderRecord) => void;
 }
 
 type Status = Extract<VenueOrderEvent, { kind: "status" }>;
@@ -70,8 +71,8 @@ export class VenueAnswers {
       case "canceled":
       case "expired":
         // With a fill outstanding, the open quantity would be overstated.
-        if ((event.filledLots ?? 0) > order.filledLots) tracker.loseTrack(order);
-        else tracker.close(order, event.kind, event.reason);
+        if (order.earlierLots + (event.filledLots ?? 0) > order.filledLots) tracker.loseTrack(order);
+        else this.#onEnded(order, event.kind, event.reason);
         break;
       case "sendFailed":
       case "cancelRejected":
@@ -84,8 +85,18 @@ export class VenueAnswers {
 
   /** Takes a fill, however it was learned of. @returns what the portfolio made of it */
   bookFill(fill: VenueFill): FillOutcome {
-    const { host, orders } = this.#options;
+    const { host, orders, tracker } = this.#options;
     const order = orders.of(fill.clientOrderId);
+    if (order !== undefined) {
+      const carrier = orders.carrierOf(order);
+      if (carrier !== undefined && !isFinal(order.status)) {
+        // A stop's sale has overtaken its entry's purchase, and would be booked as a short. The queries bring both again.
+        tracker.loseTrack(carrier);
+        tracker.loseTrack(order);
+        return { kind: "duplicate" };
+      }
+      order.hasTraded = true;
+    }
     const outcome = host.book(fill, order);
     if (order !== undefined && outcome.kind === "booked") this.#onBooked(order, fill);
     return outcome;
@@ -102,8 +113,24 @@ export class VenueAnswers {
     else if (order.status !== "unknown") tracker.step(order, "fill");
   }
 
+  #onEnded(order: OrderRecord, status: "canceled" | "expired", reason?: string): void {
+    if (order.isLosingStop && !order.isUnwanted) this.#sendWithoutStop(order);
+    else this.#options.tracker.close(order, status, reason);
+  }
+
+  /** Sends the rest of an entry as a plain order. Its last attempt is known to be over, and all its fills are booked. */
+  #sendWithoutStop(entry: OrderRecord): void {
+    const { tracker, submitAgain } = this.#options;
+    tracker.markUnsent(entry);
+    tracker.dropCarried(entry);
+    // An observer of the stop's end may have canceled the entry.
+    if (!isFinal(entry.status)) submitAgain(entry);
+  }
+
   #onRejected(order: OrderRecord, refusal: VenueRefusal): void {
-    const { host, policy, health, tracker } = this.#options;
+    const { host, policy, health, tracker, orders } = this.#options;
+    const mayBeStopsFault = !refusal.isRetryable && orders.carriedBy(order) !== undefined;
+    if (mayBeStopsFault && !order.isUnwanted) return this.#sendWithoutStop(order);
     const venue = tracker.venueOf(order);
     // An exchange that takes no stops may well take other orders.
     const isOrdinary = refusal.isOrdinary === true || order.plan.stop !== undefined;
@@ -112,15 +139,14 @@ export class VenueAnswers {
     const mayTryAgain =
       refusal.isRetryable &&
       !order.isUnwanted &&
-      order.filledLots === 0 &&
+      order.filledLots === order.earlierLots &&
       order.attempt + 1 < policy.attemptsMax &&
       health[venue].isOpen(host.nowNs);
     if (!mayTryAgain) {
-      tracker.close(order, "rejected", refusal.reason);
+      tracker.close(order, order.earlierLots > 0 ? "canceled" : "rejected", refusal.reason);
       return;
     }
-    order.status = "initialized";
-    order.sentNs = undefined;
+    tracker.markUnsent(order);
     tracker.waitFor(order, doubled(policy.retryPauseNs, order.attempt));
   }
 
@@ -129,7 +155,7 @@ export class VenueAnswers {
     const { status, filledLots, query } = answer;
     // An older query was answered of an older state.
     if (order.status !== "unknown" || query !== order.query) return;
-    if (filledLots > order.filledLots) {
+    if (order.earlierLots + filledLots > order.filledLots) {
       // The fills themselves come with the account: without them there is no price to book. Then it is asked again.
       host.alarm({ kind: "fillsMissing", order: order.plan.number });
       requestAccount(tracker.venueOf(order));
@@ -148,7 +174,7 @@ export class VenueAnswers {
       return;
     }
     if (status === "done") {
-      tracker.close(order, "canceled");
+      this.#onEnded(order, "canceled");
       return;
     }
     // Not found: it may have been on its way, unless it was asked for later than any message can arrive.

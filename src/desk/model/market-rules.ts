@@ -14,6 +14,8 @@ export interface MarketRules {
   readonly stops: "none" | "alone" | "withTarget";
   /** Whether an order may have `supersedes`. */
   readonly replacesStops?: boolean | undefined;
+  /** Whether a purchase may have `carries`. */
+  readonly carriesStops?: boolean | undefined;
   /** Quantities are multiples of this. It is above 1 after the exchange has made its lot coarser. */
   readonly stepLots: Lots;
   readonly lotsMin: Lots;

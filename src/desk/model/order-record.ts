@@ -7,7 +7,7 @@ import type { OrderStatus } from "./order-status.ts";
 import type { OrderLabel } from "./order-label.ts";
 
 /** The order to send, as approved by the risk stage. */
-export interface OrderPlan extends Omit<OutgoingOrder, "clientOrderId" | "limitTicks" | "isAtMarket"> {
+export interface OrderPlan extends Omit<OutgoingOrder, "clientOrderId" | "limitTicks" | "isAtMarket" | "carries"> {
   /** Undefined for an order at the market. */
   readonly limitTicks: Ticks | undefined;
   /** The desk's number of the order, under which the risk stage has set aside what it could cost. */
@@ -27,6 +27,8 @@ export interface OrderPlan extends Omit<OutgoingOrder, "clientOrderId" | "limitT
   readonly part?: PartOf | undefined;
   /** Of which large order it is a part. */
   readonly parent?: number | undefined;
+  /** For a stop that leaves in one request with its entry: that entry's number. */
+  readonly carriedBy?: number | undefined;
   readonly label?: OrderLabel | undefined;
 }
 
@@ -50,6 +52,12 @@ export interface OrderRecord {
   attempt: number;
   clientOrderId: string;
   filledLots: Lots;
+  /** The part of `filledLots` that earlier attempts have filled. The venue counts each attempt from 0. */
+  earlierLots: Lots;
+  /** Whether a fill has been reported in this epoch. It is set before observers hear of the fill, unlike `filledLots`. */
+  hasTraded: boolean;
+  /** The desk has canceled the stop that it carries. That ends this attempt too, so its rest is to be sent again. */
+  isLosingStop: boolean;
   /** The venue's price of it, where that is known and another one than the plan's may be. */
   restsAtTicks: Ticks | undefined;
   /** The number of replaces requested, and the pending one. */
@@ -81,6 +89,9 @@ export function newOrder(plan: OrderPlan): OrderRecord {
     attempt: 0,
     clientOrderId: "",
     filledLots: 0,
+    earlierLots: 0,
+    hasTraded: false,
+    isLosingStop: false,
     restsAtTicks: undefined,
     revision: 0,
     replace: undefined,

@@ -51,6 +51,11 @@ export interface OutgoingOrder {
    * a refusal the old stop may or may not be gone.
    */
   readonly supersedes?: string | undefined;
+  /**
+   * A stop for the coins that this purchase receives, which begins once the purchase has wholly filled. Until then those
+   * coins are locked, and canceling either order cancels both. A refusal is of both.
+   */
+  readonly carries?: { readonly clientOrderId: string; readonly triggerTicks: Ticks } | undefined;
 }
 
 /** A working order's new terms. */

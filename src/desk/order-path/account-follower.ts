@@ -143,7 +143,8 @@ export class AccountFollower {
     for (const order of execution.orders.unfinished) {
       if (portfolio.listing.markets[order.plan.market].venue !== this.#venue || !isSettled(order)) continue;
       const { filledLots = Infinity } = listed.get(order.clientOrderId) ?? {};
-      if (filledLots > order.filledLots && (order.sentNs ?? Infinity) < beforeNs) execution.doubt(order);
+      if (order.earlierLots + filledLots > order.filledLots && (order.sentNs ?? Infinity) < beforeNs)
+        execution.doubt(order);
     }
     const foreign: Mismatch[] = [];
     for (const order of orders) {

@@ -25,6 +25,7 @@ import { ordersInTheWay } from "../risk/in-the-way.ts";
 import type { RiskDecision, RiskEngine } from "../risk/risk-engine.ts";
 import { AccountSync } from "./account-sync.ts";
 import { Bookkeeping } from "./bookkeeping.ts";
+import { carriedStopOf } from "./carried-stops.ts";
 import { asClosing, takeBackClosers, wouldOpen, yieldingStops } from "./closing-orders.ts";
 import { ExitWatch } from "./exit-watch.ts";
 import { InnerTrades } from "./inner-trades.ts";
@@ -71,6 +72,8 @@ export class OrderPath {
   readonly accounts: AccountSync;
   /** Its durable state. */
   readonly memory: DurableStage;
+  /** Whether stops rest at the exchanges, so that entries may carry theirs. */
+  restsStops = false;
   readonly #options: OrderPathOptions;
   readonly #books: Bookkeeping;
   readonly #inner: InnerTrades;
@@ -179,13 +182,13 @@ export class OrderPath {
     }
     this.#options.observers.stopwatch?.allowed(decision.order);
     const plan = planOf(intent, decision, this.execution, this.risk.desk);
-    if (this.execution.orders.stops.size > 0) {
-      const stops = yieldingStops(plan, this.execution, this.risk.desk);
-      const order = this.execution.place(plan, [...after, ...stops]);
-      for (const stop of stops) this.execution.cancel(stop.order.plan.number);
-      return { kind: "placed", order, clampedBy: decision.clampedBy };
-    }
-    return { kind: "placed", order: this.execution.place(plan, after), clampedBy: decision.clampedBy };
+    const { orders } = this.execution;
+    const carried = this.restsStops ? carriedStopOf(plan, orders, this.risk) : undefined;
+    if (carried !== undefined) this.#books.reserve(carried, 0);
+    const stops = orders.stops.size > 0 ? yieldingStops(plan, this.execution, this.risk.desk) : [];
+    const order = this.execution.place(plan, [...after, ...stops], carried);
+    for (const stop of stops) this.execution.cancel(stop.order.plan.number);
+    return { kind: "placed", order, clampedBy: decision.clampedBy };
   }
 
   onVenueEvent(venue: number, event: VenueEvent): void {

@@ -199,9 +199,9 @@ export class PathMemory implements DurableStage {
 
   #restoreOrder({ plan, closed, ...known }: Extract<ExecutionEntry, { kind: "orderKept" }>): void {
     const { execution, books } = this.#options;
-    const { attempt, filledLots, isUnwanted, revision = 0, replacement } = known;
+    const { attempt, filledLots, earlierLots = 0, isUnwanted, revision = 0, replacement } = known;
     const order = execution.follow(plan, attempt);
-    Object.assign(order, { filledLots, isUnwanted, revision });
+    Object.assign(order, { filledLots, earlierLots, isUnwanted, revision });
     if (closed === undefined) {
       // While it is being replaced, more of it may be filled than it was at first.
       const leavesLots = Math.max(0, plan.qtyLots - filledLots);
@@ -220,7 +220,8 @@ function keptOf(order: OrderRecord): DeskEntry {
   const closed = isFinal(status) ? { status, atNs: closedNs } : undefined;
   const revision = order.revision === 0 ? undefined : order.revision;
   const replacement = closed === undefined ? replacementOf(order) : undefined;
-  return { kind: "orderKept", plan, attempt, filledLots, isUnwanted, revision, replacement, closed };
+  const earlierLots = order.earlierLots === 0 ? undefined : order.earlierLots;
+  return { kind: "orderKept", plan, attempt, filledLots, earlierLots, isUnwanted, revision, replacement, closed };
 }
 
 /** An order's new terms, without the state that is local to this epoch. */

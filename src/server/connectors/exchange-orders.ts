@@ -64,13 +64,15 @@ export class ExchangeOrders {
     if (isCrowded) return this.refuse(clientOrderId, LIMITED);
     const sent = this.#send(order)
       .catch((error: unknown) => this.#onFailure(order, error))
-      .finally(() => this.#inFlight.delete(clientOrderId));
-    this.#inFlight.set(clientOrderId, sent);
+      .finally(() => {
+        for (const id of idsOf(order)) this.#inFlight.delete(id);
+      });
+    for (const id of idsOf(order)) this.#inFlight.set(id, sent);
   }
 
   async #send(order: OutgoingOrder): Promise<void> {
     const { connector, terms, bands, deadMan, tell } = this.#parts;
-    const { market, clientOrderId, supersedes } = order;
+    const { market, clientOrderId, supersedes, carries } = order;
     const disarmed = deadMan.before(order);
     if (disarmed !== undefined) await disarmed;
     const limit = bands.limitOf(order);
@@ -86,8 +88,9 @@ export class ExchangeOrders {
       supersedes === undefined ? request : { ...request, supersedes: this.#referenceTo(market, supersedes) },
     );
     if (supersedes !== undefined) tell({ kind: "canceled", clientOrderId: supersedes, filledLots: 0 });
+    if (carries !== undefined) tell({ kind: "accepted", clientOrderId: carries.clientOrderId });
     // An exchange's queries lag behind its matching engine, so even an accepted order may not be found at first.
-    remember(this.#sentMs, clientOrderId, performance.now());
+    for (const id of idsOf(order)) remember(this.#sentMs, id, performance.now());
     await this.#onAnswer(answer);
   }
 
@@ -250,7 +253,7 @@ export class ExchangeOrders {
     const { market, clientOrderId } = order;
     if (!(error instanceof ConnectorError) || error.outcome === "unknown") {
       report("an order's outcome is unknown, and is being asked for", error);
-      remember(this.#sentMs, clientOrderId, performance.now());
+      for (const id of idsOf(order)) remember(this.#sentMs, id, performance.now());
       return tell({ kind: "sendFailed", clientOrderId });
     }
     report("an order was refused", error);
@@ -311,6 +314,11 @@ export class ExchangeOrders {
       ...(books.isStop(clientOrderId) && { isStop: true }),
     };
   }
+}
+
+/** The ids of the orders that leave in one request. */
+function idsOf({ clientOrderId, carries }: OutgoingOrder): readonly string[] {
+  return carries === undefined ? [clientOrderId] : [clientOrderId, carries.clientOrderId];
 }
 
 const LIMITED: VenueRefusal = { reason: "rateLimited", isRetryable: true, isOrdinary: true };

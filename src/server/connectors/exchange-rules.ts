@@ -18,6 +18,7 @@ export function rulesOf(listing: DeskListing, market: number, filters: Instrumen
     ...(filters.lacksReduceOnly === true && { lacksReduceOnly: true }),
     stops: filters.stops ?? "none",
     ...(filters.replacesStops === true && { replacesStops: true }),
+    ...(filters.carriesStops === true && { carriesStops: true }),
     stepLots,
     lotsMin: Math.max(1, Number((finest(minQty) + step - 1n) / step)) * stepLots,
     lotsMax: stepsMax * stepLots,

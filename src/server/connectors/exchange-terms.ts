@@ -134,7 +134,7 @@ export class ExchangeTerms {
   requestOf(order: OutgoingOrder): ExchangeOrderRequest | string {
     const { symbol, tick, lot } = this.options.listing.markets[order.market].listed.instrument;
     const { displayLots, isHidden, slides } = order.handling ?? {};
-    const { stop } = order;
+    const { stop, carries } = order;
     const timeInForce = stop ? "GTC" : IN_FORCE[order.timeInForce];
     if (
       timeInForce === undefined ||
@@ -165,6 +165,12 @@ export class ExchangeTerms {
       ...(order.postOnly && slides === true && { slides }),
       ...(isExit(order) && { isExit: true }),
       ...(reduces && { reduceOnly: true }),
+      ...(carries && {
+        carries: {
+          clientOrderId: this.exchangeId(carries.clientOrderId),
+          triggerPrice: formatOnGrid(Math.ceil(carries.triggerTicks / step) * step, tick),
+        },
+      }),
       ...(stop && {
         stop: {
           triggerPrice: price,

@@ -77,6 +77,7 @@ test.each([
   ['{"kind":"sessionKept"}', 5],
   ['{"kind":"positionPlanned"}', 6],
   ['{"kind":"plansOpened"}', 6],
+  ['{"kind":"orderPlaced","plan":{"carriedBy":1}}', 6],
 ])("%s raises the format to %i for good", (entry, format) => {
   const [leader, copy] = [open(), open()];
   const older = { ...copy.replica.position, formatMax: 4 };

@@ -10,9 +10,12 @@ import type { LineMessage, LineRequest } from "../../venues/remote/exchange-adap
 
 export interface ModelOrder extends Pick<
   OutgoingOrder,
-  "clientOrderId" | "side" | "qtyLots" | "limitTicks" | "stop" | "reducesAccount" | "supersedes"
+  "clientOrderId" | "side" | "limitTicks" | "stop" | "reducesAccount" | "supersedes" | "carries"
 > {
   readonly rests: boolean;
+  qtyLots: Lots;
+  /** For a carried stop, until this entry has wholly filled. Meanwhile `qtyLots` are the coins that are locked for it. */
+  awaits?: ModelOrder | undefined;
   filledLots: Lots;
   isOpen: boolean;
 }
@@ -53,13 +56,14 @@ export class ModelAccount {
     return this.baseUnits / this.#listed.lotUnits;
   }
 
+  /** Those that can trade. */
   get open(): readonly ModelOrder[] {
-    return [...this.orders.values()].filter(({ isOpen }) => isOpen);
+    return [...this.orders.values()].filter(({ isOpen, awaits }) => isOpen && awaits === undefined);
   }
 
   get freeLots(): number {
-    return this.open.reduce(
-      (free, order) => free - (order.side === Side.sell ? order.qtyLots - order.filledLots : 0),
+    return [...this.orders.values()].reduce(
+      (free, order) => free - (order.isOpen && order.side === Side.sell ? order.qtyLots - order.filledLots : 0),
       this.lots,
     );
   }
@@ -103,6 +107,7 @@ export class ModelAccount {
     if (refusal !== undefined) return refusal;
     this.orders.set(order.clientOrderId, order);
     this.#host.report({ kind: "accepted", clientOrderId: order.clientOrderId });
+    this.#placeCarried(order);
     if (order.stop === undefined && this.#takes(order.side, order.limitTicks))
       this.#fill(order, this.#touch(order.side), "taker");
     if (!order.rests) this.cancel(order, "iocRemainder");
@@ -113,11 +118,14 @@ export class ModelAccount {
     if (!order.isOpen) return;
     order.isOpen = false;
     this.#host.report({ kind: "canceled", clientOrderId: order.clientOrderId, filledLots: order.filledLots, reason });
+    const other = order.awaits ?? this.#carriedBy(order);
+    if (other !== undefined) this.cancel(other);
   }
 
   move(bidTicks: Ticks): void {
     this.bidTicks = bidTicks;
-    for (const order of this.open) {
+    for (const order of this.orders.values()) {
+      if (!order.isOpen || order.awaits !== undefined) continue;
       const limitTicks = order.stop === undefined ? order.limitTicks : order.stop.targetTicks;
       if (this.#triggers(order)) this.#fill(order, this.#touch(order.side), "taker");
       else if (limitTicks !== undefined && this.#takes(order.side, limitTicks)) this.#fill(order, limitTicks, "maker");
@@ -141,6 +149,28 @@ export class ModelAccount {
     this.#host.report({ kind: "filled", clientOrderId, fill });
   }
 
+  #placeCarried(entry: ModelOrder): void {
+    if (entry.carries === undefined) return;
+    const { clientOrderId, triggerTicks } = entry.carries;
+    if (this.orders.has(clientOrderId)) this.repeated.push(clientOrderId);
+    const terms = { clientOrderId, side: Side.sell, limitTicks: triggerTicks, stop: { triggerTicks }, rests: true };
+    this.orders.set(clientOrderId, { ...terms, qtyLots: 0, filledLots: 0, isOpen: true, awaits: entry });
+    this.#host.report({ kind: "accepted", clientOrderId });
+  }
+
+  #carriedBy({ carries }: ModelOrder): ModelOrder | undefined {
+    return carries && this.orders.get(carries.clientOrderId);
+  }
+
+  /** Gives a carried stop what its entry has received. */
+  #payCarried(entry: ModelOrder): void {
+    const stop = this.#carriedBy(entry);
+    if (stop === undefined) return;
+    const lots = entry.filledLots - Math.ceil(entry.filledLots / (1 / this.feeRate));
+    stop.qtyLots = lots - (lots % this.rules.stepLots);
+    if (!entry.isOpen) stop.awaits = undefined;
+  }
+
   /** @returns why the first half of a cancel-replace has failed */
   #cancelSuperseded({ supersedes, stop }: ModelOrder): string | undefined {
     if (supersedes === undefined) return undefined;
@@ -155,6 +185,7 @@ export class ModelAccount {
     const { side, qtyLots, stop, reducesAccount = false } = order;
     const { kind, stepLots, notionalUnitsMin, stops } = this.rules;
     const isReduceOnly = this.#hasReduceOnly() && reducesAccount;
+    if (order.carries !== undefined && (this.rules.carriesStops !== true || side !== Side.buy)) return "invalidFlags";
     if (qtyLots % stepLots !== 0) return "invalidQty";
     if (
       !isReduceOnly &&
@@ -196,6 +227,7 @@ export class ModelAccount {
       this.quoteUnits -= sign * quote + (isInCoin ? 0 : feeUnits);
       order.filledLots += qtyLots;
       order.isOpen = order.filledLots < order.qtyLots;
+      this.#payCarried(order);
       const traded = {
         market: this.rules.market,
         clientOrderId,

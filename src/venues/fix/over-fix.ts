@@ -84,7 +84,7 @@ class FixOrders implements Pick<Connector, "listen" | "submit" | "cancel" | "clo
 
   async submit(order: ExchangeOrderRequest): Promise<ExchangeOrder | undefined> {
     const { symbol, side, qty, clientOrderId } = order;
-    if (order.stop !== undefined || !this.#link.isUp) return this.#rest.submit(order);
+    if (order.stop !== undefined || order.carries !== undefined || !this.#link.isUp) return this.#rest.submit(order);
     this.#rest.countOrder?.(order);
     this.#sent.set(clientOrderId, { symbol, side, qty });
     if (this.#sent.size > SENT_MAX) this.#sent.delete(this.#sent.keys().next().value ?? "");

@@ -22,6 +22,7 @@ export type ExecutionEntry =
       readonly plan: OrderPlan;
       readonly attempt: number;
       readonly filledLots: Lots;
+      readonly earlierLots?: Lots | undefined;
       readonly isUnwanted: boolean;
       /** Left out where it never was to be replaced, or nothing is under way. */
       readonly revision?: number | undefined;

@@ -8,6 +8,9 @@ export const NOTHING_TO_CANCEL = [-2011] as const;
 /** The parts of a stop carry its client id and a suffix, so any process can tell what they belong to. */
 export const STOP_SUFFIX = "-stop";
 export const TARGET_SUFFIX = "-target";
+export const CARRIED_SUFFIX = "-carried";
+/** The form of `ExchangeOrderRequest.clientOrderId`. */
+const OWN_ID = /^[a-z0-9]{1,18}$/;
 
 export interface BinanceOrder extends ExchangeOrder {
   /** It is one of the two orders of a stop with a target. */
@@ -15,13 +18,21 @@ export interface BinanceOrder extends ExchangeOrder {
 }
 
 export function withoutSuffix(clientId: string): string {
-  return /^([a-z0-9]+)-(?:stop|target)$/.exec(clientId)?.[1] ?? clientId;
+  return /^([a-z0-9]+)-(?:stop|target|carried)$/.exec(clientId)?.[1] ?? clientId;
 }
 
 /** Another's order in a list counts as a stop too, because canceling it cancels the whole list. */
-function roleOf(clientId: string, type = "", listId = "-1"): Pick<BinanceOrder, "clientOrderId" | "isStop" | "isLeg"> {
+function roleOf(
+  clientId: string,
+  side: ExchangeOrder["side"],
+  type = "",
+  listId = "-1",
+): Pick<BinanceOrder, "clientOrderId" | "isStop" | "isLeg"> {
   const clientOrderId = withoutSuffix(clientId);
-  const [isPart, isListed] = [clientOrderId !== clientId, listId !== "-1"];
+  const isPart = clientOrderId !== clientId;
+  // An entry and the stop that it carries are in one list, but count as two orders.
+  const standsAlone = clientId.endsWith(CARRIED_SUFFIX) || (side === "buy" && OWN_ID.test(clientId));
+  const isListed = listId !== "-1" && !standsAlone;
   return { clientOrderId, isStop: isPart || isListed || type.includes("STOP"), isLeg: isPart && isListed };
 }
 
@@ -59,17 +70,24 @@ export const orderAnswer = z
     type: z.string().optional(),
     orderListId: idField.optional(),
     price: amountField,
-    origQty: amountField,
+    // A carried stop has no quantity until its entry has filled.
+    origQty: amountField.default("0"),
     executedQty: amountField,
     status: statusField,
   })
   // In the answer to a cancel on spot, `clientOrderId` names the request.
   .transform(({ origClientOrderId, origQty, executedQty, type, orderListId, ...order }): BinanceOrder => ({
     ...order,
-    ...roleOf(origClientOrderId ?? order.clientOrderId, type, orderListId),
+    ...roleOf(origClientOrderId ?? order.clientOrderId, order.side, type, orderListId),
     qty: origQty,
     filledQty: executedQty,
   }));
+
+/** One order, or all those of its list. */
+export const legsAnswer = z.union([
+  z.object({ orderReports: orderAnswer.array().min(1) }).transform(({ orderReports }) => orderReports),
+  orderAnswer.transform((order) => [order]),
+]);
 
 const trade = {
   symbol: z.string(),
@@ -107,7 +125,7 @@ const report = z.object({
   o: z.string().optional(),
   g: idField.optional(),
   p: amountField,
-  q: amountField,
+  q: amountField.default("0"),
   z: amountField,
   X: statusField,
   x: z.string(),
@@ -123,7 +141,7 @@ const report = z.object({
 /** Reads spot's `executionReport`, or the `o` of USD-M's `ORDER_TRADE_UPDATE`. @throws {Error} if it is neither */
 export function readReport(event: unknown): { readonly order: BinanceOrder; readonly fill: ExchangeFill | undefined } {
   const e = report.parse(event);
-  const role = roleOf(typeof e.C === "string" && e.C !== "" ? e.C : e.c, e.o, e.g);
+  const role = roleOf(typeof e.C === "string" && e.C !== "" ? e.C : e.c, e.S, e.o, e.g);
   const head = { symbol: e.s, orderId: e.i, clientOrderId: role.clientOrderId, side: e.S } as const;
   return {
     order: { ...head, ...role, price: e.p, qty: e.q, filledQty: e.z, status: e.X },
@@ -144,6 +162,8 @@ export const symbolAnswer = z.object({
   pointValue: amountField.optional(),
   feePerContract: amountField.optional(),
   cancelReplaceAllowed: z.boolean().default(false),
+  otoAllowed: z.boolean().default(false),
+  opoAllowed: z.boolean().default(false),
   ocoAllowed: z.boolean().default(false),
   filters: z.array(z.looseObject({ filterType: z.string() })),
 });

@@ -13,11 +13,13 @@ import type { BinanceOrder } from "./answers.ts";
 import {
   amountField,
   fillAnswer,
+  legsAnswer,
   NO_SUCH_ORDER,
   NOTHING_TO_CANCEL,
   orderAnswer,
   restrictionsAnswer,
 } from "./answers.ts";
+import { submitCarrying } from "./carrying-entry.ts";
 import type { BinanceMarket, Listing } from "./listings.ts";
 import { NO_SUCH_SYMBOL, readListings, stopLimitOf } from "./listings.ts";
 import type { BinanceRest, Query } from "./rest.ts";
@@ -114,6 +116,7 @@ export abstract class BinanceConnector {
   submit(order: ExchangeOrderRequest): Promise<ExchangeOrder> {
     const { symbol, clientOrderId, side, price, qty, timeInForce, cancelsOwn, reduceOnly, isExit, stop } = order;
     if (stop !== undefined) return this.stops.submit(order, stopLimitOf(order, this.#listings.get(symbol)));
+    if (order.carries !== undefined) return submitCarrying(this.rest, order, this.#listings.get(symbol));
     const query = {
       symbol,
       side: side.toUpperCase(),
@@ -131,13 +134,15 @@ export abstract class BinanceConnector {
     );
   }
 
-  cancel(order: OrderReference): Promise<ExchangeOrder | undefined> {
+  async cancel(order: OrderReference): Promise<ExchangeOrder | undefined> {
     if (order.isStop === true && order.clientOrderId !== undefined)
       return this.stops.cancel(order.symbol, order.clientOrderId);
-    return this.rest.send(
+    const canceled = await this.rest.send(
       { method: "DELETE", path: "order", query: queryOf(order), weight: 1, kind: "cancel" },
-      orderAnswer,
+      legsAnswer,
     );
+    // The answer for an entry also has the stop that it carried.
+    return canceled.find(({ isStop }) => isStop !== true) ?? canceled[0];
   }
 
   async cancelAll(symbol: string): Promise<void> {

@@ -24,7 +24,7 @@ export interface Listing {
   readonly band: { readonly down: number; readonly up: number } | undefined;
   readonly hasMarketStops: boolean;
   /** Apart from `filters`, which an account on paper shares. */
-  readonly requests: Pick<InstrumentFilters, "replacesStops">;
+  readonly requests: Pick<InstrumentFilters, "replacesStops" | "carriesStops">;
 }
 
 /** Reads those of the symbols that Binance lists, and gives the budget the present rate limits. */
@@ -52,7 +52,10 @@ export async function readListings(
 }
 
 /** A stop's limit, at most halfway to the edge of the band; undefined if it goes to the market. */
-export function stopLimitOf({ side, stop }: ExchangeOrderRequest, listing: Listing | undefined): string | undefined {
+export function stopLimitOf(
+  { side, stop }: Pick<ExchangeOrderRequest, "side" | "stop">,
+  listing: Listing | undefined,
+): string | undefined {
   if (stop === undefined || listing === undefined) return stop?.limitPrice;
   const { band = { down: 0, up: Infinity }, hasMarketStops, filters } = listing;
   if (stop.limitPrice === undefined && hasMarketStops) return undefined;
@@ -76,7 +79,10 @@ export function listingOf(row: z.infer<typeof symbolAnswer>, market: BinanceMark
   const maxQtys = [field("LOT_SIZE", "maxQty"), field("MARKET_LOT_SIZE", "maxQty")].filter((qty) => Number(qty) > 0);
   return {
     hasMarketStops,
-    requests: { replacesStops: row.cancelReplaceAllowed },
+    requests: {
+      replacesStops: row.cancelReplaceAllowed,
+      carriesStops: row.otoAllowed && row.opoAllowed && (hasMarketStops || hasLimitStops),
+    },
     band: down === undefined || up === undefined ? undefined : { down: Number(down), up: Number(up) },
     filters: {
       symbol: row.symbol,

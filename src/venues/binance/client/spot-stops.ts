@@ -3,17 +3,20 @@ import type { ExchangeOrder, ExchangeOrderRequest, OrderReference } from "../../
 import { ConnectorError } from "../../connector.ts";
 import { decimalSum } from "../../remote/exchange-amounts.ts";
 import type { BinanceOrder } from "./answers.ts";
-import { NO_SUCH_ORDER, NOTHING_TO_CANCEL, orderAnswer, STOP_SUFFIX, TARGET_SUFFIX } from "./answers.ts";
+import {
+  CARRIED_SUFFIX,
+  legsAnswer,
+  NO_SUCH_ORDER,
+  NOTHING_TO_CANCEL,
+  orderAnswer,
+  STOP_SUFFIX,
+  TARGET_SUFFIX,
+} from "./answers.ts";
 import type { BinanceStops } from "./binance-connector.ts";
 import type { BinanceRest, Query } from "./rest.ts";
 
 /** An entry stays only if the other leg's event is lost, and then the desk asks for the order. */
 const ENDED_LEGS_MAX = 1_000;
-
-const legsAnswer = z.union([
-  z.object({ orderReports: orderAnswer.array().min(1) }).transform(({ orderReports }) => orderReports),
-  orderAnswer.transform((order) => [order]),
-]);
 
 /** Stops at Binance spot: one order, or an OCO list with the target. */
 export class SpotStops implements BinanceStops {
@@ -90,19 +93,22 @@ export class SpotStops implements BinanceStops {
   /** Canceling a leg cancels its list. After a fill of the target, only that leg is left. */
   async cancel(symbol: string, clientOrderId: string): Promise<ExchangeOrder | undefined> {
     const request = { method: "DELETE", path: "order", weight: 1, kind: "cancel" } as const;
-    const [stop, target] = [STOP_SUFFIX, TARGET_SUFFIX].map((suffix) => ({
-      symbol,
-      origClientOrderId: clientOrderId + suffix,
-    }));
-    const legs =
-      (await this.#rest.send({ ...request, query: stop, absentCodes: NOTHING_TO_CANCEL }, legsAnswer.optional())) ??
-      (await this.#rest.send({ ...request, query: target }, legsAnswer));
+    const queryOf = (suffix: string): Query => ({ symbol, origClientOrderId: clientOrderId + suffix });
+    const cancelIfOpen = (suffix: string): Promise<BinanceOrder[] | undefined> =>
+      this.#rest.send({ ...request, query: queryOf(suffix), absentCodes: NOTHING_TO_CANCEL }, legsAnswer.optional());
+    const canceled =
+      (await cancelIfOpen(STOP_SUFFIX)) ??
+      (await cancelIfOpen(CARRIED_SUFFIX)) ??
+      (await this.#rest.send({ ...request, query: queryOf(TARGET_SUFFIX) }, legsAnswer));
+    // The list of a carried stop also has its entry.
+    const legs = canceled.filter((leg) => leg.clientOrderId === clientOrderId);
     return legs.length > 1 || !legs[0].isLeg ? joined(legs) : this.find(symbol, clientOrderId).catch(() => undefined);
   }
 
   async find(symbol: string, clientOrderId: string): Promise<ExchangeOrder | undefined> {
     const legs: BinanceOrder[] = [];
-    for (const suffix of [STOP_SUFFIX, TARGET_SUFFIX]) {
+    for (const suffix of [STOP_SUFFIX, TARGET_SUFFIX, CARRIED_SUFFIX]) {
+      if (suffix === CARRIED_SUFFIX && legs.length > 0) break;
       const query = { symbol, origClientOrderId: clientOrderId + suffix };
       const leg = await this.#rest.send(
         { path: "order", query, weight: 4, absentCodes: NO_SUCH_ORDER },

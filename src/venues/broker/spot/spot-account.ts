@@ -91,6 +91,8 @@ export class SpotOrder extends ClientOrder {
   strategyId: number | undefined;
   strategyType: number | undefined;
   amendments = 0;
+  /** In an OPO list: what the working order has received for it. */
+  proceeds: Amount = 0n;
 
   constructor(account: SpotAccount, market: BrokerMarket, side: ClientOrder["side"]) {
     super(market, side);
@@ -103,8 +105,14 @@ export class SpotOrder extends ClientOrder {
     return this.account.balance(this.side === "BUY" ? this.market.quote : this.market.base);
   }
 
+  /** Whether it is a pending order of an OPO list, which has no quantity yet. */
+  get awaitsProceeds(): boolean {
+    return this.status === "PENDING_NEW" && this.lots === 0;
+  }
+
   /** The funds that its remainder must lock. */
   get need(): Amount {
+    if (this.awaitsProceeds) return this.proceeds;
     if (this.side === "SELL") return this.market.qty(this.leavesLots);
     return this.withFee(
       this.market.notional(this.ticks || (this.workingTime < 0 ? (this.trigger?.stopTicks ?? 0) : 0), this.leavesLots),

@@ -122,6 +122,11 @@ export class SpotBroker extends Broker<SpotOrder> {
     this.credit(account, order.source, -paid);
     this.credit(account, account.balance(asset), received);
     this.credit(account, account.balance(feeAsset), -fee);
+    for (const pending of order.list?.orders ?? []) {
+      if (!pending.awaitsProceeds) continue;
+      pending.proceeds += feeAsset === asset ? received - fee : received;
+      this.#lock(pending);
+    }
     if (order.filledLots === lots) account.orderCredits += isMaker ? 5 : 1;
     const fill = { id, ticks, lots, isMaker, order, time: order.updateTime, fee, feeAsset, realizedPnl: 0n };
     remember(account.in(market).fills, fill);
@@ -202,14 +207,19 @@ export class SpotBroker extends Broker<SpotOrder> {
     this.end(order, "EXPIRED");
   }
 
-  #update(order: SpotOrder, execution: string, fill?: ClientFill<SpotOrder>): void {
-    const { account, sibling, list, source } = order;
+  #lock(order: SpotOrder): void {
+    const { account, sibling, source } = order;
     const need = larger(order.need, sibling?.need ?? 0n);
     const more = need - order.locked - (sibling?.locked ?? 0n);
     order.locked = need;
     if (sibling) sibling.locked = 0n;
     source.locked += more;
     if (more !== 0n) this.credit(account, source, -more);
+  }
+
+  #update(order: SpotOrder, execution: string, fill?: ClientFill<SpotOrder>): void {
+    const { account, list } = order;
+    this.#lock(order);
     if (!order.isOpen) account.in(order.market).orders.close(order);
     this.executions++;
     account.listener?.(executionReport(order, execution, this.executions, fill));

@@ -36,6 +36,7 @@ export function orderResult(order: SpotOrder): Payload {
     workingTime: order.workingTime,
     selfTradePreventionMode: order.prevention,
   };
+  if (order.awaitsProceeds) delete result["origQty"];
   if (trigger?.stopTicks) result["stopPrice"] = market.priceText(trigger.stopTicks);
   if (trigger?.trailBps) Object.assign(result, { trailingDelta: trigger.trailBps, trailingTime: trigger.trailingTime });
   if (order.icebergLots > 0) result["icebergQty"] = market.qtyText(order.icebergLots);

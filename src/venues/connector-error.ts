@@ -1,0 +1,23 @@
+/**
+ * `refused`: the request had no effect. `limited`: nor had this one, and it may succeed after `retryAfterMs`. `unknown`: it
+ * may have taken effect, which includes the refusal of a duplicate id.
+ */
+export type RequestOutcome = "refused" | "limited" | "unknown";
+
+export class ConnectorError extends Error {
+  readonly outcome: RequestOutcome;
+  /** A name from the registry of reason codes, if the refusal concerns the order and not the exchange's health. */
+  readonly reason: string | undefined;
+  readonly retryAfterMs: number;
+
+  constructor(
+    outcome: RequestOutcome,
+    message: string,
+    { reason, retryAfterMs = 0 }: { readonly reason?: string | undefined; readonly retryAfterMs?: number } = {},
+  ) {
+    super(message);
+    this.outcome = outcome;
+    this.reason = reason;
+    this.retryAfterMs = retryAfterMs;
+  }
+}
