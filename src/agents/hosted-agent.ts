@@ -1,18 +1,22 @@
 import { assert } from "../core/assert.ts";
+import { roundDown } from "../core/nearly-whole.ts";
 import type { RandomStream } from "../core/random.ts";
 import type { Nanos } from "../core/units.ts";
+import { partialSaleLots } from "../desk/model/dust.ts";
+import { gainAt } from "../desk/model/exits.ts";
 import type { AgentDesk } from "./agent-desk.ts";
 import { checkInt32 } from "./order-command.ts";
 import type { AgentHandlers, AskOptions, FeedOptions, NewOrder, ConnectedAgent, SizedOrder } from "./port.ts";
 import type { Market } from "./market.ts";
+import type { TradeLog } from "./strategy/trade-log.ts";
 import type { NewPeerMessage, PeerPort } from "./swarm/peers/peer-port.ts";
 import { NO_PEERS } from "./swarm/peers/peer-port.ts";
-import type { Exits } from "../desk/model/exits.ts";
+import type { ExitChange } from "../desk/model/exits.ts";
 import type { Bar } from "./bar.ts";
 import type { OrderRequest } from "./order-request.ts";
 import { requestOf } from "./order-request.ts";
-import { priceOf, qtyOf } from "./strategy/plain-numbers.ts";
-import type { BarCalls, PlainHolding, WorkingOrder } from "./strategy/strategy-calls.ts";
+import { priceOf, qtyOf, ticksOf } from "./strategy/plain-numbers.ts";
+import type { BarCalls, CloseOptions, PlainHolding, WorkingOrder } from "./strategy/strategy-calls.ts";
 import type { StrategyPort } from "./strategy/strategy-port.ts";
 import type { WorkingOrders } from "./strategy/working-orders.ts";
 
@@ -68,18 +72,22 @@ export interface Sight {
 export interface StrategyLayer extends Pick<BarCalls, "target"> {
   readonly state: { value: unknown };
   readonly orders: OrderOutlet;
+  readonly trades: TradeLog;
+  /** For the position and its working entries. @returns false if nothing was set */
+  setExits(market: Market, exits: ExitChange): boolean;
   /** Kept for the length of one handler, because it takes a pass over all markets. */
   equity: number | undefined;
 }
 
+/** The call that has made an order, unless that is `submit`. `buy` and `sell` make a trade. */
+export type OrderSource = "target" | "close" | "trade";
+
 /** Takes an agent's commands in place of its host. */
 export interface OrderOutlet extends Pick<AgentHost, "cancel" | "cancelAll" | "replace"> {
   readonly working: WorkingOrders;
-  submit(market: Market, order: NewOrder | SizedOrder): number;
+  submit(market: Market, order: NewOrder | SizedOrder, source?: OrderSource): number;
   /** Ends what targets want in a market, and market orders that would add to its position. @returns the id of an order that closes the position already */
   prepareClose(market: Market): number | undefined;
-  /** For the position, and for the market orders of the running handler that add to it. @returns false without either */
-  setExits(market: Market, exits: Exits): boolean;
 }
 
 /**
@@ -127,40 +135,67 @@ export class HostedAgent implements ConnectedAgent {
   }
 
   holding(market: Market): PlainHolding {
-    const { averageTicks, stopTicks, profitTicks } = this.host.port.holding(market);
+    const { port } = this.host;
+    const { averageTicks, stopTicks, profitTicks, stopLots } = port.holding(market);
+    const lots = this.position(market);
+    const entry = priceOf(market, averageTicks);
+    const trade = lots === 0 ? undefined : this.strategy?.trades.open.get(market);
     return {
-      qty: qtyOf(market, this.position(market)),
-      entryPrice: priceOf(market, averageTicks),
+      qty: qtyOf(market, lots),
+      entryPrice: entry,
       value: this.#valueOf(market),
       stopPrice: stopTicks && priceOf(market, stopTicks),
       profitPrice: profitTicks && priceOf(market, profitTicks),
+      stopQty: stopLots && qtyOf(market, stopLots),
+      gain: lots && gainAt(lots > 0 ? 1 : -1, { entry, exit: this.lastPrice(market) }, port.feeRate(market)),
+      entryMs: trade?.entryMs,
+      barsHeld: trade?.barsHeld ?? 0,
+      entries: trade?.entries ?? 0,
+      bestPrice: trade?.bestPrice,
+      tag: trade?.tag,
     };
+  }
+
+  /** The last close, or the host's last price for an agent without bars. */
+  lastPrice(market: Market): number {
+    return this.layer?.lastClose(market) ?? this.host.port.price(market);
+  }
+
+  /** What a price of 1 is worth for a quantity of 1, in the account's currency. */
+  pointValue(market: Market): number {
+    return this.host.port.rate(market) * (market.instrument.multiplier ?? 1);
   }
 
   #valueOf(market: Market): number {
     const { port } = this.host;
     const lots = this.position(market);
     return (
-      lots &&
-      qtyOf(market, lots) *
-        (this.layer?.lastClose(market) ?? port.price(market)) *
-        port.rate(market) *
-        (market.instrument.multiplier ?? 1)
+      lots && qtyOf(market, lots) * this.lastPrice(market) * port.rate(market) * (market.instrument.multiplier ?? 1)
     );
   }
 
-  close(market: Market, tag?: string): number {
-    const closingId = this.strategy?.orders.prepareClose(market);
-    if (closingId !== undefined) return closingId;
+  close(market: Market, { share = 1, tag }: CloseOptions = {}): number {
     const lots = this.position(market);
+    const held = Math.abs(lots);
+    const qtyLots =
+      share === 1 ? held : partialSaleLots({ wanted: roundDown(share * held), held, least: this.#leastLots(market) });
+    const closingId = share === 1 ? this.strategy?.orders.prepareClose(market) : undefined;
+    if (closingId !== undefined) return closingId;
     const side = lots > 0 ? "sell" : "buy";
-    return lots && this.submit(market, { side, orderType: "market", qtyLots: Math.abs(lots), reduceOnly: true, tag });
+    return lots && this.submit(market, { side, orderType: "market", qtyLots, reduceOnly: true, tag }, "close");
   }
 
-  setExits(market: Market, exits: Exits): boolean {
-    if (this.strategy !== undefined) return this.strategy.orders.setExits(market, exits);
+  /** The smallest rest that could be sold now, and at its stop. */
+  #leastLots(market: Market): number {
+    const { port } = this.host;
+    const { stopTicks = Infinity } = port.holding(market);
+    return port.leastLots(market, Math.min(stopTicks, ticksOf(market, port.price(market))));
+  }
+
+  setExits(market: Market, exits: ExitChange): boolean {
+    if (this.strategy !== undefined) return this.strategy.setExits(market, exits);
     if (this.position(market) === 0) return false;
-    this.host.port.setExits(market, exits);
+    this.host.port.setExits(market, { exits });
     return true;
   }
 
@@ -173,8 +208,8 @@ export class HostedAgent implements ConnectedAgent {
     return this.host.random(purpose);
   }
 
-  submit(market: Market, order: NewOrder | SizedOrder): number {
-    if (this.strategy !== undefined) return this.strategy.orders.submit(market, order);
+  submit(market: Market, order: NewOrder | SizedOrder, source?: OrderSource): number {
+    if (this.strategy !== undefined) return this.strategy.orders.submit(market, order, source);
     const request = requestOf(this.name, order, this.#submitted + 1);
     const orderId = ++this.#submitted;
     this.working?.add(orderId, market, order);

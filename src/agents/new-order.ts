@@ -33,6 +33,8 @@ export interface NewOrder {
   readonly triggerTicks?: Ticks;
   readonly displayLots?: Lots;
   readonly expireTimeNs?: Nanos;
+  /** A strategy's order is canceled after this long, such as `"3h"`. */
+  readonly expireAfter?: string;
   readonly postOnly?: "reject" | "slide";
   readonly reduceOnly?: boolean;
   readonly hidden?: boolean;
@@ -81,9 +83,48 @@ export interface DecimalOrder extends Omit<NewOrder, "qtyLots" | "exits" | "oco"
   readonly qty?: Amount;
   readonly qtyLots?: Lots;
   readonly size?: PositionSize;
-  readonly exits?: Exits & { readonly stopPrice?: Amount; readonly profitPrice?: Amount; readonly trail?: Amount };
+  readonly exits?: PlainExits;
   readonly oco?: Partial<OtherLeg> & DecimalPrices;
 }
 
 /** An order's new price and total quantity, in either form. */
 export type DecimalTerms = Pick<DecimalOrder, "price" | "priceTicks" | "qty" | "qtyLots">;
+
+/** Text such as `"2%"`. It is never a number, so that 0.02 cannot be mistaken for a price. */
+export type Percent = string;
+/** Text such as `"30m"`, `"3h"` or `"2d"`. */
+export type Duration = string;
+
+/** A position's exits as a trader says them. Per cents count from the average entry price, for longs and shorts alike. */
+export interface PlainExits {
+  readonly stopLoss?: Percent;
+  readonly stopPrice?: Amount;
+  /** One gain, or gains by the position's age: `{ "0m": "4%", "1h": "1%" }`. */
+  readonly takeProfit?: Percent | Readonly<Record<Duration, Percent>>;
+  readonly profitPrice?: Amount;
+  /** Partial take-profits, the nearest first. */
+  readonly targets?: readonly PlainTarget[];
+  /** The stop follows the best price at this distance: a per cent of that price, or an amount. */
+  readonly trail?: Amount;
+  /** The gain from which it does. */
+  readonly trailAfter?: Percent;
+  /** Whether gains and break-even count net of the taker's fee on entry and exit. */
+  readonly afterFees?: boolean;
+  /** Closes the position at the first close at or after this age. */
+  readonly holdMax?: Duration;
+  readonly stopTicks?: Ticks;
+  readonly trailTicks?: Ticks;
+  readonly profitTicks?: Ticks;
+}
+
+export interface PlainTarget {
+  /** A per cent, or a price. */
+  readonly at: Amount;
+  /** Of all that has entered, such as 0.5. Without it, or if it completes the whole, the target takes all that is left. */
+  readonly share?: number;
+  /** `"entry"` moves the stop to break-even once the target has filled. */
+  readonly thenStop?: string;
+}
+
+/** What `setExits` takes. Null removes a part, and parts that are left out stay. */
+export type PlainExitChange = { readonly [Field in keyof PlainExits]?: PlainExits[Field] | null };

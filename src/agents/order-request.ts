@@ -1,5 +1,5 @@
 import { assert } from "../core/assert.ts";
-import type { Ticks } from "../core/units.ts";
+import type { Nanos, Ticks } from "../core/units.ts";
 import type { Algorithm } from "../desk/model/parent-plan.ts";
 import type { IntentTerms } from "../desk/model/intent.ts";
 import type { Leg } from "../desk/model/order-leg.ts";
@@ -25,6 +25,16 @@ export interface OrderRequest extends IntentTerms {
   readonly signal: AgentSignal | undefined;
   /** If cash is short, it is cut in proportion with the other purchases of its target. */
   readonly isTarget?: boolean | undefined;
+  /** On a desk, for a market order that its strategy repeats until it is done. */
+  readonly attempt?: Attempt | undefined;
+  /** When its `expireAfter` ends. */
+  readonly expiresNs?: Nanos | undefined;
+}
+
+export interface Attempt {
+  readonly isRepeat: boolean;
+  /** It must not trade beyond this price. */
+  readonly worstTicks?: Ticks | undefined;
 }
 
 /** @param name the agent's, for errors */

@@ -49,17 +49,20 @@ export { pendingSwapOf, pendingTopic } from "../agents/pending-swap.ts";
 export type { BarSettings } from "../agents/strategy/bar-settings.ts";
 export type { Indicator, IndicatorOptions, Indicators } from "../agents/strategy/indicators/declare-indicators.ts";
 export type {
+  CloseOptions,
   PlainFill,
   PlainHolding,
   PlainReport,
   TargetOptions,
+  TradeOptions,
   WorkingOrder,
 } from "../agents/strategy/strategy-calls.ts";
 export type { ModelFeatures } from "../agents/models/model-features.ts";
 export type { ModelSettings } from "../agents/models/model-settings.ts";
 export type { Model } from "../agents/models/with-models.ts";
 export type { Bar } from "../agents/bar.ts";
-export type { Amount, DecimalOrder } from "../agents/new-order.ts";
+export type { ClosedTrade } from "../desk/model/entries/saved-strategy.ts";
+export type { Amount, DecimalOrder, PlainExitChange, PlainExits, PlainTarget } from "../agents/new-order.ts";
 export type { Market } from "../agents/market.ts";
 export {
   NS_PER_DAY,

@@ -274,6 +274,11 @@ export const CORRECTIONS: readonly Correction[] = [
     rule: "the screen judges peers by their own scatter, forgives, and never hands the median to a minority",
     applies: ({ world }) => world.scenario.population.some(({ kind }) => kind === "peerFollower"),
   },
+  {
+    name: "position-exits",
+    rule: "exits belong to the position, a strategy's close and targets are repeated until they are done, and dust is no position",
+    applies: ({ world }) => hasUsed(world, "stop") || hasUsed(world, "setExits") || hasUsed(world, "strategy"),
+  },
 ];
 
 /** The corrections made after a run was recorded. */

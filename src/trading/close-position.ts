@@ -1,11 +1,7 @@
 import { UserError } from "../core/errors.ts";
-import { exitLegs } from "../desk/model/exits.ts";
-import { BY_OPERATOR, isByOperator } from "../desk/model/order-label.ts";
 import { HOUSE } from "../desk/model/roster.ts";
 import type { Holder } from "../desk/order-path/closing-orders.ts";
 import { DeskAction, deskOperation } from "../model/desk-control.ts";
-import { PRICE_TICKS_MAX } from "../model/instrument.ts";
-import { Side } from "../model/side.ts";
 import type { Desk } from "./desk.ts";
 
 type ClosingDesk = Pick<Desk, "path" | "agents" | "strategies" | "record">;
@@ -22,32 +18,16 @@ export function closeOperation(desk: ClosingDesk, { agent, market }: { agent: st
   return deskOperation(DeskAction.closePosition, { scope: scope.number, item: market });
 }
 
-/**
- * Adds a stop that every price triggers. So the close is journaled, passes the risk stage, displaces a resting stop and is
- * repeated like any other exit. The position's own exits end when it is flat.
- */
+/** Fires all of the position's plan, so the close is journaled, passes the risk stage and is repeated like any other exit. */
 export function closePosition(desk: ClosingDesk, holder: Holder): void {
   if (obstacleToClosing(desk, holder) !== undefined) return;
-  const lots = desk.path.risk.desk.exposure.held(holder.agent, holder.market);
-  const legs = exitLegs(lots > 0 ? Side.buy : Side.sell, 0, { stopTicks: lots > 0 ? PRICE_TICKS_MAX : 1 });
-  desk.agents.contingent.hold({
-    ...holder,
-    legs,
-    lots: Math.abs(lots),
-    isExit: true,
-    endsWhenFlat: true,
-    label: BY_OPERATOR,
-  });
+  desk.agents.contingent.plans.close(holder, "operator");
   desk.record.closes++;
 }
 
 export function isBeingClosed({ agents }: ClosingDesk, { agent, market }: Holder): boolean {
-  return [...agents.contingent.exitsOf(agent, market)].some(isByOperator);
-}
-
-/** Whether a stop only stands for an order to close at once. */
-export function isAnyPrice(stopTicks: number | undefined): boolean {
-  return stopTicks === 1 || stopTicks === PRICE_TICKS_MAX;
+  const slices = agents.contingent.plans.of({ agent, market })?.slices ?? [];
+  return slices.length > 0 && slices.every(({ fired }) => fired !== undefined);
 }
 
 function obstacleToClosing(desk: ClosingDesk, { agent, market }: Holder): string | undefined {
@@ -61,7 +41,7 @@ function obstacleToClosing(desk: ClosingDesk, { agent, market }: Holder): string
   if (isBeingClosed(desk, { agent, market })) return "the position is being closed already";
   if (scopes.of(market, agent).some(({ number }) => trading[number] === "halted" && holdsExits[number]))
     return "a halt holds back all orders: release it, or flatten with the kill switch";
-  // Untriggered, the order would take the place of the real stop at the exchange.
-  if (references[market][lots > 0 ? "bidTicks" : "askTicks"] === 0) return `${symbol} has no price to close at`;
-  return desk.agents.contingent.isFull ? "too many orders wait at the desk: flatten with the kill switch" : undefined;
+  return references[market][lots > 0 ? "bidTicks" : "askTicks"] === 0
+    ? `${symbol} has no price to close at`
+    : undefined;
 }

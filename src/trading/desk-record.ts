@@ -28,6 +28,8 @@ export type OrderFeature =
   | "market"
   | "share"
   | "overtakenReplace"
+  | "setExits"
+  | "strategy"
   | "flood"
   | "keptStop"
   | "keptStopOfEntry";

@@ -13,6 +13,7 @@ import { byKind, fields, isObject, numberThat, oneOf, optional, valueThat } from
 import { LABEL } from "../swarm/peers/peer-codec.ts";
 import type { NewPeerMessage } from "../swarm/peers/peer-port.ts";
 import { PRIORITY_FEE_GWEI_MAX, PRIORITY_FEE_GWEI_MIN } from "../../model/command.ts";
+import type { Shape } from "./shape.ts";
 
 export const TEXT = valueThat("a text", (value) => typeof value === "string");
 export const TAG = valueThat(
@@ -26,7 +27,10 @@ export const DURATION = numberThat("0 or more nanoseconds", (value) => value >= 
 export const NUMBER = numberThat("a number", () => true);
 /** Already converted to ticks or lots. Such fields are listed so that errors can suggest them. */
 const DECIMAL = optional(NUMBER);
-const FLAG = valueThat("true or false", (value) => typeof value === "boolean");
+/** For a field that is checked as it is converted. */
+export const CONVERTED: Shape = () => undefined;
+export const SHARE = numberThat("a share above 0 and up to 1, such as 0.5", (share) => share > 0 && share <= 1);
+export const FLAG = valueThat("true or false", (value) => typeof value === "boolean");
 const PRIORITY_FEE = numberThat(
   `${PRIORITY_FEE_GWEI_MIN} to ${PRIORITY_FEE_GWEI_MAX}`,
   (gwei) => gwei >= PRIORITY_FEE_GWEI_MIN && gwei <= PRIORITY_FEE_GWEI_MAX,
@@ -52,21 +56,6 @@ const SIZE = byKind<PositionSize>({
   volatilityTarget: { dailyVolatility: NUMBER },
   kelly: { winProbability: NUMBER, payoff: NUMBER, fractionMax: NUMBER },
 });
-
-const EXITS = fields<NonNullable<DecimalOrder["exits"]>>(
-  {
-    stopTicks: optional(NUMBER),
-    trailTicks: optional(NUMBER),
-    profitTicks: optional(NUMBER),
-    stopPrice: DECIMAL,
-    profitPrice: DECIMAL,
-    trail: DECIMAL,
-  },
-  ({ stopTicks, trailTicks, profitTicks }) =>
-    (stopTicks ?? trailTicks ?? profitTicks) === undefined
-      ? ": expected stopTicks, trailTicks or profitTicks, found none of them"
-      : undefined,
-);
 
 const OTHER_LEG = fields<OtherLeg>({
   side: optional(SIDE),
@@ -103,7 +92,8 @@ export const ORDER = fields<DecimalOrder>(
     selfTradePrevention: optional(oneOf(Object.keys(SelfTradePrevention))),
     priorityFeeGwei: optional(PRIORITY_FEE),
     algorithm: optional(ALGORITHM),
-    exits: optional(EXITS),
+    exits: CONVERTED,
+    expireAfter: CONVERTED,
     trailTicks: optional(NUMBER),
     triggerPrice: DECIMAL,
     trail: DECIMAL,
@@ -130,13 +120,24 @@ function conflictOf(order: DecimalOrder): string | undefined {
     const meant = order.priceTicks === undefined ? "stop" : "stopLimit";
     return `.${field}: a ${orderType} order has no trigger; did you mean orderType "${meant}"?`;
   }
+  if (order.expireTimeNs !== undefined && order.expireAfter !== undefined)
+    return ": expected expireAfter or expireTimeNs, found both";
   if (order.expireTimeNs !== undefined && timeInForce !== "GTD")
     return `.expireTimeNs: a ${timeInForce} order has no expiry time; did you mean timeInForce "GTD"?`;
   return undefined;
 }
 
 /** The fields of an order that only a desk can honour. */
-export const DESK_FIELDS = ["size", "algorithm", "exits", "trailTicks", "oco", "route", "signal"] as const;
+export const DESK_FIELDS = [
+  "size",
+  "algorithm",
+  "exits",
+  "trailTicks",
+  "oco",
+  "route",
+  "signal",
+  "expireAfter",
+] as const;
 
 export const CHANGE = fields<OrderTerms>({ priceTicks: INT32, qtyLots: INT32 });
 const WHOLE = numberThat("a whole number", Number.isSafeInteger);

@@ -21,6 +21,7 @@ import {
   SIGNAL_FILTER,
   TEXT,
 } from "./argument-shapes.ts";
+import { checkedExits, durationOf } from "./checked-exits.ts";
 import { checkedStrategyCalls, GETTERS, INNER, isWarmingUp } from "./checked-strategy.ts";
 import { orderInSteps, termsInSteps } from "./decimal-amounts.ts";
 import type { Gate } from "./gate.ts";
@@ -48,7 +49,7 @@ export function checkedAgent(agent: Self, markets: readonly Market[], gate: Gate
         : gate.action(() => {
             const known = marketOf(name, market, markets);
             const inSteps = orderInSteps(place, order, known.instrument);
-            const id = agent[name](known, orderOf(place, inSteps, agent));
+            const id = agent[name](known, orderOf(place, inSteps, agent, known));
             if (agent instanceof HostedAgent && "qty" in order && typeof order.qty === "number")
               agent.host.port.onRounded?.(known, qtyOf(known, inSteps.qtyLots) / order.qty);
             return id;
@@ -199,7 +200,7 @@ function checkedDesk(desk: AgentDesk, markets: readonly Market[], gate: Gate): A
   };
 }
 
-function orderOf<Order extends NewOrder | SizedOrder>(place: string, order: Order, agent: Self): Order {
+function orderOf<Order extends NewOrder | SizedOrder>(place: string, order: Order, agent: Self, market: Market): Order {
   check(place, ORDER, order);
   if (agent.desk === undefined) {
     for (const field of DESK_FIELDS) {
@@ -209,8 +210,12 @@ function orderOf<Order extends NewOrder | SizedOrder>(place: string, order: Orde
         );
     }
   }
-  const { exits, algorithm } = order;
+  if (!(agent instanceof HostedAgent)) return order;
+  const { algorithm, expireAfter } = order;
+  if (expireAfter !== undefined) durationOf(`${place}.expireAfter`, expireAfter, agent);
+  const exits =
+    order.exits === undefined ? undefined : checkedExits(order.exits, { place: `${place}.exits`, agent, market });
   if (exits === undefined && algorithm === undefined) return order;
   // The desk keeps these parts, and the agent may go on to change its own objects.
-  return { ...order, exits: exits && { ...exits }, algorithm: algorithm && structuredClone(algorithm) };
+  return { ...order, exits, algorithm: algorithm && structuredClone(algorithm) };
 }

@@ -1,29 +1,27 @@
-import type { Exits } from "../../desk/model/exits.ts";
-import { isPriceOf } from "../../model/instrument.ts";
+import { TRADES_MAX } from "../../desk/model/entries/saved-strategy.ts";
+import type { SideName } from "../../model/side.ts";
 import { HostedAgent } from "../hosted-agent.ts";
 import type { AgentLayer, StrategyLayer } from "../hosted-agent.ts";
 import type { Market } from "../market.ts";
 import type { Agent } from "../port.ts";
 import { COUNT, INTERVAL } from "../strategy/bar-settings.ts";
-import type { AccountCalls, BarCalls, TargetOptions } from "../strategy/strategy-calls.ts";
-import { NUMBER, TAG } from "./argument-shapes.ts";
-import { exitsInSteps } from "./decimal-amounts.ts";
+import type { AccountCalls, BarCalls, CloseOptions, TargetOptions } from "../strategy/strategy-calls.ts";
+import { NUMBER, SHARE, TAG } from "./argument-shapes.ts";
+import { checkedExitChange, notAStrategy } from "./checked-exits.ts";
+import { checkedTrade } from "./checked-trade.ts";
 import type { Gate } from "./gate.ts";
 import { marketNamed } from "./market-of.ts";
 import { check, fields, isObject, numberThat, oneOf, optional, valueThat } from "./shape.ts";
-import type { Shape } from "./shape.ts";
 
 type Calls = AccountCalls & BarCalls;
 
-const exitsOf = (price: Shape): Shape =>
-  fields<Record<"stopPrice" | "profitPrice" | "stopTicks" | "profitTicks", number | undefined>>(
-    { stopPrice: price, profitPrice: price, stopTicks: price, profitTicks: price },
-    (exits) =>
-      (exits.stopTicks ?? exits.profitTicks) === undefined
-        ? ": expected stopPrice or profitPrice, found neither"
-        : undefined,
-  );
-const CLOSE = optional(fields({ tag: optional(TAG) }));
+const CLOSE = optional(fields<CloseOptions>({ share: optional(SHARE), tag: optional(TAG) }));
+const TRADES = optional(
+  numberThat(
+    `a whole number up to ${TRADES_MAX}`,
+    (count) => Number.isInteger(count) && count >= 0 && count <= TRADES_MAX,
+  ),
+);
 const HISTORY = optional(fields({ interval: INTERVAL }));
 // A Map would read as no weights at all, and close everything.
 const WEIGHTS = valueThat(
@@ -66,22 +64,39 @@ export function checkedStrategyCalls(
   agent: Agent,
   markets: readonly Market[],
   gate: Gate,
-): Pick<Calls, "holding" | "close" | "setExits" | "history" | "target" | "plot"> {
+): Pick<Calls, "holding" | "buy" | "sell" | "close" | "setExits" | "history" | "target" | "trades" | "plot"> {
+  const trade =
+    (side: SideName): Calls["buy"] =>
+    (market, order) => {
+      if (isWarmingUp(agent)) return 0;
+      return gate.action(() => {
+        const hosted = onDesk(side, agent);
+        const known = marketNamed(side, market, markets);
+        return hosted.submit(known, checkedTrade(hosted, known, side, order), "trade");
+      });
+    };
   return {
+    buy: trade("buy"),
+    sell: trade("sell"),
+    trades: (market, count) => {
+      check("trades: count", TRADES, count);
+      return asStrategy("trades", agent).trades.last(marketNamed("trades", market, markets), count);
+    },
     holding: (market) => onDesk("holding", agent).holding(marketNamed("holding", market, markets)),
     close: (market, options) =>
       gate.action(() => {
         check("close: options", CLOSE, options);
-        return onDesk("close", agent).close(marketNamed("close", market, markets), options?.tag);
+        return onDesk("close", agent).close(marketNamed("close", market, markets), options);
       }),
     setExits: (market, given) =>
       !isWarmingUp(agent) &&
       gate.action(() => {
         const known = marketNamed("setExits", market, markets);
-        const exits = exitsInSteps("setExits: exits", given, known.instrument);
-        const price = optional(numberThat("a price above 0", (ticks) => isPriceOf(known.instrument, ticks)));
-        check("setExits: exits", exitsOf(price), exits);
-        return onDesk("setExits", agent).setExits(known, exits as Exits);
+        const hosted = onDesk("setExits", agent);
+        return hosted.setExits(
+          known,
+          checkedExitChange(given, { place: "setExits: exits", agent: hosted, market: known }),
+        );
       }),
     history: (market, count, options) => {
       check("history: count", COUNT, count);
@@ -138,5 +153,5 @@ function onBars(call: string, agent: Agent): AgentLayer {
 function asStrategy(call: string, agent: Agent): StrategyLayer {
   const { strategy } = onDesk(call, agent);
   if (strategy !== undefined) return strategy;
-  throw new TypeError(`${call} is for strategies: add \`export const bars = { interval: "1h" }\` to the file`);
+  throw notAStrategy(call);
 }

@@ -11,13 +11,7 @@ type Aliases = ReadonlyMap<string, string>;
 const PRICES = { price: "priceTicks", triggerPrice: "triggerTicks", trail: "trailTicks" };
 const ORDER: Aliases = new Map(Object.entries({ qty: "qtyLots", ...PRICES }));
 const TERMS: Aliases = new Map(Object.entries({ qty: "qtyLots", price: "priceTicks" }));
-const EXITS: Aliases = new Map(
-  Object.entries({ stopPrice: "stopTicks", profitPrice: "profitTicks", trail: "trailTicks" }),
-);
-const PARTS = new Map<string, Aliases>([
-  ["oco", new Map(Object.entries(PRICES))],
-  ["exits", EXITS],
-]);
+const OCO: Aliases = new Map(Object.entries(PRICES));
 
 /** Converts an order's decimal amounts to ticks and lots. Its shape is checked afterwards. @throws {TypeError} */
 export function orderInSteps(place: string, order: DecimalOrder, instrument: Instrument): NewOrder {
@@ -32,14 +26,9 @@ export function termsInSteps(place: string, terms: DecimalTerms, instrument: Ins
   return (hasDecimals(terms, TERMS) ? convert(place, terms, TERMS, instrument) : terms) as OrderTerms;
 }
 
-/** The same for the exits of a position. */
-export function exitsInSteps(place: string, exits: unknown, instrument: Instrument): unknown {
-  return convert(place, exits, EXITS, instrument);
-}
-
 function hasDecimals(value: unknown, aliases: Aliases): boolean {
   if (!isObject(value)) return false;
-  for (const key of Object.keys(value)) if (aliases.has(key) || PARTS.has(key)) return true;
+  for (const key of Object.keys(value)) if (aliases.has(key) || key === "oco" || key === "exits") return true;
   return false;
 }
 
@@ -49,7 +38,7 @@ function convert(place: string, value: unknown, aliases: Aliases, instrument: In
   for (const key of Object.keys(value)) {
     const given = value[key];
     if (given === undefined) continue;
-    const part = aliases === ORDER ? PARTS.get(key) : undefined;
+    const part = aliases === ORDER && key === "oco" ? OCO : undefined;
     const field = aliases.get(key);
     if (part !== undefined) converted[key] = convert(`${place}.${key}`, given, part, instrument);
     else if (field === undefined) converted[key] = given;
@@ -59,7 +48,13 @@ function convert(place: string, value: unknown, aliases: Aliases, instrument: In
   return converted;
 }
 
-function stepsOf(place: string, key: string, amount: unknown, { tick, lot, priceTicksMin = 1 }: Instrument): number {
+/** An amount in lots if its key is `qty`, and else in ticks. @throws {TypeError} */
+export function stepsOf(
+  place: string,
+  key: string,
+  amount: unknown,
+  { tick, lot, priceTicksMin = 1 }: Instrument,
+): number {
   const isQty = key === "qty";
   const grid = isQty ? lot : tick;
   const isSigned = priceTicksMin < 0 && !isQty && key !== "trail";

@@ -37,13 +37,20 @@ export function lotsOf({ instrument }: Market, qty: number): number {
 
 /** Replaces ticks and lots at every depth. The result is JSON, even of an order that will be denied for a NaN. */
 export function toPlain(market: Market, terms: object): PlainTerms {
-  const plain = renamed(terms, PLAIN_NAMES, (key, steps) => (key.endsWith("Lots") ? qtyOf : priceOf)(market, steps));
+  const plain = renamed(terms, PLAIN_NAMES, (key, steps) =>
+    Number.isFinite(steps) ? (key.endsWith("Lots") ? qtyOf : priceOf)(market, steps) : 0,
+  );
   return JSON.parse(JSON.stringify(plain)) as PlainTerms;
 }
 
 /** Undoes `toPlain`, on today's grid. */
 export function fromPlain(market: Market, terms: PlainTerms): object {
   return renamed(terms, STEP_NAMES, (key, amount) => (/qty$/i.test(key) ? lotsOf : ticksOf)(market, amount));
+}
+
+/** Undefined if it is no longer listed. */
+export function marketSavedAs(name: Pick<Market, "venue" | "symbol">, markets: readonly Market[]): Market | undefined {
+  return markets.find(({ venue, symbol }) => venue === name.venue && symbol === name.symbol);
 }
 
 function renamed(
@@ -53,7 +60,9 @@ function renamed(
 ): object {
   const entries = Object.entries(terms).map(([key, value]: [string, unknown]): [string, unknown] => {
     const name = names.get(key);
-    if (name !== undefined && value !== undefined) return [name, convert(key, Number(value))];
+    if (name !== undefined && value !== undefined) return [name, value === null ? null : convert(key, Number(value))];
+    if (key === "partials" && Array.isArray(value))
+      return [key, value.map((each: object) => renamed(each, names, convert))];
     return [key, isObject(value) ? renamed(value, names, convert) : value];
   });
   return Object.fromEntries(entries);

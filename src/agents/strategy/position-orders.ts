@@ -16,6 +16,30 @@ export function directionOf({ order }: OwnOrder): 1 | -1 {
 export function lotsAfter(heldLots: Lots, orders: readonly OwnOrder[]): Lots {
   return orders.filter(isAtMarket).reduce((lots, own) => {
     const room = own.order.reduceOnly === true ? Math.max(0, -directionOf(own) * lots) : Infinity;
-    return lots + directionOf(own) * Math.min(room, own.leavesLots || 1);
+    return lots + directionOf(own) * Math.min(room, wantedLots(own) || 1);
   }, heldLots);
+}
+
+/** Whether the market orders among these end the present position, whatever they open afterwards. */
+export function passesFlat(heldLots: Lots, orders: readonly OwnOrder[]): boolean {
+  let lots = heldLots;
+  for (const own of orders) {
+    lots = lotsAfter(lots, [own]);
+    if (heldLots !== 0 && lots * heldLots <= 0) return true;
+  }
+  return false;
+}
+
+/** What it is still to trade, over all of its attempts. */
+export function wantedLots({ goal, change, filledLots, leavesLots }: OwnOrder): Lots {
+  return goal?.leavesLots ?? (change === undefined ? leavesLots : change.qtyLots - filledLots);
+}
+
+/** Whether it reduces a position at the market, and is repeated until it has. */
+export function isWorkedSale({ goal, order, isUnwanted }: OwnOrder): boolean {
+  return goal !== undefined && order.reduceOnly === true && isUnwanted !== true;
+}
+
+export function isStopOrder({ order }: OwnOrder): boolean {
+  return (order.triggerTicks ?? order.oco) !== undefined;
 }

@@ -1,24 +1,29 @@
+import { startOfBar } from "../../core/bar-interval.ts";
+import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { SavedFill, StrategyChange } from "../../desk/model/entries/saved-strategy.ts";
+import type { ExitChange } from "../../desk/model/exits.ts";
 import type { Bar } from "../bar.ts";
 import type { AgentGuard } from "../guard/agent-guard.ts";
 import type { AgentCode } from "../guard/isolation.ts";
 import type { HostedAgent, StrategyLayer } from "../hosted-agent.ts";
+import type { Market } from "../market.ts";
 import type { AgentHandlers, OrderEvent } from "../port.ts";
+import type { Adjustment } from "./adjustment.ts";
 import { BarAgent } from "./bar-agent.ts";
 import type { DeclaredAgent } from "./declared-agent.ts";
-import { directionOf } from "./position-orders.ts";
+import { qtyOf } from "./plain-numbers.ts";
+import { sendTarget } from "./send-target.ts";
 import type { TargetOptions } from "./strategy-calls.ts";
 import { StrategyOrders } from "./strategy-orders.ts";
 import type { BarListener, StrategyPort, StrategyStore } from "./strategy-port.ts";
+import { unixMsOf } from "./strategy-port.ts";
+import { StrategyPositions } from "./strategy-positions.ts";
 import { StrategyState } from "./strategy-state.ts";
-import { checkWeights, planTargets } from "./targets.ts";
-import type { TargetMarket } from "./targets.ts";
+import type { TradeLog } from "./trade-log.ts";
 import type { Universe } from "./universe.ts";
 import type { HostedFill } from "./working-orders.ts";
 import { RunningForecasts } from "../models/running-forecasts.ts";
 
-/** After a restart, a market order that never left is still sent during its bar, or for this long. */
-const OWED_MS_MAX = 60_000;
 const WAKE_EVERY_MS = 250;
 
 /** Orders are on only when `live`. What `warmUp` does to the state is undone. */
@@ -27,8 +32,10 @@ type Mode = "warmUp" | "catchUp" | "live";
 /** One life of a strategy. Each call of a handler is a transaction: its state and orders count together, or not at all. */
 export class RunningStrategy extends BarAgent implements StrategyLayer {
   readonly orders: StrategyOrders;
+  readonly trades: TradeLog;
   state: StrategyState;
   equity: number | undefined;
+  readonly #positions: StrategyPositions;
   readonly #declared: DeclaredAgent;
   readonly #port: StrategyPort;
   readonly #store: StrategyStore | undefined;
@@ -43,6 +50,7 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
   #warmUntilMs = Infinity;
   #savedCloseMs: number | undefined;
   #latestMs = -Infinity;
+  #isWakeDue = false;
   /** Both wait for the end of the warm-up. */
   #missedFills: readonly SavedFill[] = [];
   readonly #reports: (HostedFill | OrderEvent)[] = [];
@@ -54,7 +62,9 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     this.#store = this.#port.store;
     this.#guard = declared.guard;
     this.#forecasts = declared.forecasters.length > 0 ? new RunningForecasts(agent, declared, universe) : undefined;
-    this.orders = new StrategyOrders(agent.name, agent.host);
+    this.orders = new StrategyOrders(agent, universe.intervalMs);
+    this.#positions = new StrategyPositions(agent, this.orders);
+    this.trades = this.#positions.trades;
     this.state = new StrategyState(declared.settings, undefined);
   }
 
@@ -99,11 +109,13 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     for (const saved of this.#missedFills)
       this.inTurn(() => {
         const fill = this.orders.reportOf(saved);
-        if (fill !== undefined) this.#report(fill);
+        const filledMs = this.#port.originMs + (saved.atNs ?? -Infinity) / NS_PER_MILLISECOND;
+        if (fill !== undefined) this.#reportFill(fill, startOfBar(filledMs, this.universe.intervalMs));
       });
     this.inTurn(() => {
       for (const report of this.#reports.splice(0)) this.inTurn(() => this.#report(report));
     });
+    this.inTurn(() => this.#reconcile());
     this.inTurn(() => this.#wakeOrders());
     this.inTurn(() => this.onBars(bars, latestMs));
     this.inTurn(() => {
@@ -121,55 +133,27 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     if (!this.#isPlain) return this.onBars([bar], bar.closeMs);
     this.first.add(bar);
     this.orders.closeMs = this.closeMs = bar.closeMs;
-    return this.#transact("onBar", "live", this.#callOnBar);
+    const isHeld = this.trades.open.size > 0;
+    if (isHeld) this.trades.onBar(bar);
+    this.#transact("onBar", "live", this.#callOnBar);
+    if (isHeld) this.#positions.age(bar);
+    if (this.orders.isWaiting) this.#wakeOrders();
   }
 
-  target(given: Readonly<Record<string, number>>, { tolerance = 0, late = "keep", tag }: TargetOptions = {}): void {
+  override onAdjustment(market: Market, adjustment: Adjustment): void {
+    super.onAdjustment(market, adjustment);
+    this.trades.adjust(market, adjustment, qtyOf(market, this.agent.position(market)));
+  }
+
+  setExits(market: Market, exits: ExitChange): boolean {
+    return !this.isWarmingUp && this.orders.exits.set(market, exits, this.trades.open.get(market)?.bestPrice);
+  }
+
+  target(given: Readonly<Record<string, number>>, options: TargetOptions = {}): void {
     // Weights of indicators that are not ready are NaN.
     if (this.isWarmingUp) return;
     const { agent, universe, orders } = this;
-    const weights = new Map(Object.entries(given));
-    checkWeights(weights, universe.markets, this.#port.leverage);
-    const working = Map.groupBy(orders.working.byId.values(), ({ market }) => market);
-    const unpriced: string[] = [];
-    const markets = universe.markets.flatMap((market): TargetMarket[] => {
-      const [weight, heldLots, last] = [weights.get(market.symbol) ?? 0, agent.position(market), universe.last(market)];
-      if (weight === 0 && heldLots === 0 && !working.has(market)) return [];
-      const equity = agent.equity / this.#port.rate(market);
-      if (
-        last !== undefined &&
-        (late === "trade" || !this.isLate(market)) &&
-        Number.isFinite(equity) &&
-        (last.close !== 0 || weight === 0)
-      )
-        return [
-          {
-            market,
-            weight,
-            heldLots,
-            equity,
-            price: Math.abs(last.close || 1) * (market.instrument.multiplier ?? 1),
-            working: working.get(market) ?? [],
-          },
-        ];
-      unpriced.push(market.symbol);
-      return [];
-    });
-    if (late === "skip" && unpriced.length > 0)
-      return this.#port.notice(`a target was skipped: ${unpriced[0]} had no price at that close`);
-    for (const symbol of unpriced)
-      this.#port.notice(`a target left ${symbol} as it was: it had no price at that close`);
-    const spot = markets.find(({ market, weight }) => weight < 0 && this.#port.canShort?.(market) === false);
-    if (spot !== undefined)
-      this.#port.notice(
-        `a target bought nothing, for want of its hedge: ${spot.market.symbol} cannot be short on spot`,
-      );
-    const plan = planTargets(markets, tolerance);
-    for (const [market, share] of plan.rounded) this.#port.onRounded?.(market, share);
-    for (const own of plan.cancels) orders.withdraw(own);
-    for (const [market, order] of plan.orders)
-      if (spot === undefined || order.side === "sell" || order.reduceOnly === true)
-        orders.submit(market, { ...order, tag }, "target");
+    sendTarget({ agent, universe, orders, isLate: (market) => this.isLate(market) }, given, options);
   }
 
   protected override onClose(bars: readonly Bar[], latestMs: number): void {
@@ -178,11 +162,18 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     const mode = closeMs < Math.max(latestMs, this.turns?.latestMs ?? latestMs) ? "catchUp" : "live";
     if (isWarm && mode === "catchUp" && closeMs >= latestMs)
       this.#port.notice("a bar went stale while its process was busy, and came with orders off");
+    if (this.#phase === "running") this.#reconcile();
+    if (this.trades.open.size > 0) for (const bar of bars) this.trades.onBar(bar);
     if (isWarm) this.orders.closeMs = closeMs;
     this.#isPlain = isWarm && handlers.onBars === undefined && (agent.onSight ?? this.#store) === undefined;
     this.#transact(handlers.onBars === undefined ? "onBar" : "onBars", isWarm ? mode : "warmUp", () => {
       if (handlers.onBar !== undefined) for (const bar of bars) handlers.onBar(agent, bar);
       handlers.onBars?.(agent, bars);
+    });
+    this.inTurn(() => {
+      if (this.#phase !== "running" || !this.#isActive()) return;
+      if (this.trades.open.size > 0) for (const bar of bars) this.#positions.age(bar);
+      if (this.#store === undefined && this.orders.isWaiting) this.#wakeOrders();
     });
   }
 
@@ -197,6 +188,7 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
         this.#missedFills = saved.fills;
         this.#savedCloseMs = saved.closeMs;
       }
+      if (store !== undefined) this.trades.restore(saved?.trades, this.#port.markets);
       this.#forecasts?.start(saved?.learned);
       this.handlers.onStart?.(this.agent);
     });
@@ -206,35 +198,57 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
   }
 
   #report(given: HostedFill | OrderEvent): void {
-    const { agent, handlers } = this;
-    // Hosts differ in what they say about exits, and under which id.
-    const own = this.orders.working.byId.get(given.orderId);
-    if ("status" in given && own === undefined && given.status !== "requestRejected") return;
-    const report = this.orders.take("exit" in given && given.exit !== undefined ? { ...given, orderId: 0 } : given);
-    if ("status" in report) return this.#transact("onOrder", "live", () => handlers.onOrder?.(agent, report));
-    const { market, side, tradeId } = report;
-    const seen = { symbol: market.symbol, side, tradeId: String(tradeId) };
-    const hasAdded = own?.leavesLots === 0 && directionOf(own) * agent.position(market) > own.filledLots;
+    if (!("status" in given)) return this.#reportFill(given);
+    // Hosts differ in what they say about exits.
+    if (!this.orders.working.byId.has(given.orderId) && given.status !== "requestRejected") return;
+    this.#transact("onOrder", "live", () => {
+      const event = this.orders.takeEvent(given);
+      if (event !== undefined) this.handlers.onOrder?.(this.agent, event);
+    });
+  }
+
+  /** @param barMs the start of its bar, if that may be later than the last close that the strategy has had */
+  #reportFill(given: HostedFill, barMs = -Infinity): void {
+    const { heldLots, ...fill } = given;
+    const { market, side, tradeId, exit } = fill;
+    // Hosts differ in the id under which they report an exit.
+    if (exit !== undefined) fill.orderId = 0;
     const onFill = (): void => {
-      handlers.onFill?.(agent, report);
-      if (hasAdded) this.inTurn(() => this.orders.onAdded(own));
+      this.#positions.onFill({ ...fill, heldLots }, Math.max(barMs, this.#barStartMs));
+      const report = this.orders.takeFill(fill);
+      this.handlers.onFill?.(this.agent, report);
     };
-    this.#transact("onFill", "live", onFill, seen);
+    this.#transact("onFill", "live", onFill, { symbol: market.symbol, side, tradeId: String(tradeId) });
+  }
+
+  get #barStartMs(): number {
+    return this.orders.closeMs ?? unixMsOf(this.agent.host);
+  }
+
+  #reconcile(): void {
+    if (this.#store === undefined) return;
+    const markets = this.universe.markets.filter((market) => !this.#positions.isKnown(market));
+    if (markets.length > 0)
+      this.#transact("onStart", "live", () => this.#positions.reconcile(markets, this.#barStartMs));
   }
 
   #wakeOrders(): void {
-    const store = this.#store;
-    if (store === undefined) return;
+    if (this.#store === undefined && !this.orders.isWaiting) return;
     let ended: OrderEvent[] = [];
     this.#transact("onStart", "live", () => {
-      ended = this.orders.wake(this.#latestMs - OWED_MS_MAX + 1, store);
+      ended = this.orders.wake(this.#latestMs);
     });
-    for (const event of ended) {
-      if (event.status === "expired")
-        this.#port.notice(`order ${event.orderId} in ${event.market.symbol} has expired while the strategy was away`);
-      this.inTurn(() => this.#report(event));
-    }
-    if (this.orders.dormant.size > 0 && this.#isActive()) store.after(WAKE_EVERY_MS, () => this.#wakeOrders());
+    for (const event of ended) this.inTurn(() => this.#report(event));
+  }
+
+  #wakeSoon(store: StrategyStore): void {
+    if (this.#isWakeDue || this.#phase !== "running" || !this.orders.isWaiting) return;
+    this.#isWakeDue = true;
+    store.after(WAKE_EVERY_MS, () => {
+      this.#isWakeDue = false;
+      this.#reconcile();
+      this.#wakeOrders();
+    });
   }
 
   #isActive(): boolean {
@@ -247,6 +261,7 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     this.#mode = mode;
     this.isWarmingUp = this.orders.isOff = mode !== "live";
     this.equity = undefined;
+    this.orders.isAtClose = handler === "onBar" || handler === "onBars";
     if (this.turns !== undefined) this.turns.handler = handler;
     this.#conclude(handler, call, seen);
   }
@@ -272,11 +287,20 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     const store = this.#store;
     const { closeMs, hasChanges } = orders;
     if (store === undefined) return hasChanges ? orders.send() : undefined;
+    this.#wakeSoon(store);
+    const trades = this.trades.hasChanges ? this.trades.changes() : undefined;
     const learned = this.#forecasts?.commit();
-    if (!hasChanges && (state ?? seen ?? learned) === undefined && closeMs === this.#savedCloseMs) return;
+    if (!hasChanges && (state ?? seen ?? learned ?? trades) === undefined && closeMs === this.#savedCloseMs) return;
     const changes = orders.changes();
     this.#savedCloseMs = closeMs;
-    store.save({ closeMs, state, seen, ...changes, ...(learned !== undefined && { learned }) });
+    store.save({
+      closeMs,
+      state,
+      seen,
+      ...changes,
+      ...(learned !== undefined && { learned }),
+      ...(trades && { trades }),
+    });
     orders.send();
     // Set again after a restart, they would move a trailing stop back, or land on a later position.
     if (changes.exits.length > 0) store.save({ closeMs, state: undefined, ...orders.changes() });

@@ -1,9 +1,10 @@
+import type { ClosedTrade } from "../../desk/model/entries/saved-strategy.ts";
 import type { ExitReason } from "../../desk/model/order-label.ts";
 import type { OrderTypeName } from "../../model/order-flags.ts";
 import type { SideName } from "../../model/side.ts";
 import type { Bar } from "../bar.ts";
 import type { Market } from "../market.ts";
-import type { Amount } from "../new-order.ts";
+import type { Amount, Duration, Percent, PlainExitChange, PlainExits } from "../new-order.ts";
 
 /** An agent's account, in prices and quantities. It needs a desk, which an agent on bars always has. */
 export interface AccountCalls {
@@ -14,13 +15,40 @@ export interface AccountCalls {
   /** Its orders that have not ended, oldest first. Exits are part of `holding`. */
   readonly orders: readonly WorkingOrder[];
   holding(market: Market | string): PlainHolding;
-  /** Closes the whole position at the market. @returns the order's id; 0 if there is nothing to close */
-  close(market: Market | string, options?: { readonly tag?: string }): number;
-  /** Sets the stop or the take-profit of the whole position, and keeps the other. @returns false without a position or an entry for one */
-  setExits(market: Market | string, exits: { readonly stopPrice?: Amount; readonly profitPrice?: Amount }): boolean;
+  /** Buys at the market, or with `price` as a limit. @returns the order's id */
+  buy(market: Market | string, order: TradeOptions): number;
+  /** Sells likewise, to reduce a long position or to go short. */
+  sell(market: Market | string, order: TradeOptions): number;
+  /** Closes the position, or a share of it, at the market. @returns the order's id; 0 if there is nothing to close */
+  close(market: Market | string, options?: CloseOptions): number;
+  /** Changes the exits of the whole position and of its working entries. @returns false if nothing was set */
+  setExits(market: Market | string, exits: PlainExitChange): boolean;
 }
 
-/** The calls of an agent on bars. `state` and `target` are for strategies only. */
+/** It has exactly one size: `qty`, `value`, `equity` or `risk`. */
+export interface TradeOptions {
+  readonly qty?: Amount;
+  /** So much money, in the account's currency. */
+  readonly value?: number;
+  /** This share of the equity is invested. */
+  readonly equity?: Percent;
+  /** This share of the equity is lost at the stop in `exits`, before fees. */
+  readonly risk?: Percent;
+  readonly price?: Amount;
+  /** Without them, a strategy's addition gets the position's. `{}` keeps it apart, with no exits. */
+  readonly exits?: PlainExits;
+  readonly expireAfter?: Duration;
+  readonly reduceOnly?: boolean;
+  readonly tag?: string;
+}
+
+export interface CloseOptions {
+  /** Such as 0.5. It is raised where the part or the rest would be too small to sell. */
+  readonly share?: number;
+  readonly tag?: string;
+}
+
+/** The calls of an agent on bars. `state`, `target` and `trades` are for strategies only. */
 export interface BarCalls<State = Record<string, unknown>> {
   /** True while past bars are played. Orders are off then, and `submit` returns 0. */
   readonly isWarmingUp: boolean;
@@ -32,6 +60,8 @@ export interface BarCalls<State = Record<string, unknown>> {
   history(market: Market | string, count?: number, options?: { readonly interval?: string }): Bar[];
   /** Trades to these shares of equity, by symbol. A negative one is short, and a symbol left out is closed. */
   target(weights: Readonly<Record<string, number>>, options?: TargetOptions): void;
+  /** The last `count` closed trades in a market, up to 100, oldest first. They outlast restarts. */
+  trades(market: Market | string, count?: number): ClosedTrade[];
   /** Records a value at this close, for charts. NaN leaves a gap. */
   plot(name: string, value: number): void;
 }
@@ -51,8 +81,23 @@ export interface PlainHolding {
   readonly entryPrice: number;
   /** At the last close, in the account's currency; negative when short. */
   readonly value: number;
+  /** The stop and the take-profit that the price would meet first. */
   readonly stopPrice: number | undefined;
   readonly profitPrice: number | undefined;
+  /** How much of it has a stop. It is never negative. */
+  readonly stopQty: number;
+  /** At the last close, as a fraction of the entry, after the taker's fee on both sides; 0 when flat. */
+  readonly gain: number;
+  /** The start of the bar in which it was opened. This and the remaining fields are kept for strategies only. */
+  readonly entryMs: number | undefined;
+  /** The bars that have closed since. */
+  readonly barsHeld: number;
+  /** How many orders have added to it, the first included. */
+  readonly entries: number;
+  /** The highest high of those bars, or the lowest low when short. */
+  readonly bestPrice: number | undefined;
+  /** Of its first entry. */
+  readonly tag: string | undefined;
 }
 
 export interface WorkingOrder {

@@ -1,55 +1,140 @@
+import { parseInterval } from "../../core/bar-interval.ts";
+import { NS_PER_DAY, NS_PER_MILLISECOND } from "../../core/units.ts";
+import type { Lots, Ticks } from "../../core/units.ts";
 import type { SavedFill, SavedStrategy, StrategyChange } from "../../desk/model/entries/saved-strategy.ts";
-import type { Exits } from "../../desk/model/exits.ts";
 import { powerOfTen } from "../../core/decimal.ts";
-import type { AgentHost, OrderOutlet, OrderTerms } from "../hosted-agent.ts";
+import type { AgentHost, HostedAgent, OrderOutlet, OrderSource, OrderTerms } from "../hosted-agent.ts";
 import type { Market } from "../market.ts";
 import { requestOf } from "../order-request.ts";
+import type { Attempt } from "../order-request.ts";
 import type { NewOrder, OrderEvent, SizedOrder } from "../port.ts";
-import { fromPlain, lotsOf, priceOf, ticksOf, toPlain } from "./plain-numbers.ts";
-import { directionOf, isAtMarket, lotsAfter } from "./position-orders.ts";
+import { DormantOrders } from "./dormant-orders.ts";
+import { OWED_MS_MIN, newGoal } from "./goals.ts";
+import type { Goal } from "./goals.ts";
+import { fromPlain, lotsOf, marketSavedAs, ticksOf, toPlain } from "./plain-numbers.ts";
+import { directionOf, isAtMarket, lotsAfter, passesFlat, wantedLots } from "./position-orders.ts";
+import { StrategyExits } from "./strategy-exits.ts";
+import { unixMsOf } from "./strategy-port.ts";
 import type { HostedFill, OwnOrder } from "./working-orders.ts";
 import { WorkingOrders } from "./working-orders.ts";
-import type { StrategyStore } from "./strategy-port.ts";
 
-/** A price that has just moved explains this much of a stop on the wrong side. More is a wrong sign. */
-const STOP_BEYOND_MAX = 0.01;
+/** No run lasts so long, so a later expiry was built from a Unix time. */
+const EXPIRY_NS_MAX = 20 * 365 * NS_PER_DAY;
 
 type OrderChanges = Pick<StrategyChange, "lastOrderId" | "orders" | "endedOrders" | "exits">;
 
 /** A strategy's orders. Its commands wait here until its handler has returned and what it decided is saved. */
 export class StrategyOrders implements OrderOutlet {
   readonly working = new WorkingOrders();
-  /** Saved orders that the host does not have: they never left, or were canceled while the strategy was away. */
-  readonly dormant = new Set<number>();
+  readonly dormant: DormantOrders;
+  readonly exits: StrategyExits;
+  /** Orders of the running handler, which it can still change or take back. */
+  readonly unsent = new Set<OwnOrder>();
+  /** Whether the running handler is that of a close. */
+  isAtClose = false;
   isOff = false;
   /** Whether there is anything to save or to send. */
   hasChanges = false;
   /** The last close that the strategy has handled for real. */
   closeMs: number | undefined;
-  readonly #name: string;
+  readonly #agent: HostedAgent;
   readonly #host: AgentHost;
   readonly #changed = new Set<number>();
-  /** Orders of the running handler, which it can still change or take back. */
-  readonly #unsent = new Set<OwnOrder>();
+  readonly #intervalMs: number;
+  /** Orders with `expireAfter` on a desk. A backtest's venue ends them itself. */
+  readonly #expiring = new Set<OwnOrder>();
   #commands: (() => void)[] = [];
-  readonly #exits = new Map<Market, Exits>();
   #lastId = 0;
 
-  constructor(name: string, host: AgentHost) {
-    this.#name = name;
+  constructor(agent: HostedAgent, intervalMs: number) {
+    const { host } = agent;
+    this.#agent = agent;
     this.#host = host;
+    this.#intervalMs = intervalMs;
+    this.dormant = new DormantOrders(host, this);
+    this.exits = new StrategyExits(host, this);
   }
 
-  submit(market: Market, order: NewOrder | SizedOrder, source?: "target"): number {
+  /** Whether `wake` has anything to look after. */
+  get isWaiting(): boolean {
+    return this.dormant.ids.size + this.#expiring.size > 0;
+  }
+
+  submit(market: Market, given: NewOrder | SizedOrder, source?: OrderSource): number {
     if (this.isOff) return 0;
     // It throws for an impossible order, which must leave no trace.
-    requestOf(this.#name, order, 0);
-    const own = this.working.add(++this.#lastId, market, order);
+    requestOf(this.#agent.name, given, 0);
+    const { port } = this.#host;
+    const heldLots = this.#host.position(market);
+    const earlier = this.working.in(market);
+    const own = this.working.add(++this.#lastId, market, given);
     own.isTarget = source === "target";
     own.decidedMs = this.closeMs;
-    if (order.exits === undefined && order.reduceOnly !== true) this.#inheritExits(own);
-    this.#place(own);
+    own.isForNext = passesFlat(heldLots, earlier);
+    if (source === "trade") this.#asTrade(own, lotsAfter(heldLots, earlier));
+    own.newExits = this.exits.ofAddition(own, earlier);
+    const isWorked = isAtMarket(own) && own.leavesLots > 0 && source !== undefined;
+    if (isWorked && (own.order.reduceOnly === true || port.store !== undefined))
+      own.goal = newGoal(own.leavesLots, { ...this.#bounds(market), sinceMs: unixMsOf(this.#host) });
+    this.#setExpiry(own);
+    if (this.dormant.holdsBack(own)) {
+      this.dormant.ids.add(own.id);
+      this.note(own);
+    } else this.#place(own, { isRepeat: false });
     return own.id;
+  }
+
+  /** A market order of `buy` or `sell` that only reduces is a partial close. One that adds is cut to the cash. */
+  #asTrade(own: OwnOrder, lots: Lots): void {
+    own.isTrade = true;
+    if (!isAtMarket(own)) return;
+    const closableLots = -directionOf(own) * lots;
+    const cannotReverse = closableLots > 0 && this.#host.port.canShort?.(own.market) === false;
+    own.isFitted = closableLots <= 0 && own.order.reduceOnly !== true;
+    if (own.order.exits !== undefined || (own.leavesLots > closableLots && !cannotReverse)) return;
+    own.order = { ...own.order, reduceOnly: true };
+    this.working.keep(own);
+  }
+
+  #setExpiry(own: OwnOrder): void {
+    const { expireAfter, expireTimeNs = 0 } = own.order;
+    const { port, nowNs } = this.#host;
+    if (expireTimeNs - nowNs > EXPIRY_NS_MAX)
+      port.notice(
+        `an order in ${own.market.symbol} never expires: expireTimeNs counts like agent.nowNs, not from 1970; write expireAfter: "3h"`,
+      );
+    if (expireAfter === undefined) return;
+    const fromMs = (this.isAtClose ? this.closeMs : undefined) ?? unixMsOf(this.#host);
+    own.expiresMs = fromMs + (parseInterval(expireAfter) ?? 0);
+    if (port.store !== undefined) this.#expiring.add(own);
+  }
+
+  #bounds(market: Market): Pick<Goal, "priceTicks" | "untilMs"> {
+    return {
+      priceTicks: ticksOf(market, this.#host.port.price(market) || this.#agent.lastPrice(market)),
+      untilMs: Math.max((this.closeMs ?? 0) + this.#intervalMs, unixMsOf(this.#host) + OWED_MS_MIN),
+    };
+  }
+
+  /** A new target wants the purchases that are still being tried. One that has failed for long is given up, and planned anew. */
+  renewPurchases(): void {
+    for (const own of this.working.byId.values()) {
+      const { goal, order, isUnwanted } = own;
+      if (goal === undefined || order.reduceOnly === true || isUnwanted === true) continue;
+      if (this.dormant.ids.has(own.id) && unixMsOf(this.#host) - goal.sinceMs >= OWED_MS_MIN) {
+        this.dormant.giveUp(own, "a new target takes its place");
+        this.end(own);
+      } else this.note(own, { goal: { ...goal, ...this.#bounds(own.market) } });
+    }
+  }
+
+  /** Ends an order that has lost its purpose. Its host may have ended it already, and then it only is not repeated. */
+  end(own: OwnOrder): void {
+    const { store } = this.#host.port;
+    const isAtDesk = store?.workingIds().has(own.id) === true;
+    if (own.isUnwanted === true) return;
+    if (this.dormant.ids.has(own.id) || isAtDesk) this.cancel(own.market, own.id);
+    else this.note(own, store === undefined ? { goal: undefined } : { isUnwanted: true });
   }
 
   cancel(market: Market, orderId: number): void {
@@ -58,7 +143,7 @@ export class StrategyOrders implements OrderOutlet {
 
   /** Overrules an order. If it has not left yet, nobody hears of it. */
   withdraw(own: OwnOrder): void {
-    if (this.#unsent.delete(own)) this.working.drop(own);
+    if (this.unsent.delete(own)) this.working.drop(own);
     else this.cancel(own.market, own.id);
   }
 
@@ -68,66 +153,39 @@ export class StrategyOrders implements OrderOutlet {
     const coming = this.working.in(market).filter(isAtMarket);
     const closing = coming.find((own) => lots !== 0 && own.order.reduceOnly === true && lotsAfter(lots, [own]) === 0);
     for (const own of coming)
-      if (own !== closing && (own.isTarget === true || directionOf(own) * lots > 0)) this.withdraw(own);
+      if (own !== closing && (own.isTarget === true || directionOf(own) * lots > 0 || this.dormant.ids.has(own.id)))
+        this.withdraw(own);
     return closing?.id;
   }
 
   cancelAll(market: Market): void {
     // At an exchange the cancel would come too late for a market order, so a backtest must not honor it either.
+    // For the same reason it spares one that is being repeated.
     for (const own of this.working.in(market))
-      if (own.isUnwanted !== true && !(this.#unsent.has(own) && isAtMarket(own))) this.cancel(market, own.id);
+      if (own.isUnwanted !== true && own.goal === undefined && !(this.unsent.has(own) && isAtMarket(own)))
+        this.cancel(market, own.id);
   }
 
   replace(market: Market, orderId: number, change: OrderTerms): void {
     this.#amend(orderId, { change }, () => this.#host.replace(market, orderId, change));
   }
 
-  setExits(market: Market, exits: Exits): boolean {
-    if (this.isOff) return false;
-    const heldLots = this.#host.position(market);
-    const working = this.working.in(market);
-    const lots = lotsAfter(heldLots, working);
-    const entries = working.filter(
-      (own) => this.#unsent.has(own) && isAtMarket(own) && own.order.reduceOnly !== true && directionOf(own) * lots > 0,
-    );
-    for (const own of entries) own.order = { ...own.order, exits: { ...own.order.exits, ...exits } };
-    if (entries.length === 0 ? heldLots !== 0 : heldLots * lots > 0) this.#setHeldExits(market, exits);
-    return heldLots !== 0 || entries.length > 0;
+  /** @returns the report as the strategy is to see it */
+  takeFill(fill: HostedFill): HostedFill {
+    const own = this.working.byId.get(fill.orderId);
+    if (own === undefined) return fill;
+    this.note(own);
+    return this.working.take(this.dormant.onFill(own, fill));
   }
 
-  /** An order has added its last lots to a position. */
-  onAdded({ market, order }: OwnOrder): void {
-    // Without prices this only joins equal exits, which would otherwise pile up.
-    if (order.exits !== undefined) this.#setHeldExits(market, {});
-    else if (!this.#exits.has(market) && this.#exitsOf(market)?.stopTicks !== undefined)
-      this.#host.port.notice(`an order added to ${market.symbol} without a stop: give it exits, or call setExits`);
-  }
-
-  #inheritExits(own: OwnOrder): void {
-    const heldLots = this.#host.position(own.market);
-    const exits = isAtMarket(own) && directionOf(own) * heldLots > 0 ? this.#exitsOf(own.market) : undefined;
-    if (exits === undefined) return;
-    const others = this.working.in(own.market).filter((other) => other !== own);
-    if (lotsAfter(heldLots, others) * heldLots > 0) own.order = { ...own.order, exits };
-  }
-
-  /** The position's exits, unless the strategy keeps closing orders of its own. */
-  #exitsOf(market: Market): Exits | undefined {
-    const { stopTicks, profitTicks } = this.#host.port.holding(market);
-    const exits = { ...(stopTicks !== undefined && { stopTicks }), ...(profitTicks !== undefined && { profitTicks }) };
-    Object.assign(exits, this.#exits.get(market));
-    if (Object.keys(exits).length === 0) return undefined;
-    return this.working.in(market).some((own) => own.order.reduceOnly === true && !isAtMarket(own)) ? undefined : exits;
-  }
-
-  #setHeldExits(market: Market, exits: Exits): void {
-    this.#exits.set(market, { ...this.#exits.get(market), ...exits });
-    this.#command(() => this.#host.port.setExits(market, exits));
-  }
-
-  take<Report extends HostedFill | OrderEvent>(report: Report): Report {
-    if (this.working.byId.has(report.orderId)) this.#change(report.orderId);
-    return this.working.take(report);
+  /** @returns the same; undefined if the strategy is not to hear of it */
+  takeEvent(event: OrderEvent): OrderEvent | undefined {
+    const own = this.working.byId.get(event.orderId);
+    if (own === undefined) return event;
+    this.note(own);
+    const hasExpired = event.status === "canceled" && unixMsOf(this.#host) >= (own.expiresMs ?? Infinity);
+    const told = this.dormant.onOrder(own, hasExpired ? { ...event, status: "expired", reason: "none" } : event);
+    return told && this.working.take(told);
   }
 
   /** What has changed since the last `send`. */
@@ -148,7 +206,7 @@ export class StrategyOrders implements OrderOutlet {
           ...plain(market, { ...own, order: { ...own.order, signal: undefined } }),
         })),
       endedOrders: changed.filter((id) => !byId.has(id)),
-      exits: Array.from(this.#exits, ([market, exits]) => plain(market, exits)),
+      exits: this.exits.changes.map(({ market, exits }) => plain(market, exits)),
     };
   }
 
@@ -156,9 +214,9 @@ export class StrategyOrders implements OrderOutlet {
     const commands = this.#commands;
     this.#commands = [];
     this.hasChanges = false;
-    if (this.#exits.size > 0) this.#exits.clear();
+    this.exits.changes.length = 0;
     this.#changed.clear();
-    this.#unsent.clear();
+    this.unsent.clear();
     for (const command of commands) command();
   }
 
@@ -175,109 +233,80 @@ export class StrategyOrders implements OrderOutlet {
       }
       const own = { ...(fromPlain(market, terms) as OwnOrder), id, market };
       this.working.keep(own);
-      if (!atHost.has(id)) this.dormant.add(id);
+      if (own.expiresMs !== undefined) this.#expiring.add(own);
+      if (!atHost.has(id)) this.dormant.ids.add(id);
       else if (own.isUnwanted === true) this.cancel(market, id);
       else if (own.change !== undefined) this.replace(market, id, own.change);
     }
     for (const exits of saved.exits) {
       const market = this.#marketOf(exits);
-      if (market !== undefined) this.#setHeldExits(market, fromPlain(market, exits.terms));
+      if (market !== undefined) this.exits.update(market, fromPlain(market, exits.terms));
     }
   }
 
   /** The report of a fill that was booked while the strategy was away. Call it when all earlier ones are taken. */
-  reportOf({ price, qty, tradeId, orderId, side, fee, liquidity, exit, ...name }: SavedFill): HostedFill | undefined {
-    const market = this.#marketOf(name);
+  reportOf(saved: SavedFill): HostedFill | undefined {
+    const { price, qty, heldQty, tradeId, orderId, side, fee, liquidity, exit } = saved;
+    const market = this.#marketOf(saved);
     if (market === undefined) return undefined;
     const qtyLots = lotsOf(market, qty);
     const own = this.working.byId.get(orderId);
     const leavesLots = own === undefined ? 0 : Math.max(0, wantedLots(own) - qtyLots);
     const feeUnits = Math.round(fee * powerOfTen(market.instrument.quoteDecimals));
     const amounts = { priceTicks: ticksOf(market, price), qtyLots, leavesLots, fee, feeUnits };
-    return { market, orderId, side, liquidity, exit, tradeId: Number(tradeId), ...amounts };
+    const heldLots = heldQty === undefined ? undefined : Math.sign(heldQty) * lotsOf(market, Math.abs(heldQty));
+    return { market, orderId, side, liquidity, exit, heldLots, tradeId: Number(tradeId), ...amounts };
   }
 
-  /**
-   * Places what is left of the dormant orders, under their old ids, as far as their markets can be traded.
-   * @param staleMs market orders that were decided on before this are placed only if they reduce a position
-   * @returns the reports of those that end instead
-   */
-  wake(staleMs: number, store: StrategyStore): OrderEvent[] {
-    const ended: OrderEvent[] = [];
-    let isSaleBlocked = false;
-    for (const id of this.dormant) {
-      const own = this.working.byId.get(id);
-      const status = own && this.#endOf(own, staleMs);
-      if (own !== undefined && status !== undefined) {
-        const { market, order, leavesLots: qtyLots, filledLots } = own;
-        const amounts = { priceTicks: order.priceTicks ?? 0, qtyLots, leavesLots: 0, filledLots };
-        ended.push({ market, status, orderId: id, side: order.side, reason: "none", ...amounts });
-      } else if (own !== undefined) {
-        const isMarket = own.order.orderType === "market";
-        const purpose = isMarket && own.order.reduceOnly === true ? "exit" : "other";
-        if (!store.mayTrade(own.market, purpose) || (isMarket && isSaleBlocked && !this.#reduces(own))) {
-          isSaleBlocked ||= isMarket && this.#reduces(own);
-          continue;
-        }
-        this.#placeRest(own);
-      }
-      this.dormant.delete(id);
+  /** Cancels what has expired, and places the dormant orders that are due. @returns the reports of those that end instead */
+  wake(latestCloseMs: number): OrderEvent[] {
+    for (const own of this.#expiring) {
+      const isWorking = this.working.byId.has(own.id);
+      if (isWorking && unixMsOf(this.#host) < (own.expiresMs ?? 0)) continue;
+      this.#expiring.delete(own);
+      if (isWorking) this.end(own);
     }
-    return ended;
+    return this.dormant.wake(latestCloseMs - OWED_MS_MIN + 1);
   }
 
-  #endOf(own: OwnOrder, staleMs: number): "canceled" | "expired" | undefined {
-    const { orderType, timeInForce = "GTC", algorithm, expireTimeNs = 0 } = own.order;
-    if (own.isUnwanted === true || (own.filledLots > 0 && wantedLots(own) <= 0)) return "canceled";
-    const isFresh = (own.decidedMs ?? Infinity) >= staleMs;
-    if (orderType === "market" || algorithm !== undefined) return isFresh || this.#reduces(own) ? undefined : "expired";
-    // An IOC or FOK order may have had its one try.
-    const lasts = timeInForce === "GTC" || expireTimeNs > this.#host.nowNs || (timeInForce === "DAY" && isFresh);
-    return lasts ? undefined : "expired";
-  }
-
-  #reduces({ market, order, leavesLots }: OwnOrder): boolean {
-    const closable = this.#host.position(market) * (order.side === "sell" ? 1 : -1);
-    return closable > 0 && (order.reduceOnly === true || (leavesLots > 0 && leavesLots <= closable));
-  }
-
-  #placeRest(own: OwnOrder): void {
+  placeRest(own: OwnOrder, worstTicks: Ticks | undefined): void {
     const qtyLots = wantedLots(own);
     const { size: _size, ...order } = own.order as SizedOrder;
     if (qtyLots > 0) own.order = { ...order, ...own.change, qtyLots };
-    Object.assign(own, { filledLots: 0, leavesLots: qtyLots, change: undefined });
-    this.#place(own);
+    // A replace counts the fills of the order that the host has.
+    if (own.goal === undefined) own.filledLots = 0;
+    Object.assign(own, { leavesLots: qtyLots, change: undefined });
+    this.#place(own, { isRepeat: (own.goal?.failures ?? 0) > 0, worstTicks });
   }
 
-  #place(own: OwnOrder): void {
-    this.#change(own.id);
-    this.#unsent.add(own);
-    this.#command(() => {
-      const { id, market, order, isTarget } = own;
+  #place(own: OwnOrder, attempt: Attempt): void {
+    this.note(own);
+    this.unsent.add(own);
+    this.command(() => {
+      const { id, market, order, isTarget, isFitted, goal, expiresMs } = own;
       if (!this.working.byId.has(id)) return;
-      const { port } = this.#host;
-      const stopTicks = isAtMarket(own) ? order.exits?.stopTicks : undefined;
-      const price = port.price(market) || NaN;
-      const beyond = (directionOf(own) * (priceOf(market, stopTicks ?? NaN) - price)) / Math.abs(price);
-      const isMistake = beyond > STOP_BEYOND_MAX && order.reduceOnly !== true;
-      if (beyond > 0)
-        port.notice(
-          `an entry in ${market.symbol} had its stop beyond the price, ${isMistake ? "and was denied" : "which closes it at once"}`,
-        );
+      const { store, originMs } = this.#host.port;
       this.#host.submit(market, {
-        // Without a valid stop every host denies it, and counts and reports that as usual.
-        ...requestOf(this.#name, isMistake ? { ...order, exits: { stopTicks: NaN } } : order, id),
-        label: { orderId: id, tag: order.tag },
-        isTarget,
+        ...requestOf(this.#agent.name, order, id),
+        exits: this.exits.toSend(own),
+        label: { orderId: id, tag: order.tag, joins: order.exits === undefined ? "nearest" : "equal" },
+        isTarget: isFitted === true || isTarget,
+        attempt: store === undefined || goal === undefined ? undefined : attempt,
+        expiresNs: expiresMs === undefined ? undefined : (expiresMs - originMs) * NS_PER_MILLISECOND,
       });
     });
+  }
+
+  /** Changes an order, and has it saved anew. */
+  note(own: OwnOrder, fields?: Partial<OwnOrder>): void {
+    this.#change(Object.assign(own, fields).id);
   }
 
   #amend(orderId: number, fields: Pick<OwnOrder, "isUnwanted" | "change">, command: () => void): void {
     if (this.isOff) return;
     const own = this.working.byId.get(orderId);
-    if (own !== undefined) this.#change(Object.assign(own, fields).id);
-    if (!this.dormant.has(orderId)) this.#command(command);
+    if (own !== undefined) this.note(own, fields);
+    if (!this.dormant.ids.has(orderId)) this.command(command);
   }
 
   #change(orderId: number): void {
@@ -285,16 +314,12 @@ export class StrategyOrders implements OrderOutlet {
     this.hasChanges = true;
   }
 
-  #command(command: () => void): void {
+  command(command: () => void): void {
     this.#commands.push(command);
     this.hasChanges = true;
   }
 
   #marketOf(name: Pick<Market, "venue" | "symbol">): Market | undefined {
-    return this.#host.port.markets.find(({ venue, symbol }) => venue === name.venue && symbol === name.symbol);
+    return marketSavedAs(name, this.#host.port.markets);
   }
-}
-
-function wantedLots({ change, filledLots, leavesLots }: OwnOrder): number {
-  return change === undefined ? leavesLots : change.qtyLots - filledLots;
 }

@@ -1,5 +1,9 @@
+import type { Nanos } from "../../core/units.ts";
+import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { SavedStrategy, StrategyChange } from "../../desk/model/entries/saved-strategy.ts";
-import type { Exits } from "../../desk/model/exits.ts";
+import type { NearestExits } from "../../desk/model/exit-prices.ts";
+import type { ExitUpdate } from "../../desk/model/position-plan.ts";
+import type { SideName } from "../../model/side.ts";
 import type { Bar } from "../bar.ts";
 import type { Market } from "../market.ts";
 import type { Adjustment } from "./adjustment.ts";
@@ -22,9 +26,11 @@ export interface StrategyPort {
   price(market: Market): number;
   /** What 1 of the market's quote asset is worth. */
   rate(market: Market): number;
-  holding(
-    market: Market,
-  ): { readonly averageTicks: number } & Readonly<Record<"stopTicks" | "profitTicks", number | undefined>>;
+  holding(market: Market): { readonly averageTicks: number } & NearestExits;
+  /** The taker's, as a fraction. */
+  feeRate(market: Market): number;
+  /** The fewest lots by which the position can be reduced at a price, by default the present one. */
+  leastLots(market: Market, priceTicks?: number): number;
   /** True if left out. */
   canShort?(market: Market): boolean;
   /** Whether a market is in the universe at a time. Left out where all always are. */
@@ -33,8 +39,9 @@ export interface StrategyPort {
   closesApart?(market: Market, closeMs: number): boolean;
   /** Hears of an order of which rounding to whole lots has left this share. */
   onRounded?(market: Market, share: number): void;
-  /** Changes the prices that are given, and then joins exits with equal prices. */
-  setExits(market: Market, exits: Exits): void;
+  setExits(market: Market, update: ExitUpdate): void;
+  /** Tells the position's plan its age at a close. */
+  age(market: Market, ageMs: number): void;
   /** Called first, so that a host which gathers bars misses no trade. */
   prepare?(universe: Pick<BarRequest, "markets" | "intervalMs">): void;
   /** Calls `onPast` once, and then `onBars` for each close. */
@@ -92,8 +99,20 @@ export interface StrategyStore {
   workingIds(): ReadonlySet<number>;
   /** False during a halt, or while the market's data or account is in doubt. An exit at the market passes more. */
   mayTrade(market: Market, purpose: "exit" | "other"): boolean;
+  /** Whether a stop is closing the position, and needs this side of the book clear. */
+  isStopping(market: Market, side: SideName): boolean;
+  /** Whether a loss limit is reached, or a person or a kill has stopped trading at any time since this order was decided on. */
+  endsPurchase(market: Market, orderId: number): boolean;
+  /** How far from a price a market order may trade, as a fraction. */
+  collar(market: Market): number;
+  /** @param orderId the alert lasts as long as this order */
+  alert(name: "orderGivenUp" | "exitBlocked", market: Market, detail: string, orderId?: number): void;
   after(delayMs: number, run: () => void): void;
 }
 
 /** The most past bars that are loaded of one market. */
 export const PAST_BARS_MAX = 200_000;
+
+export function unixMsOf({ port, nowNs }: { readonly port: StrategyPort; readonly nowNs: Nanos }): number {
+  return port.originMs + Math.round(nowNs / NS_PER_MILLISECOND);
+}

@@ -72,10 +72,9 @@ export function planTargets(markets: readonly TargetMarket[], tolerance: number)
       const isTowards = own.order.side === side;
       const yields = isAtMarket(own);
       // Reduce-only orders sell no more than is held, however many there are.
+      const { leavesLots } = own.goal ?? own;
       const lots =
-        own.order.reduceOnly === true
-          ? Math.min(own.leavesLots, Math.max(0, Math.abs(heldLots) - comingLots))
-          : own.leavesLots;
+        own.order.reduceOnly === true ? Math.min(leavesLots, Math.max(0, Math.abs(heldLots) - comingLots)) : leavesLots;
       if (yields && (!isTowards || comingLots + lots > gapLots)) plan.cancels.push(own);
       else if (isTowards) comingLots += lots;
     }

@@ -1,11 +1,16 @@
 import type { Lots, Ticks } from "../../core/units.ts";
+import type { Exits } from "../../desk/model/exits.ts";
 import type { Market } from "../market.ts";
 import type { Fill, NewOrder, OrderEvent, SizedOrder } from "../port.ts";
+import type { Goal } from "./goals.ts";
 import { priceOf, qtyOf } from "./plain-numbers.ts";
 import type { PlainFill, WorkingOrder } from "./strategy-calls.ts";
 
 /** A fill as a host hands it to a user's agent. */
-export type HostedFill = Fill & Pick<PlainFill, "fee" | "exit" | "tag">;
+export interface HostedFill extends Fill, Pick<PlainFill, "fee" | "exit" | "tag"> {
+  /** The position that it left, after a fee in the coin and dust, where that may differ from what the host says by now. */
+  readonly heldLots?: Lots | undefined;
+}
 
 export interface OwnOrder {
   readonly id: number;
@@ -15,6 +20,20 @@ export interface OwnOrder {
   leavesLots: Lots;
   /** The remaining fields are kept for strategies only. */
   isTarget?: boolean;
+  /** Whether it comes from `buy` or `sell`, and whether it is cut to the free cash like a target's purchase. */
+  isTrade?: boolean;
+  isFitted?: boolean;
+  goal?: Goal | undefined;
+  /** The position's exits, or those of `setExits`, in place of its own. */
+  newExits?: Exits | undefined;
+  /** Whether it was sent behind a close, and so belongs to the next position. */
+  isForNext?: boolean;
+  /** Whether the desk has taken it out of a stop's way. */
+  isDisplaced?: boolean;
+  /** Whether it waits until the earlier sales in its market are done. */
+  isBehind?: boolean;
+  /** The Unix time at which its `expireAfter` ends. */
+  expiresMs?: number;
   /** The last close before it was decided on. */
   decidedMs?: number | undefined;
   /** A cancel or a replace that has not been answered. */
@@ -25,6 +44,8 @@ export interface OwnOrder {
 /** An agent's orders, as its calls and its reports tell them. So they read the same on every host. */
 export class WorkingOrders {
   readonly byId = new Map<number, OwnOrder>();
+  /** The reduce-only market orders. */
+  readonly sales = new Set<OwnOrder>();
   readonly #byMarket = new Map<Market, Set<OwnOrder>>();
 
   add(id: number, market: Market, order: NewOrder | SizedOrder): OwnOrder {
@@ -35,11 +56,13 @@ export class WorkingOrders {
 
   keep(own: OwnOrder): void {
     this.byId.set(own.id, own);
+    if (own.order.reduceOnly === true && own.order.orderType === "market") this.sales.add(own);
     this.#byMarket.set(own.market, (this.#byMarket.get(own.market) ?? new Set<OwnOrder>()).add(own));
   }
 
   drop(own: OwnOrder): void {
     this.byId.delete(own.id);
+    this.sales.delete(own);
     this.#byMarket.get(own.market)?.delete(own);
   }
 

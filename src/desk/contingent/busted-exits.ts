@@ -4,13 +4,13 @@ import type { DeskObservers } from "../model/desk-observer.ts";
 import type { DurableStage } from "../model/durable-stage.ts";
 import type { SpentExit } from "../model/entries/contingent-entry.ts";
 import type { DeskEntry } from "../model/entries/desk-entry.ts";
-import { isByOperator } from "../model/order-label.ts";
 import type { OrderPlan } from "../model/order-record.ts";
 import { reachAt } from "../model/right-of-way.ts";
 import { HOUSE } from "../model/roster.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
 import type { ContingentOrdersHost } from "./contingent-host.ts";
 import type { ContingentOrders } from "./contingent-orders.ts";
+import { isEarlierExit } from "./earlier-exits.ts";
 import { pricesOf } from "./position-exits.ts";
 
 /** As many as a broker's connector keeps trades. */
@@ -59,7 +59,7 @@ export class BustedExits implements DurableStage {
   #remember({ clientOrderId }: VenueFill, { agent, market, side, part }: OrderPlan): void {
     if (this.#spent.has(clientOrderId)) return;
     const stops = [...this.#orders.exitsOf(agent, market)]
-      .filter((each) => each.legs[0].side === side && pricesOf(each).stopTicks !== undefined && !isByOperator(each))
+      .filter((each) => each.legs[0].side === side && pricesOf(each).stopTicks !== undefined)
       .sort((a, b) => reachAt(side, pricesOf(a).stopTicks) - reachAt(side, pricesOf(b).stopTicks));
     const exit = stops.find(({ number }) => number === part?.number) ?? stops.at(0);
     if (exit === undefined) return;
@@ -72,8 +72,9 @@ export class BustedExits implements DurableStage {
     const { path } = this.#host;
     const qtyLots = Math.min(bustedLots, path.risk.desk.exposure.closable(HOUSE, market, oppositeOf(side)));
     if (qtyLots <= 0 || this.#orders.isFull) return;
+    this.#orders.plans.open({ agent, market });
     // The exit is journaled first, so that no crash leaves the agent with the lots alone.
-    this.#orders.hold({
+    const exit = this.#orders.hold({
       agent,
       market,
       legs: legs.map((leg) => ({ ...leg })),
@@ -83,5 +84,8 @@ export class BustedExits implements DurableStage {
     });
     const [buyer, seller] = side === Side.buy ? [agent, HOUSE] : [HOUSE, agent];
     path.transfer({ cause: "outside", market, buyer, seller, qtyLots, priceTicks });
+    if (!isEarlierExit(exit)) return;
+    this.#orders.plans.restore(exit, exit);
+    this.#orders.cancel(exit.number);
   }
 }

@@ -27,7 +27,8 @@ export function mustStandBack(
  * Cancels the agent's orders that could close the position in a triggered stop's place, except stops of the same reach
  * or more. @returns whether the stop may be sent now
  */
-export function clearWay(stop: ContingentOrder, book: ContingentBook, { path }: ContingentOrdersHost): boolean {
+export function clearWay(stop: ContingentOrder, book: ContingentBook, host: ContingentOrdersHost): boolean {
+  const { path } = host;
   const { agent, market } = stop;
   const { side } = activeLeg(stop);
   const claim = claimOf(stop);
@@ -35,7 +36,11 @@ export function clearWay(stop: ContingentOrder, book: ContingentBook, { path }: 
   const inTheWay = path.execution.orders.working.filter(
     ({ plan }) => plan.agent === agent && plan.market === market && plan.side === side,
   );
-  for (const { plan } of inTheWay) if (givesWay(claimOfWorking(plan, book), claim)) path.execution.cancel(plan.number);
+  for (const order of inTheWay) {
+    if (!givesWay(claimOfWorking(order.plan, book), claim)) continue;
+    if (!order.isUnwanted) host.onDisplaced?.(order);
+    path.execution.cancel(order.plan.number);
+  }
   return inTheWay.length === 0;
 }
 

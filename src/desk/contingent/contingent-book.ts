@@ -3,9 +3,7 @@ import type { Side } from "../../model/side.ts";
 import { activeLeg, copyOf, isTriggered, restingLeg, restingStopOf, standsFor } from "../model/contingent-order.ts";
 import type { ContingentOrder } from "../model/contingent-order.ts";
 import type { DeskEntry } from "../model/entries/desk-entry.ts";
-import { exitLegs } from "../model/exits.ts";
 import type { OrderPlan } from "../model/order-record.ts";
-import type { VenueFill } from "../model/venue-fill.ts";
 import type { RestingStop } from "../model/venue-port.ts";
 import { allCalm, isCalm, isReached, narrow, trailed } from "./leg.ts";
 import type { Calm, Touch } from "./leg.ts";
@@ -27,6 +25,8 @@ export class ContingentBook {
   readonly #exits = new Map<number, Set<ContingentOrder>>();
   /** By market; undefined if it must be recomputed. */
   readonly #calm: (Calm | undefined)[];
+  /** Orders whose slice is gone. The desk that trades takes their parts back before it removes them. */
+  readonly #spent = new Set<ContingentOrder>();
   #next: number;
 
   /** @param next the number of the first order, from which others are counted down */
@@ -63,13 +63,34 @@ export class ContingentBook {
 
   /** Takes in an order of its own, and gives it a number. */
   hold(terms: Omit<ContingentOrder, "number" | "active">): ContingentOrder {
-    const order: ContingentOrder = { ...terms, number: this.#next--, active: restingLeg(terms.legs) };
-    this.#add(order);
+    const order: ContingentOrder = { ...terms, number: this.nextNumber(), active: restingLeg(terms.legs) };
+    this.add(order);
     return order;
+  }
+
+  nextNumber(): number {
+    return this.#next--;
+  }
+
+  /** Brings the orders that stand for a position's slices up to date. One whose slice is gone stays, without lots. */
+  showSlices({ agent, market }: Pick<ContingentOrder, "agent" | "market">, orders: readonly ContingentOrder[]): void {
+    const numbers = new Set(orders.map(({ number }) => number));
+    for (const order of this.exitsOf(agent, market)) {
+      if (order.slice === undefined || numbers.has(order.number)) continue;
+      order.lots = 0;
+      this.#spent.add(order);
+    }
+    for (const order of orders) {
+      const known = this.#orders.get(order.number);
+      if (known === undefined) this.add(order);
+      else this.#spent.delete(Object.assign(known, order));
+    }
+    this.#calm[market] = undefined;
   }
 
   remove(order: ContingentOrder): void {
     this.#orders.delete(order.number);
+    this.#spent.delete(order);
     this.#byMarket[order.market].delete(order);
     const key = this.#keyOf(order.agent, order.market);
     const exits = this.#exits.get(key);
@@ -84,22 +105,11 @@ export class ContingentBook {
     this.#calm[order.market] = undefined;
   }
 
-  /**
-   * Takes a fill off the contingent order that it belongs to, and adds it to its exits.
-   * @returns the order that it was a part of
-   */
-  onFilled(plan: OrderPlan, { qtyLots, priceTicks }: VenueFill): ContingentOrder | undefined {
-    const { part, exits, number, agent, market, side } = plan;
-    const whole = part && this.#orders.get(part.number);
+  /** Takes the fill of a part off its order. A slice's lots are its plan's to count. */
+  onFilled(plan: OrderPlan, qtyLots: Lots): void {
+    const whole = plan.part && this.#orders.get(plan.part.number);
     if (plan.stop !== undefined) this.#takeOffAlike(plan, plan.stop, qtyLots - (whole?.lots ?? 0));
-    if (whole !== undefined) whole.lots = Math.max(0, whole.lots - qtyLots);
-    const bracket = this.#orders.get(number);
-    if (bracket !== undefined) bracket.lots += qtyLots;
-    else if (exits !== undefined) {
-      const legs = exitLegs(side, priceTicks, exits);
-      this.#add({ number, agent, market, legs, isExit: true, lots: qtyLots, active: restingLeg(legs) });
-    }
-    return whole;
+    if (whole !== undefined && whole.slice === undefined) whole.lots = Math.max(0, whole.lots - qtyLots);
   }
 
   /** One stop at an exchange stands for all exits with its prices. */
@@ -107,15 +117,17 @@ export class ContingentBook {
     let leftLots = lots;
     for (const order of this.exitsOf(agent, market)) {
       if (leftLots <= 0 || order.number === part?.number || !standsFor(stop, restingStopOf(order))) continue;
-      [order.lots, leftLots] = [Math.max(0, order.lots - leftLots), leftLots - order.lots];
+      const takenLots = Math.min(order.lots, leftLots);
+      if (order.slice === undefined) order.lots -= takenLots;
+      leftLots -= takenLots;
     }
   }
 
   /** Applies a journal entry. */
   follow(entry: DeskEntry): void {
+    for (const order of this.#spent) this.remove(order);
     if (entry.kind === "contingentHeld") {
-      this.#next = Math.min(this.#next, entry.order.number - 1);
-      this.#add(copyOf(entry.order));
+      this.add(copyOf(entry.order));
       return;
     }
     const order = "number" in entry ? this.#orders.get(entry.number) : undefined;
@@ -133,7 +145,7 @@ export class ContingentBook {
     const events: LegEvent[] = [];
     const next = allCalm();
     for (const order of this.#byMarket[market]) {
-      if (isTriggered(order)) continue;
+      if (isTriggered(order) || this.#spent.has(order)) continue;
       for (const [place, leg] of order.legs.entries()) {
         if (isReached(leg, touch)) {
           events.push({ order, leg: place, movedTo: undefined });
@@ -158,7 +170,8 @@ export class ContingentBook {
     );
   }
 
-  #add(order: ContingentOrder): void {
+  add(order: ContingentOrder): void {
+    this.#next = Math.min(this.#next, order.number - 1);
     this.#orders.set(order.number, order);
     this.#byMarket[order.market].add(order);
     this.#calm[order.market] = undefined;

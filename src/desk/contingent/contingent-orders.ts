@@ -1,7 +1,6 @@
 import { assert } from "../../core/assert.ts";
-import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../core/units.ts";
-import type { Lots, Nanos } from "../../core/units.ts";
-import { claimOf, copyOf, isBracket, isRetried, isTriggered } from "../model/contingent-order.ts";
+import type { Lots } from "../../core/units.ts";
+import { claimOf, copyOf, isRetried, isStopFill, isTriggered, isWaitingLimit } from "../model/contingent-order.ts";
 import type { ContingentOrder, PartOf } from "../model/contingent-order.ts";
 import type { DeskObserver } from "../model/desk-observer.ts";
 import type { DurableStage } from "../model/durable-stage.ts";
@@ -11,21 +10,19 @@ import type { IntentOutcome } from "../model/intent-outcome.ts";
 import type { Intent } from "../model/intent.ts";
 import type { MarketEvent } from "../model/market-event.ts";
 import type { OrderRecord } from "../model/order-record.ts";
-import { reachAt } from "../model/right-of-way.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
 import { clearWay, mustStandBack } from "./clear-way.ts";
 import { ContingentBook } from "./contingent-book.ts";
 import type { ContingentOrdersHost } from "./contingent-host.ts";
-import { heirOf, isRefusedAsDust, isSpent, leavesOf, partTerms, wantedLots } from "./contingent-parts.ts";
+import { heirOf, isCurrent, isRefusedAsDust, isSpent, leavesOf, partTerms, wantedLots } from "./contingent-parts.ts";
+import { DeskPlans } from "./desk-plans.ts";
+import { ExitPauses } from "./exit-pauses.ts";
 import type { Touch } from "./leg.ts";
 import { RestingStops } from "./resting-stops.ts";
 import { targetShares } from "./target-shares.ts";
 
 /** Contingent orders that a desk keeps; orders with exits are refused beyond it too. */
 export const CONTINGENT_ORDERS_MAX = 10_000;
-/** Initial and maximum delay before an exit is retried; the delay doubles each time. */
-const PAUSE_NS: Nanos = 100 * NS_PER_MILLISECOND;
-const PAUSE_NS_MAX: Nanos = 10 * NS_PER_SECOND;
 
 /**
  * Stops, take-profits, trailing stops, brackets and OCO, which the desk watches whatever rests at a venue. A trigger that is
@@ -34,14 +31,14 @@ const PAUSE_NS_MAX: Nanos = 10 * NS_PER_SECOND;
  */
 export class ContingentOrders implements DeskObserver, DurableStage {
   readonly stops: RestingStops;
+  readonly plans: DeskPlans;
   readonly #host: ContingentOrdersHost;
   readonly #book: ContingentBook;
   /** Parts that work, by the desk's number of the order. */
   readonly #parts = new Map<number, Set<OrderRecord>>();
   /** Orders to review after the current event. */
   readonly #due = new Set<ContingentOrder>();
-  /** Exits that are backing off, and the length of the next pause. */
-  readonly #pauses = new Map<ContingentOrder, { untilNs: Nanos; nextNs: Nanos }>();
+  readonly #pauses: ExitPauses;
   /** Ended orders that still have working parts. */
   readonly #ending = new Map<number, { readonly order: ContingentOrder; readonly reason: string }>();
 
@@ -50,6 +47,9 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     this.#host = host;
     this.#book = new ContingentBook(markets, next);
     this.stops = new RestingStops(host, this.#book);
+    this.plans = new DeskPlans(host, this.#book);
+    this.plans.onChanged = ({ agent, market }) => this.#exitsMayChange(agent, market);
+    this.#pauses = new ExitPauses(host, (order) => this.#soon(order));
     // A stop-limit needs room only until it has left.
     const needsRoom = (stop: ContingentOrder): boolean => !claimOf(stop).rests || !this.#parts.has(stop.number);
     host.path.exits.isStopping = ({ agent, market, side }) => this.#book.hasStop(agent, market, side, needsRoom);
@@ -102,7 +102,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   /** Sends nothing more of an order, and takes back what works. */
   cancel(number: number, reason = "canceledByOwner"): void {
     const order = this.#book.find(number);
-    if (order !== undefined) this.#end(order, reason);
+    if (order !== undefined && order.slice === undefined) this.#end(order, reason);
   }
 
   onMarketEvent(event: MarketEvent): void {
@@ -130,6 +130,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   }
 
   #look(market: number, touch: Touch): void {
+    this.plans.trail(market, touch);
     for (const { order, leg, movedTo } of this.#book.look(market, touch)) {
       if (movedTo === undefined) this.#trigger(order, leg);
       else {
@@ -140,20 +141,18 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   }
 
   onDecided({ agent, market, part, exits }: Intent, outcome: IntentOutcome): void {
-    if (outcome.kind === "placed" && exits !== undefined) this.#host.followTrades?.(market);
+    if (outcome.kind === "placed" && exits !== undefined) this.plans.open({ agent, market });
     // An order of the agent's own may close what its exits were to close.
     if (outcome.kind !== "denied" && part === undefined) this.#exitsMayChange(agent, market);
   }
 
   onFill(fill: VenueFill, order: OrderRecord | undefined, outcome: FillOutcome): void {
     if (order === undefined || outcome.kind !== "booked") return;
-    const filled = this.#book.onFilled(order.plan, fill);
-    if (filled !== undefined) this.#pauses.delete(filled);
-    const { stop, part, side } = order.plan;
-    const isStopped =
-      stop !== undefined &&
-      reachAt(side, fill.priceTicks) > (stop.targetTicks === undefined ? -Infinity : reachAt(side, stop.targetTicks));
-    if (isStopped && filled !== undefined && part !== undefined && !isTriggered(filled)) {
+    const { part, exits } = order.plan;
+    if (exits !== undefined) this.plans.open(order.plan);
+    const filled = part && this.#book.find(part.number);
+    if (filled !== undefined) this.#pauses.forget(filled);
+    if (isStopFill(order.plan, fill.priceTicks) && filled !== undefined && part !== undefined && !isTriggered(filled)) {
       this.#trigger(filled, part.leg);
       clearWay(filled, this.#book, this.#host);
     }
@@ -170,25 +169,25 @@ export class ContingentOrders implements DeskObserver, DurableStage {
 
   onFinal(record: OrderRecord): void {
     const { agent, market, part } = record.plan;
-    if (record.plan.stop !== undefined) this.stops.onFinal(record);
-    else if (part !== undefined) this.#onPartDone(record, part);
+    this.stops.onFinal(record);
+    if (record.plan.stop === undefined && part !== undefined) this.#onPartDone(record, part);
     this.#exitsMayChange(agent, market);
   }
 
   follow(entry: DeskEntry): void {
-    if (entry.kind !== "fillBooked") {
-      this.#book.follow(entry);
-      return;
-    }
-    const filled = this.#host.path.execution.orders.of(entry.fill.clientOrderId);
-    if (filled !== undefined) this.#book.onFilled(filled.plan, entry.fill);
+    if (entry.kind === "positionPlanned") this.plans.follow(entry);
+    this.#book.follow(entry);
   }
 
   *remembered(): IterableIterator<DeskEntry> {
-    for (const order of this.#book.all) yield { kind: "contingentHeld", order: copyOf(order) };
+    // Plans come first: a position's first one replaces the exits that precede it.
+    yield* this.plans.remembered();
+    for (const order of this.#book.all)
+      if (order.slice === undefined) yield { kind: "contingentHeld", order: copyOf(order) };
   }
 
   takeOver(): void {
+    this.plans.takeOver();
     const { execution } = this.#host.path;
     for (const record of execution.orders.working) {
       const { part, number } = record.plan;
@@ -201,17 +200,16 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   }
 
   #trigger(order: ContingentOrder, leg: number): void {
-    this.#host.write({ kind: "contingentTriggered", number: order.number, leg });
-    this.#book.activate(order, leg);
+    if (order.slice === undefined) this.#host.write({ kind: "contingentTriggered", number: order.number, leg });
+    else this.plans.fire(order);
+    this.#book.activate(order, order.slice === undefined ? leg : order.legs.length - 1);
     // A stop does not sit out the pause of its target.
-    this.#pauses.delete(order);
-    // What of an order with exits has not been bought yet need not be any more.
-    if (isBracket(order)) this.#host.path.execution.cancel(order.number);
+    this.#pauses.forget(order);
     this.#host.onTriggered?.(order);
     this.#soon(order);
   }
 
-  #onPartDone(record: OrderRecord, { number, leg }: PartOf): void {
+  #onPartDone(record: OrderRecord, { number }: PartOf): void {
     const parts = this.#partsOf(number);
     parts.delete(record);
     if (parts.size === 0) this.#parts.delete(number);
@@ -223,20 +221,20 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     const order = this.#book.find(number);
     if (order === undefined) return;
     // An entry that its own stop has canceled must not be sent again.
-    const isOver = leg === order.active && (!record.isUnwanted || order.exits !== undefined) && order.lots > 0;
+    const isOver = isCurrent(record, order) && (!record.isUnwanted || order.exits !== undefined) && order.lots > 0;
     if (isOver && !isRetried(order)) this.#end(order, "none");
     else if (isOver && isRefusedAsDust(order, record, this.#host.path) && this.#mayGiveUp(order))
       this.#end(order, record.reason);
-    else if (isOver && record.filledLots === 0) this.#pause(order);
+    else if (isOver && record.filledLots === 0) this.#pauses.begin(order);
     else this.#soon(order);
   }
 
   /** Ends an order: nothing more of it is sent, and its working parts are canceled. */
   #end(order: ContingentOrder, reason: string): void {
-    this.#host.write({ kind: "contingentEnded", number: order.number });
+    if (order.slice === undefined) this.#host.write({ kind: "contingentEnded", number: order.number });
     this.#book.remove(order);
     this.stops.heldTargets[order.market].delete(order);
-    this.#pauses.delete(order);
+    this.#pauses.forget(order);
     this.#exitsMayChange(order.agent, order.market);
     const parts = this.#parts.get(order.number);
     if (parts === undefined) {
@@ -252,7 +250,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     const { number, active } = order;
     if (this.#book.find(number) !== order) return;
     const parts = this.#parts.get(number) ?? NONE;
-    const others = [...parts].filter(({ plan }) => plan.part?.leg !== active);
+    const others = [...parts].filter((part) => !isCurrent(part, order));
     this.#cancel(others);
     if (others.length > 0) return;
     const open = this.stops.holdsTarget(order) ? 0 : Math.min(shareLots, wantedLots(order, parts, this.#host.path));
@@ -262,6 +260,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     }
     if (active === undefined) return;
     const heir = parts.size === 0 ? heirOf(order, this.#book, this.#host.path) : undefined;
+    if (heir?.slice !== undefined) return this.plans.handOver(order, heir);
     if (heir !== undefined) {
       this.#host.write({ kind: "contingentGrown", number: heir.number, lots: order.lots });
       heir.lots += order.lots;
@@ -269,9 +268,9 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     }
     const leaves = leavesOf(parts);
     if (leaves > open) this.#cancel(parts);
-    else if (leaves < open && this.#host.nowNs >= (this.#pauses.get(order)?.untilNs ?? 0)) {
+    else if (leaves < open && !this.#pauses.isPaused(order)) {
       // No event signals when it may be sent again.
-      if (mustStandBack(order, this.#book, this.#host)) this.#pause(order);
+      if (mustStandBack(order, this.#book, this.#host)) this.#pauses.begin(order);
       else if (this.#isClear(order, parts)) this.#send(order, active, open - leaves);
     }
   }
@@ -285,7 +284,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   #send(order: ContingentOrder, active: number, lots: Lots): void {
     const { agent, market, number } = order;
     const terms = partTerms(order, active, lots, this.#host.path);
-    if (terms === undefined) return this.#pause(order);
+    if (terms === undefined) return this.#pauses.begin(order);
     const outcome = this.#host.intend(agent, market, terms);
     const { qtyLotsMin } = this.#host.path.portfolio.listing.markets[market].listed.instrument;
     if (outcome.kind !== "denied") return void this.#partsOf(number).add(outcome.order);
@@ -293,14 +292,14 @@ export class ContingentOrders implements DeskObserver, DurableStage {
       lots < qtyLotsMin ||
       outcome.reason === "lotStep" ||
       (outcome.reason === "minNotional" && outcome.clampedBy === undefined);
-    if (isRetried(order) && !(isDust && this.#mayGiveUp(order))) this.#pause(order);
+    if (isRetried(order) && !(isDust && this.#mayGiveUp(order))) this.#pauses.begin(order);
     else this.#end(order, outcome.reason);
   }
 
-  /** Whether a stop may end, after an attempt was too small for the venue. It makes two, which raises the alarm. */
+  /** Whether an exit may end that was too small twice, which raises the alarm. Slices, and stops at an exchange, wait for a better price. */
   #mayGiveUp(order: ContingentOrder): boolean {
-    const mayGrow = isBracket(order) && this.#host.path.execution.orders.find(order.number) !== undefined;
-    return !mayGrow && isTriggered(order) && this.#pauses.has(order);
+    const waits = order.slice !== undefined || this.#host.path.risk.desk.rules[order.market] !== undefined;
+    return (isWaitingLimit(order) || (!waits && isTriggered(order))) && this.#pauses.hasFailed(order);
   }
 
   #cancel(records: Iterable<OrderRecord>): void {
@@ -316,14 +315,6 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   #exitsMayChange(agent: number, market: number): void {
     for (const order of this.#book.exitsOf(agent, market)) this.#soon(order);
     if (this.#host.path.execution.orders.stops.size > 0) this.stops.reviewSoon({ agent, market });
-  }
-
-  #pause(order: ContingentOrder): void {
-    const { nextNs } = this.#pauses.get(order) ?? { nextNs: PAUSE_NS };
-    const isUrgent = isTriggered(order) && this.#host.path.risk.desk.rules[order.market] !== undefined;
-    const longerNs = Math.min(2 * nextNs, isUrgent ? NS_PER_SECOND : PAUSE_NS_MAX);
-    this.#pauses.set(order, { untilNs: this.#host.nowNs + nextNs, nextNs: longerNs });
-    this.#host.after(nextNs, () => this.#soon(order));
   }
 
   /** Reviews an order after the current event, once every stage has received that event. */

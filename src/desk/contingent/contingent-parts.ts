@@ -1,12 +1,15 @@
 import type { Lots } from "../../core/units.ts";
-import { TimeInForce } from "../../model/order-flags.ts";
+import { TimeInForce, isImmediate } from "../../model/order-flags.ts";
 import { Side } from "../../model/side.ts";
-import { activeLeg, isBracket, isTriggered } from "../model/contingent-order.ts";
+import { activeLeg, isTriggered, isWaitingLimit, partOf } from "../model/contingent-order.ts";
 import type { ContingentOrder } from "../model/contingent-order.ts";
+import { partialSaleLots } from "../model/dust.ts";
 import type { IntentTerms } from "../model/intent.ts";
 import { closableUnder } from "../model/market-rules.ts";
 import type { OrderRecord } from "../model/order-record.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
+import { leastLotsAt } from "../risk/risk-desk.ts";
+import type { RiskDesk } from "../risk/risk-desk.ts";
 import type { ContingentBook } from "./contingent-book.ts";
 
 /** The next order to send for a leg; undefined if an exit finds no price. */
@@ -37,7 +40,7 @@ export function partTerms(
     isExit,
     exits: order.exits,
     label: order.label,
-    part: { number, leg },
+    part: partOf(order, leg),
   };
 }
 
@@ -45,14 +48,31 @@ export function partTerms(
 export function wantedLots(order: ContingentOrder, parts: Iterable<OrderRecord>, path: OrderPath): Lots {
   if (!order.isExit) return order.lots;
   const working = path.risk.desk.exposure.working(order.agent, order.market, activeLeg(order).side);
-  return Math.min(order.lots, heldLots(order, path) - (isTriggered(order) ? 0 : working - leavesOf(parts)));
+  if (isTriggered(order)) return Math.min(order.lots, heldLots(order, path));
+  return Math.min(targetLots(order, path.risk.desk), heldLots(order, path) - working + leavesOf(parts));
+}
+
+/** The lots that an exit's take-profit is for. What a partial one leaves must be enough for the stop to sell. */
+export function targetLots({ slice, lots, market }: ContingentOrder, desk: RiskDesk): Lots {
+  if (slice?.target === undefined || slice.target.lots >= lots) return lots;
+  const { target, stop = target } = slice;
+  const stepLots = desk.rules[market]?.stepLots ?? 1;
+  const least = leastLotsAt(desk, market, Math.min(target.ticks, stop.ticks));
+  return partialSaleLots({ wanted: Math.ceil(target.lots / stepLots) * stepLots, held: lots, least });
+}
+
+/** Whether a part at the venue still is what its order asks for. A slice's legs change with its plan. */
+export function isCurrent({ plan }: OrderRecord, order: ContingentOrder): boolean {
+  if (order.slice === undefined) return plan.part?.leg === order.active;
+  if (isTriggered(order)) return isImmediate(plan.timeInForce);
+  return !isImmediate(plan.timeInForce) && plan.limitTicks === order.slice.target?.ticks;
 }
 
 /** Exits are over when there is nothing to close; those that stand alone may wait for a position until their trigger. */
 export function isSpent(order: ContingentOrder, path: OrderPath): boolean {
-  if (order.lots === 0) return true;
+  if (order.lots === 0 || order.slice !== undefined) return order.lots === 0;
   if (order.entry !== undefined && path.execution.orders.find(order.entry) !== undefined) return false;
-  return (isBracket(order) || order.endsWhenFlat === true || isTriggered(order)) && heldLots(order, path) <= 0;
+  return (order.endsWhenFlat === true || isTriggered(order)) && heldLots(order, path) <= 0;
 }
 
 /** The exit that is to close the lots of one which has too few for a real exchange; undefined if there is no need, or none. */
@@ -64,9 +84,11 @@ export function heirOf(order: ContingentOrder, book: ContingentBook, path: Order
   if (real === undefined || !order.isExit || unitsOfLot === 0 || closableUnder(real, lots, unitsOfLot) > 0)
     return undefined;
   // Its entry may bring more.
-  if (path.execution.orders.find(order.number) !== undefined) return undefined;
+  if (path.execution.orders.find(order.number) !== undefined || isWaitingLimit(order)) return undefined;
+  const isOfSameKind = (other: ContingentOrder): boolean =>
+    (other.slice === undefined) === (order.slice === undefined) && !isWaitingLimit(other);
   return [...book.exitsOf(agent, market)].find(
-    (other) => other !== order && other.lots > 0 && other.legs[0].side === order.legs[0].side,
+    (other) => other !== order && other.lots > 0 && other.legs[0].side === order.legs[0].side && isOfSameKind(other),
   );
 }
 

@@ -2,6 +2,7 @@ import type { Ticks } from "../../core/units.ts";
 import { isPrice } from "../../model/instrument.ts";
 import { Side } from "../../model/side.ts";
 import type { Leg } from "../model/order-leg.ts";
+import { trailedTrigger } from "../model/order-leg.ts";
 
 /** Whether a market can have all of its prices. */
 export function isSoundLeg({ triggerTicks = 1, trailTicks = 1, limitTicks = 1 }: Leg): boolean {
@@ -24,10 +25,12 @@ export function isReached({ side, triggerTicks }: Leg, { bidTicks, askTicks }: T
 }
 
 /** A trailing leg's new trigger. @returns undefined if it is unchanged */
-export function trailed({ side, triggerTicks, trailTicks }: Leg, { bidTicks, askTicks }: Touch): Ticks | undefined {
+export function trailed(leg: Leg, { bidTicks, askTicks }: Touch): Ticks | undefined {
+  const { side, triggerTicks, trailTicks } = leg;
   if (triggerTicks === undefined || trailTicks === undefined) return undefined;
-  if (side === Side.sell) return bidTicks - trailTicks > triggerTicks ? bidTicks - trailTicks : undefined;
-  return askTicks > 0 && askTicks + trailTicks < triggerTicks ? askTicks + trailTicks : undefined;
+  const bestTicks = side === Side.sell ? bidTicks : askTicks;
+  const ticks = bestTicks > 0 ? trailedTrigger(leg, bestTicks) : triggerTicks;
+  return ticks === triggerTicks ? undefined : ticks;
 }
 
 /** The prices between which nothing happens to a leg. */

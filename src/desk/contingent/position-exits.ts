@@ -1,93 +1,39 @@
 import type { Lots } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
+import { isTriggered, isWaitingLimit } from "../model/contingent-order.ts";
 import type { ContingentOrder } from "../model/contingent-order.ts";
-import { isTriggered } from "../model/contingent-order.ts";
-import type { Exits } from "../model/exits.ts";
-import { exitLegs } from "../model/exits.ts";
+import { pricesOfLegs } from "../model/exit-prices.ts";
+import type { ExitPrices } from "../model/exit-prices.ts";
+import type { ExitUpdate } from "../model/position-plan.ts";
+import type { Holder } from "../order-path/closing-orders.ts";
 import type { ContingentOrders } from "./contingent-orders.ts";
-import { isByOperator } from "../model/order-label.ts";
 
-export interface HeldPosition {
-  readonly agent: number;
-  readonly market: number;
+export interface HeldPosition extends Holder {
   /** Negative when short. */
   readonly lots: Lots;
 }
 
-/** The exits that close a position, oldest first. An operator's order to close has no price to show or inherit. */
+/** The slices of a position's plan, and the stops that stand alone, oldest first. */
 export function exitsOf(orders: ContingentOrders, { agent, market, lots }: HeldPosition): readonly ContingentOrder[] {
+  if (lots === 0) return [];
   const side = lots > 0 ? Side.sell : Side.buy;
-  return lots === 0
-    ? []
-    : [...orders.exitsOf(agent, market)].filter(
-        (order) => order.lots > 0 && order.legs[0]?.side === side && !isByOperator(order),
-      );
+  return [...orders.exitsOf(agent, market)].filter(
+    (order) => order.lots > 0 && order.legs[0].side === side && !isWaitingLimit(order),
+  );
 }
 
-export function pricesOf({ legs }: Pick<ContingentOrder, "legs">): Exits {
-  const stop = legs.find(({ triggerTicks }) => triggerTicks !== undefined);
-  const profitTicks = legs.find(({ triggerTicks }) => triggerTicks === undefined)?.limitTicks;
-  return {
-    ...(stop?.triggerTicks !== undefined && { stopTicks: stop.triggerTicks }),
-    ...(stop?.trailTicks !== undefined && { trailTicks: stop.trailTicks }),
-    ...(profitTicks !== undefined && { profitTicks }),
-  };
+export function pricesOf({ legs, lots }: ContingentOrder): ExitPrices {
+  return pricesOfLegs(legs, lots);
 }
 
 /**
- * Changes the prices of all exits of a position, and covers the lots that had none. Each new exit is journaled before its
- * predecessor ends, so a crash in between leaves the position protected. A triggered stop is left to finish.
- * @returns false if there was nothing to change, or the desk holds as many contingent orders as it can
+ * Hands `setExits` to the plan. Stops that stood alone end once the plan that has them is journaled.
+ * @returns false if all of the position is being closed, or there is none
  */
-export function setExits(orders: ContingentOrders, position: HeldPosition, change: Exits): boolean {
-  const { agent, market } = position;
-  const hold = (lots: Lots, exits: Exits): void => {
-    const legs = exitLegs(position.lots > 0 ? Side.buy : Side.sell, 0, exits);
-    orders.hold({ agent, market, legs, lots, isExit: true, endsWhenFlat: true });
-  };
-  if (orders.isFull) return false;
-  const present = exitsOf(orders, position);
-  const uncovered = present.reduce((left, { lots }) => left - lots, Math.abs(position.lots));
-  const waiting = present.filter((order) => !isTriggered(order));
-  for (const order of waiting) {
-    hold(order.lots, { ...pricesOf(order), ...change });
-    orders.cancel(order.number);
-  }
-  if (uncovered > 0) hold(uncovered, change);
-  return uncovered > 0 || waiting.length > 0;
-}
-
-/** The sets of two or more exits with equal prices. */
-export function equalExits<Order extends Pick<ContingentOrder, "legs">>(exits: readonly Order[]): Order[][] {
-  const byPrices = Map.groupBy(exits, (order) => JSON.stringify(pricesOf(order)));
-  return [...byPrices.values()].filter(({ length }) => length > 1);
-}
-
-/** Makes one exit of those with equal prices. It is journaled before they end. */
-export function joinExits(orders: ContingentOrders, position: HeldPosition): void {
-  const { agent, market } = position;
-  for (const equal of equalExits(
-    exitsOf(orders, position).filter((order) => order.label === undefined && !isTriggered(order)),
-  )) {
-    if (orders.isFull) return;
-    const lots = Math.min(
-      Math.abs(position.lots),
-      equal.reduce((sum, order) => sum + order.lots, 0),
-    );
-    const legs = exitLegs(position.lots > 0 ? Side.buy : Side.sell, 0, pricesOf(equal[0]));
-    orders.hold({ agent, market, legs, lots, isExit: true, endsWhenFlat: true });
-    for (const { number } of equal) orders.cancel(number);
-  }
-}
-
-type ExitPrices = Record<"stopTicks" | "profitTicks", number | undefined>;
-
-/** Of a position's stops and take-profits, those that the price would meet first. */
-export function nearestOf(exits: readonly Partial<ExitPrices>[], lots: Lots): ExitPrices {
-  const first = (name: keyof ExitPrices, sign: number): number | undefined =>
-    exits
-      .flatMap((each) => each[name] ?? [])
-      .sort((a, b) => sign * (a - b))
-      .at(0);
-  return { stopTicks: first("stopTicks", 0 - lots), profitTicks: first("profitTicks", lots) };
+export function updatePlan(orders: ContingentOrders, position: HeldPosition, update: ExitUpdate): boolean {
+  const present = Object.keys(update.exits).length === 0 ? [] : exitsOf(orders, position);
+  const alone = present.filter((order) => order.slice === undefined && !isTriggered(order));
+  orders.plans.set(position, update, alone);
+  for (const { number } of alone) orders.cancel(number);
+  return orders.plans.open(position).slices.some(({ fired }) => fired === undefined);
 }

@@ -1,5 +1,6 @@
 import type { Lots } from "../../core/units.ts";
-import type { Exits } from "../model/exits.ts";
+import { nearestOf } from "../model/exit-prices.ts";
+import type { ExitPrices } from "../model/exit-prices.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
 import { openLotsOf } from "../order-path/yielding-orders.ts";
 import type { ContingentOrders } from "./contingent-orders.ts";
@@ -11,7 +12,7 @@ export interface Protection {
   readonly market: number;
   /** Negative when short. */
   readonly lots: Lots;
-  readonly exits: readonly Exits[];
+  readonly exits: readonly ExitPrices[];
   /** The lots that have a stop, and those whose stop is known to rest at the venue. */
   readonly stopLots: Lots;
   readonly restingLots: Lots;
@@ -27,19 +28,15 @@ export function protectionOf(contingent: ContingentOrders, { risk, execution }: 
     for (const market of listing.markets.keys()) {
       const lots = exposure.held(agent, market);
       if (lots === 0) continue;
-      const exits = exitsOf(contingent, { agent, market, lots });
-      const stops = exits.filter((exit) => pricesOf(exit).stopTicks !== undefined);
-      const stopLots = Math.min(
-        Math.abs(lots),
-        stops.reduce((sum, stop) => sum + stop.lots, 0),
-      );
+      const exits = exitsOf(contingent, { agent, market, lots }).map(pricesOf);
+      const { stopLots } = nearestOf(exits, lots);
       const resting = execution.orders
         .stopsOf(agent, market)
         .filter(({ isAcknowledged, isUnwanted }) => isAcknowledged && !isUnwanted);
       const restingLots = Math.min(stopLots, openLotsOf(resting));
       const isCovered = stopLots - restingLots < (restingLots === 0 ? 1 : (rules[market]?.stepLots ?? 1));
       const problem = isCovered ? undefined : contingent.stops.whyNotResting({ agent, market });
-      found.push({ agent, market, lots, exits: exits.map(pricesOf), stopLots, restingLots, problem });
+      found.push({ agent, market, lots, exits, stopLots, restingLots, problem });
     }
   }
   return found;

@@ -3,13 +3,20 @@ import type { Lots, Nanos } from "../../core/units.ts";
 import { PRICE_TICKS_MAX } from "../../model/instrument.ts";
 import { Side } from "../../model/side.ts";
 import { doubled } from "../execution/order-timers.ts";
-import { activeLeg, claimOf, isTriggered, restingStopOf, standsFor } from "../model/contingent-order.ts";
+import {
+  activeLeg,
+  claimOf,
+  isStopped,
+  isTriggered,
+  isWaitingLimit,
+  partOf,
+  restingStopOf,
+} from "../model/contingent-order.ts";
 import type { ContingentOrder } from "../model/contingent-order.ts";
 import { closableUnder } from "../model/market-rules.ts";
 import type { OrderRecord } from "../model/order-record.ts";
 import { isSettled } from "../model/order-status.ts";
-import { RESTING_STOP, givesWay, reachAt } from "../model/right-of-way.ts";
-import type { RestingStop } from "../model/venue-port.ts";
+import { RESTING_STOP, givesWay, mayRest, reachAt } from "../model/right-of-way.ts";
 import { leastLotsOf } from "../order-path/carried-stops.ts";
 import { accountLots, isSoleHolder, lotsForStops } from "../order-path/closing-orders.ts";
 import type { Holder } from "../order-path/closing-orders.ts";
@@ -19,31 +26,26 @@ import type { RiskDesk } from "../risk/risk-desk.ts";
 import type { ContingentBook } from "./contingent-book.ts";
 import type { ContingentOrdersHost } from "./contingent-host.ts";
 import { canSupersede, successorOf } from "./moved-stops.ts";
+import { serves } from "./wanted-stop.ts";
+import type { WantedStop } from "./wanted-stop.ts";
 
-/** The least time between two stops for a position that grows, and for a trigger that trails. */
-const GROW_NS = NS_PER_SECOND;
-const TRAIL_NS = 5 * NS_PER_SECOND;
 /** The pause after a stop was refused, or canceled by someone else. It doubles each time. */
 const PAUSE_NS = NS_PER_SECOND;
 const PAUSE_NS_MAX = NS_PER_MINUTE;
+const STAND_BACK_NS = 4 * NS_PER_SECOND;
 
 export const UNCONFIRMED = "the exchange has not confirmed it yet";
+export const JUMPED = "the price has jumped over the limit of its stop, so nothing is traded until it comes back";
 
 /** An agent's position in a market of a real exchange, while it has exits or stops. */
 interface Guarded {
   placedNs: Nanos;
+  stoodBackNs: Nanos;
   pausedUntilNs: Nanos;
   failures: number;
   refusal: string | undefined;
   /** The exchange has refused a stop with its target, so the stop goes alone. */
   goesAlone: boolean;
-}
-
-/** One stop for all of a position's exits that have the same prices. */
-interface WantedStop {
-  readonly exit: ContingentOrder;
-  readonly stop: RestingStop;
-  lots: Lots;
 }
 
 /**
@@ -74,14 +76,36 @@ export class RestingStops {
     const { agent, market } = exit;
     this.heldTargets[market].delete(exit);
     if (this.#desk.rules[market] === undefined || isTriggered(exit)) return false;
+    if (exit.active === undefined || !exit.isExit || !this.#competesForLots(exit)) return false;
     const stop = restingStopOf(exit);
-    if (stop?.targetTicks === undefined || this.#obstacle(exit) !== undefined || isSoleHolder(this.#desk, exit))
-      return false;
+    if (stop === undefined && !(isWaitingLimit(exit) && this.#stopLots(exit) > 0)) return false;
     const resting = this.#host.path.execution.orders.stopsOf(agent, market);
-    if (resting.some(({ plan }) => plan.stop?.targetTicks === stop.targetTicks)) return true;
+    if (stop?.targetTicks !== undefined && resting.some(({ plan }) => plan.stop?.targetTicks === stop.targetTicks))
+      return true;
     const isHeld = givesWay({ ...claimOf(exit), takes: this.isAtTarget(exit) }, RESTING_STOP);
     if (isHeld) this.heldTargets[market].add(exit);
     return isHeld;
+  }
+
+  /** Whether an agent's working orders on a side hold lots that its stops need to rest. */
+  lacksRoom(order: Holder & { readonly side: Side }): boolean {
+    if (!this.#competesForLots(order)) return false;
+    return this.#stopLots(order) > lotsForStops(this.#host.path.execution, this.#desk, order, order.side);
+  }
+
+  /** Whether the price has passed both trigger and limit of one of a position's stop-limits. */
+  isJumped({ agent, market }: Holder): boolean {
+    return [...this.#book.exitsOf(agent, market)].some((exit) => isTriggered(exit) && !this.isAtTarget(exit));
+  }
+
+  #competesForLots(holder: Holder): boolean {
+    return this.#obstacle(holder) === undefined && !isSoleHolder(this.#desk, holder);
+  }
+
+  #stopLots({ agent, market }: Holder): Lots {
+    let lots = 0;
+    for (const exit of this.#book.exitsOf(agent, market)) if (restingStopOf(exit) !== undefined) lots += exit.lots;
+    return lots;
   }
 
   isAtTarget(exit: ContingentOrder): boolean {
@@ -99,6 +123,7 @@ export class RestingStops {
     const obstacle = this.#obstacle(holder);
     if (obstacle !== undefined) return obstacle;
     if (this.#isHeldBack(holder)) return "an operator has halted trading";
+    if (this.isJumped(holder)) return JUMPED;
     if (exits.some(isTriggered)) return "it has been triggered, and the desk is closing the position";
     if (refusal !== undefined) return refusal;
     if (exits.every((exit) => restingStopOf(exit) === undefined)) return "the exchange has no such order";
@@ -112,6 +137,7 @@ export class RestingStops {
 
   onFinal(order: OrderRecord): void {
     const { plan, status, reason, isUnwanted, filledLots } = order;
+    if (plan.stop === undefined) return this.#standBackFor(order);
     const { execution } = this.#host.path;
     const others = execution.orders.stopsOf(plan.agent, plan.market);
     const superseded = others.find(({ clientOrderId }) => clientOrderId === plan.supersedes);
@@ -125,6 +151,15 @@ export class RestingStops {
     else
       guarded.pausedUntilNs =
         this.#host.nowNs + Math.min(doubled(PAUSE_NS, PASSING.has(reason) ? 0 : guarded.failures++), PAUSE_NS_MAX);
+  }
+
+  /** An exchange may free a canceled stop's coins late. A new stop would lock them again before the sale's next attempt. */
+  #standBackFor({ plan, reason }: OrderRecord): void {
+    if (reason !== "insufficientFunds" || !plan.reduceOnly || mayRest(plan)) return;
+    const guarded = this.#guarded[plan.market].get(plan.agent);
+    if (guarded === undefined || guarded.stoodBackNs > guarded.placedNs) return;
+    guarded.stoodBackNs = this.#host.nowNs;
+    guarded.pausedUntilNs = Math.max(guarded.pausedUntilNs, this.#host.nowNs + STAND_BACK_NS);
   }
 
   reviewSoon(holder: Holder): void {
@@ -162,7 +197,7 @@ export class RestingStops {
         .toSorted((a, b) => a.plan.qtyLots - b.plan.qtyLots)
         .findLast((order) => order.plan.side === side && serves(order, wanted, nowNs - guarded.placedNs));
       if (match !== undefined) spare.delete(match);
-      else if (!isTriggered(wanted.exit)) missing.push(wanted);
+      else if (!isStopped(wanted.exit)) missing.push(wanted);
       isConfirmed &&= match !== undefined && isSettled(match);
     }
     // An outdated stop is better than none. It stays until the next can follow at once, or even rests beside it.
@@ -205,8 +240,11 @@ export class RestingStops {
   }
 
   #place(guarded: Guarded, { exit, stop, lots }: WantedStop, supersedes?: string): void {
-    const { agent, market, number, legs, label } = exit;
-    const part = { number, leg: legs.findIndex(({ triggerTicks }) => triggerTicks !== undefined) };
+    const { agent, market, legs, label } = exit;
+    const part = partOf(
+      exit,
+      legs.findIndex(({ triggerTicks }) => triggerTicks !== undefined),
+    );
     guarded.placedNs = this.#host.nowNs;
     this.#host.path.placeStop({ agent, market, side: legs[0].side, qtyLots: lots, stop, part, label, supersedes });
   }
@@ -274,6 +312,7 @@ export class RestingStops {
   #guardedOf({ agent, market }: Holder): Guarded {
     const guarded = this.#guarded[market].get(agent) ?? {
       placedNs: -Infinity,
+      stoodBackNs: -Infinity,
       pausedUntilNs: -Infinity,
       failures: 0,
       refusal: undefined,
@@ -286,19 +325,3 @@ export class RestingStops {
 
 /** Refusals that say nothing about the order. */
 const PASSING: ReadonlySet<string> = new Set(["none", "notConnected", "rateLimited", "tooLate"]);
-
-/** Whether a resting stop will do for now, so long after the last one was placed. */
-function serves(order: OrderRecord, { exit, stop, lots }: WantedStop, ageNs: Nanos): boolean {
-  const { stop: resting, part } = order.plan;
-  const restingLots = openLotsOf([order]);
-  if (resting === undefined || restingLots > lots) return false;
-  const isOwn = part?.number === exit.number;
-  if (isTriggered(exit)) return isOwn || standsFor(resting, stop);
-  // The first fill of a list's target ends its stop.
-  if (resting.targetTicks !== undefined && order.filledLots > 0) return false;
-  // The exchange has sized a carried stop, so one of a known size takes its place.
-  if (order.plan.carriedBy !== undefined) return false;
-  if (restingLots < lots && ageNs >= GROW_NS) return false;
-  const mayLag = isOwn && ageNs < TRAIL_NS && exit.legs.some(({ trailTicks }) => trailTicks !== undefined);
-  return resting.targetTicks === stop.targetTicks && (standsFor(resting, stop) || mayLag);
-}

@@ -2,6 +2,7 @@ import type { Lots } from "../../core/units.ts";
 import { activeLeg, claimOf, isTriggered } from "../model/contingent-order.ts";
 import type { ContingentOrder } from "../model/contingent-order.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
+import { targetLots } from "./contingent-parts.ts";
 
 interface Exits {
   exitsOf(agent: number, market: number): Iterable<ContingentOrder>;
@@ -15,8 +16,9 @@ interface Exits {
 export function targetShares(
   orders: readonly ContingentOrder[],
   exits: Exits,
-  { exposure }: RiskDesk,
+  desk: RiskDesk,
 ): ReadonlyMap<ContingentOrder, Lots> {
+  const { exposure } = desk;
   const shares = new Map<ContingentOrder, Lots>();
   const divided = new Set<string>();
   for (const order of orders.filter(isTarget)) {
@@ -33,7 +35,7 @@ export function targetShares(
     let leftLots = targets.reduce((sum, { sentLots }) => sum + sentLots, freeLots);
     for (const { exit } of targets) {
       shares.set(exit, leftLots);
-      leftLots -= exit.lots;
+      leftLots -= targetLots(exit, desk);
     }
   }
   return shares;

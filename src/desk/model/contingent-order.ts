@@ -1,16 +1,29 @@
-import type { Lots, Nanos } from "../../core/units.ts";
+import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import type { TimeInForce } from "../../model/order-flags.ts";
 import type { Exits } from "./exits.ts";
+import { isStopReason } from "./order-label.ts";
 import type { Leg } from "./order-leg.ts";
 import { reachAt } from "./right-of-way.ts";
 import type { Closer } from "./right-of-way.ts";
-import type { RestingStop } from "./venue-port.ts";
-import type { OrderLabel } from "./order-label.ts";
+import type { Level, TargetLevel } from "./slice.ts";
+import type { OutgoingOrder, RestingStop } from "./venue-port.ts";
+import type { ExitReason, OrderLabel } from "./order-label.ts";
 
 /** Of which contingent order an order is a part, and which of its legs it is. */
 export interface PartOf {
   readonly number: number;
   readonly leg: number;
+  /** Why it closes a slice, if it fills as a stop or as a take-profit. */
+  readonly stopReason?: ExitReason | undefined;
+  readonly targetReason?: ExitReason | undefined;
+}
+
+/** What a position's plan says of one of its slices. */
+export interface SliceLevels {
+  readonly fired: ExitReason | undefined;
+  readonly stop: Level | undefined;
+  readonly target: TargetLevel | undefined;
+  readonly hasTrailed: boolean;
 }
 
 /**
@@ -36,6 +49,8 @@ export interface ContingentOrder {
   readonly endsWhenFlat?: true;
   /** An order that may still open that position. */
   readonly entry?: number;
+  /** Set if it stands for a slice of a position's plan, which alone changes it. */
+  readonly slice?: SliceLevels;
   /** The remaining lots, shared by all legs. */
   lots: Lots;
   /** The leg that trades: one that rests does so from the start, the others wait; undefined where all wait. */
@@ -48,8 +63,29 @@ export function isBracket({ number }: ContingentOrder): boolean {
 }
 
 /** Whether its trigger was reached: it goes to the venue, whatever was there before. */
-export function isTriggered({ active, legs }: ContingentOrder): boolean {
-  return active !== undefined && legs[active].triggerTicks !== undefined;
+export function isTriggered({ active, legs, slice }: ContingentOrder): boolean {
+  return slice?.fired !== undefined || (active !== undefined && legs[active].triggerTicks !== undefined);
+}
+
+/** Whether a price has triggered it, and not a time limit or a person. */
+export function isStopped(order: ContingentOrder): boolean {
+  return order.slice === undefined ? isTriggered(order) : isStopReason(order.slice.fired);
+}
+
+/** Whether it is an agent's plain limit order, which waits at the desk because a stop needs its lots. */
+export function isWaitingLimit({ slice, label, legs }: ContingentOrder): boolean {
+  return slice === undefined && label !== undefined && legs.every(({ triggerTicks }) => triggerTicks === undefined);
+}
+
+export function partOf({ number, slice }: ContingentOrder, leg: number): PartOf {
+  if (slice === undefined) return { number, leg };
+  return { number, leg, stopReason: slice.fired ?? slice.stop?.reason, targetReason: slice.target?.reason };
+}
+
+/** Whether a stop at an exchange has filled as a stop, and not at its target. */
+export function isStopFill({ side, stop }: Pick<OutgoingOrder, "side" | "stop">, priceTicks: Ticks): boolean {
+  if (stop === undefined) return false;
+  return stop.targetTicks === undefined || reachAt(side, priceTicks) > reachAt(side, stop.targetTicks);
 }
 
 /** The leg that trades, or the first one while all wait. */
@@ -81,7 +117,7 @@ export function copyOf(order: ContingentOrder): ContingentOrder {
 }
 
 /** The prices of an exit's stop and target; undefined if it has no stop that an exchange could keep for it. */
-export function restingStopOf({ isExit, legs, timeInForce }: ContingentOrder): RestingStop | undefined {
+export function restingStopOf({ isExit, legs, timeInForce, slice, lots }: ContingentOrder): RestingStop | undefined {
   const { triggerTicks, limitTicks } = legs.find((leg) => leg.triggerTicks !== undefined) ?? {};
   if (
     !isExit ||
@@ -90,6 +126,8 @@ export function restingStopOf({ isExit, legs, timeInForce }: ContingentOrder): R
     legs.some(({ side }) => side !== legs[0].side)
   )
     return undefined;
+  // A stop and its target share their lots at an exchange, so a partial target cannot go along.
+  if ((slice?.target?.lots ?? lots) < lots) return { triggerTicks, limitTicks, targetTicks: undefined };
   return { triggerTicks, limitTicks, targetTicks: legs.find((leg) => leg.triggerTicks === undefined)?.limitTicks };
 }
 

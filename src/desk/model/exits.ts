@@ -1,32 +1,118 @@
 import type { Ticks } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
-import type { Leg } from "./order-leg.ts";
 
-/** Exits for the position that an order opens; the first one reached applies. */
+/** The ways out of a position; the first one reached applies. Losses and gains are fractions of the average entry price. */
 export interface Exits {
   /** A stop: below a purchase, above a sale. When it is reached, the position is closed at the market. */
   readonly stopTicks?: Ticks;
+  readonly lossShare?: number;
   /** The stop follows the best price since at this distance, and never goes back. */
   readonly trailTicks?: Ticks;
+  /** The same distance, as a fraction of the best price. */
+  readonly trailShare?: number;
+  /** The gain from which the stop trails. */
+  readonly trailGain?: number;
   /** A take-profit: rests at the venue at this price. */
   readonly profitTicks?: Ticks;
+  /** A take-profit by the position's age, youngest first. */
+  readonly gains?: readonly GainStep[];
+  /** Take-profits that are reached one after the other. */
+  readonly partials?: readonly PartialTarget[];
+  /** Gains count net of this fee on the entry and on the exit. */
+  readonly feeRate?: number;
+  /** The age at which the position is closed at the market. */
+  readonly holdMs?: number;
 }
 
-/** The legs that close what was bought or sold at that price; the one that rests comes first. */
-export function exitLegs(entrySide: Side, entryTicks: Ticks, exits: Exits): readonly Leg[] {
-  const { trailTicks, profitTicks } = exits;
-  const side = entrySide === Side.buy ? Side.sell : Side.buy;
-  const legs: Leg[] = [];
-  if (profitTicks !== undefined) legs.push({ side, triggerTicks: undefined, limitTicks: profitTicks });
-  const triggerTicks = stopOf(entrySide, entryTicks, exits);
-  if (triggerTicks !== undefined) legs.push({ side, triggerTicks, trailTicks, limitTicks: undefined });
-  return legs;
+export interface GainStep {
+  readonly ageMs: number;
+  readonly gain: number;
+}
+
+/** It has either a gain or a price. */
+export interface PartialTarget {
+  readonly gain?: number;
+  readonly profitTicks?: Ticks;
+  /** Of the lots that have entered; all that is left if left out. */
+  readonly share?: number;
+  readonly thenStop?: "entry";
+}
+
+/** Null removes a part. */
+export type ExitChange = { readonly [Field in keyof Exits]?: Exits[Field] | null };
+
+/** 1 for a long position, -1 for a short one. */
+export type Direction = 1 | -1;
+
+/** The fields of one part stand for one thing, so each replaces the others. */
+const PARTS: readonly (readonly (keyof Exits)[])[] = [
+  ["stopTicks", "lossShare"],
+  ["trailTicks", "trailShare"],
+  ["profitTicks", "gains", "partials"],
+  ["trailGain"],
+  ["feeRate"],
+  ["holdMs"],
+];
+const FIELDS = PARTS.flat();
+
+export function changedExits(exits: Exits, change: ExitChange): Exits {
+  const replaced: readonly string[] = PARTS.filter((part) => part.some((field) => field in change)).flat();
+  const merged = Object.entries<unknown>({ ...exits, ...change });
+  const kept = merged.filter(([field, value]) => value !== null && (field in change || !replaced.includes(field)));
+  return Object.fromEntries(kept);
+}
+
+export function areEqualExits(one: Exits, other: Exits): boolean {
+  return FIELDS.every(
+    (field) => one[field] === other[field] || JSON.stringify(one[field]) === JSON.stringify(other[field]),
+  );
+}
+
+export function isTrailing({ trailTicks, trailShare }: ExitChange): boolean {
+  return typeof (trailTicks ?? trailShare) === "number";
+}
+
+export function directionOfSide(entrySide: Side): Direction {
+  return entrySide === Side.buy ? 1 : -1;
 }
 
 /** The initial stop for an entry at this price; undefined if there is none. */
-export function stopOf(entrySide: Side, entryTicks: Ticks, { stopTicks, trailTicks }: Exits): Ticks | undefined {
-  if (stopTicks !== undefined || trailTicks === undefined) return stopTicks;
-  return entrySide === Side.buy
-    ? Math.max(entryTicks > 0 ? 1 : -Infinity, entryTicks - trailTicks)
-    : entryTicks + trailTicks;
+export function stopOf(entrySide: Side, entryTicks: Ticks, exits: Exits): Ticks | undefined {
+  const direction = directionOfSide(entrySide);
+  const fixedTicks = fixedStopOf(direction, entryTicks, exits);
+  if (fixedTicks !== undefined || !isTrailing(exits) || exits.trailGain !== undefined) return fixedTicks;
+  return trailedStop(direction, entryTicks, exits);
+}
+
+/** The stop-loss before any trail. */
+export function fixedStopOf(direction: Direction, entryTicks: number, exits: Exits): Ticks | undefined {
+  return exits.lossShare === undefined ? exits.stopTicks : priceAtGain(direction, entryTicks, 0 - exits.lossShare);
+}
+
+/** Where a trail puts the stop while this is the best price. */
+export function trailedStop(
+  direction: Direction,
+  bestTicks: Ticks,
+  { trailTicks, trailShare = 0 }: { readonly trailTicks?: Ticks | undefined; readonly trailShare?: number },
+): Ticks {
+  const distanceTicks = trailTicks ?? Math.max(1, Math.round(Math.abs(bestTicks) * trailShare));
+  return keptPositive(bestTicks - direction * distanceTicks, bestTicks);
+}
+
+/** The nearest tick at which a position has this gain, after a fee on both sides. */
+export function priceAtGain(direction: Direction, entryTicks: number, gain: number, feeRate = 0): Ticks {
+  const factor = ((1 + direction * gain) * (1 + direction * feeRate)) / (1 - direction * feeRate);
+  return keptPositive(Math.round(entryTicks + Math.abs(entryTicks) * (factor - 1)), entryTicks);
+}
+
+/** The reverse of `priceAtGain`. */
+export function gainAt(direction: Direction, prices: { entry: number; exit: number }, feeRate: number): number {
+  const paid = prices.entry + direction * feeRate * Math.abs(prices.entry);
+  const received = prices.exit - direction * feeRate * Math.abs(prices.exit);
+  return (direction * (received - paid)) / Math.abs(paid);
+}
+
+/** Only a market that trades at or below 0 has exits there. */
+function keptPositive(ticks: Ticks, marketTicks: number): Ticks {
+  return marketTicks > 0 ? Math.max(1, ticks) : ticks;
 }

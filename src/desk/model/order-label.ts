@@ -4,6 +4,8 @@ export interface OrderLabel {
   readonly tag?: string | undefined;
   /** Filled by the desk's earlier orders under this id. */
   readonly filledLots?: number | undefined;
+  /** For a strategy's entry: whether its lots join those with the nearest stop, or those with equal exits. */
+  readonly joins?: "nearest" | "equal" | undefined;
 }
 
 /** Asked after a restart about an order of an earlier epoch. @returns its id, if its agent still knows it */
@@ -12,7 +14,11 @@ export type Claim = (order: { readonly agent: number; readonly label?: OrderLabe
 /** Why a position was reduced without an order of its agent. */
 export type ExitReason =
   | "stop"
+  | "trailingStop"
+  | "breakEven"
   | "takeProfit"
+  | `target${number}`
+  | "time"
   | "liquidation"
   | "delisting"
   | "expiry"
@@ -27,4 +33,8 @@ export const BY_OPERATOR: OrderLabel = { orderId: 0, tag: "operator" };
 
 export function isByOperator({ label }: { readonly label?: OrderLabel | undefined }): boolean {
   return label?.orderId === BY_OPERATOR.orderId && label.tag === BY_OPERATOR.tag;
+}
+
+export function isStopReason(reason: ExitReason | undefined): boolean {
+  return reason === "stop" || reason === "trailingStop" || reason === "breakEven";
 }

@@ -1,5 +1,6 @@
 import type { Ticks } from "../../core/units.ts";
-import type { Side } from "../../model/side.ts";
+import { Side } from "../../model/side.ts";
+import { trailedStop } from "./exits.ts";
 
 /** One of the ways in which a contingent order may trade. */
 export interface Leg {
@@ -10,4 +11,13 @@ export interface Leg {
   readonly trailTicks?: Ticks | undefined;
   /** Worst price; undefined for any. */
   readonly limitTicks: Ticks | undefined;
+}
+
+/** Its trigger once the market has been at this price. Only a trailing one moves, and never back. */
+export function trailedTrigger(leg: Leg, bestTicks: Ticks): Ticks | undefined {
+  const { side, triggerTicks, trailTicks } = leg;
+  if (triggerTicks === undefined || trailTicks === undefined) return triggerTicks;
+  return side === Side.sell
+    ? Math.max(triggerTicks, trailedStop(1, bestTicks, leg))
+    : Math.min(triggerTicks, trailedStop(-1, bestTicks, leg));
 }

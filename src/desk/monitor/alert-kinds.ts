@@ -14,6 +14,8 @@ const table = {
   agentFailed: ["critical", "An agent has thrown: its orders are canceled, and it is restarted, or stays out."],
   exitBlocked: ["critical", "A stop, a flatten or a reduce-only order cannot close a position."],
   stopNotResting: ["warning", "A position's stop does not rest at the exchange, so it holds only while the desk runs."],
+  lotsWithoutStop: ["warning", "A position's stop covers only a part of it."],
+  orderGivenUp: ["warning", "A strategy's entry or target was not carried out in full, and is not tried again."],
   accountChanged: ["warning", "A trade by hand, a liquidation or a withdrawal has closed lots of an agent."],
   tradeInDoubt: ["critical", "A broker has changed a trade, or one cannot be booked: a position may have no stop."],
   dustLeft: ["notice", "The rest of a position is too small to sell, and stays in the account."],

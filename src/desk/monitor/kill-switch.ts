@@ -38,7 +38,12 @@ export function isAutomatic(by: string): boolean {
   return AUTOMATIC.has(by) || by.startsWith("circuit breaker: ");
 }
 
-type SwitchEntry = Extract<KillEntry, { kind: "killEngaged" | "killReleased" }>;
+/** Whether a kill ends the purchases that strategies are still trying. A shutdown or a passing fault only holds them back. */
+export function endsPurchases({ grade, by }: Pick<Kill, "grade" | "by">): boolean {
+  return grade === "flatten" || by === OWN_GUARD || !AUTOMATIC.has(by);
+}
+
+export type SwitchEntry = Extract<KillEntry, { kind: "killEngaged" | "killReleased" }>;
 
 /** Each engaged kill is on record until it is released. */
 export interface Kill {

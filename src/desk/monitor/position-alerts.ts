@@ -4,10 +4,13 @@ import type { Lots, Nanos } from "../../core/units.ts";
 import { oppositeOf } from "../../model/side.ts";
 import type { ContingentOrders } from "../contingent/contingent-orders.ts";
 import { protectionOf } from "../contingent/protection.ts";
+import type { Protection } from "../contingent/protection.ts";
+import { JUMPED } from "../contingent/resting-stops.ts";
 import type { DeskObserver } from "../model/desk-observer.ts";
 import { HOUSE } from "../model/roster.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
+import { leastLotsAt } from "../risk/risk-desk.ts";
 import type { AlertCause } from "./alert-book.ts";
 
 /** A stop that is being placed or moved is missing for less time than this. */
@@ -18,8 +21,8 @@ export class PositionAlerts implements DeskObserver {
   readonly #path: OrderPath;
   readonly #contingent: ContingentOrders;
   readonly #raise: (cause: AlertCause) => void;
-  /** By position: since when its stop does not rest. */
-  #bareNs = new Map<string, Nanos>();
+  /** By alert and position: since when its cause lasts. */
+  #sinceNs = new Map<string, Nanos>();
 
   constructor(path: OrderPath, contingent: ContingentOrders, raise: (cause: AlertCause) => void) {
     this.#path = path;
@@ -29,17 +32,33 @@ export class PositionAlerts implements DeskObserver {
 
   onValued(nowNs: Nanos): void {
     if (this.#path.accounts.followers.size === 0) return;
-    const before = this.#bareNs;
-    this.#bareNs = new Map();
-    for (const { agent, market, problem, stopLots, restingLots } of protectionOf(this.#contingent, this.#path)) {
-      if (problem === undefined) continue;
-      const subject = this.#subjectOf(agent, market);
-      const sinceNs = before.get(subject) ?? nowNs;
-      this.#bareNs.set(subject, sinceNs);
-      if (nowNs - sinceNs < GRACE_NS) continue;
-      const detail = `${this.#qtyText(market, stopLots - restingLots)}: ${problem}`;
-      this.#raise({ name: "stopNotResting", subject, detail, isOver: () => !this.#bareNs.has(subject) });
+    const before = this.#sinceNs;
+    this.#sinceNs = new Map();
+    for (const protection of protectionOf(this.#contingent, this.#path)) {
+      const subject = this.#subjectOf(protection.agent, protection.market);
+      for (const { name, detail } of this.#problemsOf(protection)) {
+        const key = `${name} ${subject}`;
+        const sinceNs = before.get(key) ?? nowNs;
+        this.#sinceNs.set(key, sinceNs);
+        if (nowNs - sinceNs >= GRACE_NS) this.#raise({ name, subject, detail, isOver: () => !this.#sinceNs.has(key) });
+      }
     }
+  }
+
+  *#problemsOf(protection: Protection): Iterable<Pick<AlertCause, "name" | "detail">> {
+    const { market, lots, problem, stopLots, restingLots } = protection;
+    if (this.#contingent.stops.isJumped(protection))
+      yield { name: "exitBlocked", detail: `${this.#qtyText(market, lots)} are open: ${JUMPED}` };
+    else if (problem !== undefined)
+      yield { name: "stopNotResting", detail: `${this.#qtyText(market, stopLots - restingLots)}: ${problem}` };
+    const { desk } = this.#path.risk;
+    const bareLots = Math.abs(lots) - stopLots;
+    // A rest that no order could sell is dust once the stop has filled.
+    if (stopLots > 0 && bareLots >= leastLotsAt(desk, market, desk.references[market].bidTicks))
+      yield {
+        name: "lotsWithoutStop",
+        detail: `${this.#qtyText(market, bareLots)} of ${this.#qtyText(market, Math.abs(lots))} have no stop`,
+      };
   }
 
   onInternalFill({ market, side, qtyLots }: VenueFill, agent: number, cause: string): void {

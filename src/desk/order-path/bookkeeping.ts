@@ -1,3 +1,4 @@
+import { Listeners } from "../../core/listeners.ts";
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import type { Orders } from "../execution/orders.ts";
 import type { Transfer } from "../model/entries/ensemble-entry.ts";
@@ -18,11 +19,22 @@ export interface BookkeepingOptions {
   readonly orders: Orders;
 }
 
+/** An agent's position has changed, for whatever reason. */
+export interface PositionChange {
+  readonly agent: number;
+  readonly market: number;
+  readonly qtyLots: Lots;
+  readonly priceTicks: Ticks;
+  /** The desk's order that has filled, if any. */
+  readonly order: OrderPlan | undefined;
+}
+
 /**
  * Books orders, fills and money in the portfolio and the risk stage together. A leader and its standby both use it, so
  * that their states match.
  */
 export class Bookkeeping {
+  readonly positionListeners = new Listeners<(change: PositionChange) => void>();
   readonly #options: BookkeepingOptions;
   /** Finished orders whose fills may still be reported, oldest first. */
   readonly #done: OrderRecord[] = [];
@@ -47,6 +59,7 @@ export class Bookkeeping {
     const { market, side, qtyLots } = fill;
     risk.onFill(order ?? 0, outcome.subAccount, market, side, qtyLots);
     this.#reportFunds(fill);
+    this.#tell(outcome.subAccount, fill, this.#options.orders.of(fill.clientOrderId)?.plan);
     return outcome;
   }
 
@@ -57,6 +70,7 @@ export class Bookkeeping {
     const { market, side, qtyLots } = reversalOf(reverted.fill);
     this.#options.risk.onFill(0, reverted.subAccount, market, side, qtyLots);
     this.#reportFunds(reverted.fill);
+    this.#tell(reverted.subAccount, reverted.fill);
     return reverted;
   }
 
@@ -67,6 +81,7 @@ export class Bookkeeping {
     if (fill === undefined) return false;
     risk.onFill(0, subAccount, fill.market, fill.side, fill.qtyLots);
     this.#reportFunds(fill);
+    this.#tell(subAccount, fill);
     return true;
   }
 
@@ -83,11 +98,14 @@ export class Bookkeeping {
     portfolio.transfer(transfer);
     risk.desk.exposure.hold(transfer.buyer, transfer.market, transfer.qtyLots);
     risk.desk.exposure.hold(transfer.seller, transfer.market, 0 - transfer.qtyLots);
+    this.#tell(transfer.buyer, transfer);
+    this.#tell(transfer.seller, transfer);
   }
 
   takeFeeInKind(fee: FeeInKind): void {
     this.#options.portfolio.takeFeeInKind(fee);
     this.#options.risk.desk.exposure.hold(fee.agent, fee.market, 0 - fee.lots);
+    this.#tell(fee.agent, { ...fee, qtyLots: fee.lots });
   }
 
   /** Reserves for an order that needs no decision. Of a resting stop only its target's price counts, against self-trades. */
@@ -142,6 +160,11 @@ export class Bookkeeping {
     for (const [venue, balances] of portfolio.balances.entries()) {
       for (const [asset] of balances) this.#reportFundsOf(venue, asset);
     }
+  }
+
+  #tell(agent: number, trade: Pick<VenueFill, "market" | "qtyLots" | "priceTicks">, order?: OrderPlan): void {
+    const { market, qtyLots, priceTicks } = trade;
+    for (const listener of this.positionListeners.all) listener({ agent, market, qtyLots, priceTicks, order });
   }
 
   #reportFunds({ market, feeAsset, otherFees }: VenueFill): void {

@@ -55,6 +55,7 @@ export class ExitWatch {
   onDenied(intent: Intent, reason: string): void {
     // At a real exchange this lasts seconds at most.
     if (reason === "reconciling" && this.#desk.rules[intent.market] !== undefined) return;
+    if (this.#desk.exposure.held(intent.agent, intent.market) === 0) return;
     if (intent.isExit === true && isImmediate(intent.timeInForce)) this.#fail(intent, `denied as ${reason}`);
   }
 

@@ -2,16 +2,19 @@ import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import { Side, oppositeOf } from "../../model/side.ts";
 import type { Execution } from "../execution/execution.ts";
 import type { DeskObservers } from "../model/desk-observer.ts";
+import { leastSaleLots } from "../model/dust.ts";
 import type { DeskEntry } from "../model/entries/desk-entry.ts";
 import type { Transfer } from "../model/entries/ensemble-entry.ts";
-import { closableUnder } from "../model/market-rules.ts";
+import type { Intent } from "../model/intent.ts";
 import type { OrderRecord } from "../model/order-record.ts";
 import { HOUSE } from "../model/roster.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
 import type { Portfolio } from "../portfolio/portfolio.ts";
+import { isTaking } from "../risk/exit-price.ts";
 import type { RiskEngine } from "../risk/risk-engine.ts";
 import type { Bookkeeping } from "./bookkeeping.ts";
 import { accountLots, takeBackClosers } from "./closing-orders.ts";
+import type { Holder } from "./closing-orders.ts";
 import { openLotsOf } from "./yielding-orders.ts";
 
 /** Trades by hand that a late fill of the desk's may still turn out to precede. */
@@ -32,6 +35,8 @@ type Cut = Pick<VenueFill, "market" | "side" | "qtyLots" | "priceTicks">;
 export class InnerTrades {
   readonly #options: InnerTradesOptions;
   #unmatched: VenueFill[] = [];
+  /** By agent and market: the price of its last fill in this epoch. */
+  readonly #tradedTicks = new Map<string, Ticks>();
 
   constructor(options: InnerTradesOptions) {
     this.#options = options;
@@ -58,6 +63,7 @@ export class InnerTrades {
     if (order === undefined) this.#absorb(fill);
     this.takeFees(agent, market, priceTicks);
     if (order === undefined) return;
+    this.#tradedTicks.set(`${agent} ${market}`, priceTicks);
     if (side === Side.buy) this.#dropMissingFractions(agent, fill);
     // The owner has closed the position at the same moment. The lots that went beyond it were not the agent's.
     const beyondLots =
@@ -72,7 +78,7 @@ export class InnerTrades {
     this.#unmatched = this.#unmatched.filter((each) => !later.includes(each));
     for (const each of later) this.#absorb(each);
     if (side === Side.sell && (order.plan.stop === undefined || openLotsOf([order]) <= fill.qtyLots))
-      this.sweepDust(agent, market, priceTicks);
+      this.#sweepDust(agent, market, priceTicks);
   }
 
   /** Takes the fees that an agent has paid in a market's base asset off its position. */
@@ -91,15 +97,47 @@ export class InnerTrades {
     observers.onInternalFill(this.#fillOf({ market, side: Side.sell, qtyLots: lots, priceTicks }), agent, "fee");
   }
 
-  /** Leaves an agent flat if its coins are too few to sell and no order may change that. @returns whether it did */
-  sweepDust(agent: number, market: number, priceTicks: Ticks): boolean {
-    const { rules, exposure, listing } = this.#options.risk.desk;
-    const [own, qtyLots] = [rules[market], exposure.held(agent, market)];
-    if (own?.kind !== "spot" || qtyLots <= 0 || priceTicks === 0) return false;
-    if (exposure.working(agent, market, Side.buy) + exposure.working(agent, market, Side.sell) > 0) return false;
-    if (closableUnder(own, qtyLots, priceTicks * listing.markets[market].listed.tickLotUnits) > 0) return false;
-    this.#toHouse(agent, { market, side: Side.sell, qtyLots, priceTicks }, "dust");
+  /** A sale that has ended half done may have left dust, too. */
+  onFinal({ plan, filledLots }: OrderRecord): void {
+    if (plan.side === Side.sell && filledLots > 0 && this.#options.risk.desk.rules[plan.market] !== undefined)
+      this.#sweepDust(plan.agent, plan.market, this.#lastTradedTicks(plan));
+  }
+
+  /**
+   * Whether an order is to close a position that is too small to sell now. One that was so at its last fill already is
+   * dust, and is swept. One that only a fall has pushed below the minimum stays its agent's.
+   */
+  isTooSmallToClose(intent: Intent): boolean {
+    const { desk } = this.#options.risk;
+    const { agent, market, side, reduceOnly } = intent;
+    if (reduceOnly !== true || side !== Side.sell || !isTaking(intent, desk)) return false;
+    const { bidTicks } = desk.references[market];
+    if (!this.#isTooSmall(agent, market, bidTicks)) return false;
+    const mayGrow = desk.exposure.working(agent, market, Side.buy) > 0;
+    if (!mayGrow && this.#isTooSmall(agent, market, this.#lastTradedTicks(intent)))
+      this.#sweepDust(agent, market, bidTicks);
     return true;
+  }
+
+  /** Leaves an agent flat if its coins are too few to sell, and no order is selling them. */
+  #sweepDust(agent: number, market: number, priceTicks: Ticks): void {
+    const { exposure } = this.#options.risk.desk;
+    if (this.#isTooSmall(agent, market, priceTicks) && exposure.working(agent, market, Side.sell) === 0)
+      this.#toHouse(agent, { market, side: Side.sell, qtyLots: exposure.held(agent, market), priceTicks }, "dust");
+  }
+
+  #isTooSmall(agent: number, market: number, priceTicks: Ticks): boolean {
+    const { rules, exposure, listing } = this.#options.risk.desk;
+    const own = rules[market];
+    const lots = exposure.held(agent, market);
+    if (own?.kind !== "spot" || lots <= 0 || priceTicks === 0) return false;
+    return lots < leastSaleLots(own, priceTicks * listing.markets[market].listed.tickLotUnits);
+  }
+
+  /** After a restart, the average entry stands in for it. */
+  #lastTradedTicks({ agent, market }: Holder): Ticks {
+    const position = this.#options.portfolio.subAccounts[agent].positions[market];
+    return this.#tradedTicks.get(`${agent} ${market}`) ?? Math.round(position.averageTicks);
   }
 
   /** Closes so many lots of the agents' positions, the largest first. @returns the lots that nobody held */
@@ -111,7 +149,7 @@ export class InnerTrades {
       const qtyLots = Math.min(leftLots, this.#closable(agent, market, side));
       if (qtyLots <= 0) break;
       this.#toHouse(agent, { ...cut, qtyLots }, "outside");
-      this.sweepDust(agent, market, cut.priceTicks);
+      this.#sweepDust(agent, market, cut.priceTicks);
       leftLots -= qtyLots;
     }
     return leftLots;

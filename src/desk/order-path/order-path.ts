@@ -1,7 +1,7 @@
 import { assert } from "../../core/assert.ts";
 import type { Nanos } from "../../core/units.ts";
 import type { TimerHandle } from "../../kernel/actor.ts";
-import { SIDE_NAMES, Side } from "../../model/side.ts";
+import { SIDE_NAMES } from "../../model/side.ts";
 import type { ExecutionHost } from "../execution/execution-host.ts";
 import type { ExecutionPolicy } from "../execution/execution-policy.ts";
 import { Execution, type Yielding } from "../execution/execution.ts";
@@ -20,7 +20,6 @@ import { mayRest } from "../model/right-of-way.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
 import type { FinalityEvent, VenueEvent, VenuePort } from "../model/venue-port.ts";
 import type { Portfolio } from "../portfolio/portfolio.ts";
-import { isTaking } from "../risk/exit-price.ts";
 import { ordersInTheWay } from "../risk/in-the-way.ts";
 import type { RiskDecision, RiskEngine } from "../risk/risk-engine.ts";
 import { AccountSync } from "./account-sync.ts";
@@ -100,6 +99,11 @@ export class OrderPath {
     this.memory = new PathMemory({ risk, portfolio, execution, books: this.#books, accounts: this.accounts.seen });
   }
 
+  /** They hear of each change of a position, in a standby too. */
+  get positionListeners(): Bookkeeping["positionListeners"] {
+    return this.#books.positionListeners;
+  }
+
   /** Whether it forgets finished orders early, because there were too many. */
   get isCrowded(): boolean {
     return this.accounts.isCrowded;
@@ -109,7 +113,10 @@ export class OrderPath {
   onIntent(wanted: Intent): IntentOutcome {
     const isSound = wanted.side in SIDE_NAMES && wanted.market in this.portfolio.listing.markets;
     const intent = isSound ? asClosing(wanted, this.execution, this.risk.desk) : wanted;
-    if (isSound && this.#closesDust(intent)) return deniedAs("minNotional");
+    if (isSound && this.#inner.isTooSmallToClose(intent)) {
+      this.exits.onDenied(intent, "minNotional");
+      return deniedAs("minNotional");
+    }
     const venue = this.portfolio.listing.markets[intent.market]?.venue;
     if (intent.isExit !== true && venue !== undefined && !this.#hasRoom(venue)) {
       return deniedAs("tooManyWorking");
@@ -151,12 +158,6 @@ export class OrderPath {
     const plan = stopPlanOf(terms, this.risk);
     this.#books.reserve(plan, 0);
     this.execution.place(plan);
-  }
-
-  #closesDust(intent: Intent): boolean {
-    const { agent, market, side, reduceOnly } = intent;
-    if (reduceOnly !== true || side !== Side.sell || !isTaking(intent, this.risk.desk)) return false;
-    return this.#inner.sweepDust(agent, market, this.risk.desk.references[market].bidTicks);
   }
 
   #hasRoom(venue: number): boolean {
@@ -316,6 +317,7 @@ export class OrderPath {
       },
       onFinal: (order) => {
         this.#books.close(order);
+        this.#inner.onFinal(order);
         this.exits.onFinal(order);
         observers.onFinal(order);
         this.execution.releaseHeld(this.#wouldOpen);

@@ -22,6 +22,11 @@ export class Position {
     this.listed = listed;
   }
 
+  /** The average entry price, without fees; 0 when flat. */
+  get averageTicks(): number {
+    return this.lots === 0 ? 0 : Number(this.average.costUnits) / Math.abs(this.lots) / this.listed.tickLotUnits;
+  }
+
   /** Negative when short. */
   get lots(): Lots {
     return this.average.lots;

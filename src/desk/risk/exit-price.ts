@@ -67,6 +67,11 @@ export function exitTicks(
   return Math.min(priceTicksMax, Math.max(1, sign * worst));
 }
 
+/** How far from the mid an agent's market order may trade, by its collars. */
+export function reachMillionths({ scopes }: RiskDesk, market: number, agent: number): number {
+  return Math.min(REACH_MILLIONTHS, ...scopes.of(market, agent).map(({ limits }) => limits.collarMax ?? Infinity));
+}
+
 /** The best opposite price. Without any prices, a position at a real exchange is closed by the last that were known. */
 export function touchTicks(
   { references, lastMidTicks, exposure }: RiskDesk,

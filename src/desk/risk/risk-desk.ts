@@ -1,4 +1,5 @@
 import type { Lots, Nanos, Ticks, Units } from "../../core/units.ts";
+import { leastSaleLots, saleRulesOf } from "../model/dust.ts";
 import type { DeskListing } from "../model/listing.ts";
 import type { MarketRules } from "../model/market-rules.ts";
 import { unknownReference } from "../model/reference.ts";
@@ -121,4 +122,10 @@ export function openRiskDesk({
 export function sellsOwnCoinsOnly({ rules, sellsHoldings, funds, listing }: RiskDesk, market: number): boolean {
   const { venue, listed } = listing.markets[market];
   return rules[market]?.kind === "spot" && !sellsHoldings && funds.credit(venue, listed.baseAsset) === 0;
+}
+
+/** The fewest lots by which a position can be reduced at this price. */
+export function leastLotsAt({ rules, listing }: RiskDesk, market: number, priceTicks: number): number {
+  const { instrument, tickLotUnits, notionalUnitsMin } = listing.markets[market].listed;
+  return leastSaleLots(rules[market] ?? { ...saleRulesOf(instrument), notionalUnitsMin }, priceTicks * tickLotUnits);
 }

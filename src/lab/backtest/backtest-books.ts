@@ -57,7 +57,15 @@ export class BacktestBooks {
   }
 
   fill(timeMs: number, fill: BarFill): void {
-    this.#options.recorder.fill(this.#tracked(timeMs, fill));
+    const { recorder, instrument } = this.#options;
+    const tracked = this.#tracked(timeMs, fill);
+    recorder.fill(tracked);
+    if (fill.dustLots !== undefined) {
+      // As on a desk, the trade ends and the house keeps the rest.
+      const dust = { ...tracked, qty: numberOnGrid(fill.dustLots, instrument.lot), fee: 0 };
+      recorder.transfer(dust);
+      recorder.transfer({ ...dust, agent: "house", side: "buy", tag: "dust", exit: undefined });
+    }
     this.totals.fills++;
     this.totals.fees += this.#money(fill.feeUnits);
   }

@@ -17,6 +17,7 @@ import type { IncidentKind } from "./incidents.ts";
 
 /** A target that lacks no more than this share of the buying power is only trimmed. */
 export const TRIM_MAX = 0.01;
+const REMAINDER_SHARE = 0.01;
 
 export interface BarDeskObserver {
   onDecided(order: BarOrder, leg: Leg, lots: Lots, decision: RiskDecision): void;
@@ -63,6 +64,8 @@ export class BarDesk implements BarClient {
   onRefused: (() => void) | undefined;
   readonly #onFill: (fill: BarFill) => void;
   #fills = 0;
+  #lastFillLots = 0;
+  #tooSmallAtFill = 0;
   #replaces = 0;
   #isAtLossLimit = false;
   #isMember = true;
@@ -117,6 +120,23 @@ export class BarDesk implements BarClient {
 
   onHeldBack(): void {
     this.note("volume");
+  }
+
+  onTooSmall(): void {
+    if (this.#tooSmallAtFill !== this.#fills) this.note("tooSmall");
+    this.#tooSmallAtFill = this.#fills;
+  }
+
+  /** Ends the orders whose `expireAfter` has passed, before the strategy gets this close. */
+  expire(): void {
+    const { orders } = this.venue;
+    for (const order of orders.all)
+      if (this.nowNs >= order.expiresNs && order.request.expiresNs !== undefined) orders.end(order, "expired", "none");
+  }
+
+  /** Whether its last sale has left a position so small that the strategy can hardly have meant it. */
+  get holdsRemainder(): boolean {
+    return this.account.lots !== 0 && Math.abs(this.account.lots) < REMAINDER_SHARE * this.#lastFillLots;
   }
 
   #cancelOpeningOrders(): void {
@@ -241,11 +261,14 @@ export class BarDesk implements BarClient {
 
   onFill(fill: BarFill): void {
     const { order, priceTicks, qtyLots, liquidity, feeUnits } = fill;
-    const { exit } = fill;
+    const { exit, dustLots = 0 } = fill;
+    if (dustLots > 0) this.note("dust");
+    this.#lastFillLots = qtyLots;
     if (exit === "delisting" || exit === "expiry" || exit === "marginCall" || exit === "universe") this.note(exit);
     this.largestLots = Math.max(this.largestLots, qtyLots);
     this.risk.onFill(fill);
-    this.tradedUnits -= signOf(fill.side) * qtyLots * priceTicks * this.account.terms.tickLotUnits + feeUnits;
+    this.tradedUnits -=
+      signOf(fill.side) * (qtyLots + dustLots) * priceTicks * this.account.terms.tickLotUnits + feeUnits;
     this.#onFill(fill);
     this.observer?.onFill(fill);
     this.reports.push({
@@ -260,6 +283,7 @@ export class BarDesk implements BarClient {
       tradeId: ++this.#fills,
       fee: feeUnits / powerOfTen(this.market.instrument.quoteDecimals),
       exit,
+      ...(dustLots > 0 && { heldLots: 0 }),
     });
     if (order?.reservation !== undefined) return;
     // Working orders that were to close these lots would now open a position.

@@ -53,7 +53,7 @@ export class BarHost implements AgentHost {
   constructor(handlers: AgentHandlers, first: Lane, options: BarHostOptions) {
     this.#clock = first.desk;
     this.#options = options;
-    this.port = new BarPort(options, (market, exits) => this.send(market, { kind: "setExits", exits }));
+    this.port = new BarPort(options, (market, update) => this.send(market, { kind: "setExits", ...update }));
     this.port.add(first);
     this.desk = deskOf(this.port.markets, (market) => this.port.laneOf(market).features);
     this.agent = new HostedAgent(options.name, handlers, this);
@@ -138,10 +138,10 @@ export class BarHost implements AgentHost {
     if (command.kind === "submit") {
       const { timeInForce, handling } = command.request;
       const expiresNs = timeInForce === TimeInForce.DAY ? dayEndNs : (handling?.expireTimeNs ?? Infinity);
-      trading.submit(barOrder(command.request, expiresNs));
+      trading.submit(barOrder(command.request, Math.min(expiresNs, command.request.expiresNs ?? Infinity)));
     } else if (command.kind === "replace") trading.replace(command.orderId, command.change);
     else if (command.kind === "cancel") trading.cancel(command.orderId);
-    else if (command.kind === "setExits") trading.venue.orders.setExits(command.exits);
+    else if (command.kind === "setExits") this.port.laneOf(trading.market).setExits(command);
     else trading.cancelAll();
   }
 

@@ -131,6 +131,7 @@ export class BarLoop {
     desk.venue.finish(ticks);
     lane.mayTrade = lane.outbox.length + desk.venue.orders.all.length + desk.algorithms.parents.size > 0;
     this.pass(chunk, row, Math.min(closeOfRow(chunk, row, bars.intervalMs), latestMs));
+    desk.expire();
     if (books.hasCarry) books.accrue(this.nowMs - 1, ticks.close);
   }
 

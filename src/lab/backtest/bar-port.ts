@@ -1,13 +1,14 @@
 import type { Bar } from "../../agents/bar.ts";
 import type { Market } from "../../agents/market.ts";
-import type { Fill } from "../../agents/port.ts";
 import type { Adjustment } from "../../agents/strategy/adjustment.ts";
 import { priceOf } from "../../agents/strategy/plain-numbers.ts";
 import type { BarListener, BarRequest, PlotPoint, StrategyPort } from "../../agents/strategy/strategy-port.ts";
+import type { HostedFill } from "../../agents/strategy/working-orders.ts";
 import { assert } from "../../core/assert.ts";
 import { powerOfTen } from "../../core/decimal.ts";
-import { nearestOf, pricesOf } from "../../desk/contingent/position-exits.ts";
-import { onlyReduces, signOf } from "../../venues/bars/bar-order.ts";
+import { nearestOf } from "../../desk/model/exit-prices.ts";
+import type { ExitUpdate } from "../../desk/model/position-plan.ts";
+import { leastLotsAt, onlyReduces, signOf } from "../../venues/bars/bar-order.ts";
 import type { BarCommand } from "./bar-command.ts";
 import type { BarDesk } from "./bar-desk.ts";
 import { BarFeatures } from "./bar-features.ts";
@@ -67,9 +68,15 @@ export class Lane {
     }
   }
 
-  onFill({ side, qtyLots, priceTicks, feeUnits, market }: Fill): void {
+  setExits(update: ExitUpdate): void {
+    const { venue, risk } = this.desk;
+    const lastTicks = risk.closeTicks || Math.round(this.averageTicks);
+    venue.orders.exits.set(update, { lastTicks, entryTicks: this.averageTicks });
+  }
+
+  onFill({ side, qtyLots, priceTicks, feeUnits, market, heldLots }: HostedFill): void {
     const before = this.lots;
-    this.lots += side === "buy" ? qtyLots : 0 - qtyLots;
+    this.lots = heldLots ?? before + (side === "buy" ? qtyLots : 0 - qtyLots);
     this.toldUnits -= (this.lots - before) * priceTicks * market.instrument.tickLotUnits + feeUnits;
     if (before * this.lots <= 0) this.averageTicks = this.lots && priceTicks;
     else if (this.lots / before > 1)
@@ -128,8 +135,10 @@ export class BarPort implements StrategyPort {
   cash(): number {
     let { cash } = this.#options;
     for (const { desk, toldUnits } of this.lanes) {
-      const { earnedUnits, rate } = desk.account;
-      cash += (earnedUnits - (desk.tradedUnits - toldUnits) * rate) / powerOfTen(desk.market.instrument.quoteDecimals);
+      const { earnedUnits, dustCostUnits, rate } = desk.account;
+      cash +=
+        (earnedUnits - (desk.tradedUnits - toldUnits - dustCostUnits) * rate) /
+        powerOfTen(desk.market.instrument.quoteDecimals);
     }
     return cash;
   }
@@ -156,9 +165,25 @@ export class BarPort implements StrategyPort {
 
   holding(market: Market): ReturnType<StrategyPort["holding"]> {
     const { desk, averageTicks } = this.laneOf(market);
-    const exits = desk.venue.orders.exits();
-    if (exits.length === 0) return { averageTicks, stopTicks: undefined, profitTicks: undefined };
-    return { averageTicks, ...nearestOf(exits.map(pricesOf), desk.account.lots) };
+    const { all, exits } = desk.venue.orders;
+    if (all.length === 0) return { averageTicks, stopTicks: undefined, profitTicks: undefined, stopLots: 0 };
+    return { averageTicks, ...nearestOf(exits.prices(), desk.account.lots) };
+  }
+
+  age(market: Market, ageMs: number): void {
+    const { mayTrade, outbox, desk } = this.laneOf(market);
+    const { exits } = desk.venue.orders;
+    // A command that waits may set exits that go by age.
+    if (mayTrade && (outbox.length > 0 || exits.plan.changesAt(ageMs))) exits.age(ageMs);
+  }
+
+  feeRate(market: Market): number {
+    return this.laneOf(market).desk.rules.takerMillionths / 1e6;
+  }
+
+  leastLots(market: Market, priceTicks?: number): number {
+    const { desk, lots } = this.laneOf(market);
+    return lots > 0 ? leastLotsAt(desk.rules, priceTicks ?? desk.risk.closeTicks) : 1;
   }
 
   follow({ intervalMs, count }: BarRequest, listener: BarListener): void {

@@ -243,8 +243,9 @@ export class BarRisk {
     return decision;
   }
 
-  onFill({ order, side, qtyLots }: BarFill): void {
+  onFill({ order, side, qtyLots, dustLots }: BarFill): void {
     this.#engine.onFill(order?.reservation ?? 0, AGENT, 0, side, qtyLots);
+    if (dustLots !== undefined) this.desk.exposure.hold(AGENT, 0, 0 - dustLots);
   }
 
   /** The reservations that break a limit after a fill that had none, such as an exit's. */

@@ -43,6 +43,27 @@ const KINDS = {
     what: "cut by more than 5% to fit whole lots",
     advice: "use a smaller --lot, or more --cash",
   },
+  dust: {
+    check: "dust",
+    severity: "note",
+    noun: "rest",
+    what: "too small to sell, and kept in the books without counting as a position",
+    advice: "exits.targets and close with a share leave no such rest",
+  },
+  tooSmall: {
+    check: "minimum",
+    severity: "warning",
+    noun: "position",
+    what: "worth less than the smallest order, so that the sale had to wait for a higher price",
+    advice: "trade larger amounts",
+  },
+  remainder: {
+    check: "remainder",
+    severity: "warning",
+    noun: "tiny position",
+    what: "left by a partial exit and still held at the end, which stops a strategy that enters only when it is flat",
+    advice: "use exits.targets, whose last one takes all that is left, or give a spot exchange's --min-notional",
+  },
   delisting: {
     check: "universe",
     severity: "warning",

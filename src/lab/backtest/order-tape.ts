@@ -9,6 +9,9 @@ export type Checkpoint = readonly [timeMs: number, digest: string];
 /** Each of the first instants with an order has a checkpoint. Later ones thin out geometrically. */
 export const DENSE_CHECKPOINTS = 50;
 
+/** Stored tapes lack this field of an order's label. Its effect shows in the fills. */
+const JOINS = /,"joins":"\w+"/;
+
 /** Hashes an agent's orders, so that two runs can be compared without keeping them. */
 export class OrderTape {
   readonly #hash = new RollingHash();
@@ -25,7 +28,7 @@ export class OrderTape {
       this.#nextCheckpoint += Math.ceil(this.#nextCheckpoint / DENSE_CHECKPOINTS);
     }
     this.#timeMs = timeMs;
-    this.#hash.longText(JSON.stringify([timeMs, command]));
+    this.#hash.longText(JSON.stringify([timeMs, command]).replace(JOINS, ""));
   };
 
   get digest(): string {

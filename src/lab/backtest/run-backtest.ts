@@ -148,6 +148,7 @@ function recordOf(stage: Stage, sleeves: readonly Sleeve[], portfolio?: Portfoli
   const lacks = agents.map(({ universe }) => universe?.lack());
   if (stage.toMs === Infinity && !lacks.includes(undefined))
     throw new UserError(`${name} has too little history: ${lacks[0]}`);
+  for (const { desk } of sleeves) if (desk.holdsRemainder) desk.note("remainder");
   const marks = new Map(
     sleeves.map(({ desk, books, lane }, at) => [
       desk.market.symbol,

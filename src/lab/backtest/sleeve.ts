@@ -3,6 +3,7 @@ import { ticksOf } from "../../agents/strategy/plain-numbers.ts";
 import { assert } from "../../core/assert.ts";
 import { powerOfTen } from "../../core/decimal.ts";
 import { UserError } from "../../core/errors.ts";
+import { saleRulesOf } from "../../desk/model/dust.ts";
 import { MarginAccount } from "../../venues/bars/margin-account.ts";
 import type { BacktestAgent } from "./backtest-agents.ts";
 import { BacktestBooks } from "./backtest-books.ts";
@@ -81,7 +82,12 @@ function openSleeve(stage: Stage, { name, handlers, markets }: BacktestAgent, ma
   assert(terms !== undefined, "an agent's markets are those of the stage");
   const { bars } = terms;
   const account = new MarginAccount(marginTermsOf(terms, instrument, settings, { currency, hasMarginCalls }));
-  const rules = fillRulesOf(terms, instrument, settings, options.feeScale);
+  const funding = fundingOf(options.funding, symbol);
+  // Only a spot exchange keeps a small position from being closed.
+  const isSpot =
+    terms.kind === "coin" && funding === undefined && settings.leverage <= 1 && !settings.legacyInstruments;
+  const sales = isSpot && instrument.notionalUnitsMin > 0 ? saleRulesOf(instrument) : undefined;
+  const rules = { ...fillRulesOf(terms, instrument, settings, options.feeScale), sales };
   const desk = new BarDesk({
     market,
     account,
@@ -96,7 +102,7 @@ function openSleeve(stage: Stage, { name, handlers, markets }: BacktestAgent, ma
   desk.verdicts = options.verdicts;
   desk.onRefused = () => options.onRefused?.(loop.nowMs, symbol);
   const carry = {
-    funding: fundingOf(options.funding, symbol),
+    funding,
     borrow,
     daysPerYear: calendar.periodsPerYear < 365 ? 360 : 365,
   };

@@ -1,3 +1,4 @@
+import { nearestOf } from "../../desk/model/exit-prices.ts";
 import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
 import { LIMITS } from "../../desk/model/limits.ts";
 import { limitUse } from "../../desk/risk/limit-use.ts";
@@ -7,9 +8,8 @@ import type { Desk } from "../../trading/desk.ts";
 import { limitValueText } from "../summary/limit-changes.ts";
 import { unitsText } from "../summary/units-text.ts";
 import type { AgentView, DeskView, HoldingView, Level, LimitView, MarketView, Money, PositionView } from "./state.ts";
-import { nearestOf } from "../../desk/contingent/position-exits.ts";
 import { protectionOf } from "../../desk/contingent/protection.ts";
-import { isAnyPrice, isBeingClosed } from "../../trading/close-position.ts";
+import { isBeingClosed } from "../../trading/close-position.ts";
 
 export const BOOK_LEVELS = 10;
 
@@ -172,10 +172,7 @@ function holdingViews(desk: Desk): HoldingView[] {
   return protectionOf(desk.agents.contingent, desk.path).map(
     ({ agent, market, lots, exits, stopLots, restingLots, problem = null }) => {
       const { average, listed } = desk.path.portfolio.subAccounts[agent].positions[market];
-      const { stopTicks = null, profitTicks = null } = nearestOf(
-        exits.filter((exit) => !isAnyPrice(exit.stopTicks)),
-        lots,
-      );
+      const { stopTicks = null, profitTicks = null } = nearestOf(exits, lots);
       return {
         agent: desk.roster.agents[agent],
         market,

@@ -22,6 +22,9 @@ const DAY_MS = NS_PER_DAY / NS_PER_MILLISECOND;
 const ALERT_KNOWN_MS = 3_600_000;
 const REASONS: Readonly<Record<string, string>> = {
   takeProfit: "target",
+  trailingStop: "trailing stop",
+  breakEven: "break-even stop",
+  time: "time limit",
   operator: "closed by the operator",
   outside: "closed outside the desk",
 };
@@ -154,11 +157,15 @@ function changeText(change: PositionChange, { options }: Desk, holdings: readonl
     const result = `${signed(profit)} ${options.listing.assets.assets[quoteAsset].code} (${signed((100 * profit) / entryNotional / (first.pointValue ?? 1))}%)`;
     return `EXIT ${deal}; ${result} from ${onGrid(entryNotional / qty)}; ${held}; reason: ${reason}`;
   }
-  const { stopPrices = [], targetPrices = [] } =
-    holdings.find(
-      (each) => each.agent === first.agent && each.venue === first.venue && each.symbol === first.instrument,
-    ) ?? {};
+  const {
+    stopPrices = [],
+    targetPrices = [],
+    stopQty,
+  } = holdings.find(
+    (each) => each.agent === first.agent && each.venue === first.venue && each.symbol === first.instrument,
+  ) ?? {};
   const exits = [...stopPrices.map((price) => `stop ${price}`), ...targetPrices.map((price) => `target ${price}`)];
+  if (stopQty !== undefined) exits.push(`only ${stopQty} have a stop`);
   return [`ENTRY ${deal}`, held, ...exits, ...(first.tag === undefined ? [] : [`tag: ${first.tag}`])].join("; ");
 }
 

@@ -12,6 +12,8 @@ export interface HoldingStatus {
   readonly qty: string;
   readonly entryPrice: string;
   readonly stopPrices: readonly string[];
+  /** How much of it has a stop, if that is only a part. */
+  readonly stopQty?: string;
   readonly targetPrices: readonly string[];
   /** The targets that are no part of a resting stop, so that a halt cancels them. */
   readonly loneTargetPrices?: readonly string[];
@@ -38,27 +40,30 @@ export interface DifferenceStatus {
 }
 
 export function holdingsOf(desk: Desk, isPaper = false): readonly HoldingStatus[] {
-  return protectionOf(desk.agents.contingent, desk.path).map(({ agent, market, lots, exits, restingLots, problem }) => {
-    const { average, listed } = desk.path.portfolio.subAccounts[agent].positions[market];
-    const { tick, lot } = listed.instrument;
-    const prices = (field: "stopTicks" | "profitTicks"): string[] =>
-      Array.from(new Set(exits.flatMap((exit) => exit[field] ?? [])), (ticks) => formatOnGrid(ticks, tick));
-    const tied = desk.path.execution.orders
-      .stopsOf(agent, market)
-      .flatMap(({ plan }) => plan.stop?.targetTicks ?? [])
-      .map((ticks) => formatOnGrid(ticks, tick));
-    return {
-      ...namesOf(desk, agent, market),
-      qty: formatOnGrid(lots, lot),
-      entryPrice: formatOnGrid(Math.round(Math.abs(Number(average.costUnits) / lots / listed.tickLotUnits)), tick),
-      stopPrices: prices("stopTicks"),
-      targetPrices: prices("profitTicks"),
-      loneTargetPrices: prices("profitTicks").filter((price) => !tied.includes(price)),
-      isPaper,
-      restingQty: formatOnGrid(restingLots, lot),
-      problem: problem ?? null,
-    };
-  });
+  return protectionOf(desk.agents.contingent, desk.path).map(
+    ({ agent, market, lots, exits, stopLots, restingLots, problem }) => {
+      const { average, listed } = desk.path.portfolio.subAccounts[agent].positions[market];
+      const { tick, lot } = listed.instrument;
+      const prices = (field: "stopTicks" | "profitTicks"): string[] =>
+        Array.from(new Set(exits.flatMap((exit) => exit[field] ?? [])), (ticks) => formatOnGrid(ticks, tick));
+      const tied = desk.path.execution.orders
+        .stopsOf(agent, market)
+        .flatMap(({ plan }) => plan.stop?.targetTicks ?? [])
+        .map((ticks) => formatOnGrid(ticks, tick));
+      return {
+        ...namesOf(desk, agent, market),
+        qty: formatOnGrid(lots, lot),
+        entryPrice: formatOnGrid(Math.round(Math.abs(Number(average.costUnits) / lots / listed.tickLotUnits)), tick),
+        stopPrices: prices("stopTicks"),
+        ...(stopLots > 0 && stopLots < Math.abs(lots) && { stopQty: formatOnGrid(stopLots, lot) }),
+        targetPrices: prices("profitTicks"),
+        loneTargetPrices: prices("profitTicks").filter((price) => !tied.includes(price)),
+        isPaper,
+        restingQty: formatOnGrid(restingLots, lot),
+        problem: problem ?? null,
+      };
+    },
+  );
 }
 
 export function waitingOf(desk: Desk): readonly WaitingStatus[] {
@@ -114,7 +119,7 @@ function positionText(holding: HoldingStatus): string {
   const target = targetPrices.length === 0 ? "" : `, target ${targetPrices.join(" and ")}`;
   const held = `${agent} holds ${qty} ${symbol} at ${venue} from ${entryPrice}${target}`;
   if (stopPrices.length === 0) return `${held}, with no stop`;
-  const stop = `stop ${stopPrices.join(" and ")}`;
+  const stop = `stop ${stopPrices.join(" and ")}${holding.stopQty === undefined ? "" : `, for only ${holding.stopQty},`}`;
   const rests = `rests ${holding.isPaper === true ? "in the paper account" : "at the exchange"}${Number(restingQty) < Math.abs(Number(qty)) ? ` for ${restingQty}` : ""}`;
   if (problem === null) return `${held}; its ${stop} ${rests}`;
   return `${held}; its ${stop} ${Number(restingQty) > 0 ? `${rests}, and the remainder is` : "waits at the desk, so it is"} UNPROTECTED while the desk is away: ${problem}`;

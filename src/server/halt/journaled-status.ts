@@ -1,5 +1,6 @@
 import { formatOnGrid } from "../../core/decimal.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
+import { mayRest } from "../../desk/model/right-of-way.ts";
 import type { Portfolio } from "../../desk/portfolio/portfolio.ts";
 import { unitsText } from "../../runs/summary/units-text.ts";
 import { exitReasonOf } from "../../trading/agents/fill-details.ts";
@@ -73,7 +74,7 @@ function holdingsOf({ portfolio, orders }: JournaledBooks, isPaper: boolean): Ho
         stops.flatMap(({ plan }) => plan.stop?.[field] ?? []).map((ticks) => formatOnGrid(ticks, tick));
       const loneTargetPrices = orders.unfinished
         .filter(({ plan }) => plan.agent === agent && plan.market === market && plan.stop === undefined)
-        .filter(({ plan }) => exitReasonOf({ liquidity: "maker" }, plan) === "takeProfit")
+        .filter(({ plan }) => mayRest(plan) && exitReasonOf({ liquidity: "maker" }, plan) !== undefined)
         .map(({ plan }) => formatOnGrid(plan.worstTicks, tick));
       const restingLots = stops.reduce(
         (sum, { plan, clientOrderId }) => sum + plan.qtyLots - portfolio.filledLots(market, clientOrderId),

@@ -18,8 +18,8 @@ const KINDS_OF_FORMAT_3: ReadonlySet<string> = new Set(
 const KIND = /^\{"kind":"(\w+)"/;
 /** Nor does it know a resting stop, or profit in a market that is gone. */
 const LATER_FIELD = /"(?:stop|delisted)":[[{]/;
-/** A position's plan of exits, or an entry order that has carried its stop, in any line of an entry. */
-const OF_FORMAT_6 = /^\{"kind":"(?:positionPlanned|plansOpened)"|"(?:carriedBy|earlierLots)":\d/m;
+/** A position's plan of exits, a strategy's trades and orders, or an entry order that has carried its stop, in any line of an entry. */
+const OF_FORMAT_6 = /^\{"kind":"positionPlanned"|"joins":"|"trades":\{"open"|"(?:carriedBy|earlierLots)":\d/m;
 
 /**
  * An entry of several lines holds a desk's whole state under another listing, and replaces all before it. Unlike a

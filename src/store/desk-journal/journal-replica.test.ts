@@ -76,7 +76,7 @@ test("a restatement replaces what came before, and is withheld from a host that 
 test.each([
   ['{"kind":"sessionKept"}', 5],
   ['{"kind":"positionPlanned"}', 6],
-  ['{"kind":"plansOpened"}', 6],
+  ['{"kind":"strategySaved","trades":{"open":[]}}', 6],
   ['{"kind":"orderPlaced","plan":{"carriedBy":1}}', 6],
 ])("%s raises the format to %i for good", (entry, format) => {
   const [leader, copy] = [open(), open()];

@@ -127,6 +127,7 @@ export class AgentReports {
       event = agent.working.take({ ...event, fee: plainFeeOf(fill, this.#path.portfolio.listing), exit });
       if (leavesLots === 0 && exit === undefined) this.onEnded(number, orderId);
     }
+    if (agent.strategy !== undefined) event = { ...event, heldLots: agent.position(event.market) };
     if (this.#isFreeFor(agent)) agent.handlers.onFill(agent, event);
     else this.#reportLater({ agent, order: undefined, fill: event });
   }

@@ -4,6 +4,10 @@ import { qtyOf } from "../../agents/strategy/plain-numbers.ts";
 import { powerOfTen } from "../../core/decimal.ts";
 import type { Units } from "../../core/units.ts";
 import type { OrderLabel } from "../../desk/model/order-label.ts";
+import { HOUSE } from "../../desk/model/roster.ts";
+import type { VenueFill } from "../../desk/model/venue-fill.ts";
+import { leastLotsAt } from "../../desk/risk/risk-desk.ts";
+import { Side } from "../../model/side.ts";
 import type { AgentSupervisor } from "./agent-supervisor.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import type { DeskAccount } from "./desk-account.ts";
@@ -36,11 +40,38 @@ export class BarAgents {
     this.#desk = desk;
     this.#host = host;
     this.bars = new DeskBars(desk, host.questions);
-    this.memory = new StrategyMemory(desk.options, (id) => desk.path.execution.orders.of(id)?.plan);
+    this.memory = new StrategyMemory(desk.options, desk.path);
     this.purchases = new HeldPurchases(desk, { ...host, roomOf: (agent) => this.#roomOf(agent) });
+    desk.observers.add({
+      onFill: (fill, _order, outcome) => {
+        if (outcome.kind === "booked") this.#onFill(fill, outcome.subAccount);
+      },
+    });
     host.reports.onEnded = (agent, orderId) => {
       if (this.#ports.get(agent)?.ids.delete(orderId) === true) this.purchases.onEnded(agent, orderId);
     };
+  }
+
+  /** In a simulated market, a strategy's dust goes to the house as at an exchange: once the sale is journaled, and before it is told. */
+  #onFill({ market, side, priceTicks }: VenueFill, agent: number): void {
+    const { path, timers } = this.#desk;
+    const { rules, exposure } = path.risk.desk;
+    if (side !== Side.sell || !this.#strategies.has(agent) || rules[market] !== undefined) return;
+    const isSmall = (): boolean =>
+      exposure.held(agent, market) > 0 &&
+      exposure.held(agent, market) < leastLotsAt(path.risk.desk, market, priceTicks);
+    if (!isSmall()) return;
+    timers.after(0, () => {
+      if (!isSmall() || exposure.working(agent, market, Side.sell) > 0) return;
+      path.transfer({
+        cause: "dust",
+        market,
+        buyer: HOUSE,
+        seller: agent,
+        qtyLots: exposure.held(agent, market),
+        priceTicks,
+      });
+    });
   }
 
   /** Every agent has a port, through which it can read its account. */
@@ -69,6 +100,7 @@ export class BarAgents {
   }
 
   start(): void {
+    if (this.#strategies.size > 0) this.#desk.record.features.add("strategy");
     for (const text of this.#desk.options.notices ?? []) this.#desk.record.notice(text);
     if (this.#strategies.size < 2 || this.#withoutCapital.length === 0) return;
     if (this.#desk.options.budgetUnits !== undefined) return;
@@ -84,7 +116,7 @@ export class BarAgents {
     if (port === undefined) return this.#host.send(agent, market, request);
     const { orderId, label = { orderId } } = request;
     port.ids.add(orderId);
-    this.witness?.onOrder(agent, port.markets[market], request);
+    if (request.attempt?.isRepeat !== true) this.witness?.onOrder(agent, port.markets[market], request);
     this.purchases.submit(agent, market, { ...request, label });
   }
 

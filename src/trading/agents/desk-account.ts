@@ -13,7 +13,7 @@ import { assert } from "../../core/assert.ts";
 import type { Ticks, Units } from "../../core/units.ts";
 import { NS_PER_DAY } from "../../core/units.ts";
 import type { HeldPosition } from "../../desk/contingent/position-exits.ts";
-import { exitsOf, joinExits, pricesOf, setExits } from "../../desk/contingent/position-exits.ts";
+import { exitsOf, pricesOf, updatePlan } from "../../desk/contingent/position-exits.ts";
 import { wholeBook } from "../../desk/ingest/whole-book.ts";
 import type { Expense } from "../../desk/model/entries/expense-entry.ts";
 import type { Exits } from "../../desk/model/exits.ts";
@@ -21,11 +21,12 @@ import type { IntentBasis, IntentTerms } from "../../desk/model/intent.ts";
 import type { RiskVerdict } from "../../desk/model/intent-outcome.ts";
 import { LIMITS } from "../../desk/model/limits.ts";
 import type { BookSnapshotEvent } from "../../desk/model/market-event.ts";
+import type { ExitUpdate } from "../../desk/model/position-plan.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
 import { closableUnder } from "../../desk/model/market-rules.ts";
 import { exitTicks } from "../../desk/risk/exit-price.ts";
 import { limitUse } from "../../desk/risk/limit-use.ts";
-import { isPrice, PRICE_TICKS_MAX } from "../../model/instrument.ts";
+import { isPrice } from "../../model/instrument.ts";
 import type { Asset } from "../../model/listing.ts";
 import type { AgentGroups } from "./agent-groups.ts";
 import type { AgentReports } from "./agent-reports.ts";
@@ -142,13 +143,13 @@ export class DeskAccount implements AgentAccount {
 
   holding(market: Market): Holding {
     const position = this.#positionIn(market);
-    const { lots, average, listed } = this.#path.portfolio.subAccounts[this.#agent].positions[position.market];
+    const { lots, average, averageTicks } = this.#path.portfolio.subAccounts[this.#agent].positions[position.market];
     const rules = this.#path.risk.desk.rules[position.market];
     return {
       lots,
       isDust:
         rules !== undefined && closableUnder(rules, Math.abs(lots), Number(average.costUnits) / Math.abs(lots)) === 0,
-      averageTicks: lots === 0 ? 0 : Number(average.costUnits) / Math.abs(lots) / listed.tickLotUnits,
+      averageTicks,
       exits: exitsOf(this.#desk.waiting.of(this.#agent), position).map((order) => {
         const { stopTicks, profitTicks } = pricesOf(order);
         const sentLots = this.#desk.waiting.of(this.#agent).sentLots(order.number);
@@ -215,24 +216,28 @@ export class DeskAccount implements AgentAccount {
       prices.length > 0 && prices.every(isPrice),
       "setExits: expected stopTicks or profitTicks, in whole ticks above 0",
     );
-    const position = this.#positionIn(market);
+    return this.holding(market).lots !== 0 && this.updateExits(market, { exits });
+  }
+
+  /** @returns false if there are no lots whose exits could change */
+  updateExits(market: Market, update: ExitUpdate): boolean {
     let isSet = false;
+    this.#desk.record.features.add("setExits");
     this.#desk.reports.serve(() => {
-      isSet = setExits(this.#desk.waiting.of(this.#agent), position, exits);
+      isSet = updatePlan(this.#desk.waiting.of(this.#agent), this.#positionIn(market), update);
     });
     return isSet;
   }
 
-  joinExits(market: Market): void {
-    this.#desk.reports.serve(() => joinExits(this.#desk.waiting.of(this.#agent), this.#positionIn(market)));
+  age(market: Market, ageMs: number): void {
+    this.#desk.reports.serve(() => this.#desk.waiting.of(this.#agent).plans.age(this.#positionIn(market), ageMs));
   }
 
   close(market: Market): void {
-    const { lots, exits } = this.holding(market);
-    // Every price triggers such a stop. It waits while the book is empty, and needs no renewal.
-    const stopTicks = lots > 0 ? PRICE_TICKS_MAX : 1;
-    const closingLots = exits.reduce((sum, exit) => sum + (exit.stopTicks === stopTicks ? exit.lots : 0), 0);
-    if (closingLots < Math.abs(lots)) this.setExits(market, { stopTicks });
+    const position = this.#positionIn(market);
+    if (position.lots === 0) return;
+    this.#desk.record.features.add("setExits");
+    this.#desk.reports.serve(() => this.#desk.waiting.of(this.#agent).plans.close(position, "stop"));
   }
 
   spentToday(): Expense {

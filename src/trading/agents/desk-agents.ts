@@ -28,6 +28,7 @@ import { type FloodWatch, sharedTables } from "./flood-watch.ts";
 import { LargeOrders } from "./large-orders.ts";
 import { NettedOrders } from "./netted-orders.ts";
 import { Reserves } from "./reserves.ts";
+import { RoomForStops } from "./room-for-stops.ts";
 import { WaitingOrders } from "./waiting-orders.ts";
 import { WorkingOrders } from "../../agents/strategy/working-orders.ts";
 import { DeskQuestions } from "./desk-questions.ts";
@@ -85,6 +86,7 @@ export class DeskAgents {
     this.#questions = new DeskQuestions(dependencies.context);
     const parts = { members: this.members, questions: this.#questions, supervisor: this.#supervisor, reports };
     this.onBars = new BarAgents(dependencies, { ...parts, send: this.#submit.bind(this) });
+    dependencies.observers.addActing(new RoomForStops(dependencies.path, this.contingent, this.#direct));
     this.durable = [this.contingent, this.#large.parents, this.reserves, this.onBars.memory];
     if (this.#supervisor === undefined) dependencies.observers.add({ onAlarm: (alarm) => this.#onAlarm(alarm) });
     for (const observer of [this.#waiting, this.#direct, this.#large, reports]) dependencies.toAgents.add(observer);
@@ -304,6 +306,7 @@ export class DeskAgents {
       replace: (market, orderId, change) =>
         reports.serve(() => {
           this.onBars.purchases.releaseFor(agent, markets.indexOf(market), orderId);
+          if (this.#waiting.replaceLimit(agent, orderId, change)) return;
           this.#direct.replace(agent, markets.indexOf(market), orderId, change);
         }),
       cancelAll: (market) => reports.serve(() => this.#cancelAll(agent, markets.indexOf(market))),

@@ -11,13 +11,16 @@ import type {
 } from "../../agents/strategy/strategy-port.ts";
 import { powerOfTen } from "../../core/decimal.ts";
 import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../core/units.ts";
-import { nearestOf } from "../../desk/contingent/position-exits.ts";
+import { nearestOf } from "../../desk/model/exit-prices.ts";
 import type { SavedStrategy, StrategyChange } from "../../desk/model/entries/saved-strategy.ts";
-import type { Exits } from "../../desk/model/exits.ts";
 import { isSettled } from "../../desk/model/order-status.ts";
+import type { ExitUpdate } from "../../desk/model/position-plan.ts";
 import { midHalfTicks } from "../../desk/model/reference.ts";
-import { SHUTDOWN } from "../../desk/monitor/kill-switch.ts";
-import { sellsOwnCoinsOnly } from "../../desk/risk/risk-desk.ts";
+import { SHUTDOWN, endsPurchases } from "../../desk/monitor/kill-switch.ts";
+import { reachMillionths } from "../../desk/risk/exit-price.ts";
+import { leastLotsAt, sellsOwnCoinsOnly } from "../../desk/risk/risk-desk.ts";
+import { Side } from "../../model/side.ts";
+import type { SideName } from "../../model/side.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import type { DeskAccount } from "./desk-account.ts";
 import type { DeskBars } from "./desk-bars.ts";
@@ -112,10 +115,23 @@ export class DeskPort implements StrategyPort, StrategyStore {
     return !sellsOwnCoinsOnly(this.#parts.desk.path.risk.desk, this.markets.indexOf(market));
   }
 
-  setExits(market: Market, exits: Exits): void {
-    if (Object.keys(exits).length > 0 && !this.#parts.account.setExits(market, exits))
-      this.notice(`the exits of ${market.symbol} were not set: the position is being closed, or too many orders wait`);
-    this.#parts.account.joinExits(market);
+  feeRate(market: Market): number {
+    return this.#parts.account.market(market).takerFeeMillionths / 1e6;
+  }
+
+  leastLots(market: Market, priceTicks?: number): number {
+    const { desk } = this.#parts.desk.path.risk;
+    const at = this.markets.indexOf(market);
+    return leastLotsAt(desk, at, priceTicks ?? desk.references[at].bidTicks);
+  }
+
+  setExits(market: Market, update: ExitUpdate): void {
+    if (!this.#parts.account.updateExits(market, update) && Object.keys(update.exits).length > 0)
+      this.notice(`the exits of ${market.symbol} were not set: the position is being closed`);
+  }
+
+  age(market: Market, ageMs: number): void {
+    this.#parts.account.age(market, ageMs);
   }
 
   prepare(universe: Pick<BarRequest, "markets" | "intervalMs">): void {
@@ -198,6 +214,34 @@ export class DeskPort implements StrategyPort, StrategyStore {
       .of(at, this.#agent)
       .some(({ number }) => trading[number] === "halted" && (!isExit || holdsExits[number]));
     return !isHalted && (!isReconciling[venue] || (isExit && arePositionsKnown[venue])) && this.#hasPrices(market);
+  }
+
+  isStopping(market: Market, side: SideName): boolean {
+    const { exits } = this.#parts.desk.strategies.pathOf(this.#agent);
+    return exits.isStopping({ agent: this.#agent, market: this.markets.indexOf(market), side: Side[side] });
+  }
+
+  endsPurchase(market: Market, orderId: number): boolean {
+    const { desk, memory } = this.#parts;
+    const { equity } = desk.path.risk.desk;
+    const scopes = desk.path.risk.desk.scopes.of(this.markets.indexOf(market), this.#agent);
+    const isAtLossLimit = scopes.some(
+      ({ number, limits: { dailyLossMax = Infinity, drawdownMax = Infinity } }) =>
+        equity.dailyLoss(number) >= dailyLossMax || equity.drawdown(number) >= drawdownMax,
+    );
+    const isKilled = desk.kill.engaged.some((kill) => scopes.includes(kill.scope) && endsPurchases(kill));
+    return isAtLossLimit || isKilled || memory.orderOf(this.#made.name, orderId)?.isKilled === true;
+  }
+
+  collar(market: Market): number {
+    return reachMillionths(this.#parts.desk.path.risk.desk, this.markets.indexOf(market), this.#agent) / 1e6;
+  }
+
+  alert(name: "orderGivenUp" | "exitBlocked", { symbol, venue }: Market, detail: string, orderId?: number): void {
+    const { desk, memory } = this.#parts;
+    const agent = this.#made.name;
+    const lasting = orderId !== undefined && { isOver: (): boolean => memory.orderOf(agent, orderId) === undefined };
+    desk.alerts.raise({ name, subject: `${agent} ${symbol} at ${venue}`, detail, ...lasting }, desk.nowNs());
   }
 
   after(delayMs: number, run: () => void): void {

@@ -32,6 +32,8 @@ interface DirectOrder extends AgentOrder {
   change: OrderTerms | undefined;
   /** Whether it is being canceled to make room for that. */
   isMakingRoom: boolean;
+  /** Whether it is being canceled to wait at the desk. */
+  isYieldingToStop?: boolean;
 }
 
 /** Orders of a desk's agents that are sent as they are wanted, one intent each. */
@@ -103,7 +105,8 @@ export class DirectOrders implements DeskObserver {
     const order = this.#agentOrders.orderOf(agent, orderId);
     if (order === undefined) return false;
     const agentOrder = this.#agentOrders.agentOrderOf(order);
-    if (agentOrder !== undefined) Object.assign(agentOrder, { change: undefined, isMakingRoom: false });
+    if (agentOrder !== undefined)
+      Object.assign(agentOrder, { change: undefined, isMakingRoom: false, isYieldingToStop: false });
     this.#dependencies.strategies.pathWith(order).execution.cancel(order);
     return true;
   }
@@ -117,6 +120,14 @@ export class DirectOrders implements DeskObserver {
       )
         this.cancel(agent, agentOrder.orderId);
     }
+  }
+
+  /** Takes a limit order back from the exchange, to wait at the desk for its price. */
+  yieldToStop({ plan }: OrderRecord): void {
+    const agentOrder = this.#agentOrders.agentOrderOf(plan.number);
+    if (agentOrder === undefined || agentOrder.change !== undefined) return;
+    agentOrder.isYieldingToStop = true;
+    this.#dependencies.path.execution.cancel(plan.number);
   }
 
   /** Gives an order another price and another quantity in all. Of several changes that wait the last one counts. */
@@ -202,6 +213,12 @@ export class DirectOrders implements DeskObserver {
     this.#agentOrders.delete(plan.number);
     const { orderId, change, isMakingRoom, filledBeforeLots = 0 } = agentOrder;
     const allFilledLots = filledBeforeLots + filledLots;
+    if (status === "canceled" && agentOrder.isYieldingToStop === true && !this.#waiting.isFullFor(plan.agent))
+      return this.#waiting.keepLimit(plan, {
+        orderId,
+        leavesLots: plan.qtyLots - filledLots,
+        filledLots: allFilledLots,
+      });
     if (status !== "filled") {
       if (this.#sendRemainder(order, agentOrder) || this.#priceAnew(order, agentOrder)) return;
       const reason = isMakingRoom
@@ -212,7 +229,8 @@ export class DirectOrders implements DeskObserver {
         (status === "rejected" || status === "expired") && agentOrder.resends === undefined ? status : "canceled";
       const qtyLots = plan.qtyLots - filledLots;
       const reported = { status: ended, orderId, qtyLots, leavesLots: 0, filledLots: allFilledLots } as const;
-      this.#reports.order(asItRests(order), reported, reason);
+      const isDisplaced = plan.label?.joins !== undefined && this.#waiting.displaced.has(order);
+      this.#reports.order(asItRests(order), reported, isDisplaced ? "flattening" : reason);
     }
     // Of what has ended by itself no change can be made, or none has come in time.
     const wasToChange = (replace !== undefined && filledLots <= plan.qtyLots) || change !== undefined;

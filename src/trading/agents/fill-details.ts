@@ -11,9 +11,10 @@ import { isByOperator } from "../../desk/model/order-label.ts";
 export function exitReasonOf({ liquidity }: Pick<VenueFill, "liquidity">, plan: OrderPlan): ExitReason | undefined {
   if (isByOperator(plan)) return "operator";
   if (plan.part === undefined || plan.label !== undefined || plan.cancelsOwn !== true) return undefined;
+  const { stopReason = "stop", targetReason = "takeProfit" } = plan.part;
   if (plan.stop !== undefined)
-    return plan.stop.targetTicks !== undefined && liquidity === "maker" ? "takeProfit" : "stop";
-  return plan.timeInForce === TimeInForce.GTC ? "takeProfit" : "stop";
+    return plan.stop.targetTicks !== undefined && liquidity === "maker" ? targetReason : stopReason;
+  return plan.timeInForce === TimeInForce.GTC ? targetReason : stopReason;
 }
 
 /** In the quote asset. */

@@ -1,7 +1,9 @@
 import type { OrderRequest } from "../../agents/hosted-agent.ts";
+import { SALE_UNFINISHED } from "../../agents/strategy/goals.ts";
 import { cutToFit } from "../../agents/strategy/targets.ts";
-import type { Units } from "../../core/units.ts";
+import type { Lots, Units } from "../../core/units.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
+import { reachAt } from "../../desk/model/right-of-way.ts";
 import { exitTicks } from "../../desk/risk/exit-price.ts";
 import { unitsForOrder, unitsTiedForLot } from "../../desk/risk/given.ts";
 import type { RiskDesk } from "../../desk/risk/risk-desk.ts";
@@ -39,8 +41,8 @@ export class HeldPurchases {
   readonly #host: PurchaseHost;
   /** By agent and market. An order keeps its place behind an earlier one in its market. */
   readonly #held = new Map<string, Held[]>();
-  /** By agent and order id: the timer at which it is given up. */
-  readonly #sales = new Map<string, number>();
+  /** By agent and order id: the timer at which it is given up, and what is to be done at its end. */
+  readonly #sales = new Map<string, { readonly timer: number; readonly onEnd: (() => void) | undefined }>();
   /** By agent and market: where one of those has left. What follows it there may open a position. */
   readonly #selling = new Set<string>();
   #isDue = false;
@@ -65,23 +67,42 @@ export class HeldPurchases {
     } else {
       if (isAtMarket(request)) {
         this.#selling.add(`${agent} ${market}`);
-        this.awaitSale(agent, orderId);
+        const leftLots = this.#riskOf(agent).exposure.closable(agent, market, side) - request.qtyLots;
+        this.awaitSale(agent, orderId, () => this.#returnIfShort({ agent, market, request }, leftLots));
       }
-      this.#host.send(agent, market, request);
+      this.#send({ agent, market, request });
     }
   }
 
-  awaitSale(agent: number, orderId: number): void {
-    this.#sales.set(
-      `${agent} ${orderId}`,
-      this.#desk.timers.after(SALE_NS_MAX, () => this.onEnded(agent, orderId)),
-    );
+  awaitSale(agent: number, orderId: number, onEnd?: () => void): void {
+    const timer = this.#desk.timers.after(SALE_NS_MAX, () => this.onEnded(agent, orderId));
+    this.#sales.set(`${agent} ${orderId}`, { timer, onEnd });
+  }
+
+  /** What follows a sale in its market counts on it. If the sale has fallen short, the strategy gets that back, to send it later. */
+  #returnIfShort({ agent, market, request: sale }: Held, leftLots: Lots): void {
+    const closableLots = this.#riskOf(agent).exposure.closable(agent, market, sale.side);
+    if (sale.attempt === undefined || sale.reduceOnly !== true || closableLots <= Math.max(0, leftLots)) return;
+    const queue = this.#held.get(`${agent} ${market}`) ?? [];
+    this.#held.delete(`${agent} ${market}`);
+    for (const { request } of queue)
+      this.#host.reports.denied({ ...request, agent, market }, request.orderId, SALE_UNFINISHED);
+  }
+
+  /** A purchase that is repeated leaves with a limit, which keeps it near the price of its decision. */
+  #send({ agent, market, request }: Held): void {
+    const { side, attempt } = request;
+    if (attempt?.worstTicks === undefined) return this.#host.send(agent, market, request);
+    const ownTicks = request.limitTicks ?? exitTicks(this.#riskOf(agent), { agent, market, side });
+    const limitTicks = reachAt(side, ownTicks) < reachAt(side, attempt.worstTicks) ? ownTicks : attempt.worstTicks;
+    this.#host.send(agent, market, { ...request, limitTicks, timeInForce: TimeInForce.IOC });
   }
 
   onEnded(agent: number, orderId: number): void {
-    const timer = this.#sales.get(`${agent} ${orderId}`);
-    if (timer === undefined) return;
-    this.#desk.timers.cancel(timer);
+    const sale = this.#sales.get(`${agent} ${orderId}`);
+    if (sale === undefined) return;
+    this.#desk.timers.cancel(sale.timer);
+    sale.onEnd?.();
     this.#sales.delete(`${agent} ${orderId}`);
     if (this.#sales.size === 0) this.#selling.clear();
     this.#lookSoon();
@@ -139,7 +160,7 @@ export class HeldPurchases {
       const targets = orders.filter(({ request }) => request.isTarget === true && request.reduceOnly !== true);
       if (targets.length > 0) this.#fit(agent, targets);
       for (const { market, request } of orders) {
-        if (request.isTarget !== true || request.qtyLots > 0) this.#host.send(agent, market, request);
+        if (request.isTarget !== true || request.qtyLots > 0) this.#send({ agent, market, request });
         else this.#host.reports.denied({ ...request, agent, market }, request.orderId, "freeBalance");
       }
     }

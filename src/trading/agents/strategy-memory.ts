@@ -1,5 +1,5 @@
 import type { Market } from "../../agents/market.ts";
-import { priceOf, qtyOf } from "../../agents/strategy/plain-numbers.ts";
+import { marketSavedAs, priceOf, qtyOf } from "../../agents/strategy/plain-numbers.ts";
 import type { DurableStage } from "../../desk/model/durable-stage.ts";
 import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
 import type {
@@ -7,9 +7,13 @@ import type {
   SavedOrder,
   SavedStrategy,
   SavedStrategyEntry,
+  SavedTrades,
 } from "../../desk/model/entries/saved-strategy.ts";
-import type { OrderPlan } from "../../desk/model/order-record.ts";
+import { TRADES_MAX } from "../../desk/model/entries/saved-strategy.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
+import { endsPurchases } from "../../desk/monitor/kill-switch.ts";
+import type { SwitchEntry } from "../../desk/monitor/kill-switch.ts";
+import type { OrderPath } from "../../desk/order-path/order-path.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
 import type { DeskOptions } from "../desk-options.ts";
 import { exitReasonOf, plainFeeOf } from "./fill-details.ts";
@@ -25,13 +29,15 @@ interface Kept extends Omit<SavedStrategy, "orders" | "fills"> {
 /** What a desk's strategies have saved. The desk that trades follows its own entries here, just as its standby does. */
 export class StrategyMemory implements DurableStage {
   readonly #options: DeskOptions;
-  readonly #planOf: (clientOrderId: string) => OrderPlan | undefined;
+  readonly #path: OrderPath;
   /** By the agent's name. */
   readonly #kept = new Map<string, Kept>();
+  /** The engaged kills that end purchases. */
+  #kills: SwitchEntry[] = [];
 
-  constructor(options: DeskOptions, planOf: (clientOrderId: string) => OrderPlan | undefined) {
+  constructor(options: DeskOptions, path: OrderPath) {
     this.#options = options;
-    this.#planOf = planOf;
+    this.#path = path;
   }
 
   of(agent: string): SavedStrategy | undefined {
@@ -46,6 +52,10 @@ export class StrategyMemory implements DurableStage {
   follow(entry: DeskEntry): void {
     if (entry.kind === "strategySaved") this.#apply(entry);
     else if (entry.kind === "fillBooked" && this.#kept.size > 0) this.#onFill(entry.fill);
+    else if (entry.kind === "feeTakenInKind") this.#onLotsGone(entry.agent, entry.market);
+    else if (entry.kind === "positionTransferred" && entry.cause === "dust")
+      this.#onLotsGone(entry.seller, entry.market);
+    else if (entry.kind === "killReleased" || entry.kind === "killEngaged") this.#onKill(entry);
   }
 
   *remembered(): IterableIterator<SavedStrategyEntry> {
@@ -55,7 +65,8 @@ export class StrategyMemory implements DurableStage {
   #apply(entry: SavedStrategyEntry): void {
     const { agent, closeMs, lastOrderId, exits, seen } = entry;
     const { orders = new Map<number, SavedOrder>(), fills = [], state } = this.#kept.get(agent) ?? {};
-    for (const order of entry.orders) orders.set(order.id, order);
+    for (const order of entry.orders)
+      orders.set(order.id, orders.get(order.id)?.isKilled === true ? { ...order, isKilled: true } : order);
     for (const id of entry.endedOrders) orders.delete(id);
     fills.push(...(entry.fills ?? []));
     // Fills are handled in order, so an earlier one is of a kind that agents are not told of.
@@ -64,13 +75,53 @@ export class StrategyMemory implements DurableStage {
     fills.splice(0, fills.findIndex(isSeen) + 1);
     const learned = entry.learned ?? this.#kept.get(agent)?.learned;
     const kept = { closeMs, state: entry.state ?? state, lastOrderId, exits, orders, fills };
-    this.#kept.set(agent, learned === undefined ? kept : { ...kept, learned });
+    const trades = withTrades(this.#kept.get(agent)?.trades, entry.trades);
+    this.#kept.set(agent, { ...kept, ...(learned !== undefined && { learned }), ...(trades && { trades }) });
+  }
+
+  /** A fee in the coin, or dust, belongs to the fill before it. */
+  #onLotsGone(agent: number, market: number): void {
+    const { roster, markets } = this.#options;
+    const { fills = [] } = this.#kept.get(roster.agents[agent]) ?? {};
+    const at = fills.findLastIndex((fill) => marketSavedAs(fill, markets) === markets[market]);
+    if (at >= 0 && fills[at].heldQty !== undefined) fills[at] = { ...fills[at], heldQty: this.#heldQty(agent, market) };
+  }
+
+  #heldQty(agent: number, market: number): number {
+    return qtyOf(this.#options.markets[market], this.#path.portfolio.subAccounts[agent].positions[market].lots);
+  }
+
+  /** While a kill is engaged it ends purchases by itself. Its release marks the orders, so that it revives none. */
+  #onKill(entry: SwitchEntry): void {
+    if (entry.kind === "killEngaged") {
+      if (endsPurchases(entry)) this.#kills.push(entry);
+      return;
+    }
+    const isReleased = ({ scope, name, by }: SwitchEntry): boolean =>
+      scope === entry.scope && name === entry.name && by === (entry.by ?? by);
+    if (this.#kills.some(isReleased)) this.#markOrders(entry);
+    this.#kills = this.#kills.filter((kill) => !isReleased(kill));
+  }
+
+  #markOrders(kill: SwitchEntry): void {
+    const { roster, markets } = this.#options;
+    const { scopes } = this.#path.risk.desk;
+    for (const [agent, { orders, trades }] of this.#kept) {
+      // A strategy without trades was saved by an earlier version, whose state must stay as that has hashed it.
+      if (trades === undefined) continue;
+      for (const order of orders.values()) {
+        const market = marketSavedAs(order, markets);
+        const own = market === undefined ? [] : scopes.of(markets.indexOf(market), roster.agents.indexOf(agent));
+        if (own.some(({ kind, name }) => kind === kill.scope && name === kill.name))
+          orders.set(order.id, { ...order, isKilled: true });
+      }
+    }
   }
 
   #onFill(fill: VenueFill): void {
     const { roster, markets, listing } = this.#options;
-    const plan = this.#planOf(fill.clientOrderId);
-    const fills = plan && this.#kept.get(roster.agents[plan.agent])?.fills;
+    const plan = this.#path.execution.orders.of(fill.clientOrderId)?.plan;
+    const { fills, trades } = (plan && this.#kept.get(roster.agents[plan.agent])) ?? {};
     if (plan === undefined || fills === undefined || (plan.label ?? plan.part) === undefined) return;
     const market: Market = markets[fill.market];
     fills.push({
@@ -84,6 +135,7 @@ export class StrategyMemory implements DurableStage {
       fee: plainFeeOf(fill, listing),
       liquidity: fill.liquidity,
       exit: exitReasonOf(fill, plan),
+      ...(trades && { atNs: fill.venueTimeNs, heldQty: this.#heldQty(plan.agent, fill.market) }),
     });
     if (fills.length > FILLS_MAX) fills.shift();
   }
@@ -91,4 +143,11 @@ export class StrategyMemory implements DurableStage {
 
 function savedOf(kept: Kept): SavedStrategy {
   return { ...kept, orders: [...kept.orders.values()], fills: [...kept.fills] };
+}
+
+function withTrades(known: SavedTrades | undefined, change: SavedTrades | undefined): SavedTrades | undefined {
+  if (known === undefined || change === undefined) return change ?? known;
+  if (change.closed.length === 0) return { open: change.open, closed: known.closed };
+  const byMarket = Map.groupBy([...known.closed, ...change.closed], ({ venue, symbol }) => `${venue} ${symbol}`);
+  return { open: change.open, closed: [...byMarket.values()].flatMap((closed) => closed.slice(-TRADES_MAX)) };
 }

@@ -1,13 +1,14 @@
-import type { OrderRequest } from "../../agents/hosted-agent.ts";
+import type { OrderRequest, OrderTerms } from "../../agents/hosted-agent.ts";
+import type { OrderEvent } from "../../agents/port.ts";
 import type { ContingentOrdersHost } from "../../desk/contingent/contingent-host.ts";
 import { ContingentOrders } from "../../desk/contingent/contingent-orders.ts";
-import { copyOf, isBracket, isTriggered } from "../../desk/model/contingent-order.ts";
+import { copyOf, isTriggered, isWaitingLimit } from "../../desk/model/contingent-order.ts";
 import type { ContingentOrder } from "../../desk/model/contingent-order.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
 import type { FillOutcome } from "../../desk/model/fill-outcome.ts";
 import type { Leg } from "../../desk/model/order-leg.ts";
-import type { OrderRecord } from "../../desk/model/order-record.ts";
+import type { OrderPlan, OrderRecord } from "../../desk/model/order-record.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
 import { sellsOwnCoinsOnly } from "../../desk/risk/risk-desk.ts";
@@ -39,6 +40,8 @@ export class WaitingOrders implements DeskObserver {
   readonly contingent: ContingentOrders;
   /** Called when the stop of a position has been triggered. */
   onStopped: (stop: ContingentOrder) => void = () => undefined;
+  /** Working orders that were canceled because a stop needed their lots. */
+  readonly displaced = new WeakSet<OrderRecord>();
   #shadow: ContingentOrders | undefined;
   readonly #dependencies: DeskAgentsDependencies;
   readonly #reports: AgentReports;
@@ -97,6 +100,37 @@ export class WaitingOrders implements DeskObserver {
     this.#report(order, "accepted");
   }
 
+  /** Takes over what is left of a limit order, whose lots a stop needs at the exchange. It leaves when its price is there. */
+  keepLimit(
+    { agent, market, side, limitTicks, label }: ReportedOrder & Pick<OrderPlan, "label">,
+    order: Pick<OrderEvent, "orderId" | "leavesLots" | "filledLots">,
+  ): void {
+    const { orderId, leavesLots: lots, filledLots } = order;
+    const legs = [{ side, triggerTicks: undefined, limitTicks }];
+    const { number } = this.contingent.hold({ agent, market, legs, lots, isExit: true, endsWhenFlat: true, label });
+    this.#agentOrders.add(number, { agent, orderId, wantedLots: filledLots + lots, isBracket: false });
+  }
+
+  /** @returns whether there was such an order among those of `keepLimit` */
+  replaceLimit(agent: number, orderId: number, { priceTicks, qtyLots }: OrderTerms): boolean {
+    const old = this.contingent.find(this.#agentOrders.orderOf(agent, orderId) ?? 0);
+    const known = old && this.#agentOrders.agentOrderOf(old.number);
+    if (old === undefined || known === undefined || !isWaitingLimit(old)) return false;
+    const filledLots = known.wantedLots - old.lots;
+    const terms = { ...old, side: old.legs[0].side, limitTicks: priceTicks };
+    const order = { orderId, leavesLots: qtyLots - filledLots, filledLots };
+    if (priceTicks < 1 || qtyLots < 1) this.#reports.refused(old, orderId, "invalidIntent");
+    else if (this.contingent.sentLots(old.number) > 0) this.#reports.refused(old, orderId, "tooLate");
+    else if (order.leavesLots <= 0) this.contingent.cancel(old.number);
+    else {
+      this.#agentOrders.delete(old.number);
+      this.contingent.cancel(old.number);
+      this.keepLimit(terms, order);
+      this.#reports.order(terms, { status: "replaced", qtyLots, ...order }, "lostPriority");
+    }
+    return true;
+  }
+
   /** Whether a stop that is not marked reduce-only can only be meant to close a position at a real exchange. */
   #protectsRealPosition({
     agent,
@@ -122,7 +156,7 @@ export class WaitingOrders implements DeskObserver {
     for (const order of this.contingent.all) {
       if (
         this.#agentOrders.agentOrderOf(order.number) !== undefined ||
-        isBracket(order) ||
+        order.slice !== undefined ||
         order.endsWhenFlat === true ||
         (order.isExit && isTriggered(order))
       )
@@ -234,6 +268,7 @@ export class WaitingOrders implements DeskObserver {
         if (order.isExit) this.onStopped(order);
         this.#report(order, "triggered");
       },
+      onDisplaced: (order) => void this.displaced.add(order),
       onEnded: (order, reason) => this.#onEnded(order, reason),
     };
     return new ContingentOrders(host, options.markets.length, next);

@@ -51,6 +51,7 @@ function translated(entry: DeskEntry, relisting: Relisting): readonly DeskEntry[
     case "deskOpened":
       return [{ ...entry, ...listingIdentity(change.to, change.asset(reportingAsset)) }];
     case "exitSpent":
+    case "positionPlanned":
     case "marketIngested":
       return change.within(entry.market, entry);
     case "orderKept":

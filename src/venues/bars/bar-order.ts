@@ -1,6 +1,8 @@
 import type { OrderRequest, OrderTerms } from "../../agents/hosted-agent.ts";
 import type { OrderEvent } from "../../agents/port.ts";
 import type { Lots, Nanos, Ticks, Units } from "../../core/units.ts";
+import type { SaleRules } from "../../desk/model/dust.ts";
+import { leastSaleLots } from "../../desk/model/dust.ts";
 import type { ExitReason } from "../../desk/model/order-label.ts";
 import type { Leg } from "../../desk/model/order-leg.ts";
 import { feeOf } from "../../market/fees.ts";
@@ -13,8 +15,10 @@ import type { FixedFees } from "../../model/order-fee.ts";
 /** An order at the bar venue. A leg with neither trigger nor limit trades at the market. */
 export interface BarOrder {
   request: OrderRequest;
-  /** Whether it holds the exits of `request`, and not the entry. */
+  /** Whether it stands for a slice of the position's plan. Its `request` is then that of the entry. */
   readonly isExit: boolean;
+  /** An exit's slice, or the one that an entry would begin; 0 until it fills. */
+  sliceId: number;
   readonly expiresNs: Nanos;
   legs: readonly Leg[];
   leavesLots: Lots;
@@ -22,7 +26,6 @@ export interface BarOrder {
   state: "new" | "working" | "done";
   /** A replace that takes effect at the next opening. */
   change: OrderTerms | undefined;
-  exit: BarOrder | undefined;
   /** What a shortage of cash leaves of a target. */
   lotsMax: Lots;
   /** Whether it was created after the current bar opened. */
@@ -46,6 +49,8 @@ export interface BarFill {
   readonly slippageTicks: Ticks;
   readonly spreadTicks?: number;
   readonly impactTicks?: Ticks;
+  /** The rest that it leaves, if that is too small to sell. It is no longer part of the position. */
+  readonly dustLots?: Lots;
 }
 
 /** The desk that trades at the venue. */
@@ -59,6 +64,8 @@ export interface BarClient {
   onFill(fill: BarFill): void;
   /** Called once for an order that a bar's volume does not let fill. */
   onHeldBack(): void;
+  /** Called whenever a sale must wait, because the position is worth less than the minimum. */
+  onTooSmall(): void;
 }
 
 export interface FillRules {
@@ -67,6 +74,8 @@ export interface FillRules {
   readonly takerMillionths: number;
   readonly slippageMillionths: number;
   readonly instrument: Instrument;
+  /** Set where the minimum of an order holds for closing a long position too, as at a spot exchange. */
+  readonly sales?: SaleRules | undefined;
   /** Which of high and low comes first, from the trader's point of view. */
   readonly intrabar: "worst" | "best";
 }
@@ -93,7 +102,7 @@ export function barOrder(request: OrderRequest, expiresNs: Nanos, exitLegs?: rea
     filledLots: 0,
     state: "new",
     change: undefined,
-    exit: undefined,
+    sliceId: 0,
     lotsMax: Infinity,
     isIntrabar: false,
     wasHeldBack: false,
@@ -149,4 +158,13 @@ export function takerTicks({ side, limitTicks }: Leg, marketTicks: Ticks, rules:
   return side === Side.buy
     ? Math.min(marketTicks + slippage, limitTicks ?? Infinity)
     : Math.max(marketTicks - slippage, limitTicks ?? rules.instrument.priceTicksMin ?? 1);
+}
+
+/** The fewest lots by which a long position can be reduced at this price. */
+export function leastLotsAt({ sales, instrument }: FillRules, priceTicks: Ticks): Lots {
+  return sales === undefined ? 1 : leastSaleLots(sales, priceTicks * instrument.tickLotUnits);
+}
+
+export function isOfStrategy({ request }: BarOrder): boolean {
+  return request.label?.joins !== undefined;
 }

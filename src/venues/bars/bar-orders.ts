@@ -1,15 +1,23 @@
 import type { OrderTerms } from "../../agents/hosted-agent.ts";
-import { requestOf } from "../../agents/order-request.ts";
 import type { Lots, Ticks } from "../../core/units.ts";
-import { equalExits, pricesOf } from "../../desk/contingent/position-exits.ts";
-import { exitLegs } from "../../desk/model/exits.ts";
-import type { Exits } from "../../desk/model/exits.ts";
+import { stopOf } from "../../desk/model/exits.ts";
 import type { ExitReason } from "../../desk/model/order-label.ts";
 import type { Leg } from "../../desk/model/order-leg.ts";
 import { isPriceOf } from "../../model/instrument.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
 import type { ReasonName } from "../../model/reason.ts";
-import { barOrder, chargeFill, forcedFill, isReached, onlyReduces, signOf, takerTicks } from "./bar-order.ts";
+import { Side } from "../../model/side.ts";
+import { BarExits } from "./bar-exits.ts";
+import {
+  chargeFill,
+  forcedFill,
+  isOfStrategy,
+  isReached,
+  leastLotsAt,
+  onlyReduces,
+  signOf,
+  takerTicks,
+} from "./bar-order.ts";
 import type { BarClient, BarFill, BarOrder, FillRules } from "./bar-order.ts";
 import type { Liquidity, Offer } from "./liquidity.ts";
 import type { MarginAccount } from "./margin-account.ts";
@@ -21,6 +29,7 @@ export const OPEN_ORDERS_MAX = 1_000;
 export class BarOrders {
   /** Oldest first. Finished orders stay until `sweep`. */
   readonly all: BarOrder[] = [];
+  readonly exits: BarExits;
   /** What may still be filled in the current bar. */
   lotsLeft: Lots = Infinity;
   liquidity: Liquidity | undefined;
@@ -29,11 +38,14 @@ export class BarOrders {
   readonly #account: MarginAccount;
   readonly #rules: FillRules;
   readonly #client: BarClient;
+  /** The price of the last fill. */
+  #tradedTicks = 0;
 
   constructor(account: MarginAccount, rules: FillRules, client: BarClient) {
     this.#account = account;
     this.#rules = rules;
     this.#client = client;
+    this.exits = new BarExits(this, rules);
   }
 
   submit(order: BarOrder): void {
@@ -53,7 +65,7 @@ export class BarOrders {
   meet(order: BarOrder, marketTicks: Ticks, isAuction = false): void {
     this.receive(order, marketTicks);
     for (const leg of order.legs) {
-      if (order.state === "done" || !order.legs.includes(leg)) return;
+      if (order.state !== "working" || !order.legs.includes(leg)) return;
       if ((leg.triggerTicks ?? leg.limitTicks) === undefined) this.#fillTaker(order, leg, marketTicks);
       else if (isReached(leg, 1, marketTicks) || isReached(leg, -1, marketTicks)) {
         if (isAuction && leg.triggerTicks === undefined) {
@@ -69,6 +81,7 @@ export class BarOrders {
     if (leg.triggerTicks === undefined) return this.#fill(order, leg, leg.limitTicks ?? marketTicks, "maker");
     leg.triggerTicks = undefined;
     order.legs = [leg];
+    if (onlyReduces(order)) this.exits.onStopped(order);
     this.#client.release(order);
     this.#client.onOrder(order, "triggered", "none");
     if (this.#admit(order, leg, marketTicks)) this.#take(order, leg, marketTicks);
@@ -97,45 +110,6 @@ export class BarOrders {
     this.#book(
       exit === "marginCall" || exit === "universe" ? fill : { ...fill, priceTicks, feeUnits, slippageTicks: 0 },
     );
-  }
-
-  /** The exits of the position, and the reduce-only stops that stand alone. */
-  exits(): BarOrder[] {
-    return this.all.filter(
-      (order) =>
-        order.state !== "done" &&
-        this.#closable(order.legs[0]) > 0 &&
-        (order.isExit || (onlyReduces(order) && order.request.legs !== undefined)),
-    );
-  }
-
-  setExits(change: Exits): void {
-    if (Object.keys(change).length > 0) this.#changeExits(change);
-    for (const [first, ...others] of equalExits(this.exits().filter(({ isExit }) => isExit))) {
-      const lots = others.reduce((sum, { leavesLots }) => sum + leavesLots, first.leavesLots);
-      first.leavesLots = Math.min(lots, Math.abs(this.#account.lots));
-      for (const order of others) this.end(order, "canceled", "canceledByOwner");
-    }
-  }
-
-  /** As on a desk: changes the prices of all exits, covers the lots that had none, and lets a fired stop finish. */
-  #changeExits(change: Exits): void {
-    const { lots } = this.#account;
-    const request = requestOf("", { side: lots > 0 ? "buy" : "sell", qtyLots: Math.abs(lots) }, 0);
-    const exitFor = (leavesLots: Lots, exits: Exits): BarOrder =>
-      Object.assign(barOrder(request, Infinity, exitLegs(request.side, 0, exits)), { leavesLots });
-    const made: BarOrder[] = [];
-    let uncovered = request.qtyLots;
-    for (const order of this.exits()) {
-      const prices = pricesOf(order);
-      uncovered -= order.leavesLots;
-      if ((prices.stopTicks ?? prices.profitTicks) === undefined) continue;
-      made.push(exitFor(order.leavesLots, { ...prices, ...change }));
-      this.end(order, "canceled", "canceledByOwner");
-    }
-    if (uncovered > 0) made.push(exitFor(uncovered, change));
-    // Ahead of orders that are still to arrive, which may close the position.
-    this.all.unshift(...made);
   }
 
   holdBack(order: BarOrder): void {
@@ -188,8 +162,23 @@ export class BarOrders {
     if (lots === 0) order.state = "done";
     else if (units < this.#rules.instrument.notionalUnitsMin && lots > this.#closable(leg))
       this.end(order, "rejected", "minNotional");
+    else if (this.#isTooSmallForStop(order, leg, lots, marketTicks)) this.end(order, "rejected", "minNotional");
     else order.leavesLots = lots;
     return order.state !== "done";
+  }
+
+  /** Whether a purchase would leave a position that its stop could not sell. */
+  #isTooSmallForStop({ request }: BarOrder, leg: Leg, lots: Lots, marketTicks: Ticks): boolean {
+    const { exits, algorithm } = request;
+    if (exits === undefined || algorithm !== undefined || leg.side !== Side.buy || this.#account.lots < 0) return false;
+    const stopTicks = stopOf(leg.side, leg.limitTicks ?? marketTicks, exits);
+    return stopTicks !== undefined && this.#account.lots + lots < leastLotsAt(this.#rules, stopTicks);
+  }
+
+  /** Whether a fall has pushed the position below the minimum of an order, so that its sale must wait. */
+  #hasFallenBelowMinimum(marketTicks: Ticks): boolean {
+    const { lots } = this.#account;
+    return lots < leastLotsAt(this.#rules, marketTicks) && lots >= leastLotsAt(this.#rules, this.#tradedTicks);
   }
 
   #take(order: BarOrder, leg: Leg, marketTicks: Ticks): void {
@@ -208,10 +197,15 @@ export class BarOrders {
 
   #fillTaker(order: BarOrder, leg: Leg, marketTicks: Ticks): void {
     const { liquidity } = this;
+    if (onlyReduces(order) && leg.side === Side.sell && this.#hasFallenBelowMinimum(marketTicks))
+      return this.#client.onTooSmall();
     if (liquidity === undefined) return this.#fill(order, leg, marketTicks, "taker");
     // With nothing to close, one attempt cancels the order.
     const wanted = onlyReduces(order) ? Math.min(order.leavesLots, this.#closable(leg) || 1) : order.leavesLots;
-    for (let lots = liquidity.available(leg, this.lotsLeft, wanted); lots > 0 && order.state !== "done";) {
+    for (
+      let lots = liquidity.available(leg, this.lotsLeft, wanted);
+      lots > 0 && order.state !== "done" && order.legs.includes(leg);
+    ) {
       const { filledLots } = order;
       const offer = liquidity.offer(leg, marketTicks, filledLots, lots);
       this.#fill(order, leg, offer.priceTicks, "taker", offer);
@@ -234,7 +228,8 @@ export class BarOrders {
           rate,
           order.filledLots === 0 ? rules.fixed : { ...rules.fixed, orderUnits: 0, orderUnitsMin: 0 },
         );
-    const qtyLots = Math.min(order.leavesLots, offer?.lots ?? this.lotsLeft, room);
+    const due = order.isExit ? this.exits.dueOf(order) : undefined;
+    const qtyLots = Math.min(due?.lots ?? order.leavesLots, offer?.lots ?? this.lotsLeft, room);
     if (qtyLots > 0) {
       const feeUnits = chargeFill(order.fee, { qtyLots, priceTicks, liquidity }, rules);
       this.lotsLeft -= qtyLots;
@@ -248,10 +243,9 @@ export class BarOrders {
       const midTicks = this.liquidity?.midTicks ?? 0;
       const spreadTicks = midTicks === 0 ? 0 : signOf(side) * (touchTicks - midTicks);
       const slippageTicks = Math.abs(signOf(side) * (priceTicks - touchTicks) - impactTicks);
-      const exit = order.isExit ? exitOf(leg) : undefined;
       this.#book({
         order,
-        exit,
+        exit: due?.reason,
         side,
         priceTicks,
         qtyLots,
@@ -261,7 +255,6 @@ export class BarOrders {
         spreadTicks,
         impactTicks,
       });
-      if (!order.isExit) this.#protect(order, priceTicks, Math.min(qtyLots, signOf(side) * this.#account.lots));
     }
     if (qtyLots === room)
       this.end(order, "canceled", onlyReduces(order) ? "reduceOnlyWouldIncrease" : "insufficientFunds");
@@ -272,34 +265,33 @@ export class BarOrders {
     const before = account.lots;
     account.trade(signOf(fill.side) * fill.qtyLots, fill.priceTicks);
     account.pay(fill.feeUnits);
-    this.#client.onFill(fill);
+    this.#tradedTicks = fill.priceTicks;
+    const dustLots = this.#leavesDust(fill) ? account.setDustAside(fill.priceTicks) : 0;
+    this.#client.onFill(dustLots === 0 ? fill : { ...fill, dustLots });
+    this.exits.onFill(fill, account.lots);
     if (before === 0 || before * account.lots > 0) return;
     for (const order of this.all) {
-      // As on a desk, a stop that stands alone waits for the next position.
-      const endsWhenFlat = order.isExit || (onlyReduces(order) && order.request.legs === undefined);
+      // As on a desk, the stop of an agent that is no strategy waits for the next position.
+      const endsWhenFlat = onlyReduces(order) && (order.request.legs === undefined || isOfStrategy(order));
       if (order.state === "working" && endsWhenFlat && order.legs[0].side === fill.side)
         this.end(order, "canceled", "reduceOnlyWouldIncrease");
     }
   }
 
-  #protect(entry: BarOrder, priceTicks: Ticks, openedLots: Lots): void {
-    const { request } = entry;
-    if (request.exits === undefined || openedLots <= 0) return;
-    if (entry.exit === undefined || entry.exit.state === "done") {
-      entry.exit = barOrder(request, Infinity, exitLegs(request.side, priceTicks, request.exits));
-      // Ahead of orders that are still to arrive, which may close the position.
-      this.all.splice(this.all.indexOf(entry) + 1, 0, entry.exit);
-    }
-    entry.exit.leavesLots += openedLots;
+  /** Whether a sale has left a rest that is too small to sell, and that no order is selling. */
+  #leavesDust({ order, side, priceTicks }: BarFill): boolean {
+    const { lots } = this.#account;
+    if (side !== Side.sell || lots <= 0 || lots >= leastLotsAt(this.#rules, priceTicks)) return false;
+    const isSelling = (each: BarOrder): boolean =>
+      each.state === "working" &&
+      each.legs[0].side === side &&
+      (each === order || (!each.isExit && each.request.legs === undefined));
+    return !this.all.some(isSelling);
   }
 
   #closable({ side }: Leg): Lots {
     return Math.max(0, -signOf(side) * this.#account.lots);
   }
-}
-
-function exitOf({ limitTicks }: Leg): BarFill["exit"] {
-  return limitTicks === undefined ? "stop" : "takeProfit";
 }
 
 function isMarketable({ side, limitTicks }: Leg, marketTicks: Ticks): boolean {

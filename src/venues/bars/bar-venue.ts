@@ -1,6 +1,5 @@
 import type { Ticks } from "../../core/units.ts";
 import type { Leg } from "../../desk/model/order-leg.ts";
-import { Side } from "../../model/side.ts";
 import { isReached, onlyReduces, signOf } from "./bar-order.ts";
 import type { BarClient, BarOrder, FillRules, TickBar } from "./bar-order.ts";
 import { BarOrders } from "./bar-orders.ts";
@@ -68,6 +67,7 @@ export class BarVenue {
       }
       if (bar.openNs >= order.expiresNs) orders.end(order, "expired", "none");
       else orders.meet(order, bar.open, bar.isAuction);
+      if (orders.exits.unmet.size > 0) this.#meetExits(bar.open, bar.isAuction);
     }
   }
 
@@ -86,7 +86,7 @@ export class BarVenue {
     }
     orders.sweep();
     if (orders.lotsLeft <= 0) this.holdBack();
-    for (const order of orders.all) trail(order, bar);
+    for (const order of orders.all) this.#trail(order, bar);
   }
 
   /** There is no volume for the market orders that are left. */
@@ -149,9 +149,25 @@ export class BarVenue {
     if (order.isIntrabar && order.request.legs !== undefined && leg.triggerTicks !== undefined)
       this.#isAmbiguous ||= !isReached(leg, signOf(leg.side), bar.close);
     this.orders.reach(order, leg, ticks);
-    if (order.exit?.state !== "new") return;
-    order.exit.isIntrabar = true;
-    this.orders.meet(order.exit, ticks);
+    for (const exit of this.orders.exits.unmet) exit.isIntrabar ||= exit !== order && exit.sliceId === order.sliceId;
+    this.#meetExits(ticks, false);
+  }
+
+  /** Exits that a fill has begun or moved may be due at once, and their own fills may move them again. */
+  #meetExits(ticks: Ticks, isAuction: boolean): void {
+    const { unmet } = this.orders.exits;
+    for (const exit of unmet) {
+      unmet.delete(exit);
+      this.orders.meet(exit, ticks, isAuction);
+    }
+  }
+
+  /** Trailing stops move at the close. One that was created inside the bar may not have seen its extreme. */
+  #trail(order: BarOrder, bar: TickBar): void {
+    for (const leg of order.legs)
+      if (leg.triggerTicks !== undefined)
+        this.orders.exits.trail(order, leg, order.isIntrabar ? bar.close : extremeOf(bar, -signOf(leg.side)));
+    order.isIntrabar = false;
   }
 
   #liquidates(direction: number, toTicks: Ticks): boolean {
@@ -162,17 +178,4 @@ export class BarVenue {
 
 function extremeOf(bar: TickBar, direction: number): Ticks {
   return direction > 0 ? bar.high : bar.low;
-}
-
-/** Trailing stops move at the close. One that was created inside the bar may not have seen its extreme. */
-function trail(order: BarOrder, bar: TickBar): void {
-  for (const leg of order.legs) {
-    if (leg.trailTicks === undefined || leg.triggerTicks === undefined) continue;
-    const best = order.isIntrabar ? bar.close : extremeOf(bar, -signOf(leg.side));
-    leg.triggerTicks =
-      leg.side === Side.sell
-        ? Math.max(leg.triggerTicks, best - leg.trailTicks)
-        : Math.min(leg.triggerTicks, best + leg.trailTicks);
-  }
-  order.isIntrabar = false;
 }

@@ -35,6 +35,10 @@ export class MarginAccount {
   /** Below 0 while money is borrowed. */
   cashUnits: Units = NaN;
   lots: Lots = 0;
+  /** Rests that were too small to sell. They count in the equity, and are no position. */
+  dustLots: Lots = 0;
+  /** What they were worth when they were left. */
+  dustCostUnits: Units = 0;
   /** What 1 of its currency is worth in the account's. */
   rate = 1;
   /** Where several instruments share the cash: the profit of the others, and the buying power and margin that they use. */
@@ -59,7 +63,7 @@ export class MarginAccount {
 
   /** Negative for a short position. */
   valueAt(priceTicks: Ticks): Units {
-    return this.lots * priceTicks * this.terms.tickLotUnits;
+    return (this.lots + this.dustLots) * priceTicks * this.terms.tickLotUnits;
   }
 
   /** The cash that this instrument has brought, in the account's currency with the instrument's decimals. */
@@ -93,7 +97,8 @@ export class MarginAccount {
   affordableLots(sign: number, priceTicks: Ticks, feeMillionths: number, fees: FixedFees): Lots {
     const { leverage } = this.terms;
     const [value, ofLot] = [this.#sizeOfLot(priceTicks), this.exposureOfLot(priceTicks)];
-    const room = this.equityAt(priceTicks) * leverage - this.otherExposureUnits - sign * this.lots * ofLot;
+    const room =
+      this.equityAt(priceTicks) * leverage - this.otherExposureUnits - (sign * this.lots + this.dustLots) * ofLot;
     const millionths = 1e6 * (ofLot / value) + (Math.max(0, feeMillionths) + (1e6 * fees.lotUnits) / value) * leverage;
     const lots = ((room - fees.orderUnits * leverage) * 1e6) / (value * millionths);
     const atLeastFee = fees.orderUnitsMin > 0 ? (room - fees.orderUnitsMin * leverage) / ofLot : lots;
@@ -124,9 +129,22 @@ export class MarginAccount {
     if (ownRateTicks !== undefined) this.rate = ownRateTicks / priceTicks;
     this.lots += lots;
     if (before * lots >= 0) this.costUnits += units;
-    else this.costUnits = before * this.lots > 0 ? (costUnits * this.lots) / before : this.valueAt(priceTicks);
+    else
+      this.costUnits =
+        before * this.lots > 0 ? (costUnits * this.lots) / before : this.lots * priceTicks * tickLotUnits;
     this.pay(units);
     if (converts === "profit") this.#exchangedUnits += (this.costUnits - costUnits) * this.rate;
+  }
+
+  /** Makes dust of the position. @returns its lots */
+  setDustAside(priceTicks: Ticks): Lots {
+    const { lots } = this;
+    assert(lots > 0, "dust is the rest of a long position");
+    this.dustLots += lots;
+    this.dustCostUnits += lots * priceTicks * this.terms.tickLotUnits;
+    this.lots = 0;
+    this.costUnits = 0;
+    return lots;
   }
 
   pay(units: Units): void {

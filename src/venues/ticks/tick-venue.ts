@@ -97,6 +97,8 @@ export class TickVenue {
     }
     while (places.length > kept) places.pop();
     orders.sweep();
+    // Every event meets every order here.
+    if (orders.exits.unmet.size > 0) orders.exits.unmet.clear();
   }
 
   #work(order: BarOrder, leg: Leg): void {
@@ -104,8 +106,7 @@ export class TickVenue {
     const sign = signOf(leg.side);
     const ticks = liquidity.marketTicks(leg.side);
     if (ticks > 0 && leg.triggerTicks !== undefined) {
-      if (leg.trailTicks !== undefined)
-        leg.triggerTicks = sign * Math.min(sign * leg.triggerTicks, sign * ticks + leg.trailTicks);
+      orders.exits.trail(order, leg, ticks);
       if (isReached(leg, sign, ticks)) orders.reach(order, leg, ticks);
     } else if (ticks > 0 && leg.limitTicks === undefined) orders.meet(order, ticks);
     if (leg.triggerTicks === undefined && leg.limitTicks !== undefined && !this.#queued.has(leg))

@@ -1,11 +1,9 @@
 import type { Lots, Ticks } from "../../../core/units.ts";
 import type { ContingentOrder } from "../contingent-order.ts";
 import type { Leg } from "../order-leg.ts";
+import type { PlanState } from "../position-plan.ts";
 
-/**
- * Journal entries for orders that wait at the desk. Exits need no entry to begin with: they follow from the order that
- * has them and its fills.
- */
+/** Journal entries for orders that wait at the desk, and for the exits of positions. */
 export type ContingentEntry =
   /** It waits from now on; in a checkpoint, as it stands. */
   | { readonly kind: "contingentHeld"; readonly order: ContingentOrder }
@@ -20,7 +18,16 @@ export type ContingentEntry =
   /** An exit takes over the lots of another, which are too few for an order of their own. */
   | { readonly kind: "contingentGrown"; readonly number: number; readonly lots: Lots }
   | { readonly kind: "contingentEnded"; readonly number: number }
+  | PlanEntry
   | SpentExit;
+
+/** A position's whole plan of exits. Later fills change it without another entry. */
+export interface PlanEntry {
+  readonly kind: "positionPlanned";
+  readonly agent: number;
+  readonly market: number;
+  readonly state: PlanState;
+}
 
 /** The exit that a position had when an order closed it, in case the broker cancels that trade. */
 export interface SpentExit {

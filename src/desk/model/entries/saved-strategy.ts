@@ -12,6 +12,8 @@ interface MarketName {
 export interface SavedOrder extends MarketName {
   readonly id: number;
   readonly terms: PlainTerms;
+  /** Set by the desk once a kill has stopped its trading. If it is a purchase, it is not tried again. */
+  readonly isKilled?: true;
 }
 
 export interface SavedFill extends MarketName {
@@ -24,6 +26,48 @@ export interface SavedFill extends MarketName {
   readonly fee: number;
   readonly liquidity: "maker" | "taker" | "auction";
   readonly exit: ExitReason | undefined;
+  /** For a strategy that has saved its trades: the time on the desk's clock, and the position after fees and dust. */
+  readonly atNs?: number;
+  readonly heldQty?: number;
+}
+
+/** The closed trades that are kept of each market. */
+export const TRADES_MAX = 100;
+
+/** A position from flat to flat. Its times are the starts of the bars in which it was opened and closed. */
+export interface ClosedTrade {
+  readonly side: "long" | "short";
+  readonly entryMs: number;
+  readonly exitMs: number;
+  /** After fees, in the account's currency. Funding and dividends are not in it. */
+  readonly profit: number;
+  /** The `exit` of its last fill, or else the closing order's tag, or `order`. */
+  readonly exitReason: string;
+  /** Of its first entry. */
+  readonly tag: string | undefined;
+}
+
+export interface OpenTrade {
+  qty: number;
+  entryPrice: number;
+  bestPrice: number;
+  entryMs: number;
+  /** The last close that `barsHeld` and `bestPrice` count. */
+  seenMs: number;
+  barsHeld: number;
+  /** How many orders have added to it, and the last of them. */
+  entries: number;
+  orderId: number;
+  /** Realized so far, and why it was last reduced. */
+  profit: number;
+  exitReason: string;
+  readonly tag: string | undefined;
+}
+
+export interface SavedTrades {
+  readonly open: readonly (MarketName & { readonly trade: OpenTrade })[];
+  /** Oldest first. A change has only the new ones. */
+  readonly closed: readonly (MarketName & { readonly trade: ClosedTrade })[];
 }
 
 /** All that one call of a strategy has changed. It is written before any of its orders, so it counts whole or not at all. */
@@ -34,6 +78,8 @@ export interface StrategyChange {
   readonly state: { readonly version: number; readonly json: string } | undefined;
   /** The weights and scores of its models, as JSON with a version. Left out if unchanged. */
   readonly learned?: string;
+  /** Left out if unchanged. */
+  readonly trades?: SavedTrades;
   readonly lastOrderId: number;
   /** New and changed orders. */
   readonly orders: readonly SavedOrder[];

@@ -2,6 +2,7 @@ import { isObject } from "../../../agents/guard/shape.ts";
 import type { OwnOrder } from "../../../agents/strategy/working-orders.ts";
 import { snapToWhole } from "../../../core/nearly-whole.ts";
 import type { Lots, Ticks } from "../../../core/units.ts";
+import type { Slice } from "../../../desk/model/slice.ts";
 import { Side } from "../../../model/side.ts";
 import { onlyReduces } from "../../../venues/bars/bar-order.ts";
 import type { BarOrder } from "../../../venues/bars/bar-order.ts";
@@ -40,17 +41,26 @@ function applyAction({ sleeve, cursor, ticksPerUnit }: Holding, action: Corporat
     Math.round(dividend * ticksPerUnit),
     desk.market.instrument.priceTicksMin ?? 1,
   );
-  for (const order of desk.venue.orders.all) if (order.state !== "done") adjustOrder(desk, order, change);
+  for (const order of desk.venue.orders.all)
+    if (order.state !== "done" && !order.isExit) adjustOrder(desk, order, change);
   for (const own of (host.agent.strategy?.orders ?? host.agent).working?.in(desk.market) ?? []) adjustOwn(own, change);
 
   const { account } = desk;
   const before = account.lots;
   if (split !== 1) {
     lane.lots = account.lots = change.lots(before);
+    account.dustLots = change.lots(account.dustLots);
     books.split(cursor.openMs, split, snapToWhole(before * split) - account.lots, lane.lastClose / split);
     desk.note("split");
     if (!host.port.wantsPast) desk.note("unheededSplit");
   }
+  desk.venue.orders.exits.rescale(account.lots, {
+    slice: (slice) => change.slice(slice, before < 0),
+    pending: (pending) => {
+      const entry = desk.venue.orders.all.find(({ request }) => request.orderId === pending.orderId);
+      return change.of(pending, entry?.request.side === Side.buy);
+    },
+  });
   if (dividend !== 0 && account.lots !== 0) {
     books.dividend(dividend);
     desk.note("dividend");
@@ -87,11 +97,27 @@ class OrderChange {
     return Math.ceil(snapToWhole(lots * this.#split));
   }
 
+  /** The entry price follows a dividend as a stop does, so that the fall of the price reaches no stop-loss in per cent. */
+  slice(slice: Slice, isBuy: boolean): Slice {
+    const stop = (stopTicks: Ticks | undefined): Ticks | undefined => this.of({ stopTicks }, isBuy).stopTicks;
+    return {
+      ...slice,
+      lots: this.coveringLots(slice.lots),
+      exits: this.of(slice.exits, isBuy),
+      entryTicks: slice.entryTicks / this.#split + this.#gapTicks - this.#dividendTicks,
+      enteredLots: this.coveringLots(slice.enteredLots),
+      takenLots: this.lots(slice.takenLots),
+      trailedTicks: stop(slice.trailedTicks),
+      breakEvenTicks: stop(slice.breakEvenTicks),
+    };
+  }
+
   /** A copy of an order, a leg or exits, with each of their prices and quantities changed. */
   of<Terms extends object>(terms: Terms, isBuy: boolean): Terms {
     const waits = "triggerTicks" in terms && terms.triggerTicks !== undefined;
     const entries = Object.entries(terms).map(([key, value]: [string, unknown]) => {
       if (key === "exits" && isObject(value)) return [key, this.of(value, !isBuy)];
+      if (key === "partials") return [key, (value as object[]).map((target) => this.of(target, isBuy))];
       if (typeof value !== "number") return [key, value];
       if (key === "qtyLots") return [key, this.lots(value)];
       if (key === "trailTicks") return [key, Math.max(1, Math.round(value / this.#split))];
@@ -120,6 +146,8 @@ function adjustOrder(desk: BarDesk, order: BarOrder, change: OrderChange): void 
 
 function adjustOwn(own: OwnOrder, change: OrderChange): void {
   own.order = change.of(own.order, own.order.side === "buy");
+  own.newExits &&= change.of(own.newExits, own.order.side !== "buy");
+  if (own.goal !== undefined) own.goal.leavesLots = change.coveringLots(own.goal.leavesLots);
   own.leavesLots = change.lots(own.leavesLots);
   own.filledLots = change.lots(own.filledLots);
 }

@@ -51,10 +51,11 @@ export class SharedAccount {
     const valueUnits = account.valueAt(markTicks) * rate;
     holding.profit = (account.earnedUnits + valueUnits) / unitsPerMoney;
     holding.value = valueUnits / unitsPerMoney;
-    holding.exposure = (Math.abs(account.lots) * account.exposureOfLot(markTicks) * rate) / unitsPerMoney;
+    holding.exposure =
+      ((Math.abs(account.lots) + account.dustLots) * account.exposureOfLot(markTicks) * rate) / unitsPerMoney;
     holding.maintenance = (account.maintenanceAt(markTicks) * rate) / unitsPerMoney;
     this.#add(holding, 1);
-    holding.isFlat = account.lots === 0;
+    holding.isFlat = account.lots === 0 && account.dustLots === 0;
     if (this.#hasLimits) holding.sleeve.desk.risk.share(markTicks);
   }
 

@@ -13,13 +13,13 @@ import { assert } from "../../../core/assert.ts";
 import { DAY_MS } from "../../../core/bar-interval.ts";
 import { powerOfTen } from "../../../core/decimal.ts";
 import type { Ticks, Units } from "../../../core/units.ts";
-import { pricesOf } from "../../../desk/contingent/position-exits.ts";
 import type { Expense } from "../../../desk/model/entries/expense-entry.ts";
 import type { Exits } from "../../../desk/model/exits.ts";
 import type { RiskVerdict } from "../../../desk/model/intent-outcome.ts";
 import type { IntentBasis, IntentTerms } from "../../../desk/model/intent.ts";
 import { LIMITS } from "../../../desk/model/limits.ts";
 import type { LimitName } from "../../../desk/model/limits.ts";
+import { PositionPlan } from "../../../desk/model/position-plan.ts";
 import type { Asset } from "../../../model/listing.ts";
 import { Side } from "../../../model/side.ts";
 import { barOrder, takerTicks } from "../../../venues/bars/bar-order.ts";
@@ -132,16 +132,10 @@ export class BarAccount implements AgentAccount {
       books,
       lane: { lots, averageTicks, outbox },
     } = this.#sleeveOf(market);
-    const exits = desk.venue.orders.exits().map((order) => {
-      const { stopTicks, profitTicks } = pricesOf(order);
-      return { lots: Math.min(order.leavesLots, Math.abs(lots)), stopTicks, profitTicks };
-    });
-    for (const command of outbox) {
-      if (command.kind !== "setExits" || Object.keys(command.exits).length === 0) continue;
-      const uncovered = exits.reduce((left, exit) => left - exit.lots, Math.abs(lots));
-      if (uncovered > 0) exits.push({ lots: uncovered, stopTicks: undefined, profitTicks: undefined });
-      for (const exit of exits) Object.assign(exit, command.exits);
-    }
+    // A copy of the plan, as it will be when the commands have arrived.
+    const plan = new PositionPlan(desk.venue.orders.exits.plan.state);
+    for (const command of outbox) if (command.kind === "setExits") plan.set(command, desk.risk.closeTicks, () => -1);
+    const exits = desk.venue.orders.exits.prices(plan);
     return { lots, averageTicks, exits, fundingUnits: 0 - Math.round(books.totals.carry * this.#scale) };
   }
 

@@ -1,7 +1,7 @@
 import type { Sight } from "../../../agents/hosted-agent.ts";
 import { priceOf } from "../../../agents/strategy/plain-numbers.ts";
-import { exitsOf, nearestOf, pricesOf } from "../../../desk/contingent/position-exits.ts";
-import { isAnyPrice } from "../../../trading/close-position.ts";
+import { exitsOf, pricesOf } from "../../../desk/contingent/position-exits.ts";
+import { nearestOf } from "../../../desk/model/exit-prices.ts";
 import type { Desk } from "../../../trading/desk.ts";
 import { watchFills } from "../../events/desk-fills.ts";
 import { BARS_AFTER, BARS_BEFORE, candleOf } from "./trade-chart.ts";
@@ -58,10 +58,7 @@ export class ChartRecorder {
     if (lane.due > 0 && waiting.length > 0) for (const candle of waiting.splice(0)) this.#add({ ...owner, ...candle });
     if ((levels.stop ?? levels.target) === undefined && agents.contingent.exitsOf(agent, market).size === 0) return;
     const exits = exitsOf(agents.contingent, { agent, market, lots }).map(pricesOf);
-    const { stopTicks, profitTicks } = nearestOf(
-      exits.filter((exit) => !isAnyPrice(exit.stopTicks)),
-      lots,
-    );
+    const { stopTicks, profitTicks } = nearestOf(exits, lots);
     const [stop, target] = [stopTicks, profitTicks].map((ticks) => ticks && priceOf(options.markets[market], ticks));
     if (stop === levels.stop && target === levels.target) return;
     lane.levels = { stop, target };

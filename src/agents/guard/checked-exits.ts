@@ -1,0 +1,196 @@
+import { parseInterval } from "../../core/bar-interval.ts";
+import { isTrailing } from "../../desk/model/exits.ts";
+import type { ExitChange, Exits, GainStep, PartialTarget } from "../../desk/model/exits.ts";
+import { SHARE_ROUNDING } from "../../desk/model/slice.ts";
+import { isPriceOf } from "../../model/instrument.ts";
+import type { PlainExits, PlainTarget } from "../new-order.ts";
+import type { HostedAgent } from "../hosted-agent.ts";
+import type { Market } from "../market.ts";
+import { CONVERTED, FLAG, NUMBER, SHARE } from "./argument-shapes.ts";
+import { stepsOf } from "./decimal-amounts.ts";
+import { check, fields, isObject, mismatch, oneOf, optional } from "./shape.ts";
+
+/** Of partial targets, and of steps by age. */
+const STEPS_MAX = 100;
+
+type Word = keyof PlainExits;
+
+/** The field that each word sets or removes. Words with the same one stand for one thing. */
+const PART_OF = {
+  stopLoss: "stopTicks",
+  stopPrice: "stopTicks",
+  takeProfit: "profitTicks",
+  profitPrice: "profitTicks",
+  targets: "profitTicks",
+  trail: "trailTicks",
+  trailAfter: "trailGain",
+  afterFees: "feeRate",
+  holdMax: "holdMs",
+  stopTicks: "stopTicks",
+  trailTicks: "trailTicks",
+  profitTicks: "profitTicks",
+} as const satisfies Record<Word, keyof Exits>;
+
+const KNOWN_WORDS = fields(Object.fromEntries(Object.keys(PART_OF).map((word) => [word, CONVERTED])));
+const TARGET = fields<PlainTarget>({ at: CONVERTED, share: optional(SHARE), thenStop: optional(oneOf(["entry"])) });
+
+interface Caller {
+  /** Names the argument in errors. */
+  readonly place: string;
+  readonly agent: HostedAgent;
+  readonly market: Market;
+}
+
+/** The exits of an order. Its host denies it if a price is out of range. @throws {TypeError} */
+export function checkedExits(given: unknown, caller: Caller): Exits {
+  const { place, agent } = caller;
+  const exits = translated(given, caller, () => ({})) as Exits;
+  if (exits.trailGain !== undefined && !isTrailing(exits))
+    throw new TypeError(`${place}.trailAfter: expected a trail beside it, found none`);
+  // `exits: {}` keeps a strategy's addition apart. Fields that are all undefined are a mistake.
+  const isApart = agent.strategy !== undefined && Object.keys(given as object).length === 0;
+  if (!isApart && Object.keys(exits).length === 0)
+    throw new TypeError(`${place}: expected an exit such as stopLoss, takeProfit or trail, found none`);
+  return exits;
+}
+
+/** The argument of `setExits`. @throws {TypeError} */
+export function checkedExitChange(given: unknown, caller: Caller): ExitChange {
+  const { place, market } = caller;
+  const change = translated(given, caller, (field) => ({ [field]: null }));
+  if (Object.keys(change).length === 0)
+    throw new TypeError(`${place}: expected an exit such as stopLoss, takeProfit or trail, found none`);
+  for (const [word, value] of Object.entries(given as object)) {
+    const field = PART_OF[word as Word];
+    const ticks = change[field];
+    if (!field.endsWith("Ticks") || typeof ticks !== "number" || value === undefined || value === null) continue;
+    if (!isPriceOf(market.instrument, ticks) || (field === "trailTicks" && ticks < 1))
+      throw new TypeError(`${place}.${word}${mismatch("a price above 0", value)}`);
+  }
+  return change;
+}
+
+function translated(given: unknown, caller: Caller, removal: (field: keyof Exits) => ExitChange): ExitChange {
+  check(caller.place, KNOWN_WORDS, given);
+  const entries = Object.entries(given as object) as [Word, unknown][];
+  const change: ExitChange = {};
+  for (const [word, value] of entries) if (isRemoval(word, value)) Object.assign(change, removal(PART_OF[word]));
+  const used = new Map<keyof Exits, Word>();
+  for (const [word, value] of entries) {
+    if (value === undefined || isRemoval(word, value)) continue;
+    const other = used.get(PART_OF[word]);
+    if (other !== undefined) throw new TypeError(`${caller.place}: expected ${other} or ${word}, found both`);
+    used.set(PART_OF[word], word);
+    Object.assign(change, meaningOf(word, value, caller));
+  }
+  return change;
+}
+
+function isRemoval(word: Word, value: unknown): boolean {
+  return value === null || (word === "afterFees" && value === false);
+}
+
+function meaningOf(word: Word, value: unknown, caller: Caller): Exits {
+  const { agent, market } = caller;
+  const place = `${caller.place}.${word}`;
+  switch (word) {
+    case "stopLoss":
+      return { lossShare: distanceOf(place, value) };
+    case "stopPrice":
+    case "profitPrice":
+    case "trail":
+      if (word === "trail" && isPercent(value)) return { trailShare: distanceOf(place, value) };
+      return { [PART_OF[word]]: stepsOf(caller.place, word, value, market.instrument) };
+    case "takeProfit":
+      return { gains: isObject(value) ? gainsOf(place, value, agent) : [{ ageMs: 0, gain: fractionOf(place, value) }] };
+    case "targets":
+      return { partials: targetsOf(place, value, market) };
+    case "trailAfter":
+      return { trailGain: fractionOf(place, value) };
+    case "afterFees":
+      check(place, FLAG, value);
+      return { feeRate: agent.host.port.feeRate(market) };
+    case "holdMax":
+      return { holdMs: durationOf(place, value, agent) };
+    case "stopTicks":
+    case "trailTicks":
+    case "profitTicks":
+      check(place, NUMBER, value);
+      return { [word]: value };
+  }
+}
+
+/** A later step may be a loss, to get out of an old trade. */
+function gainsOf(place: string, byAge: Readonly<Record<string, unknown>>, agent: HostedAgent): GainStep[] {
+  const steps = Object.entries(byAge).map(([age, gain]) => {
+    const ageMs = /^0 ?(?:ms|s|m|min|h|d|w)?$/.test(age) ? 0 : durationOf(`${place}: an age`, age, agent);
+    const isLoss = ageMs > 0 && isPercent(gain) && gain.startsWith("-");
+    const stepPlace = `${place}["${age}"]`;
+    return { ageMs, gain: isLoss ? 0 - fractionOf(stepPlace, gain.slice(1)) : fractionOf(stepPlace, gain) };
+  });
+  if (steps.length === 0 || steps.length > STEPS_MAX)
+    throw new TypeError(`${place}: expected 1 to ${STEPS_MAX} ages, found ${steps.length}`);
+  if (new Set(steps.map(({ ageMs }) => ageMs)).size < steps.length)
+    throw new TypeError(`${place}: expected each age once, found ${Object.keys(byAge).join(", ")}`);
+  return steps.sort((a, b) => a.ageMs - b.ageMs);
+}
+
+function targetsOf(place: string, list: unknown, market: Market): PartialTarget[] {
+  if (!Array.isArray(list) || list.length === 0 || list.length > STEPS_MAX)
+    throw new TypeError(place + mismatch(`a list of 1 to ${STEPS_MAX} targets such as { at: "1%", share: 0.5 }`, list));
+  const targets = Array.from(list, (given: PlainTarget, at) => targetOf(`${place}[${at}]`, given, market));
+  const stated = targets.reduce((sum, { share = 0 }) => sum + share, 0);
+  if (stated > 1 + SHARE_ROUNDING)
+    throw new TypeError(`${place}: expected shares of at most 1 in all, found ${Number(stated.toPrecision(10))}`);
+  let taken = 0;
+  let nearestGain = 0;
+  for (const [at, { share = 1, gain = nearestGain }] of targets.entries()) {
+    if (taken >= 1 - SHARE_ROUNDING)
+      throw new TypeError(`${place}[${at}]: the targets before it leave nothing to close`);
+    if (gain < nearestGain) throw new TypeError(`${place}[${at}].at: expected the nearest target first`);
+    taken += share;
+    nearestGain = gain;
+  }
+  return targets;
+}
+
+function targetOf(place: string, given: PlainTarget, { instrument }: Market): PartialTarget {
+  check(place, TARGET, given);
+  const { at, share, thenStop } = given;
+  const rest = { ...(share !== undefined && { share }), ...(thenStop !== undefined && { thenStop: "entry" as const }) };
+  if (isPercent(at)) return { gain: fractionOf(`${place}.at`, at), ...rest };
+  const profitTicks = stepsOf(place, "at", at, instrument);
+  if (!isPriceOf(instrument, profitTicks)) throw new TypeError(`${place}.at${mismatch('a price, or "1%"', at)}`);
+  return { profitTicks, ...rest };
+}
+
+function isPercent(value: unknown): value is `${string}%` {
+  return typeof value === "string" && value.endsWith("%");
+}
+
+/** `"2%"` is 0.02. @throws {TypeError} */
+export function fractionOf(place: string, text: unknown): number {
+  const digits = typeof text === "string" ? /^((?:\d+(?:\.\d*)?|\.\d+)(?:e-\d+)?) ?%$/.exec(text)?.[1] : undefined;
+  const percent = Number(digits);
+  if (!Number.isFinite(percent))
+    throw new TypeError(place + mismatch('a per cent as text and without a sign, such as "2%"', text));
+  return percent / 100;
+}
+
+function distanceOf(place: string, text: unknown): number {
+  const fraction = fractionOf(place, text);
+  if (fraction === 0 || fraction > 1) throw new TypeError(place + mismatch("more than 0% and at most 100%", text));
+  return fraction;
+}
+
+/** In milliseconds. Only a strategy keeps track of time over restarts. @throws {TypeError} */
+export function durationOf(place: string, text: unknown, { strategy }: HostedAgent): number {
+  const ms = typeof text === "string" ? parseInterval(text) : undefined;
+  if (ms === undefined) throw new TypeError(place + mismatch('a length such as "30m", "3h" or "2d"', text));
+  if (strategy === undefined) throw notAStrategy(place);
+  return ms;
+}
+
+export function notAStrategy(call: string): TypeError {
+  return new TypeError(`${call} is for strategies: add \`export const bars = { interval: "1h" }\` to the file`);
+}

@@ -1,0 +1,245 @@
+import type { Lots, Ticks } from "../../core/units.ts";
+import type { AgentHost } from "../hosted-agent.ts";
+import type { OrderEvent } from "../port.ts";
+import { SALE_UNFINISHED, afterFailure, isPassing } from "./goals.ts";
+import type { Goal } from "./goals.ts";
+import { qtyOf, ticksOf } from "./plain-numbers.ts";
+import { directionOf, isWorkedSale, wantedLots } from "./position-orders.ts";
+import { unixMsOf } from "./strategy-port.ts";
+import type { HostedFill, OwnOrder, WorkingOrders } from "./working-orders.ts";
+
+/** Fees and a moving price explain a purchase that is smaller by this share. */
+const TRIM_MAX = 0.05;
+/** A sale that is not done after this long is an alert. */
+const BLOCKED_MS = 3_000;
+
+interface Orders {
+  readonly working: WorkingOrders;
+  /** Has the order saved anew. */
+  note(own: OwnOrder): void;
+  placeRest(own: OwnOrder, worstTicks: Ticks | undefined): void;
+}
+
+/**
+ * A strategy's orders that its host does not have: they never left, were canceled while it was away, or fell short of their
+ * goal. An order comes here only once its host has reported its end, so one of unknown fate is never sent again.
+ */
+export class DormantOrders {
+  readonly ids = new Set<number>();
+  readonly #host: AgentHost;
+  readonly #orders: Orders;
+
+  constructor(host: AgentHost, orders: Orders) {
+    this.#host = host;
+    this.#orders = orders;
+  }
+
+  /** Whether a new entry must wait here, for an earlier sale in its market. */
+  holdsBack(own: OwnOrder): boolean {
+    if (own.order.reduceOnly === true || own.order.orderType !== "market" || this.#host.port.store === undefined)
+      return false;
+    const failed = this.#sales().filter(({ id, goal }) => this.ids.has(id) || goal?.failures !== 0);
+    if (own.goal !== undefined) own.goal.awaitsSale = failed.length > 0;
+    own.isBehind = failed.some(({ market }) => market === own.market);
+    return own.isBehind;
+  }
+
+  /** @returns the fill as the strategy is to see it */
+  onFill(own: OwnOrder, fill: HostedFill): HostedFill {
+    if (own.goal === undefined) return fill;
+    own.goal.leavesLots -= fill.qtyLots;
+    own.goal.repeats = 0;
+    if (fill.leavesLots > 0 || !this.#goesOn(own, own.goal, { status: "filled", reason: "cut" }, fill.qtyLots))
+      return fill;
+    return { ...fill, leavesLots: own.goal.leavesLots };
+  }
+
+  /** @returns the event as the strategy is to see it; undefined if it concerns only one attempt */
+  onOrder(own: OwnOrder, event: OrderEvent): OrderEvent | undefined {
+    const { goal } = own;
+    const { status, reason, leavesLots } = event;
+    if (status === "replaced" || status === "triggered" || status === "requestRejected") return event;
+    if (reason === SALE_UNFINISHED) {
+      own.isBehind = true;
+      this.ids.add(own.id);
+      return undefined;
+    }
+    if (goal === undefined) {
+      // A stop needs its side of the book clear. A reversal comes back afterwards.
+      own.isDisplaced = reason === "flattening" && (status === "canceled" || own.isDisplaced === true);
+      if (!own.isDisplaced || own.isUnwanted === true) return event;
+      this.ids.add(own.id);
+      return undefined;
+    }
+    if (status === "accepted") {
+      // Further attempts must not get around a limit that has cut a purchase.
+      if (own.order.reduceOnly !== true && !goal.awaitsSale) goal.leavesLots = Math.min(goal.leavesLots, leavesLots);
+      const isFirst = !goal.isAccepted;
+      goal.isAccepted = true;
+      return isFirst ? event : undefined;
+    }
+    return this.#goesOn(own, goal, event, 0) ? undefined : { ...event, filledLots: own.filledLots };
+  }
+
+  /**
+   * Places what is left of them, under their old ids, as far as their markets can be traded.
+   * @param staleMs market orders that were decided on before this are placed only if they reduce a position
+   * @returns the reports of those that end instead
+   */
+  wake(staleMs: number): OrderEvent[] {
+    const ended: OrderEvent[] = [];
+    let isSaleBlocked = false;
+    for (const id of [...this.ids].sort((a, b) => a - b)) {
+      const own = this.#orders.working.byId.get(id);
+      const status = own && this.#endOf(own, staleMs);
+      if (own !== undefined && status !== undefined) ended.push(this.#end(own, status));
+      else if (own !== undefined) {
+        const isMarket = own.order.orderType === "market";
+        const isUntriedPurchase = isMarket && !this.#reduces(own) && (own.goal?.failures ?? 0) === 0;
+        if (!this.#mayPlace(own) || (isUntriedPurchase && isSaleBlocked)) {
+          isSaleBlocked ||= isMarket && this.#reduces(own) && !this.#isTooSmall(own);
+          continue;
+        }
+        if (own.goal !== undefined) own.goal.awaitsSale &&= this.#sales().length > 0;
+        this.#orders.placeRest(own, this.#worstTicks(own));
+      }
+      this.ids.delete(id);
+    }
+    return ended;
+  }
+
+  /** Tells the user that a purchase is not tried again. */
+  giveUp({ market, order, goal, filledLots, leavesLots }: OwnOrder, why: string): void {
+    if (order.orderType !== "market") return;
+    const { qtyLots = filledLots + leavesLots, reason = "none" } = goal ?? {};
+    const done = `${qtyOf(market, filledLots)} of ${qtyOf(market, qtyLots)}`;
+    const last = reason === "none" ? "" : `; an attempt ended as ${reason}`;
+    this.#host.port.store?.alert("orderGivenUp", market, `an order to ${order.side} has filled ${done}: ${why}${last}`);
+  }
+
+  /** An attempt is over. @returns whether there will be another */
+  #goesOn(own: OwnOrder, goal: Goal, end: { status: string; reason: string }, lastFillLots: Lots): boolean {
+    const { status, reason } = end;
+    if (own.isUnwanted === true) return false;
+    const isSale = own.order.reduceOnly === true;
+    const isWorthAnOrder = goal.leavesLots >= this.#host.port.leastLots(own.market);
+    const goesOn = isSale
+      ? this.#reduces(own) && (isWorthAnOrder || goal.leavesLots >= this.#closableLots(own))
+      : isWorthAnOrder && (goal.awaitsSale || isPassing(status, reason));
+    if (!goesOn) {
+      const filledLots = own.filledLots + lastFillLots;
+      const why = status === "filled" ? "a limit or the free cash has cut it" : `it was ${status} as ${reason}`;
+      if (filledLots < (1 - TRIM_MAX) * goal.qtyLots && (!isSale || this.#reduces(own)))
+        this.giveUp({ ...own, filledLots }, why);
+      return false;
+    }
+    own.goal = afterFailure(goal, reason, unixMsOf(this.#host));
+    // A purchase that lacked cash is tried again when the sales are done, and not before.
+    if (!isSale && !isPassing(status, reason)) own.goal.reason = "freeBalance";
+    own.leavesLots = goal.leavesLots;
+    this.ids.add(own.id);
+    if (isSale) this.#onSaleFailed();
+    return true;
+  }
+
+  #onSaleFailed(): void {
+    for (const own of this.#orders.working.byId.values()) {
+      if (own.goal === undefined || own.order.reduceOnly === true) continue;
+      own.goal.awaitsSale = true;
+      this.#orders.note(own);
+    }
+  }
+
+  #mayPlace(own: OwnOrder): boolean {
+    const { port } = this.#host;
+    const { store } = port;
+    const { market, order, goal } = own;
+    if (store === undefined) return true;
+    const isSale = order.orderType === "market" && order.reduceOnly === true;
+    if (own.isBehind === true && this.#sales().some((sale) => sale.market === market && sale.id < own.id)) return false;
+    const mayTrade = store.mayTrade(market, isSale ? "exit" : "other");
+    if (goal === undefined) return mayTrade && !(own.isDisplaced === true && store.isStopping(market, order.side));
+    const nowMs = unixMsOf(this.#host);
+    if (isSale) {
+      const isTooSmall = goal.failures > 0 && this.#isTooSmall(own);
+      if (nowMs - goal.sinceMs >= BLOCKED_MS) this.#tellBlocked(own, goal, { isTooSmall, mayTrade });
+      return mayTrade && nowMs >= goal.dueMs && !isTooSmall;
+    }
+    const waitsFor = (sale: OwnOrder): boolean =>
+      goal.reason === "freeBalance" || (sale.market === market && sale.id < own.id);
+    const beyondTicks = directionOf(own) * (ticksOf(market, port.price(market)) - (this.#worstTicks(own) ?? NaN));
+    return mayTrade && nowMs >= goal.dueMs && !(beyondTicks > 0) && !this.#sales().some(waitsFor);
+  }
+
+  #tellBlocked(own: OwnOrder, goal: Goal, { isTooSmall, mayTrade }: Record<"isTooSmall" | "mayTrade", boolean>): void {
+    if (mayTrade && goal.failures === 0) return;
+    const { market, id } = own;
+    const obstacle = mayTrade
+      ? `the last attempt ended as ${goal.reason}`
+      : "trading is halted, or there are no prices";
+    const why = isTooSmall ? "they are worth less than the exchange's minimum" : obstacle;
+    const detail = `${qtyOf(market, goal.leavesLots)} are still to be closed, and the desk keeps trying: ${why}`;
+    this.#host.port.store?.alert("exitBlocked", market, detail, id);
+  }
+
+  #endOf(own: OwnOrder, staleMs: number): "canceled" | "expired" | undefined {
+    const { orderType, timeInForce = "GTC", algorithm, expireTimeNs = 0 } = own.order;
+    const nowMs = unixMsOf(this.#host);
+    if (nowMs >= (own.expiresMs ?? Infinity)) return "expired";
+    if (own.isUnwanted === true || (own.filledLots > 0 && wantedLots(own) <= 0)) return "canceled";
+    if (own.goal !== undefined && own.order.reduceOnly === true)
+      return this.#reduces(own) || own.goal.failures === 0 ? undefined : "canceled";
+    const isFresh = own.goal === undefined ? (own.decidedMs ?? Infinity) >= staleMs : nowMs < own.goal.untilMs;
+    if (orderType === "market" || algorithm !== undefined) {
+      if (own.goal === undefined && own.isForNext !== true && this.#reduces(own)) return undefined;
+      if (this.#host.port.store?.endsPurchase(own.market, own.id) === true) return "canceled";
+      return isFresh ? undefined : "expired";
+    }
+    // An IOC or FOK order may have had its one try.
+    const lasts = timeInForce === "GTC" || expireTimeNs > this.#host.nowNs || (timeInForce === "DAY" && isFresh);
+    return lasts ? undefined : "expired";
+  }
+
+  #end(own: OwnOrder, status: "canceled" | "expired"): OrderEvent {
+    const { id, market, order, goal, leavesLots: qtyLots, filledLots } = own;
+    if (own.isUnwanted !== true && order.reduceOnly !== true)
+      this.giveUp(
+        own,
+        status === "expired" ? "it could not trade in time and near its price" : "a halt or a loss limit has ended it",
+      );
+    if (status === "expired" && own.expiresMs === undefined && own.isBehind !== true && (goal?.failures ?? 0) === 0)
+      this.#host.port.notice(`order ${id} in ${market.symbol} has expired while the strategy was away`);
+    own.isUnwanted = true;
+    const amounts = { priceTicks: order.priceTicks ?? 0, qtyLots, leavesLots: 0, filledLots };
+    return { market, status, orderId: id, side: order.side, reason: goal?.reason ?? "none", ...amounts };
+  }
+
+  /** A later attempt at a purchase stays within the collar around the price of its decision. */
+  #worstTicks(own: OwnOrder): Ticks | undefined {
+    const { store } = this.#host.port;
+    const { goal, order, market } = own;
+    if (store === undefined || goal === undefined || goal.priceTicks === 0 || order.reduceOnly === true)
+      return undefined;
+    return goal.priceTicks + directionOf(own) * Math.floor(goal.priceTicks * store.collar(market));
+  }
+
+  /** Those that purchases may wait for. */
+  #sales(): OwnOrder[] {
+    return [...this.#orders.working.sales].filter((own) => isWorkedSale(own) && !this.#isTooSmall(own));
+  }
+
+  #isTooSmall(own: OwnOrder): boolean {
+    return this.#closableLots(own) < this.#host.port.leastLots(own.market);
+  }
+
+  #reduces(own: OwnOrder): boolean {
+    const closableLots = this.#closableLots(own);
+    return (
+      closableLots > 0 && (own.order.reduceOnly === true || (own.leavesLots > 0 && own.leavesLots <= closableLots))
+    );
+  }
+
+  #closableLots(own: OwnOrder): Lots {
+    return -directionOf(own) * this.#host.position(own.market);
+  }
+}

@@ -1,0 +1,41 @@
+import type { Ticks } from "../../core/units.ts";
+import type { Direction, ExitChange } from "../../desk/model/exits.ts";
+import type { Market } from "../market.ts";
+import { priceOf } from "./plain-numbers.ts";
+
+/** A price that has just moved explains this much of a stop on the wrong side. More is a wrong sign. */
+export const STOP_BEYOND_MAX = 0.01;
+/** A price of an exit that is this many times above or below the market was hardly meant as a price. */
+const PLAUSIBLE_FACTOR = 10;
+
+/** How far a stop lies on the winning side of a price, as a share of that price; NaN without either. */
+export function stopBeyond({ stopTicks }: ExitChange, direction: Direction, priceTicks: Ticks): number {
+  return (direction * ((stopTicks ?? NaN) - priceTicks)) / Math.abs(priceTicks || NaN);
+}
+
+/** Whether an entry at this price would be closed at once by the prices among these exits. */
+export function isOutside(exits: ExitChange, direction: Direction, priceTicks: Ticks): boolean {
+  const profitTicks = exits.profitTicks ?? exits.partials?.at(0)?.profitTicks ?? NaN;
+  return stopBeyond(exits, direction, priceTicks) >= 0 || direction * (priceTicks - profitTicks) >= 0;
+}
+
+/** What is suspicious about the prices among these exits, for the user. */
+export function* doubtsAbout(
+  exits: ExitChange,
+  market: Market,
+  direction: Direction,
+  priceTicks: Ticks,
+): Iterable<string> {
+  const { stopTicks } = exits;
+  const isFar = (ticks: Ticks): boolean =>
+    priceTicks > 0 && (ticks * PLAUSIBLE_FACTOR < priceTicks || ticks > priceTicks * PLAUSIBLE_FACTOR);
+  if (typeof stopTicks === "number" && isFar(stopTicks))
+    yield `a stop price of ${priceOf(market, stopTicks)} is far from the price of ${market.symbol}: for a per cent, write stopLoss: "2%"`;
+  const targets = [exits, ...(exits.partials ?? [])].flatMap(({ profitTicks }) => profitTicks ?? []);
+  for (const [at, ticks] of targets.entries()) {
+    if (isFar(ticks) && ticks < priceTicks)
+      yield `a take-profit at ${priceOf(market, ticks)} is far from the price of ${market.symbol}: for a per cent, write it as "4%"`;
+    if (at > 0 && direction * (ticks - targets[at - 1]) < 0)
+      yield `a target in ${market.symbol} is nearer than the one before it, and waits for that: list the nearest first`;
+  }
+}

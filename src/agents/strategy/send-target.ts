@@ -1,0 +1,63 @@
+import type { HostedAgent } from "../hosted-agent.ts";
+import type { Market } from "../market.ts";
+import type { TargetOptions } from "./strategy-calls.ts";
+import type { StrategyOrders } from "./strategy-orders.ts";
+import { checkWeights, planTargets } from "./targets.ts";
+import type { TargetMarket } from "./targets.ts";
+import type { Universe } from "./universe.ts";
+
+interface Strategy {
+  readonly agent: HostedAgent;
+  readonly universe: Universe;
+  readonly orders: StrategyOrders;
+  readonly isLate: (market: Market) => boolean;
+}
+
+/** Carries out `agent.target`: withdraws the orders in its way, and sends those that reach its weights. */
+export function sendTarget(
+  { agent, universe, orders, isLate }: Strategy,
+  given: Readonly<Record<string, number>>,
+  { tolerance = 0, late = "keep", tag }: TargetOptions,
+): void {
+  const { port } = agent.host;
+  const weights = new Map(Object.entries(given));
+  checkWeights(weights, universe.markets, port.leverage);
+  orders.renewPurchases();
+  const working = Map.groupBy(orders.working.byId.values(), ({ market }) => market);
+  const unpriced: string[] = [];
+  const markets = universe.markets.flatMap((market): TargetMarket[] => {
+    const [weight, heldLots, last] = [weights.get(market.symbol) ?? 0, agent.position(market), universe.last(market)];
+    if (weight === 0 && heldLots === 0 && !working.has(market)) return [];
+    const equity = agent.equity / port.rate(market);
+    if (
+      last !== undefined &&
+      (late === "trade" || !isLate(market)) &&
+      Number.isFinite(equity) &&
+      (last.close !== 0 || weight === 0)
+    )
+      return [
+        {
+          market,
+          weight,
+          heldLots,
+          equity,
+          price: Math.abs(last.close || 1) * (market.instrument.multiplier ?? 1),
+          working: working.get(market) ?? [],
+        },
+      ];
+    unpriced.push(market.symbol);
+    return [];
+  });
+  if (late === "skip" && unpriced.length > 0)
+    return port.notice(`a target was skipped: ${unpriced[0]} had no price at that close`);
+  for (const symbol of unpriced) port.notice(`a target left ${symbol} as it was: it had no price at that close`);
+  const spot = markets.find(({ market, weight }) => weight < 0 && port.canShort?.(market) === false);
+  if (spot !== undefined)
+    port.notice(`a target bought nothing, for want of its hedge: ${spot.market.symbol} cannot be short on spot`);
+  const plan = planTargets(markets, tolerance);
+  for (const [market, share] of plan.rounded) port.onRounded?.(market, share);
+  for (const own of plan.cancels) orders.withdraw(own);
+  for (const [market, order] of plan.orders)
+    if (spot === undefined || order.side === "sell" || order.reduceOnly === true)
+      orders.submit(market, { ...order, tag }, "target");
+}

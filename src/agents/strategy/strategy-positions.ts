@@ -1,0 +1,112 @@
+import type { Bar } from "../bar.ts";
+import type { HostedAgent } from "../hosted-agent.ts";
+import type { Market } from "../market.ts";
+import { isStopReason } from "../../desk/model/order-label.ts";
+import { endedByStop } from "../../desk/model/stopped-orders.ts";
+import type { ClosingOrder } from "../../desk/model/stopped-orders.ts";
+import { lotsOf, priceOf, qtyOf } from "./plain-numbers.ts";
+import { directionOf, isStopOrder } from "./position-orders.ts";
+import type { StrategyOrders } from "./strategy-orders.ts";
+import { TradeLog } from "./trade-log.ts";
+import type { TradeStep } from "./trade-log.ts";
+import type { HostedFill, OwnOrder } from "./working-orders.ts";
+
+/**
+ * Follows a strategy's positions through their fills, and ends the orders that belonged to them. A backtest's venue ends those
+ * that it has by the same rules, because the strategy hears of a fill there only at the close.
+ */
+export class StrategyPositions {
+  readonly trades = new TradeLog();
+  readonly #agent: HostedAgent;
+  readonly #orders: StrategyOrders;
+
+  constructor(agent: HostedAgent, orders: StrategyOrders) {
+    this.#agent = agent;
+    this.#orders = orders;
+  }
+
+  /** Call it before the fill is taken off its order. @param timeMs the start of its bar */
+  onFill(fill: HostedFill, timeMs: number): void {
+    const { market, orderId, exit, side } = fill;
+    const agent = this.#agent;
+    const own = this.#orders.working.byId.get(orderId);
+    const beforeQty = this.trades.heldQty(market);
+    const reduces = beforeQty * (side === "buy" ? 1 : -1) < 0;
+    const isOwnStop = own?.order.reduceOnly === true && isStopOrder(own) && fill.liquidity !== "maker";
+    if (reduces && (isStopReason(exit) || isOwnStop)) this.#onStopped(market, beforeQty);
+    const step = {
+      market,
+      heldQty: qtyOf(market, fill.heldLots ?? agent.position(market)),
+      price: priceOf(market, fill.priceTicks),
+      pointValue: agent.pointValue(market),
+      fee: (fill.fee ?? 0) * agent.host.port.rate(market),
+      timeMs,
+      orderId,
+      tag: own?.order.tag,
+      exitReason: exit ?? (own === undefined ? "outside" : (own.order.tag ?? "order")),
+    };
+    this.#add(step, own);
+  }
+
+  /** Whether the log has the position that the host has. */
+  isKnown(market: Market): boolean {
+    return qtyOf(market, this.#agent.position(market)) === this.trades.heldQty(market);
+  }
+
+  /** Takes in what no fill has told: a flatten, dust, or a position that is older than the log. */
+  reconcile(markets: readonly Market[], timeMs: number): void {
+    const agent = this.#agent;
+    const { port } = agent.host;
+    for (const market of markets) {
+      const heldQty = qtyOf(market, agent.position(market));
+      const knownQty = this.trades.heldQty(market);
+      const price = knownQty === 0 ? priceOf(market, port.holding(market).averageTicks) : port.price(market);
+      const isDust = lotsOf(market, Math.abs(knownQty)) < port.leastLots(market);
+      const step = { market, heldQty, pointValue: agent.pointValue(market), fee: 0, timeMs, orderId: 0 };
+      this.#add({ ...step, price: price || agent.lastPrice(market), exitReason: isDust ? undefined : "outside" });
+    }
+  }
+
+  /** Tells the host how old a position is at this close. */
+  age({ market, closeMs }: Bar): void {
+    const trade = this.trades.open.get(market);
+    if (trade !== undefined) this.#agent.host.port.age(market, closeMs - trade.entryMs);
+  }
+
+  #add(step: TradeStep, filled?: OwnOrder): void {
+    const { market, heldQty } = step;
+    const beforeQty = this.trades.heldQty(market);
+    this.trades.add(step);
+    if (beforeQty === 0 || beforeQty * heldQty > 0) return;
+    for (const own of this.#orders.working.in(market)) {
+      const isExit = own.order.reduceOnly === true && directionOf(own) * beforeQty < 0;
+      if (own.isForNext === true) this.#orders.note(own, { isForNext: false });
+      else if (isExit && own === filled && !this.#orders.dormant.ids.has(own.id)) own.goal = undefined;
+      else if (isExit) this.#orders.end(own);
+    }
+  }
+
+  #onStopped(market: Market, heldQty: number): void {
+    const working = this.#orders.working.in(market).filter(({ isUnwanted }) => isUnwanted !== true);
+    const closers = working.filter(
+      (own) => directionOf(own) * heldQty < 0 && (own.order.oco?.side ?? own.order.side) === own.order.side,
+    );
+    const present = closers.filter(({ isForNext }) => isForNext !== true);
+    const purchases = working.filter(
+      (own) => directionOf(own) * heldQty > 0 && own.goal !== undefined && own.isForNext !== true,
+    );
+    for (const own of [...purchases, ...endedByStop(present, lotsOf(market, Math.abs(heldQty)), asClosing)])
+      this.#orders.end(own);
+  }
+}
+
+function asClosing(own: OwnOrder): ClosingOrder {
+  const { orderType, reduceOnly = false, exits } = own.order;
+  const plainKind = orderType === "market" ? "market" : "limit";
+  return {
+    lots: own.leavesLots,
+    kind: isStopOrder(own) ? "stop" : plainKind,
+    reduceOnly,
+    hasExits: exits !== undefined,
+  };
+}

@@ -1,0 +1,49 @@
+import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../core/units.ts";
+import type { Nanos } from "../../core/units.ts";
+import { isStopped } from "../model/contingent-order.ts";
+import type { ContingentOrder } from "../model/contingent-order.ts";
+import type { ContingentOrdersHost } from "./contingent-host.ts";
+
+/** Initial and maximum delay before an exit is retried; the delay doubles each time. */
+const PAUSE_NS: Nanos = 100 * NS_PER_MILLISECOND;
+const PAUSE_NS_MAX: Nanos = 10 * NS_PER_SECOND;
+/** At a real exchange. A close for another reason than its stop waits longer, while that stop rests again. */
+const STOP_PAUSE_NS_MAX: Nanos = NS_PER_SECOND;
+const CLOSE_PAUSE_NS_MAX: Nanos = 3 * NS_PER_SECOND;
+
+/** Exits that are backing off. */
+export class ExitPauses {
+  readonly #host: ContingentOrdersHost;
+  readonly #onOver: (order: ContingentOrder) => void;
+  readonly #pauses = new Map<ContingentOrder, { readonly untilNs: Nanos; readonly nextNs: Nanos }>();
+
+  constructor(host: ContingentOrdersHost, onOver: (order: ContingentOrder) => void) {
+    this.#host = host;
+    this.#onOver = onOver;
+  }
+
+  begin(order: ContingentOrder): void {
+    const { nextNs } = this.#pauses.get(order) ?? { nextNs: PAUSE_NS };
+    const longerNs = Math.min(2 * nextNs, this.#longestNs(order));
+    this.#pauses.set(order, { untilNs: this.#host.nowNs + nextNs, nextNs: longerNs });
+    this.#host.after(nextNs, () => this.#onOver(order));
+  }
+
+  isPaused(order: ContingentOrder): boolean {
+    return this.#host.nowNs < (this.#pauses.get(order)?.untilNs ?? 0);
+  }
+
+  hasFailed(order: ContingentOrder): boolean {
+    return this.#pauses.has(order);
+  }
+
+  forget(order: ContingentOrder): void {
+    this.#pauses.delete(order);
+  }
+
+  #longestNs(order: ContingentOrder): Nanos {
+    if (this.#host.path.risk.desk.rules[order.market] === undefined) return PAUSE_NS_MAX;
+    if (isStopped(order)) return STOP_PAUSE_NS_MAX;
+    return order.slice?.fired === undefined ? PAUSE_NS_MAX : CLOSE_PAUSE_NS_MAX;
+  }
+}

@@ -1,0 +1,35 @@
+import { NS_PER_SECOND } from "../../core/units.ts";
+import type { Lots, Nanos } from "../../core/units.ts";
+import { isTriggered, standsFor } from "../model/contingent-order.ts";
+import type { ContingentOrder } from "../model/contingent-order.ts";
+import type { OrderRecord } from "../model/order-record.ts";
+import type { RestingStop } from "../model/venue-port.ts";
+import { openLotsOf } from "../order-path/yielding-orders.ts";
+
+/** The least time between two stops for a position that grows, and for a trigger that trails. */
+const GROW_NS = NS_PER_SECOND;
+const TRAIL_NS = 5 * NS_PER_SECOND;
+
+/** One stop for all of a position's exits that have the same prices. */
+export interface WantedStop {
+  readonly exit: ContingentOrder;
+  readonly stop: RestingStop;
+  lots: Lots;
+}
+
+/** Whether a resting stop will do for now, so long after the last one was placed. */
+export function serves(order: OrderRecord, { exit, stop, lots }: WantedStop, ageNs: Nanos): boolean {
+  const { stop: resting, part } = order.plan;
+  const restingLots = openLotsOf([order]);
+  if (resting === undefined || restingLots > lots) return false;
+  const isOwn = part?.number === exit.number;
+  if (isTriggered(exit)) return isOwn || standsFor(resting, stop);
+  // The first fill of a list's target ends its stop.
+  if (resting.targetTicks !== undefined && order.filledLots > 0) return false;
+  // The exchange has sized a carried stop, so one of a known size takes its place.
+  if (order.plan.carriedBy !== undefined) return false;
+  if (restingLots < lots && ageNs >= GROW_NS) return false;
+  const trails = exit.slice?.hasTrailed ?? exit.legs.some(({ trailTicks }) => trailTicks !== undefined);
+  const mayLag = isOwn && trails && ageNs < TRAIL_NS;
+  return resting.targetTicks === stop.targetTicks && (standsFor(resting, stop) || mayLag);
+}
