@@ -85,6 +85,8 @@ export type OrderSource = "target" | "close" | "trade";
 /** Takes an agent's commands in place of its host. */
 export interface OrderOutlet extends Pick<AgentHost, "cancel" | "cancelAll" | "replace"> {
   readonly working: WorkingOrders;
+  /** Whether it has ever sent an order again. */
+  readonly hasRepeated: boolean;
   submit(market: Market, order: NewOrder | SizedOrder, source?: OrderSource): number;
   /** Ends what targets want in a market, and market orders that would add to its position. @returns the id of an order that closes the position already */
   prepareClose(market: Market): number | undefined;

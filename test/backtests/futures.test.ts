@@ -115,8 +115,7 @@ test("orders work at and below zero, and pay their fees", async () => {
     [0, 0],
     [-30, 3],
     [-14, 1.4],
-    [-1, 0.1],
-    [-1, 0.1],
+    [-1, 0.2],
   ]);
   expect(profitOf(result)).toBe(213.4);
 });

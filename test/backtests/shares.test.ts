@@ -11,7 +11,10 @@ test("a split multiplies the position and divides its exits, and the trade stays
     [],
     [(agent, market) => void seen.push(agent.holding(market), agent.equity)],
   ]);
-  expect(seen).toEqual([{ qty: 40, entryPrice: 50, value: 2000, stopPrice: 45, profitPrice: 55 }, 10_000]);
+  expect(seen).toMatchObject([
+    { qty: 40, entryPrice: 50, value: 2000, stopPrice: 45, stopQty: 40, profitPrice: 55 },
+    10_000,
+  ]);
   expect(fillsOf(result)).toEqual(["01-02 buy 10 at 200", "01-04 sell 40 at 55 takeProfit"]);
   expect(result.trades).toMatchObject([{ qty: 40, entryPrice: 50, profit: 200 }]);
   expect(result.benchmarkReturn).toBeCloseTo(0.1);

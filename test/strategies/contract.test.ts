@@ -4,7 +4,7 @@ import { defineAgent } from "../../src/agents/define-agent.ts";
 import type { RunningAgent } from "../../src/agents/port.ts";
 import { onBarsOf } from "../../src/agents/strategy/declared-agent.ts";
 import type { Prices } from "../../src/testing/strategy-hosts.ts";
-import { START_MS } from "../../src/testing/strategy-hosts.ts";
+import { BAR_MS, START_MS } from "../../src/testing/strategy-hosts.ts";
 import type { Steps } from "./script.ts";
 import { closeOf, HOSTS, scripted } from "./script.ts";
 
@@ -120,10 +120,27 @@ describe.each(Object.entries(HOSTS))("%s", (name, host) => {
         value: 10_200,
         stopPrice: 99,
         profitPrice: 104,
+        stopQty: 100,
+        gain: expect.closeTo(0.02, 3) as number,
+        entryMs: START_MS + BAR_MS,
+        barsHeld: 2,
+        entries: 1,
+        bestPrice: 102,
+        tag: "in",
         equity: near(100_200),
         cash: near(90_000),
       },
-      { qty: 0, entryPrice: 0, value: 0, equity: near(100_300), cash: near(100_300) },
+      {
+        qty: 0,
+        entryPrice: 0,
+        value: 0,
+        stopQty: 0,
+        gain: 0,
+        barsHeld: 0,
+        entries: 0,
+        equity: near(100_300),
+        cash: near(100_300),
+      },
     ]);
   });
 

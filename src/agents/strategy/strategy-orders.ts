@@ -33,6 +33,7 @@ export class StrategyOrders implements OrderOutlet {
   /** Whether the running handler is that of a close. */
   isAtClose = false;
   isOff = false;
+  hasRepeated = false;
   /** Whether there is anything to save or to send. */
   hasChanges = false;
   /** The last close that the strategy has handled for real. */
@@ -276,6 +277,7 @@ export class StrategyOrders implements OrderOutlet {
     // A replace counts the fills of the order that the host has.
     if (own.goal === undefined) own.filledLots = 0;
     Object.assign(own, { leavesLots: qtyLots, change: undefined });
+    this.hasRepeated = true;
     this.#place(own, { isRepeat: (own.goal?.failures ?? 0) > 0, worstTicks });
   }
 

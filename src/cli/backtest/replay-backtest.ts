@@ -2,6 +2,7 @@ import { realpathSync } from "node:fs";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { withConsole } from "../../lab/backtest/agent-console.ts";
 import { readBacktestManifest } from "../../lab/backtest/backtest-manifest.ts";
+import { POSITION_EXITS } from "../../lab/backtest/mended-rules.ts";
 import { firstDifference, OrderTape, resultHash } from "../../lab/backtest/order-tape.ts";
 import { reloadInputs } from "../../lab/backtest/reload-inputs.ts";
 import { rerunToday } from "../../lab/backtest/rerun-today.ts";
@@ -30,19 +31,35 @@ export async function replayBacktest(run: string, options: Options): Promise<num
     );
   const tape = new OrderTape();
   const inputs = await withConsole("nowhere", () => reloadInputs(manifest, realpathSync(run), options));
+  const rules: string[] = [];
   const record = await withConsole("nowhere", () =>
-    runBacktest({ ...manifest.settings, ...inputs, onCommand: tape.onCommand }),
+    runBacktest({
+      ...manifest.settings,
+      ...inputs,
+      onCommand: tape.onCommand,
+      onMendedRules: (met) => rules.push(...met),
+    }),
   );
   const strayMs = firstDifference(manifest.orders, tape.checkpoints);
   const result = resultHash(record);
+  const terminal = createTerminal(options);
   if (strayMs !== undefined || result !== manifest.result) {
     const what = strayMs === undefined ? "its fills or equity differ" : `it sent other orders by ${timeText(strayMs)}`;
+    if (rules.includes(POSITION_EXITS.rule) && manifest.corrections?.includes(POSITION_EXITS.name) !== true) {
+      const { totalReturn } = performanceOf(record);
+      if (options.json === true)
+        terminal.outJson({ proof: "partial", result, today: { totalReturn, rules: [POSITION_EXITS.rule] } });
+      else
+        terminal.out(
+          `not equal: ${what}, and it meets a rule that was corrected after the run:\n  ${POSITION_EXITS.rule}\nBy today's rules it returns ${percentText(totalReturn)}. The stored results are unchanged.`,
+        );
+      return ExitCode.ok;
+    }
     throw new UserError(
       `the replay is not equal: ${what}. Does the agent use Math.random, the clock or a file that has changed? The run was made with tradeswarm ${manifest.versions.tradeswarm}.`,
       { exitCode: ExitCode.failed },
     );
   }
-  const terminal = createTerminal(options);
   const { bars, orders } = record.counts;
   const fills = record.fills.length;
   const today = manifest.settings.legacyInstruments

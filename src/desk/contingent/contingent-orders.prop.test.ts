@@ -90,7 +90,8 @@ test("exits close exactly the position, despite lost messages and crashes", () =
       expect(least).toBe(0);
       expect(heldAt(rig)).toEqual([0, 0, 0]);
       expect(rig.path.portfolio.subAccounts[ANN].positions.map(({ lots }) => lots)).toEqual([0, 0, 0]);
-      expect([...rig.contingent.remembered()]).toEqual([]);
+      expect(rig.contingent.all).toEqual([]);
+      for (const kept of rig.contingent.remembered()) expect(kept).toMatchObject({ state: { lots: 0, slices: [] } });
       expect(deskFaults(rig)).toEqual([]);
       bought += most;
     }),

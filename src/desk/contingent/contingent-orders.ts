@@ -14,7 +14,17 @@ import type { VenueFill } from "../model/venue-fill.ts";
 import { clearWay, mustStandBack } from "./clear-way.ts";
 import { ContingentBook } from "./contingent-book.ts";
 import type { ContingentOrdersHost } from "./contingent-host.ts";
-import { heirOf, isCurrent, isRefusedAsDust, isSpent, leavesOf, partTerms, wantedLots } from "./contingent-parts.ts";
+import {
+  heirOf,
+  heldLots,
+  isCurrent,
+  isRefusedAsDust,
+  isSpent,
+  isTooSmall,
+  leavesOf,
+  partTerms,
+  wantedLots,
+} from "./contingent-parts.ts";
 import { DeskPlans } from "./desk-plans.ts";
 import { ExitPauses } from "./exit-pauses.ts";
 import type { Touch } from "./leg.ts";
@@ -259,13 +269,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
       return;
     }
     if (active === undefined) return;
-    const heir = parts.size === 0 ? heirOf(order, this.#book, this.#host.path) : undefined;
-    if (heir?.slice !== undefined) return this.plans.handOver(order, heir);
-    if (heir !== undefined) {
-      this.#host.write({ kind: "contingentGrown", number: heir.number, lots: order.lots });
-      heir.lots += order.lots;
-      return this.#end(order, "none");
-    }
+    if (parts.size === 0 && isTooSmall(order, this.#host.path) && this.#handOver(order)) return;
     const leaves = leavesOf(parts);
     if (leaves > open) this.#cancel(parts);
     else if (leaves < open && !this.#pauses.isPaused(order)) {
@@ -273,6 +277,18 @@ export class ContingentOrders implements DeskObserver, DurableStage {
       if (mustStandBack(order, this.#book, this.#host)) this.#pauses.begin(order);
       else if (this.#isClear(order, parts)) this.#send(order, active, open - leaves);
     }
+  }
+
+  /** Lets an exit's lots leave with other lots of the position. @returns false if there are none */
+  #handOver(order: ContingentOrder): boolean {
+    if (order.slice !== undefined) return this.plans.handOver(order);
+    const heir = heirOf(order, this.#book);
+    if (heir !== undefined) {
+      this.#host.write({ kind: "contingentGrown", number: heir.number, lots: order.lots });
+      heir.lots += order.lots;
+    } else if (!isTriggered(order) || order.lots >= heldLots(order, this.#host.path)) return false;
+    this.#end(order, heir === undefined ? "minNotional" : "none");
+    return true;
   }
 
   /** Whether the next part may be sent. Only a take-profit grows by further parts. */

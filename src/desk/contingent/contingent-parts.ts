@@ -5,7 +5,6 @@ import { activeLeg, isTriggered, isWaitingLimit, partOf } from "../model/conting
 import type { ContingentOrder } from "../model/contingent-order.ts";
 import { partialSaleLots } from "../model/dust.ts";
 import type { IntentTerms } from "../model/intent.ts";
-import { closableUnder } from "../model/market-rules.ts";
 import type { OrderRecord } from "../model/order-record.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
 import { leastLotsAt } from "../risk/risk-desk.ts";
@@ -75,20 +74,23 @@ export function isSpent(order: ContingentOrder, path: OrderPath): boolean {
   return (order.endsWhenFlat === true || isTriggered(order)) && heldLots(order, path) <= 0;
 }
 
-/** The exit that is to close the lots of one which has too few for a real exchange; undefined if there is no need, or none. */
-export function heirOf(order: ContingentOrder, book: ContingentBook, path: OrderPath): ContingentOrder | undefined {
-  const { agent, market, lots } = order;
-  const { rules, references, listing } = path.risk.desk;
-  const unitsOfLot = references[market].bidTicks * listing.markets[market].listed.tickLotUnits;
-  const real = rules[market];
-  if (real === undefined || !order.isExit || unitsOfLot === 0 || closableUnder(real, lots, unitsOfLot) > 0)
-    return undefined;
-  // Its entry may bring more.
-  if (path.execution.orders.find(order.number) !== undefined || isWaitingLimit(order)) return undefined;
-  const isOfSameKind = (other: ContingentOrder): boolean =>
-    (other.slice === undefined) === (order.slice === undefined) && !isWaitingLimit(other);
-  return [...book.exitsOf(agent, market)].find(
-    (other) => other !== order && other.lots > 0 && other.legs[0].side === order.legs[0].side && isOfSameKind(other),
+/** Whether an exit has too few lots for an order of its own, and no entry that may bring more. */
+export function isTooSmall(order: ContingentOrder, { risk: { desk }, execution }: OrderPath): boolean {
+  const { market, lots, number } = order;
+  if (!order.isExit || isWaitingLimit(order) || execution.orders.find(number) !== undefined) return false;
+  if (desk.rules[market] !== undefined) return lots < leastLotsAt(desk, market, desk.references[market].bidTicks);
+  return order.slice !== undefined && lots < desk.listing.markets[market].listed.instrument.qtyLotsMin;
+}
+
+/** The stop that is to close the lots of one that stands alone, and is too small. */
+export function heirOf(order: ContingentOrder, book: ContingentBook): ContingentOrder | undefined {
+  return [...book.exitsOf(order.agent, order.market)].find(
+    (other) =>
+      other !== order &&
+      other.lots > 0 &&
+      other.legs[0].side === order.legs[0].side &&
+      other.slice === undefined &&
+      !isWaitingLimit(other),
   );
 }
 
@@ -104,7 +106,7 @@ export function leavesOf(parts: Iterable<OrderRecord>): Lots {
 }
 
 /** The agent's position on the side that the order closes. */
-function heldLots(order: ContingentOrder, { risk }: OrderPath): Lots {
+export function heldLots(order: ContingentOrder, { risk }: OrderPath): Lots {
   const held = risk.desk.exposure.held(order.agent, order.market);
   return activeLeg(order).side === Side.sell ? held : 0 - held;
 }

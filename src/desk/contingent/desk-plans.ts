@@ -116,10 +116,12 @@ export class DeskPlans {
     for (const entry of entries) if (!entry.isUnwanted) execution.cancel(entry.plan.number);
   }
 
-  handOver(order: ContingentOrder, heir: ContingentOrder): void {
+  /** @returns whether another slice has taken its lots */
+  handOver(order: ContingentOrder): boolean {
     const plan = this.open(order);
-    plan.handOver({ from: order.number, to: heir.number });
-    this.#publish(order, plan);
+    const isTaken = plan.handOver(order.number);
+    if (isTaken) this.#publish(order, plan);
+    return isTaken;
   }
 
   trail(market: number, touch: Touch): void {

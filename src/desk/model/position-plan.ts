@@ -3,7 +3,17 @@ import type { Lots, Ticks } from "../../core/units.ts";
 import { areEqualExits } from "./exits.ts";
 import type { Direction, ExitChange, Exits } from "./exits.ts";
 import type { ExitReason, OrderLabel } from "./order-label.ts";
-import { stopLevelOf, targetLevelOf } from "./slice.ts";
+import {
+  afterChange,
+  afterPrice,
+  afterTargetFill,
+  areAlike,
+  isBare,
+  joined,
+  newSlice,
+  stopLevelOf,
+  targetLevelOf,
+} from "./slice.ts";
 import type { Level, Slice, TargetLevel } from "./slice.ts";
 
 /** The id of lots that came without exits. */
@@ -165,12 +175,17 @@ export class PositionPlan {
     this.#keep(this.slices.map((slice) => numbered({ ...slice, fired: slice.fired ?? reason }, newId)));
   }
 
-  /** Lots that are too few for an order of their own leave with another slice. */
-  handOver(ids: { readonly from: number; readonly to: number }): void {
-    const from = this.slices.find(({ id }) => id === ids.from);
-    const to = this.slices.find(({ id }) => id === ids.to);
-    assert(from !== undefined && to !== undefined && from !== to, "lots go from one slice to another");
+  /**
+   * Lots that are too few for an order of their own leave with the slice that goes next. Only those that are being closed may
+   * join bare lots. @returns false if there is no such slice
+   */
+  handOver(id: number): boolean {
+    const from = this.slices.find((slice) => slice.id === id);
+    const others = this.slices.filter((slice) => slice !== from && (from?.fired !== undefined || !isBare(slice)));
+    const to = others.sort((a, b) => this.#nearness(b) - this.#nearness(a)).at(0);
+    if (from === undefined || to === undefined) return false;
     this.#keep(this.#replaced(to, { ...to, lots: to.lots + from.lots }).filter((slice) => slice !== from));
+    return true;
   }
 
   /**
@@ -199,14 +214,16 @@ export class PositionPlan {
     return this.stopOf(slice) === undefined ? afterPrice(slice, slice.entryTicks, this.direction) : slice;
   }
 
-  /** An exit takes its own slices. Beyond those go the lots that are being closed, bare ones, and those of the farthest stop. */
+  /** An exit takes its own slices. Beyond those go the lots that are being closed, bare ones, and those of the farthest stop, then target. */
   #reduced(lots: Lots, { slices: own = [], isTarget = false }: Cause): readonly Slice[] {
     const rankOf = (slice: Slice): number => {
       if (own.includes(slice.id)) return own.indexOf(slice.id) - own.length;
       if (slice.fired !== undefined) return 0;
       return isBare(slice) ? 1 : 2;
     };
-    const inTurn = this.slices.toSorted((a, b) => rankOf(a) - rankOf(b) || this.#nearness(a) - this.#nearness(b));
+    const inTurn = this.slices.toSorted(
+      (a, b) => rankOf(a) - rankOf(b) || this.#nearness(a) - this.#nearness(b) || this.#reach(b) - this.#reach(a),
+    );
     const reduced = new Map<Slice, Slice>();
     let leftLots = lots;
     for (const slice of inTurn) {
@@ -228,6 +245,11 @@ export class PositionPlan {
   #nearness(slice: Slice): number {
     const stop = this.stopOf(slice);
     return stop === undefined ? Number.MIN_SAFE_INTEGER : this.direction * stop.ticks;
+  }
+
+  #reach(slice: Slice): number {
+    const target = this.targetOf(slice);
+    return target === undefined ? Number.MAX_SAFE_INTEGER : this.direction * target.ticks;
   }
 
   #exitsOf({ exits = NO_EXITS, label }: Cause): Exits {

@@ -30,6 +30,8 @@ export interface BacktestManifest extends Pick<Manifest, "format" | "startedAt" 
   readonly answers?: readonly RecordedAnswer[];
   /** In place of `code` and `answers`. */
   readonly trader?: StoredTrader;
+  /** The corrected rules that it was made with. Earlier versions leave it out. */
+  readonly corrections?: readonly string[];
   readonly result: string;
 }
 

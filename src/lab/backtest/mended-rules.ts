@@ -4,6 +4,12 @@ import type { MarketTerms } from "./instruments/market-terms.ts";
 import type { Sleeve } from "./sleeve.ts";
 import type { Stage } from "./stage.ts";
 
+/** No setting turns this rule off, so a backtest that was made without it may not repeat. */
+export const POSITION_EXITS = {
+  name: "position-exits",
+  rule: "exits belong to the position, a close is repeated until it is done, and dust is no position",
+};
+
 /** The rules of today that a backtest has met, and that earlier versions lacked. A replay of an older one names them. */
 export function mendedRules(stage: Stage, sleeves: readonly Sleeve[]): string[] {
   const { settings, barMs } = stage;
@@ -36,6 +42,10 @@ export function mendedRules(stage: Stage, sleeves: readonly Sleeve[]): string[] 
     "indicators count bars, and warm up on the rows before the start": some(({ host }) => host.port.wantsPast),
     "sales go before purchases, whatever the order of the files": sleeves.length > 1,
     "a position is closed when its instrument's data ends": stage.incidents.has("delisting"),
+    [POSITION_EXITS.rule]:
+      stage.incidents.has("dust") ||
+      stage.incidents.has("tooSmall") ||
+      some(({ desk, host }) => desk.venue.orders.exits.isUsed || host.agent.strategy?.orders.hasRepeated === true),
   };
   return Object.entries(rules).flatMap(([rule, isMet]) => (isMet ? rule : []));
 }

@@ -2,6 +2,7 @@ import { UserError } from "../../core/errors.ts";
 import { performanceOf } from "../../runs/performance/performance.ts";
 import { loadInputs } from "./backtest-inputs.ts";
 import type { BacktestManifest } from "./backtest-manifest.ts";
+import { POSITION_EXITS } from "./mended-rules.ts";
 import { resultHash } from "./order-tape.ts";
 import type { reloadInputs } from "./reload-inputs.ts";
 import { runBacktest } from "./run-backtest.ts";
@@ -22,7 +23,8 @@ export async function rerunToday(
       ...today,
       ...inputs,
       answers: old.answers,
-      onMendedRules: (met) => rules.push(...met),
+      // The replay has had that rule too, so it explains no difference.
+      onMendedRules: (met) => rules.push(...met.filter((rule) => rule !== POSITION_EXITS.rule)),
     });
     if (resultHash(record) === result) return undefined;
     if (rules.length === 0) rules.push("the file is read by today's rules, which the findings of a new backtest name");

@@ -95,7 +95,10 @@ export class DeskIntents {
 
   /** The stop price of an order with exits. */
   #stopOf(market: number, terms: IntentTerms): Ticks | undefined {
-    return terms.exits === undefined ? undefined : stopOf(terms.side, this.#priceOf(market, terms), terms.exits);
+    if (terms.exits === undefined) return undefined;
+    const priceTicks = this.#priceOf(market, terms);
+    // Without a price the order is denied for that, and not for a stop that counts from 0.
+    return priceTicks === 0 ? terms.exits.stopTicks : stopOf(terms.side, priceTicks, terms.exits);
   }
 
   /** The expected execution price; 0 if the opposite side is empty. */

@@ -27,7 +27,7 @@ export class BarExits {
   readonly plan = new PositionPlan();
   /** Exits that a fill has begun or moved, and that have yet to meet the price of that fill. */
   readonly unmet = new Set<BarOrder>();
-  /** Whether the position has ever had exits. */
+  /** Whether the agent has ever asked for exits or a stop-loss. */
   isUsed = false;
   readonly #orders: Orders;
   readonly #rules: FillRules;
@@ -52,6 +52,7 @@ export class BarExits {
   }
 
   set(update: ExitUpdate, prices: { readonly lastTicks: Ticks; readonly entryTicks: number }): void {
+    this.isUsed = true;
     const isForPosition = Object.keys(update.exits).length > 0;
     for (const order of isForPosition ? this.#alone() : []) {
       const exits = exitsOfLegs(order.legs);
@@ -166,7 +167,6 @@ export class BarExits {
     const side = this.plan.direction > 0 ? "buy" : "sell";
     const order = barOrder(entry?.request ?? requestOf("", { side, qtyLots: lots }, 0), Infinity, []);
     order.sliceId = id;
-    this.isUsed = true;
     this.#bySlice.set(id, order);
     this.#orders.all.splice(at, 0, order);
     return order;

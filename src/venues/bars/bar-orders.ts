@@ -49,6 +49,8 @@ export class BarOrders {
   }
 
   submit(order: BarOrder): void {
+    const { exits, legs } = order.request;
+    this.exits.isUsed ||= exits !== undefined || (legs !== undefined && onlyReduces(order));
     if (this.all.length >= OPEN_ORDERS_MAX) this.sweep();
     if (this.all.length >= OPEN_ORDERS_MAX) this.end(order, "rejected", "tooManyOrders");
     else if (order.legs.every((leg) => hasValidTrigger(leg, this.#rules))) this.all.push(order);

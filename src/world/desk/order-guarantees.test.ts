@@ -168,7 +168,7 @@ test.each<[string, Step]>([
   expect(play({ ann: [LONG, step], zoe: BOOK }).lots).toBe(10);
 });
 
-test("a stop gives up a remainder that the venue does not take, and leaves the next position alone", () => {
+test("a remainder that the venue does not take joins the next entry, whose take-profit it does not hold up", () => {
   const zoe = [buy(1, 500, 990), sell(1, 100, 1000), cancelAll(3000), buy(3000, 7, 970), buy(3500, 500, 960)];
   const ann = [PROTECTED, buy(6000, 20, 1000, { exits: { profitTicks: 1010 } })];
   const played = play({ ann, zoe: [...zoe, sell(5000, 20, 1000), buy(8000, 20, 1010)], instrument: "minQty: 5" });
@@ -176,7 +176,7 @@ test("a stop gives up a remainder that the venue does not take, and leaves the n
   expect(played.fills.map(({ lotsAfter }) => lotsAfter)).toEqual([10, 3, 23, 3]);
 });
 
-test("a stop gives up what a venue rejects twice as below its minimum notional, as Binance spot does", () => {
+test("a stop keeps offering what a venue rejects as below its minimum notional, ever more slowly", () => {
   const { world } = play({ ann: [PROTECTED], zoe: [...BOOK, ...requote(970, 975)], untilMs: 2_000 });
   const [{ ports, path, observers, record }] = world.desks;
   const refusal = { reason: "minNotional", isRetryable: false, isOrdinary: true };
@@ -188,7 +188,7 @@ test("a stop gives up what a venue rejects twice as below its minimum notional, 
     },
   });
   world.kernel.run(20e9);
-  expect([record.ends[1].get("rejected"), record.alarms.map(({ kind }) => kind)]).toEqual([2, ["exitBlocked"]]);
+  expect([record.ends[1].get("rejected"), record.alarms.map(({ kind }) => kind)]).toEqual([7, ["exitBlocked"]]);
 });
 
 test.each<[string, Step]>([
