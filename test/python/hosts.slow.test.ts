@@ -10,12 +10,15 @@ import { CandleDesk } from "../../src/testing/desk/candle-desk.ts";
 import type { CandleDeskOptions } from "../../src/testing/desk/candle-desk.ts";
 import { extent } from "../../src/testing/extent.ts";
 import { inBacktest } from "../../src/testing/strategy-hosts.ts";
+import type { Prices } from "../../src/testing/strategy-hosts.ts";
 import { Workplace } from "../e2e/command-line.ts";
 import { failuresOf } from "../strategies/script.ts";
 import { everyCall } from "./every-call.ts";
+import { everyExit, EXIT_PRICES } from "./every-exit.ts";
 
 const place = new Workplace();
 const TWIN = join(import.meta.dirname, "every_call.py");
+const EXITS_TWIN = join(import.meta.dirname, "every_exit.py");
 /** Each price lasts four bars, because a restart takes some seconds. */
 const lasting = (...closes: number[]): number[] => closes.flatMap((close) => [close, close, close, close]);
 const PRICES = {
@@ -33,7 +36,11 @@ function strategy(name: string, body: string): string {
   return place.file(place.write(`${name}.py`, `import os\nfrom tradeswarm import *\nclass S(Strategy):\n${body}\n`));
 }
 
-function onDesk(path: string, options: CandleDeskOptions = {}): { rig: CandleDesk; asked: RemoteRequest[] } {
+function onDesk(
+  path: string,
+  options: CandleDeskOptions = {},
+  prices: Prices = PRICES,
+): { rig: CandleDesk; asked: RemoteRequest[] } {
   const asked: RemoteRequest[] = [];
   let python: AwaitedPython | undefined;
   onTestFinished(() => python?.close());
@@ -50,7 +57,7 @@ function onDesk(path: string, options: CandleDeskOptions = {}): { rig: CandleDes
       return { failure: messageOf(error) };
     }
   };
-  return { rig: new CandleDesk(pythonAgent(path).create, PRICES, { ...options, serve }).start(), asked };
+  return { rig: new CandleDesk(pythonAgent(path).create, prices, { ...options, serve }).start(), asked };
 }
 
 const outcomeOf = (rig: CandleDesk) => ({
@@ -71,6 +78,38 @@ test("the same rule gives the same fills and state on a desk", () => {
   const rig = onDesk(TWIN).rig.runTo();
   expect(reference.trades.flat()).toHaveLength(7);
   expect([rig.trades, outcomeOf(rig)]).toEqual([reference.trades, outcomeOf(reference)]);
+});
+
+test("sizes and exits give the same trades in a backtest", () => {
+  const ours = inBacktest(everyExit, EXIT_PRICES, PATIENT);
+  const theirs = inBacktest(pythonAgent(EXITS_TWIN).create, EXIT_PRICES, PATIENT);
+  expect(ours.fills).toHaveLength(9);
+  expect([theirs.fills, theirs.plots]).toEqual([ours.fills, ours.plots]);
+});
+
+test("sizes and exits give the same trades and holdings on a desk", () => {
+  const ours = new CandleDesk(everyExit, EXIT_PRICES, { kind: "contract" }).start().runTo();
+  const theirs = onDesk(EXITS_TWIN, { kind: "contract" }, EXIT_PRICES).rig.runTo();
+  // The addition's half of the first target has an order of its own.
+  expect(ours.trades[0]).toEqual(["1: buy 100", "2: buy 20", "4: sell 50", "4: sell 10", "6: sell 60"]);
+  expect(outcomeOf(ours).state).toMatchObject({
+    A: ["target1", "target1", "breakEven"],
+    B: ["trailingStop"],
+    C: ["time"],
+  });
+  expect([theirs.trades, outcomeOf(theirs)]).toEqual([ours.trades, outcomeOf(ours)]);
+});
+
+test("a position that begins during a slow handler does not get the age of the one before", () => {
+  const body = ` def on_bar(self, bar):
+  step = self.state["step"] = self.state.get("step", 0) + 1
+  if step == 1:
+   self.buy("A", qty=5, exits={"take_profit": "1%"})
+   self.submit("A", side="buy", qty=7, order_type="stop", trigger_price=102, exits={"hold_max": "12s"})
+  if step == 4: [self.late for _ in range(80)]`;
+  const prices = { closes: { A: [100, 100, 100, 100, 103, 103, 103, 103, 103] }, past: 0 };
+  const rig = onDesk(strategy("aged", body), { kind: "contract" }, prices).rig.runTo();
+  expect(rig.trades.flat()).toEqual(["1: buy 5", "4: sell 5", "4: buy 7", "7: sell 7"]);
 });
 
 // Counted from the first live bar: 7 ends its handler, and reports and fills follow.
@@ -153,6 +192,9 @@ test.each([
   [' def on_bar(self, bar): self.close("Z")', /ValueError: close: market: expected[^]*bad\.py", line 4/],
   [" def on_bar(self, bar): self.state['a'] = {1: 2}", /state\.a: expected strings as keys, found 1/],
   [" def on_bar(self, bar): self.target({'A': float('nan')})", /target\.A: expected a finite number, found nan/],
+  [" def on_bar(self, bar): self.buy('A', qty=1, value=2)", /buy: order: expected exactly one .* found qty and value/],
+  [" def on_bar(self, bar): self.set_exits('A', stop_loss=0.02)", /stop_loss: expected a per cent/],
+  [" def on_bar(self, bar): self.set_exits('A', trail=1, remove='trail')", /trail is both set and removed/],
 ])("a mistake is named: %s", (body, message) => {
   expect(() => inBacktest(pythonAgent(strategy("bad", body)).create, PRICES, PATIENT)).toThrow(message);
 });

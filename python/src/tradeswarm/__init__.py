@@ -6,7 +6,7 @@ from .engine import EngineError, EngineNotFoundError, engine_command
 from .strategy.base import Strategy
 from .strategy.indicator import Indicator
 from .strategy.models import Model
-from .strategy.values import Adjustment, Bar, Bars, Exits, Fill, Holding, Market, Order, OrderEvent
+from .strategy.values import Adjustment, Bar, Bars, Exits, Fill, Holding, Market, Order, OrderEvent, Target, Trade
 
 if TYPE_CHECKING:
     from .backtesting import BacktestResult as BacktestResult
@@ -39,5 +39,7 @@ __all__ = [
     "Order",
     "OrderEvent",
     "Strategy",
+    "Target",
+    "Trade",
     "engine_command",
 ]

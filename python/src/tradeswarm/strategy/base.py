@@ -1,15 +1,31 @@
 """The class that a strategy derives from."""
 
 import math
-from collections.abc import Mapping
+from collections.abc import Mapping, Sequence
 from random import Random
 from typing import Any, ClassVar, Literal
 
 from .indicator import number
 from .indicators import Indicators
 from .link import Link
-from .pipe import fields
-from .values import Amount, Bar, Bars, Exits, Fill, Holding, Market, Order, OrderEvent, OrderType, Side, symbol_of
+from .pipe import camel, fields
+from .values import (
+    Amount,
+    Bar,
+    Bars,
+    ExitPart,
+    Exits,
+    Fill,
+    Holding,
+    Market,
+    Order,
+    OrderEvent,
+    OrderType,
+    Side,
+    Target,
+    Trade,
+    symbol_of,
+)
 
 
 class Strategy:
@@ -104,6 +120,52 @@ class Strategy:
         """The last closed bars, oldest first. `pandas.DataFrame` takes the list as it is."""
         return self._engine_link.history(symbol_of(market), count, interval)
 
+    def trades(self, market: Market | str, count: int | None = None) -> list[Trade]:
+        """The last closed trades, at most 100, oldest first. They outlast restarts."""
+        rows = self._engine_link.call("trades", symbol_of(market), fields(count=count))
+        return [Trade._make(row) for row in rows]
+
+    def buy(
+        self,
+        market: Market | str,
+        *,
+        qty: Amount | None = None,
+        value: float | None = None,
+        equity: str | None = None,
+        risk: str | None = None,
+        price: Amount | None = None,
+        exits: Exits | None = None,
+        tag: str | None = None,
+        expire_after: str | None = None,
+        reduce_only: bool | None = None,
+    ) -> int:
+        """Buy at the market, or with `price` as a limit, and return the order's id.
+
+        Give one size: `qty`, `value` in money, `equity="25%"` to invest, or `risk="1%"` of equity to lose at the stop.
+        """
+        size = fields(qty=qty, value=value, equity=equity, risk=risk)
+        terms = fields(price=price, exits=exits, tag=tag, expire_after=expire_after, reduce_only=reduce_only)
+        return int(self._engine_link.command("buy", symbol_of(market), size | terms))
+
+    def sell(
+        self,
+        market: Market | str,
+        *,
+        qty: Amount | None = None,
+        value: float | None = None,
+        equity: str | None = None,
+        risk: str | None = None,
+        price: Amount | None = None,
+        exits: Exits | None = None,
+        tag: str | None = None,
+        expire_after: str | None = None,
+        reduce_only: bool | None = None,
+    ) -> int:
+        """Sell, with the options of `buy`. Beyond the position it goes short, unless it is `reduce_only`."""
+        size = fields(qty=qty, value=value, equity=equity, risk=risk)
+        terms = fields(price=price, exits=exits, tag=tag, expire_after=expire_after, reduce_only=reduce_only)
+        return int(self._engine_link.command("sell", symbol_of(market), size | terms))
+
     def submit(
         self,
         market: Market | str,
@@ -118,7 +180,7 @@ class Strategy:
     ) -> int:
         """Send an order, by default a limit order, and return its id.
 
-        `terms` are an order's other fields, such as `trigger_price`, `reduce_only`, `time_in_force` or `size`.
+        `terms` are an order's other fields, such as `trigger_price`, `reduce_only` or `expire_after`.
         """
         order = fields(side=side, qty=qty, order_type=order_type, price=price, exits=exits, tag=tag, **terms)
         return int(self._engine_link.command("submit", symbol_of(market), order))
@@ -127,22 +189,42 @@ class Strategy:
         self._engine_link.command("cancel", symbol_of(market), order_id)
 
     def cancel_all(self, market: Market | str) -> None:
-        """Spares exits, and the market orders of the same handler."""
+        """Spares exits, the market orders of the same handler, and those that are being repeated."""
         self._engine_link.command("cancel_all", symbol_of(market))
 
     def replace(self, market: Market | str, order_id: int, *, price: Amount, qty: Amount) -> None:
         """Change an order's price and its total quantity, fills included."""
         self._engine_link.command("replace", symbol_of(market), order_id, fields(price=price, qty=qty))
 
-    def close(self, market: Market | str, *, tag: str | None = None) -> int:
-        """Close the position at the market. Return the order's id, or 0 if there is nothing to close."""
-        return int(self._engine_link.command("close", symbol_of(market), fields(tag=tag)))
+    def close(self, market: Market | str, *, share: float | None = None, tag: str | None = None) -> int:
+        """Close the position, or a share of it, at the market. Return the order's id, or 0 if there is none."""
+        return int(self._engine_link.command("close", symbol_of(market), fields(share=share, tag=tag)))
 
     def set_exits(
-        self, market: Market | str, *, stop_price: Amount | None = None, profit_price: Amount | None = None
+        self,
+        market: Market | str,
+        *,
+        stop_price: Amount | None = None,
+        stop_loss: str | None = None,
+        profit_price: Amount | None = None,
+        take_profit: str | Mapping[str, str] | None = None,
+        targets: Sequence[Target] | None = None,
+        trail: Amount | None = None,
+        trail_after: str | None = None,
+        after_fees: bool | None = None,
+        hold_max: str | None = None,
+        remove: ExitPart | Sequence[ExitPart] = (),
     ) -> bool:
-        """Set one or both for the whole position. Return False without a position or an entry for one."""
-        exits = fields(stop_price=stop_price, profit_price=profit_price)
+        """Change the exits of the whole position. Return False if nothing was set.
+
+        None leaves a part as it is. To take one away, name it: `remove="take_profit"`.
+        """
+        exits = fields(stop_price=stop_price, stop_loss=stop_loss, trail=trail, trail_after=trail_after)
+        exits |= fields(profit_price=profit_price, take_profit=take_profit, targets=targets)
+        exits |= fields(after_fees=after_fees, hold_max=hold_max)
+        for part in [remove] if isinstance(remove, str) else remove:
+            if exits.setdefault(camel(part), None) is not None:
+                raise ValueError(f"set_exits: {part} is both set and removed")
         return bool(self._engine_link.command("set_exits", symbol_of(market), exits))
 
     def target(

@@ -11,6 +11,7 @@ from .state import check_json, restored
 from .values import Adjustment, Bar, Fill, Holding, Market, Order, OrderEvent
 
 _Report = TypeVar("_Report", Fill, Order, OrderEvent)
+_HOLDING_DETAILS = ("stop_qty", "entry_ms", "bars_held", "entries", "best_price", "tag", "gain")
 
 
 class Link:
@@ -79,8 +80,13 @@ class Link:
         return self.call(name, *given)
 
     def holding(self, symbol: str) -> Holding:
-        qty, entry_price, value, stop, profit = self.event["holdings"].get(symbol) or self.call("holding", symbol)
-        return Holding(number(qty), number(entry_price), number(value), stop, profit)
+        row = self.event["holdings"].get(symbol) or self.call("holding", symbol)
+        qty, entry_price, value, stop, profit, *details = row
+        holding = Holding(number(qty), number(entry_price), number(value), stop, profit)
+        if details:
+            vars(holding).update(zip(_HOLDING_DETAILS, details, strict=True))
+            holding.gain = number(holding.gain)
+        return holding
 
     def history(self, symbol: str, count: int | None, interval: str | None) -> list[Bar]:
         """The engine sends only the bars that are not here yet, in pages."""

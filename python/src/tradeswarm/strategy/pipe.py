@@ -74,11 +74,15 @@ def plain(value: Any) -> object:
 
 def fields(**given: object) -> dict[str, object]:
     """Name options as the engine does, at every depth, and leave out those that are None."""
-    return {
-        camel(name): fields(**value) if isinstance(value, Mapping) else value
-        for name, value in given.items()
-        if value is not None
-    }
+    return {camel(name): _renamed(value) for name, value in given.items() if value is not None}
+
+
+def _renamed(value: object) -> object:
+    if isinstance(value, Mapping):
+        return fields(**{str(name): part for name, part in value.items()})
+    if isinstance(value, list | tuple):
+        return [_renamed(part) for part in value]
+    return value
 
 
 @cache

@@ -1,6 +1,6 @@
 """What a strategy declares and receives. Times are milliseconds since 1970 UTC."""
 
-from collections.abc import Sequence
+from collections.abc import Mapping, Sequence
 from dataclasses import dataclass
 from datetime import datetime, timedelta, timezone
 from typing import Literal, NamedTuple, TypedDict
@@ -25,10 +25,42 @@ class Bars:
     state_version: int | None = None
 
 
+class _TargetLevel(TypedDict):
+    at: Amount
+
+
+class Target(_TargetLevel, total=False):
+    """A partial exit `at` a price, or at a gain such as "1%". Without a `share` it takes all that is left."""
+
+    share: float
+    then_stop: Literal["entry"]
+
+
 class Exits(TypedDict, total=False):
+    """Percentages and durations are text, such as "2%" and "2d". docs/strategies/exits.md has the rules."""
+
     stop_price: Amount
+    stop_loss: str
     profit_price: Amount
+    take_profit: str | Mapping[str, str]
+    targets: Sequence[Target]
     trail: Amount
+    trail_after: str
+    after_fees: bool
+    hold_max: str
+
+
+ExitPart = Literal[
+    "stop_price",
+    "stop_loss",
+    "profit_price",
+    "take_profit",
+    "targets",
+    "trail",
+    "trail_after",
+    "after_fees",
+    "hold_max",
+]
 
 
 class Market(NamedTuple):
@@ -65,14 +97,38 @@ class Bar(NamedTuple):
         return _EPOCH + timedelta(milliseconds=self.close_ms)
 
 
-class Holding(NamedTuple):
-    """`qty` and `value` are negative when short."""
-
+class _HoldingTuple(NamedTuple):
     qty: float
     entry_price: float
     value: float
     stop_price: float | None
     profit_price: float | None
+
+
+class Holding(_HoldingTuple):
+    """`qty` and `value` are negative when short, and `gain` is a fraction, after fees.
+
+    Programs unpack it into five values, so the other fields are attributes only.
+    """
+
+    stop_qty: float = 0.0
+    entry_ms: int | None = None
+    bars_held: int = 0
+    entries: int = 0
+    best_price: float | None = None
+    tag: str | None = None
+    gain: float = 0.0
+
+
+class Trade(NamedTuple):
+    """A position from its first entry until it was closed. `profit` is after fees."""
+
+    side: Literal["long", "short"]
+    entry_ms: int
+    exit_ms: int
+    profit: float
+    exit_reason: str
+    tag: str | None
 
 
 class Order(NamedTuple):

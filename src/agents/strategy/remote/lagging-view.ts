@@ -4,7 +4,11 @@ import type { Market } from "../../market.ts";
 import type { StrategyPort, StrategyStore } from "../strategy-port.ts";
 import { Turns } from "../turns.ts";
 
-type Held = ReturnType<StrategyPort["holding"]> & { readonly lots: number };
+type Held = ReturnType<StrategyPort["holding"]> & {
+  readonly lots: number;
+  /** How many positions have ended in this market. */
+  readonly ended: number;
+};
 
 /**
  * A desk as a strategy sees it whose events wait their turn: each handler gets the account of the moment when its event
@@ -34,6 +38,10 @@ export class LaggingView {
       port: overlaid(port, {
         cash: () => this.#cash,
         holding: (market) => seen(market) ?? port.holding(market),
+        age: (market, ageMs) => {
+          // The age of a position that has ended meanwhile must not run out the next one's time.
+          if (this.#held.get(market)?.ended === this.#latest.get(market)?.ended) port.age(market, ageMs);
+        },
         store: overlaid<StrategyStore>(store, {
           whenReady: (markets, run) => store.whenReady(markets, () => this.arrive(port.markets, run)),
           after: (delayMs, run) => store.after(delayMs, () => this.arrive([], run)),
@@ -55,11 +63,16 @@ export class LaggingView {
     if (this.isOver) return;
     const desk = this.#desk;
     const cash = desk.port.cash();
-    const held = (this.#latest = new Map(this.#latest));
+    const earlier = this.#latest;
+    const held = new Map(earlier);
+    this.#latest = held;
     for (const market of markets) held.delete(market);
     for (const market of desk.port.markets) {
       const lots = desk.position(market);
-      if (held.get(market)?.lots !== lots) held.set(market, { lots, ...desk.port.holding(market) });
+      if (held.get(market)?.lots === lots) continue;
+      const before = earlier.get(market) ?? { lots: 0, ended: 0 };
+      const hasEnded = before.lots !== 0 && before.lots * lots <= 0;
+      held.set(market, { lots, ended: before.ended + Number(hasEnded), ...desk.port.holding(market) });
     }
     this.turns.arrive(() => {
       this.#cash = cash;

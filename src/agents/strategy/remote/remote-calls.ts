@@ -16,6 +16,8 @@ export function remoteCalls(markets: readonly Market[], places: ReadonlyMap<Mark
   const sent = new Map<string, { readonly last: Bar | undefined; readonly count: number }>();
   return {
     submit: (agent, symbol, order) => agent.submit(marketNamed("submit", symbol, markets), order),
+    buy: (agent, symbol, order) => agent.buy(marketNamed("buy", symbol, markets), order),
+    sell: (agent, symbol, order) => agent.sell(marketNamed("sell", symbol, markets), order),
     cancel: (agent, symbol, id) => agent.cancel(marketNamed("cancel", symbol, markets), id),
     cancelAll: (agent, symbol) => agent.cancelAll(marketNamed("cancelAll", symbol, markets)),
     replace: (agent, symbol, id, terms) => agent.replace(marketNamed("replace", symbol, markets), id, terms),
@@ -23,6 +25,17 @@ export function remoteCalls(markets: readonly Market[], places: ReadonlyMap<Mark
     setExits: (agent, symbol, exits) => agent.setExits(marketNamed("setExits", symbol, markets), exits),
     target: (agent, weights, options) => agent.target(weights, options),
     holding: (agent, symbol) => holdingRow(agent, marketNamed("holding", symbol, markets)),
+    trades: (agent, symbol, { count }: { count?: number }) =>
+      agent
+        .trades(marketNamed("trades", symbol, markets), count)
+        .map(({ side, entryMs, exitMs, profit, exitReason, tag = null }) => [
+          side,
+          entryMs,
+          exitMs,
+          profit,
+          exitReason,
+          tag,
+        ]),
     late: (agent) => agent.late,
     seed: (agent, purpose) => agent.random(purpose).integer(0, INT32_MAX - 1),
     orders: (agent) =>
@@ -63,9 +76,14 @@ export function barRow(bar: Bar, places: ReadonlyMap<Market, number>): unknown[]
   return [places.get(market), openMs, closeMs, open, high, low, close, volume, adjustment];
 }
 
-export function holdingRow(agent: RunningAgent, market: Market): (number | null)[] {
-  const { qty, entryPrice, value, stopPrice, profitPrice } = agent.holding(market);
-  return [qty, entryPrice, value, stopPrice, profitPrice].map(finite);
+/** The row of a flat holding ends early, since each bar carries one. */
+export function holdingRow(agent: RunningAgent, market: Market): (number | string | null)[] {
+  const holding = agent.holding(market);
+  const { qty, entryPrice, value, stopPrice, profitPrice } = holding;
+  const row = [qty, entryPrice, value, stopPrice, profitPrice].map(finite);
+  if (qty === 0) return row;
+  const { stopQty, entryMs, barsHeld, entries, bestPrice, tag = null, gain } = holding;
+  return [...row, stopQty, finite(entryMs), barsHeld, entries, finite(bestPrice), tag, finite(gain)];
 }
 
 export function finite(value: number | undefined): number | null {
