@@ -29,7 +29,7 @@ export const GENERATED_DOCS: readonly GeneratedDoc[] = [
   { path: "ARCHITECTURE.md", region: "layers", render: renderLayerTable },
   { path: "README.md", region: "agent", render: () => renderExample("strategies/dip.ts") },
   { path: "docs/reference/agent-events.md", region: "events", render: renderAgentEvents },
-  { path: "docs/backtesting/backtests.md", region: "strategy", render: () => renderExample("ema-cross.ts") },
+  { path: "docs/backtesting/backtests.md", region: "strategy", render: () => renderExample("strategies/trend.ts") },
   { path: "docs/strategies/bars.md", region: "example", render: () => renderExample("strategies/rsi-bollinger.ts") },
   { path: "docs/strategies/portfolios.md", region: "example", render: () => renderExample("strategies/rotation.ts") },
   { path: "docs/reference/indicators.md", region: "indicators", render: renderIndicators },

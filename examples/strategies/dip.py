@@ -1,4 +1,6 @@
-from tradeswarm import Bar, Bars, Strategy
+from tradeswarm import Bar, Bars, Exits, Strategy
+
+EXITS = Exits(stop_loss="2%", take_profit="4%", trail="1%", trail_after="2%")
 
 
 class Dip(Strategy):
@@ -6,22 +8,15 @@ class Dip(Strategy):
 
     bars = Bars(interval="1h")
 
-    def __init__(self, oversold: float = 35, share: float = 0.25) -> None:
-        self.oversold, self.share = oversold, share
+    def __init__(self, oversold: float = 35, size: str = "25%") -> None:
+        self.oversold = oversold
+        self.size = size
         self.rsi = self.indicators.rsi(5)
-        self.atr = self.indicators.atr(14)
 
     def on_bar(self, bar: Bar) -> None:
-        self.plot("range %", 100 * self.atr.value / bar.close)
-        qty = self.holding(self.market).qty
-        if qty == 0 and self.rsi.value < self.oversold and not self.orders:
-            self.submit(
-                self.market,
-                side="buy",
-                order_type="market",
-                qty=self.share * self.equity / bar.close,
-                exits={"stop_price": bar.close - 4 * self.atr.value, "profit_price": bar.close + 4 * self.atr.value},
-                tag="dip",
-            )
-        elif qty > 0 and self.rsi.value > 85:
+        held = self.holding(self.market)
+        self.plot("gain %", 100 * held.gain)
+        if held.qty == 0 and self.rsi.value < self.oversold and not self.orders:
+            self.buy(self.market, equity=self.size, exits=EXITS, tag="dip")
+        elif held.qty > 0 and self.rsi.value > 85:
             self.close(self.market, tag="recovered")

@@ -61,7 +61,7 @@ test("the tutorial's commands work, with a server on loopback in the place of Bi
   expect((await place.run(...paper, ...loopback, "--symbol", "ETHUSTD")).stderr).toContain("did you mean ETHUSDT?");
   vi.stubEnv("BINANCE_API_KEY", LOCAL_KEYS.key);
   // They buy at the first close, and ask for ten times their equity.
-  const eager = [...loopback, "--interval", "2s", "--set", "oversold=101", "--set", "share=10"];
+  const eager = [...loopback, "--interval", "2s", "--set", "oversold=101", "--set", "size=1000%"];
   const [rehearsal, onPaper, trading] = [rehearse, [...paper, ...eager], [...live, ...eager]].map((args) =>
     place.start(...args),
   );

@@ -37,7 +37,20 @@ export default ({ market, indicators }) => {
   } };
 };`;
 
+const REMEMBERING = `export const bars = { interval: "1d" };
+export default ({ market }) => ({ onBar(agent) {
+  const held = agent.holding(market);
+  const last = agent.trades(market, 1).at(0);
+  const value = 500 + held.stopQty + held.entries + 100 * held.gain + (held.bestPrice ?? 0) + ((held.entryMs ?? 0) % 7);
+  if (held.qty === 0) agent.sell(market, { value, exits: { stopLoss: "9%", holdMax: "6d" }, tag: last?.exitReason });
+  else if (held.barsHeld === 1) agent.sell(market, { value, tag: held.tag });
+  else if (held.barsHeld === 2) agent.setExits(market, { stopLoss: null });
+  else if (last?.profit < 0) agent.close(market, { share: 0.5 });
+} });`;
+
 test.each([
+  ["scale", example("scale").replace('"1h"', '"1d"')],
+  ["remembering", REMEMBERING],
   ["dip", example("dip").replace('"1h"', '"1d"')],
   ["rotation", example("rotation").replace("look = 90, top = 3", "look = 5, top = 1")],
   ["awkward", AWKWARD],

@@ -32,6 +32,7 @@ async function compared(
 
 test.each([
   ["rsi-bollinger", "spot", "{ length: 5, width: 1, oversold: 60, slow: 40s }"],
+  ["scale", "spot", "{ oversold: 60, step: 0.33 }"],
   ["pairs", "contract", "{ length: 8, z: 1 }"],
   ["rotation", "spot", "{ look: 5, top: 1, everyMs: 20000 }"],
   ["grid", "spot", "{ step: 0.0031, qty: 300 }, symbol: B"],

@@ -13,7 +13,8 @@ interface ForbiddenMark {
 /** Marks of unfinished or softened work, in every text of the project. */
 const IN_ALL_FILES: readonly ForbiddenMark[] = [
   { name: "unfinished work", pattern: /\b(TO[D]O|FI[X]ME|X[X]X|HA[C]K)\b/g },
-  { name: "a merge conflict", pattern: /^<{7} /gm },
+  // The formatter indents such marks in Markdown, or takes them for quotations.
+  { name: "a merge conflict", pattern: /^ *(?:<{7} |(?:> ?){7})/gm },
   { name: "a path of one machine", pattern: /(?<![\w.$}])\/(?:home|root|Users|work|mnt|tmp|farm)\/[\w.]/g },
   { name: "a file outside the checkout", pattern: /\.\.\/shared\b/g, allowedIn: /^test\/recordings\.ts$/ },
 ];

@@ -34,12 +34,13 @@ The file is TypeScript, to be read by a person:
 import { defineAgent } from "tradeswarm/agents";
 export const bars = { interval: "${intervalText(search.barMs)}" }; // or a multiple; add warmUp: N if you read N bars of history
 export default defineAgent(({ market, indicators, parameters: { length = 14 } }) => {
-  const [rsi, atr] = [indicators.rsi(length), indicators.atr(14)];
+  const rsi = indicators.rsi(length);
+  const atr = indicators.atr(14);
   return {
     onBar(agent, { close }) {
       const { qty } = agent.holding(market);
       if (qty === 0 && rsi.value < 30)
-        agent.submit(market, { side: "buy", orderType: "market", qty: (0.2 * agent.equity) / close, exits: { stopPrice: close - 3 * atr.value } });
+        agent.buy(market, { equity: "20%", exits: { stopPrice: close - 3 * atr.value } });
       else if (qty > 0 && rsi.value > 60) agent.close(market);
     },
   };
@@ -47,9 +48,11 @@ export default defineAgent(({ market, indicators, parameters: { length = 14 } })
 
 Use one handler. With onBar(agent, bar), each instrument has its own instance on a shared account. With onBars(agent, bars), one instance gets the setup's markets.
 A bar is { market, openMs, closeMs, open, high, low, close, volume }, and a market is { symbol }. Orders fill from the next bar on.
-agent: equity, cash, orders, late, isWarmingUp, state (JSON that outlasts restarts), holding(market) -> { qty, entryPrice, value, stopPrice, profitPrice },
-history(market, count) -> bars, oldest first; submit(market, { side, orderType: "market" | "limit", qty, price, exits: { stopPrice, profitPrice }, tag }) -> id;
-cancel(market, id), cancelAll(market), close(market), setExits(market, exits), target({ [symbol]: shareOfEquity }, { tolerance }), plot(name, value). Negative holdings and shares are short.
+agent: equity, cash, orders, late, isWarmingUp, state (JSON that outlasts restarts), holding(market) -> { qty, entryPrice, value, stopPrice, profitPrice, barsHeld, entries, bestPrice, gain },
+history(market, count) -> bars, oldest first; trades(market, count) -> closed { exitMs, profit, exitReason }, oldest first;
+buy and sell(market, { one of qty | value | equity: "20%" | risk: "1%" (lost at the stop), price (a limit), expireAfter: "3d", exits, tag }) -> id;
+cancel(market, id), cancelAll(market), close(market, { share }), setExits(market, exits), target({ [symbol]: shareOfEquity }, { tolerance }), plot(name, value). Negative holdings and shares are short.
+exits, all optional: { stopPrice | stopLoss: "2%", profitPrice | takeProfit: "4%" | targets: [{ at: "2%", share: 0.5, thenStop: "entry" }], trail: "1%", trailAfter: "2%", holdMax: "5d" }.
 Declare indicators before you return the handler. Each has .value, .previous.value and .isReady, includes the present bar, and takes { market, interval, source } last:
 ${indicators.join(", ")}.
 

@@ -1,5 +1,16 @@
 /** The calls and fields of `agent` that pass to the real one as they are. */
-export const CALLS = ["submit", "cancel", "cancelAll", "close", "setExits", "target", "plot"] as const;
+export const CALLS = [
+  "buy",
+  "sell",
+  "submit",
+  "cancel",
+  "cancelAll",
+  "close",
+  "setExits",
+  "target",
+  "trades",
+  "plot",
+] as const;
 export const FIELDS = ["equity", "cash", "orders", "late", "isWarmingUp"] as const;
 
 /**
@@ -44,14 +55,19 @@ function barsOf(n, at) {
   return bars;
 }
 
+const known = (number) => (isNaN(number) ? undefined : number);
+
 const agent = {
   get state() { state.isUsed = true; return state.value; },
   set state(value) { state.isUsed = true; state.value = value; },
   history: (...given) => barsOf(send("history", ...given), 0),
   holding(market) {
     const n = send("holding", market);
-    const [stopPrice, profitPrice] = [isNaN(n[3]) ? undefined : n[3], isNaN(n[4]) ? undefined : n[4]];
-    return { qty: n[0], entryPrice: n[1], value: n[2], stopPrice, profitPrice };
+    return {
+      qty: n[0], entryPrice: n[1], value: n[2], stopPrice: known(n[3]), profitPrice: known(n[4]), stopQty: n[5],
+      entryMs: known(n[6]), barsHeld: n[7], entries: n[8], bestPrice: known(n[9]), gain: n[10],
+      tag: n.length > 11 ? String.fromCharCode.apply(null, n.subarray(11)) : undefined,
+    };
   },
 };
 for (const name of ${JSON.stringify(CALLS)}) agent[name] = (...given) => send(name, ...given);

@@ -5,7 +5,7 @@ import type { Market } from "../../../agents/market.ts";
 import type { AgentFactory } from "../../../agents/port.ts";
 import { onBarsOf } from "../../../agents/strategy/declared-agent.ts";
 import type { Indicator, Indicators } from "../../../agents/strategy/indicators/declare-indicators.ts";
-import type { AccountCalls, BarCalls } from "../../../agents/strategy/strategy-calls.ts";
+import type { AccountCalls, BarCalls, PlainHolding } from "../../../agents/strategy/strategy-calls.ts";
 import { UserError } from "../../../core/errors.ts";
 import { Engine } from "./engine.ts";
 import type { Message } from "./engine.ts";
@@ -74,15 +74,33 @@ export async function proxyAgent(script: string): Promise<AgentFactory<never>> {
 function callAgent(agent: RealAgent, markets: MarketNumbers, name: unknown, given: unknown[]): Message {
   if (name === "state") return void (agent.state = given[0]);
   if (name === "history") return markets.withBars([], agent.history(...(given as [Market])));
-  if (name === "holding") {
-    const { qty, entryPrice, value, stopPrice = NaN, profitPrice = NaN } = agent.holding(given[0] as Market);
-    return [qty, entryPrice, value, stopPrice, profitPrice];
-  }
+  if (name === "holding") return holdingNumbers(agent.holding(given[0] as Market));
   const field = FIELDS.find((each) => each === name);
   if (field !== undefined) return markets.encode(agent[field]);
   const call = CALLS.find((each) => each === name);
   if (call === undefined) throw new TypeError("declare indicators when the agent is made, not in a handler");
   return markets.encode((agent[call] as (...terms: unknown[]) => unknown).apply(agent, given));
+}
+
+/** The tag comes last, as character codes. */
+function holdingNumbers(holding: PlainHolding): number[] {
+  const { qty, entryPrice, value, stopPrice = NaN, profitPrice = NaN, stopQty } = holding;
+  const { entryMs = NaN, barsHeld, entries, bestPrice = NaN, gain, tag = "" } = holding;
+  const numbers = [
+    qty,
+    entryPrice,
+    value,
+    stopPrice,
+    profitPrice,
+    stopQty,
+    entryMs,
+    barsHeld,
+    entries,
+    bestPrice,
+    gain,
+  ];
+  for (let at = 0; at < tag.length; at++) numbers.push(tag.charCodeAt(at));
+  return numbers;
 }
 
 /** Markets cross the border as numbers. */
