@@ -65,7 +65,7 @@ export class DormantOrders {
       return undefined;
     }
     if (goal === undefined) {
-      // A stop needs its side of the book clear. A reversal comes back afterwards.
+      // A stop or a close needs its side of the book clear. A reversal comes back afterwards.
       own.isDisplaced = reason === "flattening" && (status === "canceled" || own.isDisplaced === true);
       if (!own.isDisplaced || own.isUnwanted === true) return event;
       this.ids.add(own.id);
@@ -158,7 +158,9 @@ export class DormantOrders {
     const isSale = order.orderType === "market" && order.reduceOnly === true;
     if (own.isBehind === true && this.#sales().some((sale) => sale.market === market && sale.id < own.id)) return false;
     const mayTrade = store.mayTrade(market, isSale ? "exit" : "other");
-    if (goal === undefined) return mayTrade && !(own.isDisplaced === true && store.isStopping(market, order.side));
+    if (own.isDisplaced === true)
+      return mayTrade && !store.isStopping(market, order.side) && !this.#sales().some((sale) => sale.market === market);
+    if (goal === undefined) return mayTrade;
     const nowMs = unixMsOf(this.#host);
     if (isSale) {
       const isTooSmall = goal.failures > 0 && this.#isTooSmall(own);

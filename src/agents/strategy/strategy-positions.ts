@@ -33,7 +33,8 @@ export class StrategyPositions {
     const beforeQty = this.trades.heldQty(market);
     const reduces = beforeQty * (side === "buy" ? 1 : -1) < 0;
     const isOwnStop = own?.order.reduceOnly === true && isStopOrder(own) && fill.liquidity !== "maker";
-    if (reduces && (isStopReason(exit) || isOwnStop)) this.#onStopped(market, beforeQty);
+    if (reduces && (isStopReason(exit) || exit === "time" || exit === "operator" || isOwnStop))
+      this.#onStopped(market, beforeQty);
     const step = {
       market,
       heldQty: qtyOf(market, fill.heldLots ?? agent.position(market)),

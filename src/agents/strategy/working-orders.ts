@@ -28,7 +28,7 @@ export interface OwnOrder {
   newExits?: Exits | undefined;
   /** Whether it was sent behind a close, and so belongs to the next position. */
   isForNext?: boolean;
-  /** Whether the desk has taken it out of a stop's way. */
+  /** Whether the desk has taken it out of the way of a stop or a close. */
   isDisplaced?: boolean;
   /** Whether it waits until the earlier sales in its market are done. */
   isBehind?: boolean;

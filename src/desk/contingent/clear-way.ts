@@ -3,9 +3,11 @@ import type { ContingentOrder } from "../model/contingent-order.ts";
 import type { OrderPlan } from "../model/order-record.ts";
 import { FLATTEN, WINDOW_END, closerOf, givesWay } from "../model/right-of-way.ts";
 import type { Closer } from "../model/right-of-way.ts";
+import { displace } from "../order-path/closing-orders.ts";
 import { isClosing } from "../risk/trading-window.ts";
 import type { ContingentBook } from "./contingent-book.ts";
 import type { ContingentOrdersHost } from "./contingent-host.ts";
+import { heldLots } from "./contingent-parts.ts";
 
 /** Whether an exit with a limit must not be sent for now, because it would block a more urgent way out. */
 export function mustStandBack(
@@ -27,8 +29,7 @@ export function mustStandBack(
  * Cancels the agent's orders that could close the position in a triggered stop's place, except stops of the same reach
  * or more. @returns whether the stop may be sent now
  */
-export function clearWay(stop: ContingentOrder, book: ContingentBook, host: ContingentOrdersHost): boolean {
-  const { path } = host;
+export function clearWay(stop: ContingentOrder, book: ContingentBook, { path }: ContingentOrdersHost): boolean {
   const { agent, market } = stop;
   const { side } = activeLeg(stop);
   const claim = claimOf(stop);
@@ -36,12 +37,25 @@ export function clearWay(stop: ContingentOrder, book: ContingentBook, host: Cont
   const inTheWay = path.execution.orders.working.filter(
     ({ plan }) => plan.agent === agent && plan.market === market && plan.side === side,
   );
-  for (const order of inTheWay) {
-    if (!givesWay(claimOfWorking(order.plan, book), claim)) continue;
-    if (!order.isUnwanted) host.onDisplaced?.(order);
-    path.execution.cancel(order.plan.number);
-  }
+  for (const order of inTheWay)
+    if (givesWay(claimOfWorking(order.plan, book), claim)) displace(order, path.execution, path.risk.desk);
   return inTheWay.length === 0;
+}
+
+/**
+ * A stop for a part of a position could sell that part twice, once from the desk and once by its copy at the exchange.
+ * Neither locked coins nor reduce-only prevent that, so this cancels the copy. @returns whether it is known to be gone
+ */
+export function recallCopies(stop: ContingentOrder, book: ContingentBook, { path }: ContingentOrdersHost): boolean {
+  const { agent, market, number } = stop;
+  const copies = path.execution.orders
+    .stopsOf(agent, market)
+    .filter(({ plan }) => plan.part?.number === number || plan.stop?.triggerTicks === activeLeg(stop).triggerTicks);
+  if (copies.length === 0) return true;
+  const closingLots = [...book.exitsOf(agent, market)].filter(isTriggered).reduce((sum, { lots }) => sum + lots, 0);
+  if (closingLots >= heldLots(stop, path)) return true;
+  for (const { plan } of copies) path.execution.cancel(plan.number);
+  return false;
 }
 
 function claimOfWorking(plan: OrderPlan, book: ContingentBook): Closer {

@@ -3,7 +3,6 @@ import type { ContingentOrder } from "../model/contingent-order.ts";
 import type { DeskEntry } from "../model/entries/desk-entry.ts";
 import type { IntentTerms } from "../model/intent.ts";
 import type { IntentOutcome } from "../model/intent-outcome.ts";
-import type { OrderRecord } from "../model/order-record.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
 
 /** What contingent orders need from their desk. */
@@ -19,8 +18,6 @@ export interface ContingentOrdersHost {
   followTrades?(market: number): void;
   /** A trigger was reached. */
   onTriggered?(order: ContingentOrder): void;
-  /** A working order is about to be canceled, because a stop needs its lots. */
-  onDisplaced?(order: OrderRecord): void;
   /** Nothing of it trades any more; `reason` is why the risk stage denied it, `canceledByOwner`, `expired` or `none`. */
   onEnded?(order: ContingentOrder, reason: string): void;
 }

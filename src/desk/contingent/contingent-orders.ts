@@ -11,7 +11,7 @@ import type { Intent } from "../model/intent.ts";
 import type { MarketEvent } from "../model/market-event.ts";
 import type { OrderRecord } from "../model/order-record.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
-import { clearWay, mustStandBack } from "./clear-way.ts";
+import { clearWay, mustStandBack, recallCopies } from "./clear-way.ts";
 import { ContingentBook } from "./contingent-book.ts";
 import type { ContingentOrdersHost } from "./contingent-host.ts";
 import {
@@ -301,6 +301,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     const { agent, market, number } = order;
     const terms = partTerms(order, active, lots, this.#host.path);
     if (terms === undefined) return this.#pauses.begin(order);
+    if (order.isExit && isTriggered(order) && !recallCopies(order, this.#book, this.#host)) return;
     const outcome = this.#host.intend(agent, market, terms);
     const { qtyLotsMin } = this.#host.path.portfolio.listing.markets[market].listed.instrument;
     if (outcome.kind !== "denied") return void this.#partsOf(number).add(outcome.order);

@@ -69,6 +69,8 @@ export interface OrderRecord {
   sentNs: Nanos | undefined;
   /** Whether it is to be canceled as soon as it is known where it stands. */
   isUnwanted: boolean;
+  /** Whether it is a strategy's reversal that was canceled to let the position close first. The strategy sends it again. */
+  isDisplaced: boolean;
   /** Consecutive status queries. */
   queries: number;
   /** The last question, of which alone the answer counts: its number, 0 until it has left, and when it did. */
@@ -98,6 +100,7 @@ export function newOrder(plan: OrderPlan): OrderRecord {
     isAcknowledged: false,
     sentNs: undefined,
     isUnwanted: false,
+    isDisplaced: false,
     queries: 0,
     query: 0,
     queriedNs: -Infinity,

@@ -114,3 +114,11 @@ export function takeBackClosers(
     if (openLotsOf([order]) > exposure.closable(agent, market, plan.side)) execution.cancel(plan.number);
   }
 }
+
+/** Cancels an order whose lots a more urgent way out needs. */
+export function displace(order: OrderRecord, execution: Execution, { exposure }: RiskDesk): void {
+  const { number, agent, market, side, label, reduceOnly } = order.plan;
+  const opens = label?.joins === "equal" || openLotsOf([order]) > exposure.closable(agent, market, side);
+  order.isDisplaced ||= label?.joins !== undefined && opens && !reduceOnly && !order.isUnwanted;
+  execution.cancel(number);
+}

@@ -25,7 +25,7 @@ import type { RiskDecision, RiskEngine } from "../risk/risk-engine.ts";
 import { AccountSync } from "./account-sync.ts";
 import { Bookkeeping } from "./bookkeeping.ts";
 import { carriedStopOf } from "./carried-stops.ts";
-import { asClosing, takeBackClosers, wouldOpen, yieldingStops } from "./closing-orders.ts";
+import { asClosing, displace, takeBackClosers, wouldOpen, yieldingStops } from "./closing-orders.ts";
 import { ExitWatch } from "./exit-watch.ts";
 import { InnerTrades } from "./inner-trades.ts";
 import { planOf, stopPlanOf } from "./order-plan.ts";
@@ -140,7 +140,7 @@ export class OrderPath {
     for (const each of yielding) if (each.keptLots > 0) this.#cut(each);
     const outcome = this.#execute(intent, decision, yielding);
     for (const { order, keptLots } of yielding)
-      if (keptLots === 0 && mayRest(order.plan)) this.execution.cancel(order.plan.number);
+      if (keptLots === 0 && mayRest(order.plan)) displace(order, this.execution, this.risk.desk);
     return outcome;
   }
 

@@ -229,8 +229,7 @@ export class DirectOrders implements DeskObserver {
         (status === "rejected" || status === "expired") && agentOrder.resends === undefined ? status : "canceled";
       const qtyLots = plan.qtyLots - filledLots;
       const reported = { status: ended, orderId, qtyLots, leavesLots: 0, filledLots: allFilledLots } as const;
-      const isDisplaced = plan.label?.joins !== undefined && this.#waiting.displaced.has(order);
-      this.#reports.order(asItRests(order), reported, isDisplaced ? "flattening" : reason);
+      this.#reports.order(asItRests(order), reported, order.isDisplaced ? "flattening" : reason);
     }
     // Of what has ended by itself no change can be made, or none has come in time.
     const wasToChange = (replace !== undefined && filledLots <= plan.qtyLots) || change !== undefined;

@@ -3,7 +3,6 @@ import { SALE_UNFINISHED } from "../../agents/strategy/goals.ts";
 import { cutToFit } from "../../agents/strategy/targets.ts";
 import type { Lots, Units } from "../../core/units.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
-import { reachAt } from "../../desk/model/right-of-way.ts";
 import { exitTicks } from "../../desk/risk/exit-price.ts";
 import { unitsForOrder, unitsTiedForLot } from "../../desk/risk/given.ts";
 import type { RiskDesk } from "../../desk/risk/risk-desk.ts";
@@ -92,9 +91,13 @@ export class HeldPurchases {
   /** A purchase that is repeated leaves with a limit, which keeps it near the price of its decision. */
   #send({ agent, market, request }: Held): void {
     const { side, attempt } = request;
-    if (attempt?.worstTicks === undefined) return this.#host.send(agent, market, request);
-    const ownTicks = request.limitTicks ?? exitTicks(this.#riskOf(agent), { agent, market, side });
-    const limitTicks = reachAt(side, ownTicks) < reachAt(side, attempt.worstTicks) ? ownTicks : attempt.worstTicks;
+    const boundTicks = attempt && (attempt.worstTicks ?? request.limitTicks);
+    if (boundTicks === undefined) return this.#host.send(agent, market, request);
+    const risk = this.#riskOf(agent);
+    const ownTicks = request.limitTicks ?? exitTicks(risk, { agent, market, side }) ?? boundTicks;
+    const worstTicks = side === Side.buy ? Math.min(ownTicks, boundTicks) : Math.max(ownTicks, boundTicks);
+    // Like a market order, it stops short of the desk's own orders.
+    const limitTicks = risk.ownPrices[market].clearOf(side, worstTicks);
     this.#host.send(agent, market, { ...request, limitTicks, timeInForce: TimeInForce.IOC });
   }
 

@@ -40,8 +40,6 @@ export class WaitingOrders implements DeskObserver {
   readonly contingent: ContingentOrders;
   /** Called when the stop of a position has been triggered. */
   onStopped: (stop: ContingentOrder) => void = () => undefined;
-  /** Working orders that were canceled because a stop needed their lots. */
-  readonly displaced = new WeakSet<OrderRecord>();
   #shadow: ContingentOrders | undefined;
   readonly #dependencies: DeskAgentsDependencies;
   readonly #reports: AgentReports;
@@ -268,7 +266,6 @@ export class WaitingOrders implements DeskObserver {
         if (order.isExit) this.onStopped(order);
         this.#report(order, "triggered");
       },
-      onDisplaced: (order) => void this.displaced.add(order),
       onEnded: (order, reason) => this.#onEnded(order, reason),
     };
     return new ContingentOrders(host, options.markets.length, next);

@@ -77,7 +77,7 @@ export class BarExits {
       leg.triggerTicks = this.plan.stopOf(this.#sliceOf(order))?.ticks;
   }
 
-  /** A stop-loss has been reached. It ends the rest of its entries, and a strategy's orders that were to reduce the position. */
+  /** A stop-loss or a time limit has been reached. It ends the rest of its entries, and a strategy's orders that were to reduce the position. */
   onStopped(stop: BarOrder): void {
     const { plan } = this;
     const { side } = stop.legs[0];

@@ -129,6 +129,8 @@ export class BarOrders {
 
   #arrive(order: BarOrder, marketTicks: Ticks): void {
     order.state = "working";
+    // An exit that arrives without a stop's trigger has reached its time limit.
+    if (order.isExit && order.legs.at(-1)?.triggerTicks === undefined) this.exits.onStopped(order);
     const { postOnly, handling } = order.request;
     if (!order.isExit) order.leavesLots = this.#client.lotsOf(order, marketTicks);
     let [leg] = order.legs;
