@@ -16,6 +16,8 @@ export interface Stage {
   readonly patienceMs: number;
   /** Returns when the strategy has made the calls, at its next close. */
   call(calls: readonly Call[]): Done;
+  /** Waits until the desk has its connections and the present prices, if that takes time. */
+  recover?(): Done;
   nextClose(): Done;
   pass(ms: number): Done;
   move(symbol: string, price: number): Done;
@@ -114,6 +116,7 @@ export class Player {
 
   async #amid(trouble: Trouble | undefined, act: () => Done): Promise<void> {
     const stage = this.#stage;
+    await stage.recover?.();
     if (trouble === undefined) return act();
     if (typeof trouble === "object") {
       await act();
@@ -175,6 +178,7 @@ export class Player {
   async #settle(step: Step, limitPrice?: number): Promise<void> {
     const stage = this.#stage;
     const beganMs = this.judge.nowMs;
+    await stage.recover?.();
     let objection: Violation | undefined;
     for (let waitedMs = 0; waitedMs < stage.patienceMs; waitedMs += stage.barMs) {
       await stage.nextClose();

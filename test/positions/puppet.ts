@@ -17,8 +17,10 @@ export function puppet({ callsAt, onRefusal }: Strings): AgentFactory {
     onOrder(_, { orderId, status, reason }) {
       if (status === "denied" || status === "rejected") onRefusal?.(`order ${orderId} was ${status}: ${reason}`);
     },
-    onBars(agent, [{ closeMs }]) {
+    onBars(agent, bars) {
       if (agent.isWarmingUp) return;
+      const [{ closeMs }] = bars;
+      const closes = Object.fromEntries(bars.map(({ market, close }) => [market.symbol, close]));
       const { turns = 0, calledMs = 0 } = agent.state as Partial<StrategyView>;
       const holdings = Object.fromEntries(markets.map(({ symbol }) => [symbol, { ...agent.holding(symbol) }]));
       const orders = agent.orders.map(({ market, orderType, tag, leavesQty }) => ({
@@ -27,7 +29,7 @@ export function puppet({ callsAt, onRefusal }: Strings): AgentFactory {
         tag,
         qty: leavesQty,
       }));
-      const calls = callsAt({ closeMs, turns, calledMs, holdings, orders });
+      const calls = callsAt({ closeMs, turns, calledMs, closes, holdings, orders });
       if (calls === undefined) return;
       agent.state = { turns: turns + 1, calledMs: closeMs };
       for (const call of calls) make(agent, markets, call);

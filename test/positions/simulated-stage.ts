@@ -54,8 +54,7 @@ export class SimulatedStage implements Stage {
     });
     this.#accounts = this.rig.accounts as readonly TroubledAccount[];
     for (const symbol of SYMBOLS) this.move(symbol, FIRST_PRICES[symbol]);
-    const links = { market: 0, replacesStops: linksOrders, carriesStops: linksOrders };
-    for (const account of this.#accounts) account.rules = { ...links, ...account.rules };
+    this.rig.changeRules({ replacesStops: linksOrders, carriesStops: linksOrders });
     this.rig.onStart = (life) => this.#openChat(life);
     this.start();
   }
@@ -91,6 +90,7 @@ export class SimulatedStage implements Stage {
     faults.losesAnswers = condition === "lostAnswers";
     faults.isFeedLost = condition === "reconnect";
     if (faults.isStreamDown !== faults.isFeedLost) this.rig.stream(faults.isFeedLost ? "down" : "up");
+    for (const { bidTicks, rules } of this.#accounts) this.rig.move(bidTicks, rules.market);
   }
 
   crash(): void {

@@ -63,8 +63,7 @@ export class BrokerAccount extends TroubledAccount {
   #tradeNs: Nanos = 0;
 
   constructor(...[rules, listed, host]: ConstructorParameters<typeof ModelAccount>) {
-    const brokerRules = { ...rules, notionalUnitsMin: 0, lacksReduceOnly: true };
-    super(brokerRules, listed, host);
+    super({ ...rules, notionalUnitsMin: 0, lacksReduceOnly: true }, listed, host);
   }
 
   override move(bidTicks: Ticks): void {

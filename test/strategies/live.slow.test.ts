@@ -58,8 +58,10 @@ agents: [{ name: mine, file: "${ROOT}/examples/strategies/${name}.ts", desk: alp
     const { sessions, candles } = JSON.parse(stdout) as { sessions: Parity[]; candles: BarComparison[] };
     expect(sessions.map(({ difference }) => difference)).toEqual([null, null]);
     expect(candles[0].equal, JSON.stringify(candles[0])).toBeGreaterThan(0);
-    // A restart may outlast a bar, resting orders fill by other rules, and a stalled desk distrusts its data.
+    // A restart may outlast a bar, and resting orders fill by other rules.
     const { kind = "none", sentence = "" } = candles[0].difference?.cause ?? {};
-    expect(`${kind}: ${sentence}`).toMatch(/^(none|away|late|fills):|^refusal: .*: (staleReference|feedDegraded)\.$/);
+    // A stalled desk distrusts its data. That costs `submit` its one attempt, while a target is repeated.
+    const refusal = ["grid", "rsi-bollinger"].includes(name) ? "|^refusal: .*: (staleReference|feedDegraded)[.]$" : "";
+    expect(`${kind}: ${sentence}`).toMatch(new RegExp(`^(none|away|late|fills):${refusal}`));
   },
 );

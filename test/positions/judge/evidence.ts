@@ -54,6 +54,7 @@ export interface StrategyView {
   /** How many lists of calls it has made, and the close of the last one. */
   readonly turns: number;
   readonly calledMs: number;
+  readonly closes: Readonly<Record<string, number>>;
   readonly holdings: Readonly<Record<string, Holding>>;
   readonly orders: readonly {
     readonly symbol: string;
