@@ -155,8 +155,8 @@ export class SimulatedStage implements Stage {
     const log = (text: string): void => void this.said.push(text);
     const sender: Pick<AlertSender, "tell" | "send"> = {
       tell: (_, { text }) => log(text),
-      send: (_, { state, alert }) => {
-        if (state !== "firing") return;
+      send: (_, { to, state, alert }) => {
+        if (state !== "firing" || to.kind !== "log") return;
         this.#alerts.push(alert.kind.name);
         log(`${alert.kind.name}: ${alert.detail}`);
       },

@@ -69,7 +69,7 @@ export class Judge {
       position.tape.demandAllClaimed();
       if (settleDoubts(position, working) === "changed" || position.tape.hasShortfall) isLikeBacktest = false;
       checkOrders(position, working);
-      checkExchange(position, markets[symbol].open);
+      checkExchange(position, markets[symbol].open, evidence.alerts);
       checkHolding(position, view.holdings[symbol]);
       checkStatus(position, markets[symbol]);
       // A crash between a fill and its message loses the message.

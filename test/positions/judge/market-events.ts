@@ -7,6 +7,8 @@ import type { WantedOrder, WantedPosition } from "./wanted-position.ts";
 
 /** A price keeps this far from any level, so that bid, ask and last trade agree on whether it was reached. */
 const CLEARANCE = 0.2;
+/** A limit is exact, so it is enough that bid and ask have both passed it. */
+const LIMIT_PASSED = 0.02;
 
 /** A price at which something is to happen. */
 export interface Level {
@@ -49,18 +51,21 @@ export function levelsUpTo(position: WantedPosition, to: number): Level[] {
 /** How far a move can jump without a race between orders. It may jump over several stops. */
 export function nextPrice(position: WantedPosition, to: number): number {
   const levels = levelsUpTo(position, to);
+  const first = levels.at(0);
+  // An entry brings levels of its own, and its trail is to start from the same price in a backtest.
+  if (first?.kind === "limit") return rounded(first.price + first.direction * LIMIT_PASSED, 2);
   const rival = levels.findIndex((level) => !goTogether(levels[0], level));
   if (rival > 0) return rounded((levels[rival - 1].price + levels[rival].price) / 2, 2);
-  const first = levels.at(0);
-  // An entry brings levels of its own.
-  const passesLimit = first?.kind === "limit" && Math.abs(to - first.price) > 1;
-  return passesLimit ? rounded(first.price + first.direction, 2) : to;
+
+  return to;
 }
 
 export function movePrice(position: WantedPosition, to: number): void {
   const levels = levelsUpTo(position, to);
   assume(
-    levels.every((level) => goTogether(levels[0], level) && Math.abs(level.price - to) >= CLEARANCE),
+    levels.every(
+      (level) => goTogether(levels[0], level) && (level.kind === "limit" || Math.abs(level.price - to) >= CLEARANCE),
+    ),
     "orders do not race",
   );
   position.price = to;
@@ -104,7 +109,9 @@ function goTogether(a: Level, b: Level): boolean {
 }
 
 function fireStop(position: WantedPosition, parcel: Parcel): void {
-  const reducing = position.opposing.filter(({ qty, reduceOnly }) => !reduceOnly && qty <= position.qty + QTY_SLACK);
+  const reducing = position.opposing.filter(
+    ({ qty, reduceOnly, exits }) => !reduceOnly && exits === undefined && qty <= position.qty + QTY_SLACK,
+  );
   position.orders = position.orders.filter((order) => !reducing.includes(order));
   for (const order of position.opposing) order.isInDoubt ||= order.reduceOnly;
   position.exit(parcel, stopOf(parcel) === parcel.earnedStop ? "a moved stop" : "a stop");
@@ -112,7 +119,7 @@ function fireStop(position: WantedPosition, parcel: Parcel): void {
 
 function takeProfit(position: WantedPosition, parcel: Parcel, { qty, thenStop }: Target): void {
   parcel.targetsDone++;
-  if (thenStop === "entry") earnStop(parcel, parcel.entryPrice);
+  if (thenStop === "entry") earnStop(parcel, priceOfGain(parcel, "0%"));
   position.exit(parcel, qty < parcel.qty ? "a partial target" : "a take-profit", qty);
 }
 

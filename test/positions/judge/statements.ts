@@ -20,8 +20,12 @@ export function checkOrders({ orders }: WantedPosition, working: StrategyView["o
     );
 }
 
-export function checkExchange(position: WantedPosition, open: readonly ExchangeOrder[]): void {
-  const { sign, qty, stops, orders, opposing } = position;
+export function checkExchange(
+  position: WantedPosition,
+  open: readonly ExchangeOrder[],
+  alerts: readonly string[],
+): void {
+  const { sign, qty, stops, orders } = position;
   const targets = position.parcels.flatMap((parcel) => targetsOf(parcel, position.nowMs));
   const asked = [
     ...orders,
@@ -30,11 +34,17 @@ export function checkExchange(position: WantedPosition, open: readonly ExchangeO
   ].map((order) => ({ side: sideOf(order.sign), qty: order.qty, price: order.price, isStop: order.isStop }));
   for (const order of open)
     demand(qtyLike(order, open) <= qtyLike(order, asked) + QTY_SLACK, "nothing rests unasked", { order, asked });
+  // An order against the position waits at the desk if a stop needs its lots.
+  const mayWait = (order: ExchangeOrder): boolean =>
+    order.isStop || (order.side === sideOf(-sign) && restingQty(open) > 0);
   for (const order of asked.slice(0, orders.length))
-    demand(order.isStop || qtyLike(order, open) >= order.qty - QTY_SLACK, "a limit order rests", { order, open });
+    demand(mayWait(order) || qtyLike(order, open) >= order.qty - QTY_SLACK, "a limit order rests", { order, open });
 
-  // The strategy's own orders may hold lots that the stop then cannot have.
-  const dueQty = Math.min(totalQty(stops), qty - totalQty(opposing));
+  // A resting reversal may keep its lots from the stop, if an alert says so.
+  const reversals = position.opposing.filter(
+    (order) => !order.isStop && (order.qty > qty || order.exits !== undefined),
+  );
+  const dueQty = Math.min(totalQty(stops), alerts.includes("stopNotResting") ? qty - totalQty(reversals) : qty);
   demand(restingQty(open) >= dueQty - QTY_SLACK, "the stop rests for all its lots", { qty, stops, open });
 }
 
@@ -44,7 +54,9 @@ export function checkHolding(position: WantedPosition, holding: Holding): void {
   demand(isSamePrice(holding.entryPrice, entryPrice), "holding has the entry price", { holding, entryPrice });
 
   // A reduce-only order is a true stop or target too, whether or not `holding` counts it.
-  const counts = [stops, [...stops, ...ownStops(position)]];
+  const counts = [[], ownStops(position).filter(({ reduceOnly }) => reduceOnly), ownStops(position)].map((own) =>
+    [stops, own].flat(),
+  );
   const nearest = counts.map((counted) =>
     highest(
       sign,

@@ -1,10 +1,18 @@
 // What a strategy's calls are to do to its positions.
 import { assume } from "./evidence.ts";
+import { assumeAtRest } from "./market-events.ts";
 import type { Call, CallStep, ExitChange, Order } from "./steps.ts";
 import { CASH, fractionOf, msOf, NOTIONAL_MIN, totalQty } from "./steps.ts";
-import type { WantedPosition } from "./wanted-position.ts";
+import type { Entry, WantedPosition } from "./wanted-position.ts";
 
 export type Positions = Readonly<Record<string, WantedPosition>>;
+
+interface MarketOrder {
+  readonly position: WantedPosition;
+  readonly sign: number;
+  readonly claim: Parameters<WantedPosition["trade"]>[1];
+  readonly entry: Entry;
+}
 
 /** A size in money may count the fee and the spread, or not. */
 const SIZE_SLACK = 0.003;
@@ -16,6 +24,8 @@ export class WantedCalls {
   readonly #positions: Positions;
   readonly #step: CallStep;
   readonly #equity: number;
+  /** Market orders trade after the handler, which may still set their exits. */
+  readonly #coming: MarketOrder[] = [];
 
   constructor(positions: Positions, step: CallStep) {
     this.#positions = positions;
@@ -28,6 +38,10 @@ export class WantedCalls {
 
   make(): this {
     for (const call of this.#step.calls) this.#call(call);
+    for (const { position, sign, claim, entry } of this.#coming) {
+      if (entry.changes !== undefined) assumeAtRest(position);
+      position.trade(sign, claim, entry);
+    }
     return this;
   }
 
@@ -40,7 +54,7 @@ export class WantedCalls {
     const position = this.#positions[call[1]];
     if (call[0] === "close") this.#reduce(position, "close", position.qty * (call[2]?.share ?? 1));
     else if (call[0] === "cancel") position.orders = position.orders.filter(({ tag }) => tag !== call[2]);
-    else if (call[0] === "setExits") setExits(position, call[2]);
+    else if (call[0] === "setExits") this.#setExits(position, call[2]);
     else this.#order(position, call[0], call[2]);
   }
 
@@ -58,15 +72,21 @@ export class WantedCalls {
     assume(qty * position.price > 4 * NOTIONAL_MIN, "an adjustment is worth an order");
     if (wantedQty < position.qty) this.#reduce(position, "target", qty, slack);
     else if (!this.#givesUpPurchase())
-      position.trade(sign, { why: "target", qty, least: qty - slack, most: qty + slack });
+      this.#coming.push({
+        position,
+        sign,
+        claim: { why: "target", qty, least: qty - slack, most: qty + slack },
+        entry: {},
+      });
   }
 
   #reduce(position: WantedPosition, why: string, qty: number, slack = 0): void {
     const { blockedUntil } = this.#step;
     if (qty === 0) return;
     if (blockedUntil === "timeout") this.alerts.add("exitBlocked");
-    if (blockedUntil === "cancel") for (const order of position.opposing) order.isInDoubt = true;
-    else position.trade(-position.sign, { why, qty, least: qty - slack, most: qty + slack });
+    // Orders for the same lots give way to a closing order.
+    if (qty + totalQty(position.opposing) > position.qty) for (const order of position.opposing) order.isInDoubt = true;
+    if (blockedUntil !== "cancel") position.trade(-position.sign, { why, qty, least: qty - slack, most: qty + slack });
   }
 
   #givesUpPurchase(): boolean {
@@ -104,10 +124,20 @@ export class WantedCalls {
         isInDoubt,
       });
     } else if (method === "submit") {
-      position.trade(sign, { why: "submit", qty, least: isInDoubt ? 0 : qty }, { exits });
+      this.#coming.push({
+        position,
+        sign,
+        claim: { why: "submit", qty, least: isInDoubt ? 0 : qty },
+        entry: { exits },
+      });
     } else if (!this.#givesUpPurchase()) {
       const slack = order.qty === undefined ? SIZE_SLACK * qty : 0;
-      position.trade(sign, { why: "buy or sell", qty, least: qty - slack, most: qty + slack }, { exits });
+      this.#coming.push({
+        position,
+        sign,
+        claim: { why: "buy or sell", qty, least: qty - slack, most: qty + slack },
+        entry: { exits },
+      });
     }
   }
 
@@ -120,12 +150,19 @@ export class WantedCalls {
     assume(risk !== undefined && loss > 0, "a risk has a stop");
     return (fractionOf(risk) * this.#equity) / loss;
   }
-}
 
-function setExits(position: WantedPosition, change: ExitChange): void {
-  for (const { sign, price, reduceOnly } of position.orders)
-    if (!reduceOnly && sign !== -position.sign) assumeSides(change, sign, price);
-  position.setExits(change);
+  #setExits(position: WantedPosition, change: ExitChange): void {
+    for (const { sign, entry } of this.#coming.filter((order) => order.position === position)) {
+      assume(
+        position.sign === sign || (position.sign === 0 && position.orders.every((order) => order.sign === sign)),
+        "exits are set for one side",
+      );
+      entry.changes = [change];
+    }
+    for (const { sign, price, reduceOnly } of position.orders)
+      if (!reduceOnly && sign !== -position.sign) assumeSides(change, sign, price);
+    position.setExits(change);
+  }
 }
 
 function assumeSides({ stopPrice, profitPrice }: ExitChange, sign: number, price: number): void {

@@ -1,3 +1,4 @@
+import { isDeepStrictEqual } from "node:util";
 import type { ExitChange, Exits } from "./steps.ts";
 import { FEE_RATE, fractionOf, msOf } from "./steps.ts";
 
@@ -8,7 +9,7 @@ export interface Parcel {
   qty: number;
   enteredQty: number;
   entryPrice: number;
-  /** The last close before its first fill. */
+  /** The last close before the position's first fill. */
   sinceMs: number;
   exits: Exits;
   targetsDone: number;
@@ -40,7 +41,7 @@ export function targetsOf(parcel: Parcel, nowMs: number): Target[] {
   const { profitPrice, takeProfit, targets } = parcel.exits;
   const gain =
     typeof takeProfit === "object"
-      ? Object.entries(takeProfit).findLast(([age]) => parcel.sinceMs + msOf(age) <= nowMs)?.[1]
+      ? Object.entries(takeProfit).findLast(([age]) => msOf(age) <= Math.max(0, nowMs - parcel.sinceMs))?.[1]
       : takeProfit;
   const whole = gain ?? profitPrice;
   const coming: Exits["targets"] = whole === undefined ? (targets ?? []).slice(parcel.targetsDone) : [{ at: whole }];
@@ -65,8 +66,30 @@ export function follow(parcel: Parcel, price: number): void {
   if (parcel.isTrailing) earnStop(parcel, price - parcel.sign * distance);
 }
 
-export function earnStop(parcel: Parcel, price: number | undefined): void {
+export function earnStop(parcel: Parcel, price: number): void {
   parcel.earnedStop = highest(parcel.sign, [parcel.earnedStop, price]);
+}
+
+/** Saying the same again changes nothing. */
+export function changeExits(parcel: Parcel, change: ExitChange): void {
+  const before = parcel.exits;
+  parcel.exits = changed(before, change);
+  if ("stopPrice" in change && change.stopPrice !== before.stopPrice) {
+    parcel.earnedStop = undefined;
+    parcel.isTrailing = false;
+  }
+  const sharesOf = ({ targets = [] }: Exits): string => targets.map(({ share }) => share).join();
+  if (sharesOf(before) === sharesOf(parcel.exits)) return;
+  parcel.targetsDone = 0;
+  parcel.enteredQty = parcel.qty;
+}
+
+export function areAlike(a: Parcel, b: Parcel): boolean {
+  return isDeepStrictEqual(a.exits, b.exits) && a.earnedStop === b.earnedStop && a.targetsDone === b.targetsDone;
+}
+
+export function isBare({ exits, earnedStop }: Parcel): boolean {
+  return earnedStop === undefined && Object.keys(exits).every((field) => field === "afterFees");
 }
 
 export function changed(exits: Exits, change: ExitChange): Exits {

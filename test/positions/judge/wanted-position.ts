@@ -6,7 +6,7 @@ import { CASH, FEE_RATE, NOTIONAL_MIN, sideOf, totalQty } from "./steps.ts";
 import type { Claim } from "./tape.ts";
 import { Tape } from "./tape.ts";
 import type { Parcel } from "./wanted-exits.ts";
-import { changed, earnStop, follow, stopOf } from "./wanted-exits.ts";
+import { areAlike, changed, changeExits, follow, isBare, stopOf } from "./wanted-exits.ts";
 
 /** The exits that an entry brings: its own, and what `setExits` has said since. */
 export interface Entry {
@@ -88,13 +88,37 @@ export class WantedPosition {
     const entries = this.orders.filter(({ sign, reduceOnly }) => !reduceOnly && sign !== -this.sign);
     assume(new Set(entries.map(({ sign }) => sign)).size <= 1, "exits are set for one side");
     for (const entry of entries) entry.changes = [...(entry.changes ?? []), change];
+    for (const order of this.opposing) if (order.isStop && order.exits === undefined) this.#adopt(order);
     for (const parcel of this.parcels.splice(0)) {
-      parcel.exits = changed(parcel.exits, change);
-      if ("stopPrice" in change) parcel.earnedStop = undefined;
-      if ("targets" in change) parcel.targetsDone = 0;
-      if ("trail" in change) parcel.isTrailing = false;
-      follow(this.#join(parcel, this.#parcelWith(parcel.exits)), this.price);
+      changeExits(parcel, change);
+      if ("trail" in change) follow(parcel, this.price);
+      this.#join(
+        parcel,
+        this.parcels.find((other) => areAlike(other, parcel)),
+      );
     }
+    for (const parcel of this.parcels) {
+      follow(parcel, this.price);
+    }
+  }
+
+  /** `setExits` is about the whole position, so a stop order that protects it becomes one of its exits. */
+  #adopt(order: WantedOrder): void {
+    assume(order.reduceOnly, "a stop order is clearly an exit");
+    const { sign, entryPrice } = this;
+    const qty = Math.min(order.qty, this.qty);
+    const [{ sinceMs }] = this.parcels;
+    this.orders = this.orders.filter((other) => other !== order);
+    this.parcels.push({
+      sign,
+      qty,
+      enteredQty: qty,
+      entryPrice,
+      sinceMs,
+      exits: { stopPrice: order.price },
+      targetsDone: 0,
+    });
+    this.#reduce(qty);
   }
 
   #take(sign: number, claim: Pick<Claim, "why" | "qty"> & Partial<Claim>): ExchangeFill {
@@ -103,19 +127,21 @@ export class WantedPosition {
     const paysInCoin = this.isSpot && sign > 0;
     this.cashFlow -= fill.qty * fill.price * (sign + (paysInCoin ? 0 : FEE_RATE));
     this.reasons.push(claim.why);
-    return paysInCoin ? { ...fill, qty: fill.qty * (1 - FEE_RATE) } : fill;
+    return fill;
   }
 
   #add(sign: number, { qty, price, timeMs }: ExchangeFill, entry: Entry): void {
     assume(sign > 0 || !this.isSpot, "spot is never short");
     assume((this.qty + qty) * price < 0.45 * CASH, "the budget has room");
     const exits = (entry.changes ?? []).reduce<Exits>((all, change) => changed(all, change), entry.exits ?? {});
-    const host = entry.exits === undefined ? this.#byStop().at(-1) : this.#parcelWith(exits);
+    const nearest = entry.exits === undefined ? this.#byStop().findLast((parcel) => !isBare(parcel)) : undefined;
+    const host = nearest ?? this.parcels.find((parcel) => isDeepStrictEqual(parcel.exits, exits));
     if (entry.exits === undefined) this.#assumeRanked(this.parcels.length - 1);
     this.entryPrice = (this.entryPrice * this.qty + price * qty) / (this.qty + qty);
-    const sinceMs = timeMs - (timeMs % this.barMs);
+    const sinceMs = this.parcels.at(0)?.sinceMs ?? timeMs - (timeMs % this.barMs);
     const parcel = this.#join({ sign, qty, enteredQty: qty, entryPrice: price, sinceMs, exits, targetsDone: 0 }, host);
-    if (host === undefined) follow(parcel, price);
+    // A fee in the coin is a reduction like any other.
+    if (this.isSpot) this.#byStop()[0].qty -= qty * FEE_RATE;
     follow(parcel, this.price);
   }
 
@@ -127,12 +153,8 @@ export class WantedPosition {
     host.entryPrice = (host.entryPrice * host.qty + parcel.entryPrice * parcel.qty) / (host.qty + parcel.qty);
     host.qty += parcel.qty;
     host.enteredQty += parcel.enteredQty;
-    earnStop(host, parcel.earnedStop);
-    return host;
-  }
 
-  #parcelWith(exits: Exits): Parcel | undefined {
-    return this.parcels.find((parcel) => isDeepStrictEqual(parcel.exits, exits));
+    return host;
   }
 
   #reduce(qty: number): void {
@@ -174,5 +196,5 @@ export class WantedPosition {
 function nearness(parcel: Parcel): number {
   const stop = stopOf(parcel);
   if (stop !== undefined) return parcel.sign * stop;
-  return Object.keys(parcel.exits).length === 0 ? -2e6 : -1e6;
+  return isBare(parcel) ? -2e6 : -1e6;
 }
