@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { afterEach, expect, onTestFinished, test, vi } from "vitest";
 import { quotesAt, specOf } from "../../src/cli/trade/named-exchange.ts";
 import { DEFAULT_INGEST_POLICY } from "../../src/desk/ingest/ingest-policy.ts";
+import { summarizeDesk } from "../../src/runs/summary/desk-summary.ts";
 import { accessExchange } from "../../src/server/connectors/exchange-access.ts";
 import { eventually, LiveDesk } from "../../src/testing/desk/connected-desk.ts";
 import { TestExchange } from "../../src/testing/test-exchange.ts";
@@ -59,6 +60,9 @@ test("two ES earn 975 less fees on paper, over one connection that is cut, and t
   rig.wanted.push({ side: "sell", qtyLots: 2, priceTicks: 4 * 4810 });
   await eventually(() => expect([rig.desk.equity.profitOf(1), gateway.sessions.size]).toEqual([967e6, 1]));
   await eventually(() => expect(rig.log.join()).toContain("matches YMH7 by a split"));
+  await rig.ready();
+  expect(rig.paperBalances()).toEqual({ USD: 100_967 });
+  expect(summarizeDesk(rig.desk).mismatches).toEqual({});
   await rig.stop();
   const files = readdirSync(rig.folder.path, { recursive: true, withFileTypes: true }).filter((each) => each.isFile());
   const written = files.map(({ parentPath, name }) => readFileSync(join(parentPath, name), "latin1"));

@@ -1,5 +1,6 @@
 import { readFileSync, rmSync } from "node:fs";
 import { expect, onTestFinished, test, vi } from "vitest";
+import { summarizeDesk } from "../../src/runs/summary/desk-summary.ts";
 import { eventually, LiveDesk } from "../../src/testing/desk/connected-desk.ts";
 import { TestExchange } from "../../src/testing/test-exchange.ts";
 import type { Body } from "../../src/testing/test-exchange.ts";
@@ -80,6 +81,8 @@ test.each(["live", "paper"])(
     await eventually(() => expect(rig.desk.equity.profitOf(1)).toBe(967e6));
     expect(rig.desk.path.risk.desk.funds.free(0, 1)).toBe(30_967e6);
     expect(Number((await account())["totalWalletBalance"])).toBe(isPaper ? 30_000 : 30_967);
+    expect(rig.paperBalances()).toEqual({ USD: isPaper ? 30_967 : 30_000 });
+    expect(summarizeDesk(rig.desk).mismatches).not.toHaveProperty("balanceDiffers");
   },
 );
 

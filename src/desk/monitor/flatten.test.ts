@@ -1,11 +1,12 @@
 import { expect, test } from "vitest";
 import { Side } from "../../model/side.ts";
-import { ANN, ASK_TICKS, BID_TICKS, riskStage } from "../../testing/desk/risk-stage.ts";
+import { ANN, ASK_TICKS, BID_TICKS, intentOf, riskStage } from "../../testing/desk/risk-stage.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
 import { HOUSE } from "../model/roster.ts";
 import { Portfolio } from "../portfolio/portfolio.ts";
 import type { LimitName } from "../model/limits.ts";
 import type { Reference } from "../model/reference.ts";
+import type { MarketRules } from "../model/market-rules.ts";
 import { flattenIntents } from "./flatten.ts";
 import { ExitWatch } from "../order-path/exit-watch.ts";
 
@@ -60,6 +61,37 @@ test.each<Case>([
     reference: thin,
     wanted: [{ side: sell, qtyLots: 7, limitTicks: 95 }],
   },
+  {
+    what: "a short is bought back in parts too, up to exactly the limit",
+    held: -20,
+    limits: [["slippageMax", 1_000]],
+    reference: thin,
+    wanted: [{ side: buy, qtyLots: 10, limitTicks: 105 }],
+  },
+  {
+    what: "a thin book without a limit",
+    held: 30,
+    reference: thin,
+    wanted: [{ side: sell, qtyLots: 30, limitTicks: 95 }],
+  },
+  {
+    what: "an own offer right behind the ask is spared",
+    held: -30,
+    own: [[sell, ASK_TICKS + 1]],
+    wanted: [{ side: buy, qtyLots: 30, limitTicks: ASK_TICKS }],
+  },
+  {
+    what: "an own bid right behind the best is spared",
+    held: 30,
+    own: [[buy, BID_TICKS - 1]],
+    wanted: [{ side: sell, qtyLots: 30, limitTicks: BID_TICKS }],
+  },
+  {
+    what: "the best bid is the desk's own",
+    held: 30,
+    own: [[buy, BID_TICKS]],
+    wanted: [{ side: sell, qtyLots: 30, limitTicks: 95 }],
+  },
 ])("$what", ({ held, limits = [], own = [], reference = {}, wanted }) => {
   const { engine, desk } = riskStage(limits.map(([limit, value]) => ["agent", "ann", limit, value]));
   const portfolio = new Portfolio({ listing: desk.listing, subAccounts: desk.roster.agents.slice(1) });
@@ -78,4 +110,52 @@ test.each<Case>([
     desk.exposure.hold(ANN, 0, held);
     expect(engine.decide(intent, 0)).toMatchObject({ kind: "allowed", lots: intent.qtyLots });
   }
+});
+
+/** Ann is long in market 0 and short in market 1, and the house is long in market 0. */
+function deskOfThreePositions(limits: Parameters<typeof riskStage>[0] = []) {
+  const { engine, desk } = riskStage(limits);
+  const portfolio = new Portfolio({ listing: desk.listing, subAccounts: desk.roster.agents.slice(1) });
+  portfolio.subAccounts[HOUSE].positions[0].trade(5, 100);
+  portfolio.subAccounts[ANN].positions[0].trade(30, 100);
+  portfolio.subAccounts[ANN].positions[1].trade(-20, 100);
+  const path = { risk: engine, portfolio, exits: new ExitWatch(desk, () => undefined) } as OrderPath;
+  const intents = () => [...flattenIntents(desk.scopes.portfolio, path, 0)];
+  return { desk, intents, closedLots: () => intents().map(({ qtyLots }) => qtyLots) };
+}
+
+test.each([buy, sell])("a position waits while an order works on side %i, and the others are closed", (side) => {
+  const { desk, intents } = deskOfThreePositions();
+  desk.exposure.reserve(ANN, 0, side, 1);
+  expect(intents()).toMatchObject([
+    { agent: HOUSE, market: 0, side: sell, isExit: true, basis: { midHalfTicks: BID_TICKS + ASK_TICKS } },
+    { agent: ANN, market: 1, side: buy, isExit: true },
+  ]);
+});
+
+test.each([
+  ["spot", [30, 20]],
+  ["contract", [5, 30, 20]],
+])("the house's coins are the owner's, and its contracts are not: %s", (kind, lots) => {
+  const { desk, closedLots } = deskOfThreePositions();
+  desk.rules[0] = { kind } as MarketRules;
+  expect(closedLots()).toEqual(lots);
+});
+
+test("one lot is tried even if it slips too far, and all where the depth is unknown", () => {
+  const { desk, closedLots } = deskOfThreePositions([["agent", "ann", "slippageMax", 50]]);
+  Object.assign(desk.references[0], thin);
+  expect(closedLots()).toEqual([5, 1, 20]);
+});
+
+test.each([buy, sell])("during a flatten only exits pass, on side %i", (side) => {
+  const { engine, desk } = riskStage();
+  desk.exposure.hold(ANN, 0, side === buy ? -30 : 30);
+  desk.isFlattening[desk.scopes.portfolio.number] = true;
+  expect(engine.decide(intentOf({ side }), 0)).toMatchObject({
+    kind: "denied",
+    reason: "flattening",
+    finding: { limit: 0, found: 10 },
+  });
+  expect(engine.decide(intentOf({ side, isExit: true }), 0)).toMatchObject({ kind: "allowed" });
 });

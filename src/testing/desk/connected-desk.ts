@@ -12,7 +12,9 @@ import { DeskFolder } from "../../server/desk/desk-folder.ts";
 import { DeskProcess } from "../../server/desk/desk-process.ts";
 import { haltOfEverything, KillLatch } from "../../server/desk/kill-latch.ts";
 import { LatchKeeper } from "../../server/desk/latch-keeper.ts";
+import { paperContactOf } from "../../server/desk/venue-contact.ts";
 import type { KeyRequest } from "../../server/exchange/api-keys.ts";
+import { PaperAccount } from "../../server/paper/paper-account.ts";
 import { headOf, openJournalDatabase } from "../../store/desk-journal/journal-database.ts";
 import type { Desk } from "../../trading/desk.ts";
 import type { ExchangeKeys } from "../../venues/connector.ts";
@@ -137,6 +139,16 @@ export class LiveDesk {
     await this.stop();
     database.exec(`DELETE FROM entries WHERE number > ${number}; DELETE FROM checkpoints WHERE after > ${number}`);
     database.close();
+  }
+
+  /** Reads the first venue's paper account past the desk. */
+  paperBalances(): Record<string, number> {
+    const [{ paper }] = paperContactOf(parseScenario(this.scenario, "desk.yaml"), "alpha", this.folder).exchanges;
+    assert(paper !== undefined, "a paper contact names its account");
+    const account = new PaperAccount(paper);
+    const { balances } = account;
+    account.close();
+    return Object.fromEntries(balances.map(({ asset, total }) => [asset, Number(total)]));
   }
 
   flatten(): void {

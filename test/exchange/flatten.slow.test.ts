@@ -1,0 +1,76 @@
+import { describe, expect, test, vi } from "vitest";
+import { killCommand } from "../../src/cli/operate/kill-command.ts";
+import { holdingsOf } from "../../src/server/desk/holdings-status.ts";
+import { exchangeContactOf, writeContact } from "../../src/server/desk/venue-contact.ts";
+import { ConnectedDesk, eventually } from "../../src/testing/desk/connected-desk.ts";
+import { parseScenario } from "../../src/world/scenario/parse.ts";
+
+describe.each([
+  { name: "long", sign: 1, opens: "buy", quotes: "BUY", closes: "SELL" },
+  { name: "short", sign: -1, opens: "sell", quotes: "SELL", closes: "BUY" },
+] as const)("a flatten of an absent desk's $name position", ({ sign, opens, quotes, closes }) => {
+  /** The price that is so many percent worse than 3000 for the one who closes. */
+  const worse = (percent: number): string => String(3_000 - sign * 30 * percent);
+
+  /** The desk has left 0.1 with a distant stop. */
+  async function leavePosition() {
+    const rig = await ConnectedDesk.open({ exchange: "binance-usdm", product: "usdm" });
+    rig.scenario = rig.scenario.replace("reconcileEvery: 2s", "reconcileEvery: 1s");
+    writeContact(rig.folder, exchangeContactOf(parseScenario(rig.scenario, "desk.yaml"), "alpha"));
+    await rig.start();
+    const exits = { stopTicks: 100 * Number(worse(10)) };
+    rig.wanted.push({ side: opens, priceTicks: 300_000 + sign * 1_000, qtyLots: 100, exits });
+    await eventually(() => expect(Math.abs(Number(holdingsOf(rig.desk)[0].restingQty))).toBe(0.1));
+    await rig.stop();
+    const owner = rig.exchange.account();
+    return {
+      rig,
+      byHand: (side: string, quantity: number) =>
+        owner.call("POST /fapi/v1/order", { symbol: "ETHUSDT", type: "MARKET", side, quantity }),
+      emptyBook: () => rig.exchange.account("other").call("DELETE /fapi/v1/allOpenOrders", { symbol: "ETHUSDT" }),
+      /** @returns what the command says, and what the exchange shows afterwards */
+      flatten: async () => {
+        using out = vi.spyOn(process.stdout, "write").mockReturnValue(true);
+        const code = await killCommand({ grade: "flatten", scope: "portfolio", desk: rig.folder.path });
+        const positions = await owner.call<{ positionAmt: string }[]>("GET /fapi/v3/positionRisk");
+        const stops = await rig.read("openAlgoOrders");
+        const held = sign * Number(positions.at(0)?.positionAmt ?? 0) + 0;
+        return { text: out.mock.calls.join(""), outcome: { code, held, stops: stops.length } };
+      },
+    };
+  }
+
+  test("trades up to 5 % away, keeps the stop for the rest, and finishes when it is repeated", async () => {
+    const { rig, emptyBook, flatten } = await leavePosition();
+    await emptyBook();
+    await rig.other(quotes, "0.03", worse(0));
+    await rig.other(quotes, "0.04", worse(4));
+    await rig.other(quotes, "1", worse(6));
+    const first = await flatten();
+    expect(first.outcome).toEqual({ code: 1, held: 0.03, stops: 1 });
+    expect(first.text).toContain("nobody takes it within 5%");
+    expect(first.text).toContain(` ${sign * 0.07}`);
+    expect(first.text).not.toContain("NO STOP");
+
+    await rig.other(quotes, "1", worse(3));
+    expect((await flatten()).outcome).toEqual({ code: 0, held: 0, stops: 0 });
+  });
+
+  test("leaves what the owner has added, although an answer is lost and the fills are listed late", async () => {
+    const { rig, byHand, flatten } = await leavePosition();
+    await byHand(quotes, 0.25);
+    rig.exchange.inject("late-lists count=9 on=userTrades for=1m");
+    rig.exchange.inject("unknown-executed on=/fapi/v1/order");
+    for (const closed of [sign * 0.1, 0]) {
+      const { text, outcome } = await flatten();
+      expect(outcome).toEqual({ code: 0, held: 0.25, stops: 0 });
+      expect(text).toContain(`closed ${closed.toFixed(3)}`);
+    }
+  });
+
+  test("leaves a position that the owner has reversed", async () => {
+    const { byHand, flatten } = await leavePosition();
+    await byHand(closes, 0.15);
+    expect((await flatten()).outcome).toEqual({ code: 0, held: -0.05, stops: 0 });
+  });
+});
