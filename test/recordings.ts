@@ -8,31 +8,36 @@ const RECORDINGS = new URL("../../shared/data/", import.meta.url);
 /**
  * Where a real recording lies on this machine.
  *
- * Recordings are too large for the repository and stand beside the checkout.
+ * Recordings are other people's, or too large for the repository, and stand beside the checkout.
  *
  * @param relativePath for example `market/lobster`: a file or a folder.
- * @returns the absolute path, or undefined where the recording is missing.
+ * @returns the absolute path, or undefined on a machine without the data folder.
+ * @throws {Error} if the folder is there and lacks the recording: a lost file must not switch its tests off.
  */
-export function recordingPath(relativePath: string): string | undefined {
-  const path = fileURLToPath(new URL(relativePath, RECORDINGS));
-  return existsSync(path) ? path : undefined;
+export function recordingPath(relativePath: string, folder = RECORDINGS): string | undefined {
+  if (!existsSync(folder)) return undefined;
+  const path = fileURLToPath(new URL(relativePath, folder));
+  if (!existsSync(path)) throw new Error(`${path} is missing: see "Outside data" in CONTRIBUTING.md`);
+  return path;
 }
 
 /**
- * Describes tests on a real recording. Without the recording, one skipped test stands in their place and a line on
+ * Describes tests on a real recording. Without the data folder, one skipped test stands in their place and a line on
  * stderr says so: a suite that silently proves less than it says would be worse than a red one.
+ * If only the recording is missing, that test fails.
  *
  * @param relativePath as for `recordingPath`.
  * @param define registers the tests; it gets the recording's absolute path.
  */
 export function describeWithRecording(relativePath: string, name: string, define: (path: string) => void): void {
-  const path = recordingPath(relativePath);
-  if (path === undefined) {
+  const hasFolder = existsSync(RECORDINGS);
+  const path = fileURLToPath(new URL(relativePath, RECORDINGS));
+  if (!hasFolder) {
     process.stderr.write(`\nSKIPPED: recording ../shared/data/${relativePath} is missing, so not proven: ${name}\n`);
   }
   // The body of a skipped suite still runs when the tests are collected, hence no call of `define` there.
-  describe.skipIf(path === undefined)(name, () => {
-    if (path === undefined) test(`needs the recording ../shared/data/${relativePath}`, () => {});
-    else define(path);
+  describe.skipIf(!hasFolder)(name, () => {
+    if (existsSync(path)) define(path);
+    else test(`needs the recording ../shared/data/${relativePath}`, () => void recordingPath(relativePath));
   });
 }

@@ -1,8 +1,9 @@
 import { readFileSync } from "node:fs";
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import { defineAgent } from "../../src/api/agents.ts";
 import { backtest } from "../../src/api/lab.ts";
-import { describeWithRecording } from "../recordings.ts";
+
+const FOLDER = `${import.meta.dirname}/portfolios`;
 
 const every = (count: number, weightsOf: (best: string[]) => Record<string, number>) =>
   defineAgent(() => {
@@ -17,14 +18,14 @@ const every = (count: number, weightsOf: (best: string[]) => Record<string, numb
     };
   });
 
-describeWithRecording("../cases/backtests", "portfolios that vectorbt and bt have computed", (folder) => {
+describe("portfolios that vectorbt and bt have computed", () => {
   test.each([
     ["weights", 0.001, every(10, () => ({ AAA: 0.5, BBB: 0.3, CCC: 0.19 }))],
     ["rotation", 0.001, every(10, (best) => Object.fromEntries(best.slice(0, 2).map((symbol) => [symbol, 0.49])))],
     ["actions", 0, every(Infinity, () => ({ AAA: 0.4, BBB: 0.4 }))],
   ])("%s has each day's equity to the cent", async (name, fee, strategy) => {
-    const { equity } = await backtest({ strategy, data: `${folder}/${name}/data`, cash: 100_000, fee, check: false });
-    const rows = readFileSync(`${folder}/${name}/equity.csv`, "utf8").trim().split("\n").slice(1);
+    const { equity } = await backtest({ strategy, data: `${FOLDER}/${name}/data`, cash: 100_000, fee, check: false });
+    const rows = readFileSync(`${FOLDER}/${name}/equity.csv`, "utf8").trim().split("\n").slice(1);
     expect(equity.slice(1).map((day) => day.equity)).toEqual(
       rows.map((row): unknown => expect.closeTo(Number(row.split(",")[1]), 2)),
     );
