@@ -33,7 +33,7 @@ export const EXPORTED_FILES = Object.values(MANIFEST.exports).flatMap((target) =
 
 /** Folders that hold our own code. The root's own files are added by `projectFiles`. */
 const CODE_FOLDERS = ["src", "test", "bench", "soak", "examples", "scripts", "bin", "web"];
-const TEXT_FOLDERS = [...CODE_FOLDERS, "docs", "scenarios", ".ci"];
+const TEXT_FOLDERS = [...CODE_FOLDERS, "docs", "scenarios", ".ci", ".github"];
 
 let sources: readonly SourceFile[] | undefined;
 

@@ -1,0 +1,31 @@
+# All logic is in .ci/run, which runs the same on a developer's machine.
+name: CI
+
+on:
+  push:
+    branches: [main]
+  pull_request:
+
+permissions:
+  contents: read
+
+jobs:
+  part:
+    runs-on: ubuntu-latest
+    timeout-minutes: 60
+    # The parts install Debian's packages, and the fleet tests make network namespaces.
+    container:
+      image: node:24-bookworm
+      options: --init --privileged
+    strategy:
+      fail-fast: false
+      matrix:
+        part: [unit, examples, model, simulations, workflow, slow, connectors, chain, fleet, python, package, browser]
+    steps:
+      - uses: actions/checkout@v5
+        with:
+          fetch-depth: 0 # The upgrade test checks out the first release.
+      - uses: mamba-org/setup-micromamba@v2
+      - run: git config --global --add safe.directory '*'
+      - run: apt-get update && apt-get install -y python3-pip python3-venv
+      - run: .ci/run ${{ matrix.part }}
