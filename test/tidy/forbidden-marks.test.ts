@@ -1,7 +1,10 @@
+import { globSync } from "node:fs";
+
+import { format } from "oxfmt";
 import { expect, test } from "vitest";
 
 import { lineOf } from "./code-text.ts";
-import { projectFiles, readText, sourceFiles, type SourceFile } from "./project-files.ts";
+import { projectFiles, readText, ROOT, sourceFiles, type SourceFile } from "./project-files.ts";
 
 interface ForbiddenMark {
   readonly name: string;
@@ -13,8 +16,6 @@ interface ForbiddenMark {
 /** Marks of unfinished or softened work, in every text of the project. */
 const IN_ALL_FILES: readonly ForbiddenMark[] = [
   { name: "unfinished work", pattern: /\b(TO[D]O|FI[X]ME|X[X]X|HA[C]K)\b/g },
-  // The formatter indents such marks in Markdown, or takes them for quotations.
-  { name: "a merge conflict", pattern: /^ *(?:<{7} |(?:> ?){7})/gm },
   { name: "a path of one machine", pattern: /(?<![\w.$}])\/(?:home|root|Users|work|mnt|tmp|farm)\/[\w.]/g },
   { name: "a file outside the checkout", pattern: /\.\.\/shared\b/g, allowedIn: /^test\/recordings\.ts$/ },
 ];
@@ -33,6 +34,30 @@ const IN_CODE: readonly ForbiddenMark[] = [
 
 test.each(IN_ALL_FILES)("no file has $name", (mark) => {
   expect(projectFiles().flatMap((path) => findMark(mark, path, readText(path)))).toEqual([]);
+});
+
+/** In Markdown the formatter indents and escapes markers, puts them into cells, and reads the last as seven quotes. */
+const CONFLICT = { name: "a merge conflict", pattern: /<{7} |(?:> ?){7}|^[ |\\]*={7}[ |]*$/gm };
+
+test("no file has a merge conflict", () => {
+  const others = globSync(
+    "{python,python/{src,tests}/**,{ops,examples,test,web}/**,contracts,contracts/test}/*.{py,md,toml,yaml,yml,sol,css,html,sh}",
+    { cwd: ROOT },
+  );
+  const paths = [...new Set([...projectFiles(), ...others])];
+  expect(paths.flatMap((path) => findMark(CONFLICT, path, readText(path)))).toEqual([]);
+});
+
+test.each([
+  ["a list", "- first", "- item"],
+  ["a paragraph", "First.", "Text."],
+  ["a table", "| a | b |\n| - | - |", "| 1 | 2 |"],
+])("both ends of a conflict in %s are found, before and after formatting", async (_, head, line) => {
+  for (const marker of [`${"<".repeat(7)} HEAD`, `${">".repeat(7)} other`]) {
+    const text = [head, line, marker, line].join("\n");
+    const { code } = await format("page.md", text);
+    expect([text, code].map((each) => findMark(CONFLICT, "page.md", each).length)).not.toContain(0);
+  }
 });
 
 /** The linter knows `any` by its type. This also finds it where a rule was switched off for a folder. */
