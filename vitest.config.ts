@@ -22,8 +22,6 @@ const PACKAGE = ["test/package/*.test.ts"];
 const MODEL = ["test/real-model/*.test.ts"];
 // These need Chromium.
 const BROWSER = ["test/browser/*.test.ts"];
-// These need the machine to themselves, and have no further cases for the soak.
-const BROWSER_ALONE = ["test/browser/!(views).test.ts"];
 // These need anvil, solc or the packages of contracts/package.json.
 const CHAIN = ["{src,test,bench,soak}/**/*.chain.test.ts"];
 // These need servers (Redis, NATS, an S3 store), validators or network namespaces.
@@ -77,7 +75,7 @@ export default defineConfig(({ mode }) => ({
     exclude: [
       ...EXCLUDED,
       ...(mode === "fleet" || mode === "soak" ? [] : FLEET),
-      ...({ browser: [], soak: BROWSER_ALONE }[mode] ?? BROWSER),
+      ...(mode === "browser" ? [] : BROWSER),
       ...(mode === "chain" || mode === "soak" ? [] : CHAIN),
       ...({ soak: [...PACKAGE, ...MODEL], slow: [], chain: [], fleet: [], package: [], model: [] }[mode] ?? [
         ...SLOW,

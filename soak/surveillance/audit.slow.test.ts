@@ -1,17 +1,13 @@
 import { expect, test } from "vitest";
 
 import { NS_PER_MINUTE } from "../../src/core/units.ts";
-import { inSoak } from "../../src/testing/extent.ts";
 import { unitWarnings } from "../../src/world/scenario/unit-warnings.ts";
 import { auditedMarkets, judge } from "./markets.ts";
 import { shortfalls } from "./targets.ts";
 
 // The short form of `npm run audit:surveillance`: one seed, and at most half an hour of each market.
 
-const IN_SUITE = /^planted\/|^scenarios\/(?:fair\/|default|start)/;
-const markets = auditedMarkets().flatMap((market) => (IN_SUITE.test(market.name) ? [market] : inSoak(market)));
-
-test.each(markets)("$name: no honest agent is accused, and rogues are found", async (market) => {
+test.each(auditedMarkets())("$name: no honest agent is accused, and rogues are found", async (market) => {
   const verdict = await judge(market, 1, 30 * NS_PER_MINUTE);
   expect(verdict.accused).toEqual([]);
   expect(shortfalls(market.name, [verdict])).toEqual([]);

@@ -4,7 +4,6 @@ import { join, relative } from "node:path";
 import type { BrowserContextOptions, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 
-import { inSoak } from "../../src/testing/extent.ts";
 import { Harness, violations } from "./harness.ts";
 import { shows } from "./page.ts";
 
@@ -50,9 +49,6 @@ afterEach(async () => {
 afterAll(() => harness.close());
 
 describe.each(Object.entries(SCREENS))("on %s, every view is usable", (_, screen) => {
-  // The suite shows each of the other states on one screen.
-  const on = (scheme: string): string[] => (screen.colorScheme === scheme ? [scheme] : inSoak(scheme));
-
   test("with data", async () => {
     const page = await harness.open(urls.whole + other, screen);
     await walk(page, { column: 1, always: /SIM.*two-desks.*09:31:30\s+Ended/s });
@@ -65,11 +61,11 @@ describe.each(Object.entries(SCREENS))("on %s, every view is usable", (_, screen
     await shows(page.locator(".decision-head"), /BOLT\s+dealer-1/);
   });
 
-  test.each(on("light"))("while empty", async () => {
+  test("while empty", async () => {
     await walk(await harness.open(`${urls.whole}&event=0`, screen), { column: 2, always: /09:30:00\s+Replay/ });
   });
 
-  test.each(on("dark"))("while loading", async () => {
+  test("while loading", async () => {
     const page = await harness.open(urls.whole + other, screen);
     await page.route(/api\/(moment|end)/, () => undefined);
     await page.keyboard.press("ArrowLeft");
@@ -77,14 +73,14 @@ describe.each(Object.entries(SCREENS))("on %s, every view is usable", (_, screen
     await shows(page.getByRole("main"), /Replaying the other run/);
   });
 
-  test.each(on("light"))("with a broken run", async () => {
+  test("with a broken run", async () => {
     const page = await harness.open(`${urls.torn}&other=gone`, screen);
     await walk(page, { always: /The journal stops at/ });
     await shows(page.getByRole("main"), /could not be loaded.*found gone/s);
     harness.forgetFailedRequests();
   });
 
-  test.each(on("dark"))("while disconnected", async () => {
+  test("while disconnected", async () => {
     const served = await harness.serve(["dashboard", folder]);
     const page = await harness.open(served.url + other, screen);
     await served.stop();

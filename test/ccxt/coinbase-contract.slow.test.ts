@@ -1,4 +1,4 @@
 import { connectorContract } from "../../src/server/connectors/connector.contract.ts";
 import { behindFront } from "./exchange-front.ts";
 
-connectorContract(behindFront("coinbase"), ["outages"]);
+connectorContract(behindFront("coinbase"));

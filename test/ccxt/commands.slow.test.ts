@@ -4,7 +4,6 @@ import { mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "n
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { extent } from "../../src/testing/extent.ts";
 import { decimalSum } from "../../src/venues/remote/exchange-amounts.ts";
 import type { LoopbackVenue } from "./loopback-venue.ts";
 import { KEYS } from "./loopback-venue.ts";
@@ -76,7 +75,7 @@ desks: [{ name: alpha, reconcileEvery: ${venue.exchange === "kraken" ? "1m" : "1
   };
 }
 
-test.each(extent({ suite: ROUTES.slice(0, 2), soak: [...ROUTES] }))(
+test.each(ROUTES)(
   "live at %s books a fill once after a failed answer, cancels at its end, and shows no key",
   async (exchange) => {
     const venue = await startVenue(exchange);
@@ -100,7 +99,7 @@ test.each(extent({ suite: ROUTES.slice(0, 2), soak: [...ROUTES] }))(
       );
     live.child.kill("SIGINT");
     await live.exit;
-    // A comparison that is under way may find the fill before its own report arrives.
+    // A comparison may find the fill before the poll does. `fill-race.slow.test.ts` forces each order.
     expect(live.output).toMatch(/halted by it 0\n +mismatches +(none|fillMissed 1)\n/);
     expect(venue.orders).toMatchObject([{ state: "canceled" }]);
     expect(fills("results")).toHaveLength(1);

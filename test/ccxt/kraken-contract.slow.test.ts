@@ -9,4 +9,4 @@ beforeAll(
 );
 afterAll(() => void Reflect.deleteProperty(KRAKEN, "costMs"));
 
-connectorContract(behindFront("kraken"), ["outages"]);
+connectorContract(behindFront("kraken"));

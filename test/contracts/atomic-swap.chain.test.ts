@@ -137,8 +137,7 @@ test.each([
 ])("in every ordering an honest party ends with an asset when %s", async (_, cheat) => {
   const orderings = exploreSwaps({ ...model, cheat }, { by: "events" });
   expect(orderings.length).toBeGreaterThan(10);
-  const every = extent({ suite: Math.ceil(orderings.length / 30), soak: 1 });
-  for (const ordering of orderings.filter((_each, index) => index % every === 0)) {
+  for (const ordering of orderings) {
     for (const { outcome, gained } of await play({ ...model, cheat }, ordering)) {
       expect(["swapped", "kept"], ordering.events).toContain(outcome);
       expect(gained, ordering.events).toBeGreaterThanOrEqual(0n);

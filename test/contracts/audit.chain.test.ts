@@ -4,7 +4,6 @@ import { expect, test } from "vitest";
 
 import { auditContracts } from "../../src/chain/audit/audit.ts";
 import { contractPackageFile, CONTRACTS_DIRECTORY } from "../../src/chain/local/contract-packages.ts";
-import { extent } from "../../src/testing/extent.ts";
 import { scratchFolder } from "../import/scratch-folder.ts";
 import { describeWithPrograms } from "../programs.ts";
 
@@ -41,11 +40,10 @@ test.each([
 });
 
 test("OpenZeppelin's sources have no high finding", async () => {
-  const { part, files } = extent({ suite: { part: "token/ERC20", files: 10 }, soak: { part: "", files: 200 } });
   const { findings, audited, notAudited } = await auditContracts([
-    join(CONTRACTS_DIRECTORY, "../node_modules/@openzeppelin/contracts", part),
+    join(CONTRACTS_DIRECTORY, "../node_modules/@openzeppelin/contracts"),
   ]);
-  expect(audited.length).toBeGreaterThan(files);
+  expect(audited.length).toBeGreaterThan(200);
   expect([...notAudited, ...findings.filter(({ severity }) => severity === "high")]).toEqual([]);
 });
 

@@ -83,7 +83,7 @@ const PLANTED_BUGS = [
   ["ShareRouter", "pair.sync();", "", "aRoundTrip"],
 ];
 
-test.each(PLANTED_BUGS.filter((_, index) => index % extent({ suite: 8, soak: 1 }) === 0))(
+test.each(PLANTED_BUGS.filter((_, index) => index % extent({ suite: 4, soak: 1 }) === 0))(
   "a bug planted in %s is found: %j becomes %j",
   (name, sound, broken, finder) => {
     const source = readFileSync(join(CONTRACTS_DIRECTORY, `${name}.sol`), "utf8");

@@ -5,7 +5,6 @@ import { afterAll, beforeEach, expect, test, vi } from "vitest";
 import { devAccount } from "../../src/chain/local/dev-accounts.ts";
 import { startDevChain } from "../../src/chain/local/dev-chain.ts";
 import { LOCAL_CONFIRMATIONS } from "../../src/chain/wallet/create.ts";
-import { extent } from "../../src/testing/extent.ts";
 import { type Started, Workplace } from "../e2e/command-line.ts";
 
 const place = new Workplace();
@@ -84,8 +83,8 @@ test("a swap is offered, checked, accepted, and resumed after a kill", async () 
   expect((await run(`swap refund ${id}`)).stderr).toContain("nothing to refund");
 });
 
-test.each(extent({ suite: [], soak: ["ignored.json"] }))("an offer that nobody takes is refunded", async (file) => {
-  const id = await offerAndDie(file);
+test("an offer that nobody takes is refunded", async () => {
+  const id = await offerAndDie("ignored.json");
   const [{ node }] = chains;
   await expect.poll(async () => (await node.control.getTxpoolStatus()).pending).toBe(0);
   await node.control.increaseTime({ seconds: 7 * 3600 });

@@ -13,7 +13,6 @@ import { expect, onTestFinished, test } from "vitest";
 import type { Summary } from "../../src/runs/summary/summary.ts";
 import { DeskFolder } from "../../src/server/desk/desk-folder.ts";
 import { readHeartbeat } from "../../src/server/desk/heartbeat.ts";
-import { inSoak } from "../../src/testing/extent.ts";
 import { POPULATION } from "../../src/testing/scenario-text.ts";
 import { badAgentFixture } from "./bad-agent.ts";
 
@@ -36,7 +35,7 @@ test.each([
   ["crashes the process", "execSync(`sleep 3; kill -FPE ${process.pid}`)", "timeout: 1m", "crashed in native code"],
   ["fails in a callback and has no further event", THROW, "timeout: 1m", "oops"],
   ["throws an error whose text loops", "throw { toString() { for (;;); } }", "timeout: 500ms", "(timeout)"],
-  ...inSoak(["fails in a callback on a desk", THROW, "desk: alpha", "oops"]),
+  ["fails in a callback on a desk", THROW, "desk: alpha", "oops"],
 ])("a run goes on without an agent that %s, and replays", async (_, act, fields, reason) => {
   writeScenario(act, fields);
   const { code, stdout } = await start("run", "s.yaml", "--json").ended;
@@ -83,10 +82,8 @@ test("a paper desk starts again once, and trades without the agent that blocked 
 
 test.each([
   BLOCK,
-  ...inSoak(
-    "queueMicrotask(() => /(a+)+b/.test('a'.repeat(60)))",
-    "queueMicrotask(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0))",
-  ),
+  "queueMicrotask(() => /(a+)+b/.test('a'.repeat(60)))",
+  "queueMicrotask(() => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0))",
 ])("a paper market resumes with its desk's account after %s, and replays", async (act) => {
   writeScenario("", "timeout: 300ms, account: { cash: 1000, inventory: 1000 }");
   const trader = (side: string, onFill: string): string => `import { readFileSync } from "node:fs";
@@ -237,24 +234,26 @@ if (process.platform === "linux") {
     expect((await live.ended).code).toBe(130);
   });
 
-  test.each([["parent", "linux"], ...inSoak(["child", "linux"], ["parent", "darwin"]), ["child", "darwin"]])(
-    "SIGSTOP of live suspends the desk, and SIGKILL of the %s ends both (as on %s)",
-    async (who, platform) => {
-      env["NODE_OPTIONS"] =
-        `--import=data:text/javascript,Object.defineProperty(process,'platform',{value:'${platform}'})`;
-      onTestFinished(() => void delete env["NODE_OPTIONS"]);
-      writeScenario("", "desk: alpha");
-      const { live, deskPid } = await startLive(who + platform);
-      const isStopped = (): boolean => readFileSync(`/proc/${deskPid()}/stat`, "latin1").includes(") T ");
-      for (const signal of ["SIGSTOP", "SIGCONT", "SIGSTOP"] as const) {
-        live.child.kill(signal);
-        await expect.poll(isStopped).toBe(signal === "SIGSTOP");
-      }
-      if (who === "parent") live.child.kill("SIGKILL");
-      else process.kill(deskPid(), "SIGKILL");
-      expect((await live.ended).code).toBeNull();
-    },
-  );
+  test.each([
+    ["parent", "linux"],
+    ["child", "linux"],
+    ["parent", "darwin"],
+    ["child", "darwin"],
+  ])("SIGSTOP of live suspends the desk, and SIGKILL of the %s ends both (as on %s)", async (who, platform) => {
+    env["NODE_OPTIONS"] =
+      `--import=data:text/javascript,Object.defineProperty(process,'platform',{value:'${platform}'})`;
+    onTestFinished(() => void delete env["NODE_OPTIONS"]);
+    writeScenario("", "desk: alpha");
+    const { live, deskPid } = await startLive(who + platform);
+    const isStopped = (): boolean => readFileSync(`/proc/${deskPid()}/stat`, "latin1").includes(") T ");
+    for (const signal of ["SIGSTOP", "SIGCONT", "SIGSTOP"] as const) {
+      live.child.kill(signal);
+      await expect.poll(isStopped).toBe(signal === "SIGSTOP");
+    }
+    if (who === "parent") live.child.kill("SIGKILL");
+    else process.kill(deskPid(), "SIGKILL");
+    expect((await live.ended).code).toBeNull();
+  });
 
   test("a suspended desk cancels its orders when its shell exits", async () => {
     writeScenario("", "desk: alpha");
@@ -289,7 +288,7 @@ writeFileSync(join(folder.path, "bars.csv"), `date,open,high,low,close,volume\n$
 
 test.each([
   [["backtest"], "'x'.repeat(3e8).split('')"],
-  ...inSoak<[string[], string]>([["sweep", "--vary", "n=1,2"], "'x'.repeat(3e8).split('')"]),
+  [["sweep", "--vary", "n=1,2"], "'x'.repeat(3e8).split('')"],
   [["sweep", "--vary", "n=1,2"], "for (const kept = []; ; ) if (kept.length < 300) kept.push(Buffer.alloc(1e7, 1))"],
 ])("%j names an agent that runs out of memory in %s", async (args, act) => {
   writeFileSync(
@@ -303,7 +302,8 @@ test.each([
 
 test.each([
   ["backtest", WAIT, []],
-  ...inSoak<[string, string, string[]]>(["backtest", BLOCK, []], ["sweep", WAIT, ["--vary", "n=1,2"]]),
+  ["backtest", BLOCK, []],
+  ["sweep", WAIT, ["--vary", "n=1,2"]],
   ["sweep", BLOCK, ["--vary", "n=1,2"]],
 ])("%s names an agent that blocks in %s, and obeys Ctrl-C", async (command, act, flags) => {
   const source = `import { execSync } from "node:child_process";

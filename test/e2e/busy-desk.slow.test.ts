@@ -4,7 +4,6 @@ import { setTimeout as sleep } from "node:timers/promises";
 
 import { expect, test } from "vitest";
 
-import { inSoak } from "../../src/testing/extent.ts";
 import { badAgentFixture } from "./bad-agent.ts";
 
 const { folder, start, writeScenario } = badAgentFixture();
@@ -23,11 +22,11 @@ const WAIT = "Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 700);
 
 test.each([
   ["an interval", `setInterval(() => { ${WORK} })`, ""],
-  ...inSoak([
+  [
     "its last handlers",
     `agent.cancelAll(market); ${WORK} if ((globalThis.n = (globalThis.n ?? 0) + 1) < 6) for (const _ of [1, 2]) agent.setTimer(1)`,
     "",
-  ]),
+  ],
   // On a busy machine, computing looks the same: it takes more of the desk's time than of a processor's.
   ["a service that blocks", "agent.ask('work', 0); agent.setTimer(7e8)", `work() { ${WAIT} return 0; }`],
 ])("a paper desk sets aside an agent that leaves it no rest through %s, and catches up", async (_, act, services) => {

@@ -10,7 +10,7 @@ import { requestDesk } from "../../src/server/control/control-socket.ts";
 import type { ConnectorSubject } from "../../src/testing/desk/connected-desk.ts";
 import { ConnectedDesk, PRODUCTS, eventually } from "../../src/testing/desk/connected-desk.ts";
 import { LAUNCHER } from "../../src/testing/desk/spawned-desk.ts";
-import { extent, inSoak } from "../../src/testing/extent.ts";
+import { extent } from "../../src/testing/extent.ts";
 
 const EMA_CROSS = join(import.meta.dirname, "../../examples/ema-cross.ts");
 const BRACKETS = `export default ({ market }) => ({
@@ -93,53 +93,50 @@ const ROUTES: Readonly<Record<string, ConnectorSubject>> = {
     product: "usdm",
     fix: { senderCompId: "DESK", targetCompId: "BROKER", tags: { reduceOnly: { 18: "E" } } },
   },
-  ...extent({ suite: {}, soak: { "spot over FIX": { exchange: "binance", product: "spot", fix: {} } } }),
+  "spot over FIX": { exchange: "binance", product: "spot", fix: {} },
 };
 
 describe.each(Object.entries(ROUTES))("a desk that is left alone at %s", (_route, subject) => {
   const { product } = subject;
 
-  test.each(product === "spot" ? inSoak(product) : [product])(
-    "trades round trips through an order by hand, kill -9, and a fall while it is dead",
-    async () => {
-      const ema = `{ name: ema, file: ${EMA_CROSS}, desk: alpha, timeout: 1m, barInterval: 1s, parameters: { fast: 1, slow: 3, qty: "0.05" } }`;
-      const { rig, command, live, held, stopped, status, move, inject } = await open(subject, ema);
-      const fillsOf = async (name: string) => (await status()).agents.find((agent) => agent.name === name)?.fills;
-      let step = 0;
-      const swing = () =>
-        eventually(async () => {
-          await move(3_000 + [0, 2, 4, 2][step++ % 4]);
-          await sleep(900);
-          expect(await fillsOf("ema-1")).toBeGreaterThanOrEqual(3);
-        });
-      // While the quotes move, the owner's bid would otherwise be the best, and set off the stop before the fall.
-      const [floor, orders] = [rig.exchange.account("floor"), `${PRODUCTS[product].api}/order`];
-      const bid = { symbol: "ETHUSDT", type: "LIMIT", timeInForce: "GTC", side: "BUY", quantity: 5, price: 2_995 };
-      const { orderId } = await floor.call<{ orderId: number }>(`POST ${orders}`, bid);
-      const desk = live();
-      await eventually(async () => expect(await stopped()).toBeCloseTo(0.123, 3));
-      inject("owner-order symbol=ETHUSDT side=buy qty=0.1 price=2900");
-      await swing();
-      await desk.kill();
-      await floor.call(`DELETE ${orders}`, { symbol: bid.symbol, orderId });
-      await move(2_970);
-      await eventually(async () => expect(await held()).toBeLessThan(0.051));
+  test("trades round trips through an order by hand, kill -9, and a fall while it is dead", async () => {
+    const ema = `{ name: ema, file: ${EMA_CROSS}, desk: alpha, timeout: 1m, barInterval: 1s, parameters: { fast: 1, slow: 3, qty: "0.05" } }`;
+    const { rig, command, live, held, stopped, status, move, inject } = await open(subject, ema);
+    const fillsOf = async (name: string) => (await status()).agents.find((agent) => agent.name === name)?.fills;
+    let step = 0;
+    const swing = () =>
+      eventually(async () => {
+        await move(3_000 + [0, 2, 4, 2][step++ % 4]);
+        await sleep(900);
+        expect(await fillsOf("ema-1")).toBeGreaterThanOrEqual(3);
+      });
+    // While the quotes move, the owner's bid would otherwise be the best, and set off the stop before the fall.
+    const [floor, orders] = [rig.exchange.account("floor"), `${PRODUCTS[product].api}/order`];
+    const bid = { symbol: "ETHUSDT", type: "LIMIT", timeInForce: "GTC", side: "BUY", quantity: 5, price: 2_995 };
+    const { orderId } = await floor.call<{ orderId: number }>(`POST ${orders}`, bid);
+    const desk = live();
+    await eventually(async () => expect(await stopped()).toBeCloseTo(0.123, 3));
+    inject("owner-order symbol=ETHUSDT side=buy qty=0.1 price=2900");
+    await swing();
+    await desk.kill();
+    await floor.call(`DELETE ${orders}`, { symbol: bid.symbol, orderId });
+    await move(2_970);
+    await eventually(async () => expect(await held()).toBeLessThan(0.051));
 
-      const second = live();
-      await eventually(async () => expect(await stopped()).toBeCloseTo(0.123, 3));
-      const { agents } = await status();
-      expect(Number(agents.find(({ name }) => name === "brackets-1")?.profit)).toBeLessThan(-30 * 0.123);
-      await swing();
-      // The stop, an entry, its target and the next entry.
-      await eventually(async () => expect(await fillsOf("brackets-1")).toBeGreaterThanOrEqual(4));
-      await second.kill();
-      expect(await command("kill --grade flatten").exit).toBe(0);
-      expect([await held(), await stopped()]).toEqual([expect.closeTo(0, 3), 0]);
-      expect((await rig.read("openOrders")).map(({ price }) => Number(price))).toEqual([2_900]);
-    },
-  );
+    const second = live();
+    await eventually(async () => expect(await stopped()).toBeCloseTo(0.123, 3));
+    const { agents } = await status();
+    expect(Number(agents.find(({ name }) => name === "brackets-1")?.profit)).toBeLessThan(-30 * 0.123);
+    await swing();
+    // The stop, an entry, its target and the next entry.
+    await eventually(async () => expect(await fillsOf("brackets-1")).toBeGreaterThanOrEqual(4));
+    await second.kill();
+    expect(await command("kill --grade flatten").exit).toBe(0);
+    expect([await held(), await stopped()]).toEqual([expect.closeTo(0, 3), 0]);
+    expect((await rig.read("openOrders")).map(({ price }) => Number(price))).toEqual([2_900]);
+  });
 
-  test.each(extent({ suite: product === "spot" ? [1] : [], soak: [1, 2, 3, 4, 5, 6] }))(
+  test.each(extent({ suite: [1], soak: [1, 2, 3, 4, 5, 6] }))(
     "is protected again after random incidents, seed %i",
     async (seed) => {
       const { rig, command, live, held, stopped, status, move, inject } = await open(subject);

@@ -9,7 +9,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { Gateway } from "../../src/server/exchange/gateway.ts";
 import { DashboardClient, WHOLE_DESK } from "../../src/testing/dashboard-client.ts";
 import { connectedScenario, eventually, PRODUCTS } from "../../src/testing/desk/connected-desk.ts";
-import { extent, inSoak } from "../../src/testing/extent.ts";
+import { extent } from "../../src/testing/extent.ts";
 import { ONLY_USDT, TestExchange } from "../../src/testing/test-exchange.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
@@ -141,7 +141,7 @@ test("a standby takes over, kill stops it, every fill is booked once, and no key
   ]);
 });
 
-test.each(["watch", ...inSoak("kill"), "kill --scenario desk.yaml"])(
+test.each(["watch", "kill", "kill --scenario desk.yaml"])(
   "%s cancels for a desk that hangs, which sends nothing when it wakes",
   async (line) => {
     writeKeys();

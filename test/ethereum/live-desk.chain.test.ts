@@ -10,7 +10,6 @@ import { exchangeContactOf } from "../../src/server/desk/venue-contact.ts";
 import { HONEST } from "../../src/testing/chain/rpc-proxy.ts";
 import { OWNER } from "../../src/testing/chain/wallet-bench.ts";
 import { eventually } from "../../src/testing/desk/connected-desk.ts";
-import { inSoak } from "../../src/testing/extent.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import { BUY, editWallet, setUp, WITHHOLDING } from "./pool-desk.ts";
 
@@ -165,7 +164,10 @@ test("a desk provides V2 liquidity by buying the pool's shares within its limits
   await balances();
 });
 
-describe.each([["sell", -1], ...inSoak(["buy", 1] as const)] as const)("a range order to %s", (side, sign) => {
+describe.each([
+  ["sell", -1],
+  ["buy", 1],
+] as const)("a range order to %s", (side, sign) => {
   const RANGE = { side, qtyLots: 10_000, priceTicks: 250_000 - sign * 100, postOnly: "reject" } as const;
 
   async function deposited(...orders: NewOrder[]) {

@@ -27,7 +27,6 @@ import { summarizeDesk } from "../../src/runs/summary/desk-summary.ts";
 import { arbitrum, BASE, rationed, without } from "../../src/testing/chain/providers.ts";
 import { OWNER, RECEIVER } from "../../src/testing/chain/wallet-bench.ts";
 import { eventually } from "../../src/testing/desk/connected-desk.ts";
-import { extent } from "../../src/testing/extent.ts";
 import { BUY, editWallet, type PoolChain, setUp, startPoolChain } from "./pool-desk.ts";
 
 const SELL = { ...BUY, side: "sell", reduceOnly: true } as const;
@@ -48,23 +47,20 @@ async function useRouter02(bench: PoolChain, factory = bench.market.uniswap.v3Fa
   await listRouter(bench, await bench.chain.deploy(artifact, [zeroAddress, factory, zeroAddress, zeroAddress]));
 }
 
-test.each(extent({ suite: ROLLUPS.slice(0, 1), soak: [...ROLLUPS] }))(
-  "a desk trades through SwapRouter02 at a rationed provider of %s",
-  async (_, rules) => {
-    const { rig, chain, buy, pooled, holds, balances } = await setUp("uniswap-v3-500", {
-      prepare: (bench) => {
-        bench.proxy.tamper = rationed(rules);
-        return useRouter02(bench);
-      },
-    });
-    await buy();
-    rig.wanted.push(SELL);
-    await pooled(2);
-    await chain.mine(4);
-    await holds(0, 0);
-    await balances();
-  },
-);
+test.each(ROLLUPS)("a desk trades through SwapRouter02 at a rationed provider of %s", async (_, rules) => {
+  const { rig, chain, buy, pooled, holds, balances } = await setUp("uniswap-v3-500", {
+    prepare: (bench) => {
+      bench.proxy.tamper = rationed(rules);
+      return useRouter02(bench);
+    },
+  });
+  await buy();
+  rig.wanted.push(SELL);
+  await pooled(2);
+  await chain.mine(4);
+  await holds(0, 0);
+  await balances();
+});
 
 test("a wrong router is named at the start, and the signer sees through SwapRouter02's multicall", async () => {
   const bench = await startPoolChain("uniswap-v3-500");
@@ -97,7 +93,7 @@ test("a crowded pool is read in one call for every 400 ticks", async () => {
     market: { uniswap, pools },
   } = await startPoolChain("uniswap-v3-500");
   const pool = (await readPool(chain.client, pools[2])) as V3Pool;
-  const { positions, calls } = extent({ suite: { positions: 20, calls: 1 }, soak: { positions: 350, calls: 2 } });
+  const positions = 350;
   const amounts = { amount0: 10n ** 9n, amount1: 10n ** 9n, amount0Min: 1n, amount1Min: 1n };
   for (const token of [pool.token0, pool.token1])
     await chain.send(testTokenCall(token, "approve", [uniswap.v3Positions, 10n ** 30n]));
@@ -111,7 +107,7 @@ test("a crowded pool is read in one call for every 400 ticks", async () => {
   const { ticks } = (await readPool(createPublicClient({ transport: http(proxy.url) }), pool, {
     tickRadius: 4000,
   })) as V3Pool;
-  expect(proxy.calls).toBe(calls);
+  expect(proxy.calls).toBe(2);
   expect(ticks.length).toBeGreaterThanOrEqual(2 * positions);
   for (const { tick, liquidityNet } of ticks) {
     const [, net] = await chain.client.readContract({

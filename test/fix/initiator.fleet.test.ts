@@ -4,7 +4,6 @@ import { exchangeContactOf } from "../../src/server/desk/venue-contact.ts";
 import { withPublicListings } from "../../src/server/connectors/listed-scenario.ts";
 import { haltFromOutside } from "../../src/server/halt/halt-from-outside.ts";
 import { eventually } from "../../src/testing/desk/connected-desk.ts";
-import { inSoak } from "../../src/testing/extent.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import { cutsAndKills } from "./cuts-and-kills.ts";
 import { describeWithQuickFix, PASSWORD } from "./quickfix-acceptor.ts";
@@ -29,7 +28,7 @@ async function withBid(...parts: Parameters<typeof deskAtBroker>) {
 }
 
 describeWithQuickFix("a desk at a broker", (start) => {
-  test.concurrent.for([1, ...inSoak(2)])("loses and doubles nothing over cuts and kills, seed %i", (seed, context) =>
+  test.concurrent.for([1, 2])("loses and doubles nothing over cuts and kills, seed %i", (seed, context) =>
     cutsAndKills(start, { seed, incidents: 14 }, context),
   );
 

@@ -9,7 +9,6 @@ import { afterAll, beforeAll, beforeEach, expect, onTestFinished, test, vi } fro
 
 import { mirror } from "../../src/store/s3/mirror.ts";
 import { openStore } from "../../src/store/s3/open-store.ts";
-import { inSoak } from "../../src/testing/extent.ts";
 import { scenarioText } from "../../src/testing/scenario-text.ts";
 import { hoursCsv } from "../data/files.ts";
 import { ROOT, type Started, Workplace } from "../e2e/command-line.ts";
@@ -233,7 +232,7 @@ describeWithPrograms({ ...SEAWEED, ...REDIS }, "storage on a real S3 server", ()
     expect(await run(away, "replay s3://lab/restart/latest")).toContain("equal");
   });
 
-  test.each(inSoak("full"))("a run is kept on disk when the store is %s", async () => {
+  test("a run is kept on disk when the store is full", async () => {
     await store.kill();
     // It then waits a while for free space before it answers with an error.
     await store.start("-volume.minFreeSpace=100");

@@ -84,9 +84,6 @@ export function installContract(source: "tarball" | "git URL"): void {
     expect(inProject(process.execPath, compiler, ...options, ...files)).toBe("");
   });
 
-  // Both sources install the same files, so one is enough for the rest.
-  if (source === "git URL") return;
-
   test("a new agent runs, passes its test and has no type error", async () => {
     await project.start("new", "agent", "my-agent").ended;
     await tradeswarm("run", "my-agent.yaml");

@@ -5,7 +5,6 @@ import { RowFlag, RowKind } from "../../src/store/columnar/recording-chunk.ts";
 import type { RecordingChunk } from "../../src/store/columnar/recording-chunk.ts";
 import { readDataset } from "../../src/store/columnar/recording-reader.ts";
 import type { ImportSummary } from "../../src/store/import/import-types.ts";
-import { extent } from "../../src/testing/extent.ts";
 import { quotesByUpdateId } from "../import/level-book.ts";
 import type { BestLevels } from "../import/level-book.ts";
 import { imported } from "../imported.ts";
@@ -48,9 +47,6 @@ for (const facts of BINANCE) {
         roundedDown: 0,
       });
     });
-
-    // What is altered below is the same in each format: one recording shows it, and the soak takes all.
-    if (!extent({ suite: facts === SPOT, soak: true })) return;
 
     test("without the trades the book equals bookTicker at every shared update id, too", () => {
       const levelsOnly = rowsOf(recording, (row) => recording.kind[row] !== RowKind.trade);

@@ -9,7 +9,6 @@ import type { LoadedFiles } from "../../src/runs/inputs/load-files.ts";
 import type { Recorded } from "../../src/runs/record-run.ts";
 import type { Summary } from "../../src/runs/summary/summary.ts";
 import { summarize } from "../../src/runs/summary/summary.ts";
-import { extent } from "../../src/testing/extent.ts";
 import { RunsFolder, replay } from "../../src/testing/recorded-run.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import { World } from "../../src/world/world.ts";
@@ -118,8 +117,6 @@ for (const facts of RUNS) {
       expect(summary.money.every(({ conserved }) => conserved)).toBe(true);
     });
 
-    const isReplayed = extent({ suite: facts === RUNS[0], soak: true });
-    if (!isReplayed) return;
     test("a replay makes the same run again", async () => {
       const { proof, world } = await replay(recorded.directory.journal, { recording: loaded.recording });
       expect(proof).toBe("equal");

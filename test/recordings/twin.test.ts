@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
 import { calibrate } from "../../src/lab/twin/calibrate.ts";
 import { isClose, missOf } from "../../src/lab/twin/report/findings.ts";
-import { inSoak } from "../../src/testing/extent.ts";
 import { describeWithRecording } from "../recordings.ts";
 
 describeWithRecording("market/lobster/LOBSTER_SampleFile_AMZN_2012-06-21_5.zip", "the twin of AMZN", (path) => {
@@ -18,9 +17,9 @@ describeWithRecording("market/lobster/LOBSTER_SampleFile_AMZN_2012-06-21_5.zip",
 
 for (const file of [
   "market/binance-raw-l2/cm_btcusd_perp_20240808.raw.gz",
-  ...inSoak("market/binance-raw-l2/spot_btcusdt_20240808.raw.gz"),
-  ...inSoak("market/binance-raw-l2/usdm_btcusdt_20240808.raw.gz"),
-  ...inSoak("cme/dbn/ESH4-2023-12-25.mbo.dbn.zst"),
+  "market/binance-raw-l2/spot_btcusdt_20240808.raw.gz",
+  "market/binance-raw-l2/usdm_btcusdt_20240808.raw.gz",
+  "cme/dbn/ESH4-2023-12-25.mbo.dbn.zst",
 ]) {
   describeWithRecording(file, `the twin of ${file}`, (path) => {
     test("has the fitted spread, depth and trades within 40%, and every distribution nearer than the default market", async () => {

@@ -11,7 +11,7 @@ import { runHere, runStudy } from "../../src/lab/study/run-study.ts";
 import { sideOf } from "../../src/model/order-flags.ts";
 import { IN_AUCTION, TradeWord } from "../../src/model/report.ts";
 import { Side } from "../../src/model/side.ts";
-import { inSoak } from "../../src/testing/extent.ts";
+import { extent } from "../../src/testing/extent.ts";
 import { scenarioSchema } from "../../src/world/scenario/schema.ts";
 import type { World } from "../../src/world/world.ts";
 
@@ -49,7 +49,12 @@ function boughtBy(account: number, { buyer, seller, lots }: Print): number {
 }
 
 test("a short scorecard has ten facts in band, and nine on each day", { timeout: 900_000 }, async () => {
-  const plan = { seeds: [1, ...inSoak(2, 3)], parameters: { impact: 1 }, lanes: 1, run: runHere(stylisedFacts) };
+  const plan = {
+    seeds: extent({ suite: [1], soak: [1, 2, 3] }),
+    parameters: { impact: 1 },
+    lanes: 1,
+    run: runHere(stylisedFacts),
+  };
   const scores = scoresOf((await runStudy(stylisedFacts, plan)).samples["market"]);
   expect(namesWith(scores, "yes").length).toBeGreaterThanOrEqual(10);
   for (const day of plan.seeds.keys())
@@ -81,7 +86,7 @@ test.each([1, 2, 3])("seed %i opens with an auction", async (seed) => {
 });
 
 test("dealers earn their spread less adverse selection", { timeout: 900_000 }, async () => {
-  const days = await Promise.all([1, 2, ...inSoak(3, 4, 5)].map(earningsOf));
+  const days = await Promise.all(extent({ suite: [1, 2], soak: [1, 2, 3, 4, 5] }).map(earningsOf));
   const [spread, kept, profit] = [0, 1, 2].map((place) => mean(days.map((day) => day[place])));
   expect(kept).toBeGreaterThan(0.2 * spread);
   expect(kept).toBeLessThan(0.8 * spread);

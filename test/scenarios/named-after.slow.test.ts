@@ -6,7 +6,6 @@ import { discardingJournal } from "../../src/kernel/journal-port.ts";
 import { pairedDifference } from "../../src/lab/study/estimate.ts";
 import { readScenario } from "../../src/runs/inputs/read-scenario.ts";
 import { type Summary, summarize } from "../../src/runs/summary/summary.ts";
-import { inSoak } from "../../src/testing/extent.ts";
 import type { Scenario } from "../../src/world/scenario/schema.ts";
 import { World } from "../../src/world/world.ts";
 
@@ -104,10 +103,10 @@ test.each(globSync("{network,ledger,fair}/*.yaml", { cwd: FOLDER }))(
   },
 );
 
-test.for(inSoak([1, 2, 3, 4, 5]))("the cut cable costs the market maker in Los Angeles, beyond chance", (seeds) => {
+test("the cut cable costs the market maker in Los Angeles, beyond chance", () => {
   const scenario = readScenario(join(FOLDER, "network/cut-cable.yaml"), undefined);
   const [cut, whole] = [scenario.network, { ...scenario.network, faults: [] }].map((network) =>
-    seeds.map((seed) =>
+    [1, 2, 3, 4, 5].map((seed) =>
       profit(run({ ...scenario, network, seed })[0].places?.find(({ name }) => name === "losAngeles")?.groups, "maker"),
     ),
   );

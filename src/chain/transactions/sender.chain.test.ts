@@ -5,7 +5,6 @@ import { arbitrum, BASE, rationed } from "../../testing/chain/providers.ts";
 import { HONEST } from "../../testing/chain/rpc-proxy.ts";
 import { OWNER, RECEIVER, walletBench } from "../../testing/chain/wallet-bench.ts";
 import { ODD_TOKEN } from "../../testing/compiled/odd-token.ts";
-import { extent } from "../../testing/extent.ts";
 import { transferCall } from "../erc20.ts";
 import { PENDING_MAX, type TransactionRequest } from "./sender.ts";
 
@@ -18,7 +17,7 @@ const NODES = {
   "rationed Base": () => rationed(BASE),
 };
 
-describe.each(Object.entries(NODES).slice(0, extent({ suite: 1, soak: Infinity })))("on %s", (_, node) => {
+describe.each(Object.entries(NODES))("on %s", (_, node) => {
   async function setUp(fields?: object) {
     const bench = await walletBench();
     const wallet = await bench.open({ endpoints: [(await bench.proxy(node())).url], ...fields });

@@ -1,3 +1,3 @@
 import { connectorContract } from "./connector.contract.ts";
 
-connectorContract({ exchange: "binance-usdm", product: "usdm", hasDeadMan: true }, ["lost order"]);
+connectorContract({ exchange: "binance-usdm", product: "usdm", hasDeadMan: true });

@@ -1,3 +1,3 @@
 import { connectorContract } from "./connector.contract.ts";
 
-connectorContract({ exchange: "binance-ccxt", product: "spot" }, ["lost order", "outages", "burst"]);
+connectorContract({ exchange: "binance-ccxt", product: "spot" });

@@ -3,7 +3,6 @@ import { expect, test } from "vitest";
 import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
 import { connect } from "../../store/desk-journal/journal-database.ts";
 import { ConnectedDesk, eventually, PRODUCTS } from "../../testing/desk/connected-desk.ts";
-import { inSoak } from "../../testing/extent.ts";
 
 const SUBJECTS = [
   { exchange: "binance", product: "spot" },
@@ -44,7 +43,7 @@ async function valued({ desk }: ConnectedDesk): Promise<void> {
   await eventually(() => expect(desk.history.points.length).toBeGreaterThan(length));
 }
 
-test.each([SUBJECTS[0], ...inSoak(SUBJECTS[1])])(
+test.each(SUBJECTS)(
   "$exchange: a position, its stop and the losses outlast finer grids and other instruments",
   async (subject) => {
     const rig = await ConnectedDesk.open(subject, { holds: undefined });

@@ -5,7 +5,6 @@ import { wholeBook } from "../../desk/ingest/whole-book.ts";
 import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
 import type { ConnectorSubject } from "../../testing/desk/connected-desk.ts";
 import { ConnectedDesk, PRODUCTS, eventually } from "../../testing/desk/connected-desk.ts";
-import { extent } from "../../testing/extent.ts";
 import type { TestExchangeOptions } from "../../testing/test-exchange.ts";
 import { parseScenario } from "../../world/scenario/parse.ts";
 import { exchangeContactOf } from "../desk/venue-contact.ts";
@@ -14,16 +13,10 @@ import { LimitError } from "../exchange/rate-limits.ts";
 import { haltFromOutside } from "../halt/halt-from-outside.ts";
 import { stopCases } from "./stops.contract.ts";
 
-/** Cases that wait for real timeouts and rate limits. */
-type LongCase = "lost order" | "outages" | "burst";
-
-/**
- * What every connector must do for a whole desk, at `tradeswarm exchange` under faults.
- * @param soakOnly cases that the suite already runs for a connector which shares their code
- */
-export function connectorContract(subject: ConnectorSubject, soakOnly: readonly LongCase[] = []): void {
+/** What every connector must do for a whole desk, at `tradeswarm exchange` under faults. */
+export function connectorContract(subject: ConnectorSubject): void {
   describe(`the connector of ${subject.exchange}`, () => {
-    orderCases(subject, extent({ suite: soakOnly, soak: [] }));
+    orderCases(subject);
     feedCases(subject);
     accountCases(subject);
     stopCases(subject);
@@ -76,8 +69,7 @@ async function expectSettled(
   expect(rig.exchange.server.faults.pending).toEqual([]);
 }
 
-function orderCases(subject: ConnectorSubject, leftOut: readonly LongCase[]): void {
-  const long = (name: LongCase): LongCase[] => (leftOut.includes(name) ? [] : [name]);
+function orderCases(subject: ConnectorSubject): void {
   const [ORDER, CANCEL] = ["place", "cancel"].map((verb) =>
     subject.fix ? `on=order.${verb}` : `on=${PRODUCTS[subject.product].api}/order`,
   );
@@ -96,7 +88,7 @@ function orderCases(subject: ConnectorSubject, leftOut: readonly LongCase[]): vo
     await expectSettled(subject, rig, { orders: 1, fills: 1 });
   });
 
-  test.each(long("lost order"))("an order that was lost is given up, and not sent again", async () => {
+  test("an order that was lost is given up, and not sent again", async () => {
     const rig = await started(subject);
     rig.exchange.inject(`unknown-lost ${ORDER}`);
     rig.wanted.push(bid(subject, 301_000));
@@ -104,7 +96,7 @@ function orderCases(subject: ConnectorSubject, leftOut: readonly LongCase[]): vo
     await expectSettled(subject, rig, { orders: 0, fills: 0 });
   });
 
-  test.each(long("outages"))("fills during outages are found, and a cancel gets through every fault", async () => {
+  test("fills during outages are found, and a cancel gets through every fault", async () => {
     const rig = await started(subject);
     const faults = ["unknown-lost", "unknown-executed", "429", subject.fix ? "no-answer" : "418 for=2s"].map(
       (fault) => `${fault} ${CANCEL}`,
@@ -126,7 +118,7 @@ function orderCases(subject: ConnectorSubject, leftOut: readonly LongCase[]): vo
     }
   });
 
-  test.each(long("burst"))("a burst of orders stays within the exchange's limits, and can be canceled", async () => {
+  test("a burst of orders stays within the exchange's limits, and can be canceled", async () => {
     // Room for 20 orders in ten seconds on spot, and 60 on USD-M.
     const rig = await ConnectedDesk.open(subject, { limits: 0.2 });
     rig.scenario = rig.scenario.replace("reconcileEvery: 2s", "reconcileEvery: 20s");

@@ -1,3 +1,3 @@
 import { connectorContract } from "./connector.contract.ts";
 
-connectorContract({ exchange: "binance", product: "spot", fix: {} }, ["lost order", "outages"]);
+connectorContract({ exchange: "binance", product: "spot", fix: {} });

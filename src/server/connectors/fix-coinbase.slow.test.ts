@@ -6,7 +6,7 @@ import { connectorContract } from "./connector.contract.ts";
 const subject = { exchange: "coinbase-exchange", product: "spot", fix: {} } as const;
 
 // The contract needs orders that outlast a connection.
-connectorContract({ ...subject, fix: { tags: { logon: { 8013: "" } } } }, ["lost order"]);
+connectorContract({ ...subject, fix: { tags: { logon: { 8013: "" } } } });
 
 test("a cut cancels the desk's order, which Coinbase then forgets, and the desk trades on", async () => {
   const rig = await ConnectedDesk.open(subject);

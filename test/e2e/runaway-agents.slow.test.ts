@@ -8,6 +8,9 @@ import type { Summary } from "../../src/runs/summary/summary.ts";
 import { RunsFolder } from "../../src/testing/recorded-run.ts";
 import { FEW, scenarioText } from "../../src/testing/scenario-text.ts";
 
+/** The test runner cannot end a test that waits synchronously. */
+const HANG_MS = 600_000;
+
 const onTimer = (body: string): string =>
   `export default () => ({ kept: [], onStart(agent) { agent.setTimer(1e9); }, onTimer(agent) { ${body} } });`;
 /** Starts a script with the run's pid as `$0`, because an agent may not signal its own process. */
@@ -48,7 +51,7 @@ test.each([
   writeFileSync(join(folder.path, "s.yaml"), scenario);
   // A full book needs more.
   const program = [`--max-old-space-size=${reason.includes("book") ? 4096 : 768}`, resolve("bin/tradeswarm.js")];
-  const options = { cwd: folder.path, encoding: "utf8", timeout: 120_000, killSignal: "SIGKILL" } as const;
+  const options = { cwd: folder.path, encoding: "utf8", timeout: HANG_MS, killSignal: "SIGKILL" } as const;
 
   const run = spawnSync(process.execPath, [...program, "run", "s.yaml", "--json"], options);
   expect(run.status).toBe(exitCode);
@@ -75,7 +78,7 @@ test.each([
     join(folder.path, "s.yaml"),
     scenarioText({ population: [], agents: ["{ file: bad.mjs, name: bad }"] }),
   );
-  const options = { cwd: folder.path, encoding: "utf8", timeout: 120_000, killSignal: "SIGKILL" } as const;
+  const options = { cwd: folder.path, encoding: "utf8", timeout: HANG_MS, killSignal: "SIGKILL" } as const;
   const run = spawnSync(process.execPath, [resolve("bin/tradeswarm.js"), "run", "s.yaml"], options);
   expect(run.stderr).toMatch(message);
   expect(run.status).toBe(exitCode);

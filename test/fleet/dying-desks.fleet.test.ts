@@ -2,8 +2,8 @@ import { expect, test } from "vitest";
 
 import { ConnectedDesk } from "../../src/testing/desk/connected-desk.ts";
 import { Workplace } from "../e2e/command-line.ts";
-import { openPair, startRedis, whenLeading, whenLogged } from "../fleet/desk-pair.ts";
-import { REDIS, startIn, until } from "../fleet/servers.ts";
+import { openPair, startRedis, whenLeading, whenLogged } from "./desk-pair.ts";
+import { REDIS, startIn, until } from "./servers.ts";
 import { describeWithPrograms } from "../programs.ts";
 
 const place = new Workplace();

@@ -5,7 +5,9 @@ import { expect, test } from "vitest";
 
 import { runBridge } from "../../src/lab/bridge/run.ts";
 import { parseBridgeScenario } from "../../src/lab/bridge/scenario.ts";
+import { extent } from "../../src/testing/extent.ts";
 
+const SEEDS = extent({ suite: [1], soak: [1, 2, 3, 4, 5, 6] });
 const FILE = join(import.meta.dirname, "..", "..", "scenarios", "ethereum", "two-chains.yaml");
 const SHIPPED = parseBridgeScenario(readFileSync(FILE, "utf8"), FILE);
 const SHORT = { ...SHIPPED, duration: 1200, bridge: { ...SHIPPED.bridge, delay: 60, fails: [] } };
@@ -15,7 +17,7 @@ const fault = fc.oneof(
   fc.record({ reorganise: fc.constantFrom("east", "west"), depth: fc.constantFrom(1, 2) }),
 );
 
-test.each([1, 2, 3, 4, 5, 6])("the sum is conserved with a fault in every other block, seed %i", async (seed) => {
+test.each(SEEDS)("the sum is conserved with a fault in every other block, seed %i", async (seed) => {
   const events = fc
     .sample(fault, { seed, numRuns: 10 })
     .map((each, index) => ({ ...each, at: 60 * (2 * index + (seed % 2)) }));
