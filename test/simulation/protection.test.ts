@@ -149,6 +149,22 @@ describe.each([
   });
 });
 
+test.each([
+  ["buy", 297_000, 305_000],
+  ["sell", 303_000, 295_000],
+] as const)(
+  "a contract's stop stays while its target leaves, when a second agent comes to %s",
+  (side, stopTicks, profitTicks) => {
+    const rig = new UnattendedDesk({ kind: "contract" }).start();
+    rig.submit({ ...BUY, side, exits: { stopTicks, profitTicks } }).run(1);
+    expect(rig.account.open).toHaveLength(2);
+    const stops = rig.account.open.filter(({ stop }) => stop !== undefined);
+    rig.faults.delayMs = 100;
+    rig.submit({ ...BUY, side }, 2).run(5);
+    expect(rig.account.open).toEqual(stops);
+  },
+);
+
 test("a contract is sold short without credit, up to the equity, and opposite positions are named", () => {
   const rig = long({ kind: "contract" })
     .submit({ ...BUY, side: "sell", qtyLots: 1e6, exits: { stopTicks: 303_000 } }, 2)

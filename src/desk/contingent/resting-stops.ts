@@ -13,7 +13,7 @@ import {
   restingStopOf,
 } from "../model/contingent-order.ts";
 import type { ContingentOrder } from "../model/contingent-order.ts";
-import { closableUnder } from "../model/market-rules.ts";
+import { closableUnder, hasReduceOnly } from "../model/market-rules.ts";
 import type { OrderRecord } from "../model/order-record.ts";
 import { isSettled } from "../model/order-status.ts";
 import { RESTING_STOP, givesWay, mayRest, reachAt } from "../model/right-of-way.ts";
@@ -100,6 +100,15 @@ export class RestingStops {
 
   #competesForLots(holder: Holder): boolean {
     return this.#obstacle(holder) === undefined && !isSoleHolder(this.#desk, holder);
+  }
+
+  /** Whether the orders that hold a contract's lots are being canceled, as its target is when a second agent enters. */
+  #awaitsRoom({ agent, market }: Holder, side: Side): boolean {
+    if (!hasReduceOnly(this.#desk.rules[market]) || !this.lacksRoom({ agent, market, side })) return false;
+    const rivals = this.#host.path.execution.orders.working.filter(
+      ({ plan }) => plan.agent === agent && plan.market === market && plan.side === side,
+    );
+    return rivals.length > 0 && rivals.every(({ isUnwanted }) => isUnwanted);
   }
 
   #stopLots({ agent, market }: Holder): Lots {
@@ -211,7 +220,7 @@ export class RestingStops {
       // The next review comes once it is known whether the old stop rests.
       if (fits) return;
     }
-    const keepsSpare = !isConfirmed && (isShared || (fits && !mayPlace));
+    const keepsSpare = (!isConfirmed && (isShared || (fits && !mayPlace))) || (fits && this.#awaitsRoom(holder, side));
     for (const { plan } of spare) if (!keepsSpare || plan.side !== side) path.execution.cancel(plan.number);
     if (isConfirmed && nowNs - guarded.placedNs > PAUSE_NS_MAX) guarded.failures = 0;
     if (isConfirmed) guarded.refusal = undefined;
