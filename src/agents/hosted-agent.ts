@@ -18,7 +18,7 @@ import { requestOf } from "./order-request.ts";
 import { priceOf, qtyOf, ticksOf } from "./strategy/plain-numbers.ts";
 import type { BarCalls, CloseOptions, PlainHolding, WorkingOrder } from "./strategy/strategy-calls.ts";
 import type { StrategyPort } from "./strategy/strategy-port.ts";
-import type { WorkingOrders } from "./strategy/working-orders.ts";
+import type { OrderSource, WorkingOrders } from "./strategy/working-orders.ts";
 
 export type { OrderRequest } from "./order-request.ts";
 
@@ -78,9 +78,6 @@ export interface StrategyLayer extends Pick<BarCalls, "target"> {
   /** Kept for the length of one handler, because it takes a pass over all markets. */
   equity: number | undefined;
 }
-
-/** The call that has made an order, unless that is `submit`. `buy` and `sell` make a trade. */
-export type OrderSource = "target" | "close" | "trade";
 
 /** Takes an agent's commands in place of its host. */
 export interface OrderOutlet extends Pick<AgentHost, "cancel" | "cancelAll" | "replace"> {
@@ -184,7 +181,14 @@ export class HostedAgent implements ConnectedAgent {
     const closingId = share === 1 ? this.strategy?.orders.prepareClose(market) : undefined;
     if (closingId !== undefined) return closingId;
     const side = lots > 0 ? "sell" : "buy";
-    return lots && this.submit(market, { side, orderType: "market", qtyLots, reduceOnly: true, tag }, "close");
+    return (
+      lots &&
+      this.submit(
+        market,
+        { side, orderType: "market", qtyLots, reduceOnly: true, tag },
+        share === 1 ? "close" : "share",
+      )
+    );
   }
 
   /** The smallest rest that could be sold now, and at its stop. */
@@ -215,7 +219,8 @@ export class HostedAgent implements ConnectedAgent {
     const request = requestOf(this.name, order, this.#submitted + 1);
     const orderId = ++this.#submitted;
     this.working?.add(orderId, market, order);
-    this.host.submit(market, request);
+    const isClose = source === "close" && this.host.port.store !== undefined;
+    this.host.submit(market, isClose ? { ...request, isClose } : request);
     return orderId;
   }
 

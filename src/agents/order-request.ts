@@ -27,6 +27,8 @@ export interface OrderRequest extends IntentTerms {
   readonly isTarget?: boolean | undefined;
   /** On a desk, for a market order that its strategy repeats until it is done. */
   readonly attempt?: Attempt | undefined;
+  /** On a desk, for the `close` of an agent that is no strategy. If it falls short at an exchange, the desk finishes it. */
+  readonly isClose?: boolean | undefined;
   /** When its `expireAfter` ends. */
   readonly expiresNs?: Nanos | undefined;
 }

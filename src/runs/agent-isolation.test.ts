@@ -66,7 +66,7 @@ describe.each(["without a desk", "on a desk"] as const)("a bad argument %s", (pl
   test.each<[string, Act]>([
     ['submit: order.exits.stopTick: unknown key; did you mean "stopTicks"?', order({ exits: { stopTick: 9 } })],
     ['order.exit: unknown key; did you mean "exits"?', order({ exit: {} })],
-    ["order.exits: expected stopTicks, trailTicks or profitTicks", order({ exits: {} })],
+    ["order.exits: expected an exit such as stopLoss", order({ exits: {} })],
     ['did you mean "reduceOnly"?', order({ reduceonly: true })],
     ["postOnly: expected reject or slide, found false", order({ postOnly: false })],
     ['qtyLots: expected a number, found "1"', order({ qtyLots: "1" })],

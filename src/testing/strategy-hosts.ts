@@ -16,6 +16,7 @@ export const START_MS = Date.UTC(2024, 1, 29) + 9 * HOUR_MS;
 export interface Prices {
   readonly closes: Readonly<Record<string, readonly number[]>>;
   readonly past: number;
+  readonly minNotional?: number;
 }
 
 /** Opening time, open, high, low, close and volume. */
@@ -39,9 +40,10 @@ export function lengthMsOf({ closes, past }: Prices): number {
 }
 
 /** The head of a scenario with whole shares. */
-export function marketText({ closes }: Prices, venue = ""): string {
+export function marketText({ closes, minNotional }: Prices, venue = ""): string {
+  const least = minNotional === undefined ? "" : `, minNotional: ${minNotional}`;
   const instruments = Object.keys(closes).map(
-    (symbol) => `{ symbol: ${symbol}, base: ${symbol}, quote: USD, tick: 0.001, lot: 1 }`,
+    (symbol) => `{ symbol: ${symbol}, base: ${symbol}, quote: USD, tick: 0.001, lot: 1${least} }`,
   );
   return `version: 1\nname: bars\ndate: 2024-02-29\nstart: "09:00"\nduration: 1h
 venues: [{ name: X, fees: { makerBps: 0, takerBps: 0 }, instruments: [${instruments.join(", ")}], ${venue} }]\n`;
@@ -65,7 +67,15 @@ export function inBacktest(
     );
   });
   const terms = { cash: 100_000, fee: 0, tick: "0.001", lot: "1", volumeShare: 0, intervalMs: BAR_MS };
-  return runBacktest({ agent, bars, others, fromMs: START_MS, ...terms, ...options });
+  return runBacktest({
+    agent,
+    bars,
+    others,
+    fromMs: START_MS,
+    minNotional: prices.minNotional?.toString(),
+    ...terms,
+    ...options,
+  });
 }
 
 /** On a desk at a matching engine, where a dealer quotes a tick around the prices and trades at them with a partner. */
@@ -80,7 +90,11 @@ export function inSimulation(agent: AgentFactory, prices: Prices): World {
         self.submit(market, { side: "buy", qty: 1e5, price: price - 0.001 });
         self.submit(market, { side: "sell", qty: 1e5, price: price + 0.001 });
       }
-      self.submit(market, { side: number === 1 ? "buy" : "sell", qty: 1, price });
+      self.submit(market, {
+        side: number === 1 ? "buy" : "sell",
+        qty: Math.ceil((prices.minNotional ?? 1) / price),
+        price,
+      });
     },
   }));
   const credit = Object.keys(prices.closes)

@@ -7,6 +7,8 @@ import { priceOf } from "./plain-numbers.ts";
 export const STOP_BEYOND_MAX = 0.01;
 /** A price of an exit that is this many times above or below the market was hardly meant as a price. */
 const PLAUSIBLE_FACTOR = 10;
+/** Nor was a trail of this share of the price meant as an amount. */
+const TRAIL_MIN = 0.0002;
 
 /** How far a stop lies on the winning side of a price, as a share of that price; NaN without either. */
 export function stopBeyond({ stopTicks }: ExitChange, direction: Direction, priceTicks: Ticks): number {
@@ -26,11 +28,13 @@ export function* doubtsAbout(
   direction: Direction,
   priceTicks: Ticks,
 ): Iterable<string> {
-  const { stopTicks } = exits;
+  const { stopTicks, trailTicks } = exits;
   const isFar = (ticks: Ticks): boolean =>
     priceTicks > 0 && (ticks * PLAUSIBLE_FACTOR < priceTicks || ticks > priceTicks * PLAUSIBLE_FACTOR);
   if (typeof stopTicks === "number" && isFar(stopTicks))
     yield `a stop price of ${priceOf(market, stopTicks)} is far from the price of ${market.symbol}: for a per cent, write stopLoss: "2%"`;
+  if (typeof trailTicks === "number" && priceOf(market, trailTicks) < 1 && trailTicks <= TRAIL_MIN * priceTicks)
+    yield `a trail of ${priceOf(market, trailTicks)} is an amount, and tiny for ${market.symbol}: for a per cent, write it as "1%"`;
   const targets = [exits, ...(exits.partials ?? [])].flatMap(({ profitTicks }) => profitTicks ?? []);
   for (const [at, ticks] of targets.entries()) {
     if (isFar(ticks) && ticks < priceTicks)

@@ -1,5 +1,9 @@
 import type { Lots } from "../../core/units.ts";
+import type { NewOrder, SizedOrder } from "../new-order.ts";
 import type { OwnOrder } from "./working-orders.ts";
+
+/** Sizes that go by the price or the equity differ by less than this from one close to the next. */
+const SIZE_DRIFT_MAX = 0.1;
 
 /** Whether it is about to change the position, in one piece. */
 export function isAtMarket({ order, isUnwanted }: OwnOrder): boolean {
@@ -42,4 +46,20 @@ export function isWorkedSale({ goal, order, isUnwanted }: OwnOrder): boolean {
 
 export function isStopOrder({ order }: OwnOrder): boolean {
   return (order.triggerTicks ?? order.oco) !== undefined;
+}
+
+/** Whether a new market order asks for the same as one that is being tried, and has not filled at all. */
+export function isRepeatedBy(own: OwnOrder, order: NewOrder | SizedOrder): boolean {
+  const { goal, source, filledLots } = own;
+  if (
+    goal === undefined ||
+    source === "target" ||
+    source === "close" ||
+    filledLots > 0 ||
+    !isAtMarket(own) ||
+    !("qtyLots" in order)
+  )
+    return false;
+  const isSameKind = order.orderType === "market" && order.side === own.order.side && order.tag === own.order.tag;
+  return isSameKind && Math.abs(order.qtyLots - goal.qtyLots) <= SIZE_DRIFT_MAX * goal.qtyLots;
 }

@@ -11,6 +11,7 @@ import type { AgentHandlers, OrderEvent } from "../port.ts";
 import type { Adjustment } from "./adjustment.ts";
 import { BarAgent } from "./bar-agent.ts";
 import type { DeclaredAgent } from "./declared-agent.ts";
+import { missedFillOf } from "./missed-fill.ts";
 import { qtyOf } from "./plain-numbers.ts";
 import { sendTarget } from "./send-target.ts";
 import type { TargetOptions } from "./strategy-calls.ts";
@@ -108,7 +109,7 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     this.orders.closeMs = this.#warmUntilMs;
     for (const saved of this.#missedFills)
       this.inTurn(() => {
-        const fill = this.orders.reportOf(saved);
+        const fill = missedFillOf(saved, this.#port.markets, this.orders.working);
         const filledMs = this.#port.originMs + (saved.atNs ?? -Infinity) / NS_PER_MILLISECOND;
         if (fill !== undefined) this.#reportFill(fill, startOfBar(filledMs, this.universe.intervalMs));
       });

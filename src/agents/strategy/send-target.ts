@@ -22,7 +22,7 @@ export function sendTarget(
   const { port } = agent.host;
   const weights = new Map(Object.entries(given));
   checkWeights(weights, universe.markets, port.leverage);
-  orders.renewPurchases();
+  for (const own of orders.working.byId.values()) orders.renew(own);
   const working = Map.groupBy(orders.working.byId.values(), ({ market }) => market);
   const unpriced: string[] = [];
   const markets = universe.markets.flatMap((market): TargetMarket[] => {

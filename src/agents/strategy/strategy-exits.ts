@@ -89,7 +89,7 @@ export class StrategyExits {
     const priceTicks = ownTicksOf(own) ?? ticksOf(market, port.price(market));
     for (const doubt of doubtsAbout(exits, market, directionOf(own), priceTicks)) port.notice(doubt);
     const beyond = stopBeyond(exits, directionOf(own), priceTicks);
-    const isMistake = beyond > (ownTicksOf(own) === undefined && own.isTrade !== true ? STOP_BEYOND_MAX : 0);
+    const isMistake = beyond > (ownTicksOf(own) === undefined && own.source !== "trade" ? STOP_BEYOND_MAX : 0);
     if (beyond > 0)
       port.notice(
         `an entry in ${market.symbol} had its stop beyond the price, ${isMistake ? "and was denied" : "which closes it at once"}`,

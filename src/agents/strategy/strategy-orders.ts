@@ -1,9 +1,8 @@
 import { parseInterval } from "../../core/bar-interval.ts";
 import { NS_PER_DAY, NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { Lots, Ticks } from "../../core/units.ts";
-import type { SavedFill, SavedStrategy, StrategyChange } from "../../desk/model/entries/saved-strategy.ts";
-import { powerOfTen } from "../../core/decimal.ts";
-import type { AgentHost, HostedAgent, OrderOutlet, OrderSource, OrderTerms } from "../hosted-agent.ts";
+import type { SavedStrategy, StrategyChange } from "../../desk/model/entries/saved-strategy.ts";
+import type { AgentHost, HostedAgent, OrderOutlet, OrderTerms } from "../hosted-agent.ts";
 import type { Market } from "../market.ts";
 import { requestOf } from "../order-request.ts";
 import type { Attempt } from "../order-request.ts";
@@ -11,11 +10,11 @@ import type { NewOrder, OrderEvent, SizedOrder } from "../port.ts";
 import { DormantOrders } from "./dormant-orders.ts";
 import { OWED_MS_MIN, newGoal } from "./goals.ts";
 import type { Goal } from "./goals.ts";
-import { fromPlain, lotsOf, marketSavedAs, ticksOf, toPlain } from "./plain-numbers.ts";
-import { directionOf, isAtMarket, lotsAfter, passesFlat, wantedLots } from "./position-orders.ts";
+import { fromPlain, marketSavedAs, ticksOf, toPlain } from "./plain-numbers.ts";
+import { directionOf, isAtMarket, isRepeatedBy, lotsAfter, passesFlat, wantedLots } from "./position-orders.ts";
 import { StrategyExits } from "./strategy-exits.ts";
 import { unixMsOf } from "./strategy-port.ts";
-import type { HostedFill, OwnOrder } from "./working-orders.ts";
+import type { HostedFill, OrderSource, OwnOrder } from "./working-orders.ts";
 import { WorkingOrders } from "./working-orders.ts";
 
 /** No run lasts so long, so a later expiry was built from a Unix time. */
@@ -68,8 +67,11 @@ export class StrategyOrders implements OrderOutlet {
     const { port } = this.#host;
     const heldLots = this.#host.position(market);
     const earlier = this.working.in(market);
+    const pending = source === "trade" || source === "share" ? this.#pendingLike(given, earlier) : undefined;
+    if (pending !== undefined) return pending.id;
     const own = this.working.add(++this.#lastId, market, given);
     own.isTarget = source === "target";
+    own.source = source;
     own.decidedMs = this.closeMs;
     own.isForNext = passesFlat(heldLots, earlier);
     if (source === "trade") this.#asTrade(own, lotsAfter(heldLots, earlier));
@@ -87,7 +89,6 @@ export class StrategyOrders implements OrderOutlet {
 
   /** A market order of `buy` or `sell` that only reduces is a partial close. One that adds is cut to the cash. */
   #asTrade(own: OwnOrder, lots: Lots): void {
-    own.isTrade = true;
     if (!isAtMarket(own)) return;
     const closableLots = -directionOf(own) * lots;
     const cannotReverse = closableLots > 0 && this.#host.port.canShort?.(own.market) === false;
@@ -117,16 +118,31 @@ export class StrategyOrders implements OrderOutlet {
     };
   }
 
-  /** A new target wants the purchases that are still being tried. One that has failed for long is given up, and planned anew. */
-  renewPurchases(): void {
-    for (const own of this.working.byId.values()) {
-      const { goal, order, isUnwanted } = own;
-      if (goal === undefined || order.reduceOnly === true || isUnwanted === true) continue;
-      if (this.dormant.ids.has(own.id) && unixMsOf(this.#host) - goal.sinceMs >= OWED_MS_MIN) {
-        this.dormant.giveUp(own, "a new target takes its place");
-        this.end(own);
-      } else this.note(own, { goal: { ...goal, ...this.#bounds(own.market) } });
-    }
+  /**
+   * A strategy that goes by its position makes the same call at each close until the fill comes. While the first order is still
+   * being tried, that must not trade twice.
+   */
+  #pendingLike(order: NewOrder | SizedOrder, earlier: readonly OwnOrder[]): OwnOrder | undefined {
+    const { port } = this.#host;
+    const own = port.store && earlier.find((each) => each.decidedMs !== this.closeMs && isRepeatedBy(each, order));
+    if (own === undefined) return undefined;
+    this.renew(own);
+    if (own.isUnwanted === true) return undefined;
+    port.notice(
+      `an order to ${order.side} ${own.market.symbol} was not sent, because the same one is still being tried`,
+    );
+    return own;
+  }
+
+  /** A new decision wants a purchase that is still being tried. One that has failed for long is given up, to be made anew. */
+  renew(own: OwnOrder): void {
+    const { id, goal, order, isUnwanted, market } = own;
+    if (goal === undefined || order.reduceOnly === true || isUnwanted === true) return;
+    const isOld = unixMsOf(this.#host) - goal.sinceMs >= OWED_MS_MIN;
+    if (this.dormant.ids.has(id) && (isOld || this.#host.port.store?.endsPurchase(market, id) === true)) {
+      this.dormant.giveUp(own, "a new decision takes its place");
+      this.end(own);
+    } else this.note(own, { decidedMs: this.closeMs, goal: { ...goal, ...this.#bounds(market) } });
   }
 
   /** Ends an order that has lost its purpose. Its host may have ended it already, and then it only is not repeated. */
@@ -243,20 +259,6 @@ export class StrategyOrders implements OrderOutlet {
       const market = this.#marketOf(exits);
       if (market !== undefined) this.exits.update(market, fromPlain(market, exits.terms));
     }
-  }
-
-  /** The report of a fill that was booked while the strategy was away. Call it when all earlier ones are taken. */
-  reportOf(saved: SavedFill): HostedFill | undefined {
-    const { price, qty, heldQty, tradeId, orderId, side, fee, liquidity, exit } = saved;
-    const market = this.#marketOf(saved);
-    if (market === undefined) return undefined;
-    const qtyLots = lotsOf(market, qty);
-    const own = this.working.byId.get(orderId);
-    const leavesLots = own === undefined ? 0 : Math.max(0, wantedLots(own) - qtyLots);
-    const feeUnits = Math.round(fee * powerOfTen(market.instrument.quoteDecimals));
-    const amounts = { priceTicks: ticksOf(market, price), qtyLots, leavesLots, fee, feeUnits };
-    const heldLots = heldQty === undefined ? undefined : Math.sign(heldQty) * lotsOf(market, Math.abs(heldQty));
-    return { market, orderId, side, liquidity, exit, heldLots, tradeId: Number(tradeId), ...amounts };
   }
 
   /** Cancels what has expired, and places the dormant orders that are due. @returns the reports of those that end instead */

@@ -12,6 +12,9 @@ export interface HostedFill extends Fill, Pick<PlainFill, "fee" | "exit" | "tag"
   readonly heldLots?: Lots | undefined;
 }
 
+/** The call that has made an order, unless that is `submit`. `buy` and `sell` make a trade, and a partial close a share. */
+export type OrderSource = "target" | "close" | "share" | "trade";
+
 export interface OwnOrder {
   readonly id: number;
   readonly market: Market;
@@ -20,8 +23,8 @@ export interface OwnOrder {
   leavesLots: Lots;
   /** The remaining fields are kept for strategies only. */
   isTarget?: boolean;
-  /** Whether it comes from `buy` or `sell`, and whether it is cut to the free cash like a target's purchase. */
-  isTrade?: boolean;
+  source?: OrderSource | undefined;
+  /** Whether it is cut to the free cash, like a target's purchase. */
   isFitted?: boolean;
   goal?: Goal | undefined;
   /** The position's exits, or those of `setExits`, in place of its own. */

@@ -30,6 +30,7 @@ import { ExitPauses } from "./exit-pauses.ts";
 import type { Touch } from "./leg.ts";
 import { RestingStops } from "./resting-stops.ts";
 import { targetShares } from "./target-shares.ts";
+import { WorkingParts } from "./working-parts.ts";
 
 /** Contingent orders that a desk keeps; orders with exits are refused beyond it too. */
 export const CONTINGENT_ORDERS_MAX = 10_000;
@@ -44,8 +45,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   readonly plans: DeskPlans;
   readonly #host: ContingentOrdersHost;
   readonly #book: ContingentBook;
-  /** Parts that work, by the desk's number of the order. */
-  readonly #parts = new Map<number, Set<OrderRecord>>();
+  readonly #parts = new WorkingParts();
   /** Orders to review after the current event. */
   readonly #due = new Set<ContingentOrder>();
   readonly #pauses: ExitPauses;
@@ -88,7 +88,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
 
   /** The open lots of its parts at the venue. */
   sentLots(number: number): Lots {
-    return leavesOf(this.#parts.get(number) ?? NONE);
+    return leavesOf(this.#parts.of(number));
   }
 
   /** Keeps an order until one of its triggers is reached; a leg without one rests at the venue from now on. */
@@ -204,7 +204,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
       if (part === undefined) continue;
       // The previous epoch ended the order but stopped before canceling its parts.
       if (this.#book.find(part.number) === undefined) execution.cancel(number);
-      else this.#partsOf(part.number).add(record);
+      else this.#parts.add(part.number, record);
     }
     for (const order of this.#book.all) this.#watch(order);
   }
@@ -220,11 +220,9 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   }
 
   #onPartDone(record: OrderRecord, { number }: PartOf): void {
-    const parts = this.#partsOf(number);
-    parts.delete(record);
-    if (parts.size === 0) this.#parts.delete(number);
+    this.#parts.delete(number, record);
     const ending = this.#ending.get(number);
-    if (ending !== undefined && parts.size === 0) {
+    if (ending !== undefined && !this.#parts.has(number)) {
       this.#ending.delete(number);
       this.#host.onEnded?.(ending.order, ending.reason);
     }
@@ -246,8 +244,8 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     this.stops.heldTargets[order.market].delete(order);
     this.#pauses.forget(order);
     this.#exitsMayChange(order.agent, order.market);
-    const parts = this.#parts.get(order.number);
-    if (parts === undefined) {
+    const parts = this.#parts.of(order.number);
+    if (parts.size === 0) {
       this.#host.onEnded?.(order, reason);
       return;
     }
@@ -259,7 +257,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   #step(order: ContingentOrder, shareLots: Lots = Infinity): void {
     const { number, active } = order;
     if (this.#book.find(number) !== order) return;
-    const parts = this.#parts.get(number) ?? NONE;
+    const parts = this.#parts.of(number);
     const others = [...parts].filter((part) => !isCurrent(part, order));
     this.#cancel(others);
     if (others.length > 0) return;
@@ -304,7 +302,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     if (order.isExit && isTriggered(order) && !recallCopies(order, this.#book, this.#host)) return;
     const outcome = this.#host.intend(agent, market, terms);
     const { qtyLotsMin } = this.#host.path.portfolio.listing.markets[market].listed.instrument;
-    if (outcome.kind !== "denied") return void this.#partsOf(number).add(outcome.order);
+    if (outcome.kind !== "denied") return this.#parts.add(number, outcome.order);
     const isDust =
       lots < qtyLotsMin ||
       outcome.reason === "lotStep" ||
@@ -321,12 +319,6 @@ export class ContingentOrders implements DeskObserver, DurableStage {
 
   #cancel(records: Iterable<OrderRecord>): void {
     for (const { plan } of records) this.#host.path.execution.cancel(plan.number);
-  }
-
-  #partsOf(number: number): Set<OrderRecord> {
-    const parts = this.#parts.get(number) ?? new Set();
-    this.#parts.set(number, parts);
-    return parts;
   }
 
   #exitsMayChange(agent: number, market: number): void {
@@ -351,5 +343,3 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     for (const order of due) this.stops.reviewSoon(order);
   }
 }
-
-const NONE: ReadonlySet<OrderRecord> = new Set();

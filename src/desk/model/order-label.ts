@@ -19,6 +19,7 @@ export type ExitReason =
   | "takeProfit"
   | `target${number}`
   | "time"
+  | "close"
   | "liquidation"
   | "delisting"
   | "expiry"

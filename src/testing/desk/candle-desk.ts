@@ -65,9 +65,16 @@ agents: [{ name: mine, file: agent, desk: alpha, barInterval: 4s, ${group} }]`,
       "bars.yaml",
     );
     this.desk = this.#prepare();
-    const bounds = { stepLots: 1, lotsMin: 1, lotsMax: 1e8, notionalUnitsMin: 0, exemptsReduceOnly: false };
+    const bounds = { stepLots: 1, lotsMin: 1, lotsMax: 1e8, exemptsReduceOnly: false };
     this.accounts = this.desk.options.listing.markets.map(({ number: market, listed }) => {
-      const rules = { market, kind, stops: kind === "spot" ? "withTarget" : "alone", ...bounds } as const;
+      const notionalUnitsMin = (prices.minNotional ?? 0) * 1_000 * listed.tickLotUnits;
+      const rules = {
+        market,
+        kind,
+        stops: kind === "spot" ? "withTarget" : "alone",
+        ...bounds,
+        notionalUnitsMin,
+      } as const;
       const account = new ModelAccount(rules, listed, {
         nowNs: () => this.#nowNs,
         report: (event) => this.#tell(event),

@@ -73,6 +73,7 @@ export class DirectOrders implements DeskObserver {
       isMakingRoom: false,
     });
     if (denial === undefined) return;
+    this.#waiting.finishClose({ agent, market }, terms);
     if (isNetted) {
       const rest = {
         status: "canceled",
@@ -225,6 +226,7 @@ export class DirectOrders implements DeskObserver {
         ? this.#sendAgain(plan.market, agentOrder, allFilledLots)
         : reasonOfEnd(order, allFilledLots);
       if (reason === undefined) return;
+      if (!order.isUnwanted) this.#waiting.finishClose(plan, agentOrder.terms);
       const ended =
         (status === "rejected" || status === "expired") && agentOrder.resends === undefined ? status : "canceled";
       const qtyLots = plan.qtyLots - filledLots;

@@ -10,6 +10,7 @@ import type { FillOutcome } from "../../desk/model/fill-outcome.ts";
 import type { Leg } from "../../desk/model/order-leg.ts";
 import type { OrderPlan, OrderRecord } from "../../desk/model/order-record.ts";
 import type { VenueFill } from "../../desk/model/venue-fill.ts";
+import type { Holder } from "../../desk/order-path/closing-orders.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
 import { sellsOwnCoinsOnly } from "../../desk/risk/risk-desk.ts";
 import { SHADOW_ORDERS_FROM } from "../../desk/shadow/shadow-desk.ts";
@@ -96,6 +97,15 @@ export class WaitingOrders implements DeskObserver {
     });
     this.#agentOrders.add(order.number, { agent, orderId, wantedLots: qtyLots, isBracket: false });
     this.#report(order, "accepted");
+  }
+
+  /** An order has fallen short. If it was a `close` at an exchange, the position's plan offers the rest until it is gone. */
+  finishClose(holder: Holder, { isClose, side }: OrderRequest): void {
+    if (isClose !== true) return;
+    const { agent, market } = holder;
+    const { rules, exposure } = this.#dependencies.strategies.pathOf(agent).risk.desk;
+    if (rules[market] !== undefined && exposure.closable(agent, market, side) > 0)
+      this.of(agent).plans.close(holder, "close");
   }
 
   /** Takes over what is left of a limit order, whose lots a stop needs at the exchange. It leaves when its price is there. */

@@ -81,7 +81,9 @@ export class BacktestTrades implements TradeSource {
         if (bar === undefined) return;
         if (isNear(bar.openMs)) {
           const { stopTicks, profitTicks } = { ...agent.host.port.holding(bar.market), ...asked };
-          const [stop, target] = [stopTicks, profitTicks].map((ticks) => ticks && priceOf(bar.market, ticks));
+          const [stop, target] = [stopTicks, profitTicks].map((ticks) =>
+            typeof ticks === "number" ? priceOf(bar.market, ticks) : undefined,
+          );
           rows.push(
             { ...owner, ...candleOf(bar, originMs, sight.linesOf(bar.market)) },
             { ...owner, timeMs: bar.closeMs - originMs, stop, target },

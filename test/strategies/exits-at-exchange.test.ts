@@ -1,0 +1,115 @@
+import { expect, test } from "vitest";
+import { defineAgent } from "../../src/agents/define-agent.ts";
+import type { AgentFactory } from "../../src/agents/port.ts";
+import { holdingsOf } from "../../src/server/desk/holdings-status.ts";
+import { CandleDesk } from "../../src/testing/desk/candle-desk.ts";
+import type { CandleDeskOptions } from "../../src/testing/desk/candle-desk.ts";
+import type { Steps } from "./script.ts";
+import { closeOf, scripted } from "./script.ts";
+
+const STILL = Array.from({ length: 12 }, () => 100);
+const start = (agent: AgentFactory, closes = STILL, options?: CandleDeskOptions) =>
+  new CandleDesk(agent, { closes: { A: closes }, past: 0 }, options).start();
+
+/** The exchange refuses every order until that bar. */
+function refuseUntil(rig: CandleDesk, bar: number): CandleDesk {
+  const [account] = rig.accounts;
+  const serve = account.serve.bind(account);
+  const refusal = { reason: "rateLimited", isRetryable: false, isOrdinary: true };
+  account.serve = (request, answer) =>
+    request.kind === "submit"
+      ? answer({ kind: "rejected", clientOrderId: request.order.clientOrderId, refusal })
+      : serve(request, answer);
+  rig.runTo(bar);
+  account.serve = serve;
+  return rig;
+}
+
+test("a strategy that buys whenever it is flat buys once, however many closes the refusals last", () => {
+  const agent = scripted(
+    {},
+    { onBars: (self) => void (self.holding("A").qty === 0 && self.buy("A", { equity: "10%" })) },
+  );
+  expect(refuseUntil(start(agent), 5).runTo().accounts[0].lots).toBe(100);
+});
+
+test("an entry the other way waits for a close that was refused", () => {
+  const steps: Steps = {
+    1: (agent) => agent.buy("A", { qty: 100 }),
+    2: (agent, a) => agent.close(a) + agent.submit(a, { side: "sell", orderType: "market", qty: 70 }),
+  };
+  const rig = start(scripted(steps), STILL, { kind: "contract" }).runTo(1.9);
+  expect(refuseUntil(rig, 3).runTo().accounts[0].lots).toBe(-70);
+});
+
+test("the desk finishes the close of an agent that is no strategy", () => {
+  const agent = defineAgent(() => ({
+    onBar(self, { closeMs }) {
+      if (closeOf(closeMs) === 1) self.buy("A", { qty: 100 });
+      if (closeOf(closeMs) === 2) self.close("A");
+    },
+  }));
+  const rig = refuseUntil(start(agent).runTo(1.9), 3);
+  expect([rig.accounts[0].lots, rig.runTo().accounts[0].lots]).toEqual([100, 0]);
+});
+
+test("the stop rests for all lots beside limit orders to leave", () => {
+  const steps: Steps = {
+    1: (agent) => {
+      agent.buy("A", { qty: 100, exits: { stopLoss: "5%" } });
+      for (const price of [102, 104]) agent.sell("A", { qty: 50, price, reduceOnly: true });
+    },
+  };
+  const rig = start(scripted(steps), [100, 100, 100, 103, 103, 105]);
+  expect(holdingsOf(rig.runTo(2).desk)).toMatchObject([{ qty: "100", restingQty: "100" }]);
+  expect(holdingsOf(rig.crash().start().runTo(5).desk)).toMatchObject([{ qty: "50", restingQty: "50" }]);
+  expect(rig.runTo().accounts[0]).toMatchObject({ lots: 0, open: [] });
+});
+
+test("a stop-limit that the price has jumped is a blocked exit", () => {
+  const steps: Steps = {
+    1: (agent) => agent.buy("A", { qty: 100 }),
+    2: (agent, a) =>
+      agent.submit(a, {
+        side: "sell",
+        qty: 100,
+        orderType: "stopLimit",
+        triggerPrice: 98,
+        price: 97,
+        reduceOnly: true,
+      }),
+  };
+  // The model of the exchange fills its stops at any price.
+  const { desk } = start(scripted(steps), [100, 100, 100, 90, 90, 90], { desk: "stops: desk" }).runTo();
+  expect(Array.from(desk.monitor.alerts.active, ({ kind, detail }) => `${kind.name}: ${detail}`)).toContainEqual(
+    expect.stringMatching(/^exitBlocked: .* nothing is traded/),
+  );
+});
+
+test("wherever the desk dies, targets, trail and trades go on, and a standby agrees", () => {
+  const exits = {
+    stopLoss: "5%",
+    targets: [{ at: "1%", share: 0.5, thenStop: "entry" }],
+    trail: "1%",
+    trailAfter: "3%",
+  };
+  const closes = [100, 100, 102, 105, 104.5, 103, 103].flatMap((close) => [close, close, close]);
+  const play = (diesAfter = Infinity) => {
+    let trades: string[] = [];
+    const agent = scripted(
+      { 2: (self) => self.buy("A", { qty: 100, exits }) },
+      {
+        onBars: (self) =>
+          void (trades = self.trades("A").map(({ exitReason, profit }) => `${exitReason} ${Math.round(profit)}`)),
+      },
+    );
+    const rig = start(agent, closes, { diesAfter }).runTo();
+    expect(rig.standby().memory.hash()).toBe(rig.desk.memory.hash());
+    expect([trades, rig.accounts[0].fills.map(({ qtyLots }) => qtyLots)], `${diesAfter}`).toEqual([
+      ["trailingStop 250"],
+      [100, 50, 50],
+    ]);
+    return rig.journal.entries.length;
+  };
+  for (let entries = play() - 1; entries > 0; entries--) play(entries);
+});
