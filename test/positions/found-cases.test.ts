@@ -85,6 +85,18 @@ const CASES: Readonly<Record<string, Case>> = {
     venue: "broker",
     steps: [submit("buy", 0.19, stop(2970)), move(2906.5)],
   },
+  "a stop beside bare lots sells once at a broker": {
+    venue: "broker",
+    steps: [submit("sell", 0.6), submit("sell", 0.38, stop(3060)), move(3072.5)],
+  },
+  "a stop beside bare lots sells once while answers are lost": {
+    venue: "spot",
+    steps: [submit("buy", 0.7), submit("buy", 0.07, stop(2833)), { ...move(2825.5), trouble: "lostAnswers" }],
+  },
+  "a purchase is repeated beside its own take-profit": {
+    venue: "broker",
+    steps: [{ calls: [["buy", ETH, { qty: 0.37, exits: { takeProfit: "2.45%" } }]], trouble: "thinBook" }],
+  },
   "dust is no position, in a backtest either": {
     venue: "spot",
     steps: [submit("buy", 0.25), submit("buy", 0.33), submit("sell", 0.5786)],

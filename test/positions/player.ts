@@ -38,7 +38,7 @@ export interface Played {
   readonly view: StrategyView;
 }
 
-const TROUBLE_MS = 6_000;
+export const TROUBLE_MS = 6_000;
 /** Longer than a purchase is repeated. */
 export const LASTING_MS = 75_000;
 /** No step begins this shortly before an age or an expiry takes effect. */

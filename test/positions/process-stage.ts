@@ -17,6 +17,7 @@ import type { Evidence, MarketEvidence, StrategyView } from "./judge/evidence.ts
 import type { Call, Venue } from "./judge/steps.ts";
 import { CASH, LOT, SYMBOLS } from "./judge/steps.ts";
 import type { Condition, Stage } from "./player.ts";
+import { TROUBLE_MS } from "./player.ts";
 import { SteeredExchange } from "./steered-exchange.ts";
 
 const PUPPET = `import { appendFileSync, readFileSync } from "node:fs";
@@ -43,9 +44,10 @@ export class ProcessStage implements Stage {
   readonly #chats: ChatServer;
   readonly #path = mkdtempSync(join(tmpdir(), "positions-"));
   readonly #turns: (readonly Call[])[] = [];
+  #symbols = SYMBOLS;
   #desk: { readonly child: ChildProcess; readonly ended: Promise<unknown> } | undefined;
 
-  /** @param source of the strategy; the puppet by default */
+  /** @param source of a strategy for the first market; by default the puppet trades both */
   static async open(venue: Venue, source = PUPPET): Promise<ProcessStage> {
     const stage = new ProcessStage(
       venue,
@@ -53,6 +55,7 @@ export class ProcessStage implements Stage {
       await ChatServer.open(),
     );
     await stage.line.open();
+    if (source !== PUPPET) stage.#symbols = SYMBOLS.slice(0, 1);
     stage.#write("package.json", '{ "type": "module" }');
     stage.#write("mine.ts", source);
     stage.#write("turns.json", "[]");
@@ -75,9 +78,12 @@ export class ProcessStage implements Stage {
   async call(calls: readonly Call[]): Promise<void> {
     const turn = this.#turns.push(calls) - 1;
     this.#write("turns.json", JSON.stringify(this.#turns));
-    await eventually(() =>
-      expect(this.#views().some(({ turns, isCalling }) => turns === turn && isCalling)).toBe(true),
-    );
+    const untilMs = performance.now() + TROUBLE_MS;
+    await eventually(async () => {
+      // Where bars are gathered from trades, a trouble can hold up the close that it waits for.
+      if (performance.now() > untilMs) await this.setCondition("normal");
+      expect(this.#views().some(({ turns, isCalling }) => turns === turn && isCalling)).toBe(true);
+    });
   }
 
   async recover(): Promise<void> {
@@ -129,7 +135,8 @@ export class ProcessStage implements Stage {
 
   start(): void {
     const exchange = this.#venue === "spot" ? "binance" : "binance-usdm";
-    const file = `mine.ts --exchange ${exchange} --address ${this.line.url} --cash ${CASH} --notify slack`;
+    const symbols = this.#symbols.map((symbol) => `--symbol ${symbol}`).join(" ");
+    const file = `mine.ts --exchange ${exchange} ${symbols} --address ${this.line.url} --cash ${CASH} --notify slack`;
     const child = this.#command(
       `live ${this.#venue === "broker" ? "broker.yaml" : file} --confirm=mine --no-dashboard`,
     );

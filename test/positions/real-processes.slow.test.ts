@@ -19,7 +19,7 @@ const SEEDS: readonly (readonly [Venue, number])[] = [
   ...inSoak<[Venue, number]>(["spot", 4], ["contracts", 5], ["broker", 6]),
 ];
 
-const DIP = `export const bars = { interval: "1s", symbols: ["${ETH}"] };
+const DIP = `export const bars = { interval: "1s" };
 export default ({ market, indicators }) => {
   const rsi = indicators.rsi(3);
   return {
@@ -30,7 +30,7 @@ export default ({ market, indicators }) => {
   };
 };`;
 
-const SCALING = `export const bars = { interval: "1s", symbols: ["${ETH}"] };
+const SCALING = `export const bars = { interval: "1s" };
 const targets = [{ at: "1%", share: 0.5, thenStop: "entry" }, { at: "2%", share: 0.25 }];
 const exits = { stopLoss: "3%", targets, trail: "1%", trailAfter: "2.5%" };
 export default ({ market }) => ({

@@ -3,6 +3,7 @@ import { assume } from "./evidence.ts";
 import { assumeAtRest } from "./market-events.ts";
 import type { Call, CallStep, ExitChange, Order } from "./steps.ts";
 import { CASH, fractionOf, msOf, NOTIONAL_MIN, totalQty } from "./steps.ts";
+import { targetsOf } from "./wanted-exits.ts";
 import type { Entry, WantedPosition } from "./wanted-position.ts";
 
 export type Positions = Readonly<Record<string, WantedPosition>>;
@@ -111,6 +112,9 @@ export class WantedCalls {
     if (isOpposing && qty > freeQty)
       for (const other of position.opposing) other.isInDoubt ||= other.reduceOnly && !other.isStop;
     if (price !== undefined) {
+      // On spot a sale is cut to the coins that resting targets have left free.
+      const targets = position.parcels.flatMap((parcel) => targetsOf(parcel, position.nowMs));
+      const mayBeCut = position.isSpot && isOpposing && qty > freeQty - totalQty(targets);
       const expiresMs = expireAfter === undefined ? Infinity : position.nowMs + msOf(expireAfter);
       position.orders.push({
         tag,
@@ -121,7 +125,7 @@ export class WantedCalls {
         reduceOnly,
         exits,
         expiresMs,
-        isInDoubt,
+        isInDoubt: isInDoubt || mayBeCut,
       });
     } else if (method === "submit") {
       this.#coming.push({
