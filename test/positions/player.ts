@@ -179,11 +179,13 @@ export class Player {
     const stage = this.#stage;
     const beganMs = this.judge.nowMs;
     await stage.recover?.();
-    let objection: Violation | undefined;
+    let objection = new Violation("the strategy gets its bars", `none after ${beganMs}`);
     for (let waitedMs = 0; waitedMs < stage.patienceMs; waitedMs += stage.barMs) {
       await stage.nextClose();
       const evidence = await stage.look();
       const { view } = evidence;
+      // After a crash the strategy may get the same close again.
+      if (view.closeMs <= beganMs) continue;
       try {
         demand(view.turns === this.#turns, "the strategy keeps its state", view);
         this.judge.accept(step, evidence);
@@ -193,9 +195,9 @@ export class Player {
       } catch (error) {
         if (error instanceof Violation) objection = error;
         // A deadline that comes while it waits does not excuse what was wrong for so long.
-        else throw waitedMs >= STEP_MS ? (objection ?? error) : error;
+        else throw waitedMs >= STEP_MS ? objection : error;
       }
     }
-    throw objection as Violation;
+    throw objection;
   }
 }

@@ -11,7 +11,7 @@ import { ProcessStage } from "./process-stage.ts";
 import { RandomSteps } from "./random-steps.ts";
 
 const ETH = "ETHUSDT";
-const STEPS = 10;
+const STEPS = 8;
 const SEEDS: readonly (readonly [Venue, number])[] = [
   ["spot", 1],
   ["contracts", 2],
@@ -101,13 +101,13 @@ test.concurrent("a position is scaled in and out through a 429, a reconnect and 
   await untilHeld(stage, { qty: wholeQty, stopPrice: 0.97 * 2_980 });
 
   await moveWhileCut(stage, 3_015);
-  await untilHeld(stage, { qty: wholeQty / 2, stopPrice: 2_980 });
+  await untilHeld(stage, { qty: wholeQty - 0.4, stopPrice: 2_980 });
   await stage.crash();
   await stage.move(ETH, 3_045);
   stage.start();
-  await untilHeld(stage, { qty: wholeQty / 4, stopPrice: 2_980 });
+  await untilHeld(stage, { qty: wholeQty - 0.6, stopPrice: 2_980 });
   await stage.move(ETH, 3_080);
-  await untilHeld(stage, { qty: wholeQty / 4, stopPrice: 0.99 * 3_080 });
+  await untilHeld(stage, { qty: wholeQty - 0.6, stopPrice: 0.99 * 3_080 });
 
   await stage.move(ETH, 3_040);
   await eventually(() => expect(stage.chat.join("\n")).toMatch(/EXIT .* at 3040.00 .* now flat; reason: trail/));

@@ -29,7 +29,12 @@ export function levelsOf(position: WantedPosition): Level[] {
   for (const parcel of position.parcels) {
     const price = stopOf(parcel);
     if (price !== undefined)
-      levels.push({ kind: "stop", price, direction: -parcel.sign, happen: () => fireStop(position, parcel) });
+      levels.push({
+        kind: "stop",
+        price,
+        direction: -parcel.sign,
+        happen: () => fire(position, parcel, price === parcel.earnedStop ? "a moved stop" : "a stop"),
+      });
     for (const target of targetsOf(parcel, position.nowMs))
       levels.push({
         kind: "target",
@@ -69,7 +74,13 @@ export function movePrice(position: WantedPosition, to: number): void {
     "orders do not race",
   );
   position.price = to;
+  const waiting = position.parcels.filter(({ isTrailing }) => isTrailing !== true);
   for (const parcel of position.parcels) follow(parcel, to);
+  if (levels.at(0)?.kind === "stopOrder")
+    assume(
+      waiting.every(({ isTrailing }) => isTrailing !== true),
+      "the start of a trail does not race with an addition",
+    );
   for (const { happen } of levels) happen();
 }
 
@@ -81,7 +92,7 @@ export function nextDeadlineMs({ parcels, orders, nowMs }: WantedPosition, after
 export function passTime(position: WantedPosition, nowMs: number): void {
   position.nowMs = nowMs;
   position.orders = position.orders.filter(({ expiresMs }) => expiresMs > nowMs);
-  for (const parcel of position.parcels) if (isOverdue(parcel, nowMs)) position.exit(parcel, "a time limit");
+  for (const parcel of position.parcels) if (isOverdue(parcel, nowMs)) fire(position, parcel, "a time limit");
   movePrice(position, position.price);
 }
 
@@ -91,6 +102,11 @@ export function assumeAtRest(position: WantedPosition): void {
   assume(levelsUpTo(position, price).length === 0, "no level is reached already");
   for (const parcel of parcels) {
     const { trailAfter } = parcel.exits;
+    const gains = targetsOf(parcel, nowMs).map((target) => parcel.sign * target.price);
+    assume(
+      gains.every((gain, index) => index === 0 || gain > gains[index - 1]),
+      "the nearest target comes first",
+    );
     assume(parcel.qty * price > 4 * NOTIONAL_MIN, "each parcel can be sold alone");
     assume(!isOverdue(parcel, nowMs), "no time limit is over already");
     assume(
@@ -108,13 +124,14 @@ function goTogether(a: Level, b: Level): boolean {
   return a === b || (a.kind === b.kind && (a.kind === "stop" || (a.kind === "target" && a.price === b.price)));
 }
 
-function fireStop(position: WantedPosition, parcel: Parcel): void {
+function fire(position: WantedPosition, parcel: Parcel, why: string): void {
   const reducing = position.opposing.filter(
-    ({ qty, reduceOnly, exits }) => !reduceOnly && exits === undefined && qty <= position.qty + QTY_SLACK,
+    ({ qty, reduceOnly, exits, changes }) =>
+      !reduceOnly && (exits ?? changes) === undefined && qty <= position.qty + QTY_SLACK,
   );
   position.orders = position.orders.filter((order) => !reducing.includes(order));
   for (const order of position.opposing) order.isInDoubt ||= order.reduceOnly;
-  position.exit(parcel, stopOf(parcel) === parcel.earnedStop ? "a moved stop" : "a stop");
+  position.exit(parcel, why);
 }
 
 function takeProfit(position: WantedPosition, parcel: Parcel, { qty, thenStop }: Target): void {

@@ -36,13 +36,17 @@ export function checkExchange(
     demand(qtyLike(order, open) <= qtyLike(order, asked) + QTY_SLACK, "nothing rests unasked", { order, asked });
   // An order against the position waits at the desk if a stop needs its lots.
   const mayWait = (order: ExchangeOrder): boolean =>
-    order.isStop || (order.side === sideOf(-sign) && restingQty(open) > 0);
-  for (const order of asked.slice(0, orders.length))
-    demand(mayWait(order) || qtyLike(order, open) >= order.qty - QTY_SLACK, "a limit order rests", { order, open });
+    order.isStop || (order.side === sideOf(-sign) && stops.length + ownStops(position).length > 0);
+  const own = asked.slice(0, orders.length);
+  for (const order of own)
+    demand(mayWait(order) || qtyLike(order, open) >= qtyLike(order, own) - QTY_SLACK, "a limit order rests", {
+      order,
+      open,
+    });
 
   // A resting reversal may keep its lots from the stop, if an alert says so.
   const reversals = position.opposing.filter(
-    (order) => !order.isStop && (order.qty > qty || order.exits !== undefined),
+    (order) => !order.isStop && (order.qty > qty || (order.exits ?? order.changes) !== undefined),
   );
   const dueQty = Math.min(totalQty(stops), alerts.includes("stopNotResting") ? qty - totalQty(reversals) : qty);
   demand(restingQty(open) >= dueQty - QTY_SLACK, "the stop rests for all its lots", { qty, stops, open });
@@ -104,7 +108,13 @@ export function checkChat(position: WantedPosition, message: string): void {
   });
   if (!message.includes("ENTRY")) return;
   const stated = Array.from(message.matchAll(/stop ([\d.]+)/g), ([, price]) => Number(price));
-  demand(areStops(position, stated), "the chat has the stops", { message, stops });
+  // The message may have left before the first price that moves a trail.
+  const untrailed = position.copy(position.tape);
+  for (const parcel of untrailed.parcels) if (parcel.isTrailing === true) parcel.earnedStop = undefined;
+  demand(areStops(position, stated) || (stated.length > 0 && areStops(untrailed, stated)), "the chat has the stops", {
+    message,
+    stops,
+  });
 }
 
 export function hasBareLots(position: WantedPosition): boolean {

@@ -108,9 +108,10 @@ export class WantedCalls {
     assumeSides(exits ?? {}, sign, price ?? position.price);
     if (this.#step.blockedUntil !== undefined)
       assume(!isOpposing && price === undefined, "a blocked order is a purchase");
-    // Reduce-only orders give way to one that needs their lots.
+    // Limits give way to a market order that needs their lots, and reduce-only ones to any order.
     if (isOpposing && qty > freeQty)
-      for (const other of position.opposing) other.isInDoubt ||= other.reduceOnly && !other.isStop;
+      for (const other of position.opposing)
+        other.isInDoubt ||= !other.isStop && (other.reduceOnly || price === undefined);
     if (price !== undefined) {
       // On spot a sale is cut to the coins that resting targets have left free.
       const targets = position.parcels.flatMap((parcel) => targetsOf(parcel, position.nowMs));
