@@ -5,8 +5,3 @@
 export function extent<Value>({ suite, soak }: { readonly suite: Value; readonly soak: Value }): Value {
   return process.env["MODE"] === "soak" ? soak : suite;
 }
-
-/** Rows of a table that only the soak tries, because the others already show the behaviour. */
-export function inSoak<Case>(...cases: Case[]): Case[] {
-  return extent({ suite: [], soak: cases });
-}

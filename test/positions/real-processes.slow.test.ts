@@ -2,7 +2,7 @@
 import type { TestContext } from "vitest";
 import { expect, test } from "vitest";
 import { eventually } from "../../src/testing/desk/connected-desk.ts";
-import { inSoak } from "../../src/testing/extent.ts";
+import { extent } from "../../src/testing/extent.ts";
 import { isSamePrice, isSameQty } from "./judge/evidence.ts";
 import type { Venue } from "./judge/steps.ts";
 import { FEE_RATE, totalQty } from "./judge/steps.ts";
@@ -16,7 +16,14 @@ const SEEDS: readonly (readonly [Venue, number])[] = [
   ["spot", 1],
   ["contracts", 2],
   ["broker", 3],
-  ...inSoak<[Venue, number]>(["spot", 4], ["contracts", 5], ["broker", 6]),
+  ...extent<[Venue, number][]>({
+    suite: [],
+    soak: [
+      ["spot", 4],
+      ["contracts", 5],
+      ["broker", 6],
+    ],
+  }),
 ];
 
 const DIP = `export const bars = { interval: "1s" };

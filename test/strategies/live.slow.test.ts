@@ -5,7 +5,6 @@ import type { BarComparison } from "../../src/lab/parity/compare-on-bars.ts";
 import type { Parity } from "../../src/lab/parity/parity.ts";
 import type { FillRow } from "../../src/runs/summary/session-results.ts";
 import { eventually } from "../../src/testing/desk/connected-desk.ts";
-import { inSoak } from "../../src/testing/extent.ts";
 import { TestExchange } from "../../src/testing/test-exchange.ts";
 import { ROOT, Workplace } from "../e2e/command-line.ts";
 
@@ -18,9 +17,9 @@ afterAll(async () => {
 
 // Contracts have no candles below a minute, so the pair's short leg sells coins that the account holds.
 test.concurrent.for([
-  ...inSoak(["rsi-bollinger", "{ length: 2, width: 0.5, oversold: 101, slow: 10s, slack: 0.1 }", ""]),
+  ["rsi-bollinger", "{ length: 2, width: 0.5, oversold: 101, slow: 10s, slack: 0.1 }", ""],
   ["pairs", "{ length: 4, z: 0.3 }", "sellsHoldings: true"],
-  ...inSoak(["rotation", "{ look: 1, top: 1, everyMs: 1000 }", ""]),
+  ["rotation", "{ look: 1, top: 1, everyMs: 1000 }", ""],
   ["grid", "{ step: 0.00002, levels: 3 }", ""],
 ])(
   "%s is killed with a position, goes on, and is held against its backtest",
