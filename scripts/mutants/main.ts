@@ -19,7 +19,7 @@ const VERDICTS = { failed: "caught", passed: "SURVIVED", "timed out": "timed out
 const program = new Command("npm run mutants --")
   .option("--seed <number>", "repeats a draw", wholeNumber, randomInt(1e6))
   .option("--count <number>", "how many mutants to draw", wholeNumber, 50)
-  .option("--skip <number>", "passes over the seed's first mutants, for a draw without them", wholeNumber, 0)
+  .option("--skip <number>", "passes over the seed's first mutants, to continue a draw", wholeNumber, 0)
   .option("--only <text>", "draws only mutants whose place has this text, such as fees.ts:40", "")
   .parse();
 const { seed, count, skip, only } = program.opts<{ seed: number; count: number; skip: number; only: string }>();

@@ -34,7 +34,7 @@ export const MONEY_CODE: readonly Area[] = [
   {
     name: "a venue's ledger and fees",
     sources: ["market/{ledger,fees,order-fees,trade-fees,standing-fees}"],
-    tests: ["fees src/market/ledger", "src/market/venue src/market/market-order-cost"],
+    tests: ["fees src/market/ledger owner-groups", "src/market/venue src/market/market-order-cost"],
   },
   {
     name: "sizing",

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { TimeInForce } from "../../model/order-flags.ts";
 import { Side } from "../../model/side.ts";
 import { ANN, ASK_TICKS, BID_TICKS, intentOf, riskStage } from "../../testing/desk/risk-stage.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
@@ -158,4 +159,14 @@ test.each([buy, sell])("during a flatten only exits pass, on side %i", (side) =>
     finding: { limit: 0, found: 10 },
   });
   expect(engine.decide(intentOf({ side, isExit: true }), 0)).toMatchObject({ kind: "allowed" });
+});
+
+test.each([buy, sell])("in a window's last minute no order may rest in the way of the close, on side %i", (side) => {
+  const { engine, desk } = riskStage([["portfolio", "portfolio", "windowCloses", 30e9]]);
+  desk.exposure.hold(ANN, 0, side === buy ? -30 : 30);
+  expect(engine.decide(intentOf({ side }), 0)).toMatchObject({
+    reason: "flattening",
+    finding: { limit: 0, found: 10 },
+  });
+  expect(engine.decide(intentOf({ side, timeInForce: TimeInForce.IOC }), 0)).toMatchObject({ kind: "allowed" });
 });

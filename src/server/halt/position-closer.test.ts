@@ -32,6 +32,7 @@ beforeEach(() => {
   vi.spyOn(performance, "now").mockImplementation(() => nowMs);
   vi.spyOn(timers, "setTimeout").mockImplementation((ms = 0) => {
     nowMs += ms;
+    if (nowMs > 600_000) return Promise.reject(new Error("it never ends"));
     return timers.setImmediate();
   });
   syncBuiltinESMExports();
@@ -252,6 +253,14 @@ describe.each([
     if (!isListed) account.fills = [];
     account.best.mockReturnValue(0);
     expect([await account.close(), account.lots]).toEqual([result(0, 0), sign * 500]);
+  });
+
+  test("does not take another order's fill for the stop's unlisted one", async () => {
+    const account = open();
+    account.trade(-sign * 30, STOP_ID);
+    account.fills = [];
+    account.trade(sign * 500);
+    expect(await account.close()).toEqual(result(70, 0));
   });
 
   test.each([
