@@ -1,6 +1,6 @@
 import type { Evidence, StrategyView } from "./judge/evidence.ts";
 import { demand, QTY_SLACK, Violation } from "./judge/evidence.ts";
-import { Judge } from "./judge/judge.ts";
+import { Judge, STEP_MS } from "./judge/judge.ts";
 import { levelsUpTo, nextPrice } from "./judge/market-events.ts";
 import { restingQty } from "./judge/statements.ts";
 import type { Call, CallStep, MoveStep, Step, Trouble, Venue } from "./judge/steps.ts";
@@ -41,8 +41,6 @@ export interface Played {
 export const TROUBLE_MS = 6_000;
 /** Longer than a purchase is repeated. */
 export const LASTING_MS = 75_000;
-/** No step begins this shortly before an age or an expiry takes effect. */
-const STEP_MS = 40_000;
 
 /** Plays steps on a stage, and has each one judged. */
 export class Player {

@@ -11,6 +11,8 @@ import { WantedPosition } from "./wanted-position.ts";
 
 /** Beyond the 5% within which a market order trades by default. */
 const RUNAWAY = 0.07;
+/** No step begins this shortly before an age or an expiry takes effect. */
+export const STEP_MS = 40_000;
 
 /** A model of what the user has asked for, which goes from one settled state to the next. */
 export class Judge {
@@ -48,6 +50,7 @@ export class Judge {
       if (error instanceof Unspecified) return false;
       throw error;
     }
+    if (Object.values(positions).some((position) => nextDeadlineMs(position) <= this.nowMs + STEP_MS)) return false;
     return Object.values(positions).every(({ qty, orders, price }) => (qty + totalQty(orders)) * price < 0.45 * CASH);
   }
 

@@ -74,6 +74,7 @@ export function movePrice(position: WantedPosition, to: number): void {
     "orders do not race",
   );
   position.price = to;
+  const stopsBefore = JSON.stringify(position.stops);
   const waiting = position.parcels.filter(({ isTrailing }) => isTrailing !== true);
   for (const parcel of position.parcels) follow(parcel, to);
   if (levels.at(0)?.kind === "stopOrder")
@@ -81,6 +82,9 @@ export function movePrice(position: WantedPosition, to: number): void {
       waiting.every(({ isTrailing }) => isTrailing !== true),
       "the start of a trail does not race with an addition",
     );
+  // A backtest trails at the close, and would rank the stops as they were before the bar.
+  if (position.parcels.length > 1 && levels.some(({ kind }) => kind === "limit" || kind === "stopOrder"))
+    assume(JSON.stringify(position.stops) === stopsBefore, "a trail does not race with the choice of a parcel");
   for (const { happen } of levels) happen();
 }
 

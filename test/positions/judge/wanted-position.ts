@@ -140,8 +140,10 @@ export class WantedPosition {
     this.entryPrice = (this.entryPrice * this.qty + price * qty) / (this.qty + qty);
     const sinceMs = this.parcels.at(0)?.sinceMs ?? timeMs - (timeMs % this.barMs);
     const parcel = this.#join({ sign, qty, enteredQty: qty, entryPrice: price, sinceMs, exits, targetsDone: 0 }, host);
+    // A trail without a stop-loss starts from the fill, and so before the fee is taken.
+    if (stopOf(parcel) === undefined) follow(parcel, this.price);
     // A fee in the coin is a reduction like any other.
-    if (this.isSpot) this.#byStop()[0].qty -= qty * FEE_RATE;
+    if (this.isSpot) this.#reduce(qty * FEE_RATE);
     follow(parcel, this.price);
   }
 
@@ -171,6 +173,7 @@ export class WantedPosition {
 
   #afterReduction(): void {
     const { opposing } = this;
+    assume(Math.abs(this.qty * this.price - NOTIONAL_MIN) > 2, "a rest is dust, or clearly not");
     const isDust = this.isSpot && this.qty * this.price < NOTIONAL_MIN;
     this.parcels = isDust ? [] : this.parcels.filter(({ qty }) => qty > QTY_SLACK);
     if (totalQty(opposing) > this.qty)
