@@ -63,10 +63,14 @@ const order =
     agent.submit(market, { ...BID, ...fields });
 
 describe.each(["without a desk", "on a desk"] as const)("a bad argument %s", (place) => {
+  const ofExits = (problem: string) => (place === "on a desk" ? problem : "`exits`, which takes a desk");
   test.each<[string, Act]>([
-    ['submit: order.exits.stopTick: unknown key; did you mean "stopTicks"?', order({ exits: { stopTick: 9 } })],
+    [
+      ofExits('submit: order.exits.stopTick: unknown key; did you mean "stopTicks"?'),
+      order({ exits: { stopTick: 9 } }),
+    ],
     ['order.exit: unknown key; did you mean "exits"?', order({ exit: {} })],
-    ["order.exits: expected an exit such as stopLoss", order({ exits: {} })],
+    [ofExits("order.exits: expected an exit such as stopLoss"), order({ exits: {} })],
     ['did you mean "reduceOnly"?', order({ reduceonly: true })],
     ["postOnly: expected reject or slide, found false", order({ postOnly: false })],
     ['qtyLots: expected a number, found "1"', order({ qtyLots: "1" })],

@@ -66,11 +66,10 @@ test.each([
     onDesk: (desk) =>
       desk.observers.add({
         onValued() {
-          for (const kept of desk.memory.entries()) if (kept.kind === "contingentHeld") exits.add(kept.order.number);
+          for (const { number } of desk.agents.contingent.all) exits.add(number);
         },
       }),
   });
-  // The entry's own stop, and the one that replaces it.
-  expect(exits.size).toBe(2);
+  expect(exits.size).toBe(1);
   expect([lots, decisions[0].fills.length]).toEqual([0, 2]);
 });

@@ -86,12 +86,8 @@ function audit(desk: Desk, broken: string[], reached: Set<string>) {
     onValued() {
       const closing = lots > 0 ? Side.sell : Side.buy;
       let covered = 0;
-      for (const kept of desk.memory.entries())
-        if (
-          kept.kind === "contingentHeld" &&
-          kept.order.legs.some((leg) => leg.side === closing && leg.triggerTicks !== undefined)
-        )
-          covered += kept.order.lots;
+      for (const exit of desk.agents.contingent.all)
+        if (exit.legs.some((leg) => leg.side === closing && leg.triggerTicks !== undefined)) covered += exit.lots;
       if (covered < Math.abs(lots)) broken.push("a position has no stop");
     },
   });

@@ -17,7 +17,7 @@ describe.each([
   test.each([
     [-2, 4],
     [-5, 0],
-    [3, 0],
+    [3, 2],
     [6, 0],
   ])("closes what its exits show after a reduction: a move of %i leaves %i", async (gain, left) => {
     const { results, lots } = await flyTrader({
@@ -32,10 +32,11 @@ describe.each([
       ),
     });
     const exits = [
-      { base_quantity: "4", take_profit_quantity: "6" },
-      { base_quantity: "2", take_profit_quantity: "0" },
+      { base_quantity: "4", take_profit_price: price(2) },
+      { base_quantity: "2", take_profit_price: price(4) },
     ];
     expect(results[3]).toMatchObject({ positions: [{ base_quantity: "6", exits }] });
+    expect(JSON.stringify(results[3])).not.toContain("take_profit_quantity");
     expect(lots).toBe(left && sign * left);
   });
 

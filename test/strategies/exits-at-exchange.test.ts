@@ -42,6 +42,27 @@ test("an entry the other way waits for a close that was refused", () => {
   expect(refuseUntil(rig, 3).runTo().accounts[0].lots).toBe(-70);
 });
 
+test("a limit order to leave waits for its entry that was refused", () => {
+  const steps: Steps = {
+    1: (agent) => agent.buy("A", { qty: 100 }) + agent.sell("A", { qty: 40, price: 102, reduceOnly: true }),
+  };
+  const rig = start(scripted(steps), [...STILL, 103]);
+  expect(refuseUntil(rig, 2).runTo().accounts[0].lots).toBe(60);
+});
+
+test("a close also covers a purchase that was too far on its way to be canceled", () => {
+  const rig = start(scripted({ 1: (agent) => agent.buy("A", { qty: 100 }), 2: (agent) => agent.close("A") }));
+  const [account] = rig.accounts;
+  const serve = account.serve.bind(account);
+  const delayed: Parameters<typeof serve>[] = [];
+  account.serve = (...request) => void delayed.push(request);
+  rig.runTo(2.5);
+  account.serve = serve;
+  for (const request of delayed) serve(...request);
+  rig.runTo();
+  expect([account.fills.length, account.lots]).toEqual([2, 0]);
+});
+
 test("the desk finishes the close of an agent that is no strategy", () => {
   const agent = defineAgent(() => ({
     onBar(self, { closeMs }) {

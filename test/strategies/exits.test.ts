@@ -1,7 +1,8 @@
 // Exits, sizes and dust in traders' words, on every host, with one expectation.
 import { describe, expect, test } from "vitest";
 import type { PlainExits } from "../../src/agents/new-order.ts";
-import { BAR_MS, START_MS } from "../../src/testing/strategy-hosts.ts";
+import { barsOf } from "../../src/testing/scripted-backtest.ts";
+import { BAR_MS, START_MS, inBacktest } from "../../src/testing/strategy-hosts.ts";
 import type { Steps } from "./script.ts";
 import { closeOf, HOSTS, scripted } from "./script.ts";
 
@@ -179,4 +180,18 @@ describe.each(["backtest", "simulation", "spot"] as const)("%s with a minimum of
     const steps: Steps = { 1: (agent) => agent.buy("A", { qty: 6, exits: { stopLoss: "20%" } }) };
     expect(play(name, steps, [100, 100], 500).told).toEqual([]);
   });
+});
+
+test("a backtest does not sell an addition at a high that may have come before it", () => {
+  const steps: Steps = {
+    1: (agent) => agent.buy("A", { qty: 10, exits: { takeProfit: "2%" } }) + agent.buy("A", { qty: 30, price: 96 }),
+  };
+  const rows = [
+    [100, 100, 100, 100, 2],
+    [100, 100, 100, 100, 2],
+    [100, 101, 95, 96, 2],
+  ];
+  const bars = Object.assign(barsOf(rows, BAR_MS, START_MS), { symbol: "A" });
+  const { fills } = inBacktest(scripted(steps), { closes: { A: [100] }, past: 0 }, { bars });
+  expect(fills.map(({ price }) => price)).toEqual([100, 96]);
 });

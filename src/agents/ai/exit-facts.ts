@@ -3,7 +3,7 @@ import type { Facts } from "../decision-event.ts";
 import type { Market } from "../market.ts";
 import type { TradingSession } from "./trading-session.ts";
 
-/** What each exit would close. The desk keeps exits at their size after a partial close, and cuts each to what is left. */
+/** What each exit would close. The trader's own limit orders may take lots from a take-profit. */
 export function exitFacts({ account, notation, orders }: TradingSession, market: Market): readonly Facts[] {
   const { lots, exits } = account.holding(market);
   const reductions = orders.open

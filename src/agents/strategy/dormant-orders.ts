@@ -59,7 +59,10 @@ export class DormantOrders {
     const { goal } = own;
     const { status, reason, leavesLots } = event;
     if (status === "replaced" || status === "triggered" || status === "requestRejected") return event;
-    if (reason === SALE_UNFINISHED) {
+    // An order to leave was sent together with an entry, which has not filled yet.
+    const lacksEntry =
+      status === "denied" && own.order.reduceOnly === true && goal === undefined && this.#awaitsEntry(own);
+    if (reason === SALE_UNFINISHED || lacksEntry) {
       own.isBehind = true;
       this.ids.add(own.id);
       return undefined;
@@ -157,6 +160,7 @@ export class DormantOrders {
     if (store === undefined) return true;
     const isSale = order.orderType === "market" && order.reduceOnly === true;
     if (own.isBehind === true && this.#sales().some((sale) => sale.market === market && sale.id < own.id)) return false;
+    if (own.isBehind === true && order.reduceOnly === true && this.#awaitsEntry(own)) return false;
     const mayTrade = store.mayTrade(market, isSale ? "exit" : "other");
     if (own.isDisplaced === true)
       return mayTrade && !store.isStopping(market, order.side) && !this.#sales().some((sale) => sale.market === market);
@@ -223,6 +227,15 @@ export class DormantOrders {
     if (store === undefined || goal === undefined || goal.priceTicks === 0 || order.reduceOnly === true)
       return undefined;
     return goal.priceTicks + directionOf(own) * Math.floor(goal.priceTicks * store.collar(market));
+  }
+
+  #awaitsEntry({ id, market, order }: OwnOrder): boolean {
+    return this.#orders.working
+      .in(market)
+      .some(
+        (entry) =>
+          entry.id < id && entry.order.side !== order.side && entry.goal !== undefined && entry.isUnwanted !== true,
+      );
   }
 
   /** Those that purchases may wait for. */

@@ -160,6 +160,8 @@ export class StrategyOrders implements OrderOutlet {
 
   /** Overrules an order. If it has not left yet, nobody hears of it. */
   withdraw(own: OwnOrder): void {
+    // Only at a close have all fills been reported that the position already counts.
+    own.isOverruled = this.isAtClose && own.order.reduceOnly !== true;
     if (this.unsent.delete(own)) this.working.drop(own);
     else this.cancel(own.market, own.id);
   }
@@ -169,8 +171,11 @@ export class StrategyOrders implements OrderOutlet {
     const lots = this.#host.position(market);
     const coming = this.working.in(market).filter(isAtMarket);
     const closing = coming.find((own) => lots !== 0 && own.order.reduceOnly === true && lotsAfter(lots, [own]) === 0);
+    const isPending = (own: OwnOrder): boolean =>
+      this.dormant.ids.has(own.id) ||
+      (own.goal !== undefined && own.order.reduceOnly !== true && !this.unsent.has(own));
     for (const own of coming)
-      if (own !== closing && (own.isTarget === true || directionOf(own) * lots > 0 || this.dormant.ids.has(own.id)))
+      if (own !== closing && (own.isTarget === true || directionOf(own) * lots > 0 || isPending(own)))
         this.withdraw(own);
     return closing?.id;
   }
@@ -192,7 +197,13 @@ export class StrategyOrders implements OrderOutlet {
     const own = this.working.byId.get(fill.orderId);
     if (own === undefined) return fill;
     this.note(own);
-    return this.working.take(this.dormant.onFill(own, fill));
+    const report = this.working.take(this.dormant.onFill(own, fill));
+    const qtyLots =
+      own.isOverruled === true ? Math.min(fill.qtyLots, directionOf(own) * this.#host.position(own.market)) : 0;
+    const side = fill.side === "buy" ? "sell" : "buy";
+    if (qtyLots > 0)
+      this.submit(own.market, { side, orderType: "market", qtyLots, reduceOnly: true, tag: "overruled" }, "close");
+    return report;
   }
 
   /** @returns the same; undefined if the strategy is not to hear of it */

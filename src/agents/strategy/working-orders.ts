@@ -33,7 +33,9 @@ export interface OwnOrder {
   isForNext?: boolean;
   /** Whether the desk has taken it out of the way of a stop or a close. */
   isDisplaced?: boolean;
-  /** Whether it waits until the earlier sales in its market are done. */
+  /** Whether a `close` or a `target` has counted on its cancel, so that a late fill of it must be undone. */
+  isOverruled?: boolean;
+  /** Whether it waits until the earlier market orders in its market are done. */
   isBehind?: boolean;
   /** The Unix time at which its `expireAfter` ends. */
   expiresMs?: number;

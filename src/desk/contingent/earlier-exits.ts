@@ -54,8 +54,19 @@ export function adoptEarlierExits(
   // An order to close at once was kept as a stop that every price reaches.
   const anyTicks = side === Side.sell ? PRICE_TICKS_MAX : 1;
   const closes = own.filter(({ legs }) => exitsOfLegs(legs).stopTicks === anyTicks);
-  for (const order of own.filter((each) => !closes.includes(each)))
-    plan.adopt(newSlice(order.number, { lots: order.lots, entryTicks, exits: exitsOfLegs(order.legs) }));
+  // Their lots may exceed the position. They are shared out as they were at the exchange: nearest stop first, then oldest.
+  const waiting = own.filter((each) => !closes.includes(each));
+  const byPrices = Map.groupBy(waiting, ({ legs }) => legs.map((leg) => leg.triggerTicks ?? leg.limitTicks).join());
+  const nearness = ({ legs }: ContingentOrder): number => {
+    const { stopTicks } = exitsOfLegs(legs);
+    return stopTicks === undefined ? Number.MIN_SAFE_INTEGER : plan.direction * stopTicks;
+  };
+  let leftLots = Math.abs(plan.state.lots);
+  for (const order of [...byPrices.values()].flat().sort((a, b) => nearness(b) - nearness(a))) {
+    const lots = Math.min(order.lots, leftLots);
+    plan.adopt(newSlice(order.number, { lots, entryTicks, exits: exitsOfLegs(order.legs) }));
+    leftLots -= lots;
+  }
   for (const { number } of own.filter(isTriggered)) plan.fire(number);
-  if (closes.length > 0) plan.fireAll(closes.some(isByOperator) ? "operator" : "stop", newId);
+  if (closes.length > 0) plan.fireAll(closes.some(isByOperator) ? "operator" : "close", newId);
 }

@@ -7,8 +7,8 @@ import type { ContingentOrdersHost } from "./contingent-host.ts";
 /** Initial and maximum delay before an exit is retried; the delay doubles each time. */
 const PAUSE_NS: Nanos = 100 * NS_PER_MILLISECOND;
 const PAUSE_NS_MAX: Nanos = 10 * NS_PER_SECOND;
-/** At a real exchange. A close for another reason than its stop waits longer, while that stop rests again. */
-const STOP_PAUSE_NS_MAX: Nanos = NS_PER_SECOND;
+/** For a stop at a real exchange, and for a close. There a close waits longer, while the position's stop rests again. */
+const URGENT_PAUSE_NS_MAX: Nanos = NS_PER_SECOND;
 const CLOSE_PAUSE_NS_MAX: Nanos = 3 * NS_PER_SECOND;
 
 /** Exits that are backing off. */
@@ -42,8 +42,9 @@ export class ExitPauses {
   }
 
   #longestNs(order: ContingentOrder): Nanos {
-    if (this.#host.path.risk.desk.rules[order.market] === undefined) return PAUSE_NS_MAX;
-    if (isStopped(order)) return STOP_PAUSE_NS_MAX;
-    return order.slice?.fired === undefined ? PAUSE_NS_MAX : CLOSE_PAUSE_NS_MAX;
+    const isReal = this.#host.path.risk.desk.rules[order.market] !== undefined;
+    if (isStopped(order)) return isReal ? URGENT_PAUSE_NS_MAX : PAUSE_NS_MAX;
+    if (order.slice?.fired === undefined) return PAUSE_NS_MAX;
+    return isReal ? CLOSE_PAUSE_NS_MAX : URGENT_PAUSE_NS_MAX;
   }
 }

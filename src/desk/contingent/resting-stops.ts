@@ -249,7 +249,8 @@ export class RestingStops {
   }
 
   #place(guarded: Guarded, { exit, stop, lots }: WantedStop, supersedes?: string): void {
-    const { agent, market, legs, label } = exit;
+    const { agent, market, legs } = exit;
+    const label = exit.slice === undefined ? exit.label : undefined;
     const part = partOf(
       exit,
       legs.findIndex(({ triggerTicks }) => triggerTicks !== undefined),

@@ -60,12 +60,9 @@ export class BacktestBooks {
     const { recorder, instrument } = this.#options;
     const tracked = this.#tracked(timeMs, fill);
     recorder.fill(tracked);
-    if (fill.dustLots !== undefined) {
-      // As on a desk, the trade ends and the house keeps the rest.
-      const dust = { ...tracked, qty: numberOnGrid(fill.dustLots, instrument.lot), fee: 0 };
-      recorder.transfer(dust);
-      recorder.transfer({ ...dust, agent: "house", side: "buy", tag: "dust", exit: undefined });
-    }
+    // The trade ends here. What its dust gains or loses from now on shows in the equity alone.
+    if (fill.dustLots !== undefined)
+      recorder.transfer({ ...tracked, qty: numberOnGrid(fill.dustLots, instrument.lot), fee: 0 });
     this.totals.fills++;
     this.totals.fees += this.#money(fill.feeUnits);
   }

@@ -174,16 +174,19 @@ function* fundingFindings({ record, stage, traded }: Backtest): Iterable<Finding
 
 /** To warm up on the first rows of a file is the usual case, and only a note. */
 function* noticeFindings({ stage: { notices } }: Backtest): Iterable<Finding> {
-  for (const [isWarmUp, alike] of Map.groupBy(notices, ([text]) => text.startsWith("too little history"))) {
+  for (const [check, alike] of Map.groupBy(notices, ([text]) => checkOfNotice(text))) {
     const sentence = alike
       .slice(0, LISTED_MAX)
       .map(([text, count]) => `${text[0].toUpperCase()}${text.slice(1)}${count > 1 ? ` (${count} times)` : ""}.`)
       .concat(alike.length > LISTED_MAX ? `There were ${alike.length - LISTED_MAX} more such notices.` : [])
       .join(" ");
-    yield isWarmUp
-      ? { check: "history", severity: "note", sentence }
-      : { check: "universe", severity: "warning", sentence };
+    yield { check, severity: check === "history" ? "note" : "warning", sentence };
   }
+}
+
+function checkOfNotice(text: string): string {
+  if (text.startsWith("too little history")) return "history";
+  return /\b(?:stop|exits|trail|take-profit|nearest|expires)\b/.test(text) ? "exits" : "universe";
 }
 
 function findingsOfData({ stage: { options }, traded }: Backtest): readonly Finding[] {

@@ -62,14 +62,24 @@ export class AgentTrace {
     return Object.fromEntries(names.map((name) => [name, handlerOf(name)]));
   }
 
-  #callsOf(agent: RunningAgent): Pick<RunningAgent, "submit" | "replace" | "ask" | "random"> {
+  #callsOf(agent: RunningAgent): Pick<RunningAgent, "submit" | "buy" | "sell" | "replace" | "ask" | "random"> {
     const add = (verb: string, terms: object): void => {
       const fields = Object.entries(terms).map(([name, value]) =>
         `${name} ${JSON.stringify(value)}`.replaceAll('"', ""),
       );
       this.orders.push({ timeNs: agent.nowNs, action: `${verb}: ${fields.join(", ")}`, handler: this.#handler });
     };
+    const trade =
+      (side: "buy" | "sell"): RunningAgent["buy"] =>
+      (market, order) => {
+        const orderId = agent[side](market, order);
+        add(typeof market === "string" ? market : market.symbol, { side, ...order });
+        this.#sentNs.set(orderId, agent.nowNs);
+        return orderId;
+      };
     return {
+      buy: trade("buy"),
+      sell: trade("sell"),
       random: (purpose) => {
         this.needsMoreThanBars = true;
         return agent.random(purpose);

@@ -237,7 +237,7 @@ export class DeskAccount implements AgentAccount {
     const position = this.#positionIn(market);
     if (position.lots === 0) return;
     this.#desk.record.features.add("setExits");
-    this.#desk.reports.serve(() => this.#desk.waiting.of(this.#agent).plans.close(position, "stop"));
+    this.#desk.reports.serve(() => this.#desk.waiting.of(this.#agent).plans.close(position, "close"));
   }
 
   spentToday(): Expense {

@@ -92,6 +92,13 @@ export class BarExits {
     if (stop.isExit) plan.fire(stop.sliceId);
   }
 
+  /** Whether a leg's fill would join lots that have a take-profit. */
+  addsToTarget(order: BarOrder, { side }: Leg): boolean {
+    if (order.isExit || signOf(side) * this.plan.state.lots <= 0 || !isOfStrategy(order)) return false;
+    const slice = this.plan.sliceFor(this.#causeOf(order));
+    return slice !== undefined && this.plan.targetOf(slice) !== undefined;
+  }
+
   /** How many lots an exit closes if it trades now, and why. */
   dueOf(order: BarOrder): { readonly lots: Lots; readonly reason: ExitReason } {
     const slice = this.#sliceOf(order);

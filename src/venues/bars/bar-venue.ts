@@ -101,6 +101,7 @@ export class BarVenue {
     let isBelow = this.#liquidates(-1, bar.low);
     let hasStop = isAbove || isBelow;
     let entrySign = 0;
+    let addsToTarget = false;
     for (const order of this.orders.all) {
       if (order.state === "done") continue;
       for (const leg of order.legs) {
@@ -109,10 +110,13 @@ export class BarVenue {
         else continue;
         hasStop ||= leg.triggerTicks !== undefined;
         entrySign += signOf(leg.side);
+        addsToTarget ||= this.orders.exits.addsToTarget(order, leg);
       }
     }
     this.#isAmbiguous = isAbove && isBelow && hasStop;
     if (!isAbove && !isBelow) return 0;
+    // Lots that a limit order adds must not be sold at an extreme that may have come before them.
+    if (addsToTarget && !hasStop) return Math.sign(this.#account.lots);
     // A position meets its loss first, an entry comes just before its loss, and a breakout goes against the close.
     return -Math.sign(this.#account.lots) || Math.sign(entrySign) || (bar.close < bar.open ? 1 : -1);
   }
