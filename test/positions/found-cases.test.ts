@@ -1,7 +1,7 @@
 // Faults that the random search has found, as it shrank them.
 import { expect, test } from "vitest";
 import type { Call, CallStep, Case, MoveStep, Order, Side } from "./judge/steps.ts";
-import { failureText, tryCase } from "./trial.ts";
+import { failureText, tryCase, trySeed } from "./trial.ts";
 
 const ETH = "ETHUSDT";
 const CLOSE: Call = ["close", ETH];
@@ -97,6 +97,14 @@ const CASES: Readonly<Record<string, Case>> = {
     venue: "broker",
     steps: [{ calls: [["buy", ETH, { qty: 0.37, exits: { takeProfit: "2.45%" } }]], trouble: "thinBook" }],
   },
+  "a take-profit gets its lots from a farther limit order": {
+    venue: "broker",
+    steps: [
+      submit("buy", 0.15, { exits: { profitPrice: 3098 } }),
+      { calls: [["sell", ETH, { qty: 0.135, price: 3099, tag: "far" }]] },
+      move(3106.5),
+    ],
+  },
   "dust is no position, in a backtest either": {
     venue: "spot",
     steps: [submit("buy", 0.25), submit("buy", 0.33), submit("sell", 0.5786)],
@@ -107,4 +115,10 @@ test.each(Object.entries(CASES))("%s", async (_name, found) => {
   const outcome = await tryCase(found);
   expect(outcome.violation && failureText(outcome)).toBeUndefined();
   expect(outcome.unjudged).toBe(0);
+});
+
+// They had a stop entry behind a close, a lost feed, a limit entry beside a stop, and a refusal of a displaced order.
+test.each([505, 902, 363, 454, 961])("seed %i", async (seed) => {
+  const outcome = await trySeed(seed);
+  expect(outcome.violation && failureText(outcome)).toBeUndefined();
 });

@@ -21,7 +21,7 @@ import { TROUBLE_MS } from "./player.ts";
 import { SteeredExchange } from "./steered-exchange.ts";
 
 const PUPPET = `import { appendFileSync, readFileSync } from "node:fs";
-import { puppet } from "${new URL("puppet.ts", import.meta.url).href}";
+import { puppet } from "${new URL("./puppet.ts", import.meta.url).href}";
 export const bars = { interval: "1s", symbols: ${JSON.stringify(SYMBOLS)} };
 export default puppet({
   callsAt(view) {

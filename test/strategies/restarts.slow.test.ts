@@ -290,9 +290,10 @@ test("a replace after a restart counts what filled before an earlier replace", (
 
 test.each([
   [1, "is made afterwards", [expect.stringContaining("3: buy") as unknown]],
-  [3, "is given up", []],
+  [3, "is still made", [expect.stringContaining("5: buy") as unknown]],
+  [16, "is given up", []],
 ])("a purchase whose sale ends in a reconciliation of %i bars %s", (bars, _, trades) => {
-  const flat = Array.from({ length: 10 }, () => 50);
+  const flat = Array.from({ length: 26 }, () => 50);
   const rotation = noting({ 1: (agent) => agent.target({ A: 0.9 }), 2: (agent) => agent.target({ B: 0.9 }) });
   const rig = new CandleDesk(rotation, { closes: { A: flat, B: flat }, past: 2 }, { desk: "reconcileEvery: 1h" });
   const { observers, path } = rig.start().runTo(2).desk;

@@ -12,6 +12,8 @@ import type { HostedFill, OwnOrder, WorkingOrders } from "./working-orders.ts";
 const TRIM_MAX = 0.05;
 /** A sale that is not done after this long is an alert. */
 const BLOCKED_MS = 3_000;
+/** The pause of a displaced order that was refused on its way back. */
+const REFUSED_MS = 3_000;
 
 interface Orders {
   readonly working: WorkingOrders;
@@ -69,7 +71,9 @@ export class DormantOrders {
     }
     if (goal === undefined) {
       // A stop or a close needs its side of the book clear. A reversal comes back afterwards.
-      own.isDisplaced = reason === "flattening" && (status === "canceled" || own.isDisplaced === true);
+      const isRefused = (status === "denied" || status === "rejected") && isPassing(status, reason);
+      own.isDisplaced = isRefused ? own.isDisplaced === true : reason === "flattening";
+      if (isRefused) own.dueMs = unixMsOf(this.#host) + REFUSED_MS;
       if (!own.isDisplaced || own.isUnwanted === true) return event;
       this.ids.add(own.id);
       return undefined;
@@ -128,7 +132,7 @@ export class DormantOrders {
     const isWorthAnOrder = goal.leavesLots >= this.#host.port.leastLots(own.market);
     const goesOn = isSale
       ? this.#reduces(own) && (isWorthAnOrder || goal.leavesLots >= this.#closableLots(own))
-      : isWorthAnOrder && (goal.awaitsSale || isPassing(status, reason));
+      : isWorthAnOrder && (goal.awaitsSale || isPassing(status, reason) || this.#lacksPrices(own, reason));
     if (!goesOn) {
       const filledLots = own.filledLots + lastFillLots;
       const why = status === "filled" ? "a limit or the free cash has cut it" : `it was ${status} as ${reason}`;
@@ -143,6 +147,11 @@ export class DormantOrders {
     this.ids.add(own.id);
     if (isSale) this.#onSaleFailed();
     return true;
+  }
+
+  /** Whether the desk found no funds only because it could not value something. */
+  #lacksPrices({ market }: OwnOrder, reason: string): boolean {
+    return (reason === "freeBalance" || reason === "budget") && this.#host.port.store?.canValue(market) === false;
   }
 
   #onSaleFailed(): void {
@@ -162,6 +171,7 @@ export class DormantOrders {
     if (own.isBehind === true && this.#sales().some((sale) => sale.market === market && sale.id < own.id)) return false;
     if (own.isBehind === true && order.reduceOnly === true && this.#awaitsEntry(own)) return false;
     const mayTrade = store.mayTrade(market, isSale ? "exit" : "other");
+    if (unixMsOf(this.#host) < (own.dueMs ?? 0)) return false;
     if (own.isDisplaced === true)
       return mayTrade && !store.isStopping(market, order.side) && !this.#sales().some((sale) => sale.market === market);
     if (goal === undefined) return mayTrade;

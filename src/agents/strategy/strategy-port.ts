@@ -103,6 +103,8 @@ export interface StrategyStore {
   isStopping(market: Market, side: SideName): boolean;
   /** Whether a loss limit is reached, or a person or a kill has stopped trading at any time since this order was decided on. */
   endsPurchase(market: Market, orderId: number): boolean;
+  /** Whether this market, and each in which the desk holds something, has a bid and an ask. */
+  canValue(market: Market): boolean;
   /** How far from a price a market order may trade, as a fraction. */
   collar(market: Market): number;
   /** @param orderId the alert lasts as long as this order */

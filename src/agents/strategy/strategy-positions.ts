@@ -79,6 +79,8 @@ export class StrategyPositions {
     const beforeQty = this.trades.heldQty(market);
     this.trades.add(step);
     if (beforeQty === 0 || beforeQty * heldQty > 0) return;
+    // A flatten or a sale by hand must not be followed by a way out that has become an entry.
+    if (step.exitReason === "outside") this.#endReductions(market, beforeQty);
     for (const own of this.#orders.working.in(market)) {
       const isExit = own.order.reduceOnly === true && directionOf(own) * beforeQty < 0;
       if (own.isForNext === true) this.#orders.note(own, { isForNext: false });
@@ -88,16 +90,18 @@ export class StrategyPositions {
   }
 
   #onStopped(market: Market, heldQty: number): void {
+    this.#endReductions(market, heldQty);
+    for (const own of this.#orders.working.in(market))
+      if (directionOf(own) * heldQty > 0 && own.goal !== undefined && own.isForNext !== true) this.#orders.end(own);
+  }
+
+  #endReductions(market: Market, heldQty: number): void {
     const working = this.#orders.working.in(market).filter(({ isUnwanted }) => isUnwanted !== true);
     const closers = working.filter(
       (own) => directionOf(own) * heldQty < 0 && (own.order.oco?.side ?? own.order.side) === own.order.side,
     );
     const present = closers.filter(({ isForNext }) => isForNext !== true);
-    const purchases = working.filter(
-      (own) => directionOf(own) * heldQty > 0 && own.goal !== undefined && own.isForNext !== true,
-    );
-    for (const own of [...purchases, ...endedByStop(present, lotsOf(market, Math.abs(heldQty)), asClosing)])
-      this.#orders.end(own);
+    for (const own of endedByStop(present, lotsOf(market, Math.abs(heldQty)), asClosing)) this.#orders.end(own);
   }
 }
 

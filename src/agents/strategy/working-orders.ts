@@ -33,6 +33,8 @@ export interface OwnOrder {
   isForNext?: boolean;
   /** Whether the desk has taken it out of the way of a stop or a close. */
   isDisplaced?: boolean;
+  /** When it is next sent back. */
+  dueMs?: number;
   /** Whether a `close` or a `target` has counted on its cancel, so that a late fill of it must be undone. */
   isOverruled?: boolean;
   /** Whether it waits until the earlier market orders in its market are done. */

@@ -1,13 +1,15 @@
-import { activeLeg, claimOf, isTriggered } from "../model/contingent-order.ts";
+import type { Lots } from "../../core/units.ts";
+import { activeLeg, claimOf, isTriggered, isWaitingLimit } from "../model/contingent-order.ts";
 import type { ContingentOrder } from "../model/contingent-order.ts";
 import type { OrderPlan } from "../model/order-record.ts";
 import { FLATTEN, WINDOW_END, closerOf, givesWay } from "../model/right-of-way.ts";
 import type { Closer } from "../model/right-of-way.ts";
 import { displace } from "../order-path/closing-orders.ts";
+import { isTaking } from "../risk/exit-price.ts";
 import { isClosing } from "../risk/trading-window.ts";
 import type { ContingentBook } from "./contingent-book.ts";
 import type { ContingentOrdersHost } from "./contingent-host.ts";
-import { heldLots } from "./contingent-parts.ts";
+import { heldLots, targetLots } from "./contingent-parts.ts";
 
 /** Whether an exit with a limit must not be sent for now, because it would block a more urgent way out. */
 export function mustStandBack(
@@ -56,6 +58,28 @@ export function recallCopies(stop: ContingentOrder, book: ContingentBook, { path
   if (closingLots >= heldLots(stop, path)) return true;
   for (const { plan } of copies) path.execution.cancel(plan.number);
   return false;
+}
+
+/**
+ * A strategy's farther limit orders may hold the lots of a take-profit. Once the price is there, the farthest gives way.
+ * @returns whether there are such orders
+ */
+export function clearWayForTarget(exit: ContingentOrder, offeredLots: Lots, { path }: ContingentOrdersHost): boolean {
+  const { desk } = path.risk;
+  const isTarget = exit.slice?.target !== undefined || isWaitingLimit(exit);
+  if (!isTarget || isTriggered(exit) || offeredLots >= targetLots(exit, desk)) return false;
+  const { agent, market } = exit;
+  const { side, limitTicks } = activeLeg(exit);
+  const farthest = path.execution.orders.working
+    .filter(({ plan }) => plan.agent === agent && plan.market === market && plan.side === side)
+    .filter(({ plan }) => plan.label?.joins !== undefined && closerOf(plan).reach < claimOf(exit).reach)
+    .sort((a, b) => closerOf(a.plan).reach - closerOf(b.plan).reach)
+    .at(0);
+  if (farthest?.isUnwanted === false && isTaking({ market, side, limitTicks }, desk)) {
+    farthest.isDisplaced = true;
+    path.execution.cancel(farthest.plan.number);
+  }
+  return farthest !== undefined;
 }
 
 function claimOfWorking(plan: OrderPlan, book: ContingentBook): Closer {

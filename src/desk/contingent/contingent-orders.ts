@@ -11,7 +11,7 @@ import type { Intent } from "../model/intent.ts";
 import type { MarketEvent } from "../model/market-event.ts";
 import type { OrderRecord } from "../model/order-record.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
-import { clearWay, mustStandBack, recallCopies } from "./clear-way.ts";
+import { clearWay, clearWayForTarget, mustStandBack, recallCopies } from "./clear-way.ts";
 import { ContingentBook } from "./contingent-book.ts";
 import type { ContingentOrdersHost } from "./contingent-host.ts";
 import {
@@ -261,7 +261,9 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     const others = [...parts].filter((part) => !isCurrent(part, order));
     this.#cancel(others);
     if (others.length > 0) return;
-    const open = this.stops.holdsTarget(order) ? 0 : Math.min(shareLots, wantedLots(order, parts, this.#host.path));
+    const offeredLots = Math.min(shareLots, wantedLots(order, parts, this.#host.path));
+    const open = this.stops.holdsTarget(order) ? 0 : offeredLots;
+    if (clearWayForTarget(order, offeredLots, this.#host)) this.stops.heldTargets[order.market].add(order);
     if (open <= 0 && parts.size === 0) {
       if (isSpent(order, this.#host.path)) this.#end(order, "none");
       return;

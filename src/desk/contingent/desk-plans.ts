@@ -72,7 +72,8 @@ export class DeskPlans {
     const entryTicks = this.#averageTicks(holder);
     for (const { legs, lots } of alone)
       plan.adopt(newSlice(this.#newId(), { lots, entryTicks, exits: exitsOfLegs(legs) }));
-    const touchTicks = closingTicks(plan, this.#host.path.risk.desk.references[holder.market]);
+    const { references, lastMidTicks } = this.#host.path.risk.desk;
+    const touchTicks = closingTicks(plan, references[holder.market]) || lastMidTicks[holder.market];
     plan.set(update, touchTicks || Math.round(entryTicks), this.#newId);
     if (JSON.stringify(plan.state) !== before) this.#publish(holder, plan);
   }

@@ -49,6 +49,8 @@ export interface ContingentOrder {
   readonly endsWhenFlat?: true;
   /** An order that may still open that position. */
   readonly entry?: number;
+  /** For a waiting limit order that is not reduce-only. It is an exit only while it fits the position. */
+  readonly mayOpen?: boolean;
   /** Set if it stands for a slice of a position's plan, which alone changes it. */
   readonly slice?: SliceLevels;
   /** The remaining lots, shared by all legs. */

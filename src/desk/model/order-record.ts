@@ -69,7 +69,7 @@ export interface OrderRecord {
   sentNs: Nanos | undefined;
   /** Whether it is to be canceled as soon as it is known where it stands. */
   isUnwanted: boolean;
-  /** Whether it is a strategy's reversal that was canceled to let the position close first. The strategy sends it again. */
+  /** Whether it is a strategy's order that was canceled only to let an exit go first. The strategy sends it again. */
   isDisplaced: boolean;
   /** Consecutive status queries. */
   queries: number;

@@ -120,15 +120,30 @@ export class BarSession {
         if (desk.kill.engaged.some(({ by }) => by === SHUTDOWN)) return;
         const reason = outcome.kind === "denied" ? outcome.reason : outcome.clampedBy;
         if (label !== undefined && reason !== undefined && reason !== "reducingOnly")
-          watchedOf(agent)?.refusals.push({ ...about(market), reason, isCut: outcome.kind !== "denied" });
+          watchedOf(agent)?.refusals.push({
+            ...about(market),
+            reason,
+            orderId: label.orderId,
+            isCut: outcome.kind !== "denied",
+          });
       },
       onFinal: ({ plan, status, reason }) => {
         if (status === "rejected" && plan.label !== undefined)
-          watchedOf(plan.agent)?.refusals.push({ ...about(plan.market), reason, isCut: false });
+          watchedOf(plan.agent)?.refusals.push({
+            ...about(plan.market),
+            reason,
+            orderId: plan.label.orderId,
+            isCut: false,
+          });
       },
-      onFill: ({ market, side, qtyLots }, _order, outcome) => {
+      onFill: ({ market, side, qtyLots }, order, outcome) => {
         const qty = (side === Side.buy ? 1 : -1) * qtyOf(desk.options.markets[market], qtyLots);
-        if (outcome.kind === "booked") watchedOf(outcome.subAccount)?.fills.push({ ...about(market), qty });
+        const watched = outcome.kind === "booked" ? watchedOf(outcome.subAccount) : undefined;
+        watched?.fills.push({ ...about(market), qty });
+        // A refusal that a later attempt has made good is no difference.
+        const standing =
+          watched?.refusals.filter(({ orderId, isCut }) => isCut || orderId !== order?.plan.label?.orderId) ?? [];
+        watched?.refusals.splice(0, Infinity, ...standing);
       },
     });
   }

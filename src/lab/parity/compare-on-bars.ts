@@ -29,7 +29,7 @@ export interface SessionFacts {
   readonly orders: BarOrder[];
   /** Sales are negative. */
   readonly fills: (Event & { readonly qty: number })[];
-  readonly refusals: (Event & { readonly reason: string; readonly isCut: boolean })[];
+  readonly refusals: (Event & { readonly reason: string; readonly isCut: boolean; readonly orderId?: number })[];
   /** The closes that it could trade on, with the number of their bars. */
   readonly closes: Map<number, number>;
   /** When it restarted without a saved state. */

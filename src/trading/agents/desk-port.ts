@@ -93,8 +93,10 @@ export class DeskPort implements StrategyPort, StrategyStore {
   }
 
   price(market: Market): number {
-    const reference = this.#parts.desk.path.risk.desk.references[this.markets.indexOf(market)];
-    return priceOf(market, midHalfTicks(reference) / 2 || reference.lastTicks || this.holding(market).averageTicks);
+    const { references, lastMidTicks } = this.#parts.desk.path.risk.desk;
+    const at = this.markets.indexOf(market);
+    const knownTicks = midHalfTicks(references[at]) / 2 || references[at].lastTicks || lastMidTicks[at];
+    return priceOf(market, knownTicks || this.holding(market).averageTicks);
   }
 
   rate({ instrument }: Market): number {
@@ -231,6 +233,14 @@ export class DeskPort implements StrategyPort, StrategyStore {
     );
     const isKilled = desk.kill.engaged.some((kill) => scopes.includes(kill.scope) && endsPurchases(kill));
     return isAtLossLimit || isKilled || memory.orderOf(this.#made.name, orderId)?.isKilled === true;
+  }
+
+  canValue(market: Market): boolean {
+    const { references, exposure, scopes } = this.#parts.desk.path.risk.desk;
+    return this.markets.every(
+      (each, at) =>
+        midHalfTicks(references[at]) > 0 || (each !== market && exposure.held(scopes.portfolio.row, at) === 0),
+    );
   }
 
   collar(market: Market): number {

@@ -59,8 +59,10 @@ export class HeldPurchases {
         !this.#selling.has(`${agent} ${market}`) &&
         this.#riskOf(agent).exposure.closable(agent, market, side) > 0);
     const queue = this.#held.get(`${agent} ${market}`);
+    // A stop entry behind a sale would be taken for a stop-loss of the lots that are being sold.
+    const isBehindSale = request.legs !== undefined && this.#selling.has(`${agent} ${market}`);
     if (queue !== undefined) queue.push({ agent, market, request });
-    else if (isPlain(request) && !reduces) {
+    else if ((isPlain(request) || isBehindSale) && !reduces) {
       this.#held.set(`${agent} ${market}`, [{ agent, market, request }]);
       this.#lookSoon();
     } else {

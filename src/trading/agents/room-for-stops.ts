@@ -26,10 +26,15 @@ export class RoomForStops implements DeskObserver {
     if (this.#mayWait(order) && this.#contingent.stops.lacksRoom(order.plan)) this.#direct.yieldToStop(order);
   }
 
-  /** A stop may be set after the orders. */
   onValued(): void {
     if (this.#path.accounts.followers.size === 0) return;
+    // A stop may be set after the orders.
     for (const order of this.#path.execution.orders.working) this.onSettled(order);
+    // One that no longer fits the position goes back to its strategy, which knows whether it may open another.
+    for (const order of this.#contingent.all) {
+      const closableLots = this.#path.risk.desk.exposure.closable(order.agent, order.market, order.legs[0].side);
+      if (order.mayOpen === true && order.lots > closableLots) this.#contingent.cancel(order.number, "none");
+    }
   }
 
   #mayWait(order: OrderRecord): boolean {

@@ -110,12 +110,14 @@ export class WaitingOrders implements DeskObserver {
 
   /** Takes over what is left of a limit order, whose lots a stop needs at the exchange. It leaves when its price is there. */
   keepLimit(
-    { agent, market, side, limitTicks, label }: ReportedOrder & Pick<OrderPlan, "label">,
+    { agent, market, side, limitTicks, label, reduceOnly }: ReportedOrder & Pick<OrderPlan, "label" | "reduceOnly">,
     order: Pick<OrderEvent, "orderId" | "leavesLots" | "filledLots">,
   ): void {
     const { orderId, leavesLots: lots, filledLots } = order;
     const legs = [{ side, triggerTicks: undefined, limitTicks }];
-    const { number } = this.contingent.hold({ agent, market, legs, lots, isExit: true, endsWhenFlat: true, label });
+    const mayOpen = !reduceOnly && !sellsOwnCoinsOnly(this.#dependencies.path.risk.desk, market);
+    const terms = { agent, market, legs, lots, label, mayOpen };
+    const { number } = this.contingent.hold({ ...terms, isExit: true, endsWhenFlat: true });
     this.#agentOrders.add(number, { agent, orderId, wantedLots: filledLots + lots, isBracket: false });
   }
 
@@ -125,7 +127,7 @@ export class WaitingOrders implements DeskObserver {
     const known = old && this.#agentOrders.agentOrderOf(old.number);
     if (old === undefined || known === undefined || !isWaitingLimit(old)) return false;
     const filledLots = known.wantedLots - old.lots;
-    const terms = { ...old, side: old.legs[0].side, limitTicks: priceTicks };
+    const terms = { ...old, side: old.legs[0].side, limitTicks: priceTicks, reduceOnly: old.mayOpen !== true };
     const order = { orderId, leavesLots: qtyLots - filledLots, filledLots };
     if (priceTicks < 1 || qtyLots < 1) this.#reports.refused(old, orderId, "invalidIntent");
     else if (this.contingent.sentLots(old.number) > 0) this.#reports.refused(old, orderId, "tooLate");
@@ -309,7 +311,7 @@ export class WaitingOrders implements DeskObserver {
     );
   }
 
-  #onEnded({ number, agent, market, legs, active = 0, lots }: ContingentOrder, reason: string): void {
+  #onEnded({ number, agent, market, legs, active = 0, lots, mayOpen }: ContingentOrder, reason: string): void {
     const agentOrder = this.#agentOrders.agentOrderOf(number);
     // An order with exits may be filled further, and then have some again.
     const { execution } = this.#dependencies.strategies.pathWith(number);
@@ -320,10 +322,11 @@ export class WaitingOrders implements DeskObserver {
     const filledLots = agentOrder.wantedLots - lots;
     const ended = reason === "none" || reason === "canceledByOwner" ? "canceled" : "denied";
     const status = reason === "expired" ? reason : ended;
+    const cause = mayOpen === true && reason === "none" ? "flattening" : reason;
     this.#reports.order(
       order,
       { status, orderId: agentOrder.orderId, qtyLots: lots, leavesLots: 0, filledLots },
-      status === "expired" ? "none" : reason,
+      status === "expired" ? "none" : cause,
     );
   }
 }

@@ -113,9 +113,9 @@ export class WantedCalls {
       for (const other of position.opposing)
         other.isInDoubt ||= !other.isStop && (other.reduceOnly || price === undefined);
     if (price !== undefined) {
-      // On spot a sale is cut to the coins that resting targets have left free.
+      // A sale on spot, and any reduce-only order, is cut to the lots that resting targets have left free.
       const targets = position.parcels.flatMap((parcel) => targetsOf(parcel, position.nowMs));
-      const mayBeCut = position.isSpot && isOpposing && qty > freeQty - totalQty(targets);
+      const mayBeCut = (position.isSpot || reduceOnly) && isOpposing && qty > freeQty - totalQty(targets);
       const expiresMs = expireAfter === undefined ? Infinity : position.nowMs + msOf(expireAfter);
       position.orders.push({
         tag,
