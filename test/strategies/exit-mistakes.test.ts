@@ -12,6 +12,7 @@ test.each<[object, string]>([
   [{ value: 100 }, "order: expected exactly one of qty, value, equity and risk, found qty and value"],
   [{ qty: undefined, equity: 0.25 }, "order.equity: expected a per cent as text"],
   [{ qty: undefined, risk: "1%" }, "order.risk: expected a stop in exits"],
+  [{ stopLoss: "2%" }, "order.stopLoss: expected it inside exits"],
   [{ expireAfter: 3 }, "order.expireAfter: expected a length"],
   [{ exits: { stopLoss: "2%", stopPrice: 98 } }, "exits: expected stopLoss or stopPrice, found both"],
   [{ exits: { takeProfit: "2%", targets: [{ at: "1%" }] } }, "exits: expected takeProfit or targets, found both"],
@@ -42,6 +43,7 @@ test.each<[string, number, Steps]>([
   ["A stop price of 0.02 is far", 1, { 1: (agent) => agent.buy("A", { qty: 1, exits: { stopPrice: 0.02 } }) }],
   ["0.02 is far from the price of A", 1, { ...LONG, 2: (agent) => agent.setExits("A", { stopPrice: 0.02 }) }],
   ["A trail of 0.01", 1, { 1: (agent) => agent.buy("A", { qty: 1, exits: { trail: 0.01 } }) }],
+  ["losing side, and was denied", 0, { 1: (agent) => agent.buy("A", { qty: 1, exits: { targets: [{ at: 0.02 }] } }) }],
   ["1 tiny position was left", 2, { ...LONG, 2: (agent) => agent.sell("A", { qty: 299 }) }],
   [
     "never expires",

@@ -195,3 +195,15 @@ test("a backtest does not sell an addition at a high that may have come before i
   const { fills } = inBacktest(scripted(steps), { closes: { A: [100] }, past: 0 }, { bars });
   expect(fills.map(({ price }) => price)).toEqual([100, 96]);
 });
+
+test("a bar that reaches a target and its break-even stop takes both, and counts as ambiguous", () => {
+  const exits = { stopLoss: "5%", targets: [{ at: "2%", share: 0.5, thenStop: "entry" }] };
+  const rows = [
+    [100, 100, 100, 100, 2],
+    [100, 103, 99, 101, 2],
+  ];
+  const bars = Object.assign(barsOf(rows, BAR_MS, START_MS), { symbol: "A" });
+  const agent = scripted({ 1: (self) => self.buy("A", { qty: 10, exits }) });
+  const { fills, counts } = inBacktest(agent, { closes: { A: [100] }, past: 0 }, { bars });
+  expect([fills.map(({ price }) => price), counts.ambiguousBars]).toEqual([[100, 102, 100], 1]);
+});

@@ -16,7 +16,7 @@ const STEPS_MAX = 100;
 type Word = keyof PlainExits;
 
 /** The field that each word sets or removes. Words with the same one stand for one thing. */
-const PART_OF = {
+export const PART_OF = {
   stopLoss: "stopTicks",
   stopPrice: "stopTicks",
   takeProfit: "profitTicks",

@@ -8,9 +8,9 @@ import type { NewOrder } from "../new-order.ts";
 import { lotsOf, priceOf, qtyOf, ticksOf } from "../strategy/plain-numbers.ts";
 import type { TradeOptions } from "../strategy/strategy-calls.ts";
 import { CONVERTED, FLAG, TAG } from "./argument-shapes.ts";
-import { checkedExits, durationOf, fractionOf } from "./checked-exits.ts";
+import { PART_OF, checkedExits, durationOf, fractionOf } from "./checked-exits.ts";
 import { stepsOf } from "./decimal-amounts.ts";
-import { check, fields, numberThat, optional } from "./shape.ts";
+import { check, fields, isObject, numberThat, optional } from "./shape.ts";
 
 const SIZES = ["qty", "value", "equity", "risk"] as const;
 const OPTIONS = fields<TradeOptions>(
@@ -37,6 +37,9 @@ type Unsized = Omit<NewOrder, "qtyLots">;
 /** The order that `buy` or `sell` stands for. @throws {TypeError} */
 export function checkedTrade(agent: HostedAgent, market: Market, side: SideName, options: TradeOptions): NewOrder {
   const place = `${side}: order`;
+  const stray = isObject(options) ? Object.keys(options).find((key) => Object.hasOwn(PART_OF, key)) : undefined;
+  if (stray !== undefined)
+    throw new TypeError(`${place}.${stray}: expected it inside exits, as exits: { ${stray}: … }`);
   check(place, OPTIONS, options);
   const { qty, price, exits, expireAfter, reduceOnly, tag } = options;
   const order: Unsized = {

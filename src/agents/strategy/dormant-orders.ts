@@ -71,10 +71,12 @@ export class DormantOrders {
     }
     if (goal === undefined) {
       // A stop or a close needs its side of the book clear. A reversal comes back afterwards.
-      const isRefused = (status === "denied" || status === "rejected") && isPassing(status, reason);
+      const isRefused =
+        (status === "denied" || status === "rejected") && reason !== "reducingOnly" && isPassing(status, reason);
       own.isDisplaced = isRefused ? own.isDisplaced === true : reason === "flattening";
       if (isRefused) own.dueMs = unixMsOf(this.#host) + REFUSED_MS;
-      if (!own.isDisplaced || own.isUnwanted === true) return event;
+      if (!own.isDisplaced) return event;
+      if (own.isUnwanted === true) return isRefused ? event : { ...event, reason: "canceledByOwner" };
       this.ids.add(own.id);
       return undefined;
     }

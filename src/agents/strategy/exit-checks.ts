@@ -17,8 +17,13 @@ export function stopBeyond({ stopTicks }: ExitChange, direction: Direction, pric
 
 /** Whether an entry at this price would be closed at once by the prices among these exits. */
 export function isOutside(exits: ExitChange, direction: Direction, priceTicks: Ticks): boolean {
+  return stopBeyond(exits, direction, priceTicks) >= 0 || targetBehind(exits, direction, priceTicks) >= 0;
+}
+
+/** By how many ticks a price has passed the first take-profit; NaN without either. */
+export function targetBehind(exits: ExitChange, direction: Direction, priceTicks: Ticks): number {
   const profitTicks = exits.profitTicks ?? exits.partials?.at(0)?.profitTicks ?? NaN;
-  return stopBeyond(exits, direction, priceTicks) >= 0 || direction * (priceTicks - profitTicks) >= 0;
+  return direction * ((priceTicks || NaN) - profitTicks);
 }
 
 /** What is suspicious about the prices among these exits, for the user. */

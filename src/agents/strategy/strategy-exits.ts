@@ -4,7 +4,7 @@ import type { ExitChange, Exits } from "../../desk/model/exits.ts";
 import type { PendingExits } from "../../desk/model/position-plan.ts";
 import type { AgentHost } from "../hosted-agent.ts";
 import type { Market } from "../market.ts";
-import { STOP_BEYOND_MAX, doubtsAbout, isOutside, stopBeyond } from "./exit-checks.ts";
+import { STOP_BEYOND_MAX, doubtsAbout, isOutside, stopBeyond, targetBehind } from "./exit-checks.ts";
 import { ticksOf } from "./plain-numbers.ts";
 import { directionOf, isAtMarket, isStopOrder, lotsAfter, passesFlat } from "./position-orders.ts";
 import type { OwnOrder, WorkingOrders } from "./working-orders.ts";
@@ -89,13 +89,13 @@ export class StrategyExits {
     const priceTicks = ownTicksOf(own) ?? ticksOf(market, port.price(market));
     for (const doubt of doubtsAbout(exits, market, directionOf(own), priceTicks)) port.notice(doubt);
     const beyond = stopBeyond(exits, directionOf(own), priceTicks);
-    const isMistake = beyond > (ownTicksOf(own) === undefined && own.source !== "trade" ? STOP_BEYOND_MAX : 0);
-    if (beyond > 0)
-      port.notice(
-        `an entry in ${market.symbol} had its stop beyond the price, ${isMistake ? "and was denied" : "which closes it at once"}`,
-      );
+    const isStopWrong = beyond > (ownTicksOf(own) === undefined && own.source !== "trade" ? STOP_BEYOND_MAX : 0);
+    if (beyond > 0) port.notice(wrongSideText(market, "its stop beyond the price", isStopWrong));
+    const isTargetPassed = targetBehind(order.exits ?? {}, directionOf(own), priceTicks) > 0;
+    const isTargetWrong = isTargetPassed && own.source === "trade";
+    if (isTargetPassed) port.notice(wrongSideText(market, "its take-profit on the losing side", isTargetWrong));
     // Without a valid stop every host denies it, and counts and reports that as usual.
-    return isMistake ? { stopTicks: NaN } : exits;
+    return isStopWrong || isTargetWrong ? { stopTicks: NaN } : exits;
   }
 
   /** An entry beyond the new stop or take-profit belongs to a later position, and keeps its exits. */
@@ -135,4 +135,8 @@ function canCarry(own: OwnOrder): boolean {
 /** Undefined for a market order. */
 function ownTicksOf({ order }: OwnOrder): Ticks | undefined {
   return order.orderType === "market" ? undefined : (order.triggerTicks ?? order.priceTicks);
+}
+
+function wrongSideText({ symbol }: Market, what: string, isDenied: boolean): string {
+  return `an entry in ${symbol} had ${what}, ${isDenied ? "and was denied" : "which closes it at once"}`;
 }

@@ -262,6 +262,7 @@ export class StrategyOrders implements OrderOutlet {
       const own = { ...(fromPlain(market, terms) as OwnOrder), id, market };
       this.working.keep(own);
       if (own.expiresMs !== undefined) this.#expiring.add(own);
+      own.isDisplaced = !atHost.has(id) && own.order.orderType !== "market";
       if (!atHost.has(id)) this.dormant.ids.add(id);
       else if (own.isUnwanted === true) this.cancel(market, id);
       else if (own.change !== undefined) this.replace(market, id, own.change);

@@ -106,7 +106,7 @@ export class StrategyPositions {
 }
 
 function asClosing(own: OwnOrder): ClosingOrder {
-  const { orderType, reduceOnly = false, exits } = own.order;
+  const { orderType, reduceOnly = false, exits = own.newExits } = own.order;
   const plainKind = orderType === "market" ? "market" : "limit";
   return {
     lots: own.leavesLots,

@@ -31,7 +31,7 @@ export interface OwnOrder {
   newExits?: Exits | undefined;
   /** Whether it was sent behind a close, and so belongs to the next position. */
   isForNext?: boolean;
-  /** Whether the desk has taken it out of the way of a stop or a close. */
+  /** Whether the desk has taken it away, for an exit or a restart, and it is on its way back. */
   isDisplaced?: boolean;
   /** When it is next sent back. */
   dueMs?: number;

@@ -78,7 +78,7 @@ export class RestingStops {
     if (this.#desk.rules[market] === undefined || isTriggered(exit)) return false;
     if (exit.active === undefined || !exit.isExit || !this.#competesForLots(exit)) return false;
     const stop = restingStopOf(exit);
-    if (stop === undefined && !(isWaitingLimit(exit) && this.#stopLots(exit) > 0)) return false;
+    if (stop === undefined && !(isWaitingLimit(exit) && this.stopLots(exit) > 0)) return false;
     const resting = this.#host.path.execution.orders.stopsOf(agent, market);
     if (stop?.targetTicks !== undefined && resting.some(({ plan }) => plan.stop?.targetTicks === stop.targetTicks))
       return true;
@@ -90,7 +90,7 @@ export class RestingStops {
   /** Whether an agent's working orders on a side hold lots that its stops need to rest. */
   lacksRoom(order: Holder & { readonly side: Side }): boolean {
     if (!this.#competesForLots(order)) return false;
-    return this.#stopLots(order) > lotsForStops(this.#host.path.execution, this.#desk, order, order.side);
+    return this.stopLots(order) > lotsForStops(this.#host.path.execution, this.#desk, order, order.side);
   }
 
   /** Whether the price has passed both trigger and limit of one of a position's stop-limits. */
@@ -111,7 +111,7 @@ export class RestingStops {
     return rivals.length > 0 && rivals.every(({ isUnwanted }) => isUnwanted);
   }
 
-  #stopLots({ agent, market }: Holder): Lots {
+  stopLots({ agent, market }: Holder): Lots {
     let lots = 0;
     for (const exit of this.#book.exitsOf(agent, market)) if (restingStopOf(exit) !== undefined) lots += exit.lots;
     return lots;

@@ -176,7 +176,9 @@ export class DeskMonitor implements DeskObserver {
         const { venue, listed } = listing.markets[market];
         const lots = exposure.held(agent, market);
         const subject = `${roster.agents[agent]} ${listed.instrument.symbol} at ${listing.venues[venue]}`;
-        const isOver = (): boolean => exposure.held(agent, market) * lots <= 0;
+        // The next position must not keep the alert of this one alive.
+        let wasClosed = false;
+        const isOver = (): boolean => (wasClosed ||= exposure.held(agent, market) * lots <= 0);
         this.#raise({ name: alarm.kind, subject, detail: `${lots} lots are open: ${reason}`, isOver });
         return;
       }

@@ -117,8 +117,8 @@ export function takeBackClosers(
 
 /** Cancels an order whose lots a more urgent way out needs. */
 export function displace(order: OrderRecord, execution: Execution, { exposure }: RiskDesk): void {
-  const { number, agent, market, side, label, reduceOnly } = order.plan;
-  const opens = label?.joins === "equal" || openLotsOf([order]) > exposure.closable(agent, market, side);
+  const { number, agent, market, side, label, reduceOnly, exits } = order.plan;
+  const opens = exits !== undefined || openLotsOf([order]) > exposure.closable(agent, market, side);
   order.isDisplaced ||= label?.joins !== undefined && opens && !reduceOnly && !order.isUnwanted;
   execution.cancel(number);
 }

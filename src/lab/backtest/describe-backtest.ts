@@ -44,7 +44,7 @@ const HINTS: Readonly<Record<string, string>> = {
   reducingOnly: "a closing order found nothing left to close",
   restricted: "the symbol was restricted, or outside of its inUniverse",
   maxQty: "use a larger --lot",
-  invalidIntent: "check for quantities below one lot and for missing prices",
+  invalidIntent: "check for quantities below one lot and for missing prices, or exits on the wrong side",
 };
 
 /** What the report says about a backtest's assumptions, and the findings that need no second run. */
@@ -58,6 +58,7 @@ export function describeBacktest(
   } = backtest;
   const series = traded.map(({ bars }) => bars);
   const layer = settings.marketModel?.layer ?? "bars";
+  const notices = [...noticeFindings(backtest)];
   const { stamps, findings } = modelFindings(backtest.stage.agents, backtest.stage.startMs);
   return {
     ...(stamps.length > 0 && { stamps }),
@@ -66,10 +67,12 @@ export function describeBacktest(
     findings: [
       ...findings,
       ...findingsOfData(backtest),
+      // The terminal shows the first warnings only, and these explain denied orders.
+      ...notices.filter(({ check }) => check === "exits"),
       ...orderFindings(backtest),
       ...incidents.findings(),
       ...fundingFindings(backtest),
-      ...noticeFindings(backtest),
+      ...notices.filter(({ check }) => check !== "exits"),
       ...instrumentFindings(traded, settings, barMs),
       ...benchmarkFindings(backtest),
     ],

@@ -2,9 +2,11 @@ import type { ContingentOrders } from "../../desk/contingent/contingent-orders.t
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import type { OrderRecord } from "../../desk/model/order-record.ts";
 import { isSettled } from "../../desk/model/order-status.ts";
+import { displace } from "../../desk/order-path/closing-orders.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
 import { openLotsOf } from "../../desk/order-path/yielding-orders.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
+import { oppositeOf } from "../../model/side.ts";
 import type { DirectOrders } from "./direct-orders.ts";
 
 /**
@@ -29,12 +31,25 @@ export class RoomForStops implements DeskObserver {
   onValued(): void {
     if (this.#path.accounts.followers.size === 0) return;
     // A stop may be set after the orders.
-    for (const order of this.#path.execution.orders.working) this.onSettled(order);
-    // One that no longer fits the position goes back to its strategy, which knows whether it may open another.
-    for (const order of this.#contingent.all) {
-      const closableLots = this.#path.risk.desk.exposure.closable(order.agent, order.market, order.legs[0].side);
-      if (order.mayOpen === true && order.lots > closableLots) this.#contingent.cancel(order.number, "none");
+    for (const order of this.#path.execution.orders.working) {
+      this.onSettled(order);
+      this.#returnIfReversed(order);
     }
+    // One that no longer fits the position, or has no stop to yield to, goes back to its strategy as a plain order.
+    for (const order of this.#contingent.all) {
+      if (order.mayOpen !== true) continue;
+      const closableLots = this.#path.risk.desk.exposure.closable(order.agent, order.market, order.legs[0].side);
+      if (order.lots > closableLots || this.#contingent.stops.stopLots(order) === 0)
+        this.#contingent.cancel(order.number, "none");
+    }
+  }
+
+  /** Beside a stop, a plain order is reduce-only at the exchange. Once the position has turned around, it could never fill. */
+  #returnIfReversed(order: OrderRecord): void {
+    const { agent, market, side, label, reduceOnly, reducesAccount } = order.plan;
+    if (label?.joins === undefined || reduceOnly || reducesAccount !== true) return;
+    const { execution, risk } = this.#path;
+    if (risk.desk.exposure.closable(agent, market, oppositeOf(side)) > 0) displace(order, execution, risk.desk);
   }
 
   #mayWait(order: OrderRecord): boolean {

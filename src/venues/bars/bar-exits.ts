@@ -9,13 +9,13 @@ import { trailedTrigger } from "../../desk/model/order-leg.ts";
 import type { Leg } from "../../desk/model/order-leg.ts";
 import { PositionPlan } from "../../desk/model/position-plan.ts";
 import type { Cause, ExitUpdate } from "../../desk/model/position-plan.ts";
-import { isBare, newSlice } from "../../desk/model/slice.ts";
+import { afterTargetFill, isBare, newSlice } from "../../desk/model/slice.ts";
 import type { Slice } from "../../desk/model/slice.ts";
 import { endedByStop } from "../../desk/model/stopped-orders.ts";
 import type { ClosingOrder } from "../../desk/model/stopped-orders.ts";
 import { Side } from "../../model/side.ts";
 import { barOrder, isOfStrategy, leastLotsAt, signOf } from "./bar-order.ts";
-import type { BarFill, BarOrder, FillRules } from "./bar-order.ts";
+import type { BarFill, BarOrder, FillRules, TickBar } from "./bar-order.ts";
 
 interface Orders {
   readonly all: BarOrder[];
@@ -87,7 +87,10 @@ export class BarExits {
       order.legs[0].side !== side && order.filledLots > 0 && plan.sliceFor(this.#causeOf(order))?.id === stop.sliceId;
     const entries = stop.isExit ? others.filter(isOwnEntry) : [];
     const closers = others.filter((order) => isOfStrategy(order) && order.legs.every((leg) => leg.side === side));
-    for (const order of [...entries, ...endedByStop(closers, Math.abs(plan.state.lots), asClosing)])
+    for (const order of [
+      ...entries,
+      ...endedByStop(closers, Math.abs(plan.state.lots), (each) => asClosing(each, plan)),
+    ])
       this.#orders.end(order, "canceled", "canceledByOwner");
     if (stop.isExit) plan.fire(stop.sliceId);
   }
@@ -97,6 +100,23 @@ export class BarExits {
     if (order.isExit || signOf(side) * this.plan.state.lots <= 0 || !isOfStrategy(order)) return false;
     const slice = this.plan.sliceFor(this.#causeOf(order));
     return slice !== undefined && this.plan.targetOf(slice) !== undefined;
+  }
+
+  /** Whether the partial targets that a bar reaches move an exit's stop to a price that the bar reaches too. */
+  raisesStopInto(order: BarOrder, { high, low }: TickBar): boolean {
+    if (!order.isExit) return false;
+    const { plan } = this;
+    const { direction } = plan;
+    const bestTicks = direction > 0 ? high : low;
+    const worstTicks = direction > 0 ? low : high;
+    let slice = this.#sliceOf(order);
+    let target = plan.targetOf(slice);
+    while (target !== undefined && direction * (bestTicks - target.ticks) > 0) {
+      if (target.lots >= slice.lots) return false;
+      slice = { ...afterTargetFill(slice, target.lots, direction), lots: slice.lots - target.lots };
+      target = plan.targetOf(slice);
+    }
+    return direction * ((slice.breakEvenTicks ?? NaN) - worstTicks) >= 0;
   }
 
   /** How many lots an exit closes if it trades now, and why. */
@@ -194,12 +214,12 @@ function isSameLeg(one: Leg, other: Leg): boolean {
   return one.triggerTicks === other.triggerTicks && one.limitTicks === other.limitTicks;
 }
 
-function asClosing({ request, leavesLots }: BarOrder): ClosingOrder {
+function asClosing({ request, leavesLots }: BarOrder, { state }: PositionPlan): ClosingOrder {
   const plainKind = request.limitTicks === undefined ? "market" : "limit";
   return {
     lots: leavesLots,
     kind: request.legs === undefined ? plainKind : "stop",
     reduceOnly: request.reduceOnly === true,
-    hasExits: request.label?.joins === "equal",
+    hasExits: request.exits !== undefined || state.pending.some(({ orderId }) => orderId === request.orderId),
   };
 }

@@ -102,6 +102,7 @@ export class BarVenue {
     let hasStop = isAbove || isBelow;
     let entrySign = 0;
     let addsToTarget = false;
+    let raisesStop = false;
     for (const order of this.orders.all) {
       if (order.state === "done") continue;
       for (const leg of order.legs) {
@@ -111,12 +112,13 @@ export class BarVenue {
         hasStop ||= leg.triggerTicks !== undefined;
         entrySign += signOf(leg.side);
         addsToTarget ||= this.orders.exits.addsToTarget(order, leg);
+        raisesStop ||= this.orders.exits.raisesStopInto(order, bar);
       }
     }
-    this.#isAmbiguous = isAbove && isBelow && hasStop;
+    this.#isAmbiguous = (isAbove && isBelow && hasStop) || (raisesStop && !hasStop);
     if (!isAbove && !isBelow) return 0;
-    // Lots that a limit order adds must not be sold at an extreme that may have come before them.
-    if (addsToTarget && !hasStop) return Math.sign(this.#account.lots);
+    // The good extreme first is worse where a target moves the stop into the bar, or an addition could be sold there.
+    if ((addsToTarget || raisesStop) && !hasStop) return Math.sign(this.#account.lots);
     // A position meets its loss first, an entry comes just before its loss, and a breakout goes against the close.
     return -Math.sign(this.#account.lots) || Math.sign(entrySign) || (bar.close < bar.open ? 1 : -1);
   }

@@ -1,6 +1,6 @@
 // What prices and time are to do to a position.
 import { assume, QTY_SLACK } from "./evidence.ts";
-import { msOf, NOTIONAL_MIN, rounded } from "./steps.ts";
+import { NOTIONAL_MIN, msOf, rounded } from "./steps.ts";
 import type { Parcel, Target } from "./wanted-exits.ts";
 import { deadlinesOf, earnStop, follow, priceOfGain, stopOf, targetsOf } from "./wanted-exits.ts";
 import type { WantedOrder, WantedPosition } from "./wanted-position.ts";
@@ -150,5 +150,7 @@ function fillOrder(position: WantedPosition, order: WantedOrder): void {
   const qty = reduceOnly ? Math.min(order.qty, position.qty) : order.qty;
   if (isStop && sign === -position.sign) for (const other of position.opposing) other.isInDoubt = true;
   const claim = isStop ? { why: "a stop order", qty } : { why: "a limit order", qty, price: order.price };
-  position.trade(sign, { ...claim, least: order.isInDoubt && !reduceOnly ? 0 : qty }, order);
+  // A stop that has rested for a part of its lots may be left with too few for another order.
+  const unsellableQty = position.isSpot && isStop && reduceOnly ? NOTIONAL_MIN / order.price : 0;
+  position.trade(sign, { ...claim, least: order.isInDoubt && !reduceOnly ? 0 : qty - unsellableQty }, order);
 }

@@ -34,9 +34,10 @@ export function checkExchange(
   ].map((order) => ({ side: sideOf(order.sign), qty: order.qty, price: order.price, isStop: order.isStop }));
   for (const order of open)
     demand(qtyLike(order, open) <= qtyLike(order, asked) + QTY_SLACK, "nothing rests unasked", { order, asked });
-  // An order against the position waits at the desk if a stop needs its lots.
-  const mayWait = (order: ExchangeOrder): boolean =>
-    order.isStop || (order.side === sideOf(-sign) && stops.length + ownStops(position).length > 0);
+  // An order against the position waits at the desk if a stop needs its lots, or if all of them are on offer already.
+  const isAllOffered = totalQty(open.filter(({ side }) => side === sideOf(-sign))) >= qty - QTY_SLACK;
+  const hasNoRoom = stops.length + ownStops(position).length > 0 || (position.isSpot && isAllOffered);
+  const mayWait = (order: ExchangeOrder): boolean => order.isStop || (order.side === sideOf(-sign) && hasNoRoom);
   const own = asked.slice(0, orders.length);
   for (const order of own)
     demand(mayWait(order) || qtyLike(order, open) >= qtyLike(order, own) - QTY_SLACK, "a limit order rests", {

@@ -108,13 +108,13 @@ export class WantedCalls {
     assumeSides(exits ?? {}, sign, price ?? position.price);
     if (this.#step.blockedUntil !== undefined)
       assume(!isOpposing && price === undefined, "a blocked order is a purchase");
+    const targets = position.parcels.flatMap((parcel) => targetsOf(parcel, position.nowMs));
     // Limits give way to a market order that needs their lots, and reduce-only ones to any order.
-    if (isOpposing && qty > freeQty)
+    if (isOpposing && qty > freeQty - totalQty(targets))
       for (const other of position.opposing)
         other.isInDoubt ||= !other.isStop && (other.reduceOnly || price === undefined);
     if (price !== undefined) {
       // A sale on spot, and any reduce-only order, is cut to the lots that resting targets have left free.
-      const targets = position.parcels.flatMap((parcel) => targetsOf(parcel, position.nowMs));
       const mayBeCut = (position.isSpot || reduceOnly) && isOpposing && qty > freeQty - totalQty(targets);
       const expiresMs = expireAfter === undefined ? Infinity : position.nowMs + msOf(expireAfter);
       position.orders.push({
