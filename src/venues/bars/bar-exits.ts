@@ -103,12 +103,14 @@ export class BarExits {
   }
 
   /** Whether the partial targets that a bar reaches move an exit's stop to a price that the bar reaches too. */
-  raisesStopInto(order: BarOrder, { high, low }: TickBar): boolean {
+  raisesStopInto(order: BarOrder, { open, high, low }: TickBar): boolean {
     if (!order.isExit) return false;
     const { plan } = this;
     const { direction } = plan;
     const bestTicks = direction > 0 ? high : low;
     const worstTicks = direction > 0 ? low : high;
+    // A bar that opens at one extreme has had that one first.
+    if (worstTicks === open) return false;
     let slice = this.#sliceOf(order);
     let target = plan.targetOf(slice);
     while (target !== undefined && direction * (bestTicks - target.ticks) > 0) {
