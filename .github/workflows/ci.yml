@@ -20,7 +20,8 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        part: [unit, examples, model, simulations, workflow, slow, connectors, chain, fleet, python, package, browser]
+        part:
+          [unit, examples, model, simulations, workflow, slow, connectors, chain, fleet, python, ppo, package, browser]
     steps:
       - uses: actions/checkout@v5
         with:
