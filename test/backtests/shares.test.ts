@@ -165,7 +165,7 @@ test("an entry whose stop has the wrong sign is denied, and the next one trades"
     { A: days([100, 100, 100]) },
     [110, 90].map((stopPrice) => [buy(1, { exits: { stopPrice } })]),
   );
-  expect([fillsOf(result), said(result, "universe")]).toEqual([
+  expect([fillsOf(result), said(result, "exits")]).toEqual([
     ["01-03 buy 1 at 100"],
     expect.stringContaining("was denied"),
   ]);

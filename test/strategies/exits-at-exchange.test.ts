@@ -63,6 +63,35 @@ test("a close also covers a purchase that was too far on its way to be canceled"
   expect([account.fills.length, account.lots]).toEqual([2, 0]);
 });
 
+test.each<[string, Steps, CandleDeskOptions, number]>([
+  ["nothing ends a purchase", { 2: (agent) => agent.buy("A", { qty: 50 }) }, {}, 150],
+  [
+    "a loss limit ends a purchase for good",
+    { 2: (agent) => agent.buy("A", { qty: 50 }) },
+    { desk: "limits: [{ scope: portfolio, limit: dailyLossMax, value: 200 }]" },
+    100,
+  ],
+  [
+    "a later target overrules a close",
+    { 2: (agent) => agent.close("A"), 5: (agent) => agent.target({ A: 0.0605 }) },
+    {},
+    60,
+  ],
+])("while orders are refused and the price dips, %s", (_, steps, options, lots) => {
+  const agent = scripted({ 1: (self) => self.buy("A", { qty: 100 }), ...steps });
+  const rig = start(agent, STILL.with(3, 97), options).runTo(1.9);
+  expect(refuseUntil(rig, 6).runTo().accounts[0].lots).toBe(lots);
+});
+
+test("a reversal that was refused does not sell the lots that its stop has sold meanwhile", () => {
+  const steps: Steps = {
+    1: (agent) => agent.buy("A", { qty: 100, exits: { stopLoss: "2%" } }),
+    2: (agent) => agent.sell("A", { qty: 200 }),
+  };
+  const rig = start(scripted(steps), STILL.with(3, 97), { kind: "contract" }).runTo(1.9);
+  expect(refuseUntil(rig, 5).runTo().accounts[0].lots).toBe(0);
+});
+
 test("the desk finishes the close of an agent that is no strategy", () => {
   const agent = defineAgent(() => ({
     onBar(self, { closeMs }) {

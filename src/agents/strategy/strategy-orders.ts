@@ -11,7 +11,15 @@ import { DormantOrders } from "./dormant-orders.ts";
 import { OWED_MS_MIN, newGoal } from "./goals.ts";
 import type { Goal } from "./goals.ts";
 import { fromPlain, marketSavedAs, ticksOf, toPlain } from "./plain-numbers.ts";
-import { directionOf, isAtMarket, isRepeatedBy, lotsAfter, passesFlat, wantedLots } from "./position-orders.ts";
+import {
+  directionOf,
+  isAtMarket,
+  isRepeatedBy,
+  isStopOrder,
+  lotsAfter,
+  passesFlat,
+  wantedLots,
+} from "./position-orders.ts";
 import { StrategyExits } from "./strategy-exits.ts";
 import { unixMsOf } from "./strategy-port.ts";
 import type { HostedFill, OrderSource, OwnOrder } from "./working-orders.ts";
@@ -262,7 +270,7 @@ export class StrategyOrders implements OrderOutlet {
       const own = { ...(fromPlain(market, terms) as OwnOrder), id, market };
       this.working.keep(own);
       if (own.expiresMs !== undefined) this.#expiring.add(own);
-      own.isDisplaced = !atHost.has(id) && own.order.orderType !== "market";
+      own.isDisplaced = !atHost.has(id) && own.order.orderType !== "market" && !isStopOrder(own);
       if (!atHost.has(id)) this.dormant.ids.add(id);
       else if (own.isUnwanted === true) this.cancel(market, id);
       else if (own.change !== undefined) this.replace(market, id, own.change);

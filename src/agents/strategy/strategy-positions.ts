@@ -91,8 +91,13 @@ export class StrategyPositions {
 
   #onStopped(market: Market, heldQty: number): void {
     this.#endReductions(market, heldQty);
-    for (const own of this.#orders.working.in(market))
-      if (directionOf(own) * heldQty > 0 && own.goal !== undefined && own.isForNext !== true) this.#orders.end(own);
+    for (const own of this.#orders.working.in(market)) {
+      if (own.goal === undefined || own.order.reduceOnly === true || own.isForNext === true) continue;
+      // A reversal that is still being tried was sized for the lots that have just gone.
+      const isReversal = directionOf(own) * heldQty < 0;
+      if (isReversal && own.isUnwanted !== true) this.#orders.dormant.giveUp(own, "an exit came first");
+      this.#orders.end(own);
+    }
   }
 
   #endReductions(market: Market, heldQty: number): void {

@@ -56,10 +56,14 @@ const PARTS: readonly (readonly (keyof Exits)[])[] = [
 const FIELDS = PARTS.flat();
 
 export function changedExits(exits: Exits, change: ExitChange): Exits {
-  const replaced: readonly string[] = PARTS.filter((part) => part.some((field) => field in change)).flat();
-  const merged = Object.entries<unknown>({ ...exits, ...change });
-  const kept = merged.filter(([field, value]) => value !== null && (field in change || !replaced.includes(field)));
-  return Object.fromEntries(kept);
+  const merged: ExitChange = { ...exits, ...change };
+  const changed: Record<string, unknown> = {};
+  for (const field of Object.keys(merged) as (keyof Exits)[]) {
+    const isReplaced =
+      !(field in change) && PARTS.some((part) => part.includes(field) && part.some((each) => each in change));
+    if (merged[field] !== null && !isReplaced) changed[field] = merged[field];
+  }
+  return changed;
 }
 
 export function areEqualExits(one: Exits, other: Exits): boolean {

@@ -121,7 +121,9 @@ export function afterPrice(slice: Slice, bestTicks: Ticks, direction: Direction)
 export function afterChange(slice: Slice, change: ExitChange, priceTicks: Ticks, direction: Direction): Slice {
   const exits = changedExits(slice.exits, change);
   const isStopMoved = change.stopTicks !== undefined && change.stopTicks !== slice.exits.stopTicks;
-  const hasNewTargets = sharesOf(exits.partials).join() !== sharesOf(slice.exits.partials).join();
+  const hasNewTargets =
+    exits.partials !== slice.exits.partials &&
+    sharesOf(exits.partials).join() !== sharesOf(slice.exits.partials).join();
   const changed = {
     ...slice,
     exits,

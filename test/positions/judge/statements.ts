@@ -32,8 +32,11 @@ export function checkExchange(
     ...stops.map((stop) => ({ ...stop, sign: -sign, isStop: true })),
     ...targets.map((target) => ({ ...target, sign: -sign, isStop: false })),
   ].map((order) => ({ side: sideOf(order.sign), qty: order.qty, price: order.price, isStop: order.isStop }));
-  for (const order of open)
-    demand(qtyLike(order, open) <= qtyLike(order, asked) + QTY_SLACK, "nothing rests unasked", { order, asked });
+  for (const order of open) {
+    // Asked prices are known only roughly, so each resting price is judged by itself.
+    const atPrice = open.filter(({ price }) => price === order.price);
+    demand(qtyLike(order, atPrice) <= qtyLike(order, asked) + QTY_SLACK, "nothing rests unasked", { order, asked });
+  }
   // An order against the position waits at the desk if a stop needs its lots, or if all of them are on offer already.
   const isAllOffered = totalQty(open.filter(({ side }) => side === sideOf(-sign))) >= qty - QTY_SLACK;
   const hasNoRoom = stops.length + ownStops(position).length > 0 || (position.isSpot && isAllOffered);

@@ -86,7 +86,9 @@ export class WantedCalls {
     if (qty === 0) return;
     if (blockedUntil === "timeout") this.alerts.add("exitBlocked");
     // Orders for the same lots give way to a closing order.
-    if (qty + totalQty(position.opposing) > position.qty) for (const order of position.opposing) order.isInDoubt = true;
+    const targets = position.parcels.flatMap((parcel) => targetsOf(parcel, position.nowMs));
+    if (qty + totalQty([...position.opposing, ...targets]) > position.qty)
+      for (const order of position.opposing) order.isInDoubt = true;
     if (blockedUntil !== "cancel") position.trade(-position.sign, { why, qty, least: qty - slack, most: qty + slack });
   }
 
