@@ -18,6 +18,7 @@ import {
   heirOf,
   heldLots,
   isCurrent,
+  isDeniedAsDust,
   isRefusedAsDust,
   isSpent,
   isTooSmall,
@@ -27,6 +28,7 @@ import {
 } from "./contingent-parts.ts";
 import { DeskPlans } from "./desk-plans.ts";
 import { ExitPauses } from "./exit-pauses.ts";
+import { LaggingQuotes } from "./lagging-quotes.ts";
 import type { Touch } from "./leg.ts";
 import { RestingStops } from "./resting-stops.ts";
 import { targetShares } from "./target-shares.ts";
@@ -49,6 +51,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   /** Orders to review after the current event. */
   readonly #due = new Set<ContingentOrder>();
   readonly #pauses: ExitPauses;
+  readonly #quotes: LaggingQuotes;
   /** Ended orders that still have working parts. */
   readonly #ending = new Map<number, { readonly order: ContingentOrder; readonly reason: string }>();
 
@@ -57,7 +60,8 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     this.#host = host;
     this.#book = new ContingentBook(markets, next);
     this.stops = new RestingStops(host, this.#book);
-    this.plans = new DeskPlans(host, this.#book);
+    this.#quotes = new LaggingQuotes(host);
+    this.plans = new DeskPlans(host, this.#book, this.#quotes);
     this.plans.onChanged = ({ agent, market }) => this.#exitsMayChange(agent, market);
     this.#pauses = new ExitPauses(host, (order) => this.#soon(order));
     // A stop-limit needs room only until it has left.
@@ -120,7 +124,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
       this.#look(event.market, event);
       for (const order of this.stops.heldTargets[event.market]) if (this.stops.isAtTarget(order)) this.#soon(order);
     } else if (event.kind === "trade")
-      for (const { order, leg } of this.#book.triggeredBy(event.market, event.priceTicks)) this.#trigger(order, leg);
+      for (const { order, leg } of this.#book.triggeredBy(event.market, event.priceTicks)) this.#onReached(order, leg);
   }
 
   /** What rests at an exchange depends on its rules, on halts and on other agents too, so all is reviewed regularly. */
@@ -140,10 +144,10 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   }
 
   #look(market: number, touch: Touch): void {
-    this.plans.trail(market, touch);
+    this.plans.trail(market, this.#quotes.forTrail(market, touch));
     for (const { order, leg, movedTo } of this.#book.look(market, touch)) {
-      if (movedTo === undefined) this.#trigger(order, leg);
-      else {
+      if (movedTo === undefined) this.#onReached(order, leg);
+      else if (!this.#quotes.isLagging(market)) {
         this.#host.write({ kind: "contingentTrailed", number: order.number, leg, triggerTicks: movedTo });
         order.legs[leg].triggerTicks = movedTo;
       }
@@ -158,6 +162,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
 
   onFill(fill: VenueFill, order: OrderRecord | undefined, outcome: FillOutcome): void {
     if (order === undefined || outcome.kind !== "booked") return;
+    this.#quotes.onFill(fill);
     const { part, exits } = order.plan;
     if (exits !== undefined) this.plans.open(order.plan);
     const filled = part && this.#book.find(part.number);
@@ -198,15 +203,12 @@ export class ContingentOrders implements DeskObserver, DurableStage {
 
   takeOver(): void {
     this.plans.takeOver();
-    const { execution } = this.#host.path;
-    for (const record of execution.orders.working) {
-      const { part, number } = record.plan;
-      if (part === undefined) continue;
-      // The previous epoch ended the order but stopped before canceling its parts.
-      if (this.#book.find(part.number) === undefined) execution.cancel(number);
-      else this.#parts.add(part.number, record);
-    }
+    this.#parts.takeOver(this.#host.path.execution, this.#book);
     for (const order of this.#book.all) this.#watch(order);
+  }
+
+  #onReached(order: ContingentOrder, leg: number): void {
+    if (!this.#quotes.holdsBack(order)) this.#trigger(order, leg);
   }
 
   #trigger(order: ContingentOrder, leg: number): void {
@@ -303,12 +305,8 @@ export class ContingentOrders implements DeskObserver, DurableStage {
     if (terms === undefined) return this.#pauses.begin(order);
     if (order.isExit && isTriggered(order) && !recallCopies(order, this.#book, this.#host)) return;
     const outcome = this.#host.intend(agent, market, terms);
-    const { qtyLotsMin } = this.#host.path.portfolio.listing.markets[market].listed.instrument;
     if (outcome.kind !== "denied") return this.#parts.add(number, outcome.order);
-    const isDust =
-      lots < qtyLotsMin ||
-      outcome.reason === "lotStep" ||
-      (outcome.reason === "minNotional" && outcome.clampedBy === undefined);
+    const isDust = isDeniedAsDust(order, lots, outcome, this.#host.path);
     if (isRetried(order) && !(isDust && this.#mayGiveUp(order))) this.#pauses.begin(order);
     else this.#end(order, outcome.reason);
   }

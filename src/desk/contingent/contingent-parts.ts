@@ -4,6 +4,7 @@ import { Side } from "../../model/side.ts";
 import { activeLeg, isTriggered, isWaitingLimit, partOf } from "../model/contingent-order.ts";
 import type { ContingentOrder } from "../model/contingent-order.ts";
 import { partialSaleLots } from "../model/dust.ts";
+import type { IntentOutcome } from "../model/intent-outcome.ts";
 import type { IntentTerms } from "../model/intent.ts";
 import type { OrderRecord } from "../model/order-record.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
@@ -97,6 +98,17 @@ export function heirOf(order: ContingentOrder, book: ContingentBook): Contingent
 /** Whether a venue has refused all that is left of an order, and not just a part that a limit had cut. */
 export function isRefusedAsDust(order: ContingentOrder, { plan, reason }: OrderRecord, path: OrderPath): boolean {
   return reason === "minNotional" && plan.qtyLots >= Math.min(order.lots, heldLots(order, path));
+}
+
+/** Whether the risk stage has denied a part for its own small size, and not for what a limit left of it. */
+export function isDeniedAsDust(
+  { market }: ContingentOrder,
+  lots: Lots,
+  { reason, clampedBy }: Extract<IntentOutcome, { kind: "denied" }>,
+  { portfolio }: OrderPath,
+): boolean {
+  const { qtyLotsMin } = portfolio.listing.markets[market].listed.instrument;
+  return lots < qtyLotsMin || reason === "lotStep" || (reason === "minNotional" && clampedBy === undefined);
 }
 
 export function leavesOf(parts: Iterable<OrderRecord>): Lots {

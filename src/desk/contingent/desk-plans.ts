@@ -15,6 +15,7 @@ import type { Holder } from "../order-path/closing-orders.ts";
 import type { ContingentBook } from "./contingent-book.ts";
 import type { ContingentOrdersHost } from "./contingent-host.ts";
 import { adoptEarlierExits, foldEarlierBracket, isEarlierExit } from "./earlier-exits.ts";
+import type { LaggingQuotes } from "./lagging-quotes.ts";
 import type { Touch } from "./leg.ts";
 import { orderOfSlice } from "./slice-order.ts";
 
@@ -31,16 +32,18 @@ export class DeskPlans {
   onChanged: (holder: Holder) => void = () => undefined;
   readonly #host: ContingentOrdersHost;
   readonly #book: ContingentBook;
+  readonly #quotes: LaggingQuotes;
   /** By market and agent. */
   readonly #planned: readonly Map<number, Planned>[];
   /** By market: the plans that every quote may change. */
   readonly #trailing: readonly Map<number, Planned>[];
   readonly #newId = (): number => this.#book.nextNumber();
 
-  constructor(host: ContingentOrdersHost, book: ContingentBook) {
+  constructor(host: ContingentOrdersHost, book: ContingentBook, quotes: LaggingQuotes) {
     const { markets } = host.path.portfolio.listing;
     this.#host = host;
     this.#book = book;
+    this.#quotes = quotes;
     this.#planned = markets.map(() => new Map());
     this.#trailing = markets.map(() => new Map());
     host.path.positionListeners.add((change) => this.#onPositionChange(change));
@@ -73,7 +76,8 @@ export class DeskPlans {
     for (const { legs, lots } of alone)
       plan.adopt(newSlice(this.#newId(), { lots, entryTicks, exits: exitsOfLegs(legs) }));
     const { references, lastMidTicks } = this.#host.path.risk.desk;
-    const touchTicks = closingTicks(plan, references[holder.market]) || lastMidTicks[holder.market];
+    const touch = this.#quotes.forTrail(holder.market, references[holder.market]);
+    const touchTicks = closingTicks(plan, touch) || lastMidTicks[holder.market];
     plan.set(update, touchTicks || Math.round(entryTicks), this.#newId);
     if (JSON.stringify(plan.state) !== before) this.#publish(holder, plan);
   }

@@ -1,4 +1,6 @@
+import type { Execution } from "../execution/execution.ts";
 import type { OrderRecord } from "../model/order-record.ts";
+import type { ContingentBook } from "./contingent-book.ts";
 
 const NONE: ReadonlySet<OrderRecord> = new Set();
 
@@ -12,6 +14,16 @@ export class WorkingParts {
 
   has(number: number): boolean {
     return this.#parts.has(number);
+  }
+
+  /** Takes in the parts of an earlier epoch, and cancels those whose order it had ended. */
+  takeOver(execution: Execution, book: ContingentBook): void {
+    for (const record of execution.orders.working) {
+      const { part, number } = record.plan;
+      if (part === undefined) continue;
+      if (book.find(part.number) === undefined) execution.cancel(number);
+      else this.add(part.number, record);
+    }
   }
 
   add(number: number, part: OrderRecord): void {
