@@ -130,7 +130,7 @@ export function afterChange(slice: Slice, change: ExitChange, priceTicks: Ticks,
     ...(isStopMoved && { trailedTicks: undefined, breakEvenTicks: undefined }),
     ...(hasNewTargets && { enteredLots: slice.lots, targetsDone: 0, takenLots: 0 }),
   };
-  const trailsNow = isTrailing(change) || stopLevelOf(changed, direction) === undefined;
+  const trailsNow = isTrailing(change) || isStopMoved || stopLevelOf(changed, direction) === undefined;
   return trailsNow ? afterPrice(changed, priceTicks, direction) : changed;
 }
 

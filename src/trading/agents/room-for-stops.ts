@@ -1,8 +1,8 @@
 import type { ContingentOrders } from "../../desk/contingent/contingent-orders.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
-import type { OrderRecord } from "../../desk/model/order-record.ts";
+import type { OrderPlan, OrderRecord } from "../../desk/model/order-record.ts";
 import { isSettled } from "../../desk/model/order-status.ts";
-import { displace } from "../../desk/order-path/closing-orders.ts";
+import { closerOf, mayRest } from "../../desk/model/right-of-way.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
 import { openLotsOf } from "../../desk/order-path/yielding-orders.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
@@ -33,7 +33,7 @@ export class RoomForStops implements DeskObserver {
     // A stop may be set after the orders.
     for (const order of this.#path.execution.orders.working) {
       this.onSettled(order);
-      this.#returnIfReversed(order);
+      this.#returnIfOpening(order);
     }
     // One that no longer fits the position, or has no stop to yield to, goes back to its strategy as a plain order.
     for (const order of this.#contingent.all) {
@@ -44,12 +44,30 @@ export class RoomForStops implements DeskObserver {
     }
   }
 
-  /** Beside a stop, a plain order is reduce-only at the exchange. Once the position has turned around, it could never fill. */
-  #returnIfReversed(order: OrderRecord): void {
-    const { agent, market, side, label, reduceOnly, reducesAccount } = order.plan;
-    if (label?.joins === undefined || reduceOnly || reducesAccount !== true) return;
+  /**
+   * Beside a stop, a plain order is reduce-only at the exchange. It could not fill once the position has turned around, or
+   * later orders are to turn it. So it goes back to its strategy, which places it anew.
+   */
+  #returnIfOpening(order: OrderRecord): void {
+    const { agent, market, side, label, reduceOnly, reducesAccount, number } = order.plan;
+    if (label?.joins === undefined || reduceOnly || reducesAccount !== true || order.isUnwanted) return;
     const { execution, risk } = this.#path;
-    if (risk.desk.exposure.closable(agent, market, oppositeOf(side)) > 0) displace(order, execution, risk.desk);
+    const isReversed = risk.desk.exposure.closable(agent, market, oppositeOf(side)) > 0;
+    if (!isReversed && !this.#isOvertaken(order.plan)) return;
+    order.isDisplaced = true;
+    execution.cancel(number);
+  }
+
+  /** Whether the strategy has since placed nearer limit orders, which leave too few lots for this one to close. */
+  #isOvertaken(own: OrderPlan): boolean {
+    const { agent, market, side } = own;
+    const { execution, risk } = this.#path;
+    const upToOwn = execution.orders.working
+      .filter(({ plan }) => plan.agent === agent && plan.market === market && plan.side === side)
+      .filter(({ plan, isUnwanted }) => !isUnwanted && !plan.reduceOnly && mayRest(plan))
+      .filter(({ plan }) => closerOf(plan).reach >= closerOf(own).reach);
+    const hasOpener = upToOwn.some(({ plan }) => plan.number > own.number && plan.reducesAccount !== true);
+    return hasOpener && openLotsOf(upToOwn) > risk.desk.exposure.closable(agent, market, side);
   }
 
   #mayWait(order: OrderRecord): boolean {
