@@ -105,6 +105,43 @@ const CASES: Readonly<Record<string, Case>> = {
       move(3106.5),
     ],
   },
+  "a trail does not start from a quote that is older than its entry": {
+    venue: "spot",
+    lagsQuotes: true,
+    steps: [submit("buy", 0.18, { price: 2955, exits: { trail: 20 } }), move(2950.5), move(2990.5), move(2960.5)],
+  },
+  "nor does the trail of a short, which waits for a gain": {
+    venue: "contracts",
+    lagsQuotes: true,
+    steps: [submit("sell", 0.18, { price: 3045, exits: { trail: "1%", trailAfter: "1%" } }), move(3050.5)],
+  },
+  "a break-even stop does not fire on a quote that is older than its target": {
+    venue: "contracts",
+    lagsQuotes: true,
+    steps: [
+      submit("buy", 0.4, { exits: { targets: [{ at: "1%", share: 0.5, thenStop: "entry" }] } }),
+      move(3040.5),
+      move(2990.5),
+    ],
+  },
+  "two limit orders beside a stop reverse the position together": {
+    venue: "contracts",
+    steps: [
+      submit("buy", 0.22, stop(2900)),
+      submit("sell", 0.12, { price: 3052 }),
+      submit("sell", 0.15, { price: 3043 }),
+      move(3082.5),
+    ],
+  },
+  "a trail goes on at once after a new stop price, in a backtest too": {
+    venue: "contracts",
+    steps: [
+      submit("buy", 0.1),
+      submit("buy", 0.24, { price: 2974, exits: { takeProfit: "1%", trail: 25 } }),
+      move(2970.5),
+      { calls: [...submit("buy", 0.33).calls, ...setStop(2916).calls] },
+    ],
+  },
   "dust is no position, in a backtest either": {
     venue: "spot",
     steps: [submit("buy", 0.25), submit("buy", 0.33), submit("sell", 0.5786)],

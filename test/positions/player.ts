@@ -119,7 +119,9 @@ export class Player {
     if (typeof trouble === "object") {
       await act();
       await stage.pass(trouble.crashAfterMs);
-      return this.#operate("restart");
+      await this.#operate("restart");
+      // An order that the crash has caught is placed again only once it can no longer arrive.
+      return stage.pass(2 * TROUBLE_MS);
     }
     await (trouble === "away" ? stage.crash() : stage.setCondition(trouble));
     await act();

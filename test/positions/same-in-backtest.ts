@@ -11,6 +11,8 @@ import { puppet } from "./puppet.ts";
 /** A backtest pays no fee in the coin and no spread, which shifts its sizes a little, and with them its averages. */
 const QTY_SLACK = 0.004;
 const PRICE_SLACK = 0.19;
+/** The same shift weighs more in the average of a position that is smaller than this. */
+const USUAL_QTY = 0.3;
 
 /** Makes the desk's calls in a backtest whose bars give the same fills. @throws {Violation} if `holding` or `orders` differ */
 export function demandSameInBacktest(played: readonly Played[], venue: Venue, barMs: number): void {
@@ -81,9 +83,10 @@ function areAlike(a: Holding, b: Holding): boolean {
   const haveSizes = (["qty", "stopQty"] as const).every(
     (field) => Math.abs((a[field] ?? 0) - (b[field] ?? 0)) <= QTY_SLACK,
   );
+  const slack = PRICE_SLACK * Math.max(1, USUAL_QTY / (Math.abs(a.qty) || USUAL_QTY));
   return (
     haveSizes &&
-    (["entryPrice", "stopPrice", "profitPrice"] as const).every((field) => isSamePrice(a[field], b[field], PRICE_SLACK))
+    (["entryPrice", "stopPrice", "profitPrice"] as const).every((field) => isSamePrice(a[field], b[field], slack))
   );
 }
 

@@ -36,8 +36,10 @@ export class SimulatedStage implements Stage {
   readonly #views: StrategyView[] = [];
   readonly said: string[] = [];
   readonly #alerts: string[] = [];
+  readonly #lagsQuotes: boolean;
 
-  constructor({ venue, linksOrders = false }: Omit<Case, "steps">) {
+  constructor({ venue, linksOrders = false, lagsQuotes = false }: Omit<Case, "steps">) {
+    this.#lagsQuotes = lagsQuotes;
     const strategy = puppet({
       onRefusal: (text) => this.said.push(text),
       callsAt: (view) => {
@@ -76,7 +78,11 @@ export class SimulatedStage implements Stage {
   }
 
   move(symbol: string, price: number): void {
-    this.rig.move(Math.round(100 * price), SYMBOLS.indexOf(symbol));
+    const market = SYMBOLS.indexOf(symbol);
+    const bidTicks = Math.round(100 * price);
+    // The rig repeats its quotes twice a second.
+    if (this.#lagsQuotes) this.#accounts[market].move(bidTicks);
+    else this.rig.move(bidTicks, market);
   }
 
   setCondition(condition: Condition): void {

@@ -18,7 +18,7 @@ const EXCHANGES: readonly Omit<Case, "steps">[] = [
 ];
 /** Fields without which a step is still one. */
 const OPTIONAL = new Set(
-  "linksOrders trouble blockedUntil exits expireAfter stopPrice stopLoss profitPrice takeProfit afterFees targets thenStop trail trailAfter holdMax ETHUSDT BNBUSDT".split(
+  "linksOrders lagsQuotes trouble blockedUntil exits expireAfter stopPrice stopLoss profitPrice takeProfit afterFees targets thenStop trail trailAfter holdMax ETHUSDT BNBUSDT".split(
     " ",
   ),
 );
@@ -37,7 +37,8 @@ export interface Outcome {
 
 export function trySeed(seed: number, vocabulary: Vocabulary = {}): Promise<Outcome> {
   const random = new RandomSteps(seed, vocabulary);
-  return trial(EXCHANGES[seed % EXCHANGES.length], STEPS, (_, judge) => random.next(judge.positions));
+  const exchange = { ...EXCHANGES[seed % EXCHANGES.length], lagsQuotes: seed % 3 === 0 };
+  return trial(exchange, STEPS, (_, judge) => random.next(judge.positions));
 }
 
 export function tryCase({ steps, ...exchange }: Case): Promise<Outcome> {

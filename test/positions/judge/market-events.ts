@@ -1,6 +1,6 @@
 // What prices and time are to do to a position.
 import { assume, QTY_SLACK } from "./evidence.ts";
-import { NOTIONAL_MIN, msOf, rounded } from "./steps.ts";
+import { LOT, NOTIONAL_MIN, msOf, rounded } from "./steps.ts";
 import type { Parcel, Target } from "./wanted-exits.ts";
 import { deadlinesOf, earnStop, follow, priceOfGain, stopOf, targetsOf } from "./wanted-exits.ts";
 import type { WantedOrder, WantedPosition } from "./wanted-position.ts";
@@ -129,9 +129,10 @@ function goTogether(a: Level, b: Level): boolean {
 }
 
 function fire(position: WantedPosition, parcel: Parcel, why: string): void {
+  // Where it can, a single lot more than the position makes an order a reversal.
+  const reducibleQty = position.qty + (position.isSpot ? QTY_SLACK : LOT / 2);
   const reducing = position.opposing.filter(
-    ({ qty, reduceOnly, exits, changes }) =>
-      !reduceOnly && (exits ?? changes) === undefined && qty <= position.qty + QTY_SLACK,
+    ({ qty, reduceOnly, exits, changes }) => !reduceOnly && (exits ?? changes) === undefined && qty <= reducibleQty,
   );
   position.orders = position.orders.filter((order) => !reducing.includes(order));
   for (const order of position.opposing) order.isInDoubt ||= order.reduceOnly;
@@ -140,6 +141,10 @@ function fire(position: WantedPosition, parcel: Parcel, why: string): void {
 
 function takeProfit(position: WantedPosition, parcel: Parcel, { qty, thenStop }: Target): void {
   parcel.targetsDone++;
+  const doneShare =
+    parcel.exits.targets?.slice(0, parcel.targetsDone).reduce((sum, { share = 1 }) => sum + share, 0) ?? 1;
+  const restQty = parcel.qty - qty;
+  assume(doneShare >= 1 || restQty === 0 || restQty > QTY_SLACK, "rounding does not decide whether a rest stays");
   if (thenStop === "entry") earnStop(parcel, priceOfGain(parcel, "0%"));
   position.exit(parcel, qty < parcel.qty ? "a partial target" : "a take-profit", qty);
 }

@@ -1,8 +1,8 @@
 // Holds what rests at the exchange, and what the product says, against what the user has asked for.
 import type { ExchangeOrder, Holding, MarketEvidence, StrategyView } from "./evidence.ts";
 import { demand, isSamePrice, isSameQty, QTY_SLACK } from "./evidence.ts";
-import { sideOf, totalQty } from "./steps.ts";
-import { highest, targetsOf } from "./wanted-exits.ts";
+import { NOTIONAL_MIN, sideOf, totalQty } from "./steps.ts";
+import { highest, stopOf, targetsOf } from "./wanted-exits.ts";
 import type { WantedPosition } from "./wanted-position.ts";
 
 export function checkOrders({ orders }: WantedPosition, working: StrategyView["orders"]): void {
@@ -39,21 +39,28 @@ export function checkExchange(
   }
   // An order against the position waits at the desk if a stop needs its lots, or if all of them are on offer already.
   const isAllOffered = totalQty(open.filter(({ side }) => side === sideOf(-sign))) >= qty - QTY_SLACK;
-  const hasNoRoom = stops.length + ownStops(position).length > 0 || (position.isSpot && isAllOffered);
-  const mayWait = (order: ExchangeOrder): boolean => order.isStop || (order.side === sideOf(-sign) && hasNoRoom);
+  const hasStops = stops.length + ownStops(position).length > 0;
   const own = asked.slice(0, orders.length);
-  for (const order of own)
-    demand(mayWait(order) || qtyLike(order, open) >= qtyLike(order, own) - QTY_SLACK, "a limit order rests", {
-      order,
-      open,
-    });
+  for (const [index, order] of own.entries()) {
+    const cannotOpen = position.isSpot || orders[index].reduceOnly;
+    const hasNoRoom = order.side === sideOf(-sign) && (hasStops || (cannotOpen && isAllOffered));
+    const rests = qtyLike(order, open) >= qtyLike(order, own) - QTY_SLACK;
+    demand(order.isStop || hasNoRoom || rests, "a limit order rests", { order, open });
+  }
 
   // A resting reversal may keep its lots from the stop, if an alert says so.
   const reversals = position.opposing.filter(
     (order) => !order.isStop && (order.qty > qty || (order.exits ?? order.changes) !== undefined),
   );
-  const dueQty = Math.min(totalQty(stops), alerts.includes("stopNotResting") ? qty - totalQty(reversals) : qty);
-  demand(restingQty(open) >= dueQty - QTY_SLACK, "the stop rests for all its lots", { qty, stops, open });
+  const unstoppedTargets = position.parcels
+    .filter((parcel) => stopOf(parcel) === undefined)
+    .flatMap((parcel) => targetsOf(parcel, position.nowMs).slice(0, 1));
+  const takenQty = alerts.includes("stopNotResting") ? totalQty([...reversals, ...unstoppedTargets]) : 0;
+  const dueQty = Math.min(totalQty(stops), qty - takenQty);
+  // So may the strategy's own stops leave too few lots for another order.
+  const mayLeaveFew = position.isSpot && ownStops(position).length > 0 && alerts.includes("stopNotResting");
+  const slack = mayLeaveFew ? NOTIONAL_MIN / position.price : QTY_SLACK;
+  demand(restingQty(open) >= dueQty - slack, "the stop rests for all its lots", { qty, stops, open });
 }
 
 export function checkHolding(position: WantedPosition, holding: Holding): void {

@@ -15,6 +15,8 @@ export interface Case {
   readonly venue: Venue;
   /** The exchange moves a stop by cancel-replace, and lets an entry carry its stop. */
   readonly linksOrders?: boolean;
+  /** The desk hears of a move up to half a second late, and so after the fills that it has caused. */
+  readonly lagsQuotes?: boolean;
   readonly steps: readonly Step[];
 }
 
