@@ -15,7 +15,7 @@ import { LAUNCHER } from "../../src/testing/desk/spawned-desk.ts";
 import { FaultyLine } from "./faulty-line.ts";
 import type { Evidence, MarketEvidence, StrategyView } from "./judge/evidence.ts";
 import type { Call, Venue } from "./judge/steps.ts";
-import { CASH, LOT, SYMBOLS } from "./judge/steps.ts";
+import { CASH, FEE_RATE, LOT, SYMBOLS } from "./judge/steps.ts";
 import type { Condition, Stage } from "./player.ts";
 import { TROUBLE_MS } from "./player.ts";
 import { SteeredExchange } from "./steered-exchange.ts";
@@ -206,10 +206,11 @@ export class ProcessStage implements Stage {
       tick: 0.01,
       lot: LOT,
     }));
+    const fees = { makerBps: 1e4 * FEE_RATE, takerBps: 1e4 * FEE_RATE };
     return JSON.stringify({
       version: 1,
       name: "mine",
-      venues: [{ name: "BROKER", exchange: "fix", keys: "BINANCE", fix, instruments }],
+      venues: [{ name: "BROKER", exchange: "fix", keys: "BINANCE", fix, fees, instruments }],
       desks: [{ name: "mine", cash: { USDT: CASH }, budget: CASH, monitor: { notify: ["slack"] } }],
       agents: [{ name: "mine.all", file: "mine.ts", desk: "mine", timeout: "1m" }],
     });

@@ -41,6 +41,9 @@ export function demandSameInBacktest(played: readonly Played[], venue: Venue, ba
     for (const symbol of SYMBOLS) {
       const desk = view.holdings[symbol];
       const backtest = past.holdings[symbol];
+      // That shift may lift the desk's dust above the minimum, and from there the fills differ.
+      const isSellableRest = backtest.qty <= QTY_SLACK && backtest.qty * view.closes[symbol] >= NOTIONAL_MIN;
+      if (venue === "spot" && desk.qty === 0 && isSellableRest) return;
       demand(areAlike(desk, backtest), "backtest and desk have the same plan", { after: step, desk, backtest });
     }
     demand(tagsOf(view) === tagsOf(past), "backtest and desk have the same orders", {

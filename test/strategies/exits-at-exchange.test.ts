@@ -163,3 +163,9 @@ test("wherever the desk dies, targets, trail and trades go on, and a standby agr
   };
   for (let entries = play() - 1; entries > 0; entries--) play(entries);
 });
+
+test("afterFees says so if the desk knows no fee", () => {
+  const exits = { takeProfit: "2%", afterFees: true } as const;
+  const rig = start(scripted({ 1: (agent) => agent.buy("A", { qty: 100, exits }) })).runTo();
+  expect([...rig.desk.record.notices].join()).toContain("afterFees changes nothing in A");
+});

@@ -109,7 +109,7 @@ function meaningOf(word: Word, value: unknown, caller: Caller): Exits {
       return { trailGain: fractionOf(place, value) };
     case "afterFees":
       check(place, FLAG, value);
-      return { feeRate: agent.host.port.feeRate(market) };
+      return { feeRate: feeRateOf(agent, market) };
     case "holdMax":
       return { holdMs: durationOf(place, value, agent) };
     case "stopTicks":
@@ -193,4 +193,14 @@ export function durationOf(place: string, text: unknown, { strategy }: HostedAge
 
 export function notAStrategy(call: string): TypeError {
   return new TypeError(`${call} is for strategies: add \`export const bars = { interval: "1h" }\` to the file`);
+}
+
+/** A broker does not tell its fees, so a desk may pay some that it does not know. */
+function feeRateOf({ host: { port } }: HostedAgent, market: Market): number {
+  const rate = port.feeRate(market);
+  if (rate === 0 && port.store !== undefined)
+    port.notice(
+      `afterFees changes nothing in ${market.symbol}: state the venue's fee in the scenario, as fees.takerBps`,
+    );
+  return rate;
 }

@@ -131,8 +131,8 @@ function goTogether(a: Level, b: Level): boolean {
 function fire(position: WantedPosition, parcel: Parcel, why: string): void {
   // Where it can, a single lot more than the position makes an order a reversal.
   const reducibleQty = position.qty + (position.isSpot ? QTY_SLACK : LOT / 2);
-  const reducing = position.opposing.filter(
-    ({ qty, reduceOnly, exits, changes }) => !reduceOnly && (exits ?? changes) === undefined && qty <= reducibleQty,
+  const reducing = position.opposing.filter(({ qty, reduceOnly, isStop, exits, changes }) =>
+    reduceOnly ? !isStop : (exits ?? changes) === undefined && qty <= reducibleQty,
   );
   position.orders = position.orders.filter((order) => !reducing.includes(order));
   for (const order of position.opposing) order.isInDoubt ||= order.reduceOnly;
