@@ -2,7 +2,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { ExchangeFill } from "./evidence.ts";
 import { assume, QTY_SLACK } from "./evidence.ts";
 import type { ExitChange, Exits } from "./steps.ts";
-import { CASH, FEE_RATE, NOTIONAL_MIN, sideOf, totalQty } from "./steps.ts";
+import { CASH, FEE_RATE, LOT, NOTIONAL_MIN, sideOf, totalQty } from "./steps.ts";
 import type { Claim } from "./tape.ts";
 import { Tape } from "./tape.ts";
 import type { Parcel } from "./wanted-exits.ts";
@@ -174,6 +174,8 @@ export class WantedPosition {
   #afterReduction(): void {
     const { opposing } = this;
     assume(Math.abs(this.qty * this.price - NOTIONAL_MIN) > 2, "a rest is dust, or clearly not");
+    const hasCrumb = this.parcels.some(({ qty }) => qty > LOT / 2 && qty <= QTY_SLACK);
+    assume(!hasCrumb || this.qty * this.price < NOTIONAL_MIN, "one of several parcels is gone, or clearly not");
     const isDust = this.isSpot && this.qty * this.price < NOTIONAL_MIN;
     this.parcels = isDust ? [] : this.parcels.filter(({ qty }) => qty > QTY_SLACK);
     if (totalQty(opposing) > this.qty)
