@@ -11,8 +11,6 @@ import { puppet } from "./puppet.ts";
 /** A backtest pays no fee in the coin and no spread, which shifts its sizes a little, and with them its averages. */
 const QTY_SLACK = 0.004;
 const PRICE_SLACK = 0.19;
-/** The same shift weighs more in the average of a position that is smaller than this. */
-const USUAL_QTY = 0.3;
 
 /** Makes the desk's calls in a backtest whose bars give the same fills. @throws {Violation} if `holding` or `orders` differ */
 export function demandSameInBacktest(played: readonly Played[], venue: Venue, barMs: number): void {
@@ -36,7 +34,7 @@ export function demandSameInBacktest(played: readonly Played[], venue: Venue, ba
   const minimum = venue === "spot" && { minNotional: String(NOTIONAL_MIN) };
   runBacktest({ agent: onBarsOf(strategy, {}), bars, others, ...terms, ...minimum });
 
-  for (const { step, view } of played) {
+  for (const [index, { step, view }] of played.entries()) {
     const past = views.get(view.closeMs) as StrategyView;
     for (const symbol of SYMBOLS) {
       const desk = view.holdings[symbol];
@@ -44,7 +42,8 @@ export function demandSameInBacktest(played: readonly Played[], venue: Venue, ba
       // That shift may lift the desk's dust above the minimum, and from there the fills differ.
       const isSellableRest = backtest.qty <= QTY_SLACK && backtest.qty * view.closes[symbol] >= NOTIONAL_MIN;
       if (venue === "spot" && desk.qty === 0 && isSellableRest) return;
-      demand(areAlike(desk, backtest), "backtest and desk have the same plan", { after: step, desk, backtest });
+      const slack = PRICE_SLACK + (venue === "spot" ? shiftOfAverage(played.slice(0, index + 1), symbol) : 0);
+      demand(areAlike(desk, backtest, slack), "backtest and desk have the same plan", { after: step, desk, backtest });
     }
     demand(tagsOf(view) === tagsOf(past), "backtest and desk have the same orders", {
       after: step,
@@ -82,11 +81,21 @@ function netOfFee(call: Call): Call {
   return [method, symbol, { ...order, qty: order.qty * (1 - FEE_RATE) }];
 }
 
-function areAlike(a: Holding, b: Holding): boolean {
+/** How far the coins that the desk has paid as fees can have moved the average price of its present position. */
+function shiftOfAverage(played: readonly Played[], symbol: string): number {
+  const lastFlat = played.findLastIndex(({ view }) => view.holdings[symbol].qty === 0);
+  const views = played.slice(lastFlat + 1).map(({ view }) => view);
+  if (views.length === 0) return 0;
+  const sizes = views.map(({ holdings }) => holdings[symbol].qty);
+  const prices = views.map(({ closes }) => closes[symbol]);
+  const feeShare = (FEE_RATE * Math.max(...sizes)) / Math.min(...sizes);
+  return feeShare * (Math.max(...prices) - Math.min(...prices));
+}
+
+function areAlike(a: Holding, b: Holding, slack: number): boolean {
   const haveSizes = (["qty", "stopQty"] as const).every(
     (field) => Math.abs((a[field] ?? 0) - (b[field] ?? 0)) <= QTY_SLACK,
   );
-  const slack = PRICE_SLACK * Math.max(1, USUAL_QTY / (Math.abs(a.qty) || USUAL_QTY));
   return (
     haveSizes &&
     (["entryPrice", "stopPrice", "profitPrice"] as const).every((field) => isSamePrice(a[field], b[field], slack))

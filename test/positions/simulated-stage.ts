@@ -115,7 +115,13 @@ export class SimulatedStage implements Stage {
     const repeated = this.#accounts.flatMap((account) => account.repeated);
     demand(repeated.length === 0, "no order is sent twice", { repeated });
     const markets = bySymbol((symbol) => this.#lookAt(symbol));
-    return { view: this.#views[this.#views.length - 1], markets, chat: [...this.said], alerts: [...this.#alerts] };
+    return {
+      view: this.#views[this.#views.length - 1],
+      markets,
+      chat: [...this.said],
+      alerts: [...this.#alerts],
+      firing: this.rig.alerts,
+    };
   }
 
   close(): void {

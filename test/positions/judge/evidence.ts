@@ -17,6 +17,8 @@ export interface Evidence {
   /** Chat messages and the names of raised alerts, since the first start. */
   readonly chat: readonly string[];
   readonly alerts: readonly string[];
+  /** Alerts that are not over yet, and so are not raised again. */
+  readonly firing?: readonly string[];
 }
 
 export interface MarketEvidence {

@@ -82,7 +82,9 @@ export class Judge {
       if (hasBareLots(position) && view.holdings[symbol].stopQty !== undefined)
         demand(evidence.alerts.includes("lotsWithoutStop"), "bare lots beside a stop raise an alert", { raised });
     }
-    for (const alert of dueAlerts) demand(raised.includes(alert), "an alert says why not", { alert, raised });
+    const lasting = this.#before.firing?.filter((alert) => evidence.firing?.includes(alert) === true) ?? [];
+    for (const alert of dueAlerts)
+      demand([...raised, ...lasting].includes(alert), "an alert says why not", { alert, raised });
     if (!("blockedUntil" in step))
       demand(!raised.includes("orderGivenUp"), "nothing is given up without a lasting cause", { raised });
     this.positions = positions;
