@@ -12,6 +12,8 @@ const HOST = "127.0.0.1";
 export class FaultyLine {
   /** How many orders have had a 429. */
   refusals = 0;
+  /** So many of the next orders never reach the exchange. */
+  ordersToLose = 0;
   #condition: Condition = "normal";
   readonly #port: number;
   readonly #sockets = new Set<Duplex>();
@@ -43,6 +45,11 @@ export class FaultyLine {
   #forward(asked: IncomingMessage, answer: ServerResponse): void {
     const { url: path = "", method, headers } = asked;
     const isOrder = method === "POST" && /order/i.test(path.split("?")[0]);
+    if (isOrder && this.ordersToLose > 0) {
+      this.ordersToLose--;
+      answer.destroy();
+      return;
+    }
     if (isOrder && this.#condition === "429") {
       this.refusals++;
       answer.writeHead(429, { "retry-after": "2" }).end('{"code":-1003,"msg":"Too many requests."}');

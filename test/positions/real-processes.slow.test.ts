@@ -122,6 +122,22 @@ test.concurrent("a position is scaled in and out through a 429, a reconnect and 
   context.expect((await stage.market.records(ETH)).open).toEqual([]);
 });
 
+test.concurrent("a flatten waits for a take-profit that was lost in a crash, and then closes", async (context) => {
+  const stage = await open(context, "contracts");
+  stage.start();
+  const player = await Player.open(stage, "contracts");
+  await player.play({ calls: [["buy", ETH, { qty: 0.2, exits: { stopLoss: "2%" } }]] });
+  stage.line.ordersToLose = 1;
+  await stage.call([["setExits", ETH, { takeProfit: "2%" }]]);
+  await eventually(() => expect(stage.line.ordersToLose).toBe(0));
+  await stage.crash();
+  stage.start();
+  await eventually(() => expect(stage.log).toContain("epoch 2"));
+  await stage.operate("flatten");
+  const sales = (await stage.market.records(ETH)).fills.filter(({ side }) => side === "sell");
+  context.expect(totalQty(sales)).toBeCloseTo(0.2, 4);
+});
+
 async function open({ onTestFinished }: TestContext, venue: Venue, source?: string): Promise<ProcessStage> {
   const stage = await ProcessStage.open(venue, source);
   onTestFinished(async ({ task }) => {

@@ -35,6 +35,8 @@ export interface KillCommandOptions {
 /** How long the command waits for the venues to confirm that orders are gone, and how often it looks. */
 const CONFIRMED_MS = 5_000;
 const LOOK_MS = 50;
+/** A flatten cannot close lots that an order of unknown fate may trade, so it is given this long to find out. */
+const FATE_MS = 60_000;
 const TOGETHER = "expected --scenario and --venue together, found only one";
 
 /** `tradeswarm kill` @returns 0 when everything is gone that is to go, else 1 */
@@ -141,7 +143,9 @@ async function follow(
     hasFallback,
   }: { readonly hasFallback: boolean; readonly terminal: Terminal; readonly isJson: boolean },
 ): Promise<number | undefined> {
-  const untilMs = performance.now() + CONFIRMED_MS;
+  const beganMs = performance.now();
+  let untilMs = beganMs + CONFIRMED_MS;
+  let hasTold = false;
   for (;;) {
     const answer = await requestDesk(folder, { ask: "status" }, { patienceMs: PATIENCE_MS });
     if (typeof answer === "string" || "problem" in answer) return undefined;
@@ -153,6 +157,11 @@ async function follow(
       kill.pending === 0 &&
       kill.unknown.length === 0 &&
       (wanted.grade !== "flatten" || kill.open.length === 0);
+    if (awaitsFate(kill, answer.status)) {
+      untilMs = Math.min(performance.now(), beganMs + FATE_MS) + CONFIRMED_MS;
+      if (!hasTold) terminal.log("an order's fate is unknown: waiting up to a minute while the desk asks its venue");
+      hasTold = true;
+    }
     if (isDone || performance.now() > untilMs) {
       if (!isDone && hasFallback) return ExitCode.failed;
       if (isJson) terminal.outJson({ by: "desk", kill });
@@ -171,6 +180,11 @@ async function follow(
     }
     await sleep(LOOK_MS);
   }
+}
+
+/** Without a session the desk cannot ask, and the operator must hear of that soon. */
+function awaitsFate(kill: KillProgress | undefined, { sessions }: DeskStatus): boolean {
+  return kill?.grade === "flatten" && kill.unknown.length > 0 && sessions.every(({ isUp }) => isUp);
 }
 
 /** The stops and the dust that stay. A desk of an older version sends no holdings. */
