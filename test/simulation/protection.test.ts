@@ -99,9 +99,10 @@ describe.each([
     ["the watcher's halt", (rig) => rig.kill("halt", "watcher")],
     ["a full disk", (rig) => rig.fillDisk()],
     ["late lists", (rig) => (rig.faults.listLagMs = 5_000)],
-  ])("is closed by the desk's stop, a flatten or its agent, despite %s", (_, happen) => {
+  ])("is closed by the desk's stop, its target, a flatten or its agent, despite %s", (_, happen) => {
     const ways = [
       ["stops: desk", (rig) => rig.move(296_000)],
+      ["stops: desk", (rig) => rig.move(305_100)],
       ["", (rig) => rig.kill("flatten")],
       ["", (rig) => rig.submit({ ...BUY, side: "sell", qtyLots: lots })],
     ] satisfies [string, (rig: UnattendedDesk) => UnattendedDesk][];

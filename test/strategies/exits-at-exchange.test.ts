@@ -169,3 +169,12 @@ test("afterFees says so if the desk knows no fee", () => {
   const rig = start(scripted({ 1: (agent) => agent.buy("A", { qty: 100, exits }) })).runTo();
   expect([...rig.desk.record.notices].join()).toContain("afterFees changes nothing in A");
 });
+
+test.each([{ holdMax: "16s" }, { takeProfit: "2%" }, { trail: "1%", trailAfter: "2%" }] as const)(
+  "%j closes a position under the watcher's halt",
+  (exits) => {
+    const agent = scripted({ 1: (self) => self.buy("A", { qty: 100, exits }) });
+    const rig = start(agent, STILL.with(5, 103).with(6, 103)).runTo(2.5).haltByWatcher();
+    expect([rig.accounts[0].lots, rig.runTo().accounts[0].lots]).toEqual([100, 0]);
+  },
+);

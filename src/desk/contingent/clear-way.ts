@@ -24,7 +24,19 @@ export function mustStandBack(
   if (isClosing(scopes, desk, nowNs, order.market) && givesWay(claim, WINDOW_END)) return true;
   if (isTriggered(order)) return scopes.some(({ number }) => desk.isFlattening[number]);
   for (const other of book.exitsOf(order.agent, order.market)) if (givesWay(claim, claimOf(other))) return true;
-  return scopes.some(({ number }) => desk.trading[number] !== "active");
+  const killed = scopes.filter(({ number }) => desk.trading[number] !== "active");
+  if (order.slice === undefined) return killed.length > 0;
+  return killed.some(({ number }) => desk.isFlattening[number] || desk.holdsExits[number]);
+}
+
+/** A halt leaves no order in the book, so a position's take-profit waits at the desk until it can trade at once. */
+export function waitsUnderHalt(order: ContingentOrder, { path }: ContingentOrdersHost): boolean {
+  if (order.slice?.target === undefined || isTriggered(order)) return false;
+  const { desk } = path.risk;
+  const { agent, market } = order;
+  const { side, limitTicks } = activeLeg(order);
+  const isHalted = desk.scopes.of(market, agent).some(({ number }) => desk.trading[number] === "halted");
+  return isHalted && !isTaking({ market, side, limitTicks }, desk);
 }
 
 /**

@@ -130,6 +130,7 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   /** What rests at an exchange depends on its rules, on halts and on other agents too, so all is reviewed regularly. */
   onValued(): void {
     const { accounts, execution } = this.#host.path;
+    for (const held of this.stops.heldTargets) for (const order of held) this.#soon(order);
     if (accounts.followers.size === 0) return;
     for (const order of this.#book.all) this.#soon(order);
     for (const { plan } of execution.orders.stops) this.stops.reviewSoon(plan);

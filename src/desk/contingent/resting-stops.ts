@@ -23,6 +23,7 @@ import type { Holder } from "../order-path/closing-orders.ts";
 import { openLotsOf } from "../order-path/yielding-orders.ts";
 import { isTaking } from "../risk/exit-price.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
+import { waitsUnderHalt } from "./clear-way.ts";
 import type { ContingentBook } from "./contingent-book.ts";
 import type { ContingentOrdersHost } from "./contingent-host.ts";
 import { canSupersede, successorOf } from "./moved-stops.ts";
@@ -71,9 +72,13 @@ export class RestingStops {
     this.#guarded = this.#desk.rules.map(() => new Map());
   }
 
-  /** Whether an exit's target stays out of the book, because the stop has it or needs its lots. */
+  /** Whether an exit's target stays out of the book, because of a halt, or because the stop has it or needs its lots. */
   holdsTarget(exit: ContingentOrder): boolean {
     const { agent, market } = exit;
+    if (waitsUnderHalt(exit, this.#host)) {
+      this.heldTargets[market].add(exit);
+      return true;
+    }
     this.heldTargets[market].delete(exit);
     if (this.#desk.rules[market] === undefined || isTriggered(exit)) return false;
     if (exit.active === undefined || !exit.isExit || !this.#competesForLots(exit)) return false;

@@ -130,6 +130,11 @@ agents: [{ name: mine, file: agent, desk: alpha, barInterval: 4s, ${group} }]`,
     return this.runTo(this.#nowMs / BAR_MS + 0.05).crash();
   }
 
+  haltByWatcher(): this {
+    this.#operate(DeskAction.engageKill, "watcher");
+    return this;
+  }
+
   /** @param bars since the start; to the end by default */
   runTo(bars = lengthMsOf(this.#prices) / BAR_MS): this {
     const [{ journal }, { diesAfter = Infinity }] = [this, this.#options];
@@ -227,11 +232,12 @@ agents: [{ name: mine, file: agent, desk: alpha, barInterval: 4s, ${group} }]`,
     };
   }
 
-  #operate(action: (typeof DeskAction)["engageKill" | "releaseKill"]): void {
+  #operate(
+    action: (typeof DeskAction)["engageKill" | "releaseKill"],
+    by: (typeof OUTSIDE_HANDS)[number] = SHUTDOWN,
+  ): void {
     const scope = this.desk.path.risk.desk.scopes.portfolio.number;
-    this.#hand(
-      deskOperation(action, { scope, grade: KILL_GRADES.indexOf("halt"), item: OUTSIDE_HANDS.indexOf(SHUTDOWN) }),
-    );
+    this.#hand(deskOperation(action, { scope, grade: KILL_GRADES.indexOf("halt"), item: OUTSIDE_HANDS.indexOf(by) }));
   }
 
   #tell(message: LineMessage): void {

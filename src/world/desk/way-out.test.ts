@@ -48,4 +48,10 @@ describe.each([
     expect(left("monitor: { breakers: [{ measure: drawdown, above: 0.5, grade: halt }] }", fall)).toBe(0);
     expect(left("kill: [{ at: 3s, grade: halt }]", fall)).toBe(10);
   });
+
+  test("takes its profit under a breaker's halt, and not under an operator's", () => {
+    const gain = { close: null, midTicks: MID + sign * 600 };
+    expect(left("monitor: { breakers: [{ measure: drawdown, above: 0.5, grade: halt }] }", gain)).toBe(0);
+    expect(left("kill: [{ at: 3s, grade: halt }]", gain)).toBe(10);
+  });
 });
