@@ -1,11 +1,14 @@
 import type { ChildProcess } from "node:child_process";
-import { spawn } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { appendFileSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
+import { DeskFolder } from "../../src/server/desk/desk-folder.ts";
+import { readHeartbeat } from "../../src/server/desk/heartbeat.ts";
+import { KillLatch } from "../../src/server/desk/kill-latch.ts";
 import { Gateway } from "../../src/server/exchange/gateway.ts";
 import { DashboardClient, WHOLE_DESK } from "../../src/testing/dashboard-client.ts";
 import { connectedScenario, eventually, PRODUCTS } from "../../src/testing/desk/connected-desk.ts";
@@ -192,21 +195,47 @@ test("on USD-M the dead-man switch cancels for a killed desk, whose successor bo
   expect(booked.map(Number).toSorted((a, b) => a - b)).toEqual((await read("userTrades")).map(({ id }) => id));
 });
 
+async function dashboardOf(desk: ReturnType<typeof start>): Promise<DashboardClient> {
+  const address = /http:\S+token=\w+/;
+  await eventually(() => expect(desk.output).toMatch(address));
+  return new DashboardClient(address.exec(desk.output)![0]);
+}
+
+const deskFolder = (): DeskFolder => new DeskFolder(join(folder, "desks/alpha"));
+
+/** The desk's own process follows the command's a moment later. */
+async function suspend(desk: ReturnType<typeof start>): Promise<void> {
+  desk.child.kill("SIGSTOP");
+  const args = ["-o", "state=", "-p", String(readHeartbeat(deskFolder())?.pid)];
+  await eventually(() => expect(execFileSync("ps", args, { encoding: "utf8" })).toMatch(/^T/));
+}
+
 test.each(["runs", "hangs"])(
   "the dashboard says LIVE, and its kill switch cancels for a desk that %s",
   async (state) => {
     const desk = await startOnUsdm();
-    const address = /http:\S+token=\w+/;
-    await eventually(() => expect(desk.output).toMatch(address));
-    const client = new DashboardClient(address.exec(desk.output)![0]);
+    const client = await dashboardOf(desk);
     expect((await client.until(({ now }) => now.desks[0].orders.length > 0)).run.mode).toBe("LIVE");
-    if (state === "hangs") desk.child.kill("SIGSTOP");
+    if (state === "hangs") await suspend(desk);
     await client.perform({ kind: "kill", ...WHOLE_DESK, grade: "halt" });
     // Disarmed, so that it cannot be the dead-man switch that cancels.
     await exchange.account().call("POST /fapi/v1/countdownCancelAll", { symbol: "ETHUSDT", countdownTime: 0 });
     await eventually(async () => expect(await read("openOrders")).toEqual([]));
   },
 );
+
+test("the dashboard tells how its kill ended, although the desk has woken up and left meanwhile", async () => {
+  const desk = await startOnUsdm();
+  const client = await dashboardOf(desk);
+  await suspend(desk);
+  exchange.inject("delay for=900ms");
+  const killed = client.perform({ kind: "kill", ...WHOLE_DESK, grade: "halt" });
+  await eventually(() => expect(new KillLatch(deskFolder()).haltsEverything).toBe(true));
+  desk.child.kill("SIGCONT");
+  expect((await killed).status.commands[0].detail).toContain("halted at its venues");
+  expect(await desk.exit).toBe(1);
+  expect(await read("openOrders")).toEqual([]);
+});
 
 test("a desk cancels its orders when its duration is over", async () => {
   writeKeys();

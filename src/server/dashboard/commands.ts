@@ -59,6 +59,7 @@ export class Commands {
   readonly #entries = new Map<string, Entry>();
   readonly #rate = new RateWindow({ eventsMax: COMMANDS_PER_SECOND_MAX });
   readonly #pending = new Map<Entry, () => boolean>();
+  readonly #kills = new Set<Promise<void>>();
   /** Set once the log has failed. Commands still work, since a full disk must not block a kill. */
   problem: string | undefined;
 
@@ -87,8 +88,14 @@ export class Commands {
     const [oldest] = this.#entries.keys();
     if (this.#entries.size > KEYS_MAX) this.#entries.delete(oldest);
     this.#record(entry, "requested");
-    void this.#perform(entry, action);
+    const performed: Promise<void> = this.#perform(entry, action).finally(() => this.#kills.delete(performed));
+    if (command.kind === "kill") this.#kills.add(performed);
     return entry.status;
+  }
+
+  /** Waits for the kills that are under way. A halt at the venues ends its desk, and its outcome must still be told. */
+  async finishKills(): Promise<void> {
+    await Promise.all(this.#kills);
   }
 
   /** Acknowledges the commands that have taken effect. */

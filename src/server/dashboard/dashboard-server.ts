@@ -91,6 +91,7 @@ export class DashboardServer {
 
   /** Sends a last update, and gives clients a moment to read it. */
   async close(): Promise<void> {
+    await this.#commands.finishKills();
     clearTimeout(this.#timer);
     this.#isTickFar = false;
     this.#publish();
