@@ -31,7 +31,11 @@ export function badAgentFixture() {
         return {
           onStart(agent) { agent.setTimer(5e8, 1); agent.setTimer(${atNs}); },
           onTimer(agent, tag) { if (tag === 1) bid(agent); else { ${code}; } },
-          onOrder(agent, { status }) { console.error("${name}", status); },
+          onOrder(agent, { status, reason }) {
+            console.error("${name}", status, reason);
+            // The market may not have answered the desk's first request yet.
+            if (reason === "reconciling") agent.setTimer(5e8, 1);
+          },
         };
       };`;
       writeFileSync(join(folder.path, `${name}.mjs`), source);

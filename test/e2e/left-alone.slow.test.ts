@@ -13,12 +13,20 @@ import { LAUNCHER } from "../../src/testing/desk/spawned-desk.ts";
 import { extent } from "../../src/testing/extent.ts";
 
 const EMA_CROSS = join(import.meta.dirname, "../../examples/ema-cross.ts");
-const BRACKETS = `export default ({ market }) => ({
+/** It waits for the answer to each entry, which may take longer than the next quote. */
+const BRACKETS = `let entry;
+export default ({ market }) => ({
   onStart: (agent) => void agent.subscribe(market, { mode: "snapshots", intervalNs: 1e9 }),
   onQuote: (agent, { bidTicks }) => {
-    if (bidTicks === 0 || agent.position(market) !== 0) return;
+    if (bidTicks === 0 || entry !== undefined || agent.position(market) !== 0) return;
     const exits = { stopTicks: bidTicks - 1500, profitTicks: bidTicks + 1500 };
-    agent.submit(market, { side: "buy", qty: "0.123", orderType: "market", exits });
+    entry = agent.submit(market, { side: "buy", qty: "0.123", orderType: "market", exits });
+  },
+  onOrder: (agent, { orderId, status }) => {
+    if (orderId === entry && status !== "accepted") entry = undefined;
+  },
+  onFill: (agent, { orderId }) => {
+    if (orderId === entry) entry = undefined;
   },
 });`;
 
