@@ -12,6 +12,7 @@ import { keyOf } from "../../src/server/session/handshake.ts";
 import { scenarioText } from "../../src/testing/scenario-text.ts";
 import type { Started } from "./command-line.ts";
 import { Workplace } from "./command-line.ts";
+import { suspendDesk } from "./suspend-desk.ts";
 
 const SECRET = "a secret of the market's";
 /** One for each test, so that each finds a market in which its desk has never traded. */
@@ -146,7 +147,7 @@ test("a desk that hangs is halted at its venues, sends nothing when it wakes, an
   const desk = live("beta");
   await desk.waitForLog("beta trades, epoch");
   await statusWhere(desk, "desks/beta", trades);
-  desk.child.kill("SIGSTOP");
+  await suspendDesk(desk.child, new DeskFolder(place.file("desks/beta")));
   expect(await place.json("kill", "--desk", "desks/beta")).toMatchObject({
     by: "venues",
     halts: [{ venue: "XSIM", kind: "canceled", resting: 0, positions: { ACME: expect.any(Number) as number } }],

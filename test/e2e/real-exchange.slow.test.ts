@@ -1,5 +1,5 @@
 import type { ChildProcess } from "node:child_process";
-import { execFileSync, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { appendFileSync, mkdtempSync, readFileSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -7,13 +7,13 @@ import { join } from "node:path";
 import { gunzipSync } from "node:zlib";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { DeskFolder } from "../../src/server/desk/desk-folder.ts";
-import { readHeartbeat } from "../../src/server/desk/heartbeat.ts";
 import { KillLatch } from "../../src/server/desk/kill-latch.ts";
 import { Gateway } from "../../src/server/exchange/gateway.ts";
 import { DashboardClient, WHOLE_DESK } from "../../src/testing/dashboard-client.ts";
 import { connectedScenario, eventually, PRODUCTS } from "../../src/testing/desk/connected-desk.ts";
 import { extent } from "../../src/testing/extent.ts";
 import { ONLY_USDT, TestExchange } from "../../src/testing/test-exchange.ts";
+import { suspendDesk } from "./suspend-desk.ts";
 
 const ROOT = join(import.meta.dirname, "../..");
 const LIVE = "live desk.yaml --confirm=alpha --results results --port 0";
@@ -62,6 +62,8 @@ afterEach(async ({ task }) => {
   await exchange.close();
   rmSync(folder, { recursive: true, maxRetries: 5 });
 });
+
+const deskFolder = (): DeskFolder => new DeskFolder(join(folder, "desks/alpha"));
 
 function start(line: string, input = "") {
   const env = { PATH: process.env["PATH"], TRADESWARM_KEY_FILE: "keys", TRADESWARM_PASSPHRASE: "canary passphrase" };
@@ -150,7 +152,7 @@ test.each(["watch", "kill", "kill --scenario desk.yaml"])(
     writeKeys();
     const desk = start(LIVE);
     await whenTrading();
-    desk.child.kill("SIGSTOP");
+    await suspendDesk(desk.child, deskFolder());
     const halt = start(line);
     await eventually(() => expect(halt.output).toContain("everything canceled, 0 orders rest"));
     const orders = await read("allOrders");
@@ -201,22 +203,13 @@ async function dashboardOf(desk: ReturnType<typeof start>): Promise<DashboardCli
   return new DashboardClient(address.exec(desk.output)![0]);
 }
 
-const deskFolder = (): DeskFolder => new DeskFolder(join(folder, "desks/alpha"));
-
-/** The desk's own process follows the command's a moment later. */
-async function suspend(desk: ReturnType<typeof start>): Promise<void> {
-  desk.child.kill("SIGSTOP");
-  const args = ["-o", "state=", "-p", String(readHeartbeat(deskFolder())?.pid)];
-  await eventually(() => expect(execFileSync("ps", args, { encoding: "utf8" })).toMatch(/^T/));
-}
-
 test.each(["runs", "hangs"])(
   "the dashboard says LIVE, and its kill switch cancels for a desk that %s",
   async (state) => {
     const desk = await startOnUsdm();
     const client = await dashboardOf(desk);
     expect((await client.until(({ now }) => now.desks[0].orders.length > 0)).run.mode).toBe("LIVE");
-    if (state === "hangs") await suspend(desk);
+    if (state === "hangs") await suspendDesk(desk.child, deskFolder());
     await client.perform({ kind: "kill", ...WHOLE_DESK, grade: "halt" });
     // Disarmed, so that it cannot be the dead-man switch that cancels.
     await exchange.account().call("POST /fapi/v1/countdownCancelAll", { symbol: "ETHUSDT", countdownTime: 0 });
@@ -227,7 +220,7 @@ test.each(["runs", "hangs"])(
 test("the dashboard tells how its kill ended, although the desk has woken up and left meanwhile", async () => {
   const desk = await startOnUsdm();
   const client = await dashboardOf(desk);
-  await suspend(desk);
+  await suspendDesk(desk.child, deskFolder());
   exchange.inject("delay for=900ms");
   const killed = client.perform({ kind: "kill", ...WHOLE_DESK, grade: "halt" });
   await eventually(() => expect(new KillLatch(deskFolder()).haltsEverything).toBe(true));
