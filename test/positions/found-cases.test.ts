@@ -142,6 +142,13 @@ const CASES: Readonly<Record<string, Case>> = {
       { calls: [...submit("buy", 0.33).calls, ...setStop(2916).calls] },
     ],
   },
+  "while the feed is lost, a stop is checked against the very last quote": {
+    venue: "contracts",
+    steps: [
+      { ...move(2938.5), trouble: "reconnect" },
+      { calls: [["sell", ETH, { qty: 0.25, ...stop(2981) }]], trouble: "reconnect" },
+    ],
+  },
   "dust is no position, in a backtest either": {
     venue: "spot",
     steps: [submit("buy", 0.25), submit("buy", 0.33), submit("sell", 0.5786)],

@@ -12,6 +12,7 @@ import type { Cause, ExitUpdate } from "../model/position-plan.ts";
 import { isBare, newSlice } from "../model/slice.ts";
 import type { PositionChange } from "../order-path/bookkeeping.ts";
 import type { Holder } from "../order-path/closing-orders.ts";
+import { lastMidTicks } from "../risk/risk-desk.ts";
 import type { ContingentBook } from "./contingent-book.ts";
 import type { ContingentOrdersHost } from "./contingent-host.ts";
 import { adoptEarlierExits, foldEarlierBracket, isEarlierExit } from "./earlier-exits.ts";
@@ -75,9 +76,10 @@ export class DeskPlans {
     const entryTicks = this.#averageTicks(holder);
     for (const { legs, lots } of alone)
       plan.adopt(newSlice(this.#newId(), { lots, entryTicks, exits: exitsOfLegs(legs) }));
-    const { references, lastMidTicks } = this.#host.path.risk.desk;
+    const { desk } = this.#host.path.risk;
+    const { references } = desk;
     const touch = this.#quotes.forTrail(holder.market, references[holder.market]);
-    const touchTicks = closingTicks(plan, touch) || lastMidTicks[holder.market];
+    const touchTicks = closingTicks(plan, touch) || lastMidTicks(desk, holder.market);
     plan.set(update, touchTicks || Math.round(entryTicks), this.#newId);
     if (JSON.stringify(plan.state) !== before) this.#publish(holder, plan);
   }

@@ -157,6 +157,7 @@ export class FeedMarket {
     const { reference } = this;
     reference.bidTicks = bidTicks;
     reference.askTicks = askTicks;
+    if (bidTicks > 0 && askTicks > 0) reference.lastMidHalfTicks = bidTicks + askTicks;
     reference.updatedNs = asOfNs;
   }
 }

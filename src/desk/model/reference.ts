@@ -8,7 +8,9 @@ export interface Reference {
   askTicks: Ticks;
   /** The last trade's price, if the feed's quotes have it. */
   lastTicks?: Ticks | undefined;
-  /** When they were so, by the desk's clock: when it learned of them, less a delay of the feed. -Infinity before that. */
+  /** Bid plus ask of the last quote that had both. */
+  lastMidHalfTicks?: number;
+  /** When the best prices were so, by the desk's clock: when it learned of them, less a delay of the feed. -Infinity before that. */
   updatedNs: Nanos;
   /** One standard deviation of a minute's returns, in millionths; undefined before the market is known for long enough. */
   volatilityMillionths: number | undefined;
@@ -28,6 +30,7 @@ export function unknownReference(): Reference {
     bidTicks: 0,
     askTicks: 0,
     lastTicks: undefined,
+    lastMidHalfTicks: 0,
     updatedNs: -Infinity,
     volatilityMillionths: undefined,
     isDegraded: false,

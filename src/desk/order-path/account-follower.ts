@@ -6,7 +6,6 @@ import type { DeskMarket } from "../model/listing.ts";
 import { closableUnder } from "../model/market-rules.ts";
 import { isSettled } from "../model/order-status.ts";
 import type { Mismatch, Reconciliation } from "../model/reconciliation.ts";
-import { midHalfTicks } from "../model/reference.ts";
 import type { VenueAccount } from "../model/venue-account.ts";
 import { accountDifferences, isAlike, isRounding, surplusOf } from "../portfolio/account-differences.ts";
 import type { Difference } from "../portfolio/account-differences.ts";
@@ -70,11 +69,10 @@ export class AccountFollower {
 
   tick(nowNs: Nanos): void {
     const { risk, execution, inner, portfolio } = this.#options;
-    const { arePositionsKnown, references, lastMidTicks } = risk.desk;
+    const { arePositionsKnown, references } = risk.desk;
     this.#blindUntilNs = arePositionsKnown[this.#venue] ? Infinity : Math.min(this.#blindUntilNs, nowNs + BLIND_NS);
     if (nowNs >= this.#blindUntilNs) arePositionsKnown[this.#venue] = true;
     for (const { number } of this.#markets) {
-      lastMidTicks[number] = Math.round(midHalfTicks(references[number]) / 2) || lastMidTicks[number];
       // Older journals have such fees in their positions, and a fee may be paid in the coin of another market.
       if (portfolio.positions[number].lots === 0 || references[number].bidTicks === 0) continue;
       for (const agent of portfolio.subAccounts.keys()) inner.takeFees(agent, number, references[number].bidTicks);

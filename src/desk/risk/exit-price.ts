@@ -7,6 +7,7 @@ import { onStep } from "../model/market-rules.ts";
 import type { OrderRecord } from "../model/order-record.ts";
 import { midHalfTicks } from "../model/reference.ts";
 import type { RiskDesk } from "./risk-desk.ts";
+import { lastMidTicks } from "./risk-desk.ts";
 
 /** How far a market order may trade from the mid, or in a wider spread from the best price. */
 const REACH_MILLIONTHS = 50_000;
@@ -73,12 +74,9 @@ export function reachMillionths({ scopes }: RiskDesk, market: number, agent: num
 }
 
 /** The best opposite price. Without any prices, a position at a real exchange is closed by the last that were known. */
-export function touchTicks(
-  { references, lastMidTicks, exposure }: RiskDesk,
-  { market, agent, side }: Pick<Intent, "market" | "agent" | "side">,
-): Ticks {
-  const { bidTicks, askTicks } = references[market];
-  if (bidTicks + askTicks === 0 && exposure.closable(agent, market, side) > 0) return lastMidTicks[market];
+export function touchTicks(desk: RiskDesk, { market, agent, side }: Pick<Intent, "market" | "agent" | "side">): Ticks {
+  const { bidTicks, askTicks } = desk.references[market];
+  if (bidTicks + askTicks === 0 && desk.exposure.closable(agent, market, side) > 0) return lastMidTicks(desk, market);
   return side === Side.buy ? askTicks : bidTicks;
 }
 

@@ -51,8 +51,6 @@ export interface RiskDesk {
   readonly holdsExits: boolean[];
   /** By market; undefined except at a real exchange. */
   readonly rules: (MarketRules | undefined)[];
-  /** By market of a real exchange: the last mid, by which exits are priced while the feed is lost. Otherwise 0. */
-  readonly lastMidTicks: Ticks[];
   /** By spot market: lots that the books have and the exchange does not show, or that the owner has on offer. */
   readonly missingLots: Lots[];
   /** Whether agents may sell coins of a real spot account that they have not bought. */
@@ -107,7 +105,6 @@ export function openRiskDesk({
     trading: scopes.all.map(() => "active"),
     holdsExits: scopes.all.map(() => true),
     rules: listing.markets.map(() => undefined),
-    lastMidTicks: listing.markets.map(() => 0),
     missingLots: listing.markets.map(() => 0),
     sellsHoldings,
     isFlattening: scopes.all.map(() => false),
@@ -128,4 +125,10 @@ export function sellsOwnCoinsOnly({ rules, sellsHoldings, funds, listing }: Risk
 export function leastLotsAt({ rules, listing }: RiskDesk, market: number, priceTicks: number): number {
   const { instrument, tickLotUnits, notionalUnitsMin } = listing.markets[market].listed;
   return leastSaleLots(rules[market] ?? { ...saleRulesOf(instrument), notionalUnitsMin }, priceTicks * tickLotUnits);
+}
+
+/** At a real exchange: the last mid, by which exits are priced while the feed is lost. Otherwise 0. */
+export function lastMidTicks({ rules, references }: RiskDesk, market: number): Ticks {
+  const { lastMidHalfTicks = 0 } = references[market];
+  return rules[market] === undefined ? 0 : Math.round(lastMidHalfTicks / 2);
 }

@@ -18,7 +18,7 @@ import type { ExitUpdate } from "../../desk/model/position-plan.ts";
 import { midHalfTicks } from "../../desk/model/reference.ts";
 import { SHUTDOWN, endsPurchases } from "../../desk/monitor/kill-switch.ts";
 import { reachMillionths } from "../../desk/risk/exit-price.ts";
-import { leastLotsAt, sellsOwnCoinsOnly } from "../../desk/risk/risk-desk.ts";
+import { lastMidTicks, leastLotsAt, sellsOwnCoinsOnly } from "../../desk/risk/risk-desk.ts";
 import { Side } from "../../model/side.ts";
 import type { SideName } from "../../model/side.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
@@ -93,9 +93,10 @@ export class DeskPort implements StrategyPort, StrategyStore {
   }
 
   price(market: Market): number {
-    const { references, lastMidTicks } = this.#parts.desk.path.risk.desk;
+    const { desk } = this.#parts.desk.path.risk;
+    const { references } = desk;
     const at = this.markets.indexOf(market);
-    const knownTicks = midHalfTicks(references[at]) / 2 || references[at].lastTicks || lastMidTicks[at];
+    const knownTicks = midHalfTicks(references[at]) / 2 || references[at].lastTicks || lastMidTicks(desk, at);
     return priceOf(market, knownTicks || this.holding(market).averageTicks);
   }
 
