@@ -4,7 +4,7 @@ import { join, relative } from "node:path";
 import type { BrowserContextOptions, Page } from "playwright-core";
 import { afterAll, afterEach, beforeAll, describe, expect, test } from "vitest";
 
-import { Harness, violations } from "./harness.ts";
+import { Harness, settled, violations } from "./harness.ts";
 import { shows } from "./page.ts";
 
 const SCENARIO = "test/browser/two-desks.yaml";
@@ -66,8 +66,11 @@ describe.each(Object.entries(SCREENS))("on %s, every view is usable", (_, screen
   });
 
   test("while loading", async () => {
-    const page = await harness.open(urls.whole + other, screen);
+    const page = await harness.newPage(screen);
+    // A route that is added to a loaded page can miss the page's next requests.
     await page.route(/api\/(moment|end)/, () => undefined);
+    await page.goto(urls.whole + other);
+    await settled(page);
     await page.keyboard.press("ArrowLeft");
     await walk(page, { always: /Seeking/ });
     await shows(page.getByRole("main"), /Replaying the other run/);
