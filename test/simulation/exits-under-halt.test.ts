@@ -14,9 +14,9 @@ describe.each([
   ["contract", "sell", 1_000],
 ] as const)("in a %s market, after a %s", (kind, side, lots) => {
   const beyondTarget = side === "buy" ? 304_000 : 296_000;
-  const enter = (exits: object) => {
+  const enter = (exits?: object) => {
     const rig = new UnattendedDesk({ kind, stops: "alone" }).start();
-    rig.submit({ side, qtyLots: 1_000, orderType: "market", exits }).run(2);
+    rig.submit({ side, qtyLots: 1_000, orderType: "market", ...(exits && { exits }) }).run(2);
     expect(Math.abs(rig.account.lots)).toBe(lots);
     return rig;
   };
@@ -63,6 +63,34 @@ describe.each([
     const rig = enter(BRACKET).kill("halt").run(1).move(beyondTarget).run(25);
     expect(restingOf(rig)).toEqual([`stop ${lots}`]);
     expect(rig.kill("release").run(12).account.lots).toBe(0);
+  });
+
+  describe("an OCO that only closes", () => {
+    const protect = () => {
+      const sign = side === "buy" ? 1 : -1;
+      const prices = { priceTicks: 300_000 + sign * 3_000, oco: { triggerTicks: 300_000 - sign * 6_000 } };
+      return enter()
+        .submit({ side: side === "buy" ? "sell" : "buy", qtyLots: lots, reduceOnly: true, ...prices })
+        .run(2);
+    };
+
+    test("takes its profit under the watcher's halt", () => {
+      const rig = protect().kill("halt", "watcher").run(25);
+      expect(restingOf(rig)).toEqual([`stop ${lots}`]);
+      expect(rig.move(beyondTarget).run(1).account.lots).toBe(0);
+      expect(restingOf(rig.run(2))).toEqual([]);
+    });
+
+    test("takes its profit at a desk that may only reduce", () => {
+      const rig = protect().kill("reduceOnly").run(25);
+      expect(rig.move(beyondTarget).run(1).account.lots).toBe(0);
+    });
+
+    test("waits until a person's halt is released", () => {
+      const rig = protect().kill("halt").run(1).move(beyondTarget).run(25);
+      expect(restingOf(rig)).toEqual([`stop ${lots}`]);
+      expect(rig.kill("release").run(12).account.lots).toBe(0);
+    });
   });
 
   test("what rested before the watcher's halt rests again after it", () => {

@@ -1,11 +1,12 @@
 import type { Lots } from "../../core/units.ts";
-import { activeLeg, claimOf, isTriggered, isWaitingLimit } from "../model/contingent-order.ts";
+import { activeLeg, claimOf, isTakeProfit, isTriggered, isWaitingLimit } from "../model/contingent-order.ts";
 import type { ContingentOrder } from "../model/contingent-order.ts";
 import type { OrderPlan } from "../model/order-record.ts";
 import { FLATTEN, WINDOW_END, closerOf, givesWay } from "../model/right-of-way.ts";
 import type { Closer } from "../model/right-of-way.ts";
 import { displace } from "../order-path/closing-orders.ts";
 import { isTaking } from "../risk/exit-price.ts";
+import type { RiskDesk } from "../risk/risk-desk.ts";
 import { isClosing } from "../risk/trading-window.ts";
 import type { ContingentBook } from "./contingent-book.ts";
 import type { ContingentOrdersHost } from "./contingent-host.ts";
@@ -25,18 +26,21 @@ export function mustStandBack(
   if (isTriggered(order)) return scopes.some(({ number }) => desk.isFlattening[number]);
   for (const other of book.exitsOf(order.agent, order.market)) if (givesWay(claim, claimOf(other))) return true;
   const killed = scopes.filter(({ number }) => desk.trading[number] !== "active");
-  if (order.slice === undefined) return killed.length > 0;
+  if (!isTakeProfit(order)) return killed.length > 0;
   return killed.some(({ number }) => desk.isFlattening[number] || desk.holdsExits[number]);
 }
 
-/** A halt leaves no order in the book, so a position's take-profit waits at the desk until it can trade at once. */
-export function waitsUnderHalt(order: ContingentOrder, { path }: ContingentOrdersHost): boolean {
-  if (order.slice?.target === undefined || isTriggered(order)) return false;
-  const { desk } = path.risk;
-  const { agent, market } = order;
-  const { side, limitTicks } = activeLeg(order);
-  const isHalted = desk.scopes.of(market, agent).some(({ number }) => desk.trading[number] === "halted");
-  return isHalted && !isTaking({ market, side, limitTicks }, desk);
+/** A halt leaves no order in the book, so a take-profit waits at the desk until it can trade at once. */
+export function waitsUnderHalt(order: ContingentOrder, desk: RiskDesk): boolean {
+  if (!isTakeProfit(order)) return false;
+  const isHalted = desk.scopes.of(order.market, order.agent).some(({ number }) => desk.trading[number] === "halted");
+  return isHalted && !isAtTarget(order, desk);
+}
+
+/** Whether an exit would trade at once if it were sent now. */
+export function isAtTarget(exit: ContingentOrder, desk: RiskDesk): boolean {
+  const { side, limitTicks } = activeLeg(exit);
+  return isTaking({ market: exit.market, side, limitTicks }, desk);
 }
 
 /**
@@ -81,13 +85,13 @@ export function clearWayForTarget(exit: ContingentOrder, offeredLots: Lots, { pa
   const isTarget = exit.slice?.target !== undefined || isWaitingLimit(exit);
   if (!isTarget || isTriggered(exit) || offeredLots >= targetLots(exit, desk)) return false;
   const { agent, market } = exit;
-  const { side, limitTicks } = activeLeg(exit);
+  const { side } = activeLeg(exit);
   const farthest = path.execution.orders.working
     .filter(({ plan }) => plan.agent === agent && plan.market === market && plan.side === side)
     .filter(({ plan }) => plan.label?.joins !== undefined && closerOf(plan).reach < claimOf(exit).reach)
     .sort((a, b) => closerOf(a.plan).reach - closerOf(b.plan).reach)
     .at(0);
-  if (farthest?.isUnwanted === false && isTaking({ market, side, limitTicks }, desk)) {
+  if (farthest?.isUnwanted === false && isAtTarget(exit, desk)) {
     farthest.isDisplaced = true;
     path.execution.cancel(farthest.plan.number);
   }

@@ -11,7 +11,7 @@ import type { Intent } from "../model/intent.ts";
 import type { MarketEvent } from "../model/market-event.ts";
 import type { OrderRecord } from "../model/order-record.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
-import { clearWay, clearWayForTarget, mustStandBack, recallCopies } from "./clear-way.ts";
+import { clearWay, clearWayForTarget, isAtTarget, mustStandBack, recallCopies } from "./clear-way.ts";
 import { ContingentBook } from "./contingent-book.ts";
 import type { ContingentOrdersHost } from "./contingent-host.ts";
 import {
@@ -122,7 +122,8 @@ export class ContingentOrders implements DeskObserver, DurableStage {
   onMarketEvent(event: MarketEvent): void {
     if (event.kind === "quote") {
       this.#look(event.market, event);
-      for (const order of this.stops.heldTargets[event.market]) if (this.stops.isAtTarget(order)) this.#soon(order);
+      const { desk } = this.#host.path.risk;
+      for (const order of this.stops.heldTargets[event.market]) if (isAtTarget(order, desk)) this.#soon(order);
     } else if (event.kind === "trade")
       for (const { order, leg } of this.#book.triggeredBy(event.market, event.priceTicks)) this.#onReached(order, leg);
   }

@@ -3,15 +3,7 @@ import type { Lots, Nanos } from "../../core/units.ts";
 import { PRICE_TICKS_MAX } from "../../model/instrument.ts";
 import { Side } from "../../model/side.ts";
 import { doubled } from "../execution/order-timers.ts";
-import {
-  activeLeg,
-  claimOf,
-  isStopped,
-  isTriggered,
-  isWaitingLimit,
-  partOf,
-  restingStopOf,
-} from "../model/contingent-order.ts";
+import { claimOf, isStopped, isTriggered, isWaitingLimit, partOf, restingStopOf } from "../model/contingent-order.ts";
 import type { ContingentOrder } from "../model/contingent-order.ts";
 import { closableUnder, hasReduceOnly } from "../model/market-rules.ts";
 import type { OrderRecord } from "../model/order-record.ts";
@@ -21,9 +13,8 @@ import { leastLotsOf } from "../order-path/carried-stops.ts";
 import { accountLots, isSoleHolder, lotsForStops } from "../order-path/closing-orders.ts";
 import type { Holder } from "../order-path/closing-orders.ts";
 import { openLotsOf } from "../order-path/yielding-orders.ts";
-import { isTaking } from "../risk/exit-price.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
-import { waitsUnderHalt } from "./clear-way.ts";
+import { isAtTarget, waitsUnderHalt } from "./clear-way.ts";
 import type { ContingentBook } from "./contingent-book.ts";
 import type { ContingentOrdersHost } from "./contingent-host.ts";
 import { canSupersede, successorOf } from "./moved-stops.ts";
@@ -75,7 +66,7 @@ export class RestingStops {
   /** Whether an exit's target stays out of the book, because of a halt, or because the stop has it or needs its lots. */
   holdsTarget(exit: ContingentOrder): boolean {
     const { agent, market } = exit;
-    if (waitsUnderHalt(exit, this.#host)) {
+    if (waitsUnderHalt(exit, this.#desk)) {
       this.heldTargets[market].add(exit);
       return true;
     }
@@ -87,7 +78,7 @@ export class RestingStops {
     const resting = this.#host.path.execution.orders.stopsOf(agent, market);
     if (stop?.targetTicks !== undefined && resting.some(({ plan }) => plan.stop?.targetTicks === stop.targetTicks))
       return true;
-    const isHeld = givesWay({ ...claimOf(exit), takes: this.isAtTarget(exit) }, RESTING_STOP);
+    const isHeld = givesWay({ ...claimOf(exit), takes: isAtTarget(exit, this.#desk) }, RESTING_STOP);
     if (isHeld) this.heldTargets[market].add(exit);
     return isHeld;
   }
@@ -100,7 +91,7 @@ export class RestingStops {
 
   /** Whether the price has passed both trigger and limit of one of a position's stop-limits. */
   isJumped({ agent, market }: Holder): boolean {
-    return [...this.#book.exitsOf(agent, market)].some((exit) => isTriggered(exit) && !this.isAtTarget(exit));
+    return [...this.#book.exitsOf(agent, market)].some((exit) => isTriggered(exit) && !isAtTarget(exit, this.#desk));
   }
 
   #competesForLots(holder: Holder): boolean {
@@ -120,11 +111,6 @@ export class RestingStops {
     let lots = 0;
     for (const exit of this.#book.exitsOf(agent, market)) if (restingStopOf(exit) !== undefined) lots += exit.lots;
     return lots;
-  }
-
-  isAtTarget(exit: ContingentOrder): boolean {
-    const { side, limitTicks } = activeLeg(exit);
-    return isTaking({ market: exit.market, side, limitTicks }, this.#desk);
   }
 
   /** Why some of a position's stops do not rest, if that is so. */

@@ -79,6 +79,11 @@ export function isWaitingLimit({ slice, label, legs }: ContingentOrder): boolean
   return slice === undefined && label !== undefined && legs.every(({ triggerTicks }) => triggerTicks === undefined);
 }
 
+/** Whether it offers a position at a target: as part of the position's exits, or as the limit of an OCO. */
+export function isTakeProfit(order: ContingentOrder): boolean {
+  return order.isExit && order.active !== undefined && !isTriggered(order) && !isWaitingLimit(order);
+}
+
 export function partOf({ number, slice }: ContingentOrder, leg: number): PartOf {
   if (slice === undefined) return { number, leg };
   return { number, leg, stopReason: slice.fired ?? slice.stop?.reason, targetReason: slice.target?.reason };
