@@ -122,6 +122,8 @@ describe.each(Object.entries(ROUTES))("a desk that is left alone at %s", (_route
     const [floor, orders] = [rig.exchange.account("floor"), `${PRODUCTS[product].api}/order`];
     const bid = { symbol: "ETHUSDT", type: "LIMIT", timeInForce: "GTC", side: "BUY", quantity: 5, price: 2_995 };
     const { orderId } = await floor.call<{ orderId: number }>(`POST ${orders}`, bid);
+    // This bid outlasts the fall. If a sale reached the owner's, the exchange would end that to prevent a self-trade.
+    await floor.call(`POST ${orders}`, { ...bid, price: 2_960 });
     const desk = live();
     await eventually(async () => expect(await stopped()).toBeCloseTo(0.123, 3));
     inject("owner-order symbol=ETHUSDT side=buy qty=0.1 price=2900");
