@@ -27,6 +27,11 @@ test("an account of USDT alone cannot sell what its fee took, and its owner's do
     ["liquidation symbol=BTCUSDT", "no position"],
     ["grid symbol=BTCUSDT tick=0.001", "a multiple of the scenario's tick, 0.01"],
     ["band symbol=BTCUSDT percent=100", "from 0.01 to 99.99"],
+    ["maintenance on=usdm", "expected for=DURATION"],
+    ["suspension symbol=BTCUSDT for=soon", "at most 72h, found soon"],
+    ["suspension symbol=NONE", "Invalid symbol"],
+    ["delisting symbol=BTCUSDT on=usdm", "expected symbol=NAME"],
+    ["reopening symbol=BTCUSDT", "neither suspended nor delisted"],
     ["delay count=2", "expected for=DURATION"],
   ])
     expect(() => exchange.inject(fault)).toThrow(message);

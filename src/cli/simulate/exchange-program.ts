@@ -8,6 +8,7 @@ export const EXCHANGE_EXAMPLES = [
   ["tradeswarm exchange --port 8080", "prints a key, a secret and its address"],
   ["tradeswarm exchange --account alice", "adds an account, also while it runs"],
   ['tradeswarm exchange --inject "skip-ids count=3"', "drops three depth events"],
+  ['tradeswarm exchange --inject "maintenance for=5m"', "turns every client away for five minutes"],
   ["tradeswarm exchange --fresh --pace 1440", "a new session with a day a minute"],
 ] as const;
 

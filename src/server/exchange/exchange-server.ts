@@ -15,7 +15,7 @@ import { COINBASE_PATH, CoinbaseRest } from "./coinbase/rest.ts";
 import { Connection, frameOf, Outbox } from "./connection.ts";
 import { DelayLine } from "./delay-line.ts";
 import type { IncidentFault } from "./faults.ts";
-import { Faults, parseFault } from "./faults.ts";
+import { Faults, MAINTENANCE, parseFault } from "./faults.ts";
 import type { FixListener, FixOptions } from "./fix/acceptor.ts";
 import { FixAcceptor, listenForFix } from "./fix/acceptor.ts";
 import { Gateway, REQUEST_BYTES_MAX } from "./gateway.ts";
@@ -162,13 +162,18 @@ export class ExchangeServer {
     const fault = parseFault(text);
     if ("incident" in fault) return this.#cause(fault);
     if (fault.kind === "stale-snapshot") for (const gateway of this.#gateways) gateway.freezeBooks();
-    if (fault.kind === "kill-sockets" && "fix".includes(fault.on)) this.fix?.cut();
     if (fault.kind === "expire-listen-keys") this.users.expire(Infinity);
     else if (fault.kind === "delay") this.#delay.oneWayMs = fault.ms / 2;
-    else if (fault.kind !== "kill-sockets") this.faults.add(fault);
-    else
-      for (const { url, webSocket } of this.#connections.keys())
-        if ((url.pathname + url.search).includes(fault.on)) webSocket.terminate();
+    else if (fault.kind === "kill-sockets") this.#cutSockets(fault.on);
+    else if (fault.kind === "maintenance") this.faults.beginMaintenance(fault.ms);
+    else this.faults.add(fault);
+    if (this.faults.isInMaintenance) this.#cutSockets("");
+  }
+
+  #cutSockets(pathPart: string): void {
+    if ("fix".includes(pathPart)) this.fix?.cut();
+    for (const { url, webSocket } of this.#connections.keys())
+      if ((url.pathname + url.search).includes(pathPart)) webSocket.terminate();
   }
 
   #cause({ product, ...input }: IncidentFault): void {
@@ -281,6 +286,7 @@ export class ExchangeServer {
   }
 
   #upgrade(request: IncomingMessage, socket: Duplex, head: Buffer): void {
+    if (this.faults.isInMaintenance) return turnDown(socket, MAINTENANCE);
     const gateway = this.#gatewayOf(request);
     const url = URL.parse(request.url ?? "", this.url);
     const isCoinbase = this.#coinbase !== undefined && url?.pathname === "/";

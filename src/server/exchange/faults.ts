@@ -1,5 +1,6 @@
 import { parseDuration } from "../../core/duration.ts";
 import { UserError } from "../../core/errors.ts";
+import { ApiError } from "../../venues/broker/api-error.ts";
 import type { Incident } from "../../venues/broker/incidents.ts";
 import type { Values } from "../../venues/broker/params.ts";
 
@@ -17,6 +18,7 @@ export const FAULT_KINDS = [
   "expire-listen-keys",
   "late-lists",
   "delay",
+  "maintenance",
 ] as const;
 type FaultKind = (typeof FAULT_KINDS)[number];
 
@@ -44,8 +46,17 @@ const INCIDENT_USAGE: Readonly<Record<Incident, string>> = {
   liquidation: "symbol=NAME [on=usdm] [account=NAME]",
   grid: "symbol=NAME [tick=N] [lot=N] [on=spot|usdm]",
   band: "symbol=NAME percent=N [on=spot|usdm]",
+  suspension: "symbol=NAME [for=DURATION] [on=spot|usdm]",
+  delisting: "symbol=NAME",
+  reopening: "symbol=NAME [on=spot|usdm]",
 };
-const VALUE_PATTERNS: Values = { NAME: String.raw`[\w.-]{1,64}`, N: String.raw`\d{1,12}(\.\d{1,8})?` };
+const VALUE_PATTERNS: Values = {
+  DURATION: String.raw`[\w.]{1,20}`,
+  NAME: String.raw`[\w.-]{1,64}`,
+  N: String.raw`\d{1,12}(\.\d{1,8})?`,
+};
+
+export const MAINTENANCE = new ApiError(1, "System is under maintenance.", 503);
 
 const FAULTS_MAX = 1_000;
 
@@ -69,6 +80,8 @@ export function parseFault(text: string): Fault | IncidentFault {
     const ms = Math.ceil((parseDuration(value) ?? NaN) / 1e6);
     if (kind === "delay" && !(name === "for" && ms <= 10_000))
       throw new UserError(`delay: expected for=DURATION of at most 10s, found ${JSON.stringify(setting)}`);
+    if (kind === "maintenance" && name !== "for")
+      throw new UserError(`maintenance: expected for=DURATION, found ${JSON.stringify(setting)}`);
     if (name === "on") fault.on = value;
     else if (name === "count" && /^[1-9]\d{0,8}$/.test(value)) fault.count = Number(value);
     else if (name === "for" && ms <= 72 * 3_600_000) fault.ms = ms;
@@ -99,6 +112,16 @@ function parseIncident(incident: Incident, settings: readonly string[]): Inciden
 /** Faults that wait for a message or request to hit. */
 export class Faults {
   readonly pending: Fault[] = [];
+  #maintenanceEndsMs = 0;
+
+  get isInMaintenance(): boolean {
+    return this.#maintenanceEndsMs > 0 && performance.now() < this.#maintenanceEndsMs;
+  }
+
+  /** Replaces a maintenance that is under way, so 0 ends it. */
+  beginMaintenance(forMs: number): void {
+    this.#maintenanceEndsMs = performance.now() + forMs;
+  }
 
   add(fault: Fault): void {
     if (this.pending.length >= FAULTS_MAX) throw new UserError(`${FAULTS_MAX} faults are already waiting`);

@@ -9,6 +9,7 @@ import type { Peer } from "./callers.ts";
 import { Callers } from "./callers.ts";
 import { Downloads } from "./downloads.ts";
 import type { Faults } from "./faults.ts";
+import { MAINTENANCE } from "./faults.ts";
 import type { Depth } from "./market-views.ts";
 import { depthOf } from "./market-views.ts";
 import type { Meter } from "./rate-limits.ts";
@@ -100,6 +101,7 @@ export class Gateway {
 
   answer(request: ApiRequest): Reply {
     const { route, peer } = request;
+    if (this.#parts.faults.isInMaintenance) return maintenanceReply(route);
     const nowMs = Date.now();
     const key = this.#parts.keys.find(request.apiKey);
     const sent = new Params(request.values);
@@ -225,6 +227,11 @@ export class Gateway {
     const limit = params.limit(100, 5_000);
     return { ...depth, lastUpdateId, bids: bids.slice(0, limit), asks: asks.slice(0, limit) };
   }
+}
+
+function maintenanceReply(route: ApiRequest["route"]): Reply {
+  const asksForStatus = !(route instanceof ApiError) && route.names.endsWith("/system/status");
+  return { body: asksForStatus ? { status: 1, msg: "system_maintenance" } : MAINTENANCE, meters: [], delayMs: 0 };
 }
 
 export function routesByName(routes: readonly Route[]): ReadonlyMap<string, Route> {

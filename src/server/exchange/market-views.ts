@@ -33,7 +33,8 @@ function snapshotId(market: BrokerMarket): number {
 }
 
 export function levelOf(market: BrokerMarket, side: Side, ticks: number): [price: string, qty: string] {
-  return [market.priceText(ticks), market.qtyText(ticks > 0 ? market.book.levelLots(side, ticks) : 0)];
+  const isShown = ticks > 0 && market.listing === "trading";
+  return [market.priceText(ticks), market.qtyText(isShown ? market.book.levelLots(side, ticks) : 0)];
 }
 
 export interface Depth {
@@ -47,7 +48,7 @@ export function depthOf(market: BrokerMarket, limit: number): Depth {
   const [bids, asks] = [Side.buy, Side.sell].map((side) => {
     const levels = [];
     for (
-      let ticks = book.bestPriceTicks(side);
+      let ticks = market.shownTicks(side);
       ticks > 0 && levels.length < limit;
       ticks = book.nextPriceTicks(side, ticks)
     )
@@ -58,8 +59,8 @@ export function depthOf(market: BrokerMarket, limit: number): Depth {
 }
 
 export function touchOf(market: BrokerMarket): Record<"bidPrice" | "bidQty" | "askPrice" | "askQty", string> {
-  const [bidPrice, bidQty] = levelOf(market, Side.buy, market.book.bestPriceTicks(Side.buy));
-  const [askPrice, askQty] = levelOf(market, Side.sell, market.book.bestPriceTicks(Side.sell));
+  const [bidPrice, bidQty] = levelOf(market, Side.buy, market.shownTicks(Side.buy));
+  const [askPrice, askQty] = levelOf(market, Side.sell, market.shownTicks(Side.sell));
   return { bidPrice, bidQty, askPrice, askQty };
 }
 

@@ -44,7 +44,7 @@ export class MarketWatch {
       const before = this.#levels[side];
       const now = (this.#levels[side] = new Map<number, number>());
       for (
-        let ticks = book.bestPriceTicks(side);
+        let ticks = this.market.shownTicks(side);
         ticks > 0 && now.size < this.#depth;
         ticks = book.nextPriceTicks(side, ticks)
       )

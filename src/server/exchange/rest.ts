@@ -63,7 +63,8 @@ export function writeReply(response: ServerResponse, { body, meters, headers: mo
   const headers = ["content-type", type, "content-length", String(Buffer.byteLength(text))];
   if (more) headers.push(...more);
   for (const { header, count } of meters) headers.push(header, String(count));
-  if (response.req.url?.startsWith("/api/")) headers.push("x-mbx-used-weight", String(meters.at(-1)?.count));
+  if (meters.length > 0 && response.req.url?.startsWith("/api/"))
+    headers.push("x-mbx-used-weight", String(meters.at(-1)?.count));
   if (body instanceof LimitError) headers.push("retry-after", retryAfter(body));
   response.writeHead(body instanceof ApiError ? body.status : 200, headers).end(text);
 }

@@ -8,6 +8,7 @@ import { amountOf, amountText, DECIMALS, larger, over, times } from "./amount.ts
 import { Tape } from "./tape.ts";
 
 export type Product = "spot" | "usdm";
+export type Listing = "trading" | "suspended" | "delisted";
 
 const BANDS = {
   spot: { up: amountOf("5"), down: amountOf("0.2") },
@@ -34,6 +35,9 @@ export class BrokerMarket {
   grid: Readonly<Record<"tick" | "lot", Amount>>;
   /** Bounds of an order's price, as factors of the average price on spot and of the mark price on USD-M. */
   band: Readonly<Record<"up" | "down", Amount>>;
+  listing: Listing = "trading";
+  /** The kernel time at which a suspension ends. */
+  reopensNs = Infinity;
   readonly #tickLot: Amount;
   #average = { minute: -1, trades: 0, price: 0n };
 
@@ -57,6 +61,11 @@ export class BrokerMarket {
 
   get lastTicks(): number {
     return this.book.lastPriceTicks || this.listed.instrument.referencePriceTicks;
+  }
+
+  /** The best price that clients see; 0 for none. A suspended symbol keeps its orders, but shows no book. */
+  shownTicks(side: Side): number {
+    return this.listing === "trading" ? this.book.bestPriceTicks(side) : 0;
   }
 
   /** The last price where a side is empty. */

@@ -89,8 +89,13 @@ export abstract class Broker<Order extends ClientOrder = ClientOrder> {
   protected abstract onEnded(order: Order): void;
   protected abstract onPrice(market: BrokerMarket, ticks: number): void;
 
+  get listedMarkets(): readonly BrokerMarket[] {
+    return this.markets.filter(({ listing }) => listing !== "delisted");
+  }
+
   findMarket(symbol: string): BrokerMarket | undefined {
-    return this.#bySymbol.get(symbol);
+    const market = this.#bySymbol.get(symbol);
+    return market?.listing === "delisted" ? undefined : market;
   }
 
   marketOf(params: Params): BrokerMarket {
@@ -105,7 +110,7 @@ export abstract class Broker<Order extends ClientOrder = ClientOrder> {
 
   /** The request's symbol, or all if it names none. */
   marketsOf(params: Params): readonly BrokerMarket[] {
-    return params.has("symbol") ? [this.marketOf(params)] : this.markets;
+    return params.has("symbol") ? [this.marketOf(params)] : this.listedMarkets;
   }
 
   /** For a request that brings no id. Like Binance's, it has 22 characters. */

@@ -16,6 +16,7 @@ import { Params } from "./params.ts";
 import type { SpotAccount } from "./spot/spot-account.ts";
 import { SPOT_ACTIONS } from "./spot/spot-actions.ts";
 import { SpotBroker } from "./spot/spot-broker.ts";
+import { reopenDue, REOPENING_TAG } from "./suspension.ts";
 import { markToMarket } from "./usdm/mark-to-market.ts";
 import type { UsdmAccount } from "./usdm/usdm-account.ts";
 import { USDM_ACTIONS } from "./usdm/usdm-actions.ts";
@@ -103,7 +104,8 @@ export class Exchange implements MarketClock {
         if (tag === SECOND_TAG && broker instanceof UsdmBroker) {
           markToMarket(broker);
           awaitSecond(context);
-        } else venue.onTimer(context, tag);
+        } else if (tag === REOPENING_TAG) reopenDue(broker, context.nowNs);
+        else venue.onTimer(context, tag);
         broker.settle();
       },
     };
@@ -119,7 +121,7 @@ export class Exchange implements MarketClock {
     assert(client !== undefined, "a request comes from an open account");
     const params = new Params(input.params);
     if ("incident" in input) {
-      INCIDENTS[input.incident]({ broker, client, params });
+      INCIDENTS[input.incident]({ broker, client, clients: this.clients.values(), params });
       return {};
     }
     if (input.action === "transfer") return this.#transfer(client, params);

@@ -1,3 +1,5 @@
+import { parseDuration } from "../../core/duration.ts";
+import { NS_PER_SECOND } from "../../core/units.ts";
 import type { Amount } from "./amount.ts";
 import { amountText, ONE, smaller } from "./amount.ts";
 import { refuse } from "./api-error.ts";
@@ -6,15 +8,19 @@ import { Params } from "./params.ts";
 import type { SpotAccount } from "./spot/spot-account.ts";
 import { SPOT_ACTIONS } from "./spot/spot-actions.ts";
 import type { SpotBroker } from "./spot/spot-broker.ts";
+import { setListing } from "./suspension.ts";
 import { liquidate } from "./usdm/mark-to-market.ts";
 import type { UsdmAccount } from "./usdm/usdm-account.ts";
 import { USDM_ACTIONS } from "./usdm/usdm-actions.ts";
 import { UsdmBroker } from "./usdm/usdm-broker.ts";
 import { accountUpdate } from "./usdm/usdm-payloads.ts";
 
+const SUSPENSION_NS_MAX = 72 * 3_600 * NS_PER_SECOND;
+
 interface Scene {
   readonly broker: Broker;
   readonly client: { readonly spot: SpotAccount; readonly usdm: UsdmAccount | undefined };
+  readonly clients: Iterable<Scene["client"]>;
   readonly params: Params;
 }
 
@@ -25,6 +31,9 @@ export const INCIDENTS = {
   withdrawal: (scene) => moveFunds(scene, -(scene.params.amount("amount") || scene.params.invalid("amount"))),
   liquidation,
   grid,
+  suspension,
+  delisting,
+  reopening,
   band: ({ broker, params }) => {
     const width = (params.amount("percent") ?? 0n) / 100n;
     // Binance's multipliers have four decimals.
@@ -72,6 +81,28 @@ function liquidation({ broker, client: { usdm }, params }: Scene): void {
   const held = positions.filter(({ lots }) => lots !== 0);
   if (held.length === 0) refuse(-1130, "the account has no position there");
   for (const position of held) liquidate(broker, [position], isIsolated ? position.isolatedWallet : usdm.crossWallet);
+}
+
+function suspension({ broker, params }: Scene): void {
+  const duration = params.text("for");
+  const forNs = duration === undefined ? undefined : (parseDuration(duration) ?? Infinity);
+  if (forNs !== undefined && forNs > SUSPENSION_NS_MAX)
+    refuse(-1130, `expected for=DURATION of at most 72h, found ${duration}`);
+  setListing(broker, broker.marketOf(params), "suspended", forNs);
+}
+
+/** Binance removes all orders of a pair that it delists. The coins stay in the accounts. */
+function delisting({ broker, clients, params }: Scene): void {
+  const market = broker.marketOf(params);
+  for (const { spot } of clients)
+    for (const order of spot.in(market).orders.open.values()) broker.end(order, "CANCELED");
+  setListing(broker, market, "delisted");
+}
+
+function reopening({ broker, params }: Scene): void {
+  const market = broker.markets.find(({ symbol }) => symbol === params.text("symbol")) ?? broker.marketOf(params);
+  if (market.listing === "trading") refuse(-1130, `${market.symbol} is neither suspended nor delisted`);
+  setListing(broker, market, "trading");
 }
 
 function grid({ broker, params }: Scene): void {

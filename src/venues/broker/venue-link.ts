@@ -3,8 +3,11 @@ import type { ActorContext } from "../../kernel/actor.ts";
 import { writeCancel, writeReplace, writeSubmit } from "../../model/command.ts";
 import type { SelfTradePrevention } from "../../model/order-flags.ts";
 import { OrderType, packFlags, TimeInForce } from "../../model/order-flags.ts";
+import type { TradingPhase } from "../../model/phase.ts";
+import { writeSetPhase } from "../../model/phase.ts";
 import { RECORD_WORDS } from "../../model/record.ts";
 import type { VenueActor } from "../simulated/venue-actor.ts";
+import type { BrokerMarket } from "./broker-market.ts";
 import type { ClientOrder } from "./client-order.ts";
 import { PREVENTION_MODES } from "./client-order.ts";
 
@@ -60,6 +63,20 @@ export class VenueLink {
       qtyLots: lots - preventedLots,
     });
     this.#execute(order);
+  }
+
+  setPhase(market: BrokerMarket, phase: TradingPhase): void {
+    assert(this.context !== undefined, "the broker acts only during an event of its venue");
+    writeSetPhase(this.#words, this.#doubles, 0, { instrument: market.listed.index, phase });
+    this.#actor.executeForOwner(this.context, this.#words, this.#doubles);
+  }
+
+  /** @returns the kernel time at which the timer fires */
+  wakeAfter(delayNs: number, tag: number): number {
+    assert(this.context !== undefined, "the broker acts only during an event of its venue");
+    const dueNs = this.context.nowNs + delayNs;
+    this.context.setTimer(dueNs, tag);
+    return dueNs;
   }
 
   #execute(order: ClientOrder): void {

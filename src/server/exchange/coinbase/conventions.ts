@@ -39,7 +39,7 @@ export function productIdOf({ base, quote }: BrokerMarket): string {
 }
 
 export function findProduct({ spot }: Exchange, id: unknown): BrokerMarket | undefined {
-  return spot.markets.find((market) => productIdOf(market) === id);
+  return spot.listedMarkets.find((market) => productIdOf(market) === id);
 }
 
 export function uuidOf(id: number): string {

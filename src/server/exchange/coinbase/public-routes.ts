@@ -29,7 +29,7 @@ export const PUBLIC_ROUTES: Readonly<Record<string, (call: Call) => object>> = {
       status: "online",
       max_precision: "0.00000001",
     })),
-  "GET /products": ({ exchange }) => exchange.spot.markets.map(productOf),
+  "GET /products": ({ exchange }) => exchange.spot.listedMarkets.map(productOf),
   "GET /products/ID": ({ exchange, id }) => productOf(findProduct(exchange, id) ?? notFound()),
   "GET /products/ID/candles": candles,
 };

@@ -3,6 +3,7 @@ import { assert } from "../../../core/assert.ts";
 import { ApiError, attempt, refuse } from "../../../venues/broker/api-error.ts";
 import { Params, parseJson, valuesOf } from "../../../venues/broker/params.ts";
 import type { ApiKey } from "../api-keys.ts";
+import { MAINTENANCE } from "../faults.ts";
 import type { Gateway, GatewayParts, Reply } from "../gateway.ts";
 import type { Meter } from "../rate-limits.ts";
 import type { AccountCall } from "./account-routes.ts";
@@ -41,6 +42,7 @@ export class CoinbaseRest {
   }
 
   #route(request: IncomingMessage, body: string, reply: Reply): object {
+    if (this.#parts.faults.isInMaintenance) throw MAINTENANCE;
     const { exchange, now } = this.#parts.session;
     const { pathname, searchParams } = new URL(request.url ?? "", "http://localhost");
     const [, resource, id = "", ...rest] = pathname.split("/");

@@ -124,7 +124,8 @@ export class FixAcceptor {
   }
 
   #accept(socket: Socket): void {
-    const { delay, guard } = this.#parts;
+    const { delay, guard, faults } = this.#parts;
+    if (faults.isInMaintenance) return void socket.destroy();
     const inward = (deliver: () => void): void => delay.pass(() => guard(deliver));
     const session: FixSession = sessionOn(socket, (logon) => this.#admit(logon, session, socket), Date.now, {
       inward,

@@ -102,7 +102,8 @@ export function limitSpan(params: Params, product: Product): Params {
   return params;
 }
 
-export function statusOf({ book }: BrokerMarket): string {
+export function statusOf({ book, listing, product }: BrokerMarket): string {
+  if (listing !== "trading") return product === "spot" ? "BREAK" : "SETTLING";
   return ["TRADING", "TRADING", "HALT", "BREAK"][book.phase];
 }
 

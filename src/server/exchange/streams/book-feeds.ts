@@ -17,13 +17,18 @@ export interface Feed {
 
 export function depthDiffs(broker: Broker, market: BrokerMarket, everyMs: number): Feed {
   const changed = [new Set<number>(), new Set<number>()];
+  // A suspension hides the whole book, and its end shows it again.
+  const markAllLevels = (): void => {
+    const { book } = market;
+    for (const side of [Side.buy, Side.sell])
+      for (let ticks = book.bestPriceTicks(side); ticks > 0; ticks = book.nextPriceTicks(side, ticks))
+        changed[side].add(ticks);
+  };
   const listener: VenueListener = {
     happened: (words, _doubles, at) => {
-      if (
-        words[at] >= RecordKind.orderAdded &&
-        words[at] <= RecordKind.orderExecuted &&
-        words[at + DeltaWord.instrument] === market.listed.index
-      )
+      if (words[at + DeltaWord.instrument] !== market.listed.index) return;
+      if (words[at] === RecordKind.phaseEntered) markAllLevels();
+      else if (words[at] >= RecordKind.orderAdded && words[at] <= RecordKind.orderExecuted)
         changed[words[at + DeltaWord.side]].add(words[at + DeltaWord.priceTicks]);
     },
   };

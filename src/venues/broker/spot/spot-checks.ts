@@ -59,6 +59,7 @@ export function readSpotOrder({ broker, account, params }: SpotCall): SpotOrder 
 /** Checks orders that are placed together against their account and the market. It changes nothing. */
 export function admit(orders: readonly SpotOrder[]): void {
   const { account, market } = orders[0];
+  if (market.listing !== "trading") refuse(-2010, "Market is closed.");
   const { open } = account.in(market).orders;
   if (open.size + orders.length > OPEN_ORDERS_MAX) failFilter("MAX_NUM_ORDERS");
   for (const order of orders) {

@@ -31,6 +31,7 @@ export function readClientId(params: Params, name: string): string {
 
 /** Reads an order, or the order that a conditional one will place. It changes nothing. */
 export function readUsdmOrder(holding: Holding, params: Params, type: string, now: number): UsdmOrder {
+  if (holding.contract.market.listing !== "trading") refuse(-1122, "Invalid symbol status.");
   const order = new UsdmOrder(readPosition(holding, params), params.choice("side", SIDES) ?? params.missing("side"));
   order.prevention =
     params.choice("selfTradePreventionMode", PREVENTION_MODES.slice(0, 4), [

@@ -47,7 +47,7 @@ export function marketData(client: FixClient, message: FixMessage, subscriptions
 
 export function instrumentList(client: FixClient, message: FixMessage): void {
   const isForAll = choice(message, Tag.securityListRequestType, { 0: false, 4: true });
-  const entries = (isForAll ? client.exchange.spot.markets : [marketOf(client, message)]).map((market) => ({
+  const entries = (isForAll ? client.exchange.spot.listedMarkets : [marketOf(client, message)]).map((market) => ({
     symbol: market.symbol,
     currency: market.quote,
     minTradeVol: market.qtyText(market.book.rules.qtyLotsMin),
