@@ -1,8 +1,8 @@
 import { formatOnGrid } from "../core/decimal.ts";
+import { unitsText } from "../core/units-text.ts";
 import { Side } from "../model/side.ts";
 import type { World } from "../world/world.ts";
 import { agentNameOf } from "../world/scenario/groups.ts";
-import { unitsText } from "./summary/units-text.ts";
 
 /** Levels a side, and accounts, that a state shows. */
 const LEVELS_SHOWN = 10;

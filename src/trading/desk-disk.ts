@@ -7,10 +7,10 @@ import type { Desk } from "./desk.ts";
 
 /** The state of the journal's disk, as reported from outside the run. */
 export class DeskDisk {
-  readonly #desk: Pick<Desk, "path" | "kill" | "ports" | "onDurable">;
+  readonly #desk: Pick<Desk, "path" | "kill" | "ports" | "onDurable" | "passingHalts">;
   #isFailing = false;
 
-  constructor(desk: Pick<Desk, "path" | "kill" | "ports" | "onDurable">) {
+  constructor(desk: Pick<Desk, "path" | "kill" | "ports" | "onDurable" | "passingHalts">) {
     this.#desk = desk;
   }
 
@@ -25,13 +25,14 @@ export class DeskDisk {
     return true;
   }
 
-  /** Halts the desk again if it is released while the disk still fails. */
+  /** Halts the desk again if it is released while the disk still fails, and ends the halts whose fault has passed. */
   tick(nowNs: Nanos): void {
     if (this.#isFailing && !this.#desk.kill.engaged.some(({ by }) => by === FAILING_JOURNAL)) this.#halt(nowNs);
+    this.#desk.passingHalts.tick(nowNs, { isDiskFailing: this.#isFailing });
   }
 
   /**
-   * Nothing can be written, so nothing new may be sent; the kill switch holds until a person releases it. Its cancels wait
+   * Nothing can be written, so nothing new may be sent. The kill switch's cancels wait
    * for the journal like everything else, so venues are asked to cancel all without it.
    */
   #halt(nowNs: Nanos): void {

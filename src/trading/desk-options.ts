@@ -75,6 +75,8 @@ export interface DeskOptions {
   /** See `Budget`. */
   readonly budgetUnits?: number | undefined;
   readonly exclusiveAccount?: boolean | undefined;
+  readonly sharesAccount?: boolean | undefined;
+  readonly recoveriesMax?: number | undefined;
   /** By strategy. */
   readonly strategies: readonly StrategySetting[];
   readonly allocation?: AllocationPolicy | undefined;

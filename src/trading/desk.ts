@@ -12,9 +12,12 @@ import { DeskObservers } from "../desk/model/desk-observer.ts";
 import type { DeskEntry } from "../desk/model/entries/desk-entry.ts";
 import type { LimitChange, LimitSetting } from "../desk/model/limits.ts";
 import type { VenuePort } from "../desk/model/venue-port.ts";
+import type { AlertCause } from "../desk/monitor/alert-book.ts";
 import { DeskEquity } from "../desk/monitor/desk-equity.ts";
 import { DeskMonitor } from "../desk/monitor/desk-monitor.ts";
 import { KillSwitch } from "../desk/monitor/kill-switch.ts";
+import { PassingHalts } from "../desk/monitor/passing-halts.ts";
+import { SharedAccountAlerts } from "../desk/monitor/shared-account-alerts.ts";
 import { SplitWatch } from "../desk/monitor/split-watch.ts";
 import { PositionAlerts } from "../desk/monitor/position-alerts.ts";
 import { RestingRisk } from "../desk/monitor/resting-risk.ts";
@@ -80,6 +83,7 @@ export class Desk {
   readonly venues: readonly VenueAdapter[];
   readonly equity: DeskEquity;
   readonly kill: KillSwitch;
+  readonly passingHalts: PassingHalts;
   readonly windowEnd: WindowEnd;
   readonly restingRisk: RestingRisk;
   readonly monitor: DeskMonitor;
@@ -98,6 +102,7 @@ export class Desk {
     const { timers, observers } = this;
     const nowNs = (): Nanos => this.acting.nowNs;
     const write = (entry: DeskEntry): number => this.#write(entry);
+    const raise = (cause: AlertCause): void => this.monitor.alerts.raise(cause, nowNs());
     const context = (): ActorContext => this.acting;
     this.venues = openVenues(options, context);
     const dependencies: DeskDependencies = { options, venues: this.venues, context, nowNs, timers, observers, write };
@@ -109,6 +114,7 @@ export class Desk {
       roster,
       reportingAsset,
       sellsHoldings: options.sellsHoldings,
+      sharesAccount: options.sharesAccount,
       budgetUnits: options.budgetUnits,
     });
     const portfolio = new Portfolio({ listing, subAccounts: roster.agents.slice(1) });
@@ -129,15 +135,16 @@ export class Desk {
     const expenses = new Expenses(listing.assets.assets[reportingAsset].decimals, write);
     this.equity = new DeskEquity({ desk: risk, expenses, portfolio });
     this.kill = new KillSwitch(path, write);
-    this.windowEnd = new WindowEnd(path, (cause) => this.monitor.alerts.raise(cause, nowNs()));
+    this.windowEnd = new WindowEnd(path, raise);
     this.restingRisk = new RestingRisk(path, this.limits, () => this.equity.isOpen);
     const { equity, kill } = this;
+    this.passingHalts = new PassingHalts({ path, kill, write, recoveriesMax: options.recoveriesMax });
     // A halt must not queue behind pending events, as a timer would.
     const soon = (run: () => void): void => void this.#next.push(run);
     const watched = { path, kill, equity, journal: this.memory.lag, nowNs, soon, write, valuedEveryNs: VALUE_NS };
     this.monitor = new DeskMonitor(watched, options.monitor(risk.scopes));
     this.history = new DeskHistory(risk.scopes, this.monitor.standings);
-    const equityMemory = new EquityMemory(risk.equity, risk.scopes, write);
+    const equityMemory = new EquityMemory(risk, write);
 
     for (const observer of [this.signals, this.record, equity, new VolatilityWatch(risk.references)])
       observers.add(observer);
@@ -175,13 +182,11 @@ export class Desk {
       lateness: () => this.monitor.health.lateness(this.trailNs()),
       isJournalBehind: () => this.monitor.health.isJournalBehind,
     });
-    observers.add(
-      new PositionAlerts(path, this.agents.contingent, (cause) => this.monitor.alerts.raise(cause, nowNs())),
-    );
-    observers.add(
-      new SplitWatch(path.risk.desk, this.agents.contingent, (cause) => this.monitor.alerts.raise(cause, nowNs())),
-    );
-    for (const observer of [this.restingRisk, this.monitor, this.history, equityMemory]) observers.add(observer);
+    observers.add(new PositionAlerts(path, this.agents.contingent, raise));
+    observers.add(new SplitWatch(path.risk.desk, this.agents.contingent, raise));
+    if (risk.sharesAccount) observers.add(new SharedAccountAlerts(risk, raise));
+    for (const observer of [this.restingRisk, this.passingHalts, this.monitor, this.history, equityMemory])
+      observers.add(observer);
     if (options.allocation !== undefined) this.#allocateBy(options.allocation);
 
     const durable = [
@@ -192,6 +197,7 @@ export class Desk {
       ...this.agents.durable,
       this.limits,
       kill,
+      this.passingHalts,
       this.monitor.breakers,
       equityMemory,
       expenses,

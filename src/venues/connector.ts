@@ -27,6 +27,8 @@ export interface ExchangeSpec {
   /** The wallet that trades on a chain, in place of keys. */
   readonly wallet?: string | undefined;
   readonly fix?: FixSettings | undefined;
+  /** Whether others trade on the account too, whose orders and coins are not the desk's concern. */
+  readonly isShared?: boolean | undefined;
   /** Set if the account is on paper. */
   readonly paper?: PaperTerms | undefined;
   /** Connectors and feeds take and return these symbols. */
@@ -238,6 +240,8 @@ export interface ExchangeOrderRequest {
   readonly timeInForce: "GTC" | "IOC" | "FOK" | "postOnly";
   /** Whether the account's own orders that it meets should be canceled. */
   readonly cancelsOwn: boolean;
+  /** It must end instead of canceling an order of the account: that may be a target, whose stop would go with it. */
+  readonly sparesOwn?: true;
   /** A post-only order that would trade may move to the nearest price at which it rests. Only pools do that. */
   readonly slides?: true;
   /** It closes or protects a position, and may use the reserve of the rate limits. */

@@ -22,14 +22,14 @@ describe.each([
   };
 
   test("the watcher's halt keeps a take-profit out of the book, and lets it trade at its price", () => {
-    const rig = enter(BRACKET).kill("halt", "watcher").run(25);
+    const rig = enter(BRACKET).kill("halt", "the desk").run(25);
     expect(restingOf(rig)).toEqual([`stop ${lots}`]);
     expect(rig.move(beyondTarget).run(1).account.lots).toBe(0);
     expect(restingOf(rig.run(2))).toEqual([]);
   });
 
   test("a desk that starts halted takes the partial target that was reached while it was away", () => {
-    const rig = enter(PARTIAL).kill("halt", "watcher").run(1).crash().move(beyondTarget).start().run(5);
+    const rig = enter(PARTIAL).kill("halt", "the desk").run(1).crash().move(beyondTarget).start().run(5);
     expect(Math.abs(rig.account.lots)).toBe(lots - 500);
     expect(restingOf(rig)).toEqual([`stop ${lots - 500}`]);
   });
@@ -50,7 +50,7 @@ describe.each([
   });
 
   test("a take-profit that misses its price under a halt is taken back", () => {
-    const rig = enter(BRACKET).kill("halt", "watcher").run(5);
+    const rig = enter(BRACKET).kill("halt", "the desk").run(5);
     const sent = rig.account.orders.size;
     // The exchange's price is back before the desk sees the quote.
     vi.spyOn(rig.account, "move").mockReturnValue();
@@ -75,7 +75,7 @@ describe.each([
     };
 
     test("takes its profit under the watcher's halt", () => {
-      const rig = protect().kill("halt", "watcher").run(25);
+      const rig = protect().kill("halt", "the desk").run(25);
       expect(restingOf(rig)).toEqual([`stop ${lots}`]);
       expect(rig.move(beyondTarget).run(1).account.lots).toBe(0);
       expect(restingOf(rig.run(2))).toEqual([]);
@@ -96,7 +96,7 @@ describe.each([
   test("what rested before the watcher's halt rests again after it", () => {
     const rig = enter(BRACKET);
     const before = restingOf(rig).toSorted();
-    rig.kill("halt", "watcher").run(25).kill("release").run(2);
+    rig.kill("halt", "the desk").run(25).kill("release").run(2);
     expect(restingOf(rig).toSorted()).toEqual(before);
   });
 });

@@ -4,6 +4,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import type { KillGrade } from "../../desk/model/kill-grade.ts";
 import type { ScopeKind } from "../../desk/model/scope-kind.ts";
+import { isAutomatic } from "../../desk/monitor/kill-switch.ts";
 import { requestDesk } from "../../server/control/control-socket.ts";
 import { DeskFolder } from "../../server/desk/desk-folder.ts";
 import type { DeskStatus, KillProgress } from "../../server/desk/desk-status.ts";
@@ -119,7 +120,9 @@ async function namedDesk({ scenario: file, venue, desk }: KillCommandOptions): P
 
 function userName(): string {
   try {
-    return userInfo().username;
+    const { username } = userInfo();
+    // The halt of a user named watcher must not end by itself.
+    return isAutomatic(username) ? "operator" : username;
   } catch {
     // A container's user may have no entry in /etc/passwd.
     return "operator";

@@ -1,6 +1,8 @@
+import { createInterface } from "node:readline/promises";
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { ExitCode, UserError } from "../../core/errors.ts";
+import type { DeskFolder } from "../../server/desk/desk-folder.ts";
 import type { DeskStatus } from "../../server/desk/desk-status.ts";
 import { differenceText } from "../../server/desk/holdings-status.ts";
 import { findDesk } from "./find-desk.ts";
@@ -15,10 +17,39 @@ const LOOK_MS = 50;
 export async function reconcileCommand(options: StatusCommandOptions & { readonly accept?: boolean }): Promise<number> {
   const terminal = createTerminal({});
   const folder = findDesk(options.desk);
-  const before = await requestRunningDesk(folder, {
-    ask: "reconcile",
-    ...(options.accept === true && { accepts: true }),
+  const before = await requestRunningDesk(folder, { ask: "reconcile" });
+  let compared = await afterComparison(folder, before);
+  let after = compared;
+  if (options.accept === true) {
+    const effects = effectLines(compared);
+    for (const line of effects) terminal.log(line);
+    if (effects.length > 0 && !(await isConfirmed())) return ExitCode.failed;
+    compared = await requestRunningDesk(folder, { ask: "reconcile", accepts: true });
+    after = await afterComparison(folder, compared);
+  }
+  const found = Object.entries(after.mismatches).flatMap(([kind, count]) => {
+    const more = count - (before.mismatches[kind] ?? 0);
+    return more > 0 ? [[kind, more] as const] : [];
   });
+  const { differences = [] } = after as Partial<DeskStatus>;
+  const isAccepted = options.accept === true && differences.length === 0 && after.halts === compared.halts;
+  const text = found.map(([kind, count]) => `${kind} ${count}`).join(", ");
+  if (options.json === true)
+    terminal.outJson({ mismatches: Object.fromEntries(found), ...(differences.length > 0 && { differences }) });
+  else if (differences.length > 0) {
+    for (const each of differences) terminal.out(differenceText(each));
+    for (const line of effectLines(after)) terminal.out(line);
+    terminal.out("entries wait until this is explained; if the exchange is right: tradeswarm reconcile --accept");
+  } else if (text === "") terminal.out("all accounts are as the desk has them");
+  else
+    terminal.out(
+      `${isAccepted ? "accepted" : "found"}: ${compared.differences?.map((each) => differenceText(each)).join("; ") || text}`,
+    );
+  return found.length === 0 || isAccepted ? ExitCode.ok : ExitCode.failed;
+}
+
+/** The status once every venue has answered. @throws {UserError} if one does not */
+async function afterComparison(folder: DeskFolder, before: DeskStatus): Promise<DeskStatus> {
   const untilMs = performance.now() + ANSWERED_MS;
   let after = before;
   while (after.reconciliations < before.reconciliations + before.sessions.length || after.isComparing) {
@@ -27,22 +58,18 @@ export async function reconcileCommand(options: StatusCommandOptions & { readonl
     await sleep(LOOK_MS);
     after = await requestRunningDesk(folder, { ask: "status" });
   }
-  const found = Object.entries(after.mismatches).flatMap(([kind, count]) => {
-    const more = count - (before.mismatches[kind] ?? 0);
-    return more > 0 ? [[kind, more] as const] : [];
-  });
-  const { differences = [] } = after as Partial<DeskStatus>;
-  const isAccepted = options.accept === true && differences.length === 0 && after.halts === before.halts;
-  const text = found.map(([kind, count]) => `${kind} ${count}`).join(", ");
-  if (options.json === true)
-    terminal.outJson({ mismatches: Object.fromEntries(found), ...(differences.length > 0 && { differences }) });
-  else if (differences.length > 0) {
-    for (const each of differences) terminal.out(differenceText(each));
-    terminal.out("entries wait until this is explained; if the exchange is right: tradeswarm reconcile --accept");
-  } else if (text === "") terminal.out("all accounts are as the desk has them");
-  else
-    terminal.out(
-      `${isAccepted ? "accepted" : "found"}: ${before.differences?.map((each) => differenceText(each)).join("; ") || text}`,
-    );
-  return found.length === 0 || isAccepted ? ExitCode.ok : ExitCode.failed;
+  return after;
+}
+
+function effectLines({ differences = [] }: Partial<DeskStatus>): string[] {
+  return differences.flatMap(({ ifAccepted = [] }) => ifAccepted.map((effect) => `accepting ${effect}`));
+}
+
+/** Only a person at a terminal can be asked. A script has decided with its option. */
+async function isConfirmed(): Promise<boolean> {
+  if (!process.stdin.isTTY || !process.stderr.isTTY) return true;
+  const prompt = createInterface({ input: process.stdin, output: process.stderr });
+  const answer = await prompt.question("Accept? [y/N] ").catch(() => "");
+  prompt.close();
+  return /^y(?:es)?$/i.test(answer.trim());
 }

@@ -4,7 +4,7 @@ import { ExitCode } from "../../core/errors.ts";
 import type { Nanos } from "../../core/units.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import { HeartbeatWatch } from "../../desk/monitor/heartbeat-watch.ts";
-import { OUTSIDE_HANDS } from "../../desk/monitor/kill-switch.ts";
+import { CHANGED_JOURNAL, WATCHER } from "../../desk/monitor/kill-switch.ts";
 import { AlertSender } from "../../server/alerts/alert-sender.ts";
 import { DeskFolder } from "../../server/desk/desk-folder.ts";
 import { endWriter, mayBeAlive, readHeartbeat } from "../../server/desk/heartbeat.ts";
@@ -32,7 +32,6 @@ export interface WatchCommandOptions {
 }
 
 const LOOK_MS = 100;
-const [, WATCHER] = OUTSIDE_HANDS;
 /** The desk runs on the market's clock, which the watcher does not have. */
 const watcherNs = (): Nanos => Math.round(performance.now()) * NS_PER_MILLISECOND;
 
@@ -69,14 +68,15 @@ export async function watchCommand(options: WatchCommandOptions): Promise<number
       hasKeys = true;
     }
     const nowMs = performance.now();
-    const reason = watch.look(beat, nowMs, isAlive) ?? (beat?.state === "trading" ? journal.look(nowMs) : undefined);
+    const silence = watch.look(beat, nowMs, isAlive);
+    const reason = silence ?? (beat?.state === "trading" ? journal.look(nowMs) : undefined);
     const { leader } = reason === undefined ? {} : await askPeer(folder);
     if (beat !== undefined && leader !== undefined) {
       terminal.log(`${reason}; ${leader} has taken over`);
       if (options.endsProcess === true) endWriter(beat);
     } else if (beat !== undefined && reason !== undefined) {
       terminal.log(`${styled("red", "HALT", process.stderr)}: ${reason}`);
-      const halt = await haltFromOutside(folder, WATCHER, contact);
+      const halt = await haltFromOutside(folder, silence === undefined ? CHANGED_JOURNAL : WATCHER, contact);
       const outcome = haltText(halt);
       terminal.log(outcome);
       // A terminal's colours are nothing for a webhook.

@@ -24,7 +24,7 @@ import { openStrategyFile, type StrategyFile } from "./strategy-file.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 import { readMarket, scenarioInMarket } from "./market-scenario.ts";
 import { feesOf, scenarioAtExchange, simulatedScenario } from "./strategy-scenario.ts";
-import { OUTSIDE_HANDS } from "../../desk/monitor/kill-switch.ts";
+import { WATCHER } from "../../desk/monitor/kill-switch.ts";
 import { mayBeAlive, readHeartbeat } from "../../server/desk/heartbeat.ts";
 import { findContact } from "../../server/desk/venue-contact.ts";
 import { haltFromOutside } from "../../server/halt/halt-from-outside.ts";
@@ -33,7 +33,6 @@ import { haltText } from "../operate/halt-text.ts";
 type Mode = "paper" | "live";
 type Options = StrategyFlags & Partial<PaperCommandOptions> & LiveCommandOptions;
 
-const [, WATCHER] = OUTSIDE_HANDS;
 /** Options of `live` that suit no desk that is started again by itself. */
 const SCENARIO_ONLY = [
   "venue",

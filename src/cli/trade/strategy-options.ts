@@ -5,6 +5,7 @@ import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import { UserError } from "../../core/errors.ts";
 import { didYouMean } from "../../core/suggestion.ts";
 import { CHAT_SERVICES, type ChatService } from "../../desk/monitor/escalation.ts";
+import type { DeadManPolicy } from "../../server/connectors/dead-man-switch.ts";
 import { interval, rate } from "../backtest/backtest-options.ts";
 import type { CarriedFlags } from "../shell/next-step.ts";
 import { collect, httpAddress, milliseconds, positive } from "../shell/option-values.ts";
@@ -27,6 +28,7 @@ export interface StrategyFlags extends CarriedFlags {
   readonly testnet?: boolean | undefined;
   readonly address?: string | undefined;
   readonly notify?: readonly ChatService[] | undefined;
+  readonly deadManSwitch?: DeadManPolicy | undefined;
 }
 
 export const SCENARIO_OR_STRATEGY = "a strategy's file (.ts, .js or .py), or a scenario (YAML)";
@@ -53,6 +55,10 @@ export function addStrategyFlags(command: Command): Command {
       `send trades and alerts to ${CHAT_SERVICES.join(", ")}; may be repeated`,
     ).argParser(chatServices),
   ];
+  const deadMan = new Option(
+    "--dead-man-switch <when>",
+    "have the exchange cancel all orders of the account, also other people's, if the desk dies",
+  ).choices(["unlessStops", "always", "never"]);
   const simulated = [
     new Option("--market <scenario>", "where it trades, such as a twin from calibrate").makeOptionMandatory(isStress),
     new Option(
@@ -66,6 +72,7 @@ export function addStrategyFlags(command: Command): Command {
   const simulatedLength = `that of --market${isStress ? "" : ", or 200 bars, at most 3d"}`;
   const options = [
     ...(isSimulated ? simulated : atExchange),
+    ...(command.name() === "live" ? [deadMan] : []),
     many("--symbol <symbol>", "what it trades, unless the file names its symbols"),
     new Option(
       "--cash <amount>",

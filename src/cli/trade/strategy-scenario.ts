@@ -37,7 +37,7 @@ export async function scenarioAtExchange(
   return buildScenario(strategy, flags, {
     quote,
     market: { venues: [{ name: exchange.toUpperCase(), exchange, testnet, address, instruments }] },
-    desk: { monitor: notify && { notify } },
+    desk: { monitor: notify && { notify }, deadManSwitch: flags.deadManSwitch },
   });
 }
 

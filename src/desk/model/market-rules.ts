@@ -16,6 +16,8 @@ export interface MarketRules {
   readonly replacesStops?: boolean | undefined;
   /** Whether a purchase may have `carries`. */
   readonly carriesStops?: boolean | undefined;
+  /** The exchange's word for the market's state, if it does not trade. */
+  readonly haltedAs?: string | undefined;
   /** Quantities are multiples of this. It is above 1 after the exchange has made its lot coarser. */
   readonly stepLots: Lots;
   readonly lotsMin: Lots;

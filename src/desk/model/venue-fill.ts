@@ -29,6 +29,8 @@ export interface VenueFill extends VenueFee {
   readonly isProvisional?: boolean | undefined;
   /** Set by the desk: it sent no such order. The owner traded by hand, or the exchange liquidated. */
   readonly isOutside?: true;
+  /** Set by the desk: somebody else's trade on a shared spot account. It moves balances, and no position or profit. */
+  readonly isOfOthers?: true;
   /** It has closed the agents' positions while the desk did not run. */
   readonly isFlatten?: true;
   /** The broker may cancel it later, by an opposite fill whose `bustOf` is this one's `clientOrderId`. */

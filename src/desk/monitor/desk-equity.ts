@@ -10,6 +10,7 @@ import type { Balances } from "../portfolio/balances.ts";
 import type { Expenses } from "../portfolio/expenses.ts";
 import type { Portfolio } from "../portfolio/portfolio.ts";
 import type { RiskDesk } from "../risk/risk-desk.ts";
+import { lastMidTicks } from "../risk/risk-desk.ts";
 import { rowsOf } from "../risk/scope.ts";
 import { AssetRates } from "./asset-rates.ts";
 import { nextDayEndNs } from "../../model/trading-day.ts";
@@ -164,13 +165,27 @@ export class DeskEquity implements DeskObserver {
   }
 
   #takePrices(): void {
-    const { references } = this.#desk;
+    const { references, rules } = this.#desk;
     for (let market = 0; market < references.length; market++) {
       const { bidTicks, askTicks } = references[market];
       if (bidTicks !== 0) this.#exits.long[market] = bidTicks;
       if (askTicks !== 0) this.#exits.short[market] = askTicks;
+      if (rules[market] !== undefined) this.#keepLastPrice(market);
     }
     this.#rates.update(references);
+  }
+
+  /** A suspended holding counts at its last price. An older journal has none, and then its cost stands in. */
+  #keepLastPrice(market: number): void {
+    const { lastPrices } = this.#desk;
+    const position = this.#portfolio.positions[market];
+    const midTicks = lastMidTicks(this.#desk, market);
+    lastPrices[market] =
+      midTicks || lastPrices[market] || (position.lots === 0 ? 0 : Math.round(position.averageTicks));
+    if (midTicks > 0) return;
+    this.#exits.long[market] ||= lastPrices[market];
+    this.#exits.short[market] ||= lastPrices[market];
+    this.#rates.learn(market, lastPrices[market]);
   }
 
   update(nowNs: Nanos): void {
@@ -260,7 +275,10 @@ export class DeskEquity implements DeskObserver {
    * wait for a silent market is bounded.
    */
   #lacksPrices(): boolean {
-    const isSilent = this.#desk.references.some(({ bidTicks, askTicks }) => bidTicks === 0 && askTicks === 0);
+    const { references, rules } = this.#desk;
+    const isSilent = references.some(
+      ({ bidTicks, askTicks }, market) => bidTicks + askTicks === 0 && rules[market]?.haltedAs === undefined,
+    );
     return isSilent && this.#valuationsMissed < VALUATIONS_MISSED_MAX;
   }
 

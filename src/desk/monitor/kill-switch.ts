@@ -16,6 +16,12 @@ import { openingOrders } from "./resting-risk.ts";
 /** The source of a kill when the journal cannot be written. */
 export const FAILING_JOURNAL = "journal";
 
+/** The source of a kill when the desk's heartbeat has stopped. */
+export const WATCHER = "watcher";
+
+/** The source of a kill when the watcher finds that somebody has changed the journal. */
+export const CHANGED_JOURNAL = "a changed journal";
+
 /** The source of a kill when a venue has halted the desk's account. */
 export const HALTING_VENUE = "venue";
 
@@ -29,13 +35,26 @@ export const OWN_GUARD = "the desk";
  * External sources of a kill: an operator, a watchdog process, the latch on disk, left by an earlier epoch that
  * could write nothing else, and an outage of the bus.
  */
-export const OUTSIDE_HANDS = ["operator", "watcher", FAILING_JOURNAL, "bus", SHUTDOWN, OWN_GUARD] as const;
+export const OUTSIDE_HANDS = [
+  "operator",
+  WATCHER,
+  FAILING_JOURNAL,
+  "bus",
+  SHUTDOWN,
+  OWN_GUARD,
+  CHANGED_JOURNAL,
+] as const;
 
 const AUTOMATIC: ReadonlySet<string> = new Set([...OUTSIDE_HANDS.slice(1), "volatility halt", "full quarantine"]);
 
 /** Whether no person has engaged a kill. Such a halt lets exits through, unless it is the venue's own. */
 export function isAutomatic(by: string): boolean {
   return AUTOMATIC.has(by) || by.startsWith("circuit breaker: ");
+}
+
+/** Whether a kill is for a fault that passes, after which the desk can go on without a person. */
+export function isPassing({ grade, by }: Pick<Kill, "grade" | "by">): boolean {
+  return grade === "halt" && (by === WATCHER || by === FAILING_JOURNAL);
 }
 
 /** Whether a kill ends the purchases that strategies are still trying. A shutdown or a passing fault only holds them back. */

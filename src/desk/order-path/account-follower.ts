@@ -2,17 +2,22 @@ import { NS_PER_MINUTE, NS_PER_SECOND } from "../../core/units.ts";
 import type { Nanos, Ticks } from "../../core/units.ts";
 import { Side } from "../../model/side.ts";
 import { parseClientOrderId } from "../execution/client-order-id.ts";
+import type { FillOutcome } from "../model/fill-outcome.ts";
 import type { DeskMarket } from "../model/listing.ts";
 import { closableUnder } from "../model/market-rules.ts";
 import { isSettled } from "../model/order-status.ts";
 import type { Mismatch, Reconciliation } from "../model/reconciliation.ts";
 import type { VenueAccount } from "../model/venue-account.ts";
+import type { VenueFill } from "../model/venue-fill.ts";
 import { accountDifferences, isAlike, isRounding, surplusOf } from "../portfolio/account-differences.ts";
 import type { Difference } from "../portfolio/account-differences.ts";
 import { heldAt } from "../portfolio/held-at.ts";
 import { fillKey } from "../portfolio/portfolio.ts";
 import { resolutionOf } from "../portfolio/reconcile.ts";
+import { sharesCoins } from "../risk/risk-desk.ts";
 import type { AccountSyncOptions } from "./account-sync-options.ts";
+import { accountLots } from "./closing-orders.ts";
+import { coinsBeyond, lostThrough } from "./own-lots.ts";
 import type { SeenAccount } from "./path-memory.ts";
 
 /** An exchange's lists may be this late, so each request for fills overlaps the last. */
@@ -26,7 +31,8 @@ const BLIND_NS = 10 * NS_PER_SECOND;
 
 /**
  * Keeps the books equal to an account at a real exchange, on which the owner and the exchange act too. A difference that
- * nothing explains blocks entries until it goes away or an operator accepts it. It never blocks an exit.
+ * nothing explains blocks entries until it goes away or an operator accepts it. It never blocks an exit. On a shared
+ * account it does so only if it touches the desk's own coins, contracts or orders.
  */
 export class AccountFollower {
   /** The differences that block entries. */
@@ -38,6 +44,8 @@ export class AccountFollower {
   #suspected: readonly Difference[] = [];
   #suspectedNs: Nanos = Infinity;
   #hasAnswer = false;
+  /** Whether an order of the desk may have traded more than the books know. */
+  #hasOrderInDoubt = false;
   #askNs: Nanos = Infinity;
   #blindUntilNs: Nanos = Infinity;
   #acceptsUntilNs: Nanos = -Infinity;
@@ -82,6 +90,27 @@ export class AccountFollower {
     execution.requestAccount(this.#venue);
   }
 
+  /** Whether a fill of an order that the desk does not know is somebody else's business. */
+  isOfOthers({ market, clientOrderId, isFlatten, bustOf = clientOrderId }: VenueFill): boolean {
+    const { risk, name } = this.#options;
+    return sharesCoins(risk.desk, market) && isFlatten !== true && parseClientOrderId(name, bustOf) === undefined;
+  }
+
+  /** The books may lack coins that others have just deposited, so only a snapshot can tell that a sale took the desk's. */
+  bookForOthers(reported: VenueFill): FillOutcome {
+    const { books, host, risk, execution } = this.#options;
+    const fill: VenueFill = { ...reported, isOutside: true, isOfOthers: true };
+    const outcome = books.book(fill, undefined);
+    if (outcome.kind !== "booked") return outcome;
+    host.write({ kind: "fillBooked", order: 0, fill });
+    if (fill.side === Side.buy) return outcome;
+    // An offer that has traded locks no coins any more. Counted twice, it would hold the desk's own exit back.
+    const { missingLots } = risk.desk;
+    missingLots[fill.market] = Math.max(0, missingLots[fill.market] - fill.qtyLots);
+    if (this.#lacksCoins(fill.market)) execution.requestAccount(this.#venue);
+    return outcome;
+  }
+
   /** The first snapshot may have been asked for before the venue was known to be a real one, with too few fills. */
   lacksFills({ fillsSinceNs }: VenueAccount): boolean {
     const isFirst = !this.#hasAnswer;
@@ -116,7 +145,7 @@ export class AccountFollower {
     const unconfirmed = portfolio.unconfirmed[this.#venue];
     for (const fill of account.fills) {
       const outcome = execution.bookFill(fill);
-      if (outcome.kind !== "duplicate") missed.push({ kind: "fillMissed", fill, outcome });
+      if (outcome.kind !== "duplicate" && !this.isOfOthers(fill)) missed.push({ kind: "fillMissed", fill, outcome });
       unconfirmed.delete(fillKey(fill));
     }
     // A fill that the exchange has busted shows as a difference from then on.
@@ -138,11 +167,13 @@ export class AccountFollower {
     const { execution, ports, portfolio, executionPolicy, name, isExclusive } = this.#options;
     const listed = new Map(orders.map((order) => [order.clientOrderId, order]));
     const beforeNs = asOfNs - executionPolicy.arrivalNs;
+    this.#hasOrderInDoubt = false;
     for (const order of execution.orders.unfinished) {
-      if (portfolio.listing.markets[order.plan.market].venue !== this.#venue || !isSettled(order)) continue;
+      if (portfolio.listing.markets[order.plan.market].venue !== this.#venue) continue;
       const { filledLots = Infinity } = listed.get(order.clientOrderId) ?? {};
-      if (order.earlierLots + filledLots > order.filledLots && (order.sentNs ?? Infinity) < beforeNs)
-        execution.doubt(order);
+      const mayHaveTraded = order.earlierLots + filledLots > order.filledLots && (order.sentNs ?? Infinity) < beforeNs;
+      if (mayHaveTraded && isSettled(order)) execution.doubt(order);
+      this.#hasOrderInDoubt ||= mayHaveTraded && execution.orders.carrierOf(order) === undefined;
     }
     const foreign: Mismatch[] = [];
     for (const order of orders) {
@@ -156,10 +187,11 @@ export class AccountFollower {
 
   /** @returns the differences that were booked */
   #compareHoldings(account: VenueAccount): readonly Difference[] {
-    const { portfolio, host } = this.#options;
+    const { portfolio, host, risk } = this.#options;
     const all = accountDifferences(portfolio, account);
     for (const each of all) if (isRounding(each)) this.#take(each);
-    if (!this.#seen.isOpen) this.#book(all.filter((each) => !isRounding(each)));
+    const isOpening = !this.#seen.isOpen;
+    if (isOpening) this.#book(all.filter((each) => !isRounding(each)));
     const found = this.#seen.isOpen ? all.filter((each) => !isRounding(each)) : [];
     if (!this.#seen.isOpen) host.write({ kind: "accountOpened", venue: this.#venue });
     this.#seen.isOpen = true;
@@ -172,12 +204,14 @@ export class AccountFollower {
     if (this.#suspected.length === 0) this.#acceptsUntilNs = -Infinity;
     if (isConfirmed || found.length === 0) this.unexplained = this.#suspected;
     else this.#askNs = this.#suspectedNs + CONFIRM_NS;
+    if (isOpening || isBooked || risk.desk.sharesAccount) this.#closeMissingCoins(account);
     return isBooked ? found : [];
   }
 
   #countMissing({ orders }: VenueAccount): void {
     const { risk, name } = this.#options;
     const { missingLots } = risk.desk;
+    const covered = this.#markets.filter(({ number }) => sharesCoins(risk.desk, number) && !this.#lacksCoins(number));
     for (const { number, listed } of this.#markets) {
       const coins = this.unexplained.find((each) => each.kind === "balanceDiffers" && each.asset === listed.baseAsset);
       missingLots[number] =
@@ -191,6 +225,13 @@ export class AccountFollower {
       offers.map((offer) => [`${offer.market} ${offer.qtyLots}`, offer]),
     ).values())
       missingLots[market] += qtyLots - filledLots;
+    // The list of orders is older than the balances, so it may show an offer that has traded.
+    if (covered.some(({ number }) => this.#lacksCoins(number))) this.#askNs = this.#options.host.nowNs;
+  }
+
+  #lacksCoins(market: number): boolean {
+    const { desk } = this.#options.risk;
+    return desk.exposure.held(desk.scopes.portfolio.row, market) > Math.max(0, accountLots(desk, market, Side.sell));
   }
 
   #mayBook(difference: Difference, account: VenueAccount): boolean {
@@ -202,6 +243,8 @@ export class AccountFollower {
     const units = surplusOf(difference);
     // A trade that the desk has missed would also have taken something away.
     if (units > 0n) return true;
+    const isOwn = this.#hasOrderInDoubt || lostThrough(risk.desk, this.#venue, difference).length > 0;
+    if (risk.desk.sharesAccount && !isOwn) return true;
     const deposit = this.#deposits.get(asset);
     if (
       deposit !== undefined &&
@@ -223,7 +266,7 @@ export class AccountFollower {
   }
 
   #book(found: readonly Difference[]): void {
-    const { inner, observers, risk, portfolio, host } = this.#options;
+    const { inner, observers, host } = this.#options;
     for (const each of found) {
       this.#take(each);
       const units = surplusOf(each);
@@ -233,17 +276,23 @@ export class AccountFollower {
         observers.onMoved(this.#venue, each.asset, units);
       }
     }
-    const { rules, exposure, scopes } = risk.desk;
-    for (const { number: market, listed } of this.#markets) {
-      // The position in an older journal still includes the coins that went in fees.
+  }
+
+  /** Closes the agents' spot positions as far as their coins are gone, where books and account agree on that. */
+  #closeMissingCoins({ venue, fills }: VenueAccount): void {
+    const { inner, risk, portfolio } = this.#options;
+    // The position in an older journal still includes the coins that went in fees.
+    for (const { number: market } of this.#markets)
       for (const agent of portfolio.subAccounts.keys()) inner.takeFees(agent, market, this.#priceOf({ market }));
-      const thereLots = Number(portfolio.balances[this.#venue].of(listed.baseAsset) / BigInt(listed.lotUnits));
-      const qtyLots = exposure.held(scopes.portfolio.row, market) - thereLots;
-      if (rules[market]?.kind !== "spot" || qtyLots <= 0) continue;
-      const markTicks = this.#priceOf({ market });
-      inner.closeOutside({ market, side: Side.sell, qtyLots, priceTicks: markTicks });
-      const ours = portfolio.positions[market].lots;
-      this.#take({ kind: "positionDiffers", market, ours, venues: ours - qtyLots, markTicks });
+    for (const asset of new Set(this.#markets.map(({ listed }) => listed.baseAsset))) {
+      if (this.#suspected.some((each) => each.kind === "balanceDiffers" && each.asset === asset)) continue;
+      for (const lost of coinsBeyond(risk.desk, { venue, asset, units: portfolio.balances[venue].of(asset) })) {
+        const { market } = lost;
+        const sale = fills.findLast(
+          (fill) => fill.market === market && fill.side === Side.sell && this.isOfOthers(fill),
+        );
+        inner.handOver({ ...lost, priceTicks: this.#priceOf({ market, markTicks: sale?.priceTicks }) });
+      }
     }
   }
 

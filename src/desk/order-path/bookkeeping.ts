@@ -56,6 +56,10 @@ export class Bookkeeping {
     const { risk, portfolio } = this.#options;
     const outcome = portfolio.bookFill(fill);
     if (outcome.kind !== "booked") return outcome;
+    if (fill.isOfOthers === true) {
+      this.#reportFunds(fill);
+      return outcome;
+    }
     const { market, side, qtyLots } = fill;
     risk.onFill(order ?? 0, outcome.subAccount, market, side, qtyLots);
     this.#reportFunds(fill);

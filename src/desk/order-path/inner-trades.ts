@@ -1,3 +1,4 @@
+import { assert } from "../../core/assert.ts";
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
 import { Side, oppositeOf } from "../../model/side.ts";
 import type { Execution } from "../execution/execution.ts";
@@ -11,10 +12,12 @@ import { HOUSE } from "../model/roster.ts";
 import type { VenueFill } from "../model/venue-fill.ts";
 import type { Portfolio } from "../portfolio/portfolio.ts";
 import { isTaking } from "../risk/exit-price.ts";
+import { sharesCoins } from "../risk/risk-desk.ts";
 import type { RiskEngine } from "../risk/risk-engine.ts";
 import type { Bookkeeping } from "./bookkeeping.ts";
 import { accountLots, takeBackClosers } from "./closing-orders.ts";
 import type { Holder } from "./closing-orders.ts";
+import { lossesByAgent } from "./own-lots.ts";
 import { openLotsOf } from "./yielding-orders.ts";
 
 /** Trades by hand that a late fill of the desk's may still turn out to precede. */
@@ -70,7 +73,7 @@ export class InnerTrades {
       reduceOnly && agent !== HOUSE ? Math.min(fill.qtyLots, this.#closable(agent, market, oppositeOf(side))) : 0;
     if (beyondLots > 0) {
       this.#toHouse(agent, { ...fill, side: oppositeOf(side), qtyLots: beyondLots }, "outside");
-      this.#absorb({ ...fill, qtyLots: beyondLots });
+      if (!sharesCoins(this.#options.risk.desk, market)) this.#absorb({ ...fill, qtyLots: beyondLots });
     }
     const later = this.#unmatched.filter(
       (each) => each.market === market && each.side !== side && each.venueTimeNs >= venueTimeNs,
@@ -142,17 +145,24 @@ export class InnerTrades {
 
   /** Closes so many lots of the agents' positions, the largest first. @returns the lots that nobody held */
   closeOutside(cut: Cut): Lots {
-    const { market, side } = cut;
-    const agents = [...this.#options.portfolio.subAccounts.keys()].slice(1);
     let leftLots = cut.qtyLots;
-    for (const agent of agents.toSorted((a, b) => this.#closable(b, market, side) - this.#closable(a, market, side))) {
-      const qtyLots = Math.min(leftLots, this.#closable(agent, market, side));
-      if (qtyLots <= 0) break;
+    for (const { agent, qtyLots } of lossesByAgent(this.#options.risk.desk, cut)) {
       this.#toHouse(agent, { ...cut, qtyLots }, "outside");
-      this.#sweepDust(agent, market, cut.priceTicks);
+      this.#sweepDust(agent, cut.market, cut.priceTicks);
       leftLots -= qtyLots;
     }
     return leftLots;
+  }
+
+  /** Takes coins out of the desk's books, as if the agents had sold them to the account's owner. */
+  handOver(cut: Cut): void {
+    const { portfolio, books, host } = this.#options;
+    const { market, priceTicks } = cut;
+    assert(cut.side === Side.sell, "only coins can be handed over");
+    const closedLots = cut.qtyLots - this.closeOutside(cut);
+    const lots = portfolio.positions[market].lots - closedLots;
+    books.takePosition(market, lots, priceTicks);
+    host.write({ kind: "positionTaken", market, lots, markTicks: priceTicks });
   }
 
   /** The venue's position has been adopted, by a trade of the house's of so many lots. */
@@ -165,7 +175,9 @@ export class InnerTrades {
     const { portfolio, risk, books, host } = this.#options;
     const { market, side, priceTicks } = fill;
     const allLots = portfolio.positions[market].lots;
-    const houseLots = fill.isFlatten ? fill.qtyLots : this.#closable(HOUSE, market, oppositeOf(side));
+    // On a shared account only the desk's own trades come here, such as an exit that the disk did not take.
+    const isOwn = fill.isFlatten === true || sharesCoins(risk.desk, market);
+    const houseLots = isOwn ? fill.qtyLots : this.#closable(HOUSE, market, oppositeOf(side));
     const isSpot = risk.desk.rules[market]?.kind === "spot";
     if (isSpot && side === Side.buy && !fill.isFlatten) {
       // The owner's earlier sales were of older coins, and are no short position that this purchase would cover.

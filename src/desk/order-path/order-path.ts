@@ -269,6 +269,7 @@ export class OrderPath {
     const isOutside = follower !== undefined && order === undefined && !isExclusive;
     // So old a fill has been booked, and its order forgotten.
     if (isOutside && reported.venueTimeNs < follower.fillsSinceNs) return { kind: "duplicate" };
+    if (isOutside && follower.isOfOthers(reported)) return follower.bookForOthers(reported);
     const fill = isOutside ? { ...reported, isOutside } : reported;
     const outcome = this.#books.book(fill, order?.plan.number);
     const isBooked = outcome.kind === "booked";

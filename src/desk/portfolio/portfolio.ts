@@ -204,16 +204,17 @@ export class Portfolio {
   #post(fill: VenueFill, subAccount: number): void {
     const { market, priceTicks } = fill;
     const lots = fill.side === Side.buy ? fill.qtyLots : 0 - fill.qtyLots;
-    this.#trade(market, subAccount, lots, priceTicks);
+    const owner = fill.isOfOthers === true ? undefined : subAccount;
+    if (owner !== undefined) this.#trade(market, owner, lots, priceTicks);
     const { venue, listed } = this.listing.markets[market];
     this.balances[venue].trade(listed, lots, priceTicks);
-    this.#payFee(fill, venue, subAccount);
-    if (fill.otherFees) for (const fee of fill.otherFees) this.#payFee(fee, venue, subAccount);
+    this.#payFee(fill, venue, owner);
+    if (fill.otherFees) for (const fee of fill.otherFees) this.#payFee(fee, venue, owner);
   }
 
-  #payFee({ feeAsset, feeUnits, isFeePaidElsewhere }: VenueFee, venue: number, subAccount: number): void {
+  #payFee({ feeAsset, feeUnits, isFeePaidElsewhere }: VenueFee, venue: number, owner: number | undefined): void {
     const fee = BigInt(feeUnits);
-    this.subAccounts[subAccount].fees.add(feeAsset, fee);
+    if (owner !== undefined) this.subAccounts[owner].fees.add(feeAsset, fee);
     if (isFeePaidElsewhere === true) this.balances[venue].paidElsewhere.add(feeAsset, fee);
     else this.balances[venue].add(feeAsset, -fee);
   }

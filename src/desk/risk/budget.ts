@@ -50,7 +50,9 @@ export function openingCost(desk: RiskDesk, intent: Intent, priceTicks: Ticks): 
 function lotCost(desk: RiskDesk, { market, side }: Pick<Intent, "market" | "side">, limitTicks: Ticks): Units {
   // A short is valued at the ask, however little its order asked for.
   const priceTicks =
-    side === Side.buy ? limitTicks : Math.max(limitTicks, desk.references[market].askTicks || Infinity);
+    side === Side.buy
+      ? limitTicks
+      : Math.max(limitTicks, desk.references[market].askTicks || desk.lastPrices[market] || Infinity);
   const own = desk.listing.markets[market];
   return desk.valuation.unitsOf(own.listed.quoteAsset, unitsTiedForLot(own, priceTicks));
 }
@@ -63,7 +65,7 @@ function usedBy(
   const { agent, market, side } = position;
   const { bidTicks, askTicks } = desk.references[market];
   const heldLots = desk.exposure.closable(agent, market, side === Side.buy ? Side.sell : Side.buy);
-  const exitTicks = (side === Side.buy ? bidTicks : askTicks) || Infinity;
+  const exitTicks = (side === Side.buy ? bidTicks : askTicks) || desk.lastPrices[market] || Infinity;
   const { listed, terms } = desk.listing.markets[market];
   const ofLot = marginOfLot(terms?.initial, exitTicks * listed.tickLotUnits);
   let used = valueOf(heldLots, desk.valuation.unitsOf(listed.quoteAsset, ofLot));

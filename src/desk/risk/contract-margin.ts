@@ -38,6 +38,7 @@ function sharesAccount(one: DeskMarket, other: DeskMarket): boolean {
   return one.venue === other.venue && one.listed.quoteAsset === other.listed.quoteAsset;
 }
 
-function lotValue({ references }: RiskDesk, { number, listed }: DeskMarket): Units {
-  return (midHalfTicks(references[number]) * listed.tickLotUnits) / 2;
+function lotValue({ references, lastPrices }: RiskDesk, { number, listed }: DeskMarket): Units {
+  const mid = midHalfTicks(references[number]) || 2 * lastPrices[number];
+  return (mid * listed.tickLotUnits) / 2;
 }

@@ -5,12 +5,13 @@ import { EquityMemory } from "./equity-memory.ts";
 import { EquityWatch } from "./equity-watch.ts";
 import type { RiskEntry } from "../model/entries/risk-entry.ts";
 
-const { scopes } = riskStage().desk;
+const { desk } = riskStage();
+const { scopes } = desk;
 
 test("drawdown and daily loss survive a restart", () => {
   const written: RiskEntry[] = [];
   const watch = new EquityWatch(scopes.all.length);
-  const memory = new EquityMemory(watch, scopes, (entry) => written.push(entry));
+  const memory = new EquityMemory({ ...desk, equity: watch }, (entry) => written.push(entry));
   watch.open(1, 1_000);
   watch.update(1, 1_500);
   memory.onValued();
@@ -21,7 +22,7 @@ test("drawdown and daily loss survive a restart", () => {
   memory.onValued();
 
   const later = new EquityWatch(scopes.all.length);
-  const laterMemory = new EquityMemory(later, scopes, () => 0);
+  const laterMemory = new EquityMemory({ ...desk, equity: later }, () => 0);
   for (const entry of written) laterMemory.follow(entry, 7);
   expect([later.equity(1), later.drawdown(1), later.dailyLoss(1)]).toEqual([1_200, 300, 300]);
   expect([later.isKept, later.valuedNs]).toEqual([true, 7]);

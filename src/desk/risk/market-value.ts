@@ -8,9 +8,9 @@ import { roundDown } from "../../core/nearly-whole.ts";
  * One lot's exposure: its value at the mid in the reporting asset. Infinity without a price, so that it passes no
  * limit.
  */
-export function lotValue({ listing, references, valuation }: RiskDesk, market: number): Units {
+export function lotValue({ listing, references, valuation, lastPrices }: RiskDesk, market: number): Units {
   const { listed } = listing.markets[market];
-  const mid = midHalfTicks(references[market]);
+  const mid = midHalfTicks(references[market]) || 2 * lastPrices[market];
   return mid === 0 ? Infinity : valuation.unitsOf(listed.quoteAsset, (mid * listed.tickLotUnits) / 2);
 }
 

@@ -51,10 +51,14 @@ export interface RiskDesk {
   readonly holdsExits: boolean[];
   /** By market; undefined except at a real exchange. */
   readonly rules: (MarketRules | undefined)[];
+  /** By market at a real exchange: the price at which a holding counts while it has no quotes. Otherwise 0. */
+  readonly lastPrices: Ticks[];
   /** By spot market: lots that the books have and the exchange does not show, or that the owner has on offer. */
   readonly missingLots: Lots[];
   /** Whether agents may sell coins of a real spot account that they have not bought. */
   readonly sellsHoldings: boolean;
+  /** Whether it answers only for its own orders, coins and budget on a real account. */
+  readonly sharesAccount: boolean;
   /** By scope: whether the kill switch is closing its positions. */
   readonly isFlattening: boolean[];
   /** The markets whose positions are being closed for want of margin. */
@@ -75,6 +79,7 @@ export interface RiskDeskOptions {
   readonly reportingAsset: number;
   readonly budgetUnits?: Units | undefined;
   readonly sellsHoldings?: boolean | undefined;
+  readonly sharesAccount?: boolean | undefined;
 }
 
 /** A desk that has done nothing yet. Venues count as being reconciled until they are marked as ready. */
@@ -84,6 +89,7 @@ export function openRiskDesk({
   roster,
   reportingAsset,
   sellsHoldings = false,
+  sharesAccount = false,
   budgetUnits,
 }: RiskDeskOptions): RiskDesk {
   const scopes = new Scopes(listing, roster);
@@ -105,8 +111,10 @@ export function openRiskDesk({
     trading: scopes.all.map(() => "active"),
     holdsExits: scopes.all.map(() => true),
     rules: listing.markets.map(() => undefined),
+    lastPrices: listing.markets.map(() => 0),
     missingLots: listing.markets.map(() => 0),
     sellsHoldings,
+    sharesAccount,
     isFlattening: scopes.all.map(() => false),
     marginCalls: new Set(),
     isReconciling: listing.venues.map(() => true),
@@ -119,6 +127,11 @@ export function openRiskDesk({
 export function sellsOwnCoinsOnly({ rules, sellsHoldings, funds, listing }: RiskDesk, market: number): boolean {
   const { venue, listed } = listing.markets[market];
   return rules[market]?.kind === "spot" && !sellsHoldings && funds.credit(venue, listed.baseAsset) === 0;
+}
+
+/** Whether others may hold a market's coins beside the desk. A contract has one position for all, so it cannot be shared. */
+export function sharesCoins({ sharesAccount, rules }: RiskDesk, market: number): boolean {
+  return sharesAccount && rules[market]?.kind === "spot";
 }
 
 /** The fewest lots by which a position can be reduced at this price. */

@@ -1,6 +1,6 @@
 import { formatOnGrid } from "../../core/decimal.ts";
+import { unitsText } from "../../core/units-text.ts";
 import type { Listed } from "../../model/listing.ts";
-import { unitsText } from "../summary/units-text.ts";
 import type { ColumnType } from "../events/columns.ts";
 import { COLUMNS } from "../events/columns.ts";
 import type { LogRow, LogWriter } from "./log-row.ts";

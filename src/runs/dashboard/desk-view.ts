@@ -1,3 +1,4 @@
+import { unitsText } from "../../core/units-text.ts";
 import { nearestOf } from "../../desk/model/exit-prices.ts";
 import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
 import { LIMITS } from "../../desk/model/limits.ts";
@@ -6,7 +7,6 @@ import type { RiskDesk } from "../../desk/risk/risk-desk.ts";
 import { Side, SIDE_NAMES } from "../../model/side.ts";
 import type { Desk } from "../../trading/desk.ts";
 import { limitValueText } from "../summary/limit-changes.ts";
-import { unitsText } from "../summary/units-text.ts";
 import type { AgentView, DeskView, HoldingView, Level, LimitView, MarketView, Money, PositionView } from "./state.ts";
 import { protectionOf } from "../../desk/contingent/protection.ts";
 import { isBeingClosed } from "../../trading/close-position.ts";

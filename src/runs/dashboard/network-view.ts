@@ -1,9 +1,9 @@
+import { unitsText } from "../../core/units-text.ts";
 import { EXTERNAL_ACCOUNT } from "../../market/ledger.ts";
 import type { Network } from "../../network/network.ts";
 import type { ReplicatedLedger } from "../../world/settlement/replicated-ledger.ts";
 import type { World } from "../../world/world.ts";
 import { summarizeNetwork } from "../summary/summary.ts";
-import { unitsText } from "../summary/units-text.ts";
 import { latestBlocks } from "./chain-view.ts";
 import type { LedgerView, Moment, NetworkView } from "./state.ts";
 

@@ -1,10 +1,10 @@
 import { formatOnGrid } from "../../core/decimal.ts";
+import { unitsText } from "../../core/units-text.ts";
 import type { SideName } from "../../model/side.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
 import type { ChainLog } from "../../venues/pools/chain-log.ts";
 import type { World } from "../../world/world.ts";
 import { accountNames } from "../events/account-names.ts";
-import { unitsText } from "./units-text.ts";
 
 const MWEI_DECIMALS = 12;
 

@@ -1,3 +1,4 @@
+import { unitsText } from "../../core/units-text.ts";
 import type { Alert } from "../../desk/monitor/alert-book.ts";
 import { errorRateMillionths, fillRateMillionths, slippageMillionths } from "../../desk/strategies/strategy-score.ts";
 import type { StrategyState } from "../../desk/model/strategy-state.ts";
@@ -10,7 +11,6 @@ import type { FeedsSummary } from "./feeds-summary.ts";
 import { summarizeFeeds } from "./feeds-summary.ts";
 import type { LimitChangeSummary } from "./limit-changes.ts";
 import { limitChangesOf } from "./limit-changes.ts";
-import { unitsText } from "./units-text.ts";
 import type { DecisionTotals } from "../../trading/decision-log.ts";
 import type { EnsembleSummary } from "./ensemble-summary.ts";
 import { summarizeEnsemble } from "./ensemble-summary.ts";

@@ -1,11 +1,11 @@
 import { formatDuration, formatTimeOfDay } from "../../core/duration.ts";
+import { unitsText } from "../../core/units-text.ts";
 import type { Nanos } from "../../core/units.ts";
 import { CONFIGURED } from "../../desk/risk/limit-book.ts";
 import type { LimitChange, LimitEntry } from "../../desk/model/limits.ts";
 import { LIMITS } from "../../desk/model/limits.ts";
 import type { ScopeKind } from "../../desk/model/scope-kind.ts";
 import type { Desk } from "../../trading/desk.ts";
-import { unitsText } from "./units-text.ts";
 import { NS_PER_DAY } from "../../core/units.ts";
 
 /** A change of a limit. Values are written as in a scenario; `none` is no limit. */

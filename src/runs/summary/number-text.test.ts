@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 
+import { unitsText } from "../../core/units-text.ts";
 import { grouped } from "./grouped.ts";
-import { unitsText } from "./units-text.ts";
 
 test.each([
   ["0", "0"],

@@ -1,8 +1,8 @@
+import { unitsText } from "../../core/units-text.ts";
 import { placeNames } from "../../world/network.ts";
 import { agentNameOf } from "../../world/scenario/groups.ts";
 import type { Group, World } from "../../world/world.ts";
 import type { DeskSummary } from "./desk-summary.ts";
-import { unitsText } from "./units-text.ts";
 
 interface Profit {
   readonly name: string;

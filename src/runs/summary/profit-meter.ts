@@ -1,9 +1,9 @@
 import { assert } from "../../core/assert.ts";
+import { unitsText } from "../../core/units-text.ts";
 import { Side } from "../../model/side.ts";
 import { groupsOf } from "../../world/scenario/groups.ts";
 import { wholeUnits } from "../../world/scenario/amounts.ts";
 import type { Group, World } from "../../world/world.ts";
-import { unitsText } from "./units-text.ts";
 
 /** @param held returns the units of an asset that the group holds in all */
 export type ProfitMeter = (held: (asset: number) => bigint) => string;

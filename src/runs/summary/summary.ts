@@ -1,4 +1,5 @@
 import { formatOnGrid } from "../../core/decimal.ts";
+import { unitsText } from "../../core/units-text.ts";
 import { FEE_ACCOUNT } from "../../market/ledger.ts";
 import type { DropCause, NetworkCounts } from "../../network/network-counts.ts";
 import { DROP_CAUSES } from "../../network/network-counts.ts";
@@ -19,7 +20,6 @@ import type { Expectation } from "./expectations.ts";
 import { expectationsMet } from "./expectations.ts";
 import { marketStatistics } from "./market-statistics.ts";
 import { profitMeter } from "./profit-meter.ts";
-import { unitsText } from "./units-text.ts";
 import type { HistorySummary } from "./history-summary.ts";
 import { summarizeHistory } from "./history-summary.ts";
 import type { Performance } from "../performance/performance.ts";

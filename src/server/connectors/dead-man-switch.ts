@@ -1,5 +1,6 @@
 import type { OutgoingOrder } from "../../desk/model/venue-port.ts";
 import { isImmediate } from "../../model/order-flags.ts";
+import type { CheckedAccount } from "./exchange-access.ts";
 import type { LineParts } from "./line-parts.ts";
 import { mayRest } from "./line-parts.ts";
 
@@ -16,6 +17,11 @@ const RETRY_MS = 500;
 const ACCOUNT = "";
 
 export type DeadManPolicy = "unlessStops" | "always" | "never";
+
+/** A switch for the whole of a shared account would cancel other people's orders and stops. */
+export function usualDeadManPolicy({ spec, connector }: Pick<CheckedAccount, "spec" | "connector">): DeadManPolicy {
+  return spec.isShared === true && connector.isDeadManBySymbol !== true ? "never" : "unlessStops";
+}
 
 /** Keeps an exchange's dead-man switch armed where it protects, and disarmed where it would cancel a stop. */
 export class DeadManSwitch {

@@ -65,11 +65,6 @@ export async function checkAccount(
       throw new UserError(
         `the key may withdraw or transfer funds (${facts.withdrawalRights.join(", ")}): create one that can only read and trade`,
       );
-    const halted = facts.instruments.filter(({ haltedAs }) => haltedAs !== undefined);
-    if (halted.length > 0)
-      throw new UserError(
-        `trading is halted in ${halted.map(({ symbol, haltedAs }) => `${symbol} (${haltedAs})`).join(", ")}`,
-      );
     const problems = instruments.flatMap((instrument) => differences(instrument, facts));
     if (problems.length > 0) throw new UserError("the scenario's instruments are not the exchange's", { problems });
     return { ...access, connector, facts };

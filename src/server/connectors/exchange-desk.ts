@@ -1,4 +1,5 @@
 import { ExitCode, UserError } from "../../core/errors.ts";
+import { printable } from "../../core/printable.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import { RecordKind } from "../../model/record.ts";
 import { readStructured, structuredRecords } from "../../model/structured.ts";
@@ -9,10 +10,17 @@ import { watchFence } from "../desk/fence.ts";
 import { KillLatch, haltOfEverything } from "../desk/kill-latch.ts";
 import type { ExchangeContact, DeskContact } from "../desk/venue-contact.ts";
 import { exchangeContactOf, exchangeModeOf, paperContactOf } from "../desk/venue-contact.ts";
+import { accountGaps } from "./account-gaps.ts";
 import { cancelAtExchange, ownPrefixIn } from "./cancel-at-exchange.ts";
 import type { CheckedAccount } from "./exchange-access.ts";
 import { accessExchange, checkAccount } from "./exchange-access.ts";
-import { bindExchangeJournal, refuseIfTrading, withPairs, refuseLiveJournal } from "./exchange-journal.ts";
+import {
+  accountsDigest,
+  bindExchangeJournal,
+  refuseIfTrading,
+  refuseLiveJournal,
+  withPairs,
+} from "./exchange-journal.ts";
 import { ExchangeLine } from "./exchange-line.ts";
 import { exchangeText } from "./exchange-text.ts";
 import { memoryIn } from "../halt/journaled-books.ts";
@@ -93,16 +101,10 @@ export class ExchangeDesk implements DeskVenues {
         accounts.push(account);
         announce(`${name} trades ${isPaper ? "on paper" : "LIVE"} at ${exchangeText(spec, account.facts.account)}`);
         for (const caveat of account.facts.caveats ?? []) announce(`${spec.name}: ${caveat}`);
-        // A swap ends at its deadline, and only V3 has orders that rest.
-        if (
-          !isPaper &&
-          options.isWatched !== true &&
-          account.connector.armDeadMan === undefined &&
-          spec.exchange !== "uniswap-v2"
-        )
-          announce(
-            `${spec.name} has no dead-man switch: run tradeswarm watch, or orders stay there if this process dies`,
-          );
+        for (const { symbol, haltedAs } of account.facts.instruments)
+          if (haltedAs !== undefined) announce(`${spec.name}: ${symbol} does not trade: ${printable(haltedAs)}`);
+        const { deadManSwitch } = scenario.desks.find((desk) => desk.name === name) ?? {};
+        if (!isPaper) for (const gap of accountGaps(account, { ...options, deadManSwitch })) announce(gap);
       }
       folder.create();
       if (takesOver) await clearAccounts(folder, name, exchanges);
@@ -131,7 +133,10 @@ export class ExchangeDesk implements DeskVenues {
   }
 
   get contact(): DeskContact {
-    return contactFor(this.#options);
+    const contact = contactFor(this.#options);
+    for (const [venue, spec] of contact.exchanges.entries())
+      spec.accountDigest = accountsDigest([this.#accounts[venue]]);
+    return contact;
   }
 
   /** The value of `performance.now()` at which the desk's clock shows 0. */

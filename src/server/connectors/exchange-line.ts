@@ -8,7 +8,7 @@ import type { LineMessage, LineRequest } from "../../venues/remote/exchange-adap
 import type { FollowedMarketOptions } from "../live-feed/followed-market.ts";
 import { AccountSnapshots } from "./account-snapshots.ts";
 import type { DeadManPolicy } from "./dead-man-switch.ts";
-import { DeadManSwitch } from "./dead-man-switch.ts";
+import { DeadManSwitch, usualDeadManPolicy } from "./dead-man-switch.ts";
 import type { CheckedAccount } from "./exchange-access.ts";
 import { ExchangeFills, NO_FEE_PRICES } from "./exchange-fills.ts";
 import { ExchangeMarket } from "./exchange-market.ts";
@@ -69,7 +69,12 @@ export class ExchangeLine {
     const { account, driver } = options;
     const { connector, facts, feed, spec, explain } = account;
     const { signal } = this.#ended;
-    const terms = new ExchangeTerms({ ...options, filters: facts.instruments, log: (text) => this.#log(text) });
+    const terms = new ExchangeTerms({
+      ...options,
+      filters: facts.instruments,
+      isShared: spec.isShared,
+      log: (text) => this.#log(text),
+    });
     const tell = (message: LineMessage): void => {
       if (!signal.aborted) options.tell(message);
     };
@@ -87,7 +92,7 @@ export class ExchangeLine {
     connector.keepIn?.(lineMemory(this.#parts, options.sessions, signal));
     const bands = new PriceBands(this.#parts, (market, side) => this.#markets.get(market)?.bestTicks(side) ?? 0, spec);
     this.#fills = new ExchangeFills(this.#parts);
-    this.#deadMan = new DeadManSwitch(this.#parts, options.deadManSwitch ?? "unlessStops");
+    this.#deadMan = new DeadManSwitch(this.#parts, options.deadManSwitch ?? usualDeadManPolicy(account));
     const refreshRules = (): Promise<unknown> => Promise.race([this.#refreshRules(), this.#parts.pause(RULES_MS_MIN)]);
     this.#orders = new ExchangeOrders({
       ...this.#parts,
@@ -109,7 +114,12 @@ export class ExchangeLine {
           feed,
           instrument: listed.instrument,
           grids: terms.gridsOf(symbol),
-          tap: (event, levels) => connector.onMarketEvent?.(event, { instrument: listed.instrument, levels }),
+          tap: (event, levels) => {
+            connector.onMarketEvent?.(event, { instrument: listed.instrument, levels });
+            // A suspended market that stirs may be back.
+            if (event.kind === "bookDelta" && terms.filtersOf(symbol)?.haltedAs !== undefined)
+              void this.#refreshRules(FEED_RULES_MS_MIN);
+          },
           onDoubt: () => void this.#refreshRules(FEED_RULES_MS_MIN),
           driver,
           tell,

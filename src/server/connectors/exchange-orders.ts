@@ -267,11 +267,13 @@ export class ExchangeOrders {
     const tickOf = (): string | undefined => terms.filtersOf(terms.symbolOf(market))?.tick;
     const tick = tickOf();
     // The desk learns the new rules first, so that its next order keeps them.
-    if (OF_FILTERS.has(reason)) await refreshRules();
+    if (reason === undefined || OF_FILTERS.has(reason)) await refreshRules();
+    // Refusals in one suspended market must not take the whole venue out of the route.
+    const isSuspended = terms.filtersOf(terms.symbolOf(market))?.haltedAs !== undefined;
     this.refuse(clientOrderId, {
       reason: reason ?? "refusedByExchange",
       isRetryable: isOutsideBand || tickOf() !== tick,
-      isOrdinary: reason !== undefined,
+      isOrdinary: reason !== undefined || isSuspended,
     });
   }
 

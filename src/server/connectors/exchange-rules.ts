@@ -1,5 +1,6 @@
 import type { DecimalGrid } from "../../core/decimal.ts";
 import { decimalGrid, formatOnGrid } from "../../core/decimal.ts";
+import { printable } from "../../core/printable.ts";
 import type { DeskListing } from "../../desk/model/listing.ts";
 import type { MarketRules } from "../../desk/model/market-rules.ts";
 import type { InstrumentFilters } from "../../venues/connector.ts";
@@ -19,6 +20,7 @@ export function rulesOf(listing: DeskListing, market: number, filters: Instrumen
     stops: filters.stops ?? "none",
     ...(filters.replacesStops === true && { replacesStops: true }),
     ...(filters.carriesStops === true && { carriesStops: true }),
+    ...(filters.haltedAs !== undefined && { haltedAs: printable(filters.haltedAs) }),
     stepLots,
     lotsMin: Math.max(1, Number((finest(minQty) + step - 1n) / step)) * stepLots,
     lotsMax: stepsMax * stepLots,

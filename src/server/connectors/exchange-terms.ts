@@ -37,6 +37,7 @@ export interface ExchangeTermsOptions {
   /** The exchange's time at which the desk's journal began, and its clock shows 0. */
   readonly originMs: number;
   readonly filters: readonly InstrumentFilters[];
+  readonly isShared?: boolean | undefined;
   readonly log: (text: string) => void;
 }
 
@@ -164,6 +165,7 @@ export class ExchangeTerms {
       cancelsOwn: order.cancelsOwn === true,
       ...(order.postOnly && slides === true && { slides }),
       ...(isExit(order) && { isExit: true }),
+      ...(this.options.isShared === true && !isExit(order) && { sparesOwn: true }),
       ...(reduces && { reduceOnly: true }),
       ...(carries && {
         carries: {

@@ -1,7 +1,10 @@
 import { formatOnGrid } from "../../core/decimal.ts";
+import { unitsText } from "../../core/units-text.ts";
 import { protectionOf } from "../../desk/contingent/protection.ts";
+import type { AgentLoss } from "../../desk/order-path/own-lots.ts";
+import { lossesByAgent, lostThrough } from "../../desk/order-path/own-lots.ts";
+import { leastLotsAt } from "../../desk/risk/risk-desk.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
-import { unitsText } from "../../runs/summary/units-text.ts";
 import type { Desk } from "../../trading/desk.ts";
 
 /** An agent's position and its exits, in decimal text. */
@@ -37,6 +40,8 @@ export interface DifferenceStatus {
   readonly of: string;
   readonly desk: string;
   readonly exchange: string;
+  /** What accepting it would do to the agents' positions and stops; left out if nothing. */
+  readonly ifAccepted?: readonly string[];
 }
 
 export function holdingsOf(desk: Desk, isPaper = false): readonly HoldingStatus[] {
@@ -82,10 +87,13 @@ export function waitingOf(desk: Desk): readonly WaitingStatus[] {
   });
 }
 
-export function differencesOf({ path }: Desk): readonly DifferenceStatus[] {
+export function differencesOf(desk: Desk): readonly DifferenceStatus[] {
+  const { path } = desk;
   const { venues, markets, assets } = path.portfolio.listing;
   return [...path.accounts.followers].flatMap(([venue, { unexplained }]) =>
     unexplained.map((each) => {
+      const losses = lostThrough(path.risk.desk, venue, each).flatMap((lost) => lossesByAgent(path.risk.desk, lost));
+      const effects = losses.length > 0 && { ifAccepted: losses.map((loss) => lossText(desk, loss)) };
       if (each.kind === "positionDiffers") {
         const { symbol, lot } = markets[each.market].listed.instrument;
         return {
@@ -93,6 +101,7 @@ export function differencesOf({ path }: Desk): readonly DifferenceStatus[] {
           of: symbol,
           desk: formatOnGrid(each.ours, lot),
           exchange: formatOnGrid(each.venues, lot),
+          ...effects,
         };
       }
       const { code, decimals } = assets.assets[each.asset];
@@ -101,9 +110,25 @@ export function differencesOf({ path }: Desk): readonly DifferenceStatus[] {
         of: code,
         desk: unitsText(each.ours, decimals),
         exchange: unitsText(each.venues, decimals),
+        ...effects,
       };
     }),
   );
+}
+
+function lossText(desk: Desk, { agent, market, side, qtyLots }: AgentLoss): string {
+  const { exposure, listing, references } = desk.path.risk.desk;
+  const { symbol, tick, lot } = listing.markets[market].listed.instrument;
+  const heldLots = exposure.closable(agent, market, side);
+  const closes = `closes ${formatOnGrid(qtyLots, lot)} of the ${formatOnGrid(heldLots, lot)} ${symbol} of ${desk.roster.agents[agent]} in the books`;
+  const protection = protectionOf(desk.agents.contingent, desk.path).find(
+    (each) => each.agent === agent && each.market === market,
+  );
+  const stops = new Set(protection?.exits.flatMap(({ stopTicks }) => stopTicks ?? []));
+  if (stops.size === 0) return closes;
+  const keepsRest = heldLots - qtyLots >= leastLotsAt(desk.path.risk.desk, market, references[market].bidTicks);
+  const prices = Array.from(stops, (ticks) => formatOnGrid(ticks, tick)).join(" and ");
+  return `${closes}, and ${keepsRest ? "shrinks" : "cancels"} its stop at ${prices}`;
 }
 
 /** @param loneTarget what has become of a target that is no part of a resting stop, if the desk does not keep it up */

@@ -4,7 +4,7 @@ import { z } from "zod";
 import { UserError } from "../../core/errors.ts";
 import { KILL_GRADES } from "../../desk/model/kill-grade.ts";
 import { SCOPE_KINDS } from "../../desk/model/scope-kind.ts";
-import { isAutomatic } from "../../desk/monitor/kill-switch.ts";
+import { isAutomatic, isPassing } from "../../desk/monitor/kill-switch.ts";
 import { readText, replaceFile } from "./desk-folder.ts";
 import type { DeskFolder } from "./desk-folder.ts";
 
@@ -46,8 +46,9 @@ export class KillLatch {
     return this.#read().kills;
   }
 
+  /** Whether the whole desk waits for a person. */
   get haltsEverything(): boolean {
-    return this.read().some(({ scope, grade }) => scope === "portfolio" && grade !== "reduceOnly");
+    return this.read().some((kill) => kill.scope === "portfolio" && kill.grade !== "reduceOnly" && !isPassing(kill));
   }
 
   /** Scopes in which the latch overrides the journal at startup. */
@@ -93,10 +94,19 @@ export class KillLatch {
     if (!isHeld || problem !== undefined) this.#write({ kills: isHeld ? kills : [...kills, kill], settled });
   }
 
-  /** Releases every kill of a scope but those to be `kept`. */
-  release(scope: LatchedScope, kept: readonly LatchedKill[] = []): void {
+  /** Releases every kill of a scope. */
+  release(scope: LatchedScope): void {
+    this.#remove((kill) => isAt(scope, kill));
+  }
+
+  /** Releases one kill. Another that a person has just latched at its scope stays. */
+  drop(ended: LatchedKill): void {
+    this.#remove((kill) => isSame(ended, kill));
+  }
+
+  #remove(hasEnded: (kill: LatchedKill) => boolean): void {
     const { kills, settled } = this.#read();
-    const left = kills.filter((kill) => !isAt(scope, kill) || kept.some((each) => isSame(each, kill)));
+    const left = kills.filter((kill) => !hasEnded(kill));
     if (left.length < kills.length) this.#write({ kills: left, settled });
   }
 
@@ -125,10 +135,11 @@ export function isAt({ scope, name }: LatchedScope, kill: LatchedScope): boolean
   return kill.scope === scope && kill.name === name;
 }
 
-/** Whether two kills do the same. */
+/** Whether two kills do the same, and end in the same way. */
 export function isSame(
   a: Pick<LatchedKill, "scope" | "name" | "grade" | "by">,
   b: Pick<LatchedKill, "scope" | "name" | "grade" | "by">,
 ): boolean {
-  return isAt(a, b) && a.grade === b.grade && (a.grade !== "halt" || isAutomatic(a.by) === isAutomatic(b.by));
+  if (!isAt(a, b) || a.grade !== b.grade) return false;
+  return a.grade !== "halt" || (isAutomatic(a.by) === isAutomatic(b.by) && isPassing(a) === isPassing(b));
 }

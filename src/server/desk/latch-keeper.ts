@@ -55,7 +55,7 @@ export class LatchKeeper {
     const engaged = this.#engaged();
     const has = (kills: readonly LatchedKill[], kill: LatchedKill): boolean => kills.some((held) => isSame(held, kill));
     for (const kill of engaged) if (!has(this.#seen, kill)) this.#latch.engage(kill);
-    for (const kill of this.#seen) if (!has(engaged, kill)) this.#latch.release(kill, engaged);
+    for (const kill of this.#seen) if (!has(engaged, kill)) this.#latch.drop(kill);
     this.#seen = engaged;
     const latched = this.#latch.read();
     for (const kill of latched) {

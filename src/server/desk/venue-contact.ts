@@ -1,5 +1,6 @@
 import { z } from "zod";
 import { UserError } from "../../core/errors.ts";
+import { isAccountShared } from "../../world/scenario/desk-schema.ts";
 import type { DeskFolder } from "./desk-folder.ts";
 import { readText, replaceFile } from "./desk-folder.ts";
 import { fixSettings } from "../../venues/fix/fix-settings.ts";
@@ -25,6 +26,9 @@ const exchange = z.strictObject({
   keys: z.string().optional(),
   wallet: z.string().optional(),
   fix: fixSettings.optional(),
+  isShared: z.boolean().optional(),
+  /** Identifies the account on which the desk last traded there. */
+  accountDigest: z.string().optional(),
   paper: z
     .strictObject({
       file: z.string(),
@@ -99,7 +103,8 @@ export function contactOf(scenario: Scenario, desk: string, address: VenueContac
 }
 
 /** The contact of a desk at real exchanges. @throws {UserError} if a venue names none */
-export function exchangeContactOf({ venues }: Scenario, desk: string): z.output<typeof exchangesContact> {
+export function exchangeContactOf({ venues, desks }: Scenario, desk: string): z.output<typeof exchangesContact> {
+  const isShared = desks.some((spec) => spec.name === desk && isAccountShared(spec));
   const exchanges = venues.map(
     ({ name, exchange: id, testnet, address, keys, wallet, uncheckedKey, fix, instruments }) => {
       if (id === undefined)
@@ -115,6 +120,7 @@ export function exchangeContactOf({ venues }: Scenario, desk: string): z.output<
         wallet,
         uncheckedKey,
         ...(fix && { fix }),
+        ...(isShared && { isShared }),
         instruments: instruments.map(({ symbol, base, quote, lot, tick, via, sharesOf, described }) => ({
           symbol,
           base,

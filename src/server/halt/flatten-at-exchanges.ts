@@ -75,6 +75,7 @@ function closeAll(account: CheckedAccount, desk: string, journal: JournaledBooks
     venue: listing.venues.indexOf(account.spec.name),
     originMs: originUnixMsOf(journal.market),
     filters: account.facts.instruments,
+    isShared: account.spec.isShared,
     log: ignore,
   });
   const parts = {

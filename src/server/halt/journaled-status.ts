@@ -1,8 +1,8 @@
 import { formatOnGrid } from "../../core/decimal.ts";
+import { unitsText } from "../../core/units-text.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import { mayRest } from "../../desk/model/right-of-way.ts";
 import type { Portfolio } from "../../desk/portfolio/portfolio.ts";
-import { unitsText } from "../../runs/summary/units-text.ts";
 import { exitReasonOf } from "../../trading/agents/fill-details.ts";
 import { originUnixMsOf } from "../connectors/exchange-journal.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";

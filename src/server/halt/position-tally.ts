@@ -54,7 +54,10 @@ export class PositionTally {
     return lots * thereLots <= 0 ? 0 : Math.sign(lots) * Math.min(Math.abs(lots), Math.abs(thereLots));
   }
 
-  /** As at the desk, a sale by hand first takes what was bought by hand, then the agents' coins, and never makes a short. */
+  /**
+   * As at the desk, a sale by hand first takes what was bought by hand, then the agents' coins, and never makes a short.
+   * On a shared account only the balance tells whether it took any of the desk's.
+   */
   #coinsAfter(fills: readonly VenueFill[], unlistedLots: Lots): Lots {
     const { baseAsset, lotUnits } = this.#listed;
     const [house, ...agents] = this.#parts.journal.portfolio.subAccounts;
@@ -66,7 +69,7 @@ export class PositionTally {
       if (this.#isOwn(fill)) {
         lots += signedLots(fill);
         for (const fee of [fill, ...(fill.otherFees ?? [])]) if (fee.feeAsset === baseAsset) feeUnits += fee.feeUnits;
-      } else {
+      } else if (this.#parts.terms.options.isShared !== true) {
         byHandLots = Math.max(0, byHandLots) + signedLots(fill);
         lots -= Math.max(0, Math.min(lots, 0 - byHandLots));
       }

@@ -1,10 +1,10 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
 import { assert } from "../../core/assert.ts";
 import { formatOnGrid } from "../../core/decimal.ts";
+import { unitsText } from "../../core/units-text.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
 import type { FundingRateEvent, MarketEvent } from "../../desk/model/market-event.ts";
 import type { Instrument } from "../../model/instrument.ts";
-import { unitsText } from "../../runs/summary/units-text.ts";
 import type {
   AccountFacts,
   AccountListener,

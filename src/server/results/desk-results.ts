@@ -2,6 +2,7 @@ import { mkdirSync, renameSync, writeFileSync, existsSync } from "node:fs";
 import { join } from "node:path";
 import { formatOnGrid } from "../../core/decimal.ts";
 import { UserError } from "../../core/errors.ts";
+import { unitsText } from "../../core/units-text.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import type { VenueFee, VenueFill } from "../../desk/model/venue-fill.ts";
 import { Side } from "../../model/side.ts";
@@ -9,7 +10,6 @@ import { exitPrices, valueFill, watchFills } from "../../runs/events/desk-fills.
 import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
 import type { EquityRow, FillRow, SessionSummary } from "../../runs/summary/session-results.ts";
 import { continueSummary, RESULT_FILES } from "../../runs/summary/session-results.ts";
-import { unitsText } from "../../runs/summary/units-text.ts";
 import type { Desk } from "../../trading/desk.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { RowFile } from "./row-file.ts";

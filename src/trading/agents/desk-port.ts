@@ -97,7 +97,7 @@ export class DeskPort implements StrategyPort, StrategyStore {
     const { references } = desk;
     const at = this.markets.indexOf(market);
     const knownTicks = midHalfTicks(references[at]) / 2 || references[at].lastTicks || lastMidTicks(desk, at);
-    return priceOf(market, knownTicks || this.holding(market).averageTicks);
+    return priceOf(market, knownTicks || desk.lastPrices[at] || this.holding(market).averageTicks);
   }
 
   rate({ instrument }: Market): number {

@@ -94,7 +94,8 @@ function translated(entry: DeskEntry, relisting: Relisting): readonly DeskEntry[
       const marks = entry.marks.map(
         ([scope, name, equity, dayStart, peak]) => [scope, name, money(equity), money(dayStart), money(peak)] as const,
       );
-      return [{ ...entry, marks, ...(reopens && { isOfOtherAssets: true }) }];
+      const lastPrices = entry.lastPrices?.flatMap((price) => change.within(price.market, price));
+      return [{ ...entry, marks, ...(lastPrices && { lastPrices }), ...(reopens && { isOfOtherAssets: true }) }];
     }
     case "accountOpened":
       return reopens ? [] : [entry];
@@ -112,6 +113,7 @@ function translated(entry: DeskEntry, relisting: Relisting): readonly DeskEntry[
     case "expensesKept":
     case "intentsKept":
     case "parentsCounted":
+    case "recoveriesKept":
     case "reserveChanged":
     case "scoreKept":
     case "sessionKept":

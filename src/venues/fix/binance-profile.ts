@@ -25,8 +25,9 @@ export function binanceProfile({ testnet }: ExchangeSpec): FixProfile {
       logon: { 96: "$SIGNATURE", 553: "$KEY", 25_035: "2" },
       order: { 60: "" },
       postOnly: { 18: "6", 59: "" },
-      // SelfTradePreventionMode: expire the maker.
+      // SelfTradePreventionMode: expire the maker, or the taker.
       cancelsOwn: { 25_001: "3" },
+      sparesOwn: { 25_001: "2" },
       cancel: { 38: "", 54: "", 60: "" },
     },
     sign: ({ secret }, header) => {

@@ -74,6 +74,7 @@ export const fixSettings = z
         postOnly: tags.describe("Of a post-only order"),
         reduceOnly: tags.describe("Of an order that may only reduce a position"),
         cancelsOwn: tags.describe("Of an order that cancels the account's own orders in its way"),
+        sparesOwn: tags.describe("Of an entry on a shared account, which must not cancel the account's other orders"),
         cancel: tags.describe("Of a cancel"),
         positions: tags.describe("Of a RequestForPositions"),
         collateral: tags.describe("Of a CollateralInquiry"),

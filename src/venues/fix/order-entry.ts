@@ -100,13 +100,14 @@ export class OrderEntry {
   }
 
   /** Flags that share a tag, as in ExecInst, are listed with spaces. */
-  #flagsOf({ timeInForce, reduceOnly, cancelsOwn }: ExchangeOrderRequest): FieldValues {
+  #flagsOf({ timeInForce, reduceOnly, cancelsOwn, sparesOwn }: ExchangeOrderRequest): FieldValues {
     const { tags } = this.#dialect.route;
     const flags: Record<string, string> = {};
     for (const each of [
       timeInForce === "postOnly" && tags.postOnly,
       reduceOnly && tags.reduceOnly,
       cancelsOwn && tags.cancelsOwn,
+      sparesOwn && tags.sparesOwn,
     ])
       for (const [tag, value] of Object.entries({ ...each })) flags[tag] = `${flags[tag] ?? ""} ${value}`.trim();
     return flags;

@@ -8,6 +8,7 @@ import type { LimitName, LimitSetting } from "../../desk/model/limits.ts";
 import { LIMITS } from "../../desk/model/limits.ts";
 import { Roster } from "../../desk/model/roster.ts";
 import type { AssetTable } from "../../model/listing.ts";
+import { isAccountShared } from "../scenario/desk-schema.ts";
 import type { SupervisionSpec } from "../scenario/desk-supervision-schema.ts";
 import { reportsOf } from "../scenario/check-desks.ts";
 import type { DeskSpec } from "../scenario/desk-schema.ts";
@@ -95,6 +96,8 @@ export function createDesk(
     budgetUnits: budget === undefined ? undefined : Math.floor(budget * powerOfTen(decimals)),
     sellsHoldings: spec.sellsHoldings,
     exclusiveAccount: spec.exclusiveAccount,
+    sharesAccount: isAccountShared(spec),
+    recoveriesMax: spec.recoveriesMax,
     features: spec.features.map((feature) => featureOf(feature)),
     supervision: spec.supervise === undefined ? undefined : supervisionOf(spec.supervise),
     strategies: roster.strategies.map((name) => strategySettingOf(spec, name, decimals)),

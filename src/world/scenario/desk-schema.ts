@@ -97,15 +97,27 @@ export const desk = z
     deadManSwitch: z
       .enum(["unlessStops", "always", "never"])
       .optional()
-      .describe("When an exchange's dead-man switch is armed; unless it would cancel a stop if left out"),
+      .describe(
+        "When an exchange's dead-man switch is armed; if left out, unless it would cancel a stop or others' orders",
+      ),
     sellsHoldings: z
       .boolean()
       .optional()
       .describe("Whether its agents may sell coins of a live spot account that they have not bought; no if left out"),
+    sharesAccount: z
+      .boolean()
+      .optional()
+      .describe("Whether it answers only for its own coins on a live account; if left out, whether it has a budget"),
     exclusiveAccount: z
       .boolean()
       .optional()
       .describe("Whether orders, trades and transfers of others on a live account stop its entries; no if left out"),
+    recoveriesMax: z
+      .int()
+      .min(0)
+      .max(1_000)
+      .optional()
+      .describe("How often in an hour a halt for a stall or a failing disk ends by itself; 5 if left out"),
     cancelOnDisconnect: z
       .boolean()
       .default(false)
@@ -140,3 +152,8 @@ export const desk = z
 
 export type DeskSpec = z.output<typeof desk>;
 export type LimitSpec = z.output<typeof limit>;
+
+/** Whether others may use a desk's live accounts without disturbing it. */
+export function isAccountShared({ sharesAccount, budget, exclusiveAccount }: DeskSpec): boolean {
+  return exclusiveAccount !== true && (sharesAccount ?? budget !== undefined);
+}

@@ -20,6 +20,8 @@ export type KillEntry =
       /** Releases only this source's kills; all kills at the scope if undefined. */
       readonly by: string | undefined;
     }
+  /** When halts have lately ended by themselves. */
+  | { readonly kind: "recoveriesKept"; readonly timesNs: readonly Nanos[] }
   /** The drawdown from which the breaker of a scope and grade counts after a release. */
   | {
       readonly kind: "drawdownForgiven";

@@ -1,15 +1,26 @@
-import type { Lots, Nanos, Units } from "../../../core/units.ts";
+import type { Lots, Nanos, Ticks, Units } from "../../../core/units.ts";
 import type { LimitChange } from "../limits.ts";
 import type { ScopeKind } from "../scope-kind.ts";
 
 export type EquityMark = readonly [scope: ScopeKind, name: string, equity: Units, dayStart: Units, peak: Units];
+
+/** The price at which a holding at a real exchange was last valued. Its market may have none after a restart. */
+export interface LastPrice {
+  readonly market: number;
+  readonly priceTicks: Ticks;
+}
 
 /** Journal entries of the risk stage, other than approved orders. */
 export type RiskEntry =
   /** A change after those that the configuration makes. */
   | { readonly kind: "limitsChanged"; readonly change: LimitChange }
   /** Equity, and from where losses and drawdowns are measured, where that has changed. */
-  | { readonly kind: "equityMarked"; readonly marks: readonly EquityMark[]; readonly isOfOtherAssets?: true }
+  | {
+      readonly kind: "equityMarked";
+      readonly marks: readonly EquityMark[];
+      readonly isOfOtherAssets?: true;
+      readonly lastPrices?: readonly LastPrice[];
+    }
   /** The number of the next order, working lots in each market, and by scope until when its order rate is used up. */
   | {
       readonly kind: "riskKept";

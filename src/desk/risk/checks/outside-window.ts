@@ -10,6 +10,8 @@ export const outsideWindow: RiskCheck = {
     const { nowNs, reference, scopes, market } = request;
     if (reference.isHalted || nowNs >= (market.terms?.expiresNs() ?? Infinity))
       return allow(request, 0, { limit: 0, found: request.lots });
+    // The rules are read only now and then, so an exit may try whether the market is back.
+    if (desk.rules[market.number]?.haltedAs !== undefined) return allowReducing(request, desk);
     if (market.terms !== undefined && (nowNs < market.terms.opensNs() || isForcedOut(desk, market.number, nowNs)))
       return allowReducing(request, desk);
     for (const scope of scopes) {

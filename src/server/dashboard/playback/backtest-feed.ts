@@ -1,5 +1,6 @@
 import type { DecisionEvent } from "../../../agents/decision-event.ts";
 import { stepsPerUnit } from "../../../core/decimal.ts";
+import { unitsText } from "../../../core/units-text.ts";
 import type { Leg } from "../../../desk/model/order-leg.ts";
 import type { RiskDecision } from "../../../desk/risk/risk-engine.ts";
 import type { BarDesk } from "../../../lab/backtest/bar-desk.ts";
@@ -13,7 +14,6 @@ import { HistoryTables } from "../../../runs/dashboard/history-tables.ts";
 import type { Update } from "../../../runs/dashboard/protocol.ts";
 import { BACKTEST_BARS_MAX, ROWS_MAX } from "../../../runs/dashboard/reduce.ts";
 import type { DeskView, IntentRow, PointRow, RunInfo, RunStatus } from "../../../runs/dashboard/state.ts";
-import { unitsText } from "../../../runs/summary/units-text.ts";
 import type { BarFill, BarOrder } from "../../../venues/bars/bar-order.ts";
 import { signOf } from "../../../venues/bars/bar-order.ts";
 import type { HostedAgent } from "../../../agents/hosted-agent.ts";

@@ -126,7 +126,7 @@ export abstract class BinanceConnector {
       newClientOrderId: clientOrderId,
       reduceOnly: reduceOnly && "true",
       newOrderRespType: "RESULT",
-      selfTradePreventionMode: cancelsOwn ? "EXPIRE_MAKER" : undefined,
+      selfTradePreventionMode: cancelsOwn ? "EXPIRE_MAKER" : order.sparesOwn && "EXPIRE_TAKER",
     };
     return this.rest.send(
       { method: "POST", path: "order", query, weight: 1, kind: cancelsOwn || isExit ? "exit" : "order" },

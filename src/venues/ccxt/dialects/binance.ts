@@ -85,6 +85,10 @@ export class BinanceAccount extends Account {
   }
 
   override orderParams(order: ExchangeOrderRequest): Params {
-    return { ...super.orderParams(order), ...(order.cancelsOwn && { selfTradePreventionMode: "EXPIRE_MAKER" }) };
+    return {
+      ...super.orderParams(order),
+      ...(order.cancelsOwn && { selfTradePreventionMode: "EXPIRE_MAKER" }),
+      ...(order.sparesOwn && { selfTradePreventionMode: "EXPIRE_TAKER" }),
+    };
   }
 }

@@ -113,7 +113,11 @@ export class OkxAccount extends OkxOrders {
   }
 
   override orderParams(order: ExchangeOrderRequest): Params {
-    return { ...super.orderParams(order), ...(order.cancelsOwn && { stpMode: "cancel_maker" }) };
+    return {
+      ...super.orderParams(order),
+      ...(order.cancelsOwn && { stpMode: "cancel_maker" }),
+      ...(order.sparesOwn && { stpMode: "cancel_taker" }),
+    };
   }
 
   override stream(client: Client, sink: StreamSink): AccountStream {

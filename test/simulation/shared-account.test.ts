@@ -1,0 +1,139 @@
+import { describe, expect, test } from "vitest";
+
+import { HOUSE } from "../../src/desk/model/roster.ts";
+import { DeskAction, deskOperation } from "../../src/model/desk-control.ts";
+import { Side } from "../../src/model/side.ts";
+import { differencesOf } from "../../src/server/desk/holdings-status.ts";
+import { UnattendedDesk, type UnattendedOptions } from "../../src/testing/desk/unattended-desk.ts";
+
+const BUY = { side: "buy", qtyLots: 1_000, orderType: "market" } as const;
+const LOT = 1e4;
+const STOP = ["999 at 297000"];
+
+function long({ othersLots = 0, fields = "", kind = "spot" }: UnattendedOptions & { othersLots?: number } = {}) {
+  const rig = new UnattendedDesk({ kind, fields: `budget: 5000, ${fields}` });
+  rig.account.baseUnits = othersLots * LOT;
+  return rig
+    .start()
+    .run(1)
+    .submit({ ...BUY, exits: { stopTicks: 297_000 } })
+    .run(1);
+}
+
+const ownOrders = (rig: UnattendedDesk) => rig.account.open.filter(({ clientOrderId }) => rig.sent.has(clientOrderId));
+const stopsOf = (rig: UnattendedDesk) =>
+  ownOrders(rig).map(({ stop, qtyLots }) => `${qtyLots} at ${stop?.triggerTicks}`);
+const buysAgain = (rig: UnattendedDesk) => rig.submit(BUY, 2).run(1).held(2) > 0;
+
+describe.each([
+  ["runs", (rig: UnattendedDesk) => rig],
+  ["is away", (rig: UnattendedDesk) => rig.crash()],
+  ["has lost the account's stream", (rig: UnattendedDesk) => rig.stream("down")],
+])("while a desk with a budget %s", (_, disturb) => {
+  const settle = (rig: UnattendedDesk) => {
+    if (!rig.isRunning) rig.start();
+    rig.run(1).stream("up").run(20);
+    expect(rig.standbyHash()).toBe(rig.desk.memory.hash());
+    return rig;
+  };
+
+  test("a sale of older coins leaves its position, its stop and its profit alone", () => {
+    const rig = settle(
+      disturb(long({ othersLots: 20_000 }))
+        .byHand(Side.sell, 20_000)
+        .move(301_000),
+    );
+    expect([rig.held(), stopsOf(rig), rig.alerts]).toEqual([999, STOP, []]);
+    expect([rig.desk.equity.profitOf(HOUSE), rig.desk.record.fills[HOUSE]]).toEqual([0, 0]);
+  });
+
+  test("so does a sale of coins that were deposited a moment ago", () => {
+    const rig = disturb(long());
+    rig.account.baseUnits += 5_000 * LOT;
+    settle(rig.byHand(Side.sell, 5_000));
+    expect([rig.held(), stopsOf(rig), rig.sent.size]).toEqual([999, STOP, 2]);
+  });
+
+  test("a sale that reaches its coins closes only what is gone, at the sale's price", () => {
+    const rig = disturb(long({ othersLots: 2_000 }));
+    for (const order of ownOrders(rig)) rig.account.cancel(order);
+    settle(rig.move(310_010).byHand(Side.sell, 2_400).move(300_000));
+    expect([rig.held(), stopsOf(rig)]).toEqual([599, ["599 at 297000"]]);
+    expect(rig.desk.equity.partsOf(1).realizedUnits).toBe(4e6);
+    expect(rig.alerts).toContain("accountChanged");
+  });
+
+  test.each(["spot", "contract"] as const)("cash that is spent elsewhere blocks nothing: %s", (kind) => {
+    const rig = disturb(long({ kind }));
+    rig.account.quoteUnits -= 15e6;
+    expect(settle(rig).alerts).toEqual(["balanceMoved"]);
+    expect(buysAgain(rig)).toBe(true);
+  });
+
+  test("other people's coins may leave without a trace", () => {
+    const rig = disturb(long({ othersLots: 2_000 }));
+    rig.account.baseUnits -= 2_000 * LOT;
+    expect([settle(rig).held(), stopsOf(rig), buysAgain(rig)]).toEqual([999, STOP, true]);
+  });
+});
+
+test("own coins that vanish block entries, and the status says what accepting would do", () => {
+  const rig = long({ othersLots: 2_000 });
+  const effects = () => differencesOf(rig.run(30).desk).flatMap(({ ifAccepted }) => ifAccepted);
+  rig.account.baseUnits -= 2_400 * LOT;
+  expect(effects()).toEqual([
+    "closes 0.0400 of the 0.0999 ETHUSDT of a-1 in the books, and shrinks its stop at 2970.00",
+  ]);
+  rig.account.baseUnits = 0;
+  expect(effects()).toEqual([
+    "closes 0.0999 of the 0.0999 ETHUSDT of a-1 in the books, and cancels its stop at 2970.00",
+  ]);
+  expect([rig.held(), stopsOf(rig), buysAgain(rig)]).toEqual([999, STOP, false]);
+  rig.hand(deskOperation(DeskAction.acceptAccounts)).run(5);
+  expect([rig.held(), stopsOf(rig), buysAgain(rig)]).toEqual([0, [], true]);
+});
+
+test.each([1, -1])("a contract of sign %i that has shrunk without a trade blocks entries too", (sign) => {
+  const rig = new UnattendedDesk({ kind: "contract", fields: "budget: 5000" }).start().run(1);
+  rig.submit({ ...BUY, side: sign > 0 ? "buy" : "sell", exits: { stopTicks: 300_000 - sign * 3_000 } }).run(1);
+  rig.account.baseUnits -= sign * 400 * LOT;
+  expect(differencesOf(rig.run(30).desk)[0].ifAccepted).toEqual([
+    expect.stringMatching(/0.0400 of the 0.1000.*shrinks/),
+  ]);
+  expect(rig.hand(deskOperation(DeskAction.acceptAccounts)).run(5).held()).toBe(sign * 600);
+});
+
+test("the desk warns when others spend its budget, and buys what the account can pay for", () => {
+  const rig = long({ othersLots: 50_000 });
+  rig.account.quoteUnits = 200e6;
+  expect(rig.run(20).alerts).toContain("budgetUncovered");
+  expect(buysAgain(rig)).toBe(true);
+  expect(rig.account.quoteUnits).toBeGreaterThanOrEqual(0);
+  rig.account.quoteUnits = 5_000e6;
+  expect(rig.run(70).alerts).toEqual([]);
+});
+
+test("another's offer that has just traded does not hold the desk's exit back", () => {
+  const rig = long({ othersLots: 5_000 }).byHand(Side.sell, 5_000, 301_000).run(21);
+  rig
+    .move(301_000)
+    .run(0.1)
+    .submit({ ...BUY, side: "sell", qtyLots: 999 })
+    .run(0.3);
+  expect([rig.held(), rig.account.lots]).toEqual([0, 0]);
+});
+
+test("an exit that the disk did not take is the desk's own after a crash, whatever others hold", () => {
+  const rig = long({ othersLots: 5_000 })
+    .fillDisk()
+    .run(1)
+    .submit({ ...BUY, side: "sell", qtyLots: 999 })
+    .run(2);
+  rig.crash().start().run(20);
+  expect([rig.held(), rig.account.lots, stopsOf(rig)]).toEqual([0, 5_000, []]);
+});
+
+test("with sharesAccount: false, any sale by hand counts against the agents", () => {
+  const rig = long({ othersLots: 20_000, fields: "sharesAccount: false" }).byHand(Side.sell, 5_000).run(5);
+  expect([rig.held(), stopsOf(rig)]).toEqual([0, []]);
+});
