@@ -23,6 +23,7 @@ export const DeskAction = {
   changeLimit: 7,
   acceptAccounts: 8,
   closePosition: 9,
+  resetPeaks: 10,
 } as const;
 export type DeskAction = (typeof DeskAction)[keyof typeof DeskAction];
 

@@ -12,7 +12,17 @@ import { closePosition } from "./close-position.ts";
 /** The parts of a desk that an operator controls. */
 export type OperatedDesk = Pick<
   Desk,
-  "options" | "path" | "ports" | "kill" | "ingest" | "strategies" | "reconcile" | "changeLimits" | "agents" | "record"
+  | "options"
+  | "path"
+  | "ports"
+  | "kill"
+  | "ingest"
+  | "strategies"
+  | "reconcile"
+  | "changeLimits"
+  | "agents"
+  | "record"
+  | "value"
 >;
 
 const [OPERATOR] = OUTSIDE_HANDS;
@@ -56,6 +66,11 @@ export class DeskOperator {
         break;
       case DeskAction.reconcile:
         this.#desk.reconcile();
+        break;
+      case DeskAction.resetPeaks:
+        path.risk.desk.equity.resetPeaks();
+        // A valuation journals the peaks, and shows them to breakers and alerts.
+        this.#desk.value();
         break;
       case DeskAction.claimFill:
         if (scope.kind === "agent") path.claim(words[at + OperateDeskWord.item], scope.row);

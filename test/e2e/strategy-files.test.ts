@@ -35,12 +35,62 @@ test("a portfolio is one agent, on its own symbols and interval", async () => {
     desks: [
       {
         budget: 500,
-        limits: [{ scope: "strategy", value: 50 }, { limit: "ordersPerSecondMax" }],
+        limits: [{ scope: "strategy", limit: "dailyLossShareMax", value: "10%" }, { limit: "ordersPerSecondMax" }],
         monitor: { notify: ["slack"] },
       },
     ],
     agents: [{ barInterval: 86_400e9 }],
   });
+});
+
+test("a desk keeps its kind of loss limits from start to start, until an option changes it", async () => {
+  const start = async (desk: string, more = ""): Promise<unknown[]> => {
+    const { stdout } = await run(`paper two.mjs --cash 500 --desk ${desk} --print-scenario${more}`);
+    place.write(`${desk}/scenario.yaml`, stdout);
+    place.write(`${desk}/journal.db`, "");
+    return parseScenario(stdout, "printed")
+      .desks[0].limits.filter(({ limit }) => limit !== "ordersPerSecondMax")
+      .map(({ value }) => value);
+  };
+  place.write("old/journal.db", "");
+  for (let starts = 0; starts < 2; starts++) {
+    expect(await start("new")).toEqual(["10%", "25%"]);
+    expect(await start("old")).toEqual([50, 125]);
+  }
+  expect(await start("new", " --limit drawdownMax=99")).toEqual(["10%", 99]);
+  expect(await start("old", " --limit drawdownMax=25%")).toEqual([50, "25%"]);
+  expect(await start("old")).toEqual([50, "25%"]);
+  expect(await start("old", " --fresh")).toEqual(["10%", "25%"]);
+});
+
+test("a backtest names the day from which live's default limits deny its entries", async () => {
+  const rows = [100, 100, 200, 170, 160, 140, 140, 140].map(
+    (price, day) => `2024-01-0${day + 1},${price},${price},${price},${price},1000000`,
+  );
+  place.write("BTCUSDT.csv", `time,open,high,low,close,volume\n${rows.join("\n")}`);
+  place.write(
+    "adds.mjs",
+    `export default ({ market }) => ({ onBar(agent) {
+  agent.submit(market, { side: "buy", qty: agent.position(market) === 0 ? "90" : "0.1", orderType: "market" });
+} });`,
+  );
+  const findings = async (...more: string[]): Promise<string> =>
+    JSON.stringify(
+      (await place.json("backtest", "adds.mjs", "--data", "BTCUSDT.csv", "--no-check", ...more))["findings"],
+    );
+  expect(await findings()).toMatch(/stopped its entries on 2024-01-06 .* at least 2 days .* --limit drawdownMax=29%/);
+  expect(await findings("--limit", "drawdownMax=25%")).toMatch(/for drawdown;[^"]*2024-01-06/);
+  expect(await findings("--limit", "drawdownMax=29%")).not.toContain("for drawdown");
+  place.write(
+    "again.mjs",
+    `export default ({ market }) => ({ onBar(agent, { close }) {
+  const isFlat = agent.position(market) === 0;
+  if (isFlat || close === 140) agent.submit(market, { side: isFlat ? "buy" : "sell", qty: "90", orderType: "market" });
+} });`,
+  );
+  expect((await run("backtest again.mjs --data BTCUSDT.csv --no-check --json")).stdout).toContain(
+    "refused around 2024-01-08",
+  );
 });
 
 test("files with similar names get desks of their own", () => {

@@ -70,6 +70,7 @@ export const DESK_EXAMPLES: Readonly<Record<string, Examples>> = {
   resume: [["tradeswarm resume", "what was stopped as a whole trades again"]],
   claim: [["tradeswarm claim 3 --agent quoter-1", "a fill that fits no order was that agent's"]],
   retry: [["tradeswarm retry 12", "market data that was refused is looked at once more"]],
+  "reset-peak": [["tradeswarm reset-peak", "trade on after the drawdown limit was reached"]],
   switch: [
     ["tradeswarm switch trends enabled", "a strategy trades (again)"],
     ["tradeswarm switch trends shadow", "it decides, sends nothing, and is scored; its positions are closed"],
@@ -271,6 +272,15 @@ function addControlCommands(command: (name: string) => Command, exitWith: (code:
     .action(async (options: ResumeCommandOptions) => {
       const { resumeCommand } = await import("../operate/resume-command.ts");
       exitWith(await resumeCommand(options));
+    });
+
+  command("reset-peak")
+    .description("measure a running desk's drawdown from its present equity")
+    .addOption(desk)
+    .addOption(json)
+    .action(async (options: StatusCommandOptions) => {
+      const { resetPeakCommand } = await import("../operate/reset-peak-command.ts");
+      exitWith(await resetPeakCommand(options));
     });
 
   command("switch")

@@ -1,3 +1,4 @@
+import { existsSync } from "node:fs";
 import { join, parse } from "node:path";
 import { intervalText, startOfBar } from "../../core/bar-interval.ts";
 import { formatDuration } from "../../core/duration.ts";
@@ -9,7 +10,7 @@ import { checkChats } from "../../server/alerts/chat-services.ts";
 import { accessExchange } from "../../server/connectors/exchange-access.ts";
 import { refuseIfTrading, refuseLiveJournal } from "../../server/connectors/exchange-journal.ts";
 import { exchangeText } from "../../server/connectors/exchange-text.ts";
-import { DeskFolder, replaceFile } from "../../server/desk/desk-folder.ts";
+import { DeskFolder, replaceFile, readText } from "../../server/desk/desk-folder.ts";
 import { isLocal } from "../../venues/local.ts";
 import { exchangesOf } from "../../world/scenario/exchange-venues.ts";
 import { DESKS } from "../operate/find-desk.ts";
@@ -23,16 +24,18 @@ import { attendDesks, paperCommand, type PaperCommandOptions } from "./paper-com
 import { openStrategyFile, type StrategyFile } from "./strategy-file.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 import { readMarket, scenarioInMarket } from "./market-scenario.ts";
-import { feesOf, scenarioAtExchange, simulatedScenario } from "./strategy-scenario.ts";
+import { feesOf, scenarioAtExchange, simulatedScenario, type ExistingDesk } from "./strategy-scenario.ts";
 import { WATCHER } from "../../desk/monitor/kill-switch.ts";
 import { mayBeAlive, readHeartbeat } from "../../server/desk/heartbeat.ts";
 import { findContact } from "../../server/desk/venue-contact.ts";
 import { haltFromOutside } from "../../server/halt/halt-from-outside.ts";
 import { haltText } from "../operate/halt-text.ts";
+import { parseScenario } from "../../world/scenario/parse.ts";
 
 type Mode = "paper" | "live";
 type Options = StrategyFlags & Partial<PaperCommandOptions> & LiveCommandOptions;
 
+const SCENARIO_FILE = "scenario.yaml";
 /** Options of `live` that suit no desk that is started again by itself. */
 const SCENARIO_ONLY = [
   "venue",
@@ -82,9 +85,10 @@ export async function tradeStrategyCommand(mode: Mode, file: string, given: Opti
   const strategy = await openStrategy(file, options);
   if (mode === "live" && strategy.lacksInterval && !isLocal(options))
     throw new UserError(`${file} names no interval: expected --interval, such as --interval 1h`);
-  const { scenario, yaml, lines } = await scenarioAtExchange(strategy, options);
   const place = `${options.exchange}${options.testnet === true ? "-testnet" : ""}`;
   const folder = new DeskFolder(options.desk ?? join(options.desks ?? DESKS, `${strategy.name}-${mode}-${place}`));
+  const existing = options.fresh === true ? undefined : existingDesk(folder);
+  const { scenario, yaml, lines } = await scenarioAtExchange(strategy, options, existing);
   const [{ name }] = scenario.desks;
   const results = options.results ?? folder.file("results");
   const again = [
@@ -101,7 +105,7 @@ export async function tradeStrategyCommand(mode: Mode, file: string, given: Opti
   else if (!isLocal(options)) await accessExchange(specOf(options, strategy.symbols));
   refuseIfTrading(folder);
   folder.create();
-  const path = folder.file("scenario.yaml");
+  const path = folder.file(SCENARIO_FILE);
   replaceFile(path, text);
   const terminal = createTerminal(options);
   const head = [...lines, ...deskLines(strategy, folder, options)];
@@ -126,6 +130,16 @@ export async function tradeStrategyCommand(mode: Mode, file: string, given: Opti
       `The same command continues this desk.\n${nextStep(mode === "live" ? ["parity", results] : argsAfterPaper(file, strategy, options))}`,
     );
   return code;
+}
+
+function existingDesk(folder: DeskFolder): ExistingDesk | undefined {
+  if (!existsSync(folder.journal)) return undefined;
+  try {
+    return { scenario: parseScenario(readText(folder.file(SCENARIO_FILE)) ?? "", SCENARIO_FILE) };
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    return { scenario: undefined };
+  }
 }
 
 function checkOptions(mode: Mode, file: string, options: Options): void {

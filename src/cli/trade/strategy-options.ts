@@ -82,7 +82,7 @@ export function addStrategyFlags(command: Command): Command {
     many("--instrument <field=value>", "one field of that file, such as ES:multiplier=50"),
     many("--set <parameter=value>", "a parameter of the agent"),
     new Option("--interval <length>", "other bars than the file names, such as 4h").argParser(interval),
-    many("--limit <name=value>", "a risk limit, such as drawdownMax=2000 or dailyLossMax=none"),
+    many("--limit <name=value>", "a risk limit, such as drawdownMax=40% or dailyLossMax=none"),
     new Option(
       "--duration <length>",
       `how long it trades (default: ${isSimulated ? simulatedLength : "until Ctrl-C"})`,

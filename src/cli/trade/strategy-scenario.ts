@@ -2,7 +2,7 @@ import { Document, isCollection, visit } from "yaml";
 import { DAY_MS, HOUR_MS, intervalText } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import { didYouMean } from "../../core/suggestion.ts";
-import { LIMITS } from "../../desk/model/limits.ts";
+import { LIMITS, LOSS_LIMITS, withSharesNamed } from "../../desk/model/limits.ts";
 import { practiceInstrument, practiceMarket } from "../../world/scenario/practice-market.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { pairs } from "../backtest/backtest-options.ts";
@@ -12,8 +12,6 @@ import type { StrategyFlags } from "./strategy-options.ts";
 import { descriptionOf } from "../../model/instrument-description.ts";
 
 export const CASH = 10_000;
-/** Losses, as shares of the cash, from which positions can only be reduced. */
-const LOSS_SHARES = { dailyLossMax: 0.1, drawdownMax: 0.25 };
 const SIMULATED_CASH_MAX = 1_000_000;
 const SIMULATED_BARS = 200;
 const SIMULATED_MS_MAX = 3 * DAY_MS;
@@ -26,10 +24,17 @@ export interface StrategyScenario {
   readonly lines: readonly string[];
 }
 
+/** A desk that has traded before. */
+export interface ExistingDesk {
+  /** That of its last start, if it can be read. */
+  readonly scenario: Scenario | undefined;
+}
+
 /** Grids, minimums and fees are left to the exchange. @throws {UserError} */
 export async function scenarioAtExchange(
   strategy: StrategyFile,
   flags: StrategyFlags & NamedExchange,
+  existing?: ExistingDesk,
 ): Promise<StrategyScenario> {
   const { exchange, testnet, address, notify } = flags;
   const quote = onlyQuote(await quotesAt(flags, strategy.symbols, strategy.layers));
@@ -38,6 +43,7 @@ export async function scenarioAtExchange(
     quote,
     market: { venues: [{ name: exchange.toUpperCase(), exchange, testnet, address, instruments }] },
     desk: { monitor: notify && { notify }, deadManSwitch: flags.deadManSwitch },
+    existing,
   });
 }
 
@@ -95,11 +101,16 @@ export function feesOf({ fee, makerFee = fee }: StrategyFlags): { makerBps?: num
 export function buildScenario(
   strategy: StrategyFile,
   flags: StrategyFlags,
-  { quote, market, desk }: { quote: string; market: object; desk: object },
+  {
+    quote,
+    market,
+    desk,
+    existing,
+  }: { quote: string; market: object; desk: object; existing?: ExistingDesk | undefined },
 ): StrategyScenario {
   const { name, path: file, symbols, parameters, isPortfolio, intervalMs } = strategy;
   const { cash = CASH, duration } = flags;
-  const limits = limitsOf(strategy, flags);
+  const { limits, switches } = limitsOf(strategy, flags, existing);
   const group = {
     file,
     desk: deskNameOf(name),
@@ -146,28 +157,51 @@ export function buildScenario(
           ]),
       `  budget   ${cash} ${quote} and its own profit, for positions and working orders together`,
       `  limits   ${limits.map((limit) => limit.join("=")).join(", ") || "none"} (--limit changes them)`,
+      ...(switches.length === 0
+        ? []
+        : [`           this desk keeps its loss limits in money; to let them grow with it, add ${switches.join(" ")}`]),
     ],
   };
 }
 
+interface ChosenLimits {
+  readonly limits: readonly [string, unknown][];
+  /** The options that would turn defaults in money into shares. */
+  readonly switches: readonly string[];
+}
+
 /** None of the defaults holds back an order that closes a position for a stop or a kill. */
-function limitsOf({ symbols }: StrategyFile, { cash = CASH, limit = [] }: StrategyFlags): [string, unknown][] {
-  const given = pairs("--limit", limit);
+function limitsOf(
+  { symbols }: StrategyFile,
+  { cash = CASH, limit = [] }: StrategyFlags,
+  existing?: ExistingDesk,
+): ChosenLimits {
+  const given = withSharesNamed(pairs("--limit", limit));
   const names: string[] = LIMITS.map(({ name }) => name);
   const unknown = Object.keys(given).find((name) => !names.includes(name));
   if (unknown !== undefined)
     throw new UserError(
       `--limit: there is no limit ${unknown}${didYouMean(unknown, names) || `; expected one of ${names.join(", ")}`}`,
     );
-  const losses = Object.entries(LOSS_SHARES).map(
-    ([name, share]) => [name, Number((share * cash).toPrecision(3))] as const,
-  );
+  const losses: Record<string, unknown> = {};
+  const switches: string[] = [];
+  const lastLimits = existing?.scenario?.desks[0]?.limits ?? [];
+  for (const { money, share, defaultPercent } of Object.values(LOSS_LIMITS)) {
+    if (money in given || share in given) continue;
+    // After a profit a share is the looser limit, so an existing desk gets it only if it had it.
+    const isShare = existing === undefined || lastLimits.some((last) => last.limit === share);
+    if (isShare) losses[share] = `${defaultPercent}%`;
+    else {
+      losses[money] = Number(((defaultPercent / 100) * cash).toPrecision(3));
+      switches.push(`--limit ${money}=${defaultPercent}%`);
+    }
+  }
   const all: Record<string, unknown> = {
-    ...Object.fromEntries(losses),
+    ...losses,
     ordersPerSecondMax: Math.max(50, 5 * symbols.length),
     ...given,
   };
-  return Object.entries(all).filter(([, value]) => value !== "none");
+  return { limits: Object.entries(all).filter(([, value]) => value !== "none"), switches };
 }
 
 /** A scenario's longest unit is the hour. */

@@ -30,6 +30,8 @@ export interface Limits {
   readonly windowCloses?: Nanos;
   readonly mayHold?: 0 | 1;
   readonly closeAhead?: Nanos;
+  readonly dailyLossShareMax?: number;
+  readonly drawdownShareMax?: number;
 }
 
 export type LimitName = keyof Limits;
@@ -66,6 +68,8 @@ const table = {
   ],
   mayHold: ["yes or no", "Whether positions may be held beyond the window's end; the narrowest scope decides."],
   closeAhead: ["ns", "How long before the window closes positions are closed; a minute by default."],
+  dailyLossShareMax: ["millionths", "Like dailyLossMax, as a share of the day's opening equity."],
+  drawdownShareMax: ["millionths", "Like drawdownMax, as a share of the highest equity."],
 } as const satisfies Record<LimitName, readonly [LimitEntry["unit"], string]>;
 
 /** All limits, from which their table in the docs is made. Journals name them by index, so add new ones last. */
@@ -74,6 +78,24 @@ export const LIMITS: readonly LimitEntry[] = Object.entries(table).map(([name, [
   unit,
   meaning,
 }));
+
+/** Each kind of loss can be limited in money and as a share. `defaultPercent` is for a strategy's new desk. */
+export const LOSS_LIMITS = {
+  dailyLoss: { money: "dailyLossMax", share: "dailyLossShareMax", defaultPercent: 10 },
+  drawdown: { money: "drawdownMax", share: "drawdownShareMax", defaultPercent: 25 },
+} as const;
+export type LossKind = keyof typeof LOSS_LIMITS;
+export const LOSS_KINDS: readonly LossKind[] = ["dailyLoss", "drawdown"];
+
+/** Reads `drawdownMax=25%` as `drawdownShareMax=25%`, and likewise the daily loss. */
+export function withSharesNamed<Value>(given: Readonly<Record<string, Value>>): Record<string, Value> {
+  const entries = Object.entries(given).map(([name, value]) => {
+    const loss = Object.values(LOSS_LIMITS).find(({ money }) => money === name);
+    const isPercent = typeof value === "string" && value.endsWith("%");
+    return [loss !== undefined && isPercent ? loss.share : name, value] as const;
+  });
+  return Object.fromEntries(entries);
+}
 
 /** A limit to be set, as it comes from a person. */
 export interface LimitSetting {

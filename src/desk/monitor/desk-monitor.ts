@@ -35,6 +35,8 @@ import { scopeText } from "./scope-text.ts";
 import { Standings } from "./standings.ts";
 import type { VolatilityHaltSpec } from "./volatility-halts.ts";
 import { VolatilityHalts } from "./volatility-halts.ts";
+import { lossLimit } from "../risk/loss-limit.ts";
+import { LOSS_KINDS, LOSS_LIMITS } from "../model/limits.ts";
 
 /** The share of a loss limit at which an alert is raised. */
 const NEAR = 0.8;
@@ -216,19 +218,16 @@ export class DeskMonitor implements DeskObserver {
 
   /** Warns when a loss, as the risk stage counts it, nears the limit that makes a scope reduce-only. */
   #lookAtLosses(scope: Scope): void {
-    const { equity } = this.#dependencies.path.risk.desk;
-    const looks = [
-      ["dailyLossMax", () => equity.dailyLoss(scope.number)],
-      ["drawdownMax", () => equity.drawdown(scope.number)],
-    ] as const;
-    for (const [limit, lossUnits] of looks) {
-      const most = scope.limits[limit];
+    const { desk } = this.#dependencies.path.risk;
+    for (const kind of LOSS_KINDS) {
+      const lossUnits = (): number => desk.equity[kind](scope.number);
+      const most = lossLimit(desk, scope, kind);
       if (most === undefined || lossUnits() < most * NEAR) continue;
       const isReached = lossUnits() >= most;
       const from = isReached ? most : most * NEAR;
       this.#raise({
         name: isReached ? "lossLimitReached" : "lossNearLimit",
-        subject: `${scopeText(scope)} ${limit}`,
+        subject: `${scopeText(scope)} ${LOSS_LIMITS[kind].money}`,
         detail: `${Math.floor((lossUnits() / Math.max(1, most)) * 100)} % of it`,
         isOver: () => lossUnits() < from,
       });

@@ -1,4 +1,4 @@
-import type { Nanos, Units } from "../../core/units.ts";
+import type { Nanos } from "../../core/units.ts";
 import type { OrderRecord } from "../model/order-record.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
 import type { LimitBook } from "../risk/limit-book.ts";
@@ -7,6 +7,7 @@ import type { Scope } from "../model/scope.ts";
 import { openForNs } from "../risk/trading-window.ts";
 import type { DeskObserver } from "../model/desk-observer.ts";
 import type { MarketEvent } from "../model/market-event.ts";
+import { hasLossLimit, isAtLossLimit } from "../risk/loss-limit.ts";
 
 /**
  * Takes back resting orders that could open positions where that is over since they were sent: a loss has reached its limit, the
@@ -83,22 +84,6 @@ export function openingOrders(scope: Scope, { execution, risk }: OrderPath): rea
   );
 }
 
-function hasLossLimit({ limits }: Scope): boolean {
-  return limits.dailyLossMax !== undefined || limits.drawdownMax !== undefined;
-}
-
 function isClosedToRisk(scope: Scope, desk: RiskDesk, nowNs: Nanos): boolean {
-  const { limits, number } = scope;
-  const { dailyLossMax, drawdownMax, isRestricted } = limits;
-  return (
-    isRestricted === 1 ||
-    openForNs(scope, desk, nowNs) === 0 ||
-    isReached(desk.equity.dailyLoss(number), dailyLossMax) ||
-    isReached(desk.equity.drawdown(number), drawdownMax)
-  );
-}
-
-/** Written so that a NaN equity counts as lost, as it does for new orders. */
-function isReached(lost: Units, max: Units | undefined): boolean {
-  return max !== undefined && !(lost < max);
+  return scope.limits.isRestricted === 1 || openForNs(scope, desk, nowNs) === 0 || isAtLossLimit(desk, scope);
 }

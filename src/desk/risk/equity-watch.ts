@@ -61,6 +61,11 @@ export class EquityWatch {
     this.#dayStart.set(this.#equity);
   }
 
+  /** Drawdowns are measured from the present equity on. */
+  resetPeaks(): void {
+    this.#peak.set(this.#equity);
+  }
+
   /** Restores the state of an earlier epoch. */
   restore(scope: number, { equity, dayStart, peak }: EquityPoint): void {
     this.isKept = true;
@@ -71,6 +76,14 @@ export class EquityWatch {
 
   equity(scope: number): Units {
     return this.#equity[scope];
+  }
+
+  dayStart(scope: number): Units {
+    return this.#dayStart[scope];
+  }
+
+  peak(scope: number): Units {
+    return this.#peak[scope];
   }
 
   /** The loss since the day's start; 0 after a gain. */

@@ -1,8 +1,9 @@
 import { Side } from "../../model/side.ts";
-import type { LimitName } from "../model/limits.ts";
+import type { LimitName, LossKind } from "../model/limits.ts";
 import type { Scope } from "../model/scope.ts";
 import { grossElsewhere, lotValue, valueOf } from "./market-value.ts";
 import type { RiskDesk } from "./risk-desk.ts";
+import { lossBase } from "./loss-limit.ts";
 
 /** How much of a limit a scope has taken, working orders included; undefined for limits that each order meets alone. */
 export function limitUse(desk: RiskDesk, scope: Scope, limit: LimitName, market: number): number | undefined {
@@ -11,6 +12,7 @@ export function limitUse(desk: RiskDesk, scope: Scope, limit: LimitName, market:
   const net = (side: Side): number =>
     markets.reduce((sum, each) => sum + valueOf(exposure.worst(row, each, side), lotValue(desk, each)), 0);
   const gross = (each: number): number => valueOf(exposure.worstOfBoth(row, each), lotValue(desk, each));
+  const lostShare = (kind: LossKind): number => (1e6 * equity[kind](number)) / Math.max(1, lossBase(desk, scope, kind));
   switch (limit) {
     case "positionLotsMax":
       return exposure.worstOfBoth(row, market);
@@ -26,6 +28,10 @@ export function limitUse(desk: RiskDesk, scope: Scope, limit: LimitName, market:
       return equity.dailyLoss(number);
     case "drawdownMax":
       return equity.drawdown(number);
+    case "dailyLossShareMax":
+      return lostShare("dailyLoss");
+    case "drawdownShareMax":
+      return lostShare("drawdown");
     default:
       return undefined;
   }

@@ -1,23 +1,20 @@
-import type { EquityWatch } from "./equity-watch.ts";
-import type { Limits } from "../model/limits.ts";
+import type { LossKind } from "../model/limits.ts";
+import { lossLimit } from "./loss-limit.ts";
 import { allowReducing } from "./reducible.ts";
 import type { RiskCheck } from "./request.ts";
 
 /** Makes a scope reduce-only once it reaches a loss limit. */
-export function lossCheck(
-  reason: "dailyLoss" | "drawdown",
-  limitOf: (limits: Limits) => number | undefined,
-  lossIn: (equity: EquityWatch, scope: number) => number,
-): RiskCheck {
+export function lossCheck(reason: LossKind): RiskCheck {
   return {
     reason,
     lotsAllowed(request, desk) {
       for (const scope of request.scopes) {
-        const limit = limitOf(scope.limits);
-        if (limit === undefined) continue;
+        if (lossLimit(desk, scope, reason) === undefined) continue;
         desk.equity.revalue?.(scope.number, request.nowNs);
+        // A new peak or a new day moves a limit that is a share.
+        const limit = lossLimit(desk, scope, reason) ?? 0;
         // A loss cannot be detected on a position that cannot be valued.
-        const found = request.unitsOfLot < Infinity ? lossIn(desk.equity, scope.number) : Infinity;
+        const found = request.unitsOfLot < Infinity ? desk.equity[reason](scope.number) : Infinity;
         // Written so that a NaN equity also blocks new risk.
         if (!(found < limit)) return allowReducing(request, desk, { scope, limit, found });
       }

@@ -7,7 +7,7 @@ import { stopOf } from "../../desk/model/exits.ts";
 import type { Intent } from "../../desk/model/intent.ts";
 import type { RiskVerdict } from "../../desk/model/intent-outcome.ts";
 import type { LimitName, Limits } from "../../desk/model/limits.ts";
-import { LIMITS } from "../../desk/model/limits.ts";
+import { LIMITS, withSharesNamed } from "../../desk/model/limits.ts";
 import { DeskListing } from "../../desk/model/listing.ts";
 import { Roster } from "../../desk/model/roster.ts";
 import { RISK_CHECKS } from "../../desk/risk/checks.ts";
@@ -28,6 +28,7 @@ import type { BacktestSettings } from "./settings.ts";
 import { powerOfTen } from "../../core/decimal.ts";
 import { Side } from "../../model/side.ts";
 import { noUsage, SummedLimits } from "./summed-limits.ts";
+import { hasLossLimit, isLossReached } from "../../desk/risk/loss-limit.ts";
 
 const AGENT = 1;
 /** The memory of the volatility estimate, which is also the history that it needs. */
@@ -81,7 +82,7 @@ export class BarRisk {
     const desk = sibling === undefined ? own : { ...own, rates: sibling.desk.rates };
     desk.isReconciling[0] = false;
     this.#limits = desk.scopes.portfolio.limits = parseLimits(limits, instrument);
-    this.hasLossLimits = (this.#limits.drawdownMax ?? this.#limits.dailyLossMax) !== undefined;
+    this.hasLossLimits = hasLossLimit(desk.scopes.portfolio);
     const { grossExposureMax, netExposureMax, positionsMax } = this.#limits;
     if ((grossExposureMax ?? netExposureMax ?? positionsMax) !== undefined)
       this.#sums = sibling === undefined ? new SummedLimits() : sibling.#sums;
@@ -140,13 +141,12 @@ export class BarRisk {
 
   /** Values the account. @returns the loss limit that it has reached, if any */
   mark(markTicks: Ticks): "dailyLoss" | "drawdown" | undefined {
-    const { equity, scopes } = this.#engine.desk;
-    const { number, limits } = scopes.portfolio;
-    equity.update(number, this.#account.equityAt(markTicks) * this.#account.rate);
-    if (limits.drawdownMax !== undefined && equity.drawdown(number) >= limits.drawdownMax) return "drawdown";
-    return limits.dailyLossMax !== undefined && equity.dailyLoss(number) >= limits.dailyLossMax
-      ? "dailyLoss"
-      : undefined;
+    const { desk } = this.#engine;
+    const { portfolio } = desk.scopes;
+    desk.equity.update(portfolio.number, this.#account.equityAt(markTicks) * this.#account.rate);
+    if (!this.hasLossLimits) return undefined;
+    if (isLossReached(desk, portfolio, "drawdown")) return "drawdown";
+    return isLossReached(desk, portfolio, "dailyLoss") ? "dailyLoss" : undefined;
   }
 
   startDay(): void {
@@ -301,7 +301,7 @@ export class BarRisk {
 
 function parseLimits(given: BacktestSettings["limits"], { quoteDecimals }: Instrument): Limits {
   const known = LIMITS.filter(({ name }) => !UNSUPPORTED.has(name));
-  const entries = Object.entries(given).map(([name, text]) => {
+  const entries = Object.entries(withSharesNamed(given)).map(([name, text]) => {
     const entry = known.find((limit) => limit.name === name);
     if (entry === undefined) {
       const names = known.map((limit) => limit.name);

@@ -9,6 +9,7 @@ import { compareLayers, type LayerRow, layersFinding } from "./layers/compare-la
 import { type Checkpoint, OrderTape } from "./order-tape.ts";
 import { type BacktestOptions, type BacktestRecord, runBacktest, runWithServices } from "./run-backtest.ts";
 import type { BacktestSettings } from "./settings.ts";
+import { liveLimitFindings } from "./live-limits.ts";
 
 export interface Checks {
   readonly isChecked: boolean;
@@ -83,7 +84,13 @@ async function run(job: Job): Promise<CheckedBacktest> {
     answers,
     record: {
       ...record,
-      findings: [...(record.findings ?? []), ...compared, ...findings, ...serviceFindings(answers)],
+      findings: [
+        ...(record.findings ?? []),
+        ...liveLimitFindings(record),
+        ...compared,
+        ...findings,
+        ...serviceFindings(answers),
+      ],
     },
     orders: checkpoints,
   };

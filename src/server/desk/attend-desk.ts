@@ -145,6 +145,7 @@ function perform(
     if (request.ask === "reconcile")
       operate(deskOperation(request.accepts === true ? DeskAction.acceptAccounts : DeskAction.reconcile));
     else if (request.ask === "switch") operate(switchOf(request, path.risk.desk.scopes));
+    else if (request.ask === "resetPeak") operate(peakResetOf(desk));
     else if (request.ask === "claim") operate(claimOf(request, path));
     else if (request.ask === "close") operate(closeOperation(desk, request));
     else if (request.ask === "retry") operate(retryOf(request, ingest));
@@ -158,6 +159,12 @@ function perform(
     if (!(error instanceof UserError)) throw error;
     return { problem: error.message };
   }
+}
+
+/** @throws {UserError} before the desk knows its equity */
+function peakResetOf({ equity }: Desk): Int32Array {
+  if (!equity.isOpen) throw new UserError("the desk has not valued its accounts yet: try again in a moment");
+  return deskOperation(DeskAction.resetPeaks);
 }
 
 /** @throws {UserError} when there is no such strategy */

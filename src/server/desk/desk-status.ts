@@ -12,6 +12,8 @@ import type { BusStatus } from "../bus/desk-bus.ts";
 import type { PairStatus } from "../standby/pair/pair-lease.ts";
 import { differencesOf, holdingsOf, waitingOf } from "./holdings-status.ts";
 import type { DifferenceStatus, HoldingStatus, WaitingStatus } from "./holdings-status.ts";
+import { unitsText } from "../../core/units-text.ts";
+import { lossBase, lossLimit } from "../../desk/risk/loss-limit.ts";
 
 /** Status of a running desk, as `tradeswarm status --json` prints it. */
 export interface DeskStatus extends DeskSummary {
@@ -40,8 +42,18 @@ export interface DeskStatus extends DeskSummary {
   /** Whether a difference has been seen once, and the next comparison will decide. */
   readonly isComparing: boolean;
   readonly kills: readonly KillProgress[];
+  /** Of the scopes with a drawdown limit, or else of the portfolio. */
+  readonly peaks: readonly PeakStatus[];
   /** Fills that fit no order, by the numbers by which they are claimed. */
   readonly strayFills: readonly StrayFill[];
+}
+
+/** Amounts of the reporting asset. */
+export interface PeakStatus {
+  readonly scope: ScopeKind;
+  readonly name: string;
+  readonly peak: string;
+  readonly equity: string;
 }
 
 export interface StrayFill {
@@ -96,6 +108,7 @@ export function statusOf(
     waiting: waitingOf(desk),
     differences: differencesOf(desk),
     isComparing: [...desk.path.accounts.followers.values()].some(({ isUndecided }) => isUndecided),
+    peaks: peaksOf(desk),
     strayFills: portfolio.quarantine.list().map(({ number, reason, fill }) => {
       const { venue, listed } = listing.markets[fill.market];
       return {
@@ -123,6 +136,23 @@ export function statusOf(
       };
     }),
   };
+}
+
+function peaksOf({ path }: Desk): readonly PeakStatus[] {
+  const { desk } = path.risk;
+  const { decimals } = desk.listing.assets.assets[desk.valuation.reportingAsset];
+  const text = (units: number): string =>
+    Number.isFinite(units) ? unitsText(BigInt(Math.round(units)), decimals) : "unknown";
+  const limited = desk.scopes.all.filter((scope) => lossLimit(desk, scope, "drawdown") !== undefined);
+  return (limited.length > 0 ? limited : [desk.scopes.portfolio]).map((scope) => {
+    const peakUnits = lossBase(desk, scope, "drawdown");
+    return {
+      scope: scope.kind,
+      name: scope.name,
+      peak: text(peakUnits),
+      equity: text(peakUnits - desk.equity.drawdown(scope.number)),
+    };
+  });
 }
 
 function holdersOf({ roster, path }: Desk, market: number): Readonly<Record<string, number>> {

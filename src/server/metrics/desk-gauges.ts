@@ -1,5 +1,6 @@
 import type { Desk } from "../../trading/desk.ts";
 import type { Metrics } from "./create-metrics.ts";
+import { lossLimit } from "../../desk/risk/loss-limit.ts";
 
 /** Reads a desk's state on each scrape, at no cost to the desk in between. */
 export function readGauges(desk: Desk, metrics: Metrics, nowNs: number): void {
@@ -59,8 +60,13 @@ function readScopes({ name: desk, path, monitor }: Desk, metrics: Metrics): void
       grossExposureMax: grossUnits,
       netExposureMax: Math.abs(netUnits),
     };
+    const limits = {
+      ...scope.limits,
+      dailyLossMax: lossLimit(path.risk.desk, scope, "dailyLoss"),
+      drawdownMax: lossLimit(path.risk.desk, scope, "drawdown"),
+    };
     for (const [limit, usedUnits] of Object.entries(used)) {
-      const most = scope.limits[limit as keyof typeof used];
+      const most = limits[limit as keyof typeof used];
       if (most !== undefined) metrics.limitUsed.set({ ...labels, limit }, usedUnits / Math.max(1, most));
     }
   }

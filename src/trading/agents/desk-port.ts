@@ -27,6 +27,7 @@ import type { DeskBars } from "./desk-bars.ts";
 import { cashFlowOf, startingCashOf } from "./own-cash.ts";
 import type { StrategyMemory } from "./strategy-memory.ts";
 import { serve } from "./supervised-handlers.ts";
+import { isAtLossLimit } from "../../desk/risk/loss-limit.ts";
 
 const LOOK_MS = 50;
 /** A start waits this long for prices, and says after it what else it waits for. */
@@ -226,14 +227,10 @@ export class DeskPort implements StrategyPort, StrategyStore {
 
   endsPurchase(market: Market, orderId: number): boolean {
     const { desk, memory } = this.#parts;
-    const { equity } = desk.path.risk.desk;
     const scopes = desk.path.risk.desk.scopes.of(this.markets.indexOf(market), this.#agent);
-    const isAtLossLimit = scopes.some(
-      ({ number, limits: { dailyLossMax = Infinity, drawdownMax = Infinity } }) =>
-        equity.dailyLoss(number) >= dailyLossMax || equity.drawdown(number) >= drawdownMax,
-    );
+    const isAtLimit = scopes.some((scope) => isAtLossLimit(desk.path.risk.desk, scope));
     const isKilled = desk.kill.engaged.some((kill) => scopes.includes(kill.scope) && endsPurchases(kill));
-    return isAtLossLimit || isKilled || memory.orderOf(this.#made.name, orderId)?.isKilled === true;
+    return isAtLimit || isKilled || memory.orderOf(this.#made.name, orderId)?.isKilled === true;
   }
 
   canValue(market: Market): boolean {

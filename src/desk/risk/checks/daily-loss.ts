@@ -1,8 +1,4 @@
 import { lossCheck } from "../loss-check.ts";
 
 /** A scope at its daily loss limit adds no more risk that day. */
-export const dailyLoss = lossCheck(
-  "dailyLoss",
-  ({ dailyLossMax }) => dailyLossMax,
-  (equity, scope) => equity.dailyLoss(scope),
-);
+export const dailyLoss = lossCheck("dailyLoss");

@@ -1,8 +1,4 @@
 import { lossCheck } from "../loss-check.ts";
 
 /** A scope at its drawdown limit adds no more risk. */
-export const drawdown = lossCheck(
-  "drawdown",
-  ({ drawdownMax }) => drawdownMax,
-  (equity, scope) => equity.drawdown(scope),
-);
+export const drawdown = lossCheck("drawdown");

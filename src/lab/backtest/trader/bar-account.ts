@@ -17,7 +17,7 @@ import type { Expense } from "../../../desk/model/entries/expense-entry.ts";
 import type { Exits } from "../../../desk/model/exits.ts";
 import type { RiskVerdict } from "../../../desk/model/intent-outcome.ts";
 import type { IntentBasis, IntentTerms } from "../../../desk/model/intent.ts";
-import { LIMITS } from "../../../desk/model/limits.ts";
+import { LIMITS, withSharesNamed } from "../../../desk/model/limits.ts";
 import type { LimitName } from "../../../desk/model/limits.ts";
 import { PositionPlan } from "../../../desk/model/position-plan.ts";
 import type { Asset } from "../../../model/listing.ts";
@@ -52,7 +52,7 @@ export class BarAccount implements AgentAccount {
     this.currency = { code: stage.rates.currency, decimals: stage.settings.cash < 1_000 ? 8 : 2 };
     this.#scale = powerOfTen(this.currency.decimals);
     this.#stage = stage;
-    this.#limits = LIMITS.filter(({ name }) => name in stage.settings.limits);
+    this.#limits = LIMITS.filter(({ name }) => name in withSharesNamed(stage.settings.limits));
     this.#sleeves = sleeves;
     this.#host = sleeves[0].host;
     this.port = this.#host.port;
