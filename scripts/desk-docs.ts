@@ -1,4 +1,6 @@
 import { REJECT_REASONS } from "../src/desk/ingest/reject-reason.ts";
+import { BLOCK_KINDS } from "../src/desk/model/block-kinds.ts";
+import type { BlockKind } from "../src/desk/model/block-kinds.ts";
 import { DENIED_REASONS } from "../src/desk/model/denied-reason.ts";
 import type { LimitEntry } from "../src/desk/model/limits.ts";
 import { LIMITS } from "../src/desk/model/limits.ts";
@@ -26,6 +28,29 @@ export function renderLimits(): string {
 export function renderDeniedReasons(): string {
   const rows = DENIED_REASONS.map(({ code, name, meaning }) => `| ${code} | \`${name}\` | ${meaning} |`);
   return ["| code | reason | meaning |", "| --- | --- | --- |", ...rows].join("\n");
+}
+
+const BLOCK_TITLES: Readonly<Record<BlockKind["waitsFor"], string>> = {
+  person: "These wait for you",
+  recovery: "These end by themselves",
+  schedule: "These are no faults",
+  nextOrder: "These concern one order",
+};
+
+/** All that can hold an order back. */
+export function renderBlocks(): string {
+  const sections = Object.entries(BLOCK_TITLES).map(([waitsFor, title]) => {
+    const rows = Object.entries(BLOCK_KINDS)
+      .filter(([, kind]) => kind.waitsFor === waitsFor)
+      .map(([name, { cause, scope, end, command }]) => {
+        const help = command === undefined ? "" : `: \`tradeswarm ${command}\``;
+        return `| \`${name}\` | ${cause} | ${scope} | ${end}${help} |`;
+      });
+    return [`### ${title}`, "", "| name | cause | scope | what ends it |", "| --- | --- | --- | --- |", ...rows].join(
+      "\n",
+    );
+  });
+  return sections.join("\n\n");
 }
 
 /** Why a message of a feed is refused. */

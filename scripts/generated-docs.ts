@@ -7,7 +7,7 @@ import { renderCommands, renderExitCodes, renderScenario } from "./command-docs.
 import { DESK_DASHBOARD } from "./dashboards/desk-dashboard.ts";
 import { EXECUTION_DASHBOARD } from "./dashboards/execution-dashboard.ts";
 import { renderDashboard } from "./dashboards/panel.ts";
-import { renderDeniedReasons, renderFeedRules, renderLimits, renderRejectReasons } from "./desk-docs.ts";
+import { renderBlocks, renderDeniedReasons, renderFeedRules, renderLimits, renderRejectReasons } from "./desk-docs.ts";
 import { renderBanList, renderDeterministicFolders } from "./determinism.ts";
 import { renderLayerTable } from "./layers.ts";
 import { renderLogKinds } from "./log-docs.ts";
@@ -44,6 +44,7 @@ export const GENERATED_DOCS: readonly GeneratedDoc[] = [
   { path: "docs/internals/desk-ingest.md", region: "feed-rules", render: renderFeedRules },
   { path: "docs/internals/desk-ingest.md", region: "reject-reasons", render: renderRejectReasons },
   { path: "docs/reference/alerts.md", region: "alerts", render: renderAlerts },
+  { path: "docs/live/not-trading.md", region: "blocks", render: renderBlocks },
   { path: "docs/live/desk-monitor.md", region: "breaker-measures", render: renderBreakerMeasures },
   { path: "docs/reference/alerts.md", region: "metrics", render: renderMetrics },
   { path: "docs/reference/risk-limits.md", region: "denied-reasons", render: renderDeniedReasons },

@@ -24,6 +24,8 @@ export const DeskAction = {
   acceptAccounts: 8,
   closePosition: 9,
   resetPeaks: 10,
+  /** `item` is the market, and `value` the price in ticks. */
+  giveUp: 11,
 } as const;
 export type DeskAction = (typeof DeskAction)[keyof typeof DeskAction];
 

@@ -8,6 +8,7 @@ import { DeskAction, OperateDeskWord } from "../model/desk-control.ts";
 import { RecordKind } from "../model/record.ts";
 import type { Desk } from "./desk.ts";
 import { closePosition } from "./close-position.ts";
+import { giveUp } from "./give-up.ts";
 
 /** The parts of a desk that an operator controls. */
 export type OperatedDesk = Pick<
@@ -39,6 +40,7 @@ export class DeskOperator {
     const { kill, path, ingest, strategies, options } = this.#desk;
     const scope = path.risk.desk.scopes.all[words[at + OperateDeskWord.scope]];
     if (words[at] !== RecordKind.operateDesk || scope === undefined) return;
+    const [value] = new Float64Array(words.buffer, words.byteOffset + 4 * (at + OperateDeskWord.value), 1);
     switch (words[at + OperateDeskWord.action]) {
       case DeskAction.engageKill: {
         const grade = KILL_GRADES[words[at + OperateDeskWord.grade]];
@@ -79,12 +81,14 @@ export class DeskOperator {
         if (scope.kind === "agent")
           closePosition(this.#desk, { agent: scope.row, market: words[at + OperateDeskWord.item] });
         break;
+      case DeskAction.giveUp:
+        giveUp(this.#desk, words[at + OperateDeskWord.item], value);
+        break;
       case DeskAction.retryMessage:
         ingest.replay(words[at + OperateDeskWord.item]);
         break;
       case DeskAction.changeLimit: {
         const limit = LIMITS[words[at + OperateDeskWord.item]].name;
-        const [value] = new Float64Array(words.buffer, words.byteOffset + 4 * (at + OperateDeskWord.value), 1);
         this.#desk.changeLimits([{ scope: scope.kind, name: scope.name, limit, value }], OPERATOR);
         break;
       }

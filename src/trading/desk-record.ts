@@ -39,6 +39,9 @@ export class DeskRecord implements DeskObserver {
   /** By agent. */
   readonly intents: number[];
   readonly denials: Map<DeniedReason, number>[];
+  /** Why the agent's last order was denied by the desk, or refused by its venue, if it was. */
+  readonly lastDenials: (DeniedReason | undefined)[] = [];
+  readonly lastRefusals: (string | undefined)[] = [];
   /** Orders that were made smaller, by reason. */
   readonly cuts: Map<string, number>[];
   readonly ends: Map<OrderStatus, number>[];
@@ -55,6 +58,8 @@ export class DeskRecord implements DeskObserver {
   readonly notices = new Map<string, number>();
   readonly noticeListeners = new Listeners<(text: string) => void>();
   readonly plotListeners = new Listeners<(point: PlotPoint) => void>();
+  /** The venues whose last comparison found something for a person to look at. */
+  readonly haltedVenues = new Set<number>();
   reconciliations = 0;
   halts = 0;
   /** How often the desk has set out to close a position for its operator. */
@@ -94,6 +99,8 @@ export class DeskRecord implements DeskObserver {
 
   onDecided({ agent }: Intent, outcome: IntentOutcome): void {
     this.intents[agent]++;
+    this.lastDenials[agent] = outcome.kind === "denied" ? outcome.reason : undefined;
+    this.lastRefusals[agent] = undefined;
     if (outcome.kind === "denied") countUp(this.denials[agent], outcome.reason);
     // A reduce-only order asks to be cut to the position.
     else if (outcome.clampedBy !== undefined && outcome.clampedBy !== "reducingOnly")
@@ -117,7 +124,8 @@ export class DeskRecord implements DeskObserver {
     for (const listener of this.plotListeners.all) listener(point);
   }
 
-  onFinal({ plan, status }: OrderRecord): void {
+  onFinal({ plan, status, reason }: OrderRecord): void {
+    if (status === "rejected" && plan.stop === undefined) this.lastRefusals[plan.agent] = reason;
     countUp(this.ends[plan.agent], status);
   }
 
@@ -142,9 +150,12 @@ export class DeskRecord implements DeskObserver {
     if (cause === "netting") this.nettedLots[agent] += qtyLots;
   }
 
-  onReconciled({ mismatches, isHalted }: Reconciliation): void {
+  onReconciled({ venue, mismatches, isHalted }: Reconciliation): void {
     this.reconciliations++;
-    if (isHalted) this.halts++;
+    if (isHalted) {
+      this.halts++;
+      this.haltedVenues.add(venue);
+    } else this.haltedVenues.delete(venue);
     for (const { mismatch } of mismatches) countUp(this.mismatches, mismatch.kind);
   }
 }

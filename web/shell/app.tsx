@@ -1,3 +1,5 @@
+import { blockText } from "../../src/desk/model/block-kinds.ts";
+import type { Block } from "../../src/desk/model/block-kinds.ts";
 import { currentView, Navigation } from "./navigation.tsx";
 import { RunBar } from "./run-bar.tsx";
 import { flightOf } from "../session/flight.ts";
@@ -67,6 +69,14 @@ export function App(): ReactNode {
               </p>
             ),
           )}
+          {status.phase === "running" &&
+            [...new Set(flight.desk?.blocks?.filter(isForBanner).map((block) => blockText(block)))]
+              .slice(0, 3)
+              .map((text) => (
+                <p key={text} className="banner">
+                  {text}
+                </p>
+              ))}
           {isOtherRun && (
             <p className="banner" role="alert">
               This address is for the run {asked.run}, but the server now shows {id}. Open the other one with tradeswarm
@@ -91,6 +101,11 @@ export function App(): ReactNode {
       </div>
     </SelectionContext>
   );
+}
+
+/** The kill switch shows a person's own halt, and the risk view shows all blocks. */
+function isForBanner({ name, waitsFor }: Block): boolean {
+  return name === "suspended" || (waitsFor === "person" && name !== "killed" && name !== "switchedOff");
 }
 
 function useTheme(): [string, () => void] {

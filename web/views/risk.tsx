@@ -1,3 +1,4 @@
+import { blockText } from "../../src/desk/model/block-kinds.ts";
 import { UNKNOWN, labelText, moneyText, numberText, scopeText } from "../format.ts";
 import { KillProgress } from "../shell/kill-switch.tsx";
 import { StrategiesPanel } from "./strategies.tsx";
@@ -78,12 +79,15 @@ export function RiskView(): ReactNode {
         {edited && <LimitDialog desk={desk.name} edited={edited} onClose={() => setEdited(undefined)} />}
       </Panel>
       <Panel title="Stopped">
-        {desk.kills.length === 0 ? (
-          <Empty title="Nothing is stopped">Kills by an operator or a limit appear here.</Empty>
+        {desk.kills.length === 0 && desk.blocks === undefined ? (
+          <Empty title="Nothing is stopped">Whatever holds orders back appears here.</Empty>
         ) : (
           <div className="stack">
             {desk.kills.map((kill) => (
               <KillProgress key={scopeText(kill)} kill={kill} />
+            ))}
+            {[...new Set(desk.blocks?.map((block) => blockText(block)))].map((text) => (
+              <p key={text}>{text}</p>
             ))}
           </div>
         )}

@@ -29,6 +29,8 @@ export interface BarFeedHost {
   madeUpPast(market: Market, request: BarRequest, endMs: number, price?: number): readonly Bar[];
   /** Whether an order in one of these markets would be denied for now, for want of a known account or of sound data. */
   isInDoubt(markets: ReadonlyMap<Market, unknown>): boolean;
+  /** Whether the exchange has suspended or delisted it. The other markets then do not wait for its candles. */
+  isSuspended?(market: Market): boolean;
   notice(text: string): void;
 }
 
@@ -125,6 +127,10 @@ export class BarFeed {
     });
   }
 
+  awaitsPast(agent: number): boolean {
+    return this.#followers.get(agent)?.past !== undefined;
+  }
+
   onTrade(market: Market, priceTicks: number, lots: number): void {
     const trades = this.#sources.get(market)?.trades;
     if (trades === undefined) return;
@@ -187,6 +193,7 @@ export class BarFeed {
     for (const source of this.#sources.values()) {
       const { startMs, endMs } = source.calendar.periodOf(closeMs - 1, this.#intervalMs);
       if (source.trades !== undefined) source.trades.closeBy(closeMs);
+      else if (this.#host.isSuspended?.(source.market) === true) this.#awaited.delete(source);
       else if (endMs === closeMs && source.calendar.openFrom(startMs) < closeMs) this.#awaited.add(source);
       else this.#awaited.delete(source);
     }
@@ -230,7 +237,8 @@ export class BarFeed {
   #load(source: Source, span: Pick<CandleQuestion, "fromMs" | "toMs">, into: Bar[], onLoaded: () => void): void {
     this.#ask(source, span, (bars, toMs) => {
       into.push(...(bars ?? []));
-      if (bars === undefined)
+      if (bars === undefined && this.#host.isSuspended?.(source.market) === true) onLoaded();
+      else if (bars === undefined)
         this.#host.at(this.#host.nowMs() + RETRY_MS, () => this.#load(source, span, into, onLoaded));
       else if (toMs < span.toMs && source.trades === undefined)
         this.#load(source, { ...span, fromMs: toMs }, into, onLoaded);

@@ -103,7 +103,7 @@ export interface StrategyStore {
   isStopping(market: Market, side: SideName): boolean;
   /** Whether a loss limit is reached, or a person or a kill has stopped trading at any time since this order was decided on. */
   endsPurchase(market: Market, orderId: number): boolean;
-  /** Whether this market, and each in which the desk holds something, has a bid and an ask. */
+  /** Whether this market has a bid and an ask, and all else that the desk holds has a price. */
   canValue(market: Market): boolean;
   /** How far from a price a market order may trade, as a fraction. */
   collar(market: Market): number;

@@ -1,13 +1,16 @@
 import { ExitCode, UserError } from "../../core/errors.ts";
+import { BLOCK_KINDS } from "../../desk/model/block-kinds.ts";
 import { scopeText } from "../../desk/monitor/scope-text.ts";
 import type { ScopeKind } from "../../desk/model/scope-kind.ts";
 import { requestDesk } from "../../server/control/control-socket.ts";
+import type { DeskStatus } from "../../server/desk/desk-status.ts";
 import { KillLatch } from "../../server/desk/kill-latch.ts";
 import { findDesk } from "./find-desk.ts";
 import { scopeName } from "./kill-command.ts";
 import { PATIENCE_MS } from "./status-command.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import { askPeer } from "../../server/standby/pair/ask-peer.ts";
+import { blockLines } from "./status-text.ts";
 
 export interface ResumeCommandOptions {
   readonly scope: ScopeKind;
@@ -43,6 +46,11 @@ export async function resumeCommand(options: ResumeCommandOptions): Promise<numb
         : `${ended} released`;
     const held = left.map(({ grade, scope: kind, name }) => `${grade} ${scopeText({ kind, name })}`);
     terminal.out(held.length === 0 ? what : `${what}; still stopped: ${held.join(", ")}`);
+    const { blocks = [] }: Partial<DeskStatus> = answer === "absent" ? {} : answer.status;
+    const unaffected = blocks.filter(
+      ({ name, waitsFor }) => waitsFor !== "nextOrder" && !BLOCK_KINDS[name].denials.includes("tradingHalted"),
+    );
+    for (const line of blockLines(unaffected, options.desk)) terminal.log(line);
   }
   return ended === 0 ? ExitCode.failed : ExitCode.ok;
 }

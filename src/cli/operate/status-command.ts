@@ -1,12 +1,14 @@
 import { ExitCode, UserError } from "../../core/errors.ts";
+import { isPassing } from "../../desk/monitor/kill-switch.ts";
 import { scopeText } from "../../desk/monitor/scope-text.ts";
 import { requestDesk } from "../../server/control/control-socket.ts";
 import type { DeskFolder } from "../../server/desk/desk-folder.ts";
 import { readHeartbeat } from "../../server/desk/heartbeat.ts";
 import type { LatchedKill } from "../../server/desk/kill-latch.ts";
 import { KillLatch } from "../../server/desk/kill-latch.ts";
+import { killBlock } from "../../trading/desk-blocks.ts";
 import { findDesk } from "./find-desk.ts";
-import { statusText } from "./status-text.ts";
+import { blockLines, statusText } from "./status-text.ts";
 import { createTerminal, styled } from "../shell/terminal.ts";
 import { askPeer } from "../../server/standby/pair/ask-peer.ts";
 
@@ -48,7 +50,7 @@ export async function statusCommand(options: StatusCommandOptions): Promise<numb
   }
   if ("problem" in answer) throw new UserError(answer.problem);
   if (options.json === true) terminal.outJson({ running: true, ...answer.status });
-  else terminal.out(statusText(answer.status));
+  else terminal.out(statusText(answer.status, options.desk));
   return ExitCode.ok;
 }
 
@@ -60,6 +62,9 @@ function silentText(folder: DeskFolder, { hangs, leader, kills }: SilentDesk): s
   const latched = kills.map(
     ({ grade, scope, name, by, at }) => `  ${grade} ${scopeText({ kind: scope, name })}, by ${by} at ${at}`,
   );
-  const stopped = latched.length === 0 ? [] : ["stopped, until an operator resumes it:", ...latched];
+  const blocks = kills.map((kill) =>
+    killBlock({ ...kill, scope: { kind: kill.scope, name: kill.name } }, { endsByItself: isPassing(kill) }),
+  );
+  const stopped = latched.length === 0 ? [] : ["stopped:", ...latched, ...blockLines(blocks, folder.path)];
   return [`${folder.path} ${what}`, ...stopped].join("\n");
 }

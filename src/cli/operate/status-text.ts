@@ -1,5 +1,7 @@
 import { formatDuration } from "../../core/duration.ts";
 import { NS_PER_SECOND } from "../../core/units.ts";
+import type { Block } from "../../desk/model/block-kinds.ts";
+import { blockText } from "../../desk/model/block-kinds.ts";
 import { BOOK_HEAD, bookRows } from "../../runs/report/book-rows.ts";
 import { modelText } from "../../runs/report/decision-rows.ts";
 import { feedRows } from "../../runs/report/feed-rows.ts";
@@ -11,12 +13,13 @@ import { styled, table } from "../shell/terminal.ts";
 
 /** Ids and fills that are named; the rest is in the JSON. */
 const IDS_SHOWN = 5;
+const BLOCKS_SHOWN = 10;
 
-/** How a running desk stands, for people. */
-export function statusText(status: DeskStatus): string {
+/** How a running desk stands, for people. @param desk its folder, if commands must name it */
+export function statusText(status: DeskStatus, desk?: string): string {
   const { name, profit, asset, pid, life, nowNs, sessions, positions, orders, kills, agents } = status;
   // A desk of an older version may still be running.
-  const { holdings = [], waiting = [], differences = [] } = status as Partial<DeskStatus>;
+  const { holdings = [], waiting = [], differences = [], blocks = [] } = status as Partial<DeskStatus>;
   const time = formatDuration(Math.floor(nowNs / NS_PER_SECOND) * NS_PER_SECOND);
   const lines = sessions.map(({ venue, isUp }) => `${venue} ${isUp ? styled("green", "up") : styled("red", "DOWN")}`);
   const held = positions.map(({ venue, symbol, lots, bid, ask, holders }) => [
@@ -47,9 +50,10 @@ export function statusText(status: DeskStatus): string {
     ...refusedRows(status),
   ];
   return [
-    `${styled("bold", `Desk ${name}`)}  ${tradingText(kills)}  ${lines.join(", ")}  ${time}, epoch ${life}, process ${pid}`,
+    `${styled("bold", `Desk ${name}`)}  ${tradingText(kills, blocks)}  ${lines.join(", ")}  ${time}, epoch ${life}, process ${pid}`,
     `${styled("bold", grouped(profit))} ${asset}`,
     // What is wrong comes first, since a small terminal shows no more than the beginning.
+    ...blockLines(blocks, desk),
     ...kills.map((kill) => `  ${styled("red", killText(kill))}`),
     ...strayFillLines(status),
     ...alertLines(status),
@@ -73,6 +77,15 @@ export function statusText(status: DeskStatus): string {
     "",
     ...facts.map(([what, found]) => `  ${what.padEnd(18)} ${found}`),
   ].join("\n");
+}
+
+export function blockLines(blocks: readonly Block[], desk: string | undefined): readonly string[] {
+  const lines = blocks.slice(0, BLOCKS_SHOWN).map((block) => {
+    const text = blockText(block, desk);
+    return `  ${styled(block.waitsFor === "person" ? "red" : "yellow", text)}`;
+  });
+  const more = blocks.length - lines.length;
+  return more > 0 ? [...lines, `  and ${more} more: see tradeswarm status --json`] : lines;
 }
 
 /** Alerts that last. */
@@ -109,8 +122,9 @@ function strayFillLines({ strayFills }: DeskStatus): readonly string[] {
   return more > 0 ? [...lines, `  and ${more} more`] : lines;
 }
 
-function tradingText(kills: readonly KillProgress[]): string {
-  if (kills.length === 0) return styled("green", "trading");
+function tradingText(kills: readonly KillProgress[], blocks: readonly Block[]): string {
+  const isHeldBack = blocks.some(({ waitsFor }) => waitsFor === "person" || waitsFor === "recovery");
+  if (kills.length === 0) return isHeldBack ? styled("yellow", "held back") : styled("green", "trading");
   return styled("red", kills.some(({ scope }) => scope === "portfolio") ? "STOPPED" : "partly stopped");
 }
 

@@ -1,9 +1,9 @@
+import { shellQuoted } from "../../core/shell-quote.ts";
 import { withStoreUrls } from "../../store/s3/store-paths.ts";
 
 /** An argument as a shell wants it. */
 export function shellWord(given: string): string {
-  const text = withStoreUrls(given);
-  return /^[\w@%+=:,./-]+$/.test(text) ? text : `'${text.replaceAll("'", String.raw`'\''`)}'`;
+  return shellQuoted(withStoreUrls(given));
 }
 
 /** The command for a report. It leaves out the job queue, which changes no result and may contain a password. */

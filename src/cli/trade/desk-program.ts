@@ -5,6 +5,7 @@ import { SCOPE_KINDS } from "../../desk/model/scope-kind.ts";
 import { STRATEGY_STATES } from "../../desk/model/strategy-state.ts";
 import type { Address } from "../../server/session/open-session.ts";
 import type { ClaimCommandOptions } from "../operate/claim-command.ts";
+import type { GiveUpCommandOptions } from "../operate/give-up-command.ts";
 import { portOption } from "../start/dashboard-program.ts";
 import type { KillCommandOptions } from "../operate/kill-command.ts";
 import type { LiveCommandOptions } from "./live-command.ts";
@@ -70,6 +71,7 @@ export const DESK_EXAMPLES: Readonly<Record<string, Examples>> = {
   resume: [["tradeswarm resume", "what was stopped as a whole trades again"]],
   claim: [["tradeswarm claim 3 --agent quoter-1", "a fill that fits no order was that agent's"]],
   retry: [["tradeswarm retry 12", "market data that was refused is looked at once more"]],
+  "give-up": [["tradeswarm give-up SOLUSDT --price 0", "write off a delisted coin"]],
   "reset-peak": [["tradeswarm reset-peak", "trade on after the drawdown limit was reached"]],
   switch: [
     ["tradeswarm switch trends enabled", "a strategy trades (again)"],
@@ -302,6 +304,17 @@ function addControlCommands(command: (name: string) => Command, exitWith: (code:
     .action(async (options: StatusCommandOptions) => {
       const { reconcileCommand } = await import("../operate/reconcile-command.ts");
       exitWith(await reconcileCommand(options));
+    });
+
+  command("give-up")
+    .description("take a suspended or delisted coin out of a running desk's books")
+    .argument("<symbol>", "its market, such as SOLUSDT")
+    .option("--price <price>", "what one coin counts for; 0 books a total loss (required)")
+    .addOption(desk)
+    .addOption(json)
+    .action(async (symbol: string, options: GiveUpCommandOptions) => {
+      const { giveUpCommand } = await import("../operate/give-up-command.ts");
+      exitWith(await giveUpCommand(symbol, options));
     });
 
   command("retry")

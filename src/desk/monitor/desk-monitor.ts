@@ -77,6 +77,8 @@ export class DeskMonitor implements DeskObserver {
   notify: ((notification: Notification) => void) | undefined = undefined;
   /** Notifications sent, by kind of channel. */
   readonly notifications = new Map<string, number>();
+  /** By agent: its last failure, and when it starts again. */
+  readonly agentFailures = new Map<number, { readonly message: string; readonly untilNs: Nanos }>();
   readonly #dependencies: MonitorDependencies;
   readonly #volatilityHalts: VolatilityHalts;
   readonly #escalation: Escalation;
@@ -191,6 +193,7 @@ export class DeskMonitor implements DeskObserver {
       }
       case "agentFailed": {
         const { agent, message, restartsNs } = alarm;
+        this.agentFailures.set(agent, { message: message.split("\n")[0], untilNs: nowNs() + (restartsNs ?? Infinity) });
         const next = restartsNs === undefined ? "it stays out" : `it starts again after ${formatDuration(restartsNs)}`;
         const subject = path.risk.desk.roster.agents[agent];
         this.#raise({ name: alarm.kind, subject, detail: `${message}; ${next}` });

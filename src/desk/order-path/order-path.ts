@@ -69,13 +69,13 @@ export class OrderPath {
   readonly execution: Execution;
   readonly exits: ExitWatch;
   readonly accounts: AccountSync;
+  readonly inner: InnerTrades;
   /** Its durable state. */
   readonly memory: DurableStage;
   /** Whether stops rest at the exchanges, so that entries may carry theirs. */
   restsStops = false;
   readonly #options: OrderPathOptions;
   readonly #books: Bookkeeping;
-  readonly #inner: InnerTrades;
 
   constructor(options: OrderPathOptions) {
     this.#options = options;
@@ -94,8 +94,8 @@ export class OrderPath {
     const { execution } = this;
     this.exits = new ExitWatch(risk.desk, (alarm) => options.observers.onAlarm(alarm));
     this.#books = new Bookkeeping({ risk, portfolio, orders: execution.orders });
-    this.#inner = new InnerTrades({ ...options, execution, books: this.#books });
-    this.accounts = new AccountSync({ ...options, execution, books: this.#books, inner: this.#inner });
+    this.inner = new InnerTrades({ ...options, execution, books: this.#books });
+    this.accounts = new AccountSync({ ...options, execution, books: this.#books, inner: this.inner });
     this.memory = new PathMemory({ risk, portfolio, execution, books: this.#books, accounts: this.accounts.seen });
   }
 
@@ -113,7 +113,7 @@ export class OrderPath {
   onIntent(wanted: Intent): IntentOutcome {
     const isSound = wanted.side in SIDE_NAMES && wanted.market in this.portfolio.listing.markets;
     const intent = isSound ? asClosing(wanted, this.execution, this.risk.desk) : wanted;
-    if (isSound && this.#inner.isTooSmallToClose(intent)) {
+    if (isSound && this.inner.isTooSmallToClose(intent)) {
       this.exits.onDenied(intent, "minNotional");
       return deniedAs("minNotional");
     }
@@ -260,7 +260,7 @@ export class OrderPath {
 
   /** Books a trade between two agents. @returns the buyer's fill and the seller's */
   transfer(terms: Omit<Transfer, "kind">): readonly VenueFill[] {
-    return this.#inner.transfer(terms);
+    return this.inner.transfer(terms);
   }
 
   #book(reported: VenueFill, order: OrderRecord | undefined): FillOutcome {
@@ -276,7 +276,7 @@ export class OrderPath {
     if (outcome.kind === "quarantined") host.write({ kind: "fillQuarantined", fill });
     else if (isBooked && (order === undefined || follower !== undefined))
       host.write({ kind: "fillBooked", order: order?.plan.number ?? 0, fill });
-    observers.onFill(fill, order, outcome, isBooked && follower ? () => this.#inner.onFill(fill, order) : undefined);
+    observers.onFill(fill, order, outcome, isBooked && follower ? () => this.inner.onFill(fill, order) : undefined);
     if (isBooked && order !== undefined) takeBackClosers(this.execution, this.risk.desk, order.plan, order);
     return outcome;
   }
@@ -318,7 +318,7 @@ export class OrderPath {
       },
       onFinal: (order) => {
         this.#books.close(order);
-        this.#inner.onFinal(order);
+        this.inner.onFinal(order);
         this.exits.onFinal(order);
         observers.onFinal(order);
         this.execution.releaseHeld(this.#wouldOpen);

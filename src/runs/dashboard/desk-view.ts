@@ -5,6 +5,7 @@ import { LIMITS } from "../../desk/model/limits.ts";
 import { limitUse } from "../../desk/risk/limit-use.ts";
 import type { RiskDesk } from "../../desk/risk/risk-desk.ts";
 import { Side, SIDE_NAMES } from "../../model/side.ts";
+import { blocksOf } from "../../trading/desk-blocks.ts";
 import type { Desk } from "../../trading/desk.ts";
 import { limitValueText } from "../summary/limit-changes.ts";
 import type { AgentView, DeskView, HoldingView, Level, LimitView, MarketView, Money, PositionView } from "./state.ts";
@@ -21,6 +22,7 @@ export function deskView(desk: Desk, nowNs: number): DeskView {
   const { grossUnits, netUnits } = monitor.standings.exposureOf(scopes.portfolio);
   const valued = (units: number): Money => (desk.equity.isOpen ? moneyOf(desk, units) : null);
   const forecasts = desk.models.forecasts.standings;
+  const blocks = blocksOf(desk, nowNs);
   const denials: Record<string, number> = {};
   for (const counts of desk.record.denials)
     for (const [reason, count] of counts) denials[reason] = (denials[reason] ?? 0) + count;
@@ -70,6 +72,7 @@ export function deskView(desk: Desk, nowNs: number): DeskView {
       const symbols = open.map((market) => listing.markets[market].listed.instrument.symbol);
       return { scope: scope.kind, name: scope.name, grade, by, gone, pending: pending + unknown.length, open: symbols };
     }),
+    ...(blocks.length > 0 && { blocks }),
     alerts: Array.from(monitor.alerts.active, ({ kind, subject, detail, sinceNs }) => ({
       alert: kind.name,
       severity: kind.severity,

@@ -1,5 +1,6 @@
 // What a dashboard shows, as plain JSON data. Times are nanoseconds since the run's start, prices are ticks, quantities
 // are lots, and `market` is an index into `RunInfo.markets`. Null means unknown.
+import type { Block } from "../../desk/model/block-kinds.ts";
 import type { KillGrade } from "../../desk/model/kill-grade.ts";
 import type { LimitEntry } from "../../desk/model/limits.ts";
 import type { ScopeKind } from "../../desk/model/scope-kind.ts";
@@ -190,6 +191,8 @@ export interface DeskView {
   /** What a kill can apply to. */
   readonly scopes: readonly ScopeName[];
   readonly kills: readonly KillView[];
+  /** Why it is not trading; left out if nothing is in the way. */
+  readonly blocks?: readonly Block[];
   /** Active alerts. Ended ones remain as marks. */
   readonly alerts: readonly AlertView[];
   readonly feeds: readonly { name: string; messages: number; gaps: number; delayP99Ns: number | null }[];

@@ -143,3 +143,12 @@ test("an agent that fails alike at each start is reported once, and another fail
   });
   expect(counts).toEqual([1, 1, 2]);
 });
+
+test("the daily message repeats what still blocks, with the command that ends it", () => {
+  const { rig, told, folder } = session("spot");
+  rig.run(1).kill("reduceOnly").run(40);
+  expect(told(": BLOCKED")).toHaveLength(1);
+  expect(told("DAILY RESULT")[0]).toContain(
+    `STILL BLOCKED the whole desk: A person or the scenario has stopped trading (reduceOnly). It lasts until you resume: tradeswarm resume --desk ${folder.path}`,
+  );
+});

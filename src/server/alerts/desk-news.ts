@@ -3,6 +3,7 @@ import { NS_PER_DAY, NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import type { ChatService, Notification } from "../../desk/monitor/escalation.ts";
 import { isChat } from "../../desk/monitor/escalation.ts";
+import { blocksOf } from "../../trading/desk-blocks.ts";
 import type { Desk } from "../../trading/desk.ts";
 import { originUnixMsOf } from "../connectors/exchange-journal.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
@@ -10,6 +11,7 @@ import type { HoldingStatus } from "../desk/holdings-status.ts";
 import { holdingsOf, holdingText } from "../desk/holdings-status.ts";
 import { chatTime } from "./alert-message.ts";
 import type { AlertSender } from "./alert-sender.ts";
+import { BlockNews } from "./block-news.ts";
 import type { ChatItem } from "./chat-queue.ts";
 import type { NewsMemory } from "./news-memory.ts";
 import { readNewsMemory, writeNewsMemory } from "./news-memory.ts";
@@ -44,6 +46,7 @@ export class DeskNews implements DeskObserver {
   readonly #options: DeskNewsOptions;
   readonly #memory: NewsMemory;
   readonly #changes: PositionChanges;
+  readonly #blocks: BlockNews;
   readonly #originMs: number;
   #isSaved = true;
 
@@ -54,6 +57,7 @@ export class DeskNews implements DeskObserver {
     this.#options = options;
     this.#memory = readNewsMemory(folder.file(FILE), process.market, log);
     this.#changes = new PositionChanges(desk, this.#memory);
+    this.#blocks = new BlockNews(folder.path);
     this.#originMs = originUnixMsOf(process.market) || Date.now() - desk.acting.nowNs / NS_PER_MILLISECOND;
     desk.observers.add(this);
     desk.monitor.notify = (notification) => this.#alert(notification);
@@ -62,6 +66,8 @@ export class DeskNews implements DeskObserver {
 
   onValued(): void {
     this.#tellTrades();
+    const { nowNs } = this.#desk.acting;
+    for (const text of this.#blocks.look(blocksOf(this.#desk, nowNs), nowNs)) this.#tell("alert", text);
     // A restarted desk has no prices yet.
     if (this.#desk.equity.isOpen) this.#tellDay();
   }
@@ -99,7 +105,8 @@ export class DeskNews implements DeskObserver {
     if (day === undefined) return;
     const result = `${signed(profit - day.profitBefore)} ${code} since ${chatTime(day.sinceMs)}`;
     const counts = `exits: ${day.exits}, with a profit: ${day.wins}; open positions: ${holdingsOf(this.#desk).length}`;
-    this.#tell("report", `DAILY RESULT ${result}; ${counts}; ${signed(profit)} ${code} in all`);
+    const summary = `DAILY RESULT ${result}; ${counts}; ${signed(profit)} ${code} in all`;
+    this.#tell("report", [summary, ...this.#blocks.reminder].join("\n"));
   }
 
   /** Each start raises the alerts anew whose cause lasts. */

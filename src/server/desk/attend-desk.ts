@@ -14,6 +14,7 @@ import type { Scopes } from "../../desk/risk/scope.ts";
 import type { RunEnd } from "../../kernel/driver.ts";
 import { DeskAction, deskOperation } from "../../model/desk-control.ts";
 import type { Desk } from "../../trading/desk.ts";
+import { giveUpOperation } from "../../trading/give-up.ts";
 import type { ControlAnswer, ControlRequest } from "../control/control-requests.ts";
 import { listenForControl } from "../control/control-socket.ts";
 import type { DeskFolder } from "./desk-folder.ts";
@@ -148,6 +149,7 @@ function perform(
     else if (request.ask === "resetPeak") operate(peakResetOf(desk));
     else if (request.ask === "claim") operate(claimOf(request, path));
     else if (request.ask === "close") operate(closeOperation(desk, request));
+    else if (request.ask === "giveUp") operate(giveUpOperation(desk, request));
     else if (request.ask === "retry") operate(retryOf(request, ingest));
     else if (request.ask === "resume") keeper.release(request);
     else if (request.ask === "kill") {

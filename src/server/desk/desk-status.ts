@@ -1,5 +1,6 @@
 import { formatOnGrid } from "../../core/decimal.ts";
 import type { Nanos } from "../../core/units.ts";
+import type { Block } from "../../desk/model/block-kinds.ts";
 import type { KillGrade } from "../../desk/model/kill-grade.ts";
 import type { OrderRecord } from "../../desk/model/order-record.ts";
 import type { ScopeKind } from "../../desk/model/scope-kind.ts";
@@ -7,6 +8,7 @@ import { SIDE_NAMES } from "../../model/side.ts";
 import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
 import type { DeskSummary } from "../../runs/summary/desk-summary.ts";
 import { COMMAND_PID } from "../../runs/watchdog/culprits.ts";
+import { blocksOf } from "../../trading/desk-blocks.ts";
 import type { Desk } from "../../trading/desk.ts";
 import type { BusStatus } from "../bus/desk-bus.ts";
 import type { PairStatus } from "../standby/pair/pair-lease.ts";
@@ -41,6 +43,8 @@ export interface DeskStatus extends DeskSummary {
   readonly differences: readonly DifferenceStatus[];
   /** Whether a difference has been seen once, and the next comparison will decide. */
   readonly isComparing: boolean;
+  /** Why it is not trading. */
+  readonly blocks: readonly Block[];
   readonly kills: readonly KillProgress[];
   /** Of the scopes with a drawdown limit, or else of the portfolio. */
   readonly peaks: readonly PeakStatus[];
@@ -105,6 +109,7 @@ export function statusOf(
     })),
     orders: { working: working.length, unknown: idsOf(working.filter(({ status }) => status === "unknown")) },
     holdings: holdingsOf(desk),
+    blocks: blocksOf(desk, about.nowNs),
     waiting: waitingOf(desk),
     differences: differencesOf(desk),
     isComparing: [...desk.path.accounts.followers.values()].some(({ isUndecided }) => isUndecided),

@@ -181,8 +181,9 @@ export class UnattendedDesk {
   move(bidTicks: Ticks, market = 0): this {
     this.accounts[market].move(bidTicks);
     const askTicks = bidTicks + this.accounts[market].spreadTicks;
-    const prices = this.faults.isFeedLost ? { bidTicks: 0, askTicks: 0 } : { bidTicks, askTicks };
-    const lots = this.faults.isFeedLost ? 0 : 1e6;
+    const isEmpty = this.faults.isFeedLost || this.accounts[market].rules.haltedAs !== undefined;
+    const prices = isEmpty ? { bidTicks: 0, askTicks: 0 } : { bidTicks, askTicks };
+    const lots = isEmpty ? 0 : 1e6;
     const head = { market, sequence: 0, eventNs: this.nowNs, receiveNs: this.nowNs };
     this.#tell({
       kind: "marketData",

@@ -84,17 +84,27 @@ export class DeskBars implements BarFeedHost, DeskObserver {
 
   isInDoubt(markets: ReadonlyMap<Market, unknown>): boolean {
     const { path, equity, options, nowNs } = this.#desk;
-    const { isReconciling, references, listing } = path.risk.desk;
+    const { isReconciling, references, listing, rules } = path.risk.desk;
     return (
       !equity.isOpen ||
       listing.markets.some(({ number, venue, terms }) => {
         const startNs = terms?.sessionStartNs(nowNs()) ?? -Infinity;
         if (!markets.has(options.markets[number]) || startNs > nowNs()) return false;
+        if (rules[number]?.haltedAs !== undefined) return false;
         const { isDegraded, isHalted, updatedNs } = references[number];
         const isOpening = startNs > -Infinity && (isHalted || updatedNs < startNs);
         return isReconciling[venue] || isDegraded || isOpening;
       })
     );
+  }
+
+  isSuspended(market: Market): boolean {
+    const { path, options } = this.#desk;
+    return path.risk.desk.rules[options.markets.indexOf(market)]?.haltedAs !== undefined;
+  }
+
+  awaitsPast(agent: number): boolean {
+    return [...this.#feeds.values()].some((feed) => feed.awaitsPast(agent));
   }
 
   notice(text: string): void {

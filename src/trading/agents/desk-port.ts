@@ -178,7 +178,7 @@ export class DeskPort implements StrategyPort, StrategyStore {
   }
 
   whenReady(markets: readonly Market[], run: () => void): void {
-    const { desk, account } = this.#parts;
+    const { desk, account, bars } = this.#parts;
     const { risk, execution } = desk.path;
     const untilNs = desk.nowNs() + PATIENCE_NS;
     let hasTold = false;
@@ -190,7 +190,8 @@ export class DeskPort implements StrategyPort, StrategyStore {
       // A balance in doubt must not keep it from closing its positions.
       const arePositionsKnown = risk.desk.isReconciling.every((is, venue) => !is || risk.desk.arePositionsKnown[venue]);
       const isKnown = account.isOpen && arePositionsKnown && !isInDoubt && !this.isEnding;
-      if (isKnown && (isLate || markets.every((market) => this.#hasPrices(market)))) return run();
+      if (isKnown && (isLate || markets.every((market) => this.#hasPrices(market) || bars.isSuspended(market))))
+        return run();
       if (isLate && !hasTold) this.notice("it does not start until its account and its orders are reconciled");
       hasTold = isLate;
       this.after(LOOK_MS, look);
@@ -214,6 +215,7 @@ export class DeskPort implements StrategyPort, StrategyStore {
     const { scopes, trading, holdsExits, isReconciling, arePositionsKnown, listing } = this.#parts.desk.path.risk.desk;
     const { number: at, venue } = listing.markets[this.markets.indexOf(market)];
     const isExit = purpose === "exit";
+    if (!isExit && this.#parts.bars.isSuspended(market)) return false;
     const isHalted = scopes
       .of(at, this.#agent)
       .some(({ number }) => trading[number] === "halted" && (!isExit || holdsExits[number]));
@@ -234,10 +236,11 @@ export class DeskPort implements StrategyPort, StrategyStore {
   }
 
   canValue(market: Market): boolean {
-    const { references, exposure, scopes } = this.#parts.desk.path.risk.desk;
+    const { references, exposure, scopes, lastPrices } = this.#parts.desk.path.risk.desk;
     return this.markets.every(
       (each, at) =>
-        midHalfTicks(references[at]) > 0 || (each !== market && exposure.held(scopes.portfolio.row, at) === 0),
+        midHalfTicks(references[at]) > 0 ||
+        (each !== market && (lastPrices[at] > 0 || exposure.held(scopes.portfolio.row, at) === 0)),
     );
   }
 

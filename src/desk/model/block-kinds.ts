@@ -1,0 +1,282 @@
+import { shellQuoted } from "../../core/shell-quote.ts";
+import type { DeniedReason } from "./denied-reason.ts";
+
+/** Something that can hold an order back. */
+export interface BlockKind {
+  readonly cause: string;
+  /** The least that it holds back. */
+  readonly scope: "order" | "market" | "agent" | "strategy" | "venue" | "desk" | "as set";
+  /** A `schedule` is no fault, and `nextOrder` is a verdict on one order. Neither is sent to a chat when it begins. */
+  readonly waitsFor: "person" | "recovery" | "schedule" | "nextOrder";
+  readonly end: string;
+  /** The command that helps, without `tradeswarm`. */
+  readonly command?: string;
+  /** What orders are denied as meanwhile. */
+  readonly denials: readonly DeniedReason[];
+}
+
+const BY_KILL_SWITCH = ["tradingHalted", "reducingOnly", "flattening"] as const;
+
+const table = {
+  killed: {
+    cause: "A person or the scenario has stopped trading",
+    scope: "as set",
+    waitsFor: "person",
+    end: "It lasts until you resume",
+    command: "resume",
+    denials: BY_KILL_SWITCH,
+  },
+  guardTripped: {
+    cause: "A circuit breaker or another guard has stopped trading",
+    scope: "as set",
+    waitsFor: "person",
+    end: "Find the cause in the alerts, then resume",
+    command: "resume",
+    denials: BY_KILL_SWITCH,
+  },
+  faultRepeats: {
+    cause: "Stalls or disk failures have come more often than recoveriesMax allows in an hour",
+    scope: "desk",
+    waitsFor: "person",
+    end: "Mend the machine, then resume",
+    command: "resume",
+    denials: ["tradingHalted"],
+  },
+  drawdown: {
+    cause: "The drawdown has reached its limit",
+    scope: "as set",
+    waitsFor: "person",
+    end: "Unless open positions win it back, it lasts until you set the peak anew",
+    command: "reset-peak",
+    denials: ["drawdown"],
+  },
+  accountDiffers: {
+    cause: "The account differs from the desk's books, and nothing explains it",
+    scope: "venue",
+    waitsFor: "person",
+    end: "It lasts until the difference goes away or you accept it",
+    command: "reconcile",
+    denials: ["reconciling"],
+  },
+  strayFills: {
+    cause: "A fill fits none of the desk's orders",
+    scope: "venue",
+    waitsFor: "person",
+    end: "Say whose it is",
+    command: "claim",
+    denials: ["reconciling"],
+  },
+  switchedOff: {
+    cause: "The strategy is switched off, or decides in shadow",
+    scope: "strategy",
+    waitsFor: "person",
+    end: "It lasts until you switch it on",
+    command: "switch",
+    denials: ["strategyDisabled"],
+  },
+  agentOut: {
+    cause: "The strategy's code has failed, and stays out",
+    scope: "agent",
+    waitsFor: "person",
+    end: "Mend the code, and start the desk again",
+    denials: [],
+  },
+  restricted: {
+    cause: "The limit isRestricted is set",
+    scope: "as set",
+    waitsFor: "person",
+    end: "It lasts until you take the limit away",
+    denials: ["restricted"],
+  },
+  stalled: {
+    cause: "The desk has stalled or crashed, and its watcher has halted it",
+    scope: "desk",
+    waitsFor: "recovery",
+    end: "It ends by itself once the desk runs and has reconciled",
+    denials: ["tradingHalted"],
+  },
+  diskFailing: {
+    cause: "The journal cannot be written in time",
+    scope: "desk",
+    waitsFor: "recovery",
+    end: "It ends by itself once the disk works and the desk has reconciled",
+    denials: ["tradingHalted"],
+  },
+  venueDown: {
+    cause: "The venue does not answer, or has refused many orders in a row",
+    scope: "venue",
+    waitsFor: "recovery",
+    end: "The desk keeps trying, however long it takes",
+    denials: ["venueOut"],
+  },
+  reconciling: {
+    cause: "The desk is comparing its books with the account",
+    scope: "venue",
+    waitsFor: "recovery",
+    end: "It ends with the venue's answer",
+    denials: ["reconciling"],
+  },
+  orderUnknown: {
+    cause: "The fate of an order is unknown, so its money and coins stay set aside",
+    scope: "order",
+    waitsFor: "recovery",
+    end: "The desk asks until the venue answers",
+    denials: [],
+  },
+  suspended: {
+    cause: "The exchange has suspended or delisted the market",
+    scope: "market",
+    waitsFor: "recovery",
+    end: "It ends when the market trades again. Until then a holding counts at its last price, unless you give it up",
+    command: "give-up",
+    denials: ["outsideWindow"],
+  },
+  noPrices: {
+    cause: "Market data is missing or unsound",
+    scope: "market",
+    waitsFor: "recovery",
+    end: "It ends when prices come again",
+    denials: ["feedDegraded", "staleReference"],
+  },
+  warmingUp: {
+    cause: "The strategy waits for past candles",
+    scope: "agent",
+    waitsFor: "recovery",
+    end: "The desk asks until they come",
+    denials: [],
+  },
+  agentRestarts: {
+    cause: "The strategy's code has failed",
+    scope: "agent",
+    waitsFor: "recovery",
+    end: "It starts again after a pause",
+    denials: [],
+  },
+  dailyLoss: {
+    cause: "The day's loss has reached its limit",
+    scope: "as set",
+    waitsFor: "recovery",
+    end: "It ends with the day",
+    denials: ["dailyLoss"],
+  },
+  marginCall: {
+    cause: "Equity is below the maintenance margin",
+    scope: "market",
+    waitsFor: "recovery",
+    end: "It ends when the desk has closed the position",
+    denials: ["outsideWindow", "flattening"],
+  },
+  volatilityHalt: {
+    cause: "The price has moved too far in a short time",
+    scope: "market",
+    waitsFor: "schedule",
+    end: "It ends after the pause that the scenario sets",
+    denials: BY_KILL_SWITCH,
+  },
+  closed: {
+    cause: "The market or the trading window is closed, or an expiry or a split is due",
+    scope: "market",
+    waitsFor: "schedule",
+    end: "It ends with the next opening",
+    denials: ["outsideWindow", "flattening"],
+  },
+  inReserve: {
+    cause: "The agent stands by for another",
+    scope: "agent",
+    waitsFor: "schedule",
+    end: "It takes over if that one fails",
+    denials: ["inReserve"],
+  },
+  shutdown: {
+    cause: "The desk is shutting down",
+    scope: "desk",
+    waitsFor: "schedule",
+    end: "The next start trades again",
+    denials: ["tradingHalted"],
+  },
+  noMoney: {
+    cause: "The budget or the account could not pay for the last order",
+    scope: "order",
+    waitsFor: "nextOrder",
+    end: "An order passes once money or coins are free",
+    denials: ["budget", "freeBalance"],
+  },
+  overLimit: {
+    cause: "The last order would have passed a risk limit",
+    scope: "order",
+    waitsFor: "nextOrder",
+    end: "An order within the limits passes; --limit changes them",
+    denials: [
+      "marketMoved",
+      "tooVolatile",
+      "priceCollar",
+      "slippage",
+      "stopRequired",
+      "orderSize",
+      "orderNotional",
+      "riskPerTrade",
+      "position",
+      "grossExposure",
+      "netExposure",
+      "concentration",
+      "positionCount",
+      "orderRate",
+    ],
+  },
+  unfitOrder: {
+    cause: "The last order could not be sent as it was",
+    scope: "order",
+    waitsFor: "nextOrder",
+    end: "The next order is judged anew",
+    denials: [
+      "invalidIntent",
+      "duplicateIntent",
+      "intentExpired",
+      "selfCross",
+      "tooManyWorking",
+      "minNotional",
+      "lotStep",
+    ],
+  },
+  refused: {
+    cause: "The venue has refused the last order",
+    scope: "order",
+    waitsFor: "nextOrder",
+    end: "The next order is sent as usual",
+    denials: [],
+  },
+} as const satisfies Record<string, BlockKind>;
+
+export type BlockName = keyof typeof table;
+
+/** All that can hold an order back, the gravest first. The status, the dashboard, the chat and the manual come from it. */
+export const BLOCK_KINDS: Readonly<Record<BlockName, BlockKind>> = table;
+export const BLOCK_NAMES = Object.keys(table) as readonly BlockName[];
+
+/** One that holds now. */
+export interface Block extends Pick<BlockKind, "waitsFor" | "cause" | "end"> {
+  readonly name: BlockName;
+  /** What it holds back. */
+  readonly subject: string;
+  readonly detail?: string | undefined;
+  /** Ready to run. */
+  readonly command?: string | undefined;
+}
+
+/** @param options.args of its command, which is left out without them */
+export function blockOf(
+  name: BlockName,
+  subject: string,
+  { detail, args }: { readonly detail?: string | undefined; readonly args?: readonly string[] | undefined } = {},
+): Block {
+  const { cause, waitsFor, end, command } = BLOCK_KINDS[name];
+  const line = command !== undefined && args !== undefined && { command: ["tradeswarm", command, ...args].join(" ") };
+  return { name, subject, cause, waitsFor, end, ...(detail !== undefined && { detail }), ...line };
+}
+
+/** @param desk the desk's folder */
+export function blockText({ subject, cause, detail, end, command }: Block, desk?: string): string {
+  const why = `${subject}: ${cause}${detail === undefined ? "" : ` (${detail})`}. ${end}`;
+  if (command === undefined) return `${why}.`;
+  return `${why}: ${command}${desk === undefined ? "" : ` --desk ${shellQuoted(desk)}`}`;
+}

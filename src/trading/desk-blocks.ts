@@ -1,0 +1,142 @@
+import type { Nanos } from "../core/units.ts";
+import { BLOCK_KINDS, BLOCK_NAMES, type Block, type BlockName, blockOf } from "../desk/model/block-kinds.ts";
+import { LOSS_KINDS } from "../desk/model/limits.ts";
+import type { DeskMarket } from "../desk/model/listing.ts";
+import type { Scope } from "../desk/model/scope.ts";
+import {
+  FAILING_JOURNAL,
+  HALTING_VENUE,
+  type Kill,
+  SHUTDOWN,
+  isAutomatic,
+  isPassing,
+} from "../desk/monitor/kill-switch.ts";
+import { scopeText } from "../desk/monitor/scope-text.ts";
+import { VOLATILITY_HALT } from "../desk/monitor/volatility-halts.ts";
+import { isLossReached } from "../desk/risk/loss-limit.ts";
+import { isClosing, isForcedOut, openForNs } from "../desk/risk/trading-window.ts";
+import type { Desk } from "./desk.ts";
+
+export const WHOLE_DESK = "the whole desk";
+
+/** Why a desk is not trading, the gravest cause first. It only reads, so it may be called between events. */
+export function blocksOf(desk: Desk, nowNs: Nanos): Block[] {
+  const blocks = [
+    ...desk.kill.engaged.map((kill) => killBlock(kill, { endsByItself: desk.passingHalts.endsByItself(kill) })),
+    ...limitBlocks(desk, nowNs),
+    ...orderBlocks(desk),
+    ...desk.options.listing.venues.flatMap((_, venue) => venueBlocks(desk, venue, nowNs)),
+    ...strategyBlocks(desk),
+    ...desk.roster.agents.flatMap((_, agent) => agentBlock(desk, agent, nowNs) ?? []),
+  ];
+  if (desk.monitor.health.isJournalBehind && blocks.every(({ name }) => name !== "diskFailing"))
+    blocks.push(blockOf("diskFailing", WHOLE_DESK));
+  return blocks.toSorted((a, b) => BLOCK_NAMES.indexOf(a.name) - BLOCK_NAMES.indexOf(b.name));
+}
+
+type NamedKill = Pick<Kill, "grade" | "by"> & { readonly scope: Pick<Scope, "kind" | "name"> };
+
+export function killBlock(kill: NamedKill, { endsByItself }: { readonly endsByItself: boolean }): Block {
+  const { scope, grade, by } = kill;
+  const name = nameOfKill(kill, endsByItself);
+  const args = scope.kind === "portfolio" ? [] : ["--scope", scope.kind, "--of", scope.name];
+  const detail = name === "guardTripped" ? `${grade} by ${by}` : name === "killed" ? grade : undefined;
+  return blockOf(name, subjectOf(scope), { detail, args });
+}
+
+function nameOfKill(kill: NamedKill, endsByItself: boolean): BlockName {
+  const { by } = kill;
+  if (endsByItself) return by === FAILING_JOURNAL ? "diskFailing" : "stalled";
+  if (isPassing(kill)) return "faultRepeats";
+  if (by === SHUTDOWN) return "shutdown";
+  if (by === VOLATILITY_HALT) return "volatilityHalt";
+  return isAutomatic(by) || by === HALTING_VENUE ? "guardTripped" : "killed";
+}
+
+function subjectOf(scope: NamedKill["scope"]): string {
+  return scope.kind === "portfolio" ? WHOLE_DESK : scopeText(scope);
+}
+
+function* limitBlocks({ path }: Desk, nowNs: Nanos): Iterable<Block> {
+  const { desk } = path.risk;
+  for (const scope of desk.scopes.all) {
+    for (const kind of LOSS_KINDS)
+      if (isLossReached(desk, scope, kind)) yield blockOf(kind, subjectOf(scope), { args: [] });
+    if (scope.limits.isRestricted === 1) yield blockOf("restricted", subjectOf(scope));
+    if (openForNs(scope, desk, nowNs) === 0 || isClosing([scope], desk, nowNs))
+      yield blockOf("closed", subjectOf(scope));
+  }
+}
+
+/** A cut line leaves many orders and fills in doubt, so only the first of each is named. */
+function* orderBlocks({ path: { portfolio, execution } }: Desk): Iterable<Block> {
+  const { venues, markets } = portfolio.listing;
+  const stray = portfolio.quarantine.list().at(0);
+  if (stray !== undefined)
+    yield blockOf("strayFills", venues[markets[stray.fill.market].venue], {
+      args: [String(stray.number), "--agent", "NAME"],
+    });
+  const unknown = execution.orders.unfinished.find(({ status }) => status === "unknown");
+  if (unknown !== undefined) yield blockOf("orderUnknown", `order ${unknown.clientOrderId}`);
+}
+
+function venueBlocks(desk: Desk, venue: number, nowNs: Nanos): Block[] {
+  const { listing, health, isReconciling } = desk.path.risk.desk;
+  const subject = listing.venues[venue];
+  const markets = listing.markets.filter((market) => market.venue === venue);
+  const blocks = markets.flatMap((market) => marketBlock(desk, market, nowNs) ?? []);
+  if (desk.record.haltedVenues.has(venue)) return [blockOf("accountDiffers", subject, { args: [] }), ...blocks];
+  // A venue that is down has no prices either, and one whose markets are all closed need not answer.
+  if (blocks.filter(({ name }) => name === "closed").length === markets.length) return blocks;
+  if (!health[venue].isAnswering(nowNs))
+    return [blockOf("venueDown", subject), ...blocks.filter(({ name }) => name !== "noPrices")];
+  return isReconciling[venue] ? [blockOf("reconciling", subject), ...blocks] : blocks;
+}
+
+function marketBlock({ path }: Desk, { number, venue, listed, terms }: DeskMarket, nowNs: Nanos): Block | undefined {
+  const { desk } = path.risk;
+  const { symbol } = listed.instrument;
+  const subject = `${symbol} at ${desk.listing.venues[venue]}`;
+  const { isHalted, isDegraded, bidTicks, askTicks, updatedNs } = desk.references[number];
+  const haltedAs = desk.rules[number]?.haltedAs;
+  if (haltedAs !== undefined) {
+    const isHeld = desk.exposure.held(desk.scopes.portfolio.row, number) !== 0;
+    return blockOf("suspended", subject, { detail: haltedAs, args: isHeld ? [symbol] : undefined });
+  }
+  if (desk.marginCalls.has(number)) return blockOf("marginCall", subject);
+  const opensNs = terms === undefined ? -Infinity : Math.max(terms.opensNs(), terms.sessionStartNs(nowNs));
+  if (isHalted || nowNs < opensNs || isForcedOut(desk, number, nowNs)) return blockOf("closed", subject);
+  const isStale = desk.scopes.all.some(
+    ({ limits, markets }) => nowNs - updatedNs > (limits.referenceAgeMax ?? Infinity) && markets.includes(number),
+  );
+  return isDegraded || isStale || bidTicks === 0 || askTicks === 0 ? blockOf("noPrices", subject) : undefined;
+}
+
+function* strategyBlocks({ roster, strategies }: Desk): Iterable<Block> {
+  for (const [strategy, name] of roster.strategies.entries()) {
+    const state = strategies.switches.stateOf(strategy);
+    if (state !== "enabled")
+      yield blockOf("switchedOff", `strategy ${name}`, { detail: state, args: [name, "enabled"] });
+  }
+}
+
+function agentBlock(
+  { roster, record, strategies, agents, monitor }: Desk,
+  agent: number,
+  nowNs: Nanos,
+): Block | undefined {
+  const subject = `agent ${roster.agents[agent]}`;
+  const failure = monitor.agentFailures.get(agent);
+  if (failure !== undefined && nowNs < failure.untilNs)
+    return blockOf(failure.untilNs === Infinity ? "agentOut" : "agentRestarts", subject, { detail: failure.message });
+  if (strategies.benched.has(agent)) return blockOf("inReserve", subject);
+  if (agents.onBars.bars.awaitsPast(agent)) return blockOf("warmingUp", subject);
+  const refusal = record.lastRefusals[agent];
+  if (refusal !== undefined) return blockOf("refused", subject, { detail: refusal });
+  const denial = record.lastDenials[agent];
+  if (denial === undefined) return undefined;
+  const name = BLOCK_NAMES.find(
+    (each) => BLOCK_KINDS[each].waitsFor === "nextOrder" && BLOCK_KINDS[each].denials.includes(denial),
+  );
+  return name && blockOf(name, subject, { detail: denial });
+}
