@@ -1,10 +1,12 @@
-import { rmSync } from "node:fs";
-import { afterEach, describe, expect, test, vi } from "vitest";
+import { once } from "node:events";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
+import { afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import type { KillCommandOptions } from "../../src/cli/operate/kill-command.ts";
 import { killCommand } from "../../src/cli/operate/kill-command.ts";
 import type { ConnectorSubject } from "../../src/testing/desk/connected-desk.ts";
 import { ConnectedDesk, eventually, PRODUCTS } from "../../src/testing/desk/connected-desk.ts";
-import { ONLY_USDT } from "../../src/testing/test-exchange.ts";
+import { ONLY_USDT, TestExchange } from "../../src/testing/test-exchange.ts";
 import { UsdmConnector } from "../../src/venues/binance/client/usdm-connector.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import { holdingsOf } from "../../src/server/desk/holdings-status.ts";
@@ -19,9 +21,13 @@ const USDM = { exchange: "binance-usdm", product: "usdm" } as const;
 afterEach(() => void vi.restoreAllMocks());
 
 /** A desk that has bought 0.1 at 3010, and whose stop rests at 2900. */
-async function long(subject: ConnectorSubject, holds: Record<string, string> = ONLY_USDT): Promise<ConnectedDesk> {
+async function long(
+  subject: ConnectorSubject,
+  holds: Record<string, string> = ONLY_USDT,
+  edit = (scenario: string) => scenario,
+): Promise<ConnectedDesk> {
   const rig = await ConnectedDesk.open(subject, { holds });
-  rig.scenario = rig.scenario.replace("reconcileEvery: 2s", "reconcileEvery: 1s");
+  rig.scenario = edit(rig.scenario).replace("reconcileEvery: 2s", "reconcileEvery: 1s");
   writeContact(rig.folder, exchangeContactOf(parseScenario(rig.scenario, "desk.yaml"), "alpha"));
   await rig.start();
   rig.wanted.push({
@@ -157,4 +163,61 @@ test("a desk whose journal is full closes its position after its lease has run o
   });
   rig.flatten();
   await eventually(async () => expect(await sales(rig, SPOT)).toEqual([0.0999]));
+});
+
+test("a flatten closes at one venue while the other hangs, and names that one", async () => {
+  const far = await TestExchange.start({ market: "empty", holds: ONLY_USDT });
+  onTestFinished(() => far.close());
+  const { apiKey, secret } = far.account();
+  vi.stubEnv("FAR_API_KEY", apiKey);
+  vi.stubEnv("FAR_API_SECRET", secret);
+  const venue = `  - { name: FAR, exchange: binance, address: "${far.url}", keys: FAR, instruments: [{ symbol: ETHUSDT }] }`;
+  const rig = await long(SPOT, ONLY_USDT, (scenario) => scenario.replace("agents:", `${venue}\nagents:`));
+  rig.writeContact();
+  await rig.stop();
+  const hung = createServer((socket) => socket.resume().on("error", () => undefined)).listen(0, "127.0.0.1");
+  onTestFinished(() => void hung.close());
+  await once(hung, "listening");
+  const file = rig.folder.file("venues.json");
+  writeFileSync(
+    file,
+    readFileSync(file, "utf8").replace(far.url, `http://127.0.0.1:${(hung.address() as AddressInfo).port}`),
+  );
+  const [code, text] = await kill(rig, { grade: "flatten" });
+  expect([code, await sales(rig, SPOT)]).toEqual([1, [0.0999]]);
+  expect(text).toMatch(/FAR: NOT HALTED: no answer[^]*LOCAL ETHUSDT: closed 0.0999[^]*NOT CLOSED: FAR/);
+});
+
+describe("on a shared account", () => {
+  const shared = () =>
+    long(SPOT, { ...ONLY_USDT, ETH: "3" }, (scenario) => scenario.replace("credit: { ETH: 10 }", "budget: 5000"));
+
+  test("a kill without the desk sells its own coins, and spares others' orders even without a journal", async () => {
+    const rig = await shared();
+    await rig.stop();
+    await byHand(rig, SPOT, { side: "SELL", quantity: 0.5 });
+    await byHand(rig, SPOT, { side: "BUY", type: "LIMIT", timeInForce: "GTC", quantity: 0.1, price: 2000 });
+    await kill(rig, { grade: "flatten" });
+    await rig.start();
+    expect([holdingsOf(rig.desk), await sales(rig, SPOT)]).toEqual([[], [0.5, 0.0999]]);
+    await rig.stop();
+    rmSync(rig.folder.journal);
+    await kill(rig, {});
+    expect(await resting(rig, SPOT)).toEqual(["bid 2000"]);
+  });
+
+  test("an entry gives way to another's take-profit, whose stop would end with it", async () => {
+    const rig = await shared();
+    const legs = { aboveType: "LIMIT_MAKER", abovePrice: 3020, belowType: "STOP_LOSS", belowStopPrice: 2800 };
+    await rig.exchange
+      .account()
+      .call("POST /api/v3/orderList/oco", { symbol: "ETHUSDT", side: "SELL", quantity: 1, ...legs });
+    await byHand(rig, SPOT, { side: "BUY", quantity: 4.9 }, "third");
+    await rig.other("SELL", "5", "3030");
+    await eventually(() => expect(rig.desk.path.risk.desk.references[0].askTicks).toBe(302_000));
+    rig.statuses.length = 0;
+    rig.wanted.push({ side: "buy", priceTicks: 303_000, qtyLots: 1_000 });
+    await eventually(() => expect(rig.statuses.join()).toMatch(/expired|canceled|filled/));
+    expect(await resting(rig, SPOT)).toEqual(["stop", "stop", "stop"]);
+  });
 });

@@ -1,4 +1,4 @@
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 
 import { BLOCK_KINDS, blockText } from "../../src/desk/model/block-kinds.ts";
 import { DENIED_REASONS } from "../../src/desk/model/denied-reason.ts";
@@ -75,9 +75,11 @@ test("a denied order is named until the agent's next one passes", () => {
 test("an agent that has thrown is named until it starts again, or for good", () => {
   const rig = new UnattendedDesk({ fields: "supervise: { pause: 5s, failures: 2 }" }).start();
   const fail = () =>
-    rig.act(() => {
-      throw new Error("no such column");
-    });
+    rig.act(
+      vi.fn<() => void>().mockImplementationOnce(() => {
+        throw new Error("no such column");
+      }),
+    );
   expect(namesOf(fail())).toEqual(["agentRestarts"]);
   expect(namesOf(rig.run(6))).toEqual([]);
   expect(blocks(fail().run(120))).toMatchObject([{ name: "agentOut", detail: "no such column" }]);

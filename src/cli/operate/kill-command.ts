@@ -2,6 +2,8 @@ import { userInfo } from "node:os";
 import { basename, join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ExitCode, UserError } from "../../core/errors.ts";
+import type { Block } from "../../desk/model/block-kinds.ts";
+import { blockText } from "../../desk/model/block-kinds.ts";
 import type { KillGrade } from "../../desk/model/kill-grade.ts";
 import type { ScopeKind } from "../../desk/model/scope-kind.ts";
 import { isAutomatic } from "../../desk/monitor/kill-switch.ts";
@@ -166,6 +168,7 @@ async function follow(
       hasTold = true;
     }
     if (isDone || performance.now() > untilMs) {
+      if (!isDone) for (const block of obstaclesIn(answer.status)) terminal.log(blockText(block));
       if (!isDone && hasFallback) return ExitCode.failed;
       if (isJson) terminal.outJson({ by: "desk", kill });
       else terminal.out(kill === undefined ? "the desk has not engaged it yet" : killText(kill));
@@ -185,9 +188,16 @@ async function follow(
   }
 }
 
-/** Without a session the desk cannot ask, and the operator must hear of that soon. */
-function awaitsFate(kill: KillProgress | undefined, { sessions }: DeskStatus): boolean {
-  return kill?.grade === "flatten" && kill.unknown.length > 0 && sessions.every(({ isUp }) => isUp);
+/** Without a session that answers the desk cannot ask, and the operator must hear of that soon. */
+function awaitsFate(kill: KillProgress | undefined, status: DeskStatus): boolean {
+  const isAnswered =
+    status.sessions.every(({ isUp }) => isUp) && obstaclesIn(status).every(({ name }) => name !== "venueDown");
+  return kill?.grade === "flatten" && kill.unknown.length > 0 && isAnswered;
+}
+
+/** The venues and markets at which a kill cannot get on. */
+function obstaclesIn({ blocks = [] }: Partial<DeskStatus>): readonly Block[] {
+  return blocks.filter(({ name }) => ["venueDown", "suspended", "closed", "noPrices"].includes(name));
 }
 
 /** The stops and the dust that stay. A desk of an older version sends no holdings. */

@@ -16,9 +16,14 @@ import { orderPrefixOf } from "./exchange-terms.ts";
 import { askEach, openOrdersIn } from "./many-symbols.ts";
 
 const PATIENCE_MS = 10_000;
+/** Longer than that, so that a venue which answers with errors is reported with them. */
+const SILENCE_MS = 11_000;
 const PAUSE_MS = 250;
 /** An order may be on its way when the first answer is made. */
 const CLEAR_ANSWERS = 2;
+
+/** A venue holds a request without answering it. */
+class Silence extends Error {}
 
 export interface CancelScope {
   /** How the desk's ids begin. If it is unknown, all orders but stops are canceled. */
@@ -37,6 +42,16 @@ export function ownPrefixIn(folder: DeskFolder, desk: string): string | undefine
   } catch {
     return undefined;
   }
+}
+
+/** The same for a journal that may not be the last. Without one all orders count, unless the account is shared. */
+export function prefixOfAnyJournal(
+  folder: DeskFolder,
+  { desk, exchanges }: { readonly desk: string; readonly exchanges: readonly ExchangeContact[] },
+): string | undefined {
+  return exchanges.some(({ isShared }) => isShared === true) || ownPrefixIn(folder, desk) !== undefined
+    ? desk
+    : undefined;
 }
 
 /** Cancels a desk's orders but for its stops, without the desk, and asks until none rests. Any key that may trade will do. */
@@ -72,6 +87,7 @@ export async function cancelAtExchange(
     }
     return { venue, kind: "canceled", canceledMs, ...left, positions, quantities };
   } catch (error) {
+    if (error instanceof Silence) return { venue, kind: "failed", message: error.message, isSilent: true };
     return { venue, kind: "failed", message: access?.explain(error) ?? (error as Error).message };
   } finally {
     await connector?.close();
@@ -89,11 +105,13 @@ export async function cancelUntilClear(
 ): Promise<{ readonly resting: number; readonly spared?: SparedOrders }> {
   const untilMs = performance.now() + PATIENCE_MS;
   for (let clear = 0; ; await sleep(PAUSE_MS)) {
-    const open = await persistently(async () => {
+    const listing = persistently(async () => {
       await connector.synchronize();
       if (isMeant === undefined) await askEach(symbols, (symbol) => connector.cancelAll(symbol));
       return openOrdersIn(connector, symbols);
     }, untilMs);
+    // Canceling everything takes a request or a transaction for each symbol, and so may take longer.
+    const open = await (isMeant === undefined ? listing : unlessSilent(listing));
     const {
       meant = [],
       stops = [],
@@ -113,6 +131,16 @@ export async function cancelUntilClear(
         resting: meant.length,
         ...(meant.length < open.length && { spared: { stops: stops.length, others: others.length } }),
       };
+  }
+}
+
+async function unlessSilent<Answer>(answer: Promise<Answer>): Promise<Answer> {
+  const silence = Promise.withResolvers<never>();
+  const timer = setTimeout(() => silence.reject(new Silence(`no answer within ${SILENCE_MS / 1000} s`)), SILENCE_MS);
+  try {
+    return await Promise.race([answer, silence.promise]);
+  } finally {
+    clearTimeout(timer);
   }
 }
 

@@ -11,11 +11,11 @@ import { KillLatch, haltOfEverything } from "../desk/kill-latch.ts";
 import type { ExchangeContact, DeskContact } from "../desk/venue-contact.ts";
 import { exchangeContactOf, exchangeModeOf, paperContactOf } from "../desk/venue-contact.ts";
 import { accountGaps } from "./account-gaps.ts";
-import { cancelAtExchange, ownPrefixIn } from "./cancel-at-exchange.ts";
+import { cancelAtExchange, prefixOfAnyJournal } from "./cancel-at-exchange.ts";
 import type { CheckedAccount } from "./exchange-access.ts";
 import { accessExchange, checkAccount } from "./exchange-access.ts";
 import {
-  accountsDigest,
+  accountDigestIn,
   bindExchangeJournal,
   refuseIfTrading,
   refuseLiveJournal,
@@ -135,7 +135,7 @@ export class ExchangeDesk implements DeskVenues {
   get contact(): DeskContact {
     const contact = contactFor(this.#options);
     for (const [venue, spec] of contact.exchanges.entries())
-      spec.accountDigest = accountsDigest([this.#accounts[venue]]);
+      spec.accountDigest = accountDigestIn(this.market, this.#accounts[venue]);
     return contact;
   }
 
@@ -240,8 +240,7 @@ function contactFor({ scenario, name, folder, isPaper }: ExchangeDeskOptions): R
 async function clearAccounts(folder: DeskFolder, desk: string, exchanges: readonly ExchangeContact[]): Promise<void> {
   refuseIfTrading(folder);
   new KillLatch(folder).engage(haltOfEverything("--take-over"));
-  // The journal that is there may not be the last one.
-  const prefix = ownPrefixIn(folder, desk) === undefined ? undefined : desk;
+  const prefix = prefixOfAnyJournal(folder, { desk, exchanges });
   for (const halt of await Promise.all(
     exchanges.map((spec) => cancelAtExchange(spec, { prefix, memory: () => memoryIn(folder, desk, exchanges, spec) })),
   )) {

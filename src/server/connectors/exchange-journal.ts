@@ -108,6 +108,11 @@ export function accountsDigest(accounts: readonly CheckedAccount[]): string {
   return hash("sha256", JSON.stringify(places)).slice(0, 16);
 }
 
+/** Ties one account to a journal, so that it can be recognized while another venue does not answer. */
+export function accountDigestIn(market: string, account: CheckedAccount): string {
+  return hash("sha256", `${market} ${accountsDigest([account])}`).slice(0, 16);
+}
+
 /** Opens a journal for a moment, and neither creates nor changes it. @throws {Error} if that fails */
 export function readJournal<Result>(folder: DeskFolder, read: (database: DatabaseSync) => Result): Result {
   const database = new DatabaseSync(folder.journal, { readOnly: true, timeout: 1_000 });

@@ -233,3 +233,11 @@ test("the latch is left alone until a starting desk has lifted the halt of its l
   keeper.follow();
   expect([engaged(), latch.read(), latch.settled]).toEqual([[], [], []]);
 });
+
+test("the end of the watcher's halt leaves what was latched in the same moment", () => {
+  const passing = { ...EVERYTHING, by: "watcher" };
+  const lasting = [EVERYTHING, { ...EVERYTHING, by: "a changed journal" }];
+  for (const kill of [passing, ...lasting]) latch.engage(kill);
+  latch.drop(passing);
+  expect(latch.read()).toEqual(lasting);
+});

@@ -116,4 +116,4 @@ export type VenueHalt =
         readonly quantities?: Readonly<Record<string, string>>;
         readonly spared?: SparedOrders;
       })
-  | { readonly venue: string; readonly kind: "failed"; readonly message: string };
+  | { readonly venue: string; readonly kind: "failed"; readonly message: string; readonly isSilent?: true };

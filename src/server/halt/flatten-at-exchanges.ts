@@ -2,11 +2,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { persistently } from "../connectors/cancel-at-exchange.ts";
 import type { CheckedAccount } from "../connectors/exchange-access.ts";
 import { accessExchange } from "../connectors/exchange-access.ts";
-import { accountsDigest, originUnixMsOf } from "../connectors/exchange-journal.ts";
+import { accountDigestIn, accountsDigest, originUnixMsOf } from "../connectors/exchange-journal.ts";
 import { ExchangeTerms } from "../connectors/exchange-terms.ts";
 import { askEach } from "../connectors/many-symbols.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
 import type { ExchangeContact } from "../desk/venue-contact.ts";
+import type { VenueHalt } from "./cancel-session.ts";
 import { noteFlatten } from "./flatten-note.ts";
 import { JournaledBooks } from "./journaled-books.ts";
 import type { ClosedPosition } from "./position-closer.ts";
@@ -19,11 +20,14 @@ export interface OutsideFlatten {
   readonly problems: readonly string[];
 }
 
-/** Closes the positions of a desk that does not run. Its other orders must have been canceled. */
+/**
+ * Closes the positions of a desk that does not run.
+ * @param halts by venue: the cancels of its other orders, which must come first
+ */
 export async function flattenAtExchanges(
   folder: DeskFolder,
-  desk: string,
-  exchanges: readonly ExchangeContact[],
+  { desk, exchanges }: { readonly desk: string; readonly exchanges: readonly ExchangeContact[] },
+  halts: readonly Promise<VenueHalt>[],
 ): Promise<OutsideFlatten> {
   let journal: JournaledBooks;
   try {
@@ -34,20 +38,30 @@ export async function flattenAtExchanges(
       problems: [`${folder.journal} does not tell what the desk holds: ${(error as Error).message}`],
     };
   }
-  const opened = await Promise.all(exchanges.map((spec) => openAccount(spec, journal)));
-  const accounts = opened.filter((each) => typeof each !== "string");
-  const problems = opened.filter((each) => typeof each === "string");
-  try {
-    // Only all accounts together show that they are the journal's. In another, the coins would be somebody else's.
-    if (problems.length === 0 && !journal.market.endsWith(accountsDigest(accounts)))
-      problems.push(`${folder.journal} belongs to another exchange or account: check the keys`);
-    if (problems.length > 0) return { positions: [], problems };
-    const positions = (await Promise.all(accounts.map((account) => closeAll(account, desk, journal)))).flat();
-    noteFlatten(folder, journal, positions);
-    return { positions, problems };
-  } finally {
-    for (const { connector } of accounts) await connector.close();
-  }
+  const opening = exchanges.map(async (spec, venue) =>
+    "isSilent" in (await halts[venue]) ? `${spec.name} does not answer` : openAccount(spec, journal),
+  );
+  const closing = exchanges.map(async ({ name, accountDigest }, venue): Promise<ClosedPosition[] | string> => {
+    const account = await opening[venue];
+    if (typeof account === "string") return account;
+    try {
+      // In another account, the coins would be somebody else's.
+      if (accountDigest !== accountDigestIn(journal.market, account)) {
+        const all = (await Promise.all(opening)).filter((each) => typeof each !== "string");
+        if (all.length < exchanges.length) return `${name}: without the other venues, its account cannot be recognized`;
+        if (!journal.market.endsWith(accountsDigest(all)))
+          return `${folder.journal} belongs to another exchange or account: check the keys`;
+      }
+      return await closeAll(account, desk, journal);
+    } finally {
+      await account.connector.close();
+    }
+  });
+  const outcomes = await Promise.all(closing);
+  const positions = outcomes.filter((each) => typeof each !== "string").flat();
+  const problems = outcomes.filter((each) => typeof each === "string");
+  if (problems.length < exchanges.length) noteFlatten(folder, journal, positions);
+  return { positions, problems: [...new Set(problems)] };
 }
 
 /** Any key that may trade will do, and a halted symbol does not stop the others. @returns a text if it fails */

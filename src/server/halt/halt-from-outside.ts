@@ -53,44 +53,46 @@ export async function haltFromOutside(
   raiseFence(folder);
   // First, or the other host might take over and trade on.
   const { problem: peerNotHalted } = await askPeer(folder, { haltBy: by });
-  const halt = { venues: await haltVenues(folder, contact, options), notLatched, peerNotHalted };
-  if (grade === "halt") return halt;
-  if (contact !== undefined && "exchanges" in contact) {
+  const halts = await haltVenues(folder, contact, options);
+  let flatten: OutsideFlatten | undefined;
+  if (grade === "flatten" && contact !== undefined && "exchanges" in contact) {
     const { flattenAtExchanges } = await import("./flatten-at-exchanges.ts");
-    return { ...halt, flatten: await flattenAtExchanges(folder, contact.desk, contact.exchanges) };
+    flatten = await flattenAtExchanges(folder, contact, halts);
   }
+  const halt = { venues: await Promise.all(halts), notLatched, peerNotHalted };
+  if (grade === "halt") return halt;
+  if (flatten !== undefined) return { ...halt, flatten };
   const problems = halt.venues
     .filter((each) => each.kind === "canceled" && each.positions.size > 0)
     .map(({ venue }) => `${venue}: in a served market only the desk closes positions, so start it`);
   return { ...halt, flatten: { positions: [], problems } };
 }
 
+/** Begins at all venues at once. @returns the outcomes by venue, so that none need wait for another */
 async function haltVenues(
   folder: DeskFolder,
   contact: DeskContact | undefined,
   { allOrders, mayBeStale = false }: OutsideHaltOptions,
-): Promise<readonly VenueHalt[]> {
+): Promise<readonly Promise<VenueHalt>[]> {
   if (contact === undefined) {
     const message = `${folder.file("venues.json")} is missing or unreadable: run tradeswarm kill with --scenario and --venue`;
-    return [{ venue: "all venues", kind: "failed", message }];
+    return [Promise.resolve({ venue: "all venues", kind: "failed", message })];
   }
   if ("exchanges" in contact) {
-    const { cancelAtExchange, ownPrefixIn } = await import("../connectors/cancel-at-exchange.ts");
+    const { cancelAtExchange, ownPrefixIn, prefixOfAnyJournal } = await import("../connectors/cancel-at-exchange.ts");
     const { memoryIn } = await import("./journaled-books.ts");
     const own = ownPrefixIn(folder, contact.desk);
-    const prefix = own !== undefined && mayBeStale ? contact.desk : own;
-    return Promise.all(
-      contact.exchanges.map((spec) =>
-        cancelAtExchange(spec, {
-          prefix,
-          allOrders,
-          memory: () => memoryIn(folder, contact.desk, contact.exchanges, spec),
-        }),
-      ),
+    const prefix = own === undefined || mayBeStale ? prefixOfAnyJournal(folder, contact) : own;
+    return contact.exchanges.map((spec) =>
+      cancelAtExchange(spec, {
+        prefix,
+        allOrders,
+        memory: () => memoryIn(folder, contact.desk, contact.exchanges, spec),
+      }),
     );
   }
   const epoch = readHeartbeat(folder)?.life ?? 1;
-  return Promise.all(contact.venues.map((venue) => haltAt(venue, contact, epoch)));
+  return contact.venues.map((venue) => haltAt(venue, contact, epoch));
 }
 
 /** @returns why the disk did not take it */

@@ -12,7 +12,7 @@ import { DeskFolder } from "../../server/desk/desk-folder.ts";
 import { DeskProcess } from "../../server/desk/desk-process.ts";
 import { haltOfEverything, KillLatch } from "../../server/desk/kill-latch.ts";
 import { LatchKeeper } from "../../server/desk/latch-keeper.ts";
-import { paperContactOf } from "../../server/desk/venue-contact.ts";
+import { paperContactOf, writeContact } from "../../server/desk/venue-contact.ts";
 import type { KeyRequest } from "../../server/exchange/api-keys.ts";
 import { PaperAccount } from "../../server/paper/paper-account.ts";
 import { headOf, openJournalDatabase } from "../../store/desk-journal/journal-database.ts";
@@ -129,6 +129,12 @@ export class LiveDesk {
       await exchanges.close();
     };
     this.#exchanges = exchanges;
+  }
+
+  /** Leaves what `kill` needs in the folder, as `live` does. */
+  writeContact(): void {
+    assert(this.#exchanges !== undefined, "the desk has started");
+    writeContact(this.folder, this.#exchanges.contact);
   }
 
   /** Leaves the journal as `kill -9` would now: what is not yet committed is lost. Cut the desk's connections first. */

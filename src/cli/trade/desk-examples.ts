@@ -1,0 +1,60 @@
+type Examples = readonly (readonly [command: string, does: string])[];
+
+export const DESK_EXAMPLES: Readonly<Record<string, Examples>> = {
+  paper: [
+    ["tradeswarm paper dip.ts --exchange local --interval 1s", "a rehearsal without network or keys"],
+    ["tradeswarm paper dip.ts --exchange binance --symbol BTCUSDT --notify telegram", "real prices, and no money"],
+    ["tradeswarm paper scenarios/desk/paper.yaml", "a market in real time, and desks that trade there until Ctrl-C"],
+  ],
+  rehearse: [
+    ["tradeswarm rehearse scenarios/futures/three-exchanges.yaml", "one desk at Binance, Coinbase and a CME broker"],
+  ],
+  report: [["tradeswarm report runs/latest", "the results of a paper or live desk so far"]],
+  parity: [["tradeswarm parity runs/latest", "whether a backtest decides as the paper session did"]],
+  serve: [
+    ["tradeswarm serve scenarios/desk/two-strategies.yaml", "its market in real time; desks trade there from outside"],
+    ["tradeswarm serve scenarios/desk/two-strategies.yaml --listen 0.0.0.0:4700", "for desks on other machines too"],
+  ],
+  live: [
+    [
+      "tradeswarm live dip.ts --exchange binance --symbol BTCUSDT --cash 500 --confirm=dip",
+      "with 500 USDT of your account",
+    ],
+    [
+      "tradeswarm live scenarios/desk/binance-testnet.yaml --confirm=alpha",
+      "the desk alpha trades on Binance's testnet",
+    ],
+    [
+      "tradeswarm live scenarios/desk/two-strategies.yaml --venue 127.0.0.1:4700 --confirm=alpha",
+      "the desk alpha trades there; its key is in TRADESWARM_KEY",
+    ],
+    [
+      "tradeswarm live scenarios/desk/two-strategies.yaml --venue 127.0.0.1:4700 --confirm=alpha --standby",
+      "a second process takes over when the first is gone",
+    ],
+    [
+      "tradeswarm live scenarios/desk/paper.yaml --venue market:4700 --confirm=alpha --listen 0.0.0.0:4710 --peer desk-b:4710 --lease redis://broker",
+      "one of two hosts; both have the same TRADESWARM_PAIR_SECRET",
+    ],
+    [
+      "tradeswarm live examples/bus/two-desks.yaml --venue market:4700 --confirm=alpha --bus nats://broker",
+      "its signals reach the scenario's other desks",
+    ],
+  ],
+  status: [["tradeswarm status", "sessions, P&L, positions, orders, and what is stopped"]],
+  kill: [
+    ["tradeswarm kill", "nothing is sent any more, and everything canceled; also when the desk hangs"],
+    ["tradeswarm kill --grade flatten --scope strategy --of trends", "and then one strategy's positions are closed"],
+  ],
+  resume: [["tradeswarm resume", "what was stopped as a whole trades again"]],
+  claim: [["tradeswarm claim 3 --agent quoter-1", "a fill that fits no order was that agent's"]],
+  retry: [["tradeswarm retry 12", "market data that was refused is looked at once more"]],
+  "give-up": [["tradeswarm give-up SOLUSDT --price 0", "write off a delisted coin"]],
+  "reset-peak": [["tradeswarm reset-peak", "trade on after the drawdown limit was reached"]],
+  switch: [
+    ["tradeswarm switch trends enabled", "a strategy trades (again)"],
+    ["tradeswarm switch trends shadow", "it decides, sends nothing, and is scored; its positions are closed"],
+  ],
+  reconcile: [["tradeswarm reconcile", "compares the accounts with the venues' now"]],
+  watch: [["tradeswarm watch --desk desks/alpha", "halts the desk from outside when it sends no heartbeat"]],
+};
