@@ -90,9 +90,9 @@ export interface Exchange {
   instruments?(): Promise<readonly InstrumentFilters[]>;
   /** All that it lists, to suggest one. Left out where `instruments` does that itself. */
   symbols?(): Promise<readonly string[]>;
-  /** The closed candles that open in a span, oldest first and of all pages, read without a key. */
+  /** The finished candles that open in a span, oldest first and of all pages, read without a key. */
   candles?(symbol: string, span: CandleSpan): Promise<readonly ExchangeCandle[]>;
-  /** For a source of data alone: what to tell somebody who wants to trade there. */
+  /** Where only its data can be used: what to tell somebody who wants to trade there. */
   readonly noAccounts?: Error | undefined;
   /** Sends nothing yet. */
   connector(keys: ExchangeKeys): Connector;
@@ -211,6 +211,8 @@ export interface InstrumentFilters {
   /** As fractions: the account's rates, or without a key the exchange's usual ones. */
   readonly makerFee?: string | undefined;
   readonly takerFee?: string | undefined;
+  /** The source of those rates and its date, unless they are the account's or the user's. */
+  readonly feesAssumedFrom?: string | undefined;
 }
 
 /** Events may repeat and come in any order. */

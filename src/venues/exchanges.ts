@@ -53,6 +53,8 @@ export async function openExchange(spec: ExchangeSpec): Promise<Exchange> {
     );
     return openUniswap(spec);
   }
+  if (spec.exchange.startsWith("uniswap"))
+    throw new UserError(`${spec.name}: ${spec.exchange} needs a scenario, whose venue names a wallet`);
   const { openCcxt } = await import("./ccxt/open-ccxt.ts");
   return openCcxt(spec).catch((error: unknown) => {
     // Without ccxt, a slip of the pen would only be told to install it.

@@ -69,9 +69,10 @@ export class OkxVenue extends LoopbackVenue {
     if (path === "public/price-limit") return ok({ ...this.#market, ...this.band, enabled: this.isPerp });
     if (route.endsWith("candles"))
       return ok(
-        ...minuteCandles(Number(params["before"]) + 1, Number(params["after"]) - 1)
+        ...minuteCandles(Number(params["before"]) + 1, Math.min(this.nowMs, Number(params["after"]) - 1))
           .slice(0, 300)
-          .map((row) => (this.isPerp ? [...row.with(5, "200"), "2"] : row)),
+          .map((row) => (this.isPerp ? [...row.with(5, "200"), "2"] : [...row, "200"]))
+          .map((row) => [...row, "200", Number(row[0]) + 60_000 <= this.nowMs ? "1" : "0"]),
       );
     const time = String(headers["ok-access-timestamp"]);
     if (headers["ok-access-sign"] !== sign(time + method + url + body)) return { code: "50113", msg: "Invalid Sign" };

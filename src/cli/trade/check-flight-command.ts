@@ -12,7 +12,9 @@ import { exchangesOf } from "../../world/scenario/exchange-venues.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
 import { createTerminal } from "../shell/terminal.ts";
 
-export interface CheckFlightOptions extends Partial<Pick<ExchangeSpec, "exchange" | "testnet" | "address" | "keys">> {
+export interface CheckFlightOptions extends Partial<
+  Pick<ExchangeSpec, "exchange" | "testnet" | "address" | "keys" | "uncheckedKey">
+> {
   readonly symbol?: string;
   readonly venue?: string;
   readonly confirm?: boolean;
@@ -82,7 +84,15 @@ function verdictOf({ result, steps, left, cost, filters }: FlightReport): string
   return `${verdict}${cost === undefined ? "" : ` It cost ${cost} ${filters?.quote}.`}${left.qty === "0" ? "" : ` ${held} stays, which is less than a lot.`}`;
 }
 
-function namedSpec({ exchange, symbol, testnet, address, keys, venue }: CheckFlightOptions): ExchangeSpec {
+function namedSpec({
+  exchange,
+  symbol,
+  testnet,
+  address,
+  keys,
+  uncheckedKey,
+  venue,
+}: CheckFlightOptions): ExchangeSpec {
   if (exchange === undefined || symbol === undefined)
     throw new UserError("expected a scenario, or --exchange and --symbol");
   if (venue !== undefined) throw new UserError("--venue needs a scenario");
@@ -97,6 +107,7 @@ function namedSpec({ exchange, symbol, testnet, address, keys, venue }: CheckFli
     testnet,
     address,
     keys,
+    uncheckedKey,
     instruments: [{ symbol, base: "", quote: "" }],
   };
 }
@@ -119,7 +130,7 @@ function scenarioSpec(file: string, options: CheckFlightOptions): ExchangeSpec {
     throw new UserError(
       `--symbol: expected one of ${spec.instruments.map(({ symbol }) => symbol).join(", ")}, found ${options.symbol}`,
     );
-  const uncheckedKey = scenario.venues.find(({ name }) => name === spec.name)?.uncheckedKey;
+  const uncheckedKey = options.uncheckedKey ?? scenario.venues.find(({ name }) => name === spec.name)?.uncheckedKey;
   return { ...spec, uncheckedKey, instruments: [instrument] };
 }
 

@@ -6,6 +6,7 @@ import { httpAddress, milliseconds } from "../shell/option-values.ts";
 import { usedAs } from "../shell/path-use.ts";
 import type { RecordCommandOptions } from "../data/record-command.ts";
 import { holdsDbn } from "../../venues/databento/import/holds-dbn.ts";
+import { UNCHECKED_KEY } from "./strategy-options.ts";
 
 export const CONNECTOR_EXAMPLES = {
   "check-flight": [
@@ -33,6 +34,7 @@ export function addConnectorCommands(command: (name: string) => Command, exitWit
     .option("--testnet", "use the exchange's testnet")
     .option("--address <url>", "another address than the exchange's, such as that of tradeswarm exchange")
     .option("--keys <prefix>", "read PREFIX_API_KEY and PREFIX_API_SECRET")
+    .option("--unchecked-key", UNCHECKED_KEY)
     .option("--confirm", "trade outside a testnet; without it, the flight only reads and prints what it can cost")
     .option("--out <file>", "where the report goes; below runs/check-flight/ if left out")
     .option("--json", "print the report as JSON")

@@ -254,7 +254,11 @@ export function simulatedArgs(flags: StrategyFlags): string[] {
 }
 
 function tradedArgs(flags: StrategyFlags): string[] {
-  return [...repeated("--symbol", flags.symbol ?? []), ...carriedArgs(flags)];
+  return [
+    ...repeated("--symbol", flags.symbol ?? []),
+    ...carriedArgs(flags),
+    ...optional("--leverage", flags.leverage),
+  ];
 }
 
 function optional(flag: string, value: string | number | undefined): string[] {

@@ -27,11 +27,14 @@ export interface StrategyFlags extends CarriedFlags {
   readonly exchange?: string | undefined;
   readonly testnet?: boolean | undefined;
   readonly address?: string | undefined;
+  readonly uncheckedKey?: boolean | undefined;
+  readonly leverage?: number | undefined;
   readonly notify?: readonly ChatService[] | undefined;
   readonly deadManSwitch?: DeadManPolicy | undefined;
 }
 
 export const SCENARIO_OR_STRATEGY = "a strategy's file (.ts, .js or .py), or a scenario (YAML)";
+export const UNCHECKED_KEY = "confirm that the key cannot withdraw, at an exchange that does not show it";
 const IN_SCENARIO: Partial<Record<string, string>> = {
   exchange:
     ". Give it venues: [{ name: MARKET, exchange: local, instruments: [{ symbol: BTCUSDT }] }], cash in USDT and no simulated traders. For an AI trader, tradeswarm new trader NAME writes such a file",
@@ -44,6 +47,10 @@ export function addStrategyFlags(command: Command): Command {
   const isStress = command.name() === "stress";
   const isSimulated = isStress || command.name() === "run";
   const many = (flags: string, text: string): Option => new Option(flags, `${text}; may be repeated`).argParser(append);
+  const fees = [
+    new Option("--fee <rate>", "fee on each fill, such as 0.05% or 5bp (default: the market's)").argParser(rate(0, 1)),
+    new Option("--maker-fee <rate>", "fee of resting orders, negative for a rebate").argParser(rate(-1, 1)),
+  ];
   const atExchange = [
     new Option("--exchange <name>", "binance, binance-usdm, okx, bybit-perp, …; local or local-usdm to rehearse"),
     new Option("--testnet", "use the exchange's testnet"),
@@ -54,6 +61,7 @@ export function addStrategyFlags(command: Command): Command {
       "--notify <service>",
       `send trades and alerts to ${CHAT_SERVICES.join(", ")}; may be repeated`,
     ).argParser(chatServices),
+    ...(command.name() === "paper" ? fees : [new Option("--unchecked-key", UNCHECKED_KEY)]),
   ];
   const deadMan = new Option(
     "--dead-man-switch <when>",
@@ -65,8 +73,7 @@ export function addStrategyFlags(command: Command): Command {
       "--stress <condition>",
       `crash=10%, rally=10%, dry=10% or outage=15m; sizes are optional, and + combines them${isStress ? "; may be repeated (default: crash, dry, outage)" : ""}`,
     ).argParser(append),
-    new Option("--fee <rate>", "fee on each fill, such as 0.05% or 5bp (default: the market's)").argParser(rate(0, 1)),
-    new Option("--maker-fee <rate>", "fee of resting orders, negative for a rebate").argParser(rate(-1, 1)),
+    ...fees,
     new Option("--latency <time>", "one way to the venue, in place of the network of --market").argParser(milliseconds),
   ];
   const simulatedLength = `that of --market${isStress ? "" : ", or 200 bars, at most 3d"}`;
@@ -77,6 +84,10 @@ export function addStrategyFlags(command: Command): Command {
     new Option(
       "--cash <amount>",
       `starting equity, and the most that it may use of the account (${command.name() === "live" ? "required" : "default: 10000"})`,
+    ).argParser(positive),
+    new Option(
+      "--leverage <factor>",
+      "most that a target may hold, as a multiple of equity; above 1 it needs a scenario",
     ).argParser(positive),
     new Option("--instruments <file>", "kinds, currencies, multipliers, margins and fees, as for a backtest"),
     many("--instrument <field=value>", "one field of that file, such as ES:multiplier=50"),

@@ -36,13 +36,16 @@ export async function scenarioAtExchange(
   flags: StrategyFlags & NamedExchange,
   existing?: ExistingDesk,
 ): Promise<StrategyScenario> {
-  const { exchange, testnet, address, notify } = flags;
+  const { exchange, testnet, address, uncheckedKey, notify } = flags;
+  const fees = paperFeesOf(flags);
   const quote = onlyQuote(await quotesAt(flags, strategy.symbols, strategy.layers));
   const instruments = strategy.symbols.map((symbol) => ({ symbol }));
+  // Kraken allows a read every three seconds, and a comparison takes several for each instrument.
+  const reconcileEvery = exchange === "kraken" ? `${instruments.length}m` : undefined;
   return buildScenario(strategy, flags, {
     quote,
-    market: { venues: [{ name: exchange.toUpperCase(), exchange, testnet, address, instruments }] },
-    desk: { monitor: notify && { notify }, deadManSwitch: flags.deadManSwitch },
+    market: { venues: [{ name: exchange.toUpperCase(), exchange, testnet, address, uncheckedKey, fees, instruments }] },
+    desk: { monitor: notify && { notify }, reconcileEvery, deadManSwitch: flags.deadManSwitch },
     existing,
   });
 }
@@ -97,6 +100,14 @@ export function feesOf({ fee, makerFee = fee }: StrategyFlags): { makerBps?: num
   };
 }
 
+/** A venue's fees replace both of the exchange's rates, so a maker's alone would let takers trade for free. */
+function paperFeesOf(flags: StrategyFlags): ReturnType<typeof feesOf> | undefined {
+  if (flags.fee !== undefined) return feesOf(flags);
+  if (flags.makerFee !== undefined)
+    throw new UserError("--maker-fee needs --fee, the rate of orders that trade at once");
+  return undefined;
+}
+
 /** Puts the strategy on a desk in the market. @throws {UserError} */
 export function buildScenario(
   strategy: StrategyFile,
@@ -109,13 +120,18 @@ export function buildScenario(
   }: { quote: string; market: object; desk: object; existing?: ExistingDesk | undefined },
 ): StrategyScenario {
   const { name, path: file, symbols, parameters, isPortfolio, intervalMs } = strategy;
-  const { cash = CASH, duration } = flags;
+  const { cash = CASH, duration, leverage } = flags;
   const { limits, switches } = limitsOf(strategy, flags, existing);
+  if (leverage !== undefined && leverage > 1)
+    throw new UserError(
+      `--leverage above 1 needs a scenario, since a budget lends nothing. Put --print-scenario in its place, and save the output. Replace the desk's budget by credit: { ${quote}: ${Math.ceil(cash * (leverage - 1))} }, give the agent capital: ${cash} and leverage: ${leverage}, and bound its positions with the limit grossExposureMax`,
+    );
   const group = {
     file,
     desk: deskNameOf(name),
     strategy: name,
     barInterval: intervalMs && durationText(intervalMs),
+    leverage,
     parameters,
   };
   const fields = {

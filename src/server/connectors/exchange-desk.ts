@@ -38,6 +38,7 @@ import { earlierDesk } from "../../world/desk/earlier-desk.ts";
 import { CANDLE_SERVICE } from "../../agents/strategy/candle-service.ts";
 import type { Services } from "../../kernel/outside.ts";
 import { candleService } from "./candle-service.ts";
+import { assumedFeeLines } from "../../venues/remote/fee-rates.ts";
 
 const LOOK_MS = 200;
 /** Beyond this, as after the machine has slept, the desk would ask for the fills of the wrong time. */
@@ -101,6 +102,8 @@ export class ExchangeDesk implements DeskVenues {
         accounts.push(account);
         announce(`${name} trades ${isPaper ? "on paper" : "LIVE"} at ${exchangeText(spec, account.facts.account)}`);
         for (const caveat of account.facts.caveats ?? []) announce(`${spec.name}: ${caveat}`);
+        const remedy = isPaper ? "--fee and --maker-fee, or a venue's fees, replace them" : "fills bring the real ones";
+        for (const line of assumedFeeLines(account.facts.instruments)) log(`${spec.name}: ${line}; ${remedy}`);
         for (const { symbol, haltedAs } of account.facts.instruments)
           if (haltedAs !== undefined) announce(`${spec.name}: ${symbol} does not trade: ${printable(haltedAs)}`);
         const { deadManSwitch } = scenario.desks.find((desk) => desk.name === name) ?? {};

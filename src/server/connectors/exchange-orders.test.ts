@@ -138,3 +138,14 @@ test("a fill is reported even if the price of its fee never comes", async () => 
   await fills.onFill({ ...FILL, feeAsset: "KCS" });
   expect(told).toMatchObject([{ fill: { qtyLots: 10, feeUnits: 0 } }]);
 });
+
+test("a slow answer about a filled order also answers the query that came meanwhile", async () => {
+  const answer = Promise.withResolvers<Awaited<ReturnType<Connector["order"]>>>();
+  const order = vi.fn<Connector["order"]>().mockReturnValue(answer.promise);
+  const { orders, told } = lineWith({ order, fills: () => Promise.resolve([FILL]) });
+  const queries = [1, 2].map((query) => orders.query(0, ORDER.clientOrderId, query));
+  answer.resolve({ ...FILL, clientOrderId: "", filledQty: FILL.qty, status: "filled" });
+  await Promise.all(queries);
+  expect(told.filter(({ kind }) => kind === "status")).toMatchObject([{ query: 2, status: "done" }]);
+  expect(order).toHaveBeenCalledOnce();
+});

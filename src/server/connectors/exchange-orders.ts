@@ -232,7 +232,12 @@ export class ExchangeOrders {
       order.status !== "filled"
     )
       this.onOrder(named);
-    tell({ kind: "status", query, clientOrderId, status: order.status === "open" ? "working" : "done", filledLots });
+    // A filled order stays so. Asking again for a query that came meanwhile would only use up the rate limit.
+    const repeated =
+      order.status === "filled" && fetchedLots >= filledLots ? this.#queries.get(clientOrderId) : undefined;
+    if (repeated !== undefined) this.#queries.delete(clientOrderId);
+    const status = order.status === "open" ? "working" : "done";
+    tell({ kind: "status", query: repeated?.query ?? query, clientOrderId, status, filledLots });
   }
 
   onOrder(order: ExchangeOrder): void {

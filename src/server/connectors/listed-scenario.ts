@@ -174,7 +174,9 @@ function instrumentOf(typed: Typed, filters: InstrumentFilters, earlier: Journal
   const tick = commonStep(Number(filters.tick) > 0 ? filters.tick : typed.tick, earlier?.tick);
   const lot = commonStep(filters.lot, typed.lot, earlier?.lot);
   if (tick === "0" || lot === "0")
-    throw new UserError(`${typed.symbol}: the exchange states no grid, so give its tick and lot`);
+    throw new UserError(
+      `${typed.symbol}: the exchange states no grid, so give its tick and lot in a scenario (--print-scenario writes one)`,
+    );
   if (earlier !== undefined && Number(earlier.multiplier ?? 1) !== Number(filters.multiplier ?? 1))
     throw new UserError(
       `${typed.symbol}: expected a multiplier of ${earlier.multiplier ?? 1} as in the journal, found ${filters.multiplier ?? 1}`,

@@ -32,6 +32,7 @@ import { fractionOf } from "../../model/instrument-description.ts";
 import type { FeeDescription } from "../../model/instrument-description.ts";
 import { fixedFeesOf, OrderFee } from "../../model/order-fee.ts";
 import { Side } from "../../model/side.ts";
+import { withFeeRates } from "../../venues/remote/fee-rates.ts";
 
 /** How far behind the desk's last question about fills the history is kept. */
 const HISTORY_MS = 86_400_000;
@@ -76,7 +77,10 @@ export class PaperConnector implements Connector {
   async filters(): Promise<readonly InstrumentFilters[]> {
     const listed = (await this.#exchange.instruments?.()) ?? [];
     if (listed.length > 0)
-      this.#filters = listed.map((filters) => ({ ...filters, ...this.#ratesOf(filters), lot: this.#lotOf(filters) }));
+      this.#filters = listed.map((filters) => ({
+        ...withFeeRates(filters, this.#ratesOf(filters)),
+        lot: this.#lotOf(filters),
+      }));
     return this.#filters;
   }
 

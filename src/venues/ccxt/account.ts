@@ -47,7 +47,6 @@ interface Feature {
   readonly timeInForce?: Readonly<Record<string, boolean>>;
 }
 
-const NEEDED = ["createOrder", "cancelOrder", "fetchOrder", "fetchOpenOrders", "fetchMyTrades", "fetchBalance"];
 /** Where ccxt knows no page size. */
 const PAGE_ROWS = 50;
 /** Elsewhere the switch needs more than this call: a contract with the exchange, or a mark on each order. */
@@ -87,11 +86,8 @@ export class Account {
 
   /** @throws {UserError} if the account is not fit to trade on */
   async key(): Promise<KeyFacts> {
-    const { id, has, apiKey } = this.client;
+    const { id, apiKey } = this.client;
     const { testnet, uncheckedKey } = this.venue.options.spec;
-    const missing = NEEDED.filter((method) => (has[method] ?? false) === false);
-    if (missing.length > 0)
-      throw new UserError(`ccxt lacks ${missing.join(", ")} for ${id}: only paper trading is possible`);
     let cause = "";
     try {
       const withdrawalRights = await WITHDRAWAL_RIGHTS[id]?.(this.ask.bind(this), apiKey);
@@ -102,7 +98,7 @@ export class Account {
     }
     if (testnet !== true && uncheckedKey !== true)
       throw new UserError(
-        `the key's permissions cannot be read at ${id}: make sure that it cannot withdraw, then give the venue uncheckedKey: true${cause}`,
+        `the key's permissions cannot be read at ${id}: make sure that it cannot withdraw, then add --unchecked-key, or to a scenario's venue uncheckedKey: true${cause}`,
       );
     return { account: "", withdrawalRights: [] };
   }

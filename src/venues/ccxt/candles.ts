@@ -1,19 +1,25 @@
 import type { Exchange as Client, MarketInterface } from "ccxt";
 import { UserError } from "../../core/errors.ts";
 import type { CandleSpan, ExchangeCandle } from "../connector.ts";
-import { gatherCandle } from "../remote/gather-candle.ts";
+import { finishedCandles, type CandleRow } from "../candle-pages.ts";
 import { DAY_MS } from "./pages.ts";
+import type { Dialect } from "./dialect.ts";
 
-/** Where ccxt knows no page size. */
+/** Where ccxt knows no page size. Those that it knows may be too large, so no more than this is relied on. */
 const PAGE_ROWS = 100;
+const FINISHED = 6;
 
-/** See `Exchange.candles`. An empty page ends nothing: the market may be younger than the span, or have had no trades. */
+interface Features {
+  readonly fetchOHLCV?: { readonly limit?: number };
+}
+
+/** See `Exchange.candles`. */
 export async function readCandles(
   client: Client,
   market: MarketInterface,
   span: CandleSpan,
 ): Promise<ExchangeCandle[]> {
-  const { intervalMs, fromMs, toMs } = span;
+  const { intervalMs } = span;
   const names = client.has["fetchOHLCV"] === true ? Object.keys(client.timeframes ?? {}) : [];
   // Candles of more than a day do not begin at multiples of their length.
   const found = names
@@ -23,18 +29,36 @@ export async function readCandles(
     .at(0);
   if (found === undefined)
     throw new UserError(`${market.id}: ${client.id} has no candles that make up ${intervalMs / 1_000} s`);
-  const { limit = PAGE_ROWS } =
-    (client.features as { spot?: { fetchOHLCV?: { limit?: number } } } | undefined)?.spot?.fetchOHLCV ?? {};
-  const endMs = Math.min(Math.ceil(toMs / intervalMs), Math.floor(client.milliseconds() / intervalMs)) * intervalMs;
-  const candles = new Map<number, ExchangeCandle>();
-  for (let sinceMs = Math.ceil(fromMs / intervalMs) * intervalMs; sinceMs < endMs; sinceMs += limit * found.ms) {
-    for (const row of await client.fetchOHLCV(market.symbol, found.name, sinceMs, limit)) {
-      const [timeMs, open, high, low, close, volume] = row.map(Number);
-      if (timeMs < sinceMs || timeMs >= Math.min(endMs, sinceMs + limit * found.ms)) continue;
-      if (timeMs % found.ms !== 0)
-        throw new UserError(`${market.id}: the ${found.name} candles of ${client.id} are not aligned to UTC`);
-      gatherCandle(candles, intervalMs, { openMs: timeMs, open, high, low, close, volume });
-    }
-  }
-  return [...candles.values()];
+  const { spot, swap } = (client.features ?? {}) as { spot?: Features; swap?: { linear?: Features } };
+  let limit = (market.contract === true ? swap?.linear : spot)?.fetchOHLCV?.limit ?? PAGE_ROWS;
+  const read = async (firstMs: number): Promise<CandleRow[]> => {
+    const rows = (await client.fetchOHLCV(market.symbol, found.name, firstMs, limit)).map(rowOf);
+    if (rows.some(({ openMs }) => openMs % found.ms !== 0))
+      throw new UserError(`${market.id}: the ${found.name} candles of ${client.id} are not aligned to UTC`);
+    // An exchange with smaller pages than ccxt thinks may have kept the newest rows.
+    const mayLackOldest = rows.length >= PAGE_ROWS && rows.length < limit && rows[0].openMs > firstMs;
+    if (!mayLackOldest) return rows;
+    limit = rows.length;
+    return read(firstMs);
+  };
+  return finishedCandles(span, {
+    rowMs: found.ms,
+    rowsCovered: Math.min(limit, PAGE_ROWS),
+    nowMs: client.milliseconds(),
+    read,
+  });
+}
+
+/** ccxt drops the exchange's word on whether a candle is finished. This makes it a seventh column. */
+export function markFinishedCandles(client: Client, { isCandleFinished }: Dialect): void {
+  if (isCandleFinished === undefined) return;
+  const parse = client.parseOHLCV.bind(client);
+  client.parseOHLCV = (row: unknown[], market) =>
+    Object.assign(parse(row, market), { [FINISHED]: isCandleFinished(row) });
+}
+
+function rowOf(row: readonly unknown[]): CandleRow {
+  const [openMs, open, high, low, close, volume] = row.map(Number);
+  const mark = row[FINISHED];
+  return { openMs, open, high, low, close, volume, isFinished: typeof mark === "boolean" ? mark : undefined };
 }

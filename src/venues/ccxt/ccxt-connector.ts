@@ -1,5 +1,4 @@
 import type { Exchange as Client, MarketInterface } from "ccxt";
-import { UserError } from "../../core/errors.ts";
 import type {
   AccountFacts,
   AccountListener,
@@ -22,12 +21,13 @@ import type { Account, FeeRates, FillQuery, FillRow, OrderRow } from "./account.
 import { baseQty, decimalOf, exchangeQty } from "./amounts.ts";
 import type { CcxtVenue } from "./ccxt-venue.ts";
 import { checkCredentials } from "./key-permissions.ts";
-import { filtersOf, TICK_SIZE } from "./listing.ts";
+import { filtersOf } from "./listing.ts";
 import { refuseRounding, unsupported } from "./order-checks.ts";
 import { DAY_MS } from "./pages.ts";
 import type { RequestKind } from "./rate-bucket.ts";
 import { SocketSession } from "./socket-session.ts";
 import { tokenPrice } from "./token-price.ts";
+import { withFeeRates } from "../remote/fee-rates.ts";
 
 const SUBSCRIBE_MS = 15_000;
 const POLL_PAUSE_MS = 250;
@@ -85,16 +85,13 @@ export class CcxtConnector implements Connector {
   }
 
   async describe(): Promise<AccountFacts> {
-    const { id, precisionMode } = this.#client;
-    if (this.#contracts.length > 0 && this.#account.position === undefined)
-      throw new UserError(
-        `perpetuals of ${id} can be traded on paper only: live trading has binance-usdm, okx-perp and bybit-perp`,
-      );
-    if (precisionMode !== TICK_SIZE) throw new UserError(`${id} has no fixed ticks: only paper trading is possible`);
     const key = await this.#run("read", () => this.#account.key());
     // Shows a wrong key or an unsupported position mode before the desk starts.
     await this.holdings();
-    return { ...key, instruments: await this.#filters() };
+    const caveats = [...(key.caveats ?? [])];
+    if (this.#account.placeStop === undefined)
+      caveats.push("no stop rests there, so only a running desk protects a position");
+    return { ...key, caveats, instruments: await this.#filters() };
   }
 
   async filters(): Promise<readonly InstrumentFilters[]> {
@@ -190,7 +187,7 @@ export class CcxtConnector implements Connector {
     const { symbol, orderId = sent?.orderId, isStop = sent?.isStop } = reference;
     const searchMs = isStop === true ? STOP_SEARCH_MS : SEARCH_MS;
     const sinceMs = sent === undefined ? this.nowMs() - searchMs : sent.atMs - SEARCH_MARGIN_MS;
-    const row = await this.#run("read", () =>
+    const row = await this.#run("query", () =>
       this.#account.order(this.#market(symbol), { ...reference, orderId, isStop }, sinceMs),
     );
     return row && this.#orderOf(symbol, row);
@@ -202,7 +199,8 @@ export class CcxtConnector implements Connector {
   }
 
   async fills(symbol: string, of: FillQuery): Promise<readonly ExchangeFill[]> {
-    const rows = await this.#run("read", () => this.#account.fills(this.#market(symbol), of));
+    const kind = "orderId" in of ? "query" : "read";
+    const rows = await this.#run(kind, () => this.#account.fills(this.#market(symbol), of));
     const wanted = rows.filter((row) => ("sinceMs" in of ? row.timeMs >= of.sinceMs : row.orderId === of.orderId));
     // Pages overlap if a fill comes while they are read.
     const distinct = new Map(wanted.map((row) => [`${row.orderId} ${row.fillId}`, this.#fillOf(symbol, row)]));
@@ -257,7 +255,7 @@ export class CcxtConnector implements Connector {
       this.#fees = { dueMs: this.nowMs() + FEES_MS, rates };
     }
     const { dialect } = this.#venue.options;
-    return markets.map((market, i) => ({ ...filtersOf(this.#symbols[i], market, dialect), ...this.#fees.rates[i] }));
+    return markets.map((market, i) => withFeeRates(filtersOf(this.#symbols[i], market, dialect), this.#fees.rates[i]));
   }
 
   async #subscribe(session: SocketSession, listener: AccountListener, onReady: () => void): Promise<void> {

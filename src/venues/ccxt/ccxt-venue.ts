@@ -6,6 +6,8 @@ import { nearest } from "../../core/suggestion.ts";
 import type { ExchangeKeys, ExchangeSpec } from "../connector.ts";
 import type { Dialect, Params } from "./dialect.ts";
 import { Transport } from "./transport.ts";
+import { UNUSABLE_METHODS } from "./support.ts";
+import { markFinishedCandles } from "./candles.ts";
 
 /** Checks of quiet books leave most of the rate limit to orders: they are this many usual requests, and this long, apart. */
 const BOOK_CHECK_GAP = { requests: 5, msMin: 500 };
@@ -67,6 +69,8 @@ export class CcxtVenue {
       }, ms).unref();
     };
     this.transport.attach(client, signal);
+    for (const method of UNUSABLE_METHODS.get(spec.exchange) ?? []) client.has[method] = false;
+    markFinishedCandles(client, dialect);
     dialect.prepare?.(client, kind);
     return client;
   }

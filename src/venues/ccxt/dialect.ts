@@ -31,6 +31,10 @@ export interface Dialect {
   readonly windowMs?: number;
   /** The limit that a request counts against; one for all by default. */
   bucket?(path: string, method: string): string;
+  /** Whether the default limit is a counter that falls steadily, and is empty after `windowMs`. */
+  readonly hasCallCounter?: boolean;
+  /** See `CandleRow.isFinished`. The row is the exchange's own. */
+  readonly isCandleFinished?: (row: readonly unknown[]) => boolean;
   /** Corrects ccxt's cost of a request. */
   costMs?(bucket: string, usualMs: number, params: Params): number;
   /** The share of a limit that is used according to the headers, and when it resets. */

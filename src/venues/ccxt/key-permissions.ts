@@ -67,13 +67,6 @@ export function cannotTrade(permission: string): UserError {
 }
 
 export function checkCredentials({ id, requiredCredentials }: Client, { passphrase = "" }: ExchangeKeys): void {
-  const others = Object.entries(requiredCredentials).flatMap(([name, isRequired]) =>
-    isRequired && !["apiKey", "secret", "password"].includes(name) ? [name] : [],
-  );
-  if (others.length > 0)
-    throw new UserError(
-      `${id} signs with ${others.join(" and ")}, not with an API key alone: only paper trading is possible`,
-    );
   if (requiredCredentials.password && passphrase === "")
     throw new UserError(`${id} needs the key's passphrase: set it beside the key, with the suffix _API_PASSPHRASE`);
 }

@@ -3,6 +3,8 @@ import type { InstrumentFilters } from "../connector.ts";
 import { baseQty, decimalOf } from "./amounts.ts";
 import type { Dialect, Params } from "./dialect.ts";
 
+/** This folder hooks into ccxt's internals, which change between patch releases. */
+export const CCXT_RELEASE = { version: "4.5.92", date: "2026-11-04" } as const;
 /** ccxt's `precisionMode` in which a precision is a step. */
 export const TICK_SIZE = 4;
 
@@ -27,6 +29,7 @@ export function filtersOf(symbol: string, market: MarketInterface, dialect: Dial
     ...(market.contract === true && dialect.hasReduceOnly !== true && { lacksReduceOnly: true }),
     ...(market.active === false && { haltedAs: word }),
     ...(maker !== undefined && taker !== undefined && { makerFee: decimalOf(maker), takerFee: decimalOf(taker) }),
+    feesAssumedFrom: `ccxt's release of ${CCXT_RELEASE.date}`,
     ...dialect.filters?.(market),
   };
 }

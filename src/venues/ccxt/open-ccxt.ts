@@ -15,11 +15,9 @@ import { COINBASE, CoinbaseAccount } from "./dialects/coinbase.ts";
 import { KRAKEN, KrakenAccount } from "./dialects/kraken.ts";
 import { OKX, OkxAccount } from "./dialects/okx.ts";
 import { ccxtFeed } from "./feed.ts";
-import { filtersOf, TICK_SIZE } from "./listing.ts";
+import { CCXT_RELEASE, filtersOf, TICK_SIZE } from "./listing.ts";
 import { USUAL_EXCHANGES } from "../connector.ts";
-
-/** This folder hooks into ccxt's internals, which change between patch releases. */
-const VERSION = "4.5.92";
+import { paperOnlyError, UNSUPPORTED } from "./support.ts";
 
 /** Regional entities, such as `okxus` and `bybiteu`, share their parent's protocol. */
 const dialects = (): readonly (readonly [ids: RegExp, Dialect, typeof Account])[] => [
@@ -36,9 +34,11 @@ const dialects = (): readonly (readonly [ids: RegExp, Dialect, typeof Account])[
  */
 export async function openCcxt(spec: ExchangeSpec): Promise<Exchange & { readonly venue: CcxtVenue }> {
   const { name, exchange, instruments } = spec;
+  const obstacle = UNSUPPORTED.get(exchange);
+  if (obstacle !== undefined) throw new UserError(`${name}: ${exchange} is not supported: ${obstacle}`);
   const { default: ccxt } = await withOptionalPackages(
     `the exchange ${exchange}`,
-    [`ccxt@${VERSION}`],
+    [`ccxt@${CCXT_RELEASE.version}`],
     () => import("ccxt"),
   );
   const ids = ccxt.exchanges as unknown as readonly string[];
@@ -60,8 +60,12 @@ export async function openCcxt(spec: ExchangeSpec): Promise<Exchange & { readonl
   const Client = (Reflect.get(ccxt.pro, id) ?? Reflect.get(ccxt, id)) as ClientClass;
   const [, dialect = {}, AccountClass = Account] = dialects().find(([known]) => known.test(id)) ?? [];
   const venue = new CcxtVenue({ spec, kind, dialect, Client });
-  if (venue.client(AbortSignal.abort()).has[kind] !== true)
-    throw new UserError(`${name}: ccxt has no ${kind === "spot" ? "spot markets" : "perpetuals"} at ${id}`);
+  const offline = venue.client(AbortSignal.abort());
+  if (offline.has[kind] !== true) {
+    const hint = offline.has["swap"] === true ? `; its perpetuals are ${id}-perp` : "";
+    throw new UserError(`${name}: ccxt has no ${kind === "spot" ? "spot markets" : "perpetuals"} at ${id}${hint}`);
+  }
+  const noAccounts = "position" in AccountClass.prototype ? undefined : paperOnlyError(offline, kind);
   const read = <T>(act: (client: CcxtClient) => T | Promise<T>): Promise<T> =>
     venue.transport.run("read", async () => {
       const client = venue.client(new AbortController().signal);
@@ -82,7 +86,11 @@ export async function openCcxt(spec: ExchangeSpec): Promise<Exchange & { readonl
         return client.precisionMode === TICK_SIZE ? listed : listed.map((each) => ({ ...each, tick: "0", lot: "0" }));
       }),
     candles: (symbol, span) => read((client) => readCandles(client, venue.marketOf(client, symbol), span)),
-    connector: (keys) => new CcxtConnector(venue, AccountClass, keys),
+    noAccounts,
+    connector: (keys) => {
+      if (noAccounts !== undefined) throw noAccounts;
+      return new CcxtConnector(venue, AccountClass, keys);
+    },
   };
 }
 

@@ -1,18 +1,21 @@
-export type RequestKind = "read" | "order" | "exit" | "cancel";
+/** A `query` is a read about one order, which the desk waits for. */
+export type RequestKind = "read" | "query" | "order" | "exit" | "cancel";
 
 /** The share of a limit that each kind may fill. Reads can wait, and cancels must always find room. */
-const SHARES: Readonly<Record<RequestKind, number>> = { read: 0.7, order: 0.8, exit: 0.9, cancel: 1 };
+const SHARES: Readonly<Record<RequestKind, number>> = { read: 0.7, query: 0.7, order: 0.8, exit: 0.9, cancel: 1 };
 /** Room that a cancel has asked for in vain is kept for it this long. */
 const HEAD_START_MS = 300;
 /** A request without an answer is taken to have arrived after this long, so that it cannot hold up cancels for longer. */
 const TRAVEL_MS_MAX = 3_000;
+
+export type RateLimit = Pick<RateBucket, "windowMs" | "take" | "observe"> & Partial<Pick<RateBucket, "answered">>;
 
 /** One rate limit, as a sliding window. As in ccxt, a request's cost is the time that it takes up at the highest rate. */
 export class RateBucket {
   readonly windowMs: number;
   /** In order of `atMs`, the latest time at which the exchange may have counted a request. */
   readonly #sent: { readonly takenMs: number; atMs: number; readonly costMs: number }[] = [];
-  readonly #closedUntilMs = { read: 0, order: 0, exit: 0, cancel: 0 };
+  readonly #closedUntilMs = { read: 0, query: 0, order: 0, exit: 0, cancel: 0 };
   #usedMs = 0;
 
   constructor(windowMs: number) {
@@ -50,7 +53,7 @@ export class RateBucket {
 
   /** Takes the exchange's own count, which includes other clients of the account. */
   observe(share: number, untilMs: number): void {
-    for (const kind of ["read", "order", "exit", "cancel"] as const)
+    for (const kind of ["read", "query", "order", "exit", "cancel"] as const)
       if (share >= SHARES[kind]) this.#closedUntilMs[kind] = Math.max(this.#closedUntilMs[kind], untilMs);
   }
 }

@@ -7,8 +7,10 @@ import { readRetryAfterMs } from "../../store/retry-after.ts";
 import { ConnectorError } from "../connector.ts";
 import type { Dialect, RawAnswer } from "./dialect.ts";
 import { messageOf, MissingRoute, outcomeOf, reasonOf } from "./outcome.ts";
-import type { RequestKind } from "./rate-bucket.ts";
+import type { RateLimit, RequestKind } from "./rate-bucket.ts";
 import { RateBucket } from "./rate-bucket.ts";
+import { CallCounter } from "./call-counter.ts";
+import { regionAdvice } from "../remote/region-advice.ts";
 
 const TIMEOUT_MS = 10_000;
 const WINDOW_MS = 2_000;
@@ -40,7 +42,7 @@ export class Transport {
   readonly #dialect: Dialect;
   readonly #address: string | undefined;
   readonly #nowMs: () => number;
-  readonly #buckets = new Map<string, RateBucket>();
+  readonly #buckets = new Map<string, RateLimit>();
   /** ccxt catches its own errors by class, so they are replaced only when they leave it. */
   readonly #failures = new WeakMap<Error, { readonly error: ConnectorError; readonly isOrder: boolean }>();
   #bannedUntilMs = 0;
@@ -84,7 +86,8 @@ export class Transport {
     client.fetchImplementation = (url: string, init: RequestInit) => this.#send(url, init, signal);
     client.fetch2 = async (path: string, api, method = "GET", params = {}, config = {}): Promise<unknown> => {
       const name = this.#dialect.bucket?.(path, method) ?? "";
-      const bucket = this.#buckets.get(name) ?? new RateBucket(windowMs);
+      const Limit = name === "" && this.#dialect.hasCallCounter === true ? CallCounter : RateBucket;
+      const bucket: RateLimit = this.#buckets.get(name) ?? new Limit(windowMs);
       this.#buckets.set(name, bucket);
       const cost = Number(client.calculateRateLimiterCost(api ?? [], method, path, params, config));
       // ccxt rates requests as free where it does not model their limit.
@@ -98,7 +101,7 @@ export class Transport {
           this.#failures.set(error, { error: this.#judge(error, attempt, bucket), isOrder: attempt.isOrder });
         throw error;
       } finally {
-        bucket.answered({ takenMs, nowMs: performance.now() });
+        bucket.answered?.({ takenMs, nowMs: performance.now() });
         const usage = attempt.answer && this.#dialect.usage?.(attempt.answer.headers, this.#nowMs());
         if (usage !== undefined && usage.forMs > 0) bucket.observe(usage.share, performance.now() + usage.forMs);
       }
@@ -109,10 +112,10 @@ export class Transport {
    * An order never waits for room. Nor does a cancel, which the caller repeats, unless that would lose its progress.
    * @returns when the bucket took the request
    */
-  async #admit(bucket: RateBucket, costMs: number, signal: AbortSignal): Promise<number> {
+  async #admit(bucket: RateLimit, costMs: number, signal: AbortSignal): Promise<number> {
     const operation = operations.getStore() ?? { kind: "read" as const, requests: 0 };
     const { kind } = operation;
-    const mayWait = kind === "read" || (kind === "cancel" && operation.requests++ > 0);
+    const mayWait = kind === "read" || kind === "query" || (kind === "cancel" && operation.requests++ > 0);
     const untilMs = performance.now() + Math.max(TIMEOUT_MS, bucket.windowMs);
     for (;;) {
       const nowMs = performance.now();
@@ -156,11 +159,13 @@ export class Transport {
     }
   }
 
-  #judge(error: Error, { isSent, isOrder, answer }: Attempt, bucket: RateBucket): ConnectorError {
+  #judge(error: Error, { isSent, isOrder, answer }: Attempt, bucket: RateLimit): ConnectorError {
     if (answer?.status === 404)
       return new MissingRoute("refused", `HTTP 404: ${messageOf(error)}`, {
         reason: isOrder ? "invalidFlags" : undefined,
       });
+    const advice = answer && regionAdvice(answer);
+    if (advice !== undefined) return new ConnectorError("refused", `${advice} (${messageOf(error)})`);
     const outcome = isSent ? outcomeOf(error, answer, this.#dialect) : "refused";
     if (outcome !== "limited" || answer === undefined)
       return new ConnectorError(outcome, messageOf(error), {

@@ -2,7 +2,7 @@ import { z } from "zod";
 import { UserError } from "../../core/errors.ts";
 import { amount } from "../ccxt/amounts.ts";
 import type { CandleSpan, ExchangeCandle, ExchangeSpec, InstrumentFilters } from "../connector.ts";
-import { gatherCandle } from "../remote/gather-candle.ts";
+import { finishedCandles, type CandleRow } from "../candle-pages.ts";
 import { productRow } from "./answers.ts";
 import type { CoinbaseRest } from "./rest.ts";
 
@@ -10,7 +10,7 @@ const GRANULARITIES_MS = [86_400_000, 21_600_000, 3_600_000, 900_000, 300_000, 6
 const number = amount.transform(Number);
 const PAGE_CANDLES = 300;
 /** The lowest tier's. */
-const USUAL_FEES = { makerFee: "0.004", takerFee: "0.006" };
+const USUAL_FEES = { makerFee: "0.004", takerFee: "0.006", feesAssumedFrom: "tradeswarm's table of 2026-12" };
 
 /** Coinbase's name for a symbol that is written BTC-USD, BTC/USD or BTCUSD. */
 export function productIdOf({ instruments }: ExchangeSpec, symbol: string): string {
@@ -33,32 +33,26 @@ export async function readTimeMs(rest: CoinbaseRest): Promise<number> {
 }
 
 /** See `Exchange.candles`. An interval without trades has no candle. */
-export async function readCandles(
-  rest: CoinbaseRest,
-  productId: string,
-  { intervalMs, fromMs, toMs }: CandleSpan,
-): Promise<ExchangeCandle[]> {
+export async function readCandles(rest: CoinbaseRest, productId: string, span: CandleSpan): Promise<ExchangeCandle[]> {
+  const { intervalMs } = span;
   const stepMs = GRANULARITIES_MS.find((each) => intervalMs % each === 0);
   if (stepMs === undefined)
     throw new UserError(`${productId}: Coinbase has candles of whole minutes, not of ${intervalMs / 1_000} s`);
-  const endMs = Math.min(Math.ceil(toMs / intervalMs), Math.floor((await readTimeMs(rest)) / intervalMs)) * intervalMs;
-  const candles = new Map<number, ExchangeCandle>();
-  for (
-    let firstMs = Math.max(0, Math.ceil(fromMs / intervalMs)) * intervalMs;
-    firstMs < endMs;
-    firstMs += PAGE_CANDLES * stepMs
-  ) {
-    const lastMs = Math.min(endMs, firstMs + PAGE_CANDLES * stepMs) - 1_000;
-    const [start, end] = [firstMs, lastMs].map((timeMs) => new Date(timeMs).toISOString());
+  const read = async (firstMs: number, lastMs: number): Promise<CandleRow[]> => {
+    const start = new Date(firstMs).toISOString();
+    const end = new Date(Math.min(lastMs + stepMs, firstMs + PAGE_CANDLES * stepMs) - 1_000).toISOString();
     const rows = await rest.send(
       { path: `/products/${productId}/candles?granularity=${stepMs / 1_000}&start=${start}&end=${end}` },
       z.array(z.array(number).min(6)),
     );
-    for (const [seconds, low, high, open, close, volume] of rows.sort((one, other) => one[0] - other[0])) {
-      const openMs = 1_000 * seconds;
-      if (openMs >= firstMs && openMs <= lastMs)
-        gatherCandle(candles, intervalMs, { openMs, open, high, low, close, volume });
-    }
-  }
-  return [...candles.values()];
+    return rows.map(([seconds, low, high, open, close, volume]) => ({
+      openMs: 1_000 * seconds,
+      open,
+      high,
+      low,
+      close,
+      volume,
+    }));
+  };
+  return finishedCandles(span, { rowMs: stepMs, rowsCovered: PAGE_CANDLES, nowMs: await readTimeMs(rest), read });
 }

@@ -23,6 +23,7 @@ import { toUuid } from "./client-ids.ts";
 import { HEARTBEAT_SECONDS } from "./fix-profile.ts";
 import { productIdOf, readFilters, readTimeMs } from "./market-reads.ts";
 import type { CoinbaseRest } from "./rest.ts";
+import { withFeeRates } from "../remote/fee-rates.ts";
 
 const POLL_MS = 100;
 const SEEN_MAX = 20_000;
@@ -63,14 +64,14 @@ export class CoinbaseConnector implements Connector {
     const accounts = await this.#signed.send({ path: "/accounts" }, accountRows);
     if (this.#spec.testnet !== true && this.#spec.uncheckedKey !== true)
       throw new UserError(
-        "Coinbase Exchange does not show whether the key may withdraw: make sure that it lacks the permission Transfer, then give the venue uncheckedKey: true",
+        "Coinbase Exchange does not show whether the key may withdraw: make sure that it lacks the permission Transfer, then add --unchecked-key, or to a scenario's venue uncheckedKey: true",
       );
     return { account: accounts.at(0)?.profile_id ?? "", withdrawalRights: [], instruments: await this.filters() };
   }
 
   async filters(): Promise<readonly InstrumentFilters[]> {
     const fees = await this.#signed.send({ path: "/fees" }, feesAnswer);
-    return (this.#filters = (await readFilters(this.#keyless, this.#spec)).map((each) => ({ ...each, ...fees })));
+    return (this.#filters = (await readFilters(this.#keyless, this.#spec)).map((each) => withFeeRates(each, fees)));
   }
 
   listen(listener: AccountListener): Promise<void> {

@@ -25,6 +25,7 @@ import { NO_SUCH_SYMBOL, readListings, stopLimitOf } from "./listings.ts";
 import type { BinanceRest, Query } from "./rest.ts";
 import { RECV_WINDOW_MS } from "./rest.ts";
 import type { UserSocket } from "./user-socket.ts";
+import { withFeeRates } from "../../remote/fee-rates.ts";
 
 export const PAGE_ROWS = 1_000;
 export const DAY_MS = 86_400_000;
@@ -101,7 +102,9 @@ export abstract class BinanceConnector {
         if (rates !== undefined) this.#fees.set(quote, rates);
       }
     }
-    return listings.map(({ filters, requests }) => ({ ...filters, ...requests, ...this.#fees.get(filters.quote) }));
+    return listings.map(({ filters, requests }) =>
+      withFeeRates({ ...filters, ...requests }, this.#fees.get(filters.quote)),
+    );
   }
 
   async band(symbol: string): Promise<PriceBand | undefined> {

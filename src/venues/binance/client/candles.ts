@@ -2,7 +2,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { UserError } from "../../../core/errors.ts";
 import type { CandleSpan, ExchangeCandle } from "../../connector.ts";
-import { gatherCandle } from "../../remote/gather-candle.ts";
+import { finishedCandles, type CandleRow } from "../../candle-pages.ts";
 import { ConnectorError } from "../../connector.ts";
 import { amountField } from "./answers.ts";
 import type { BinanceMarket } from "./listings.ts";
@@ -38,7 +38,7 @@ export async function readCandles(
   symbol: string,
   span: CandleSpan,
 ): Promise<ExchangeCandle[]> {
-  const { intervalMs, fromMs, toMs } = span;
+  const { intervalMs } = span;
   const found = Object.entries(SECONDS).find(
     ([name, seconds]) => intervalMs % (seconds * 1_000) === 0 && (name !== "1s" || market === "spot"),
   );
@@ -48,21 +48,15 @@ export async function readCandles(
     );
   const [interval, seconds] = found;
   if (!rest.budget.hasClock) await patiently(() => rest.synchronize());
-  const endTime = Math.min(Math.ceil(toMs / intervalMs), Math.floor(rest.budget.nowMs / intervalMs)) * intervalMs - 1;
-  const candles = new Map<number, ExchangeCandle>();
-  for (let startTime = Math.max(0, Math.ceil(fromMs / intervalMs)) * intervalMs; startTime < endTime;) {
+  const read = async (startTime: number, endTime: number): Promise<CandleRow[]> => {
     const query = { symbol, interval, startTime, endTime, limit: ROWS[market] };
-    const answer = await patiently(() =>
+    const page = await patiently(() =>
       rest.send({ path: "klines", query, weight: 2, kind: "history", security: "none" }, rows),
     );
-    const page = answer.filter(([timeMs]) => timeMs >= query.startTime && timeMs <= endTime);
-    for (const [timeMs, open, high, low, close, volume] of page) {
-      gatherCandle(candles, intervalMs, { openMs: timeMs, open, high, low, close, volume });
-      startTime = timeMs + seconds * 1_000;
-    }
-    if (page.length < query.limit) break;
-  }
-  return [...candles.values()];
+    return page.map(([openMs, open, high, low, close, volume]) => ({ openMs, open, high, low, close, volume }));
+  };
+  // Binance skips the time in which it has no rows.
+  return finishedCandles(span, { rowMs: seconds * 1_000, rowsCovered: Infinity, nowMs: rest.budget.nowMs, read });
 }
 
 async function patiently<Answer>(ask: () => Promise<Answer>): Promise<Answer> {

@@ -102,7 +102,7 @@ export function listingOf(row: z.infer<typeof symbolAnswer>, market: BinanceMark
       ...((hasMarketStops || hasLimitStops) && { stops: row.ocoAllowed ? "withTarget" : "alone" }),
       ...(row.status !== "TRADING" && { haltedAs: row.status }),
       ...(row.pointValue === undefined
-        ? USUAL_FEES[market]
+        ? { ...USUAL_FEES[market], feesAssumedFrom: "tradeswarm's table of 2026-12" }
         : { multiplier: row.pointValue, feePerContract: row.feePerContract }),
     },
   };

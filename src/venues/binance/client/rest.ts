@@ -6,6 +6,7 @@ import type { ExchangeKeys } from "../../connector.ts";
 import { ConnectorError } from "../../connector.ts";
 import { parseAnswer } from "./answers.ts";
 import type { RequestBudget, RequestKind } from "./request-budget.ts";
+import { regionAdvice } from "../../remote/region-advice.ts";
 
 export const RECV_WINDOW_MS = 5_000;
 /** Binance waits 10 s for its matching engine before it answers that the outcome is unknown. */
@@ -128,7 +129,9 @@ export class BinanceRest {
       const [issue] = answer.error.issues;
       throw new ConnectorError("unknown", `${path}: unexpected answer at "${issue.path.join(".")}": ${issue.message}`);
     }
-    const message = `${path}: HTTP ${status}${code === 0 ? "" : `, ${code} ${msg}`}`;
+    const message = `${path}: HTTP ${status}${code === 0 && msg === "" ? "" : `, ${code} ${msg}`}`;
+    const advice = regionAdvice({ status, text: msg });
+    if (advice !== undefined) throw new ConnectorError("refused", `${advice} (${message})`);
     if (retryAfterMs > 0) throw new ConnectorError("limited", message, { retryAfterMs });
     const cause = replaceFailure.safeParse(body).data?.data;
     if (cause !== undefined && status < 500) throw errorOf(cause.code, cause.msg);

@@ -119,6 +119,8 @@ export class BybitAccount extends BybitOrders {
           userID: amount,
           uta: amount,
           readOnly: amount,
+          // Days that a key without bound addresses has left.
+          deadlineDay: z.number().catch(0),
           permissions: z.object({
             Wallet: z.array(z.string()),
             Spot: rights,
@@ -136,6 +138,9 @@ export class BybitAccount extends BybitOrders {
       throw cannotTrade("ContractTrade: Order");
     return {
       account: result.userID,
+      ...(result.deadlineDay > 0 && {
+        caveats: [`the key expires in ${result.deadlineDay} days: replace it in time, or bind it to an IP address`],
+      }),
       withdrawalRights: result.permissions.Wallet.filter((right) => /Withdraw|SubMemberTransfer/.test(right)),
     };
   }

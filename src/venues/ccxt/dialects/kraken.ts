@@ -18,6 +18,8 @@ const LOCKOUT_MS = 180_000;
 const CHECKSUM_LEVELS = 10;
 const PAGE_ROWS = 50;
 const ORDERS_REMEMBERED = 10_000;
+/** Kraken's listing has no fees, and ccxt's own table has a third of these. */
+const USUAL_FEES = { makerFee: "0.004", takerFee: "0.008", feesAssumedFrom: "Kraken's first tier of 2026-08-15" };
 
 interface Frame {
   readonly method?: string;
@@ -41,6 +43,7 @@ export const KRAKEN: Dialect = {
   filters({ info }) {
     const { tick_size: tick, status } = info as Params;
     return {
+      ...USUAL_FEES,
       stops: "alone",
       ...(typeof tick === "string" && { tick: decimalOf(tick) }),
       ...(status === "limit_only" && { haltedAs: undefined, stops: undefined }),
@@ -49,7 +52,10 @@ export const KRAKEN: Dialect = {
   banMs: ({ text }) => (text.includes("EGeneral:Temporary lockout") ? LOCKOUT_MS : undefined),
   /** The lowest tier's counter holds 15 calls, and loses one every three seconds. */
   windowMs: 45_000,
-  bucket: (path) => (/^(?:Add|Cancel|Time|Asset|OHLC)/.test(path) ? path : ""),
+  bucket: (path) => (/^(?:Add|Cancel|Time|Asset|OHLC|Depth|Ticker)/.test(path) ? path : ""),
+  hasCallCounter: true,
+  // Kraken's last row is always unfinished.
+  isCandleFinished: () => false,
   depth: 100,
   continuity(client, market) {
     const numbered = consecutive("sequence");
@@ -122,7 +128,11 @@ export class KrakenAccount extends Account {
       {},
       z.object({ result: z.record(z.string(), z.object({ balance: amount })) }),
     );
-    return Object.entries(result).map(([id, { balance }]) => ({ asset: this.#assetOf(id), total: balance }));
+    const idsByAsset = Map.groupBy(Object.keys(result), (id) => this.#assetOf(id));
+    return Array.from(idsByAsset, ([asset, names]) => ({
+      asset,
+      total: decimalSum(...names.map((id) => result[id].balance)),
+    }));
   }
 
   /** The ledger names no market, so a trade is told by the assets of the rows that share its reference. */
@@ -212,8 +222,9 @@ export class KrakenAccount extends Account {
     return { ...super.orderRow(order), ...(`${descr?.ordertype} ${misc}`.includes("stop") && { isStop: true }) };
   }
 
+  /** Auto Earn shows ether as `ETH.F`, and lets it be sold as `ETH`. Coins with other suffixes must be unstaked first. */
   #assetOf(id: string): string {
-    return this.client.safeCurrencyCode(id) ?? id;
+    return (this.client.safeCurrencyCode(id) ?? id).replace(/\.F$/, "");
   }
 
   /** The history has all markets together. By default it merges a taker's fills, which the stream reports one by one. */

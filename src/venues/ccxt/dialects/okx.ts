@@ -18,6 +18,7 @@ import { fillRow, OkxOrders, orderRow } from "./okx-orders.ts";
 
 /** The bills of trades, liquidations, funding and deleveraging. */
 const OF_POSITION = new Set(["2", "5", "8", "9"]);
+const CANDLE_CONFIRM = 8;
 const EXPIRY_MS = 5_000;
 /** Timeouts, system errors, a duplicate id, and a failure that gives no code for the order. */
 const UNKNOWN = new Set(["0", "1", "2", "50001", "50004", "50013", "50026", "51016", "51054", "51149", "51412"]);
@@ -66,6 +67,7 @@ export const OKX: Dialect = {
     // The limit of a spot market order is in dollars, which ccxt takes for the quote asset.
     return { stops: "withTarget", ...(!market.quote.startsWith("USD") && { maxNotional: "0" }) };
   },
+  isCandleFinished: (row) => row[CANDLE_CONFIRM] === "1",
   bucket: (path, method) => `${method} ${path}`,
   continuity() {
     let last: number | undefined;
