@@ -5,6 +5,8 @@ import { withStoreUrls } from "../store/s3/store-paths.ts";
 import { READER_GONE } from "./shell/interrupt.ts";
 import { createProgram } from "./program.ts";
 import { styled } from "./shell/terminal.ts";
+import { useProxy } from "../store/proxy.ts";
+import { readProxySettings } from "../store/proxy-settings.ts";
 
 /** Runs one command line. @returns the exit code */
 export async function main(args: readonly string[]): Promise<number> {
@@ -12,6 +14,7 @@ export async function main(args: readonly string[]): Promise<number> {
   process.stdout.on("error", endWithReader);
   // A closed stderr must not abort the command.
   process.stderr.on("error", () => undefined);
+  followProxySettings();
   const staging = args.some((arg) => arg.includes("s3://"))
     ? new (await import("./shell/staging.ts")).Staging()
     : undefined;
@@ -30,6 +33,17 @@ export async function main(args: readonly string[]): Promise<number> {
   // The journal of a run that failed is worth keeping, too.
   await staging?.finish().catch(fail);
   return exitCode;
+}
+
+/** A setting that is meant for other programs, such as a SOCKS proxy, must not stop a backtest or a kill. */
+function followProxySettings(): void {
+  try {
+    const settings = readProxySettings(process.env);
+    if (settings !== undefined) useProxy(settings);
+  } catch (error) {
+    if (!(error instanceof UserError)) throw error;
+    process.stderr.write(`warning: no proxy is used. ${error.message}\n`);
+  }
 }
 
 /** @returns the exit code @throws the error if it is a bug */

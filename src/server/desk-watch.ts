@@ -62,6 +62,10 @@ export class DeskWatch {
     return new DeskWatch(server, sender, news && new DeskNews(desks[0], sender, news));
   }
 
+  get chatProblems(): readonly string[] {
+    return this.#sender?.chatProblems ?? [];
+  }
+
   async close(): Promise<void> {
     this.#news?.close();
     await this.#sender?.close();

@@ -4,7 +4,8 @@ import type { Exchange, ExchangeSpec } from "./connector.ts";
 import { UserError } from "../core/errors.ts";
 import { didYouMean } from "../core/suggestion.ts";
 import { USUAL_EXCHANGES } from "./connector.ts";
-import { isLocal } from "./local.ts";
+import { hasPlayMoney, isLocal } from "./local.ts";
+import { bypassProxy } from "../store/proxy.ts";
 
 /** Finds the code for a venue's `exchange`. @throws {UserError} if there is none */
 export async function openExchange(spec: ExchangeSpec): Promise<Exchange> {
@@ -12,6 +13,7 @@ export async function openExchange(spec: ExchangeSpec): Promise<Exchange> {
     throw new UserError(
       `${spec.name}: the local exchange runs only beside a desk of live, or of paper without a simulated market`,
     );
+  if (hasPlayMoney(spec)) bypassProxyFor(spec);
   if (
     isLocal(spec) ||
     spec.exchange === "binance" ||
@@ -62,4 +64,9 @@ export async function openExchange(spec: ExchangeSpec): Promise<Exchange> {
     if (!(error instanceof UserError) || hint === "" || !error.message.includes("install")) throw error;
     throw new UserError(`${spec.exchange} is not built in${hint} If not: ${error.message}`);
   });
+}
+
+function bypassProxyFor({ address, fix }: ExchangeSpec): void {
+  if (address !== undefined) bypassProxy(address);
+  if (fix?.port !== undefined) bypassProxy(`fix://${fix.host}:${fix.port}`);
 }

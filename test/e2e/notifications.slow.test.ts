@@ -91,3 +91,28 @@ test.each([[LIVE], [["paper", "s.yaml"]]])("%j names a missing variable at the s
   const { code, stderr } = await place.start(...args).ended;
   expect([code, stderr]).toEqual([2, expect.stringContaining("DISCORD_WEBHOOK_URL is not set")]);
 });
+
+test.each([
+  [["live", "s.yaml", "--confirm=alpha"]],
+  [["paper", "s.yaml"]],
+  [["live", "once.mjs", "--exchange=local", "--symbol=BTCUSDT", "--cash=900", "--confirm=once", "--notify=telegram"]],
+])("%j does not start a new desk whose chat refuses", async (args) => {
+  vi.stubEnv("TELEGRAM_CHAT_ID", "43");
+  const { code, stderr } = await place.start(...args, "--desk", "refused").ended;
+  expect([code, stderr]).toEqual([2, expect.stringMatching(/error: telegram has refused.*TELEGRAM_CHAT_ID/)]);
+});
+
+test("a chat that is down, or refuses after a restart, only shows in status", async () => {
+  const runUntil = async (warning: string): Promise<void> => {
+    const paper = place.start("paper", "s.yaml", "--desk", "again");
+    await paper.waitForLog(warning);
+    await eventually(async () => expect((await place.run("status", "--desk", "again")).stdout).toContain(warning));
+    paper.child.kill("SIGINT");
+    await paper.ended;
+  };
+  chats.state = "down";
+  await runUntil("telegram takes no messages");
+  chats.state = "up";
+  vi.stubEnv("TELEGRAM_CHAT_ID", "43");
+  await runUntil("telegram has refused");
+});

@@ -1,12 +1,12 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
-import { deskNameOf } from "../../src/cli/trade/strategy-file.ts";
 import { withDesks } from "../../src/runs/inputs/bar-desks.ts";
 import { readScenario } from "../../src/runs/inputs/read-scenario.ts";
 import { listen } from "../../src/server/exchange/listen.ts";
 import { parseScenario } from "../../src/world/scenario/parse.ts";
 import { ROOT, Workplace } from "./command-line.ts";
+import { deskNameOf } from "../../src/cli/trade/desk-name.ts";
 
 const place = new Workplace();
 const run = (line: string): ReturnType<Workplace["run"]> => place.run(...line.split(" "));

@@ -3,6 +3,7 @@ import { createRequire } from "node:module";
 
 import { UserError } from "../../core/errors.ts";
 import { withChainPackages } from "../packages.ts";
+import { bypassProxy } from "../../store/proxy.ts";
 
 export const LOCAL_CHAIN_ID = 31_337;
 /** Where well-known keys are allowed. Swaps and bridges need the second chain. */
@@ -58,8 +59,10 @@ export async function startAnvil(options: AnvilOptions = {}): Promise<Anvil> {
       reject(new UserError(`anvil did not start on port ${options.port ?? 0}: ${errors.trim()}`)),
     );
   });
+  const url = `http://${address}`;
+  bypassProxy(url);
   return {
-    url: `http://${address}`,
+    url,
     chainId: options.chainId ?? LOCAL_CHAIN_ID,
     stop: () => {
       kill();

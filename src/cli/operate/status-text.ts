@@ -50,13 +50,14 @@ export function statusText(status: DeskStatus, desk?: string): string {
     ...refusedRows(status),
   ];
   return [
-    `${styled("bold", `Desk ${name}`)}  ${tradingText(kills, blocks)}  ${lines.join(", ")}  ${time}, epoch ${life}, process ${pid}`,
+    `${styled("bold", `Desk ${status.title ?? name}`)}  ${tradingText(kills, blocks)}  ${lines.join(", ")}  ${time}, epoch ${life}, process ${pid}`,
     `${styled("bold", grouped(profit))} ${asset}`,
     // What is wrong comes first, since a small terminal shows no more than the beginning.
     ...blockLines(blocks, desk),
     ...kills.map((kill) => `  ${styled("red", killText(kill))}`),
     ...strayFillLines(status),
     ...alertLines(status),
+    ...(status.chatProblems ?? []).map((problem) => `  ${styled("yellow", `warning: ${problem}`)}`),
     ...differences.map((each) => `  ${styled("red", `${differenceText(each)}: see tradeswarm reconcile`)}`),
     ...(status.aiTraders ?? []).map((each) => `  ${each.agent}: ${modelText(each)}; rung: ${each.rung}`),
     "",

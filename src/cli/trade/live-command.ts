@@ -57,6 +57,8 @@ import { atStandIns } from "../../server/rehearsal/stand-in-addresses.ts";
 import { groupsOf } from "../../world/scenario/groups.ts";
 import { modelUsersOf, prepareModels, watchProbes } from "../../runs/inputs/scenario-models.ts";
 import { neverAnswered } from "../../trading/decision-log.ts";
+import { tryChats } from "./try-chats.ts";
+import { titleOf, withTitle } from "./desk-name.ts";
 
 /** Starting the dashboard's process would slow a takeover down. */
 const DASHBOARD_DELAY_MS = 2_000;
@@ -111,6 +113,10 @@ export async function liveCommand(file: string, given: LiveCommandOptions): Prom
   const { name } = spec;
   const folder = new DeskFolder(options.desk ?? join(DESKS, name));
   const terminal = createTerminal({ quiet: options.quiet });
+  // The command that has started this process has tried them. A successor may inherit positions.
+  const isOwnStart =
+    (options.watched ?? options.paper ?? options.standby ?? options.peer ?? given.takeOver) === undefined;
+  if (isOwnStart) await tryChats(spec, folder);
   const bus = await loadBus(spec, options.bus);
   const startTraces = await loadTraces(options.traces);
   await prepareModels(modelUsersOf(scenario, name));
@@ -285,13 +291,15 @@ async function trade({
     writeDecisions([desk.standalone.desk], options.results ?? folder.path);
     announceStandIns(scenario, terminal);
     await watch?.close();
+    const title = titleOf(scenario);
+    const chats = monitor.notify ?? (title === undefined ? undefined : []);
     watch = await DeskWatch.open({
       desks: [desk.standalone.desk],
       nowNs: () => desk.nowNs,
       pair: () => desk.succession.status,
       metrics: options.metrics,
       log,
-      news: monitor.notify && { chats: monitor.notify, folder, mode, process: desk, log },
+      news: chats && { chats, title, folder, mode, process: desk, log },
       // A desk that takes over from one that hangs finds its port taken, and trades nevertheless.
       onNoMetrics: (problem) => log(`${problem}; the desk trades without`),
     });
@@ -309,14 +317,23 @@ async function trade({
     if (pair === undefined) serve();
     else dashboardTimer = setTimeout(serve, DASHBOARD_DELAY_MS);
     const signal = AbortSignal.any([interrupt.signal, ...(venues.over === undefined ? [] : [venues.over])]);
-    const end = await attendDesk(desk, { folder, signal, log });
+    const end = await attendDesk(desk, {
+      folder,
+      signal,
+      log,
+      about: () => ({ title, chatProblems: watch?.chatProblems }),
+    });
     const session = results?.finish();
     const summary = session ?? summarizeDesk(desk.standalone.desk);
     const report =
       session &&
       (await writeLastReport(options.results ?? "", session, (text) => process.stderr.write(`warning: ${text}\n`)));
     if (options.json === true) terminal.outJson({ ...summary, performance: report?.performance });
-    else terminal.out(sectionText(deskSection(summary)) + (report === undefined ? "" : `\n\n${report.text}`));
+    else
+      terminal.out(
+        sectionText(deskSection({ ...summary, name: title ?? name })) +
+          (report === undefined ? "" : `\n\n${withTitle(report.text, scenario)}`),
+      );
     // After `failed` a supervisor would start the desk again.
     if (desk.standalone.desk.decisions.totals.some(neverAnswered)) return ExitCode.inconclusive;
     return end === "stopped" && interrupt.signal.aborted ? ExitCode.interrupted : ExitCode.ok;

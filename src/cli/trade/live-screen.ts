@@ -1,4 +1,4 @@
-import { grouped } from "../../runs/summary/grouped.ts";
+import { decimalsToShow, grouped } from "../../runs/summary/grouped.ts";
 import type { PaperDesk, Quiet } from "../../server/paper/paper-trading.ts";
 import { statusText } from "../operate/status-text.ts";
 import { styled } from "../shell/terminal.ts";
@@ -28,6 +28,8 @@ const QUIET_TEXTS: Readonly<Record<Quiet, string>> = {
 export interface LiveScreenOptions {
   /** Further lines stand below it. */
   readonly title: string;
+  /** Shown in place of the only desk's name. */
+  readonly deskTitle?: string | undefined;
   readonly isQuiet: boolean;
   readonly stream?: Pick<NodeJS.WriteStream, "isTTY" | "write"> & { readonly rows?: number };
   readonly nowMs?: () => number;
@@ -66,7 +68,7 @@ export class LiveScreen {
     this.#isOpen = true;
     const pictures = desks.map(({ name, status }) =>
       typeof status === "string"
-        ? `${styled("bold", `Desk ${name}`)}  ${styled("yellow", QUIET_TEXTS[status])}`
+        ? `${styled("bold", `Desk ${this.#options.deskTitle ?? name}`)}  ${styled("yellow", QUIET_TEXTS[status])}`
         : statusText(status),
     );
     const [title, ...terms] = this.#options.title.split("\n");
@@ -97,8 +99,8 @@ export class LiveScreen {
       const text =
         typeof status === "string"
           ? QUIET_TEXTS[status]
-          : `${grouped(status.profit)} ${status.asset}, ${status.orders.working} orders working${heldText(status)}${status.kills.length > 0 ? ", STOPPED" : ""}`;
-      this.#stream.write(`  ${name}: ${text}\n`);
+          : `${moneyText(status.profit)} ${status.asset}, ${status.orders.working} orders working${heldText(status)}${status.kills.length > 0 ? ", STOPPED" : ""}`;
+      this.#stream.write(`  ${this.#options.deskTitle ?? name}: ${text}\n`);
     }
   }
 }
@@ -106,4 +108,9 @@ export class LiveScreen {
 function heldText({ holdings }: DeskStatus): string {
   if (holdings.length > 3) return `, holds ${holdings.length} positions`;
   return holdings.map(({ qty, symbol }) => `, holds ${qty} ${symbol}`).join("");
+}
+
+function moneyText(exact: string): string {
+  const amount = Number(exact);
+  return grouped(amount.toFixed(decimalsToShow(amount)));
 }

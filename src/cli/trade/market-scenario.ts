@@ -9,9 +9,10 @@ import { liveBooksOf } from "../../world/scenario/exchange-venues.ts";
 import { SCENARIO_CHARS_MAX } from "../../world/scenario/parse.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { YamlSource } from "../../world/scenario/yaml-source.ts";
-import { deskNameOf, type StrategyFile } from "./strategy-file.ts";
+import { type StrategyFile } from "./strategy-file.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 import { buildScenario, CASH, feesOf, onlyQuote, type StrategyScenario } from "./strategy-scenario.ts";
+import { deskNameOf } from "./desk-name.ts";
 
 /** Short sales are lent this many times the cash, so that the budget limits them and the loan does not. */
 const CREDIT_MULTIPLE = 10;

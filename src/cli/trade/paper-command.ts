@@ -22,6 +22,8 @@ import { escalationOf } from "../../world/desk/monitor-policy.ts";
 import { withDesks } from "../../runs/inputs/bar-desks.ts";
 import { openLocalExchange } from "../../server/exchange/local-exchange.ts";
 import { isLocal } from "../../venues/local.ts";
+import { tryChats } from "./try-chats.ts";
+import { titleOf, withTitle } from "./desk-name.ts";
 
 export interface PaperCommandOptions {
   readonly desks?: string | undefined;
@@ -69,10 +71,11 @@ export async function attendDesks(
 ): Promise<number> {
   const terminal = createTerminal(options);
   const desks = scenario.desks.map(({ name }) => ({ name, folder: folderOf(name, options) }));
+  for (const desk of scenario.desks) await tryChats(desk, folderOf(desk.name, options));
   // Here they outlast a desk that crashes.
   using exchanges = new DisposableStack();
   for (const { folder } of desks) exchanges.use(await openLocalExchange(scenario, folder));
-  const screen = new LiveScreen({ title, isQuiet: terminal.isQuiet });
+  const screen = new LiveScreen({ title, deskTitle: titleOf(scenario), isQuiet: terminal.isQuiet });
   const trading = new PaperTrading({
     scenario: file,
     desks,
@@ -89,7 +92,7 @@ export async function attendDesks(
         ? undefined
         : formatTimeOfDay((Date.now() * NS_PER_MILLISECOND) % NS_PER_DAY, 0),
     dataArgs: options.data === undefined ? [] : ["--data", options.data],
-    log: (text) => screen.log(text),
+    log: (text) => screen.log(withTitle(text, scenario)),
   });
   const interrupt = onInterrupt();
   const over = new AbortController();

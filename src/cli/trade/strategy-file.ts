@@ -19,6 +19,7 @@ import { parameterDoubts } from "../backtest/parameter-doubts.ts";
 import { symbolAt } from "./named-exchange.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
+import { deskNameOf } from "./desk-name.ts";
 
 /** A strategy's file, with what it and the command line say about its markets. */
 export interface StrategyFile {
@@ -97,18 +98,6 @@ export async function openStrategyFile(
       ? [`${file} names no interval, so it gets bars of 1m: give that of its backtest with --interval`]
       : [],
   };
-}
-
-/** A desk knows its orders at an exchange by up to six small letters, so two files must not get the same ones. */
-export function deskNameOf(name: string): string {
-  if (/^[a-z]{2,6}$/.test(name)) return name;
-  const drawn = Array.from(hash("sha256", name, "buffer"), (byte) => String.fromCodePoint(97 + (byte % 26)));
-  return (
-    name
-      .toLowerCase()
-      .replaceAll(/[^a-z]/g, "")
-      .slice(0, 3) + drawn.join("")
-  ).slice(0, 6);
 }
 
 /** @throws {UserError} without lines, since the user has no such text */

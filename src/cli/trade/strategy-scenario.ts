@@ -7,9 +7,10 @@ import { practiceInstrument, practiceMarket } from "../../world/scenario/practic
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { pairs } from "../backtest/backtest-options.ts";
 import { type NamedExchange, quotesAt } from "./named-exchange.ts";
-import { deskNameOf, scenarioOfFields, type StrategyFile } from "./strategy-file.ts";
+import { scenarioOfFields, type StrategyFile } from "./strategy-file.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 import { descriptionOf } from "../../model/instrument-description.ts";
+import { deskNameOf } from "./desk-name.ts";
 
 export const CASH = 10_000;
 const SIMULATED_CASH_MAX = 1_000_000;

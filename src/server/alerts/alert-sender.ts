@@ -48,6 +48,10 @@ export class AlertSender {
     this.#options = options;
   }
 
+  get chatProblems(): string[] {
+    return [...this.#chats.values()].flatMap((queue) => queue?.problem ?? []);
+  }
+
   /** @param onDelivered is called for chats only */
   send(desk: string, notification: Notification, onDelivered?: () => void): void {
     const message = alertMessage(desk, notification, new Date());

@@ -6,6 +6,7 @@ import type { Chat } from "./chat-services.ts";
 import { chatOf } from "./chat-services.ts";
 import type { AlertOutcome } from "./post-webhook.ts";
 import { ATTEMPT_MS_MAX, isPassing, MESSAGES_WAITING_MAX } from "./post-webhook.ts";
+import { UserError } from "../../core/errors.ts";
 
 /** The pause after a failure doubles up to this. */
 const BACKOFF_MS_MAX = 60_000;
@@ -13,6 +14,10 @@ const BACKOFF_MS_MAX = 60_000;
 const ASKED_MS_MAX = 86_400_000;
 /** Kept free in each message, to say what was dropped. */
 const NOTE_CHARS = 150;
+/** How long a start waits for a chat. */
+const TRIAL_MS_MAX = 5_000;
+/** A wrong token or chat, a blocked bot, an archived channel. */
+const REFUSALS: ReadonlySet<number> = new Set([400, 401, 403, 404, 410]);
 const CUT = " [cut]";
 const REASON_CHARS_MAX = 200;
 
@@ -43,6 +48,8 @@ interface Answer {
 export class ChatQueue {
   /** Resolves when nothing waits any more. */
   working: Promise<void> | undefined;
+  /** Why the last message did not arrive, if so. */
+  problem: string | undefined;
   readonly #service: ChatService;
   readonly #chat: Chat;
   readonly #options: ChatQueueOptions;
@@ -113,20 +120,33 @@ export class ChatQueue {
     for (let attempt = 0; !signal.aborted && !this.#isRevoked; attempt++) {
       const { status, reason, askedMs } = await post(this.#chat, text, signal);
       if (status === 0 || isPassing(status)) {
-        if (attempt === 0 && !signal.aborted) log(`${this.#service} takes no messages (${reason}), so they wait`);
+        this.problem = `${this.#service} takes no messages (${reason}), so they wait`;
+        if (attempt === 0 && !signal.aborted) log(this.problem);
         await pause(Math.max(askedMs, Math.min(gapMs * 2 ** attempt, BACKOFF_MS_MAX)));
         continue;
       }
       this.#mayPost = pause(Math.max(askedMs, gapMs));
+      this.problem = undefined;
       if (status < 300) return true;
       // Discord bans addresses that keep posting to a deleted webhook.
       this.#isRevoked = status === 401 || status === 404;
       const next = this.#isRevoked ? "; nothing more is sent there until a restart" : "";
-      log(`${this.#service} has refused a message (${reason}): check ${variables}${next}`);
+      this.problem = `${this.#service} has refused a message (${reason}): check ${variables}${next}`;
+      log(this.problem);
       break;
     }
     return false;
   }
+}
+
+/** Posts one message at once. A chat that cannot be reached passes. @throws {UserError} if it refuses */
+export async function tryChat(service: ChatService, text: string): Promise<void> {
+  const chat = chatOf(service);
+  const { status, reason } = await post(chat, fitted(text, chat), AbortSignal.timeout(TRIAL_MS_MAX));
+  if (REFUSALS.has(status))
+    throw new UserError(
+      `${service} has refused a message (${reason}): check ${chat.variables}; see docs/live/notifications.md`,
+    );
 }
 
 /** Escaped, and short enough for a message of its own. */

@@ -17,6 +17,8 @@ import type { NewsMemory } from "./news-memory.ts";
 import { readNewsMemory, writeNewsMemory } from "./news-memory.ts";
 import type { PositionChange } from "./position-changes.ts";
 import { PositionChanges } from "./position-changes.ts";
+import { decimalsToShow } from "../../runs/summary/grouped.ts";
+import { printable } from "../../core/printable.ts";
 
 const FILE = "notified.json";
 const DAY_MS = NS_PER_DAY / NS_PER_MILLISECOND;
@@ -33,6 +35,8 @@ const REASONS: Readonly<Record<string, string>> = {
 
 export interface DeskNewsOptions {
   readonly chats: readonly ChatService[];
+  /** The name of a strategy's file. Its desk is called so, and also logs its trades. */
+  readonly title?: string | undefined;
   readonly folder: DeskFolder;
   readonly mode: "PAPER" | "LIVE";
   readonly process: { readonly market: string; readonly life: number };
@@ -85,7 +89,9 @@ export class DeskNews implements DeskObserver {
     const { day } = this.#memory;
     const holdings = holdingsOf(this.#desk);
     for (const change of changes) {
-      this.#tell("trade", changeText(change, this.#desk, holdings), this.#msOf(change.first.venueTimeNs));
+      const text = changeText(change, this.#desk, holdings);
+      if (this.#options.title !== undefined) this.#options.log(printable(text));
+      this.#tell("trade", text, this.#msOf(change.first.venueTimeNs));
       if (day === undefined || !change.isExit) continue;
       day.exits++;
       if (change.profit > 0) day.wins++;
@@ -124,7 +130,7 @@ export class DeskNews implements DeskObserver {
       alerts[key].epoch = epoch;
       return;
     }
-    this.#sender.send(`${this.#options.mode} ${this.#desk.name}`, notification, () => {
+    this.#sender.send(this.#label, notification, () => {
       if (state === "resolved") Reflect.deleteProperty(alerts, key);
       else alerts[key] = { detail, epoch, atMs: this.#msOf() };
       this.#save();
@@ -132,8 +138,12 @@ export class DeskNews implements DeskObserver {
   }
 
   #tell(kind: ChatItem["kind"], what: string, atMs = this.#msOf()): void {
-    const text = `${this.#options.mode} ${this.#desk.name}: ${what} (${chatTime(atMs)})`;
+    const text = `${this.#label}: ${what} (${chatTime(atMs)})`;
     for (const chat of new Set(this.#options.chats)) this.#sender.tell(chat, { kind, text });
+  }
+
+  get #label(): string {
+    return `${this.#options.mode} ${this.#options.title ?? this.#desk.name}`;
   }
 
   #msOf(timeNs = this.#desk.acting.nowNs): number {
@@ -176,9 +186,6 @@ function changeText(change: PositionChange, { options }: Desk, holdings: readonl
   return [`ENTRY ${deal}`, held, ...exits, ...(first.tag === undefined ? [] : [`tag: ${first.tag}`])].join("; ");
 }
 
-/** Two decimals, or more where those would hide the amount, as in BTC. */
 function signed(amount: number): string {
-  const size = Math.abs(amount);
-  const decimals = size < 1e-9 ? 2 : Math.max(2, 1 - Math.floor(Math.log10(size)));
-  return `${amount < 0 ? "-" : "+"}${size.toFixed(decimals)}`;
+  return `${amount < 0 ? "-" : "+"}${Math.abs(amount).toFixed(decimalsToShow(amount))}`;
 }

@@ -37,6 +37,8 @@ export interface AttendOptions {
   readonly folder: DeskFolder;
   /** Ends the desk: it sends nothing new, cancels what rests, and stops when that is gone. */
   readonly signal: AbortSignal;
+  /** What the status shows beyond the desk's own knowledge. */
+  readonly about?: () => Pick<DeskStatus, "title" | "chatProblems">;
   readonly log: (text: string) => void;
 }
 
@@ -45,7 +47,7 @@ export interface AttendOptions {
  * on the socket in its folder.
  * @throws {UserError} when a venue will not have the desk any more
  */
-export async function attendDesk(desk: DeskProcess, { folder, signal, log }: AttendOptions): Promise<RunEnd> {
+export async function attendDesk(desk: DeskProcess, { folder, signal, log, about }: AttendOptions): Promise<RunEnd> {
   const { standalone, life } = desk;
   const operate = (operation: Int32Array): void => desk.hand(standalone.actor, operation);
   const latch = new KillLatch(folder);
@@ -64,6 +66,7 @@ export async function attendDesk(desk: DeskProcess, { folder, signal, log }: Att
     });
     return {
       ...found,
+      ...about?.(),
       holdings: found.holdings.map((holding) => ({ ...holding, isPaper })),
       kills: found.kills.map((kill) => ({ ...kill, by: keeper.engagedBy(kill) })),
     };

@@ -26,6 +26,10 @@ export interface DeskStatus extends DeskSummary {
   readonly sessions: readonly { readonly venue: string; readonly isUp: boolean }[];
   /** Only for a desk on two hosts. */
   readonly pairProblems?: PairStatus | undefined;
+  /** The name of the strategy's file, for a desk that was made from one. */
+  readonly title?: string | undefined;
+  /** One for each chat that did not take its last message. */
+  readonly chatProblems?: readonly string[] | undefined;
   /** Only with `--bus`. */
   readonly bus?: BusStatus | undefined;
   readonly positions: readonly {

@@ -12,6 +12,7 @@ import type { ExchangeServer } from "./exchange-server.ts";
 import { parseFault } from "./faults.ts";
 import { listen } from "./listen.ts";
 import { readBody } from "./rest.ts";
+import { bypassProxy } from "../../store/proxy.ts";
 
 const controlRequest = z.strictObject({
   accounts: z.array(keyRequest).default([]),
@@ -84,6 +85,7 @@ export async function sendCommand(path: string, request: ControlRequest): Promis
   if (!existsSync(path)) return undefined;
   const holder = controlFile.safeParse(parseJson(boundedFile(path, BytesMax.note).toString())).data;
   if (holder !== undefined && !isGone(holder)) {
+    bypassProxy(holder.control);
     const signal = AbortSignal.timeout(PATIENCE_MS);
     const response = await fetch(holder.control, { method: "POST", body: JSON.stringify(request), signal }).catch(
       () => undefined,

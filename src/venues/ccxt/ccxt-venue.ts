@@ -1,5 +1,4 @@
 import { createPrivateKey } from "node:crypto";
-import { Agent } from "node:http";
 import type { Exchange as Client, MarketInterface } from "ccxt";
 import { UserError } from "../../core/errors.ts";
 import { nearest } from "../../core/suggestion.ts";
@@ -8,6 +7,7 @@ import type { Dialect, Params } from "./dialect.ts";
 import { Transport } from "./transport.ts";
 import { UNUSABLE_METHODS } from "./support.ts";
 import { markFinishedCandles } from "./candles.ts";
+import { proxyAgent } from "../../store/proxy.ts";
 
 /** Checks of quiet books leave most of the rate limit to orders: they are this many usual requests, and this long, apart. */
 const BOOK_CHECK_GAP = { requests: 5, msMin: 500 };
@@ -58,7 +58,7 @@ export class CcxtVenue {
       signal.throwIfAborted();
       return socketTo(this.transport.redirect(url));
     };
-    client.httpAgent = new Agent();
+    client.getHttpAgentIfNeeded = proxyAgent;
     client.milliseconds = () => this.nowMs();
     client.seconds = () => Math.floor(this.nowMs() / 1_000);
     client.log = () => undefined;

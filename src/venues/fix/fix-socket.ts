@@ -8,6 +8,7 @@ import type { SequenceStore } from "../../fix/sequence-store.ts";
 import { FixSession } from "../../fix/session.ts";
 import type { Admit } from "../../fix/session.ts";
 import type { InitiatorTerms } from "../../fix/session-terms.ts";
+import { tunnelTo } from "../../store/proxy.ts";
 
 const TICK_MS = 100;
 const CONNECT_TIMEOUT_MS = 30_000;
@@ -24,10 +25,12 @@ export interface FixAddress {
 
 /** @throws {Error} if it cannot connect, or the signal aborts first */
 export async function dialFix({ host, port, tls }: FixAddress, signal?: AbortSignal): Promise<Socket> {
+  const tunnel = await tunnelTo({ host, port, isSecure: tls !== undefined }, signal);
+  if (tunnel !== undefined && tls === undefined) return tunnel;
   const socket =
     tls === undefined
       ? connect({ host, port })
-      : connectTls({ host, port, ca: tls.ca, ...(isIP(host) === 0 && { servername: host }) });
+      : connectTls({ host, port, socket: tunnel, ca: tls.ca, ...(isIP(host) === 0 && { servername: host }) });
   const timer = setTimeout(() => socket.destroy(new Error(`${host}:${port} does not answer`)), CONNECT_TIMEOUT_MS);
   try {
     await once(socket, tls === undefined ? "connect" : "secureConnect", { signal });

@@ -3,6 +3,7 @@ import { z } from "zod";
 import { FRAME_BYTES_MAX } from "../../paper/frame-limits.ts";
 import { ConnectorError } from "../../connector.ts";
 import { parseAnswer } from "./answers.ts";
+import { proxyAgent } from "../../../store/proxy.ts";
 
 /** A quiet account sends nothing, so only pings tell a dead connection from an idle one. */
 const PING_MS = 5_000;
@@ -33,7 +34,7 @@ export class UserSocket {
   #onEnd: ((reason: string) => void) | undefined;
 
   constructor({ url, subscription, onEvent, onLost }: UserSocketOptions) {
-    const socket = new WebSocket(url, { maxPayload: FRAME_BYTES_MAX });
+    const socket = new WebSocket(url, { maxPayload: FRAME_BYTES_MAX, agent: proxyAgent(url) });
     const { promise, resolve, reject } = Promise.withResolvers<void>();
     this.ready = promise;
     this.#socket = socket;

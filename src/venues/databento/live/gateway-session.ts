@@ -6,6 +6,7 @@ import { ConnectorError, type RequestOutcome } from "../../connector.ts";
 import { DbnDecoder } from "../dbn/decoder.ts";
 import { CME_DATASET, DbnError } from "../dbn/metadata.ts";
 import type { DbnRecord } from "../dbn/record.ts";
+import { tunnelTo } from "../../../store/proxy.ts";
 
 /** The shortest that the gateway allows. */
 const HEARTBEAT_SECONDS = 5;
@@ -35,7 +36,7 @@ let nextConnectMs = 0;
 /** One connection by Databento's live protocol: lines of text that prove the key without sending it, and then DBN. */
 export class GatewaySession {
   readonly #options: SessionOptions;
-  readonly #socket = new Socket();
+  #socket = new Socket();
   readonly #timer: NodeJS.Timeout;
   #decoder: DbnDecoder | undefined;
   #line = "";
@@ -46,11 +47,21 @@ export class GatewaySession {
     this.#options = options;
     const waitMs = Math.max(0, nextConnectMs - performance.now());
     nextConnectMs = performance.now() + waitMs + CONNECT_PAUSE_MS;
-    this.#timer = setTimeout(() => this.#socket.setTimeout(SILENCE_MS).connect(options.port, options.host), waitMs);
+    this.#timer = setTimeout(() => {
+      this.#connect().catch((error: unknown) => this.lose((error as Error).message));
+    }, waitMs);
+  }
+
+  async #connect(): Promise<void> {
+    const { host, port } = this.#options;
+    const tunnel = await tunnelTo({ host, port, isSecure: false });
+    if (!this.#isOpen) return void tunnel?.destroy();
+    this.#socket = tunnel ?? this.#socket.connect(port, host);
     this.#socket
+      .setTimeout(SILENCE_MS)
       .on("data", (piece: Buffer) => this.#receive(piece))
       .on("timeout", () => this.lose(`the gateway was silent for ${SILENCE_MS / 1000} s`))
-      .on("error", (error) => this.lose(error.message || `no connection to ${options.host}`))
+      .on("error", (error) => this.lose(error.message || `no connection to ${host}`))
       .on("close", () => this.lose("the gateway closed the connection"));
   }
 

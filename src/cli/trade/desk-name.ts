@@ -1,0 +1,28 @@
+import { hash } from "node:crypto";
+import type { Scenario } from "../../world/scenario/schema.ts";
+
+/** A desk knows its orders at an exchange by up to six small letters, so two files must not get the same ones. */
+export function deskNameOf(name: string): string {
+  if (/^[a-z]{2,6}$/.test(name)) return name;
+  const drawn = Array.from(hash("sha256", name, "buffer"), (byte) => String.fromCodePoint(97 + (byte % 26)));
+  return (
+    name
+      .toLowerCase()
+      .replaceAll(/[^a-z]/g, "")
+      .slice(0, 3) + drawn.join("")
+  ).slice(0, 6);
+}
+
+/** The name of the strategy's file that a scenario was made from, if any. People know the desk by it. */
+export function titleOf({ name, desks, agents }: Scenario): string | undefined {
+  const isOfFile =
+    desks.length === 1 && desks[0].name === deskNameOf(name) && agents.some(({ strategy }) => strategy === name);
+  return isOfFile ? name : undefined;
+}
+
+/** Calls the desk by its title in a message. Paths, options and the ids of orders keep its own name. */
+export function withTitle(text: string, scenario: Scenario): string {
+  const title = titleOf(scenario);
+  if (title === undefined) return text;
+  return text.replaceAll(new RegExp(`(?<=^|\\s)${scenario.desks[0].name}(?=$|[\\s:,;])`, "g"), () => title);
+}

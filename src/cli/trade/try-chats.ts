@@ -1,0 +1,26 @@
+import { existsSync } from "node:fs";
+import { isatty } from "node:tty";
+import { chatsOf } from "../../desk/monitor/escalation.ts";
+import { CULPRITS } from "../../runs/watchdog/culprits.ts";
+import { tryChat } from "../../server/alerts/chat-queue.ts";
+import type { DeskFolder } from "../../server/desk/desk-folder.ts";
+import { readHeartbeat } from "../../server/desk/heartbeat.ts";
+import { journaledStatus } from "../../server/halt/journaled-status.ts";
+import { escalationOf } from "../../world/desk/monitor-policy.ts";
+import type { Scenario } from "../../world/scenario/schema.ts";
+
+/** @throws {UserError} if one of a desk's chats refuses, a person is there to mend it, and the desk can wait for that */
+export async function tryChats({ monitor }: Scenario["desks"][number], folder: DeskFolder): Promise<void> {
+  const chats = [...new Set(chatsOf(escalationOf(monitor)))];
+  if (chats.length === 0 || !mayRefuseStart(folder)) return;
+  await Promise.all(chats.map((chat) => tryChat(chat, "tradeswarm is starting a desk that reports here")));
+}
+
+function mayRefuseStart(folder: DeskFolder): boolean {
+  if (!existsSync(folder.journal)) return true;
+  // A service manager gives no terminal. After a crash, an order may have filled that the journal lacks.
+  const isRestart = !isatty(0) || CULPRITS.length > 0 || readHeartbeat(folder)?.state === "trading";
+  if (isRestart) return false;
+  const status = journaledStatus(folder);
+  return status !== undefined && "holdings" in status && status.holdings.length === 0;
+}

@@ -1,0 +1,20 @@
+import { expect, test } from "vitest";
+import { Workplace } from "./command-line.ts";
+
+const place = new Workplace();
+place.write("falling-target.mjs", `export const bars = { interval: "1h" }; export default () => ({ onBar() {} });`);
+const ARGS = ["falling-target.mjs", "--exchange=local-usdm", "--symbol=BTCUSDT", "--cash=500", "--print-scenario"];
+
+test.each([
+  ["paper", 0, "desk: fallkq"],
+  ["paper --fee=0.25%", 0, "fees: { makerBps: 25, takerBps: 25 }"],
+  ["paper --fee=0 --maker-fee=-1bp", 0, "fees: { makerBps: -1, takerBps: 0 }"],
+  ["paper --maker-fee=1bp", 2, "--maker-fee needs --fee"],
+  ["live --fee=1bp", 2, "unknown option"],
+  ["live --unchecked-key", 0, "uncheckedKey: true"],
+  ["live --leverage=0.5", 0, "leverage: 0.5"],
+  ["paper --leverage=3", 2, "credit: { USDT: 1000 }, give the agent capital: 500 and leverage: 3"],
+])("%s ends with %i and shows %s", async (command, exitCode, text) => {
+  const { code, stdout, stderr } = await place.run(...command.split(" "), ...ARGS);
+  expect([code, stdout + stderr]).toEqual([exitCode, expect.stringContaining(text)]);
+});
