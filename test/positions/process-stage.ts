@@ -1,21 +1,17 @@
-import type { ChildProcess } from "node:child_process";
-import { execFileSync, spawn } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import { expect } from "vitest";
-import { requestDesk } from "../../src/server/control/control-socket.ts";
-import { DeskFolder } from "../../src/server/desk/desk-folder.ts";
 import type { DeskStatus } from "../../src/server/desk/desk-status.ts";
 import { ChatServer } from "../../src/testing/chat-server.ts";
 import { eventually } from "../../src/testing/desk/connected-desk.ts";
-import { LAUNCHER } from "../../src/testing/desk/spawned-desk.ts";
 import { FaultyLine } from "./faulty-line.ts";
 import type { Evidence, MarketEvidence, StrategyView } from "./judge/evidence.ts";
-import type { Call, Venue } from "./judge/steps.ts";
-import { CASH, FEE_RATE, LOT, SYMBOLS } from "./judge/steps.ts";
+import { TRADES_AGAIN, Violation } from "./judge/evidence.ts";
+import type { Call, Case, OwnerAct, Venue } from "./judge/steps.ts";
+import { CASH, FEE_RATE, LOT, OWNER_HOLDS, SYMBOLS, symbolsByDesk } from "./judge/steps.ts";
+import { LiveCommand } from "./live-command.ts";
 import type { Condition, Stage } from "./player.ts";
 import { TROUBLE_MS } from "./player.ts";
 import { SteeredExchange } from "./steered-exchange.ts";
@@ -32,76 +28,76 @@ export default puppet({
   onRefusal: (text) => process.stderr.write(text + "\\n"),
 });`;
 
-/** `tradeswarm live` in a process of its own, at the local exchange, with a chat on loopback. */
+interface Desk {
+  readonly command: LiveCommand;
+  readonly symbols: readonly string[];
+  readonly turns: (readonly Call[])[];
+}
+
+/** `tradeswarm live`, once or twice on one account of the local exchange, with chats on loopback. */
 export class ProcessStage implements Stage {
   readonly barMs = 1_000;
   readonly patienceMs = 90_000;
+  /** Longer than the watcher waits for a desk that hangs or is gone. */
+  readonly outageMs = 12_000;
   readonly market: SteeredExchange;
   readonly line: FaultyLine;
+  readonly desks: Desk[] = [];
   /** What the commands have printed. */
   log = "";
   readonly #venue: Venue;
-  readonly #chats: ChatServer;
   readonly #path = mkdtempSync(join(tmpdir(), "positions-"));
-  readonly #turns: (readonly Call[])[] = [];
-  #symbols = SYMBOLS;
-  #desk: { readonly child: ChildProcess; readonly ended: Promise<unknown> } | undefined;
 
   /** @param source of a strategy for the first market; by default the puppet trades both */
   static async open(venue: Venue, source = PUPPET): Promise<ProcessStage> {
-    const stage = new ProcessStage(
-      venue,
-      await SteeredExchange.start(venue === "spot" ? "spot" : "usdm"),
-      await ChatServer.open(),
-    );
+    const stage = new ProcessStage(venue, await SteeredExchange.start(venue === "spot" ? "spot" : "usdm"));
     await stage.line.open();
-    if (source !== PUPPET) stage.#symbols = SYMBOLS.slice(0, 1);
-    stage.#write("package.json", '{ "type": "module" }');
-    stage.#write("mine.ts", source);
-    stage.#write("turns.json", "[]");
-    stage.#write("views.ndjson", "");
-    if (venue === "broker") stage.#write("broker.yaml", stage.#brokerScenario());
+    await stage.#addDesk(source, source === PUPPET ? SYMBOLS : SYMBOLS.slice(0, 1));
     return stage;
   }
 
-  private constructor(venue: Venue, market: SteeredExchange, chats: ChatServer) {
+  static async openShared(secondDesk: Case["secondDesk"]): Promise<ProcessStage> {
+    const holds = { ...OWNER_HOLDS, USDT: OWNER_HOLDS.USDT + 2 * CASH };
+    const stage = new ProcessStage("spot", await SteeredExchange.start("spot", holds));
+    await stage.line.open();
+    for (const symbols of symbolsByDesk(secondDesk)) await stage.#addDesk(PUPPET, symbols);
+    return stage;
+  }
+
+  private constructor(venue: Venue, market: SteeredExchange) {
     this.#venue = venue;
     this.market = market;
-    this.#chats = chats;
     this.line = new FaultyLine(market.exchange.url);
   }
 
   get chat(): string[] {
-    return this.#chats.paragraphs("slack");
+    return this.desks.flatMap(({ command }) => command.options.chats.paragraphs("slack"));
   }
 
-  async call(calls: readonly Call[]): Promise<void> {
-    const turn = this.#turns.push(calls) - 1;
-    this.#write("turns.json", JSON.stringify(this.#turns));
+  async call(calls: readonly Call[], desk = 0): Promise<void> {
+    const { command, turns } = this.desks[desk];
+    const turn = turns.push(calls) - 1;
+    command.write("turns.json", JSON.stringify(turns));
     const untilMs = performance.now() + TROUBLE_MS;
     await eventually(async () => {
-      // Where bars are gathered from trades, a trouble can hold up the close that it waits for.
+      // A trouble can hold up the close that it waits for.
       if (performance.now() > untilMs) await this.setCondition("normal");
-      expect(this.#views().some(({ turns, isCalling }) => turns === turn && isCalling)).toBe(true);
+      expect(this.#views(desk).some((view) => view.turns === turn && view.isCalling)).toBe(true);
     });
   }
 
   async recover(): Promise<void> {
-    await eventually(async () => {
-      const { sessions, positions, kills } = await this.#status();
-      // The watcher takes a busy machine's stall for the desk's.
-      if (kills.some(({ by }) => by === "watcher")) await this.operate("resume");
-      expect(sessions).toMatchObject([{ isUp: true }]);
-      expect(Object.fromEntries(positions.map(({ symbol, bid }) => [symbol, Number(bid)]))).toEqual(this.market.prices);
-      for (const symbol of SYMBOLS)
-        expect(this.#views().at(-1)?.closes[symbol]).toBeCloseTo(this.market.prices[symbol], 1);
-    });
+    for (const desk of this.desks.keys())
+      await eventually(() => this.#expectReady(desk)).catch((error: unknown) => {
+        throw new Violation(TRADES_AGAIN, `desk ${desk} has not come back: ${String(error)}`);
+      });
     await this.nextClose();
   }
 
   async nextClose(): Promise<void> {
-    const seen = this.#views().length;
-    await eventually(() => expect(this.#views().length).toBeGreaterThan(seen));
+    const seen = this.desks.map((_, desk) => this.#views(desk).length);
+    for (const desk of this.desks.keys())
+      await eventually(() => expect(this.#views(desk).length).toBeGreaterThan(seen[desk]));
   }
 
   pass(ms: number): Promise<void> {
@@ -115,6 +111,7 @@ export class ProcessStage implements Stage {
   async setCondition(condition: Condition): Promise<void> {
     const { exchange } = this.market;
     this.line.setCondition(condition);
+    await this.market.inject(`maintenance for=${condition === "maintenance" ? "1h" : "0s"}`);
     if (this.#venue === "broker") {
       // A fault that has hit nothing would wait for a later step.
       for (const kind of ["429", "no-answer"] as const) while (exchange.server.faults.take(kind, "fix") !== undefined);
@@ -125,70 +122,103 @@ export class ProcessStage implements Stage {
     await this.market.setDepth(condition === "thinBook" ? "thin" : "deep");
   }
 
-  /** As in a power cut: the command dies with its trader and its watcher. */
-  async crash(): Promise<void> {
-    const { pid, exitCode, signalCode } = this.#desk?.child ?? {};
-    if (pid !== undefined && (exitCode ?? signalCode) === null)
-      for (const member of familyOf(pid)) process.kill(member, "SIGKILL");
-    await this.#desk?.ended;
+  async setListing(symbol: string, listing: "suspension" | "reopening"): Promise<void> {
+    await this.market.inject(`${listing} symbol=${symbol}`);
   }
 
-  start(): void {
-    const exchange = this.#venue === "spot" ? "binance" : "binance-usdm";
-    const symbols = this.#symbols.map((symbol) => `--symbol ${symbol}`).join(" ");
-    const file = `mine.ts --exchange ${exchange} ${symbols} --address ${this.line.url} --cash ${CASH} --notify slack`;
-    const child = this.#command(
-      `live ${this.#venue === "broker" ? "broker.yaml" : file} --confirm=mine --no-dashboard`,
-    );
-    this.#desk = { child, ended: once(child, "close") };
+  async byOwner(act: OwnerAct): Promise<void> {
+    expect(await this.market.byOwner(act)).toBe(true);
   }
 
-  async operate(command: "halt" | "flatten" | "resume"): Promise<void> {
-    const child = this.#command(command === "resume" ? command : `kill --grade ${command}`);
-    expect(await once(child, "close")).toEqual([0, null]);
+  ownerStops(): Promise<number> {
+    return this.market.ownerStops();
   }
 
-  async look(): Promise<Evidence> {
-    const view = this.#views().at(-1) as StrategyView;
-    const { holdings } = await this.#status();
+  crash(desk = 0): Promise<void> {
+    return this.desks[desk].command.crash();
+  }
+
+  start(desk = 0): void {
+    this.desks[desk].command.start();
+  }
+
+  stall(desk: number): void {
+    this.desks[desk].command.signal("SIGSTOP", "trader");
+  }
+
+  wake(desk: number): void {
+    this.desks[desk].command.signal("SIGCONT", "all");
+  }
+
+  boot(): void {
+    for (const { command } of this.desks) command.boot();
+  }
+
+  async operate(command: "halt" | "flatten" | "resume", desk = 0): Promise<void> {
+    expect(await this.desks[desk].command.run(command === "resume" ? command : `kill --grade ${command}`)).toBe(0);
+  }
+
+  async look(desk = 0): Promise<Evidence> {
+    const { command, symbols } = this.desks[desk];
+    const { name, chats } = command.options;
+    const view = this.#views(desk).at(-1) as StrategyView;
+    const { holdings } = await this.#status(desk);
     const markets: Record<string, MarketEvidence> = {};
-    for (const symbol of SYMBOLS) {
+    for (const symbol of symbols) {
       const status = holdings.filter((holding) => holding.symbol === symbol);
-      markets[symbol] = { ...(await this.market.records(symbol)), status };
+      markets[symbol] = { ...(await this.market.records(symbol, this.desks.length > 1 ? name : undefined)), status };
     }
-    const alerts = Array.from(this.log.matchAll(/: (\w+), mine, .*; see /g), ([, name]) => name);
-    return { view, markets, chat: this.chat, alerts };
+    const alerts = Array.from(
+      this.log.matchAll(new RegExp(String.raw`: (\w+), ${name}, .*; see `, "g")),
+      ([, alert]) => alert,
+    );
+    return { view, markets, chat: chats.paragraphs("slack"), alerts };
   }
 
   async close(): Promise<void> {
-    await this.crash();
+    for (const { command } of this.desks) {
+      await command.crash();
+      await command.options.chats.close();
+    }
     this.line.close();
-    await Promise.all([this.market.close(), this.#chats.close()]);
+    await this.market.close();
     rmSync(this.#path, { recursive: true });
   }
 
-  async #status(): Promise<DeskStatus> {
-    const answer = await requestDesk(
-      new DeskFolder(join(this.#path, "desk")),
-      { ask: "status" },
-      { patienceMs: this.patienceMs },
-    );
-    if (typeof answer === "string" || "problem" in answer) throw new Error("the desk does not answer");
-    return answer.status;
+  async #addDesk(source: string, symbols: readonly string[]): Promise<void> {
+    const name = ["mine", "second"][this.desks.length];
+    const exchange = this.#venue === "spot" ? "binance" : "binance-usdm";
+    const markets = symbols.map((symbol) => `--symbol ${symbol}`).join(" ");
+    const file = `${name}.ts --exchange ${exchange} ${markets} --address ${this.line.url} --cash ${CASH} --notify slack`;
+    const command = new LiveCommand({
+      name,
+      path: join(this.#path, name),
+      line: this.#venue === "broker" ? "broker.yaml" : file,
+      account: this.market.account,
+      chats: await ChatServer.open(),
+      onOutput: (text) => (this.log += text),
+    });
+    command.write(`${name}.ts`, source);
+    command.write("turns.json", "[]");
+    command.write("views.ndjson", "");
+    if (this.#venue === "broker") command.write("broker.yaml", this.#brokerScenario());
+    this.desks.push({ command, symbols, turns: [] });
   }
 
-  #command(line: string): ChildProcess {
-    const { apiKey, secret } = this.market.account;
-    const env = {
-      ...process.env,
-      ...this.#chats.env,
-      NO_COLOR: "1",
-      BINANCE_API_KEY: apiKey,
-      BINANCE_API_SECRET: secret,
-    };
-    const child = spawn(process.execPath, [LAUNCHER, ...line.split(" "), "--desk", "./desk"], { cwd: this.#path, env });
-    for (const stream of [child.stdout, child.stderr]) stream.on("data", (data: Buffer) => (this.log += String(data)));
-    return child;
+  async #expectReady(desk: number): Promise<void> {
+    const { sessions, positions, kills } = await this.#status(desk);
+    expect(kills.map(({ by }) => by)).not.toContain("watcher");
+    expect(sessions).toMatchObject([{ isUp: true }]);
+    for (const { symbol, bid } of positions.filter((position) => this.market.isOpen(position.symbol))) {
+      expect(Number(bid)).toBe(this.market.prices[symbol]);
+      expect(this.#views(desk).at(-1)?.closes[symbol]).toBeCloseTo(this.market.prices[symbol], 1);
+    }
+  }
+
+  async #status(desk: number): Promise<DeskStatus> {
+    const status = await this.desks[desk].command.status(this.patienceMs);
+    if (status === undefined) throw new Error("the desk does not answer");
+    return status;
   }
 
   #brokerScenario(): string {
@@ -216,26 +246,10 @@ export class ProcessStage implements Stage {
     });
   }
 
-  #views(): (StrategyView & { readonly isCalling?: boolean })[] {
-    const lines = readFileSync(join(this.#path, "views.ndjson"), "utf8").split("\n").slice(0, -1);
+  #views(desk: number): (StrategyView & { readonly isCalling?: boolean })[] {
+    const lines = readFileSync(join(this.desks[desk].command.options.path, "views.ndjson"), "utf8")
+      .split("\n")
+      .slice(0, -1);
     return lines.map((line) => JSON.parse(line) as StrategyView);
   }
-
-  /** The desk never reads half a file. */
-  #write(name: string, text: string): void {
-    writeFileSync(join(this.#path, "part"), text);
-    renameSync(join(this.#path, "part"), join(this.#path, name));
-  }
-}
-
-/** A process and all that it has started, parents first. */
-function familyOf(pid: number): number[] {
-  const table = execFileSync("ps", ["-A", "-o", "pid=,ppid="], { encoding: "utf8" });
-  const rows = Array.from(table.matchAll(/(\d+) +(\d+)/g), ([, own, parent]) => ({
-    own: Number(own),
-    parent: Number(parent),
-  }));
-  const family = [pid];
-  for (const member of family) family.push(...rows.filter(({ parent }) => parent === member).map(({ own }) => own));
-  return family;
 }

@@ -1,4 +1,4 @@
-import { createHash } from "node:crypto";
+import { Dice } from "./dice.ts";
 import { levelsOf } from "./judge/market-events.ts";
 import type { Call, ExitChange, Exits, Interruption, Order, Step, Trouble } from "./judge/steps.ts";
 import { FIRST_PRICES, rounded, sideOf, SYMBOLS } from "./judge/steps.ts";
@@ -17,10 +17,9 @@ const INTERRUPTIONS: readonly Interruption[] = ["timeout", "restart", "halt", "f
 
 /** Draws a strategy's next step, or the market's, to suit what is held. The judge drops those that make no sense. */
 export class RandomSteps {
-  readonly #seed: number;
+  readonly #dice: Dice;
   readonly #vocabulary: Vocabulary;
   readonly #troubleRate: number;
-  #draws = 0;
   #tags = 0;
   /** The market of the step that is being drawn, and the side that is held or sought there. */
   #symbol = "";
@@ -28,37 +27,38 @@ export class RandomSteps {
   #sign = 1;
 
   constructor(seed: number, vocabulary: Vocabulary = {}) {
-    this.#seed = seed;
+    this.#dice = new Dice(seed);
     this.#vocabulary = vocabulary;
-    this.#troubleRate = this.#pick([0, 0.3, 0.6]);
+    this.#troubleRate = this.#dice.pick([0, 0.3, 0.6]);
   }
 
   next(positions: Positions): Step {
-    this.#symbol = SYMBOLS[this.#chance(0.85) ? 0 : 1];
+    this.#symbol = SYMBOLS[this.#dice.chance(0.85) ? 0 : 1];
     this.#position = positions[this.#symbol];
     const { sign, orders, isSpot } = this.#position;
-    this.#sign = sign || (orders.at(0)?.sign ?? (isSpot ? 1 : this.#pick([1, -1])));
+    this.#sign = sign || (orders.at(0)?.sign ?? (isSpot ? 1 : this.#dice.pick([1, -1])));
     const isIdle = sign === 0 && orders.length === 0;
     const hasTime = this.#vocabulary.isBrief !== true;
-    if (!isIdle && this.#chance(0.35)) return { move: this.#symbol, to: this.#destination(), ...this.#trouble("away") };
-    if (!isIdle && this.#chance(0.07))
-      return { operator: this.#pick(["restart", "restart", "halt", "flatten"] as const) };
-    if (hasTime && this.#chance(0.06)) return this.#blocked();
+    if (!isIdle && this.#dice.chance(0.35))
+      return { move: this.#symbol, to: this.#destination(), ...this.#trouble("away") };
+    if (!isIdle && this.#dice.chance(0.07))
+      return { operator: this.#dice.pick(["restart", "restart", "halt", "flatten"] as const) };
+    if (hasTime && this.#dice.chance(0.06)) return this.#blocked();
     return { calls: sign === 0 ? this.#callsWhenFlat() : this.#callsWhenHeld(), ...this.#trouble() };
   }
 
   #callsWhenFlat(): Call[] {
-    if (this.#position.orders.length > 0 && this.#chance(0.4))
-      return [this.#chance(0.7) ? this.#setExits() : this.#cancel()];
-    const entry = this.#chance(0.2) ? this.#target() : this.#entry(this.#sign);
-    return this.#chance(0.25) ? [entry, this.#setExits()] : [entry];
+    if (this.#position.orders.length > 0 && this.#dice.chance(0.4))
+      return [this.#dice.chance(0.7) ? this.#setExits() : this.#cancel()];
+    const entry = this.#dice.chance(0.2) ? this.#target() : this.#entry(this.#sign);
+    return this.#dice.chance(0.25) ? [entry, this.#setExits()] : [entry];
   }
 
   #callsWhenHeld(): Call[] {
     const { isSpot, qty, orders } = this.#position;
     const close: Call = ["close", this.#symbol];
     const otherSign = isSpot ? 1 : -this.#sign;
-    return this.#pick<() => Call[]>([
+    return this.#dice.pick<() => Call[]>([
       () => [this.#entry(this.#sign)],
       () => [this.#entry(this.#sign)],
       () => [this.#entry(this.#sign), this.#setExits()],
@@ -68,27 +68,30 @@ export class RandomSteps {
       () => [this.#setExits()],
       () => [orders.length > 0 ? this.#cancel() : this.#setExits()],
       () => [this.#target()],
-      () => [this.#isRich() ? ["close", this.#symbol, { share: this.#pick([0.25, 0.5]) }] : close],
-      () => (this.#chance(0.5) ? [close] : [close, this.#entry(otherSign)]),
+      () => [this.#isRich() ? ["close", this.#symbol, { share: this.#dice.pick([0.25, 0.5]) }] : close],
+      () => (this.#dice.chance(0.5) ? [close] : [close, this.#entry(otherSign)]),
     ])();
   }
 
   #blocked(): Step {
     if (this.#isRich()) {
-      const purchase: Call = [sideOf(this.#sign), this.#symbol, { qty: this.#between(0.1, 0.4) }];
-      return { calls: [purchase], blockedUntil: this.#pick([...INTERRUPTIONS, "stop", "stop", "runaway"] as const) };
+      const purchase: Call = [sideOf(this.#sign), this.#symbol, { qty: this.#dice.between(0.1, 0.4) }];
+      return {
+        calls: [purchase],
+        blockedUntil: this.#dice.pick([...INTERRUPTIONS, "stop", "stop", "runaway"] as const),
+      };
     }
-    const call: Call = this.#position.qty > 0 && this.#chance(0.5) ? ["close", this.#symbol] : this.#target();
-    return { calls: [call], blockedUntil: this.#pick(INTERRUPTIONS) };
+    const call: Call = this.#position.qty > 0 && this.#dice.chance(0.5) ? ["close", this.#symbol] : this.#target();
+    return { calls: [call], blockedUntil: this.#dice.pick(INTERRUPTIONS) };
   }
 
   /** @param closingQty what a flip must close first */
   #entry(sign: number, closingQty = 0): Call {
-    const orderType = this.#pick(["market", "market", "market", "limit", "limit", "stop"] as const);
-    const qty = rounded(closingQty + this.#between(0.1, 0.4));
+    const orderType = this.#dice.pick(["market", "market", "market", "limit", "limit", "stop"] as const);
+    const qty = rounded(closingQty + this.#dice.between(0.1, 0.4));
     const prices = this.#pricesOf(orderType, sign);
     const from = prices.price ?? prices.triggerPrice ?? this.#position.price;
-    const hasExits = this.#chance(sign === this.#position.sign ? 0.4 : 0.8);
+    const hasExits = this.#dice.chance(sign === this.#position.sign ? 0.4 : 0.8);
     const order: Order = { ...prices, ...(hasExits && { exits: this.#exits(sign, from) }) };
     if (orderType === "stop" || !this.#isRich())
       return ["submit", this.#symbol, { side: sideOf(sign), orderType, qty, ...order }];
@@ -96,16 +99,16 @@ export class RandomSteps {
       return [sideOf(sign), this.#symbol, { qty, ...order, ...(this.#isTimed() && { expireAfter: "2m" }) }];
     const sizes: Order[] = [{ qty }, { value: Math.round(qty * from) }, { equity: this.#percent(4, 12) }];
     if ((order.exits?.stopLoss ?? order.exits?.stopPrice) !== undefined) sizes.push({ risk: this.#percent(0.1, 0.2) });
-    return [sideOf(sign), this.#symbol, { ...(closingQty > 0 ? { qty } : this.#pick(sizes)), ...order }];
+    return [sideOf(sign), this.#symbol, { ...(closingQty > 0 ? { qty } : this.#dice.pick(sizes)), ...order }];
   }
 
   #reduction(): Call {
     const { isSpot, qty: heldQty } = this.#position;
-    const orderType = this.#pick(["market", "limit", "limit", "stop"] as const);
-    const leavesDust = isSpot && orderType === "market" && this.#chance(0.3);
-    const qty = rounded(leavesDust ? heldQty - 0.0008 : heldQty * this.#between(0.2, 0.8));
+    const orderType = this.#dice.pick(["market", "limit", "limit", "stop"] as const);
+    const leavesDust = isSpot && orderType === "market" && this.#dice.chance(0.3);
+    const qty = rounded(leavesDust ? heldQty - 0.0008 : heldQty * this.#dice.between(0.2, 0.8));
     const side = sideOf(-this.#sign);
-    const reduceOnly = orderType === "stop" || this.#chance(0.4);
+    const reduceOnly = orderType === "stop" || this.#dice.chance(0.4);
     const order = { qty, ...this.#pricesOf(orderType, -this.#sign), ...(reduceOnly && { reduceOnly }) };
     return orderType !== "stop" && this.#isRich()
       ? [side, this.#symbol, order]
@@ -115,37 +118,38 @@ export class RandomSteps {
   #pricesOf(orderType: Order["orderType"], sign: number): Order {
     if (orderType === "market") return {};
     const tag = `order${++this.#tags}`;
-    const distance = sign * this.#position.price * this.#between(0.003, 0.015, 4);
+    const distance = sign * this.#position.price * this.#dice.between(0.003, 0.015, 4);
     if (orderType === "limit") return { price: Math.round(this.#position.price - distance), tag };
     return { triggerPrice: Math.round(this.#position.price + distance), tag };
   }
 
   #exits(sign: number, from: number): Exits {
-    if (this.#isRich() && this.#chance(0.1)) return {};
+    if (this.#isRich() && this.#dice.chance(0.1)) return {};
     const others = {
-      ...(this.#chance(0.5) && this.#profit(sign, from)),
-      ...(this.#chance(0.25) && this.#trail()),
-      ...(this.#isRich() && this.#isTimed() && { holdMax: this.#pick(["2m", "3m"]) }),
+      ...(this.#dice.chance(0.5) && this.#profit(sign, from)),
+      ...(this.#dice.chance(0.25) && this.#trail()),
+      ...(this.#isRich() && this.#isTimed() && { holdMax: this.#dice.pick(["2m", "3m"]) }),
     };
-    return Object.keys(others).length > 0 && this.#chance(0.2) ? others : { ...this.#stop(sign, from), ...others };
+    return Object.keys(others).length > 0 && this.#dice.chance(0.2) ? others : { ...this.#stop(sign, from), ...others };
   }
 
   #stop(sign: number, from: number): Exits {
-    return this.#isRich() ? { stopLoss: this.#pick(["1%", "2%", "3%"]) } : { stopPrice: this.#away(from, -sign) };
+    return this.#isRich() ? { stopLoss: this.#dice.pick(["1%", "2%", "3%"]) } : { stopPrice: this.#away(from, -sign) };
   }
 
   #profit(sign: number, from: number): Exits {
     if (!this.#isRich()) return { profitPrice: this.#away(from, sign) };
     if (this.#isTimed()) return { takeProfit: { "0m": "3%", "2m": this.#percent(0.5, 2) } };
-    if (this.#chance(0.4)) return { takeProfit: this.#percent(1, 3), ...(this.#chance(0.3) && { afterFees: true }) };
+    if (this.#dice.chance(0.4))
+      return { takeProfit: this.#percent(1, 3), ...(this.#dice.chance(0.3) && { afterFees: true }) };
     const first = {
       at: this.#percent(0.5, 1.2),
-      share: this.#pick([0.25, 0.5]),
-      ...(this.#chance(0.5) && { thenStop: "entry" as const }),
+      share: this.#dice.pick([0.25, 0.5]),
+      ...(this.#dice.chance(0.5) && { thenStop: "entry" as const }),
     };
     const second = { at: this.#percent(1.5, 2.5), share: 0.25 };
     return {
-      targets: this.#pick([
+      targets: this.#dice.pick([
         [first],
         [first, second],
         [first, second, { at: "3%" }],
@@ -155,8 +159,8 @@ export class RandomSteps {
   }
 
   #trail(): Exits {
-    if (!this.#isRich()) return { trail: this.#between(20, 70, 0) };
-    return { trail: this.#percent(0.7, 2), ...(this.#chance(0.5) && { trailAfter: this.#percent(0.5, 2) }) };
+    if (!this.#isRich()) return { trail: this.#dice.between(20, 70, 0) };
+    return { trail: this.#percent(0.7, 2), ...(this.#dice.chance(0.5) && { trailAfter: this.#percent(0.5, 2) }) };
   }
 
   #setExits(): Call {
@@ -170,74 +174,54 @@ export class RandomSteps {
         { profitPrice: null },
         { stopPrice: null, trail: null, trailAfter: null },
       );
-    return ["setExits", this.#symbol, this.#pick(changes)];
+    return ["setExits", this.#symbol, this.#dice.pick(changes)];
   }
 
   #target(): Call {
-    const symbols = this.#pick([[SYMBOLS[0]], [SYMBOLS[0]], [SYMBOLS[1]], SYMBOLS, []]);
+    const symbols = this.#dice.pick([[SYMBOLS[0]], [SYMBOLS[0]], [SYMBOLS[1]], SYMBOLS, []]);
     const weight = (): number =>
-      this.#between(0.05, 0.25) * (this.#position.isSpot || this.#chance(0.7) ? this.#sign : -this.#sign);
+      this.#dice.between(0.05, 0.25) * (this.#position.isSpot || this.#dice.chance(0.7) ? this.#sign : -this.#sign);
     return ["target", Object.fromEntries(symbols.map((symbol) => [symbol, weight()]))];
   }
 
   #cancel(): Call {
-    return ["cancel", this.#symbol, this.#pick(this.#position.orders).tag ?? ""];
+    return ["cancel", this.#symbol, this.#dice.pick(this.#position.orders).tag ?? ""];
   }
 
   /** Mostly just beyond a price at which something is to happen. */
   #destination(): number {
     const levels = levelsOf(this.#position);
     const { price } = this.#position;
-    if (levels.length === 0 || this.#chance(0.3)) {
+    if (levels.length === 0 || this.#dice.chance(0.3)) {
       const drift = price / FIRST_PRICES[this.#symbol] - 1;
-      return this.#away(price, Math.abs(drift) > 0.05 ? -Math.sign(drift) : this.#pick([1, -1])) + 0.5;
+      return this.#away(price, Math.abs(drift) > 0.05 ? -Math.sign(drift) : this.#dice.pick([1, -1])) + 0.5;
     }
-    const level = this.#pick(levels);
-    return Math.round(level.price + level.direction * this.#between(2, 9)) + 0.5;
+    const level = this.#dice.pick(levels);
+    return Math.round(level.price + level.direction * this.#dice.between(2, 9)) + 0.5;
   }
 
   #trouble(...more: Trouble[]): { trouble?: Trouble } {
-    if (!this.#chance(this.#troubleRate)) return {};
+    if (!this.#dice.chance(this.#troubleRate)) return {};
     return {
-      trouble: this.#chance(0.25) ? { crashAfterMs: 20 * this.#between(0, 10, 0) } : this.#pick([...TROUBLES, ...more]),
+      trouble: this.#dice.chance(0.25)
+        ? { crashAfterMs: 20 * this.#dice.between(0, 10, 0) }
+        : this.#dice.pick([...TROUBLES, ...more]),
     };
   }
 
   #isRich(): boolean {
-    return this.#vocabulary.isBasic !== true && this.#chance(0.55);
+    return this.#vocabulary.isBasic !== true && this.#dice.chance(0.55);
   }
 
   #isTimed(): boolean {
-    return this.#vocabulary.isBrief !== true && this.#chance(0.2);
+    return this.#vocabulary.isBrief !== true && this.#dice.chance(0.2);
   }
 
   #away(from: number, direction: number): number {
-    return Math.round(from * (1 + direction * this.#between(0.008, 0.03, 4)));
+    return Math.round(from * (1 + direction * this.#dice.between(0.008, 0.03, 4)));
   }
 
   #percent(least: number, most: number): string {
-    return `${this.#between(least, most)}%`;
-  }
-
-  #between(least: number, most: number, decimals = 2): number {
-    return rounded(least + this.#draw() * (most - least), decimals);
-  }
-
-  #pick<Choice>(choices: readonly Choice[]): Choice {
-    return choices[Math.floor(this.#draw() * choices.length)];
-  }
-
-  #chance(probability: number): boolean {
-    return this.#draw() < probability;
-  }
-
-  #draw(): number {
-    return (
-      createHash("sha256")
-        .update(`${this.#seed} ${this.#draws++}`)
-        .digest()
-        .readUInt32LE() /
-      2 ** 32
-    );
+    return `${this.#dice.between(least, most)}%`;
   }
 }

@@ -36,7 +36,7 @@ export function demandSameInBacktest(played: readonly Played[], venue: Venue, ba
 
   for (const [index, { step, view }] of played.entries()) {
     const past = views.get(view.closeMs) as StrategyView;
-    for (const symbol of SYMBOLS) {
+    for (const symbol of Object.keys(view.holdings)) {
       const desk = view.holdings[symbol];
       const backtest = past.holdings[symbol];
       // That shift may lift the desk's dust above the minimum, and from there the fills differ.

@@ -1,11 +1,16 @@
-// node test/positions/search.ts FIRST_SEED [COUNT] [--basic] [--examples N]
+// node test/positions/search.ts FIRST_SEED [COUNT] [--basic] [--shared] [--examples N]
 // Tries random strategies, and prints shrunk examples of each broken rule: one, unless --examples asks for more.
+// With --shared, two desks and an owner use one account, through stalls, maintenance, suspensions and reboots.
 import { parseArgs } from "node:util";
-import { failureText, shrink, trySeed } from "./trial.ts";
+import { failureText, shrink, trySeed, trySharedSeed } from "./trial.ts";
 
 const { values, positionals } = parseArgs({
   allowPositionals: true,
-  options: { basic: { type: "boolean", default: false }, examples: { type: "string", default: "1" } },
+  options: {
+    basic: { type: "boolean", default: false },
+    shared: { type: "boolean", default: false },
+    examples: { type: "string", default: "1" },
+  },
 });
 const [first = 1, count = 1] = positionals.map(Number);
 const print = (text: string): void => void process.stdout.write(`${text}\n`);
@@ -14,7 +19,7 @@ let trades = 0;
 let unjudged = 0;
 
 for (let seed = first; seed < first + count; seed++) {
-  const outcome = await trySeed(seed, { isBasic: values.basic });
+  const outcome = await (values.shared ? trySharedSeed : trySeed)(seed, { isBasic: values.basic });
   trades += outcome.reasons.length;
   unjudged += outcome.unjudged;
   if (outcome.violation === undefined) continue;

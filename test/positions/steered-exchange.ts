@@ -1,38 +1,47 @@
-import { PRODUCTS } from "../../src/testing/desk/connected-desk.ts";
 import type { Body, TestAccount } from "../../src/testing/test-exchange.ts";
 import { TestExchange } from "../../src/testing/test-exchange.ts";
 import type { MarketEvidence } from "./judge/evidence.ts";
-import { FEE_RATE, FIRST_PRICES, LOT, NOTIONAL_MIN, SYMBOLS } from "./judge/steps.ts";
+import type { OwnerAct } from "./judge/steps.ts";
+import { FEE_RATE, LISTED_PRICES, LOT, NOTIONAL_MIN, OWNER_STOP_SHARE } from "./judge/steps.ts";
 
+const PRODUCTS = { spot: { api: "/api/v3", fills: "myTrades" }, usdm: { api: "/fapi/v1", fills: "userTrades" } };
 type Product = keyof typeof PRODUCTS;
 
+const SYMBOLS = Object.keys(LISTED_PRICES);
+const OWNER = "web";
 const DEEP_QTY = 30;
+const PAGE_ROWS = 1_000;
 const THIN_QTY = 0.07;
 const TRADE_EVERY_MS = 600;
 
 /** The local exchange, with a dealer who quotes given prices a tick wide, and a customer who keeps trading there. */
 export class SteeredExchange {
   readonly exchange: TestExchange;
-  /** The desk's account, which holds only cash. */
+  /** The desks' account. */
   readonly account: TestAccount;
   readonly #product: Product;
-  readonly prices = { ...FIRST_PRICES };
+  readonly prices = { ...LISTED_PRICES };
   readonly #dealer: TestAccount;
   readonly #customer: TestAccount;
   readonly #pulse = setInterval(() => void this.#inTurn(() => this.#trade()).catch(() => undefined), TRADE_EVERY_MS);
   /** A failure stays here, and reaches whoever takes the next turn. */
   #turn = Promise.resolve();
   #quotedQty = DEEP_QTY;
+  #ownerOrders = 0;
 
-  static async start(product: Product): Promise<SteeredExchange> {
+  static async start(
+    product: Product,
+    holds: Readonly<Record<string, number>> = { USDT: 100_000 },
+    { madeUpPast = false } = {},
+  ): Promise<SteeredExchange> {
     const exchange = await TestExchange.start({
       limits: 100,
       fixPort: 0,
-      holds: { USDT: "100000" },
-      edit: scenarioText,
+      holds: Object.fromEntries(Object.entries(holds).map(([asset, amount]) => [asset, String(amount)])),
+      edit: () => scenarioText({ madeUpPast }),
     });
     const steered = new SteeredExchange(exchange, product);
-    for (const symbol of SYMBOLS) await steered.move(symbol, FIRST_PRICES[symbol]);
+    for (const symbol of SYMBOLS) await steered.move(symbol, LISTED_PRICES[symbol]);
     return steered;
   }
 
@@ -47,6 +56,7 @@ export class SteeredExchange {
   /** Quotes the far side first, so that the book is never empty. Contracts are marked by spot, which moves along. */
   move(symbol: string, price: number): Promise<void> {
     return this.#inTurn(async () => {
+      if (!this.isOpen(symbol)) return;
       const sides = price > this.prices[symbol] ? ["SELL", "BUY"] : ["BUY", "SELL"];
       this.prices[symbol] = price;
       for (const { api } of new Set([PRODUCTS.spot, PRODUCTS[this.#product]])) {
@@ -73,13 +83,55 @@ export class SteeredExchange {
     for (const symbol of SYMBOLS) await this.move(symbol, this.prices[symbol]);
   }
 
-  async records(symbol: string): Promise<Omit<MarketEvidence, "status">> {
+  /** Waits for the dealer and the customer, whose requests must not fail. */
+  inject(fault: string): Promise<void> {
+    return this.#inTurn(() => Promise.resolve(this.exchange.inject(fault)));
+  }
+
+  isOpen(symbol: string): boolean {
+    const { faults, session } = this.exchange.server;
+    return !faults.isInMaintenance && session.exchange.spot.findMarket(symbol)?.listing === "trading";
+  }
+
+  /** @returns false if the market is closed */
+  async byOwner([verb, subject, qty]: OwnerAct): Promise<boolean> {
+    if (verb === "transfer") {
+      await this.inject(`${qty > 0 ? "deposit" : "withdrawal"} asset=${subject} amount=${Math.abs(qty)}`);
+      return true;
+    }
+    const stop = { type: "STOP_LOSS", stopPrice: Math.round(OWNER_STOP_SHARE * this.prices[subject]) };
+    const order = {
+      symbol: subject,
+      side: verb === "buy" ? "BUY" : "SELL",
+      quantity: qty,
+      newClientOrderId: `${OWNER}_${++this.#ownerOrders}`,
+      ...(verb === "protect" ? stop : { type: "MARKET" }),
+    };
+    let isOpen = false;
+    await this.#inTurn(async () => {
+      isOpen = this.isOpen(subject);
+      if (isOpen) await ask(this.account, "POST /api/v3/order", order);
+    });
+    return isOpen;
+  }
+
+  async ownerStops(): Promise<number> {
+    const orders = await ask(this.account, "GET /api/v3/openOrders", {});
+    return orders.filter((order) => isOf(OWNER, order)).length;
+  }
+
+  /** @param desk on a shared spot account: whose orders and fills */
+  async records(symbol: string, desk?: string): Promise<Omit<MarketEvidence, "status">> {
     const { api, fills } = PRODUCTS[this.#product];
     const orders = await ask(this.account, `GET ${api}/openOrders`, { symbol });
     if (this.#product === "usdm") orders.push(...(await ask(this.account, `GET ${api}/openAlgoOrders`, { symbol })));
-    const trades = await ask(this.account, `GET ${api}/${fills}`, { symbol });
+    const trades = await this.#history(`GET ${api}/${fills}`, symbol, { from: "fromId", id: "id" });
+    const all =
+      desk === undefined ? [] : await this.#history(`GET ${api}/allOrders`, symbol, { from: "orderId", id: "orderId" });
+    const ownIds = new Set(all.filter((order) => isOf(desk ?? "", order)).map(({ orderId }) => orderId));
+    const isOwn = ({ orderId }: Body): boolean => desk === undefined || ownIds.has(orderId);
     return {
-      fills: trades.map(({ isBuyer, buyer, qty, price, time }) => ({
+      fills: trades.filter(isOwn).map(({ isBuyer, buyer, qty, price, time }) => ({
         side: (isBuyer ?? buyer) === true ? "buy" : "sell",
         qty: Number(qty),
         price: Number(price),
@@ -87,8 +139,10 @@ export class SteeredExchange {
       })),
       // The stop that an unfilled entry carries does not work yet.
       open: orders
+        .filter(isOwn)
         .filter(({ status }) => status !== "PENDING_NEW")
         .map((order) => ({
+          id: String(order.orderId ?? order.algoId),
           side: order.side === "BUY" ? "buy" : "sell",
           qty: Number(order.origQty ?? order.quantity) - Number(order.executedQty ?? 0),
           price: Number(order.triggerPrice ?? order.stopPrice) || Number(order.price),
@@ -103,9 +157,25 @@ export class SteeredExchange {
     await this.exchange.close();
   }
 
+  async #history(route: string, symbol: string, names: Record<"from" | "id", string>): Promise<Body[]> {
+    const rows: Body[] = [];
+    for (;;) {
+      const nextId = Number(rows.at(-1)?.[names.id] ?? -1) + 1;
+      const page = await ask(this.account, route, { symbol, limit: PAGE_ROWS, [names.from]: nextId });
+      rows.push(...page);
+      if (page.length < PAGE_ROWS) return rows;
+    }
+  }
+
   async #trade(): Promise<void> {
     for (const symbol of SYMBOLS) {
-      const sale = { symbol, side: "SELL", quantity: 0.004, price: this.prices[symbol].toFixed(2) };
+      if (!this.isOpen(symbol)) continue;
+      const sale = {
+        symbol,
+        side: "SELL",
+        quantity: symbol === "SOLUSDT" ? 0.1 : 0.004,
+        price: this.prices[symbol].toFixed(2),
+      };
       await ask(this.#customer, `POST ${PRODUCTS[this.#product].api}/order`, {
         ...sale,
         type: "LIMIT",
@@ -120,18 +190,22 @@ export class SteeredExchange {
   }
 }
 
+function isOf(sender: string, { clientOrderId }: Body): boolean {
+  return String(clientOrderId).includes(sender);
+}
+
 async function ask(account: TestAccount, route: string, fields: Body): Promise<Body[]> {
   const answer = await account.request(route, { ...fields, recvWindow: 60_000 });
   if (!answer.ok) throw new Error(`${route} ${JSON.stringify(fields)}: ${await answer.text()}`);
   return (await answer.json()) as Body[];
 }
 
-function scenarioText(): string {
+function scenarioText(spotTerms: object): string {
   const grid = { quote: "USDT", tick: 0.01, lot: LOT, minNotional: NOTIONAL_MIN, maxQty: 9_000 };
   const instruments = SYMBOLS.map((symbol) => ({
     symbol,
     base: symbol.slice(0, 3),
-    referencePrice: FIRST_PRICES[symbol],
+    referencePrice: LISTED_PRICES[symbol],
     ...grid,
   }));
   const fees = { makerBps: 1e4 * FEE_RATE, takerBps: 1e4 * FEE_RATE };
@@ -143,7 +217,7 @@ function scenarioText(): string {
     sampling: "10m",
     network: { kind: "constant", delay: "1ms" },
     exchange: {
-      spot: { venue: "SPOT", ...fees, balances: { USDT: 3e6, ETH: 1_000, BNB: 1_000 } },
+      spot: { venue: "SPOT", ...spotTerms, ...fees, balances: { USDT: 3e6, ETH: 1_000, BNB: 1_000, SOL: 10_000 } },
       usdm: { venue: "USDM", ...fees, balances: { USDT: 3e6 } },
     },
     venues: ["SPOT", "USDM"].map((name) => ({ name, instruments })),

@@ -1,15 +1,16 @@
 // Plays cases in simulated time, and shrinks those that fail.
 import { inspect } from "node:util";
 import { Unspecified, Violation } from "./judge/evidence.ts";
-import type { Judge } from "./judge/judge.ts";
 import type { Case, Step } from "./judge/steps.ts";
 import { LASTING_MS, Player } from "./player.ts";
+import { RandomSharing } from "./random-sharing.ts";
 import type { Vocabulary } from "./random-steps.ts";
 import { RandomSteps } from "./random-steps.ts";
 import { demandSameInBacktest } from "./same-in-backtest.ts";
 import { SimulatedStage } from "./simulated-stage.ts";
 
 const STEPS = 16;
+const SHARED_STEPS = 30;
 const EXCHANGES: readonly Omit<Case, "steps">[] = [
   { venue: "spot" },
   { venue: "contracts" },
@@ -31,14 +32,29 @@ export interface Outcome {
   readonly unjudged: number;
   /** Why each trade was made. */
   readonly reasons: readonly string[];
-  /** Chat messages, alerts and refusals. */
-  readonly said: readonly string[];
+  readonly probes: number;
+  /** By desk: chat messages, alerts and refusals. */
+  readonly said: readonly string[][];
 }
 
 export function trySeed(seed: number, vocabulary: Vocabulary = {}): Promise<Outcome> {
   const random = new RandomSteps(seed, vocabulary);
   const exchange = { ...EXCHANGES[seed % EXCHANGES.length], lagsQuotes: seed % 3 === 0 };
-  return trial(exchange, STEPS, (_, judge) => random.next(judge.positions));
+  return trial(exchange, STEPS, (_, { judge }) => random.next(judge.positions));
+}
+
+/** Two desks and an owner on one spot account. In the end both strategies must be able to trade. */
+export function trySharedSeed(seed: number, vocabulary: Vocabulary = {}): Promise<Outcome> {
+  const random = new RandomSharing(seed, vocabulary);
+  const exchange = {
+    venue: "spot",
+    secondDesk: seed % 5 < 3 ? "allCoins" : "oneCoin",
+    linksOrders: seed % 2 === 0,
+    lagsQuotes: seed % 3 === 0,
+  } as const;
+  return trial(exchange, SHARED_STEPS + 1, (index, player) =>
+    index < SHARED_STEPS ? random.next(player) : { probe: true },
+  );
 }
 
 export function tryCase({ steps, ...exchange }: Case): Promise<Outcome> {
@@ -62,14 +78,19 @@ export function failureText({ played: { steps, ...exchange }, violation, said }:
     `${text(exchange).slice(0, -2)}, steps: [`,
     ...steps.map((step) => `  ${text(step)},`),
     "] }",
-    ...said.filter((line) => !line.startsWith("LIVE")).slice(-3),
+    ...said.flatMap((lines, desk) =>
+      lines
+        .filter((line) => !line.startsWith("LIVE"))
+        .slice(-3)
+        .map((line) => `desk ${desk}: ${line}`),
+    ),
   ].join("\n");
 }
 
 async function trial(
   exchange: Omit<Case, "steps">,
   count: number,
-  stepAt: (index: number, judge: Judge) => Step,
+  stepAt: (index: number, player: Player) => Step,
 ): Promise<Outcome> {
   const stage = new SimulatedStage(exchange);
   const player = await Player.open(stage, exchange.venue);
@@ -77,15 +98,25 @@ async function trial(
   let judged = 0;
   let violation = await violationOf(async () => {
     for (let index = 0; index < count; index++) {
-      steps.push(stepAt(index, player.judge));
+      steps.push(stepAt(index, player));
       if (await player.play(steps[index])) judged++;
     }
     await player.play({ waitMs: LASTING_MS });
   });
   stage.close();
-  violation ??= await violationOf(() => demandSameInBacktest(player.comparable, exchange.venue, stage.barMs));
-  const reasons = Object.values(player.judge.positions).flatMap((position) => position.reasons);
-  return { played: { ...exchange, steps }, violation, unjudged: count - judged, reasons, said: stage.said };
+  for (const played of player.comparable)
+    violation ??= await violationOf(() => demandSameInBacktest(played, exchange.venue, stage.barMs));
+  const reasons = player.judges
+    .flatMap(({ positions }) => Object.values(positions))
+    .flatMap((position) => position.reasons);
+  return {
+    played: { ...exchange, steps },
+    violation,
+    unjudged: count - judged,
+    reasons,
+    probes: player.probes,
+    said: stage.desks.map(({ said }) => said),
+  };
 }
 
 async function violationOf(run: () => Promise<void> | void): Promise<Violation | undefined> {

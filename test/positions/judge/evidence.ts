@@ -22,9 +22,9 @@ export interface Evidence {
 }
 
 export interface MarketEvidence {
-  /** The exchange's records of the account. */
+  /** The exchange's records of this desk's orders. */
   readonly fills: readonly ExchangeFill[];
-  readonly open: readonly ExchangeOrder[];
+  readonly open: readonly (ExchangeOrder & { readonly id: string })[];
   /** What `status` says, for all agents. */
   readonly status: readonly {
     readonly agent: string;
@@ -73,6 +73,9 @@ export interface Holding {
   readonly profitPrice?: number | undefined;
   readonly stopQty?: number;
 }
+
+export const PROTECTION_STAYS = "nothing of ours cancels another's protection";
+export const TRADES_AGAIN = "a healthy strategy trades again without a person";
 
 /** The product has broken a rule. A case shrinks only to cases that break the same one. */
 export class Violation extends Error {

@@ -1,9 +1,17 @@
 import type { Evidence, StrategyView } from "./evidence.ts";
 import { assume, demand, isSameQty, Unspecified } from "./evidence.ts";
 import { assumeAtRest, levelsUpTo, movePrice, nextDeadlineMs, passTime } from "./market-events.ts";
-import { checkChat, checkExchange, checkHolding, checkOrders, checkStatus, hasBareLots } from "./statements.ts";
+import {
+  checkChat,
+  checkExchange,
+  checkHolding,
+  checkOrders,
+  checkStatus,
+  checkStopsStay,
+  hasBareLots,
+} from "./statements.ts";
 import type { CallStep, MoveStep, Step, Venue } from "./steps.ts";
-import { CASH, FIRST_PRICES, rounded, SYMBOLS, totalQty } from "./steps.ts";
+import { CASH, FIRST_PRICES, rounded, totalQty } from "./steps.ts";
 import { Tape } from "./tape.ts";
 import type { Positions } from "./wanted-calls.ts";
 import { WantedCalls } from "./wanted-calls.ts";
@@ -14,16 +22,25 @@ const RUNAWAY = 0.07;
 /** No step begins this shortly before an age or an expiry takes effect. */
 export const STEP_MS = 40_000;
 
+/** The state after a step that the evidence has borne out. */
+export interface Verdict {
+  readonly step: Step;
+  readonly evidence: Evidence;
+  readonly positions: Positions;
+  readonly isLikeBacktest: boolean;
+}
+
 /** A model of what the user has asked for, which goes from one settled state to the next. */
 export class Judge {
   positions: Positions;
   /** False from the first step whose trouble has rightly changed what was traded. */
   isLikeBacktest = true;
+  suspended: string | undefined;
   #before: Evidence;
 
   constructor(venue: Venue, barMs: number, first: Evidence) {
     this.#before = first;
-    this.positions = bySymbol(
+    this.positions = this.#bySymbol(
       (symbol) => new WantedPosition({ isSpot: venue === "spot", barMs, price: FIRST_PRICES[symbol] }),
     );
   }
@@ -43,7 +60,7 @@ export class Judge {
 
   /** Whether the step makes sense now, and has one right outcome. */
   allows(step: Step): boolean {
-    const positions = bySymbol((symbol) => this.positions[symbol].copy(new Tape()));
+    const positions = this.#bySymbol((symbol) => this.positions[symbol].copy(new Tape()));
     try {
       this.#apply(step, positions, this.nowMs);
     } catch (error) {
@@ -54,14 +71,11 @@ export class Judge {
     return Object.values(positions).every(({ qty, orders, price }) => (qty + totalQty(orders)) * price < 0.45 * CASH);
   }
 
-  /**
-   * Goes on to the state after the step, if the evidence shows it.
-   * @throws {Violation} if it does not, or not yet
-   */
-  accept(step: Step, evidence: Evidence): void {
+  /** @throws {Violation} if the evidence does not show the state after the step, or not yet */
+  review(step: Step, evidence: Evidence): Verdict {
     const { view, markets } = evidence;
-    const newFills = bySymbol((symbol) => markets[symbol].fills.slice(this.#before.markets[symbol].fills.length));
-    const positions = bySymbol((symbol) => this.positions[symbol].copy(new Tape(newFills[symbol])));
+    const newFills = this.#bySymbol((symbol) => markets[symbol].fills.slice(this.#before.markets[symbol].fills.length));
+    const positions = this.#bySymbol((symbol) => this.positions[symbol].copy(new Tape(newFills[symbol])));
     const raised = evidence.alerts.slice(this.#before.alerts.length);
     demand(!raised.includes("agentFailed"), "the strategy's calls are taken", { chat: evidence.chat.slice(-2) });
     const dueAlerts = this.#apply(step, positions, "calls" in step ? view.calledMs : this.nowMs);
@@ -69,6 +83,7 @@ export class Judge {
     for (const [symbol, position] of Object.entries(positions)) {
       const working = view.orders.filter((order) => order.symbol === symbol);
       assume(nextDeadlineMs(position) > view.closeMs, "no deadline falls into a step");
+      if (leavesStops(step)) checkStopsStay(this.#before.markets[symbol], markets[symbol]);
       position.tape.demandAllClaimed();
       if (settleDoubts(position, working) === "changed" || position.tape.hasShortfall) isLikeBacktest = false;
       checkOrders(position, working);
@@ -87,6 +102,12 @@ export class Judge {
       demand([...raised, ...lasting].includes(alert), "an alert says why not", { alert, raised });
     if (!("blockedUntil" in step))
       demand(!raised.includes("orderGivenUp"), "nothing is given up without a lasting cause", { raised });
+    return { step, evidence, positions, isLikeBacktest };
+  }
+
+  accept({ step, evidence, positions, isLikeBacktest }: Verdict): void {
+    if ("suspend" in step) this.suspended = step.suspend;
+    if ("reopen" in step) this.suspended = undefined;
     this.positions = positions;
     this.isLikeBacktest &&= isLikeBacktest;
     this.#before = evidence;
@@ -112,10 +133,19 @@ export class Judge {
     const all = Object.values(positions);
     let alerts: Iterable<string> = [];
     for (const position of all) position.nowMs = atMs;
+    this.#assumeTradable(step);
+    // The watcher of a silent desk cancels its orders, as any halt does.
+    const isSilent =
+      "maintenance" in step ? step.maintenance === "restarting" : "trouble" in step && step.trouble === "stall";
+    if (isSilent && "move" in step)
+      assume(
+        levelsUpTo(positions[step.move], step.to).every(({ kind }) => kind === "stop" || kind === "target"),
+        "no order races with the watcher",
+      );
     if ("waitMs" in step) for (const position of all) passTime(position, atMs + step.waitMs);
     else if ("operator" in step) for (const position of all) operate(position, step.operator);
     else if ("move" in step) move(positions[step.move], step);
-    else {
+    else if ("calls" in step) {
       if (step.blockedUntil !== undefined)
         assume(step.calls.length === 1 && step.calls[0][0] !== "submit", "one call is repeated");
       alerts = new WantedCalls(positions, step).make().alerts;
@@ -123,8 +153,27 @@ export class Judge {
       if (interruption !== undefined) move(positions[interruption.move], interruption);
       for (const position of all) operate(position, step.blockedUntil);
     }
+    if (isSilent) for (const position of all) operate(position, "halt");
     for (const position of all) assumeAtRest(position);
     return alerts;
+  }
+
+  #assumeTradable(step: Step): void {
+    const listed = Object.keys(this.positions);
+    if ("suspend" in step)
+      assume(
+        this.suspended === undefined && nextDeadlineMs(this.positions[step.suspend]) === Infinity,
+        "nothing falls due in a suspension",
+      );
+    if ("reopen" in step) assume(this.suspended === step.reopen, "what reopens was suspended");
+    assume(
+      tradedBy(step, listed).every((symbol) => listed.includes(symbol) && symbol !== this.suspended),
+      "the desk's market is open",
+    );
+  }
+
+  #bySymbol<Value>(valueOf: (symbol: string) => Value): Record<string, Value> {
+    return Object.fromEntries(Object.keys(this.#before.markets).map((symbol) => [symbol, valueOf(symbol)]));
   }
 
   #lastMessage({ chat }: Evidence, symbol: string): string {
@@ -135,8 +184,18 @@ export class Judge {
   }
 }
 
-export function bySymbol<Value>(valueOf: (symbol: string) => Value): Record<string, Value> {
-  return Object.fromEntries(SYMBOLS.map((symbol) => [symbol, valueOf(symbol)]));
+function leavesStops(step: Step): boolean {
+  return ["standsBy", "owner", "maintenance", "suspend", "reopen"].some((kind) => kind in step);
+}
+
+function tradedBy(step: Step, listed: readonly string[]): readonly string[] {
+  if ("move" in step) return [step.move];
+  if ("operator" in step) return step.operator === "flatten" ? listed : [];
+  if (!("calls" in step)) return [];
+  const named = step.calls.flatMap(([, subject = {}]) =>
+    typeof subject === "string" ? subject : [...listed, ...Object.keys(subject)],
+  );
+  return step.blockedUntil === "flatten" ? [...named, ...listed] : named;
 }
 
 function move(position: WantedPosition, { to, trouble }: MoveStep): void {

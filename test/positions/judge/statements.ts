@@ -1,6 +1,6 @@
 // Holds what rests at the exchange, and what the product says, against what the user has asked for.
 import type { ExchangeOrder, Holding, MarketEvidence, StrategyView } from "./evidence.ts";
-import { demand, isSamePrice, isSameQty, QTY_SLACK } from "./evidence.ts";
+import { demand, isSamePrice, isSameQty, PROTECTION_STAYS, QTY_SLACK } from "./evidence.ts";
 import { NOTIONAL_MIN, sideOf, totalQty } from "./steps.ts";
 import { highest, stopOf, targetsOf } from "./wanted-exits.ts";
 import type { WantedPosition } from "./wanted-position.ts";
@@ -61,6 +61,12 @@ export function checkExchange(
   const mayLeaveFew = position.isSpot && ownStops(position).length > 0 && alerts.includes("stopNotResting");
   const slack = mayLeaveFew ? NOTIONAL_MIN / position.price : QTY_SLACK;
   demand(restingQty(open) >= dueQty - slack, "the stop rests for all its lots", { qty, stops, open });
+}
+
+/** The very same orders still rest: a stop that was canceled and placed again has left a gap. */
+export function checkStopsStay(before: MarketEvidence, { open }: MarketEvidence): void {
+  const gone = before.open.filter((order) => order.isStop && !open.some(({ id }) => id === order.id));
+  demand(gone.length === 0, PROTECTION_STAYS, { gone, open });
 }
 
 export function checkHolding(position: WantedPosition, holding: Holding): void {

@@ -7,6 +7,12 @@ export type Venue = "spot" | "contracts" | "broker";
 export const CASH = 10_000;
 export const FIRST_PRICES: Readonly<Record<string, number>> = { ETHUSDT: 3_000, BNBUSDT: 2_000 };
 export const SYMBOLS = Object.keys(FIRST_PRICES);
+/** Only the owner trades SOL. */
+export const LISTED_PRICES: Readonly<Record<string, number>> = { ...FIRST_PRICES, SOLUSDT: 150 };
+/** What a shared account holds beyond the desks' budgets. */
+export const OWNER_HOLDS: Readonly<Record<string, number>> = { USDT: 8_000, ETH: 0.5 };
+/** The owner's stop is at this share of the price, which no move reaches. */
+export const OWNER_STOP_SHARE = 0.5;
 export const LOT = 0.0001;
 export const NOTIONAL_MIN = 5;
 export const FEE_RATE = 0.001;
@@ -17,14 +23,29 @@ export interface Case {
   readonly linksOrders?: boolean;
   /** The desk hears of a move up to half a second late, and so after the fills that it has caused. */
   readonly lagsQuotes?: boolean;
+  /** Another desk shares the spot account, with the same coins or only the first one. */
+  readonly secondDesk?: "allCoins" | "oneCoin" | undefined;
   readonly steps: readonly Step[];
 }
 
-export type Step =
+/** `desk` says who acts, or whom a crash or stall hits: the first one, unless it is 1. */
+export type Step = { readonly desk?: number } & (
   | CallStep
   | MoveStep
   | { readonly operator: "halt" | "flatten" | "restart" }
-  | { readonly waitMs: number };
+  | { readonly waitMs: number }
+  | { readonly owner: OwnerAct; readonly trouble?: Trouble }
+  | { readonly maintenance: "running" | "restarting" }
+  | { readonly suspend: string }
+  | { readonly reopen: string }
+  /** Each strategy buys a little, to show that it can. */
+  | { readonly probe: true }
+  /** What another desk's step is to this one. */
+  | { readonly standsBy: true }
+);
+
+/** With a symbol and a quantity. A transfer has an asset, and is negative for a withdrawal. `protect` places a stop. */
+export type OwnerAct = readonly ["buy" | "sell" | "protect" | "transfer", string, number];
 
 /** What the strategy does at one close. */
 export interface CallStep {
@@ -40,14 +61,17 @@ export interface MoveStep {
   readonly trouble?: Trouble;
 }
 
-/** Each passes within seconds. The desk is dead during a move that is made while it is `away`. */
+/** Each passes by itself. Meanwhile a desk that is `away` is dead, one in a `stall` hangs, and in a `reboot` all are dead. */
 export type Trouble =
   | "429"
   | "lateRelease"
   | "thinBook"
   | "reconnect"
   | "lostAnswers"
+  | "maintenance"
   | "away"
+  | "stall"
+  | "reboot"
   | { readonly crashAfterMs: number };
 
 /** `stop`: the price goes through the stop. `runaway`: it leaves the collar. `cancel`: the strategy cancels its market orders. */
@@ -91,6 +115,12 @@ export interface Exits {
 
 export type ExitChange = { readonly [Field in keyof Exits]?: Exits[Field] | null };
 
+export function symbolsByDesk(secondDesk: Case["secondDesk"]): string[][] {
+  if (secondDesk === undefined) return [SYMBOLS];
+  return [SYMBOLS, secondDesk === "allCoins" ? SYMBOLS : SYMBOLS.slice(0, 1)];
+}
+
+export const coinOf = (symbol: string): string => symbol.slice(0, 3);
 /** Of text such as "2%". */
 export const fractionOf = (percent: string): number => Number(percent.slice(0, -1)) / 100;
 /** Of text such as "3m". */

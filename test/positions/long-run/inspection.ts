@@ -1,0 +1,75 @@
+import { deskNameOf } from "../../../src/cli/trade/strategy-file.ts";
+import type { DeskStatus } from "../../../src/server/desk/desk-status.ts";
+import { differenceText } from "../../../src/server/desk/holdings-status.ts";
+import type { ExchangeFill } from "../judge/evidence.ts";
+import { isSameQty } from "../judge/evidence.ts";
+import { restingQty } from "../judge/statements.ts";
+import { FEE_RATE, LOT, NOTIONAL_MIN, rounded } from "../judge/steps.ts";
+import type { LiveCommand } from "../live-command.ts";
+import type { SteeredExchange } from "../steered-exchange.ts";
+
+const STATUS_MS = 10_000;
+
+/** Why a desk cannot trade, and what a person would do about it. */
+export interface Obstacle {
+  readonly why: string;
+  /** A command, or `restart`. */
+  readonly remedy: string;
+}
+
+export interface Inspection {
+  readonly obstacle: Obstacle | undefined;
+  /** Where its books or stops are not borne out by the exchange's records. */
+  readonly errors: readonly string[];
+  readonly fills: readonly ExchangeFill[];
+  /** Its positions and profit, by its books and by those records. */
+  readonly books: readonly string[];
+}
+
+export async function inspect(desk: LiveCommand, market: SteeredExchange): Promise<Inspection> {
+  const status = desk.isRunning ? await desk.status(STATUS_MS) : undefined;
+  const errors: string[] = [];
+  const books: string[] = [];
+  const allFills: ExchangeFill[] = [];
+  let profit = 0;
+  for (const [symbol, price] of Object.entries(market.prices)) {
+    const { fills, open } = await market.records(symbol, deskNameOf(desk.options.name));
+    allFills.push(...fills);
+    if (status === undefined) continue;
+    const holding = status.holdings.find((each) => each.symbol === symbol && each.agent !== "house");
+    const bookedQty = Number(holding?.qty ?? 0);
+    const { qty, cash } = resultOf(fills);
+    profit += cash + qty * price;
+    const position = `${symbol} ${bookedQty} (${rounded(qty)})`;
+    if (fills.length > 0) books.push(position);
+    // Each fee in the coin may leave part of a lot, and dust is no position.
+    const slack = fills.length * LOT + (bookedQty === 0 ? NOTIONAL_MIN / price : 0);
+    if (bookedQty > qty + LOT || bookedQty < qty - slack) errors.push(`its position differs: ${position}`);
+    const stopQty = (holding?.stopPrices.length ?? 0) > 0 ? bookedQty : 0;
+    if (market.isOpen(symbol) && !isSameQty(stopQty, restingQty(open)))
+      errors.push(`stops rest for ${restingQty(open)} of ${stopQty} ${symbol}`);
+  }
+  if (status !== undefined) books.push(`profit ${status.strategies[0].profit} (${rounded(profit, 2)})`);
+  return { obstacle: obstacleOf(desk, status, market), errors, fills: allFills, books };
+}
+
+function obstacleOf(desk: LiveCommand, status: DeskStatus | undefined, market: SteeredExchange): Obstacle | undefined {
+  if (status === undefined)
+    return { why: desk.isRunning ? "it does not answer" : "its command has ended", remedy: "restart" };
+  const { differences, kills, sessions, positions } = status;
+  if (differences.length > 0) return { why: differenceText(differences[0]), remedy: "reconcile --accept" };
+  if (kills.length > 0) return { why: `it is halted by ${kills[0].by}`, remedy: "resume" };
+  if (!sessions[0].isUp) return { why: "it has no session", remedy: "restart" };
+  const unpriced = positions.find(({ symbol, bid }) => bid === "" && market.isOpen(symbol));
+  return unpriced && { why: `it has no price of ${unpriced.symbol}`, remedy: "restart" };
+}
+
+/** The fee is taken from what a fill brings. */
+function resultOf(fills: readonly ExchangeFill[]): { qty: number; cash: number } {
+  const result = { qty: 0, cash: 0 };
+  for (const { side, qty, price } of fills) {
+    result.qty += side === "buy" ? qty * (1 - FEE_RATE) : -qty;
+    result.cash += qty * price * (side === "buy" ? -1 : 1 - FEE_RATE);
+  }
+  return result;
+}
