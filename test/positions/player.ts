@@ -53,7 +53,8 @@ export interface Played {
 export const TROUBLE_MS = 6_000;
 /** Longer than a purchase is repeated. */
 export const LASTING_MS = 75_000;
-const PROBE_QTY = 0.02;
+/** Its fee is a whole lot, so rounding does not move the average price. */
+const PROBE_QTY = 0.1;
 const STANDS_BY: Step = { standsBy: true };
 
 /** Plays steps on a stage, and has each one judged for each desk. */

@@ -18,7 +18,7 @@ import { SteeredExchange } from "./steered-exchange.ts";
 
 const PUPPET = `import { appendFileSync, readFileSync } from "node:fs";
 import { puppet } from "${new URL("./puppet.ts", import.meta.url).href}";
-export const bars = { interval: "1s", symbols: ${JSON.stringify(SYMBOLS)} };
+export const bars = { interval: "1s" };
 export default puppet({
   callsAt(view) {
     const calls = JSON.parse(readFileSync("turns.json", "utf8"))[view.turns];

@@ -2,10 +2,11 @@
 import { randomInt } from "node:crypto";
 import { expect, test } from "vitest";
 import { extent } from "../../src/testing/extent.ts";
-import { failureText, shrink, trySeed } from "./trial.ts";
+import { failureText, shrink, trySeed, trySharedSeed } from "./trial.ts";
 
 const FIRST_SEED = extent({ suite: 1, soak: randomInt(1e9) });
 const SEEDS = extent({ suite: 80, soak: 2_000 });
+const SHARED_SEEDS = extent({ suite: 25, soak: 500 });
 const REASONS = [
   "submit",
   "buy or sell",
@@ -34,4 +35,20 @@ test("what a random strategy asks for comes true, and what it is told is true", 
   // A judge that allowed nothing would find no fault either.
   expect(reasons).toEqual(new Set(REASONS));
   expect(unjudged / SEEDS).toBeLessThan(3);
+});
+
+test("two random strategies share an account with its owner, and trade again after every outage", async () => {
+  let probes = 0;
+  let unjudged = 0;
+  for (let seed = FIRST_SEED; seed < FIRST_SEED + SHARED_SEEDS; seed++) {
+    const outcome = await trySharedSeed(seed);
+    if (outcome.violation !== undefined)
+      throw new Error(
+        `${failureText(await shrink(outcome))}\nTo repeat: npx node test/positions/search.ts ${seed} --shared`,
+      );
+    probes += outcome.probes;
+    unjudged += outcome.unjudged;
+  }
+  expect(probes / SHARED_SEEDS).toBeGreaterThan(6);
+  expect(unjudged / SHARED_SEEDS).toBeLessThan(6);
 });

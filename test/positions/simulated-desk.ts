@@ -85,7 +85,10 @@ export class SimulatedDesk extends UnattendedDesk {
   }
 
   setListing(market: number, listing: "suspension" | "reopening"): void {
-    this.accounts[market].isSuspended = listing === "suspension";
+    const account = this.accounts[market];
+    account.isSuspended = listing === "suspension";
+    account.rules = { ...account.rules, haltedAs: account.isSuspended ? "BREAK" : undefined };
+    this.changeRules({});
   }
 
   listTransfer(code: string, amount: number): void {
@@ -159,6 +162,7 @@ export class SimulatedDesk extends UnattendedDesk {
         .filter((order) => !isForeign(order))
         .map(({ clientOrderId, side, qtyLots, filledLots, limitTicks, stop }) => ({
           id: clientOrderId,
+          isTied: stop?.targetTicks !== undefined,
           side: SIDE_NAMES[side],
           qty: (qtyLots - filledLots) * LOT,
           price: (stop?.triggerTicks ?? limitTicks) / 100,

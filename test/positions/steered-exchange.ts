@@ -143,6 +143,7 @@ export class SteeredExchange {
         .filter(({ status }) => status !== "PENDING_NEW")
         .map((order) => ({
           id: String(order.orderId ?? order.algoId),
+          isTied: Number(order.orderListId) >= 0,
           side: order.side === "BUY" ? "buy" : "sell",
           qty: Number(order.origQty ?? order.quantity) - Number(order.executedQty ?? 0),
           price: Number(order.triggerPrice ?? order.stopPrice) || Number(order.price),

@@ -24,7 +24,7 @@ export interface Evidence {
 export interface MarketEvidence {
   /** The exchange's records of this desk's orders. */
   readonly fills: readonly ExchangeFill[];
-  readonly open: readonly (ExchangeOrder & { readonly id: string })[];
+  readonly open: readonly OpenOrder[];
   /** What `status` says, for all agents. */
   readonly status: readonly {
     readonly agent: string;
@@ -48,6 +48,12 @@ export interface ExchangeOrder {
   /** A stop's trigger, or else the limit. */
   readonly price: number;
   readonly isStop: boolean;
+}
+
+export interface OpenOrder extends ExchangeOrder {
+  readonly id: string;
+  /** Whether it is tied to another order, as a stop to its target. */
+  readonly isTied: boolean;
 }
 
 /** What the strategy is told at a close, before its calls. */

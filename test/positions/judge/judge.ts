@@ -35,7 +35,6 @@ export class Judge {
   positions: Positions;
   /** False from the first step whose trouble has rightly changed what was traded. */
   isLikeBacktest = true;
-  suspended: string | undefined;
   #before: Evidence;
 
   constructor(venue: Venue, barMs: number, first: Evidence) {
@@ -43,6 +42,10 @@ export class Judge {
     this.positions = this.#bySymbol(
       (symbol) => new WantedPosition({ isSpot: venue === "spot", barMs, price: FIRST_PRICES[symbol] }),
     );
+  }
+
+  get suspended(): string | undefined {
+    return Object.keys(this.positions).find((symbol) => this.positions[symbol].isSuspended);
   }
 
   get nowMs(): number {
@@ -105,9 +108,7 @@ export class Judge {
     return { step, evidence, positions, isLikeBacktest };
   }
 
-  accept({ step, evidence, positions, isLikeBacktest }: Verdict): void {
-    if ("suspend" in step) this.suspended = step.suspend;
-    if ("reopen" in step) this.suspended = undefined;
+  accept({ evidence, positions, isLikeBacktest }: Verdict): void {
     this.positions = positions;
     this.isLikeBacktest &&= isLikeBacktest;
     this.#before = evidence;
@@ -145,6 +146,8 @@ export class Judge {
     if ("waitMs" in step) for (const position of all) passTime(position, atMs + step.waitMs);
     else if ("operator" in step) for (const position of all) operate(position, step.operator);
     else if ("move" in step) move(positions[step.move], step);
+    else if ("suspend" in step) positions[step.suspend].isSuspended = true;
+    else if ("reopen" in step) positions[step.reopen].isSuspended = false;
     else if ("calls" in step) {
       if (step.blockedUntil !== undefined)
         assume(step.calls.length === 1 && step.calls[0][0] !== "submit", "one call is repeated");

@@ -45,7 +45,7 @@ export function checkExchange(
     const cannotOpen = position.isSpot || orders[index].reduceOnly;
     const hasNoRoom = order.side === sideOf(-sign) && (hasStops || (cannotOpen && isAllOffered));
     const rests = qtyLike(order, open) >= qtyLike(order, own) - QTY_SLACK;
-    demand(order.isStop || hasNoRoom || rests, "a limit order rests", { order, open });
+    demand(order.isStop || position.isSuspended || hasNoRoom || rests, "a limit order rests", { order, open });
   }
 
   // A resting reversal may keep its lots from the stop, if an alert says so.
@@ -66,7 +66,10 @@ export function checkExchange(
 /** The very same orders still rest: a stop that was canceled and placed again has left a gap. */
 export function checkStopsStay(before: MarketEvidence, { open }: MarketEvidence): void {
   const gone = before.open.filter((order) => order.isStop && !open.some(({ id }) => id === order.id));
-  demand(gone.length === 0, PROTECTION_STAYS, { gone, open });
+  // After a start, a desk ties a stop to its target if the exchange had refused that before.
+  const tied = open.filter(({ isTied }) => isTied);
+  const areNowTied = gone.every((order) => !order.isTied && qtyLike(order, tied) > 0);
+  demand(areNowTied, PROTECTION_STAYS, { gone, open });
 }
 
 export function checkHolding(position: WantedPosition, holding: Holding): void {

@@ -32,6 +32,7 @@ export class WantedPosition {
   readonly isSpot: boolean;
   readonly barMs: number;
   price: number;
+  isSuspended = false;
   nowMs = 0;
   parcels: Parcel[] = [];
   orders: WantedOrder[] = [];

@@ -21,6 +21,8 @@ const STRATEGIES = {
   rotation: "--symbol ETHUSDT --symbol BNBUSDT --symbol SOLUSDT --set look=3 --set top=2 --set everyMs=180000",
 };
 const BUDGET = 5_000;
+/** Memory is first measured after this time. */
+const WARM_UP_MS = 120_000;
 const TICK_MS = 3_000;
 /** A price moves by up to this share in a tick, and is drawn back to where it began. */
 const MOVE_MAX = 0.003;
@@ -126,7 +128,7 @@ export class LongRun {
     const { durationMs, everyMs, seed, signal } = this.#options;
     const dice = new Dice(`faults ${seed}`);
     const endMs = this.#beganMs + durationMs;
-    await this.#pause(Math.min(everyMs, endMs - Date.now()));
+    await this.#pause(Math.min(WARM_UP_MS, everyMs, endMs - Date.now()));
     this.#firstMegabytes = this.#desks.map(({ megabytes }) => megabytes);
     for (const name of faultNames(dice)) {
       if (this.#isOver || signal.aborted) return;
