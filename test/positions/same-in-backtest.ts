@@ -87,7 +87,8 @@ function shiftOfAverage(played: readonly Played[], symbol: string): number {
   const views = played.slice(lastFlat + 1).map(({ view }) => view);
   if (views.length === 0) return 0;
   const sizes = views.map(({ holdings }) => holdings[symbol].qty);
-  const prices = views.map(({ closes }) => closes[symbol]);
+  // A suspended market has no close.
+  const prices = views.flatMap(({ closes }) => (symbol in closes ? closes[symbol] : []));
   const feeShare = (FEE_RATE * Math.max(...sizes)) / Math.min(...sizes);
   return feeShare * (Math.max(...prices) - Math.min(...prices));
 }

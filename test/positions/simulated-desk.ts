@@ -75,19 +75,9 @@ export class SimulatedDesk extends UnattendedDesk {
     super.run(TICK_MS / 1_000);
   }
 
-  /** A suspended market has no quotes. */
-  override move(bidTicks: number, market = 0): this {
-    const { isFeedLost } = this.faults;
-    this.faults.isFeedLost ||= this.accounts[market].isSuspended;
-    super.move(bidTicks, market);
-    this.faults.isFeedLost = isFeedLost;
-    return this;
-  }
-
   setListing(market: number, listing: "suspension" | "reopening"): void {
     const account = this.accounts[market];
-    account.isSuspended = listing === "suspension";
-    account.rules = { ...account.rules, haltedAs: account.isSuspended ? "BREAK" : undefined };
+    account.rules = { ...account.rules, haltedAs: listing === "suspension" ? "BREAK" : undefined };
     this.changeRules({});
   }
 
@@ -173,7 +163,9 @@ export class SimulatedDesk extends UnattendedDesk {
   }
 
   #candles({ symbol, fromMs, toMs }: CandleQuestion): number[][] {
-    const price = this.accounts[SYMBOLS.indexOf(symbol)].bidTicks / 100;
+    const { bidTicks, rules } = this.accounts[SYMBOLS.indexOf(symbol)];
+    if (rules.haltedAs !== undefined) return [];
+    const price = bidTicks / 100;
     const rows: number[][] = [];
     for (
       let openMs = Math.max(fromMs, START_MS - BAR_MS);

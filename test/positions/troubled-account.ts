@@ -12,7 +12,6 @@ type Terms = Parameters<ModelAccount["place"]>[0];
 /** An account at an exchange that can limit requests, free coins late, and run out of quotes. */
 export class TroubledAccount extends ModelAccount {
   isRateLimited = false;
-  isSuspended = false;
   releasesLate = false;
   /** What orders at the market can still take. */
   bookLots: Lots = Infinity;
@@ -44,7 +43,7 @@ export class TroubledAccount extends ModelAccount {
   }
 
   override place(terms: Terms): string | undefined {
-    if (this.isSuspended) return "marketClosed";
+    if (this.rules.haltedAs !== undefined) return "marketClosed";
     const sign = terms.side === Side.buy ? 1 : -1;
     const touchTicks = this.bidTicks + (sign > 0 ? this.spreadTicks : 0);
     if (terms.rests || this.bookLots === Infinity || sign * (terms.limitTicks - touchTicks) < 0)

@@ -1,6 +1,7 @@
 import { deskNameOf } from "../../../src/cli/trade/strategy-file.ts";
+import type { Block } from "../../../src/desk/model/block-kinds.ts";
+import { blockText } from "../../../src/desk/model/block-kinds.ts";
 import type { DeskStatus } from "../../../src/server/desk/desk-status.ts";
-import { differenceText } from "../../../src/server/desk/holdings-status.ts";
 import type { ExchangeFill } from "../judge/evidence.ts";
 import { isSameQty } from "../judge/evidence.ts";
 import { restingQty } from "../judge/statements.ts";
@@ -50,18 +51,30 @@ export async function inspect(desk: LiveCommand, market: SteeredExchange): Promi
       errors.push(`stops rest for ${restingQty(open)} of ${stopQty} ${symbol}`);
   }
   if (status !== undefined) books.push(`profit ${status.strategies[0].profit} (${rounded(profit, 2)})`);
+  if (status?.blocks.some(({ name }) => name === "dailyLoss") === true) books.push("at its daily loss limit");
   return { obstacle: obstacleOf(desk, status, market), errors, fills: allFills, books };
 }
 
 function obstacleOf(desk: LiveCommand, status: DeskStatus | undefined, market: SteeredExchange): Obstacle | undefined {
   if (status === undefined)
     return { why: desk.isRunning ? "it does not answer" : "its command has ended", remedy: "restart" };
-  const { differences, kills, sessions, positions } = status;
-  if (differences.length > 0) return { why: differenceText(differences[0]), remedy: "reconcile --accept" };
-  if (kills.length > 0) return { why: `it is halted by ${kills[0].by}`, remedy: "resume" };
-  if (!sessions[0].isUp) return { why: "it has no session", remedy: "restart" };
-  const unpriced = positions.find(({ symbol, bid }) => bid === "" && market.isOpen(symbol));
+  const block = status.blocks.find(({ name, subject, waitsFor }) => {
+    // A loss limit is no fault, and it ends with the day.
+    if (name === "dailyLoss" || waitsFor === "schedule" || waitsFor === "nextOrder") return false;
+    return (
+      name !== "suspended" ||
+      Object.keys(market.prices).some((symbol) => subject.includes(symbol) && market.isOpen(symbol))
+    );
+  });
+  if (block !== undefined) return { why: blockText(block), remedy: remedyOf(block) };
+  const unpriced = status.positions.find(({ symbol, bid }) => bid === "" && market.isOpen(symbol));
   return unpriced && { why: `it has no price of ${unpriced.symbol}`, remedy: "restart" };
+}
+
+function remedyOf({ name, waitsFor, command }: Block): string {
+  if (name === "accountDiffers") return "reconcile --accept";
+  if (name === "stalled") return "resume";
+  return waitsFor === "person" && command !== undefined ? command.replace("tradeswarm ", "") : "restart";
 }
 
 /** The fee is taken from what a fill brings. */
