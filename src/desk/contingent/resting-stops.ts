@@ -123,6 +123,7 @@ export class RestingStops {
     const obstacle = this.#obstacle(holder);
     if (obstacle !== undefined) return obstacle;
     if (this.#isHeldBack(holder)) return "an operator has halted trading";
+    if (this.#desk.rules[market]?.haltedAs !== undefined) return "the exchange has suspended the market";
     if (this.isJumped(holder)) return JUMPED;
     if (exits.some(isTriggered)) return "it has been triggered, and the desk is closing the position";
     if (refusal !== undefined) return refusal;
@@ -186,6 +187,7 @@ export class RestingStops {
     const isChanging = resting.length < path.execution.orders.stopsOf(agent, market).length;
     const mayPlace =
       !isChanging &&
+      this.#desk.rules[market]?.haltedAs === undefined &&
       arePositionsKnown[listing.markets[market].venue] &&
       nowNs >= guarded.pausedUntilNs &&
       !this.#isHeldBack(holder);

@@ -83,6 +83,15 @@ export class Judge {
     demand(!raised.includes("agentFailed"), "the strategy's calls are taken", { chat: evidence.chat.slice(-2) });
     const dueAlerts = this.#apply(step, positions, "calls" in step ? view.calledMs : this.nowMs);
     let isLikeBacktest = !("blockedUntil" in step) && !("operator" in step && step.operator === "flatten");
+    // What waits at the desk trades only after an outage, and its age counts from then.
+    const isOutage = "trouble" in step && (step.trouble === "stall" || step.trouble === "reboot");
+    if (
+      isOutage &&
+      Object.values(newFills)
+        .flat()
+        .some(({ side }) => side === "buy")
+    )
+      isLikeBacktest = false;
     for (const [symbol, position] of Object.entries(positions)) {
       const working = view.orders.filter((order) => order.symbol === symbol);
       assume(nextDeadlineMs(position) > view.closeMs, "no deadline falls into a step");
@@ -135,10 +144,7 @@ export class Judge {
     let alerts: Iterable<string> = [];
     for (const position of all) position.nowMs = atMs;
     this.#assumeTradable(step);
-    // The watcher of a silent desk cancels its orders, as any halt does.
-    const isSilent =
-      "maintenance" in step ? step.maintenance === "restarting" : "trouble" in step && step.trouble === "stall";
-    if (isSilent && "move" in step)
+    if (isSilent(step) && "move" in step)
       assume(
         levelsUpTo(positions[step.move], step.to).every(({ kind }) => kind === "stop" || kind === "target"),
         "no order races with the watcher",
@@ -156,7 +162,8 @@ export class Judge {
       if (interruption !== undefined) move(positions[interruption.move], interruption);
       for (const position of all) operate(position, step.blockedUntil);
     }
-    if (isSilent) for (const position of all) operate(position, "halt");
+    // The watcher of a silent desk cancels its orders, as any halt does.
+    if (isSilent(step)) for (const position of all) operate(position, "halt");
     for (const position of all) assumeAtRest(position);
     return alerts;
   }
@@ -168,6 +175,7 @@ export class Judge {
         this.suspended === undefined && nextDeadlineMs(this.positions[step.suspend]) === Infinity,
         "nothing falls due in a suspension",
       );
+    if ("suspend" in step) assume(listed.length > 1, "a market is left to give bars");
     if ("reopen" in step) assume(this.suspended === step.reopen, "what reopens was suspended");
     assume(
       tradedBy(step, listed).every((symbol) => listed.includes(symbol) && symbol !== this.suspended),
@@ -187,7 +195,13 @@ export class Judge {
   }
 }
 
+function isSilent(step: Step): boolean {
+  return "maintenance" in step ? step.maintenance === "restarting" : "trouble" in step && step.trouble === "stall";
+}
+
+/** A halt of its own frees the lots of a desk's targets, and it may then enlarge its stops. */
 function leavesStops(step: Step): boolean {
+  if (isSilent(step)) return false;
   return ["standsBy", "owner", "maintenance", "suspend", "reopen"].some((kind) => kind in step);
 }
 

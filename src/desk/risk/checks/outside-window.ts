@@ -10,8 +10,12 @@ export const outsideWindow: RiskCheck = {
     const { nowNs, reference, scopes, market } = request;
     if (reference.isHalted || nowNs >= (market.terms?.expiresNs() ?? Infinity))
       return allow(request, 0, { limit: 0, found: request.lots });
-    // The rules are read only now and then, so an exit may try whether the market is back.
-    if (desk.rules[market.number]?.haltedAs !== undefined) return allowReducing(request, desk);
+    // The rules are read only now and then, so an exit may try a market that shows a book again. Without one it would
+    // cancel a stop that cannot be placed again.
+    if (desk.rules[market.number]?.haltedAs !== undefined) {
+      const hasBook = reference.bidTicks + reference.askTicks > 0;
+      return hasBook ? allowReducing(request, desk) : allow(request, 0, { limit: 0, found: request.lots });
+    }
     if (market.terms !== undefined && (nowNs < market.terms.opensNs() || isForcedOut(desk, market.number, nowNs)))
       return allowReducing(request, desk);
     for (const scope of scopes) {
