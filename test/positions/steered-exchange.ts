@@ -192,7 +192,7 @@ export class SteeredExchange {
 }
 
 function isOf(sender: string, { clientOrderId }: Body): boolean {
-  return String(clientOrderId).includes(sender);
+  return String(clientOrderId).startsWith(sender);
 }
 
 async function ask(account: TestAccount, route: string, fields: Body): Promise<Body[]> {

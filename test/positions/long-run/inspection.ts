@@ -1,4 +1,3 @@
-import { deskNameOf } from "../../../src/cli/trade/strategy-file.ts";
 import type { Block } from "../../../src/desk/model/block-kinds.ts";
 import { blockText } from "../../../src/desk/model/block-kinds.ts";
 import type { DeskStatus } from "../../../src/server/desk/desk-status.ts";
@@ -9,6 +8,8 @@ import { FEE_RATE, LOT, NOTIONAL_MIN, rounded } from "../judge/steps.ts";
 import type { LiveCommand } from "../live-command.ts";
 import type { SteeredExchange } from "../steered-exchange.ts";
 
+/** The ids of a desk's orders begin with at least so many letters of its strategy's name. */
+const ID_LETTERS = 3;
 const STATUS_MS = 10_000;
 
 /** Why a desk cannot trade, and what a person would do about it. */
@@ -34,7 +35,7 @@ export async function inspect(desk: LiveCommand, market: SteeredExchange): Promi
   const allFills: ExchangeFill[] = [];
   let profit = 0;
   for (const [symbol, price] of Object.entries(market.prices)) {
-    const { fills, open } = await market.records(symbol, deskNameOf(desk.options.name));
+    const { fills, open } = await market.records(symbol, desk.options.name.slice(0, ID_LETTERS));
     allFills.push(...fills);
     if (status === undefined) continue;
     const holding = status.holdings.find((each) => each.symbol === symbol && each.agent !== "house");
