@@ -21,3 +21,10 @@ export class ConnectorError extends Error {
     this.retryAfterMs = retryAfterMs;
   }
 }
+
+/** Asked after every wait, right before a request about the account leaves. False once another process has the desk. */
+export type MaySend = (() => boolean) | undefined;
+
+export function checkMaySend(maySend: MaySend): void {
+  if (maySend?.() === false) throw new ConnectorError("refused", "another process has taken the desk's place");
+}

@@ -5,6 +5,7 @@ import type { MarketEvent, PriceLevel } from "../desk/model/market-event.ts";
 import type { Instrument } from "../model/instrument.ts";
 import type { Side } from "../model/side.ts";
 import type { InstrumentDescription } from "../model/instrument-description.ts";
+import type { MaySend } from "./connector-error.ts";
 
 export { ConnectorError } from "./connector-error.ts";
 export type { RequestOutcome } from "./connector-error.ts";
@@ -29,6 +30,7 @@ export interface ExchangeSpec {
   readonly fix?: FixSettings | undefined;
   /** Whether others trade on the account too, whose orders and coins are not the desk's concern. */
   readonly isShared?: boolean | undefined;
+  readonly maySend?: MaySend;
   /** Set if the account is on paper. */
   readonly paper?: PaperTerms | undefined;
   /** Connectors and feeds take and return these symbols. */

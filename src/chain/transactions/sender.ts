@@ -22,6 +22,8 @@ const OFFERS_TOO_LITTLE = /gas too low|underpriced|fee too low|below minimum|les
 export interface SenderOptions extends TrackerOptions, Pick<FeeSettings, "feeCapWeiMax"> {
   /** Left out, the nodes are asked. */
   readonly tipWei?: bigint | undefined;
+  /** False once another process has the account. */
+  readonly maySend?: (() => boolean) | undefined;
   readonly coin: Asset;
   readonly chainId: number;
   /** None of these may leave the account, unless a request expects it. */
@@ -302,8 +304,9 @@ export class TransactionSender {
 
   /** Never fails: an error does not show that the transaction went nowhere. */
   async #broadcast(slots: readonly Slot[]): Promise<void> {
-    const { endpoints, log } = this.#options;
+    const { endpoints, log, maySend } = this.#options;
     for (const slot of slots) {
+      if (maySend?.() === false) return;
       try {
         await endpoints.each(`nonce ${slot.nonce} will be sent again`, (client) =>
           client.sendRawTransaction({ serializedTransaction: lastAttempt(slot).raw }),

@@ -18,13 +18,14 @@ import type { Endpoints } from "../rpc/endpoints.ts";
 import type { SettlementOrder } from "../settlement/settlement-contract.ts";
 import { type Outcome, TransactionJournal } from "../transactions/journal.ts";
 import { totalOf } from "../transactions/reserves.ts";
-import { TransactionSender } from "../transactions/sender.ts";
+import { TransactionSender, type SenderOptions } from "../transactions/sender.ts";
 import { endpointsOf, verifyChain } from "./connect.ts";
 import type { WalletSettings } from "./settings.ts";
 
 export const KEY_FILE = "key.json";
 export const POLL_MS = 500;
 
+export type OpenSettings = WalletSettings & Pick<SenderOptions, "maySend">;
 type Log = (text: string) => void;
 
 /** One account on one verified chain: its signer, tokens and transactions. */
@@ -37,7 +38,7 @@ export class Wallet {
   readonly #log: Log;
 
   /** Verifies the chain before it touches the key. @throws {UserError} */
-  static async open(settings: WalletSettings, log: Log): Promise<Wallet> {
+  static async open(settings: OpenSettings, log: Log): Promise<Wallet> {
     const endpoints = endpointsOf(settings, log);
     await verifyChain(settings, endpoints);
     const signer =
@@ -47,9 +48,9 @@ export class Wallet {
     return new Wallet(settings, endpoints, signer, log);
   }
 
-  private constructor(settings: WalletSettings, endpoints: Endpoints, signer: Signer, log: Log) {
+  private constructor(settings: OpenSettings, endpoints: Endpoints, signer: Signer, log: Log) {
     const { address } = signer;
-    const { confirmations, tipWei, coin, policy } = settings;
+    const { confirmations, tipWei, coin, policy, maySend } = settings;
     this.address = address;
     this.settings = settings;
     this.endpoints = endpoints;
@@ -65,6 +66,7 @@ export class Wallet {
       signer,
       endpoints,
       journal,
+      maySend,
       log,
     });
   }

@@ -11,6 +11,7 @@ import { findDesk } from "./find-desk.ts";
 import { blockLines, statusText } from "./status-text.ts";
 import { createTerminal, styled } from "../shell/terminal.ts";
 import { askPeer } from "../../server/standby/pair/ask-peer.ts";
+import { readExchangeWait } from "../../server/connectors/exchange-wait.ts";
 
 export interface StatusCommandOptions {
   readonly desk?: string | undefined;
@@ -24,6 +25,8 @@ export const PATIENCE_MS = 1_000;
 interface SilentDesk {
   readonly running: false;
   readonly hangs: boolean;
+  /** Since when and why it waits for an exchange. */
+  readonly exchangeWait: string | undefined;
   /** The desk's other host, if that one leads. */
   readonly leader: string | undefined;
   readonly kills: readonly LatchedKill[];
@@ -39,6 +42,7 @@ export async function statusCommand(options: StatusCommandOptions): Promise<numb
     const silent: SilentDesk = {
       running: false,
       hangs: answer === "hangs",
+      exchangeWait: readExchangeWait(folder),
       leader,
       kills: new KillLatch(folder).read(),
     };
@@ -54,11 +58,11 @@ export async function statusCommand(options: StatusCommandOptions): Promise<numb
   return ExitCode.ok;
 }
 
-function silentText(folder: DeskFolder, { hangs, leader, kills }: SilentDesk): string {
+function silentText(folder: DeskFolder, { hangs, exchangeWait, leader, kills }: SilentDesk): string {
   const beat = readHeartbeat(folder);
   const what = hangs
     ? `${styled("red", "hangs")}: process ${beat?.pid ?? "?"} does not answer. Stop it with: tradeswarm kill --desk ${folder.path}`
-    : `does not run${leader === undefined ? "" : ` here: ${leader} leads`}`;
+    : (exchangeWait ?? `does not run${leader === undefined ? "" : ` here: ${leader} leads`}`);
   const latched = kills.map(
     ({ grade, scope, name, by, at }) => `  ${grade} ${scopeText({ kind: scope, name })}, by ${by} at ${at}`,
   );

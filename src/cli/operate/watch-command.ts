@@ -22,6 +22,7 @@ import type { ProcessBeat } from "../../server/desk/heartbeat.ts";
 import { findContact } from "../../server/desk/venue-contact.ts";
 import { announceExchanges } from "../../server/connectors/exchange-text.ts";
 import { askPeer } from "../../server/standby/pair/ask-peer.ts";
+import { HAS_PARENT_OWNER, isDisowned } from "../../server/desk/folder-owner.ts";
 
 export interface WatchCommandOptions {
   readonly desk?: string | undefined;
@@ -54,7 +55,9 @@ export async function watchCommand(options: WatchCommandOptions): Promise<number
   let beat: ProcessBeat | undefined;
   let contact = findContact(folder);
   let hasKeys = false;
-  const isAlive = (): boolean => beat !== undefined && mayBeAlive(beat);
+  // The parent command has seen that the writer of this beat does not run, so the new desk gets the time for a start.
+  const staleMs = HAS_PARENT_OWNER ? readHeartbeat(folder)?.atMs : undefined;
+  const isAlive = (): boolean => beat !== undefined && beat.atMs !== staleMs && mayBeAlive(beat);
   while (!interrupt.signal.aborted) {
     const lifeBefore = beat?.life;
     beat = readHeartbeat(folder) ?? beat;
@@ -71,12 +74,16 @@ export async function watchCommand(options: WatchCommandOptions): Promise<number
     const silence = watch.look(beat, nowMs, isAlive);
     const reason = silence ?? (beat?.state === "trading" ? journal.look(nowMs) : undefined);
     const { leader } = reason === undefined ? {} : await askPeer(folder);
+    if (isDisowned(folder)) break;
     if (beat !== undefined && leader !== undefined) {
       terminal.log(`${reason}; ${leader} has taken over`);
       if (options.endsProcess === true) endWriter(beat);
     } else if (beat !== undefined && reason !== undefined) {
       terminal.log(`${styled("red", "HALT", process.stderr)}: ${reason}`);
-      const halt = await haltFromOutside(folder, silence === undefined ? CHANGED_JOURNAL : WATCHER, contact);
+      const halt = await haltFromOutside(folder, silence === undefined ? CHANGED_JOURNAL : WATCHER, contact, {
+        maySend: () => !isDisowned(folder),
+      });
+      if (isDisowned(folder)) break;
       const outcome = haltText(halt);
       terminal.log(outcome);
       // A terminal's colours are nothing for a webhook.
@@ -92,5 +99,5 @@ export async function watchCommand(options: WatchCommandOptions): Promise<number
   interrupt.release();
   journal.close();
   await sender.close();
-  return ExitCode.interrupted;
+  return interrupt.signal.aborted ? ExitCode.interrupted : ExitCode.ok;
 }

@@ -37,7 +37,7 @@ import { writeDecisions } from "../../runs/decisions/decision-file.ts";
 import { announceStandIns } from "../../runs/inputs/stand-ins.ts";
 import { withRecordingDate } from "../../runs/inputs/recording-date.ts";
 import type { DeskContact } from "../../server/desk/venue-contact.ts";
-import { ExchangeDesk } from "../../server/connectors/exchange-desk.ts";
+import { openExchanges } from "./open-exchanges.ts";
 import type { Terminal } from "../shell/terminal.ts";
 import { exchangesOf, liveBooksOf, withoutExchanges } from "../../world/scenario/exchange-venues.ts";
 import type { DeskVenues } from "../../server/desk/desk-venues.ts";
@@ -164,7 +164,7 @@ async function openAndTrade(setup: Omit<Trading, "contact" | "venues">): Promise
   for (const flag of ["start", "data"] as const)
     if (options[flag] !== undefined)
       throw new UserError(`--${flag} needs --venue: without it, orders go to a real exchange`);
-  const exchanges = await ExchangeDesk.open(
+  const exchanges = await openExchanges(
     {
       scenario,
       name,
@@ -174,9 +174,9 @@ async function openAndTrade(setup: Omit<Trading, "contact" | "venues">): Promise
       isWatched: options.watched,
       log: (text) => terminal.log(text, { desk: name }),
     },
-    // Not even --quiet hides whose money is at risk.
-    (text) => process.stderr.write(`${text}\n`),
+    chatsOf(escalationOf(setup.spec.monitor)),
   );
+  if (exchanges === undefined) return ExitCode.interrupted;
   try {
     const { contact, market } = exchanges;
     if (options.takeOver === true && options.results !== undefined) {

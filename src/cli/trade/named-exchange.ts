@@ -3,6 +3,7 @@ import { publicFilters } from "../../server/connectors/listed-scenario.ts";
 import type { ExchangeSpec } from "../../venues/connector.ts";
 import { isLocal, localPriceOf } from "../../venues/local.ts";
 import { descriptionOf, type InstrumentDescriptions } from "../../model/instrument-description.ts";
+import { ExchangeDown } from "../../server/connectors/exchange-wait.ts";
 
 /** An exchange as a command line names it. */
 export type NamedExchange = Pick<ExchangeSpec, "exchange" | "testnet" | "address">;
@@ -36,11 +37,16 @@ export function specOf(
   };
 }
 
-/** The symbols' quote assets. It needs no key. @throws {UserError} if the exchange or a symbol is unknown, or nobody answers */
+/**
+ * The symbols' quote assets. It needs no key.
+ * @param known the answer while the exchange is down
+ * @throws {UserError} if the exchange or a symbol is unknown, or nobody answers
+ */
 export async function quotesAt(
   named: NamedExchange,
   symbols: readonly string[],
   layers?: readonly InstrumentDescriptions[],
+  known?: string[],
 ): Promise<string[]> {
   if (isLocal(named)) {
     if ((named.address ?? named.testnet) !== undefined)
@@ -51,6 +57,7 @@ export async function quotesAt(
   try {
     return [...new Set((await publicFilters(specOf(named, symbols, layers))).map(({ quote }) => quote))];
   } catch (error) {
+    if (error instanceof ExchangeDown && known !== undefined) return known;
     throw withOfflineHint(error);
   }
 }

@@ -24,6 +24,7 @@ import { openLocalExchange } from "../../server/exchange/local-exchange.ts";
 import { isLocal } from "../../venues/local.ts";
 import { tryChats } from "./try-chats.ts";
 import { titleOf, withTitle } from "./desk-name.ts";
+import { claimFolder } from "../../server/desk/folder-owner.ts";
 
 export interface PaperCommandOptions {
   readonly desks?: string | undefined;
@@ -32,6 +33,8 @@ export interface PaperCommandOptions {
   readonly metrics?: Address | undefined;
   readonly port?: Address | undefined;
   readonly runs: string;
+  /** Whether the caller has claimed the folder already. */
+  readonly isClaimed?: boolean;
   readonly fresh?: boolean | undefined;
   readonly simulated?: boolean | undefined;
   readonly keepAll?: boolean | undefined;
@@ -70,7 +73,11 @@ export async function attendDesks(
   }: Pick<PaperTradingOptions, "accountsRun" | "liveArgs" | "hasStandby"> & Record<"file" | "title", string>,
 ): Promise<number> {
   const terminal = createTerminal(options);
-  const desks = scenario.desks.map(({ name }) => ({ name, folder: folderOf(name, options) }));
+  const desks = scenario.desks.map(({ name, monitor }) => ({
+    name,
+    folder: folderOf(name, options),
+    chats: chatsOf(escalationOf(monitor)),
+  }));
   for (const desk of scenario.desks) await tryChats(desk, folderOf(desk.name, options));
   // Here they outlast a desk that crashes.
   using exchanges = new DisposableStack();
@@ -129,10 +136,11 @@ function prepareFolders(
     throw new UserError("--data is for a recorded book, and this scenario follows an exchange");
   const folders = scenario.desks.map(({ name }) => {
     const folder = folderOf(name, options);
-    const aside = options.fresh === true ? retirePaperAccount(folder, name) : undefined;
-    if (aside !== undefined) log(`${name} begins anew; what it had is in ${aside}`);
-    if (need === undefined) refuseLiveJournal(folder, name);
+    if (need === undefined || options.fresh === true) refuseLiveJournal(folder, name);
     else refuseExchangeFolder(folder, "--desks");
+    if (options.isClaimed !== true) claimFolder(folder);
+    const aside = options.fresh === true ? retirePaperAccount(folder) : undefined;
+    if (aside !== undefined) log(`${name} begins anew; what it had is in ${aside}`);
     return folder;
   });
   if (need === undefined) return paperRun(folders, { runs: options.runs, name: scenario.name });

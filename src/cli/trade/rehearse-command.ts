@@ -3,7 +3,6 @@ import { createTerminal } from "../shell/terminal.ts";
 import { withDesks } from "../../runs/inputs/bar-desks.ts";
 import { join } from "node:path";
 import { UserError } from "../../core/errors.ts";
-import { refuseIfTrading } from "../../server/connectors/exchange-journal.ts";
 import { DeskFolder } from "../../server/desk/desk-folder.ts";
 import { DESKS } from "../operate/find-desk.ts";
 import { findContact } from "../../server/desk/venue-contact.ts";
@@ -12,6 +11,7 @@ import { STAND_IN_KEYS } from "../../venues/local.ts";
 import { attendDesks } from "./paper-command.ts";
 import type { PaperCommandOptions } from "./paper-command.ts";
 import { isStrategyFile } from "./strategy-options.ts";
+import { claimFolder } from "../../server/desk/folder-owner.ts";
 
 export type RehearseOptions = Pick<PaperCommandOptions, "desk" | "port" | "quiet">;
 
@@ -31,13 +31,12 @@ export async function rehearseCommand(file: string, options: RehearseOptions): P
     !("exchanges" in contact && contact.exchanges.every(({ keys }) => keys === STAND_IN_KEYS))
   )
     throw new UserError(`--desk: ${folder.path} belongs to a desk that is not a rehearsal`);
-  refuseIfTrading(folder);
+  claimFolder(folder);
   for (const { name, exchange = "", fix } of scenario.venues)
     if (fix !== undefined && exchange.startsWith("binance"))
       terminal.log(`${name}: its stand-in gets orders by WebSocket, not by FIX`);
   // Signals from made-up prices must not reach real desks.
   delete process.env["TRADESWARM_BUS"];
-  folder.create();
   await using standIns = new StandIns(folder.file(".stand-ins"), (text) => terminal.log(text));
   const liveArgs = ["--stand-ins", JSON.stringify(await standIns.start(scenario))];
   const [title, accountsRun] = [`${scenario.name}: a rehearsal with play money`, folder.file("results")];

@@ -8,7 +8,7 @@ import { withConsole } from "../../lab/backtest/agent-console.ts";
 import { timeText } from "../../lab/data/bar-time.ts";
 import { checkChats } from "../../server/alerts/chat-services.ts";
 import { accessExchange } from "../../server/connectors/exchange-access.ts";
-import { refuseIfTrading, refuseLiveJournal } from "../../server/connectors/exchange-journal.ts";
+import { refuseLiveJournal } from "../../server/connectors/exchange-journal.ts";
 import { exchangeText } from "../../server/connectors/exchange-text.ts";
 import { DeskFolder, replaceFile, readText } from "../../server/desk/desk-folder.ts";
 import { isLocal } from "../../venues/local.ts";
@@ -31,6 +31,7 @@ import { findContact } from "../../server/desk/venue-contact.ts";
 import { haltFromOutside } from "../../server/halt/halt-from-outside.ts";
 import { haltText } from "../operate/halt-text.ts";
 import { parseScenario } from "../../world/scenario/parse.ts";
+import { claimFolder, hasLostFolder } from "../../server/desk/folder-owner.ts";
 
 type Mode = "paper" | "live";
 type Options = StrategyFlags & Partial<PaperCommandOptions> & LiveCommandOptions;
@@ -103,8 +104,7 @@ export async function tradeStrategyCommand(mode: Mode, file: string, given: Opti
   checkChats(options.notify ?? []);
   if (mode === "paper") refuseLiveJournal(folder, name);
   else if (!isLocal(options)) await accessExchange(specOf(options, strategy.symbols));
-  refuseIfTrading(folder);
-  folder.create();
+  claimFolder(folder);
   const path = folder.file(SCENARIO_FILE);
   replaceFile(path, text);
   const terminal = createTerminal(options);
@@ -115,16 +115,19 @@ export async function tradeStrategyCommand(mode: Mode, file: string, given: Opti
   const title = [`${mode === "live" ? "LIVE" : "On paper"} at ${place}`, ...head].join("\n");
   const { runs = "runs" } = options;
   const code = await (mode === "paper"
-    ? paperCommand(path, { ...options, runs, desk: folder.path }, title)
+    ? paperCommand(path, { ...options, runs, desk: folder.path, isClaimed: true }, title)
     : attendDesks(
         scenario,
         { ...options, runs, desk: folder.path },
         { file: path, title, accountsRun: results, liveArgs: liveArgsOf(options) },
       ));
+  if (hasLostFolder(folder)) return ExitCode.failed;
   const beat = readHeartbeat(folder);
   // The watcher ends with this command, and so cannot see to a desk that has died for good.
   if (mode === "live" && !isLocal(options) && beat?.state === "trading" && !mayBeAlive(beat))
-    process.stderr.write(`${haltText(await haltFromOutside(folder, WATCHER, findContact(folder)))}\n`);
+    process.stderr.write(
+      `${haltText(await haltFromOutside(folder, WATCHER, findContact(folder), { maySend: () => !hasLostFolder(folder) }))}\n`,
+    );
   if (code === ExitCode.ok || code === ExitCode.interrupted)
     terminal.log(
       `The same command continues this desk.\n${nextStep(mode === "live" ? ["parity", results] : argsAfterPaper(file, strategy, options))}`,

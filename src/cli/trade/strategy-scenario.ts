@@ -39,7 +39,9 @@ export async function scenarioAtExchange(
 ): Promise<StrategyScenario> {
   const { exchange, testnet, address, uncheckedKey, notify } = flags;
   const fees = paperFeesOf(flags);
-  const quote = onlyQuote(await quotesAt(flags, strategy.symbols, strategy.layers));
+  const quote = onlyQuote(
+    await quotesAt(flags, strategy.symbols, strategy.layers, lastQuotes(existing?.scenario, strategy)),
+  );
   const instruments = strategy.symbols.map((symbol) => ({ symbol }));
   // Kraken allows a read every three seconds, and a comparison takes several for each instrument.
   const reconcileEvery = exchange === "kraken" ? `${instruments.length}m` : undefined;
@@ -49,6 +51,14 @@ export async function scenarioAtExchange(
     desk: { monitor: notify && { notify }, reconcileEvery, deadManSwitch: flags.deadManSwitch },
     existing,
   });
+}
+
+/** The quote asset of a desk's last start, if that had all of these symbols. */
+function lastQuotes(last: Scenario | undefined, { symbols }: StrategyFile): string[] | undefined {
+  const listed = last?.venues.flatMap(({ instruments }) => instruments.map(({ symbol }) => symbol)) ?? [];
+  return symbols.every((symbol) => listed.includes(symbol))
+    ? last?.desks.flatMap(({ cash }) => Object.keys(cash))
+    : undefined;
 }
 
 /** A made-up market in which shorts are allowed, with a backtest's fee. @throws {UserError} */

@@ -14,6 +14,7 @@ import { accessExchange } from "./exchange-access.ts";
 import { originUnixMsOf, readJournal } from "./exchange-journal.ts";
 import { orderPrefixOf } from "./exchange-terms.ts";
 import { askEach, openOrdersIn } from "./many-symbols.ts";
+import type { MaySend } from "../../venues/connector-error.ts";
 
 const PATIENCE_MS = 10_000;
 /** Longer than that, so that a venue which answers with errors is reported with them. */
@@ -56,7 +57,7 @@ export function prefixOfAnyJournal(
 
 /** Cancels a desk's orders but for its stops, without the desk, and asks until none rests. Any key that may trade will do. */
 export async function cancelAtExchange(
-  spec: ExchangeContact,
+  spec: ExchangeContact & { readonly maySend?: MaySend },
   { prefix = "", allOrders = false, memory }: CancelScope = {},
 ): Promise<VenueHalt> {
   const venue = spec.name;

@@ -12,6 +12,8 @@ import { Gateway } from "../exchange/gateway.ts";
 import { LimitError } from "../exchange/rate-limits.ts";
 import { haltFromOutside } from "../halt/halt-from-outside.ts";
 import { stopCases } from "./stops.contract.ts";
+import { replaceFile } from "../desk/desk-folder.ts";
+import { FENCE_FILE } from "../desk/fence.ts";
 
 /** What every connector must do for a whole desk, at `tradeswarm exchange` under faults. */
 export function connectorContract(subject: ConnectorSubject): void {
@@ -225,5 +227,15 @@ function accountCases(subject: ConnectorSubject): void {
     expect(halt.venues).toMatchObject([{ kind: "canceled", resting: 0 }]);
     await eventually(() => expect(rig.log.join()).toContain("halted from outside"));
     expect(await rig.read("allOrders")).toMatchObject([{ status: "CANCELED" }]);
+  });
+
+  test("a desk that has lost its folder neither orders nor cancels", async () => {
+    const rig = await started(subject);
+    rig.wanted.push(bid(subject, 300_000));
+    await eventually(async () => expect(await rig.read("openOrders")).toHaveLength(1));
+    replaceFile(rig.folder.file(FENCE_FILE), "another command");
+    rig.wanted.push(bid(subject, 300_001), "cancelAll");
+    await rig.stop();
+    expect(await rig.read("allOrders")).toMatchObject([{ status: "NEW" }]);
   });
 }

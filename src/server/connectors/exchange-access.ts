@@ -1,14 +1,14 @@
 import type { Problem } from "../../core/errors.ts";
-import { ExitCode, UserError } from "../../core/errors.ts";
+import { UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
 import type { InstrumentSpec } from "../../model/instrument.ts";
 import { withoutSecrets } from "../../store/keys/secrets.ts";
 import type { AccountFacts, Connector, Exchange, ExchangeSpec } from "../../venues/connector.ts";
-import { ConnectorError } from "../../venues/connector.ts";
 import { openExchange } from "../../venues/exchanges.ts";
 import type { LiveSource } from "../../venues/paper/live-source.ts";
 import { readKeys } from "../../venues/exchange-keys.ts";
 import { PaperConnector } from "../paper/paper-connector.ts";
+import { startFailure } from "./exchange-wait.ts";
 
 /** An exchange together with the keys of an account there. */
 export interface ExchangeAccess {
@@ -41,7 +41,9 @@ export async function accessExchange(spec: ExchangeSpec): Promise<ExchangeAccess
     feed: exchange.feed,
     candles: exchange.candles?.bind(exchange),
     connect: () =>
-      paper === undefined ? exchange.connector(keys) : new PaperConnector(exchange, paper, spec.instruments),
+      paper === undefined
+        ? exchange.connector(keys)
+        : new PaperConnector(exchange, paper, spec.instruments, spec.maySend),
     explain: (error) =>
       printable(
         withoutSecrets(error instanceof Error ? error.message : String(error), secrets)
@@ -71,10 +73,7 @@ export async function checkAccount(
   } catch (error) {
     await connector.close();
     if (error instanceof UserError && error.problems.length > 0) throw error;
-    const isFinal = error instanceof UserError || (error instanceof ConnectorError && error.outcome === "refused");
-    throw new UserError(`${spec.name} (${spec.exchange}): ${explain(error)}`, {
-      exitCode: isFinal ? ExitCode.usage : ExitCode.failed,
-    });
+    throw startFailure(`${spec.name} (${spec.exchange}): ${explain(error)}`, error);
   }
 }
 

@@ -14,13 +14,7 @@ import { accountGaps } from "./account-gaps.ts";
 import { cancelAtExchange, prefixOfAnyJournal } from "./cancel-at-exchange.ts";
 import type { CheckedAccount } from "./exchange-access.ts";
 import { accessExchange, checkAccount } from "./exchange-access.ts";
-import {
-  accountDigestIn,
-  bindExchangeJournal,
-  refuseIfTrading,
-  refuseLiveJournal,
-  withPairs,
-} from "./exchange-journal.ts";
+import { accountDigestIn, bindExchangeJournal, refuseLiveJournal, withPairs } from "./exchange-journal.ts";
 import { ExchangeLine } from "./exchange-line.ts";
 import { exchangeText } from "./exchange-text.ts";
 import { memoryIn } from "../halt/journaled-books.ts";
@@ -39,6 +33,7 @@ import { CANDLE_SERVICE } from "../../agents/strategy/candle-service.ts";
 import type { Services } from "../../kernel/outside.ts";
 import { candleService } from "./candle-service.ts";
 import { assumedFeeLines } from "../../venues/remote/fee-rates.ts";
+import { claimFolder, hasLostFolder } from "../desk/folder-owner.ts";
 
 const LOOK_MS = 200;
 /** Beyond this, as after the machine has slept, the desk would ask for the fills of the wrong time. */
@@ -70,6 +65,7 @@ export class ExchangeDesk implements DeskVenues {
   readonly market: string;
   readonly #over = new AbortController();
   #lines: readonly ExchangeLine[] = [];
+  #maySend = (): boolean => true;
   #looks: NodeJS.Timeout | undefined;
 
   private constructor(
@@ -95,10 +91,15 @@ export class ExchangeDesk implements DeskVenues {
     const scenario = await withPublicListings(options.scenario);
     const { exchanges } = contactFor({ ...options, scenario });
     if (isPaper) folder.create();
+    let opened: ExchangeDesk | undefined;
+    const maySend = (): boolean => opened === undefined || opened.#maySend();
     const accounts: CheckedAccount[] = [];
     try {
       for (const [venue, spec] of exchanges.entries()) {
-        const account = await checkAccount(await accessExchange(spec), scenario.venues[venue].instruments);
+        const account = await checkAccount(
+          await accessExchange({ ...spec, maySend }),
+          scenario.venues[venue].instruments,
+        );
         accounts.push(account);
         announce(`${name} trades ${isPaper ? "on paper" : "LIVE"} at ${exchangeText(spec, account.facts.account)}`);
         for (const caveat of account.facts.caveats ?? []) announce(`${spec.name}: ${caveat}`);
@@ -128,7 +129,8 @@ export class ExchangeDesk implements DeskVenues {
         journaled: bound.opened === undefined ? [] : journaledMarkets(bound.opened),
         log,
       });
-      return new ExchangeDesk({ ...options, scenario: listed }, accounts, bound);
+      opened = new ExchangeDesk({ ...options, scenario: listed }, accounts, bound);
+      return opened;
     } catch (error) {
       for (const { connector } of accounts) await connector.close();
       throw error;
@@ -166,8 +168,17 @@ export class ExchangeDesk implements DeskVenues {
       : Promise.reject(new UserError("the journal has begun anew: start the standby again"));
   }
 
-  openLines({ standalone, driver, hand, mayTrade, onRefused, onFinerGrid }: LineHost): readonly ExchangeLine[] {
+  openLines({
+    standalone,
+    driver,
+    hand,
+    mayTrade,
+    maySend,
+    onRefused,
+    onFinerGrid,
+  }: LineHost): readonly ExchangeLine[] {
     const { scenario, name, folder, log } = this.#options;
+    this.#maySend = maySend;
     // The flatten that emptied an instrument before its removal is still latched.
     const latch = new KillLatch(folder);
     for (const kill of latch.read())
@@ -241,11 +252,16 @@ function contactFor({ scenario, name, folder, isPaper }: ExchangeDeskOptions): R
 }
 
 async function clearAccounts(folder: DeskFolder, desk: string, exchanges: readonly ExchangeContact[]): Promise<void> {
-  refuseIfTrading(folder);
+  claimFolder(folder);
   new KillLatch(folder).engage(haltOfEverything("--take-over"));
   const prefix = prefixOfAnyJournal(folder, { desk, exchanges });
   for (const halt of await Promise.all(
-    exchanges.map((spec) => cancelAtExchange(spec, { prefix, memory: () => memoryIn(folder, desk, exchanges, spec) })),
+    exchanges.map((spec) =>
+      cancelAtExchange(
+        { ...spec, maySend: () => !hasLostFolder(folder) },
+        { prefix, memory: () => memoryIn(folder, desk, exchanges, spec) },
+      ),
+    ),
   )) {
     if (halt.kind === "canceled" && halt.resting === 0) continue;
     throw new UserError(

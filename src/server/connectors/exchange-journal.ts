@@ -8,7 +8,6 @@ import {
   lastOfKind,
 } from "../../store/desk-journal/journal-database.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
-import { mayBeAlive, readHeartbeat } from "../desk/heartbeat.ts";
 import type { CheckedAccount } from "./exchange-access.ts";
 import type { IdentityEntry } from "../../desk/model/entries/identity-entry.ts";
 import { DatabaseSync } from "node:sqlite";
@@ -19,6 +18,9 @@ import { journaledMarkets } from "../../desk/journal/desk-identity.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import type { ExchangeSpec } from "../../venues/connector.ts";
 import { existsSync } from "node:fs";
+import { claimFolder } from "../desk/folder-owner.ts";
+import { leaderOf, vacateLeadership } from "../../store/desk-journal/leadership.ts";
+import { isGone } from "../../store/desk-journal/process-identity.ts";
 
 /** The market of a journal at real exchanges: when it began, and a digest of the accounts. */
 const MARKET = /^(?:live|paper)-(\d+)-(\w+)$/;
@@ -65,7 +67,10 @@ export function bindExchangeJournal({ folder, desk, accounts, takesOver }: Excha
       (takesOver && !(marketOf(database).endsWith(digest) && isWhole(folder, database))) ||
       !marketOf(database).startsWith(`${mode}-`)
     ) {
-      refuseIfTrading(folder);
+      claimFolder(folder);
+      // A leader that is only paused must not write into the new journal.
+      const leader = leaderOf(database);
+      if (leader.process !== 0 && !isGone(leader)) vacateLeadership(database, 0);
       beginAnew(folder.journal, database, { market, body: "" });
     }
     const [bound = "", origin, found] = MARKET.exec(marketOf(database)) ?? [];
@@ -155,10 +160,4 @@ export function withPairs(opened: IdentityEntry, folder: DeskFolder, { venues }:
     return [found.base, found.quote] as const;
   });
   return { ...opened, pairs };
-}
-
-export function refuseIfTrading(folder: DeskFolder): void {
-  const beat = readHeartbeat(folder);
-  if (beat?.state === "trading" && mayBeAlive(beat))
-    throw new UserError(`process ${beat.pid} trades from ${folder.path}: end it first`);
 }

@@ -1,8 +1,7 @@
-import { ExitCode, UserError } from "../../core/errors.ts";
+import { UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
 import type { JournaledMarket } from "../../desk/journal/desk-identity.ts";
 import type { ExchangeSpec, InstrumentFilters } from "../../venues/connector.ts";
-import { ConnectorError } from "../../venues/connector.ts";
 import { openExchange } from "../../venues/exchanges.ts";
 import { decimalSum, FINEST_DECIMALS, nearestUnits, finestText } from "../../venues/remote/exchange-amounts.ts";
 import { isOnGrid } from "../../world/scenario/amounts.ts";
@@ -15,6 +14,7 @@ import { didYouMean } from "../../core/suggestion.ts";
 import { contradictions } from "../../world/scenario/described-instruments.ts";
 import { fractionOf } from "../../model/instrument-description.ts";
 import { kindProblems, withFutureTerms, withListedZones } from "./listed-futures.ts";
+import { startFailure } from "./exchange-wait.ts";
 
 type Venue = Scenario["venues"][number];
 type Typed = Venue["instruments"][number];
@@ -78,9 +78,7 @@ export async function publicFilters(spec: ExchangeSpec): Promise<readonly Instru
     );
   } catch (error) {
     if (error instanceof UserError) throw error;
-    throw new UserError(`${spec.name} (${spec.exchange}): ${printable((error as Error).message)}`, {
-      exitCode: error instanceof ConnectorError && error.outcome === "refused" ? ExitCode.usage : ExitCode.failed,
-    });
+    throw startFailure(`${spec.name} (${spec.exchange}): ${printable((error as Error).message)}`, error);
   }
 }
 

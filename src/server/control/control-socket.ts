@@ -1,7 +1,8 @@
-import { readdirSync, rmSync } from "node:fs";
+import { randomBytes } from "node:crypto";
+import { readdirSync, rmSync, renameSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import type { Server, Socket } from "node:net";
-import { relative } from "node:path";
+import { relative, dirname, join } from "node:path";
 import { mismatches } from "../../core/expectation.ts";
 import { UserError } from "../../core/errors.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
@@ -9,6 +10,7 @@ import { isAlive, readHeartbeat } from "../desk/heartbeat.ts";
 import type { ControlAnswer, ControlRequest, TimedRequest } from "./control-requests.ts";
 import { timedRequest } from "./control-requests.ts";
 import { RateWindow } from "../../core/rate-window.ts";
+import { hasLostFolder } from "../desk/folder-owner.ts";
 
 const FILE = /^control-(\d+)\.sock$/;
 /** The operating system takes no longer name for a socket. */
@@ -52,7 +54,13 @@ export function listenForControl(
     });
     server.maxConnections = CONNECTIONS_MAX;
     server.once("error", (error) => reject(new UserError(`cannot listen at ${path}: ${error.message}`)));
-    server.listen(path, () => resolve(server));
+    // Node removes the name that it listened at, by then perhaps that of a successor with the same pid in another container.
+    const draft = join(dirname(path), `.${randomBytes(4).toString("hex")}.sock`);
+    server.listen(draft, () => {
+      renameSync(draft, path);
+      server.once("close", () => hasLostFolder(folder) || rmSync(path, { force: true }));
+      resolve(server);
+    });
   });
 }
 

@@ -27,6 +27,7 @@ import { holdingText, holdingsOf } from "./holdings-status.ts";
 import { KillLatch } from "./kill-latch.ts";
 import { LatchKeeper } from "./latch-keeper.ts";
 import { closeOperation } from "../../trading/close-position.ts";
+import { hasLostFolder } from "./folder-owner.ts";
 
 /** How long a desk that ends waits for the venues to confirm that its orders are gone. */
 export const LAST_ORDERS_MS = 5_000;
@@ -83,6 +84,7 @@ export async function attendDesk(desk: DeskProcess, { folder, signal, log, about
   let trouble: string | undefined;
   /** An unwritable folder must not stop the desk, which would leave its orders unattended. */
   const write = (act: () => void): void => {
+    if (hasLostFolder(folder)) return void desk.endIfReplaced();
     try {
       act();
       trouble = undefined;

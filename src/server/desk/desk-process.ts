@@ -1,3 +1,4 @@
+import { dirname } from "node:path";
 import { wakeUpCall } from "../../agents/guard/isolation.ts";
 import type { AgentFactory } from "../../agents/port.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
@@ -29,8 +30,11 @@ import { connectPeers } from "../peers/connect-peers.ts";
 import type { DeskLead, DeskLine, DeskVenues } from "./desk-venues.ts";
 import type { Succession } from "../standby/succession.ts";
 import { sharedFolder } from "../standby/succession.ts";
-import { StartOver, Relisted } from "../standby/start-over.ts";
+import { StartOver } from "../standby/start-over.ts";
 import { carriedOver } from "../../world/desk/earlier-desk.ts";
+import { DeskFolder } from "./desk-folder.ts";
+import { hasLostFolder, ownFolder, refuseIfDisowned } from "./folder-owner.ts";
+import { endError, FINER_GRID, HANDED_OVER, LAPSED, LOSSES, OVERSLEPT, REPLACED } from "./desk-ends.ts";
 
 export interface DeskProcessOptions {
   readonly scenario: Scenario;
@@ -58,6 +62,7 @@ export interface DeskProcessOptions {
 
 interface Opening {
   readonly desk: Desk;
+  readonly folder: DeskFolder;
   readonly journal: DeskJournalFile;
   readonly succession: Succession;
   readonly epoch: number;
@@ -75,12 +80,13 @@ export class DeskProcess {
   readonly #lines: readonly DeskLine[];
   readonly #venues: DeskVenues;
   readonly #journal: DeskJournalFile;
+  readonly #folder: DeskFolder;
   readonly #ended = new AbortController();
   readonly #outside: Outside;
   readonly #redundancyWatch: NodeJS.Timeout | undefined;
   #refusal: string | undefined;
 
-  private constructor(options: DeskProcessOptions, { desk, journal, succession, epoch }: Opening) {
+  private constructor(options: DeskProcessOptions, { desk, folder, journal, succession, epoch }: Opening) {
     const { venues, services = {}, tape, log } = options;
     const { originMs } = venues;
     let { scenario } = options;
@@ -93,6 +99,7 @@ export class DeskProcess {
     this.succession = succession;
     this.life = epoch;
     this.#journal = journal;
+    this.#folder = folder;
     const startNs = Math.max(0, Math.floor((systemClock.nowMs() - originMs) * 1e6));
     this.recorder = tape && new SessionRecorder(desk, { ...tape, scenario, epoch, startNs, log });
     const clock = { events: 0, nowNs: 0 };
@@ -123,8 +130,9 @@ export class DeskProcess {
       hand: (actor, records) => this.hand(actor, records),
       // A full disk cannot renew the lease, and must not hold an exit back.
       mayTrade: (order) => this.isLeader || (order === "exit" && succession.isLeader && journal.hasTerm(epoch)),
+      maySend: () => !this.endIfReplaced(),
       // A venue may be the first to tell a suspended process that it has a successor.
-      onRefused: (reason) => this.#endFor(succession.isLeader ? reason : REPLACED),
+      onRefused: (reason) => this.#endFor(succession.isLeader && !hasLostFolder(folder) ? reason : REPLACED),
       onFinerGrid: () => this.#endFor(FINER_GRID),
     });
     const host = { scenario, standalone: this.standalone, market: journal.market, driver: this.#driver, log };
@@ -152,6 +160,7 @@ export class DeskProcess {
    */
   static async start(options: DeskProcessOptions, signal: AbortSignal): Promise<DeskProcess | undefined> {
     const { scenario, name, venues, role, succession = sharedFolder(role), log } = options;
+    const folder = new DeskFolder(dirname(options.journal));
     let process: DeskProcess | undefined;
     const lost = new AbortController();
     const lose = (reason: string): void => {
@@ -185,6 +194,7 @@ export class DeskProcess {
       const { opened } = journal;
       const relisting = opened && venues.relistingFor?.(desk, opened);
       const { memory } = relisting?.from ?? desk;
+      refuseIfDisowned(folder);
       if (role === "standby") log(`${name} follows`);
       const epoch = await succession.awaitLead(journal, memory, {
         signal,
@@ -193,6 +203,7 @@ export class DeskProcess {
         onAlone: () => notify(journalChange("failing")),
       });
       if (epoch === undefined) return undefined;
+      if (journal.hasTerm(epoch)) ownFolder(folder);
       const market = await venues.connect(
         { epoch, market: journal.market, role },
         AbortSignal.any([signal, lost.signal]),
@@ -211,7 +222,7 @@ export class DeskProcess {
         for (const entry of journal.earlier) memory.follow(entry);
         journal.restate(carriedOver({ ...relisting, to: desk, log }), memory.lastNs);
       }
-      process = new DeskProcess(options, { desk, journal, succession, epoch });
+      process = new DeskProcess(options, { desk, folder, journal, succession, epoch });
       // Scripts wait for the first line.
       log(`${name} trades, epoch ${epoch}`);
       if (options.latch?.haltsEverything === true)
@@ -243,6 +254,14 @@ export class DeskProcess {
 
   get sessions(): readonly { readonly venue: string; readonly isUp: boolean }[] {
     return this.#lines.map((line, venue) => ({ venue: this.standalone.venues[venue].name, isUp: line.isUp }));
+  }
+
+  /** Ends the desk if another process has its folder or its journal. @returns whether one has */
+  endIfReplaced(): boolean {
+    const isReplaced =
+      this.#refusal === REPLACED || hasLostFolder(this.#folder) || this.#journal.hasTermAfter(this.life);
+    if (isReplaced) this.#endFor(REPLACED);
+    return isReplaced;
   }
 
   /** Hands a message to an actor of the desk's run, from outside. */
@@ -316,17 +335,4 @@ export class DeskProcess {
     this.#refusal ??= reason;
     this.#ended.abort();
   }
-}
-
-const REPLACED = "another process has taken its place";
-const LAPSED = "its lease has run out";
-const OVERSLEPT = "its lease ran out while the process was suspended";
-const LOSSES = { replaced: REPLACED, lapsed: LAPSED, overslept: OVERSLEPT };
-const FINER_GRID = "the exchange has made a grid finer";
-const HANDED_OVER = "its disk fails, so the standby takes over";
-
-function endError(reason: string): UserError {
-  if (reason === FINER_GRID) return new Relisted(reason, { exitCode: ExitCode.failed });
-  const Kind = Object.values(LOSSES).includes(reason) ? StartOver : UserError;
-  return new Kind(`the desk may not trade any more: ${reason}`, { exitCode: ExitCode.failed });
 }

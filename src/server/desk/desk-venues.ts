@@ -50,6 +50,8 @@ export interface LineHost {
   readonly hand: (actor: number, records: Int32Array) => void;
   /** Whether the process still holds the lease. Ask right before sending anything that adds risk. */
   readonly mayTrade: (order?: "entry" | "exit") => boolean;
+  /** False once another process has the desk. Ask right before sending anything at all. */
+  readonly maySend: () => boolean;
   /** Ends the process. */
   readonly onRefused: (reason: string) => void;
   /** Has the process start over, because a venue's grid has become finer than the desk's. */

@@ -2,7 +2,8 @@ import { utimesSync, existsSync, statSync } from "node:fs";
 import type { DeskFolder } from "./desk-folder.ts";
 import { replaceFile } from "./desk-folder.ts";
 
-const FILE = "fence";
+/** Its time tells of a halt from outside, and its text names the folder's owner. */
+export const FENCE_FILE = "fence";
 
 /**
  * A real exchange cannot be told to ignore one process. A halt from outside therefore touches a file, which a desk that
@@ -10,7 +11,7 @@ const FILE = "fence";
  */
 export function raiseFence(folder: DeskFolder): void {
   try {
-    utimesSync(folder.file(FILE), new Date(), new Date());
+    utimesSync(folder.file(FENCE_FILE), new Date(), new Date());
   } catch {
     // A missing file fences the desk just as well.
   }
@@ -18,7 +19,7 @@ export function raiseFence(folder: DeskFolder): void {
 
 /** @returns a check whether the fence was raised since this call */
 export function watchFence(folder: DeskFolder): () => boolean {
-  const path = folder.file(FILE);
+  const path = folder.file(FENCE_FILE);
   if (!existsSync(path)) replaceFile(path, "");
   const touchedMs = statSync(path).mtimeMs;
   return () => statSync(path, { throwIfNoEntry: false })?.mtimeMs !== touchedMs;

@@ -34,6 +34,8 @@ export interface OutsideHaltOptions {
   readonly allOrders?: boolean | undefined;
   /** The folder may be an old copy, so the orders of any journal of that desk count as its own. */
   readonly mayBeStale?: boolean;
+  /** Asked before each request to an exchange. */
+  readonly maySend?: () => boolean;
 }
 
 /**
@@ -72,7 +74,7 @@ export async function haltFromOutside(
 async function haltVenues(
   folder: DeskFolder,
   contact: DeskContact | undefined,
-  { allOrders, mayBeStale = false }: OutsideHaltOptions,
+  { allOrders, mayBeStale = false, maySend }: OutsideHaltOptions,
 ): Promise<readonly Promise<VenueHalt>[]> {
   if (contact === undefined) {
     const message = `${folder.file("venues.json")} is missing or unreadable: run tradeswarm kill with --scenario and --venue`;
@@ -84,11 +86,10 @@ async function haltVenues(
     const own = ownPrefixIn(folder, contact.desk);
     const prefix = own === undefined || mayBeStale ? prefixOfAnyJournal(folder, contact) : own;
     return contact.exchanges.map((spec) =>
-      cancelAtExchange(spec, {
-        prefix,
-        allOrders,
-        memory: () => memoryIn(folder, contact.desk, contact.exchanges, spec),
-      }),
+      cancelAtExchange(
+        { ...spec, maySend },
+        { prefix, allOrders, memory: () => memoryIn(folder, contact.desk, contact.exchanges, spec) },
+      ),
     );
   }
   const epoch = readHeartbeat(folder)?.life ?? 1;

@@ -33,6 +33,7 @@ import type { FeeDescription } from "../../model/instrument-description.ts";
 import { fixedFeesOf, OrderFee } from "../../model/order-fee.ts";
 import { Side } from "../../model/side.ts";
 import { withFeeRates } from "../../venues/remote/fee-rates.ts";
+import { checkMaySend, type MaySend } from "../../venues/connector-error.ts";
 
 /** How far behind the desk's last question about fills the history is kept. */
 const HISTORY_MS = 86_400_000;
@@ -51,11 +52,18 @@ export class PaperConnector implements Connector {
   readonly #markets = new Map<string, FollowedBook>();
   readonly #marks = new Map<string, number>();
   readonly #rates = new Map<string, FundingRateEvent>();
+  readonly #maySend: MaySend;
   #filters: readonly InstrumentFilters[] = [];
   #lastFillId = 0;
   #listener: AccountListener | undefined;
 
-  constructor(exchange: Pick<Exchange, "instruments">, terms: PaperTerms, typed: ExchangeSpec["instruments"] = []) {
+  constructor(
+    exchange: Pick<Exchange, "instruments">,
+    terms: PaperTerms,
+    typed: ExchangeSpec["instruments"] = [],
+    maySend?: MaySend,
+  ) {
+    this.#maySend = maySend;
     this.#typed = typed;
     this.#exchange = exchange;
     this.#terms = terms;
@@ -91,6 +99,7 @@ export class PaperConnector implements Connector {
 
   async submit(request: ExchangeOrderRequest): Promise<ExchangeOrder> {
     await nextTurn();
+    checkMaySend(this.#maySend);
     const { symbol, clientOrderId, stop } = request;
     if (this.#account.order(request) !== undefined)
       throw new ConnectorError("unknown", `${clientOrderId} was sent before`);
@@ -115,6 +124,7 @@ export class PaperConnector implements Connector {
 
   async cancel(reference: OrderReference): Promise<ExchangeOrder> {
     await nextTurn();
+    checkMaySend(this.#maySend);
     const order = this.#account.order(reference);
     if (order?.status !== "open")
       throw new ConnectorError("refused", "no such order rests", { reason: "unknownOrder" });
@@ -123,6 +133,7 @@ export class PaperConnector implements Connector {
 
   async cancelAll(symbol: string): Promise<void> {
     await nextTurn();
+    checkMaySend(this.#maySend);
     for (const order of this.#account.openOrders) if (order.symbol === symbol) this.#cancel(order);
   }
 
@@ -152,6 +163,7 @@ export class PaperConnector implements Connector {
   }
 
   onMarketEvent(event: MarketEvent, market: FollowedBook): void {
+    if (this.#maySend?.() === false) return;
     const { instrument } = market;
     const { symbol } = instrument;
     try {

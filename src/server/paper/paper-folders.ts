@@ -4,7 +4,6 @@ import { RunDirectory } from "../../runs/run-directory.ts";
 import { putAside } from "../../store/put-aside.ts";
 import { groupsOf } from "../../world/scenario/groups.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
-import { refuseIfTrading, refuseLiveJournal } from "../connectors/exchange-journal.ts";
 import type { DeskFolder } from "../desk/desk-folder.ts";
 import { readText, replaceFile } from "../desk/desk-folder.ts";
 
@@ -29,10 +28,8 @@ export function needOfSimulation(scenario: Scenario): string | undefined {
   return (ledger ?? surveillance) === undefined ? undefined : "the scenario has a ledger or surveillance";
 }
 
-/** Puts a desk's paper account aside, with its journal and kills. @returns where to @throws {UserError} if it is in use, or live */
-export function retirePaperAccount(folder: DeskFolder, desk: string): string | undefined {
-  refuseIfTrading(folder);
-  refuseLiveJournal(folder, desk);
+/** Puts a desk's paper account aside, with its journal and kills. @returns where to */
+export function retirePaperAccount(folder: DeskFolder): string | undefined {
   return putAside(folder.path, ["journal.db*", "paper-*", "{kill,venues,heartbeat}.json"]);
 }
 

@@ -9,11 +9,17 @@ import type { DeskStatus } from "../desk/desk-status.ts";
 import { keyOf } from "../session/handshake.ts";
 import type { Address } from "../session/open-session.ts";
 import { SupervisedProcess } from "./supervised-process.ts";
+import type { ChatService } from "../../desk/monitor/escalation.ts";
+import { ChatNotices } from "../alerts/chat-notices.ts";
 
 export interface PaperTradingOptions {
   /** The scenario's file, and the desks that it has. */
   readonly scenario: string;
-  readonly desks: readonly { readonly name: string; readonly folder: DeskFolder }[];
+  readonly desks: readonly {
+    readonly name: string;
+    readonly folder: DeskFolder;
+    readonly chats: readonly ChatService[];
+  }[];
   /** Where the market's run is recorded. */
   readonly runs: string;
   /** Where the first desk serves its metrics; each further one does at the next port. */
@@ -139,7 +145,13 @@ export class PaperTrading {
 
   #prepareDesks({ host, port, run }: Partial<Address> & Pick<OpenedMarket, "run">): void {
     const { scenario, desks, liveArgs, hasStandby = false, metrics, dashboard, log } = this.#options;
-    this.#desks = desks.flatMap(({ name, folder }, desk) => {
+    const tell =
+      (chats: readonly ChatService[]) =>
+      async (text: string): Promise<void> => {
+        await using notices = new ChatNotices(chats, log);
+        notices.tell(`critical: ${text}`);
+      };
+    this.#desks = desks.flatMap(({ name, folder, chats }, desk) => {
       const args = ["live", scenario, `--confirm=${name}`, "--desk", folder.path];
       if (liveArgs === undefined)
         args.push("--paper", "--results", join(run, "desks", name), ...this.#start, ...this.#options.dataArgs);
@@ -152,15 +164,19 @@ export class PaperTrading {
       const env = { TRADESWARM_KEY: keyOf(this.#secret, name) };
       if (hasStandby) args.push("--standby");
       const names = hasStandby ? [`${name} A`, `${name} B`] : [name];
-      return names.map((each) => new SupervisedProcess({ name: each, args, env, restarts: true, log }));
+      return names.map(
+        (each) => new SupervisedProcess({ name: each, args, env, restarts: true, folder, log, onGivenUp: tell(chats) }),
+      );
     });
     this.#watchers = desks.map(
-      ({ name, folder }) =>
+      ({ name, folder, chats }) =>
         new SupervisedProcess({
           name: `watcher of ${name}`,
           args: ["watch", "--desk", folder.path, "--ends-process"],
           env: {},
           restarts: true,
+          folder,
+          onGivenUp: tell(chats),
           log,
         }),
     );

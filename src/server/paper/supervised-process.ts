@@ -5,6 +5,8 @@ import { createInterface } from "node:readline";
 import { setTimeout as sleep } from "node:timers/promises";
 import { ExitCode } from "../../core/errors.ts";
 import { RestartBudget } from "./restart-budget.ts";
+import type { DeskFolder } from "../desk/desk-folder.ts";
+import { hasLostFolder, OWNER } from "../desk/folder-owner.ts";
 
 /** How long a process that was asked to end may take: a desk waits for its venues. */
 const ENDED_MS = 10_000;
@@ -20,6 +22,10 @@ export interface SupervisedOptions {
   /** Whether it is started again when it fails. */
   readonly restarts: boolean;
   readonly log: (text: string) => void;
+  /** The folder that it works for. It is not started again once another command has that. */
+  readonly folder?: DeskFolder;
+  /** Receives why it is not started again. */
+  readonly onGivenUp?: (text: string) => Promise<void>;
   /** Receives its IPC messages. */
   readonly onMessage?: (message: unknown) => void;
 }
@@ -34,6 +40,7 @@ export class SupervisedProcess {
   readonly #options: SupervisedOptions;
   readonly #budget = new RestartBudget();
   readonly #stop = new AbortController();
+  #lastError = "";
   #child: ChildProcess | undefined;
 
   constructor(options: SupervisedOptions) {
@@ -46,17 +53,23 @@ export class SupervisedProcess {
 
   /** Runs until it is stopped, ends well, or is given up. @returns the last exit code */
   async run(): Promise<number> {
-    const { name, restarts, log } = this.#options;
+    const { name, restarts, folder, log, onGivenUp } = this.#options;
     for (;;) {
       this.#budget.onStart(performance.now());
       const [code, signal] = await this.#start();
       if (this.#stop.signal.aborted || code === ExitCode.ok || code === ExitCode.inconclusive)
         return code ?? ExitCode.failed;
+      if (folder !== undefined && hasLostFolder(folder)) {
+        log(`${name} ends here, because another command has taken ${folder.path}`);
+        return ExitCode.failed;
+      }
       const what = signal === null ? `ended with code ${code}` : `was ended by ${signal}`;
       // What is wrong with the command line will be wrong the next time.
       const pauseMs = restarts && code !== ExitCode.usage ? this.#budget.onFailure(performance.now()) : undefined;
       if (pauseMs === undefined) {
-        log(`${name} ${what}, and is not started again`);
+        const text = `${name} ${what}, and is not started again`;
+        log(text);
+        await onGivenUp?.(`${text}. ${this.#lastError}`.trim());
         return code ?? ExitCode.failed;
       }
       log(`${name} ${what}; it is started again`);
@@ -97,14 +110,19 @@ export class SupervisedProcess {
     const child = spawn(process.execPath, [process.argv[1], ...args], {
       detached: true,
       // Its lines become records of this process.
-      env: { ...process.env, ...env, TRADESWARM_LOG: "text" },
+      env: { ...process.env, ...env, TRADESWARM_LOG: "text", TRADESWARM_OWNER: OWNER },
       stdio: ["ignore", "pipe", "pipe", "ipc"],
     });
     this.#child = child;
     this.output = "";
+    this.#lastError = "";
     if (onMessage !== undefined) child.on("message", onMessage);
     child.stdout?.setEncoding("utf8").on("data", (text: string) => this.#keep(text));
-    if (child.stderr !== null) createInterface(child.stderr).on("line", (line) => log(`${name}: ${line}`));
+    if (child.stderr !== null)
+      createInterface(child.stderr).on("line", (line) => {
+        if (line.startsWith("error: ")) this.#lastError = line;
+        log(`${name}: ${line}`);
+      });
     return (await once(child, "close")) as [number | null, NodeJS.Signals | null];
   }
 }

@@ -96,10 +96,19 @@ export class DeskJournalFile implements DeskJournal {
 
   /** Whether nobody has taken the lead since that term, even if its lease has run out. */
   hasTerm(term: number): boolean {
+    return this.#readTerm() === term;
+  }
+
+  /** Whether a successor is known. A journal that cannot be read shows none. */
+  hasTermAfter(term: number): boolean {
+    return !this.isLeader && (this.#readTerm() ?? term) > term;
+  }
+
+  #readTerm(): number | undefined {
     try {
-      return leaderOf(this.#database).term === term;
+      return leaderOf(this.#database).term;
     } catch {
-      return false;
+      return undefined;
     }
   }
 

@@ -32,7 +32,7 @@ export class CcxtVenue {
 
   constructor(options: CcxtVenueOptions) {
     this.options = options;
-    this.transport = new Transport(options.dialect, options.spec.address, () => this.nowMs());
+    this.transport = new Transport(options.dialect, options.spec.address, () => this.nowMs(), options.spec.maySend);
   }
 
   nowMs(): number {

@@ -11,6 +11,7 @@ import type { RateLimit, RequestKind } from "./rate-bucket.ts";
 import { RateBucket } from "./rate-bucket.ts";
 import { CallCounter } from "./call-counter.ts";
 import { regionAdvice } from "../remote/region-advice.ts";
+import { checkMaySend, type MaySend } from "../connector-error.ts";
 
 const TIMEOUT_MS = 10_000;
 const WINDOW_MS = 2_000;
@@ -42,12 +43,14 @@ export class Transport {
   readonly #dialect: Dialect;
   readonly #address: string | undefined;
   readonly #nowMs: () => number;
+  readonly #maySend: MaySend;
   readonly #buckets = new Map<string, RateLimit>();
   /** ccxt catches its own errors by class, so they are replaced only when they leave it. */
   readonly #failures = new WeakMap<Error, { readonly error: ConnectorError; readonly isOrder: boolean }>();
   #bannedUntilMs = 0;
 
-  constructor(dialect: Dialect, address: string | undefined, nowMs: () => number) {
+  constructor(dialect: Dialect, address: string | undefined, nowMs: () => number, maySend?: MaySend) {
+    this.#maySend = maySend;
     this.#dialect = dialect;
     this.#address = address;
     this.#nowMs = nowMs;
@@ -129,6 +132,7 @@ export class Transport {
   }
 
   async #send(url: string, init: RequestInit, closed: AbortSignal): Promise<Response> {
+    checkMaySend(this.#maySend);
     const [operation, attempt = { isSent: false, isOrder: false }] = [operations.getStore(), attempts.getStore()];
     if (operation?.clientOrderId !== undefined) {
       const hasId = `${url} ${JSON.stringify(init.body)}`.includes(operation.clientOrderId);

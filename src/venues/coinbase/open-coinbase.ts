@@ -33,7 +33,7 @@ export function openCoinbase(spec: ExchangeSpec): Exchange {
     connector: (keys) => {
       if (!keys.passphrase)
         throw new UserError(`${spec.name}: set the key's passphrase beside the key, with the suffix _API_PASSPHRASE`);
-      return new CoinbaseConnector(spec, { keyless, signed: new CoinbaseRest(origin, keys) });
+      return new CoinbaseConnector(spec, { keyless, signed: new CoinbaseRest(origin, keys, spec.maySend) });
     },
   };
 }

@@ -10,6 +10,7 @@ import type { ExchangeKeys } from "../connector.ts";
 import { ConnectorError } from "../connector.ts";
 import { readBoundedBody } from "../paper/frame-limits.ts";
 import { refusalOf } from "./answers.ts";
+import { checkMaySend, type MaySend } from "../connector-error.ts";
 
 const REQUEST_MS_MAX = 10_000;
 /** A signature lasts 30 s. An order's is dated back, so that its fate is known sooner. */
@@ -34,10 +35,12 @@ export class CoinbaseRest {
   offsetMs = 0;
   readonly #origin: string;
   readonly #keys: ExchangeKeys | undefined;
+  readonly #maySend: MaySend;
   readonly #bucket = new RateBucket(1_000);
   readonly #closed = new AbortController();
 
-  constructor(origin: string, keys?: ExchangeKeys) {
+  constructor(origin: string, keys?: ExchangeKeys, maySend?: MaySend) {
+    this.#maySend = maySend;
     this.#origin = origin;
     this.#keys = keys;
   }
@@ -108,6 +111,7 @@ export class CoinbaseRest {
       "CB-ACCESS-TIMESTAMP": seconds,
       "CB-ACCESS-SIGN": signatureOf(keys, seconds + method + request.path + (body ?? "")),
     };
+    checkMaySend(this.#maySend);
     try {
       const response = await fetch(this.#origin + request.path, {
         method,

@@ -13,7 +13,13 @@ import { SwapConnector } from "./swap-connector.ts";
 type Instrument = ExchangeSpec["instruments"][number];
 
 /** Uniswap on a wallet's chain, with one route per instrument. @throws {UserError} if the chain or a pool is not as expected */
-export async function openUniswap({ name, exchange, wallet = "", instruments }: ExchangeSpec): Promise<Exchange> {
+export async function openUniswap({
+  name,
+  exchange,
+  wallet = "",
+  instruments,
+  maySend,
+}: ExchangeSpec): Promise<Exchange> {
   const settings = readSettings(walletFolder(wallet));
   const [, version, fee] = exchange.split("-");
   const addressOf = (contract: string): Address => {
@@ -88,7 +94,7 @@ export async function openUniswap({ name, exchange, wallet = "", instruments }: 
     connector: () => {
       // Only now, because a paper market pays no gas and calls no router.
       if (problem !== undefined) throw new UserError(problem);
-      return new SwapConnector(settings, markets, new EtherPrices(wrapped, etherMarkets));
+      return new SwapConnector({ ...settings, maySend }, markets, new EtherPrices(wrapped, etherMarkets));
     },
   };
 }

@@ -1,7 +1,6 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { TransactionRefused } from "../../chain/errors.ts";
-import type { WalletSettings } from "../../chain/wallet/settings.ts";
-import { databasePath, POLL_MS, Wallet } from "../../chain/wallet/wallet.ts";
+import { databasePath, POLL_MS, Wallet, type OpenSettings } from "../../chain/wallet/wallet.ts";
 import { assert } from "../../core/assert.ts";
 import type {
   AccountFacts,
@@ -33,7 +32,7 @@ interface Account {
 /** A wallet as an account at an exchange. An order is one swap, which fills in full or not at all, or a V3 position. */
 export class SwapConnector implements Connector {
   readonly arrivalMs = 5_000;
-  readonly #settings: WalletSettings;
+  readonly #settings: OpenSettings;
   readonly #markets: Readonly<Record<string, PoolMarket>>;
   readonly #etherPrices: EtherPrices;
   readonly #traded = new Set<PoolMarket>();
@@ -45,7 +44,7 @@ export class SwapConnector implements Connector {
   #following: Promise<void> | undefined;
   #isClosed = false;
 
-  constructor(settings: WalletSettings, markets: Readonly<Record<string, PoolMarket>>, etherPrices: EtherPrices) {
+  constructor(settings: OpenSettings, markets: Readonly<Record<string, PoolMarket>>, etherPrices: EtherPrices) {
     this.#settings = settings;
     this.#markets = markets;
     this.#etherPrices = etherPrices;

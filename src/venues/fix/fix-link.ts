@@ -178,6 +178,10 @@ export class FixLink {
           this.#isInStep ? this.#onLost(this.#clean(reason)) : outcome.resolve(this.#clean(reason)),
       },
       nowMs,
+      {
+        inward: (deliver) => deliver(),
+        outward: (deliver) => (route.maySend?.() === false ? socket.destroy() : deliver()),
+      },
     );
     this.#session = session;
     if (store !== undefined)

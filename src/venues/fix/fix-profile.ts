@@ -21,7 +21,7 @@ export interface FixProfile extends FixSettings {
 }
 
 /** A profile with a venue's settings. */
-export interface FixRoute extends FixProfile {
+export interface FixRoute extends FixProfile, Pick<ExchangeSpec, "maySend"> {
   readonly host: string;
   readonly port: number;
   readonly senderCompId: string;
@@ -31,7 +31,7 @@ export interface FixRoute extends FixProfile {
 }
 
 /** @throws {UserError} if neither names the session */
-export function routeOf(profile: FixProfile, { name, address, fix = {} }: ExchangeSpec): FixRoute {
+export function routeOf(profile: FixProfile, { name, address, fix = {}, maySend }: ExchangeSpec): FixRoute {
   // A venue with an address must never reach the real exchange.
   const url = address === undefined || fix.feed !== undefined ? undefined : new URL(address);
   const standIn = url && {
@@ -53,5 +53,5 @@ export function routeOf(profile: FixProfile, { name, address, fix = {} }: Exchan
     tags[kind] = { ...profile.tags?.[kind], ...tags[kind] };
   const symbols = { ...profile.symbols };
   for (const [symbol, own] of Object.entries(fix.symbols ?? {})) symbols[symbol] = { ...symbols[symbol], ...own };
-  return { ...given, host, port, senderCompId, targetCompId, version, tags, symbols };
+  return { ...given, host, port, senderCompId, targetCompId, version, tags, symbols, maySend };
 }

@@ -4,7 +4,6 @@ import type { DatabaseSync } from "node:sqlite";
 import { UserError } from "../../../core/errors.ts";
 import { connect, isBusy, isSyncFailure, readable } from "../../../store/desk-journal/journal-database.ts";
 import { JournalReplica } from "../../../store/desk-journal/journal-replica.ts";
-import { refuseIfTrading } from "../../connectors/exchange-journal.ts";
 import type { DeskFolder } from "../../desk/desk-folder.ts";
 import { Heartbeat, readHeartbeat } from "../../desk/heartbeat.ts";
 import { KillLatch } from "../../desk/kill-latch.ts";
@@ -12,6 +11,7 @@ import type { Address } from "../../session/open-session.ts";
 import type { Pairing } from "./pair-file.ts";
 import { readPairing, writePairing } from "./pair-file.ts";
 import type { Update } from "./pair-messages.ts";
+import { claimFolder } from "../../desk/folder-owner.ts";
 
 export interface PairFolderOptions {
   readonly folder: DeskFolder;
@@ -38,7 +38,7 @@ export class PairFolder {
     this.#folder = folder;
     this.#lock = lock(folder);
     const found = readPairing(folder);
-    if (found === undefined) refuseIfTrading(folder);
+    if (found === undefined) claimFolder(folder);
     // A new journal must not pass for the one that the lease names.
     const { host, partner } = found && existsSync(folder.journal) ? found : { host: randomUUID(), partner: undefined };
     const key = Buffer.from(hkdfSync("sha256", secret, "tradeswarm pair", desk, 32)).toString("hex");

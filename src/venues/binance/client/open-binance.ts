@@ -27,7 +27,7 @@ const HOSTS = {
 } as const satisfies Record<string, Record<string, Hosts>>;
 
 /** Binance spot or USD-M. Snapshots of books and the account's requests share one budget, as they do at Binance. */
-export function openBinance({ exchange, testnet = false, address, instruments }: ExchangeSpec): Exchange {
+export function openBinance({ exchange, testnet = false, address, instruments, maySend }: ExchangeSpec): Exchange {
   const market = exchange.endsWith("-usdm") ? "usdm" : "spot";
   const origin = address === undefined ? undefined : new URL(address).origin;
   const [rest, stream, user] =
@@ -57,7 +57,7 @@ export function openBinance({ exchange, testnet = false, address, instruments }:
     candles: (symbol, span) => readCandles(keyless, isLocal({ exchange }) ? "spot" : market, symbol, span),
     connector: (keys) =>
       new (market === "spot" ? SpotConnector : UsdmConnector)({
-        rest: new BinanceRest({ api, keys, budget }),
+        rest: new BinanceRest({ api, keys, budget, maySend }),
         symbols,
         userStream: user,
         wallet: origin ?? (testnet ? undefined : HOSTS.spot.live[0]),

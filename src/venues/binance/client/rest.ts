@@ -7,6 +7,7 @@ import { ConnectorError } from "../../connector.ts";
 import { parseAnswer } from "./answers.ts";
 import type { RequestBudget, RequestKind } from "./request-budget.ts";
 import { regionAdvice } from "../../remote/region-advice.ts";
+import { checkMaySend, type MaySend } from "../../connector-error.ts";
 
 export const RECV_WINDOW_MS = 5_000;
 /** Binance waits 10 s for its matching engine before it answers that the outcome is unknown. */
@@ -76,6 +77,7 @@ interface BinanceRestOptions {
   readonly api: string;
   readonly keys: ExchangeKeys;
   readonly budget: RequestBudget;
+  readonly maySend?: MaySend;
 }
 
 /** Signs and sends requests, each once, and classifies their failures. */
@@ -157,6 +159,7 @@ export class BinanceRest {
     for (const [name, value] of Object.entries({ ...query, ...times }))
       if (value !== undefined) url.searchParams.set(name, String(value));
     if (security === "signed") url.searchParams.set("signature", this.#sign(url.searchParams.toString()));
+    checkMaySend(this.#options.maySend);
     try {
       const response = await fetch(url, {
         method: method ?? "GET",
