@@ -38,7 +38,8 @@ export function relisted(relisting: Relisting): DeskEntry[] {
   if (problems.length > 0)
     throw new UserError(
       "removed instruments still have positions or orders: bring them back, close what is there " +
-        "(tradeswarm kill --grade flatten --scope instrument --of SYMBOL), and take them out then",
+        "(tradeswarm kill --grade flatten --scope instrument --of SYMBOL), and take them out then. " +
+        "For a coin that no longer trades, use tradeswarm give-up SYMBOL",
       { problems },
     );
   return entries.flatMap((entry) => translated(entry, relisting));
