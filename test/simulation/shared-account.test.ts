@@ -1,4 +1,4 @@
-import { describe, expect, test } from "vitest";
+import { describe, expect, test, vi } from "vitest";
 
 import { HOUSE } from "../../src/desk/model/roster.ts";
 import { DeskAction, deskOperation } from "../../src/model/desk-control.ts";
@@ -115,11 +115,13 @@ test("the desk warns when others spend its budget, and buys what the account can
 
 test("another's offer that has just traded does not hold the desk's exit back", () => {
   const rig = long({ othersLots: 5_000 }).byHand(Side.sell, 5_000, 301_000).run(21);
+  // The fill is known after 0.3 s, and a new snapshot could be after 0.9 s.
+  rig.faults.delayMs = 300;
   rig
     .move(301_000)
-    .run(0.1)
+    .run(0.4)
     .submit({ ...BUY, side: "sell", qtyLots: 999 })
-    .run(0.3);
+    .run(3);
   expect([rig.held(), rig.account.lots]).toEqual([0, 0]);
 });
 
@@ -136,4 +138,16 @@ test("an exit that the disk did not take is the desk's own after a crash, whatev
 test("with sharesAccount: false, any sale by hand counts against the agents", () => {
   const rig = long({ othersLots: 20_000, fields: "sharesAccount: false" }).byHand(Side.sell, 5_000).run(5);
   expect([rig.held(), stopsOf(rig)]).toEqual([0, []]);
+});
+
+test("a stop whose fill nobody has reported is not booked away as somebody else's sale", () => {
+  const rig = long({ othersLots: 5_000 }).run(15);
+  const serve = vi.spyOn(rig.account, "serve").mockReturnValue();
+  rig.faults.listLagMs = 600_000;
+  rig.crash().move(296_000).move(300_000).start().run(20);
+  expect(rig.alerts).toContain("reconciliationHalted");
+  serve.mockRestore();
+  rig.faults.listLagMs = 0;
+  expect([rig.run(70).held(), rig.account.lots, buysAgain(rig)]).toEqual([0, 5_000, true]);
+  expect(rig.desk.monitor.alerts.counts.has("balanceMoved")).toBe(false);
 });

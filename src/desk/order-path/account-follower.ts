@@ -173,7 +173,8 @@ export class AccountFollower {
       const { filledLots = Infinity } = listed.get(order.clientOrderId) ?? {};
       const mayHaveTraded = order.earlierLots + filledLots > order.filledLots && (order.sentNs ?? Infinity) < beforeNs;
       if (mayHaveTraded && isSettled(order)) execution.doubt(order);
-      this.#hasOrderInDoubt ||= mayHaveTraded && execution.orders.carrierOf(order) === undefined;
+      this.#hasOrderInDoubt ||=
+        order.status === "unknown" || (mayHaveTraded && execution.orders.carrierOf(order) === undefined);
     }
     const foreign: Mismatch[] = [];
     for (const order of orders) {

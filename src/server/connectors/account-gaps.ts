@@ -14,7 +14,7 @@ export function accountGaps(account: CheckedAccount, { isWatched, deadManSwitch 
     // A swap ends at its deadline, and only V3 has orders that rest.
     if (isWatched !== true && spec.exchange !== "uniswap-v2")
       gaps.push(`${spec.name} has no dead-man switch: run tradeswarm watch, or orders stay there if this process dies`);
-  } else if (deadManSwitch === undefined && usualDeadManPolicy(account) === "never")
+  } else if (deadManSwitch === undefined && usualDeadManPolicy(account) === "untouched")
     gaps.push(
       `${spec.name}: the dead-man switch stays off, because it would cancel everybody's orders on this account. ` +
         "After a power cut, a resting entry can fill and has no stop until the desk is back. If the account is this " +

@@ -18,15 +18,18 @@ const ACCOUNT = "";
 
 export type DeadManPolicy = "unlessStops" | "always" | "never";
 
-/** A switch for the whole of a shared account would cancel other people's orders and stops. */
-export function usualDeadManPolicy({ spec, connector }: Pick<CheckedAccount, "spec" | "connector">): DeadManPolicy {
-  return spec.isShared === true && connector.isDeadManBySymbol !== true ? "never" : "unlessStops";
+/** A switch for the whole of a shared account is not the desk's: it cancels others' orders, and they may rely on it. */
+export function usualDeadManPolicy({
+  spec,
+  connector,
+}: Pick<CheckedAccount, "spec" | "connector">): DeadManPolicy | "untouched" {
+  return spec.isShared === true && connector.isDeadManBySymbol !== true ? "untouched" : "unlessStops";
 }
 
 /** Keeps an exchange's dead-man switch armed where it protects, and disarmed where it would cancel a stop. */
 export class DeadManSwitch {
   readonly #parts: LineParts;
-  readonly #policy: DeadManPolicy;
+  readonly #policy: DeadManPolicy | "untouched";
   /** By scope, for those that this line may have armed: when to renew it. */
   readonly #dueMs = new Map<string, number>();
   /** Scopes known to be off. An earlier process may have left any other armed. */
@@ -35,7 +38,7 @@ export class DeadManSwitch {
   readonly #requests = new Map<string, Promise<void>>();
   #retry = { atMs: -Infinity, pauseMs: RETRY_MS };
 
-  constructor(parts: LineParts, policy: DeadManPolicy) {
+  constructor(parts: LineParts, policy: DeadManPolicy | "untouched") {
     this.#parts = parts;
     this.#policy = policy;
   }
@@ -43,7 +46,7 @@ export class DeadManSwitch {
   /** @returns what the order must wait for, if anything */
   before({ market, stop, timeInForce }: OutgoingOrder): Promise<unknown> | undefined {
     const { connector, pause } = this.#parts;
-    if (connector.armDeadMan === undefined) return undefined;
+    if (connector.armDeadMan === undefined || this.#policy === "untouched") return undefined;
     const scope = this.#scopeOf(market);
     if (stop === undefined) {
       if (!isImmediate(timeInForce) && !this.#dueMs.has(scope)) this.tend();
@@ -56,7 +59,8 @@ export class DeadManSwitch {
   /** Called each second. Without the account's events nothing is renewed, so the switch fires. */
   tend(): void {
     const { connector, terms, books, isUp } = this.#parts;
-    if (connector.armDeadMan === undefined || performance.now() < this.#retry.atMs) return;
+    if (connector.armDeadMan === undefined || this.#policy === "untouched" || performance.now() < this.#retry.atMs)
+      return;
     const plans = books.working().map(({ plan }) => plan);
     const stopped = new Set(
       plans.filter(({ stop }) => stop !== undefined && this.#yieldsToStops).map(({ market }) => this.#scopeOf(market)),

@@ -63,6 +63,7 @@ export class ExchangeLine {
   readonly #ended = new AbortController();
   readonly #logged = new Set<string>();
   #rulesRead = { atMs: -Infinity, done: Promise.resolve() };
+  #isRulesReadDue = false;
   #isCleared = false;
 
   constructor(options: ExchangeLineOptions) {
@@ -117,10 +118,11 @@ export class ExchangeLine {
           tap: (event, levels) => {
             connector.onMarketEvent?.(event, { instrument: listed.instrument, levels });
             // A suspended market that stirs may be back.
-            if (event.kind === "bookDelta" && terms.filtersOf(symbol)?.haltedAs !== undefined)
-              void this.#refreshRules(FEED_RULES_MS_MIN);
+            if (event.kind === "bookDelta" && terms.filtersOf(symbol)?.haltedAs !== undefined) this.#refreshRulesSoon();
           },
-          onDoubt: () => void this.#refreshRules(FEED_RULES_MS_MIN),
+          onDoubt: () => {
+            if (terms.filtersOf(symbol)?.haltedAs === undefined) this.#refreshRulesSoon();
+          },
           driver,
           tell,
           log: options.log,
@@ -251,8 +253,19 @@ export class ExchangeLine {
     }
   }
 
-  #refreshRules(pauseMs = RULES_MS_MIN): Promise<void> {
-    if (performance.now() - this.#rulesRead.atMs >= pauseMs) {
+  /** A market that has fallen silent gives no second sign, so a read that may not be made yet is made later. */
+  #refreshRulesSoon(): void {
+    if (this.#isRulesReadDue) return;
+    this.#isRulesReadDue = true;
+    const waitMs = Math.max(0, this.#rulesRead.atMs + FEED_RULES_MS_MIN - performance.now());
+    void this.#parts.pause(waitMs).then((isOpen) => {
+      this.#isRulesReadDue = false;
+      return isOpen ? this.#refreshRules() : undefined;
+    });
+  }
+
+  #refreshRules(): Promise<void> {
+    if (performance.now() - this.#rulesRead.atMs >= RULES_MS_MIN) {
       const done = this.#readRules().catch((error: unknown) => this.#parts.report("the rules cannot be read", error));
       this.#rulesRead = { atMs: performance.now(), done };
     }

@@ -23,7 +23,7 @@ interface ExchangeMarketOptions extends Omit<FollowedMarketOptions, "onEvent" | 
   readonly market: number;
   /** The grids on which the feed is read: the instrument's, or finer ones. */
   readonly grids: Grids;
-  /** The feed fails in a way that a changed grid would explain. */
+  /** The feed fails in a way that a changed grid or a suspension would explain. */
   readonly onDoubt: () => void;
   /** Sees each event first. */
   readonly tap?: ((event: MarketEvent, levels: FollowedBook["levels"]) => void) | undefined;
@@ -74,6 +74,11 @@ export class ExchangeMarket {
   get #now(): Pick<MarketEvent, "eventNs" | "receiveNs"> {
     const { clockNs } = this.#options.driver;
     return { eventNs: clockNs, receiveNs: clockNs };
+  }
+
+  /** A suspension empties the book. So does a finer tick, since readers drop levels that are off their grid. */
+  get #hasEmptySide(): boolean {
+    return this.bestTicks(Side.buy) === 0 || this.bestTicks(Side.sell) === 0;
   }
 
   get #isFiner(): boolean {
@@ -149,12 +154,12 @@ export class ExchangeMarket {
     this.#isWhole ||= event.kind === "bookSnapshot";
     this.#options.tap?.(event, (side, count) => this.#levels(side, count));
     if (event.kind === "bookSnapshot") {
+      if (this.#hasEmptySide) this.#options.onDoubt();
       this.#sendBook();
       this.#sendQuote(event);
     } else if (event.kind === "bookDelta") {
       if (!this.#isWhole) return;
-      // Readers drop levels that are off their grid, so a finer tick empties the book.
-      if (this.bestTicks(Side.buy) === 0 || this.bestTicks(Side.sell) === 0) this.#options.onDoubt();
+      if (this.#hasEmptySide) this.#options.onDoubt();
       if (this.#isFiner || event.updates.length > 2 * LEVELS_MAX) this.#sendBook();
       else if (this.#streams.has("levels")) this.#send({ ...event, sequence: ++this.#sequence });
       this.#sendQuote(event);

@@ -94,6 +94,7 @@ test.each([
   ["unlessStops", [60_000, 0, "stop", 60_000, 0]],
   ["always", ["stop", 60_000, 0]],
   ["never", [0, "stop"]],
+  ["untouched", ["stop"]],
 ] as const)(
   "with the dead-man switch %s, a stop during a slow arming, its end and the desk's give %j",
   async (deadManSwitch, expected) => {

@@ -43,7 +43,7 @@ export const FILL: ExchangeFill = {
 interface Script {
   readonly filters?: Partial<InstrumentFilters>;
   readonly books?: Partial<DeskBooks>;
-  readonly deadManSwitch?: DeadManPolicy;
+  readonly deadManSwitch?: DeadManPolicy | "untouched";
   readonly bestTicks?: () => number;
   readonly pause?: LineParts["pause"];
 }
