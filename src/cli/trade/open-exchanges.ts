@@ -4,6 +4,7 @@ import { ChatNotices } from "../../server/alerts/chat-notices.ts";
 import { ExchangeDesk, type ExchangeDeskOptions } from "../../server/connectors/exchange-desk.ts";
 import { ExchangeDown, waitForExchange } from "../../server/connectors/exchange-wait.ts";
 import { onInterrupt } from "../shell/interrupt.ts";
+import { withTitle } from "./desk-name.ts";
 
 /**
  * Opens a desk's accounts. A desk that has traded waits for an exchange that is down; a new one may have a wrong address.
@@ -24,7 +25,7 @@ export async function openExchanges(
     const exchanges = await waitForExchange(open, error, {
       ...options,
       signal,
-      tell: (text) => notices.tell(text),
+      tell: (text) => notices.tell(withTitle(text, options.scenario)),
     }).finally(release);
     if (!signal.aborted) return exchanges;
     await exchanges?.close();

@@ -25,6 +25,7 @@ import { isLocal } from "../../venues/local.ts";
 import { tryChats } from "./try-chats.ts";
 import { titleOf, withTitle } from "./desk-name.ts";
 import { claimFolder } from "../../server/desk/folder-owner.ts";
+import { ChatNotices } from "../../server/alerts/chat-notices.ts";
 
 export interface PaperCommandOptions {
   readonly desks?: string | undefined;
@@ -76,7 +77,10 @@ export async function attendDesks(
   const desks = scenario.desks.map(({ name, monitor }) => ({
     name,
     folder: folderOf(name, options),
-    chats: chatsOf(escalationOf(monitor)),
+    onGivenUp: async (text: string): Promise<void> => {
+      await using notices = new ChatNotices(chatsOf(escalationOf(monitor)), (line) => screen.log(line));
+      notices.tell(`critical: ${withTitle(text, scenario)}`);
+    },
   }));
   for (const desk of scenario.desks) await tryChats(desk, folderOf(desk.name, options));
   // Here they outlast a desk that crashes.

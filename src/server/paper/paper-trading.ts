@@ -9,8 +9,6 @@ import type { DeskStatus } from "../desk/desk-status.ts";
 import { keyOf } from "../session/handshake.ts";
 import type { Address } from "../session/open-session.ts";
 import { SupervisedProcess } from "./supervised-process.ts";
-import type { ChatService } from "../../desk/monitor/escalation.ts";
-import { ChatNotices } from "../alerts/chat-notices.ts";
 
 export interface PaperTradingOptions {
   /** The scenario's file, and the desks that it has. */
@@ -18,7 +16,7 @@ export interface PaperTradingOptions {
   readonly desks: readonly {
     readonly name: string;
     readonly folder: DeskFolder;
-    readonly chats: readonly ChatService[];
+    readonly onGivenUp: (text: string) => Promise<void>;
   }[];
   /** Where the market's run is recorded. */
   readonly runs: string;
@@ -145,13 +143,7 @@ export class PaperTrading {
 
   #prepareDesks({ host, port, run }: Partial<Address> & Pick<OpenedMarket, "run">): void {
     const { scenario, desks, liveArgs, hasStandby = false, metrics, dashboard, log } = this.#options;
-    const tell =
-      (chats: readonly ChatService[]) =>
-      async (text: string): Promise<void> => {
-        await using notices = new ChatNotices(chats, log);
-        notices.tell(`critical: ${text}`);
-      };
-    this.#desks = desks.flatMap(({ name, folder, chats }, desk) => {
+    this.#desks = desks.flatMap(({ name, folder, onGivenUp }, desk) => {
       const args = ["live", scenario, `--confirm=${name}`, "--desk", folder.path];
       if (liveArgs === undefined)
         args.push("--paper", "--results", join(run, "desks", name), ...this.#start, ...this.#options.dataArgs);
@@ -165,18 +157,18 @@ export class PaperTrading {
       if (hasStandby) args.push("--standby");
       const names = hasStandby ? [`${name} A`, `${name} B`] : [name];
       return names.map(
-        (each) => new SupervisedProcess({ name: each, args, env, restarts: true, folder, log, onGivenUp: tell(chats) }),
+        (each) => new SupervisedProcess({ name: each, args, env, restarts: true, folder, log, onGivenUp }),
       );
     });
     this.#watchers = desks.map(
-      ({ name, folder, chats }) =>
+      ({ name, folder, onGivenUp }) =>
         new SupervisedProcess({
           name: `watcher of ${name}`,
           args: ["watch", "--desk", folder.path, "--ends-process"],
           env: {},
           restarts: true,
           folder,
-          onGivenUp: tell(chats),
+          onGivenUp,
           log,
         }),
     );
