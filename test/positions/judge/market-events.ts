@@ -69,7 +69,9 @@ export function movePrice(position: WantedPosition, to: number): void {
   const levels = levelsUpTo(position, to);
   assume(
     levels.every(
-      (level) => goTogether(levels[0], level) && (level.kind === "limit" || Math.abs(level.price - to) >= CLEARANCE),
+      (level) =>
+        goTogether(levels[0], level) &&
+        level.direction * (to - level.price) >= (level.kind === "limit" ? 0.75 * LIMIT_PASSED : CLEARANCE),
     ),
     "orders do not race",
   );
