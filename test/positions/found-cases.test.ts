@@ -149,6 +149,17 @@ const CASES: Readonly<Record<string, Case>> = {
       { calls: [["sell", ETH, { qty: 0.25, ...stop(2981) }]], trouble: "reconnect" },
     ],
   },
+  "the owner's purchase blocks nothing while a stop waits for its entry": {
+    venue: "spot",
+    secondDesk: "oneCoin",
+    linksOrders: true,
+    steps: [
+      submit("buy", 0.16, { price: 2956, ...stop(2900) }),
+      { owner: ["buy", "SOLUSDT", 2] },
+      { waitMs: 30_000 },
+      submit("buy", 0.35),
+    ],
+  },
   "dust is no position, in a backtest either": {
     venue: "spot",
     steps: [submit("buy", 0.25), submit("buy", 0.33), submit("sell", 0.5786)],

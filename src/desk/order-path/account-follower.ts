@@ -173,8 +173,9 @@ export class AccountFollower {
       const { filledLots = Infinity } = listed.get(order.clientOrderId) ?? {};
       const mayHaveTraded = order.earlierLots + filledLots > order.filledLots && (order.sentNs ?? Infinity) < beforeNs;
       if (mayHaveTraded && isSettled(order)) execution.doubt(order);
-      this.#hasOrderInDoubt ||=
-        order.status === "unknown" || (mayHaveTraded && execution.orders.carrierOf(order) === undefined);
+      // A stop that waits for its entry cannot have traded, and a list may leave it out.
+      if (execution.orders.carrierOf(order) === undefined)
+        this.#hasOrderInDoubt ||= mayHaveTraded || order.status === "unknown";
     }
     const foreign: Mismatch[] = [];
     for (const order of orders) {

@@ -27,8 +27,8 @@ const TICK_MS = 3_000;
 /** A price moves by up to this share in a tick, and is drawn back to where it began. */
 const MOVE_MAX = 0.003;
 const REVERSION = 0.005;
-/** A desk that cannot trade so long after a fault needs a person. */
-const PATIENCE_MS = 120_000;
+/** A desk that cannot trade so long after a fault needs a person. It distrusts a late feed for up to two minutes. */
+const PATIENCE_MS = 180_000;
 
 export interface LongRunOptions {
   readonly durationMs: number;
