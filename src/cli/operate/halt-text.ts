@@ -27,7 +27,8 @@ export function haltText({ venues, notLatched, peerNotHalted, flatten }: Outside
       spared === undefined
         ? `everything canceled, ${resting}`
         : `the desk's orders canceled, ${resting} besides ${plural(spared.stops, "stop")} and ${plural(spared.others, "order")} of others`;
-    return `${halt.venue}: ${canceled}${held.length === 0 ? "" : `; held: ${held.join(", ")}`}`;
+    const holder = halt.isShared === true ? "held by the whole account" : "held";
+    return `${halt.venue}: ${canceled}${held.length === 0 ? "" : `; ${holder}: ${held.join(", ")}`}`;
   });
   if (flatten !== undefined) lines.push(...flattenLines(flatten));
   if (peerNotHalted !== undefined)

@@ -51,7 +51,10 @@ export class SessionRecorder {
     this.#attempt(() => {
       mkdirSync(folder, { recursive: true });
       const made = { scenario, files: withPathsFrom(folder, options.files), versions: currentVersions() };
-      this.#add(["header", { format: 1, ...made, desk: desk.name, epoch, startNs, opened: journal.opened, earlier }]);
+      this.#add([
+        "header",
+        { format: 1, deskRules: 2, ...made, desk: desk.name, epoch, startNs, opened: journal.opened, earlier },
+      ]);
     });
     this.#flush();
     watchDecisions(desk, (decision) => this.#decisions.push(decision));

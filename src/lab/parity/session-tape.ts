@@ -16,6 +16,8 @@ export interface TapeHeader extends Pick<Manifest, "format" | "scenario" | "file
   readonly desk: string;
   readonly epoch: number;
   readonly startNs: Nanos;
+  /** Left out by versions whose desks neither shared an account nor ended a halt by themselves. */
+  readonly deskRules?: 2;
   /** What the desk remembered of earlier epochs. */
   readonly opened: IdentityEntry | undefined;
   readonly earlier: readonly JournaledEntry[];
@@ -61,7 +63,7 @@ export async function* readTape(
       if (isTorn) throw new Error("expected lines of JSON");
       const line = parseLine(text);
       if (line === undefined) isTorn = true;
-      else yield line;
+      else yield line[0] === "header" ? ["header", withItsOwnRules(line[1])] : line;
     }
   } catch (error) {
     throw new UserError(`${path} is damaged: ${messageOf(error)}`, { exitCode: ExitCode.inconclusive });
@@ -78,6 +80,13 @@ export async function checkTape(path: string): Promise<TapeHeader> {
   throw new UserError(`${path}: expected the tape of a session, found no header of format 1`, {
     exitCode: ExitCode.inconclusive,
   });
+}
+
+/** An older session must repeat as it happened, so its scenario states the defaults of its time. */
+function withItsOwnRules(header: TapeHeader): TapeHeader {
+  if (header.format !== 1 || header.deskRules !== undefined) return header;
+  const desks = header.scenario.desks.map((desk) => ({ ...desk, sharesAccount: false, recoveriesMax: 0 }));
+  return { ...header, scenario: { ...header.scenario, desks } };
 }
 
 function parseLine(text: string): TapeLine | undefined {

@@ -86,7 +86,15 @@ export async function cancelAtExchange(
       positions.set(symbol, lots);
       quantities[symbol] = formatOnGrid(lots, decimalGrid(lot));
     }
-    return { venue, kind: "canceled", canceledMs, ...left, positions, quantities };
+    return {
+      venue,
+      kind: "canceled",
+      canceledMs,
+      ...left,
+      positions,
+      quantities,
+      ...(spec.isShared === true && { isShared: true }),
+    };
   } catch (error) {
     if (error instanceof Silence) return { venue, kind: "failed", message: error.message, isSilent: true };
     return { venue, kind: "failed", message: access?.explain(error) ?? (error as Error).message };

@@ -1,5 +1,5 @@
 import type { Ticks } from "../../core/units.ts";
-import { NS_PER_SECOND } from "../../core/units.ts";
+import { NS_PER_MILLISECOND, NS_PER_SECOND } from "../../core/units.ts";
 import { DEFAULT_INGEST_POLICY } from "../../desk/ingest/ingest-policy.ts";
 import type { FeedStream } from "../../desk/ingest/feed-message.ts";
 import type { MarketEvent, PriceLevel } from "../../desk/model/market-event.ts";
@@ -98,6 +98,7 @@ export class ExchangeMarket {
       instrument: { symbol: instrument.symbol, ...grids },
       policy: POLICY,
       checksQuietBook: true,
+      pauseMsMax: POLICY.delayNsMax / NS_PER_MILLISECOND,
       onUnreadable: onDoubt,
       onEvent: (event) => this.#onEvent(this.#isFiner ? this.#coarsened(event) : event),
       onState: (state) => {

@@ -114,6 +114,8 @@ export type VenueHalt =
         readonly positions: ReadonlyMap<string, number>;
         /** The same in the base asset, where the lot is known. */
         readonly quantities?: Readonly<Record<string, string>>;
+        /** The positions include other people's coins. */
+        readonly isShared?: true;
         readonly spared?: SparedOrders;
       })
   | { readonly venue: string; readonly kind: "failed"; readonly message: string; readonly isSilent?: true };

@@ -31,6 +31,8 @@ export interface FollowedMarketOptions {
   readonly policy?: IngestPolicy | undefined;
   /** Whether a book that does not change is compared with the exchange, and passed on again if it is right. */
   readonly checksQuietBook?: boolean;
+  /** After so long a pause of the process, it connects anew. Queued messages would count against the provider for a minute. */
+  readonly pauseMsMax?: number;
   /** Takes a clean event, which is valid during the call only. */
   readonly onEvent: (event: MarketEvent) => void;
   /** A snapshot follows each recovery. */
@@ -50,6 +52,7 @@ export class FollowedMarket {
   readonly #quiet: QuietBook;
   readonly #ticks: NodeJS.Timeout;
   readonly #timers = new Map<number, NodeJS.Timeout>();
+  #awakeMs = performance.now();
   #nextTimer = 0;
   readonly #log: (text: string) => void;
   readonly #reportedReasons = new Set<RejectReason>();
@@ -75,6 +78,7 @@ export class FollowedMarket {
         onUp: () => this.ingest.onUp(provider),
         onDown: () => this.ingest.onDown(provider),
         onText: (text) => {
+          if (this.#restartAfterPause()) return;
           options.onText?.(text);
           const times = { receiveNs: driver.clockNs, epochNs: unixMs() * 1e6 - driver.clockNs };
           const messages = feed.read(text, instrument, times);
@@ -112,6 +116,7 @@ export class FollowedMarket {
       log: this.#log,
     });
     this.#ticks = setInterval(() => {
+      if (this.#restartAfterPause()) return;
       for (const line of this.#lines) line.tick();
       if (options.checksQuietBook === true) this.#quiet.tick();
       this.ingest.tick();
@@ -127,6 +132,18 @@ export class FollowedMarket {
       onClosed();
       for (const provider of this.#lines.keys()) this.ingest.onDown(provider);
     });
+  }
+
+  /** @returns whether the process was paused for too long */
+  #restartAfterPause(): boolean {
+    const { pauseMsMax = Infinity } = this.#options;
+    const pausedMs = performance.now() - this.#awakeMs;
+    this.#awakeMs += pausedMs;
+    if (pausedMs <= pauseMsMax) return false;
+    this.restart(() =>
+      this.#log(`this process stood still for ${Math.round(pausedMs / 1000)} s, so the feed begins anew`),
+    );
+    return true;
   }
 
   /** Asks the first provider for a snapshot, which its rate limits may prevent. */
