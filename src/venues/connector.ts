@@ -40,6 +40,8 @@ export interface ExchangeSpec {
     readonly quote: string;
     /** What the scenario's `instruments` state about it. */
     readonly described?: InstrumentDescription | undefined;
+    /** Its filters when the desk last had it. With them, a symbol that the exchange lacks counts as delisted. */
+    readonly lastListed?: InstrumentFilters | undefined;
     /** Only for a pool or a FIX broker, which tell no grid. */
     readonly tick?: string | undefined;
     readonly lot?: string | undefined;
@@ -227,6 +229,8 @@ export interface AccountListener {
    * lost in a crash.
    */
   onFinality?(verdictOf: (clientOrderId: string, fillId: string) => "fillFinalized" | "fillReverted" | undefined): void;
+  /** A symbol has left the listing, as `filters` now shows. */
+  onDelisting?(): void;
   /** A message for the operator. */
   onNotice?(text: string): void;
   /** A trade was changed or cannot be booked, so that a position may have no stop. It raises an alert. */

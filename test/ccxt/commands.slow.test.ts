@@ -133,3 +133,32 @@ test("paper fills by the exchange's trades, and sends it only public requests", 
   });
   expect(venue.requests.filter(({ route }) => !route.includes("/public/"))).toEqual([]);
 });
+
+test("live at okx starts again without a symbol that has left the listing, and waits out an empty one", async () => {
+  const venue = await startVenue("okx");
+  const { cwd, start } = deskAt(venue);
+  const list = (...coins: string[]): void => {
+    const terms = { instType: "SPOT", quoteCcy: "USDT", tickSz: "0.1", lotSz: "0.0001", state: "live" };
+    const data = coins.map((coin) => ({ ...terms, instId: `${coin}-USDT`, baseCcy: coin }));
+    venue.answers.set("GET /api/v5/public/instruments", { code: "0", data });
+  };
+  const file = join(cwd, "desk.yaml");
+  writeFileSync(file, readFileSync(file, "utf8").replace("{ symbol: BTCUSDT }", "$&, { symbol: SOLUSDT }"));
+  list("BTC", "SOL");
+  const first = start("live desk.yaml --confirm=alpha");
+  await eventually(() => expect(first.output).toContain("trades, epoch 1"));
+  first.child.kill("SIGINT");
+  await first.exit;
+  expect(venue.open).toEqual([]);
+
+  list();
+  const second = start("live desk.yaml --confirm=alpha");
+  await eventually(() => expect(second.output).toMatch(/waits for its exchange.*lists no markets/));
+  list("BTC");
+  await eventually(() => expect(venue.open).toHaveLength(1));
+  expect(second.output).toContain("SOLUSDT does not trade: delisted");
+  second.child.kill("SIGINT");
+  await second.exit;
+  expect(second.output).not.toContain("no longer lists");
+  expect(venue.open).toEqual([]);
+});

@@ -112,12 +112,13 @@ async function namedDesk({ scenario: file, venue, desk }: KillCommandOptions): P
   if (!names.includes(name))
     throw new UserError(`--desk: expected one of ${names.join(", ")}, found ${desk ?? "nothing"}`);
   const { withPublicListings } = await import("../../server/connectors/listed-scenario.ts");
+  const folder = new DeskFolder(desk === undefined || desk === name ? join(DESKS, name) : desk);
   const contact =
     venue === undefined
-      ? exchangeContactOf(await withPublicListings(scenario), name)
+      ? exchangeContactOf(await withPublicListings(scenario, folder), name)
       : contactOf(scenario, name, venue);
   announceExchanges(contact);
-  return [new DeskFolder(desk === undefined || desk === name ? join(DESKS, name) : desk), contact];
+  return [folder, contact];
 }
 
 function userName(): string {

@@ -4,6 +4,8 @@ import type { ExchangeSpec } from "../../venues/connector.ts";
 import { isLocal, localPriceOf } from "../../venues/local.ts";
 import { descriptionOf, type InstrumentDescriptions } from "../../model/instrument-description.ts";
 import { ExchangeDown } from "../../server/connectors/exchange-wait.ts";
+import type { DeskFolder } from "../../server/desk/desk-folder.ts";
+import { withLastListings } from "../../server/connectors/last-listings.ts";
 
 /** An exchange as a command line names it. */
 export type NamedExchange = Pick<ExchangeSpec, "exchange" | "testnet" | "address">;
@@ -37,16 +39,21 @@ export function specOf(
   };
 }
 
+interface EarlierStart {
+  /** The answer while the exchange is down. */
+  readonly known?: string[] | undefined;
+  readonly folder?: DeskFolder | undefined;
+}
+
 /**
  * The symbols' quote assets. It needs no key.
- * @param known the answer while the exchange is down
  * @throws {UserError} if the exchange or a symbol is unknown, or nobody answers
  */
 export async function quotesAt(
   named: NamedExchange,
   symbols: readonly string[],
   layers?: readonly InstrumentDescriptions[],
-  known?: string[],
+  { known, folder }: EarlierStart = {},
 ): Promise<string[]> {
   if (isLocal(named)) {
     if ((named.address ?? named.testnet) !== undefined)
@@ -55,7 +62,8 @@ export async function quotesAt(
     return ["USDT"];
   }
   try {
-    return [...new Set((await publicFilters(specOf(named, symbols, layers))).map(({ quote }) => quote))];
+    const filters = await publicFilters(withLastListings(specOf(named, symbols, layers), folder));
+    return [...new Set(filters.map(({ quote }) => quote))];
   } catch (error) {
     if (error instanceof ExchangeDown && known !== undefined) return known;
     throw withOfflineHint(error);

@@ -138,10 +138,10 @@ export async function tradeStrategyCommand(mode: Mode, file: string, given: Opti
 function existingDesk(folder: DeskFolder): ExistingDesk | undefined {
   if (!existsSync(folder.journal)) return undefined;
   try {
-    return { scenario: parseScenario(readText(folder.file(SCENARIO_FILE)) ?? "", SCENARIO_FILE) };
+    return { folder, scenario: parseScenario(readText(folder.file(SCENARIO_FILE)) ?? "", SCENARIO_FILE) };
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
-    return { scenario: undefined };
+    return { folder, scenario: undefined };
   }
 }
 

@@ -11,6 +11,7 @@ import { scenarioOfFields, type StrategyFile } from "./strategy-file.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 import { descriptionOf } from "../../model/instrument-description.ts";
 import { deskNameOf } from "./desk-name.ts";
+import type { DeskFolder } from "../../server/desk/desk-folder.ts";
 
 export const CASH = 10_000;
 const SIMULATED_CASH_MAX = 1_000_000;
@@ -27,6 +28,7 @@ export interface StrategyScenario {
 
 /** A desk that has traded before. */
 export interface ExistingDesk {
+  readonly folder?: DeskFolder;
   /** That of its last start, if it can be read. */
   readonly scenario: Scenario | undefined;
 }
@@ -40,7 +42,10 @@ export async function scenarioAtExchange(
   const { exchange, testnet, address, uncheckedKey, notify } = flags;
   const fees = paperFeesOf(flags);
   const quote = onlyQuote(
-    await quotesAt(flags, strategy.symbols, strategy.layers, lastQuotes(existing?.scenario, strategy)),
+    await quotesAt(flags, strategy.symbols, strategy.layers, {
+      known: lastQuotes(existing?.scenario, strategy),
+      folder: existing?.folder,
+    }),
   );
   const instruments = strategy.symbols.map((symbol) => ({ symbol }));
   // Kraken allows a read every three seconds, and a comparison takes several for each instrument.

@@ -9,6 +9,7 @@ import type { LiveSource } from "../../venues/paper/live-source.ts";
 import { readKeys } from "../../venues/exchange-keys.ts";
 import { PaperConnector } from "../paper/paper-connector.ts";
 import { startFailure } from "./exchange-wait.ts";
+import { withDelistings } from "../../venues/delistings.ts";
 
 /** An exchange together with the keys of an account there. */
 export interface ExchangeAccess {
@@ -30,7 +31,7 @@ const MESSAGE_CHARS_MAX = 500;
 
 /** Loads an exchange's code and keys, and signs nothing. @throws {UserError} if either is missing */
 export async function accessExchange(spec: ExchangeSpec): Promise<ExchangeAccess> {
-  const exchange = await openExchange(spec);
+  const exchange = withDelistings(await openExchange(spec), spec);
   const { paper } = spec;
   if (paper === undefined && exchange.noAccounts !== undefined) throw exchange.noAccounts;
   // A wallet signs for itself.

@@ -34,6 +34,7 @@ import type { Services } from "../../kernel/outside.ts";
 import { candleService } from "./candle-service.ts";
 import { assumedFeeLines } from "../../venues/remote/fee-rates.ts";
 import { claimFolder, hasLostFolder } from "../desk/folder-owner.ts";
+import { withLastListings } from "./last-listings.ts";
 
 const LOOK_MS = 200;
 /** Beyond this, as after the machine has slept, the desk would ask for the fills of the wrong time. */
@@ -88,8 +89,8 @@ export class ExchangeDesk implements DeskVenues {
   static async open(options: ExchangeDeskOptions, announce: (text: string) => void): Promise<ExchangeDesk> {
     const { name, folder, takesOver = false, isPaper = false, log } = options;
     if (isPaper) refuseLiveJournal(folder, name);
-    const scenario = await withPublicListings(options.scenario);
-    const { exchanges } = contactFor({ ...options, scenario });
+    const scenario = await withPublicListings(options.scenario, folder);
+    const exchanges = contactFor({ ...options, scenario }).exchanges.map((spec) => withLastListings(spec, folder));
     if (isPaper) folder.create();
     let opened: ExchangeDesk | undefined;
     const maySend = (): boolean => opened === undefined || opened.#maySend();
@@ -139,8 +140,12 @@ export class ExchangeDesk implements DeskVenues {
 
   get contact(): DeskContact {
     const contact = contactFor(this.#options);
-    for (const [venue, spec] of contact.exchanges.entries())
-      spec.accountDigest = accountDigestIn(this.market, this.#accounts[venue]);
+    for (const [venue, spec] of contact.exchanges.entries()) {
+      const account = this.#accounts[venue];
+      spec.accountDigest = accountDigestIn(this.market, account);
+      for (const instrument of spec.instruments)
+        instrument.lastListed = account.facts.instruments.find(({ symbol }) => symbol === instrument.symbol);
+    }
     return contact;
   }
 

@@ -11,13 +11,14 @@ import type { DeadManPolicy } from "./dead-man-switch.ts";
 import { DeadManSwitch, usualDeadManPolicy } from "./dead-man-switch.ts";
 import type { CheckedAccount } from "./exchange-access.ts";
 import { ExchangeFills, NO_FEE_PRICES } from "./exchange-fills.ts";
-import { ExchangeMarket } from "./exchange-market.ts";
+import { ExchangeMarket, type Grids } from "./exchange-market.ts";
 import { ExchangeOrders } from "./exchange-orders.ts";
 import type { ExchangeTermsOptions } from "./exchange-terms.ts";
 import { ExchangeTerms, isExit } from "./exchange-terms.ts";
 import type { DeskBooks, LineParts } from "./line-parts.ts";
 import { lineMemory } from "./line-memory.ts";
 import { PriceBands } from "./price-bands.ts";
+import { DELISTED } from "../../venues/delistings.ts";
 
 const RECONNECT_MS = 200;
 const RECONNECT_MS_MAX = 10_000;
@@ -114,7 +115,7 @@ export class ExchangeLine {
           market,
           feed,
           instrument: listed.instrument,
-          grids: terms.gridsOf(symbol),
+          grids: this.#feedGridsOf(symbol),
           tap: (event, levels) => {
             connector.onMarketEvent?.(event, { instrument: listed.instrument, levels });
             // A suspended market that stirs may be back.
@@ -217,6 +218,7 @@ export class ExchangeLine {
           onOrder: (order) => this.#orders.onOrder(order),
           onFill: (fill) => this.#attempt("a fill is left to the next reconciliation", this.#fills.onFill(fill)),
           onLost: lost.resolve,
+          onDelisting: () => this.#refreshRulesSoon(),
           onNotice: (text) => this.#log(text),
           onDoubt: (text) => {
             this.#log(text);
@@ -287,8 +289,14 @@ export class ExchangeLine {
     terms.setFilters(filters);
     const rules = terms.rules.filter((each, place) => !isDeepStrictEqual(each, known[place]));
     if (rules.length > 0) tell({ kind: "rules", rules });
-    for (const [symbol, { number }] of terms.markets) this.#markets.get(number)?.readOn(terms.gridsOf(symbol));
+    for (const [symbol, { number }] of terms.markets) this.#markets.get(number)?.readOn(this.#feedGridsOf(symbol));
     if (regridded.length > 0) this.#options.onFilters?.(filters);
+  }
+
+  /** A delisted symbol has no feed: its refused subscriptions could break a socket that others share. */
+  #feedGridsOf(symbol: string): Grids | undefined {
+    const { terms } = this.#parts;
+    return terms.filtersOf(symbol)?.haltedAs === DELISTED ? undefined : terms.gridsOf(symbol);
   }
 
   async #every(ms: number, act: () => void): Promise<void> {

@@ -17,12 +17,12 @@ const MERGED_LEVELS_MAX = 50;
 /** On shorter delays the desk's own ingest stops new risk, while exits still have prices. */
 const POLICY = { ...DEFAULT_INGEST_POLICY, delayNsMax: 5 * NS_PER_SECOND };
 
-type Grids = Pick<FollowedMarketOptions["instrument"], "tick" | "lot">;
+export type Grids = Pick<FollowedMarketOptions["instrument"], "tick" | "lot">;
 
 interface ExchangeMarketOptions extends Omit<FollowedMarketOptions, "onEvent" | "onState"> {
   readonly market: number;
-  /** The grids on which the feed is read: the instrument's, or finer ones. */
-  readonly grids: Grids;
+  /** The grids on which the feed is read: the instrument's, or finer ones. Without them it is not read. */
+  readonly grids: Grids | undefined;
   /** The feed fails in a way that a changed grid or a suspension would explain. */
   readonly onDoubt: () => void;
   /** Sees each event first. */
@@ -33,7 +33,7 @@ interface ExchangeMarketOptions extends Omit<FollowedMarketOptions, "onEvent" | 
 /** Gives a desk the streams of one market that it subscribes to. While the feed is lost, the book is empty. */
 export class ExchangeMarket {
   readonly #options: ExchangeMarketOptions;
-  #followed: FollowedMarket;
+  #followed: FollowedMarket | undefined;
   /** How many of the feed's steps make one of the desk's. */
   #per = { tick: 1, lot: 1 };
   readonly #streams = new Set<FeedStream>();
@@ -44,16 +44,17 @@ export class ExchangeMarket {
 
   constructor(options: ExchangeMarketOptions) {
     this.#options = options;
-    this.#followed = this.#follow(options.grids);
+    this.#followed = options.grids && this.#follow(options.grids);
   }
 
-  /** Begins the feed anew if these are not its grids. */
-  readOn(grids: Grids): void {
-    const { tick, lot } = this.#stepsOf(grids);
-    if (tick === this.#per.tick && lot === this.#per.lot) return;
-    this.#followed.end();
+  /** Begins the feed anew if these are not its grids, or ends it if there are none. */
+  readOn(grids: Grids | undefined): void {
+    const wanted = grids && this.#stepsOf(grids);
+    const present = this.#followed && this.#per;
+    if (wanted?.tick === present?.tick && wanted?.lot === present?.lot) return;
+    this.#followed?.end();
     this.#onLost();
-    this.#followed = this.#follow(grids);
+    this.#followed = grids && this.#follow(grids);
   }
 
   /** @returns 0 if that side is empty */
@@ -68,7 +69,7 @@ export class ExchangeMarket {
   }
 
   end(): void {
-    this.#followed.end();
+    this.#followed?.end();
   }
 
   get #now(): Pick<MarketEvent, "eventNs" | "receiveNs"> {
@@ -135,7 +136,7 @@ export class ExchangeMarket {
 
   /** The best levels on the desk's grids. Bids are rounded down and asks up, so each price can be traded at. */
   #levels(side: Side, count: number): PriceLevel[] {
-    const levels = this.#isWhole ? this.#followed.ingest.bookOf(0)?.levels : undefined;
+    const levels = this.#isWhole ? this.#followed?.ingest.bookOf(0)?.levels : undefined;
     if (levels === undefined) return [];
     const round = side === Side.buy ? Math.floor : Math.ceil;
     const merged: { priceTicks: Ticks; lots: number }[] = [];

@@ -9,6 +9,7 @@ import type { LineParts } from "./line-parts.ts";
 import { mayRest } from "./line-parts.ts";
 import { askEach, openOrdersIn } from "./many-symbols.ts";
 import type { PriceBands } from "./price-bands.ts";
+import { DELISTED } from "../../venues/delistings.ts";
 
 const RETRY_MS_MIN = 50;
 const RETRY_MS = 500;
@@ -213,9 +214,11 @@ export class ExchangeOrders {
     if (this.#inFlight.has(clientOrderId) && !this.#orderIds.has(clientOrderId)) return;
     // An order of the previous epoch left before this line began.
     const mayArrive = performance.now() - (this.#sentMs.get(clientOrderId) ?? this.#startMs) <= connector.arrivalMs;
-    const order = listed ?? (await connector.order(this.#referenceTo(market, clientOrderId)));
+    const reference = this.#referenceTo(market, clientOrderId);
+    const order = listed ?? (await connector.order(reference));
     if (order === undefined) {
-      if (!mayArrive && !this.#inFlight.has(clientOrderId))
+      const isDelistedStop = reference.isStop === true && terms.filtersOf(reference.symbol)?.haltedAs === DELISTED;
+      if ((!mayArrive || isDelistedStop) && !this.#inFlight.has(clientOrderId))
         tell({ kind: "status", query, clientOrderId, status: "notFound", filledLots: 0 });
       return;
     }

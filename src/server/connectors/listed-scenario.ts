@@ -15,6 +15,9 @@ import { contradictions } from "../../world/scenario/described-instruments.ts";
 import { fractionOf } from "../../model/instrument-description.ts";
 import { kindProblems, withFutureTerms, withListedZones } from "./listed-futures.ts";
 import { startFailure } from "./exchange-wait.ts";
+import { withDelistings } from "../../venues/delistings.ts";
+import { withLastListings } from "./last-listings.ts";
+import type { DeskFolder } from "../desk/desk-folder.ts";
 
 type Venue = Scenario["venues"][number];
 type Typed = Venue["instruments"][number];
@@ -30,9 +33,10 @@ export interface Listings {
 
 /**
  * Fills in the assets and grids that a scenario leaves out. It needs no key.
+ * @param folder of a desk whose symbols may have been delisted since
  * @throws {UserError} if an exchange does not answer, or does not list a symbol
  */
-export async function withPublicListings(scenario: Scenario): Promise<Scenario> {
+export async function withPublicListings(scenario: Scenario, folder?: DeskFolder): Promise<Scenario> {
   const specs = exchangesOf(scenario);
   const venues = scenario.venues.map(async (venue): Promise<Venue> => {
     const spec = specs.find(({ name }) => name === venue.name);
@@ -43,7 +47,7 @@ export async function withPublicListings(scenario: Scenario): Promise<Scenario> 
     );
     if (spec === undefined || (isWhole && (scenario.instruments === undefined || venue.wallet !== undefined)))
       return venue;
-    const filters = await publicFilters(spec);
+    const filters = await publicFilters(withLastListings(spec, folder));
     // Without a key, the account's own rates are not known.
     refuseContradictions(
       venue,
@@ -68,7 +72,7 @@ export async function withPublicListings(scenario: Scenario): Promise<Scenario> 
 /** @throws {UserError} if the exchange does not answer, or does not list a symbol */
 export async function publicFilters(spec: ExchangeSpec): Promise<readonly InstrumentFilters[]> {
   try {
-    const exchange = await openExchange(spec);
+    const exchange = withDelistings(await openExchange(spec), spec);
     const filters = (await exchange.instruments?.()) ?? [];
     const unknown = spec.instruments.find(({ symbol }) => filters.every((each) => each.symbol !== symbol));
     if (unknown === undefined) return filters;

@@ -6,6 +6,7 @@ import { readText, replaceFile } from "./desk-folder.ts";
 import { fixSettings } from "../../venues/fix/fix-settings.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import type { InstrumentDescription } from "../../model/instrument-description.ts";
+import type { InstrumentFilters } from "../../venues/connector.ts";
 
 const FILE = "venues.json";
 
@@ -15,6 +16,14 @@ const contact = z.strictObject({
   address: z.strictObject({ host: z.string(), port: z.int() }),
   /** With the symbols of what is traded there, in the venue's order. */
   venues: z.array(z.strictObject({ name: z.string(), symbols: z.array(z.string()) })),
+});
+
+const leastFilters = z.object({
+  symbol: z.string(),
+  base: z.string(),
+  quote: z.string(),
+  tick: z.string(),
+  lot: z.string(),
 });
 
 const exchange = z.strictObject({
@@ -47,6 +56,7 @@ const exchange = z.strictObject({
       described: z.custom<InstrumentDescription>().optional(),
       sharesOf: z.string().optional(),
       via: z.array(z.strictObject({ token: z.string(), fee: z.number().optional() })).optional(),
+      lastListed: z.custom<InstrumentFilters>((value) => leastFilters.safeParse(value).success).optional(),
     }),
   ),
 });

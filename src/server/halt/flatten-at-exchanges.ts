@@ -12,6 +12,7 @@ import { noteFlatten } from "./flatten-note.ts";
 import { JournaledBooks } from "./journaled-books.ts";
 import type { ClosedPosition } from "./position-closer.ts";
 import { PositionCloser } from "./position-closer.ts";
+import { withLastListings } from "../connectors/last-listings.ts";
 
 /** What a flatten without the desk has come to. */
 export interface OutsideFlatten {
@@ -39,7 +40,9 @@ export async function flattenAtExchanges(
     };
   }
   const opening = exchanges.map(async (spec, venue) =>
-    "isSilent" in (await halts[venue]) ? `${spec.name} does not answer` : openAccount(spec, journal),
+    "isSilent" in (await halts[venue])
+      ? `${spec.name} does not answer`
+      : openAccount(withLastListings(spec, folder), journal),
   );
   const closing = exchanges.map(async ({ name, accountDigest }, venue): Promise<ClosedPosition[] | string> => {
     const account = await opening[venue];

@@ -83,13 +83,15 @@ async function haltVenues(
   if ("exchanges" in contact) {
     const { cancelAtExchange, ownPrefixIn, prefixOfAnyJournal } = await import("../connectors/cancel-at-exchange.ts");
     const { memoryIn } = await import("./journaled-books.ts");
+    const { withLastListings } = await import("../connectors/last-listings.ts");
     const own = ownPrefixIn(folder, contact.desk);
     const prefix = own === undefined || mayBeStale ? prefixOfAnyJournal(folder, contact) : own;
     return contact.exchanges.map((spec) =>
-      cancelAtExchange(
-        { ...spec, maySend },
-        { prefix, allOrders, memory: () => memoryIn(folder, contact.desk, contact.exchanges, spec) },
-      ),
+      cancelAtExchange(withLastListings({ ...spec, maySend }, folder), {
+        prefix,
+        allOrders,
+        memory: () => memoryIn(folder, contact.desk, contact.exchanges, spec),
+      }),
     );
   }
   const epoch = readHeartbeat(folder)?.life ?? 1;

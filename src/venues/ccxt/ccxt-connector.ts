@@ -28,6 +28,7 @@ import type { RequestKind } from "./rate-bucket.ts";
 import { SocketSession } from "./socket-session.ts";
 import { tokenPrice } from "./token-price.ts";
 import { withFeeRates } from "../remote/fee-rates.ts";
+import { DELISTED } from "../delistings.ts";
 
 const SUBSCRIBE_MS = 15_000;
 const POLL_PAUSE_MS = 250;
@@ -47,14 +48,12 @@ export class CcxtConnector implements Connector {
   readonly #keys: ExchangeKeys;
   readonly #client: Client;
   readonly #account: Account;
-  readonly #symbols: readonly string[];
-  /** The symbols again if they are perpetuals. */
-  readonly #contracts: readonly string[];
   readonly #closed = new AbortController();
   /** By client order id. */
   readonly #sent = new Map<string, { readonly atMs: number; readonly isStop: boolean; orderId?: string }>();
   readonly #polls = new Map<string, AccountPoll>();
-  #fees = { dueMs: 0, rates: [] as (FeeRates | undefined)[] };
+  readonly #fees = { dueMs: 0, rates: new Map<string, FeeRates | undefined>() };
+  #isLoaded = false;
   #session: SocketSession | undefined;
 
   constructor(venue: CcxtVenue, AccountClass: typeof Account, keys: ExchangeKeys) {
@@ -62,8 +61,6 @@ export class CcxtConnector implements Connector {
     this.#keys = keys;
     this.#client = venue.client(this.#closed.signal, keys);
     this.#account = new AccountClass(this.#client, venue);
-    this.#symbols = venue.options.spec.instruments.map(({ symbol }) => symbol);
-    this.#contracts = venue.options.kind === "swap" ? this.#symbols : [];
     this.arrivalMs = this.#account.arrivalMs;
     if (this.#account.hasDeadMan)
       this.armDeadMan = async (afterMs) => {
@@ -79,9 +76,8 @@ export class CcxtConnector implements Connector {
 
   async synchronize(): Promise<void> {
     const client = this.#client;
-    await this.#run("read", () =>
-      client.markets === undefined ? this.#venue.load(client) : this.#venue.synchronize(client),
-    );
+    await this.#run("read", () => (this.#isLoaded ? this.#venue.synchronize(client) : this.#venue.load(client)));
+    this.#isLoaded = true;
   }
 
   async describe(): Promise<AccountFacts> {
@@ -217,7 +213,7 @@ export class CcxtConnector implements Connector {
           return { symbol, qty: baseQty(market, position?.qty), entryPrice: decimalOf(position?.entryPrice) };
         }),
       ]);
-      return { balances, ...(positions.length > 0 && { positions }) };
+      return { balances, ...(this.#venue.options.kind === "swap" && { positions }) };
     });
   }
 
@@ -249,13 +245,17 @@ export class CcxtConnector implements Connector {
 
   /** Where the account's fee rates cannot be read, the last ones stay, or the exchange's usual ones. */
   async #filters(): Promise<InstrumentFilters[]> {
-    const markets = this.#symbols.map((symbol) => this.#market(symbol));
+    const symbols = this.#symbols;
+    const markets = symbols.map((symbol) => this.#market(symbol));
     if (this.nowMs() >= this.#fees.dueMs) {
-      const rates = await this.#run("read", () => this.#account.feeRates(markets)).catch(() => this.#fees.rates);
-      this.#fees = { dueMs: this.nowMs() + FEES_MS, rates };
+      const rates = await this.#run("read", () => this.#account.feeRates(markets)).catch(() => []);
+      for (const [i, rate] of rates.entries()) this.#fees.rates.set(symbols[i], rate);
+      this.#fees.dueMs = this.nowMs() + FEES_MS;
     }
     const { dialect } = this.#venue.options;
-    return markets.map((market, i) => withFeeRates(filtersOf(this.#symbols[i], market, dialect), this.#fees.rates[i]));
+    return markets.map((market, i) =>
+      withFeeRates(filtersOf(symbols[i], market, dialect), this.#fees.rates.get(symbols[i])),
+    );
   }
 
   async #subscribe(session: SocketSession, listener: AccountListener, onReady: () => void): Promise<void> {
@@ -264,7 +264,8 @@ export class CcxtConnector implements Connector {
     await this.#venue.load(client);
     const symbolsOf = (name: string): string[] =>
       this.#symbols.filter((symbol) => [this.#market(symbol).id, this.#market(symbol).symbol].includes(name));
-    const check = dialect.continuity?.(client, this.#market(this.#symbols[0]));
+    const first = this.#symbols.at(0);
+    const check = first === undefined ? undefined : dialect.continuity?.(client, this.#market(first));
     const stream = this.#account.stream?.(client, {
       onReady,
       onOrder: (market, row) => {
@@ -282,6 +283,7 @@ export class CcxtConnector implements Connector {
     if (stream !== undefined) return;
     session.depend(dialect.keepAlive?.(client));
     for (const symbol of this.#symbols) {
+      if (filtersOf(symbol, this.#market(symbol), dialect).haltedAs === DELISTED) continue;
       const poll = new AccountPoll(this, symbol, listener);
       this.#polls.set(symbol, poll);
       if (client.has["watchOrders"] === true)
@@ -309,6 +311,15 @@ export class CcxtConnector implements Connector {
       ...named(row),
       ...(row.otherFees && { otherFees: row.otherFees.map(named) }),
     };
+  }
+
+  get #symbols(): readonly string[] {
+    return this.#venue.symbolsOf(this.#client);
+  }
+
+  /** The symbols again if they are perpetuals. */
+  get #contracts(): readonly string[] {
+    return this.#venue.options.kind === "swap" ? this.#symbols : [];
   }
 
   #market(symbol: string): MarketInterface {

@@ -8,6 +8,8 @@ import { Transport } from "./transport.ts";
 import { UNUSABLE_METHODS } from "./support.ts";
 import { markFinishedCandles } from "./candles.ts";
 import { proxyAgent } from "../../store/proxy.ts";
+import { ConnectorError } from "../connector-error.ts";
+import { DELISTED } from "../delistings.ts";
 
 /** Checks of quiet books leave most of the rate limit to orders: they are this many usual requests, and this long, apart. */
 const BOOK_CHECK_GAP = { requests: 5, msMin: 500 };
@@ -94,11 +96,11 @@ export class CcxtVenue {
 
   /** Reads the markets again. One of the venue's that has gone stays as inactive, so that the others can still be traded. */
   async reload(client: Client): Promise<void> {
-    const before = this.options.spec.instruments.map(({ symbol }) => this.marketOf(client, symbol));
+    const before = this.symbolsOf(client).map((symbol) => this.marketOf(client, symbol));
     const markets = await client.loadMarkets(true);
     const gone = before
       .filter(({ symbol }) => !(symbol in markets))
-      .map((market) => ({ ...market, active: false, info: { ...(market.info as object), status: "delisted" } }));
+      .map((market) => ({ ...market, active: false, info: { ...(market.info as object), status: DELISTED } }));
     if (gone.length > 0) client.setMarkets([...Object.values(markets), ...gone], client.currencies);
     this.#loading = Promise.resolve(client);
   }
@@ -113,13 +115,27 @@ export class CcxtVenue {
     if (this.#offsetMs < low || this.#offsetMs > high) this.#offsetMs = Math.round((low + high) / 2);
   }
 
+  /** The spec's symbols, without those that were delisted before the markets were first read. */
+  symbolsOf(client: Client): string[] {
+    return this.options.spec.instruments.filter((each) => !this.#isGone(client, each)).map(({ symbol }) => symbol);
+  }
+
+  #isGone({ markets }: Client, { lastListed }: ExchangeSpec["instruments"][number]): boolean {
+    return lastListed !== undefined && markets !== undefined && !(this.#unified(lastListed) in markets);
+  }
+
+  #unified({ base, quote }: { readonly base: string; readonly quote: string }): string {
+    return this.options.kind === "spot" ? `${base}/${quote}` : `${base}/${quote}:${quote}`;
+  }
+
   /** Finds an instrument's market by its assets, or else by its name. @throws {UserError} if there is none, or they differ */
   marketOf(client: Client, symbol: string): MarketInterface {
     const { spec, kind } = this.options;
     const given = spec.instruments.find((each) => each.symbol === symbol);
+    if (given !== undefined && this.#isGone(client, given))
+      throw new ConnectorError("refused", `${client.id} no longer lists ${symbol}`);
     const { base, quote } = given && given.base !== "" && given.quote !== "" ? given : this.#named(client, symbol);
-    const unified = kind === "spot" ? `${base}/${quote}` : `${base}/${quote}:${quote}`;
-    const market = client.markets?.[unified] as MarketInterface | undefined;
+    const market = client.markets?.[this.#unified({ base, quote })] as MarketInterface | undefined;
     if (market === undefined)
       throw new UserError(
         `${symbol}: ${client.id} lists no ${kind === "spot" ? "spot market" : "linear perpetual"} ${base}/${quote}`,
@@ -162,7 +178,11 @@ export class CcxtVenue {
   async #fetchMarkets(client: Client): Promise<Client> {
     await this.synchronize(client);
     // Without the reload, ccxt would return an earlier failure for ever.
-    await client.loadMarkets(true);
+    const markets = Object.values(await client.loadMarkets(true));
+    // Nothing can be asked about a market that ccxt lacks, so an empty listing must not pass for a delisting.
+    const lacksSome = this.options.spec.instruments.some((each) => this.#isGone(client, each));
+    if (lacksSome && !markets.some((market) => market?.[this.options.kind] === true))
+      throw new ConnectorError("unknown", `${client.id} lists no markets`);
     return client;
   }
 }

@@ -80,7 +80,9 @@ export async function openCcxt(spec: ExchangeSpec): Promise<Exchange & { readonl
       read(async (client) => {
         if (hasListed) await venue.reload(client);
         hasListed = true;
-        const listed = instruments.map(({ symbol }) => filtersOf(symbol, venue.marketOf(client, symbol), dialect));
+        const listed = venue
+          .symbolsOf(client)
+          .map((symbol) => filtersOf(symbol, venue.marketOf(client, symbol), dialect));
         refuseTwins(spec, listed);
         // Where precisions count digits, the scenario must give the grids.
         return client.precisionMode === TICK_SIZE ? listed : listed.map((each) => ({ ...each, tick: "0", lot: "0" }));

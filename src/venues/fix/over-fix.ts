@@ -18,6 +18,7 @@ import { FixSymbols } from "./fix-symbols.ts";
 import { OrderEntry } from "./order-entry.ts";
 import type { Dialect } from "./reports.ts";
 import { clientIdIn, readReport, REJECTED } from "./reports.ts";
+import { withMethods } from "../connector-methods.ts";
 
 /** Orders that end while FIX is down would pile up. */
 const SENT_MAX = 10_000;
@@ -32,14 +33,7 @@ export function overFix(exchange: Exchange, profile: FixProfile, spec: ExchangeS
       route.sign?.(keys, {});
       const rest = exchange.connector(keys);
       const orders = new FixOrders(rest, keys, { route, symbols: new FixSymbols(route, spec.instruments) });
-      // Callers ask which of the optional methods a connector has, so all are passed through as they are.
-      return new Proxy(rest, {
-        get: (_rest, name) => {
-          const owner = name in orders ? orders : rest;
-          const member: unknown = Reflect.get(owner, name);
-          return typeof member === "function" ? (member.bind(owner) as unknown) : member;
-        },
-      });
+      return withMethods(rest, orders);
     },
   };
 }
