@@ -48,8 +48,8 @@ export function addStrategyFlags(command: Command): Command {
   const isSimulated = isStress || command.name() === "run";
   const many = (flags: string, text: string): Option => new Option(flags, `${text}; may be repeated`).argParser(append);
   const fees = [
-    new Option("--fee <rate>", "fee on each fill, such as 0.05% or 5bp (default: the market's)").argParser(rate(0, 1)),
-    new Option("--maker-fee <rate>", "fee of resting orders, negative for a rebate").argParser(rate(-1, 1)),
+    new Option("--fee <rate>", "fee on each fill, such as 0.05% or 5bp (default: the market's)").argParser(rate(0, 10)),
+    new Option("--maker-fee <rate>", "fee of resting orders, negative for a rebate").argParser(rate(-1, 10)),
   ];
   const atExchange = [
     new Option("--exchange <name>", "binance, binance-usdm, okx, bybit-perp, …; local or local-usdm to rehearse"),

@@ -14,6 +14,8 @@ export interface DeskMarket {
   readonly listed: Listed;
   /** Of an instrument that the scenario describes. */
   readonly terms?: InstrumentTerms | undefined;
+  /** Its venue's highest fee rate, if known. */
+  readonly feeMillionthsMax?: number | undefined;
 }
 
 export interface DeskVenue {
@@ -22,6 +24,7 @@ export interface DeskVenue {
   readonly instruments: readonly Instrument[];
   /** How long a cancel takes by the venue's design, such as the wait for a block. */
   readonly cancelNs?: Nanos | undefined;
+  readonly feeMillionthsMax?: number | undefined;
   readonly termsOf?: (listed: Listed) => InstrumentTerms | undefined;
 }
 
@@ -39,10 +42,10 @@ export class DeskListing {
     this.cancelNs = venues.map(({ cancelNs = 0 }) => cancelNs);
     this.assets = new AssetTable(venues.flatMap(({ instruments }) => instruments));
     const markets: DeskMarket[] = [];
-    for (const [venue, { instruments, termsOf }] of venues.entries()) {
+    for (const [venue, { instruments, termsOf, feeMillionthsMax }] of venues.entries()) {
       for (const [index, instrument] of instruments.entries()) {
         const listed = this.assets.list(instrument, index);
-        markets.push({ number: markets.length, venue, listed, terms: termsOf?.(listed) });
+        markets.push({ number: markets.length, venue, listed, terms: termsOf?.(listed), feeMillionthsMax });
       }
     }
     this.markets = markets;

@@ -3,8 +3,8 @@ import { Side } from "../../model/side.ts";
 import type { DeskMarket } from "../model/listing.ts";
 import { openingUnits } from "../model/instrument-terms.ts";
 
-/** Reserved beyond the price for the fee: 1 %, more than any venue takes. Actual fees are used where known. */
-export const FEE_MILLIONTHS_MAX = 10_000;
+/** Reserved beyond the price for the fee: 1 %, unless the venue takes more. Actual fees are used where known. */
+const FEE_RESERVE_MILLIONTHS = 10_000;
 
 /** An order, in what decides what it gives. */
 export interface Giving {
@@ -24,7 +24,8 @@ export function unitsGivenForLot({ side, market, priceTicks }: Giving): Units {
   const { listed } = market;
   if (side === Side.sell) return listed.lotUnits;
   const price = priceTicks * listed.tickLotUnits;
-  return price + Math.ceil((price * FEE_MILLIONTHS_MAX) / 1_000_000);
+  const feeMillionths = Math.max(FEE_RESERVE_MILLIONTHS, market.feeMillionthsMax ?? 0);
+  return price + Math.ceil((price * feeMillionths) / 1_000_000);
 }
 
 /** What opening one lot takes of the quote asset, long or short: its margin or its price, and the fee. */

@@ -52,9 +52,12 @@ export function createDesk(
   { markets, assets, topics, peers, journal, intervalNsMin, notices, openVenue = openSimulatedVenue }: DeskSurroundings,
 ): Desk {
   const listing = new DeskListing(
-    scenario.venues.map(({ name, localChain }, place) => ({
+    scenario.venues.map(({ name, localChain, fees }, place) => ({
       name,
       termsOf: (listed) => termsOf(scenario, scenario.venues[place], listed, () => desk.agents.onBars.bars.originMs),
+      feeMillionthsMax: Math.round(
+        100 * Math.max(...[fees, ...fees.tiers].flatMap(({ makerBps, takerBps }) => [makerBps, takerBps])),
+      ),
       cancelNs: localChain?.blockTime,
       instruments: markets.filter(({ venue }) => venue === name).map(({ instrument }) => instrument),
     })),

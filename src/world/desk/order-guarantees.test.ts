@@ -262,3 +262,10 @@ test.each([
   const { working } = world.desks[0].path.execution.orders;
   expect(working.map(({ plan }) => `${plan.qtyLots} at ${plan.limitTicks}`).toSorted()).toEqual(resting);
 });
+
+test.each([
+  [988, 988],
+  [990, 988],
+])("a budget of 10,000 allows for a fee of 120 bp: of %i lots at 10 it buys %i", (lots, bought) => {
+  expect(play({ ann: [buy(1000, lots, 1000)], zoe: DEEP, takerBps: 120, desk: "budget: 10000" }).lots).toBe(bought);
+});

@@ -2,8 +2,8 @@ import { z } from "zod";
 import { decimalFromZero, positiveDecimal, positiveDuration } from "./fields.ts";
 
 const RATES = {
-  makerBps: z.number().min(-100).max(100).default(0).describe("Maker fee in basis points; negative is a rebate"),
-  takerBps: z.number().min(0).max(100).default(0).describe("Taker fee in basis points"),
+  makerBps: z.number().min(-100).max(1_000).default(0).describe("Maker fee in basis points; negative is a rebate"),
+  takerBps: z.number().min(0).max(1_000).default(0).describe("Taker fee in basis points"),
 };
 
 export const fees = z
