@@ -68,7 +68,7 @@ test.each(SUBJECTS)(
     await eventually(async () => expect(await stops()).toHaveLength(1));
     await valued(rig);
     const [resting, money] = [await stops(), moneyOf(rig)];
-    expect([formatOf(rig), Number(money[1]) > 20]).toEqual([6, true]);
+    expect([formatOf(rig), Number(money[1]) > 20]).toEqual([7, true]);
     await expect(restart(rig, ["BTCUSDT"])).rejects.toThrow("removed instruments still have positions");
 
     // On spot the account's bitcoins come into view here, and go again below.
