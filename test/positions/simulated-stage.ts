@@ -3,7 +3,7 @@ import { demand } from "./judge/evidence.ts";
 import type { Call, Case, OwnerAct } from "./judge/steps.ts";
 import { FIRST_PRICES, SYMBOLS, symbolsByDesk } from "./judge/steps.ts";
 import type { Condition, Stage } from "./player.ts";
-import { LASTING_MS } from "./player.ts";
+import { LASTING_MS, TROUBLE_MS } from "./player.ts";
 import { SharedAccount } from "./shared-account.ts";
 import { BAR_MS, SimulatedDesk, TICK_MS } from "./simulated-desk.ts";
 import { BrokerAccount, TroubledAccount } from "./troubled-account.ts";
@@ -95,6 +95,8 @@ export class SimulatedStage implements Stage {
 
   wake(desk: number): void {
     this.start(desk);
+    // The halt rightly lasts a few seconds more, and an order with one attempt would be denied.
+    this.pass(TROUBLE_MS);
   }
 
   boot(): void {
