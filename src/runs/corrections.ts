@@ -279,6 +279,11 @@ export const CORRECTIONS: readonly Correction[] = [
     rule: "exits belong to the position, a strategy's close and targets are repeated until they are done, and dust is no position",
     applies: ({ world }) => hasUsed(world, "stop") || hasUsed(world, "setExits") || hasUsed(world, "strategy"),
   },
+  {
+    name: "passing-halts",
+    rule: "a desk's halt for a failing disk ends by itself",
+    applies: ({ world }) => world.desks.some(({ passingHalts }) => passingHalts.hasActed),
+  },
 ];
 
 /** The corrections made after a run was recorded. */

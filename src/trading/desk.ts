@@ -165,6 +165,7 @@ export class Desk {
       equity,
       expenses,
       kill,
+      passingHalts: this.passingHalts,
       alerts: this.monitor.alerts,
       decisions: this.decisions,
       models: this.models,

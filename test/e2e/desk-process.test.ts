@@ -204,9 +204,7 @@ test("the watcher halts a hung desk and alerts the desk's channels", async () =>
   renameSync(`${latch}.aside`, latch);
   const { stdout, code } = await place.run("status", "--desk", "gamma");
   expect(code).toBe(1);
-  expect(stdout).toMatch(
-    /^desks\/gamma does not run\nstopped, until an operator resumes it:\n {2}halt portfolio, by watcher /,
-  );
+  expect(stdout).toMatch(/^desks\/gamma does not run\nstopped:\n {2}halt portfolio, by watcher .*\n.*ends by itself/);
 });
 
 test("a desk that fails by an error of its own leaves its orders to the watcher", async () => {

@@ -90,7 +90,7 @@ describeWithPrograms(REDIS, "a desk on two hosts", () => {
     expect(await market.settle(b.folder)).toEqual([]);
   });
 
-  test("halts without a standby if told to", async () => {
+  test("halts without a standby if told to, until that is back", async () => {
     const { market, a, b } = await startPair("--without-standby", "halt");
     await b.stop();
     await whenLogged(a, "the desk is halted");
@@ -98,7 +98,6 @@ describeWithPrograms(REDIS, "a desk on two hosts", () => {
     expect((await place.run("status", "--desk", a.folder.path)).stdout).toMatch(/standby +NOT READY/);
     b.start();
     await whenLeading(a);
-    expect((await place.run("resume", "--desk", a.folder.path)).code).toBe(0);
     await market.receive(5);
     expect(await market.settle(a.folder)).toEqual([]);
   });

@@ -154,9 +154,7 @@ test("a desk that is released while its disk is full halts itself anew", () => {
   expect(engagedAt(40)).toEqual([FAILING_JOURNAL]);
   desk.kill.release(portfolio);
   expect(engagedAt(42)).toEqual([FAILING_JOURNAL]);
-  expect(engagedAt(70)).toEqual([FAILING_JOURNAL]);
-  desk.kill.release(portfolio);
-  expect(engagedAt(80)).toEqual([]);
+  expect(engagedAt(70)).toEqual([]);
 });
 
 test("a disconnected venue raises an alert, which resolves on reconnection", () => {

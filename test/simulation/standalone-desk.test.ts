@@ -133,7 +133,7 @@ describe("a desk in a run of its own", () => {
     expect(two.standalone.desk.monitor.breakers.remembered()).toEqual(forgiven);
   });
 
-  test("has nothing at the venue any more when its disk is full, and sends nothing until a person lets it", () => {
+  test("has nothing at the venue any more when its disk is full, and trades again once there is room", () => {
     const two = new TwoProcesses(SCENARIO);
     two.run(40 * NS_PER_SECOND);
     const { market, standalone } = two;
@@ -150,9 +150,8 @@ describe("a desk in a run of its own", () => {
     ]);
     two.isDiskFull = false;
     kernel.inject(actor, journalChange(Number.MAX_SAFE_INTEGER), kernel.nowNs);
-    two.run(50 * NS_PER_SECOND);
+    two.run(47 * NS_PER_SECOND);
     expect(resting()).toBe(0);
-    operate(two, DeskAction.releaseKill);
     two.run(60 * NS_PER_SECOND);
     expect(resting()).toBeGreaterThan(0);
   });

@@ -174,7 +174,13 @@ test.each([{ holdMax: "16s" }, { takeProfit: "2%" }, { trail: "1%", trailAfter: 
   "%j closes a position under the watcher's halt",
   (exits) => {
     const agent = scripted({ 1: (self) => self.buy("A", { qty: 100, exits }) });
-    const rig = start(agent, STILL.with(5, 103).with(6, 103)).runTo(2.5).haltByWatcher();
+    const rig = start(agent, STILL.with(5, 103).with(6, 103), { desk: "recoveriesMax: 0" }).runTo(2.5).haltByWatcher();
     expect([rig.accounts[0].lots, rig.runTo().accounts[0].lots]).toEqual([100, 0]);
   },
 );
+
+test("after a stall, a strategy decides once the watcher's halt has ended, so that its entry is not denied", () => {
+  const rig = start(scripted({ 4: (self) => self.buy("A", { qty: 100 }) }));
+  rig.runTo(2.5).crash().runTo(3.8).start().haltByWatcher().runTo();
+  expect([rig.accounts[0].lots, rig.desk.record.denials[1].size]).toEqual([100, 0]);
+});

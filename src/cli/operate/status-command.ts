@@ -69,6 +69,7 @@ function silentText(folder: DeskFolder, { hangs, exchangeWait, leader, kills }: 
   const blocks = kills.map((kill) =>
     killBlock({ ...kill, scope: { kind: kill.scope, name: kill.name } }, { endsByItself: isPassing(kill) }),
   );
-  const stopped = latched.length === 0 ? [] : ["stopped:", ...latched, ...blockLines(blocks, folder.path)];
+  const title = kills.every((kill) => isPassing(kill)) ? "stopped:" : "stopped, until an operator resumes it:";
+  const stopped = latched.length === 0 ? [] : [title, ...latched, ...blockLines(blocks, folder.path)];
   return [`${folder.path} ${what}`, ...stopped].join("\n");
 }

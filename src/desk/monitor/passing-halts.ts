@@ -5,7 +5,7 @@ import type { DeskEntry } from "../model/entries/desk-entry.ts";
 import type { KillEntry } from "../model/entries/kill-entry.ts";
 import type { Reconciliation } from "../model/reconciliation.ts";
 import type { OrderPath } from "../order-path/order-path.ts";
-import { type Kill, type KillSwitch, SHUTDOWN, isPassing } from "./kill-switch.ts";
+import { type Kill, type KillSwitch, SHUTDOWN, WATCHER, isPassing } from "./kill-switch.ts";
 
 /** How often in an hour a halt ends by itself, unless the scenario says otherwise. */
 export const RECOVERIES_MAX = 5;
@@ -22,6 +22,8 @@ export interface PassingHaltsOptions {
 
 /** Ends the halts for a stall or a failing disk once the desk has reconciled. A fault that keeps coming needs a person. */
 export class PassingHalts implements DeskObserver, DurableStage {
+  /** Whether it has ever set out to end a halt, so that a replay can tell which rules were in play. */
+  hasActed = false;
   readonly #options: PassingHaltsOptions;
   /** When halts have lately ended by themselves, oldest first. */
   #recoveriesNs: readonly Nanos[] = [];
@@ -36,6 +38,11 @@ export class PassingHalts implements DeskObserver, DurableStage {
       // A person who resumes the desk has looked at it, so the count begins anew.
       else if (entry.by === undefined && entry.scope === "portfolio" && this.#recoveriesNs.length > 0) this.#keep([]);
     });
+  }
+
+  /** Whether the watcher's halt is about to end. A strategy had better decide after that than be denied. */
+  get isRecovering(): boolean {
+    return this.#options.kill.engaged.some((kill) => kill.by === WATCHER && this.endsByItself(kill));
   }
 
   endsByItself(kill: Kill): boolean {
@@ -57,6 +64,7 @@ export class PassingHalts implements DeskObserver, DurableStage {
     }
     if (this.#calmSinceNs === undefined) {
       this.#calmSinceNs = nowNs;
+      this.hasActed = true;
       this.#reconciled.clear();
       for (const venue of venues.keys()) path.requestAccount(venue);
     }

@@ -20,8 +20,8 @@ const KIND = /^\{"kind":"(\w+)"/;
 const LATER_FIELD = /"(?:stop|delisted)":[[{]/;
 /** A position's plan of exits, a strategy's trades and orders, or an entry order that has carried its stop, in any line of an entry. */
 const OF_FORMAT_6 = /^\{"kind":"positionPlanned"|"joins":"|"trades":\{"open"|"(?:carriedBy|earlierLots)":\d/m;
-/** Somebody else's trade on a shared account, a holding's last price, or a halt that has ended by itself. */
-const OF_FORMAT_7 = /"isOfOthers":true|"lastPrices":\[|^\{"kind":"recoveriesKept"/m;
+/** Somebody else's trade on a shared account, a holding's last price, a loss limit as a share, or a halt that has ended by itself. */
+const OF_FORMAT_7 = /"isOfOthers":true|"limit":"\w+ShareMax"|"lastPrices":\[|^\{"kind":"recoveriesKept"/m;
 
 /**
  * An entry of several lines holds a desk's whole state under another listing, and replaces all before it. Unlike a

@@ -1,4 +1,5 @@
 import type { DeskObservers } from "../../desk/model/desk-observer.ts";
+import type { PassingHalts } from "../../desk/monitor/passing-halts.ts";
 import type { OrderPath } from "../../desk/order-path/order-path.ts";
 import type { Strategies } from "../../desk/strategies/strategies.ts";
 import type { DeskFeed } from "../desk-feed.ts";
@@ -21,6 +22,7 @@ export interface DeskAgentsDependencies extends DeskDependencies {
   readonly record: DeskRecord;
   readonly equity: DeskEquity;
   readonly expenses: Expenses;
+  readonly passingHalts: PassingHalts;
   readonly kill: KillSwitch;
   readonly alerts: AlertBook;
   /** See `HealthWatch`. */

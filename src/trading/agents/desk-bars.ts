@@ -87,6 +87,7 @@ export class DeskBars implements BarFeedHost, DeskObserver {
     const { isReconciling, references, listing, rules } = path.risk.desk;
     return (
       !equity.isOpen ||
+      this.#desk.passingHalts.isRecovering ||
       listing.markets.some(({ number, venue, terms }) => {
         const startNs = terms?.sessionStartNs(nowNs()) ?? -Infinity;
         if (!markets.has(options.markets[number]) || startNs > nowNs()) return false;

@@ -190,8 +190,8 @@ export class DeskPort implements StrategyPort, StrategyStore {
       // A balance in doubt must not keep it from closing its positions.
       const arePositionsKnown = risk.desk.isReconciling.every((is, venue) => !is || risk.desk.arePositionsKnown[venue]);
       const isKnown = account.isOpen && arePositionsKnown && !isInDoubt && !this.isEnding;
-      if (isKnown && (isLate || markets.every((market) => this.#hasPrices(market) || bars.isSuspended(market))))
-        return run();
+      const hasPrices = markets.every((market) => this.#hasPrices(market) || bars.isSuspended(market));
+      if (isKnown && (isLate || (hasPrices && !desk.passingHalts.isRecovering))) return run();
       if (isLate && !hasTold) this.notice("it does not start until its account and its orders are reconciled");
       hasTold = isLate;
       this.after(LOOK_MS, look);
