@@ -13,6 +13,7 @@ import {
 } from "../desk/monitor/kill-switch.ts";
 import { scopeText } from "../desk/monitor/scope-text.ts";
 import { VOLATILITY_HALT } from "../desk/monitor/volatility-halts.ts";
+import { unavailableLots } from "../desk/order-path/others-orders.ts";
 import { isLossReached } from "../desk/risk/loss-limit.ts";
 import { isClosing, isForcedOut, openForNs } from "../desk/risk/trading-window.ts";
 import type { Desk } from "./desk.ts";
@@ -93,16 +94,23 @@ function venueBlocks(desk: Desk, venue: number, nowNs: Nanos): Block[] {
   return isReconciling[venue] ? [blockOf("reconciling", subject), ...blocks] : blocks;
 }
 
-function marketBlock({ path }: Desk, { number, venue, listed, terms }: DeskMarket, nowNs: Nanos): Block | undefined {
+function marketBlock(
+  { path, record }: Desk,
+  { number, venue, listed, terms }: DeskMarket,
+  nowNs: Nanos,
+): Block | undefined {
   const { desk } = path.risk;
   const { symbol } = listed.instrument;
   const subject = `${symbol} at ${desk.listing.venues[venue]}`;
   const { isHalted, isDegraded, bidTicks, askTicks, updatedNs } = desk.references[number];
   const haltedAs = desk.rules[number]?.haltedAs;
+  const giveUpArgs = [symbol, "--price", "PRICE"];
   if (haltedAs !== undefined) {
     const isHeld = desk.exposure.held(desk.scopes.portfolio.row, number) !== 0;
-    return blockOf("suspended", subject, { detail: haltedAs, args: isHeld ? [symbol] : undefined });
+    return blockOf("suspended", subject, { detail: haltedAs, args: isHeld ? giveUpArgs : undefined });
   }
+  if (desk.missingLots[number] > 0 && unavailableLots(desk, number) > 0 && !record.haltedVenues.has(venue))
+    return blockOf("coinsLocked", subject, { args: giveUpArgs });
   if (desk.marginCalls.has(number)) return blockOf("marginCall", subject);
   const opensNs = terms === undefined ? -Infinity : Math.max(terms.opensNs(), terms.sessionStartNs(nowNs));
   if (isHalted || nowNs < opensNs || isForcedOut(desk, number, nowNs)) return blockOf("closed", subject);

@@ -1,6 +1,8 @@
 import { formatOnGrid, isDecimalText } from "../core/decimal.ts";
 import { UserError } from "../core/errors.ts";
-import type { Ticks } from "../core/units.ts";
+import type { Lots, Ticks } from "../core/units.ts";
+import { unavailableLots } from "../desk/order-path/others-orders.ts";
+import type { RiskDesk } from "../desk/risk/risk-desk.ts";
 import { DeskAction, deskOperation } from "../model/desk-control.ts";
 import { PRICE_TICKS_MAX } from "../model/instrument.ts";
 import { Side } from "../model/side.ts";
@@ -12,7 +14,7 @@ export interface GiveUpRequest {
   readonly price?: string | undefined;
 }
 
-/** The message that has a desk take a holding out of its books, because its market does not trade. @throws {UserError} */
+/** The message that has a desk take coins out of its books that it cannot sell. @throws {UserError} */
 export function giveUpOperation({ path }: Pick<Desk, "path">, { symbol, price }: GiveUpRequest): Int32Array {
   const { listing, rules, exposure, scopes, lastPrices } = path.risk.desk;
   const held = listing.markets.filter(({ number }) => exposure.held(scopes.portfolio.row, number) !== 0);
@@ -21,7 +23,7 @@ export function giveUpOperation({ path }: Pick<Desk, "path">, { symbol, price }:
     const symbols = held.map(({ listed }) => listed.instrument.symbol);
     throw new UserError(`the desk holds no ${symbol}: it holds ${symbols.join(", ") || "nothing"}`);
   }
-  const market = named.find(({ number }) => rules[number]?.haltedAs !== undefined);
+  const market = named.find(({ number }) => stuckLots(path.risk.desk, number) !== 0);
   if (market === undefined)
     throw new UserError(
       `${symbol} still trades: close it with tradeswarm kill --grade flatten --scope instrument --of ${symbol}`,
@@ -35,7 +37,7 @@ export function giveUpOperation({ path }: Pick<Desk, "path">, { symbol, price }:
   if (!(priceTicks >= 0 && priceTicks <= PRICE_TICKS_MAX))
     throw new UserError(
       `--price: expected what one coin is to count for, found ${price ?? "nothing"}. ` +
-        `0 books a total loss, and the last price was ${formatOnGrid(lastPrices[market.number], tick)}`,
+        `0 books a total loss, which counts towards the loss limits. The last price was ${formatOnGrid(lastPrices[market.number], tick)}`,
     );
   // No trade has a price of 0, so a total loss is booked at one tick.
   return deskOperation(DeskAction.giveUp, { item: market.number, value: Math.max(1, priceTicks) });
@@ -43,7 +45,12 @@ export function giveUpOperation({ path }: Pick<Desk, "path">, { symbol, price }:
 
 /** The coins stay in the account, and are its owner's from now on. */
 export function giveUp({ path }: Pick<Desk, "path">, market: number, priceTicks: Ticks): void {
-  const { exposure, scopes } = path.risk.desk;
-  const qtyLots = exposure.closable(scopes.portfolio.row, market, Side.sell);
+  const qtyLots = stuckLots(path.risk.desk, market);
   if (qtyLots > 0) path.inner.handOver({ market, side: Side.sell, qtyLots, priceTicks });
+}
+
+/** All of a holding whose market does not trade, and otherwise the part that other people's orders lock. */
+function stuckLots(desk: RiskDesk, market: number): Lots {
+  const isSuspended = desk.rules[market]?.haltedAs !== undefined;
+  return isSuspended ? desk.exposure.held(desk.scopes.portfolio.row, market) : unavailableLots(desk, market);
 }

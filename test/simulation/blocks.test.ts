@@ -1,9 +1,12 @@
 import { describe, expect, test, vi } from "vitest";
 
+import { statusText } from "../../src/cli/operate/status-text.ts";
 import { BLOCK_KINDS, blockText } from "../../src/desk/model/block-kinds.ts";
 import { DENIED_REASONS } from "../../src/desk/model/denied-reason.ts";
 import { DeskAction, deskOperation } from "../../src/model/desk-control.ts";
+import { Side } from "../../src/model/side.ts";
 import { BlockNews } from "../../src/server/alerts/block-news.ts";
+import { statusOf } from "../../src/server/desk/desk-status.ts";
 import { AGENT_FILE, UnattendedDesk } from "../../src/testing/desk/unattended-desk.ts";
 import { blocksOf } from "../../src/trading/desk-blocks.ts";
 import { giveUpOperation } from "../../src/trading/give-up.ts";
@@ -38,7 +41,7 @@ test.each<[keyof typeof BLOCK_KINDS, string | undefined, Step, Step]>([
   ["noPrices", undefined, (rig) => (rig.faults.isFeedLost = true), (rig) => (rig.faults.isFeedLost = false)],
   [
     "suspended",
-    "give-up ETHUSDT",
+    "give-up ETHUSDT --price PRICE",
     (rig) => rig.changeRules({ haltedAs: "BREAK" }),
     (rig) => rig.changeRules({ haltedAs: undefined }),
   ],
@@ -165,4 +168,19 @@ describe("a suspended holding", () => {
     const { desk } = withSuspended(kind).submit(BUY).run(1);
     expect(() => giveUpOperation(desk, { symbol, price })).toThrow(message);
   });
+});
+
+test("coins that another's new offer locks are named, and only those can be given up", () => {
+  const rig = long().byHand(Side.sell, 400, 400_000).run(30);
+  expect([rig.held(), namesOf(rig)]).toEqual([999, ["coinsLocked"]]);
+  rig.hand(giveUpOperation(rig.desk, { symbol: "ETHUSDT", price: "3000" })).run(1);
+  expect([rig.held(), namesOf(rig)]).toEqual([599, []]);
+});
+
+test("the status does not show an alert as current once its cause is gone", () => {
+  const rig = long().move(190_000).run(2);
+  const text = () => statusText(statusOf(rig.desk, { life: 1, nowNs: rig.nowNs, sessions: [] }), "dip");
+  expect(text()).toMatch(/held back[^]*reset-peak --desk dip[^]*critical: lossLimitReached/);
+  rig.hand(deskOperation(DeskAction.resetPeaks)).run(2);
+  expect(text()).toContain("just over: lossLimitReached");
 });

@@ -63,6 +63,14 @@ describe.each([
     expect(rig.alerts).toContain("accountChanged");
   });
 
+  test("a sale cannot have taken coins that another's order locks, so it has taken the desk's", () => {
+    const rig = disturb(long({ othersLots: 2_000, fields: "stops: desk" }).byHand(Side.sell, 2_000, 400_000).run(11));
+    expect(settle(rig.byHand(Side.sell, 400)).held()).toBe(599);
+    expect(rig.alerts).toContain("accountChanged");
+    rig.account.cancel(rig.account.open[0]);
+    expect(rig.run(11).move(296_000).run(2).account.lots).toBe(2_000);
+  });
+
   test.each(["spot", "contract"] as const)("cash that is spent elsewhere blocks nothing: %s", (kind) => {
     const rig = disturb(long({ kind }));
     rig.account.quoteUnits -= 15e6;
@@ -150,4 +158,24 @@ test("a stop whose fill nobody has reported is not booked away as somebody else'
   rig.faults.listLagMs = 0;
   expect([rig.run(70).held(), rig.account.lots, buysAgain(rig)]).toEqual([0, 5_000, true]);
   expect(rig.desk.monitor.alerts.counts.has("balanceMoved")).toBe(false);
+});
+
+test.each([
+  ["rests", 300_000],
+  ["has just filled", 298_900],
+])("an entry is cut to the 200 USDT that another's bid leaves, which %s", (_, bidTicks) => {
+  const rig = long();
+  rig.account.quoteUnits = 6_180e6;
+  rig.byHand(Side.buy, 20_000, 299_000).run(20);
+  expect(rig.alerts).toContain("budgetUncovered");
+  rig.move(bidTicks).run(0.2).submit(BUY, 2).run(1);
+  expect(rig.held(2)).toBeGreaterThan(600);
+  expect(rig.held(2)).toBeLessThan(670);
+});
+
+test("coins that the desk's own stop locks are never given up for what others seem to offer", () => {
+  const rig = long({ othersLots: 2_000 }).byHand(Side.sell, 1_000, 400_000).byHand(Side.sell, 1_000);
+  // A stop that locks nothing, as at some exchanges, can be for more coins than there are.
+  rig.account.open[1].qtyLots = 5_000;
+  expect([rig.run(40).held(), stopsOf(rig)]).toEqual([999, STOP]);
 });

@@ -17,6 +17,7 @@ export function RiskView(): ReactNode {
     desk,
     deskIndex,
     status,
+    run,
     history: { points },
   } = useFlight();
   const [edited, setEdited] = useState<LimitView>();
@@ -31,6 +32,8 @@ export function RiskView(): ReactNode {
     });
   }, [points, deskIndex]);
   if (desk === undefined) return null;
+  const isPart = run.capital !== undefined && run.isOnBars !== true;
+  const accountNote = isPart ? `Whole account, ${desk.asset}` : desk.asset;
   return (
     <div className="view risk">
       <Panel title="Limits" note="Tightest first">
@@ -100,16 +103,16 @@ export function RiskView(): ReactNode {
               (desk.venueExposures ?? []).map(({ venue, gross }) => [`at ${venue}`, moneyText(gross)]),
             ),
             Net: moneyText(desk.netExposure),
-            Equity: moneyText(desk.equity),
-            "Day’s P&L": <Profit value={desk.dayProfit} />,
-            Drawdown: moneyText(desk.drawdown),
+            [isPart ? "Account’s equity" : "Equity"]: moneyText(desk.equity),
+            [isPart ? "Account’s P&L today" : "Day’s P&L"]: <Profit value={desk.dayProfit} />,
+            [isPart ? "Account’s drawdown" : "Drawdown"]: moneyText(desk.drawdown),
           }}
         />
       </Panel>
-      <Panel title="Equity" note={desk.asset}>
+      <Panel title="Equity" note={accountNote}>
         <SeriesChart label="Equity over time" data={equity} />
       </Panel>
-      <Panel title="Drawdown" note={desk.asset}>
+      <Panel title="Drawdown" note={accountNote}>
         <SeriesChart label="Drawdown over time" data={drawdown} colour="loss" />
       </Panel>
       <Panel title="Denials by reason">

@@ -15,16 +15,23 @@ export const DESKS = "desks";
  * @throws {UserError} where there is none, or more than one
  */
 export function findDesk(named: string | undefined): DeskFolder {
-  const isDesk = named !== undefined && !existsSync(named) && foldersIn(DESKS).includes(named);
-  const folder = new DeskFolder(isDesk ? join(DESKS, named) : (named ?? onlyDesk()));
+  const folder = new DeskFolder(named === undefined ? onlyOf(foldersIn(DESKS)) : pathOf(named));
   // A running desk can be reached whatever has happened to its other files.
   if (!existsSync(folder.journal) && readHeartbeat(folder) === undefined) readContact(folder);
   announceExchanges(findContact(folder));
   return folder;
 }
 
-function onlyDesk(): string {
-  const found = foldersIn(DESKS);
+/** The desk of a strategy's file has a folder such as `dip-live-binance`. */
+function pathOf(named: string): string {
+  if (existsSync(named)) return named;
+  const all = foldersIn(DESKS);
+  if (all.includes(named)) return join(DESKS, named);
+  const ofFile = all.filter((name) => name.startsWith(`${named}-live-`) || name.startsWith(`${named}-paper-`));
+  return ofFile.length === 0 ? named : onlyOf(ofFile);
+}
+
+function onlyOf(found: readonly string[]): string {
   if (found.length === 1) return join(DESKS, found[0]);
   if (found.length === 0) throw new UserError(`there is no desk below ${DESKS}/: name its folder with --desk`);
   throw new UserError(

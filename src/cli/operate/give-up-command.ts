@@ -11,12 +11,13 @@ export interface GiveUpCommandOptions extends StatusCommandOptions {
 /** `tradeswarm give-up <symbol>` @returns the exit code */
 export async function giveUpCommand(symbol: string, { price, desk, json }: GiveUpCommandOptions): Promise<number> {
   const terminal = createTerminal({});
-  // A desk answers with its status from just before the request takes effect.
-  const { holdings } = await requestRunningDesk(findDesk(desk), { ask: "giveUp", symbol, price });
-  const givenUp = holdings.filter((holding) => holding.symbol === symbol);
-  if (json === true) terminal.outJson({ givenUp, price });
-  else
-    for (const { agent, qty } of givenUp)
-      terminal.out(`${agent} has given up ${qty} ${symbol} at ${price}. The coins stay in the account, without a stop`);
+  await requestRunningDesk(findDesk(desk), { ask: "giveUp", symbol, price });
+  if (json === true) terminal.outJson({ symbol, price });
+  else {
+    terminal.out(
+      `The ${symbol} that the desk cannot sell leave its books, where they show as sold outside the desk at ${price}.`,
+    );
+    terminal.out("Nothing is sold at the exchange. A loss counts towards the loss limits: see tradeswarm status.");
+  }
   return ExitCode.ok;
 }

@@ -5,6 +5,7 @@ import { ExitCode, UserError } from "../../core/errors.ts";
 import type { DeskFolder } from "../../server/desk/desk-folder.ts";
 import type { DeskStatus } from "../../server/desk/desk-status.ts";
 import { differenceText } from "../../server/desk/holdings-status.ts";
+import { commandLine } from "../shell/shell-word.ts";
 import { findDesk } from "./find-desk.ts";
 import { requestRunningDesk } from "./request-running-desk.ts";
 import type { StatusCommandOptions } from "./status-command.ts";
@@ -39,7 +40,12 @@ export async function reconcileCommand(options: StatusCommandOptions & { readonl
   else if (differences.length > 0) {
     for (const each of differences) terminal.out(differenceText(each));
     for (const line of effectLines(after)) terminal.out(line);
-    terminal.out("entries wait until this is explained; if the exchange is right: tradeswarm reconcile --accept");
+    const command = commandLine([
+      "reconcile",
+      "--accept",
+      ...(options.desk === undefined ? [] : ["--desk", options.desk]),
+    ]);
+    terminal.out(`entries wait until this is explained; if the exchange is right: ${command}`);
   } else if (text === "") terminal.out("all accounts are as the desk has them");
   else
     terminal.out(

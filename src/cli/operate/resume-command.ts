@@ -46,7 +46,9 @@ export async function resumeCommand(options: ResumeCommandOptions): Promise<numb
         : `${ended} released`;
     const held = left.map(({ grade, scope: kind, name }) => `${grade} ${scopeText({ kind, name })}`);
     terminal.out(held.length === 0 ? what : `${what}; still stopped: ${held.join(", ")}`);
-    const { blocks = [] }: Partial<DeskStatus> = answer === "absent" ? {} : answer.status;
+    const { blocks = [], kills = [] }: Partial<DeskStatus> = answer === "absent" ? {} : answer.status;
+    for (const { open } of kills.filter((kill) => isHere(kill) && kill.grade === "flatten" && kill.open.length > 0))
+      terminal.log(`this calls the flatten off: the desk keeps ${open.join(", ")}`);
     const unaffected = blocks.filter(
       ({ name, waitsFor }) => waitsFor !== "nextOrder" && !BLOCK_KINDS[name].denials.includes("tradingHalted"),
     );

@@ -93,7 +93,8 @@ export function blockLines(blocks: readonly Block[], desk: string | undefined): 
 function alertLines({ alerts }: DeskStatus): readonly string[] {
   return alerts
     .filter(({ endedNs }) => endedNs === null)
-    .map(({ severity, alert, subject, detail, runbook }) => {
+    .map(({ severity, alert, subject, detail, runbook, isFading }) => {
+      if (isFading === true) return styled("dim", `  just over: ${alert}, ${subject}`);
       const text = `  ${severity}: ${alert}, ${subject}: ${detail}`;
       return `${styled(severity === "critical" ? "red" : "yellow", text)}  ${styled("dim", runbook)}`;
     });

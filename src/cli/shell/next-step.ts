@@ -43,6 +43,7 @@ export function arePairsOfCoins(symbols: readonly string[]): boolean {
 
 interface Backtested extends CarriedFlags {
   readonly cash?: number | undefined;
+  readonly limit?: readonly string[] | undefined;
   readonly hasShorts: boolean;
   /** Whether all are coins, with no terms that an exchange would refuse. */
   readonly suitsExchange: boolean;
@@ -65,5 +66,11 @@ export function stepAfterBacktest(file: string, symbols: readonly string[], flag
   if (!arePairsOfCoins(symbols) || !flags.suitsExchange)
     return nextStep(["run", file, ...describedArgs(symbols, flags), ...carriedArgs(flags)]);
   const where = ["--exchange", flags.hasShorts ? "binance-usdm" : "binance", "--symbol", symbols.join(",")];
-  return nextStep(["paper", file, ...where, ...carriedArgs(flags)]);
+  const { limit = [], cash } = flags;
+  // A limit in money suits only the cash that it was tested with.
+  const limits = [
+    ...repeated("--limit", limit),
+    ...(limit.length > 0 && cash !== undefined ? ["--cash", String(cash)] : []),
+  ];
+  return nextStep(["paper", file, ...where, ...carriedArgs(flags), ...limits]);
 }

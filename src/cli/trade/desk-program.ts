@@ -246,7 +246,7 @@ function addControlCommands(command: (name: string) => Command, exitWith: (code:
     });
 
   command("give-up")
-    .description("take a suspended or delisted coin out of a running desk's books")
+    .description("take coins that it cannot sell, such as delisted ones, out of a running desk's books")
     .argument("<symbol>", "its market, such as SOLUSDT")
     .option("--price <price>", "what one coin counts for; 0 books a total loss (required)")
     .addOption(desk)

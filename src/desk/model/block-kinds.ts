@@ -58,6 +58,14 @@ const table = {
     command: "reconcile",
     denials: ["reconciling"],
   },
+  coinsLocked: {
+    cause: "Somebody else's orders lock coins that the desk holds, so it cannot sell them",
+    scope: "market",
+    waitsFor: "person",
+    end: "Cancel those orders. If the coins are theirs, give them up",
+    command: "give-up",
+    denials: ["freeBalance"],
+  },
   strayFills: {
     cause: "A fill fits none of the desk's orders",
     scope: "venue",
@@ -103,7 +111,7 @@ const table = {
     denials: ["tradingHalted"],
   },
   venueDown: {
-    cause: "The venue does not answer, or has refused many orders in a row",
+    cause: "The venue is down or in maintenance, or has refused many orders in a row",
     scope: "venue",
     waitsFor: "recovery",
     end: "The desk keeps trying, however long it takes",
@@ -127,7 +135,7 @@ const table = {
     cause: "The exchange has suspended or delisted the market",
     scope: "market",
     waitsFor: "recovery",
-    end: "It ends when the market trades again. Until then a holding counts at its last price, unless you give it up",
+    end: "It ends when the market trades again. Until then no stop can fire, and a holding counts at its last price. Only if it never comes back, give it up",
     command: "give-up",
     denials: ["outsideWindow"],
   },
@@ -156,7 +164,7 @@ const table = {
     cause: "The day's loss has reached its limit",
     scope: "as set",
     waitsFor: "recovery",
-    end: "It ends with the day",
+    end: "It ends with the trading day, which for coins is at midnight UTC",
     denials: ["dailyLoss"],
   },
   marginCall: {

@@ -66,6 +66,12 @@ export class AlertBook {
     return this.#ended;
   }
 
+  /** Whether an alert's cause is gone, and it lasts only in case that comes back. */
+  isFading(name: string, subject: string): boolean {
+    const alert = this.#active.get(`${name} ${subject}`);
+    return alert?.isOver !== undefined && alert.clearedNs !== undefined;
+  }
+
   raise({ name, subject, detail, isOver, settleNs = SETTLE_NS }: AlertCause, nowNs: Nanos): void {
     const key = `${name} ${subject}`;
     const known = this.#active.get(key);

@@ -16,7 +16,7 @@ import { fillKey } from "../portfolio/portfolio.ts";
 import { resolutionOf } from "../portfolio/reconcile.ts";
 import { sharesCoins } from "../risk/risk-desk.ts";
 import type { AccountSyncOptions } from "./account-sync-options.ts";
-import { accountLots } from "./closing-orders.ts";
+import { OthersOrders, unavailableLots } from "./others-orders.ts";
 import { coinsBeyond, lostThrough } from "./own-lots.ts";
 import type { SeenAccount } from "./path-memory.ts";
 
@@ -41,6 +41,7 @@ export class AccountFollower {
   readonly #seen: SeenAccount;
   readonly #options: AccountSyncOptions;
   readonly #markets: readonly DeskMarket[];
+  readonly #others: OthersOrders;
   #suspected: readonly Difference[] = [];
   #suspectedNs: Nanos = Infinity;
   #hasAnswer = false;
@@ -56,6 +57,7 @@ export class AccountFollower {
     this.#venue = venue;
     this.#seen = seen;
     this.#options = options;
+    this.#others = new OthersOrders(options.risk.desk, venue);
     this.#markets = options.portfolio.listing.markets.filter((market) => market.venue === venue);
   }
 
@@ -103,11 +105,8 @@ export class AccountFollower {
     const outcome = books.book(fill, undefined);
     if (outcome.kind !== "booked") return outcome;
     host.write({ kind: "fillBooked", order: 0, fill });
-    if (fill.side === Side.buy) return outcome;
-    // An offer that has traded locks no coins any more. Counted twice, it would hold the desk's own exit back.
-    const { missingLots } = risk.desk;
-    missingLots[fill.market] = Math.max(0, missingLots[fill.market] - fill.qtyLots);
-    if (this.#lacksCoins(fill.market)) execution.requestAccount(this.#venue);
+    this.#others.onFill(fill);
+    if (unavailableLots(risk.desk, fill.market) > 0) execution.requestAccount(this.#venue);
     return outcome;
   }
 
@@ -210,30 +209,22 @@ export class AccountFollower {
     return isBooked ? found : [];
   }
 
-  #countMissing({ orders }: VenueAccount): void {
-    const { risk, name } = this.#options;
+  #countMissing({ orders, balances, asOfNs }: VenueAccount): void {
+    const { risk, name, inner, host } = this.#options;
     const { missingLots } = risk.desk;
-    const covered = this.#markets.filter(({ number }) => sharesCoins(risk.desk, number) && !this.#lacksCoins(number));
     for (const { number, listed } of this.#markets) {
       const coins = this.unexplained.find((each) => each.kind === "balanceDiffers" && each.asset === listed.baseAsset);
       missingLots[number] =
         coins === undefined ? 0 : Math.max(0, Math.ceil(Number(-surplusOf(coins)) / listed.lotUnits));
     }
-    // The owner's offers lock coins too. The two orders of a list lock the same ones, so equal quantities count once.
-    const offers = orders.filter(
-      ({ side, clientOrderId }) => side === Side.sell && parseClientOrderId(name, clientOrderId) === undefined,
+    const { own = [], others = [] } = Object.groupBy(orders, ({ clientOrderId }) =>
+      parseClientOrderId(name, clientOrderId) === undefined ? "others" : "own",
     );
-    for (const { market, qtyLots, filledLots } of new Map(
-      offers.map((offer) => [`${offer.market} ${offer.qtyLots}`, offer]),
-    ).values())
-      missingLots[market] += qtyLots - filledLots;
-    // The list of orders is older than the balances, so it may show an offer that has traded.
-    if (covered.some(({ number }) => this.#lacksCoins(number))) this.#askNs = this.#options.host.nowNs;
-  }
-
-  #lacksCoins(market: number): boolean {
-    const { desk } = this.#options.risk;
-    return desk.exposure.held(desk.scopes.portfolio.row, market) > Math.max(0, accountLots(desk, market, Side.sell));
+    this.#others.count(others);
+    if (balances === undefined || this.#suspected.length > 0) return;
+    const { lost, isUndecided } = this.#others.judge(own, asOfNs);
+    for (const coins of lost) inner.handOver(coins);
+    if (isUndecided) this.#askNs = host.nowNs;
   }
 
   #mayBook(difference: Difference, account: VenueAccount): boolean {

@@ -10,12 +10,15 @@ export class Funds {
   readonly #held: Float64Array;
   readonly #credit: Float64Array;
   readonly #reserved: Float64Array;
+  /** By other people's orders on a shared account. */
+  readonly #locked: Float64Array;
   /** By cell: the exact sum of reservations, while it is beyond 2^53. Adding and subtracting floats would leave a rest. */
   readonly #large = new Map<number, bigint>();
 
   constructor(venues: number, assets: number) {
     this.#assets = assets;
     this.#held = new Float64Array(venues * assets);
+    this.#locked = new Float64Array(venues * assets);
     this.#credit = new Float64Array(venues * assets);
     this.#reserved = new Float64Array(venues * assets);
   }
@@ -41,7 +44,17 @@ export class Funds {
 
   free(venue: number, asset: number): Units {
     const cell = venue * this.#assets + asset;
-    return this.#held[cell] + this.#credit[cell] - this.#reserved[cell];
+    return this.#held[cell] + this.#credit[cell] - this.#reserved[cell] - this.#locked[cell];
+  }
+
+  /** Somebody else's order locks so much more; less if negative. */
+  lock(venue: number, asset: number, units: Units): void {
+    const cell = venue * this.#assets + asset;
+    this.#locked[cell] = Math.max(0, this.#locked[cell] + units);
+  }
+
+  unlockAll(venue: number): void {
+    this.#locked.fill(0, venue * this.#assets, (venue + 1) * this.#assets);
   }
 
   reserved(venue: number, asset: number): Units {

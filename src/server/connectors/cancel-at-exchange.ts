@@ -93,6 +93,7 @@ export async function cancelAtExchange(
       ...left,
       positions,
       quantities,
+      ...(spec.isShared === true && !allOrders && { spared: left.spared ?? { stops: 0, others: 0 } }),
       ...(spec.isShared === true && { isShared: true }),
     };
   } catch (error) {

@@ -6,7 +6,7 @@ import type { OrderRecord } from "../../desk/model/order-record.ts";
 import type { ScopeKind } from "../../desk/model/scope-kind.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
 import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
-import type { DeskSummary } from "../../runs/summary/desk-summary.ts";
+import type { DeskAlertSummary, DeskSummary } from "../../runs/summary/desk-summary.ts";
 import { COMMAND_PID } from "../../runs/watchdog/culprits.ts";
 import { blocksOf } from "../../trading/desk-blocks.ts";
 import type { Desk } from "../../trading/desk.ts";
@@ -47,6 +47,7 @@ export interface DeskStatus extends DeskSummary {
   readonly differences: readonly DifferenceStatus[];
   /** Whether a difference has been seen once, and the next comparison will decide. */
   readonly isComparing: boolean;
+  readonly alerts: readonly (DeskAlertSummary & { readonly isFading?: boolean })[];
   /** Why it is not trading. */
   readonly blocks: readonly Block[];
   readonly kills: readonly KillProgress[];
@@ -99,8 +100,13 @@ export function statusOf(
   const { working } = execution.orders;
   const priceText = (market: number, ticks: number): string =>
     ticks > 0 ? formatOnGrid(ticks, listing.markets[market].listed.instrument.tick) : "";
+  const summary = summarizeDesk(desk);
   return {
-    ...summarizeDesk(desk),
+    ...summary,
+    alerts: summary.alerts.map((each) => ({
+      ...each,
+      isFading: desk.monitor.alerts.isFading(each.alert, each.subject),
+    })),
     pid: COMMAND_PID,
     ...about,
     positions: listing.markets.map(({ number, venue, listed }) => ({
