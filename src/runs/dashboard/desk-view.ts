@@ -22,7 +22,8 @@ export function deskView(desk: Desk, nowNs: number): DeskView {
   const { grossUnits, netUnits } = monitor.standings.exposureOf(scopes.portfolio);
   const valued = (units: number): Money => (desk.equity.isOpen ? moneyOf(desk, units) : null);
   const forecasts = desk.models.forecasts.standings;
-  const blocks = blocksOf(desk, nowNs);
+  // Before its first event a desk has neither prices nor accounts, which is no fault.
+  const blocks = desk.context === undefined ? [] : blocksOf(desk, nowNs);
   const denials: Record<string, number> = {};
   for (const counts of desk.record.denials)
     for (const [reason, count] of counts) denials[reason] = (denials[reason] ?? 0) + count;
