@@ -143,3 +143,23 @@ test("a Bybit key that will expire is named", async () => {
   const { caveats } = await (await connect(venue.spec)).describe();
   expect(caveats).toEqual([expect.stringContaining("expires in 9 days")]);
 });
+
+test.each([
+  ["all", []],
+  ["only some", ["QueryOrders", "TradesHistory"]],
+])("if Kraken's last history had %s of a filled order's fills, they cost the reads %j", async (known, reads) => {
+  const venue = await startVenue("kraken");
+  const connector = await connect(venue.spec);
+  const symbol = "BTCUSDT";
+  const terms = { symbol, clientOrderId: "zzzzzzzzzzzzzzzzz0", side: "sell", price: "100.7", qty: "0.3" } as const;
+  await connector.submit({ ...terms, timeInForce: "GTC", cancelsOwn: false });
+  venue.fill(venue.orders[0], "0.1", "0.01");
+  if (known === "all") venue.fill(venue.orders[0], "0.2", "0.01");
+  await connector.fills(symbol, { sinceMs: venue.nowMs - 600_000 });
+  if (known !== "all") venue.fill(venue.orders[0], "0.2", "0.01");
+  const { orderId } = (await connector.order(terms))!;
+  venue.requests.length = 0;
+  expect(await connector.order({ symbol, orderId })).toMatchObject({ status: "filled" });
+  expect(await connector.fills(symbol, { orderId })).toHaveLength(2);
+  expect(venue.requests.map(({ route }) => route.split("/").at(-1))).toEqual(reads);
+});

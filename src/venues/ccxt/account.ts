@@ -265,7 +265,7 @@ const unifiedOrder = z
     status: status === "closed" && Number(filled) < Number(qty) ? "canceled" : (ENDS[status] ?? "open"),
   }));
 
-const unifiedFill = z
+export const unifiedFill = z
   .object({
     id: z.string(),
     order: z.string(),

@@ -4,8 +4,17 @@ import { crc32 } from "../../../core/crc32.ts";
 import { UserError } from "../../../core/errors.ts";
 import type { BalanceMovement, ExchangeHoldings, ExchangeOrderRequest, OrderReference } from "../../connector.ts";
 import { decimalSum, nearestUnits } from "../../remote/exchange-amounts.ts";
-import type { AccountStream, FeeRates, FillRow, KeyFacts, OrderRow, StopRequest, StreamSink } from "../account.ts";
-import { Account } from "../account.ts";
+import type {
+  AccountStream,
+  FeeRates,
+  FillQuery,
+  FillRow,
+  KeyFacts,
+  OrderRow,
+  StopRequest,
+  StreamSink,
+} from "../account.ts";
+import { Account, unifiedFill } from "../account.ts";
 import { amount, amountOrZero, decimalOf, feesOf, negated, quotient, side } from "../amounts.ts";
 import type { Dialect, Params } from "../dialect.ts";
 import { consecutive } from "../dialect.ts";
@@ -90,6 +99,9 @@ function checksumOf({ asks, bids }: Pick<OrderBook, "asks" | "bids">, { info }: 
 /** Reads Kraken's own stream, of which ccxt drops client order ids and filled quantities. */
 export class KrakenAccount extends Account {
   override readonly arrivalMs = DEADLINE_MS + 10_000;
+  /** Reads are scarce, and after a restart Kraken still counts those of the last process. A filled order never changes. */
+  readonly #filled = new Map<string, OrderRow>();
+  #lastHistory: Promise<readonly Trade[]> = Promise.resolve([]);
 
   override async key(): Promise<KeyFacts> {
     const { result } = await this.ask(
@@ -208,7 +220,7 @@ export class KrakenAccount extends Account {
     sinceMs: number,
   ): Promise<OrderRow | undefined> {
     const { orderId, clientOrderId } = reference;
-    if (orderId !== undefined) return super.order(market, reference, sinceMs);
+    if (orderId !== undefined) return this.#filled.get(orderId) ?? super.order(market, reference, sinceMs);
     for (const list of ["fetchOpenOrders", "fetchClosedOrders"] as const) {
       const orders = await this.client[list](market.symbol, undefined, undefined, { clientOrderId });
       const found = orders.find((order) => order.clientOrderId === clientOrderId);
@@ -219,7 +231,21 @@ export class KrakenAccount extends Account {
 
   protected override orderRow(order: Order): OrderRow {
     const { descr, misc = "" } = order.info as { descr?: { ordertype?: string }; misc?: string };
-    return { ...super.orderRow(order), ...(`${descr?.ordertype} ${misc}`.includes("stop") && { isStop: true }) };
+    const row = { ...super.orderRow(order), ...(`${descr?.ordertype} ${misc}`.includes("stop") && { isStop: true }) };
+    if (this.#filled.size >= ORDERS_REMEMBERED) this.#filled.clear();
+    if (row.status === "filled") this.#filled.set(row.orderId, row);
+    return row;
+  }
+
+  /** The last read of the history serves if it has all of a filled order's fills. */
+  override async fills(market: MarketInterface, of: FillQuery): Promise<FillRow[]> {
+    const order = "orderId" in of ? this.#filled.get(of.orderId) : undefined;
+    if (order === undefined) return super.fills(market, of);
+    const history = await this.#lastHistory.catch(() => []);
+    const own = new Map(history.filter((trade) => trade.order === order.orderId).map((trade) => [trade.id, trade]));
+    const rows = Array.from(own.values(), (trade) => unifiedFill.parse(trade));
+    const isWhole = Number(decimalSum(negated(order.filledQty), ...rows.map(({ qty }) => qty))) === 0;
+    return isWhole ? rows : super.fills(market, of);
   }
 
   /** Auto Earn shows ether as `ETH.F`, and lets it be sold as `ETH`. Coins with other suffixes must be unstaked first. */
@@ -229,7 +255,7 @@ export class KrakenAccount extends Account {
 
   /** The history has all markets together. By default it merges a taker's fills, which the stream reports one by one. */
   protected override async trades({ symbol }: MarketInterface, sinceMs: number): Promise<Trade[]> {
-    const trades = await allPages(async (ofs = "0") => {
+    this.#lastHistory = allPages(async (ofs = "0") => {
       const rows = await this.client.fetchMyTrades(undefined, undefined, undefined, {
         start: Math.floor(sinceMs / 1_000) - 1,
         ofs,
@@ -237,7 +263,7 @@ export class KrakenAccount extends Account {
       });
       return { rows, next: rows.length < PAGE_ROWS ? undefined : String(Number(ofs) + rows.length) };
     });
-    return trades.filter((trade) => trade.symbol === symbol);
+    return (await this.#lastHistory).filter((trade) => trade.symbol === symbol);
   }
 }
 
