@@ -1,5 +1,4 @@
-import type { Nanos } from "../../core/units.ts";
-import { NS_PER_MILLISECOND } from "../../core/units.ts";
+import { type Nanos, NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { SavedStrategy, StrategyChange } from "../../desk/model/entries/saved-strategy.ts";
 import type { NearestExits } from "../../desk/model/exit-prices.ts";
 import type { ExitUpdate } from "../../desk/model/position-plan.ts";
@@ -8,6 +7,7 @@ import type { Bar } from "../bar.ts";
 import type { Market } from "../market.ts";
 import type { Adjustment } from "./adjustment.ts";
 import type { Learner } from "../../learning/learner.ts";
+import type { OpenColumn } from "./own-column.ts";
 
 /** All that the strategy layer needs of a host besides orders. Money is in the account's currency. */
 export interface StrategyPort {
@@ -46,6 +46,8 @@ export interface StrategyPort {
   prepare?(universe: Pick<BarRequest, "markets" | "intervalMs">): void;
   /** Calls `onPast` once, and then `onBars` for each close. */
   follow(request: BarRequest, listener: BarListener): void;
+  /** Left out where a run has no data of the user's own. */
+  readonly openColumn?: OpenColumn | undefined;
   plot(name: string, timeMs: number, value: number): void;
   /** Hears that a model has new rows. */
   onForecasts?(forecaster: ModelInUse): void;
