@@ -56,7 +56,11 @@ export async function openInRuntime(
   const session = await InferenceSession.create(bytes, { logSeverityLevel: 3 });
   const output = session.outputNames.includes("probabilities") ? "probabilities" : session.outputNames[0];
   return async (row) => {
-    const results = await session.run({ [session.inputNames[0]]: new Tensor(type, row, [1, row.length]) }, [output]);
+    const width = row.length / session.inputNames.length;
+    const inputs = session.inputNames.map(
+      (name, at) => [name, new Tensor(type, row.slice(at * width, (at + 1) * width), [1, width])] as const,
+    );
+    const results = await session.run(Object.fromEntries(inputs), [output]);
     return results[output].data as ArrayLike<number>;
   };
 }

@@ -93,7 +93,9 @@ export function readModel(bytes: Uint8Array, origin: string): LoadedModel {
     const { metadata } = predictor;
     const seen = TRAINED_KEY in metadata ? parse(trained, metadata[TRAINED_KEY], origin) : undefined;
     if (!(CARD_KEY in metadata)) return { predictor, metadata, trained: seen };
-    return { ...described(predictor, parse(card, metadata[CARD_KEY], origin), origin), metadata };
+    // Earlier releases took some margins for probabilities, and gave those files a card too.
+    const output = predictor.outputCount === 2 ? "probabilities" : predictor.output;
+    return { ...described({ ...predictor, output }, parse(card, metadata[CARD_KEY], origin), origin), metadata };
   }
   const file = parse(modelFile, new TextDecoder().decode(bytes), origin);
   if (file.kind === "policy") return { predictor: policyOf(file), metadata: file.metadata, trained: file.trained };
@@ -102,7 +104,7 @@ export function readModel(bytes: Uint8Array, origin: string): LoadedModel {
 
 /** @throws {UserError} unless it turns these features into one forecast */
 export function checkFit(
-  { inputCount, outputCount, output }: Predictor,
+  { inputCount, inputNames, outputCount, output }: Predictor,
   names: readonly string[],
   origin: string,
 ): void {
@@ -110,9 +112,14 @@ export function checkFit(
     throw new UserError(
       `${origin} takes ${inputCount} inputs, but there are ${names.length} features: ${names.join(", ")}`,
     );
+  if (inputNames?.some((name, at) => name !== names[at]) === true)
+    throw new UserError(
+      `${origin} takes the columns ${inputNames.join(", ")}, but the features are ${names.join(", ")}`,
+    );
   if (outputCount !== (output === "values" ? 1 : 2))
     throw new UserError(
-      `${origin}: expected one value, or the probabilities of down and up, found ${outputCount} ${output}`,
+      `${origin}: expected one value, or the probabilities of down and up, found ${outputCount} ${output}` +
+        (output === "values" ? ". Wrap a classifier that has no predict_proba in CalibratedClassifierCV" : ""),
     );
 }
 

@@ -8,6 +8,7 @@ import { UserError } from "../../src/core/errors.ts";
 import { RandomStream } from "../../src/core/random.ts";
 import { ONNX_BYTES_MAX, readOnnx } from "../../src/learning/onnx/read-onnx.ts";
 import { describeWithRecording } from "../recordings.ts";
+import { checkFit } from "../../src/learning/model-file.ts";
 
 const FOLDER = join(import.meta.dirname, "onnx");
 const NAMES = readdirSync(FOLDER).filter((name) => name.endsWith(".onnx") && name !== "unsupported.onnx");
@@ -40,12 +41,18 @@ test.each(NAMES)("%s answers as onnxruntime does", async (name) => {
   }
 });
 
+test("an export for a frame must have the features' names, in their order", () => {
+  const model = readOnnx(bytesOf("frame.onnx"), "m");
+  checkFit(model, ["a", "b", "c", "d"], "m");
+  expect(() => checkFit(model, ["b", "a", "c", "d"], "m")).toThrow("m takes the columns a, b, c, d, but");
+});
+
 test("reads a file's properties", () => {
   expect(readOnnx(bytesOf("torch-script.onnx"), "m").metadata).toEqual({ exporter: "torch-script" });
 });
 
 test.each([
-  ["unsupported ONNX operator SVMRegressor.", () => bytesOf("unsupported.onnx")],
+  ["unsupported ONNX operator Scan. Nearest neighbours", () => bytesOf("unsupported.onnx")],
   ["it is damaged, or not an ONNX file", () => bytesOf("forest.onnx").subarray(0, 900)],
   ["it is damaged, or not an ONNX file", () => Buffer.from("version https://git-lfs.github.com/spec/v1\n")],
   ["it is damaged, or not an ONNX file", () => new Uint8Array()],

@@ -1,6 +1,6 @@
 import { exp, ln } from "../../core/portable-math.ts";
 import type { Computation, Operands, Operator } from "./operator.ts";
-import { broadcastPlaces, demand, TensorType } from "./tensor.ts";
+import { broadcastPlaces, broadcastShape, demand, sizeOf, TensorType, VALUES_MAX } from "./tensor.ts";
 import type { Tensor } from "./tensor.ts";
 import { sigmoid } from "../linear/linear-model.ts";
 
@@ -10,6 +10,10 @@ export const MATH_OPERATORS: Readonly<Record<string, Operator>> = {
   Sub: (node) => pairs(node, (a, b) => a - b),
   Mul: (node) => pairs(node, (a, b) => a * b),
   Div: (node) => pairs(node, (a, b) => a / b),
+  Sum: (node) => pairs(node, (a, b) => a + b),
+  Pow: (node) => pairs(node, power),
+  Reciprocal: (node) => each(node, (x) => 1 / x),
+  Sign: (node) => each(node, Math.sign),
   Min: (node) => pairs(node, Math.min),
   Max: (node) => pairs(node, Math.max),
   Abs: (node) => each(node, Math.abs),
@@ -19,7 +23,7 @@ export const MATH_OPERATORS: Readonly<Record<string, Operator>> = {
   Log: (node) => each(node, ln),
   Relu: (node) => each(node, (x) => Math.max(0, x)),
   Sigmoid: (node) => each(node, sigmoid),
-  Tanh: (node) => each(node, (x) => 2 * sigmoid(2 * x) - 1),
+  Tanh: (node) => each(node, tanh),
   LeakyRelu(node) {
     const alpha = node.number("alpha", 0.01);
     return each(node, (x) => (x < 0 ? alpha * x : x));
@@ -36,6 +40,7 @@ export const MATH_OPERATORS: Readonly<Record<string, Operator>> = {
     const type = node.number("to", 0);
     const isNumber = type !== TensorType.string && Object.values<number>(TensorType).includes(type);
     demand(isNumber, "expected a cast to numbers of 32 or 64 bits");
+    if (type === TensorType.bool) return { ...each(node, (x) => Number(x !== 0)), type };
     return type === node.input().type ? node.input() : { ...each(node, (x) => x), type };
   },
   MatMul: (node) => product(node, { isTransposed: false }),
@@ -57,12 +62,6 @@ export const MATH_OPERATORS: Readonly<Record<string, Operator>> = {
     const row = node.row(node.number("axis", -1));
     return { shape: node.input().shape, into: (result) => softmax(row, result) };
   },
-  ArgMax(node) {
-    demand(node.number("select_last_index", 0) === 0, "select_last_index is not supported");
-    return { ...reduced(node, [node.number("axis", 0)], placeOfLargest), type: TensorType.int64 };
-  },
-  ReduceSum: (node) => reduced(node, node.setting(1, "axes"), sumOf),
-  ReduceLogSumExp: (node) => reduced(node, node.setting(1, "axes"), logSumExp),
   LayerNormalization(node) {
     const row = node.row(node.number("axis", -1));
     const [scale, bias] = [node.input(1).data, node.inputs[2]?.data ?? new Float64Array(row.length)];
@@ -92,20 +91,37 @@ export function each(node: Operands, apply: (value: number, place: number) => nu
   };
 }
 
-function pairs(node: Operands, apply: (a: number, b: number) => number): Computation {
-  demand(node.inputs.length === 2, `expected 2 inputs, found ${node.inputs.length}`);
-  const [a, b] = [node.input(0), node.input(1)];
-  const length = Math.max(a.shape.length, b.shape.length);
-  const shape = Array.from({ length }, (_, axis) =>
-    Math.max(a.shape.at(axis - length) ?? 1, b.shape.at(axis - length) ?? 1),
-  );
-  const [inA, inB] = [broadcastPlaces(a.shape, shape), broadcastPlaces(b.shape, shape)];
+/** Combines the inputs value by value, from the first to the last. */
+export function pairs(node: Operands, apply: (a: number, b: number) => number): Computation {
+  const first = node.input();
+  const inputs = node.inputs.map((_, place) => node.input(place));
+  const shape = broadcastShape(inputs);
+  demand(inputs.length * sizeOf(shape) <= 2 * VALUES_MAX, `it combines more than ${2 * VALUES_MAX} values`);
+  const places = inputs.map((input) => broadcastPlaces(input.shape, shape));
   return {
     shape,
     into(result) {
-      for (let at = 0; at < result.length; at++) result[at] = apply(a.data[inA[at]], b.data[inB[at]]);
+      for (let at = 0; at < result.length; at++) result[at] = first.data[places[0][at]];
+      for (let next = 1; next < inputs.length; next++) {
+        const { data } = inputs[next];
+        const inNext = places[next];
+        for (let at = 0; at < result.length; at++) result[at] = apply(result[at], data[inNext[at]]);
+      }
     },
   };
+}
+
+export function tanh(x: number): number {
+  return 2 * sigmoid(2 * x) - 1;
+}
+
+/** The same bits on every machine, which `**` does not promise. */
+export function power(base: number, exponent: number): number {
+  if (exponent === 0) return 1;
+  if (exponent === 2) return base * base;
+  const size = exp(exponent * ln(Math.abs(base)));
+  if (base >= 0 || exponent % 2 === 0) return size;
+  return Number.isInteger(exponent) ? -size : NaN;
 }
 
 function product(node: Operands, { isTransposed }: { readonly isTransposed: boolean }): Computation {
@@ -137,34 +153,24 @@ export function multiply(weights: Float64Array, row: Float64Array, result: Float
   }
 }
 
-function reduced(node: Operands, axes: readonly number[], reduce: (row: Float64Array) => number): Computation {
-  demand(axes.length === 1, `expected one axis, found ${axes.length}`);
-  const row = node.row(axes[0]);
-  const shape = node
-    .input()
-    .shape.slice(node.number("keepdims", 1) === 0 ? 1 : 0)
-    .fill(1);
-  return { shape, into: (result) => void (result[0] = reduce(row)) };
-}
-
 /** The result may be the row itself. */
 export function softmax(row: Float64Array, result: Float64Array): void {
   const total = logSumExp(row);
   for (let at = 0; at < row.length; at++) result[at] = exp(row[at] - total);
 }
 
-function logSumExp(row: Float64Array): number {
+export function logSumExp(row: Float64Array): number {
   const largest = row[placeOfLargest(row)];
   let sum = 0;
   for (const value of row) sum += exp(value - largest);
   return largest + ln(sum);
 }
 
-function sumOf(row: Float64Array): number {
+export function sumOf(row: Float64Array): number {
   return row.reduce((sum, value) => sum + value, 0);
 }
 
-function placeOfLargest(row: Float64Array): number {
+export function placeOfLargest(row: Float64Array): number {
   let best = 0;
   for (let at = 1; at < row.length; at++) if (row[at] > row[best]) best = at;
   return best;

@@ -109,6 +109,7 @@ function readAttribute(reader: PbfReader): [string, Attribute] {
 const RAW_VALUES: Readonly<Partial<Record<number, (reader: PbfReader) => number>>> = {
   [TensorType.float]: (reader) => reader.readFloat(),
   [TensorType.double]: (reader) => reader.readDouble(),
+  [TensorType.bool]: (reader) => Number(reader.readBoolean()),
   [TensorType.int32]: (reader) => reader.readSFixed32(),
   [TensorType.int64]: (reader) => reader.readSFixed64(),
 };

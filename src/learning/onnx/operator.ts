@@ -17,8 +17,11 @@ export class Operands {
   /** An optional input that is left out is undefined. */
   readonly inputs: readonly (Tensor | undefined)[];
   readonly attributes: OnnxNode["attributes"];
+  /** Which of the node's outputs is wanted. */
+  readonly output: number;
 
-  constructor(inputs: readonly (Tensor | undefined)[], attributes: OnnxNode["attributes"]) {
+  constructor(inputs: readonly (Tensor | undefined)[], attributes: OnnxNode["attributes"], output: number) {
+    this.output = output;
     this.inputs = inputs;
     this.attributes = attributes;
   }
@@ -40,6 +43,12 @@ export class Operands {
   numbers(name: string): readonly number[] {
     const doubles = this.attributes.get(`${name}_as_tensor`)?.tensor;
     return doubles === undefined ? (this.attributes.get(name)?.numbers ?? []) : Array.from(doubles.data);
+  }
+
+  list(name: string, count: number): Float64Array {
+    const values = this.numbers(name);
+    demand(values.length === count, `${name}: expected ${count} values, found ${values.length}`);
+    return Float64Array.from(values);
   }
 
   number(name: string, fallback: number): number {

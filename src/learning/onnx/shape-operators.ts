@@ -14,6 +14,10 @@ export const SHAPE_OPERATORS: Readonly<Record<string, Operator>> = {
     const list = constantOf(node.numbers(name), name.includes("int") ? TensorType.int64 : TensorType.float);
     return name.endsWith("s") ? list : reshaped(list, []);
   },
+  ConstantOfShape(node) {
+    const value = node.attributes.get("value")?.tensor ?? constantOf([0], TensorType.float);
+    return { shape: node.setting(0, "shape"), type: value.type, into: (result) => void result.fill(value.data[0]) };
+  },
   Shape: (node) =>
     constantOf(node.input().shape.slice(node.number("start", 0), node.number("end", Infinity)), TensorType.int64),
   Reshape(node) {
@@ -60,7 +64,15 @@ export const SHAPE_OPERATORS: Readonly<Record<string, Operator>> = {
     const axis = indexWithin(node.number("axis", 0), shape.length);
     return { ...gathered(node, axis), shape: shape.toSpliced(axis, 1, ...node.input(1).shape) };
   },
-  ArrayFeatureExtractor: (node) => gathered(node, indexWithin(-1, node.input().shape.length)),
+  GatherElements(node) {
+    const axis = indexWithin(node.number("axis", 0), node.input().shape.length);
+    node.row(axis);
+    return gathered(node, axis);
+  },
+  ArrayFeatureExtractor(node) {
+    const { shape, into } = gathered(node, indexWithin(-1, node.input().shape.length));
+    return { shape: shape.length === 1 ? [1, ...shape] : shape, into };
+  },
   Slice(node) {
     const input = node.input();
     demand(
@@ -81,18 +93,24 @@ export const SHAPE_OPERATORS: Readonly<Record<string, Operator>> = {
     const { shape } = node.input();
     const axis = indexWithin(node.number("axis", 0), shape.length);
     const parts = node.inputs.map((_, place) => node.input(place));
+    const others = shape.with(axis, 1).join();
     demand(
-      parts.every((part) => part.shape[axis] === part.data.length),
-      `expected rows along axis ${axis}`,
+      parts.every((part) => part.shape.length === shape.length && part.shape.with(axis, 1).join() === others),
+      `expected shapes that differ only along axis ${axis}`,
     );
+    const blocks = sizeOf(shape.slice(0, axis));
     return {
       shape: shape.with(
         axis,
-        parts.reduce((sum, { data }) => sum + data.length, 0),
+        parts.reduce((sum, part) => sum + part.shape[axis], 0),
       ),
       into(result) {
-        for (let part = 0, at = 0; part < parts.length; at += parts[part++].data.length)
-          result.set(parts[part].data, at);
+        let next = 0;
+        for (let block = 0; block < blocks; block++)
+          for (const { data } of parts) {
+            const width = data.length / blocks;
+            for (let at = 0; at < width; at++) result[next++] = data[block * width + at];
+          }
       },
     };
   },
@@ -110,15 +128,26 @@ function reshaped(input: Tensor, shape: readonly number[]): Tensor {
   return { ...input, shape };
 }
 
+/** An index that depends on the row and is out of range gives NaN. */
 function gathered(node: Operands, along: number): Computation {
   const input = node.input();
-  const indices = node.setting(1, "indices").map((index) => indexWithin(index, input.shape[along]));
+  const indices = node.input(1);
+  const length = input.shape[along];
+  if (indices.isConstant) for (const index of indices.data) indexWithin(index, length);
+  const shape = input.shape.with(along, indices.data.length);
   const strides = stridesOf(input.shape);
-  return picked(
-    input,
-    input.shape.with(along, indices.length),
-    (axis, index) => (axis === along ? indices[index] : index) * strides[axis],
-  );
+  const firsts = placesOf(shape, (axis, index) => (axis === along ? 0 : index * strides[axis]));
+  const inIndices = placesOf(shape, (axis, index) => (axis === along ? index : 0));
+  return {
+    shape,
+    into(result) {
+      for (let at = 0; at < result.length; at++) {
+        const index = indices.data[inIndices[at]];
+        const isWithin = index >= -length && index < length;
+        result[at] = isWithin ? input.data[firsts[at] + ((index + length) % length) * strides[along]] : NaN;
+      }
+    },
+  };
 }
 
 function picked(

@@ -1,6 +1,6 @@
 import { UserError } from "../../core/errors.ts";
 
-export const TensorType = { float: 1, int32: 6, int64: 7, string: 8, double: 11 } as const;
+export const TensorType = { float: 1, int32: 6, int64: 7, string: 8, bool: 9, double: 11 } as const;
 
 /** A value of a graph that is evaluated for one row, so its shape is known when the graph is loaded. */
 export interface Tensor {
@@ -61,4 +61,12 @@ export function broadcastPlaces(source: readonly number[], shape: readonly numbe
   demand(fits, `the shapes [${source.join(", ")}] and [${shape.join(", ")}] do not fit`);
   const strides = stridesOf(padded);
   return placesOf(shape, (axis, index) => (padded[axis] === 1 ? 0 : index * strides[axis]));
+}
+
+/** The shape to which all of these are repeated. */
+export function broadcastShape(tensors: readonly Tensor[]): number[] {
+  const length = tensors.reduce((most, { shape }) => Math.max(most, shape.length), 0);
+  return Array.from({ length }, (_, axis) =>
+    tensors.reduce((most, { shape }) => Math.max(most, shape.at(axis - length) ?? 1), 0),
+  );
 }

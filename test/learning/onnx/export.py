@@ -1,4 +1,4 @@
-"""Writes the models of this folder, as users export them. Argument: `tables` (scikit-learn, LightGBM) or `torch`."""
+"""Writes the models of this folder, as users export them. Argument: `tables` (scikit-learn, LightGBM), `mixes` or `torch`."""
 
 import sys
 from pathlib import Path
@@ -33,7 +33,6 @@ def tables():
         ("forest", ensemble.RandomForestRegressor(**small), x, y),
         ("boosting-two", ensemble.GradientBoostingClassifier(**small), x, two),
         ("mlp-three", neural_network.MLPClassifier((5,), "tanh", random_state=1), x, np.array(list("abc"))[three]),
-        ("unsupported", svm.SVR(), x[:5], y[:5]),
     ]:
         options = {"zipmap": False} if "two" in name or "three" in name else None
         exported = to_onnx(model.fit(rows, labels), rows[:1], name, options=options)
@@ -44,6 +43,51 @@ def tables():
         ("lightgbm-three", lightgbm.LGBMClassifier(**small).fit(x, three)),
     ]:
         exported = onnxmltools.convert_lightgbm(model, name, [("X", FloatTensorType([None, 4]))], zipmap=False)
+        (HERE / f"{name}.onnx").write_bytes(exported.SerializeToString())
+
+
+def mixes():
+    import pandas as pd
+    from skl2onnx import to_onnx
+    from sklearn import compose, discriminant_analysis, ensemble, linear_model, naive_bayes, neighbors, preprocessing, svm
+    from sklearn.calibration import CalibratedClassifierCV
+    from sklearn.pipeline import make_pipeline
+
+    np.random.seed(1)
+    x = np.random.normal(size=(42, 4)).astype(np.float32)
+    x[:, 3] = np.arange(42) % 7
+    y = x[:, 0] - x[:, 1] * x[:, 2]
+    two, three = (y > 0).astype(int), np.digitize(y, [-0.5, 0.5])
+    bayes = [("a", naive_bayes.GaussianNB()), ("b", naive_bayes.BernoulliNB())]
+    quadratic = ("c", discriminant_analysis.QuadraticDiscriminantAnalysis())
+    boosting = ensemble.GradientBoostingClassifier(n_estimators=2, max_depth=2)
+    transforms = compose.make_column_transformer(
+        (preprocessing.PolynomialFeatures(), [0, 1]),
+        (preprocessing.PowerTransformer(), [2]),
+        (preprocessing.QuantileTransformer(n_quantiles=5), [1]),
+        (preprocessing.KBinsDiscretizer(3, encode="onehot-dense"), [0]),
+        (preprocessing.Binarizer(), [1]),
+        (preprocessing.OneHotEncoder(), [3]),
+        (preprocessing.OrdinalEncoder(), [3]),
+    )
+    by_name = compose.make_column_transformer(("passthrough", ["d", "b", "a", "c"]))
+    for name, model, rows, labels in [
+        ("calibrated-two", CalibratedClassifierCV(cv=2), x, two),
+        ("isotonic-two", CalibratedClassifierCV(boosting, method="isotonic", cv=2), x, two),
+        ("voting-three", ensemble.VotingClassifier([*bayes, quadratic], voting="soft", flatten_transform=False), x, three),
+        ("stacking-two", ensemble.StackingClassifier(bayes), x, two),
+        ("bagging-two", ensemble.BaggingClassifier(n_estimators=3), x, two),
+        ("adaboost-three", ensemble.AdaBoostClassifier(n_estimators=3), x, three),
+        ("adaboost", ensemble.AdaBoostRegressor(n_estimators=4), x, y),
+        ("svm-three", svm.SVC(probability=True), x, three),
+        ("svm-margins", svm.SVC(kernel="sigmoid"), x, two),
+        ("svm", svm.SVR(kernel="poly", C=0.1), x, y),
+        ("transforms", make_pipeline(transforms, linear_model.Ridge()), x, y),
+        ("frame", make_pipeline(by_name, linear_model.Ridge()), pd.DataFrame(x, columns=list("abcd")), y),
+        ("unsupported", neighbors.KNeighborsRegressor(2), x[:5], y[:5]),
+    ]:
+        options = {"zipmap": False} if labels is not y else None
+        exported = to_onnx(model.fit(rows, labels), rows[:1], name, options=options)
         (HERE / f"{name}.onnx").write_bytes(exported.SerializeToString())
 
 
@@ -77,4 +121,4 @@ def networks():
         onnx.save(model, path)
 
 
-{"tables": tables, "torch": networks}[sys.argv[1]]()
+{"tables": tables, "mixes": mixes, "torch": networks}[sys.argv[1]]()
