@@ -1,6 +1,7 @@
 import { zstdCompressSync, zstdDecompressSync } from "node:zlib";
 
 import type { DuckDBConnection } from "@duckdb/node-api";
+import type { Table } from "@uwdata/flechette";
 
 import { UserError } from "../../core/errors.ts";
 import { SIDE_NAMES } from "../../model/side.ts";
@@ -54,11 +55,9 @@ async function readParquet(connection: DuckDBConnection, job: Job): Promise<void
   const dates = types.map((type) =>
     /^TIMESTAMP|^DATE/.test(type) && (isUtc || type.endsWith("ZONE")) ? new Date(0) : undefined,
   );
-  const selected = names.map((name, i) => {
-    if (dates[i] !== undefined) return `epoch_ms(${sqlName(name)})::DOUBLE`;
-    // By way of text, the FLOAT 0.1 stays 0.1.
-    return `${sqlName(name)}::${types[i] === "FLOAT" ? "VARCHAR::DOUBLE" : /^(?:DOUBLE|DECIMAL.*\)|\w*INT(?:EGER)?)$/.test(types[i]) ? "DOUBLE" : "VARCHAR"}`;
-  });
+  const selected = names.map((name, i) =>
+    dates[i] === undefined ? numberOrText(name, types[i]) : `epoch_ms(${sqlName(name)})::DOUBLE`,
+  );
   const texts = async (column: number): Promise<unknown[]> =>
     (await connection.runAndReadAll(`SELECT ${selected[column]} ${from}`)).getColumns()[0];
   const isWall = (column: number): boolean =>
@@ -90,7 +89,14 @@ async function readParquet(connection: DuckDBConnection, job: Job): Promise<void
   for (const reader of readers) reader.finish();
 }
 
-async function readFeather(job: Job): Promise<void> {
+/** SQL for a column of that type, as doubles or else as text. */
+export function numberOrText(name: string, type: string): string {
+  // By way of text, the FLOAT 0.1 stays 0.1.
+  if (type === "FLOAT") return `${sqlName(name)}::VARCHAR::DOUBLE`;
+  return `${sqlName(name)}::${/^(?:DOUBLE|DECIMAL.*\)|\w*INT(?:EGER)?)$/.test(type) ? "DOUBLE" : "VARCHAR"}`;
+}
+
+export async function featherTable(path: string): Promise<Table> {
   const { CompressionType, setCompressionCodec, tableFromIPC } = await import("@uwdata/flechette");
   const { compress, decompress } = await import("lz4js");
   setCompressionCodec(CompressionType.LZ4_FRAME, {
@@ -101,7 +107,11 @@ async function readFeather(job: Job): Promise<void> {
     encode: zstdCompressSync,
     decode: (bytes) => new Uint8Array(zstdDecompressSync(bytes, { maxOutputLength: BytesMax.table })),
   });
-  const table = tableFromIPC(new Uint8Array(boundedFile(job.path, BytesMax.table)), { useDate: true, useBigInt: true });
+  return tableFromIPC(new Uint8Array(boundedFile(path, BytesMax.table)), { useDate: true, useBigInt: true });
+}
+
+async function readFeather(job: Job): Promise<void> {
+  const table = await featherTable(job.path);
   const names = table.schema.fields.map(({ name }) => name);
   const texts = (column: number): unknown[] => [...table.children[column]] as unknown[];
   let readers: TableReader[] | undefined;

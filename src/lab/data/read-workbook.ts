@@ -3,7 +3,7 @@ import type { TextSource } from "../../store/import/line-reader.ts";
 import { memorySource } from "./read-text.ts";
 
 /** The sheets of an Excel workbook that are not empty, each as CSV with a line for each row. */
-export async function sheetsOf(path: string): Promise<TextSource[]> {
+export async function sheetsOf(path: string, { writesMidnight = false } = {}): Promise<TextSource[]> {
   const { default: readWorkbook } = await import("read-excel-file/node");
   const sheets = await readWorkbook(path).catch((error: unknown) => {
     throw new UserError(`${path}: is damaged, or no Excel workbook: ${(error as Error).message.split("\n")[0]}`);
@@ -12,7 +12,7 @@ export async function sheetsOf(path: string): Promise<TextSource[]> {
     .filter(({ data }) => data.length > 0)
     .map(({ sheet, data }) => {
       const text = withMergedDates(data)
-        .map((row) => row.map((cell) => fieldOf(cell)).join(","))
+        .map((row) => row.map((cell) => fieldOf(cell, writesMidnight)).join(","))
         .join("\n");
       return memorySource(Buffer.from(text), { name: sheet, place: `${path}: ${sheet}` });
     });
@@ -25,7 +25,7 @@ function withMergedDates(rows: unknown[][]): unknown[][] {
   return rows;
 }
 
-function fieldOf(cell: unknown): string {
+function fieldOf(cell: unknown, writesMidnight: boolean): string {
   if (typeof cell === "string") return `"${cell.replaceAll(/["\r\n]/g, " ")}"`;
   if (typeof cell === "number" || typeof cell === "boolean") return String(cell);
   if (!(cell instanceof Date) || Number.isNaN(cell.getTime())) return "";
@@ -33,5 +33,6 @@ function fieldOf(cell: unknown): string {
   const secondMs = Math.round(cell.getTime() / 1000) * 1000;
   const text = (Math.abs(secondMs - cell.getTime()) <= 1 ? new Date(secondMs) : cell).toISOString();
   const isClock = /^(?:1899-12-3|1904-01-01)/.test(text);
-  return isClock ? text.slice(11, 19) : text.replace(/(?:(?:T00:00:00)?\.000)?Z$/, "").replace("T", " ");
+  if (isClock) return text.slice(11, 19);
+  return text.replace(writesMidnight ? "Z" : /(?:(?:T00:00:00)?\.000)?Z$/, "").replace("T", " ");
 }

@@ -1,0 +1,46 @@
+import { namesText } from "../../core/names-text.ts";
+import { printable } from "../../core/printable.ts";
+import { didYouMean, nearest } from "../../core/suggestion.ts";
+
+/** The key of rows without a symbol, which count for every market. */
+export const EVERY_MARKET = "";
+
+/** A symbol without case and punctuation, so that `btc-usdt` and `BTC/USDT:USDT` are rows of `BTCUSDT`. */
+export function marketKey(symbol: string): string {
+  const pair = symbol.includes("/") ? symbol.replace(/:[a-z]+$/i, "") : symbol;
+  return (
+    pair
+      .normalize()
+      .toUpperCase()
+      .replaceAll(/[-_/.\s]/g, "") || symbol
+  );
+}
+
+export function unknownColumn(name: string, known: readonly string[]): TypeError {
+  const names = [...new Set(known)];
+  const meant = names.find((each) => each.toLowerCase() === name.toLowerCase()) ?? nearest(name, names);
+  const others = names.length === 0 ? "" : `, only ${namesText(names)}`;
+  const advice = meant === undefined ? `${others}: give its file with --extra-data` : didYouMean(name, [meant]);
+  return new TypeError(printable(`the data has no column "${name}"${advice}`));
+}
+
+export function ambiguousColumn(name: string, symbol: string, sources: readonly string[]): TypeError {
+  const advice = "rename one, or give each file a column symbol";
+  return new TypeError(
+    printable(`the column "${name}" of ${symbol} is in ${namesText(sources, " and in ")}: ${advice}`),
+  );
+}
+
+/** A sentence on the symbols of a source that match none of the markets, if it has any. */
+export function strangersText(
+  source: string,
+  symbols: Iterable<string>,
+  markets: readonly string[],
+): string | undefined {
+  const keys = new Set([EVERY_MARKET, ...markets.map((symbol) => marketKey(symbol))]);
+  const strangers = [...new Set(symbols)].filter((symbol) => !keys.has(marketKey(symbol)));
+  if (strangers.length === 0) return undefined;
+  return printable(
+    `${source}: the rows of ${namesText(strangers)} are not used, since the markets are ${namesText(markets)}.`,
+  );
+}
