@@ -18,11 +18,6 @@ CANDLES = pd.DataFrame(
 )
 
 
-@pytest.fixture(autouse=True)
-def _in_own_folder(monkeypatch: pytest.MonkeyPatch, tmp_path: Path) -> None:
-    monkeypatch.chdir(tmp_path)
-
-
 def in_cell(body: str, **variables: object) -> Any:
     """Define a class as a notebook does: in `__main__`, with its source in no file."""
     source = f"from tradeswarm import Strategy\nclass Mine(Strategy):{body}\n"

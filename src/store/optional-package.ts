@@ -1,4 +1,5 @@
 import { UserError } from "../core/errors.ts";
+import { installCommand } from "./installation.ts";
 
 /**
  * Loads code that depends on optional packages, and asks for them by name if one is missing.
@@ -18,9 +19,7 @@ export async function withOptionalPackages<T>(
   } catch (error) {
     const missing = packages.map((spec) => spec.replace(/(?!^)@.*/, "")).find((name) => isMissing(name, error));
     if (missing === undefined) throw error;
-    throw new UserError(
-      `${purpose} needs the package ${missing}, which is not installed: npm install ${packages.join(" ")}`,
-    );
+    throw new UserError(`${purpose} needs the package ${missing}, which is not installed: ${installCommand(packages)}`);
   }
 }
 

@@ -5,12 +5,17 @@ import os
 import re
 import shutil
 import subprocess
-from collections.abc import Iterator
+import sys
+from collections.abc import Iterable, Iterator
 from functools import cache
 from pathlib import Path
 
 NODE_MAJOR_MIN = 24
 _LAUNCHER = Path("bin", "tradeswarm.js")
+_NODE_ADVICE = (
+    f'Install it from conda-forge, with `conda install -c conda-forge "nodejs>={NODE_MAJOR_MIN}"`, or with the '
+    "official installer from https://nodejs.org. If it is not on PATH, name it in TRADESWARM_NODE."
+)
 
 
 class EngineError(RuntimeError):
@@ -25,10 +30,15 @@ def engine_command() -> list[str]:
     """Return the command that starts the engine, to which a caller adds its arguments.
 
     `TRADESWARM_ENGINE` names the engine's folder and `TRADESWARM_NODE` the Node program. Without them, the engine is
-    the one that this package came from, or else that of the working directory's npm project, or else the one on PATH.
+    the one in this package's wheel or checkout, or that of the working directory's npm project, or the one on PATH.
     """
     root = _find_engine()
     return [_find_node(root), str(root / _LAUNCHER)]
+
+
+def engine_environment() -> dict[str, str]:
+    """The engine's variables. Strategies run under this Python, whether or not its environment is activated."""
+    return {**os.environ, "TRADESWARM_PYTHON": os.environ.get("TRADESWARM_PYTHON") or sys.executable}
 
 
 def _find_engine() -> Path:
@@ -38,8 +48,8 @@ def _find_engine() -> Path:
         raise EngineNotFoundError(
             f"TRADESWARM_ENGINE is {named}, which has no {_LAUNCHER}. Set it to the folder of tradeswarm."
             if named
-            else "The tradeswarm engine was not found. Clone its repository, run `npm ci` there, "
-            "and set TRADESWARM_ENGINE to that folder."
+            else "The tradeswarm engine was not found. Install the wheel that carries it, "
+            "or clone its repository, run `npm ci` there, and set TRADESWARM_ENGINE to that folder."
         )
     root = root.resolve()
     if not any((folder / "node_modules").is_dir() for folder in (root, *root.parents)):
@@ -48,12 +58,23 @@ def _find_engine() -> Path:
 
 
 def _places() -> Iterator[Path]:
+    yield Path(__file__).parent.parent / "tradeswarm.engine" / "package"
     yield Path(__file__).resolve().parent.parent.parent.parent
     yield from _installed_from()
     for folder in (Path.cwd(), *Path.cwd().parents):
         yield folder / "node_modules" / "tradeswarm"
-    if program := shutil.which("tradeswarm"):
+    for program in _programs("tradeswarm", os.get_exec_path()):
         yield Path(program).resolve().parent.parent
+
+
+def _programs(name: str, folders: Iterable[str | Path]) -> Iterator[str]:
+    """Every program of that name, once each. The first on PATH may be an old Node, or this package's own command."""
+    seen: set[Path] = set()
+    for folder in folders:
+        program = shutil.which(name, path=str(folder))
+        if program is not None and Path(program).resolve() not in seen:
+            seen.add(Path(program).resolve())
+            yield program
 
 
 def _installed_from() -> Iterator[Path]:
@@ -71,22 +92,23 @@ def _installed_from() -> Iterator[Path]:
 
 def _find_node(root: Path) -> str:
     named = os.environ.get("TRADESWARM_NODE")
-    bundled = [str(folder / "node" / "bin" / "node") for folder in (root / "node_modules", root.parent)]
+    of_project = [folder / "node" / "bin" for folder in (root / "node_modules", root.parent)]
+    # Conda puts Node beside Python, and a notebook's kernel often runs without that folder on PATH.
+    folders: list[str | Path] = [*of_project, Path(sys.executable).parent, *os.get_exec_path()]
+    programs = [shutil.which(named)] if named else _programs("node", folders)
     found = []
-    for program in filter(None, map(shutil.which, [named] if named else [*bundled, "node"])):
-        major = _major_of(program)
+    for program in filter(None, programs):
+        major = _major_of(program, Path(program).stat().st_ctime_ns)
         if major >= NODE_MAJOR_MIN:
             return program
         found.append(f"{program} is Node {major}" if major else f"{program} does not run as Node")
     problem = " and ".join(found) or (f"TRADESWARM_NODE is {named}, which is no program" if named else "none was found")
-    raise EngineNotFoundError(
-        f"tradeswarm needs Node {NODE_MAJOR_MIN} or newer, but {problem}. "
-        "Install it from https://nodejs.org, and put it on PATH or name it in TRADESWARM_NODE."
-    )
+    raise EngineNotFoundError(f"tradeswarm needs Node {NODE_MAJOR_MIN} or newer, but {problem}. {_NODE_ADVICE}")
 
 
 @cache
-def _major_of(node: str) -> int:
+def _major_of(node: str, _changed_ns: int) -> int:
+    """The time is part of the cache's key, so that a running notebook notices an upgrade."""
     try:
         version = subprocess.run([node, "--version"], capture_output=True, text=True, check=False).stdout
     except OSError:

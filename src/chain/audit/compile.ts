@@ -1,6 +1,7 @@
 import { relative } from "node:path";
 
 import { compareVersions, type Compiler } from "./compilers.ts";
+import { installCommand } from "../../store/installation.ts";
 import { modernise } from "./modernise.ts";
 import { type Source, type SourceReader, unitName } from "./sources.ts";
 import { type Node, Program } from "./syntax-tree.ts";
@@ -103,7 +104,8 @@ function plan(sources: readonly Source[], all: readonly Attempt[]): Job {
     .sort((a, b) => fit(b) - fit(a));
   const isInstalled = fit(attempts[0]) > 0 && compareVersions(attempts[0].compiler.version, wanted) >= 0;
   const release = oldRelease ?? wanted;
-  const advice = `it is written for Solidity ${wanted}: run \`npm install solc-${release}@npm:solc@${release}\` where tradeswarm is installed. `;
+  const command = installCommand([`solc-${release}@npm:solc@${release}`]);
+  const advice = `it is written for Solidity ${wanted}: run \`${command}\` where tradeswarm is installed. `;
   return { ...job, attempts, advice: isInstalled ? "" : advice };
 }
 

@@ -3,6 +3,7 @@ import { existsSync } from "node:fs";
 import { createRequire } from "node:module";
 import { basename, join } from "node:path";
 import { UserError } from "../../core/errors.ts";
+import { installCommand } from "../../store/installation.ts";
 import { ANVIL, SOLC, VIEM } from "../packages.ts";
 import { installContractPackages } from "./contract-packages.ts";
 
@@ -33,7 +34,7 @@ export function installPackages(wanted: readonly string[], announce: (message: s
     });
     if (npm.status !== 0)
       throw new UserError(
-        `npm failed in ${CODE_DIRECTORY}:\n${npm.stderr.trim()}\ninstall them in your project instead: ${command}`,
+        `npm failed in ${CODE_DIRECTORY}:\n${npm.stderr.trim()}\ninstall them yourself instead: ${installCommand(packages)}`,
       );
   }
 }

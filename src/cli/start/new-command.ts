@@ -1,5 +1,6 @@
 import { existsSync, mkdirSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
+import { pathToFileURL } from "node:url";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { agentTemplate, scenarioTemplate, STRATEGY_SYMBOLS, testTemplate, traderTemplate } from "./new-templates.ts";
@@ -7,6 +8,11 @@ import { shellWord } from "../shell/shell-word.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import { parseInterval } from "../../core/bar-interval.ts";
 import { downloadArgs, nextStep } from "../shell/next-step.ts";
+import { IS_IN_WHEEL, PACKAGE_ROOT } from "../../store/installation.ts";
+
+const COMMAND = IS_IN_WHEEL ? "tradeswarm" : "npx tradeswarm";
+const REGISTER_URL = pathToFileURL(join(PACKAGE_ROOT, "bin", "register.js")).href;
+const NODE = IS_IN_WHEEL ? `node --import ${shellWord(REGISTER_URL)}` : "node";
 
 /** `tradeswarm new strategy` @returns the exit code */
 export function newStrategyCommand(path: string, template = "dip", extension: "ts" | "py" = "ts"): number {
@@ -36,8 +42,8 @@ export function newTraderCommand(path: string): number {
   );
   createTerminal({}).out(`Wrote ${file}. A script stands in until you choose a model there.
 
-  on candles   npx tradeswarm backtest ${file} --data CANDLES
-  on paper     npx tradeswarm paper ${file}`);
+  on candles   ${COMMAND} backtest ${file} --data CANDLES
+  on paper     ${COMMAND} paper ${file}`);
   return ExitCode.ok;
 }
 
@@ -54,8 +60,8 @@ export function newAgentCommand(path: string): number {
   }).map(shellWord);
   createTerminal({}).out(`Wrote ${agent}, ${scenario} and ${test}.
 
-  run it    npx tradeswarm run ${scenario}
-  test it   node --test ${test}   (Node 24)`);
+  run it    ${COMMAND} run ${scenario}
+  test it   ${NODE} --test ${test}   (Node 24)`);
   return ExitCode.ok;
 }
 

@@ -3,7 +3,7 @@
 try:
     import gymnasium
 except ModuleNotFoundError as error:
-    raise ModuleNotFoundError('tradeswarm.envs needs the extra "gym": pip install "./python[gym]"') from error
+    raise ModuleNotFoundError('tradeswarm.envs needs the extra "gym": pip install gymnasium pettingzoo') from error
 
 from tradeswarm.envs.parallel import ParallelTradingEnv
 from tradeswarm.envs.single import TradingEnv

@@ -18,7 +18,7 @@ import numpy as np
 from gymnasium import spaces
 from numpy.typing import NDArray
 
-from tradeswarm.engine import EngineError, engine_command
+from tradeswarm.engine import EngineError, engine_command, engine_environment
 
 Observation = NDArray[np.float32]
 # For one episode: its learners' actions, a seed that starts it anew, or None to leave it as it is.
@@ -96,6 +96,7 @@ class Session:
             [*engine_command(), "policy", "serve"],
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
+            env=engine_environment(),
             start_new_session=True,
         )
         self._end = weakref.finalize(self, _end, self._process)
