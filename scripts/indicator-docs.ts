@@ -1,4 +1,4 @@
-import { probe } from "../src/agents/strategy/indicators/declared-indicator.ts";
+import { probe } from "../src/agents/strategy/indicators/formula-indicator.ts";
 import { INDICATORS } from "../src/agents/strategy/indicators/indicator-table.ts";
 import type { IndicatorKind } from "../src/agents/strategy/indicators/indicator-table.ts";
 

@@ -13,6 +13,8 @@ export interface Bar {
   readonly close: number;
   /** In the base asset. */
   readonly volume: number;
+  /** The last funding rate paid before this close, as a fraction that longs paid to shorts. Left out where none is known. */
+  readonly fundingRate?: number | undefined;
   /**
    * Set in a backtest after a split, a dividend or a roll. History, indicators and orders are adjusted already; a price
    * that the agent has kept for itself is now `price * factor + shift`, and a quantity `qty * split`.

@@ -47,7 +47,15 @@ export { PeerScreen } from "../agents/swarm/distrust/peer-screen.ts";
 export type { PendingSwap } from "../agents/pending-swap.ts";
 export { pendingSwapOf, pendingTopic } from "../agents/pending-swap.ts";
 export type { BarSettings } from "../agents/strategy/bar-settings.ts";
-export type { Indicator, IndicatorOptions, Indicators } from "../agents/strategy/indicators/declare-indicators.ts";
+export type {
+  ColumnOptions,
+  ColumnSeries,
+  Indicator,
+  IndicatorOptions,
+  Indicators,
+  SeriesOptions,
+  SeriesPoint,
+} from "../agents/strategy/indicators/series-types.ts";
 export type {
   CloseOptions,
   PlainFill,

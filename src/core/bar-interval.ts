@@ -22,6 +22,18 @@ export function parseInterval(text: string): number | undefined {
   return size === undefined ? undefined : Number(count) * size;
 }
 
+/** Stands for a calendar month where an interval is expected: the mean length of one, which no other interval has. */
+export const MONTH_MS = 2_629_746_000;
+
+/** Like `parseInterval`, and also reads months such as `1mo`. */
+export function parseBarLength(text: string): number | undefined {
+  return /^[1-9]\d?mo$/.test(text) ? Number.parseInt(text, 10) * MONTH_MS : parseInterval(text);
+}
+
+export function barLengthText(lengthMs: number): string {
+  return lengthMs > 0 && lengthMs % MONTH_MS === 0 ? `${lengthMs / MONTH_MS}mo` : intervalText(lengthMs);
+}
+
 /** Weeks begin on Monday, four days after the epoch. */
 export function startOfBar(timeMs: number, intervalMs: number): number {
   const offsetMs = intervalMs % WEEK_MS === 0 ? 4 * DAY_MS : 0;
@@ -32,6 +44,25 @@ export function startOfBar(timeMs: number, intervalMs: number): number {
 export type PeriodOf = (timeMs: number, lengthMs: number) => { readonly startMs: number; readonly endMs: number };
 
 export const periodInUtc: PeriodOf = (timeMs, lengthMs) => {
+  if (lengthMs % MONTH_MS === 0) return monthsAround(timeMs, lengthMs / MONTH_MS);
   const startMs = startOfBar(timeMs, lengthMs);
   return { startMs, endMs: startMs + lengthMs };
 };
+
+/** Months are counted from January 1970, so three of them make a quarter. */
+function monthsAround(timeMs: number, months: number): ReturnType<PeriodOf> {
+  // The mean length of a month misses by a few days at most.
+  let month = Math.floor(timeMs / MONTH_MS) + 1;
+  while (startOfMonth(month) > timeMs) month--;
+  const first = Math.floor(month / months) * months;
+  return { startMs: startOfMonth(first), endMs: startOfMonth(first + months) };
+}
+
+function startOfMonth(month: number): number {
+  // Years are counted from March, so that a leap day is the last of its year.
+  const year = 1970 + Math.floor((month - 2) / 12);
+  const sinceMarch = month - 2 - 12 * (year - 1970);
+  const leapDays = Math.floor(year / 4) - Math.floor(year / 100) + Math.floor(year / 400);
+  const daysBefore1970 = 719_468;
+  return (365 * year + leapDays + Math.floor((153 * sinceMarch + 2) / 5) - daysBefore1970) * DAY_MS;
+}

@@ -1,20 +1,17 @@
 import { withBars } from "../agents/bars-from-trades.ts";
-import type { GuardOptions } from "../agents/guard/agent-guard.ts";
-import { AgentGuard } from "../agents/guard/agent-guard.ts";
+import { type GuardOptions, AgentGuard } from "../agents/guard/agent-guard.ts";
 import type { MadeAgent } from "../agents/made-agent.ts";
 import type { AgentFactory, AgentHandlers, AgentSetup } from "../agents/port.ts";
 import { DeclaredAgent } from "../agents/strategy/declared-agent.ts";
 import { withStrategy } from "../agents/strategy/with-strategy.ts";
-import { DAY_MS, periodInUtc } from "../core/bar-interval.ts";
+import { DAY_MS, periodInUtc, type PeriodOf } from "../core/bar-interval.ts";
 import { UserError } from "../core/errors.ts";
 import { type Nanos, NS_PER_MILLISECOND } from "../core/units.ts";
 import { originMsOf } from "./scenario/origin-of.ts";
 import type { Scenario } from "./scenario/schema.ts";
 import { remoteOf } from "../agents/strategy/remote/remote-protocol.ts";
-import { withRemoteStrategy } from "../agents/strategy/remote/remote-life.ts";
-import type { RemoteParts } from "../agents/strategy/remote/remote-life.ts";
+import { withRemoteStrategy, type RemoteParts } from "../agents/strategy/remote/remote-life.ts";
 import type { Market } from "../agents/market.ts";
-import type { PeriodOf } from "../core/bar-interval.ts";
 import { periodsOf } from "./instrument-terms.ts";
 
 interface Surroundings {
@@ -33,6 +30,7 @@ export function makeOwnAgent(
   const { name, market } = setup;
   const { file: origin, barInterval: intervalNs, capital, leverage } = spec;
   const isLegacy = (spec as Partial<typeof spec>).legacyBars ?? true;
+  const hasLegacySeries = (spec as Partial<typeof spec>).legacySeries ?? true;
   const guard = new AgentGuard(name, guarding);
   let onBars: MadeAgent["onBars"];
   const path = setup.fundamental;
@@ -49,7 +47,11 @@ export function makeOwnAgent(
     ...(path.timeAfter && { timeAfter: path.timeAfter.bind(path) }),
   };
   const declare: RemoteParts["declare"] = (factory) => {
-    const declared = new DeclaredAgent(factory, { ...setup, fundamental }, { guard, origin, isLegacy });
+    const declared = new DeclaredAgent(
+      factory,
+      { ...setup, fundamental },
+      { guard, origin, isLegacy, hasLegacySeries },
+    );
     const intervalMs = intervalNs === undefined ? (declared.intervalMs ?? 60_000) : intervalNs / NS_PER_MILLISECOND;
     return { declared, intervalMs };
   };

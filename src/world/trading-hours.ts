@@ -1,5 +1,4 @@
-import { DAY_MS, periodInUtc, startOfBar } from "../core/bar-interval.ts";
-import type { PeriodOf } from "../core/bar-interval.ts";
+import { DAY_MS, periodInUtc, startOfBar, type PeriodOf, MONTH_MS } from "../core/bar-interval.ts";
 import { unixMsOf } from "../core/iso-time.ts";
 import type { InstrumentDescription } from "../model/instrument-description.ts";
 import type { Scenario } from "./scenario/schema.ts";
@@ -65,9 +64,9 @@ export class TradingHours {
 
   /** As in a backtest, days and weeks are the market's, and shorter bars are aligned in UTC. */
   readonly periodOf: PeriodOf = (timeMs, lengthMs) => {
-    if (lengthMs % DAY_MS !== 0) return periodInUtc(timeMs, lengthMs);
-    const eveMs = startOfBar(this.dayAt(timeMs).dateMs, lengthMs) - DAY_MS;
-    return { startMs: this.#instantOf(eveMs), endMs: this.#instantOf(eveMs + lengthMs) };
+    if (lengthMs % DAY_MS !== 0 && lengthMs % MONTH_MS !== 0) return periodInUtc(timeMs, lengthMs);
+    const dates = periodInUtc(this.dayAt(timeMs).dateMs, lengthMs);
+    return { startMs: this.#instantOf(dates.startMs - DAY_MS), endMs: this.#instantOf(dates.endMs - DAY_MS) };
   };
 
   #tradingDate(fromMs: number, stepMs: number): number {

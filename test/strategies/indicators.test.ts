@@ -16,7 +16,7 @@ const { rows, values } = JSON.parse(
   rows: number[][];
   values: Record<string, Record<string, (number | null)[]>>;
 };
-const NAMES = Object.keys(INDICATORS) as (keyof Indicators)[];
+const NAMES = Object.keys(INDICATORS) as (keyof typeof INDICATORS)[];
 
 function seriesOf(
   declare: (indicators: Indicators) => Indicator,
@@ -36,7 +36,7 @@ test.each(Object.entries(values))(
   "%s equals TA-Lib at every bar, and ends the warm-up with its first value",
   (call, lines) => {
     const [name, ...parameters] = call.split(" ");
-    const found = seriesOf((indicators) => indicators[name as keyof Indicators](...parameters.map(Number)));
+    const found = seriesOf((indicators) => indicators[name as keyof typeof INDICATORS](...parameters.map(Number)));
     const first = Math.max(...Object.values(lines).map((line) => line.findIndex((value) => value !== null)));
     expect(found.findIndex(({ isWarmingUp }) => !isWarmingUp)).toBe(first);
     for (const [line, expected] of Object.entries(lines)) {
@@ -50,8 +50,8 @@ test.each(Object.entries(values))(
   },
 );
 
-test("the supertrend, which alone has no such values, trails and turns", () => {
-  expect(NAMES.filter((name) => !(name in values))).toEqual(["supertrend"]);
+test("the supertrend, which has no such values, trails and turns", () => {
+  expect(NAMES.filter((name) => !(name in values))).toEqual(["price", "heikinAshi", "supertrend"]);
   // With a length of 1 the band lies one true range from the middle.
   const found = seriesOf(({ supertrend }) => supertrend(1, 1), [10, 9, 12, 13, 12.5, 11]);
   expect(found.map(({ value, direction }) => value * direction)).toEqual([NaN, -10, 9, 12, 12, -12.5]);

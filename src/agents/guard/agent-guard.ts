@@ -1,6 +1,5 @@
-import type { Nanos } from "../../core/units.ts";
+import { type Nanos, NS_PER_MILLISECOND, NS_PER_MINUTE, NS_PER_SECOND } from "../../core/units.ts";
 import { formatDuration } from "../../core/duration.ts";
-import { NS_PER_MILLISECOND, NS_PER_MINUTE, NS_PER_SECOND } from "../../core/units.ts";
 import { describeReturned, isThenable } from "../../kernel/handler-result.ts";
 import { QUESTIONS_OPEN_MAX } from "../../kernel/questions.ts";
 import { HANDLER_NAMES } from "../create-agent.ts";
@@ -8,9 +7,17 @@ import type { Market } from "../market.ts";
 import type { AgentHandlers, ConnectedAgent } from "../port.ts";
 import type { Gate } from "./gate.ts";
 import { checkedAgent } from "./checked-agent.ts";
-import type { AgentCode, AgentStop, Isolation, Watch } from "./isolation.ts";
-import { AgentStopped, DeskFailure, messageOf } from "./isolation.ts";
+import {
+  type AgentCode,
+  type AgentStop,
+  type Isolation,
+  type Watch,
+  AgentStopped,
+  DeskFailure,
+  messageOf,
+} from "./isolation.ts";
 import { ownEvent } from "./own-event.ts";
+import { type ReadOnlyMarkets, withReadOnly } from "./market-of.ts";
 
 /** Calls of an agent in one second of the run's time, unless its group sets another limit. */
 const CALLS_PER_SECOND_MAX = 100_000;
@@ -41,6 +48,8 @@ export class AgentGuard implements Gate {
   /** Its recent calls plus the microseconds it made its desk spend. It halves each minute. */
   load = 0;
   #busyNs: Nanos = 0;
+  /** Set before a life begins. */
+  readOnly: ReadOnlyMarkets | undefined;
   readonly #name: string;
   readonly #options: GuardOptions;
   readonly #watch: Watch | undefined;
@@ -212,7 +221,7 @@ export class AgentGuard implements Gate {
     const handlers = this.#handlers;
     if (handlers === undefined) return;
     if (name === "onAnswer") this.#openQuestions--;
-    this.#checked ??= checkedAgent(agent, this.#options.markets, this);
+    this.#checked ??= checkedAgent(agent, withReadOnly(this.#options.markets, this.readOnly), this);
     this.#deskTimeNs = 0;
     this.#depth++;
     try {

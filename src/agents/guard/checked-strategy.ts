@@ -1,17 +1,17 @@
 import { TRADES_MAX } from "../../desk/model/entries/saved-strategy.ts";
 import type { SideName } from "../../model/side.ts";
-import { HostedAgent } from "../hosted-agent.ts";
-import type { AgentLayer, StrategyLayer } from "../hosted-agent.ts";
+import { HostedAgent, type AgentLayer, type StrategyLayer } from "../hosted-agent.ts";
 import type { Market } from "../market.ts";
 import type { Agent } from "../port.ts";
-import { COUNT, INTERVAL } from "../strategy/bar-settings.ts";
+import { COUNT, LONGER_INTERVAL } from "../strategy/bar-settings.ts";
 import type { AccountCalls, BarCalls, CloseOptions, TargetOptions } from "../strategy/strategy-calls.ts";
 import { NUMBER, SHARE, TAG } from "./argument-shapes.ts";
 import { checkedExitChange, notAStrategy } from "./checked-exits.ts";
 import { checkedTrade } from "./checked-trade.ts";
 import type { Gate } from "./gate.ts";
-import { marketNamed } from "./market-of.ts";
+import { marketNamed, readableBeside } from "./market-of.ts";
 import { check, fields, isObject, numberThat, oneOf, optional, valueThat } from "./shape.ts";
+import { plainValue } from "../strategy/indicators/series-view.ts";
 
 type Calls = AccountCalls & BarCalls;
 
@@ -22,7 +22,7 @@ const TRADES = optional(
     (count) => Number.isInteger(count) && count >= 0 && count <= TRADES_MAX,
   ),
 );
-const HISTORY = optional(fields({ interval: INTERVAL }));
+const HISTORY = optional(fields({ interval: LONGER_INTERVAL }));
 // A Map would read as no weights at all, and close everything.
 const WEIGHTS = valueThat(
   "a plain object of weights by symbol",
@@ -101,7 +101,11 @@ export function checkedStrategyCalls(
     history: (market, count, options) => {
       check("history: count", COUNT, count);
       check("history: options", HISTORY, options);
-      return onBars("history", agent).history(marketNamed("history", market, markets), count, options?.interval);
+      return onBars("history", agent).history(
+        marketNamed("history", market, readableBeside(markets)),
+        count,
+        options?.interval,
+      );
     },
     target: (weights, options) =>
       gate.action(() => {
@@ -109,8 +113,9 @@ export function checkedStrategyCalls(
         check("target: options", TARGET, options);
         asStrategy("target", agent).target(weights, options);
       }),
-    plot: (name, value) =>
+    plot: (name, given) =>
       gate.query(() => {
+        const value = plainValue(given) as number;
         check("plot: name", TAG, name);
         check("plot: value", NUMBER, value);
         onBars("plot", agent).plot(name, value);

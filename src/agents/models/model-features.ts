@@ -1,18 +1,27 @@
 import { FEATURE_KIND_NAMES } from "../../desk/signal/features/feature-kinds.ts";
-import { problemsOfFeature } from "../../desk/signal/features/feature-spec.ts";
-import type { FeatureDeclaration } from "../../desk/signal/features/feature-spec.ts";
+import { problemsOfFeature, type FeatureDeclaration } from "../../desk/signal/features/feature-spec.ts";
 import type { Bar } from "../bar.ts";
-import { check, fields, isObject, mismatch, numberThat, oneOf, optional, valueThat } from "../guard/shape.ts";
-import type { Shape } from "../guard/shape.ts";
+import {
+  check,
+  fields,
+  isObject,
+  mismatch,
+  numberThat,
+  oneOf,
+  optional,
+  valueThat,
+  type Shape,
+} from "../guard/shape.ts";
 import type { Market } from "../market.ts";
-import { INTERVAL } from "../strategy/bar-settings.ts";
 import type { IndicatorOptions, Indicators } from "../strategy/indicators/declare-indicators.ts";
 import { INDICATORS } from "../strategy/indicators/indicator-table.ts";
+import type { IndicatorName } from "../strategy/indicators/series-types.ts";
+import { LONGER_INTERVAL } from "../strategy/bar-settings.ts";
 
 const FEATURES_MAX = 200;
 
 export interface IndicatorFeature extends Omit<IndicatorOptions, "market"> {
-  readonly indicator: keyof Indicators;
+  readonly indicator: IndicatorName;
   readonly parameters?: readonly number[];
   /** Such as "upper"; `value` by default. */
   readonly line?: string;
@@ -35,7 +44,8 @@ const INDICATOR = fields<IndicatorFeature>(
     indicator: oneOf(Object.keys(INDICATORS)),
     parameters: optional(valueThat("a list of numbers", Array.isArray)),
     line: TEXT,
-    interval: INTERVAL,
+    interval: LONGER_INTERVAL,
+    sample: optional(valueThat("true or false", (sample) => typeof sample === "boolean")),
     source: TEXT,
   },
   ({ indicator }) =>

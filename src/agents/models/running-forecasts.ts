@@ -37,11 +37,13 @@ export class RunningForecasts {
         const add = (bar: Bar): void => {
           if (hasCode) guard.compute("features", agent, () => sampler.onBar(bar));
           else sampler.onBar(bar);
-          if (forecaster.readsBook) return;
+          if (forecaster.readsBook || universe.isPreloading) return;
           forecaster.step(sampler, bar.closeMs);
           this.#isUnsaved = true;
         };
-        universe.seriesOf(market).follow({ add, adjust: (adjustment) => sampler.adjust(adjustment) });
+        const bars = universe.seriesOf(market);
+        universe.graph.followLast(bars, add);
+        bars.follow({ add: () => undefined, adjust: (adjustment) => sampler.adjust(adjustment) });
       }
     }
   }

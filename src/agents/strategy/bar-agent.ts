@@ -6,11 +6,10 @@ import type { AgentHandlers } from "../port.ts";
 import type { Adjustment } from "./adjustment.ts";
 import type { BarSeries } from "./bar-series.ts";
 import { FeaturesOnBars } from "./features-on-bars.ts";
-import { PAST_BARS_MAX } from "./strategy-port.ts";
-import type { BarListener } from "./strategy-port.ts";
-import { bySymbol } from "./universe.ts";
-import type { Universe } from "./universe.ts";
+import type { BarListener, Past } from "./strategy-port.ts";
+import { bySymbol, type Universe } from "./universe.ts";
 import type { Turns } from "./turns.ts";
+import { LoadedPast } from "./loaded-past.ts";
 
 const PLOTS_MAX = 100;
 
@@ -27,6 +26,9 @@ export class BarAgent implements AgentLayer, BarListener {
   protected closeMs = -Infinity;
   readonly #features: FeaturesOnBars;
   protected readonly first: BarSeries;
+  /** The traded markets, and then the watched ones. */
+  readonly #followed: readonly Market[];
+  readonly #past: LoadedPast;
   readonly #plots = new Set<string>();
   /** What it has plotted at this close, if anybody watches. */
   readonly #plotted = new Map<string, number>();
@@ -38,6 +40,14 @@ export class BarAgent implements AgentLayer, BarListener {
     this.first = universe.seriesOf(universe.markets[0]);
     this.#features = new FeaturesOnBars(agent.host, universe);
     this.desk = this.#features.desk;
+    this.#followed = [...universe.markets, ...universe.watched];
+    this.#past = new LoadedPast(universe, agent.host.port);
+    const { timeline } = universe.graph;
+    timeline.onWarning = (text) => agent.host.port.notice(text);
+    for (const text of timeline.warnings) timeline.onWarning(text);
+    universe.graph.onShort = (market, call, spanMs) => {
+      if (!this.isWarmingUp) this.#past.onShort(market, call, spanMs);
+    };
     agent.host.port.prepare?.(universe);
   }
 
@@ -80,8 +90,8 @@ export class BarAgent implements AgentLayer, BarListener {
       this.agent.host.port.plot(name, this.closeMs, value);
   }
 
-  onPast({ bars }: Parameters<BarListener["onPast"]>[0]): void {
-    this.onBars(bars, Infinity);
+  onPast(past: Past): void {
+    this.takePast(past, Infinity);
   }
 
   onBars(bars: readonly Bar[], latestMs: number): void {
@@ -98,6 +108,11 @@ export class BarAgent implements AgentLayer, BarListener {
     if (this.agent.onSight !== undefined) this.#show([bar], bar.closeMs);
   }
 
+  protected takePast(past: Past, latestMs: number): void {
+    this.#past.onLoaded(past);
+    this.onBars(past.bars, latestMs);
+  }
+
   /** Runs a step once the handlers before it have ended, which is usually at once. */
   protected inTurn(step: () => void): void {
     if (this.turns === undefined) step();
@@ -106,20 +121,30 @@ export class BarAgent implements AgentLayer, BarListener {
 
   /** Asks for bars. It comes after `onStart`, where features are declared. */
   protected follow(sinceMs: number | undefined): void {
-    const { markets, intervalMs, pastBars } = this.universe;
-    const count = Math.min(PAST_BARS_MAX, Math.max(pastBars, this.#features.pastBars));
-    this.agent.host.port.follow({ markets, intervalMs, count, sinceMs }, this);
+    const { markets, watched, intervalMs, pastBars } = this.universe;
+    const count = this.#past.plan(Math.max(pastBars, this.#features.pastBars));
+    this.agent.host.port.follow({ markets, watched, intervalMs, count, sinceMs }, this);
   }
 
   protected onClose(bars: readonly Bar[], latestMs: number): void {
     if (this.closeMs >= latestMs) this.handlers.onBar?.(this.agent, bars[0]);
   }
 
-  #take(bars: readonly Bar[], latestMs: number): void {
-    for (const bar of bars) this.universe.add(bar);
+  #take(all: readonly Bar[], latestMs: number): void {
+    const { universe } = this;
+    const { watched } = universe;
+    for (const bar of all) universe.add(bar);
+    const bars = watched.length === 0 ? all : all.filter(({ market }) => !watched.includes(market));
     // A close is handled once, with the bars that it had in time.
-    if (bars[0].closeMs <= this.closeMs) return;
+    const isNew = bars.length > 0 && bars[0].closeMs > this.closeMs;
+    universe.isPreloading = all[0].closeMs <= this.#past.preloadedUntilMs;
+    universe.close(isNew);
+    if (!isNew) return;
     this.closeMs = bars[0].closeMs;
+    if (!universe.isPreloading) this.inTurn(() => this.#decide(bars, latestMs));
+  }
+
+  #decide(bars: readonly Bar[], latestMs: number): void {
     const { isMember } = this.agent.host.port;
     const members = isMember === undefined ? bars : bars.filter(({ market, closeMs }) => isMember(market, closeMs - 1));
     if (members.length > 0) this.onClose(members, latestMs);
@@ -128,7 +153,7 @@ export class BarAgent implements AgentLayer, BarListener {
 
   /** Whether they need no sorting. */
   #areOfOneClose(bars: readonly Bar[]): boolean {
-    const { markets } = this.universe;
+    const markets = this.#followed;
     let at = 0;
     for (const { market, closeMs } of bars) {
       while (at < markets.length && markets[at] !== market) at++;

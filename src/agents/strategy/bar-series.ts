@@ -1,11 +1,9 @@
 import { assert } from "../../core/assert.ts";
-import { periodInUtc } from "../../core/bar-interval.ts";
-import type { PeriodOf } from "../../core/bar-interval.ts";
+import { periodInUtc, type PeriodOf } from "../../core/bar-interval.ts";
 import type { Bar } from "../bar.ts";
-import { adjusted } from "./adjustment.ts";
-import type { Adjustment } from "./adjustment.ts";
+import { adjusted, type Adjustment } from "./adjustment.ts";
 
-/** Follows a series. After an adjustment it either adjusts itself, or starts again and gets the last bars anew. */
+/** Follows a series. After an adjustment it either adjusts itself, or has a `restart` and gets the last bars anew. */
 export interface BarReader {
   add(bar: Bar): void;
   adjust?(adjustment: Adjustment): void;
@@ -42,6 +40,7 @@ export class BarGatherer {
       bar.low = Math.min(bar.low, part.low);
       bar.close = part.close;
       bar.volume += part.volume;
+      if (part.fundingRate !== undefined) bar.fundingRate = part.fundingRate;
     }
     this.closeBy(part.closeMs);
   }
@@ -58,17 +57,17 @@ export class BarGatherer {
   }
 }
 
-/** Two times, four prices and the volume. */
-const NUMBERS = 7;
+/** Two times, four prices, the volume and the funding rate. */
+const NUMBERS = 8;
 
 /** The recent bars of one market and interval. They are kept as numbers, which cost the garbage collector nothing. */
 export class BarSeries {
   /** How many bars it has ever had. */
   count = 0;
   last: Bar | undefined;
+  readonly isAdjusted: boolean;
   /** Indicators and longer intervals. */
   readonly #readers: BarReader[] = [];
-  readonly #isAdjusted: boolean;
   #size: number;
   #ring = new Float64Array(8 * NUMBERS);
   #next = 0;
@@ -78,12 +77,17 @@ export class BarSeries {
   /** @param isAdjusted whether it must keep what its readers need after an adjustment */
   constructor(size: number, isAdjusted = false) {
     this.#size = size;
-    this.#isAdjusted = isAdjusted;
+    this.isAdjusted = isAdjusted;
   }
 
   follow(reader: BarReader): void {
     this.#readers.push(reader);
-    if (this.#isAdjusted && this.count < this.#size) this.#size = Math.max(this.#size, reader.rereads ?? 0);
+    if (this.isAdjusted) this.keep(reader.rereads ?? 0);
+  }
+
+  /** Makes room for at least so many bars, unless it has dropped one already. */
+  keep(count: number): void {
+    if (this.count < this.#size) this.#size = Math.max(this.#size, count);
   }
 
   add(bar: Bar): void {
@@ -97,6 +101,7 @@ export class BarSeries {
     ring[at + 4] = bar.low;
     ring[at + 5] = bar.close;
     ring[at + 6] = bar.volume;
+    ring[at + 7] = bar.fundingRate ?? NaN;
     if (this.#made !== undefined) this.#made[this.#next] = undefined;
     if (++this.#next === this.#size) this.#next = 0;
     this.count++;
@@ -125,17 +130,23 @@ export class BarSeries {
     this.last &&= adjusted(this.last, adjustment);
     for (const reader of this.#readers) {
       reader.adjust?.(adjustment);
-      reader.restart?.();
-      const count = Math.min(reader.rereads ?? 0, this.#size, this.count);
-      for (let at = this.count - count; at < this.count; at++) reader.add(this.#barAt(at));
+      if (reader.restart === undefined) continue;
+      reader.restart();
+      this.replay(reader, reader.rereads ?? 0);
     }
+  }
+
+  /** Gives a reader the last bars once more. */
+  replay(reader: BarReader, count: number): void {
+    for (let at = this.count - Math.min(count, this.#size, this.count); at < this.count; at++)
+      reader.add(this.#barAt(at));
   }
 
   #barAt(index: number): Bar {
     const ring = this.#ring;
     const at = (index % this.#size) * NUMBERS;
     assert(this.last !== undefined, "a series with bars has a last one");
-    return {
+    const bar = {
       market: this.last.market,
       openMs: ring[at],
       closeMs: ring[at + 1],
@@ -145,6 +156,7 @@ export class BarSeries {
       close: ring[at + 5],
       volume: ring[at + 6],
     };
+    return Number.isNaN(ring[at + 7]) ? bar : { ...bar, fundingRate: ring[at + 7] };
   }
 
   #grow(): void {

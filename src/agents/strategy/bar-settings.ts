@@ -1,4 +1,4 @@
-import { parseInterval } from "../../core/bar-interval.ts";
+import { parseInterval, parseBarLength } from "../../core/bar-interval.ts";
 import { fields, numberThat, optional, valueThat } from "../guard/shape.ts";
 import { PAST_BARS_MAX } from "./strategy-port.ts";
 
@@ -12,6 +12,10 @@ export interface BarSettings {
   readonly intervals?: readonly string[];
   /** How many bars `agent.history` keeps: by default 500, and always more than `warmUp`. */
   readonly history?: number;
+  /** Bars from before the warm-up that are loaded for `agent.history` and `ago`. By default as many as `history`. */
+  readonly preload?: number;
+  /** Markets that it reads and does not trade. */
+  readonly watch?: readonly string[];
   /** The universe of `onBars`; by default all markets of the venue or of the data. */
   readonly symbols?: readonly string[];
   /** Default 1. Raise it when `agent.state` changes its form. */
@@ -23,6 +27,8 @@ export interface BarSettings {
 const isInterval = (value: unknown): boolean => typeof value === "string" && parseInterval(value) !== undefined;
 
 export const INTERVAL = optional(valueThat('a length such as "15m", "4h" or "1d"', isInterval));
+const isLonger = (value: unknown): boolean => typeof value === "string" && parseBarLength(value) !== undefined;
+export const LONGER_INTERVAL = optional(valueThat('a length such as "4h", "1d" or "1mo"', isLonger));
 export const COUNT = optional(
   numberThat(`a whole number up to ${PAST_BARS_MAX}`, (n) => Number.isInteger(n) && n >= 0 && n <= PAST_BARS_MAX),
 );
@@ -30,9 +36,24 @@ export const COUNT = optional(
 export const BAR_SETTINGS = fields<BarSettings>({
   interval: INTERVAL,
   warmUp: COUNT,
-  intervals: optional(valueThat('a list such as ["1d"]', (list) => Array.isArray(list) && list.every(isInterval))),
+  intervals: optional(valueThat('a list such as ["1d"]', (list) => Array.isArray(list) && list.every(isLonger))),
   history: COUNT,
+  preload: COUNT,
+  watch: optional(
+    valueThat("a list of symbols", (list) => Array.isArray(list) && list.every((each) => typeof each === "string")),
+  ),
   symbols: optional(valueThat("a list of symbols", (list) => Array.isArray(list) && list.length > 0)),
   stateVersion: optional(numberThat("a whole number", Number.isInteger)),
   migrate: optional(valueThat("a function", (value) => typeof value === "function")),
 });
+
+/** The symbols of `watch`, from settings that have not been checked yet. */
+export function watchedSymbols(settings: BarSettings | undefined): string[] {
+  return Array.isArray(settings?.watch) ? [...new Set(settings.watch.map(String))] : [];
+}
+
+/** For a symbol that a strategy reads and the run lacks. */
+export function absentMarketText(symbol: string, symbols: readonly string[]): string {
+  const listed = symbols.length > 10 ? `one of ${symbols.length} symbols such as ${symbols[0]}` : symbols.join(", ");
+  return `expected ${listed}, found ${JSON.stringify(symbol)}; add it to the run (in a backtest with another --data)`;
+}

@@ -6,15 +6,14 @@ import { AgentStopped, messageOf } from "../guard/isolation.ts";
 import { check, isObject, oneOf } from "../guard/shape.ts";
 import type { Market } from "../market.ts";
 import type { AgentFactory, AgentHandlers, AgentSetup } from "../port.ts";
-import { BAR_SETTINGS } from "./bar-settings.ts";
-import type { BarSettings } from "./bar-settings.ts";
+import { BAR_SETTINGS, type BarSettings, absentMarketText, watchedSymbols } from "./bar-settings.ts";
 import { indicatorsInto } from "./indicators/declare-indicators.ts";
 import type { DeclaredIndicator } from "./indicators/declared-indicator.ts";
-import { bySymbol, Universe } from "./universe.ts";
-import type { UniverseOptions } from "./universe.ts";
+import { bySymbol, Universe, type UniverseOptions } from "./universe.ts";
 import type { Forecaster } from "../models/forecaster.ts";
-import { USED_MODELS } from "../models/with-models.ts";
-import type { UsedModel } from "../models/with-models.ts";
+import { USED_MODELS, type UsedModel } from "../models/with-models.ts";
+import { ColumnIndicator } from "./indicators/sampled-series.ts";
+import type { ColumnRequest } from "./own-column.ts";
 
 /** Joins an agent and the `bars` that its file exports. An export of that name that is no object means something else. */
 export function onBarsOf<Factory extends AgentFactory<never>>(create: Factory, bars: unknown): Factory {
@@ -31,6 +30,10 @@ interface Making {
   readonly origin: string;
   /** Whether it runs without the strategy layer, as runs did that were recorded before there was one. */
   readonly isLegacy: boolean;
+  /** See `legacySeries` among a backtest's settings. */
+  readonly hasLegacySeries: boolean;
+  /** All markets of the run, if those are more than the setup's. */
+  readonly readable?: readonly Market[];
 }
 
 /** One life of a user's agent behind its guard, with what it has declared about its bars. */
@@ -49,14 +52,21 @@ export class DeclaredAgent {
   readonly models: UsedModel[] = [];
   readonly forecasters: Forecaster[] = [];
   readonly #indicators: DeclaredIndicator[] = [];
+  readonly #watched: readonly Market[];
+  readonly #reach: { readonly markets: readonly Market[]; readonly isLegacy: boolean };
   readonly #names: { readonly name: string; readonly origin: string };
 
   /** @throws {UserError} if it cannot be made */
-  constructor(create: AgentFactory, given: AgentSetup, { guard, origin, isLegacy }: Making) {
+  constructor(create: AgentFactory, given: AgentSetup, making: Making) {
+    const { guard, origin, isLegacy, hasLegacySeries } = making;
     const settings = isLegacy ? undefined : barSettingsOf(create);
     this.#names = { name: given.name, origin };
     const setup = settings === undefined ? given : this.#checked(() => setupFor(settings, given));
-    const indicators = indicatorsInto(this.#indicators, setup);
+    const { readable = given.markets.filter(({ venue }) => venue === given.market.venue) } = making;
+    this.#reach = { markets: readable, isLegacy: hasLegacySeries };
+    this.#watched = this.#checked(() => watchedMarkets(settings, readable));
+    guard.readOnly = { watched: this.#watched, readable: making.readable };
+    const indicators = indicatorsInto(this.#indicators, { market: setup.market, ...this.#reach });
     this.guard = guard;
     const marketsOf = (handlers: AgentHandlers): readonly Market[] =>
       handlers.onBars === undefined
@@ -80,15 +90,33 @@ export class DeclaredAgent {
     this.intervalMs = parseInterval(settings?.interval ?? "");
     if (settings?.symbols !== undefined && this.handlers.onBar !== undefined && !isPortfolio)
       throw this.#error("bars.symbols: expected the handler onBars, found only onBar, which has one market");
+    if (this.#watched.includes(given.market) && !isPortfolio)
+      throw this.#error(
+        `bars.watch: ${given.market.symbol} is this agent's own market; give it another symbol to trade`,
+      );
+  }
+
+  /** The columns of the user's own data that it reads. */
+  get columns(): ColumnRequest[] {
+    return this.#indicators.flatMap((indicator) => (indicator instanceof ColumnIndicator ? indicator.request : []));
   }
 
   /** @throws {UserError} if its declarations do not fit bars of that length */
   universe(intervalMs: number, traitsOf?: UniverseOptions["traitsOf"]): Universe {
-    const { markets, settings } = this;
+    const { markets } = this;
+    const settings = this.isStrategy && !this.#reach.isLegacy ? this.settings : { ...this.settings, preload: 0 };
     return this.#checked(() => {
       for (const forecaster of this.forecasters) forecaster.fitTo(intervalMs);
       const learningBars = Math.max(0, ...this.forecasters.map(({ pastBars }) => pastBars));
-      return new Universe({ markets, intervalMs, settings, indicators: this.#indicators, traitsOf, learningBars });
+      return new Universe({
+        markets,
+        watched: this.#watched,
+        intervalMs,
+        settings,
+        indicators: this.#indicators,
+        traitsOf,
+        learningBars,
+      });
     });
   }
 
@@ -96,7 +124,7 @@ export class DeclaredAgent {
     this.forecasters.push(...this.models.flatMap(({ forecaster }) => forecaster ?? []));
     for (const forecaster of this.forecasters)
       for (const market of markets)
-        forecaster.open({ market, indicators: indicatorsInto(this.#indicators, { market, markets }) });
+        forecaster.open({ market, indicators: indicatorsInto(this.#indicators, { market, ...this.#reach }) });
   }
 
   #checked<Result>(make: () => Result): Result {
@@ -115,11 +143,31 @@ export class DeclaredAgent {
 /** The markets come in the order of `symbols`, or sorted, and so alike in every mode. */
 export function setupFor(settings: BarSettings, setup: AgentSetup): AgentSetup {
   check("bars", BAR_SETTINGS, settings);
-  const listed = setup.markets.filter(({ venue }) => venue === setup.market.venue).sort(bySymbol);
+  const watched = watchedSymbols(settings);
+  const both = settings.symbols?.find((symbol) => watched.includes(symbol));
+  if (both !== undefined)
+    throw new TypeError(
+      `bars.watch: ${both} is in bars.symbols too; a traded market can be read without being watched`,
+    );
+  const listed = setup.markets
+    .filter(({ venue, symbol }) => venue === setup.market.venue && !watched.includes(symbol))
+    .sort(bySymbol);
+  if (listed.length === 0)
+    throw new TypeError(`bars.watch: it only watches ${watched.join(", ")}, and the run has no other market to trade`);
   const symbols = listed.map(({ symbol }) => symbol);
   const markets = Array.from(new Set(settings.symbols ?? symbols), (symbol) => {
     check("bars.symbols", oneOf(symbols), symbol);
     return listed[symbols.indexOf(symbol)];
   });
-  return { ...setup, markets, market: settings.symbols ? markets[0] : setup.market, fundamental: undefined };
+  const market = settings.symbols !== undefined || watched.includes(setup.market.symbol) ? markets[0] : setup.market;
+  return { ...setup, markets, market, fundamental: undefined };
+}
+
+function watchedMarkets(settings: BarSettings | undefined, readable: readonly Market[]): Market[] {
+  return watchedSymbols(settings).map((symbol) => {
+    const market = readable.find((each) => each.symbol === symbol);
+    if (market !== undefined) return market;
+    const symbols = readable.map((each) => each.symbol);
+    throw new TypeError(`bars.watch: ${absentMarketText(symbol, symbols)}`);
+  });
 }

@@ -16,8 +16,7 @@ import { qtyOf } from "./plain-numbers.ts";
 import { sendTarget } from "./send-target.ts";
 import type { TargetOptions } from "./strategy-calls.ts";
 import { StrategyOrders } from "./strategy-orders.ts";
-import type { BarListener, StrategyPort, StrategyStore } from "./strategy-port.ts";
-import { unixMsOf } from "./strategy-port.ts";
+import { type StrategyPort, type StrategyStore, unixMsOf, type Past } from "./strategy-port.ts";
 import { StrategyPositions } from "./strategy-positions.ts";
 import { StrategyState } from "./strategy-state.ts";
 import type { TradeLog } from "./trade-log.ts";
@@ -26,6 +25,8 @@ import type { HostedFill } from "./working-orders.ts";
 import { RunningForecasts } from "../models/running-forecasts.ts";
 
 const WAKE_EVERY_MS = 250;
+/** A wait for a series that lasts longer is hardly its warm-up. */
+const PATIENT_CLOSES = 250;
 
 /** Orders are on only when `live`. What `warmUp` does to the state is undone. */
 type Mode = "warmUp" | "catchUp" | "live";
@@ -52,6 +53,7 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
   #savedCloseMs: number | undefined;
   #latestMs = -Infinity;
   #isWakeDue = false;
+  #closesWaited = 0;
   /** Both wait for the end of the warm-up. */
   #missedFills: readonly SavedFill[] = [];
   readonly #reports: (HostedFill | OrderEvent)[] = [];
@@ -67,6 +69,10 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     this.#positions = new StrategyPositions(agent, this.orders);
     this.trades = this.#positions.trades;
     this.state = new StrategyState(declared.settings, undefined);
+    universe.graph.runner = {
+      inTurn: (step) => this.inTurn(step),
+      compute: (code) => declared.guard.compute("a series", agent, code),
+    };
   }
 
   override start(): void {
@@ -91,14 +97,12 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     });
   }
 
-  override onPast({ bars, closeMs, isMadeUp }: Parameters<BarListener["onPast"]>[0]): void {
+  override onPast({ bars, closeMs, isMadeUp }: Past): void {
     const untilMs = Math.max(this.orders.closeMs ?? closeMs, isMadeUp === true ? closeMs : -Infinity);
     this.#warmUntilMs = untilMs;
     this.#forecasts?.begin(untilMs);
-    this.onBars(
-      bars.filter((bar) => bar.closeMs <= untilMs),
-      closeMs,
-    );
+    const before = bars.filter((bar) => bar.closeMs <= untilMs);
+    this.takePast({ bars: before, closeMs: untilMs, isMadeUp: isMadeUp === true }, closeMs);
     const missed = bars.filter((bar) => bar.closeMs > untilMs);
     this.inTurn(() => this.#catchUp(missed, closeMs));
   }
@@ -132,7 +136,10 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
 
   override onBar(bar: Bar): void {
     if (!this.#isPlain) return this.onBars([bar], bar.closeMs);
+    const { universe } = this;
+    universe.graph.timeline.advance(bar.closeMs);
     this.first.add(bar);
+    universe.close();
     this.orders.closeMs = this.closeMs = bar.closeMs;
     const isHeld = this.trades.open.size > 0;
     if (isHeld) this.trades.onBar(bar);
@@ -159,7 +166,7 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
 
   protected override onClose(bars: readonly Bar[], latestMs: number): void {
     const { agent, handlers, closeMs } = this;
-    const isWarm = closeMs > this.#warmUntilMs && this.universe.lack() === undefined;
+    const isWarm = closeMs > this.#warmUntilMs && this.#hasAllItNeeds();
     const mode = closeMs < Math.max(latestMs, this.turns?.latestMs ?? latestMs) ? "catchUp" : "live";
     if (isWarm && mode === "catchUp" && closeMs >= latestMs)
       this.#port.notice("a bar went stale while its process was busy, and came with orders off");
@@ -178,6 +185,28 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     });
   }
 
+  #hasAllItNeeds(): boolean {
+    const { warmUp, markets, graph } = this.universe;
+    if (warmUp.lackOfBars(0) !== undefined) return false;
+    const series = warmUp.lackOfValues();
+    if (series === undefined) return true;
+    if (this.#closesWaited === 0)
+      graph.timeline.warn(`too little history: the first decision waits for a value of ${series}`);
+    const isHeld = markets.some((market) => this.agent.position(market) !== 0);
+    if (isHeld || this.orders.working.byId.size > 0) {
+      graph.timeline.warn(
+        `the series ${series} has no value, and the strategy runs without one so that it can leave its position`,
+      );
+      warmUp.waiveValues();
+      return true;
+    }
+    if (++this.#closesWaited === PATIENT_CLOSES)
+      graph.timeline.warn(
+        `the series ${series} had no value for the first ${PATIENT_CLOSES} bars or more, and the strategy makes no decision without one`,
+      );
+    return false;
+  }
+
   #begin(): void {
     const store = this.#store;
     const saved = store?.load();
@@ -190,6 +219,7 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
         this.#savedCloseMs = saved.closeMs;
       }
       if (store !== undefined) this.trades.restore(saved?.trades, this.#port.markets);
+      this.universe.connect(this.#port.openColumn);
       this.#forecasts?.start(saved?.learned);
       this.handlers.onStart?.(this.agent);
     });

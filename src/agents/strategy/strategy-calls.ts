@@ -5,6 +5,7 @@ import type { SideName } from "../../model/side.ts";
 import type { Bar } from "../bar.ts";
 import type { Market } from "../market.ts";
 import type { Amount, Duration, Percent, PlainExitChange, PlainExits } from "../new-order.ts";
+import type { SeriesPoint } from "./indicators/series-types.ts";
 
 /** An agent's account, in prices and quantities. It needs a desk, which an agent on bars always has. */
 export interface AccountCalls {
@@ -63,7 +64,7 @@ export interface BarCalls<State = Record<string, unknown>> {
   /** The last `count` closed trades in a market, up to 100, oldest first. They outlast restarts. */
   trades(market: Market | string, count?: number): ClosedTrade[];
   /** Records a value at this close, for charts. NaN leaves a gap. */
-  plot(name: string, value: number): void;
+  plot(name: string, value: number | SeriesPoint): void;
 }
 
 export interface TargetOptions {

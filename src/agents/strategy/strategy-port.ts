@@ -43,11 +43,13 @@ export interface StrategyPort {
   /** Tells the position's plan its age at a close. */
   age(market: Market, ageMs: number): void;
   /** Called first, so that a host which gathers bars misses no trade. */
-  prepare?(universe: Pick<BarRequest, "markets" | "intervalMs">): void;
+  prepare?(universe: Pick<BarRequest, "markets" | "watched" | "intervalMs">): void;
   /** Calls `onPast` once, and then `onBars` for each close. */
   follow(request: BarRequest, listener: BarListener): void;
   /** Left out where a run has no data of the user's own. */
   readonly openColumn?: OpenColumn | undefined;
+  /** Whether the data has rows before a time. Left out where the host cannot know. */
+  hasBarsBefore?(market: Market, timeMs: number): boolean;
   plot(name: string, timeMs: number, value: number): void;
   /** Hears that a model has new rows. */
   onForecasts?(forecaster: ModelInUse): void;
@@ -72,6 +74,8 @@ export interface PlotPoint {
 
 export interface BarRequest {
   readonly markets: readonly Market[];
+  /** Markets that are only read. Their bars come with the others, and their absence must not stop those. */
+  readonly watched?: readonly Market[];
   readonly intervalMs: number;
   /** How many past bars of each market are wanted. */
   readonly count: number;
@@ -79,9 +83,15 @@ export interface BarRequest {
   readonly sinceMs: number | undefined;
 }
 
+export interface Past {
+  readonly bars: readonly Bar[];
+  /** The latest close that has passed. */
+  readonly closeMs: number;
+  readonly isMadeUp?: boolean;
+}
+
 export interface BarListener {
-  /** @param closeMs the latest close that has passed */
-  onPast(past: { readonly bars: readonly Bar[]; readonly closeMs: number; readonly isMadeUp?: boolean }): void;
+  onPast(past: Past): void;
   /** Bars in any order. Those that closed before `closeMs` are late. */
   onBars(bars: readonly Bar[], closeMs: number): void;
   /** The same for the next bar of a single market, on time. A backtest's speed depends on it. */

@@ -1,6 +1,12 @@
 import { assert } from "../../core/assert.ts";
-import { intervalText, parseInterval, periodInUtc } from "../../core/bar-interval.ts";
-import type { PeriodOf } from "../../core/bar-interval.ts";
+import {
+  periodInUtc,
+  type PeriodOf,
+  DAY_MS,
+  MONTH_MS,
+  barLengthText,
+  parseBarLength,
+} from "../../core/bar-interval.ts";
 import type { Bar } from "../bar.ts";
 import type { Market } from "../market.ts";
 import type { Adjustment } from "./adjustment.ts";
@@ -8,11 +14,19 @@ import { BarGatherer, BarSeries } from "./bar-series.ts";
 import type { BarSettings } from "./bar-settings.ts";
 import type { DeclaredIndicator } from "./indicators/declared-indicator.ts";
 import { PAST_BARS_MAX } from "./strategy-port.ts";
+import { ColumnIndicator, SampledSeries } from "./indicators/sampled-series.ts";
+import type { OpenColumn } from "./own-column.ts";
+import { type Placement, SeriesGraph } from "./indicators/series-graph.ts";
+import { WarmUp } from "./warm-up.ts";
 
 const HISTORY_BARS = 500;
+/** Of the longest interval, so many bars are loaded beyond the warm-up. */
+const LONGER_BARS_PRELOADED = 10;
 
 export interface UniverseOptions {
   readonly markets: readonly Market[];
+  /** Markets that it only reads. Those of its indicators need not be listed. */
+  readonly watched?: readonly Market[];
   readonly intervalMs: number;
   readonly settings: BarSettings;
   readonly indicators: readonly DeclaredIndicator[];
@@ -35,54 +49,83 @@ export function bySymbol(one: { readonly symbol: string }, other: { readonly sym
 export class Universe {
   /** By symbol, so that the order of files or listings changes nothing. */
   readonly markets: readonly Market[];
+  /** The markets that it only reads, by symbol. */
+  readonly watched: readonly Market[];
   readonly intervalMs: number;
   /** How many past bars to load: enough for smoothed indicators to forget where they began. */
   readonly pastBars: number;
+  /** How many to load before those, which reach history and series but no handler. */
+  readonly preloadedBars: number;
+  /** Whether the bars that are being added are of that kind. */
+  isPreloading = false;
   readonly traitsOf: (market: Market) => SeriesTraits;
+  readonly graph: SeriesGraph;
+  readonly warmUp: WarmUp;
   readonly #size: number;
-  readonly #indicators: ReadonlyMap<Market, readonly DeclaredIndicator[]>;
+  readonly #columns: readonly ColumnIndicator[];
   readonly #base = new Map<Market, BarSeries>();
   readonly #byInterval = new Map<number, Map<Market, BarSeries>>();
-  /** By interval: the bars that one market must have at the first decision. Needs that are met are removed. */
-  readonly #needs = new Map<number, number>();
 
   /** @throws {TypeError} if an indicator or an interval does not fit */
-  constructor({ markets, intervalMs, settings, indicators, traitsOf, learningBars = 0 }: UniverseOptions) {
+  constructor({
+    markets,
+    watched = [],
+    intervalMs,
+    settings,
+    indicators,
+    traitsOf,
+    learningBars = 0,
+  }: UniverseOptions) {
     const { warmUp = 0, history = HISTORY_BARS, intervals = [] } = settings;
+    const read = new Set([...watched, ...indicators.map(({ market }) => market)]);
+    for (const market of markets) read.delete(market);
     this.markets = markets.toSorted(bySymbol);
+    this.watched = [...read].sort(bySymbol);
     this.intervalMs = intervalMs;
     this.traitsOf = traitsOf ?? (() => ({ periodOf: periodInUtc, isAdjusted: false }));
-    this.#indicators = Map.groupBy(indicators, ({ market }) => market);
+    this.warmUp = new WarmUp(intervalMs);
+    this.#columns = indicators.filter((indicator) => indicator instanceof ColumnIndicator);
     this.#size = Math.max(history, warmUp + 1);
-    for (const market of markets) this.#base.set(market, new BarSeries(this.#size, this.traitsOf(market).isAdjusted));
+
+    for (const market of [...markets, ...read])
+      this.#base.set(market, new BarSeries(this.#size, this.traitsOf(market).isAdjusted));
     this.#byInterval.set(intervalMs, this.#base);
-    if (warmUp > 0) this.#needs.set(intervalMs, warmUp + 1);
+    if (warmUp > 0) this.#needBars(intervalMs, warmUp + 1);
     for (const interval of intervals) this.#open("bars.intervals", this.#lengthOf(interval));
-    let pastBars = warmUp;
-    for (const indicator of indicators) {
-      const { place, market, needs, wants } = indicator;
-      const lengthMs = this.#lengthOf(indicator.interval);
-      const series = this.#open(place, lengthMs).get(market);
-      if (series === undefined) throw new TypeError(`${place}: ${this.#outside(market)}`);
-      series.follow(indicator);
-      this.#needs.set(lengthMs, Math.max(needs, this.#needs.get(lengthMs) ?? 0));
-      // The first longer bar may be a fragment.
-      const inBase = (bars: number): number => ((bars + 1) * lengthMs) / intervalMs;
-      if (inBase(needs) > PAST_BARS_MAX)
-        throw new TypeError(`${place}: expected a warm-up of at most ${PAST_BARS_MAX} bars, found ${inBase(needs)}`);
-      pastBars = Math.max(pastBars, inBase(wants));
-    }
-    this.pastBars = pastBars + learningBars;
+    this.graph = new SeriesGraph(indicators, this.#size, (indicator) =>
+      this.#place(indicator, read.has(indicator.market)),
+    );
+
+    const lengthsMs = [...this.#byInterval.keys()];
+    // Months differ in length.
+    const spareMs = lengthsMs.some((lengthMs) => lengthMs !== intervalMs && lengthMs % MONTH_MS === 0) ? MONTH_MS : 0;
+    const ofLongest = Math.ceil((LONGER_BARS_PRELOADED * Math.max(...lengthsMs)) / intervalMs);
+    this.pastBars = Math.max(warmUp, Math.ceil((this.graph.spanMs + spareMs) / intervalMs)) + learningBars;
+    this.preloadedBars = settings.preload ?? Math.max(history, ofLongest);
   }
 
-  /** A bar that it has already is ignored. */
+  /** Joins its columns to their data. @throws {TypeError} if one has none */
+  connect(openColumn: OpenColumn | undefined): void {
+    for (const column of this.#columns) column.connect(openColumn);
+  }
+
+  /** A bar that it has already is ignored. `close` must follow the last bar of a time. */
   add(bar: Bar): void {
     const series = this.#base.get(bar.market);
-    if (bar.openMs > (series?.last?.openMs ?? -Infinity)) series?.add(bar);
+    if (series === undefined || bar.openMs <= (series.last?.openMs ?? -Infinity)) return;
+    this.graph.timeline.advance(bar.closeMs);
+    series.add(bar);
+  }
+
+  /** @param isShown whether the strategy gets this close; if not, a crossing waits for the next one */
+  close(isShown = true): void {
+    this.graph.settle();
+    if (isShown) this.graph.timeline.isShown = true;
   }
 
   adjust(market: Market, adjustment: Adjustment): void {
     for (const all of this.#byInterval.values()) all.get(market)?.adjust(adjustment);
+    this.graph.rebuild(market);
   }
 
   /** At the agent's own interval. */
@@ -93,7 +136,7 @@ export class Universe {
   }
 
   linesOf(market: Market): [name: string, value: number][] {
-    return this.#indicators.get(market)?.flatMap((indicator) => indicator.lines()) ?? [];
+    return this.graph.seriesOf(market).flatMap((indicator) => indicator.lines());
   }
 
   last(market: Market): Bar | undefined {
@@ -102,41 +145,58 @@ export class Universe {
 
   /** What is missing for a decision, in words; undefined if nothing is. @param ahead bars that will have come by then */
   lack(ahead = 0): string | undefined {
-    if (this.#needs.size === 0) return undefined;
-    for (const [lengthMs, needed] of this.#needs) {
-      let found = 0;
-      for (const { count } of this.#byInterval.get(lengthMs)?.values() ?? []) found = Math.max(found, count);
-      if (found >= needed) this.#needs.delete(lengthMs);
-      else if (found + (lengthMs === this.intervalMs ? ahead : 0) < needed)
-        return `expected ${needed} bars of ${intervalText(lengthMs)} at the first decision, found ${found}`;
-    }
-    return undefined;
+    const bars = this.warmUp.lackOfBars(ahead);
+    const series = bars === undefined ? this.warmUp.lackOfValues() : undefined;
+    return series === undefined ? bars : `${series} has had no value`;
   }
 
-  history(market: Market, count = this.#size, interval?: string): Bar[] {
-    const all = this.#byInterval.get(this.#lengthOf(interval));
+  history(market: Market, wanted?: number, interval?: string): Bar[] {
+    const count = wanted ?? this.#size;
+    const lengthMs = this.#lengthOf(interval);
+    const all = this.#byInterval.get(lengthMs);
     if (all === undefined) throw new TypeError(`history: ${interval} is not declared; add it to bars.intervals`);
     const series = all.get(market);
-    if (series === undefined) throw new TypeError(`history: ${this.#outside(market)}`);
+    if (series === undefined)
+      throw new TypeError(
+        `history: ${market.symbol} is not in the strategy's universe; name it in bars.watch, or declare indicators.price({ market: "${market.symbol}" }) if it is traded too`,
+      );
     if (count > this.#size)
       throw new TypeError(`history: expected at most ${this.#size} bars, found ${count}; raise bars.history`);
+    if (wanted !== undefined && wanted > series.count)
+      this.graph.onShort?.(market, `history(${wanted})`, wanted * lengthMs);
     return series.recent(count);
   }
 
   #lengthOf(interval: string | undefined): number {
-    return interval === undefined ? this.intervalMs : (parseInterval(interval) ?? NaN);
+    return interval === undefined ? this.intervalMs : (parseBarLength(interval) ?? NaN);
   }
 
-  #outside({ symbol }: Market): string {
-    return `${symbol} is not in the strategy's universe, which has several markets only with onBars`;
+  #place(indicator: DeclaredIndicator, isWatched: boolean): Placement {
+    const { place, market, needs, root } = indicator;
+    const lengthMs = this.#lengthOf(indicator.interval);
+    const bars = this.#open(place, lengthMs).get(market);
+    assert(bars !== undefined, "the market of each indicator is followed");
+    // The first longer bar may be a fragment.
+    const warmUp = Math.ceil(((needs + 1) * lengthMs) / this.intervalMs);
+    if (warmUp > PAST_BARS_MAX)
+      throw new TypeError(`${place}: expected a warm-up of at most ${PAST_BARS_MAX} bars, found ${warmUp}`);
+    if (!isWatched) this.#needBars(lengthMs, needs);
+    if (isWatched || root instanceof SampledSeries) this.warmUp.needValue(indicator, isWatched);
+    return { bars, lengthMs, isWatched };
+  }
+
+  #needBars(lengthMs: number, count: number): void {
+    const all = this.#byInterval.get(lengthMs);
+    this.warmUp.needBars(lengthMs, count, () => this.markets.flatMap((market) => all?.get(market) ?? []));
   }
 
   #open(place: string, lengthMs: number): ReadonlyMap<Market, BarSeries> {
     const known = this.#byInterval.get(lengthMs);
     if (known !== undefined) return known;
-    if (lengthMs % this.intervalMs !== 0)
+    const isMonthsOfDays = lengthMs % MONTH_MS === 0 && DAY_MS % this.intervalMs === 0;
+    if (lengthMs % this.intervalMs !== 0 && !isMonthsOfDays)
       throw new TypeError(
-        `${place}: expected a multiple of the bars' ${intervalText(this.intervalMs)}, found ${intervalText(lengthMs)}`,
+        `${place}: expected a multiple of the bars' ${barLengthText(this.intervalMs)}, found ${barLengthText(lengthMs)}`,
       );
     const all = new Map<Market, BarSeries>();
     for (const [market, base] of this.#base) {

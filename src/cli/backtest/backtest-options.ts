@@ -3,11 +3,11 @@ import { InvalidArgumentError, Option } from "commander";
 import { UserError } from "../../core/errors.ts";
 import type { BacktestSources } from "../../lab/backtest/backtest-inputs.ts";
 import type { BacktestRequest } from "../../lab/backtest/backtest-request.ts";
-import { parseBarLength } from "../../lab/backtest/instruments/market-days.ts";
 import type { BacktestSettings } from "../../lab/backtest/settings.ts";
 import { parseInterval } from "../../lab/data/bar-time.ts";
 import { collect, milliseconds, positive, wholeNumber } from "../shell/option-values.ts";
 import { usedAs } from "../shell/path-use.ts";
+import { parseBarLength } from "../../core/bar-interval.ts";
 
 /** The options that say what a backtest runs on and what it assumes. */
 export interface BacktestFlags extends Omit<BacktestRequest<string>, "columns"> {

@@ -26,6 +26,8 @@ export interface Casting {
   readonly name: string;
   readonly settings: BacktestSettings;
   readonly markets: readonly Market[];
+  /** Those, and the markets that are only watched. */
+  readonly readable: readonly Market[];
   readonly barMs: number;
   readonly traitsOf: (market: Market) => SeriesTraits;
   /** By market. */
@@ -36,7 +38,7 @@ export interface Casting {
 /** One agent for all markets if it has `onBars`, and otherwise one for each. An agent's failure ends the backtest. */
 export function backtestAgents(casting: Casting): BacktestAgent[] {
   const { markets } = casting;
-  for (const market of markets) makeReadOnly(market);
+  for (const market of casting.readable) makeReadOnly(market);
   const first = agentOf(casting, 0);
   if (first.handlers.onBars !== undefined) return [first];
   return markets.map((_, at) => (at === 0 ? first : agentOf(casting, at)));
@@ -72,7 +74,13 @@ function agentOf(casting: Casting, at: number): BacktestAgent {
     markets: offered,
     fundamental: undefined,
   };
-  const declared = new DeclaredAgent(create, setup, { guard, origin: name, isLegacy: legacyBars });
+  const declared = new DeclaredAgent(create, setup, {
+    guard,
+    origin: name,
+    isLegacy: legacyBars,
+    hasLegacySeries: settings.legacySeries === true,
+    readable: casting.readable,
+  });
   const { handlers, isOnBars, models } = declared;
   if (declared.isIdle)
     throw new UserError(`${name} would never be called: expected a handler onBar or onStart, found neither`);

@@ -13,7 +13,7 @@ import type { BacktestSettings } from "./settings.ts";
 import type { CandleTrader } from "./trader/cast-trader.ts";
 
 /** A backtest that lacks one of them was made before the rules that it turns off. */
-const BEFORE_THESE_SETTINGS = { legacyBars: true, legacyInstruments: true };
+const BEFORE_THESE_SETTINGS = { legacyBars: true, legacyInstruments: true, legacySeries: true };
 
 /** What it takes to repeat a backtest and to prove the repeat equal. */
 export interface BacktestManifest extends Pick<Manifest, "format" | "startedAt" | "versions" | "command"> {

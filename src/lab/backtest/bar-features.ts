@@ -6,6 +6,9 @@ import { FeatureStore } from "../../desk/signal/features/feature-store.ts";
 import type { TickBar } from "../../venues/bars/bar-order.ts";
 import type { Quote, Trade } from "../../agents/port.ts";
 import { Side } from "../../model/side.ts";
+import { FEATURE_KINDS } from "../../desk/signal/features/feature-kinds.ts";
+
+const OF_THE_BOOK: readonly FeatureDeclaration["kind"][] = ["spread", "microprice", "imbalance", "orderFlow"];
 
 /** `agent.desk` in a backtest, which passes on notes, but no signals. */
 export function deskOf(markets: readonly Market[], featuresOf: (market: Market) => BarFeatures): AgentDesk {
@@ -20,23 +23,37 @@ export function deskOf(markets: readonly Market[], featuresOf: (market: Market) 
   };
 }
 
+/** What a backtest has for features besides prices. */
+interface Supplies {
+  readonly hasBook: boolean;
+  /** The last rate paid. */
+  readonly fundingAt: ((nowNs: Nanos) => number | undefined) | undefined;
+  readonly notice: (text: string) => void;
+}
+
 /** One market's features, other than those that follow the agent's bars. They see a row as four quotes and one trade. */
 export class BarFeatures {
   /** Until a feature is declared, bars need not be added. */
   isUsed = false;
   readonly #store = new FeatureStore(1);
   readonly #delayBars: number;
+  readonly #supplies: Supplies;
   /** The features' values at the last closes. The agent sees the oldest. */
   readonly #values: number[][] = [];
 
-  constructor(delayBars: number) {
+  constructor(delayBars: number, supplies: Supplies) {
+    this.#supplies = supplies;
     this.#delayBars = delayBars;
   }
 
   onClose(nowNs: Nanos): void {
     const store = this.#store;
     if (this.#values.length > this.#delayBars) this.#values.shift();
-    this.#values.push(store.specs.map((_, place) => store.valueAt(0, place, nowNs)));
+    this.#values.push(
+      store.specs.map(({ kind }, place) =>
+        kind === "fundingRate" ? (this.#supplies.fundingAt?.(nowNs) ?? NaN) : store.valueAt(0, place, nowNs),
+      ),
+    );
   }
 
   add({ openNs, open, high, low, close }: TickBar, qtyLots: number): void {
@@ -89,6 +106,8 @@ export class BarFeatures {
   declareFeature(declaration: FeatureDeclaration): void {
     this.#store.declare(declaration);
     this.isUsed = true;
+    const lack = lackOf(declaration.kind, this.#supplies);
+    if (lack !== undefined) this.#supplies.notice(`the feature ${declaration.name} (${declaration.kind}) ${lack}`);
   }
 
   feature(name: string): number | undefined {
@@ -98,4 +117,11 @@ export class BarFeatures {
     const value = this.#values.at(0)?.at(place);
     return Number.isNaN(value) ? undefined : value;
   }
+}
+
+function lackOf(kind: FeatureDeclaration["kind"], { hasBook, fundingAt }: Supplies): string | undefined {
+  if (kind === "fundingRate") return fundingAt === undefined ? "has no value without --funding" : undefined;
+  if (FEATURE_KINDS[kind].reads === "statistics")
+    return "has no value in a backtest, which lacks the exchange's statistics";
+  return !hasBook && OF_THE_BOOK.includes(kind) ? "means nothing here, because the data has no order book" : undefined;
 }

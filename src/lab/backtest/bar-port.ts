@@ -11,10 +11,13 @@ import type { ExitUpdate } from "../../desk/model/position-plan.ts";
 import { leastLotsAt, onlyReduces, signOf } from "../../venues/bars/bar-order.ts";
 import type { BarCommand } from "./bar-command.ts";
 import type { BarDesk } from "./bar-desk.ts";
-import { BarFeatures } from "./bar-features.ts";
-import { isMemberAt } from "./instruments/market-terms.ts";
-import type { MarketTerms } from "./instruments/market-terms.ts";
+import type { BarFeatures } from "./bar-features.ts";
+import { isMemberAt, type MarketTerms } from "./instruments/market-terms.ts";
 import { pastBars } from "./past-bars.ts";
+import type { Funding } from "../data/bar-types.ts";
+import { WatchedBars, withSideData } from "./watched-bars.ts";
+import { fundingOf } from "./funding-by-symbol.ts";
+import { withFundingRate } from "../../agents/strategy/paid-rates.ts";
 
 /** One market of an agent, as far as the agent has been told. */
 export class Lane {
@@ -40,10 +43,10 @@ export class Lane {
   /** The part of `BarDesk.tradedUnits` that has been reported. */
   toldUnits = 0;
 
-  constructor(desk: BarDesk, terms: MarketTerms, delayBars: number) {
+  constructor(desk: BarDesk, terms: MarketTerms, features: BarFeatures) {
     this.desk = desk;
     this.terms = terms;
-    this.features = new BarFeatures(delayBars);
+    this.features = features;
   }
 
   /** Whether the first order that waits for its opening reduces the position at the market. */
@@ -92,6 +95,9 @@ export interface BarPortOptions {
   readonly startMs: number;
   readonly barMs: number;
   readonly plots: PlotPoint[];
+  readonly readable: ReadonlyMap<Market, MarketTerms>;
+  /** The rates that the agent may see. */
+  readonly funding: Funding | undefined;
   /** How often each was given. */
   readonly notices: Map<string, number>;
 }
@@ -186,17 +192,39 @@ export class BarPort implements StrategyPort {
     return lots > 0 ? leastLotsAt(desk.rules, priceTicks ?? desk.risk.closeTicks) : 1;
   }
 
-  follow({ intervalMs, count }: BarRequest, listener: BarListener): void {
-    const { startMs } = this.#options;
+  follow({ intervalMs, count, watched = [] }: BarRequest, listener: BarListener): void {
+    const { startMs, funding } = this.#options;
     const bars = this.lanes.flatMap((lane) => {
       const past = count === 0 ? [] : pastBars(lane.terms, lane.desk.market, { intervalMs, count, startMs });
       lane.lastClose = past.at(-1)?.close ?? NaN;
       if ((past.at(-1)?.closeMs ?? startMs) > startMs) lane.fragment = past.pop();
       return past.slice(-count);
     });
-    this.listener = listener;
+    const cursors = watched.map((market) => {
+      const terms = this.#termsOf(market);
+      // One more, since the last may be unfinished.
+      const past = pastBars(terms, market, { intervalMs, count: count + 1, startMs }).slice(-count - 1);
+      return new WatchedBars(market, terms, { intervalMs, fromMs: past.at(0)?.openMs ?? -Infinity });
+    });
+    const rates = new Map([...this.markets, ...watched].map((market) => [market, fundingOf(funding, market.symbol)]));
+    const hasSideData = watched.length > 0 || funding !== undefined;
+    this.listener = hasSideData
+      ? withSideData(listener, cursors, (bar) => withFundingRate(bar, rates.get(bar.market)))
+      : listener;
     this.wantsPast = count > 0;
-    listener.onPast({ bars, closeMs: startMs });
+    this.listener.onPast({ bars, closeMs: startMs });
+  }
+
+  hasBarsBefore(market: Market, timeMs: number): boolean {
+    const { bars } = this.#termsOf(market);
+    const [first] = bars.allChunks?.() ?? bars.chunks();
+    return first.openMs[0] < timeMs;
+  }
+
+  #termsOf(market: Market): MarketTerms {
+    const terms = this.#options.readable.get(market);
+    assert(terms !== undefined, "an agent reads only the markets of the stage");
+    return terms;
   }
 
   plot(name: string, timeMs: number, value: number): void {

@@ -1,5 +1,5 @@
 import { namesText } from "../../core/names-text.ts";
-import { WEEK_MS } from "../../core/bar-interval.ts";
+import { WEEK_MS, barLengthText } from "../../core/bar-interval.ts";
 import { MS_PER_DAY } from "../../runs/performance/calendar.ts";
 import type { Finding, TrackDetails, TrackRecord } from "../../runs/performance/track-record.ts";
 import { timeText } from "../data/bar-time.ts";
@@ -7,9 +7,12 @@ import type { BarFacts } from "../data/bar-types.ts";
 import { dataFindings } from "../data/data-findings.ts";
 import { TRIM_MAX } from "./bar-desk.ts";
 import { fundingOf } from "./funding-by-symbol.ts";
-import { instrumentFindings, instrumentRows, rateText } from "./instruments/describe-instruments.ts";
-import type { InstrumentSummary } from "./instruments/describe-instruments.ts";
-import { barLengthText } from "./instruments/market-days.ts";
+import {
+  instrumentFindings,
+  instrumentRows,
+  rateText,
+  type InstrumentSummary,
+} from "./instruments/describe-instruments.ts";
 import type { MarketTerms } from "./instruments/market-terms.ts";
 import type { Stage } from "./stage.ts";
 import { modelFindings } from "./model-findings.ts";
@@ -189,6 +192,7 @@ function* noticeFindings({ stage: { notices } }: Backtest): Iterable<Finding> {
 
 function checkOfNotice(text: string): string {
   if (text.startsWith("too little history")) return "history";
+  if (/indicators\.|bars\.preload|^the feature |no value/.test(text)) return "series";
   return /\b(?:stop|exits|trail|take-profit|nearest|expires)\b/.test(text) ? "exits" : "universe";
 }
 

@@ -34,6 +34,11 @@ export interface BacktestSettings {
   readonly legacyBars?: boolean | undefined;
   /** Repeats a backtest from before instruments had kinds: each is a coin in dollars, on a grid that fits the cash. */
   readonly legacyInstruments: boolean;
+  /**
+   * Repeats a backtest from before indicators were series: nothing is preloaded, `previous` is no number, `donchian` and
+   * the like ignore `source`, and the agent sees no funding rate.
+   */
+  readonly legacySeries?: boolean | undefined;
   /** What the user has stated: a file's, then each option's. */
   readonly instruments?: readonly InstrumentDescriptions[] | undefined;
   /** The account's; by default that of the instruments. */
@@ -69,6 +74,7 @@ export function settingsOf(given: GivenSettings): BacktestSettings {
     timeoutMs,
     legacyBars,
     legacyInstruments: legacyBars || given.legacyInstruments === true,
+    legacySeries: legacyBars || given.legacySeries === true,
     instruments,
     benchmark,
   };

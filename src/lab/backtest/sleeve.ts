@@ -16,10 +16,11 @@ import { fillRulesOf, marginTermsOf } from "./instruments/bar-market.ts";
 import type { MarketTerms } from "./instruments/market-terms.ts";
 import type { Rate } from "./instruments/rates.ts";
 import { DEFAULT_MODEL, planOf } from "./layers/market-layers.ts";
-import { openMarket } from "./layers/open-market.ts";
-import type { OpenMarket } from "./layers/open-market.ts";
+import { openMarket, type OpenMarket } from "./layers/open-market.ts";
 import { BarCursor } from "./play.ts";
 import type { Stage } from "./stage.ts";
+import { BarFeatures } from "./bar-features.ts";
+import { ratePaidBefore } from "../../agents/strategy/paid-rates.ts";
 
 /** One instrument of a backtest, with its agent. */
 export interface Sleeve extends OpenMarket {
@@ -107,7 +108,13 @@ function openSleeve(stage: Stage, { name, handlers, markets }: BacktestAgent, ma
     daysPerYear: calendar.periodsPerYear < 365 ? 360 : 365,
   };
   const books: BacktestBooks = new BacktestBooks({ agent: name, instrument, account, recorder, ...carry });
-  const lane = new Lane(desk, terms, delayBars);
+  const showsFunding = settings.legacySeries !== true;
+  const features = new BarFeatures(delayBars, {
+    hasBook: book !== undefined,
+    fundingAt: showsFunding && funding ? (nowNs) => ratePaidBefore(funding, originMs + nowNs / 1e6) : undefined,
+    notice: (text) => void notices.set(text, 1),
+  });
+  const lane = new Lane(desk, terms, features);
   const shared = markets.length > 1 ? first?.host : undefined;
   const onCommand = (command: BarCommand): void =>
     options.onCommand?.(
@@ -117,7 +124,22 @@ function openSleeve(stage: Stage, { name, handlers, markets }: BacktestAgent, ma
     );
   // With margins by instrument no sum of weights is too large in itself.
   const leverage = hasMarginCalls ? Infinity : settings.leverage;
-  const hosting = { name, seed, delayBars, mail, onCommand, cash, leverage, originMs, startMs, barMs, plots, notices };
+  const hosting = {
+    name,
+    seed,
+    delayBars,
+    mail,
+    onCommand,
+    cash,
+    leverage,
+    originMs,
+    startMs,
+    barMs,
+    plots,
+    notices,
+    readable: stage.readable,
+    funding: showsFunding ? options.funding : undefined,
+  };
   const parts = { bars, book, desk, books, calendar, originMs, startMs, volumeShare, handlers, hosting };
   const plan = planOf(settings.marketModel ?? DEFAULT_MODEL, parts);
   const gatherMs = barMs === bars.intervalMs ? 0 : barMs;

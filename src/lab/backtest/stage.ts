@@ -3,11 +3,10 @@ import type { DecisionEvent } from "../../agents/decision-event.ts";
 import type { HostedAgent } from "../../agents/hosted-agent.ts";
 import type { Market } from "../../agents/market.ts";
 import type { AgentFactory } from "../../agents/port.ts";
-import type { BarSettings } from "../../agents/strategy/bar-settings.ts";
+import { type BarSettings, watchedSymbols } from "../../agents/strategy/bar-settings.ts";
 import { barSettingsOf } from "../../agents/strategy/declared-agent.ts";
-import { bySymbol } from "../../agents/strategy/universe.ts";
-import type { SeriesTraits } from "../../agents/strategy/universe.ts";
-import { DAY_MS, intervalText, parseInterval } from "../../core/bar-interval.ts";
+import { bySymbol, type SeriesTraits } from "../../agents/strategy/universe.ts";
+import { DAY_MS, intervalText, parseInterval, MONTH_MS, barLengthText } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import { nearest } from "../../core/suggestion.ts";
 import type { Calendar, CalendarOptions } from "../../runs/performance/calendar.ts";
@@ -17,26 +16,23 @@ import { timeText } from "../data/bar-time.ts";
 import type { Bars, Funding } from "../data/bar-types.ts";
 import { calendarOf } from "../data/time-zones.ts";
 import type { RecordedAnswer } from "./answers.ts";
-import { backtestAgents } from "./backtest-agents.ts";
-import type { BacktestAgent, Casting } from "./backtest-agents.ts";
+import { backtestAgents, type BacktestAgent, type Casting } from "./backtest-agents.ts";
 import type { BarCommand } from "./bar-command.ts";
 import type { Verdicts } from "./bar-desk.ts";
 import { BarMail } from "./bar-mail.ts";
 import type { BarPortOptions } from "./bar-port.ts";
 import { Incidents } from "./incidents.ts";
 import { marketOfTerms } from "./instruments/bar-market.ts";
-import { barLengthText, dayNamed, MONTH_MS } from "./instruments/market-days.ts";
-import { termsOf } from "./instruments/market-terms.ts";
-import type { MarketTerms } from "./instruments/market-terms.ts";
+import { dayNamed } from "./instruments/market-days.ts";
+import { termsOf, type MarketTerms } from "./instruments/market-terms.ts";
 import { accountCurrencyOf, Rates } from "./instruments/rates.ts";
 import type { RecordedBook } from "./layers/recorded-book.ts";
-import { BarCursor } from "./play.ts";
-import type { Playback } from "./play.ts";
+import { BarCursor, type Playback } from "./play.ts";
 import { Benchmark, BENCHMARK_START } from "./portfolio/benchmark.ts";
-import { settingsOf } from "./settings.ts";
-import type { BacktestSettings, GivenSettings } from "./settings.ts";
+import { settingsOf, type BacktestSettings, type GivenSettings } from "./settings.ts";
 import { checkModelData } from "./model-findings.ts";
 import { DEFAULT_MODEL, planOf } from "./layers/market-layers.ts";
+import { checkWatchedRows } from "./watched-bars.ts";
 
 export interface BacktestOptions extends GivenSettings {
   readonly agent: AgentFactory<never>;
@@ -84,6 +80,8 @@ export interface Stage extends Playback, Pick<BarPortOptions, "plots" | "notices
   readonly barMs: number;
   readonly agents: readonly BacktestAgent[];
   readonly markets: ReadonlyMap<Market, MarketTerms>;
+  /** Those, and the instruments that a strategy can only read. */
+  readonly readable: ReadonlyMap<Market, MarketTerms>;
   readonly options: BacktestOptions;
   readonly name: string;
   readonly settings: BacktestSettings;
@@ -124,6 +122,9 @@ export function stageOf(options: BacktestOptions): Stage {
     );
   const wantsFineMoney = declared !== undefined || chosen !== undefined;
   const markets = new Map(traded.map((terms) => [marketOfTerms(terms, settings, wantsFineMoney), terms]));
+  const readable = new Map(markets);
+  for (const terms of untradedOf(all, traded, declared))
+    readable.set(marketOfTerms(terms, settings, wantsFineMoney), terms);
   const price = starts[0].chunk.open.at(starts[0].row) ?? NaN;
   const prices = chosen === undefined ? { startPrice: price } : { startPrice: BENCHMARK_START, leadPrice: price };
   const calendar = accountDaysOf(traded, settings);
@@ -136,12 +137,24 @@ export function stageOf(options: BacktestOptions): Stage {
   const barMs = barMsOf(series, settings, declared);
   const endsNs = series.map(({ lastMs, intervalMs }) => (lastMs + intervalMs - times.originMs) * 1e6);
   const traitsOf = (market: Market): SeriesTraits => {
-    const { periodOf, actions } = markets.get(market) ?? traded[0];
+    const { periodOf, actions } = readable.get(market) ?? traded[0];
     return { periodOf, isAdjusted: actions.length > 0 };
   };
   const create = options.agent as AgentFactory;
-  const casting = { create, name, settings, markets: [...markets.keys()], barMs, endsNs, traitsOf, ...times };
+  const casting = {
+    create,
+    name,
+    settings,
+    markets: [...markets.keys()],
+    readable: [...readable.keys()],
+    barMs,
+    endsNs,
+    traitsOf,
+    ...times,
+  };
   const agents = cast ? [cast(casting)] : backtestAgents(casting);
+  const watched = new Set(agents.flatMap(({ universe }) => universe?.watched ?? []));
+  for (const [market, terms] of readable) if (watched.has(market)) checkWatchedRows(terms.bars, barMs);
   const { hasTicks } = planOf(settings.marketModel ?? DEFAULT_MODEL, options);
   checkModelData(agents[0], { ticks: hasTicks, book: book !== undefined });
   return {
@@ -150,6 +163,7 @@ export function stageOf(options: BacktestOptions): Stage {
     settings,
     barMs,
     markets,
+    readable,
     rates,
     onProgress,
     ...times,
@@ -173,11 +187,31 @@ export function stageOf(options: BacktestOptions): Stage {
 
 /** A strategy gets the instruments that it names, in an order that the files have no say in. */
 function tradedOf(all: readonly MarketTerms[], declared: BarSettings | undefined): MarketTerms[] {
-  const given = all.filter(({ bars }) => bars.role === undefined);
+  const watched = watchedSymbols(declared);
+  const given = all.filter(({ bars }) => bars.role === undefined && !watched.includes(bars.symbol));
   if (declared === undefined) return given;
+  if (given.length === 0)
+    throw new UserError(
+      `--data: the strategy only watches ${namesText(watched)}: add the data of a market that it is to trade`,
+    );
   const { symbols } = declared;
   const named = Array.isArray(symbols) ? given.filter(({ bars }) => symbols.includes(bars.symbol)) : [];
   return (named.length === (symbols?.length || NaN) ? named : given).sort((a, b) => bySymbol(a.bars, b.bars));
+}
+
+/** A benchmark's file can be watched too. */
+function untradedOf(
+  all: readonly MarketTerms[],
+  traded: readonly MarketTerms[],
+  declared: BarSettings | undefined,
+): MarketTerms[] {
+  const watched = watchedSymbols(declared);
+  const seen = new Set(traded.map(({ bars }) => bars.symbol));
+  return all.filter(({ bars: { symbol, role } }) => {
+    if (seen.has(symbol) || (role !== undefined && !watched.includes(symbol))) return false;
+    seen.add(symbol);
+    return true;
+  });
 }
 
 function benchmarkOf(

@@ -6,18 +6,15 @@ import { onBarsOf } from "../../agents/strategy/declared-agent.ts";
 import { UserError } from "../../core/errors.ts";
 import { plainDecimal } from "../../core/plain-decimal.ts";
 import { nearest } from "../../core/suggestion.ts";
-import { fractionOf } from "../../model/instrument-description.ts";
-import type { InstrumentDescriptions, RateText } from "../../model/instrument-description.ts";
+import { fractionOf, type InstrumentDescriptions, type RateText } from "../../model/instrument-description.ts";
 import { QUEUE_MODELS } from "../../venues/ticks/queue-models.ts";
 import type { DataSource, DataSources } from "../backtest/backtest-data.ts";
-import { loadInputs } from "../backtest/backtest-inputs.ts";
-import type { BacktestInputs } from "../backtest/backtest-inputs.ts";
+import { loadInputs, type BacktestInputs } from "../backtest/backtest-inputs.ts";
 import { settleRequest } from "../backtest/backtest-request.ts";
-import { parseBarLength } from "../backtest/instruments/market-days.ts";
-import { DEFAULT_MODEL, MARKET_LAYERS } from "../backtest/layers/market-layers.ts";
-import type { MarketLayer, MarketModel } from "../backtest/layers/market-layers.ts";
+import { DEFAULT_MODEL, MARKET_LAYERS, type MarketLayer, type MarketModel } from "../backtest/layers/market-layers.ts";
 import type { BacktestSettings } from "../backtest/settings.ts";
 import type { BarArrays } from "../data/bars-of-arrays.ts";
+import { parseBarLength } from "../../core/bar-interval.ts";
 
 /** A fraction such as 0.0005, or text such as "0.05%" or "5bp". */
 export type Rate = number | Exclude<RateText, 0>;

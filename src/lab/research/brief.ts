@@ -1,6 +1,5 @@
-import { probe } from "../../agents/strategy/indicators/declared-indicator.ts";
-import { INDICATORS } from "../../agents/strategy/indicators/indicator-table.ts";
-import type { IndicatorKind } from "../../agents/strategy/indicators/indicator-table.ts";
+import { probe } from "../../agents/strategy/indicators/formula-indicator.ts";
+import { INDICATORS, type IndicatorKind } from "../../agents/strategy/indicators/indicator-table.ts";
 import { intervalText } from "../../core/bar-interval.ts";
 import { percentText } from "../../runs/performance/figure-text.ts";
 import { feesOf } from "../backtest/instruments/bar-market.ts";
@@ -53,7 +52,7 @@ history(market, count) -> bars, oldest first; trades(market, count) -> closed { 
 buy and sell(market, { one of qty | value | equity: "20%" | risk: "1%" (lost at the stop), price (a limit), expireAfter: "3d", exits, tag }) -> id;
 cancel(market, id), cancelAll(market), close(market, { share }), setExits(market, exits), target({ [symbol]: shareOfEquity }, { tolerance }), plot(name, value). Negative holdings and shares are short.
 exits, all optional: { stopPrice | stopLoss: "2%", profitPrice | takeProfit: "4%" | targets: [{ at: "2%", share: 0.5, thenStop: "entry" }], trail: "1%", trailAfter: "2%", holdMax: "5d" }.
-Declare indicators before you return the handler. Each has .value, .previous.value and .isReady, includes the present bar, and takes { market, interval, source } last:
+Declare indicators before you return the handler. Each has .value, .ago(n).value, .isReady, .line(name), and .crossedAbove(x) and .crossedBelow(x) for a series or a fixed number. It includes the present bar, and takes { market, interval, source } last, where source may be another indicator or indicators.series(name, (bar) => number):
 ${indicators.join(", ")}.
 
 Refused: other imports or exports, var, class, this, try, async, generators, getters, regular expressions, in, instanceof, local time, and all globals but these:

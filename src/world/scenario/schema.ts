@@ -240,6 +240,13 @@ const agentGroup = z
       .boolean()
       .default(false)
       .describe("Bars as in version 0.1: from the trades received, without a date or a past"),
+    // Older stored scenarios lack the field, which counts as true.
+    legacySeries: z
+      .boolean()
+      .default(false)
+      .describe(
+        "Indicators as before they were series: nothing is preloaded, `previous` is no number, and `donchian` and the like ignore `source`",
+      ),
     callsPerSecondMax: z
       .int()
       .min(1)

@@ -3,7 +3,7 @@
 import math
 from collections.abc import Mapping, Sequence
 from random import Random
-from typing import Any, ClassVar, Literal
+from typing import Any, ClassVar, Literal, SupportsFloat
 
 from .indicator import number
 from .indicators import Indicators
@@ -239,7 +239,7 @@ class Strategy:
         by_symbol = {symbol_of(market): weight for market, weight in weights.items()}
         self._engine_link.command("target", by_symbol, fields(tolerance=tolerance, late=late, tag=tag))
 
-    def plot(self, name: str, value: float) -> None:
+    def plot(self, name: str, value: SupportsFloat) -> None:
         """Record a value at this close, for charts. NaN leaves a gap."""
         self._engine_link.check_turn()
         self._engine_link.plots.append((name, float(value) if math.isfinite(value) else None))

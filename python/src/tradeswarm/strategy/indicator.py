@@ -1,73 +1,103 @@
-"""Indicators are declared here and computed by the engine."""
+"""Series are declared here and computed by the engine."""
+
+from __future__ import annotations
 
 import math
 import traceback
-from typing import Any, Literal, TypedDict
+from collections.abc import Callable, Mapping, Sequence
+from typing import TYPE_CHECKING, Any, Literal, SupportsFloat, TypedDict
 
-from .pipe import camel, fields
-from .values import Market
+from .pipe import fields
+from .series import Column, Indicator, Lines, number
+from .values import Bar, Market
+
+if TYPE_CHECKING:
+    from typing_extensions import Unpack
+
+__all__ = ["Declarations", "Indicator", "IndicatorOptions", "Lines", "number"]
+
+SeriesFunction = Callable[[Bar], SupportsFloat | None]
 
 
-class IndicatorOptions(TypedDict, total=False):
+class SeriesOptions(TypedDict, total=False):
     market: Market | str
     interval: str
-    source: Literal["open", "high", "low", "close", "volume"]
 
 
-class Lines:
-    """`value`, and any other lines such as `upper` or `histogram`. All are NaN until the indicator is ready."""
-
-    value = math.nan
-
-    def __getattr__(self, line: str) -> float:
-        lines: dict[str, float] = vars(self)
-        if camel(line) in lines:
-            return lines[camel(line)]
-        raise AttributeError(f"the indicator has no line {line}; it has {', '.join(lines)}")
+class IndicatorOptions(SeriesOptions, total=False):
+    source: Literal["open", "high", "low", "close", "volume", "hl2", "hlc3", "ohlc4"] | Indicator
+    sample: bool
 
 
-class Indicator(Lines):
-    """Its lines at the last closed bar, and in `previous` at the one before."""
-
-    def __init__(self) -> None:
-        self.is_ready = False
-        self.previous = Lines()
+class ColumnOptions(SeriesOptions, total=False):
+    stale_after: str
 
 
 class Declarations:
-    """Collects a strategy's indicators, and hands them their values."""
+    """Collects a strategy's series, and hands them their values."""
 
-    def __init__(self) -> None:
+    def __init__(self, call: Callable[..., Any]) -> None:
+        self._call = call
         self._declared: list[dict[str, object]] = []
-        self._indicators: list[Indicator] = []
+        self._functions: dict[int, SeriesFunction] = {}
+        self._is_computing = False
         self._lines: list[list[str]] | None = None
+        self._ready: set[int] = set()
+        self._sent: list[list[Lines]] = []
+        """Of each series: its lines at the last bar, and at the one before."""
 
-    def _declare(self, name: str, given: list[float], options: IndicatorOptions) -> Indicator:
+    def series(self, name: str, compute: SeriesFunction, **options: Unpack[SeriesOptions]) -> Indicator:
+        """A series from a function of each bar, which may read the series declared before it."""
+        if not callable(compute):
+            raise TypeError(f"indicators.series: expected a function of the bar, found {compute!r}")
+        series = self._declare("series", [name], options)
+        self._functions[series._at] = compute
+        return series
+
+    def column(self, name: str, **options: Unpack[ColumnOptions]) -> Column:
+        """A further column of the candles or of `extra_data`, as it was known at each close."""
+        return Column(self, self._declare("column", [name], options)._at)
+
+    def funding_rate(self, **options: Unpack[SeriesOptions]) -> Indicator:
+        """The last funding rate paid before each close."""
+        return self._declare("fundingRate", [], options)
+
+    def _declare(self, name: str, given: Sequence[float | str], options: Mapping[str, object]) -> Indicator:
         if self._lines is not None:
             raise RuntimeError("declare indicators in __init__, not in a handler")
-        if isinstance(market := options.get("market"), Market):
-            options["market"] = market.symbol
+        if any(isinstance(each, Indicator) for each in given):
+            raise TypeError("give a series as the source, as in sma(9, source=rsi)")
+        sent = dict(options)
+        if isinstance(market := sent.get("market"), Market):
+            sent["market"] = market.symbol
+        if isinstance(source := sent.get("source"), Indicator):
+            sent["source"] = source._name
+        elif isinstance(source, float | Lines):
+            raise TypeError("source: expected a series, found a number; calculate with indicators.series")
         caller = traceback.extract_stack(limit=3)[0]
         place = f"{caller.filename}, line {caller.lineno}"
-        self._declared.append({"name": name, "given": given, "options": fields(**options), "place": place})
-        self._indicators.append(Indicator())
-        return self._indicators[-1]
+        self._declared.append({"name": name, "given": given, "options": fields(**sent), "place": place})
+        self._sent.append([Lines(), Lines()])
+        return Indicator(self, len(self._declared) - 1)
 
     def _start(self, lines: list[list[str]]) -> None:
         self._lines = lines
-        for indicator, names in zip(self._indicators, lines, strict=True):
-            for each in (indicator, indicator.previous):
-                vars(each).update(dict.fromkeys(names, math.nan))
+        self._sent = [2 * [Lines(dict.fromkeys(names, math.nan))] for names in lines]
 
     def _update(self, rows: list[Any]) -> None:
         assert self._lines is not None
-        for at, present, previous in rows:
-            indicator = self._indicators[at]
-            indicator.is_ready, indicator.previous = True, Lines()
-            vars(indicator).update(zip(self._lines[at], map(number, present), strict=True))
-            vars(indicator.previous).update(zip(self._lines[at], map(number, previous), strict=True))
+        for at, *points in rows:
+            self._ready.add(at)
+            self._sent[at] = [Lines(dict(zip(self._lines[at], map(number, each), strict=True))) for each in points]
 
-
-def number(value: float | None) -> float:
-    """JSON has no NaN, and writes 100.0 as 100."""
-    return math.nan if value is None else float(value)
+    def _compute(self, at: int, bar: Bar) -> float | None:
+        self._is_computing = True
+        try:
+            result = self._functions[at](bar)
+            value = math.nan if result is None else float(result)
+        except ZeroDivisionError:
+            # As in TypeScript and pandas, a bar without a range has no value and does not end the run.
+            return None
+        finally:
+            self._is_computing = False
+        return value if math.isfinite(value) else None

@@ -13,6 +13,14 @@ if TYPE_CHECKING:
 class Indicators(Declarations):
     """Each method declares an indicator. Call them in a strategy's `__init__`."""
 
+    def price(self, **options: Unpack[IndicatorOptions]) -> Indicator:
+        """The close, or another source, as a series."""
+        return self._declare("price", [], options)
+
+    def heikin_ashi(self, **options: Unpack[IndicatorOptions]) -> Indicator:
+        """Heikin-Ashi candles."""
+        return self._declare("heikinAshi", [], options)
+
     def sma(self, length: int = 20, **options: Unpack[IndicatorOptions]) -> Indicator:
         """Simple moving average."""
         return self._declare("sma", [length], options)

@@ -19,7 +19,7 @@ class Link:
         self.name: str = setup["name"]
         self.markets = tuple(Market(*row) for row in setup["markets"])
         self.market: Market = self.markets[setup["market"]]
-        self.indicators = Indicators()
+        self.indicators = Indicators(self.call)
         self.state: dict[str, Any] = {}
         self.plots: list[tuple[str, float | None]] = []
         self.streams: dict[str, Random] = {}
@@ -34,6 +34,8 @@ class Link:
         return self._event
 
     def check_turn(self) -> None:
+        if self.indicators._is_computing:
+            raise RuntimeError("the function of a series can read only its bar and other series")
         if self._event is None:
             raise RuntimeError("the account, state and models are there only in handlers: use on_start, not __init__")
 
@@ -65,7 +67,8 @@ class Link:
         return reply
 
     def call(self, name: str, *given: object) -> Any:
-        self.check_turn()
+        if name != "series" or not self.indicators._is_computing:
+            self.check_turn()
         if not self._pipe.is_mine:
             raise RuntimeError("call the engine from the handler's own thread")
         for each in given:
@@ -99,9 +102,13 @@ class Link:
                 return bars[len(bars) - page["count"] :]
 
     def bar(self, row: list[Any]) -> Bar:
-        market, open_ms, close_ms, *amounts, adjustment = row
+        market, open_ms, close_ms, *amounts, adjustment = row[:9]
         adjustment = adjustment and Adjustment(*(adjustment[name] for name in Adjustment._fields))
-        return Bar._make((self.markets[market], open_ms, close_ms, *map(float, amounts), adjustment))
+        market = self.markets[market] if isinstance(market, int) else Market(*market)
+        bar = Bar._make((market, open_ms, close_ms, *map(float, amounts), adjustment))
+        if len(row) > 9:
+            bar.funding_rate = float(row[9])
+        return bar
 
     def report(self, kind: type[_Report], given: dict[str, Any]) -> _Report:
         given["market"] = self.markets[given["market"]]

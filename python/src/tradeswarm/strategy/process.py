@@ -37,6 +37,9 @@ def serve(path: str) -> None:
             if request["kind"] == "make":
                 made.append(_make(kind, Link(pipe, request), request["parameters"]))
                 pipe.send({"instance": len(made) - 1, "indicators": made[-1]._engine_link.indicators._declared})
+            elif request["kind"] == "series":
+                link = made[request["instance"]]._engine_link
+                pipe.send({"computed": link.indicators._compute(request["at"], link.bar(request["bar"]))})
             else:
                 pipe.send({} if request["kind"] == "ping" else _handle(made[request["instance"]], request))
     except Exception as error:

@@ -23,6 +23,8 @@ class Bars:
     intervals: Sequence[str] | None = None
     symbols: Sequence[str] | None = None
     state_version: int | None = None
+    watch: Sequence[str] | None = None
+    preload: int | None = None
 
 
 class _TargetLevel(TypedDict):
@@ -81,7 +83,7 @@ class Adjustment(NamedTuple):
     split: float
 
 
-class Bar(NamedTuple):
+class _BarTuple(NamedTuple):
     market: Market
     open_ms: int
     close_ms: int
@@ -91,6 +93,11 @@ class Bar(NamedTuple):
     close: float
     volume: float
     adjustment: Adjustment | None
+
+
+class Bar(_BarTuple):
+    funding_rate: float | None = None
+    """The last funding rate paid before the close. It is not among the items of the tuple."""
 
     @property
     def close_time(self) -> datetime:

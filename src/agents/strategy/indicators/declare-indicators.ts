@@ -1,75 +1,213 @@
 import { marketNamed } from "../../guard/market-of.ts";
-import { check, fields, isObject, numberThat, oneOf, optional } from "../../guard/shape.ts";
+import {
+  check,
+  fields,
+  isObject,
+  numberThat,
+  oneOf,
+  optional,
+  type Shape,
+  mismatch,
+  valueThat,
+} from "../../guard/shape.ts";
 import type { Market } from "../../market.ts";
 import type { AgentSetup } from "../../port.ts";
-import { INTERVAL } from "../bar-settings.ts";
-import { DeclaredIndicator } from "./declared-indicator.ts";
-import { INDICATORS } from "./indicator-table.ts";
-import type { IndicatorKind } from "./indicator-table.ts";
+import type { DeclaredIndicator } from "./declared-indicator.ts";
+import { type Declaration } from "./declared-indicator.ts";
+import { INDICATORS, type IndicatorKind } from "./indicator-table.ts";
+import { BAR_SOURCES, type BarSource, ignoresPrice, priceInput, seriesInput } from "./sources.ts";
+import { ColumnIndicator, SampledSeries } from "./sampled-series.ts";
+import type {
+  ColumnOptions,
+  IndicatorName,
+  IndicatorOptions,
+  Indicators,
+  SeriesFunction,
+  SeriesOptions,
+} from "./series-types.ts";
+import { FormulaIndicator } from "./formula-indicator.ts";
+import { LONGER_INTERVAL, absentMarketText } from "../bar-settings.ts";
+import { SeriesView } from "./series-view.ts";
+import { Timeline } from "./series-values.ts";
+import { parseBarLength } from "../../../core/bar-interval.ts";
 
-const SOURCES = ["open", "high", "low", "close", "volume"] as const;
+export type { Indicator, IndicatorOptions, Indicators } from "./series-types.ts";
+
 const LENGTH_MAX = 10_000;
-
-export interface IndicatorOptions {
-  /** The setup's `market` by default. */
-  readonly market?: Market | string;
-  /** A multiple of the strategy's interval. The value changes when such a bar closes. */
-  readonly interval?: string;
-  /** For indicators of one series; the close by default. */
-  readonly source?: (typeof SOURCES)[number];
-}
-
-/** Its lines at the last closed bar, and at the one before. All are NaN until it is ready. */
-export type Indicator<Lines = { value: number }> = Readonly<Lines & { isReady: boolean; previous: Readonly<Lines> }>;
-
-/** Each call takes the indicator's parameters, as far as they differ from the defaults, and then options. */
-export type Indicators = {
-  readonly [Name in keyof typeof INDICATORS]: (
-    ...parameters: number[] | [...number[], IndicatorOptions]
-  ) => (typeof INDICATORS)[Name] extends IndicatorKind<infer Lines extends object> ? Indicator<Lines> : Indicator;
-};
+const WITH_DEVIATION: readonly IndicatorName[] = ["stdDev", "zScore", "volatility", "bollinger"];
 
 const LENGTH = numberThat(
   `a whole number from 1 to ${LENGTH_MAX}`,
   (n) => Number.isInteger(n) && n >= 1 && n <= LENGTH_MAX,
 );
 const FACTOR = numberThat("a number above 0, at most 1000", (factor) => factor > 0 && factor <= 1_000);
+const NAME = valueThat("a name of up to 200 characters", (name) => typeof name === "string" && /^.{1,200}$/.test(name));
+const FUNCTION = valueThat("a function of the bar", (compute) => typeof compute === "function");
+const SOURCE: Shape = (source) => {
+  if (typeof source === "string") return oneOf(Object.keys(BAR_SOURCES))(source);
+  if (source instanceof SeriesView) return undefined;
+  return mismatch(
+    'a name such as "hlc3", or a series such as rsi, macd.line("signal") or indicators.series(…)',
+    source,
+  );
+};
+const ON_BARS = { market: () => undefined, interval: LONGER_INTERVAL };
+const SERIES_OPTIONS = fields<SeriesOptions>(ON_BARS);
+const COLUMN_OPTIONS = fields<ColumnOptions>({ ...ON_BARS, staleAfter: LONGER_INTERVAL });
 const OPTIONS = fields<IndicatorOptions>({
-  market: () => undefined,
-  interval: INTERVAL,
-  source: optional(oneOf(SOURCES)),
+  ...ON_BARS,
+  source: optional(SOURCE),
+  sample: optional(valueThat("true or false", (sample) => typeof sample === "boolean")),
 });
 
+/** `markets` are all that can be read. */
+interface Surroundings extends Pick<AgentSetup, "market" | "markets"> {
+  /** See `legacySeries` among a backtest's settings. */
+  readonly isLegacy?: boolean;
+}
+
 /** `setup.indicators`. It adds to a list, which is frozen once the agent has been made. */
-export function indicatorsInto(
-  declared: DeclaredIndicator[],
-  setup: Pick<AgentSetup, "market" | "markets">,
-): Indicators {
-  const declare = (place: string, kind: IndicatorKind, given: unknown[]): object => {
-    if (Object.isFrozen(declared)) throw new TypeError(`${place}: declare it when the agent is made, not in a handler`);
+export function indicatorsInto(declared: DeclaredIndicator[], setup: Surroundings): Indicators {
+  const declarer = new Declarer(declared, setup);
+  const calls = [...Object.keys(INDICATORS), "series", "column", "fundingRate"].map((name) => {
+    const call = (...given: unknown[]): SeriesView => {
+      try {
+        return declarer.declare(name as keyof Indicators, given).view;
+      } catch (error) {
+        // Of the stack, only the strategy's own line helps.
+        if (!(error instanceof TypeError)) throw error;
+        Error.captureStackTrace(error, call);
+        error.stack = `${error.message}${/\n +at .*/.exec(error.stack ?? "")?.[0] ?? ""}`;
+        throw error;
+      }
+    };
+    return [name, call];
+  });
+  return Object.fromEntries(calls) as Indicators;
+}
+
+class Declarer {
+  readonly #declared: DeclaredIndicator[];
+  readonly #setup: Surroundings;
+
+  constructor(declared: DeclaredIndicator[], setup: Surroundings) {
+    this.#declared = declared;
+    this.#setup = setup;
+  }
+
+  declare(name: keyof Indicators, given: unknown[]): DeclaredIndicator {
+    const place = `indicators.${name}`;
+    if (Object.isFrozen(this.#declared))
+      throw new TypeError(`${place}: declare it when the agent is made, not in a handler`);
+    if (name === "series") return this.#add(this.#function(place, given));
+    if (name === "column") return this.#add(this.#column(place, given));
+    if (name === "fundingRate") return this.#add(this.#fundingRate(place, given));
+    return this.#add(this.#formula(place, name, given));
+  }
+
+  #add(indicator: DeclaredIndicator): DeclaredIndicator {
+    this.#declared.push(indicator);
+    return indicator;
+  }
+
+  #function(place: string, [name, compute, options = {}]: unknown[]): DeclaredIndicator {
+    check(`${place}: name`, NAME, name);
+    check(`${place}: ${name as string}`, FUNCTION, compute);
+    check(`${place}: options`, SERIES_OPTIONS, options);
+    return new SampledSeries(
+      this.#declaration(place, name as string, options as SeriesOptions),
+      compute as SeriesFunction,
+    );
+  }
+
+  #column(place: string, [name, given = {}]: unknown[]): DeclaredIndicator {
+    check(`${place}: name`, NAME, name);
+    check(`${place}: options`, COLUMN_OPTIONS, given);
+    const options = given as ColumnOptions;
+    const declaration = this.#declaration(place, name as string, options);
+    const staleAfterMs = parseBarLength(options.staleAfter ?? "");
+    return new ColumnIndicator(declaration, { name: name as string, market: declaration.market, staleAfterMs });
+  }
+
+  #fundingRate(place: string, [options = {}]: unknown[]): DeclaredIndicator {
+    check(`${place}: options`, SERIES_OPTIONS, options);
+    const declaration = this.#declaration(place, "fundingRate", options as SeriesOptions);
+    return new SampledSeries(declaration, (bar) => bar.fundingRate, false);
+  }
+
+  #formula(place: string, name: IndicatorName, given: unknown[]): DeclaredIndicator {
+    if (given.some((each) => each instanceof SeriesView))
+      throw new TypeError(`${place}: give a series among the options, as in { source: rsi }`);
     const options = (isObject(given.at(-1)) ? given.pop() : {}) as IndicatorOptions;
     check(`${place}: options`, OPTIONS, options);
-    const { market = setup.market, interval, source = "close" } = options;
+    if (options.sample !== undefined && !WITH_DEVIATION.includes(name))
+      throw new TypeError(`${place}: options.sample: only ${WITH_DEVIATION.join(", ")} take it`);
+
+    const kind: IndicatorKind = INDICATORS[name];
     const parameters = parametersOf(place, kind, given);
-    const terms = [...parameters, interval ?? [], options.source ?? []].flat();
-    const title = `${place.replace("indicators.", "")}(${terms.join(", ")})`;
-    const indicator = new DeclaredIndicator({
+    const source = options.source as BarSource | SeriesView | undefined;
+    const sourceName = source instanceof SeriesView ? SeriesView.valuesOf(source).title : source;
+    const title = `${name}(${[...parameters, options.interval ?? [], sourceName ?? []].flat().join(", ")})`;
+    if (options.sample === true) parameters.push(1);
+
+    if (source instanceof SeriesView) {
+      const { parent, view } = this.#sourceFor(place, source, options);
+      const input = seriesInput(name, view);
+      const indicator = new FormulaIndicator(this.#declaration(place, title, parent), { kind, parameters, input });
+      parent.feed(indicator);
+      return indicator;
+    }
+    const declaration = this.#declaration(place, title, options);
+    const isIgnored = source !== undefined && ignoresPrice(name, declaration.isLegacy);
+    if (isIgnored)
+      declaration.timeline.warn(`the source ${source} is ignored by ${place}, which takes all prices of a bar`);
+    const input = source === undefined || isIgnored ? undefined : priceInput(name, source);
+    return new FormulaIndicator(declaration, { kind, parameters, input });
+  }
+
+  /** A source with other bars than the options name is read whenever one of those closes. */
+  #sourceFor(place: string, view: SeriesView, options: SeriesOptions): { parent: DeclaredIndicator; view: SeriesView } {
+    const parent = this.#declared.findLast(({ values }) => values === SeriesView.valuesOf(view));
+    if (parent === undefined) throw new TypeError(`${place}: options.source: that series belongs to another agent`);
+    const { market = parent.market, interval = parent.interval } = options;
+    const declaration = this.#declaration(place, `${parent.values.title} at ${interval ?? "each close"}`, {
+      market,
+      interval,
+    });
+    if (declaration.market === parent.market && interval === parent.interval) return { parent, view };
+    const sampled = this.#add(new SampledSeries(declaration, () => view.value));
+    return { parent: sampled, view: sampled.view };
+  }
+
+  #declaration(
+    place: string,
+    title: string,
+    bars: { market?: Market | string; interval?: string | undefined },
+  ): Declaration {
+    const { market, markets, isLegacy = false } = this.#setup;
+    return {
       place,
       title,
-      kind,
-      parameters,
-      source,
-      interval,
-      market: marketNamed(place, market, setup.markets),
-    });
-    declared.push(indicator);
-    return indicator.view;
-  };
-  const calls = Object.entries<IndicatorKind>(INDICATORS).map(([name, kind]) => [
-    name,
-    (...given: unknown[]) => declare(`indicators.${name}`, kind, given),
-  ]);
-  return Object.fromEntries(calls) as Indicators;
+      market: bars.market === undefined ? market : readableMarket(place, bars.market, markets),
+      interval: bars.interval,
+      timeline: this.#declared.at(0)?.values.timeline ?? new Timeline(),
+      isLegacy,
+    };
+  }
+}
+
+/** The nearest symbol is not suggested, because to read another market would change the strategy. */
+function readableMarket(place: string, given: Market | string, markets: readonly Market[]): Market {
+  try {
+    return marketNamed(place, given, markets);
+  } catch (error) {
+    const symbols = markets.map(({ symbol }) => symbol);
+    if (typeof given !== "string" || symbols.includes(given)) throw error;
+    throw new TypeError(
+      `${place}: market: ${absentMarketText(given, symbols)}, and name it in bars.watch unless it is to be traded`,
+      { cause: error },
+    );
+  }
 }
 
 function parametersOf(place: string, { defaults }: IndicatorKind, given: readonly unknown[]): number[] {

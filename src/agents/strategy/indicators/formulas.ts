@@ -1,6 +1,5 @@
 import type { Bar } from "../../bar.ts";
-import type { Stream } from "./streams.ts";
-import { ago, chain, change, ema, highest, lowest, ratio, skip, sma, sum, wilder } from "./streams.ts";
+import { type Stream, ago, chain, change, ema, highest, lowest, ratio, skip, sma, sum, wilder } from "./streams.ts";
 
 /** Takes the next bar, and its close or whatever other source was chosen. */
 export type Formula<Result = number> = (source: number, bar: Bar) => Result;
@@ -163,5 +162,15 @@ export function ichimoku(short: number, medium: number, long: number): Lines<"ba
   return (source, bar) => {
     const [value, base, slow] = channels.map((each) => each(source, bar).value);
     return { value, base, spanA: earlierA((value + base) / 2), spanB: earlierB(slow) };
+  };
+}
+
+export function heikinAshi(): Lines<"open" | "high" | "low" | "close"> {
+  let nextOpen: number | undefined;
+  return (_, bar) => {
+    const open = nextOpen ?? (bar.open + bar.close) / 2;
+    const close = (bar.open + bar.high + bar.low + bar.close) / 4;
+    nextOpen = (open + close) / 2;
+    return { value: close, open, high: Math.max(bar.high, open), low: Math.min(bar.low, open), close };
   };
 }

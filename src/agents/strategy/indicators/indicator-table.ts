@@ -1,8 +1,19 @@
-import type { Formula, Lines } from "./formulas.ts";
-import * as formulas from "./formulas.ts";
-import { atr, bands, channel, combined, cumulative, moneyFlow, perVolume, stochastic, typical } from "./formulas.ts";
-import * as streams from "./streams.ts";
+import {
+  type Formula,
+  type Lines,
+  atr,
+  bands,
+  channel,
+  combined,
+  cumulative,
+  moneyFlow,
+  perVolume,
+  stochastic,
+  typical,
+} from "./formulas.ts";
 import { chain, change, deviation, ema, emaCascade, ratio, roc, rsi, slope, sma, wma } from "./streams.ts";
+import * as formulas from "./formulas.ts";
+import * as streams from "./streams.ts";
 
 export interface IndicatorKind<Result = number | Readonly<Record<string, number>>> {
   readonly meaning: string;
@@ -24,6 +35,8 @@ const [recent, fading, total] = [kindWith("window"), kindWith("fading"), kindWit
 
 /** Every indicator. The calls, their types and the table in the docs are made from it. */
 export const INDICATORS = {
+  price: recent("The close, or another source, as a series", {}, (): Formula => (source) => source),
+  heikinAshi: fading("Heikin-Ashi candles", {}, formulas.heikinAshi),
   sma: recent("Simple moving average", { length: 20 }, sma),
   ema: fading("Exponential moving average", { length: 20 }, ema),
   rma: fading("Wilder's moving average", { length: 14 }, streams.wilder),
@@ -99,9 +112,13 @@ export const INDICATORS = {
     combined(atr(n), (_, { close }) => close / 100, ratio),
   ),
   stdDev: recent("Standard deviation, divided by n", { length: 20 }, deviation),
-  zScore: recent("Standard deviations from the mean", { length: 20 }, (n) => scoreOf(sma(n), deviation(n))),
-  volatility: recent("Standard deviation of changes in per cent", { length: 20 }, (n) => chain(roc(1), deviation(n))),
-  bollinger: recent("SMA and standard deviations", { length: 20, factor: 2 }, (n, k) => bands(sma(n), deviation(n), k)),
+  zScore: recent("Standard deviations from the mean", { length: 20 }, (n, less) => scoreOf(sma(n), deviation(n, less))),
+  volatility: recent("Standard deviation of changes in per cent", { length: 20 }, (n, less) =>
+    chain(roc(1), deviation(n, less)),
+  ),
+  bollinger: recent("SMA and standard deviations", { length: 20, factor: 2 }, (n, k, less) =>
+    bands(sma(n), deviation(n, less), k),
+  ),
   keltner: fading("EMA and ATRs", { length: 20, factor: 2, atr: 10 }, (n, k, range) => bands(ema(n), atr(range), k)),
   donchian: recent("Highest high, lowest low and their middle", { length: 20 }, channel),
   mfi: recent("Money flow index", { length: 14 }, formulas.mfi),

@@ -66,11 +66,15 @@ export const ema = (length: number): Stream => smoothed(length, 2 / (length + 1)
 export const wilder = (length: number): Stream => smoothed(length, 1 / length);
 export const highest = (length: number): Stream => windowed(length, (values) => values[extremeAt(values, 1)]);
 export const lowest = (length: number): Stream => windowed(length, (values) => values[extremeAt(values, -1)]);
-export const deviation = (length: number): Stream =>
-  chain(
+
+/** @param less 1 divides by one less than the length, as for a sample */
+export function deviation(length: number, less = 0): Stream {
+  const scale = ratio(length, length - less);
+  return chain(
     moment(length, (distance) => distance * distance),
-    Math.sqrt,
+    (variance) => Math.sqrt(scale * variance),
   );
+}
 
 export function wma(length: number): Stream {
   const weights = (length * (length + 1)) / 2;

@@ -4,6 +4,7 @@ import { marketNamed } from "../../guard/market-of.ts";
 import type { Market } from "../../market.ts";
 import type { Model } from "../../models/with-models.ts";
 import type { RunningAgent } from "../../port.ts";
+import { marketRow } from "./remote-protocol.ts";
 
 /** Keeps a page well below the size of a question. */
 const PAGE_BARS = 4_000;
@@ -43,8 +44,7 @@ export function remoteCalls(markets: readonly Market[], places: ReadonlyMap<Mark
         .filter(({ market }) => places.has(market))
         .map((order) => Object.assign({}, order, { market: places.get(order.market) })),
     history: (agent, symbol: string, { count, ...options }: { count?: number; interval?: string }) => {
-      const market = marketNamed("history", symbol, markets);
-      const [key, bars] = [`${symbol} ${options.interval}`, agent.history(market, count, options)];
+      const [key, bars] = [`${symbol} ${options.interval}`, agent.history(symbol, count, options)];
       const known = sent.get(key) ?? { last: undefined, count: 0 };
       const shared = bars.findLastIndex((bar) => bar === known.last) + 1;
       const from = shared <= known.count ? shared : 0;
@@ -71,9 +71,12 @@ export function modelCalls(models: Readonly<Record<string, Model>>): Calls {
   };
 }
 
+/** A market that is only watched has no place, and is spelt out. */
 export function barRow(bar: Bar, places: ReadonlyMap<Market, number>): unknown[] {
   const { market, openMs, closeMs, open, high, low, close, volume, adjustment = null } = bar;
-  return [places.get(market), openMs, closeMs, open, high, low, close, volume, adjustment];
+  const row = [places.get(market) ?? marketRow(market), openMs, closeMs, open, high, low, close, volume, adjustment];
+  if (bar.fundingRate !== undefined) row.push(bar.fundingRate);
+  return row;
 }
 
 /** The row of a flat holding ends early, since each bar carries one. */

@@ -7,12 +7,13 @@ import type { AgentFactory, AgentSetup } from "../../port.ts";
 import type { BarSettings } from "../bar-settings.ts";
 import type { Indicators } from "../indicators/declare-indicators.ts";
 import { priceOf, qtyOf } from "../plain-numbers.ts";
+import type { Market } from "../../market.ts";
 
 /** Replies are stored in journals and tapes. */
 const VERSION = 1;
 
 export interface RemoteRequest {
-  readonly kind: "load" | "make" | "event" | "result" | "ping";
+  readonly kind: "load" | "make" | "event" | "series" | "result" | "ping";
   readonly [field: string]: unknown;
 }
 
@@ -37,11 +38,13 @@ export interface Loaded {
 /** The reply to `make`. */
 export interface Made {
   readonly instance: number;
-  readonly indicators: readonly { name: keyof Indicators; given: number[]; options: object; place: string }[];
+  readonly indicators: readonly { name: keyof Indicators; given: unknown[]; options: object; place: string }[];
 }
 
-/** The reply to `event` and `result`. */
+/** The reply to `event`, `series` and `result`. */
 export interface Progress {
+  /** What the function of a series has returned. */
+  readonly computed?: number | null;
   readonly call?: readonly [name: string, ...given: never[]];
   /** As JSON, if it has changed. */
   readonly state?: string;
@@ -77,9 +80,16 @@ export function soundReply(reply: unknown): unknown {
 }
 
 export function makeRequest({ name, parameters, market, markets }: AgentSetup): RemoteRequest {
-  const rows = markets.map((each) => {
-    const { base, quote, multiplier = 1 } = each.instrument;
-    return [each.symbol, each.venue, base, quote, priceOf(each, 1), qtyOf(each, 1), multiplier];
-  });
-  return { kind: "make", name, parameters, market: markets.indexOf(market), markets: rows };
+  return {
+    kind: "make",
+    name,
+    parameters,
+    market: markets.indexOf(market),
+    markets: markets.map((each) => marketRow(each)),
+  };
+}
+
+export function marketRow(market: Market): unknown[] {
+  const { base, quote, multiplier = 1 } = market.instrument;
+  return [market.symbol, market.venue, base, quote, priceOf(market, 1), qtyOf(market, 1), multiplier];
 }

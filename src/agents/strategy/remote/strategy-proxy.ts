@@ -4,9 +4,10 @@ import type { OwnHandlers, OwnSetup } from "../../define-agent.ts";
 import { AgentStopped, DeskFailure, messageOf } from "../../guard/isolation.ts";
 import type { Market } from "../../market.ts";
 import type { Fill, OrderEvent, RunningAgent } from "../../port.ts";
-import type { Indicator } from "../indicators/declare-indicators.ts";
 import { barRow, finite, holdingRow, modelCalls, remoteCalls } from "./remote-calls.ts";
 import type { Loaded, Made, Progress, RemoteRequest } from "./remote-protocol.ts";
+import { LaterValue } from "../indicators/sampled-series.ts";
+import { RemoteSeries } from "./remote-series.ts";
 
 /** Stands for a strategy in another process: it describes each event, and makes the calls that come back. */
 export class StrategyProxy {
@@ -15,23 +16,33 @@ export class StrategyProxy {
   readonly #instance: number;
   readonly #places: ReadonlyMap<Market, number>;
   readonly #calls: ReturnType<typeof remoteCalls>;
-  /** Each bar gives an indicator a new `previous`, so `sent` tells whether the other side is up to date. */
-  readonly #indicators: { readonly view: Indicator; readonly lines: "value"[]; sent?: object }[];
+  readonly #series: RemoteSeries;
+  /** Each bar gives a series a new `previous`, so the one that was sent tells whether the other side is up to date. */
+  readonly #sent: object[] = [];
+  readonly #computed = new LaterValue();
+  #begin: ((request: RemoteRequest) => void) | undefined;
   /** As the other side has it. */
   #state = "{}";
 
   constructor({ markets, indicators, models }: OwnSetup<unknown>, made: Made) {
     this.#instance = made.instance;
     this.#places = new Map(markets.map((market, at) => [market, at]));
-    this.#calls = { ...remoteCalls(markets, this.#places), ...modelCalls(models) };
-    this.#indicators = made.indicators.map(({ name, given, options, place }) => {
+    this.#series = new RemoteSeries(indicators, (at, bar) => {
+      this.#begin?.({ kind: "series", instance: this.#instance, at, bar: barRow(bar, this.#places) });
+      return this.#computed;
+    });
+    this.#calls = {
+      ...remoteCalls(markets, this.#places),
+      ...modelCalls(models),
+      series: (_, name, question, term) => this.#series.ask(name, question, term).map((value) => finite(value)),
+    };
+    for (const { name, given, options, place } of made.indicators) {
       try {
-        const view = indicators[name](...given, options);
-        return { view, lines: Object.keys(view.previous) as "value"[] };
+        this.#series.declare(name, [...given, options]);
       } catch (error) {
         throw new UserError(`${place}: ${messageOf(error)}`);
       }
-    });
+    }
   }
 
   /** @param begin gets the first request of each handler */
@@ -52,7 +63,8 @@ export class StrategyProxy {
     };
     return {
       onStart: (agent) => {
-        const start = { migratesFrom: this.migratesFrom, lines: this.#indicators.map(({ lines }) => lines) };
+        this.#begin = (request) => begin(agent, request);
+        const start = { migratesFrom: this.migratesFrom, lines: this.#series.all.map(({ lines }) => lines) };
         begin(agent, this.#event(agent, "start", start, []));
       },
       ...(handlers.includes("onBar") && { onBar: (agent, bar) => onBars(agent, [bar]) }),
@@ -63,8 +75,12 @@ export class StrategyProxy {
   }
 
   /** @returns the next request; undefined once the handler has returned */
-  proceed(agent: RunningAgent, { call, state, stateProblem, plots = [] }: Progress): RemoteRequest | undefined {
+  proceed(
+    agent: RunningAgent,
+    { call, computed, state, stateProblem, plots = [] }: Progress,
+  ): RemoteRequest | undefined {
     if (call !== undefined) return this.#call(agent, call);
+    if (computed !== undefined) this.#computed.value = computed;
     for (const [name, value] of plots) agent.plot(name, value ?? NaN);
     // The end of the warm-up undoes this stand-in, and a commit refuses it by that name.
     if (stateProblem !== undefined) agent.state = { [stateProblem.replaceAll(/^state\.|: expected.*/g, "")]: NaN };
@@ -106,10 +122,9 @@ export class StrategyProxy {
 
   #changedIndicators(): unknown[] {
     const rows: unknown[] = [];
-    for (const [at, indicator] of this.#indicators.entries()) {
-      const { view, lines, sent } = indicator;
-      if (!view.isReady || sent === view.previous) continue;
-      indicator.sent = view.previous;
+    for (const [at, { view, lines }] of this.#series.all.entries()) {
+      if (!view.isReady || this.#sent[at] === view.previous) continue;
+      this.#sent[at] = view.previous;
       rows.push([at, lines.map((line) => finite(view[line])), lines.map((line) => finite(view.previous[line]))]);
     }
     return rows;

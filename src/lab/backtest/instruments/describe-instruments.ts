@@ -1,5 +1,5 @@
 import { namesText } from "../../../core/names-text.ts";
-import { DAY_MS, WEEK_MS } from "../../../core/bar-interval.ts";
+import { DAY_MS, WEEK_MS, barLengthText } from "../../../core/bar-interval.ts";
 import { contractOf } from "../../../model/instrument-description.ts";
 import type { Finding } from "../../../runs/performance/track-record.ts";
 import { timeText } from "../../data/bar-time.ts";
@@ -7,7 +7,6 @@ import { counted } from "../../data/defects.ts";
 import type { BacktestSettings } from "../settings.ts";
 import { feesOf } from "./bar-market.ts";
 import { SUBUNITS } from "../../../model/known-symbols.ts";
-import { barLengthText } from "./market-days.ts";
 import type { MarketTerms } from "./market-terms.ts";
 
 /** An instrument as a backtest has traded it. */

@@ -35,6 +35,7 @@ function encode(key) {
   if (Object(value) !== value || Array.isArray(value)) return value;
   const kind = Object.getPrototypeOf(value);
   if (kind === MARKET) return { $market: markets.indexOf(value) };
+  if (kind === POINT) return { ...value };
   if (kind !== Object.prototype) throw new TypeError(key + ": expected plain data, found a function, a Map or the like");
   return value;
 }
@@ -45,17 +46,48 @@ function send(...call) {
   return typeof answer === "object" ? new Float64Array(answer) : answer;
 }
 
+const marketAt = (at) => (markets[at] ??= Object.freeze({ __proto__: MARKET, symbol: send("symbol", at) }));
 function barsOf(n, at) {
   const bars = [];
   while (at < n.length)
     bars.push({
-      market: markets[n[at++]], openMs: n[at++], closeMs: n[at++],
-      open: n[at++], high: n[at++], low: n[at++], close: n[at++], volume: n[at++],
+      market: marketAt(n[at++]), openMs: n[at++], closeMs: n[at++],
+      open: n[at++], high: n[at++], low: n[at++], close: n[at++], volume: n[at++], fundingRate: known(n[at++]),
     });
   return bars;
 }
 
 const known = (number) => (isNaN(number) ? undefined : number);
+
+// The function of a series may be asked about an earlier close, of which only the host has the values.
+let isComputing = false;
+const POINT = { valueOf() { return this.value; }, toString() { return String(this.value); } };
+const names = new WeakMap();
+const numberOf = (given) => (POINT.isPrototypeOf(given) ? given.value : given);
+function pointOf(lines, values, from = 0, step = 1) {
+  const point = { __proto__: POINT };
+  for (let j = 0; j < lines.length; j++) point[lines[j]] = values[from + j * step];
+  return point;
+}
+function viewOf(name, lines, sent) {
+  const ask = (question, term) => send("series", name, question, names.get(term) ?? term);
+  const isSent = () => sent?.now !== undefined && !isComputing;
+  const ago = (bars) => pointOf(lines, ask("ago", bars));
+  const view = {
+    __proto__: {
+      __proto__: POINT, ago,
+      line: (line) => viewOf([name[0], line], ["value"]),
+      crossedAbove: (other) => ask("crossedAbove", other)[0] === 1,
+      crossedBelow: (other) => ask("crossedBelow", other)[0] === 1,
+      get ageMs() { return ask("ageMs")[0]; },
+    },
+    get isReady() { return isSent() ? sent.isReady : ask("isReady")[0] === 1; },
+    get previous() { return isSent() ? sent.previous : ago(1); },
+  };
+  for (const line of lines) Object.defineProperty(view, line, { enumerable: true, get: () => (isSent() ? sent.now : ago(0))[line] });
+  names.set(view, name);
+  return view;
+}
 
 const agent = {
   get state() { state.isUsed = true; return state.value; },
@@ -71,6 +103,7 @@ const agent = {
   },
 };
 for (const name of ${JSON.stringify(CALLS)}) agent[name] = (...given) => send(name, ...given);
+agent.plot = (name, value) => send("plot", name, numberOf(value));
 for (const name of ${JSON.stringify(FIELDS)}) Object.defineProperty(agent, name, { get: () => send(name) });
 Object.freeze(Object.setPrototypeOf(agent, only("agent")));
 
@@ -97,11 +130,10 @@ export function create(json) {
   );
   const views = [];
   const declare = (name) => (...terms) => {
-    const lines = send("indicator", name, ...terms);
-    const blank = Object.fromEntries(lines.map((line) => [line, NaN]));
-    const view = { __proto__: { valueOf: () => view.value }, ...blank, isReady: false, previous: blank };
-    views.push({ view, lines });
-    return view;
+    const [compute] = name === "series" ? terms.splice(1, 1) : [];
+    const named = terms.map((term) => (names.has(term?.source) ? { ...term, source: names.get(term.source) } : term));
+    const sent = { lines: send("indicator", name, ...named), compute };
+    return viewOf([views.push(sent) - 1, null], sent.lines, sent);
   };
   const indicators = { __proto__: only("indicators"), ...Object.fromEntries(given.indicators.map((name) => [name, declare(name)])) };
   const handlers = file.default({ __proto__: only("setup"), market, markets: offered, indicators, parameters: {} });
@@ -115,18 +147,24 @@ export function forget(life) {
   for (const key of Object.keys(kept.value)) delete kept.value[key];
 }
 
+export function compute(buffer) {
+  const n = new Float64Array(buffer);
+  isComputing = true;
+  const result = numberOf(lives[n[0]].views[n[1]].compute(barsOf(n, 2)[0]));
+  isComputing = false;
+  send("computed", result);
+}
+
 export function step(buffer) {
   const n = new Float64Array(buffer);
   const life = lives[n[0]];
   let at = 1;
   for (let i = 0; i < life.views.length; i++) {
-    const { view, lines } = life.views[i];
-    const previous = (view.previous = {});
-    view.isReady = n[at++] === 1;
-    for (let j = 0; j < lines.length; j++) {
-      view[lines[j]] = n[at++];
-      previous[lines[j]] = n[at++];
-    }
+    const sent = life.views[i];
+    sent.isReady = n[at++] === 1;
+    sent.now = pointOf(sent.lines, n, at, 2);
+    sent.previous = pointOf(sent.lines, n, at + 1, 2);
+    at += 2 * sent.lines.length;
   }
   state = life.state;
   const bars = barsOf(n, at);

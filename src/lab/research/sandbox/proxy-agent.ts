@@ -4,12 +4,11 @@ import { isObject } from "../../../agents/guard/shape.ts";
 import type { Market } from "../../../agents/market.ts";
 import type { AgentFactory } from "../../../agents/port.ts";
 import { onBarsOf } from "../../../agents/strategy/declared-agent.ts";
-import type { Indicator, Indicators } from "../../../agents/strategy/indicators/declare-indicators.ts";
 import type { AccountCalls, BarCalls, PlainHolding } from "../../../agents/strategy/strategy-calls.ts";
 import { UserError } from "../../../core/errors.ts";
-import { Engine } from "./engine.ts";
-import type { Message } from "./engine.ts";
+import { Engine, type Message } from "./engine.ts";
 import { CALLS, FIELDS, GUEST_SCRIPT } from "./guest-script.ts";
+import { RemoteSeries } from "../../../agents/strategy/remote/remote-series.ts";
 
 type Answerer = (name: unknown, given: unknown[]) => Message;
 type RealAgent = AccountCalls & BarCalls<unknown> & Record<(typeof CALLS)[number], unknown>;
@@ -26,28 +25,37 @@ export async function proxyAgent(script: string): Promise<AgentFactory<never>> {
   let answer: Answerer = (_, [bars]) => void (settings = bars);
   const door = engine.door((text) => {
     const [name, ...given] = markets.decode(JSON.parse(text)) as unknown[];
-    return answer(name, given);
+    return name === "symbol" ? JSON.stringify(markets.symbolAt(Number(given[0]))) : answer(name, given);
   });
   const guest = engine.load("guest.js", GUEST_SCRIPT);
   engine.bind(guest, "open", door, engine.load("strategy.ts", script))();
   if (!isObject(settings) || settings["interval"] === undefined)
     throw new UserError('expected export const bars = { interval: "…" }, so that paper trades on the same bars');
-  const [create, forget, step] = ["create", "forget", "step"].map((name) => engine.bind(guest, name));
+  const [create, forget, step, compute] = ["create", "forget", "step", "compute"].map((name) =>
+    engine.bind(guest, name),
+  );
   let lives = 0;
 
   const factory = defineAgent<never, unknown>(({ market, markets: offered, indicators }) => {
     const life = lives++;
-    const views: { readonly view: Indicator<Record<string, number>>; readonly lines: string[] }[] = [];
+    const series: RemoteSeries = new RemoteSeries(indicators, (at, bar) => {
+      let computed: unknown;
+      answer = (name, given) => {
+        if (name === "computed") return void (computed = given[0]);
+        if (name !== "series") throw new TypeError("the function of a series can read only its bar and other series");
+        return askSeries(given);
+      };
+      compute(markets.withBars([life, at], [bar]));
+      return computed;
+    });
+    const askSeries = (given: unknown[]): Message => series.ask(...(given as Parameters<RemoteSeries["ask"]>));
     let handlers = "";
     let wasWarmingUp = false;
     answer = (name, given) => {
       if (name === "handlers") return void (handlers = given.join(", "));
-      const [kind, ...terms] = given as [keyof Indicators, ...number[]];
-      if (name !== "indicator" || !Object.hasOwn(indicators, kind)) throw new TypeError("expected an indicator");
-      const view = indicators[kind](...terms) as unknown as Indicator<Record<string, number>>;
-      const lines = Object.keys(view.previous);
-      views.push({ view, lines });
-      return JSON.stringify(lines);
+      if (name === "series") return askSeries(given);
+      if (name !== "indicator") throw new TypeError("expected an indicator");
+      return JSON.stringify(series.declare(String(given[0]), given.slice(1)));
     };
     const named = [market, ...offered].map((each) => [markets.numberOf(each), each.symbol]);
     create(JSON.stringify({ markets: named, indicators: Object.keys(indicators) }));
@@ -56,11 +64,11 @@ export async function proxyAgent(script: string): Promise<AgentFactory<never>> {
       if (wasWarmingUp && !agent.isWarmingUp) forget(life);
       wasWarmingUp = agent.isWarmingUp;
       const numbers = [life];
-      for (const { view, lines } of views) {
+      for (const { view, lines } of series.all) {
         numbers.push(Number(view.isReady));
         for (const line of lines) numbers.push(view[line], view.previous[line]);
       }
-      answer = (name, given) => callAgent(agent, markets, name, given);
+      answer = (name, given) => (name === "series" ? askSeries(given) : callAgent(agent, markets, name, given));
       step(markets.withBars(numbers, bars));
     };
     if (handlers === "onBars") return { onBars };
@@ -112,9 +120,13 @@ class MarketNumbers {
     return at >= 0 ? at : this.#markets.push(market) - 1;
   }
 
+  symbolAt(at: number): string | undefined {
+    return this.#markets.at(at)?.symbol;
+  }
+
   withBars(numbers: number[], bars: readonly Bar[]): number[] {
-    for (const { market, openMs, closeMs, open, high, low, close, volume } of bars)
-      numbers.push(this.numberOf(market), openMs, closeMs, open, high, low, close, volume);
+    for (const { market, openMs, closeMs, open, high, low, close, volume, fundingRate = NaN } of bars)
+      numbers.push(this.numberOf(market), openMs, closeMs, open, high, low, close, volume, fundingRate);
     return numbers;
   }
 

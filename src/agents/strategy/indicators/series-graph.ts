@@ -1,0 +1,169 @@
+import type { Bar } from "../../bar.ts";
+import type { BarSeries } from "../bar-series.ts";
+import type { DeclaredIndicator } from "./declared-indicator.ts";
+import type { Market } from "../../market.ts";
+import { SampledSeries } from "./sampled-series.ts";
+import { type SeriesValues, Timeline } from "./series-values.ts";
+import { assert } from "../../../core/assert.ts";
+
+/** How the host runs a strategy's own functions. */
+export interface SeriesRunner {
+  /** Runs a step once the calls before it have ended, which is usually at once. */
+  inTurn(step: () => void): void;
+  /** Runs the strategy's code behind its guard. */
+  compute(code: () => void): void;
+}
+
+const AT_ONCE: SeriesRunner = { inTurn: (step) => step(), compute: (code) => code() };
+
+/** Work that waits for the other bars of its close. */
+interface Due {
+  readonly rank: number;
+  readonly bar: Bar;
+  readonly run: (bar: Bar) => void;
+}
+
+export interface Placement {
+  readonly bars: BarSeries;
+  readonly lengthMs: number;
+  readonly isWatched: boolean;
+}
+
+/**
+ * Computes a strategy's series in the right order. A formula follows its bars or its source at once. A function may read
+ * any market, so it waits until all bars of the close have come.
+ */
+export class SeriesGraph {
+  readonly timeline: Timeline;
+  /** How far back bars are needed for every chain to forget where it began. */
+  readonly spanMs: number;
+  runner = AT_ONCE;
+  /** Hears that a value is missing which more past bars would give. */
+  onShort: ((market: Market, call: string, spanMs: number) => void) | undefined;
+  readonly #placements = new Map<DeclaredIndicator, Placement>();
+  readonly #byValues = new Map<SeriesValues, DeclaredIndicator>();
+  readonly #byMarket: ReadonlyMap<Market, readonly DeclaredIndicator[]>;
+  readonly #functions: SampledSeries[] = [];
+  /** Chains that an adjustment has left with their last values only, because nothing has asked for more. */
+  readonly #shallow = new Set<DeclaredIndicator>();
+  readonly #due: Due[] = [];
+
+  constructor(
+    indicators: readonly DeclaredIndicator[],
+    size: number,
+    place: (indicator: DeclaredIndicator) => Placement,
+  ) {
+    this.timeline = indicators.at(0)?.values.timeline ?? new Timeline();
+    this.timeline.size = size;
+    this.timeline.onMissing = (values, back) => this.#onMissing(values, back);
+    this.#byMarket = Map.groupBy(indicators, ({ market }) => market);
+    for (const [rank, indicator] of indicators.entries()) {
+      const placement = place(indicator);
+      this.#placements.set(indicator, placement);
+      this.#byValues.set(indicator.values, indicator);
+      if (indicator instanceof SampledSeries) this.#addSampled(indicator, rank);
+      else if (indicator.root === indicator) placement.bars.follow(indicator);
+    }
+    this.spanMs = this.#longestSpanMs();
+    this.#keepForRebuilds();
+  }
+
+  /** Calls back for each bar, once all series have their values for its close. */
+  followLast(bars: BarSeries, run: (bar: Bar) => void): void {
+    const rank = this.#placements.size;
+    bars.follow({ add: (bar) => void this.#due.push({ rank, bar, run }) });
+  }
+
+  /** Computes all that has waited for the bars added so far. */
+  settle(): void {
+    if (this.#due.length === 0) return;
+    const due = this.#due.splice(0).sort((a, b) => a.bar.closeMs - b.bar.closeMs || a.rank - b.rank);
+    for (const { bar, run } of due) this.runner.inTurn(() => run(bar));
+  }
+
+  seriesOf(market: Market): readonly DeclaredIndicator[] {
+    return this.#byMarket.get(market) ?? [];
+  }
+
+  /** Computes anew all that follows from a market's prices, which have been adjusted. */
+  rebuild(market: Market): void {
+    const changed = new Set<SeriesValues>();
+    for (const indicator of this.seriesOf(market)) {
+      if (indicator.root instanceof SampledSeries) continue;
+      changed.add(indicator.values);
+      if (indicator.root === indicator) this.#rebuild(indicator, this.#functions.length > 0);
+    }
+    for (const series of this.#functions) {
+      if (series.market !== market && ![...series.inputs].some((input) => changed.has(input))) continue;
+      this.runner.compute(() => this.#rebuild(series, true));
+      for (const { values } of series.chain()) changed.add(values);
+    }
+  }
+
+  #addSampled(series: SampledSeries, rank: number): void {
+    const run = (bar: Bar): void => {
+      const { runner } = this;
+      if (!series.readsPrices) return series.add(bar);
+      runner.compute(() => series.begin(bar));
+      runner.inTurn(() => runner.compute(() => series.finish(bar)));
+    };
+    this.#placeOf(series).bars.follow({ add: (bar) => void this.#due.push({ rank, bar, run }) });
+    if (series.readsPrices) this.#functions.push(series);
+    // A function over a whole universe must not wait for the market that is listed last.
+    series.dependsOn = (values) => {
+      const input = this.#byValues.get(values);
+      return input !== undefined && (input.market === series.market || this.#placeOf(input).isWatched);
+    };
+  }
+
+  /** What a function reads shows only when it runs, so it counts as following all that was declared before it. */
+  #longestSpanMs(): number {
+    let longestMs = 0;
+    for (const ofMarket of this.#byMarket.values()) {
+      const leadsMs = new Map<DeclaredIndicator, number>();
+      let spanMs = 0;
+      for (const indicator of ofMarket) {
+        if (indicator instanceof SampledSeries && indicator.readsPrices) leadsMs.set(indicator, spanMs);
+        // The first longer bar may be a fragment.
+        const ownMs = (indicator.wants + 1) * this.#placeOf(indicator).lengthMs;
+        spanMs = Math.max(spanMs, (leadsMs.get(indicator.root) ?? 0) + ownMs);
+      }
+      longestMs = Math.max(longestMs, spanMs);
+    }
+    const mayCrossMarkets = this.#functions.length > 0 && this.#byMarket.size > 1;
+    return mayCrossMarkets ? 2 * longestMs : longestMs;
+  }
+
+  #keepForRebuilds(): void {
+    if (![...this.#placements.values()].some(({ bars }) => bars.isAdjusted)) return;
+    const hasFunctions = this.#functions.length > 0;
+    for (const [indicator, { bars, lengthMs }] of this.#placements) {
+      const spanBars = hasFunctions ? Math.ceil(this.spanMs / lengthMs) : 0;
+      const depth = this.timeline.size + Math.max(indicator.rereads, spanBars);
+      if (hasFunctions || bars.isAdjusted) bars.keep(depth);
+      if (hasFunctions) indicator.values.depth = depth;
+    }
+  }
+
+  #rebuild(root: DeclaredIndicator, isDeep: boolean): void {
+    const count = isDeep ? Infinity : Math.max(...root.chain().map(({ rereads }) => rereads));
+    root.rebuild(() => this.#placeOf(root).bars.replay(root, count));
+    if (isDeep) this.#shallow.delete(root);
+    else this.#shallow.add(root);
+  }
+
+  #onMissing(values: SeriesValues, back: number): void {
+    const indicator = this.#byValues.get(values);
+    if (indicator === undefined) return;
+    if (this.#shallow.has(indicator.root)) this.#rebuild(indicator.root, true);
+    const { bars, lengthMs } = this.#placeOf(indicator);
+    if (bars.count < indicator.needs + back)
+      this.onShort?.(indicator.market, `${values.title}.ago(${back})`, back * lengthMs);
+  }
+
+  #placeOf(indicator: DeclaredIndicator): Placement {
+    const placement = this.#placements.get(indicator);
+    assert(placement !== undefined, "each series has its bars");
+    return placement;
+  }
+}

@@ -1,0 +1,63 @@
+import type { BarSeries } from "./bar-series.ts";
+import type { DeclaredIndicator } from "./indicators/declared-indicator.ts";
+import type { Market } from "../market.ts";
+import { barLengthText } from "../../core/bar-interval.ts";
+
+/** What a strategy must have before its first decision. A need that is met once stays met. */
+export class WarmUp {
+  readonly #intervalMs: number;
+  /** By interval: the bars that one traded market must have. */
+  readonly #bars = new Map<number, { count: number; readonly series: readonly BarSeries[] }>();
+  /** Series whose first value does not follow from a count of traded bars. All of the watched markets must be ready. */
+  #ofWatched: DeclaredIndicator[] = [];
+  /** Of the traded markets, one must have all of its own ready. */
+  readonly #ofTraded = new Map<Market, DeclaredIndicator[]>();
+
+  constructor(intervalMs: number) {
+    this.#intervalMs = intervalMs;
+  }
+
+  /** @param series those of the traded markets at that interval */
+  needBars(lengthMs: number, count: number, series: () => BarSeries[]): void {
+    const need = this.#bars.get(lengthMs) ?? { count, series: series() };
+    need.count = Math.max(need.count, count);
+    this.#bars.set(lengthMs, need);
+  }
+
+  needValue(indicator: DeclaredIndicator, isWatched: boolean): void {
+    if (isWatched) this.#ofWatched.push(indicator);
+    else this.#ofTraded.set(indicator.market, [...(this.#ofTraded.get(indicator.market) ?? []), indicator]);
+  }
+
+  /** Data from elsewhere must not keep a strategy from leaving a position. */
+  waiveValues(): void {
+    this.#ofWatched = [];
+    this.#ofTraded.clear();
+  }
+
+  /** The bars that are missing, in words. @param ahead bars that will have come by then */
+  lackOfBars(ahead: number): string | undefined {
+    if (this.#bars.size === 0) return undefined;
+    for (const [lengthMs, { count: needed, series }] of this.#bars) {
+      let found = 0;
+      for (const { count } of series) found = Math.max(found, count);
+      if (found >= needed) this.#bars.delete(lengthMs);
+      else if (found + (lengthMs === this.#intervalMs ? ahead : 0) < needed)
+        return `expected ${needed} bars of ${barLengthText(lengthMs)} at the first decision, found ${found}`;
+    }
+    return undefined;
+  }
+
+  /** The first series that has had no value, by name. */
+  lackOfValues(): string | undefined {
+    if (this.#ofWatched.length + this.#ofTraded.size === 0) return undefined;
+    const ofTraded = Array.from(this.#ofTraded.values(), (all) => all.find(isEmpty));
+    const missing = this.#ofWatched.find(isEmpty) ?? (ofTraded.includes(undefined) ? undefined : ofTraded.at(0));
+    if (missing === undefined) this.waiveValues();
+    return missing && `${missing.values.title} of ${missing.market.symbol}`;
+  }
+}
+
+function isEmpty({ values }: DeclaredIndicator): boolean {
+  return values.count === 0;
+}
