@@ -62,7 +62,9 @@ test("the checks tell an agent that reads tomorrow's row from one that reads yes
     "look-ahead": "critical",
     delay: "warning",
   });
-  expect(await severities(longWhile("honest", "all[bars - 2] > close", top))).toMatchObject({ "look-ahead": "passed" });
+  expect(await severities(longWhile("honest", "all[bars - 2] > close", top))).toMatchObject({
+    "look-ahead": "not checked",
+  });
 });
 
 test("the look-ahead check cuts imported JSON, and admits to files that it cannot cut", async () => {

@@ -8,9 +8,12 @@ import { parseInterval } from "../../lab/data/bar-time.ts";
 import { collect, milliseconds, positive, wholeNumber } from "../shell/option-values.ts";
 import { usedAs } from "../shell/path-use.ts";
 import { parseBarLength } from "../../core/bar-interval.ts";
+import { extraFiles } from "../../lab/data/own/extra-files.ts";
 
 /** The options that say what a backtest runs on and what it assumes. */
-export interface BacktestFlags extends Omit<BacktestRequest<string>, "columns"> {
+export interface BacktestFlags extends Omit<BacktestRequest<string>, "columns" | "extraData"> {
+  readonly extraData?: readonly string[];
+  readonly extraDelay?: readonly string[];
   readonly columns?: string;
   readonly rate: readonly string[];
   readonly set: readonly string[];
@@ -46,6 +49,8 @@ export function addBacktestFlags(command: Command): Command {
         new Option("--funding <file>", "funding rates of a perpetual, or a folder with those of each symbol"),
       ),
     )
+    .addOption(extraDataOption())
+    .addOption(extraDelayOption())
     .option("--borrow <rate>", "yearly interest on shorts and borrowed cash (default: 0)", rate(0, 1000))
     .option("--limit <name=value>", "a risk limit, such as drawdownMax=2000; may be repeated", collect, [])
     .addOption(
@@ -92,6 +97,19 @@ export function addBacktestFlags(command: Command): Command {
     .option("--timeout <duration>", "real time that one handler may take (default: 5s)", milliseconds);
 }
 
+export function extraDataOption(): Option {
+  const option = new Option("--extra-data <file>", "a table of your own, for indicators.column; may be repeated");
+  return usedAs("input", option).argParser((file, files?: string[]) => collect(file, files ?? []));
+}
+
+export function extraDelayOption(): Option {
+  const option = new Option(
+    "--extra-delay <duration>",
+    "how much later its rows count: 2h, or mood.csv=2h for one file",
+  );
+  return option.argParser((delay, delays?: string[]) => collect(delay, delays ?? []));
+}
+
 /** @throws {UserError} */
 export async function requestOfFlags(
   agent: string,
@@ -110,6 +128,7 @@ export async function requestOfFlags(
     parameters: pairs("--set", flags.set),
     limits: pairs("--limit", flags.limit) as BacktestSettings["limits"],
     fixedRates,
+    extraData: extraFiles(flags.extraData, flags.extraDelay),
     columns: flags.columns === undefined ? undefined : parseColumns(flags.columns),
     intervalMs: flags.interval,
     delayBars: flags.delay,

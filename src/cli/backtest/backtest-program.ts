@@ -1,4 +1,4 @@
-import type { Command } from "commander";
+import { type Command, Option } from "commander";
 import { UserError } from "../../core/errors.ts";
 import { collect, positive, wholeNumber } from "../shell/option-values.ts";
 import type { TraderCommandOptions } from "./trader-command.ts";
@@ -39,6 +39,11 @@ export function addBacktestCommand(command: Command, exitWith: (code: number) =>
     .addOption(portOption().implies({ dashboard: true }))
     .option("--compare", "show how much profit each layer takes away")
     .option("--check", "also rerun at other fees, and check for look-ahead up to the last order")
+    .addOption(
+      new Option("--look-ahead-test <json>", "the outcome of a test that the Python package has made")
+        .argParser((test, tests?: string[]) => collect(test, tests ?? []))
+        .hideHelp(),
+    )
     .option("--no-check", "skip the reruns that check look-ahead, warm-up, delay and ambiguous bars")
     .option("--no-cache", "with --queue redis://…, run again even if the queue has the result")
     .option("--trader <group>", "which AI trader, if the scenario has several")

@@ -20,6 +20,7 @@ import type { BacktestFlags } from "./backtest-options.ts";
 import { hasMarketModel, marketModelOf } from "./market-options.ts";
 import type { MarketFlags } from "./market-options.ts";
 import { openFleet } from "./open-fleet.ts";
+import { OWN_DATA, ownNotes } from "../../lab/backtest/extra-data.ts";
 
 export interface SweepCommandOptions
   extends
@@ -80,6 +81,7 @@ export async function sweepCommand(
       bar.clear();
       await fleet?.[Symbol.asyncDispose]();
     }
+    for (const note of ownNotes(sweep.best.findings)) terminal.log(note);
     const { directory, summary } = storeSweep(sweep, commandLine(args));
     if (options.json === true) terminal.outJson(summary);
     else terminal.out(`${sweepText(sweep)}\nReport: ${directory.report}`);
@@ -104,7 +106,7 @@ function sweepText(sweep: JudgedSweep): string {
     table(rankingRows(sweep, 5), { indent: "  " }),
     table(sweepHeadline(sweep), { align: "left" }),
     doubts
-      .filter(({ check }, at) => at < 2 || check === "history" || check === "failures")
+      .filter(({ check }, at) => at < 2 || check === "history" || check === "failures" || check === OWN_DATA)
       .map(({ severity, sentence }) => wrapped(`${severity}: ${sentence}`))
       .join("\n"),
   ].join("\n\n");

@@ -9,6 +9,7 @@ import { type DataOptions, dataTask, factsText, outputPath, saveBars, stemOf } f
 import { table } from "../shell/terminal.ts";
 import { holdsDbn } from "../../venues/databento/import/holds-dbn.ts";
 import { NoMarketData } from "../../lab/data/readings.ts";
+import { columnNames } from "../../lab/data/own/market-columns.ts";
 
 export type ResampleOptions = DataOptions & { readonly interval: string; readonly alignTo?: string | undefined };
 
@@ -37,11 +38,15 @@ export function inspectCommand(files: readonly string[], options: DataOptions): 
     });
     if (opened === undefined) return (await import("./inspect-dbn.ts")).inspectDbn(files, signal);
     const series = opened.map(({ source }) => source.facts);
+    const columns = columnNames(opened.map(({ source }) => source));
+    const further = columns.length === 0 ? [] : [`further columns: ${printable(columns.join(", "))}`];
     return {
-      json: series.length === 1 ? { ...series[0], warnings } : { series, warnings },
-      text: [...series.map((facts) => factsText(facts)), ...warnings.map((text) => `warning: ${printable(text)}`)].join(
-        "\n",
-      ),
+      json: { ...(series.length === 1 ? series[0] : { series }), warnings, ...(columns.length > 0 && { columns }) },
+      text: [
+        ...series.map((facts) => factsText(facts)),
+        ...further,
+        ...warnings.map((text) => `warning: ${printable(text)}`),
+      ].join("\n"),
     };
   });
 }
@@ -49,9 +54,10 @@ export function inspectCommand(files: readonly string[], options: DataOptions): 
 export function resampleCommand(files: readonly string[], options: ResampleOptions): Promise<number> {
   const { interval, alignTo: timeZone = options.timeZone } = options;
   const path = outputPath(options.out ?? `${stemOf(files[0], options.symbol)}-${interval}.parquet`, files);
-  return dataTask(options, async (task) =>
-    saveBars(resample(await openBars(files, task.reading), { interval, timeZone }), path, task),
-  );
+  return dataTask(options, async (task) => {
+    const read = await openBars(files, task.reading);
+    return saveBars(resample(read, { interval, timeZone }), path, task, read);
+  });
 }
 
 export function exportCommand(

@@ -15,6 +15,10 @@ import { ProgressBar } from "../shell/progress.ts";
 import { createTerminal, styled, table } from "../shell/terminal.ts";
 import { timeOption } from "../../lab/data/time-option.ts";
 import { contractText } from "./contract-text.ts";
+import { keptColumns } from "../../lab/data/own/kept-columns.ts";
+import { furtherFault, furtherNames } from "../../lab/data/own/further-values.ts";
+import { namesText } from "../../core/names-text.ts";
+import type { FurtherTables } from "../../lab/data/own/table-types.ts";
 
 export interface DataOptions extends Pick<BarOptions, "symbol" | "timeZone" | "dateOrder"> {
   readonly columns?: string | undefined;
@@ -63,9 +67,30 @@ export async function dataTask(options: DataOptions, work: (task: DataTask) => P
   }
 }
 
-export async function saveBars(bars: SpooledBars, path: string, { bar, signal }: DataTask): Promise<DataAnswer> {
-  await writeBars(bars, path, { signal, onProgress: (share) => bar.update(share, "writing") });
-  return { json: { outputPath: path, ...bars.source.facts }, text: `${factsText(bars)}\nwritten to ${path}` };
+/** @param read the bars that these were made from */
+export async function saveBars(
+  bars: SpooledBars,
+  path: string,
+  { bar, signal }: DataTask,
+  read = bars,
+): Promise<DataAnswer> {
+  const kept = keptColumns(bars.source);
+  await writeBars(bars, path, { kept, signal, onProgress: (share) => bar.update(share, "writing") });
+  const further: FurtherTables = read.source.further ?? new Map();
+  const leftOut = furtherNames(further).filter((name) => !kept.has(name));
+  const reasons = leftOut.flatMap((name) => furtherFault(further, name) ?? []);
+  const notes = [
+    ...(kept.size === 0 ? [] : [`Further columns that were kept: ${namesText([...kept.keys()])}.`]),
+    ...(leftOut.length === 0 ? [] : [`Columns that were left out: ${namesText(leftOut)}.`, ...reasons.slice(0, 3)]),
+  ];
+  return {
+    json: {
+      outputPath: path,
+      ...bars.source.facts,
+      ...(notes.length > 0 && { columnsKept: [...kept.keys()], columnsLeftOut: leftOut }),
+    },
+    text: [factsText(bars), ...notes.map((note) => `  note: ${printable(note)}`), `written to ${path}`].join("\n"),
+  };
 }
 
 export function factsText(facts: BarFacts): string {

@@ -16,7 +16,9 @@ export const TRAIN_EXAMPLES = [
 ] as const;
 
 /** The flags of a backtest that say how data is read, and what trading costs. */
-const SHARED = new Set("data from to fee slippage instruments instrument symbol columns timeZone dateOrder".split(" "));
+const SHARED = new Set(
+  "data extraData extraDelay from to fee slippage instruments instrument symbol columns timeZone dateOrder".split(" "),
+);
 
 export function addTrainCommand(command: Command, exitWith: (code: number) => void): void {
   command

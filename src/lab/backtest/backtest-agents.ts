@@ -11,12 +11,14 @@ import { BACKTEST_ISOLATION } from "../../runs/watchdog/watchdog.ts";
 import { timeText } from "../data/bar-time.ts";
 import type { BacktestSettings } from "./settings.ts";
 import type { UsedModel } from "../../agents/models/with-models.ts";
+import type { ColumnRequest } from "../../agents/strategy/own-column.ts";
 
 export interface BacktestAgent {
   readonly name: string;
   readonly handlers: AgentHandlers;
   readonly markets: readonly Market[];
   readonly universe: Universe | undefined;
+  readonly columns?: readonly ColumnRequest[];
   readonly models?: readonly UsedModel[];
 }
 
@@ -95,6 +97,7 @@ function agentOf(casting: Casting, at: number): BacktestAgent {
     markets,
     universe,
     models,
+    columns: declared.columns,
     handlers: universe === undefined ? handlers : withStrategy(declared, universe),
   };
 }

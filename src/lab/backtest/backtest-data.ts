@@ -19,6 +19,7 @@ import { openBook } from "./layers/recorded-book.ts";
 import type { GivenSettings } from "./settings.ts";
 import type { BacktestOptions } from "./stage.ts";
 import { holdsDbn } from "../../venues/databento/import/holds-dbn.ts";
+import { type ExtraSource, loadExtraData } from "./extra-data.ts";
 
 /** A file or a folder, or a program's bars by symbol. */
 export type DataSource = string | Readonly<Record<string, BarArrays>>;
@@ -30,6 +31,7 @@ export interface DataSources<Source extends DataSource = string> extends Pick<
 > {
   readonly data: readonly Source[];
   readonly funding?: string | undefined;
+  readonly extraData?: readonly ExtraSource[] | undefined;
   readonly reading: Pick<BarOptions, "symbol" | "timeZone" | "dateOrder" | "fromMs" | "toMs" | "columns"> & {
     /** Of the last items of `data`, which are not traded. */
     readonly roles?: readonly BarFacts["role"][];
@@ -43,6 +45,8 @@ export interface BacktestData extends Pick<BacktestOptions, "book" | "funding"> 
   readonly others: readonly SpooledBars[];
   /** Of all instruments' data. */
   readonly sha256: string;
+  /** Of each file of `extraData`. */
+  readonly extraSha256s?: readonly string[];
   readonly dataFindings: readonly Finding[];
 }
 
@@ -96,7 +100,8 @@ export async function loadData(
       if (finding.severity !== "note") findings.push({ ...finding, sentence: `--${role}: ${finding.sentence}` });
   }
   const symbols = traded.map(({ symbol }) => symbol);
-  const [bars, ...others] = series;
+  const extra = await loadExtraData(sources.extraData ?? [], series, { timeZone, dateOrder });
+  const [bars, ...others] = series.map(({ source }) => spooledBars({ ...source, extra: extra.tables }));
   let book: BacktestData["book"];
   if (sources.readsBook === true && paths.length > 0)
     book = (await holdsDbn(paths[0]))
@@ -106,7 +111,8 @@ export async function loadData(
     bars,
     others,
     sha256: others.length === 0 ? bars.sha256 : hash("sha256", series.map(({ sha256 }) => sha256).join("")),
-    dataFindings: [...unusedFindings(instruments, [...read, ...series]), ...findings],
+    dataFindings: [...unusedFindings(instruments, [...read, ...series]), ...findings, ...extra.findings],
+    extraSha256s: extra.sha256s,
     funding:
       sources.funding === undefined
         ? undefined

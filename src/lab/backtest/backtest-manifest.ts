@@ -22,6 +22,8 @@ export interface BacktestManifest extends Pick<Manifest, "format" | "startedAt" 
   /** Files or folders, each with the hash of all of them. */
   readonly data: readonly ManifestFile[];
   readonly funding: readonly ManifestFile[];
+  /** Left out for a run without `--extra-data`. */
+  readonly extraData?: readonly (ManifestFile & { readonly delayMs: number })[];
   readonly reading: BacktestSources["reading"];
   readonly settings: BacktestSettings;
   /** The part of the data that an episode ran on. */

@@ -70,6 +70,10 @@ export function storeBacktest(
   const directory =
     storing.directory ?? RunDirectory.create(runs, inputs.name === "latest" ? "backtest" : inputs.name, started);
   const { path: run } = directory;
+  const extraData = (sources.extraData ?? []).map(({ path, delayMs }, at) => {
+    const [file] = withPathsFrom(run, dataFiles([path], inputs.extraSha256s?.[at] ?? ""));
+    return { ...file, delayMs };
+  });
   const manifest = sealed({
     format: 1,
     startedAt: started.toISOString(),
@@ -81,6 +85,7 @@ export function storeBacktest(
       run,
       dataFiles(sources.funding === undefined ? [] : [sources.funding], fundingHash(inputs.funding)),
     ),
+    ...(extraData.length > 0 && { extraData }),
     reading: sources.reading,
     settings,
     result: resultHash(record),

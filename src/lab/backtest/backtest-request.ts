@@ -23,6 +23,7 @@ export interface BacktestRequest<Source extends DataSource>
   /** A symbol of the data, or else data of its own. */
   readonly benchmark?: Source | undefined;
   readonly funding?: string | undefined;
+  readonly extraData?: DataSources["extraData"];
   readonly from?: string | undefined;
   readonly to?: string | undefined;
   readonly instruments?: string | InstrumentDescriptions | undefined;
@@ -34,7 +35,7 @@ export interface BacktestRequest<Source extends DataSource>
 export async function settleRequest<Source extends DataSource>(
   request: BacktestRequest<Source>,
 ): Promise<{ sources: DataSources<Source>; settings: BacktestSettings }> {
-  const { data, rates = [], benchmark, funding, symbol, timeZone, dateOrder, columns } = request;
+  const { data, rates = [], benchmark, funding, extraData, symbol, timeZone, dateOrder, columns } = request;
   const [fromMs, toMs] = [timeOption(request, "from"), timeOption(request, "to")];
   if ((fromMs ?? -Infinity) >= (toMs ?? Infinity))
     throw new UserError(`--to: expected a date after --from ${request.from}, found ${request.to}`);
@@ -50,7 +51,10 @@ export async function settleRequest<Source extends DataSource>(
     throw new UserError("the legacy rules know no --instruments, --currency or --rates: leave out one or the other");
   const roles = [...rates.map(() => "rates" as const), ...own.map(() => "benchmark" as const)];
   const reading = { symbol, timeZone, dateOrder, fromMs, toMs, columns, ...(roles.length > 0 && { roles }) };
-  return { settings, sources: { data: [...data, ...rates, ...own], funding, reading, instruments, legacyInstruments } };
+  return {
+    settings,
+    sources: { data: [...data, ...rates, ...own], funding, extraData, reading, instruments, legacyInstruments },
+  };
 }
 
 async function layersOf(request: BacktestRequest<DataSource>): Promise<InstrumentDescriptions[] | undefined> {

@@ -112,6 +112,7 @@ export class BarPort implements StrategyPort {
   readonly setExits: StrategyPort["setExits"];
   listener: BarListener | undefined;
   isMember: StrategyPort["isMember"];
+  openColumn: StrategyPort["openColumn"];
   wantsPast = false;
   readonly #options: BarPortOptions;
   readonly #byMarket = new Map<Market, Lane>();

@@ -10,11 +10,15 @@ import { type Checkpoint, OrderTape } from "./order-tape.ts";
 import { type BacktestOptions, type BacktestRecord, runBacktest, runWithServices } from "./run-backtest.ts";
 import type { BacktestSettings } from "./settings.ts";
 import { liveLimitFindings } from "./live-limits.ts";
+import type { OutsideTest } from "./checks/outside-tests.ts";
+import { unseenDataOf } from "./checks/unseen-data.ts";
+import { withOutsideTests } from "./checks/look-ahead.ts";
 
 export interface Checks {
   readonly isChecked: boolean;
   readonly isThorough: boolean;
   readonly isCompared: boolean;
+  readonly outsideTests?: readonly OutsideTest[] | undefined;
 }
 
 interface Job extends Checks {
@@ -45,7 +49,7 @@ export function runChecked(job: Job): Promise<CheckedBacktest> {
 }
 
 async function run(job: Job): Promise<CheckedBacktest> {
-  const { file, inputs, settings, show, isChecked, isThorough, isCompared } = job;
+  const { file, inputs, settings, show, isChecked, isThorough, isCompared, outsideTests = [] } = job;
   let [phase, shownMs] = ["trading", 0];
   const onProgress = (share: number, timeMs: number): void => {
     if (performance.now() - shownMs < 100) return;
@@ -65,13 +69,22 @@ async function run(job: Job): Promise<CheckedBacktest> {
       agent: file === undefined ? inputs.agent : await loadFreshAgent(resolve(file)),
       ...change,
     });
-  const subject = { record, checkpoints, settings, rerun, isThorough };
+  const subject = {
+    record,
+    checkpoints,
+    settings,
+    rerun,
+    isThorough,
+    outsideTests,
+    unseen: isChecked ? unseenDataOf(file) : undefined,
+    hasAnswers: answers.length > 0,
+  };
   const findings = isChecked
     ? await withConsole("nowhere", () => rerunChecks(subject, (check) => void (phase = `checking ${check}`)))
     : [
         {
           check: "reruns",
-          severity: "note",
+          severity: "not checked",
           sentence: "Look-ahead, warm-up and delay were not checked: leave out --no-check.",
         } as const,
       ];
@@ -88,7 +101,7 @@ async function run(job: Job): Promise<CheckedBacktest> {
         ...(record.findings ?? []),
         ...liveLimitFindings(record),
         ...compared,
-        ...findings,
+        ...withOutsideTests(findings, outsideTests),
         ...serviceFindings(answers),
       ],
     },

@@ -69,6 +69,7 @@ export function describeBacktest(
     assumptions: [...new Map([...assumptionsOf(backtest), ...backtest.layers])],
     findings: [
       ...findings,
+      ...backtest.stage.columns.findings(),
       ...findingsOfData(backtest),
       // The terminal shows the first warnings only, and these explain denied orders.
       ...notices.filter(({ check }) => check === "exits"),

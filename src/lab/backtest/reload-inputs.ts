@@ -29,12 +29,14 @@ export async function reloadInputs(
       ? find(await withStoredFiles(manifest.data))
       : [options.data, ...find(await withStoredFiles(untraded))];
   const { instruments, legacyInstruments } = manifest.settings;
+  const extraFiles = await withStoredFiles(manifest.extraData ?? []);
   const sources = {
     instruments,
     legacyInstruments,
     agent: files.at(0)?.path ?? "",
     data,
     funding: find(await withStoredFiles(manifest.funding)).at(0),
+    extraData: extraFiles.map((file) => ({ path: find([file])[0], delayMs: file.delayMs })),
     reading: manifest.reading,
     readsBook: manifest.settings.marketModel !== undefined,
   };
@@ -45,6 +47,7 @@ export async function reloadInputs(
   for (const [file, found] of [
     [manifest.data.at(0), inputs.sha256],
     [manifest.funding.at(0), fundingHash(inputs.funding)],
+    ...extraFiles.map((extra, at) => [extra, inputs.extraSha256s?.[at]] as const),
   ] as const) {
     if (file !== undefined && file.sha256 !== found)
       problems.push({ path: file.name, message: `expected SHA-256 ${file.sha256}, found ${found}` });

@@ -20,8 +20,11 @@ import type { Sleeve } from "./sleeve.ts";
 import { stageOf } from "./stage.ts";
 import type { BacktestOptions as StageOptions, Stage } from "./stage.ts";
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
+import type { OpenColumn } from "../../agents/strategy/own-column.ts";
 
 export interface BacktestOptions extends StageOptions {
+  /** In place of the columns that came with the bars. */
+  readonly openColumn?: OpenColumn | undefined;
   /** Makes `agent.desk.account` for the agent of `cast`. */
   readonly accountOf?: ((stage: Stage, sleeves: readonly Sleeve[]) => AgentAccount) | undefined;
 }
@@ -35,6 +38,8 @@ export interface BacktestRecord extends TrackRecord {
   readonly hasTicks: boolean;
   /** Whether it gets the rows before its start. */
   readonly isWarmed?: boolean;
+  /** The columns of the user's own making that it has read. */
+  readonly ownColumns?: readonly string[];
 }
 
 /**
@@ -131,8 +136,13 @@ export function* backtest(options: BacktestOptions): Asking<BacktestRecord> {
   }
 }
 
-function start(stage: Stage, { accountOf }: BacktestOptions): { sleeves: Sleeve[]; portfolio: Portfolio | undefined } {
+function start(
+  stage: Stage,
+  { accountOf, openColumn }: BacktestOptions,
+): { sleeves: Sleeve[]; portfolio: Portfolio | undefined } {
+  if (openColumn === undefined) stage.columns.prepare(stage.agents.flatMap(({ columns = [] }) => columns));
   const sleeves = openSleeves(stage);
+  for (const { host } of sleeves) host.port.openColumn = openColumn ?? stage.columns.open;
   const portfolio = sleeves.length === 1 && stage.benchmark === undefined ? undefined : new Portfolio(sleeves, stage);
   const account = accountOf?.(stage, sleeves);
   if (account !== undefined) sleeves[0].host.desk = { ...sleeves[0].host.desk, account };
@@ -178,6 +188,7 @@ function recordOf(stage: Stage, sleeves: readonly Sleeve[], portfolio?: Portfoli
     ...describeBacktest({ stage, record, traded, instruments, counts, layers }),
     counts,
     instruments,
+    ownColumns: stage.columns.madeByUser,
     hasTicks: plan.hasTicks,
     isWarmed: (agents[0].universe?.pastBars ?? 0) > 0,
     barMs,

@@ -18,6 +18,7 @@ import { calendarOf } from "../data/time-zones.ts";
 import type { RecordedAnswer } from "./answers.ts";
 import { backtestAgents, type BacktestAgent, type Casting } from "./backtest-agents.ts";
 import type { BarCommand } from "./bar-command.ts";
+import { BacktestColumns } from "./backtest-columns.ts";
 import type { Verdicts } from "./bar-desk.ts";
 import { BarMail } from "./bar-mail.ts";
 import type { BarPortOptions } from "./bar-port.ts";
@@ -90,6 +91,7 @@ export interface Stage extends Playback, Pick<BarPortOptions, "plots" | "notices
   readonly startMs: number;
   readonly rates: Rates;
   readonly incidents: Incidents;
+  readonly columns: BacktestColumns;
   readonly hasMarginCalls: boolean;
   /** Undefined where the first instrument's price serves as one. */
   readonly benchmark: Benchmark | undefined;
@@ -170,6 +172,10 @@ export function stageOf(options: BacktestOptions): Stage {
     plots: [],
     notices: new Map(),
     incidents: new Incidents(),
+    columns: new BacktestColumns(
+      all.map((terms) => terms.bars),
+      startMs,
+    ),
     agents,
     recorder: new TrackRecorder({
       currency: rates.currency,

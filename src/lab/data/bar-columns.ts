@@ -6,6 +6,7 @@ import { columnKey } from "../../store/import/delimited-text.ts";
 import { parseBoolean } from "../../store/import/tick-table.ts";
 import type { BarOptions, SeriesTerms } from "./bar-types.ts";
 import { COLUMNS_ADVICE, namedColumns } from "./named-columns.ts";
+import type { FurtherTable } from "./own/table-types.ts";
 
 type Role = keyof typeof NAMES;
 
@@ -27,6 +28,7 @@ export interface BarColumns {
   readonly symbol?: string;
   /** Why the user's names did not apply to this table. */
   readonly unnamed?: UserError;
+  readonly further?: FurtherTable | undefined;
 }
 
 /** Column keys, the most trusted first. */

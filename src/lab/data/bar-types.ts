@@ -1,5 +1,7 @@
 import type { Defect } from "./defects.ts";
 import type { ContractTerms } from "../../model/contract-terms.ts";
+import type { Spool } from "./row-spool.ts";
+import type { FurtherTables, OwnTable } from "./own/table-types.ts";
 
 /** Candles or trades of one instrument, in time order. A trade is a bar with one price. */
 export interface Bars extends BarFacts {
@@ -7,6 +9,8 @@ export interface Bars extends BarFacts {
   chunks(): Iterable<BarChunk>;
   /** The same with the rows outside of the chosen period. */
   allChunks?(): Iterable<BarChunk>;
+  /** Leads to the user's own columns. Left out for bars that were not read from a table. */
+  readonly source?: BarSource;
 }
 
 export interface BarFacts {
@@ -106,6 +110,8 @@ export interface BarOptions {
   readonly termsOf?: ((symbol: string) => SeriesTerms) | undefined;
   /** Reads and joins files as versions did that knew no shares or futures, so that their backtests can be repeated. */
   readonly isLegacy?: boolean | undefined;
+  /** Takes each row of a table as it is written, and no bars are made. */
+  readonly takeRow?: (place: string, fields: readonly unknown[], line: number) => void;
   readonly signal?: AbortSignal | undefined;
   /** Called with the share that has been read, 0 to 1. */
   readonly onProgress?: ((share: number) => void) | undefined;
@@ -118,4 +124,15 @@ export interface Funding {
   /** For several instruments: each has the payments from one index up to another. */
   readonly parts?: readonly { readonly symbol: string; readonly from: number; readonly to: number }[];
   readonly defects: readonly Defect[];
+}
+
+/** All that was read about one instrument. */
+export interface BarSource {
+  readonly facts: BarFacts;
+  readonly spool: Spool;
+  /** The user's own data: the further columns of its candles, and the tables of `--extra-data`. */
+  readonly further?: FurtherTables;
+  readonly extra?: readonly OwnTable[];
+  /** Own data that was known after this time is withheld. */
+  readonly cutMs?: number;
 }

@@ -7,6 +7,7 @@ import { Readings } from "./readings.ts";
 import { settleSeries } from "./settle-series.ts";
 import type { SpooledBars } from "./spooled-bars.ts";
 import { type Field, PLAIN_DIALECT, readersOf } from "./table-reader.ts";
+import { FurtherCollector } from "./own/further-table.ts";
 
 /** One bar. Without `open`, `high` and `low`, the close stands for all four prices. */
 export interface BarRow {
@@ -24,7 +25,12 @@ export interface BarRow {
 }
 
 /** The bars of one instrument: rows, or columns of equal length. */
-export type BarArrays = readonly BarRow[] | { readonly [Name in keyof BarRow]: ArrayLike<BarRow[Name]> };
+export type BarArrays =
+  | readonly WithFurther<BarRow>[]
+  | WithFurther<{ readonly [Name in keyof BarRow]: ArrayLike<BarRow[Name]> }>;
+
+/** Any other field is a column for `indicators.column`. */
+type WithFurther<Known> = Known | (Known & Readonly<Record<string, unknown>>);
 
 /**
  * Checks a program's bars as those of a file are checked. A defect's line is its index plus 1.
@@ -52,15 +58,21 @@ export function barsOfArrays(symbol: string, data: BarArrays, options: BarOption
   const own = { ...columns, ...finder.note, at: { ...columns.at, symbol: -1, qualifier: -1 } };
   const [reader] = readersOf(
     readings,
-    { place, symbol, sets: [own], dialect: PLAIN_DIALECT },
+    { place, symbol, names, sets: [own], dialect: PLAIN_DIALECT },
     { ...options, symbol, dateOrder },
   );
+  const collector = readings.further.map((further) => new FurtherCollector(further, further.names)).at(0);
   for (let i = 0; i < count; i++) {
+    collector?.add(
+      table.map(([, values]) => values[i]),
+      i + 1,
+    );
     const fields = rowAt(i);
     if (areMs && typeof fields[time] === "number") fields[time] = new Date(fields[time]);
     reader.addFields(fields, i + 1);
   }
   reader.finish();
+  collector?.finish();
   const hash = createHash("sha256");
   for (const [name, values] of table)
     hash.update(JSON.stringify([name, Array.from(values, (value) => fieldOf(value))]));

@@ -191,7 +191,7 @@ async function readersFor({ path: place, symbol, readings, options }: Job, table
   const hasWallDates = options.isLegacy !== true && table.isWall?.(time) === true;
   return readersOf(
     readings,
-    { place, symbol: stored?.symbol ?? symbol, sets, dialect: PLAIN_DIALECT, stored, hasWallDates },
+    { place, symbol: stored?.symbol ?? symbol, names, sets, dialect: PLAIN_DIALECT, stored, hasWallDates },
     { ...options, dateOrder },
   );
 }

@@ -1,6 +1,6 @@
 import { hash } from "node:crypto";
 import { closeSync, openSync, readdirSync, readSync, statSync } from "node:fs";
-import { join } from "node:path";
+import { join, resolve } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 
 import { UserError } from "../../core/errors.ts";
@@ -55,6 +55,7 @@ export async function readFiles(
   for (const [index, { path, symbol }] of files.entries()) {
     const each = { ...options, onProgress: (share: number) => options.onProgress?.((index + share) / files.length) };
     const [tables, symbols] = [readings.places.length, readings.all.length];
+    const furtherBefore = readings.further.length;
     const maySkip = !options.isSingle && !given.has(path);
     try {
       if (maySkip && statSync(path, { throwIfNoEntry: false })?.size === 0) throw new NoMarketData(`${path}: is empty`);
@@ -63,6 +64,8 @@ export async function readFiles(
         writtenMs: statSync(path).mtimeMs,
       };
       while (readings.files.length < readings.places.length) readings.files.push(file);
+      const origin = { name: path, path: resolve(path), sha256: file.sha256 };
+      for (const table of readings.further.slice(furtherBefore)) table.file = origin;
     } catch (error) {
       if (!(error instanceof NoMarketData && maySkip && readings.places.length === tables)) throw error;
       readings.skipped.push(error.message);

@@ -45,7 +45,7 @@ export async function readText(
   const name = { symbol: ticker ?? text.symbol, isNamed: ticker !== undefined };
   const readers = readersOf(
     readings,
-    { place: source.place, ...name, sets, dialect: layout },
+    { place: source.place, ...name, names: table.names, sets, dialect: layout },
     { ...options, dateOrder },
   );
   const [reader] = readers;
@@ -53,9 +53,10 @@ export async function readText(
     ...sets.map((columns) => Math.max(...Object.values({ ...columns.at, split: 0, dividend: 0 }))),
   );
   const fieldsMin = Math.min(layout.firstRow.length, columnsMax + 1);
+  const mayScan = readers.length === 1 && options.takeRow === undefined;
   const handler: LineHandler = {
     onBytes: (bytes, start, end, number) =>
-      number <= layout.linesAbove || (readers.length === 1 && reader.addBytes(bytes, start, end, number)),
+      number <= layout.linesAbove || (mayScan && reader.addBytes(bytes, start, end, number)),
     onOverlongLine: (_, number) => reader.reject(number, OVERLONG.reason),
     onLine: (line, number) => {
       const fields = dataFields({ text: line, number }, layout);

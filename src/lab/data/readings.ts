@@ -5,6 +5,7 @@ import { DefectLog } from "./defects.ts";
 import { SpoolWriter } from "./row-spool.ts";
 import type { WrittenOffset } from "./time-zones.ts";
 import type { ContractTerms } from "../../model/contract-terms.ts";
+import type { FurtherTable } from "./own/table-types.ts";
 
 const SYMBOLS_MAX = 50_000;
 
@@ -83,6 +84,8 @@ export class Readings {
   /** By table: a zip or a workbook has several. */
   readonly places: string[] = [];
   readonly files: { readonly sha256: string; readonly writtenMs: number }[] = [];
+  /** Of the tables that have further columns. */
+  readonly further: FurtherTable[] = [];
   /** Of each table that names its symbols and seldom changes between them. */
   readonly stretches = new Map<number, Stretch[]>();
   /** Those that tables name, wanted or not: as written, by their form in capitals. */

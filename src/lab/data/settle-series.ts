@@ -99,7 +99,10 @@ export function settleSeries(reading: Reading, options: SeriesOptions): SpooledB
     defects: [...earlier, ...log.list()],
     assumptions: [...new Set([...stored.flatMap((each) => each.assumptions), ...assumptions])],
   };
-  return spooledBars({ facts, spool: settled });
+  const further = new Map(
+    [...reading.tables].flatMap(([index, table]) => (table.further ? [[index, table.further]] : [])),
+  );
+  return spooledBars({ facts, spool: settled, further });
 }
 
 /** @throws {UserError} where most rows are unusable, or files keep contradicting each other */

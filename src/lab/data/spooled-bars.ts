@@ -1,9 +1,9 @@
-import type { BarChunk, BarFacts, Bars } from "./bar-types.ts";
+import type { BarChunk, BarFacts, Bars, BarSource } from "./bar-types.ts";
 import { type Block, blocksOf, type Spool } from "./row-spool.ts";
 
 /** Bars whose `source` can be posted to a worker thread, where `spooledBars` opens it again. */
 export interface SpooledBars extends Bars {
-  readonly source: { readonly facts: BarFacts; readonly spool: Spool };
+  readonly source: BarSource;
 }
 
 export function spooledBars(source: SpooledBars["source"]): SpooledBars {

@@ -15,6 +15,7 @@ import { isSound, logUnsound, takeCoinVolume } from "./row-checks.ts";
 import { RowSlot } from "./row-spool.ts";
 import { qualified } from "./symbol-names.ts";
 import { calendarOf } from "./time-zones.ts";
+import { furtherTableOf } from "./own/further-table.ts";
 
 const Slot = { ...RowSlot, ...ActionSlot };
 /** A table that changes its symbol more often holds no single share under several names. */
@@ -56,20 +57,24 @@ interface Target {
   lastMs: number;
 }
 
+interface FoundTable extends Omit<Table, "index" | "columns" | "lastTime"> {
+  readonly place: string;
+  readonly names: readonly string[];
+  readonly sets: readonly BarColumns[];
+}
+
 /** A reader for each set of a table's columns. */
 export function readersOf(
   readings: Readings,
-  {
-    place,
-    sets,
-    ...table
-  }: Omit<Table, "index" | "columns" | "lastTime"> & { place: string; sets: readonly BarColumns[] },
+  { place, names, sets, ...table }: FoundTable,
   options: BarOptions,
 ): TableReader[] {
   const common = { ...table, index: readings.places.push(place) - 1, lastTime: {} };
+  const further = furtherTableOf({ place, names, dialect: table.dialect, unit: "line" }, sets, options);
+  if (further !== undefined) readings.further.push(further);
   return sets.map((columns) => {
     const name = columns.symbol === undefined ? {} : { symbol: columns.symbol, isNamed: true };
-    return new TableReader(readings, { ...common, ...name, columns }, options);
+    return new TableReader(readings, { ...common, ...name, columns: { ...columns, further } }, options);
   });
 }
 
@@ -117,6 +122,8 @@ export class TableReader {
   }
 
   addFields(fields: readonly Field[], line: number): void {
+    const { takeRow } = this.#options;
+    if (takeRow !== undefined) return takeRow(this.#readings.places[this.#table.index], fields, line);
     const { at, symbol } = this.#columns;
     const row = this.#row;
     // A wide table has a row wherever any of its symbols has a price. FRED writes a dot for none.

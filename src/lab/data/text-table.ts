@@ -22,6 +22,8 @@ const ACTIONS_ONLY = /^[^,;\t]*(?:[,;\t]"?(?:dividends?|(?:stock )?splits?|capit
 export interface TextTable {
   readonly source: TextSource;
   readonly layout: TableLayout;
+  /** As they are written; empty without a header. */
+  readonly names: readonly string[];
   /** One set, or one for each symbol of a wide table. */
   readonly sets: readonly BarColumns[];
   /** From yfinance's second header line. */
@@ -83,7 +85,7 @@ function tableOf(
     sets = [withPriceOrder(sets[0], numbers)];
   }
   const ticker = above.slice(1).find((fields) => fields[0] === "Ticker" && fields[1] === fields[2])?.[1];
-  return { source, layout: { ...layout, linesAbove }, sets, ticker };
+  return { source, layout: { ...layout, linesAbove }, names, sets, ticker };
 }
 
 async function plainStart(source: TextSource): Promise<string[] | undefined> {

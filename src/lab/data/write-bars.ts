@@ -4,7 +4,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import type { DuckDBConnection } from "@duckdb/node-api";
 
 import type { BarOptions, Bars } from "./bar-types.ts";
-import { copyTo, withDatabase } from "./database.ts";
+import { copyTo, sqlName, withDatabase } from "./database.ts";
 import { factsOption } from "./stored-facts.ts";
 
 const ISO_TIMES = "TIMESTAMPFORMAT '%Y-%m-%dT%H:%M:%S.%gZ'";
@@ -29,7 +29,12 @@ export function formatOf(path: string): string {
   return TABLE_FORMATS[extname(path).toLowerCase()] ?? PARQUET;
 }
 
-export function writeBars(bars: Bars, path: string, options: BarOptions = {}): Promise<void> {
+interface WriteOptions extends BarOptions {
+  /** Further columns, with a value for each bar. */
+  readonly kept?: ReadonlyMap<string, readonly number[]>;
+}
+
+export function writeBars(bars: Bars, path: string, options: WriteOptions = {}): Promise<void> {
   const format = formatOf(path) === PARQUET ? `${PARQUET}, ${factsOption(bars)}` : formatOf(path);
   return withDatabase(async (connection) =>
     copyTo(connection, { query: await loadBars(connection, bars, options), path, format }),
@@ -37,34 +42,43 @@ export function writeBars(bars: Bars, path: string, options: BarOptions = {}): P
 }
 
 /** Copies bars into the database. @returns the query that gives them with their public columns */
-export async function loadBars(connection: DuckDBConnection, bars: Bars, options: BarOptions): Promise<string> {
+export async function loadBars(connection: DuckDBConnection, bars: Bars, options: WriteOptions): Promise<string> {
   const { DOUBLE, DuckDBDataChunk } = await import("@duckdb/node-api");
-  const names = ["openMs", "open", "high", "low", "close", "volume", "side"] as const;
+  const usual = ["openMs", "open", "high", "low", "close", "volume", "side"] as const;
+  const kept = [...(options.kept ?? [])];
+  const names = [...usual, ...kept.map((_, at) => `kept${at}`)];
   await connection.run(
     `CREATE SCHEMA raw; CREATE TABLE raw.bars (${names.map((name) => `${name} DOUBLE`).join(", ")})`,
   );
   const appender = await connection.createAppender("bars", "raw");
   let done = 0;
   for (const columns of bars.chunks()) {
+    const first = done;
+    const all = [
+      ...usual.map((name) => columns[name]),
+      ...kept.map(([, values]) => values.slice(first, first + columns.openMs.length)),
+    ];
     for (let from = 0; from < columns.openMs.length; from += CHUNK_ROWS) {
       const rows = Math.min(CHUNK_ROWS, columns.openMs.length - from);
       const chunk = DuckDBDataChunk.create(
         names.map(() => DOUBLE),
         rows,
       );
-      for (const [index, name] of names.entries()) {
-        const [vector, values] = [chunk.getColumnVector(index), columns[name]];
+      for (const [index, values] of all.entries()) {
+        const vector = chunk.getColumnVector(index);
         for (let i = 0; i < rows; i++) vector.setItem(i, values?.[from + i] ?? 0);
         vector.flush();
       }
       appender.appendDataChunk(chunk);
     }
-    options.onProgress?.((done += columns.openMs.length) / bars.count);
+    done += columns.openMs.length;
+    options.onProgress?.(done / bars.count);
     await nextTurn();
     options.signal?.throwIfAborted();
   }
   appender.closeSync();
-  return `SELECT epoch_ms(openMs::BIGINT) AS time, ${COLUMNS[bars.kind]}${actionColumns(bars)} FROM raw.bars`;
+  const further = kept.map(([name], at) => `, nullif(kept${at}, 'NaN') AS ${sqlName(name)}`).join("");
+  return `SELECT epoch_ms(openMs::BIGINT) AS time, ${COLUMNS[bars.kind]}${actionColumns(bars)}${further} FROM raw.bars`;
 }
 
 /** Raw prices are wrong without them, and only Parquet has a footer. */

@@ -68,13 +68,25 @@ async function openAgent({
   sources,
   settings,
   sha256,
+  extraSha256s = [],
   facts,
   dataFindings = [],
   funding: rates,
 }: AgentWork): Promise<Runner> {
   const file = resolve(folder, sources.agent);
-  const loaded = await loadInputs({ ...sources, agent: file, data: await Promise.all(sources.data.map(localPath)) });
+  const extraFiles = sources.extraData ?? [];
+  const extraData = await Promise.all(
+    extraFiles.map(async ({ path, delayMs }) => ({ path: await localPath(path), delayMs })),
+  );
+  const loaded = await loadInputs({
+    ...sources,
+    agent: file,
+    extraData,
+    data: await Promise.all(sources.data.map(localPath)),
+  });
   if (loaded.sha256 !== sha256) throw changed(sources.data.join(", "));
+  for (const [at, { path }] of extraFiles.entries())
+    if (loaded.extraSha256s?.[at] !== extraSha256s[at]) throw changed(path);
   const series = [loaded.bars, ...loaded.others].map(({ source }, index) => ({ ...source, facts: facts[index] }));
   const funding = rates && { ...rates, timeMs: Float64Array.from(rates.timeMs), rate: Float64Array.from(rates.rate) };
   const [bars, ...others] = series.map((source) => spooledBars(source));

@@ -27,10 +27,15 @@ export function packAgent(sources: BacktestSources, inputs: BacktestInputs, sett
   const packer = new Packer();
   const agent = packer.addCode(codeOf(realpathSync(sources.agent)));
   const data = sources.data.map((path, index) => packer.addData(path, index));
+  const extraData = sources.extraData?.map(({ path, delayMs }, index) => ({
+    path: packer.addData(path, data.length + index),
+    delayMs,
+  }));
   return packer.finish({
     kind: "agent",
     name,
-    sources: { ...sources, agent, data, funding: undefined },
+    sources: { ...sources, agent, data, extraData, funding: undefined },
+    extraSha256s: inputs.extraSha256s ?? [],
     sha256,
     dataFindings: inputs.dataFindings,
     facts: [bars, ...others].map(({ source }) => source.facts),

@@ -22,6 +22,7 @@ export interface AgentWork {
   readonly sources: BacktestSources;
   /** Of the data files. */
   readonly sha256: string;
+  readonly extraSha256s?: readonly string[];
   /** Of each instrument. They depend on the files' names and times, which differ on a worker. */
   readonly facts: readonly BarFacts[];
   readonly funding:

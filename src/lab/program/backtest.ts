@@ -34,7 +34,9 @@ export async function backtest(options: BacktestCall): Promise<BacktestResult> {
   const { strategy, runs, check } = options;
   const file = typeof strategy === "string" ? strategy : undefined;
   const data = sources.data.filter((source) => typeof source === "string");
-  if (runs !== undefined && (file === undefined || data.length < sources.data.length))
+  const hasArrays =
+    data.length < sources.data.length || (sources.extraData ?? []).some((each) => each.data !== undefined);
+  if (runs !== undefined && (file === undefined || hasArrays))
     throw new UserError("backtest: runs: a stored run must be repeatable, so its strategy and data must be files");
   const checked = await runChecked({
     file,

@@ -15,6 +15,7 @@ import { DEFAULT_MODEL, MARKET_LAYERS, type MarketLayer, type MarketModel } from
 import type { BacktestSettings } from "../backtest/settings.ts";
 import type { BarArrays } from "../data/bars-of-arrays.ts";
 import { parseBarLength } from "../../core/bar-interval.ts";
+import { type ExtraData, extraSources } from "./extra-option.ts";
 
 /** A fraction such as 0.0005, or text such as "0.05%" or "5bp". */
 export type Rate = number | Exclude<RateText, 0>;
@@ -40,6 +41,10 @@ export interface LabOptions {
   readonly maintenance?: Rate;
   readonly borrow?: Rate;
   readonly funding?: string;
+  /** Your own data, for `indicators.column`: one table, or a list of them. */
+  readonly extraData?: ExtraData;
+  /** Such as "2h", for every table that states no delay of its own. */
+  readonly extraDelay?: string | readonly string[];
   readonly limits?: Readonly<Record<string, string | number | boolean>>;
   readonly tick?: string | number;
   readonly lot?: string | number;
@@ -109,6 +114,11 @@ const SHAPE: Record<keyof LabOptions, z.ZodType> = {
   maintenance: rate(0, 0.5),
   borrow: rate(0, 10),
   funding: text,
+  extraData: z.union(
+    [text, z.array(text.or(bySymbol).or(z.array(z.unknown()))), bySymbol],
+    "expected a path, rows, columns, or a list of tables",
+  ),
+  extraDelay: text.or(z.array(text)),
   limits: bySymbol,
   tick: text.or(positive),
   lot: text.or(positive),
@@ -164,6 +174,7 @@ export async function prepare(
     maintenance,
     borrow,
     data: [options.data].flat(),
+    extraData: extraSources(options.extraData ?? [], [options.extraDelay ?? []].flat()),
     rates: [options.rates ?? []].flat(),
     intervalMs: parseBarLength(options.interval ?? ""),
     delayBars: options.delay,

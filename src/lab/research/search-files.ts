@@ -6,7 +6,7 @@ import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { renameDurably } from "../../store/durable-name.ts";
 
 const figure = z.number().nullable();
-const severity = z.enum(["critical", "warning", "note", "passed"]);
+const severity = z.enum(["critical", "warning", "not checked", "note", "passed"]);
 
 export const PROPOSAL = z.strictObject({
   hypothesis: z.string().describe("What the market does and why, in one or two sentences"),

@@ -86,7 +86,7 @@ function* searchFindings({ plan, variants, failures, walkForward }: Sweep): Gene
   }
   yield {
     check: "reruns",
-    severity: "note",
+    severity: "not checked",
     sentence: "Look-ahead, warm-up and delay were not checked: run backtest on the best variant.",
   };
 }

@@ -12,6 +12,7 @@ import { importedPackages } from "./imported-packages.ts";
 import { codeHash, codeOf, ownCodeHash } from "./code-hash.ts";
 import { WORKER_URL } from "./sweep-thread.ts";
 import type { RunSummary, RunTask, SweepInputs } from "./run-variant.ts";
+import { columnsHash } from "../data/own/market-columns.ts";
 
 type FileInputs = SweepInputs & { readonly agentPath: string };
 
@@ -45,6 +46,7 @@ export class RunCache {
       inputs.book && inputs.sha256,
       fundingHash(inputs.funding),
       inputs.funding?.parts,
+      columnsHash(series.map(({ source }) => source)),
     ];
     const code = [inputs.name, this.#agentHash, ownCodeHash(fileURLToPath(WORKER_URL)), process.versions.v8];
     code.push(...Object.entries(importedPackages(codeOf(inputs.agentPath))).flat());

@@ -55,7 +55,7 @@ const CHECKS: Readonly<Record<string, (evidence: Evidence) => Outcome>> = {
   benchmark: checkBenchmark,
 };
 
-const SEVERITIES: readonly Finding["severity"][] = ["critical", "warning", "note", "passed"];
+const SEVERITIES: readonly Finding["severity"][] = ["critical", "warning", "not checked", "note", "passed"];
 
 /** Judges a track record. A search over many runs needs only `performanceOf`, which is much cheaper. */
 export function resultsOf(record: TrackRecord): Results {
@@ -84,6 +84,8 @@ function findingsOf(evidence: Evidence): Finding[] {
 }
 
 function rankOf({ check, severity }: Finding): number {
+  // The terminal has room for few findings, and a look ahead would void all the others.
+  if (check === "look-ahead" && severity === "not checked") return 0.75;
   return Math.min(SEVERITIES.indexOf(severity), check === "history" || check === "universe" ? 0.5 : Infinity);
 }
 

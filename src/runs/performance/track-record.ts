@@ -88,7 +88,7 @@ export interface Trials {
 export interface Finding {
   /** A short name, such as "look-ahead", "warm-up", "fees", "delay" or "data". */
   readonly check: string;
-  readonly severity: "critical" | "warning" | "note" | "passed";
+  readonly severity: "critical" | "warning" | "not checked" | "note" | "passed";
   /** One sentence with a number and what to do. */
   readonly sentence: string;
 }

@@ -9,6 +9,7 @@ import { runningOwner } from "../../../runs/watchdog/watched-call.ts";
 import { wallToUtc } from "../../data/bar-time.ts";
 import { unixMs } from "../../data/field-text.ts";
 import { PYTHON_FILES } from "../../../runs/python/awaited-python.ts";
+import { holdsSeries } from "./unseen-data.ts";
 
 const TABLE_NAME = /\.(?:csv|tsv|txt|json|ndjson|jsonl)(?:\.gz)?$/i;
 const CODE_NAME = /\.[cm]?[jt]s(?:$|\?)/;
@@ -20,12 +21,14 @@ const PIPED_BYTES_MAX = 256 * 2 ** 20;
 const STAMP = /\d{4}-\d\d-\d\d(?:[T ][\d:.]+(?:Z|[+-]\d\d:?\d\d)?)?|(?<![\d.])\d{10}(?:\d{3}){0,3}(?!\d)/;
 
 /**
- * Hides the future in the tables that an agent reads by itself. The engine never shows a bar early, so such a file is the
- * only way to look ahead. While `during` runs, JSON imports, `require`, `readFileSync` and promise `readFile` omit later rows.
+ * Hides the future in the tables that an agent reads by itself.
+ * While `during` runs, JSON imports, `require`, `readFileSync` and promise `readFile` omit later rows.
  */
 export class FileCutter {
   /** The files in which dated rows were seen. */
   readonly files = new Set<string>();
+  /** Whether the agent has read any file, if only its settings. */
+  hasSeenReading = false;
   readonly #calendar: Calendar;
   readonly #times = new Map<string, number>();
   readonly #uncut = new Set<string>();
@@ -81,14 +84,15 @@ export class FileCutter {
   #readForPython(path: string): Buffer | undefined {
     const [name, { size }] = [basename(path), fs.statSync(path)];
     const past = TABLE_NAME.test(name) && size <= PIPED_BYTES_MAX ? fs.readFileSync(path) : undefined;
+    this.hasSeenReading = true;
     if (this.files.has(name)) return past;
-    if (size > SETTINGS_BYTES_MAX) this.#uncut.add(name);
+    if (size > SETTINGS_BYTES_MAX || !isSettings(past ?? fs.readFileSync(path))) this.#uncut.add(name);
     return undefined;
   }
 
   #observed(open: (...given: never[]) => unknown): (...given: never[]) => unknown {
     return (...given) => {
-      if (!/^[wa][xs]?\+?$/.test(String(given[1]))) this.#noteUncut(given[0]);
+      if (!/^[wa][xs]?\+?$/.test(String(given[1]))) this.#noteReading(given[0], true);
       return open(...given);
     };
   }
@@ -103,16 +107,18 @@ export class FileCutter {
     }
   }
 
-  #noteUncut(path: unknown): void {
+  #noteReading(path: unknown, isUncut: boolean): void {
     const name = basename(String(path));
-    if (this.#depth === 0 && runningOwner() !== undefined && !CODE_NAME.test(name)) this.#uncut.add(name);
+    if (this.#depth > 0 || runningOwner() === undefined || CODE_NAME.test(name)) return;
+    this.hasSeenReading = true;
+    if (isUncut) this.#uncut.add(name);
   }
 
   #cut(path: unknown, content: string | Buffer, cutMs: number): string | Buffer {
     if (this.#depth > 0) return content;
     const name = basename(String(path));
     const past = TABLE_NAME.test(name) ? this.#cutTable(name, content, cutMs) : content;
-    if (!this.files.has(name) && content.length > SETTINGS_BYTES_MAX) this.#noteUncut(path);
+    this.#noteReading(path, !this.files.has(name) && !isSettings(content));
     return past;
   }
 
@@ -151,6 +157,10 @@ export class FileCutter {
     }
     return timeMs;
   }
+}
+
+function isSettings(content: string | Buffer): boolean {
+  return content.length <= SETTINGS_BYTES_MAX && !content.includes("\0") && !holdsSeries(content.toString());
 }
 
 /** Rows are the items of an array, or entries under a date. Parallel columns are left whole, as only one has the dates. */

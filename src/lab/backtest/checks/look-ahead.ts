@@ -5,9 +5,13 @@ import type { Checkpoint } from "../order-tape.ts";
 import { DENSE_CHECKPOINTS, firstDifference, OrderTape } from "../order-tape.ts";
 import { FileCutter } from "./cut-files.ts";
 import type { CheckSubject } from "./subject.ts";
+import type { OutsideTest } from "./outside-tests.ts";
+import { namesText } from "../../../core/names-text.ts";
 
 const ORDER_CUTS = 10;
 const QUIET_CUTS = 2;
+/** The worst first. */
+const FAILURES = ["critical", "warning", "not checked"] as const;
 
 /** Cuts the data off when an order was sent. Runs are deterministic, so one changed order proves a look ahead. */
 export async function checkLookAhead(subject: CheckSubject): Promise<Omit<Finding, "check">> {
@@ -37,17 +41,51 @@ export async function checkLookAhead(subject: CheckSubject): Promise<Omit<Findin
     const sentence = `The agent looks ahead: its orders change when ${files} is cut off at ${timeText(toMs)}, so read only earlier rows.`;
     return { severity: "critical", sentence };
   }
-  if (cutter.uncut.length > 0) {
-    const sentence = `Look-ahead could not be checked in ${cutter.uncut.join(", ")}: use CSV or JSON with a date in each row, and read it with readFileSync, or in Python with open or pandas.`;
-    return { severity: "warning", sentence };
-  }
-  return {
-    severity: "passed",
-    sentence:
-      files === ""
-        ? `No order changed when the future was cut off at ${timeText(lastMs)}; data that is built into the agent's code was not checked.`
-        : `No order changed when the future was cut off ${files} at ${cuts.length} points.`,
-  };
+  const gaps = gapsOf(subject, cutter);
+  if (gaps.length > 0) return { severity: "not checked", sentence: gaps.join(" ") };
+  return { severity: "passed", sentence: `No order changed when the future was cut off at ${timeText(lastMs)}.` };
+}
+
+/** Joins the caller's own tests and our check into one finding, with the worst outcome among them. */
+export function withOutsideTests(findings: readonly Finding[], tests: readonly OutsideTest[]): readonly Finding[] {
+  const ours = findings.find(({ check }) => check === "look-ahead");
+  const outcomes = [...(ours === undefined ? [] : [ours]), ...tests];
+  const worst = FAILURES.find((failure) => outcomes.some(({ severity }) => severity === failure));
+  // Their tests alone do not pass the strategy.
+  if (ours === undefined && worst === undefined) return findings;
+  const told =
+    worst === undefined
+      ? outcomes
+      : FAILURES.flatMap((failure) => outcomes.filter(({ severity }) => severity === failure));
+  const sentence = told
+    .map((outcome) => outcome.sentence)
+    .join(" ")
+    .trim();
+  return [{ check: "look-ahead", severity: worst ?? "passed", sentence }, ...findings.filter((each) => each !== ours)];
+}
+
+/** A sentence on each kind of thing that the reruns could not see. */
+function gapsOf({ record, unseen, hasAnswers, outsideTests = [] }: CheckSubject, cutter: FileCutter): string[] {
+  const hidden = [...cutter.uncut, ...(unseen?.sources ?? [])];
+  if (unseen?.hasVariables === true && !outsideTests.some(({ coversVariables }) => coversVariables))
+    hidden.push("the notebook's variables");
+  if (unseen?.readsFiles === true && !cutter.hasSeenReading) hidden.push("the files that the strategy reads");
+  if (hasAnswers === true) hidden.push("the answers of services");
+  const tested = new Set(outsideTests.flatMap(({ columns }) => columns));
+  const untested = (record.ownColumns ?? []).filter((name) => !tested.has(name));
+
+  const gaps: string[] = [];
+  if (hidden.length > 0)
+    gaps.push(`Look-ahead could not be checked in ${namesText(hidden)}: give any series with --extra-data.`);
+  if (cutter.files.size > 0)
+    gaps.push(
+      `Look-ahead could not be ruled out in ${namesText([...cutter.files])}: the strategy joins the rows itself, and may use one before it was known, such as a day's figure during that day. Use --extra-data.`,
+    );
+  if (untested.length > 0)
+    gaps.push(
+      `Look-ahead could not be checked in the making of ${namesText(untested)}: no value was shown before it counted, but make sure that none was computed from later data.`,
+    );
+  return gaps;
 }
 
 /** Early cuts make short runs. Quiet instants count too, because foresight also leaves orders out. */

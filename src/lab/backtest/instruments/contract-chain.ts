@@ -106,6 +106,7 @@ function chain(
   };
   return spooledBars({
     spool,
+    further: new Map(given.flatMap(({ source }) => [...(source.further ?? [])])),
     facts: {
       ...facts,
       ...extentOf(blocksWithin(spool, period)),

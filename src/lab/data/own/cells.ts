@@ -1,17 +1,7 @@
 import type { Dialect } from "../../../store/import/delimited-text.ts";
 import { excerpt } from "../../../store/import/quarantine.ts";
 import { readNumber } from "../field-text.ts";
-
-/** A table before its rows. */
-export interface TableHead {
-  readonly place: string;
-  readonly names: readonly string[];
-  readonly dialect: Dialect;
-  /** What messages count. */
-  readonly unit: "line" | "row";
-  /** The zone that a binary table notes for its times. */
-  readonly timeZone?: string | undefined;
-}
+import type { TableHead } from "./table-types.ts";
 
 /** Times of any type are given as text or as Unix times. */
 export type Cell = string | number;

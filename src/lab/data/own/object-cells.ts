@@ -2,8 +2,9 @@ import { UserError } from "../../../core/errors.ts";
 import { FIELDS_MAX } from "../../../store/import/delimited-text.ts";
 import { excerpt } from "../../../store/import/quarantine.ts";
 import { PLAIN_DIALECT } from "../table-reader.ts";
-import { cellOf, lineText, type OpenTable, type TableHead } from "./cells.ts";
+import { cellOf, lineText, type OpenTable } from "./cells.ts";
 import { isStampLike } from "./stamps.ts";
+import type { TableHead } from "./table-types.ts";
 
 type Fields = Readonly<Record<string, unknown>>;
 

@@ -5,33 +5,16 @@ import { namesText } from "../../../core/names-text.ts";
 import { printable } from "../../../core/printable.ts";
 import { timeText } from "../bar-time.ts";
 import type { BarOptions } from "../bar-types.ts";
-import { type AddRow, type Cell, isEmptyCell, lineText, noNumberText, numberOf, type TableHead } from "./cells.ts";
+import { type AddRow, type Cell, isEmptyCell, lineText, noNumberText, numberOf } from "./cells.ts";
 import { type ColumnRoles, rolesOf } from "./column-roles.ts";
 import { knownTimes } from "./known-times.ts";
 import { readStamps, type Stamps } from "./stamps.ts";
+import type { OwnTable, TableColumn, TableHead } from "./table-types.ts";
+
+export type { OwnTable } from "./table-types.ts";
 
 const ROWS_MAX = 10_000_000;
 const CELLS_MAX = 100_000_000;
-
-/** A table of the user's own data, as columns in the file's order. It can be posted to a worker thread. */
-export interface OwnTable {
-  /** The file, and the sheet or entry within it. */
-  readonly place: string;
-  /** Sentences on when its rows count. */
-  readonly rule: string;
-  readonly timeMs: Float64Array;
-  readonly knownMs: Float64Array;
-  /** By `marketKey`: the symbol as it is written, and the numbers of its rows. */
-  readonly markets: ReadonlyMap<string, { readonly symbol: string; readonly rows: readonly number[] }>;
-  readonly columns: ReadonlyMap<string, TableColumn>;
-}
-
-export interface TableColumn {
-  /** NaN where a row has no number. */
-  readonly values: Float64Array;
-  /** The first thing that is wrong with the column, and its line. It matters only if the column is used. */
-  fault: string | undefined;
-}
 
 export interface OwnTableOptions extends Pick<BarOptions, "timeZone" | "dateOrder"> {
   /** Added to the time from which each row counts. */

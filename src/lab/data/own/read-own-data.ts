@@ -6,8 +6,9 @@ import type { TextSource } from "../../../store/import/line-reader.ts";
 import { WORKBOOK } from "../read-files.ts";
 import type { OpenTable } from "./cells.ts";
 import { readObjectCells } from "./object-cells.ts";
-import { type OwnTable, OwnTableBuilder, type OwnTableOptions } from "./own-table.ts";
+import { OwnTableBuilder, type OwnTableOptions } from "./own-table.ts";
 import { NoTable, readTextCells } from "./text-cells.ts";
+import type { OwnTable } from "./table-types.ts";
 
 export interface OwnFileOptions extends OwnTableOptions {
   /** Whether another program may be writing the file. A last line without its end then waits, and the file may be empty. */

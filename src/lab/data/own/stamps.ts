@@ -5,7 +5,8 @@ import type { BarOptions } from "../bar-types.ts";
 import { DateOrderFinder } from "../date-order.ts";
 import { readTime, writtenOffsetMs } from "../field-text.ts";
 import { calendarOf } from "../time-zones.ts";
-import { type Cell, isEmptyCell, lineText, type TableHead } from "./cells.ts";
+import { type Cell, isEmptyCell, lineText } from "./cells.ts";
+import type { TableHead } from "./table-types.ts";
 
 const MONTHS = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
 const MONTHS_IN = { month: 1, quarter: 3, year: 12 } as const;

@@ -4,7 +4,7 @@ export const RESULTS_STYLE = `
 @media screen and (prefers-color-scheme: dark) { :root { --gain: #5cb2ff; --loss: #ff9d52; --warning: #f0cb4f; --critical: #ff7b7d; --market: #66707d; } }
 body { max-width: 80rem; margin: 1rem auto; }
 .gain, .passed { color: var(--gain); } .loss { color: var(--loss); } .note { color: var(--dim); }
-.warning { color: var(--warning); } .critical { color: var(--critical); }
+.warning, .not-checked { color: var(--warning); } .critical { color: var(--critical); }
 .results { display: grid; grid-template-columns: repeat(6, minmax(0, 1fr)); gap: 12px; margin-bottom: 2rem; font: 13px/1.45 Inter, system-ui, sans-serif; print-color-adjust: exact; }
 .results > * { grid-column: span 6; border: 1px solid var(--line); border-radius: 6px; overflow: hidden; break-inside: avoid; }
 .results > .w2 { grid-column: span 2; } .results > .w3 { grid-column: span 3; } .results > .w4 { grid-column: span 4; }
@@ -19,7 +19,7 @@ body { max-width: 80rem; margin: 1rem auto; }
 .findings strong { font-size: 22px; }
 .results > .findings { display: grid; grid-template-columns: 15em 1fr; gap: 8px 16px; padding: 14px 16px; border-left: 4px solid; }
 .findings ul { margin: 0; padding: 0; color: var(--ink); }
-.findings li { display: grid; grid-template-columns: 5.2em 7.5em 1fr; gap: 0 10px; align-items: baseline; padding: 3px 0; overflow-wrap: anywhere; }
+.findings li { display: grid; grid-template-columns: 7.2em 7.5em 1fr; gap: 0 10px; align-items: baseline; padding: 3px 0; overflow-wrap: anywhere; }
 .findings li b { font-weight: 600; } .findings li b::first-letter { text-transform: uppercase; } .findings summary { padding: 3px 0; }
 .tiles { display: grid; grid-template-columns: repeat(6, 1fr); font-size: 12px; }
 .tiles div { padding: 12px 16px; margin: -1px 0 0 -1px; border: solid var(--line); border-width: 1px 0 0 1px; overflow-wrap: anywhere; }
@@ -48,7 +48,7 @@ figure:hover .plot::after { content: ""; position: absolute; left: var(--pointer
 @media screen and (max-width: 1000px) { .results > .panel { grid-column: span 6; } .tiles { grid-template-columns: repeat(3, 1fr); } .panel .waterfall td { height: 2em; } }
 @media screen and (max-width: 640px) {
   body { padding: 0 8px; } .results > .findings { grid-template-columns: 1fr; } .tiles { grid-template-columns: 1fr 1fr; }
-  .findings li { grid-template-columns: 5.2em 1fr; } .findings li p { grid-column: span 2; }
+  .findings li { grid-template-columns: 7.2em 1fr; } .findings li p { grid-column: span 2; }
   .plot { height: 180px; } .axis span:nth-child(even) { display: none; } .results output { width: 100%; height: 1.5em; }
   .months th:first-child { position: sticky; left: -16px; background: var(--paper); }
 }

@@ -156,19 +156,24 @@ export function findingsHtml(
 ): string {
   const doubts = findings.filter(({ severity }) => severity !== "passed");
   const passed = findings.filter(({ severity }) => severity === "passed");
-  const worst = findings.at(0)?.severity ?? "passed";
-  const verdict = { critical: "Do not rely on it", warning: "Not proven", note: "No warnings", passed: "No warnings" }[
-    worst
-  ];
+  const first = findings.at(0)?.severity ?? "passed";
+  const worst = first === "not checked" && findings.some(({ severity }) => severity === "warning") ? "warning" : first;
+  const verdict = {
+    critical: "Do not rely on it",
+    warning: "Not proven",
+    "not checked": "Not fully checked",
+    note: "No warnings",
+    passed: "No warnings",
+  }[worst];
   const rest = `<details${doubts.length === 0 ? " open" : ""}><summary>${plural(passed.length, "check")} passed</summary>${findingList(passed)}</details>`;
-  return `<div class="findings ${worst}"><div><span>How far can this be trusted?</span><strong>${headlines[worst] ?? verdict}</strong><span>${plural(doubts.length, "finding")} from ${plural(findings.length, "check")}</span></div>
+  return `<div class="findings ${worst.replace(" ", "-")}"><div><span>How far can this be trusted?</span><strong>${headlines[worst] ?? verdict}</strong><span>${plural(doubts.length, "finding")} from ${plural(findings.length, "check")}</span></div>
 <div>${findingList(doubts)}${passed.length === 0 ? "" : rest}</div></div>`;
 }
 
 function findingList(findings: readonly Finding[]): string {
   const items = findings.map(
     ({ severity, check, sentence }) =>
-      `<li><em class="${severity}">${severity}</em><b>${escape(check)}</b><p>${escape(sentence)}</p></li>`,
+      `<li><em class="${severity.replace(" ", "-")}">${severity}</em><b>${escape(check)}</b><p>${escape(sentence)}</p></li>`,
   );
   return `<ul>${items.join("")}</ul>`;
 }

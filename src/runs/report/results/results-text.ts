@@ -8,7 +8,6 @@ import { portfolioRows } from "./portfolio-panels.ts";
 const COLUMNS = 80;
 /** Leaves room on a screen of 24 lines for the report's path and the prompt. */
 const LINES_MAX = 21;
-const SEVERITY_WIDTH = 12;
 
 /**
  * The results for a terminal, in at most 21 lines of 80 columns. It ends with a line break.
@@ -39,18 +38,22 @@ export function resultsText(results: Results, table?: string): string {
     ...(table?.split("\n") ?? []),
   ];
   const doubts = findings.filter(({ severity }) => severity !== "passed");
+  const unchecked = doubts.filter(({ severity }) => severity === "not checked").length;
+  const severityWidth = (unchecked > 0 ? "  not checked  " : "  critical  ").length;
   let shown = 0;
   for (const { severity, sentence } of doubts) {
-    const wrapped = wrap(sentence, COLUMNS - SEVERITY_WIDTH);
+    const wrapped = wrap(sentence, COLUMNS - severityWidth);
     const room = LINES_MAX - 1 - lines.length;
     if (wrapped.length > room && (shown > 0 || room < 1)) break;
     // A finding on many symbols can be longer than the screen.
     if (wrapped.length > room) wrapped.splice(room - 1, Infinity, `${wrapped[room - 1]} …`);
-    lines.push(...wrapped.map((line, index) => (index === 0 ? `  ${severity}` : "").padEnd(SEVERITY_WIDTH) + line));
+    lines.push(...wrapped.map((line, index) => (index === 0 ? `  ${severity}` : "").padEnd(severityWidth) + line));
     shown++;
   }
   const more = shown < doubts.length ? `; the report has ${plural(doubts.length - shown, "more finding")}` : "";
-  lines.push(`  ${findings.length - doubts.length} of ${plural(findings.length, "check")} passed${more}.`);
+  lines.push(
+    `  ${findings.length - doubts.length} of ${plural(findings.length, "check")} passed${unchecked > 0 ? `, ${unchecked} not checked` : ""}${more}.`,
+  );
   return lines.map((line) => `${clip(printable(line).trimEnd())}\n`).join("");
 }
 
