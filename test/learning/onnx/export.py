@@ -86,7 +86,7 @@ def mixes():
         ("frame", make_pipeline(by_name, linear_model.Ridge()), pd.DataFrame(x, columns=list("abcd")), y),
         ("unsupported", neighbors.KNeighborsRegressor(2), x[:5], y[:5]),
     ]:
-        options = {"zipmap": False} if labels is not y else None
+        options = {"zipmap": False} if labels.dtype.kind == "i" else None
         exported = to_onnx(model.fit(rows, labels), rows[:1], name, options=options)
         (HERE / f"{name}.onnx").write_bytes(exported.SerializeToString())
 
