@@ -1,4 +1,5 @@
 import type { AgentHandlers } from "./port.ts";
+import type { ColumnRequest } from "./strategy/own-column.ts";
 
 /** What a desk needs of an `AgentGuard`. */
 export interface Guard {
@@ -21,6 +22,8 @@ export interface MadeAgent {
   readonly readsFills?: boolean;
   /** Set if the strategy layer stands around it. */
   readonly onBars?: "plain" | "strategy" | undefined;
+  /** The user's own data that it reads. A strategy in another process declares that only later. */
+  readonly columns?: readonly ColumnRequest[] | undefined;
   /** Its starting cash, if that is not all of the desk's, and the most that its targets may hold for each 1 of equity. */
   readonly capital?: number | undefined;
   readonly leverage?: number | undefined;

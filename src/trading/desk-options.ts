@@ -93,6 +93,8 @@ export interface DeskOptions {
     readonly source: "candles" | "trades" | "simulation";
     readonly seed: number;
   };
+  /** Whether its files of own data are followed or read once; undefined if it has none. */
+  readonly ownData?: "followed" | "fixed" | undefined;
   readonly journal: DeskJournal;
   /** The topics that connect its agents to the rest of the run. */
   readonly topics: Topics;

@@ -33,6 +33,7 @@ export function makeOwnAgent(
   const hasLegacySeries = (spec as Partial<typeof spec>).legacySeries ?? true;
   const guard = new AgentGuard(name, guarding);
   let onBars: MadeAgent["onBars"];
+  let columns: MadeAgent["columns"];
   const path = setup.fundamental;
   const reach = (timeNs: Nanos): Nanos => {
     if (timeNs <= guard.nowNs) return timeNs;
@@ -67,6 +68,7 @@ export function makeOwnAgent(
     const { declared, intervalMs } = declare(create);
     if (declared.isOnBars && spec.desk !== undefined && Number.isInteger(intervalMs)) {
       onBars = declared.isStrategy ? "strategy" : "plain";
+      columns = declared.columns;
       return withStrategy(declared, declared.universe(intervalMs, traitsOf));
     }
     if (declared.isStrategy)
@@ -83,5 +85,5 @@ export function makeOwnAgent(
       ...(isLegacy ? { dateMs: 0, startNs: scenario.start } : { ...clock, periodOf: daysOf(market) }),
     });
   };
-  return { name, handlers: makeAnew(), makeAnew, guard, onBars, capital, leverage };
+  return { name, handlers: makeAnew(), makeAnew, guard, onBars, columns, capital, leverage };
 }

@@ -10,6 +10,8 @@ import { grouped } from "../../runs/summary/grouped.ts";
 import type { DeskStatus, KillProgress } from "../../server/desk/desk-status.ts";
 import { differenceText, holdingText } from "../../server/desk/holdings-status.ts";
 import { styled, table } from "../shell/terminal.ts";
+import { printable } from "../../core/printable.ts";
+import { ageText } from "../../trading/own-data/series-watch.ts";
 
 /** Ids and fills that are named; the rest is in the JSON. */
 const IDS_SHOWN = 5;
@@ -46,6 +48,7 @@ export function statusText(status: DeskStatus, desk?: string): string {
     ["alarms", countsText(status.alarms)],
     ...pairRows(status),
     ...busRows(status),
+    ...ownDataRows(status),
     ...feedRows(status),
     ...refusedRows(status),
   ];
@@ -139,6 +142,14 @@ function unknownText(ids: readonly string[]): string {
 function countsText(counts: Readonly<Record<string, number>>): string {
   const entries = Object.entries(counts);
   return entries.length === 0 ? "none" : entries.map(([what, count]) => `${what} ${grouped(String(count))}`).join(", ");
+}
+
+function ownDataRows({ ownData = [] }: DeskStatus): string[][] {
+  const rows = ownData.map(({ name, symbol, value, ageMs, isStale, fault }): [string, string] => {
+    const known = ageMs === null ? "no value yet" : `${value}, ${ageText(ageMs)} old`;
+    return [printable(`${name} of ${symbol}`), `${known}${isStale ? ", STALE" : ""}${fault === null ? "" : ", UNREADABLE"}`];
+  });
+  return [...new Map(rows)];
 }
 
 function busRows({ bus }: DeskStatus): string[][] {

@@ -13,7 +13,6 @@ import { ExitCode, UserError } from "../../core/errors.ts";
 import { NS_PER_MILLISECOND, NS_PER_MINUTE } from "../../core/units.ts";
 import { systemClock } from "../../kernel/system-clock.ts";
 import { WallDriver } from "../../kernel/wall-driver.ts";
-import { loadFiles } from "../../runs/inputs/load-files.ts";
 import { readSingleRun } from "../../runs/inputs/read-scenario.ts";
 import { withRecordingDate } from "../../runs/inputs/recording-date.ts";
 import { announceStandIns } from "../../runs/inputs/stand-ins.ts";
@@ -31,6 +30,7 @@ import type { FlightParts } from "./recorded-flight.ts";
 import { flyRecorded } from "./recorded-flight.ts";
 import { shellWord } from "../shell/shell-word.ts";
 import { createTerminal } from "../shell/terminal.ts";
+import { loadRunFiles } from "../../lab/data/followed/desk-sources.ts";
 
 const SHIPPED_SCENARIO = join(import.meta.dirname, "../../../scenarios/ai/trader.yaml");
 const MESSAGE_BYTES_MAX = 10 * 2 ** 20;
@@ -121,7 +121,7 @@ async function prepare(file: string, options: McpCommandOptions): Promise<Omit<F
     throw new UserError(
       `--warm-up: expected less than the scenario's ${formatDuration(scenario.duration)}, found ${formatDuration(warmUpNs)}`,
     );
-  const loaded = await loadFiles(scenario, resolve(file), options.data);
+  const loaded = await loadRunFiles(scenario, resolve(file), options.data);
   const manifest = {
     format: 1,
     scenario: withRecordingDate(scenario, options.data),

@@ -1,7 +1,6 @@
 import { resolve } from "node:path";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { readFaultScript } from "../../runs/inputs/fault-script.ts";
-import { loadFiles } from "../../runs/inputs/load-files.ts";
 import { readScenario } from "../../runs/inputs/read-scenario.ts";
 import { currentCommit, currentVersions } from "../../runs/manifest.ts";
 import type { DashboardAddress } from "../../server/dashboard/dashboard-server.ts";
@@ -26,6 +25,7 @@ import { describedWarnings } from "../../world/scenario/check-described.ts";
 import { dayEstimates, modelUsersOf, requireModels } from "../../runs/inputs/scenario-models.ts";
 import { earlierAnswers } from "../../runs/paid-answers.ts";
 import { CULPRITS } from "../../runs/watchdog/culprits.ts";
+import { loadRunFiles } from "../../lab/data/followed/desk-sources.ts";
 
 export interface RunCommandOptions extends ContestOptions {
   readonly seed?: number | undefined;
@@ -68,7 +68,7 @@ export async function runCommand(
   if (options.inject !== undefined && (scenario.contest !== undefined || options.anonymise === true))
     throw new UserError("--inject is for a single run: put the faults of a comparison into the scenario's network");
   const faults = injected(options.inject, scenario);
-  const loaded = await loadFiles(scenario, resolve(file), options.data);
+  const loaded = await loadRunFiles(scenario, resolve(file), options.data);
   const manifest = {
     format: 1,
     scenario: withRecordingDate(scenario, options.data),

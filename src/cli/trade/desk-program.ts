@@ -8,7 +8,7 @@ import type { ClaimCommandOptions } from "../operate/claim-command.ts";
 import type { GiveUpCommandOptions } from "../operate/give-up-command.ts";
 import { portOption } from "../start/dashboard-program.ts";
 import type { KillCommandOptions } from "../operate/kill-command.ts";
-import type { LiveCommandOptions } from "./live-command.ts";
+import type { LiveCommandOptions } from "./live-options.ts";
 import { address, milliseconds, timeOfDay, wholeNumber } from "../shell/option-values.ts";
 import type { PaperCommandOptions } from "./paper-command.ts";
 import type { ParityCommandOptions } from "./parity-command.ts";

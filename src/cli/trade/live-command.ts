@@ -1,6 +1,5 @@
 import { join, resolve } from "node:path";
 import { ExitCode, UserError } from "../../core/errors.ts";
-import type { Nanos } from "../../core/units.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
 import { deskSection } from "../../runs/report/desk-section.ts";
@@ -23,8 +22,6 @@ import { chatsOf } from "../../desk/monitor/escalation.ts";
 import { checkChats } from "../../server/alerts/chat-services.ts";
 import { DeskWatch } from "../../server/desk-watch.ts";
 import { writeEscalation } from "../../server/halt/escalation-file.ts";
-import type { MetricsAddress } from "../../server/metrics/metrics-server.ts";
-import type { Address } from "../../server/session/open-session.ts";
 import { escalationOf } from "../../world/desk/monitor-policy.ts";
 import { sectionText } from "../simulate/summary-text.ts";
 import { DESKS } from "../operate/find-desk.ts";
@@ -43,7 +40,6 @@ import { exchangesOf, liveBooksOf, withoutExchanges } from "../../world/scenario
 import type { DeskVenues } from "../../server/desk/desk-venues.ts";
 import { ServedVenues } from "../../server/desk/served-venues.ts";
 import type { Succession } from "../../server/standby/succession.ts";
-import type { PairFlags } from "./live-pair.ts";
 import { onEitherHost } from "./live-pair.ts";
 import type { StartTraces } from "./live-services.ts";
 import { loadBus, loadTraces } from "./live-services.ts";
@@ -59,30 +55,14 @@ import { modelUsersOf, prepareModels, watchProbes } from "../../runs/inputs/scen
 import { neverAnswered } from "../../trading/decision-log.ts";
 import { tryChats } from "./try-chats.ts";
 import { titleOf, withTitle } from "./desk-name.ts";
+import { sourcesOf } from "../../lab/data/followed/desk-sources.ts";
+import { FileFollower } from "../../lab/data/followed/file-follower.ts";
+import { ownDataService } from "../../trading/own-data/own-data-service.ts";
+import { checkFirstStart } from "./extra-data.ts";
+import type { LiveCommandOptions } from "./live-options.ts";
 
 /** Starting the dashboard's process would slow a takeover down. */
 const DASHBOARD_DELAY_MS = 2_000;
-
-export interface LiveCommandOptions extends PairFlags {
-  readonly venue?: Address | undefined;
-  readonly start?: Nanos | undefined;
-  readonly data?: string | undefined;
-  readonly confirm?: string | undefined;
-  readonly desk?: string | undefined;
-  readonly takeOver?: boolean | undefined;
-  readonly watched?: boolean | undefined;
-  readonly standIns?: string | undefined;
-  readonly paper?: boolean | undefined;
-  readonly keepAll?: boolean | undefined;
-  readonly results?: string | undefined;
-  readonly metrics?: MetricsAddress | undefined;
-  readonly bus?: string | undefined;
-  readonly traces?: string | undefined;
-  readonly port?: Address | undefined;
-  readonly dashboard?: boolean | undefined;
-  readonly json?: boolean | undefined;
-  readonly quiet?: boolean | undefined;
-}
 
 /** `tradeswarm live <scenario>` @returns the exit code */
 export async function liveCommand(file: string, given: LiveCommandOptions): Promise<number> {
@@ -117,6 +97,8 @@ export async function liveCommand(file: string, given: LiveCommandOptions): Prom
   const isOwnStart =
     (options.watched ?? options.paper ?? options.standby ?? options.peer ?? given.takeOver) === undefined;
   if (isOwnStart) await tryChats(spec, folder);
+  if ((options.watched ?? options.standby ?? options.peer ?? given.takeOver) === undefined)
+ await checkFirstStart(scenario, spec, { file, folder });
   const bus = await loadBus(spec, options.bus);
   const startTraces = await loadTraces(options.traces);
   await prepareModels(modelUsersOf(scenario, name));
@@ -206,7 +188,7 @@ interface Trading {
 async function trade({
   file,
   scenario,
-  spec: { name, monitor },
+  spec: { name, monitor, extraData },
   folder,
   contact,
   venues,
@@ -221,6 +203,7 @@ async function trade({
     resolve(file),
     undefined,
   );
+  using follower = new FileFollower(sourcesOf({ extraData }, file));
   folder.create();
   // A start with a wrong address or key must not replace those by which a running desk can be halted.
   if (findContact(folder) === undefined) writeContact(folder, contact);
@@ -257,7 +240,7 @@ async function trade({
         scenario,
         name,
         factories,
-        services,
+        services: { ...services, [ownDataService(name)]: follower.service },
         venues,
         bus,
         journal: folder.journal,

@@ -26,6 +26,7 @@ import { tryChats } from "./try-chats.ts";
 import { titleOf, withTitle } from "./desk-name.ts";
 import { claimFolder } from "../../server/desk/folder-owner.ts";
 import { ChatNotices } from "../../server/alerts/chat-notices.ts";
+import { checkFirstStart } from "./extra-data.ts";
 
 export interface PaperCommandOptions {
   readonly desks?: string | undefined;
@@ -34,7 +35,7 @@ export interface PaperCommandOptions {
   readonly metrics?: Address | undefined;
   readonly port?: Address | undefined;
   readonly runs: string;
-  /** Whether the caller has claimed the folder already. */
+  /** Whether the caller has checked the desk's own data and claimed its folder already. */
   readonly isClaimed?: boolean;
   readonly fresh?: boolean | undefined;
   readonly simulated?: boolean | undefined;
@@ -53,6 +54,8 @@ export async function paperCommand(file: string, options: PaperCommandOptions, t
   checkChats(chatsOf(desks.flatMap(({ monitor }) => escalationOf(monitor))));
   if (desks.length > 1 && options.desk !== undefined)
     throw new UserError(`--desk: ${file} has ${desks.length} desks, so name their parent folder with --desks`);
+  for (const desk of options.isClaimed === true ? [] : desks)
+ await checkFirstStart(scenario, desk, { file, folder: folderOf(desk.name, options), isFresh: options.fresh });
   const accountsRun = prepareFolders(scenario, options, (text) => terminal.log(text));
   for (const { name: venue, exchange } of exchangesOf(scenario).filter((spec) => !isLocal(spec)))
     terminal.log(

@@ -18,7 +18,7 @@ import { arePairsOfCoins, carriedArgs, downloadArgs, nextStep, repeated } from "
 import { commandLine, shellWord } from "../shell/shell-word.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import type { RunCommandOptions } from "../simulate/run-command.ts";
-import type { LiveCommandOptions } from "./live-command.ts";
+import type { LiveCommandOptions } from "./live-options.ts";
 import { type NamedExchange, specOf } from "./named-exchange.ts";
 import { attendDesks, paperCommand, type PaperCommandOptions } from "./paper-command.ts";
 import { openStrategyFile, type StrategyFile } from "./strategy-file.ts";
@@ -32,6 +32,7 @@ import { haltFromOutside } from "../../server/halt/halt-from-outside.ts";
 import { haltText } from "../operate/halt-text.ts";
 import { parseScenario } from "../../world/scenario/parse.ts";
 import { claimFolder, hasLostFolder } from "../../server/desk/folder-owner.ts";
+import { checkFirstStart, extraDataEndMs } from "./extra-data.ts";
 
 type Mode = "paper" | "live";
 type Options = StrategyFlags & Partial<PaperCommandOptions> & LiveCommandOptions;
@@ -61,7 +62,7 @@ export async function runStrategyCommand(file: string, options: StrategyFlags & 
     throw new UserError("--stress and --latency need --market, such as a twin from tradeswarm calibrate");
   const strategy = await openStrategy(file, options, market?.symbols);
   const { scenario, yaml, lines } =
-    market === undefined ? simulatedScenario(strategy, options) : scenarioInMarket(strategy, market, options);
+    market === undefined ? simulatedScenario(strategy, options, await extraDataEndMs(options)) : scenarioInMarket(strategy, market, options);
   if (options.printScenario === true) return print(yaml);
   terminal.log(lines.join("\n"));
   if (market === undefined) terminal.log("  market   made up: it shows that the strategy runs, not that it earns");
@@ -104,6 +105,7 @@ export async function tradeStrategyCommand(mode: Mode, file: string, given: Opti
   checkChats(options.notify ?? []);
   if (mode === "paper") refuseLiveJournal(folder, name);
   else if (!isLocal(options)) await accessExchange(specOf(options, strategy.symbols));
+  await checkFirstStart(scenario, scenario.desks[0], { file, folder, isFresh: options.fresh });
   claimFolder(folder);
   const path = folder.file(SCENARIO_FILE);
   replaceFile(path, text);
@@ -260,6 +262,10 @@ function tradedArgs(flags: StrategyFlags): string[] {
   return [
     ...repeated("--symbol", flags.symbol ?? []),
     ...carriedArgs(flags),
+    ...repeated("--extra-data", flags.extraData ?? []),
+    ...repeated("--extra-delay", flags.extraDelay ?? []),
+    ...optional("--time-zone", flags.timeZone),
+    ...optional("--date-order", flags.dateOrder),
     ...optional("--leverage", flags.leverage),
   ];
 }

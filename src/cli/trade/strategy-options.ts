@@ -13,6 +13,10 @@ import { collect, httpAddress, milliseconds, positive } from "../shell/option-va
 /** What stands in for a scenario where a command gets a strategy's file. */
 export interface StrategyFlags extends CarriedFlags {
   readonly symbol?: readonly string[] | undefined;
+  readonly extraData?: readonly string[] | undefined;
+  readonly extraDelay?: readonly string[] | undefined;
+  readonly timeZone?: string | undefined;
+  readonly dateOrder?: "dmy" | "mdy" | undefined;
   readonly cash?: number | undefined;
   readonly limit?: readonly string[] | undefined;
   readonly duration?: number | undefined;
@@ -38,6 +42,8 @@ export const UNCHECKED_KEY = "confirm that the key cannot withdraw, at an exchan
 const IN_SCENARIO: Partial<Record<string, string>> = {
   exchange:
     ". Give it venues: [{ name: MARKET, exchange: local, instruments: [{ symbol: BTCUSDT }] }], cash in USDT and no simulated traders. For an AI trader, tradeswarm new trader NAME writes such a file",
+  extraData: ". Give its desk extraData: [{ file: mood.csv }]",
+  extraDelay: ". Give its desk extraData: [{ file: mood.csv, delay: 2h }]",
   duration: ". Give it a line such as duration: 10m",
 };
 const GROUP = "With a strategy's file:";
@@ -91,6 +97,10 @@ export function addStrategyFlags(command: Command): Command {
     ).argParser(positive),
     new Option("--instruments <file>", "kinds, currencies, multipliers, margins and fees, as for a backtest"),
     many("--instrument <field=value>", "one field of that file, such as ES:multiplier=50"),
+    many("--extra-data <file>", `your own data for indicators.column${isSimulated ? "" : ", followed as it changes"}`),
+    many("--extra-delay <time>", "how much later its rows count, such as 2h or mood.csv=2h"),
+    new Option("--time-zone <zone>", "zone of its dates and of times written without one (default: UTC)"),
+    new Option("--date-order <order>", "how to read 01/02/2024 in it").choices(["dmy", "mdy"]),
     many("--set <parameter=value>", "a parameter of the agent"),
     new Option("--interval <length>", "other bars than the file names, such as 4h").argParser(interval),
     many("--limit <name=value>", "a risk limit, such as drawdownMax=40% or dailyLossMax=none"),

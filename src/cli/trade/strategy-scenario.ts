@@ -12,6 +12,7 @@ import type { StrategyFlags } from "./strategy-options.ts";
 import { descriptionOf } from "../../model/instrument-description.ts";
 import { deskNameOf } from "./desk-name.ts";
 import type { DeskFolder } from "../../server/desk/desk-folder.ts";
+import { extraDataOf } from "./extra-data.ts";
 
 export const CASH = 10_000;
 const SIMULATED_CASH_MAX = 1_000_000;
@@ -66,8 +67,12 @@ function lastQuotes(last: Scenario | undefined, { symbols }: StrategyFile): stri
     : undefined;
 }
 
-/** A made-up market in which shorts are allowed, with a backtest's fee. @throws {UserError} */
-export function simulatedScenario(strategy: StrategyFile, flags: StrategyFlags): StrategyScenario {
+/**
+ * A made-up market in which shorts are allowed, with a backtest's fee.
+ * @param endMs where the user's own data ends; the run is placed before that
+ * @throws {UserError}
+ */
+export function simulatedScenario(strategy: StrategyFile, flags: StrategyFlags, endMs?: number): StrategyScenario {
   const { symbols, layers, intervalMs = 10_000 } = strategy;
   const { duration = Math.min(SIMULATED_BARS * intervalMs, Math.max(SIMULATED_MS_MAX, intervalMs + DAY_MS)) } = flags;
   if ((flags.cash ?? 0) > SIMULATED_CASH_MAX)
@@ -83,7 +88,7 @@ export function simulatedScenario(strategy: StrategyFile, flags: StrategyFlags):
     { ...flags, duration },
     {
       quote: onlyQuote(instruments.map(({ quote }) => quote)),
-      market: { date: dateFor(strategy), start: "00:00", sampling: `${stepMs}ms`, ...market, venues },
+      market: { date: dateFor(strategy, (endMs ?? Infinity) - duration), start: "00:00", sampling: `${stepMs}ms`, ...market, venues },
       desk: { credit: Object.fromEntries(credit), feeds: [{ venue: "SIM", maxAge: "10m" }], reconcileEvery: "50s" },
     },
   );
@@ -95,12 +100,12 @@ export function onlyQuote(all: readonly string[]): string {
   throw new UserError(`--symbol: expected one quote asset, in which --cash counts, found ${quotes.join(" and ")}`);
 }
 
-/** A day on which all instruments have begun, or else two weeks before the first one ends. */
-function dateFor({ symbols, layers = [] }: StrategyFile): string | undefined {
+/** A day on which all instruments have begun, or else two weeks before the first one ends, and no later than `latestMs`. */
+function dateFor({ symbols, layers = [] }: StrategyFile, latestMs: number): string | undefined {
   const all = symbols.map((symbol) => descriptionOf(layers, symbol));
   const begun = all.flatMap(({ firstDay }) => (firstDay === undefined ? [] : Date.parse(firstDay) + DAY_MS));
   const ending = all.flatMap(({ lastDay }) => (lastDay === undefined ? [] : Date.parse(lastDay) - 14 * DAY_MS));
-  const dateMs = begun.length > 0 ? Math.max(...begun) : Math.min(...ending);
+  const dateMs = begun.length > 0 ? Math.max(...begun) : Math.min(latestMs, ...ending);
   if (dateMs === Infinity) return undefined;
   const date = new Date(Math.max(0, dateMs));
   if (all.some(({ calendar }) => calendar === "weekdays"))
@@ -163,6 +168,7 @@ export function buildScenario(
         budget: cash,
         // The portfolio's losses would include those of the owner's other coins.
         limits: limits.map(([limit, value]) => ({ scope: "strategy", of: name, limit, value })),
+        extraData: extraDataOf(flags),
         ...desk,
       },
     ],

@@ -46,6 +46,8 @@ const table = {
   modelDown: ["critical", "An AI trader's model has failed its probe, or keeps failing, so that it opens nothing."],
   modelClosing: ["critical", "An AI trader's model has failed for so long that its positions are closed."],
   modelBudgetLow: ["warning", "An AI trader has spent four fifths of its daily budget, or must wait for it."],
+  ownDataStale: ["warning", "A column of your own data has had no new row for too long."],
+  ownDataBroken: ["warning", "A column of your own data cannot be read, and keeps its last good values."],
   skillDecayed: ["warning", "A trained model does clearly worse than a constant forecast, or lacks a feature."],
   journalBehind: ["warning", "The disk is slow: orders wait too long for the journal."],
   journalFailing: ["critical", "The journal cannot be written: the desk has halted itself."],

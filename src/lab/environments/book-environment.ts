@@ -6,7 +6,7 @@ import { formatDuration } from "../../core/duration.ts";
 import { UserError } from "../../core/errors.ts";
 import { NS_PER_MILLISECOND, NS_PER_MINUTE, NS_PER_SECOND } from "../../core/units.ts";
 import { withBarDesks } from "../../runs/inputs/bar-desks.ts";
-import { loadFiles, type LoadedFiles } from "../../runs/inputs/load-files.ts";
+import { type LoadedFiles } from "../../runs/inputs/load-files.ts";
 import { readSingleRun } from "../../runs/inputs/read-scenario.ts";
 import { withRecordingDate } from "../../runs/inputs/recording-date.ts";
 import { modelUsersOf } from "../../runs/inputs/scenario-models.ts";
@@ -18,6 +18,7 @@ import { BookCourse } from "./book-course.ts";
 import { type BookLearner, scenarioOfRecording, scenarioPath, seatSettings, withLearner } from "./book-scenario.ts";
 import type { Environment } from "./environment.ts";
 import { HoldOut, holdOutShare } from "./hold-out.ts";
+import { loadRunFiles } from "../data/followed/desk-sources.ts";
 
 const LEARNERS_MAX = 256;
 
@@ -37,7 +38,7 @@ export async function openBookEnvironment(given: Settings): Promise<Environment>
   const file = isBare ? data : scenarioPath(named ?? "rmsc04");
   const market = isBare ? scenarioOfRecording(file) : await withBarDesks(readSingleRun(file, undefined), file);
   refuseOutsiders(market);
-  const loaded = await loadFiles(market, resolve(file), data);
+  const loaded = await loadRunFiles(market, resolve(file), data);
   // The scenario's expectations are about a whole run without learners.
   const scenario = withRecordingDate(learners.reduce(withLearner, { ...market, expect: [] }), data);
   const [first, length] = [nanosOf(settings.warmUp), Math.max(...learners.map(({ task }) => task.durationNs))];

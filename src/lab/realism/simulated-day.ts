@@ -8,7 +8,6 @@ import { IN_AUCTION, TradeWord } from "../../model/report.ts";
 import { Side } from "../../model/side.ts";
 import { fly } from "../../runs/flight.ts";
 import type { LoadedFiles } from "../../runs/inputs/load-files.ts";
-import { loadFiles } from "../../runs/inputs/load-files.ts";
 import { readSingleRun } from "../../runs/inputs/read-scenario.ts";
 import { traderSettingsOf } from "../../world/scenario/ai-trader-schema.ts";
 import { liveBooksOf } from "../../world/scenario/exchange-venues.ts";
@@ -16,6 +15,7 @@ import type { Scenario } from "../../world/scenario/schema.ts";
 import { World } from "../../world/world.ts";
 import type { StudyInput } from "../study/study.ts";
 import { DayTape } from "./day-tape.ts";
+import { loadRunFiles } from "../data/followed/desk-sources.ts";
 
 const DEFAULT_SCENARIO = join(import.meta.dirname, "../../../scenarios/default.yaml");
 
@@ -36,7 +36,7 @@ export async function loadSubject(seed: number, { file = DEFAULT_SCENARIO, data 
     throw new UserError(
       `${file}: ${paid.name} would call its model in every run of the study; use the provider standIn`,
     );
-  return { scenario, ...(await loadFiles(scenario, resolve(file), data)) };
+  return { scenario, ...(await loadRunFiles(scenario, resolve(file), data)) };
 }
 
 export function worldOf({ scenario, factories, recording }: Subject): World {

@@ -9,9 +9,13 @@ import { mayHaveOwnDesk, withOwnDesk } from "./own-desks.ts";
 import type { MadeAgent } from "../../agents/made-agent.ts";
 import type { AgentFactory } from "../../agents/port.ts";
 import { isPythonFile } from "../python/python-modules.ts";
+import { barSettingsOf, onBarsOf } from "../../agents/strategy/declared-agent.ts";
+import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
+import type { SeriesName } from "../../trading/own-data/own-data-service.ts";
 
 /** Code that has none of this cannot be on bars, and is not loaded a second time. */
 const MAY_USE_BARS = /bar|indicators|models|require\s*\(|\b(?:from|import)\s*\(?\s*["'](?!\.|node:|tradeswarm\/)/i;
+const MAY_USE_COLUMNS = /\bcolumn\b/;
 
 /**
  * Gives each agent on bars that names no desk one of its own. Only its handlers can tell, so a copy of its module is
@@ -37,16 +41,38 @@ export async function withDesks(given: Scenario, file: string): Promise<Scenario
 async function isOnBars(scenario: Scenario, index: number, path: string): Promise<boolean> {
   if (isPythonFile(path)) return true;
   const spec = scenario.agents[index];
-  let create;
+  const create = await loadIfItHas(path, MAY_USE_BARS);
+  return create !== undefined && makeOnTrial(scenario, spec, create).onBars !== undefined;
+}
+
+/** The columns of own data that a desk's strategies read. They are made on trial, if their code or models name any. */
+export async function columnsOnDesk(scenario: Scenario, desk: string, file: string): Promise<SeriesName[]> {
+  const columns: SeriesName[] = [];
+  const groups = scenario.agents.filter((group) => group.desk === desk);
+  for (const [path, ofFile] of Map.groupBy(groups, (group) => resolve(dirname(file), group.file))) {
+    const create = await loadIfItHas(path, MAY_USE_COLUMNS);
+    if (create === undefined) continue;
+    try {
+      // A strategy in Python then declares itself at once, as in a backtest.
+      const atOnce = onBarsOf<AgentFactory>((setup) => create(setup), barSettingsOf(create));
+      for (const spec of ofFile)
+        for (const { name, market } of makeOnTrial(scenario, spec, atOnce).columns ?? [])
+          columns.push({ name, symbol: market.symbol });
+    } finally {
+      remoteOf(create)?.close();
+    }
+  }
+  return columns;
+}
+
+async function loadIfItHas(path: string, code: RegExp): Promise<AgentFactory | undefined> {
   try {
-    if (!modulesOf(path).some((module) => MAY_USE_BARS.test(boundedFile(module, BytesMax.text).toString())))
-      return false;
-    create = await loadFreshAgent(path);
+    const hasCode = modulesOf(path).some((module) => code.test(boundedFile(module, BytesMax.text).toString()));
+    return hasCode ? await loadFreshAgent(path) : undefined;
   } catch {
     // Loading the file for the run reports why.
-    return false;
+    return undefined;
   }
-  return makeOnTrial(scenario, spec, create).onBars !== undefined;
 }
 
 /** The first agent of a group, outside any run. @throws {UserError} if it cannot be made */

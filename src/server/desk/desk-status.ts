@@ -1,5 +1,5 @@
 import { formatOnGrid } from "../../core/decimal.ts";
-import type { Nanos } from "../../core/units.ts";
+import { type Nanos, NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { Block } from "../../desk/model/block-kinds.ts";
 import type { KillGrade } from "../../desk/model/kill-grade.ts";
 import type { OrderRecord } from "../../desk/model/order-record.ts";
@@ -16,6 +16,7 @@ import { differencesOf, holdingsOf, waitingOf } from "./holdings-status.ts";
 import type { DifferenceStatus, HoldingStatus, WaitingStatus } from "./holdings-status.ts";
 import { unitsText } from "../../core/units-text.ts";
 import { lossBase, lossLimit } from "../../desk/risk/loss-limit.ts";
+import type { SeriesStanding } from "../../trading/own-data/series-watch.ts";
 
 /** Status of a running desk, as `tradeswarm status --json` prints it. */
 export interface DeskStatus extends DeskSummary {
@@ -30,6 +31,8 @@ export interface DeskStatus extends DeskSummary {
   readonly title?: string | undefined;
   /** One for each chat that did not take its last message. */
   readonly chatProblems?: readonly string[] | undefined;
+  /** Each series of the user's own data; missing if the desk runs an earlier release. */
+  readonly ownData?: readonly SeriesStanding[];
   /** Only with `--bus`. */
   readonly bus?: BusStatus | undefined;
   readonly positions: readonly {
@@ -100,6 +103,7 @@ export function statusOf(
   const { working } = execution.orders;
   const priceText = (market: number, ticks: number): string =>
     ticks > 0 ? formatOnGrid(ticks, listing.markets[market].listed.instrument.tick) : "";
+  const { ownData, bars } = desk.agents.onBars;
   const summary = summarizeDesk(desk);
   return {
     ...summary,
@@ -118,6 +122,7 @@ export function statusOf(
       ask: priceText(number, risk.desk.references[number].askTicks),
     })),
     orders: { working: working.length, unknown: idsOf(working.filter(({ status }) => status === "unknown")) },
+    ownData: ownData.standings(bars.originMs + Math.floor(about.nowNs / NS_PER_MILLISECOND)),
     holdings: holdingsOf(desk),
     blocks: blocksOf(desk, about.nowNs),
     waiting: waitingOf(desk),

@@ -3,7 +3,6 @@ import { dirname, join, resolve } from "node:path";
 import { UserError } from "../../core/errors.ts";
 import { CORRECTIONS } from "../../runs/corrections.ts";
 import { guardsOf } from "../../runs/flight.ts";
-import { loadFiles } from "../../runs/inputs/load-files.ts";
 import { withPathsFrom } from "../../runs/inputs/moved-files.ts";
 import type { Manifest } from "../../runs/manifest.ts";
 import { currentCommit, currentVersions } from "../../runs/manifest.ts";
@@ -16,6 +15,7 @@ import { World } from "../../world/world.ts";
 import { KEYS_FILE } from "./api-keys.ts";
 import { Session } from "./session.ts";
 import { SessionJournal, surveyJournal } from "../../runs/session-journal.ts";
+import { loadRunFiles } from "../../lab/data/followed/desk-sources.ts";
 
 export const EXCHANGE_SCENARIO = join(import.meta.dirname, "../../../scenarios/exchange.yaml");
 
@@ -34,7 +34,7 @@ export interface SessionOptions {
 export async function openSession(options: SessionOptions): Promise<Session> {
   const { file, runs, pace = 1 } = options;
   const scenario = withExchange(options);
-  const loaded = await loadFiles(scenario, resolve(file), options.data);
+  const loaded = await loadRunFiles(scenario, resolve(file), options.data);
   const journal = new SessionJournal();
   const latest = options.fresh === true ? undefined : latestSession(join(runs, scenario.name));
   const survey = latest && surveyJournal(latest.journal);

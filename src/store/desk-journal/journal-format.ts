@@ -2,7 +2,7 @@ import type { DatabaseSync } from "node:sqlite";
 
 /** A journal keeps this format for as long as the first release could continue it. */
 export const JOURNAL_FORMAT = 3;
-export const JOURNAL_FORMAT_MAX = 7;
+export const JOURNAL_FORMAT_MAX = 8;
 
 /** A version that reads only format 3 would skip any other kind of entry, and trade without it. Never add to this. */
 const KINDS_OF_FORMAT_3: ReadonlySet<string> = new Set(
@@ -22,6 +22,8 @@ const LATER_FIELD = /"(?:stop|delisted)":[[{]/;
 const OF_FORMAT_6 = /^\{"kind":"positionPlanned"|"joins":"|"trades":\{"open"|"(?:carriedBy|earlierLots)":\d/m;
 /** Somebody else's trade on a shared account, a holding's last price, a loss limit as a share, or a halt that has ended by itself. */
 const OF_FORMAT_7 = /"isOfOthers":true|"limit":"\w+ShareMax"|"lastPrices":\[|^\{"kind":"recoveriesKept"/m;
+/** Rows of the user's own data. */
+const OF_FORMAT_8 = /^\{"kind":"ownDataKept"/m;
 
 /**
  * An entry of several lines holds a desk's whole state under another listing, and replaces all before it. Unlike a
@@ -40,6 +42,7 @@ export function raiseFormatFor(database: DatabaseSync, body: string): void {
 }
 
 function formatFor(body: string): number {
+  if (OF_FORMAT_8.test(body)) return 8;
   if (OF_FORMAT_7.test(body)) return 7;
   if (OF_FORMAT_6.test(body)) return 6;
   const kind = KIND.exec(body)?.[1];

@@ -17,6 +17,7 @@ import type { DeskQuestions } from "./desk-questions.ts";
 import type { PurchaseHost } from "./held-purchases.ts";
 import { HeldPurchases } from "./held-purchases.ts";
 import { StrategyMemory } from "./strategy-memory.ts";
+import { DeskOwnData } from "../own-data/desk-own-data.ts";
 
 interface BarAgentsHost extends Omit<PurchaseHost, "roomOf"> {
   readonly members: readonly (HostedAgent | undefined)[];
@@ -28,6 +29,7 @@ interface BarAgentsHost extends Omit<PurchaseHost, "roomOf"> {
 export class BarAgents {
   readonly bars: DeskBars;
   readonly memory: StrategyMemory;
+  readonly ownData: DeskOwnData;
   readonly purchases: HeldPurchases;
   witness: BarWitness | undefined;
   readonly #desk: DeskAgentsDependencies;
@@ -41,6 +43,7 @@ export class BarAgents {
     this.#host = host;
     this.bars = new DeskBars(desk, host.questions);
     this.memory = new StrategyMemory(desk.options, desk.path);
+    this.ownData = new DeskOwnData(desk, host.questions, () => this.bars.nowMs());
     this.purchases = new HeldPurchases(desk, { ...host, roomOf: (agent) => this.#roomOf(agent) });
     desk.observers.add({
       onFill: (fill, _order, outcome) => {
@@ -90,6 +93,7 @@ export class BarAgents {
       account,
       bars: this.bars,
       memory: this.memory,
+      ownData: this.ownData,
       inLife,
       witness: () => (made.onBars === undefined ? undefined : this.witness),
     });

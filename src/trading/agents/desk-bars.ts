@@ -5,7 +5,7 @@ import { BarFeed } from "../../agents/strategy/bar-feed.ts";
 import type { CandleAnswer, CandleQuestion } from "../../agents/strategy/candle-service.ts";
 import { CANDLE_SERVICE } from "../../agents/strategy/candle-service.ts";
 import { simulatedPast } from "../../agents/strategy/simulated-past.ts";
-import type { BarRequest } from "../../agents/strategy/strategy-port.ts";
+import { type BarRequest, PAST_BARS_MAX } from "../../agents/strategy/strategy-port.ts";
 import { RandomStream } from "../../core/random.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { DeskObserver } from "../../desk/model/desk-observer.ts";
@@ -14,9 +14,10 @@ import { midHalfTicks } from "../../desk/model/reference.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import type { DeskQuestions } from "./desk-questions.ts";
 import { ticksOf } from "../../agents/strategy/plain-numbers.ts";
-import { ALWAYS_OPEN } from "../../agents/strategy/bar-calendar.ts";
+import { ALWAYS_OPEN, startOfPast } from "../../agents/strategy/bar-calendar.ts";
 import type { BarCalendar } from "../../agents/strategy/bar-calendar.ts";
 import { DAY_MS, periodInUtc } from "../../core/bar-interval.ts";
+import type { SeriesWindow } from "../../desk/model/entries/own-data-entry.ts";
 
 /** A wide universe must not open a connection for each symbol at once. */
 const QUESTIONS_MAX = 16;
@@ -49,6 +50,18 @@ export class DeskBars implements BarFeedHost, DeskObserver {
     const feed = this.#feeds.get(key) ?? new BarFeed(this, intervalMs, calendars);
     this.#feeds.set(key, feed);
     return feed;
+  }
+
+  /** Covers every close that a request would get now, even if its feed is still a bar behind the clock. */
+  windowOf({ markets, intervalMs, count, sinceMs = Infinity }: BarRequest): SeriesWindow {
+    const nowMs = this.nowMs();
+    const toMs = Math.min(sinceMs, nowMs - intervalMs);
+    const past = { intervalMs, count: count + 1, toMs, earliestMs: toMs - PAST_BARS_MAX * intervalMs };
+    const calendars = [...new Set(markets.map((market) => this.#calendarOf(market, intervalMs)))];
+    const fromMs = Math.min(...calendars.map((calendar) => startOfPast(calendar, past)));
+    if (intervalMs % DAY_MS !== 0) return { fromMs, nowMs, gridMs: intervalMs };
+    // Other days than those of UTC may end at any minute.
+    return { fromMs, nowMs, gridMs: calendars.every(({ periodOf }) => periodOf === periodInUtc) ? DAY_MS : 60_000 };
   }
 
   onMarketEvent(event: MarketEvent): void {

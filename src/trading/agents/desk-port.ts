@@ -28,6 +28,8 @@ import { cashFlowOf, startingCashOf } from "./own-cash.ts";
 import type { StrategyMemory } from "./strategy-memory.ts";
 import { serve } from "./supervised-handlers.ts";
 import { isAtLossLimit } from "../../desk/risk/loss-limit.ts";
+import type { OpenColumn } from "../../agents/strategy/own-column.ts";
+import type { DeskOwnData } from "../own-data/desk-own-data.ts";
 
 const LOOK_MS = 50;
 /** A start waits this long for prices, and says after it what else it waits for. */
@@ -46,6 +48,7 @@ export interface PortParts {
   readonly desk: DeskAgentsDependencies;
   readonly account: DeskAccount;
   readonly bars: DeskBars;
+  readonly ownData: DeskOwnData;
   readonly memory: StrategyMemory;
   /** Binds code to the agent's present life: it runs after all earlier reports, and its errors are the agent's. */
   readonly inLife: () => (run: () => void) => void;
@@ -143,7 +146,22 @@ export class DeskPort implements StrategyPort, StrategyStore {
     this.#parts.bars.feedOf(universe).watch(universe.markets);
   }
 
+  readonly openColumn: OpenColumn = (request) => this.#parts.ownData.open(this.#made.name, request);
+
   follow(request: BarRequest, listener: BarListener): void {
+    const { desk, ownData, bars, account, inLife } = this.#parts;
+    if (!ownData.isReadBy(this.#made.name)) return this.#followBars(request, listener);
+    const run = inLife();
+    ownData.load(this.#made.name, {
+      window: () => bars.windowOf({ ...request, sinceMs: this.load()?.closeMs }),
+      // The clock of an earlier leader may have been ahead of this one's.
+      seenMs: () => Math.max(bars.nowMs(), request.sinceMs ?? -Infinity),
+      isExposed: () => this.ids.size > 0 || request.markets.some((market) => account.holding(market).lots !== 0),
+      start: () => void desk.timers.after(0, () => run(() => this.#followBars(request, listener))),
+    });
+  }
+
+  #followBars(request: BarRequest, listener: BarListener): void {
     const { desk, bars, account, inLife, witness } = this.#parts;
     const run = inLife();
     this.#tellIfShortOfBudget();

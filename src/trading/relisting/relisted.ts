@@ -113,6 +113,7 @@ function translated(entry: DeskEntry, relisting: Relisting): readonly DeskEntry[
     case "accountTakenOver":
     case "expensesKept":
     case "intentsKept":
+    case "ownDataKept":
     case "parentsCounted":
     case "recoveriesKept":
     case "reserveChanged":

@@ -30,6 +30,7 @@ import { exchangesOf, liveBooksOf } from "../scenario/exchange-venues.ts";
 import { originMsOf } from "../scenario/origin-of.ts";
 import { powerOfTen } from "../../core/decimal.ts";
 import { termsOf } from "../instrument-terms.ts";
+import type { DeskOptions } from "../../trading/desk-options.ts";
 
 /** A desk's markets, numbered as in its venues' run, and its journal. */
 export interface DeskSurroundings {
@@ -43,13 +44,14 @@ export interface DeskSurroundings {
   /** See `DeskOptions`. */
   readonly intervalNsMin?: Nanos;
   readonly notices?: readonly string[];
+  readonly ownData?: DeskOptions["ownData"];
 }
 
 /** Makes a desk of a scenario, without its agents. */
 export function createDesk(
   spec: DeskSpec,
   scenario: Scenario,
-  { markets, assets, topics, peers, journal, intervalNsMin, notices, openVenue = openSimulatedVenue }: DeskSurroundings,
+  { markets, assets, topics, peers, journal, intervalNsMin, notices, ownData = "fixed", openVenue = openSimulatedVenue }: DeskSurroundings,
 ): Desk {
   const listing = new DeskListing(
     scenario.venues.map(({ name, localChain, fees }, place) => ({
@@ -83,6 +85,7 @@ export function createDesk(
     reportingAsset,
     intervalNsMin,
     notices,
+    ownData: spec.extraData && ownData,
     computeDelayNs: spec.computeDelay,
     dayEndNs: NS_PER_DAY - scenario.start,
     limits: spec.limits.filter(({ at }) => at === undefined).map((limit) => settingOf(limit, decimals)),

@@ -89,6 +89,7 @@ export function vacantDesk(
     journal,
     // Real timers are no finer, and trying would take all of the process's time.
     intervalNsMin: NS_PER_MILLISECOND,
+    ownData: "followed",
     notices: describedWarnings(scenario),
     openVenue: openVenue ?? (isLive ? openExchangeVenue : undefined),
   });

@@ -12,6 +12,7 @@ import { reconciliation } from "./desk-reconciliation-schema.ts";
 import { feature, strategy } from "./desk-signal-schema.ts";
 import { decimalFromZero, duration, name, positiveDuration, ticker } from "./fields.ts";
 import { ENSEMBLE_FIELDS } from "./ensemble-schema.ts";
+import { extraData } from "./extra-data-schema.ts";
 
 const limit = z
   .strictObject({
@@ -132,6 +133,7 @@ export const desk = z
     rateLimits: z.array(rateLimit).default([]).describe("How much the venues take"),
     strategies: z.array(strategy).default([]).describe("Which strategies trade, and what they must keep to"),
     ...ENSEMBLE_FIELDS,
+    extraData,
     shadowDelay: duration
       .prefault("5ms")
       .describe("How long a message of a strategy in shadow takes to its imaginary venue, and back"),

@@ -13,6 +13,7 @@ import type { SignalEntry } from "./signal-entry.ts";
 import type { StrategyEntry } from "./strategy-entry.ts";
 import type { ReserveEntry, Transfer } from "./ensemble-entry.ts";
 import type { SavedStrategyEntry } from "./saved-strategy.ts";
+import type { OwnDataEntry } from "./own-data-entry.ts";
 
 /**
  * The entries from which a restarted desk or its standby resumes: events as they happen and, in checkpoints, kinds
@@ -25,6 +26,7 @@ export type DeskEntry =
   | ExpenseEntry
   | IngestEntry
   | KillEntry
+  | OwnDataEntry
   | ParentEntry
   | PortfolioEntry
   | RiskEntry

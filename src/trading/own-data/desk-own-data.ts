@@ -1,0 +1,178 @@
+import { unknownColumn } from "../../agents/own-data/column-names.ts";
+import type { ColumnRequest, OwnColumn } from "../../agents/strategy/own-column.ts";
+import { NS_PER_SECOND } from "../../core/units.ts";
+import type { OwnDataEntry, SeriesWindow } from "../../desk/model/entries/own-data-entry.ts";
+import type { DeskAgentsDependencies } from "../agents/agents-dependencies.ts";
+import type { DeskQuestions } from "../agents/desk-questions.ts";
+import { DeskSeries } from "./desk-series.ts";
+import { ownDataService } from "./own-data-service.ts";
+import type { HistoryAnswer, HistoryQuestion, NewsAnswer, NewsQuestion, SeriesReport } from "./own-data-service.ts";
+import { seriesId, SeriesMemory } from "./series-memory.ts";
+import { type SeriesStanding, SeriesWatch, standingOf } from "./series-watch.ts";
+
+const RETRY_NS = NS_PER_SECOND;
+/** How long a strategy with a position waits for the history of a column that is new to it. */
+const PATIENCE_MS = 3_000;
+/** How long a restarted desk gives its files before a series counts as stale. */
+const FIRST_READ_MS = 30_000;
+const ADDED_A_QUESTION = 500;
+
+/** One life of a strategy that reads columns. */
+export interface SeriesReader {
+  /** The closes that it would read if it started now. */
+  readonly window: () => SeriesWindow;
+  /** The latest close that it can have read. */
+  seenMs(): number;
+  /** Whether it has a position or a working order. */
+  isExposed(): boolean;
+  start(): void;
+}
+
+interface Loading {
+  readonly agent: string;
+  readonly reader: SeriesReader;
+  readonly window: SeriesWindow;
+  readonly series: readonly DeskSeries[];
+}
+
+/** Brings the user's own data to a desk's strategies: the history before their warm-up, and then the news. */
+export class DeskOwnData {
+  readonly memory = new SeriesMemory();
+  readonly #desk: DeskAgentsDependencies;
+  readonly #questions: DeskQuestions;
+  readonly #nowMs: () => number;
+  readonly #watch: SeriesWatch;
+  /** Both by `seriesId`. */
+  readonly #series = new Map<string, DeskSeries>();
+  readonly #followed = new Map<string, { readonly series: DeskSeries; readonly reader: SeriesReader }>();
+  /** By agent. */
+  readonly #loading = new Map<string, Loading>();
+  readonly #told = new Set<string>();
+  /** The followed series of which the service has not heard yet. */
+  #unannounced: DeskSeries[] = [];
+
+  constructor(desk: DeskAgentsDependencies, questions: DeskQuestions, nowMs: () => number) {
+    this.#desk = desk;
+    this.#questions = questions;
+    this.#nowMs = nowMs;
+    this.#watch = new SeriesWatch((cause) => desk.alerts.raise(cause, desk.nowNs()));
+  }
+
+  /** It never refuses, since the strategy may have a position to close. A command checks the names before a first start. */
+  open(agent: string, { name, market, staleAfterMs }: ColumnRequest): OwnColumn {
+    if (this.#series.size === 0) this.#desk.observers.add({ onValued: () => this.#look() });
+    const key = { agent, name, symbol: market.symbol };
+    const series = this.#series.get(seriesId(key)) ?? new DeskSeries(this.memory.of(key), (entry) => this.#write(entry));
+    this.#series.set(seriesId(key), series);
+    if (staleAfterMs !== undefined) series.staleAfterMs = Math.min(staleAfterMs, series.staleAfterMs ?? Infinity);
+    return series;
+  }
+
+  isReadBy(agent: string): boolean {
+return this.#series.values().some(({ kept }) => kept.key.agent === agent);
+}
+
+  /** Starts a strategy once its columns have their history. After a restart the journal has that, so nothing waits. */
+  load(agent: string, reader: SeriesReader): void {
+    const series = [...this.#series.values()].filter(({ kept }) => kept.key.agent === agent);
+    const loading = { agent, reader, series, window: reader.window() };
+    this.#loading.set(agent, loading);
+    this.#loadNext(loading, 0);
+  }
+
+  standings(nowMs: number): SeriesStanding[] {
+    return Array.from(this.#series.values(), (series) => standingOf(series, nowMs));
+  }
+
+  #loadNext(loading: Loading, offset: number): void {
+    const { agent, window } = loading;
+    if (this.#loading.get(agent) !== loading) return;
+    const series = loading.series.find((each) => each.lacksHistory(window));
+    if (series === undefined || this.#desk.options.ownData === undefined) return this.#start(loading);
+    const { name, symbol } = series.kept.key;
+    this.#ask({ kind: "history", name, symbol, window, offset }, (answer, fault) => {
+      if (this.#loading.get(agent) !== loading) return;
+      const page = (answer ?? { rows: [], notes: [], fault, hasMore: false }) as HistoryAnswer;
+      this.#hear(series, page);
+      if (page.fault !== null) return this.#retry(() => this.#loadNext(loading, 0));
+      series.addHistory(page.rows);
+      if (!page.hasMore) series.settle(window);
+      this.#loadNext(loading, page.hasMore ? offset + page.rows.length : 0);
+    });
+  }
+
+  #start({ agent, reader, window, series: all }: Loading): void {
+    const { ownData } = this.#desk.options;
+    const isAsking = this.#followed.size > 0;
+    this.#loading.delete(agent);
+    for (const series of all) {
+      const id = seriesId(series.kept.key);
+      if (ownData === undefined) series.onRead(unknownColumn(series.kept.key.name, []).message, window.nowMs);
+      else series.settle(window);
+      series.judgedFromMs = Math.min(series.judgedFromMs, window.nowMs + FIRST_READ_MS);
+      if (!this.#followed.has(id)) this.#unannounced.push(series);
+      this.#followed.set(id, { series, reader });
+    }
+    if (ownData === "followed" && !isAsking) this.#askForNews();
+    reader.start();
+  }
+
+  #askForNews(): void {
+    const added = this.#unannounced
+      .splice(0, ADDED_A_QUESTION)
+      .map(({ kept: { key } }) => ({ id: seriesId(key), name: key.name, symbol: key.symbol }));
+    this.#ask({ kind: "news", nowMs: this.#nowMs(), added }, (answer, fault) => {
+      if (fault !== null) return this.#onReaderLost(fault);
+      for (const report of answer as NewsAnswer) {
+        const followed = this.#followed.get(report.id);
+        if (followed === undefined) continue;
+        this.#hear(followed.series, report);
+        followed.series.addNews(report.rows, followed.reader.seenMs(), followed.reader.window);
+      }
+      this.#askForNews();
+    });
+  }
+
+  /** The next question goes to a new reader, which knows of no series. */
+  #onReaderLost(fault: string): void {
+    this.#unannounced = Array.from(this.#followed.values(), ({ series }) => series);
+    for (const series of this.#unannounced) series.onRead(fault, this.#nowMs());
+    this.#retry(() => this.#askForNews());
+  }
+
+  #hear(series: DeskSeries, { fault, notes }: SeriesReport): void {
+    series.onRead(fault, this.#nowMs());
+    for (const note of notes) {
+      // A count of rows that has grown makes no new rule.
+      const gist = note.replaceAll(/\(\d+\)/g, "");
+      if (!this.#told.has(gist)) this.#desk.record.notice(note);
+      this.#told.add(gist);
+    }
+  }
+
+  #look(): void {
+    const nowMs = this.#nowMs();
+    for (const loading of this.#loading.values()) {
+      if (nowMs < loading.window.nowMs + PATIENCE_MS || !loading.reader.isExposed()) continue;
+      this.#desk.record.notice(`${loading.agent} starts without the history of its own data, to look after its position`);
+      this.#start(loading);
+    }
+    // Series in the middle of their history would look stale.
+    this.#watch.look(this.standings(nowMs).filter(({ agent, fault }) => fault !== null || !this.#loading.has(agent)));
+  }
+
+  /** Files that are read once cannot heal. */
+  #retry(run: () => void): void {
+    if (this.#desk.options.ownData === "followed") this.#desk.timers.after(RETRY_NS, run);
+  }
+
+  #ask(question: HistoryQuestion | NewsQuestion, onAnswer: (answer: unknown, fault: string | null) => void): void {
+    const service = ownDataService(this.#desk.options.name);
+    this.#questions.ask(service, question, { latencyNs: 0 }, ({ answer, error }) => onAnswer(answer, error ?? null));
+  }
+
+  #write(entry: OwnDataEntry): void {
+    this.#desk.write(entry);
+    this.memory.follow(entry);
+  }
+}
