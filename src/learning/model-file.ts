@@ -16,6 +16,8 @@ const numbers = z.array(z.number()).min(1).readonly();
 const time = z.number().min(-8e15).max(8e15);
 const trained = z.object({ fromMs: time, toMs: time, sha256: z.string() });
 const head = z.object({ format: z.literal(MODEL_FORMAT.format), version: z.literal(MODEL_FORMAT.version) });
+/** A function's values on made-up bars: for each stretch of them a weighted sum, and the same sum without signs. */
+const featureTrial = z.object({ bars: z.int().positive().max(1_000_000), missing: z.int().min(0), sums: numbers, sizes: numbers });
 const card = head.extend({
   /** In the order of the inputs. The strategy layer knows what a definition means. */
   features: z.record(z.string(), z.record(z.string(), z.unknown())),
@@ -23,6 +25,8 @@ const card = head.extend({
   aheadMs: z.int().positive(),
   baseline: z.number(),
   trained,
+  /** Of the functions among the features. Earlier releases wrote none, and computed some indicators differently. */
+  trials: z.object({ symbols: z.array(z.string()).max(100).readonly(), features: z.record(z.string(), featureTrial) }).optional(),
 });
 const linearFile = card
   .extend({
@@ -56,6 +60,7 @@ const modelFile = z.discriminatedUnion("kind", [linearFile, policyFile]);
 
 /** What a model forecasts, from which features, and what it was trained on. */
 export type ModelCard = z.infer<typeof card>;
+export type FeatureTrial = z.infer<typeof featureTrial>;
 export type ModelFile = z.infer<typeof modelFile>;
 
 export interface LoadedModel {
@@ -66,6 +71,11 @@ export interface LoadedModel {
   readonly card?: ModelCard;
   /** Set if it can be retrained here. */
   readonly linear?: z.infer<typeof linearFile>;
+}
+
+/** The functions among a model's features in which a change would go unnoticed. */
+export function uncheckedFeatures({ features, trials }: ModelCard): string[] {
+  return Object.keys(features).filter((name) => "own" in features[name] && !Object.hasOwn(trials?.features ?? {}, name));
 }
 
 export function modelText(file: ModelFile): string {

@@ -7,6 +7,7 @@ import { MarketSampler } from "./market-sampler.ts";
 import type { ForecastSample } from "./market-sampler.ts";
 import { isOfBook } from "./model-features.ts";
 import type { ModelFeatures, OwnFeature } from "./model-features.ts";
+import { uncheckedFeatures } from "../../learning/model-file.ts";
 
 /** A feature counts as missing after this many rows in a row without a value. */
 const MISSING_ROWS = 100;
@@ -48,6 +49,21 @@ export class Forecaster {
   get missing(): string[] {
     const rows = Math.min(MISSING_ROWS * this.samplers.size, Math.max(1, this.#rows));
     return Object.keys(this.task.features).filter((_, at) => this.#missedRows[at] >= rows);
+  }
+
+  /** Whether an earlier release trained it, so that it needs the indicators as they were then. */
+  get isLegacy(): boolean {
+    const card = this.task.loaded?.card;
+    return card !== undefined && card.trials === undefined;
+  }
+
+  /** What the user should know if a change to its functions would go unnoticed. */
+  get caveat(): string | undefined {
+    const card = this.task.loaded?.card;
+    const names = card === undefined ? [] : uncheckedFeatures(card);
+    if (names.length === 0) return undefined;
+    const advice = this.isLegacy ? "its file is of an earlier release, so train it again" : "train again after a change";
+    return `the model ${this.name}: ${names.join(", ")} could not be checked against what it learned: ${advice}`;
   }
 
   get isStarved(): boolean {

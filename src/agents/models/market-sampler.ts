@@ -9,7 +9,7 @@ import type { Adjustment } from "../strategy/adjustment.ts";
 import type { Indicators } from "../strategy/indicators/declare-indicators.ts";
 import { priceOf, qtyOf } from "../strategy/plain-numbers.ts";
 import { isOfBook } from "./model-features.ts";
-import type { BookFeature, IndicatorFeature, ModelFeatures, OwnFeature } from "./model-features.ts";
+import type { BookFeature, ColumnFeature, IndicatorFeature, ModelFeatures, OwnFeature } from "./model-features.ts";
 
 export interface ForecastSample extends Sample {
   /** What the model said at the time. */
@@ -40,6 +40,7 @@ export class MarketSampler {
     for (const [at, [name, feature]] of Object.entries(features).entries()) {
       const place = `features.${name}`;
       if (typeof feature === "function") this.#ofBars.push({ at, read: ownReader(place, feature(setup)) });
+      else if ("column" in feature) this.#ofBars.push({ at, read: columnReader(feature, setup.indicators) });
       else if (!isOfBook(feature)) this.#ofBars.push({ at, read: indicatorReader(place, feature, setup.indicators) });
     }
   }
@@ -99,6 +100,11 @@ function indicatorReader(place: string, feature: IndicatorFeature, indicators: I
   const lines = indicators[indicator](...parameters, options);
   check(`${place}.line`, oneOf(Object.keys(lines.previous)), line);
   return () => lines[line as "value"];
+}
+
+function columnReader({ column, ...options }: ColumnFeature, indicators: Indicators): () => number {
+  const series = indicators.column(column, options);
+  return () => series.value;
 }
 
 function ownReader(place: string, read: unknown): (bar: Bar) => number {

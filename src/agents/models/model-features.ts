@@ -15,7 +15,7 @@ import {
 import type { Market } from "../market.ts";
 import type { IndicatorOptions, Indicators } from "../strategy/indicators/declare-indicators.ts";
 import { INDICATORS } from "../strategy/indicators/indicator-table.ts";
-import type { IndicatorName } from "../strategy/indicators/series-types.ts";
+import type { ColumnOptions, IndicatorName } from "../strategy/indicators/series-types.ts";
 import { LONGER_INTERVAL } from "../strategy/bar-settings.ts";
 
 const FEATURES_MAX = 200;
@@ -27,6 +27,13 @@ export interface IndicatorFeature extends Omit<IndicatorOptions, "market"> {
   readonly line?: string;
 }
 
+/** A column of the user's own data. */
+export interface ColumnFeature extends Omit<ColumnOptions, "market"> {
+  readonly column: string;
+  /** Another symbol than the one that is forecast. */
+  readonly market?: string;
+}
+
 /** One of the desk's features, from quotes and trades. */
 export type BookFeature = Omit<FeatureDeclaration, "name">;
 
@@ -34,7 +41,7 @@ export type BookFeature = Omit<FeatureDeclaration, "name">;
 export type OwnFeature = (setup: { readonly market: Market; readonly indicators: Indicators }) => (bar: Bar) => number;
 
 /** A strategy's `export const features`, in the order of a model's inputs. */
-export type ModelFeatures = Readonly<Record<string, IndicatorFeature | BookFeature | OwnFeature>>;
+export type ModelFeatures = Readonly<Record<string, IndicatorFeature | ColumnFeature | BookFeature | OwnFeature>>;
 
 type StoredFeatures = Record<string, Record<string, unknown>>;
 
@@ -53,6 +60,12 @@ const INDICATOR = fields<IndicatorFeature>(
       ? `: ${indicator} depends on where the data begins, so it would differ between training and trading`
       : undefined,
 );
+const COLUMN = fields<ColumnFeature>({
+  column: valueThat("a column's name", (name) => typeof name === "string" && name !== ""),
+  market: TEXT,
+  interval: LONGER_INTERVAL,
+  staleAfter: LONGER_INTERVAL,
+});
 const NUMBER = optional(numberThat("a number", Number.isFinite));
 const BOOK = fields<BookFeature>(
   {
@@ -70,7 +83,8 @@ const BOOK = fields<BookFeature>(
 );
 const FEATURE: Shape = (value) => {
   if (typeof value === "function") return undefined;
-  if (!isObject(value)) return mismatch('{ indicator: "rsi" }, { kind: "imbalance" } or a function', value);
+  if (!isObject(value)) return mismatch('{ indicator: "rsi" }, { column: "mood" }, { kind: "imbalance" } or a function', value);
+  if ("column" in value) return COLUMN(value);
   return "kind" in value ? BOOK(value) : INDICATOR(value);
 };
 /** An object would move a name of digits to its front. */
@@ -122,10 +136,10 @@ export function fittingFeatures(stored: StoredFeatures, declared: ModelFeatures 
   );
 }
 
-/** The same for any order of the keys. */
+/** The same for any order of the keys. `staleAfter` changes no value. */
 function definitionText(feature: object): string {
   return JSON.stringify(
     feature,
-    Object.keys(feature).sort((a, b) => (a < b ? -1 : 1)),
+    Object.keys(feature).filter((key) => key !== "staleAfter").sort((a, b) => (a < b ? -1 : 1)),
   );
 }

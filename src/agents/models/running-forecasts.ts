@@ -53,7 +53,8 @@ export class RunningForecasts {
     const { host } = this.#agent;
     const saved = json === undefined ? [] : (JSON.parse(json) as Saved).models;
     for (const [place, forecaster] of this.#forecasters.entries()) {
-      const { name, learner, samplers } = forecaster;
+      const { name, learner, samplers, caveat } = forecaster;
+if (caveat !== undefined) host.port.notice(caveat);
       const learned = saved.find((each) => each.name === name);
       if (learned?.key === keyOf(forecaster)) learner.restore(learned);
       else if (learned !== undefined) host.port.notice(`the model ${name} has changed, so it starts afresh`);

@@ -5,11 +5,11 @@ import { ExitCode, UserError } from "../../core/errors.ts";
 import { withConsole } from "../../lab/backtest/agent-console.ts";
 import { collectSamples } from "../../lab/train/collect-samples.ts";
 import { trainModel } from "../../lab/train/train-model.ts";
-import { loadDeclarations, loadTrainingData } from "../../lab/train/training-inputs.ts";
+import { type Declarations, loadDeclarations, loadTrainingData } from "../../lab/train/training-inputs.ts";
 import { trainingPage } from "../../lab/train/training-page.ts";
 import { reasonsOf, taskText, trainingFindings, trainingTables } from "../../lab/train/training-text.ts";
 import type { LinearKind } from "../../learning/linear/linear-model.ts";
-import { checkFit, modelText, onnxWithCard, readModel } from "../../learning/model-file.ts";
+import { checkFit, modelText, onnxWithCard, readModel, uncheckedFeatures } from "../../learning/model-file.ts";
 import type { Predictor } from "../../learning/predictor.ts";
 import { modelBytes } from "../../runs/inputs/agent-models.ts";
 import { ProgressBar } from "../shell/progress.ts";
@@ -18,6 +18,11 @@ import { createTerminal, styled, table } from "../shell/terminal.ts";
 import { writeOutput } from "../shell/write-output.ts";
 import { requestOfFlags } from "../backtest/backtest-options.ts";
 import type { BacktestFlags } from "../backtest/backtest-options.ts";
+import { recordTrials } from "../../runs/inputs/feature-checks.ts";
+import type { Finding } from "../../runs/performance/track-record.ts";
+
+/** Features that are functions are tried for so many of the symbols. */
+const TRIAL_SYMBOLS = 3;
 
 export interface TrainOptions extends Omit<BacktestFlags, "rate" | "set" | "limit"> {
   readonly ahead: number;
@@ -44,11 +49,11 @@ export async function trainCommand(
   const bar = new ProgressBar(terminal);
   const outside = options.onnx === undefined ? undefined : openOutside(options.onnx);
   const { sources, settings } = await requestOfFlags("", { ...options, rate: [], set: [], limit: [] });
-  const { data, rows } = await withConsole("stderr", async () => {
-    const declared = strategy === undefined ? {} : await loadDeclarations(strategy);
+  const { data, rows, warmUp } = await withConsole("stderr", async () => {
+    const declared: Declarations = strategy === undefined ? {} : await loadDeclarations(strategy);
     const read = await loadTrainingData(sources, (share) => bar.update(share, "reading"));
     const onProgress = (share: number): void => bar.update(share, "computing features");
-    return { data: read, rows: collectSamples(read, { ...declared, aheadMs: options.ahead, settings, onProgress }) };
+    return { warmUp: declared.bars?.warmUp, data: read, rows: collectSamples(read, { ...declared, aheadMs: options.ahead, settings, onProgress }) };
   }).finally(() => bar.clear());
   const names = Object.keys(rows.features);
   if (outside !== undefined) checkFit(outside.predictor, names, outside.path);
@@ -65,10 +70,13 @@ export async function trainCommand(
     outside: outside?.predictor,
   });
 
-  const bytes = outside === undefined ? modelText(file) : onnxWithCard(outside.bytes, card);
+  const symbols = [...new Set(rows.samples.map(({ symbol }) => symbol))];
+  const terms = { symbols: symbols.slice(0, TRIAL_SYMBOLS), warmUp };
+  const trials = await withConsole("stderr", () => recordTrials(resolve(strategy ?? ""), card, terms));
+  const bytes = outside === undefined ? modelText({ ...file, trials }) : onnxWithCard(outside.bytes, { ...card, trials });
   const modelSha256 = hash("sha256", bytes);
-  const title = namesText([...new Set(rows.samples.map(({ symbol }) => symbol))]);
-  const findings = [...data.dataFindings.filter(({ severity }) => severity !== "note"), ...trainingFindings(report)];
+  const title = namesText(symbols);
+  const findings = [...data.dataFindings.filter(({ severity }) => severity !== "note"), ...trainingFindings(report), ...uncheckedFeatures({ ...card, trials }).map((name) => uncheckedFinding(name))];
   const files = { model: out, report: out && `${out}.html`, table: options.table };
   if (files.table !== undefined)
     await (await import("../../lab/train/write-table.ts")).writeTable(files.table, split, names);
@@ -99,6 +107,11 @@ export async function trainCommand(
   if (options.json === true) terminal.outJson({ ...report, findings, unseenFrom, dataSha256, modelSha256, files });
   else terminal.out(paragraphs.map((lines) => lines.join("\n")).join("\n\n"));
   return ExitCode.ok;
+}
+
+function uncheckedFinding(name: string): Finding {
+  const sentence = `A later change to ${name} will go unnoticed: on made-up bars it fails, stays constant, or differs from run to run.`;
+  return { check: "features", severity: "warning", sentence };
 }
 
 /** An agent's loader tells the kinds of model apart by their names. */

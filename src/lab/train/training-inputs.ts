@@ -18,7 +18,7 @@ import { importRecording, isRecording } from "../data/import-recording.ts";
 import type { SampleRequest } from "./collect-samples.ts";
 import { holdsDbn } from "../../venues/databento/import/holds-dbn.ts";
 
-type Declarations = Pick<SampleRequest, "features" | "bars" | "name">;
+export type Declarations = Pick<SampleRequest, "features" | "bars" | "name">;
 
 /** Reads a strategy's `features` and `bars`. Its models need not exist yet. @throws {UserError} */
 export async function loadDeclarations(file: string): Promise<Declarations> {

@@ -1,12 +1,11 @@
 import { existsSync } from "node:fs";
-import { createRequire } from "node:module";
 import { dirname, resolve } from "node:path";
 import type { AgentFactory } from "../../agents/port.ts";
 import type { Problem } from "../../core/errors.ts";
 import { UserError } from "../../core/errors.ts";
 import type { Services } from "../../kernel/outside.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
-import { importAgentFile } from "./module-hooks.ts";
+import { importAgentFile, newCopy } from "./module-hooks.ts";
 import { AgentStopped } from "../../agents/guard/isolation.ts";
 import type { Nanos } from "../../core/units.ts";
 import { FileWatch } from "../watchdog/file-watch.ts";
@@ -72,6 +71,8 @@ export async function loadAgent(
     ? (await import("./agent-models.ts")).loadModels(loaded, modulesOf(path))
     : undefined;
   if (typeof plans === "string") return { message: `${path}: ${plans}` };
+  const changed = plans && (await (await import("./feature-checks.ts")).changedFeatures(plans, modulesOf(path)));
+  if (changed !== undefined) return { message: `${path}: ${changed}` };
   const factory = watch.factory(create as AgentFactory);
   return {
     create: onBarsOf(plans === undefined ? factory : withModels(factory, plans), loaded.bars),
@@ -88,8 +89,6 @@ function declaresModels(models: unknown): boolean {
   return isObject(models) && Object.values(models).some(isModel);
 }
 
-let copies = 0;
-
 /** Loads an agent with new module-level variables, for one of several runs in a process. @throws {UserError} */
 export async function loadFreshAgent(path: string): Promise<AgentFactory> {
   return (await loadFreshModule(path)).create;
@@ -97,11 +96,7 @@ export async function loadFreshAgent(path: string): Promise<AgentFactory> {
 
 /** Like `loadFreshAgent`, with the file's services. */
 export async function loadFreshModule(path: string): Promise<AgentModule> {
-  // `require` would otherwise hand out the modules and tables of an earlier run.
-  const { cache } = createRequire(import.meta.url);
-  for (const file of Object.keys(cache))
-    if (!/[\\/]node_modules[\\/]|\.node$/.test(file)) Reflect.deleteProperty(cache, file);
-  const loaded = await loadAgent(path, 0, ++copies);
+  const loaded = await loadAgent(path, 0, newCopy());
   if ("message" in loaded) throw new UserError(loaded.message.replaceAll(/\?copy=\d+|\n +at .*node:internal.*/g, ""));
   return loaded;
 }

@@ -1,5 +1,5 @@
 import type { LoadHookSync } from "node:module";
-import { registerHooks, stripTypeScriptTypes } from "node:module";
+import { createRequire, registerHooks, stripTypeScriptTypes } from "node:module";
 import { basename, extname } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
@@ -18,6 +18,17 @@ registerHooks({
     return { url: `${OWN_MODULES}api/${basename(specifier)}${extname(import.meta.url)}` };
   },
 });
+
+let copies = 0;
+
+/** A `copy` for `importAgentFile` that nobody has used. */
+export function newCopy(): number {
+  // `require` would otherwise hand out the modules and tables of an earlier run.
+  const { cache } = createRequire(import.meta.url);
+  for (const file of Object.keys(cache))
+    if (!/[\\/]node_modules[\\/]|\.node$/.test(file)) Reflect.deleteProperty(cache, file);
+  return ++copies;
+}
 
 /**
  * Imports an agent's file, with safepoints in all modules that belong to no package.
