@@ -17,7 +17,12 @@ const time = z.number().min(-8e15).max(8e15);
 const trained = z.object({ fromMs: time, toMs: time, sha256: z.string() });
 const head = z.object({ format: z.literal(MODEL_FORMAT.format), version: z.literal(MODEL_FORMAT.version) });
 /** A function's values on made-up bars: for each stretch of them a weighted sum, and the same sum without signs. */
-const featureTrial = z.object({ bars: z.int().positive().max(1_000_000), missing: z.int().min(0), sums: numbers, sizes: numbers });
+const featureTrial = z.object({
+  bars: z.int().positive().max(1_000_000),
+  missing: z.int().min(0),
+  sums: numbers,
+  sizes: numbers,
+});
 const card = head.extend({
   /** In the order of the inputs. The strategy layer knows what a definition means. */
   features: z.record(z.string(), z.record(z.string(), z.unknown())),
@@ -26,7 +31,9 @@ const card = head.extend({
   baseline: z.number(),
   trained,
   /** Of the functions among the features. Earlier releases wrote none, and computed some indicators differently. */
-  trials: z.object({ symbols: z.array(z.string()).max(100).readonly(), features: z.record(z.string(), featureTrial) }).optional(),
+  trials: z
+    .object({ symbols: z.array(z.string()).max(100).readonly(), features: z.record(z.string(), featureTrial) })
+    .optional(),
 });
 const linearFile = card
   .extend({
@@ -75,7 +82,9 @@ export interface LoadedModel {
 
 /** The functions among a model's features in which a change would go unnoticed. */
 export function uncheckedFeatures({ features, trials }: ModelCard): string[] {
-  return Object.keys(features).filter((name) => "own" in features[name] && !Object.hasOwn(trials?.features ?? {}, name));
+  return Object.keys(features).filter(
+    (name) => "own" in features[name] && !Object.hasOwn(trials?.features ?? {}, name),
+  );
 }
 
 export function modelText(file: ModelFile): string {

@@ -47,7 +47,15 @@ beforeAll(async () => {
       const open = close;
       close += random.integer(-100, 100);
       const range = [Math.max(open, close) + random.integer(0, 90), Math.min(open, close) - 1];
-      return [Date.UTC(2024, 0, 1, hour), open, ...range, close, random.integer(500, 1_500), random.uniform(), random.uniform()].join();
+      return [
+        Date.UTC(2024, 0, 1, hour),
+        open,
+        ...range,
+        close,
+        random.integer(500, 1_500),
+        random.uniform(),
+        random.uniform(),
+      ].join();
     });
     place.write(`${symbol}.csv`, `time,open,high,low,close,volume,mood,fear\n${rows.join("\n")}\n`);
   }
@@ -114,7 +122,8 @@ test("a model of an earlier release loads with a word, and a source that it igno
 test("the made-up data stays as stored models know it", () => {
   const feature: OwnFeature = ({ indicators }) => {
     const mood = indicators.column("mood", { market: "B" });
-    return (bar) => (bar.open + bar.high + bar.low + bar.close) * bar.volume * (bar.fundingRate ?? 0) * mood.value + mood.ageMs;
+    return (bar) =>
+      (bar.open + bar.high + bar.low + bar.close) * bar.volume * (bar.fundingRate ?? 0) * mood.value + mood.ageMs;
   };
   const { sums } = tryFeature(feature, { symbols: ["A"], intervalMs: 1, toMs: 0, bars: 6_000 });
   expect(sums.reduce((total, sum) => total + sum)).toMatchInlineSnapshot();

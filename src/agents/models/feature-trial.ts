@@ -62,7 +62,10 @@ export function trialsAgree(one: FeatureTrial, other: FeatureTrial): boolean {
   return one.missing === other.missing && one.sums.every(isNear);
 }
 
-function openFeature(feature: OwnFeature, { symbols, intervalMs }: TrialTerms): { universe: Universe; samplers: MarketSampler[] } {
+function openFeature(
+  feature: OwnFeature,
+  { symbols, intervalMs }: TrialTerms,
+): { universe: Universe; samplers: MarketSampler[] } {
   const markets = symbols.map((symbol, index) => madeUpMarket(symbol, index));
   const readable = [...markets];
   const indicators: DeclaredIndicator[] = [];

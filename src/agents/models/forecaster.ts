@@ -62,7 +62,9 @@ export class Forecaster {
     const card = this.task.loaded?.card;
     const names = card === undefined ? [] : uncheckedFeatures(card);
     if (names.length === 0) return undefined;
-    const advice = this.isLegacy ? "its file is of an earlier release, so train it again" : "train again after a change";
+    const advice = this.isLegacy
+      ? "its file is of an earlier release, so train it again"
+      : "train again after a change";
     return `the model ${this.name}: ${names.join(", ")} could not be checked against what it learned: ${advice}`;
   }
 

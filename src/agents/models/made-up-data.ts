@@ -29,7 +29,8 @@ export function madeUpBars(market: Market): (openMs: number, closeMs: number) =>
     const volatility = VOLATILITIES[regime % VOLATILITIES.length];
     const level = levelAt((count++ % CYCLE_BARS) / CYCLE_BARS);
     const fundingRate = random.normal(0.0001, volatility / 20);
-    if (random.chance(0.01)) return { market, openMs, closeMs, open: close, high: close, low: close, close, volume: 0, fundingRate };
+    if (random.chance(0.01))
+      return { market, openMs, closeMs, open: close, high: close, low: close, close, volume: 0, fundingRate };
 
     const open = random.chance(0.2) ? close * random.logNormal(0, volatility) : close;
     wander = 0.998 * wander + random.normal(0, random.chance(0.03) ? 4 * volatility : volatility);

@@ -83,7 +83,8 @@ const BOOK = fields<BookFeature>(
 );
 const FEATURE: Shape = (value) => {
   if (typeof value === "function") return undefined;
-  if (!isObject(value)) return mismatch('{ indicator: "rsi" }, { column: "mood" }, { kind: "imbalance" } or a function', value);
+  if (!isObject(value))
+    return mismatch('{ indicator: "rsi" }, { column: "mood" }, { kind: "imbalance" } or a function', value);
   if ("column" in value) return COLUMN(value);
   return "kind" in value ? BOOK(value) : INDICATOR(value);
 };
@@ -140,6 +141,8 @@ export function fittingFeatures(stored: StoredFeatures, declared: ModelFeatures 
 function definitionText(feature: object): string {
   return JSON.stringify(
     feature,
-    Object.keys(feature).filter((key) => key !== "staleAfter").sort((a, b) => (a < b ? -1 : 1)),
+    Object.keys(feature)
+      .filter((key) => key !== "staleAfter")
+      .sort((a, b) => (a < b ? -1 : 1)),
   );
 }

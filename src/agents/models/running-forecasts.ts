@@ -54,7 +54,7 @@ export class RunningForecasts {
     const saved = json === undefined ? [] : (JSON.parse(json) as Saved).models;
     for (const [place, forecaster] of this.#forecasters.entries()) {
       const { name, learner, samplers, caveat } = forecaster;
-if (caveat !== undefined) host.port.notice(caveat);
+      if (caveat !== undefined) host.port.notice(caveat);
       const learned = saved.find((each) => each.name === name);
       if (learned?.key === keyOf(forecaster)) learner.restore(learned);
       else if (learned !== undefined) host.port.notice(`the model ${name} has changed, so it starts afresh`);

@@ -124,7 +124,14 @@ export class DeclaredAgent {
     this.forecasters.push(...this.models.flatMap(({ forecaster }) => forecaster ?? []));
     for (const forecaster of this.forecasters)
       for (const market of markets)
-        forecaster.open({ market, indicators: indicatorsInto(this.#indicators, { market, ...this.#reach }) });
+        forecaster.open({
+          market,
+          indicators: indicatorsInto(this.#indicators, {
+            market,
+            ...this.#reach,
+            isLegacy: this.#reach.isLegacy || forecaster.isLegacy,
+          }),
+        });
   }
 
   #checked<Result>(make: () => Result): Result {

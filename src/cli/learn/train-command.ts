@@ -53,7 +53,11 @@ export async function trainCommand(
     const declared: Declarations = strategy === undefined ? {} : await loadDeclarations(strategy);
     const read = await loadTrainingData(sources, (share) => bar.update(share, "reading"));
     const onProgress = (share: number): void => bar.update(share, "computing features");
-    return { warmUp: declared.bars?.warmUp, data: read, rows: collectSamples(read, { ...declared, aheadMs: options.ahead, settings, onProgress }) };
+    return {
+      warmUp: declared.bars?.warmUp,
+      data: read,
+      rows: collectSamples(read, { ...declared, aheadMs: options.ahead, settings, onProgress }),
+    };
   }).finally(() => bar.clear());
   const names = Object.keys(rows.features);
   if (outside !== undefined) checkFit(outside.predictor, names, outside.path);
@@ -73,10 +77,15 @@ export async function trainCommand(
   const symbols = [...new Set(rows.samples.map(({ symbol }) => symbol))];
   const terms = { symbols: symbols.slice(0, TRIAL_SYMBOLS), warmUp };
   const trials = await withConsole("stderr", () => recordTrials(resolve(strategy ?? ""), card, terms));
-  const bytes = outside === undefined ? modelText({ ...file, trials }) : onnxWithCard(outside.bytes, { ...card, trials });
+  const bytes =
+    outside === undefined ? modelText({ ...file, trials }) : onnxWithCard(outside.bytes, { ...card, trials });
   const modelSha256 = hash("sha256", bytes);
   const title = namesText(symbols);
-  const findings = [...data.dataFindings.filter(({ severity }) => severity !== "note"), ...trainingFindings(report), ...uncheckedFeatures({ ...card, trials }).map((name) => uncheckedFinding(name))];
+  const findings = [
+    ...data.dataFindings.filter(({ severity }) => severity !== "note"),
+    ...trainingFindings(report),
+    ...uncheckedFeatures({ ...card, trials }).map((name) => uncheckedFinding(name)),
+  ];
   const files = { model: out, report: out && `${out}.html`, table: options.table };
   if (files.table !== undefined)
     await (await import("../../lab/train/write-table.ts")).writeTable(files.table, split, names);

@@ -147,7 +147,10 @@ function countsText(counts: Readonly<Record<string, number>>): string {
 function ownDataRows({ ownData = [] }: DeskStatus): string[][] {
   const rows = ownData.map(({ name, symbol, value, ageMs, isStale, fault }): [string, string] => {
     const known = ageMs === null ? "no value yet" : `${value}, ${ageText(ageMs)} old`;
-    return [printable(`${name} of ${symbol}`), `${known}${isStale ? ", STALE" : ""}${fault === null ? "" : ", UNREADABLE"}`];
+    return [
+      printable(`${name} of ${symbol}`),
+      `${known}${isStale ? ", STALE" : ""}${fault === null ? "" : ", UNREADABLE"}`,
+    ];
   });
   return [...new Map(rows)];
 }

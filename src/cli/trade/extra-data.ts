@@ -31,8 +31,13 @@ interface Start {
 }
 
 /** A desk that has run before may hold a position, and starts whatever its files hold. @throws {UserError} */
-export async function checkFirstStart(scenario: Scenario, desk: DeskSpec, { file, folder, isFresh }: Start): Promise<void> {
-  if (isFresh === true || !existsSync(folder.journal)) await withConsole("stderr", () => checkSources(scenario, desk, file));
+export async function checkFirstStart(
+  scenario: Scenario,
+  desk: DeskSpec,
+  { file, folder, isFresh }: Start,
+): Promise<void> {
+  if (isFresh === true || !existsSync(folder.journal))
+    await withConsole("stderr", () => checkSources(scenario, desk, file));
 }
 
 /** The time up to which all of the files have rows, if there are any. @throws {UserError} */

@@ -23,4 +23,3 @@ export interface LiveCommandOptions extends PairFlags {
   readonly json?: boolean | undefined;
   readonly quiet?: boolean | undefined;
 }
-

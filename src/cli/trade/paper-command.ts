@@ -55,7 +55,7 @@ export async function paperCommand(file: string, options: PaperCommandOptions, t
   if (desks.length > 1 && options.desk !== undefined)
     throw new UserError(`--desk: ${file} has ${desks.length} desks, so name their parent folder with --desks`);
   for (const desk of options.isClaimed === true ? [] : desks)
- await checkFirstStart(scenario, desk, { file, folder: folderOf(desk.name, options), isFresh: options.fresh });
+    await checkFirstStart(scenario, desk, { file, folder: folderOf(desk.name, options), isFresh: options.fresh });
   const accountsRun = prepareFolders(scenario, options, (text) => terminal.log(text));
   for (const { name: venue, exchange } of exchangesOf(scenario).filter((spec) => !isLocal(spec)))
     terminal.log(

@@ -62,7 +62,9 @@ export async function runStrategyCommand(file: string, options: StrategyFlags & 
     throw new UserError("--stress and --latency need --market, such as a twin from tradeswarm calibrate");
   const strategy = await openStrategy(file, options, market?.symbols);
   const { scenario, yaml, lines } =
-    market === undefined ? simulatedScenario(strategy, options, await extraDataEndMs(options)) : scenarioInMarket(strategy, market, options);
+    market === undefined
+      ? simulatedScenario(strategy, options, await extraDataEndMs(options))
+      : scenarioInMarket(strategy, market, options);
   if (options.printScenario === true) return print(yaml);
   terminal.log(lines.join("\n"));
   if (market === undefined) terminal.log("  market   made up: it shows that the strategy runs, not that it earns");

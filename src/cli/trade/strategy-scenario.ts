@@ -88,7 +88,13 @@ export function simulatedScenario(strategy: StrategyFile, flags: StrategyFlags, 
     { ...flags, duration },
     {
       quote: onlyQuote(instruments.map(({ quote }) => quote)),
-      market: { date: dateFor(strategy, (endMs ?? Infinity) - duration), start: "00:00", sampling: `${stepMs}ms`, ...market, venues },
+      market: {
+        date: dateFor(strategy, (endMs ?? Infinity) - duration),
+        start: "00:00",
+        sampling: `${stepMs}ms`,
+        ...market,
+        venues,
+      },
       desk: { credit: Object.fromEntries(credit), feeds: [{ venue: "SIM", maxAge: "10m" }], reconcileEvery: "50s" },
     },
   );

@@ -24,7 +24,11 @@ type TryNamed = (name: string, terms: TrialTerms) => Promise<ReturnType<typeof t
 const passed = new Set<string>();
 
 /** Tries a strategy's functions for a model's card. One whose trial shows nothing, or cannot be repeated, is left out. */
-export async function recordTrials(path: string, card: ModelCard, given: Pick<TrialTerms, "symbols" | "warmUp">): Promise<Trials> {
+export async function recordTrials(
+  path: string,
+  card: ModelCard,
+  given: Pick<TrialTerms, "symbols" | "warmUp">,
+): Promise<Trials> {
   const { symbols } = given;
   const names = Object.keys(card.features).filter((name) => "own" in card.features[name]);
   const features: Record<string, FeatureTrial> = {};
@@ -51,7 +55,10 @@ export async function recordTrials(path: string, card: ModelCard, given: Pick<Tr
  * @param files the agent's file, and then all that a run would keep with it
  * @returns what has changed, if anything has
  */
-export async function changedFeatures(plans: Readonly<Record<string, ModelPlan>>, files: readonly string[]): Promise<string | undefined> {
+export async function changedFeatures(
+  plans: Readonly<Record<string, ModelPlan>>,
+  files: readonly string[],
+): Promise<string | undefined> {
   const key = files.map((file) => hash("sha256", boundedFile(file, BytesMax.text))).join();
   if (passed.has(key)) return undefined;
   for (const [model, { loaded }] of Object.entries(plans)) {
@@ -80,7 +87,9 @@ async function changesOf(path: string, { trials, intervalMs, trained }: ModelCar
 /** Trials get their own copy of the strategy, so that made-up bars reach neither the variables nor the log of a run. */
 async function openCopy(path: string): Promise<TryNamed> {
   const watch = new FileWatch(path, TIMEOUT_NS);
-  const { features } = (await watch.import(() => importAgentFile(path, newCopy()))) as { features: Record<string, OwnFeature> };
+  const { features } = (await watch.import(() => importAgentFile(path, newCopy()))) as {
+    features: Record<string, OwnFeature>;
+  };
   return (name, terms) => {
     const trial = watch.import(() => Promise.resolve(silently(() => tryFeature(features[name], terms))));
     return (trial as ReturnType<TryNamed>).catch(messageOf);

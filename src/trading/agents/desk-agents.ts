@@ -87,7 +87,13 @@ export class DeskAgents {
     const parts = { members: this.members, questions: this.#questions, supervisor: this.#supervisor, reports };
     this.onBars = new BarAgents(dependencies, { ...parts, send: this.#submit.bind(this) });
     dependencies.observers.addActing(new RoomForStops(dependencies.path, this.contingent, this.#direct));
-    this.durable = [this.contingent, this.#large.parents, this.reserves, this.onBars.memory, this.onBars.ownData.memory];
+    this.durable = [
+      this.contingent,
+      this.#large.parents,
+      this.reserves,
+      this.onBars.memory,
+      this.onBars.ownData.memory,
+    ];
     if (this.#supervisor === undefined) dependencies.observers.add({ onAlarm: (alarm) => this.#onAlarm(alarm) });
     for (const observer of [this.#waiting, this.#direct, this.#large, reports]) dependencies.toAgents.add(observer);
   }

@@ -53,11 +53,11 @@ export class DeskBars implements BarFeedHost, DeskObserver {
   }
 
   /** Covers every close that a request would get now, even if its feed is still a bar behind the clock. */
-  windowOf({ markets, intervalMs, count, sinceMs = Infinity }: BarRequest): SeriesWindow {
+  windowOf({ markets, watched = [], intervalMs, count, sinceMs = Infinity }: BarRequest): SeriesWindow {
     const nowMs = this.nowMs();
     const toMs = Math.min(sinceMs, nowMs - intervalMs);
     const past = { intervalMs, count: count + 1, toMs, earliestMs: toMs - PAST_BARS_MAX * intervalMs };
-    const calendars = [...new Set(markets.map((market) => this.#calendarOf(market, intervalMs)))];
+    const calendars = [...new Set([...markets, ...watched].map((market) => this.#calendarOf(market, intervalMs)))];
     const fromMs = Math.min(...calendars.map((calendar) => startOfPast(calendar, past)));
     if (intervalMs % DAY_MS !== 0) return { fromMs, nowMs, gridMs: intervalMs };
     // Other days than those of UTC may end at any minute.

@@ -62,15 +62,16 @@ export class DeskOwnData {
   open(agent: string, { name, market, staleAfterMs }: ColumnRequest): OwnColumn {
     if (this.#series.size === 0) this.#desk.observers.add({ onValued: () => this.#look() });
     const key = { agent, name, symbol: market.symbol };
-    const series = this.#series.get(seriesId(key)) ?? new DeskSeries(this.memory.of(key), (entry) => this.#write(entry));
+    const series =
+      this.#series.get(seriesId(key)) ?? new DeskSeries(this.memory.of(key), (entry) => this.#write(entry));
     this.#series.set(seriesId(key), series);
     if (staleAfterMs !== undefined) series.staleAfterMs = Math.min(staleAfterMs, series.staleAfterMs ?? Infinity);
     return series;
   }
 
   isReadBy(agent: string): boolean {
-return this.#series.values().some(({ kept }) => kept.key.agent === agent);
-}
+    return [...this.#series.values()].some(({ kept }) => kept.key.agent === agent);
+  }
 
   /** Starts a strategy once its columns have their history. After a restart the journal has that, so nothing waits. */
   load(agent: string, reader: SeriesReader): void {
@@ -154,7 +155,9 @@ return this.#series.values().some(({ kept }) => kept.key.agent === agent);
     const nowMs = this.#nowMs();
     for (const loading of this.#loading.values()) {
       if (nowMs < loading.window.nowMs + PATIENCE_MS || !loading.reader.isExposed()) continue;
-      this.#desk.record.notice(`${loading.agent} starts without the history of its own data, to look after its position`);
+      this.#desk.record.notice(
+        `${loading.agent} starts without the history of its own data, to look after its position`,
+      );
       this.#start(loading);
     }
     // Series in the middle of their history would look stale.

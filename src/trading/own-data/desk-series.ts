@@ -44,7 +44,9 @@ export class DeskSeries implements OwnColumn {
     const standing = kept.filter(([, knownMs]) => knownMs <= settledFromMs);
     const standingMs = standing.reduce((newest, [timeMs]) => Math.max(newest, timeMs), -Infinity);
     const keptTimes = new Set(standing.map(([timeMs]) => timeMs));
-    const earlier = rows.filter(([timeMs, knownMs]) => timeMs < standingMs && knownMs < settledFromMs && !keptTimes.has(timeMs));
+    const earlier = rows.filter(
+      ([timeMs, knownMs]) => timeMs < standingMs && knownMs < settledFromMs && !keptTimes.has(timeMs),
+    );
     this.#change({ rows: earlier });
   }
 
@@ -57,10 +59,13 @@ export class DeskSeries implements OwnColumn {
   addNews(arrived: readonly SeriesRow[], seenMs: number, windowOf: () => SeriesWindow): void {
     const { kept } = this;
     const rows = newsAmong(arrived, kept.rows, seenMs + 1);
-    assert(rows.every(([, knownMs]) => knownMs > seenMs), "news never changes the past");
+    assert(
+      rows.every(([, knownMs]) => knownMs > seenMs),
+      "news never changes the past",
+    );
     if (rows.length > 0) this.#change({ rows });
     if (kept.rows.length < 2 * this.#thinnedRows + SPARE_ROWS) return;
-const window = windowOf();
+    const window = windowOf();
     this.#change({ rows: [], settledFromMs: window.fromMs, thinnedTo: window });
     this.#thinnedRows = kept.rows.length;
   }

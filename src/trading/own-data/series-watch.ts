@@ -52,7 +52,10 @@ export class SeriesWatch {
     for (const { name, fault } of standings) if (fault !== null) this.#alert("ownDataBroken", name, fault);
     const stale = standings.filter(({ isStale }) => isStale);
     for (const [name, all] of Map.groupBy(stale, (each) => each.name)) {
-      const ages = all.map(({ symbol, ageMs }) => `${symbol} has ${ageMs === null ? "no value yet" : `had no new row for ${ageText(ageMs)}`}`);
+      const ages = all.map(
+        ({ symbol, ageMs }) =>
+          `${symbol} has ${ageMs === null ? "no value yet" : `had no new row for ${ageText(ageMs)}`}`,
+      );
       this.#alert("ownDataStale", name, namesText([...new Set(ages)]));
     }
   }

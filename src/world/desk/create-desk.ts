@@ -51,7 +51,17 @@ export interface DeskSurroundings {
 export function createDesk(
   spec: DeskSpec,
   scenario: Scenario,
-  { markets, assets, topics, peers, journal, intervalNsMin, notices, ownData = "fixed", openVenue = openSimulatedVenue }: DeskSurroundings,
+  {
+    markets,
+    assets,
+    topics,
+    peers,
+    journal,
+    intervalNsMin,
+    notices,
+    ownData = "fixed",
+    openVenue = openSimulatedVenue,
+  }: DeskSurroundings,
 ): Desk {
   const listing = new DeskListing(
     scenario.venues.map(({ name, localChain, fees }, place) => ({

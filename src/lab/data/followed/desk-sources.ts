@@ -28,7 +28,11 @@ export function sourcesOf({ extraData = [] }: Pick<DeskSpec, "extraData">, scena
 }
 
 /** `loadFiles` for a simulated run, with the services that give its desks their own data. @throws {UserError} */
-export async function loadRunFiles(scenario: Scenario, scenarioFile: string, dataPath: string | undefined): Promise<LoadedFiles> {
+export async function loadRunFiles(
+  scenario: Scenario,
+  scenarioFile: string,
+  dataPath: string | undefined,
+): Promise<LoadedFiles> {
   const loaded = await loadFiles(scenario, scenarioFile, dataPath);
   const services = { ...loaded.services };
   for (const desk of scenario.desks.filter(({ remote }) => !remote)) {
@@ -70,7 +74,9 @@ function refuseFaults(files: readonly SeriesFile[], columns: readonly SeriesName
     ...files.flatMap(({ problem }) => problem ?? []),
     ...columns.flatMap((column) => findSeries(files, column).fault ?? []),
   ]);
-  const lines = Array.from(faults, (fault) => fault.replace(/--extra-data$/, "$&, or in a scenario as the desk's extraData"));
+  const lines = Array.from(faults, (fault) =>
+    fault.replace(/--extra-data$/, "$&, or in a scenario as the desk's extraData"),
+  );
   if (lines.length > 0) throw new UserError(lines.join("\n"));
   if (files.length > 0 && columns.length === 0)
     process.stderr.write("warning: no strategy reads the extra data: declare a series with indicators.column\n");

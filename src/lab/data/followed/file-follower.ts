@@ -55,7 +55,9 @@ export class FileFollower implements Disposable {
       this.#loss = new Error(`the process that reads ${paths} has ended (${reason}), and is started again`);
       for (const { reject } of this.#open.values()) reject(this.#loss);
     };
-    child.on("message", ({ number, answer }: { number: number; answer: unknown }) => this.#open.get(number)?.resolve(answer));
+    child.on("message", ({ number, answer }: { number: number; answer: unknown }) =>
+      this.#open.get(number)?.resolve(answer),
+    );
     child.on("exit", (code, signal) => lose(signal ?? `exit code ${code}`));
     child.on("error", ({ message }) => lose(message));
     return child;

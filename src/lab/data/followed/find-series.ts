@@ -6,26 +6,47 @@ import type { SeriesName, SeriesReport } from "../../../trading/own-data/own-dat
 import type { OwnTable } from "../own/own-table.ts";
 import type { SeriesFile } from "./series-file.ts";
 
-/** All rows of one series in a desk's files, or what is wrong with it. A file that it does not come from may be broken. */
-export function findSeries(files: readonly SeriesFile[], series: SeriesName): SeriesReport {
+/** A series' rows from a time on, or what is wrong with it. A file that it does not come from may be broken. */
+export function findSeries(files: readonly SeriesFile[], series: SeriesName, fromTimeMs = -Infinity): SeriesReport {
   const { name, symbol } = series;
   const tables = files.flatMap((file) => file.tables.map((table) => ({ file, table, rows: rowsOf(table, series) })));
   const named = tables.filter(({ table }) => table.columns.has(name));
   const holders = named.filter(({ rows }) => rows.length > 0);
   const sound = holders.filter(({ file }) => file.problem === undefined);
-  if (sound.length > 1) return failed(ambiguousColumn(name, symbol, sound.map(({ table }) => table.place)).message);
+  if (sound.length > 1)
+    return failed(
+      ambiguousColumn(
+        name,
+        symbol,
+        sound.map(({ table }) => table.place),
+      ).message,
+    );
 
   const holder = sound.at(0) ?? holders.at(0);
   if (holder !== undefined) {
     const fault = holder.file.problem ?? holder.table.columns.get(name)?.fault;
-    return fault === undefined ? { rows: holder.rows, fault: null, notes: holder.file.notes } : failed(fault);
+if (fault !== undefined) return failed(fault);
+const { timeMs, knownMs, columns } = holder.table;
+const values = columns.get(name)?.values ?? [];
+const rows = holder.rows.filter((row) => timeMs[row] >= fromTimeMs).map((row): SeriesRow => [timeMs[row], knownMs[row], values[row]]);
+return { rows, fault: null, notes: holder.file.notes };
   }
 
   const faults = [...named.map(({ table }) => table.columns.get(name)?.fault), ...files.map(({ problem }) => problem)];
   const fault = faults.find((each) => each !== undefined);
   if (fault !== undefined) return failed(fault);
-  if (named.length === 0) return failed(unknownColumn(name, tables.flatMap(({ table }) => Array.from(table.columns.keys()))).message);
-  return { rows: [], fault: null, notes: named.flatMap(({ file, table }) => file.notes.concat(otherMarketsText(table, symbol))) };
+  if (named.length === 0)
+    return failed(
+      unknownColumn(
+        name,
+        tables.flatMap(({ table }) => Array.from(table.columns.keys())),
+      ).message,
+    );
+  return {
+    rows: [],
+    fault: null,
+    notes: named.flatMap(({ file, table }) => file.notes.concat(otherMarketsText(table, symbol))),
+  };
 }
 
 export function failed(fault: string): SeriesReport {
@@ -33,13 +54,11 @@ export function failed(fault: string): SeriesReport {
 }
 
 /** A market's own rows come last, so that they win over those for every market. */
-function rowsOf({ columns, markets, timeMs, knownMs }: OwnTable, { name, symbol }: SeriesName): SeriesRow[] {
+function rowsOf({ columns, markets }: OwnTable, { name, symbol }: SeriesName): number[] {
   const values = columns.get(name)?.values;
   if (values === undefined) return [];
-  return [EVERY_MARKET, marketKey(symbol)]
-    .flatMap((key) => markets.get(key)?.rows ?? [])
-    .filter((row) => Number.isFinite(values[row]))
-    .map((row) => [timeMs[row], knownMs[row], values[row]]);
+const shared = markets.get(EVERY_MARKET)?.rows ?? [];
+return shared.concat(markets.get(marketKey(symbol))?.rows ?? []).filter((row) => Number.isFinite(values[row]));
 }
 
 function otherMarketsText({ place, markets }: OwnTable, symbol: string): string[] {

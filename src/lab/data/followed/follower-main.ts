@@ -37,7 +37,7 @@ process.on("disconnect", () => process.exit());
 for (const signal of ["SIGINT", "SIGTERM"]) process.on(signal, () => undefined);
 
 await firstRead;
-for (let tookMs = 0; process.connected; ) {
+for (let tookMs = 0; process.connected;) {
   // A large file that changes all the time leaves room for answers, and for the desk.
   await sleep(Math.max(LOOK_MS, tookMs / 2));
   const startMs = performance.now();

@@ -1,6 +1,13 @@
 import type { SeriesRow } from "../../../desk/model/entries/own-data-entry.ts";
 import { ROWS_A_PAGE } from "../../../trading/own-data/own-data-service.ts";
-import type { HistoryAnswer, HistoryQuestion, NewsAnswer, NewsQuestion, SeriesName, SeriesReport } from "../../../trading/own-data/own-data-service.ts";
+import type {
+  HistoryAnswer,
+  HistoryQuestion,
+  NewsAnswer,
+  NewsQuestion,
+  SeriesName,
+  SeriesReport,
+} from "../../../trading/own-data/own-data-service.ts";
 import { newestTimeAt, rowsFor } from "../../../trading/own-data/series-rows.ts";
 import { failed, findSeries } from "./find-series.ts";
 import type { SeriesFile } from "./series-file.ts";
@@ -61,7 +68,7 @@ export class SeriesAnswers {
     const version = this.#files.reduce((sum, file) => sum + file.version, 0);
     for (const [id, subscription] of this.#subscriptions) {
       if (subscription.version === version) continue;
-      const { rows: all, fault, notes } = this.#find(subscription, nowMs);
+      const { rows: all, fault, notes } = this.#find(subscription, nowMs, subscription.newestMs);
       const rows = takeChanges(subscription, all, nowMs);
       const words = JSON.stringify([fault, notes]);
       if (words !== subscription.words) this.#unsent.push({ id, fault, notes, rows: rows.splice(0, ROWS_A_PAGE) });
@@ -71,8 +78,8 @@ export class SeriesAnswers {
     }
   }
 
-  #find(series: SeriesName, nowMs: number): SeriesReport {
-    const found = findSeries(this.#files, series);
+  #find(series: SeriesName, nowMs: number, fromTimeMs?: number): SeriesReport {
+    const found = findSeries(this.#files, series, fromTimeMs);
     const endMs = this.#endMs;
     if (endMs !== undefined) return { ...found, rows: found.rows.filter(([, knownMs]) => knownMs <= endMs) };
     const waiting = found.rows.filter(([, knownMs]) => knownMs > nowMs).length;
@@ -87,14 +94,19 @@ export class SeriesAnswers {
  */
 function takeChanges(subscription: Subscription, all: readonly SeriesRow[], nowMs: number): SeriesRow[] {
   const { sent } = subscription;
-  const recent = all.filter(([timeMs]) => timeMs >= subscription.newestMs);
-  const rows = rowsFor(recent, { fromMs: nowMs, gridMs: 1, nowMs });
+  const rows = rowsFor(all, { fromMs: nowMs, gridMs: 1, nowMs });
   const changes: SeriesRow[] = [];
   for (const [timeMs, ofTime] of Map.groupBy(rows, (row) => row[0])) {
     const versions = ofTime.filter(([, knownMs], at) => knownMs !== ofTime.at(at + 1)?.[1]);
-    const standing = versions.slice(Math.max(0, versions.findLastIndex(([, knownMs]) => knownMs <= nowMs)));
+    const standing = versions.slice(
+      Math.max(
+        0,
+        versions.findLastIndex(([, knownMs]) => knownMs <= nowMs),
+      ),
+    );
     const earlier = sent.get(timeMs) ?? new Map<number, number>();
-    if (standing.some(([, knownMs, value]) => earlier.get(knownMs) !== value)) for (const row of standing) changes.push(row);
+    if (standing.some(([, knownMs, value]) => earlier.get(knownMs) !== value))
+      for (const row of standing) changes.push(row);
     for (const [, knownMs, value] of versions) earlier.set(knownMs, value);
     sent.set(timeMs, earlier);
   }

@@ -6,6 +6,7 @@ import { printable } from "../../../core/printable.ts";
 import { boundedFile, BytesMax } from "../../../store/bounded-read.ts";
 import type { OwnTable, OwnTableOptions } from "../own/own-table.ts";
 import { type OwnTables, readOwnData } from "../own/read-own-data.ts";
+import { tailOf, withTail } from "./appended-rows.ts";
 
 /** Some file systems count time in steps this long, so a second change may leave a file's stamp as it was. */
 const STAMP_STEP_MS = 2_000;
@@ -27,6 +28,8 @@ export class SeriesFile {
   version = 0;
   readonly #source: SeriesSource;
   #bytes: Buffer | undefined;
+  /** A file of hours that holds only its newest row must not pass for one of dates at midnight. */
+  #hasTimesOfDay = false;
   #stamp = "";
   /** When to look at its content again even if its stamp stays. */
   #againMs = Infinity;
@@ -50,7 +53,7 @@ export class SeriesFile {
     this.#againMs = isAtRest ? Infinity : performance.now() + STAMP_STEP_MS;
     try {
       const bytes = steadyBytes(path);
-      if (this.#bytes?.equals(bytes) !== true) this.#take(await readCopy(bytes, this.#source));
+      if (this.#bytes?.equals(bytes) !== true) this.#take(await this.#read(bytes));
       this.#bytes = bytes;
       if (isAtRest && WITH_LINES.test(path) && !/[\n\r]\0?$/.test(bytes.subarray(-2).toString("latin1"))) {
         this.notes = [...new Set([...this.notes, `${path}: its last line waits until it has a line end.`])];
@@ -64,8 +67,19 @@ export class SeriesFile {
     }
   }
 
+  /** Of a text that has only grown, the end is enough. */
+  async #read(bytes: Buffer): Promise<OwnTables> {
+    const source = { ...this.#source, hasTimesOfDay: this.#hasTimesOfDay };
+    const tail = this.#bytes !== undefined && WITH_LINES.test(source.path) ? tailOf(this.#bytes, bytes) : undefined;
+    // The whole text gives the same error, with its true line.
+    const end = tail && (await readCopy(tail.bytes, source).catch(() => undefined));
+    const grown = tail && end && withTail(this.tables[0], end.tables[0], tail.knownLines);
+    return grown === undefined ? readCopy(bytes, source) : { tables: [grown], skipped: [] };
+  }
+
   #take({ tables, skipped }: OwnTables): void {
     const filled = tables.filter(({ timeMs }) => timeMs.length > 0);
+    if (filled.length > 0) this.#hasTimesOfDay = filled.every(({ hasTimesOfDay }) => hasTimesOfDay === true);
     this.tables = tables;
     this.notes = [...filled.map(({ place, rule }) => `${place}: ${rule}`), ...skipped];
     this.problem = undefined;
@@ -103,7 +117,10 @@ async function readCopy(bytes: Buffer, source: SeriesSource): Promise<OwnTables>
     const { tables, skipped } = await readOwnData(copy, { ...source, isFollowed: true });
     if (tables.length === 0) throw new Error(`${copy}: is empty; it needs at least its header, with a line end`);
     for (const { columns } of tables) for (const column of columns.values()) column.fault &&= renamed(column.fault);
-    return { tables: tables.map((table) => Object.assign(table, { place: renamed(table.place) })), skipped: skipped.map(renamed) };
+    return {
+      tables: tables.map((table) => Object.assign(table, { place: renamed(table.place) })),
+      skipped: skipped.map(renamed),
+    };
   } catch (error) {
     throw new Error(renamed(messageOf(error)), { cause: error });
   } finally {

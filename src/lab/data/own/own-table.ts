@@ -19,6 +19,8 @@ const CELLS_MAX = 100_000_000;
 export interface OwnTableOptions extends Pick<BarOptions, "timeZone" | "dateOrder"> {
   /** Added to the time from which each row counts. */
   readonly delayMs?: number | undefined;
+  /** Whether midnights are known to be instants, as in a followed file that has had other times. */
+  readonly hasTimesOfDay?: boolean;
 }
 
 /** The rows with news in the named columns, for `OwnData.append`. @throws {UserError} if one of these has a fault */
@@ -80,7 +82,7 @@ export class OwnTableBuilder {
   };
 
   /** @throws {UserError} where a time cannot be read */
-  finish({ timeZone, dateOrder, delayMs = 0 }: OwnTableOptions): OwnTable {
+  finish({ timeZone, dateOrder, delayMs = 0, hasTimesOfDay = false }: OwnTableOptions): OwnTable {
     const head = this.#head;
     const roles = this.#roles ?? this.#begin([]);
     const stampsOf = (at: number, cells: readonly Cell[]): Stamps =>
@@ -91,6 +93,7 @@ export class OwnTableBuilder {
         lines: this.#lines,
         timeZone,
         dateOrder,
+        hasTimesOfDay: hasTimesOfDay && at === roles.time,
         trustsZones: at === roles.knownAt,
       });
     const times = stampsOf(roles.time, this.#times);
@@ -105,7 +108,7 @@ export class OwnTableBuilder {
     }
     const table = { place: head.place, ...known, timeMs: times.startMs, markets: this.#markets, columns };
     for (const { rows } of this.#markets.values()) this.#noteConflicts(table, rows);
-    return table;
+    return { ...table, hasTimesOfDay: times.spans.has("instant") };
   }
 
   #begin(firstRow: readonly Cell[]): ColumnRoles {

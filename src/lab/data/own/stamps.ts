@@ -30,6 +30,8 @@ export interface StampColumn extends Pick<BarOptions, "timeZone" | "dateOrder"> 
   readonly lines: ArrayLike<number>;
   /** Whether a midnight with a zone is meant as that instant, even in a column of nothing else. */
   readonly trustsZones: boolean;
+  /** Whether every midnight is meant so. */
+  readonly hasTimesOfDay?: boolean;
 }
 
 interface Stamp {
@@ -57,7 +59,7 @@ export function readStamps(column: StampColumn): Stamps {
     stamps.push(stamp);
   }
 
-  const midnightZone = zoneOfDates(stamps, column);
+  const midnightZone = column.hasTimesOfDay === true ? undefined : zoneOfDates(stamps, column);
   const calendar = calendarOf(timeZone);
   // Of an hour that occurs twice, the later one cannot show a value early.
   const toUtc = (wallMs: number): number => wallToUtc(calendar, wallMs, Infinity);

@@ -17,6 +17,8 @@ export interface OwnTable {
   readonly place: string;
   /** Sentences on when its rows count. */
   readonly rule: string;
+  /** Whether its times were read as instants, not as dates or periods. */
+  readonly hasTimesOfDay?: boolean;
   readonly timeMs: Float64Array;
   readonly knownMs: Float64Array;
   /** By `marketKey`: the symbol as it is written, and the numbers of its rows. */

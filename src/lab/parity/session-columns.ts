@@ -1,0 +1,31 @@
+import { AsOfColumn } from "../../agents/own-data/as-of-column.ts";
+import type { OpenColumn } from "../../agents/strategy/own-column.ts";
+import type { DeskEntry } from "../../desk/model/entries/desk-entry.ts";
+import type { Desk } from "../../trading/desk.ts";
+import { seriesId } from "../../trading/own-data/series-memory.ts";
+import { datedValues } from "../../trading/own-data/series-rows.ts";
+
+/** The user's own data as it arrived over all epochs of a session, with the rows that the desk has since forgotten. */
+export class SessionColumns {
+  readonly #columns = new Map<string, AsOfColumn>();
+
+  /** Call it for each epoch in order, before the desk starts. */
+  watch({ memory }: Desk): void {
+    // What an epoch inherits counts too, since a crash cuts off the end of the tape before it.
+    memory.add({ follow: (entry) => this.#take(entry), remembered: () => [] });
+    memory.listeners.add((entry) => this.#take(entry));
+  }
+
+  /** For a backtest of these agents. */
+  openerFor(agents: readonly string[]): OpenColumn {
+    return ({ name, market: { symbol } }) =>
+      agents.flatMap((agent) => this.#columns.get(seriesId({ agent, name, symbol })) ?? []).at(0) ?? new AsOfColumn();
+  }
+
+  #take(entry: DeskEntry): void {
+    if (entry.kind !== "ownDataKept") return;
+    const column = this.#columns.get(seriesId(entry)) ?? new AsOfColumn();
+    column.add(datedValues(entry.rows));
+    this.#columns.set(seriesId(entry), column);
+  }
+}

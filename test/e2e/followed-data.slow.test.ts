@@ -1,0 +1,178 @@
+// Real processes at the local exchange, while this test writes their own data.
+import { execFileSync } from "node:child_process";
+import { appendFileSync, readFileSync, rmSync } from "node:fs";
+import { expect, onTestFinished, test, vi } from "vitest";
+import type { DeskStatus } from "../../src/server/desk/desk-status.ts";
+import { TestExchange } from "../../src/testing/test-exchange.ts";
+import { type Started, Workplace } from "./command-line.ts";
+
+vi.setConfig({ testTimeout: 240_000 });
+const place = new Workplace();
+// Both hold a position until the time that the mood names.
+place.write(
+  "mood.ts",
+  `export const bars = { interval: "1s", warmUp: 100 };
+export default ({ market, indicators }) => {
+  const mood = indicators.column("mood", { staleAfter: "5s" });
+  return {
+    onBar(agent, { closeMs }) {
+      console.error("at", closeMs, "sees", mood.value);
+      const isHeld = agent.holding(market).qty > 0;
+      if (agent.orders.length > 0) return;
+      if (mood.value > closeMs && !isHeld) agent.buy(market, { equity: "20%", exits: { stopLoss: "4%" } });
+      if (mood.value <= closeMs && isHeld) agent.close(market);
+    },
+    onFill: (agent, { side }) => console.error("filled", side),
+  };
+};`,
+);
+place.write(
+  "mood.py",
+  `from tradeswarm import Bars, Exits, Strategy
+
+class Mood(Strategy):
+    bars = Bars(interval="1s", warm_up=100)
+
+    def __init__(self):
+        self.mood = self.indicators.column("mood", stale_after="5s")
+
+    def on_bar(self, bar):
+        print(f"at {bar.close_ms} sees {self.mood.value:.0f}")
+        is_held = self.holding(self.market).qty > 0
+        if self.orders:
+            return
+        if self.mood.value > bar.close_ms and not is_held:
+            self.buy(self.market, equity="20%", exits=Exits(stop_loss="4%"))
+        if self.mood.value <= bar.close_ms and is_held:
+            self.close(self.market)
+
+    def on_fill(self, fill):
+        print("filled", fill.side)
+`,
+);
+const HISTORY = "time,mood\n2024-01-01T10:00Z,7\n";
+const FOR_EVER = 9e12;
+
+/** The row is dated a minute back, so only its arrival keeps it out of the past. */
+function append(value: number | string): void {
+  appendFileSync(place.file("mood.csv"), `${new Date(Date.now() - 60_000).toISOString()},${value}\n`);
+}
+
+function start(line: string): Started {
+  const started = place.start(...line.split(" "));
+  onTestFinished(async () => void (await end(started)));
+  return started;
+}
+
+async function end({ child, ended }: Started): Promise<string> {
+  child.kill("SIGINT");
+  return (await ended).stderr;
+}
+
+async function statusOf(desk: string): Promise<DeskStatus> {
+  return JSON.parse((await place.run("status", "--desk", desk, "--json")).stdout) as DeskStatus;
+}
+
+function expectOnePast(log: string): void {
+  const sights = log.match(/at \d+ sees \w+/g) ?? [];
+  const closes = new Set(sights.map((sight) => sight.split(" ")[1]));
+  expect(sights.length).toBeGreaterThan(closes.size);
+  expect(new Set(sights).size).toBe(closes.size);
+}
+
+test.each([
+  ["paper mood.ts --port 0", "ts", "runs/latest"],
+  ["live mood.py --exchange local --cash 500 --confirm=mood --no-dashboard", "py", "py/results"],
+])("%s buys on an appended row, and sells after a restart without the file", async (command, desk, results) => {
+  const line = `${command} --desk ${desk} --extra-data mood.csv --extra-delay 1s`;
+  place.write("mood.csv", HISTORY);
+  const first = start(line);
+  await first.waitForLog("mood.csv: A row counts from its time, plus a delay of 1s");
+  await first.waitForLog("ownDataStale");
+  await first.waitForLog("sees 7");
+  const untilMs = Date.now() + 40_000;
+  append(untilMs);
+  await first.waitForLog("filled buy");
+  append("oops");
+  await first.finds(/ownDataBroken.*mood.csv: line 4/);
+  expect((await place.run("status", "--desk", desk)).stdout).toMatch(
+    new RegExp(`mood of BTCUSDT +${untilMs}, \\d+s old`),
+  );
+  const before = await end(first);
+  rmSync(place.file("mood.csv"));
+
+  const second = start(line);
+  await second.finds(/ownDataBroken.*there is no file/);
+  await second.waitForLog("filled sell");
+  expectOnePast(before + (await end(second)));
+  const parity = await place.run(desk === "ts" ? "replay" : "parity", results, "--json");
+  expect(JSON.parse(parity.stdout)).toMatchObject({ differences: 0, candles: [{ difference: null }] });
+});
+
+test("a standby has the past of a killed leader, outlives its reader, and flattens while the file is broken", async () => {
+  const exchange = await TestExchange.start({ limits: 20 });
+  onTestFinished(() => exchange.close());
+  const { apiKey, secret } = exchange.account();
+  vi.stubEnv("BINANCE_API_KEY", apiKey).stubEnv("BINANCE_API_SECRET", secret);
+  place.write("mood.csv", HISTORY);
+  const print = `live mood.ts --exchange binance --address ${exchange.url} --symbol ETHUSDT --cash 500 --extra-data mood.csv --print-scenario`;
+  const scenario = (await place.run(...print.split(" "))).stdout;
+  place.write("pair.mjs", readFileSync(place.file("mood.ts"), "utf8").replace("warmUp: 100", "warmUp: 3"));
+  place.write("pair.yaml", scenario.replace("mood.ts", "pair.mjs"));
+  const line = `live pair.yaml ${/--confirm=\w+/.exec(scenario)?.[0]} --desk pair --no-dashboard --no-supervise`;
+  const leader = start(line);
+  await leader.waitForLog("sees 7");
+  const standby = start(`${line} --standby`);
+  await standby.waitForLog("follows");
+  append(FOR_EVER);
+  await leader.waitForLog("filled buy");
+  leader.child.kill("SIGKILL");
+  place.write(
+    "mood.csv",
+    readFileSync(place.file("mood.csv"), "utf8")
+      .replace(",7", ",8")
+      .replace(`${FOR_EVER}`, `${FOR_EVER + 1}`),
+  );
+  await standby.waitForLog(`sees ${FOR_EVER + 1}`);
+
+  const processes = execFileSync("ps", ["-A", "-ww", "-o", "pid=,ppid=,args="], { encoding: "utf8" });
+  const reader = new RegExp(`^ *(\\d+) +${standby.child.pid} .*follower-main`, "m").exec(processes);
+  process.kill(Number(reader?.[1]), "SIGKILL");
+  append(FOR_EVER + 2);
+  await standby.waitForLog(`sees ${FOR_EVER + 2}`);
+
+  place.write("mood.csv", "<html>\n");
+  await standby.finds(/ownDataBroken.*expected a header/);
+  await place.run("kill", "--grade", "flatten", "--desk", "pair");
+  await expect.poll(async () => (await statusOf("pair")).positions[0].holders["mood.ETHUSDT-1"]).toBeUndefined();
+  await standby.waitForLog("filled sell");
+  expectOnePast((await end(leader)) + (await end(standby)));
+});
+
+test.each([
+  ["paper mood.ts --extra-data odd.csv", "time,moods\n", /no column "mood".*did you mean "?moods/i],
+  ["paper mood.py --extra-data odd.csv", "time,moods\n", /did you mean "?moods/i],
+  ["paper mood.ts --extra-data odd.csv", `${HISTORY}2024-01-01T10:00Z,8\n`, /odd.csv: line 3: mood has two values/],
+  ["paper mood.ts --extra-data gone.csv", "", /there is no file .*gone.csv/],
+  ["live mood.ts --exchange local --cash 500 --confirm=mood", "", /no column "mood".*--extra-data/],
+  ["run mood.ts", "", /no column "mood".*--extra-data/],
+])("a first start is refused: %s with %j", async (line, text, message) => {
+  place.write("odd.csv", text);
+  const { code, stderr } = await place.run(...line.split(" "));
+  expect(stderr).toMatch(message);
+  expect(code).toBe(2);
+});
+
+test.each(["mood.ts", "mood.py"])(
+  "a simulated run of %s goes by the rule, and replays without the file",
+  async (file) => {
+    place.write(
+      "mood.csv",
+      `${HISTORY}2024-01-02T00:00:10Z,${FOR_EVER}\n2024-01-02T00:00:20Z,0\n2024-01-02T09:00Z,0\n`,
+    );
+    await place.json("run", file, "--extra-data", "mood.csv", "--extra-delay", "2s", "--duration", "30s");
+    expect(readFileSync(place.file("runs/latest/fills.csv"), "utf8")).toMatch(/00:00:12.*buy.*\n.*00:00:22.*sell/);
+    rmSync(place.file("mood.csv"));
+    expect((await place.run("replay", "runs/latest")).stdout).toMatch(/^equal/m);
+  },
+);
