@@ -12,6 +12,7 @@ import { isPythonFile } from "../python/python-modules.ts";
 import { barSettingsOf, onBarsOf } from "../../agents/strategy/declared-agent.ts";
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
 import type { SeriesName } from "../../trading/own-data/own-data-service.ts";
+import { UserError } from "../../core/errors.ts";
 
 /** Code that has none of this cannot be on bars, and is not loaded a second time. */
 const MAY_USE_BARS = /bar|indicators|models|require\s*\(|\b(?:from|import)\s*\(?\s*["'](?!\.|node:|tradeswarm\/)/i;
@@ -56,13 +57,31 @@ export async function columnsOnDesk(scenario: Scenario, desk: string, file: stri
       // A strategy in Python then declares itself at once, as in a backtest.
       const atOnce = onBarsOf<AgentFactory>((setup) => create(setup), barSettingsOf(create));
       for (const spec of ofFile)
-        for (const { name, market } of makeOnTrial(scenario, spec, atOnce).columns ?? [])
+        for (const { name, market } of makeOnTrial(withAnyGrids(scenario), spec, atOnce).columns ?? [])
           columns.push({ name, symbol: market.symbol });
+    } catch (error) {
+// The desk makes them with their real instruments, and reports what is wrong.
+if (!(error instanceof UserError)) throw error;
     } finally {
       remoteOf(create)?.close();
     }
   }
   return columns;
+}
+
+/** Fills in what only the exchange can tell of an instrument. */
+function withAnyGrids(scenario: Scenario): Scenario {
+  const venues = scenario.venues.map((venue) => ({
+    ...venue,
+    instruments: venue.instruments.map((each) => ({
+      ...each,
+      base: each.base || each.symbol,
+      quote: each.quote || "QUOTE",
+      tick: each.tick || "0.01",
+      lot: each.lot || "0.001",
+    })),
+  }));
+  return { ...scenario, venues };
 }
 
 async function loadIfItHas(path: string, code: RegExp): Promise<AgentFactory | undefined> {
