@@ -6,7 +6,7 @@ import type { DeskStatus } from "../../src/server/desk/desk-status.ts";
 import { TestExchange } from "../../src/testing/test-exchange.ts";
 import { type Started, Workplace } from "./command-line.ts";
 
-vi.setConfig({ testTimeout: 240_000 });
+vi.setConfig({ testTimeout: 150_000 });
 const place = new Workplace();
 // Both hold a position until the time that the mood names.
 place.write(
@@ -117,7 +117,7 @@ test("a standby has the past of a killed leader, outlives its reader, and flatte
   place.write("mood.csv", HISTORY);
   const print = `live mood.ts --exchange binance --address ${exchange.url} --symbol ETHUSDT --cash 500 --extra-data mood.csv --print-scenario`;
   const scenario = (await place.run(...print.split(" "))).stdout;
-  place.write("pair.mjs", readFileSync(place.file("mood.ts"), "utf8").replace("warmUp: 100", "warmUp: 3"));
+  place.write("pair.mjs", readFileSync(place.file("mood.ts"), "utf8").replace("warmUp: 100", "warmUp: 10"));
   place.write("pair.yaml", scenario.replace("mood.ts", "pair.mjs"));
   const line = `live pair.yaml ${/--confirm=\w+/.exec(scenario)?.[0]} --desk pair --no-dashboard --no-supervise`;
   const leader = start(line);
@@ -144,8 +144,8 @@ test("a standby has the past of a killed leader, outlives its reader, and flatte
   place.write("mood.csv", "<html>\n");
   await standby.finds(/ownDataBroken.*expected a header/);
   await place.run("kill", "--grade", "flatten", "--desk", "pair");
-  await expect.poll(async () => (await statusOf("pair")).positions[0].holders["mood.ETHUSDT-1"]).toBeUndefined();
-  await standby.waitForLog("filled sell");
+await standby.waitForLog("now flat; reason: flatten");
+expect((await statusOf("pair")).ownData).toMatchObject([{ name: "mood", symbol: "ETHUSDT", value: FOR_EVER + 2 }]);
   expectOnePast((await end(leader)) + (await end(standby)));
 });
 

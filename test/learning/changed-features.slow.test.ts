@@ -126,5 +126,5 @@ test("the made-up data stays as stored models know it", () => {
       (bar.open + bar.high + bar.low + bar.close) * bar.volume * (bar.fundingRate ?? 0) * mood.value + mood.ageMs;
   };
   const { sums } = tryFeature(feature, { symbols: ["A"], intervalMs: 1, toMs: 0, bars: 6_000 });
-  expect(sums.reduce((total, sum) => total + sum)).toMatchInlineSnapshot();
+  expect(sums.reduce((total, sum) => total + sum)).toMatchInlineSnapshot(`6748.636752969193`);
 });

@@ -56,6 +56,16 @@ test("a file in Python is trained, forecasts as its twin does, and is replayed a
   expect((await place.run("replay", "runs/latest")).stdout).toMatch(/^equal/);
 });
 
+test("a column is a feature in Python too, and another column in its place is refused", async () => {
+  writeTwins("1d", { column: "mood" }, { file: "./up.json" });
+  const rows = Array.from({ length: 10_000 }, (_, day) => `${Date.UTC(2005, 0, day)},${day % 7},${day % 5}\n`);
+  const data = [...DATA, "--extra-data", place.write("mood.csv", `time,mood,fear\n${rows.join("")}`)];
+  await place.json("train", "mine.py", ...data, "--ahead", "1d", "--out", "up.json");
+  await expectEqualPlots("backtest", ...data, "--no-check");
+  writeTwins("1d", { column: "fear" }, { file: "./up.json" });
+  expect((await place.run("backtest", "mine.py", ...data)).stderr).toContain('was {"column":"mood"}, and is');
+});
+
 test.each([
   ['models = {"up": Model("gone.onnx")}', /models.up: there is no file .*gone.onnx/],
   ['models = {"up": Model("some" + ".json")}', 'write "./some.json" out in `Model(…)`'],

@@ -34,6 +34,7 @@ import { settingsOf, type BacktestSettings, type GivenSettings } from "./setting
 import { checkModelData } from "./model-findings.ts";
 import { DEFAULT_MODEL, planOf } from "./layers/market-layers.ts";
 import { checkWatchedRows } from "./watched-bars.ts";
+import type { OpenColumn } from "../../agents/strategy/own-column.ts";
 
 export interface BacktestOptions extends GivenSettings {
   readonly agent: AgentFactory<never>;
@@ -70,6 +71,8 @@ export interface BacktestOptions extends GivenSettings {
   readonly onCommand?: ((timeMs: number, command: BarCommand, symbol?: string) => void) | undefined;
   /** Hears of each order that is refused whole. */
   readonly onRefused?: ((timeMs: number, symbol: string) => void) | undefined;
+  /** The user's own data as a session has recorded it, in place of the files'. */
+  readonly openColumn?: OpenColumn | undefined;
   /** Receives each agent before it starts. */
   readonly onAgent?: ((agent: HostedAgent) => void) | undefined;
   readonly onProgress?: ((share: number, timeMs: number) => void) | undefined;
@@ -175,6 +178,7 @@ export function stageOf(options: BacktestOptions): Stage {
     columns: new BacktestColumns(
       all.map((terms) => terms.bars),
       startMs,
+options.openColumn,
     ),
     agents,
     recorder: new TrackRecorder({

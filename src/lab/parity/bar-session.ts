@@ -16,6 +16,8 @@ import type { Bars } from "../data/bar-types.ts";
 import { barOrderOf, compareOnBars } from "./compare-on-bars.ts";
 import type { BarComparison, BarOrder, SessionFacts } from "./compare-on-bars.ts";
 import { venueTermsOf } from "./venue-terms.ts";
+import type { OpenColumn } from "../../agents/strategy/own-column.ts";
+import { SessionColumns } from "./session-columns.ts";
 
 export type CandleBacktest = { readonly agents: readonly string[] } & (BarComparison | { readonly skipped: string });
 
@@ -44,6 +46,7 @@ export class BarSession {
   /** By the name of each agent that is to be compared. */
   readonly loaders = new Map<string, () => Promise<AgentFactory>>();
   readonly #agents = new Map<string, Watched>();
+readonly #columns = new SessionColumns();
 
   /** Call it for each epoch in order, before the desk starts. */
   watch(desk: Desk, scenario: Scenario): void {
@@ -51,6 +54,7 @@ export class BarSession {
     const watchedOf = (agent: number): Watched | undefined => this.#agents.get(desk.roster.agents[agent]);
     const isFirst = this.#agents.size === 0;
     let closingNs = NaN;
+this.#columns.watch(desk);
     onBars.witness = {
       onStart: (agent, { markets, intervalMs }) => {
         const name = desk.roster.agents[agent];
@@ -172,6 +176,7 @@ export class BarSession {
             ...backtest(
               group.map(([, watched]) => watched),
               agent,
+this.#columns.openerFor(agents),
             ),
           });
       } catch (error) {
@@ -195,7 +200,7 @@ function noteWarmth(watched: Watched): void {
   else if (watched.wasWarm) watched.coldMs.push(closeMs);
 }
 
-function backtest(group: readonly Watched[], agent: AgentFactory): BarComparison {
+function backtest(group: readonly Watched[], agent: AgentFactory, openColumn: OpenColumn): BarComparison {
   const [{ spec, venue, intervalMs, cash, closes }] = group;
   const series = group.flatMap(({ candles }) =>
     Array.from(candles.values(), (bars) => [...bars.values()].sort((a, b) => a.openMs - b.openMs)),
@@ -211,6 +216,7 @@ function backtest(group: readonly Watched[], agent: AgentFactory): BarComparison
     agent,
     bars,
     others,
+openColumn,
     cash,
     intervalMs,
     name: spec.name,
