@@ -144,8 +144,8 @@ test("a standby has the past of a killed leader, outlives its reader, and flatte
   place.write("mood.csv", "<html>\n");
   await standby.finds(/ownDataBroken.*expected a header/);
   await place.run("kill", "--grade", "flatten", "--desk", "pair");
-await standby.waitForLog("now flat; reason: flatten");
-expect((await statusOf("pair")).ownData).toMatchObject([{ name: "mood", symbol: "ETHUSDT", value: FOR_EVER + 2 }]);
+  await standby.waitForLog("now flat; reason: flatten");
+  expect((await statusOf("pair")).ownData).toMatchObject([{ name: "mood", symbol: "ETHUSDT", value: FOR_EVER + 2 }]);
   expectOnePast((await end(leader)) + (await end(standby)));
 });
 

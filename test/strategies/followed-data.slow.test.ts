@@ -223,7 +223,7 @@ test("a long file that grows in pieces reads as it does at once", async () => {
   const rows = Array.from({ length: 2_060 }, (_, at): Row => [at, at, random.uniform()]);
   const { path } = new Session(rows.slice(0, 2_000));
   const followed = new SeriesFile({ path });
-  for (let rest = linesOf([...rows.slice(2_000), [3, 3, 0]]); rest !== ""; ) {
+  for (let rest = linesOf([...rows.slice(2_000), [3, 3, 0]]); rest !== "";) {
     const piece = rest.slice(0, random.integer(1, 300));
     rest = rest.slice(piece.length);
     appendFileSync(path, piece);

@@ -22,7 +22,7 @@ export class BacktestColumns {
   readonly #recorded: OpenColumn | undefined;
 
   constructor(series: readonly Bars[], startMs: number, recorded?: OpenColumn) {
-this.#recorded = recorded;
+    this.#recorded = recorded;
     this.#sources = series.flatMap(({ source }) => source ?? []);
     // A benchmark's file may repeat a traded symbol.
     this.#bySymbol = new Map(this.#sources.toReversed().map((source) => [source.facts.symbol, source]));
@@ -44,7 +44,7 @@ this.#recorded = recorded;
 
   /** @throws {UserError} */
   readonly open: OpenColumn = (request) => {
-if (this.#recorded !== undefined) return this.#recorded(request);
+    if (this.#recorded !== undefined) return this.#recorded(request);
     const { name, market, staleAfterMs } = request;
     const source = this.#bySymbol.get(market.symbol);
     if (source === undefined || !this.#names.includes(name))

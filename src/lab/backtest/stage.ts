@@ -178,7 +178,7 @@ export function stageOf(options: BacktestOptions): Stage {
     columns: new BacktestColumns(
       all.map((terms) => terms.bars),
       startMs,
-options.openColumn,
+      options.openColumn,
     ),
     agents,
     recorder: new TrackRecorder({

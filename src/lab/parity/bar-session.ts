@@ -46,7 +46,7 @@ export class BarSession {
   /** By the name of each agent that is to be compared. */
   readonly loaders = new Map<string, () => Promise<AgentFactory>>();
   readonly #agents = new Map<string, Watched>();
-readonly #columns = new SessionColumns();
+  readonly #columns = new SessionColumns();
 
   /** Call it for each epoch in order, before the desk starts. */
   watch(desk: Desk, scenario: Scenario): void {
@@ -54,7 +54,7 @@ readonly #columns = new SessionColumns();
     const watchedOf = (agent: number): Watched | undefined => this.#agents.get(desk.roster.agents[agent]);
     const isFirst = this.#agents.size === 0;
     let closingNs = NaN;
-this.#columns.watch(desk);
+    this.#columns.watch(desk);
     onBars.witness = {
       onStart: (agent, { markets, intervalMs }) => {
         const name = desk.roster.agents[agent];
@@ -176,7 +176,7 @@ this.#columns.watch(desk);
             ...backtest(
               group.map(([, watched]) => watched),
               agent,
-this.#columns.openerFor(agents),
+              this.#columns.openerFor(agents),
             ),
           });
       } catch (error) {
@@ -216,7 +216,7 @@ function backtest(group: readonly Watched[], agent: AgentFactory, openColumn: Op
     agent,
     bars,
     others,
-openColumn,
+    openColumn,
     cash,
     intervalMs,
     name: spec.name,

@@ -60,8 +60,8 @@ export async function columnsOnDesk(scenario: Scenario, desk: string, file: stri
         for (const { name, market } of makeOnTrial(withAnyGrids(scenario), spec, atOnce).columns ?? [])
           columns.push({ name, symbol: market.symbol });
     } catch (error) {
-// The desk makes them with their real instruments, and reports what is wrong.
-if (!(error instanceof UserError)) throw error;
+      // The desk makes them with their real instruments, and reports what is wrong.
+      if (!(error instanceof UserError)) throw error;
     } finally {
       remoteOf(create)?.close();
     }

@@ -23,7 +23,8 @@ export function tailOf(before: Buffer, now: Buffer): Tail | undefined {
 /** A table with the new rows of its tail. @returns undefined if only a reading of the whole text can tell */
 export function withTail(table: OwnTable, tail: OwnTable, knownLines: number): OwnTable | undefined {
   const first = table.timeMs.length - knownLines;
-  const overlaps = (old: Float64Array, added: Float64Array): boolean => old.subarray(first).every((value, at) => Object.is(value, added[at]));
+  const overlaps = (old: Float64Array, added: Float64Array): boolean =>
+    old.subarray(first).every((value, at) => Object.is(value, added[at]));
   const joined = (old: Float64Array, added: Float64Array): Float64Array => {
     const all = new Float64Array(first + added.length);
     all.set(old);
@@ -50,5 +51,11 @@ export function withTail(table: OwnTable, tail: OwnTable, knownLines: number): O
     if (rows.some((row) => row < first && times.has(table.timeMs[row]))) return undefined;
     markets.set(key, { symbol, rows: rows.concat(added.map((row) => first + row)) });
   }
-  return { ...table, columns, markets, timeMs: joined(table.timeMs, tail.timeMs), knownMs: joined(table.knownMs, tail.knownMs) };
+  return {
+    ...table,
+    columns,
+    markets,
+    timeMs: joined(table.timeMs, tail.timeMs),
+    knownMs: joined(table.knownMs, tail.knownMs),
+  };
 }

@@ -25,11 +25,13 @@ export function findSeries(files: readonly SeriesFile[], series: SeriesName, fro
   const holder = sound.at(0) ?? holders.at(0);
   if (holder !== undefined) {
     const fault = holder.file.problem ?? holder.table.columns.get(name)?.fault;
-if (fault !== undefined) return failed(fault);
-const { timeMs, knownMs, columns } = holder.table;
-const values = columns.get(name)?.values ?? [];
-const rows = holder.rows.filter((row) => timeMs[row] >= fromTimeMs).map((row): SeriesRow => [timeMs[row], knownMs[row], values[row]]);
-return { rows, fault: null, notes: holder.file.notes };
+    if (fault !== undefined) return failed(fault);
+    const { timeMs, knownMs, columns } = holder.table;
+    const values = columns.get(name)?.values ?? [];
+    const rows = holder.rows
+      .filter((row) => timeMs[row] >= fromTimeMs)
+      .map((row): SeriesRow => [timeMs[row], knownMs[row], values[row]]);
+    return { rows, fault: null, notes: holder.file.notes };
   }
 
   const faults = [...named.map(({ table }) => table.columns.get(name)?.fault), ...files.map(({ problem }) => problem)];
@@ -57,8 +59,8 @@ export function failed(fault: string): SeriesReport {
 function rowsOf({ columns, markets }: OwnTable, { name, symbol }: SeriesName): number[] {
   const values = columns.get(name)?.values;
   if (values === undefined) return [];
-const shared = markets.get(EVERY_MARKET)?.rows ?? [];
-return shared.concat(markets.get(marketKey(symbol))?.rows ?? []).filter((row) => Number.isFinite(values[row]));
+  const shared = markets.get(EVERY_MARKET)?.rows ?? [];
+  return shared.concat(markets.get(marketKey(symbol))?.rows ?? []).filter((row) => Number.isFinite(values[row]));
 }
 
 function otherMarketsText({ place, markets }: OwnTable, symbol: string): string[] {
