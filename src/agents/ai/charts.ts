@@ -98,43 +98,51 @@ export class Charts {
   }
 
   follow(listener: ChartListener): void {
-    const { account, agent, mode, settings } = this.#session;
+    const { agent, settings } = this.#session;
     this.#followedNs = agent.nowNs;
     if (settings.indicatorsFrom === "mid")
       for (const name of settings.indicators)
         for (const everyNs of settings.timeframes) agent.desk?.declareFeature(midFeature(name, everyNs));
-    for (const universe of this.#universes) {
-      const { markets, intervalMs, pastBars } = universe;
-      const kept = Array.from(this.#timeframes, ([ns, each]) =>
-        each.universe === universe ? ((BARS_KEPT + 1) * msOf(ns)) / intervalMs : 0,
-      );
-      const count = Math.min(PAST_BARS_MAX, Math.max(pastBars, ...kept));
-      const add = (bars: readonly Bar[]): void => {
-        for (const bar of bars.toSorted((a, b) => a.closeMs - b.closeMs)) universe.add(bar);
-      };
-      account.port.follow(
-        { markets, intervalMs, count, sinceMs: undefined },
-        {
-          onPast: ({ bars, closeMs, isMadeUp }) => {
-            add(bars);
-            if (isMadeUp === true && (bars.length > 0 || mode === "simulated"))
-              this.madeUpUntilMs = Math.max(closeMs, this.madeUpUntilMs ?? closeMs);
-            this.#loaded++;
-            const lack = mode === "live" || mode === "paper" ? universe.lack() : undefined;
-            if (lack !== undefined)
-              account.port.notice(`too little history: ${lack}; some indicators are null at first`);
-          },
-          onBars: (bars) => {
-            add(bars);
-            listener.onBars(bars);
-          },
-          onAdjustment: (market, adjustment) => {
-            universe.adjust(market, adjustment);
-            listener.onAdjustment(market, adjustment);
-          },
+    for (const universe of this.#universes.slice(0, this.#loadsInTurn ? 1 : undefined)) this.#load(universe, listener);
+  }
+
+  /** A desk loads an agent's own data before its bars, for one request at a time. */
+  get #loadsInTurn(): boolean {
+    return (this.#session.settings.columns ?? []).length > 0;
+  }
+
+  #load(universe: Universe, listener: ChartListener): void {
+    const { account, mode } = this.#session;
+    const { markets, intervalMs, pastBars } = universe;
+    const kept = Array.from(this.#timeframes, ([ns, each]) =>
+      each.universe === universe ? ((BARS_KEPT + 1) * msOf(ns)) / intervalMs : 0,
+    );
+    const count = Math.min(PAST_BARS_MAX, Math.max(pastBars, ...kept));
+    const add = (bars: readonly Bar[]): void => {
+      for (const bar of bars.toSorted((a, b) => a.closeMs - b.closeMs)) universe.add(bar);
+    };
+    account.port.follow(
+      { markets, intervalMs, count, sinceMs: undefined },
+      {
+        onPast: ({ bars, closeMs, isMadeUp }) => {
+          add(bars);
+          if (isMadeUp === true && (bars.length > 0 || mode === "simulated"))
+            this.madeUpUntilMs = Math.max(closeMs, this.madeUpUntilMs ?? closeMs);
+          this.#loaded++;
+          const lack = mode === "live" || mode === "paper" ? universe.lack() : undefined;
+          if (lack !== undefined) account.port.notice(`too little history: ${lack}; some indicators are null at first`);
+          if (this.#loadsInTurn && !this.isLoaded) this.#load(this.#universes[this.#loaded], listener);
         },
-      );
-    }
+        onBars: (bars) => {
+          add(bars);
+          listener.onBars(bars);
+        },
+        onAdjustment: (market, adjustment) => {
+          universe.adjust(market, adjustment);
+          listener.onAdjustment(market, adjustment);
+        },
+      },
+    );
   }
 
   /** By the names of the timeframes. */

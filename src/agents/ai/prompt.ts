@@ -91,6 +91,7 @@ export function snapshotOf(session: TradingSession): Facts {
       can_short: account.port.canShort?.(market) ?? true,
       last_day: charts.dayFacts(market),
       indicators: charts.each((everyNs) => charts.indicatorFacts(market, everyNs, settings.indicators)),
+      ...session.columns.of(market),
       bars: charts.each((everyNs) => charts.barFacts(market, everyNs, count)),
     })),
     account: balanceFacts(session),

@@ -15,6 +15,8 @@ export interface TraderSettings {
   readonly lessons?: LessonSettings;
   readonly indicators: readonly IndicatorName[];
   readonly indicatorsFrom?: "trades" | "mid" | undefined;
+  /** Of the user's own data. */
+  readonly columns?: readonly string[] | undefined;
   readonly riskPer?: "position" | "order" | undefined;
   readonly tools: readonly string[];
   /** Withholds the tools that act. Only `tradeswarm mcp` sets it. */
@@ -121,6 +123,9 @@ export const INDICATOR_NAMES = [
   "atr",
 ] as const;
 export type IndicatorName = (typeof INDICATOR_NAMES)[number];
+
+/** Each column costs tokens for each market, at every decision. */
+export const COLUMNS_MAX = 50;
 
 /** The run that an agent is in. */
 export interface RunFacts {

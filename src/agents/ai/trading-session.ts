@@ -27,6 +27,7 @@ import type { RunFacts, TraderSettings } from "./settings.ts";
 import { TradeTape } from "./trade-tape.ts";
 import type { HistoryStamp } from "./history.ts";
 import { historyStamp } from "./history.ts";
+import { ColumnFacts } from "./column-facts.ts";
 
 /** Positions need decisions even if the exchange withholds its candles. */
 const HISTORY_WAIT_NS = NS_PER_MINUTE;
@@ -64,6 +65,7 @@ export class TradingSession implements SessionCore {
   readonly memory: TraderMemory;
   readonly state: Remembered;
   readonly charts: Charts;
+  readonly columns: ColumnFacts;
   readonly periods: Periods;
   readonly lessons: Lessons;
   readonly wake: WakeWatch;
@@ -99,6 +101,7 @@ export class TradingSession implements SessionCore {
     this.memory = new TraderMemory(this.account.port.store);
     this.state = this.memory.state;
     this.charts = new Charts(this);
+    this.columns = new ColumnFacts(this, run.history?.disguise !== undefined);
     this.periods = new Periods(this);
     this.lessons = new Lessons(this);
     this.wake = new WakeWatch(this);

@@ -9,11 +9,18 @@ const MEMORY_BARS_MIN = 20;
 /** `agent.history` keeps 500 bars. */
 const LOOKBACK_MAX = 499;
 
+const seriesScale = z.strictObject({ mean: z.number(), deviation: z.number().positive() });
+export type SeriesScale = z.output<typeof seriesScale>;
+
 export const portfolioSettings = z.object({
   task: z.literal("portfolio"),
   symbols: z.array(z.string()).min(1),
   interval: z.string().refine((text) => parseInterval(text) !== undefined, "expected a length such as 15m, 4h or 1d"),
   lookbacks: z.array(z.int().min(1).max(LOOKBACK_MAX)).min(1).max(100).default([1, 5, 20]),
+  /** Columns of the user's own data, observed for each symbol. */
+  series: z.array(z.string(), 'expected a list of columns, such as ["mood"]').max(1_000).optional(),
+  /** By column. One without a scale is observed as it is. */
+  scales: z.record(z.string(), seriesScale).optional(),
   shorts: z.boolean().default(false),
   tolerance: z.number().min(0.0001).max(1).default(0.005),
 });
@@ -26,7 +33,8 @@ export interface PortfolioTask extends Task {
 
 /** Chooses a share of equity for each symbol at every close. Shares that add up to more than 1 are scaled down. */
 export function portfolioTask(settings: z.output<typeof portfolioSettings>): PortfolioTask {
-  const { symbols, interval, lookbacks, tolerance } = settings;
+  const { symbols, interval, lookbacks, tolerance, series = [] } = settings;
+  const scales = new Map(Object.entries(settings.scales ?? {}));
   const [memoryBars, intervalMs] = [Math.max(MEMORY_BARS_MIN, ...lookbacks), parseInterval(interval) ?? 0];
   const equal = symbols.map(() => 1 / symbols.length);
   return {
@@ -37,6 +45,7 @@ export function portfolioTask(settings: z.output<typeof portfolioSettings>): Por
     observations: [
       ...symbols.map((symbol) => `${symbol}.weight`),
       ...symbols.flatMap((symbol) => lookbacks.map((bars) => `${symbol}.return${bars}`)),
+      ...symbols.flatMap((symbol) => series.map((name) => `${symbol}.${name}`)),
     ],
     actions: { kind: "box", names: symbols, low: settings.shorts ? -1 : 0, high: 1 },
     rewardUnit: "% of the starting equity",
@@ -50,6 +59,14 @@ export function portfolioTask(settings: z.output<typeof portfolioSettings>): Por
       if (missing.length > 0) throw new UserError(`the policy trades ${missing.join(", ")}, which is not listed here`);
       // It is declared for the warm-up that it brings.
       indicators.roc(memoryBars);
+      const columns = symbols.flatMap((market) =>
+        series.map((name) => ({
+          column: indicators.column(name, { market }),
+          mean: 0,
+          deviation: 1,
+          ...scales.get(name),
+        })),
+      );
       const denied: string[] = [];
       let firstEquity: number | undefined;
       let fees = 0;
@@ -61,11 +78,17 @@ export function portfolioTask(settings: z.output<typeof portfolioSettings>): Por
           if (firstEquity === undefined) checkSpacing(histories, intervalMs);
           firstEquity ??= equity;
           const weights = symbols.map((symbol) => agent.holding(symbol).value / equity);
+          const own = columns.map(({ column, mean, deviation }) =>
+            column.isReady ? (column.value - mean) / deviation : 0,
+          );
+          const timeMs = Math.max(...histories.map((bars) => bars.at(-1)?.closeMs ?? -Infinity));
           decide(agent, {
-            observation: [...weights, ...histories.flatMap((bars) => scaledReturns(bars, lookbacks))].map(observed),
+            observation: [...weights, ...histories.flatMap((bars) => scaledReturns(bars, lookbacks)), ...own].map(
+              observed,
+            ),
             score: 100 * (equity / firstEquity - 1),
             isTerminal: false,
-            info: { profit: equity - firstEquity, fees, benchmark: 0, penalty: 0, denied: denied.splice(0) },
+            info: { profit: equity - firstEquity, fees, benchmark: 0, penalty: 0, timeMs, denied: denied.splice(0) },
           });
         },
         act(agent, action) {

@@ -50,6 +50,8 @@ export interface TaskInfo {
   readonly penalty: number;
   /** In lots, for a task with one market. */
   readonly position?: number;
+  /** On candles: the close that was observed, in Unix milliseconds. */
+  readonly timeMs?: number;
   /** Why orders were denied or rejected since the last view. */
   readonly denied: readonly string[];
 }

@@ -20,6 +20,8 @@ import { stepAfterBacktest } from "../shell/next-step.ts";
 import { createTerminal } from "../shell/terminal.ts";
 import { pairs, requestOfFlags } from "./backtest-options.ts";
 import type { BacktestFlags } from "./backtest-options.ts";
+import { makingText, ownNotes } from "../../lab/backtest/extra-data.ts";
+import { isVendorColumn } from "../../lab/data/own/further-table.ts";
 
 export interface ResearchOptions extends BacktestFlags {
   readonly trials: number;
@@ -61,8 +63,14 @@ export async function researchCommand(idea: string, options: ResearchOptions): P
     runner,
   });
   const { state } = search;
-  const cautions = options.mcp === true ? [CLIENT_CAUTION] : cautionsOf(search, paid);
+  const own = search.columns.names.filter((name) => !isVendorColumn(name));
+  const cautions = [
+    ...(options.mcp === true ? [CLIENT_CAUTION] : cautionsOf(search, paid)),
+    ...(own.length === 0 ? [] : [makingText(own)]),
+  ];
   for (const { severity, sentence } of data.dataFindings) if (severity !== "note") terminal.log(`warning: ${sentence}`);
+  for (const warning of search.columns.warnings) terminal.log(`warning: ${warning}`);
+  for (const note of ownNotes(data.dataFindings)) terminal.log(note);
   const plan = `The hold-out begins on ${dayOf(state.cutMs)}. ${paid ? expectedCostText(search, paid) : `The ${search.plan.researcher} needs no key.`}`;
   if (options.dryRun === true) {
     terminal.out([plan, ...cautions].join("\n"));

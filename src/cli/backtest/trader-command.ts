@@ -16,6 +16,7 @@ import { marketModelOf } from "./market-options.ts";
 import { planTraders } from "./trader-plan.ts";
 import type { TraderFlags, TraderPlan } from "./trader-plan.ts";
 import { type CacheReach, TraderRuns } from "./trader-runs.ts";
+import { ownNotes } from "../../lab/backtest/extra-data.ts";
 
 /** Below the folder of runs. */
 const CACHE_FILE = "model-answers.jsonl";
@@ -40,6 +41,7 @@ export async function traderCommand(
   const cached = await traders.rehearse();
   terminal[isDry && options.json !== true ? "out" : "log"](planText(plan, cached));
   for (const warning of [...periodWarnings(inputs, sources), ...inputs.warnings]) terminal.log(`warning: ${warning}`);
+  for (const note of ownNotes(inputs.dataFindings)) terminal.log(note);
   if (isDry) {
     if (options.json === true)
       terminal.outJson({ expected: entrants.map(({ expected }) => expected), cached, usdMax, tokensMax });

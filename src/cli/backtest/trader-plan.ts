@@ -22,6 +22,8 @@ import { moneyText, numberText } from "../../runs/performance/figure-text.ts";
 import { modelCaveats } from "../../runs/performance/findings/models.ts";
 import { pairs, requestOfFlags } from "./backtest-options.ts";
 import type { BacktestFlags } from "./backtest-options.ts";
+import { numericExtraNames } from "../../lab/data/own/market-columns.ts";
+import { COLUMNS_MAX, type TraderSettings } from "../../agents/ai/settings.ts";
 
 const USD_MAX = 10;
 const UNPRICED_TOKENS_MAX = 5_000_000;
@@ -72,7 +74,7 @@ export async function planTraders(file: string, flags: TraderFlags): Promise<Tra
     limits: Object.fromEntries(limits),
   };
   const entrants = read.map(({ name, label, isAnonymised, settings: own }): Entrant => {
-    const { settings: fitted, changes } = fitTrader(own, series, intervalMs);
+    const { settings: fitted, changes } = fitTrader(withColumns(own, inputs), series, intervalMs);
     const trader = { name, settings: fitted, isAnonymised };
     const { currency, originMs } = openBacktest({ ...settings, ...withTrader(inputs, trader) });
     const microUsd = knownCostMicroUsd(own.model, expectedUsage(fitted));
@@ -107,6 +109,9 @@ export async function planTraders(file: string, flags: TraderFlags): Promise<Tra
       ].join("; "),
       Pace: `at most one decision for each ${intervalText(intervalMs)} bar; --interval changes that, and the cost with it`,
       "Expected cost": costText(trader, expected),
+      ...(fitted.columns && {
+        "Own data": `${fitted.columns.join(", ") || "none"}${isAnonymised ? "; its values are not disguised, and columns of times are withheld" : ""}`,
+      }),
       Account: account.join(", "),
       "Fitted to the data": changes.join(", ") || "nothing",
       "Left out": first.leftOut.join("; "),
@@ -122,6 +127,16 @@ export async function planTraders(file: string, flags: TraderFlags): Promise<Tra
     usdMax: flags.maxCost ?? USD_MAX,
     tokensMax: flags.maxTokens ?? (isPriced ? Infinity : UNPRICED_TOKENS_MAX),
   };
+}
+
+/** A trader that names no columns sees those of `--extra-data`. @throws {UserError} if they are too many */
+function withColumns(settings: TraderSettings, { bars }: BacktestInputs): TraderSettings {
+  const columns = settings.columns ?? numericExtraNames([bars.source]);
+  if (columns.length > COLUMNS_MAX)
+    throw new UserError(
+      `--extra-data: a trader sees at most ${COLUMNS_MAX} columns, found ${columns.length}: name some in its parameter columns`,
+    );
+  return columns.length === 0 ? settings : { ...settings, columns };
 }
 
 /** The trader, and then those that it is compared with. `--set` applies to all. */

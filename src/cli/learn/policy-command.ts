@@ -24,6 +24,8 @@ import { evaluationText } from "./policy-text.ts";
 export interface EvaluateOptions {
   readonly scenario?: string;
   readonly data: readonly string[];
+  readonly extraData?: readonly string[];
+  readonly extraDelay?: readonly string[];
   readonly set: readonly string[];
   readonly limit: readonly string[];
   readonly tests: number;
@@ -57,6 +59,8 @@ export async function evaluateCommand(file: string, options: EvaluateOptions): P
   const { task, environment } = noteOf(model, file);
   if (model.trained !== undefined && options.data.length === 0 && options.scenario === undefined)
     throw new UserError(`${file} was trained on real data: name the data to test it on with --data`);
+  if (options.extraData !== undefined && task["series"] === undefined)
+    throw new UserError(`--extra-data: ${file} was trained without such data, and cannot observe it`);
   // A scenario can run code, so only the command line may name one.
   const { scenario: _, ...settings } = { ...environment, ...task };
   await report(file, await open(settings, options), options);
@@ -83,15 +87,18 @@ function readPolicy(file: string): LoadedModel & { readonly sha256: string } {
 }
 
 async function open(settings: Settings, options: EvaluateOptions): Promise<Environment> {
-  const { scenario, data, set, limit } = options;
+  const { scenario, data, extraData, extraDelay, set, limit } = options;
   const environment = await openEnvironment({
     ...settings,
     ...pairs("--set", set),
     ...(scenario !== undefined && { scenario }),
     ...(data.length > 0 && { data: data.length === 1 ? data[0] : data }),
+    ...(extraData && { extraData }),
+    ...(extraDelay && { extraDelay }),
     ...(limit.length > 0 && { limits: pairs("--limit", limit) }),
   });
   for (const warning of environment.warnings) createTerminal(options).log(`warning: ${warning}`);
+  for (const note of environment.notes ?? []) createTerminal(options).log(note);
   return environment;
 }
 

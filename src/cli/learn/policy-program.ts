@@ -1,6 +1,7 @@
 import type { Command } from "commander";
 import { aboveZero, collect, wholeNumber } from "../shell/option-values.ts";
 import type { EvaluateOptions, TrainOptions } from "./policy-command.ts";
+import { extraDataOption, extraDelayOption } from "../backtest/backtest-options.ts";
 
 export const POLICY_EXAMPLES = [
   ["tradeswarm policy train execution --out buyer.json", "learns to buy in rmsc04, and compares with TWAP"],
@@ -44,6 +45,8 @@ function inMarket(command: Command): Command {
   return command
     .option("--scenario <file>", "the market of execution and market making (default: rmsc04, or the recording alone)")
     .option("--data <file>", "an imported recording, or a portfolio's candles; may be repeated for those", collect, [])
+    .addOption(extraDataOption())
+    .addOption(extraDelayOption())
     .option("--set <setting=value>", "such as lots=500 or fee=0.05%; may be repeated", collect, [])
     .option("--limit <name=value>", "a risk limit, such as orderLotsMax=100; may be repeated", collect, [])
     .option("--tests <count>", "unseen episodes, as far as the data has room", aboveZero, 100)

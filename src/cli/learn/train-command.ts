@@ -20,6 +20,7 @@ import { requestOfFlags } from "../backtest/backtest-options.ts";
 import type { BacktestFlags } from "../backtest/backtest-options.ts";
 import { recordTrials } from "../../runs/inputs/feature-checks.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
+import { ownNotes } from "../../lab/backtest/extra-data.ts";
 
 /** Features that are functions are tried for so many of the symbols. */
 const TRIAL_SYMBOLS = 3;
@@ -81,8 +82,10 @@ export async function trainCommand(
     outside === undefined ? modelText({ ...file, trials }) : onnxWithCard(outside.bytes, { ...card, trials });
   const modelSha256 = hash("sha256", bytes);
   const title = namesText(symbols);
+  for (const note of ownNotes(rows.findings)) terminal.log(note);
+  const ofData = [...new Set([...data.dataFindings, ...(rows.findings ?? [])])];
   const findings = [
-    ...data.dataFindings.filter(({ severity }) => severity !== "note"),
+    ...ofData.filter(({ severity }) => severity !== "note"),
     ...trainingFindings(report),
     ...uncheckedFeatures({ ...card, trials }).map((name) => uncheckedFinding(name)),
   ];
@@ -124,8 +127,8 @@ function uncheckedFinding(name: string): Finding {
 }
 
 /** An agent's loader tells the kinds of model apart by their names. */
-function checkNames({ out, onnx, table: parquet, data }: TrainOptions): void {
-  const inputs = new Set([...data, onnx ?? []].flat().map((path) => resolve(path)));
+function checkNames({ out, onnx, table: parquet, data, extraData = [] }: TrainOptions): void {
+  const inputs = new Set([...data, ...extraData, onnx ?? []].flat().map((path) => resolve(path)));
   for (const [flag, path, ending] of [
     ["--onnx", onnx, ".onnx"],
     ["--out", out, onnx === undefined ? ".json" : ".onnx"],

@@ -44,6 +44,10 @@ export function arePairsOfCoins(symbols: readonly string[]): boolean {
 interface Backtested extends CarriedFlags {
   readonly cash?: number | undefined;
   readonly limit?: readonly string[] | undefined;
+  readonly extraData?: readonly string[] | undefined;
+  readonly extraDelay?: readonly string[] | undefined;
+  readonly timeZone?: string | undefined;
+  readonly dateOrder?: string | undefined;
   readonly hasShorts: boolean;
   /** Whether all are coins, with no terms that an exchange would refuse. */
   readonly suitsExchange: boolean;
@@ -61,10 +65,21 @@ function describedArgs(symbols: readonly string[], flags: Backtested): string[] 
   ];
 }
 
+/** The user's own data, and how it was read. */
+function extraArgs({ extraData, extraDelay = [], timeZone, dateOrder }: Backtested): string[] {
+  if (extraData === undefined) return [];
+  return [
+    ...repeated("--extra-data", extraData),
+    ...repeated("--extra-delay", extraDelay),
+    ...(timeZone === undefined ? [] : ["--time-zone", timeZone]),
+    ...(dateOrder === undefined ? [] : ["--date-order", dateOrder]),
+  ];
+}
+
 /** Pairs of coins go on to an exchange's market data. For anything else there is only a simulated market. */
 export function stepAfterBacktest(file: string, symbols: readonly string[], flags: Backtested): string {
   if (!arePairsOfCoins(symbols) || !flags.suitsExchange)
-    return nextStep(["run", file, ...describedArgs(symbols, flags), ...carriedArgs(flags)]);
+    return nextStep(["run", file, ...describedArgs(symbols, flags), ...carriedArgs(flags), ...extraArgs(flags)]);
   const where = ["--exchange", flags.hasShorts ? "binance-usdm" : "binance", "--symbol", symbols.join(",")];
   const { limit = [], cash } = flags;
   // A limit in money suits only the cash that it was tested with.
@@ -72,5 +87,5 @@ export function stepAfterBacktest(file: string, symbols: readonly string[], flag
     ...repeated("--limit", limit),
     ...(limit.length > 0 && cash !== undefined ? ["--cash", String(cash)] : []),
   ];
-  return nextStep(["paper", file, ...where, ...carriedArgs(flags), ...limits]);
+  return nextStep(["paper", file, ...where, ...carriedArgs(flags), ...extraArgs(flags), ...limits]);
 }

@@ -6,6 +6,7 @@ import type { BarFacts } from "../data/bar-types.ts";
 import type { ExtraFile } from "../data/own/extra-files.ts";
 import type { OwnTableOptions } from "../data/own/own-table.ts";
 import type { OwnTable } from "../data/own/table-types.ts";
+import { namesText } from "../../core/names-text.ts";
 
 /** The check of all findings on the user's own data. */
 export const OWN_DATA = "own data";
@@ -52,6 +53,16 @@ export function ownNotes(findings: readonly Finding[] = []): string[] {
   return findings
     .filter(({ check, severity }) => check === OWN_DATA && severity === "note")
     .map(({ sentence }) => sentence);
+}
+
+/** What no check can tell about columns that were computed beforehand. */
+export function makingText(names: readonly string[]): string {
+  return `Look-ahead could not be checked in the making of ${namesText(names)}: no value was shown before it counted, but make sure that none was computed from later data.`;
+}
+
+/** For a run that has read these columns, and has no look-ahead check of its own. */
+export function uncheckedColumns(names: readonly string[] = []): Finding[] {
+  return names.length === 0 ? [] : [{ check: "look-ahead", severity: "not checked", sentence: makingText(names) }];
 }
 
 function tableFindings({ place, rule, markets }: OwnTable, series: readonly BarFacts[]): Finding[] {

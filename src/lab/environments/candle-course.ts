@@ -64,6 +64,8 @@ export class CandleCourse implements Course {
   record(runs: string): string {
     const { sources, inputs, settings, learner, period } = this.#plan;
     assert(this.#record !== undefined, "the backtest has ended");
+    if (sources.extraData?.some(({ data }) => data !== undefined) === true)
+      throw new UserError("a recorded episode must be repeatable, so its extraData must be files");
     const started = new Date();
     const directory = RunDirectory.create(resolve(runs), "portfolio", started);
     storeBacktest(

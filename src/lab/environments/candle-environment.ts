@@ -10,10 +10,14 @@ import { type LabOptions, prepare } from "../program/options.ts";
 import { CandleCourse } from "./candle-course.ts";
 import type { Environment } from "./environment.ts";
 import { HoldOut, holdOutShare } from "./hold-out.ts";
+import { numericExtraNames } from "../data/own/market-columns.ts";
+import { ownNotes } from "../backtest/extra-data.ts";
+import { ObservedSeries } from "./observed-series.ts";
 
 /** The options of a backtest that a policy's file keeps, and those that belong to the data. */
 const KEPT = "cash fee makerFee slippage volumeShare leverage maintenance borrow limits minNotional delay market";
-const OF_DATA = "data from to symbol columns timeZone dateOrder tick lot funding instruments currency rates fixedRates";
+const OF_DATA =
+  "data extraData extraDelay from to symbol columns timeZone dateOrder tick lot funding instruments currency rates fixedRates";
 
 const episodeSettings = z.object({
   data: z.union([z.string(), z.array(z.string())], "expected a file or a folder of candles, or a list of them"),
@@ -35,14 +39,27 @@ export async function openCandleEnvironment(given: Settings): Promise<Environmen
     throw new UserError("data: expected candles, found trades: make candles with tradeswarm data resample");
   const symbols = listed.map(({ symbol }) => symbol).sort();
   const interval = intervalText(Math.max(...listed.map(({ intervalMs }) => intervalMs)));
-  const task = portfolioTask(readSettings(portfolioSettings, { symbols, interval, ...given }, Object.keys(given)));
-  const missing = task.actions.names.filter((symbol) => !symbols.includes(symbol));
+  const extra = given["series"] === undefined ? numericExtraNames([bars.source]) : [];
+  const settings = readSettings(
+    portfolioSettings,
+    { symbols, interval, ...given, ...(extra.length > 0 && { series: extra }) },
+    Object.keys(given),
+  );
+  const { intervalMs: barMs, memoryBars } = portfolioTask(settings);
+  const missing = settings.symbols.filter((symbol) => !symbols.includes(symbol));
   if (missing.length > 0) throw new UserError(`data: expected ${missing.join(", ")}, found ${symbols.join(", ")}`);
-  const traded = listed.filter(({ symbol }) => task.actions.names.includes(symbol));
-  const opensMs = barOpenings(traded, task.intervalMs);
+  const traded = listed.filter(({ symbol }) => settings.symbols.includes(symbol));
+  const opensMs = barOpenings(traded, barMs);
+  const series = new ObservedSeries(
+    traded.map(({ source }) => source),
+    settings.series ?? [],
+  );
+  const first = Math.max(memoryBars, series.firstBar(opensMs));
   // The first bar of an episode is only looked at.
-  const span = { first: task.memoryBars, end: opensMs.length - 1, length: steps + 1, share };
+  const span = { first, end: opensMs.length - 1, length: steps + 1, share };
   const holdOut = new HoldOut({ ...span, textOf: (count) => `${count} bars` });
+  const scales = settings.scales ?? series.scales(opensMs.slice(first, holdOut.boundary + 1));
+  const task = portfolioTask(settings.series === undefined ? settings : { ...settings, scales });
   const learner = { name: "learner", task };
   return {
     name: [data].flat().join(", "),
@@ -50,7 +67,8 @@ export async function openCandleEnvironment(given: Settings): Promise<Environmen
     settings: { steps, holdOut: share, ...pick(KEPT) },
     trained: { fromMs: opensMs[0], toMs: opensMs[holdOut.boundary], sha256 },
     testEpisodes: holdOut.testEpisodes,
-    warnings,
+    warnings: [...warnings, ...series.warnings(opensMs), ...(given["series"] === undefined ? series.unobserved() : [])],
+    notes: ownNotes(prepared.inputs.dataFindings),
     open(seed) {
       const start = holdOut.startOf(seed);
       const period = { zeroMs: opensMs[start], fromMs: opensMs[start], toMs: opensMs[start + span.length] };

@@ -93,5 +93,6 @@ function descriptionOf(environment: Environment): unknown {
     actions: task.actions,
     metadata: { ...policyMetadata(environment, task), ...seen },
   }));
+  for (const note of environment.notes ?? []) process.stderr.write(`${note}\n`);
   return { learners, warnings: environment.warnings };
 }

@@ -21,6 +21,8 @@ export interface Environment extends Pick<LoadedModel, "trained"> {
   /** Why only one episode can be under way at a time, if that is so. */
   readonly batchObstacle?: string | undefined;
   readonly warnings: readonly string[];
+  /** From when the rows of the user's own data count. */
+  readonly notes?: readonly string[];
   /** Seeds from `TRAINING_SEEDS` on number the test episodes. @throws {UserError} */
   open(seed: number): Course;
 }

@@ -4,6 +4,7 @@ import { intervalText } from "../../core/bar-interval.ts";
 import { percentText } from "../../runs/performance/figure-text.ts";
 import { feesOf } from "../backtest/instruments/bar-market.ts";
 import { termsOf } from "../backtest/instruments/market-terms.ts";
+import { columnLines } from "./research-columns.ts";
 import { LIMITS } from "./sandbox/engine.ts";
 import { CODE_CHARS_MAX, GLOBALS } from "./sandbox/subset.ts";
 import type { ResearchTrial } from "./search-files.ts";
@@ -61,7 +62,7 @@ A BARE VARIABLE AS AN INDEX IS REFUSED: instead of list[i] write list[+i] or lis
 Limits: ${CODE_CHARS_MAX} characters, ${LIMITS.memoryMiB} MiB, ${LIMITS.steps} steps for each bar.`;
 }
 
-function dataText({ training, plan: { settings } }: Search): string {
+function dataText({ training, columns, plan: { settings } }: Search): string {
   const rows = training.slice(0, INSTRUMENTS_MAX).map((bars) => {
     const terms = termsOf(bars, settings);
     const fees = Object.entries(feesOf(terms, settings)).filter(([, amount]) => amount !== 0);
@@ -69,7 +70,7 @@ function dataText({ training, plan: { settings } }: Search): string {
   });
   const more = training.length > rows.length ? [`and ${training.length - rows.length} more instruments`] : [];
   const account = `Cash ${settings.cash}, leverage up to ${settings.leverage}, slippage ${settings.slippage}. Rates are fractions.`;
-  return [account, ...rows, ...more].join("\n");
+  return [account, ...rows, ...more, ...columnLines(training, columns.names)].join("\n");
 }
 
 /** A line for each recent trial, and the best and the last in full, so that requests stay small. */

@@ -54,7 +54,8 @@ export async function runTrial(job: TrialJob): Promise<TrialRun> {
 }
 
 /** The series as if its file ended at the cut: even a tick or a defect could tell of later rows. */
-export function barsBefore({ facts, spool }: SpooledBars["source"], cutMs: number): Bars[] {
+export function barsBefore(source: SpooledBars["source"], cutMs: number): Bars[] {
+  const { facts, spool } = source;
   const toMs = Math.min(facts.lastMs, cutMs - facts.intervalMs) + 1;
   const chunksFrom = (fromMs: number) => (): Iterable<BarChunk> => chunksOf(blocksWithin(spool, { fromMs, toMs }));
   const extent = extentOf(blocksWithin(spool, { fromMs: facts.firstMs, toMs }));
@@ -66,7 +67,9 @@ export function barsBefore({ facts, spool }: SpooledBars["source"], cutMs: numbe
     assumptions: [],
   };
   const [chunks, allChunks] = [chunksFrom(facts.firstMs), chunksFrom(-Infinity)];
-  return [{ ...facts, ...extent, ...gridsOf(allChunks, {}), ...known, chunks, allChunks }];
+  return [
+    { ...facts, ...extent, ...gridsOf(allChunks, {}), ...known, chunks, allChunks, source: { ...source, cutMs } },
+  ];
 }
 
 function fundingBefore({ timeMs, rate, parts }: Funding, cutMs: number): Funding {

@@ -18,6 +18,8 @@ import { lockFolder, readWhole, SEARCH_STATE, writeWhole } from "./search-files.
 import type { Proposal, ResearchTrial, SearchState, Verdict } from "./search-files.ts";
 import type { TrialRunner } from "./trial-runner.ts";
 import { bestOf, deflated, DEFLATED_MIN, figuresOf, FILLS_MIN, judgeHoldOut } from "./verdict.ts";
+import { columnsHash, extraNames } from "../data/own/market-columns.ts";
+import { type ResearchColumns, researchColumns } from "./research-columns.ts";
 
 export interface SearchPlan {
   readonly idea: string;
@@ -39,6 +41,8 @@ export class Search implements Disposable {
   readonly state: SearchState;
   /** The traded instruments, without their hold-out. */
   readonly training: readonly Bars[];
+  /** Of the user's own data. */
+  readonly columns: ResearchColumns;
   readonly barMs: number;
   readonly holdOut: HoldOut;
   /** Binds the search to its data and settings. */
@@ -53,6 +57,8 @@ export class Search implements Disposable {
       throw new UserError("--data: expected candles, found trades: make candles with tradeswarm data resample");
     const extents = traded.map(({ symbol, firstMs, lastMs }) => [symbol, firstMs, lastMs]);
     const identity = [idea, researcher, data.sha256, extents, data.funding?.rate, settings, holdOutShare];
+    const sources = traded.map(({ source }) => source);
+    if (extraNames(sources).length > 0) identity.push(columnsHash(sources));
     this.plan = plan;
     this.#id = hash("sha256", JSON.stringify(identity)).slice(0, 12);
     this.folder = join(runs, "research", this.#id);
@@ -64,6 +70,7 @@ export class Search implements Disposable {
     if (this.trialsLeft > 0) this.holdOut.checkSealed(this.state.cutMs);
     this.training = traded.flatMap(({ source }) => barsBefore(source, this.state.cutMs));
     this.barMs = settings.intervalMs ?? Math.max(...this.training.map(({ intervalMs }) => intervalMs));
+    this.columns = researchColumns(sources);
     // Wrong settings must fail here, and not in each paid trial.
     openBacktest({ ...settings, ...data, agent: () => ({ onStart: (): void => undefined }) });
   }

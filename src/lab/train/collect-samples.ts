@@ -11,6 +11,9 @@ import type { BacktestData } from "../backtest/backtest-data.ts";
 import { DEFAULT_MODEL } from "../backtest/layers/market-layers.ts";
 import { runBacktest } from "../backtest/run-backtest.ts";
 import type { GivenSettings } from "../backtest/settings.ts";
+import { numericExtraNames } from "../data/own/market-columns.ts";
+import { OWN_DATA, uncheckedColumns } from "../backtest/extra-data.ts";
+import type { Finding } from "../../runs/performance/track-record.ts";
 
 /** About 1.2 GB. A row costs as much as 30 values besides its own. */
 const VALUES_MAX = 150_000_000;
@@ -47,6 +50,8 @@ export interface SampleTable {
   readonly features: ModelFeatures;
   readonly intervalMs: number;
   readonly aheadMs: number;
+  /** On the user's own data. */
+  readonly findings?: readonly Finding[];
   /** By time. */
   readonly samples: readonly Sample[];
 }
@@ -54,7 +59,7 @@ export interface SampleTable {
 /** Backtests a strategy that only watches, so that each row is what a model would get in a run. @throws {UserError} */
 export function collectSamples(data: BacktestData, request: SampleRequest): SampleTable {
   const { aheadMs, name = "train", settings = {}, bars = {}, onProgress } = request;
-  const { features = data.book === undefined ? BAR_FEATURES : BOOK_FEATURES } = request;
+  const { features = defaultFeatures(data) } = request;
   const names = Object.keys(features);
   const ofBook = names.filter((each) => isOfBook(features[each]));
   if (ofBook.length > 0 && data.bars.kind !== "trades")
@@ -81,7 +86,7 @@ export function collectSamples(data: BacktestData, request: SampleRequest): Samp
   const watcher = withModels(() => ({ [handler]: () => undefined }), {
     "in training": { key: "", features, aheadMs, intervalMs, onSample },
   });
-  runBacktest({
+  const { findings = [], ownColumns } = runBacktest({
     ...data,
     ...settings,
     name,
@@ -90,5 +95,22 @@ export function collectSamples(data: BacktestData, request: SampleRequest): Samp
     agent: onBarsOf(watcher, bars),
     marketModel: ofBook.length > 0 ? { ...DEFAULT_MODEL, layer: "ticks" } : undefined,
   });
-  return { features, intervalMs, aheadMs, samples: samples.sort((a, b) => a.timeMs - b.timeMs) };
+  return {
+    findings: [...findings.filter(({ check }) => check === OWN_DATA), ...uncheckedColumns(ownColumns)],
+    features,
+    intervalMs,
+    aheadMs,
+    samples: samples.sort((a, b) => a.timeMs - b.timeMs),
+  };
+}
+
+/** Those that suit the data, and each numeric column of `--extra-data`. */
+function defaultFeatures({ bars, book }: BacktestData): ModelFeatures {
+  const features = { ...(book === undefined ? BAR_FEATURES : BOOK_FEATURES) };
+  for (const [at, column] of numericExtraNames([bars.source]).entries()) {
+    const plain = column.replaceAll(/\W+/g, "_").slice(0, 40);
+    const isFree = /^[a-z]/i.test(plain) && !(plain in features);
+    features[isFree ? plain : `column${at + 1}_${plain}`] = { column };
+  }
+  return features;
 }

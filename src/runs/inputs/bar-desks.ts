@@ -13,10 +13,11 @@ import { barSettingsOf, onBarsOf } from "../../agents/strategy/declared-agent.ts
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
 import type { SeriesName } from "../../trading/own-data/own-data-service.ts";
 import { UserError } from "../../core/errors.ts";
+import { traderSettingsOf } from "../../world/scenario/ai-trader-schema.ts";
 
 /** Code that has none of this cannot be on bars, and is not loaded a second time. */
 const MAY_USE_BARS = /bar|indicators|models|require\s*\(|\b(?:from|import)\s*\(?\s*["'](?!\.|node:|tradeswarm\/)/i;
-const MAY_USE_COLUMNS = /\bcolumn\b/;
+const MAY_USE_COLUMNS = /\b(?:column|policyAgent)\b/;
 
 /**
  * Gives each agent on bars that names no desk one of its own. Only its handlers can tell, so a copy of its module is
@@ -48,7 +49,7 @@ async function isOnBars(scenario: Scenario, index: number, path: string): Promis
 
 /** The columns of own data that a desk's strategies read. They are made on trial, if their code or models name any. */
 export async function columnsOnDesk(scenario: Scenario, desk: string, file: string): Promise<SeriesName[]> {
-  const columns: SeriesName[] = [];
+  const columns = traderColumns(scenario, desk);
   const groups = scenario.agents.filter((group) => group.desk === desk);
   for (const [path, ofFile] of Map.groupBy(groups, (group) => resolve(dirname(file), group.file))) {
     const create = await loadIfItHas(path, MAY_USE_COLUMNS);
@@ -67,6 +68,17 @@ export async function columnsOnDesk(scenario: Scenario, desk: string, file: stri
     }
   }
   return columns;
+}
+
+function traderColumns(scenario: Scenario, desk: string): SeriesName[] {
+  return scenario.population
+    .filter((group) => group.desk === desk)
+    .flatMap((group) => {
+      const { columns = [], symbols = [] } = traderSettingsOf(group) ?? {};
+      const venue = scenario.venues.find(({ name }) => name === group.venue) ?? scenario.venues[0];
+      const traded = symbols.length > 0 ? symbols : [group.symbol ?? venue.instruments[0].symbol];
+      return traded.flatMap((symbol) => columns.map((name) => ({ name, symbol })));
+    });
 }
 
 /** Fills in what only the exchange can tell of an instrument. */

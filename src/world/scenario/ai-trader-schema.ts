@@ -1,7 +1,7 @@
 import { z } from "zod";
 
 import type { TraderSettings } from "../../agents/ai/settings.ts";
-import { EFFORTS, INDICATOR_NAMES, PROVIDER_NAMES, LESSON_CHARS_MAX } from "../../agents/ai/settings.ts";
+import { EFFORTS, COLUMNS_MAX, INDICATOR_NAMES, PROVIDER_NAMES, LESSON_CHARS_MAX } from "../../agents/ai/settings.ts";
 import { TOOL_NAMES } from "../../agents/ai/tools/tool.ts";
 import { NS_PER_DAY, NS_PER_SECOND } from "../../core/units.ts";
 import { address, duration, name, positiveDuration } from "./fields.ts";
@@ -112,6 +112,11 @@ export const aiTraderParameters = z.strictObject({
     .enum(["trades", "mid"])
     .optional()
     .describe("What indicators follow; trades if left out. The mid has no history"),
+  columns: z
+    .array(z.string().min(1))
+    .max(COLUMNS_MAX)
+    .optional()
+    .describe("Columns of your own data that each snapshot shows, with their age"),
   riskPer: z.enum(["position", "order"]).optional().describe("What tradeRiskMax binds; the position if left out"),
   tools: z
     .array(z.enum(TOOL_NAMES))

@@ -7,6 +7,7 @@ import { FileCutter } from "./cut-files.ts";
 import type { CheckSubject } from "./subject.ts";
 import type { OutsideTest } from "./outside-tests.ts";
 import { namesText } from "../../../core/names-text.ts";
+import { makingText } from "../extra-data.ts";
 
 const ORDER_CUTS = 10;
 const QUIET_CUTS = 2;
@@ -81,10 +82,7 @@ function gapsOf({ record, unseen, hasAnswers, outsideTests = [] }: CheckSubject,
     gaps.push(
       `Look-ahead could not be ruled out in ${namesText([...cutter.files])}: the strategy joins the rows itself, and may use one before it was known, such as a day's figure during that day. Use --extra-data.`,
     );
-  if (untested.length > 0)
-    gaps.push(
-      `Look-ahead could not be checked in the making of ${namesText(untested)}: no value was shown before it counted, but make sure that none was computed from later data.`,
-    );
+  if (untested.length > 0) gaps.push(makingText(untested));
   return gaps;
 }
 

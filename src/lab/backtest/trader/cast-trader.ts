@@ -61,5 +61,8 @@ function castTrader({ name, settings: parameters, isAnonymised }: CandleTrader, 
       candles: { intervalMs: barMs, traitsOf },
     },
   );
-  return { name, markets, handlers, universe: undefined };
+  const columns = markets.flatMap((market) =>
+    (parameters.columns ?? []).map((column) => ({ name: column, market, staleAfterMs: undefined })),
+  );
+  return { name, markets, handlers, columns, universe: undefined };
 }

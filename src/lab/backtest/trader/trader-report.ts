@@ -7,6 +7,7 @@ import type { BacktestRecord } from "../run-backtest.ts";
 import { outcomeOf } from "./evaluation.ts";
 import type { Baselines, Outcome, Pairing, Regimes } from "./evaluation.ts";
 import type { TraderRun } from "./run-trader.ts";
+import { uncheckedColumns } from "../extra-data.ts";
 
 export interface Evaluation {
   readonly baselines: Baselines;
@@ -24,7 +25,12 @@ export function reportedRecord(
   return {
     ...record,
     stamps,
-    findings: [...findings, ...findingsOf(run, baselines), ...(record.findings ?? [])],
+    findings: [
+      ...findings,
+      ...findingsOf(run, baselines),
+      ...uncheckedColumns(record.ownColumns),
+      ...(record.findings ?? []),
+    ],
     assumptions: [...(more.assumptions ?? []), ...(record.assumptions ?? [])],
     tables: [baselinesTable(record, baselines), regimesTable(regimes), modelTable(run), ...(more.tables ?? [])],
   };

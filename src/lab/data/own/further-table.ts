@@ -41,7 +41,13 @@ export function furtherTableOf(
 /** Fills `loaded` with the named columns of a table, from its rows. */
 export class FurtherCollector {
   readonly #table: FurtherTable;
-  readonly #columns: { readonly name: string; readonly at: number; readonly values: number[]; fault?: string }[];
+  readonly #columns: {
+    readonly name: string;
+    readonly at: number;
+    readonly values: number[];
+    texts: number;
+    fault?: string;
+  }[];
   readonly #knownAt: Cell[] = [];
   readonly #lines: number[] = [];
 
@@ -49,7 +55,7 @@ export class FurtherCollector {
     this.#table = table;
     this.#columns = table.names
       .filter((name) => names.includes(name))
-      .map((name) => ({ name, at: table.head.names.lastIndexOf(name), values: [] }));
+      .map((name) => ({ name, at: table.head.names.lastIndexOf(name), values: [], texts: 0 }));
   }
 
   add(fields: readonly unknown[], line: number): void {
@@ -65,6 +71,7 @@ export class FurtherCollector {
         column.fault ??= `${lineText(head, line)}: expected ${head.names.length} fields as in the header, found ${fields.length}`;
       if (value === undefined)
         column.fault ??= printable(`${lineText(head, line)}: ${noNumberText(column.name, cell)}`);
+      column.texts += Number(value === undefined);
       column.values.push(value ?? NaN);
     }
   }
@@ -72,10 +79,14 @@ export class FurtherCollector {
   finish(): void {
     const { head, knownAt, loaded } = this.#table;
     if (knownAt !== undefined) loaded.set(knownAt, this.#knownTimes(knownAt));
-    for (const { name, at, values, fault } of this.#columns) {
+    for (const { name, at, values, texts, fault } of this.#columns) {
       const twice =
         head.names.indexOf(name) === at ? undefined : printable(`${head.place}: has two columns named ${name}`);
-      loaded.set(name, { values: this.#byLine(values), fault: twice ?? fault ?? loaded.get(knownAt ?? "")?.fault });
+      loaded.set(name, {
+        values: this.#byLine(values),
+        texts,
+        fault: twice ?? fault ?? loaded.get(knownAt ?? "")?.fault,
+      });
     }
   }
 

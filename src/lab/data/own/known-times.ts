@@ -1,4 +1,4 @@
-import { DAY_MS, intervalText } from "../bar-time.ts";
+import { DAY_MS, HOUR_MS, intervalText } from "../bar-time.ts";
 import type { Stamps } from "./stamps.ts";
 
 /** What a table says about when its rows were known. */
@@ -32,10 +32,14 @@ export function knownTimes({ times, knownAt, areCandles, delayMs }: TableTimes):
   if (knownAt !== undefined && unstated > 0)
     sentences.push(`Rows with an empty known_at (${unstated}) count from ${byTime.replaceAll("its", "their")}.`);
   sentences.push(...new Set([...times.assumptions, ...(knownAt?.assumptions ?? [])]));
-  if (knownAt === undefined && delayMs + candleMs === 0 && times.spans.has("day") && stepMs >= 7 * DAY_MS)
+  const isUnaided = knownAt === undefined && delayMs + candleMs === 0;
+  if (isUnaided && times.spans.has("day") && stepMs >= 7 * DAY_MS)
     sentences.push(
       "Weekly and monthly figures mostly come out later than their date: if these do, add known_at or --extra-delay.",
     );
+  // JSON and Unix times keep no zone.
+  if (isUnaided && times.spans.has("instant") && Math.abs(stepMs - DAY_MS) <= HOUR_MS)
+    sentences.push("If these times are the midnights of another zone and stand for dates, name it with --time-zone.");
   return { knownMs, rule: sentences.join(" ") };
 }
 

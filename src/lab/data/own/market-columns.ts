@@ -5,7 +5,7 @@ import { ambiguousColumn, EVERY_MARKET, marketKey } from "../../../agents/own-da
 import { UserError } from "../../../core/errors.ts";
 import { blocksOf, RowSlot } from "../row-spool.ts";
 import { furtherFault, furtherNames, furtherValues, loadFurther } from "./further-values.ts";
-import type { OwnTable } from "./table-types.ts";
+import type { OwnTable, TableColumn } from "./table-types.ts";
 import type { BarSource } from "../bar-types.ts";
 
 /** The runs of a sweep, and the checks of a backtest, share each column. */
@@ -20,6 +20,25 @@ export function columnNames(sources: readonly BarSource[]): string[] {
 /** Those of them that came from `--extra-data`. */
 export function extraNames(sources: readonly BarSource[]): string[] {
   return extraTables(sources).flatMap(({ columns }) => [...columns.keys()]);
+}
+
+/** The columns of `--extra-data` that hold numbers. A user who names none means these. */
+export function numericExtraNames(sources: readonly BarSource[]): string[] {
+  const columns = extraTables(sources).flatMap((table) => [...table.columns]);
+  return [...new Set(columns.filter(([, column]) => isNumeric(column)).map(([name]) => name))];
+}
+
+/** All columns that hold numbers. It reads those of the candles. @throws {UserError} */
+export function numericNames(sources: readonly BarSource[]): string[] {
+  loadColumns(sources, columnNames(sources));
+  const tables = new Set(sources.flatMap(({ further }) => [...(further?.values() ?? [])]));
+  const besidePrices = [...tables].flatMap(({ names, loaded }) => names.filter((name) => isNumeric(loaded.get(name))));
+  return [...new Set([...numericExtraNames(sources), ...besidePrices])];
+}
+
+/** A headline may happen to be a number, and a figure may be damaged, so the majority decides. */
+function isNumeric(column: TableColumn | undefined): boolean {
+  return column !== undefined && column.values.filter((value) => !Number.isNaN(value)).length > (column.texts ?? 0);
 }
 
 /** Spares `marketColumn` a pass over the files for each market and name. @throws {UserError} */

@@ -13,7 +13,7 @@ import type { OwnTable, TableColumn, TableHead } from "./table-types.ts";
 
 export type { OwnTable } from "./table-types.ts";
 
-const ROWS_MAX = 10_000_000;
+const ROWS_MAX = 5_000_000;
 const CELLS_MAX = 100_000_000;
 
 export interface OwnTableOptions extends Pick<BarOptions, "timeZone" | "dateOrder"> {
@@ -46,7 +46,7 @@ export class OwnTableBuilder {
   readonly #times: Cell[] = [];
   readonly #knownAt: Cell[] = [];
   readonly #markets = new Map<string, { symbol: string; rows: number[] }>();
-  #columns: { readonly at: number; readonly values: number[]; fault?: string }[] = [];
+  #columns: { readonly at: number; readonly values: number[]; texts: number; fault?: string }[] = [];
   #roles: ColumnRoles | undefined;
 
   constructor(head: TableHead) {
@@ -77,6 +77,7 @@ export class OwnTableBuilder {
     for (const column of this.#columns) {
       const value = numberOf(cells[column.at] ?? "", dialect);
       if (value === undefined) column.fault ??= this.#problem(row, noNumberText(names[column.at], cells[column.at]));
+      column.texts += Number(value === undefined);
       column.values.push(value ?? NaN);
     }
   };
@@ -101,10 +102,10 @@ export class OwnTableBuilder {
     const known = knownTimes({ times, knownAt, areCandles: roles.areCandles, delayMs });
 
     const columns = new Map<string, TableColumn>();
-    for (const { at, values, fault } of this.#columns) {
+    for (const { at, values, texts, fault } of this.#columns) {
       const name = head.names[at];
       const twice = printable(`${head.place}: has two columns named ${name}`);
-      columns.set(name, { values: Float64Array.from(values), fault: columns.has(name) ? twice : fault });
+      columns.set(name, { values: Float64Array.from(values), texts, fault: columns.has(name) ? twice : fault });
     }
     const table = { place: head.place, ...known, timeMs: times.startMs, markets: this.#markets, columns };
     for (const { rows } of this.#markets.values()) this.#noteConflicts(table, rows);
@@ -121,7 +122,7 @@ export class OwnTableBuilder {
     const taken = new Set([roles.time, roles.clock, roles.knownAt, roles.symbol]);
     this.#columns = [...names.keys()]
       .filter((at) => !taken.has(at) && names[at] !== "")
-      .map((at) => ({ at, values: [] }));
+      .map((at) => ({ at, values: [], texts: 0 }));
     this.#roles = roles;
     return roles;
   }

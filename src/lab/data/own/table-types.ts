@@ -29,6 +29,8 @@ export interface OwnTable {
 export interface TableColumn {
   /** NaN where a row has no number. */
   readonly values: Float64Array;
+  /** How many cells hold text. */
+  readonly texts?: number;
   /** The first thing that is wrong with the column, and its line. It matters only if the column is used. */
   fault: string | undefined;
 }
