@@ -97,8 +97,7 @@ export async function liveCommand(file: string, given: LiveCommandOptions): Prom
   const isOwnStart =
     (options.watched ?? options.paper ?? options.standby ?? options.peer ?? given.takeOver) === undefined;
   if (isOwnStart) await tryChats(spec, folder);
-  if ((options.watched ?? options.standby ?? options.peer ?? given.takeOver) === undefined)
-    await checkFirstStart(scenario, spec, { file, folder });
+  if (isOwnStart) await checkFirstStart(scenario, spec, { file, folder });
   const bus = await loadBus(spec, options.bus);
   const startTraces = await loadTraces(options.traces);
   await prepareModels(modelUsersOf(scenario, name));
