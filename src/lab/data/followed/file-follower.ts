@@ -2,6 +2,7 @@ import { type ChildProcess, fork } from "node:child_process";
 import { extname } from "node:path";
 import type { Service } from "../../../kernel/outside.ts";
 import type { SeriesSource } from "./series-file.ts";
+import type { FollowerRequest } from "./follower-main.ts";
 
 const MAIN = new URL(`./follower-main${extname(import.meta.url)}`, import.meta.url);
 
@@ -18,8 +19,9 @@ export class FileFollower implements Disposable {
     this.#sources = sources;
   }
 
-  readonly service: Service = async (question, signal) => {
-    const isForNews = (question as { kind: string }).kind === "news";
+  readonly service: Service = async (request, signal) => {
+const question = request as FollowerRequest["question"];
+    const isForNews = question.kind === "news";
     const number = ++this.#asked;
     const answer = Promise.withResolvers<unknown>();
     const giveUp = (): void => {

@@ -5,6 +5,11 @@ import type { HistoryQuestion, NewsQuestion } from "../../../trading/own-data/ow
 import { SeriesAnswers } from "./series-answers.ts";
 import { SeriesFile, type SeriesSource } from "./series-file.ts";
 
+export interface FollowerRequest {
+readonly number: number;
+readonly question: HistoryQuestion | NewsQuestion;
+}
+
 const LOOK_MS = 50;
 /** An answer without news comes after this long, so that the desk can name further series. */
 const WAIT_MS = 1_000;
@@ -29,7 +34,7 @@ async function answerTo(question: HistoryQuestion | NewsQuestion): Promise<unkno
   }
 }
 
-process.on("message", ({ number, question }: { number: number; question: HistoryQuestion | NewsQuestion }) => {
+process.on("message", ({ number, question }: FollowerRequest) => {
   void answerTo(question).then((answer) => process.send?.({ number, answer }));
 });
 process.on("disconnect", () => process.exit());
