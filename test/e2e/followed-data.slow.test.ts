@@ -179,7 +179,10 @@ test.each(["mood.ts", "mood.py"])(
 
 test("an AI trader in a scenario sees its column, from a path beside the scenario", async () => {
   place.write("ai/mood.csv", "date,mood\n2024-01-01,0.4321\n");
-  const scenario = (column: string): string => place.write("ai/ai.yaml", `version: 1
+  const scenario = (column: string): string =>
+    place.write(
+      "ai/ai.yaml",
+      `version: 1
 name: ai
 date: 2024-01-03
 duration: 2m
@@ -187,7 +190,8 @@ venues: [{ name: X, instruments: [{ symbol: A, base: A, quote: USD, tick: 0.01, 
 desks: [{ name: alpha, cash: { USD: 100000 }, extraData: [{ file: mood.csv, delay: 1d }] }]
 population:
   - { kind: inventoryMarketMaker, name: maker, account: { cash: 1000000, inventoryCredit: 10000 } }
-  - { kind: aiTrader, name: trader, desk: alpha, parameters: { model: { provider: standIn }, columns: [${column}] } }`);
+  - { kind: aiTrader, name: trader, desk: alpha, parameters: { model: { provider: standIn }, columns: [${column}] } }`,
+    );
   expect((await place.run("run", scenario("mod"))).stderr).toMatch(/did you mean "?mood/i);
   await place.json("run", scenario("mood"));
   expect((await place.run("decisions", "runs/latest", "--json")).stdout).toContain("0.4321");

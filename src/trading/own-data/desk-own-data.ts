@@ -143,24 +143,24 @@ export class DeskOwnData {
 
   #hear(series: DeskSeries, { fault, notes }: SeriesReport): void {
     series.onRead(fault, this.#nowMs());
-for (const note of notes) this.#tellOnce(note);
-}
+    for (const note of notes) this.#tellOnce(note);
+  }
 
-#tellOnce(note: string): void {
-// A count of rows that has grown makes no new rule.
-const gist = note.replaceAll(/\(\d+\)/g, "");
-if (!this.#told.has(gist)) this.#desk.record.notice(note);
-this.#told.add(gist);
-}
+  #tellOnce(note: string): void {
+    // A count of rows that has grown makes no new rule.
+    const gist = note.replaceAll(/\(\d+\)/g, "");
+    if (!this.#told.has(gist)) this.#desk.record.notice(note);
+    this.#told.add(gist);
+  }
 
   #look(): void {
     const nowMs = this.#nowMs();
     for (const loading of this.#loading.values()) {
-if (nowMs < loading.window.nowMs + PATIENCE_MS) continue;
-if (!loading.reader.isExposed()) {
-this.#tellOnce(`${loading.agent} waits until its own data has been read`);
-continue;
-}
+      if (nowMs < loading.window.nowMs + PATIENCE_MS) continue;
+      if (!loading.reader.isExposed()) {
+        this.#tellOnce(`${loading.agent} waits until its own data has been read`);
+        continue;
+      }
       this.#desk.record.notice(
         `${loading.agent} starts without the history of its own data, to look after its position`,
       );

@@ -20,7 +20,7 @@ export class FileFollower implements Disposable {
   }
 
   readonly service: Service = async (request, signal) => {
-const question = request as FollowerRequest["question"];
+    const question = request as FollowerRequest["question"];
     const isForNews = question.kind === "news";
     const number = ++this.#asked;
     const answer = Promise.withResolvers<unknown>();

@@ -6,8 +6,8 @@ import { SeriesAnswers } from "./series-answers.ts";
 import { SeriesFile, type SeriesSource } from "./series-file.ts";
 
 export interface FollowerRequest {
-readonly number: number;
-readonly question: HistoryQuestion | NewsQuestion;
+  readonly number: number;
+  readonly question: HistoryQuestion | NewsQuestion;
 }
 
 const LOOK_MS = 50;
