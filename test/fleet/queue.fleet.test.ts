@@ -80,6 +80,29 @@ describeWithPrograms(REDIS, "work on a real Redis", () => {
     await redis.close();
   });
 
+  test("a worker gets the user's own data, with its delay", async () => {
+    const days = Array.from({ length: 28 }, (_, day) => day + 1);
+    home.write(
+      "scored.csv",
+      ["date,close,score", ...days.map((day) => `2024-01-${day},${100 + (day % 5)},${day % 3}`)].join("\n"),
+    );
+    home.write("mood.csv", ["date,mood", ...days.map((day) => `2024-01-${day},${day % 2}`)].join("\n"));
+    home.write(
+      "agents/own.ts",
+      `export const bars = {};
+      export default ({ market, indicators }) => {
+        const mood = indicators.column("mood");
+        const score = indicators.column("score");
+        return { onBar: (agent) => void agent.target({ [market.symbol]: (mood.value + score.value) / 4 }) };
+      };`,
+    );
+    const line = "backtest agents/own.ts --data scored.csv --extra-data mood.csv --extra-delay 1d --json";
+    const expected = await local(line);
+    worker();
+    expect(await resultOf(submit(line))).toEqual(expected);
+    expect(JSON.stringify(expected)).toContain("the making of mood, score");
+  });
+
   test("two workers run each job once for two submitters, and no password is printed or stored", async () => {
     const workers = [worker(), worker()];
     for (const sweep of [submit(SWEEP), submit(`${SWEEP} --runs runs/second`)])

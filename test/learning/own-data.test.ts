@@ -1,5 +1,5 @@
 // A mood that tells the next day's move must reach every kind of learner, and never a day early.
-import { writeFileSync } from "node:fs";
+import { globSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 
@@ -22,6 +22,7 @@ import { TrialRunner } from "../../src/lab/research/trial-runner.ts";
 import { collectSamples } from "../../src/lab/train/collect-samples.ts";
 import { TRAINING_SEEDS } from "../../src/learning/cross-entropy.ts";
 import { aiTraderParameters } from "../../src/world/scenario/ai-trader-schema.ts";
+import { traderScenario } from "../ai/trader-flight.ts";
 import { cli, folderOf, scratch, START_MS } from "../data/files.ts";
 
 const coin = RandomStream.named(1, "test", "moods");
@@ -68,7 +69,7 @@ test("a portfolio observes the mood of its time, scaled by the training part, an
   const environment = await openEnvironment({ task: "portfolio", ...given, steps: 9 });
   const [{ task }] = environment.learners;
   expect(task.observations.at(-1)).toBe("BTCUSDT.btc mood");
-  expect(environment.warnings.join()).toContain("not observed: headline, phase");
+  expect(environment.warnings.join()).toContain("not observed: phase.");
   for (let seed = 0; seed < 10; seed++) {
     const [turn] = await environment.open(seed).advance([]);
     expect(turn?.observation.at(-1)).toBeCloseTo((moodAt(turn?.info.timeMs ?? NaN) - 50) / 30, 0);
@@ -144,4 +145,43 @@ test.each([
   };
   await runTrader({ name: "trader", settings, isAnonymised }, { inputs, settings: settingsOf({}), model: { answer } });
   expect(seen.slice(0, 8)).toEqual(MOODS.slice(39, 47));
+});
+
+function contestFolder(columns: readonly string[]): string {
+  const scenario = traderScenario({
+    seconds: 29,
+    // Each of these timeframes asks the desk for bars of its own.
+    parameters: { columns, timeframes: ["2s", "3s", "5s"] },
+    desk: { extraData: [{ file: "mood.csv" }] },
+    scenario: {
+      date: "2024-01-16",
+      agents: [{ file: "idle.ts", name: "idle", desk: "alpha" }],
+      contest: { seeds: 2, entrants: [{ name: "trader" }, { name: "idle" }] },
+    },
+  });
+  const moods = "time,mood\n2024-01-16 09:00,1\n2024-01-16 09:30:15,2\n2024-01-16 10:00,3\n";
+  return folderOf({ "a.yaml": scenario, "mood.csv": moods, "idle.ts": "export default () => ({ onStart() {} });" });
+}
+
+test("on a desk, an AI trader sees its columns in every round of a contest", async () => {
+  const folder = contestFolder(["mood"]);
+  const { code, stderr } = await cli("run", join(folder, "a.yaml"), "--runs", folder);
+  expect({ code, stderr }).toMatchObject({ code: 0 });
+  const rounds = globSync(join(folder, "ai/**/decisions.*")).map((path) => readFileSync(path, "utf8"));
+  const seen = rounds.map((text) => Array.from(text.matchAll(/"mood":\{"value":(\d)/g), ([, value]) => value).join());
+  expect(seen).toEqual(["1,2", "1,2"]);
+});
+
+test("a desk whose trader names an unknown column does not start", async () => {
+  const folder = contestFolder(["moot"]);
+  expect((await cli("run", join(folder, "a.yaml"), "--runs", folder)).stderr).toContain("did you mean mood?");
+});
+
+test.each([{ speed: 0.5 }, { anonymised: true }])("own data is refused beside a recording with %j", async (change) => {
+  const text = traderScenario({
+    desk: { extraData: [{ file: "mood.csv" }] },
+    scenario: { recorded: { symbol: "ACME", ...change } },
+  });
+  const { stderr } = await cli("run", join(folderOf({ "a.yaml": text }), "a.yaml"));
+  expect(stderr).toContain("desks[0].extraData: its rows cannot be matched");
 });

@@ -6,7 +6,7 @@ import { CONTEST_SEEDS_MAX } from "../../world/scenario/contest-schema.ts";
 import { entrantScenario, groupNamesOf } from "../../world/scenario/entrants.ts";
 import { pathText } from "../../world/scenario/finding.ts";
 import { groupsOf } from "../../world/scenario/groups.ts";
-import { checkAnonymised } from "../../world/scenario/history-of.ts";
+import { checkAnonymised, checkOwnDataClock } from "../../world/scenario/history-of.ts";
 import type { GroupSpec, Scenario } from "../../world/scenario/schema.ts";
 
 /** Variants of one scenario, each run on the same seeds. */
@@ -93,7 +93,8 @@ function twinsOf(scenario: Scenario, entrants: readonly Entrant[]): Entrant[] {
   if (scenario.recorded.anonymised === true)
     throw new UserError(`--anonymise compares with the original: leave recorded.anonymised out of ${scenario.name}`);
   const recorded = { ...scenario.recorded, anonymised: true };
-  const problems = checkAnonymised({ ...scenario, recorded }).map(({ path, message }) => ({
+  const twin = { ...scenario, recorded };
+  const problems = [...checkAnonymised(twin), ...checkOwnDataClock(twin)].map(({ path, message }) => ({
     path: pathText(path),
     message,
   }));

@@ -10,6 +10,7 @@ import { timeText } from "../data/bar-time.ts";
 import type { BarSource } from "../data/bar-types.ts";
 import { isVendorColumn } from "../data/own/further-table.ts";
 import { columnNames, loadColumns, marketColumn } from "../data/own/market-columns.ts";
+import { furtherNames } from "../data/own/further-values.ts";
 
 /** The columns of the user's own data that a portfolio observes, over all of its bars. */
 export class ObservedSeries {
@@ -69,9 +70,10 @@ export class ObservedSeries {
     }
   }
 
-  /** A sentence on the user's columns that are not among them. */
+  /** A sentence on the further columns of the candles that are not among them. */
   *unobserved(): Generator<string> {
-    const others = columnNames(this.#sources).filter((name) => !this.#columns.has(name) && !isVendorColumn(name));
+    const further = new Set(this.#sources.flatMap((source) => furtherNames(source.further)));
+    const others = [...further].filter((name) => !this.#columns.has(name) && !isVendorColumn(name));
     if (others.length > 0)
       yield printable(
         `Columns that are not observed: ${namesText(others)}. The setting series chooses them, as in series=${JSON.stringify(others.slice(0, 1))}.`,

@@ -55,7 +55,8 @@ const CHECKS: Readonly<Record<string, (evidence: Evidence) => Outcome>> = {
   benchmark: checkBenchmark,
 };
 
-const SEVERITIES: readonly Finding["severity"][] = ["critical", "warning", "not checked", "note", "passed"];
+/** The worst first. */
+export const SEVERITIES: readonly Finding["severity"][] = ["critical", "warning", "not checked", "note", "passed"];
 
 /** Judges a track record. A search over many runs needs only `performanceOf`, which is much cheaper. */
 export function resultsOf(record: TrackRecord): Results {

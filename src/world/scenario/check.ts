@@ -15,7 +15,7 @@ import type { Finding, Path } from "./finding.ts";
 import { groupsOf } from "./groups.ts";
 import type { Scenario } from "./schema.ts";
 import { hint, isAgentOf, repeated } from "./name-checks.ts";
-import { checkAnonymised } from "./history-of.ts";
+import { checkAnonymised, checkOwnDataClock } from "./history-of.ts";
 import { checkContest } from "./entrants.ts";
 import { checkExchanges, checkLeftOut, exchangesOf, lacksListings } from "./exchange-venues.ts";
 import { checkPeers } from "./check-peers.ts";
@@ -73,6 +73,7 @@ export function checkScenario(scenario: Scenario): Finding[] {
     ...checkDesks(scenario),
     ...checkAiTraders(scenario),
     ...checkAnonymised(scenario),
+    ...checkOwnDataClock(scenario),
     ...checkDeskMonitors(scenario),
     ...checkNetwork(scenario),
     ...checkExchange(scenario),

@@ -43,3 +43,15 @@ export function checkAnonymised(scenario: Scenario): Finding[] {
     ];
   });
 }
+
+/** A desk reads the user's own data by its clock, so that clock must keep the recording's true time. */
+export function checkOwnDataClock({ recorded, desks }: Scenario): Finding[] {
+  if (recorded === undefined || (recorded.speed === 1 && recorded.anonymised !== true)) return [];
+  const message =
+    recorded.speed === 1
+      ? "its rows cannot be matched to an anonymised recording: use backtest --anonymise on candles"
+      : `its rows cannot be matched to a recording at another speed: expected recorded.speed 1, found ${recorded.speed}`;
+  return desks.flatMap(({ extraData = [] }, index) =>
+    extraData.length === 0 ? [] : [{ path: ["desks", index, "extraData"], message }],
+  );
+}

@@ -3,7 +3,7 @@ import { namesText } from "../../../core/names-text.ts";
 import { printable } from "../../../core/printable.ts";
 import type { SeriesRow } from "../../../desk/model/entries/own-data-entry.ts";
 import type { SeriesName, SeriesReport } from "../../../trading/own-data/own-data-service.ts";
-import type { OwnTable } from "../own/own-table.ts";
+import type { OwnTable } from "../own/table-types.ts";
 import type { SeriesFile } from "./series-file.ts";
 
 /** A series' rows from a time on, or what is wrong with it. A file that it does not come from may be broken. */

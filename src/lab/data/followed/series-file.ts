@@ -4,7 +4,8 @@ import { basename, join } from "node:path";
 import { messageOf } from "../../../agents/guard/isolation.ts";
 import { printable } from "../../../core/printable.ts";
 import { boundedFile, BytesMax } from "../../../store/bounded-read.ts";
-import type { OwnTable, OwnTableOptions } from "../own/own-table.ts";
+import type { OwnTableOptions } from "../own/own-table.ts";
+import type { OwnTable } from "../own/table-types.ts";
 import { type OwnTables, readOwnData } from "../own/read-own-data.ts";
 import { tailOf, withTail } from "./appended-rows.ts";
 

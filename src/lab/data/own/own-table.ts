@@ -11,8 +11,6 @@ import { knownTimes } from "./known-times.ts";
 import { readStamps, type Stamps } from "./stamps.ts";
 import type { OwnTable, TableColumn, TableHead } from "./table-types.ts";
 
-export type { OwnTable } from "./table-types.ts";
-
 const ROWS_MAX = 5_000_000;
 const CELLS_MAX = 100_000_000;
 

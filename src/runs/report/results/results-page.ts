@@ -1,7 +1,7 @@
 import { resultsByPeriod } from "../../performance/breakdown.ts";
 import { numberText, plural } from "../../performance/figure-text.ts";
 import { daysOf, periodsPerYear } from "../../performance/performance.ts";
-import type { Results } from "../../performance/results.ts";
+import { type Results, SEVERITIES } from "../../performance/results.ts";
 import type { Finding, RoundTrip, TrackRecord } from "../../performance/track-record.ts";
 import { escapeHtml as escape, pageOf, tableOf } from "../html.ts";
 import { REPORT_STYLE } from "../report-assets.ts";
@@ -156,8 +156,7 @@ export function findingsHtml(
 ): string {
   const doubts = findings.filter(({ severity }) => severity !== "passed");
   const passed = findings.filter(({ severity }) => severity === "passed");
-  const first = findings.at(0)?.severity ?? "passed";
-  const worst = first === "not checked" && findings.some(({ severity }) => severity === "warning") ? "warning" : first;
+  const worst = SEVERITIES.find((each) => findings.some(({ severity }) => severity === each)) ?? "passed";
   const verdict = {
     critical: "Do not rely on it",
     warning: "Not proven",
