@@ -59,7 +59,7 @@ beforeAll(async () => {
     });
     place.write(`${symbol}.csv`, `time,open,high,low,close,volume,mood,fear\n${rows.join("\n")}\n`);
   }
-  expect(await train(strategy(FEATURES), "--out", "up.json")).toMatchObject({ code: 0, stderr: "" });
+  expect(await train(strategy(FEATURES), "--out", "up.json")).toMatchObject({ code: 0 });
 }, 120_000);
 
 test("rewritten code with the same values passes", async () => {

@@ -34,12 +34,13 @@ export function withTail(table: OwnTable, tail: OwnTable, knownLines: number): O
   if (first < 0 || !overlaps(table.timeMs, tail.timeMs) || !overlaps(table.knownMs, tail.knownMs)) return undefined;
 
   const columns = new Map<string, TableColumn>();
-  for (const [name, { values, fault }] of table.columns) {
+  for (const [name, column] of table.columns) {
+    const { values, fault } = column;
     const added = tail.columns.get(name);
     if (added === undefined || !overlaps(values, added.values)) return undefined;
     // A new fault needs its true line.
     if (fault === undefined && added.fault !== undefined) return undefined;
-    columns.set(name, { values: joined(values, added.values), fault });
+    columns.set(name, { ...column, values: joined(values, added.values) });
   }
 
   const markets = new Map(table.markets);
