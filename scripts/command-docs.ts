@@ -23,7 +23,7 @@ const COMMON_FROM = 4;
 export function renderCommands(): string {
   const { commands } = createProgram(() => undefined);
   const rows = commands
-    .flatMap((command) => [command, ...command.commands])
+    .flatMap((command) => [command, ...subcommandsOf(command)])
     .flatMap(({ options }) => options.map(optionRow));
   const common = new Set(rows.filter((row) => rows.filter((other) => other === row).length >= COMMON_FROM));
   const title = "## Common options\n\nEach command names those that it has.";
@@ -43,11 +43,16 @@ export function renderScenario(file: string): string {
   return `\`\`\`yaml\n${text.trimEnd()}\n\`\`\``;
 }
 
+function subcommandsOf(command: Command): Command[] {
+  const visible = command.createHelp().visibleCommands(command);
+  return command.commands.filter((each) => visible.includes(each));
+}
+
 function commandText(command: Command, common: ReadonlySet<string>): string {
   const name = command.name();
   const width = Math.max(...EXAMPLES[name].map(([line]) => line.length));
   const examples = EXAMPLES[name].map(([line, does]) => `${line.padEnd(width)}  # ${does}`);
-  const subcommands = command.commands.flatMap((each) => [
+  const subcommands = subcommandsOf(command).flatMap((each) => [
     `### ${name} ${each.name()}`,
     sentence(each.description()),
     ...optionsText(each, common),

@@ -1,6 +1,6 @@
 import json
-import linecache
 import subprocess
+import sys
 import threading
 from pathlib import Path
 from typing import Any
@@ -8,6 +8,7 @@ from typing import Any
 import numpy as np
 import pandas as pd
 import pytest
+from notebook_parts import in_cell
 
 from tradeswarm import EngineError, Model, backtest, engine_command
 
@@ -16,15 +17,6 @@ CANDLES = pd.DataFrame(
     {"Open": CLOSES - 0.25, "High": CLOSES + 1, "Low": CLOSES - 1, "Close": CLOSES, "Volume": 1e6},
     index=pd.date_range("2024-03-09", periods=60, freq="h", tz="America/New_York"),
 )
-
-
-def in_cell(body: str, **variables: object) -> Any:
-    """Define a class as a notebook does: in `__main__`, with its source in no file."""
-    source = f"from tradeswarm import Strategy\nclass Mine(Strategy):{body}\n"
-    linecache.cache["/cells/1.py"] = (0, None, source.splitlines(keepends=True), "/cells/1.py")
-    names = {"__name__": "__main__", **variables}
-    exec(compile(source, "/cells/1.py", "exec"), names)
-    return names["Mine"]
 
 
 @pytest.mark.parametrize("form", ["dict", "columns"])
@@ -79,7 +71,7 @@ class Seer(Strategy):
     ("strategy", "data", "message"),
     [
         (len, CANDLES, "expected a class that derives from Strategy"),
-        ("a.py", CANDLES["Close"], "found Series"),
+        ("a.py", CLOSES, "found ndarray"),
         ("a.py", {"A": CANDLES[:0]}, r"data\['A'\]: the frame is empty"),
         (in_cell("\n lock = LOCK", LOCK=threading.Lock()), CANDLES, "Mine refers to .*lock"),
     ],
@@ -103,4 +95,4 @@ def test_a_class_of_a_cell_has_models_which_outlast_their_files() -> None:
     assert result.plots["up"].nunique() > 30
     assert result.fills["fee"][0] == pytest.approx(0.007 * result.fills["price"][0], abs=0.01)
     Path("up.json").unlink()
-    subprocess.run([*engine_command(), "replay", result.run], check=True)
+    subprocess.run([sys.executable, "-m", "tradeswarm", "replay", result.run], check=True)

@@ -10,12 +10,16 @@ from .strategy.values import Adjustment, Bar, Bars, Exits, Fill, Holding, Market
 
 if TYPE_CHECKING:
     from .backtesting import BacktestResult as BacktestResult
+    from .backtesting import SweepResult as SweepResult
+    from .backtesting import TrainingResult as TrainingResult
     from .backtesting import backtest as backtest
+    from .backtesting import sweep as sweep
+    from .backtesting import train as train
 else:
 
     def __getattr__(name):
         """Only backtests need pandas, which is optional and slow to import."""
-        if name not in ("backtest", "BacktestResult"):
+        if name not in ("backtest", "sweep", "train", "BacktestResult", "SweepResult", "TrainingResult"):
             raise AttributeError(f"module 'tradeswarm' has no attribute {name!r}")
         try:
             from . import backtesting

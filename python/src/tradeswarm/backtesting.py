@@ -1,55 +1,34 @@
-"""`tradeswarm backtest` for notebooks: frames in, frames out."""
+"""`backtest`, `sweep` and `train` for notebooks: frames in, frames out."""
 
 import json
 import os
-import subprocess
-import sys
-import tempfile
-from collections import deque
-from collections.abc import Iterator, Mapping
-from dataclasses import dataclass
+import uuid
+from collections.abc import Iterable, Mapping
 from datetime import date
-from decimal import Decimal
 from pathlib import Path
 from typing import Any
 
-import pandas as pd
-
-from .backtest_inputs import Data, data_paths, strategy_path
-from .engine import EngineError, engine_command
-from .strategy.base import Strategy
+from .backtest_inputs import StrategySource, model_paths, strategy_path
+from .command import Duration, run_command
+from .frames import Data, with_files
+from .results import BacktestResult, SweepResult, TrainingResult, backtest_result, sweep_result, training_result
+from .series.columns import SeriesFunction
+from .series.learned import check_columns, record_columns
+from .series.look_ahead import Outcome, check_variables
+from .series.supply import supply_series
+from .storage import inputs_folder
 from .strategy.pipe import plain
 from .strategy.state import check_json
 
-_TEXTS = ("agent", "instrument", "name", "tag", "exitReason")
-_RATES = ("fee", "maker-fee", "slippage")
-
-
-@dataclass(frozen=True, repr=False)
-class BacktestResult:
-    """Times are in UTC. The frames have the columns of a run's CSV files, in snake_case."""
-
-    performance: "pd.Series[Any]"
-    equity: pd.DataFrame
-    trades: pd.DataFrame
-    fills: pd.DataFrame
-    plots: pd.DataFrame
-    findings: pd.DataFrame
-    summary: dict[str, Any]
-    """All that `tradeswarm backtest --json` prints."""
-    run: Path
-    """The run's folder, which holds report.html."""
-
-    def __repr__(self) -> str:
-        doubts = [each["sentence"] for each in self.summary["findings"] if each["severity"] in ("warning", "critical")]
-        return "\n".join([self.performance.to_string(), *doubts, f"Report: {self.run / 'report.html'}"])
+__all__ = ["BacktestResult", "SweepResult", "TrainingResult", "backtest", "sweep", "train"]
 
 
 def backtest(
-    strategy: type[Strategy] | str | os.PathLike[str],
+    strategy: StrategySource,
     data: Data,
     *,
     parameters: Mapping[str, object] | None = None,
+    series: SeriesFunction | None = None,
     start: str | date | None = None,
     end: str | date | None = None,
     runs: str | os.PathLike[str] = "runs",
@@ -62,100 +41,141 @@ def backtest(
         data: a frame of candles, a dict of frames by symbol, or paths. A frame has its opening times in its index or
             in a column, and its columns are recognised like those of a file.
         parameters: the arguments of the strategy's `__init__`.
+        series: a function from one symbol's candles to new columns, which the strategy reads with
+            `self.indicators.column(name)`. It is tested for look-ahead on cut frames.
         start: the first day or time. Earlier rows warm the strategy up.
         end: the end of the period, which is not included.
         runs: the folder of the recorded runs. Frames and classes are stored there too, so that a run can be replayed.
         options: any other option of the command, such as `cash=50_000`, `maker_fee="1bp"`, `check=False` or
-            `limit={"drawdownMax": 2000}`.
+            `limit={"drawdownMax": 2000}`. One that takes a file also takes frames, such as `funding` or `extra_data`.
 
     Raises:
         EngineError: the engine has refused the input, or the strategy has failed. It holds the strategy's traceback.
     """
-    command = engine_command()
-    check_json(dict(parameters or {}), "parameters")
-    settings = {name: json.dumps(value, default=plain) for name, value in (parameters or {}).items()}
-    inputs = Path(runs, ".inputs").absolute()
-    own = {"data": data_paths(data, inputs), "set": settings, "from": start, "to": end, "runs": Path(runs).absolute()}
-    file = strategy_path(strategy, inputs)
-    summary = _run([*command, "backtest", str(file), "--json", *_flags(own), *_flags(options)])
-    run = Path(summary["run"])
-    performance = pd.Series(summary["performance"], dtype=object)
-    return BacktestResult(
-        performance=performance.set_axis(_snake(performance.index)),
-        equity=_table(run / "equity.csv").set_index("time"),
-        trades=_table(run / "trades.csv"),
-        fills=_table(run / "fills.csv"),
-        plots=_plots(run / "plots.csv"),
-        findings=pd.DataFrame(summary["findings"], columns=["check", "severity", "sentence"]),
-        summary=summary,
-        run=run,
-    )
+    own = {"data": data, "series": series, "from": start, "to": end, "runs": Path(runs).absolute()}
+    settings = _settings(parameters or {}, options.pop("set", None))
+    return backtest_result(_run("backtest", strategy, {**own, **options, "set": settings}, runs))
 
 
-def _flags(options: Mapping[str, object]) -> Iterator[str]:
-    for name, value in options.items():
-        flag = name.replace("_", "-")
-        if isinstance(value, bool):
-            if value or flag in ("check", "cache"):
-                yield f"--{flag}" if value else f"--no-{flag}"
-        elif isinstance(value, Mapping):
-            pairs = [f"{key}={part}" for key, part in value.items()]
-            yield from _flags({name: ",".join(pairs) if name == "columns" else pairs})
-        elif isinstance(value, list | tuple):
-            yield from (f"--{flag}={part}" for part in value)
-        elif isinstance(value, float) and flag in _RATES:
-            yield f"--{flag}={Decimal(f'{value:.12g}').scaleb(2):f}%"
-        elif isinstance(value, float):
-            yield f"--{flag}={Decimal(str(value)):f}"
-        elif value is not None:
-            yield f"--{flag}={value.isoformat() if isinstance(value, date) else value}"
+def sweep(
+    strategy: StrategySource,
+    data: Data,
+    *,
+    vary: Mapping[str, str | Iterable[object]] | None = None,
+    parameters: Mapping[str, object] | None = None,
+    walk_forward: tuple[int, int] | str | None = None,
+    series: SeriesFunction | None = None,
+    start: str | date | None = None,
+    end: str | date | None = None,
+    runs: str | os.PathLike[str] = "runs",
+    **options: object,
+) -> SweepResult:
+    """Backtest many parameters, and judge how much of the best result is luck. It takes the arguments of `backtest`.
+
+    Args:
+        vary: the values of each parameter, such as `{"fast": range(5, 50, 5), "slow": [100, 200]}`.
+        parameters: those that stay fixed.
+        walk_forward: the trading days to choose on and then to trade, such as `(365, 90)`.
+        options: also those of the command `sweep`, such as `where="fast<slow"` or `search="random"`.
+    """
+    if not isinstance(vary, Mapping | None):
+        raise TypeError(f'vary: expected values by parameter, such as {{"fast": [5, 10]}}, found {vary!r:.100}')
+    fixed = dict(parameters or {})
+    axes = {}
+    for name, given in (vary or {}).items():
+        if name in fixed:
+            raise ValueError(f"{name} is in both vary and parameters")
+        if isinstance(given, str):
+            axes[name] = given
+        elif len(values := _axis_values(name, given)) == 1:
+            fixed[name] = values[0]
+        else:
+            # The engine splits the list at its commas before it reads each value as JSON.
+            axes[name] = ",".join(json.dumps(value).replace(",", r"\u002c") for value in values)
+    own = {
+        "data": data,
+        "series": series,
+        "from": start,
+        "to": end,
+        "runs": Path(runs).absolute(),
+        "vary": axes,
+        "walk_forward": ":".join(map(str, walk_forward)) if isinstance(walk_forward, tuple | list) else walk_forward,
+        # The cache would miss an edit of a module that a pickled class refers to.
+        "cache": not isinstance(strategy, type),
+    }
+    settings = _settings(fixed, options.pop("set", None))
+    return sweep_result(_run("sweep", strategy, {**own, **options, "set": settings}, runs), fixed)
 
 
-def _run(command: list[str]) -> Any:
-    """Pass messages on as they come, since a notebook does not show a child's own stderr."""
-    env = {**os.environ, "TRADESWARM_PYTHON": sys.executable, "TRADESWARM_LOG": "text", "NO_COLOR": "1"}
-    messages: deque[str] = deque(maxlen=200)
-    with (
-        tempfile.TemporaryFile() as result,
-        subprocess.Popen(
-            command, stdin=subprocess.DEVNULL, stdout=result, stderr=subprocess.PIPE, env=env, encoding="utf-8"
-        ) as engine,
-    ):
-        try:
-            for line in engine.stderr or ():
-                sys.stderr.write(line)
-                if line.startswith("error: "):
-                    messages.clear()
-                messages.append(line.removeprefix("error: "))
-        except BaseException:
-            engine.kill()
-            raise
-        if engine.wait() != 0:
-            raise EngineError("".join(messages).strip() or f"the engine has ended with code {engine.returncode}")
-        result.seek(0)
-        return json.load(result)
+def train(
+    strategy: StrategySource | None,
+    data: Data,
+    *,
+    ahead: Duration,
+    out: str | os.PathLike[str] | None = None,
+    series: SeriesFunction | None = None,
+    start: str | date | None = None,
+    end: str | date | None = None,
+    runs: str | os.PathLike[str] = "runs",
+    **options: object,
+) -> TrainingResult:
+    """Train a model that forecasts prices, and judge it on later data. It takes data as `backtest` does.
+
+    Args:
+        strategy: a class or a file with `features`, or None for features that suit the data.
+        ahead: how far to forecast, such as "4h".
+        out: the model's file. By default it gets a new name in `runs/models/`.
+        options: any other option of the command `train`, such as `model="ridge"` or `hold_out=0.2`.
+    """
+    if out is None:
+        out = Path(runs, "models", f"model-{uuid.uuid4().hex[:8]}.{'onnx' if options.get('onnx') else 'json'}")
+    own = {"data": data, "series": series, "from": start, "to": end, "ahead": ahead, "out": out}
+    return training_result(_run("train", strategy, {**own, **options}, runs))
 
 
-def _table(path: Path) -> pd.DataFrame:
-    # NA is a symbol too, and 007 a tag.
-    table = pd.read_csv(path, dtype=dict.fromkeys(_TEXTS, str), keep_default_na=False, na_values=[""])
-    for column in table.columns:
-        if column in _TEXTS:
-            # The files put an apostrophe before what a spreadsheet would run as a formula.
-            table[column] = table[column].fillna("").str.replace(r"^'([=+\-@\t\r])", r"\1", regex=True)
-        elif column.lower().endswith("time"):
-            table[column] = pd.to_datetime(table[column], utc=True, format="ISO8601")
-    return table.set_axis(_snake(table.columns), axis="columns")
+def _run(command: str, strategy: StrategySource | None, options: dict[str, Any], runs: str | os.PathLike[str]) -> Any:
+    folder = inputs_folder(runs)
+    series = options.pop("series")
+    stored = with_files(options, folder)
+    is_training = command == "train"
+    # A model that is being trained need not exist yet.
+    files = [] if strategy is None else [str(strategy_path(strategy, folder, has_models=not is_training))]
+    supply = None if series is None else supply_series(series, stored, options["data"], folder)
+
+    tests: list[str] = []
+    if supply is not None:
+        stored.update(supply.options)
+        first, *others = supply.outcomes
+        tests += [_test_text(first, columns=supply.columns), *map(_test_text, others)]
+        if strategy is not None and not is_training:
+            check_columns(model_paths(strategy), series, supply.sample)
+    if isinstance(strategy, type) and not is_training:
+        tests.append(_test_text(check_variables(strategy), coversVariables=True))
+    if command != "backtest":
+        # These commands make no reruns, so `check` was for the function alone.
+        stored.pop("check", None)
+
+    summary = run_command([command, *files], {**stored, "look_ahead_test": tests, "no_notes": True})
+    if supply is not None and is_training:
+        learned = [name for name in supply.columns if name in summary["ownColumns"]]
+        record_columns(Path(options["out"]), series, supply.sample, learned)
+    return summary
 
 
-def _plots(path: Path) -> pd.DataFrame:
-    """A column for each name, or for each agent and name if there are several agents."""
-    if not path.exists():
-        return pd.DataFrame(index=pd.DatetimeIndex([], tz="UTC", name="time"))
-    table = _table(path)
-    columns = ["agent", "name"] if table["agent"].nunique() > 1 else ["name"]
-    return table.pivot_table("value", "time", columns, aggfunc="last")
+def _test_text(outcome: Outcome, **subject: object) -> str:
+    """What the engine adds to its own finding on look-ahead."""
+    return json.dumps({"severity": outcome.severity, "sentence": outcome.sentence, **subject})
 
 
-def _snake(names: "pd.Index[str]") -> "pd.Index[str]":
-    return names.str.replace(r"([a-z])([A-Z])", r"\1_\2", regex=True).str.lower()
+def _settings(parameters: Mapping[str, object], written: object) -> list[object]:
+    """The values of `--set`, which a caller may also write out as the option `set`."""
+    check_json(dict(parameters), "parameters")
+    return [{name: json.dumps(value, default=plain) for name, value in parameters.items()}, written]
+
+
+def _axis_values(name: str, given: object) -> list[object]:
+    values = list(given) if isinstance(given, Iterable) else [given]
+    check_json(values, f"vary.{name}")
+    if not values or any(isinstance(value, list | tuple | dict | None) for value in values):
+        raise ValueError(f"vary.{name}: expected numbers, texts or booleans, found {values!r:.100}")
+    return list(json.loads(json.dumps(values, default=plain)))

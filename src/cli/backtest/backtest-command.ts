@@ -30,14 +30,14 @@ import type { BacktestFlags } from "./backtest-options.ts";
 import { hasMarketModel, marketModelOf } from "./market-options.ts";
 import type { MarketFlags } from "./market-options.ts";
 import { openFleet } from "./open-fleet.ts";
+import { outsideTestsOf, type PythonFlags } from "./python-flags.ts";
 import { parameterDoubts } from "./parameter-doubts.ts";
 import { ownNotes } from "../../lab/backtest/extra-data.ts";
 
 const INSTRUMENT_ROWS_MAX = 6;
 
-export interface BacktestCommandOptions extends BacktestFlags, MarketFlags {
+export interface BacktestCommandOptions extends BacktestFlags, MarketFlags, PythonFlags {
   readonly check?: boolean;
-  readonly lookAheadTest?: readonly string[];
   readonly cache?: boolean;
   readonly dashboard?: boolean;
   readonly port?: DashboardAddress;
@@ -95,7 +95,7 @@ export async function backtestCommand(
     });
     const { record, layers } = checked;
     if (options.json !== true && !terminal.isQuiet) logInstruments(terminal, record.instruments);
-    for (const note of ownNotes(record.findings)) terminal.log(note);
+    if (options.notes !== false) for (const note of ownNotes(record.findings)) terminal.log(note);
     if (options.json === true) terminal.outJson(backtestSummary(checked, results, directory.path));
     else terminal.out(`${resultsText(results, layers && layersText(layers))}Report: ${directory.report}`);
     const symbols = record.instruments.map(({ symbol }) => symbol);
@@ -122,12 +122,6 @@ export async function backtestCommand(
   } finally {
     bar.clear();
   }
-}
-
-async function outsideTestsOf({ lookAheadTest }: BacktestCommandOptions): Promise<Checks["outsideTests"]> {
-  if (lookAheadTest === undefined) return undefined;
-  const { parseOutsideTest } = await import("../../lab/backtest/checks/outside-tests.ts");
-  return lookAheadTest.map((text) => parseOutsideTest(text));
 }
 
 export function logInstruments(

@@ -1,9 +1,10 @@
-import { type Command, Option } from "commander";
+import type { Command } from "commander";
 import { UserError } from "../../core/errors.ts";
 import { collect, positive, wholeNumber } from "../shell/option-values.ts";
 import type { TraderCommandOptions } from "./trader-command.ts";
 import { addBacktestFlags } from "./backtest-options.ts";
 import { addMarketFlags } from "./market-options.ts";
+import { addPythonFlags } from "./python-flags.ts";
 import { portOption } from "../start/dashboard-program.ts";
 
 export const BACKTEST_EXAMPLES = [
@@ -32,18 +33,13 @@ const STRATEGY_FLAGS = [
 ];
 
 export function addBacktestCommand(command: Command, exitWith: (code: number) => void): void {
-  addMarketFlags(addBacktestFlags(command))
+  addMarketFlags(addBacktestFlags(addPythonFlags(command)))
     .description("test a strategy on candles or trades, and report how far the result can be trusted")
     .argument("<agent>", "file with the agent as default export, or a scenario with an AI trader")
     .option("--dashboard", "then show the run and its trades in a browser, until Ctrl-C")
     .addOption(portOption().implies({ dashboard: true }))
     .option("--compare", "show how much profit each layer takes away")
     .option("--check", "also rerun at other fees, and check for look-ahead up to the last order")
-    .addOption(
-      new Option("--look-ahead-test <json>", "the outcome of a test that the Python package has made")
-        .argParser((test, tests?: string[]) => collect(test, tests ?? []))
-        .hideHelp(),
-    )
     .option("--no-check", "skip the reruns that check look-ahead, warm-up, delay and ambiguous bars")
     .option("--no-cache", "with --queue redis://…, run again even if the queue has the result")
     .option("--trader <group>", "which AI trader, if the scenario has several")

@@ -20,12 +20,14 @@ import type { BacktestFlags } from "./backtest-options.ts";
 import { hasMarketModel, marketModelOf } from "./market-options.ts";
 import type { MarketFlags } from "./market-options.ts";
 import { openFleet } from "./open-fleet.ts";
+import { outsideTestsOf, type PythonFlags } from "./python-flags.ts";
 import { OWN_DATA, ownNotes } from "../../lab/backtest/extra-data.ts";
 
 export interface SweepCommandOptions
   extends
     BacktestFlags,
     MarketFlags,
+    PythonFlags,
     Pick<SweepPlan, "search" | "seeds" | "objective" | "walkForward" | "runs" | "cache"> {
   readonly vary: readonly string[];
   readonly where: readonly string[];
@@ -45,6 +47,7 @@ export async function sweepCommand(
   checkSearch(options, space, Object.keys(given.parameters));
   if (options.workers !== undefined && options.queueUrl !== undefined)
     throw new UserError("with --queue, give --workers to tradeswarm worker");
+  const outsideTests = await outsideTestsOf(options);
   const terminal = createTerminal(options);
   const bar = new ProgressBar(terminal);
   const readsBook = hasMarketModel(options) || options.queue !== undefined;
@@ -76,12 +79,12 @@ export async function sweepCommand(
     };
     let sweep: JudgedSweep;
     try {
-      sweep = judgeSweep(await runSweep(plan));
+      sweep = judgeSweep(await runSweep(plan), outsideTests);
     } finally {
       bar.clear();
       await fleet?.[Symbol.asyncDispose]();
     }
-    for (const note of ownNotes(sweep.best.findings)) terminal.log(note);
+    if (options.notes !== false) for (const note of ownNotes(sweep.best.findings)) terminal.log(note);
     const { directory, summary } = storeSweep(sweep, commandLine(args));
     if (options.json === true) terminal.outJson(summary);
     else terminal.out(`${sweepText(sweep)}\nReport: ${directory.report}`);

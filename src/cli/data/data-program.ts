@@ -1,4 +1,5 @@
 import { Argument, Option, type Command } from "commander";
+import { addBacktestFlags, type BacktestFlags } from "../backtest/backtest-options.ts";
 import type { ResampleOptions } from "./data-command.ts";
 import type { SqlOptions } from "./data-sql-command.ts";
 import type { DataOptions } from "./data-task.ts";
@@ -82,6 +83,12 @@ export function addDataCommands(command: (name: string) => Command, exitWith: (c
     .action(async (files: string[], options: DataOptions & { out: string }) =>
       exitWith(await (await commands()).exportCommand(files, options)),
     );
+
+  addBacktestFlags(printing(data.command("frames", { hidden: true })))
+    .requiredOption("--out <folder>", "where the Python package expects the columns")
+    .action(async (options: BacktestFlags & { readonly out: string }) => {
+      exitWith(await (await import("./frames-command.ts")).framesCommand(options));
+    });
 
   slicing(sub("sql", "run a DuckDB query; each Parquet file in the folder is a table"))
     .addArgument(usedAs("text", new Argument("<query>", "SQL; data list shows the tables' names")))

@@ -20,12 +20,15 @@ import { requestOfFlags } from "../backtest/backtest-options.ts";
 import type { BacktestFlags } from "../backtest/backtest-options.ts";
 import { recordTrials } from "../../runs/inputs/feature-checks.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
-import { ownNotes } from "../../lab/backtest/extra-data.ts";
+import { OWN_DATA, ownNotes, uncheckedColumns } from "../../lab/backtest/extra-data.ts";
+import { withOutsideTests } from "../../lab/backtest/checks/look-ahead.ts";
+import type { SampleTable } from "../../lab/train/collect-samples.ts";
+import { outsideTestsOf, type PythonFlags } from "../backtest/python-flags.ts";
 
 /** Features that are functions are tried for so many of the symbols. */
 const TRIAL_SYMBOLS = 3;
 
-export interface TrainOptions extends Omit<BacktestFlags, "rate" | "set" | "limit"> {
+export interface TrainOptions extends Omit<BacktestFlags, "rate" | "set" | "limit">, PythonFlags {
   readonly ahead: number;
   readonly out?: string;
   readonly model: LinearKind;
@@ -82,10 +85,11 @@ export async function trainCommand(
     outside === undefined ? modelText({ ...file, trials }) : onnxWithCard(outside.bytes, { ...card, trials });
   const modelSha256 = hash("sha256", bytes);
   const title = namesText(symbols);
-  for (const note of ownNotes(rows.findings)) terminal.log(note);
+  if (options.notes !== false) for (const note of ownNotes(rows.findings)) terminal.log(note);
   const ofData = [...new Set([...data.dataFindings, ...(rows.findings ?? [])])];
   const findings = [
-    ...ofData.filter(({ severity }) => severity !== "note"),
+    ...ofData.filter(({ check, severity }) => severity !== "note" || (check === OWN_DATA && options.notes === false)),
+    ...(await lookAheadFindings(rows, options)),
     ...trainingFindings(report),
     ...uncheckedFeatures({ ...card, trials }).map((name) => uncheckedFinding(name)),
   ];
@@ -116,7 +120,8 @@ export async function trainCommand(
         : [`Model: ${out}; backtest it with --from ${unseenFrom}`, `Report: ${files.report}`]),
     ],
   ];
-  if (options.json === true) terminal.outJson({ ...report, findings, unseenFrom, dataSha256, modelSha256, files });
+  if (options.json === true)
+    terminal.outJson({ ...report, findings, ownColumns: rows.ownColumns, unseenFrom, dataSha256, modelSha256, files });
   else terminal.out(paragraphs.map((lines) => lines.join("\n")).join("\n\n"));
   return ExitCode.ok;
 }
@@ -124,6 +129,12 @@ export async function trainCommand(
 function uncheckedFinding(name: string): Finding {
   const sentence = `A later change to ${name} will go unnoticed: on made-up bars it fails, stays constant, or differs from run to run.`;
   return { check: "features", severity: "warning", sentence };
+}
+
+async function lookAheadFindings({ ownColumns = [] }: SampleTable, flags: PythonFlags): Promise<readonly Finding[]> {
+  const tests = (await outsideTestsOf(flags)) ?? [];
+  const untested = ownColumns.filter((name) => !tests.some(({ columns }) => columns.includes(name)));
+  return withOutsideTests(uncheckedColumns(untested), tests);
 }
 
 /** An agent's loader tells the kinds of model apart by their names. */

@@ -1,6 +1,7 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import { usedAs } from "../shell/path-use.ts";
 import { addBacktestFlags, interval, rate } from "../backtest/backtest-options.ts";
+import { addPythonFlags } from "../backtest/python-flags.ts";
 import type { TrainOptions } from "./train-command.ts";
 
 export const TRAIN_EXAMPLES = [
@@ -52,7 +53,7 @@ export function addTrainCommand(command: Command, exitWith: (code: number) => vo
     );
   for (const option of addBacktestFlags(new Command()).options)
     if (SHARED.has(option.attributeName())) command.addOption(option);
-  command.action(async (strategy: string | undefined, options: TrainOptions) => {
+  addPythonFlags(command).action(async (strategy: string | undefined, options: TrainOptions) => {
     exitWith(await (await import("./train-command.ts")).trainCommand(strategy, options, command.parent?.args ?? []));
   });
 }

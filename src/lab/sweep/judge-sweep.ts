@@ -5,6 +5,8 @@ import { deflatedSharpe } from "../../runs/performance/statistics/deflated-sharp
 import { deviation } from "../../runs/performance/statistics/moments.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { countTrials } from "../../runs/performance/trials.ts";
+import { withOutsideTests } from "../backtest/checks/look-ahead.ts";
+import type { OutsideTest } from "../backtest/checks/outside-tests.ts";
 import type { Sweep } from "./run-sweep.ts";
 import { parametersText } from "./space.ts";
 
@@ -18,13 +20,14 @@ export interface JudgedSweep extends Sweep {
 }
 
 /** Logs the sweep's trials, and asks how much of the best result is luck. */
-export function judgeSweep(sweep: Sweep): JudgedSweep {
+export function judgeSweep(sweep: Sweep, outsideTests: readonly OutsideTest[] = []): JudgedSweep {
   const { plan, variants, best } = sweep;
   const trials = countTrials(
     { runs: plan.runs, data: plan.inputs.sha256 },
     variants.map(({ runs }) => runs[0].trial),
   );
-  const results = resultsOf({ ...best, trials, findings: [...searchFindings(sweep), ...(best.findings ?? [])] });
+  const findings = withOutsideTests([...searchFindings(sweep), ...(best.findings ?? [])], outsideTests);
+  const results = resultsOf({ ...best, trials, findings });
   const sharpes = trials.sharpes.map((each) => each ?? 0);
   const spread = { trials: sharpes.length, variance: deviation(sharpes) ** 2 / periodsPerYear(best) };
   const deflated = results.estimate && deflatedSharpe(results.estimate, spread);

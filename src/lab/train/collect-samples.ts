@@ -12,7 +12,7 @@ import { DEFAULT_MODEL } from "../backtest/layers/market-layers.ts";
 import { runBacktest } from "../backtest/run-backtest.ts";
 import type { GivenSettings } from "../backtest/settings.ts";
 import { numericExtraNames } from "../data/own/market-columns.ts";
-import { OWN_DATA, uncheckedColumns } from "../backtest/extra-data.ts";
+import { OWN_DATA } from "../backtest/extra-data.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 
 /** About 1.2 GB. A row costs as much as 30 values besides its own. */
@@ -52,6 +52,8 @@ export interface SampleTable {
   readonly aheadMs: number;
   /** On the user's own data. */
   readonly findings?: readonly Finding[];
+  /** The columns of that data which the features read. */
+  readonly ownColumns?: readonly string[];
   /** By time. */
   readonly samples: readonly Sample[];
 }
@@ -86,7 +88,7 @@ export function collectSamples(data: BacktestData, request: SampleRequest): Samp
   const watcher = withModels(() => ({ [handler]: () => undefined }), {
     "in training": { key: "", features, aheadMs, intervalMs, onSample },
   });
-  const { findings = [], ownColumns } = runBacktest({
+  const { findings = [], ownColumns = [] } = runBacktest({
     ...data,
     ...settings,
     name,
@@ -96,7 +98,8 @@ export function collectSamples(data: BacktestData, request: SampleRequest): Samp
     marketModel: ofBook.length > 0 ? { ...DEFAULT_MODEL, layer: "ticks" } : undefined,
   });
   return {
-    findings: [...findings.filter(({ check }) => check === OWN_DATA), ...uncheckedColumns(ownColumns)],
+    findings: findings.filter(({ check }) => check === OWN_DATA),
+    ownColumns,
     features,
     intervalMs,
     aheadMs,

@@ -10,7 +10,7 @@ import subprocess
 import warnings
 import weakref
 from collections.abc import Mapping, Sequence
-from datetime import date
+from datetime import date, timedelta
 from pathlib import Path
 from typing import Any, TypedDict
 
@@ -18,7 +18,9 @@ import numpy as np
 from gymnasium import spaces
 from numpy.typing import NDArray
 
+from tradeswarm.command import duration_text, option_values
 from tradeswarm.engine import EngineError, engine_command, engine_environment
+from tradeswarm.storage import inputs_folder
 
 Observation = NDArray[np.float32]
 # For one episode: its learners' actions, a seed that starts it anew, or None to leave it as it is.
@@ -59,13 +61,9 @@ class Session:
     """Sends a line of JSON and reads one. The process ends when its input is closed, also if Python dies."""
 
     def __init__(self, settings: Mapping[str, Any]) -> None:
+        if callable(settings.get("series")) or _holds_table(settings):
+            settings = _with_stored_tables(settings)
         self._settings = {_PERIOD.get(name, name): value for name, value in in_camel_case(settings).items()}
-        data: Any = settings.get("data")
-        if isinstance(data, Mapping) or hasattr(data, "columns"):
-            # pandas is optional.
-            from tradeswarm.backtest_inputs import data_paths
-
-            self._settings["data"] = data_paths(data, Path("runs", ".inputs").absolute())
         self._is_waiting = False
         described = self._open()
         self.learners = [Learner(each) for each in described["learners"]]
@@ -150,11 +148,38 @@ def in_camel_case(settings: Mapping[str, Any]) -> dict[str, Any]:
     }
 
 
+def _with_stored_tables(settings: Mapping[str, Any]) -> dict[str, Any]:
+    # pandas is optional.
+    from tradeswarm.frames import with_files
+    from tradeswarm.series.supply import supply_series
+
+    tables = {name: value for name, value in settings.items() if name != "series" and _holds_table(value)}
+    delays = option_values(settings.get("extra_delay")) or None
+    stored = {**settings, **with_files({**tables, "extra_delay": delays}, inputs_folder())}
+    # `series` may also be the names of the columns to observe.
+    if not callable(stored.get("series")):
+        return stored
+    supply = supply_series(stored.pop("series"), stored, settings.get("data"), inputs_folder())
+    for outcome in supply.outcomes:
+        if outcome.severity != "passed":
+            warnings.warn(outcome.sentence, stacklevel=4)
+    return {**stored, **supply.options, "check": None}
+
+
+def _holds_table(value: Any) -> bool:
+    if isinstance(value, Mapping | list | tuple):
+        return any(map(_holds_table, value.values() if isinstance(value, Mapping) else value))
+    # A Series that only counts its rows is a list, of symbols for example.
+    return hasattr(value, "columns") or (hasattr(value, "iloc") and value.index.dtype.kind != "i")
+
+
 def _plain(value: Any) -> Any:
     if isinstance(value, os.PathLike):
         return os.fspath(value)
     if isinstance(value, date):
         return value.isoformat()
+    if isinstance(value, timedelta):
+        return duration_text(value)
     if hasattr(value, "tolist"):
         return value.tolist()
     raise TypeError(f"expected numbers, text or paths, found {type(value).__name__}")

@@ -21,7 +21,7 @@ def cut_files(pipe: Pipe) -> None:
     def cutting_open(file: Any, mode: str = "r", *more: Any, **options: Any) -> Any:
         if isinstance(file, str | bytes | os.PathLike) and set(mode) <= set("rbt") and pipe.is_mine:
             path = Path(os.fsdecode(file)).absolute()
-            past = pipe.ask({"read": str(path)}) if _is_data(path) else None
+            past = pipe.ask({"read": str(path)}) if is_data(path) else None
             if past is not None:
                 with tempfile.TemporaryFile() as copy:
                     copy.write(base64.b64decode(past))
@@ -32,6 +32,9 @@ def cut_files(pipe: Pipe) -> None:
     builtins.open = io.open = cutting_open
 
 
-def _is_data(path: Path) -> bool:
-    is_library = {"site-packages", "dist-packages"} & set(path.parts) or any(map(path.is_relative_to, _SYSTEM))
-    return path.suffix != ".py" and not is_library and path.is_file()
+def is_library(path: Path) -> bool:
+    return bool({"site-packages", "dist-packages"} & set(path.parts)) or any(map(path.is_relative_to, _SYSTEM))
+
+
+def is_data(path: Path) -> bool:
+    return path.suffix != ".py" and not is_library(path) and path.is_file()

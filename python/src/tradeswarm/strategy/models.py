@@ -116,7 +116,7 @@ def _feature(name: str, feature: object) -> dict[str, object]:
     if not isinstance(feature, Mapping):
         raise TypeError(
             f'features.{name}: expected a dict such as {{"indicator": "rsi"}}, found {type(feature).__name__}; '
-            "pass values that you compute in Python to predict"
+            'pass values that you compute in Python to predict, or supply them with series= and name their "column"'
         )
     settings = fields(**feature)
     if isinstance(indicator := settings.get("indicator"), str):

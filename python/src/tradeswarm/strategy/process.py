@@ -9,7 +9,7 @@ from .link import Link
 from .loading import check_parameters, handlers_of, load_strategy
 from .models import bound_models, declarations_of
 from .pipe import Pipe, camel, fields
-from .values import Fill, OrderEvent
+from .values import Bar, Fill, OrderEvent
 
 _VERSION = 1
 _PACKAGE = Path(__file__).parent.parent
@@ -89,4 +89,6 @@ def _describe(error: Exception) -> str:
     summary = f"{type(error).__name__}: {error}".splitlines()[0]
     if isinstance(error, AttributeError) and error.name in ("forecast", "predict") and type(error.obj) in (str, dict):
         summary += '; declare a model as models = {"up": tradeswarm.Model("up.onnx")}'
+    if isinstance(error, AttributeError) and isinstance(error.obj, Bar):
+        summary += f'; for a column of your data, declare self.indicators.column("{error.name}") in __init__'
     return f"{summary[:500]}\n{text}"

@@ -1,0 +1,110 @@
+"""Runs a command of the engine, with keyword arguments for its options."""
+
+import json
+import re
+import subprocess
+import sys
+import tempfile
+from collections import deque
+from collections.abc import Iterable, Iterator, Mapping, Sequence
+from datetime import date, timedelta
+from decimal import Decimal
+from typing import Any
+
+from .engine import EngineError, engine_command, engine_environment
+
+Duration = str | timedelta
+
+_RATES = ("fee", "maker-fee", "slippage", "volume-share", "maintenance", "borrow", "permanent", "hold-out")
+_UNITS_MS = {"d": 86_400_000, "h": 3_600_000, "m": 60_000, "s": 1000, "ms": 1}
+_PROGRESS = re.compile(r"  [ \d]{3} %  ")
+_ERROR_LINES_MAX = 200
+
+
+def run_command(words: Sequence[str], options: Mapping[str, object]) -> Any:
+    """Return what the command prints as JSON."""
+    flags = [flag for name, value in options.items() for flag in _flags(name.replace("_", "-"), value)]
+    command = [*engine_command(), *words, "--json", *flags]
+    # A pickled class needs this very Python.
+    env = {**engine_environment(), "TRADESWARM_PYTHON": sys.executable, "TRADESWARM_LOG": "text", "NO_COLOR": "1"}
+    # Jupyter sets FORCE_COLOR, and Node warns if it meets both.
+    env.pop("FORCE_COLOR", None)
+    with (
+        tempfile.TemporaryFile() as result,
+        subprocess.Popen(
+            command, stdin=subprocess.DEVNULL, stdout=result, stderr=subprocess.PIPE, env=env, encoding="utf-8"
+        ) as engine,
+    ):
+        try:
+            ending = _pass_on(engine.stderr or ())
+        except BaseException:
+            engine.kill()
+            raise
+        if engine.wait() != 0:
+            message = ending.removeprefix("error: ").strip()
+            raise EngineError(message or f"the engine has ended with code {engine.returncode}")
+        if ending.startswith("error: "):
+            # The run has succeeded, so the strategy has printed this itself.
+            sys.stderr.write(ending)
+        result.seek(0)
+        return json.load(result)
+
+
+def option_values(value: object) -> list[str]:
+    """An option is repeated for each item of a list, and for each `name=value` of a dict."""
+    if isinstance(value, Mapping):
+        return [f"{key}={_text(part)}" for key, part in value.items()]
+    if isinstance(value, list | tuple):
+        return [text for part in value for text in option_values(part)]
+    return [] if value is None else [_text(value)]
+
+
+def duration_text(duration: timedelta) -> str:
+    ms = round(duration.total_seconds() * 1000)
+    return next(f"{ms // size}{unit}" for unit, size in _UNITS_MS.items() if ms % size == 0)
+
+
+def _pass_on(lines: Iterable[str]) -> str:
+    """Show messages as they come, since a notebook does not show a child's own stderr.
+
+    Return the last error, which is held back for the exception, or else the last lines.
+    """
+    shown: deque[str] = deque(maxlen=_ERROR_LINES_MAX)
+    error: list[str] = []
+    for line in lines:
+        if _PROGRESS.match(line):
+            if sys.stderr.isatty():
+                sys.stderr.write(line)
+        elif line.startswith("error: "):
+            sys.stderr.writelines(error)
+            error = [line]
+        elif error:
+            error.append(line)
+        else:
+            sys.stderr.write(line)
+            shown.append(line)
+    return "".join(error or shown)
+
+
+def _flags(flag: str, value: object) -> Iterator[str]:
+    if isinstance(value, bool):
+        if value and flag != "cache":
+            yield f"--{flag}"
+        elif not value and flag in ("check", "cache"):
+            yield f"--no-{flag}"
+    elif isinstance(value, float) and flag in _RATES:
+        yield f"--{flag}={Decimal(f'{value:.12g}').scaleb(2):f}%"
+    elif isinstance(value, Mapping) and flag == "columns":
+        yield f"--{flag}={','.join(option_values(value))}"
+    else:
+        for text in option_values(value):
+            # The engine suggests the nearest option only for a name that stands alone.
+            yield from [f"--{flag}={text}"] if text.startswith("-") else [f"--{flag}", text]
+
+
+def _text(value: object) -> str:
+    if isinstance(value, float):
+        return f"{Decimal(str(value)):f}"
+    if isinstance(value, timedelta):
+        return duration_text(value)
+    return value.isoformat() if isinstance(value, date) else str(value)

@@ -1,0 +1,210 @@
+"""Turns frames into files. An option that takes a file takes a frame or a Series, a dict of them, or a list."""
+
+import json
+import os
+import re
+import warnings
+from collections.abc import Iterator, Mapping, Sequence
+from datetime import date
+from pathlib import Path
+from typing import Any, TypeAlias
+
+import pandas as pd
+
+from .storage import store, store_together
+from .strategy.pipe import camel
+
+Table: TypeAlias = "pd.DataFrame | pd.Series[Any]"
+Source: TypeAlias = "Table | Mapping[str, Table] | str | os.PathLike[str]"
+Data: TypeAlias = "Source | Sequence[Source]"
+
+_OPTIONS = ("data", "extra_data", "funding", "rates", "benchmark")
+_SYMBOL_NAMES = ("symbol", "ticker", "pair", "instrument")
+
+
+def with_files(options: Mapping[str, Any], folder: Path) -> dict[str, Any]:
+    """Return the options with a stored file in place of each frame."""
+    _warn_of_opening_times(options)
+    stored = dict(options)
+    for name, value in options.items():
+        if name == "instruments" and (isinstance(value, Mapping) or _is_table(value)):
+            stored[name] = str(store(folder, "instruments.yaml", _instruments(value)))
+        elif name in _OPTIONS and value is not None:
+            paths = list(_paths(name, value, name, folder))
+            if name in ("funding", "benchmark") and len(paths) != 1:
+                raise ValueError(f"{name}: expected one table, found {len(paths)}")
+            stored[name] = paths[0] if name in ("funding", "benchmark") else paths
+        elif any(True for _ in tables_in(value)):
+            raise TypeError(f"{name} takes no frame; these do: {', '.join(_OPTIONS)} and instruments")
+    return stored
+
+
+def tables_in(value: object) -> Iterator[Table]:
+    if isinstance(value, pd.DataFrame | pd.Series):
+        yield value
+    elif isinstance(value, Mapping | list | tuple):
+        for part in value.values() if isinstance(value, Mapping) else value:
+            yield from tables_in(part)
+
+
+def _warn_of_opening_times(options: Mapping[str, Any]) -> None:
+    """A column that was computed from candles bears their opening times, and would be shown a bar too early."""
+    if options.get("extra_delay"):
+        return
+    for table in tables_in(options.get("extra_data")):
+        times = table.index
+        if not isinstance(times, pd.DatetimeIndex) or times.equals(times.normalize()):
+            continue
+        is_stated = "known_at" in (times.name, *getattr(table, "columns", ()))
+        if not is_stated and any(times.equals(each.index[-len(times) :]) for each in tables_in(options.get("data"))):
+            warnings.warn(
+                "extra_data has the candles' opening times, and each row counts from its time. If its values are known "
+                "only at the close, make them a column of the candles, or use series= or extra_delay=.",
+                stacklevel=5,
+            )
+
+
+def _is_table(value: object) -> bool:
+    """Polars and Arrow have `to_pandas`."""
+    return isinstance(value, pd.DataFrame | pd.Series) or hasattr(value, "to_pandas")
+
+
+def _paths(option: str, value: Any, place: str, folder: Path) -> Iterator[str]:
+    if isinstance(value, str | os.PathLike):
+        yield os.fspath(value)
+    elif isinstance(value, Sequence) and (value or option != "data"):
+        for at, part in enumerate(value):
+            yield from _paths(option, part, f"{place}[{at}]", folder)
+    elif _is_table(value) or (isinstance(value, Mapping) and value):
+        files = [
+            (re.sub(r"[^\w.=^-]", "_", name)[:60] + ".csv", _csv(frame)) for name, frame in _named(option, value, place)
+        ]
+        if option == "funding":
+            yield str(store_together(folder, dict(files)))
+        else:
+            yield from (str(store(folder, name, content)) for name, content in files)
+    else:
+        raise TypeError(
+            f"{place}: expected a frame, frames by symbol or paths, found {type(value).__name__} without them"
+        )
+
+
+def _named(option: str, value: Any, place: str) -> Iterator[tuple[str, pd.DataFrame]]:
+    """The tables, with names for their files. The engine takes the name for the symbol if a table has none."""
+    if isinstance(value, Mapping):
+        for key, part in value.items():
+            is_column = option == "extra_data" and isinstance(part, pd.Series)
+            frame = _frame(option, part.rename(key) if is_column else part, f"{place}[{key!r}]")
+            yield str(key), frame if option == "extra_data" and key in frame.columns else frame.assign(symbol=key)
+        return
+    frame = _frame(option, value, place)
+    if option == "funding":
+        yield from _funding_by_symbol(frame)
+    elif option == "extra_data":
+        yield str(next(iter(frame.select_dtypes(["number", "bool"]).columns), option)), frame
+    else:
+        name = value.name if isinstance(value, pd.Series) else None
+        yield name if isinstance(name, str) and not re.search("close|price", name, re.I) else option.upper(), frame
+
+
+def _frame(option: str, table: Any, place: str) -> pd.DataFrame:
+    if not _is_table(table):
+        raise TypeError(f"{place}: expected a DataFrame or a Series, found {type(table).__name__}")
+    if not isinstance(table, pd.DataFrame | pd.Series):
+        table = table.to_pandas()
+    if table.empty:
+        raise ValueError(f"{place}: the frame is empty")
+    if isinstance(table, pd.Series):
+        column = {"funding": "funding_rate", "extra_data": table.name}.get(option, "close")
+        if column is None:
+            raise ValueError(f'{place}: the Series needs a name for its column, as in series.rename("mood")')
+        table = table.to_frame(column)
+    frame: pd.DataFrame = _stacked(table, place) if isinstance(table.columns, pd.MultiIndex) else table
+    if isinstance(frame.index, pd.MultiIndex):
+        frame = _with_levels_as_columns(frame)
+    if option == "extra_data":
+        return _with_period_ends(frame)
+    if isinstance(frame.index, pd.PeriodIndex):
+        frame = frame.to_timestamp()
+    if isinstance(frame.index, pd.DatetimeIndex):
+        frame = frame.drop(columns="time", errors="ignore").rename_axis("time")
+    return frame
+
+
+def _stacked(frame: pd.DataFrame, place: str) -> pd.DataFrame:
+    """Columns by field and symbol, as yfinance has them, become rows with a symbol."""
+    levels = [frame.columns.unique(level) for level in range(frame.columns.nlevels)]
+    has_symbols = ["close" not in level.astype(str).str.lower() for level in levels]
+    if all(has_symbols):
+        has_symbols = [str(level.name).lower() in _SYMBOL_NAMES for level in levels]
+    if sorted(has_symbols) != [False, True]:
+        raise ValueError(f'{place}: expected one level of columns with fields, and one that is named "symbol"')
+    at = has_symbols.index(True)
+    parts = {symbol: pd.DataFrame(frame.xs(symbol, axis=1, level=at)) for symbol in levels[at]}
+    return pd.concat([part.dropna(how="all").assign(symbol=symbol) for symbol, part in parts.items()])
+
+
+def _with_levels_as_columns(frame: pd.DataFrame) -> pd.DataFrame:
+    """`stack` and `concat` leave levels unnamed. One of text holds the symbols, and one of times the times."""
+    roles = {"string": "symbol", "datetime64": "time", "period": "time", "date": "time"}
+    levels = [frame.index.get_level_values(at) for at in range(frame.index.nlevels)]
+    names = [level.name or roles.get(level.inferred_type) for level in levels]
+    kept = [name for name in names if name is not None and name not in frame.columns]
+    return frame.rename_axis(names).reset_index(kept).reset_index(drop=True)
+
+
+def _with_period_ends(frame: pd.DataFrame) -> pd.DataFrame:
+    """The figure of a week or a quarter is not known before its end."""
+    frame = frame.copy(deep=False)
+    if isinstance(frame.index, pd.PeriodIndex):
+        frame.index = _ends(frame.index)
+    if isinstance(frame.index, pd.DatetimeIndex) and frame.index.name is None and "time" not in frame.columns:
+        frame = frame.rename_axis("time")
+    for name, column in frame.items():
+        if isinstance(column.dtype, pd.PeriodDtype):
+            frame[name] = _ends(pd.PeriodIndex(column))
+    return frame
+
+
+def _ends(periods: pd.PeriodIndex) -> pd.DatetimeIndex:
+    ends = periods.to_timestamp(how="end").ceil("ms")
+    # The engine reads midnights as dates, which count from their end.
+    return ends - pd.Timedelta(days=1) if ends.equals(ends.normalize()) else ends
+
+
+def _funding_by_symbol(frame: pd.DataFrame) -> Iterator[tuple[str, pd.DataFrame]]:
+    """The engine wants a file for each symbol. A frame has the symbols in a column, or a column for each."""
+    symbols = next((name for name in frame.columns if str(name).lower() in _SYMBOL_NAMES), None)
+    has_rates = any(re.search("funding|rate$", str(name), re.I) for name in frame.columns)
+    if symbols is not None:
+        yield from ((str(symbol), rows) for symbol, rows in frame.groupby(symbols, dropna=False, observed=True))
+    elif has_rates or not isinstance(frame.index, pd.DatetimeIndex):
+        yield "FUNDING", frame
+    else:
+        for symbol, rates in frame.items():
+            yield str(symbol), rates.dropna().to_frame("funding_rate").assign(symbol=str(symbol))
+
+
+def _csv(frame: pd.DataFrame) -> bytes:
+    has_index = any(frame.index.names) or not pd.api.types.is_integer_dtype(frame.index)
+    return frame.to_csv(index=has_index).encode()
+
+
+def _instruments(described: Any) -> bytes:
+    """Fields by symbol, from a dict or from a frame with a row for each symbol. JSON is YAML too."""
+    if not isinstance(described, Mapping):
+        frame = pd.DataFrame(described)
+        described = (frame.set_index("symbol") if "symbol" in frame.columns else frame).to_dict("index")
+    return json.dumps({str(symbol): _field(fields) for symbol, fields in described.items()}, indent=2).encode()
+
+
+def _field(value: Any) -> Any:
+    """A Series becomes values by date, as splits and dividends are written. Empty cells are left out."""
+    if isinstance(value, Mapping | pd.Series):
+        fields = {camel(str(_field(key))): _field(part) for key, part in value.items()}
+        return {name: part for name, part in fields.items() if isinstance(part, list) or pd.notna(part)}
+    if isinstance(value, list | tuple | pd.Index):
+        return [_field(part) for part in value]
+    if isinstance(value, date) and pd.notna(value):
+        return f"{value:%Y-%m-%d}"
+    return value.tolist() if hasattr(value, "tolist") else value

@@ -1,0 +1,189 @@
+"""What `backtest`, `sweep` and `train` return."""
+
+from collections.abc import Mapping
+from dataclasses import dataclass
+from pathlib import Path
+from typing import Any
+
+import pandas as pd
+
+from . import display
+
+_TEXTS = ("agent", "instrument", "name", "tag", "exitReason")
+_VARIANTS_SHOWN = 5
+
+
+@dataclass(frozen=True, repr=False)
+class BacktestResult:
+    """Times are in UTC. The frames have the columns of a run's CSV files, in snake_case."""
+
+    performance: "pd.Series[Any]"
+    equity: pd.DataFrame
+    trades: pd.DataFrame
+    fills: pd.DataFrame
+    plots: pd.DataFrame
+    findings: pd.DataFrame
+    summary: dict[str, Any]
+    """All that `tradeswarm backtest --json` prints."""
+    run: Path
+    """The run's folder, which holds report.html."""
+
+    def __repr__(self) -> str:
+        return display.text(self.performance.to_string(), self.findings, self.run / "report.html")
+
+    def _repr_html_(self) -> str:
+        parts = [display.performance(self.performance), display.curve(self.equity["equity"])]
+        return display.page(self.run.parent.name, parts, self.findings, self.run / "report.html")
+
+
+@dataclass(frozen=True, repr=False)
+class SweepResult:
+    parameters: dict[str, Any]
+    """Those of the best variant, with the fixed ones, as `backtest` takes them."""
+    best: BacktestResult
+    variants: pd.DataFrame
+    """A row for each variant, the best first. The index holds the varied parameters."""
+    folds: pd.DataFrame
+    """A row for each test period of `walk_forward`."""
+    findings: pd.DataFrame
+    summary: dict[str, Any]
+    """All that `tradeswarm sweep --json` prints."""
+    run: Path
+
+    def __repr__(self) -> str:
+        return display.text(self._leaders().to_string(), self.findings, self.run / "report.html")
+
+    def _repr_html_(self) -> str:
+        figures = {
+            "Variants": str(len(self.variants)),
+            "Deflated Sharpe": display.figure(self.summary["deflatedSharpe"], ".1%"),
+            "Chance of overfitting": display.figure(self.summary["overfitting"], ".1%"),
+        }
+        if walk := self.summary["walkForward"]:
+            figures["Sharpe, walked forward"] = display.figure(walk["sharpe"], ".2f")
+        curve = display.curve(self.best.equity["equity"], "Equity of the best variant")
+        parts = [display.figures(figures), display.table(self._leaders()), curve]
+        return display.page(self.run.parent.name, parts, self.findings, self.run / "report.html")
+
+    def _leaders(self) -> pd.DataFrame:
+        return self.variants[["score", "total_return", "sharpe", "max_drawdown", "trades"]].head(_VARIANTS_SHOWN)
+
+
+@dataclass(frozen=True, repr=False)
+class TrainingResult:
+    verdict: str
+    scores: pd.DataFrame
+    """The model and its baselines on the test rows. `low` and `high` bound the score's 95% interval."""
+    features: pd.DataFrame
+    calibration: pd.DataFrame
+    findings: pd.DataFrame
+    unseen_from: pd.Timestamp
+    """The earliest `start` of a backtest on data that the model has not learned."""
+    model: Path
+    """The file for `Model(...)`."""
+    report: Path
+    summary: dict[str, Any]
+    """All that `tradeswarm train --json` prints."""
+
+    def __repr__(self) -> str:
+        return display.text(f"{self.scores.to_string()}\nVerdict: {self.verdict}", self.findings, self.report)
+
+    def _repr_html_(self) -> str:
+        figures = {
+            "Verdict": self.verdict,
+            self.summary["scoreName"]: display.figure(self.scores["score"].iloc[0], ".3f"),
+            "Test rows": f"{self.summary['test']['rows']:,}",
+            "Unseen from": f"{self.unseen_from:%Y-%m-%d %H:%M}",
+        }
+        parts = [display.figures(figures), display.table(self.scores), display.table(self.features)]
+        return display.page(self.model.name, parts, self.findings, self.report)
+
+
+def backtest_result(summary: dict[str, Any]) -> BacktestResult:
+    run = Path(summary["run"])
+    performance = pd.Series(summary["performance"], dtype=object)
+    return BacktestResult(
+        performance=performance.set_axis(_snake(performance.index)),
+        equity=_table(run / "equity.csv").set_index("time"),
+        trades=_table(run / "trades.csv"),
+        fills=_table(run / "fills.csv"),
+        plots=_plots(run / "plots.csv"),
+        findings=_findings(summary),
+        summary=summary,
+        run=run,
+    )
+
+
+def sweep_result(summary: dict[str, Any], fixed: Mapping[str, object]) -> SweepResult:
+    run = Path(summary["run"])
+    variants = _records([{"score": each["score"], **each["performance"]} for each in summary["variants"]])
+    varied = pd.DataFrame([each["parameters"] for each in summary["variants"]])
+    return SweepResult(
+        parameters={**fixed, **summary["best"]["parameters"]},
+        best=backtest_result({**summary["best"], "findings": summary["findings"], "run": str(run / "best")}),
+        variants=variants if varied.empty else variants.set_index([varied[name] for name in varied.columns]),
+        folds=_records([_fold(each) for each in (summary["walkForward"] or {}).get("folds", [])]),
+        findings=_findings(summary),
+        summary=summary,
+        run=run,
+    )
+
+
+def training_result(summary: dict[str, Any]) -> TrainingResult:
+    return TrainingResult(
+        verdict=summary["verdict"],
+        scores=_records([_scores(each) for each in (summary, *summary["baselines"])]).set_index("model"),
+        features=_records(summary["features"]).set_index("name").rename_axis("feature"),
+        calibration=_records(summary["calibration"]),
+        findings=_findings(summary),
+        unseen_from=pd.Timestamp(summary["unseenFrom"]),
+        model=Path(summary["files"]["model"]).absolute(),
+        report=Path(summary["files"]["report"]).absolute(),
+        summary=summary,
+    )
+
+
+def _fold(fold: dict[str, Any]) -> dict[str, object]:
+    start = pd.Timestamp(fold["fromMs"], unit="ms", tz="UTC")
+    end = pd.Timestamp(fold["toMs"], unit="ms", tz="UTC")
+    return {"start": start, "end": end, **{name: value for name, value in fold.items() if not name.endswith("Ms")}}
+
+
+def _scores(judged: dict[str, Any]) -> dict[str, object]:
+    score = judged["score"]
+    others = {name: judged[name] for name in ("model", "directionRight", "squaredError", "skill")}
+    return {"score": score["value"], "low": score["low"], "high": score["high"], **others}
+
+
+def _findings(summary: dict[str, Any]) -> pd.DataFrame:
+    return pd.DataFrame(summary["findings"], columns=["check", "severity", "sentence"])
+
+
+def _records(rows: list[dict[str, Any]]) -> pd.DataFrame:
+    frame = pd.DataFrame(rows)
+    return frame.set_axis(_snake(frame.columns.astype(str)), axis="columns")
+
+
+def _table(path: Path) -> pd.DataFrame:
+    # NA is a symbol too, and 007 a tag.
+    table = pd.read_csv(path, dtype=dict.fromkeys(_TEXTS, str), keep_default_na=False, na_values=[""])
+    for column in table.columns:
+        if column in _TEXTS:
+            # The files put an apostrophe before what a spreadsheet would run as a formula.
+            table[column] = table[column].fillna("").str.replace(r"^'([=+\-@\t\r])", r"\1", regex=True)
+        elif column.lower().endswith("time"):
+            table[column] = pd.to_datetime(table[column], utc=True, format="ISO8601")
+    return table.set_axis(_snake(table.columns), axis="columns")
+
+
+def _plots(path: Path) -> pd.DataFrame:
+    """A column for each name, or for each agent and name if there are several agents."""
+    if not path.exists():
+        return pd.DataFrame(index=pd.DatetimeIndex([], tz="UTC", name="time"))
+    table = _table(path)
+    columns = ["agent", "name"] if table["agent"].nunique() > 1 else ["name"]
+    return table.pivot_table("value", "time", columns, aggfunc="last")
+
+
+def _snake(names: "pd.Index[str]") -> "pd.Index[str]":
+    return names.str.replace(r"([a-z])([A-Z])", r"\1_\2", regex=True).str.lower()

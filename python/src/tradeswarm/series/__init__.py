@@ -1,0 +1,1 @@
+"""Series that a function computes from a frame of candles."""

@@ -1,0 +1,78 @@
+"""Sweeps, training, and what a notebook shows."""
+
+import re
+from dataclasses import replace
+from datetime import timedelta
+from typing import Any
+
+import numpy as np
+import pandas as pd
+import pytest
+from notebook_parts import QUICK, in_cell, walk
+
+from tradeswarm import EngineError, Model, backtest, display, sweep, train
+
+DAYS = walk(400, freq="D")
+TREND = in_cell("""
+    def __init__(self, length=5, share=0.5, note=""):
+        self.mean, self.share = self.indicators.sma(length), share
+    def on_bar(self, bar):
+        self.target({"DATA": self.share * (bar.close > self.mean.value)}, tolerance=0.1)""")
+
+
+def test_the_best_of_a_sweep_is_repeated_by_a_backtest() -> None:
+    notes = ["<img src=x>, too", "7"]
+    vary: Any = {"length": np.array([5, 20]), "note": notes, "share": [0.8]}
+    result = sweep(TREND, DAYS, vary=vary, walk_forward=(200, 100), timeout="10m")
+    assert set(result.variants.index) == {(length, note) for length in (5, 20) for note in notes}
+    assert result.variants["score"].is_monotonic_decreasing
+    assert result.folds["start"].tolist() == [DAYS.index[200], DAYS.index[300]]
+    assert result.parameters["share"] == 0.8
+    pd.testing.assert_frame_equal(result.best.fills, backtest(TREND, DAYS, parameters=result.parameters, **QUICK).fills)
+    assert "&lt;img" in result._repr_html_()
+    assert "<img" not in result._repr_html_()
+
+
+@pytest.mark.parametrize("values", [[], [None, 1], [(1, 2), (3, 4)], [float("nan"), 1]])
+def test_values_that_cannot_be_varied_are_named(values: list[object]) -> None:
+    with pytest.raises((TypeError, ValueError), match=r"vary\.length"):
+        sweep(TREND, DAYS, vary={"length": values})
+
+
+def test_a_class_trains_the_model_that_it_will_use() -> None:
+    body = """
+    features = {"strength": {"indicator": "rsi", "parameters": [14]}}
+    models = {"up": UP}
+    def on_bar(self, bar): self.plot("up", self.models["up"].forecast())"""
+    strategy = in_cell(body, UP=Model("up.json"))
+    result = train(strategy, DAYS, ahead=timedelta(days=1), hold_out=0.4, out="up.json")
+    assert result.features.index.tolist() == ["strength"]
+    assert result.scores["score"]["constant"] == 0.5
+    assert result.verdict in result._repr_html_()
+    assert backtest(strategy, DAYS, start=result.unseen_from, **QUICK).plots["up"].nunique() == pytest.approx(
+        154, abs=3
+    )
+
+
+def test_a_cell_shows_the_result_and_nothing_else(
+    monkeypatch: pytest.MonkeyPatch, capfd: pytest.CaptureFixture[str]
+) -> None:
+    monkeypatch.setenv("FORCE_COLOR", "1")
+    result = backtest(TREND, DAYS, **QUICK)
+    with pytest.raises(EngineError, match="Did you mean --slippage"):
+        backtest(TREND, DAYS, slipage="1bp")
+    assert capfd.readouterr() == ("", "")
+    html = replace(result, findings=result.findings.assign(sentence="<script>"))._repr_html_()
+    assert f"{result.performance['total_return']:+.1%}" in html
+    assert f"{result.equity['equity'].max():,.0f}" in html
+    assert "<script" not in html
+
+
+def test_a_long_curve_stays_small_and_keeps_its_extremes() -> None:
+    equity = pd.Series(100.0, pd.date_range("2024", periods=200_000, freq="s"))
+    assert "nan" not in display.curve(equity) + display.curve(equity[:1])
+    equity.iloc[777] = 50
+    equity.iloc[778] = 150
+    curve = display.curve(equity)
+    assert len(curve) < 20_000
+    assert set(re.findall(r"\.\d,([\d.]+)", curve)) == {"0.0", "85.0", "170.0"}
