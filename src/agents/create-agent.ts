@@ -46,9 +46,7 @@ export function createAgent(
     handlers = factory(setup);
   } catch (error) {
     if (error instanceof AgentStopped) throw error;
-    throw fail(
-      error instanceof Error && !(error instanceof UserError) ? (error.stack ?? error.message) : describe(error),
-    );
+    throw fail(error instanceof Error && !(error instanceof UserError) ? withAgentFrames(error) : describe(error));
   }
   if (!(handlers instanceof Object) || Array.isArray(handlers)) {
     throw fail(`expected an object of handlers, found ${String(handlers)}`);
@@ -87,6 +85,16 @@ function spellingProblem(handlers: object): string | undefined {
     }
   }
   return undefined;
+}
+
+/** Of a stack, only the agent's own lines help its author. */
+function withAgentFrames({ stack, message }: Error): string {
+  const lines = (stack ?? message).split("\n");
+  const ourFolder = import.meta.url.replace(/[^/]*$/, "");
+  const end = lines.findIndex((line) => line.includes("at createAgent "));
+  const kept = lines.slice(0, end < 0 ? undefined : end).filter((line) => !line.includes(ourFolder));
+  const hasFrame = kept.some((line) => /^ +at /.test(line));
+  return (hasFrame ? kept : lines).join("\n").replaceAll(/\?copy=\d+/g, "");
 }
 
 function describe(error: unknown): string {

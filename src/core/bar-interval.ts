@@ -1,3 +1,5 @@
+import { dayNumberOf } from "./iso-time.ts";
+
 export const HOUR_MS = 3_600_000;
 export const DAY_MS = 24 * HOUR_MS;
 export const WEEK_MS = 7 * DAY_MS;
@@ -59,10 +61,6 @@ function monthsAround(timeMs: number, months: number): ReturnType<PeriodOf> {
 }
 
 function startOfMonth(month: number): number {
-  // Years are counted from March, so that a leap day is the last of its year.
-  const year = 1970 + Math.floor((month - 2) / 12);
-  const sinceMarch = month - 2 - 12 * (year - 1970);
-  const leapDays = Math.floor(year / 4) - Math.floor(year / 100) + Math.floor(year / 400);
-  const daysBefore1970 = 719_468;
-  return (365 * year + leapDays + Math.floor((153 * sinceMarch + 2) / 5) - daysBefore1970) * DAY_MS;
+  const years = Math.floor(month / 12);
+  return dayNumberOf(1970 + years, month - 12 * years + 1, 1) * DAY_MS;
 }

@@ -32,9 +32,13 @@ function daysIn(year: number, month: number): number {
 export function unixMsOf(iso: string): number {
   const [year, month, day] = iso.slice(0, 10).split("-").map(Number);
   const [hours, minutes, seconds = 0] = iso.slice(11, -1).split(":").map(Number);
+  return Math.round(1000 * (86_400 * dayNumberOf(year, month, day) + 3600 * hours + 60 * minutes + seconds));
+}
+
+/** Days since 1970-01-01. Months and days count from 1. */
+export function dayNumberOf(year: number, month: number, day: number): number {
   // Years are counted from March, which puts the leap day last.
   const years = month > 2 ? year : year - 1;
   const leapDays = Math.floor(years / 4) - Math.floor(years / 100) + Math.floor(years / 400);
-  const days = 365 * years + leapDays + Math.floor((153 * ((month + 9) % 12) + 2) / 5) + day - 719_469;
-  return Math.round(1000 * (86_400 * days + 3600 * hours + 60 * minutes + seconds));
+  return 365 * years + leapDays + Math.floor((153 * ((month + 9) % 12) + 2) / 5) + day - 719_469;
 }

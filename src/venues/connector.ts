@@ -96,6 +96,8 @@ export interface Exchange {
   symbols?(): Promise<readonly string[]>;
   /** The finished candles that open in a span, oldest first and of all pages, read without a key. */
   candles?(symbol: string, span: CandleSpan): Promise<readonly ExchangeCandle[]>;
+  /** The rates that a perpetual has paid from one time to another, read without a key. Left out for spot markets. */
+  readonly fundingRates?: ((symbol: string, fromMs: number, toMs: number) => Promise<readonly PaidRate[]>) | undefined;
   /** Where only its data can be used: what to tell somebody who wants to trade there. */
   readonly noAccounts?: Error | undefined;
   /** Sends nothing yet. */
@@ -343,4 +345,10 @@ export interface FundingPayment {
   /** In the quote asset; positive if received. */
   readonly amount: string;
   readonly timeMs: number;
+}
+
+/** One funding payment: the share of a position's value that longs paid to shorts. */
+export interface PaidRate {
+  readonly timeMs: number;
+  readonly rate: number;
 }

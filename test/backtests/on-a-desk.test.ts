@@ -298,6 +298,7 @@ test("the step after a backtest takes the descriptions to a made-up market", () 
     isPortfolio: false,
     intervalMs: 60_000,
     lacksInterval: false,
+    watched: [],
     warnings: [],
   };
   expect(simulatedScenario(strategy, flags).scenario).toMatchObject({

@@ -3,7 +3,7 @@ import type { WebSocket } from "ws";
 import type { Levels, Request } from "./loopback-venue.ts";
 import { KEYS, LoopbackVenue, pageOf } from "./loopback-venue.ts";
 import type { Fill, Order } from "./venue-model.ts";
-import { minuteCandles } from "./venue-model.ts";
+import { minuteCandles, paidRates } from "./venue-model.ts";
 
 const WEEK_MS = 7 * 86_400_000;
 const BAD_PARAMETER = { retCode: 10001, retMsg: "Request parameter error" };
@@ -59,7 +59,8 @@ export class BybitVenue extends LoopbackVenue {
       orderFilter = "Order",
     } = params;
     const { startTime = this.nowMs - WEEK_MS, endTime = Number(startTime) + WEEK_MS } = params;
-    if (Number(endTime) - Number(startTime) > WEEK_MS) return BAD_PARAMETER;
+    // The limit of a week is that of an account's lists.
+    if (!path.startsWith("market/") && Number(endTime) - Number(startTime) > WEEK_MS) return BAD_PARAMETER;
     const isInSpan = ({ timeMs }: { timeMs: number }): boolean =>
       timeMs >= Number(startTime) && timeMs <= Number(endTime);
     const isOfKind = ({ isWaiting }: Order): boolean =>
@@ -72,6 +73,14 @@ export class BybitVenue extends LoopbackVenue {
     if (path === "market/time") return ok({});
     if (path === "market/price-limit") return ok(this.band);
     if (path === "market/tickers") return page([{ lastPrice: this.last }]);
+    if (path === "market/funding/history")
+      return page(
+        paidRates(Number(params["startTime"]), Number(params["endTime"]), Number(limit)).map(({ time, rate }) => ({
+          symbol: "BTCUSDT",
+          fundingRate: rate,
+          fundingRateTimestamp: time,
+        })),
+      );
     if (path === "market/kline")
       return ok({ list: minuteCandles(Number(params["start"]), this.nowMs).slice(-Number(limit)) });
     if (path === "market/instruments-info")

@@ -3,7 +3,7 @@ import type { WebSocket } from "ws";
 import type { Fields, Levels, Request } from "./loopback-venue.ts";
 import { KEYS, LoopbackVenue } from "./loopback-venue.ts";
 import type { Fill, Order } from "./venue-model.ts";
-import { minuteCandles } from "./venue-model.ts";
+import { minuteCandles, paidRates } from "./venue-model.ts";
 
 const ok = (...data: object[]): object => ({ code: "0", msg: "", data });
 const failed = (sCode: string, sMsg: string): object => ({
@@ -67,6 +67,12 @@ export class OkxVenue extends LoopbackVenue {
     if (path === "public/instruments")
       return ok({ ...this.#market, ...terms, tickSz: this.grid.tick, state: this.isHalted ? "suspend" : "live" });
     if (path === "public/price-limit") return ok({ ...this.#market, ...this.band, enabled: this.isPerp });
+    if (path === "public/funding-rate-history")
+      return ok(
+        ...paidRates(Number(params["before"]) + 1, Number(params["after"] ?? this.nowMs) - 1, 100).map(
+          ({ time, rate }) => ({ instId: params["instId"], fundingRate: rate, realizedRate: rate, fundingTime: time }),
+        ),
+      );
     if (route.endsWith("candles"))
       return ok(
         ...minuteCandles(Number(params["before"]) + 1, Math.min(this.nowMs, Number(params["after"]) - 1))

@@ -163,3 +163,12 @@ test.each([
   expect(await connector.fills(symbol, { orderId })).toHaveLength(2);
   expect(venue.requests.map(({ route }) => route.split("/").at(-1))).toEqual(reads);
 });
+
+test.each(["bybit-perp", "okx-perp"] as const)("%s gives every funding rate of several pages", async (name) => {
+  const venue = await startVenue(name);
+  const exchange = await openExchange(venue.spec);
+  const everyMs = 8 * 3_600_000;
+  const toMs = venue.nowMs - 10 * everyMs;
+  const paid = await exchange.fundingRates!("BTCUSDT", toMs - 250 * everyMs + 1, toMs);
+  expect(paid.filter(({ timeMs, rate }) => rate === timeMs / everyMs / 1e6)).toHaveLength(250);
+});

@@ -57,3 +57,12 @@ export function minuteCandles(fromMs: number, toMs: number): string[][] {
     rows.push([minute * 60_000, ...[100, 102, 99, 101].map((price) => price + (minute % 60)), 2].map(String));
   return rows;
 }
+
+/** Newest first, as Bybit and OKX page them. The rate counts the payments since 1970, in millionths. */
+export function paidRates(fromMs: number, toMs: number, limit: number) {
+  const everyMs = 8 * 3_600_000;
+  const rows = [];
+  for (let at = Math.floor(toMs / everyMs); at * everyMs >= fromMs && rows.length < limit; at--)
+    rows.push({ time: String(at * everyMs), rate: String(at / 1e6) });
+  return rows;
+}

@@ -198,7 +198,7 @@ function liveScenario(name: string, symbols: string[]): Scenario {
   const fees = { makerBps: 1e4 * FEE_RATE, takerBps: 1e4 * FEE_RATE };
   const market = { date: DATE, start: "00:00", venues: [{ name: "BINANCE", exchange: "binance", fees, instruments }] };
   const file = { path: AGENT_FILE, name, symbols, layers: undefined, parameters: {}, warnings: [] };
-  const strategy = { ...file, isPortfolio: true, intervalMs: BAR_MS, lacksInterval: false };
+  const strategy = { ...file, isPortfolio: true, intervalMs: BAR_MS, lacksInterval: false, watched: [] };
   return buildScenario(strategy, { cash: CASH }, { quote: "USDT", market, desk: { monitor: { notify: ["slack"] } } })
     .scenario;
 }

@@ -15,6 +15,7 @@ import { Workplace } from "../e2e/command-line.ts";
 import { failuresOf } from "../strategies/script.ts";
 import { everyCall } from "./every-call.ts";
 import { everyExit, EXIT_PRICES } from "./every-exit.ts";
+import { everySeries, SERIES_PRICES } from "./every-series.ts";
 
 const place = new Workplace();
 const TWIN = join(import.meta.dirname, "every_call.py");
@@ -197,4 +198,17 @@ test.each([
   [" def on_bar(self, bar): self.set_exits('A', trail=1, remove='trail')", /trail is both set and removed/],
 ])("a mistake is named: %s", (body, message) => {
   expect(() => inBacktest(pythonAgent(strategy("bad", body)).create, PRICES, PATIENT)).toThrow(message);
+});
+
+test("series of functions, lines and a watched market are the same as in TypeScript, on both hosts", () => {
+  const path = join(import.meta.dirname, "every_series.py");
+  const funding = { timeMs: Float64Array.of(0), rate: Float64Array.of(0.25), defects: [] };
+  const [ours, theirs] = [everySeries, pythonAgent(path).create].map((agent) =>
+    inBacktest(agent, SERIES_PRICES, { ...PATIENT, funding }),
+  );
+  expect(ours.fills).toHaveLength(3);
+  expect([theirs.fills, theirs.plots]).toEqual([ours.fills, ours.plots]);
+  expect(outcomeOf(onDesk(path, {}, SERIES_PRICES).rig.runTo())).toEqual(
+    outcomeOf(new CandleDesk(everySeries, SERIES_PRICES).start().runTo()),
+  );
 });

@@ -37,6 +37,18 @@ export default ({ market, indicators }) => {
   } };
 };`;
 
+const CHAINED = `export const bars = { interval: "1d", watch: ["BUSD"] };
+export default ({ market, indicators }) => {
+  const lead = indicators.price({ market: "BUSD" });
+  const macd = indicators.macd(3, 6, 3, { source: indicators.series("ratio", (bar) => bar.close / lead.ago(2)) });
+  const slow = indicators.sma(2, { source: macd.line("signal") });
+  return { onBar(agent) {
+    agent.plot("slow", slow);
+    if (macd.crossedAbove(macd.line("signal"))) agent.buy(market, { value: 100 + agent.history("BUSD", 1)[0].close });
+    else if (macd.previous <= slow.previous && macd.ago(3).histogram < 0) agent.close(market);
+  } };
+};`;
+
 const REMEMBERING = `export const bars = { interval: "1d" };
 export default ({ market }) => ({ onBar(agent) {
   const held = agent.holding(market);
@@ -54,6 +66,7 @@ test.each([
   ["dip", example("dip").replace('"1h"', '"1d"')],
   ["rotation", example("rotation").replace("look = 90, top = 3", "look = 5, top = 1")],
   ["awkward", AWKWARD],
+  ["chained", CHAINED],
 ])("%s has the same fills in the sandbox as in a backtest", async (name, code) => {
   const strategy = join(folder, `${name}.ts`);
   writeFileSync(strategy, code);

@@ -121,9 +121,9 @@ export class BarAgent implements AgentLayer, BarListener {
 
   /** Asks for bars. It comes after `onStart`, where features are declared. */
   protected follow(sinceMs: number | undefined): void {
-    const { markets, watched, intervalMs, pastBars } = this.universe;
+    const { markets, watched, readsFunding, intervalMs, pastBars } = this.universe;
     const count = this.#past.plan(Math.max(pastBars, this.#features.pastBars));
-    this.agent.host.port.follow({ markets, watched, intervalMs, count, sinceMs }, this);
+    this.agent.host.port.follow({ markets, watched, readsFunding, intervalMs, count, sinceMs }, this);
   }
 
   protected onClose(bars: readonly Bar[], latestMs: number): void {

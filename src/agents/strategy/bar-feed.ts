@@ -2,13 +2,10 @@ import { DAY_MS, intervalText, periodInUtc } from "../../core/bar-interval.ts";
 import type { Bar } from "../bar.ts";
 import type { Market } from "../market.ts";
 import { BarGatherer } from "./bar-series.ts";
-import type { CandleAnswer, CandleQuestion } from "./candle-service.ts";
-import { CANDLES_A_PAGE } from "./candle-service.ts";
+import { type CandleAnswer, type CandleQuestion, CANDLES_A_PAGE, barsOfAnswer } from "./candle-service.ts";
 import { priceOf, qtyOf } from "./plain-numbers.ts";
-import type { BarListener, BarRequest } from "./strategy-port.ts";
-import { PAST_BARS_MAX } from "./strategy-port.ts";
-import { ALWAYS_OPEN, nextCloseMs, partMsOf, startOfPast } from "./bar-calendar.ts";
-import type { BarCalendar } from "./bar-calendar.ts";
+import { type BarListener, type BarRequest, PAST_BARS_MAX } from "./strategy-port.ts";
+import { ALWAYS_OPEN, nextCloseMs, partMsOf, startOfPast, type BarCalendar } from "./bar-calendar.ts";
 
 /** After its first candle, a close waits for the others for a third of the interval, and at most this long. */
 export const GRACE_MS_MAX = 30_000;
@@ -16,6 +13,8 @@ export const GRACE_MS_MAX = 30_000;
 const SETTLING_MS_MAX = 1_000;
 const LOOK_MS = 50;
 const RETRY_MS = 2_000;
+/** A strategy may have a position to leave, so it does not wait for ever for the past of a market that it only reads. */
+const WATCHED_TRIES = 15;
 
 export interface BarFeedHost {
   /** In UTC. */
@@ -61,6 +60,7 @@ export class BarFeed {
   readonly #host: BarFeedHost;
   readonly #intervalMs: number;
   readonly #calendars: ReadonlyMap<Market, BarCalendar>;
+  readonly #apart: ReadonlyMap<Market, BarCalendar>;
   readonly #sources = new Map<Market, Source>();
   readonly #followers = new Map<number, Follower>();
   /** The sources that the present close waits for. */
@@ -68,8 +68,17 @@ export class BarFeed {
   #bars: Bar[] = [];
   #closeMs: number;
 
-  /** @param calendars of all its markets, unless they always trade and have the days of UTC */
-  constructor(host: BarFeedHost, intervalMs: number, calendars: ReadonlyMap<Market, BarCalendar> = new Map()) {
+  /**
+   * @param calendars of all its traded markets, unless all markets always trade and have the days of UTC
+   * @param apart those of the watched markets then, whose hours neither make a close nor hold one back
+   */
+  constructor(
+    host: BarFeedHost,
+    intervalMs: number,
+    calendars: ReadonlyMap<Market, BarCalendar> = new Map(),
+    apart: ReadonlyMap<Market, BarCalendar> = new Map(),
+  ) {
+    this.#apart = apart;
     this.#calendars = calendars;
     this.#host = host;
     this.#intervalMs = intervalMs;
@@ -84,7 +93,8 @@ export class BarFeed {
 
   /** @param agent a later life replaces an earlier one */
   follow(agent: number, request: BarRequest, listener: BarListener): void {
-    const { markets, count, sinceMs = Infinity } = request;
+    const { watched = [], count, sinceMs = Infinity } = request;
+    const markets = [...request.markets, ...watched];
     const [host, closeMs] = [this.#host, this.#closeMs];
     const follower: Follower = { markets: new Set(markets), listener, past: [] };
     this.#followers.set(agent, follower);
@@ -120,7 +130,11 @@ export class BarFeed {
       for (const source of sources)
         this.#load(
           source,
-          { fromMs: startOfPast(source.calendar, wanted), toMs: endOf(source.market) },
+          {
+            fromMs: startOfPast(source.calendar, wanted),
+            toMs: endOf(source.market),
+            tries: watched.includes(source.market) ? WATCHED_TRIES : Infinity,
+          },
           past,
           onLoaded,
         );
@@ -161,7 +175,7 @@ export class BarFeed {
   }
 
   #sourceOf(market: Market): Source {
-    const calendar = this.#calendars.get(market) ?? ALWAYS_OPEN;
+    const calendar = this.#calendars.get(market) ?? this.#apart.get(market) ?? ALWAYS_OPEN;
     // The last candle is asked for once more, in case it is missing from the past.
     const untilMs = calendar.periodOf(this.#closeMs - 1, this.#intervalMs).startMs;
     const source = this.#sources.get(market) ?? { market, calendar, untilMs, isAsking: false };
@@ -194,6 +208,7 @@ export class BarFeed {
       const { startMs, endMs } = source.calendar.periodOf(closeMs - 1, this.#intervalMs);
       if (source.trades !== undefined) source.trades.closeBy(closeMs);
       else if (this.#host.isSuspended?.(source.market) === true) this.#awaited.delete(source);
+      else if (this.#apart.has(source.market) && this.#isBehind(source)) this.#awaited.add(source);
       else if (endMs === closeMs && source.calendar.openFrom(startMs) < closeMs) this.#awaited.add(source);
       else this.#awaited.delete(source);
     }
@@ -213,6 +228,12 @@ export class BarFeed {
     });
   }
 
+  #isBehind({ market, calendar, untilMs }: Source): boolean {
+    return this.#apart.has(market)
+      ? nextCloseMs(calendar, untilMs, this.#intervalMs) <= this.#closeMs
+      : untilMs < this.#closeMs;
+  }
+
   #nameLate(): void {
     for (const { market } of this.#awaited) this.#host.notice(`a bar of ${market.symbol} was late or missing`);
   }
@@ -225,7 +246,7 @@ export class BarFeed {
       source.isAsking = false;
       this.#bars.push(...(bars ?? []));
       if (bars !== undefined) source.untilMs = toMs < closeMs ? toMs : (bars.at(-1)?.closeMs ?? source.untilMs);
-      if (source.untilMs >= this.#closeMs || source.trades !== undefined) this.#onCame(source);
+      if (!this.#isBehind(source) || source.trades !== undefined) this.#onCame(source);
       else if (closeMs < this.#closeMs) this.#poll(source, this.#settlingMs);
       else
         this.#host.at(this.#host.nowMs() + pauseMs, () => {
@@ -234,12 +255,19 @@ export class BarFeed {
     });
   }
 
-  #load(source: Source, span: Pick<CandleQuestion, "fromMs" | "toMs">, into: Bar[], onLoaded: () => void): void {
+  #load(
+    source: Source,
+    span: Readonly<Record<"fromMs" | "toMs" | "tries", number>>,
+    into: Bar[],
+    onLoaded: () => void,
+  ): void {
     this.#ask(source, span, (bars, toMs) => {
       into.push(...(bars ?? []));
-      if (bars === undefined && this.#host.isSuspended?.(source.market) === true) onLoaded();
+      if (bars === undefined && (span.tries <= 1 || this.#host.isSuspended?.(source.market) === true)) onLoaded();
       else if (bars === undefined)
-        this.#host.at(this.#host.nowMs() + RETRY_MS, () => this.#load(source, span, into, onLoaded));
+        this.#host.at(this.#host.nowMs() + RETRY_MS, () =>
+          this.#load(source, { ...span, tries: span.tries - 1 }, into, onLoaded),
+        );
       else if (toMs < span.toMs && source.trades === undefined)
         this.#load(source, { ...span, fromMs: toMs }, into, onLoaded);
       else onLoaded();
@@ -270,16 +298,9 @@ export class BarFeed {
         this.#useTrades(source);
         return onPage([], toMs);
       }
-      const bars = answer.rows.map(([openMs, open, high, low, close, volume]) => ({
-        market,
-        openMs,
-        closeMs: openMs + intervalMs,
-        open,
-        high,
-        low,
-        close,
-        volume,
-      }));
+      if (answer.fundingProblem !== undefined)
+        this.#host.notice(`bars of ${symbol} came without a funding rate: ${answer.fundingProblem}`);
+      const bars = barsOfAnswer(answer, market, intervalMs);
       if (!isGathered) return onPage(bars, toMs);
       const days: Bar[] = [];
       const gatherer = new BarGatherer(this.#intervalMs, (day) => days.push(day), fromMs, periodOf);

@@ -1,3 +1,6 @@
+import type { Bar } from "../bar.ts";
+import type { Market } from "../market.ts";
+
 /** The service by which a desk's process reads an exchange's candles. Its answers are recorded like all others. */
 export const CANDLE_SERVICE = "tradeswarm.candles";
 
@@ -23,6 +26,21 @@ export type CandleAnswer =
         close: number,
         volume: number,
       ])[];
+      /** For a perpetual, by row: the last rate paid before its close. */
+      readonly fundingRates?: readonly (number | null)[];
+      readonly fundingProblem?: string;
     }
   /** Why the exchange will never have them. */
   | { readonly unsupported: string };
+
+export function barsOfAnswer(
+  { rows, fundingRates }: Extract<CandleAnswer, { rows: unknown }>,
+  market: Market,
+  intervalMs: number,
+): Bar[] {
+  return rows.map(([openMs, open, high, low, close, volume], at) => {
+    const bar = { market, openMs, closeMs: openMs + intervalMs, open, high, low, close, volume };
+    const fundingRate = fundingRates?.[at] ?? undefined;
+    return fundingRate === undefined ? bar : Object.assign(bar, { fundingRate });
+  });
+}

@@ -22,3 +22,15 @@ export function withFundingRate(bar: Bar, paid: PaidRates | undefined): Bar {
   const fundingRate = paid && ratePaidBefore(paid, bar.closeMs);
   return fundingRate === undefined ? bar : { ...bar, fundingRate };
 }
+
+/** From a feed that announces the next payment. The last announcement before its time is what is paid. */
+export class AnnouncedRates implements PaidRates {
+  readonly timeMs: number[] = [];
+  readonly rate: number[] = [];
+
+  announce(dueMs: number, rate: number): void {
+    const timeMs = Math.round(dueMs / 1_000) * 1_000;
+    if (timeMs > (this.timeMs.at(-1) ?? -Infinity)) this.timeMs.push(timeMs);
+    if (timeMs === this.timeMs.at(-1)) this.rate[this.timeMs.length - 1] = rate;
+  }
+}

@@ -76,6 +76,8 @@ export interface BarRequest {
   readonly markets: readonly Market[];
   /** Markets that are only read. Their bars come with the others, and their absence must not stop those. */
   readonly watched?: readonly Market[];
+  /** Whether it has declared `indicators.fundingRate`. */
+  readonly readsFunding?: boolean;
   readonly intervalMs: number;
   /** How many past bars of each market are wanted. */
   readonly count: number;

@@ -20,8 +20,10 @@ import { type Placement, SeriesGraph } from "./indicators/series-graph.ts";
 import { WarmUp } from "./warm-up.ts";
 
 const HISTORY_BARS = 500;
-/** Of the longest interval, so many bars are loaded beyond the warm-up. */
+/** Of an indicator's longer interval, so many bars are preloaded. */
 const LONGER_BARS_PRELOADED = 10;
+/** Longer intervals raise the default no further, since a desk waits for these bars at each start. */
+const PRELOADED_BARS_MAX = 5_000;
 
 export interface UniverseOptions {
   readonly markets: readonly Market[];
@@ -59,6 +61,7 @@ export class Universe {
   /** Whether the bars that are being added are of that kind. */
   isPreloading = false;
   readonly traitsOf: (market: Market) => SeriesTraits;
+  readonly readsFunding: boolean;
   readonly graph: SeriesGraph;
   readonly warmUp: WarmUp;
   readonly #size: number;
@@ -84,6 +87,7 @@ export class Universe {
     this.intervalMs = intervalMs;
     this.traitsOf = traitsOf ?? (() => ({ periodOf: periodInUtc, isAdjusted: false }));
     this.warmUp = new WarmUp(intervalMs);
+    this.readsFunding = indicators.some(({ place }) => place === "indicators.fundingRate");
     this.#columns = indicators.filter((indicator) => indicator instanceof ColumnIndicator);
     this.#size = Math.max(history, warmUp + 1);
 
@@ -99,9 +103,10 @@ export class Universe {
     const lengthsMs = [...this.#byInterval.keys()];
     // Months differ in length.
     const spareMs = lengthsMs.some((lengthMs) => lengthMs !== intervalMs && lengthMs % MONTH_MS === 0) ? MONTH_MS : 0;
-    const ofLongest = Math.ceil((LONGER_BARS_PRELOADED * Math.max(...lengthsMs)) / intervalMs);
+    const longerBars = intervals.length > 0 ? history : LONGER_BARS_PRELOADED;
+    const ofLongest = Math.ceil((longerBars * Math.max(...lengthsMs)) / intervalMs);
     this.pastBars = Math.max(warmUp, Math.ceil((this.graph.spanMs + spareMs) / intervalMs)) + learningBars;
-    this.preloadedBars = settings.preload ?? Math.max(history, ofLongest);
+    this.preloadedBars = settings.preload ?? Math.max(history, Math.min(ofLongest, PRELOADED_BARS_MAX));
   }
 
   /** Joins its columns to their data. @throws {TypeError} if one has none */

@@ -3,14 +3,11 @@ import { join } from "node:path";
 import { barSettingsOf } from "../../agents/strategy/declared-agent.ts";
 import { ExitCode } from "../../core/errors.ts";
 import { withConsole } from "../../lab/backtest/agent-console.ts";
-import { loadInputs } from "../../lab/backtest/backtest-inputs.ts";
-import type { BacktestInputs, BacktestSources } from "../../lab/backtest/backtest-inputs.ts";
+import { loadInputs, type BacktestInputs, type BacktestSources } from "../../lab/backtest/backtest-inputs.ts";
 import { codeFiles } from "../../lab/backtest/backtest-manifest.ts";
 import { backtestSummary, storeBacktest } from "../../lab/backtest/backtest-output.ts";
-import { runChecked } from "../../lab/backtest/checked-backtest.ts";
-import type { CheckedBacktest, Checks } from "../../lab/backtest/checked-backtest.ts";
-import { instrumentRows } from "../../lab/backtest/instruments/describe-instruments.ts";
-import type { InstrumentSummary } from "../../lab/backtest/instruments/describe-instruments.ts";
+import { runChecked, type CheckedBacktest, type Checks } from "../../lab/backtest/checked-backtest.ts";
+import { instrumentRows, type InstrumentSummary } from "../../lab/backtest/instruments/describe-instruments.ts";
 import { layersText } from "../../lab/backtest/layers/compare-layers.ts";
 import type { BacktestSettings } from "../../lab/backtest/settings.ts";
 import { DAY_MS, timeText } from "../../lab/data/bar-time.ts";
@@ -25,14 +22,12 @@ import { stepAfterBacktest } from "../shell/next-step.ts";
 import { ProgressBar } from "../shell/progress.ts";
 import { commandLine } from "../shell/shell-word.ts";
 import { createTerminal } from "../shell/terminal.ts";
-import { requestOfFlags } from "./backtest-options.ts";
-import type { BacktestFlags } from "./backtest-options.ts";
-import { hasMarketModel, marketModelOf } from "./market-options.ts";
-import type { MarketFlags } from "./market-options.ts";
+import { requestOfFlags, type BacktestFlags } from "./backtest-options.ts";
+import { hasMarketModel, marketModelOf, type MarketFlags } from "./market-options.ts";
 import { openFleet } from "./open-fleet.ts";
 import { outsideTestsOf, type PythonFlags } from "./python-flags.ts";
-import { parameterDoubts } from "./parameter-doubts.ts";
 import { ownNotes } from "../../lab/backtest/extra-data.ts";
+import { parameterDoubts, readsFundingRate } from "./parameter-doubts.ts";
 
 const INSTRUMENT_ROWS_MAX = 6;
 
@@ -163,7 +158,14 @@ export function periodWarnings({ bars, others }: BacktestInputs, { reading }: Ba
   ];
 }
 
-function warningsOf({ warnings }: BacktestInputs, code: readonly ManifestFile[], settings: BacktestSettings): string[] {
+function warningsOf(
+  { warnings, funding }: BacktestInputs,
+  code: readonly ManifestFile[],
+  settings: BacktestSettings,
+): string[] {
   const source = code.map(({ path }) => boundedFile(path, BytesMax.text).toString()).join("\n");
-  return [...parameterDoubts(settings.parameters, source, code[0].name), ...warnings];
+  const doubts = parameterDoubts(settings.parameters, source, code[0].name);
+  if (funding === undefined && readsFundingRate(source))
+    doubts.push(`${code[0].name} reads the funding rate, and there is none without --funding`);
+  return [...doubts, ...warnings];
 }

@@ -14,3 +14,10 @@ export function parameterDoubts(parameters: Readonly<Record<string, unknown>>, s
     return expected === undefined ? [] : `--set ${name}: expected ${expected}, found the text "${value}"`;
   });
 }
+
+/** Where there is no funding, a bar's rate is undefined, and a rule that compares it never fires. */
+export function readsFundingRate(source: string): boolean {
+  return /(?:\.|[{,]\s*)(?:fundingRate|funding_rate)\b/.test(
+    source.replaceAll(/\/\*[^]*?\*\/|^\s*(?:\/\/|#).*$/gm, ""),
+  );
+}

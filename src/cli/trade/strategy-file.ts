@@ -15,11 +15,12 @@ import { parseScenario } from "../../world/scenario/parse.ts";
 import { instrumentOf } from "../../world/scenario/practice-market.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { pairs } from "../backtest/backtest-options.ts";
-import { parameterDoubts } from "../backtest/parameter-doubts.ts";
+import { parameterDoubts, readsFundingRate } from "../backtest/parameter-doubts.ts";
 import { symbolAt } from "./named-exchange.ts";
 import type { StrategyFlags } from "./strategy-options.ts";
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
 import { deskNameOf } from "./desk-name.ts";
+import { type BarSettings, watchedSymbols } from "../../agents/strategy/bar-settings.ts";
 
 /** A strategy's file, with what it and the command line say about its markets. */
 export interface StrategyFile {
@@ -27,6 +28,8 @@ export interface StrategyFile {
   /** The file's, as far as a scenario can have it. */
   readonly name: string;
   readonly symbols: readonly string[];
+  /** Those of `bars.watch`, which are listed and not traded. */
+  readonly watched: readonly string[];
   /** Of `--instruments` and `--instrument`, if either is given. */
   readonly layers: readonly InstrumentDescriptions[] | undefined;
   readonly parameters: Record<string, unknown>;
@@ -58,14 +61,19 @@ export async function openStrategyFile(
   const [path, name, parameters] = [resolve(file), strategyNameOf(file), pairs("--set", flags.set ?? [])];
   const create = await loadFreshAgent(path);
   const settings = barSettingsOf(create);
-  const named = namedSymbols(file, settings?.symbols, flags);
-  const symbols = named ?? listed;
+  const watched = watchedSymbols(settings);
+  const named = namedSymbols(file, settings, flags);
+  const symbols = named ?? listed.filter((symbol) => !watched.includes(symbol));
+  if (symbols.length === 0)
+    throw new UserError(`${file} only watches ${watched.join(", ")}: add --symbol for a market that it is to trade`);
   const barInterval = flags.interval && `${flags.interval}ms`;
   const trial = scenarioOfFields({
     version: 1,
     name,
     duration: "1h",
-    venues: [{ name: "TRIAL", instruments: symbols.map((symbol) => instrumentOf(symbol)) }],
+    venues: [
+      { name: "TRIAL", instruments: [...new Set([...symbols, ...watched])].map((symbol) => instrumentOf(symbol)) },
+    ],
     desks: [{ name: deskNameOf(`${name} on trial`) }],
     agents: [{ name, file, desk: deskNameOf(`${name} on trial`), barInterval, parameters }],
   });
@@ -85,18 +93,22 @@ export async function openStrategyFile(
   const doubts = parameterDoubts(parameters, source, file);
   if (doubts.length > 0) throw new UserError(doubts.join("\n"));
   const lacksInterval = isOnBars && intervalMs === undefined;
+  const warnings = lacksInterval
+    ? [`${file} names no interval, so it gets bars of 1m: give that of its backtest with --interval`]
+    : [];
+  if (readsFundingRate(source) && !/-(?:usdm|perp)$/.test(flags.exchange ?? ""))
+    warnings.push(`${file} reads the funding rate, which only perpetuals pay, as at --exchange local-usdm`);
   return {
     path,
     name,
     symbols: named ?? symbols.slice(0, isPortfolio ? undefined : 1),
+    watched,
     layers: layersOf(flags),
     parameters,
     isPortfolio,
     intervalMs: isOnBars ? (intervalMs ?? 60_000) : undefined,
     lacksInterval,
-    warnings: lacksInterval
-      ? [`${file} names no interval, so it gets bars of 1m: give that of its backtest with --interval`]
-      : [],
+    warnings,
   };
 }
 
@@ -123,17 +135,16 @@ function layersOf({ instruments: file, instrument = [] }: StrategyFlags): Instru
 }
 
 /** @returns undefined if a made-up market may choose them */
-function namedSymbols(
-  file: string,
-  declared: readonly string[] | undefined,
-  flags: StrategyFlags,
-): string[] | undefined {
+function namedSymbols(file: string, settings: BarSettings | undefined, flags: StrategyFlags): string[] | undefined {
   const { symbol, exchange = "local" } = flags;
   // In a made-up market, BRK-B must keep the name by which it is described.
   const isAsTyped =
     flags.exchange === undefined && (flags.market ?? flags.instruments ?? flags.instrument) !== undefined;
   const nameOf = (typed: string): string => (isAsTyped ? typed.trim() : symbolAt(exchange, typed));
-  const given = symbol && [...new Set(symbol.flatMap((each) => each.split(",")).map((each) => nameOf(each)))];
+  const declared = settings?.symbols;
+  const watched = new Set(watchedSymbols(settings).map((each) => nameOf(each)));
+  const typed = symbol?.flatMap((each) => each.split(",")).map((each) => nameOf(each));
+  const given = typed && [...new Set(typed)].filter((each) => !watched.has(each));
   if (Array.isArray(declared) && declared.length > 0) {
     const own = [...new Set(declared.map(String))];
     if (

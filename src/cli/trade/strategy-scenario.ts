@@ -48,7 +48,7 @@ export async function scenarioAtExchange(
       folder: existing?.folder,
     }),
   );
-  const instruments = strategy.symbols.map((symbol) => ({ symbol }));
+  const instruments = [...strategy.symbols, ...strategy.watched].map((symbol) => ({ symbol }));
   // Kraken allows a read every three seconds, and a comparison takes several for each instrument.
   const reconcileEvery = exchange === "kraken" ? `${instruments.length}m` : undefined;
   return buildScenario(strategy, flags, {
@@ -79,7 +79,13 @@ export function simulatedScenario(strategy: StrategyFile, flags: StrategyFlags, 
     throw new UserError(`--cash: expected at most ${SIMULATED_CASH_MAX} in this small market, found ${flags.cash}`);
   const stepMs = Math.ceil(Math.min(intervalMs / 20, 120_000));
   // An order at a close meets the old quotes, even from Python, which takes a nanosecond for each call.
-  const market = practiceMarket({ venues: ["SIM"], symbols, stepMs, offset: "10us", layers });
+  const market = practiceMarket({
+    venues: ["SIM"],
+    symbols: [...symbols, ...strategy.watched],
+    stepMs,
+    offset: "10us",
+    layers,
+  });
   const venues = market.venues.map((venue) => ({ ...venue, fees: { makerBps: 10, takerBps: 10, ...feesOf(flags) } }));
   const instruments = symbols.map((symbol) => practiceInstrument(symbol, layers));
   const credit = instruments.map(({ base, referencePrice }) => [base, Math.ceil(1e7 / referencePrice)] as const);
@@ -192,6 +198,7 @@ export function buildScenario(
     yaml: yamlOf(fields),
     lines: [
       `${name} trades ${symbols.join(", ")}${intervalMs === undefined ? "" : ` on bars of ${intervalText(intervalMs)}`}`,
+      ...(strategy.watched.length === 0 ? [] : [`  watches  ${strategy.watched.join(", ")}`]),
       ...(Object.keys(parameters).length === 0
         ? []
         : [

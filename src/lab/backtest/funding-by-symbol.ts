@@ -1,8 +1,8 @@
 import { basename } from "node:path";
 import { UserError } from "../../core/errors.ts";
-import type { BarOptions, Funding } from "../data/bars.ts";
-import { openFunding } from "../data/bars.ts";
+import { type BarOptions, type Funding, openFunding } from "../data/bars.ts";
 import { dataFiles } from "../data/read-files.ts";
+import type { Bar } from "../../agents/bar.ts";
 
 /** Reads the funding rates of a backtest. Of several instruments, each has the files named after it. @throws {UserError} */
 export async function openFundingOf(path: string, symbols: readonly string[], options: BarOptions): Promise<Funding> {
@@ -25,6 +25,24 @@ export async function openFundingOf(path: string, symbols: readonly string[], op
     throw new UserError(
       `--funding: expected files named after the instruments, such as ${symbols[0]}.csv, found ${path}`,
     );
+  return joinedFunding(all);
+}
+
+/** Rates from which each of these bars gets the one that it has. */
+export function fundingOfBars(series: readonly (readonly Bar[])[]): Funding | undefined {
+  const all = series
+    .map((bars) => bars.filter(({ fundingRate }) => fundingRate !== undefined))
+    .filter((bars) => bars.length > 0)
+    .map((bars) => ({
+      symbol: bars[0].market.symbol,
+      timeMs: Float64Array.from(bars, ({ closeMs }) => closeMs - 1),
+      rate: Float64Array.from(bars, ({ fundingRate = NaN }) => fundingRate),
+      defects: [],
+    }));
+  return all.length === 0 ? undefined : joinedFunding(all);
+}
+
+function joinedFunding(all: readonly (Funding & { readonly symbol: string })[]): Funding {
   let to = 0;
   return {
     timeMs: Float64Array.from(all.flatMap(({ timeMs }) => Array.from(timeMs))),

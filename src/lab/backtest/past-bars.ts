@@ -2,8 +2,7 @@ import type { Bar } from "../../agents/bar.ts";
 import type { Market } from "../../agents/market.ts";
 import { adjusted } from "../../agents/strategy/adjustment.ts";
 import { BarGatherer } from "../../agents/strategy/bar-series.ts";
-import { adjustmentOf } from "./instruments/market-terms.ts";
-import type { MarketTerms } from "./instruments/market-terms.ts";
+import { adjustmentOf, type MarketTerms } from "./instruments/market-terms.ts";
 
 interface Wanted {
   readonly intervalMs: number;
@@ -25,7 +24,12 @@ export function pastBars(
   const gatherer = intervalMs === bars.intervalMs ? undefined : new BarGatherer(intervalMs, keep, -Infinity, periodOf);
   for (const { openMs, open, high, low, close, volume } of bars.allChunks?.() ?? bars.chunks()) {
     if (openMs[0] >= startMs) break;
-    for (let row = 0; row < openMs.length && openMs[row] < startMs; row++) {
+    let end = openMs.length;
+    while (openMs[end - 1] >= startMs) end--;
+    // Where each row is a bar by itself, only a chunk's last ones can be among the wanted.
+    const first = gatherer === undefined && actions.length === 0 ? Math.max(0, end - count - 1) : 0;
+    if (first > 0) past = [];
+    for (let row = first; row < end; row++) {
       for (; applied < actions.length && actions[applied].timeMs <= openMs[row]; applied++) {
         const adjustment = adjustmentOf(actions[applied], lastClose);
         past = past.map((bar) => adjusted(bar, adjustment));

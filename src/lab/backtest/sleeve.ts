@@ -108,10 +108,11 @@ function openSleeve(stage: Stage, { name, handlers, markets }: BacktestAgent, ma
     daysPerYear: calendar.periodsPerYear < 365 ? 360 : 365,
   };
   const books: BacktestBooks = new BacktestBooks({ agent: name, instrument, account, recorder, ...carry });
-  const showsFunding = settings.legacySeries !== true;
+  const shown = settings.legacySeries === true ? undefined : (options.shownFunding ?? options.funding);
+  const paid = fundingOf(shown, symbol);
   const features = new BarFeatures(delayBars, {
     hasBook: book !== undefined,
-    fundingAt: showsFunding && funding ? (nowNs) => ratePaidBefore(funding, originMs + nowNs / 1e6) : undefined,
+    fundingAt: paid && ((nowNs) => ratePaidBefore(paid, originMs + nowNs / 1e6)),
     notice: (text) => void notices.set(text, 1),
   });
   const lane = new Lane(desk, terms, features);
@@ -138,7 +139,7 @@ function openSleeve(stage: Stage, { name, handlers, markets }: BacktestAgent, ma
     plots,
     notices,
     readable: stage.readable,
-    funding: showsFunding ? options.funding : undefined,
+    funding: shown,
   };
   const parts = { bars, book, desk, books, calendar, originMs, startMs, volumeShare, handlers, hosting };
   const plan = planOf(settings.marketModel ?? DEFAULT_MODEL, parts);

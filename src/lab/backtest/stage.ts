@@ -62,6 +62,10 @@ export interface BacktestOptions extends GivenSettings {
   readonly onMendedRules?: ((rules: readonly string[]) => void) | undefined;
   readonly name?: string | undefined;
   readonly funding?: Funding | undefined;
+  /** Rates that the agent sees in place of those, and that are not charged. */
+  readonly shownFunding?: Funding | undefined;
+  /** Symbols that are only read, besides those of `bars.watch`. */
+  readonly untraded?: readonly string[] | undefined;
   /** Runs only the bars that open in this period. The market and the agent's clock stay those of all bars. */
   readonly fromMs?: number | undefined;
   readonly toMs?: number | undefined;
@@ -109,7 +113,10 @@ export function stageOf(options: BacktestOptions): Stage {
   const all = [bars, ...(options.others ?? [])].map((each) =>
     termsOf(each, { ...settings, ...options.grids?.get(each.symbol) }),
   );
-  const traded = tradedOf(all, declared);
+  const traded = tradedOf(
+    all.filter((terms) => options.untraded?.includes(terms.bars.symbol) !== true),
+    declared,
+  );
   const series = traded.map((terms) => terms.bars);
   const starts = series.map((each) => new BarCursor(each, fromMs));
   const { startMs = Math.min(...starts.map(({ openMs }) => openMs)) } = options;

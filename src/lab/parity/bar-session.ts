@@ -13,11 +13,11 @@ import { agentNameOf } from "../../world/scenario/groups.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
 import { runBacktest } from "../backtest/run-backtest.ts";
 import type { Bars } from "../data/bar-types.ts";
-import { barOrderOf, compareOnBars } from "./compare-on-bars.ts";
-import type { BarComparison, BarOrder, SessionFacts } from "./compare-on-bars.ts";
+import { barOrderOf, compareOnBars, type BarComparison, type BarOrder, type SessionFacts } from "./compare-on-bars.ts";
 import { venueTermsOf } from "./venue-terms.ts";
 import type { OpenColumn } from "../../agents/strategy/own-column.ts";
 import { SessionColumns } from "./session-columns.ts";
+import { fundingOfBars } from "../backtest/funding-by-symbol.ts";
 
 export type CandleBacktest = { readonly agents: readonly string[] } & (BarComparison | { readonly skipped: string });
 
@@ -25,6 +25,8 @@ export type CandleBacktest = { readonly agents: readonly string[] } & (BarCompar
 interface Watched extends SessionFacts {
   readonly spec: Scenario["agents"][number];
   readonly venue: Scenario["venues"][number];
+  /** The symbols that it trades. It may have the candles of others too. */
+  readonly traded: readonly string[];
   /** By symbol and opening. */
   readonly candles: Map<string, Map<number, Bar>>;
   /** A strategy's order that is placed again after a restart is no new decision. */
@@ -69,6 +71,7 @@ export class BarSession {
           ...seen,
           coldMs: [],
           wasWarm: false,
+          traded: markets.map(({ symbol }) => symbol),
           spec,
           venue,
           intervalMs,
@@ -91,7 +94,10 @@ export class BarSession {
         const strategy = members[agent]?.strategy;
         if (!isFresh) watched.passedMs = closeMs;
         if (!isFresh || (strategy instanceof RunningStrategy && closeMs === watched.passedMs)) return;
-        if (strategy instanceof RunningStrategy && bars.some((bar) => bar.closeMs === closeMs))
+        if (
+          strategy instanceof RunningStrategy &&
+          bars.some((bar) => bar.closeMs === closeMs && watched.traded.includes(bar.market.symbol))
+        )
           watched.given = { closeMs, strategy };
         closingNs = desk.acting.nowNs;
         watched.cash ??= members[agent]?.equity;
@@ -159,9 +165,9 @@ export class BarSession {
     const taken = new Set<string>();
     const groups = Map.groupBy(
       [...this.#agents].filter(([name]) => loaders.has(name)),
-      ([name, { spec, intervalMs, candles }]) => {
+      ([name, { spec, intervalMs, candles, traded }]) => {
         const key = JSON.stringify([spec.file, spec.parameters, spec.capital, intervalMs]);
-        const [before, symbols] = [taken.size, [...candles.keys()]];
+        const [before, symbols] = [taken.size, traded.filter((symbol) => candles.has(symbol))];
         return symbols.length === 1 && taken.add(key + symbols[0]).size > before ? key : name;
       },
     );
@@ -202,9 +208,14 @@ function noteWarmth(watched: Watched): void {
 
 function backtest(group: readonly Watched[], agent: AgentFactory, openColumn: OpenColumn): BarComparison {
   const [{ spec, venue, intervalMs, cash, closes }] = group;
-  const series = group.flatMap(({ candles }) =>
-    Array.from(candles.values(), (bars) => [...bars.values()].sort((a, b) => a.openMs - b.openMs)),
+  const bySymbol = Map.groupBy(
+    group.flatMap(({ candles }) => [...candles]),
+    ([symbol]) => symbol,
   );
+  const series = Array.from(bySymbol.values(), (ofAgents) => {
+    const byOpening = new Map(ofAgents.flatMap(([, bars]) => [...bars]));
+    return [...byOpening.values()].sort((a, b) => a.openMs - b.openMs);
+  });
   if (cash === undefined || closes.size === 0 || series.length === 0) throw new UserError("it received no bar");
   if (group.some(({ beganFlat }) => !beganFlat))
     throw new UserError("the tapes begin with a position or a state, and a backtest begins without");
@@ -223,6 +234,9 @@ function backtest(group: readonly Watched[], agent: AgentFactory, openColumn: Op
     parameters: spec.parameters,
     leverage: spec.leverage,
     ...venueTermsOf(venue),
+    legacySeries: (spec as Partial<typeof spec>).legacySeries ?? true,
+    untraded: [...markets.keys()].filter((symbol) => !group.some(({ traded }) => traded.includes(symbol))),
+    shownFunding: fundingOfBars(series),
     volumeShare: 0,
     grids: new Map(Array.from(markets, ([symbol, market]) => [symbol, gridOf(market)])),
     fromMs: [...closes.keys()][0] - intervalMs,

@@ -1,5 +1,4 @@
-import type { Problem } from "../../core/errors.ts";
-import { UserError } from "../../core/errors.ts";
+import { type Problem, UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
 import type { InstrumentSpec } from "../../model/instrument.ts";
 import { withoutSecrets } from "../../store/keys/secrets.ts";
@@ -16,6 +15,7 @@ export interface ExchangeAccess {
   readonly spec: ExchangeSpec;
   readonly feed: LiveSource;
   readonly candles?: Exchange["candles"] | undefined;
+  readonly fundingRates?: Exchange["fundingRates"];
   readonly connect: () => Connector;
   /** An error's message, without keys. Nothing from an exchange is shown in any other way. */
   readonly explain: (error: unknown) => string;
@@ -41,6 +41,7 @@ export async function accessExchange(spec: ExchangeSpec): Promise<ExchangeAccess
     spec,
     feed: exchange.feed,
     candles: exchange.candles?.bind(exchange),
+    fundingRates: exchange.fundingRates,
     connect: () =>
       paper === undefined
         ? exchange.connector(keys)

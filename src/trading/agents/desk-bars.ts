@@ -1,9 +1,7 @@
 import type { Bar } from "../../agents/bar.ts";
 import type { Market } from "../../agents/market.ts";
-import type { BarFeedHost } from "../../agents/strategy/bar-feed.ts";
-import { BarFeed } from "../../agents/strategy/bar-feed.ts";
-import type { CandleAnswer, CandleQuestion } from "../../agents/strategy/candle-service.ts";
-import { CANDLE_SERVICE } from "../../agents/strategy/candle-service.ts";
+import { type BarFeedHost, BarFeed } from "../../agents/strategy/bar-feed.ts";
+import { type CandleAnswer, type CandleQuestion, CANDLE_SERVICE } from "../../agents/strategy/candle-service.ts";
 import { simulatedPast } from "../../agents/strategy/simulated-past.ts";
 import { type BarRequest, PAST_BARS_MAX } from "../../agents/strategy/strategy-port.ts";
 import { RandomStream } from "../../core/random.ts";
@@ -18,6 +16,7 @@ import { ALWAYS_OPEN, startOfPast } from "../../agents/strategy/bar-calendar.ts"
 import type { BarCalendar } from "../../agents/strategy/bar-calendar.ts";
 import { DAY_MS, periodInUtc } from "../../core/bar-interval.ts";
 import type { SeriesWindow } from "../../desk/model/entries/own-data-entry.ts";
+import { AnnouncedRates, withFundingRate } from "../../agents/strategy/paid-rates.ts";
 
 /** A wide universe must not open a connection for each symbol at once. */
 const QUESTIONS_MAX = 16;
@@ -32,6 +31,7 @@ export class DeskBars implements BarFeedHost, DeskObserver {
   /** By interval, and by markets where these have hours. */
   readonly #feeds = new Map<string, BarFeed>();
   readonly #queued: (() => void)[] = [];
+  readonly #funding = new Map<Market, AnnouncedRates>();
   #asking = 0;
 
   constructor(desk: DeskAgentsDependencies, questions: DeskQuestions) {
@@ -42,12 +42,17 @@ export class DeskBars implements BarFeedHost, DeskObserver {
     this.ask = bars?.source === "candles" ? (question, onAnswer) => this.#ask(question, onAnswer) : undefined;
   }
 
-  feedOf({ intervalMs, markets }: Pick<BarRequest, "intervalMs" | "markets">): BarFeed {
+  feedOf({ intervalMs, markets, watched = [] }: Pick<BarRequest, "intervalMs" | "markets" | "watched">): BarFeed {
     if (this.#feeds.size === 0) this.#desk.observers.add(this);
     const calendars = new Map(markets.map((market) => [market, this.#calendarOf(market, intervalMs)]));
-    if ([...calendars.values()].every((calendar) => calendar === ALWAYS_OPEN)) calendars.clear();
-    const key = [intervalMs, ...Array.from(calendars.keys(), ({ venue, symbol }) => `${venue} ${symbol}`)].join();
-    const feed = this.#feeds.get(key) ?? new BarFeed(this, intervalMs, calendars);
+    const apart = new Map(watched.map((market) => [market, this.#calendarOf(market, intervalMs)]));
+    if ([...calendars.values(), ...apart.values()].every((calendar) => calendar === ALWAYS_OPEN)) {
+      calendars.clear();
+      apart.clear();
+    }
+    const names = [calendars, apart].map((all) => Array.from(all.keys(), ({ venue, symbol }) => `${venue} ${symbol}`));
+    const key = JSON.stringify([intervalMs, names]);
+    const feed = this.#feeds.get(key) ?? new BarFeed(this, intervalMs, calendars, apart);
     this.#feeds.set(key, feed);
     return feed;
   }
@@ -64,7 +69,26 @@ export class DeskBars implements BarFeedHost, DeskObserver {
     return { fromMs, nowMs, gridMs: calendars.every(({ periodOf }) => periodOf === periodInUtc) ? DAY_MS : 60_000 };
   }
 
+  /** Gives bars that are gathered from trades their funding rates. An exchange's candles bring theirs. */
+  fundingFor({ markets, watched = [], readsFunding }: BarRequest): (bars: readonly Bar[]) => readonly Bar[] {
+    const { options, feed } = this.#desk;
+    if (readsFunding !== true || this.ask !== undefined) return (bars) => bars;
+    if (options.bars?.source === "simulation") {
+      this.notice("a simulated market pays no funding, so its rate is 0");
+      return (bars) => bars.map((bar) => ({ ...bar, fundingRate: 0 }));
+    }
+    for (const market of [...markets, ...watched]) {
+      if (!this.#funding.has(market)) this.#funding.set(market, new AnnouncedRates());
+      feed.follow(options.markets.indexOf(market), "ticker");
+    }
+    return (bars) => bars.map((bar) => withFundingRate(bar, this.#funding.get(bar.market)));
+  }
+
   onMarketEvent(event: MarketEvent): void {
+    if (event.kind === "fundingRate")
+      this.#funding
+        .get(this.#desk.options.markets[event.market])
+        ?.announce(this.originMs + event.nextNs / NS_PER_MILLISECOND, event.rate);
     if (event.kind !== "trade") return;
     const market = this.#desk.options.markets[event.market];
     for (const feed of this.#feeds.values()) feed.onTrade(market, event.priceTicks, event.qtyLots);

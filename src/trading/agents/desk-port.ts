@@ -19,8 +19,7 @@ import { midHalfTicks } from "../../desk/model/reference.ts";
 import { SHUTDOWN, endsPurchases } from "../../desk/monitor/kill-switch.ts";
 import { reachMillionths } from "../../desk/risk/exit-price.ts";
 import { lastMidTicks, leastLotsAt, sellsOwnCoinsOnly } from "../../desk/risk/risk-desk.ts";
-import { Side } from "../../model/side.ts";
-import type { SideName } from "../../model/side.ts";
+import { Side, type SideName } from "../../model/side.ts";
 import type { DeskAgentsDependencies } from "./agents-dependencies.ts";
 import type { DeskAccount } from "./desk-account.ts";
 import type { DeskBars } from "./desk-bars.ts";
@@ -141,9 +140,9 @@ export class DeskPort implements StrategyPort, StrategyStore {
     this.#parts.account.age(market, ageMs);
   }
 
-  prepare(universe: Pick<BarRequest, "markets" | "intervalMs">): void {
+  prepare(universe: Pick<BarRequest, "markets" | "watched" | "intervalMs">): void {
     this.#parts.witness()?.onStart(this.#agent, universe);
-    this.#parts.bars.feedOf(universe).watch(universe.markets);
+    this.#parts.bars.feedOf(universe).watch([...universe.markets, ...(universe.watched ?? [])]);
   }
 
   readonly openColumn: OpenColumn = (request) => this.#parts.ownData.open(this.#made.name, request);
@@ -168,14 +167,17 @@ export class DeskPort implements StrategyPort, StrategyStore {
     // On a desk, `onBar` has always implied this subscription.
     if (this.#made.onBars === "plain" && this.#made.handlers.onTrade !== undefined)
       desk.feed.subscribe(this.#agent, request.markets[0], { depth: "trades" });
+    const withRates = bars.fundingFor(request);
     bars.feedOf(request).follow(this.#agent, request, {
-      onPast: (past) =>
+      onPast: (given) =>
         run(() => {
+          const past = { ...given, bars: withRates(given.bars) };
           witness()?.onBars(this.#agent, past, past.isMadeUp !== true && past.closeMs > (request.sinceMs ?? Infinity));
           listener.onPast(past);
         }),
-      onBars: (closed, closeMs) =>
+      onBars: (given, closeMs) =>
         run(() => {
+          const closed = withRates(given);
           witness()?.onBars(this.#agent, { bars: closed, closeMs }, account.isOpen && !this.isEnding);
           // Without the account, no bar is fit for a decision.
           listener.onBars(closed, account.isOpen && !this.isEnding ? closeMs : Infinity);

@@ -1,8 +1,8 @@
 import type { Exchange as Client, MarketInterface } from "ccxt";
 import { UserError } from "../../core/errors.ts";
-import type { CandleSpan, ExchangeCandle } from "../connector.ts";
+import type { CandleSpan, ExchangeCandle, PaidRate } from "../connector.ts";
 import { finishedCandles, type CandleRow } from "../candle-pages.ts";
-import { DAY_MS } from "./pages.ts";
+import { DAY_MS, allInPeriods } from "./pages.ts";
 import type { Dialect } from "./dialect.ts";
 
 /** Where ccxt knows no page size. Those that it knows may be too large, so no more than this is relied on. */
@@ -47,6 +47,24 @@ export async function readCandles(
     nowMs: client.milliseconds(),
     read,
   });
+}
+
+/** See `Exchange.fundingRates`. */
+export async function readFundingRates(
+  client: Client,
+  market: MarketInterface,
+  fromMs: number,
+  toMs: number,
+): Promise<PaidRate[]> {
+  const rows = await allInPeriods([[fromMs, toMs]], PAGE_ROWS, async ([sinceMs, untilMs = toMs]) => {
+    // ccxt does not translate `until` for OKX.
+    const end = client.id.includes("okx") ? { after: untilMs + 1 } : { until: untilMs };
+    const page = await client.fetchFundingRateHistory(market.symbol, sinceMs, PAGE_ROWS, end);
+    return page.map(({ timestamp, fundingRate }) => ({ id: String(timestamp), timestamp, fundingRate }));
+  });
+  return rows
+    .map(({ timestamp, fundingRate }) => ({ timeMs: Number(timestamp), rate: Number(fundingRate) }))
+    .filter(({ timeMs, rate }) => Number.isFinite(timeMs + rate));
 }
 
 /** ccxt drops the exchange's word on whether a candle is finished. This makes it a seventh column. */

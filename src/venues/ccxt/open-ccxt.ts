@@ -2,12 +2,11 @@ import type { Exchange as CcxtClient } from "ccxt";
 import { UserError } from "../../core/errors.ts";
 import { nearest } from "../../core/suggestion.ts";
 import { withOptionalPackages } from "../../store/optional-package.ts";
-import type { Exchange, ExchangeSpec } from "../connector.ts";
+import { type Exchange, type ExchangeSpec, USUAL_EXCHANGES } from "../connector.ts";
 import { Account } from "./account.ts";
-import { readCandles } from "./candles.ts";
+import { readCandles, readFundingRates } from "./candles.ts";
 import { CcxtConnector } from "./ccxt-connector.ts";
-import type { ClientClass } from "./ccxt-venue.ts";
-import { CcxtVenue } from "./ccxt-venue.ts";
+import { type ClientClass, CcxtVenue } from "./ccxt-venue.ts";
 import type { Dialect } from "./dialect.ts";
 import { BinanceAccount, binanceDialect } from "./dialects/binance.ts";
 import { BYBIT, BybitAccount } from "./dialects/bybit.ts";
@@ -16,7 +15,6 @@ import { KRAKEN, KrakenAccount } from "./dialects/kraken.ts";
 import { OKX, OkxAccount } from "./dialects/okx.ts";
 import { ccxtFeed } from "./feed.ts";
 import { CCXT_RELEASE, filtersOf, TICK_SIZE } from "./listing.ts";
-import { USUAL_EXCHANGES } from "../connector.ts";
 import { paperOnlyError, UNSUPPORTED } from "./support.ts";
 
 /** Regional entities, such as `okxus` and `bybiteu`, share their parent's protocol. */
@@ -88,6 +86,11 @@ export async function openCcxt(spec: ExchangeSpec): Promise<Exchange & { readonl
         return client.precisionMode === TICK_SIZE ? listed : listed.map((each) => ({ ...each, tick: "0", lot: "0" }));
       }),
     candles: (symbol, span) => read((client) => readCandles(client, venue.marketOf(client, symbol), span)),
+    fundingRates:
+      kind === "spot" || offline.has["fetchFundingRateHistory"] !== true
+        ? undefined
+        : (symbol, fromMs, toMs) =>
+            read((client) => readFundingRates(client, venue.marketOf(client, symbol), fromMs, toMs)),
     noAccounts,
     connector: (keys) => {
       if (noAccounts !== undefined) throw noAccounts;

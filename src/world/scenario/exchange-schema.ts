@@ -12,7 +12,9 @@ const PRODUCT = {
   madeUpPast: z
     .boolean()
     .optional()
-    .describe("Whether candles from before its first trade are a random walk; there are none if left out"),
+    .describe(
+      "Whether candles from before its first trade are a random walk, with funding of 0.01%; there are none if left out",
+    ),
   balances: z.record(ticker, decimalFromZero).describe("What a new account holds, by asset"),
 };
 

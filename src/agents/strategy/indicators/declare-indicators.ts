@@ -12,8 +12,7 @@ import {
 } from "../../guard/shape.ts";
 import type { Market } from "../../market.ts";
 import type { AgentSetup } from "../../port.ts";
-import type { DeclaredIndicator } from "./declared-indicator.ts";
-import { type Declaration } from "./declared-indicator.ts";
+import type { DeclaredIndicator, Declaration } from "./declared-indicator.ts";
 import { INDICATORS, type IndicatorKind } from "./indicator-table.ts";
 import { BAR_SOURCES, type BarSource, ignoresPrice, priceInput, seriesInput } from "./sources.ts";
 import { ColumnIndicator, SampledSeries } from "./sampled-series.ts";
@@ -69,20 +68,10 @@ interface Surroundings extends Pick<AgentSetup, "market" | "markets"> {
 /** `setup.indicators`. It adds to a list, which is frozen once the agent has been made. */
 export function indicatorsInto(declared: DeclaredIndicator[], setup: Surroundings): Indicators {
   const declarer = new Declarer(declared, setup);
-  const calls = [...Object.keys(INDICATORS), "series", "column", "fundingRate"].map((name) => {
-    const call = (...given: unknown[]): SeriesView => {
-      try {
-        return declarer.declare(name as keyof Indicators, given).view;
-      } catch (error) {
-        // Of the stack, only the strategy's own line helps.
-        if (!(error instanceof TypeError)) throw error;
-        Error.captureStackTrace(error, call);
-        error.stack = `${error.message}${/\n +at .*/.exec(error.stack ?? "")?.[0] ?? ""}`;
-        throw error;
-      }
-    };
-    return [name, call];
-  });
+  const calls = [...Object.keys(INDICATORS), "series", "column", "fundingRate"].map((name) => [
+    name,
+    (...given: unknown[]) => declarer.declare(name as keyof Indicators, given).view,
+  ]);
   return Object.fromEntries(calls) as Indicators;
 }
 

@@ -3,15 +3,18 @@ import { refuse } from "../../../venues/broker/api-error.ts";
 import type { BrokerMarket } from "../../../venues/broker/broker-market.ts";
 import { OPEN_ORDERS_MAX } from "../../../venues/broker/client-order.ts";
 import { Params } from "../../../venues/broker/params.ts";
-import type { Contract } from "../../../venues/broker/usdm/contract.ts";
-import { FUNDING_RATE_MAX, INTEREST_RATE, LIQUIDATION_FEE } from "../../../venues/broker/usdm/contract.ts";
+import {
+  type Contract,
+  FUNDING_RATE_MAX,
+  INTEREST_RATE,
+  LIQUIDATION_FEE,
+} from "../../../venues/broker/usdm/contract.ts";
 import { openLotsOf } from "../../../venues/broker/usdm/positioning.ts";
 import type { UsdmBroker } from "../../../venues/broker/usdm/usdm-broker.ts";
 import { PRICE_BOUND, TIMES_IN_FORCE, USDM_TYPES } from "../../../venues/broker/usdm/usdm-checks.ts";
 import { DAY_MS, depthOf, tickerOf, touchOf, updateId } from "../market-views.ts";
 import { aggTrades, gridFilters, klines, serverTime, trades } from "./market-reads.ts";
-import type { PublicCall, Route } from "./route.ts";
-import { byLimit, bySymbol, open, PAGE, page, perMarket, statusOf } from "./route.ts";
+import { type PublicCall, type Route, byLimit, bySymbol, open, PAGE, page, perMarket, statusOf } from "./route.ts";
 
 type Call = PublicCall<UsdmBroker>;
 
@@ -116,9 +119,11 @@ function premiumIndex({ symbol, listed }: BrokerMarket, { broker, now }: Call): 
 }
 
 function fundingRates({ broker, params }: Call): object {
-  const rows = broker
-    .marketsOf(params)
-    .flatMap(({ symbol, listed }) => broker.contracts[listed.index].fundings.map((row) => ({ ...row, symbol })));
+  const rows = broker.marketsOf(params).flatMap(({ symbol, listed }) => {
+    const contract = broker.contracts[listed.index];
+    const past = broker.terms.madeUpPast === true ? contract.madeUpFundings() : [];
+    return [...past, ...contract.fundings].map(({ id, time, rate, mark }) => ({ id, time, rate, mark, symbol }));
+  });
   rows.sort((one, other) => one.time - other.time);
   return page(rows, params, "fromId", params.has("startTime") || params.has("endTime") ? 100 : 200).map(
     ({ symbol, time, rate, mark }) => ({

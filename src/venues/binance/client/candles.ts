@@ -1,9 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { UserError } from "../../../core/errors.ts";
-import type { CandleSpan, ExchangeCandle } from "../../connector.ts";
+import { type CandleSpan, type ExchangeCandle, ConnectorError, type PaidRate } from "../../connector.ts";
 import { finishedCandles, type CandleRow } from "../../candle-pages.ts";
-import { ConnectorError } from "../../connector.ts";
 import { amountField } from "./answers.ts";
 import type { BinanceMarket } from "./listings.ts";
 import type { BinanceRest } from "./rest.ts";
@@ -27,9 +26,11 @@ const SECONDS = {
 /** The largest pages that weigh 2. */
 const ROWS = { spot: 1_000, usdm: 499 } as const;
 const WAITS_MAX = 3;
+const FUNDING_ROWS = 1_000;
 
 const amount = amountField.transform(Number);
 const rows = z.array(z.tuple([z.number(), amount, amount, amount, amount, amount], z.unknown()));
+const fundingRows = z.array(z.object({ fundingTime: z.number(), fundingRate: z.coerce.number() }));
 
 /** See `Exchange.candles`. It waits for room in the rate limit. */
 export async function readCandles(
@@ -57,6 +58,28 @@ export async function readCandles(
   };
   // Binance skips the time in which it has no rows.
   return finishedCandles(span, { rowMs: seconds * 1_000, rowsCovered: Infinity, nowMs: rest.budget.nowMs, read });
+}
+
+/** See `Exchange.fundingRates`. */
+export async function readFundingRates(
+  rest: BinanceRest,
+  symbol: string,
+  fromMs: number,
+  endTime: number,
+): Promise<PaidRate[]> {
+  const paid: PaidRate[] = [];
+  let startTime = Math.max(0, fromMs);
+  while (startTime <= endTime) {
+    const query = { symbol, startTime, endTime, limit: FUNDING_ROWS };
+    const page = await patiently(() =>
+      rest.send({ path: "fundingRate", query, weight: 1, kind: "history", security: "none" }, fundingRows),
+    );
+    for (const { fundingTime, fundingRate } of page) paid.push({ timeMs: fundingTime, rate: fundingRate });
+    const lastMs = page.at(-1)?.fundingTime ?? -Infinity;
+    if (page.length < FUNDING_ROWS || lastMs < startTime) break;
+    startTime = lastMs + 1;
+  }
+  return paid;
 }
 
 async function patiently<Answer>(ask: () => Promise<Answer>): Promise<Answer> {

@@ -1,7 +1,7 @@
 import { z } from "zod";
 import type { Exchange, ExchangeSpec } from "../../connector.ts";
 import { binanceFeed } from "../feeds.ts";
-import { readCandles } from "./candles.ts";
+import { readCandles, readFundingRates } from "./candles.ts";
 import { readListings } from "./listings.ts";
 import { RequestBudget } from "./request-budget.ts";
 import { BinanceRest } from "./rest.ts";
@@ -55,6 +55,8 @@ export function openBinance({ exchange, testnet = false, address, instruments, m
     },
     // Our own exchange has candles of a second for contracts too.
     candles: (symbol, span) => readCandles(keyless, isLocal({ exchange }) ? "spot" : market, symbol, span),
+    fundingRates:
+      market === "spot" ? undefined : (symbol, fromMs, toMs) => readFundingRates(keyless, symbol, fromMs, toMs),
     connector: (keys) =>
       new (market === "spot" ? SpotConnector : UsdmConnector)({
         rest: new BinanceRest({ api, keys, budget, maySend }),

@@ -1,5 +1,4 @@
-import type { Amount } from "../amount.ts";
-import { amountOf, larger, ONE, over, smaller } from "../amount.ts";
+import { type Amount, amountOf, larger, ONE, over, smaller } from "../amount.ts";
 import type { BrokerMarket } from "../broker-market.ts";
 import { remember } from "../history.ts";
 import { Candles } from "../tape.ts";
@@ -11,6 +10,7 @@ export const FUNDING_RATE_MAX = amountOf("0.003");
 export const LIQUIDATION_FEE = amountOf("0.0125");
 const INTEREST_CLAMP = amountOf("0.0005");
 const BASIS_SECONDS = 30n;
+const MADE_UP_FUNDINGS = 3_000;
 
 /** Leverage brackets by notional. `deduction` keeps the maintenance margin continuous. */
 export const BRACKETS = (
@@ -84,6 +84,16 @@ export class Contract {
     if (this.future) return 0n;
     const premium = this.#premiums / (this.#samples || 1n);
     return clamp(premium + clamp(INTEREST_RATE - premium, INTEREST_CLAMP), FUNDING_RATE_MAX);
+  }
+
+  /** Payments at the interest rate, for the time before the exchange began. Oldest first. */
+  madeUpFundings(): Contract["fundings"] {
+    const firstDue = this.fundings.at(0)?.time ?? this.nextFundingTime;
+    if (this.future || firstDue === 0) return [];
+    return Array.from({ length: MADE_UP_FUNDINGS }, (_, at) => {
+      const time = firstDue - (MADE_UP_FUNDINGS - at) * this.fundingIntervalMs;
+      return { id: time, time, rate: INTEREST_RATE, mark: this.mark };
+    });
   }
 
   /** Called once a second. @returns the funding rate if a payment is due */
