@@ -96,11 +96,14 @@ test("in a folder without filters, a flatten closes the rest, and only the desk'
   await end(again);
 });
 
-test("a symbol that is listed again gets its prices and its stop back", async () => {
+test.each([
+  ["after some bars", /BTCUSDT trades again(?:.*?BTCUSDT is held){3}/s],
+  ["at once", /BTCUSDT trades again/],
+])("a symbol that is listed again has its stop back when the desk ends %s", async (_, seen) => {
   const started = await holding(LIVE, "onBar");
   exchange.inject("delisting symbol=BTCUSDT");
   await started.finds(TRADES_ON);
   exchange.inject("reopening symbol=BTCUSDT");
-  await started.finds(/BTCUSDT trades again(?:.*?BTCUSDT is held){3}/s);
+  await started.finds(seen);
   expect(await end(started)).toMatch(/BTCUSDT at BINANCE.* rests at the exchange/);
 });

@@ -183,11 +183,17 @@ export class RestingStops {
     const resting = this.#currentStops(holder);
     const spare = new Set(resting.filter(({ isUnwanted }) => !isUnwanted));
     const guarded = this.#guardedOf(holder);
+    const isSuspended = this.#desk.rules[market]?.haltedAs !== undefined;
+    if (isSuspended) {
+      // The suspension explains its end, so the stop is due as soon as the market trades, and a shutdown waits for it.
+      guarded.refusal = undefined;
+      guarded.pausedUntilNs = -Infinity;
+    }
     // A stop that is not current may still hold its lots.
     const isChanging = resting.length < path.execution.orders.stopsOf(agent, market).length;
     const mayPlace =
       !isChanging &&
-      this.#desk.rules[market]?.haltedAs === undefined &&
+      !isSuspended &&
       arePositionsKnown[listing.markets[market].venue] &&
       nowNs >= guarded.pausedUntilNs &&
       !this.#isHeldBack(holder);
