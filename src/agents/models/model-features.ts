@@ -14,8 +14,8 @@ import {
 } from "../guard/shape.ts";
 import type { Market } from "../market.ts";
 import type { IndicatorOptions, Indicators } from "../strategy/indicators/declare-indicators.ts";
-import { INDICATORS } from "../strategy/indicators/indicator-table.ts";
-import type { ColumnOptions, IndicatorName } from "../strategy/indicators/series-types.ts";
+import { INDICATORS, type IndicatorName } from "../strategy/indicators/indicator-table.ts";
+import type { ColumnOptions } from "../strategy/indicators/series-types.ts";
 import { LONGER_INTERVAL } from "../strategy/bar-settings.ts";
 
 const FEATURES_MAX = 200;

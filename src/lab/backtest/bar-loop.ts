@@ -1,6 +1,5 @@
 import type { Bar } from "../../agents/bar.ts";
-import { adjusted } from "../../agents/strategy/adjustment.ts";
-import type { Adjustment } from "../../agents/strategy/adjustment.ts";
+import { adjusted, type Adjustment } from "../../agents/strategy/adjustment.ts";
 import { DAY_MS, HOUR_MS } from "../../core/bar-interval.ts";
 import { stepsPerUnit } from "../../core/decimal.ts";
 import type { Calendar } from "../../runs/performance/calendar.ts";
@@ -10,6 +9,7 @@ import type { BacktestBooks } from "./backtest-books.ts";
 import type { BarDesk } from "./bar-desk.ts";
 import type { BarHost } from "./bar-host.ts";
 import type { Lane } from "./bar-port.ts";
+import { closeOfRow } from "./bar-cursor.ts";
 
 /** A pause of this length ends a session; in a shorter one there was only no trade. */
 const BREAK_MS = HOUR_MS;
@@ -224,9 +224,4 @@ export class BarLoop {
     this.nowMs = nowMs;
     this.#parts.desk.nowNs = (nowMs - this.#parts.originMs) * 1e6;
   }
-}
-
-/** Months, and days on which the clocks change, can be shorter than the usual interval. */
-export function closeOfRow({ openMs }: BarChunk, row: number, intervalMs: number): number {
-  return Math.min(openMs[row] + intervalMs, row + 1 < openMs.length ? openMs[row + 1] : Infinity);
 }

@@ -1,7 +1,7 @@
-import type { BarChunk, Bars } from "../data/bar-types.ts";
-import { closeOfRow } from "./bar-loop.ts";
+import type { Bars } from "../data/bar-types.ts";
 import type { BarLoop } from "./bar-loop.ts";
 import type { Asking, BarMail } from "./bar-mail.ts";
+import { BarCursor } from "./bar-cursor.ts";
 
 export interface Playback {
   readonly mail: BarMail;
@@ -9,40 +9,6 @@ export interface Playback {
   readonly fromMs: number;
   readonly toMs: number;
   readonly onProgress: ((share: number, timeMs: number) => void) | undefined;
-}
-
-/** A place in a series of bars. */
-export class BarCursor {
-  chunk!: BarChunk;
-  row = -1;
-  /** Infinity at the end. */
-  openMs = -Infinity;
-  closeMs = -Infinity;
-  readonly intervalMs: number;
-  readonly #chunks: Iterator<BarChunk>;
-  #rows = 0;
-
-  constructor(bars: Bars, fromMs: number) {
-    this.intervalMs = bars.intervalMs;
-    this.#chunks = bars.chunks()[Symbol.iterator]();
-    this.next();
-    while (this.openMs < fromMs) {
-      if (this.chunk.openMs[this.#rows - 1] < fromMs) this.row = this.#rows;
-      this.next();
-    }
-  }
-
-  next(): void {
-    for (this.row++; this.row >= this.#rows; this.row = 0) {
-      const next = this.#chunks.next();
-      this.openMs = this.closeMs = Infinity;
-      if (next.done === true) return;
-      this.chunk = next.value;
-      this.#rows = this.chunk.openMs.length;
-    }
-    this.openMs = this.chunk.openMs[this.row];
-    this.closeMs = closeOfRow(this.chunk, this.row, this.intervalMs);
-  }
 }
 
 /** Plays the rows of one instrument. */

@@ -1,26 +1,21 @@
 import type { AgentAccount } from "../../agents/agent-account.ts";
 import { UserError } from "../../core/errors.ts";
-import { Outside } from "../../kernel/outside.ts";
-import type { Services } from "../../kernel/outside.ts";
+import { Outside, type Services } from "../../kernel/outside.ts";
 import type { TrackRecord } from "../../runs/performance/track-record.ts";
-import { answerer, askService } from "./answers.ts";
-import type { RecordedAnswer } from "./answers.ts";
+import { answerer, askService, type RecordedAnswer } from "./answers.ts";
 import type { BarDesk } from "./bar-desk.ts";
 import type { Asking } from "./bar-mail.ts";
-import { describeBacktest } from "./describe-backtest.ts";
-import type { BacktestCounts } from "./describe-backtest.ts";
-import { summaryOf } from "./instruments/describe-instruments.ts";
-import type { InstrumentSummary } from "./instruments/describe-instruments.ts";
+import { describeBacktest, type BacktestCounts } from "./describe-backtest.ts";
+import { summaryOf, type InstrumentSummary } from "./instruments/describe-instruments.ts";
 import { DEFAULT_MODEL, layerAssumptions, planOf } from "./layers/market-layers.ts";
 import { mendedRules } from "./mended-rules.ts";
-import { BarCursor, play } from "./play.ts";
+import { play } from "./play.ts";
 import { Portfolio } from "./portfolio/portfolio.ts";
-import { openSleeves } from "./sleeve.ts";
-import type { Sleeve } from "./sleeve.ts";
-import { stageOf } from "./stage.ts";
-import type { BacktestOptions as StageOptions, Stage } from "./stage.ts";
+import { openSleeves, type Sleeve } from "./sleeve.ts";
+import { stageOf, type BacktestOptions as StageOptions, type Stage } from "./stage.ts";
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
 import type { OpenColumn } from "../../agents/strategy/own-column.ts";
+import { BarCursor } from "./bar-cursor.ts";
 
 export interface BacktestOptions extends StageOptions {
   /** In place of the columns that came with the bars. */

@@ -17,10 +17,10 @@ import type { MarketTerms } from "./instruments/market-terms.ts";
 import type { Rate } from "./instruments/rates.ts";
 import { DEFAULT_MODEL, planOf } from "./layers/market-layers.ts";
 import { openMarket, type OpenMarket } from "./layers/open-market.ts";
-import { BarCursor } from "./play.ts";
 import type { Stage } from "./stage.ts";
 import { BarFeatures } from "./bar-features.ts";
 import { ratePaidBefore } from "../../agents/strategy/paid-rates.ts";
+import { BarCursor } from "./bar-cursor.ts";
 
 /** One instrument of a backtest, with its agent. */
 export interface Sleeve extends OpenMarket {

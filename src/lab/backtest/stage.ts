@@ -28,13 +28,14 @@ import { dayNamed } from "./instruments/market-days.ts";
 import { termsOf, type MarketTerms } from "./instruments/market-terms.ts";
 import { accountCurrencyOf, Rates } from "./instruments/rates.ts";
 import type { RecordedBook } from "./layers/recorded-book.ts";
-import { BarCursor, type Playback } from "./play.ts";
+import type { Playback } from "./play.ts";
 import { Benchmark, BENCHMARK_START } from "./portfolio/benchmark.ts";
 import { settingsOf, type BacktestSettings, type GivenSettings } from "./settings.ts";
 import { checkModelData } from "./model-findings.ts";
 import { DEFAULT_MODEL, planOf } from "./layers/market-layers.ts";
 import { checkWatchedRows } from "./watched-bars.ts";
 import type { OpenColumn } from "../../agents/strategy/own-column.ts";
+import { BarCursor } from "./bar-cursor.ts";
 
 export interface BacktestOptions extends GivenSettings {
   readonly agent: AgentFactory<never>;

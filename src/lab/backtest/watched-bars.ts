@@ -1,6 +1,5 @@
 import { type Adjustment, adjusted } from "../../agents/strategy/adjustment.ts";
 import type { Bar } from "../../agents/bar.ts";
-import { BarCursor } from "./play.ts";
 import { BarGatherer } from "../../agents/strategy/bar-series.ts";
 import type { BarListener } from "../../agents/strategy/strategy-port.ts";
 import type { Bars } from "../data/bar-types.ts";
@@ -8,6 +7,7 @@ import { DAY_MS, MONTH_MS, barLengthText, intervalText } from "../../core/bar-in
 import type { Market } from "../../agents/market.ts";
 import { type MarketTerms, adjustmentOf } from "./instruments/market-terms.ts";
 import { UserError } from "../../core/errors.ts";
+import { BarCursor } from "./bar-cursor.ts";
 
 /** @throws {UserError} if a watched market's rows cannot make the strategy's bars */
 export function checkWatchedRows({ symbol, intervalMs }: Bars, barMs: number): void {

@@ -4,7 +4,6 @@ import { readSettings, stepCount } from "../../agents/tasks/task-settings.ts";
 import type { Settings } from "../../agents/tasks/tasks.ts";
 import { intervalText, startOfBar } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
-import { BarCursor } from "../backtest/play.ts";
 import type { Bars } from "../data/bar-types.ts";
 import { type LabOptions, prepare } from "../program/options.ts";
 import { CandleCourse } from "./candle-course.ts";
@@ -13,6 +12,7 @@ import { HoldOut, holdOutShare } from "./hold-out.ts";
 import { numericExtraNames } from "../data/own/market-columns.ts";
 import { ownNotes } from "../backtest/extra-data.ts";
 import { ObservedSeries } from "./observed-series.ts";
+import { BarCursor } from "../backtest/bar-cursor.ts";
 
 /** The options of a backtest that a policy's file keeps, and those that belong to the data. */
 const KEPT = "cash fee makerFee slippage volumeShare leverage maintenance borrow limits minNotional delay market";

@@ -8,8 +8,8 @@ import { sortino } from "../../runs/performance/statistics/sortino.ts";
 import type { TrackRecord } from "../../runs/performance/track-record.ts";
 import { TrackRecorder } from "../../runs/performance/track-recorder.ts";
 import type { Value } from "./space.ts";
-import { BarCursor } from "../backtest/play.ts";
 import type { Bars } from "../data/bar-types.ts";
+import { BarCursor } from "../backtest/bar-cursor.ts";
 
 /** What a sweep can maximise, computed from daily returns. Only the order of the scores matters. */
 const OBJECTIVES = {

@@ -28,6 +28,7 @@ import { twin } from "./twin-schema.ts";
 import { localChain } from "./local-chain-schema.ts";
 import type { ZoneOffsets } from "./zone-offsets.ts";
 import type { Described } from "./instruments-file.ts";
+import { LEGACY_FIELDS } from "./legacy-fields.ts";
 
 const hop = z
   .strictObject({
@@ -235,18 +236,7 @@ const agentGroup = z
       .max(1_000)
       .optional()
       .describe("Most that `agent.target` may hold, as a multiple of equity; 1 if left out"),
-    // Stored scenarios of version 0.1 lack the field, which counts as true.
-    legacyBars: z
-      .boolean()
-      .default(false)
-      .describe("Bars as in version 0.1: from the trades received, without a date or a past"),
-    // Older stored scenarios lack the field, which counts as true.
-    legacySeries: z
-      .boolean()
-      .default(false)
-      .describe(
-        "Indicators as before they were series: nothing is preloaded, `previous` is no number, and `donchian` and the like ignore `source`",
-      ),
+    ...LEGACY_FIELDS,
     callsPerSecondMax: z
       .int()
       .min(1)

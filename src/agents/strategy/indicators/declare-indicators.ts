@@ -13,17 +13,10 @@ import {
 import type { Market } from "../../market.ts";
 import type { AgentSetup } from "../../port.ts";
 import type { DeclaredIndicator, Declaration } from "./declared-indicator.ts";
-import { INDICATORS, type IndicatorKind } from "./indicator-table.ts";
+import { INDICATORS, type IndicatorKind, type IndicatorName } from "./indicator-table.ts";
 import { BAR_SOURCES, type BarSource, ignoresPrice, priceInput, seriesInput } from "./sources.ts";
 import { ColumnIndicator, SampledSeries } from "./sampled-series.ts";
-import type {
-  ColumnOptions,
-  IndicatorName,
-  IndicatorOptions,
-  Indicators,
-  SeriesFunction,
-  SeriesOptions,
-} from "./series-types.ts";
+import type { ColumnOptions, IndicatorOptions, Indicators, SeriesFunction, SeriesOptions } from "./series-types.ts";
 import { FormulaIndicator } from "./formula-indicator.ts";
 import { LONGER_INTERVAL, absentMarketText } from "../bar-settings.ts";
 import { SeriesView } from "./series-view.ts";

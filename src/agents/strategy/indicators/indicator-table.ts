@@ -136,6 +136,8 @@ export const INDICATORS = {
   }),
 };
 
+export type IndicatorName = keyof typeof INDICATORS;
+
 /** In a flat market the spread is rounding error, and must not be divided by. */
 function scoreOf(mean: streams.Stream, spread: streams.Stream): streams.Stream {
   return (value) => {

@@ -1,7 +1,6 @@
 import type { Bar } from "../../bar.ts";
 import type { BarSource } from "./sources.ts";
-import type { INDICATORS } from "./indicator-table.ts";
-import { type IndicatorKind } from "./indicator-table.ts";
+import type { INDICATORS, IndicatorKind, IndicatorName } from "./indicator-table.ts";
 import type { Market } from "../../market.ts";
 
 type Value = { value: number };
@@ -50,8 +49,6 @@ export interface ColumnOptions extends SeriesOptions {
 
 /** True counts as 1 and false as 0. NaN, an infinity or undefined means that the bar has no value. */
 export type SeriesFunction = (bar: Bar) => number | boolean | SeriesPoint | undefined;
-
-export type IndicatorName = keyof typeof INDICATORS;
 
 /** Each call takes the indicator's parameters, as far as they differ from the defaults, and then options. */
 export type Indicators = {

@@ -1,7 +1,7 @@
 import type { Bar } from "../../bar.ts";
-import type { IndicatorName } from "./series-types.ts";
 import type { SeriesView } from "./series-view.ts";
 import { typical } from "./formulas.ts";
+import type { IndicatorName } from "./indicator-table.ts";
 
 /** What `source` can name of a bar. */
 export const BAR_SOURCES = {

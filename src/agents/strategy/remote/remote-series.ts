@@ -1,6 +1,7 @@
 import type { Bar } from "../../bar.ts";
-import type { ColumnSeries, Indicator, IndicatorName, Indicators } from "../indicators/series-types.ts";
+import type { ColumnSeries, Indicator, Indicators } from "../indicators/series-types.ts";
 import { isObject } from "../../guard/shape.ts";
+import type { IndicatorName } from "../indicators/indicator-table.ts";
 
 /** A series of the other side: its place among the declarations, and one of its lines or null for all. */
 export type SeriesName = readonly [at: number, line: string | null];

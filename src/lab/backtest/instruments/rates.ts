@@ -5,8 +5,8 @@ import { UserError } from "../../../core/errors.ts";
 import { SUBUNITS } from "../../../model/known-symbols.ts";
 import { timeText } from "../../data/bar-time.ts";
 import type { Bars } from "../../data/bar-types.ts";
-import { BarCursor } from "../play.ts";
 import type { MarketTerms } from "./market-terms.ts";
+import { BarCursor } from "../bar-cursor.ts";
 
 /** The account's currency, where the instruments have several. */
 const PREFERRED = ["USD", "USDT", "USDC", "EUR", "GBP"];

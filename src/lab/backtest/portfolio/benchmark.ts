@@ -1,7 +1,6 @@
-import { adjustmentOf, isMargined, isMemberAt } from "../instruments/market-terms.ts";
-import type { MarketTerms } from "../instruments/market-terms.ts";
+import { adjustmentOf, isMargined, isMemberAt, type MarketTerms } from "../instruments/market-terms.ts";
 import type { Rate, Rates } from "../instruments/rates.ts";
-import { BarCursor } from "../play.ts";
+import { BarCursor } from "../bar-cursor.ts";
 
 /** Where the index begins. */
 export const BENCHMARK_START = 100;

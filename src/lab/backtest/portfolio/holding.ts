@@ -3,8 +3,8 @@ import type { Ticks } from "../../../core/units.ts";
 import type { MarginAccount } from "../../../venues/bars/margin-account.ts";
 import type { BarLoop } from "../bar-loop.ts";
 import type { Lane } from "../bar-port.ts";
-import { BarCursor } from "../play.ts";
 import type { Sleeve } from "../sleeve.ts";
+import { BarCursor } from "../bar-cursor.ts";
 
 /** One instrument's part of a shared account. */
 export class Holding {
