@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 
 import { defineAgent } from "../../src/agents/define-agent.ts";
+import { tryFeature } from "../../src/agents/models/feature-trial.ts";
 import { onBarsOf } from "../../src/agents/strategy/declared-agent.ts";
 import { DAY_MS, HOUR_MS } from "../../src/core/bar-interval.ts";
 import { runBacktest } from "../../src/lab/backtest/run-backtest.ts";
@@ -125,4 +126,15 @@ test("a backtest shows the last funding rate paid, never one that is due at the 
   expect(seen.splice(0)).toEqual([0.01, 0.01, -0.02, -0.02]);
   HOSTS.simulation(agent, PRICES);
   expect(seen).toContain(0);
+});
+
+test("a model's feature can be tried that reads two watched markets and funding", () => {
+  const trial = tryFeature(
+    ({ indicators }) => {
+      const [gold, oil] = ["GOLD", "OIL"].map((market) => indicators.price({ market }));
+      return ({ fundingRate = NaN }) => (fundingRate * gold.value) / oil.value;
+    },
+    { symbols: ["A"], intervalMs: HOUR_MS, toMs: 1_000 * DAY_MS },
+  );
+  expect(trial).toMatchObject({ missing: 0, varies: true });
 });

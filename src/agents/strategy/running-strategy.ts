@@ -23,10 +23,9 @@ import type { TradeLog } from "./trade-log.ts";
 import type { Universe } from "./universe.ts";
 import type { HostedFill } from "./working-orders.ts";
 import { RunningForecasts } from "../models/running-forecasts.ts";
+import type { Timeline } from "./indicators/series-values.ts";
 
 const WAKE_EVERY_MS = 250;
-/** A wait for a series that lasts longer is hardly its warm-up. */
-const PATIENT_CLOSES = 250;
 
 /** Orders are on only when `live`. What `warmUp` does to the state is undone. */
 type Mode = "warmUp" | "catchUp" | "live";
@@ -45,6 +44,9 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
   readonly #forecasts: RunningForecasts | undefined;
   /** A warm strategy with one market in a backtest, whose bars need no lists. */
   #isPlain = false;
+  /** Both are kept here because each further object costs a wide portfolio a cache miss at every bar. */
+  readonly #timeline: Timeline;
+  readonly #needsSettling: boolean;
   readonly #callOnBar = (): void => this.handlers.onBar?.(this.agent, this.first.last as Bar);
   #phase: "waiting" | "loading" | "running" | "over" = "waiting";
   #mode: Mode = "live";
@@ -53,7 +55,6 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
   #savedCloseMs: number | undefined;
   #latestMs = -Infinity;
   #isWakeDue = false;
-  #closesWaited = 0;
   /** Both wait for the end of the warm-up. */
   #missedFills: readonly SavedFill[] = [];
   readonly #reports: (HostedFill | OrderEvent)[] = [];
@@ -69,6 +70,8 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     this.#positions = new StrategyPositions(agent, this.orders);
     this.trades = this.#positions.trades;
     this.state = new StrategyState(declared.settings, undefined);
+    this.#timeline = universe.graph.timeline;
+    this.#needsSettling = universe.graph.needsSettling;
     universe.graph.runner = {
       inTurn: (step) => this.inTurn(step),
       compute: (code) => declared.guard.compute("a series", agent, code),
@@ -136,10 +139,10 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
 
   override onBar(bar: Bar): void {
     if (!this.#isPlain) return this.onBars([bar], bar.closeMs);
-    const { universe } = this;
-    universe.graph.timeline.advance(bar.closeMs);
+    this.#timeline.advance(bar.closeMs);
     this.first.add(bar);
-    universe.close();
+    if (this.#needsSettling) this.universe.graph.settle();
+    this.#timeline.isShown = true;
     this.orders.closeMs = this.closeMs = bar.closeMs;
     const isHeld = this.trades.open.size > 0;
     if (isHeld) this.trades.onBar(bar);
@@ -166,7 +169,7 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
 
   protected override onClose(bars: readonly Bar[], latestMs: number): void {
     const { agent, handlers, closeMs } = this;
-    const isWarm = closeMs > this.#warmUntilMs && this.#hasAllItNeeds();
+    const isWarm = closeMs > this.#warmUntilMs && this.universe.warmUp.isOver(this.#isExposed, this.#timeline);
     const mode = closeMs < Math.max(latestMs, this.turns?.latestMs ?? latestMs) ? "catchUp" : "live";
     if (isWarm && mode === "catchUp" && closeMs >= latestMs)
       this.#port.notice("a bar went stale while its process was busy, and came with orders off");
@@ -185,27 +188,8 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     });
   }
 
-  #hasAllItNeeds(): boolean {
-    const { warmUp, markets, graph } = this.universe;
-    if (warmUp.lackOfBars(0) !== undefined) return false;
-    const series = warmUp.lackOfValues();
-    if (series === undefined) return true;
-    if (this.#closesWaited === 0)
-      graph.timeline.warn(`too little history: the first decision waits for a value of ${series}`);
-    const isHeld = markets.some((market) => this.agent.position(market) !== 0);
-    if (isHeld || this.orders.working.byId.size > 0) {
-      graph.timeline.warn(
-        `the series ${series} has no value, and the strategy runs without one so that it can leave its position`,
-      );
-      warmUp.waiveValues();
-      return true;
-    }
-    if (++this.#closesWaited === PATIENT_CLOSES)
-      graph.timeline.warn(
-        `the series ${series} had no value for the first ${PATIENT_CLOSES} bars or more, and the strategy makes no decision without one`,
-      );
-    return false;
-  }
+  readonly #isExposed = (): boolean =>
+    this.orders.working.byId.size > 0 || this.universe.markets.some((market) => this.agent.position(market) !== 0);
 
   #begin(): void {
     const store = this.#store;

@@ -2,6 +2,10 @@ import type { BarSeries } from "./bar-series.ts";
 import type { DeclaredIndicator } from "./indicators/declared-indicator.ts";
 import type { Market } from "../market.ts";
 import { barLengthText } from "../../core/bar-interval.ts";
+import type { Timeline } from "./indicators/series-values.ts";
+
+/** A wait for a series that lasts longer is hardly its warm-up. */
+const PATIENT_CLOSES = 250;
 
 /** What a strategy must have before its first decision. A need that is met once stays met. */
 export class WarmUp {
@@ -12,6 +16,7 @@ export class WarmUp {
   #ofWatched: DeclaredIndicator[] = [];
   /** Of the traded markets, one must have all of its own ready. */
   readonly #ofTraded = new Map<Market, DeclaredIndicator[]>();
+  #closesWaited = 0;
 
   constructor(intervalMs: number) {
     this.#intervalMs = intervalMs;
@@ -29,8 +34,32 @@ export class WarmUp {
     else this.#ofTraded.set(indicator.market, [...(this.#ofTraded.get(indicator.market) ?? []), indicator]);
   }
 
-  /** Data from elsewhere must not keep a strategy from leaving a position. */
-  waiveValues(): void {
+  /**
+   * Asked once at each close. Data from elsewhere must not keep a strategy from leaving a position.
+   * @param isExposed whether it has a position or a working order
+   */
+  isOver(isExposed: () => boolean, timeline: Timeline): boolean {
+    if (this.lackOfBars(0) !== undefined) return false;
+    const series = this.lackOfValues();
+    if (series === undefined) return true;
+    if (isExposed()) {
+      timeline.warn(
+        `the series ${series} has no value, and the strategy runs without one so that it can leave its position`,
+      );
+      this.#endWaitForValues();
+      return true;
+    }
+    this.#closesWaited++;
+    if (this.#closesWaited === 1)
+      timeline.warn(`too little history: the first decision waits for a value of ${series}`);
+    if (this.#closesWaited === PATIENT_CLOSES)
+      timeline.warn(
+        `the series ${series} had no value for the first ${PATIENT_CLOSES} bars or more, and the strategy makes no decision without one`,
+      );
+    return false;
+  }
+
+  #endWaitForValues(): void {
     this.#ofWatched = [];
     this.#ofTraded.clear();
   }
@@ -53,7 +82,7 @@ export class WarmUp {
     if (this.#ofWatched.length + this.#ofTraded.size === 0) return undefined;
     const ofTraded = Array.from(this.#ofTraded.values(), (all) => all.find(isEmpty));
     const missing = this.#ofWatched.find(isEmpty) ?? (ofTraded.includes(undefined) ? undefined : ofTraded.at(0));
-    if (missing === undefined) this.waiveValues();
+    if (missing === undefined) this.#endWaitForValues();
     return missing && `${missing.values.title} of ${missing.market.symbol}`;
   }
 }

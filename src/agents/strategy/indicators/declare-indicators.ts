@@ -183,6 +183,9 @@ function readableMarket(place: string, given: Market | string, markets: readonly
   try {
     return marketNamed(place, given, markets);
   } catch (error) {
+    // The trial of a model's features adds markets to a list that has been indexed already.
+    const added = markets.filter(({ symbol }) => symbol === given);
+    if (added.length === 1) return added[0];
     const symbols = markets.map(({ symbol }) => symbol);
     if (typeof given !== "string" || symbols.includes(given)) throw error;
     throw new TypeError(

@@ -38,6 +38,8 @@ export class SeriesGraph {
   /** How far back bars are needed for every chain to forget where it began. */
   readonly spanMs: number;
   runner = AT_ONCE;
+  /** Whether anything ever waits for `settle`. */
+  needsSettling = false;
   /** Hears that a value is missing which more past bars would give. */
   onShort: ((market: Market, call: string, spanMs: number) => void) | undefined;
   readonly #placements = new Map<DeclaredIndicator, Placement>();
@@ -70,8 +72,7 @@ export class SeriesGraph {
 
   /** Calls back for each bar, once all series have their values for its close. */
   followLast(bars: BarSeries, run: (bar: Bar) => void): void {
-    const rank = this.#placements.size;
-    bars.follow({ add: (bar) => void this.#due.push({ rank, bar, run }) });
+    this.#followInTurn(bars, this.#placements.size, run);
   }
 
   /** Computes all that has waited for the bars added so far. */
@@ -100,6 +101,11 @@ export class SeriesGraph {
     }
   }
 
+  #followInTurn(bars: BarSeries, rank: number, run: Due["run"]): void {
+    this.needsSettling = true;
+    bars.follow({ add: (bar) => void this.#due.push({ rank, bar, run }) });
+  }
+
   #addSampled(series: SampledSeries, rank: number): void {
     const run = (bar: Bar): void => {
       const { runner } = this;
@@ -107,7 +113,7 @@ export class SeriesGraph {
       runner.compute(() => series.begin(bar));
       runner.inTurn(() => runner.compute(() => series.finish(bar)));
     };
-    this.#placeOf(series).bars.follow({ add: (bar) => void this.#due.push({ rank, bar, run }) });
+    this.#followInTurn(this.#placeOf(series).bars, rank, run);
     if (series.readsPrices) this.#functions.push(series);
     // A function over a whole universe must not wait for the market that is listed last.
     series.dependsOn = (values) => {
