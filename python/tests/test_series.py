@@ -62,6 +62,7 @@ def test_a_leak_is_in_the_report_of_every_command() -> None:
     learner = in_cell("\n features = {'gain': {'column': 'gain'}}\n def on_bar(self, bar): pass")
     trained = train(learner, HOURS, series=leaking, ahead="1h")
     assert trained.scores["score"]["logistic"] > 0.99
+    assert trained.verdict == "looks ahead"
     for result in (tested, swept, trained):
         assert look_ahead(result).startswith('critical: The column "x" looks ahead: for DATA at 2024-01-')
     for report in (tested.run / "report.html", swept.run / "report.html", trained.report):

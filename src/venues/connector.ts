@@ -6,6 +6,7 @@ import type { Instrument } from "../model/instrument.ts";
 import type { Side } from "../model/side.ts";
 import type { InstrumentDescription } from "../model/instrument-description.ts";
 import type { MaySend } from "./connector-error.ts";
+import type { PaidRate } from "../agents/strategy/paid-rates.ts";
 
 export { ConnectorError } from "./connector-error.ts";
 export type { RequestOutcome } from "./connector-error.ts";
@@ -345,10 +346,4 @@ export interface FundingPayment {
   /** In the quote asset; positive if received. */
   readonly amount: string;
   readonly timeMs: number;
-}
-
-/** One funding payment: the share of a position's value that longs paid to shorts. */
-export interface PaidRate {
-  readonly timeMs: number;
-  readonly rate: number;
 }

@@ -77,6 +77,17 @@ test.each([HOUR_MS, DAY_MS])("rows of %i ms show only once their bar has closed,
   expect(seen).toEqual([48, 72, 96]);
 });
 
+test("a longer bar of a watched market ends on time, even without its last rows", () => {
+  const seen: number[] = [];
+  const create = defineAgent(({ indicators }) => {
+    const long = indicators.price({ market: "LEAD", interval: "3h" });
+    return { onBar: () => void seen.push(long.value) };
+  });
+  const lead = { ...barsOf([1, 2, 3, 4]), symbol: "LEAD" };
+  runBacktest({ agent: onBarsOf(create, { watch: ["LEAD"] }), bars: barsOf([9, 9, 9, 9, 9, 9, 9]), others: [lead] });
+  expect(seen).toEqual([NaN, NaN, 3, 3, 3, 4, 4]);
+});
+
 test("a crossing in a late bar counts at the next close", () => {
   const lagMs = (symbol: string, closeMs: number) => (symbol === "LEAD" && closeOf(closeMs) === 2 ? 3_900 : 0);
   expect(new CandleDesk(follower([]), PRICES, { lagMs }).start().runTo().trades[0]).toEqual(["3: buy 2", "5: sell 2"]);

@@ -49,6 +49,12 @@ export class BarGatherer {
     this.#forming &&= adjusted(this.#forming, adjustment);
   }
 
+  /** Ends a bar by another market's clock. A part of it that still comes must not begin it anew. */
+  closeForGood(timeMs: number): void {
+    if (this.#forming !== undefined && timeMs >= this.#forming.closeMs) this.#sinceMs = this.#forming.closeMs;
+    this.closeBy(timeMs);
+  }
+
   closeBy(timeMs: number): void {
     const bar = this.#forming;
     if (bar === undefined || timeMs < bar.closeMs) return;

@@ -1,5 +1,11 @@
 import type { Bar } from "../bar.ts";
 
+/** One funding payment: the share of a position's value that longs paid to shorts. */
+export interface PaidRate {
+  readonly timeMs: number;
+  readonly rate: number;
+}
+
 /** The funding payments of one market, oldest first. */
 export interface PaidRates {
   readonly timeMs: ArrayLike<number>;

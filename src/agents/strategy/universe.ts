@@ -66,6 +66,7 @@ export class Universe {
   readonly warmUp: WarmUp;
   readonly #size: number;
   readonly #columns: readonly ColumnIndicator[];
+  readonly #watchedGatherers: BarGatherer[] = [];
   readonly #base = new Map<Market, BarSeries>();
   readonly #byInterval = new Map<number, Map<Market, BarSeries>>();
 
@@ -124,6 +125,8 @@ export class Universe {
 
   /** @param isShown whether the strategy gets this close; if not, a crossing waits for the next one */
   close(isShown = true): void {
+    // A watched market may have shut before the end of its day, and the strategy must not wait for its next opening.
+    if (isShown) for (const gatherer of this.#watchedGatherers) gatherer.closeForGood(this.graph.timeline.closeMs);
     this.graph.settle();
     if (isShown) this.graph.timeline.isShown = true;
   }
@@ -207,7 +210,9 @@ export class Universe {
     for (const [market, base] of this.#base) {
       const { periodOf, isAdjusted } = this.traitsOf(market);
       const series = new BarSeries(this.#size, isAdjusted);
-      base.follow(new BarGatherer(lengthMs, (bar) => series.add(bar), undefined, periodOf));
+      const gatherer = new BarGatherer(lengthMs, (bar) => series.add(bar), undefined, periodOf);
+      base.follow(gatherer);
+      if (this.watched.includes(market)) this.#watchedGatherers.push(gatherer);
       all.set(market, series);
     }
     this.#byInterval.set(lengthMs, all);

@@ -3,10 +3,8 @@ import { ExitCode, UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
 import { withConsole } from "../../lab/backtest/agent-console.ts";
 import { loadInputs } from "../../lab/backtest/backtest-inputs.ts";
-import { judgeSweep } from "../../lab/sweep/judge-sweep.ts";
-import type { JudgedSweep } from "../../lab/sweep/judge-sweep.ts";
-import { checkSearch, runSweep } from "../../lab/sweep/run-sweep.ts";
-import type { SweepPlan } from "../../lab/sweep/run-sweep.ts";
+import { judgeSweep, type JudgedSweep } from "../../lab/sweep/judge-sweep.ts";
+import { checkSearch, runSweep, type SweepPlan } from "../../lab/sweep/run-sweep.ts";
 import { sweepInputsOf } from "../../lab/sweep/run-variant.ts";
 import { parseSpace } from "../../lab/sweep/space.ts";
 import { storeSweep } from "../../lab/sweep/sweep-output.ts";
@@ -15,10 +13,8 @@ import { onInterrupt } from "../shell/interrupt.ts";
 import { ProgressBar } from "../shell/progress.ts";
 import { commandLine } from "../shell/shell-word.ts";
 import { createTerminal, styled, table } from "../shell/terminal.ts";
-import { requestOfFlags } from "./backtest-options.ts";
-import type { BacktestFlags } from "./backtest-options.ts";
-import { hasMarketModel, marketModelOf } from "./market-options.ts";
-import type { MarketFlags } from "./market-options.ts";
+import { requestOfFlags, type BacktestFlags } from "./backtest-options.ts";
+import { hasMarketModel, marketModelOf, type MarketFlags } from "./market-options.ts";
 import { openFleet } from "./open-fleet.ts";
 import { outsideTestsOf, type PythonFlags } from "./python-flags.ts";
 import { OWN_DATA, ownNotes } from "../../lab/backtest/extra-data.ts";
@@ -99,7 +95,7 @@ export async function sweepCommand(
 }
 
 function sweepText(sweep: JudgedSweep): string {
-  const doubts = sweep.results.findings.filter(({ severity }) => severity === "critical" || severity === "warning");
+  const doubts = sweep.results.findings.filter(({ severity }) => severity !== "note" && severity !== "passed");
   const wrapped = (text: string): string =>
     printable(text)
       .replaceAll(/(.{1,76})(?: |$)/g, "$1\n  ")

@@ -3,11 +3,11 @@ import { resolve } from "node:path";
 import { namesText } from "../../core/names-text.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { withConsole } from "../../lab/backtest/agent-console.ts";
-import { collectSamples } from "../../lab/train/collect-samples.ts";
+import { collectSamples, type SampleTable } from "../../lab/train/collect-samples.ts";
 import { trainModel } from "../../lab/train/train-model.ts";
 import { type Declarations, loadDeclarations, loadTrainingData } from "../../lab/train/training-inputs.ts";
 import { trainingPage } from "../../lab/train/training-page.ts";
-import { reasonsOf, taskText, trainingFindings, trainingTables } from "../../lab/train/training-text.ts";
+import { reasonsOf, taskText, trainingFindings, trainingTables, leakFindings } from "../../lab/train/training-text.ts";
 import type { LinearKind } from "../../learning/linear/linear-model.ts";
 import { checkFit, modelText, onnxWithCard, readModel, uncheckedFeatures } from "../../learning/model-file.ts";
 import type { Predictor } from "../../learning/predictor.ts";
@@ -16,13 +16,11 @@ import { ProgressBar } from "../shell/progress.ts";
 import { commandLine } from "../shell/shell-word.ts";
 import { createTerminal, styled, table } from "../shell/terminal.ts";
 import { writeOutput } from "../shell/write-output.ts";
-import { requestOfFlags } from "../backtest/backtest-options.ts";
-import type { BacktestFlags } from "../backtest/backtest-options.ts";
+import { requestOfFlags, type BacktestFlags } from "../backtest/backtest-options.ts";
 import { recordTrials } from "../../runs/inputs/feature-checks.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { OWN_DATA, ownNotes, uncheckedColumns } from "../../lab/backtest/extra-data.ts";
 import { withOutsideTests } from "../../lab/backtest/checks/look-ahead.ts";
-import type { SampleTable } from "../../lab/train/collect-samples.ts";
 import { outsideTestsOf, type PythonFlags } from "../backtest/python-flags.ts";
 
 /** Features that are functions are tried for so many of the symbols. */
@@ -68,7 +66,12 @@ export async function trainCommand(
   if (rows.samples.length > 200_000) terminal.log(`Training on ${rows.samples.length} rows.`);
   const { sha256: dataSha256 } = data;
   const fees = 2 * (settings.fee + settings.slippage);
-  const { report, split, card, file } = trainModel(rows, {
+  const {
+    report: judged,
+    split,
+    card,
+    file,
+  } = trainModel(rows, {
     kind,
     penalty,
     rate,
@@ -87,9 +90,13 @@ export async function trainCommand(
   const title = namesText(symbols);
   if (options.notes !== false) for (const note of ownNotes(rows.findings)) terminal.log(note);
   const ofData = [...new Set([...data.dataFindings, ...(rows.findings ?? [])])];
+  const ofLookAhead = await lookAheadFindings(rows, options);
+  const looksAhead = ofLookAhead.some(({ severity }) => severity === "critical");
+  const report = looksAhead ? { ...judged, verdict: "looks ahead" as const } : judged;
   const findings = [
     ...ofData.filter(({ check, severity }) => severity !== "note" || (check === OWN_DATA && options.notes === false)),
-    ...(await lookAheadFindings(rows, options)),
+    ...ofLookAhead,
+    ...(looksAhead || (rows.ownColumns ?? []).length === 0 ? [] : leakFindings(report)),
     ...trainingFindings(report),
     ...uncheckedFeatures({ ...card, trials }).map((name) => uncheckedFinding(name)),
   ];

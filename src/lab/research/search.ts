@@ -4,18 +4,24 @@ import { join } from "node:path";
 import { assert } from "../../core/assert.ts";
 import { UserError } from "../../core/errors.ts";
 import { numberText, percentText, plural } from "../../runs/performance/figure-text.ts";
-import { countTrials, trialOf } from "../../runs/performance/trials.ts";
-import type { Trial } from "../../runs/performance/trials.ts";
+import { countTrials, trialOf, type Trial } from "../../runs/performance/trials.ts";
 import { writeResults } from "../../runs/report/results/write-results.ts";
 import type { BacktestData } from "../backtest/backtest-data.ts";
 import { openBacktest } from "../backtest/run-backtest.ts";
 import type { BacktestSettings } from "../backtest/settings.ts";
 import type { Bars } from "../data/bar-types.ts";
 import { HoldOut } from "./hold-out.ts";
-import { barsBefore } from "./run-trial.ts";
-import type { TrialJob } from "./run-trial.ts";
-import { lockFolder, readWhole, SEARCH_STATE, writeWhole } from "./search-files.ts";
-import type { Proposal, ResearchTrial, SearchState, Verdict } from "./search-files.ts";
+import { barsBefore, type TrialJob } from "./run-trial.ts";
+import {
+  lockFolder,
+  readWhole,
+  SEARCH_STATE,
+  writeWhole,
+  type Proposal,
+  type ResearchTrial,
+  type SearchState,
+  type Verdict,
+} from "./search-files.ts";
 import type { TrialRunner } from "./trial-runner.ts";
 import { bestOf, deflated, DEFLATED_MIN, figuresOf, FILLS_MIN, judgeHoldOut } from "./verdict.ts";
 import { columnsHash, extraNames } from "../data/own/market-columns.ts";
@@ -56,7 +62,9 @@ export class Search implements Disposable {
     if (traded.some(({ kind }) => kind !== "candles"))
       throw new UserError("--data: expected candles, found trades: make candles with tradeswarm data resample");
     const extents = traded.map(({ symbol, firstMs, lastMs }) => [symbol, firstMs, lastMs]);
-    const identity = [idea, researcher, data.sha256, extents, data.funding?.rate, settings, holdOutShare];
+    // No search sets this one, and those that were stored before it must keep their names.
+    const chosen = { ...settings, legacySeries: undefined };
+    const identity = [idea, researcher, data.sha256, extents, data.funding?.rate, chosen, holdOutShare];
     const sources = traded.map(({ source }) => source);
     if (extraNames(sources).length > 0) identity.push(columnsHash(sources));
     this.plan = plan;

@@ -1,6 +1,5 @@
 import type { Predictor } from "../../learning/predictor.ts";
-import { labelOf } from "../../learning/samples.ts";
-import type { Sample } from "../../learning/samples.ts";
+import { labelOf, type Sample } from "../../learning/samples.ts";
 import { aucTerms, correlationTerms, logLoss, mean, squaredError } from "../../learning/scores.ts";
 import { studentReach } from "../study/student.ts";
 
@@ -14,7 +13,7 @@ const GROUPS = 10;
 export type Estimate = Readonly<Record<"value" | "low" | "high", number>>;
 
 export interface Judgement {
-  readonly verdict: "no skill" | "predicts, does not pay" | "pays after costs";
+  readonly verdict: "no skill" | "predicts, does not pay" | "pays after costs" | "looks ahead";
   /** The AUC of a classifier, or the correlation of a regression. */
   readonly score: Estimate;
   /** Of the rows whose price moved. */
@@ -79,7 +78,7 @@ export function judgeForecasts(test: readonly Sample[], all: readonly number[], 
   const order = [...forecasts.keys()].sort((a, b) => forecasts[a] - forecasts[b]);
   return {
     verdict: hasSkill ? ((netBps?.low ?? 0) > 0 ? "pays after costs" : "predicts, does not pay") : "no skill",
-    score,
+    score: { ...score, high: Math.min(1, score.high) },
     directionRight: mean(gross.filter((bps) => bps !== 0).map((bps) => Number(bps > 0))),
     squaredError: error,
     logLoss: isClassifier ? logLoss(forecasts, labels) : null,

@@ -9,6 +9,8 @@ import type { TrainingReport } from "./train-model.ts";
 const MISSING_SHARE = 0.1;
 /** Between the intervals of two scores. In markets, a leak is likelier than such a lead over a linear model. */
 const SUSPECT_LEAD = 0.1;
+/** No feature of candles predicts this well. */
+const SUSPECT_SCORES = { AUC: 0.8, correlation: 0.5 };
 /** An error twice that of a constant forecast. */
 const OFF_SCALE_SKILL = -3;
 
@@ -20,6 +22,8 @@ export function taskText({ model, aheadMs, intervalMs, features }: TrainingRepor
 export function reasonsOf({ verdict, score, scoreName, grossBps, costBps, netBps, trades }: TrainingReport): string[] {
   const scored = `On unseen rows the ${scoreName} is ${estimateText(score, 3)}`;
   const chance = scoreName === "AUC" ? 0.5 : 0;
+  if (verdict === "looks ahead")
+    return [`${scored}, which means nothing, because a feature was computed from later data.`];
   if (verdict === "no skill")
     return [
       `${scored}, ${score.low > chance ? "but a constant forecast has the smaller error" : "which is no better than chance"}.`,
@@ -131,4 +135,11 @@ export function trainingTables(
 
 function estimateText({ value, low, high }: Estimate, decimals: number): string {
   return `${numberText(value, decimals)} (${numberText(low, decimals)} to ${numberText(high, decimals)})`;
+}
+
+/** For a model that reads the user's columns. */
+export function leakFindings({ score, scoreName }: TrainingReport): Finding[] {
+  if (score.value < SUSPECT_SCORES[scoreName]) return [];
+  const sentence = `So high a score mostly means that a column holds the outcome. If its rows bear the start of their period, add --extra-delay or known_at.`;
+  return [{ check: "training", severity: "warning", sentence }];
 }

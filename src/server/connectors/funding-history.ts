@@ -1,8 +1,8 @@
 import { setTimeout as sleep } from "node:timers/promises";
 
 import { DAY_MS } from "../../core/bar-interval.ts";
-import type { CandleSpan, PaidRate } from "../../venues/connector.ts";
-import { type PaidRates, ratePaidBefore } from "../../agents/strategy/paid-rates.ts";
+import type { CandleSpan } from "../../venues/connector.ts";
+import { type PaidRates, ratePaidBefore, type PaidRate } from "../../agents/strategy/paid-rates.ts";
 
 /** An exchange may take this long to publish a payment. */
 const PUBLISHING_MS = 120_000;

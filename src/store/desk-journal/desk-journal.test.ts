@@ -199,7 +199,7 @@ describe("what is refused", () => {
     const database = opened();
     expect(problemOf(() => opened("beta"))).toBe("FILE is the journal of desk alpha, not of beta");
     database.exec("PRAGMA user_version = 9");
-    expect(problemOf(() => opened())).toBe("FILE has format 9; this version reads formats 3 to 7");
+    expect(problemOf(() => opened())).toBe("FILE has format 9; this version reads formats 3 to 8");
     database.exec("PRAGMA application_id = 9");
     expect(problemOf(() => opened())).toBe("FILE is a database, but no journal of a desk");
   });

@@ -1,9 +1,10 @@
 import type { Exchange as Client, MarketInterface } from "ccxt";
 import { UserError } from "../../core/errors.ts";
-import type { CandleSpan, ExchangeCandle, PaidRate } from "../connector.ts";
+import type { CandleSpan, ExchangeCandle } from "../connector.ts";
 import { finishedCandles, type CandleRow } from "../candle-pages.ts";
 import { DAY_MS, allInPeriods } from "./pages.ts";
 import type { Dialect } from "./dialect.ts";
+import type { PaidRate } from "../../agents/strategy/paid-rates.ts";
 
 /** Where ccxt knows no page size. Those that it knows may be too large, so no more than this is relied on. */
 const PAGE_ROWS = 100;

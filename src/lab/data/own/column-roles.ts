@@ -8,6 +8,8 @@ const TIME_NAMES = [
   /^(?:date|datum|tradedate|observationdate)(?:utc)?$/,
   /^(?:(?:gmt|local|utc|close)?time(?:utc|[mun]?s)?|openms)$/,
 ];
+/** What sources call their `known_at`. */
+const PUBLICATION_NAME = /^(?:published|publication|released?|available)(?:at|date|time)$/;
 /** These may as well name a figure, so their first cell decides. */
 const LOOSE_TIME_NAME = /^(?:day|week|month|quarter|period|ts?|d[st]|epoch|index|indexlevel\d)$|(?:date|time|edat)$/;
 
@@ -28,7 +30,12 @@ export function isKnownAt(name: string): boolean {
 
 export function rolesOf(names: readonly string[], firstRow: readonly Cell[]): ColumnRoles {
   const keys = names.map((name) => columnKey(name));
-  const knownAt = names.findIndex((name) => isKnownAt(name));
+  const stated = names.findIndex((name) => isKnownAt(name));
+  // Where it is the only time, it stays the time of the row.
+  const hasOtherTime = keys.some(
+    (key) => TIME_NAMES.some((name) => name.test(key)) || /^(?:week|month|quarter|period)$/.test(key),
+  );
+  const knownAt = stated < 0 && hasOtherTime ? keys.findIndex((key) => PUBLICATION_NAME.test(key)) : stated;
   const holdsTime = (at: number): boolean => at !== knownAt && isStampLike(String(firstRow[at] ?? ""));
   const named = TIME_NAMES.map((name) => keys.findIndex((key) => name.test(key)));
   const candidates = [

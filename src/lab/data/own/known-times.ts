@@ -37,8 +37,11 @@ export function knownTimes({ times, knownAt, areCandles, delayMs }: TableTimes):
     sentences.push(
       "Weekly and monthly figures mostly come out later than their date: if these do, add known_at or --extra-delay.",
     );
+  const areInstants = times.spans.has("instant") && times.spans.size === 1;
+  if (isUnaided && areInstants && stepMs >= 60_000 && stepMs < DAY_MS && times.startMs.every((ms) => ms % stepMs === 0))
+    sentences.push(`If a row sums up the period that begins at its time, add --extra-delay ${intervalText(stepMs)}.`);
   // JSON and Unix times keep no zone.
-  if (isUnaided && times.spans.has("instant") && Math.abs(stepMs - DAY_MS) <= HOUR_MS)
+  if (isUnaided && areInstants && Math.abs(stepMs - DAY_MS) <= HOUR_MS)
     sentences.push("If these times are the midnights of another zone and stand for dates, name it with --time-zone.");
   return { knownMs, rule: sentences.join(" ") };
 }

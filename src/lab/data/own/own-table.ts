@@ -6,7 +6,7 @@ import { printable } from "../../../core/printable.ts";
 import { timeText } from "../bar-time.ts";
 import type { BarOptions } from "../bar-types.ts";
 import { type AddRow, type Cell, isEmptyCell, lineText, noNumberText, numberOf } from "./cells.ts";
-import { type ColumnRoles, rolesOf } from "./column-roles.ts";
+import { type ColumnRoles, rolesOf, isKnownAt } from "./column-roles.ts";
 import { knownTimes } from "./known-times.ts";
 import { readStamps, type Stamps } from "./stamps.ts";
 import type { OwnTable, TableColumn, TableHead } from "./table-types.ts";
@@ -98,6 +98,8 @@ export class OwnTableBuilder {
     const times = stampsOf(roles.time, this.#times);
     const knownAt = roles.knownAt < 0 ? undefined : stampsOf(roles.knownAt, this.#knownAt);
     const known = knownTimes({ times, knownAt, areCandles: roles.areCandles, delayMs });
+    if (knownAt !== undefined && !isKnownAt(head.names[roles.knownAt]))
+      known.rule += ` The column ${head.names[roles.knownAt]} was taken for known_at.`;
 
     const columns = new Map<string, TableColumn>();
     for (const { at, values, texts, fault } of this.#columns) {
@@ -107,7 +109,7 @@ export class OwnTableBuilder {
     }
     const table = { place: head.place, ...known, timeMs: times.startMs, markets: this.#markets, columns };
     for (const { rows } of this.#markets.values()) this.#noteConflicts(table, rows);
-    return { ...table, hasTimesOfDay: times.spans.has("instant") };
+    return { ...table, hasTimesOfDay: times.spans.has("instant") && !times.spans.has("day") };
   }
 
   #begin(firstRow: readonly Cell[]): ColumnRoles {

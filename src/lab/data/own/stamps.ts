@@ -10,6 +10,8 @@ import type { TableHead } from "./table-types.ts";
 
 const MONTHS = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
 const MONTHS_IN = { month: 1, quarter: 3, year: 12 } as const;
+/** A few rows with a time of day, such as today's, must not make all the dates before them count a day early. */
+const OTHER_TIMES_SHARE = 0.25;
 
 /** What a cell names: an instant, or a period. */
 export type Span = "instant" | "day" | keyof typeof MONTHS_IN;
@@ -68,32 +70,38 @@ export function readStamps(column: StampColumn): Stamps {
   const spans = new Set<Span>();
   for (const [row, stamp] of stamps.entries()) {
     if (stamp === undefined) continue;
-    const span = stamp.span === "instant" && midnightZone !== undefined ? "day" : stamp.span;
+    const isDate = stamp.span === "instant" && midnightZone !== undefined && isMidnight(stamp, midnightZone);
+    const span = isDate ? "day" : stamp.span;
     spans.add(span);
     startMs[row] = stamp.isWall ? wallToUtc(calendar, stamp.ms, startMs[row - 1]) : stamp.ms;
     if (stamp.isWall) endMs[row] = toUtc(endOf(stamp.ms, span));
-    else endMs[row] = midnightZone === undefined ? stamp.ms : dayAfter(stamp.ms, midnightZone);
+    else endMs[row] = isDate ? dayAfter(stamp.ms, midnightZone) : stamp.ms;
   }
 
   const assumptions = finder.note.assumption === undefined ? [] : [finder.note.assumption];
   if (midnightZone !== undefined)
-    assumptions.push(`Its ${name || "first"} column has only midnights, which were read as dates.`);
+    assumptions.push(
+      `Its ${name || "first"} column has ${spans.has("instant") ? "mostly" : "only"} midnights, which were read as dates.`,
+    );
   if (stamps.some((stamp) => stamp?.isWall === true))
     assumptions.push(`Dates and times without a zone are in ${timeZone}.`);
   return { startMs, endMs, spans, assumptions };
 }
 
-/** pandas writes dates as midnights. @returns the zone in which all times of day are midnight, if there is one */
+/** pandas writes dates as midnights. @returns the zone in which most times of day are midnight, if there is one */
 function zoneOfDates(stamps: readonly (Stamp | undefined)[], column: StampColumn): string | undefined {
   const instants = stamps.filter((stamp): stamp is Stamp => stamp?.span === "instant");
   if (instants.length === 0 || (column.trustsZones && instants.some(({ isWall }) => !isWall))) return undefined;
-  return [column.head.timeZone, column.timeZone, "UTC"].find(
-    (zone) =>
-      zone !== undefined &&
-      instants.every(
-        ({ ms, isWall, offsetMs }) => (ms + (isWall ? 0 : offsetMs || calendarOf(zone).offsetMs(ms))) % DAY_MS === 0,
-      ),
-  );
+  const distinct = [...new Map(instants.map((stamp) => [stamp.ms, stamp])).values()];
+  const othersMax = OTHER_TIMES_SHARE * distinct.length;
+  return [column.head.timeZone, column.timeZone, "UTC"].find((zone) => {
+    let others = 0;
+    return zone !== undefined && distinct.every((stamp) => isMidnight(stamp, zone) || ++others <= othersMax);
+  });
+}
+
+function isMidnight({ ms, isWall, offsetMs }: Stamp, zone: string): boolean {
+  return (ms + (isWall ? 0 : offsetMs || calendarOf(zone).offsetMs(ms))) % DAY_MS === 0;
 }
 
 function dayAfter(ms: number, timeZone: string): number {

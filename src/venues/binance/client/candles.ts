@@ -1,11 +1,12 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { z } from "zod";
 import { UserError } from "../../../core/errors.ts";
-import { type CandleSpan, type ExchangeCandle, ConnectorError, type PaidRate } from "../../connector.ts";
+import { type CandleSpan, type ExchangeCandle, ConnectorError } from "../../connector.ts";
 import { finishedCandles, type CandleRow } from "../../candle-pages.ts";
 import { amountField } from "./answers.ts";
 import type { BinanceMarket } from "./listings.ts";
 import type { BinanceRest } from "./rest.ts";
+import type { PaidRate } from "../../../agents/strategy/paid-rates.ts";
 
 /** Longest first. Longer ones do not begin at multiples of their length. */
 const SECONDS = {
