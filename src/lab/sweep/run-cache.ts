@@ -51,17 +51,7 @@ export class RunCache {
     const code = [inputs.name, this.#agentHash, ownCodeHash(fileURLToPath(WORKER_URL)), process.versions.v8];
     code.push(...Object.entries(importedPackages(codeOf(inputs.agentPath))).flat());
     const key = createHash("sha256").update(
-      JSON.stringify([
-        market,
-        code,
-        {
-          ...inputs.settings,
-          seed: 0,
-          parameters: {},
-          timeoutMs: 0,
-          legacySeries: inputs.settings.legacySeries || undefined,
-        },
-      ]),
+      JSON.stringify([market, code, { ...inputs.settings, seed: 0, parameters: {}, timeoutMs: 0 }]),
     );
     for (const bars of series)
       for (const chunk of bars.allChunks?.() ?? [])
