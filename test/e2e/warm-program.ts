@@ -40,8 +40,10 @@ export class WarmProgram {
     const { promise, resolve, reject } = Promise.withResolvers<Output>();
     let [stdout, stderr] = ["", ""];
     const look = (): void => {
-      if (!stdout.endsWith(command.mark) || !stderr.endsWith(command.mark)) return;
-      const [, said, code] = /^([^]*?)(\d+)$/.exec(stderr.slice(0, -command.mark.length)) ?? [];
+      // A run may end during a handler in Python, whose printing then follows the mark.
+      const end = stderr.indexOf(command.mark);
+      if (!stdout.endsWith(command.mark) || end < 0) return;
+      const [, said, code] = /^([^]*?)(\d+)$/.exec(stderr.slice(0, end)) ?? [];
       resolve({ code: Number(code), stdout: stdout.slice(0, -command.mark.length), stderr: said });
     };
     const onStdout = (text: string): void => {
