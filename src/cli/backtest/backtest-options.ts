@@ -9,6 +9,7 @@ import { collect, milliseconds, positive, wholeNumber } from "../shell/option-va
 import { usedAs } from "../shell/path-use.ts";
 import { parseBarLength } from "../../core/bar-interval.ts";
 import { extraFiles } from "../../lab/data/own/extra-files.ts";
+import { CURRENT_RULES, Rules } from "../../core/rules.ts";
 
 /** The options that say what a backtest runs on and what it assumes. */
 export interface BacktestFlags extends Omit<BacktestRequest<string>, "columns" | "extraData"> {
@@ -91,6 +92,11 @@ export function addBacktestFlags(command: Command): Command {
     .option("--columns <names>", "columns that are not recognised, such as time=Datum,close=Schluss")
     .option("--time-zone <zone>", "zone of trading days and of times written without one (default: UTC)")
     .addOption(new Option("--date-order <order>", "how to read 01/02/2024").choices(["dmy", "mdy"]))
+    .option(
+      "--rules <edition>",
+      `earlier rules, for the results of an earlier version (default: ${CURRENT_RULES})`,
+      edition,
+    )
     .option("--legacy-bars", "the rules of version 0.1: no warm-up, files in their order, ended instruments kept")
     .option("--legacy-instruments", "take everything for a coin, as version 0.1 did; --legacy-bars includes it")
     .option("--seed <number>", "seed of agent.random (default: 1)", wholeNumber)
@@ -154,6 +160,12 @@ export function interval(text: string): number {
   const intervalMs = parseInterval(text);
   if (intervalMs === undefined) throw new InvalidArgumentError("Expected a length such as 15m, 4h or 1d.");
   return intervalMs;
+}
+
+function edition(text: string): number {
+  const known = Object.values(Rules).find((rules) => String(rules) === text);
+  if (known === undefined) throw new InvalidArgumentError(`Expected a number from ${Rules.first} to ${CURRENT_RULES}.`);
+  return known;
 }
 
 /** A value is JSON where it can be, and otherwise text. */

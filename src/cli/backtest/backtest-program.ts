@@ -30,6 +30,7 @@ const STRATEGY_FLAGS = [
   "--timeout",
   "--legacy-bars",
   "--legacy-instruments",
+  "--rules",
 ];
 
 export function addBacktestCommand(command: Command, exitWith: (code: number) => void): void {

@@ -12,7 +12,7 @@ export const RESEARCH_EXAMPLES = [
 ] as const;
 
 /** Flags of a backtest that mean nothing here. */
-const UNUSED = new Set(["set", "timeout", "legacyBars", "legacyInstruments"]);
+const UNUSED = new Set(["set", "timeout", "legacyBars", "legacyInstruments", "rules"]);
 
 export function addResearchCommand(command: Command, exitWith: (code: number) => void): void {
   command

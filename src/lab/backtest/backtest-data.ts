@@ -1,17 +1,14 @@
 import { hash } from "node:crypto";
 import { namesText } from "../../core/names-text.ts";
 import { UserError } from "../../core/errors.ts";
-import { descriptionOf, keysFor } from "../../model/instrument-description.ts";
-import type { InstrumentDescriptions } from "../../model/instrument-description.ts";
+import { descriptionOf, keysFor, type InstrumentDescriptions } from "../../model/instrument-description.ts";
 import { pairNamed } from "../../model/known-symbols.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import type { BarFacts, BarOptions, SeriesTerms } from "../data/bar-types.ts";
-import { barsOfArrays } from "../data/bars-of-arrays.ts";
-import type { BarArrays } from "../data/bars-of-arrays.ts";
+import { barsOfArrays, type BarArrays } from "../data/bars-of-arrays.ts";
 import { dataFinding, dataFindings } from "../data/data-findings.ts";
 import { NoBars } from "../data/settle-series.ts";
-import { spooledBars } from "../data/spooled-bars.ts";
-import type { SpooledBars } from "../data/spooled-bars.ts";
+import { spooledBars, type SpooledBars } from "../data/spooled-bars.ts";
 import { openUniverse } from "../data/universe.ts";
 import { openFundingOf } from "./funding-by-symbol.ts";
 import { chainContracts } from "./instruments/contract-chain.ts";
@@ -27,7 +24,7 @@ export type DataSource = string | Readonly<Record<string, BarArrays>>;
 /** The data of a backtest, and how to read it. */
 export interface DataSources<Source extends DataSource = string> extends Pick<
   GivenSettings,
-  "instruments" | "legacyInstruments"
+  "instruments" | "legacyInstruments" | "rules"
 > {
   readonly data: readonly Source[];
   readonly funding?: string | undefined;
@@ -59,6 +56,7 @@ export async function loadData(
     data,
     instruments = [],
     legacyInstruments: isLegacy,
+    rules,
     reading: { roles = [], ...reading },
   } = sources;
   const { timeZone, dateOrder } = reading;
@@ -66,6 +64,7 @@ export async function loadData(
     timeZone,
     dateOrder,
     isLegacy,
+    rules,
     termsOf: (symbol: string): SeriesTerms => descriptionOf(instruments, symbol),
   };
   const own = data.slice(0, data.length - roles.length);
@@ -116,7 +115,7 @@ export async function loadData(
     funding:
       sources.funding === undefined
         ? undefined
-        : await openFundingOf(sources.funding, symbols, { timeZone, dateOrder, isLegacy }),
+        : await openFundingOf(sources.funding, symbols, { timeZone, dateOrder, isLegacy, rules }),
     book,
   };
 }

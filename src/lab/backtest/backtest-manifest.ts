@@ -11,9 +11,10 @@ import type { BacktestSources } from "./backtest-inputs.ts";
 import type { Checkpoint } from "./order-tape.ts";
 import type { BacktestSettings } from "./settings.ts";
 import type { CandleTrader } from "./trader/cast-trader.ts";
+import { Rules } from "../../core/rules.ts";
 
 /** A backtest that lacks one of them was made before the rules that it turns off. */
-const BEFORE_THESE_SETTINGS = { legacyBars: true, legacyInstruments: true, legacySeries: true };
+const BEFORE_THESE_SETTINGS = { legacyBars: true, legacyInstruments: true, legacySeries: true, rules: Rules.first };
 
 /** What it takes to repeat a backtest and to prove the repeat equal. */
 export interface BacktestManifest extends Pick<Manifest, "format" | "startedAt" | "versions" | "command"> {

@@ -9,8 +9,7 @@ import { readText } from "../../runs/inputs/read-text.ts";
 import { timeOption } from "../data/time-option.ts";
 import type { DataSource, DataSources } from "./backtest-data.ts";
 import { rateText } from "./instruments/describe-instruments.ts";
-import { settingsOf } from "./settings.ts";
-import type { BacktestSettings, GivenSettings } from "./settings.ts";
+import { settingsOf, type BacktestSettings, type GivenSettings } from "./settings.ts";
 
 /** It is used without being named if it lies in a folder of data. */
 const INSTRUMENTS_FILE = "instruments.yaml";
@@ -42,7 +41,7 @@ export async function settleRequest<Source extends DataSource>(
   const named = typeof benchmark === "string" && !existsSync(benchmark) ? benchmark : undefined;
   const own = benchmark === undefined || named !== undefined ? [] : [benchmark];
   const settings = settingsOf({ ...request, benchmark: named, instruments: await layersOf(request) });
-  const { leverage, maintenance, instruments, legacyInstruments } = settings;
+  const { leverage, maintenance, instruments, legacyInstruments, rules } = settings;
   if (leverage * maintenance >= 1)
     throw new UserError(
       `--leverage: expected less than ${1 / maintenance}, at which --maintenance liquidates at once, found ${leverage}`,
@@ -53,7 +52,7 @@ export async function settleRequest<Source extends DataSource>(
   const reading = { symbol, timeZone, dateOrder, fromMs, toMs, columns, ...(roles.length > 0 && { roles }) };
   return {
     settings,
-    sources: { data: [...data, ...rates, ...own], funding, extraData, reading, instruments, legacyInstruments },
+    sources: { data: [...data, ...rates, ...own], funding, extraData, reading, instruments, legacyInstruments, rules },
   };
 }
 

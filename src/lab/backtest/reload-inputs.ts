@@ -4,10 +4,8 @@ import { locate } from "../../runs/inputs/load-files.ts";
 import { layoutsOf } from "../../runs/inputs/moved-files.ts";
 import type { ManifestFile } from "../../runs/manifest.ts";
 import { withStoredFiles } from "../../store/s3/mirror.ts";
-import { loadInputs } from "./backtest-inputs.ts";
-import type { BacktestInputs, BacktestSources } from "./backtest-inputs.ts";
-import { fundingHash } from "./backtest-manifest.ts";
-import type { BacktestManifest } from "./backtest-manifest.ts";
+import { loadInputs, type BacktestInputs, type BacktestSources } from "./backtest-inputs.ts";
+import { fundingHash, type BacktestManifest } from "./backtest-manifest.ts";
 
 const CHANGED = "the backtest cannot be repeated: files that entered it have changed";
 
@@ -28,11 +26,12 @@ export async function reloadInputs(
     options.data === undefined
       ? find(await withStoredFiles(manifest.data))
       : [options.data, ...find(await withStoredFiles(untraded))];
-  const { instruments, legacyInstruments } = manifest.settings;
+  const { instruments, legacyInstruments, rules } = manifest.settings;
   const extraFiles = await withStoredFiles(manifest.extraData ?? []);
   const sources = {
     instruments,
     legacyInstruments,
+    rules,
     agent: files.at(0)?.path ?? "",
     data,
     funding: find(await withStoredFiles(manifest.funding)).at(0),

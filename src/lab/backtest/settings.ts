@@ -1,5 +1,6 @@
 import type { InstrumentDescriptions } from "../../model/instrument-description.ts";
 import type { MarketModel } from "./layers/market-layers.ts";
+import { CURRENT_RULES, Rules } from "../../core/rules.ts";
 
 /** The assumptions of a backtest, as plain data. Rates and shares are fractions. */
 export interface BacktestSettings {
@@ -39,6 +40,8 @@ export interface BacktestSettings {
    * the like ignore `source`, and the agent sees no funding rate.
    */
   readonly legacySeries?: boolean | undefined;
+  /** The edition of the rules: see `Rules`. */
+  readonly rules?: number | undefined;
   /** What the user has stated: a file's, then each option's. */
   readonly instruments?: readonly InstrumentDescriptions[] | undefined;
   /** The account's; by default that of the instruments. */
@@ -75,6 +78,7 @@ export function settingsOf(given: GivenSettings): BacktestSettings {
     legacyBars,
     legacyInstruments: legacyBars || given.legacyInstruments === true,
     legacySeries: legacyBars || given.legacySeries === true,
+    rules: legacyBars || given.legacyInstruments === true ? Rules.first : (given.rules ?? CURRENT_RULES),
     instruments,
     benchmark,
   };

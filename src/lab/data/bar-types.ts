@@ -110,6 +110,8 @@ export interface BarOptions {
   readonly termsOf?: ((symbol: string) => SeriesTerms) | undefined;
   /** Reads and joins files as versions did that knew no shares or futures, so that their backtests can be repeated. */
   readonly isLegacy?: boolean | undefined;
+  /** The edition of the rules to read by; today's if left out. */
+  readonly rules?: number | undefined;
   /** Takes each row of a table as it is written, and no bars are made. */
   readonly takeRow?: (place: string, fields: readonly unknown[], line: number) => void;
   readonly signal?: AbortSignal | undefined;

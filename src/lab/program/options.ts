@@ -16,6 +16,7 @@ import type { BacktestSettings } from "../backtest/settings.ts";
 import type { BarArrays } from "../data/bars-of-arrays.ts";
 import { parseBarLength } from "../../core/bar-interval.ts";
 import { type ExtraData, extraSources } from "./extra-option.ts";
+import { CURRENT_RULES, Rules } from "../../core/rules.ts";
 
 /** A fraction such as 0.0005, or text such as "0.05%" or "5bp". */
 export type Rate = number | Exclude<RateText, 0>;
@@ -63,6 +64,8 @@ export interface LabOptions {
   readonly columns?: Readonly<Record<string, string>>;
   readonly timeZone?: string;
   readonly dateOrder?: "dmy" | "mdy";
+  /** An earlier edition of the rules, to get the results of an earlier version. */
+  readonly rules?: number;
   readonly seed?: number;
   readonly timeoutMs?: number;
   /** The layer, alone or with its settings. */
@@ -137,6 +140,7 @@ const SHAPE: Record<keyof LabOptions, z.ZodType> = {
   columns: z.record(text, text),
   timeZone: text,
   dateOrder: z.enum(["dmy", "mdy"]),
+  rules: z.int().min(Rules.first).max(CURRENT_RULES),
   seed: z.int().min(0),
   timeoutMs: positive,
   market: layer.or(model.partial()),

@@ -62,8 +62,8 @@ export class Search implements Disposable {
     if (traded.some(({ kind }) => kind !== "candles"))
       throw new UserError("--data: expected candles, found trades: make candles with tradeswarm data resample");
     const extents = traded.map(({ symbol, firstMs, lastMs }) => [symbol, firstMs, lastMs]);
-    // No search sets this one, and those that were stored before it must keep their names.
-    const chosen = { ...settings, legacySeries: undefined };
+    // No search sets these, and those that were stored before them must keep their names.
+    const chosen = { ...settings, legacySeries: undefined, rules: undefined };
     const identity = [idea, researcher, data.sha256, extents, data.funding?.rate, chosen, holdOutShare];
     const sources = traded.map(({ source }) => source);
     if (extraNames(sources).length > 0) identity.push(columnsHash(sources));
