@@ -7,6 +7,7 @@ import { parseBoolean } from "../../store/import/tick-table.ts";
 import type { BarOptions, SeriesTerms } from "./bar-types.ts";
 import { COLUMNS_ADVICE, namedColumns } from "./named-columns.ts";
 import type { FurtherTable } from "./own/table-types.ts";
+import { type AdjustmentColumn, findAdjustmentColumns } from "./adjustment-columns.ts";
 
 type Role = keyof typeof NAMES;
 
@@ -28,6 +29,7 @@ export interface BarColumns {
   readonly symbol?: string;
   /** Why the user's names did not apply to this table. */
   readonly unnamed?: UserError;
+  readonly adjustments?: readonly AdjustmentColumn[];
   readonly further?: FurtherTable | undefined;
 }
 
@@ -60,6 +62,9 @@ const NAMES = {
   qualifier: [],
   split: [],
   dividend: [],
+  previous: [],
+  change: [],
+  factor: [],
 } as const;
 
 /** Tried after those, and not for `isLegacy`: the names of Stooq, NSE, Alpha Vantage, Tiingo, Quandl and Bloomberg. */
@@ -133,6 +138,7 @@ export function findColumns(layout: Header, place: string, options: BarOptions =
     hasHeader,
   });
   if (columns === undefined || isLegacy) return columns?.hasClosesOnly === true ? undefined : columns;
+  if (columns.kind === "candles") findAdjustmentColumns(at, layout.names);
   // yfinance leaves out the adjusted close where it has adjusted all prices.
   const isAdjusted = (known[at.close] ?? "").startsWith("adj") || (keys[at.split] === "stocksplits" && at.adjusted < 0);
   return {

@@ -2,9 +2,10 @@ import type { Dialect } from "../../store/import/delimited-text.ts";
 import type { BarColumns } from "./bar-columns.ts";
 import { unixMs } from "./field-text.ts";
 import { ROW_SLOTS, RowSlot } from "./row-spool.ts";
+import { AdjustmentSlot } from "./adjustment-columns.ts";
 
 /** While a row is read, these follow its slots. */
-export const ActionSlot = { split: ROW_SLOTS, dividend: ROW_SLOTS + 1 } as const;
+export const ActionSlot = { split: ROW_SLOTS, dividend: ROW_SLOTS + 1, ...AdjustmentSlot } as const;
 const Slot = { ...RowSlot, ...ActionSlot };
 /** What to do with a column. Values from 1 up are the slot of a number. */
 const Action = { time: 0, skip: -1, clock: -2, symbol: -3, side: -4, maker: -5, qualifier: -6 } as const;

@@ -13,6 +13,8 @@ const ROLES = [
   "adjusted",
   "split",
   "dividend",
+  "previous",
+  "factor",
   "price",
   "qty",
   "side",

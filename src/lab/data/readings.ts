@@ -2,7 +2,7 @@ import { UserError } from "../../core/errors.ts";
 import type { BarColumns } from "./bar-columns.ts";
 import type { BarFacts, BarOptions, CorporateAction } from "./bar-types.ts";
 import { DefectLog } from "./defects.ts";
-import { SpoolWriter } from "./row-spool.ts";
+import { RowSlot, SpoolWriter } from "./row-spool.ts";
 import type { WrittenOffset } from "./time-zones.ts";
 import type { ContractTerms } from "../../model/contract-terms.ts";
 import type { FurtherTable } from "./own/table-types.ts";
@@ -25,6 +25,18 @@ export interface Stretch {
   lastMs: number;
   firstPrice: number;
   lastPrice: number;
+}
+
+export function extend(stretch: Stretch, row: Float64Array): void {
+  stretch.count++;
+  if (row[RowSlot.time] < stretch.firstMs) {
+    stretch.firstMs = row[RowSlot.time];
+    stretch.firstPrice = row[RowSlot.open];
+  }
+  if (row[RowSlot.time] > stretch.lastMs) {
+    stretch.lastMs = row[RowSlot.time];
+    stretch.lastPrice = row[RowSlot.close];
+  }
 }
 
 /** The rows of one symbol, as the tables of one or more files have them. */

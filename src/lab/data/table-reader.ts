@@ -10,12 +10,13 @@ import { SCALED, scaleRow } from "./corporate-actions.ts";
 import { LINES_PER_FILE } from "./defects.ts";
 import { readAction, readNumber, readTime, unixMs, writtenOffsetMs } from "./field-text.ts";
 import { ActionSlot, LineScanner } from "./line-scanner.ts";
-import type { Reading, Readings, Stretch } from "./readings.ts";
+import { extend, type Reading, type Readings, type Stretch } from "./readings.ts";
 import { isSound, logUnsound, takeCoinVolume } from "./row-checks.ts";
 import { RowSlot } from "./row-spool.ts";
 import { qualified } from "./symbol-names.ts";
 import { calendarOf } from "./time-zones.ts";
 import { furtherTableOf } from "./own/further-table.ts";
+import { adjustmentColumnsOf } from "./adjustment-columns.ts";
 
 const Slot = { ...RowSlot, ...ActionSlot };
 /** A table that changes its symbol more often holds no single share under several names. */
@@ -74,7 +75,8 @@ export function readersOf(
   if (further !== undefined) readings.further.push(further);
   return sets.map((columns) => {
     const name = columns.symbol === undefined ? {} : { symbol: columns.symbol, isNamed: true };
-    return new TableReader(readings, { ...common, ...name, columns: { ...columns, further } }, options);
+    const adjustments = adjustmentColumnsOf(columns.at, names);
+    return new TableReader(readings, { ...common, ...name, columns: { ...columns, further, adjustments } }, options);
   });
 }
 
@@ -84,7 +86,7 @@ export class TableReader {
   readonly #table: Table;
   readonly #columns: BarColumns;
   readonly #options: BarOptions;
-  readonly #row = new Float64Array(Slot.dividend + 1).fill(NaN);
+  readonly #row = new Float64Array(Slot.factor + 1).fill(NaN);
   readonly #scanner: LineScanner;
   readonly #firstPosition: number;
   readonly #hasOnePrice: boolean;
@@ -156,6 +158,7 @@ export class TableReader {
     }
     if (at.split >= 0) row[Slot.split] = this.#action(fields, "split", line);
     if (at.dividend >= 0) row[Slot.dividend] = this.#action(fields, "dividend", line);
+    for (const column of this.#columns.adjustments ?? []) row[column.slot] = this.#number(fields, column.at) ?? NaN;
     this.#addRow(target, line);
   }
 
@@ -298,7 +301,7 @@ export class TableReader {
   #addRow(target: Target, line: number): void {
     const row = this.#row;
     const { reading } = target;
-    const { kind, origin } = this.#columns;
+    const { kind, origin, adjustments = [] } = this.#columns;
     const timeMs = row[Slot.time];
     row[Slot.position] = this.#firstPosition + line;
     if (this.#hasOnePrice) row[Slot.open] = row[Slot.high] = row[Slot.low] = row[Slot.close];
@@ -314,6 +317,7 @@ export class TableReader {
       // Most brokers report no volume, and MetaTrader then writes 0.
       if (row[Slot.volume] === 0 && origin === "metatrader") row[Slot.volume] = NaN;
       reading.rows.add(row);
+      for (let i = 0; i < adjustments.length; i++) adjustments[i].set(line, row[adjustments[i].slot]);
       if (this.#stretch !== undefined) extend(this.#stretch, row);
     } else logUnsound(row, target);
     target.lastMs = timeMs;
@@ -333,16 +337,4 @@ export class TableReader {
 
 function textAt(fields: readonly Field[], column: number): string {
   return column < 0 ? "" : String(fields[column] ?? "");
-}
-
-function extend(stretch: Stretch, row: Float64Array): void {
-  stretch.count++;
-  if (row[Slot.time] < stretch.firstMs) {
-    stretch.firstMs = row[Slot.time];
-    stretch.firstPrice = row[Slot.open];
-  }
-  if (row[Slot.time] > stretch.lastMs) {
-    stretch.lastMs = row[Slot.time];
-    stretch.lastPrice = row[Slot.close];
-  }
 }

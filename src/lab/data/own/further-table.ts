@@ -28,7 +28,8 @@ export function furtherTableOf(
   const [{ kind, origin, symbol, unnamed }] = sets;
   const hasTwoHeaders = origin === "yahoo" && symbol !== undefined;
   if (kind !== "candles" || hasTwoHeaders) return undefined;
-  const taken = new Set(sets.flatMap(({ at }) => Object.values({ ...at, quoteVolume: -1 })));
+  const stillReadable = { quoteVolume: -1, previous: -1, change: -1, factor: -1 };
+  const taken = new Set(sets.flatMap(({ at }) => Object.values({ ...at, ...stillReadable })));
   const others = head.names.filter((name, at) => !taken.has(at) && name !== "" && !NO_FIGURE.test(columnKey(name)));
   const names = others.filter((name) => !isKnownAt(name));
   if (names.length === 0) return undefined;
