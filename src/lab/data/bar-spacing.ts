@@ -3,15 +3,12 @@ import type { BarFacts } from "./bar-types.ts";
 import { counted, type DefectLog } from "./defects.ts";
 import { type Block, blocksOf, copyRow, ROW_SLOTS, RowSlot, someTime, type Spool, SpoolWriter } from "./row-spool.ts";
 import { extentOf } from "./spooled-bars.ts";
-import { isCoin } from "./symbol-names.ts";
-import { calendarOf, isWeekday } from "./time-zones.ts";
+import { type ForEachPause, HOLIDAYS_MAX, MarketRests } from "./market-rests.ts";
 
 /** Distinct steps that are counted. Regular candles have a handful. */
 const STEPS_MAX = 10_000;
 /** 1970-01-03 was a Saturday. */
 const SATURDAY_MS = 2 * DAY_MS;
-/** Weekdays in a row on which exchanges rest: longer in Asia, for the lunar new year and the golden weeks. */
-const HOLIDAYS_MAX = { asia: 7, elsewhere: 4 };
 /** No exchange rests on a greater share of its weekdays. */
 const HOLIDAY_SHARE_MAX = 0.1;
 
@@ -93,89 +90,83 @@ type Market = Spacing & Pick<BarFacts, "symbol" | "timeZone">;
  * Logs missing candles. The nights, lunch breaks, weekends and holidays of a market that closes are no gaps.
  * @returns its holidays and half days, if it has any
  */
-export function findGaps(blocks: () => Iterable<Block>, market: Market, log: DefectLog): number[] | undefined {
-  const closes = !market.hasWeekends && market.intervalMs <= DAY_MS && !isCoin(market.symbol);
+export function findGaps(
+  blocks: () => Iterable<Block>,
+  market: Market,
+  log: DefectLog,
+  notes?: Set<string>,
+): number[] | undefined {
   const { count: rows, firstMs, lastMs } = extentOf(blocks());
+  const forEachPause = pausesOf(blocks, market.intervalMs);
+  const rests = new MarketRests({ ...market, firstMs, lastMs }, forEachPause);
   const weekdays = ((lastMs - firstMs) / DAY_MS) * (5 / 7);
-  let found = tallyGaps(blocks(), market, closes ? restRule(blocks(), market, { firstMs, weekdays }) : undefined);
+  let found = tallyGaps(forEachPause, market, rests);
   if (found.holidays.length > HOLIDAYS_MAX.asia + HOLIDAY_SHARE_MAX * weekdays)
-    found = tallyGaps(blocks(), market, undefined);
-  const { gaps, missing, position, longest, afterMs, holidays } = found;
+    found = tallyGaps(forEachPause, market, undefined);
+  const { gaps, missing, quiet, position, longest, afterMs } = found;
   if (gaps > 0) {
     const percent = Number(((100 * missing) / (rows + missing)).toPrecision(2));
     const worst = `the longest is ${counted(longest, "candle")} after ${timeText(afterMs)}`;
     log.add("gap", position, () => `${counted(missing, "candle")} missing (${percent} %), ${worst}`, gaps);
   }
-  return holidays.length > 0 ? holidays : undefined;
+  if (quiet > 0)
+    notes?.add(`Short pauses were taken for times without a trade: ${counted(quiet, "pause")} of ${market.symbol}.`);
+  const days = [...new Set([...found.holidays, ...found.halfDays])].sort((a, b) => a - b);
+  return days.length > 0 ? days : undefined;
 }
 
-/** The holidays between two candles, which are none for a regular break; undefined for a gap. */
-type RestRule = (beforeMs: number, afterMs: number) => number[] | undefined;
+type Tally = Record<"gaps" | "missing" | "quiet" | "position" | "longest" | "afterMs", number> &
+  Record<"holidays" | "halfDays", number[]>;
 
-function tallyGaps(
-  blocks: Iterable<Block>,
-  { intervalMs, nightMs, hasWeekends }: Spacing,
-  restOf: RestRule | undefined,
-): Record<"gaps" | "missing" | "position" | "longest" | "afterMs", number> & { holidays: number[] } {
-  const weekOf = (ms: number): number => Math.floor((ms - SATURDAY_MS - DAY_MS / 2) / WEEK_MS);
-  const found = { gaps: 0, missing: 0, position: 0, longest: 0, afterMs: 0, holidays: [] as number[] };
-  forEachPause(blocks, intervalMs, (lastMs, nextMs, position) => {
-    const step = nextMs - lastMs;
-    const weekends = hasWeekends || intervalMs > DAY_MS || step < DAY_MS ? 0 : weekOf(nextMs) - weekOf(lastMs);
-    const weekdayMs = step - weekends * 2 * DAY_MS;
-    // Clocks change at weekends.
-    if (weekends > 0 && weekdayMs <= nightMs + HOUR_MS) return;
-    const nights = weekdayMs < nightMs ? 0 : 1 + Math.floor((weekdayMs - nightMs) / DAY_MS);
-    const count = Math.round((weekdayMs - nights * (nightMs - intervalMs)) / intervalMs) - 1;
+function tallyGaps(forEachPause: ForEachPause, spacing: Spacing, rests: MarketRests | undefined): Tally {
+  const found: Tally = {
+    gaps: 0,
+    missing: 0,
+    quiet: 0,
+    position: 0,
+    longest: 0,
+    afterMs: 0,
+    holidays: [],
+    halfDays: [],
+  };
+  forEachPause((lastMs, nextMs, position) => {
+    const count = candlesBetween(lastMs, nextMs, spacing);
     if (count <= 0) return;
-    const holidays = restOf?.(lastMs, nextMs);
-    if (holidays !== undefined) return void found.holidays.push(...holidays);
-    if (found.gaps++ === 0) found.position = position;
-    if (count > found.longest) [found.longest, found.afterMs] = [count, lastMs];
-    found.missing += count;
+    const verdict = rests?.judge(lastMs, nextMs) ?? "gap";
+    if (verdict === "quiet") found.quiet++;
+    else if (verdict === "gap") {
+      if (found.gaps++ === 0) found.position = position;
+      if (count > found.longest) found.afterMs = lastMs;
+      found.longest = Math.max(found.longest, count);
+      found.missing += count;
+    } else {
+      found.holidays.push(...verdict.holidays);
+      if (verdict.halfDay !== undefined) found.halfDays.push(verdict.halfDay);
+    }
   });
   return found;
 }
 
-/** A market has rested if it starts again at a time of day at which it often does. */
-function restRule(
-  blocks: Iterable<Block>,
-  { intervalMs, timeZone }: Market,
-  { firstMs, weekdays }: Record<"firstMs" | "weekdays", number>,
-): RestRule {
-  const calendar = calendarOf(timeZone);
-  const dayOf = (ms: number): number => Math.floor((ms + calendar.offsetMs(ms)) / DAY_MS) * DAY_MS;
-  const [openings, closings] = [new Map([[firstMs % DAY_MS, 1]]), new Map<number, number>()];
-  const count = (clocks: Map<number, number>, ms: number): number => clocks.get(ms % DAY_MS) ?? 0;
-  const breakMs = intervalMs + HOUR_MS / 6;
-  if (intervalMs < DAY_MS)
-    forEachPause(blocks, breakMs, (lastMs, nextMs) => {
-      closings.set(lastMs % DAY_MS, count(closings, lastMs) + 1);
-      openings.set(nextMs % DAY_MS, count(openings, nextMs) + 1);
-    });
-  // Currencies open once a week, and at two times of day in the course of a year.
-  const often = Math.max(2, weekdays / 25);
-  const daysMax = timeZone?.startsWith("Asia/") === true ? HOLIDAYS_MAX.asia : HOLIDAYS_MAX.elsewhere;
-  return (beforeMs, afterMs) => {
-    const days: number[] = [];
-    for (let day = dayOf(beforeMs) + DAY_MS; day < dayOf(afterMs); day += DAY_MS)
-      if (isWeekday(day) && days.push(day) > daysMax) return undefined;
-    if (intervalMs === DAY_MS) return days;
-    if (count(openings, afterMs) < often) return undefined;
-    const pauseMs = afterMs - beforeMs;
-    if (count(closings, beforeMs) >= Math.max(2, weekdays / 4) && pauseMs > breakMs) return days;
-    if (pauseMs < intervalMs + 3 * HOUR_MS) return undefined;
-    return count(closings, beforeMs) >= often && days.length > 0 ? days : [dayOf(beforeMs), ...days];
-  };
+/** How many candles a pause has room for, besides nights and weekends. */
+function candlesBetween(lastMs: number, nextMs: number, { intervalMs, nightMs, hasWeekends }: Spacing): number {
+  const step = nextMs - lastMs;
+  const weekends = hasWeekends || intervalMs > DAY_MS || step < DAY_MS ? 0 : weekOf(nextMs) - weekOf(lastMs);
+  const weekdayMs = step - weekends * 2 * DAY_MS;
+  // Clocks change at weekends.
+  if (weekends > 0 && weekdayMs <= nightMs + HOUR_MS) return 0;
+  const nights = weekdayMs < nightMs ? 0 : 1 + Math.floor((weekdayMs - nightMs) / DAY_MS);
+  return Math.round((weekdayMs - nights * (nightMs - intervalMs)) / intervalMs) - 1;
 }
 
-function forEachPause(
-  blocks: Iterable<Block>,
-  stepMs: number,
-  visit: (lastMs: number, nextMs: number, position: number) => void,
-): void {
-  let lastMs = NaN;
-  for (const { [RowSlot.time]: times, [RowSlot.position]: positions } of blocks)
-    for (let i = 0; i < times.length; lastMs = times[i++])
-      if (times[i] - lastMs > stepMs) visit(lastMs, times[i], positions[i]);
+function weekOf(ms: number): number {
+  return Math.floor((ms - SATURDAY_MS - DAY_MS / 2) / WEEK_MS);
+}
+
+function pausesOf(blocks: () => Iterable<Block>, stepMs: number): ForEachPause {
+  return (visit) => {
+    let lastMs = NaN;
+    for (const { [RowSlot.time]: times, [RowSlot.position]: positions } of blocks())
+      for (let i = 0; i < times.length; lastMs = times[i++])
+        if (times[i] - lastMs > stepMs) visit(lastMs, times[i], positions[i]);
+  };
 }

@@ -1,10 +1,16 @@
+import type { InstrumentDescription } from "../../model/instrument-description.ts";
 import type { BarColumns } from "./bar-columns.ts";
 import { DAY_MS } from "./bar-time.ts";
-import type { BarFacts, CorporateAction, SeriesTerms } from "./bar-types.ts";
+import type { BarFacts, BarOptions, CorporateAction, SeriesTerms } from "./bar-types.ts";
 import type { Reading, WrittenAction } from "./readings.ts";
 import { blocksOf, forEachRow, rewritten, RowSlot } from "./row-spool.ts";
 import type { Spool } from "./row-spool.ts";
 import { dayStartMs, dayText } from "./time-zones.ts";
+import { namesText } from "../../core/names-text.ts";
+import { followsRules, Rules } from "../../core/rules.ts";
+import { completedActions, mayBeShare, scaledBack } from "./apply-restatements.ts";
+import { findImpossibleDividends } from "./impossible-dividends.ts";
+import { findRestatements } from "./restatements.ts";
 
 type Prices = NonNullable<SeriesTerms["prices"]>;
 
@@ -24,12 +30,41 @@ interface Placed extends WrittenAction {
   readonly fall: number;
 }
 
+type Terms = SeriesTerms &
+  Pick<BarFacts, "intervalMs"> &
+  Pick<BarOptions, "rules"> &
+  Pick<InstrumentDescription, "kind" | "multiplier">;
+type Settled = { spool: Spool } & Pick<BarFacts, "actions" | "prices">;
+
 /** Decides what sorted candles allow for already, and gives the splits and dividends that are left to apply. */
-export function settleActions(
-  sorted: Spool,
-  reading: Reading,
-  terms: SeriesTerms & Pick<BarFacts, "intervalMs">,
-): { spool: Spool } & Pick<BarFacts, "actions" | "prices"> {
+export function settleActions(sorted: Spool, reading: Reading, terms: Terms): Settled {
+  const written = settleWritten(sorted, reading, terms);
+  const { spool, actions = [] } = written;
+  const isOpen =
+    followsRules(terms.rules, Rules.tradingDays) && written.prices !== "adjusted" && mayBeShare(reading, terms);
+  const found = isOpen ? findRestatements(spool, reading, terms) : undefined;
+  if (found === undefined) return written;
+  const { column, events, hasDividends } = found;
+  const keepsPrices = actions.length > 0 || terms.prices !== undefined;
+  const prices = hasDividends ? "adjusted" : "splitAdjusted";
+  if (events.length === 0) {
+    reading.assumptions.add(`The prices do not show the changes of the column ${column}, so it was not applied again.`);
+    return keepsPrices ? written : { ...written, prices };
+  }
+  const days = `${reading.symbol} on ${namesText(events.map(({ timeMs }) => dayText(timeMs, terms.timeZone)))}`;
+  if (keepsPrices) {
+    reading.assumptions.add(
+      `What the column ${column} shows beyond the written actions was paid in new shares: ${days}.`,
+    );
+    return { ...written, actions: completedActions(actions, events) };
+  }
+  const included = hasDividends ? "splits and dividends" : "splits";
+  reading.assumptions.add(`Prices were adjusted by the column ${column}, so returns include ${included}: ${days}.`);
+  return { spool: scaledBack(spool, events), prices, actions };
+}
+
+/** Settles an adjusted close, and the splits and dividends that the file or the user states. */
+function settleWritten(sorted: Spool, reading: Reading, terms: Terms): Settled {
   const tables = [...reading.tables.values()];
   const hasAdjusted = tables.some(({ at }) => at.adjusted >= 0);
   let prices =
@@ -71,7 +106,17 @@ export function settleActions(
       doubt(`the prices allow for the dividend of ${event.dividend} already, so it was not paid`);
     return { timeMs, split, dividend: prices === "adjusted" ? 0 : event.dividend };
   });
-  if (hasAdjusted && prices !== "adjusted" && terms.prices === undefined && terms.intervalMs <= DAY_MS)
+  const refused = followsRules(terms.rules, Rules.tradingDays)
+    ? findImpossibleDividends(spool, mergedActions(actions), reading, terms)
+    : new Set<number>();
+  for (const action of actions) if (refused.has(action.timeMs)) action.dividend = 0;
+  if (
+    refused.size === 0 &&
+    hasAdjusted &&
+    prices !== "adjusted" &&
+    terms.prices === undefined &&
+    terms.intervalMs <= DAY_MS
+  )
     checkDividends(sorted, mergedActions(events), reading, terms.timeZone);
   if (events.length > 0 && terms.prices === undefined)
     reading.assumptions.add(`${TREATMENTS[prices]}: \`prices\` in the --instruments file changes that.`);

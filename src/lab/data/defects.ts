@@ -14,6 +14,8 @@ const KINDS = {
   spike: ["wild bar", "far from both neighbours, kept"],
   negative: ["bar", "kept despite prices of 0 or less"],
   action: ["corporate action", "at odds with the prices"],
+  dividend: ["impossible dividend", "not paid"],
+  restated: ["doubtful adjustment", "not applied"],
   cut: ["cut file", "read as far as possible"],
 } as const;
 
@@ -26,6 +28,9 @@ export const DEFECT_ADVICE: Partial<Record<DefectKind, string>> = {
   unit: "In the --instruments file, `splits` of 100 or 0.01 converts the unit, `badDays` or `firstDay` leaves rows out, and `realJumps` accepts them.",
   spike: "State the day under `badDays` or `realJumps` in the --instruments file.",
   negative: "State the day under `badDays` or `realJumps` in the --instruments file.",
+  dividend:
+    "State true amounts under `dividends` in the --instruments file. A day under `realJumps` is paid as written, if the share is worth more.",
+  restated: "State the day under `splits`, `dividends` or `realJumps` in the --instruments file.",
   action:
     "With `prices: raw` in the --instruments file, all are applied as written; with `prices: adjusted`, an adjusted close replaces them.",
 };
@@ -53,6 +58,14 @@ export class DefectLog {
 
   count(kind: DefectKind): number {
     return this.#found.get(kind)?.count ?? 0;
+  }
+
+  /** Forgets the defects of a kind if they are the lines just before one position, or all come after another. @returns their count */
+  dropOutside(kind: DefectKind, first: number, last: number): number {
+    const found = this.#found.get(kind);
+    if (found === undefined || (found.position + found.count !== first && found.position < last)) return 0;
+    this.#found.delete(kind);
+    return found.count;
   }
 
   addAll(other: DefectLog): void {

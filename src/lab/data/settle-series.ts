@@ -60,7 +60,7 @@ export function settleSeries(reading: Reading, options: SeriesOptions): SpooledB
   if (isDaily) timeZone ??= zoneOfMidnights(readBlock(spool, 0)[RowSlot.time]);
   if (isDaily && stated.timeZone !== undefined) spool = asLocalDays(spool, reading, stated.timeZone);
   if (timeZone === "UTC" || !isCurrent) timeZone = undefined;
-  const terms = { ...stated, timeZone, intervalMs };
+  const terms = { ...stated, timeZone, intervalMs, rules: options.rules };
   spool = withinStatedDays(spool, reading, terms);
   const { spool: settled, ...shares } =
     isCurrent && kind !== "funding" ? settleActions(spool, reading, terms) : { spool };
@@ -86,10 +86,10 @@ export function settleSeries(reading: Reading, options: SeriesOptions): SpooledB
         : hash("sha256", options.files.map(({ sha256 }) => sha256).join("")),
     ...(isCurrent && { ...shares, timeZone, ...originOf(reading), ...contractIn(reading) }),
   };
-  const holidays = spacing && findGaps(blocks, { ...spacing, symbol, timeZone }, log);
+  const holidays = spacing && findGaps(blocks, { ...spacing, symbol, timeZone }, log, assumptions);
   // Ratios say nothing about a price that crosses zero.
   if (spacing !== undefined && isCurrent && log.count("negative") === 0)
-    findJumps(blocks(), { ...terms, ...spacing, ...series }, log);
+    findJumps(blocks(), { ...terms, ...spacing, ...series }, reading);
   const earlier = inherited(stored.flatMap(({ defects }) => defects)).filter(
     (defect) => !["jump", "unit", "spike", "negative"].includes(defect.kind),
   );
@@ -117,6 +117,7 @@ export function sortedRows(reading: Reading, terms: SeriesTerms = {}): Spool {
     const what = spool.count === 0 ? `has no usable ${columns.kind}` : "most rows are unusable";
     throw new (unsound === 0 || reading.isNamed ? NoBars : UserError)(`${places[0]}: ${what}`, { problems });
   }
+  noteUnlistedRows(spool, reading);
   const sorted = sortRows(spool, { isTrades: columns.kind === "trades", log });
   const conflicts = log.count("conflict");
   // Files of one series may differ where they meet, in a candle that was unfinished.
@@ -126,6 +127,14 @@ export function sortedRows(reading: Reading, terms: SeriesTerms = {}): Spool {
     );
   }
   return sorted;
+}
+
+/** A table of several shares has rows without prices before a listing or after a delisting. */
+function noteUnlistedRows(unsorted: Spool, { log, assumptions, symbol }: Reading): void {
+  const first = readBlock(unsorted, 0)[RowSlot.position][0];
+  const count = log.count("empty") > 1 ? log.dropOutside("empty", first, lastRow(unsorted)[RowSlot.position]) : 0;
+  if (count > 0)
+    assumptions.add(`Empty rows before the first price or after the last were left out: ${count} of ${symbol}.`);
 }
 
 function spacingFor(

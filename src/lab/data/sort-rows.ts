@@ -1,6 +1,6 @@
 import { decimalsOf } from "./bar-grids.ts";
 import { timeText } from "./bar-time.ts";
-import type { DefectLog } from "./defects.ts";
+import { type DefectLog, LINES_PER_FILE } from "./defects.ts";
 import { type Block, blocksOf, copyRow, readBlock, ROW_SLOTS, RowSlot, type Spool, SpoolWriter } from "./row-spool.ts";
 
 const Slot = { ...RowSlot };
@@ -10,10 +10,9 @@ export function sortRows(
   spool: Spool,
   { isTrades, log }: { readonly isTrades: boolean; readonly log: DefectLog },
 ): Spool {
-  const { rises, falls, repeats, firstFall } = surveyOrder(spool, isTrades);
+  const { rises, falls, repeats } = surveyOrder(spool, isTrades);
   if (falls === 0 && repeats === 0) return spool;
-  const detail = rises === 0 ? "the file lists the newest row first" : "it is earlier than the row before it";
-  if (falls > 0) log.add("order", firstFall, () => detail, falls);
+  if (falls > 0) logStrayRows(spool, log);
   const writer = new SpoolWriter();
   const held = new Float64Array(ROW_SLOTS).fill(NaN);
   // Simultaneous trades without ids keep the order in which they happened.
@@ -37,21 +36,44 @@ function precision(row: Float64Array): number {
   return values(row).reduce((sum, value) => sum + decimalsOf(value), 0);
 }
 
-function surveyOrder(spool: Spool, isTrades: boolean): Record<"rises" | "falls" | "repeats" | "firstFall", number> {
-  const order = { rises: 0, falls: 0, repeats: 0, firstFall: 0 };
+function surveyOrder(spool: Spool, isTrades: boolean): Record<"rises" | "falls" | "repeats", number> {
+  const order = { rises: 0, falls: 0, repeats: 0 };
   let lastMs = NaN;
   let lastId = NaN;
-  for (const { [Slot.time]: times, [Slot.extra]: ids, [Slot.position]: positions } of blocksOf(spool)) {
+  for (const { [Slot.time]: times, [Slot.extra]: ids } of blocksOf(spool)) {
     for (let i = 0; i < times.length; i++) {
       const step = times[i] === lastMs && isTrades ? ids[i] - lastId : times[i] - lastMs;
       if (step > 0) order.rises++;
       else if (step === 0) order.repeats++;
-      else if (step < 0 && order.falls++ === 0) order.firstFall = positions[i];
+      else if (step < 0) order.falls++;
       lastMs = times[i];
       lastId = ids[i];
     }
   }
   return order;
+}
+
+/** Each file may list its oldest or its newest row first. Only the rows that go against their own file are defects. */
+function logStrayRows(spool: Spool, log: DefectLog): void {
+  const earlier = { word: "earlier", count: 0, position: 0 };
+  const later = { word: "later", count: 0, position: 0 };
+  const endFile = (): void => {
+    const { word, count, position } = earlier.count <= later.count ? earlier : later;
+    if (count > 0) log.add("order", position, () => `it is ${word} than the row before it`, count);
+    earlier.count = later.count = 0;
+  };
+  let lastMs = NaN;
+  let lastFile = NaN;
+  for (const { [Slot.time]: times, [Slot.position]: positions } of blocksOf(spool)) {
+    for (let i = 0; i < times.length; lastMs = times[i++]) {
+      const file = Math.floor(positions[i] / LINES_PER_FILE);
+      const steps = times[i] < lastMs ? earlier : later;
+      if (file !== lastFile) endFile();
+      else if (times[i] !== lastMs && steps.count++ === 0) steps.position = positions[i];
+      lastFile = file;
+    }
+  }
+  endFile();
 }
 
 interface Cursor {

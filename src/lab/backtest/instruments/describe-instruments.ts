@@ -23,6 +23,8 @@ export interface InstrumentSummary extends Pick<MarketTerms, "kind" | "currency"
 
 /** With this many symbols over this long, a real market would have lost one. */
 const SURVIVORS = { count: 20, spanMs: 3 * 365 * DAY_MS };
+/** Over less time, dividends hardly change a result. */
+const DIVIDEND_SPAN_MS = 1.5 * 365 * DAY_MS;
 
 export function summaryOf(terms: MarketTerms, settings: BacktestSettings): InstrumentSummary {
   const { bars, kind, currency, tick, lot, multiplier = "1", minNotional, hasSessions, calendar, stated } = terms;
@@ -135,6 +137,13 @@ export function instrumentFindings(all: readonly MarketTerms[], settings: Backte
     (names, { offGrid, tick }) =>
       `Prices of ${names} were rounded to the tick (${counted(offGrid?.count ?? 0, "row")} to ${tick}, first at ${timeText(offGrid?.firstMs ?? 0)}): use a finer --tick.`,
   );
+  about(
+    "dividends",
+    "note",
+    lacksDividends,
+    (names, _, option) =>
+      `Dividends may be missing from the returns of ${names}, whose data has neither dividends nor an adjusted close: add either, or confirm the prices with ${option}prices=adjusted.`,
+  );
   const longestMs = Math.max(...all.map(({ bars }) => bars.intervalMs));
   about(
     "intervals",
@@ -157,6 +166,14 @@ export function instrumentFindings(all: readonly MarketTerms[], settings: Backte
     findings.push({ check: "survivors", severity: "warning", sentence });
   }
   return findings;
+}
+
+function lacksDividends({ kind, bars, actions, stated }: MarketTerms): boolean {
+  // A column of dividends without any says that none were paid.
+  const hasEmptyColumns = bars.actions?.length === 0 && bars.prices === "raw";
+  const isTold = bars.prices === "adjusted" || hasEmptyColumns || stated.dividends !== undefined;
+  const spansYears = bars.lastMs - bars.firstMs >= DIVIDEND_SPAN_MS;
+  return kind === "share" && spansYears && !isTold && actions.every(({ dividend }) => dividend === 0);
 }
 
 export function rateText(fraction: number): `${number}%` {
