@@ -33,6 +33,12 @@ export class UserError extends Error {
       const place = line === undefined ? "" : `${line}:${column ?? 1} `;
       return `  ${place}${path === "" ? "" : `${path}: `}${message}`;
     });
-    return [this.message, ...lines].join("\n");
+    return [this.message, ...(this.message.endsWith(lines.join("\n")) ? [] : lines)].join("\n");
   }
+}
+
+/** Throws an error on to a program, which may show only its `message`: that then has the problems too. */
+export function throwDescribed(error: unknown): never {
+  if (error instanceof UserError) error.message = error.describe();
+  throw error;
 }

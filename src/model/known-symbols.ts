@@ -1,5 +1,6 @@
 import { contractOf } from "./instrument-description.ts";
 import type { InstrumentDescription } from "./instrument-description.ts";
+import { followsRules, Rules } from "../core/rules.ts";
 
 const FIAT = new Set(
   "USD EUR GBP JPY CHF CAD AUD NZD SEK NOK DKK PLN CZK HUF TRY ZAR MXN BRL CNY CNH HKD SGD INR KRW TWD THB IDR ILS RUB XAU XAG".split(
@@ -7,6 +8,7 @@ const FIAT = new Set(
   ),
 );
 const COIN = /^(.{2,}?)[-_/]?(USDT|USDC|USD|EUR|GBP|JPY|CHF|BTC|ETH)(?![A-Z])/;
+const JOINED = /^(\w+?)(?:=F|\d!|\.[CVN]\.\d)$/;
 const OTHER_COIN = /^(BTC|XBT|ETH|SOL|XRP|BNB)[-_/]?(FDUSD|BUSD|[A-Z]{3})$/;
 
 /** Yahoo's and Stooq's endings for exchanges. London quotes most shares in pence. */
@@ -62,6 +64,35 @@ const FUTURES = new Map([
   ["6E", ["125000", "0.00005"]],
 ]);
 
+/** Known to backtests from the second edition of their rules on. Desks keep the terms with which they began. */
+const MORE_FUTURES = new Map([
+  ["YM", ["5", "1"]],
+  ["MYM", ["0.5", "1"]],
+  ["RTY", ["50", "0.1"]],
+  ["M2K", ["5", "0.1"]],
+  ["MCL", ["100", "0.01"]],
+  ["NG", ["10000", "0.001"]],
+  ["MGC", ["10", "0.1"]],
+  ["SI", ["5000", "0.005"]],
+  ["HG", ["25000", "0.0005"]],
+  ["ZB", ["1000", "0.03125"]],
+  ["ZF", ["1000", "0.0078125"]],
+  ["6B", ["62500", "0.0001"]],
+  ["6A", ["100000", "0.00005"]],
+  ["6C", ["100000", "0.00005"]],
+]);
+/** Endings of Tushare, JoinQuant, EODHD and others, likewise. */
+const MORE_SUFFIXES = byWord({
+  CNY: "SH BJ XSHG XSHE SHG SHE",
+  EUR: "XETRA",
+  GBp: "LSE LON",
+  INR: "NSE BSE",
+  RUB: "ME",
+  TWD: "TWO",
+  IDR: "JK",
+  THB: "BK",
+});
+
 /** Of its index, rate, currency, energy and metal futures: from Sunday evening to Friday afternoon. */
 export const CME_HOURS = {
   calendar: "weekdays",
@@ -76,7 +107,7 @@ export const SUBUNITS: ReadonlyMap<string, string> = byWord({ GBP: "GBp GBX", ZA
 /** What a symbol's form tells about its instrument. @param isFuture whether the user says so: CL alone is a share */
 export function describedByName(symbol: string, isFuture: boolean): InstrumentDescription {
   const name = symbol.toUpperCase();
-  const joined = /^(\w+?)(?:=F|\d!|\.[CVN]\.\d)$/.exec(name)?.[1];
+  const joined = JOINED.exec(name)?.[1];
   const future = FUTURES.get(joined ?? contractOf(name)?.root ?? (isFuture ? name : ""));
   if (future !== undefined) return { kind: "future", currency: "USD", multiplier: future[0], tick: future[1] };
   if (joined !== undefined) return { kind: "future" };
@@ -93,6 +124,24 @@ export function describedByName(symbol: string, isFuture: boolean): InstrumentDe
   return other !== null && (FIAT.has(other[2]) || other[2].length > 3)
     ? { kind: "coin", base: other[1], currency: other[2] }
     : describedAsCoin(name);
+}
+
+/** Like `describedByName`, with the names that a backtest's rules have added. */
+export function describedInBacktest(
+  symbol: string,
+  isFuture: boolean,
+  rules: number | undefined,
+): InstrumentDescription {
+  if (!followsRules(rules, Rules.tradingDays)) return describedByName(symbol, isFuture);
+  // TradeStation writes @ES for the joined contracts, and Baostock sh.600000.
+  const name = symbol
+    .toUpperCase()
+    .replace(/^@(\w+)$/, "$1=F")
+    .replace(/^(SH|SZ|BJ)\.?(\d{6})$/, "$2.$1");
+  const future = MORE_FUTURES.get(JOINED.exec(name)?.[1] ?? contractOf(name)?.root ?? (isFuture ? name : ""));
+  if (future !== undefined) return { kind: "future", currency: "USD", multiplier: future[0], tick: future[1] };
+  const listedIn = MORE_SUFFIXES.get(/\.([A-Z]+)$/.exec(name)?.[1] ?? "");
+  return listedIn === undefined ? describedByName(name, isFuture) : { kind: "share", currency: listedIn };
 }
 
 /** FRED names a rate by two countries, the quote's first: DEXUSEU is EURUSD. The ECB's columns are the prices of a euro. */

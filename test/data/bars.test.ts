@@ -180,7 +180,6 @@ test.each([
   ["unpack it with tar", gzipSync(`${"a.csv".padEnd(257, "\0")}${"ustar".padEnd(255, "\0")}${PLAIN}`)],
   ["pretty_px", `ts_event,rtype,open,high,low,close\n${T}000000,35${",2000000000".repeat(4)}`],
   ["add a header row", `${T},2,5\n${T},3,5`],
-  ["with nothing around it", JSON.stringify({ candles: [CANDLE] })],
   ["is not closed", JSON.stringify([CANDLE, CANDLE]).slice(0, -5)],
 ])("a file that would be misread is refused with: %s", async (advice, content) => {
   await expect(openBars(fileOf(content))).rejects.toThrow(advice);

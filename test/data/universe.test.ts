@@ -120,8 +120,8 @@ test.each<[string, string, number[], string?]>([
 });
 
 test.each<[string | RegExp, string, string[]?]>([
-  ["--columns", `Datum,Erster,Hoch,Tief,Schluss\n${MON},20,22,19,21`],
-  ["--columns", `FECHA,APERTURA,MAXIMO,MINIMO,CIERRE\n${MON},20,22,19,21`],
+  ["--columns", `Päivä,Avaus,Ylin,Alin,Viimeisin\n${MON},20,22,19,21`],
+  ["--columns", `DIENA,PRADZIA,AUKSTA,ZEMA,PABAIGA\n${MON},20,22,19,21`],
   ["--columns", `time,bid,ask\n${MON},20,22`],
   ["close=Schlus: expected one of Date, Open", daysCsv([1, 2]), ["--columns", "close=Schlus"]],
   ["found clos", daysCsv([1, 2]), ["--columns", "clos=5"]],

@@ -10,6 +10,7 @@ import { usedAs } from "../shell/path-use.ts";
 import { parseBarLength } from "../../core/bar-interval.ts";
 import { extraFiles } from "../../lab/data/own/extra-files.ts";
 import { CURRENT_RULES, Rules } from "../../core/rules.ts";
+import { decimalMarkOption, priceScaleOption, stampsOption } from "../shell/reading-options.ts";
 
 /** The options that say what a backtest runs on and what it assumes. */
 export interface BacktestFlags extends Omit<BacktestRequest<string>, "columns" | "extraData"> {
@@ -92,6 +93,9 @@ export function addBacktestFlags(command: Command): Command {
     .option("--columns <names>", "columns that are not recognised, such as time=Datum,close=Schluss")
     .option("--time-zone <zone>", "zone of trading days and of times written without one (default: UTC)")
     .addOption(new Option("--date-order <order>", "how to read 01/02/2024").choices(["dmy", "mdy"]))
+    .addOption(decimalMarkOption())
+    .addOption(stampsOption())
+    .addOption(priceScaleOption())
     .option(
       "--rules <edition>",
       `earlier rules, for the results of an earlier version (default: ${CURRENT_RULES})`,

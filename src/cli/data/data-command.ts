@@ -22,7 +22,7 @@ export function listCommand(folder: string, options: DataOptions): Promise<numbe
 }
 
 export function inspectCommand(files: readonly string[], options: DataOptions): Promise<number> {
-  return dataTask(options, async ({ reading, signal }) => {
+  return dataTask({ ...options, files }, async ({ reading, signal }) => {
     if (files.length === 1 && files[0].endsWith(".tsd") && (options.from ?? options.to) === undefined) {
       const entry = { file: files[0], ...recordingFacts(files[0]) };
       const counts = Object.entries(entry.counts).map(([name, count]) => [
@@ -54,7 +54,8 @@ export function inspectCommand(files: readonly string[], options: DataOptions): 
 export function resampleCommand(files: readonly string[], options: ResampleOptions): Promise<number> {
   const { interval, alignTo: timeZone = options.timeZone } = options;
   const path = outputPath(options.out ?? `${stemOf(files[0], options.symbol)}-${interval}.parquet`, files);
-  return dataTask(options, async (task) => {
+  // A folder's shortest candles can be merged in any zone.
+  return dataTask({ ...options, files, interval: undefined }, async (task) => {
     const read = await openBars(files, task.reading);
     return saveBars(resample(read, { interval, timeZone }), path, task, read);
   });
@@ -65,7 +66,7 @@ export function exportCommand(
   options: DataOptions & { readonly out: string },
 ): Promise<number> {
   const path = outputPath(options.out, files);
-  return dataTask(options, async (task) => saveBars(await openSeries(files, task.reading), path, task));
+  return dataTask({ ...options, files }, async (task) => saveBars(await openSeries(files, task.reading), path, task));
 }
 
 function entriesText(entries: readonly CatalogueEntry[]): string {

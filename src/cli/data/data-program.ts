@@ -7,6 +7,7 @@ import type { ImportCommandOptions } from "./import-command.ts";
 import { usedAs } from "../shell/path-use.ts";
 import { httpAddress } from "../shell/option-values.ts";
 import type { DownloadOptions } from "./download-command.ts";
+import { decimalMarkOption, priceScaleOption, stampsOption } from "../shell/reading-options.ts";
 
 export const DATA_EXAMPLES = {
   import: [
@@ -24,6 +25,7 @@ export const DATA_EXAMPLES = {
 } as const;
 
 const FILES = "files or folders of one instrument";
+const INTERVAL = ["--interval <length>", "which candles, where a folder has several lengths"] as const;
 const OUT = "file to write: .parquet, .csv, .json or .ndjson";
 
 /** Adds `data` with its subcommands, and `import` as the short form of `data import`. */
@@ -38,6 +40,7 @@ export function addDataCommands(command: (name: string) => Command, exitWith: (c
     sub("import", "store candles, trades and funding rates as Parquet, and recordings as .tsd"),
   ]) {
     withReadingOptions(each)
+      .option(...INTERVAL)
       .addArgument(usedAs("input", new Argument("<recording>", "file to read")))
       .addArgument(
         usedAs("input", new Argument("[more...]", "further files of the instrument; they are merged by time")),
@@ -63,6 +66,7 @@ export function addDataCommands(command: (name: string) => Command, exitWith: (c
     );
 
   slicing(sub("inspect", "show what a file holds and what is wrong with it, without writing anything"))
+    .option(...INTERVAL)
     .addArgument(usedAs("input", new Argument("<files...>", "files or folders, of one instrument or many")))
     .action(async (files: string[], options: DataOptions) =>
       exitWith(await (await commands()).inspectCommand(files, options)),
@@ -78,6 +82,7 @@ export function addDataCommands(command: (name: string) => Command, exitWith: (c
     );
 
   slicing(sub("export", "write candles, trades or funding rates in another format"))
+    .option(...INTERVAL)
     .addArgument(usedAs("input", new Argument("<files...>", FILES)))
     .addOption(usedAs("outputFile", new Option("-o, --out <file>", OUT).makeOptionMandatory()))
     .action(async (files: string[], options: DataOptions & { out: string }) =>
@@ -138,7 +143,10 @@ export function withReadingOptions(command: Command): Command {
     .option("--symbol <symbol>", "which instrument, where the file holds several")
     .option("--columns <pairs>", "columns that are not recognised, by name or number: time=Datum,close=5")
     .option("--time-zone <zone>", "zone of times written without one, such as America/New_York")
-    .addOption(new Option("--date-order <order>", "dmy or mdy: how to read 01/02/2024").choices(["dmy", "mdy"]));
+    .addOption(new Option("--date-order <order>", "dmy or mdy: how to read 01/02/2024").choices(["dmy", "mdy"]))
+    .addOption(decimalMarkOption())
+    .addOption(stampsOption())
+    .addOption(priceScaleOption());
 }
 
 function slicing(command: Command): Command {

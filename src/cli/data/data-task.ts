@@ -3,7 +3,7 @@ import { basename, dirname, resolve } from "node:path";
 import { ExitCode, UserError } from "../../core/errors.ts";
 import { printable } from "../../core/printable.ts";
 import { intervalText, timeText } from "../../lab/data/bar-time.ts";
-import type { BarFacts, BarOptions } from "../../lab/data/bar-types.ts";
+import type { BarFacts, BarOptions, Overrules } from "../../lab/data/bar-types.ts";
 import { holidayNotes } from "../../lab/data/data-findings.ts";
 import { counted } from "../../lab/data/defects.ts";
 import { parseColumns } from "../../lab/data/named-columns.ts";
@@ -19,9 +19,14 @@ import { keptColumns } from "../../lab/data/own/kept-columns.ts";
 import { furtherFault, furtherNames } from "../../lab/data/own/further-values.ts";
 import { namesText } from "../../core/names-text.ts";
 import type { FurtherTables } from "../../lab/data/own/table-types.ts";
+import { parseBarLength } from "../../core/bar-interval.ts";
+import { chooseFiles } from "../../lab/data/folder-choice.ts";
 
-export interface DataOptions extends Pick<BarOptions, "symbol" | "timeZone" | "dateOrder"> {
+export interface DataOptions extends Pick<BarOptions, "symbol" | "timeZone" | "dateOrder">, Overrules {
   readonly columns?: string | undefined;
+  readonly interval?: string | undefined;
+  /** Those that the command reads, so that it can say what it chose in their folders. */
+  readonly files?: readonly string[];
   readonly from?: string | undefined;
   readonly to?: string | undefined;
   readonly out?: string | undefined;
@@ -44,8 +49,9 @@ export interface DataAnswer {
 export async function dataTask(options: DataOptions, work: (task: DataTask) => Promise<DataAnswer>): Promise<number> {
   const terminal = createTerminal(options);
   const bar = new ProgressBar(terminal);
-  const { symbol, timeZone, dateOrder } = options;
+  const { symbol, timeZone, dateOrder, decimalMark, stamps, priceScale, files = [] } = options;
   const columns = options.columns === undefined ? undefined : parseColumns(options.columns);
+  const wantedIntervalMs = files.length === 0 ? undefined : lengthOf(options.interval);
   const period = { fromMs: timeOption(options, "from"), toMs: timeOption(options, "to") };
   const { signal, release } = onInterrupt();
   try {
@@ -53,10 +59,27 @@ export async function dataTask(options: DataOptions, work: (task: DataTask) => P
     const answer = await work({
       bar,
       signal,
-      reading: { symbol, timeZone, dateOrder, columns, ...period, signal, onProgress },
+      reading: {
+        symbol,
+        timeZone,
+        dateOrder,
+        decimalMark,
+        stamps,
+        priceScale,
+        columns,
+        wantedIntervalMs,
+        ...period,
+        signal,
+        onProgress,
+      },
     }).finally(() => bar.clear());
-    if (options.json === true) terminal.outJson(answer.json);
-    else terminal.out(answer.text);
+    const { notes, funding } = chooseFiles(files, { symbol, wantedIntervalMs });
+    if (funding.length > 0)
+      notes.push(
+        `A backtest on this folder pays funding at the rates of ${namesText(funding.map((file) => basename(file)))}.`,
+      );
+    if (options.json === true) terminal.outJson(notes.length === 0 ? answer.json : { ...answer.json, notes });
+    else terminal.out([...notes.map((note) => `note: ${printable(note)}`), answer.text].join("\n"));
     return ExitCode.ok;
   } catch (error) {
     if (!signal.aborted) throw error;
@@ -65,6 +88,13 @@ export async function dataTask(options: DataOptions, work: (task: DataTask) => P
   } finally {
     release();
   }
+}
+
+function lengthOf(interval: string | undefined): number | undefined {
+  const lengthMs = parseBarLength(interval ?? "");
+  if (interval !== undefined && lengthMs === undefined)
+    throw new UserError(`--interval: expected a length such as 15m, 4h or 1d, found ${interval}`);
+  return lengthMs;
 }
 
 /** @param read the bars that these were made from */

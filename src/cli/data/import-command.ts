@@ -2,7 +2,7 @@ import { basename } from "node:path";
 import { UserError } from "../../core/errors.ts";
 import { openSeries } from "../../lab/data/bars.ts";
 import { importRecording, isRecording } from "../../lab/data/import-recording.ts";
-import { WORKBOOK } from "../../lab/data/read-files.ts";
+import { WORKBOOK } from "../../lab/data/folder-choice.ts";
 import { grouped } from "../../runs/summary/grouped.ts";
 import type { ImportSummary } from "../../store/import/import-types.ts";
 import { type DataOptions, dataTask, outputPath, saveBars, stemOf } from "./data-task.ts";
@@ -20,9 +20,11 @@ export interface ImportCommandOptions extends DataOptions {
 export function importCommand(files: readonly string[], options: ImportCommandOptions): Promise<number> {
   const { out, symbol, tick, lot, timeZone, dateOrder } = options;
   checkOutputName(out, [".tsd", ".parquet"]);
-  return dataTask(options, async (task) => {
+  return dataTask({ ...options, files }, async (task) => {
     const [inputPath, ...moreInputPaths] = files;
-    const isTable = options.columns !== undefined || WORKBOOK.test(inputPath);
+    const isTable =
+      (options.columns ?? options.decimalMark ?? options.stamps ?? options.priceScale) !== undefined ||
+      WORKBOOK.test(inputPath);
     if (isTable || /\.parquet$/i.test(out ?? "") || !(await isRecording(inputPath, moreInputPaths))) {
       if ((tick ?? lot) !== undefined) throw new UserError("--tick and --lot apply only to recordings (.tsd)");
       const bars = await openSeries(files, task.reading);

@@ -18,7 +18,9 @@ export const TRAIN_EXAMPLES = [
 
 /** The flags of a backtest that say how data is read, and what trading costs. */
 const SHARED = new Set(
-  "data extraData extraDelay from to fee slippage instruments instrument symbol columns timeZone dateOrder".split(" "),
+  "data extraData extraDelay from to fee slippage instruments instrument symbol columns timeZone dateOrder decimalMark stamps priceScale".split(
+    " ",
+  ),
 );
 
 export function addTrainCommand(command: Command, exitWith: (code: number) => void): void {

@@ -47,6 +47,7 @@ interface Backtested extends CarriedFlags {
   readonly extraData?: readonly string[] | undefined;
   readonly extraDelay?: readonly string[] | undefined;
   readonly timeZone?: string | undefined;
+  readonly decimalMark?: string | undefined;
   readonly dateOrder?: string | undefined;
   readonly hasShorts: boolean;
   /** Whether all are coins, with no terms that an exchange would refuse. */
@@ -66,13 +67,14 @@ function describedArgs(symbols: readonly string[], flags: Backtested): string[] 
 }
 
 /** The user's own data, and how it was read. */
-function extraArgs({ extraData, extraDelay = [], timeZone, dateOrder }: Backtested): string[] {
+function extraArgs({ extraData, extraDelay = [], timeZone, dateOrder, decimalMark }: Backtested): string[] {
   if (extraData === undefined) return [];
   return [
     ...repeated("--extra-data", extraData),
     ...repeated("--extra-delay", extraDelay),
     ...(timeZone === undefined ? [] : ["--time-zone", timeZone]),
     ...(dateOrder === undefined ? [] : ["--date-order", dateOrder]),
+    ...(decimalMark === undefined ? [] : ["--decimal-mark", decimalMark]),
   ];
 }
 

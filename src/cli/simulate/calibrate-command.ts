@@ -19,7 +19,7 @@ const FIT_SHARE = 0.35;
 
 export interface CalibrateCommandOptions extends Pick<
   CalibrateOptions,
-  "symbol" | "timeZone" | "dateOrder" | "tick" | "lot"
+  "symbol" | "timeZone" | "dateOrder" | "decimalMark" | "stamps" | "priceScale" | "tick" | "lot"
 > {
   readonly out?: string;
   /** As a share of the price. */
@@ -57,6 +57,9 @@ export async function calibrateCommand(
       symbol,
       timeZone,
       dateOrder,
+      decimalMark: options.decimalMark,
+      stamps: options.stamps,
+      priceScale: options.priceScale,
       columns,
       tick: options.tick,
       lot: options.lot,

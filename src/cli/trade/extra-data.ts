@@ -12,15 +12,23 @@ import type { StrategyFlags } from "./strategy-options.ts";
 type DeskSpec = Scenario["desks"][number];
 
 /** The desk's `extraData` that a command line stands for. @throws {UserError} */
-export function extraDataOf({ extraData, extraDelay, timeZone, dateOrder }: StrategyFlags): DeskSpec["extraData"] {
+export function extraDataOf({
+  extraData,
+  extraDelay,
+  timeZone,
+  dateOrder,
+  decimalMark,
+}: StrategyFlags): DeskSpec["extraData"] {
   const files = extraFiles(extraData, extraDelay).map(({ path, delayMs }) => ({
     file: resolve(path),
     delay: delayMs === 0 ? undefined : intervalText(delayMs),
     timeZone,
     dateOrder,
+    decimalMark,
   }));
   if (files.length > 0) return files;
   if ((timeZone ?? dateOrder) !== undefined) throw new UserError("--time-zone and --date-order need --extra-data");
+  if (decimalMark !== undefined) throw new UserError("--decimal-mark needs --extra-data");
   return undefined;
 }
 

@@ -3,7 +3,7 @@ import { existsSync, mkdirSync, statSync } from "node:fs";
 import { basename, join, resolve } from "node:path";
 import { UserError } from "../../core/errors.ts";
 import { importRecording } from "../../lab/data/import-recording.ts";
-import { dataFiles } from "../../lab/data/read-files.ts";
+import { chooseFiles } from "../../lab/data/folder-choice.ts";
 
 /**
  * Imports the files of `tradeswarm record` or of Databento that `--data` names. The dataset stays beside the runs, whose replays need it,
@@ -11,7 +11,7 @@ import { dataFiles } from "../../lab/data/read-files.ts";
  * @returns its path
  */
 export async function importRawData(paths: readonly string[], runs: string): Promise<string> {
-  const versions = dataFiles(paths).map((path) => {
+  const versions = chooseFiles(paths, {}).files.map((path) => {
     const stats = statSync(path, { throwIfNoEntry: false });
     if (stats === undefined) throw new UserError(`there is no file ${path}`);
     return [resolve(path), stats.size, stats.mtimeMs];

@@ -268,6 +268,7 @@ function tradedArgs(flags: StrategyFlags): string[] {
     ...repeated("--extra-delay", flags.extraDelay ?? []),
     ...optional("--time-zone", flags.timeZone),
     ...optional("--date-order", flags.dateOrder),
+    ...optional("--decimal-mark", flags.decimalMark),
     ...optional("--leverage", flags.leverage),
   ];
 }

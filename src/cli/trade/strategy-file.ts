@@ -10,7 +10,11 @@ import { makeOnTrial } from "../../runs/inputs/bar-desks.ts";
 import { readText } from "../../runs/inputs/read-text.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { isLocal, LOCAL_PRICES } from "../../venues/local.ts";
-import { parseInstrumentOption, parseInstruments } from "../../world/scenario/instruments-file.ts";
+import {
+  INSTRUMENTS_CHARS_MAX,
+  parseInstrumentOption,
+  parseInstruments,
+} from "../../world/scenario/instruments-file.ts";
 import { parseScenario } from "../../world/scenario/parse.ts";
 import { instrumentOf } from "../../world/scenario/practice-market.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
@@ -127,7 +131,7 @@ function layersOf({ instruments: file, instrument = [] }: StrategyFlags): Instru
   if (file === undefined) return options.length === 0 ? undefined : options;
   let text: string;
   try {
-    text = readText(file, BytesMax.text);
+    text = readText(file, INSTRUMENTS_CHARS_MAX);
   } catch (error) {
     throw new UserError(`--instruments: ${file} cannot be read: ${(error as Error).message}`);
   }

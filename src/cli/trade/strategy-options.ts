@@ -9,6 +9,7 @@ import type { DeadManPolicy } from "../../server/connectors/dead-man-switch.ts";
 import { interval, rate } from "../backtest/backtest-options.ts";
 import type { CarriedFlags } from "../shell/next-step.ts";
 import { collect, httpAddress, milliseconds, positive } from "../shell/option-values.ts";
+import { decimalMarkOption } from "../shell/reading-options.ts";
 
 /** What stands in for a scenario where a command gets a strategy's file. */
 export interface StrategyFlags extends CarriedFlags {
@@ -16,6 +17,7 @@ export interface StrategyFlags extends CarriedFlags {
   readonly extraData?: readonly string[] | undefined;
   readonly extraDelay?: readonly string[] | undefined;
   readonly timeZone?: string | undefined;
+  readonly decimalMark?: "point" | "comma" | undefined;
   readonly dateOrder?: "dmy" | "mdy" | undefined;
   readonly cash?: number | undefined;
   readonly limit?: readonly string[] | undefined;
@@ -101,6 +103,7 @@ export function addStrategyFlags(command: Command): Command {
     many("--extra-delay <time>", "how much later its rows count, such as 2h or mood.csv=2h"),
     new Option("--time-zone <zone>", "zone of its dates and of times written without one (default: UTC)"),
     new Option("--date-order <order>", "how to read 01/02/2024 in it").choices(["dmy", "mdy"]),
+    decimalMarkOption(),
     many("--set <parameter=value>", "a parameter of the agent"),
     new Option("--interval <length>", "other bars than the file names, such as 4h").argParser(interval),
     many("--limit <name=value>", "a risk limit, such as drawdownMax=40% or dailyLossMax=none"),

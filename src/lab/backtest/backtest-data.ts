@@ -4,19 +4,20 @@ import { UserError } from "../../core/errors.ts";
 import { descriptionOf, keysFor, type InstrumentDescriptions } from "../../model/instrument-description.ts";
 import { pairNamed } from "../../model/known-symbols.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
-import type { BarFacts, BarOptions, SeriesTerms } from "../data/bar-types.ts";
+import type { BarFacts, BarOptions, Overrules, SeriesTerms } from "../data/bar-types.ts";
 import { barsOfArrays, type BarArrays } from "../data/bars-of-arrays.ts";
-import { dataFinding, dataFindings } from "../data/data-findings.ts";
+import { dataFinding, dataFindings, READING, readingNote } from "../data/data-findings.ts";
 import { NoBars } from "../data/settle-series.ts";
 import { spooledBars, type SpooledBars } from "../data/spooled-bars.ts";
 import { openUniverse } from "../data/universe.ts";
-import { openFundingOf } from "./funding-by-symbol.ts";
+import { fundingBeside, openFundingOf } from "./funding-by-symbol.ts";
 import { chainContracts } from "./instruments/contract-chain.ts";
 import { openBook } from "./layers/recorded-book.ts";
 import type { GivenSettings } from "./settings.ts";
 import type { BacktestOptions } from "./stage.ts";
 import { holdsDbn } from "../../venues/databento/import/holds-dbn.ts";
 import { type ExtraSource, loadExtraData } from "./extra-data.ts";
+import { chooseFiles, fundingFiles } from "../data/folder-choice.ts";
 
 /** A file or a folder, or a program's bars by symbol. */
 export type DataSource = string | Readonly<Record<string, BarArrays>>;
@@ -29,7 +30,18 @@ export interface DataSources<Source extends DataSource = string> extends Pick<
   readonly data: readonly Source[];
   readonly funding?: string | undefined;
   readonly extraData?: readonly ExtraSource[] | undefined;
-  readonly reading: Pick<BarOptions, "symbol" | "timeZone" | "dateOrder" | "fromMs" | "toMs" | "columns"> & {
+  readonly reading: Pick<
+    BarOptions,
+    | "symbol"
+    | "timeZone"
+    | "dateOrder"
+    | "fromMs"
+    | "toMs"
+    | "columns"
+    | "wantedIntervalMs"
+    | "wantedSymbols"
+    | keyof Overrules
+  > & {
     /** Of the last items of `data`, which are not traded. */
     readonly roles?: readonly BarFacts["role"][];
   };
@@ -59,10 +71,11 @@ export async function loadData(
     rules,
     reading: { roles = [], ...reading },
   } = sources;
-  const { timeZone, dateOrder } = reading;
+  const { timeZone, dateOrder, decimalMark } = reading;
   const shared = {
     timeZone,
     dateOrder,
+    decimalMark,
     isLegacy,
     rules,
     termsOf: (symbol: string): SeriesTerms => descriptionOf(instruments, symbol),
@@ -95,11 +108,22 @@ export async function loadData(
         spooledBars({ ...source, facts: { ...source.facts, symbol: nameOf(source.facts.symbol), role } }),
       ),
     );
-    for (const finding of more.findings)
-      if (finding.severity !== "note") findings.push({ ...finding, sentence: `--${role}: ${finding.sentence}` });
+    for (const finding of more.findings) {
+      // These two options concern only the traded data.
+      const sentence = finding.sentence.replace(/--stamps|--price-scale/, "tradeswarm data import $&");
+      if (finding.severity !== "note" || finding.check === READING)
+        findings.push({ ...finding, sentence: `--${role}: ${sentence}` });
+    }
   }
   const symbols = traded.map(({ symbol }) => symbol);
-  const extra = await loadExtraData(sources.extraData ?? [], series, { timeZone, dateOrder });
+  const choice = chooseFiles(paths, { ...reading, ...shared });
+  findings.push(...choice.notes.map((note) => readingNote(note)));
+  const ofRates = { timeZone, dateOrder, decimalMark, isLegacy, rules };
+  const funding =
+    sources.funding === undefined
+      ? await fundingBeside(choice, symbols, { ...ofRates, findings })
+      : await openFundingOf(fundingFiles(sources.funding, ofRates), symbols, ofRates);
+  const extra = await loadExtraData(sources.extraData ?? [], series, { timeZone, dateOrder, decimalMark });
   const [bars, ...others] = series.map(({ source }) => spooledBars({ ...source, extra: extra.tables }));
   let book: BacktestData["book"];
   if (sources.readsBook === true && paths.length > 0)
@@ -112,10 +136,7 @@ export async function loadData(
     sha256: others.length === 0 ? bars.sha256 : hash("sha256", series.map(({ sha256 }) => sha256).join("")),
     dataFindings: [...unusedFindings(instruments, [...read, ...series]), ...findings, ...extra.findings],
     extraSha256s: extra.sha256s,
-    funding:
-      sources.funding === undefined
-        ? undefined
-        : await openFundingOf(sources.funding, symbols, { timeZone, dateOrder, isLegacy, rules }),
+    funding,
     book,
   };
 }

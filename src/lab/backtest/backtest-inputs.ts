@@ -7,6 +7,8 @@ import type { BarOptions } from "../data/bars.ts";
 import { loadData } from "./backtest-data.ts";
 import type { BacktestData, DataSource, DataSources } from "./backtest-data.ts";
 import type { BacktestOptions } from "./run-backtest.ts";
+import { barSettingsOf } from "../../agents/strategy/declared-agent.ts";
+import { parseBarLength } from "../../core/bar-interval.ts";
 
 /** The files of a backtest, and how to read them. */
 export interface BacktestSources extends DataSources {
@@ -28,13 +30,23 @@ export async function loadInputs(
   const { agent } = sources;
   const code =
     typeof agent === "string" ? await loadCode(agent) : { name: "strategy", agent, services: {}, warnings: [] };
-  const data = await loadData(sources, onProgress);
+  const data = await loadData({ ...sources, reading: wantedBy(code.agent, sources.reading) }, onProgress);
   const warnings = [
     ...code.warnings,
     ...data.dataFindings.filter(({ severity }) => severity !== "note").map(({ sentence }) => sentence),
     ...(data.funding?.defects ?? []).map(({ sentence }) => `funding: ${sentence}`),
   ];
   return { ...code, ...data, warnings };
+}
+
+/** Adds the interval and the markets that a strategy declares. Its settings are checked later, and may still be anything. */
+export function wantedBy(agent: BacktestInputs["agent"], reading: DataSources["reading"]): DataSources["reading"] {
+  const { interval, symbols } = barSettingsOf(agent) ?? {};
+  return {
+    ...reading,
+    wantedIntervalMs: reading.wantedIntervalMs ?? parseBarLength(String(interval)),
+    wantedSymbols: Array.isArray(symbols) ? symbols.map(String) : undefined,
+  };
 }
 
 async function loadCode(file: string): Promise<Omit<BacktestInputs, keyof BacktestData>> {

@@ -23,6 +23,8 @@ export interface BacktestManifest extends Pick<Manifest, "format" | "startedAt" 
   /** Files or folders, each with the hash of all of them. */
   readonly data: readonly ManifestFile[];
   readonly funding: readonly ManifestFile[];
+  /** The hash of funding rates that were found beside the data, without `--funding`. */
+  readonly foundFunding?: string;
   /** Left out for a run without `--extra-data`. */
   readonly extraData?: readonly (ManifestFile & { readonly delayMs: number })[];
   readonly reading: BacktestSources["reading"];

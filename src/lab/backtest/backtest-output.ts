@@ -85,6 +85,7 @@ export function storeBacktest(
       run,
       dataFiles(sources.funding === undefined ? [] : [sources.funding], fundingHash(inputs.funding)),
     ),
+    ...(sources.funding === undefined && inputs.funding !== undefined && { foundFunding: fundingHash(inputs.funding) }),
     ...(extraData.length > 0 && { extraData }),
     reading: sources.reading,
     settings,

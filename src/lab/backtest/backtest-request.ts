@@ -3,8 +3,7 @@ import { join } from "node:path";
 import { messageOf } from "../../agents/guard/isolation.ts";
 import { UserError } from "../../core/errors.ts";
 import type { InstrumentDescriptions } from "../../model/instrument-description.ts";
-import { BytesMax } from "../../store/bounded-read.ts";
-import type { BarOptions } from "../data/bar-types.ts";
+import type { BarOptions, Overrules } from "../data/bar-types.ts";
 import { readText } from "../../runs/inputs/read-text.ts";
 import { timeOption } from "../data/time-option.ts";
 import type { DataSource, DataSources } from "./backtest-data.ts";
@@ -16,7 +15,10 @@ const INSTRUMENTS_FILE = "instruments.yaml";
 
 /** A backtest as the command line or a program asks for it. */
 export interface BacktestRequest<Source extends DataSource>
-  extends Omit<GivenSettings, "instruments" | "benchmark">, Pick<BarOptions, "symbol" | "dateOrder" | "columns"> {
+  extends
+    Omit<GivenSettings, "instruments" | "benchmark">,
+    Pick<BarOptions, "symbol" | "dateOrder" | "columns">,
+    Overrules {
   readonly data: readonly Source[];
   readonly rates?: readonly Source[] | undefined;
   /** A symbol of the data, or else data of its own. */
@@ -49,7 +51,20 @@ export async function settleRequest<Source extends DataSource>(
   if (legacyInstruments && (instruments ?? request.currency ?? rates.at(0)) !== undefined)
     throw new UserError("the legacy rules know no --instruments, --currency or --rates: leave out one or the other");
   const roles = [...rates.map(() => "rates" as const), ...own.map(() => "benchmark" as const)];
-  const reading = { symbol, timeZone, dateOrder, fromMs, toMs, columns, ...(roles.length > 0 && { roles }) };
+  const { decimalMark, stamps, priceScale } = request;
+  const reading = {
+    symbol,
+    timeZone,
+    dateOrder,
+    fromMs,
+    toMs,
+    columns,
+    decimalMark,
+    stamps,
+    priceScale,
+    wantedIntervalMs: request.intervalMs,
+    ...(roles.length > 0 && { roles }),
+  };
   return {
     settings,
     sources: { data: [...data, ...rates, ...own], funding, extraData, reading, instruments, legacyInstruments, rules },
@@ -67,7 +82,7 @@ async function layersOf(request: BacktestRequest<DataSource>): Promise<Instrumen
   const layers = [
     ...given.map((each) =>
       typeof each === "string"
-        ? reader.parseInstruments(textOf(each), each)
+        ? reader.parseInstruments(textOf(each, reader.INSTRUMENTS_CHARS_MAX), each)
         : reader.checkInstruments(each, "instruments"),
     ),
     ...instrument.map((text) => reader.parseInstrumentOption(text)),
@@ -76,9 +91,9 @@ async function layersOf(request: BacktestRequest<DataSource>): Promise<Instrumen
   return fee === undefined || !hasFees ? layers : [...layers, { "*": { fees: { rate: rateText(fee) } } }];
 }
 
-function textOf(path: string): string {
+function textOf(path: string, charsMax: number): string {
   try {
-    return readText(path, BytesMax.text);
+    return readText(path, charsMax);
   } catch (error) {
     throw new UserError(`--instruments: ${path} cannot be read: ${messageOf(error)}`);
   }

@@ -7,6 +7,7 @@ import type { ExtraFile } from "../data/own/extra-files.ts";
 import type { OwnTableOptions } from "../data/own/own-table.ts";
 import type { OwnTable } from "../data/own/table-types.ts";
 import { namesText } from "../../core/names-text.ts";
+import { READING } from "../data/data-findings.ts";
 
 /** The check of all findings on the user's own data. */
 export const OWN_DATA = "own data";
@@ -48,11 +49,11 @@ export function ownFinding(severity: Finding["severity"], sentence: string): Fin
   return { check: OWN_DATA, severity, sentence: printable(sentence) };
 }
 
-/** What a command prints about own data besides warnings: from when rows count, and what is not used. */
+/** What a command prints about data besides warnings: what was guessed, from when own rows count, and what is not used. */
 export function ownNotes(findings: readonly Finding[] = []): string[] {
   return findings
-    .filter(({ check, severity }) => check === OWN_DATA && severity === "note")
-    .map(({ sentence }) => sentence);
+    .filter(({ check, severity }) => (check === OWN_DATA || check === READING) && severity === "note")
+    .map(({ check, sentence }) => (check === READING ? `note: ${sentence}` : sentence));
 }
 
 /** What no check can tell about columns that were computed beforehand. */

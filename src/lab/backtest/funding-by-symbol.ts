@@ -1,31 +1,79 @@
 import { basename } from "node:path";
 import { UserError } from "../../core/errors.ts";
 import { type BarOptions, type Funding, openFunding } from "../data/bars.ts";
-import { dataFiles } from "../data/read-files.ts";
+import { namesText } from "../../core/names-text.ts";
+import type { Finding } from "../../runs/performance/track-record.ts";
+import { readingNote } from "../data/data-findings.ts";
+import type { FileChoice } from "../data/folder-choice.ts";
+import { readsAsMeant } from "../data/source-conventions.ts";
 import type { Bar } from "../../agents/bar.ts";
+import { NoMarketData } from "../data/readings.ts";
+import { NoBars } from "../data/settle-series.ts";
 
 /** Reads the funding rates of a backtest. Of several instruments, each has the files named after it. @throws {UserError} */
-export async function openFundingOf(path: string, symbols: readonly string[], options: BarOptions): Promise<Funding> {
+export async function openFundingOf(
+  paths: readonly string[],
+  symbols: readonly string[],
+  options: BarOptions,
+): Promise<Funding> {
   if (symbols.length === 1) {
     try {
-      return await openFunding(path, options);
+      const named = readsAsMeant(options)
+        ? paths.filter((file) => file.includes("-funding_rate.") && isNamedAfter(file, symbols[0]))
+        : [];
+      return await openFunding(named.length > 0 ? named : paths, options);
     } catch (error) {
       // The folder may also hold the rates of instruments that are not traded.
-      if (!dataFiles([path], options).some((file) => isNamedAfter(file, symbols[0]))) throw error;
+      if (!paths.some((file) => isNamedAfter(file, symbols[0]))) throw error;
     }
   }
   const longestFirst = symbols.toSorted((a, b) => b.length - a.length);
-  const files = Map.groupBy(dataFiles([path], options), (file) =>
-    longestFirst.find((symbol) => isNamedAfter(file, symbol)),
-  );
+  const files = Map.groupBy(paths, (file) => longestFirst.find((symbol) => isNamedAfter(file, symbol)));
   const all: (Funding & { readonly symbol: string })[] = [];
   for (const [symbol, own] of files)
     if (symbol !== undefined) all.push({ symbol, ...(await openFunding(own, options)) });
   if (all.length === 0)
     throw new UserError(
-      `--funding: expected files named after the instruments, such as ${symbols[0]}.csv, found ${path}`,
+      `--funding: expected files named after the instruments, such as ${symbols[0]}.csv, found ${namesText(paths)}`,
     );
   return joinedFunding(all);
+}
+
+/** Reads the funding rates that Freqtrade keeps beside its futures, and says which markets pay none. @throws {UserError} */
+export async function fundingBeside(
+  { files, funding: paths }: FileChoice,
+  symbols: readonly string[],
+  { findings, ...options }: BarOptions & { readonly findings: Finding[] },
+): Promise<Funding | undefined> {
+  const futures = files.filter((file) => /-futures\.[a-z.]+$/.test(file));
+  const perpetuals = symbols.filter((symbol) =>
+    futures.some((file) => files.length === 1 || isNamedAfter(file, symbol)),
+  );
+  const ratesOf = (symbol: string): string[] =>
+    paths.filter((file) => files.length === 1 || basename(file).startsWith(`${symbol}-`));
+  const all: (Funding & { readonly symbol: string })[] = [];
+  const unpaid: string[] = [];
+  for (const symbol of perpetuals) {
+    const rates = await ratesIn(ratesOf(symbol), options);
+    if (rates === undefined) unpaid.push(symbol);
+    else all.push({ symbol, ...rates });
+  }
+  if (unpaid.length > 0)
+    findings.push(readingNote(`No funding is paid on ${namesText(unpaid)}: --funding takes a folder with its rates.`));
+  if (all.length === 0) return undefined;
+  const names = namesText(all.flatMap(({ symbol }) => ratesOf(symbol)).map((file) => basename(file)));
+  findings.push(readingNote(`Funding is paid at the rates of ${names}: --funding takes others.`));
+  return joinedFunding(all);
+}
+
+/** Freqtrade leaves an empty file where an exchange has given no rates. */
+async function ratesIn(paths: readonly string[], options: BarOptions): Promise<Funding | undefined> {
+  try {
+    return paths.length === 0 ? undefined : await openFunding(paths, options);
+  } catch (error) {
+    if (error instanceof NoMarketData || error instanceof NoBars) return undefined;
+    throw error;
+  }
 }
 
 /** Rates from which each of these bars gets the one that it has. */

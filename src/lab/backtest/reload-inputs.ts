@@ -43,9 +43,13 @@ export async function reloadInputs(
     manifest.trader === undefined
       ? { ...(await loadInputs(sources)), answers: manifest.answers ?? [] }
       : await (await import("./trader/stored-trader.ts")).reloadTrader(manifest.trader, run, sources);
+  const foundRates = {
+    name: "the funding rates beside the data",
+    sha256: manifest.foundFunding ?? fundingHash(undefined),
+  };
   for (const [file, found] of [
     [manifest.data.at(0), inputs.sha256],
-    [manifest.funding.at(0), fundingHash(inputs.funding)],
+    [manifest.funding.at(0) ?? foundRates, fundingHash(inputs.funding)],
     ...extraFiles.map((extra, at) => [extra, inputs.extraSha256s?.[at]] as const),
   ] as const) {
     if (file !== undefined && file.sha256 !== found)

@@ -8,6 +8,8 @@ import type { BarOptions, SeriesTerms } from "./bar-types.ts";
 import { COLUMNS_ADVICE, namedColumns } from "./named-columns.ts";
 import type { FurtherTable } from "./own/table-types.ts";
 import { type AdjustmentColumn, findAdjustmentColumns } from "./adjustment-columns.ts";
+import { englishKeys } from "./header-words.ts";
+import { readsAsMeant } from "./source-conventions.ts";
 
 type Role = keyof typeof NAMES;
 
@@ -20,6 +22,13 @@ export interface BarColumns {
   readonly origin: "metatrader" | "histdata" | "yahoo" | "binance" | undefined;
   readonly isStampedAtClose: boolean;
   readonly assumption?: string;
+  readonly notes?: readonly string[];
+  /** Who is thought to have written the table, and in which zone and unit. */
+  readonly source?: string;
+  readonly timeZone?: string | undefined;
+  readonly priceScale?: number | undefined;
+  /** The local midnight from which its times count in milliseconds. */
+  readonly midnightMs?: number;
   readonly hasClosesOnly?: boolean;
   /** Whether its symbols are futures contracts, whatever they look like. */
   readonly hasContracts?: boolean;
@@ -99,6 +108,14 @@ const SHAPES: readonly (readonly [shape: RegExp, columns: string])[] = [
   [/^t[nt]{4,6}$/, "time open high low close volume"],
   [/^tn$/, "time close"],
 ];
+/** By shape and first field: the ticks of NinjaTrader, the candles of Kraken and OKX, and candles with a bad volume. */
+const MORE_SHAPES: typeof SHAPES = [
+  [/^tnnnn \d{8} \d{6} \d{7}$/, "time price - - qty"],
+  [/^tnn \d{8} \d{6}/, "time price qty"],
+  [/^t[nt]{7} \d{10}$/, "time open high low close - volume"],
+  [/^t[nt]{8} \d{13}$|^tn{4}x /, "time open high low close volume"],
+  [/^tcn{4}x /, "date time open high low close volume"],
+];
 const KRAKEN = "time price qty";
 
 const PRICE_ORDERS = {
@@ -110,19 +127,17 @@ const PRICE_ORDERS = {
 export function findColumns(layout: Header, place: string, options: BarOptions = {}): BarColumns | undefined {
   const isLegacy = options.isLegacy === true;
   const shape = layout.firstRow.map((field) => shapeOf(field)).join("");
-  const written = layout.names.map((name) => columnKey(name));
+  const written = readsAsMeant(options) ? englishKeys(layout.names) : layout.names.map((name) => columnKey(name));
   const hasHeader =
     written.some((key) => /^(?:\d?open|high|low|close|price|c$)|fundingrate/.test(key)) ||
     (written.length >= shape.length && /[a-z]/.test(written.join("")));
   const width = Math.max(written.length, shape.length);
   const named = namedColumns(options.columns ?? {}, { names: layout.names, width, place });
   const isShaped = isLegacy || (options.columns === undefined && written.length < shape.length);
-  const known = hasHeader
-    ? withoutPrefix(written)
-    : isShaped
-      ? keysOfShape(shape, isLegacy ? [] : layout.firstRow)
-      : [];
+  const known = hasHeader ? withoutPrefix(written) : isShaped ? keysOfShape(shape, layout.firstRow, options) : [];
   const keys = [...known];
+  if (readsAsMeant(options) && !hasHeader && shape === "tn" && place.includes("-funding_rate."))
+    keys[1] = "fundingrate";
   for (const [role, column] of Object.entries(named)) keys[column] = role === "time" || role === "clock" ? "" : role;
   const at = rolesOf(
     Array.from(keys, (key: string | undefined) => key ?? ""),
@@ -157,8 +172,12 @@ export function findColumns(layout: Header, place: string, options: BarOptions =
   };
 }
 
-function keysOfShape(shape: string, firstRow: readonly string[]): string[] {
+function keysOfShape(shape: string, firstRow: readonly string[], options: BarOptions): string[] {
+  const row = readsAsMeant(options) ? `${shape} ${firstRow[0]}` : "";
+  const newer = MORE_SHAPES.find(([sign]) => sign.test(row));
+  if (newer !== undefined) return newer[1].split(" ");
   const isKraken =
+    options.isLegacy !== true &&
     /^\d{10}(?:[.,]\d+)?$/.test(firstRow[0] ?? "") &&
     (/^tn[nt]$/.test(shape) || (/^tn[nt]x/.test(shape) && /^[bs]$/.test(firstRow[3])));
   const keys = SHAPES.find(([sign]) => sign.test(shape))?.[1] ?? (isKraken ? `${KRAKEN} side` : undefined);
@@ -244,7 +263,7 @@ export function withPriceOrder(columns: BarColumns, rows: readonly (readonly num
   const others = Object.entries(PRICE_ORDERS).map(([source, order]) => ({
     ...columns,
     at: { ...columns.at, ...Object.fromEntries(order.map((role, index) => [role, columns.at.open + index])) },
-    assumption: `Prices were read as ${order.join(", ")}, the order of ${source}.`,
+    assumption: `Prices were read as ${order.join(", ")}, the order of ${source}: --columns changes that.`,
   }));
   return others.reduce<BarColumns>((best, each) => (soundRows(each) > soundRows(best) ? each : best), columns);
 }

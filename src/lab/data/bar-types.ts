@@ -95,7 +95,17 @@ export interface BarChunk {
   readonly side?: Float64Array;
 }
 
-export interface BarOptions {
+/** Options that overrule what is guessed about a file. */
+export interface Overrules {
+  /** How to read 110.200 or 110,200 where no price of the file shows it. */
+  readonly decimalMark?: "point" | "comma" | undefined;
+  /** Which end of a candle its time marks. */
+  readonly stamps?: "open" | "close" | undefined;
+  /** What the written prices are multiplied by, such as 0.01 for cents. */
+  readonly priceScale?: number | undefined;
+}
+
+export interface BarOptions extends Overrules {
   /** Selects the instrument where a file has several, and names it where the file does not. */
   readonly symbol?: string | undefined;
   /** IANA zone of times that are written without one. */
@@ -107,6 +117,9 @@ export interface BarOptions {
   readonly toMs?: number | undefined;
   /** The file's own name, or number from 1, for each column that cannot be recognised, such as `{ close: "Schluss" }`. */
   readonly columns?: Readonly<Record<string, string>> | undefined;
+  /** The bars and the markets that a strategy asks for. They choose among a folder's files. */
+  readonly wantedIntervalMs?: number | undefined;
+  readonly wantedSymbols?: readonly string[] | undefined;
   readonly termsOf?: ((symbol: string) => SeriesTerms) | undefined;
   /** Reads and joins files as versions did that knew no shares or futures, so that their backtests can be repeated. */
   readonly isLegacy?: boolean | undefined;

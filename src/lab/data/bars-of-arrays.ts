@@ -42,7 +42,7 @@ export function barsOfArrays(symbol: string, data: BarArrays, options: BarOption
   const names = table.map(([name]) => name);
   const count = table[0][1].length;
   const rowAt = (index: number): Field[] => table.map(([, values]) => fieldOf(values[index]));
-  const columns = findColumns({ names, firstRow: [] }, place, { columns: options.columns });
+  const columns = findColumns({ names, firstRow: [] }, place, { columns: options.columns, rules: options.rules });
   if (columns === undefined || columns.kind === "funding")
     throw new UserError(
       `${place}: expected time and close, or time, open, high, low and close, found ${names.join(", ")}`,

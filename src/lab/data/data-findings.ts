@@ -6,7 +6,11 @@ import { counted, DEFECT_ADVICE } from "./defects.ts";
 import { hasExpiry } from "./symbol-names.ts";
 import { dayText } from "./time-zones.ts";
 import { matchingNotes } from "../../model/matching-notes.ts";
+import { printable } from "../../core/printable.ts";
+import { isGuess } from "./source-conventions.ts";
 
+/** The check of notes on what was guessed or chosen while reading. Commands print them. */
+export const READING = "reading";
 /** Symbols whose sentence is given in full. */
 const EXAMPLES = 3;
 
@@ -32,9 +36,10 @@ export function dataFindings(series: readonly BarFacts[]): Finding[] {
       warnings.push(`${note}.`);
   return [
     ...warnings.map((sentence) => dataFinding("warning", sentence)),
-    ...[...assumptionNotes(series), ...holidayNotes(series), ...successionNotes(series)].map((sentence) =>
-      dataFinding("note", sentence),
+    ...assumptionNotes(series).map((sentence) =>
+      isGuess(sentence) ? readingNote(sentence) : dataFinding("note", sentence),
     ),
+    ...[...holidayNotes(series), ...successionNotes(series)].map((sentence) => dataFinding("note", sentence)),
   ];
 }
 
@@ -42,11 +47,15 @@ export function dataFinding(severity: Finding["severity"], sentence: string): Fi
   return { check: "data", severity, sentence };
 }
 
+export function readingNote(sentence: string): Finding {
+  return { check: READING, severity: "note", sentence: printable(sentence) };
+}
+
 /** Assumptions are of one kind where they agree up to their colon. */
 function assumptionNotes(series: readonly BarFacts[]): string[] {
   const all = series.flatMap(({ symbol, assumptions }) =>
     assumptions
-      .filter((sentence) => !sentence.startsWith("Times have no zone"))
+      .filter((sentence) => isGuess(sentence) || !sentence.startsWith("Times have no zone"))
       .map((sentence) => ({ symbol, sentence })),
   );
   return Array.from(

@@ -7,6 +7,19 @@ const FIELD_CHARS_MAX = 64;
 const MONTHS = ["jan", "feb", "mar", "apr", "may", "jun", "jul", "aug", "sep", "oct", "nov", "dec"];
 const EMPTY = /^(?:|-|nan|nat|null|none|#?n\/?a)$/i;
 const SUFFIXES: Readonly<Record<string, string>> = { K: "e3", M: "e6", B: "e9", "%": "e-2" };
+const EXPONENTS: ReadonlyMap<string, number> = new Map(
+  Object.entries({
+    0: "",
+    3: "k tsd тыс",
+    4: "万 萬 만",
+    6: "m mio mln млн",
+    8: "亿 億 억",
+    9: "b bn mrd mld млрд",
+  }).flatMap(([exponent, units]) => units.split(" ").map((unit) => [unit, Number(exponent)])),
+);
+export const DECIMAL_MARKS = { point: ".", comma: "," } as const;
+/** A number whose mark may be decimal, or may group thousands. */
+export const TWO_WAY_NUMBER = /^[1-9]\d{0,2}[.,]\d{3}$/;
 /** Spreadsheets count days from 1899-12-30. */
 const SERIAL_OF_1970 = 25_569;
 
@@ -25,6 +38,29 @@ export function readNumber(field: string, dialect: Dialect): number | undefined 
     .trim();
   const text = ungrouped(bare, dialect) + suffix;
   return /^[-+]?(?:\d+\.?\d*|\.\d+)(?:e[-+]?\d{1,3})?$/i.test(text) ? Number(text) : undefined;
+}
+
+/** The only decimal mark with which these digits are a number; undefined if both or neither fit. */
+export function decimalMarkShown(digits: string): Dialect["decimalMark"] {
+  const fitsPoint = /^(?:\d+|[1-9]\d{0,2}(?:(?:,\d\d)+,\d{3}|(?:[,'’\s]\d{3})+))(?:\.\d+)?$/.test(digits);
+  const fitsComma = /^(?:\d+|[1-9]\d{0,2}(?:[.'’\s]\d{3})+)(?:,\d+)?$/.test(digits);
+  if (fitsPoint === fitsComma) return undefined;
+  return fitsPoint ? "." : ",";
+}
+
+/** Reads what `readNumber` declines: India's 1,23,456, the other decimal mark, and 6,57 Mio. or 657万. */
+export function readUnusualNumber(field: string, dialect: Dialect): number | undefined {
+  const parts = /^(\d[\d.,'’\s]{0,40}?) ?(?:(\p{L}{1,4})\.?)?$/u.exec(field);
+  if (parts === null) return undefined;
+  const [, digits, unit = ""] = parts;
+  const exponent = EXPONENTS.get(unit.toLowerCase());
+  const decimalMark = decimalMarkShown(digits) ?? dialect.decimalMark;
+  const plain = ungrouped(
+    digits.replace(/^\d\d?(?:,\d\d)+,(?=\d{3})/, (lakhs) => lakhs.replaceAll(",", "")),
+    { ...dialect, decimalMark },
+  );
+  const value = exponent === undefined ? NaN : Number(`${plain}e${exponent}`);
+  return Number.isNaN(value) ? undefined : value;
 }
 
 /** A split as `4`, `4:1` or `4 for 1`, or a dividend as `0.24` or `0.24 USD`. */

@@ -1,5 +1,11 @@
 import { type TextSource, transcoder } from "../../store/import/line-reader.ts";
 import { LINE_BYTES_MAX } from "../../store/import/line-splitter.ts";
+import { printable } from "../../core/printable.ts";
+import { BytesMax } from "../../store/bounded-read.ts";
+import type { BarOptions } from "./bar-types.ts";
+import { type JsonRows, rowsOfDocument } from "./json-document.ts";
+import { memorySource } from "./memory-source.ts";
+import { NoMarketData } from "./readings.ts";
 
 const [OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT, QUOTE, BACKSLASH, SPACE, LINE_FEED] =
   Buffer.from('[]{}"\\ \n');
@@ -17,6 +23,54 @@ export function withoutJson(source: TextSource, head: readonly string[]): TextSo
   if (/^\s*\[\s*\[/.test(start)) return rewritten(source, arrayRows);
   const isTable = /^[\s[]*\{[^[{]*"(?:close|price|funding_?rate)"\s*:/i.test(start);
   return isTable ? rewritten(source, objectRows) : source;
+}
+
+/** An API's answer as comma-separated lines. @throws {NoMarketData} where it is too large, or no valid JSON */
+export async function unwrappedJson(
+  source: TextSource,
+  head: readonly string[],
+  { columns = {} }: BarOptions,
+): Promise<(Partial<Omit<JsonRows, "names" | "rows">> & { source: TextSource }) | undefined> {
+  const start = head
+    .slice(0, 50)
+    .map((line) => line.slice(0, 2_000))
+    .join("\n");
+  if (!/^\s*(?:\[\s*)?\{/.test(start)) return undefined;
+  const firstObject = /^[\s[]*\{[^[{}]*\}/.exec(start)?.[0] ?? "";
+  if (["t", "o", "c"].every((key) => firstObject.includes(`"${key}"`)) && !firstObject.includes('"T"'))
+    return { source: rewritten(source, objectRows) };
+  const isObjectALine = /^\{.*\n\{/.test(start);
+  if (isObjectALine) return undefined;
+  const found = rowsOfDocument(await documentOf(source), Object.values(columns));
+  if (found === undefined) return undefined;
+  const { names, rows, ...facts } = found;
+  const text = (names.length === 0 ? "" : lineOf(names)) + rows.map((row) => lineOf(row)).join("");
+  return { ...facts, source: memorySource(Buffer.from(text), { name: source.name, place: source.place }) };
+}
+
+async function documentOf(source: TextSource): Promise<unknown> {
+  const parts: Buffer[] = [];
+  let bytes = 0;
+  for await (const piece of source.pieces({})) {
+    bytes += piece.length;
+    if (bytes > BytesMax.text)
+      throw new NoMarketData(
+        `${source.place}: has more than ${BytesMax.text / 2 ** 20} MiB of nested JSON: save its rows alone, as an array or as CSV`,
+      );
+    parts.push(Buffer.from(piece));
+  }
+  const content = Buffer.concat(parts);
+  try {
+    // Python writes NaN for a missing number.
+    return JSON.parse(
+      transcoder(content)(content)
+        .toString()
+        .trim()
+        .replaceAll(/\bNaN(?=[,\]}\r\n])/g, "null"),
+    );
+  } catch (error) {
+    throw new NoMarketData(`${source.place}: is damaged or incomplete: ${printable((error as Error).message)}`);
+  }
 }
 
 function rewritten(source: TextSource, createWriter: () => RowWriter): TextSource {

@@ -1,6 +1,6 @@
 import { symbolOfName } from "./bar-columns.ts";
 import { type BarOptions, openBars } from "./bars.ts";
-import { dataFiles } from "./read-files.ts";
+import { chooseFiles } from "./folder-choice.ts";
 import type { SpooledBars } from "./spooled-bars.ts";
 
 /** How versions without universes grouped files. A folder whose files make no single series is taken file by file. */
@@ -9,7 +9,7 @@ export async function openLegacyUniverse(
   options: BarOptions,
   warnings: string[],
 ): Promise<SpooledBars[]> {
-  const files = dataFiles(paths, options);
+  const { files } = chooseFiles(paths, options);
   if (files.length === paths.length) return openInstruments(paths, options, warnings);
   const whole = await openInstruments(paths, options, warnings).catch(() => undefined);
   const isSound = whole?.every(({ defects }) => defects.every(({ kind }) => kind !== "conflict")) === true;

@@ -32,6 +32,6 @@ export function periodOpener(
     return wallToUtc(calendar, isWeekly ? startOfBar(date.getTime(), WEEK_MS) : Date.UTC(date.getUTCFullYear(), month));
   };
   if (new Set(times.map(opener)).size < times.length) return undefined;
-  assumptions.add("Dates mark the end of each period and were moved to its first day.");
+  assumptions.add("Dates mark the end of each period and were moved to its first day: --stamps open keeps them.");
   return opener;
 }

@@ -180,7 +180,7 @@ async function readersFor({ path: place, symbol, readings, options }: Job, table
       `${place}: expected the columns of candles or trades, found ${names.slice(0, 20).join(", ")}: ${COLUMNS_ADVICE}`,
     );
   const { time } = found[0].at;
-  const finder = new DateOrderFinder(place);
+  const finder = new DateOrderFinder(place, options);
   let { dateOrder } = options;
   if (dateOrder === undefined && options.isLegacy !== true && UNORDERED_DATE.test(firstRow[time] ?? "")) {
     (await table.texts?.(time))?.some((text, i) => finder.add(String(text), i + 1));

@@ -1,37 +1,22 @@
 import { hash } from "node:crypto";
-import { closeSync, openSync, readdirSync, readSync, statSync } from "node:fs";
-import { join, resolve } from "node:path";
+import { closeSync, openSync, readSync, statSync } from "node:fs";
+import { resolve } from "node:path";
 import { setImmediate as nextTurn } from "node:timers/promises";
 
-import { UserError } from "../../core/errors.ts";
 import { fileSource, hashInput, type InputFile, inspectInput, isText } from "../../store/import/input-file.ts";
-import { symbolOfName } from "./bar-columns.ts";
 import type { BarOptions } from "./bar-types.ts";
-import { memorySource, readText } from "./read-text.ts";
+import { readText } from "./read-text.ts";
 import { NoMarketData, Readings, symbolKey } from "./readings.ts";
-import { namesOfFiles, withoutPeriod } from "./symbol-names.ts";
+import { namesOfFiles, symbolOfFile, withoutPeriod } from "./symbol-names.ts";
 import { textTable } from "./text-table.ts";
 import { holdsDbn } from "../../venues/databento/import/holds-dbn.ts";
+import { memorySource } from "./memory-source.ts";
+import { chooseFiles, WORKBOOK } from "./folder-choice.ts";
 
-const DATA_FILE = /^(?!\.|readme).*\.(?:csv|tsv|txt|json|gz|zst|zip|parquet|feather|tsd|dbn)$/i;
 /** What Databento adds to a download. */
 const BESIDE_DBN = /(?:^|[/\\.])(?:metadata|manifest|condition|symbology)\.(?:json|csv)$/;
-export const WORKBOOK = /\.xls[xm]$/i;
 /** A file up to this size is taken from the disk once, for its layout, its rows and its hash. */
 const SMALL_BYTES = 1024 * 1024;
-
-/** The paths, with each folder replaced by the data files in it. */
-export function dataFiles(paths: readonly string[], { isLegacy }: BarOptions = {}): string[] {
-  return paths.flatMap((path) => {
-    if (statSync(path, { throwIfNoEntry: false })?.isDirectory() !== true) return [path];
-    // Excel keeps a ~$ file beside a workbook that is open.
-    const names = readdirSync(path).filter(
-      (name) => DATA_FILE.test(name) || (isLegacy !== true && WORKBOOK.test(name) && !/^[.~]/.test(name)),
-    );
-    if (names.length === 0) throw new UserError(`${path}: expected a folder with data files, found none in it`);
-    return names.sort().map((name) => join(path, name));
-  });
-}
 
 /** Parses each file once, and sorts its rows by symbol. @throws {UserError} where a file cannot be understood */
 export async function readFiles(
@@ -39,12 +24,15 @@ export async function readFiles(
   options: BarOptions & { readonly isSingle: boolean },
 ): Promise<Readings> {
   const readings = new Readings(options);
-  const found = dataFiles(paths, options);
+  const choice = chooseFiles(paths, options);
+  const found = choice.files;
   const dbn = new Set<string>();
   for (const path of found) if (await holdsDbn(path)) dbn.add(path);
   if (dbn.size > 0) await (await import("./read-dbn.ts")).readDbn([...dbn], readings, options);
   const all = dbn.size === 0 ? found : found.filter((path) => !dbn.has(path) && !BESIDE_DBN.test(path));
-  const names = options.isSingle ? all.map((path) => symbolOfName(path.replace(/^.*: /, ""))) : namesOfFiles(all);
+  const names = options.isSingle
+    ? all.map((path) => symbolOfFile(path.replace(/^.*: /, ""), options))
+    : namesOfFiles(all, options);
   const files = chosen(
     all.map((path, i) => ({ path, symbol: names[i] })),
     options,
@@ -76,21 +64,10 @@ export async function readFiles(
     options.signal?.throwIfAborted();
   }
   if (readings.places.length === 0) throw new NoMarketData(readings.skipped.at(0) ?? `${paths[0]}: has no usable rows`);
-  if (!options.isSingle) readings.skipped.push(...paths.flatMap((path) => unreadIn(path, given)));
+  if (!options.isSingle) readings.skipped.push(...choice.skipped);
   const misses = readings.all.flatMap(({ tables }) => Array.from(tables.values(), ({ unnamed }) => unnamed));
   if (misses[0] !== undefined && !misses.includes(undefined)) throw misses[0];
   return readings;
-}
-
-/** What may hold prices in a folder, and is none of its data files. */
-function unreadIn(path: string, given: ReadonlySet<string>): string[] {
-  if (!statSync(path).isDirectory()) return [];
-  return readdirSync(path, { withFileTypes: true }).flatMap((entry) => {
-    const inner = join(path, entry.name);
-    if (given.has(inner) || /^[._]|^(?:runs|node_modules)$/.test(entry.name)) return [];
-    if (entry.isDirectory()) return [`${inner}: is a folder, which needs a --data of its own`];
-    return /\.(?:xls|ods|h5|xz|bz2|pkl)$/i.test(entry.name) ? [`${inner}: must be saved as CSV first`] : [];
-  });
 }
 
 /** Where files or sheets are named after the symbol that was asked for, the others are not its own. */
@@ -122,7 +99,7 @@ async function readTables(
   else if (packing === "zip") {
     const { withInputs } = await import("../../store/import/open-inputs.ts");
     await withInputs([path], async (sources) => {
-      const named = sources.map((source) => ({ ...source, symbol: symbolOfName(source.name) }));
+      const named = sources.map((source) => ({ ...source, symbol: symbolOfFile(source.name, options) }));
       for (const source of chosen(named, options)) await readText(source, readings, options);
     });
   } else if (isText(file)) await readText({ ...fileSource(file), symbol }, readings, options);

@@ -9,6 +9,12 @@ import { COLUMNS_ADVICE } from "./named-columns.ts";
 import { NoMarketData, type Readings } from "./readings.ts";
 import { readersOf } from "./table-reader.ts";
 import { type TextTable, textTable } from "./text-table.ts";
+import { type SettledMark, settleDecimalMark } from "./decimal-mark.ts";
+import { readsAsMeant } from "./source-conventions.ts";
+import { nameNote } from "./symbol-names.ts";
+
+/** How vendors sign an export. */
+const FOOTER = /^#? ?(?:downloaded|source|data (?:source|provided)|copyright|©|数据来源)/i;
 
 /**
  * `symbol` names the rows that name none.
@@ -24,7 +30,7 @@ export async function readText(
     const { format, name } = await (await import("./recognise-format.ts")).recogniseFormat(text);
     if (format === "candles")
       throw new UserError(
-        `${text.place}: holds candles in an unknown layout, expected a table, or a JSON array with nothing around it`,
+        `${text.place}: holds candles in an unknown layout, expected a table with a time and four prices: ${COLUMNS_ADVICE}`,
       );
     const expected =
       format === "other"
@@ -34,10 +40,16 @@ export async function readText(
     const advice = name.includes("begins with") ? `: ${header}${COLUMNS_ADVICE}` : "";
     throw new NoMarketData(`${text.place}: holds ${name}, ${expected}${advice}`);
   }
-  const { source, layout } = table;
+  const { source, omissions = [] } = table;
+  const isAsMeant = readsAsMeant(options);
+  const mark: SettledMark =
+    isAsMeant || options.decimalMark !== undefined ? await settleDecimalMark(table, options) : table.layout;
+  const layout = { ...table.layout, decimalMark: mark.decimalMark };
+  const notes = [mark.note, isAsMeant ? nameNote(text, options) : undefined].filter((note) => note !== undefined);
+  readings.skipped.push(...omissions.map((omission) => `${source.place}: ${omission}`));
   const finder = new DateOrderFinder(source.place, options);
   const dateOrder = options.dateOrder ?? (await findDateOrder(table, finder));
-  const sets = table.sets.map((columns) => ({ ...columns, ...finder.note }));
+  const sets = table.sets.map((columns) => ({ ...columns, ...finder.note, notes }));
   const { at } = sets[0];
   // Binance's archive names the instrument only in the file's name.
   const ticker =
@@ -60,7 +72,7 @@ export async function readText(
     onOverlongLine: (_, number) => reader.reject(number, OVERLONG.reason),
     onLine: (line, number) => {
       const fields = dataFields({ text: line, number }, layout);
-      if (fields === undefined) return;
+      if (fields === undefined || (fields.length === 1 && FOOTER.test(fields[0]))) return;
       const isCut = fields.length < fieldsMin && line.split(layout.separator, fieldsMin).length < fieldsMin;
       if (isCut) reader.reject(number, `expected ${fieldsMin} fields, found ${excerpt(line)}`);
       else for (const each of readers) each.addFields(fields, number);
@@ -71,18 +83,6 @@ export async function readText(
   const damage = await pushLines(source, handler, { signal: options.signal, onBytesRead });
   if (damage !== undefined) throw new UserError(`${source.place}: is damaged or incomplete: ${damage}`);
   for (const each of readers) each.finish();
-}
-
-export function memorySource(content: Buffer, names: Pick<TextSource, "name" | "place">): TextSource {
-  return {
-    ...names,
-    bytes: content.length,
-    async *pieces({ onBytesRead }) {
-      yield await Promise.resolve(content);
-      onBytesRead?.(content.length);
-      return undefined;
-    },
-  };
 }
 
 async function findDateOrder(

@@ -1,6 +1,6 @@
 import { UserError } from "../../core/errors.ts";
 import type { TextSource } from "../../store/import/line-reader.ts";
-import { memorySource } from "./read-text.ts";
+import { memorySource } from "./memory-source.ts";
 
 /** The sheets of an Excel workbook that are not empty, each as CSV with a line for each row. */
 export async function sheetsOf(path: string, { writesMidnight = false } = {}): Promise<TextSource[]> {

@@ -87,6 +87,7 @@ export class Reading {
     }
     this.tables.set(table, columns);
     if (columns.assumption !== undefined) this.assumptions.add(columns.assumption);
+    for (const note of columns.notes ?? []) this.assumptions.add(note);
   }
 }
 

@@ -1,8 +1,11 @@
 import { timeText } from "./bar-time.ts";
 import type { Reading } from "./readings.ts";
 import { RowSlot } from "./row-spool.ts";
+import { snapToWhole } from "../../core/nearly-whole.ts";
+import { ActionSlot } from "./line-scanner.ts";
 
-const Slot = { ...RowSlot };
+const Slot = { ...RowSlot, ...ActionSlot };
+const PRICE_SLOTS = [Slot.extra, Slot.open, Slot.high, Slot.low, Slot.close, Slot.dividend, Slot.previous, Slot.change];
 /** Adjusted prices miss their own high or low by a rounding error. */
 const TOLERANCE = 1 + 1e-12;
 
@@ -36,6 +39,15 @@ export function logUnsound(
       ? `expected a rate between -1 and 1, found ${close}`
       : `expected ${rule}, found open ${open}, high ${high}, low ${low}, close ${close}${volume < 0 ? `, volume ${volume}` : ""}`,
   );
+}
+
+/** Multiplies all of a row that is in the unit of its prices. */
+export function scalePrices(row: Float64Array, scale: number, hasAdjustedClose: boolean): void {
+  // Dividing by a whole number keeps 161.08 free of binary noise.
+  const divisor = scale < 1 ? snapToWhole(1 / scale) : 1;
+  const factor = Math.max(1, scale);
+  for (let i = hasAdjustedClose ? 0 : 1; i < PRICE_SLOTS.length; i++)
+    row[PRICE_SLOTS[i]] = (row[PRICE_SLOTS[i]] * factor) / divisor;
 }
 
 /** In COIN-M files the volume counts contracts of 10 or 100 dollars, and the "quote volume" counts coins. */

@@ -19,6 +19,7 @@ import { sortRows } from "./sort-rows.ts";
 import { blocksWithin, chunksOf, extentOf, spooledBars } from "./spooled-bars.ts";
 import type { SpooledBars } from "./spooled-bars.ts";
 import { calendarOf, dayText, rezoned, zoneOfMidnights, zoneOfOffsets } from "./time-zones.ts";
+import { candleOpener, ofImport } from "./source-conventions.ts";
 
 /** A symbol without a bar to give. A universe goes on without it. */
 export class NoBars extends UserError {}
@@ -47,7 +48,7 @@ export function settleSeries(reading: Reading, options: SeriesOptions): SpooledB
   let spool = sortedRows(reading, { ...stated, timeZone });
   let spacing = kind === "candles" ? spacingFor(spool, reading, options) : undefined;
   const opener =
-    isCurrent && !reading.columns.isStampedAtClose
+    isCurrent && !reading.columns.isStampedAtClose && options.stamps !== "open"
       ? periodOpener(readBlock(spool, 0)[RowSlot.time], spacing?.intervalMs ?? 0, timeZone, assumptions)
       : undefined;
   if (opener !== undefined) {
@@ -97,7 +98,7 @@ export function settleSeries(reading: Reading, options: SeriesOptions): SpooledB
     ...series,
     holidays,
     defects: [...earlier, ...log.list()],
-    assumptions: [...new Set([...stored.flatMap((each) => each.assumptions), ...assumptions])],
+    assumptions: [...new Set([...stored.flatMap((each) => each.assumptions.map(ofImport)), ...assumptions])],
   };
   const further = new Map(
     [...reading.tables].flatMap(([index, table]) => (table.further ? [[index, table.further]] : [])),
@@ -174,13 +175,10 @@ function missedPeriod(spool: Spool, { fromMs = -Infinity, toMs = Infinity }: Bar
 }
 
 /** Applies the rules that need the interval. */
-function settleCandles(sorted: Spool, reading: Reading, spacing: Spacing & Pick<SeriesOptions, "files">): Spool {
+function settleCandles(sorted: Spool, reading: Reading, spacing: Spacing & SeriesOptions): Spool {
   const { intervalMs, files } = spacing;
   let spool = alignRows(sorted, spacing, reading.log);
-  if (reading.columns.isStampedAtClose) {
-    reading.assumptions.add("Times mark the close of each candle and were moved to its opening.");
-    spool = moved(spool, reading, (ms) => Math.round(ms / 1000) * 1000 - intervalMs);
-  }
+  if (reading.columns.isStampedAtClose) spool = moved(spool, reading, candleOpener(intervalMs, spacing));
   if (reading.columns.origin === "yahoo" && intervalMs <= DAY_MS && spacing.hasWeekends) {
     reading.assumptions.add("Yahoo gives a coin's volume in dollars, so volumes were left out.");
     spool = withColumn(spool, RowSlot.volume, () => NaN);

@@ -1,33 +1,28 @@
 import { UserError } from "../../core/errors.ts";
-import type { Calendar } from "../../runs/performance/calendar.ts";
 import type { Dialect } from "../../store/import/delimited-text.ts";
 import { excerpt } from "../../store/import/quarantine.ts";
 import { parseBoolean } from "../../store/import/tick-table.ts";
 import type { BarColumns } from "./bar-columns.ts";
-import { DAY_MS, HOUR_MS, wallToUtc } from "./bar-time.ts";
 import type { BarFacts, BarOptions } from "./bar-types.ts";
 import { SCALED, scaleRow } from "./corporate-actions.ts";
-import { LINES_PER_FILE } from "./defects.ts";
-import { readAction, readNumber, readTime, unixMs, writtenOffsetMs } from "./field-text.ts";
+import { counted, LINES_PER_FILE } from "./defects.ts";
+import { readAction, readNumber, readTime, readUnusualNumber, unixMs, writtenOffsetMs } from "./field-text.ts";
 import { ActionSlot, LineScanner } from "./line-scanner.ts";
 import { extend, type Reading, type Readings, type Stretch } from "./readings.ts";
-import { isSound, logUnsound, takeCoinVolume } from "./row-checks.ts";
+import { isSound, logUnsound, scalePrices, takeCoinVolume } from "./row-checks.ts";
 import { RowSlot } from "./row-spool.ts";
 import { qualified } from "./symbol-names.ts";
-import { calendarOf } from "./time-zones.ts";
 import { furtherTableOf } from "./own/further-table.ts";
 import { adjustmentColumnsOf } from "./adjustment-columns.ts";
+import { noNumberText } from "./own/cells.ts";
+import { RowClock } from "./row-clock.ts";
+import { readsAsMeant, withOverrules } from "./source-conventions.ts";
+import { type WrittenTime, writtenTime } from "./written-time.ts";
 
 const Slot = { ...RowSlot, ...ActionSlot };
 /** A table that changes its symbol more often holds no single share under several names. */
 const STRETCHES_MAX = 16;
-/** Offsets are sampled at each change and once a season, up to this many. */
-const OFFSETS_MAX = 64;
-const NUMBERS = ["open", "high", "low", "close", "volume"] as const;
-const ZONES = {
-  metatrader: { zone: "America/New_York", aheadMs: 7 * HOUR_MS, name: "broker time (New York + 7 h)" },
-  histdata: { zone: "UTC", aheadMs: -5 * HOUR_MS, name: "UTC-5, as HistData writes them" },
-};
+const PRICES = ["open", "high", "low", "close"] as const;
 
 /** A field of a text file, or a typed value of a binary one. */
 export type Field = string | number | Date;
@@ -46,16 +41,7 @@ interface Table {
   /** Whether its `Date` fields show a local time as UTC. */
   readonly hasWallDates?: boolean;
   /** The time that was read last. The readers of a wide table share it. */
-  readonly lastTime: { text?: string; time?: ReturnType<typeof readTime>; offsetMs?: number };
-}
-
-/** Where the rows of one symbol go, and how its times are read. */
-interface Target {
-  readonly reading: Reading;
-  readonly calendar: Calendar;
-  readonly aheadMs: number;
-  zoneNote: string | undefined;
-  lastMs: number;
+  readonly lastTime: { text?: string; written?: WrittenTime; time?: ReturnType<typeof readTime>; offsetMs?: number };
 }
 
 interface FoundTable extends Omit<Table, "index" | "columns" | "lastTime"> {
@@ -70,13 +56,21 @@ export function readersOf(
   { place, names, sets, ...table }: FoundTable,
   options: BarOptions,
 ): TableReader[] {
-  const common = { ...table, index: readings.places.push(place) - 1, lastTime: {} };
-  const further = furtherTableOf({ place, names, dialect: table.dialect, unit: "line" }, sets, options);
+  // Text has settled its mark. A typed table may have numbers as text too.
+  const isTyped = table.dialect === PLAIN_DIALECT;
+  const dialect: Dialect =
+    isTyped && options.decimalMark === "comma" ? { ...PLAIN_DIALECT, decimalMark: "," } : table.dialect;
+  const common = { ...table, dialect, index: readings.places.push(place) - 1, lastTime: {} };
+  const further = furtherTableOf({ place, names, dialect, unit: "line" }, sets, options);
   if (further !== undefined) readings.further.push(further);
   return sets.map((columns) => {
     const name = columns.symbol === undefined ? {} : { symbol: columns.symbol, isNamed: true };
     const adjustments = adjustmentColumnsOf(columns.at, names);
-    return new TableReader(readings, { ...common, ...name, columns: { ...columns, further, adjustments } }, options);
+    return new TableReader(
+      readings,
+      { ...common, ...name, columns: { ...withOverrules(columns, options), further, adjustments } },
+      options,
+    );
   });
 }
 
@@ -90,11 +84,13 @@ export class TableReader {
   readonly #scanner: LineScanner;
   readonly #firstPosition: number;
   readonly #hasOnePrice: boolean;
+  readonly #readsAsMeant: boolean;
+  readonly #badVolumes = new Map<Reading, { line: number; text: string; count: number }>();
   /** Undefined for symbols that were not asked for. */
-  readonly #targets = new Map<string, Target | undefined>();
+  readonly #targets = new Map<string, RowClock | undefined>();
   readonly #stretches: Stretch[] = [];
   #stretch: Stretch | undefined;
-  #target: Target | undefined;
+  #target: RowClock | undefined;
   #symbol: string | undefined;
   #qualifier = "";
   /** Unreadable rows that came while no wanted symbol was being read. */
@@ -105,6 +101,7 @@ export class TableReader {
     this.#table = table;
     this.#columns = table.columns;
     this.#options = options;
+    this.#readsAsMeant = readsAsMeant(options);
     this.#row[Slot.side] = 0;
     this.#scanner = new LineScanner(table.columns, table.dialect, this.#row);
     this.#firstPosition = table.index * LINES_PER_FILE;
@@ -140,14 +137,23 @@ export class TableReader {
     if (problem !== undefined) return this.reject(line, problem);
     const target = this.#select(textAt(fields, at.symbol), textAt(fields, at.qualifier));
     if (target === undefined) return;
-    this.#placeTime(target);
-    for (let i = 0; i < NUMBERS.length; i++) {
-      const column = at[NUMBERS[i]];
+    const written = this.#table.lastTime.written;
+    if (written?.unclearZone !== undefined && !target.isZoneStated)
+      throw this.#error(
+        line,
+        `${written.unclearZone} may mean several zones: give --time-zone, such as America/Chicago`,
+      );
+    if (written?.zone === undefined) this.#placeTime(target);
+    else row[Slot.time] = target.ofNamed(row[Slot.time], written.zone);
+    for (let i = 0; i < PRICES.length; i++) {
+      const column = at[PRICES[i]];
       const value = this.#number(fields, column);
-      if (value === undefined)
-        return this.reject(line, `${NUMBERS[i]}: expected a number, found ${excerpt(String(fields[column]))}`);
+      if (value === undefined) return this.reject(line, noNumberText(PRICES[i], textAt(fields, column)));
       row[Slot.open + i] = value;
     }
+    const volume = this.#volume(fields, target.reading, line);
+    if (volume === undefined) return this.reject(line, noNumberText("volume", textAt(fields, at.volume)));
+    row[Slot.volume] = volume;
     row[Slot.extra] = this.#number(fields, Math.max(at.id, at.adjusted, at.quoteVolume)) ?? NaN;
     if (at.maker >= 0) {
       const isBuyerMaker = parseBoolean(String(fields[at.maker]));
@@ -169,6 +175,10 @@ export class TableReader {
 
   finish(): void {
     if (this.#targets.size === 0) this.#select("", "");
+    for (const [{ assumptions, symbol }, { line, text, count }] of this.#badVolumes)
+      assumptions.add(
+        `Where the volume is unknown, --volume-share does not limit fills: ${counted(count, "row")} of ${symbol}, from ${excerpt(text)} in line ${line}.`,
+      );
     const stray = this.#stray;
     const target = [...this.#targets.values()].find((each) => each !== undefined);
     if (stray !== undefined)
@@ -178,7 +188,7 @@ export class TableReader {
   }
 
   /** A row without a symbol belongs to the one above it. */
-  #select(symbol: string, qualifier: string): Target | undefined {
+  #select(symbol: string, qualifier: string): RowClock | undefined {
     if (symbol === this.#symbol && qualifier === this.#qualifier) return this.#target;
     this.#symbol = symbol || (this.#symbol ?? "");
     this.#qualifier = qualifier;
@@ -202,7 +212,7 @@ export class TableReader {
     return (this.#target = target);
   }
 
-  #open(name: string): Target | undefined {
+  #open(name: string): RowClock | undefined {
     const { index, columns, stored, symbol, isNamed = false } = this.#table;
     const reading = this.#readings.of(name === "" ? { symbol, isNamed } : { symbol: name, isNamed: true }, columns);
     if (reading === undefined) return undefined;
@@ -213,25 +223,28 @@ export class TableReader {
     const stated =
       (options.isLegacy === true ? undefined : options.termsOf?.(options.symbol ?? reading.symbol).timeZone) ??
       options.timeZone;
-    const {
-      zone,
-      aheadMs,
-      name: zoneName,
-    } = stated === undefined && (columns.origin === "metatrader" || columns.origin === "histdata")
-      ? ZONES[columns.origin]
-      : { zone: stated, aheadMs: 0, name: stated ?? "UTC" };
-    return {
-      reading,
-      calendar: calendarOf(zone),
-      aheadMs,
-      zoneNote: `Times have no zone and were read as ${zoneName}.`,
-      lastMs: NaN,
-    };
+    return new RowClock(reading, columns, stated);
   }
 
   #number(fields: readonly Field[], column: number): number | undefined {
     const field = column < 0 ? NaN : (fields[column] ?? NaN);
-    return typeof field === "number" ? field : readNumber(String(field), this.#table.dialect);
+    if (typeof field === "number") return field;
+    const { dialect } = this.#table;
+    const value = readNumber(String(field), dialect);
+    return value === undefined && this.#readsAsMeant ? readUnusualNumber(String(field), dialect) : value;
+  }
+
+  /** A candle keeps its prices whatever stands for its volume. A trade needs its quantity. */
+  #volume(fields: readonly Field[], reading: Reading, line: number): number | undefined {
+    const { at, kind } = this.#columns;
+    const volume = this.#number(fields, at.volume);
+    const isKnown = volume !== undefined && volume >= 0 && volume < Infinity;
+    if (isKnown || at.volume < 0 || kind !== "candles" || !this.#readsAsMeant) return volume;
+    if (Number.isNaN(this.#row[Slot.close])) return NaN;
+    const bad = this.#badVolumes.get(reading);
+    if (bad === undefined) this.#badVolumes.set(reading, { line, text: textAt(fields, at.volume), count: 1 });
+    else bad.count++;
+    return NaN;
   }
 
   /** Leaving out the row would lose the event, and falsify everything after it. */
@@ -249,21 +262,23 @@ export class TableReader {
 
   /** Leaves the time as the scanner does. */
   #readTime(fields: readonly Field[], line: number): string | undefined {
-    const { at } = this.#columns;
+    const { at, midnightMs } = this.#columns;
     const { dateOrder, isLegacy } = this.#options;
     const field = fields[at.time] ?? "";
     this.#row[Slot.time] =
       typeof field === "string" ? NaN : typeof field === "number" ? unixMs(field) : field.getTime();
-    this.#scanner.isWall = this.#table.hasWallDates === true;
+    if (midnightMs !== undefined) this.#row[Slot.time] = midnightMs + (this.#number(fields, at.time) ?? NaN);
+    this.#scanner.isWall = this.#table.hasWallDates === true || midnightMs !== undefined;
     this.#scanner.offsetMs = NaN;
     if (!Number.isNaN(this.#row[Slot.time])) return undefined;
     const text = at.clock < 0 ? String(field) : `${String(field)} ${textAt(fields, at.clock)}`;
     const last = this.#table.lastTime;
     if (last.time === undefined || last.text !== text) {
       const ordered = dateOrder === "mdy" && isLegacy !== true ? text.replace(/^(\d\d?)\.(\d\d?)\./, "$1/$2/") : text;
-      last.time = readTime(ordered, this.#table.dialect, dateOrder);
+      last.written = this.#readsAsMeant ? writtenTime(ordered) : { text: ordered };
+      last.time = readTime(last.written.text, this.#table.dialect, dateOrder);
       last.text = text;
-      last.offsetMs = writtenOffsetMs(text);
+      last.offsetMs = writtenOffsetMs(last.written.text);
     }
     if (typeof last.time === "string") {
       if (last.time.includes("spreadsheet has rounded")) throw this.#error(line, last.time);
@@ -276,34 +291,19 @@ export class TableReader {
   }
 
   /** Turns a local time into UTC, and samples the offsets of the others. */
-  #placeTime(target: Target): void {
-    const { reading, calendar, aheadMs } = target;
+  #placeTime(target: RowClock): void {
     const { isWall, offsetMs } = this.#scanner;
-    const timeMs = this.#row[Slot.time];
-    if (!isWall) {
-      if (Number.isNaN(offsetMs) || reading.offsets.length >= OFFSETS_MAX) return;
-      const last = reading.offsets.at(-1);
-      if (last?.offsetMs !== offsetMs || Math.abs(timeMs - last.timeMs) > 90 * DAY_MS)
-        reading.offsets.push({ timeMs, offsetMs });
-      return;
-    }
-    if (target.zoneNote !== undefined) {
-      reading.assumptions.add(target.zoneNote);
-      if (aheadMs === 0) reading.wallZone = calendar.timeZone;
-      target.zoneNote = undefined;
-    }
-    // Trades may share a time; candles may not.
-    const afterMs = target.lastMs - (this.#columns.kind === "trades" ? 1 : 0);
-    this.#row[Slot.time] =
-      calendar.timeZone === "UTC" ? timeMs - aheadMs : wallToUtc(calendar, timeMs - aheadMs, afterMs);
+    if (isWall) this.#row[Slot.time] = target.ofWall(this.#row[Slot.time]);
+    else if (!Number.isNaN(offsetMs)) target.sampleOffset(this.#row[Slot.time], offsetMs);
   }
 
-  #addRow(target: Target, line: number): void {
+  #addRow(target: RowClock, line: number): void {
     const row = this.#row;
     const { reading } = target;
-    const { kind, origin, adjustments = [] } = this.#columns;
+    const { kind, origin, priceScale, adjustments = [] } = this.#columns;
     const timeMs = row[Slot.time];
     row[Slot.position] = this.#firstPosition + line;
+    if (priceScale !== undefined) scalePrices(row, priceScale, this.#columns.at.adjusted >= 0);
     if (this.#hasOnePrice) row[Slot.open] = row[Slot.high] = row[Slot.low] = row[Slot.close];
     if ((row[Slot.split] > 0 && row[Slot.split] !== 1) || row[Slot.dividend] > 0)
       reading.actions.push({ source: "file", timeMs, split: row[Slot.split] || 1, dividend: row[Slot.dividend] || 0 });

@@ -8,9 +8,12 @@ import { looksLikeTime, shapeOf, withPriceOrder } from "./bar-columns.ts";
 import type { BarColumns } from "./bar-columns.ts";
 import type { BarOptions } from "./bar-types.ts";
 import { readNumber } from "./field-text.ts";
-import { withoutJson } from "./json-table.ts";
+import { unwrappedJson, withoutJson } from "./json-table.ts";
 import { NoMarketData } from "./readings.ts";
 import { columnSets } from "./wide-columns.ts";
+import { inOwnCodePage } from "./code-pages.ts";
+import type { JsonRows } from "./json-document.ts";
+import { readsAsMeant } from "./source-conventions.ts";
 
 /** Enough to see a table's dialect, and cheap beside reading it. */
 const LAYOUT_LINES = 200;
@@ -19,14 +22,20 @@ const PLAIN_START = /^((?=.*close)[a-z][\w ,]+)\r?\n(\d[-\w :+]+(?:,\d+(?:\.\d+)
 
 const ACTIONS_ONLY = /^[^,;\t]*(?:[,;\t]"?(?:dividends?|(?:stock )?splits?|capital gains)"?)+\s*$/i;
 
-export interface TextTable {
+interface PlainText extends Partial<Omit<JsonRows, "names" | "rows">> {
   readonly source: TextSource;
+  readonly isJson: boolean;
+}
+
+export interface TextTable extends PlainText {
+  /** Its first lines. */
+  readonly head: readonly string[];
   readonly layout: TableLayout;
   /** As they are written; empty without a header. */
   readonly names: readonly string[];
   /** One set, or one for each symbol of a wide table. */
   readonly sets: readonly BarColumns[];
-  /** From yfinance's second header line. */
+  /** From yfinance's second header line, or from beside the rows in JSON. */
   readonly ticker: string | undefined;
 }
 
@@ -34,7 +43,8 @@ export interface TextTable {
 export async function textTable(text: TextSource, options: BarOptions = {}): Promise<TextTable | undefined> {
   const isLegacy = options.isLegacy === true;
   const start = (isLegacy ? undefined : await plainStart(text)) ?? (await readHead(text));
-  const source = withoutJson(text, start);
+  const plain = await plainText(text, start, options);
+  const { source, timeZone } = plain;
   const head = (source === text ? start : await readHead(source)).slice(0, LAYOUT_LINES);
   if (!isLegacy && options.columns === undefined && ACTIONS_ONLY.test(head.at(0) ?? ""))
     throw new NoMarketData(
@@ -50,16 +60,30 @@ export async function textTable(text: TextSource, options: BarOptions = {}): Pro
       usual.separator === dated.separator);
   for (const layout of isUsual ? [usual] : [dated, usual]) {
     const table = tableOf({ source, layout }, head, options);
-    if (table !== undefined) return table;
+    if (table === undefined) continue;
+    const zone = timeZone === undefined ? {} : { timeZone, source: "the file's author" };
+    const sets = table.sets.map((columns) => ({ ...columns, ...zone }));
+    return { ...plain, ...table, sets, head, ticker: plain.ticker ?? table.ticker };
   }
   return undefined;
+}
+
+/** The text as delimited UTF-8, with what its JSON says beside the rows. */
+async function plainText(text: TextSource, start: readonly string[], options: BarOptions): Promise<PlainText> {
+  const source = withoutJson(text, start);
+  const hasColumns = /^\s*\{[^[{]*"(?:close|price)"\s*:\s*[[{]/i.test(start.slice(0, 50).join("").slice(0, 2_000));
+  if (!readsAsMeant(options) || (source !== text && !hasColumns)) return { source, isJson: source !== text };
+  const unwrapped = await unwrappedJson(text, start, options);
+  if (unwrapped !== undefined) return { ...unwrapped, isJson: true };
+  const isUnicode = !start.slice(0, 10).some((line) => line.includes("\uFFFD"));
+  return { source: isUnicode ? text : await inOwnCodePage(text, options), isJson: false };
 }
 
 function tableOf(
   { source, layout }: Pick<TextTable, "source" | "layout">,
   head: readonly string[],
   options: BarOptions,
-): TextTable | undefined {
+): Omit<TextTable, "head" | "isJson"> | undefined {
   const { place } = source;
   const lines = head.slice(0, layout.linesAbove + 10).map((line) => splitFields(line, layout));
   const above = lines.slice(0, layout.linesAbove);
@@ -70,6 +94,9 @@ function tableOf(
   const header = layout.columns.join(",");
   const names = above.find((fields) => fields.map((field) => columnKey(field)).join(",") === header) ?? layout.columns;
   const rows = [layout.firstRow, ...lines.slice(layout.linesAbove + 1)];
+// Without a header, a blank first volume would hide the column.
+const mayHideVolume = names.length === 0 && rows[0].length === 5 && readsAsMeant(options);
+if (mayHideVolume && head.some((line) => splitFields(line, layout).length === 6)) rows[0] = [...rows[0], "-"];
   const titles = above.filter((fields) => shapeOf(fields[0] ?? "") !== "t");
   let sets: BarColumns[] = [];
   // A table without a header is known by the shape of its rows, and the first may be damaged.

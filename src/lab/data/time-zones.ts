@@ -7,11 +7,14 @@ const ZONES = `America/New_York Europe/Berlin Europe/London America/Chicago Asia
   Australia/Sydney America/Sao_Paulo Europe/Helsinki Africa/Johannesburg Europe/Istanbul Europe/Moscow Asia/Jerusalem
   Asia/Dubai Asia/Karachi Asia/Bangkok Asia/Shanghai Asia/Seoul Pacific/Auckland America/Toronto America/Mexico_City
   America/Santiago America/Los_Angeles America/Denver Africa/Cairo Asia/Tehran Asia/Kathmandu`.split(/\s+/);
+const usualNames = new Map<string, string>(ZONES.map((zone) => [zone, zone]));
 const calendars = new Map<string, Calendar>();
 
 export interface WrittenOffset {
   readonly timeMs: number;
   readonly offsetMs: number;
+  /** Where the time names it. */
+  readonly zone?: string | undefined;
 }
 
 /** Shared, because a calendar learns the offset of each day at some cost. */
@@ -22,8 +25,21 @@ export function calendarOf(days: string | CalendarOptions = "UTC"): Calendar {
   return calendar;
 }
 
+/** The usual name of a zone, such as America/New_York for US/Eastern; undefined for any other text. */
+export function zoneNamed(name: string): string | undefined {
+  if (!usualNames.has(name)) {
+    try {
+      usualNames.set(name, new Intl.DateTimeFormat("en", { timeZone: name }).resolvedOptions().timeZone);
+    } catch {
+      return undefined;
+    }
+  }
+  return usualNames.get(name);
+}
+
 /** A zone that has these offsets; undefined for UTC, and where none does. */
 export function zoneOfOffsets(offsets: readonly WrittenOffset[], preferred: string | undefined): string | undefined {
+  if (offsets.at(0)?.zone !== undefined) return offsets[0].zone;
   if (offsets.every(({ offsetMs }) => offsetMs === 0)) return undefined;
   const hours = offsets[0].offsetMs / HOUR_MS;
   // These names have the opposite sign.

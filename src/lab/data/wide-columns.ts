@@ -2,6 +2,7 @@ import { UserError } from "../../core/errors.ts";
 import { columnKey } from "../../store/import/delimited-text.ts";
 import { type BarColumns, findColumns, looksLikeTime } from "./bar-columns.ts";
 import type { BarOptions } from "./bar-types.ts";
+import { LEAN_DAY_FILE, readsAsMeant, withConventions } from "./source-conventions.ts";
 
 const FIELD = "open|high|low|adj[ ._]?close|close|volume|adjusted|dividends|stock splits";
 const IS_FIELD = new RegExp(`^(?:${FIELD})$`, "i");
@@ -31,6 +32,18 @@ export interface TableHead {
  * @throws {UserError} where candles lack a column
  */
 export function columnSets(head: TableHead, options: BarOptions): BarColumns[] {
+  if (!readsAsMeant(options)) return findSets(head, options);
+  const day = head.names.length === 0 ? LEAN_DAY_FILE.exec(head.place) : null;
+  if (day === null)
+    return findSets(head, options).map((columns) =>
+      columns.symbol === undefined ? withConventions(columns, head) : columns,
+    );
+  const midnightMs = Date.parse(day.slice(1, 4).join("-"));
+  const sets = findSets({ ...head, names: ["time", "open", "high", "low", "close", "volume"] }, options);
+  return sets.map((columns) => withConventions({ ...columns, midnightMs }, head));
+}
+
+function findSets(head: TableHead, options: BarOptions): BarColumns[] {
   const { names, place, rows } = head;
   const plain = (named: BarOptions["columns"]): BarColumns[] => {
     const columns = findColumns({ names, firstRow: rows.at(0) ?? [] }, place, { ...options, columns: named });
@@ -49,7 +62,7 @@ export function columnSets(head: TableHead, options: BarOptions): BarColumns[] {
     const isMeant = Object.values(options.columns).some(
       (name) => /^\d+$/.test(name) || (names.includes(name) && name !== options.columns?.["time"]),
     );
-    const unnamed = isMeant ? [] : attempt(() => columnSets(head, { ...options, columns: undefined }));
+    const unnamed = isMeant ? [] : attempt(() => findSets(head, { ...options, columns: undefined }));
     if (!Array.isArray(unnamed) || unnamed.length === 0) throw chosen;
     return unnamed.map((columns) => ({ ...columns, unnamed: chosen }));
   }

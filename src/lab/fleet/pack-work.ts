@@ -8,12 +8,14 @@ import { boundedFile } from "../../store/bounded-read.ts";
 import { storeUrlOf, writerSuffix } from "../../store/s3/store-paths.ts";
 import type { BacktestInputs, BacktestSources } from "../backtest/backtest-inputs.ts";
 import type { BacktestSettings } from "../backtest/settings.ts";
-import { dataFiles } from "../data/read-files.ts";
+import { chooseFiles } from "../data/folder-choice.ts";
 import type { StudyInput } from "../study/study.ts";
 import { codeOf } from "../sweep/code-hash.ts";
 import { importedPackages } from "../sweep/imported-packages.ts";
 import type { AgentWork, Parcel, StudyWork, Work } from "./work.ts";
 import { placesInCode } from "../../runs/inputs/moved-files.ts";
+import type { BarOptions } from "../data/bar-types.ts";
+import { wantedBy } from "../backtest/backtest-inputs.ts";
 
 const MIB = 2 ** 20;
 /** Redis keeps them in memory. */
@@ -26,7 +28,11 @@ export function packAgent(sources: BacktestSources, inputs: BacktestInputs, sett
   const { name, sha256, bars, others, funding } = inputs;
   const packer = new Packer();
   const agent = packer.addCode(codeOf(realpathSync(sources.agent)));
-  const data = sources.data.map((path, index) => packer.addData(path, index));
+  const choosing = { ...wantedBy(inputs.agent, sources.reading), rules: sources.rules };
+  const tradedCount = sources.data.length - (sources.reading.roles?.length ?? 0);
+  const data = sources.data.map((path, index) =>
+    packer.addData(path, index, index < tradedCount ? choosing : { rules: sources.rules }),
+  );
   const extraData = sources.extraData?.map(({ path, delayMs }, index) => ({
     path: packer.addData(path, data.length + index),
     delayMs,
@@ -70,11 +76,12 @@ class Packer {
   }
 
   /** Data in a store stays there. What is in an outbox has not reached the store yet. */
-  addData(path: string, index: number): string {
+  addData(path: string, index: number, options: BarOptions = {}): string {
     const url = storeUrlOf(path);
     if (url !== undefined && writerSuffix(path) === "") return url;
     const name = `data/${index}/${basename(resolve(path))}`;
-    for (const file of dataFiles([path])) this.#add(file, file === path ? name : `${name}/${basename(file)}`);
+    for (const file of chooseFiles([path], options).files)
+      this.#add(file, file === path ? name : `${name}/${basename(file)}`);
     return name;
   }
 

@@ -1,5 +1,5 @@
 import * as z from "zod";
-import { UserError } from "../../core/errors.ts";
+import { throwDescribed, UserError } from "../../core/errors.ts";
 import { performanceOf } from "../../runs/performance/performance.ts";
 import { resultsOf } from "../../runs/performance/results.ts";
 import type { TrackRecord } from "../../runs/performance/track-record.ts";
@@ -28,7 +28,11 @@ export type BacktestResult = BacktestSummary & Trading;
  * @example const { performance, trades } = await backtest({ strategy: "dip.ts", data: "data/", fee: "0.05%" });
  * @throws {UserError} for bad options or data, and if the strategy fails
  */
-export async function backtest(options: BacktestCall): Promise<BacktestResult> {
+export function backtest(options: BacktestCall): Promise<BacktestResult> {
+  return runBacktestCall(options).catch(throwDescribed);
+}
+
+async function runBacktestCall(options: BacktestCall): Promise<BacktestResult> {
   const started = new Date();
   const { sources, inputs, settings } = await prepare("backtest", options, { check: z.boolean() });
   const { strategy, runs, check } = options;

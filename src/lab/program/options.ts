@@ -17,6 +17,7 @@ import type { BarArrays } from "../data/bars-of-arrays.ts";
 import { parseBarLength } from "../../core/bar-interval.ts";
 import { type ExtraData, extraSources } from "./extra-option.ts";
 import { CURRENT_RULES, Rules } from "../../core/rules.ts";
+import type { Overrules } from "../data/bar-types.ts";
 
 /** A fraction such as 0.0005, or text such as "0.05%" or "5bp". */
 export type Rate = number | Exclude<RateText, 0>;
@@ -24,7 +25,7 @@ export type Rate = number | Exclude<RateText, 0>;
 export type Data = string | readonly string[] | Readonly<Record<string, BarArrays>>;
 
 /** What `backtest` and `sweep` share. Each option means what the flag of that name does (docs/reference/cli.md). */
-export interface LabOptions {
+export interface LabOptions extends Overrules {
   /** A strategy's file, or its default export. */
   readonly strategy: string | AgentFactory<never>;
   /** For a strategy that is a function: what its file would export as `bars`. */
@@ -140,6 +141,9 @@ const SHAPE: Record<keyof LabOptions, z.ZodType> = {
   columns: z.record(text, text),
   timeZone: text,
   dateOrder: z.enum(["dmy", "mdy"]),
+  decimalMark: z.enum(["point", "comma"]),
+  stamps: z.enum(["open", "close"]),
+  priceScale: positive,
   rules: z.int().min(Rules.first).max(CURRENT_RULES),
   seed: z.int().min(0),
   timeoutMs: positive,

@@ -16,6 +16,7 @@ import { tradingOf } from "./backtest.ts";
 import type { Trading } from "./backtest.ts";
 import { prepare } from "./options.ts";
 import type { LabOptions } from "./options.ts";
+import { throwDescribed } from "../../core/errors.ts";
 
 export interface SweepCall
   extends
@@ -61,7 +62,11 @@ const SHAPE: Record<Exclude<keyof SweepCall, keyof LabOptions>, z.ZodType> = {
  * @example const { best } = await sweep({ strategy: "dip.ts", data: "data/", vary: { length: "10..50:10" } });
  * @throws {UserError} for bad options or data, and if every variant fails
  */
-export async function sweep(options: SweepCall): Promise<SweepResult> {
+export function sweep(options: SweepCall): Promise<SweepResult> {
+  return runSweepCall(options).catch(throwDescribed);
+}
+
+async function runSweepCall(options: SweepCall): Promise<SweepResult> {
   const { inputs, settings } = await prepare("sweep", options, SHAPE);
   const {
     strategy,

@@ -11,8 +11,11 @@ import { twinOfCandles } from "./candle-twin.ts";
 import { twinOfRecording } from "./recording-twin.ts";
 import { levelsOf } from "./tape-markets.ts";
 import type { Twin } from "./twin.ts";
+import type { Overrules } from "../data/bar-types.ts";
 
-export type CalibrateOptions = CandleOptions & Pick<BarOptions, "symbol" | "timeZone" | "dateOrder" | "columns">;
+export type CalibrateOptions = CandleOptions &
+  Pick<BarOptions, "symbol" | "timeZone" | "dateOrder" | "columns"> &
+  Overrules;
 
 /**
  * Fits a twin to a dataset, to anything that `import` reads, or to candles.

@@ -18,6 +18,7 @@ const file = z
       .optional()
       .describe("The zone of dates and of times written without one; UTC if left out"),
     dateOrder: z.enum(["dmy", "mdy"]).optional().describe("How to read 01/02/2024"),
+    decimalMark: z.enum(["point", "comma"]).optional().describe("How to read 110.200 or 110,200"),
   })
   .describe("A table of your own data");
 

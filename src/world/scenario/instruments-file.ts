@@ -13,6 +13,7 @@ import { positiveDecimal, ticker } from "./fields.ts";
 import { pathText, PROBLEMS_MAX } from "./finding.ts";
 import { YamlSource } from "./yaml-source.ts";
 import type { InstrumentSpec } from "../../model/instrument.ts";
+import { type LiftedTables, liftTables } from "./dated-tables.ts";
 
 /** What descriptions and listings add to a venue's instrument. */
 export interface Described extends Pick<InstrumentSpec, "multiplier" | "moneyDecimals"> {
@@ -23,6 +24,11 @@ export interface Described extends Pick<InstrumentSpec, "multiplier" | "moneyDec
   /** Older runs lack it: their markets never closed, and their daily bars ended at midnight UTC. */
   readonly keepsHours?: true;
 }
+
+/** Enough for 10,000 symbols of 120 dividends each. */
+export const INSTRUMENTS_CHARS_MAX = 32_000_000;
+/** Of those, how many the YAML library may get: as many as of a scenario. */
+const YAML_CHARS_MAX = 4_000_000;
 
 const DAY = "expected a day such as 2024-01-31";
 const day = z.iso.date({ error: DAY });
@@ -97,8 +103,22 @@ const schema = z.record(z.string(), description, {
 
 /** Reads a file of instruments. @throws {UserError} with every problem and its line */
 export function parseInstruments(text: string, file: string): InstrumentDescriptions {
-  const source = new YamlSource(text, file);
-  return checkInstruments(source.value, file, source);
+  const lifted = liftTables(text, false);
+  if (lifted.rest.length > YAML_CHARS_MAX)
+    throw new UserError(
+      `${file}: expected at most ${YAML_CHARS_MAX} characters besides plain lists of days and amounts, found ${lifted.rest.length}: state what symbols share once, under "*"`,
+    );
+  try {
+    return checkLifted(lifted, file);
+  } catch {
+    // The same problems, at the lines that they have in the file.
+    return checkLifted(liftTables(text, true), file);
+  }
+}
+
+function checkLifted({ rest, restore }: LiftedTables, file: string): InstrumentDescriptions {
+  const source = new YamlSource(rest, file);
+  return checkInstruments(restore(source.value), file, source);
 }
 
 /** Reads an option such as `ES:margin.initial=12000`. Without a symbol it concerns all. @throws {UserError} */

@@ -14,6 +14,7 @@ from ..frames import tables_in
 from .columns import PRICES
 
 _READING = ("data", "extra_data", "extra_delay", "to", "symbol", "columns", "time_zone", "date_order")
+_OVERRULING = ("decimal_mark", "stamps", "price_scale", "interval")
 _DESCRIBING = ("instruments", "instrument", "legacy_bars", "legacy_instruments")
 
 
@@ -34,7 +35,7 @@ def read_candles(options: Mapping[str, Any], data: object) -> list[Candles]:
     """`options` name files. If `data` had frames, the result spells prices and times as the first one does."""
     given = next(tables_in(data), pd.DataFrame())
     with tempfile.TemporaryDirectory() as folder:
-        reading = {name: options.get(name) for name in (*_READING, *_DESCRIBING)}
+        reading = {name: options.get(name) for name in (*_READING, *_OVERRULING, *_DESCRIBING)}
         markets = run_command(["data", "frames"], {**reading, "out": folder})
         return [_candles(market, given, options.get("time_zone") or "UTC") for market in markets]
 

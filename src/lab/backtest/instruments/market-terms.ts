@@ -9,7 +9,7 @@ import type { Calendar, CalendarOptions, Period } from "../../../runs/performanc
 import type { Bars, CorporateAction } from "../../data/bar-types.ts";
 import { calendarOf } from "../../data/time-zones.ts";
 import type { BacktestSettings } from "../settings.ts";
-import { describedAsCoin, describedByName } from "../../../model/known-symbols.ts";
+import { describedAsCoin, describedInBacktest } from "../../../model/known-symbols.ts";
 import { dayNamed, periodsIn } from "./market-days.ts";
 import { offGrid, surveyOf } from "./survey.ts";
 import type { Survey } from "./survey.ts";
@@ -73,7 +73,7 @@ export function isMargined({ kind }: MarketTerms): boolean {
 function inferTerms(bars: Bars, settings: BacktestSettings): MarketTerms {
   const stated = descriptionOf(settings.instruments ?? [], bars.symbol);
   const byName: InstrumentDescription = {
-    ...(bars.contract?.kind !== "share" && describedByName(bars.symbol, isFuture(stated))),
+    ...(bars.contract?.kind !== "share" && describedInBacktest(bars.symbol, isFuture(stated), settings.rules)),
     ...bars.contract,
   };
   const rolls = stated.rollGaps === undefined ? (bars.contract?.rolls ?? []) : [];

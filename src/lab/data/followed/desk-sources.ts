@@ -19,11 +19,12 @@ const SECOND_LOOK_MS = 500;
 
 /** @param scenarioFile what the paths are relative to */
 export function sourcesOf({ extraData = [] }: Pick<DeskSpec, "extraData">, scenarioFile: string): SeriesSource[] {
-  return extraData.map(({ file, delay = "0", timeZone, dateOrder }) => ({
+  return extraData.map(({ file, delay = "0", timeZone, dateOrder, decimalMark }) => ({
     path: resolve(dirname(scenarioFile), file),
     delayMs: delayMsOf(delay, "extraData.delay"),
     timeZone,
     dateOrder,
+    decimalMark,
   }));
 }
 

@@ -1,6 +1,6 @@
 import type { Dialect } from "../../../store/import/delimited-text.ts";
 import { excerpt } from "../../../store/import/quarantine.ts";
-import { readNumber } from "../field-text.ts";
+import { readNumber, TWO_WAY_NUMBER } from "../field-text.ts";
 import type { TableHead } from "./table-types.ts";
 
 /** Times of any type are given as text or as Unix times. */
@@ -31,7 +31,8 @@ export function numberOf(cell: Cell, dialect: Dialect): number | undefined {
 }
 
 export function noNumberText(name: string, cell: Cell): string {
-  return `${name}: expected a number, found ${excerpt(String(cell))}`;
+  const advice = TWO_WAY_NUMBER.test(String(cell)) ? ": give --decimal-mark point or comma" : "";
+  return `${name}: expected a number, found ${excerpt(String(cell))}${advice}`;
 }
 
 export function lineText({ place, unit }: Pick<TableHead, "place" | "unit">, line: number): string {

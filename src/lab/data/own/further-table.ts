@@ -33,10 +33,16 @@ export function furtherTableOf(
   const others = head.names.filter((name, at) => !taken.has(at) && name !== "" && !NO_FIGURE.test(columnKey(name)));
   const names = others.filter((name) => !isKnownAt(name));
   if (names.length === 0) return undefined;
-  const { timeZone, dateOrder, isLegacy } = options;
+  const { timeZone, dateOrder, decimalMark, rules, isLegacy } = options;
   const columns = unnamed === undefined ? options.columns : undefined;
   const knownAt = others.find((name) => isKnownAt(name));
-  return { head, names, knownAt, options: { timeZone, dateOrder, columns, isLegacy }, loaded: new Map() };
+  return {
+    head,
+    names,
+    knownAt,
+    options: { timeZone, dateOrder, decimalMark, rules, columns, isLegacy },
+    loaded: new Map(),
+  };
 }
 
 /** Fills `loaded` with the named columns of a table, from its rows. */

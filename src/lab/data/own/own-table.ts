@@ -14,7 +14,7 @@ import type { OwnTable, TableColumn, TableHead } from "./table-types.ts";
 const ROWS_MAX = 5_000_000;
 const CELLS_MAX = 100_000_000;
 
-export interface OwnTableOptions extends Pick<BarOptions, "timeZone" | "dateOrder"> {
+export interface OwnTableOptions extends Pick<BarOptions, "timeZone" | "dateOrder" | "decimalMark"> {
   /** Added to the time from which each row counts. */
   readonly delayMs?: number | undefined;
   /** Whether midnights are known to be instants, as in a followed file that has had other times. */

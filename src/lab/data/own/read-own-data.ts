@@ -3,12 +3,13 @@ import { statSync } from "node:fs";
 import { UserError } from "../../../core/errors.ts";
 import { fileSource, inspectInput, isText } from "../../../store/import/input-file.ts";
 import type { TextSource } from "../../../store/import/line-reader.ts";
-import { WORKBOOK } from "../read-files.ts";
+import { WORKBOOK } from "../folder-choice.ts";
 import type { OpenTable } from "./cells.ts";
 import { readObjectCells } from "./object-cells.ts";
 import { OwnTableBuilder, type OwnTableOptions } from "./own-table.ts";
 import { NoTable, readTextCells } from "./text-cells.ts";
 import type { OwnTable } from "./table-types.ts";
+import { DECIMAL_MARKS } from "../field-text.ts";
 
 export interface OwnFileOptions extends OwnTableOptions {
   /** Whether another program may be writing the file. A last line without its end then waits, and the file may be empty. */
@@ -30,7 +31,8 @@ export async function readOwnData(
   const { isFollowed = false } = options;
   const builders: OwnTableBuilder[] = [];
   const open: OpenTable = (head) => {
-    const builder = new OwnTableBuilder(head);
+    const decimalMark = head.dialect.decimalMark ?? (options.decimalMark && DECIMAL_MARKS[options.decimalMark]);
+    const builder = new OwnTableBuilder({ ...head, dialect: { ...head.dialect, decimalMark } });
     builders.push(builder);
     return builder.add;
   };

@@ -47,6 +47,8 @@ export interface FurtherTable {
     readonly dateOrder: "dmy" | "mdy" | undefined;
     readonly columns: Readonly<Record<string, string>> | undefined;
     readonly isLegacy: boolean | undefined;
+    readonly decimalMark?: "point" | "comma" | undefined;
+    readonly rules?: number | undefined;
   };
   /** Undefined for a program's arrays, which are loaded at once. */
   file?: { readonly name: string; readonly path: string; readonly sha256: string };

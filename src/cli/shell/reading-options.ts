@@ -1,0 +1,16 @@
+import { Option } from "commander";
+import { positive } from "./option-values.ts";
+
+export function decimalMarkOption(): Option {
+  return new Option("--decimal-mark <mark>", "how to read 110.200 or 110,200").choices(["point", "comma"]);
+}
+
+export function stampsOption(): Option {
+  return new Option("--stamps <end>", "which end of a candle its time marks").choices(["open", "close"]);
+}
+
+export function priceScaleOption(): Option {
+  return new Option("--price-scale <factor>", "multiplies the written prices, such as 0.01 for cents").argParser(
+    positive,
+  );
+}
