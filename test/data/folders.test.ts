@@ -20,7 +20,9 @@ function freqtradeData(names: readonly string[]): string {
   for (const name of names) {
     const hours = Number(/-(\d)h/.exec(name)?.[1]);
     const values = name.includes("funding") ? [0.01, 0, 0, 0, 0] : [100, 101, 99, 100, 9_000];
-    const text = JSON.stringify(Array.from({ length: 48 / hours }, (_, i) => [START_MS + i * hours * HOUR_MS, ...values]));
+    const text = JSON.stringify(
+      Array.from({ length: 48 / hours }, (_, i) => [START_MS + i * hours * HOUR_MS, ...values]),
+    );
     const path = join(data, "binance", name);
     mkdirSync(dirname(path), { recursive: true });
     writeFileSync(path, name.endsWith(".gz") ? gzipSync(text) : text);
@@ -57,10 +59,21 @@ test("an interval that the folder cannot give, and several exchanges, are refuse
 test("a backtest takes the strategy's interval, pays the funding, and replays until the rates change", async () => {
   const data = freqtradeData([...FUTURES, "futures/leverage_tiers_USDT.json"]);
   const runs = scratch();
-  const { equity, findings } = await backtest({ strategy: buyer({ interval: "4h" }), data, fee: 0, runs, check: false });
+  const { equity, findings } = await backtest({
+    strategy: buyer({ interval: "4h" }),
+    data,
+    fee: 0,
+    runs,
+    check: false,
+  });
   // Each of two markets pays 1 at five times.
   expect(equity.at(-1)?.equity).toBe(9_990);
-  expect(findings.filter(({ check }) => check === "reading").map(({ sentence }) => sentence).join("")).toMatch(/files of 4h were read.*Funding is paid/);
+  expect(
+    findings
+      .filter(({ check }) => check === "reading")
+      .map(({ sentence }) => sentence)
+      .join(""),
+  ).toMatch(/files of 4h were read.*Funding is paid/);
   expect(await cli("replay", join(runs, "latest"))).toMatchObject({ code: 0 });
   writeFileSync(join(data, "binance/futures/A_USDT_USDT-8h-funding_rate.json"), "[]");
   expect((await cli("replay", join(runs, "latest"))).stderr).toContain("the funding rates beside the data");
@@ -74,12 +87,24 @@ test("an unknown volume is noted and blocks no fill, and reading options are sto
   const { fills } = await backtest({ strategy, data, runs, decimalMark: "point", priceScale: 0.01, check: false });
   expect(fills).toMatchObject([{ price: 1_102, timeMs: Date.parse(weekday(1)) }]);
   expect(await cli("replay", join(runs, "latest"))).toMatchObject({ code: 0 });
-  const { stderr } = await cli("backtest", strategy, "--data", data, "--decimal-mark", "comma", "--no-check", "--runs", runs);
+  const { stderr } = await cli(
+    "backtest",
+    strategy,
+    "--data",
+    data,
+    "--decimal-mark",
+    "comma",
+    "--no-check",
+    "--runs",
+    runs,
+  );
   expect(stderr).toMatch(/note: Where the volume is unknown.*3 rows.*line 3/);
 });
 
 test("the errors of a program's calls have their cause in the message", async () => {
   const options = { strategy: buyer({ interval: "hourly" }), data: freqtradeData(SPOT) };
   await expect(backtest(options)).rejects.toThrow(/interval.*hourly/);
-  await expect(sweep({ ...options, vary: { a: [1] }, instruments: { A: { tick: "fine" } } })).rejects.toThrow(/tick.*fine/);
+  await expect(sweep({ ...options, vary: { a: [1] }, instruments: { A: { tick: "fine" } } })).rejects.toThrow(
+    /tick.*fine/,
+  );
 });

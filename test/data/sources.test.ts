@@ -26,7 +26,10 @@ async function expectCandles(path: string, clock: string, options: BarOptions = 
 
 test.each([
   ["Datum,Zuletzt,Eröffn.,Hoch,Tief,Vol.,+/- %", '"#.01.2024","23,00","20,00","24,50","19,00","5,00K","0,1%"'],
-  ["Date,Dernier,Ouv., Plus Haut,Plus Bas,Vol.,Variation %", '"#/01/2024","23,00","20,00","24,50","19,00","5,00K","0,1%"'],
+  [
+    "Date,Dernier,Ouv., Plus Haut,Plus Bas,Vol.,Variation %",
+    '"#/01/2024","23,00","20,00","24,50","19,00","5,00K","0,1%"',
+  ],
   ["Tarih,Şimdi,Açılış,Yüksek,Düşük,Hac.,Fark %", '"#.01.2024","23,00","20,00","24,50","19,00","5,00K","0,1%"'],
   ["Дата,Цена,Откр.,Макс.,Мин.,Объём,Изм. %", '"#.01.2024","23,00","20,00","24,50","19,00","5,00K","0,1%"'],
   ["Fecha;Último;Apertura;Máximo;Mínimo;Vol.", "#.01.2024;23;20;24,5;19;5.000"],
@@ -35,12 +38,21 @@ test.each([
   ["날짜,종가,시가,고가,저가,거래량,변동 %", "2024- 01- #,23,20,24.5,19,5.00K,0.1%"],
   [",日期,股票代码,开盘,收盘,最高,最低,成交量(股),成交额", "#,2024-01-#,000999,20,23,24.5,19,0.5万,115000"],
   ["Date,Close/Last,Volume,Open,High,Low", "01/#/2024,$23.00,5000,$20.00,$24.50,$19.00"],
-  ["Date ,series ,OPEN ,HIGH ,LOW ,ltp ,close ,VOLUME ,VALUE ", '#-Jan-2024,EQ,20,24.50,19,22,23,"5,000","1,15,000.00"'],
-  ["candles\n\nopen;close;high;low;value;volume;begin;end", "20;23;24.5;19;115000;5000;2024-01-# 00:00:00;2024-01-# 23:59:59"],
+  [
+    "Date ,series ,OPEN ,HIGH ,LOW ,ltp ,close ,VOLUME ,VALUE ",
+    '#-Jan-2024,EQ,20,24.50,19,22,23,"5,000","1,15,000.00"',
+  ],
+  [
+    "candles\n\nopen;close;high;low;value;volume;begin;end",
+    "20;23;24.5;19;115000;5000;2024-01-# 00:00:00;2024-01-# 23:59:59",
+  ],
   ["<TICKER>,<PER>,<DATE>,<TIME>,<OPEN>,<HIGH>,<LOW>,<CLOSE>,<VOL>", `SBER,D,202401#,000000,${ROW}`],
   ["Date, Time, Open, High, Low, Last, Volume, NumberOfTrades", "2024/1/#, 00:00:00.000, 20, 24.5, 19, 23, 5000, 3"],
   ["Gmt time,Open,High,Low,Close,Volume", `#.01.2024 00:00:00.000,${ROW}`],
-  ["Time,Open,High,Low,Latest,%Chg,Volume", '01/#/2024,20,24.5,19,23,+0.1%,5000\n"Downloaded from Barchart.com as of 01-18-2024"'],
+  [
+    "Time,Open,High,Low,Latest,%Chg,Volume",
+    '01/#/2024,20,24.5,19,23,+0.1%,5000\n"Downloaded from Barchart.com as of 01-18-2024"',
+  ],
 ])("reads %s", async (header, row) => {
   await expectCandles(fileOf(twice(header, row)), "00:00");
 });
@@ -91,12 +103,37 @@ test.each<[string, unknown, string]>([
   ["Polygon", { ticker: "ABC", results: SHORT, status: "OK" }, "ABC"],
   ["Polygon's rows alone", SHORT, "a"],
   ["Alpaca", { bars: { ABC: SHORT }, next_page_token: null }, "ABC"],
-  ["Alpha Vantage", { "Meta Data": { "2. Symbol": "ABC" }, "Time Series (Daily)": { "2024-01-16": NUMBERED, "2024-01-17": NUMBERED } }, "ABC"],
-  ["Kraken", { error: [], result: { XBTUSD: DAYS_MS.map((ms) => [ms / 1000, "20", "24.5", "19", "23", "22", "5000", 7]), last: 1 } }, "XBTUSD"],
+  [
+    "Alpha Vantage",
+    { "Meta Data": { "2. Symbol": "ABC" }, "Time Series (Daily)": { "2024-01-16": NUMBERED, "2024-01-17": NUMBERED } },
+    "ABC",
+  ],
+  [
+    "Kraken",
+    {
+      error: [],
+      result: { XBTUSD: DAYS_MS.map((ms) => [ms / 1000, "20", "24.5", "19", "23", "22", "5000", 7]), last: 1 },
+    },
+    "XBTUSD",
+  ],
   ["OKX", { code: "0", data: LISTS.map((row) => [...row, 1, 1, 1].map(String)) }, "a"],
   ["MOEX", { candles: { columns: ["begin", "open", "high", "low", "close", "volume"], data: LISTS } }, "a"],
-  ["Yahoo", { chart: { result: [{ meta: { symbol: "ABC" }, timestamp: DAYS_MS, indicators: { quote: [byColumn((value) => [value, value])] } }] } }, "ABC"],
-  ["OANDA", { instrument: "EUR_USD", candles: SHORT.map(({ t, v, ...mid }) => ({ time: t, volume: v, mid })) }, "EUR_USD"],
+  [
+    "Yahoo",
+    {
+      chart: {
+        result: [
+          { meta: { symbol: "ABC" }, timestamp: DAYS_MS, indicators: { quote: [byColumn((value) => [value, value])] } },
+        ],
+      },
+    },
+    "ABC",
+  ],
+  [
+    "OANDA",
+    { instrument: "EUR_USD", candles: SHORT.map(({ t, v, ...mid }) => ({ time: t, volume: v, mid })) },
+    "EUR_USD",
+  ],
   ["Tiingo's coins", [{ ticker: "btcusd", priceData: SHORT }], "btcusd"],
   ["pandas", byColumn((value) => Object.fromEntries(DAYS_MS.map((ms) => [ms, value]))), "a"],
 ])("reads the JSON of %s", async (_, document, symbol) => {
@@ -108,13 +145,29 @@ test.each<[string, unknown, string]>([
 });
 
 test("JSON may hold several symbols, and a next page is named", async () => {
-  const { series, findings } = await openUniverse([fileOf(JSON.stringify({ bars: { A: SHORT, B: SHORT }, next_page_token: "x" }))]);
+  const { series, findings } = await openUniverse([
+    fileOf(JSON.stringify({ bars: { A: SHORT, B: SHORT }, next_page_token: "x" })),
+  ]);
   expect(series.map(({ symbol, count }) => `${symbol} ${count}`)).toEqual(["A 2", "B 2"]);
   expect(findings[0].sentence).toContain("next page");
 });
 
 test("any JSON is read, or refused with a message", async () => {
-  const key = fc.constantFrom("t", "o", "h", "l", "c", "close", "columns", "index", "mid", "A", "2024-01-16", "0", "toString");
+  const key = fc.constantFrom(
+    "t",
+    "o",
+    "h",
+    "l",
+    "c",
+    "close",
+    "columns",
+    "index",
+    "mid",
+    "A",
+    "2024-01-16",
+    "0",
+    "toString",
+  );
   const value = fc.constantFrom(START_MS, 1, -1, null, "close", "2024-01-16", SHORT, LISTS);
   await fc.assert(
     fc.asyncProperty(fc.object({ key, values: [value], maxDepth: 3 }), async (document) => {
@@ -130,7 +183,14 @@ test.each([
   ["MSFT.txt", "", "20240116 14#00;20;24.5;19;23;5000", "MSFT", "14:15", /NinjaTrader.*--time-zone/],
   ["abc.csv", "", "20240116 10:#,200000,245000,190000,230000,5000", "abc", "15:16", /LEAN.*--price-scale 1/],
   ["20240116_abc_second_trade.csv", "", "342#000,200000,245000,190000,230000,5000", "abc", "14:30:16", /LEAN/],
-  ["a.csv", "date,time,code,open,high,low,close,volume", `2024-01-16,2024011610#00000,sh.600000,${ROW}`, "sh.600000", "02:15", /Baostock/],
+  [
+    "a.csv",
+    "date,time,code,open,high,low,close,volume",
+    `2024-01-16,2024011610#00000,sh.600000,${ROW}`,
+    "sh.600000",
+    "02:15",
+    /Baostock/,
+  ],
   ["CME_MINI_DL_ES1!, 1_a1b2c.csv", HEADER, `2024-01-16T14:#Z,${ROW}`, "ES1!", "14:16", /TradingView.*--symbol/],
 ])("%s is read as its source means it, and says so", async (name, header, row, symbol, clock, note) => {
   const path = fileOf(twice(header, row), name);
@@ -143,7 +203,10 @@ test.each([
 test("options overrule each guess, and the first rules read as they did", async () => {
   const ninja = fileOf(twice("", "20240116 14#00;20;24.5;19;23;5000"), "ES 03-24.Last.txt");
   await expectCandles(ninja, "20:16", { stamps: "open", timeZone: "America/Chicago" });
-  expect(await openBars(ninja, { rules: 1 })).toMatchObject({ symbol: "ES 03-24.Last", firstMs: Date.parse("2024-01-16T19:16Z") });
+  expect(await openBars(ninja, { rules: 1 })).toMatchObject({
+    symbol: "ES 03-24.Last",
+    firstMs: Date.parse("2024-01-16T19:16Z"),
+  });
   const lean = fileOf(twice("", "202401# 00:00,200000,245000,190000,230000,5000"));
   expect(closesOf(await openBars(lean, { priceScale: 1 }))).toEqual([230_000, 230_000]);
   expect(closesOf(await openBars(lean, { rules: 1 }))).toEqual([230_000, 230_000]);
@@ -169,7 +232,17 @@ test.each([
 });
 
 test("no volume costs a price", async () => {
-  const meanings = { "-1": NaN, "-": NaN, "": NaN, "#VALUE!": NaN, "1e999": NaN, '"6,57M"': 6_570_000, "2k": 2_000, '"1,23,456"': 123_456, "7": 7 };
+  const meanings = {
+    "-1": NaN,
+    "-": NaN,
+    "": NaN,
+    "#VALUE!": NaN,
+    "1e999": NaN,
+    '"6,57M"': 6_570_000,
+    "2k": 2_000,
+    '"1,23,456"': 123_456,
+    "7": 7,
+  };
   const volumes = fc.array(fc.constantFrom(...Object.entries(meanings)), { minLength: 2 });
   await fc.assert(
     fc.asyncProperty(volumes, fc.constantFrom(HEADER, ""), async (entries, header) => {

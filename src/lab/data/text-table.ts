@@ -94,9 +94,9 @@ function tableOf(
   const header = layout.columns.join(",");
   const names = above.find((fields) => fields.map((field) => columnKey(field)).join(",") === header) ?? layout.columns;
   const rows = [layout.firstRow, ...lines.slice(layout.linesAbove + 1)];
-// Without a header, a blank first volume would hide the column.
-const mayHideVolume = names.length === 0 && rows[0].length === 5 && readsAsMeant(options);
-if (mayHideVolume && head.some((line) => splitFields(line, layout).length === 6)) rows[0] = [...rows[0], "-"];
+  // Without a header, a blank first volume would hide the column.
+  const mayHideVolume = names.length === 0 && rows[0].length === 5 && readsAsMeant(options);
+  if (mayHideVolume && head.some((line) => splitFields(line, layout).length === 6)) rows[0] = [...rows[0], "-"];
   const titles = above.filter((fields) => shapeOf(fields[0] ?? "") !== "t");
   let sets: BarColumns[] = [];
   // A table without a header is known by the shape of its rows, and the first may be damaged.

@@ -9,7 +9,12 @@ import { YamlSource } from "./yaml-source.ts";
 
 const dividends = { "2020-01-31": 0.25, "2020-04-30": 1 };
 const FILE = { A: { dividends, tick: "0.5" }, B: { splits: { "2021-02-28": 4 }, dividends: { ...dividends } } };
-const STYLES = [stringify(FILE), stringify(FILE, { collectionStyle: "flow" }), JSON.stringify(FILE), JSON.stringify(FILE, undefined, 2)];
+const STYLES = [
+  stringify(FILE),
+  stringify(FILE, { collectionStyle: "flow" }),
+  JSON.stringify(FILE),
+  JSON.stringify(FILE, undefined, 2),
+];
 
 function outcomeOf(read: () => unknown): unknown {
   try {
@@ -26,12 +31,19 @@ test.each(STYLES)("the YAML library gets no days of %j", (text) => {
 });
 
 test("a damaged file means what it means to the YAML library", () => {
-  const edit = fc.tuple(fc.nat(160), fc.nat(2), fc.constantFrom("", " ", "\n", "#", " # a\n", '"', ",", "}", ":", "9", "0", "&a "));
+  const edit = fc.tuple(
+    fc.nat(160),
+    fc.nat(2),
+    fc.constantFrom("", " ", "\n", "#", " # a\n", '"', ",", "}", ":", "9", "0", "&a "),
+  );
   fc.assert(
     fc.property(fc.constantFrom(...STYLES), fc.array(edit, { minLength: 1, maxLength: 2 }), (style, edits) => {
       const text = edits.reduce((all, [at, cut, added]) => all.slice(0, at) + added + all.slice(at + cut), style);
       const expected = outcomeOf(() => checkInstruments(new YamlSource(text, "i.yaml").value, "i.yaml"));
-      expect(outcomeOf(() => parseInstruments(text, "i.yaml")), text).toEqual(expected);
+      expect(
+        outcomeOf(() => parseInstruments(text, "i.yaml")),
+        text,
+      ).toEqual(expected);
     }),
     { seed: 1, numRuns: 1_000 },
   );
@@ -39,7 +51,9 @@ test("a damaged file means what it means to the YAML library", () => {
 
 test("a problem below a table keeps its line", () => {
   const problems = [expect.objectContaining({ path: "A.tock", line: 5, column: 3 })];
-  expect(() => parseInstruments(STYLES[0].replace("tick", "tock"), "i.yaml")).toThrow(expect.objectContaining({ problems }));
+  expect(() => parseInstruments(STYLES[0].replace("tick", "tock"), "i.yaml")).toThrow(
+    expect.objectContaining({ problems }),
+  );
 });
 
 test("too much YAML is refused before it is parsed", () => {
