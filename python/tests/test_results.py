@@ -23,12 +23,17 @@ TREND = in_cell("""
 def test_the_best_of_a_sweep_is_repeated_by_a_backtest() -> None:
     notes = ["<img src=x>, too", "7"]
     vary: Any = {"length": np.array([5, 20]), "note": notes, "share": [0.8]}
-    result = sweep(TREND, DAYS, vary=vary, walk_forward=(200, 100), timeout="10m")
+    result = sweep(TREND, DAYS, vary=vary, walk_forward=(200, 100), cash_rate=0.04, timeout="10m")
     assert set(result.variants.index) == {(length, note) for length in (5, 20) for note in notes}
     assert result.variants["score"].is_monotonic_decreasing
-    assert result.folds["start"].tolist() == [DAYS.index[200], DAYS.index[300]]
+    assert result.folds["start"].tolist() == [DAYS.index[219], DAYS.index[319]]
     assert result.parameters["share"] == 0.8
-    pd.testing.assert_frame_equal(result.best.fills, backtest(TREND, DAYS, parameters=result.parameters, **QUICK).fills)
+    again = backtest(TREND, DAYS, parameters=result.parameters, start=result.start, cash_rate=0.04, **QUICK)
+    pd.testing.assert_frame_equal(result.best.fills, again.fills)
+    assert result.best.benchmark["sharpe"] == again.benchmark["sharpe"]
+    assert again.summary["interest"] > 0
+    assert again.by_side.loc["long", "profit"] == pytest.approx(again.trades["profit"].sum())
+    assert again.equity["trading_day"].iloc[1] == DAYS.index[19].tz_localize(None)
     assert "&lt;img" in result._repr_html_()
     assert "<img" not in result._repr_html_()
 

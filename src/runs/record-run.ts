@@ -13,7 +13,7 @@ import { fly, guardsOf } from "./flight.ts";
 import type { OperatorJournal } from "./journal-recorder.ts";
 import type { Manifest } from "./manifest.ts";
 import type { Results } from "./performance/results.ts";
-import { resultsOf } from "./performance/results.ts";
+import { resultsOf, resultFigures } from "./performance/results.ts";
 import { RunTracker } from "./performance/sources/run-tracker.ts";
 import { renderReport } from "./report/report.ts";
 import { writeResultTables } from "./report/results/write-results.ts";
@@ -115,7 +115,7 @@ export async function recordRun(options: RecordOptions): Promise<Recorded> {
   recorder.end(world.kernel, { reason: ended, failure: failure?.message });
   const totals = summarize(world, ended);
   const results = tracker && resultsOf(tracker.finish(totals));
-  const summary = { ...totals, behaviour: behaviour.summary(), ...(results && { performance: results.performance }) };
+  const summary = { ...totals, behaviour: behaviour.summary(), ...(results && resultFigures(results)) };
   directory.writeJson("result.json", failure === undefined ? summary : { ...summary, failure: failure.message });
   writeFileSync(directory.report, renderReport(world, summary, manifest, results));
   writeSeries(join(directory.path, SERIES_FILE), world, summary.simulatedNs);

@@ -28,6 +28,29 @@ class BacktestResult:
     run: Path
     """The run's folder, which holds report.html."""
 
+    @property
+    def benchmark(self) -> "pd.Series[Any]":
+        """Buying and holding over the same days, with the strategy's alpha and beta."""
+        figures = pd.Series(self.summary["benchmarkPerformance"], dtype=object)
+        return figures.set_axis(_snake(figures.index))
+
+    @property
+    def by_exit_reason(self) -> pd.DataFrame:
+        return self._groups("byExitReason")
+
+    @property
+    def by_tag(self) -> pd.DataFrame:
+        return self._groups("byTag")
+
+    @property
+    def by_side(self) -> pd.DataFrame:
+        return self._groups("bySide")
+
+    def _groups(self, name: str) -> pd.DataFrame:
+        groups = self.summary["tradeGroups"]
+        frame = pd.DataFrame(groups[name], columns=list(groups["open"])).set_index("name")
+        return frame.set_axis(_snake(frame.columns), axis="columns")
+
     def __repr__(self) -> str:
         return display.text(self.performance.to_string(), self.findings, self.run / "report.html")
 
@@ -49,6 +72,11 @@ class SweepResult:
     summary: dict[str, Any]
     """All that `tradeswarm sweep --json` prints."""
     run: Path
+
+    @property
+    def start(self) -> str | None:
+        """Where all variants start, as `backtest` takes it. None unless a warm-up has moved that."""
+        return self.summary.get("from")
 
     def __repr__(self) -> str:
         return display.text(self._leaders().to_string(), self.findings, self.run / "report.html")
@@ -118,9 +146,10 @@ def sweep_result(summary: dict[str, Any], fixed: Mapping[str, object]) -> SweepR
     run = Path(summary["run"])
     variants = _records([{"score": each["score"], **each["performance"]} for each in summary["variants"]])
     varied = pd.DataFrame([each["parameters"] for each in summary["variants"]])
+    of_best = {name: summary[name] for name in ("findings", "benchmarkPerformance", "tradeGroups")}
     return SweepResult(
         parameters={**fixed, **summary["best"]["parameters"]},
-        best=backtest_result({**summary["best"], "findings": summary["findings"], "run": str(run / "best")}),
+        best=backtest_result({**summary["best"], **of_best, "run": str(run / "best")}),
         variants=variants if varied.empty else variants.set_index([varied[name] for name in varied.columns]),
         folds=_records([_fold(each) for each in (summary["walkForward"] or {}).get("folds", [])]),
         findings=_findings(summary),
@@ -173,6 +202,8 @@ def _table(path: Path) -> pd.DataFrame:
             table[column] = table[column].fillna("").str.replace(r"^'([=+\-@\t\r])", r"\1", regex=True)
         elif column.lower().endswith("time"):
             table[column] = pd.to_datetime(table[column], utc=True, format="ISO8601")
+        elif column.endswith("Day"):
+            table[column] = pd.to_datetime(table[column], format="ISO8601")
     return table.set_axis(_snake(table.columns), axis="columns")
 
 

@@ -176,6 +176,7 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     if (this.#phase === "running") this.#reconcile();
     if (this.trades.open.size > 0) for (const bar of bars) this.trades.onBar(bar);
     if (isWarm) this.orders.closeMs = closeMs;
+    if (isWarm) this.#port.onWarm?.(bars[0]);
     this.#isPlain = isWarm && handlers.onBars === undefined && (agent.onSight ?? this.#store) === undefined;
     this.#transact(handlers.onBars === undefined ? "onBar" : "onBars", isWarm ? mode : "warmUp", () => {
       if (handlers.onBar !== undefined) for (const bar of bars) handlers.onBar(agent, bar);

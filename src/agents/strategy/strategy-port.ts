@@ -53,6 +53,8 @@ export interface StrategyPort {
   plot(name: string, timeMs: number, value: number): void;
   /** Hears that a model has new rows. */
   onForecasts?(forecaster: ModelInUse): void;
+  /** Set while the host waits for the end of the warm-up. It gets the bar of the first decision, before the strategy does. */
+  readonly onWarm?: ((bar?: Bar) => void) | undefined;
   /** Tells the person who runs the strategy. */
   notice(text: string): void;
 }

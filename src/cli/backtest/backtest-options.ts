@@ -54,6 +54,7 @@ export function addBacktestFlags(command: Command): Command {
     .addOption(extraDataOption())
     .addOption(extraDelayOption())
     .option("--borrow <rate>", "yearly interest on shorts and borrowed cash (default: 0)", rate(0, 1000))
+    .option("--cash-rate <rate>", "yearly interest on idle cash, and the risk-free rate (default: 0)", rate(-10, 100))
     .option("--limit <name=value>", "a risk limit, such as drawdownMax=2000; may be repeated", collect, [])
     .addOption(
       usedAs(

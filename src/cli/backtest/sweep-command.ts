@@ -19,6 +19,18 @@ import { openFleet } from "./open-fleet.ts";
 import { outsideTestsOf, type PythonFlags } from "./python-flags.ts";
 import { OWN_DATA, ownNotes } from "../../lab/backtest/extra-data.ts";
 
+/** The options with a value that `backtest` does not take. */
+const SEARCH_OPTIONS = [
+  "--vary",
+  "--where",
+  "--search",
+  "--trials",
+  "--seeds",
+  "--objective",
+  "--walk-forward",
+  "--workers",
+];
+
 export interface SweepCommandOptions
   extends
     BacktestFlags,
@@ -83,7 +95,8 @@ export async function sweepCommand(
     if (options.notes !== false) for (const note of ownNotes(sweep.best.findings)) terminal.log(note);
     const { directory, summary } = storeSweep(sweep, commandLine(args));
     if (options.json === true) terminal.outJson(summary);
-    else terminal.out(`${sweepText(sweep)}\nReport: ${directory.report}`);
+    else
+      terminal.out(`${sweepText(sweep)}\nRepeat the best: ${backtestOfBest(sweep, args)}\nReport: ${directory.report}`);
     return ExitCode.ok;
   } catch (error) {
     if (!signal.aborted) throw error;
@@ -94,8 +107,20 @@ export async function sweepCommand(
   }
 }
 
+function backtestOfBest({ variants, start }: JudgedSweep, args: readonly string[]): string {
+  const dropped = new Set(start === undefined ? SEARCH_OPTIONS : [...SEARCH_OPTIONS, "--from"]);
+  const kept = args.filter(
+    (arg, at) => arg !== "--no-cache" && !dropped.has(arg.split("=")[0]) && !dropped.has(args[at - 1]),
+  );
+  const parameters = Object.entries(variants[0].parameters).flatMap(([name, value]) => ["--set", `${name}=${value}`]);
+  const period = start === undefined ? [] : ["--from", start.from];
+  return commandLine([...kept.with(kept.indexOf("sweep"), "backtest"), ...parameters, ...period]);
+}
+
 function sweepText(sweep: JudgedSweep): string {
-  const doubts = sweep.results.findings.filter(({ severity }) => severity !== "note" && severity !== "passed");
+  const doubts = sweep.results.findings.filter(
+    ({ severity, check }) => check === "history" || (severity !== "note" && severity !== "passed"),
+  );
   const wrapped = (text: string): string =>
     printable(text)
       .replaceAll(/(.{1,76})(?: |$)/g, "$1\n  ")

@@ -4,6 +4,7 @@ import { ExitCode, UserError } from "../../core/errors.ts";
 import { RESULT_FILES } from "../../runs/summary/session-results.ts";
 import { readSummary, writeSessionReport } from "../../server/results/session-report.ts";
 import { createTerminal } from "../shell/terminal.ts";
+import { resultFigures } from "../../runs/performance/results.ts";
 
 /** `tradeswarm report <run>` @returns the exit code */
 export async function reportCommand(run: string, { json }: { readonly json?: boolean }): Promise<number> {
@@ -17,7 +18,7 @@ export async function reportCommand(run: string, { json }: { readonly json?: boo
     const summary = readSummary(folder);
     const report = summary && (await writeSessionReport(folder, summary));
     if (report === undefined) terminal.log(`${folder}: the desk has not valued its accounts yet`);
-    else desks.push({ ...summary, performance: report.performance });
+    else desks.push({ ...summary, ...resultFigures(report) });
     if (report !== undefined && json !== true) terminal.out(report.text);
   }
   if (json === true) terminal.outJson({ desks });

@@ -60,6 +60,7 @@ import { FileFollower } from "../../lab/data/followed/file-follower.ts";
 import { ownDataService } from "../../trading/own-data/own-data-service.ts";
 import { checkFirstStart } from "./extra-data.ts";
 import type { LiveCommandOptions } from "./live-options.ts";
+import { resultFigures } from "../../runs/performance/results.ts";
 
 /** Starting the dashboard's process would slow a takeover down. */
 const DASHBOARD_DELAY_MS = 2_000;
@@ -310,7 +311,7 @@ async function trade({
     const report =
       session &&
       (await writeLastReport(options.results ?? "", session, (text) => process.stderr.write(`warning: ${text}\n`)));
-    if (options.json === true) terminal.outJson({ ...summary, performance: report?.performance });
+    if (options.json === true) terminal.outJson({ ...summary, ...(report && resultFigures(report)) });
     else
       terminal.out(
         sectionText(deskSection({ ...summary, name: title ?? name })) +

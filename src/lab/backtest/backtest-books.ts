@@ -5,9 +5,11 @@ import { Side, SIDE_NAMES } from "../../model/side.ts";
 import { MS_PER_DAY } from "../../runs/performance/calendar.ts";
 import type { TrackFill } from "../../runs/performance/track-record.ts";
 import type { TrackRecorder } from "../../runs/performance/track-recorder.ts";
-import type { BarFill } from "../../venues/bars/bar-order.ts";
+import { type BarFill, signOf } from "../../venues/bars/bar-order.ts";
 import type { MarginAccount } from "../../venues/bars/margin-account.ts";
 import type { Funding } from "../data/bar-types.ts";
+import type { CashInterest } from "./cash-interest.ts";
+import { TradeExtremes } from "./trade-extremes.ts";
 
 export interface BooksOptions {
   readonly agent: string;
@@ -18,6 +20,10 @@ export interface BooksOptions {
   /** The yearly rate, and the days that make its year. */
   readonly borrow: number;
   readonly daysPerYear: number;
+  /** The whole account's. */
+  readonly interest: CashInterest | undefined;
+  /** Whether a purchase takes cash, as a share's does and a future's does not. */
+  readonly isPaidInCash: boolean;
 }
 
 /** Charges funding and interest, and writes all that happens to the account into the track record. */
@@ -26,6 +32,8 @@ export class BacktestBooks {
   readonly hasCarry: boolean;
   /** So far, in the account's currency. `carry` is the funding and interest paid. */
   readonly totals = { fills: 0, fees: 0, carry: 0 };
+  readonly isPaidInCash: boolean;
+  readonly extremes = new TradeExtremes();
   readonly #options: BooksOptions;
   readonly #unitsPerMoney: number;
   #splitFactor: number | undefined;
@@ -36,6 +44,7 @@ export class BacktestBooks {
 
   constructor(options: BooksOptions) {
     this.#options = options;
+    this.isPaidInCash = options.isPaidInCash;
     this.hasCarry = options.funding !== undefined || options.borrow > 0;
     this.#unitsPerMoney = powerOfTen(options.instrument.quoteDecimals);
   }
@@ -57,12 +66,19 @@ export class BacktestBooks {
   }
 
   fill(timeMs: number, fill: BarFill): void {
-    const { recorder, instrument } = this.#options;
+    const { recorder, instrument, interest } = this.#options;
     const tracked = this.#tracked(timeMs, fill);
     recorder.fill(tracked);
     // The trade ends here. What its dust gains or loses from now on shows in the equity alone.
     if (fill.dustLots !== undefined)
       recorder.transfer({ ...tracked, qty: numberOnGrid(fill.dustLots, instrument.lot), fee: 0 });
+    const marketTicks = fill.priceTicks - signOf(fill.side) * (fill.slippageTicks + (fill.impactTicks ?? 0));
+    this.extremes.onFill(
+      recorder.openTrades.of(tracked),
+      numberOnGrid(marketTicks, instrument.tick),
+      tracked.pointValue,
+    );
+    interest?.onFill(timeMs);
     this.totals.fills++;
     this.totals.fees += this.#money(fill.feeUnits);
   }
@@ -139,11 +155,28 @@ export class BacktestBooks {
     };
   }
 
-  /** @returns the equity */
+  /** Marks an account that has only this instrument. @returns the equity */
   mark(timeMs: number, priceTicks: Ticks, price: number): number {
-    const equity = this.#options.account.equityAt(priceTicks) / this.#unitsPerMoney;
-    this.#options.recorder.mark(timeMs, equity, price);
+    const { account, recorder, interest } = this.#options;
+    const equity =
+      interest === undefined
+        ? account.equityAt(priceTicks) / this.#unitsPerMoney
+        : this.#payInterest(interest, timeMs, priceTicks);
+    recorder.mark(timeMs, equity, price);
     return equity;
+  }
+
+  /** Whole units of the interest can be spent. @returns the equity with all of it */
+  #payInterest(interest: CashInterest, timeMs: number, priceTicks: Ticks): number {
+    const { account } = this.#options;
+    // An account that has lost everything must stay at 0.
+    if (account.equityAt(priceTicks) <= 0) return account.equityAt(priceTicks) / this.#unitsPerMoney;
+    const valueUnits = account.valueAt(priceTicks);
+    const ownUnits = account.cashUnits + valueUnits;
+    const tiedUnits = this.isPaidInCash ? Math.max(0, valueUnits) : 0;
+    interest.onClose(timeMs, (ownUnits - tiedUnits) / this.#unitsPerMoney);
+    account.otherProfitUnits = Math.floor(interest.earned * this.#unitsPerMoney);
+    return ownUnits / this.#unitsPerMoney + interest.earned;
   }
 
   #charge(kind: "funding" | "borrow", units: Units): void {

@@ -1,6 +1,6 @@
 import { withPathsFrom } from "../../runs/inputs/moved-files.ts";
 import { currentVersions } from "../../runs/manifest.ts";
-import type { Results } from "../../runs/performance/results.ts";
+import type { ResultFigures, Results } from "../../runs/performance/results.ts";
 import type { Costs } from "../../runs/performance/track-record.ts";
 import { countTrials, trialOf } from "../../runs/performance/trials.ts";
 import { writeResults } from "../../runs/report/results/write-results.ts";
@@ -14,14 +14,19 @@ import type { BacktestCounts } from "./describe-backtest.ts";
 import type { InstrumentSummary } from "./instruments/describe-instruments.ts";
 import { POSITION_EXITS } from "./mended-rules.ts";
 import { resultHash } from "./order-tape.ts";
+import { resultFigures } from "../../runs/performance/results.ts";
 
 /** What `backtest --json` prints. */
 export interface BacktestSummary
-  extends BacktestCounts, Pick<Results, "performance" | "benchmarkReturn" | "findings" | "checklist" | "portfolio"> {
+  extends BacktestCounts, ResultFigures, Pick<Results, "benchmarkReturn" | "findings" | "checklist" | "portfolio"> {
   readonly benchmark: string;
   /** The account's. */
   readonly currency: string;
   readonly costs: Costs;
+  /** What cash has earned, if there is a `cashRate`. */
+  readonly interest?: number;
+  /** When the warm-up began, if that was before `from`. */
+  readonly warmUpFrom?: string;
   readonly from: string;
   readonly to: string;
   readonly instruments: readonly InstrumentSummary[];
@@ -31,15 +36,17 @@ export interface BacktestSummary
 }
 
 export function backtestSummary({ record, layers }: CheckedBacktest, results: Results, run?: string): BacktestSummary {
-  const { performance, benchmarkReturn, findings, checklist, portfolio } = results;
+  const { benchmarkReturn, findings, checklist, portfolio } = results;
   const { instrument: benchmark, currency, costs, counts, instruments } = record;
   const [from, to] = [record.startMs, record.endMs].map((timeMs) => new Date(timeMs).toISOString());
   return {
-    performance,
+    ...resultFigures(results),
     benchmark,
     benchmarkReturn,
     currency,
     costs,
+    ...(record.interest !== undefined && { interest: record.interest }),
+    ...(record.warmUp && { warmUpFrom: new Date(record.warmUp.sinceMs).toISOString() }),
     from,
     to,
     ...counts,
@@ -103,6 +110,6 @@ export function storeBacktest(
     trials,
     assumptions: [...(record.assumptions ?? []), ["Command", command]],
   });
-  directory.writeJson("performance.json", { performance: results.performance });
+  directory.writeJson("performance.json", resultFigures(results));
   return { directory, results };
 }

@@ -146,6 +146,8 @@ export class BarHost implements AgentHost {
   }
 
   submit(market: Market, request: OrderRequest): void {
+    // A timer may send an order before the first decision on a bar.
+    this.port.onWarm?.();
     this.ordersSent++;
     this.send(market, {
       kind: "submit",

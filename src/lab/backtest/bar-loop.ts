@@ -62,9 +62,10 @@ export class BarLoop {
       this.isQuietAt(chunk.openMs[row]) &&
       !desk.isWatched &&
       desk.account.survives(chunk.low[row] * this.#ticksPerUnit, chunk.high[row] * this.#ticksPerUnit)
-    )
+    ) {
+      if (desk.account.lots !== 0) books.extremes.leaveRow(chunk, row, books.pointValue);
       this.pass(chunk, row, closeOfRow(chunk, row, bars.intervalMs));
-    else {
+    } else {
       this.open(chunk, row);
       this.finish(chunk, row);
     }
@@ -128,7 +129,9 @@ export class BarLoop {
   finish(chunk: BarChunk, row: number, latestMs = Infinity): void {
     const { bars, desk, books, lane } = this.#parts;
     const ticks = this.#ticks;
+    books.extremes.enterRow(chunk, row, books.pointValue);
     desk.venue.finish(ticks);
+    books.extremes.leaveRow(chunk, row, books.pointValue);
     lane.mayTrade = lane.outbox.length + desk.venue.orders.all.length + desk.algorithms.parents.size > 0;
     this.pass(chunk, row, Math.min(closeOfRow(chunk, row, bars.intervalMs), latestMs));
     desk.expire();

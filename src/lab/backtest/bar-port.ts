@@ -18,6 +18,7 @@ import type { Funding } from "../data/bar-types.ts";
 import { WatchedBars, withSideData } from "./watched-bars.ts";
 import { fundingOf } from "./funding-by-symbol.ts";
 import { withFundingRate } from "../../agents/strategy/paid-rates.ts";
+import type { CashInterest } from "./cash-interest.ts";
 
 /** One market of an agent, as far as the agent has been told. */
 export class Lane {
@@ -90,6 +91,7 @@ export class Lane {
 export interface BarPortOptions {
   readonly name: string;
   readonly cash: number;
+  readonly interest: CashInterest | undefined;
   readonly leverage: number;
   readonly originMs: number;
   readonly startMs: number;
@@ -113,6 +115,7 @@ export class BarPort implements StrategyPort {
   listener: BarListener | undefined;
   isMember: StrategyPort["isMember"];
   openColumn: StrategyPort["openColumn"];
+  onWarm: StrategyPort["onWarm"];
   wantsPast = false;
   readonly #options: BarPortOptions;
   readonly #byMarket = new Map<Market, Lane>();
@@ -140,7 +143,7 @@ export class BarPort implements StrategyPort {
   }
 
   cash(): number {
-    let { cash } = this.#options;
+    let cash = this.#options.cash + (this.#options.interest?.earned ?? 0);
     for (const { desk, toldUnits } of this.lanes) {
       const { earnedUnits, dustCostUnits, rate } = desk.account;
       cash +=

@@ -116,6 +116,7 @@ function assumptionsOf({
       "Margin",
       `Leverage up to ${leverage}, maintenance ${rateText(maintenance)}, borrowing at ${rateText(borrow)} a year`,
     ],
+    ["Interest on cash", settings.cashRate === undefined ? "None" : `${rateText(settings.cashRate)} a year`],
     ["Funding", funding === undefined ? "None" : `From a file of ${funding.rate.length} rates`],
     ["Risk limits", limits.join(", ") || "None"],
     ...Array.from(rates.sources, ([from, source]): [string, string] => [
@@ -154,9 +155,12 @@ function* orderFindings({ record, counts, stage: { settings, incidents } }: Back
   const other =
     Object.keys(settings.limits).length > 0 ? "check the limits" : "check the orders' sizes, prices and flags";
   const hint = [...new Set(refusals.map(([reason]) => HINTS[reason] ?? other))].join("; ");
+  // Now and then a stop closes the position just before the strategy's own order would.
+  const isHarmless = refusals.length === 1 && counts.refusals["reducingOnly"] <= counts.orders / 20;
+  const severity = isHarmless ? "note" : "warning";
   yield {
     check: "orders",
-    severity: record.fills.length === 0 ? "critical" : "warning",
+    severity: record.fills.length === 0 ? "critical" : severity,
     sentence: `Orders were cut or refused (${reasons}; ${counts.orders} sent), ${incidents.placeOf("refusal")}: ${hint}.`,
   };
 }
@@ -180,12 +184,13 @@ function* fundingFindings({ record, stage, traded }: Backtest): Iterable<Finding
 }
 
 /** To warm up on the first rows of a file is the usual case, and only a note. */
-function* noticeFindings({ stage: { notices } }: Backtest): Iterable<Finding> {
+function* noticeFindings({ stage: { notices }, record }: Backtest): Iterable<Finding> {
   for (const [check, alike] of Map.groupBy(notices, ([text]) => checkOfNotice(text))) {
     const sentence = alike
       .slice(0, LISTED_MAX)
       .map(([text, count]) => `${text[0].toUpperCase()}${text.slice(1)}${count > 1 ? ` (${count} times)` : ""}.`)
       .concat(alike.length > LISTED_MAX ? `There were ${alike.length - LISTED_MAX} more such notices.` : [])
+      .concat(check === "history" && record.warmUp ? `Strategy and benchmark count from ${record.warmUp.from}.` : [])
       .join(" ");
     yield { check, severity: check === "history" ? "note" : "warning", sentence };
   }

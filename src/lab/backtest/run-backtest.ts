@@ -16,6 +16,7 @@ import { stageOf, type BacktestOptions as StageOptions, type Stage } from "./sta
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
 import type { OpenColumn } from "../../agents/strategy/own-column.ts";
 import { BarCursor } from "./bar-cursor.ts";
+import { FairStart } from "./fair-start.ts";
 
 export interface BacktestOptions extends StageOptions {
   /** In place of the columns that came with the bars. */
@@ -62,13 +63,14 @@ export interface OpenBacktest {
 export function openBacktest(options: BacktestOptions): OpenBacktest {
   const stage = stageOf(options);
   const { mail, originMs } = stage;
-  const { sleeves, portfolio } = start(stage, options);
+  const started = start(stage, options);
+  const { sleeves, portfolio } = started;
   const answer = answerer(options.answers ?? []);
   const shared = {
     desks: sleeves.map(({ desk }) => desk),
     originMs,
     currency: stage.rates.currency,
-    finish: () => recordOf(stage, sleeves, portfolio),
+    finish: () => recordOf(stage, started),
   };
   if (portfolio !== undefined) {
     const step = (): void => complete(portfolio.step(), answer);
@@ -123,18 +125,22 @@ export async function runWithServices(
 export function* backtest(options: BacktestOptions): Asking<BacktestRecord> {
   try {
     const stage = stageOf(options);
-    const { sleeves, portfolio } = start(stage, options);
+    const started = start(stage, options);
+    const { sleeves, portfolio } = started;
     yield* portfolio?.play() ?? play(sleeves[0].loop, sleeves[0].terms.bars, stage);
-    return recordOf(stage, sleeves, portfolio);
+    return recordOf(stage, started);
   } finally {
     remoteOf(options.agent)?.close();
   }
 }
 
-function start(
-  stage: Stage,
-  { accountOf, openColumn }: BacktestOptions,
-): { sleeves: Sleeve[]; portfolio: Portfolio | undefined } {
+interface Started {
+  readonly sleeves: readonly Sleeve[];
+  readonly portfolio: Portfolio | undefined;
+  readonly fairStart: FairStart;
+}
+
+function start(stage: Stage, { accountOf, openColumn }: BacktestOptions): Started {
   if (openColumn === undefined) stage.columns.prepare(stage.agents.flatMap(({ columns = [] }) => columns));
   const sleeves = openSleeves(stage);
   for (const { host } of sleeves) host.port.openColumn = openColumn ?? stage.columns.open;
@@ -145,10 +151,10 @@ function start(
     stage.options.onAgent?.(agent);
     agent.handlers.onStart?.(agent);
   }
-  return { sleeves, portfolio };
+  return { sleeves, portfolio, fairStart: new FairStart(stage, sleeves, portfolio) };
 }
 
-function recordOf(stage: Stage, sleeves: readonly Sleeve[], portfolio?: Portfolio): BacktestRecord {
+function recordOf(stage: Stage, { sleeves, portfolio, fairStart }: Started): BacktestRecord {
   const { options, name, settings, recorder, barMs, plots, agents, benchmark } = stage;
   const lacks = agents.map(({ universe }) => universe?.lack());
   if (stage.toMs === Infinity && !lacks.includes(undefined))
@@ -167,7 +173,12 @@ function recordOf(stage: Stage, sleeves: readonly Sleeve[], portfolio?: Portfoli
       instrument: benchmark?.name ?? sleeves[0].desk.market.symbol,
       plots,
       parameters: settings.parameters,
-      ...(sleeves.length > 1 && { weights: portfolio?.weights }),
+      warmUp: fairStart.warmUp,
+      interest: stage.interest?.earned,
+      ...(sleeves.length > 1 && {
+        weights: portfolio?.weights,
+        marketCalendars: new Map(sleeves.map(({ desk, terms }) => [desk.market.symbol, terms.days])),
+      }),
     },
     ({ instrument }) => marks.get(instrument),
   );

@@ -17,6 +17,8 @@ export interface BacktestSettings {
   readonly maintenance: number;
   /** Yearly interest on a short position and on borrowed cash. */
   readonly borrow: number;
+  /** Yearly interest on idle cash, and the risk-free rate. */
+  readonly cashRate?: number | undefined;
   readonly tick?: string | undefined;
   readonly lot?: string | undefined;
   readonly minNotional?: string | undefined;
@@ -81,5 +83,6 @@ export function settingsOf(given: GivenSettings): BacktestSettings {
     rules: legacyBars || given.legacyInstruments === true ? Rules.first : (given.rules ?? CURRENT_RULES),
     instruments,
     benchmark,
+    cashRate: given.cashRate,
   };
 }

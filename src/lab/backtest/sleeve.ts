@@ -13,7 +13,7 @@ import { Lane } from "./bar-port.ts";
 import { BarRisk } from "./bar-risk.ts";
 import { fundingOf } from "./funding-by-symbol.ts";
 import { fillRulesOf, marginTermsOf } from "./instruments/bar-market.ts";
-import type { MarketTerms } from "./instruments/market-terms.ts";
+import { isMargined, type MarketTerms } from "./instruments/market-terms.ts";
 import type { Rate } from "./instruments/rates.ts";
 import { DEFAULT_MODEL, planOf } from "./layers/market-layers.ts";
 import { openMarket, type OpenMarket } from "./layers/open-market.ts";
@@ -105,6 +105,8 @@ function openSleeve(stage: Stage, { name, handlers, markets }: BacktestAgent, ma
   const carry = {
     funding,
     borrow,
+    interest: stage.interest,
+    isPaidInCash: !isMargined(terms) && funding === undefined,
     daysPerYear: calendar.periodsPerYear < 365 ? 360 : 365,
   };
   const books: BacktestBooks = new BacktestBooks({ agent: name, instrument, account, recorder, ...carry });
@@ -132,6 +134,7 @@ function openSleeve(stage: Stage, { name, handlers, markets }: BacktestAgent, ma
     mail,
     onCommand,
     cash,
+    interest: stage.interest,
     leverage,
     originMs,
     startMs,

@@ -36,6 +36,7 @@ import { DEFAULT_MODEL, planOf } from "./layers/market-layers.ts";
 import { checkWatchedRows } from "./watched-bars.ts";
 import type { OpenColumn } from "../../agents/strategy/own-column.ts";
 import { BarCursor } from "./bar-cursor.ts";
+import { CashInterest } from "./cash-interest.ts";
 
 export interface BacktestOptions extends GivenSettings {
   readonly agent: AgentFactory<never>;
@@ -84,7 +85,7 @@ export interface BacktestOptions extends GivenSettings {
 }
 
 /** What the instruments of a backtest share. */
-export interface Stage extends Playback, Pick<BarPortOptions, "plots" | "notices"> {
+export interface Stage extends Playback, Pick<BarPortOptions, "plots" | "notices" | "interest"> {
   /** Length of the agent's bars. */
   readonly barMs: number;
   readonly agents: readonly BacktestAgent[];
@@ -109,7 +110,7 @@ export interface Stage extends Playback, Pick<BarPortOptions, "plots" | "notices
 export function stageOf(options: BacktestOptions): Stage {
   const { bars, book, name = "strategy", fromMs = -Infinity, toMs = Infinity, onProgress } = options;
   const settings = settingsOf({ ...options, tick: options.tick ?? book?.bookTick, lot: options.lot ?? book?.lot });
-  const { cast } = options;
+  const { cast, cashRate = 0 } = options;
   const declared = settings.legacyBars === true ? undefined : cast ? {} : barSettingsOf(options.agent);
   const all = [bars, ...(options.others ?? [])].map((each) =>
     termsOf(each, { ...settings, ...options.grids?.get(each.symbol) }),
@@ -192,10 +193,12 @@ export function stageOf(options: BacktestOptions): Stage {
     recorder: new TrackRecorder({
       currency: rates.currency,
       startingCash: settings.cash,
+      ...(cashRate !== 0 && { cashRate }),
       calendar,
       startMs,
       ...prices,
     }),
+    interest: cashRate === 0 ? undefined : new CashInterest(cashRate, settings.cash),
     calendar: calendarOf(calendar),
     mail: new BarMail({ isTrusted: cast !== undefined }),
     hasMarginCalls: traded.some(({ stated }) => stated.margin !== undefined),

@@ -2,13 +2,14 @@ import * as z from "zod";
 import { throwDescribed, UserError } from "../../core/errors.ts";
 import { performanceOf } from "../../runs/performance/performance.ts";
 import { resultsOf } from "../../runs/performance/results.ts";
-import type { TrackRecord } from "../../runs/performance/track-record.ts";
+import type { TrackFill, TrackRecord } from "../../runs/performance/track-record.ts";
 import { codeFiles } from "../backtest/backtest-manifest.ts";
 import { backtestSummary, storeBacktest } from "../backtest/backtest-output.ts";
 import type { BacktestSummary } from "../backtest/backtest-output.ts";
 import { runChecked } from "../backtest/checked-backtest.ts";
 import { prepare } from "./options.ts";
 import type { LabOptions } from "./options.ts";
+import { type DatedTrade, TradingDays } from "../../runs/performance/trading-days.ts";
 
 export interface BacktestCall extends LabOptions {
   /** `false` skips the reruns, as `--no-check` does; `true` adds those of `--check`. */
@@ -16,9 +17,17 @@ export interface BacktestCall extends LabOptions {
 }
 
 /** What a run did. Times are Unix milliseconds, and money is in the account's currency. */
-export interface Trading extends Pick<TrackRecord, "trades" | "openTrades" | "fills" | "weights"> {
-  /** At the start, and at the end of each trading day. */
-  readonly equity: readonly { readonly timeMs: number; readonly equity: number; readonly benchmark: number }[];
+export interface Trading extends Pick<TrackRecord, "weights"> {
+  readonly trades: readonly DatedTrade[];
+  readonly openTrades: readonly DatedTrade[];
+  readonly fills: readonly (TrackFill & { readonly tradingDay: string })[];
+  /** At the start, where `tradingDay` is empty, and at the end of each trading day. */
+  readonly equity: readonly {
+    readonly timeMs: number;
+    readonly equity: number;
+    readonly benchmark: number;
+    readonly tradingDay: string;
+  }[];
 }
 
 export type BacktestResult = BacktestSummary & Trading;
@@ -68,11 +77,17 @@ async function runBacktestCall(options: BacktestCall): Promise<BacktestResult> {
   return { ...backtestSummary(checked, results, stored?.directory.path), ...tradingOf(checked.record) };
 }
 
-export function tradingOf({ trades, openTrades, fills, weights, daily, startingCash }: TrackRecord): Trading {
+export function tradingOf(record: TrackRecord): Trading {
+  const { weights, daily, startingCash } = record;
+  const days = new TradingDays(record);
   const equity = daily.timeMs.map((timeMs, day) => ({
     timeMs,
     equity: daily.equity[day],
     benchmark: (startingCash * daily.price[day]) / daily.price[0],
+    tradingDay: days.ofPoint(timeMs, day),
   }));
+  const trades = record.trades.map((trade) => days.dated(trade));
+  const openTrades = record.openTrades.map((trade) => days.dated(trade));
+  const fills = record.fills.map((fill) => ({ ...fill, tradingDay: days.ofFill(fill) }));
   return { trades, openTrades, fills, weights, equity };
 }

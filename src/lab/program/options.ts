@@ -42,6 +42,7 @@ export interface LabOptions extends Overrules {
   readonly leverage?: number;
   readonly maintenance?: Rate;
   readonly borrow?: Rate;
+  readonly cashRate?: Rate;
   readonly funding?: string;
   /** Your own data, for `indicators.column`: one table, or a list of them. */
   readonly extraData?: ExtraData;
@@ -117,6 +118,7 @@ const SHAPE: Record<keyof LabOptions, z.ZodType> = {
   leverage: positive,
   maintenance: rate(0, 0.5),
   borrow: rate(0, 10),
+  cashRate: rate(-0.1, 1),
   funding: text,
   extraData: z.union(
     [text, z.array(text.or(bySymbol).or(z.array(z.unknown()))), bySymbol],
@@ -181,6 +183,7 @@ export async function prepare(
     volumeShare,
     maintenance,
     borrow,
+    cashRate: options.cashRate === undefined ? undefined : fraction(options.cashRate),
     data: [options.data].flat(),
     extraData: extraSources(options.extraData ?? [], [options.extraDelay ?? []].flat()),
     rates: [options.rates ?? []].flat(),

@@ -1,4 +1,4 @@
-import { dailyReturns } from "../../runs/performance/performance.ts";
+import { excessReturns } from "../../runs/performance/performance.ts";
 import { correlation, deviation, mean } from "../../runs/performance/statistics/moments.ts";
 import { estimateSharpe } from "../../runs/performance/statistics/probabilistic-sharpe.ts";
 import type { SharpeEstimate } from "../../runs/performance/statistics/probabilistic-sharpe.ts";
@@ -8,6 +8,7 @@ import { Rates } from "../backtest/instruments/rates.ts";
 import { Benchmark } from "../backtest/portfolio/benchmark.ts";
 import type { BacktestSettings } from "../backtest/settings.ts";
 import type { Bars } from "../data/bar-types.ts";
+import { returnsOf } from "../../runs/performance/statistics/returns.ts";
 
 /** Where a strategy does little but hold, what is left is rounding, and must not be divided by its own tiny spread. */
 const OWN_RISK_MIN = 0.25;
@@ -21,10 +22,11 @@ export function edgeOf(
   series: readonly Bars[],
   settings: BacktestSettings,
 ): SharpeEstimate | null {
-  const returns = dailyReturns(record);
+  const returns = excessReturns(record);
   const all = series.map((bars) => termsOf(bars, settings));
   const rates = new Rates(record.currency, all, settings.fixedRates);
   const traded = new Set(record.fills.map(({ instrument }) => instrument));
+  const riskFree = returnsOf(record.daily.cashGrowth ?? []);
   const held = returns.map(() => 0);
   for (const terms of all.filter(({ bars }) => bars.role === undefined && traded.has(bars.symbol))) {
     const { symbols = [], rows = [] } = record.weights ?? {};
@@ -32,7 +34,8 @@ export function edgeOf(
     const weight = traded.size === 1 ? 1 : mean(rows.map((row) => row[column]));
     const holding = new Benchmark(terms.bars.symbol, [terms], rates, record.startMs);
     const values = record.daily.timeMs.map((timeMs) => holding.at(timeMs));
-    for (const day of held.keys()) held[day] += weight * (values[day + 1] / values[day] - 1) || 0;
+    for (const day of held.keys())
+      held[day] += weight * (values[day + 1] / values[day] - 1 - (riskFree.at(day) ?? 0)) || 0;
   }
   const beta = (correlation(returns, held) * deviation(returns)) / deviation(held) || 0;
   const rest = returns.map((each, day) => each - beta * held[day]);

@@ -40,7 +40,7 @@ export function judgeSweep(sweep: Sweep, outsideTests: readonly OutsideTest[] = 
   };
 }
 
-function* searchFindings({ plan, variants, failures, walkForward }: Sweep): Generator<Finding> {
+function* searchFindings({ plan, variants, failures, walkForward, start, best }: Sweep): Generator<Finding> {
   const warning = (check: string, sentence: string): Finding => ({ check, severity: "warning", sentence });
   const cold = variants.filter(({ runs }) => runs[0].lacksHistory);
   if (cold.length > 0) {
@@ -49,6 +49,14 @@ function* searchFindings({ plan, variants, failures, walkForward }: Sweep): Gene
       "history",
       `${cold.length} of ${plural(variants.length, "variant")} had too little history and sat in cash while warming up${variants.length > 1 ? ` (including ${named})` : ""}: start later with --from.`,
     );
+  }
+  if (start !== undefined && cold.length === 0) {
+    const found = `All variants and the benchmark count from ${start.from}, when the slowest (${parametersText(start.parameters) || best.name}) has warmed up`;
+    const series = [plan.inputs.bars, ...(plan.inputs.others ?? [])].filter(({ facts }) => facts.role === undefined);
+    const warmUpMs = start.fromMs - Math.min(...series.map(({ facts }) => facts.firstMs));
+    yield warmUpMs > best.endMs - start.fromMs
+      ? warning("history", `${found}. That leaves less than half of the period: add earlier data, or narrow the range.`)
+      : { check: "history", severity: "note", sentence: `${found}.` };
   }
   if (failures.length > 0) {
     const [{ parameters, failure }] = failures;

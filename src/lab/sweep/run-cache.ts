@@ -89,10 +89,10 @@ export class RunCache {
     }
   }
 
-  #pathOf({ parameters, seed }: RunTask): string {
+  #pathOf({ parameters, seed, fromMs }: RunTask): string {
     const all = Object.entries({ ...this.#inputs.settings.parameters, ...parameters }).sort(([a], [b]) =>
       a < b ? -1 : 1,
     );
-    return join(this.#folder, hash("sha256", JSON.stringify([all, seed])).slice(0, 32));
+    return join(this.#folder, hash("sha256", JSON.stringify([all, seed, fromMs])).slice(0, 32));
   }
 }

@@ -8,13 +8,16 @@ import type { BacktestSettings } from "../backtest/settings.ts";
 import { DAY_MS } from "../data/bar-time.ts";
 import { spooledBars } from "../data/spooled-bars.ts";
 import { RunCache } from "./run-cache.ts";
-import type { RunTask, SweepInputs } from "./run-variant.ts";
+import type { LateStart, RunTask, SweepInputs } from "./run-variant.ts";
 import { SEARCHES } from "./searches.ts";
 import { parametersAt, parametersText, RUNS_MAX } from "./space.ts";
 import type { Point, Space } from "./space.ts";
 import { SweepThread } from "./sweep-thread.ts";
 import { joinFolds, trainingScores } from "./walk-forward.ts";
 import type { Objective, WalkForward, Windows } from "./walk-forward.ts";
+
+/** One is enough, unless a strategy warms up anew wherever it starts. */
+const ALIGNMENTS_MAX = 2;
 
 /** Where a backtest runs: on a thread or on another machine. */
 type Lane = Pick<SweepThread, "run"> & Partial<Pick<SweepThread, "close">>;
@@ -43,9 +46,12 @@ export interface SweepRun extends RunTask {
   readonly performance: Performance;
   readonly trial: Trial;
   readonly lacksHistory: boolean;
+  readonly lateStart: LateStart | undefined;
+  readonly isCached: boolean;
   readonly trainingScores: readonly number[];
 }
 export type FailedRun = RunTask & { readonly failure: string };
+type Outcome = SweepRun | FailedRun;
 
 /** One choice of parameters, with a run for each seed. */
 export interface Variant extends Pick<RunTask, "parameters"> {
@@ -65,6 +71,8 @@ export interface Sweep {
   readonly failures: readonly FailedRun[];
   readonly runs: number;
   readonly cached: number;
+  /** Where all variants start and whose warm-up ends there, if that is later than the data begins. */
+  readonly start: (LateStart & Pick<RunTask, "parameters">) | undefined;
   /** The best variant on the first seed. */
   readonly best: TrackRecord;
   readonly walkForward: WalkForward | undefined;
@@ -83,22 +91,26 @@ export async function runSweep(plan: SweepPlan): Promise<Sweep> {
   const runner = new SweepRunner(plan);
   try {
     await SEARCHES[plan.search]({ ...plan, seed: settings.seed, evaluate: (points) => runner.evaluate(points) });
-    const { failures, runs, cached } = runner;
+    await runner.align();
+    const { outcomes, start, variants: searched } = runner;
+    const failures = outcomes.filter((outcome) => "failure" in outcome);
+    const runs = outcomes.length;
+    const cached = outcomes.filter((outcome) => "trial" in outcome && outcome.isCached).length;
     if (runs === 0) throw new UserError("--where: no combination of the parameters meets the conditions");
-    if (runner.variants.length === 0) {
+    if (searched.length === 0) {
       throw new UserError(
         `every variant failed, first ${parametersText({ ...failures[0].parameters, seed: failures[0].seed })}: ${failures[0].failure}`,
       );
     }
-    const variants = runner.variants.toSorted((a, b) => (b.score ?? -Infinity) - (a.score ?? -Infinity) || 0);
+    const variants = searched.toSorted((a, b) => (b.score ?? -Infinity) - (a.score ?? -Infinity) || 0);
     // In the order of the search: ties must not be broken by a ranking that knows the future.
-    const chosen = chooseByWindow(runner.variants);
+    const chosen = chooseByWindow(searched);
     if (windows !== undefined && chosen.length === 0) throw tooShort;
     const needed = [...new Set([variants[0], ...chosen])];
     const records = await runner.recordsOf(needed);
     const choices = chosen.map((variant) => ({ ...variant, record: records[needed.indexOf(variant)] }));
     const walkForward = windows && joinFolds(choices, windows, costRateOf(records[0], settings), series);
-    return { plan, variants, failures, runs, cached, best: records[0], walkForward };
+    return { plan, variants, failures, runs, cached, start, best: records[0], walkForward };
   } finally {
     await runner.close();
   }
@@ -127,10 +139,11 @@ export function checkSearch(
 }
 
 class SweepRunner {
-  readonly variants: Variant[] = [];
-  readonly failures: FailedRun[] = [];
-  runs = 0;
-  cached = 0;
+  start: Sweep["start"];
+  /** In the order of the search. */
+  readonly #outcomes = new Map<Point, readonly Outcome[]>();
+  #done = 0;
+  #total = 0;
   readonly #plan: SweepPlan;
   readonly #cache: RunCache | undefined;
   readonly #lanes: readonly Lane[];
@@ -144,36 +157,67 @@ class SweepRunner {
     this.#lanes = Array.from({ length: plan.workers }, () => plan.remote ?? new SweepThread(plan.inputs, signal));
   }
 
+  get variants(): Variant[] {
+    return Array.from(this.#outcomes.keys(), (point) => this.#variantAt(point) ?? []).flat();
+  }
+
+  get outcomes(): Outcome[] {
+    return [...this.#outcomes.values()].flat();
+  }
+
   async evaluate(points: readonly Point[]): Promise<(number | null)[]> {
-    const { space, seeds, search, trials, objective, inputs, onProgress } = this.#plan;
-    const total = (search === "direct" ? Math.min(trials, space.size) : points.length) * seeds;
-    if (total > RUNS_MAX) throw new UserError(`the sweep has ${total} runs, expected at most ${RUNS_MAX}`);
+    const { space, seeds, search, trials } = this.#plan;
+    this.#total = (search === "direct" ? Math.min(trials, space.size) : points.length) * seeds;
+    if (this.#total > RUNS_MAX) throw new UserError(`the sweep has ${this.#total} runs, expected at most ${RUNS_MAX}`);
+    for (const point of points) this.#outcomes.set(point, []);
+    await this.#runPoints(likelySlowest(points, space));
+    await this.#runPoints(points.filter((point) => this.#isDue(point)));
+    return points.map((point) => this.#variantAt(point)?.score ?? null);
+  }
+
+  /** Repeats the runs that began before the longest warm-up was known, so that all cover the same days. */
+  async align(): Promise<void> {
+    for (let round = 0; round < ALIGNMENTS_MAX; round++)
+      await this.#runPoints([...this.#outcomes.keys()].filter((point) => this.#isDue(point)));
+  }
+
+  #isDue(point: Point): boolean {
+    const outcomes = this.#outcomes.get(point) ?? [];
+    return outcomes.every((outcome) => "trial" in outcome && outcome.fromMs !== this.start?.fromMs);
+  }
+
+  #variantAt(point: Point): Variant | undefined {
+    const runs = (this.#outcomes.get(point) ?? []).filter((outcome) => "trial" in outcome);
+    return runs.length < this.#plan.seeds ? undefined : variantOf(point, runs, this.#plan.objective);
+  }
+
+  /** The start moves only between calls, so that it does not depend on which thread is faster. */
+  async #runPoints(points: readonly Point[]): Promise<void> {
+    const { space, seeds, inputs, onProgress } = this.#plan;
     const tasks = points.flatMap((point) =>
       Array.from({ length: seeds }, (_, i) => ({
         parameters: parametersAt(space, point),
         seed: inputs.settings.seed + i,
+        ...(this.start && { fromMs: this.start.fromMs }),
       })),
     );
+    for (const point of points) this.#done -= this.#outcomes.get(point)?.length ?? 0;
     const outcomes = await this.#inParallel(tasks, async (task, lane) => {
       const outcome = await this.#run(task, lane);
-      this.runs++;
-      onProgress?.(this.runs, total);
+      this.#done++;
+      onProgress?.(this.#done, this.#total);
       return outcome;
     });
-    for (const outcome of outcomes) if ("failure" in outcome) this.failures.push(outcome);
-    return points.map((point, i) => {
-      const runs = outcomes.slice(i * seeds, (i + 1) * seeds).filter((outcome) => "trial" in outcome);
-      if (runs.length < seeds) return null;
-      const variant = variantOf(point, runs, objective);
-      this.variants.push(variant);
-      return variant.score;
-    });
+    for (const [at, point] of points.entries()) this.#outcomes.set(point, outcomes.slice(at * seeds, (at + 1) * seeds));
+    for (const { lateStart, parameters } of outcomes.filter((outcome) => "trial" in outcome))
+      if (lateStart !== undefined && lateStart.fromMs > (this.start?.fromMs ?? -Infinity))
+        this.start = { ...lateStart, parameters };
   }
 
   /** Runs variants again for their trades, which also shows whether their results repeat. */
   recordsOf(variants: readonly Variant[]): Promise<TrackRecord[]> {
-    return this.#inParallel(variants, async ({ runs: [{ parameters, seed, trial }] }, lane) => {
-      const answer = await lane.run({ parameters, seed, needsRecord: true });
+    return this.#inParallel(variants, async ({ runs: [{ parameters, seed, fromMs, trial }] }, lane) => {
+      const answer = await lane.run({ parameters, seed, fromMs, needsRecord: true });
       if ("failure" in answer) throw new UserError(`${parametersText(parameters)}: ${answer.failure}`);
       if (answer.trial.id !== trial.id) {
         throw new UserError(
@@ -190,20 +234,21 @@ class SweepRunner {
     await Promise.all(this.#lanes.map(async (lane) => lane.close?.()));
   }
 
-  async #run(task: RunTask, lane: Lane): Promise<SweepRun | FailedRun> {
+  async #run(task: RunTask, lane: Lane): Promise<Outcome> {
     const { cache, walkForward, objective } = this.#plan;
     const known = cache ? this.#cache?.read(task) : undefined;
     const answer = known ?? (await lane.run(task));
-    if ("failure" in answer) return { ...task, ...answer };
+    if ("failure" in answer) return { parameters: task.parameters, seed: task.seed, ...answer };
     if (known === undefined) this.#cache?.write(task, answer);
-    else this.cached++;
-    const { performance, trial, equity, lacksHistory = false } = answer;
+    const { performance, trial, equity, cashGrowth, lateStart, lacksHistory = false } = answer;
     return {
       ...task,
       performance,
       trial,
       lacksHistory,
-      trainingScores: walkForward === undefined ? [] : trainingScores(equity, objective, walkForward),
+      lateStart,
+      isCached: known !== undefined,
+      trainingScores: walkForward === undefined ? [] : trainingScores(equity, objective, walkForward, cashGrowth),
     };
   }
 
@@ -220,6 +265,15 @@ class SweepRunner {
     );
     return results;
   }
+}
+
+/** The points with the largest value of each parameter. Running them first usually finds the longest warm-up, and saves repeats. */
+function likelySlowest(points: readonly Point[], { axes }: Space): Point[] {
+  if (points.length === 0) return [];
+  const largest = axes.map(({ values }, axis) =>
+    points.reduce((best, point) => (values[point[axis]] >= values[best[axis]] ? point : best)),
+  );
+  return [...new Set(largest)];
 }
 
 function variantOf(point: Point, runs: readonly SweepRun[], objective: Objective): Variant {

@@ -15,6 +15,7 @@ import type { BacktestOptions } from "../backtest/stage.ts";
 import type { Funding } from "../data/bar-types.ts";
 import type { SpooledBars } from "../data/spooled-bars.ts";
 import type { Value } from "./space.ts";
+import { followsRules, Rules } from "../../core/rules.ts";
 
 /** What all runs of a sweep share. */
 export interface SweepInputs {
@@ -34,7 +35,16 @@ export interface SweepInputs {
 export interface RunTask {
   readonly parameters: Readonly<Record<string, Value>>;
   readonly seed: number;
+  /** Where all variants start, if that is later than the data. */
+  readonly fromMs?: number | undefined;
   readonly needsRecord?: boolean;
+}
+
+/** The first bar after a warm-up. */
+export interface LateStart {
+  readonly fromMs: number;
+  /** As `--from` takes it. */
+  readonly from: string;
 }
 
 export interface RunSummary {
@@ -42,6 +52,8 @@ export interface RunSummary {
   readonly trial: Trial;
   /** At the start and at the end of each day. */
   readonly equity: Float64Array;
+  readonly cashGrowth?: Float64Array | undefined;
+  readonly lateStart?: LateStart | undefined;
   /** Whether it was still warming up when the period began. */
   readonly lacksHistory?: boolean;
   readonly record?: TrackRecord;
@@ -60,18 +72,29 @@ export function sweepInputsOf(
 }
 
 export async function runVariant(
-  { parameters, seed, needsRecord = false }: RunTask,
+  { parameters, seed, fromMs, needsRecord = false }: RunTask,
   shared: Omit<BacktestOptions, "agent">,
   load: () => Promise<{ readonly create: AgentFactory<never>; readonly services: Services }>,
 ): Promise<RunAnswer> {
   try {
     const { create: agent, services } = await load();
-    const variant = { ...shared, agent, seed, parameters: { ...shared.parameters, ...parameters } };
+    const variant = {
+      ...shared,
+      agent,
+      seed,
+      fromMs,
+      zeroMs: fromMs,
+      parameters: { ...shared.parameters, ...parameters },
+    };
     const { record } = await runWithServices(variant, services);
     const summary = {
       performance: performanceOf(record),
       trial: trialOf(record),
-      lacksHistory: record.findings?.some(({ check }) => check === "history") === true,
+      lateStart: record.warmUp && { fromMs: record.startMs, from: record.warmUp.from },
+      cashGrowth: record.daily.cashGrowth && Float64Array.from(record.daily.cashGrowth),
+      lacksHistory: followsRules(shared.rules, Rules.tradingDays)
+        ? record.warmUp !== undefined
+        : record.findings?.some(({ check }) => check === "history") === true,
       equity: Float64Array.from(record.daily.equity),
     };
     return needsRecord ? { ...summary, record } : summary;

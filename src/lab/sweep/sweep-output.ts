@@ -9,6 +9,7 @@ import type { Variant } from "./run-sweep.ts";
 import { sweepPage } from "./sweep-page.ts";
 import { sweepCsv } from "./sweep-tables.ts";
 import type { Objective, WalkForward } from "./walk-forward.ts";
+import type { ResultFigures } from "../../runs/performance/results.ts";
 
 type Row = Pick<Variant, "parameters" | "score" | "spread" | "performance">;
 
@@ -18,6 +19,11 @@ export interface SweepSummary extends Pick<
   "runs" | "cached" | "trials" | "deflatedSharpe" | "overfitting" | "failures"
 > {
   readonly best: Row;
+  /** Where all variants start, if a warm-up has moved that. A backtest with this `from` repeats any of them. */
+  readonly from?: string;
+  readonly benchmarkPerformance: ResultFigures["benchmarkPerformance"];
+  /** Of the best variant. */
+  readonly tradeGroups: ResultFigures["tradeGroups"];
   readonly objective: Objective;
   readonly walkForward: (Omit<WalkForward, "record"> & { readonly record?: undefined }) | null;
   readonly findings: readonly Finding[];
@@ -48,6 +54,9 @@ export function sweepSummary(sweep: JudgedSweep): SweepSummary {
   }));
   return {
     best: variants[0],
+    ...(sweep.start && { from: sweep.start.from }),
+    benchmarkPerformance: sweep.results.benchmarkPerformance,
+    tradeGroups: sweep.results.tradeGroups,
     objective: plan.objective,
     runs,
     cached,

@@ -24,6 +24,7 @@ export function sweepSubtitle({ plan, runs, cached, best }: Sweep): string {
 export function sweepHeadline(sweep: JudgedSweep): string[][] {
   const { plan, variants, walkForward, results } = sweep;
   const { title, text } = FIGURES[plan.objective];
+  const held = results.benchmarkPerformance;
   const gain = FIGURES.totalReturn.text;
   const profitable = variants.filter(({ performance }) => (performance.totalReturn ?? 0) > 0).length;
   return [
@@ -41,7 +42,7 @@ export function sweepHeadline(sweep: JudgedSweep): string[][] {
     [
       "Buy and hold",
       gain(results.benchmarkReturn),
-      `the best variant made ${gain(variants[0].performance.totalReturn)}`,
+      `Sharpe ${numberText(held.sharpe)}, drawdown ${percentText(held.maxDrawdown)}`,
     ],
     [
       "Deflated Sharpe",

@@ -10,11 +10,12 @@ import { TrackRecorder } from "../../runs/performance/track-recorder.ts";
 import type { Value } from "./space.ts";
 import type { Bars } from "../data/bar-types.ts";
 import { BarCursor } from "../backtest/bar-cursor.ts";
+import { excessReturnsOf } from "../../runs/performance/statistics/risk-free.ts";
 
-/** What a sweep can maximise, computed from daily returns. Only the order of the scores matters. */
+/** What a sweep can maximise, computed from daily returns and their excess over cash. Only the order of the scores matters. */
 const OBJECTIVES = {
-  sharpe: (returns) => sharpe(returns, 1),
-  sortino: (returns) => sortino(returns, 1),
+  sharpe: (_, excess) => sharpe(excess, 1),
+  sortino: (_, excess) => sortino(excess, 1),
   calmar: (returns) => {
     let [ofPeak, maxDrawdown] = [1, 0];
     for (const each of returns) {
@@ -24,7 +25,9 @@ const OBJECTIVES = {
     return calmar({ cagr: cagr({ totalReturn: compound(returns), days: returns.length }), maxDrawdown });
   },
   totalReturn: compound,
-} satisfies Partial<Record<keyof Performance, (returns: readonly number[]) => number | null>>;
+} satisfies Partial<
+  Record<keyof Performance, (returns: readonly number[], excess: readonly number[]) => number | null>
+>;
 export type Objective = keyof typeof OBJECTIVES;
 
 /** In trading days. */
@@ -57,10 +60,18 @@ export interface WalkForward extends Windows, Pick<Performance, "sharpe" | "tota
 }
 
 /** A run's score in each training window that it outlived. A run that is ruined later still competes until then. */
-export function trainingScores(equity: Float64Array, objective: Objective, { trainDays, testDays }: Windows): number[] {
+export function trainingScores(
+  equity: Float64Array,
+  objective: Objective,
+  { trainDays, testDays }: Windows,
+  cashGrowth?: Float64Array,
+): number[] {
   const scores: number[] = [];
   for (let end = trainDays; end < equity.length - 1; end += testDays) {
-    scores.push(OBJECTIVES[objective](returnsOf([...equity.subarray(end - trainDays, end + 1)])) ?? 0);
+    const closes = [...equity.subarray(end - trainDays, end + 1)];
+    const returns = returnsOf(closes);
+    const excess = cashGrowth === undefined ? returns : excessReturnsOf(closes, cashGrowth.subarray(end - trainDays));
+    scores.push(OBJECTIVES[objective](returns, excess) ?? 0);
   }
   return scores;
 }
@@ -79,6 +90,7 @@ export function joinFolds(
     currency,
     startingCash,
     calendar,
+    cashRate: first.cashRate,
     startMs: first.daily.timeMs[trainDays],
     startPrice: first.daily.price[trainDays],
   });
@@ -88,7 +100,7 @@ export function joinFolds(
   let [balance, exposure] = [startingCash, new Map<string, number>()];
   for (const [index, { parameters, record }] of choices.entries()) {
     if (balance <= 0) break;
-    const { timeMs, equity, price } = record.daily;
+    const { timeMs, equity, price, cashGrowth } = record.daily;
     const start = trainDays + index * testDays;
     const end = Math.min(start + testDays, equity.length - 1);
     const scale = (balance * (1 - costRate * distance(exposureOf(record, start, pricesAt), exposure))) / equity[start];
@@ -103,8 +115,11 @@ export function joinFolds(
       fromMs: timeMs[start],
       toMs: timeMs[end],
       parameters,
-      inSampleSharpe: sharpe(returnsOf(equity.slice(start - trainDays, start + 1)), periods),
-      sharpe: sharpe(returnsOf(traded), periods),
+      inSampleSharpe: sharpe(
+        excessReturnsOf(equity.slice(start - trainDays, start + 1), cashGrowth?.slice(start - trainDays, start + 1)),
+        periods,
+      ),
+      sharpe: sharpe(excessReturnsOf(traded, cashGrowth?.slice(start, end + 1)), periods),
       totalReturn: balance / traded[0] - 1,
     });
   }

@@ -7,6 +7,7 @@ export interface PeriodResult {
   readonly name: string;
   /** The previous period's closing equity, then each day's. */
   readonly equity: readonly number[];
+  readonly cashGrowth: readonly number[] | undefined;
   readonly totalReturn: number | null;
   readonly benchmarkReturn: number | null;
 }
@@ -19,7 +20,8 @@ export function resultsByPeriod({ daily, calendar: options }: TrackRecord, perio
   return Array.from(groups, ([name, { 0: first, length }]) => {
     const equity = daily.equity.slice(first - 1, first + length);
     const benchmarkReturn = changeOf(daily.price.slice(first - 1, first + length));
-    return { name, equity, totalReturn: changeOf(equity), benchmarkReturn };
+    const cashGrowth = daily.cashGrowth?.slice(first - 1, first + length);
+    return { name, equity, cashGrowth, totalReturn: changeOf(equity), benchmarkReturn };
   });
 }
 

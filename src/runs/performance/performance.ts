@@ -10,6 +10,7 @@ import { sortino } from "./statistics/sortino.ts";
 import { volatility } from "./statistics/volatility.ts";
 import { winRate } from "./statistics/win-rate.ts";
 import type { TrackRecord } from "./track-record.ts";
+import { excessReturnsOf } from "./statistics/risk-free.ts";
 
 /** The headline statistics. Rates are fractions, ratios are annualised, and null means undefined. */
 export interface Performance {
@@ -35,6 +36,7 @@ export interface Performance {
 /** Computes the headline statistics, in time linear in days and trades. */
 export function performanceOf(record: TrackRecord): Performance {
   const returns = dailyReturns(record);
+  const excess = excessReturns(record);
   const periods = periodsPerYear(record);
   const profits = record.trades.map(({ profit }) => profit);
   const totalReturn = ratio(netProfit(record), record.startingCash);
@@ -44,8 +46,8 @@ export function performanceOf(record: TrackRecord): Performance {
     totalReturn,
     cagr: growth,
     volatility: volatility(returns, periods),
-    sharpe: sharpe(returns, periods),
-    sortino: sortino(returns, periods),
+    sharpe: sharpe(excess, periods),
+    sortino: sortino(excess, periods),
     calmar: calmar({ cagr: growth, maxDrawdown }),
     maxDrawdown,
     maxDrawdownDays: record.longestDrawdownMs / MS_PER_DAY,
@@ -59,7 +61,16 @@ export function performanceOf(record: TrackRecord): Performance {
 
 /** Empty if the equity ever reached zero, or if the run lasted less than a day. */
 export function dailyReturns(record: TrackRecord): number[] {
-  return isRuined(record) || daysOf(record) < 1 ? [] : returnsOf(record.daily.equity);
+  return hasReturns(record) ? returnsOf(record.daily.equity) : [];
+}
+
+/** The daily returns less the risk-free rate. */
+export function excessReturns(record: TrackRecord): number[] {
+  return hasReturns(record) ? excessReturnsOf(record.daily.equity, record.daily.cashGrowth) : [];
+}
+
+function hasReturns(record: TrackRecord): boolean {
+  return !isRuined(record) && daysOf(record) >= 1;
 }
 
 export function isRuined({ drawdowns }: TrackRecord): boolean {

@@ -1,4 +1,4 @@
-import { changeOf } from "./breakdown.ts";
+import { benchmarkPerformanceOf } from "./benchmark-performance.ts";
 import { numberText, percentText } from "./figure-text.ts";
 import type { Evidence, Outcome } from "./findings/evidence.ts";
 import {
@@ -17,10 +17,12 @@ import {
   checkFees,
   checkProfit,
 } from "./findings/profit.ts";
-import { dailyReturns, performanceOf, periodsPerYear } from "./performance.ts";
+import { dailyReturns, performanceOf, periodsPerYear, excessReturns } from "./performance.ts";
 import { portfolioOf, type PortfolioResults } from "./portfolio-results.ts";
 import { estimateSharpe, sharpeError } from "./statistics/probabilistic-sharpe.ts";
 import type { Finding, TrackRecord } from "./track-record.ts";
+import { tradeGroupsOf, type TradeGroups } from "./trade-groups.ts";
+import { staysInvested } from "./statistics/exposure.ts";
 
 /** A track record with its statistics and their criticism. */
 export interface Results extends Evidence {
@@ -30,7 +32,11 @@ export interface Results extends Evidence {
   readonly findings: readonly Finding[];
   readonly checklist: readonly ChecklistItem[];
   readonly portfolio: PortfolioResults;
+  readonly tradeGroups: TradeGroups;
 }
+
+/** What the JSON of every kind of run says about its results. */
+export type ResultFigures = Pick<Results, "performance" | "benchmarkPerformance" | "tradeGroups">;
 
 export interface ChecklistItem {
   readonly target: string;
@@ -62,8 +68,17 @@ export const SEVERITIES: readonly Finding["severity"][] = ["critical", "warning"
 export function resultsOf(record: TrackRecord): Results {
   const performance = performanceOf(record);
   const returns = dailyReturns(record);
-  const estimate = estimateSharpe(returns);
-  const evidence = { record, performance, returns, estimate, benchmarkReturn: changeOf(record.curve.price) };
+  const estimate = estimateSharpe(excessReturns(record));
+  const benchmarkPerformance = benchmarkPerformanceOf(record);
+  const evidence = {
+    record,
+    performance,
+    returns,
+    isInvested: staysInvested(record),
+    estimate,
+    benchmarkPerformance,
+    benchmarkReturn: benchmarkPerformance.totalReturn,
+  };
   const margin = estimate === null ? NaN : 1.96 * sharpeError(estimate) * Math.sqrt(periodsPerYear(record));
   const { sharpe } = performance;
   return {
@@ -72,7 +87,12 @@ export function resultsOf(record: TrackRecord): Results {
     findings: findingsOf(evidence),
     checklist: checklistOf(evidence),
     portfolio: portfolioOf(record),
+    tradeGroups: tradeGroupsOf(record),
   };
+}
+
+export function resultFigures({ performance, benchmarkPerformance, tradeGroups }: ResultFigures): ResultFigures {
+  return { performance, benchmarkPerformance, tradeGroups };
 }
 
 function findingsOf(evidence: Evidence): Finding[] {

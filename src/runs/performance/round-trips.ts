@@ -1,9 +1,11 @@
 import type { RoundTrip, TrackCharge, TrackFill } from "./track-record.ts";
+import { valueOf } from "./statistics/turnover.ts";
 
 /** Sums of decimal quantities leave dust in floating point. A real remainder is a far larger share of the entries. */
 const DUST = 1e-12;
 
-interface Position {
+/** A trade that is still open. */
+export interface Position {
   readonly first: TrackFill;
   heldQty: number;
   enteredQty: number;
@@ -17,6 +19,11 @@ interface Position {
   heldNotional: number;
   heldMoney: number;
   gain: number;
+  /** The value of all entries, in the account's currency. */
+  enteredMoney: number;
+  /** The extremes of `gainAt` so far. */
+  bestGain: number;
+  worstGain: number;
 }
 
 /** The price of an open position, with its `pointValue` if it has one. */
@@ -32,6 +39,23 @@ export class RoundTrips {
     this.#onClosed = onClosed;
   }
 
+  get isUnused(): boolean {
+    return this.#positions.size === 0;
+  }
+
+  of({ agent, instrument }: Pick<TrackFill, "agent" | "instrument">): Position | undefined {
+    return this.#positions.get(agent)?.get(instrument);
+  }
+
+  /** Counts the present prices toward the run-up and drawdown of all open trades. A price of 0 is unknown. */
+  mark(priceOf: (entry: TrackFill) => number | undefined): void {
+    for (const positions of this.#positions.values())
+      for (const position of positions.values()) {
+        const price = priceOf(position.first) ?? 0;
+        if (price > 0) noteGain(position, gainAt(position, price, position.first.pointValue));
+      }
+  }
+
   add(fill: TrackFill): void {
     const { agent, instrument, price, qty, fee, venue } = fill;
     const market = venue === undefined ? instrument : `${instrument} ${venue}`;
@@ -40,6 +64,7 @@ export class RoundTrips {
     const position = positions.get(market) ?? emptyPosition(fill);
     positions.set(market, position);
     position.lastPrice = price;
+    noteGain(position, gainAt(position, price, fill.pointValue));
     if (position.first.side === fill.side) {
       position.heldQty += qty;
       position.enteredQty += qty;
@@ -47,6 +72,7 @@ export class RoundTrips {
       position.fees += fee;
       position.heldNotional += qty * price;
       position.heldMoney += qty * price * (fill.pointValue ?? 1);
+      position.enteredMoney += valueOf(fill);
       return;
     }
     const dust = DUST * position.enteredQty;
@@ -72,15 +98,15 @@ export class RoundTrips {
     return true;
   }
 
-  split({ agent, instrument }: Pick<TrackFill, "agent" | "instrument">, ratio: number): void {
-    const position = this.#positions.get(agent)?.get(instrument);
+  split(owner: Pick<TrackFill, "agent" | "instrument">, ratio: number): void {
+    const position = this.of(owner);
     if (position === undefined) return;
     position.heldQty *= ratio;
     position.enteredQty *= ratio;
   }
 
-  dividend({ agent, instrument }: Pick<TrackFill, "agent" | "instrument">, amount: number): void {
-    const position = this.#positions.get(agent)?.get(instrument);
+  dividend(owner: Pick<TrackFill, "agent" | "instrument">, amount: number): void {
+    const position = this.of(owner);
     if (position !== undefined) position.dividends += amount;
   }
 
@@ -91,11 +117,33 @@ export class RoundTrips {
         const mark =
           typeof given === "number" ? { ...position.first, price: given > 0 ? given : position.lastPrice } : given;
         const closed = { ...position };
+        noteGain(closed, gainAt(closed, mark.price, mark.pointValue));
         realise(closed, closed.heldQty, mark);
         return tripOf(closed, { exitMs, heldValue: closed.heldQty * mark.price });
       }),
     );
   }
+}
+
+/** What a trade would have made if its rest were closed at a price: with dividends, and before fees and funding. */
+export function gainAt(position: Position, price: number, pointValue = 1): number {
+  const gain = position.gain + position.heldQty * price * pointValue - costOf(position, pointValue);
+  return (position.first.side === "buy" ? gain : -gain) + position.dividends;
+}
+
+export function noteGain(position: Position, gain: number): void {
+  if (gain > position.bestGain) position.bestGain = gain;
+  else if (gain < position.worstGain) position.worstGain = gain;
+}
+
+function costOf(position: Position, pointValue: number): number {
+  return position.first.isMargined === true ? position.heldNotional * pointValue : position.heldMoney;
+}
+
+function shareOfEntries({ enteredMoney }: Position, money: number): number | undefined {
+  if (enteredMoney === 0) return undefined;
+  const share = money / enteredMoney;
+  return Math.abs(share) < DUST ? 0 : share;
 }
 
 function realise(
@@ -104,8 +152,7 @@ function realise(
   { price, pointValue = 1 }: Pick<TrackFill, "price" | "pointValue">,
 ): void {
   const share = qty / position.heldQty;
-  const cost = position.first.isMargined === true ? position.heldNotional * pointValue : position.heldMoney;
-  position.gain += qty * price * pointValue - share * cost;
+  position.gain += qty * price * pointValue - share * costOf(position, pointValue);
   position.heldNotional *= 1 - share;
   position.heldMoney *= 1 - share;
 }
@@ -129,6 +176,9 @@ function emptyPosition(first: TrackFill): Position {
     heldNotional: 0,
     heldMoney: 0,
     gain: 0,
+    enteredMoney: 0,
+    bestGain: 0,
+    worstGain: 0,
   };
 }
 
@@ -157,6 +207,9 @@ function tripOf(
     funding,
     // Rounding must not turn a break-even trade into a win.
     profit: Math.abs(profit) < DUST * Math.abs(entryNotional) * (pointValue ?? 1) ? 0 : profit,
+    return: shareOfEntries(position, profit),
+    runUp: shareOfEntries(position, position.bestGain),
+    drawdown: shareOfEntries(position, position.worstGain),
     dividends: dividends || undefined,
     pointValue,
     tag: first.tag,

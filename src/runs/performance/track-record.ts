@@ -15,6 +15,8 @@ export interface TrackRecord extends TrackSetup, TrackDetails {
   /** The five deepest, measured over every mark. */
   readonly drawdowns: readonly Drawdown[];
   readonly longestDrawdownMs: number;
+  /** The benchmark's deepest drawdown, over the same marks. */
+  readonly benchmarkDrawdown?: number | undefined;
   readonly fills: readonly TrackFill[];
   /** Closed trades, in order of exit. */
   readonly trades: readonly RoundTrip[];
@@ -31,6 +33,8 @@ export interface TrackSetup {
   readonly startMs: number;
   /** UTC and 365 days a year by default. */
   readonly calendar?: CalendarOptions | undefined;
+  /** What cash earns in a year, and so the risk-free rate. 0 by default. */
+  readonly cashRate?: number | undefined;
 }
 
 /** What the report says about the run. Amend a record by spreading: `{ ...record, findings }`. */
@@ -53,6 +57,12 @@ export interface TrackDetails {
   readonly tables?: readonly ReportTable[] | undefined;
   /** What agents gave to `plot`. */
   readonly plots?: readonly PlotPoint[] | undefined;
+  /** Interest on cash, which the equity includes. */
+  readonly interest?: number | undefined;
+  /** Set if the record starts after a warm-up: when that began, and the `--from` that skips it. */
+  readonly warmUp?: { readonly sinceMs: number; readonly from: string } | undefined;
+  /** By instrument, where markets may have other trading days than the account. */
+  readonly marketCalendars?: ReadonlyMap<string, CalendarOptions> | undefined;
   /** Of a portfolio. */
   readonly weights?: WeightSeries | undefined;
   /** Labels that every view of the results must show, such as "scripted stand-in". */
@@ -100,6 +110,8 @@ export interface EquitySeries {
   readonly price: number[];
   /** The first instrument's price, where the benchmark is a basket. */
   readonly leadPrice?: number[];
+  /** What 1 in cash has grown to, where there is a `cashRate`. */
+  readonly cashGrowth?: number[];
   /** The deepest drawdown since the previous point, as a negative fraction. */
   readonly drawdown: number[];
 }
@@ -169,6 +181,12 @@ export interface RoundTrip {
   readonly pointValue?: number | undefined;
   /** With dividends, and net of fees and funding. */
   readonly profit: number;
+  /** The profit as a fraction of the value of all entries. It and the next two are undefined if that value is 0. */
+  readonly return?: number | undefined;
+  /** Its largest gain while it was held, before fees and funding, as a fraction of the same value. Zero or positive. */
+  readonly runUp?: number | undefined;
+  /** Its largest loss, measured in the same way. Zero or negative. */
+  readonly drawdown?: number | undefined;
   /** The tag of its first entry. */
   readonly tag?: string | undefined;
   readonly venue?: string | undefined;

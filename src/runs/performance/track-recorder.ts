@@ -13,6 +13,7 @@ import type {
   TrackRecord,
   TrackSetup,
 } from "./track-record.ts";
+import { growthAt } from "./statistics/risk-free.ts";
 
 /** A full curve drops every other point. The number is odd so that the first and last points stay. */
 export const CURVE_POINTS_MAX = 4_097;
@@ -28,9 +29,9 @@ interface RecorderOptions extends TrackSetup {
 
 /** Builds a track record from calls in order of time. Memory grows with days and fills, not with marks or charges. */
 export class TrackRecorder {
-  readonly #setup: TrackSetup;
+  #setup: TrackSetup;
   readonly #calendar: Calendar;
-  readonly #drawdowns: DrawdownTracker;
+  #drawdowns: DrawdownTracker;
   readonly #trips = new RoundTrips((trip) => this.#trades.add(trip));
   readonly #trades: SpillingList<RoundTrip>;
   readonly #fills: SpillingList<TrackFill>;
@@ -42,6 +43,9 @@ export class TrackRecorder {
   #equity = NaN;
   #price = NaN;
   #leadPrice = NaN;
+  #pricePeak = 0;
+  /** The lowest that the price has been, as a share of its peak until then. */
+  #priceOfPeak = 1;
   #dayEndMs = NaN;
   #dayDrawdown = 0;
   #pointDrawdown = 0;
@@ -54,20 +58,41 @@ export class TrackRecorder {
     this.#setup = setup;
     this.#calendar = new Calendar(setup.calendar);
     this.#drawdowns = new DrawdownTracker(setup.startMs, setup.startingCash);
-    this.#timeMs = setup.startMs;
-    this.#equity = setup.startingCash;
-    this.#price = startPrice;
-    this.#leadPrice = leadPrice ?? NaN;
     this.#daily = {
       timeMs: [],
       equity: [],
       price: [],
       drawdown: [],
       ...(leadPrice !== undefined && { leadPrice: [] }),
+      ...(setup.cashRate !== undefined && { cashGrowth: [] }),
     };
     this.#curve = structuredClone(this.#daily);
-    this.#dayEndMs = this.#calendar.dayOf(setup.startMs).endMs;
-    for (const series of [this.#daily, this.#curve]) this.#append(series, setup.startMs, 0);
+    this.startAt(setup.startMs, startPrice, leadPrice);
+  }
+
+  /** The time of the last mark. */
+  get markedMs(): number {
+    return this.#timeMs;
+  }
+
+  /** Forgets all marks and starts anew, as after a warm-up. */
+  startAt(startMs: number, price: number, leadPrice = NaN): void {
+    assert(this.#trips.isUnused, "a record starts before its first fill");
+    this.#setup = { ...this.#setup, startMs };
+    this.#equity = this.#setup.startingCash;
+    this.#drawdowns = new DrawdownTracker(startMs, this.#equity);
+    this.#timeMs = startMs;
+    this.#price = price;
+    this.#leadPrice = leadPrice;
+    this.#pricePeak = price > 0 ? price : 0;
+    this.#priceOfPeak = 1;
+    this.#marksPerPoint = 1;
+    this.#marksSincePoint = 0;
+    this.#dayEndMs = this.#calendar.dayOf(startMs).endMs;
+    for (const series of [this.#daily, this.#curve]) {
+      for (const column of columnsOf(series)) column.length = 0;
+      this.#append(series, startMs, 0);
+    }
   }
 
   /** Records the equity after all costs, and the benchmark's price. A mark at midnight closes the day that ends then. */
@@ -80,6 +105,8 @@ export class TrackRecorder {
     this.#equity = equity;
     this.#price = price;
     this.#leadPrice = leadPrice;
+    if (price > this.#pricePeak) this.#pricePeak = price;
+    else if (price < this.#pricePeak * this.#priceOfPeak) this.#priceOfPeak = price / this.#pricePeak;
     const drawdown = this.#drawdowns.add(timeMs, equity);
     if (drawdown < this.#dayDrawdown) this.#dayDrawdown = drawdown;
     if (drawdown < this.#pointDrawdown) this.#pointDrawdown = drawdown;
@@ -121,7 +148,7 @@ export class TrackRecorder {
   }
 
   /** For what happens to open trades without a fill. */
-  get openTrades(): Pick<RoundTrips, "split" | "dividend"> {
+  get openTrades(): Pick<RoundTrips, "split" | "dividend" | "of" | "mark"> {
     return this.#trips;
   }
 
@@ -148,6 +175,7 @@ export class TrackRecorder {
       ...this.#setup,
       ...details,
       ...this.#drawdowns.finish(endMs),
+      benchmarkDrawdown: this.#priceOfPeak - 1,
       endMs,
       daily: this.#daily,
       curve: this.#curve,
@@ -187,14 +215,20 @@ export class TrackRecorder {
     series.equity.push(this.#equity);
     series.price.push(this.#price);
     series.leadPrice?.push(this.#leadPrice);
+    series.cashGrowth?.push(growthAt(this.#setup.cashRate ?? 0, this.#timeMs - this.#setup.startMs));
     series.drawdown.push(drawdown);
   }
 }
 
-function halve({ timeMs, equity, price, drawdown, leadPrice }: EquitySeries): void {
+function columnsOf(series: EquitySeries): number[][] {
+  return Object.values(series) as number[][];
+}
+
+function halve(series: EquitySeries): void {
+  const { drawdown } = series;
   for (let point = 2; point < drawdown.length; point += 2)
     drawdown[point] = Math.min(drawdown[point], drawdown[point - 1]);
-  for (const column of [timeMs, equity, price, drawdown, ...(leadPrice ? [leadPrice] : [])]) {
+  for (const column of columnsOf(series)) {
     for (let point = 2; point < column.length; point += 2) column[point / 2] = column[point];
     column.length = (column.length + 1) / 2;
   }

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { z } from "zod";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { mirrorPath, storeUrlOf, writerSuffix } from "../../store/s3/store-paths.ts";
-import { dailyReturns, periodsPerYear } from "./performance.ts";
+import { excessReturns, periodsPerYear } from "./performance.ts";
 import { blockSums, overfittingProbability } from "./statistics/overfitting.ts";
 import { sharpe } from "./statistics/sharpe.ts";
 import type { TrackRecord, Trials } from "./track-record.ts";
@@ -28,7 +28,7 @@ const trialSchema = z.object({
 export type Trial = z.infer<typeof trialSchema>;
 
 export function trialOf(record: TrackRecord): Trial {
-  const returns = dailyReturns(record);
+  const returns = excessReturns(record);
   return {
     id: hash("sha256", Float64Array.from(record.daily.equity)).slice(0, 16),
     period: `${record.startMs}/${record.endMs}`,

@@ -33,6 +33,8 @@ import type { PeersSummary } from "./peers-summary.ts";
 import { summarizePeers } from "./peers-summary.ts";
 import type { BehaviourSummary } from "../behaviour/behaviour.ts";
 import { type ChainSummary, summarizeChains } from "./chain-summary.ts";
+import type { BenchmarkPerformance } from "../performance/benchmark-performance.ts";
+import type { TradeGroups } from "../performance/trade-groups.ts";
 
 /** What a run came to, for people and programs. Amounts are decimal text. */
 export interface Summary {
@@ -67,6 +69,8 @@ export interface Summary {
   readonly desks: readonly DeskSummary[];
   /** How the user's agents and desks did together. Left out if there are none, and in a replay. */
   readonly performance?: Performance;
+  readonly benchmarkPerformance?: BenchmarkPerformance;
+  readonly tradeGroups?: TradeGroups;
   readonly recorded?: RecordedFlowCounts | undefined;
   /** Where the recording does not match the scenario, and what was assumed about a graph. */
   readonly inputNotes?: readonly string[] | undefined;

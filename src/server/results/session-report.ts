@@ -2,7 +2,7 @@ import { statSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { UserError } from "../../core/errors.ts";
 import { NS_PER_MILLISECOND, NS_PER_DAY } from "../../core/units.ts";
-import type { Performance } from "../../runs/performance/performance.ts";
+import type { ResultFigures } from "../../runs/performance/results.ts";
 import { sessionRecord } from "../../runs/performance/sources/session-record.ts";
 import { resultsText } from "../../runs/report/results/results-text.ts";
 import { writeResults } from "../../runs/report/results/write-results.ts";
@@ -12,14 +12,14 @@ import { originUnixMsOf } from "../connectors/exchange-journal.ts";
 import { readText } from "../desk/desk-folder.ts";
 import { putAside } from "../../store/put-aside.ts";
 import { thinEquity } from "./thin-equity.ts";
+import { resultFigures } from "../../runs/performance/results.ts";
 
 /** Some 80,000 fills. A service manager gives a desk only so long to end. */
 const LAST_REPORT_BYTES_MAX = 32 * 1024 * 1024;
 /** A curve that is longer than that is thinned as it is read, so it may be this many times as long. */
 const CURVE_FACTOR = 16;
 
-export interface SessionReport {
-  readonly performance: Performance;
+export interface SessionReport extends ResultFigures {
   readonly text: string;
 }
 
@@ -50,9 +50,9 @@ export async function writeSessionReport(folder: string, summary: SessionSummary
   const record = await sessionRecord(folder, { summary, mode, originMs, instrument, curve });
   if (record === undefined) return undefined;
   const results = writeResults(folder, record);
-  const { performance } = results;
-  writeFileSync(join(folder, "performance.json"), `${JSON.stringify({ performance }, undefined, 2)}\n`);
-  return { performance, text: `${resultsText(results)}\nreport        ${relative(".", join(folder, "report.html"))}` };
+  const figures = resultFigures(results);
+  writeFileSync(join(folder, "performance.json"), `${JSON.stringify(figures, undefined, 2)}\n`);
+  return { ...figures, text: `${resultsText(results)}\nreport        ${relative(".", join(folder, "report.html"))}` };
 }
 
 /** The report of a desk that has ended in order, which neither holds it up nor makes it fail. */
@@ -74,6 +74,6 @@ export async function writeLastReport(
 /** Puts the results of another journal aside, since its clock and epochs do not go on. @returns where to, if there were any */
 export function retireResults(folder: string, market: string): string | undefined {
   if ((readSummary(folder)?.market ?? market) === market) return undefined;
-  const reports = ["report.html", "performance.json", "{trades,fills,equity}.csv"];
+  const reports = ["report.html", "{performance,trades}.json", "{trades,fills,equity}.csv"];
   return putAside(folder, [...Object.values(RESULT_FILES), ...reports, "{session,continued}-*.ndjson.gz"]);
 }

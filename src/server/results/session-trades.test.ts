@@ -48,6 +48,21 @@ describe.each(["spot", "contract"] as const)("in a %s market", (kind) => {
     expect(costs).toBeCloseTo(1.21);
   });
 
+  test("run-up and drawdown come from the quotes while the trade was open", async () => {
+    const { rig, report } = session({ kind });
+    rig.submit(BUY).run(3).move(303_000).run(3).move(294_000).run(3).move(300_000).run(3);
+    rig
+      .submit({ ...BUY, side: "sell" })
+      .run(3)
+      .move(310_000)
+      .run(3);
+    const { trades } = await report();
+    expect([Number(trades[0]["runUp"]), Number(trades[0]["drawdown"])]).toEqual([
+      expect.closeTo(0.01, 3),
+      expect.closeTo(-0.02, 3),
+    ]);
+  });
+
   test("what the owner has bought remains the owner's trade", async () => {
     const { rig, report } = session({ kind });
     rig.submit(BUY).run(1).byHand(Side.buy, 2_000).run(1).byHand(Side.sell, rig.account.lots).run(1);

@@ -42,6 +42,11 @@ export class Rates {
     this.#unknown = all.flatMap(({ bars, base }) => (bars.role === "rates" && base === bars.symbol ? base : []));
   }
 
+  /** The same rates for a reader that begins at an earlier time. */
+  rewound(): Rates {
+    return new Rates(this.currency, this.#pairs, this.#fixed as Record<string, number>);
+  }
+
   /** Undefined for the account's own currency. @throws {UserError} that names the missing rate */
   of({ currency, bars, isCurrencyAssumed }: MarketTerms): Rate | undefined {
     if (currency === this.currency) return undefined;

@@ -8,11 +8,20 @@ export const BENCHMARK_START = 100;
 /** The same money in each of its instruments from their first opening on, held without costs, with dividends reinvested. */
 export class Benchmark {
   readonly name: string;
-  readonly #parts: readonly Part[];
-  readonly #foreign: readonly Part[];
+  readonly #members: readonly MarketTerms[];
+  #parts: readonly Part[] = [];
+  #foreign: readonly Part[] = [];
 
   constructor(name: string, members: readonly MarketTerms[], rates: Rates, startMs: number) {
     this.name = name;
+    this.#members = members;
+    this.startAt(startMs, rates);
+  }
+
+  /** Buys anew. An instrument whose data has ended by then gets no money. */
+  startAt(startMs: number, rates: Rates): void {
+    const listed = this.#members.filter(({ bars }) => bars.lastMs >= startMs);
+    const members = listed.length > 0 ? listed : this.#members;
     this.#parts = members.map((terms) => new Part(terms, isMargined(terms) ? undefined : rates.of(terms), startMs));
     this.#foreign = this.#parts.filter(({ rateAt }) => rateAt !== undefined);
   }

@@ -58,6 +58,17 @@ export class Portfolio {
     };
   }
 
+  /** The record has started anew, after a warm-up. */
+  onStart(): void {
+    const { interest, recorder } = this.#stage;
+    if (interest !== undefined) this.#account.payInterest(interest, recorder.markedMs, this.holdings);
+    this.#account.recount(this.holdings);
+    this.#weights = [];
+    this.#closesPerWeight = 1;
+    this.#closes = 1;
+    this.#weigh();
+  }
+
   *play(): Asking<void> {
     while (this.nextMs < Infinity) yield* this.step();
   }
@@ -155,7 +166,7 @@ export class Portfolio {
 
   #close(closeMs: number): void {
     const [account, { holdings }] = [this.#account, this];
-    const { settings, recorder, benchmark, startMs, onProgress } = this.#stage;
+    const { settings, recorder, benchmark, interest, startMs, onProgress } = this.#stage;
     const due = this.#opened.filter((each) => each.closeMs === closeMs);
     this.#opened = due.length === this.#opened.length ? [] : this.#opened.filter((each) => each.closeMs !== closeMs);
     for (const each of due) {
@@ -167,6 +178,8 @@ export class Portfolio {
     this.#convert(closeMs, "close");
     for (const each of due) {
       const { cursor, lane } = each;
+      if (each.isQuiet && !each.isFlat)
+        each.sleeve.books.extremes.leaveRow(cursor.chunk, cursor.row, each.sleeve.books.pointValue);
       if (each.isQuiet) each.loop.pass(cursor.chunk, cursor.row, closeMs);
       lane.closedMs = closeMs;
       lane.isInRow = false;
@@ -175,6 +188,7 @@ export class Portfolio {
       cursor.next();
       each.closeMs = Infinity;
     }
+    if (interest !== undefined) account.payInterest(interest, closeMs, holdings);
     account.recount(holdings);
     if (account.isBelowMargin) this.#callMargin();
     for (const each of this.#isWatched ? holdings : []) {

@@ -6,11 +6,14 @@ import { TRIM_MAX } from "../bar-desk.ts";
 import type { BarDesk } from "../bar-desk.ts";
 import type { BacktestSettings } from "../settings.ts";
 import type { Holding } from "./holding.ts";
+import type { CashInterest } from "../cash-interest.ts";
 
 /** The sums over all instruments, in the account's currency. Each keeps its own books, in its own unit. */
 export class SharedAccount {
   readonly #settings: BacktestSettings;
   readonly #hasLimits: boolean;
+  #interest = 0;
+  /** With the interest. */
   #profit = 0;
   #exposure = 0;
   #maintenance = 0;
@@ -59,9 +62,19 @@ export class SharedAccount {
     if (this.#hasLimits) holding.sleeve.desk.risk.share(markTicks);
   }
 
+  /** `recount` must follow. */
+  payInterest(interest: CashInterest, closeMs: number, holdings: readonly Holding[]): void {
+    let idleCash = this.#settings.cash;
+    for (const { profit, value, sleeve } of holdings)
+      idleCash += value > 0 && sleeve.books.isPaidInCash ? profit - value : profit;
+    interest.onClose(closeMs, idleCash);
+    this.#interest = interest.earned;
+  }
+
   /** Sums anew, so that rounding errors do not pile up. */
   recount(holdings: readonly Holding[]): void {
-    this.#profit = this.#exposure = this.#maintenance = this.#borrowing = 0;
+    this.#profit = this.#interest;
+    this.#exposure = this.#maintenance = this.#borrowing = 0;
     for (const holding of holdings) this.#add(holding, 1);
   }
 

@@ -1,16 +1,20 @@
 import type { Performance } from "../performance.ts";
 import type { SharpeEstimate } from "../statistics/probabilistic-sharpe.ts";
 import type { Finding, TrackRecord } from "../track-record.ts";
+import type { BenchmarkPerformance } from "../benchmark-performance.ts";
 
 /** The figures that checks and reports share. */
 export interface Evidence {
   readonly record: TrackRecord;
   readonly performance: Performance;
+  /** See `staysInvested`. */
+  readonly isInvested: boolean;
   /** Daily. */
   readonly returns: readonly number[];
   readonly estimate: SharpeEstimate | null;
   /** The return of buying and holding, without costs. */
   readonly benchmarkReturn: number | null;
+  readonly benchmarkPerformance: BenchmarkPerformance;
 }
 
 /** The result of a check, or undefined if the check does not apply to the run. */

@@ -24,8 +24,9 @@ export function checkLength({ record }: Evidence): Outcome {
   return ["warning", `${covers}, which leaves a Sharpe ratio uncertain by ±${margin}: test a year or more.`];
 }
 
-export function checkSampleSize({ record: { trades, fills, parameters = {} } }: Evidence): Outcome {
-  if (fills.length === 0) return undefined;
+export function checkSampleSize({ record, isInvested }: Evidence): Outcome {
+  const { trades, fills, parameters = {} } = record;
+  if (fills.length === 0 || isInvested) return undefined;
   const count = Object.keys(parameters).length;
   const wanted = Math.max(TRADES_MIN, TRADES_PER_PARAMETER * count);
   const found = plural(trades.length, "closed trade") + (count === 0 ? "" : ` for ${plural(count, "parameter")}`);
@@ -69,9 +70,9 @@ export function checkOverfitting({ record: { trials } }: Evidence): Outcome {
 }
 
 /** Daily positions describe only a strategy that holds one instrument for days. */
-export function checkTiming({ record, returns }: Evidence): Outcome {
+export function checkTiming({ record, returns, isInvested }: Evidence): Outcome {
   const { daily, fills, trades, instrument } = record;
-  if (returns.length < DAYS_MIN || trades.length < 2 || netProfit(record) <= 0) return undefined;
+  if (isInvested || returns.length < DAYS_MIN || trades.length < 2 || netProfit(record) <= 0) return undefined;
   if (fills.some((fill) => fill.instrument !== instrument)) return undefined;
   if (mean(trades.map(({ entryMs, exitMs }) => exitMs - entryMs)) < 2 * MS_PER_DAY) return undefined;
   // A price that reaches zero has no returns.

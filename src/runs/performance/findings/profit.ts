@@ -1,9 +1,14 @@
-import { moneyText, percentText, plural, signed } from "../figure-text.ts";
+import { moneyText, percentText, plural, signed, numberText } from "../figure-text.ts";
 import { isRuined, netProfit } from "../performance.ts";
 import { sum } from "../statistics/moments.ts";
 import { compound } from "../statistics/returns.ts";
 import { valueOf } from "../statistics/turnover.ts";
 import type { Evidence, Outcome } from "./evidence.ts";
+
+/** Hardly any venue charges more for a fill. */
+const FEE_PLAUSIBLE_MAX = 0.01;
+/** Sharpe ratios that are closer count as equal. */
+const SHARPE_GAP_MIN = 0.05;
 
 export function checkProfit({ record }: Evidence): Outcome {
   const profit = netProfit(record);
@@ -12,25 +17,35 @@ export function checkProfit({ record }: Evidence): Outcome {
     return ["critical", "No order was filled, because the model never answered."];
   if (record.fills.length === 0)
     return ["critical", "No order was filled: check the entry rule, the order size and any rejections."];
+  const ofCash = record.startingCash * ((record.daily.cashGrowth?.at(-1) ?? 1) - 1);
+  if (profit >= 0 && profit < ofCash)
+    return [
+      "critical",
+      `The strategy made ${moneyText(profit)} ${record.currency}, and cash alone would have earned ${moneyText(ofCash)}.`,
+    ];
   if (profit >= 0) return undefined;
-  const gross = profit + sum(Object.values(record.costs));
+  const gross = profit + sum(Object.values(record.costs)) - (record.interest ?? 0);
   const lost = `The strategy lost ${moneyText(-profit)} ${record.currency}`;
   if (gross <= 0) return ["critical", `${lost}, and made nothing before costs either.`];
   return ["critical", `${lost}, although it made ${moneyText(gross)} before costs: trade less often or more cheaply.`];
 }
 
-export function checkBestTrades({ record }: Evidence): Outcome {
+export function checkBestTrades({ record, isInvested }: Evidence): Outcome {
+  if (isInvested && record.trades.length < record.openTrades.length) return undefined;
   const profits = [...record.trades, ...record.openTrades].map(({ profit }) => profit);
   const total = sum(profits);
   if (profits.length <= 5 || total <= 0) return undefined;
   const share = sum(Array.from(Float64Array.from(profits).toSorted().subarray(-5))) / total;
   const found = `The best five trades made ${percentText(share)} of the profit`;
   if (share <= 0.5) return ["passed", `${found}.`];
-  return ["warning", `${found}${share > 1 ? ", so the rest lost money" : ""}: test more markets.`];
+  if (share > 1) return ["warning", `${found}, so the rest lost money: test more markets.`];
+  // The better half of any trades makes half the profit or more.
+  return profits.length <= 10 ? undefined : ["note", `${found}: test more markets.`];
 }
 
-export function checkBestDays({ returns, performance: { totalReturn } }: Evidence): Outcome {
-  if (returns.length < 100 || totalReturn === null || totalReturn <= 0) return undefined;
+export function checkBestDays({ returns, isInvested, performance: { totalReturn } }: Evidence): Outcome {
+  // A strategy that is always invested did not catch those days by luck.
+  if (isInvested || returns.length < 100 || totalReturn === null || totalReturn <= 0) return undefined;
   const rest = compound(returns.toSorted((a, b) => b - a).slice(10));
   const found = `Without the ten best days, the return is ${signed(percentText(rest))} instead of ${signed(percentText(totalReturn))}`;
   return rest > 0 ? ["passed", `${found}.`] : ["warning", `${found}: test a longer period.`];
@@ -55,7 +70,10 @@ export function checkFees({ record, performance: { totalReturn } }: Evidence): O
     return paid > 0
       ? ["note", `The return would be about ${returnAt(0)} without fees and ${returnAt(2)} with doubled fees.`]
       : undefined;
-  const gone = `the profit would vanish at a fee of about ${percentText((growth + paid) / traded)} a side`;
+  const breakEvenFee = (growth + paid) / traded;
+  if (paid <= 0 && breakEvenFee > FEE_PLAUSIBLE_MAX)
+    return ["passed", `No net fees were paid, and even ${percentText(FEE_PLAUSIBLE_MAX)} a side would leave a profit.`];
+  const gone = `the profit would vanish at a fee of about ${percentText(breakEvenFee)} a side`;
   if (paid <= 0) return ["warning", `No net fees were paid, and ${gone}: check your venue's fees.`];
   const found = `Doubled fees would leave about ${returnAt(2)}, and ${gone}`;
   return paid < growth / 2 ? ["passed", `${found}.`] : ["warning", `${found}: trade less often.`];
@@ -67,10 +85,17 @@ export function checkBorrowing({ record: { trades, openTrades, costs, mode } }: 
   return ["note", `${plural(shorts, "short trade")} paid neither borrowing costs nor funding: add your venue's rates.`];
 }
 
-export function checkBenchmark({ record, benchmarkReturn, performance: { totalReturn } }: Evidence): Outcome {
-  if (benchmarkReturn === null || totalReturn === null || record.fills.length === 0) return undefined;
-  const found = `Buying and holding returned ${signed(percentText(benchmarkReturn))}, against the strategy's ${signed(percentText(totalReturn))}`;
-  return totalReturn >= benchmarkReturn
-    ? ["passed", `${found}.`]
-    : ["note", `${found}: see whether lower risk makes up for it.`];
+export function checkBenchmark({ record, benchmarkPerformance: held, performance: own }: Evidence): Outcome {
+  if (held.totalReturn === null || own.totalReturn === null || record.fills.length === 0) return undefined;
+  const found = `Buying and holding returned ${signed(percentText(held.totalReturn))}, against the strategy's ${signed(percentText(own.totalReturn))}`;
+  if (own.totalReturn >= held.totalReturn) return ["passed", `${found}.`];
+  const drawdowns = `a drawdown of ${percentText(own.maxDrawdown)} against ${percentText(held.maxDrawdown)}`;
+  if (own.sharpe === null || held.sharpe === null) return ["note", `${found}. The strategy has ${drawdowns}.`];
+  const figures = `the strategy has a Sharpe ratio of ${numberText(own.sharpe)} against ${numberText(held.sharpe)}, and ${drawdowns}`;
+  const isCalmer = (own.volatility ?? 0) < (held.volatility ?? 0);
+  if (!isCalmer) return ["note", `${found}. There is no lower risk to make up for it: ${figures}.`];
+  if (Math.abs(own.sharpe - held.sharpe) < SHARPE_GAP_MIN)
+    return ["note", `${found}. For their risk, both did about as well: ${figures}.`];
+  const isBetter = own.sharpe > Math.max(0, held.sharpe);
+  return ["note", `${found}. Lower risk ${isBetter ? "makes" : "does not make"} up for it: ${figures}.`];
 }

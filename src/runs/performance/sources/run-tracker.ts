@@ -102,13 +102,19 @@ export class RunTracker {
         isUndated: (scenario.recorded?.startsAt ?? scenario.date) === undefined,
         findings: [...details.findings, ...this.#findings(summary)],
       },
-      ({ agent, instrument, side }) => {
-        const desk = this.#desks.find(({ roster }) => roster.agents.includes(agent));
-        return desk === undefined
-          ? this.#lastPrice(instrument)
-          : exitPrices(desk)[instrument]?.[side === "buy" ? 0 : 1];
-      },
+      this.#exitPrices(),
     );
+  }
+
+  /** Values open trades as their owner's equity does at this moment. */
+  #exitPrices(): (entry: TrackFill) => number | undefined {
+    const quotesByDesk: ReturnType<typeof exitPrices>[] = [];
+    return ({ agent, instrument, side }) => {
+      const desk = this.#desks.findIndex(({ roster }) => roster.agents.includes(agent));
+      if (desk < 0) return this.#lastPrice(instrument);
+      quotesByDesk[desk] ??= exitPrices(this.#desks[desk]);
+      return quotesByDesk[desk][instrument]?.[side === "buy" ? 0 : 1];
+    };
   }
 
   #apply(event: RunEvent): void {
@@ -173,6 +179,7 @@ export class RunTracker {
   }
 
   #mark(timeNs: number): void {
+    this.#recorder?.openTrades.mark(this.#exitPrices());
     let profit = this.#cash;
     for (const [symbol, qty] of this.#held) profit += qty * this.#lastPrice(symbol);
     for (const { roster, equity } of this.#desks)

@@ -5,7 +5,7 @@ import { NS_PER_MILLISECOND } from "../../../core/units.ts";
 import { boundedLines, BytesMax } from "../../../store/bounded-read.ts";
 import type { EquityRow, FillRow, SessionSummary } from "../../summary/session-results.ts";
 import { RESULT_FILES } from "../../summary/session-results.ts";
-import type { TrackRecord } from "../track-record.ts";
+import type { TrackFill, TrackRecord } from "../track-record.ts";
 import { TrackRecorder } from "../track-recorder.ts";
 import { deskCharges, deskDetails } from "./desk-details.ts";
 import type { SessionFill } from "./session-fills.ts";
@@ -41,6 +41,16 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
   let startingCash = 0;
   let timeMs = 0;
   let quotes: EquityRow["quotes"];
+  let booked = 0;
+  const exitPriceOf = (entry: TrackFill): number | undefined =>
+    quotes?.[entry.instrument]?.[entry.side === "buy" ? 0 : 1];
+  const bookFillsUntil = (untilMs: number): void => {
+    for (; booked < fills.length && fills[booked].timeMs <= untilMs; booked++) {
+      const fill = fills[booked];
+      if (fill.cause === undefined) recorder?.fill(fill);
+      else recorder?.transfer(fill);
+    }
+  };
   for await (const row of rowsOf<EquityRow>(join(folder, RESULT_FILES.equity), facts.curve)) {
     const profit = Number(row.profit);
     if (Number.isNaN(profit)) continue;
@@ -52,14 +62,13 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
       recorder = new TrackRecorder({ currency: summary.asset, startingCash, startMs });
     }
     ({ quotes } = row);
+    bookFillsUntil(timeMs);
+    recorder.openTrades.mark(exitPriceOf);
     const [bid = 0, ask = 0] = quotes?.[instrument] ?? [];
     recorder.mark(timeMs, startingCash + profit, bid > 0 && ask > 0 ? (bid + ask) / 2 : NaN);
   }
   if (recorder === undefined) return undefined;
-  for (const fill of fills) {
-    if (fill.cause === undefined) recorder.fill(fill);
-    else recorder.transfer(fill);
-  }
+  bookFillsUntil(Infinity);
   for (const charge of deskCharges(summary)) recorder.charge(charge);
   return recorder.finish(
     {
@@ -69,7 +78,7 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
       ...tradedTitle(new Set(fills.map((fill) => fill.instrument)), instrument),
       ...deskDetails([summary], summary.capital),
     },
-    (entry) => quotes?.[entry.instrument]?.[entry.side === "buy" ? 0 : 1],
+    exitPriceOf,
   );
 }
 

@@ -1,7 +1,7 @@
 import { deviation, mean, ratio } from "./moments.ts";
 
 /**
- * Sharpe ratio: mean(r) / sd(r) · √P, with n − 1 and a risk-free rate of 0, as in empyrical.
+ * Sharpe ratio: mean(r) / sd(r) · √P, with n − 1, as in empyrical. The caller subtracts any risk-free rate.
  * Undefined if the returns do not vary.
  */
 export function sharpe(returns: readonly number[], periodsPerYear: number): number | null {

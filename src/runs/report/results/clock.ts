@@ -20,8 +20,9 @@ export class ReportClock {
   }
 
   get period(): string {
-    const { startMs, endMs } = this.#record;
-    return `${this.brief(startMs)} to ${this.closing(endMs)} (${spanText(endMs - startMs)})`;
+    const { startMs, endMs, warmUp } = this.#record;
+    const reason = warmUp === undefined ? "" : `, after a warm-up from ${this.brief(warmUp.sinceMs)}`;
+    return `${this.brief(startMs)} to ${this.closing(endMs)} (${spanText(endMs - startMs)})${reason}`;
   }
 
   full(timeMs: number): string {
@@ -31,7 +32,7 @@ export class ReportClock {
   }
 
   brief(timeMs: number): string {
-    return this.#showsDates() ? this.#local(timeMs).slice(0, 10) : this.full(timeMs);
+    return this.#showsDates() ? this.#calendar.dateOf(timeMs) : this.full(timeMs);
   }
 
   /** As `brief`, but midnight belongs to the day that it ends. */

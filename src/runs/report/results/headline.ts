@@ -1,4 +1,4 @@
-import { moneyText, numberText, percentText, signed } from "../../performance/figure-text.ts";
+import { moneyText, numberText, percentText, signed, plural } from "../../performance/figure-text.ts";
 import { daysOf, netProfit } from "../../performance/performance.ts";
 import type { Results } from "../../performance/results.ts";
 import { sum } from "../../performance/statistics/moments.ts";
@@ -6,13 +6,14 @@ import { ReportClock } from "./clock.ts";
 
 /** The first figures of both terminal and page: a name, a value and a remark each. */
 export function headlineRows(results: Results): (readonly [string, string, string])[] {
-  const { record, performance, sharpeInterval, benchmarkReturn } = results;
+  const { record, performance, sharpeInterval, benchmarkReturn, benchmarkPerformance: held } = results;
   const { currency, openTrades } = record;
   const profit = netProfit(record);
   const costs = sum(Object.values(record.costs));
   const yearly =
     daysOf(record) >= 365 && performance.cagr !== null ? `, ${signed(percentText(performance.cagr))} a year` : "";
-  const share = costs > 0 && profit + costs > 0 ? `, ${percentText(costs / (profit + costs))} of the gross profit` : "";
+  const gross = profit + costs - (record.interest ?? 0);
+  const share = costs > 0 && gross > 0 ? `, ${percentText(costs / gross)} of the gross profit` : "";
   const clock = new ReportClock(record);
   const worst = record.drawdowns.at(0);
   const trades = [
@@ -26,16 +27,29 @@ export function headlineRows(results: Results): (readonly [string, string, strin
     [
       "Max drawdown",
       percentText(performance.maxDrawdown),
-      worst === undefined ? "" : `${clock.closing(worst.peakMs)} to ${clock.closing(worst.bottomMs)}`,
+      besideHolding(
+        percentText(held.maxDrawdown),
+        worst === undefined ? "" : `${clock.closing(worst.peakMs)} to ${clock.closing(worst.bottomMs)}`,
+      ),
     ],
     [
       "Sharpe ratio",
       numberText(performance.sharpe),
-      sharpeInterval === null ? "needs daily returns that vary" : `95% interval ${intervalText(sharpeInterval)}`,
+      besideHolding(
+        numberText(held.sharpe),
+        sharpeInterval === null ? "needs daily returns that vary" : `95% interval ${intervalText(sharpeInterval)}`,
+      ),
     ],
-    ["Closed trades", numberText(performance.trades, 0), trades.join(", ")],
+    record.mode === "backtest" && results.isInvested && performance.trades === 0
+      ? ["Positions", numberText(openTrades.length, 0), `still open, after ${plural(record.fills.length, "fill")}`]
+      : ["Closed trades", numberText(performance.trades, 0), trades.join(", ")],
     ["Costs", moneyText(costs), currency + share],
   ];
+}
+
+function besideHolding(figure: string, remark: string): string {
+  if (figure === "-") return remark;
+  return remark === "" ? `buy and hold ${figure}` : `buy and hold ${figure}; ${remark}`;
 }
 
 export function intervalText(interval: readonly [number, number] | null): string {

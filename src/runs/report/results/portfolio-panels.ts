@@ -63,7 +63,7 @@ export function weightsChart(
 }
 
 /** The best and the worst, with one row for all between them, so that the column adds up to the net profit. */
-export function instrumentsTable({ instruments, otherProfit }: PortfolioResults): string {
+export function instrumentsTable({ instruments, otherProfit }: PortfolioResults, interest = 0): string {
   const between = instruments.length > LISTED_MAX + 1 ? instruments.slice(LISTED_MAX / 2, -LISTED_MAX / 2) : [];
   const groups = instruments.map((each) => [each]);
   if (between.length > 0) groups.splice(LISTED_MAX / 2, between.length, between);
@@ -95,8 +95,9 @@ export function instrumentsTable({ instruments, otherProfit }: PortfolioResults)
     "Mean weight",
     "Last weight",
   ];
-  if (Math.abs(otherProfit) >= 0.01)
-    rows.push(["(valuation, other costs)", signed(moneyText(otherProfit)), ...head.slice(2).fill("")]);
+  const remainders = { "(interest on cash)": interest, "(valuation, other costs)": otherProfit - interest };
+  for (const [name, profit] of Object.entries(remainders))
+    if (Math.abs(profit) >= 0.01) rows.push([name, signed(moneyText(profit)), ...head.slice(2).fill("")]);
   const width = instruments.some(({ meanWeight }) => meanWeight !== null) ? head.length : -2;
   return tableOf(
     head.slice(0, width),

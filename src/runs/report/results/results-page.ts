@@ -1,5 +1,5 @@
 import { resultsByPeriod } from "../../performance/breakdown.ts";
-import { numberText, plural } from "../../performance/figure-text.ts";
+import { numberText, plural, amountText } from "../../performance/figure-text.ts";
 import { daysOf, periodsPerYear } from "../../performance/performance.ts";
 import { type Results, SEVERITIES } from "../../performance/results.ts";
 import type { Finding, RoundTrip, TrackRecord } from "../../performance/track-record.ts";
@@ -11,6 +11,7 @@ import { instrumentsTable, weightsChart } from "./portfolio-panels.ts";
 import { RESULTS_SCRIPT, RESULTS_STYLE } from "./results-assets.ts";
 import {
   agentsTable,
+  comparisonTable,
   costsTable,
   drawdownsTable,
   monthsTable,
@@ -19,6 +20,7 @@ import {
   yearsTable,
 } from "./results-tables.ts";
 import { equityChart, MARKED_TRADES_MAX, tradesChart } from "./time-charts.ts";
+import { GROUPINGS, groupTable } from "./group-tables.ts";
 
 const LISTED_TRADES_MAX = 20;
 
@@ -100,6 +102,19 @@ function panelsOf(results: Results, clock: ReportClock): Panel[] {
       html: checklistTable(results),
     },
     {
+      title: "Against buy and hold",
+      remark: `${record.instrument}, over the same days`,
+      ...(trades.length > 0 && { width: 3 }),
+      isEssential: true,
+      html: comparisonTable(results),
+    },
+    ...GROUPINGS.map(({ list, title }): Panel => ({
+      title,
+      remark: `${currency}; return, run-up and drawdown are means`,
+      width: 3,
+      html: trades.length > 0 && groupTable(results, list),
+    })),
+    {
       title: "Weights",
       remark: `% of equity; annual turnover ${numberText(portfolio.turnover, 1)}`,
       isEssential: true,
@@ -115,7 +130,7 @@ function panelsOf(results: Results, clock: ReportClock): Panel[] {
     {
       title: "By instrument",
       remark: `${currency}, including open trades and dividends`,
-      html: instrumentsTable(portfolio),
+      html: instrumentsTable(portfolio, record.interest),
     },
     // An agent for each of many instruments would repeat that table at full length.
     {
@@ -194,7 +209,7 @@ function assumptionRows(record: TrackRecord): (readonly string[])[] {
     ...(record.assumptions ?? []),
     [
       "statistics",
-      `Returns come from the marked equity at the end of each day (${record.calendar?.timeZone ?? "UTC"}), with ${periodsPerYear(record)} days a year and a risk-free rate of 0. Drawdowns use every mark. A trade runs from flat to flat. A dash means undefined. Growth is not annualised for less than a year.`,
+      `Returns come from the marked equity at the end of each day (${record.calendar?.timeZone ?? "UTC"}), with ${periodsPerYear(record)} days a year and a risk-free rate of ${amountText(100 * (record.cashRate ?? 0))}%. Drawdowns use every mark. A trade runs from flat to flat. A dash means undefined. Growth is not annualised for less than a year.`,
     ],
     [
       "other tools",

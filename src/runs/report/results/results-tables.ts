@@ -1,7 +1,7 @@
 import type { PeriodResult } from "../../performance/breakdown.ts";
 import { resultsByPeriod } from "../../performance/breakdown.ts";
 import { amountText, moneyText, numberText, percentText, signed, spanText } from "../../performance/figure-text.ts";
-import { daysOf, netProfit, periodsPerYear } from "../../performance/performance.ts";
+import { daysOf, netProfit, periodsPerYear, excessReturns } from "../../performance/performance.ts";
 import type { Results } from "../../performance/results.ts";
 import { bootstrapSharpe } from "../../performance/statistics/bootstrap.ts";
 import { expectancyRatio } from "../../performance/statistics/expectancy.ts";
@@ -11,7 +11,7 @@ import { excessKurtosis } from "../../performance/statistics/kurtosis.ts";
 import { quantile, ratio, sum } from "../../performance/statistics/moments.ts";
 import { probabilisticSharpe } from "../../performance/statistics/probabilistic-sharpe.ts";
 import { profitFactor } from "../../performance/statistics/profit-factor.ts";
-import { returnsOf } from "../../performance/statistics/returns.ts";
+import { excessReturnsOf } from "../../performance/statistics/risk-free.ts";
 import { sharpe } from "../../performance/statistics/sharpe.ts";
 import { skew } from "../../performance/statistics/skew.ts";
 import { tailRatio } from "../../performance/statistics/tail-ratio.ts";
@@ -28,7 +28,9 @@ const MONTHS = ["Jan", "Feb", "Mar", "Apr", "May", "Jun", "Jul", "Aug", "Sep", "
 /** A waterfall from the gross profit to the net profit. */
 export function costsTable(record: TrackRecord): string {
   const { fees, spread, slippage, impact, funding, borrow, model } = record.costs;
-  const rare = Object.entries({ Borrowing: borrow, "Model calls": model }).filter(([, cost]) => cost !== 0);
+  const rare = Object.entries({ Borrowing: borrow, "Model calls": model, Interest: -(record.interest ?? 0) }).filter(
+    ([, cost]) => cost !== 0,
+  );
   const costs = [
     ...Object.entries({ Fees: fees, Spread: spread, Slippage: slippage, Impact: impact, Funding: funding }),
     ...rare,
@@ -50,6 +52,24 @@ export function costsTable(record: TrackRecord): string {
   return `<table class="waterfall">${rows.join("")}</table>`;
 }
 
+export function comparisonTable({ record, performance, benchmarkPerformance }: Results): string {
+  const both = [performance, benchmarkPerformance];
+  const isYear = daysOf(record) >= 365;
+  return tableOf(
+    ["", "Strategy", "Buy and hold"],
+    [
+      ["Return", ...both.map((each) => signed(percentText(each.totalReturn)))],
+      ["CAGR", ...both.map((each) => signed(percentText(isYear ? each.cagr : null)))],
+      ["Max drawdown", ...both.map((each) => percentText(each.maxDrawdown))],
+      ["Annual volatility", ...both.map((each) => percentText(each.volatility))],
+      ["Sharpe ratio", ...both.map((each) => numberText(each.sharpe))],
+      ["Sortino ratio", ...both.map((each) => numberText(each.sortino))],
+      ["Beta", numberText(benchmarkPerformance.beta), ""],
+      ["Annual alpha", signed(percentText(isYear ? benchmarkPerformance.alpha : null)), ""],
+    ],
+  );
+}
+
 export function monthsTable(record: TrackRecord, years: readonly PeriodResult[]): string {
   const months = new Map(resultsByPeriod(record, "month").map(({ name, totalReturn }) => [name, totalReturn]));
   const largest = Math.max(1e-9, ...Array.from(months.values(), (each) => Math.abs(each ?? 0)));
@@ -66,11 +86,11 @@ export function monthsTable(record: TrackRecord, years: readonly PeriodResult[])
 }
 
 export function yearsTable(record: TrackRecord, years: readonly PeriodResult[]): string {
-  const rows = years.map(({ name, equity, totalReturn, benchmarkReturn }) => [
+  const rows = years.map(({ name, equity, cashGrowth, totalReturn, benchmarkReturn }) => [
     name,
     signed(percentText(totalReturn)),
     signed(percentText(benchmarkReturn)),
-    numberText(sharpe(returnsOf(equity), periodsPerYear(record))),
+    numberText(sharpe(excessReturnsOf(equity, cashGrowth), periodsPerYear(record))),
     signed(moneyText((equity.at(-1) ?? NaN) - equity[0])),
   ]);
   return tableOf(["Year", "Return", "Buy and hold", "Sharpe", "P&L"], rows);
@@ -91,7 +111,7 @@ export function drawdownsTable({ drawdowns, endMs }: TrackRecord, clock: ReportC
 export function agentsTable(record: TrackRecord): string {
   const closed = Map.groupBy(record.trades, ({ agent }) => agent);
   const all = Map.groupBy([...record.trades, ...record.openTrades], ({ agent }) => agent);
-  const { overheads } = record;
+  const { overheads, interest = 0 } = record;
   const rows = [...new Set([...all.keys(), ...overheads.keys()])].toSorted().map((name) => {
     const profits = (closed.get(name) ?? []).map(({ profit }) => profit);
     const trades = all.get(name) ?? [];
@@ -104,7 +124,8 @@ export function agentsTable(record: TrackRecord): string {
     ];
   });
   const attributed = sum([...all.values()].flat().map(({ profit }) => profit)) - sum([...overheads.values()]);
-  const rest = netProfit(record) - attributed;
+  const rest = netProfit(record) - attributed - interest;
+  if (interest !== 0) rows.push(["(interest on cash)", "", "", "", signed(moneyText(interest))]);
   if (Math.abs(rest) >= 0.01) rows.push(["(valuation, other costs)", "", "", "", signed(moneyText(rest))]);
   return tableOf(["Name", "Closed", "Won", "Fees", "P&L"], rows);
 }
@@ -117,9 +138,14 @@ export function tradesTable(trades: readonly RoundTrip[], clock: ReportClock): s
     spanText(trade.exitMs - trade.entryMs),
     amountText(trade.entryPrice),
     amountText(trade.exitPrice),
+    trade.exitReason ?? "",
+    ...[trade.runUp, trade.drawdown, trade.return].map((share) => signed(percentText(share ?? null))),
     signed(moneyText(trade.profit)),
   ]);
-  return tableOf(["Opened", "Agent", "Position", "Held", "Entry", "Exit", "P&L"], rows);
+  return tableOf(
+    ["Opened", "Agent", "Position", "Held", "Entry", "Exit", "Reason", "Run-up", "Drawdown", "Return", "P&L"],
+    rows,
+  );
 }
 
 export function statisticsTables({ record, performance, returns, estimate }: Results): string {
@@ -133,7 +159,7 @@ export function statisticsTables({ record, performance, returns, estimate }: Res
     ["Calmar ratio", numberText(isYear ? performance.calmar : null)],
     ["Omega ratio", numberText(profitFactor(returns))],
     ["Probabilistic Sharpe", percentText(estimate && probabilisticSharpe(estimate, 0))],
-    ["Sharpe, bootstrap 95%", intervalText(estimate && bootstrapSharpe(returns, periodsPerYear(record)))],
+    ["Sharpe, bootstrap 95%", intervalText(estimate && bootstrapSharpe(excessReturns(record), periodsPerYear(record)))],
   ];
   const risk = [
     ["Annual volatility", percentText(performance.volatility)],

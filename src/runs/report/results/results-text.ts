@@ -1,16 +1,18 @@
 import { printable } from "../../../core/printable.ts";
-import { numberText, percentText, plural } from "../../performance/figure-text.ts";
+import { numberText, percentText, plural, amountText, moneyText } from "../../performance/figure-text.ts";
 import type { Results } from "../../performance/results.ts";
 import { ReportClock } from "./clock.ts";
 import { headlineRows } from "./headline.ts";
 import { portfolioRows } from "./portfolio-panels.ts";
+import { groupLines } from "./group-tables.ts";
 
 const COLUMNS = 80;
+const REMARK_COLUMN = 32;
 /** Leaves room on a screen of 24 lines for the report's path and the prompt. */
 const LINES_MAX = 21;
 
 /**
- * The results for a terminal, in at most 21 lines of 80 columns. It ends with a line break.
+ * The results for a terminal, in at most 21 lines of 80 columns and the tables of trades. It ends with a line break.
  * @param table lines that take the place of the lesser figures
  */
 export function resultsText(results: Results, table?: string): string {
@@ -24,18 +26,26 @@ export function resultsText(results: Results, table?: string): string {
       volatility === null ? "" : `volatility ${percentText(volatility)} a year`,
     ]),
     ...portfolioRows(results.portfolio),
+    ...(record.interest === undefined
+      ? []
+      : [
+          [
+            "Interest",
+            moneyText(record.interest),
+            `${amountText(100 * (record.cashRate ?? 0))}% a year on cash, included in the net return`,
+          ],
+        ]),
     ["Targets met", `${passed.length} of ${checklist.length}`, "common ones, such as a Sharpe ratio above 1.5"],
   ];
+  const groups = table === undefined ? groupLines(results) : [];
   const lines = [
     `${record.name} on ${record.market ?? record.instrument} (${record.mode})`,
-    new ReportClock(record).period,
+    ...wrap(new ReportClock(record).period, COLUMNS),
     ...wrap((record.stamps ?? []).join("; "), COLUMNS),
     "",
-    ...rows
-      .slice(0, table === undefined ? undefined : 4)
-      .map(([name, value, remark]) => `  ${name.padEnd(14)}${value.padStart(13)}   ${remark}`),
+    ...rows.slice(0, table === undefined ? undefined : 4).flatMap(figureLines),
     "",
-    ...(table?.split("\n") ?? []),
+    ...(table?.split("\n") ?? groups),
   ];
   const doubts = findings.filter(({ severity }) => severity !== "passed");
   const unchecked = doubts.filter(({ severity }) => severity === "not checked").length;
@@ -43,7 +53,7 @@ export function resultsText(results: Results, table?: string): string {
   let shown = 0;
   for (const { severity, sentence } of doubts) {
     const wrapped = wrap(sentence, COLUMNS - severityWidth);
-    const room = LINES_MAX - 1 - lines.length;
+    const room = LINES_MAX + groups.length - 1 - lines.length;
     if (wrapped.length > room && (shown > 0 || room < 1)) break;
     // A finding on many symbols can be longer than the screen.
     if (wrapped.length > room) wrapped.splice(room - 1, Infinity, `${wrapped[room - 1]} …`);
@@ -55,6 +65,15 @@ export function resultsText(results: Results, table?: string): string {
     `  ${findings.length - doubts.length} of ${plural(findings.length, "check")} passed${unchecked > 0 ? `, ${unchecked} not checked` : ""}${more}.`,
   );
   return lines.map((line) => `${clip(printable(line).trimEnd())}\n`).join("");
+}
+
+/** A remark in two parts takes two lines where one is too short. */
+function figureLines([name, value, remark]: readonly string[]): string[] {
+  const [first, ...rest] = REMARK_COLUMN + remark.length > COLUMNS ? remark.split("; ") : [remark];
+  return [
+    `  ${name.padEnd(14)}${value.padStart(13)}   ${first}`,
+    ...rest.map((part) => " ".repeat(REMARK_COLUMN) + part),
+  ];
 }
 
 export function wrap(text: string, width: number): string[] {

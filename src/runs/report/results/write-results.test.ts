@@ -20,10 +20,10 @@ function written(record: TrackRecord): Record<"text" | "page" | "trades" | "equi
 test("the CSV files hold the closed trades and the equity from the start", () => {
   const { trades, equity } = written(dailyRecord([100, 90.1], fillsFor([-9.9])));
   expect(trades.split("\n")[1]).toBe(
-    "2020-01-01T00:00:00Z,2020-01-02T00:00:00Z,ann,ACME,long,1,2000,1990.1,0,0,-9.9,,order",
+    "2020-01-01T00:00:00Z,2020-01-02T00:00:00Z,ann,ACME,long,1,2000,1990.1,0,0,-9.9,,order,-0.00495,0,-0.00495,2020-01-01,2020-01-02",
   );
   expect(equity).toBe(
-    "time,equity,drawdown,price\n2020-01-01T00:00:00Z,100,0,100\n2020-01-02T00:00:00Z,90.1,-0.099,90.1\n",
+    "time,equity,drawdown,price,tradingDay\n2020-01-01T00:00:00Z,100,0,100,\n2020-01-02T00:00:00Z,90.1,-0.099,90.1,2020-01-01\n",
   );
 });
 
@@ -54,8 +54,8 @@ test("a portfolio's report counts points, dividends and prices below zero, and s
   );
   expect(read("instruments.csv")).toContain("\n<OIL>,30,0.03,0,0,0,1465,1,1,-0.25,-0.5\nS1,29,0.029,4,");
   expect(read("weights.csv")).toContain("\n2020-01-02T00:00:00Z,-0.5,0.02,");
-  expect(read("fills.csv")).toMatch(/,pointValue\n.*,146.5\n/);
-  expect(read("trades.csv")).toMatch(/,dividends\n.*,0\n.*,4\n/);
+  expect(read("fills.csv")).toMatch(/,pointValue,tradingDay\n.*,146.5,2020-01-01\n/);
+  expect(read("trades.csv")).toMatch(/,dividends,return,.*\n.*,order,0,.*\n.*,order,4,/);
   const page = read("report.html");
   expect(page.match(/class="band"/g)).toHaveLength(9);
   expect(page).toContain("30 held, 58.0% long, 50.0% short, &lt;OIL&gt; -50.0%");

@@ -1,14 +1,17 @@
-import { writeFileSync } from "node:fs";
+import { appendFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { daysOf } from "../../performance/performance.ts";
 import type { PortfolioResults } from "../../performance/portfolio-results.ts";
 import type { Results } from "../../performance/results.ts";
 import { resultsOf } from "../../performance/results.ts";
-import type { RoundTrip, TrackRecord, WeightSeries } from "../../performance/track-record.ts";
+import type { RoundTrip, TrackFill, TrackRecord, WeightSeries } from "../../performance/track-record.ts";
 import { resultsPage } from "./results-page.ts";
+import { type DatedTrade, TradingDays } from "../../performance/trading-days.ts";
 
 /** Shorter runs write their finer curve to equity.csv. */
 const DAILY_ROWS_FROM_DAYS = 7;
+/** A million trades would not fit into one string. */
+const TRADES_PER_WRITE = 10_000;
 /** Columns that a table has only if some row needs them, with what the other rows then say. */
 const RARE_COLUMNS = { dividends: 0, pointValue: 1, splitFactor: 1 };
 const INSTRUMENT_COLUMNS = [
@@ -31,12 +34,16 @@ type RareCells = { readonly [Name in keyof typeof RARE_COLUMNS]?: number | undef
 export function writeResults(folder: string, record: TrackRecord): Results {
   const results = resultsOf(record);
   writeResultTables(folder, record);
-  if (record.weights !== undefined) writePortfolioTables(folder, results.portfolio, record.weights);
+  if (record.weights !== undefined)
+    writePortfolioTables(folder, results.portfolio, record.weights, new TradingDays(record));
   writeFileSync(join(folder, "report.html"), resultsPage(results));
   return results;
 }
 
-/** Writes trades.csv (closed trades only), fills.csv, equity.csv and, if there are any, plots.csv. */
+/**
+ * Writes trades.csv (closed trades only), trades.json, fills.csv, equity.csv and, if there are any, plots.csv.
+ * New columns go last, because programs may read the others by their position.
+ */
 export function writeResultTables(folder: string, record: TrackRecord): void {
   const { timeMs, equity, drawdown, price, leadPrice } =
     daysOf(record) < DAILY_ROWS_FROM_DAYS ? record.curve : record.daily;
@@ -44,53 +51,63 @@ export function writeResultTables(folder: string, record: TrackRecord): void {
   const write = (file: string, head: string, rows: readonly string[]): void => writeCsv(join(folder, file), head, rows);
   const [ofTrades, ofFills] = [rareColumns(record.trades), rareColumns(record.fills)];
   const venue = record.fills.at(0)?.venue === undefined ? "" : ",venue";
+  const days = new TradingDays(record);
+  const trades = record.trades.map((trade) => days.dated(trade));
+  const openTrades = record.openTrades.map((trade) => days.dated(trade));
+  writeTradesJson(join(folder, "trades.json"), [...trades, ...openTrades]);
   write(
     "trades.csv",
-    `entryTime,exitTime,agent,instrument,side,qty,entryPrice,exitPrice,fees,funding,profit,tag,exitReason${venue}${ofTrades.head}`,
-    record.trades.map((trade) => tradeRow(trade) + ofTrades.cells(trade)),
+    `entryTime,exitTime,agent,instrument,side,qty,entryPrice,exitPrice,fees,funding,profit,tag,exitReason${venue}${ofTrades.head},return,runUp,drawdown,entryDay,exitDay`,
+    trades.map((trade) => `${tradeRow(trade)}${ofTrades.cells(trade)},${lastTradeCells(trade)}`),
   );
   write(
     "fills.csv",
-    `time,agent,instrument,side,qty,price,fee,tag${venue}${ofFills.head}`,
-    record.fills.map(
-      (fill) =>
-        csvRow([
-          iso(fill.timeMs),
-          fill.agent,
-          fill.instrument,
-          fill.side,
-          fill.qty,
-          fill.price,
-          fill.fee,
-          fill.exit ?? fill.tag ?? "",
-          ...(fill.venue === undefined ? [] : [fill.venue]),
-        ]) + ofFills.cells(fill),
-    ),
+    `time,agent,instrument,side,qty,price,fee,tag${venue}${ofFills.head},tradingDay`,
+    record.fills.map((fill) => `${fillRow(fill)}${ofFills.cells(fill)},${days.ofFill(fill)}`),
   );
   write(
     "equity.csv",
-    `time,equity,drawdown,price${leadPrice ? ",benchmark" : ""}`,
+    `time,equity,drawdown,price${leadPrice ? ",benchmark" : ""},tradingDay`,
     timeMs.map((time, point) =>
-      csvRow([iso(time), equity[point], drawdown[point], ...prices.map((each) => each[point])]),
+      csvRow([
+        iso(time),
+        equity[point],
+        drawdown[point],
+        ...prices.map((each) => each[point]),
+        days.ofPoint(time, point),
+      ]),
     ),
   );
-  const plots = record.plots?.map((point) => csvRow([iso(point.timeMs), point.agent, point.name, point.value])) ?? [];
-  if (plots.length > 0) write("plots.csv", "time,agent,name,value", plots);
+  const plots =
+    record.plots?.map((point) =>
+      csvRow([iso(point.timeMs), point.agent, point.name, point.value, days.ofClose(point.timeMs)]),
+    ) ?? [];
+  if (plots.length > 0) write("plots.csv", "time,agent,name,value,tradingDay", plots);
 }
 
 function writePortfolioTables(
   folder: string,
   { instruments }: PortfolioResults,
   { symbols, timeMs, rows }: WeightSeries,
+  days: TradingDays,
 ): void {
   const results = instruments.map((result) => csvRow(INSTRUMENT_COLUMNS.map((name) => result[name] ?? NaN)));
   writeCsv(join(folder, "instruments.csv"), csvRow(INSTRUMENT_COLUMNS), results);
   const cell = (weight: number): number | string => (Number.isFinite(weight) ? Math.round(weight * 1e6) / 1e6 : "");
   writeCsv(
     join(folder, "weights.csv"),
-    csvRow(["time", ...symbols]),
-    rows.map((row, point) => `${iso(timeMs[point])},${row.map(cell).join(",")}`),
+    csvRow(["time", ...symbols, "tradingDay"]),
+    rows.map((row, point) => `${iso(timeMs[point])},${row.map(cell).join(",")},${days.ofClose(timeMs[point])}`),
   );
+}
+
+function writeTradesJson(path: string, trades: readonly DatedTrade[]): void {
+  writeFileSync(path, "[");
+  for (let first = 0; first < trades.length; first += TRADES_PER_WRITE) {
+    const lines = trades.slice(first, first + TRADES_PER_WRITE).map((trade) => `\n${JSON.stringify(trade)}`);
+    appendFileSync(path, (first === 0 ? "" : ",") + lines.join(","));
+  }
+  appendFileSync(path, "\n]\n");
 }
 
 function writeCsv(path: string, head: string, rows: readonly string[]): void {
@@ -124,6 +141,25 @@ function tradeRow(trade: RoundTrip): string {
     trade.tag ?? "",
     trade.exitReason ?? "",
     ...(trade.venue === undefined ? [] : [trade.venue]),
+  ]);
+}
+
+function lastTradeCells(trade: DatedTrade): string {
+  const shares = [trade.return, trade.runUp, trade.drawdown].map((share = NaN) => Number(share.toFixed(12)));
+  return csvRow([...shares, trade.entryDay, trade.exitDay]);
+}
+
+function fillRow({ timeMs, agent, instrument, side, qty, price, fee, exit, tag, venue }: TrackFill): string {
+  return csvRow([
+    iso(timeMs),
+    agent,
+    instrument,
+    side,
+    qty,
+    price,
+    fee,
+    exit ?? tag ?? "",
+    ...(venue === undefined ? [] : [venue]),
   ]);
 }
 

@@ -1,0 +1,60 @@
+import { Calendar, MS_PER_DAY } from "./calendar.ts";
+import type { RoundTrip, TrackFill, TrackRecord } from "./track-record.ts";
+
+/** Closes that are this far apart belong to weekly or monthly bars. */
+const LONG_BAR_MS = 5 * MS_PER_DAY;
+
+export type DatedTrade = RoundTrip & { readonly entryDay: string; readonly exitDay: string };
+
+/** Names the trading day of a record's times, as YYYY-MM-DD. */
+export class TradingDays {
+  readonly #record: TrackRecord;
+  readonly #account: Calendar;
+  readonly #markets = new Map<string, Calendar>();
+  readonly #restsOnWeekends: boolean;
+
+  constructor(record: TrackRecord) {
+    const account = new Calendar(record.calendar);
+    this.#record = record;
+    this.#account = account;
+    const { timeMs } = record.daily;
+    const hasWeekendRows = timeMs.some(
+      (closeMs, day) => closeMs - timeMs[day - 1] < LONG_BAR_MS && daysSinceFriday(account.dayNumber(closeMs - 1)) > 0,
+    );
+    this.#restsOnWeekends = account.periodsPerYear < 365 && !hasWeekendRows;
+    for (const alike of Map.groupBy(record.marketCalendars ?? [], ([, days]) => JSON.stringify(days)).values()) {
+      const calendar = new Calendar(alike[0][1]);
+      for (const [instrument] of alike) this.#markets.set(instrument, calendar);
+    }
+  }
+
+  /** A close belongs to the day that it ends, and that of a week to its Friday. */
+  ofClose(timeMs: number): string {
+    const day = this.#account.dayNumber(Math.max(this.#record.startMs, Math.ceil(timeMs) - 1));
+    const lastOpenDay = this.#restsOnWeekends ? day - daysSinceFriday(day) : day;
+    return new Date(lastOpenDay * MS_PER_DAY).toISOString().slice(0, 10);
+  }
+
+  /** The first point is the starting balance. It has no day, so that a join by day finds one close for each. */
+  ofPoint(timeMs: number, point: number): string {
+    return point === 0 ? "" : this.ofClose(timeMs);
+  }
+
+  ofFill({ timeMs, instrument }: Pick<TrackFill, "timeMs" | "instrument">): string {
+    return (this.#markets.get(instrument) ?? this.#account).dateOf(timeMs);
+  }
+
+  /** An open trade ends with the last close. */
+  dated(trade: RoundTrip): DatedTrade {
+    const { instrument, entryMs, exitMs, exitReason } = trade;
+    const entryDay = this.ofFill({ timeMs: entryMs, instrument });
+    const exitDay = exitReason === undefined ? this.ofClose(exitMs) : this.ofFill({ timeMs: exitMs, instrument });
+    return { ...trade, entryDay, exitDay };
+  }
+}
+
+/** 1 on a Saturday, 2 on a Sunday, and otherwise 0. */
+function daysSinceFriday(dayNumber: number): number {
+  const sinceFriday = (new Date(dayNumber * MS_PER_DAY).getUTCDay() + 2) % 7;
+  return sinceFriday <= 2 ? sinceFriday : 0;
+}
