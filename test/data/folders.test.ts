@@ -79,6 +79,23 @@ test("a backtest takes the strategy's interval, pays the funding, and replays un
   expect((await cli("replay", join(runs, "latest"))).stderr).toContain("the funding rates beside the data");
 });
 
+test("--funding finds one market's rates in the folder, by any spelling", async () => {
+  const data = freqtradeData(FUTURES);
+  writeFileSync(
+    join(data, "binance/futures/A_USDT_USDT-8h-funding_rate.json"),
+    `[[${START_MS + 9 * HOUR_MS},0.5,0,0,0,0]]`,
+  );
+  const { equity } = await backtest({
+    strategy: buyer({}),
+    data,
+    funding: data,
+    symbol: "BUSDT",
+    fee: 0,
+    check: false,
+  });
+  expect(equity.at(-1)?.equity).toBe(9_995);
+});
+
 test("an unknown volume is noted and blocks no fill, and reading options are stored for the replay", async () => {
   const rows = ["900", "-1", "-", ""].map((volume, i) => `${weekday(i)};${"110,200;".repeat(4)}${volume}`);
   const data = fileOf([HEADER.replaceAll(",", ";"), ...rows].join("\n"));

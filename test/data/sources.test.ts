@@ -48,6 +48,7 @@ test.each([
   ],
   ["<TICKER>,<PER>,<DATE>,<TIME>,<OPEN>,<HIGH>,<LOW>,<CLOSE>,<VOL>", `SBER,D,202401#,000000,${ROW}`],
   ["Date, Time, Open, High, Low, Last, Volume, NumberOfTrades", "2024/1/#, 00:00:00.000, 20, 24.5, 19, 23, 5000, 3"],
+  ["Date,Time,Open,High,Low,Close,Vol,OI", `01/#/2024,16:00,${ROW},0`],
   ["Gmt time,Open,High,Low,Close,Volume", `#.01.2024 00:00:00.000,${ROW}`],
   [
     "Time,Open,High,Low,Latest,%Chg,Volume",

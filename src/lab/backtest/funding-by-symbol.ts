@@ -4,8 +4,8 @@ import { type BarOptions, type Funding, openFunding } from "../data/bars.ts";
 import { namesText } from "../../core/names-text.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { readingNote } from "../data/data-findings.ts";
-import type { FileChoice } from "../data/folder-choice.ts";
-import { readsAsMeant } from "../data/source-conventions.ts";
+import { type FileChoice, isSeriesOf } from "../data/folder-choice.ts";
+import { readsAsMeant } from "../data/reading-rules.ts";
 import type { Bar } from "../../agents/bar.ts";
 import { NoMarketData } from "../data/readings.ts";
 import { NoBars } from "../data/settle-series.ts";
@@ -16,19 +16,20 @@ export async function openFundingOf(
   symbols: readonly string[],
   options: BarOptions,
 ): Promise<Funding> {
-  if (symbols.length === 1) {
+  const isOf = (file: string, symbol: string): boolean =>
+    isNamedAfter(file, symbol) || (readsAsMeant(options) && isSeriesOf(file, symbol));
+  const isFileAMarket =
+    readsAsMeant(options) && paths.length > 1 && paths.every((file) => file.includes("-funding_rate."));
+  if (symbols.length === 1 && !isFileAMarket) {
     try {
-      const named = readsAsMeant(options)
-        ? paths.filter((file) => file.includes("-funding_rate.") && isNamedAfter(file, symbols[0]))
-        : [];
-      return await openFunding(named.length > 0 ? named : paths, options);
+      return await openFunding(paths, options);
     } catch (error) {
       // The folder may also hold the rates of instruments that are not traded.
       if (!paths.some((file) => isNamedAfter(file, symbols[0]))) throw error;
     }
   }
   const longestFirst = symbols.toSorted((a, b) => b.length - a.length);
-  const files = Map.groupBy(paths, (file) => longestFirst.find((symbol) => isNamedAfter(file, symbol)));
+  const files = Map.groupBy(paths, (file) => longestFirst.find((symbol) => isOf(file, symbol)));
   const all: (Funding & { readonly symbol: string })[] = [];
   for (const [symbol, own] of files)
     if (symbol !== undefined) all.push({ symbol, ...(await openFunding(own, options)) });

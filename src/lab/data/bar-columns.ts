@@ -9,7 +9,8 @@ import { COLUMNS_ADVICE, namedColumns } from "./named-columns.ts";
 import type { FurtherTable } from "./own/table-types.ts";
 import { type AdjustmentColumn, findAdjustmentColumns } from "./adjustment-columns.ts";
 import { englishKeys } from "./header-words.ts";
-import { readsAsMeant } from "./source-conventions.ts";
+import { readsAsMeant } from "./reading-rules.ts";
+import type { ContractTerms } from "../../model/contract-terms.ts";
 
 type Role = keyof typeof NAMES;
 
@@ -25,6 +26,7 @@ export interface BarColumns {
   readonly notes?: readonly string[];
   /** Who is thought to have written the table, and in which zone and unit. */
   readonly source?: string;
+  readonly contract?: ContractTerms;
   readonly timeZone?: string | undefined;
   readonly priceScale?: number | undefined;
   /** The local midnight from which its times count in milliseconds. */

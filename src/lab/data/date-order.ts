@@ -2,7 +2,7 @@ import { UserError } from "../../core/errors.ts";
 import { excerpt } from "../../store/import/quarantine.ts";
 import type { BarOptions } from "./bar-types.ts";
 import { DAY_MS } from "./bar-time.ts";
-import { readsAsMeant } from "./source-conventions.ts";
+import { readsAsMeant } from "./reading-rules.ts";
 
 /** A date that does not say whether its day or its month comes first. */
 export const UNORDERED_DATE = /^(\d\d?)([-/.])(\d\d?)[-/.](\d{4}|\d\d)(?!\d)/;

@@ -4,7 +4,7 @@ import { barLengthText, DAY_MS, MONTH_MS, parseBarLength } from "../../core/bar-
 import { UserError } from "../../core/errors.ts";
 import { namesText } from "../../core/names-text.ts";
 import type { BarOptions } from "./bar-types.ts";
-import { readsAsMeant } from "./source-conventions.ts";
+import { readsAsMeant } from "./reading-rules.ts";
 
 const DATA_FILE = /^(?!\.|readme).*\.(?:csv|tsv|txt|json|gz|zst|zip|parquet|feather|tsd|dbn)$/i;
 export const WORKBOOK = /\.xls[xm]$/i;
@@ -85,6 +85,16 @@ function oneSeriesEach(paths: readonly string[], choosing: Choosing): readonly s
   return paths.filter((path) => !left.has(path) && !basename(path).startsWith("leverage_tiers"));
 }
 
+/** Whether a file is named as one of this market's series, however the pair is spelt. */
+export function isSeriesOf(path: string, symbol: string): boolean {
+  return seriesAmong([path]).some((file) => isNamed(file, symbol));
+}
+
+function isNamed({ market }: SeriesFile, symbol: string): boolean {
+  const withoutSettlement = market.replace(/(?<=_.+)_[^_]+$/, "");
+  return [market, withoutSettlement].some((name) => lettersOf(name) === lettersOf(symbol));
+}
+
 /** Spot, as in Freqtrade, unless the markets that are asked for are among the futures. */
 function ofOneType(series: readonly SeriesFile[], { folder, choice, options }: Choosing): SeriesFile[] {
   const futures = series.filter(({ type }) => type === "futures");
@@ -93,8 +103,6 @@ function ofOneType(series: readonly SeriesFile[], { folder, choice, options }: C
     ({ type, market, intervalMs }) => type === "spot" && (intervalMs > 0 || !perpetuals.has(market)),
   );
   const asked = options.symbol === undefined ? (options.wantedSymbols ?? []) : [options.symbol];
-  const isNamed = ({ market }: SeriesFile, symbol: string): boolean =>
-    [market, market.replace(/(?<=_.+)_[^_]+$/, "")].some((name) => lettersOf(name) === lettersOf(symbol));
   const wantsFutures = asked.some(
     (symbol) => !spot.some((file) => isNamed(file, symbol)) && futures.some((file) => isNamed(file, symbol)),
   );

@@ -10,7 +10,7 @@ import { NoMarketData, type Readings } from "./readings.ts";
 import { readersOf } from "./table-reader.ts";
 import { type TextTable, textTable } from "./text-table.ts";
 import { type SettledMark, settleDecimalMark } from "./decimal-mark.ts";
-import { readsAsMeant } from "./source-conventions.ts";
+import { readsAsMeant } from "./reading-rules.ts";
 import { nameNote } from "./symbol-names.ts";
 
 /** How vendors sign an export. */

@@ -86,6 +86,7 @@ export class Reading {
       );
     }
     this.tables.set(table, columns);
+    this.contract ??= columns.contract;
     if (columns.assumption !== undefined) this.assumptions.add(columns.assumption);
     for (const note of columns.notes ?? []) this.assumptions.add(note);
   }

@@ -20,6 +20,7 @@ import { blocksWithin, chunksOf, extentOf, spooledBars } from "./spooled-bars.ts
 import type { SpooledBars } from "./spooled-bars.ts";
 import { calendarOf, dayText, rezoned, zoneOfMidnights, zoneOfOffsets } from "./time-zones.ts";
 import { candleOpener, ofImport } from "./source-conventions.ts";
+import { COLUMNS_ADVICE } from "./named-columns.ts";
 
 /** A symbol without a bar to give. A universe goes on without it. */
 export class NoBars extends UserError {}
@@ -48,7 +49,7 @@ export function settleSeries(reading: Reading, options: SeriesOptions): SpooledB
   let spool = sortedRows(reading, { ...stated, timeZone });
   let spacing = kind === "candles" ? spacingFor(spool, reading, options) : undefined;
   const opener =
-    isCurrent && !reading.columns.isStampedAtClose && options.stamps !== "open"
+    isCurrent && (options.stamps === undefined ? !reading.columns.isStampedAtClose : options.stamps === "close")
       ? periodOpener(readBlock(spool, 0)[RowSlot.time], spacing?.intervalMs ?? 0, timeZone, assumptions)
       : undefined;
   if (opener !== undefined) {
@@ -56,7 +57,8 @@ export function settleSeries(reading: Reading, options: SeriesOptions): SpooledB
     spacing = spacingOf(spool);
   }
   const intervalMs = spacing?.intervalMs ?? 0;
-  if (spacing !== undefined) spool = settleCandles(spool, reading, { ...spacing, ...options });
+  if (spacing !== undefined)
+    spool = settleCandles(spool, reading, { ...spacing, ...options, ...(opener && { stamps: "open" }) });
   const isDaily = isCurrent && intervalMs >= DAY_MS;
   if (isDaily) timeZone ??= zoneOfMidnights(readBlock(spool, 0)[RowSlot.time]);
   if (isDaily && stated.timeZone !== undefined) spool = asLocalDays(spool, reading, stated.timeZone);
@@ -115,6 +117,7 @@ export function sortedRows(reading: Reading, terms: SeriesTerms = {}): Spool {
   // What is left of a file whose columns were misunderstood must not pass for data.
   if (spool.count === 0 || (unsound > spool.count && unsound > 10)) {
     const problems = log.list().map(({ sentence }) => ({ path: "", message: sentence }));
+    if (unsound > 0) problems.push({ path: "", message: `If columns were mistaken, ${COLUMNS_ADVICE}.` });
     const what = spool.count === 0 ? `has no usable ${columns.kind}` : "most rows are unusable";
     throw new (unsound === 0 || reading.isNamed ? NoBars : UserError)(`${places[0]}: ${what}`, { problems });
   }
@@ -124,7 +127,7 @@ export function sortedRows(reading: Reading, terms: SeriesTerms = {}): Spool {
   // Files of one series may differ where they meet, in a candle that was unfinished.
   if (places.length > 1 && conflicts > 2 * places.length) {
     throw new UserError(
-      `${namesText(places)}: the files disagree in ${conflicts} rows: expected one instrument and one interval`,
+      `${namesText(places)}: the files disagree in ${conflicts} rows: expected one instrument and one interval, so give one file, or choose by its name with --symbol`,
     );
   }
   return sorted;
@@ -178,7 +181,8 @@ function missedPeriod(spool: Spool, { fromMs = -Infinity, toMs = Infinity }: Bar
 function settleCandles(sorted: Spool, reading: Reading, spacing: Spacing & SeriesOptions): Spool {
   const { intervalMs, files } = spacing;
   let spool = alignRows(sorted, spacing, reading.log);
-  if (reading.columns.isStampedAtClose) spool = moved(spool, reading, candleOpener(intervalMs, spacing));
+  if (reading.columns.isStampedAtClose && spacing.stamps !== "open")
+    spool = moved(spool, reading, candleOpener(intervalMs, spacing));
   if (reading.columns.origin === "yahoo" && intervalMs <= DAY_MS && spacing.hasWeekends) {
     reading.assumptions.add("Yahoo gives a coin's volume in dollars, so volumes were left out.");
     spool = withColumn(spool, RowSlot.volume, () => NaN);

@@ -1,8 +1,8 @@
 import { basename } from "node:path";
-import { followsRules, Rules } from "../../core/rules.ts";
 import { columnKey } from "../../store/import/delimited-text.ts";
 import type { BarColumns } from "./bar-columns.ts";
 import type { BarOptions } from "./bar-types.ts";
+import { readsAsMeant } from "./reading-rules.ts";
 
 /** A table's first lines, by which its source is guessed. */
 interface Sample {
@@ -63,11 +63,6 @@ const CONVENTIONS: readonly Convention[] = [
   },
 ];
 
-/** Whether files are read as their sources mean them. Stored backtests of earlier rules need what was read then. */
-export function readsAsMeant({ isLegacy, rules }: Pick<BarOptions, "isLegacy" | "rules">): boolean {
-  return isLegacy !== true && followsRules(rules, Rules.tradingDays);
-}
-
 /** Adds to a table's columns what its source is known to mean. */
 export function withConventions(
   columns: BarColumns,
@@ -79,13 +74,25 @@ export function withConventions(
     rows: head.rows.filter((row) => row.length > 1).map((row) => row.join(",")),
   };
   const convention = sample.rows.length === 0 ? undefined : CONVENTIONS.find(({ fits }) => fits(sample));
-  if (convention === undefined) return columns;
+  if (convention === undefined) return withDailyConventions(columns, sample);
   const { source, timeZone, stamps, priceScale } = convention;
   const isStampedAtClose = columns.kind === "candles" && stamps === "close";
   // HistData's volumes were left out, and this source has real ones.
   const lacksVolume = columns.origin === "histdata" && columns.at.volume < 0;
   const at = lacksVolume ? { ...columns.at, volume: head.rows[0].length - 1 } : columns.at;
   return { ...columns, at, origin: undefined, source, timeZone, isStampedAtClose, priceScale };
+}
+
+function withDailyConventions(columns: BarColumns, { header, rows }: Sample): BarColumns {
+  // TradeStation writes the time of the close beside each day's date.
+  if (header === "date,time,open,high,low,close,vol,oi") {
+    const dates = new Set(rows.map((row) => row.split(",")[0]));
+    if (dates.size === rows.length) return { ...columns, at: { ...columns.at, clock: -1 } };
+  }
+  // Six digits, but for the B shares, which are quoted in dollars.
+  const isOfChina =
+    /股票代码|证券代码/.test(header) && /^(?![29]00)\d{6}$/.test(rows.at(0)?.split(",")[columns.at.symbol] ?? "");
+  return isOfChina ? { ...columns, contract: { kind: "share", currency: "CNY" } } : columns;
 }
 
 /** Lets the user's options overrule what was guessed, and notes each guess that stands. */

@@ -2,7 +2,8 @@ import { basename, dirname, resolve } from "node:path";
 import { contractOf, MONTH_CODES } from "../../model/instrument-description.ts";
 import { symbolOfName } from "./bar-columns.ts";
 import type { BarOptions } from "./bar-types.ts";
-import { LEAN_DAY_FILE, readsAsMeant } from "./source-conventions.ts";
+import { readsAsMeant } from "./reading-rules.ts";
+import { LEAN_DAY_FILE } from "./source-conventions.ts";
 
 const MONTHS =
   "jan(?:uary)?|feb(?:ruary)?|mar(?:ch)?|apr(?:il)?|may|june?|july?|aug(?:ust)?|sep(?:tember)?|oct(?:ober)?|nov(?:ember)?|dec(?:ember)?";

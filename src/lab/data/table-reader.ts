@@ -16,7 +16,8 @@ import { furtherTableOf } from "./own/further-table.ts";
 import { adjustmentColumnsOf } from "./adjustment-columns.ts";
 import { noNumberText } from "./own/cells.ts";
 import { RowClock } from "./row-clock.ts";
-import { readsAsMeant, withOverrules } from "./source-conventions.ts";
+import { readsAsMeant } from "./reading-rules.ts";
+import { withOverrules } from "./source-conventions.ts";
 import { type WrittenTime, writtenTime } from "./written-time.ts";
 
 const Slot = { ...RowSlot, ...ActionSlot };
@@ -240,7 +241,7 @@ export class TableReader {
     const volume = this.#number(fields, at.volume);
     const isKnown = volume !== undefined && volume >= 0 && volume < Infinity;
     if (isKnown || at.volume < 0 || kind !== "candles" || !this.#readsAsMeant) return volume;
-    if (Number.isNaN(this.#row[Slot.close])) return NaN;
+    if (Number.isNaN(this.#row[Slot.close]) || this.#table.stored !== undefined) return NaN;
     const bad = this.#badVolumes.get(reading);
     if (bad === undefined) this.#badVolumes.set(reading, { line, text: textAt(fields, at.volume), count: 1 });
     else bad.count++;

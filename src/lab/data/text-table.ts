@@ -13,7 +13,7 @@ import { NoMarketData } from "./readings.ts";
 import { columnSets } from "./wide-columns.ts";
 import { inOwnCodePage } from "./code-pages.ts";
 import type { JsonRows } from "./json-document.ts";
-import { readsAsMeant } from "./source-conventions.ts";
+import { readsAsMeant } from "./reading-rules.ts";
 
 /** Enough to see a table's dialect, and cheap beside reading it. */
 const LAYOUT_LINES = 200;

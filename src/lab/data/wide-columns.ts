@@ -2,7 +2,8 @@ import { UserError } from "../../core/errors.ts";
 import { columnKey } from "../../store/import/delimited-text.ts";
 import { type BarColumns, findColumns, looksLikeTime } from "./bar-columns.ts";
 import type { BarOptions } from "./bar-types.ts";
-import { LEAN_DAY_FILE, readsAsMeant, withConventions } from "./source-conventions.ts";
+import { readsAsMeant } from "./reading-rules.ts";
+import { LEAN_DAY_FILE, withConventions } from "./source-conventions.ts";
 
 const FIELD = "open|high|low|adj[ ._]?close|close|volume|adjusted|dividends|stock splits";
 const IS_FIELD = new RegExp(`^(?:${FIELD})$`, "i");

@@ -1,7 +1,8 @@
 // Nearly all of a large instruments file is days with amounts, on which the YAML library spends a hundred times their size.
 import { regexes } from "zod";
 
-const MARK = "lifted-table-";
+/** A table is replaced by one that has only this day, with the table's number. */
+const MARK = "0001-01-01";
 const FIELD = /(?<=[ {,])("?)(?:dividends|splits|rollGaps)\1:/g;
 const ENTRY = String.raw`(?:"(?=.{10}")|'(?=.{10}':\s)|(?=.{10}:\s))(\d{4}-\d\d-\d\d)["']?: *(\d{1,20}(?:\.\d{1,20})?)`;
 const FLOW_START = /\s*\{/y;
@@ -19,9 +20,9 @@ interface Table {
 }
 
 export interface LiftedTables {
-  /** The text with a short word in place of each table. */
+  /** The text with one entry in place of each table. */
   readonly rest: string;
-  /** Puts the tables into what was parsed from `rest`. */
+  /** Puts the tables into what was parsed and checked of `rest`. */
   readonly restore: (value: unknown) => unknown;
 }
 
@@ -48,13 +49,14 @@ export function liftTables(text: string, keepsPlaces: boolean): LiftedTables {
     const start = field.index + field[0].length;
     const table = flowTable(text, start) ?? blockTable(text, start, column);
     if (table === undefined) continue;
-    const word = `${MARK}${tables.size}`;
-    tables.set(word, table.amounts);
+    tables.set(tables.size + 1, Object.setPrototypeOf(table.amounts, Object.prototype) as Amounts);
+    const word = `{${MARK}: ${tables.size}}`;
     parts.push(text.slice(done, start), keepsPlaces ? padded(` ${word}`, text.slice(start, table.end)) : ` ${word}`);
     done = table.end;
   }
   const restore = (value: unknown): unknown => {
-    if (!(value instanceof Object) || Array.isArray(value)) return tables.get(value) ?? value;
+    if (!(value instanceof Object) || Array.isArray(value)) return value;
+    if (MARK in value) return tables.get(value[MARK]) ?? value;
     return Object.fromEntries(Object.entries(value).map(([key, inner]) => [key, restore(inner)]));
   };
   return { rest: parts.join("") + text.slice(done), restore };
@@ -68,7 +70,7 @@ function padded(word: string, replaced: string): string {
 
 function flowTable(text: string, start: number): Table | undefined {
   if (matchAt(FLOW_START, text, start) === null) return undefined;
-  const amounts: Amounts = {};
+  const amounts = noAmounts();
   for (let at = FLOW_START.lastIndex; ; at = FLOW_ENTRY.lastIndex) {
     const entry = matchAt(FLOW_ENTRY, text, at);
     if (entry === null || !addEntry(amounts, entry)) return undefined;
@@ -77,7 +79,7 @@ function flowTable(text: string, start: number): Table | undefined {
 }
 
 function blockTable(text: string, start: number, fieldColumn: number): Table | undefined {
-  const amounts: Amounts = {};
+  const amounts = noAmounts();
   let tableColumn: number | undefined;
   for (let end = start; ; end = BLOCK_ENTRY.lastIndex) {
     const line = matchAt(NEXT_LINE, text, end);
@@ -88,6 +90,11 @@ function blockTable(text: string, start: number, fieldColumn: number): Table | u
     const entry = matchAt(BLOCK_ENTRY, text, NEXT_LINE.lastIndex);
     if (column !== tableColumn || entry === null || !addEntry(amounts, entry)) return undefined;
   }
+}
+
+/** Without a prototype, V8 makes no class for each symbol's series of days. */
+function noAmounts(): Amounts {
+  return Object.create(null) as Amounts;
 }
 
 /** @returns false for an entry that may need a message with its line */

@@ -118,7 +118,7 @@ export function parseInstruments(text: string, file: string): InstrumentDescript
 
 function checkLifted({ rest, restore }: LiftedTables, file: string): InstrumentDescriptions {
   const source = new YamlSource(rest, file);
-  return checkInstruments(restore(source.value), file, source);
+  return restore(checkInstruments(source.value, file, source)) as InstrumentDescriptions;
 }
 
 /** Reads an option such as `ES:margin.initial=12000`. Without a symbol it concerns all. @throws {UserError} */
