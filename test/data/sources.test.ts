@@ -73,6 +73,7 @@ test.each([
   ["202401# 10:00:00 Hongkong", "02:00"],
   ["202401# 10:00:00 MET", "09:00"],
   ["202401#-10:00:00", "10:00"],
+  ["Tue Jan # 2024 10:00:00 GMT-0500 (Eastern Standard Time)", "15:00"],
   ["202401#100000", "10:00"],
   ["2024-01-# 10:00 EST", "15:00"],
   ["01/#/2024 10:00 AM ET", "15:00"],
@@ -103,6 +104,7 @@ const byColumn = (values: (value: number) => unknown): object =>
 test.each<[string, unknown, string]>([
   ["Polygon", { ticker: "ABC", results: SHORT, status: "OK" }, "ABC"],
   ["Polygon's rows alone", SHORT, "a"],
+  ["a quote above its history", { symbol: "ABC", price: 5, historical: SHORT }, "ABC"],
   ["Alpaca", { bars: { ABC: SHORT }, next_page_token: null }, "ABC"],
   [
     "Alpha Vantage",
@@ -263,6 +265,7 @@ function pricesFile(prices: readonly string[], separator: string, volume = "7"):
 
 test.each([
   ["yen", ["110.200", "110.300"], ",", "7", 110.2, /^$/],
+  ["yen with bad volumes", ["110.200", "110.300"], ",", '"6,57M"', 110.2, /--decimal-mark comma/],
   ["yen with tabs", ["110.200", "110.300"], "\t", "7", 110.2, /^$/],
   ["nothing else", ["110.200", "110.300"], ";", "7", 110.2, /--decimal-mark comma.*line 2: "110.200" is 110.2\./],
   ["a volume with a comma", ["110.200", "110.300"], ";", "6,57M", 110_200, /--decimal-mark point.*line 2/],

@@ -41,7 +41,9 @@ export async function settleDecimalMark(table: TextTable, options: BarOptions): 
     return { decimalMark: certain ?? layout.decimalMark ?? signs.ofOthers() };
 
   const { text, line, mark } = signs.doubt;
-  const shown = signs.ofOthers();
+  // Bare numbers between commas come from a program, and programs do not group thousands.
+  const isBare = layout.separator === "," && !signs.doubt.mayGroup && !head[line - 1]?.includes(`"${text}"`);
+  const shown = isBare ? undefined : signs.ofOthers();
   if (shown === mark || !isInDoubt) return { decimalMark: mark };
   const place = `${source.place}: line ${line}: ${excerpt(text)}`;
   const whole = text.replace(mark, "");
@@ -119,13 +121,11 @@ class MarkSigns {
   #looksEuropean(isQuoted: boolean): boolean {
     const { layout, names, isJson } = this.#table;
     if (isJson || /^\d{8} /.test(layout.firstRow[0])) return false;
-    const isTranslated = names.some((name) => /[a-zа-я]/i.test(name) && isForeignWord(name));
-    return (
-      isTranslated ||
-      ((isQuoted || layout.separator !== ",") &&
-        layout.firstRow.some((field) => /^\d\d?[./]\d\d?[./]\d/.test(field))) ||
-      layout.separator === ";"
-    );
+    const isTranslated =
+      names.filter((name) => /[a-zа-я]/i.test(name) && isForeignWord(name)).length >= Math.max(1, names.length / 2);
+    const hasYearLast = layout.firstRow.some((field) => /^\d\d?[./]\d\d?[./]\d/.test(field));
+    const mayHoldCommas = isQuoted || layout.separator !== ",";
+    return isTranslated || layout.separator === ";" || (hasYearLast && mayHoldCommas);
   }
 }
 

@@ -6,6 +6,7 @@ import type { BarOptions } from "./bar-types.ts";
 import { type JsonRows, rowsOfDocument } from "./json-document.ts";
 import { memorySource } from "./memory-source.ts";
 import { NoMarketData } from "./readings.ts";
+import { englishKeys } from "./header-words.ts";
 
 const [OPEN_ARRAY, CLOSE_ARRAY, OPEN_OBJECT, CLOSE_OBJECT, QUOTE, BACKSLASH, SPACE, LINE_FEED] =
   Buffer.from('[]{}"\\ \n');
@@ -37,8 +38,7 @@ export async function unwrappedJson(
     .join("\n");
   if (!/^\s*(?:\[\s*)?\{/.test(start)) return undefined;
   const firstObject = /^[\s[]*\{[^[{}]*\}/.exec(start)?.[0] ?? "";
-  if (["t", "o", "c"].every((key) => firstObject.includes(`"${key}"`)) && !firstObject.includes('"T"'))
-    return { source: rewritten(source, objectRows) };
+  if (isCandle(firstObject, Object.values(columns))) return { source: rewritten(source, objectRows) };
   const isObjectALine = /^\{.*\n\{/.test(start);
   if (isObjectALine) return undefined;
   const found = rowsOfDocument(await documentOf(source), Object.values(columns));
@@ -46,6 +46,17 @@ export async function unwrappedJson(
   const { names, rows, ...facts } = found;
   const text = (names.length === 0 ? "" : lineOf(names)) + rows.map((row) => lineOf(row)).join("");
   return { ...facts, source: memorySource(Buffer.from(text), { name: source.name, place: source.place }) };
+}
+
+/** Whether a flat object is the first of many rows, which can then be streamed. */
+function isCandle(text: string, named: readonly string[]): boolean {
+  try {
+    const names = Object.keys(JSON.parse(text.slice(text.indexOf("{"))) as object);
+    const hasShortNames = ["t", "o", "c"].every((name) => names.includes(name)) && !names.includes("T");
+    return hasShortNames || englishKeys(names).includes("close") || names.some((name) => named.includes(name));
+  } catch {
+    return false;
+  }
 }
 
 async function documentOf(source: TextSource): Promise<unknown> {

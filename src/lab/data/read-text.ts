@@ -66,6 +66,8 @@ export async function readText(
   );
   const fieldsMin = Math.min(layout.firstRow.length, columnsMax + 1);
   const mayScan = readers.length === 1 && options.takeRow === undefined;
+  // MOEX adds a table about its pages: a title, a blank line, a header and a row.
+  let pagingEnd = 0;
   const handler: LineHandler = {
     onBytes: (bytes, start, end, number) =>
       number <= layout.linesAbove || (mayScan && reader.addBytes(bytes, start, end, number)),
@@ -74,6 +76,8 @@ export async function readText(
       const fields = dataFields({ text: line, number }, layout);
       if (fields === undefined || (fields.length === 1 && FOOTER.test(fields[0]))) return;
       const isCut = fields.length < fieldsMin && line.split(layout.separator, fieldsMin).length < fieldsMin;
+      if (isAsMeant && isCut && fields[0].endsWith(".cursor")) pagingEnd = number + 3;
+      if (isCut && number <= pagingEnd) return;
       if (isCut) reader.reject(number, `expected ${fieldsMin} fields, found ${excerpt(line)}`);
       else for (const each of readers) each.addFields(fields, number);
     },

@@ -91,7 +91,7 @@ function withDailyConventions(columns: BarColumns, { header, rows }: Sample): Ba
   }
   // Six digits, but for the B shares, which are quoted in dollars.
   const isOfChina =
-    /股票代码|证券代码/.test(header) && /^(?![29]00)\d{6}$/.test(rows.at(0)?.split(",")[columns.at.symbol] ?? "");
+    /股票代码|证券代码/.test(header) && /^'?(?![29]00)\d{6}$/.test(rows.at(0)?.split(",")[columns.at.symbol] ?? "");
   return isOfChina ? { ...columns, contract: { kind: "share", currency: "CNY" } } : columns;
 }
 

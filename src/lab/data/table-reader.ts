@@ -215,7 +215,9 @@ export class TableReader {
 
   #open(name: string): RowClock | undefined {
     const { index, columns, stored, symbol, isNamed = false } = this.#table;
-    const reading = this.#readings.of(name === "" ? { symbol, isNamed } : { symbol: name, isNamed: true }, columns);
+    // An apostrophe keeps a spreadsheet from taking a code for a number.
+    const code = this.#readsAsMeant ? name.replace(/^'(?=\d+$)/, "") : name;
+    const reading = this.#readings.of(name === "" ? { symbol, isNamed } : { symbol: code, isNamed: true }, columns);
     if (reading === undefined) return undefined;
     reading.addTable(index, columns);
     if (stored !== undefined) reading.stored.push(stored);
@@ -239,7 +241,7 @@ export class TableReader {
   #volume(fields: readonly Field[], reading: Reading, line: number): number | undefined {
     const { at, kind } = this.#columns;
     const volume = this.#number(fields, at.volume);
-    const isKnown = volume !== undefined && volume >= 0 && volume < Infinity;
+    const isKnown = volume !== undefined && volume >= 0 && volume < Number.MAX_VALUE;
     if (isKnown || at.volume < 0 || kind !== "candles" || !this.#readsAsMeant) return volume;
     if (Number.isNaN(this.#row[Slot.close]) || this.#table.stored !== undefined) return NaN;
     const bad = this.#badVolumes.get(reading);

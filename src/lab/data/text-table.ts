@@ -71,10 +71,16 @@ export async function textTable(text: TextSource, options: BarOptions = {}): Pro
 /** The text as delimited UTF-8, with what its JSON says beside the rows. */
 async function plainText(text: TextSource, start: readonly string[], options: BarOptions): Promise<PlainText> {
   const source = withoutJson(text, start);
-  const hasColumns = /^\s*\{[^[{]*"(?:close|price)"\s*:\s*[[{]/i.test(start.slice(0, 50).join("").slice(0, 2_000));
-  if (!readsAsMeant(options) || (source !== text && !hasColumns)) return { source, isJson: source !== text };
+  const opening = start
+    .slice(0, 50)
+    .map((line) => line.slice(0, 2_000))
+    .join("\n");
+  // One object with more inside is a document, even if it has a price of its own.
+  const isDocument = /^\s*\{[^[{}]*[[{]/.test(opening) && !opening.trimStart().includes("\n{");
+  if (!readsAsMeant(options) || (source !== text && !isDocument)) return { source, isJson: source !== text };
   const unwrapped = await unwrappedJson(text, start, options);
   if (unwrapped !== undefined) return { ...unwrapped, isJson: true };
+  if (source !== text) return { source, isJson: true };
   const isUnicode = !start.slice(0, 10).some((line) => line.includes("\uFFFD"));
   return { source: isUnicode ? text : await inOwnCodePage(text, options), isJson: false };
 }

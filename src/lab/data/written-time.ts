@@ -37,6 +37,7 @@ export interface WrittenTime {
 export function writtenTime(field: string): WrittenTime {
   const whole = field
     .slice(0, 100)
+    .replaceAll(/^(?:Mon|Tue|Wed|Thu|Fri|Sat|Sun)[a-z]*,? | \([a-z ]+ Time\)$/gi, "")
     .replace(/^(\d{4})(?:[年년] ?|[-.] )(\d\d?)(?:[月월] ?|[-.] )(\d\d?)[日일.]?/, "$1-$2-$3")
     .replace(/^((?:19|20)\d{6})(\d{6})(?:000)?$/, "$1 $2")
     .replace(/^(\d{8})[-;](?=\d\d:?\d\d)/, "$1 ")
