@@ -99,7 +99,7 @@ test.each([
   await expect(run(fileOf(AGENT, "a.mjs"), `sweep ${flags}`)).rejects.toThrow(message);
 });
 
-test("variants with too little history are named, also from the cache", async () => {
+test("the variant that sets the start is named, also from the cache", async () => {
   const agent = fileOf(
     `export const bars = {};
 export default ({ market, indicators, parameters: { look } }) => {
@@ -111,11 +111,14 @@ export default ({ market, indicators, parameters: { look } }) => {
   const data = "examples/synthetic-1d.csv";
   const from = readFileSync(data, "utf8").split("\n")[30].slice(0, 10);
   const line = `sweep --vary look=5,60,9000 --from ${from} --workers 1`;
-  const warning = /1 of 2 variants had too little history[^"]*look=60/;
+  const warning = /All variants and the benchmark count from 2021-03-01[^"]*look=60/;
   const { stdout } = await cli(...line.split(" "), agent, "--data", data, "--runs", dirname(agent));
   expect(stdout).toMatch(warning);
   expect(stdout).toContain("1 run failed");
+  expect(stdout).toMatch(/tradeswarm backtest \S+ --data \S+ --runs \S+ --set look=5 --from 2021-03-01\n/);
   const again = await run(agent, line);
   expect(again.cached).toBe(2);
   expect(readFileSync(join(again.run, "sweep.json"), "utf8")).toMatch(warning);
+  const earlier = await run(agent, `${line} --rules 1`);
+  expect(readFileSync(join(earlier.run, "sweep.json"), "utf8")).toContain("1 of 2 variants had too little history");
 });

@@ -126,7 +126,7 @@ test.each([
   const record = inBacktest(agent, { closes: { B: [10, 15], A: [20, 20] }, past: 0 }, { legacyBars });
   expect(writeResults(place.file("."), record)).toMatchObject({ benchmarkReturn });
   const rows = readFileSync(place.file("equity.csv"), "utf8").trim().split("\n");
-  expect(rows.map((row) => row.split(",").slice(3).join())).toEqual(columns);
+  expect(rows.map((row) => row.split(",").slice(3, -1).join())).toEqual(columns);
 });
 
 test.each([[{ A: 0.5, B: -0.5 }], [{ A: 1 }]])("room for the fee of %o is no reason to warn", (weights) => {

@@ -9,7 +9,7 @@ import type { BacktestSummary } from "../backtest/backtest-output.ts";
 import { runChecked } from "../backtest/checked-backtest.ts";
 import { prepare } from "./options.ts";
 import type { LabOptions } from "./options.ts";
-import { type DatedTrade, TradingDays } from "../../runs/performance/trading-days.ts";
+import { type DatedTrade, RecordDays } from "../../runs/performance/record-days.ts";
 
 export interface BacktestCall extends LabOptions {
   /** `false` skips the reruns, as `--no-check` does; `true` adds those of `--check`. */
@@ -79,7 +79,7 @@ async function runBacktestCall(options: BacktestCall): Promise<BacktestResult> {
 
 export function tradingOf(record: TrackRecord): Trading {
   const { weights, daily, startingCash } = record;
-  const days = new TradingDays(record);
+  const days = new RecordDays(record);
   const equity = daily.timeMs.map((timeMs, day) => ({
     timeMs,
     equity: daily.equity[day],

@@ -101,10 +101,12 @@ function findingsOf(evidence: Evidence): Finding[] {
     const outcome = given.some((finding) => finding.check === check) ? undefined : run(evidence);
     return outcome === undefined ? [] : [{ check, severity: outcome[0], sentence: outcome[1] }];
   });
-  return [...given, ...own].toSorted((a, b) => rankOf(a) - rankOf(b));
+  return [...given, ...own].toSorted((a, b) => rankOf(a, evidence.record) - rankOf(b, evidence.record));
 }
 
-function rankOf({ check, severity }: Finding): number {
+function rankOf({ check, severity }: Finding, { warmUp }: TrackRecord): number {
+  // The heading tells of that warm-up, so its note must not push a warning off the screen.
+  if (check === "history" && warmUp !== undefined) return SEVERITIES.indexOf(severity);
   // The terminal has room for few findings, and a look ahead would void all the others.
   if (check === "look-ahead" && severity === "not checked") return 0.75;
   return Math.min(SEVERITIES.indexOf(severity), check === "history" || check === "universe" ? 0.5 : Infinity);

@@ -49,7 +49,7 @@ export function headlineRows(results: Results): (readonly [string, string, strin
 
 function besideHolding(figure: string, remark: string): string {
   if (figure === "-") return remark;
-  return remark === "" ? `buy and hold ${figure}` : `buy and hold ${figure}; ${remark}`;
+  return remark === "" ? `buy and hold ${figure}` : `${remark}; buy and hold ${figure}`;
 }
 
 export function intervalText(interval: readonly [number, number] | null): string {

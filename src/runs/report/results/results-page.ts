@@ -48,7 +48,7 @@ export function resultsHtml(results: Results): string {
   const stamps = (record.stamps ?? []).map((stamp) => `<p class="stamp">${escape(stamp)}</p>`);
   const tiles = headlineRows(results).map(([name, value, remark], index) => {
     const tone = index === 0 && /[1-9]/.test(value) ? ` class="${value.startsWith("+") ? "gain" : "loss"}"` : "";
-    return `<div><span>${name}</span><strong${tone}>${value}</strong><span>${escape(remark)}</span></div>`;
+    return `<div><span>${name}</span><strong${tone}>${value}</strong><span>${remark.split("; ").map(escape).join("<br>")}</span></div>`;
   });
   return `<article class="results">
 <header><b>${record.mode}</b><div><h1>${escape(record.name)}</h1><p>${escape(record.market ?? record.instrument)} &middot; ${clock.period}</p></div>${stamps.join("")}</header>

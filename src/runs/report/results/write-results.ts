@@ -6,7 +6,7 @@ import type { Results } from "../../performance/results.ts";
 import { resultsOf } from "../../performance/results.ts";
 import type { RoundTrip, TrackFill, TrackRecord, WeightSeries } from "../../performance/track-record.ts";
 import { resultsPage } from "./results-page.ts";
-import { type DatedTrade, TradingDays } from "../../performance/trading-days.ts";
+import { type DatedTrade, RecordDays } from "../../performance/record-days.ts";
 
 /** Shorter runs write their finer curve to equity.csv. */
 const DAILY_ROWS_FROM_DAYS = 7;
@@ -35,7 +35,7 @@ export function writeResults(folder: string, record: TrackRecord): Results {
   const results = resultsOf(record);
   writeResultTables(folder, record);
   if (record.weights !== undefined)
-    writePortfolioTables(folder, results.portfolio, record.weights, new TradingDays(record));
+    writePortfolioTables(folder, results.portfolio, record.weights, new RecordDays(record));
   writeFileSync(join(folder, "report.html"), resultsPage(results));
   return results;
 }
@@ -51,7 +51,7 @@ export function writeResultTables(folder: string, record: TrackRecord): void {
   const write = (file: string, head: string, rows: readonly string[]): void => writeCsv(join(folder, file), head, rows);
   const [ofTrades, ofFills] = [rareColumns(record.trades), rareColumns(record.fills)];
   const venue = record.fills.at(0)?.venue === undefined ? "" : ",venue";
-  const days = new TradingDays(record);
+  const days = new RecordDays(record);
   const trades = record.trades.map((trade) => days.dated(trade));
   const openTrades = record.openTrades.map((trade) => days.dated(trade));
   writeTradesJson(join(folder, "trades.json"), [...trades, ...openTrades]);
@@ -89,7 +89,7 @@ function writePortfolioTables(
   folder: string,
   { instruments }: PortfolioResults,
   { symbols, timeMs, rows }: WeightSeries,
-  days: TradingDays,
+  days: RecordDays,
 ): void {
   const results = instruments.map((result) => csvRow(INSTRUMENT_COLUMNS.map((name) => result[name] ?? NaN)));
   writeCsv(join(folder, "instruments.csv"), csvRow(INSTRUMENT_COLUMNS), results);

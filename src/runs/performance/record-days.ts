@@ -7,7 +7,7 @@ const LONG_BAR_MS = 5 * MS_PER_DAY;
 export type DatedTrade = RoundTrip & { readonly entryDay: string; readonly exitDay: string };
 
 /** Names the trading day of a record's times, as YYYY-MM-DD. */
-export class TradingDays {
+export class RecordDays {
   readonly #record: TrackRecord;
   readonly #account: Calendar;
   readonly #markets = new Map<string, Calendar>();
