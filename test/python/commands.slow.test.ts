@@ -12,7 +12,7 @@ test("run gives the same fills in both languages, and its replay needs no Python
     await place.json("run", file, "--duration", "6h");
     fills.push(readFileSync(place.file("runs/latest/fills.csv"), "utf8"));
   }
-  expect(fills[0]).toContain(",dip\n");
+  expect(fills[0]).toMatch(/,dip,\d{4}-\d\d-\d\d\n/);
   expect(fills[1]).toBe(fills[0]);
   vi.stubEnv("TRADESWARM_PYTHON", place.file("no-python"));
   expect((await place.run("replay", "runs/latest")).stdout).toMatch(/^equal/);

@@ -4,7 +4,7 @@ import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { runBacktest } from "../../src/lab/backtest/run-backtest.ts";
 import { barsOfArrays } from "../../src/lab/data/bars-of-arrays.ts";
-import { backtest } from "../../src/lab/program/backtest.ts";
+import { backtest, tradingOf } from "../../src/lab/program/backtest.ts";
 import { proxyAgent } from "../../src/lab/research/sandbox/proxy-agent.ts";
 import { checkedScript } from "../../src/lab/research/sandbox/subset.ts";
 import { madeUpMarket } from "../../src/testing/made-up-market.ts";
@@ -72,9 +72,8 @@ test.each([
   writeFileSync(strategy, code);
   const { fills } = await backtest({ strategy, data, check: false });
   expect(fills.length).toBeGreaterThan(4);
-  expect(runBacktest({ name, agent: await proxyAgent(checkedScript(code)), bars, others: [other] }).fills).toEqual(
-    fills,
-  );
+  const sandboxed = runBacktest({ name, agent: await proxyAgent(checkedScript(code)), bars, others: [other] });
+  expect(tradingOf(sandboxed).fills).toEqual(fills);
 });
 
 test.each([

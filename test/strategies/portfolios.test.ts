@@ -146,7 +146,18 @@ test("each reason for a refusal has its own advice", () => {
 });
 
 test("a strategy's notes come before all warnings", () => {
-  const agent = scripted({ 3: (self) => self.target({ A: 0.5 }) }, {}, { warmUp: 2 });
+  // An order at the start keeps the warm-up in the results, so only the note tells of it.
+  const agent = scripted({}, { onStart: (self) => void self.buy("A", { qty: 1 }) }, { warmUp: 2 });
   const { findings } = writeResults(place.file("."), inBacktest(agent, FLAT));
+  expect(findings.map(({ severity }) => severity)).toContain("warning");
   expect(findings.find(({ severity }) => severity !== "critical")?.check).toBe("history");
+});
+
+test("the note on a warm-up that the heading tells of comes after the warnings", () => {
+  const agent = scripted({ 3: (self) => self.target({ A: 0.5 }) }, {}, { warmUp: 2 });
+  const { findings, record } = writeResults(place.file("."), inBacktest(agent, FLAT));
+  const lastWarning = findings.findLastIndex(({ severity }) => severity === "warning");
+  expect(record.warmUp).toBeDefined();
+  expect(lastWarning).toBeGreaterThanOrEqual(0);
+  expect(findings.findIndex(({ check }) => check === "history")).toBeGreaterThan(lastWarning);
 });
