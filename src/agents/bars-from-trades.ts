@@ -1,9 +1,10 @@
 import { numberOnGrid } from "../core/decimal.ts";
 import type { Nanos } from "../core/units.ts";
-import { INT32_MAX, NS_PER_DAY, NS_PER_MILLISECOND, NS_PER_MINUTE } from "../core/units.ts";
+import { INT32_MAX, NS_PER_MILLISECOND, NS_PER_MINUTE } from "../core/units.ts";
 import type { Market } from "./market.ts";
 import type { Agent, AgentHandlers, Trade } from "./port.ts";
-import type { PeriodOf } from "../core/bar-interval.ts";
+import { isInMonths, periodInUtc } from "../core/bar-interval.ts";
+import type { TradingDays } from "../core/trading-days.ts";
 
 /** The tag of the timer that closes a bar. */
 const BAR_TAG = 0xba2 - INT32_MAX;
@@ -16,8 +17,8 @@ export interface BarOptions {
   readonly startNs: Nanos;
   /** The midnight at which that clock showed 0, in Unix milliseconds. */
   readonly dateMs: number;
-  /** For bars of whole days, where those are not the clock's. */
-  readonly periodOf?: PeriodOf | undefined;
+  /** Where the market's days or bars are not the clock's. */
+  readonly days?: TradingDays | undefined;
 }
 
 /** Gathers a market's trades into bars, by time of receipt, for an agent that has `onBar` and no desk, or `legacyBars`. */
@@ -25,8 +26,9 @@ export function withBars(handlers: AgentHandlers, options: BarOptions): AgentHan
   if (handlers.onBar === undefined) return handlers;
   const { market, startNs, dateMs, intervalNs = NS_PER_MINUTE } = options;
   const { tick, lot } = market.instrument;
-  const periodOf = intervalNs % NS_PER_DAY === 0 ? options.periodOf : undefined;
   const intervalMs = intervalNs / NS_PER_MILLISECOND;
+  const ownBars = options.days?.shapesBars(intervalMs) === true ? options.days.periodOf : undefined;
+  const periodOf = ownBars ?? (isInMonths(intervalMs) ? periodInUtc : undefined);
   const bar = { endNs: Infinity, open: 0, high: 0, low: 0, close: 0, lots: 0 };
   const closeIfDue = (agent: Agent): void => {
     if (agent.nowNs < bar.endNs) return;
@@ -46,9 +48,9 @@ export function withBars(handlers: AgentHandlers, options: BarOptions): AgentHan
   const add = (agent: Agent, { priceTicks, qtyLots }: Trade): void => {
     closeIfDue(agent);
     if (bar.endNs === Infinity) {
-      const day = periodOf?.(dateMs + Math.floor((startNs + agent.nowNs) / NS_PER_MILLISECOND), intervalMs);
-      const leftNs = day
-        ? (day.endMs - dateMs) * NS_PER_MILLISECOND - startNs - agent.nowNs
+      const period = periodOf?.(dateMs + Math.floor((startNs + agent.nowNs) / NS_PER_MILLISECOND), intervalMs);
+      const leftNs = period
+        ? (period.endMs - dateMs) * NS_PER_MILLISECOND - startNs - agent.nowNs
         : intervalNs - (((startNs % intervalNs) + agent.nowNs) % intervalNs);
       bar.endNs = agent.nowNs + leftNs;
       bar.open = bar.high = bar.low = priceTicks;

@@ -28,6 +28,8 @@ export interface InstrumentDescription {
   readonly timeZone?: string;
   /** The local time from which hours belong to the next trading day, such as "17:00". */
   readonly dayEnds?: string;
+  /** The local time at which it opens, such as "09:30". Bars shorter than a day count from then; by default from `dayEnds`. */
+  readonly opens?: string;
   /** The local time from which it does not trade until the day ends, such as "16:00". */
   readonly breakFrom?: string;
   /** Trading days on which it stays closed. */
@@ -84,6 +86,11 @@ export function isFuture({ kind, multiplier, rollDays, contracts, rollGaps }: In
   return kind === undefined ? (multiplier ?? rollDays ?? contracts ?? rollGaps) !== undefined : kind === "future";
 }
 
+/** Whether it rests at the start of each day. */
+export function opensLate({ dayEnds = "00:00", opens = dayEnds }: InstrumentDescription): boolean {
+  return opens !== dayEnds;
+}
+
 /** Stated fields that no exchange of coins has. */
 export function foreignFields(described: InstrumentDescription): string[] {
   const { kind, multiplier = 1, margin, calendar, fees = {} } = described;
@@ -93,6 +100,7 @@ export function foreignFields(described: InstrumentDescription): string[] {
     ...(Number(multiplier) === 1 ? [] : ["multiplier"]),
     ...(margin === undefined ? [] : ["margin"]),
     ...(calendar === "weekdays" ? ["calendar: weekdays"] : []),
+    ...(opensLate(described) ? ["opens"] : []),
     ...(["breakFrom", "holidays"] as const).filter((field) => described[field] !== undefined),
     ...fixed.map((field) => `fees.${field}`),
   ];

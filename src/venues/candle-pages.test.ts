@@ -28,3 +28,15 @@ test.each([
 ])("the last candle %s", async (_, minutes, lateMs, isFinished, volumes) => {
   expect(await volumesOf(minutes, lateMs, isFinished)).toEqual(volumes);
 });
+
+test("weeks begin on Monday", async () => {
+  const DAY = 1_440 * MINUTE;
+  const mondayMs = Date.UTC(2024, 0, 1);
+  const rows = Array.from({ length: 16 }, (_, day) => ({ ...FLAT, openMs: mondayMs + day * DAY }));
+  const span = { intervalMs: 7 * DAY, fromMs: mondayMs, toMs: mondayMs + 14 * DAY };
+  const pages = { rowMs: DAY, rowsCovered: 99, nowMs: span.toMs + DAY, read: () => Promise.resolve(rows) };
+  expect(await finishedCandles(span, pages)).toEqual([
+    { ...FLAT, openMs: mondayMs, volume: 7 },
+    { ...FLAT, openMs: mondayMs + 7 * DAY, volume: 7 },
+  ]);
+});

@@ -1,5 +1,6 @@
+import { periodInUtc, startOfBar } from "../core/bar-interval.ts";
+import { extendBar } from "../core/extend-bar.ts";
 import type { CandleSpan, ExchangeCandle } from "./connector.ts";
-import { gatherCandle } from "./remote/gather-candle.ts";
 
 /** In a quiet market no next candle begins. The last one then counts after a quarter of its length, or this long. */
 const QUIET_MS_MAX = 15_000;
@@ -24,8 +25,8 @@ export interface CandlePages {
 export async function finishedCandles(span: CandleSpan, pages: CandlePages): Promise<ExchangeCandle[]> {
   const { intervalMs, fromMs, toMs } = span;
   const { rowMs, rowsCovered, nowMs } = pages;
-  const startMs = Math.max(0, Math.ceil(fromMs / intervalMs)) * intervalMs;
-  const endMs = Math.min(Math.ceil(toMs / intervalMs), Math.floor(nowMs / intervalMs)) * intervalMs;
+  const startMs = firstOpeningFrom(Math.max(0, fromMs), intervalMs);
+  const endMs = Math.min(firstOpeningFrom(toMs, intervalMs), startOfBar(nowMs, intervalMs));
   if (startMs >= endMs) return [];
 
   const candles = new Map<number, ExchangeCandle>();
@@ -49,10 +50,24 @@ export async function finishedCandles(span: CandleSpan, pages: CandlePages): Pro
   return last === undefined || endsItsCandle(last, intervalMs, pages) ? all : all.slice(0, -1);
 }
 
+function firstOpeningFrom(timeMs: number, intervalMs: number): number {
+  const { startMs, endMs } = periodInUtc(timeMs, intervalMs);
+  return startMs === timeMs ? startMs : endMs;
+}
+
+/** Adds a row to the candle that it is part of. Rows have to come oldest first. */
+function gatherCandle(candles: Map<number, ExchangeCandle>, intervalMs: number, row: ExchangeCandle): void {
+  const openMs = startOfBar(row.openMs, intervalMs);
+  const { open, high, low, close, volume } = candles.get(openMs) ?? { ...row, volume: 0 };
+  const candle = { openMs, open, high, low, close, volume };
+  extendBar(candle, row);
+  candles.set(openMs, candle);
+}
+
 /** Whether the candle is finished whose latest row this is, although no row follows. */
 function endsItsCandle({ openMs, isFinished }: CandleRow, intervalMs: number, { rowMs, nowMs }: CandlePages): boolean {
   if (isFinished === false) return false;
-  const closeMs = openMs - (openMs % intervalMs) + intervalMs;
+  const closeMs = periodInUtc(openMs, intervalMs).endMs;
   if (isFinished === true && openMs + rowMs === closeMs) return true;
   return nowMs >= closeMs + Math.min(QUIET_MS_MAX, intervalMs / 4);
 }

@@ -4,13 +4,14 @@ import type { InstrumentTerms, LotMargin } from "../desk/model/instrument-terms.
 import { fractionOf } from "../model/instrument-description.ts";
 import type { InstrumentDescription, MarginAmount } from "../model/instrument-description.ts";
 import type { Listed } from "../model/listing.ts";
-import type { DayEnd } from "../model/trading-day.ts";
+import type { DayEnd, LocalDays } from "../model/trading-day.ts";
 import { feeScheduleOf } from "./fee-schedule.ts";
 import { unitsIn } from "./scenario/amounts.ts";
+import type { Described } from "./scenario/instruments-file.ts";
 import type { Scenario } from "./scenario/schema.ts";
 import type { Nanos } from "../core/units.ts";
 import { TradingHours } from "./trading-hours.ts";
-import type { PeriodOf } from "../core/bar-interval.ts";
+import type { TradingDays } from "../core/trading-days.ts";
 
 /** An instrument's description in a desk's units and times; undefined if it has none. */
 export function termsOf(
@@ -50,7 +51,8 @@ export function termsOf(
       venue.exchange === undefined || multiplier !== undefined ? described.fees : undefined,
     ),
     dayEnd: dayEndOf(scenario, described, originMs),
-    periodOf: periodsOf(scenario, venue.instruments[listed.index]),
+    days: ownDaysOf(scenario, venue.instruments[listed.index]),
+    localDays: localDaysOf(venue.instruments[listed.index]),
     ends: endsMs === Infinity ? undefined : keepsHours ? utcText(endsMs) : `the end of ${lastDay}`,
     opensNs: () => nsOf(hours.firstMs),
     endsNs: () => nsOf(endsMs),
@@ -74,17 +76,23 @@ export function dayEndOf(
   if ((described.timeZone ?? described.dayEnds) === undefined) return undefined;
   const hours = new TradingHours(scenario, described);
   return (nowNs) =>
-    (hours.dayAt(originMs() + Math.floor(nowNs / NS_PER_MILLISECOND)).endMs - originMs()) * NS_PER_MILLISECOND;
+    (hours.days.dayOf(originMs() + Math.floor(nowNs / NS_PER_MILLISECOND)).endMs - originMs()) * NS_PER_MILLISECOND;
 }
 
-/** An instrument's bars; undefined if its days are those of UTC. */
-export function periodsOf(
+/** An instrument's days; undefined if they and its bars are those of UTC. */
+export function ownDaysOf(
   scenario: Scenario,
   typed: Scenario["venues"][number]["instruments"][number] | undefined,
-): PeriodOf | undefined {
+): TradingDays | undefined {
   const { described = {}, keepsHours = false } = typed ?? {};
-  const isZoned = keepsHours && (described.timeZone ?? described.dayEnds) !== undefined;
-  return isZoned ? new TradingHours(scenario, described).periodOf : undefined;
+  const isZoned = keepsHours && (described.timeZone ?? described.dayEnds ?? described.opens) !== undefined;
+  return isZoned ? new TradingHours(scenario, described).days : undefined;
+}
+
+/** Undefined for the days of UTC. */
+export function localDaysOf({ described = {}, keepsHours }: Described): LocalDays | undefined {
+  const { timeZone, dayEnds } = described;
+  return keepsHours === true && (timeZone ?? dayEnds) !== undefined ? { timeZone, dayEnds } : undefined;
 }
 
 function utcText(timeMs: number): string {

@@ -4,7 +4,8 @@ import type { MadeAgent } from "../agents/made-agent.ts";
 import type { AgentFactory, AgentHandlers, AgentSetup } from "../agents/port.ts";
 import { DeclaredAgent } from "../agents/strategy/declared-agent.ts";
 import { withStrategy } from "../agents/strategy/with-strategy.ts";
-import { DAY_MS, periodInUtc, type PeriodOf } from "../core/bar-interval.ts";
+import { DAY_MS, periodInUtc } from "../core/bar-interval.ts";
+import type { TradingDays } from "../core/trading-days.ts";
 import { UserError } from "../core/errors.ts";
 import { type Nanos, NS_PER_MILLISECOND } from "../core/units.ts";
 import { originMsOf } from "./scenario/origin-of.ts";
@@ -12,7 +13,7 @@ import type { Scenario } from "./scenario/schema.ts";
 import { remoteOf } from "../agents/strategy/remote/remote-protocol.ts";
 import { withRemoteStrategy, type RemoteParts } from "../agents/strategy/remote/remote-life.ts";
 import type { Market } from "../agents/market.ts";
-import { periodsOf } from "./instrument-terms.ts";
+import { ownDaysOf } from "./instrument-terms.ts";
 
 interface Surroundings {
   readonly scenario: Scenario;
@@ -56,9 +57,12 @@ export function makeOwnAgent(
     const intervalMs = intervalNs === undefined ? (declared.intervalMs ?? 60_000) : intervalNs / NS_PER_MILLISECOND;
     return { declared, intervalMs };
   };
-  const daysOf = ({ venue, index }: Market): PeriodOf | undefined =>
-    periodsOf(scenario, scenario.venues.find((each) => each.name === venue)?.instruments[index]);
-  const traitsOf: RemoteParts["traitsOf"] = (each) => ({ periodOf: daysOf(each) ?? periodInUtc, isAdjusted: false });
+  const daysOf = ({ venue, index }: Market): TradingDays | undefined =>
+    ownDaysOf(scenario, scenario.venues.find((each) => each.name === venue)?.instruments[index]);
+  const traitsOf: RemoteParts["traitsOf"] = (each) => ({
+    periodOf: daysOf(each)?.periodOf ?? periodInUtc,
+    isAdjusted: false,
+  });
   const makeAnew = (): AgentHandlers => {
     const remote = remoteOf(create);
     if (remote !== undefined && spec.desk !== undefined && (intervalNs ?? 0) % NS_PER_MILLISECOND === 0) {
@@ -82,7 +86,7 @@ export function makeOwnAgent(
     return withBars(declared.handlers, {
       market,
       intervalNs,
-      ...(isLegacy ? { dateMs: 0, startNs: scenario.start } : { ...clock, periodOf: daysOf(market) }),
+      ...(isLegacy ? { dateMs: 0, startNs: scenario.start } : { ...clock, days: daysOf(market) }),
     });
   };
   return { name, handlers: makeAnew(), makeAnew, guard, onBars, columns, capital, leverage };

@@ -1,97 +1,71 @@
-import { DAY_MS, periodInUtc, startOfBar, type PeriodOf, MONTH_MS } from "../core/bar-interval.ts";
+import { DAY_MS, type Period } from "../core/bar-interval.ts";
 import { unixMsOf } from "../core/iso-time.ts";
-import type { InstrumentDescription } from "../model/instrument-description.ts";
+import { clockMsOf, daysSinceMonday, TradingDays } from "../core/trading-days.ts";
+import { type InstrumentDescription, opensLate } from "../model/instrument-description.ts";
 import type { Scenario } from "./scenario/schema.ts";
-import type { ZoneOffsets } from "./scenario/zone-offsets.ts";
+import { offsetIn } from "./scenario/zone-offsets.ts";
 
-type Period = ReturnType<PeriodOf>;
-
-/** An instrument's days and sessions, by the zone rules that its scenario keeps. A date is its midnight in UTC. */
+/** When an instrument trades, by the zone rules that its scenario keeps. Days are numbered from 1970. */
 export class TradingHours {
+  readonly days: TradingDays;
   /** When its first day begins, and when trading ends on its last. */
   readonly firstMs: number;
   readonly lastMs: number;
   readonly hasPauses: boolean;
-  readonly #described: InstrumentDescription;
-  readonly #offsets: ZoneOffsets;
+  readonly #daysAWeek: number;
   readonly #holidays: ReadonlySet<number>;
-  readonly #dayEndMs: number;
-  #day = { dateMs: NaN, startMs: NaN, endMs: NaN };
+  readonly #opensMs: number;
+  readonly #closesMs: number;
   #session = { validFromMs: NaN, startMs: NaN, endMs: NaN };
 
   constructor({ zones }: Pick<Scenario, "zones">, described: InstrumentDescription) {
-    const { timeZone = "UTC", dayEnds = "00:00", holidays = [], breakFrom, firstDay, lastDay, lastTime } = described;
-    this.#described = described;
-    this.#offsets = zones?.[timeZone] ?? [[0, 0]];
-    this.#holidays = new Set(holidays.map((day) => dateMsOf(day)));
-    this.#dayEndMs = clockMsOf(dayEnds);
-    this.hasPauses = described.calendar === "weekdays" || breakFrom !== undefined || holidays.length > 0;
-    this.firstMs = firstDay === undefined ? -Infinity : this.#instantOf(dateMsOf(firstDay) - DAY_MS);
+    const { timeZone = "UTC", dayEnds = "00:00", opens, breakFrom, holidays = [] } = described;
+    const { firstDay, lastDay, lastTime = dayEnds } = described;
+    const offsets = zones?.[timeZone] ?? [[0, 0]];
+    this.#opensMs = clockMsOf(opens ?? dayEnds);
+    this.#closesMs = clockMsOf(breakFrom ?? dayEnds);
+    this.days = new TradingDays({
+      offsetMs: (timeMs) => offsetIn(offsets, timeMs),
+      dayEndMs: clockMsOf(dayEnds) || DAY_MS,
+      opensMs: opens === undefined ? undefined : this.#opensMs,
+      closesMs: this.#closesMs,
+    });
+    this.#daysAWeek = described.calendar === "weekdays" ? 5 : 7;
+    this.#holidays = new Set(holidays.map((day) => numberOf(day)));
+    this.hasPauses = this.#daysAWeek < 7 || opensLate(described) || breakFrom !== undefined || holidays.length > 0;
+    this.firstMs = firstDay === undefined ? -Infinity : this.days.daysFrom(numberOf(firstDay), 1).startMs;
     this.lastMs = Infinity;
     if (lastDay === undefined) return;
-    const dateMs = this.#tradingDate(dateMsOf(lastDay), -DAY_MS);
-    this.lastMs = Math.min(this.#instantOf(dateMs, lastTime), this.#instantOf(dateMs, breakFrom));
-  }
-
-  /** The day around a time, with its break. */
-  dayAt(timeMs: number): Period & { readonly dateMs: number } {
-    if (timeMs >= this.#day.startMs && timeMs < this.#day.endMs) return this.#day;
-    let dateMs = (Math.floor(timeMs / DAY_MS) - 1) * DAY_MS;
-    while (this.#instantOf(dateMs) <= timeMs) dateMs += DAY_MS;
-    return (this.#day = { dateMs, startMs: this.#instantOf(dateMs - DAY_MS), endMs: this.#instantOf(dateMs) });
+    const day = this.#nearestOpenDay(numberOf(lastDay), -1);
+    this.lastMs = Math.min(this.days.closeOf(day, clockMsOf(lastTime)), this.#sessionOn(day).endMs);
   }
 
   /** The session around a time, or the next one while the market is closed. */
   sessionAt(timeMs: number): Period {
     if (timeMs >= this.#session.validFromMs && timeMs < this.#session.endMs) return this.#session;
-    const { breakFrom } = this.#described;
-    const today = this.dayAt(timeMs);
-    const breakMs = this.#instantOf(today.dateMs, breakFrom);
-    const dateMs = this.#tradingDate(today.dateMs + (timeMs < breakMs ? 0 : DAY_MS), DAY_MS);
-    const [startMs, endMs] = [this.#instantOf(dateMs - DAY_MS), this.#instantOf(dateMs, breakFrom)];
-    this.#session = { validFromMs: timeMs < breakMs ? today.startMs : breakMs, startMs, endMs };
+    const today = this.days.dayNumber(timeMs);
+    const day = timeMs < this.#sessionOn(today).endMs ? today : today + 1;
+    this.#session = { validFromMs: this.#sessionOn(day - 1).endMs, ...this.#sessionOn(this.#nearestOpenDay(day, 1)) };
     return this.#session;
   }
 
   /** From the end of the last session before a day to the start of that day. */
   pauseBefore(day: string): Period {
-    const eveMs = dateMsOf(day) - DAY_MS;
-    return {
-      startMs: this.#instantOf(this.#tradingDate(eveMs, -DAY_MS), this.#described.breakFrom),
-      endMs: this.#instantOf(eveMs),
-    };
+    const eve = numberOf(day) - 1;
+    return { startMs: this.#sessionOn(this.#nearestOpenDay(eve, -1)).endMs, endMs: this.days.closeOf(eve) };
   }
 
-  /** As in a backtest, days and weeks are the market's, and shorter bars are aligned in UTC. */
-  readonly periodOf: PeriodOf = (timeMs, lengthMs) => {
-    if (lengthMs % DAY_MS !== 0 && lengthMs % MONTH_MS !== 0) return periodInUtc(timeMs, lengthMs);
-    const dates = periodInUtc(this.dayAt(timeMs).dateMs, lengthMs);
-    return { startMs: this.#instantOf(dates.startMs - DAY_MS), endMs: this.#instantOf(dates.endMs - DAY_MS) };
-  };
-
-  #tradingDate(fromMs: number, stepMs: number): number {
-    const openMs = (this.#described.calendar === "weekdays" ? 5 : 7) * DAY_MS;
-    let dateMs = fromMs;
-    while (this.#holidays.has(dateMs) || dateMs - startOfBar(dateMs, 7 * DAY_MS) >= openMs) dateMs += stepMs;
-    return dateMs;
+  #sessionOn(day: number): Period {
+    return { startMs: this.days.openingOf(day, this.#opensMs), endMs: this.days.closeOf(day, this.#closesMs) };
   }
 
-  /** A local time within a date's trading day, or its end. A repeated time means the first, and a skipped one moves forward. */
-  #instantOf(dateMs: number, time?: string): number {
-    const offsets = this.#offsets;
-    const clockMs = time === undefined ? this.#dayEndMs : clockMsOf(time);
-    const localMs = dateMs + clockMs - (clockMs > this.#dayEndMs ? DAY_MS : 0);
-    const last = offsets.findLastIndex(
-      ([fromMs, offsetMs], at) => at === 0 || localMs >= fromMs + Math.max(offsetMs, offsets[at - 1][1]),
-    );
-    return localMs - offsets[last][1];
+  #nearestOpenDay(from: number, step: 1 | -1): number {
+    let day = from;
+    while (this.#holidays.has(day) || daysSinceMonday(day) >= this.#daysAWeek) day += step;
+    return day;
   }
 }
 
-function dateMsOf(day: string): number {
-  return unixMsOf(`${day}T00:00Z`);
-}
-
-function clockMsOf(time: string): number {
-  return unixMsOf(`1970-01-01T${time}Z`) || DAY_MS;
+function numberOf(day: string): number {
+  return unixMsOf(`${day}T00:00Z`) / DAY_MS;
 }

@@ -9,6 +9,8 @@ import { DAY_MS, HOUR_MS } from "../../src/core/bar-interval.ts";
 import { NS_PER_HOUR, NS_PER_MINUTE } from "../../src/core/units.ts";
 import { discardingJournal } from "../../src/kernel/journal-port.ts";
 import { CME_HOURS } from "../../src/model/known-symbols.ts";
+import { RecordDays } from "../../src/runs/performance/record-days.ts";
+import { RunTracker } from "../../src/runs/performance/sources/run-tracker.ts";
 import { listedScenario } from "../../src/server/connectors/listed-scenario.ts";
 import { SimulatedJournal } from "../../src/testing/desk/simulated-journal.ts";
 import type { InstrumentFilters } from "../../src/venues/connector.ts";
@@ -102,7 +104,7 @@ test.each([
     notice: (text) => void seen.push(text),
   };
   const barText = ({ openMs, volume }: Bar): string => `${textOf(openMs)} ${volume}`;
-  new BarFeed(host, intervalMs, new Map([[market, { periodOf: HOURS.periodOf, openFrom }]])).follow(
+  new BarFeed(host, intervalMs, new Map([[market, { periodOf: HOURS.days.periodOf, openFrom }]])).follow(
     1,
     { markets: [market], intervalMs, count: 2, sinceMs: undefined },
     {
@@ -170,6 +172,20 @@ test.each([
   expect(desk.path.portfolio.positions[0].lots).toBe(0);
   expect(desk.equity.profitOf(1)).toBe(975e5);
   expect(Array.from(desk.monitor.alerts.counts.keys())).toContain("expiryNear");
+});
+
+test("the tables of a run date an evening's fill to the next day", () => {
+  const trader = defineAgent(({ market }) => ({
+    onStart: (agent) => [2, 12].forEach((minute) => agent.setTimer(minute * NS_PER_MINUTE, minute)),
+    onTimer: (agent) => void agent.submit(market, { side: "buy", orderType: "market", qty: 1 }),
+  }));
+  const world = simulate(trader, "desk: fund", 0);
+  const tracker = RunTracker.attach(world);
+  world.kernel.run(13 * NS_PER_MINUTE);
+  const record = tracker?.finish({ desks: [], simulatedNs: 0 } as never);
+  const days = record && new RecordDays(record);
+  const own = record?.fills.filter(({ agent }) => agent.startsWith("trader"));
+  expect(own?.map((fill) => days?.ofFill(fill))).toEqual(["2024-03-14", "2024-03-15"]);
 });
 
 test("without a desk two ES earn 975 too, and the venue takes no order in the break or after the expiry", () => {

@@ -1,4 +1,4 @@
-import { parseInterval } from "../../core/bar-interval.ts";
+import { parseFixedInterval } from "../../core/bar-interval.ts";
 import { isTrailing } from "../../desk/model/exits.ts";
 import type { ExitChange, Exits, GainStep, PartialTarget } from "../../desk/model/exits.ts";
 import { SHARE_ROUNDING } from "../../desk/model/slice.ts";
@@ -185,7 +185,7 @@ function distanceOf(place: string, text: unknown): number {
 
 /** In milliseconds. Only a strategy keeps track of time over restarts. @throws {TypeError} */
 export function durationOf(place: string, text: unknown, { strategy }: HostedAgent): number {
-  const ms = typeof text === "string" ? parseInterval(text) : undefined;
+  const ms = typeof text === "string" ? parseFixedInterval(text) : undefined;
   if (ms === undefined) throw new TypeError(place + mismatch('a length such as "30m", "3h" or "2d"', text));
   if (strategy === undefined) throw notAStrategy(place);
   return ms;

@@ -3,7 +3,7 @@ import type { SideName } from "../../model/side.ts";
 import { HostedAgent, type AgentLayer, type StrategyLayer } from "../hosted-agent.ts";
 import type { Market } from "../market.ts";
 import type { Agent } from "../port.ts";
-import { COUNT, LONGER_INTERVAL } from "../strategy/bar-settings.ts";
+import { COUNT, INTERVAL } from "../strategy/bar-settings.ts";
 import type { AccountCalls, BarCalls, CloseOptions, TargetOptions } from "../strategy/strategy-calls.ts";
 import { NUMBER, SHARE, TAG } from "./argument-shapes.ts";
 import { checkedExitChange, notAStrategy } from "./checked-exits.ts";
@@ -22,7 +22,7 @@ const TRADES = optional(
     (count) => Number.isInteger(count) && count >= 0 && count <= TRADES_MAX,
   ),
 );
-const HISTORY = optional(fields({ interval: LONGER_INTERVAL }));
+const HISTORY = optional(fields({ interval: INTERVAL }));
 // A Map would read as no weights at all, and close everything.
 const WEIGHTS = valueThat(
   "a plain object of weights by symbol",

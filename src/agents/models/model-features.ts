@@ -16,7 +16,7 @@ import type { Market } from "../market.ts";
 import type { IndicatorOptions, Indicators } from "../strategy/indicators/declare-indicators.ts";
 import { INDICATORS, type IndicatorName } from "../strategy/indicators/indicator-table.ts";
 import type { ColumnOptions } from "../strategy/indicators/series-types.ts";
-import { LONGER_INTERVAL } from "../strategy/bar-settings.ts";
+import { INTERVAL } from "../strategy/bar-settings.ts";
 
 const FEATURES_MAX = 200;
 
@@ -51,7 +51,7 @@ const INDICATOR = fields<IndicatorFeature>(
     indicator: oneOf(Object.keys(INDICATORS)),
     parameters: optional(valueThat("a list of numbers", Array.isArray)),
     line: TEXT,
-    interval: LONGER_INTERVAL,
+    interval: INTERVAL,
     sample: optional(valueThat("true or false", (sample) => typeof sample === "boolean")),
     source: TEXT,
   },
@@ -63,8 +63,8 @@ const INDICATOR = fields<IndicatorFeature>(
 const COLUMN = fields<ColumnFeature>({
   column: valueThat("a column's name", (name) => typeof name === "string" && name !== ""),
   market: TEXT,
-  interval: LONGER_INTERVAL,
-  staleAfter: LONGER_INTERVAL,
+  interval: INTERVAL,
+  staleAfter: INTERVAL,
 });
 const NUMBER = optional(numberThat("a number", Number.isFinite));
 const BOOK = fields<BookFeature>(

@@ -1,11 +1,10 @@
-import { parseInterval } from "../../core/bar-interval.ts";
+import { parseFixedInterval } from "../../core/bar-interval.ts";
 import { DEFAULT_PENALTY } from "../../learning/linear/fit-linear.ts";
 import { LINEAR_KINDS } from "../../learning/linear/linear-model.ts";
 import type { LinearKind } from "../../learning/linear/linear-model.ts";
 import type { LoadedModel } from "../../learning/model-file.ts";
 import { fields, numberThat, oneOf, optional, valueThat } from "../guard/shape.ts";
 import type { Shape } from "../guard/shape.ts";
-import { INTERVAL } from "../strategy/bar-settings.ts";
 import { checkedFeatures, fittingFeatures } from "./model-features.ts";
 import type { ModelPlan } from "./with-models.ts";
 
@@ -21,7 +20,10 @@ export interface ModelSettings {
   readonly penalty?: number;
 }
 
-const LENGTH: Shape = (value) => INTERVAL(value ?? "");
+const LENGTH: Shape = valueThat(
+  'a length such as "15m", "4h" or "1d"',
+  (value) => typeof value === "string" && parseFixedInterval(value) !== undefined,
+);
 
 export const MODEL_SETTINGS = fields<ModelSettings>(
   {
@@ -32,7 +34,7 @@ export const MODEL_SETTINGS = fields<ModelSettings>(
       ),
     ),
     retrain: optional(fields({ window: LENGTH, every: LENGTH })),
-    ahead: INTERVAL,
+    ahead: optional(LENGTH),
     kind: optional(oneOf(LINEAR_KINDS)),
     penalty: optional(numberThat("a number from 0 to 1000", (penalty) => penalty >= 0 && penalty <= 1_000)),
   },
@@ -67,5 +69,5 @@ export function planOfModel(settings: ModelSettings, { loaded, features, key }: 
 }
 
 function msOf(length = ""): number {
-  return parseInterval(length) ?? NaN;
+  return parseFixedInterval(length) ?? NaN;
 }

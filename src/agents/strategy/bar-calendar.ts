@@ -1,11 +1,13 @@
-import { HOUR_MS, periodInUtc } from "../../core/bar-interval.ts";
-import type { PeriodOf } from "../../core/bar-interval.ts";
+import { DAY_MS, HOUR_MS, isInMonths, periodInUtc } from "../../core/bar-interval.ts";
+import type { Period, PeriodOf } from "../../core/bar-interval.ts";
 
 /** When a market has bars. */
 export interface BarCalendar {
   readonly periodOf: PeriodOf;
   /** The first moment from `timeMs` on at which it trades; Infinity if it never does again. */
   readonly openFrom: (timeMs: number) => number;
+  /** Where bars count from a session's opening: the length of the candles that make them up. */
+  readonly partMs?: number;
 }
 
 export const ALWAYS_OPEN: BarCalendar = { periodOf: periodInUtc, openFrom: (timeMs) => timeMs };
@@ -30,7 +32,20 @@ export function startOfPast(
   return Math.max(fromMs, earliestMs);
 }
 
-/** An exchange's daily candles are those of UTC, so other days are gathered from shorter ones of this length. */
-export function partMsOf(dayStartMs: number): number {
-  return [HOUR_MS, HOUR_MS / 4].find((partMs) => dayStartMs % partMs === 0) ?? HOUR_MS / 60;
+/** The last bar that ends by a time and in which the market trades. */
+export function barBefore({ periodOf, openFrom }: BarCalendar, timeMs: number, intervalMs: number): Period {
+  let bar = periodOf(timeMs - 1, intervalMs);
+  // A market that has ended never opens, and then any bar will do.
+  while (openFrom(bar.startMs) >= bar.endMs && openFrom(bar.startMs) < Infinity)
+    bar = periodOf(bar.startMs - 1, intervalMs);
+  return bar;
+}
+
+/**
+ * The length of the candles to ask an exchange for. Its candles are those of UTC, and no longer than weeks.
+ * @param closeMs of one of the bars
+ */
+export function candleMsOf({ periodOf, partMs }: BarCalendar, intervalMs: number, closeMs: number): number {
+  if (periodOf === periodInUtc) return isInMonths(intervalMs) ? DAY_MS : intervalMs;
+  return partMs ?? [HOUR_MS, HOUR_MS / 4].find((lengthMs) => closeMs % lengthMs === 0) ?? HOUR_MS / 60;
 }

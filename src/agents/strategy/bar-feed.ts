@@ -1,11 +1,11 @@
-import { DAY_MS, intervalText, periodInUtc } from "../../core/bar-interval.ts";
+import { intervalText } from "../../core/bar-interval.ts";
 import type { Bar } from "../bar.ts";
 import type { Market } from "../market.ts";
 import { BarGatherer } from "./bar-series.ts";
 import { type CandleAnswer, type CandleQuestion, CANDLES_A_PAGE, barsOfAnswer } from "./candle-service.ts";
 import { priceOf, qtyOf } from "./plain-numbers.ts";
 import { type BarListener, type BarRequest, PAST_BARS_MAX } from "./strategy-port.ts";
-import { ALWAYS_OPEN, nextCloseMs, partMsOf, startOfPast, type BarCalendar } from "./bar-calendar.ts";
+import { ALWAYS_OPEN, candleMsOf, nextCloseMs, startOfPast, type BarCalendar } from "./bar-calendar.ts";
 
 /** After its first candle, a close waits for the others for a third of the interval, and at most this long. */
 export const GRACE_MS_MAX = 30_000;
@@ -282,9 +282,9 @@ export class BarFeed {
   ): void {
     const { market } = source;
     const [{ venue, symbol }, { fromMs }, { periodOf, openFrom }] = [market, span, source.calendar];
-    const isGathered = periodOf !== periodInUtc && this.#intervalMs % DAY_MS === 0;
     const firstCloseMs = periodOf(fromMs, this.#intervalMs).endMs;
-    const intervalMs = isGathered ? partMsOf(firstCloseMs) : this.#intervalMs;
+    const intervalMs = candleMsOf(source.calendar, this.#intervalMs, firstCloseMs);
+    const isGathered = intervalMs !== this.#intervalMs;
     const pageEndMs = periodOf(fromMs + CANDLES_A_PAGE * intervalMs, this.#intervalMs).startMs;
     const toMs = Math.min(span.toMs, Math.max(firstCloseMs, pageEndMs));
     this.#host.ask?.({ venue, symbol, intervalMs, fromMs, toMs }, (answer) => {
@@ -302,12 +302,12 @@ export class BarFeed {
         this.#host.notice(`bars of ${symbol} came without a funding rate: ${answer.fundingProblem}`);
       const bars = barsOfAnswer(answer, market, intervalMs);
       if (!isGathered) return onPage(bars, toMs);
-      const days: Bar[] = [];
-      const gatherer = new BarGatherer(this.#intervalMs, (day) => days.push(day), fromMs, periodOf);
+      const gathered: Bar[] = [];
+      const gatherer = new BarGatherer(this.#intervalMs, (bar) => gathered.push(bar), fromMs, periodOf);
       for (const bar of bars) gatherer.add(bar);
       // Its last part may still be on its way.
       if (openFrom(toMs - intervalMs) >= toMs || this.#host.nowMs() >= toMs + this.#graceMs) gatherer.closeBy(toMs);
-      onPage(days, toMs);
+      onPage(gathered, toMs);
     });
   }
 

@@ -1,5 +1,6 @@
 import { assert } from "../../core/assert.ts";
 import { periodInUtc, type PeriodOf } from "../../core/bar-interval.ts";
+import { extendBar } from "../../core/extend-bar.ts";
 import type { Bar } from "../bar.ts";
 import { adjusted, type Adjustment } from "./adjustment.ts";
 
@@ -36,10 +37,7 @@ export class BarGatherer {
       this.#sinceMs ??= part.openMs;
       if (openMs >= this.#sinceMs) this.#forming = { ...part, openMs, closeMs };
     } else {
-      bar.high = Math.max(bar.high, part.high);
-      bar.low = Math.min(bar.low, part.low);
-      bar.close = part.close;
-      bar.volume += part.volume;
+      extendBar(bar, part);
       if (part.fundingRate !== undefined) bar.fundingRate = part.fundingRate;
     }
     this.closeBy(part.closeMs);

@@ -1,4 +1,4 @@
-import { parseInterval, parseBarLength } from "../../core/bar-interval.ts";
+import { parseInterval } from "../../core/bar-interval.ts";
 import { fields, numberThat, optional, valueThat } from "../guard/shape.ts";
 import { PAST_BARS_MAX } from "./strategy-port.ts";
 
@@ -26,9 +26,7 @@ export interface BarSettings {
 
 const isInterval = (value: unknown): boolean => typeof value === "string" && parseInterval(value) !== undefined;
 
-export const INTERVAL = optional(valueThat('a length such as "15m", "4h" or "1d"', isInterval));
-const isLonger = (value: unknown): boolean => typeof value === "string" && parseBarLength(value) !== undefined;
-export const LONGER_INTERVAL = optional(valueThat('a length such as "4h", "1d" or "1mo"', isLonger));
+export const INTERVAL = optional(valueThat('a length such as "15m", "4h", "1d" or "1mo"', isInterval));
 export const COUNT = optional(
   numberThat(`a whole number up to ${PAST_BARS_MAX}`, (n) => Number.isInteger(n) && n >= 0 && n <= PAST_BARS_MAX),
 );
@@ -36,7 +34,7 @@ export const COUNT = optional(
 export const BAR_SETTINGS = fields<BarSettings>({
   interval: INTERVAL,
   warmUp: COUNT,
-  intervals: optional(valueThat('a list such as ["1d"]', (list) => Array.isArray(list) && list.every(isLonger))),
+  intervals: optional(valueThat('a list such as ["1d"]', (list) => Array.isArray(list) && list.every(isInterval))),
   history: COUNT,
   preload: COUNT,
   watch: optional(

@@ -1,4 +1,3 @@
-import { startOfBar } from "../../core/bar-interval.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { SavedFill, StrategyChange } from "../../desk/model/entries/saved-strategy.ts";
 import type { ExitChange } from "../../desk/model/exits.ts";
@@ -118,7 +117,7 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
       this.inTurn(() => {
         const fill = missedFillOf(saved, this.#port.markets, this.orders.working);
         const filledMs = this.#port.originMs + (saved.atNs ?? -Infinity) / NS_PER_MILLISECOND;
-        if (fill !== undefined) this.#reportFill(fill, startOfBar(filledMs, this.universe.intervalMs));
+        if (fill !== undefined) this.#reportFill(fill, this.universe.openingOfBar(fill.market, filledMs));
       });
     this.inTurn(() => {
       for (const report of this.#reports.splice(0)) this.inTurn(() => this.#report(report));

@@ -1,4 +1,4 @@
-import { parseInterval } from "../../core/bar-interval.ts";
+import { parseFixedInterval } from "../../core/bar-interval.ts";
 import { NS_PER_DAY, NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { Lots, Ticks } from "../../core/units.ts";
 import type { SavedStrategy, StrategyChange } from "../../desk/model/entries/saved-strategy.ts";
@@ -115,7 +115,7 @@ export class StrategyOrders implements OrderOutlet {
       );
     if (expireAfter === undefined) return;
     const fromMs = (this.isAtClose ? this.closeMs : undefined) ?? unixMsOf(this.#host);
-    own.expiresMs = fromMs + (parseInterval(expireAfter) ?? 0);
+    own.expiresMs = fromMs + (parseFixedInterval(expireAfter) ?? 0);
     if (port.store !== undefined) this.#expiring.add(own);
   }
 

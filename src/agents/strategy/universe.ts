@@ -2,10 +2,11 @@ import { assert } from "../../core/assert.ts";
 import {
   periodInUtc,
   type PeriodOf,
-  DAY_MS,
+  isInMonths,
+  makesBars,
   MONTH_MS,
-  barLengthText,
-  parseBarLength,
+  intervalText,
+  parseInterval,
 } from "../../core/bar-interval.ts";
 import type { Bar } from "../bar.ts";
 import type { Market } from "../market.ts";
@@ -103,7 +104,7 @@ export class Universe {
 
     const lengthsMs = [...this.#byInterval.keys()];
     // Months differ in length.
-    const spareMs = lengthsMs.some((lengthMs) => lengthMs !== intervalMs && lengthMs % MONTH_MS === 0) ? MONTH_MS : 0;
+    const spareMs = lengthsMs.some((lengthMs) => lengthMs !== intervalMs && isInMonths(lengthMs)) ? MONTH_MS : 0;
     const longerBars = intervals.length > 0 ? history : LONGER_BARS_PRELOADED;
     const ofLongest = Math.ceil((longerBars * Math.max(...lengthsMs)) / intervalMs);
     this.pastBars = Math.max(warmUp, Math.ceil((this.graph.spanMs + spareMs) / intervalMs)) + learningBars;
@@ -143,6 +144,11 @@ export class Universe {
     return series;
   }
 
+  /** Of the bar around a time. An unknown time stays -Infinity. */
+  openingOfBar(market: Market, timeMs: number): number {
+    return Number.isFinite(timeMs) ? this.traitsOf(market).periodOf(timeMs, this.intervalMs).startMs : timeMs;
+  }
+
   linesOf(market: Market): [name: string, value: number][] {
     return this.graph.seriesOf(market).flatMap((indicator) => indicator.lines());
   }
@@ -176,7 +182,7 @@ export class Universe {
   }
 
   #lengthOf(interval: string | undefined): number {
-    return interval === undefined ? this.intervalMs : (parseBarLength(interval) ?? NaN);
+    return interval === undefined ? this.intervalMs : (parseInterval(interval) ?? NaN);
   }
 
   #place(indicator: DeclaredIndicator, isWatched: boolean): Placement {
@@ -201,10 +207,9 @@ export class Universe {
   #open(place: string, lengthMs: number): ReadonlyMap<Market, BarSeries> {
     const known = this.#byInterval.get(lengthMs);
     if (known !== undefined) return known;
-    const isMonthsOfDays = lengthMs % MONTH_MS === 0 && DAY_MS % this.intervalMs === 0;
-    if (lengthMs % this.intervalMs !== 0 && !isMonthsOfDays)
+    if (!makesBars(this.intervalMs, lengthMs))
       throw new TypeError(
-        `${place}: expected a multiple of the bars' ${barLengthText(this.intervalMs)}, found ${barLengthText(lengthMs)}`,
+        `${place}: expected a multiple of the bars' ${intervalText(this.intervalMs)}, found ${intervalText(lengthMs)}`,
       );
     const all = new Map<Market, BarSeries>();
     for (const [market, base] of this.#base) {

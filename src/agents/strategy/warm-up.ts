@@ -1,7 +1,7 @@
 import type { BarSeries } from "./bar-series.ts";
 import type { DeclaredIndicator } from "./indicators/declared-indicator.ts";
 import type { Market } from "../market.ts";
-import { barLengthText } from "../../core/bar-interval.ts";
+import { intervalText } from "../../core/bar-interval.ts";
 import type { Timeline } from "./indicators/series-values.ts";
 
 /** A wait for a series that lasts longer is hardly its warm-up. */
@@ -72,7 +72,7 @@ export class WarmUp {
       for (const { count } of series) found = Math.max(found, count);
       if (found >= needed) this.#bars.delete(lengthMs);
       else if (found + (lengthMs === this.#intervalMs ? ahead : 0) < needed)
-        return `expected ${needed} bars of ${barLengthText(lengthMs)} at the first decision, found ${found}`;
+        return `expected ${needed} bars of ${intervalText(lengthMs)} at the first decision, found ${found}`;
     }
     return undefined;
   }

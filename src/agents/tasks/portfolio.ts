@@ -1,5 +1,5 @@
 import { z } from "zod";
-import { intervalText, parseInterval } from "../../core/bar-interval.ts";
+import { intervalText, parseFixedInterval } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import type { Bar } from "../bar.ts";
 import { isRefusal, observed, type Task } from "./task.ts";
@@ -15,7 +15,9 @@ export type SeriesScale = z.output<typeof seriesScale>;
 export const portfolioSettings = z.object({
   task: z.literal("portfolio"),
   symbols: z.array(z.string()).min(1),
-  interval: z.string().refine((text) => parseInterval(text) !== undefined, "expected a length such as 15m, 4h or 1d"),
+  interval: z
+    .string()
+    .refine((text) => parseFixedInterval(text) !== undefined, "expected a length such as 15m, 4h or 1d"),
   lookbacks: z.array(z.int().min(1).max(LOOKBACK_MAX)).min(1).max(100).default([1, 5, 20]),
   /** Columns of the user's own data, observed for each symbol. */
   series: z.array(z.string(), 'expected a list of columns, such as ["mood"]').max(1_000).optional(),
@@ -35,7 +37,7 @@ export interface PortfolioTask extends Task {
 export function portfolioTask(settings: z.output<typeof portfolioSettings>): PortfolioTask {
   const { symbols, interval, lookbacks, tolerance, series = [] } = settings;
   const scales = new Map(Object.entries(settings.scales ?? {}));
-  const [memoryBars, intervalMs] = [Math.max(MEMORY_BARS_MIN, ...lookbacks), parseInterval(interval) ?? 0];
+  const [memoryBars, intervalMs] = [Math.max(MEMORY_BARS_MIN, ...lookbacks), parseFixedInterval(interval) ?? 0];
   const equal = symbols.map(() => 1 / symbols.length);
   return {
     settings,

@@ -4,10 +4,9 @@ import { UserError } from "../../core/errors.ts";
 import type { BacktestSources } from "../../lab/backtest/backtest-inputs.ts";
 import type { BacktestRequest } from "../../lab/backtest/backtest-request.ts";
 import type { BacktestSettings } from "../../lab/backtest/settings.ts";
-import { parseInterval } from "../../lab/data/bar-time.ts";
 import { collect, milliseconds, positive, wholeNumber } from "../shell/option-values.ts";
 import { usedAs } from "../shell/path-use.ts";
-import { parseBarLength } from "../../core/bar-interval.ts";
+import { AN_INTERVAL, parseFixedInterval, parseInterval } from "../../core/bar-interval.ts";
 import { extraFiles } from "../../lab/data/own/extra-files.ts";
 import { CURRENT_RULES, Rules } from "../../core/rules.ts";
 import { decimalMarkOption, priceScaleOption, stampsOption } from "../shell/reading-options.ts";
@@ -84,11 +83,7 @@ export function addBacktestFlags(command: Command): Command {
     .option("--tick <step>", "price step (default: from the data)")
     .option("--lot <step>", "quantity step (default: from the data)")
     .option("--min-notional <amount>", "smallest value of an order that opens a position")
-    .option(
-      "--interval <length>",
-      "give the agent longer bars, such as 4h or 1mo; fills still use every row",
-      (text) => parseBarLength(text) ?? interval(text),
-    )
+    .option("--interval <length>", "give the agent longer bars, such as 4h or 1mo; fills still use every row", interval)
     .option("--delay <bars>", "let the agent act this many bars late (default: 0)", wholeNumber)
     .option("--symbol <symbol>", "which instrument, if the data has several")
     .option("--columns <names>", "columns that are not recognised, such as time=Datum,close=Schluss")
@@ -163,8 +158,14 @@ export function rate(percentMin: number, percentMax: number): (text: string) => 
 
 export function interval(text: string): number {
   const intervalMs = parseInterval(text);
-  if (intervalMs === undefined) throw new InvalidArgumentError("Expected a length such as 15m, 4h or 1d.");
+  if (intervalMs === undefined) throw new InvalidArgumentError(`Expected ${AN_INTERVAL}.`);
   return intervalMs;
+}
+
+export function fixedInterval(text: string): number {
+  const lengthMs = parseFixedInterval(text);
+  if (lengthMs === undefined) throw new InvalidArgumentError("Expected a length such as 15m, 4h or 1d.");
+  return lengthMs;
 }
 
 function edition(text: string): number {

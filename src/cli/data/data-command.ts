@@ -52,12 +52,12 @@ export function inspectCommand(files: readonly string[], options: DataOptions): 
 }
 
 export function resampleCommand(files: readonly string[], options: ResampleOptions): Promise<number> {
-  const { interval, alignTo: timeZone = options.timeZone } = options;
+  const { interval, alignTo, timeZone } = options;
   const path = outputPath(options.out ?? `${stemOf(files[0], options.symbol)}-${interval}.parquet`, files);
   // A folder's shortest candles can be merged in any zone.
   return dataTask({ ...options, files, interval: undefined }, async (task) => {
     const read = await openBars(files, task.reading);
-    return saveBars(resample(read, { interval, timeZone }), path, task, read);
+    return saveBars(resample(read, { interval, alignTo, timeZone }), path, task, read);
   });
 }
 

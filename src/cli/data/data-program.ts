@@ -75,7 +75,10 @@ export function addDataCommands(command: (name: string) => Command, exitWith: (c
   slicing(sub("resample", "merge trades or candles into longer candles"))
     .addArgument(usedAs("input", new Argument("<files...>", FILES)))
     .requiredOption("--interval <interval>", "such as 5m, 4h, 1d, 1w or 1mo")
-    .option("--align-to <zone>", "time zone whose midnight starts a day; --time-zone or UTC by default")
+    .option(
+      "--align-to <zone>",
+      "time zone whose midnight starts a day (default: the market's sessions, --time-zone or UTC)",
+    )
     .addOption(usedAs("outputFile", new Option("-o, --out <file>", OUT)))
     .action(async (files: string[], options: ResampleOptions) =>
       exitWith(await (await commands()).resampleCommand(files, options)),

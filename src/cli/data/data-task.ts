@@ -19,7 +19,7 @@ import { keptColumns } from "../../lab/data/own/kept-columns.ts";
 import { furtherFault, furtherNames } from "../../lab/data/own/further-values.ts";
 import { namesText } from "../../core/names-text.ts";
 import type { FurtherTables } from "../../lab/data/own/table-types.ts";
-import { parseBarLength } from "../../core/bar-interval.ts";
+import { AN_INTERVAL, parseInterval } from "../../core/bar-interval.ts";
 import { chooseFiles } from "../../lab/data/folder-choice.ts";
 
 export interface DataOptions extends Pick<BarOptions, "symbol" | "timeZone" | "dateOrder">, Overrules {
@@ -91,9 +91,9 @@ export async function dataTask(options: DataOptions, work: (task: DataTask) => P
 }
 
 function lengthOf(interval: string | undefined): number | undefined {
-  const lengthMs = parseBarLength(interval ?? "");
+  const lengthMs = parseInterval(interval ?? "");
   if (interval !== undefined && lengthMs === undefined)
-    throw new UserError(`--interval: expected a length such as 15m, 4h or 1d, found ${interval}`);
+    throw new UserError(`--interval: expected ${AN_INTERVAL}, found ${interval}`);
   return lengthMs;
 }
 

@@ -1,6 +1,6 @@
 import { existsSync, mkdirSync, mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { DAY_MS, parseInterval, startOfBar } from "../../core/bar-interval.ts";
+import { DAY_MS, parseFixedInterval, startOfBar } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import { didYouMean } from "../../core/suggestion.ts";
 import { timeText } from "../../lab/data/bar-time.ts";
@@ -99,7 +99,7 @@ async function fromArchive(options: Download, task: DataTask): Promise<DataAnswe
 
 async function fromExchange(options: Download, task: DataTask): Promise<DataAnswer> {
   const { symbol, exchange, interval, cache } = options;
-  const intervalMs = parseInterval(interval) ?? NaN;
+  const intervalMs = parseFixedInterval(interval) ?? NaN;
   if (DAY_MS % intervalMs !== 0 || intervalMs < 1_000)
     throw new UserError(
       `--interval: expected a part of a day such as 5m, 4h or 1d, found ${interval}; data resample makes longer candles`,

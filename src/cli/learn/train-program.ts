@@ -1,6 +1,6 @@
 import { Command, InvalidArgumentError, Option } from "commander";
 import { usedAs } from "../shell/path-use.ts";
-import { addBacktestFlags, interval, rate } from "../backtest/backtest-options.ts";
+import { addBacktestFlags, fixedInterval, rate } from "../backtest/backtest-options.ts";
 import { addPythonFlags } from "../backtest/python-flags.ts";
 import type { TrainOptions } from "./train-command.ts";
 
@@ -27,7 +27,7 @@ export function addTrainCommand(command: Command, exitWith: (code: number) => vo
   command
     .description("train a model that forecasts prices, and judge it on later data")
     .argument("[strategy]", "a file that exports `features` (default: features that suit the data)")
-    .requiredOption("--ahead <length>", "how far to forecast, such as 10s or 4h", interval)
+    .requiredOption("--ahead <length>", "how far to forecast, such as 10s or 4h", fixedInterval)
     .option("--out <file>", "the model, such as up.json; its report is written beside it")
     .addOption(
       new Option("--model <kind>", "logistic forecasts the direction, ridge the return")
@@ -51,7 +51,7 @@ export function addTrainCommand(command: Command, exitWith: (code: number) => vo
     .option(
       "--interval <length>",
       "between rows (default: the strategy's bars, the candles, or 1s for a book)",
-      interval,
+      fixedInterval,
     );
   for (const option of addBacktestFlags(new Command()).options)
     if (SHARED.has(option.attributeName())) command.addOption(option);

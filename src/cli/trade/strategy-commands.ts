@@ -1,6 +1,6 @@
 import { existsSync } from "node:fs";
 import { join, parse } from "node:path";
-import { intervalText, startOfBar } from "../../core/bar-interval.ts";
+import { intervalText, periodInUtc } from "../../core/bar-interval.ts";
 import { formatDuration } from "../../core/duration.ts";
 import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import { ExitCode, UserError } from "../../core/errors.ts";
@@ -30,6 +30,8 @@ import { mayBeAlive, readHeartbeat } from "../../server/desk/heartbeat.ts";
 import { findContact } from "../../server/desk/venue-contact.ts";
 import { haltFromOutside } from "../../server/halt/halt-from-outside.ts";
 import { haltText } from "../operate/halt-text.ts";
+import { ownDaysOf } from "../../world/instrument-terms.ts";
+import type { Scenario } from "../../world/scenario/schema.ts";
 import { parseScenario } from "../../world/scenario/parse.ts";
 import { claimFolder, hasLostFolder } from "../../server/desk/folder-owner.ts";
 import { checkFirstStart, extraDataEndMs } from "./extra-data.ts";
@@ -112,7 +114,7 @@ export async function tradeStrategyCommand(mode: Mode, file: string, given: Opti
   const path = folder.file(SCENARIO_FILE);
   replaceFile(path, text);
   const terminal = createTerminal(options);
-  const head = [...lines, ...deskLines(strategy, folder, options)];
+  const head = [...lines, ...deskLines(strategy, scenario, folder, options)];
   // Not even --quiet hides whose money is at risk.
   if (mode === "live") process.stderr.write(`LIVE at ${exchangeText(exchangesOf(scenario)[0])}\n`);
   terminal.log(head.join("\n"));
@@ -187,10 +189,16 @@ function print(yaml: string): number {
   return ExitCode.ok;
 }
 
-function deskLines({ intervalMs = 0 }: StrategyFile, folder: DeskFolder, options: Options): string[] {
+function deskLines(
+  { intervalMs = 0 }: StrategyFile,
+  scenario: Scenario,
+  folder: DeskFolder,
+  options: Options,
+): string[] {
   const lines = [`  control  tradeswarm status --desk ${shellWord(folder.path)}, and likewise kill and resume`];
   if (intervalMs < 60_000) return lines;
-  const closeMs = startOfBar(Date.now(), intervalMs) + intervalMs;
+  const periodOf = ownDaysOf(scenario, scenario.venues[0].instruments[0])?.periodOf ?? periodInUtc;
+  const closeMs = periodOf(Date.now(), intervalMs).endMs;
   const hint = isLocal(options) ? "; to see it trade now, add --interval 1s" : "";
   return [...lines, `  decides  at each close, from ${timeText(closeMs)} UTC on${hint}`];
 }

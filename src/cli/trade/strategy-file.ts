@@ -2,7 +2,7 @@ import { hash } from "node:crypto";
 import { parse, resolve } from "node:path";
 import type { AgentFactory } from "../../agents/port.ts";
 import { barSettingsOf, onBarsOf } from "../../agents/strategy/declared-agent.ts";
-import { parseInterval } from "../../core/bar-interval.ts";
+import { intervalText, parseInterval } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import type { InstrumentDescriptions } from "../../model/instrument-description.ts";
 import { loadFreshAgent, modulesOf } from "../../runs/inputs/agent-modules.ts";
@@ -70,7 +70,7 @@ export async function openStrategyFile(
   const symbols = named ?? listed.filter((symbol) => !watched.includes(symbol));
   if (symbols.length === 0)
     throw new UserError(`${file} only watches ${watched.join(", ")}: add --symbol for a market that it is to trade`);
-  const barInterval = flags.interval && `${flags.interval}ms`;
+  const barInterval = flags.interval && intervalText(flags.interval);
   const trial = scenarioOfFields({
     version: 1,
     name,

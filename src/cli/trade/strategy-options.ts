@@ -6,7 +6,7 @@ import { UserError } from "../../core/errors.ts";
 import { didYouMean } from "../../core/suggestion.ts";
 import { CHAT_SERVICES, type ChatService } from "../../desk/monitor/escalation.ts";
 import type { DeadManPolicy } from "../../server/connectors/dead-man-switch.ts";
-import { interval, rate } from "../backtest/backtest-options.ts";
+import { fixedInterval, interval, rate } from "../backtest/backtest-options.ts";
 import type { CarriedFlags } from "../shell/next-step.ts";
 import { collect, httpAddress, milliseconds, positive } from "../shell/option-values.ts";
 import { decimalMarkOption } from "../shell/reading-options.ts";
@@ -134,7 +134,7 @@ function append(text: string, earlier: readonly string[] = []): string[] {
 /** In milliseconds, of a bar's notation (3d) or a scenario's (6h30m). */
 export function runLength(text: string): number {
   const ms = (parseDuration(text) ?? 0) / NS_PER_MILLISECOND;
-  return ms > 0 && Number.isInteger(ms) ? ms : interval(text);
+  return ms > 0 && Number.isInteger(ms) ? ms : fixedInterval(text);
 }
 
 function chatServices(text: string, earlier: readonly ChatService[] = []): ChatService[] {

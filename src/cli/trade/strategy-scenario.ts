@@ -1,5 +1,5 @@
 import { Document, isCollection, visit } from "yaml";
-import { DAY_MS, HOUR_MS, intervalText } from "../../core/bar-interval.ts";
+import { DAY_MS, HOUR_MS, intervalText, isInMonths } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import { didYouMean } from "../../core/suggestion.ts";
 import { LIMITS, LOSS_LIMITS, withSharesNamed } from "../../desk/model/limits.ts";
@@ -163,7 +163,7 @@ export function buildScenario(
     file,
     desk: deskNameOf(name),
     strategy: name,
-    barInterval: intervalMs && durationText(intervalMs),
+    barInterval: intervalMs && (isInMonths(intervalMs) ? intervalText(intervalMs) : durationText(intervalMs)),
     leverage,
     parameters,
   };

@@ -88,7 +88,8 @@ export class DeskIdentity implements DurableStage {
 export function listingIdentity(
   { markets, venues, assets }: DeskListing,
   reportingAsset: number,
-): Pick<IdentityEntry, "markets" | "pairs" | "reports"> {
+): Pick<IdentityEntry, "markets" | "pairs" | "reports" | "barsFromOpening"> {
+  const barsFromOpening = markets.map(({ terms }) => terms?.days?.countsFromOpening === true);
   return {
     markets: markets.map(({ venue, listed: { instrument } }) => {
       const { symbol, tick, lot, multiplier, hasFineMoney, quoteDecimals } = instrument;
@@ -99,6 +100,7 @@ export function listingIdentity(
     ...(markets[0].listed.instrument.isExternal && {
       pairs: markets.map(({ listed: { instrument } }) => [instrument.base, instrument.quote]),
       reports: assets.assets[reportingAsset].code,
+      ...(barsFromOpening.includes(true) && { barsFromOpening }),
     }),
   };
 }

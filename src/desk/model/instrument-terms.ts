@@ -1,7 +1,7 @@
 import type { Nanos, Units } from "../../core/units.ts";
 import type { FixedFees } from "../../model/order-fee.ts";
-import type { DayEnd } from "../../model/trading-day.ts";
-import type { PeriodOf } from "../../core/bar-interval.ts";
+import type { DayEnd, LocalDays } from "../../model/trading-day.ts";
+import type { TradingDays } from "../../core/trading-days.ts";
 
 /** Of one lot: a share of its value, plus an amount of the quote asset. */
 export interface LotMargin {
@@ -15,8 +15,10 @@ export interface InstrumentTerms {
   readonly maintenance?: LotMargin | undefined;
   readonly fees: { readonly makerMillionths: number; readonly takerMillionths: number; readonly fixed?: FixedFees };
   readonly dayEnd?: DayEnd | undefined;
-  /** Where its days are not those of UTC. */
-  readonly periodOf?: PeriodOf | undefined;
+  /** Where its days or bars are not those of UTC. */
+  readonly days?: TradingDays | undefined;
+  /** The same for reports. */
+  readonly localDays?: LocalDays | undefined;
   /** `endsNs` for a reader. */
   readonly ends?: string | undefined;
   /** When its first day begins and its last one ends, in time of the run, whose origin a desk may learn late. */

@@ -8,7 +8,7 @@ import { loadData } from "./backtest-data.ts";
 import type { BacktestData, DataSource, DataSources } from "./backtest-data.ts";
 import type { BacktestOptions } from "./run-backtest.ts";
 import { barSettingsOf } from "../../agents/strategy/declared-agent.ts";
-import { parseBarLength } from "../../core/bar-interval.ts";
+import { parseInterval } from "../../core/bar-interval.ts";
 
 /** The files of a backtest, and how to read them. */
 export interface BacktestSources extends DataSources {
@@ -44,7 +44,7 @@ export function wantedBy(agent: BacktestInputs["agent"], reading: DataSources["r
   const { interval, symbols } = barSettingsOf(agent) ?? {};
   return {
     ...reading,
-    wantedIntervalMs: reading.wantedIntervalMs ?? parseBarLength(String(interval)),
+    wantedIntervalMs: reading.wantedIntervalMs ?? parseInterval(String(interval)),
     wantedSymbols: Array.isArray(symbols) ? symbols.map(String) : undefined,
   };
 }

@@ -1,5 +1,5 @@
 import { namesText } from "../../core/names-text.ts";
-import { WEEK_MS, barLengthText } from "../../core/bar-interval.ts";
+import { WEEK_MS, intervalText } from "../../core/bar-interval.ts";
 import { MS_PER_DAY } from "../../runs/performance/calendar.ts";
 import type { Finding, TrackDetails, TrackRecord } from "../../runs/performance/track-record.ts";
 import { timeText } from "../data/bar-time.ts";
@@ -65,7 +65,7 @@ export function describeBacktest(
   const { stamps, findings } = modelFindings(backtest.stage.agents, backtest.stage.startMs);
   return {
     ...(stamps.length > 0 && { stamps }),
-    market: `${series.length > LISTED_MAX ? `${series.length} instruments` : series.map(({ symbol }) => symbol).join(", ")}, ${barLengthText(barMs)} bars${layer === "bars" ? "" : `, ${layer}`}`,
+    market: `${series.length > LISTED_MAX ? `${series.length} instruments` : series.map(({ symbol }) => symbol).join(", ")}, ${intervalText(barMs)} bars${layer === "bars" ? "" : `, ${layer}`}`,
     assumptions: [...new Map([...assumptionsOf(backtest), ...backtest.layers])],
     findings: [
       ...findings,

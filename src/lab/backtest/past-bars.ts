@@ -2,6 +2,7 @@ import type { Bar } from "../../agents/bar.ts";
 import type { Market } from "../../agents/market.ts";
 import { adjusted } from "../../agents/strategy/adjustment.ts";
 import { BarGatherer } from "../../agents/strategy/bar-series.ts";
+import { extendBar } from "../../core/extend-bar.ts";
 import { adjustmentOf, type MarketTerms } from "./instruments/market-terms.ts";
 
 interface Wanted {
@@ -57,6 +58,7 @@ export function pastBars(
 /** Completes a bar with its part from before the start. */
 export function joined(fragment: Bar, bar: Bar): Bar {
   if (fragment.openMs !== bar.openMs) return bar;
-  const [high, low] = [Math.max(fragment.high, bar.high), Math.min(fragment.low, bar.low)];
-  return { ...bar, open: fragment.open, high, low, volume: fragment.volume + bar.volume };
+  const whole = { ...bar, open: fragment.open, high: fragment.high, low: fragment.low, volume: fragment.volume };
+  extendBar(whole, bar);
+  return whole;
 }

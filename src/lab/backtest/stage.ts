@@ -6,7 +6,7 @@ import type { AgentFactory } from "../../agents/port.ts";
 import { type BarSettings, watchedSymbols } from "../../agents/strategy/bar-settings.ts";
 import { barSettingsOf } from "../../agents/strategy/declared-agent.ts";
 import { bySymbol, type SeriesTraits } from "../../agents/strategy/universe.ts";
-import { DAY_MS, intervalText, parseInterval, MONTH_MS, barLengthText } from "../../core/bar-interval.ts";
+import { areMonths, makesBars, intervalText, parseInterval, MONTH_MS } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import { nearest } from "../../core/suggestion.ts";
 import type { Calendar, CalendarOptions } from "../../runs/performance/calendar.ts";
@@ -14,6 +14,7 @@ import type { Finding } from "../../runs/performance/track-record.ts";
 import { TrackRecorder } from "../../runs/performance/track-recorder.ts";
 import { timeText } from "../data/bar-time.ts";
 import type { Bars, Funding } from "../data/bar-types.ts";
+import { sharedSessions } from "../data/market-calendar.ts";
 import { calendarOf } from "../data/time-zones.ts";
 import type { RecordedAnswer } from "./answers.ts";
 import { backtestAgents, type BacktestAgent, type Casting } from "./backtest-agents.ts";
@@ -112,9 +113,9 @@ export function stageOf(options: BacktestOptions): Stage {
   const settings = settingsOf({ ...options, tick: options.tick ?? book?.bookTick, lot: options.lot ?? book?.lot });
   const { cast, cashRate = 0 } = options;
   const declared = settings.legacyBars === true ? undefined : cast ? {} : barSettingsOf(options.agent);
-  const all = [bars, ...(options.others ?? [])].map((each) =>
-    termsOf(each, { ...settings, ...options.grids?.get(each.symbol) }),
-  );
+  const given = [bars, ...(options.others ?? [])];
+  const sessions = sharedSessions(given);
+  const all = given.map((each, at) => termsOf(each, { ...settings, ...options.grids?.get(each.symbol) }, sessions[at]));
   const traded = tradedOf(
     all.filter((terms) => options.untraded?.includes(terms.bars.symbol) !== true),
     declared,
@@ -279,14 +280,11 @@ function barMsOf(series: readonly Bars[], settings: BacktestSettings, declared: 
   const wanted = settings.intervalMs ?? parseInterval(declared?.interval ?? "");
   if (series[0].kind === "trades") return wanted ?? 60_000;
   const longestMs = Math.max(...series.map(({ intervalMs }) => intervalMs));
-  const barMs =
-    wanted === undefined || (wanted === MONTH_MS && longestMs >= 28 * DAY_MS && longestMs <= 31 * DAY_MS)
-      ? longestMs
-      : wanted;
-  const odd = series.find(({ intervalMs }) => (barMs % MONTH_MS === 0 ? DAY_MS : barMs) % intervalMs > 0);
+  const barMs = wanted === undefined || (wanted === MONTH_MS && areMonths(longestMs)) ? longestMs : wanted;
+  const odd = series.find(({ intervalMs }) => intervalMs > 0 && !makesBars(intervalMs, barMs));
   if (odd === undefined) return barMs;
   const whose = series.length > 1 ? `${odd.symbol}'s` : "the data's";
   throw new UserError(
-    `${settings.intervalMs === undefined && wanted !== undefined ? "bars.interval" : "--interval"}: expected a multiple of ${whose} ${intervalText(odd.intervalMs)}, found ${barLengthText(barMs)}`,
+    `${settings.intervalMs === undefined && wanted !== undefined ? "bars.interval" : "--interval"}: expected a multiple of ${whose} ${intervalText(odd.intervalMs)}, found ${intervalText(barMs)}`,
   );
 }

@@ -3,7 +3,7 @@ import type { Bar } from "../../agents/bar.ts";
 import { BarGatherer } from "../../agents/strategy/bar-series.ts";
 import type { BarListener } from "../../agents/strategy/strategy-port.ts";
 import type { Bars } from "../data/bar-types.ts";
-import { DAY_MS, MONTH_MS, barLengthText, intervalText } from "../../core/bar-interval.ts";
+import { makesBars, intervalText } from "../../core/bar-interval.ts";
 import type { Market } from "../../agents/market.ts";
 import { type MarketTerms, adjustmentOf } from "./instruments/market-terms.ts";
 import { UserError } from "../../core/errors.ts";
@@ -11,9 +11,9 @@ import { BarCursor } from "./bar-cursor.ts";
 
 /** @throws {UserError} if a watched market's rows cannot make the strategy's bars */
 export function checkWatchedRows({ symbol, intervalMs }: Bars, barMs: number): void {
-  if ((barMs % MONTH_MS === 0 ? DAY_MS : barMs) % intervalMs > 0)
+  if (intervalMs > 0 && !makesBars(intervalMs, barMs))
     throw new UserError(
-      `--data: the strategy reads ${symbol} in bars of ${barLengthText(barMs)}, found rows of ${intervalText(intervalMs)}: give shorter rows, or read that file with --extra-data and indicators.column`,
+      `--data: the strategy reads ${symbol} in bars of ${intervalText(barMs)}, found rows of ${intervalText(intervalMs)}: give shorter rows, or read that file with --extra-data and indicators.column`,
     );
 }
 

@@ -37,6 +37,8 @@ export interface BarFacts {
   readonly actions?: readonly CorporateAction[] | undefined;
   /** An IANA zone that fits the offsets which the file writes, or the one that it was read in. Left out for UTC. */
   readonly timeZone?: string | undefined;
+  /** The hours that the rows show, where the market closes or its days begin in the evening. */
+  readonly session?: SessionHours | undefined;
   /** Set where a backtest does not trade it. */
   readonly role?: "rates" | "benchmark" | undefined;
   /** Its earlier names, oldest first. */
@@ -49,6 +51,14 @@ export interface BarFacts {
   readonly contract?: ContractTerms | undefined;
   /** Weekdays of the period without bars or with an early close, each as the midnight UTC of its date. */
   readonly holidays?: readonly number[] | undefined;
+}
+
+/** Local times of day, as in the fields of an instrument's description. */
+export interface SessionHours {
+  readonly timeZone: string;
+  readonly opens: string;
+  readonly breakFrom?: string | undefined;
+  readonly dayEnds?: string | undefined;
 }
 
 /** What happens to a share just before a bar opens. */

@@ -1,6 +1,6 @@
 import { readdirSync, statSync } from "node:fs";
 import { basename, join } from "node:path";
-import { barLengthText, DAY_MS, MONTH_MS, parseBarLength } from "../../core/bar-interval.ts";
+import { intervalText, DAY_MS, MONTH_MS, parseInterval } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import { namesText } from "../../core/names-text.ts";
 import type { BarOptions } from "./bar-types.ts";
@@ -128,7 +128,7 @@ function ofOneInterval(files: readonly SeriesFile[], { folder, choice, options }
     options.wantedIntervalMs ?? Math.max(...markets.map((own) => intervalsOf(own).find((ms) => ms > 0) ?? 0));
   const wholeMs = wantedMs % MONTH_MS === 0 ? DAY_MS : wantedMs;
   const lack = (own: readonly SeriesFile[]): string =>
-    `has ${intervalsText(own)}, which make no bars of ${barLengthText(wantedMs)}`;
+    `has ${intervalsText(own)}, which make no bars of ${intervalText(wantedMs)}`;
   const chosen = markets.flatMap((own) => {
     const bestMs = intervalsOf(own).findLast((ms) => !hasChoice || ms === 0 || wholeMs % ms === 0);
     if (bestMs === undefined) choice.skipped.push(`${own[0].market}: ${lack(own)}`);
@@ -136,7 +136,7 @@ function ofOneInterval(files: readonly SeriesFile[], { folder, choice, options }
   });
   if (chosen.length === 0) throw new UserError(`${folder}: ${lack(files)}: choose one of them with --interval`);
   if (hasChoice) {
-    const why = options.wantedIntervalMs === undefined ? "" : `, for bars of ${barLengthText(wantedMs)}`;
+    const why = options.wantedIntervalMs === undefined ? "" : `, for bars of ${intervalText(wantedMs)}`;
     choice.notes.push(
       `${folder} has ${intervalsText(files)}, and the ${intervalsText(chosen)} were read${why}: --interval or a file's own path chooses others.`,
     );
@@ -186,7 +186,7 @@ function seriesAmong(paths: readonly string[]): SeriesFile[] {
     const name = SERIES_NAME.exec(basename(path));
     if (name === null) return [];
     const [, market, interval, type = "spot", format] = name;
-    const intervalMs = interval === "trades" ? 0 : parseBarLength(interval.replace(/Mo?$/, "mo").replace("min", "m"));
+    const intervalMs = interval === "trades" ? 0 : parseInterval(interval.replace(/Mo?$/, "mo").replace("min", "m"));
     return intervalMs === undefined ? [] : { path, market, intervalMs, type, format };
   });
 }
@@ -229,7 +229,7 @@ function intervalsOf(files: readonly SeriesFile[]): number[] {
 
 function intervalsText(files: readonly SeriesFile[]): string {
   return `files of ${intervalsOf(files)
-    .map((ms) => (ms === 0 ? "trades" : barLengthText(ms)))
+    .map((ms) => (ms === 0 ? "trades" : intervalText(ms)))
     .join(", ")}`;
 }
 

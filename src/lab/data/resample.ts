@@ -1,35 +1,47 @@
+import { AN_INTERVAL, DAY_MS, intervalText, isInMonths, makesBars, parseInterval } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
-import { Calendar, type Period } from "../../runs/performance/calendar.ts";
+import type { CalendarOptions } from "../../runs/performance/calendar.ts";
 import { gridsOf } from "./bar-grids.ts";
 import { findGaps, spacingOf } from "./bar-spacing.ts";
-import { DAY_MS, HOUR_MS, intervalText, parseInterval, timeText, wallToUtc, WEEK_MS } from "./bar-time.ts";
+import { timeText } from "./bar-time.ts";
 import type { Bars, CorporateAction } from "./bar-types.ts";
 import { mergedActions } from "./corporate-actions.ts";
+import { eveMsOf } from "./daily-stamps.ts";
 import { counted, DefectLog, inherited } from "./defects.ts";
+import { daysOf, hoursText } from "./market-calendar.ts";
 import { blocksOf, ROW_SLOTS, RowSlot, SpoolWriter } from "./row-spool.ts";
+import { byDate } from "./settle-days.ts";
 import { chunksOf, extentOf, type SpooledBars, spooledBars } from "./spooled-bars.ts";
+import { calendarOf } from "./time-zones.ts";
 
 const Slot = { ...RowSlot };
-const FIRST_MONDAY_MS = 4 * DAY_MS;
+
+export interface Resampling {
+  readonly interval: string;
+  /** The zone whose midnight starts a day, whatever sessions the rows show. */
+  readonly alignTo?: string | undefined;
+  /** The same for rows that show no sessions. */
+  readonly timeZone?: string | undefined;
+}
 
 /**
- * Merges trades or candles into longer candles. Days start at midnight in the zone, and weeks on Monday. A period
- * without data gets no candle. A split or a dividend moves to the start of its candle, whose earlier prices then allow for it.
+ * Merges trades or candles into the longer candles that a backtest would make of them. A period without data gets no
+ * candle. A split or a dividend moves to the start of its candle, whose earlier prices then allow for it.
  * @throws {UserError} where the interval is malformed, or is not a multiple of the present one
  */
-export function resample(
-  bars: Bars,
-  { interval, timeZone }: { readonly interval: string; readonly timeZone?: string | undefined },
-): SpooledBars {
-  const intervalMs = interval === "1mo" ? 31 * DAY_MS : parseInterval(interval);
-  if (intervalMs === undefined)
-    throw new UserError(`--interval: expected one such as 30s, 5m, 4h, 1d, 1w or 1mo, found ${interval}`);
-  if (bars.intervalMs > 0 && intervalMs % bars.intervalMs !== 0) {
+export function resample(bars: Bars, options: Resampling): SpooledBars {
+  const { interval } = options;
+  const lengthMs = parseInterval(interval);
+  if (lengthMs === undefined) throw new UserError(`--interval: expected ${AN_INTERVAL}, found ${interval}`);
+  if (bars.intervalMs > 0 && !makesBars(bars.intervalMs, lengthMs)) {
     throw new UserError(
       `--interval: expected a multiple of the file's ${intervalText(bars.intervalMs)}, found ${interval}`,
     );
   }
-  const calendar = new Calendar({ timeZone: timeZone ?? (bars.intervalMs >= DAY_MS ? bars.timeZone : undefined) });
+  // The interval of a file is a step between its rows.
+  const intervalMs = isInMonths(lengthMs) ? Math.ceil(lengthMs / DAY_MS) * DAY_MS : lengthMs;
+  const days = daysToFollow(bars, options);
+  const calendar = calendarOf(days);
   const due = new Map(bars.actions?.map((action) => [action.timeMs, action]));
   const actions: CorporateAction[] = [];
   let restated = 0;
@@ -49,7 +61,7 @@ export function resample(
       const isFirst = openMs[i] >= endMs;
       if (isFirst) {
         flush();
-        const period = interval === "1mo" ? monthOf(calendar, openMs[i]) : periodOf(calendar, openMs[i], intervalMs);
+        const period = calendar.periodOf(openMs[i], lengthMs);
         row.set([period.startMs, open[i], high[i], low[i], close[i], 0]);
         [endMs, coveredMs] = [period.endMs, 0];
       }
@@ -79,8 +91,10 @@ export function resample(
   const spacing = spacingOf(spool);
   const { symbol, lot, hasVolume, sha256, prices, formerly, hasClosesOnly } = bars;
   const zone = intervalMs < DAY_MS ? bars.timeZone : calendar.timeZone === "UTC" ? undefined : calendar.timeZone;
+  const isOnEve = intervalMs >= DAY_MS && days.session !== undefined;
+  const eveMs = isOnEve ? eveMsOf(bars.session) : 0;
   const holidays = findGaps(
-    () => blocksOf(spool),
+    () => byDate(blocksOf(spool), eveMs),
     {
       ...spacing,
       symbol,
@@ -92,7 +106,8 @@ export function resample(
   );
   const { tick } = restated > 0 ? gridsOf(() => chunksOf(blocksOf(spool))) : bars;
   const origin = bars.kind === "trades" ? "trades" : `${intervalText(bars.intervalMs)} candles`;
-  const note = `Resampled from ${origin} in ${calendar.timeZone}${partial > 0 ? `; ${counted(partial, "period")} only partly covered` : ""}.`;
+  const hours = options.alignTo === undefined && bars.session !== undefined ? ` ${hoursText(days)}` : "";
+  const note = `Resampled from ${origin} in ${calendar.timeZone}${hours}${partial > 0 ? `; ${counted(partial, "period")} only partly covered` : ""}.`;
   const notes = { defects: [...inherited(bars.defects), ...log.list()], assumptions: [...bars.assumptions, note] };
   if (restated > 0)
     notes.assumptions.push(
@@ -127,16 +142,8 @@ function restate(row: Float64Array, { split, dividend }: CorporateAction): void 
   row[Slot.volume] *= split;
 }
 
-function periodOf(calendar: Calendar, timeMs: number, intervalMs: number): Period {
-  const offsetMs = calendar.offsetMs(timeMs);
-  const originMs = intervalMs % WEEK_MS === 0 ? FIRST_MONDAY_MS : 0;
-  const wallMs = originMs + Math.floor((timeMs + offsetMs - originMs) / intervalMs) * intervalMs;
-  // An hour that occurs twice makes two candles, but only one day.
-  if (intervalMs <= HOUR_MS) return { startMs: wallMs - offsetMs, endMs: wallMs - offsetMs + intervalMs };
-  return { startMs: wallToUtc(calendar, wallMs), endMs: wallToUtc(calendar, wallMs + intervalMs) };
-}
-
-function monthOf(calendar: Calendar, timeMs: number): Period {
-  const [year, month] = calendar.dateOf(timeMs).split("-").map(Number);
-  return { startMs: wallToUtc(calendar, Date.UTC(year, month - 1)), endMs: wallToUtc(calendar, Date.UTC(year, month)) };
+function daysToFollow(bars: Bars, { alignTo, timeZone }: Resampling): CalendarOptions {
+  if (alignTo === undefined && bars.session !== undefined) return daysOf({}, bars.session, bars.intervalMs);
+  const zone = alignTo ?? timeZone ?? (bars.intervalMs >= DAY_MS ? bars.timeZone : undefined);
+  return zone === undefined || zone === "UTC" ? {} : { timeZone: zone, shortBars: { from: "00:00" } };
 }

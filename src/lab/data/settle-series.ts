@@ -6,19 +6,22 @@ import { gridsOf } from "./bar-grids.ts";
 import { alignRows, findGaps, spacingOf } from "./bar-spacing.ts";
 import type { Spacing } from "./bar-spacing.ts";
 import { DAY_MS, timeText } from "./bar-time.ts";
-import type { BarFacts, BarOptions, SeriesTerms } from "./bar-types.ts";
+import type { BarFacts, BarOptions, SeriesTerms, SessionHours } from "./bar-types.ts";
 import { settleActions } from "./corporate-actions.ts";
+import { eveMsOf } from "./daily-stamps.ts";
 import { counted, inherited } from "./defects.ts";
+import { daysOf } from "./market-calendar.ts";
 import { periodOpener } from "./period-labels.ts";
 import { withoutPlaceholders } from "./placeholder-prices.ts";
 import { findJumps } from "./price-jumps.ts";
 import type { Reading, Readings } from "./readings.ts";
 import { blocksOf, lastRow, readBlock, rewritten, RowSlot, someTime } from "./row-spool.ts";
 import type { Block, Spool } from "./row-spool.ts";
+import { byDate, settleDays } from "./settle-days.ts";
 import { sortRows } from "./sort-rows.ts";
 import { blocksWithin, chunksOf, extentOf, spooledBars } from "./spooled-bars.ts";
 import type { SpooledBars } from "./spooled-bars.ts";
-import { calendarOf, dayText, rezoned, zoneOfMidnights, zoneOfOffsets } from "./time-zones.ts";
+import { calendarOf, rezoned, zoneOfMidnights, zoneOfOffsets } from "./time-zones.ts";
 import { candleOpener, ofImport } from "./source-conventions.ts";
 import { COLUMNS_ADVICE } from "./named-columns.ts";
 
@@ -62,14 +65,22 @@ export function settleSeries(reading: Reading, options: SeriesOptions): SpooledB
   const isDaily = isCurrent && intervalMs >= DAY_MS;
   if (isDaily) timeZone ??= zoneOfMidnights(readBlock(spool, 0)[RowSlot.time]);
   if (isDaily && stated.timeZone !== undefined) spool = asLocalDays(spool, reading, stated.timeZone);
+  const place = { intervalMs, timeZone, stated, hasWeekends: spacing?.hasWeekends };
+  const days = isCurrent && kind !== "funding" ? settleDays(spool, reading, place, options) : undefined;
+  const session = days?.session;
+  if (days?.startOf !== undefined) {
+    spool = moved(spool, reading, days.startOf);
+    timeZone = days.timeZone;
+  }
   if (timeZone === "UTC" || !isCurrent) timeZone = undefined;
   const terms = { ...stated, timeZone, intervalMs, rules: options.rules };
-  spool = withinStatedDays(spool, reading, terms);
+  spool = withinStatedDays(spool, reading, terms, session);
   const { spool: settled, ...shares } =
     isCurrent && kind !== "funding" ? settleActions(spool, reading, terms) : { spool };
   // A day is chosen by its date, wherever it begins.
+  const eveMs = isDaily ? eveMsOf(session) : 0;
   const bound = (ms: number): number =>
-    isDaily && timeZone !== undefined ? rezoned(ms, { from: options.timeZone, to: timeZone }) : ms;
+    (isDaily && timeZone !== undefined ? rezoned(ms, { from: options.timeZone, to: timeZone }) : ms) - eveMs;
   const period = { fromMs: bound(options.fromMs ?? -Infinity), toMs: bound(options.toMs ?? Infinity) };
   const blocks = (): Iterable<Block> => blocksWithin(settled, period);
   const extent = extentOf(blocks());
@@ -88,8 +99,10 @@ export function settleSeries(reading: Reading, options: SeriesOptions): SpooledB
         ? options.files[0].sha256
         : hash("sha256", options.files.map(({ sha256 }) => sha256).join("")),
     ...(isCurrent && { ...shares, timeZone, ...originOf(reading), ...contractIn(reading) }),
+    ...(session !== undefined && { session }),
   };
-  const holidays = spacing && findGaps(blocks, { ...spacing, symbol, timeZone }, log, assumptions);
+  const holidays =
+    spacing && findGaps(() => byDate(blocks(), eveMs), { ...spacing, symbol, timeZone }, log, assumptions);
   // Ratios say nothing about a price that crosses zero.
   if (spacing !== undefined && isCurrent && log.count("negative") === 0)
     findJumps(blocks(), { ...terms, ...spacing, ...series }, reading);
@@ -205,21 +218,22 @@ function withinStatedDays(
   spool: Spool,
   { assumptions, symbol }: Reading,
   { firstDay, lastDay, badDays, timeZone }: SeriesTerms,
+  session: SessionHours | undefined,
 ): Spool {
   if ((firstDay ?? lastDay ?? badDays) === undefined) return spool;
-  const calendar = calendarOf(timeZone);
+  const calendar = calendarOf(session?.dayEnds === undefined ? timeZone : daysOf({}, session, 0));
   const [firstMs, lastMs] = [Date.parse(firstDay ?? ""), Date.parse(lastDay ?? "")];
   const bad = new Set(badDays?.map((day) => Date.parse(day)));
   let firstCutMs: number | undefined;
   const kept = rewritten(spool, ({ [RowSlot.time]: ms }) => {
-    const dayMs = Math.floor((ms + calendar.offsetMs(ms)) / DAY_MS) * DAY_MS;
+    const dayMs = calendar.dayNumber(ms) * DAY_MS;
     const isCut = dayMs < firstMs || dayMs > lastMs || bad.has(dayMs);
     if (isCut) firstCutMs ??= ms;
     return !isCut;
   });
   if (firstCutMs !== undefined)
     assumptions.add(
-      `Rows were left out for \`firstDay\`, \`lastDay\` or \`badDays\`: ${spool.count - kept.count} of ${symbol}, from ${dayText(firstCutMs, timeZone)}.`,
+      `Rows were left out for \`firstDay\`, \`lastDay\` or \`badDays\`: ${spool.count - kept.count} of ${symbol}, from ${calendar.dateOf(firstCutMs)}.`,
     );
   return kept;
 }

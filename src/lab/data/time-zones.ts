@@ -1,3 +1,4 @@
+import { clockOf } from "../../core/trading-days.ts";
 import { Calendar } from "../../runs/performance/calendar.ts";
 import type { CalendarOptions } from "../../runs/performance/calendar.ts";
 import { DAY_MS, HOUR_MS, wallToUtc } from "./bar-time.ts";
@@ -7,6 +8,10 @@ const ZONES = `America/New_York Europe/Berlin Europe/London America/Chicago Asia
   Australia/Sydney America/Sao_Paulo Europe/Helsinki Africa/Johannesburg Europe/Istanbul Europe/Moscow Asia/Jerusalem
   Asia/Dubai Asia/Karachi Asia/Bangkok Asia/Shanghai Asia/Seoul Pacific/Auckland America/Toronto America/Mexico_City
   America/Santiago America/Los_Angeles America/Denver Africa/Cairo Asia/Tehran Asia/Kathmandu`.split(/\s+/);
+/** No exchange opens a session for its own date from this local time on. */
+export const EVENING_MS: number = 16 * HOUR_MS;
+/** Enough to tell zones apart, each of which costs microseconds for a new day. */
+const CLOCK_SAMPLES_MAX = 400;
 const usualNames = new Map<string, string>(ZONES.map((zone) => [zone, zone]));
 const calendars = new Map<string, Calendar>();
 
@@ -59,6 +64,39 @@ export function zoneOfMidnights(times: Float64Array): string | undefined {
       return wallMs % DAY_MS === 0 && isWeekday(wallMs);
     }),
   );
+}
+
+/** A time of day in a zone. */
+export interface LocalClock {
+  readonly timeZone: string;
+  readonly clockMs: number;
+}
+
+/**
+ * The time of day that these instants keep all year, with the zone in which they do. Summer time tells zones apart.
+ * @param suits rules out a zone, given the usual time there
+ * @returns undefined if there is no such time
+ */
+export function usualClockOf(
+  instants: readonly number[],
+  { timeZone = "UTC", isZoneStated }: { readonly timeZone: string | undefined; readonly isZoneStated: boolean },
+  suits: (zone: string, clockMs: number) => boolean = () => true,
+): LocalClock | undefined {
+  const stride = Math.ceil(instants.length / CLOCK_SAMPLES_MAX);
+  const samples = instants.filter((_, at) => at % stride === 0);
+  let best: LocalClock | undefined;
+  let bestCount = Math.max(1, samples.length / 3);
+  for (const zone of isZoneStated ? [timeZone] : [timeZone, "UTC", ...ZONES]) {
+    const calendar = calendarOf(zone);
+    const byClock = Map.groupBy(samples, (timeMs) => clockOf(timeMs + calendar.offsetMs(timeMs)));
+    const [clockMs, { length: count }] = [...byClock].reduce((a, b) => (b[1].length > a[1].length ? b : a));
+    if (count <= bestCount || !suits(zone, clockMs)) continue;
+    best = { timeZone: zone, clockMs };
+    bestCount = count;
+    const movesWithSummer = [-HOUR_MS, HOUR_MS].some((shiftMs) => byClock.has(clockOf(clockMs + shiftMs)));
+    if (!movesWithSummer) break;
+  }
+  return best;
 }
 
 export function isWeekday(wallMs: number): boolean {

@@ -109,7 +109,7 @@ export class BarSession {
           return;
         watched.lastOrderId = request.orderId;
         const { terms } = desk.options.listing.markets[desk.options.markets.indexOf(market)];
-        const { startMs } = (terms?.periodOf ?? periodInUtc)(onBars.bars.nowMs(), watched.intervalMs);
+        const { startMs } = (terms?.days?.periodOf ?? periodInUtc)(onBars.bars.nowMs(), watched.intervalMs);
         const isAtClose = watched.given?.strategy.turns?.handler.startsWith("onBar") ?? desk.acting.nowNs === closingNs;
         // A session's last bar comes at the next opening, and one after a restart may come just past the next close.
         const order = barOrderOf(

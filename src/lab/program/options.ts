@@ -14,7 +14,7 @@ import { settleRequest } from "../backtest/backtest-request.ts";
 import { DEFAULT_MODEL, MARKET_LAYERS, type MarketLayer, type MarketModel } from "../backtest/layers/market-layers.ts";
 import type { BacktestSettings } from "../backtest/settings.ts";
 import type { BarArrays } from "../data/bars-of-arrays.ts";
-import { parseBarLength } from "../../core/bar-interval.ts";
+import { AN_INTERVAL, parseInterval } from "../../core/bar-interval.ts";
 import { type ExtraData, extraSources } from "./extra-option.ts";
 import { CURRENT_RULES, Rules } from "../../core/rules.ts";
 import type { Overrules } from "../data/bar-types.ts";
@@ -134,10 +134,7 @@ const SHAPE: Record<keyof LabOptions, z.ZodType> = {
   rates: data,
   fixedRates: z.record(text, positive),
   benchmark: text.or(bySymbol),
-  interval: text.refine(
-    (length) => parseBarLength(length) !== undefined,
-    "expected a length such as 15m, 4h, 1d or 1mo",
-  ),
+  interval: text.refine((length) => parseInterval(length) !== undefined, `expected ${AN_INTERVAL}`),
   delay: z.int().min(0),
   symbol: text,
   columns: z.record(text, text),
@@ -187,7 +184,7 @@ export async function prepare(
     data: [options.data].flat(),
     extraData: extraSources(options.extraData ?? [], [options.extraDelay ?? []].flat()),
     rates: [options.rates ?? []].flat(),
-    intervalMs: parseBarLength(options.interval ?? ""),
+    intervalMs: parseInterval(options.interval ?? ""),
     delayBars: options.delay,
     marketModel: market && { ...DEFAULT_MODEL, ...(typeof market === "string" ? { layer: market } : market) },
   });

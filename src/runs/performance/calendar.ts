@@ -1,7 +1,10 @@
+import { DAY_MS, type Period, WEEK_MS } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
+import { clockMsOf, type DayRules, daysSinceMonday, TradingDays } from "../../core/trading-days.ts";
 
-export const MS_PER_DAY = 86_400_000;
-const MS_PER_MINUTE = 60_000;
+export type { Period } from "../../core/bar-interval.ts";
+
+export const MS_PER_DAY: number = DAY_MS;
 
 export interface CalendarOptions {
   /** An IANA name such as "America/New_York". UTC by default. */
@@ -12,108 +15,69 @@ export interface CalendarOptions {
   readonly opensOnSundays?: boolean | undefined;
   /** Local hours, such as "09:30" to "16:00". If `open` is not before `close`, the session opens on the day before. */
   readonly session?: { readonly open: string; readonly close: string } | undefined;
+  /** The local times from which bars shorter than a day count, and at which the last one ends. Without them, UTC aligns bars. */
+  readonly shortBars?: { readonly from: string; readonly until?: string | undefined } | undefined;
 }
 
-/** Unix milliseconds; the end is excluded. */
-export interface Period {
-  readonly startMs: number;
-  readonly endMs: number;
-}
-
-/** Days, weeks and sessions in a named time zone, through changes of daylight saving time. It knows no holidays. */
-export class Calendar {
+/** Trading days in a named time zone, by this machine's rules for it. It knows no holidays. */
+export class Calendar extends TradingDays {
   readonly timeZone: string;
   readonly periodsPerYear: number;
-  readonly #format: Intl.DateTimeFormat | undefined;
-  readonly #opensOnSundays: boolean;
   readonly #openMs: number;
   readonly #closeMs: number;
-  /** By UTC day, because Intl takes microseconds for each answer. */
-  readonly #midnightOffsets = new Map<number, number>();
-  /** The last answer, which each market of a portfolio asks for. */
-  #day: Period = { startMs: NaN, endMs: NaN };
 
   /** @throws {UserError} if the time zone is unknown or a session time is malformed */
-  constructor({ timeZone = "UTC", periodsPerYear = 365, session, opensOnSundays = false }: CalendarOptions = {}) {
+  constructor({ timeZone = "UTC", periodsPerYear = 365, session, opensOnSundays, shortBars }: CalendarOptions = {}) {
+    const openMs = parseClock(session?.open ?? "00:00");
+    const closeMs = parseClock(session?.close ?? "24:00") || DAY_MS;
+    super({
+      offsetMs: offsetsIn(timeZone),
+      dayEndMs: openMs < closeMs ? DAY_MS : closeMs,
+      opensMs: shortBars && parseClock(shortBars.from),
+      closesMs: shortBars?.until === undefined ? undefined : parseClock(shortBars.until),
+      opensOnSundays,
+    });
     this.timeZone = timeZone;
     this.periodsPerYear = periodsPerYear;
-    this.#opensOnSundays = opensOnSundays;
-    this.#format = timeZone === "UTC" ? undefined : offsetFormat(timeZone);
-    this.#closeMs = parseClock(session?.close ?? "24:00") || MS_PER_DAY;
-    const openMs = parseClock(session?.open ?? "00:00");
-    this.#openMs = openMs < this.#closeMs ? openMs : openMs - MS_PER_DAY;
-  }
-
-  /** The trading day around an instant. It ends at local midnight, or at the close of an overnight session. */
-  dayOf(timeMs: number): Period {
-    if (!(timeMs >= this.#day.startMs && timeMs < this.#day.endMs))
-      this.#day = this.daysFrom(this.dayNumber(timeMs), 1);
-    return this.#day;
-  }
-
-  daysFrom(dayNumber: number, count: number): Period {
-    return { startMs: this.#dayStart(dayNumber), endMs: this.#dayStart(dayNumber + count) };
+    this.#openMs = openMs;
+    this.#closeMs = closeMs;
   }
 
   /** The trading days from Monday to Sunday around an instant. */
   weekOf(timeMs: number): Period {
-    const day = this.dayNumber(timeMs);
-    const monday = day - daysSinceMonday(day);
-    return { startMs: this.#dayStart(monday), endMs: this.#dayStart(monday + 7) };
+    return this.periodOf(timeMs, WEEK_MS);
   }
 
   /** The session that is open at an instant, if any. Markets with fewer than 365 days close on weekends. */
   sessionOf(timeMs: number): Period | undefined {
     const day = this.dayNumber(timeMs);
     if (this.periodsPerYear < 365 && daysSinceMonday(day) >= 5) return undefined;
-    const startMs = this.#instantOf(day * MS_PER_DAY + this.#openMs);
-    const endMs = this.#instantOf(day * MS_PER_DAY + this.#closeMs);
+    const startMs = this.openingOf(day, this.#openMs);
+    const endMs = this.closeOf(day, this.#closeMs);
     return timeMs >= startMs && timeMs < endMs ? { startMs, endMs } : undefined;
   }
 
   /** The trading day's date, as YYYY-MM-DD. */
   dateOf(timeMs: number): string {
-    return new Date(this.dayNumber(timeMs) * MS_PER_DAY).toISOString().slice(0, 10);
-  }
-
-  /** Local time minus UTC at an instant. */
-  offsetMs(timeMs: number): number {
-    if (this.#format === undefined) return 0;
-    const day = Math.floor(timeMs / MS_PER_DAY);
-    const offsetMs = this.#midnightOffset(this.#format, day);
-    return offsetMs === this.#midnightOffset(this.#format, day + 1) ? offsetMs : readOffset(this.#format, timeMs);
-  }
-
-  #midnightOffset(format: Intl.DateTimeFormat, day: number): number {
-    const offsetMs = this.#midnightOffsets.get(day) ?? readOffset(format, day * MS_PER_DAY);
-    this.#midnightOffsets.set(day, offsetMs);
-    return offsetMs;
-  }
-
-  /** The trading day's date, in days since 1970. */
-  dayNumber(timeMs: number): number {
-    const day = Math.floor((timeMs + this.offsetMs(timeMs)) / MS_PER_DAY);
-    const next = timeMs < this.#dayStart(day + 1) ? day : day + 1;
-    return this.#opensOnSundays && daysSinceMonday(next) === 6 ? next + 1 : next;
-  }
-
-  #dayStart(day: number): number {
-    if (this.#opensOnSundays && daysSinceMonday(day) === 0) return this.#dayStart(day - 1);
-    return this.#instantOf(day * MS_PER_DAY + (this.#openMs < 0 ? this.#closeMs - MS_PER_DAY : 0));
-  }
-
-  /** A repeated local time means its first occurrence, and a skipped one moves forward, as in Temporal. */
-  #instantOf(localMs: number): number {
-    const before = this.offsetMs(localMs - MS_PER_DAY);
-    const after = this.offsetMs(localMs + MS_PER_DAY);
-    const hasChanged = this.offsetMs(localMs - before) !== before && this.offsetMs(localMs - after) === after;
-    return localMs - (hasChanged ? after : before);
+    return new Date(this.dayNumber(timeMs) * DAY_MS).toISOString().slice(0, 10);
   }
 }
 
-/** Day 0 was a Thursday. */
-function daysSinceMonday(day: number): number {
-  return ((day % 7) + 10) % 7;
+function offsetsIn(timeZone: string): DayRules["offsetMs"] {
+  if (timeZone === "UTC") return () => 0;
+  const format = offsetFormat(timeZone);
+  // By UTC day, because Intl takes microseconds for each answer.
+  const midnightOffsets = new Map<number, number>();
+  const atMidnight = (day: number): number => {
+    const offsetMs = midnightOffsets.get(day) ?? readOffset(format, day * DAY_MS);
+    midnightOffsets.set(day, offsetMs);
+    return offsetMs;
+  };
+  return (timeMs) => {
+    const day = Math.floor(timeMs / DAY_MS);
+    const offsetMs = atMidnight(day);
+    return offsetMs === atMidnight(day + 1) ? offsetMs : readOffset(format, timeMs);
+  };
 }
 
 function offsetFormat(timeZone: string): Intl.DateTimeFormat {
@@ -131,7 +95,8 @@ function readOffset(format: Intl.DateTimeFormat, timeMs: number): number {
 }
 
 function parseClock(text: string): number {
-  if (!/^(([01]\d|2[0-3]):[0-5]\d|24:00)$/.test(text))
+  const clockMs = clockMsOf(text);
+  if (Number.isNaN(clockMs))
     throw new UserError(`invalid session time ${JSON.stringify(text)}: expected hours and minutes, such as 09:30`);
-  return (Number(text.slice(0, 2)) * 60 + Number(text.slice(3))) * MS_PER_MINUTE;
+  return clockMs;
 }

@@ -1,3 +1,4 @@
+import type { LocalDays } from "../../model/trading-day.ts";
 import type { DeskSummary } from "./desk-summary.ts";
 import type { DecisionTotals } from "../../trading/decision-log.ts";
 import type { ValuedFill } from "../events/desk-fills.ts";
@@ -23,6 +24,8 @@ export interface SessionSummary extends DeskSummary {
   readonly mode?: "paper" | "live" | undefined;
   /** The desk's first instrument. */
   readonly instrument?: string;
+  /** By symbol, where a market's days are not those of UTC. */
+  readonly marketDays?: Readonly<Record<string, LocalDays>> | undefined;
   /** The sum of the agents' `capital`, if each has one. Returns are measured against it. */
   readonly capital?: number | undefined;
 }

@@ -25,6 +25,7 @@ import { NEVER_NS } from "../../core/instants.ts";
 import { formatDuration } from "../../core/duration.ts";
 import type { IdentityEntry } from "../../desk/model/entries/identity-entry.ts";
 import { journaledMarkets, listingIdentity } from "../../desk/journal/desk-identity.ts";
+import { withKeptBars } from "./kept-bars.ts";
 import { listedScenario, withPublicListings, isFinerAt } from "./listed-scenario.ts";
 import type { Desk } from "../../trading/desk.ts";
 import type { CarryOver } from "../../world/desk/earlier-desk.ts";
@@ -130,7 +131,7 @@ export class ExchangeDesk implements DeskVenues {
         journaled: bound.opened === undefined ? [] : journaledMarkets(bound.opened),
         log,
       });
-      opened = new ExchangeDesk({ ...options, scenario: listed }, accounts, bound);
+      opened = new ExchangeDesk({ ...options, scenario: withKeptBars(listed, bound.opened, log) }, accounts, bound);
       return opened;
     } catch (error) {
       for (const { connector } of accounts) await connector.close();

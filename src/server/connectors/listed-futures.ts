@@ -1,6 +1,7 @@
 import { foreignFields } from "../../model/instrument-description.ts";
 import type { InstrumentFilters } from "../../venues/connector.ts";
 import type { Scenario } from "../../world/scenario/schema.ts";
+import { withOpening } from "../../world/scenario/described-instruments.ts";
 import { zoneOffsets } from "../../world/scenario/zone-offsets.ts";
 import { decimalSum } from "../../venues/remote/exchange-amounts.ts";
 
@@ -17,7 +18,7 @@ export function withFutureTerms(typed: Typed, filters: InstrumentFilters): Typed
     multiplier: decimalSum(multiplier),
     expiresMs,
     keepsHours: true,
-    described: { ...described, kind: "future" },
+    described: withOpening({ ...described, kind: "future" }),
   };
 }
 

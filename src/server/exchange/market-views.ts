@@ -1,25 +1,23 @@
+import { DAY_MS, parseInterval, periodInUtc } from "../../core/bar-interval.ts";
 import { Side } from "../../model/side.ts";
 import { amountText, over } from "../../venues/broker/amount.ts";
 import type { BrokerMarket } from "../../venues/broker/broker-market.ts";
 import type { AggregateTrade } from "../../venues/broker/tape.ts";
 
-export const DAY_MS = 86_400_000;
+export { DAY_MS };
 export const INTERVALS = "1s 1m 3m 5m 15m 30m 1h 2h 4h 6h 8h 12h 1d 3d 1w 1M".split(" ");
-const UNIT_MS: Readonly<Record<string, number>> = { s: 1_000, m: 60_000, h: 3_600_000, d: DAY_MS, w: 7 * DAY_MS };
 
+/** Binance writes a month as 1M. */
 export function spanMs(interval: string): number {
-  return Number.parseInt(interval) * UNIT_MS[interval.slice(-1)];
+  return parseInterval(interval.replace(/M$/, "mo")) ?? 0;
 }
 
 /** The open time of the candle that is `steps` after the one containing `time`, in a zone `offsetMs` ahead of UTC. */
 export function candleStart(interval: string, time: number, { steps = 0, offsetMs = 0 } = {}): number {
-  if (interval === "1M") {
-    const date = new Date(time + offsetMs);
-    return Date.UTC(date.getUTCFullYear(), date.getUTCMonth() + steps) - offsetMs;
-  }
-  // Weeks begin on Monday, and 1970 began on a Thursday.
-  const shift = offsetMs + (interval === "1w" ? 3 * DAY_MS : 0);
-  return (Math.floor((time + shift) / spanMs(interval)) + steps) * spanMs(interval) - shift;
+  const lengthMs = spanMs(interval);
+  const { startMs } = periodInUtc(time + offsetMs, lengthMs);
+  // Months differ in length, so a step leads to the middle of one.
+  return periodInUtc(startMs + (steps + 0.5) * lengthMs, lengthMs).startMs - offsetMs;
 }
 
 /** Futures count in steps of two, which leaves room for `snapshotId`. */

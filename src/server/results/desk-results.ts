@@ -7,6 +7,7 @@ import type { DeskObserver } from "../../desk/model/desk-observer.ts";
 import type { VenueFee, VenueFill } from "../../desk/model/venue-fill.ts";
 import { Side } from "../../model/side.ts";
 import { exitPrices, valueFill, watchFills } from "../../runs/events/desk-fills.ts";
+import { marketDaysOf } from "../../runs/performance/sources/local-calendars.ts";
 import { summarizeDesk } from "../../runs/summary/desk-summary.ts";
 import type { EquityRow, FillRow, SessionSummary } from "../../runs/summary/session-results.ts";
 import { continueSummary, RESULT_FILES } from "../../runs/summary/session-results.ts";
@@ -149,6 +150,7 @@ export class DeskResults implements DeskObserver {
   #summary(): SessionSummary {
     const own = summarizeDesk(this.#desk);
     const all = this.#earlier === undefined ? own : continueSummary(this.#earlier, own);
+    const { markets } = this.#desk.options.listing;
     return {
       ...all,
       agents: all.agents.map((agent) => ({ ...agent, fills: this.#fillCounts.get(agent.name) ?? 0 })),
@@ -159,6 +161,7 @@ export class DeskResults implements DeskObserver {
       mode: this.#options.mode,
       capital: this.#options.capital,
       instrument: this.#desk.options.markets[0].symbol,
+      marketDays: marketDaysOf(markets.map(({ listed, terms }) => [listed.instrument.symbol, terms?.localDays])),
     };
   }
 

@@ -14,7 +14,7 @@ import type { DeskQuestions } from "./desk-questions.ts";
 import { ticksOf } from "../../agents/strategy/plain-numbers.ts";
 import { ALWAYS_OPEN, startOfPast } from "../../agents/strategy/bar-calendar.ts";
 import type { BarCalendar } from "../../agents/strategy/bar-calendar.ts";
-import { DAY_MS, periodInUtc } from "../../core/bar-interval.ts";
+import { DAY_MS, isInMonths, isWholeDays, periodInUtc } from "../../core/bar-interval.ts";
 import type { SeriesWindow } from "../../desk/model/entries/own-data-entry.ts";
 import { AnnouncedRates, withFundingRate } from "../../agents/strategy/paid-rates.ts";
 
@@ -64,9 +64,10 @@ export class DeskBars implements BarFeedHost, DeskObserver {
     const past = { intervalMs, count: count + 1, toMs, earliestMs: toMs - PAST_BARS_MAX * intervalMs };
     const calendars = [...new Set([...markets, ...watched].map((market) => this.#calendarOf(market, intervalMs)))];
     const fromMs = Math.min(...calendars.map((calendar) => startOfPast(calendar, past)));
-    if (intervalMs % DAY_MS !== 0) return { fromMs, nowMs, gridMs: intervalMs };
-    // Other days than those of UTC may end at any minute.
-    return { fromMs, nowMs, gridMs: calendars.every(({ periodOf }) => periodOf === periodInUtc) ? DAY_MS : 60_000 };
+    if (calendars.every(({ periodOf }) => periodOf === periodInUtc))
+      return { fromMs, nowMs, gridMs: isWholeDays(intervalMs) ? DAY_MS : intervalMs };
+    // A market's own days and sessions may end at any minute.
+    return { fromMs, nowMs, gridMs: intervalMs % 60_000 === 0 || isWholeDays(intervalMs) ? 60_000 : 1 };
   }
 
   /** Gives bars that are gathered from trades their funding rates. An exchange's candles bring theirs. */
@@ -116,7 +117,9 @@ export class DeskBars implements BarFeedHost, DeskObserver {
     const endTicks = ticksOf(market, price) || midHalfTicks(reference) / 2 || market.instrument.referencePriceTicks;
     if (options.bars?.source !== "simulation" || endTicks === 0) return [];
     const random = RandomStream.named(options.bars.seed, market.symbol, "past");
-    return simulatedPast(market, { intervalMs, count, endMs, endTicks }, random);
+    const calendar = this.#calendarOf(market, intervalMs);
+    const isUneven = isInMonths(intervalMs) || calendar.partMs !== undefined;
+    return simulatedPast(market, { intervalMs, count, endMs, endTicks, ...(isUneven && { calendar }) }, random);
   }
 
   isInDoubt(markets: ReadonlyMap<Market, unknown>): boolean {
@@ -152,13 +155,14 @@ export class DeskBars implements BarFeedHost, DeskObserver {
   #calendarOf(market: Market, intervalMs: number): BarCalendar {
     const { listing, markets } = this.#desk.options;
     const { terms } = listing.markets[markets.indexOf(market)];
-    const periodOf = intervalMs % DAY_MS === 0 ? terms?.periodOf : undefined;
-    if (terms === undefined || (periodOf === undefined && !terms.hasPauses)) return ALWAYS_OPEN;
+    const days = terms?.days?.shapesBars(intervalMs) === true ? terms.days : undefined;
+    if (terms === undefined || (days === undefined && !terms.hasPauses)) return ALWAYS_OPEN;
     const openFrom = (timeMs: number): number => {
       const startNs = terms.sessionStartNs((timeMs - this.originMs) * NS_PER_MILLISECOND);
       return Math.max(timeMs, this.originMs + Math.round(startNs / NS_PER_MILLISECOND));
     };
-    return { periodOf: periodOf ?? periodInUtc, openFrom };
+    if (days === undefined) return { periodOf: periodInUtc, openFrom };
+    return { periodOf: days.periodOf, openFrom, ...(intervalMs < DAY_MS && { partMs: days.partMsOf(intervalMs) }) };
   }
 
   #ask(question: CandleQuestion, onAnswer: (answer: CandleAnswer | string) => void): void {

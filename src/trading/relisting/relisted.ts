@@ -50,7 +50,7 @@ function translated(entry: DeskEntry, relisting: Relisting): readonly DeskEntry[
   const money = (units: number): number => change.money(reportingAsset, units);
   switch (entry.kind) {
     case "deskOpened":
-      return [{ ...entry, ...listingIdentity(change.to, change.asset(reportingAsset)) }];
+      return [{ ...entry, barsFromOpening: undefined, ...listingIdentity(change.to, change.asset(reportingAsset)) }];
     case "exitSpent":
     case "positionPlanned":
     case "marketIngested":

@@ -36,7 +36,7 @@ export function describeInstruments(given: Scenario, readFile: ReadFile): { scen
         findings.push({ path: ["venues", v, "instruments", i], message });
       return (venue.exchange ?? venue.localChain) === undefined
         ? completed(typed, layers)
-        : { ...typed, described: stated, keepsHours: true };
+        : { ...typed, described: withOpening(stated), keepsHours: true };
     }),
   }));
   const zones: Record<string, ZoneOffsets> = {};
@@ -72,6 +72,12 @@ export function inferredDescription(layers: readonly InstrumentDescriptions[], s
   };
 }
 
+/** A market whose days end at a stated time opens then. Older stored scenarios lack this, and so keep their bars of UTC. */
+export function withOpening(described: InstrumentDescription): InstrumentDescription {
+  const opens = described.opens ?? described.dayEnds;
+  return opens === undefined ? described : { ...described, opens };
+}
+
 /** A sentence for each field in which a listing differs from a description. */
 export function contradictions(
   stated: InstrumentDescription,
@@ -95,7 +101,7 @@ export function marginedAssets({ venues }: Scenario): Set<string> {
 }
 
 function completed(typed: Typed, layers: readonly InstrumentDescriptions[]): Typed {
-  const described = inferredDescription(layers, typed.symbol);
+  const described = withOpening(inferredDescription(layers, typed.symbol));
   const { kind, base = "", currency = "", tick = "", lot = "", minNotional, multiplier, margin } = described;
   return {
     ...typed,

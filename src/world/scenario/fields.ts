@@ -1,11 +1,14 @@
 import { z } from "zod";
+import { AN_INTERVAL, parseInterval } from "../../core/bar-interval.ts";
 import { isDecimalText } from "../../core/decimal.ts";
 import { parseDuration, parseTimeOfDay } from "../../core/duration.ts";
 import { parseBandwidth, parseBytes } from "../../network/amount-text.ts";
 import { plainDecimal } from "../../core/plain-decimal.ts";
 import { NEVER_NS } from "../../core/instants.ts";
+import { NS_PER_MILLISECOND } from "../../core/units.ts";
 
 export const DECIMAL = "expected a decimal number such as 0.01";
+const BAR_INTERVAL = `expected ${AN_INTERVAL}`;
 export const DURATION = "expected a duration such as 50ns, 1.5ms, 30s or 6h30m (whole nanoseconds, at most 104 days)";
 const TIME_OF_DAY = "expected a time of day such as 09:30 or 16:00:00";
 const BANDWIDTH = "expected a bandwidth such as 100Mbit or 10Gbit (1 bit to 1,000 Tbit a second)";
@@ -33,6 +36,13 @@ export const duration = z
   .transform((text) => parseDuration(text) ?? 0);
 
 export const positiveDuration = duration.refine((ns) => ns > 0, { error: "expected a duration above 0" });
+
+/** A duration, or any interval that a strategy can name, such as `1w` or `1mo`; in nanoseconds once read. */
+export const barInterval = z
+  .string({ error: BAR_INTERVAL })
+  .meta({ examples: ["30s", "4h", "1w", "1mo"] })
+  .transform((text) => parseDuration(text) ?? (parseInterval(text) ?? 0) * NS_PER_MILLISECOND)
+  .refine((ns) => ns > 0, { error: BAR_INTERVAL });
 
 /** How long a scenario runs, which at an exchange may be years; `NEVER_NS` if left out. */
 export const lifetime = z

@@ -66,6 +66,7 @@ const description = fields({
   calendar: oneOf(["always", "weekdays"]),
   timeZone: z.string(),
   dayEnds: time,
+  opens: time,
   breakFrom: time,
   holidays: listOf(z.array(day)),
   tick: positiveDecimal,

@@ -11,6 +11,7 @@ import { network } from "./network-schema.ts";
 import { instrumentRules, venueRules } from "./rules-schema.ts";
 import { surveillance } from "./surveillance-schema.ts";
 import {
+  barInterval,
   address,
   count,
   decimalFromZero,
@@ -222,9 +223,7 @@ const agentGroup = z
     timeout: positiveDuration
       .optional()
       .describe("Real time that one handler may take; 5s if left out, 1s in a desk's own process"),
-    barInterval: positiveDuration
-      .optional()
-      .describe("Length of its bars; that of the file's `bars`, or 1m, if left out"),
+    barInterval: barInterval.optional().describe("Length of its bars; that of the file's `bars`, or 1m, if left out"),
     capital: z
       .number()
       .positive()

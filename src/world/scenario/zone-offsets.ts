@@ -34,3 +34,15 @@ export function zoneOffsets(timeZone: string): ZoneOffsets | undefined {
   }
   return offsets;
 }
+
+/** Local time less UTC at an instant. The first offset holds before 1970 too. */
+export function offsetIn(offsets: ZoneOffsets, timeMs: number): number {
+  let low = 0;
+  let high = offsets.length - 1;
+  while (low < high) {
+    const middle = (low + high + 1) >> 1;
+    if (offsets[middle][0] <= timeMs) low = middle;
+    else high = middle - 1;
+  }
+  return offsets[low][1];
+}

@@ -18,10 +18,10 @@ import { BAR_SOURCES, type BarSource, ignoresPrice, priceInput, seriesInput } fr
 import { ColumnIndicator, SampledSeries } from "./sampled-series.ts";
 import type { ColumnOptions, IndicatorOptions, Indicators, SeriesFunction, SeriesOptions } from "./series-types.ts";
 import { FormulaIndicator } from "./formula-indicator.ts";
-import { LONGER_INTERVAL, absentMarketText } from "../bar-settings.ts";
+import { INTERVAL, absentMarketText } from "../bar-settings.ts";
 import { SeriesView } from "./series-view.ts";
 import { Timeline } from "./series-values.ts";
-import { parseBarLength } from "../../../core/bar-interval.ts";
+import { parseInterval } from "../../../core/bar-interval.ts";
 
 export type { Indicator, IndicatorOptions, Indicators } from "./series-types.ts";
 
@@ -43,9 +43,9 @@ const SOURCE: Shape = (source) => {
     source,
   );
 };
-const ON_BARS = { market: () => undefined, interval: LONGER_INTERVAL };
+const ON_BARS = { market: () => undefined, interval: INTERVAL };
 const SERIES_OPTIONS = fields<SeriesOptions>(ON_BARS);
-const COLUMN_OPTIONS = fields<ColumnOptions>({ ...ON_BARS, staleAfter: LONGER_INTERVAL });
+const COLUMN_OPTIONS = fields<ColumnOptions>({ ...ON_BARS, staleAfter: INTERVAL });
 const OPTIONS = fields<IndicatorOptions>({
   ...ON_BARS,
   source: optional(SOURCE),
@@ -107,7 +107,7 @@ class Declarer {
     check(`${place}: options`, COLUMN_OPTIONS, given);
     const options = given as ColumnOptions;
     const declaration = this.#declaration(place, name as string, options);
-    const staleAfterMs = parseBarLength(options.staleAfter ?? "");
+    const staleAfterMs = parseInterval(options.staleAfter ?? "");
     return new ColumnIndicator(declaration, { name: name as string, market: declaration.market, staleAfterMs });
   }
 

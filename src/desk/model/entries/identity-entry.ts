@@ -7,4 +7,6 @@ export interface IdentityEntry extends EarlierRoster {
   /** At exchanges: the markets' assets and the desk's reporting asset, with which the journal outlives its scenario. */
   readonly pairs?: readonly (readonly [base: string, quote: string])[];
   readonly reports?: string;
+  /** By market: whether its bars shorter than a day count from its opening. Left out if none's do. */
+  readonly barsFromOpening?: readonly boolean[] | undefined;
 }

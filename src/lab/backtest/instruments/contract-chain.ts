@@ -11,6 +11,7 @@ import { counted } from "../../data/defects.ts";
 import { blocksOf, copyRow, ROW_SLOTS, SpoolWriter } from "../../data/row-spool.ts";
 import { blocksWithin, chunksOf, extentOf, spooledBars } from "../../data/spooled-bars.ts";
 import type { SpooledBars } from "../../data/spooled-bars.ts";
+import { daysOf } from "../../data/market-calendar.ts";
 import { calendarOf } from "../../data/time-zones.ts";
 
 /** Replaces the contracts of each future that is to roll by one series of the contract that is held, at its own prices. @throws {UserError} */
@@ -53,7 +54,7 @@ interface Contract {
 function chain(
   root: string,
   given: readonly SpooledBars[],
-  { rollDays = 5, timeZone, dayEnds }: InstrumentDescription,
+  { rollDays = 5, ...stated }: InstrumentDescription,
   findings: Finding[],
 ): SpooledBars {
   const { facts } = given[0].source;
@@ -64,8 +65,9 @@ function chain(
     throw new UserError(
       `--data: expected candles of one interval for the contracts of ${root}, found others in ${odd.symbol}`,
     );
-  const session = dayEnds === undefined ? undefined : { open: dayEnds, close: dayEnds };
-  const calendar = calendarOf({ timeZone: timeZone ?? facts.timeZone, opensOnSundays: true, session });
+  const shown = given.reduce((busiest, each) => (each.count > busiest.count ? each : busiest)).session;
+  const days = daysOf(stated, shown, 0);
+  const calendar = calendarOf({ ...days, timeZone: days.timeZone ?? facts.timeZone, opensOnSundays: true });
   const dayOf = ({ lastMs }: Contract): number => calendar.dayNumber(lastMs);
   const contracts: Contract[] = [];
   // A far contract may have only a few early rows, and the last ones all end with the data.
@@ -111,6 +113,7 @@ function chain(
       ...facts,
       ...extentOf(blocksWithin(spool, period)),
       symbol: root,
+      ...(shown && { session: shown }),
       tick: given.reduce((finest, { tick }) => (Number(tick) < Number(finest) ? tick : finest), facts.tick),
       sha256: hash(
         "sha256",

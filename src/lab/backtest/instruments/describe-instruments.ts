@@ -1,9 +1,10 @@
 import { namesText } from "../../../core/names-text.ts";
-import { DAY_MS, WEEK_MS, barLengthText } from "../../../core/bar-interval.ts";
+import { DAY_MS, WEEK_MS, intervalText } from "../../../core/bar-interval.ts";
 import { contractOf } from "../../../model/instrument-description.ts";
 import type { Finding } from "../../../runs/performance/track-record.ts";
 import { timeText } from "../../data/bar-time.ts";
 import { counted } from "../../data/defects.ts";
+import { hoursText } from "../../data/market-calendar.ts";
 import type { BacktestSettings } from "../settings.ts";
 import { feesOf } from "./bar-market.ts";
 import { SUBUNITS } from "../../../model/known-symbols.ts";
@@ -35,9 +36,10 @@ export function summaryOf(terms: MarketTerms, settings: BacktestSettings): Instr
     perUnit && `${perUnit} a ${kind === "future" ? "contract" : "share"}`,
     perOrder && `${perOrder} an order`,
   ];
+  const hours = hoursText(terms.days);
   const text = [
     `${kind} in ${currency}${terms.isCurrencyAssumed ? " (assumed)" : ""}`,
-    `${hasSessions ? "weekdays" : "every day"} in ${calendar.timeZone}`,
+    `${hasSessions ? "weekdays" : "every day"} in ${calendar.timeZone}${hours === undefined ? "" : ` ${hours}`}`,
     `tick ${tick}, lot ${lot}`,
     minNotional !== undefined && `minimum notional ${minNotional}`,
     (kind === "future" || multiplier !== "1") && `multiplier ${multiplier}`,
@@ -144,13 +146,20 @@ export function instrumentFindings(all: readonly MarketTerms[], settings: Backte
     (names, _, option) =>
       `Dividends may be missing from the returns of ${names}, whose data has neither dividends nor an adjusted close: add either, or confirm the prices with ${option}prices=adjusted.`,
   );
+  about(
+    "opening",
+    "warning",
+    (terms) => hasRowsAcrossBars(terms, barMs),
+    (names, { bars, days }, option) =>
+      `The rows of ${names} lie across the bars that count from ${days.shortBars?.from}, so those close late: give rows shorter than ${intervalText(bars.intervalMs)}, or state a time at which one opens, as in ${option}opens=09:00.`,
+  );
   const longestMs = Math.max(...all.map(({ bars }) => bars.intervalMs));
   about(
     "intervals",
     "note",
     ({ bars }) => bars.intervalMs < longestMs,
     (names) =>
-      `The shorter candles of ${names} were gathered into bars of ${barLengthText(barMs)}, like those of the others: --interval sets the length.`,
+      `The shorter candles of ${names} were gathered into bars of ${intervalText(barMs)}, like those of the others: --interval sets the length.`,
   );
 
   const [firstMs, lastMs] = [
@@ -166,6 +175,13 @@ export function instrumentFindings(all: readonly MarketTerms[], settings: Backte
     findings.push({ check: "survivors", severity: "warning", sentence });
   }
   return findings;
+}
+
+function hasRowsAcrossBars({ bars, stated, days, periodOf }: MarketTerms, barMs: number): boolean {
+  const isStated = days.shortBars !== undefined && (stated.opens ?? stated.dayEnds) !== undefined;
+  if (!isStated || bars.intervalMs === 0 || barMs === bars.intervalMs || barMs >= DAY_MS) return false;
+  const sinceOpeningMs = bars.lastMs - periodOf(bars.lastMs, barMs).startMs;
+  return sinceOpeningMs % bars.intervalMs !== 0;
 }
 
 function lacksDividends({ kind, bars, actions, stated }: MarketTerms): boolean {

@@ -2,16 +2,18 @@ import type { Adjustment } from "../../../agents/strategy/adjustment.ts";
 import { DAY_MS, periodInUtc, WEEK_MS } from "../../../core/bar-interval.ts";
 import type { PeriodOf } from "../../../core/bar-interval.ts";
 import { decimalGrid } from "../../../core/decimal.ts";
+import { followsRules, Rules } from "../../../core/rules.ts";
 import { descriptionOf, isFuture } from "../../../model/instrument-description.ts";
 import type { InstrumentDescription, InstrumentKind } from "../../../model/instrument-description.ts";
 import { PRICE_TICKS_MAX } from "../../../model/instrument.ts";
 import type { Calendar, CalendarOptions, Period } from "../../../runs/performance/calendar.ts";
-import type { Bars, CorporateAction } from "../../data/bar-types.ts";
+import type { Bars, CorporateAction, SessionHours } from "../../data/bar-types.ts";
+import { daysOf } from "../../data/market-calendar.ts";
 import { calendarOf } from "../../data/time-zones.ts";
 import type { BacktestSettings } from "../settings.ts";
 import { describedAsCoin, describedInBacktest } from "../../../model/known-symbols.ts";
-import { dayNamed, periodsIn } from "./market-days.ts";
-import { offGrid, surveyOf } from "./survey.ts";
+import { dayNamed } from "./market-days.ts";
+import { hasSundays, offGrid, surveyOf } from "./survey.ts";
 import type { Survey } from "./survey.ts";
 
 /** Without other signs of a share, a series that begins above this price may as well be an index. */
@@ -44,13 +46,18 @@ export interface MarketTerms {
 
 const known = new WeakMap<Bars, { readonly key: readonly unknown[]; readonly terms: MarketTerms }>();
 
-/** The runs of a sweep share the answer. @throws {UserError} */
-export function termsOf(bars: Bars, settings: BacktestSettings): MarketTerms {
-  const { instruments, tick, lot, minNotional, timeZone, legacyInstruments, cash, leverage } = settings;
-  const key = [instruments, tick, lot, minNotional, timeZone, legacyInstruments, cash * leverage];
+/**
+ * The runs of a sweep share the answer.
+ * @param session the hours of its exchange, where other files show them better
+ * @throws {UserError}
+ */
+export function termsOf(bars: Bars, settings: BacktestSettings, session = bars.session): MarketTerms {
+  const { instruments, tick, lot, minNotional, timeZone, legacyInstruments, cash, leverage, rules } = settings;
+  const hours = JSON.stringify(session);
+  const key = [instruments, tick, lot, minNotional, timeZone, legacyInstruments, cash * leverage, rules, hours];
   const last = known.get(bars);
   if (last?.key.every((part, at) => part === key[at]) === true) return last.terms;
-  const terms = legacyInstruments ? legacyTerms(bars, settings) : inferTerms(bars, settings);
+  const terms = legacyInstruments ? legacyTerms(bars, settings) : inferTerms(bars, settings, session);
   known.set(bars, { key, terms });
   return terms;
 }
@@ -70,7 +77,7 @@ export function isMargined({ kind }: MarketTerms): boolean {
   return kind === "future" || kind === "currency";
 }
 
-function inferTerms(bars: Bars, settings: BacktestSettings): MarketTerms {
+function inferTerms(bars: Bars, settings: BacktestSettings, session: SessionHours | undefined): MarketTerms {
   const stated = descriptionOf(settings.instruments ?? [], bars.symbol);
   const byName: InstrumentDescription = {
     ...(bars.contract?.kind !== "share" && describedInBacktest(bars.symbol, isFuture(stated), settings.rules)),
@@ -89,16 +96,23 @@ function inferTerms(bars: Bars, settings: BacktestSettings): MarketTerms {
         ? survey.closesAtWeekends
         : kind !== "coin"
       : stated.calendar === "weekdays";
+  const isDaily = bars.intervalMs >= DAY_MS;
+  const followsDays = followsRules(settings.rules, Rules.tradingDays);
+  const shown = followsDays && (hasSessions || isDaily) ? session : undefined;
+  const hours = daysOf(stated, shown, bars.intervalMs);
+  // The offsets in a coin's hours are those of whoever saved them.
+  const plainZone = isDaily ? ownZone : (settings.timeZone ?? (hasSessions ? ownZone : undefined));
+  const timeZone = hours.timeZone ?? plainZone;
+  // Where days end in the evening, that of Sunday is Monday's already.
+  const endsInEvening = followsDays && hours.session !== undefined;
+  const opensOnSundays =
+    survey.opensOnSundays && (!endsInEvening || hasSundays(bars, calendarOf({ timeZone, session: hours.session })));
   const days: CalendarOptions = {
-    // The offsets in a coin's hours are those of whoever saved them.
-    timeZone:
-      bars.intervalMs >= DAY_MS
-        ? ownZone
-        : (stated.timeZone ?? settings.timeZone ?? (hasSessions ? ownZone : undefined)),
+    timeZone,
     periodsPerYear: hasSessions && bars.intervalMs <= DAY_MS ? 252 : 365,
-    ...(hasSessions && survey.opensOnSundays && { opensOnSundays: true }),
-    ...(stated.dayEnds !== undefined &&
-      bars.intervalMs < DAY_MS && { session: { open: stated.dayEnds, close: stated.dayEnds } }),
+    ...(hasSessions && opensOnSundays && { opensOnSundays: true }),
+    ...(hours.session !== undefined && { session: hours.session }),
+    ...(hours.shortBars !== undefined && followsDays && { shortBars: hours.shortBars }),
   };
   const calendar = calendarOf(days);
   const countsShares = bars.hasVolume && Number(bars.lot) >= 1 && survey.first <= SHARE_PRICE_MAX;
@@ -123,7 +137,7 @@ function inferTerms(bars: Bars, settings: BacktestSettings): MarketTerms {
     hasSessions,
     days,
     calendar,
-    periodOf: periodsIn(calendar),
+    periodOf: calendar.periodOf,
     membership: stated.inUniverse?.map((text) => {
       const [from, to] = text.split("..");
       return {

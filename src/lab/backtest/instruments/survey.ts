@@ -1,4 +1,5 @@
 import { DAY_MS, HOUR_MS } from "../../../core/bar-interval.ts";
+import { daysSinceMonday, type TradingDays } from "../../../core/trading-days.ts";
 import type { Bars } from "../../data/bar-types.ts";
 import { calendarOf } from "../../data/time-zones.ts";
 
@@ -46,6 +47,19 @@ export function surveyOf(
   const closesAtWeekends = bars.intervalMs <= DAY_MS && spansWeekends && byWeekday[SATURDAY] < count / 50;
   const opensOnSundays = byWeekday[SUNDAY] > 0 && byWeekday[FRIDAY] > count / 10;
   return { first, lowest: Math.min(lowest, highest), highest, reachesZero, lastMs, closesAtWeekends, opensOnSundays };
+}
+
+/** Whether a row of the whole file lies in a trading day that is a Sunday. */
+export function hasSundays(bars: Bars, days: TradingDays): boolean {
+  let dayEndMs = -Infinity;
+  for (const { openMs } of bars.allChunks?.() ?? bars.chunks()) {
+    for (let row = 0; row < openMs.length; row++) {
+      if (openMs[row] < dayEndMs) continue;
+      if (daysSinceMonday(days.dayNumber(openMs[row])) === 6) return true;
+      dayEndMs = days.dayOf(openMs[row]).endMs;
+    }
+  }
+  return false;
 }
 
 /** The rows whose opening or close lies between two ticks. */

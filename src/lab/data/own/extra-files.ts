@@ -1,6 +1,6 @@
 import { basename, resolve } from "node:path";
 
-import { parseInterval } from "../../../core/bar-interval.ts";
+import { parseFixedInterval } from "../../../core/bar-interval.ts";
 import { UserError } from "../../../core/errors.ts";
 import { namesText } from "../../../core/names-text.ts";
 
@@ -31,7 +31,7 @@ export function extraFiles(paths: readonly string[] = [], delays: readonly strin
 export function delayMsOf(text: string, option: string): number {
   const parts = text
     .split(/(?<=[a-z])(?=\d)/)
-    .map((part) => (/^0[a-z]*$/.test(part) ? 0 : (parseInterval(part) ?? NaN)));
+    .map((part) => (/^0[a-z]*$/.test(part) ? 0 : (parseFixedInterval(part) ?? NaN)));
   const delayMs = parts.reduce((sum, ms) => sum + ms, 0);
   if (Number.isNaN(delayMs))
     throw new UserError(`${option}: expected a duration such as 15m, 2h or 1d, found "${text}"`);

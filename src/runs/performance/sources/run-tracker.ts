@@ -12,6 +12,8 @@ import { sum } from "../statistics/moments.ts";
 import type { Finding, TrackCharge, TrackFill, TrackRecord } from "../track-record.ts";
 import { TrackRecorder } from "../track-recorder.ts";
 import { deskCharges, deskDetails } from "./desk-details.ts";
+import { calendarIn, marketCalendarsOf, type MarketDays, marketDaysOf } from "./local-calendars.ts";
+import { localDaysOf } from "../../../world/instrument-terms.ts";
 import { tradedTitle } from "./traded-title.ts";
 import { liveBooksOf } from "../../../world/scenario/exchange-venues.ts";
 import type { PlotPoint } from "../../../agents/strategy/strategy-port.ts";
@@ -41,6 +43,7 @@ export class RunTracker {
   readonly #asset: number;
   readonly #unitsPerWhole: number;
   readonly #startMs: number;
+  readonly #marketDays: MarketDays | undefined;
   /** The accounts of agents without a desk, and their combined change in cash and in each symbol. */
   readonly #accounts: ReadonlySet<number | undefined>;
   readonly #held = new Map<string, number>();
@@ -72,7 +75,9 @@ export class RunTracker {
     this.#desks = this.#parties.flatMap(({ desk }) => desk ?? []);
     this.#accounts = new Set(this.#parties.flatMap(({ desk, accounts }) => (desk === undefined ? accounts : [])));
     this.#prices = world.markets.map(() => ({ bid: 0, ask: 0, last: 0 }));
-    const { recorded } = world.scenario;
+    const { recorded, venues } = world.scenario;
+    const instruments = venues.flatMap((venue) => venue.instruments);
+    this.#marketDays = marketDaysOf(instruments.map((typed) => [typed.symbol, localDaysOf(typed)]));
     this.#startMs = recorded?.startsAt === undefined ? originMsOf(world.scenario) : Date.parse(recorded.startsAt);
     for (const { record } of world.desks) record.plotListeners.add((point) => this.#plots.add(point));
     stream.subscribe((event) => this.#apply(event), {
@@ -97,6 +102,7 @@ export class RunTracker {
         mode: recording === undefined ? otherMode : "recording",
         instrument: benchmark,
         ...tradedTitle(this.#traded, benchmark),
+        marketCalendars: marketCalendarsOf(this.#marketDays, this.#traded),
         stamps: [...(summary.lookAhead === undefined ? [] : [summary.lookAhead]), ...details.stamps],
         plots: this.#plots.list(),
         isUndated: (scenario.recorded?.startsAt ?? scenario.date) === undefined,
@@ -200,7 +206,9 @@ export class RunTracker {
     const held = assets.map(({ decimals }, asset) => sum(balances.map((each) => each[asset])) / 10 ** decimals);
     const startingCash = sum(held.map((amount, asset) => amount * this.#rateOf(asset)));
     this.#startingCash = startingCash;
+    const calendar = calendarIn(this.#marketDays, this.#world.markets[this.#parties[0].market].symbol);
     this.#recorder = new TrackRecorder({
+      ...(calendar && { calendar }),
       currency: assets[this.#asset].code,
       startingCash,
       startMs: this.#startMs,

@@ -8,6 +8,7 @@ import { RESULT_FILES } from "../../summary/session-results.ts";
 import type { TrackFill, TrackRecord } from "../track-record.ts";
 import { TrackRecorder } from "../track-recorder.ts";
 import { deskCharges, deskDetails } from "./desk-details.ts";
+import { calendarIn, marketCalendarsOf } from "./local-calendars.ts";
 import type { SessionFill } from "./session-fills.ts";
 import { tradedTitle } from "./traded-title.ts";
 import { attributeFills } from "./session-fills.ts";
@@ -59,7 +60,8 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
     if (recorder === undefined) {
       startingCash = summary.capital ?? Number(row.equity) - profit;
       const startMs = Math.min(timeMs, fills.at(0)?.timeMs ?? timeMs);
-      recorder = new TrackRecorder({ currency: summary.asset, startingCash, startMs });
+      const calendar = calendarIn(summary.marketDays, instrument);
+      recorder = new TrackRecorder({ currency: summary.asset, startingCash, startMs, ...(calendar && { calendar }) });
     }
     ({ quotes } = row);
     bookFillsUntil(timeMs);
@@ -70,12 +72,14 @@ export async function sessionRecord(folder: string, facts: SessionFacts): Promis
   if (recorder === undefined) return undefined;
   bookFillsUntil(Infinity);
   for (const charge of deskCharges(summary)) recorder.charge(charge);
+  const traded = new Set(fills.map((fill) => fill.instrument));
   return recorder.finish(
     {
       name: summary.name,
       mode,
       instrument,
-      ...tradedTitle(new Set(fills.map((fill) => fill.instrument)), instrument),
+      ...tradedTitle(traded, instrument),
+      marketCalendars: marketCalendarsOf(summary.marketDays, traded),
       ...deskDetails([summary], summary.capital),
     },
     exitPriceOf,
