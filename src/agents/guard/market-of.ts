@@ -1,8 +1,9 @@
 import type { Market } from "../market.ts";
 import { isObject, mismatch, oneOf } from "./shape.ts";
+import { spellingsIn } from "../../core/symbol-spelling.ts";
 
 /** Each list's markets by themselves and by symbol, so that a call costs the same among a thousand. */
-const indexes = new WeakMap<readonly Market[], ReadonlyMap<Market | string, readonly Market[]>>();
+const indexes = new WeakMap<readonly Market[], Map<Market | string, readonly Market[]>>();
 
 export interface ReadOnlyMarkets {
   /** Those of `bars.watch`. */
@@ -37,13 +38,14 @@ export function marketNamed(call: string, given: Market | string, markets: reado
     ]);
     indexes.set(markets, index);
   }
-  const found = index.get(given);
+  const found = index.get(given) ?? (typeof given === "string" ? indexSpelling(given, markets, index) : undefined);
   if (found?.length === 1) return found[0];
+  const symbol = typeof given === "string" ? readableSpelling(given, markets) : undefined;
   const onlyRead =
-    found === undefined && readableBeside(markets).find((each) => each === given || each.symbol === given);
+    found === undefined && readableBeside(markets).find((each) => each === given || each.symbol === symbol);
   if (onlyRead) throw new TypeError(`${call}: market: this agent can read ${onlyRead.symbol}, but does not trade it`);
   if (typeof given === "string") {
-    const problem = oneOf(markets.map(({ symbol }) => symbol))(given);
+    const problem = oneOf(markets.map((each) => each.symbol))(symbol ?? given);
     throw new TypeError(`${call}: market${problem ?? `: several venues list ${given}, so pass one of \`markets\``}`);
   }
   const same = isObject(given) ? index.get(given.symbol)?.find(({ venue }) => venue === given.venue) : undefined;
@@ -51,7 +53,24 @@ export function marketNamed(call: string, given: Market | string, markets: reado
   throw noMarket(call, given);
 }
 
-/** The same for the calls that take no symbol. */
+/** Finds the markets of a symbol that is spelt otherwise, and remembers them for the next call. */
+function indexSpelling(
+  given: string,
+  markets: readonly Market[],
+  index: Map<Market | string, readonly Market[]>,
+): readonly Market[] | undefined {
+  const symbol = readableSpelling(given, markets);
+  const found = symbol === undefined ? undefined : index.get(symbol);
+  if (found !== undefined) index.set(given, found);
+  return found;
+}
+
+/** Watched markets count too, so that the name of a watched spot market never trades its perpetual. */
+function readableSpelling(given: string, markets: readonly Market[]): string | undefined {
+  return spellingsIn(readableBeside(markets).map(({ symbol }) => symbol))(given);
+}
+
+/** Like `marketNamed`, for the calls that take no symbol. */
 export function marketOf(call: string, given: Market, markets: readonly Market[]): Market {
   if (typeof given === "string") throw noMarket(call, given);
   return marketNamed(call, given, markets);

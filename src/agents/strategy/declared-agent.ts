@@ -14,6 +14,7 @@ import type { Forecaster } from "../models/forecaster.ts";
 import { USED_MODELS, type UsedModel } from "../models/with-models.ts";
 import { ColumnIndicator } from "./indicators/sampled-series.ts";
 import type { ColumnRequest } from "./own-column.ts";
+import { respelt } from "../../core/symbol-spelling.ts";
 
 /** Joins an agent and the `bars` that its file exports. An export of that name that is no object means something else. */
 export function onBarsOf<Factory extends AgentFactory<never>>(create: Factory, bars: unknown): Factory {
@@ -59,7 +60,8 @@ export class DeclaredAgent {
   /** @throws {UserError} if it cannot be made */
   constructor(create: AgentFactory, given: AgentSetup, making: Making) {
     const { guard, origin, isLegacy, hasLegacySeries } = making;
-    const settings = isLegacy ? undefined : barSettingsOf(create);
+    const written = isLegacy ? undefined : barSettingsOf(create);
+    const settings = written && speltAsListed(written, making.readable ?? given.markets);
     this.#names = { name: given.name, origin };
     const setup = settings === undefined ? given : this.#checked(() => setupFor(settings, given));
     const { readable = given.markets.filter(({ venue }) => venue === given.market.venue) } = making;
@@ -168,6 +170,24 @@ export function setupFor(settings: BarSettings, setup: AgentSetup): AgentSetup {
   });
   const market = settings.symbols !== undefined || watched.includes(setup.market.symbol) ? markets[0] : setup.market;
   return { ...setup, markets, market, fundamental: undefined };
+}
+
+/** Writes `symbols` and `watch` as the run's markets are spelt. The settings have not been checked yet. */
+export function speltAsListed(settings: BarSettings, markets: readonly Market[]): BarSettings {
+  const { symbols = [], watch = [] } = settings;
+  const areTexts = [symbols, watch].every(
+    (list) => Array.isArray(list) && list.every((each) => typeof each === "string"),
+  );
+  if (!areTexts || symbols.length + watch.length === 0) return settings;
+  const spelt = respelt(
+    [...symbols, ...watch],
+    markets.map(({ symbol }) => symbol),
+  );
+  return {
+    ...settings,
+    ...(symbols.length > 0 && { symbols: spelt.slice(0, symbols.length) }),
+    ...(watch.length > 0 && { watch: spelt.slice(symbols.length) }),
+  };
 }
 
 function watchedMarkets(settings: BarSettings | undefined, readable: readonly Market[]): Market[] {

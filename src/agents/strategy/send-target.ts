@@ -5,6 +5,9 @@ import type { StrategyOrders } from "./strategy-orders.ts";
 import { checkWeights, planTargets } from "./targets.ts";
 import type { TargetMarket } from "./targets.ts";
 import type { Universe } from "./universe.ts";
+import { spellingsIn } from "../../core/symbol-spelling.ts";
+
+const spellings = new WeakMap<Universe, ReturnType<typeof spellingsIn>>();
 
 interface Strategy {
   readonly agent: HostedAgent;
@@ -20,7 +23,7 @@ export function sendTarget(
   { tolerance = 0, late = "keep", tag }: TargetOptions,
 ): void {
   const { port } = agent.host;
-  const weights = new Map(Object.entries(given));
+  const weights = weightsBySymbol(given, universe);
   checkWeights(weights, universe.markets, port.leverage);
   for (const own of orders.working.byId.values()) orders.renew(own);
   const working = Map.groupBy(orders.working.byId.values(), ({ market }) => market);
@@ -60,4 +63,18 @@ export function sendTarget(
   for (const [market, order] of plan.orders)
     if (spot === undefined || order.side === "sell" || order.reduceOnly === true)
       orders.submit(market, { ...order, tag }, "target");
+}
+
+/** The weights under the universe's own spellings. @throws {TypeError} if two name one market */
+function weightsBySymbol(given: Readonly<Record<string, number>>, universe: Universe): Map<string, number> {
+  const listedAs =
+    spellings.get(universe) ?? spellingsIn([...universe.markets, ...universe.watched].map(({ symbol }) => symbol));
+  spellings.set(universe, listedAs);
+  const weights = new Map<string, number>();
+  for (const [written, weight] of Object.entries(given)) {
+    const symbol = listedAs(written) ?? written;
+    if (weights.has(symbol)) throw new TypeError(`target: ${symbol} has two weights, under different spellings`);
+    weights.set(symbol, weight);
+  }
+  return weights;
 }

@@ -1,5 +1,6 @@
 import { DAY_MS, HOUR_MS, intervalText } from "../../core/bar-interval.ts";
 import { commandLine } from "./shell-word.ts";
+import { joinedPair } from "../../core/symbol-spelling.ts";
 
 /** The options that a strategy takes from one command to the next. */
 export interface CarriedFlags {
@@ -38,7 +39,7 @@ export function downloadArgs(symbols: readonly string[], intervalMs = HOUR_MS): 
 }
 
 export function arePairsOfCoins(symbols: readonly string[]): boolean {
-  return symbols.every((symbol) => /^[A-Z\d]+USD[TC]$/.test(symbol));
+  return symbols.every((symbol) => /^[A-Z\d]+USD[TC]$/.test(joinedPair(symbol)));
 }
 
 interface Backtested extends CarriedFlags {
@@ -82,7 +83,8 @@ function extraArgs({ extraData, extraDelay = [], timeZone, dateOrder, decimalMar
 export function stepAfterBacktest(file: string, symbols: readonly string[], flags: Backtested): string {
   if (!arePairsOfCoins(symbols) || !flags.suitsExchange)
     return nextStep(["run", file, ...describedArgs(symbols, flags), ...carriedArgs(flags), ...extraArgs(flags)]);
-  const where = ["--exchange", flags.hasShorts ? "binance-usdm" : "binance", "--symbol", symbols.join(",")];
+  const pairs = symbols.map((symbol) => joinedPair(symbol));
+  const where = ["--exchange", flags.hasShorts ? "binance-usdm" : "binance", "--symbol", pairs.join(",")];
   const { limit = [], cash } = flags;
   // A limit in money suits only the cash that it was tested with.
   const limits = [

@@ -6,6 +6,7 @@ import { descriptionOf, type InstrumentDescriptions } from "../../model/instrume
 import { ExchangeDown } from "../../server/connectors/exchange-wait.ts";
 import type { DeskFolder } from "../../server/desk/desk-folder.ts";
 import { withLastListings } from "../../server/connectors/last-listings.ts";
+import { joinedPair } from "../../core/symbol-spelling.ts";
 
 /** An exchange as a command line names it. */
 export type NamedExchange = Pick<ExchangeSpec, "exchange" | "testnet" | "address">;
@@ -14,10 +15,17 @@ const OFFLINE_HINT = "Without a network, rehearse with --exchange local";
 
 /** `btc/usdt` is BTCUSDT. Other exchanges than Binance have hyphens in their own names. */
 export function symbolAt(exchange: string, typed: string): string {
-  return typed
-    .trim()
-    .toUpperCase()
-    .replaceAll(/^(?:binance|local)/.test(exchange) ? /[-/]/g : /\//g, "");
+  return pairAt(exchange, typed.trim().toUpperCase()).replaceAll(joinsPairs(exchange) ? /[-/]/g : /\//g, "");
+}
+
+/** A pair in a spelling that an exchange knows. One that it knows already stays, since a desk keeps its positions under it. */
+export function pairAt(exchange: string, symbol: string): string {
+  const isKnown = !joinsPairs(exchange) && !/[/:]|_.+_/.test(symbol);
+  return isKnown ? symbol : joinedPair(symbol);
+}
+
+function joinsPairs(exchange: string): boolean {
+  return /^(?:binance|local)/.test(exchange);
 }
 
 export function specOf(

@@ -18,6 +18,10 @@ import type { BacktestOptions } from "./stage.ts";
 import { holdsDbn } from "../../venues/databento/import/holds-dbn.ts";
 import { type ExtraSource, loadExtraData } from "./extra-data.ts";
 import { chooseFiles, fundingFiles } from "../data/folder-choice.ts";
+import { readsAsMeant } from "../data/reading-rules.ts";
+import { describedAs, respeltDescriptions } from "../../model/respelt-descriptions.ts";
+import { respelt } from "../../core/symbol-spelling.ts";
+import { namedAsWanted } from "./spellings.ts";
 
 /** A file or a folder, or a program's bars by symbol. */
 export type DataSource = string | Readonly<Record<string, BarArrays>>;
@@ -72,17 +76,20 @@ export async function loadData(
     reading: { roles = [], ...reading },
   } = sources;
   const { timeZone, dateOrder, decimalMark } = reading;
+  const isAsMeant = readsAsMeant({ isLegacy, rules });
   const shared = {
     timeZone,
     dateOrder,
     decimalMark,
     isLegacy,
     rules,
-    termsOf: (symbol: string): SeriesTerms => descriptionOf(instruments, symbol),
+    termsOf: (symbol: string): SeriesTerms =>
+      descriptionOf(isAsMeant ? describedAs(instruments, symbol) : instruments, symbol),
   };
   const own = data.slice(0, data.length - roles.length);
   const { series: read, findings } = await open(own, { ...reading, ...shared, onProgress });
-  const traded = chainContracts(read, instruments, findings);
+  const naming = { ...shared, wantedSymbols: reading.wantedSymbols };
+  const traded = namedAsWanted(chainContracts(read, instruments, findings), naming);
   const paths = own.filter((source) => typeof source === "string");
   if (traded.every(({ count }) => count < 2))
     throw new UserError(
@@ -104,7 +111,7 @@ export async function loadData(
         `--benchmark: expected one instrument, found ${namesText(more.series.map(({ symbol }) => symbol))}`,
       );
     series.push(
-      ...more.series.map(({ source }) =>
+      ...(role === "benchmark" ? namedAsWanted(more.series, naming) : more.series).map(({ source }) =>
         spooledBars({ ...source, facts: { ...source.facts, symbol: nameOf(source.facts.symbol), role } }),
       ),
     );
@@ -130,11 +137,18 @@ export async function loadData(
     book = (await holdsDbn(paths[0]))
       ? await (await import("./layers/dbn-book.ts")).openDbnBook(paths, { symbols, findings, onProgress })
       : openBook(paths);
+  const finalSymbols = series.map(({ symbol }) => symbol);
+  const readSymbols = respelt(
+    read.map(({ symbol }) => symbol),
+    finalSymbols,
+  );
+  const known = [...readSymbols, ...finalSymbols];
+  const described = isAsMeant ? respeltDescriptions(instruments, known) : instruments;
   return {
     bars,
     others,
     sha256: others.length === 0 ? bars.sha256 : hash("sha256", series.map(({ sha256 }) => sha256).join("")),
-    dataFindings: [...unusedFindings(instruments, [...read, ...series]), ...findings, ...extra.findings],
+    dataFindings: [...unusedFindings(described, known), ...findings, ...extra.findings],
     extraSha256s: extra.sha256s,
     funding,
     book,
@@ -167,8 +181,7 @@ async function open(sources: readonly DataSource[], options: BarOptions): Return
 }
 
 /** A misspelt symbol would leave its instrument as it was inferred. */
-function unusedFindings(layers: readonly InstrumentDescriptions[], series: readonly BarFacts[]): Finding[] {
-  const symbols = series.map(({ symbol }) => symbol);
+function unusedFindings(layers: readonly InstrumentDescriptions[], symbols: readonly string[]): Finding[] {
   const unused = layers.flatMap((all) => {
     const used = new Set(symbols.flatMap((symbol) => keysFor(all, symbol)));
     return Object.keys(all).filter((key) => !used.has(key));

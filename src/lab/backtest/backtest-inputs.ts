@@ -41,11 +41,12 @@ export async function loadInputs(
 
 /** Adds the interval and the markets that a strategy declares. Its settings are checked later, and may still be anything. */
 export function wantedBy(agent: BacktestInputs["agent"], reading: DataSources["reading"]): DataSources["reading"] {
-  const { interval, symbols } = barSettingsOf(agent) ?? {};
+  const { interval, symbols, watch } = barSettingsOf(agent) ?? {};
+  const named = [symbols, watch].flatMap((list) => (Array.isArray(list) ? list.map(String) : []));
   return {
     ...reading,
     wantedIntervalMs: reading.wantedIntervalMs ?? parseInterval(String(interval)),
-    wantedSymbols: Array.isArray(symbols) ? symbols.map(String) : undefined,
+    wantedSymbols: named.length > 0 ? named : undefined,
   };
 }
 

@@ -9,6 +9,7 @@ import { readsAsMeant } from "../data/reading-rules.ts";
 import type { Bar } from "../../agents/bar.ts";
 import { NoMarketData } from "../data/readings.ts";
 import { NoBars } from "../data/settle-series.ts";
+import { pairKey } from "../../core/symbol-spelling.ts";
 
 /** Reads the funding rates of a backtest. Of several instruments, each has the files named after it. @throws {UserError} */
 export async function openFundingOf(
@@ -17,7 +18,7 @@ export async function openFundingOf(
   options: BarOptions,
 ): Promise<Funding> {
   const isOf = (file: string, symbol: string): boolean =>
-    isNamedAfter(file, symbol) || (readsAsMeant(options) && isSeriesOf(file, symbol));
+    isNamedAfter(file, symbol) || (readsAsMeant(options) && (isSeriesOf(file, symbol) || beginsWithPair(file, symbol)));
   const isFileAMarket =
     readsAsMeant(options) && paths.length > 1 && paths.every((file) => file.includes("-funding_rate."));
   if (symbols.length === 1 && !isFileAMarket) {
@@ -25,7 +26,7 @@ export async function openFundingOf(
       return await openFunding(paths, options);
     } catch (error) {
       // The folder may also hold the rates of instruments that are not traded.
-      if (!paths.some((file) => isNamedAfter(file, symbols[0]))) throw error;
+      if (!paths.some((file) => isOf(file, symbols[0]))) throw error;
     }
   }
   const longestFirst = symbols.toSorted((a, b) => b.length - a.length);
@@ -47,11 +48,8 @@ export async function fundingBeside(
   { findings, ...options }: BarOptions & { readonly findings: Finding[] },
 ): Promise<Funding | undefined> {
   const futures = files.filter((file) => /-futures\.[a-z.]+$/.test(file));
-  const perpetuals = symbols.filter((symbol) =>
-    futures.some((file) => files.length === 1 || isNamedAfter(file, symbol)),
-  );
-  const ratesOf = (symbol: string): string[] =>
-    paths.filter((file) => files.length === 1 || basename(file).startsWith(`${symbol}-`));
+  const perpetuals = symbols.filter((symbol) => futures.some((file) => files.length === 1 || isSeriesOf(file, symbol)));
+  const ratesOf = (symbol: string): string[] => paths.filter((file) => files.length === 1 || isSeriesOf(file, symbol));
   const all: (Funding & { readonly symbol: string })[] = [];
   const unpaid: string[] = [];
   for (const symbol of perpetuals) {
@@ -105,6 +103,12 @@ function joinedFunding(all: readonly (Funding & { readonly symbol: string })[]):
 function isNamedAfter(file: string, symbol: string): boolean {
   const names = [symbol, symbol.replaceAll(/[^\p{L}\p{N}.=^-]/gu, "_")];
   return names.some((name) => [".", "-", "_"].some((mark) => basename(file).startsWith(name + mark)));
+}
+
+/** Whether a file's first one or two words spell the pair, as in BTCUSDT_funding.csv or BTC-USDT.csv. */
+function beginsWithPair(file: string, symbol: string): boolean {
+  const words = basename(file).split(/[-_.]/);
+  return [words[0], words.slice(0, 2).join("_")].some((start) => pairKey(start) === pairKey(symbol));
 }
 
 export function fundingOf(funding: Funding | undefined, symbol: string): Funding | undefined {

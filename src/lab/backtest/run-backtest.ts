@@ -17,6 +17,7 @@ import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
 import type { OpenColumn } from "../../agents/strategy/own-column.ts";
 import { BarCursor } from "./bar-cursor.ts";
 import { FairStart } from "./fair-start.ts";
+import { speltAsBars } from "./spellings.ts";
 
 export interface BacktestOptions extends StageOptions {
   /** In place of the columns that came with the bars. */
@@ -61,7 +62,7 @@ export interface OpenBacktest {
 
 /** A backtest before its first bar, for a caller that steps it itself. */
 export function openBacktest(options: BacktestOptions): OpenBacktest {
-  const stage = stageOf(options);
+  const stage = stageOf(speltAsBars(options));
   const { mail, originMs } = stage;
   const started = start(stage, options);
   const { sleeves, portfolio } = started;
@@ -124,7 +125,7 @@ export async function runWithServices(
 /** A backtest that pauses at each of its agents' questions. */
 export function* backtest(options: BacktestOptions): Asking<BacktestRecord> {
   try {
-    const stage = stageOf(options);
+    const stage = stageOf(speltAsBars(options));
     const started = start(stage, options);
     const { sleeves, portfolio } = started;
     yield* portfolio?.play() ?? play(sleeves[0].loop, sleeves[0].terms.bars, stage);

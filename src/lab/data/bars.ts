@@ -4,7 +4,7 @@ import { printable } from "../../core/printable.ts";
 import type { BarOptions, Funding } from "./bar-types.ts";
 import { instrumentsOf, joined } from "./join-readings.ts";
 import { readFiles } from "./read-files.ts";
-import type { Reading, Readings } from "./readings.ts";
+import { type Reading, type Readings, withoutOtherKind } from "./readings.ts";
 import { blocksOf, RowSlot } from "./row-spool.ts";
 import { settleSeries, sortedRows } from "./settle-series.ts";
 import type { SpooledBars } from "./spooled-bars.ts";
@@ -51,7 +51,7 @@ async function readOne(
   options: BarOptions,
 ): Promise<{ reading: Reading; files: Readings["files"] }> {
   const readings = await readFiles(paths, { ...options, isSingle: true });
-  const parts = options.isLegacy === true ? readings.all : instrumentsOf(readings, options);
+  const parts = options.isLegacy === true ? readings.all : withoutOtherKind(instrumentsOf(readings, options), options);
   const named = parts.filter(({ isNamed }) => isNamed);
   const found = [...readings.symbols.values()];
   const names = printable(found.slice(0, 20).join(", ")).slice(0, 400) + (found.length > 20 ? ", …" : "");

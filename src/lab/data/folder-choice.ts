@@ -5,6 +5,7 @@ import { UserError } from "../../core/errors.ts";
 import { namesText } from "../../core/names-text.ts";
 import type { BarOptions } from "./bar-types.ts";
 import { readsAsMeant } from "./reading-rules.ts";
+import { pairKey, spellingsIn } from "../../core/symbol-spelling.ts";
 
 const DATA_FILE = /^(?!\.|readme).*\.(?:csv|tsv|txt|json|gz|zst|zip|parquet|feather|tsd|dbn)$/i;
 export const WORKBOOK = /\.xls[xm]$/i;
@@ -91,8 +92,7 @@ export function isSeriesOf(path: string, symbol: string): boolean {
 }
 
 function isNamed({ market }: SeriesFile, symbol: string): boolean {
-  const withoutSettlement = market.replace(/(?<=_.+)_[^_]+$/, "");
-  return [market, withoutSettlement].some((name) => lettersOf(name) === lettersOf(symbol));
+  return pairKey(market) === pairKey(symbol);
 }
 
 /** Spot, as in Freqtrade, unless the markets that are asked for are among the futures. */
@@ -103,9 +103,12 @@ function ofOneType(series: readonly SeriesFile[], { folder, choice, options }: C
     ({ type, market, intervalMs }) => type === "spot" && (intervalMs > 0 || !perpetuals.has(market)),
   );
   const asked = options.symbol === undefined ? (options.wantedSymbols ?? []) : [options.symbol];
-  const wantsFutures = asked.some(
-    (symbol) => !spot.some((file) => isNamed(file, symbol)) && futures.some((file) => isNamed(file, symbol)),
-  );
+  const listedAs = spellingsIn([...spot, ...futures].map(({ market }) => market));
+  const spotMarkets = new Set(spot.map(({ market }) => market));
+  const wantsFutures = asked.some((symbol) => {
+    const market = listedAs(symbol) ?? "";
+    return perpetuals.has(market) && !spotMarkets.has(market);
+  });
   if (spot.length > 0 && futures.length > 0) {
     const way = isFolder(join(folder, "futures")) ? join(folder, "futures") : "their files";
     choice.notes.push(
@@ -231,10 +234,6 @@ function intervalsText(files: readonly SeriesFile[]): string {
   return `files of ${intervalsOf(files)
     .map((ms) => (ms === 0 ? "trades" : intervalText(ms)))
     .join(", ")}`;
-}
-
-function lettersOf(symbol: string): string {
-  return symbol.toUpperCase().replaceAll(/[-_/:]/g, "");
 }
 
 function isFolder(path: string): boolean {

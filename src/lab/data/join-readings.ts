@@ -9,6 +9,8 @@ import { sortRows } from "./sort-rows.ts";
 import { extentOf } from "./spooled-bars.ts";
 import { hasExpiry, withoutPeriod } from "./symbol-names.ts";
 import { rezoned } from "./time-zones.ts";
+import { spellingKey } from "../../core/symbol-spelling.ts";
+import { readsAsMeant } from "./reading-rules.ts";
 
 /** The most that a price moves, and the longest that trading rests, over what passes for a change of name. */
 const RENAME_FACTOR_MAX = 1.25;
@@ -31,7 +33,8 @@ export function instrumentsOf(readings: Readings, options: BarOptions): Reading[
     replace(parts, whole);
   };
   const prices = readings.all.filter(({ columns }) => columns.kind !== "funding");
-  for (const parts of Map.groupBy(prices, (reading) => symbolKey(stemOf(reading))).values()) {
+  const keyOf = readsAsMeant(options) ? spellingKey : symbolKey;
+  for (const parts of Map.groupBy(prices, (reading) => keyOf(stemOf(reading))).values()) {
     if (parts.length === 1) continue;
     const whole = joined(parts, stemOf(parts[0]) || parts[0].symbol, options);
     // Files of one series may differ where they meet, in a candle that was unfinished.

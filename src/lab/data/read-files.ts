@@ -6,7 +6,7 @@ import { setImmediate as nextTurn } from "node:timers/promises";
 import { fileSource, hashInput, type InputFile, inspectInput, isText } from "../../store/import/input-file.ts";
 import type { BarOptions } from "./bar-types.ts";
 import { readText } from "./read-text.ts";
-import { NoMarketData, Readings, symbolKey } from "./readings.ts";
+import { NoMarketData, Readings, wantedSymbolsOf, withoutOtherKind } from "./readings.ts";
 import { namesOfFiles, symbolOfFile, withoutPeriod } from "./symbol-names.ts";
 import { textTable } from "./text-table.ts";
 import { holdsDbn } from "../../venues/databento/import/holds-dbn.ts";
@@ -71,16 +71,13 @@ export async function readFiles(
 }
 
 /** Where files or sheets are named after the symbol that was asked for, the others are not its own. */
-function chosen<Input extends { readonly symbol: string }>(
-  inputs: Input[],
-  { symbol, termsOf, isLegacy }: BarOptions,
-): Input[] {
-  if (symbol === undefined || isLegacy === true) return inputs;
-  const names = new Set([symbol, ...(termsOf?.(symbol).formerly ?? [])].map((name) => symbolKey(name)));
+function chosen<Input extends { readonly symbol: string }>(inputs: Input[], options: BarOptions): Input[] {
+  if (options.symbol === undefined || options.isLegacy === true) return inputs;
+  const isWanted = wantedSymbolsOf(options);
   const own = inputs.filter((input) =>
-    [input.symbol, withoutPeriod(input.symbol, () => true)].some((name) => names.has(symbolKey(name))),
+    [input.symbol, withoutPeriod(input.symbol, () => true)].some((name) => isWanted(name)),
   );
-  return own.length > 0 ? own : inputs;
+  return own.length > 0 ? withoutOtherKind(own, options) : inputs;
 }
 
 /** @returns its hash */

@@ -6,6 +6,8 @@ import { RowSlot, SpoolWriter } from "./row-spool.ts";
 import type { WrittenOffset } from "./time-zones.ts";
 import type { ContractTerms } from "../../model/contract-terms.ts";
 import type { FurtherTable } from "./own/table-types.ts";
+import { pairKey, spellingKey } from "../../core/symbol-spelling.ts";
+import { readsAsMeant } from "./reading-rules.ts";
 
 const SYMBOLS_MAX = 50_000;
 
@@ -109,18 +111,17 @@ export class Readings {
   /** Whether tables that name no symbol are all of one instrument. */
   readonly isSingle: boolean;
   readonly #bySymbol = new Map<string, Reading>();
-  readonly #wanted: readonly string[] | undefined;
+  readonly #isWanted: (symbol: string) => boolean;
 
-  constructor({ symbol, termsOf, isSingle }: BarOptions & { readonly isSingle: boolean }) {
-    this.isSingle = isSingle;
-    this.#wanted =
-      symbol === undefined ? undefined : [symbol, ...(termsOf?.(symbol).formerly ?? [])].map((each) => symbolKey(each));
+  constructor(options: BarOptions & { readonly isSingle: boolean }) {
+    this.isSingle = options.isSingle;
+    this.#isWanted = wantedSymbolsOf(options);
   }
 
   /** @returns undefined for a symbol that was not asked for */
   of({ symbol, isNamed }: Pick<Reading, "symbol" | "isNamed">, columns: BarColumns): Reading | undefined {
     if (isNamed && this.symbols.size < SYMBOLS_MAX) this.symbols.set(symbolKey(symbol), symbol);
-    if (isNamed && this.#wanted?.includes(symbolKey(symbol)) === false) return undefined;
+    if (isNamed && !this.#isWanted(symbol)) return undefined;
     const key = this.isSingle && !isNamed ? "" : `${columns.kind === "funding"} ${symbolKey(symbol)}`;
     let reading = this.#bySymbol.get(key);
     if (reading === undefined) {
@@ -135,6 +136,27 @@ export class Readings {
     if (isNamed) Object.assign(reading, { symbol, isNamed });
     return reading;
   }
+}
+
+/** Tells the names that `--symbol` asks for: its own and its former ones, in any spelling. */
+export function wantedSymbolsOf(options: BarOptions): (symbol: string) => boolean {
+  const { symbol: wanted, termsOf } = options;
+  if (wanted === undefined) return () => true;
+  const keyOf = readsAsMeant(options) ? pairKey : symbolKey;
+  const keys = new Set([wanted, ...(termsOf?.(wanted).formerly ?? [])].map((name) => keyOf(name)));
+  return (symbol) => keys.has(keyOf(symbol));
+}
+
+/** Of a pair's spot market and its perpetual, keeps the one that `--symbol` spells. */
+export function withoutOtherKind<Item extends { readonly symbol: string }>(
+  items: readonly Item[],
+  options: BarOptions,
+): Item[] {
+  const { symbol: wanted } = options;
+  if (wanted === undefined || !readsAsMeant(options)) return [...items];
+  const isOfKind = ({ symbol }: Item): boolean => spellingKey(symbol) === spellingKey(wanted);
+  const hasKind = items.some((item) => isOfKind(item));
+  return items.filter((item) => !hasKind || isOfKind(item) || pairKey(item.symbol) !== pairKey(wanted));
 }
 
 export function symbolKey(symbol: string): string {

@@ -6,7 +6,7 @@ import type { AgentGuard } from "../../guard/agent-guard.ts";
 import { HostedAgent } from "../../hosted-agent.ts";
 import { withModels } from "../../models/with-models.ts";
 import type { AgentFactory, AgentHandlers, AgentSetup, Answer, Fill, OrderEvent } from "../../port.ts";
-import { onBarsOf, setupFor } from "../declared-agent.ts";
+import { onBarsOf, setupFor, speltAsListed } from "../declared-agent.ts";
 import type { DeclaredAgent } from "../declared-agent.ts";
 import { RunningStrategy } from "../running-strategy.ts";
 import { hosted } from "../with-strategy.ts";
@@ -63,7 +63,9 @@ class RemoteLife {
   start(): void {
     this.#ask({ kind: "load" }, (reply) => {
       const loaded = reply as Loaded;
-      this.#ask(makeRequest(setupFor(loaded.bars, this.#parts.setup)), (made) => this.#run(loaded, made as Made));
+      const { setup } = this.#parts;
+      const settings = speltAsListed(loaded.bars, setup.markets);
+      this.#ask(makeRequest(setupFor(settings, setup)), (made) => this.#run(loaded, made as Made));
     });
   }
 
