@@ -186,6 +186,12 @@ function* fundingFindings({ record, stage, traded }: Backtest): Iterable<Finding
 /** To warm up on the first rows of a file is the usual case, and only a note. */
 function* noticeFindings({ stage: { notices }, record }: Backtest): Iterable<Finding> {
   for (const [check, alike] of Map.groupBy(notices, ([text]) => checkOfNotice(text))) {
+    // A backtest that starts with its data must warm up on it, which is no lack.
+    if (check === "history" && record.warmUp && alike.every(([text]) => text.endsWith("on the bars that follow"))) {
+      const sentence = `The first bars were the warm-up. Strategy and benchmark count from ${record.warmUp.from}.`;
+      yield { check, severity: "note", sentence };
+      continue;
+    }
     const sentence = alike
       .slice(0, LISTED_MAX)
       .map(([text, count]) => `${text[0].toUpperCase()}${text.slice(1)}${count > 1 ? ` (${count} times)` : ""}.`)

@@ -43,12 +43,13 @@ export function spacingOf(spool: Spool): Spacing {
   const ranked = [...steps].sort(([a, x], [b, y]) => y.count - x.count || a - b);
   const intervalMs = ranked.at(0)?.[0] ?? 0;
   const nightsMin = Math.max(2, (lastMs - firstMs) / DAY_MS / 3);
-  const night = ranked.find(
+  // The longest of a day's breaks is the night. A lunch break is as frequent.
+  const breaks = ranked.filter(
     ([step, { count }]) => step > Math.max(intervalMs, HOUR_MS) && step < DAY_MS && count >= nightsMin,
   );
   return {
     intervalMs,
-    nightMs: night?.[0] ?? intervalMs,
+    nightMs: Math.max(intervalMs, ...breaks.map(([step]) => step)),
     // Friday's session may reach a little into Saturday in UTC.
     hasWeekends: saturdayRows > spool.count / 25,
     isEven: ranked.every(([step]) => step % intervalMs === 0),

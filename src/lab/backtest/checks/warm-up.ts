@@ -14,13 +14,16 @@ export async function checkWarmUp({ record, rerun }: CheckSubject): Promise<Omit
   const { timeMs: marks } = record.curve;
   if (marks.length < 4 * STARTS) return undefined;
   const warm = Map.groupBy(record.fills, ({ instrument }) => instrument);
+  const flatSpells = flatSpellsOf(record.fills);
   const lags: number[] = [];
   let traded = 0;
   for (let start = 1; start <= STARTS; start++) {
-    const point = Math.floor((marks.length * start) / (STARTS + 2));
-    const fromMs = marks[point];
+    const earliest = Math.floor((marks.length * start) / (STARTS + 2));
+    const latest = Math.floor((marks.length * (start + 1)) / (STARTS + 2));
+    const fromMs = startAmong(marks.slice(earliest, latest), flatSpells, record);
     // Up to the next mark at least, so that a gap cannot leave the period empty.
-    const toMs = Math.min(record.endMs, Math.max(fromMs + BARS_PER_START * barMs, marks[point + 1]));
+    const nextMarkMs = marks.find((ms) => ms > fromMs) ?? record.endMs;
+    const toMs = Math.min(record.endMs, Math.max(fromMs + BARS_PER_START * barMs, nextMarkMs));
     const { fills } = await rerun({ fromMs, toMs });
     const lastMs = Math.max(
       ...Array.from(
@@ -45,6 +48,50 @@ export async function checkWarmUp({ record, rerun }: CheckSubject): Promise<Omit
     severity: "warning",
     sentence: `In ${lags.length} of ${STARTS} ${starts}, the agent took other positions for up to ${plural(Math.max(...lags), "bar")}: ${advice}.`,
   };
+}
+
+interface Spell {
+  readonly fromMs: number;
+  readonly toMs: number;
+}
+
+/**
+ * A start from which a well warmed agent follows the full run: while that is flat, or else in the bar at whose close it
+ * trades. From any other, a position that only one of them holds would part their ways.
+ */
+function startAmong(
+  marks: readonly number[],
+  flatSpells: readonly Spell[],
+  { fills, barMs }: CheckSubject["record"],
+): number {
+  const flatMs = marks.find((ms) => isFlatAround(flatSpells, ms, barMs));
+  if (flatMs !== undefined) return flatMs;
+  const closes = new Set(marks);
+  const later = fills.filter(({ timeMs }) => timeMs - barMs >= marks[0] && timeMs <= marks[marks.length - 1]);
+  // After a weekend, the bar that decided is more than one bar back.
+  const fill = later.find(({ timeMs }) => closes.has(timeMs)) ?? later.at(0);
+  return fill === undefined ? marks[0] : fill.timeMs - barMs;
+}
+
+/** The times between fills in which no instrument is held. */
+function flatSpellsOf(fills: readonly TrackFill[]): Spell[] {
+  const positions = new Map<TrackFill["instrument"], number>();
+  const spells: Spell[] = [];
+  let lastMs = -Infinity;
+  for (const fill of fills) {
+    if (positions.size === 0) spells.push({ fromMs: lastMs, toMs: fill.timeMs });
+    const qty = after(positions.get(fill.instrument) ?? 0, fill);
+    if (qty === 0) positions.delete(fill.instrument);
+    else positions.set(fill.instrument, qty);
+    lastMs = fill.timeMs;
+  }
+  return positions.size === 0 ? [...spells, { fromMs: lastMs, toMs: Infinity }] : spells;
+}
+
+/** A fill in the next bar was decided on before, where a later start does not decide yet. */
+function isFlatAround(spells: readonly Spell[], timeMs: number, barMs: number): boolean {
+  const spell = spells.find(({ toMs }) => toMs > timeMs + barMs);
+  return spell !== undefined && spell.fromMs < timeMs;
 }
 
 function lastDisagreement(cold: readonly TrackFill[], warm: readonly TrackFill[]): number | undefined {
