@@ -26,8 +26,9 @@ import { requestOfFlags, type BacktestFlags } from "./backtest-options.ts";
 import { hasMarketModel, marketModelOf, type MarketFlags } from "./market-options.ts";
 import { openFleet } from "./open-fleet.ts";
 import { outsideTestsOf, type PythonFlags } from "./python-flags.ts";
-import { ownNotes } from "../../lab/backtest/extra-data.ts";
+import { DataNotices } from "./data-notices.ts";
 import { parameterDoubts, readsFundingRate } from "./parameter-doubts.ts";
+import { respeltDescriptions } from "../../model/respelt-descriptions.ts";
 
 const INSTRUMENT_ROWS_MAX = 6;
 
@@ -60,8 +61,8 @@ export async function backtestCommand(
     const settings = { ...given, marketModel: marketModelOf(options, inputs) };
     const code = codeFiles(file);
     bar.clear();
-    for (const warning of [...periodWarnings(inputs, sources), ...warningsOf(inputs, code, settings)])
-      terminal.log(`warning: ${warning}`);
+    const notices = new DataNotices(terminal, options);
+    notices.beforeRun(inputs, [...periodWarnings(inputs, sources), ...warningsOf(inputs, code, settings)]);
     const checks = {
       isChecked: options.check !== false,
       isThorough: options.check === true,
@@ -90,12 +91,16 @@ export async function backtestCommand(
     });
     const { record, layers } = checked;
     if (options.json !== true && !terminal.isQuiet) logInstruments(terminal, record.instruments);
-    if (options.notes !== false) for (const note of ownNotes(record.findings)) terminal.log(note);
+    notices.notes(record.findings);
     if (options.json === true) terminal.outJson(backtestSummary(checked, results, directory.path));
-    else terminal.out(`${resultsText(results, layers && layersText(layers))}Report: ${directory.report}`);
+    else {
+      const summary = resultsText(notices.withoutRepeats(results), layers && layersText(layers));
+      terminal.out(`${summary}Report: ${directory.report}`);
+    }
     const symbols = record.instruments.map(({ symbol }) => symbol);
     const ofData =
       barSettingsOf(inputs.agent)?.interval === undefined ? inputs.bars.intervalMs || undefined : undefined;
+    const described = respeltDescriptions(settings.instruments ?? [], symbols);
     const carried = {
       ...options,
       interval: options.interval ?? ofData,
@@ -104,8 +109,7 @@ export async function backtestCommand(
           ? options.instruments
           : options.data.map((path) => join(path, "instruments.yaml")).find((path) => existsSync(path)),
       suitsExchange: record.instruments.every(
-        ({ kind, symbol }) =>
-          kind === "coin" && foreignFields(descriptionOf(settings.instruments ?? [], symbol)).length === 0,
+        ({ kind, symbol }) => kind === "coin" && foreignFields(descriptionOf(described, symbol)).length === 0,
       ),
       namesSymbols: barSettingsOf(inputs.agent)?.symbols !== undefined,
       hasShorts: record.trades.some(({ side }) => side === "short"),

@@ -17,7 +17,8 @@ import { requestOfFlags, type BacktestFlags } from "./backtest-options.ts";
 import { hasMarketModel, marketModelOf, type MarketFlags } from "./market-options.ts";
 import { openFleet } from "./open-fleet.ts";
 import { outsideTestsOf, type PythonFlags } from "./python-flags.ts";
-import { OWN_DATA, ownNotes } from "../../lab/backtest/extra-data.ts";
+import { OWN_DATA } from "../../lab/backtest/extra-data.ts";
+import { DataNotices } from "./data-notices.ts";
 
 /** The options with a value that `backtest` does not take. */
 const SEARCH_OPTIONS = [
@@ -64,7 +65,8 @@ export async function sweepCommand(
   ).finally(() => bar.clear());
   const { bars, book, warnings } = inputs;
   const settings = { ...given, marketModel: marketModelOf(options, { bars, book }) };
-  for (const warning of warnings) terminal.log(`warning: ${warning}`);
+  const notices = new DataNotices(terminal, options);
+  notices.beforeRun(inputs, warnings);
   const { signal, release } = onInterrupt();
   try {
     const fleet =
@@ -92,11 +94,13 @@ export async function sweepCommand(
       bar.clear();
       await fleet?.[Symbol.asyncDispose]();
     }
-    if (options.notes !== false) for (const note of ownNotes(sweep.best.findings)) terminal.log(note);
+    notices.notes(sweep.best.findings);
     const { directory, summary } = storeSweep(sweep, commandLine(args));
     if (options.json === true) terminal.outJson(summary);
-    else
-      terminal.out(`${sweepText(sweep)}\nRepeat the best: ${backtestOfBest(sweep, args)}\nReport: ${directory.report}`);
+    else {
+      const text = sweepText({ ...sweep, results: notices.withoutRepeats(sweep.results) });
+      terminal.out(`${text}\nRepeat the best: ${backtestOfBest(sweep, args)}\nReport: ${directory.report}`);
+    }
     return ExitCode.ok;
   } catch (error) {
     if (!signal.aborted) throw error;

@@ -7,7 +7,7 @@ import { plural } from "../../runs/performance/figure-text.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { intervalText, timeText } from "../data/bar-time.ts";
 import type { Bars, BarSource } from "../data/bar-types.ts";
-import { isVendorColumn } from "../data/own/further-table.ts";
+import { isSpareColumn, isVendorColumn } from "../data/own/further-table.ts";
 import { furtherNames } from "../data/own/further-values.ts";
 import { columnNames, extraNames, loadColumns, marketColumn } from "../data/own/market-columns.ts";
 import { ownFinding } from "./extra-data.ts";
@@ -61,9 +61,8 @@ export class BacktestColumns {
 
     const further = [...new Set(this.#sources.flatMap((source) => furtherNames(source.further)))];
     const usedFurther = further.filter((name) => used.has(name));
-    const hasKnownAt = this.#sources.some((source) =>
-      [...(source.further?.values() ?? [])].some(({ knownAt }) => knownAt !== undefined),
-    );
+    const tables = this.#sources.flatMap((source) => [...(source.further?.values() ?? [])]);
+    const hasKnownAt = tables.some(({ knownAt }) => knownAt !== undefined);
     if (usedFurther.length > 0)
       yield ownFinding(
         "note",
@@ -71,7 +70,9 @@ export class BacktestColumns {
       );
 
     const extra = extraNames(this.#sources);
-    const unused = this.#names.filter((name) => !used.has(name) && (extra.includes(name) || !isVendorColumn(name)));
+    const unused = this.#names.filter(
+      (name) => !used.has(name) && (extra.includes(name) || !isSpareColumn(name, tables)),
+    );
     if (unused.length === 0) return;
     const isExtraIdle = extra.length > 0 && extra.every((name) => !used.has(name));
     const advice = used.size === 0 ? ` A strategy reads one with indicators.column(${JSON.stringify(unused[0])}).` : "";

@@ -52,8 +52,12 @@ export function ownFinding(severity: Finding["severity"], sentence: string): Fin
 /** What a command prints about data besides warnings: what was guessed, from when own rows count, and what is not used. */
 export function ownNotes(findings: readonly Finding[] = []): string[] {
   return findings
-    .filter(({ check, severity }) => (check === OWN_DATA || check === READING) && severity === "note")
-    .map(({ check, sentence }) => (check === READING ? `note: ${sentence}` : sentence));
+    .filter((finding) => isPrintedNote(finding))
+    .map(({ check, sentence }) => (check === OWN_DATA ? sentence : `note: ${sentence}`));
+}
+
+export function isPrintedNote({ check, severity }: Finding): boolean {
+  return [OWN_DATA, READING, "dividends"].includes(check) && severity === "note";
 }
 
 /** What no check can tell about columns that were computed beforehand. */

@@ -22,6 +22,9 @@ import { BarFeatures } from "./bar-features.ts";
 import { ratePaidBefore } from "../../agents/strategy/paid-rates.ts";
 import { BarCursor } from "./bar-cursor.ts";
 
+/** The first order fills at a later price than the first, so the cash that is advised leaves room. */
+const CASH_HEADROOM = 1.25;
+
 /** One instrument of a backtest, with its agent. */
 export interface Sleeve extends OpenMarket {
   readonly terms: MarketTerms;
@@ -40,13 +43,22 @@ export function openSleeves(stage: Stage): Sleeve[] {
   const { cash } = stage.settings;
   if (sleeves.some((sleeve) => sleeve.rate !== undefined || leastCash(sleeve) <= cash)) return sleeves;
   const [{ terms }] = sleeves;
+  const needed = leastCash(sleeves[0]);
+  const enough = roundedUp(CASH_HEADROOM * needed);
+  const margin = roundedUp(needed / 20);
   const advice =
     terms.kind === "future" && terms.stated.margin === undefined
-      ? "; state the margin of a contract, as in --instrument margin.initial=12000"
+      ? `, or state a contract's margin, as in --instrument margin.initial=${margin} --cash ${Math.max(cash, 2 * margin)}`
       : "";
   throw new UserError(
-    `--cash: ${cash} ${terms.currency} buys no lot: with a lot of ${terms.lot} at the first price of ${firstPrice(terms)}, the smallest order needs ${Number(leastCash(sleeves[0]).toPrecision(6))}${advice}`,
+    `--cash: ${cash} ${terms.currency} buys no lot: with a lot of ${terms.lot} at the first price of ${firstPrice(terms)}, the smallest order needs ${Number(needed.toPrecision(6))}; give --cash ${enough}${advice}`,
   );
+}
+
+/** To two significant digits. */
+function roundedUp(amount: number): number {
+  const step = powerOfTen(Math.max(0, Math.ceil(amount).toFixed(0).length - 2));
+  return Math.ceil(amount / step) * step;
 }
 
 function leastCash({ terms, desk: { market, account, rules } }: Sleeve): number {

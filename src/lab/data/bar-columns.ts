@@ -129,7 +129,9 @@ const PRICE_ORDERS = {
 export function findColumns(layout: Header, place: string, options: BarOptions = {}): BarColumns | undefined {
   const isLegacy = options.isLegacy === true;
   const shape = layout.firstRow.map((field) => shapeOf(field)).join("");
-  const written = readsAsMeant(options) ? englishKeys(layout.names) : layout.names.map((name) => columnKey(name));
+  const written = readsAsMeant(options)
+    ? englishKeys(layout.names, layout.firstRow)
+    : layout.names.map((name) => columnKey(name));
   const hasHeader =
     written.some((key) => /^(?:\d?open|high|low|close|price|c$)|fundingrate/.test(key)) ||
     (written.length >= shape.length && /[a-z]/.test(written.join("")));

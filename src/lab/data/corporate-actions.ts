@@ -21,6 +21,7 @@ const TREATMENTS: Readonly<Record<Prices, string>> = {
   splitAdjusted: "Prices were taken to allow for splits, so only dividends act on the account",
   adjusted: "Prices were taken to allow for splits and dividends, so neither is applied again",
 };
+const KEEP_PRICES = "--instrument prices=adjusted keeps them as written";
 export const SCALED = "Prices were scaled to the adjusted close, so returns include dividends.";
 
 /** An action at the first bar that can show it. */
@@ -54,12 +55,14 @@ export function settleActions(sorted: Spool, reading: Reading, terms: Terms): Se
   const days = `${reading.symbol} on ${namesText(events.map(({ timeMs }) => dayText(timeMs, terms.timeZone)))}`;
   if (keepsPrices) {
     reading.assumptions.add(
-      `What the column ${column} shows beyond the written actions was paid in new shares: ${days}.`,
+      `What the column ${column} shows beyond the written actions was paid in new shares (--instrument prices=adjusted applies nothing): ${days}.`,
     );
     return { ...written, actions: completedActions(actions, events) };
   }
   const included = hasDividends ? "splits and dividends" : "splits";
-  reading.assumptions.add(`Prices were adjusted by the column ${column}, so returns include ${included}: ${days}.`);
+  reading.assumptions.add(
+    `Prices were adjusted by the column ${column}, so returns include ${included} (${KEEP_PRICES}): ${days}.`,
+  );
   return { spool: scaledBack(spool, events), prices, actions };
 }
 

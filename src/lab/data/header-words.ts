@@ -20,6 +20,7 @@ const WORDS: Readonly<Record<string, string>> = {
   baseqty: "stück stücke stuecke",
   symbol: "тикер 股票代码 证券代码 代码 證券代號 銘柄コード 종목코드",
   adjclose: "cierreajustado clôtureajustée fechamentoajustado 調整後終値 수정종가",
+  adjustedclose: "复权收盘价 前复权收盘价 后复权收盘价 还原收盘价",
 };
 
 const KEYS: ReadonlyMap<string, string> = new Map(
@@ -32,22 +33,52 @@ const VENDOR_KEYS: ReadonlyMap<string, string> = new Map([
   ["tradetime", "time"],
   ["secid", "symbol"],
   ["latest", "last"],
+  // CRSP and Compustat.
+  ["datadate", "date"],
+  ["openprc", "open"],
+  ["prcod", "open"],
+  ["askhi", "high"],
+  ["prchd", "high"],
+  ["bidlo", "low"],
+  ["prcld", "low"],
+  ["prc", "close"],
+  ["prccd", "close"],
+  ["cshtrd", "volume"],
 ]);
 
+/** Longer ways to say the same, likewise. The first pattern of each key tells that the table has the column already. */
+const PHRASES: readonly (readonly [key: string, usual: RegExp, phrase: RegExp])[] = [
+  ["open", /^\d?open(?:price)?$/, /^(?:days?|daily|todays)?open(?:ing)?(?:price|value|index)?$/],
+  ["high", /^\d?high(?:price)?$/, /^(?:days?|daily|todays)?high(?:est)?(?:price|value|index)?$/],
+  ["low", /^\d?low(?:price)?$/, /^(?:days?|daily|todays)?low(?:est)?(?:price|value|index)?$/],
+  ["close", /^\d?close(?:price)?$/, /^(?:days?|daily|todays|official)?clos(?:e|ing)(?:price|value|index)?$/],
+  ["volume", /^\d?vol(?:ume)?$/, /^(?:(?:total|traded|trading|share)volume|(?:no|number)ofshares)$/],
+  ["dividend", /^\d?dividends?$/, /^(?:cash)?div(?:idend)?s?(?:pershare|amt|paid)?$/],
+];
+const ADJUSTED_CLOSE = /^(?:adjusted|adj(?:usted)?(?:clos(?:e|ing))?price|close(?:price)?(?:adj(?:usted)?|[qh]fq))$/;
+
 /** The `columnKey` that each name would have in English. */
-export function englishKeys(names: readonly string[]): string[] {
+export function englishKeys(names: readonly string[], firstRow: readonly string[] = []): string[] {
   const keys = names.map((name) => columnKey(name));
   // Beside an English close, "max" is a column of the user's. In a wide table, MAX and ORA are tickers.
   const isForeign =
     !keys.includes("close") && names.filter((name) => /^[A-Z]{1,5}$/.test(name)).length < names.length - 1;
+  const hasAdjusted = keys.some((key) => /^adj(?:usted)?close$/.test(key));
   return keys.map((key, i) => {
-    const english = (isForeign ? KEYS.get(plainWord(names[i])) : undefined) ?? VENDOR_KEYS.get(key);
+    // A column `adjusted` may also be a flag.
+    if (ADJUSTED_CLOSE.test(key) && isPrice(firstRow[i] ?? "") && !hasAdjusted) return "adjustedclose";
+    const phrase = PHRASES.find(([, usual, long]) => long.test(key) && !keys.some((other) => usual.test(other)));
+    const english = (isForeign ? KEYS.get(plainWord(names[i])) : undefined) ?? VENDOR_KEYS.get(key) ?? phrase?.[0];
     return english === undefined || keys.includes(english) ? key : english;
   });
 }
 
 export function isForeignWord(name: string): boolean {
   return KEYS.has(plainWord(name));
+}
+
+function isPrice(field: string): boolean {
+  return /\d/.test(field) && !/^[01](?:[.,]0+)?$/.test(field);
 }
 
 function plainWord(name: string): string {

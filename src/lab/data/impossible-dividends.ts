@@ -5,11 +5,16 @@ import { LINES_PER_FILE } from "./defects.ts";
 import type { Reading } from "./readings.ts";
 import { forEachRow, RowSlot, type Spool } from "./row-spool.ts";
 import { dayText } from "./time-zones.ts";
+import { CURRENT_RULES } from "../../core/rules.ts";
+import { describedInBacktest, SUBUNITS } from "../../model/known-symbols.ts";
 
 /** The prices must show a dividend that is this many average moves, within these shares of the price. */
 const VISIBLE = { moves: 6, shareMin: 0.05, shareMax: 0.2 };
 /** Taxes and the day's news may hide the rest. */
 const SHOWN_SHARE_MIN = 1 / 3;
+
+/** A hundredth of a large dividend. */
+const TINY_SHARE = 0.0008;
 
 type Terms = SeriesTerms & Pick<BarFacts, "intervalMs">;
 
@@ -36,12 +41,18 @@ export function findImpossibleDividends(
       dividend >= before || (before - after < SHOWN_SHARE_MIN * dividend && terms.realJumps?.includes(day) !== true),
   );
   const large = unshown.filter(({ dividend, before }) => dividend > visibleShare * before);
-  // Where most are in the wrong unit, so are the smaller ones, unless the user has stated them.
-  const isWrongUnit = 2 * large.length > payments.length;
-  const refused = unshown.filter(
-    ({ dividend, before, day }) =>
-      dividend > visibleShare * before || (isWrongUnit && terms.dividends?.[day] === undefined),
+  // Where most are in the wrong unit, so are the smaller ones, and those that a bad day seems to show.
+  const high = payments.filter(({ dividend, before }) => dividend > (visibleShare * before) / 2);
+  const surplus = high.reduce(
+    (sum, { dividend, before, after }) => sum + SHOWN_SHARE_MIN * dividend - before + after,
+    0,
   );
+  const isWrongUnit = large.length > 0 && 2 * high.length > payments.length && surplus > 0;
+  const isUnconfirmed = ({ day }: Payment): boolean =>
+    terms.dividends?.[day] === undefined && terms.realJumps?.includes(day) !== true;
+  const suspects = new Set(isWrongUnit ? [...unshown, ...high].filter((payment) => isUnconfirmed(payment)) : []);
+  const refused = payments.filter((payment) => suspects.has(payment) || large.includes(payment));
+  noteWholeUnits(payments, reading, terms);
   if (large.length > 0) {
     const others = refused.filter((payment) => payment !== large[0]);
     reading.log.add(
@@ -52,6 +63,19 @@ export function findImpossibleDividends(
     );
   }
   return new Set(refused.map(({ timeMs }) => timeMs));
+}
+
+/** Where prices are in pence or cents, vendors often write the dividends in pounds or rand. */
+function noteWholeUnits(payments: readonly Payment[], { symbol, assumptions }: Reading, terms: Terms): void {
+  const isInHundredths = SUBUNITS.has(describedInBacktest(symbol, false, CURRENT_RULES).currency ?? "");
+  const written = payments.filter(({ day }) => terms.dividends?.[day] === undefined);
+  const areTiny = written.length > 0 && written.every(({ dividend, before }) => dividend < TINY_SHARE * before);
+  if (!isInHundredths || !areTiny) return;
+  const { day, dividend, before, position } = written[0];
+  const option = `--instrument ${symbol}:dividends.${day}=${short(100 * dividend)}`;
+  assumptions.add(
+    `Dividends were paid as written, though they look a hundred times too small for prices in pence or cents: ${dividend} on a price of ${short(before)} in line ${position % LINES_PER_FILE}, which ${option} changes.`,
+  );
 }
 
 function paymentsIn(
@@ -92,7 +116,6 @@ function refusalText(
   symbol: string,
   terms: Terms,
 ): string {
-  const short = (amount: number): number => Number(amount.toPrecision(7));
   const statedDay = Object.entries(terms.dividends ?? {})
     .flatMap(([each, amount]) => (amount === dividend && each <= day ? each : []))
     .sort()
@@ -102,4 +125,8 @@ function refusalText(
   const more = others.length === 0 ? "" : `; also ${namesText(places)}`;
   const option = `--instrument ${symbol}:dividends.${statedDay ?? day}=${short(dividend / 100)}`;
   return `on ${day}, ${dividend} a share${origin} while the price goes from ${short(before)} to ${short(after)}${more}. If that is in cents or pence, give ${option}`;
+}
+
+function short(amount: number): number {
+  return Number(amount.toPrecision(7));
 }

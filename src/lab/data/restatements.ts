@@ -18,6 +18,8 @@ const REVERSE_SPLIT = -Math.log(1.2);
 /** Monthly dividends, and a little more. */
 const ACTIONS_A_YEAR_MAX = 15;
 
+const STATE_ACTIONS = "state any with --instrument splits.DAY=RATIO or dividends.DAY=AMOUNT";
+
 type Terms = Pick<BarFacts, "intervalMs" | "timeZone"> & SeriesTerms;
 
 /** The step from one trading day to the next, or from one longer bar to the next. */
@@ -79,10 +81,10 @@ export function findRestatements(spool: Spool, reading: Reading, terms: Terms): 
 
 function nightsOf(spool: Spool, { tables, log }: Reading, { intervalMs, timeZone }: Terms): Night[] {
   const calendar = calendarOf(timeZone);
-  const valueAt = (position: number, role: AdjustmentRole): number => {
-    const columns = tables.get(Math.floor(position / LINES_PER_FILE))?.adjustments;
-    return columns?.find((column) => column.role === role)?.get(position % LINES_PER_FILE) ?? NaN;
-  };
+  const columnAt = (position: number, role: AdjustmentRole): AdjustmentColumn | undefined =>
+    tables.get(Math.floor(position / LINES_PER_FILE))?.adjustments?.find((column) => column.role === role);
+  const valueAt = (position: number, role: AdjustmentRole): number =>
+    columnAt(position, role)?.get(position % LINES_PER_FILE) ?? NaN;
   const isLong = intervalMs > DAY_MS;
   const hasLostRows = log.count("impossible") + log.count("unreadable") > 0;
   const nights: Night[] = [];
@@ -96,6 +98,7 @@ function nightsOf(spool: Spool, { tables, log }: Reading, { intervalMs, timeZone
     const position = row[RowSlot.position];
     if (timeMs - lastMs > 6 * HOUR_MS && lastClose > 0 && row[RowSlot.low] > 0) {
       lastFactor = valueAt(lastPosition, "factor") || lastFactor;
+      const beforeChange = columnAt(position, "change")?.before(close, position % LINES_PER_FILE) ?? NaN;
       nights.push({
         timeMs,
         position,
@@ -108,7 +111,7 @@ function nightsOf(spool: Spool, { tables, log }: Reading, { intervalMs, timeZone
           ? Math.max(0, Math.round((timeMs - lastMs) / intervalMs) - 1)
           : weekdaysBetween(calendar, lastMs, timeMs).length,
         followsLostRow: hasLostRows && Math.abs(position - lastPosition) > 1,
-        previous: valueAt(position, "previous") || close - valueAt(position, "change"),
+        previous: valueAt(position, "previous") || beforeChange,
         factor: valueAt(position, "factor"),
         lastFactor,
       });
@@ -144,7 +147,9 @@ function ofFactors(nights: readonly Night[], column: string, { assumptions }: Re
     .sort((a, b) => evidenceFor(b) - evidenceFor(a))
     .at(0);
   if (best === undefined) {
-    assumptions.add(`The column ${column} does not change as splits and dividends would, so it was not applied.`);
+    assumptions.add(
+      `The column ${column} does not change as splits and dividends would, so it was not applied: ${STATE_ACTIONS}.`,
+    );
     return undefined;
   }
   // Small dividends drown in the noise. Then the name decides: a plain `factor` mostly comes with adjusted prices.
@@ -197,7 +202,7 @@ function ofPreviousCloses(
   ) {
     if (role === "previous")
       assumptions.add(
-        `The column ${column} differs from the closes too often for splits and dividends, so it was not applied.`,
+        `The column ${column} differs from the closes too often for splits and dividends, so it was not applied: ${STATE_ACTIONS}.`,
       );
     return undefined;
   }
@@ -218,7 +223,7 @@ function ofPreviousCloses(
       ({ timeMs, position }) => `${dayText(timeMs, terms.timeZone)} (line ${position % LINES_PER_FILE})`,
     );
     assumptions.add(
-      `Where ${column} may stem from a missing or faulty row it was not applied, so state any dividend under \`dividends\`: ${namesText(days)}.`,
+      `Where ${column} may stem from a missing or faulty row it was not applied, so state any dividend with --instrument dividends.DAY=AMOUNT: ${namesText(days)}.`,
     );
   }
   return events.length === 0 ? undefined : { column, events, hasDividends: true };

@@ -24,6 +24,7 @@ import type { SpooledBars } from "./spooled-bars.ts";
 import { calendarOf, rezoned, zoneOfMidnights, zoneOfOffsets } from "./time-zones.ts";
 import { candleOpener, ofImport } from "./source-conventions.ts";
 import { COLUMNS_ADVICE } from "./named-columns.ts";
+import { readsAsMeant } from "./reading-rules.ts";
 
 /** A symbol without a bar to give. A universe goes on without it. */
 export class NoBars extends UserError {}
@@ -46,6 +47,8 @@ export function settleSeries(reading: Reading, options: SeriesOptions): SpooledB
   } = reading;
   const isCurrent = options.isLegacy !== true;
   const symbol = printable(options.symbol ?? reading.symbol);
+  // The name that the user has given tells what the rows are, and options must use it.
+  if (options.symbol !== undefined && readsAsMeant(options)) reading.symbol = symbol;
   const stated = (isCurrent ? options.termsOf?.(symbol) : undefined) ?? {};
   let timeZone =
     stated.timeZone ?? stored.at(0)?.timeZone ?? zoneOfOffsets(reading.offsets, options.timeZone) ?? reading.wallZone;

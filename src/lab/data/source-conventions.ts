@@ -131,7 +131,8 @@ export function candleOpener(intervalMs: number, options: BarOptions): (stampMs:
 
 /** Whether an assumption is a guess that an option overrules. Commands print those, and leave the others to the report. */
 export function isGuess(assumption: string): boolean {
-  const namesOption = / --(?:time-zone|stamps|price-scale|decimal-mark|date-order|columns|symbol|volume-share)\b/;
+  const namesOption =
+    /[ (]--(?:time-zone|stamps|price-scale|decimal-mark|date-order|columns|symbol|volume-share|instrument)\b/;
   return namesOption.test(assumption) && !assumption.startsWith("When it was imported");
 }
 

@@ -14,6 +14,16 @@ const NO_FIGURE =
 const OF_VENDORS =
   /^(?:(?:quote|takerbuy\w*?|tick)(?:asset)?vol(?:ume)?|takerbuy(?:base|quote)|volumeusd[tc]?|(?:trade)?count|(?:numberof|num|n)?trades|transactions|turnover|vwap|spread|openint(?:erest)?|capitalgains|adj(?:open|high|low|volume))$/;
 
+/** Figures that vendors compute from a row's prices. A user's own column may have such a name too. */
+const DERIVED =
+  /^(?:(?:pct|percent|net)?(?:change|chg)(?:pct|percent)?|%chg|(?:change|chg|var|diff|fark|изм)?%|amount|average|barcount|成交额|振幅|涨跌幅|换手率)$/;
+
+/** Whether a column that no strategy reads needs no word: it has adjusted the prices, or merely repeats them. */
+export function isSpareColumn(name: string, tables: readonly FurtherTable[]): boolean {
+  const key = name.toLowerCase().replaceAll(/[^\p{L}\d%]/gu, "");
+  return isVendorColumn(name) || DERIVED.test(key) || tables.some(({ adjusting }) => adjusting?.includes(name));
+}
+
 /** Whether exchanges and vendors write such a column themselves. It is market data, and nobody misses it. */
 export function isVendorColumn(name: string): boolean {
   return OF_VENDORS.test(columnKey(name));
@@ -36,9 +46,11 @@ export function furtherTableOf(
   const { timeZone, dateOrder, decimalMark, rules, isLegacy } = options;
   const columns = unnamed === undefined ? options.columns : undefined;
   const knownAt = others.find((name) => isKnownAt(name));
+  const { previous, change, factor } = sets[0].at;
   return {
     head,
     names,
+    adjusting: head.names.filter((_, at) => [previous, change, factor].includes(at)),
     knownAt,
     options: { timeZone, dateOrder, decimalMark, rules, columns, isLegacy },
     loaded: new Map(),

@@ -39,6 +39,8 @@ export interface TableColumn {
 export interface FurtherTable {
   readonly head: TableHead;
   readonly names: readonly string[];
+  /** Those of them that were searched for splits and dividends. */
+  readonly adjusting?: readonly string[];
   /** The column that says when they were known, if that is later than the close. */
   readonly knownAt: string | undefined;
   /** How its candles were read. */

@@ -1,0 +1,46 @@
+import type { BacktestInputs } from "../../lab/backtest/backtest-inputs.ts";
+import { isPrintedNote, ownNotes } from "../../lab/backtest/extra-data.ts";
+import { plural } from "../../runs/performance/figure-text.ts";
+import type { Results } from "../../runs/performance/results.ts";
+import type { Finding } from "../../runs/performance/track-record.ts";
+import type { Terminal } from "../shell/terminal.ts";
+
+/** Prints each note and warning on the data once. Guesses come before the run, since a wrong one may be why it fails. */
+export class DataNotices {
+  readonly #terminal: Terminal;
+  readonly #wantsNotes: boolean;
+  readonly #printed = new Set<string>();
+
+  constructor(terminal: Terminal, { notes = true }: { readonly notes?: boolean | undefined }) {
+    this.#terminal = terminal;
+    this.#wantsNotes = notes;
+  }
+
+  beforeRun({ dataFindings }: Pick<BacktestInputs, "dataFindings">, warnings: readonly string[]): void {
+    for (const warning of warnings) {
+      this.#terminal.log(`warning: ${warning}`);
+      this.#printed.add(warning);
+    }
+    this.notes(dataFindings);
+  }
+
+  notes(findings: readonly Finding[] = []): void {
+    if (!this.#wantsNotes) return;
+    const fresh = findings.filter((finding) => isPrintedNote(finding) && !this.#printed.has(finding.sentence));
+    for (const line of ownNotes(fresh)) this.#terminal.log(line);
+    for (const { sentence } of fresh) this.#printed.add(sentence);
+  }
+
+  /** Results without what has been printed. One line stands for those warnings, so that the summary alone still tells of them. */
+  withoutRepeats<Judged extends Pick<Results, "findings">>(results: Judged): Judged {
+    if (this.#terminal.isQuiet) return results;
+    const isRepeat = ({ sentence }: Finding): boolean => this.#printed.has(sentence);
+    const warnings = results.findings.filter((finding) => isRepeat(finding) && finding.severity === "warning");
+    const sentence = `See ${plural(warnings.length, "warning")} on the data, above and in the report.`;
+    const findings = results.findings.flatMap((finding) => {
+      if (finding === warnings[0]) return { ...finding, sentence };
+      return isRepeat(finding) ? [] : finding;
+    });
+    return { ...results, findings };
+  }
+}
