@@ -96,6 +96,29 @@ test("--funding finds one market's rates in the folder, by any spelling", async 
   expect(equity.at(-1)?.equity).toBe(9_995);
 });
 
+test("a perpetual pays funding under the strategy's spelling, and its spot market pays none", async () => {
+  const spot = join(freqtradeData(["A_USDT-1h.json", ...FUTURES.filter((name) => name.includes("A_"))]), "binance");
+  const holder = (symbols: string[]): string =>
+    fileOf(
+      `export const bars = { symbols: ${JSON.stringify(symbols)} };
+      export default ({ markets }) => ({
+        onBars(agent) {
+          for (const market of markets) if (agent.holding(market).qty === 0) agent.buy(market, { qty: 1 });
+        },
+      });`,
+      "holder.mjs",
+    );
+  const options = { data: [spot, join(spot, "futures")], fee: 0, check: false };
+  const both = await backtest({ ...options, strategy: holder(["A/USDT", "A/USDT:USDT"]) });
+  expect(both.equity.at(-1)?.equity).toBe(9_995);
+  const { findings } = await backtest({
+    ...options,
+    data: join(spot, "A_USDT-1h.json"),
+    strategy: holder(["A/USDT:USDT"]),
+  });
+  expect(findings.map(({ sentence }) => sentence).join()).toContain("A_USDT stands for the perpetual A/USDT:USDT");
+});
+
 test("an unknown volume is noted and blocks no fill, and reading options are stored for the replay", async () => {
   const rows = ["900", "-1", "-", ""].map((volume, i) => `${weekday(i)};${"110,200;".repeat(4)}${volume}`);
   const data = fileOf([HEADER.replaceAll(",", ";"), ...rows].join("\n"));

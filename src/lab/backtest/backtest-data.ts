@@ -88,7 +88,7 @@ export async function loadData(
   };
   const own = data.slice(0, data.length - roles.length);
   const { series: read, findings } = await open(own, { ...reading, ...shared, onProgress });
-  const naming = { ...shared, wantedSymbols: reading.wantedSymbols };
+  const naming = { ...shared, wantedSymbols: reading.wantedSymbols, findings };
   const traded = namedAsWanted(chainContracts(read, instruments, findings), naming);
   const paths = own.filter((source) => typeof source === "string");
   if (traded.every(({ count }) => count < 2))

@@ -4,12 +4,12 @@ import { type BarOptions, type Funding, openFunding } from "../data/bars.ts";
 import { namesText } from "../../core/names-text.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { readingNote } from "../data/data-findings.ts";
-import { type FileChoice, isSeriesOf } from "../data/folder-choice.ts";
+import { type FileChoice, isSeriesOf, marketOfSeries } from "../data/folder-choice.ts";
 import { readsAsMeant } from "../data/reading-rules.ts";
 import type { Bar } from "../../agents/bar.ts";
 import { NoMarketData } from "../data/readings.ts";
 import { NoBars } from "../data/settle-series.ts";
-import { pairKey } from "../../core/symbol-spelling.ts";
+import { pairKey, spellingsIn } from "../../core/symbol-spelling.ts";
 
 /** Reads the funding rates of a backtest. Of several instruments, each has the files named after it. @throws {UserError} */
 export async function openFundingOf(
@@ -48,8 +48,12 @@ export async function fundingBeside(
   { findings, ...options }: BarOptions & { readonly findings: Finding[] },
 ): Promise<Funding | undefined> {
   const futures = files.filter((file) => /-futures\.[a-z.]+$/.test(file));
-  const perpetuals = symbols.filter((symbol) => futures.some((file) => files.length === 1 || isSeriesOf(file, symbol)));
-  const ratesOf = (symbol: string): string[] => paths.filter((file) => files.length === 1 || isSeriesOf(file, symbol));
+  const listedAs = spellingsIn(symbols);
+  // A spot market beside its perpetual pays none.
+  const isOf = (file: string, symbol: string): boolean =>
+    files.length === 1 || listedAs(marketOfSeries(file)) === symbol;
+  const perpetuals = symbols.filter((symbol) => futures.some((file) => isOf(file, symbol)));
+  const ratesOf = (symbol: string): string[] => paths.filter((file) => isOf(file, symbol));
   const all: (Funding & { readonly symbol: string })[] = [];
   const unpaid: string[] = [];
   for (const symbol of perpetuals) {

@@ -1,19 +1,31 @@
 import { followsRules, Rules } from "../../core/rules.ts";
-import { respelt, spellingsIn } from "../../core/symbol-spelling.ts";
+import { pairKey, respelt, spellingKey, spellingsIn } from "../../core/symbol-spelling.ts";
 import { respeltDescriptions } from "../../model/respelt-descriptions.ts";
 import type { BarOptions } from "../data/bar-types.ts";
 import { readsAsMeant } from "../data/reading-rules.ts";
 import { spooledBars, type SpooledBars } from "../data/spooled-bars.ts";
 import type { BacktestOptions } from "./stage.ts";
+import type { Finding } from "../../runs/performance/track-record.ts";
+import { readingNote } from "../data/data-findings.ts";
 
 /** Gives each series the spelling by which the strategy names it, so that its code can compare symbols. */
-export function namedAsWanted(series: readonly SpooledBars[], options: BarOptions): SpooledBars[] {
+export function namedAsWanted(
+  series: readonly SpooledBars[],
+  options: BarOptions & { readonly findings: Finding[] },
+): SpooledBars[] {
   const { wantedSymbols = [] } = options;
   if (wantedSymbols.length === 0 || !readsAsMeant(options)) return [...series];
   const names = respelt(
     series.map(({ symbol }) => symbol),
     wantedSymbols,
   );
+  for (const [at, { symbol }] of series.entries()) {
+    const isTakenForPerpetual = spellingKey(names[at]) !== pairKey(symbol) && spellingKey(symbol) === pairKey(symbol);
+    if (isTakenForPerpetual)
+      options.findings.push(
+        readingNote(`The data of ${symbol} stands for the perpetual ${names[at]}: --funding takes its rates.`),
+      );
+  }
   return series.map((bars, at) =>
     names[at] === bars.symbol
       ? bars

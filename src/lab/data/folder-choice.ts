@@ -91,6 +91,11 @@ export function isSeriesOf(path: string, symbol: string): boolean {
   return seriesAmong([path]).some((file) => isNamed(file, symbol));
 }
 
+/** The market in the name of a series' file; empty for any other file. */
+export function marketOfSeries(path: string): string {
+  return seriesAmong([path]).at(0)?.market ?? "";
+}
+
 function isNamed({ market }: SeriesFile, symbol: string): boolean {
   return pairKey(market) === pairKey(symbol);
 }
