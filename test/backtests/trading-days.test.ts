@@ -1,7 +1,9 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, test } from "vitest";
+import { defineAgent } from "../../src/api/agents.ts";
 import { DAY_MS, HOUR_MS } from "../../src/core/bar-interval.ts";
+import { runBacktest } from "../../src/lab/backtest/run-backtest.ts";
 import { openBars } from "../../src/lab/data/bars.ts";
 import { resample } from "../../src/lab/data/resample.ts";
 import { cli, fileOf, folderOf, HEADER, rowsOf, scratch } from "../data/files.ts";
@@ -192,4 +194,14 @@ test("a strategy can name months, and months make quarters", async () => {
   const { bars, text } = await backtest(out, "--interval 3mo");
   expect(bars[1]).toBe("04-01T00:00 07-01T00:00 65");
   expect(text).toContain("--interval 3mo");
+});
+
+test("a desk's own bars keep their closes when they are run again", async () => {
+  const read = await openBars(fileOf(csvOf([0, 4, 24].map((hour) => MAR_04 + hour * HOUR_MS)), "BTCUSDT.csv"));
+  const closeMs = Float64Array.from([4, 6.5, 28], (hour) => MAR_04 + hour * HOUR_MS);
+  const chunks = () => Array.from(read.chunks(), (chunk) => ({ ...chunk, closeMs }));
+  const seen: number[] = [];
+  const agent = defineAgent(() => ({ onBar: (_, bar) => void seen.push(bar.closeMs) }));
+  runBacktest({ agent, bars: { ...read, chunks, allChunks: chunks } });
+  expect(seen).toEqual([...closeMs]);
 });

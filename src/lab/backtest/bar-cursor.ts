@@ -35,6 +35,7 @@ export class BarCursor {
 }
 
 /** Months, and days on which the clocks change, can be shorter than the usual interval. */
-export function closeOfRow({ openMs }: BarChunk, row: number, intervalMs: number): number {
+export function closeOfRow({ openMs, closeMs }: BarChunk, row: number, intervalMs: number): number {
+  if (closeMs !== undefined) return closeMs[row];
   return Math.min(openMs[row] + intervalMs, row + 1 < openMs.length ? openMs[row + 1] : Infinity);
 }

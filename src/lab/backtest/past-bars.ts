@@ -3,6 +3,7 @@ import type { Market } from "../../agents/market.ts";
 import { adjusted } from "../../agents/strategy/adjustment.ts";
 import { BarGatherer } from "../../agents/strategy/bar-series.ts";
 import { extendBar } from "../../core/extend-bar.ts";
+import { closeOfRow } from "./bar-cursor.ts";
 import { adjustmentOf, type MarketTerms } from "./instruments/market-terms.ts";
 
 interface Wanted {
@@ -23,7 +24,8 @@ export function pastBars(
     if (past.push(bar) > 2 * count + 2) past.splice(0, count);
   };
   const gatherer = intervalMs === bars.intervalMs ? undefined : new BarGatherer(intervalMs, keep, -Infinity, periodOf);
-  for (const { openMs, open, high, low, close, volume } of bars.allChunks?.() ?? bars.chunks()) {
+  for (const chunk of bars.allChunks?.() ?? bars.chunks()) {
+    const { openMs, open, high, low, close, volume } = chunk;
     if (openMs[0] >= startMs) break;
     let end = openMs.length;
     while (openMs[end - 1] >= startMs) end--;
@@ -40,7 +42,7 @@ export function pastBars(
       const bar = {
         market,
         openMs: openMs[row],
-        closeMs: Math.min(openMs[row] + bars.intervalMs, openMs.at(row + 1) ?? startMs, startMs),
+        closeMs: Math.min(closeOfRow(chunk, row, bars.intervalMs), startMs),
         open: open[row],
         high: high[row],
         low: low[row],

@@ -101,6 +101,8 @@ export interface BarChunk {
   readonly close: Float64Array;
   /** In the base asset or in shares; NaN where unknown. */
   readonly volume: Float64Array;
+  /** Given where the rows are a desk's bars, which differ in length. */
+  readonly closeMs?: Float64Array;
   /** The taker of a trade: 1 bought, -1 sold, 0 unknown. */
   readonly side?: Float64Array;
 }

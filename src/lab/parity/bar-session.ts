@@ -109,7 +109,7 @@ export class BarSession {
           return;
         watched.lastOrderId = request.orderId;
         const { terms } = desk.options.listing.markets[desk.options.markets.indexOf(market)];
-        const { startMs } = (terms?.days?.periodOf ?? periodInUtc)(onBars.bars.nowMs(), watched.intervalMs);
+        const { startMs, endMs } = (terms?.days?.periodOf ?? periodInUtc)(onBars.bars.nowMs(), watched.intervalMs);
         const isAtClose = watched.given?.strategy.turns?.handler.startsWith("onBar") ?? desk.acting.nowNs === closingNs;
         // A session's last bar comes at the next opening, and one after a restart may come just past the next close.
         const order = barOrderOf(
@@ -117,7 +117,7 @@ export class BarSession {
           request,
           (isAtClose || terms?.hasPauses === true ? watched.given?.closeMs : undefined) ?? startMs,
         );
-        watched.orders.push({ ...order, isAtClose });
+        watched.orders.push({ ...order, isAtClose, ...(!isAtClose && { barEndMs: endMs }) });
       },
     };
     const about = (market: number): { timeMs: number; symbol: string } => ({
@@ -221,6 +221,8 @@ function backtest(group: readonly Watched[], agent: AgentFactory, openColumn: Op
     throw new UserError("the tapes begin with a position or a state, and a backtest begins without");
   const markets = new Map(series.map(([{ market }]) => [market.symbol, market]));
   const [bars, ...others] = series.map((each) => barsOf(each, intervalMs));
+  const [firstCloseMs] = closes.keys();
+  const firstBars = series.flat().filter(({ closeMs }) => closeMs === firstCloseMs);
   const orders: BarOrder[] = [];
   const refusals: { timeMs: number; symbol: string }[] = [];
   const record = runBacktest({
@@ -239,7 +241,7 @@ function backtest(group: readonly Watched[], agent: AgentFactory, openColumn: Op
     shownFunding: fundingOfBars(series),
     volumeShare: 0,
     grids: new Map(Array.from(markets, ([symbol, market]) => [symbol, gridOf(market)])),
-    fromMs: [...closes.keys()][0] - intervalMs,
+    fromMs: Math.min(firstCloseMs - intervalMs, ...firstBars.map(({ openMs }) => openMs)),
     onRefused: (timeMs, symbol) => void refusals.push({ timeMs, symbol }),
     onCommand: (timeMs, command, symbol = "") => {
       const market = markets.get(symbol);
@@ -265,10 +267,11 @@ function gridOf({ instrument }: Market): { tick: string; lot: string; minNotiona
 
 function barsOf(bars: readonly Bar[], intervalMs: number): Bars {
   const [{ market, openMs: firstMs }] = bars;
-  const [openMs, open, high, low, close, volume] = (["openMs", "open", "high", "low", "close", "volume"] as const).map(
-    (column) => Float64Array.from(bars, (bar) => bar[column]),
+  const names = ["openMs", "closeMs", "open", "high", "low", "close", "volume"] as const;
+  const [openMs, closeMs, open, high, low, close, volume] = names.map((name) =>
+    Float64Array.from(bars, (bar) => bar[name]),
   );
   const extent = { intervalMs, firstMs, lastMs: openMs[bars.length - 1], count: bars.length };
   const facts = { symbol: market.symbol, ...gridOf(market), hasVolume: true, sha256: "", defects: [], assumptions: [] };
-  return { kind: "candles", ...facts, ...extent, chunks: () => [{ openMs, open, high, low, close, volume }] };
+  return { kind: "candles", ...facts, ...extent, chunks: () => [{ openMs, closeMs, open, high, low, close, volume }] };
 }

@@ -22,6 +22,8 @@ export interface BarOrder extends Event {
   readonly prices: readonly number[];
   /** An order from within a bar, such as an answer to a fill, may come at the bar's end in a backtest. */
   readonly isAtClose: boolean;
+  /** For an order between two closes: the later one, which need not come a whole interval after the earlier. */
+  readonly barEndMs?: number | undefined;
 }
 
 export interface SessionFacts {
@@ -88,7 +90,8 @@ export function compareOnBars(session: SessionFacts, backtest: Backtest): BarCom
   const lastMs = [...closes.keys()].at(-1) ?? 0;
   const open = Map.groupBy(backtest.orders, ({ timeMs }) => timeMs);
   const unpaired = orders.filter((order) => {
-    for (const timeMs of order.isAtClose ? [order.timeMs] : [order.timeMs, order.timeMs + intervalMs]) {
+    const { timeMs: givenMs, barEndMs = givenMs + intervalMs } = order;
+    for (const timeMs of order.isAtClose ? [givenMs] : [givenMs, barEndMs]) {
       const at = open.get(timeMs)?.findIndex((other) => isAlike(order, other, session)) ?? -1;
       if (at >= 0) open.get(timeMs)?.splice(at, 1);
       if (at >= 0 || timeMs > lastMs) return false;
