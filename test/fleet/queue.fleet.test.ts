@@ -162,7 +162,7 @@ describeWithPrograms(REDIS, "work on a real Redis", () => {
     await sweep.ended;
     rmSync(home.file("runs"), { recursive: true, force: true });
     openGate();
-    await until(() => starts().includes("8"));
+    await until(() => starts().includes("7"));
     const again = submit(SWEEP);
     expect(await resultOf(again)).toEqual(localSweep);
     expect((await again.ended).stderr).toMatch(/[78] already done/);
@@ -176,7 +176,9 @@ describeWithPrograms(REDIS, "work on a real Redis", () => {
     first.child.kill("SIGTERM");
     await first.waitForLog("stopping after");
     openGate();
-    expect((await first.ended).stderr.match(/finished/g)).toHaveLength(4);
+    expect((await first.ended).stderr.match(/finished/g)).toHaveLength(5);
+    // The largest value goes first, since it most likely has the longest warm-up.
+    expect(starts()).toBe("81234");
   });
 
   test.each<[string, string, () => unknown, () => unknown]>([
