@@ -25,6 +25,9 @@ import type { StrategyFlags } from "./strategy-options.ts";
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
 import { deskNameOf } from "./desk-name.ts";
 import { type BarSettings, watchedSymbols } from "../../agents/strategy/bar-settings.ts";
+import { pairKey } from "../../core/symbol-spelling.ts";
+import { respeltDescriptions } from "../../model/respelt-descriptions.ts";
+import { spellingWarnings, speltForDesk } from "./spelt-markets.ts";
 
 /** A strategy's file, with what it and the command line say about its markets. */
 export interface StrategyFile {
@@ -65,8 +68,10 @@ export async function openStrategyFile(
   const [path, name, parameters] = [resolve(file), strategyNameOf(file), pairs("--set", flags.set ?? [])];
   const create = await loadFreshAgent(path);
   const settings = barSettingsOf(create);
-  const watched = watchedSymbols(settings);
-  const named = namedSymbols(file, settings, flags);
+  const onDesk = (written: readonly string[]): string[] => speltForDesk(written, flags.exchange, listed);
+  const watched = onDesk(watchedSymbols(settings));
+  const asNamed = namedSymbols(file, settings, flags);
+  const named = asNamed && onDesk(asNamed);
   const symbols = named ?? listed.filter((symbol) => !watched.includes(symbol));
   if (symbols.length === 0)
     throw new UserError(`${file} only watches ${watched.join(", ")}: add --symbol for a market that it is to trade`);
@@ -100,6 +105,8 @@ export async function openStrategyFile(
   const warnings = lacksInterval
     ? [`${file} names no interval, so it gets bars of 1m: give that of its backtest with --interval`]
     : [];
+  warnings.push(...spellingWarnings(file, source, { settings, symbols: [...symbols, ...watched] }));
+  const layers = layersOf(flags);
   if (readsFundingRate(source) && !/-(?:usdm|perp)$/.test(flags.exchange ?? ""))
     warnings.push(`${file} reads the funding rate, which only perpetuals pay, as at --exchange local-usdm`);
   return {
@@ -107,7 +114,7 @@ export async function openStrategyFile(
     name,
     symbols: named ?? symbols.slice(0, isPortfolio ? undefined : 1),
     watched,
-    layers: layersOf(flags),
+    layers: layers && respeltDescriptions(layers, [...symbols, ...watched]),
     parameters,
     isPortfolio,
     intervalMs: isOnBars ? (intervalMs ?? 60_000) : undefined,
@@ -146,16 +153,19 @@ function namedSymbols(file: string, settings: BarSettings | undefined, flags: St
     flags.exchange === undefined && (flags.market ?? flags.instruments ?? flags.instrument) !== undefined;
   const nameOf = (typed: string): string => (isAsTyped ? typed.trim() : symbolAt(exchange, typed));
   const declared = settings?.symbols;
-  const watched = new Set(watchedSymbols(settings).map((each) => nameOf(each)));
+  const watched = new Set(watchedSymbols(settings).map((each) => pairKey(nameOf(each))));
   const typed = symbol?.flatMap((each) => each.split(",")).map((each) => nameOf(each));
-  const given = typed && [...new Set(typed)].filter((each) => !watched.has(each));
+  const given = typed && [...new Set(typed)].filter((each) => !watched.has(pairKey(each)));
   if (Array.isArray(declared) && declared.length > 0) {
     const own = [...new Set(declared.map(String))];
     if (
       given === undefined ||
-      given.toSorted().join() ===
+      given
+        .map((each) => pairKey(each))
+        .toSorted()
+        .join() ===
         own
-          .map((each) => nameOf(each))
+          .map((each) => pairKey(nameOf(each)))
           .toSorted()
           .join()
     )
