@@ -100,14 +100,15 @@ export class BarFeed {
     this.#followers.set(agent, follower);
     const sources = markets.map((market) => this.#sourceOf(market));
     const intervalMs = this.#intervalMs;
-    const endOf = (market: Market): number => this.#sourceOf(market).calendar.periodOf(closeMs, intervalMs).startMs;
+    const calendarOf = (market: Market): BarCalendar => this.#sourceOf(market).calendar;
+    const endOf = (market: Market): number => calendarOf(market).periodOf(closeMs, intervalMs).startMs;
     if (host.ask === undefined) {
       follower.past = undefined;
       const bars = markets.flatMap((market) => host.madeUpPast(market, request, endOf(market)));
       const done = new Set(bars.map(({ market }) => market));
       follower.pastOf = ({ market, open }) =>
         done.size < done.add(market).size ? host.madeUpPast(market, request, endOf(market), open) : [];
-      return listener.onPast({ bars, closeMs, isMadeUp: true });
+      return listener.onPast({ bars, closeMs, isMadeUp: true, calendarOf });
     }
     const earliestMs = closeMs - PAST_BARS_MAX * this.#intervalMs;
     if (sinceMs < earliestMs) host.notice(`only the last ${PAST_BARS_MAX} missed bars are caught up`);
@@ -124,7 +125,7 @@ export class BarFeed {
       if (--loading > 0) return;
       follower.past = undefined;
       const unique = new Map(past.map((bar) => [`${bar.market.symbol} ${bar.openMs}`, bar]));
-      listener.onPast({ bars: [...unique.values()], closeMs: this.#closeMs });
+      listener.onPast({ bars: [...unique.values()], closeMs: this.#closeMs, calendarOf });
     };
     host.at(closeMs + this.#settlingMs, () => {
       for (const source of sources)

@@ -6,6 +6,7 @@ import type { SideName } from "../../model/side.ts";
 import type { Bar } from "../bar.ts";
 import type { Market } from "../market.ts";
 import type { Adjustment } from "./adjustment.ts";
+import type { BarCalendar } from "./bar-calendar.ts";
 import type { Learner } from "../../learning/learner.ts";
 import type { OpenColumn } from "./own-column.ts";
 
@@ -92,6 +93,8 @@ export interface Past {
   /** The latest close that has passed. */
   readonly closeMs: number;
   readonly isMadeUp?: boolean;
+  /** When a market's later bars close. Left out by a host without a clock, which tells of each close itself. */
+  readonly calendarOf?: (market: Market) => BarCalendar;
 }
 
 export interface BarListener {
