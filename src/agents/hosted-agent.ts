@@ -75,6 +75,8 @@ export interface StrategyLayer extends Pick<BarCalls, "target"> {
   readonly trades: TradeLog;
   /** For the position and its working entries. @returns false if nothing was set */
   setExits(market: Market, exits: ExitChange): boolean;
+  /** In a backtest: sends the orders that have waited for this close. `tradedMs` is the time of its last price. */
+  releaseHeld(market: Market, close: Readonly<Record<"closeMs" | "tradedMs", number>>): void;
   /** Kept for the length of one handler, because it takes a pass over all markets. */
   equity: number | undefined;
 }
@@ -87,6 +89,8 @@ export interface OrderOutlet extends Pick<AgentHost, "cancel" | "cancelAll" | "r
   submit(market: Market, order: NewOrder | SizedOrder, source?: OrderSource): number;
   /** Ends what targets want in a market, and market orders that would add to its position. @returns the id of an order that closes the position already */
   prepareClose(market: Market): number | undefined;
+  /** The position that the market orders will leave by the next close. A whole `close` first ends those that wait for it. */
+  lotsAtClose(market: Market, share: number): number;
 }
 
 /**
@@ -173,19 +177,20 @@ export class HostedAgent implements ConnectedAgent {
     );
   }
 
-  close(market: Market, { share = 1, tag }: CloseOptions = {}): number {
-    const lots = this.position(market);
+  close(market: Market, { share = 1, tag, at }: CloseOptions = {}): number {
+    const orders = this.strategy?.orders;
+    const lots = at === undefined || orders === undefined ? this.position(market) : orders.lotsAtClose(market, share);
     const held = Math.abs(lots);
     const qtyLots =
       share === 1 ? held : partialSaleLots({ wanted: roundDown(share * held), held, least: this.#leastLots(market) });
-    const closingId = share === 1 ? this.strategy?.orders.prepareClose(market) : undefined;
+    const closingId = share === 1 && at === undefined ? orders?.prepareClose(market) : undefined;
     if (closingId !== undefined) return closingId;
     const side = lots > 0 ? "sell" : "buy";
     return (
       lots &&
       this.submit(
         market,
-        { side, orderType: "market", qtyLots, reduceOnly: true, tag },
+        { side, orderType: "market", qtyLots, reduceOnly: true, tag, ...(at && { at }) },
         share === 1 ? "close" : "share",
       )
     );

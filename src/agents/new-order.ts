@@ -22,6 +22,9 @@ export interface OtherLeg {
 /** Where a desk may send an order: to all venues of the instrument. */
 export type Routing = "best" | undefined;
 
+/** When an order trades, if not at once. */
+export type OrderTiming = "close";
+
 /** A new order. The default is a plain limit order, good till canceled. */
 export interface NewOrder {
   readonly side: SideName;
@@ -35,6 +38,8 @@ export interface NewOrder {
   readonly expireTimeNs?: Nanos;
   /** A strategy's order is canceled after this long, such as `"3h"`. */
   readonly expireAfter?: string;
+  /** `"close"`: a strategy's market order waits for the next close. */
+  readonly at?: OrderTiming | undefined;
   readonly postOnly?: "reject" | "slide";
   readonly reduceOnly?: boolean;
   readonly hidden?: boolean;

@@ -29,6 +29,8 @@ export interface OrderRequest extends IntentTerms {
   readonly attempt?: Attempt | undefined;
   /** On a desk, for the `close` of an agent that is no strategy. If it falls short at an exchange, the desk finishes it. */
   readonly isClose?: boolean | undefined;
+  /** In a backtest, for an order that trades at the close that has just been reached. */
+  readonly isAtClose?: boolean;
   /** When its `expireAfter` ends. */
   readonly expiresNs?: Nanos | undefined;
 }

@@ -81,6 +81,26 @@ test("the same rule gives the same fills and state on a desk", () => {
   expect([rig.trades, outcomeOf(rig)]).toEqual([reference.trades, outcomeOf(reference)]);
 });
 
+test("orders wait for the next close, in a backtest and on a desk", () => {
+  const path = strategy(
+    "closing",
+    `    def on_bars(self, bars):
+        step = (bars[0].close_ms - 1709197200000) // 4000
+        if step == 1: self.buy("A", qty=10, at="close")
+        if step == 2: self.sell("A", qty=3, at="close")
+        if step == 3: self.submit("A", side="sell", qty=2, order_type="market", at="close")
+        if step == 4: self.close("A", at="close")
+        if step == 5: self.target({"A": -0.011}, at="close")`,
+  );
+  const prices = { closes: { A: [100, 101, 102, 103, 104, 105] }, past: 0 };
+  const expected = ["10 at 101", "3 at 102", "2 at 103", "5 at 104", "10 at 105"];
+  const { fills } = inBacktest(pythonAgent(path).create, prices, PATIENT);
+  expect(fills.map(({ qty, price }) => `${qty} at ${price}`)).toEqual(expected);
+  const [account] = onDesk(path, { kind: "contract" }, prices).rig.runTo().accounts;
+  const traded = account.fills.map(({ qtyLots, priceTicks }) => `${qtyLots} at ${Math.round(priceTicks / 1000)}`);
+  expect(traded).toEqual(expected);
+});
+
 test("sizes and exits give the same trades in a backtest", () => {
   const ours = inBacktest(everyExit, EXIT_PRICES, PATIENT);
   const theirs = inBacktest(pythonAgent(EXITS_TWIN).create, EXIT_PRICES, PATIENT);

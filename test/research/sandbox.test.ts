@@ -65,6 +65,7 @@ test.each([
   ["remembering", REMEMBERING],
   ["dip", example("dip").replace('"1h"', '"1d"')],
   ["rotation", example("rotation").replace("look = 90, top = 3", "look = 5, top = 1")],
+  ["closing", example("dip").replace('"1h"', '"1d"').replaceAll("tag:", 'at: "close", tag:')],
   ["awkward", AWKWARD],
   ["chained", CHAINED],
 ])("%s has the same fills in the sandbox as in a backtest", async (name, code) => {

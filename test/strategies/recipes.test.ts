@@ -36,6 +36,7 @@ const CASES: [string[], number[], string][] = [
   ],
   [["Limit entry"], [100, 100, 94], "3: buy 20 at 95"],
   [["Limit entry"], [100, 100, 100, 94], ""],
+  [["Trading at the close"], [102, 104], "1: buy 250 at 102"],
   [[BRACKET], [100, 97], "1: buy 100 at 100, 2: stop 100 at 98"],
   [[BRACKET], [100, 105], "1: buy 100 at 100, 2: takeProfit 100 at 104"],
   [["Take-profit by age"], [100, 105], "1: buy 100 at 100, 2: takeProfit 100 at 104"],

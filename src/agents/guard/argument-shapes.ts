@@ -31,6 +31,7 @@ const DECIMAL = optional(NUMBER);
 export const CONVERTED: Shape = () => undefined;
 export const SHARE = numberThat("a share above 0 and up to 1, such as 0.5", (share) => share > 0 && share <= 1);
 export const FLAG = valueThat("true or false", (value) => typeof value === "boolean");
+export const TIMING = optional(oneOf(["close"]));
 const PRIORITY_FEE = numberThat(
   `${PRIORITY_FEE_GWEI_MIN} to ${PRIORITY_FEE_GWEI_MAX}`,
   (gwei) => gwei >= PRIORITY_FEE_GWEI_MIN && gwei <= PRIORITY_FEE_GWEI_MAX,
@@ -94,6 +95,7 @@ export const ORDER = fields<DecimalOrder>(
     algorithm: optional(ALGORITHM),
     exits: CONVERTED,
     expireAfter: CONVERTED,
+    at: TIMING,
     trailTicks: optional(NUMBER),
     triggerPrice: DECIMAL,
     trail: DECIMAL,

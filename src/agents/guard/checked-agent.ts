@@ -23,6 +23,7 @@ import {
 } from "./argument-shapes.ts";
 import { checkedExits, durationOf } from "./checked-exits.ts";
 import { checkedStrategyCalls, GETTERS, INNER, isWarmingUp } from "./checked-strategy.ts";
+import { checkTiming } from "./checked-timing.ts";
 import { orderInSteps, termsInSteps } from "./decimal-amounts.ts";
 import type { Gate } from "./gate.ts";
 import { marketOf } from "./market-of.ts";
@@ -202,6 +203,7 @@ function checkedDesk(desk: AgentDesk, markets: readonly Market[], gate: Gate): A
 
 function orderOf<Order extends NewOrder | SizedOrder>(place: string, order: Order, agent: Self, market: Market): Order {
   check(place, ORDER, order);
+  checkTiming(place, order, agent);
   if (agent.desk === undefined) {
     for (const field of DESK_FIELDS) {
       if ((order as SizedOrder)[field] !== undefined)

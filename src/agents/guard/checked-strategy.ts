@@ -5,8 +5,9 @@ import type { Market } from "../market.ts";
 import type { Agent } from "../port.ts";
 import { COUNT, INTERVAL } from "../strategy/bar-settings.ts";
 import type { AccountCalls, BarCalls, CloseOptions, TargetOptions } from "../strategy/strategy-calls.ts";
-import { NUMBER, SHARE, TAG } from "./argument-shapes.ts";
+import { NUMBER, SHARE, TAG, TIMING } from "./argument-shapes.ts";
 import { checkedExitChange, notAStrategy } from "./checked-exits.ts";
+import { checkTiming } from "./checked-timing.ts";
 import { checkedTrade } from "./checked-trade.ts";
 import type { Gate } from "./gate.ts";
 import { marketNamed, readableBeside } from "./market-of.ts";
@@ -15,7 +16,7 @@ import { plainValue } from "../strategy/indicators/series-view.ts";
 
 type Calls = AccountCalls & BarCalls;
 
-const CLOSE = optional(fields<CloseOptions>({ share: optional(SHARE), tag: optional(TAG) }));
+const CLOSE = optional(fields<CloseOptions>({ share: optional(SHARE), at: TIMING, tag: optional(TAG) }));
 const TRADES = optional(
   numberThat(
     `a whole number up to ${TRADES_MAX}`,
@@ -32,6 +33,7 @@ const TARGET = optional(
   fields<TargetOptions>({
     tolerance: optional(numberThat("a share of equity from 0 to 1", (share) => share >= 0 && share <= 1)),
     late: optional(oneOf(["keep", "trade", "skip"])),
+    at: TIMING,
     tag: optional(TAG),
   }),
 );
@@ -86,6 +88,7 @@ export function checkedStrategyCalls(
     close: (market, options) =>
       gate.action(() => {
         check("close: options", CLOSE, options);
+        checkTiming("close: options", options, agent);
         return onDesk("close", agent).close(marketNamed("close", market, markets), options);
       }),
     setExits: (market, given) =>

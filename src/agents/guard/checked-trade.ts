@@ -7,8 +7,9 @@ import type { Market } from "../market.ts";
 import type { NewOrder } from "../new-order.ts";
 import { lotsOf, priceOf, qtyOf, ticksOf } from "../strategy/plain-numbers.ts";
 import type { TradeOptions } from "../strategy/strategy-calls.ts";
-import { CONVERTED, FLAG, TAG } from "./argument-shapes.ts";
+import { CONVERTED, FLAG, TAG, TIMING } from "./argument-shapes.ts";
 import { PART_OF, checkedExits, durationOf, fractionOf } from "./checked-exits.ts";
+import { checkTiming } from "./checked-timing.ts";
 import { stepsOf } from "./decimal-amounts.ts";
 import { check, fields, isObject, numberThat, optional } from "./shape.ts";
 
@@ -22,6 +23,7 @@ const OPTIONS = fields<TradeOptions>(
     price: CONVERTED,
     exits: CONVERTED,
     expireAfter: CONVERTED,
+    at: TIMING,
     reduceOnly: optional(FLAG),
     tag: optional(TAG),
   },
@@ -41,7 +43,7 @@ export function checkedTrade(agent: HostedAgent, market: Market, side: SideName,
   if (stray !== undefined)
     throw new TypeError(`${place}.${stray}: expected it inside exits, as exits: { ${stray}: … }`);
   check(place, OPTIONS, options);
-  const { qty, price, exits, expireAfter, reduceOnly, tag } = options;
+  const { qty, price, exits, expireAfter, reduceOnly, tag, at } = options;
   const order: Unsized = {
     side,
     orderType: price === undefined ? "market" : "limit",
@@ -50,7 +52,9 @@ export function checkedTrade(agent: HostedAgent, market: Market, side: SideName,
     ...(exits !== undefined && { exits: checkedExits(exits, { place: `${place}.exits`, agent, market }) }),
     ...(expireAfter !== undefined && { expireAfter }),
     ...(reduceOnly === true && { reduceOnly }),
+    ...(at !== undefined && { at }),
   };
+  checkTiming(place, order, agent);
   if (expireAfter !== undefined) durationOf(`${place}.expireAfter`, expireAfter, agent);
   const wantedQty = qty === undefined ? qtyFor(agent, market, order, options) : Number(qty);
   const qtyLots: Lots = qty === undefined ? lotsOf(market, wantedQty) : stepsOf(place, "qty", qty, market.instrument);

@@ -12,6 +12,11 @@ export function isAtMarket({ order, isUnwanted }: OwnOrder): boolean {
   );
 }
 
+/** Whether it waits for the next close. */
+export function isHeld({ heldSinceMs, isUnwanted }: OwnOrder): boolean {
+  return heldSinceMs !== undefined && isUnwanted !== true;
+}
+
 export function directionOf({ order }: OwnOrder): 1 | -1 {
   return order.side === "buy" ? 1 : -1;
 }

@@ -54,6 +54,8 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
   #savedCloseMs: number | undefined;
   #latestMs = -Infinity;
   #isWakeDue = false;
+  /** When the timer for the next held order fires. */
+  #heldDueMs = Infinity;
   /** Both wait for the end of the warm-up. */
   #missedFills: readonly SavedFill[] = [];
   readonly #reports: (HostedFill | OrderEvent)[] = [];
@@ -99,7 +101,8 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     });
   }
 
-  override onPast({ bars, closeMs, isMadeUp }: Past): void {
+  override onPast({ bars, closeMs, isMadeUp, calendarOf }: Past): void {
+    this.orders.held.calendarOf = calendarOf;
     const untilMs = Math.max(this.orders.closeMs ?? closeMs, isMadeUp === true ? closeMs : -Infinity);
     this.#warmUntilMs = untilMs;
     this.#forecasts?.begin(untilMs);
@@ -164,6 +167,11 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     if (this.isWarmingUp) return;
     const { agent, universe, orders } = this;
     sendTarget({ agent, universe, orders, isLate: (market) => this.isLate(market) }, given, options);
+  }
+
+  releaseHeld(market: Market, close: Parameters<StrategyLayer["releaseHeld"]>[1]): void {
+    const { held } = this.orders;
+    if (held.in(market).length > 0) this.#transact("onStart", "live", () => held.releaseIn(market, close));
   }
 
   protected override onClose(bars: readonly Bar[], latestMs: number): void {
@@ -257,12 +265,24 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
   }
 
   #wakeSoon(store: StrategyStore): void {
-    if (this.#isWakeDue || this.#phase !== "running" || !this.orders.isWaiting) return;
+    if (this.#phase !== "running") return;
+    const wake = (): void => {
+      this.#reconcile();
+      this.#wakeOrders();
+    };
+    const { dueMs } = this.orders.held;
+    if (dueMs < this.#heldDueMs) {
+      this.#heldDueMs = dueMs;
+      store.after(Math.max(0, dueMs - unixMsOf(this.agent.host)), () => {
+        if (this.#heldDueMs === dueMs) this.#heldDueMs = Infinity;
+        wake();
+      });
+    }
+    if (this.#isWakeDue || !this.orders.isWaiting) return;
     this.#isWakeDue = true;
     store.after(WAKE_EVERY_MS, () => {
       this.#isWakeDue = false;
-      this.#reconcile();
-      this.#wakeOrders();
+      wake();
     });
   }
 

@@ -1,5 +1,6 @@
 import type { HostedAgent } from "../hosted-agent.ts";
 import type { Market } from "../market.ts";
+import { isHeld } from "./position-orders.ts";
 import type { TargetOptions } from "./strategy-calls.ts";
 import type { StrategyOrders } from "./strategy-orders.ts";
 import { checkWeights, planTargets } from "./targets.ts";
@@ -20,12 +21,12 @@ interface Strategy {
 export function sendTarget(
   { agent, universe, orders, isLate }: Strategy,
   given: Readonly<Record<string, number>>,
-  { tolerance = 0, late = "keep", tag }: TargetOptions,
+  { tolerance = 0, late = "keep", tag, at }: TargetOptions,
 ): void {
   const { port } = agent.host;
   const weights = weightsBySymbol(given, universe);
   checkWeights(weights, universe.markets, port.leverage);
-  for (const own of orders.working.byId.values()) orders.renew(own);
+  if (at === undefined) for (const own of orders.working.byId.values()) orders.renew(own);
   const working = Map.groupBy(orders.working.byId.values(), ({ market }) => market);
   const unpriced: string[] = [];
   const markets = universe.markets.flatMap((market): TargetMarket[] => {
@@ -45,7 +46,7 @@ export function sendTarget(
           heldLots,
           equity,
           price: Math.abs(last.close || 1) * (market.instrument.multiplier ?? 1),
-          working: working.get(market) ?? [],
+          working: working.get(market)?.filter((own) => !isHeld(own)) ?? [],
         },
       ];
     unpriced.push(market.symbol);
@@ -59,10 +60,11 @@ export function sendTarget(
     port.notice(`a target bought nothing, for want of its hedge: ${spot.market.symbol} cannot be short on spot`);
   const plan = planTargets(markets, tolerance);
   for (const [market, share] of plan.rounded) port.onRounded?.(market, share);
+  for (const { market } of markets) orders.held.withdrawIn(market);
   for (const own of plan.cancels) orders.withdraw(own);
   for (const [market, order] of plan.orders)
     if (spot === undefined || order.side === "sell" || order.reduceOnly === true)
-      orders.submit(market, { ...order, tag }, "target");
+      orders.submit(market, { ...order, tag, ...(at && { at }) }, "target");
 }
 
 /** The weights under the universe's own spellings. @throws {TypeError} if two name one market */

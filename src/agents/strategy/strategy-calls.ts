@@ -4,7 +4,7 @@ import type { OrderTypeName } from "../../model/order-flags.ts";
 import type { SideName } from "../../model/side.ts";
 import type { Bar } from "../bar.ts";
 import type { Market } from "../market.ts";
-import type { Amount, Duration, Percent, PlainExitChange, PlainExits } from "../new-order.ts";
+import type { Amount, Duration, OrderTiming, Percent, PlainExitChange, PlainExits } from "../new-order.ts";
 import type { SeriesPoint } from "./indicators/series-types.ts";
 
 /** An agent's account, in prices and quantities. It needs a desk, which an agent on bars always has. */
@@ -40,12 +40,16 @@ export interface TradeOptions {
   readonly exits?: PlainExits;
   readonly expireAfter?: Duration;
   readonly reduceOnly?: boolean;
+  /** `"close"`: it waits for the next close, and trades at the market there. */
+  readonly at?: OrderTiming | undefined;
   readonly tag?: string;
 }
 
 export interface CloseOptions {
   /** Such as 0.5. It is raised where the part or the rest would be too small to sell. */
   readonly share?: number;
+  /** `"close"`: it waits for the next close, and trades at the market there. */
+  readonly at?: OrderTiming | undefined;
   readonly tag?: string;
 }
 
@@ -72,6 +76,8 @@ export interface TargetOptions {
   readonly tolerance?: number;
   /** For a market without a bar at this close: `keep` (default) leaves it as it is, `trade` sizes it at its last close, `skip` sends nothing at all. */
   readonly late?: "keep" | "trade" | "skip";
+  /** `"close"`: its orders wait for the next close. */
+  readonly at?: OrderTiming | undefined;
   readonly tag?: string;
 }
 
@@ -89,7 +95,7 @@ export interface PlainHolding {
   readonly stopQty: number;
   /** At the last close, as a fraction of the entry, after the taker's fee on both sides; 0 when flat. */
   readonly gain: number;
-  /** The start of the bar in which it was opened. This and the remaining fields are kept for strategies only. */
+  /** The start of the bar in which it was opened, or of the next after an entry at the close. This and the remaining fields are kept for strategies only. */
   readonly entryMs: number | undefined;
   /** The bars that have closed since. */
   readonly barsHeld: number;

@@ -6,7 +6,7 @@ import type { AgentHost } from "../hosted-agent.ts";
 import type { Market } from "../market.ts";
 import { STOP_BEYOND_MAX, doubtsAbout, isOutside, stopBeyond, targetBehind } from "./exit-checks.ts";
 import { ticksOf } from "./plain-numbers.ts";
-import { directionOf, isAtMarket, isStopOrder, lotsAfter, passesFlat } from "./position-orders.ts";
+import { directionOf, isAtMarket, isHeld, isStopOrder, lotsAfter, passesFlat } from "./position-orders.ts";
 import type { OwnOrder, WorkingOrders } from "./working-orders.ts";
 
 interface Orders {
@@ -123,7 +123,7 @@ export class StrategyExits {
   }
 
   #willCarry(own: OwnOrder): boolean {
-    return this.#orders.unsent.has(own) && canCarry(own);
+    return (this.#orders.unsent.has(own) || isHeld(own)) && canCarry(own);
   }
 }
 

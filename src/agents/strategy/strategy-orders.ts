@@ -1,7 +1,6 @@
-import { parseFixedInterval } from "../../core/bar-interval.ts";
-import { NS_PER_DAY, NS_PER_MILLISECOND } from "../../core/units.ts";
+import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { Lots, Ticks } from "../../core/units.ts";
-import type { SavedStrategy, StrategyChange } from "../../desk/model/entries/saved-strategy.ts";
+import type { SavedStrategy } from "../../desk/model/entries/saved-strategy.ts";
 import type { AgentHost, HostedAgent, OrderOutlet, OrderTerms } from "../hosted-agent.ts";
 import type { Market } from "../market.ts";
 import { requestOf } from "../order-request.ts";
@@ -10,30 +9,30 @@ import type { NewOrder, OrderEvent, SizedOrder } from "../port.ts";
 import { DormantOrders } from "./dormant-orders.ts";
 import { OWED_MS_MIN, newGoal } from "./goals.ts";
 import type { Goal } from "./goals.ts";
-import { fromPlain, marketSavedAs, ticksOf, toPlain } from "./plain-numbers.ts";
+import { HeldOrders } from "./held-orders.ts";
+import { OrderExpiry } from "./order-expiry.ts";
+import { fromPlain, marketSavedAs, ticksOf } from "./plain-numbers.ts";
 import {
   directionOf,
   isAtMarket,
+  isHeld,
   isRepeatedBy,
   isStopOrder,
   lotsAfter,
   passesFlat,
   wantedLots,
 } from "./position-orders.ts";
+import { type OrderChanges, savedChanges } from "./saved-orders.ts";
 import { StrategyExits } from "./strategy-exits.ts";
 import { unixMsOf } from "./strategy-port.ts";
 import type { HostedFill, OrderSource, OwnOrder } from "./working-orders.ts";
 import { WorkingOrders } from "./working-orders.ts";
 
-/** No run lasts so long, so a later expiry was built from a Unix time. */
-const EXPIRY_NS_MAX = 20 * 365 * NS_PER_DAY;
-
-type OrderChanges = Pick<StrategyChange, "lastOrderId" | "orders" | "endedOrders" | "exits">;
-
 /** A strategy's orders. Its commands wait here until its handler has returned and what it decided is saved. */
 export class StrategyOrders implements OrderOutlet {
   readonly working = new WorkingOrders();
   readonly dormant: DormantOrders;
+  readonly held: HeldOrders;
   readonly exits: StrategyExits;
   /** Orders of the running handler, which it can still change or take back. */
   readonly unsent = new Set<OwnOrder>();
@@ -49,8 +48,7 @@ export class StrategyOrders implements OrderOutlet {
   readonly #host: AgentHost;
   readonly #changed = new Set<number>();
   readonly #intervalMs: number;
-  /** Orders with `expireAfter` on a desk. A backtest's venue ends them itself. */
-  readonly #expiring = new Set<OwnOrder>();
+  readonly #expiry: OrderExpiry;
   #commands: (() => void)[] = [];
   #lastId = 0;
 
@@ -60,21 +58,22 @@ export class StrategyOrders implements OrderOutlet {
     this.#host = host;
     this.#intervalMs = intervalMs;
     this.dormant = new DormantOrders(host, this);
+    this.held = new HeldOrders(host, this, intervalMs);
+    this.#expiry = new OrderExpiry(host, this.working);
     this.exits = new StrategyExits(host, this);
   }
 
   /** Whether `wake` has anything to look after. */
   get isWaiting(): boolean {
-    return this.dormant.ids.size + this.#expiring.size > 0;
+    return this.dormant.ids.size + this.#expiry.orders.size > 0;
   }
 
   submit(market: Market, given: NewOrder | SizedOrder, source?: OrderSource): number {
     if (this.isOff) return 0;
     // It throws for an impossible order, which must leave no trace.
-    requestOf(this.#agent.name, given, 0);
-    const { port } = this.#host;
+    const request = requestOf(this.#agent.name, given, this.#lastId + 1);
     const heldLots = this.#host.position(market);
-    const earlier = this.working.in(market);
+    const earlier = this.working.in(market).filter((each) => given.at === "close" || !isHeld(each));
     const pending = source === "trade" || source === "share" ? this.#pendingLike(given, earlier) : undefined;
     if (pending !== undefined) return pending.id;
     const own = this.working.add(++this.#lastId, market, given);
@@ -84,15 +83,31 @@ export class StrategyOrders implements OrderOutlet {
     own.isForNext = passesFlat(heldLots, earlier);
     if (source === "trade") this.#asTrade(own, lotsAfter(heldLots, earlier));
     own.newExits = this.exits.ofAddition(own, earlier);
-    const isWorked = isAtMarket(own) && own.leavesLots > 0 && source !== undefined;
-    if (isWorked && (own.order.reduceOnly === true || port.store !== undefined))
-      own.goal = newGoal(own.leavesLots, { ...this.#bounds(market), sinceMs: unixMsOf(this.#host) });
-    this.#setExpiry(own);
-    if (this.dormant.holdsBack(own)) {
-      this.dormant.ids.add(own.id);
-      this.note(own);
-    } else this.#place(own, { isRepeat: false });
+    if (given.at === "close") {
+      this.note(own, { heldSinceMs: unixMsOf(this.#host) });
+      this.held.add(own);
+      this.command(() => this.#host.port.onHeld?.(market, { ...request, exits: own.newExits ?? request.exits }));
+      return own.id;
+    }
+    this.setGoal(own);
+    this.#expiry.set(own, this.isAtClose ? this.closeMs : undefined);
+    this.launch(own, { isAtClose: false });
     return own.id;
+  }
+
+  /** Has a market order repeated until it is done, if it is of that kind. @param untilMs ends a purchase before the next close */
+  setGoal(own: OwnOrder, untilMs?: number): void {
+    const isWorked = isAtMarket(own) && own.leavesLots > 0 && own.source !== undefined;
+    if (!isWorked || (own.order.reduceOnly !== true && this.#host.port.store === undefined)) return;
+    own.goal = newGoal(own.leavesLots, { ...this.#bounds(own.market), sinceMs: unixMsOf(this.#host) });
+    if (untilMs !== undefined) own.goal.untilMs = untilMs;
+  }
+
+  /** Sends an order for the first time, unless it must wait for an earlier sale. */
+  launch(own: OwnOrder, { isAtClose }: { readonly isAtClose: boolean }): void {
+    if (!this.dormant.holdsBack(own)) return this.#place(own, { isRepeat: false }, isAtClose);
+    this.dormant.ids.add(own.id);
+    return this.note(own);
   }
 
   /** A market order of `buy` or `sell` that only reduces is a partial close. One that adds is cut to the cash. */
@@ -104,19 +119,6 @@ export class StrategyOrders implements OrderOutlet {
     if (own.order.exits !== undefined || (own.leavesLots > closableLots && !cannotReverse)) return;
     own.order = { ...own.order, reduceOnly: true };
     this.working.keep(own);
-  }
-
-  #setExpiry(own: OwnOrder): void {
-    const { expireAfter, expireTimeNs = 0 } = own.order;
-    const { port, nowNs } = this.#host;
-    if (expireTimeNs - nowNs > EXPIRY_NS_MAX)
-      port.notice(
-        `an order in ${own.market.symbol} never expires: expireTimeNs counts like agent.nowNs, not from 1970; write expireAfter: "3h"`,
-      );
-    if (expireAfter === undefined) return;
-    const fromMs = (this.isAtClose ? this.closeMs : undefined) ?? unixMsOf(this.#host);
-    own.expiresMs = fromMs + (parseFixedInterval(expireAfter) ?? 0);
-    if (port.store !== undefined) this.#expiring.add(own);
   }
 
   #bounds(market: Market): Pick<Goal, "priceTicks" | "untilMs"> {
@@ -158,7 +160,7 @@ export class StrategyOrders implements OrderOutlet {
     const { store } = this.#host.port;
     const isAtDesk = store?.workingIds().has(own.id) === true;
     if (own.isUnwanted === true) return;
-    if (this.dormant.ids.has(own.id) || isAtDesk) this.cancel(own.market, own.id);
+    if (this.dormant.ids.has(own.id) || isHeld(own) || isAtDesk) this.cancel(own.market, own.id);
     else this.note(own, store === undefined ? { goal: undefined } : { isUnwanted: true });
   }
 
@@ -176,6 +178,7 @@ export class StrategyOrders implements OrderOutlet {
 
   prepareClose(market: Market): number | undefined {
     if (this.isOff) return 0;
+    this.held.withdrawIn(market);
     const lots = this.#host.position(market);
     const coming = this.working.in(market).filter(isAtMarket);
     const closing = coming.find((own) => lots !== 0 && own.order.reduceOnly === true && lotsAfter(lots, [own]) === 0);
@@ -188,6 +191,11 @@ export class StrategyOrders implements OrderOutlet {
     return closing?.id;
   }
 
+  lotsAtClose(market: Market, share: number): Lots {
+    if (share === 1 && !this.isOff) this.held.withdrawIn(market);
+    return lotsAfter(this.#host.position(market), this.working.in(market));
+  }
+
   cancelAll(market: Market): void {
     // At an exchange the cancel would come too late for a market order, so a backtest must not honor it either.
     // For the same reason it spares one that is being repeated.
@@ -197,6 +205,10 @@ export class StrategyOrders implements OrderOutlet {
   }
 
   replace(market: Market, orderId: number, change: OrderTerms): void {
+    if (this.held.in(market).some(({ id }) => id === orderId))
+      throw new TypeError(
+        `replace: order ${orderId} waits for the close and has no price; cancel it, and send another`,
+      );
     this.#amend(orderId, { change }, () => this.#host.replace(market, orderId, change));
   }
 
@@ -226,24 +238,7 @@ export class StrategyOrders implements OrderOutlet {
 
   /** What has changed since the last `send`. */
   changes(): OrderChanges {
-    const { byId } = this.working;
-    const changed = [...this.#changed];
-    const plain = (market: Market, terms: object): OrderChanges["exits"][number] => ({
-      venue: market.venue,
-      symbol: market.symbol,
-      terms: toPlain(market, terms),
-    });
-    return {
-      lastOrderId: this.#lastId,
-      orders: changed
-        .flatMap((id) => byId.get(id) ?? [])
-        .map(({ id, market, ...own }) => ({
-          id,
-          ...plain(market, { ...own, order: { ...own.order, signal: undefined } }),
-        })),
-      endedOrders: changed.filter((id) => !byId.has(id)),
-      exits: this.exits.changes.map(({ market, exits }) => plain(market, exits)),
-    };
+    return { lastOrderId: this.#lastId, ...savedChanges([...this.#changed], this) };
   }
 
   send(): void {
@@ -261,7 +256,7 @@ export class StrategyOrders implements OrderOutlet {
     this.#lastId = saved.lastOrderId;
     this.closeMs = saved.closeMs;
     for (const { id, terms, ...name } of saved.orders) {
-      const market = this.#marketOf(name);
+      const market = marketSavedAs(name, this.#host.port.markets);
       if (market === undefined) {
         this.#change(id);
         this.#host.port.notice(`order ${id} is dropped: ${name.symbol} is no longer listed`);
@@ -269,26 +264,23 @@ export class StrategyOrders implements OrderOutlet {
       }
       const own = { ...(fromPlain(market, terms) as OwnOrder), id, market };
       this.working.keep(own);
-      if (own.expiresMs !== undefined) this.#expiring.add(own);
+      if (own.expiresMs !== undefined) this.#expiry.orders.add(own);
       own.isDisplaced = !atHost.has(id) && own.order.orderType !== "market" && !isStopOrder(own);
-      if (!atHost.has(id)) this.dormant.ids.add(id);
+      if (isHeld(own)) this.held.add(own);
+      else if (!atHost.has(id)) this.dormant.ids.add(id);
       else if (own.isUnwanted === true) this.cancel(market, id);
       else if (own.change !== undefined) this.replace(market, id, own.change);
     }
     for (const exits of saved.exits) {
-      const market = this.#marketOf(exits);
+      const market = marketSavedAs(exits, this.#host.port.markets);
       if (market !== undefined) this.exits.update(market, fromPlain(market, exits.terms));
     }
   }
 
   /** Cancels what has expired, and places the dormant orders that are due. @returns the reports of those that end instead */
   wake(latestCloseMs: number): OrderEvent[] {
-    for (const own of this.#expiring) {
-      const isWorking = this.working.byId.has(own.id);
-      if (isWorking && unixMsOf(this.#host) < (own.expiresMs ?? 0)) continue;
-      this.#expiring.delete(own);
-      if (isWorking) this.end(own);
-    }
+    for (const own of this.#expiry.takeDue()) this.end(own);
+    if (this.#host.port.store !== undefined) this.held.releaseDue();
     return this.dormant.wake(latestCloseMs - OWED_MS_MIN + 1);
   }
 
@@ -303,7 +295,7 @@ export class StrategyOrders implements OrderOutlet {
     this.#place(own, { isRepeat: (own.goal?.failures ?? 0) > 0, worstTicks });
   }
 
-  #place(own: OwnOrder, attempt: Attempt): void {
+  #place(own: OwnOrder, attempt: Attempt, isAtClose = false): void {
     this.note(own);
     this.unsent.add(own);
     this.command(() => {
@@ -317,6 +309,7 @@ export class StrategyOrders implements OrderOutlet {
         isTarget: isFitted === true || isTarget,
         attempt: store === undefined || goal === undefined ? undefined : attempt,
         expiresNs: expiresMs === undefined ? undefined : (expiresMs - originMs) * NS_PER_MILLISECOND,
+        ...(isAtClose && { isAtClose }),
       });
     });
   }
@@ -330,6 +323,7 @@ export class StrategyOrders implements OrderOutlet {
     if (this.isOff) return;
     const own = this.working.byId.get(orderId);
     if (own !== undefined) this.note(own, fields);
+    if (own?.isUnwanted === true) this.held.cancel(own);
     if (!this.dormant.ids.has(orderId)) this.command(command);
   }
 
@@ -341,9 +335,5 @@ export class StrategyOrders implements OrderOutlet {
   command(command: () => void): void {
     this.#commands.push(command);
     this.hasChanges = true;
-  }
-
-  #marketOf(name: Pick<Market, "venue" | "symbol">): Market | undefined {
-    return marketSavedAs(name, this.#host.port.markets);
   }
 }

@@ -5,7 +5,7 @@ import { isStopReason } from "../../desk/model/order-label.ts";
 import { endedByStop } from "../../desk/model/stopped-orders.ts";
 import type { ClosingOrder } from "../../desk/model/stopped-orders.ts";
 import { lotsOf, priceOf, qtyOf } from "./plain-numbers.ts";
-import { directionOf, isStopOrder } from "./position-orders.ts";
+import { directionOf, isHeld, isStopOrder } from "./position-orders.ts";
 import type { StrategyOrders } from "./strategy-orders.ts";
 import { TradeLog } from "./trade-log.ts";
 import type { TradeStep } from "./trade-log.ts";
@@ -42,6 +42,7 @@ export class StrategyPositions {
       pointValue: agent.pointValue(market),
       fee: (fill.fee ?? 0) * agent.host.port.rate(market),
       timeMs,
+      heldFromMs: Math.max(timeMs, own?.forCloseMs ?? timeMs),
       orderId,
       tag: own?.order.tag,
       exitReason: exit ?? (own === undefined ? "outside" : (own.order.tag ?? "order")),
@@ -71,7 +72,8 @@ export class StrategyPositions {
   /** Tells the host how old a position is at this close. */
   age({ market, closeMs }: Bar): void {
     const trade = this.trades.open.get(market);
-    if (trade !== undefined) this.#agent.host.port.age(market, closeMs - trade.entryMs);
+    // With delayed bars, an entry at a close is younger than the bar.
+    if (trade !== undefined && closeMs >= trade.entryMs) this.#agent.host.port.age(market, closeMs - trade.entryMs);
   }
 
   #add(step: TradeStep, filled?: OwnOrder): void {
@@ -83,19 +85,22 @@ export class StrategyPositions {
     if (step.exitReason === "outside") this.#endReductions(market, beforeQty);
     for (const own of this.#orders.working.in(market)) {
       const isExit = own.order.reduceOnly === true && directionOf(own) * beforeQty < 0;
+      // An order for the close was sized for the position that an exit has just ended.
+      const isOvertaken = isHeld(own) && filled === undefined;
       if (own.isForNext === true) this.#orders.note(own, { isForNext: false });
       else if (isExit && own === filled && !this.#orders.dormant.ids.has(own.id)) own.goal = undefined;
-      else if (isExit) this.#orders.end(own);
+      else if (isExit || isOvertaken) this.#orders.end(own);
     }
   }
 
   #onStopped(market: Market, heldQty: number): void {
     this.#endReductions(market, heldQty);
     for (const own of this.#orders.working.in(market)) {
-      if (own.goal === undefined || own.order.reduceOnly === true || own.isForNext === true) continue;
+      if ((own.goal === undefined && !isHeld(own)) || own.order.reduceOnly === true || own.isForNext === true) continue;
       // A reversal that is still being tried was sized for the lots that have just gone.
       const isReversal = directionOf(own) * heldQty < 0;
-      if (isReversal && own.isUnwanted !== true) this.#orders.dormant.giveUp(own, "an exit came first");
+      if (isReversal && own.goal !== undefined && own.isUnwanted !== true)
+        this.#orders.dormant.giveUp(own, "an exit came first");
       this.#orders.end(own);
     }
   }

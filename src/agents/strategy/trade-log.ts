@@ -17,6 +17,8 @@ export interface TradeStep {
   readonly fee: number;
   /** The start of the bar in which it happened. */
   readonly timeMs: number;
+  /** For a fill at the close: the end of that bar, whose prices are no part of a trade that the fill opens. */
+  readonly heldFromMs?: number;
   readonly orderId: number;
   readonly tag?: string | undefined;
   /** Why it reduces the position; by default as the last reduction. */
@@ -119,13 +121,13 @@ export class TradeLog {
   }
 }
 
-function openedBy({ price, timeMs, orderId, tag }: TradeStep): OpenTrade {
+function openedBy({ price, timeMs, heldFromMs = timeMs, orderId, tag }: TradeStep): OpenTrade {
   return {
     qty: 0,
     entryPrice: price,
     bestPrice: price,
-    entryMs: timeMs,
-    seenMs: timeMs,
+    entryMs: heldFromMs,
+    seenMs: heldFromMs,
     barsHeld: 0,
     entries: 1,
     orderId,

@@ -41,6 +41,9 @@ export interface OwnOrder {
   isBehind?: boolean;
   /** The Unix time at which its `expireAfter` ends. */
   expiresMs?: number;
+  /** For an order for the next close: when it began to wait, until it leaves, and from then on the end of its bar. */
+  heldSinceMs?: number | undefined;
+  forCloseMs?: number;
   /** The last close before it was decided on. */
   decidedMs?: number | undefined;
   /** A cancel or a replace that has not been answered. */

@@ -34,6 +34,8 @@ export class BarHost implements AgentHost {
   desk: AgentDesk;
   readonly port: BarPort;
   ordersSent = 0;
+  /** Trades the orders for a close, before the agent gets these bars. */
+  onClosing: ((bars: readonly Bar[]) => void) | undefined;
   readonly agent: HostedAgent;
   /** The market whose bar closed last has the latest time. */
   #clock: BarDesk;
@@ -49,11 +51,14 @@ export class BarHost implements AgentHost {
   #areTimersSorted = true;
   #timersSet = 0;
   #bars = 0;
+  /** Whether the agent has ever had an order for a close. */
+  #hasHeld = false;
 
   constructor(handlers: AgentHandlers, first: Lane, options: BarHostOptions) {
     this.#clock = first.desk;
     this.#options = options;
     this.port = new BarPort(options, (market, update) => this.send(market, { kind: "setExits", ...update }));
+    this.port.onHeld = (market, request) => this.#onHeld(market, request);
     this.port.add(first);
     this.desk = deskOf(this.port.markets, (market) => this.port.laneOf(market).features);
     this.agent = new HostedAgent(options.name, handlers, this);
@@ -75,6 +80,7 @@ export class BarHost implements AgentHost {
       return this.#onClose([bar]);
     // The usual case, without its lists.
     this.deliverReports();
+    if (this.#hasHeld) this.#tradeAtClose([bar]);
     this.#bars++;
     listener.onBar(bar);
     if (this.#timers.length > 0) this.fireTimers();
@@ -112,6 +118,7 @@ export class BarHost implements AgentHost {
   #onClose(closed: Bar[]): void {
     const { agent, port } = this;
     this.deliverReports();
+    if (this.#hasHeld) this.#tradeAtClose(closed);
     const { delayBars } = this.#options;
     for (const { features } of port.lanes) if (features.isUsed) features.onClose(this.nowNs);
     if (delayBars > 0 && this.#delayed.push(closed) <= delayBars) return;
@@ -121,6 +128,24 @@ export class BarHost implements AgentHost {
     else port.listener.onBars(bars, bars[0].closeMs);
     if (this.#timers.length > 0) this.fireTimers();
     for (const bar of bars) this.#afterBar(port.laneOf(bar.market), bar);
+  }
+
+  #tradeAtClose(bars: readonly Bar[]): void {
+    this.onClosing?.(bars);
+    this.deliverReports();
+  }
+
+  /** The order counts from its decision on, or the check for look-ahead would allow it the close that it trades at. */
+  #onHeld(market: Market, request: OrderRequest): void {
+    const command: BarCommand = { kind: "submit", request: { ...request, isAtClose: true } };
+    this.port.onWarm?.();
+    this.ordersSent++;
+    this.#hasHeld = true;
+    this.#record(market, command);
+  }
+
+  #record(market: Market, command: BarCommand): void {
+    this.#options.onCommand(this.port.lanes.length === 1 ? command : { ...command, symbol: market.symbol });
   }
 
   #afterBar(lane: Lane, bar: Bar): void {
@@ -146,6 +171,7 @@ export class BarHost implements AgentHost {
   }
 
   submit(market: Market, request: OrderRequest): void {
+    if (request.isAtClose === true) return void this.port.laneOf(market).closing.push(request);
     // A timer may send an order before the first decision on a bar.
     this.port.onWarm?.();
     this.ordersSent++;
@@ -220,7 +246,7 @@ export class BarHost implements AgentHost {
   }
 
   protected send(market: Market, command: BarCommand): void {
-    this.#options.onCommand(this.port.lanes.length === 1 ? command : { ...command, symbol: market.symbol });
+    this.#record(market, command);
     const lane = this.port.laneOf(market);
     lane.outbox.push(command);
     lane.mayTrade = true;

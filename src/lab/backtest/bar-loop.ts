@@ -2,8 +2,9 @@ import type { Bar } from "../../agents/bar.ts";
 import { adjusted, type Adjustment } from "../../agents/strategy/adjustment.ts";
 import { DAY_MS, HOUR_MS } from "../../core/bar-interval.ts";
 import { stepsPerUnit } from "../../core/decimal.ts";
+import { TimeInForce } from "../../model/order-flags.ts";
 import type { Calendar } from "../../runs/performance/calendar.ts";
-import type { TickBar } from "../../venues/bars/bar-order.ts";
+import { barOrder, type TickBar } from "../../venues/bars/bar-order.ts";
 import type { BarChunk, BarFacts } from "../data/bar-types.ts";
 import type { BacktestBooks } from "./backtest-books.ts";
 import type { BarDesk } from "./bar-desk.ts";
@@ -35,6 +36,8 @@ export class BarLoop {
   rows = 0;
   /** Equity has fallen to 0 or below, which ends the run. */
   isRuined = false;
+  /** Set while it trades at a close: the last millisecond before that, so that the fills belong to its bar and its day. */
+  closingMs: number | undefined;
   readonly #parts: LoopParts;
   readonly #ticksPerUnit: number;
   readonly #lotsPerUnit: number;
@@ -42,6 +45,12 @@ export class BarLoop {
   readonly #forming = { startMs: NaN, endMs: Infinity, open: NaN, high: NaN, low: NaN, close: NaN, volume: NaN };
   #dayEndMs = -Infinity;
   #closedMs = NaN;
+  /** Of the last row: NaN if unknown, and 0 only if nobody traded in it. */
+  #volume = NaN;
+  /** The number of the last row that the venue has had. */
+  #venueRows = 0;
+  /** The last close for which the strategy was asked for its orders. */
+  #calledMs = NaN;
   /** No layer and no interest needs to see every row. */
   readonly #isPlain: boolean;
   /** A row that is a bar by itself, until the agent has it. */
@@ -89,6 +98,7 @@ export class BarLoop {
     const { bars, lane, gatherMs, desk } = this.#parts;
     const close = (lane.lastClose = chunk.close[row]);
     const volume = bars.hasVolume ? chunk.volume[row] || 0 : 0;
+    this.#volume = volume > 0 ? volume : isUntraded(chunk, row, bars) ? 0 : NaN;
     if (gatherMs > 0 || !this.#isPlain) return this.gather(chunk, row, volume, this.#ticks);
     // A new object each time, because agents keep bars.
     this.#whole = {
@@ -134,8 +144,54 @@ export class BarLoop {
     books.extremes.leaveRow(chunk, row, books.pointValue);
     lane.mayTrade = lane.outbox.length + desk.venue.orders.all.length + desk.algorithms.parents.size > 0;
     this.pass(chunk, row, Math.min(closeOfRow(chunk, row, bars.intervalMs), latestMs));
+    this.#venueRows = this.rows;
     desk.expire();
     if (books.hasCarry) books.accrue(this.nowMs - 1, ticks.close);
+  }
+
+  /** The end of the last row. */
+  get closedMs(): number {
+    return this.#closedMs;
+  }
+
+  /** Asks the strategy for the orders that have waited for this close, once. @returns whether there are any */
+  callForClose(closeMs: number): boolean {
+    const { host, desk, lane } = this.#parts;
+    if (this.#calledMs === closeMs || this.isRuined) return false;
+    this.#calledMs = closeMs;
+    this.#setClock(Math.max(this.nowMs, closeMs));
+    // An exit in this bar may have ended them.
+    host.deliverReports();
+    host.agent.strategy?.releaseHeld(desk.market, { closeMs, tradedMs: this.#tradedMs });
+    return lane.closing.length > 0;
+  }
+
+  /** Trades them at the last row's close, with what is left of its volume. `endClose` must follow. */
+  tradeAtClose(): void {
+    const { desk, lane, originMs } = this.#parts;
+    this.closingMs = this.#tradedMs;
+    const close = Math.floor(lane.lastClose * this.#ticksPerUnit + 0.5);
+    const lots = this.#volume === 0 ? 0 : this.#fillableLots(this.#volume);
+    const lotsLeft = this.#venueRows === this.rows ? Math.min(lots, desk.venue.orders.lotsLeft) : lots;
+    const prices = { open: close, high: close, low: close, close };
+    const openNs = (this.closingMs - originMs) * 1e6;
+    const dayEndNs = (lane.terms.calendar.dayOf(this.closingMs).endMs - originMs) * 1e6;
+    const arrivals = lane.closing
+      .splice(0)
+      .map((request) => barOrder(request, request.timeInForce === TimeInForce.DAY ? dayEndNs : Infinity));
+    desk.venue.close({ ...prices, openNs, lots: lotsLeft, isAuction: false }, arrivals);
+  }
+
+  endClose(): void {
+    const { desk, lane } = this.#parts;
+    this.closingMs = undefined;
+    desk.venue.orders.sweep();
+    lane.mayTrade = true;
+  }
+
+  /** Just before the last row ended. Single trades have no length, so there it is just before the bar did. */
+  get #tradedMs(): number {
+    return (this.#parts.bars.intervalMs === 0 ? this.#calledMs : this.#closedMs) - 1;
   }
 
   /** Hands the agent's commands to the desk. */
@@ -189,9 +245,13 @@ export class BarLoop {
     ticks.high = Math.floor(chunk.high[row] * scale + 0.5);
     ticks.low = Math.floor(chunk.low[row] * scale + 0.5);
     ticks.close = Math.floor(chunk.close[row] * scale + 0.5);
-    const lots = volume * this.#parts.volumeShare * this.#lotsPerUnit;
-    ticks.lots = lots > 0 ? Math.floor(lots + 1e-6) : Infinity;
+    ticks.lots = this.#fillableLots(volume);
     return ticks;
+  }
+
+  #fillableLots(volume: number): number {
+    const lots = volume * this.#parts.volumeShare * this.#lotsPerUnit;
+    return lots > 0 ? Math.floor(lots + 1e-6) : Infinity;
   }
 
   protected gather(chunk: BarChunk, row: number, volume: number, _ticks: TickBar): void {
@@ -227,4 +287,8 @@ export class BarLoop {
     this.nowMs = nowMs;
     this.#parts.desk.nowNs = (nowMs - this.#parts.originMs) * 1e6;
   }
+}
+
+function isUntraded({ volume, high, low }: BarChunk, row: number, { hasVolume }: BarFacts): boolean {
+  return hasVolume && volume[row] === 0 && high[row] <= low[row];
 }

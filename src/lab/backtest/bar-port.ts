@@ -1,5 +1,6 @@
 import type { Bar } from "../../agents/bar.ts";
 import type { Market } from "../../agents/market.ts";
+import type { OrderRequest } from "../../agents/order-request.ts";
 import type { Adjustment } from "../../agents/strategy/adjustment.ts";
 import { priceOf } from "../../agents/strategy/plain-numbers.ts";
 import type { BarListener, BarRequest, PlotPoint, StrategyPort } from "../../agents/strategy/strategy-port.ts";
@@ -27,6 +28,8 @@ export class Lane {
   readonly features: BarFeatures;
   /** Commands that wait for the next opening. */
   readonly outbox: BarCommand[] = [];
+  /** Orders that trade at the close that has just been reached. */
+  readonly closing: OrderRequest[] = [];
   readonly wants = { quotes: false, trades: false, oneQuote: false };
   /** The part of its first bar that lies before the start. */
   fragment: Bar | undefined;
@@ -116,6 +119,7 @@ export class BarPort implements StrategyPort {
   isMember: StrategyPort["isMember"];
   openColumn: StrategyPort["openColumn"];
   onWarm: StrategyPort["onWarm"];
+  onHeld: StrategyPort["onHeld"];
   wantsPast = false;
   readonly #options: BarPortOptions;
   readonly #byMarket = new Map<Market, Lane>();

@@ -107,10 +107,10 @@ function openSleeve(stage: Stage, { name, handlers, markets }: BacktestAgent, ma
     rules,
     risk: new BarRisk(account, rules, { limits: settings.limits, currency }, first?.desk.risk),
     onFill: (fill) => {
-      books.fill(loop.nowMs, fill);
+      books.fill(loop.closingMs ?? loop.nowMs, fill);
       loop.isRuined ||= fill.exit === "liquidation";
     },
-    note: (kind) => stage.incidents.add(kind, symbol, loop.nowMs),
+    note: (kind) => stage.incidents.add(kind, symbol, loop.closingMs ?? loop.nowMs),
   });
   desk.verdicts = options.verdicts;
   desk.onRefused = () => options.onRefused?.(loop.nowMs, symbol);
@@ -160,5 +160,20 @@ function openSleeve(stage: Stage, { name, handlers, markets }: BacktestAgent, ma
   const plan = planOf(settings.marketModel ?? DEFAULT_MODEL, parts);
   const gatherMs = barMs === bars.intervalMs ? 0 : barMs;
   const { host, loop }: OpenMarket = openMarket(plan, { ...parts, gatherMs, lane, shared });
-  return { terms, desk, lane, books, host, loop, rate: rates.of(terms) };
+  const sleeve = { terms, desk, lane, books, host, loop, rate: rates.of(terms) };
+  // A portfolio puts its own in place of this.
+  host.onClosing = ([{ closeMs }]) => tradeAloneAtClose(sleeve, closeMs, recorder);
+  return sleeve;
+}
+
+/** Trades the orders for a close on an account with one instrument, and marks that close anew. */
+function tradeAloneAtClose({ desk, lane, books, loop }: Sleeve, closeMs: number, recorder: Stage["recorder"]): void {
+  if (!loop.callForClose(closeMs)) return;
+  loop.tradeAtClose();
+  loop.endClose();
+  const { closeTicks } = desk.risk;
+  if (desk.isWatched) desk.mark(closeTicks);
+  recorder.retractMark();
+  const equity = books.mark(loop.closedMs, closeTicks, lane.lastClose);
+  loop.isRuined ||= equity <= 0;
 }

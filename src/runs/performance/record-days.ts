@@ -30,7 +30,10 @@ export class RecordDays {
 
   /** A close belongs to the day that it ends, and that of a week to its Friday. */
   ofClose(timeMs: number): string {
-    const day = this.#account.dayNumber(Math.max(this.#record.startMs, Math.ceil(timeMs) - 1));
+    return this.#lastOpenDate(this.#account.dayNumber(Math.max(this.#record.startMs, Math.ceil(timeMs) - 1)));
+  }
+
+  #lastOpenDate(day: number): string {
     const lastOpenDay = this.#restsOnWeekends ? day - daysSinceFriday(day) : day;
     return new Date(lastOpenDay * MS_PER_DAY).toISOString().slice(0, 10);
   }
@@ -40,8 +43,12 @@ export class RecordDays {
     return point === 0 ? "" : this.ofClose(timeMs);
   }
 
+  /** A fill in the last millisecond of a day is one at its close. */
   ofFill({ timeMs, instrument }: Pick<TrackFill, "timeMs" | "instrument">): string {
-    return (this.#markets.get(instrument) ?? this.#account).dateOf(timeMs);
+    const calendar = this.#markets.get(instrument) ?? this.#account;
+    const day = calendar.dayNumber(timeMs);
+    const isAtClose = calendar.dayNumber(timeMs + 1) > day;
+    return isAtClose ? this.#lastOpenDate(day) : calendar.dateOf(timeMs);
   }
 
   /** An open trade ends with the last close. */

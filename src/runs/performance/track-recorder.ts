@@ -51,6 +51,8 @@ export class TrackRecorder {
   #pointDrawdown = 0;
   #marksPerPoint = 1;
   #marksSincePoint = 0;
+  /** The last mark enters the drawdowns and the curve only with the next, so that it can be retracted. */
+  #isPending = false;
 
   constructor({ startPrice = NaN, leadPrice, rowsInMemory = Infinity, ...setup }: RecorderOptions) {
     this.#trades = new SpillingList(rowsInMemory);
@@ -88,6 +90,7 @@ export class TrackRecorder {
     this.#priceOfPeak = 1;
     this.#marksPerPoint = 1;
     this.#marksSincePoint = 0;
+    this.#isPending = false;
     this.#dayEndMs = this.#calendar.dayOf(startMs).endMs;
     for (const series of [this.#daily, this.#curve]) {
       for (const column of columnsOf(series)) column.length = 0;
@@ -98,6 +101,7 @@ export class TrackRecorder {
   /** Records the equity after all costs, and the benchmark's price. A mark at midnight closes the day that ends then. */
   mark(timeMs: number, equity: number, price: number, leadPrice = NaN): void {
     assert(timeMs >= this.#timeMs, "marks come in order of time");
+    if (this.#isPending) this.#settle();
     if (Number.isNaN(this.#price) && Number.isNaN(this.#curve.price[0]))
       this.#curve.price[0] = this.#daily.price[0] = price;
     if (timeMs > this.#dayEndMs) this.#closeDaysBefore(timeMs);
@@ -107,7 +111,17 @@ export class TrackRecorder {
     this.#leadPrice = leadPrice;
     if (price > this.#pricePeak) this.#pricePeak = price;
     else if (price < this.#pricePeak * this.#priceOfPeak) this.#priceOfPeak = price / this.#pricePeak;
-    const drawdown = this.#drawdowns.add(timeMs, equity);
+    this.#isPending = true;
+  }
+
+  /** Takes the last mark back, because an order has traded at that close. Another of the same time must follow. */
+  retractMark(): void {
+    this.#isPending = false;
+  }
+
+  #settle(): void {
+    this.#isPending = false;
+    const drawdown = this.#drawdowns.add(this.#timeMs, this.#equity);
     if (drawdown < this.#dayDrawdown) this.#dayDrawdown = drawdown;
     if (drawdown < this.#pointDrawdown) this.#pointDrawdown = drawdown;
     if (++this.#marksSincePoint === this.#marksPerPoint) this.#addPoint();
@@ -160,7 +174,7 @@ export class TrackRecorder {
 
   /** The highest equity so far. */
   get peak(): number {
-    return this.#drawdowns.peak;
+    return this.#equity > this.#drawdowns.peak ? this.#equity : this.#drawdowns.peak;
   }
 
   /**
@@ -169,6 +183,7 @@ export class TrackRecorder {
    */
   finish(details: TrackDetails, priceOf?: Valuer): TrackRecord {
     const endMs = this.#timeMs;
+    if (this.#isPending) this.#settle();
     if (this.#marksSincePoint > 0) this.#addPoint();
     this.#append(this.#daily, endMs, this.#dayDrawdown);
     return {

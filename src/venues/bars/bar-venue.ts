@@ -13,7 +13,7 @@ export class BarVenue {
   readonly orders: BarOrders;
   /** Bars in which the order of high and low decided about a stop or a liquidation. */
   ambiguousBars = 0;
-  /** Whether `open` stops at the first new order that adds to the position, so that other markets can sell first. */
+  /** Whether `open` and `close` stop at the first new order that adds to the position, so that other markets can sell first. */
   holdsPurchases = false;
   #held: { readonly bar: TickBar; readonly at: number } | undefined;
   readonly #account: MarginAccount;
@@ -31,18 +31,31 @@ export class BarVenue {
   open(bar: TickBar): void {
     const { orders } = this;
     const against = this.#account.lots > 0 ? -1 : 1;
-    if (orders.all.length === 0 && !this.#liquidates(against, extremeOf(bar, against))) return;
     orders.lotsLeft = bar.lots;
+    if (orders.all.length === 0 && !this.#liquidates(against, extremeOf(bar, against))) return;
     if (this.#liquidates(against, bar.open)) orders.liquidate(bar.open);
     this.#meetFrom(0, bar, this.holdsPurchases);
     this.#isOpen = true;
+  }
+
+  /**
+   * Trades new market orders after a bar is finished. The exits that they begin meet only its closing price.
+   * @param close a bar of that one price, with the lots that may still be filled
+   */
+  close(close: TickBar, arrivals: readonly BarOrder[]): void {
+    const { orders } = this;
+    orders.sweep();
+    const first = orders.all.length;
+    for (const order of arrivals) orders.submit(order);
+    orders.lotsLeft = close.lots;
+    this.#meetFrom(first, close, this.holdsPurchases);
   }
 
   get isHolding(): boolean {
     return this.#held !== undefined;
   }
 
-  /** The orders that `open` has left for `release`. */
+  /** The orders that `open` or `close` has left for `release`. */
   get held(): readonly BarOrder[] {
     return this.#held === undefined ? [] : this.orders.all.slice(this.#held.at);
   }

@@ -138,13 +138,15 @@ class Strategy:
         tag: str | None = None,
         expire_after: str | None = None,
         reduce_only: bool | None = None,
+        at: Literal["close"] | None = None,
     ) -> int:
         """Buy at the market, or with `price` as a limit, and return the order's id.
 
         Give one size: `qty`, `value` in money, `equity="25%"` to invest, or `risk="1%"` of equity to lose at the stop.
+        With `at="close"` it waits for the next close, as do `sell`, `close`, `target` and a market order of `submit`.
         """
         size = fields(qty=qty, value=value, equity=equity, risk=risk)
-        terms = fields(price=price, exits=exits, tag=tag, expire_after=expire_after, reduce_only=reduce_only)
+        terms = fields(price=price, exits=exits, tag=tag, expire_after=expire_after, reduce_only=reduce_only, at=at)
         return int(self._engine_link.command("buy", symbol_of(market), size | terms))
 
     def sell(
@@ -160,10 +162,11 @@ class Strategy:
         tag: str | None = None,
         expire_after: str | None = None,
         reduce_only: bool | None = None,
+        at: Literal["close"] | None = None,
     ) -> int:
         """Sell, with the options of `buy`. Beyond the position it goes short, unless it is `reduce_only`."""
         size = fields(qty=qty, value=value, equity=equity, risk=risk)
-        terms = fields(price=price, exits=exits, tag=tag, expire_after=expire_after, reduce_only=reduce_only)
+        terms = fields(price=price, exits=exits, tag=tag, expire_after=expire_after, reduce_only=reduce_only, at=at)
         return int(self._engine_link.command("sell", symbol_of(market), size | terms))
 
     def submit(
@@ -180,7 +183,7 @@ class Strategy:
     ) -> int:
         """Send an order, by default a limit order, and return its id.
 
-        `terms` are an order's other fields, such as `trigger_price`, `reduce_only` or `expire_after`.
+        `terms` are an order's other fields, such as `trigger_price`, `reduce_only`, `expire_after` or `at`.
         """
         order = fields(side=side, qty=qty, order_type=order_type, price=price, exits=exits, tag=tag, **terms)
         return int(self._engine_link.command("submit", symbol_of(market), order))
@@ -196,9 +199,16 @@ class Strategy:
         """Change an order's price and its total quantity, fills included."""
         self._engine_link.command("replace", symbol_of(market), order_id, fields(price=price, qty=qty))
 
-    def close(self, market: Market | str, *, share: float | None = None, tag: str | None = None) -> int:
+    def close(
+        self,
+        market: Market | str,
+        *,
+        share: float | None = None,
+        tag: str | None = None,
+        at: Literal["close"] | None = None,
+    ) -> int:
         """Close the position, or a share of it, at the market. Return the order's id, or 0 if there is none."""
-        return int(self._engine_link.command("close", symbol_of(market), fields(share=share, tag=tag)))
+        return int(self._engine_link.command("close", symbol_of(market), fields(share=share, tag=tag, at=at)))
 
     def set_exits(
         self,
@@ -234,10 +244,11 @@ class Strategy:
         tolerance: float | None = None,
         late: Literal["keep", "trade", "skip"] | None = None,
         tag: str | None = None,
+        at: Literal["close"] | None = None,
     ) -> None:
         """Trade to these shares of equity. A negative one is short, and a symbol left out is closed."""
         by_symbol = {symbol_of(market): weight for market, weight in weights.items()}
-        self._engine_link.command("target", by_symbol, fields(tolerance=tolerance, late=late, tag=tag))
+        self._engine_link.command("target", by_symbol, fields(tolerance=tolerance, late=late, tag=tag, at=at))
 
     def plot(self, name: str, value: SupportsFloat) -> None:
         """Record a value at this close, for charts. NaN leaves a gap."""

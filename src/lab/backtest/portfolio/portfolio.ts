@@ -1,3 +1,4 @@
+import type { Bar } from "../../../agents/bar.ts";
 import { DAY_MS } from "../../../core/bar-interval.ts";
 import type { WeightSeries } from "../../../runs/performance/track-record.ts";
 import { onlyReduces } from "../../../venues/bars/bar-order.ts";
@@ -5,6 +6,7 @@ import type { Asking } from "../bar-mail.ts";
 import { isMemberAt } from "../instruments/market-terms.ts";
 import type { Sleeve } from "../sleeve.ts";
 import type { Stage } from "../stage.ts";
+import { tradeAtClose } from "./closing-trades.ts";
 import { applyActions } from "./corporate-actions.ts";
 import { Holding } from "./holding.ts";
 import { SharedAccount } from "./shared-account.ts";
@@ -34,12 +36,16 @@ export class Portfolio {
   #closesPerWeight = 1;
   #closes = 0;
   #closedMs = NaN;
+  /** At that close. */
+  #benchmarkPrice = NaN;
+  #leadPrice = NaN;
   #openedMs = NaN;
   #nextCloseMs = Infinity;
   #isOver = false;
 
   constructor(sleeves: readonly Sleeve[], stage: Stage) {
     for (const { desk } of sleeves) desk.venue.holdsPurchases = stage.settings.legacyBars !== true;
+    for (const { host } of sleeves) host.onClosing = (bars) => this.#tradeAtClose(bars);
     this.holdings = sleeves.map((sleeve) => new Holding(sleeve, stage.fromMs));
     this.#stage = stage;
     this.#account = new SharedAccount(stage.settings);
@@ -166,7 +172,7 @@ export class Portfolio {
 
   #close(closeMs: number): void {
     const [account, { holdings }] = [this.#account, this];
-    const { settings, recorder, benchmark, interest, startMs, onProgress } = this.#stage;
+    const { settings, benchmark, interest, startMs, onProgress } = this.#stage;
     const due = this.#opened.filter((each) => each.closeMs === closeMs);
     this.#opened = due.length === this.#opened.length ? [] : this.#opened.filter((each) => each.closeMs !== closeMs);
     for (const each of due) {
@@ -198,17 +204,40 @@ export class Portfolio {
       if (each.hasPrice) desk.mark(each.markTicks);
     }
 
-    const [{ price }] = holdings;
     this.#closedMs = closeMs;
-    recorder.mark(
-      closeMs,
-      this.#isOver ? Math.min(0, account.equity) : account.equity,
-      benchmark?.at(closeMs) ?? price,
-      price,
-    );
+    this.#leadPrice = holdings[0].price;
+    this.#benchmarkPrice = benchmark?.at(closeMs) ?? this.#leadPrice;
+    this.#mark();
     if (this.#closes++ % this.#closesPerWeight === 0) this.#weigh();
     this.#closeBars(closeMs);
     if ((this.#closes & 63) === 0) onProgress?.((closeMs - startMs) / (this.#endMs - startMs), closeMs);
+  }
+
+  #mark(): void {
+    const { equity } = this.#account;
+    const recorded = this.#isOver ? Math.min(0, equity) : equity;
+    this.#stage.recorder.mark(this.#closedMs, recorded, this.#benchmarkPrice, this.#leadPrice);
+  }
+
+  /** One agent is about to get these bars. Agents that are still to get theirs share the cash, so they trade now too. */
+  #tradeAtClose(bars: readonly Bar[]): void {
+    const { holdings } = this;
+    const account = this.#account;
+    const { interest, recorder } = this.#stage;
+    const [{ closeMs }] = bars;
+    const closed = new Set(bars.map(({ market }) => market));
+    const due = holdings.filter(
+      (each) => closed.has(each.sleeve.desk.market) || (each.closeMs === Infinity && each.loop.barEndMs <= closeMs),
+    );
+    if (!tradeAtClose(due, account, { closeMs, afterTrading: (each) => this.#afterTrading(each) })) return;
+
+    if (interest !== undefined) account.payInterest(interest, this.#closedMs, holdings);
+    account.recount(holdings);
+    recorder.retractMark();
+    this.#mark();
+    if (this.#weights.at(-1)?.timeMs !== this.#closedMs) return;
+    this.#weights.pop();
+    this.#weigh();
   }
 
   #afterTrading(holding: Holding): void {
@@ -230,6 +259,9 @@ export class Portfolio {
     const { terms, desk, host, lane } = holding.sleeve;
     const { orders } = desk.venue;
     if (terms.survey.lastMs > terms.bars.lastMs) return;
+    // No close is to come, so the orders that wait for one end with the others.
+    host.agent.strategy?.releaseHeld(desk.market, { closeMs: this.#openedMs, tradedMs: Infinity });
+    for (const request of lane.closing.splice(0)) lane.outbox.push({ kind: "submit", request });
     if (holding.account.lots === 0 && lane.outbox.length + orders.all.length + desk.algorithms.parents.size === 0)
       return;
     holding.loop.advanceTo(this.#openedMs);
