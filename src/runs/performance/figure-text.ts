@@ -12,7 +12,9 @@ export function numberText(value: number | null, decimals = 2): string {
 /** Small values get more decimals, so that they do not read as zero. */
 export function percentText(fraction: number | null): string {
   if (fraction === null || !Number.isFinite(fraction)) return "-";
-  return `${numberText(fraction * 100, Math.max(1, decimalsFor(fraction * 100, 2)))}%`;
+  // Floating point must not round one figure to -1.4% and the same, reached another way, to -1.3%.
+  const percent = Number((fraction * 100).toFixed(12));
+  return `${numberText(percent, Math.max(1, decimalsFor(percent, 2)))}%`;
 }
 
 export function moneyText(amount: number | null): string {
