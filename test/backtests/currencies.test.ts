@@ -100,8 +100,8 @@ test("Sunday evening belongs to Monday, for the statistics and for daily bars", 
   let bars = 0;
   const strategy = defineAgent(() => ({ onBar: () => void bars++ }));
   const { equity } = await backtest({ strategy, data: { EURUSD }, interval: "1d", check: false });
-  // The last day never reaches its midnight.
-  expect([equity.length - 1, bars]).toEqual([15, 14]);
+  // Days end at 22:00, when the week opens, so the last one is whole too.
+  expect([equity.length - 1, bars]).toEqual([15, 15]);
 });
 
 test("a purchase waits for the sale that pays for it in another zone", async () => {

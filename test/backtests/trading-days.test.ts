@@ -105,6 +105,13 @@ test.each([
   expect(bars.map((bar) => Number(bar.split(" ")[2]))).toEqual(bars.map((_bar, at) => rows[at % rows.length]));
 });
 
+test("three days with their nights are a share's, although they span no weekend", async () => {
+  const path = fileOf(csvOf(sessions("America/New_York", NEW_YORK).slice(0, 39)), "AAA.csv");
+  expect((await backtest(path, "--interval 4h")).text).toContain(
+    "AAA: share in USD (assumed), weekdays in UTC from 14:30",
+  );
+});
+
 test("a first candle that is cut short does not shift the bars into the others", async () => {
   const hours = sessions("America/New_York", { from: 9, to: 16 });
   const times = hours.map((ms, at) => (at % 7 === 0 ? ms + 30 * MINUTE_MS : ms));

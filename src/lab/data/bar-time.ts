@@ -1,5 +1,3 @@
-import type { Calendar } from "../../runs/performance/calendar.ts";
-
 export { DAY_MS, HOUR_MS, intervalText, parseInterval, WEEK_MS } from "../../core/bar-interval.ts";
 
 /** `2024-01-02 09:30` in UTC, with seconds where there are any. */
@@ -8,8 +6,4 @@ export function timeText(ms: number): string {
     .toISOString()
     .replace("T", " ")
     .replace(/(?::00\.000|\.000)?Z$/, "");
-}
-
-export function wallToUtc(calendar: Calendar, wallMs: number, afterMs = -Infinity): number {
-  return calendar.instantOf(wallMs, afterMs);
 }

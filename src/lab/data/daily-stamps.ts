@@ -7,6 +7,9 @@ import { calendarOf, EVENING_MS, usualClockOf } from "./time-zones.ts";
 /** The stamps of an evening session may lie this far before its usual opening, where another zone's clocks have changed. */
 const EARLY_MS = DAY_MS / 6;
 
+/** Two rows a day apart may as well be all that is left of short candles. */
+const STAMPS_MIN = 3;
+
 /** What it means that daily candles are stamped with a time of day. */
 export interface DailyStamps {
   readonly timeZone: string;
@@ -29,7 +32,7 @@ interface Market {
  * @returns undefined where the stamps are the starts of calendar days, or follow no rule
  */
 export function dailyStampsOf(stamps: readonly number[], market: Market): DailyStamps | undefined {
-  const usual = usualClockOf(stamps, market);
+  const usual = stamps.length < STAMPS_MIN ? undefined : usualClockOf(stamps, market);
   if (usual === undefined || usual.clockMs === 0) return undefined;
   const { timeZone, clockMs } = usual;
   const time = clockText(clockMs);

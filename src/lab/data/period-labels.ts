@@ -1,5 +1,4 @@
 import { DAY_MS, startOfBar, WEEK_MS } from "../../core/bar-interval.ts";
-import { wallToUtc } from "./bar-time.ts";
 import { calendarOf } from "./time-zones.ts";
 
 const [SUNDAY, FRIDAY] = [0, 5];
@@ -29,7 +28,7 @@ export function periodOpener(
   const opener = (ms: number): number => {
     const date = dateOf(ms);
     const month = date.getUTCMonth() - (date.getUTCMonth() % months);
-    return wallToUtc(calendar, isWeekly ? startOfBar(date.getTime(), WEEK_MS) : Date.UTC(date.getUTCFullYear(), month));
+    return calendar.instantOf(isWeekly ? startOfBar(date.getTime(), WEEK_MS) : Date.UTC(date.getUTCFullYear(), month));
   };
   if (new Set(times.map(opener)).size < times.length) return undefined;
   assumptions.add("Dates mark the end of each period and were moved to its first day: --stamps open keeps them.");

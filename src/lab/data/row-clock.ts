@@ -1,6 +1,6 @@
 import type { Calendar } from "../../runs/performance/calendar.ts";
 import type { BarColumns } from "./bar-columns.ts";
-import { DAY_MS, HOUR_MS, wallToUtc } from "./bar-time.ts";
+import { DAY_MS, HOUR_MS } from "./bar-time.ts";
 import type { Reading } from "./readings.ts";
 import { calendarOf } from "./time-zones.ts";
 
@@ -43,12 +43,12 @@ export class RowClock {
       this.#zoneNote = undefined;
     }
     const localMs = wallMs - this.#aheadMs;
-    return calendar.timeZone === "UTC" ? localMs : wallToUtc(calendar, localMs, this.lastMs - this.#slackMs);
+    return calendar.timeZone === "UTC" ? localMs : calendar.instantOf(localMs, this.lastMs - this.#slackMs);
   }
 
   /** Places a time that names its zone. */
   ofNamed(wallMs: number, zone: string): number {
-    const timeMs = wallToUtc(calendarOf(zone), wallMs, this.lastMs - this.#slackMs);
+    const timeMs = calendarOf(zone).instantOf(wallMs, this.lastMs - this.#slackMs);
     this.sampleOffset(timeMs, wallMs - timeMs, zone);
     return timeMs;
   }

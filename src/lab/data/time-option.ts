@@ -1,5 +1,4 @@
 import { UserError } from "../../core/errors.ts";
-import { wallToUtc } from "./bar-time.ts";
 import type { BarOptions } from "./bar-types.ts";
 import { readTime } from "./field-text.ts";
 import { Calendar } from "../../runs/performance/calendar.ts";
@@ -16,5 +15,5 @@ export function timeOption(options: PeriodOptions, name: "from" | "to"): number 
   const date = text.replace(/^\d{4}$/, "$&-01").replace(/^\d{4}-\d\d$/, "$&-01");
   const time = readTime(date, { separator: ",", decimalMark: "." }, options.dateOrder);
   if (typeof time === "string") throw new UserError(`--${name}: ${time}`);
-  return time.isWall ? wallToUtc(new Calendar({ timeZone: options.timeZone }), time.ms) : time.ms;
+  return time.isWall ? new Calendar({ timeZone: options.timeZone }).instantOf(time.ms) : time.ms;
 }

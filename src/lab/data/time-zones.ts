@@ -1,7 +1,7 @@
 import { clockOf } from "../../core/trading-days.ts";
 import { Calendar } from "../../runs/performance/calendar.ts";
 import type { CalendarOptions } from "../../runs/performance/calendar.ts";
-import { DAY_MS, HOUR_MS, wallToUtc } from "./bar-time.ts";
+import { DAY_MS, HOUR_MS } from "./bar-time.ts";
 
 /** Of exchanges. Where a short file fits several, the first is taken. */
 const ZONES = `America/New_York Europe/Berlin Europe/London America/Chicago Asia/Tokyo Asia/Hong_Kong Asia/Kolkata
@@ -105,7 +105,7 @@ export function isWeekday(wallMs: number): boolean {
 
 /** The instant at which clocks in one zone show what they showed in another. */
 export function rezoned(ms: number, { from, to }: Readonly<Record<"from" | "to", string | undefined>>): number {
-  return Number.isFinite(ms) ? wallToUtc(calendarOf(to), ms + calendarOf(from).offsetMs(ms)) : ms;
+  return Number.isFinite(ms) ? calendarOf(to).instantOf(ms + calendarOf(from).offsetMs(ms)) : ms;
 }
 
 /** The local date, as YYYY-MM-DD. */
@@ -114,5 +114,5 @@ export function dayText(ms: number, timeZone: string | undefined): string {
 }
 
 export function dayStartMs(day: string, timeZone: string | undefined): number {
-  return wallToUtc(calendarOf(timeZone), Date.parse(day));
+  return calendarOf(timeZone).instantOf(Date.parse(day));
 }

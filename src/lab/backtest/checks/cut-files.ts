@@ -6,7 +6,6 @@ import { gunzipSync, gzipSync } from "node:zlib";
 import { parseInstant } from "../../../store/import/instant-text.ts";
 import { Calendar } from "../../../runs/performance/calendar.ts";
 import { runningOwner } from "../../../runs/watchdog/watched-call.ts";
-import { wallToUtc } from "../../data/bar-time.ts";
 import { unixMs } from "../../data/field-text.ts";
 import { PYTHON_FILES } from "../../../runs/python/awaited-python.ts";
 import { holdsSeries } from "./unseen-data.ts";
@@ -152,7 +151,7 @@ export class FileCutter {
       const instant = parseInstant(stamp);
       if ("code" in instant) return NaN;
       timeMs =
-        instant.isZoneAssumed === true ? wallToUtc(this.#calendar, instant.seconds * 1000) : instant.seconds * 1000;
+        instant.isZoneAssumed === true ? this.#calendar.instantOf(instant.seconds * 1000) : instant.seconds * 1000;
       this.#times.set(stamp, timeMs);
     }
     return timeMs;

@@ -88,7 +88,9 @@ function inferTerms(bars: Bars, settings: BacktestSettings, session: SessionHour
   const ownZone = stated.timeZone ?? bars.timeZone ?? settings.timeZone;
   const survey = surveyOf(bars, { timeZone: ownZone, isLegacy: false });
   const told = stated.kind ?? (isFuture(stated) ? "future" : named.kind) ?? (bars.actions && "share");
-  const kind = told ?? (survey.closesAtWeekends || stated.calendar === "weekdays" ? "share" : "coin");
+  const followsDays = followsRules(settings.rules, Rules.tradingDays);
+  const closesAtNight = followsDays && bars.session?.breakFrom !== undefined;
+  const kind = told ?? (survey.closesAtWeekends || closesAtNight || stated.calendar === "weekdays" ? "share" : "coin");
   const showsWeek = bars.intervalMs <= DAY_MS && bars.lastMs - bars.firstMs >= 2 * WEEK_MS;
   const hasSessions =
     stated.calendar === undefined
@@ -97,7 +99,6 @@ function inferTerms(bars: Bars, settings: BacktestSettings, session: SessionHour
         : kind !== "coin"
       : stated.calendar === "weekdays";
   const isDaily = bars.intervalMs >= DAY_MS;
-  const followsDays = followsRules(settings.rules, Rules.tradingDays);
   const shown = followsDays && (hasSessions || isDaily) ? session : undefined;
   const hours = daysOf(stated, shown, bars.intervalMs);
   // The offsets in a coin's hours are those of whoever saved them.

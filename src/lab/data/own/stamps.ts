@@ -1,6 +1,6 @@
 import { UserError } from "../../../core/errors.ts";
 import { looksLikeTime } from "../bar-columns.ts";
-import { DAY_MS, wallToUtc } from "../bar-time.ts";
+import { DAY_MS } from "../bar-time.ts";
 import type { BarOptions } from "../bar-types.ts";
 import { DateOrderFinder } from "../date-order.ts";
 import { readTime, writtenOffsetMs } from "../field-text.ts";
@@ -64,7 +64,7 @@ export function readStamps(column: StampColumn): Stamps {
   const midnightZone = column.hasTimesOfDay === true ? undefined : zoneOfDates(stamps, column);
   const calendar = calendarOf(timeZone);
   // Of an hour that occurs twice, the later one cannot show a value early.
-  const toUtc = (wallMs: number): number => wallToUtc(calendar, wallMs, Infinity);
+  const toUtc = (wallMs: number): number => calendar.instantOf(wallMs, Infinity);
   const startMs = new Float64Array(cells.length).fill(NaN);
   const endMs = new Float64Array(cells.length).fill(NaN);
   const spans = new Set<Span>();
@@ -73,7 +73,7 @@ export function readStamps(column: StampColumn): Stamps {
     const isDate = stamp.span === "instant" && midnightZone !== undefined && isMidnight(stamp, midnightZone);
     const span = isDate ? "day" : stamp.span;
     spans.add(span);
-    startMs[row] = stamp.isWall ? wallToUtc(calendar, stamp.ms, startMs[row - 1]) : stamp.ms;
+    startMs[row] = stamp.isWall ? calendar.instantOf(stamp.ms, startMs[row - 1]) : stamp.ms;
     if (stamp.isWall) endMs[row] = toUtc(endOf(stamp.ms, span));
     else endMs[row] = isDate ? dayAfter(stamp.ms, midnightZone) : stamp.ms;
   }
@@ -106,7 +106,7 @@ function isMidnight({ ms, isWall, offsetMs }: Stamp, zone: string): boolean {
 
 function dayAfter(ms: number, timeZone: string): number {
   const calendar = calendarOf(timeZone);
-  return wallToUtc(calendar, ms + calendar.offsetMs(ms) + DAY_MS);
+  return calendar.instantOf(ms + calendar.offsetMs(ms) + DAY_MS);
 }
 
 function endOf(wallMs: number, span: Span): number {
