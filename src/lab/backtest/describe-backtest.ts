@@ -100,7 +100,7 @@ function assumptionsOf({
   return [
     [
       "Fills",
-      `From the next opening${delay}; limit orders only if traded through; high and low in the ${intrabar} order`,
+      `From the next opening, or at the next close where an order says so${delay}; limit orders only if traded through; high and low in the ${intrabar} order`,
     ],
     [
       "Volume",

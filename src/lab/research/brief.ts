@@ -52,6 +52,7 @@ agent: equity, cash, orders, late, isWarmingUp, state (JSON that outlasts restar
 history(market, count) -> bars, oldest first; trades(market, count) -> closed { exitMs, profit, exitReason }, oldest first;
 buy and sell(market, { one of qty | value | equity: "20%" | risk: "1%" (lost at the stop), price (a limit), expireAfter: "3d", exits, tag }) -> id;
 cancel(market, id), cancelAll(market), close(market, { share }), setExits(market, exits), target({ [symbol]: shareOfEquity }, { tolerance }), plot(name, value). Negative holdings and shares are short.
+buy, sell, close and target also take at: "close", to trade at the market at the next close instead of the next opening.
 exits, all optional: { stopPrice | stopLoss: "2%", profitPrice | takeProfit: "4%" | targets: [{ at: "2%", share: 0.5, thenStop: "entry" }], trail: "1%", trailAfter: "2%", holdMax: "5d" }.
 Declare indicators before you return the handler. Each has .value, .ago(n).value, .isReady, .line(name), and .crossedAbove(x) and .crossedBelow(x) for a series or a fixed number. It includes the present bar, and takes { market, interval, source } last, where source may be another indicator or indicators.series(name, (bar) => number):
 ${indicators.join(", ")}.

@@ -76,6 +76,7 @@ test("a restatement replaces what came before, and is withheld from a host that 
 test.each([
   ['{"kind":"sessionKept"}', 5],
   ['{"kind":"ownDataKept"}', 8],
+  ['{"kind":"deskOpened","barsFromOpening":[true]}', 9],
   ['{"kind":"positionPlanned"}', 6],
   ['{"kind":"strategySaved","trades":{"open":[]}}', 6],
   ['{"kind":"orderPlaced","plan":{"carriedBy":1}}', 6],

@@ -145,6 +145,9 @@ export class DeskPort implements StrategyPort, StrategyStore {
     this.#parts.bars.feedOf(universe).watch([...universe.markets, ...(universe.watched ?? [])]);
   }
 
+  readonly onHeld = (market: Market, request: OrderRequest): void =>
+    this.#parts.witness()?.onOrder(this.#agent, market, request);
+
   readonly openColumn: OpenColumn = (request) => this.#parts.ownData.open(this.#made.name, request);
 
   follow(request: BarRequest, listener: BarListener): void {
