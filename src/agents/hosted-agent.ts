@@ -28,11 +28,16 @@ export interface OrderTerms {
   readonly qtyLots: number;
 }
 
+export interface HeldOrderListener {
+  /** Hears of an order for the next close when it is decided on. A host without a clock must then tell of each close. */
+  readonly onHeld?: ((market: Market, request: OrderRequest) => void) | undefined;
+}
+
 /** The desk's services for one of its agents. */
 export interface AgentHost {
   readonly nowNs: Nanos;
   readonly desk: AgentDesk;
-  readonly port: StrategyPort;
+  readonly port: StrategyPort & HeldOrderListener;
   /** Left out where the agent is alone. */
   readonly peers?: PeerPort;
   random(purpose: string): RandomStream;

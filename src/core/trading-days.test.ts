@@ -16,6 +16,7 @@ const MARKETS: Record<string, TradingDays> = {
     opensMs: clockMsOf("18:00"),
     closesMs: clockMsOf("17:00"),
   }),
+  lunching: new TradingDays({ offsetMs: newYork, opensMs: clockMsOf("09:30"), reopensMs: clockMsOf("13:00") }),
   local: new TradingDays({ offsetMs: newYork, opensMs: 0 }),
   plain: new TradingDays({ offsetMs: newYork, opensOnSundays: true }),
 };

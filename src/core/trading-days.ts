@@ -8,10 +8,13 @@ export interface DayRules {
   readonly dayEndMs?: number | undefined;
   /** Bars shorter than a day count from then. Without it they are aligned in UTC, as at exchanges of coins. */
   readonly opensMs?: number | undefined;
+  /** After a lunch break they count anew from then. */
+  readonly reopensMs?: number | undefined;
   /** The last of those bars ends then. */
   readonly closesMs?: number | undefined;
   /** Whether Sunday's hours belong to Monday, as for currencies and futures. */
   readonly opensOnSundays?: boolean | undefined;
+  readonly restsOnWeekends?: boolean | undefined;
 }
 
 /** Between them, these instants show both offsets of a zone that has summer time. */
@@ -26,17 +29,21 @@ export class TradingDays {
   readonly offsetMs: (timeMs: number) => number;
   readonly #dayEndMs: number;
   readonly #opensMs: number | undefined;
+  readonly #reopensMs: number | undefined;
   readonly #closesMs: number | undefined;
+  readonly #restsOnWeekends: boolean;
   readonly #opensOnSundays: boolean;
   /** The last answer, which each market of a portfolio asks for. */
   #day: Period = { startMs: NaN, endMs: NaN };
 
-  constructor({ offsetMs, dayEndMs = DAY_MS, opensMs, closesMs, opensOnSundays = false }: DayRules) {
-    this.offsetMs = offsetMs;
-    this.#dayEndMs = dayEndMs;
-    this.#opensMs = opensMs;
-    this.#closesMs = closesMs;
-    this.#opensOnSundays = opensOnSundays;
+  constructor(rules: DayRules) {
+    this.offsetMs = rules.offsetMs;
+    this.#dayEndMs = rules.dayEndMs ?? DAY_MS;
+    this.#opensMs = rules.opensMs;
+    this.#reopensMs = rules.reopensMs;
+    this.#closesMs = rules.closesMs;
+    this.#opensOnSundays = rules.opensOnSundays ?? false;
+    this.#restsOnWeekends = rules.restsOnWeekends ?? false;
   }
 
   /** The trading day's date, in days since 1970. */
@@ -66,6 +73,13 @@ export class TradingDays {
     return this.#barOfSession(timeMs, lengthMs, this.#opensMs);
   };
 
+  /** When trading ends in a bar of whole days that ends at a time. A week's last trade is Friday's. */
+  readonly lastCloseBy = (endMs: number): number => {
+    let day = this.#dayAround(endMs - 1);
+    while (this.#restsOnWeekends && daysSinceMonday(day) >= 5) day--;
+    return this.closeOf(day, this.#closesMs);
+  };
+
   /** Whether bars of a length may differ from those of UTC. */
   shapesBars(lengthMs: number): boolean {
     if (isWholeDays(lengthMs)) return true;
@@ -75,8 +89,8 @@ export class TradingDays {
   /** The longest candles of UTC, of at most an hour, that make up bars shorter than a day. */
   partMsOf(lengthMs: number): number {
     const offsetsMs = SEASONS_MS.map((timeMs) => Math.abs(this.offsetMs(timeMs)));
-    const boundsMs = [lengthMs, this.#opensMs ?? 0, this.#closesMs ?? 0, this.#dayEndMs, ...offsetsMs];
-    return boundsMs.reduce((partMs, boundMs) => greatestCommonDivisor(partMs, boundMs), HOUR_MS);
+    const boundsMs = [lengthMs, this.#opensMs, this.#reopensMs, this.#closesMs, this.#dayEndMs, ...offsetsMs];
+    return boundsMs.reduce<number>((partMs, boundMs) => greatestCommonDivisor(partMs, boundMs ?? 0), HOUR_MS);
   }
 
   /** Whether bars shorter than a day do. */
@@ -120,16 +134,18 @@ export class TradingDays {
     return day * DAY_MS + clockMs - (clockMs >= this.#dayEndMs ? DAY_MS : 0);
   }
 
-  /** No bar reaches across the close or the end of a day, so hours outside of the session have bars of their own. */
+  /** No bar reaches across the end of a lunch break, the close, or the end of a day. */
   #barOfSession(timeMs: number, lengthMs: number, opensMs: number): Period {
     const day = this.#dayAround(timeMs);
-    const bar = this.#stepAround(timeMs, lengthMs, this.#wallOfOpening(day, opensMs));
-    const closeMs = this.closeOf(day, this.#closesMs);
-    const isAfterClose = timeMs >= closeMs;
-    return {
-      startMs: Math.max(bar.startMs, isAfterClose ? closeMs : this.closeOf(day - 1)),
-      endMs: Math.min(bar.endMs, isAfterClose ? this.closeOf(day) : closeMs),
-    };
+    const reopensMs = this.#reopensMs ?? NaN;
+    const afternoonMs = this.#reopensMs === undefined ? Infinity : this.openingOf(day, reopensMs);
+    const originWallMs = this.#wallOfOpening(day, timeMs < afternoonMs ? opensMs : reopensMs);
+    let { startMs, endMs } = this.#stepAround(timeMs, lengthMs, originWallMs);
+    for (const boundMs of [this.closeOf(day - 1), afternoonMs, this.closeOf(day, this.#closesMs), this.closeOf(day)]) {
+      if (boundMs <= timeMs) startMs = Math.max(startMs, boundMs);
+      else endMs = Math.min(endMs, boundMs);
+    }
+    return { startMs, endMs };
   }
 
   /** Bars of several hours keep their times of day when the clocks change. An hour that occurs twice makes two bars. */

@@ -30,6 +30,8 @@ export interface InstrumentDescription {
   readonly dayEnds?: string;
   /** The local time at which it opens, such as "09:30". Bars shorter than a day count from then; by default from `dayEnds`. */
   readonly opens?: string;
+  /** The local time at which it opens again after lunch, such as "13:00". Those bars then count anew. */
+  readonly reopens?: string;
   /** The local time from which it does not trade until the day ends, such as "16:00". */
   readonly breakFrom?: string;
   /** Trading days on which it stays closed. */

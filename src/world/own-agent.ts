@@ -59,10 +59,11 @@ export function makeOwnAgent(
   };
   const daysOf = ({ venue, index }: Market): TradingDays | undefined =>
     ownDaysOf(scenario, scenario.venues.find((each) => each.name === venue)?.instruments[index]);
-  const traitsOf: RemoteParts["traitsOf"] = (each) => ({
-    periodOf: daysOf(each)?.periodOf ?? periodInUtc,
-    isAdjusted: false,
-  });
+  const traitsOf: RemoteParts["traitsOf"] = (each) => {
+    const days = daysOf(each);
+    const lastCloseBy = days?.countsFromOpening === true ? days.lastCloseBy : undefined;
+    return { periodOf: days?.periodOf ?? periodInUtc, lastCloseBy, isAdjusted: false };
+  };
   const makeAnew = (): AgentHandlers => {
     const remote = remoteOf(create);
     if (remote !== undefined && spec.desk !== undefined && (intervalNs ?? 0) % NS_PER_MILLISECOND === 0) {

@@ -19,7 +19,7 @@ export class TradingHours {
   #session = { validFromMs: NaN, startMs: NaN, endMs: NaN };
 
   constructor({ zones }: Pick<Scenario, "zones">, described: InstrumentDescription) {
-    const { timeZone = "UTC", dayEnds = "00:00", opens, breakFrom, holidays = [] } = described;
+    const { timeZone = "UTC", dayEnds = "00:00", opens, reopens, breakFrom, holidays = [] } = described;
     const { firstDay, lastDay, lastTime = dayEnds } = described;
     const offsets = zones?.[timeZone] ?? [[0, 0]];
     this.#opensMs = clockMsOf(opens ?? dayEnds);
@@ -28,7 +28,9 @@ export class TradingHours {
       offsetMs: (timeMs) => offsetIn(offsets, timeMs),
       dayEndMs: clockMsOf(dayEnds) || DAY_MS,
       opensMs: opens === undefined ? undefined : this.#opensMs,
+      reopensMs: reopens === undefined ? undefined : clockMsOf(reopens),
       closesMs: this.#closesMs,
+      restsOnWeekends: described.calendar === "weekdays",
     });
     this.#daysAWeek = described.calendar === "weekdays" ? 5 : 7;
     this.#holidays = new Set(holidays.map((day) => numberOf(day)));

@@ -45,10 +45,10 @@ export default ({ markets }) => ({ onBars(agent, bars) {
   if (agent.position(markets[0]) === 0) agent.buy(markets[0], { qty: 1 });
 } });`;
 
-async function backtest(data: string, flags: string) {
+async function backtest(data: string, flags: string, strategy = SHOW) {
   const runs = scratch();
   const line = ["--data", data, "--runs", runs, "--no-check", "--cash", "1000000", ...flags.split(" ")];
-  const { stdout, stderr } = await cli("backtest", fileOf(SHOW, "show.mjs"), ...line);
+  const { stdout, stderr } = await cli("backtest", fileOf(strategy, "show.mjs"), ...line);
   const seen = Array.from(stderr.matchAll(/BAR (.+)/g), ([, json]) => JSON.parse(json) as number[]);
   const daysIn = (file: string) =>
     readFileSync(join(runs, "latest", file), "utf8")
@@ -122,12 +122,14 @@ test("a first candle that is cut short does not shift the bars into the others",
 test("stated hours overrule those of the rows, and a coin keeps the bars of UTC", async () => {
   const all = sessions("America/New_York", { ...NEW_YORK, from: 8, to: 17 });
   const stated = "--instrument timeZone=America/New_York --instrument opens=09:30 --instrument breakFrom=16:00";
-  expect((await backtest(fileOf(csvOf(all), "AAA.csv"), `--interval 4h ${stated}`)).bars.slice(0, 4)).toEqual([
-    "03-04T10:30 03-04T14:30 3",
+  const regular = await backtest(fileOf(csvOf(all), "AAA.csv"), `--interval 4h ${stated}`);
+  expect(regular.bars.slice(0, 3)).toEqual([
     "03-04T14:30 03-04T18:30 8",
     "03-04T18:30 03-04T21:00 5",
-    "03-04T21:00 03-04T22:30 2",
+    "03-05T14:30 03-05T18:30 8",
   ]);
+  expect(regular.text).toContain("note: Rows were left out that lie before --instrument opens or after breakFrom: 75");
+  expect(regular.text).not.toContain("missing");
   const coin = await backtest(fileOf(csvOf(all), "BTCUSDT.csv"), "--interval 4h");
   expect(coin.bars[0]).toBe("03-04T12:00 03-04T16:00 6");
 });
@@ -211,4 +213,69 @@ test("a desk's own bars keep their closes when they are run again", async () => 
   const agent = defineAgent(() => ({ onBar: (_, bar) => void seen.push(bar.closeMs) }));
   runBacktest({ agent, bars: { ...read, chunks, allChunks: chunks } });
   expect(seen).toEqual([...closeMs]);
+});
+
+const SHANGHAI = [9.5, 10.5, 13, 14].flatMap((from) => sessions("Asia/Shanghai", { from })).sort((a, b) => a - b);
+const FUTURE = sessions("America/Chicago", { from: -7, to: 16 });
+
+test("bars count anew after a lunch break", async () => {
+  const path = fileOf(csvOf(SHANGHAI), "AAA.csv");
+  const { bars } = await backtest(path, "--interval 2h");
+  expect(bars.slice(0, 2)).toEqual(["03-04T01:30 03-04T03:30 2", "03-04T05:00 03-04T07:00 2"]);
+  expect(resample(await openBars(path), { interval: "2h" }).count).toBe(30);
+});
+
+test.each([
+  ["a future", FUTURE],
+  ["a share in Tokyo", sessions("Asia/Tokyo", { from: 9, to: 15 })],
+])("beside a share in New York, %s makes no other days, and nothing is delisted", async (_, times) => {
+  const share = sessions("America/New_York", NEW_YORK);
+  const data = folderOf({ "AAA.csv": csvOf(times), "BBB.csv": csvOf(share) });
+  const buyer = SHOW.replace(
+    "if (agent.position(markets[0]) === 0) agent.buy(markets[0],",
+    "for (const { market } of bars) if (agent.position(market) === 0) agent.buy(market,",
+  );
+  const { daysIn, run } = await backtest(data, "--interval 1h", buyer);
+  expect(daysIn("equity.csv").slice(2).join(" ").replaceAll("2024-03-", "")).toBe(
+    "04 05 06 07 08 11 12 13 14 15 18 19 20 21 22",
+  );
+  // The price column has the first market's closes.
+  const prices = readFileSync(join(run, "equity.csv"), "utf8")
+    .split("\n")
+    .slice(2, 4)
+    .map((row) => Number(row.split(",")[3]));
+  const rowsADay = times.length / 15;
+  expect(prices).toEqual([99.5 + rowsADay, 99.5 + 2 * rowsADay]);
+  expect(daysIn("trades.csv")).toHaveLength(1);
+});
+
+test("markets that open at the same moment on different exchanges keep their own hours", async () => {
+  const sydney = sessions("Australia/Sydney", { from: 10, to: 16, weeks: 6 });
+  const data = folderOf({ "AAA.csv": csvOf(FUTURE), "BBB.csv": csvOf(sydney.slice(0, 20)), "CCC.csv": csvOf(sydney) });
+  const { text } = await backtest(data, "--interval 4h");
+  expect(text).toMatch(/BBB, CCC: .*Australia\/Sydney from 10:00 to 16:00/);
+  expect(text).toMatch(/AAA: .*America\/New_York from 18:00 the day before to 17:00/);
+});
+
+test.each([
+  ["days", sessions("UTC", { from: 0 }), "", "03-09T00:00 104.5"],
+  ["days under the earlier rules", sessions("UTC", { from: 0 }), " --rules 1", "03-12T00:00 104.5"],
+  ["a share's half hours", sessions("America/New_York", NEW_YORK), "", "03-15T20:00 229.5"],
+  ["a future's hours", FUTURE, "", "03-08T22:00 214.5"],
+])("on %s, a weekly indicator has the finished week at Friday's close", async (_, times, flags, first) => {
+  const weekly = `export const bars = {};
+export default ({ indicators }) => {
+  const week = indicators.sma(1, { interval: "1w" });
+  return { onBar: (agent, { closeMs }) => void (week.isReady && console.error("WEEK " + closeMs + " " + week.value)) };
+};`;
+  const { text } = await backtest(fileOf(csvOf(times), "AAA.csv"), `--fee 0${flags}`, weekly);
+  const [, closeMs, value] = /WEEK (\d+) (\S+)/.exec(text) ?? [];
+  expect(`${textOf(Number(closeMs))} ${value}`).toBe(first);
+});
+
+test("local times that are read as UTC get a note", async () => {
+  const rows = sessions("UTC", NEW_YORK).map((ms) => `${new Date(ms).toISOString().slice(0, 16)},1,1,1,1,5`);
+  const path = fileOf([HEADER, ...rows].join("\n"), "AAA.csv");
+  expect((await backtest(path, "--fee 0")).text).toContain("note: Times without a zone were read as UTC");
+  expect((await backtest(path, "--time-zone America/New_York")).text).not.toContain("read as UTC");
 });

@@ -20,6 +20,10 @@ export class BarGatherer {
   readonly #periodOf: PeriodOf;
   #forming: { -readonly [Key in keyof Bar]: Bar[Key] } | undefined;
   #sinceMs: number | undefined;
+  /** The end of the last bar's period, which may lie after its close. */
+  #endMs = -Infinity;
+  /** Where set, a bar closes when trading ends in it. What still trades in its period then belongs to the next. */
+  lastCloseBy: ((endMs: number) => number) | undefined;
 
   /** @param sinceMs from when on it gets everything, by default its first part; a bar that opened earlier is dropped */
   constructor(intervalMs: number, onBar: (bar: Bar) => void, sinceMs?: number, periodOf: PeriodOf = periodInUtc) {
@@ -33,14 +37,24 @@ export class BarGatherer {
     this.closeBy(part.openMs);
     const bar = this.#forming;
     if (bar === undefined) {
-      const { startMs: openMs, endMs: closeMs } = this.#periodOf(part.openMs, this.#intervalMs);
-      this.#sinceMs ??= part.openMs;
-      if (openMs >= this.#sinceMs) this.#forming = { ...part, openMs, closeMs };
+      this.#begin(part);
     } else {
       extendBar(bar, part);
       if (part.fundingRate !== undefined) bar.fundingRate = part.fundingRate;
     }
     this.closeBy(part.closeMs);
+  }
+
+  #begin(part: Bar): void {
+    const { lastCloseBy } = this;
+    const timeMs = lastCloseBy === undefined ? part.openMs : Math.max(part.openMs, this.#endMs);
+    const { startMs: openMs, endMs } = this.#periodOf(timeMs, this.#intervalMs);
+    this.#sinceMs ??= part.openMs;
+    if (openMs < this.#sinceMs) return;
+    // A day on which it usually rests has no usual close.
+    const tradedUntilMs = lastCloseBy?.(endMs) ?? endMs;
+    this.#endMs = endMs;
+    this.#forming = { ...part, openMs, closeMs: tradedUntilMs > timeMs ? tradedUntilMs : endMs };
   }
 
   adjust(adjustment: Adjustment): void {

@@ -5,7 +5,6 @@ import type { ExitUpdate } from "../../desk/model/position-plan.ts";
 import type { SideName } from "../../model/side.ts";
 import type { Bar } from "../bar.ts";
 import type { Market } from "../market.ts";
-import type { OrderRequest } from "../order-request.ts";
 import type { Adjustment } from "./adjustment.ts";
 import type { BarCalendar } from "./bar-calendar.ts";
 import type { Learner } from "../../learning/learner.ts";
@@ -41,8 +40,6 @@ export interface StrategyPort {
   closesApart?(market: Market, closeMs: number): boolean;
   /** Hears of an order of which rounding to whole lots has left this share. */
   onRounded?(market: Market, share: number): void;
-  /** Hears of an order for the next close when it is decided on. A host without a clock must then tell of each close. */
-  readonly onHeld?: ((market: Market, request: OrderRequest) => void) | undefined;
   setExits(market: Market, update: ExitUpdate): void;
   /** Tells the position's plan its age at a close. */
   age(market: Market, ageMs: number): void;

@@ -3,6 +3,7 @@ import {
   periodInUtc,
   type PeriodOf,
   isInMonths,
+  isWholeDays,
   makesBars,
   MONTH_MS,
   intervalText,
@@ -40,6 +41,8 @@ export interface UniverseOptions {
 
 export interface SeriesTraits {
   readonly periodOf: PeriodOf;
+  /** Where its hours are known: a longer bar shows from then on, and not only after the night or the weekend. */
+  readonly lastCloseBy?: ((endMs: number) => number) | undefined;
   /** Whether it has splits, dividends or rolls. */
   readonly isAdjusted: boolean;
 }
@@ -213,9 +216,10 @@ export class Universe {
       );
     const all = new Map<Market, BarSeries>();
     for (const [market, base] of this.#base) {
-      const { periodOf, isAdjusted } = this.traitsOf(market);
+      const { periodOf, lastCloseBy, isAdjusted } = this.traitsOf(market);
       const series = new BarSeries(this.#size, isAdjusted);
       const gatherer = new BarGatherer(lengthMs, (bar) => series.add(bar), undefined, periodOf);
+      if (isWholeDays(lengthMs)) gatherer.lastCloseBy = lastCloseBy;
       base.follow(gatherer);
       if (this.watched.includes(market)) this.#watchedGatherers.push(gatherer);
       all.set(market, series);

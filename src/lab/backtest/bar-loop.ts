@@ -126,13 +126,18 @@ export class BarLoop {
     const { bars, books, desk, lane } = this.#parts;
     this.advanceTo(chunk.openMs[row]);
     const pauseMs = this.nowMs - this.#closedMs;
-    if (pauseMs > STALE_MS && desk.account.lots !== 0) desk.note("stale");
+    if (pauseMs > STALE_MS && desk.account.lots !== 0 && !this.#hasRested()) desk.note("stale");
     const volume = bars.hasVolume ? chunk.volume[row] : NaN;
     const ticks = this.#inTicks(chunk, row, volume);
     ticks.isAuction =
       lane.terms.hasSessions && (bars.intervalMs >= DAY_MS || pauseMs >= BREAK_MS) && bars.hasClosesOnly !== true;
     if (books.hasCarry) books.accrue(this.nowMs, ticks.open);
     this.trade(ticks, volume, chunk.side?.[row] ?? 0);
+  }
+
+  /** Whether the pause before the present row was one of holidays, such as the Spring Festival. */
+  #hasRested(): boolean {
+    return this.#parts.bars.holidays?.some((dayMs) => dayMs >= this.#closedMs && dayMs < this.nowMs) === true;
   }
 
   /** Trades through the rest of the row, and adds it to the agent's bar. */

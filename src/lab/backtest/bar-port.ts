@@ -1,4 +1,5 @@
 import type { Bar } from "../../agents/bar.ts";
+import type { HeldOrderListener } from "../../agents/hosted-agent.ts";
 import type { Market } from "../../agents/market.ts";
 import type { OrderRequest } from "../../agents/order-request.ts";
 import type { Adjustment } from "../../agents/strategy/adjustment.ts";
@@ -119,7 +120,7 @@ export class BarPort implements StrategyPort {
   isMember: StrategyPort["isMember"];
   openColumn: StrategyPort["openColumn"];
   onWarm: StrategyPort["onWarm"];
-  onHeld: StrategyPort["onHeld"];
+  onHeld: HeldOrderListener["onHeld"];
   wantsPast = false;
   readonly #options: BarPortOptions;
   readonly #byMarket = new Map<Market, Lane>();

@@ -9,7 +9,7 @@ import { bySymbol, type SeriesTraits } from "../../agents/strategy/universe.ts";
 import { areMonths, makesBars, intervalText, parseInterval, MONTH_MS } from "../../core/bar-interval.ts";
 import { UserError } from "../../core/errors.ts";
 import { nearest } from "../../core/suggestion.ts";
-import type { Calendar, CalendarOptions } from "../../runs/performance/calendar.ts";
+import type { Calendar } from "../../runs/performance/calendar.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { TrackRecorder } from "../../runs/performance/track-recorder.ts";
 import { timeText } from "../data/bar-time.ts";
@@ -25,7 +25,7 @@ import { BarMail } from "./bar-mail.ts";
 import type { BarPortOptions } from "./bar-port.ts";
 import { Incidents } from "./incidents.ts";
 import { marketOfTerms } from "./instruments/bar-market.ts";
-import { dayNamed } from "./instruments/market-days.ts";
+import { accountDaysOf } from "./instruments/account-days.ts";
 import { termsOf, type MarketTerms } from "./instruments/market-terms.ts";
 import { accountCurrencyOf, Rates } from "./instruments/rates.ts";
 import type { RecordedBook } from "./layers/recorded-book.ts";
@@ -152,8 +152,8 @@ export function stageOf(options: BacktestOptions): Stage {
   const barMs = barMsOf(series, settings, declared);
   const endsNs = series.map(({ lastMs, intervalMs }) => (lastMs + intervalMs - times.originMs) * 1e6);
   const traitsOf = (market: Market): SeriesTraits => {
-    const { periodOf, actions } = readable.get(market) ?? traded[0];
-    return { periodOf, isAdjusted: actions.length > 0 };
+    const { periodOf, lastCloseBy, actions } = readable.get(market) ?? traded[0];
+    return { periodOf, lastCloseBy, isAdjusted: actions.length > 0 };
   };
   const create = options.agent as AgentFactory;
   const casting = {
@@ -256,23 +256,6 @@ function benchmarkOf(
   const [only] = traded;
   const isPlain = only.actions.length === 0 && only.membership === undefined && only.currency === currency;
   return isPlain ? undefined : { name: only.bars.symbol, members: traded };
-}
-
-/** Days end where the last market's do, so that the closes of one date fall into one day. */
-function accountDaysOf(traded: readonly MarketTerms[], { timeZone }: BacktestSettings): CalendarOptions {
-  const endOf = ({ calendar }: MarketTerms): number => dayNamed(calendar, "2024-01-03").endMs;
-  const { days } = traded.reduce((last, each) => (endOf(each) > endOf(last) ? each : last));
-  const periodsPerYear = Math.max(...traded.map(({ calendar }) => calendar.periodsPerYear));
-  // For a market further east, Monday's first hours are on this zone's Sunday.
-  const opensOnSundays =
-    periodsPerYear < 365 &&
-    traded.some((each) => each.days.opensOnSundays === true || each.days.timeZone !== days.timeZone);
-  return {
-    timeZone: timeZone ?? days.timeZone,
-    periodsPerYear,
-    ...(days.session && (timeZone ?? days.timeZone) === days.timeZone && { session: days.session }),
-    ...(opensOnSundays && { opensOnSundays }),
-  };
 }
 
 /** By default the longest rows set it. */

@@ -57,6 +57,7 @@ export interface BarFacts {
 export interface SessionHours {
   readonly timeZone: string;
   readonly opens: string;
+  readonly reopens?: string | undefined;
   readonly breakFrom?: string | undefined;
   readonly dayEnds?: string | undefined;
 }
@@ -76,6 +77,10 @@ export interface CorporateAction {
 /** What a user has stated about one symbol's rows. Days are YYYY-MM-DD in its time zone. */
 export interface SeriesTerms {
   readonly timeZone?: string | undefined;
+  /** Rows shorter than a day are left out where they lie outside of these local hours. */
+  readonly dayEnds?: string | undefined;
+  readonly opens?: string | undefined;
+  readonly breakFrom?: string | undefined;
   /** Rows outside of these days are left out. */
   readonly firstDay?: string | undefined;
   readonly lastDay?: string | undefined;

@@ -1,6 +1,5 @@
 import { DAY_MS, type Period } from "../../core/bar-interval.ts";
 import { clockMsOf, clockText } from "../../core/trading-days.ts";
-import type { InstrumentDescription } from "../../model/instrument-description.ts";
 import type { CalendarOptions } from "../../runs/performance/calendar.ts";
 import type { BarFacts, SessionHours } from "./bar-types.ts";
 import { calendarOf } from "./time-zones.ts";
@@ -8,7 +7,7 @@ import { calendarOf } from "./time-zones.ts";
 /** Markets that open or close within this time of each other are taken to be of one exchange. */
 const ALIKE_MS = 30 * 60_000;
 
-export type StatedHours = Pick<InstrumentDescription, "timeZone" | "dayEnds" | "opens" | "breakFrom">;
+export type StatedHours = { readonly [Field in keyof SessionHours]?: string | undefined };
 type Series = Pick<BarFacts, "intervalMs" | "session" | "count" | "lastMs">;
 
 /** The zone, the days and the bars of a market: what the user has stated, and what its rows show for the rest. */
@@ -20,11 +19,12 @@ export function daysOf(stated: StatedHours, shown: SessionHours | undefined, int
   const fallback: Partial<SessionHours> = isOverruled || shown === undefined ? {} : shown;
   const dayEnds = own.dayEnds ?? fallback.dayEnds;
   const from = own.opens ?? own.dayEnds ?? fallback.opens;
+  const againFrom = own.reopens ?? (shown?.timeZone === timeZone ? shown?.reopens : undefined);
   const until = own.breakFrom ?? fallback.breakFrom;
   return {
     timeZone,
     ...(dayEnds !== undefined && { session: { open: dayEnds, close: dayEnds } }),
-    ...(from !== undefined && intervalMs < DAY_MS && { shortBars: { from, ...(until !== undefined && { until }) } }),
+    ...(from !== undefined && intervalMs < DAY_MS && { shortBars: { from, againFrom, until } }),
   };
 }
 
@@ -36,7 +36,9 @@ export function daysOf(stated: StatedHours, shown: SessionHours | undefined, int
 export function sharedSessions(all: readonly Series[]): (SessionHours | undefined)[] {
   const sessions = all.map(({ session }) => session);
   const groups: number[][] = [];
-  const busiestFirst = [...all.keys()].sort((a, b) => all[b].count - all[a].count);
+  // A file that spans no change of the clocks does not show its zone.
+  const isVague = (index: number): number => Number((sessions[index]?.timeZone ?? "UTC") === "UTC");
+  const busiestFirst = [...all.keys()].sort((a, b) => isVague(a) - isVague(b) || all[b].count - all[a].count);
   for (const index of busiestFirst.filter((at) => all[at].intervalMs < DAY_MS)) {
     const group = groups.find(([leader]) => isAlike(sessions[leader], all[index]));
     if (group !== undefined) group.push(index);
@@ -52,10 +54,13 @@ export function sharedSessions(all: readonly Series[]): (SessionHours | undefine
 function isAlike(leader: SessionHours | undefined, { session, lastMs }: Series): boolean {
   if (leader === undefined) return false;
   const theirs = sessionAround(leader, lastMs);
-  if (session === undefined) return lastMs >= theirs.startMs && lastMs < theirs.endMs;
+  if (session === undefined) return leader.dayEnds === undefined && lastMs >= theirs.startMs && lastMs < theirs.endMs;
   const own = sessionAround(session, lastMs);
-  const closesAlike = session.breakFrom !== undefined && Math.abs(own.endMs - theirs.endMs) <= ALIKE_MS;
-  return closesAlike || Math.abs(own.startMs - theirs.startMs) <= ALIKE_MS;
+  const opensAlike = Math.abs(own.startMs - theirs.startMs) <= ALIKE_MS;
+  const closesAlike = Math.abs(own.endMs - theirs.endMs) <= ALIKE_MS;
+  if (session.timeZone === "UTC") return opensAlike && closesAlike;
+  const haveOneDay = session.timeZone === leader.timeZone && session.dayEnds === leader.dayEnds;
+  return haveOneDay && (opensAlike || closesAlike);
 }
 
 /** The first one's hours, with a close that cuts off no row of the others. */
@@ -65,7 +70,8 @@ function withLatestClose([{ session: leader }, ...others]: readonly Series[]): S
     session === undefined ? 0 : sessionAround(session, lastMs).endMs - sessionAround(leader, lastMs).endMs,
   );
   const closesMs = laterMs.reduce((most, each) => Math.max(most, each), 0) + clockMsOf(leader.breakFrom);
-  return { ...leader, breakFrom: closesMs < DAY_MS ? clockText(closesMs) : undefined };
+  const dayEndMs = leader.dayEnds === undefined ? DAY_MS : clockMsOf(leader.dayEnds);
+  return { ...leader, breakFrom: closesMs < dayEndMs ? clockText(closesMs) : undefined };
 }
 
 function sessionAround(hours: SessionHours, timeMs: number): Period {
@@ -82,6 +88,7 @@ export function hoursText({ session, shortBars }: CalendarOptions): string | und
   const from = shortBars?.from ?? session?.open;
   if (from === undefined) return undefined;
   const isOnEve = session !== undefined && session.close !== "00:00" && from >= session.close;
+  const again = shortBars?.againFrom === undefined ? "" : ` and from ${shortBars.againFrom}`;
   const until = shortBars?.until === undefined ? "" : ` to ${shortBars.until}`;
-  return `from ${from}${isOnEve ? " the day before" : ""}${until}`;
+  return `from ${from}${isOnEve ? " the day before" : ""}${again}${until}`;
 }

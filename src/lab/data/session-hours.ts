@@ -1,13 +1,16 @@
 import { DAY_MS, HOUR_MS } from "../../core/bar-interval.ts";
-import { clockOf, clockText, daysSinceMonday } from "../../core/trading-days.ts";
+import { clockMsOf, clockOf, clockText, daysSinceMonday } from "../../core/trading-days.ts";
 import type { SessionHours } from "./bar-types.ts";
 import { type Block, RowSlot } from "./row-spool.ts";
 import { calendarOf, EVENING_MS, usualClockOf } from "./time-zones.ts";
 
 /** A shorter pause is a break within a session. */
 const NIGHT_MS = 6 * HOUR_MS;
+const MINUTE_MS = 60_000;
+/** A shorter pause is no break at all. */
+const LUNCH_MS = 30 * MINUTE_MS;
 /** The first trade may come a little after the opening. */
-const LEEWAY_MS = 5 * 60_000;
+const LEEWAY_MS = 5 * MINUTE_MS;
 const SUNDAY = 6;
 const FRIDAY = 4;
 
@@ -22,23 +25,39 @@ interface Market {
 interface Stretches {
   readonly openings: number[];
   readonly closes: number[];
+  /** The ends of the shorter pauses within them. */
+  readonly reopenings: number[];
+  /** For those that begin with a candle that is cut short: the opening of the next one. */
+  readonly secondOpenings: number[];
 }
 
 /**
  * The hours of a market that closes, as the pauses between its trades or short candles show them.
  * @returns undefined if it opens at no regular time
  */
-export function sessionHoursOf(blocks: Iterable<Block>, market: Market): SessionHours | undefined {
-  const stretches = stretchesOf(blocks, market.intervalMs);
-  const usual = usualClockOf(stretches.openings, market, (zone, clockMs) => fitsOneDay(stretches, zone, clockMs));
+export function sessionHoursOf(blocks: () => Iterable<Block>, market: Market): SessionHours | undefined {
+  const { intervalMs } = market;
+  const stretches = stretchesOf(blocks(), intervalMs);
+  const { openings, reopenings, secondOpenings } = stretches;
+  const usual = usualClockOf(openings, market, (zone, clockMs) => fitsOneDay(stretches, zone, clockMs));
   if (usual === undefined) return undefined;
   const { timeZone, clockMs } = usual;
-  const inEvening = opensInEvening(stretches.openings, timeZone, clockMs);
-  const opensMs = inEvening && market.intervalMs < HOUR_MS ? clockMs - (clockMs % HOUR_MS) : clockMs;
-  const opens = clockText(onGridOfRows(opensMs, stretches, timeZone, market.intervalMs));
-  if (inEvening) return { timeZone, opens, dayEnds: opens };
+  const dailyClockOf = (instants: readonly number[]): number | undefined =>
+    mostDaysClockOf(instants, timeZone, openings.length);
+
+  // Some sources cut only a session's first candle short, as in 09:30, 10:00, 11:00. Bars must begin with a candle.
+  const secondMs = dailyClockOf(secondOpenings);
+  const opensMs = secondMs === undefined ? clockMs : secondMs - intervalMs;
+  if (opensInEvening(openings, timeZone, clockMs)) {
+    const opens = clockText(intervalMs < HOUR_MS ? opensMs - (opensMs % HOUR_MS) : opensMs);
+    const breakFrom = breakBeforeEvening(blocks(), { timeZone, opens, intervalMs });
+    return { timeZone, opens, dayEnds: opens, ...(breakFrom !== undefined && { breakFrom }) };
+  }
   const closesMs = latestCloseMs(stretches, timeZone);
-  return { timeZone, opens, ...(closesMs > opensMs && closesMs < DAY_MS && { breakFrom: clockText(closesMs) }) };
+  if (closesMs <= opensMs || closesMs >= DAY_MS) return { timeZone, opens: clockText(opensMs) };
+  const reopensMs = dailyClockOf(reopenings);
+  const afternoon = reopensMs !== undefined && { reopens: clockText(reopensMs) };
+  return { timeZone, opens: clockText(opensMs), ...afternoon, breakFrom: clockText(closesMs) };
 }
 
 /** Whether sessions that open at that local time belong to the next day: they open on Sundays, and not on Fridays. */
@@ -50,20 +69,44 @@ export function opensInEvening(openings: readonly number[], timeZone: string, cl
 }
 
 function stretchesOf(blocks: Iterable<Block>, intervalMs: number): Stretches {
-  const openings: number[] = [];
-  const closes: number[] = [];
+  const found: Stretches = { openings: [], closes: [], reopenings: [], secondOpenings: [] };
   let endMs = -Infinity;
+  let wasOpening = false;
   for (const { [RowSlot.time]: times } of blocks) {
     for (let row = 0; row < times.length; row++) {
-      if (times[row] - endMs >= NIGHT_MS) {
-        if (openings.length > 0) closes.push(endMs);
-        openings.push(Math.floor(times[row] / LEEWAY_MS) * LEEWAY_MS);
-      }
+      const pauseMs = times[row] - endMs;
+      const roughMs = Math.floor(times[row] / LEEWAY_MS) * LEEWAY_MS;
+      if (pauseMs >= NIGHT_MS) {
+        if (found.openings.length > 0) found.closes.push(endMs);
+        found.openings.push(roughMs);
+      } else if (pauseMs >= LUNCH_MS) found.reopenings.push(roughMs);
+      else if (wasOpening && pauseMs < 0 && intervalMs > 0) found.secondOpenings.push(times[row]);
+      wasOpening = pauseMs >= NIGHT_MS;
       endMs = times[row] + Math.max(1, intervalMs);
     }
   }
-  closes.push(endMs);
-  return { openings, closes };
+  found.closes.push(endMs);
+  return found;
+}
+
+/** The local time of day that these instants have on more than half of the days, if there is one. */
+function mostDaysClockOf(instants: readonly number[], timeZone: string, days: number): number | undefined {
+  const calendar = calendarOf(timeZone);
+  const byClock = Map.groupBy(instants, (timeMs) => clockOf(timeMs + calendar.offsetMs(timeMs)));
+  return [...byClock].find(([, alike]) => alike.length > days / 2)?.[0];
+}
+
+/** The time from which no row lies in the rest of a day that ends in the evening; undefined if it trades to the end. */
+function breakBeforeEvening(
+  blocks: Iterable<Block>,
+  { timeZone, opens, intervalMs }: Pick<SessionHours, "timeZone" | "opens"> & Pick<Market, "intervalMs">,
+): string | undefined {
+  const calendar = calendarOf({ timeZone, session: { open: opens, close: opens } });
+  let restMs = DAY_MS;
+  for (const { [RowSlot.time]: times } of blocks)
+    for (let row = 0; row < times.length; row++)
+      restMs = Math.min(restMs, calendar.dayOf(times[row]).endMs - times[row] - Math.max(1, intervalMs));
+  return restMs < LUNCH_MS ? undefined : clockText(clockMsOf(opens) - Math.floor(restMs / MINUTE_MS) * MINUTE_MS);
 }
 
 /** In a far zone, midnight would cut each session in two. */
@@ -75,20 +118,11 @@ function fitsOneDay({ openings, closes }: Stretches, timeZone: string, clockMs: 
   return cut.length <= openings.length / 2 || clockMs < 2 * HOUR_MS;
 }
 
-/** Some sources cut only a session's first candle short, as in 09:30, 10:00, 11:00. Bars must begin with a candle. */
-function onGridOfRows(opensMs: number, { closes }: Stretches, timeZone: string, intervalMs: number): number {
-  if (intervalMs === 0 || HOUR_MS % intervalMs !== 0) return opensMs;
-  const closeMs = closes[Math.floor((closes.length - 1) / 2)];
-  const closesMs = clockOf(closeMs + calendarOf(timeZone).offsetMs(closeMs));
-  return opensMs - (clockOf(opensMs - closesMs) % intervalMs);
-}
-
 /** @returns a time of day, or more than a day if a stretch lasts beyond midnight */
 function latestCloseMs({ openings, closes }: Stretches, timeZone: string): number {
   const calendar = calendarOf(timeZone);
-  const gridMs = 60_000;
   return closes.reduce((latestMs, closeMs, at) => {
     const sinceMidnightMs = closeMs + calendar.offsetMs(closeMs) - calendar.dayNumber(openings[at]) * DAY_MS;
-    return Math.max(latestMs, Math.ceil(sinceMidnightMs / gridMs) * gridMs);
+    return Math.max(latestMs, Math.ceil(sinceMidnightMs / MINUTE_MS) * MINUTE_MS);
   }, 0);
 }

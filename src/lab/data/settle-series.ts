@@ -17,7 +17,7 @@ import { findJumps } from "./price-jumps.ts";
 import type { Reading, Readings } from "./readings.ts";
 import { blocksOf, lastRow, readBlock, rewritten, RowSlot, someTime } from "./row-spool.ts";
 import type { Block, Spool } from "./row-spool.ts";
-import { byDate, settleDays } from "./settle-days.ts";
+import { byDate, settleDays, withinStatedHours } from "./settle-days.ts";
 import { sortRows } from "./sort-rows.ts";
 import { blocksWithin, chunksOf, extentOf, spooledBars } from "./spooled-bars.ts";
 import type { SpooledBars } from "./spooled-bars.ts";
@@ -71,10 +71,13 @@ export function settleSeries(reading: Reading, options: SeriesOptions): SpooledB
   const place = { intervalMs, timeZone, stated, hasWeekends: spacing?.hasWeekends };
   const days = isCurrent && kind !== "funding" ? settleDays(spool, reading, place, options) : undefined;
   const session = days?.session;
+  const countOfAllHours = spool.count;
   if (days?.startOf !== undefined) {
     spool = moved(spool, reading, days.startOf);
     timeZone = days.timeZone;
   }
+  if (days !== undefined) spool = withinStatedHours(spool, reading, { ...place, session }, options);
+  if (spacing !== undefined && spool.count < countOfAllHours) spacing = { ...spacingOf(spool), intervalMs };
   if (timeZone === "UTC" || !isCurrent) timeZone = undefined;
   const terms = { ...stated, timeZone, intervalMs, rules: options.rules };
   spool = withinStatedDays(spool, reading, terms, session);
@@ -185,7 +188,7 @@ function contractIn(reading: Reading): Pick<BarFacts, "contract"> {
 }
 
 function missedPeriod(spool: Spool, { fromMs = -Infinity, toMs = Infinity }: BarOptions): string {
-  if (spool.count === 0) return " on the days that the --instruments file leaves";
+  if (spool.count === 0) return " on the days and hours that the --instruments file leaves";
   const { firstMs, lastMs } = extentOf(blocksOf(spool));
   const asked =
     (Number.isFinite(fromMs) ? ` from ${timeText(fromMs)}` : "") +

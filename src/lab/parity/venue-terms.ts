@@ -43,11 +43,14 @@ export function venueTermsOf({ exchange, fees, instruments }: Venue): VenueTerms
 
 function hoursOf({ described = {}, keepsHours }: Venue["instruments"][number]): InstrumentDescription {
   if (keepsHours !== true) return {};
-  const { timeZone, dayEnds, opens, breakFrom } = described;
+  const { timeZone, dayEnds, opens, reopens, breakFrom, calendar } = described;
   return {
     ...(timeZone !== undefined && { timeZone }),
     ...(dayEnds !== undefined && { dayEnds }),
     ...(opens !== undefined && { opens }),
+    ...(reopens !== undefined && { reopens }),
+    // A week of such a market ends on Friday, for its strategy's indicators too.
+    ...(opens !== undefined && calendar !== undefined && { calendar }),
     ...(breakFrom !== undefined && { breakFrom }),
   };
 }

@@ -15,8 +15,15 @@ export interface CalendarOptions {
   readonly opensOnSundays?: boolean | undefined;
   /** Local hours, such as "09:30" to "16:00". If `open` is not before `close`, the session opens on the day before. */
   readonly session?: { readonly open: string; readonly close: string } | undefined;
-  /** The local times from which bars shorter than a day count, and at which the last one ends. Without them, UTC aligns bars. */
-  readonly shortBars?: { readonly from: string; readonly until?: string | undefined } | undefined;
+  /** Without them, bars shorter than a day are aligned in UTC. */
+  readonly shortBars?: ShortBars | undefined;
+}
+
+/** The local times from which bars shorter than a day count, count anew after lunch, and at which the last one ends. */
+export interface ShortBars {
+  readonly from: string;
+  readonly againFrom?: string | undefined;
+  readonly until?: string | undefined;
 }
 
 /** Trading days in a named time zone, by this machine's rules for it. It knows no holidays. */
@@ -34,6 +41,8 @@ export class Calendar extends TradingDays {
       offsetMs: offsetsIn(timeZone),
       dayEndMs: openMs < closeMs ? DAY_MS : closeMs,
       opensMs: shortBars && parseClock(shortBars.from),
+      reopensMs: shortBars?.againFrom === undefined ? undefined : parseClock(shortBars.againFrom),
+      restsOnWeekends: periodsPerYear < 365,
       closesMs: shortBars?.until === undefined ? undefined : parseClock(shortBars.until),
       opensOnSundays,
     });

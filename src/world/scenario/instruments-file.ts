@@ -67,6 +67,7 @@ const description = fields({
   timeZone: z.string(),
   dayEnds: time,
   opens: time,
+  reopens: time,
   breakFrom: time,
   holidays: listOf(z.array(day)),
   tick: positiveDecimal,

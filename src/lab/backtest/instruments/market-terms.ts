@@ -38,6 +38,8 @@ export interface MarketTerms {
   readonly days: CalendarOptions;
   readonly calendar: Calendar;
   readonly periodOf: PeriodOf;
+  /** When trading ends in a day, a week or a month; undefined under earlier rules. */
+  readonly lastCloseBy?: ((endMs: number) => number) | undefined;
   /** When it is in the universe; undefined for always. */
   readonly membership: readonly Period[] | undefined;
   readonly actions: readonly CorporateAction[];
@@ -139,6 +141,7 @@ function inferTerms(bars: Bars, settings: BacktestSettings, session: SessionHour
     days,
     calendar,
     periodOf: calendar.periodOf,
+    lastCloseBy: followsDays ? calendar.lastCloseBy : undefined,
     membership: stated.inUniverse?.map((text) => {
       const [from, to] = text.split("..");
       return {

@@ -1,9 +1,11 @@
 import type { Bar } from "../../../agents/bar.ts";
 import { DAY_MS } from "../../../core/bar-interval.ts";
+import { followsRules, Rules } from "../../../core/rules.ts";
 import type { WeightSeries } from "../../../runs/performance/track-record.ts";
 import { onlyReduces } from "../../../venues/bars/bar-order.ts";
 import type { Asking } from "../bar-mail.ts";
-import { isMemberAt } from "../instruments/market-terms.ts";
+import { lastingToTheEnd } from "../instruments/account-days.ts";
+import { isMemberAt, type MarketTerms } from "../instruments/market-terms.ts";
 import type { Sleeve } from "../sleeve.ts";
 import type { Stage } from "../stage.ts";
 import { tradeAtClose } from "./closing-trades.ts";
@@ -30,6 +32,8 @@ export class Portfolio {
   /** Of the shortest rows. */
   readonly #rowMs: number;
   readonly #endMs: number;
+  /** The markets whose data reaches the last day, although others close later on it. */
+  readonly #lasting: ReadonlySet<MarketTerms>;
   /** The rows that are open, in the order in which they trade. */
   #opened: Holding[] = [];
   #weights: { readonly timeMs: number; readonly row: number[] }[] = [];
@@ -48,6 +52,8 @@ export class Portfolio {
     for (const { host } of sleeves) host.onClosing = (bars) => this.#tradeAtClose(bars);
     this.holdings = sleeves.map((sleeve) => new Holding(sleeve, stage.fromMs));
     this.#stage = stage;
+    const markets = followsRules(stage.settings.rules, Rules.tradingDays) ? sleeves.map(({ terms }) => terms) : [];
+    this.#lasting = lastingToTheEnd(markets);
     this.#account = new SharedAccount(stage.settings);
     this.#foreign = this.holdings.filter(({ sleeve }) => sleeve.rate !== undefined);
     this.#rowMs = Math.min(...sleeves.map(({ terms }) => terms.bars.intervalMs));
@@ -258,7 +264,7 @@ export class Portfolio {
   #end(holding: Holding): void {
     const { terms, desk, host, lane } = holding.sleeve;
     const { orders } = desk.venue;
-    if (terms.survey.lastMs > terms.bars.lastMs) return;
+    if (terms.survey.lastMs > terms.bars.lastMs || this.#lasting.has(terms)) return;
     // No close is to come, so the orders that wait for one end with the others.
     host.agent.strategy?.releaseHeld(desk.market, { closeMs: this.#openedMs, tradedMs: Infinity });
     for (const request of lane.closing.splice(0)) lane.outbox.push({ kind: "submit", request });
