@@ -279,3 +279,17 @@ test("local times that are read as UTC get a note", async () => {
   expect((await backtest(path, "--fee 0")).text).toContain("note: Times without a zone were read as UTC");
   expect((await backtest(path, "--time-zone America/New_York")).text).not.toContain("read as UTC");
 });
+
+test.each([2, 4, 12])("a currency's rows of %d hours of UTC make five days a week, and no Saturday", async (hours) => {
+  const stepMs = hours * HOUR_MS;
+  const week = sessions("America/New_York", { from: -7, to: 17 });
+  const times = [...new Set(week.map((ms) => ms - (ms % stepMs)))];
+  const { daysIn } = await backtest(fileOf(csvOf(times), "EURUSD.csv"), "--interval 1d");
+  expect(daysIn("equity.csv").slice(2, 8).join(" ").replaceAll("2024-03-", "")).toBe("04 05 06 07 08 11");
+});
+
+test("evening stamps on Sundays and on Fridays follow no rule, and stay", async () => {
+  const eves = sessions("America/New_York", { from: -7 });
+  const times = [...new Set([...eves, ...sessions("America/New_York", { from: 17 })])].sort((a, b) => a - b);
+  expect(rowsOf(await openBars(fileOf(csvOf(times), "AAA.csv"))).map(([openMs]) => openMs)).toEqual(times);
+});

@@ -1,5 +1,5 @@
 import { DAY_MS } from "../../core/bar-interval.ts";
-import { clockMsOf, clockText } from "../../core/trading-days.ts";
+import { clockMsOf, clockText, daysSinceMonday } from "../../core/trading-days.ts";
 import type { SessionHours } from "./bar-types.ts";
 import { opensInEvening } from "./session-hours.ts";
 import { calendarOf, EVENING_MS, usualClockOf } from "./time-zones.ts";
@@ -39,6 +39,9 @@ export function dailyStampsOf(stamps: readonly number[], market: Market): DailyS
   const inEvening = market.hasWeekends ? clockMs >= EVENING_MS : opensInEvening(stamps, timeZone, clockMs);
   // A market that never closes really has days from that time to the same time.
   if (market.hasWeekends && !inEvening) return undefined;
+  // Sunday evening is nobody's close, and a candle that opens then must not end at that midnight.
+  const hasSundays = stamps.some((timeMs) => daysSinceMonday(calendarOf(timeZone).dayNumber(timeMs)) === 6);
+  if (!inEvening && clockMs >= EVENING_MS && hasSundays) return undefined;
 
   const session = inEvening ? { timeZone, opens: time, dayEnds: time } : undefined;
   const calendar = calendarOf({ timeZone, ...(inEvening && { session: { open: time, close: time } }) });

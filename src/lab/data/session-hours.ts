@@ -12,6 +12,7 @@ const LUNCH_MS = 30 * MINUTE_MS;
 /** The first trade may come a little after the opening. */
 const LEEWAY_MS = 5 * MINUTE_MS;
 const SUNDAY = 6;
+const SATURDAY = 5;
 const FRIDAY = 4;
 
 interface Market {
@@ -36,8 +37,13 @@ interface Stretches {
  * @returns undefined if it opens at no regular time
  */
 export function sessionHoursOf(blocks: () => Iterable<Block>, market: Market): SessionHours | undefined {
+  const stretches = stretchesOf(blocks(), market.intervalMs);
+  const hours = usualHoursOf(stretches, blocks, market);
+  return hours === undefined || reachesSaturdays(stretches, hours) ? undefined : hours;
+}
+
+function usualHoursOf(stretches: Stretches, blocks: () => Iterable<Block>, market: Market): SessionHours | undefined {
   const { intervalMs } = market;
-  const stretches = stretchesOf(blocks(), intervalMs);
   const { openings, reopenings, secondOpenings } = stretches;
   const usual = usualClockOf(openings, market, (zone, clockMs) => fitsOneDay(stretches, zone, clockMs));
   if (usual === undefined) return undefined;
@@ -66,6 +72,17 @@ export function opensInEvening(openings: readonly number[], timeZone: string, cl
   const countOn = (weekday: number): number =>
     openings.filter((timeMs) => daysSinceMonday(calendar.dayNumber(timeMs)) === weekday).length;
   return clockMs >= EVENING_MS && countOn(SUNDAY) > 4 * countOn(FRIDAY);
+}
+
+/** Long candles that are aligned in UTC begin before the week does and end after it, so they do not show its hours. */
+function reachesSaturdays({ closes }: Stretches, { timeZone, dayEnds }: SessionHours): boolean {
+  const calendar = calendarOf({
+    timeZone,
+    ...(dayEnds !== undefined && { session: { open: dayEnds, close: dayEnds } }),
+  });
+  const weekdays = closes.map((closeMs) => daysSinceMonday(calendar.dayNumber(closeMs - 1)));
+  const countOn = (weekday: number): number => weekdays.filter((each) => each === weekday).length;
+  return countOn(SATURDAY) > countOn(FRIDAY) / 3;
 }
 
 function stretchesOf(blocks: Iterable<Block>, intervalMs: number): Stretches {
