@@ -34,6 +34,7 @@ export async function replayBacktest(run: string, options: Options): Promise<num
   const rules: string[] = [];
   const record = await withConsole("nowhere", () =>
     runBacktest({
+      plots: "none",
       ...manifest.settings,
       ...inputs,
       onCommand: tape.onCommand,

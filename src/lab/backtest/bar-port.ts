@@ -4,7 +4,8 @@ import type { Market } from "../../agents/market.ts";
 import type { OrderRequest } from "../../agents/order-request.ts";
 import type { Adjustment } from "../../agents/strategy/adjustment.ts";
 import { priceOf } from "../../agents/strategy/plain-numbers.ts";
-import type { BarListener, BarRequest, PlotPoint, StrategyPort } from "../../agents/strategy/strategy-port.ts";
+import type { BarListener, BarRequest, StrategyPort } from "../../agents/strategy/strategy-port.ts";
+import type { PlotRecorder } from "../../runs/performance/plot-columns.ts";
 import type { HostedFill } from "../../agents/strategy/working-orders.ts";
 import { assert } from "../../core/assert.ts";
 import { powerOfTen } from "../../core/decimal.ts";
@@ -100,7 +101,8 @@ export interface BarPortOptions {
   readonly originMs: number;
   readonly startMs: number;
   readonly barMs: number;
-  readonly plots: PlotPoint[];
+  /** Undefined if nobody reads them. */
+  readonly plots: PlotRecorder | undefined;
   readonly readable: ReadonlyMap<Market, MarketTerms>;
   /** The rates that the agent may see. */
   readonly funding: Funding | undefined;
@@ -237,7 +239,7 @@ export class BarPort implements StrategyPort {
   }
 
   plot(name: string, timeMs: number, value: number): void {
-    this.#options.plots.push({ agent: this.#options.name, name, timeMs, value });
+    this.#options.plots?.add(this.#options.name, name, timeMs, value);
   }
 
   notice(text: string): void {

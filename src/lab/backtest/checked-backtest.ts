@@ -59,13 +59,14 @@ async function run(job: Job): Promise<CheckedBacktest> {
   const options = { ...settings, ...inputs, onProgress };
   const tape = new OrderTape();
   const { record, answers } = await withConsole(job.keepsConsole === true ? "unchanged" : "stderr", () =>
-    runWithServices({ ...options, onCommand: tape.onCommand }, inputs.services),
+    runWithServices({ ...options, plots: "columns", onCommand: tape.onCommand }, inputs.services),
   );
   const { checkpoints } = tape;
   const rerun = async (change: Partial<BacktestOptions>): Promise<BacktestRecord> =>
     runBacktest({
       ...options,
       answers,
+      plots: "none",
       agent: file === undefined ? inputs.agent : await loadFreshAgent(resolve(file)),
       ...change,
     });

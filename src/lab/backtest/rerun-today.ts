@@ -23,6 +23,7 @@ export async function rerunToday(
       ...today,
       ...inputs,
       answers: old.answers,
+      plots: "none",
       // The replay has had that rule too, so it explains no difference.
       onMendedRules: (met) => rules.push(...met.filter((rule) => rule !== POSITION_EXITS.rule)),
     });

@@ -1,6 +1,7 @@
 import type { AgentAccount } from "../../agents/agent-account.ts";
 import { UserError } from "../../core/errors.ts";
 import { Outside, type Services } from "../../kernel/outside.ts";
+import { plotPointsOf } from "../../runs/performance/plot-columns.ts";
 import type { TrackRecord } from "../../runs/performance/track-record.ts";
 import { answerer, askService, type RecordedAnswer } from "./answers.ts";
 import type { BarDesk } from "./bar-desk.ts";
@@ -172,7 +173,8 @@ function recordOf(stage: Stage, { sleeves, portfolio, fairStart }: Started): Bac
       name,
       mode: "backtest",
       instrument: benchmark?.name ?? sleeves[0].desk.market.symbol,
-      plots,
+      ...(plots &&
+        (options.plots === "columns" ? { plotColumns: plots.columns } : { plots: plotPointsOf(plots.columns) })),
       parameters: settings.parameters,
       warmUp: fairStart.warmUp,
       interest: stage.interest?.earned,

@@ -10,6 +10,7 @@ import { areMonths, makesBars, intervalText, parseInterval, MONTH_MS } from "../
 import { UserError } from "../../core/errors.ts";
 import { nearest } from "../../core/suggestion.ts";
 import type { Calendar } from "../../runs/performance/calendar.ts";
+import { PlotRecorder } from "../../runs/performance/plot-columns.ts";
 import type { Finding } from "../../runs/performance/track-record.ts";
 import { TrackRecorder } from "../../runs/performance/track-recorder.ts";
 import { timeText } from "../data/bar-time.ts";
@@ -59,6 +60,8 @@ export interface BacktestOptions extends GivenSettings {
   readonly grids?: ReadonlyMap<string, Pick<GivenSettings, "tick" | "lot" | "minNotional">>;
   /** What the readers have found in the data. */
   readonly dataFindings?: readonly Finding[] | undefined;
+  /** Whether the record has the plotted values as `plots`, which is the default, as `plotColumns`, or not at all. */
+  readonly plots?: "points" | "columns" | "none" | undefined;
   /** Multiplies all fees. */
   readonly feeScale?: number | undefined;
   /** Asks for the rules that `mendedRules` names. */
@@ -182,7 +185,7 @@ export function stageOf(options: BacktestOptions): Stage {
     rates,
     onProgress,
     ...times,
-    plots: [],
+    plots: options.plots === "none" ? undefined : new PlotRecorder(),
     notices: new Map(),
     incidents: new Incidents(),
     columns: new BacktestColumns(

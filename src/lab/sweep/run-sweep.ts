@@ -214,10 +214,17 @@ class SweepRunner {
         this.start = { ...lateStart, parameters };
   }
 
-  /** Runs variants again for their trades, which also shows whether their results repeat. */
+  /** Runs variants again for their trades, which also shows whether their results repeat. Only the first keeps its plots. */
   recordsOf(variants: readonly Variant[]): Promise<TrackRecord[]> {
-    return this.#inParallel(variants, async ({ runs: [{ parameters, seed, fromMs, trial }] }, lane) => {
-      const answer = await lane.run({ parameters, seed, fromMs, needsRecord: true });
+    return this.#inParallel(variants, async (variant, lane) => {
+      const [{ parameters, seed, fromMs, trial }] = variant.runs;
+      const answer = await lane.run({
+        parameters,
+        seed,
+        fromMs,
+        needsRecord: true,
+        needsPlots: variant === variants[0],
+      });
       if ("failure" in answer) throw new UserError(`${parametersText(parameters)}: ${answer.failure}`);
       if (answer.trial.id !== trial.id) {
         throw new UserError(

@@ -38,6 +38,8 @@ export interface RunTask {
   /** Where all variants start, if that is later than the data. */
   readonly fromMs?: number | undefined;
   readonly needsRecord?: boolean;
+  /** Whether that record must have the plotted values. */
+  readonly needsPlots?: boolean;
 }
 
 /** The first bar after a warm-up. */
@@ -72,18 +74,19 @@ export function sweepInputsOf(
 }
 
 export async function runVariant(
-  { parameters, seed, fromMs, needsRecord = false }: RunTask,
+  { parameters, seed, fromMs, needsRecord = false, needsPlots = false }: RunTask,
   shared: Omit<BacktestOptions, "agent">,
   load: () => Promise<{ readonly create: AgentFactory<never>; readonly services: Services }>,
 ): Promise<RunAnswer> {
   try {
     const { create: agent, services } = await load();
-    const variant = {
+    const variant: BacktestOptions = {
       ...shared,
       agent,
       seed,
       fromMs,
       zeroMs: fromMs,
+      plots: needsPlots ? "columns" : "none",
       parameters: { ...shared.parameters, ...parameters },
     };
     const { record } = await runWithServices(variant, services);

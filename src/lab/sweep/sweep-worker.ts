@@ -1,5 +1,6 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { loadFreshModule } from "../../runs/inputs/agent-modules.ts";
+import { plotBuffersOf } from "../../runs/performance/plot-columns.ts";
 import { WATCH_STATE } from "../../runs/watchdog/watched-call.ts";
 import { spooledBars } from "../data/spooled-bars.ts";
 import { runVariant } from "./run-variant.ts";
@@ -8,8 +9,7 @@ import type { RunAnswer, RunTask, SweepInputs } from "./run-variant.ts";
 /** The first message is what the watchdog shares, and each later one answers a task. */
 export type WorkerMessage = typeof WATCH_STATE | RunAnswer;
 
-const post = (message: WorkerMessage): void => parentPort?.postMessage(message);
-post(WATCH_STATE);
+parentPort?.postMessage(WATCH_STATE);
 const { agentPath = "", settings, ...sources } = workerData as SweepInputs;
 const [bars, ...others] = [sources.bars, ...(sources.others ?? [])].map((source) => spooledBars(source));
 // What an agent logs would be repeated for every run.
@@ -19,3 +19,8 @@ parentPort?.on(
   (task: RunTask) =>
     void runVariant(task, { ...settings, ...sources, bars, others }, () => loadFreshModule(agentPath)).then(post),
 );
+
+function post(answer: RunAnswer): void {
+  const plots = "failure" in answer ? undefined : answer.record?.plotColumns;
+  parentPort?.postMessage(answer, plots && plotBuffersOf(plots));
+}

@@ -1,4 +1,5 @@
 import type { CalendarOptions } from "./calendar.ts";
+import type { PlotColumns } from "./plot-columns.ts";
 import type { PlotPoint } from "../../agents/strategy/strategy-port.ts";
 import type { ExitReason } from "../../desk/model/order-label.ts";
 
@@ -57,6 +58,8 @@ export interface TrackDetails {
   readonly tables?: readonly ReportTable[] | undefined;
   /** What agents gave to `plot`. */
   readonly plots?: readonly PlotPoint[] | undefined;
+  /** The same in a fraction of the memory, in place of `plots`. */
+  readonly plotColumns?: PlotColumns | undefined;
   /** Interest on cash, which the equity includes. */
   readonly interest?: number | undefined;
   /** Set if the record starts after a warm-up: when that began, and the `--from` that skips it. */

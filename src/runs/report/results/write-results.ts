@@ -1,6 +1,7 @@
 import { appendFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { daysOf } from "../../performance/performance.ts";
+import { type PlotColumns, plotColumnsOf } from "../../performance/plot-columns.ts";
 import type { PortfolioResults } from "../../performance/portfolio-results.ts";
 import type { Results } from "../../performance/results.ts";
 import { resultsOf } from "../../performance/results.ts";
@@ -78,11 +79,18 @@ export function writeResultTables(folder: string, record: TrackRecord): void {
       ]),
     ),
   );
-  const plots =
-    record.plots?.map((point) =>
-      csvRow([iso(point.timeMs), point.agent, point.name, point.value, days.ofClose(point.timeMs)]),
-    ) ?? [];
-  if (plots.length > 0) write("plots.csv", "time,agent,name,value,tradingDay", plots);
+  const plots = record.plotColumns ?? plotColumnsOf(record.plots ?? []);
+  if (plots.blocks.length > 0) writePlots(join(folder, "plots.csv"), plots, days);
+}
+
+function writePlots(path: string, { lines, blocks }: PlotColumns, days: RecordDays): void {
+  writeFileSync(path, "time,agent,name,value,tradingDay\n");
+  for (const { line, timeMs, value } of blocks) {
+    const rows = Array.from(line, (index, row) =>
+      csvRow([iso(timeMs[row]), lines[index].agent, lines[index].name, value[row], days.ofClose(timeMs[row])]),
+    );
+    appendFileSync(path, `${rows.join("\n")}\n`);
+  }
 }
 
 function writePortfolioTables(
