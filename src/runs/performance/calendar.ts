@@ -6,6 +6,11 @@ export type { Period } from "../../core/bar-interval.ts";
 
 export const MS_PER_DAY: number = DAY_MS;
 
+/** By day. Tables name the same few thousand days again and again, and `Date` takes a microsecond for each. */
+const dates = new Map<number, string>();
+/** All calendars of a zone share what Intl has answered, and so do all runs of a sweep. */
+const offsetsByZone = new Map<string, DayRules["offsetMs"]>([["UTC", () => 0]]);
+
 export interface CalendarOptions {
   /** An IANA name such as "America/New_York". UTC by default. */
   readonly timeZone?: string | undefined;
@@ -68,18 +73,39 @@ export class Calendar extends TradingDays {
 
   /** The trading day's date, as YYYY-MM-DD. */
   dateOf(timeMs: number): string {
-    return new Date(this.dayNumber(timeMs) * DAY_MS).toISOString().slice(0, 10);
+    return dateOfDay(this.dayNumber(timeMs));
   }
 }
 
+/** The date of a day that is counted from 1970, as YYYY-MM-DD. */
+export function dateOfDay(dayNumber: number): string {
+  let date = dates.get(dayNumber);
+  if (date === undefined) {
+    date = new Date(dayNumber * DAY_MS).toISOString().slice(0, 10);
+    dates.set(dayNumber, date);
+  }
+  return date;
+}
+
 function offsetsIn(timeZone: string): DayRules["offsetMs"] {
-  if (timeZone === "UTC") return () => 0;
+  let offsets = offsetsByZone.get(timeZone);
+  if (offsets === undefined) {
+    offsets = rememberedOffsets(timeZone);
+    offsetsByZone.set(timeZone, offsets);
+  }
+  return offsets;
+}
+
+function rememberedOffsets(timeZone: string): DayRules["offsetMs"] {
   const format = offsetFormat(timeZone);
   // By UTC day, because Intl takes microseconds for each answer.
   const midnightOffsets = new Map<number, number>();
   const atMidnight = (day: number): number => {
-    const offsetMs = midnightOffsets.get(day) ?? readOffset(format, day * DAY_MS);
-    midnightOffsets.set(day, offsetMs);
+    let offsetMs = midnightOffsets.get(day);
+    if (offsetMs === undefined) {
+      offsetMs = readOffset(format, day * DAY_MS);
+      midnightOffsets.set(day, offsetMs);
+    }
     return offsetMs;
   };
   return (timeMs) => {

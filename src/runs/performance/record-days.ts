@@ -1,4 +1,5 @@
-import { Calendar, MS_PER_DAY } from "./calendar.ts";
+import { daysSinceMonday } from "../../core/trading-days.ts";
+import { Calendar, dateOfDay, MS_PER_DAY } from "./calendar.ts";
 import type { RoundTrip, TrackFill, TrackRecord } from "./track-record.ts";
 
 /** Closes that are this far apart belong to weekly or monthly bars. */
@@ -12,6 +13,8 @@ export class RecordDays {
   readonly #account: Calendar;
   readonly #markets = new Map<string, Calendar>();
   readonly #restsOnWeekends: boolean;
+  /** The day of the last close that was asked for. Plots have thousands of closes a day. */
+  #lastDay = { startMs: NaN, endMs: NaN, date: "" };
 
   constructor(record: TrackRecord) {
     const account = new Calendar(record.calendar);
@@ -30,12 +33,18 @@ export class RecordDays {
 
   /** A close belongs to the day that it ends, and that of a week to its Friday. */
   ofClose(timeMs: number): string {
-    return this.#lastOpenDate(this.#account.dayNumber(Math.max(this.#record.startMs, Math.ceil(timeMs) - 1)));
+    const lastMs = Math.max(this.#record.startMs, Math.ceil(timeMs) - 1);
+    if (!(lastMs >= this.#lastDay.startMs && lastMs < this.#lastDay.endMs)) {
+      const day = this.#account.dayNumber(lastMs);
+      const { startMs, endMs } = this.#account.daysFrom(day, 1);
+      this.#lastDay = { startMs, endMs, date: this.#lastOpenDate(day) };
+    }
+    return this.#lastDay.date;
   }
 
   #lastOpenDate(day: number): string {
     const lastOpenDay = this.#restsOnWeekends ? day - daysSinceFriday(day) : day;
-    return new Date(lastOpenDay * MS_PER_DAY).toISOString().slice(0, 10);
+    return dateOfDay(lastOpenDay);
   }
 
   /** The first point is the starting balance. It has no day, so that a join by day finds one close for each. */
@@ -48,7 +57,7 @@ export class RecordDays {
     const calendar = this.#markets.get(instrument) ?? this.#account;
     const day = calendar.dayNumber(timeMs);
     const isAtClose = calendar.dayNumber(timeMs + 1) > day;
-    return isAtClose ? this.#lastOpenDate(day) : calendar.dateOf(timeMs);
+    return isAtClose ? this.#lastOpenDate(day) : dateOfDay(day);
   }
 
   /** An open trade ends with the last close. */
@@ -62,6 +71,5 @@ export class RecordDays {
 
 /** 1 on a Saturday, 2 on a Sunday, and otherwise 0. */
 function daysSinceFriday(dayNumber: number): number {
-  const sinceFriday = (new Date(dayNumber * MS_PER_DAY).getUTCDay() + 2) % 7;
-  return sinceFriday <= 2 ? sinceFriday : 0;
+  return Math.max(0, daysSinceMonday(dayNumber) - 4);
 }

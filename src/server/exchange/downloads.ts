@@ -1,4 +1,4 @@
-import { csvRow } from "../../runs/report/results/write-results.ts";
+import { csvRow } from "../../runs/report/results/csv-file.ts";
 import { remember } from "../../venues/broker/history.ts";
 import { newToken } from "./api-keys.ts";
 

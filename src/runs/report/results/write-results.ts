@@ -5,7 +5,8 @@ import { type PlotColumns, plotColumnsOf } from "../../performance/plot-columns.
 import type { PortfolioResults } from "../../performance/portfolio-results.ts";
 import type { Results } from "../../performance/results.ts";
 import { resultsOf } from "../../performance/results.ts";
-import type { RoundTrip, TrackFill, TrackRecord, WeightSeries } from "../../performance/track-record.ts";
+import type { EquitySeries, TrackFill, TrackRecord, WeightSeries } from "../../performance/track-record.ts";
+import { type CsvFile, writeCsv } from "./csv-file.ts";
 import { resultsPage } from "./results-page.ts";
 import { type DatedTrade, RecordDays } from "../../performance/record-days.ts";
 
@@ -15,8 +16,7 @@ const DAILY_ROWS_FROM_DAYS = 7;
 const TRADES_PER_WRITE = 10_000;
 /** Columns that a table has only if some row needs them, with what the other rows then say. */
 const RARE_COLUMNS = { dividends: 0, pointValue: 1, splitFactor: 1 };
-const INSTRUMENT_COLUMNS = [
-  "symbol",
+const INSTRUMENT_FIGURES = [
   "profit",
   "contribution",
   "dividends",
@@ -46,67 +46,16 @@ export function writeResults(folder: string, record: TrackRecord): Results {
  * New columns go last, because programs may read the others by their position.
  */
 export function writeResultTables(folder: string, record: TrackRecord): void {
-  const { timeMs, equity, drawdown, price, leadPrice } =
-    daysOf(record) < DAILY_ROWS_FROM_DAYS ? record.curve : record.daily;
-  const prices = leadPrice ? [leadPrice, price] : [price];
-  const write = (file: string, head: string, rows: readonly string[]): void => writeCsv(join(folder, file), head, rows);
-  const [ofTrades, ofFills] = [rareColumns(record.trades), rareColumns(record.fills)];
-  const venue = record.fills.at(0)?.venue === undefined ? "" : ",venue";
   const days = new RecordDays(record);
+  const hasVenues = record.fills.at(0)?.venue !== undefined;
   const trades = record.trades.map((trade) => days.dated(trade));
   const openTrades = record.openTrades.map((trade) => days.dated(trade));
-  writeTradesJson(join(folder, "trades.json"), [...trades, ...openTrades]);
-  write(
-    "trades.csv",
-    `entryTime,exitTime,agent,instrument,side,qty,entryPrice,exitPrice,fees,funding,profit,tag,exitReason${venue}${ofTrades.head},return,runUp,drawdown,entryDay,exitDay`,
-    trades.map((trade) => `${tradeRow(trade)}${ofTrades.cells(trade)},${lastTradeCells(trade)}`),
-  );
-  write(
-    "fills.csv",
-    `time,agent,instrument,side,qty,price,fee,tag${venue}${ofFills.head},tradingDay`,
-    record.fills.map((fill) => `${fillRow(fill)}${ofFills.cells(fill)},${days.ofFill(fill)}`),
-  );
-  write(
-    "equity.csv",
-    `time,equity,drawdown,price${leadPrice ? ",benchmark" : ""},tradingDay`,
-    timeMs.map((time, point) =>
-      csvRow([
-        iso(time),
-        equity[point],
-        drawdown[point],
-        ...prices.map((each) => each[point]),
-        days.ofPoint(time, point),
-      ]),
-    ),
-  );
+  writeTradesJson(join(folder, "trades.json"), trades.concat(openTrades));
+  writeTrades(join(folder, "trades.csv"), trades, hasVenues);
+  writeFills(join(folder, "fills.csv"), record.fills, hasVenues, days);
+  writeEquity(join(folder, "equity.csv"), daysOf(record) < DAILY_ROWS_FROM_DAYS ? record.curve : record.daily, days);
   const plots = record.plotColumns ?? plotColumnsOf(record.plots ?? []);
   if (plots.blocks.length > 0) writePlots(join(folder, "plots.csv"), plots, days);
-}
-
-function writePlots(path: string, { lines, blocks }: PlotColumns, days: RecordDays): void {
-  writeFileSync(path, "time,agent,name,value,tradingDay\n");
-  for (const { line, timeMs, value } of blocks) {
-    const rows = Array.from(line, (index, row) =>
-      csvRow([iso(timeMs[row]), lines[index].agent, lines[index].name, value[row], days.ofClose(timeMs[row])]),
-    );
-    appendFileSync(path, `${rows.join("\n")}\n`);
-  }
-}
-
-function writePortfolioTables(
-  folder: string,
-  { instruments }: PortfolioResults,
-  { symbols, timeMs, rows }: WeightSeries,
-  days: RecordDays,
-): void {
-  const results = instruments.map((result) => csvRow(INSTRUMENT_COLUMNS.map((name) => result[name] ?? NaN)));
-  writeCsv(join(folder, "instruments.csv"), csvRow(INSTRUMENT_COLUMNS), results);
-  const cell = (weight: number): number | string => (Number.isFinite(weight) ? Math.round(weight * 1e6) / 1e6 : "");
-  writeCsv(
-    join(folder, "weights.csv"),
-    csvRow(["time", ...symbols, "tradingDay"]),
-    rows.map((row, point) => `${iso(timeMs[point])},${row.map(cell).join(",")},${days.ofClose(timeMs[point])}`),
-  );
 }
 
 function writeTradesJson(path: string, trades: readonly DatedTrade[]): void {
@@ -118,74 +67,108 @@ function writeTradesJson(path: string, trades: readonly DatedTrade[]): void {
   appendFileSync(path, "\n]\n");
 }
 
-function writeCsv(path: string, head: string, rows: readonly string[]): void {
-  writeFileSync(path, `${[head, ...rows].join("\n")}\n`);
+function writeTrades(path: string, trades: readonly DatedTrade[], hasVenues: boolean): void {
+  const rare = rareColumnsOf(trades);
+  const head = [
+    ..."entryTime,exitTime,agent,instrument,side,qty,entryPrice,exitPrice,fees,funding,profit,tag,exitReason".split(
+      ",",
+    ),
+    ...(hasVenues ? ["venue"] : []),
+    ...rare,
+    ..."return,runUp,drawdown,entryDay,exitDay".split(","),
+  ];
+  writeCsv(path, head, (file) => {
+    for (const trade of trades) {
+      file.time(trade.entryMs).time(trade.exitMs).text(trade.agent).text(trade.instrument).text(trade.side);
+      file.number(trade.qty).number(trade.entryPrice).number(trade.exitPrice);
+      file.number(trade.fees).number(trade.funding).number(rounded(trade.profit, 9));
+      file.text(trade.tag ?? "").text(trade.exitReason ?? "");
+      if (trade.venue !== undefined) file.text(trade.venue);
+      for (const name of rare) file.number((trade as RareCells)[name] ?? RARE_COLUMNS[name]);
+      for (const share of [trade.return, trade.runUp, trade.drawdown]) file.number(rounded(share ?? NaN, 12));
+      file.text(trade.entryDay).text(trade.exitDay).endRow();
+    }
+  });
 }
 
-function rareColumns(rows: readonly RareCells[]): { head: string; cells: (row: RareCells) => string } {
-  const names = (Object.keys(RARE_COLUMNS) as (keyof RareCells)[]).filter((name) =>
+function writeFills(path: string, fills: readonly TrackFill[], hasVenues: boolean, days: RecordDays): void {
+  const rare = rareColumnsOf(fills);
+  const head = [
+    ..."time,agent,instrument,side,qty,price,fee,tag".split(","),
+    ...(hasVenues ? ["venue"] : []),
+    ...rare,
+    "tradingDay",
+  ];
+  writeCsv(path, head, (file) => {
+    for (const fill of fills) {
+      file.time(fill.timeMs).text(fill.agent).text(fill.instrument).text(fill.side);
+      file.number(fill.qty).number(fill.price).number(fill.fee);
+      file.text(fill.exit ?? fill.tag ?? "");
+      if (fill.venue !== undefined) file.text(fill.venue);
+      for (const name of rare) file.number((fill as RareCells)[name] ?? RARE_COLUMNS[name]);
+      file.text(days.ofFill(fill)).endRow();
+    }
+  });
+}
+
+function writeEquity(path: string, series: EquitySeries, days: RecordDays): void {
+  const { equity, drawdown, price, leadPrice } = series;
+  const head = ["time", "equity", "drawdown", "price", ...(leadPrice ? ["benchmark"] : []), "tradingDay"];
+  writeCsv(path, head, (file) => {
+    for (const [point, timeMs] of series.timeMs.entries()) {
+      file.time(timeMs).number(equity[point]).number(drawdown[point]);
+      if (leadPrice) file.number(leadPrice[point]);
+      file.number(price[point]).text(days.ofPoint(timeMs, point)).endRow();
+    }
+  });
+}
+
+function writePlots(path: string, { lines, blocks }: PlotColumns, days: RecordDays): void {
+  writeCsv(path, ["time", "agent", "name", "value", "tradingDay"], (file) => {
+    for (const { line, timeMs, value } of blocks) {
+      for (let row = 0; row < line.length; row++) {
+        const { agent, name } = lines[line[row]];
+        file.time(timeMs[row]).text(agent).text(name).number(value[row]).text(days.ofClose(timeMs[row])).endRow();
+      }
+    }
+  });
+}
+
+function writePortfolioTables(
+  folder: string,
+  { instruments }: PortfolioResults,
+  { symbols, timeMs, rows }: WeightSeries,
+  days: RecordDays,
+): void {
+  writeCsv(join(folder, "instruments.csv"), ["symbol", ...INSTRUMENT_FIGURES], (file) => {
+    for (const result of instruments) {
+      file.text(result.symbol);
+      for (const name of INSTRUMENT_FIGURES) file.number(result[name] ?? NaN);
+      file.endRow();
+    }
+  });
+  writeCsv(join(folder, "weights.csv"), ["time", ...symbols, "tradingDay"], (file) => {
+    for (const [point, weights] of rows.entries()) {
+      file.time(timeMs[point]);
+      for (const weight of weights) addWeight(file, weight);
+      file.text(days.ofClose(timeMs[point])).endRow();
+    }
+  });
+}
+
+/** With six decimals, also where the equity is nearly gone and that makes more digits than other cells have. */
+function addWeight(file: CsvFile, weight: number): void {
+  const shown = Math.round(weight * 1e6) / 1e6;
+  if (Number.isFinite(weight) && Math.abs(shown) >= 1e8) file.verbatim(String(shown));
+  else file.number(shown);
+}
+
+function rareColumnsOf(rows: readonly RareCells[]): (keyof RareCells)[] {
+  return (Object.keys(RARE_COLUMNS) as (keyof RareCells)[]).filter((name) =>
     rows.some((row) => row[name] !== undefined && row[name] !== RARE_COLUMNS[name]),
   );
-  return {
-    head: ["", ...names].join(","),
-    cells: (row) => names.map((name) => `,${numberCell(row[name] ?? RARE_COLUMNS[name])}`).join(""),
-  };
 }
 
-function tradeRow(trade: RoundTrip): string {
-  const { entryMs, exitMs, agent, instrument, side, qty, entryPrice, exitPrice, fees, funding, profit } = trade;
-  return csvRow([
-    iso(entryMs),
-    iso(exitMs),
-    agent,
-    instrument,
-    side,
-    qty,
-    entryPrice,
-    exitPrice,
-    fees,
-    funding,
-    Number(profit.toFixed(9)),
-    trade.tag ?? "",
-    trade.exitReason ?? "",
-    ...(trade.venue === undefined ? [] : [trade.venue]),
-  ]);
-}
-
-function lastTradeCells(trade: DatedTrade): string {
-  const shares = [trade.return, trade.runUp, trade.drawdown].map((share = NaN) => Number(share.toFixed(12)));
-  return csvRow([...shares, trade.entryDay, trade.exitDay]);
-}
-
-function fillRow({ timeMs, agent, instrument, side, qty, price, fee, exit, tag, venue }: TrackFill): string {
-  return csvRow([
-    iso(timeMs),
-    agent,
-    instrument,
-    side,
-    qty,
-    price,
-    fee,
-    exit ?? tag ?? "",
-    ...(venue === undefined ? [] : [venue]),
-  ]);
-}
-
-export function csvRow(cells: readonly (string | number)[]): string {
-  return cells.map((cell) => (typeof cell === "string" ? textCell(cell) : numberCell(cell))).join(",");
-}
-
-/** A leading apostrophe stops a spreadsheet from running a name as a formula. */
-function textCell(text: string): string {
-  const inert = /^[=+\-@\t\r]/.test(text) ? `'${text}` : text;
-  return /[",\r\n]/.test(inert) ? `"${inert.replaceAll('"', '""')}"` : inert;
-}
-
-/** Fourteen digits hide the noise of floating point. */
-function numberCell(value: number): string {
-  return Number.isFinite(value) ? String(Number(value.toPrecision(14))) : "";
-}
-
-function iso(timeMs: number): string {
-  return new Date(timeMs).toISOString().replace(".000", "");
+function rounded(value: number, decimals: number): number {
+  return Number(value.toFixed(decimals));
 }
