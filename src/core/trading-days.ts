@@ -1,4 +1,5 @@
 import { DAY_MS, HOUR_MS, isWholeDays, type Period, periodInUtc, type PeriodOf } from "./bar-interval.ts";
+import { greatestCommonDivisor } from "./greatest-common-divisor.ts";
 
 /** When a market's days end and its sessions run. Times of day are local, in milliseconds after midnight. */
 export interface DayRules {
@@ -181,8 +182,4 @@ export function clockText(wallMs: number): string {
 /** The milliseconds since the midnight before a wall time. */
 export function clockOf(wallMs: number): number {
   return wallMs - Math.floor(wallMs / DAY_MS) * DAY_MS;
-}
-
-function greatestCommonDivisor(one: number, other: number): number {
-  return other === 0 ? one : greatestCommonDivisor(other, one % other);
 }

@@ -1,5 +1,5 @@
 import type { ColumnArray } from "./column.ts";
-import { greatestCommonDivisor } from "./greatest-common-divisor.ts";
+import { greatestCommonDivisor } from "../../core/greatest-common-divisor.ts";
 
 /** What decides how a column of one chunk is written. Reused, so that measuring makes no garbage. */
 export interface ColumnStats {

@@ -1,4 +1,4 @@
-import { greatestCommonDivisor as gcd } from "../columnar/greatest-common-divisor.ts";
+import { greatestCommonDivisor as gcd } from "../../core/greatest-common-divisor.ts";
 import type { LobsterLevels } from "./lobster-levels.ts";
 import { type LobsterMessage, LobsterType } from "./lobster-message.ts";
 

@@ -1,7 +1,7 @@
 import { DAY_MS } from "../../../core/bar-interval.ts";
 import { UserError } from "../../../core/errors.ts";
 import { Side } from "../../../model/side.ts";
-import { greatestCommonDivisor } from "../../../store/columnar/greatest-common-divisor.ts";
+import { greatestCommonDivisor } from "../../../core/greatest-common-divisor.ts";
 import { DAYS_FROM_FIRST_FRAME_MAX } from "../../../store/import/recording-time.ts";
 import { type DbnRecord, priceText, RecordFlag, RecordType } from "../dbn/record.ts";
 import type { DbnFile } from "./dbn-files.ts";
