@@ -24,10 +24,9 @@ export function gridsOf(
   for (const { open, high, low, close, volume } of chunks()) {
     for (const prices of [open, high, low, close]) priceDecimals = mostDecimals(prices, priceDecimals);
     lotDecimals = mostDecimals(volume, lotDecimals);
-    for (let i = 0; i < high.length; i++) {
-      highest = Math.max(highest, high[i], -low[i]);
-      if (low[i] !== 0) smallest = Math.min(smallest, Math.abs(low[i]));
-    }
+    const range = rangeOf(high, low);
+    highest = Math.max(highest, range.highest);
+    smallest = Math.min(smallest, range.leastAbove, range.leastBelow);
     hasVolume ||= volume.some((value) => value > 0);
   }
   const within = (ticks: number): number => Math.floor(Math.log10(ticks / highest));
@@ -43,14 +42,45 @@ export function gridsOf(
   };
 }
 
+/** How far prices lie from 0. */
+interface PriceRange {
+  readonly highest: number;
+  /** Of the lows above 0, and of those below it. Infinity without any. */
+  readonly leastAbove: number;
+  readonly leastBelow: number;
+  /** Whether a low is 0 or less. */
+  readonly reachesZero: boolean;
+}
+
+export function rangeOf(highs: Float64Array, lows: Float64Array): PriceRange {
+  let highest = 0;
+  let leastAbove = Infinity;
+  let leastBelow = Infinity;
+  let reachesZero = false;
+  for (let i = 0; i < highs.length; i++) {
+    const low = lows[i];
+    if (highs[i] > highest) highest = highs[i];
+    if (low > 0) {
+      if (low < leastAbove) leastAbove = low;
+      continue;
+    }
+    reachesZero = true;
+    highest = Math.max(highest, -low);
+    if (low < 0) leastBelow = Math.min(leastBelow, -low);
+  }
+  return { highest, leastAbove, leastBelow, reachesZero };
+}
+
 /** The decimals of a number, but at least `least`. Binary noise, as in 0.30000000000000004, does not count. */
 export function decimalsOf(value: number, least = 0): number {
   let decimals = least;
-  for (; decimals < DECIMALS_MAX; decimals++) {
-    const scaled = Math.abs(value * POWERS[decimals]);
-    if (!(Math.abs(scaled - Math.floor(scaled + 0.5)) > scaled * 1e-15)) break;
-  }
+  while (decimals < DECIMALS_MAX && hasFraction(value * POWERS[decimals])) decimals++;
   return decimals;
+}
+
+function hasFraction(value: number): boolean {
+  const size = Math.abs(value);
+  return Math.abs(size - Math.floor(size + 0.5)) > size * 1e-15;
 }
 
 /** The fewest decimals that give the written prices by way of float32, as 128.89 gives Yahoo's 128.889999. */
@@ -71,7 +101,8 @@ function float32Decimals(chunks: () => Iterable<BarChunk>, written: number): num
 
 function mostDecimals(column: Float64Array, least: number): number {
   let decimals = least;
-  for (let i = 0; i < column.length; i++) decimals = decimalsOf(column[i], decimals);
+  for (let i = 0; i < column.length && decimals < DECIMALS_MAX; i++)
+    if (hasFraction(column[i] * POWERS[decimals])) decimals = decimalsOf(column[i], decimals);
   return decimals;
 }
 

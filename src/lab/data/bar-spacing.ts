@@ -1,14 +1,28 @@
 import { DAY_MS, HOUR_MS, intervalText, timeText, WEEK_MS } from "./bar-time.ts";
 import type { BarFacts } from "./bar-types.ts";
 import { counted, type DefectLog } from "./defects.ts";
-import { type Block, blocksOf, copyRow, ROW_SLOTS, RowSlot, someTime, type Spool, SpoolWriter } from "./row-spool.ts";
+import {
+  type Block,
+  blocksOf,
+  copyRow,
+  type Needs,
+  ROW_SLOTS,
+  RowSlot,
+  someTime,
+  type Spool,
+  SpoolWriter,
+  TIMES_ONLY,
+} from "./row-spool.ts";
 import { extentOf } from "./spooled-bars.ts";
 import { type ForEachPause, HOLIDAYS_MAX, MarketRests } from "./market-rests.ts";
+import { countByWeekday, weekdayOf } from "./time-zones.ts";
 
 /** Distinct steps that are counted. Regular candles have a handful. */
 const STEPS_MAX = 10_000;
 /** 1970-01-03 was a Saturday. */
 const SATURDAY_MS = 2 * DAY_MS;
+const FRIDAY = 4;
+const SATURDAY = 5;
 /** No exchange rests on a greater share of its weekdays. */
 const HOLIDAY_SHARE_MAX = 0.1;
 
@@ -23,12 +37,15 @@ export interface Spacing {
 
 export function spacingOf(spool: Spool): Spacing {
   const steps = new Map<number, { count: number }>();
-  let [firstMs, lastMs, lastStep, saturdayRows] = [NaN, NaN, NaN, 0];
+  let firstMs = NaN;
+  let lastMs = NaN;
+  let lastStep = NaN;
+  const byWeekday = new Float64Array(7);
   let tally = { count: 0 };
-  for (const [times] of blocksOf(spool)) {
+  for (const [times] of blocksOf(spool, TIMES_ONLY)) {
     if (Number.isNaN(firstMs)) firstMs = times[0];
     for (let i = 0; i < times.length; i++) {
-      const isFridayToMonday = times[i] - lastMs === 3 * DAY_MS && (Math.floor(lastMs / DAY_MS) - 1) % 7 === 0;
+      const isFridayToMonday = times[i] - lastMs === 3 * DAY_MS && weekdayOf(lastMs) === FRIDAY;
       const step = isFridayToMonday ? DAY_MS : times[i] - lastMs;
       if (step !== lastStep) {
         tally = steps.get(step) ?? { count: 0 };
@@ -37,8 +54,8 @@ export function spacingOf(spool: Spool): Spacing {
       tally.count++;
       lastStep = step;
       lastMs = times[i];
-      if (Math.floor((lastMs - SATURDAY_MS) / DAY_MS) % 7 === 0) saturdayRows++;
     }
+    countByWeekday(times, 0, byWeekday);
   }
   const ranked = [...steps].sort(([a, x], [b, y]) => y.count - x.count || a - b);
   const intervalMs = ranked.at(0)?.[0] ?? 0;
@@ -51,7 +68,7 @@ export function spacingOf(spool: Spool): Spacing {
     intervalMs,
     nightMs: Math.max(intervalMs, ...breaks.map(([step]) => step)),
     // Friday's session may reach a little into Saturday in UTC.
-    hasWeekends: saturdayRows > spool.count / 25,
+    hasWeekends: byWeekday[SATURDAY] > spool.count / 25,
     isEven: ranked.every(([step]) => step % intervalMs === 0),
   };
 }
@@ -92,13 +109,13 @@ type Market = Spacing & Pick<BarFacts, "symbol" | "timeZone">;
  * @returns its holidays and half days, if it has any
  */
 export function findGaps(
-  blocks: () => Iterable<Block>,
+  blocks: (needs: Needs) => Iterable<Block>,
   market: Market,
   log: DefectLog,
   notes?: Set<string>,
 ): number[] | undefined {
-  const { count: rows, firstMs, lastMs } = extentOf(blocks());
-  const forEachPause = pausesOf(blocks, market.intervalMs);
+  const { count: rows, firstMs, lastMs } = extentOf(blocks(TIMES_ONLY));
+  const forEachPause = pausesOf(() => blocks({ slots: [RowSlot.time, RowSlot.position] }), market.intervalMs);
   const rests = new MarketRests({ ...market, firstMs, lastMs }, forEachPause);
   const weekdays = ((lastMs - firstMs) / DAY_MS) * (5 / 7);
   let found = tallyGaps(forEachPause, market, rests);
@@ -166,8 +183,18 @@ function weekOf(ms: number): number {
 function pausesOf(blocks: () => Iterable<Block>, stepMs: number): ForEachPause {
   return (visit) => {
     let lastMs = NaN;
-    for (const { [RowSlot.time]: times, [RowSlot.position]: positions } of blocks())
-      for (let i = 0; i < times.length; lastMs = times[i++])
-        if (times[i] - lastMs > stepMs) visit(lastMs, times[i], positions[i]);
+    for (const { [RowSlot.time]: times, [RowSlot.position]: positions } of blocks()) {
+      if (times[0] - lastMs > stepMs) visit(lastMs, times[0], positions[0]);
+      for (let i = nextPause(times, 1, stepMs); i < times.length; i = nextPause(times, i + 1, stepMs))
+        visit(times[i - 1], times[i], positions[i]);
+      lastMs = times[times.length - 1];
+    }
   };
+}
+
+/** The first row from one on that comes more than a step after the one before it; the number of rows if none does. */
+function nextPause(times: Float64Array, fromRow: number, stepMs: number): number {
+  let row = fromRow;
+  while (row < times.length && times[row] - times[row - 1] <= stepMs) row++;
+  return row;
 }

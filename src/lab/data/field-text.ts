@@ -77,6 +77,7 @@ export function writtenOffsetMs(field: string): number {
 
 /** Unix seconds, ms, µs or ns, told apart by size, in whole ms; NaN for a number outside 1973 to 2286. */
 export function unixMs(value: number): number {
+  if (value >= 1e11 && value < 1e13 && Number.isInteger(value)) return value;
   const micros = value < 1e11 ? value * 1e6 : value < 1e14 ? value * 1e3 : value < 1e17 ? value : value / 1e3;
   return value >= 1e8 && micros < 1e16 ? Math.floor(Math.round(micros) / 1e3) : NaN;
 }

@@ -16,11 +16,15 @@ const Char = {
   minus: 45,
   dot: 46,
   slash: 47,
-  zero: 48,
   colon: 58,
   T: 84,
   Z: 90,
 } as const;
+/** Read at each byte, where a field of `Char` would cost a sixth more. */
+const ZERO = 48;
+const NINE = 57;
+/** Too large for any part of a date. Unlike NaN, it lets dates be computed in integers. */
+const NO_PAIR = 10_000;
 const POWERS = Float64Array.from({ length: 23 }, (_, n) => Number(`1e${n}`));
 const MONTH_STARTS = Float64Array.from({ length: 200 * 12 + 1 }, (_, months) => Date.UTC(1900, months));
 
@@ -40,6 +44,8 @@ export class LineScanner {
   readonly #separator: number;
   readonly #decimalMark: number;
   readonly #row: Float64Array;
+  /** The time of day, where it has a column of its own. */
+  #clockMs = 0;
 
   constructor({ at }: BarColumns, dialect: Dialect, row: Float64Array) {
     this.#actions = new Int8Array(Math.max(...Object.values(at)) + 1).fill(Action.skip);
@@ -51,48 +57,62 @@ export class LineScanner {
     this.#row = row;
   }
 
-  /** @returns whether the row now holds the line */
+  /**
+   * @param end of the line. A line end or nothing must follow, which stops the loops over digits.
+   * @returns whether the row now holds the line
+   */
   scan(bytes: Buffer, start: number, end: number): boolean {
     const actions = this.#actions;
     const separator = this.#separator;
-    const mark = this.#decimalMark;
     const row = this.#row;
-    let clockMs = 0;
+    this.#clockMs = 0;
     this.offsetMs = NaN;
     for (let column = 0, at = start; column < actions.length; column++, at++) {
-      const isQuoted = bytes[at] === Char.quote;
-      const from = isQuoted ? ++at : at;
-      const stop = isQuoted ? Char.quote : separator;
-      let mantissa = 0;
-      let point = -1;
-      for (; at < end; at++) {
-        const digit = bytes[at] - Char.zero;
-        if (digit >= 0 && digit <= 9) mantissa = mantissa * 10 + digit;
-        else if (bytes[at] === mark && point < 0 && mark !== stop) point = at;
-        else break;
-      }
-      const isNumber = at - from > (point < 0 ? 0 : 1) && (at === end || bytes[at] === stop);
-      for (; at < end && bytes[at] !== stop; at++) if (bytes[at] === Char.quote) return false;
       const action = actions[column];
-      if (isNumber && action >= 0) {
-        const decimals = point < 0 ? 0 : at - point - 1;
-        // A quotient of two exact numbers is rounded correctly.
-        const isExact = mantissa <= Number.MAX_SAFE_INTEGER && decimals < POWERS.length;
-        row[action] = isExact
-          ? mantissa / POWERS[decimals]
-          : Number(bytes.toString("latin1", from, at).replace(",", "."));
-        if (action === Action.time) {
-          row[Slot.time] = unixMs(row[Slot.time]);
-          this.isWall = false;
-        }
-      } else if (action === Action.time) this.#readDate(bytes, from, at);
-      else if (action === Action.clock) clockMs = at - from === 5 || at - from === 8 ? readClock(bytes, from, at) : NaN;
-      else if (action !== Action.skip && !this.#readWord(action, bytes, from, at)) return false;
+      const isQuoted = bytes[at] === Char.quote;
+      const from = isQuoted ? at + 1 : at;
+      const stop = isQuoted ? Char.quote : separator;
+      at = action >= 0 ? this.#readNumber(action, bytes, from, stop) : from;
+      if (at === from || (at !== end && bytes[at] !== stop)) {
+        for (; at < end && bytes[at] !== stop; at++) if (bytes[at] === Char.quote) return false;
+        if (!this.#readOther(action, bytes, from, at)) return false;
+      } else if (action === Action.time) {
+        row[Slot.time] = unixMs(row[Slot.time]);
+        this.isWall = false;
+      }
       if (isQuoted && ++at !== end && bytes[at] !== separator) return false;
       if (at > end) return false;
     }
-    row[Slot.time] += clockMs;
+    row[Slot.time] += this.#clockMs;
     return !Number.isNaN(row[Slot.time]);
+  }
+
+  /** Puts the digits at the start of a field into a slot. @returns where they end; `from` if there are none */
+  #readNumber(slot: number, bytes: Buffer, from: number, stop: number): number {
+    let at = from;
+    let mantissa = 0;
+    let byte = bytes[at];
+    for (; isDigit(byte); byte = bytes[++at]) mantissa = mantissa * 10 + (byte - ZERO);
+    let decimals = 0;
+    if (byte === this.#decimalMark && byte !== stop) {
+      const point = at;
+      for (byte = bytes[++at]; isDigit(byte); byte = bytes[++at]) mantissa = mantissa * 10 + (byte - ZERO);
+      if (at === from + 1) return from;
+      decimals = at - point - 1;
+    }
+    // A quotient of two exact numbers is rounded correctly.
+    const isExact = mantissa <= Number.MAX_SAFE_INTEGER && decimals < POWERS.length;
+    this.#row[slot] = isExact ? mantissa / POWERS[decimals] : longNumber(bytes, from, at);
+    return at;
+  }
+
+  /** Reads a field that is no plain number. @returns whether it is understood */
+  #readOther(action: number, bytes: Buffer, from: number, to: number): boolean {
+    if (action === Action.time) this.#readDate(bytes, from, to);
+    else if (action === Action.clock)
+      this.#clockMs = to - from === 5 || to - from === 8 ? readClock(bytes, from, to) : NaN;
+    else return action === Action.skip || this.#readWord(action, bytes, from, to);
+    return true;
   }
 
   #readWord(action: number, bytes: Buffer, from: number, to: number): boolean {
@@ -135,8 +155,7 @@ export class LineScanner {
       let at = Math.min(to, from + 19);
       ms = readClock(bytes, from + 11, at);
       if (at + 1 < to && bytes[at] === Char.dot && isDigit(bytes[at + 1])) {
-        for (let unit = 100; ++at < to && isDigit(bytes[at]); unit = (unit / 10) | 0)
-          ms += unit * (bytes[at] - Char.zero);
+        for (let unit = 100; ++at < to && isDigit(bytes[at]); unit = (unit / 10) | 0) ms += unit * (bytes[at] - ZERO);
       }
       this.isWall = at === to;
       if (to - at === 6 && bytes[at] === Char.plus) ms -= this.offsetMs = readClock(bytes, at + 1, to);
@@ -145,6 +164,10 @@ export class LineScanner {
     }
     row[Slot.time] = dateMs + ms;
   }
+}
+
+function longNumber(bytes: Buffer, from: number, to: number): number {
+  return Number(bytes.toString("latin1", from, to).replace(",", "."));
 }
 
 function readClock(bytes: Buffer, from: number, to: number): number {
@@ -158,11 +181,13 @@ function clockOf(hours: number, minutes: number, seconds: number): number {
 }
 
 function pair(bytes: Buffer, at: number): number {
-  return isDigit(bytes[at]) && isDigit(bytes[at + 1]) ? (bytes[at] - Char.zero) * 10 + bytes[at + 1] - Char.zero : NaN;
+  const tens = bytes[at];
+  const ones = bytes[at + 1];
+  return isDigit(tens) && isDigit(ones) ? (tens - ZERO) * 10 + ones - ZERO : NO_PAIR;
 }
 
 function isDigit(byte: number): boolean {
-  return byte >= Char.zero && byte < Char.colon;
+  return byte >= ZERO && byte <= NINE;
 }
 
 /** A `caseBit` of 32 also accepts capitals for a word in lower case. */

@@ -19,18 +19,28 @@ export const RowSlot = {
 } as const;
 export const ROW_SLOTS = 9;
 const BLOCK_ROWS = 8_192;
-const BLOCK_BYTES = BLOCK_ROWS * ROW_SLOTS * 8;
+const COLUMN_BYTES = BLOCK_ROWS * 8;
+/** Columns that lie a power of two apart evict each other from the processor's cache. */
+const STAGGER_ROWS = 8;
+const ALL_SLOTS: readonly number[] = Object.values(RowSlot);
 /** 9 MB, which holds 15 years of hours. */
 const MEMORY_BLOCKS = 16;
 
 /** One column for each `RowSlot`. */
 export type Block = readonly Float64Array[];
 
+/** A whole block that waits in the file. */
+interface FiledBlock {
+  /** By slot: where the column begins in the file, or undefined for a blank one. */
+  readonly offsets: readonly (number | undefined)[];
+  /** Of its last row. */
+  readonly lastMs: number;
+}
+
 /** Rows in blocks: the first and the last in shared memory, the rest in a nameless file. Posting it to a thread copies no rows. */
 export interface Spool {
   readonly count: number;
-  /** Undefined for a block in the file. */
-  readonly memory: readonly (Block | undefined)[];
+  readonly blocks: readonly (Block | FiledBlock)[];
   readonly fd: number | undefined;
 }
 
@@ -42,14 +52,17 @@ const BLANKS = new Map<number, Float64Array>([
 const NO_ROOM = new Float64Array(0);
 /** The room of the writer that finished last, for the next one. */
 let spare: Float64Array = NO_ROOM;
+/** Those of the block that was kept last. The series of one exchange mostly have the same, and then share them. */
+let lastTimes: Float64Array = NO_ROOM;
 
 export class SpoolWriter {
   count = 0;
-  #memory: (Block | undefined)[] = [];
+  #blocks: (Block | FiledBlock)[] = [];
   /** The open block, column after column. It grows, because a long table has thousands of writers at once. */
   #room: Float64Array = NO_ROOM;
   #capacity = 0;
   #fd: number | undefined;
+  #fileBytes = 0;
 
   add(row: Float64Array): void {
     const at = this.count++ % BLOCK_ROWS;
@@ -63,81 +76,143 @@ export class SpoolWriter {
   /** The rows so far, valid until another is added. The file stays open for as long as this thread holds the result. */
   finish(): Spool {
     const rows = this.count % BLOCK_ROWS;
-    if (this.#capacity > 0 && rows > 0) this.#memory.push(shared(columnsOf(this.#room, rows)));
+    if (this.#capacity > 0 && rows > 0) this.#blocks.push(shared(columnsOf(this.#room, rows)));
     if (this.#room.length > spare.length) spare = this.#room;
     [this.#room, this.#capacity] = [NO_ROOM, 0];
-    return { count: this.count, memory: this.#memory, fd: this.#fd };
+    return { count: this.count, blocks: this.#blocks, fd: this.#fd };
   }
 
   /** Like `finish`, and lets go of the rows, so that those who rewrite them do not keep them twice. */
   take(): Spool {
     const spool = this.finish();
-    [this.count, this.#memory, this.#fd] = [0, [], undefined];
+    this.count = 0;
+    this.#blocks = [];
+    this.#fd = undefined;
+    this.#fileBytes = 0;
     return spool;
   }
 
   #grow(rows: number): void {
-    const columns = (this.#capacity === 0 && rows > 0 ? this.#memory.pop() : undefined) ?? columnsOf(this.#room, rows);
+    const wasFinished = this.#capacity === 0 && rows > 0;
+    const columns = wasFinished ? (this.#blocks.pop() as Block) : columnsOf(this.#room, rows);
     if (spare.length > rows * ROW_SLOTS) [this.#room, spare] = [spare, NO_ROOM];
-    else this.#room = new Float64Array(Math.min(BLOCK_ROWS, Math.max(16, 2 * rows)) * ROW_SLOTS);
+    else this.#room = new Float64Array((Math.min(BLOCK_ROWS, Math.max(8, 2 * rows)) + STAGGER_ROWS) * ROW_SLOTS);
     this.#capacity = this.#room.length / ROW_SLOTS;
     for (const [slot, column] of columns.entries()) this.#room.set(column, slot * this.#capacity);
   }
 
   #flush(): void {
-    const isInMemory = this.#memory.length < MEMORY_BLOCKS;
-    this.#memory.push(isInMemory ? shared(columnsOf(this.#room, BLOCK_ROWS)) : undefined);
-    if (isInMemory) return;
+    const block = columnsOf(this.#room, BLOCK_ROWS);
+    this.#blocks.push(this.#blocks.length < MEMORY_BLOCKS ? shared(block) : this.#file(block));
+  }
+
+  #file(block: Block): FiledBlock {
+    const offsets = block.map((column, slot) => (blankLike(column, slot) ? undefined : this.#append(column)));
+    return { offsets, lastMs: block[RowSlot.time][BLOCK_ROWS - 1] };
+  }
+
+  /** @returns where the column begins in the file */
+  #append(column: Float64Array): number {
+    const offset = this.#fileBytes;
     try {
-      this.#fd ??= openScratchFile(this.#memory);
-      writeFileSync(this.#fd, this.#room);
+      this.#fd ??= openScratchFile(this.#blocks);
+      writeFileSync(this.#fd, column);
     } catch (error) {
       throw new UserError(`${tmpdir()}: cannot hold the rows being read: ${(error as Error).message}`);
     }
+    this.#fileBytes += COLUMN_BYTES;
+    return offset;
   }
 }
 
 function columnsOf(values: Float64Array, rows: number): Block {
   const capacity = values.length / ROW_SLOTS;
-  return Array.from({ length: ROW_SLOTS }, (_, slot) => values.subarray(slot * capacity, slot * capacity + rows));
+  return ALL_SLOTS.map((slot) => values.subarray(slot * capacity, slot * capacity + rows));
 }
 
+/** A copy in shared memory, except for the columns that are there already. */
 function shared(block: Block): Block {
-  const rows = block[0].length;
-  const bytesOf = ({ buffer, byteOffset }: Float64Array): Buffer => Buffer.from(buffer, byteOffset, rows * 8);
-  const blanks = block.map((column, slot) => {
-    const blank = BLANKS.get(slot);
-    return blank !== undefined && bytesOf(blank).equals(bytesOf(column)) ? blank.subarray(0, rows) : undefined;
-  });
-  const values = new Float64Array(
-    new SharedArrayBuffer(blanks.filter((blank) => blank === undefined).length * rows * 8),
-  );
+  const rows = block[RowSlot.time].length;
+  const known = block.map((column, slot) => blankLike(column, slot));
+  if (areEqual(lastTimes, block[RowSlot.time])) known[RowSlot.time] = lastTimes;
+  const newCount = known.filter((column) => column === undefined).length;
+  const values = new Float64Array(new SharedArrayBuffer(newCount * rows * 8));
   let end = 0;
-  return blanks.map((blank, slot) => {
-    if (blank !== undefined) return blank;
+  const copy = known.map((column, slot) => {
+    if (column !== undefined) return column;
     values.set(block[slot], end);
     return values.subarray(end, (end += rows));
   });
+  lastTimes = copy[RowSlot.time];
+  return copy;
 }
+
+/** The blank column of a slot, if it equals this one. */
+function blankLike(column: Float64Array, slot: number): Float64Array | undefined {
+  const blank = BLANKS.get(slot)?.subarray(0, column.length);
+  return blank !== undefined && areEqual(blank, column) ? blank : undefined;
+}
+
+function areEqual(one: Float64Array, other: Float64Array): boolean {
+  const bytesOf = ({ buffer, byteOffset, byteLength }: Float64Array): Buffer =>
+    Buffer.from(buffer, byteOffset, byteLength);
+  return bytesOf(one).equals(bytesOf(other));
+}
+
+/** What a pass over a spool needs. The rest is not fetched from the file. */
+export interface Needs {
+  /** The other columns may be empty. All by default. */
+  readonly slots?: readonly number[] | undefined;
+  /** Of sorted rows: blocks that end earlier may be left out. */
+  readonly fromMs?: number | undefined;
+}
+
+export const TIMES_ONLY: Needs = { slots: [RowSlot.time] };
 
 /** Each block is valid until the next is taken. */
-export function* blocksOf(spool: Spool): Generator<Block> {
-  const buffer = spool.fd === undefined ? undefined : new Float64Array(BLOCK_BYTES / 8);
-  for (let index = 0; index * BLOCK_ROWS < spool.count; index++) yield readBlock(spool, index, buffer);
+export function* blocksOf(spool: Spool, { slots = ALL_SLOTS, fromMs = -Infinity }: Needs = {}): Generator<Block> {
+  let room: Float64Array | undefined;
+  for (let index = 0; index * BLOCK_ROWS < spool.count; index++) {
+    const block = spool.blocks[index];
+    if (!isFiled(block)) yield withinCount(block, spool, index);
+    else if (block.lastMs >= fromMs) {
+      room ??= new Float64Array(BLOCK_ROWS * slots.length);
+      yield withinCount(fetched(block, spool, slots, room), spool, index);
+    }
+  }
 }
 
-export function readBlock({ count, memory, fd }: Spool, index: number, buffer?: Float64Array): Block {
+export function readBlock(spool: Spool, index: number): Block {
+  const block = spool.blocks[index];
+  const whole = isFiled(block) ? fetched(block, spool, ALL_SLOTS, new Float64Array(BLOCK_ROWS * ROW_SLOTS)) : block;
+  return withinCount(whole, spool, index);
+}
+
+function isFiled(block: Block | FiledBlock): block is FiledBlock {
+  return !Array.isArray(block);
+}
+
+/** A spool may count fewer rows than its last block has. */
+function withinCount(block: Block, { count }: Spool, index: number): Block {
   const rows = Math.min(BLOCK_ROWS, count - index * BLOCK_ROWS);
-  const block = memory[index];
-  if (block !== undefined) return block[0].length === rows ? block : block.map((column) => column.subarray(0, rows));
-  const values = buffer ?? new Float64Array(BLOCK_BYTES / 8);
-  const bytes = fd === undefined ? 0 : readSync(fd, values, 0, BLOCK_BYTES, (index - MEMORY_BLOCKS) * BLOCK_BYTES);
-  assert(bytes === BLOCK_BYTES, "a spooled block is incomplete");
-  return columnsOf(values, rows);
+  return block[RowSlot.time].length === rows ? block : block.map((column) => column.subarray(0, rows));
+}
+
+function fetched({ offsets }: FiledBlock, { fd }: Spool, slots: readonly number[], room: Float64Array): Block {
+  return offsets.map((offset, slot) => {
+    if (offset === undefined) return BLANKS.get(slot) ?? NO_ROOM;
+    const place = slots.indexOf(slot);
+    if (place < 0) return NO_ROOM;
+    const column = room.subarray(place * BLOCK_ROWS, (place + 1) * BLOCK_ROWS);
+    const bytes = fd === undefined ? 0 : readSync(fd, column, 0, COLUMN_BYTES, offset);
+    assert(bytes === COLUMN_BYTES, "a spooled block is incomplete");
+    return column;
+  });
 }
 
 export function someTime(spool: Spool, test: (ms: number) => boolean): boolean {
-  for (const [times] of blocksOf(spool)) for (let i = 0; i < times.length; i++) if (test(times[i])) return true;
+  for (const [times] of blocksOf(spool, TIMES_ONLY))
+    for (let i = 0; i < times.length; i++) if (test(times[i])) return true;
   return false;
 }
 

@@ -1,12 +1,12 @@
 import { DAY_MS } from "../../core/bar-interval.ts";
 import { followsRules, Rules } from "../../core/rules.ts";
-import { clockMsOf } from "../../core/trading-days.ts";
+import { clockMsOf, clockOf } from "../../core/trading-days.ts";
 import { type Spacing, spacingOf } from "./bar-spacing.ts";
 import type { BarFacts, BarOptions, SeriesTerms } from "./bar-types.ts";
 import { type DailyStamps, dailyStampsOf } from "./daily-stamps.ts";
 import { daysOf } from "./market-calendar.ts";
 import type { Reading } from "./readings.ts";
-import { type Block, blocksOf, rewritten, RowSlot, someTime, type Spool } from "./row-spool.ts";
+import { type Block, blocksOf, rewritten, RowSlot, someTime, type Spool, TIMES_ONLY } from "./row-spool.ts";
 import { sessionHoursOf } from "./session-hours.ts";
 import { isCoin } from "./symbol-names.ts";
 import { calendarOf } from "./time-zones.ts";
@@ -37,7 +37,7 @@ export function settleDays(
   const likelyZone = isZoneStated ? timeZone : (options.timeZone ?? timeZone);
   const market = { intervalMs, timeZone: likelyZone, hasWeekends, isZoneStated };
   if (intervalMs < DAY_MS) {
-    const session = hasWeekends ? undefined : sessionHoursOf(() => blocksOf(spool), market);
+    const session = hasWeekends ? undefined : sessionHoursOf(() => blocksOf(spool, TIMES_ONLY), market);
     const isUtcAssumed = reading.wallZone === "UTC" && (options.timeZone ?? rows.stated.timeZone) === undefined;
     // Beside another market, local times that are read as UTC would show a strategy hours that are still to come.
     if (session?.timeZone === "UTC" && isUtcAssumed) reading.assumptions.add(LOCAL_TIMES_NOTE);
@@ -45,7 +45,7 @@ export function settleDays(
   }
 
   const calendar = calendarOf(timeZone);
-  const hasTimeOfDay = (timeMs: number): boolean => (timeMs + calendar.offsetMs(timeMs)) % DAY_MS !== 0;
+  const hasTimeOfDay = (timeMs: number): boolean => clockOf(timeMs + calendar.offsetMs(timeMs)) !== 0;
   if (stamps === "open" || !someTime(spool, hasTimeOfDay)) return undefined;
   const times = Array.from(blocksOf(spool), (block) => [...block[RowSlot.time]]).flat();
   const daily = dailyStampsOf(times, market);

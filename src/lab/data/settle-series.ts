@@ -15,11 +15,11 @@ import { periodOpener } from "./period-labels.ts";
 import { withoutPlaceholders } from "./placeholder-prices.ts";
 import { findJumps } from "./price-jumps.ts";
 import type { Reading, Readings } from "./readings.ts";
-import { blocksOf, lastRow, readBlock, rewritten, RowSlot, someTime } from "./row-spool.ts";
-import type { Block, Spool } from "./row-spool.ts";
+import { blocksOf, lastRow, readBlock, rewritten, RowSlot, someTime, TIMES_ONLY } from "./row-spool.ts";
+import type { Block, Needs, Spool } from "./row-spool.ts";
 import { byDate, settleDays, withinStatedHours } from "./settle-days.ts";
 import { sortRows } from "./sort-rows.ts";
-import { blocksWithin, chunksOf, extentOf, spooledBars } from "./spooled-bars.ts";
+import { BAR_COLUMNS, blocksWithin, chunksOf, extentOf, spooledBars } from "./spooled-bars.ts";
 import type { SpooledBars } from "./spooled-bars.ts";
 import { calendarOf, rezoned, zoneOfMidnights, zoneOfOffsets } from "./time-zones.ts";
 import { candleOpener, ofImport } from "./source-conventions.ts";
@@ -88,8 +88,8 @@ export function settleSeries(reading: Reading, options: SeriesOptions): SpooledB
   const bound = (ms: number): number =>
     (isDaily && timeZone !== undefined ? rezoned(ms, { from: options.timeZone, to: timeZone }) : ms) - eveMs;
   const period = { fromMs: bound(options.fromMs ?? -Infinity), toMs: bound(options.toMs ?? Infinity) };
-  const blocks = (): Iterable<Block> => blocksWithin(settled, period);
-  const extent = extentOf(blocks());
+  const blocks = (needs?: Needs): Iterable<Block> => blocksWithin(settled, period, needs);
+  const extent = extentOf(blocks(TIMES_ONLY));
   if (extent.count === 0) throw new NoBars(`${places[0]}: has no ${kind}${missedPeriod(settled, options)}`);
   if (places.length > 1)
     assumptions.add(`Files were joined by time: ${symbol} is ${counted(places.length, "file")}, ${namesText(places)}.`);
@@ -99,7 +99,7 @@ export function settleSeries(reading: Reading, options: SeriesOptions): SpooledB
     intervalMs,
     ...extent,
     // Of the whole file, so that the choice of a period does not change the instrument.
-    ...gridsOf(() => chunksOf(blocksOf(settled)), options),
+    ...gridsOf(() => chunksOf(blocksOf(settled, BAR_COLUMNS)), options),
     sha256:
       options.files.length === 1
         ? options.files[0].sha256
@@ -108,7 +108,7 @@ export function settleSeries(reading: Reading, options: SeriesOptions): SpooledB
     ...(session !== undefined && { session }),
   };
   const holidays =
-    spacing && findGaps(() => byDate(blocks(), eveMs), { ...spacing, symbol, timeZone }, log, assumptions);
+    spacing && findGaps((needs) => byDate(blocks(needs), eveMs), { ...spacing, symbol, timeZone }, log, assumptions);
   // Ratios say nothing about a price that crosses zero.
   if (spacing !== undefined && isCurrent && log.count("negative") === 0)
     findJumps(blocks(), { ...terms, ...spacing, ...series }, reading);

@@ -1,7 +1,17 @@
 import { decimalsOf } from "./bar-grids.ts";
 import { timeText } from "./bar-time.ts";
 import { type DefectLog, LINES_PER_FILE } from "./defects.ts";
-import { type Block, blocksOf, copyRow, readBlock, ROW_SLOTS, RowSlot, type Spool, SpoolWriter } from "./row-spool.ts";
+import {
+  type Block,
+  blocksOf,
+  copyRow,
+  readBlock,
+  ROW_SLOTS,
+  RowSlot,
+  type Spool,
+  SpoolWriter,
+  TIMES_ONLY,
+} from "./row-spool.ts";
 
 const Slot = { ...RowSlot };
 
@@ -10,6 +20,7 @@ export function sortRows(
   spool: Spool,
   { isTrades, log }: { readonly isTrades: boolean; readonly log: DefectLog },
 ): Spool {
+  if (alwaysRises(spool)) return spool;
   const { rises, falls, repeats } = surveyOrder(spool, isTrades);
   if (falls === 0 && repeats === 0) return spool;
   if (falls > 0) logStrayRows(spool, log);
@@ -28,6 +39,20 @@ export function sortRows(
   return writer.finish();
 }
 
+function alwaysRises(spool: Spool): boolean {
+  let lastMs = -Infinity;
+  for (const [times] of blocksOf(spool, TIMES_ONLY)) {
+    if (times[0] <= lastMs || !isRising(times)) return false;
+    lastMs = times[times.length - 1];
+  }
+  return true;
+}
+
+function isRising(times: Float64Array): boolean {
+  for (let i = 1; i < times.length; i++) if (times[i] <= times[i - 1]) return false;
+  return true;
+}
+
 function values(row: Float64Array): Float64Array {
   return row.subarray(Slot.open, Slot.volume + 1);
 }
@@ -40,7 +65,7 @@ function surveyOrder(spool: Spool, isTrades: boolean): Record<"rises" | "falls" 
   const order = { rises: 0, falls: 0, repeats: 0 };
   let lastMs = NaN;
   let lastId = NaN;
-  for (const { [Slot.time]: times, [Slot.extra]: ids } of blocksOf(spool)) {
+  for (const { [Slot.time]: times, [Slot.extra]: ids } of blocksOf(spool, { slots: [Slot.time, Slot.extra] })) {
     for (let i = 0; i < times.length; i++) {
       const step = times[i] === lastMs && isTrades ? ids[i] - lastId : times[i] - lastMs;
       if (step > 0) order.rises++;

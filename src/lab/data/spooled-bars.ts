@@ -1,5 +1,10 @@
 import type { BarChunk, BarFacts, Bars, BarSource } from "./bar-types.ts";
-import { type Block, blocksOf, type Spool } from "./row-spool.ts";
+import { type Block, blocksOf, type Needs, RowSlot, type Spool } from "./row-spool.ts";
+
+/** What `chunksOf` needs. */
+export const BAR_COLUMNS: Needs = {
+  slots: [RowSlot.time, RowSlot.open, RowSlot.high, RowSlot.low, RowSlot.close, RowSlot.volume, RowSlot.side],
+};
 
 /** Bars whose `source` can be posted to a worker thread, where `spooledBars` opens it again. */
 export interface SpooledBars extends Bars {
@@ -11,8 +16,8 @@ export function spooledBars(source: SpooledBars["source"]): SpooledBars {
   return {
     ...facts,
     source,
-    allChunks: () => chunksOf(blocksWithin(spool, { fromMs: -Infinity, toMs: Infinity })),
-    chunks: () => chunksOf(blocksWithin(spool, { fromMs: facts.firstMs, toMs: facts.lastMs + 1 })),
+    allChunks: () => chunksOf(blocksWithin(spool, { fromMs: -Infinity, toMs: Infinity }, BAR_COLUMNS)),
+    chunks: () => chunksOf(blocksWithin(spool, { fromMs: facts.firstMs, toMs: facts.lastMs + 1 }, BAR_COLUMNS)),
   };
 }
 
@@ -22,13 +27,19 @@ export function* chunksOf(blocks: Iterable<Block>): Generator<BarChunk> {
 }
 
 /** The sorted rows from `fromMs` on and before `toMs`, in blocks that are never empty. */
-export function* blocksWithin(spool: Spool, { fromMs, toMs }: { fromMs: number; toMs: number }): Generator<Block> {
-  for (const block of blocksOf(spool)) {
+export function* blocksWithin(
+  spool: Spool,
+  { fromMs, toMs }: { fromMs: number; toMs: number },
+  { slots }: Needs = {},
+): Generator<Block> {
+  for (const block of blocksOf(spool, { slots, fromMs })) {
     const [times] = block;
     if (times[0] >= toMs) return;
     if (times[times.length - 1] < fromMs) continue;
-    const [start, end] = [times.findIndex((ms) => ms >= fromMs), times.findLastIndex((ms) => ms < toMs) + 1];
-    if (start < end) yield block.map((column) => column.subarray(start, end));
+    const start = times.findIndex((ms) => ms >= fromMs);
+    const end = times.findLastIndex((ms) => ms < toMs) + 1;
+    if (end - start === times.length) yield block;
+    else if (start < end) yield block.map((column) => column.subarray(start, end));
   }
 }
 

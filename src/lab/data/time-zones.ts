@@ -1,4 +1,4 @@
-import { clockOf } from "../../core/trading-days.ts";
+import { clockOf, daysSinceMonday } from "../../core/trading-days.ts";
 import { Calendar } from "../../runs/performance/calendar.ts";
 import type { CalendarOptions } from "../../runs/performance/calendar.ts";
 import { DAY_MS, HOUR_MS } from "./bar-time.ts";
@@ -57,7 +57,7 @@ export function zoneOfOffsets(offsets: readonly WrittenOffset[], preferred: stri
 
 /** The zone in which all of these instants begin a weekday: Parquet files and Unix times keep no offsets. */
 export function zoneOfMidnights(times: Float64Array): string | undefined {
-  if (times.every((ms) => ms % DAY_MS === 0)) return undefined;
+  if (times.every((ms) => clockOf(ms) === 0)) return undefined;
   return ZONES.find((zone) =>
     times.every((ms) => {
       const wallMs = ms + calendarOf(zone).offsetMs(ms);
@@ -100,7 +100,24 @@ export function usualClockOf(
 }
 
 export function isWeekday(wallMs: number): boolean {
-  return new Date(wallMs).getUTCDay() % 6 !== 0;
+  return weekdayOf(wallMs) < 5;
+}
+
+/** The days since Monday. */
+export function weekdayOf(wallMs: number): number {
+  // The remainder of an integer takes a fraction of the time of a float's.
+  return daysSinceMonday(Math.floor(wallMs / DAY_MS) | 0);
+}
+
+/** Adds sorted times to the counts of their weekdays, on a clock that is so far ahead of UTC. */
+export function countByWeekday(times: Float64Array, aheadMs: number, counts: Float64Array): void {
+  for (let row = 0; row < times.length;) {
+    const firstRow = row++;
+    const wallMs = times[firstRow] + aheadMs;
+    const dayEndMs = wallMs - clockOf(wallMs) + DAY_MS - aheadMs;
+    while (row < times.length && times[row] < dayEndMs) row++;
+    counts[weekdayOf(wallMs)] += row - firstRow;
+  }
 }
 
 /** The instant at which clocks in one zone show what they showed in another. */

@@ -124,3 +124,14 @@ test("bounded readers take input up to their limit, and stop at once beyond it",
   expect(() => boundedFile(import.meta.filename, own.length - 1)).toThrow(`found ${own.length}`);
   expect(() => boundedFile("/dev/zero", 200_000)).toThrow("/dev/zero: expected at most 200000 bytes, found more");
 });
+
+test("a line that was cut is followed by a line end, and not by the digits of a longer one", () => {
+  const following: number[] = [];
+  const splitter = new LineSplitter({
+    onBytes: (bytes, _start, end) => following.push(bytes[end]) > 0,
+    onLine: () => undefined,
+    onOverlongLine: () => undefined,
+  });
+  for (const piece of ["123", "456\n1", "2\n"]) splitter.push(Buffer.from(piece));
+  expect(following).toEqual([10, 10]);
+});

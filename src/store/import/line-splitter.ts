@@ -12,7 +12,7 @@ const LINE_FEED = 10;
 const CARRIAGE_RETURN = 13;
 
 export interface LineHandler {
-  /** Sees a line before it is decoded, and returns whether it has dealt with it. */
+  /** Sees a line before it is decoded, and returns whether it has dealt with it. A line end or nothing follows it. */
   onBytes?(bytes: Buffer, start: number, end: number, number: number): boolean;
   /** A line without its end. `number` counts from 1. */
   onLine(text: string, number: number): void;
@@ -96,6 +96,7 @@ export class LineSplitter {
       const start = this.#pending.toString("utf8", 0, Math.min(bytes, OVERLONG_SHOWN_BYTES));
       this.#handler.onOverlongLine(start, ++this.#lines);
     } else {
+      if (bytes < this.#pending.length) this.#pending[bytes] = LINE_FEED;
       this.#emit(this.#pending, 0, bytes);
     }
   }

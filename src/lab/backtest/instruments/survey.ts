@@ -1,7 +1,8 @@
 import { DAY_MS, HOUR_MS } from "../../../core/bar-interval.ts";
 import { daysSinceMonday, type TradingDays } from "../../../core/trading-days.ts";
+import { rangeOf } from "../../data/bar-grids.ts";
 import type { Bars } from "../../data/bar-types.ts";
-import { calendarOf } from "../../data/time-zones.ts";
+import { calendarOf, countByWeekday } from "../../data/time-zones.ts";
 
 /** What one pass over a series shows. */
 export interface Survey {
@@ -17,15 +18,25 @@ export interface Survey {
   readonly opensOnSundays: boolean;
 }
 
-/** Day 0 was a Thursday. */
-const [FRIDAY, SATURDAY, SUNDAY] = [1, 2, 3];
+/** In days since Monday. */
+const FRIDAY = 4;
+const SATURDAY = 5;
+const SUNDAY = 6;
+/** 1970-01-04. */
+const FIRST_SUNDAY = 3;
 
 /** Of the whole file, so that the choice of a period does not change the instrument. */
 export function surveyOf(
   bars: Bars,
   { timeZone, isLegacy }: { timeZone: string | undefined; isLegacy: boolean },
 ): Survey {
-  let [first, lowest, highest, reachesZero, firstMs, lastMs, count] = [NaN, Infinity, 0, false, NaN, NaN, 0];
+  let first = NaN;
+  let lowest = Infinity;
+  let highest = 0;
+  let reachesZero = false;
+  let firstMs = NaN;
+  let lastMs = NaN;
+  let count = 0;
   const byWeekday = new Float64Array(7);
   // Two hours into a day, summer time does not change its date.
   const aheadMs = isLegacy
@@ -33,16 +44,15 @@ export function surveyOf(
     : calendarOf({ timeZone }).offsetMs(bars.firstMs) + (bars.intervalMs >= DAY_MS ? 2 * HOUR_MS : 0);
   for (const { openMs, open, high, low } of (isLegacy ? undefined : bars.allChunks?.()) ?? bars.chunks()) {
     if (count === 0) [first, firstMs] = [open[0], openMs[0]];
-    for (let row = 0; row < open.length; row++) {
-      if (low[row] > 0) lowest = Math.min(lowest, low[row]);
-      else reachesZero = true;
-      highest = Math.max(highest, high[row], -low[row]);
-      byWeekday[(((Math.floor((openMs[row] + aheadMs) / DAY_MS) | 0) % 7) + 7) % 7]++;
-    }
+    const range = rangeOf(high, low);
+    lowest = Math.min(lowest, range.leastAbove);
+    highest = Math.max(highest, range.highest);
+    reachesZero ||= range.reachesZero;
+    countByWeekday(openMs, aheadMs, byWeekday);
     count += open.length;
     lastMs = openMs[open.length - 1];
   }
-  const weekOf = (timeMs: number): number => Math.floor(((timeMs + aheadMs) / DAY_MS - SUNDAY) / 7);
+  const weekOf = (timeMs: number): number => Math.floor(((timeMs + aheadMs) / DAY_MS - FIRST_SUNDAY) / 7);
   const spansWeekends = isLegacy ? lastMs - firstMs >= 14 * DAY_MS : weekOf(lastMs) > weekOf(firstMs);
   const closesAtWeekends = bars.intervalMs <= DAY_MS && spansWeekends && byWeekday[SATURDAY] < count / 50;
   const opensOnSundays = byWeekday[SUNDAY] > 0 && byWeekday[FRIDAY] > count / 10;
@@ -55,7 +65,7 @@ export function hasSundays(bars: Bars, days: TradingDays): boolean {
   for (const { openMs } of bars.allChunks?.() ?? bars.chunks()) {
     for (let row = 0; row < openMs.length; row++) {
       if (openMs[row] < dayEndMs) continue;
-      if (daysSinceMonday(days.dayNumber(openMs[row])) === 6) return true;
+      if (daysSinceMonday(days.dayNumber(openMs[row])) === SUNDAY) return true;
       dayEndMs = days.dayOf(openMs[row]).endMs;
     }
   }
