@@ -4,9 +4,8 @@ import type { AgentLayer, HostedAgent } from "../hosted-agent.ts";
 import type { Market } from "../market.ts";
 import type { AgentHandlers } from "../port.ts";
 import type { Adjustment } from "./adjustment.ts";
-import type { BarSeries } from "./bar-series.ts";
 import { FeaturesOnBars } from "./features-on-bars.ts";
-import type { BarListener, Past } from "./strategy-port.ts";
+import type { BarListener, Past, StrategyPort } from "./strategy-port.ts";
 import { bySymbol, type Universe } from "./universe.ts";
 import type { Turns } from "./turns.ts";
 import { LoadedPast } from "./loaded-past.ts";
@@ -25,19 +24,19 @@ export class BarAgent implements AgentLayer, BarListener {
   /** The latest close that has had a bar. */
   protected closeMs = -Infinity;
   readonly #features: FeaturesOnBars;
-  protected readonly first: BarSeries;
   /** The traded markets, and then the watched ones. */
   readonly #followed: readonly Market[];
   readonly #past: LoadedPast;
+  protected readonly port: StrategyPort;
   readonly #plots = new Set<string>();
   /** What it has plotted at this close, if anybody watches. */
   readonly #plotted = new Map<string, number>();
 
   constructor(agent: HostedAgent, handlers: AgentHandlers, universe: Universe) {
     this.agent = agent;
+    this.port = agent.host.port;
     this.handlers = handlers;
     this.universe = universe;
-    this.first = universe.seriesOf(universe.markets[0]);
     this.#features = new FeaturesOnBars(agent.host, universe);
     this.desk = this.#features.desk;
     this.#followed = [...universe.markets, ...universe.watched];
@@ -63,7 +62,7 @@ export class BarAgent implements AgentLayer, BarListener {
 
   /** Whether it has had bars, and the agent has got none that is due by now. */
   protected isLate(market: Market): boolean {
-    const { port } = this.agent.host;
+    const { port } = this;
     const last = this.universe.last(market);
     if (last === undefined) return false;
     if (port.isMember?.(market, last.closeMs - 1) === false) return true;
@@ -83,11 +82,10 @@ export class BarAgent implements AgentLayer, BarListener {
   }
 
   plot(name: string, value: number): void {
-    if (this.#plots.add(name).size > PLOTS_MAX)
+    if (!this.#plots.has(name) && this.#plots.add(name).size > PLOTS_MAX)
       throw new RangeError(`plot: expected at most ${PLOTS_MAX} names, found ${name} as one more`);
     if (this.agent.onSight !== undefined) this.#plotted.set(name, value);
-    if (!this.isWarmingUp && Number.isFinite(value + this.closeMs))
-      this.agent.host.port.plot(name, this.closeMs, value);
+    if (!this.isWarmingUp && Number.isFinite(value + this.closeMs)) this.port.plot(name, this.closeMs, value);
   }
 
   onPast(past: Past): void {
@@ -95,17 +93,14 @@ export class BarAgent implements AgentLayer, BarListener {
   }
 
   onBars(bars: readonly Bar[], latestMs: number): void {
-    if (this.#areOfOneClose(bars)) return this.#take(bars, latestMs);
+    if (bars.length === 1 || this.#areOfOneClose(bars)) this.#take(bars, latestMs);
+    else this.#takeInOrder(bars, latestMs);
+  }
+
+  #takeInOrder(bars: readonly Bar[], latestMs: number): void {
     const sorted = bars.toSorted((a, b) => a.closeMs - b.closeMs || bySymbol(a.market, b.market));
     for (const together of Map.groupBy(sorted, ({ closeMs }) => closeMs).values())
       this.inTurn(() => this.#take(together, latestMs));
-  }
-
-  onBar(bar: Bar): void {
-    this.first.add(bar);
-    this.closeMs = bar.closeMs;
-    this.handlers.onBar?.(this.agent, bar);
-    if (this.agent.onSight !== undefined) this.#show([bar], bar.closeMs);
   }
 
   protected takePast(past: Past, latestMs: number): void {
@@ -123,32 +118,34 @@ export class BarAgent implements AgentLayer, BarListener {
   protected follow(sinceMs: number | undefined): void {
     const { markets, watched, readsFunding, intervalMs, pastBars } = this.universe;
     const count = this.#past.plan(Math.max(pastBars, this.#features.pastBars));
-    this.agent.host.port.follow({ markets, watched, readsFunding, intervalMs, count, sinceMs }, this);
+    this.port.follow({ markets, watched, readsFunding, intervalMs, count, sinceMs }, this);
   }
 
   protected onClose(bars: readonly Bar[], latestMs: number): void {
     if (this.closeMs >= latestMs) this.handlers.onBar?.(this.agent, bars[0]);
   }
 
+  /** This and `#decide` run at every bar of a backtest, so they make no closure and no list unless they must. */
   #take(all: readonly Bar[], latestMs: number): void {
     const { universe } = this;
-    const { watched } = universe;
-    for (const bar of all) universe.add(bar);
-    const bars = watched.length === 0 ? all : all.filter(({ market }) => !watched.includes(market));
+    for (let at = 0; at < all.length; at++) universe.add(all[at]);
+    const bars = universe.tradedAmong(all);
     // A close is handled once, with the bars that it had in time.
     const isNew = bars.length > 0 && bars[0].closeMs > this.closeMs;
     universe.isPreloading = all[0].closeMs <= this.#past.preloadedUntilMs;
     universe.close(isNew);
     if (!isNew) return;
     this.closeMs = bars[0].closeMs;
-    if (!universe.isPreloading) this.inTurn(() => this.#decide(bars, latestMs));
+    if (universe.isPreloading) return;
+    if (this.turns === undefined) this.#decide(bars, latestMs);
+    else this.turns.next(this.#decide.bind(this, bars, latestMs));
   }
 
   #decide(bars: readonly Bar[], latestMs: number): void {
-    const { isMember } = this.agent.host.port;
-    const members = isMember === undefined ? bars : bars.filter(({ market, closeMs }) => isMember(market, closeMs - 1));
+    const { isMember } = this.port;
+    const members = isMember === undefined ? bars : membersAmong(bars, isMember);
     if (members.length > 0) this.onClose(members, latestMs);
-    if (this.agent.onSight !== undefined) this.inTurn(() => this.#show(bars, latestMs));
+    if (this.agent.onSight !== undefined) this.inTurn(this.#show.bind(this, bars, latestMs));
   }
 
   /** Whether they need no sorting. */
@@ -170,4 +167,8 @@ export class BarAgent implements AgentLayer, BarListener {
     this.agent.onSight?.({ bars, isPast: this.closeMs < latestMs, linesOf });
     this.#plotted.clear();
   }
+}
+
+function membersAmong(bars: readonly Bar[], isMember: (market: Market, timeMs: number) => boolean): Bar[] {
+  return bars.filter(({ market, closeMs }) => isMember(market, closeMs - 1));
 }

@@ -83,6 +83,7 @@ export class BarSeries {
   /** How many bars it has ever had. */
   count = 0;
   last: Bar | undefined;
+  lastOpenMs = -Infinity;
   readonly isAdjusted: boolean;
   /** Indicators and longer intervals. */
   readonly #readers: BarReader[] = [];
@@ -124,6 +125,7 @@ export class BarSeries {
     if (++this.#next === this.#size) this.#next = 0;
     this.count++;
     this.last = bar;
+    this.lastOpenMs = bar.openMs;
     const readers = this.#readers;
     for (let index = 0; index < readers.length; index++) readers[index].add(bar);
   }

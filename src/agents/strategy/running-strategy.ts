@@ -15,14 +15,13 @@ import { qtyOf } from "./plain-numbers.ts";
 import { sendTarget } from "./send-target.ts";
 import type { TargetOptions } from "./strategy-calls.ts";
 import { StrategyOrders } from "./strategy-orders.ts";
-import { type StrategyPort, type StrategyStore, unixMsOf, type Past } from "./strategy-port.ts";
+import { type StrategyStore, unixMsOf, type Past } from "./strategy-port.ts";
 import { StrategyPositions } from "./strategy-positions.ts";
 import { StrategyState } from "./strategy-state.ts";
 import type { TradeLog } from "./trade-log.ts";
 import type { Universe } from "./universe.ts";
 import type { HostedFill } from "./working-orders.ts";
 import { RunningForecasts } from "../models/running-forecasts.ts";
-import type { Timeline } from "./indicators/series-values.ts";
 
 const WAKE_EVERY_MS = 250;
 
@@ -37,16 +36,13 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
   equity: number | undefined;
   readonly #positions: StrategyPositions;
   readonly #declared: DeclaredAgent;
-  readonly #port: StrategyPort;
   readonly #store: StrategyStore | undefined;
   readonly #guard: AgentGuard;
   readonly #forecasts: RunningForecasts | undefined;
-  /** A warm strategy with one market in a backtest, whose bars need no lists. */
-  #isPlain = false;
-  /** Both are kept here because each further object costs a wide portfolio a cache miss at every bar. */
-  readonly #timeline: Timeline;
-  readonly #needsSettling: boolean;
-  readonly #callOnBar = (): void => this.handlers.onBar?.(this.agent, this.first.last as Bar);
+  /** Those of the close that is being handled. */
+  #bars: readonly Bar[] = [];
+  /** The warm-up is over for good. */
+  #isWarm = false;
   #phase: "waiting" | "loading" | "running" | "over" = "waiting";
   #mode: Mode = "live";
   /** Closes up to this one are warm-up. */
@@ -63,16 +59,13 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
   constructor(agent: HostedAgent, declared: DeclaredAgent, universe: Universe) {
     super(agent, declared.handlers, universe);
     this.#declared = declared;
-    this.#port = agent.host.port;
-    this.#store = this.#port.store;
+    this.#store = this.port.store;
     this.#guard = declared.guard;
     this.#forecasts = declared.forecasters.length > 0 ? new RunningForecasts(agent, declared, universe) : undefined;
     this.orders = new StrategyOrders(agent, universe.intervalMs);
     this.#positions = new StrategyPositions(agent, this.orders);
     this.trades = this.#positions.trades;
     this.state = new StrategyState(declared.settings, undefined);
-    this.#timeline = universe.graph.timeline;
-    this.#needsSettling = universe.graph.needsSettling;
     universe.graph.runner = {
       inTurn: (step) => this.inTurn(step),
       compute: (code) => declared.guard.compute("a series", agent, code),
@@ -118,8 +111,8 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     this.orders.closeMs = this.#warmUntilMs;
     for (const saved of this.#missedFills)
       this.inTurn(() => {
-        const fill = missedFillOf(saved, this.#port.markets, this.orders.working);
-        const filledMs = this.#port.originMs + (saved.atNs ?? -Infinity) / NS_PER_MILLISECOND;
+        const fill = missedFillOf(saved, this.port.markets, this.orders.working);
+        const filledMs = this.port.originMs + (saved.atNs ?? -Infinity) / NS_PER_MILLISECOND;
         if (fill !== undefined) this.#reportFill(fill, this.universe.openingOfBar(fill.market, filledMs));
       });
     this.inTurn(() => {
@@ -130,27 +123,13 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     this.inTurn(() => this.onBars(bars, latestMs));
     this.inTurn(() => {
       const lack = this.universe.lack(1);
-      if (lack !== undefined) this.#port.notice(`too little history: ${lack}; it warms up on the bars that follow`);
+      if (lack !== undefined) this.port.notice(`too little history: ${lack}; it warms up on the bars that follow`);
     });
   }
 
   override onBars(bars: readonly Bar[], latestMs: number): void {
     this.#latestMs = latestMs;
     super.onBars(bars, latestMs);
-  }
-
-  override onBar(bar: Bar): void {
-    if (!this.#isPlain) return this.onBars([bar], bar.closeMs);
-    this.#timeline.advance(bar.closeMs);
-    this.first.add(bar);
-    if (this.#needsSettling) this.universe.graph.settle();
-    this.#timeline.isShown = true;
-    this.orders.closeMs = this.closeMs = bar.closeMs;
-    const isHeld = this.trades.open.size > 0;
-    if (isHeld) this.trades.onBar(bar);
-    this.#transact("onBar", "live", this.#callOnBar);
-    if (isHeld) this.#positions.age(bar);
-    if (this.orders.isWaiting) this.#wakeOrders();
   }
 
   override onAdjustment(market: Market, adjustment: Adjustment): void {
@@ -175,25 +154,33 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
   }
 
   protected override onClose(bars: readonly Bar[], latestMs: number): void {
-    const { agent, handlers, closeMs } = this;
-    const isWarm = closeMs > this.#warmUntilMs && this.universe.warmUp.isOver(this.#isExposed, this.#timeline);
+    const { handlers, closeMs, universe, trades } = this;
+    this.#isWarm ||= closeMs > this.#warmUntilMs && universe.warmUp.isOver(this.#isExposed, universe.graph.timeline);
+    const isWarm = this.#isWarm;
     const mode = closeMs < Math.max(latestMs, this.turns?.latestMs ?? latestMs) ? "catchUp" : "live";
     if (isWarm && mode === "catchUp" && closeMs >= latestMs)
-      this.#port.notice("a bar went stale while its process was busy, and came with orders off");
-    if (this.#phase === "running") this.#reconcile();
-    if (this.trades.open.size > 0) for (const bar of bars) this.trades.onBar(bar);
+      this.port.notice("a bar went stale while its process was busy, and came with orders off");
+    if (this.#store !== undefined && this.#phase === "running") this.#reconcile();
+    if (trades.isHolding) for (let at = 0; at < bars.length; at++) trades.onBar(bars[at]);
     if (isWarm) this.orders.closeMs = closeMs;
-    if (isWarm) this.#port.onWarm?.(bars[0]);
-    this.#isPlain = isWarm && handlers.onBars === undefined && (agent.onSight ?? this.#store) === undefined;
-    this.#transact(handlers.onBars === undefined ? "onBar" : "onBars", isWarm ? mode : "warmUp", () => {
-      if (handlers.onBar !== undefined) for (const bar of bars) handlers.onBar(agent, bar);
-      handlers.onBars?.(agent, bars);
-    });
-    this.inTurn(() => {
-      if (this.#phase !== "running" || !this.#isActive()) return;
-      if (this.trades.open.size > 0) for (const bar of bars) this.#positions.age(bar);
-      if (this.#store === undefined && this.orders.isWaiting) this.#wakeOrders();
-    });
+    if (isWarm) this.port.onWarm?.(bars[0]);
+    this.#bars = bars;
+    this.#transact(handlers.onBars === undefined ? "onBar" : "onBars", isWarm ? mode : "warmUp", this.#callOnBars);
+    if (this.turns === undefined) this.#afterClose(bars);
+    else this.turns.next(this.#afterClose.bind(this, bars));
+  }
+
+  readonly #callOnBars = (): void => {
+    const { agent, handlers } = this;
+    const bars = this.#bars;
+    if (handlers.onBar !== undefined) for (let at = 0; at < bars.length; at++) handlers.onBar(agent, bars[at]);
+    handlers.onBars?.(agent, bars);
+  };
+
+  #afterClose(bars: readonly Bar[]): void {
+    if (this.#phase !== "running" || !this.#isActive()) return;
+    if (this.trades.isHolding) for (let at = 0; at < bars.length; at++) this.#positions.age(bars[at]);
+    if (this.#store === undefined && this.orders.isWaiting) this.#wakeOrders();
   }
 
   readonly #isExposed = (): boolean =>
@@ -210,8 +197,8 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
         this.#missedFills = saved.fills;
         this.#savedCloseMs = saved.closeMs;
       }
-      if (store !== undefined) this.trades.restore(saved?.trades, this.#port.markets);
-      this.universe.connect(this.#port.openColumn);
+      if (store !== undefined) this.trades.restore(saved?.trades, this.port.markets);
+      this.universe.connect(this.port.openColumn);
       this.#forecasts?.start(saved?.learned);
       this.handlers.onStart?.(this.agent);
     });
@@ -344,6 +331,6 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
   /** It has failed with no supervisor to cancel its orders. */
   #abandon(): void {
     this.#phase = "over";
-    for (const market of this.#port.markets) this.agent.host.cancelAll(market);
+    for (const market of this.port.markets) this.agent.host.cancelAll(market);
   }
 }

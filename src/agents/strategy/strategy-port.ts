@@ -51,6 +51,11 @@ export interface StrategyPort {
   readonly openColumn?: OpenColumn | undefined;
   /** Whether the data has rows before a time. Left out where the host cannot know. */
   hasBarsBefore?(market: Market, timeMs: number): boolean;
+  /**
+   * Called during a bar's handler: up to `countMax` bars that follow, in which nothing happens to the account (no fill,
+   * report, payment, moved stop or adjustment) unless the strategy sends a command. Empty if the host cannot tell.
+   */
+  readonly quietBars?: ((countMax: number) => readonly Bar[]) | undefined;
   plot(name: string, timeMs: number, value: number): void;
   /** Hears that a model has new rows. */
   onForecasts?(forecaster: ModelInUse): void;
@@ -101,8 +106,6 @@ export interface BarListener {
   onPast(past: Past): void;
   /** Bars in any order. Those that closed before `closeMs` are late. */
   onBars(bars: readonly Bar[], closeMs: number): void;
-  /** The same for the next bar of a single market, on time. A backtest's speed depends on it. */
-  onBar?(bar: Bar): void;
   onAdjustment?(market: Market, adjustment: Adjustment): void;
 }
 

@@ -53,6 +53,10 @@ export class TradeLog {
     return { open, closed: this.#unsaved?.splice(0) ?? [] };
   }
 
+  get isHolding(): boolean {
+    return this.open.size > 0;
+  }
+
   heldQty(market: Market): number {
     return this.open.get(market)?.qty ?? 0;
   }

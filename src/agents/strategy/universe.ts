@@ -72,6 +72,10 @@ export class Universe {
   readonly #columns: readonly ColumnIndicator[];
   readonly #watchedGatherers: BarGatherer[] = [];
   readonly #base = new Map<Market, BarSeries>();
+  /** Most agents have one market, whose series is found without the map. */
+  readonly #firstMarket: Market;
+  readonly #first: BarSeries | undefined;
+  readonly #isWatching: boolean;
   readonly #byInterval = new Map<number, Map<Market, BarSeries>>();
 
   /** @throws {TypeError} if an indicator or an interval does not fit */
@@ -98,6 +102,9 @@ export class Universe {
 
     for (const market of [...markets, ...read])
       this.#base.set(market, new BarSeries(this.#size, this.traitsOf(market).isAdjusted));
+    this.#firstMarket = markets[0];
+    this.#first = this.#base.get(markets[0]);
+    this.#isWatching = read.size > 0;
     this.#byInterval.set(intervalMs, this.#base);
     if (warmUp > 0) this.#needBars(intervalMs, warmUp + 1);
     for (const interval of intervals) this.#open("bars.intervals", this.#lengthOf(interval));
@@ -121,16 +128,24 @@ export class Universe {
 
   /** A bar that it has already is ignored. `close` must follow the last bar of a time. */
   add(bar: Bar): void {
-    const series = this.#base.get(bar.market);
-    if (series === undefined || bar.openMs <= (series.last?.openMs ?? -Infinity)) return;
+    const series = this.#find(bar.market);
+    if (series === undefined || bar.openMs <= series.lastOpenMs) return;
     this.graph.timeline.advance(bar.closeMs);
     series.add(bar);
   }
 
+  /** Leaves out those of the watched markets. */
+  tradedAmong(bars: readonly Bar[]): readonly Bar[] {
+    return this.#isWatching ? bars.filter(this.#isTraded) : bars;
+  }
+
+  readonly #isTraded = ({ market }: Bar): boolean => !this.watched.includes(market);
+
   /** @param isShown whether the strategy gets this close; if not, a crossing waits for the next one */
   close(isShown = true): void {
     // A watched market may have shut before the end of its day, and the strategy must not wait for its next opening.
-    if (isShown) for (const gatherer of this.#watchedGatherers) gatherer.closeForGood(this.graph.timeline.closeMs);
+    if (isShown && this.#isWatching)
+      for (const gatherer of this.#watchedGatherers) gatherer.closeForGood(this.graph.timeline.closeMs);
     this.graph.settle();
     if (isShown) this.graph.timeline.isShown = true;
   }
@@ -157,7 +172,11 @@ export class Universe {
   }
 
   last(market: Market): Bar | undefined {
-    return this.#base.get(market)?.last;
+    return this.#find(market)?.last;
+  }
+
+  #find(market: Market): BarSeries | undefined {
+    return market === this.#firstMarket ? this.#first : this.#base.get(market);
   }
 
   /** What is missing for a decision, in words; undefined if nothing is. @param ahead bars that will have come by then */

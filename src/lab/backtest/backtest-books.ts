@@ -49,6 +49,13 @@ export class BacktestBooks {
     this.#unitsPerMoney = powerOfTen(options.instrument.quoteDecimals);
   }
 
+  /** The time before which `accrue` has nothing to charge, as long as the position stays. */
+  get nextChargeMs(): number {
+    const { funding, borrow, account } = this.#options;
+    if (borrow > 0 && (account.lots !== 0 || account.dustLots !== 0)) return -Infinity;
+    return funding !== undefined && this.#payments < funding.rate.length ? funding.timeMs[this.#payments] : Infinity;
+  }
+
   /** Charges the present position for the time up to and including `timeMs`. */
   accrue(timeMs: number, priceTicks: Ticks): void {
     const { funding, borrow, account, daysPerYear } = this.#options;

@@ -14,6 +14,8 @@ import type { MarginAccount } from "../../venues/bars/margin-account.ts";
 import { BarAlgorithms } from "./bar-algorithms.ts";
 import type { BarRisk } from "./bar-risk.ts";
 import type { IncidentKind } from "./incidents.ts";
+import type { Ticker } from "./ticker.ts";
+import type { BarChunk } from "../data/bar-types.ts";
 
 /** A target that lacks no more than this share of the buying power is only trimmed. */
 export const TRIM_MAX = 0.01;
@@ -33,13 +35,14 @@ export interface Verdicts {
   readonly replaceDenials: ReadonlyMap<number, string>;
 }
 
-interface BarDeskParts extends Pick<BarDesk, "market" | "account" | "rules" | "risk" | "note"> {
+interface BarDeskParts extends Pick<BarDesk, "ticker" | "account" | "rules" | "risk" | "note"> {
   readonly onFill: (fill: BarFill) => void;
 }
 
 /** Joins account, risk stage and venue, and queues their reports for the agent. */
 export class BarDesk implements BarClient {
   readonly market: Market;
+  readonly ticker: Ticker;
   readonly account: MarginAccount;
   readonly rules: FillRules;
   readonly note: (kind: IncidentKind) => void;
@@ -54,11 +57,11 @@ export class BarDesk implements BarClient {
   trims = 0;
   /** How often a loss limit was reached. */
   lossLimitsReached = 0;
-  nowNs: Nanos = 0;
   /** The cash that all fills have brought, less their fees. */
   tradedUnits = 0;
   /** Of one fill. */
   largestLots = 0;
+  isMember = true;
   observer: BarDeskObserver | undefined;
   verdicts: Verdicts | undefined;
   onRefused: (() => void) | undefined;
@@ -68,10 +71,10 @@ export class BarDesk implements BarClient {
   #tooSmallAtFill = 0;
   #replaces = 0;
   #isAtLossLimit = false;
-  #isMember = true;
 
-  constructor({ market, account, rules, risk, onFill, note }: BarDeskParts) {
-    this.market = market;
+  constructor({ ticker, account, rules, risk, onFill, note }: BarDeskParts) {
+    this.market = ticker.market;
+    this.ticker = ticker;
     this.account = account;
     this.rules = rules;
     this.risk = risk;
@@ -79,6 +82,16 @@ export class BarDesk implements BarClient {
     this.venue = new BarVenue(this.account, rules, this);
     this.algorithms = new BarAlgorithms(this.venue.orders, this);
     this.#onFill = onFill;
+  }
+
+  get nowNs(): Nanos {
+    return this.ticker.nowNs;
+  }
+
+  /** Whether a row stays well clear of a liquidation, on an account that has only this instrument. */
+  survives({ low, high }: BarChunk, row: number): boolean {
+    const { ticksPerUnit } = this.ticker;
+    return this.account.survives(low[row] * ticksPerUnit, high[row] * ticksPerUnit);
   }
 
   /** Whether anyone cares about its equity between orders. */
@@ -96,11 +109,11 @@ export class BarDesk implements BarClient {
 
   /** Outside of the universe, nothing is held and nothing can be opened. */
   setMember(isMember: boolean, openTicks: Ticks): void {
-    if (this.#isMember && !isMember) {
+    if (this.isMember && !isMember) {
       this.venue.orders.closeOut(openTicks, "universe");
       this.cancelAll();
     }
-    this.#isMember = isMember;
+    this.isMember = isMember;
   }
 
   /** Trades out of the old contract and into the new one. For the agent and its limits, the position stays. */
@@ -201,8 +214,8 @@ export class BarDesk implements BarClient {
   }
 
   admit(order: BarOrder, leg: Leg, lots: Lots, marketTicks: Ticks): Lots {
-    if (!this.#isMember && !onlyReduces(order)) this.#count("restricted");
-    const denial = this.#isMember ? this.verdicts?.denials.get(order.request.orderId) : "restricted";
+    if (!this.isMember && !onlyReduces(order)) this.#count("restricted");
+    const denial = this.isMember ? this.verdicts?.denials.get(order.request.orderId) : "restricted";
     if (denial !== undefined) {
       this.onOrder(order, "denied", denial);
       return 0;
@@ -237,6 +250,7 @@ export class BarDesk implements BarClient {
   }
 
   onOrder(order: BarOrder, status: OrderEvent["status"], reason: string): void {
+    this.ticker.wake();
     this.observer?.onOrder(order, status);
     if (order.isExit) return;
     const isRefused = status === "rejected" || reason === "insufficientFunds";

@@ -11,10 +11,15 @@ import { FEATURE_KINDS } from "../../desk/signal/features/feature-kinds.ts";
 const OF_THE_BOOK: readonly FeatureDeclaration["kind"][] = ["spread", "microprice", "imbalance", "orderFlow"];
 
 /** `agent.desk` in a backtest, which passes on notes, but no signals. */
-export function deskOf(markets: readonly Market[], featuresOf: (market: Market) => BarFeatures): AgentDesk {
+export function deskOf(
+  markets: readonly Market[],
+  featuresOf: (market: Market) => BarFeatures,
+  onDeclared: () => void,
+): AgentDesk {
   return {
     declareFeature: (declaration) => {
       for (const market of markets) featuresOf(market).declareFeature(declaration);
+      onDeclared();
     },
     feature: (market, name) => featuresOf(market).feature(name),
     publish: () => undefined,

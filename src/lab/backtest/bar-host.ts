@@ -19,6 +19,7 @@ import type { BarMail } from "./bar-mail.ts";
 import { BarPort } from "./bar-port.ts";
 import type { BarPortOptions, Lane } from "./bar-port.ts";
 import { joined } from "./past-bars.ts";
+import type { Ticker } from "./ticker.ts";
 
 export type { BarCommand } from "./bar-command.ts";
 
@@ -34,11 +35,15 @@ export class BarHost implements AgentHost {
   desk: AgentDesk;
   readonly port: BarPort;
   ordersSent = 0;
+  /** The close of the bars that the agent got last. */
+  handledMs = NaN;
   /** Trades the orders for a close, before the agent gets these bars. */
   onClosing: ((bars: readonly Bar[]) => void) | undefined;
   readonly agent: HostedAgent;
   /** The market whose bar closed last has the latest time. */
-  #clock: BarDesk;
+  #clock: Ticker;
+  readonly #reports: BarDesk["reports"];
+  readonly #delayBars: number;
   readonly #options: BarHostOptions;
   /** Bars that wait for those of the other markets. */
   #closed: Bar[] = [];
@@ -53,14 +58,24 @@ export class BarHost implements AgentHost {
   #bars = 0;
   /** Whether the agent has ever had an order for a close. */
   #hasHeld = false;
+  /** Whether it has ever declared a feature, or asked for quotes or trades. */
+  #hasFeatures = false;
+  #hasFeeds = false;
+  #isAlone = true;
 
   constructor(handlers: AgentHandlers, first: Lane, options: BarHostOptions) {
-    this.#clock = first.desk;
+    this.#clock = first.ticker;
+    this.#reports = first.desk.reports;
+    this.#delayBars = options.delayBars;
     this.#options = options;
     this.port = new BarPort(options, (market, update) => this.send(market, { kind: "setExits", ...update }));
     this.port.onHeld = (market, request) => this.#onHeld(market, request);
     this.port.add(first);
-    this.desk = deskOf(this.port.markets, (market) => this.port.laneOf(market).features);
+    this.desk = deskOf(
+      this.port.markets,
+      (market) => this.port.laneOf(market).features,
+      () => this.#onFeature(),
+    );
     this.agent = new HostedAgent(options.name, handlers, this);
     this.agent.working = new WorkingOrders();
   }
@@ -69,22 +84,32 @@ export class BarHost implements AgentHost {
     return this.#clock.nowNs;
   }
 
+  /** Whether only bars would call the agent. */
+  get isIdle(): boolean {
+    return this.#timers.length === 0 && !this.#hasFeeds;
+  }
+
+  /** Those that have closed, and that the agent is still to get. */
+  get delayedBars(): Bar[] {
+    return this.#delayed.flat();
+  }
+
+  /** Gives the agent a further market. */
+  add(lane: Lane): void {
+    this.port.add(lane);
+    this.#isAlone = false;
+  }
+
   onBar(closed: Bar, lane: Lane): void {
-    let bar = lane.fragment === undefined ? closed : joined(lane.fragment, closed);
-    if (lane.adjustment !== undefined) bar = { ...bar, adjustment: lane.adjustment };
-    lane.fragment = lane.adjustment = undefined;
-    this.#clock = lane.desk;
-    const { lanes, listener, isMember } = this.port;
-    if (lanes.length > 1) return void this.#closed.push(bar);
-    if (listener?.onBar === undefined || isMember !== undefined || lane.features.isUsed || this.#options.delayBars > 0)
-      return this.#onClose([bar]);
-    // The usual case, without its lists.
-    this.deliverReports();
-    if (this.#hasHeld) this.#tradeAtClose([bar]);
-    this.#bars++;
-    listener.onBar(bar);
-    if (this.#timers.length > 0) this.fireTimers();
-    this.#afterBar(lane, bar);
+    const bar = (lane.fragment ?? lane.adjustment) === undefined ? closed : completed(closed, lane);
+    this.#clock = lane.ticker;
+    if (this.#isAlone) this.#onClose([bar]);
+    else this.#closed.push(bar);
+  }
+
+  #onFeature(): void {
+    this.#hasFeatures = true;
+    for (const { ticker } of this.port.lanes) ticker.wake();
   }
 
   /** Restates all bars of a market that the agent has had, or is still to get. */
@@ -119,15 +144,20 @@ export class BarHost implements AgentHost {
     const { agent, port } = this;
     this.deliverReports();
     if (this.#hasHeld) this.#tradeAtClose(closed);
-    const { delayBars } = this.#options;
-    for (const { features } of port.lanes) if (features.isUsed) features.onClose(this.nowNs);
-    if (delayBars > 0 && this.#delayed.push(closed) <= delayBars) return;
-    const bars = delayBars > 0 ? (this.#delayed.shift() ?? closed) : closed;
+    if (this.#hasFeatures) for (const { features } of port.lanes) features.onClose(this.nowNs);
+    const bars = this.#delayBars === 0 ? closed : this.#delay(closed);
+    if (bars === undefined) return;
     this.#bars++;
+    this.handledMs = bars[0].closeMs;
     if (port.listener === undefined) agent.handlers.onBar?.(agent, bars[0]);
     else port.listener.onBars(bars, bars[0].closeMs);
     if (this.#timers.length > 0) this.fireTimers();
-    for (const bar of bars) this.#afterBar(port.laneOf(bar.market), bar);
+    for (let at = 0; at < bars.length; at++) this.#afterBar(port.laneOf(bars[at].market), bars[at]);
+  }
+
+  /** @returns the bars that are due instead, if any are */
+  #delay(closed: Bar[]): Bar[] | undefined {
+    return this.#delayed.push(closed) > this.#delayBars ? this.#delayed.shift() : undefined;
   }
 
   #tradeAtClose(bars: readonly Bar[]): void {
@@ -151,7 +181,7 @@ export class BarHost implements AgentHost {
   #afterBar(lane: Lane, bar: Bar): void {
     const { wants } = lane;
     lane.volume += bar.volume;
-    if (wants.quotes || wants.trades || wants.oneQuote) this.#deliverClose(lane, bar);
+    if (this.#hasFeeds && (wants.quotes || wants.trades || wants.oneQuote)) this.#deliverClose(lane, bar);
   }
 
   /** Hands the agent's commands to a market's desk, just before a bar opens. */
@@ -197,6 +227,7 @@ export class BarHost implements AgentHost {
     if (depth !== "quotes" && depth !== "trades")
       throw new TypeError(`subscribe: a backtest on bars has no feed of ${depth}; run the agent in a scenario`);
     this.port.laneOf(market).wants[depth] = true;
+    this.#hasFeeds = true;
   }
 
   unsubscribe(market: Market, { depth = "quotes" }: FeedOptions): void {
@@ -205,6 +236,7 @@ export class BarHost implements AgentHost {
 
   requestQuote(market: Market): void {
     this.port.laneOf(market).wants.oneQuote = true;
+    this.#hasFeeds = true;
   }
 
   setTimer(delayNs: Nanos, tag: number): number {
@@ -249,14 +281,13 @@ export class BarHost implements AgentHost {
     this.#record(market, command);
     const lane = this.port.laneOf(market);
     lane.outbox.push(command);
-    lane.mayTrade = true;
+    lane.ticker.wake();
   }
 
   deliverReports(): void {
     const { agent } = this;
-    const { reports } = this.#clock;
-    if (reports.length === 0) return;
-    for (const given of reports.splice(0)) {
+    if (this.#reports.length === 0) return;
+    for (const given of this.#reports.splice(0)) {
       const report = agent.working?.take(given) ?? given;
       if ("status" in report) agent.handlers.onOrder?.(agent, report);
       else {
@@ -303,4 +334,13 @@ export class BarHost implements AgentHost {
       lastSequence: this.#bars,
     });
   }
+}
+
+/** Adds what came before the start, and what has happened since the last bar. */
+function completed(closed: Bar, lane: Lane): Bar {
+  const { fragment, adjustment } = lane;
+  const bar = fragment === undefined ? closed : joined(fragment, closed);
+  lane.fragment = undefined;
+  lane.adjustment = undefined;
+  return adjustment === undefined ? bar : { ...bar, adjustment };
 }

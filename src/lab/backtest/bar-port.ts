@@ -21,11 +21,13 @@ import type { Funding } from "../data/bar-types.ts";
 import { WatchedBars, withSideData } from "./watched-bars.ts";
 import { fundingOf } from "./funding-by-symbol.ts";
 import { withFundingRate } from "../../agents/strategy/paid-rates.ts";
+import type { Ticker } from "./ticker.ts";
 import type { CashInterest } from "./cash-interest.ts";
 
 /** One market of an agent, as far as the agent has been told. */
 export class Lane {
   readonly desk: BarDesk;
+  readonly ticker: Ticker;
   readonly terms: MarketTerms;
   readonly features: BarFeatures;
   /** Commands that wait for the next opening. */
@@ -37,12 +39,6 @@ export class Lane {
   fragment: Bar | undefined;
   /** What has happened since its last bar, which the next one tells. */
   adjustment: Adjustment | undefined;
-  /** In a portfolio: its last row, and whether the next has opened. */
-  lastClose = NaN;
-  closedMs = -Infinity;
-  isInRow = false;
-  /** False only while it has neither commands nor orders. */
-  mayTrade = true;
   lots = 0;
   averageTicks = 0;
   volume = 0;
@@ -51,8 +47,15 @@ export class Lane {
 
   constructor(desk: BarDesk, terms: MarketTerms, features: BarFeatures) {
     this.desk = desk;
+    this.ticker = desk.ticker;
     this.terms = terms;
     this.features = features;
+  }
+
+  /** Commands count too. */
+  get hasOrders(): boolean {
+    const { venue, algorithms } = this.desk;
+    return this.outbox.length + venue.orders.all.length + algorithms.parents.size > 0;
   }
 
   /** Whether the first order that waits for its opening reduces the position at the market. */
@@ -122,6 +125,7 @@ export class BarPort implements StrategyPort {
   isMember: StrategyPort["isMember"];
   openColumn: StrategyPort["openColumn"];
   onWarm: StrategyPort["onWarm"];
+  quietBars: StrategyPort["quietBars"];
   onHeld: HeldOrderListener["onHeld"];
   wantsPast = false;
   readonly #options: BarPortOptions;
@@ -170,10 +174,10 @@ export class BarPort implements StrategyPort {
   }
 
   closesApart(market: Market, closeMs: number): boolean {
-    const { isInRow, closedMs } = this.laneOf(market);
+    const { isInRow, markedMs } = this.laneOf(market).ticker;
     const { barMs } = this.#options;
     // Days and months differ in length by up to a tenth.
-    return isInRow || closeMs - closedMs < 0.9 * barMs;
+    return isInRow || closeMs - markedMs < 0.9 * barMs;
   }
 
   onRounded(market: Market, share: number): void {
@@ -188,10 +192,13 @@ export class BarPort implements StrategyPort {
   }
 
   age(market: Market, ageMs: number): void {
-    const { mayTrade, outbox, desk } = this.laneOf(market);
+    const { ticker, outbox, desk } = this.laneOf(market);
+    if (!ticker.mayTrade) return;
     const { exits } = desk.venue.orders;
     // A command that waits may set exits that go by age.
-    if (mayTrade && (outbox.length > 0 || exits.plan.changesAt(ageMs))) exits.age(ageMs);
+    if (outbox.length === 0 && !exits.plan.changesAt(ageMs)) return;
+    exits.age(ageMs);
+    ticker.wake();
   }
 
   feeRate(market: Market): number {
@@ -207,7 +214,7 @@ export class BarPort implements StrategyPort {
     const { startMs, funding } = this.#options;
     const bars = this.lanes.flatMap((lane) => {
       const past = count === 0 ? [] : pastBars(lane.terms, lane.desk.market, { intervalMs, count, startMs });
-      lane.lastClose = past.at(-1)?.close ?? NaN;
+      lane.ticker.lastClose = past.at(-1)?.close ?? NaN;
       if ((past.at(-1)?.closeMs ?? startMs) > startMs) lane.fragment = past.pop();
       return past.slice(-count);
     });
@@ -217,13 +224,18 @@ export class BarPort implements StrategyPort {
       const past = pastBars(terms, market, { intervalMs, count: count + 1, startMs }).slice(-count - 1);
       return new WatchedBars(market, terms, { intervalMs, fromMs: past.at(0)?.openMs ?? -Infinity });
     });
-    const rates = new Map([...this.markets, ...watched].map((market) => [market, fundingOf(funding, market.symbol)]));
+    const rates = new Map([...this.markets, ...watched].map((market) => [market, this.ratesOf(market)]));
     const hasSideData = watched.length > 0 || funding !== undefined;
     this.listener = hasSideData
       ? withSideData(listener, cursors, (bar) => withFundingRate(bar, rates.get(bar.market)))
       : listener;
     this.wantsPast = count > 0;
     this.listener.onPast({ bars, closeMs: startMs });
+  }
+
+  /** The funding rates that the agent may see. */
+  ratesOf({ symbol }: Market): Funding | undefined {
+    return fundingOf(this.#options.funding, symbol);
   }
 
   hasBarsBefore(market: Market, timeMs: number): boolean {

@@ -1,7 +1,6 @@
 import { UserError } from "../../core/errors.ts";
 import { nearest } from "../../core/suggestion.ts";
 import type { Lots, Nanos, Ticks } from "../../core/units.ts";
-import { NS_PER_MINUTE } from "../../core/units.ts";
 import type { Leg } from "../../desk/model/order-leg.ts";
 import { stopOf } from "../../desk/model/exits.ts";
 import type { Intent } from "../../desk/model/intent.ts";
@@ -28,11 +27,10 @@ import type { BacktestSettings } from "./settings.ts";
 import { powerOfTen } from "../../core/decimal.ts";
 import { Side } from "../../model/side.ts";
 import { noUsage, SummedLimits } from "./summed-limits.ts";
+import type { Ticker } from "./ticker.ts";
 import { hasLossLimit, isLossReached } from "../../desk/risk/loss-limit.ts";
 
 const AGENT = 1;
-/** The memory of the volatility estimate, which is also the history that it needs. */
-const VOLATILITY_BARS = 20;
 /** These need an order book, a feed or the desk's monitor. */
 export const UNSUPPORTED: ReadonlySet<string> = new Set<LimitName>([
   "slippageMax",
@@ -48,6 +46,7 @@ export class BarRisk {
   readonly hasLossLimits: boolean;
   readonly #engine: RiskEngine;
   readonly #account: MarginAccount;
+  readonly #ticker: Ticker;
   readonly #limits: Limits;
   /** Shared by all markets; undefined without such limits. */
   readonly #sums: SummedLimits | undefined;
@@ -57,17 +56,16 @@ export class BarRisk {
   /** Of the order that is being judged. */
   #marketTicks = 0;
   #limitTicks: Ticks | undefined;
-  #closes = 0;
-  #closeTicks = 0;
-  #closeNs = NaN;
-  #squares = 0;
-  #spanNs = 0;
 
   /** @param sibling that of another market on the same account */
   constructor(
     account: MarginAccount,
     rules: FillRules,
-    { limits, currency }: Pick<BacktestSettings, "limits"> & { readonly currency: string },
+    {
+      limits,
+      currency,
+      ticker,
+    }: Pick<BacktestSettings, "limits"> & { readonly currency: string; readonly ticker: Ticker },
     sibling?: BarRisk,
   ) {
     const { instrument } = rules;
@@ -95,6 +93,7 @@ export class BarRisk {
     );
     this.#engine = new RiskEngine(desk, { checks });
     this.#account = account;
+    this.#ticker = ticker;
   }
 
   get desk(): RiskEngine["desk"] {
@@ -103,7 +102,7 @@ export class BarRisk {
 
   /** 0 before the first close. */
   get closeTicks(): Ticks {
-    return this.#closeTicks;
+    return this.#ticker.closeTicks;
   }
 
   /** Tells the other markets how much of the summed limits this one takes. */
@@ -114,20 +113,10 @@ export class BarRisk {
     this.#sums.update(this.#usage, exposure.worst(AGENT, 0, Side.buy) * lot, exposure.worst(AGENT, 0, Side.sell) * lot);
   }
 
-  onClose(closeTicks: Ticks, nowNs: Nanos): void {
-    if (this.#closes++ > 0 && this.#closeTicks !== 0) {
-      const change = closeTicks / this.#closeTicks - 1;
-      this.#squares += change * change - this.#squares / VOLATILITY_BARS;
-      this.#spanNs += nowNs - this.#closeNs - this.#spanNs / VOLATILITY_BARS;
-    }
-    this.#closeTicks = closeTicks;
-    this.#closeNs = nowNs;
-  }
-
   /** After a split, a dividend or a roll, none of which is a move of the market. */
   adjust(addedLots: Lots, factor: number, gapTicks: Ticks): void {
     this.#engine.desk.exposure.hold(AGENT, 0, addedLots);
-    this.#closeTicks = Math.round(this.#closeTicks * factor) + gapTicks;
+    this.#ticker.closeTicks = Math.round(this.closeTicks * factor) + gapTicks;
   }
 
   /** For an order whose terms one of those has changed. */
@@ -169,7 +158,7 @@ export class BarRisk {
 
   /** What `decide` would say of a plain order at the last close, and the price at which it would value it. */
   preview(order: BarOrder, nowNs: Nanos): RiskVerdict & { readonly worstTicks: Ticks | undefined } {
-    const intent = this.#intentOf(order, order.legs[0], order.leavesLots, this.#closeTicks, nowNs);
+    const intent = this.#intentOf(order, order.legs[0], order.leavesLots, this.closeTicks, nowNs);
     const verdict = this.#engine.preview(intent, nowNs, this.desk.exposure.working(AGENT, 0, intent.side));
     return { ...verdict, worstTicks: takingTicks(this.desk, intent) };
   }
@@ -179,16 +168,16 @@ export class BarRisk {
     const engine = this.#engine;
     const lifted = canceled.flatMap(({ reservation = 0 }) => engine.reservations.find(reservation) ?? []);
     for (const reservation of lifted) engine.reservations.lift(reservation);
-    const numbers = sent.map(({ side, qtyLots: leavesLots, limitTicks = this.#closeTicks }) => {
+    const numbers = sent.map(({ side, qtyLots: leavesLots, limitTicks = this.closeTicks }) => {
       const [number, priceTicks] = [engine.state.nextOrder, Math.max(1, limitTicks)];
       engine.resume({ number, agent: AGENT, intent: 0, market: 0, side, priceTicks, leavesLots });
       return number;
     });
-    this.share(this.#closeTicks);
+    this.share(this.closeTicks);
     return () => {
       for (const number of numbers) engine.onDone(number);
       for (const reservation of lifted) engine.reservations.lower(reservation);
-      this.share(this.#closeTicks);
+      this.share(this.closeTicks);
     };
   }
 
@@ -226,7 +215,7 @@ export class BarRisk {
       replaces: order.reservation,
       madeNs: nowNs,
       expiresNs: nowNs,
-      basis: { sequence: 0, midHalfTicks: 2 * this.#seen(isStop ? marketTicks : this.#closeTicks || marketTicks) },
+      basis: { sequence: 0, midHalfTicks: 2 * this.#seen(isStop ? marketTicks : this.closeTicks || marketTicks) },
     };
   }
 
@@ -268,8 +257,7 @@ export class BarRisk {
     this.#marketTicks = marketTicks;
     reference.bidTicks = reference.askTicks = this.#seen(marketTicks);
     valuation.setRate(listing.markets[0].listed.quoteAsset, this.#account.rate);
-    if (this.#closes > VOLATILITY_BARS)
-      reference.volatilityMillionths = Math.sqrt((this.#squares / this.#spanNs) * NS_PER_MINUTE) * 1e6;
+    reference.volatilityMillionths = this.#ticker.volatilityMillionths ?? reference.volatilityMillionths;
     equity.update(scopes.portfolio.number, this.#account.equityAt(marketTicks) * this.#account.rate);
   }
 

@@ -1,7 +1,6 @@
-import type { Bars } from "../data/bar-types.ts";
-import type { BarLoop } from "./bar-loop.ts";
 import type { Asking, BarMail } from "./bar-mail.ts";
-import { BarCursor } from "./bar-cursor.ts";
+import type { BarCursor } from "./bar-cursor.ts";
+import type { BarLoop } from "./bar-loop.ts";
 
 export interface Playback {
   readonly mail: BarMail;
@@ -11,12 +10,11 @@ export interface Playback {
   readonly onProgress: ((share: number, timeMs: number) => void) | undefined;
 }
 
-/** Plays the rows of one instrument. */
-export function* play(loop: BarLoop, bars: Bars, playback: Playback): Asking<void> {
-  const cursor = new BarCursor(bars, playback.fromMs);
-  while (playUntilMail(loop, cursor, bars.count, playback)) {
+/** Plays the rows of one instrument. @param count of all its rows */
+export function* play(loop: BarLoop, cursor: BarCursor, count: number, playback: Playback): Asking<void> {
+  while (playUntilMail(loop, cursor, count, playback)) {
     loop.advanceTo(cursor.openMs);
-    yield* playback.mail.deliver((cursor.openMs + bars.intervalMs - playback.originMs) * 1e6);
+    yield* playback.mail.deliver((cursor.openMs + cursor.intervalMs - playback.originMs) * 1e6);
     if (cursor.openMs >= playback.toMs) return;
     loop.step(cursor.chunk, cursor.row);
     cursor.next();
@@ -27,7 +25,7 @@ export function* play(loop: BarLoop, bars: Bars, playback: Playback): Asking<voi
 function playUntilMail(loop: BarLoop, cursor: BarCursor, count: number, { mail, toMs, onProgress }: Playback): boolean {
   for (; cursor.openMs < Infinity && !loop.isRuined; cursor.next()) {
     const { openMs } = cursor;
-    if ((cursor.row & 255) === 0) onProgress?.(loop.rows / count, loop.nowMs);
+    if ((cursor.row & 255) === 0) onProgress?.(loop.ticker.rows / count, loop.ticker.nowMs);
     loop.closeIfDue(Math.min(openMs, toMs));
     if (!mail.isEmpty) return openMs <= toMs;
     if (openMs >= toMs) break;

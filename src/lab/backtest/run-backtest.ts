@@ -12,6 +12,7 @@ import { DEFAULT_MODEL, layerAssumptions, planOf } from "./layers/market-layers.
 import { mendedRules } from "./mended-rules.ts";
 import { play } from "./play.ts";
 import { Portfolio } from "./portfolio/portfolio.ts";
+import { quietBars } from "./quiet-bars.ts";
 import { openSleeves, type Sleeve } from "./sleeve.ts";
 import { stageOf, type BacktestOptions as StageOptions, type Stage } from "./stage.ts";
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
@@ -129,11 +130,18 @@ export function* backtest(options: BacktestOptions): Asking<BacktestRecord> {
     const stage = stageOf(speltAsBars(options));
     const started = start(stage, options);
     const { sleeves, portfolio } = started;
-    yield* portfolio?.play() ?? play(sleeves[0].loop, sleeves[0].terms.bars, stage);
+    yield* portfolio?.play() ?? playAlone(sleeves[0], stage);
     return recordOf(stage, started);
   } finally {
     remoteOf(options.agent)?.close();
   }
+}
+
+function playAlone(sleeve: Sleeve, stage: Stage): Asking<void> {
+  const { loop, host, terms } = sleeve;
+  const cursor = new BarCursor(terms.bars, stage.fromMs);
+  host.port.quietBars = (countMax) => quietBars(sleeve, cursor, stage, countMax);
+  return play(loop, cursor, terms.bars.count, stage);
 }
 
 interface Started {
@@ -163,9 +171,9 @@ function recordOf(stage: Stage, { sleeves, portfolio, fairStart }: Started): Bac
     throw new UserError(`${name} has too little history: ${lacks[0]}`);
   for (const { desk } of sleeves) if (desk.holdsRemainder) desk.note("remainder");
   const marks = new Map(
-    sleeves.map(({ desk, books, lane }, at) => [
+    sleeves.map(({ desk, books }, at) => [
       desk.market.symbol,
-      { price: portfolio?.holdings[at].price ?? lane.lastClose, pointValue: books.pointValue },
+      { price: portfolio?.holdings[at].price ?? desk.ticker.lastClose, pointValue: books.pointValue },
     ]),
   );
   const record = recorder.finish(
@@ -208,7 +216,7 @@ function countsOf(sleeves: readonly Sleeve[]): BacktestCounts {
   const sum = (count: (sleeve: Sleeve) => number): number => sleeves.reduce((total, each) => total + count(each), 0);
   const reasons = new Set(sleeves.flatMap(({ desk }) => Object.keys(desk.refusals)));
   return {
-    bars: sum(({ loop }) => loop.rows),
+    bars: sum(({ loop }) => loop.ticker.rows),
     orders: sum(({ host, lane }) => (lane === host.port.lanes[0] ? host.ordersSent : 0)),
     ambiguousBars: sum(({ desk }) => desk.venue.ambiguousBars),
     refusals: Object.fromEntries([...reasons].map((reason) => [reason, sum(({ desk }) => desk.refusals[reason] ?? 0)])),

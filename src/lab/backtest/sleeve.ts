@@ -20,6 +20,7 @@ import { openMarket, type OpenMarket } from "./layers/open-market.ts";
 import type { Stage } from "./stage.ts";
 import { BarFeatures } from "./bar-features.ts";
 import { ratePaidBefore } from "../../agents/strategy/paid-rates.ts";
+import { Ticker } from "./ticker.ts";
 import { BarCursor } from "./bar-cursor.ts";
 
 /** The first order fills at a later price than the first, so the cash that is advised leaves room. */
@@ -101,19 +102,20 @@ function openSleeve(stage: Stage, { name, handlers, markets }: BacktestAgent, ma
     terms.kind === "coin" && funding === undefined && settings.leverage <= 1 && !settings.legacyInstruments;
   const sales = isSpot && instrument.notionalUnitsMin > 0 ? saleRulesOf(instrument) : undefined;
   const rules = { ...fillRulesOf(terms, instrument, settings, options.feeScale), sales };
+  const ticker = new Ticker(market, { originMs, hasVolume: bars.hasVolume });
   const desk = new BarDesk({
-    market,
+    ticker,
     account,
     rules,
-    risk: new BarRisk(account, rules, { limits: settings.limits, currency }, first?.desk.risk),
+    risk: new BarRisk(account, rules, { limits: settings.limits, currency, ticker }, first?.desk.risk),
     onFill: (fill) => {
-      books.fill(loop.closingMs ?? loop.nowMs, fill);
+      books.fill(loop.closingMs ?? ticker.nowMs, fill);
       loop.isRuined ||= fill.exit === "liquidation";
     },
-    note: (kind) => stage.incidents.add(kind, symbol, loop.closingMs ?? loop.nowMs),
+    note: (kind) => stage.incidents.add(kind, symbol, loop.closingMs ?? ticker.nowMs),
   });
   desk.verdicts = options.verdicts;
-  desk.onRefused = () => options.onRefused?.(loop.nowMs, symbol);
+  desk.onRefused = () => options.onRefused?.(ticker.nowMs, symbol);
   const carry = {
     funding,
     borrow,
@@ -159,7 +161,8 @@ function openSleeve(stage: Stage, { name, handlers, markets }: BacktestAgent, ma
   const parts = { bars, book, desk, books, calendar, originMs, startMs, volumeShare, handlers, hosting };
   const plan = planOf(settings.marketModel ?? DEFAULT_MODEL, parts);
   const gatherMs = barMs === bars.intervalMs ? 0 : barMs;
-  const { host, loop }: OpenMarket = openMarket(plan, { ...parts, gatherMs, lane, shared });
+  const staysAwake = options.staysAwake === true;
+  const { host, loop }: OpenMarket = openMarket(plan, { ...parts, gatherMs, lane, shared, staysAwake });
   const sleeve = { terms, desk, lane, books, host, loop, rate: rates.of(terms) };
   // A portfolio puts its own in place of this.
   host.onClosing = ([{ closeMs }]) => tradeAloneAtClose(sleeve, closeMs, recorder);
@@ -167,13 +170,13 @@ function openSleeve(stage: Stage, { name, handlers, markets }: BacktestAgent, ma
 }
 
 /** Trades the orders for a close on an account with one instrument, and marks that close anew. */
-function tradeAloneAtClose({ desk, lane, books, loop }: Sleeve, closeMs: number, recorder: Stage["recorder"]): void {
+function tradeAloneAtClose({ desk, books, loop }: Sleeve, closeMs: number, recorder: Stage["recorder"]): void {
   if (!loop.callForClose(closeMs)) return;
   loop.tradeAtClose();
   loop.endClose();
-  const { closeTicks } = desk.risk;
+  const { closeTicks, closedMs, lastClose } = desk.ticker;
   if (desk.isWatched) desk.mark(closeTicks);
   recorder.retractMark();
-  const equity = books.mark(loop.closedMs, closeTicks, lane.lastClose);
+  const equity = books.mark(closedMs, closeTicks, lastClose);
   loop.isRuined ||= equity <= 0;
 }

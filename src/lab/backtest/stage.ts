@@ -62,6 +62,8 @@ export interface BacktestOptions extends GivenSettings {
   readonly dataFindings?: readonly Finding[] | undefined;
   /** Whether the record has the plotted values as `plots`, which is the default, as `plotColumns`, or not at all. */
   readonly plots?: "points" | "columns" | "none" | undefined;
+  /** Has the venue take every row, also those in which nothing can happen. It must change nothing but the speed. */
+  readonly staysAwake?: boolean | undefined;
   /** Multiplies all fees. */
   readonly feeScale?: number | undefined;
   /** Asks for the rules that `mendedRules` names. */

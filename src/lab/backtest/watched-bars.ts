@@ -93,7 +93,6 @@ export function withSideData(
       }
       listener.onBars(bars, closeMs);
     },
-    ...(watched.length === 0 && listener.onBar !== undefined && { onBar: (bar) => listener.onBar?.(withRate(bar)) }),
   };
 }
 

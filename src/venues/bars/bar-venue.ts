@@ -38,6 +38,12 @@ export class BarVenue {
     this.#isOpen = true;
   }
 
+  /** Stands for `open` in a bar at whose opening nothing was due. */
+  enter(bar: TickBar): void {
+    this.orders.lotsLeft = bar.lots;
+    this.#isOpen = true;
+  }
+
   /**
    * Trades new market orders after a bar is finished. The exits that they begin meet only its closing price.
    * @param close a bar of that one price, with the lots that may still be filled

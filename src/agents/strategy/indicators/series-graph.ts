@@ -39,7 +39,7 @@ export class SeriesGraph {
   readonly spanMs: number;
   runner = AT_ONCE;
   /** Whether anything ever waits for `settle`. */
-  needsSettling = false;
+  #needsSettling = false;
   /** Hears that a value is missing which more past bars would give. */
   onShort: ((market: Market, call: string, spanMs: number) => void) | undefined;
   readonly #placements = new Map<DeclaredIndicator, Placement>();
@@ -77,7 +77,10 @@ export class SeriesGraph {
 
   /** Computes all that has waited for the bars added so far. */
   settle(): void {
-    if (this.#due.length === 0) return;
+    if (this.#needsSettling && this.#due.length > 0) this.#runDue();
+  }
+
+  #runDue(): void {
     const due = this.#due.splice(0).sort((a, b) => a.bar.closeMs - b.bar.closeMs || a.rank - b.rank);
     for (const { bar, run } of due) this.runner.inTurn(() => run(bar));
   }
@@ -102,7 +105,7 @@ export class SeriesGraph {
   }
 
   #followInTurn(bars: BarSeries, rank: number, run: Due["run"]): void {
-    this.needsSettling = true;
+    this.#needsSettling = true;
     bars.follow({ add: (bar) => void this.#due.push({ rank, bar, run }) });
   }
 

@@ -49,7 +49,7 @@ export function openMarket(plan: LayerPlan, parts: MarketParts): OpenMarket {
   if (!plan.hasTicks) {
     orders.liquidity = impact && barImpact(impact);
     const host = shared ?? new BarHost(handlers, lane, hosting);
-    shared?.port.add(lane);
+    shared?.add(lane);
     if (impact !== undefined && plan.layer === "reactive")
       return { host, loop: new ReactiveBarLoop({ ...parts, host, impact }, startMs) };
     return { host, loop: new BarLoop({ ...parts, host }, startMs) };

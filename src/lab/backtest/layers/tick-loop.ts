@@ -42,7 +42,7 @@ export class TickLoop extends BarLoop implements TapeListener {
   }
 
   override get knownMs(): number {
-    return this.#parts.host.isAtClose ? this.nowMs : this.nowMs + 1;
+    return this.#parts.host.isAtClose ? super.knownMs : super.knownMs + 1;
   }
 
   onTrade(taker: Side | undefined, priceTicks: Ticks, lots: Lots): void {
@@ -103,9 +103,9 @@ export class TickLoop extends BarLoop implements TapeListener {
       const frameNs = this.#frameNs;
       const nowNs = Math.max(desk.nowNs, Math.min(frameNs, host.nextNs));
       if (nowNs >= untilNs) return;
-      desk.nowNs = nowNs;
-      this.nowMs = originMs + Math.floor(nowNs / 1e6);
-      const dayEndNs = this.enterDay(this.nowMs);
+      desk.ticker.nowNs = nowNs;
+      desk.ticker.nowMs = originMs + Math.floor(nowNs / 1e6);
+      const dayEndNs = this.enterDay(desk.ticker.nowMs);
       liquidity.updateShift();
       venue.expire(nowNs);
       if (frameNs <= nowNs) {

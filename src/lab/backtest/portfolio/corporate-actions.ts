@@ -13,16 +13,13 @@ import type { Holding } from "./holding.ts";
 
 /** Applies the splits, dividends and rolls that are due when an instrument's next row opens. */
 export function applyActions(holding: Holding, openMs: number): void {
-  const {
-    terms: { actions, membership },
-    loop,
-    lane,
-  } = holding.sleeve;
-  const isDue = (): boolean => holding.actions < actions.length && actions[holding.actions].timeMs <= openMs;
-  if (!isDue() && membership === undefined) return;
+  const { terms, loop } = holding.sleeve;
+  const { actions } = terms;
   loop.advanceTo(openMs);
-  lane.mayTrade = true;
-  while (isDue()) applyAction(holding, actions[holding.actions++]);
+  loop.ticker.wake();
+  while (holding.actions < actions.length && actions[holding.actions].timeMs <= openMs)
+    applyAction(holding, actions[holding.actions++]);
+  holding.actionMs = actions.at(holding.actions)?.timeMs ?? Infinity;
 }
 
 function applyAction({ sleeve, cursor, ticksPerUnit }: Holding, action: CorporateAction): void {
@@ -50,7 +47,7 @@ function applyAction({ sleeve, cursor, ticksPerUnit }: Holding, action: Corporat
   if (split !== 1) {
     lane.lots = account.lots = change.lots(before);
     account.dustLots = change.lots(account.dustLots);
-    books.split(cursor.openMs, split, snapToWhole(before * split) - account.lots, lane.lastClose / split);
+    books.split(cursor.openMs, split, snapToWhole(before * split) - account.lots, desk.ticker.lastClose / split);
     desk.note("split");
     if (!host.port.wantsPast) desk.note("unheededSplit");
   }
@@ -68,9 +65,9 @@ function applyAction({ sleeve, cursor, ticksPerUnit }: Holding, action: Corporat
   if (rollGap !== undefined && account.lots !== 0) desk.roll(Math.round(open * ticksPerUnit), gapTicks);
   lane.averageTicks = lane.lots && lane.averageTicks / split + gapTicks;
 
-  const adjustment = adjustmentOf(action, lane.lastClose);
+  const adjustment = adjustmentOf(action, desk.ticker.lastClose);
   desk.risk.adjust(account.lots - before, adjustment.factor, gapTicks);
-  lane.lastClose = lane.lastClose * adjustment.factor + adjustment.shift;
+  desk.ticker.lastClose = desk.ticker.lastClose * adjustment.factor + adjustment.shift;
   loop.adjust(adjustment);
   host.adjust(lane, adjustment);
 }

@@ -4,6 +4,7 @@ import type { MarginAccount } from "../../../venues/bars/margin-account.ts";
 import type { BarLoop } from "../bar-loop.ts";
 import type { Lane } from "../bar-port.ts";
 import type { Sleeve } from "../sleeve.ts";
+import type { Ticker } from "../ticker.ts";
 import { BarCursor } from "../bar-cursor.ts";
 
 /** One instrument's part of a shared account. */
@@ -12,15 +13,17 @@ export class Holding {
   readonly account: MarginAccount;
   readonly loop: BarLoop;
   readonly lane: Lane;
-  /** Whether it has corporate actions, or days outside of the universe. */
-  readonly hasEvents: boolean;
+  readonly ticker: Ticker;
+  /** Whether it has days outside of the universe. */
+  readonly hasMembership: boolean;
+  readonly hasCarry: boolean;
   readonly cursor: BarCursor;
   readonly unitsPerMoney: number;
   readonly ticksPerUnit: number;
   /** When the row that has opened closes; Infinity between rows. */
   closeMs = Infinity;
-  /** Whether that row passes the venue by. */
-  isQuiet = false;
+  /** In that row: whether it sleeps without anything that could wake it, sleeps with orders or carry, or trades. */
+  state: "idle" | "resting" | "awake" = "awake";
   /** As of its last valuation. Without a position or an order, a new price changes nothing. */
   isFlat = true;
   hasPrice = false;
@@ -33,6 +36,8 @@ export class Holding {
   maintenance = 0;
   /** The index of its next corporate action. */
   actions: number;
+  /** When that is due. */
+  actionMs: number;
 
   constructor(sleeve: Sleeve, fromMs: number) {
     const { terms, desk } = sleeve;
@@ -40,11 +45,14 @@ export class Holding {
     this.account = desk.account;
     this.loop = sleeve.loop;
     this.lane = sleeve.lane;
-    this.hasEvents = terms.actions.length > 0 || terms.membership !== undefined;
+    this.ticker = desk.ticker;
+    this.hasMembership = terms.membership !== undefined;
+    this.hasCarry = sleeve.books.hasCarry;
     this.cursor = new BarCursor(terms.bars, fromMs);
     this.unitsPerMoney = powerOfTen(desk.market.instrument.quoteDecimals);
     this.ticksPerUnit = stepsPerUnit(desk.market.instrument.tick);
     this.actions = terms.actions.filter(({ timeMs }) => timeMs < this.cursor.openMs).length;
+    this.actionMs = terms.actions.at(this.actions)?.timeMs ?? Infinity;
   }
 
   /** NaN before its first. */

@@ -12,11 +12,10 @@ import { tradeAtClose } from "./closing-trades.ts";
 import { applyActions } from "./corporate-actions.ts";
 import { Holding } from "./holding.ts";
 import { SharedAccount } from "./shared-account.ts";
+import { WeightLog } from "./weight-log.ts";
 
 /** A market that has been shut for longer than a long weekend holds no purchase up. */
 const SALE_MS_MAX = 5 * DAY_MS;
-/** A full series of weights drops every other row. */
-const WEIGHT_ROWS_MAX = 512;
 
 /**
  * Instruments on one margin account. Openings and closes happen in the order of their times, and all that open together do
@@ -36,8 +35,7 @@ export class Portfolio {
   readonly #lasting: ReadonlySet<MarketTerms>;
   /** The rows that are open, in the order in which they trade. */
   #opened: Holding[] = [];
-  #weights: { readonly timeMs: number; readonly row: number[] }[] = [];
-  #closesPerWeight = 1;
+  #weights: WeightLog;
   #closes = 0;
   #closedMs = NaN;
   /** At that close. */
@@ -55,6 +53,7 @@ export class Portfolio {
     const markets = followsRules(stage.settings.rules, Rules.tradingDays) ? sleeves.map(({ terms }) => terms) : [];
     this.#lasting = lastingToTheEnd(markets);
     this.#account = new SharedAccount(stage.settings);
+    this.#weights = new WeightLog(this.holdings, this.#account);
     this.#foreign = this.holdings.filter(({ sleeve }) => sleeve.rate !== undefined);
     this.#rowMs = Math.min(...sleeves.map(({ terms }) => terms.bars.intervalMs));
     this.#endMs = Math.max(...sleeves.map(({ terms }) => terms.bars.lastMs + terms.bars.intervalMs));
@@ -62,12 +61,7 @@ export class Portfolio {
   }
 
   get weights(): WeightSeries {
-    if (this.#weights.at(-1)?.timeMs !== this.#closedMs && this.#closes > 0) this.#weigh();
-    return {
-      symbols: this.holdings.map(({ sleeve }) => sleeve.desk.market.symbol),
-      timeMs: this.#weights.map(({ timeMs }) => timeMs),
-      rows: this.#weights.map(({ row }) => row),
-    };
+    return this.#weights.finish(this.#closedMs);
   }
 
   /** The record has started anew, after a warm-up. */
@@ -75,10 +69,8 @@ export class Portfolio {
     const { interest, recorder } = this.#stage;
     if (interest !== undefined) this.#account.payInterest(interest, recorder.markedMs, this.holdings);
     this.#account.recount(this.holdings);
-    this.#weights = [];
-    this.#closesPerWeight = 1;
-    this.#closes = 1;
-    this.#weigh();
+    this.#weights = new WeightLog(this.holdings, this.#account);
+    this.#weights.onClose(this.#closedMs);
   }
 
   *play(): Asking<void> {
@@ -154,26 +146,61 @@ export class Portfolio {
     this.#convert(openMs, "open");
     benchmark?.onOpen(openMs);
     for (const each of due) {
-      if (each.hasEvents) applyActions(each, openMs);
-      each.lane.isInRow = true;
+      if (each.actionMs <= openMs) applyActions(each, openMs);
+      each.ticker.mayTrade ||= each.hasMembership;
+      each.ticker.isInRow = true;
       account.mark(each, each.cursor.chunk.open[each.cursor.row]);
       this.#opened.push(each);
     }
     const buyers: Holding[] = [];
     for (const each of due) {
-      each.isQuiet = !settings.legacyInstruments && each.loop.isQuietAt(openMs) && account.survives(each);
-      if (each.isQuiet) continue;
+      if (this.#sleepsThroughOpening(each, openMs)) continue;
       const { terms, desk, loop } = each.sleeve;
       account.share(each);
-      if (terms.membership !== undefined) desk.setMember(isMemberAt(terms, openMs), each.markTicks);
+      if (each.hasMembership) {
+        loop.advanceTo(openMs);
+        desk.setMember(isMemberAt(terms, openMs), each.markTicks);
+      }
       loop.open(each.cursor.chunk, each.cursor.row);
       this.#afterTrading(each);
       if (desk.venue.isHolding) buyers.push(each);
     }
     if (buyers.length > 0)
       account.buy(buyers, () =>
-        this.holdings.some(({ lane }) => lane.closedMs > openMs - SALE_MS_MAX && lane.isSelling),
+        this.holdings.some(({ lane }) => lane.ticker.markedMs > openMs - SALE_MS_MAX && lane.isSelling),
       );
+  }
+
+  #canSleep(holding: Holding): boolean {
+    const { ticker, cursor } = holding;
+    return ticker.canSleep(cursor.chunk, cursor.row, holding.closeMs) && this.#account.survives(holding);
+  }
+
+  /** Sets its state for the row that opens. */
+  #sleepsThroughOpening(holding: Holding, openMs: number): boolean {
+    const { ticker, sleeve } = holding;
+    const joinsOrLeaves = holding.hasMembership && isMemberAt(sleeve.terms, openMs) !== sleeve.desk.isMember;
+    if (this.#stage.settings.legacyInstruments || joinsOrLeaves || !this.#canSleep(holding)) holding.state = "awake";
+    else holding.state = ticker.mayTrade || holding.hasCarry ? "resting" : "idle";
+    if (holding.state !== "resting") return holding.state === "idle";
+    ticker.setClock(openMs);
+    // Stored results depend on the last bits of the account's sums, and each valuation rounds those anew.
+    this.#account.value(holding);
+    return true;
+  }
+
+  /** A market that rests may have been woken since its row opened, by another's close or loss. */
+  #finish(holding: Holding, closeMs: number): void {
+    const { loop, cursor, ticker, state } = holding;
+    if (state === "resting" && this.#canSleep(holding)) {
+      if (holding.hasMembership) ticker.mayTrade = holding.lane.hasOrders;
+      loop.pass(cursor.chunk, cursor.row, closeMs);
+    } else {
+      if (state === "resting") loop.wakeInRow(cursor.chunk, cursor.row);
+      this.#account.share(holding);
+      loop.finish(cursor.chunk, cursor.row, this.#stage.settings.legacyInstruments ? Infinity : closeMs);
+    }
+    this.#afterTrading(holding);
   }
 
   #close(closeMs: number): void {
@@ -181,22 +208,15 @@ export class Portfolio {
     const { settings, benchmark, interest, startMs, onProgress } = this.#stage;
     const due = this.#opened.filter((each) => each.closeMs === closeMs);
     this.#opened = due.length === this.#opened.length ? [] : this.#opened.filter((each) => each.closeMs !== closeMs);
-    for (const each of due) {
-      if (each.isQuiet) continue;
-      account.share(each);
-      each.loop.finish(each.cursor.chunk, each.cursor.row, settings.legacyInstruments ? Infinity : closeMs);
-      this.#afterTrading(each);
-    }
+    for (const each of due) if (each.state !== "idle") this.#finish(each, closeMs);
     this.#convert(closeMs, "close");
     for (const each of due) {
-      const { cursor, lane } = each;
-      if (each.isQuiet && !each.isFlat)
-        each.sleeve.books.extremes.leaveRow(cursor.chunk, cursor.row, each.sleeve.books.pointValue);
-      if (each.isQuiet) each.loop.pass(cursor.chunk, cursor.row, closeMs);
-      lane.closedMs = closeMs;
-      lane.isInRow = false;
-      account.mark(each, lane.lastClose);
-      if (!settings.legacyInstruments) lane.desk.risk.onClose(each.markTicks, lane.desk.nowNs);
+      const { cursor, ticker } = each;
+      if (each.state === "idle") each.loop.pass(cursor.chunk, cursor.row, closeMs);
+      ticker.markedMs = closeMs;
+      ticker.isInRow = false;
+      account.mark(each, ticker.lastClose);
+      if (!settings.legacyInstruments) ticker.onClose(each.markTicks);
       cursor.next();
       each.closeMs = Infinity;
     }
@@ -206,7 +226,7 @@ export class Portfolio {
     for (const each of this.#isWatched ? holdings : []) {
       account.share(each);
       const { desk } = each.sleeve;
-      if (each.hasPrice && settings.legacyInstruments) desk.risk.onClose(each.markTicks, desk.nowNs);
+      if (each.hasPrice && settings.legacyInstruments) desk.ticker.onClose(each.markTicks);
       if (each.hasPrice) desk.mark(each.markTicks);
     }
 
@@ -214,9 +234,9 @@ export class Portfolio {
     this.#leadPrice = holdings[0].price;
     this.#benchmarkPrice = benchmark?.at(closeMs) ?? this.#leadPrice;
     this.#mark();
-    if (this.#closes++ % this.#closesPerWeight === 0) this.#weigh();
+    this.#weights.onClose(closeMs);
     this.#closeBars(closeMs);
-    if ((this.#closes & 63) === 0) onProgress?.((closeMs - startMs) / (this.#endMs - startMs), closeMs);
+    if ((++this.#closes & 63) === 0) onProgress?.((closeMs - startMs) / (this.#endMs - startMs), closeMs);
   }
 
   #mark(): void {
@@ -241,9 +261,7 @@ export class Portfolio {
     account.recount(holdings);
     recorder.retractMark();
     this.#mark();
-    if (this.#weights.at(-1)?.timeMs !== this.#closedMs) return;
-    this.#weights.pop();
-    this.#weigh();
+    this.#weights.correct(this.#closedMs);
   }
 
   #afterTrading(holding: Holding): void {
@@ -256,6 +274,7 @@ export class Portfolio {
     for (const each of this.#foreign) {
       if (each.closeMs === Infinity && each.account.lots === 0) continue;
       each.rate = each.sleeve.rate?.(timeMs, phase) ?? 1;
+      each.ticker.forgetRange();
       this.#account.value(each);
     }
   }
@@ -268,8 +287,7 @@ export class Portfolio {
     // No close is to come, so the orders that wait for one end with the others.
     host.agent.strategy?.releaseHeld(desk.market, { closeMs: this.#openedMs, tradedMs: Infinity });
     for (const request of lane.closing.splice(0)) lane.outbox.push({ kind: "submit", request });
-    if (holding.account.lots === 0 && lane.outbox.length + orders.all.length + desk.algorithms.parents.size === 0)
-      return;
+    if (holding.account.lots === 0 && !lane.hasOrders) return;
     holding.loop.advanceTo(this.#openedMs);
     host.flush(lane, Infinity);
     for (const order of orders.all) if (order.state !== "done" && !onlyReduces(order)) desk.note("ended");
@@ -302,16 +320,8 @@ export class Portfolio {
   }
 
   #closeOut({ loop, sleeve, markTicks }: Holding): void {
-    if (loop.nowMs < this.#openedMs) loop.advanceTo(this.#openedMs);
+    if (loop.ticker.nowMs < this.#openedMs) loop.advanceTo(this.#openedMs);
     sleeve.desk.venue.orders.liquidate(markTicks);
-  }
-
-  #weigh(): void {
-    const { equity } = this.#account;
-    const row = this.holdings.map(({ value }) => (equity > 0 ? Math.round((1e6 * value) / equity) / 1e6 + 0 : 0));
-    if (this.#weights.push({ timeMs: this.#closedMs, row }) <= WEIGHT_ROWS_MAX) return;
-    this.#weights = this.#weights.filter((_, at) => at % 2 === 0);
-    this.#closesPerWeight *= 2;
   }
 }
 

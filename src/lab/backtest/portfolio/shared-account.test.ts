@@ -35,20 +35,22 @@ function openAccount(settings: Partial<BacktestSettings> = {}) {
       risk: { share: vi.fn<() => void>() },
       cut: vi.fn<BarDesk["cut"]>(),
     };
-    const lane = { mayTrade: true, postpone: vi.fn<() => void>() };
+    const ticker = { mayTrade: true };
+    const lane = { postpone: vi.fn<() => void>() };
     const sums = { profit: 0, value: 0, exposure: 0, maintenance: 0 };
     const holding = {
       ...sums,
       account,
       rate,
       lane,
+      ticker,
       isFlat: true,
       sleeve: { desk },
       unitsPerMoney: 100,
       ticksPerUnit: 10,
     } as unknown as Holding;
     shared.mark(holding, 10);
-    return { holding, account, desk, lane };
+    return { holding, account, desk, lane, ticker };
   };
   return { shared, add, released };
 }
@@ -108,9 +110,9 @@ describe.each([
 
 test("dust is valued at each price, and takes buying power", () => {
   const { shared, add } = openAccount({ limits: { grossExposureMax: 1 } });
-  const { holding, account, lane, desk } = add("A", { lots: 2 });
+  const { holding, account, ticker, desk } = add("A", { lots: 2 });
   account.setDustAside(100);
-  lane.mayTrade = false;
+  ticker.mayTrade = false;
   for (const price of [11, 12]) shared.mark(holding, price);
   expect([shared.equity, holding.exposure, add("B").holding.isFlat]).toEqual([1_004, 24, true]);
   expect(desk.risk.share).toHaveBeenLastCalledWith(120);

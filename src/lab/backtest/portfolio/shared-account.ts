@@ -43,7 +43,7 @@ export class SharedAccount {
   mark(holding: Holding, price: number): void {
     holding.markTicks = Math.round(price * holding.ticksPerUnit);
     holding.hasPrice = true;
-    if (!holding.isFlat || holding.lane.mayTrade) this.value(holding);
+    if (!holding.isFlat || holding.ticker.mayTrade) this.value(holding);
   }
 
   /** Takes in what has changed in an instrument. */

@@ -61,7 +61,9 @@ export class BarAccount implements AgentAccount {
 
   /** Nothing can be traded after the last row, so nothing is decided there. Nor is anything before the first close. */
   get isOpen(): boolean {
-    return this.#sleeves.some(({ terms, loop }) => loop.rows > 0 && this.#nowMs <= terms.bars.lastMs && !loop.isRuined);
+    return this.#sleeves.some(
+      ({ terms, loop }) => loop.ticker.rows > 0 && this.#nowMs <= terms.bars.lastMs && !loop.isRuined,
+    );
   }
 
   get equityUnits(): Units {
@@ -108,7 +110,7 @@ export class BarAccount implements AgentAccount {
       bidTicks: touch(Side.sell),
       askTicks: touch(Side.buy),
       lastTicks: closeTicks,
-      basis: { sequence: sleeve.loop.rows, midHalfTicks: 2 * closeTicks },
+      basis: { sequence: sleeve.loop.ticker.rows, midHalfTicks: 2 * closeTicks },
       takerFeeMillionths: rules.takerMillionths,
       makerFeeMillionths: rules.makerMillionths,
       fixedFees:
@@ -145,7 +147,7 @@ export class BarAccount implements AgentAccount {
 
   limits(markets: readonly Market[]): readonly LimitStanding[] {
     // A market that has had no bar has not been told the equity.
-    const lead = this.#sleeves.find(({ loop }) => loop.rows > 0) ?? this.#sleeves[0];
+    const lead = this.#sleeves.find(({ loop }) => loop.ticker.rows > 0) ?? this.#sleeves[0];
     return this.#withSent(() =>
       this.#limits.flatMap(({ name, unit, meaning }) =>
         (unit === "lots" ? markets : [undefined]).map((market) => {
@@ -231,9 +233,10 @@ export class BarAccount implements AgentAccount {
   /** Once a request is settled, so that no reservation shows in the equity. A portfolio revalues only markets that may trade. */
   #payModel(): void {
     const { books, lane } =
-      this.#sleeves.find(({ loop, terms }) => loop.rows > 0 && this.#nowMs <= terms.bars.lastMs) ?? this.#sleeves[0];
+      this.#sleeves.find(({ loop, terms }) => loop.ticker.rows > 0 && this.#nowMs <= terms.bars.lastMs) ??
+      this.#sleeves[0];
     this.#paid += books.payModel(this.#spentMillionths / 1e6 - this.#paid);
-    lane.mayTrade = true;
+    lane.ticker.wake();
   }
 
   #verdict(sleeve: Sleeve, request: OrderRequest): ReturnType<BarRisk["preview"]> {

@@ -1,0 +1,62 @@
+import { afterEach, expect, test, vi } from "vitest";
+import type { Bar } from "../../agents/bar.ts";
+import type { HostedAgent } from "../../agents/hosted-agent.ts";
+import { extent } from "../../testing/extent.ts";
+import { randomBacktest } from "../../testing/random-backtest.ts";
+import { BarLoop } from "./bar-loop.ts";
+import { OrderTape, resultHash } from "./order-tape.ts";
+import { runBacktest } from "./run-backtest.ts";
+
+const SEEDS = Array.from({ length: extent({ suite: 80, soak: 10_000 }) }, (_, seed) => seed);
+
+afterEach(() => void vi.restoreAllMocks());
+
+function outcomeOf(seed: number, staysAwake: boolean) {
+  const { options, seen } = randomBacktest(seed);
+  const tape = new OrderTape();
+  const record = runBacktest({ ...options, staysAwake, onCommand: tape.onCommand });
+  return { seed, result: resultHash(record), orders: tape.digest, seen: seen(), record };
+}
+
+test("random strategies see, send and earn the same, whether or not their markets sleep", () => {
+  const passes = vi.spyOn(BarLoop.prototype, "pass");
+  const totals = { rows: 0, slept: 0, fills: 0 };
+  for (const seed of SEEDS) {
+    const awake = outcomeOf(seed, true);
+    expect(passes).not.toHaveBeenCalled();
+    expect(outcomeOf(seed, false)).toEqual(awake);
+    totals.rows += awake.record.counts.bars;
+    totals.fills += awake.record.fills.length;
+    totals.slept += passes.mock.calls.length;
+    passes.mockClear();
+  }
+  expect(totals.slept / totals.rows).toBeGreaterThan(0.4);
+  expect(totals.fills / SEEDS.length).toBeGreaterThan(20);
+}, 120_000);
+
+test("the bars that are promised to be quiet are the next ones, and leave the account as it is", () => {
+  let promises = 0;
+  for (const seed of SEEDS) {
+    const { options } = randomBacktest(seed);
+    if (options.others?.length !== 0) continue;
+    let promised: Bar[] = [];
+    let standing = "";
+    const watch = (agent: HostedAgent): void => {
+      const { port } = agent.host;
+      agent.onSight = ({ bars: [bar] }) => {
+        if (promised.length > 0) {
+          expect({ seed, bar }).toEqual({ seed, bar: promised.shift() });
+          promises++;
+        }
+        const now = JSON.stringify([port.cash(), port.holding(bar.market), agent.position(bar.market)]);
+        if (promised.length > 0) expect({ seed, now }).toEqual({ seed, now: standing });
+        else promised = [...(port.quietBars?.(16) ?? [])];
+        standing = now;
+      };
+    };
+    const forget = (): void => void (promised = []);
+    runBacktest({ ...options, onAgent: watch, onCommand: forget });
+    expect(promised).toEqual([]);
+  }
+  expect(promises).toBeGreaterThan(300);
+}, 120_000);

@@ -1,0 +1,113 @@
+import { createHash } from "node:crypto";
+import { defineAgent } from "../agents/define-agent.ts";
+import type { Market } from "../agents/market.ts";
+import type { PlainExits } from "../agents/new-order.ts";
+import type { AgentFactory, RunningAgent } from "../agents/port.ts";
+import type { RandomStream } from "../core/random.ts";
+
+export interface StrategyShape {
+  /** The chance that it acts on a bar. */
+  readonly activity: number;
+  /** How far its orders and exits lie from the price at most, as a share. */
+  readonly reach: number;
+  /** The most that one order takes, as a multiple of equity. */
+  readonly size: number;
+  /** Whether one instance trades all markets. */
+  readonly isPortfolio: boolean;
+  /** The length of a bar, in hours. */
+  readonly hours: number;
+}
+
+/** A strategy that makes every kind of call by chance. `seen` is the hash of all that it has been shown. */
+export function randomStrategy(shape: StrategyShape): { agent: AgentFactory<never>; seen: () => string } {
+  const hash = createHash("sha256");
+  const see = (...things: unknown[]): void => void hash.update(JSON.stringify(things));
+  const agent = defineAgent(({ markets, market: own, indicators }) => {
+    const lines = (shape.isPortfolio ? markets : [own]).flatMap((market) => [
+      indicators.rsi(5, { market }),
+      indicators.bollinger(7, 2, { market }),
+      indicators.sma(2, { market, interval: `${4 * shape.hours}h` }),
+    ]);
+    const onBar = (self: RunningAgent, bar: { market: Market; close: number }): void => {
+      const random = self.random("calls");
+      see(named(bar), self.nowNs, self.holding(bar.market), self.equity, self.cash, self.orders.map(named), self.late);
+      if (random.uniform() < 0.1) see(lines, self.history(bar.market, 3).map(named));
+      while (random.uniform() < shape.activity) act(self, bar.market, { ...shape, price: bar.close, random });
+    };
+    const onReport = (_: RunningAgent, report: { market: Market }): void => see(named(report));
+    const reports = { onFill: onReport, onOrder: onReport };
+    if (!shape.isPortfolio) return { ...reports, onBar };
+    return {
+      ...reports,
+      onBars(self, bars) {
+        for (const bar of bars) onBar(self, bar);
+      },
+    };
+  });
+  return { agent, seen: () => hash.digest("hex") };
+}
+
+function named(thing: { readonly market: Market }): object {
+  return { ...thing, market: thing.market.symbol };
+}
+
+interface Moment extends StrategyShape {
+  readonly price: number;
+  readonly random: RandomStream;
+}
+
+function act(agent: RunningAgent, market: Market, moment: Moment): void {
+  const { random, price, reach, size, hours } = moment;
+  const pick = <Item>(...items: Item[]): Item => items[random.integer(0, items.length - 1)];
+  const side = pick("buy", "buy", "sell");
+  const away = (sign: number): number => price * (1 + (side === "buy" ? sign : -sign) * reach * random.uniform());
+  const equity = percent(size * random.uniform());
+  const qty = random.integer(1, 20);
+  const expireAfter = `${hours * random.integer(1, 12)}h` as const;
+  const exits = randomExits(moment);
+  const reduceOnly = random.uniform() < 0.5;
+  const working = agent.orders.filter((order) => order.market === market).at(0);
+  pick<() => unknown>(
+    () => agent[side](market, { equity }),
+    () => agent[side](market, { equity, exits }),
+    () => agent[side](market, { equity, exits, at: "close" }),
+    () => agent[side](market, { equity, exits, price: away(-1) }),
+    () => agent[side](market, { qty, price: away(-1), expireAfter }),
+    () => agent.submit(market, { side, qty, price: away(-1), timeInForce: "DAY", reduceOnly }),
+    () => agent.submit(market, { side, qty, orderType: "stop", triggerPrice: away(1), reduceOnly }),
+    () => agent.submit(market, { side, qty, orderType: "stop", triggerPrice: away(1), trail: price * reach + 0.01 }),
+    () => agent.submit(market, { side, qty, orderType: "stopLimit", triggerPrice: away(1), price: away(1) }),
+    () => agent.submit(market, { side, qty, price: away(-1), oco: { triggerPrice: away(1) } }),
+    () =>
+      agent.submit(market, { side, orderType: "market", size: { kind: "volatilityTarget", dailyVolatility: 0.002 } }),
+    () => agent.setExits(market, exits),
+    () => agent.close(market, { share: pick(1, 1, 0.5) }),
+    () => agent.close(market, { at: "close" }),
+    () => agent.target({ [market.symbol]: 0.9 * (random.uniform() - 0.3) }),
+    () => agent.cancelAll(market),
+    () => working && agent.cancel(market, working.id),
+    () => working?.orderType === "limit" && agent.replace(market, working.id, { price: away(-1), qty }),
+  )();
+}
+
+function randomExits({ random, reach, price, hours }: Moment): PlainExits {
+  const distance = (): `${number}%` => percent(reach * random.uniform());
+  const age = `${hours * random.integer(1, 20)}h` as const;
+  const choices: PlainExits[] = [
+    { stopLoss: distance(), takeProfit: distance() },
+    { trail: distance() },
+    { trail: price * reach * random.uniform() + 0.01, stopLoss: distance() },
+    { trail: distance(), trailAfter: distance(), afterFees: true },
+    { takeProfit: { "0m": distance(), [age]: "0.1%" } },
+    { holdMax: age, stopLoss: distance() },
+    {
+      stopLoss: distance(),
+      targets: [{ at: percent(reach / 3), share: 0.5, thenStop: "entry" }, { at: percent(reach) }],
+    },
+  ];
+  return choices[random.integer(0, choices.length - 1)];
+}
+
+function percent(share: number): `${number}%` {
+  return `${Math.ceil(share * 1e4 + 1) / 100}%`;
+}
