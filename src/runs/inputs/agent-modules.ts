@@ -108,7 +108,7 @@ export function modulesOf(path: string): readonly string[] {
   for (const file of found) {
     for (const [, specifier] of boundedFile(file, BytesMax.text).toString().matchAll(RELATIVE_IMPORT)) {
       const module = resolve(dirname(file), specifier);
-      if (existsSync(module)) found.add(module);
+      if (!found.has(module) && existsSync(module)) found.add(module);
     }
   }
   return [...new Set([...found, ...modelsOf(path)])];

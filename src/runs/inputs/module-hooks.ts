@@ -1,9 +1,10 @@
-import type { LoadHookSync } from "node:module";
+import type { LoadFnOutput, LoadHookSync } from "node:module";
 import { createRequire, registerHooks, stripTypeScriptTypes } from "node:module";
 import { basename, extname } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { withSafepoints } from "../watchdog/safepoints.ts";
+import { isStateless } from "./stateless-module.ts";
 
 const OWN_MODULES = new URL("../../", import.meta.url).href;
 const ESM_SYNTAX = /^\s*(?:import|export)\s+(?!type\b|interface\b)/m;
@@ -20,6 +21,10 @@ registerHooks({
 });
 
 let copies = 0;
+/** By path, the last copy of an agent's file. Whether it has state is only asked once another copy is wanted. */
+const lastCopies = new Map<string, { readonly source: string; readonly module: unknown; isStateless?: boolean }>();
+/** By file, what was last made of its source. Parsing it again would take longer than a short run. */
+const prepared = new Map<string, { readonly source: string; readonly checked: string; stripped?: string }>();
 
 /** A `copy` for `importAgentFile` that nobody has used. */
 export function newCopy(): number {
@@ -35,9 +40,21 @@ export function newCopy(): number {
  *
  * Node by itself refuses a TypeScript ES module in two common places: under node_modules, where
  * the installed examples are, and in a project with `"type": "commonjs"`, which `npm init` writes.
- * @param copy each number above 0 gives a new instance of the file and of its relative imports
+ * @param copy each number above 0 gives a new instance of the file and of its relative imports, unless no run could tell
+ *   it from the last one. New functions would make V8 throw away the optimised code that calls them.
  */
 export async function importAgentFile(path: string, copy = 0): Promise<unknown> {
+  if (copy === 0) return importCopy(path, 0);
+  const source = boundedFile(path, BytesMax.text).toString();
+  const last = lastCopies.get(path);
+  const isUnchanged = last?.source === source;
+  if (isUnchanged && (last.isStateless ??= isStateless(source))) return last.module;
+  const module = await importCopy(path, copy);
+  if (!isUnchanged) lastCopies.set(path, { source, module });
+  return module;
+}
+
+async function importCopy(path: string, copy: number): Promise<unknown> {
   const query = copy === 0 ? "" : `?copy=${copy}`;
   const hooks = registerHooks({
     resolve: (specifier, context, next) => {
@@ -51,7 +68,7 @@ export async function importAgentFile(path: string, copy = 0): Promise<unknown> 
         /^file:.*\.[cm]?[jt]s(?:$|\?)/.test(url) && !url.includes("/node_modules/") && !url.startsWith(OWN_MODULES);
       const { source } = loaded;
       if (!isUsers || !(typeof source === "string" || source instanceof Uint8Array)) return loaded;
-      return { ...loaded, source: withSafepoints(Buffer.from(source).toString()) };
+      return { ...loaded, ...prepare(url, Buffer.from(source).toString(), loaded.format) };
     },
   });
   try {
@@ -59,6 +76,20 @@ export async function importAgentFile(path: string, copy = 0): Promise<unknown> 
   } finally {
     hooks.deregister();
   }
+}
+
+/** Adds the safepoints. Node strips the types of a first copy, since it has a cache on disk that spares loading its compiler. */
+function prepare(url: string, source: string, format: LoadFnOutput["format"]): Pick<LoadFnOutput, "source" | "format"> {
+  const [file] = url.split("?");
+  const known = prepared.get(file);
+  if (known?.source !== source) {
+    const checked = withSafepoints(source);
+    prepared.set(file, { source, checked });
+    return { format, source: checked };
+  }
+  if (format !== "module-typescript") return { format, source: known.checked };
+  known.stripped ??= stripTypes(known.checked, file);
+  return { format: "module", source: known.stripped };
 }
 
 const loadModule: LoadHookSync = (url, context, next) => {
