@@ -10,7 +10,7 @@ const RELATIVE_REQUIRE = /\brequire\s*\(\s*["'](\.{1,2}\/[^"'\n]+)["']/g;
 const RUNNING = join(import.meta.dirname, "..", "..");
 
 /** Identifies a file with all that it imports by relative paths. */
-export function codeHash(path: string): string {
+function codeHash(path: string): string {
   return codeFiles(path)
     .map(({ sha256 }) => sha256)
     .join();

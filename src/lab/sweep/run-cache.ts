@@ -4,12 +4,13 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { deserialize, serialize } from "node:v8";
 import { UserError } from "../../core/errors.ts";
+import type { ManifestFile } from "../../runs/manifest.ts";
 import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import { stagingFolder, storeUrlOf } from "../../store/s3/store-paths.ts";
-import { fundingHash } from "../backtest/backtest-manifest.ts";
+import { codeFiles, fundingHash } from "../backtest/backtest-manifest.ts";
 import { spooledBars } from "../data/spooled-bars.ts";
 import { importedPackages } from "./imported-packages.ts";
-import { codeHash, codeOf, ownCodeHash } from "./code-hash.ts";
+import { codeOf, ownCodeHash } from "./code-hash.ts";
 import { WORKER_URL } from "./sweep-thread.ts";
 import type { RunSummary, RunTask, SweepInputs } from "./run-variant.ts";
 import { columnsHash } from "../data/own/market-columns.ts";
@@ -21,12 +22,12 @@ const CHECKSUM_BYTES = 32;
 /** Finished runs, one file each, named by all that decides them: the agent's code and ours, bars, settings and seed. */
 export class RunCache {
   readonly #inputs: FileInputs;
-  readonly #agentHash: string;
+  readonly #agentFiles: readonly ManifestFile[];
   readonly #folder: string;
 
   constructor(runs: string, inputs: FileInputs) {
     this.#inputs = inputs;
-    this.#agentHash = codeHash(inputs.agentPath);
+    this.#agentFiles = codeFiles(inputs.agentPath);
     const series = [inputs.bars, ...(inputs.others ?? [])].map((source) => spooledBars(source));
     const market = [
       series.map((bars) => [
@@ -48,7 +49,8 @@ export class RunCache {
       inputs.funding?.parts,
       columnsHash(series.map(({ source }) => source)),
     ];
-    const code = [inputs.name, this.#agentHash, ownCodeHash(fileURLToPath(WORKER_URL)), process.versions.v8];
+    const agentHash = this.#agentFiles.map(({ sha256 }) => sha256).join();
+    const code = [inputs.name, agentHash, ownCodeHash(fileURLToPath(WORKER_URL)), process.versions.v8];
     code.push(...Object.entries(importedPackages(codeOf(inputs.agentPath))).flat());
     const key = createHash("sha256").update(
       JSON.stringify([market, code, { ...inputs.settings, seed: 0, parameters: {}, timeoutMs: 0 }]),
@@ -78,8 +80,7 @@ export class RunCache {
   /** @throws {UserError} if the agent was edited meanwhile, because the run may then be of the new code */
   write(task: RunTask, summary: RunSummary): void {
     const { agentPath } = this.#inputs;
-    if (!existsSync(agentPath) || codeHash(agentPath) !== this.#agentHash)
-      throw new UserError(`${agentPath} changed during the sweep: start it again`);
+    if (this.#agentFiles.some(hasChanged)) throw new UserError(`${agentPath} changed during the sweep: start it again`);
     const body = serialize(summary);
     try {
       mkdirSync(this.#folder, { recursive: true });
@@ -95,4 +96,8 @@ export class RunCache {
     );
     return join(this.#folder, hash("sha256", JSON.stringify([all, seed, fromMs])).slice(0, 32));
   }
+}
+
+function hasChanged({ path, sha256 }: ManifestFile): boolean {
+  return !existsSync(path) || hash("sha256", boundedFile(path, BytesMax.state)) !== sha256;
 }

@@ -68,7 +68,7 @@ export function trainingScores(
 ): number[] {
   const scores: number[] = [];
   for (let end = trainDays; end < equity.length - 1; end += testDays) {
-    const closes = [...equity.subarray(end - trainDays, end + 1)];
+    const closes = equity.subarray(end - trainDays, end + 1);
     const returns = returnsOf(closes);
     const excess = cashGrowth === undefined ? returns : excessReturnsOf(closes, cashGrowth.subarray(end - trainDays));
     scores.push(OBJECTIVES[objective](returns, excess) ?? 0);

@@ -36,7 +36,7 @@ export interface Performance {
 /** Computes the headline statistics, in time linear in days and trades. */
 export function performanceOf(record: TrackRecord): Performance {
   const returns = dailyReturns(record);
-  const excess = excessReturns(record);
+  const excess = record.daily.cashGrowth === undefined ? returns : excessReturns(record);
   const periods = periodsPerYear(record);
   const profits = record.trades.map(({ profit }) => profit);
   const totalReturn = ratio(netProfit(record), record.startingCash);

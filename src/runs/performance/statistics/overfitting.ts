@@ -9,8 +9,13 @@ export function blockSums(returns: readonly number[], blocks: number): BlockSums
   const length = Math.floor(returns.length / blocks);
   return Array.from({ length: blocks }, (_, block) => {
     const start = (returns.length % blocks) + block * length;
-    const part = returns.slice(start, start + length);
-    return [sum(part), sum(part.map((each) => each * each))];
+    let total = 0;
+    let squares = 0;
+    for (let at = start; at < start + length; at++) {
+      total += returns[at];
+      squares += returns[at] * returns[at];
+    }
+    return [total, squares];
   });
 }
 

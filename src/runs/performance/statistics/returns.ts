@@ -1,6 +1,12 @@
 /** Simple returns: r(t) = E(t) / E(t − 1) − 1. A series that reaches zero has none. */
-export function returnsOf(equity: readonly number[]): number[] {
-  return equity.every((value) => value > 0) ? equity.slice(1).map((value, before) => value / equity[before] - 1) : [];
+export function returnsOf(equity: ArrayLike<number>): number[] {
+  if (!(equity[0] > 0)) return [];
+  const returns: number[] = [];
+  for (let at = 1; at < equity.length; at++) {
+    if (!(equity[at] > 0)) return [];
+    returns.push(equity[at] / equity[at - 1] - 1);
+  }
+  return returns;
 }
 
 /** The total return of successive periods: Π(1 + r) − 1. */

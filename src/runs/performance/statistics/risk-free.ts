@@ -11,7 +11,7 @@ export function growthAt(yearlyRate: number, spanMs: number): number {
 }
 
 /** Each period's return, less what cash earned in the same period. @param cashGrowth at the times of the values */
-export function excessReturnsOf(values: readonly number[], cashGrowth: ArrayLike<number> | undefined): number[] {
+export function excessReturnsOf(values: ArrayLike<number>, cashGrowth: ArrayLike<number> | undefined): number[] {
   const returns = returnsOf(values);
   if (cashGrowth === undefined) return returns;
   return returns.map((each, before) => {

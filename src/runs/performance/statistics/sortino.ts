@@ -5,6 +5,7 @@ import { DEVIATION_MIN, mean } from "./moments.ts";
  * Undefined without a loss, or for fewer than two returns.
  */
 export function sortino(returns: readonly number[], periodsPerYear: number): number | null {
-  const downside = Math.sqrt(mean(returns.map((each) => (each < 0 ? each * each : 0))));
+  const lossSquares = returns.reduce((total, each) => (each < 0 ? total + each * each : total), 0);
+  const downside = Math.sqrt(lossSquares / returns.length);
   return returns.length < 2 || downside < DEVIATION_MIN ? null : (mean(returns) / downside) * Math.sqrt(periodsPerYear);
 }

@@ -18,7 +18,8 @@ export function weightsChart(
   clock: ReportClock,
 ): string {
   const rows = given.map((row) => row.map((weight) => (Number.isFinite(weight) ? weight : 0)));
-  const sizes = symbols.map((_, column) => sum(rows.map((row) => Math.abs(row[column]))));
+  const sizes = new Float64Array(symbols.length);
+  for (const row of rows) for (let column = 0; column < sizes.length; column++) sizes[column] += Math.abs(row[column]);
   const ranked = [...symbols.keys()].filter((column) => sizes[column] > 0).sort((a, b) => sizes[b] - sizes[a]);
   const bands = ranked
     .slice(0, COLOURS.length)
@@ -49,8 +50,8 @@ export function weightsChart(
       ),
   );
   const texts = rows.map((row, point) => {
-    const held = ranked.filter((column) => row[column] !== 0).sort((a, b) => Math.abs(row[b]) - Math.abs(row[a]));
-    const largest = held.slice(0, READOUT_SYMBOLS).map((column) => `, ${symbols[column]} ${percentText(row[column])}`);
+    const held = ranked.filter((column) => row[column] !== 0);
+    const largest = largestOf(held, row).map((column) => `, ${symbols[column]} ${percentText(row[column])}`);
     const short = bottom[point] < 0 ? `, ${percentText(-bottom[point] / 100)} short` : "";
     return `${clock.closing(timeMs[point])}: ${held.length} held, ${percentText(top[point] / 100)} long${short}${largest.join("")}`;
   });
@@ -60,6 +61,20 @@ export function weightsChart(
   );
   return `<figure class="weights" data-readouts="${readouts}"><figcaption>${legend.join("")}<output></output></figcaption>
 <div class="plot">${plot(scale, { name: "Weights", shapes: shapes.join("") })}</div>${timeAxis(record, clock)}</figure>`;
+}
+
+/** The columns with the largest weights, of equal ones the earlier. Sorting thousands for each row would take longer. */
+function largestOf(columns: readonly number[], row: readonly number[]): number[] {
+  const largest: number[] = [];
+  for (const column of columns) {
+    const size = Math.abs(row[column]);
+    let place = largest.length;
+    while (place > 0 && size > Math.abs(row[largest[place - 1]])) place--;
+    if (place === READOUT_SYMBOLS) continue;
+    largest.splice(place, 0, column);
+    if (largest.length > READOUT_SYMBOLS) largest.pop();
+  }
+  return largest;
 }
 
 /** The best and the worst, with one row for all between them, so that the column adds up to the net profit. */
