@@ -145,8 +145,14 @@ export function formatOnGrid(steps: number | bigint, grid: DecimalGrid): string 
   return (steps < 0 ? "-" : "") + withPoint(digits, grid.scale);
 }
 
+const POWERS_OF_TEN = Float64Array.from({ length: GRID_SCALE_MAX + 1 }, (_, decimals) => multipliedTens(decimals));
+
 /** 10^decimals, exactly: `**` may differ between machines. */
 export function powerOfTen(decimals: number): number {
+  return POWERS_OF_TEN[decimals] ?? multipliedTens(decimals);
+}
+
+function multipliedTens(decimals: number): number {
   let power = 1;
   for (let done = 0; done < decimals; done++) power *= 10;
   return power;

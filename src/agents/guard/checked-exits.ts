@@ -13,6 +13,10 @@ import { check, fields, isObject, mismatch, oneOf, optional } from "./shape.ts";
 /** Of partial targets, and of steps by age. */
 const STEPS_MAX = 100;
 
+/** A strategy gives the same few per cents with each order. */
+const fractions = new Map<unknown, number>();
+const FRACTIONS_KEPT = 1_000;
+
 type Word = keyof PlainExits;
 
 /** The field that each word sets or removes. Words with the same one stand for one thing. */
@@ -72,15 +76,17 @@ export function checkedExitChange(given: unknown, caller: Caller): ExitChange {
 
 function translated(given: unknown, caller: Caller, removal: (field: keyof Exits) => ExitChange): ExitChange {
   check(caller.place, KNOWN_WORDS, given);
-  const entries = Object.entries(given as object) as [Word, unknown][];
+  const values = given as Readonly<Record<Word, unknown>>;
+  const words = Object.keys(values) as Word[];
   const change: ExitChange = {};
-  for (const [word, value] of entries) if (isRemoval(word, value)) Object.assign(change, removal(PART_OF[word]));
-  const used = new Map<keyof Exits, Word>();
-  for (const [word, value] of entries) {
+  for (const word of words) if (isRemoval(word, values[word])) Object.assign(change, removal(PART_OF[word]));
+  const used: Word[] = [];
+  for (const word of words) {
+    const value = values[word];
     if (value === undefined || isRemoval(word, value)) continue;
-    const other = used.get(PART_OF[word]);
+    const other = used.find((each) => PART_OF[each] === PART_OF[word]);
     if (other !== undefined) throw new TypeError(`${caller.place}: expected ${other} or ${word}, found both`);
-    used.set(PART_OF[word], word);
+    used.push(word);
     Object.assign(change, meaningOf(word, value, caller));
   }
   return change;
@@ -170,10 +176,13 @@ function isPercent(value: unknown): value is `${string}%` {
 
 /** `"2%"` is 0.02. @throws {TypeError} */
 export function fractionOf(place: string, text: unknown): number {
+  const known = fractions.get(text);
+  if (known !== undefined) return known;
   const digits = typeof text === "string" ? /^((?:\d+(?:\.\d*)?|\.\d+)(?:e-\d+)?) ?%$/.exec(text)?.[1] : undefined;
   const percent = Number(digits);
   if (!Number.isFinite(percent))
     throw new TypeError(place + mismatch('a per cent as text and without a sign, such as "2%"', text));
+  if (fractions.size < FRACTIONS_KEPT) fractions.set(text, percent / 100);
   return percent / 100;
 }
 

@@ -20,7 +20,7 @@ import { StrategyPositions } from "./strategy-positions.ts";
 import { StrategyState } from "./strategy-state.ts";
 import type { TradeLog } from "./trade-log.ts";
 import type { Universe } from "./universe.ts";
-import type { HostedFill } from "./working-orders.ts";
+import { type HostedFill, withoutHeldLots } from "./working-orders.ts";
 import { RunningForecasts } from "../models/running-forecasts.ts";
 
 const WAKE_EVERY_MS = 250;
@@ -219,16 +219,15 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
 
   /** @param barMs the start of its bar, if that may be later than the last close that the strategy has had */
   #reportFill(given: HostedFill, barMs = -Infinity): void {
-    const { heldLots, ...fill } = given;
-    const { market, side, tradeId, exit } = fill;
+    const { market, side, tradeId, exit } = given;
     // Hosts differ in the id under which they report an exit.
-    if (exit !== undefined) fill.orderId = 0;
+    const fill = exit === undefined ? given : { ...given, orderId: 0 };
     const onFill = (): void => {
-      this.#positions.onFill({ ...fill, heldLots }, Math.max(barMs, this.#barStartMs));
-      const report = this.orders.takeFill(fill);
+      this.#positions.onFill(fill, Math.max(barMs, this.#barStartMs));
+      const report = this.orders.takeFill(withoutHeldLots(fill));
       this.handlers.onFill?.(this.agent, report);
     };
-    this.#transact("onFill", "live", onFill, { symbol: market.symbol, side, tradeId: String(tradeId) });
+    this.#transact("onFill", "live", onFill, this.#store && { symbol: market.symbol, side, tradeId: String(tradeId) });
   }
 
   get #barStartMs(): number {

@@ -46,6 +46,7 @@ export class StrategyOrders implements OrderOutlet {
   closeMs: number | undefined;
   readonly #agent: HostedAgent;
   readonly #host: AgentHost;
+  /** The orders to save, where the host saves any. */
   readonly #changed = new Set<number>();
   readonly #intervalMs: number;
   readonly #expiry: OrderExpiry;
@@ -245,9 +246,10 @@ export class StrategyOrders implements OrderOutlet {
     const commands = this.#commands;
     this.#commands = [];
     this.hasChanges = false;
-    this.exits.changes.length = 0;
-    this.#changed.clear();
-    this.unsent.clear();
+    // To empty a collection is slow even if it is empty.
+    if (this.exits.changes.length > 0) this.exits.changes.length = 0;
+    if (this.#changed.size > 0) this.#changed.clear();
+    if (this.unsent.size > 0) this.unsent.clear();
     for (const command of commands) command();
   }
 
@@ -316,7 +318,8 @@ export class StrategyOrders implements OrderOutlet {
 
   /** Changes an order, and has it saved anew. */
   note(own: OwnOrder, fields?: Partial<OwnOrder>): void {
-    this.#change(Object.assign(own, fields).id);
+    if (fields !== undefined) Object.assign(own, fields);
+    this.#change(own.id);
   }
 
   #amend(orderId: number, fields: Pick<OwnOrder, "isUnwanted" | "change">, command: () => void): void {
@@ -328,7 +331,7 @@ export class StrategyOrders implements OrderOutlet {
   }
 
   #change(orderId: number): void {
-    this.#changed.add(orderId);
+    if (this.#host.port.store !== undefined) this.#changed.add(orderId);
     this.hasChanges = true;
   }
 

@@ -64,7 +64,9 @@ export class TradeLog {
   /** Oldest first. */
   last(market: Market, count = TRADES_MAX): ClosedTrade[] {
     const closed = this.#closed.get(market) ?? [];
-    return closed.slice(Math.max(0, closed.length - count)).map((trade) => Object.assign({}, trade));
+    return closed
+      .slice(Math.max(0, closed.length - Math.min(count, TRADES_MAX)))
+      .map((trade) => Object.assign({}, trade));
   }
 
   add(step: TradeStep): void {
@@ -120,7 +122,7 @@ export class TradeLog {
   #keep(market: Market, trade: ClosedTrade): void {
     const closed = this.#closed.get(market) ?? [];
     this.#closed.set(market, closed);
-    if (closed.push(trade) > TRADES_MAX) closed.shift();
+    if (closed.push(trade) > 2 * TRADES_MAX) closed.splice(0, TRADES_MAX);
     this.#unsaved?.push({ venue: market.venue, symbol: market.symbol, trade });
   }
 }

@@ -12,6 +12,13 @@ export interface HostedFill extends Fill, Pick<PlainFill, "fee" | "exit" | "tag"
   readonly heldLots?: Lots | undefined;
 }
 
+/** That field is not for the strategy's own code. */
+export function withoutHeldLots(fill: HostedFill): HostedFill {
+  if (!("heldLots" in fill)) return fill;
+  const { heldLots: _, ...rest } = fill;
+  return rest;
+}
+
 /** The call that has made an order, unless that is `submit`. `buy` and `sell` make a trade, and a partial close a share. */
 export type OrderSource = "target" | "close" | "share" | "trade";
 
@@ -56,7 +63,7 @@ export class WorkingOrders {
   readonly byId = new Map<number, OwnOrder>();
   /** The reduce-only market orders. */
   readonly sales = new Set<OwnOrder>();
-  readonly #byMarket = new Map<Market, Set<OwnOrder>>();
+  readonly #byMarket = new Map<Market, OwnOrder[]>();
 
   add(id: number, market: Market, order: NewOrder | SizedOrder): OwnOrder {
     const own = { id, market, order: { ...order }, filledLots: 0, leavesLots: "qtyLots" in order ? order.qtyLots : 0 };
@@ -67,18 +74,22 @@ export class WorkingOrders {
   keep(own: OwnOrder): void {
     this.byId.set(own.id, own);
     if (own.order.reduceOnly === true && own.order.orderType === "market") this.sales.add(own);
-    this.#byMarket.set(own.market, (this.#byMarket.get(own.market) ?? new Set<OwnOrder>()).add(own));
+    const others = this.#byMarket.get(own.market);
+    if (others === undefined) this.#byMarket.set(own.market, [own]);
+    else if (!others.includes(own)) others.push(own);
   }
 
   drop(own: OwnOrder): void {
     this.byId.delete(own.id);
     this.sales.delete(own);
-    this.#byMarket.get(own.market)?.delete(own);
+    const all = this.#byMarket.get(own.market);
+    if (all?.at(-1) === own) all.pop();
+    else if (all?.includes(own) === true) all.splice(all.indexOf(own), 1);
   }
 
   /** Oldest first. */
   in(market: Market): OwnOrder[] {
-    return [...(this.#byMarket.get(market) ?? [])];
+    return this.#byMarket.get(market)?.slice() ?? [];
   }
 
   /** @returns the report, with its order's tag if that has one */
@@ -97,6 +108,7 @@ export class WorkingOrders {
   }
 
   list(): WorkingOrder[] {
+    if (this.byId.size === 0) return [];
     return Array.from(this.byId.values(), ({ id, market, order, filledLots, leavesLots }) => ({
       id,
       market,

@@ -1,4 +1,4 @@
-import type { LossKind } from "../model/limits.ts";
+import { LOSS_LIMITS, type LossKind } from "../model/limits.ts";
 import { lossLimit } from "./loss-limit.ts";
 import { allowReducing } from "./reducible.ts";
 import type { RiskCheck } from "./request.ts";
@@ -7,6 +7,7 @@ import type { RiskCheck } from "./request.ts";
 export function lossCheck(reason: LossKind): RiskCheck {
   return {
     reason,
+    limits: [LOSS_LIMITS[reason].money, LOSS_LIMITS[reason].share],
     lotsAllowed(request, desk) {
       for (const scope of request.scopes) {
         if (lossLimit(desk, scope, reason) === undefined) continue;

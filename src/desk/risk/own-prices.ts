@@ -22,16 +22,16 @@ class PriceCounts {
       this.#orders[place]++;
       return;
     }
-    this.#prices.splice(place, 0, priceTicks);
-    this.#orders.splice(place, 0, 1);
+    insertAt(this.#prices, place, priceTicks);
+    insertAt(this.#orders, place, 1);
   }
 
   remove(priceTicks: Ticks): void {
     const place = firstNotBelow(this.#prices, priceTicks);
     assert(this.#prices[place] === priceTicks, "only a working order's price is taken away");
     if (--this.#orders[place] > 0) return;
-    this.#prices.splice(place, 1);
-    this.#orders.splice(place, 1);
+    removeAt(this.#prices, place);
+    removeAt(this.#orders, place);
   }
 }
 
@@ -61,6 +61,17 @@ export class OwnPrices {
   wouldMeet(side: Side, priceTicks: Ticks): boolean {
     return side === Side.buy ? this.#sells.lowest <= priceTicks : this.#buys.highest >= priceTicks;
   }
+}
+
+/** This and `removeAt` spare a short list the array that `splice` returns. */
+function insertAt(list: number[], place: number, value: number): void {
+  if (place === list.length) list.push(value);
+  else list.splice(place, 0, value);
+}
+
+function removeAt(list: number[], place: number): void {
+  if (place === list.length - 1) list.pop();
+  else list.splice(place, 1);
 }
 
 function firstNotBelow(rising: readonly Ticks[], priceTicks: Ticks): number {

@@ -1,6 +1,7 @@
 import type { Lots, Nanos, Ticks, Units } from "../../core/units.ts";
 import type { Side } from "../../model/side.ts";
 import type { Intent } from "../model/intent.ts";
+import type { LimitName } from "../model/limits.ts";
 import type { DeskMarket } from "../model/listing.ts";
 import type { DeniedReason } from "../model/denied-reason.ts";
 import type { Reference } from "../model/reference.ts";
@@ -37,6 +38,8 @@ export interface RiskRequest {
 /** One thing that is looked at before an order may leave. */
 export interface RiskCheck {
   readonly reason: DeniedReason;
+  /** Given for a check that allows everything unless one of these limits is set. */
+  readonly limits?: readonly LimitName[];
   /** Whether orders that do nothing but close what is held pass without being looked at. */
   readonly sparesExits?: boolean;
   /**

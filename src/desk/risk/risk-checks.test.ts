@@ -6,8 +6,9 @@ import { Side } from "../../model/side.ts";
 import { ANN, BEN, CEM, intentOf, riskStage } from "../../testing/desk/risk-stage.ts";
 import type { Intent } from "../model/intent.ts";
 import type { LimitName } from "../model/limits.ts";
+import { RISK_CHECKS } from "./checks.ts";
 import type { RiskDesk } from "./risk-desk.ts";
-import type { RiskEngine } from "./risk-engine.ts";
+import { RiskEngine } from "./risk-engine.ts";
 import type { ScopeKind } from "../model/scope-kind.ts";
 
 const EXCLUSION = { failuresMax: 1, exclusionNs: NS_PER_SECOND };
@@ -471,6 +472,21 @@ describe("an intent meets", () => {
     const decision = stage.engine.decide(intentOf(intent), nowNs);
     expect(decision.kind === "allowed" ? decision.lots : decision.reason).toBe(expected);
   });
+});
+
+test("a check that names its limits is needed only where one of them is set", () => {
+  const named = RISK_CHECKS.filter(({ limits }) => limits !== undefined);
+  const decided = new Set<string | undefined>();
+  for (const { what, limits = [], before, intent, nowNs = 0, expected } of cases) {
+    const stage = riskStage(limits);
+    const isSet = (name: LimitName): boolean => stage.desk.scopes.all.some((scope) => name in scope.limits);
+    before?.(stage);
+    const checks = RISK_CHECKS.filter((check) => check.limits?.some(isSet) ?? true);
+    const decision = new RiskEngine(stage.desk, { checks }).preview(intentOf(intent), nowNs);
+    if (intent?.replaces === undefined) expect([what, decision.lots || decision.rule]).toEqual([what, expected]);
+    decided.add(decision.rule);
+  }
+  expect(named.map(({ reason }) => reason).filter((reason) => !decided.has(reason))).toEqual([]);
 });
 
 test("exits use up a rate as well, and never more of it than there is", () => {

@@ -9,7 +9,6 @@ import type { PlotRecorder } from "../../runs/performance/plot-columns.ts";
 import type { HostedFill } from "../../agents/strategy/working-orders.ts";
 import { assert } from "../../core/assert.ts";
 import { powerOfTen } from "../../core/decimal.ts";
-import { nearestOf } from "../../desk/model/exit-prices.ts";
 import type { ExitUpdate } from "../../desk/model/position-plan.ts";
 import { leastLotsAt, onlyReduces, signOf } from "../../venues/bars/bar-order.ts";
 import type { BarCommand } from "./bar-command.ts";
@@ -186,9 +185,8 @@ export class BarPort implements StrategyPort {
 
   holding(market: Market): ReturnType<StrategyPort["holding"]> {
     const { desk, averageTicks } = this.laneOf(market);
-    const { all, exits } = desk.venue.orders;
-    if (all.length === 0) return { averageTicks, stopTicks: undefined, profitTicks: undefined, stopLots: 0 };
-    return { averageTicks, ...nearestOf(exits.prices(), desk.account.lots) };
+    const { stopTicks, profitTicks, stopLots } = desk.venue.orders.exits.nearest(desk.account.lots);
+    return { averageTicks, stopTicks, profitTicks, stopLots };
   }
 
   age(market: Market, ageMs: number): void {

@@ -88,7 +88,9 @@ export class BarRisk {
     desk.equity.open(desk.scopes.portfolio.number, account.cashUnits);
     this.#isSigned = (instrument.priceTicksMin ?? 1) < 1;
     // Own prices that were shifted at different times cannot be compared.
-    const checks = RISK_CHECKS.filter(({ reason }) => !(this.#isSigned && reason === "selfCross")).map((check) =>
+    const applies = ({ reason, limits: names }: RiskCheck): boolean =>
+      !(this.#isSigned && reason === "selfCross") && (names?.some((name) => name in this.#limits) ?? true);
+    const checks = RISK_CHECKS.filter(applies).map((check) =>
       check.reason === "freeBalance" ? this.#freeMargin(rules) : check,
     );
     this.#engine = new RiskEngine(desk, { checks });

@@ -2,13 +2,13 @@ import { requestOf } from "../../agents/order-request.ts";
 import { assert } from "../../core/assert.ts";
 import type { Lots, Ticks } from "../../core/units.ts";
 import { partialSaleLots } from "../../desk/model/dust.ts";
-import { exitsOfLegs, pricesOfLegs, pricesOfPlan } from "../../desk/model/exit-prices.ts";
-import type { ExitPrices } from "../../desk/model/exit-prices.ts";
+import { exitsOfLegs, nearestOf, pricesOfLegs, pricesOfPlan } from "../../desk/model/exit-prices.ts";
+import type { ExitPrices, NearestExits } from "../../desk/model/exit-prices.ts";
 import type { ExitReason } from "../../desk/model/order-label.ts";
 import { trailedTrigger } from "../../desk/model/order-leg.ts";
 import type { Leg } from "../../desk/model/order-leg.ts";
 import { PositionPlan } from "../../desk/model/position-plan.ts";
-import type { Cause, ExitUpdate } from "../../desk/model/position-plan.ts";
+import type { Cause, ExitUpdate, PlanState } from "../../desk/model/position-plan.ts";
 import { afterTargetFill, isBare, newSlice } from "../../desk/model/slice.ts";
 import type { Slice } from "../../desk/model/slice.ts";
 import { endedByStop } from "../../desk/model/stopped-orders.ts";
@@ -16,6 +16,8 @@ import type { ClosingOrder } from "../../desk/model/stopped-orders.ts";
 import { Side } from "../../model/side.ts";
 import { barOrder, isOfStrategy, leastLotsAt, signOf } from "./bar-order.ts";
 import type { BarFill, BarOrder, FillRules, TickBar } from "./bar-order.ts";
+
+const NO_EXITS: NearestExits = { stopTicks: undefined, profitTicks: undefined, stopLots: 0 };
 
 interface Orders {
   readonly all: BarOrder[];
@@ -32,6 +34,8 @@ export class BarExits {
   readonly #orders: Orders;
   readonly #rules: FillRules;
   readonly #bySlice = new Map<number, BarOrder>();
+  /** The nearest exits of that state of the plan. */
+  #known: { readonly state: PlanState; readonly nearest: NearestExits } | undefined;
   #lastId = 0;
   readonly #newId = (): number => ++this.#lastId;
 
@@ -43,6 +47,16 @@ export class BarExits {
   /** Of a plan, and of the reduce-only stops that stand alone. */
   prices(plan = this.plan): ExitPrices[] {
     return [...pricesOfPlan(plan), ...this.#alone().map(({ legs, leavesLots }) => pricesOfLegs(legs, leavesLots))];
+  }
+
+  /** Of `prices`. Many strategies ask at every bar, and mostly the plan is all there is, and has not changed. */
+  nearest(heldLots: Lots): NearestExits {
+    const { all } = this.#orders;
+    const { state } = this.plan;
+    if (all.length === 0) return NO_EXITS;
+    if (state.lots !== heldLots || !all.every(isExitOrder)) return nearestOf(this.prices(), heldLots);
+    if (this.#known?.state !== state) this.#known = { state, nearest: nearestOf(pricesOfPlan(this.plan), heldLots) };
+    return this.#known.nearest;
   }
 
   /** @param heldLots the position after the fill */
@@ -83,6 +97,13 @@ export class BarExits {
     const { side } = stop.legs[0];
     if (signOf(side) * plan.state.lots >= 0) return;
     const others = this.#orders.all.filter((order) => order !== stop && !order.isExit && order.state !== "done");
+    if (others.length > 0) this.#endByStop(stop, others);
+    if (stop.isExit) plan.fire(stop.sliceId);
+  }
+
+  #endByStop(stop: BarOrder, others: readonly BarOrder[]): void {
+    const { plan } = this;
+    const { side } = stop.legs[0];
     const isOwnEntry = (order: BarOrder): boolean =>
       order.legs[0].side !== side && order.filledLots > 0 && plan.sliceFor(this.#causeOf(order))?.id === stop.sliceId;
     const entries = stop.isExit ? others.filter(isOwnEntry) : [];
@@ -92,7 +113,6 @@ export class BarExits {
       ...endedByStop(closers, Math.abs(plan.state.lots), (each) => asClosing(each, plan)),
     ])
       this.#orders.end(order, "canceled", "canceledByOwner");
-    if (stop.isExit) plan.fire(stop.sliceId);
   }
 
   /** Whether a leg's fill would join lots that have a take-profit. */
@@ -210,6 +230,10 @@ export class BarExits {
     const target = plan.targetOf(slice);
     return target === undefined ? [stop] : [{ side, triggerTicks: undefined, limitTicks: target.ticks }, stop];
   }
+}
+
+function isExitOrder({ isExit }: BarOrder): boolean {
+  return isExit;
 }
 
 function isSameLeg(one: Leg, other: Leg): boolean {

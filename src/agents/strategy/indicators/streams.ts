@@ -61,11 +61,40 @@ export function moment(length: number, term: (distance: number, at: number) => n
 
 export const sum = (length: number): Stream => movingSum(length, 1);
 export const sma = (length: number): Stream => movingSum(length, length);
-export const ago = (bars: number): Stream => windowed(bars + 1, (values) => values[0]);
 export const ema = (length: number): Stream => smoothed(length, 2 / (length + 1));
 export const wilder = (length: number): Stream => smoothed(length, 1 / length);
-export const highest = (length: number): Stream => windowed(length, (values) => values[extremeAt(values, 1)]);
-export const lowest = (length: number): Stream => windowed(length, (values) => values[extremeAt(values, -1)]);
+export const highest = (length: number): Stream => extreme(length, 1);
+export const lowest = (length: number): Stream => extreme(length, -1);
+
+export function ago(bars: number): Stream {
+  if (bars === 0) return (value) => value;
+  const ring = new Float64Array(bars).fill(NaN);
+  let next = 0;
+  return (value) => {
+    if (Number.isNaN(value)) return NaN;
+    const earlier = ring[next];
+    ring[next] = value;
+    if (++next === bars) next = 0;
+    return earlier;
+  };
+}
+
+/** The highest (sign 1) or lowest (-1) of the last values. It searches them only when the best one leaves. */
+function extreme(length: number, sign: number): Stream {
+  const ring = new Float64Array(length);
+  let count = 0;
+  let best = 0;
+  return (value) => {
+    if (Number.isNaN(value)) return NaN;
+    const newest = count++;
+    const hasLeft = best <= newest - length;
+    ring[newest % length] = value;
+    if (hasLeft) best++;
+    for (let at = hasLeft ? best : newest; at <= newest; at++)
+      if (sign * ring[at % length] >= sign * ring[best % length]) best = at;
+    return count < length ? NaN : ring[best % length];
+  };
+}
 
 /** @param less 1 divides by one less than the length, as for a sample */
 export function deviation(length: number, less = 0): Stream {
@@ -88,23 +117,32 @@ export function slope(length: number): Stream {
 
 /** In per cent. */
 export function roc(bars: number): Stream {
-  return windowed(bars + 1, (values) => 100 * ratio(values[bars] - values[0], values[0]));
+  const before = ago(bars);
+  return (value) => {
+    const earlier = before(value);
+    return 100 * ratio(value - earlier, earlier);
+  };
 }
 
 export function change(bars: number): Stream {
-  return windowed(bars + 1, (values) => values[bars] - values[0]);
+  const before = ago(bars);
+  return (value) => value - before(value);
 }
 
 /** Compares Wilder's averages of gains and of losses. */
 export function strength(length: number, compare: (gain: number, loss: number) => number): Stream {
   const [gains, losses] = [wilder(length), wilder(length)];
-  return chain(change(1), (step) => compare(gains(Math.max(0, step)), losses(Math.max(0, -step))));
+  const stepOf = change(1);
+  return (value) => {
+    const step = stepOf(value);
+    return compare(gains(Math.max(0, step)), losses(Math.max(0, -step)));
+  };
 }
 
 export const rsi = (length: number): Stream => strength(length, (gain, loss) => 100 * ratio(gain, gain + loss));
 
 export function chain(...streams: Stream[]): Stream {
-  return (value) => streams.reduce((input, stream) => stream(input), value);
+  return streams.reduce((first, second) => (value) => second(first(value)));
 }
 
 /** Ignores the first values. */
@@ -136,10 +174,12 @@ export function ratio(part: number, whole: number): number {
 
 /** Begins with the mean of the first `length` values. */
 export function smoothed(length: number, weight: number): Stream {
-  let [count, level] = [0, 0];
+  // A variable of the closure would be allocated anew for each value.
+  const mean = { level: 0 };
+  let count = 0;
   return (value) => {
     if (Number.isNaN(value)) return NaN;
-    level += ++count <= length ? value / length : weight * (value - level);
-    return count < length ? NaN : level;
+    mean.level += ++count <= length ? value / length : weight * (value - mean.level);
+    return count < length ? NaN : mean.level;
   };
 }

@@ -10,6 +10,7 @@ const MILLIONTHS = 1_000_000;
 /** How much of what the desk owns a scope may have in one market. */
 export const concentration: RiskCheck = {
   reason: "concentration",
+  limits: ["concentrationMax"],
   lotsAllowed(request, desk) {
     if (leavesRealPosition(request, desk)) return request.lots;
     for (const scope of request.scopes) {

@@ -7,6 +7,7 @@ import { lotValueOfRequest, lotsUpToWorst } from "../room.ts";
 /** The values of all positions, long and short alike, in the worst case. */
 export const grossExposure: RiskCheck = {
   reason: "grossExposure",
+  limits: ["grossExposureMax"],
   lotsAllowed(request, desk) {
     if (leavesRealPosition(request, desk)) return request.lots;
     for (const scope of request.scopes) {

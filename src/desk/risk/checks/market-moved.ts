@@ -8,6 +8,7 @@ const MILLIONTHS = 1_000_000;
 /** A decision is about the market that it was made in. */
 export const marketMoved: RiskCheck = {
   reason: "marketMoved",
+  limits: ["moveMax"],
   sparesExits: true,
   lotsAllowed(request, desk) {
     const then = request.intent.basis.midHalfTicks;

@@ -12,6 +12,7 @@ import { lotValueOfRequest } from "../room.ts";
 /** Long positions less short ones, if every working order of the order's side is filled and none of the other. */
 export const netExposure: RiskCheck = {
   reason: "netExposure",
+  limits: ["netExposureMax"],
   lotsAllowed(request, desk) {
     if (leavesRealPosition(request, desk)) return request.lots;
     for (const scope of request.scopes) {

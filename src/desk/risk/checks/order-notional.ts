@@ -5,6 +5,7 @@ import { roundDown, snapToWhole } from "../../../core/nearly-whole.ts";
 /** The largest value of an order, at the dearest price at which it would trade. */
 export const orderNotional: RiskCheck = {
   reason: "orderNotional",
+  limits: ["orderNotionalMax"],
   lotsAllowed(request) {
     for (const scope of request.scopes) {
       const limit = scope.limits.orderNotionalMax;

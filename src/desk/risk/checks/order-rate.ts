@@ -4,6 +4,7 @@ import { allow } from "../request.ts";
 /** Orders in a second. */
 export const orderRate: RiskCheck = {
   reason: "orderRate",
+  limits: ["ordersPerSecondMax"],
   sparesExits: true,
   lotsAllowed(request, desk) {
     for (const scope of request.scopes) {

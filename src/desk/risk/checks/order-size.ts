@@ -4,6 +4,7 @@ import { allow } from "../request.ts";
 /** The largest order. */
 export const orderSize: RiskCheck = {
   reason: "orderSize",
+  limits: ["orderLotsMax"],
   lotsAllowed(request) {
     for (const scope of request.scopes) {
       const limit = scope.limits.orderLotsMax;

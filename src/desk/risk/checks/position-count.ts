@@ -7,6 +7,7 @@ import type { RiskCheck } from "../request.ts";
  */
 export const positionCount: RiskCheck = {
   reason: "positionCount",
+  limits: ["positionsMax"],
   lotsAllowed(request, desk) {
     if (leavesRealPosition(request, desk)) return request.lots;
     for (const scope of request.scopes) {

@@ -6,6 +6,7 @@ import { lotsUpToWorst } from "../room.ts";
 /** The position in this market after this order and every working one of its side has been filled. */
 export const position: RiskCheck = {
   reason: "position",
+  limits: ["positionLotsMax"],
   lotsAllowed(request, desk) {
     if (leavesRealPosition(request, desk)) return request.lots;
     const { side } = request.intent;

@@ -9,6 +9,7 @@ const MILLIONTHS = 1_000_000;
 /** No order may pay much more, or ask for much less, than the market does. */
 export const priceCollar: RiskCheck = {
   reason: "priceCollar",
+  limits: ["collarMax"],
   lotsAllowed(request, desk) {
     const { reference, intent } = request;
     // An exit must get out of a one-sided book too, where the only price stands in for the mid.

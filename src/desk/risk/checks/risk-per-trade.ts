@@ -7,6 +7,7 @@ import { roundDown, snapToWhole } from "../../../core/nearly-whole.ts";
 /** Limits the loss at the stop. An intent without a stop on its losing side risks all that it costs. */
 export const riskPerTrade: RiskCheck = {
   reason: "riskPerTrade",
+  limits: ["tradeRiskMax"],
   lotsAllowed(request, desk) {
     const { side, stopTicks = 0 } = request.intent;
     const distance = side === Side.buy ? request.priceTicks - stopTicks : stopTicks - request.priceTicks;

@@ -7,6 +7,7 @@ import { allow } from "../request.ts";
 /** An order that takes at once must find a book that is deep enough for it. */
 export const slippage: RiskCheck = {
   reason: "slippage",
+  limits: ["slippageMax"],
   sparesExits: true,
   lotsAllowed(request, desk) {
     const { intent, reference, priceTicks } = request;

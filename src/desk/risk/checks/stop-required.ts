@@ -5,6 +5,7 @@ import type { RiskCheck } from "../request.ts";
 /** An entry needs a stop: below the price of a purchase, above that of a sale. */
 export const stopRequired: RiskCheck = {
   reason: "stopRequired",
+  limits: ["stopRequired"],
   lotsAllowed(request, desk) {
     const { side, stopTicks } = request.intent;
     for (const scope of request.scopes) {
