@@ -20,7 +20,7 @@ export class BarAgent implements AgentLayer, BarListener {
   readonly desk: AgentDesk;
   protected readonly agent: HostedAgent;
   protected readonly handlers: AgentHandlers;
-  protected readonly universe: Universe;
+  readonly universe: Universe;
   /** The latest close that has had a bar. */
   protected closeMs = -Infinity;
   readonly #features: FeaturesOnBars;

@@ -14,14 +14,17 @@ import { pythonService } from "./python-service.ts";
 
 /** A strategy in Python. No process starts until its `bars` are read or it is asked something, which a replay never does. */
 export function pythonAgent(path: string): { readonly create: AgentFactory; readonly services: Services } {
-  let running: ReturnType<typeof load> | undefined;
+  let running: LoadedFile | undefined;
   let bars: Loaded["bars"] | undefined;
   const plansOf = modelReader(path);
-  const start = (): ReturnType<typeof load> => (running ??= load(path, plansOf));
+  const start = (): LoadedFile => (running ??= load(path, plansOf));
   const proxied = defineAgent((setup) => {
-    const { python, loaded } = start();
+    const { python, loaded, started } = start();
     const proxy = new StrategyProxy(setup, python.ask(makeRequest(setup)) as Made);
+    // Strategies in one process take turns at each bar, and may share a module's variables.
+    proxy.mayRunAhead = () => started.size === 1;
     return proxy.handlers(loaded, (agent, first) => {
+      if (first["name"] === "start") started.add(proxy);
       let request: RemoteRequest | undefined = first;
       while (request !== undefined) request = proxy.proceed(agent, python.ask(request) as Progress);
     });
@@ -70,15 +73,20 @@ function modelReader(path: string): Remote["plansOf"] {
   };
 }
 
-function load(
-  path: string,
-  readModels: Remote["plansOf"],
-): { readonly python: AwaitedPython; readonly loaded: Loaded } {
+interface LoadedFile {
+  readonly python: AwaitedPython;
+  readonly loaded: Loaded;
+  /** The strategies that run in the process. */
+  readonly started: Set<StrategyProxy>;
+}
+
+function load(path: string, readModels: Remote["plansOf"]): LoadedFile {
   const python = new AwaitedPython(path);
   try {
-    const loaded = python.ask({ kind: "load", cutsFiles: PYTHON_FILES.read !== undefined }) as Loaded;
+    const cutsFiles = PYTHON_FILES.read !== undefined;
+    const loaded = python.ask({ kind: "load", cutsFiles, offersStretches: true }) as Loaded;
     readModels(loaded);
-    return { python, loaded };
+    return { python, loaded, started: new Set() };
   } catch (error) {
     python.close();
     throw new UserError(`${path} cannot be loaded: ${messageOf(error)}`);

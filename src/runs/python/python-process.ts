@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import type { ChildProcessWithoutNullStreams } from "node:child_process";
+import type { ChildProcess, ChildProcessWithoutNullStreams, StdioOptions } from "node:child_process";
 import type { Socket } from "node:net";
 import { join } from "node:path";
 import type { Readable } from "node:stream";
@@ -10,6 +10,12 @@ import { LineSplitter } from "../../store/import/line-splitter.ts";
 export const LOAD_MS_MAX = 120_000;
 /** Begins a reply. All other output is what the strategy has printed. */
 const MARK = "\0tradeswarm\0";
+/** Follows the mark if Python goes on with its stretch, so that more replies will come. */
+export const GOES_ON = "+";
+/** A wait for Python is interrupted this often, so that the watchdog can end it. */
+export const LOOK_MS = 20;
+/** Interrupts the wait for a named pipe. It occurs in no text in UTF-8. */
+export const WAKE_BYTE = 0xff;
 const INHERITED =
   /^(?:PATH|PATHEXT|HOME|USER|USERPROFILE|(?:LOCAL)?APPDATA|SYSTEMROOT|LANG|LC_\w+|TZ|TMPDIR|TE?MP|PYTHON[A-Z]+|PYENV_(?:ROOT|VERSION)|VIRTUAL_ENV|CONDA_PREFIX|(?:DY)?LD_LIBRARY_PATH|CUDA_VISIBLE_DEVICES|\w+_NUM_THREADS)$/i;
 /** It takes the package that came with the engine, so the two always fit and nothing has to be installed. */
@@ -43,9 +49,40 @@ export function pythonCommand(
 }
 
 export interface PythonListener {
-  /** Gets a line of JSON for each request, which is a `failure` once the process is gone. */
+  /** Gets a line of JSON for each request, or several for a stretch. It is a `failure` once the process is gone. */
   onReply(line: string): void;
   onPrint(line: string): void;
+}
+
+/** @param onEnd hears once why the process has ended, or has not started */
+export function spawnPython(
+  { program, args, env }: PythonCommand,
+  stdio: StdioOptions,
+  onEnd: (failure: string) => void,
+): ChildProcess {
+  // In a group of its own, Ctrl-C does not end it before the desk has stopped.
+  const child = spawn(program, args, { env, stdio, detached: process.platform !== "win32" });
+  let hasEnded = false;
+  const end = (failure: string): void => {
+    if (!hasEnded) onEnd(failure);
+    hasEnded = true;
+  };
+  child.on("error", ({ message }) =>
+    end(`Python cannot be started (${message}): install Python 3.10 or newer, or name it in TRADESWARM_PYTHON`),
+  );
+  child.on("close", (code, signal) => end(`its Python process has ended with ${signal ?? `code ${code}`}`));
+  return child;
+}
+
+/** Splits what Python writes into its replies and the strategy's prints. */
+export function outputReader(listener: PythonListener & { onFailure(failure: string): void }): LineSplitter {
+  const onLine = (line: string): void => {
+    const at = line.indexOf(MARK);
+    if (at !== 0) listener.onPrint(at < 0 ? line : line.slice(0, at));
+    if (at >= 0) listener.onReply(line.slice(at + MARK.length));
+  };
+  const onOverlongLine = (): void => listener.onFailure(`it wrote a line of more than ${BytesMax.text} bytes`);
+  return new LineSplitter({ onLine, onOverlongLine }, { lineBytesMax: BytesMax.text });
 }
 
 /** The process of a strategy in Python. It does not keep ours alive, and ends when its pipe closes. */
@@ -55,15 +92,10 @@ export class PythonProcess {
   #isAsked = false;
   #failure: string | undefined;
 
-  constructor({ program, args, env }: PythonCommand, listener: PythonListener) {
-    // In a group of its own, Ctrl-C does not end it before the desk has stopped.
-    const child = spawn(program, args, { env, detached: process.platform !== "win32" });
+  constructor(command: PythonCommand, listener: PythonListener) {
+    const child = spawnPython(command, "pipe", (failure) => this.kill(failure)) as ChildProcessWithoutNullStreams;
     this.#child = child;
     this.#listener = listener;
-    child.on("error", ({ message }) =>
-      this.kill(`Python cannot be started (${message}): install Python 3.10 or newer, or name it in TRADESWARM_PYTHON`),
-    );
-    child.on("close", (code, signal) => this.kill(`its Python process has ended with ${signal ?? `code ${code}`}`));
     // A broken pipe is reported as the end of the process.
     child.stdin.on("error", () => undefined);
     for (const input of [child.stdout, child.stderr]) this.#follow(input);
@@ -88,23 +120,17 @@ export class PythonProcess {
   }
 
   #follow(input: Readable): void {
-    const onOverlongLine = (): void => this.kill(`it wrote a line of more than ${BytesMax.text} bytes`);
-    const lines = new LineSplitter(
-      { onLine: (line) => this.#read(line), onOverlongLine },
-      { lineBytesMax: BytesMax.text },
-    );
+    const lines = outputReader({
+      onReply: (line) => this.#reply(line),
+      onPrint: (line) => this.#listener.onPrint(line),
+      onFailure: (failure) => this.kill(failure),
+    });
     input.on("data", (chunk: Buffer) => lines.push(chunk)).on("end", () => lines.end());
-  }
-
-  #read(line: string): void {
-    const at = line.indexOf(MARK);
-    if (at !== 0) this.#listener.onPrint(at < 0 ? line : line.slice(0, at));
-    if (at >= 0) this.#reply(line.slice(at + MARK.length));
   }
 
   #reply(line: string): void {
     if (!this.#isAsked) return;
-    this.#isAsked = false;
+    this.#isAsked = line.startsWith(GOES_ON);
     this.#listener.onReply(line);
   }
 }

@@ -9,6 +9,7 @@ from .indicator import number
 from .indicators import Indicators
 from .link import Link
 from .pipe import camel, fields
+from .state import check_json
 from .values import (
     Amount,
     Bar,
@@ -106,7 +107,7 @@ class Strategy:
     def orders(self) -> list[Order]:
         """Its working orders, oldest first. Exits are part of `holding`."""
         link = self._engine_link
-        return [link.report(Order, order) for order in link.call("orders")] if link.event["hasOrders"] else []
+        return [link.report(Order, order) for order in link.call("orders")] if link.may_have_orders else []
 
     @property
     def late(self) -> list[str]:
@@ -253,6 +254,8 @@ class Strategy:
     def plot(self, name: str, value: SupportsFloat) -> None:
         """Record a value at this close, for charts. NaN leaves a gap."""
         self._engine_link.check_turn()
+        if not isinstance(name, str):
+            check_json(name, "plot: name")
         self._engine_link.plots.append((name, float(value) if math.isfinite(value) else None))
 
     def random(self, purpose: str) -> Random:

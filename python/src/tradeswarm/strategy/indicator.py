@@ -8,7 +8,7 @@ from collections.abc import Callable, Mapping, Sequence
 from typing import TYPE_CHECKING, Any, Literal, SupportsFloat, TypedDict
 
 from .pipe import fields
-from .series import Column, Indicator, Lines, number
+from .series import Column, Indicator, Lines, Sent, number
 from .values import Bar, Market
 
 if TYPE_CHECKING:
@@ -41,10 +41,10 @@ class Declarations:
         self._declared: list[dict[str, object]] = []
         self._functions: dict[int, SeriesFunction] = {}
         self._is_computing = False
-        self._lines: list[list[str]] | None = None
-        self._ready: set[int] = set()
-        self._sent: list[list[Lines]] = []
-        """Of each series: its lines at the last bar, and at the one before."""
+        self._has_started = False
+        self._sent: list[Sent] = []
+        self._crossings: list[object] = []
+        """Those that were worked out here, and that the engine has yet to confirm."""
 
     def series(self, name: str, compute: SeriesFunction, **options: Unpack[SeriesOptions]) -> Indicator:
         """A series from a function of each bar, which may read the series declared before it."""
@@ -63,7 +63,7 @@ class Declarations:
         return self._declare("fundingRate", [], options)
 
     def _declare(self, name: str, given: Sequence[float | str], options: Mapping[str, object]) -> Indicator:
-        if self._lines is not None:
+        if self._has_started:
             raise RuntimeError("declare indicators in __init__, not in a handler")
         if any(isinstance(each, Indicator) for each in given):
             raise TypeError("give a series as the source, as in sma(9, source=rsi)")
@@ -77,18 +77,38 @@ class Declarations:
         caller = traceback.extract_stack(limit=3)[0]
         place = f"{caller.filename}, line {caller.lineno}"
         self._declared.append({"name": name, "given": given, "options": fields(**sent), "place": place})
-        self._sent.append([Lines(), Lines()])
+        self._sent.append(Sent(["value"]))
         return Indicator(self, len(self._declared) - 1)
 
     def _start(self, lines: list[list[str]]) -> None:
-        self._lines = lines
-        self._sent = [2 * [Lines(dict.fromkeys(names, math.nan))] for names in lines]
+        self._has_started = True
+        self._sent = [Sent(names) for names in lines]
 
     def _update(self, rows: list[Any]) -> None:
-        assert self._lines is not None
-        for at, *points in rows:
-            self._ready.add(at)
-            self._sent[at] = [Lines(dict(zip(self._lines[at], map(number, each), strict=True))) for each in points]
+        for at, last, previous in rows:
+            sent = self._sent[at]
+            sent.is_ready = True
+            sent.last = last
+            sent.previous = previous
+
+    def _advance(self, added: list[Any]) -> None:
+        """Take the values that the next bar of a stretch adds to each series."""
+        for at, sent in enumerate(self._sent):
+            rows = added[at]
+            sent.new_rows = len(rows)
+            for row in rows:
+                sent.is_ready = True
+                sent.previous = sent.last
+                sent.last = row
+
+    def _set_new_rows(self, counts: list[int] | None) -> None:
+        for at, sent in enumerate(self._sent):
+            sent.new_rows = None if counts is None else counts[at]
+
+    def _take_crossings(self) -> list[object]:
+        crossings = self._crossings
+        self._crossings = []
+        return crossings
 
     def _compute(self, at: int, bar: Bar) -> float | None:
         self._is_computing = True

@@ -6,12 +6,16 @@ from typing import Any, TypeVar
 
 from .indicator import number
 from .indicators import Indicators
-from .pipe import Pipe, camel, fields, plain
+from .pipe import Pipe, camel, fields, plain, value_of
 from .state import check_json, restored
+from .stretch import Stretches
 from .values import Adjustment, Bar, Fill, Holding, Market, Order, OrderEvent
 
 _Report = TypeVar("_Report", Fill, Order, OrderEvent)
-_HOLDING_DETAILS = ("stop_qty", "entry_ms", "bars_held", "entries", "best_price", "tag", "gain")
+_FLAT_ROW = [0, 0, 0, None, None]
+_FLAT = (0.0, 0.0, 0.0, None, None)
+_make_tuple = tuple.__new__
+"""A named tuple's own constructor is written in Python, and takes several times as long."""
 
 
 class Link:
@@ -24,14 +28,23 @@ class Link:
         self.plots: list[tuple[str, float | None]] = []
         self.streams: dict[str, Random] = {}
         self._pipe = pipe
+        self._stretches = Stretches()
         self._event: Any = None
+        self._has_commanded = False
         self._state_text = "{}"
         self._histories: dict[tuple[str, str | None], list[Bar]] = {}
+        self._stretch_histories: dict[str, list[Bar]] = {}
+        """Those at its own interval that were fetched during the present stretch, with the bars played since."""
 
     @property
     def event(self) -> Any:
         self.check_turn()
         return self._event
+
+    @property
+    def may_have_orders(self) -> bool:
+        self.check_turn()
+        return self._has_commanded or bool(self._event["hasOrders"])
 
     def check_turn(self) -> None:
         if self.indicators._is_computing:
@@ -41,16 +54,40 @@ class Link:
 
     def begin(self, event: Any) -> None:
         self._event, self.plots = event, []
+        self._has_commanded = False
         if event["name"] == "start":
             self.indicators._start(event["event"]["lines"])
         self.indicators._update(event["indicators"])
+        self._stretch_histories.clear()
+        stretch = event.pop("stretch", None)
+        self.indicators._set_new_rows(stretch and stretch["newRows"])
+        if event["name"] == "bars":
+            self._stretches.begin(stretch)
         if "state" in event:
             self._state_text = event["state"]
             self.state = restored(self.state, json.loads(self._state_text), set())
 
+    def begin_next(self, event: Any) -> Bar | None:
+        """Move on to the next bar of the stretch that came with this event, if there is one."""
+        coming = self._stretches.next_bar()
+        if coming is None:
+            return None
+        row, series, account = coming
+        self._event, self.plots = event, []
+        self._has_commanded = False
+        self.indicators._advance(series)
+        if account is not None:
+            (held,) = event["holdings"].values()
+            event["equity"], held[2], held[6], held[7], held[9], held[11] = account
+        for bars in self._stretch_histories.values():
+            bars.append(self.bar(row))
+        return self.bar(row)
+
     def end(self) -> dict[str, object]:
         is_warming_up, self._event = self._event["isWarmingUp"], None
         reply: dict[str, object] = {"plots": self.plots} if self.plots else {}
+        if self.indicators._crossings:
+            reply["crossings"] = self.indicators._take_crossings()
         if self._state_text == "{}" and self.state == {}:
             return reply
         try:
@@ -73,39 +110,60 @@ class Link:
             raise RuntimeError("call the engine from the handler's own thread")
         for each in given:
             check_json(each, name)
-        return self._pipe.ask({"call": [camel(name), *given]})
+        reply = {"call": [camel(name), *given]}
+        if self.indicators._crossings:
+            reply["crossings"] = self.indicators._take_crossings()
+        result = self._pipe.exchange(reply)
+        if "endsStretch" in result:
+            self._stretches.end()
+        return value_of(result)
 
     def command(self, name: str, *given: object) -> Any:
         """Orders are off in the warm-up, where their amounts may still be NaN."""
         if self.event["isWarmingUp"]:
             return 0
-        self._event["hasOrders"] = True
+        self._has_commanded = True
         return self.call(name, *given)
 
     def holding(self, symbol: str) -> Holding:
-        row = self.event["holdings"].get(symbol) or self.call("holding", symbol)
+        self.check_turn()
+        row = self._event["holdings"].get(symbol) or self.call("holding", symbol)
+        if row == _FLAT_ROW:
+            return _make_tuple(Holding, _FLAT)
         qty, entry_price, value, stop, profit, *details = row
-        holding = Holding(number(qty), number(entry_price), number(value), stop, profit)
+        holding = _make_tuple(Holding, (number(qty), number(entry_price), number(value), stop, profit))
         if details:
-            vars(holding).update(zip(_HOLDING_DETAILS, details, strict=True))
-            holding.gain = number(holding.gain)
+            holding.stop_qty, holding.entry_ms, holding.bars_held, holding.entries = details[:4]
+            holding.best_price, holding.tag, gain = details[4:]
+            holding.gain = number(gain)
         return holding
 
     def history(self, symbol: str, count: int | None, interval: str | None) -> list[Bar]:
         """The engine sends only the bars that are not here yet, in pages."""
+        self.check_turn()
+        known = self._stretch_histories.get(symbol, []) if interval is None else []
+        # A count beyond those that the engine has served may be one that it refuses, or warns of.
+        if known and type(count) is int and 0 < count <= len(self._histories[symbol, None]):
+            return known[-count:]
         bars = self._histories.setdefault((symbol, interval), [])
         while True:
             page = self.call("history", symbol, fields(count=count, interval=interval))
             del bars[: len(bars) - page["keep"]]
             bars.extend(map(self.bar, page["rows"]))
             if page["isWhole"]:
-                return bars[len(bars) - page["count"] :]
+                break
+        if interval is None and self._stretches.is_running:
+            self._stretch_histories[symbol] = bars.copy()
+        return bars[len(bars) - page["count"] :]
 
     def bar(self, row: list[Any]) -> Bar:
-        market, open_ms, close_ms, *amounts, adjustment = row[:9]
+        market, open_ms, close_ms, first, high, low, close, volume, adjustment = row[:9]
         adjustment = adjustment and Adjustment(*(adjustment[name] for name in Adjustment._fields))
         market = self.markets[market] if isinstance(market, int) else Market(*market)
-        bar = Bar._make((market, open_ms, close_ms, *map(float, amounts), adjustment))
+        bar = _make_tuple(
+            Bar,
+            (market, open_ms, close_ms, float(first), float(high), float(low), float(close), float(volume), adjustment),
+        )
         if len(row) > 9:
             bar.funding_rate = float(row[9])
         return bar

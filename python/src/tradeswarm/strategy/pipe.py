@@ -1,18 +1,36 @@
 """Lines of JSON to and from the engine, whose side is src/agents/strategy/remote/."""
 
+import io
 import json
+import math
 import os
 import re
 import select
 import sys
 import threading
 import time
-from collections.abc import Mapping
+from collections.abc import Callable, Mapping
 from functools import cache
 from typing import Any
 
-_MARK = b"\0tradeswarm\0"
-_GRACE_SECONDS = 1
+MARK = b"\0tradeswarm\0"
+_GOES_ON = b"+"
+GRACE_SECONDS = 1
+_HOLD_SECONDS = 0.01
+"""The engine times each handler by the wait for its reply, so a reply is held no longer than this."""
+
+
+class _Printed(io.TextIOWrapper):
+    """Standard output, which tells of each write before it happens."""
+
+    def __init__(self, before_write: Callable[[], None]) -> None:
+        super().__init__(os.fdopen(1, "wb", closefd=False), "utf-8", "backslashreplace", line_buffering=True)
+        vars(self)["mode"] = "w"
+        self._before_write = before_write
+
+    def write(self, text: str) -> int:
+        self._before_write()
+        return super().write(text)
 
 
 class Pipe:
@@ -23,10 +41,14 @@ class Pipe:
         self._replies = os.fdopen(os.dup(1), "wb")
         os.dup2(os.open(os.devnull, os.O_RDONLY), 0)
         os.dup2(1, 2)
-        self._printed = os.fdopen(1, "w", 1, "utf-8", "backslashreplace", closefd=False)
+        self._printed = _Printed(self._before_print)
         sys.stdout = sys.stderr = self._printed
         self._encode = json.JSONEncoder(allow_nan=False, default=plain, separators=(",", ":")).encode
         self._owner = (os.getpid(), threading.get_ident())
+        self._held: list[Mapping[str, object]] = []
+        self._held_until = math.inf
+        self._writing = threading.RLock()
+        self._releaser: threading.Thread | None = None
         if hasattr(select, "poll"):
             threading.Thread(target=self._end_with_pipe, daemon=True).start()
 
@@ -41,28 +63,78 @@ class Pipe:
         return json.loads(line.decode()) if line.endswith(b"\n") else None
 
     def send(self, reply: Mapping[str, object]) -> None:
-        line = self._encode(reply).encode()
-        self._printed.flush()
-        self._replies.write(_MARK + line + b"\n")
-        self._replies.flush()
+        """Send the reply after which the engine speaks, behind all that are held."""
+        with self._writing:
+            line = self._encode([*self._held, reply] if self._held else reply).encode()
+            self._held.clear()
+            self._write(line)
+        self._held_until = math.inf
+
+    def hold(self, reply: Mapping[str, object]) -> None:
+        """Keep a reply for a moment, so that it shares a line with those to the next bars of its stretch."""
+        self._held.append(reply)
+        now = time.monotonic()
+        if now >= self._held_until:
+            self.release()
+        elif self._held_until == math.inf:
+            self._held_until = now + _HOLD_SECONDS
+        if self._releaser is None:
+            self._releaser = threading.Thread(target=self._release_regularly, daemon=True)
+            self._releaser.start()
+
+    def release(self) -> None:
+        """Send the replies that are held."""
+        with self._writing:
+            # The handler's thread may add one meanwhile.
+            replies = self._held[:]
+            if replies:
+                del self._held[: len(replies)]
+                self._held_until = math.inf
+                self._write(_GOES_ON + self._encode(replies).encode())
 
     def ask(self, reply: Mapping[str, object]) -> Any:
+        return value_of(self.exchange(reply))
+
+    def exchange(self, reply: Mapping[str, object]) -> Any:
+        """Send a call, and return the engine's whole result."""
         self.send(reply)
         result = self.receive()
         if result is None:
             raise SystemExit
-        if "refusal" in result:
-            place, separator, found = result["refusal"].partition("expected")
-            raise ValueError(_snake(place) + separator + found if separator else place)
-        return result.get("value")
+        return result
+
+    def _write(self, line: bytes) -> None:
+        self._printed.flush()
+        self._replies.write(MARK + line + b"\n")
+        self._replies.flush()
+
+    def _before_print(self) -> None:
+        """What a handler prints comes after the replies to earlier bars, and its own reply follows at once."""
+        if self._owner[0] == os.getpid():
+            self.release()
+            self._held_until = 0
+
+    def _release_regularly(self) -> None:
+        """A handler that is slow or hangs would otherwise be taken for that of an earlier bar."""
+        while True:
+            time.sleep(_HOLD_SECONDS)
+            self.release()
 
     def _end_with_pipe(self) -> None:
         """A handler that never returns would otherwise outlive the engine."""
         poll = select.poll()
         poll.register(self._requests, select.POLLHUP)
         poll.poll()
-        time.sleep(_GRACE_SECONDS)
+        time.sleep(GRACE_SECONDS)
         os._exit(1)
+
+
+def value_of(result: Any) -> Any:
+    """Unpack the result of a call, and raise ValueError if the engine has refused it."""
+    if "refusal" in result:
+        place, separator, found = result["refusal"].partition("expected")
+        raise ValueError(_snake(place) + separator + found if separator else place)
+    return result.get("value")
 
 
 def plain(value: Any) -> object:
@@ -78,6 +150,8 @@ def fields(**given: object) -> dict[str, object]:
 
 
 def _renamed(value: object) -> object:
+    if isinstance(value, str):
+        return value
     if isinstance(value, Mapping):
         return fields(**{str(name): part for name, part in value.items()})
     if isinstance(value, list | tuple):

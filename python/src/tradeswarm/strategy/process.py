@@ -17,8 +17,8 @@ _TRACEBACK_CHARS_MAX = 3_000
 """The engine keeps 4,000 characters of a failure."""
 
 
-def serve(path: str) -> None:
-    """Answer the engine until it closes the pipe, or the strategy fails."""
+def serve(path: str) -> bool:
+    """Answer the engine until the run ends or the strategy fails. Return whether the engine may want another run."""
     pipe = Pipe()
     try:
         load = pipe.receive()
@@ -31,9 +31,13 @@ def serve(path: str) -> None:
         if "onBars" in handlers and "onBar" in handlers:
             handlers.remove("onBar")  # One event serves both.
         declared = declarations_of(kind, load.get("isForTraining", False))
+        if load.get("offersStretches"):
+            declared = {**declared, "takesStretches": True}
         pipe.send({"version": _VERSION, "bars": fields(**vars(kind.bars)), "handlers": handlers, **declared})
         made: list[Strategy] = []
         while request := pipe.receive():
+            if request["kind"] == "close":
+                return True
             if request["kind"] == "make":
                 made.append(_make(kind, Link(pipe, request), request["parameters"]))
                 pipe.send({"instance": len(made) - 1, "indicators": made[-1]._engine_link.indicators._declared})
@@ -41,9 +45,13 @@ def serve(path: str) -> None:
                 link = made[request["instance"]]._engine_link
                 pipe.send({"computed": link.indicators._compute(request["at"], link.bar(request["bar"]))})
             else:
-                pipe.send({} if request["kind"] == "ping" else _handle(made[request["instance"]], request))
+                pipe.send({} if request["kind"] == "ping" else _handle(made[request["instance"]], request, pipe))
     except Exception as error:
         pipe.send({"failure": _describe(error)})
+    finally:
+        # After `sys.exit` in a handler, the engine must get as far as that bar.
+        pipe.release()
+    return False
 
 
 def _make(kind: type[Strategy], link: Link, parameters: dict[str, object]) -> Strategy:
@@ -56,7 +64,7 @@ def _make(kind: type[Strategy], link: Link, parameters: dict[str, object]) -> St
     return strategy
 
 
-def _handle(strategy: Strategy, request: Any) -> dict[str, object]:
+def _handle(strategy: Strategy, request: Any, pipe: Pipe) -> dict[str, object]:
     link, event = strategy._engine_link, request["event"]
     link.begin(request)
     match request["name"]:
@@ -73,7 +81,13 @@ def _handle(strategy: Strategy, request: Any) -> dict[str, object]:
             if "migratesFrom" in event:
                 link.state = strategy.migrate(link.state, event["migratesFrom"])
             strategy.on_start()
-    return link.end()
+    reply = link.end()
+    while (coming := link.begin_next(request)) is not None:
+        pipe.hold(reply)
+        strategy.on_bar(coming)
+        strategy.on_bars([coming])
+        reply = link.end()
+    return reply
 
 
 def _describe(error: Exception) -> str:

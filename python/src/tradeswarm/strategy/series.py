@@ -83,6 +83,18 @@ class Lines:
     __rpow__ = _right(operator.pow)
 
 
+class Sent:
+    """What the engine has sent of one series. It stays in that form, since most values are never read."""
+
+    def __init__(self, names: list[str]) -> None:
+        self.names = names
+        self.is_ready = False
+        self.last: list[float | None] = [None] * len(names)
+        self.previous = self.last
+        self.new_rows: int | None = None
+        """How many values it has got at this close. Only a stretch tells."""
+
+
 class Indicator(Lines):
     """A series, with its lines at the last closed bar. All are NaN until it is ready."""
 
@@ -94,18 +106,24 @@ class Indicator(Lines):
     def __getattr__(self, line: str) -> float:
         if line.startswith("_"):
             raise AttributeError(line)
+        sent = self._owner._sent[self._at]
+        if self._line is None and line in sent.names and not self._owner._is_computing:
+            return number(sent.last[sent.names.index(line)])
         value: float = getattr(self.ago(0), line)
         return value
 
     @property
     def value(self) -> float:  # type: ignore[override]
+        if self._line is None and not self._owner._is_computing:
+            # The first line of every series is its value.
+            return number(self._owner._sent[self._at].last[0])
         return self.ago(0).value
 
     @property
     def is_ready(self) -> bool:
         if self._owner._is_computing:
             return self._ask("isReady") == [1]
-        return self._at in self._owner._ready
+        return self._owner._sent[self._at].is_ready
 
     @property
     def previous(self) -> Lines:
@@ -116,9 +134,11 @@ class Indicator(Lines):
         sent = self._owner._sent[self._at]
         # A function may be asked about an earlier close, of which only the engine has the values.
         if bars not in (0, 1) or self._owner._is_computing:
-            names = list(vars(sent[0])) if self._line is None else ["value"]
+            names = sent.names if self._line is None else ["value"]
             return Lines(dict(zip(names, self._ask("ago", bars), strict=True)))
-        return sent[bars] if self._line is None else Lines({"value": getattr(sent[bars], self._line)})
+        row = (sent.last, sent.previous)[bars]
+        lines = Lines(dict(zip(sent.names, map(number, row), strict=True)))
+        return lines if self._line is None else Lines({"value": getattr(lines, self._line)})
 
     def line(self, name: str) -> Indicator:
         """One of its lines, as a series of its own."""
@@ -136,7 +156,24 @@ class Indicator(Lines):
         return [self._at, self._line]
 
     def _crossed(self, question: str, other: Indicator | float) -> bool:
-        return self._ask(question, other._name if isinstance(other, Indicator) else float(other)) == [1]
+        """Whether it was on the other side, or level, at the close before this one."""
+        term = other._name if isinstance(other, Indicator) else float(other)
+        before = self._value_before()
+        other_before = other._value_before() if isinstance(other, Indicator) else float(other)
+        if before is None or other_before is None or not math.isfinite(other):
+            return self._ask(question, term) == [1]
+        found = before <= other_before if question == "crossedAbove" else before >= other_before
+        self._owner._crossings.append([self._name, question, term, found])
+        return found
+
+    def _value_before(self) -> float | None:
+        """None if only the engine knows it."""
+        new_rows = self._owner._sent[self._at].new_rows
+        if new_rows is None or new_rows > 1:
+            return None
+        value = self.ago(new_rows).value
+        # An infinity arrives as NaN too.
+        return None if math.isnan(value) else value
 
     def _ask(self, question: str, term: Any = None) -> list[float]:
         return [number(each) for each in self._owner._call("series", self._name, question, term)]

@@ -10,6 +10,8 @@ _WHOLE_MAX = 2**53
 
 def check_json(value: object, path: str) -> None:
     """Name the first part that JSON, or the engine's floats, would change without a word."""
+    if value is None or isinstance(value, str):
+        return
     if isinstance(value, dict):
         for key, part in value.items():
             if not isinstance(key, str):
@@ -26,7 +28,7 @@ def check_json(value: object, path: str) -> None:
             raise ValueError(f"{path}: expected a whole number up to 2**53, found {value}")
     elif getattr(value, "shape", None) == ():
         check_json(plain(value), path)
-    elif not (value is None or isinstance(value, str)):
+    else:
         raise TypeError(f"{path}: expected JSON, found {type(value).__name__}")
 
 

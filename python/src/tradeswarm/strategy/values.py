@@ -181,6 +181,8 @@ class OrderEvent(NamedTuple):
 
 
 def symbol_of(market: Market | str) -> str:
-    if not isinstance(market, Market | str):
+    if isinstance(market, Market):
+        return market.symbol
+    if not isinstance(market, str):
         raise TypeError(f"expected a market or its symbol, found {market!r}")
-    return market if isinstance(market, str) else market.symbol
+    return market

@@ -22,6 +22,7 @@ export abstract class DeclaredIndicator implements BarReader {
   readonly place: string;
   readonly market: Market;
   readonly interval: string | undefined;
+  readonly isLegacy: boolean;
   /** Bars until its first value, and until its values no longer depend on where it began. Both include its source's. */
   needs = 1;
   wants = 1;
@@ -38,6 +39,7 @@ export abstract class DeclaredIndicator implements BarReader {
     this.place = place;
     this.market = market;
     this.interval = interval;
+    this.isLegacy = isLegacy;
   }
 
   abstract add(bar: Bar): void;

@@ -8,12 +8,14 @@ import type { BarSettings } from "../bar-settings.ts";
 import type { Indicators } from "../indicators/declare-indicators.ts";
 import { priceOf, qtyOf } from "../plain-numbers.ts";
 import type { Market } from "../../market.ts";
+import type { SeriesName } from "./remote-series.ts";
 
 /** Replies are stored in journals and tapes. */
 const VERSION = 1;
 
 export interface RemoteRequest {
-  readonly kind: "load" | "make" | "event" | "series" | "result" | "ping";
+  /** `next` is never sent. It stands for the event of a bar that the other side has had in a stretch. */
+  readonly kind: "load" | "make" | "event" | "series" | "result" | "ping" | "next";
   readonly [field: string]: unknown;
 }
 
@@ -33,6 +35,8 @@ export interface Loaded {
   /** As a file in TypeScript exports them. */
   readonly models?: unknown;
   readonly features?: unknown;
+  /** Set if `load` has offered stretches, and the other side knows them. */
+  readonly takesStretches?: boolean;
 }
 
 /** The reply to `make`. */
@@ -51,6 +55,8 @@ export interface Progress {
   /** In its place while orders are off, if it has a number that JSON cannot hold. */
   readonly stateProblem?: string;
   readonly plots?: readonly (readonly [name: string, value: number | null])[];
+  /** The crossings that the other side has worked out itself during a stretch, with what it has found. */
+  readonly crossings?: readonly (readonly [name: SeriesName, question: string, term: unknown, found: boolean])[];
 }
 
 /** Marks a factory whose handlers wait for another process. A desk must not wait, and asks the service instead. */

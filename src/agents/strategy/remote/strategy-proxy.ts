@@ -1,3 +1,4 @@
+import { assert } from "../../../core/assert.ts";
 import { UserError } from "../../../core/errors.ts";
 import type { Bar } from "../../bar.ts";
 import type { OwnHandlers, OwnSetup } from "../../define-agent.ts";
@@ -8,12 +9,18 @@ import { barRow, finite, holdingRow, modelCalls, remoteCalls } from "./remote-ca
 import type { Loaded, Made, Progress, RemoteRequest } from "./remote-protocol.ts";
 import { LaterValue } from "../indicators/sampled-series.ts";
 import { RemoteSeries } from "./remote-series.ts";
+import { Stretches } from "./stretches.ts";
+
+const NEXT: RemoteRequest = { kind: "next" };
 
 /** Stands for a strategy in another process: it describes each event, and makes the calls that come back. */
 export class StrategyProxy {
   /** The version of a saved state that the strategy must convert at its start. */
   migratesFrom: number | undefined;
+  /** Whether the other side may be sent coming bars. It is asked at each bar that could begin a stretch. */
+  mayRunAhead = (): boolean => false;
   readonly #instance: number;
+  readonly #made: Made;
   readonly #places: ReadonlyMap<Market, number>;
   readonly #calls: ReturnType<typeof remoteCalls>;
   readonly #series: RemoteSeries;
@@ -21,11 +28,13 @@ export class StrategyProxy {
   readonly #sent: object[] = [];
   readonly #computed = new LaterValue();
   #begin: ((request: RemoteRequest) => void) | undefined;
+  #stretches: Stretches | undefined;
   /** As the other side has it. */
   #state = "{}";
 
   constructor({ markets, indicators, models }: OwnSetup<unknown>, made: Made) {
     this.#instance = made.instance;
+    this.#made = made;
     this.#places = new Map(markets.map((market, at) => [market, at]));
     this.#series = new RemoteSeries(indicators, (at, bar) => {
       this.#begin?.({ kind: "series", instance: this.#instance, at, bar: barRow(bar, this.#places) });
@@ -47,12 +56,21 @@ export class StrategyProxy {
 
   /** @param begin gets the first request of each handler */
   handlers(
-    { handlers }: Loaded,
+    { handlers, bars: settings, models, takesStretches = false }: Loaded,
     begin: (agent: RunningAgent, request: RemoteRequest) => void,
   ): OwnHandlers<Record<string, unknown>> {
     const onBars = (agent: RunningAgent, bars: readonly Bar[]): void => {
+      const stretches = this.#stretches;
+      if (stretches?.isRunning === true) {
+        stretches.play(bars[0]);
+        return begin(agent, NEXT);
+      }
       const rows = bars.map((bar) => barRow(bar, this.#places));
-      begin(agent, this.#event(agent, "bars", rows, bars));
+      const event = this.#event(agent, "bars", rows, bars);
+      const stretch = this.mayRunAhead() ? stretches?.begin(bars[0]) : undefined;
+      // The other side's series move on without `#sent` knowing.
+      if (stretch !== undefined) this.#sent.length = 0;
+      return begin(agent, stretch === undefined ? event : { ...event, stretch });
     };
     const onReport = (agent: RunningAgent, report: Fill | OrderEvent): void => {
       const market = this.#places.get(report.market);
@@ -64,6 +82,9 @@ export class StrategyProxy {
     return {
       onStart: (agent) => {
         this.#begin = (request) => begin(agent, request);
+        const parts = { settings, made: this.#made, series: this.#series, places: this.#places };
+        // A forecast is a call at each bar, and its features are series that only the engine has declared.
+        if (takesStretches && models === undefined) this.#stretches = Stretches.of(agent, parts);
         const start = { migratesFrom: this.migratesFrom, lines: this.#series.all.map(({ lines }) => lines) };
         begin(agent, this.#event(agent, "start", start, []));
       },
@@ -77,9 +98,15 @@ export class StrategyProxy {
   /** @returns the next request; undefined once the handler has returned */
   proceed(
     agent: RunningAgent,
-    { call, computed, state, stateProblem, plots = [] }: Progress,
+    { call, computed, state, stateProblem, plots = [], crossings = [] }: Progress,
   ): RemoteRequest | undefined {
-    if (call !== undefined) return this.#call(agent, call);
+    // Asking again also gives the warning about a level that moves.
+    for (const [name, question, term, found] of crossings)
+      assert(this.#series.ask(name, question, term)[0] === Number(found), "both sides find the same crossings");
+    if (call !== undefined) {
+      const result = this.#call(agent, call);
+      return this.#stretches?.endIfOrdered() === true ? { ...result, endsStretch: true } : result;
+    }
     if (computed !== undefined) this.#computed.value = computed;
     for (const [name, value] of plots) agent.plot(name, value ?? NaN);
     // The end of the warm-up undoes this stand-in, and a commit refuses it by that name.
@@ -102,6 +129,7 @@ export class StrategyProxy {
 
   /** What most handlers read comes along, which saves them a round trip for each. */
   #event(agent: RunningAgent, name: string, event: unknown, about: readonly Pick<Bar, "market">[]): RemoteRequest {
+    assert(this.#stretches?.isRunning !== true, "only bars come during a stretch");
     const known = this.#state;
     // JSON would make the stand-in's NaN look like a saved null.
     if (!Object.values({ ...agent.state }).some(Number.isNaN)) this.#state = JSON.stringify(agent.state);

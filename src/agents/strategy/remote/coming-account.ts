@@ -1,0 +1,49 @@
+import { gainAt } from "../../../desk/model/exits.ts";
+import type { Bar } from "../../bar.ts";
+import type { HostedAgent } from "../../hosted-agent.ts";
+import type { Market } from "../../market.ts";
+import type { PlainHolding } from "../strategy-calls.ts";
+import { TradeLog } from "../trade-log.ts";
+import { finite } from "./remote-calls.ts";
+
+/** What a bar without an event changes of an account with a position. */
+export type AccountRow = [
+  equity: number | null,
+  value: number | null,
+  entryMs: number | null,
+  barsHeld: number,
+  bestPrice: number | null,
+  gain: number | null,
+];
+
+type Moving = Pick<PlainHolding, "value" | "entryMs" | "barsHeld" | "bestPrice" | "gain">;
+
+export function accountRow(equity: number, { value, entryMs, barsHeld, bestPrice, gain }: Moving): AccountRow {
+  return [finite(equity), finite(value), finite(entryMs), barsHeld, finite(bestPrice), finite(gain)];
+}
+
+/** What `HostedAgent` will say at each of these bars, if only the price changes. Empty while flat, when nothing does. */
+export function comingAccount(agent: HostedAgent, market: Market, bars: readonly Bar[]): AccountRow[] {
+  const { qty, entryPrice } = agent.holding(market);
+  if (qty === 0) return [];
+  const { port } = agent.host;
+  const cash = port.cash();
+  const rate = port.rate(market);
+  const feeRate = port.feeRate(market);
+  const { multiplier = 1 } = market.instrument;
+  const open = agent.strategy?.trades.open.get(market);
+  const trade = open && { ...open };
+  const trades = new TradeLog();
+  if (trade !== undefined) trades.open.set(market, trade);
+  return bars.map((bar) => {
+    trades.onBar(bar);
+    const value = qty * bar.close * rate * multiplier;
+    return accountRow(cash + value, {
+      value,
+      entryMs: trade?.entryMs,
+      barsHeld: trade?.barsHeld ?? 0,
+      bestPrice: trade?.bestPrice,
+      gain: gainAt(qty > 0 ? 1 : -1, { entry: entryPrice, exit: bar.close }, feeRate),
+    });
+  });
+}

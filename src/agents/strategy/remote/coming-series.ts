@@ -1,0 +1,59 @@
+import { assert } from "../../../core/assert.ts";
+import type { Bar } from "../../bar.ts";
+import type { BarSettings } from "../bar-settings.ts";
+import { indicatorsInto } from "../indicators/declare-indicators.ts";
+import type { DeclaredIndicator } from "../indicators/declared-indicator.ts";
+import type { SeriesValues } from "../indicators/series-values.ts";
+import { SeriesView } from "../indicators/series-view.ts";
+import { Universe } from "../universe.ts";
+import { finite } from "./remote-calls.ts";
+import type { Made } from "./remote-protocol.ts";
+import { RemoteSeries } from "./remote-series.ts";
+
+/** What a bar has added to one series: the values of its lines, for none, one or seldom more of the series' own bars. */
+export type NewValues = readonly (readonly (number | null)[])[];
+
+/** A second set of a strategy's indicators. It gets the same bars as the first, but may get them earlier. */
+export class ComingSeries {
+  readonly #universe: Universe;
+  readonly #values: readonly SeriesValues[];
+
+  /** @param first the universe of one market without adjustments, before its first bar */
+  constructor(first: Universe, settings: BarSettings, declarations: Made["indicators"]) {
+    const { markets, intervalMs, traitsOf } = first;
+    const [market] = markets;
+    const isLegacy = first.graph.seriesOf(market).at(0)?.isLegacy ?? false;
+    const indicators: DeclaredIndicator[] = [];
+    const series = new RemoteSeries(indicatorsInto(indicators, { market, markets, isLegacy }), () =>
+      assert(false, "the function of a series is never asked about a coming bar"),
+    );
+    for (const { name, given, options } of declarations) series.declare(name, [...given, options]);
+    this.#values = valuesOf(series);
+    this.#universe = new Universe({ markets, intervalMs, settings, indicators, traitsOf });
+    // The second set ignores the bars that it has had.
+    first.seriesOf(market).follow({ add: (bar) => this.#take(bar) });
+  }
+
+  /** Takes the next bar ahead of the first set. */
+  add(bar: Bar): NewValues[] {
+    this.#take(bar);
+    return this.#values.map((values) => newValuesOf(values));
+  }
+
+  #take(bar: Bar): void {
+    this.#universe.add(bar);
+    this.#universe.close();
+  }
+}
+
+export function valuesOf(series: RemoteSeries): SeriesValues[] {
+  return series.all.map(({ view }) => SeriesView.valuesOf(view as unknown as SeriesView));
+}
+
+/** Oldest first. */
+export function newValuesOf(values: SeriesValues): NewValues {
+  const rows: (number | null)[][] = [];
+  for (let back = values.newRows - 1; back >= 0; back--)
+    rows.push(values.lines.map((_, line) => finite(values.read(line, back))));
+  return rows;
+}

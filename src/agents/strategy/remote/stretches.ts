@@ -1,0 +1,183 @@
+// A round trip to another process costs far more than a bar. So a bar's event may carry a stretch of coming bars in
+// which nothing happens to the account, and the other side answers them all without waiting. The engine still plays
+// each of them, and takes the next answer in place of asking. An order ends the stretch.
+import { assert } from "../../../core/assert.ts";
+import type { Bar } from "../../bar.ts";
+import { INNER } from "../../guard/checked-strategy.ts";
+import type { HostedAgent } from "../../hosted-agent.ts";
+import type { Market } from "../../market.ts";
+import type { RunningAgent } from "../../port.ts";
+import type { BarSettings } from "../bar-settings.ts";
+import type { SeriesValues } from "../indicators/series-values.ts";
+import { RunningStrategy } from "../running-strategy.ts";
+import { accountRow, comingAccount } from "./coming-account.ts";
+import type { AccountRow } from "./coming-account.ts";
+import { ComingSeries, newValuesOf, valuesOf } from "./coming-series.ts";
+import type { NewValues } from "./coming-series.ts";
+import { barRow } from "./remote-calls.ts";
+import type { Made } from "./remote-protocol.ts";
+import type { RemoteSeries } from "./remote-series.ts";
+
+/** Longer ones save no more time. */
+const BARS_MAX = 256;
+
+/** Series whose values only the strategy or the host can give. */
+const UNKNOWN_AHEAD: ReadonlySet<string> = new Set(["series", "column"]);
+
+export interface StretchParts {
+  readonly settings: BarSettings;
+  readonly made: Made;
+  readonly series: RemoteSeries;
+  readonly places: ReadonlyMap<Market, number>;
+}
+
+/** As the other side gets it. */
+export interface Stretch {
+  /** How many bars it may handle after the event's own. */
+  readonly count: number;
+  /** The coming bars that it does not have yet. It keeps those that an earlier stretch did not reach. */
+  readonly bars: readonly (readonly [bar: unknown[], series: readonly NewValues[]])[];
+  /** One for each of the `count` bars, unless the account is flat. */
+  readonly accounts: readonly AccountRow[];
+  /** How many values each series has got at the event's own bar, which decides its crossings. */
+  readonly newRows: readonly number[];
+}
+
+interface ComingBar {
+  readonly bar: Bar;
+  readonly series: readonly NewValues[];
+}
+
+/** The stretches of one strategy in a backtest. */
+export class Stretches {
+  readonly #agent: HostedAgent;
+  readonly #strategy: RunningStrategy;
+  readonly #market: Market;
+  readonly #places: ReadonlyMap<Market, number>;
+  readonly #values: readonly SeriesValues[];
+  readonly #comingSeries: ComingSeries;
+  /** The bars that the other side has, and the engine has not played yet. */
+  readonly #coming: ComingBar[] = [];
+  /** Of the present stretch: the bars that are left, their accounts, and what must stay as it is. */
+  #left = 0;
+  #accounts: AccountRow[] = [];
+  #steady: readonly unknown[] = [];
+  #barsSinceOrder = 0;
+  #usualBarsBetweenOrders = 0;
+
+  private constructor(agent: HostedAgent, strategy: RunningStrategy, { settings, made, series, places }: StretchParts) {
+    this.#agent = agent;
+    this.#strategy = strategy;
+    this.#market = strategy.universe.markets[0];
+    this.#places = places;
+    this.#values = valuesOf(series);
+    this.#comingSeries = new ComingSeries(strategy.universe, settings, made.indicators);
+  }
+
+  /** Call it at the strategy's start. @returns undefined if what the strategy sees cannot be known ahead */
+  static of(checked: RunningAgent, parts: StretchParts): Stretches | undefined {
+    const agent = (checked as RunningAgent & Record<typeof INNER, () => HostedAgent>)[INNER]();
+    const { strategy, host } = agent;
+    if (!(strategy instanceof RunningStrategy)) return undefined;
+    const { markets, watched } = strategy.universe;
+    if (markets.length + watched.length > 1 || host.port.isMember !== undefined) return undefined;
+    // After a split, a series' values depend on how far back the strategy has looked.
+    if (strategy.universe.traitsOf(markets[0]).isAdjusted) return undefined;
+    if (parts.made.indicators.some(({ name }) => UNKNOWN_AHEAD.has(name))) return undefined;
+    return new Stretches(agent, strategy, parts);
+  }
+
+  /** Whether the other side goes on to the next bar by itself. */
+  get isRunning(): boolean {
+    return this.#left > 0;
+  }
+
+  /** At a bar that the other side has yet to hear of. @returns the stretch that follows it, if any */
+  begin(bar: Bar): Stretch | undefined {
+    if (this.#strategy.isWarmingUp) return undefined;
+    this.#barsSinceOrder++;
+    this.#checkComing(bar);
+    const bars = this.#quietBars();
+    if (bars.length === 0) return undefined;
+    const fresh = bars.slice(this.#coming.length).map((each) => ({ bar: each, series: this.#comingSeries.add(each) }));
+    this.#coming.push(...fresh);
+    const accounts = comingAccount(this.#agent, this.#market, bars);
+    this.#left = bars.length;
+    this.#accounts = accounts.toReversed();
+    this.#steady = this.#steadyPart(this.#agent.holding(this.#market));
+    return {
+      count: bars.length,
+      bars: fresh.map((each) => [barRow(each.bar, this.#places), each.series]),
+      accounts,
+      newRows: this.#values.map(({ newRows }) => newRows),
+    };
+  }
+
+  /** At a bar that the other side has handled already. @throws {InvariantError} if it was told anything else */
+  play(bar: Bar): void {
+    this.#left--;
+    this.#barsSinceOrder++;
+    this.#checkComing(bar);
+    const holding = this.#agent.holding(this.#market);
+    const account = this.#accounts.pop();
+    const isAsTold =
+      areSame(this.#steadyPart(holding), this.#steady) &&
+      (account === undefined || areSame(accountRow(this.#agent.equity, holding), account));
+    assert(isAsTold, "the account is what the strategy's process was told ahead");
+  }
+
+  /** After each call of the other side. @returns whether it has ended a stretch that had bars left */
+  endIfOrdered(): boolean {
+    const hasOrdered = this.#strategy.orders.hasChanges;
+    if (hasOrdered && this.#barsSinceOrder > 0) {
+      this.#usualBarsBetweenOrders = (3 * this.#usualBarsBetweenOrders + this.#barsSinceOrder - 1) / 4;
+      this.#barsSinceOrder = 0;
+    }
+    if (!this.isRunning || !hasOrdered) return false;
+    this.#left = 0;
+    return true;
+  }
+
+  /** Twice as many as are likely to be used, so none for a strategy that orders at every bar. */
+  #quietBars(): readonly Bar[] {
+    const likely = Math.max(this.#barsSinceOrder - 1, this.#usualBarsBetweenOrders);
+    const count = Math.min(BARS_MAX, Math.floor(2 * likely));
+    if (count === 0) return [];
+    return this.#agent.host.port.quietBars?.(count) ?? [];
+  }
+
+  #checkComing(bar: Bar): void {
+    const told = this.#coming.shift();
+    if (told === undefined) return;
+    const isSameBar = areSame(barRow(bar, this.#places), barRow(told.bar, this.#places));
+    assert(isSameBar, "a bar is what the strategy's process was told ahead");
+    const areSameValues = this.#values.every((values, at) => areSame(newValuesOf(values), told.series[at]));
+    assert(areSameValues, "the series are what the strategy's process was told ahead");
+  }
+
+  #steadyPart(holding: ReturnType<HostedAgent["holding"]>): unknown[] {
+    const { qty, entryPrice, stopPrice, profitPrice, stopQty, entries, tag } = holding;
+    const { isWarmingUp, orders } = this.#strategy;
+    const cash = this.#agent.host.port.cash();
+    return [
+      qty,
+      entryPrice,
+      stopPrice,
+      profitPrice,
+      stopQty,
+      entries,
+      tag,
+      cash,
+      orders.working.byId.size,
+      isWarmingUp,
+    ];
+  }
+}
+
+/** Compares lists, which may hold lists. */
+function areSame(one: readonly unknown[], other: readonly unknown[]): boolean {
+  if (one.length !== other.length) return false;
+  return one.every((item, at) =>
+    Array.isArray(item) ? areSame(item, other[at] as unknown[]) : Object.is(item, other[at]),
+  );
+}
