@@ -53,6 +53,16 @@ function runsSources() {
   const src = fileURLToPath(new URL("../src/", import.meta.url));
   if (!existsSync(`${src}cli/launch.ts`)) return false;
   if (/^(?:bench|soak)$/.test(process.argv[2]) || process.getBuiltinModule("node:inspector").url()) return true;
+  // Looking at every source is not free, and a supervisor has done so for its child.
+  const isSupervised = process.env["TRADESWARM_CULPRITS"] !== undefined;
+  if (isSupervised && process.env["TRADESWARM_BUNDLE_CHECKED"] === String(process.ppid)) return false;
+  if (differsFromBundle(src)) return true;
+  process.env["TRADESWARM_BUNDLE_CHECKED"] = String(process.pid);
+  return false;
+}
+
+/** @param {string} src the folder of the sources */
+function differsFromBundle(src) {
   try {
     /** @type {[path: string, size: number, mtimeMs: number][]} */
     const bundled = JSON.parse(readFileSync(new URL("../dist/sources.json", import.meta.url), "utf8"));

@@ -60,6 +60,12 @@ test("a checkout runs its bundle until a source changes, but never under a debug
   expect(runsBundle(LAUNCHER, "bench")).toBe(false);
   utimesSync(edited, 1, 1);
   expect(runsBundle(LAUNCHER, "exit", "0")).toBe(false);
+  const supervisedBy = (pid: number) => {
+    const env = { ...process.env, TRADESWARM_CULPRITS: "[]", TRADESWARM_BUNDLE_CHECKED: String(pid) };
+    return spawnSync(process.execPath, [LAUNCHER, "exit", "0"], { cwd: checkout, env }).status;
+  };
+  expect(supervisedBy(process.pid), "a child takes its supervisor's word").toBe(42);
+  expect(supervisedBy(process.ppid), "but not another process's").toBe(0);
   rmSync(edited);
   expect(runsBundle(LAUNCHER, "exit", "0")).toBe(false);
 });

@@ -1,4 +1,6 @@
 import { namesText } from "../../core/names-text.ts";
+import { grouped } from "../../runs/summary/grouped.ts";
+
 const KINDS = {
   unreadable: ["unreadable row", "left out"],
   empty: ["empty row", "left out"],
@@ -103,7 +105,7 @@ export class DefectLog {
 }
 
 export function counted(count: number, noun: string): string {
-  return `${count.toLocaleString("en-US")} ${noun}${count === 1 ? "" : "s"}`;
+  return `${grouped(String(count))} ${noun}${count === 1 ? "" : "s"}`;
 }
 
 /** The defects that a derived file must still report. Its gaps are found anew. */

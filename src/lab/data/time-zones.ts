@@ -82,6 +82,8 @@ export function usualClockOf(
   { timeZone = "UTC", isZoneStated }: { readonly timeZone: string | undefined; readonly isZoneStated: boolean },
   suits: (zone: string, clockMs: number) => boolean = () => true,
 ): LocalClock | undefined {
+  // One instant keeps no time, and trying it in every zone would load them all.
+  if (instants.length === 1) return undefined;
   const stride = Math.ceil(instants.length / CLOCK_SAMPLES_MAX);
   const samples = instants.filter((_, at) => at % stride === 0);
   let best: LocalClock | undefined;
