@@ -69,9 +69,16 @@ export async function backtestCommand(
       isCompared: options.compare === true,
       outsideTests: await outsideTestsOf(options),
     };
+    const book = inputs.book && { ...inputs.book, isPlayedOnce: !checks.isChecked && !checks.isCompared };
     const checked =
       options.queueUrl === undefined
-        ? await runChecked({ ...checks, file, inputs, settings, show: (share, text) => bar.update(share, text) })
+        ? await runChecked({
+            ...checks,
+            file,
+            inputs: { ...inputs, book },
+            settings,
+            show: (share, text) => bar.update(share, text),
+          })
         : await runQueued(
             options.queueUrl,
             (await import("../../lab/fleet/pack-work.ts")).packAgent(sources, inputs, settings),

@@ -21,6 +21,7 @@ export interface LevelEvent {
   priceTicks: Ticks;
   /** At the level afterwards. */
   lots: Lots;
+  orders: number;
   canceledLots: Lots;
   /** The kind of delta, and the lots that it adds or removes. */
   kind: number;
@@ -37,8 +38,40 @@ export interface TapeListener {
   onLevel(event: Readonly<LevelEvent>): void;
 }
 
+/** The levels of a recorded book. Valid between frames, and while a listener hears of a trade. */
+export type TapeBook = Pick<FastBook, "bestPriceTicks" | "nextPriceTicks" | "levelLots" | "levelOrders">;
+
+/** A recorded book that is played frame by frame. */
+export interface Tape {
+  readonly book: TapeBook;
+  listener: TapeListener | undefined;
+  /** The next row to play. */
+  readonly row: number;
+  readonly newestOrderId: number;
+  /** Plays one message of the venue, after which the book is consistent. */
+  playFrame(): void;
+}
+
+export function emptyEvent(): LevelEvent {
+  return {
+    side: 0,
+    priceTicks: 0,
+    lots: 0,
+    orders: 0,
+    canceledLots: 0,
+    kind: 0,
+    changeLots: 0,
+    orderId: 0,
+    isRevealed: false,
+  };
+}
+
+export function canceledLotsOf({ kind, changeLots }: LevelEvent): Lots {
+  return kind === RecordKind.orderReduced || kind === RecordKind.orderRemoved ? changeLots : 0;
+}
+
 /** Plays a recording into a book of its own, and tells trades from cancels. */
-export class BookTape {
+export class BookTape implements Tape {
   readonly book = new FastBook({
     instrument: 0,
     priceTicksMin: 1,
@@ -51,28 +84,17 @@ export class BookTape {
     referencePriceTicks: 0,
   });
   listener: TapeListener | undefined;
-  /** The next row to play. */
   row = 0;
   newestOrderId = -1;
   readonly #rows: RecordingChunk;
   readonly #flow: RecordedFlow;
-  readonly #event: LevelEvent = {
-    side: 0,
-    priceTicks: 0,
-    lots: 0,
-    canceledLots: 0,
-    kind: 0,
-    changeLots: 0,
-    orderId: 0,
-    isRevealed: false,
-  };
+  readonly #event = emptyEvent();
 
   constructor(options: Pick<RecordedFlowOptions, "rows" | "ticksPerTick" | "lotsPerLot">) {
     this.#rows = options.rows;
     this.#flow = new RecordedFlow({ ...options, instrument: 0, maker: MAKER, taker: TAKER, speed: 1 });
   }
 
-  /** Plays one message of the venue, after which the book is consistent. */
   playFrame(): void {
     const { rows, kind, flags } = this.#rows;
     do {
@@ -99,13 +121,13 @@ export class BookTape {
     if (command[0] === RecordKind.replaceOrder && deltas.length > 1) deltas.shift();
     for (const event = this.#event; !deltas.isEmpty; deltas.shift()) {
       const { words, front: at } = deltas;
-      const isCancel = words[at] === RecordKind.orderReduced || words[at] === RecordKind.orderRemoved;
       event.side = words[at + DeltaWord.side] as Side;
       event.priceTicks = words[at + DeltaWord.priceTicks];
       event.lots = deltas.doubles[(at + DeltaWord.levelLots) >> 1];
-      event.canceledLots = isCancel ? words[at + DeltaWord.changeLots] : 0;
+      event.orders = words[at + DeltaWord.levelOrders];
       event.kind = words[at];
       event.changeLots = words[at + DeltaWord.changeLots];
+      event.canceledLots = canceledLotsOf(event);
       event.orderId = words[at + DeltaWord.venueOrderId];
       this.newestOrderId = Math.max(this.newestOrderId, event.orderId);
       listener?.onLevel(event);

@@ -4,12 +4,11 @@ import { Side } from "../../model/side.ts";
 import { signOf } from "../bars/bar-order.ts";
 import type { Liquidity, Offer } from "../bars/liquidity.ts";
 import type { OwnImpact } from "../bars/own-impact.ts";
-import type { FlowBook } from "../simulated/order-flow.ts";
-import type { LevelEvent } from "./book-tape.ts";
+import type { LevelEvent, TapeBook } from "./book-tape.ts";
 
 export interface TickLiquidityOptions {
   /** Without a book, the last buy is the ask and the last sale the bid. */
-  readonly book: FlowBook | undefined;
+  readonly book: TapeBook | undefined;
   /** Whether takers get only what each level shows. */
   readonly hasDepth: boolean;
   readonly impact: OwnImpact | undefined;

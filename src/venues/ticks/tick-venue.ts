@@ -5,7 +5,7 @@ import { isReached, signOf } from "../bars/bar-order.ts";
 import type { BarOrder } from "../bars/bar-order.ts";
 import type { BarOrders } from "../bars/bar-orders.ts";
 import type { MarginAccount } from "../bars/margin-account.ts";
-import type { BookTape, LevelEvent } from "./book-tape.ts";
+import type { LevelEvent, Tape } from "./book-tape.ts";
 import type { QueueModel } from "./queue-models.ts";
 import type { TickLiquidity } from "./tick-liquidity.ts";
 
@@ -14,7 +14,7 @@ export interface TickVenueParts {
   readonly account: MarginAccount;
   readonly liquidity: TickLiquidity;
   /** Without a book the queue is unknown, so only a trade through an order's price fills it. */
-  readonly tape: BookTape | undefined;
+  readonly tape: Tape | undefined;
   /** With a book and no model, every order is first in its queue. */
   readonly queue: QueueModel | undefined;
 }

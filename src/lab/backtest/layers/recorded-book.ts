@@ -8,7 +8,14 @@ import { RowFlag, RowKind } from "../../../store/columnar/recording-chunk.ts";
 import { readDataset } from "../../../store/columnar/recording-reader.ts";
 import { inspectInput } from "../../../store/import/input-file.ts";
 import { gridRatio } from "../../../venues/simulated/grid-ratio.ts";
-import { BookTape } from "../../../venues/ticks/book-tape.ts";
+import { BookTape, type Tape } from "../../../venues/ticks/book-tape.ts";
+import { LoggedTape } from "../../../venues/ticks/logged-tape.ts";
+import { TapeLog } from "../../../venues/ticks/tape-log.ts";
+
+/** A log takes about 32 bytes a row, so a longer recording is matched anew in each run. */
+const LOGGED_ROWS_MAX = 5_000_000;
+/** The checks of a backtest and the runs of a sweep share one. */
+const logs = new WeakMap<RecordingChunk, { readonly grids: string; readonly log: TapeLog }>();
 
 /** A recording with an order book, in memory. */
 export interface RecordedBook extends Pick<DatasetHeader["instrument"], "tick" | "bookTick" | "lot"> {
@@ -18,6 +25,8 @@ export interface RecordedBook extends Pick<DatasetHeader["instrument"], "tick" |
   readonly timesNs: Float64Array;
   /** Whether it has single orders (L3). */
   readonly hasOrders: boolean;
+  /** Whether no second run will follow, so that a log would only cost. */
+  readonly isPlayedOnce?: boolean;
 }
 
 /** @returns undefined unless the data is an imported recording with a book */
@@ -37,14 +46,21 @@ export function openBook(paths: readonly string[]): RecordedBook | undefined {
 }
 
 /** @throws {UserError} if the instrument's grid cannot hold the book */
-export function tapeOf({ rows, tick, bookTick, lot }: RecordedBook, instrument: Instrument): BookTape {
+export function tapeOf({ rows, tick, bookTick, lot, isPlayedOnce }: RecordedBook, instrument: Instrument): Tape {
   const ticksPerTick = gridRatio(decimalGrid(tick), instrument.tick);
   const lotsPerLot = gridRatio(decimalGrid(lot), instrument.lot);
   if (ticksPerTick === undefined || gridRatio(decimalGrid(bookTick), instrument.tick)?.over !== 1)
     throw new UserError(`--tick: expected a step that divides the book's ${bookTick}, found ${instrument.tick.text}`);
   if (lotsPerLot === undefined)
     throw new UserError(`--lot: expected a multiple or a divisor of the book's ${lot}, found ${instrument.lot.text}`);
-  return new BookTape({ rows, ticksPerTick, lotsPerLot });
+  const openTape = (): BookTape => new BookTape({ rows, ticksPerTick, lotsPerLot });
+  if (isPlayedOnce === true || rows.rows > LOGGED_ROWS_MAX) return openTape();
+
+  const grids = JSON.stringify([ticksPerTick, lotsPerLot]);
+  const known = logs.get(rows);
+  const log = known?.grids === grids ? known.log : new TapeLog(openTape());
+  logs.set(rows, { grids, log });
+  return new LoggedTape(log);
 }
 
 /**

@@ -5,8 +5,7 @@ import type { Lots, Nanos, Ticks } from "../../../core/units.ts";
 import { channelOf } from "../../../market/feed/subscription.ts";
 import { Depth, FeedMode } from "../../../model/market-data.ts";
 import { Side, SIDE_NAMES } from "../../../model/side.ts";
-import type { FlowBook } from "../../../venues/simulated/order-flow.ts";
-import type { LevelEvent } from "../../../venues/ticks/book-tape.ts";
+import type { LevelEvent, TapeBook } from "../../../venues/ticks/book-tape.ts";
 import type { TickLiquidity } from "../../../venues/ticks/tick-liquidity.ts";
 import type { BarFeatures } from "../bar-features.ts";
 
@@ -24,7 +23,7 @@ interface Subscription extends Required<FeedOptions> {
 export class TickFeed {
   readonly #market: Market;
   readonly #liquidity: TickLiquidity;
-  readonly #book: FlowBook | undefined;
+  readonly #book: TapeBook | undefined;
   readonly #trades: Trade[] = [];
   #subscriptions: readonly Subscription[] = [];
   #quote: Quote | undefined;
@@ -34,7 +33,7 @@ export class TickFeed {
   #lastLots = 0;
   #volumeLots = 0;
 
-  constructor(market: Market, liquidity: TickLiquidity, book: FlowBook | undefined) {
+  constructor(market: Market, liquidity: TickLiquidity, book: TapeBook | undefined) {
     this.#market = market;
     this.#liquidity = liquidity;
     this.#book = book;

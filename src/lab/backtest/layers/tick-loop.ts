@@ -2,7 +2,7 @@ import { numberOnGrid } from "../../../core/decimal.ts";
 import type { Lots, Nanos, Ticks } from "../../../core/units.ts";
 import { Side } from "../../../model/side.ts";
 import type { TickBar } from "../../../venues/bars/bar-order.ts";
-import type { BookTape, LevelEvent, TapeListener } from "../../../venues/ticks/book-tape.ts";
+import type { LevelEvent, Tape, TapeListener } from "../../../venues/ticks/book-tape.ts";
 import type { TickLiquidity } from "../../../venues/ticks/tick-liquidity.ts";
 import type { TickVenue } from "../../../venues/ticks/tick-venue.ts";
 import type { BarChunk } from "../../data/bar-types.ts";
@@ -18,7 +18,7 @@ export interface TickLoopParts extends LoopParts {
   readonly liquidity: TickLiquidity;
   readonly feed: TickFeed;
   readonly book: RecordedBook | undefined;
-  readonly tape: BookTape | undefined;
+  readonly tape: Tape | undefined;
 }
 
 /** Bars and marks come from the trades, as in `BarLoop`. Between them run the book, the agent's timers and its commands. */
