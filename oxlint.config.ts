@@ -75,7 +75,12 @@ export default defineConfig({
     },
     {
       // An example is one agent in one file, and a scenario names it by its path: a default export is its only name.
-      files: ["examples/**/*.ts", "bench/backtest/{strategy,sma-cross}.ts", "*.config.ts", "scripts/lint/*-plugin.ts"],
+      files: [
+        "examples/**/*.ts",
+        "bench/backtest/{strategy,sma-cross,touch-quotes}.ts",
+        "*.config.ts",
+        "scripts/lint/*-plugin.ts",
+      ],
       rules: { "import/no-default-export": "off" },
     },
   ],

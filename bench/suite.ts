@@ -1,5 +1,6 @@
 import { benchAuction } from "./auction.ts";
 import { benchBacktest } from "./backtest/backtest.ts";
+import { benchHftbacktest } from "./backtest/hftbacktest-speed.ts";
 import { benchSameTrades } from "./backtest/same-trades.ts";
 import { benchVectorbt } from "./backtest/vectorbt-speed.ts";
 import { benchDeskJournal } from "./desk-journal.ts";
@@ -51,6 +52,7 @@ const BENCHES: Readonly<Record<string, (options: SuiteOptions) => BenchRow[] | P
   backtest: ({ say }) => benchBacktest(say),
   "same-trades": ({ say }) => benchSameTrades(say),
   vectorbt: ({ say }) => benchVectorbt(say),
+  hftbacktest: ({ say }) => benchHftbacktest(say),
   replay: ({ data }) => benchReplay(data === undefined ? {} : { data }),
 };
 
