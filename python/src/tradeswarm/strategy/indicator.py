@@ -9,6 +9,7 @@ from typing import TYPE_CHECKING, Any, Literal, SupportsFloat, TypedDict
 
 from .pipe import fields
 from .series import Column, Indicator, Lines, Sent, number
+from .stretch import BAR_WIDTH, Row
 from .values import Bar, Market
 
 if TYPE_CHECKING:
@@ -43,6 +44,7 @@ class Declarations:
         self._is_computing = False
         self._has_started = False
         self._sent: list[Sent] = []
+        self._row_width = BAR_WIDTH
         self._crossings: list[object] = []
         """Those that were worked out here, and that the engine has yet to confirm."""
 
@@ -83,6 +85,7 @@ class Declarations:
     def _start(self, lines: list[list[str]]) -> None:
         self._has_started = True
         self._sent = [Sent(names) for names in lines]
+        self._row_width = BAR_WIDTH + sum(1 + 2 * len(names) for names in lines)
 
     def _update(self, rows: list[Any]) -> None:
         for at, last, previous in rows:
@@ -91,15 +94,17 @@ class Declarations:
             sent.last = last
             sent.previous = previous
 
-    def _advance(self, added: list[Any]) -> None:
-        """Take the values that the next bar of a stretch adds to each series."""
-        for at, sent in enumerate(self._sent):
-            rows = added[at]
-            sent.new_rows = len(rows)
-            for row in rows:
+    def _advance(self, row: Row) -> None:
+        """Take the values of the next bar in a stretch."""
+        at = BAR_WIDTH
+        for sent in self._sent:
+            lines = len(sent.names)
+            if row[at] > 0:
                 sent.is_ready = True
-                sent.previous = sent.last
-                sent.last = row
+                sent.last = row[at + 1 : at + 1 + lines]
+                sent.previous = row[at + 1 + lines : at + 1 + 2 * lines]
+            sent.new_rows = int(row[at])
+            at += 1 + 2 * lines
 
     def _set_new_rows(self, counts: list[int] | None) -> None:
         for at, sent in enumerate(self._sent):

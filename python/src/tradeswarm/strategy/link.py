@@ -1,6 +1,8 @@
 """What the engine has told one strategy, and the way to ask it for more."""
 
 import json
+import math
+from collections.abc import Iterator
 from random import Random
 from typing import Any, TypeVar
 
@@ -8,7 +10,7 @@ from .indicator import number
 from .indicators import Indicators
 from .pipe import Pipe, camel, fields, plain, value_of
 from .state import check_json, restored
-from .stretch import Stretches
+from .stretch import BAR_WIDTH, Row, Stretches, as_in_json
 from .values import Adjustment, Bar, Fill, Holding, Market, Order, OrderEvent
 
 _Report = TypeVar("_Report", Fill, Order, OrderEvent)
@@ -62,26 +64,35 @@ class Link:
         stretch = event.pop("stretch", None)
         self.indicators._set_new_rows(stretch and stretch["newRows"])
         if event["name"] == "bars":
-            self._stretches.begin(stretch)
+            self._stretches.begin(stretch, self.indicators._row_width)
         if "state" in event:
             self._state_text = event["state"]
             self.state = restored(self.state, json.loads(self._state_text), set())
 
-    def begin_next(self, event: Any) -> Bar | None:
-        """Move on to the next bar of the stretch that came with this event, if there is one."""
-        coming = self._stretches.next_bar()
-        if coming is None:
-            return None
-        row, series, account = coming
-        self._event, self.plots = event, []
-        self._has_commanded = False
-        self.indicators._advance(series)
-        if account is not None:
-            (held,) = event["holdings"].values()
-            event["equity"], held[2], held[6], held[7], held[9], held[11] = account
-        for bars in self._stretch_histories.values():
-            bars.append(self.bar(row))
-        return self.bar(row)
+    def play_stretch(self, event: Any) -> Iterator[Bar]:
+        """Begin the handler of each bar in the stretch that came with this event. `end` must follow each."""
+        for row, account in self._stretches.play():
+            self._event = event
+            self.plots = []
+            self._has_commanded = False
+            self.indicators._advance(row)
+            if account is not None:
+                (held,) = event["holdings"].values()
+                event["equity"], held[2], entry_ms, bars_held, best_price, held[11] = account
+                held[6] = as_in_json(entry_ms)
+                held[7] = int(bars_held)
+                held[9] = as_in_json(best_price)
+            for bars in self._stretch_histories.values():
+                bars.append(self._stretch_bar(row))
+            yield self._stretch_bar(row)
+
+    def _stretch_bar(self, row: Row) -> Bar:
+        open_ms, close_ms, first, high, low, close, volume, funding_rate = row[:BAR_WIDTH]
+        items = (self.market, as_in_json(open_ms), as_in_json(close_ms), first, high, low, close, volume, None)
+        bar = _make_tuple(Bar, items)
+        if not math.isnan(funding_rate):
+            bar.funding_rate = funding_rate
+        return bar
 
     def end(self) -> dict[str, object]:
         is_warming_up, self._event = self._event["isWarmingUp"], None

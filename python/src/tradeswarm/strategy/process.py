@@ -82,7 +82,7 @@ def _handle(strategy: Strategy, request: Any, pipe: Pipe) -> dict[str, object]:
                 link.state = strategy.migrate(link.state, event["migratesFrom"])
             strategy.on_start()
     reply = link.end()
-    while (coming := link.begin_next(request)) is not None:
+    for coming in link.play_stretch(request):
         pipe.hold(reply)
         strategy.on_bar(coming)
         strategy.on_bars([coming])

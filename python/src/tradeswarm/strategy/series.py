@@ -4,7 +4,7 @@ from __future__ import annotations
 
 import math
 import operator
-from collections.abc import Callable
+from collections.abc import Callable, Sequence
 from typing import TYPE_CHECKING, Any, SupportsFloat, TypeVar
 
 from .pipe import camel
@@ -89,8 +89,8 @@ class Sent:
     def __init__(self, names: list[str]) -> None:
         self.names = names
         self.is_ready = False
-        self.last: list[float | None] = [None] * len(names)
-        self.previous = self.last
+        self.last: Sequence[float | None] = [None] * len(names)
+        self.previous: Sequence[float | None] = self.last
         self.new_rows: int | None = None
         """How many values it has got at this close. Only a stretch tells."""
 

@@ -4,26 +4,16 @@ import type { HostedAgent } from "../../hosted-agent.ts";
 import type { Market } from "../../market.ts";
 import type { PlainHolding } from "../strategy-calls.ts";
 import { TradeLog } from "../trade-log.ts";
-import { finite } from "./remote-calls.ts";
-
-/** What a bar without an event changes of an account with a position. */
-export type AccountRow = [
-  equity: number | null,
-  value: number | null,
-  entryMs: number | null,
-  barsHeld: number,
-  bestPrice: number | null,
-  gain: number | null,
-];
 
 type Moving = Pick<PlainHolding, "value" | "entryMs" | "barsHeld" | "bestPrice" | "gain">;
 
-export function accountRow(equity: number, { value, entryMs, barsHeld, bestPrice, gain }: Moving): AccountRow {
-  return [finite(equity), finite(value), finite(entryMs), barsHeld, finite(bestPrice), finite(gain)];
+/** What a bar without an event changes of an account with a position. */
+export function accountRow(equity: number, { value, entryMs, barsHeld, bestPrice, gain }: Moving): number[] {
+  return [equity, value, entryMs ?? NaN, barsHeld, bestPrice ?? NaN, gain];
 }
 
 /** What `HostedAgent` will say at each of these bars, if only the price changes. Empty while flat, when nothing does. */
-export function comingAccount(agent: HostedAgent, market: Market, bars: readonly Bar[]): AccountRow[] {
+export function comingAccount(agent: HostedAgent, market: Market, bars: readonly Bar[]): number[][] {
   const { qty, entryPrice } = agent.holding(market);
   if (qty === 0) return [];
   const { port } = agent.host;

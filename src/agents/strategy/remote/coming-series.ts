@@ -6,12 +6,8 @@ import type { DeclaredIndicator } from "../indicators/declared-indicator.ts";
 import type { SeriesValues } from "../indicators/series-values.ts";
 import { SeriesView } from "../indicators/series-view.ts";
 import { Universe } from "../universe.ts";
-import { finite } from "./remote-calls.ts";
 import type { Made } from "./remote-protocol.ts";
 import { RemoteSeries } from "./remote-series.ts";
-
-/** What a bar has added to one series: the values of its lines, for none, one or seldom more of the series' own bars. */
-export type NewValues = readonly (readonly (number | null)[])[];
 
 /** A second set of a strategy's indicators. It gets the same bars as the first, but may get them earlier. */
 export class ComingSeries {
@@ -34,10 +30,10 @@ export class ComingSeries {
     first.seriesOf(market).follow({ add: (bar) => this.#take(bar) });
   }
 
-  /** Takes the next bar ahead of the first set. */
-  add(bar: Bar): NewValues[] {
+  /** Takes the next bar ahead of the first set. @returns its `seriesRow` */
+  add(bar: Bar): number[] {
     this.#take(bar);
-    return this.#values.map((values) => newValuesOf(values));
+    return seriesRow(bar, this.#values);
   }
 
   #take(bar: Bar): void {
@@ -50,10 +46,13 @@ export function valuesOf(series: RemoteSeries): SeriesValues[] {
   return series.all.map(({ view }) => SeriesView.valuesOf(view as unknown as SeriesView));
 }
 
-/** Oldest first. */
-export function newValuesOf(values: SeriesValues): NewValues {
-  const rows: (number | null)[][] = [];
-  for (let back = values.newRows - 1; back >= 0; back--)
-    rows.push(values.lines.map((_, line) => finite(values.read(line, back))));
-  return rows;
+/** A bar, and of each series how many values the bar has added, its lines, and its lines before. */
+export function seriesRow(bar: Bar, series: readonly SeriesValues[]): number[] {
+  const row = [bar.openMs, bar.closeMs, bar.open, bar.high, bar.low, bar.close, bar.volume, bar.fundingRate ?? NaN];
+  for (const values of series) {
+    row.push(values.newRows);
+    for (let back = 0; back < 2; back++)
+      for (let line = 0; line < values.lines.length; line++) row.push(values.read(line, back));
+  }
+  return row;
 }

@@ -70,7 +70,7 @@ export class StrategyProxy {
       const stretch = this.mayRunAhead() ? stretches?.begin(bars[0]) : undefined;
       // The other side's series move on without `#sent` knowing.
       if (stretch !== undefined) this.#sent.length = 0;
-      return begin(agent, stretch === undefined ? event : { ...event, stretch });
+      return begin(agent, stretch === undefined ? event : Object.assign(event, { stretch }));
     };
     const onReport = (agent: RunningAgent, report: Fill | OrderEvent): void => {
       const market = this.#places.get(report.market);
@@ -82,7 +82,7 @@ export class StrategyProxy {
     return {
       onStart: (agent) => {
         this.#begin = (request) => begin(agent, request);
-        const parts = { settings, made: this.#made, series: this.#series, places: this.#places };
+        const parts = { settings, made: this.#made, series: this.#series };
         // A forecast is a call at each bar, and its features are series that only the engine has declared.
         if (takesStretches && models === undefined) this.#stretches = Stretches.of(agent, parts);
         const start = { migratesFrom: this.migratesFrom, lines: this.#series.all.map(({ lines }) => lines) };

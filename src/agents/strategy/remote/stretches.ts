@@ -11,10 +11,8 @@ import type { BarSettings } from "../bar-settings.ts";
 import type { SeriesValues } from "../indicators/series-values.ts";
 import { RunningStrategy } from "../running-strategy.ts";
 import { accountRow, comingAccount } from "./coming-account.ts";
-import type { AccountRow } from "./coming-account.ts";
-import { ComingSeries, newValuesOf, valuesOf } from "./coming-series.ts";
-import type { NewValues } from "./coming-series.ts";
-import { barRow } from "./remote-calls.ts";
+import { ComingSeries, seriesRow, valuesOf } from "./coming-series.ts";
+import { areSame, packed } from "./number-rows.ts";
 import type { Made } from "./remote-protocol.ts";
 import type { RemoteSeries } from "./remote-series.ts";
 
@@ -28,24 +26,18 @@ export interface StretchParts {
   readonly settings: BarSettings;
   readonly made: Made;
   readonly series: RemoteSeries;
-  readonly places: ReadonlyMap<Market, number>;
 }
 
 /** As the other side gets it. */
 export interface Stretch {
   /** How many bars it may handle after the event's own. */
   readonly count: number;
-  /** The coming bars that it does not have yet. It keeps those that an earlier stretch did not reach. */
-  readonly bars: readonly (readonly [bar: unknown[], series: readonly NewValues[]])[];
-  /** One for each of the `count` bars, unless the account is flat. */
-  readonly accounts: readonly AccountRow[];
+  /** A `seriesRow` for each coming bar that it does not have yet. It keeps those that an earlier stretch did not reach. */
+  readonly bars: string;
+  /** An `accountRow` for each of the `count` bars, unless the account is flat. */
+  readonly accounts: string;
   /** How many values each series has got at the event's own bar, which decides its crossings. */
   readonly newRows: readonly number[];
-}
-
-interface ComingBar {
-  readonly bar: Bar;
-  readonly series: readonly NewValues[];
 }
 
 /** The stretches of one strategy in a backtest. */
@@ -53,23 +45,21 @@ export class Stretches {
   readonly #agent: HostedAgent;
   readonly #strategy: RunningStrategy;
   readonly #market: Market;
-  readonly #places: ReadonlyMap<Market, number>;
   readonly #values: readonly SeriesValues[];
   readonly #comingSeries: ComingSeries;
   /** The bars that the other side has, and the engine has not played yet. */
-  readonly #coming: ComingBar[] = [];
+  readonly #coming: number[][] = [];
   /** Of the present stretch: the bars that are left, their accounts, and what must stay as it is. */
   #left = 0;
-  #accounts: AccountRow[] = [];
+  #accounts: number[][] = [];
   #steady: readonly unknown[] = [];
   #barsSinceOrder = 0;
   #usualBarsBetweenOrders = 0;
 
-  private constructor(agent: HostedAgent, strategy: RunningStrategy, { settings, made, series, places }: StretchParts) {
+  private constructor(agent: HostedAgent, strategy: RunningStrategy, { settings, made, series }: StretchParts) {
     this.#agent = agent;
     this.#strategy = strategy;
     this.#market = strategy.universe.markets[0];
-    this.#places = places;
     this.#values = valuesOf(series);
     this.#comingSeries = new ComingSeries(strategy.universe, settings, made.indicators);
   }
@@ -99,7 +89,7 @@ export class Stretches {
     this.#checkComing(bar);
     const bars = this.#quietBars();
     if (bars.length === 0) return undefined;
-    const fresh = bars.slice(this.#coming.length).map((each) => ({ bar: each, series: this.#comingSeries.add(each) }));
+    const fresh = bars.slice(this.#coming.length).map((each) => this.#comingSeries.add(each));
     this.#coming.push(...fresh);
     const accounts = comingAccount(this.#agent, this.#market, bars);
     this.#left = bars.length;
@@ -107,8 +97,8 @@ export class Stretches {
     this.#steady = this.#steadyPart(this.#agent.holding(this.#market));
     return {
       count: bars.length,
-      bars: fresh.map((each) => [barRow(each.bar, this.#places), each.series]),
-      accounts,
+      bars: packed(fresh),
+      accounts: packed(accounts),
       newRows: this.#values.map(({ newRows }) => newRows),
     };
   }
@@ -149,10 +139,8 @@ export class Stretches {
   #checkComing(bar: Bar): void {
     const told = this.#coming.shift();
     if (told === undefined) return;
-    const isSameBar = areSame(barRow(bar, this.#places), barRow(told.bar, this.#places));
-    assert(isSameBar, "a bar is what the strategy's process was told ahead");
-    const areSameValues = this.#values.every((values, at) => areSame(newValuesOf(values), told.series[at]));
-    assert(areSameValues, "the series are what the strategy's process was told ahead");
+    const isAsTold = areSame(seriesRow(bar, this.#values), told) && bar.adjustment === undefined;
+    assert(isAsTold, "a bar and its series are what the strategy's process was told ahead");
   }
 
   #steadyPart(holding: ReturnType<HostedAgent["holding"]>): unknown[] {
@@ -172,12 +160,4 @@ export class Stretches {
       isWarmingUp,
     ];
   }
-}
-
-/** Compares lists, which may hold lists. */
-function areSame(one: readonly unknown[], other: readonly unknown[]): boolean {
-  if (one.length !== other.length) return false;
-  return one.every((item, at) =>
-    Array.isArray(item) ? areSame(item, other[at] as unknown[]) : Object.is(item, other[at]),
-  );
 }
