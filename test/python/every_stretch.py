@@ -19,6 +19,7 @@ class EveryStretch(Strategy):
         self.chained = self.indicators.sma(3, source=self.macd.line("signal"))
         self.sampled = self.indicators.sma(2, source=self.rsi, interval="4h")
         self.funding = self.indicators.funding_rate() if style == "funded" else self.fast
+        self.digest = 0
         self.reports: list[object] = []
 
     def on_fill(self, fill: Fill) -> None:
@@ -28,10 +29,11 @@ class EveryStretch(Strategy):
         self.reports.append(event)
 
     def on_bar(self, bar: Bar) -> None:
-        if self.is_warming_up:
-            return
         self.state["bars"] = self.state.get("bars", 0) + 1
-        self.plot("seen", zlib.crc32(repr(self.seen(bar)).encode()))
+        # In the warm-up this may be NaN, which a state cannot keep.
+        self.state["slow"] = self.slow.value
+        self.digest = zlib.crc32(repr(self.seen(bar)).encode(), self.digest)
+        self.plot("seen", self.digest)
         self.reports.clear()
         self.trade(bar)
 
@@ -41,7 +43,8 @@ class EveryStretch(Strategy):
         for series in (self.fast, self.slow, self.macd, self.bands, self.longer, self.chained, self.sampled):
             seen += [series.is_ready, series.value, vars(series.ago(0)), vars(series.previous)]
             seen += [series.crossed_above(self.fast), series.crossed_below(self.longer), series.crossed_above(100)]
-        seen += [self.bands.upper, self.macd.crossed_below(self.macd.line("signal")), self.funding.value]
+        seen += [self.is_warming_up, self.bands.upper, self.macd.crossed_below(self.macd.line("signal"))]
+        seen.append(self.funding.value)
         # The engine warns of this one.
         seen.append(self.bands.line("upper").crossed_above(bar.low))
         seen += [self.history(self.market, 3), self.history(self.market, 1 + self.state["bars"] % 30)]

@@ -54,7 +54,7 @@ test.for<[style: string, setting: string, options: Partial<BacktestOptions>]>([
   ["closing", "plain bars", {}],
   ["target", "slippage", { slippage: 0.001 }],
   ["asking", "plain bars", {}],
-  ["funded", "funding", { funding: FUNDING }],
+  ["funded", "funding and past bars", { funding: FUNDING, fromMs: 60 * HOUR_MS }],
 ])("the style %s with %s sees and does the same with stretches as without", ([style, , options]) => {
   const played = vi.spyOn(Stretches.prototype, "play");
   const ahead = run(EVERY_STRETCH, { parameters: { style }, ...options });
@@ -64,10 +64,13 @@ test.for<[style: string, setting: string, options: Partial<BacktestOptions>]>([
   expect(ahead).toEqual(run(EVERY_STRETCH, { parameters: { style }, ...options }));
 });
 
-test("few messages are sent for a strategy that waits, and no coming bars for one that orders at every bar", () => {
+test("few messages are sent for a strategy that waits or warms up, and no coming bars for one that orders at every bar", () => {
   const asked = vi.spyOn(AwaitedPython.prototype, "ask");
   run(handling("waiting", "self.history(self.market, 1)"));
   expect(asked.mock.calls.filter(([{ kind }]) => kind !== "next").length).toBeLessThan(25);
+  asked.mockClear();
+  run(EVERY_STRETCH, { parameters: { style: "none" }, fromMs: 400 * HOUR_MS });
+  expect(asked.mock.calls.filter(([{ isWarmingUp }]) => isWarmingUp === true).length).toBeLessThan(5);
   asked.mockClear();
   run(handling("busy", "(self.buy if row % 2 else self.sell)(self.market, qty=1)"));
   expect(asked.mock.calls.filter(([request]) => "stretch" in request)).toEqual([]);

@@ -15,6 +15,8 @@ const PLOTS_MAX = 100;
 /** An agent with `onBar` that has declared nothing. Past and late bars reach its history and features, but not its handler. */
 export class BarAgent implements AgentLayer, BarListener {
   isWarmingUp = false;
+  /** The bars from before its start, while a backtest plays them. */
+  playedPast: readonly Bar[] = [];
   /** Set if its handlers run in another process, and end later than their calls. */
   turns: Turns | undefined;
   readonly desk: AgentDesk;
@@ -105,7 +107,9 @@ export class BarAgent implements AgentLayer, BarListener {
 
   protected takePast(past: Past, latestMs: number): void {
     this.#past.onLoaded(past);
+    this.playedPast = past.bars;
     this.onBars(past.bars, latestMs);
+    this.playedPast = [];
   }
 
   /** Runs a step once the handlers before it have ended, which is usually at once. */

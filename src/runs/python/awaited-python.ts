@@ -34,7 +34,7 @@ export class AwaitedPython {
     if (this.#isClosed) throw new UserError("its Python process has been closed");
     const untilMs = request.kind === "load" ? performance.now() + LOAD_MS_MAX : Infinity;
     this.#isIdle = false;
-    if (request.kind !== "next") this.#process.channel.send(JSON.stringify(request));
+    if (request.kind !== "next") this.#process.channel.send(lineOf(request));
     let reply = this.#nextReply(untilMs);
     while (reply.read !== undefined) {
       const value = PYTHON_FILES.read?.(reply.read)?.toString("base64");
@@ -71,4 +71,15 @@ export class AwaitedPython {
     }
     throw new UserError(`its import did not end within ${LOAD_MS_MAX / 1000} s`);
   }
+}
+
+function lineOf(request: RemoteRequest): string {
+  const { stretch } = request;
+  if (stretch === undefined) return JSON.stringify(request);
+  const asText = { ...stretch, bars: base64Of(stretch.bars), accounts: base64Of(stretch.accounts) };
+  return JSON.stringify({ ...request, stretch: asText });
+}
+
+function base64Of({ buffer, byteOffset, byteLength }: Float64Array): string {
+  return Buffer.from(buffer, byteOffset, byteLength).toString("base64");
 }

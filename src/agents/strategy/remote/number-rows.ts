@@ -1,10 +1,10 @@
 /** Rows of one length for the other side. As bytes they are written and read several times as fast as JSON. */
-export function packed(rows: readonly (readonly number[])[]): string {
+export function packed(rows: readonly (readonly number[])[]): Float64Array {
   const width = rows.at(0)?.length ?? 0;
   const numbers = new Float64Array(rows.length * width);
   for (const [at, row] of rows.entries())
     for (let place = 0; place < width; place++) numbers[at * width + place] = asInJson(row[place]);
-  return Buffer.from(numbers.buffer).toString("base64");
+  return numbers;
 }
 
 /** A single bar's event is JSON, where an infinity becomes NaN and -0 becomes 0. */

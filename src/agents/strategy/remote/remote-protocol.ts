@@ -16,7 +16,20 @@ const VERSION = 1;
 export interface RemoteRequest {
   /** `next` is never sent. It stands for the event of a bar that the other side has had in a stretch. */
   readonly kind: "load" | "make" | "event" | "series" | "result" | "ping" | "next";
+  readonly stretch?: Stretch;
   readonly [field: string]: unknown;
+}
+
+/** Coming bars that go with a bar's event. Its rows travel as base64. See stretches.ts. */
+export interface Stretch {
+  /** How many bars the other side may handle after the event's own. */
+  readonly count: number;
+  /** A `seriesRow` for each coming bar that it does not have yet. It keeps those that an earlier stretch did not reach. */
+  readonly bars: Float64Array;
+  /** An `accountRow` for each of the `count` bars, unless the account is flat. */
+  readonly accounts: Float64Array;
+  /** How many values each series has got at the event's own bar, which decides its crossings. */
+  readonly newRows: readonly number[];
 }
 
 /** What a desk asks the file's service. Each agent has a process of its own, which `load` starts anew. */

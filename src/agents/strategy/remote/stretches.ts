@@ -13,7 +13,7 @@ import { RunningStrategy } from "../running-strategy.ts";
 import { accountRow, comingAccount } from "./coming-account.ts";
 import { ComingSeries, seriesRow, valuesOf } from "./coming-series.ts";
 import { areSame, packed } from "./number-rows.ts";
-import type { Made } from "./remote-protocol.ts";
+import type { Made, Stretch } from "./remote-protocol.ts";
 import type { RemoteSeries } from "./remote-series.ts";
 
 /** Longer ones save no more time. */
@@ -26,18 +26,6 @@ export interface StretchParts {
   readonly settings: BarSettings;
   readonly made: Made;
   readonly series: RemoteSeries;
-}
-
-/** As the other side gets it. */
-export interface Stretch {
-  /** How many bars it may handle after the event's own. */
-  readonly count: number;
-  /** A `seriesRow` for each coming bar that it does not have yet. It keeps those that an earlier stretch did not reach. */
-  readonly bars: string;
-  /** An `accountRow` for each of the `count` bars, unless the account is flat. */
-  readonly accounts: string;
-  /** How many values each series has got at the event's own bar, which decides its crossings. */
-  readonly newRows: readonly number[];
 }
 
 /** The stretches of one strategy in a backtest. */
@@ -84,10 +72,8 @@ export class Stretches {
 
   /** At a bar that the other side has yet to hear of. @returns the stretch that follows it, if any */
   begin(bar: Bar): Stretch | undefined {
-    if (this.#strategy.isWarmingUp) return undefined;
-    this.#barsSinceOrder++;
-    this.#checkComing(bar);
-    const bars = this.#quietBars();
+    this.#pass(bar);
+    const bars = this.#strategy.isWarmingUp ? this.#pastBarsAfter(bar) : this.#quietBars();
     if (bars.length === 0) return undefined;
     const fresh = bars.slice(this.#coming.length).map((each) => this.#comingSeries.add(each));
     this.#coming.push(...fresh);
@@ -106,8 +92,7 @@ export class Stretches {
   /** At a bar that the other side has handled already. @throws {InvariantError} if it was told anything else */
   play(bar: Bar): void {
     this.#left--;
-    this.#barsSinceOrder++;
-    this.#checkComing(bar);
+    this.#pass(bar);
     const holding = this.#agent.holding(this.#market);
     const account = this.#accounts.pop();
     const isAsTold =
@@ -136,7 +121,16 @@ export class Stretches {
     return this.#agent.host.port.quietBars?.(count) ?? [];
   }
 
-  #checkComing(bar: Bar): void {
+  /** Empty where it warms up on the run's own bars, any of which may be the last of the warm-up. */
+  #pastBarsAfter({ closeMs }: Bar): readonly Bar[] {
+    const { playedPast } = this.#strategy;
+    const from = playedPast.findIndex((bar) => bar.closeMs > closeMs);
+    return from < 0 ? [] : playedPast.slice(from, from + BARS_MAX);
+  }
+
+  /** Counts a bar, and holds it against what was sent ahead. */
+  #pass(bar: Bar): void {
+    if (!this.#strategy.isWarmingUp) this.#barsSinceOrder++;
     const told = this.#coming.shift();
     if (told === undefined) return;
     const isAsTold = areSame(seriesRow(bar, this.#values), told) && bar.adjustment === undefined;
