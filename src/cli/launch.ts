@@ -3,6 +3,7 @@ import { url as debuggerUrl } from "node:inspector";
 import { registerHooks } from "node:module";
 import { join } from "node:path";
 import { HAS_SUPERVISOR } from "../runs/watchdog/culprits.ts";
+import { useRealStderr } from "./shell/heap-dump.ts";
 import { logFormat, writeAsRecords } from "./shell/json-log.ts";
 import { resolveOwnModule } from "./own-modules.ts";
 import { keepPausesShort } from "./shell/short-pauses.ts";
@@ -18,6 +19,7 @@ const SCENARIO_BYTES_MAX = 16 * 2 ** 20;
 /** Runs the command line of this process, in a supervised child if users' agents take part. @returns the exit code */
 export async function launch(args: readonly string[]): Promise<number> {
   registerHooks({ resolve: resolveOwnModule });
+  if (HAS_SUPERVISOR && soleAgentOf(args) !== undefined) useRealStderr();
   const format = logFormat();
   if (format === "json") writeAsRecords(process.stderr);
   else if (format !== "text") process.stderr.write(`warning: TRADESWARM_LOG: expected text or json, found ${format}\n`);

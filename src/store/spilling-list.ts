@@ -9,11 +9,16 @@ export class SpillingList<Row> {
   readonly #blockRows: number;
   readonly #blockBytes: number[] = [];
   #rows: Row[] = [];
+  #spilledRows = 0;
   #fd: number | undefined;
 
   /** @param blockRows writing a row and reading it back takes about 5 µs; with Infinity, all stay in memory */
   constructor(blockRows: number) {
     this.#blockRows = blockRows;
+  }
+
+  get length(): number {
+    return this.#spilledRows + this.#rows.length;
   }
 
   /** Takes ownership of the row. */
@@ -43,6 +48,7 @@ export class SpillingList<Row> {
       return;
     }
     this.#blockBytes.push(block.length);
+    this.#spilledRows += this.#rows.length;
     this.#rows = [];
   }
 }

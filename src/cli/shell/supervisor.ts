@@ -6,11 +6,24 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import type { Duplex } from "node:stream";
+import { getHeapStatistics } from "node:v8";
 import { ExitCode } from "../../core/errors.ts";
-import type { Culprit, Suspect } from "../../runs/watchdog/culprits.ts";
+import type { Culprit, Suspect, WatchdogNews } from "../../runs/watchdog/culprits.ts";
 import { LOST_HANDOVER_BYTES, SUPERVISOR_FD } from "../../runs/watchdog/culprits.ts";
+import { JOB_COUNTS, jobBytesOf, type JobSize, jobSizeOf } from "../../runs/watchdog/job-size.ts";
+import { MACHINE_BYTES } from "../../runs/watchdog/memory-meter.ts";
+import {
+  fillsHeap,
+  givenHeapBytes,
+  hoardingText,
+  tooLargeForHeapText,
+  tooLargeForMachineText,
+} from "../../runs/watchdog/out-of-memory.ts";
+import { DumpFilter } from "./heap-dump.ts";
 
 const RESTARTS_MAX = 20;
+/** After the child's end, a program that its agent has started may still hold its stderr open. */
+const LAST_WORDS_MS = 200;
 /** How V8 and native code end a process. */
 const CRASH = /^SIG(?:ABRT|SEGV|TRAP|ILL|BUS|FPE)$/;
 const CRASHED = "ran out of memory or crashed in native code";
@@ -20,6 +33,9 @@ interface Ending {
   readonly signal: NodeJS.Signals | null;
   readonly suspect: Suspect | null;
   readonly isInterrupted: boolean;
+  /** These two are known only of a command that tests one agent. */
+  readonly size: JobSize;
+  readonly isHeapFull: boolean;
 }
 
 /**
@@ -32,7 +48,12 @@ export async function supervise(args: readonly string[], handover: number, soleA
   const culprits: Culprit[] = [];
   process.stderr.on("error", () => undefined);
   for (;;) {
-    const ending = await runChild(args, culprits, handover);
+    const ending = await runChild(args, culprits, handover, soleAgent !== undefined);
+    const lack = soleAgent === undefined ? undefined : lackOfMemory(ending, soleAgent);
+    if (lack !== undefined) {
+      process.stderr.write(`${process.stderr.isTTY ? "\n" : ""}error: ${lack}\n`);
+      return ExitCode.usage;
+    }
     const culprit = culpritOf(ending);
     if (culprit === undefined) {
       // The watchdog sees neither into worker threads nor into very short calls.
@@ -77,6 +98,18 @@ export function openHandover(): number | undefined {
   return undefined;
 }
 
+/** Whoever happens to run when the memory ends need not have used it up, so the job's size decides. */
+function lackOfMemory({ signal, suspect, size, isHeapFull }: Ending, agent: string): string | undefined {
+  const isKilled = signal === "SIGKILL" && suspect?.message === undefined;
+  if (isKilled && jobBytesOf(size) > MACHINE_BYTES / 2) return tooLargeForMachineText(size, MACHINE_BYTES);
+  if (!isHeapFull) return undefined;
+  const heapBytes = givenHeapBytes() ?? getHeapStatistics().heap_size_limit;
+  if (fillsHeap(size, heapBytes)) return tooLargeForHeapText(size, heapBytes);
+  if (size.symbols > 0) return `${agent} failed: ${hoardingText(size, heapBytes)}`;
+  // Before the data is known, either that is being read or the agent's file is being imported.
+  return suspect === null ? tooLargeForHeapText(size, heapBytes) : undefined;
+}
+
 function culpritOf({ signal, suspect }: Ending): Culprit | undefined {
   if (suspect === null || signal === null) return undefined;
   if (CRASH.test(signal)) return { ...suspect, message: `it ${CRASHED} (${signal})` };
@@ -84,22 +117,36 @@ function culpritOf({ signal, suspect }: Ending): Culprit | undefined {
   return signal === "SIGKILL" && message !== undefined ? { ...suspect, message } : undefined;
 }
 
-async function runChild(args: readonly string[], culprits: readonly Culprit[], handover: number): Promise<Ending> {
+async function runChild(
+  args: readonly string[],
+  culprits: readonly Culprit[],
+  handover: number,
+  hidesDump: boolean,
+): Promise<Ending> {
   // The market of `paper` reports its address, and outlives `paper` until the desks have canceled their orders.
   const relays = args[0] === "serve" && process.connected;
   // In a process group of its own, the child gets each signal once, and its own children can be ended with it.
   const child = spawn(process.execPath, [...process.execArgv, process.argv[1], ...args], {
     detached: true,
     env: { ...process.env, TRADESWARM_CULPRITS: JSON.stringify(culprits) },
-    stdio: ["inherit", "inherit", "inherit", "pipe", handover, ...(relays ? ["ipc" as const] : [])],
+    stdio: hidesDump
+      ? ["inherit", "inherit", "pipe", "pipe", handover, process.stderr.fd]
+      : ["inherit", "inherit", "inherit", "pipe", handover, ...(relays ? ["ipc" as const] : [])],
   });
+  const dump = child.stderr && new DumpFilter(child.stderr);
+  child.once("exit", () => setTimeout(() => child.stderr?.destroy(), LAST_WORDS_MS).unref());
   child.on("message", (message) => process.connected && process.send?.(message));
   const watchdog = child.stdio[SUPERVISOR_FD] as Duplex;
   let suspect: Suspect | null = null;
+  let size = jobSizeOf(JOB_COUNTS);
   let isInterrupted = false;
   watchdog.on("error", () => undefined);
   createInterface(watchdog)
-    .on("line", (line) => (suspect = JSON.parse(line) as Suspect | null))
+    .on("line", (line) => {
+      const news = JSON.parse(line) as WatchdogNews;
+      if (news !== null && "size" in news) size = news.size;
+      else suspect = news;
+    })
     .on("error", () => undefined);
   // Without a listener, a second signal ends this process, and the watchdog then ends the child.
   const interrupt = (signal: NodeJS.Signals = "SIGINT"): void => {
@@ -120,7 +167,7 @@ async function runChild(args: readonly string[], culprits: readonly Culprit[], h
   const [code, signal] = (await once(child, "close")) as [Ending["code"], Ending["signal"]];
   for (const [event, listener] of listeners) process.off(event, listener);
   if (signal !== null) endGroup(child);
-  return { code, signal, suspect, isInterrupted };
+  return { code, signal, suspect, isInterrupted, size, isHeapFull: dump?.finish() === true };
 }
 
 /** Ends what an agent was waiting for, such as the program of an `execSync`. */

@@ -1,5 +1,6 @@
 import { resolve } from "node:path";
 import { loadFreshAgent } from "../../runs/inputs/agent-modules.ts";
+import { beginJob } from "../../runs/watchdog/job-size.ts";
 import { timeText } from "../data/bar-time.ts";
 import { withConsole } from "./agent-console.ts";
 import { type RecordedAnswer, serviceFindings } from "./answers.ts";
@@ -50,6 +51,7 @@ export function runChecked(job: Job): Promise<CheckedBacktest> {
 
 async function run(job: Job): Promise<CheckedBacktest> {
   const { file, inputs, settings, show, isChecked, isThorough, isCompared, outsideTests = [] } = job;
+  beginJob([inputs.bars, ...inputs.others]);
   let [phase, shownMs] = ["trading", 0];
   const onProgress = (share: number, timeMs: number): void => {
     if (performance.now() - shownMs < 100) return;

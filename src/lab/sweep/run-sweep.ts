@@ -4,6 +4,7 @@ import type { Performance } from "../../runs/performance/performance.ts";
 import { deviation, mean } from "../../runs/performance/statistics/moments.ts";
 import type { TrackRecord } from "../../runs/performance/track-record.ts";
 import type { Trial } from "../../runs/performance/trials.ts";
+import { beginJob } from "../../runs/watchdog/job-size.ts";
 import type { BacktestSettings } from "../backtest/settings.ts";
 import { DAY_MS } from "../data/bar-time.ts";
 import { spooledBars } from "../data/spooled-bars.ts";
@@ -82,6 +83,7 @@ export interface Sweep {
 export async function runSweep(plan: SweepPlan): Promise<Sweep> {
   const { settings, bars, others = [] } = plan.inputs;
   const series = [bars, ...others].map((source) => spooledBars(source)).filter(({ role }) => role === undefined);
+  beginJob(series);
   const spanMs = Math.max(...series.map(({ lastMs }) => lastMs)) - Math.min(...series.map(({ firstMs }) => firstMs));
   const windows = plan.walkForward;
   const tooShort = new UserError(
@@ -154,7 +156,10 @@ class SweepRunner {
     this.#plan = plan;
     const { agentPath } = plan.inputs;
     this.#cache = agentPath === undefined ? undefined : new RunCache(plan.runs, { ...plan.inputs, agentPath });
-    this.#lanes = Array.from({ length: plan.workers }, () => plan.remote ?? new SweepThread(plan.inputs, signal));
+    this.#lanes = Array.from(
+      { length: plan.workers },
+      () => plan.remote ?? new SweepThread(plan.inputs, signal, plan.workers),
+    );
   }
 
   get variants(): Variant[] {

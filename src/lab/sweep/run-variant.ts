@@ -7,6 +7,7 @@ import type { Performance } from "../../runs/performance/performance.ts";
 import type { Finding, TrackRecord } from "../../runs/performance/track-record.ts";
 import { trialOf } from "../../runs/performance/trials.ts";
 import type { Trial } from "../../runs/performance/trials.ts";
+import { beginJob } from "../../runs/watchdog/job-size.ts";
 import type { BacktestInputs } from "../backtest/backtest-inputs.ts";
 import type { RecordedBook } from "../backtest/layers/recorded-book.ts";
 import { runWithServices } from "../backtest/run-backtest.ts";
@@ -78,6 +79,7 @@ export async function runVariant(
   shared: Omit<BacktestOptions, "agent">,
   load: () => Promise<{ readonly create: AgentFactory<never>; readonly services: Services }>,
 ): Promise<RunAnswer> {
+  beginJob([shared.bars, ...(shared.others ?? [])]);
   try {
     const { create: agent, services } = await load();
     const variant: BacktestOptions = {

@@ -5,19 +5,31 @@ import type { HeapInfo } from "node:v8";
 import { Worker } from "node:worker_threads";
 import { messageOf } from "../../agents/guard/isolation.ts";
 import { UserError } from "../../core/errors.ts";
+import {
+  bufferBytesOf,
+  heapBytesOf,
+  JOB_COUNTS,
+  type JobSize,
+  jobSizeOf,
+  noteFills,
+  notePlotted,
+} from "../../runs/watchdog/job-size.ts";
+import { MACHINE_BYTES } from "../../runs/watchdog/memory-meter.ts";
+import { fillsHeap, givenHeapBytes, hoardingText, tooLargeForHeapText } from "../../runs/watchdog/out-of-memory.ts";
 import { endRecentPrograms } from "../../runs/watchdog/related-processes.ts";
 import { WatchWord } from "../../runs/watchdog/watch-state.ts";
 import type { RunAnswer, RunTask, SweepInputs } from "./run-variant.ts";
 import { parametersText } from "./space.ts";
-import type { WorkerMessage } from "./sweep-worker.ts";
+import type { Watched, WorkerMessage } from "./sweep-worker.ts";
 
 export const WORKER_URL = new URL(`./sweep-worker${extname(import.meta.url)}`, import.meta.url);
 const LOOK_MS = 100;
-/** Each run imports the agent anew, and a thread can never free a module. */
+/** Each run may import the agent anew, and a thread can never free a module. */
 const RUNS_PER_WORKER = 1_000;
 const LOSSES_IN_A_ROW_MAX = 3;
-/** Of a thread's heap, and again of the buffers that it adds during one run. */
-const MEMORY_MIB_MAX = 1_024;
+const MIB = 2 ** 20;
+/** What a strategy may take beyond the job's own needs: of a thread's heap, and again of buffers during one run. */
+const STRATEGY_MIB_MAX = 1_024;
 const TERMINATE_MS = 1_000;
 /** Threads that wait in a system call, where they cannot be terminated. */
 const blocked = new Set<Worker>();
@@ -27,16 +39,24 @@ export class SweepThread {
   readonly #inputs: SweepInputs;
   readonly #signal: AbortSignal;
   #worker: Worker | undefined;
-  #watched: Int32Array | undefined;
+  #watched: Watched | undefined;
+  /** The limit of the next thread's heap, and the most that it may be raised to. */
+  #heapBytes: number;
+  readonly #heapBytesMax: number;
   #runs = 0;
   #losses = 0;
 
-  constructor(inputs: SweepInputs, signal: AbortSignal) {
+  /** @param threads how many share the machine's memory */
+  constructor(inputs: SweepInputs, signal: AbortSignal, threads = 1) {
     this.#inputs = inputs;
     this.#signal = signal;
+    const givenBytes = givenHeapBytes();
+    const usualBytes = STRATEGY_MIB_MAX * MIB + heapBytesOf(jobSizeOf(JOB_COUNTS));
+    this.#heapBytesMax = givenBytes ?? Math.max(STRATEGY_MIB_MAX * MIB, (0.75 * MACHINE_BYTES) / threads);
+    this.#heapBytes = givenBytes ?? Math.min(usualBytes, this.#heapBytesMax);
   }
 
-  /** @throws {UserError} if runs keep costing the thread, since each may take a whole timeout */
+  /** @throws {UserError} if the job is too large, or if runs keep costing the thread, since each may take a whole timeout */
   async run(task: RunTask): Promise<RunAnswer> {
     if (++this.#runs % RUNS_PER_WORKER === 0 || this.#worker?.threadId === -1) await this.close();
     this.#signal.throwIfAborted();
@@ -46,15 +66,20 @@ export class SweepThread {
     const next = async (): Promise<WorkerMessage> => (await once(worker, "message", { signal }))[0] as WorkerMessage;
     const timer = this.#watch(worker, lost);
     try {
-      this.#watched ??= (await next()) as Int32Array;
+      this.#watched ??= (await next()) as Watched;
       worker.postMessage(task);
       const answer = (await next()) as RunAnswer;
       this.#losses = 0;
       return answer;
     } catch (error) {
-      const failure = `${this.#inputs.name} failed: ${lost.signal.aborted ? String(lost.signal.reason) : messageOf(error)}`;
+      clearInterval(timer);
+      const size = this.#size();
+      const isHeapFull = (error as NodeJS.ErrnoException | undefined)?.code === "ERR_WORKER_OUT_OF_MEMORY";
+      const reason = lost.signal.aborted ? String(lost.signal.reason) : messageOf(error);
       await this.close();
       this.#signal.throwIfAborted();
+      if (isHeapFull && fillsHeap(size, this.#heapBytes)) return await this.#runWithMoreMemory(task, size);
+      const failure = `${this.#inputs.name} failed: ${isHeapFull ? hoardingText(size, this.#heapBytes) : reason}`;
       if (++this.#losses < LOSSES_IN_A_ROW_MAX) return { failure };
       throw new UserError(
         `${this.#losses} runs in a row hung or crashed, the last with ${parametersText(task.parameters)}: ${failure}`,
@@ -75,8 +100,20 @@ export class SweepThread {
     process.off("exit", leaveBlockedThreads).on("exit", leaveBlockedThreads);
   }
 
+  /** How many fills a run makes shows only when it runs. @throws {UserError} if there is no more */
+  #runWithMoreMemory(task: RunTask, size: JobSize): Promise<RunAnswer> {
+    if (this.#heapBytes === this.#heapBytesMax)
+      throw new UserError(`${tooLargeForHeapText(size, this.#heapBytes)} Each of the --workers takes that much.`);
+    this.#heapBytes = this.#heapBytesMax;
+    return this.run(task);
+  }
+
+  #size(): JobSize {
+    return jobSizeOf(this.#watched?.jobCounts ?? JOB_COUNTS);
+  }
+
   #start(): Worker {
-    const resourceLimits = { maxOldGenerationSizeMb: MEMORY_MIB_MAX };
+    const resourceLimits = { maxOldGenerationSizeMb: Math.floor(this.#heapBytes / MIB) };
     // An error between two runs belongs to neither; the next one starts a new thread.
     return new Worker(WORKER_URL, { workerData: this.#inputs, resourceLimits }).on("error", () => undefined);
   }
@@ -85,12 +122,16 @@ export class SweepThread {
     let [lastCall, stuckMs] = [0, 0];
     let startBytes: number | undefined;
     const meter = ({ external_memory: bytes }: HeapInfo): void => {
-      if (bytes - (startBytes ??= bytes) > MEMORY_MIB_MAX * 2 ** 20)
-        lost.abort(`it took more than ${MEMORY_MIB_MAX} MiB of memory`);
+      if (bytes - (startBytes ??= bytes) - bufferBytesOf(this.#size()) > STRATEGY_MIB_MAX * MIB)
+        lost.abort(`it took more than ${STRATEGY_MIB_MAX} MiB of memory`);
     };
     return setInterval(() => {
       if (this.#watched !== undefined) worker.getHeapStatistics().then(meter, () => undefined);
-      const [call, timeoutMs] = [WatchWord.call, WatchWord.timeoutMs].map((word) => this.#watched?.[word] ?? 0);
+      // A thread that runs out of memory can take the process down, whose supervisor then needs the job's size.
+      const { fills, plotted } = this.#size();
+      noteFills(fills);
+      notePlotted(plotted);
+      const [call, timeoutMs] = [WatchWord.call, WatchWord.timeoutMs].map((word) => this.#watched?.state[word] ?? 0);
       stuckMs = call !== 0 && call === lastCall ? stuckMs + LOOK_MS : 0;
       lastCall = call;
       if (worker.threadId === -1) lost.abort("it ended its thread");

@@ -1,15 +1,22 @@
 import { parentPort, workerData } from "node:worker_threads";
 import { loadFreshModule } from "../../runs/inputs/agent-modules.ts";
 import { plotBuffersOf } from "../../runs/performance/plot-columns.ts";
+import { JOB_COUNTS } from "../../runs/watchdog/job-size.ts";
 import { WATCH_STATE } from "../../runs/watchdog/watched-call.ts";
 import { spooledBars } from "../data/spooled-bars.ts";
 import { runVariant } from "./run-variant.ts";
 import type { RunAnswer, RunTask, SweepInputs } from "./run-variant.ts";
 
-/** The first message is what the watchdog shares, and each later one answers a task. */
-export type WorkerMessage = typeof WATCH_STATE | RunAnswer;
+/** The memory in which the parent follows a run. */
+export interface Watched {
+  readonly state: typeof WATCH_STATE;
+  readonly jobCounts: typeof JOB_COUNTS;
+}
 
-parentPort?.postMessage(WATCH_STATE);
+/** The first message is `Watched`, and each later one answers a task. */
+export type WorkerMessage = Watched | RunAnswer;
+
+parentPort?.postMessage({ state: WATCH_STATE, jobCounts: JOB_COUNTS } satisfies Watched);
 const { agentPath = "", settings, ...sources } = workerData as SweepInputs;
 const [bars, ...others] = [sources.bars, ...(sources.others ?? [])].map((source) => spooledBars(source));
 // What an agent logs would be repeated for every run.

@@ -1,4 +1,5 @@
 import type { PlotPoint } from "../../agents/strategy/strategy-port.ts";
+import { notePlotted } from "../watchdog/job-size.ts";
 
 const BLOCK_ROWS = 16_384;
 
@@ -29,6 +30,7 @@ export class PlotRecorder {
 
   add(agent: string, name: string, timeMs: number, value: number): void {
     if (this.#rows === this.#block.line.length) {
+      notePlotted(this.#blocks.length * BLOCK_ROWS);
       this.#block = emptyBlock(BLOCK_ROWS);
       this.#blocks.push(this.#block);
       this.#rows = 0;

@@ -1,5 +1,6 @@
 import { assert } from "../../core/assert.ts";
 import { SpillingList } from "../../store/spilling-list.ts";
+import { noteFills } from "../watchdog/job-size.ts";
 import { Calendar } from "./calendar.ts";
 import { RoundTrips } from "./round-trips.ts";
 import type { Valuer } from "./round-trips.ts";
@@ -131,6 +132,7 @@ export class TrackRecorder {
   fill(fill: TrackFill): void {
     const { timeMs, agent, instrument, side, price, qty, fee, spread, slippage, impact, tag, exit, venue } = fill;
     const { pointValue, isMargined, splitFactor } = fill;
+    noteFills(this.#fills.length + 1);
     this.#fills.add({
       timeMs,
       agent,

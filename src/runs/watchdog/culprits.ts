@@ -1,6 +1,7 @@
 // What a supervisor and the watchdog of its child process tell each other.
+import type { JobSize } from "./job-size.ts";
 
-/** The child's end of their socket. The watchdog sends lines of `Suspect | null`; any byte to it means Ctrl-C. */
+/** The child's end of their socket. The watchdog sends lines of `WatchdogNews`; any byte to it means Ctrl-C. */
 export const SUPERVISOR_FD = 3;
 /** See `Handover`. */
 export const HANDOVER_FD = 4;
@@ -19,6 +20,8 @@ export interface Culprit {
 
 /** Whose code has been running for a while. It has a `message` once the process may be killed on its account. */
 export type Suspect = Omit<Culprit, "message"> & { readonly message?: string | undefined };
+
+export type WatchdogNews = Suspect | null | { readonly size: JobSize };
 
 const inherited = process.env["TRADESWARM_CULPRITS"];
 // Processes that this one starts have no such socket.

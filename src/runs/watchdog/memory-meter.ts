@@ -1,11 +1,12 @@
 import { totalmem } from "node:os";
 import { getHeapStatistics } from "node:v8";
+import { JOB_COUNTS, jobBytesOf, jobSizeOf } from "./job-size.ts";
+
+/** Of the machine, or of the container. */
+export const MACHINE_BYTES = Math.min(totalmem(), process.constrainedMemory() || Infinity);
 
 /** What the process can count on: the heap's limit, or less on a small machine or in a container. */
-export const MEMORY_BYTES = Math.min(
-  getHeapStatistics().heap_size_limit,
-  0.75 * Math.min(totalmem(), process.constrainedMemory() || Infinity),
-);
+export const MEMORY_BYTES = Math.min(getHeapStatistics().heap_size_limit, 0.75 * MACHINE_BYTES);
 
 /** Of the heap and of array buffers. */
 export function usedBytes(): number {
@@ -24,6 +25,8 @@ export class MemoryMeter {
     const grown = (this.#grownBytes.get(subject) ?? 0) + bytesAfter - bytesBefore;
     this.#grownBytes.set(subject, grown);
     if (bytesAfter < MEMORY_BYTES / 2 || grown < MEMORY_BYTES / 8) return false;
+    // A backtest's fills and plots grow during its strategy's calls too.
+    if (bytesAfter - jobBytesOf(jobSizeOf(JOB_COUNTS)) < MEMORY_BYTES / 2) return false;
     for (const other of this.#grownBytes.values()) if (other > grown) return false;
     this.#grownBytes.clear();
     return true;

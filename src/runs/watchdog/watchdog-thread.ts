@@ -5,6 +5,7 @@ import { Socket } from "node:net";
 import { parentPort, workerData } from "node:worker_threads";
 import type { Suspect } from "./culprits.ts";
 import { SUPERVISOR_FD } from "./culprits.ts";
+import { jobBytesOf, type JobSize, jobSizeOf } from "./job-size.ts";
 import { MainThreadTime } from "./main-thread-time.ts";
 import { endRecentPrograms, suspendWithParent } from "./related-processes.ts";
 import { Excess, excessText, WatchWord } from "./watch-state.ts";
@@ -21,6 +22,9 @@ export interface WatchdogData {
   readonly state: Int32Array;
   /** By how much the process may grow during one call. */
   readonly callBytesMax: number;
+  /** The main thread's `JOB_COUNTS`. */
+  readonly jobCounts: Float64Array;
+  /** Besides what the job needs. */
   readonly largeBytes: number;
   readonly hasSupervisor: boolean;
   readonly platform: NodeJS.Platform;
@@ -39,12 +43,13 @@ const STUCK_MS = 2_000;
 /** The timeout after Ctrl-C. */
 const INTERRUPTED_MS = 500;
 
-const { state, callBytesMax, largeBytes, hasSupervisor, platform } = workerData as WatchdogData;
+const { state, callBytesMax, jobCounts, largeBytes, hasSupervisor, platform } = workerData as WatchdogData;
 const subjects: Subject[] = [];
 const time = new MainThreadTime();
 let isEnding = false;
 let isInterrupted = false;
 let reported = "null";
+let reportedSize = "";
 let lookedMs = 0;
 /** The call seen last, which began after `afterMs`. */
 let seen = { call: 0, afterMs: 0, ms: 0, startBytes: 0, condemnedMs: 0 };
@@ -67,7 +72,9 @@ function look(): void {
   const bytes = process.memoryUsage.rss();
   const call = Atomics.load(state, WatchWord.call);
   Atomics.add(state, WatchWord.looks, 1);
-  Atomics.store(state, WatchWord.isLarge, bytes > largeBytes ? 1 : 0);
+  const size = jobSizeOf(jobCounts);
+  Atomics.store(state, WatchWord.isLarge, bytes - jobBytesOf(size) > largeBytes ? 1 : 0);
+  if (size.symbols > 0) reportSize(size);
   if (call === 0 || call !== seen.call) {
     seen = { call, afterMs, ms: 0, startBytes: bytes, condemnedMs: 0 };
     unwinder?.close();
@@ -100,6 +107,12 @@ function report(suspect: Suspect | null): void {
   const line = JSON.stringify(suspect);
   if (line !== reported) supervisor?.write(`${line}\n`);
   reported = line;
+}
+
+function reportSize(size: JobSize): void {
+  const line = JSON.stringify({ size });
+  if (line !== reportedSize) supervisor?.write(`${line}\n`);
+  reportedSize = line;
 }
 
 function interrupt(suspect: Suspect): void {

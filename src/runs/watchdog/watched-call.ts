@@ -10,6 +10,7 @@ import type { Nanos } from "../../core/units.ts";
 import { INT32_MAX, NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { CodeOwner } from "./code-owner.ts";
 import { HAS_SUPERVISOR } from "./culprits.ts";
+import { JOB_COUNTS } from "./job-size.ts";
 import { MEMORY_BYTES, MemoryMeter, usedBytes } from "./memory-meter.ts";
 import type { Subject, WatchdogData } from "./watchdog-thread.ts";
 import { excessText, WatchWord } from "./watch-state.ts";
@@ -154,6 +155,7 @@ function startThread(): void {
   const workerData: WatchdogData = {
     state,
     callBytesMax: CALL_BYTES_MAX,
+    jobCounts: JOB_COUNTS,
     largeBytes: MEMORY_BYTES / 4,
     hasSupervisor: HAS_SUPERVISOR,
     platform: process.platform,
