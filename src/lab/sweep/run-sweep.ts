@@ -219,7 +219,7 @@ class SweepRunner {
         this.start = { ...lateStart, parameters };
   }
 
-  /** Runs variants again for their trades, which also shows whether their results repeat. Only the first keeps its plots. */
+  /** Runs variants again for their trades, which also shows whether their results repeat. Only the first gets a report. */
   recordsOf(variants: readonly Variant[]): Promise<TrackRecord[]> {
     return this.#inParallel(variants, async (variant, lane) => {
       const [{ parameters, seed, fromMs, trial }] = variant.runs;
@@ -228,7 +228,7 @@ class SweepRunner {
         seed,
         fromMs,
         needsRecord: true,
-        needsPlots: variant === variants[0],
+        isReported: variant === variants[0],
       });
       if ("failure" in answer) throw new UserError(`${parametersText(parameters)}: ${answer.failure}`);
       if (answer.trial.id !== trial.id) {

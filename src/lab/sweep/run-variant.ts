@@ -39,8 +39,8 @@ export interface RunTask {
   /** Where all variants start, if that is later than the data. */
   readonly fromMs?: number | undefined;
   readonly needsRecord?: boolean;
-  /** Whether that record must have the plotted values. */
-  readonly needsPlots?: boolean;
+  /** Whether that record gets a report. Otherwise it is for a walk-forward, which reads only its days and fills. */
+  readonly isReported?: boolean;
 }
 
 /** The first bar after a warm-up. */
@@ -75,7 +75,7 @@ export function sweepInputsOf(
 }
 
 export async function runVariant(
-  { parameters, seed, fromMs, needsRecord = false, needsPlots = false }: RunTask,
+  { parameters, seed, fromMs, needsRecord = false, isReported = false }: RunTask,
   shared: Omit<BacktestOptions, "agent">,
   load: () => Promise<{ readonly create: AgentFactory<never>; readonly services: Services }>,
 ): Promise<RunAnswer> {
@@ -88,7 +88,7 @@ export async function runVariant(
       seed,
       fromMs,
       zeroMs: fromMs,
-      plots: needsPlots ? "columns" : "none",
+      plots: isReported ? "columns" : "none",
       parameters: { ...shared.parameters, ...parameters },
     };
     const { record } = await runWithServices(variant, services);
@@ -102,7 +102,9 @@ export async function runVariant(
         : record.findings?.some(({ check }) => check === "history") === true,
       equity: Float64Array.from(record.daily.equity),
     };
-    return needsRecord ? { ...summary, record } : summary;
+    if (!needsRecord) return summary;
+    const unread = { trades: [], openTrades: [], curve: record.daily, weights: undefined };
+    return { ...summary, record: isReported ? record : { ...record, ...unread } };
   } catch (error) {
     if (error instanceof UserError) return { failure: error.describe().replaceAll(/\?copy=\d+/g, "") };
     throw error;

@@ -1,10 +1,12 @@
 import { once } from "node:events";
+import { getCompileCacheDir } from "node:module";
 import { extname } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { HeapInfo } from "node:v8";
 import { Worker } from "node:worker_threads";
 import { messageOf } from "../../agents/guard/isolation.ts";
 import { UserError } from "../../core/errors.ts";
+import { isStateless } from "../../runs/inputs/stateless-module.ts";
 import {
   bufferBytesOf,
   heapBytesOf,
@@ -18,6 +20,7 @@ import { MACHINE_BYTES } from "../../runs/watchdog/memory-meter.ts";
 import { fillsHeap, givenHeapBytes, hoardingText, tooLargeForHeapText } from "../../runs/watchdog/out-of-memory.ts";
 import { endRecentPrograms } from "../../runs/watchdog/related-processes.ts";
 import { WatchWord } from "../../runs/watchdog/watch-state.ts";
+import { boundedFile, BytesMax } from "../../store/bounded-read.ts";
 import type { RunAnswer, RunTask, SweepInputs } from "./run-variant.ts";
 import { parametersText } from "./space.ts";
 import type { Watched, WorkerMessage } from "./sweep-worker.ts";
@@ -38,6 +41,7 @@ const blocked = new Set<Worker>();
 export class SweepThread {
   readonly #inputs: SweepInputs;
   readonly #signal: AbortSignal;
+  readonly #env: NodeJS.ProcessEnv;
   #worker: Worker | undefined;
   #watched: Watched | undefined;
   /** The limit of the next thread's heap, and the most that it may be raised to. */
@@ -50,6 +54,7 @@ export class SweepThread {
   constructor(inputs: SweepInputs, signal: AbortSignal, threads = 1) {
     this.#inputs = inputs;
     this.#signal = signal;
+    this.#env = environmentFor(inputs);
     const givenBytes = givenHeapBytes();
     const usualBytes = STRATEGY_MIB_MAX * MIB + heapBytesOf(jobSizeOf(JOB_COUNTS));
     this.#heapBytesMax = givenBytes ?? Math.max(STRATEGY_MIB_MAX * MIB, (0.75 * MACHINE_BYTES) / threads);
@@ -115,7 +120,10 @@ export class SweepThread {
   #start(): Worker {
     const resourceLimits = { maxOldGenerationSizeMb: Math.floor(this.#heapBytes / MIB) };
     // An error between two runs belongs to neither; the next one starts a new thread.
-    return new Worker(WORKER_URL, { workerData: this.#inputs, resourceLimits }).on("error", () => undefined);
+    return new Worker(WORKER_URL, { workerData: this.#inputs, resourceLimits, env: this.#env }).on(
+      "error",
+      () => undefined,
+    );
   }
 
   #watch(worker: Worker, lost: AbortController): NodeJS.Timeout {
@@ -138,6 +146,14 @@ export class SweepThread {
       else if (stuckMs > timeoutMs) lost.abort(`it did not return within ${timeoutMs / 1000} s (--timeout)`);
     }, LOOK_MS);
   }
+}
+
+/** A thread starts faster with Node's compile cache, but each run's copy of a file with state would add an entry to it. */
+function environmentFor({ agentPath }: SweepInputs): NodeJS.ProcessEnv {
+  const folder = getCompileCacheDir();
+  if (folder === undefined || agentPath === undefined) return { ...process.env };
+  const isLoadedOnce = isStateless(boundedFile(agentPath, BytesMax.text).toString());
+  return { ...process.env, NODE_COMPILE_CACHE: isLoadedOnce ? folder : "" };
 }
 
 /** Node would wait for them at its exit. Replacing the process ends them and keeps the exit code. */
