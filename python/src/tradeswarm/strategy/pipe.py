@@ -43,7 +43,9 @@ class Pipe:
         os.dup2(1, 2)
         self._printed = _Printed(self._before_print)
         sys.stdout = sys.stderr = self._printed
-        self._encode = json.JSONEncoder(allow_nan=False, default=plain, separators=(",", ":")).encode
+        self._encode = json.JSONEncoder(
+            allow_nan=False, check_circular=False, default=plain, separators=(",", ":")
+        ).encode
         self._owner = (os.getpid(), threading.get_ident())
         self._held: list[Mapping[str, object]] = []
         self._held_until = math.inf

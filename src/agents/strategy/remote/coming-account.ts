@@ -1,7 +1,6 @@
 import { gainAt } from "../../../desk/model/exits.ts";
 import type { Bar } from "../../bar.ts";
 import type { HostedAgent } from "../../hosted-agent.ts";
-import type { Market } from "../../market.ts";
 import type { PlainHolding } from "../strategy-calls.ts";
 import { TradeLog } from "../trade-log.ts";
 
@@ -13,9 +12,9 @@ export function accountRow(equity: number, { value, entryMs, barsHeld, bestPrice
 }
 
 /** What `HostedAgent` will say at each of these bars, if only the price changes. Empty while flat, when nothing does. */
-export function comingAccount(agent: HostedAgent, market: Market, bars: readonly Bar[]): number[][] {
-  const { qty, entryPrice } = agent.holding(market);
+export function comingAccount(agent: HostedAgent, { qty, entryPrice }: PlainHolding, bars: readonly Bar[]): number[][] {
   if (qty === 0) return [];
+  const [{ market }] = bars;
   const { port } = agent.host;
   const cash = port.cash();
   const rate = port.rate(market);

@@ -12,7 +12,7 @@ function asInJson(value: number): number {
   return Number.isFinite(value) ? value + 0 : NaN;
 }
 
-export function areSame(one: readonly unknown[], other: readonly unknown[]): boolean {
+export function areSame(one: readonly number[], other: readonly number[]): boolean {
   for (let at = 0; at < one.length; at++) if (!Object.is(one[at], other[at])) return false;
   return one.length === other.length;
 }

@@ -131,8 +131,9 @@ export class StrategyProxy {
   #event(agent: RunningAgent, name: string, event: unknown, about: readonly Pick<Bar, "market">[]): RemoteRequest {
     assert(this.#stretches?.isRunning !== true, "only bars come during a stretch");
     const known = this.#state;
+    const text = JSON.stringify(agent.state);
     // JSON would make the stand-in's NaN look like a saved null.
-    if (!Object.values({ ...agent.state }).some(Number.isNaN)) this.#state = JSON.stringify(agent.state);
+    if (text !== known && !Object.values({ ...agent.state }).some(Number.isNaN)) this.#state = text;
     return {
       kind: "event",
       instance: this.#instance,

@@ -10,6 +10,7 @@ import type { RunningAgent } from "../../port.ts";
 import type { BarSettings } from "../bar-settings.ts";
 import type { SeriesValues } from "../indicators/series-values.ts";
 import { RunningStrategy } from "../running-strategy.ts";
+import type { PlainHolding } from "../strategy-calls.ts";
 import { accountRow, comingAccount } from "./coming-account.ts";
 import { ComingSeries, seriesRow, valuesOf } from "./coming-series.ts";
 import { areSame, packed } from "./number-rows.ts";
@@ -40,7 +41,7 @@ export class Stretches {
   /** Of the present stretch: the bars that are left, their accounts, and what must stay as it is. */
   #left = 0;
   #accounts: number[][] = [];
-  #steady: readonly unknown[] = [];
+  #steady: readonly number[] = [];
   #barsSinceOrder = 0;
   #usualBarsBetweenOrders = 0;
 
@@ -77,10 +78,11 @@ export class Stretches {
     if (bars.length === 0) return undefined;
     const fresh = bars.slice(this.#coming.length).map((each) => this.#comingSeries.add(each));
     this.#coming.push(...fresh);
-    const accounts = comingAccount(this.#agent, this.#market, bars);
+    const holding = this.#agent.holding(this.#market);
+    const accounts = comingAccount(this.#agent, holding, bars);
     this.#left = bars.length;
     this.#accounts = accounts.toReversed();
-    this.#steady = this.#steadyPart(this.#agent.holding(this.#market));
+    this.#steady = this.#steadyPart(holding);
     return {
       count: bars.length,
       bars: packed(fresh),
@@ -137,8 +139,7 @@ export class Stretches {
     assert(isAsTold, "a bar and its series are what the strategy's process was told ahead");
   }
 
-  #steadyPart(holding: ReturnType<HostedAgent["holding"]>): unknown[] {
-    const { qty, entryPrice, stopPrice, profitPrice, stopQty, entries, tag } = holding;
+  #steadyPart({ qty, entryPrice, stopPrice = NaN, profitPrice = NaN, stopQty, entries }: PlainHolding): number[] {
     const { isWarmingUp, orders } = this.#strategy;
     const cash = this.#agent.host.port.cash();
     return [
@@ -148,10 +149,9 @@ export class Stretches {
       profitPrice,
       stopQty,
       entries,
-      tag,
       cash,
       orders.working.byId.size,
-      isWarmingUp,
+      Number(isWarmingUp),
     ];
   }
 }
