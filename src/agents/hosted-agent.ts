@@ -91,8 +91,8 @@ export interface OrderOutlet extends Pick<AgentHost, "cancel" | "cancelAll" | "r
   readonly working: WorkingOrders;
   /** Whether it has ever sent an order again. */
   readonly hasRepeated: boolean;
-  /** Whether an order waits to be sent again, or to expire. */
-  readonly isWaiting: boolean;
+  /** Whether an order waits to be sent again, to expire, or for a close. */
+  readonly isPending: boolean;
   submit(market: Market, order: NewOrder | SizedOrder, source?: OrderSource): number;
   /** Ends what targets want in a market, and market orders that would add to its position. @returns the id of an order that closes the position already */
   prepareClose(market: Market): number | undefined;

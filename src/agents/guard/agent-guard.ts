@@ -2,6 +2,7 @@ import { type Nanos, NS_PER_MILLISECOND, NS_PER_MINUTE, NS_PER_SECOND } from "..
 import { formatDuration } from "../../core/duration.ts";
 import { describeReturned, isThenable } from "../../kernel/handler-result.ts";
 import { QUESTIONS_OPEN_MAX } from "../../kernel/questions.ts";
+import type { Bar } from "../bar.ts";
 import { HANDLER_NAMES } from "../create-agent.ts";
 import type { Market } from "../market.ts";
 import type { AgentHandlers, ConnectedAgent } from "../port.ts";
@@ -128,6 +129,33 @@ export class AgentGuard implements Gate {
     } catch (error) {
       this.fail(name, agent, error);
     }
+  }
+
+  /**
+   * Calls `onBar` for one of many bars in a row, between which no callback and no other agent has run.
+   * @returns whether the agent has only read
+   */
+  onNextBar(agent: ConnectedAgent, bar: Bar): boolean {
+    const handlers = this.#handlers;
+    const code = (handlers as Partial<Record<string, AgentCode>> | undefined)?.["onBar"];
+    if (code === undefined || this.#watch === undefined) {
+      this.#handle("onBar", agent, bar);
+      return false;
+    }
+    const step = ++this.#step;
+    this.#deskTimeNs = 0;
+    this.#depth++;
+    try {
+      const returned = this.#watch.run(this.#timeoutNs, code, handlers, this.#checked, bar);
+      if (returned !== undefined) throw new TypeError(describeReturned(returned));
+      if (this.#stopped !== undefined) throw this.#stopped;
+    } catch (error) {
+      if (error instanceof DeskFailure) throw error;
+      this.#fail("onBar", agent, this.#stopped ?? error);
+    } finally {
+      this.#depth--;
+    }
+    return this.#step === step && this.#handlers !== undefined;
   }
 
   action<Result>(call: () => Result): Result {

@@ -1,11 +1,13 @@
 import type { AgentDesk } from "../agent-desk.ts";
 import type { Bar } from "../bar.ts";
 import type { AgentLayer, HostedAgent } from "../hosted-agent.ts";
+import type { AgentGuard } from "../guard/agent-guard.ts";
+import type { DeclaredAgent } from "./declared-agent.ts";
 import type { Market } from "../market.ts";
 import type { AgentHandlers } from "../port.ts";
 import type { Adjustment } from "./adjustment.ts";
 import { FeaturesOnBars } from "./features-on-bars.ts";
-import type { BarListener, Past, StrategyPort } from "./strategy-port.ts";
+import type { BarListener, Past, QuietBars, StrategyPort } from "./strategy-port.ts";
 import { bySymbol, type Universe } from "./universe.ts";
 import type { Turns } from "./turns.ts";
 import { LoadedPast } from "./loaded-past.ts";
@@ -22,6 +24,7 @@ export class BarAgent implements AgentLayer, BarListener {
   readonly desk: AgentDesk;
   protected readonly agent: HostedAgent;
   protected readonly handlers: AgentHandlers;
+  protected readonly guard: AgentGuard;
   readonly universe: Universe;
   /** The latest close that has had a bar. */
   protected closeMs = -Infinity;
@@ -34,10 +37,11 @@ export class BarAgent implements AgentLayer, BarListener {
   /** What it has plotted at this close, if anybody watches. */
   readonly #plotted = new Map<string, number>();
 
-  constructor(agent: HostedAgent, handlers: AgentHandlers, universe: Universe) {
+  constructor(agent: HostedAgent, { handlers, guard }: Pick<DeclaredAgent, "handlers" | "guard">, universe: Universe) {
     this.agent = agent;
     this.port = agent.host.port;
     this.handlers = handlers;
+    this.guard = guard;
     this.universe = universe;
     this.#features = new FeaturesOnBars(agent.host, universe);
     this.desk = this.#features.desk;
@@ -100,9 +104,39 @@ export class BarAgent implements AgentLayer, BarListener {
   }
 
   #takeInOrder(bars: readonly Bar[], latestMs: number): void {
-    const sorted = bars.toSorted((a, b) => a.closeMs - b.closeMs || bySymbol(a.market, b.market));
-    for (const together of Map.groupBy(sorted, ({ closeMs }) => closeMs).values())
+    const closes = Array.from(Map.groupBy(bars, ({ closeMs }) => closeMs));
+    for (const [, together] of closes.sort(([one], [other]) => one - other)) {
+      if (!this.#areOfOneClose(together) || this.universe.watched.length > 0)
+        together.sort((a, b) => bySymbol(a.market, b.market));
       this.inTurn(() => this.#take(together, latestMs));
+    }
+  }
+
+  onQuietBars(bars: QuietBars): void {
+    if (!this.isSteady) return;
+    const { universe } = this;
+    for (let bar = bars.next(); bar !== undefined; bar = bars.next()) {
+      if (bar.closeMs <= this.closeMs) return this.onBars([bar], bar.closeMs);
+      universe.add(bar);
+      universe.close();
+      this.closeMs = bar.closeMs;
+      if (!this.onQuietClose(bar)) return undefined;
+    }
+    return undefined;
+  }
+
+  /** Whether the next close needs nothing but `onBar`. */
+  protected get isSteady(): boolean {
+    return (
+      this.handlers.onBars === undefined &&
+      (this.turns ?? this.agent.onSight) === undefined &&
+      !this.universe.isPreloading
+    );
+  }
+
+  /** @returns whether the agent has only read */
+  protected onQuietClose(bar: Bar): boolean {
+    return this.guard.onNextBar(this.agent, bar);
   }
 
   protected takePast(past: Past, latestMs: number): void {

@@ -2,7 +2,6 @@ import { NS_PER_MILLISECOND } from "../../core/units.ts";
 import type { SavedFill, StrategyChange } from "../../desk/model/entries/saved-strategy.ts";
 import type { ExitChange } from "../../desk/model/exits.ts";
 import type { Bar } from "../bar.ts";
-import type { AgentGuard } from "../guard/agent-guard.ts";
 import type { AgentCode } from "../guard/isolation.ts";
 import type { HostedAgent, StrategyLayer } from "../hosted-agent.ts";
 import type { Market } from "../market.ts";
@@ -11,6 +10,7 @@ import type { Adjustment } from "./adjustment.ts";
 import { BarAgent } from "./bar-agent.ts";
 import type { DeclaredAgent } from "./declared-agent.ts";
 import { missedFillOf } from "./missed-fill.ts";
+import { OrderAlarms } from "./order-alarms.ts";
 import { qtyOf } from "./plain-numbers.ts";
 import { sendTarget } from "./send-target.ts";
 import type { TargetOptions } from "./strategy-calls.ts";
@@ -22,8 +22,6 @@ import type { TradeLog } from "./trade-log.ts";
 import type { Universe } from "./universe.ts";
 import { type HostedFill, withoutHeldLots } from "./working-orders.ts";
 import { RunningForecasts } from "../models/running-forecasts.ts";
-
-const WAKE_EVERY_MS = 250;
 
 /** Orders are on only when `live`. What `warmUp` does to the state is undone. */
 type Mode = "warmUp" | "catchUp" | "live";
@@ -37,32 +35,34 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
   readonly #positions: StrategyPositions;
   readonly #declared: DeclaredAgent;
   readonly #store: StrategyStore | undefined;
-  readonly #guard: AgentGuard;
   readonly #forecasts: RunningForecasts | undefined;
   /** Those of the close that is being handled. */
   #bars: readonly Bar[] = [];
   /** The warm-up is over for good. */
   #isWarm = false;
+  /** False only if no order has changed since none was waiting. */
+  #mayBeWaiting = true;
   #phase: "waiting" | "loading" | "running" | "over" = "waiting";
   #mode: Mode = "live";
   /** Closes up to this one are warm-up. */
   #warmUntilMs = Infinity;
   #savedCloseMs: number | undefined;
   #latestMs = -Infinity;
-  #isWakeDue = false;
-  /** When the timer for the next held order fires. */
-  #heldDueMs = Infinity;
+  readonly #alarms: OrderAlarms;
   /** Both wait for the end of the warm-up. */
   #missedFills: readonly SavedFill[] = [];
   readonly #reports: (HostedFill | OrderEvent)[] = [];
 
   constructor(agent: HostedAgent, declared: DeclaredAgent, universe: Universe) {
-    super(agent, declared.handlers, universe);
+    super(agent, declared, universe);
     this.#declared = declared;
     this.#store = this.port.store;
-    this.#guard = declared.guard;
     this.#forecasts = declared.forecasters.length > 0 ? new RunningForecasts(agent, declared, universe) : undefined;
     this.orders = new StrategyOrders(agent, universe.intervalMs);
+    this.#alarms = new OrderAlarms(this.orders, () => {
+      this.#reconcile();
+      this.#wakeOrders();
+    });
     this.#positions = new StrategyPositions(agent, this.orders);
     this.trades = this.#positions.trades;
     this.state = new StrategyState(declared.settings, undefined);
@@ -170,6 +170,25 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     else this.turns.next(this.#afterClose.bind(this, bars));
   }
 
+  protected override get isSteady(): boolean {
+    return (
+      super.isSteady && this.#isWarm && this.#mode === "live" && this.#phase === "running" && this.#store === undefined
+    );
+  }
+
+  protected override onQuietClose(bar: Bar): boolean {
+    const { orders, trades } = this;
+    if (trades.isHolding) trades.onBar(bar);
+    orders.closeMs = this.#latestMs = bar.closeMs;
+    orders.isAtClose = true;
+    this.equity = undefined;
+    const hasOnlyRead = super.onQuietClose(bar);
+    if (!hasOnlyRead || this.state.isUsed) this.#conclude("onBar", undefined, undefined);
+    if (!hasOnlyRead) this.#afterClose([bar]);
+    else if (trades.isHolding) this.#positions.age(bar);
+    return hasOnlyRead;
+  }
+
   readonly #callOnBars = (): void => {
     const { agent, handlers } = this;
     const bars = this.#bars;
@@ -180,7 +199,8 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
   #afterClose(bars: readonly Bar[]): void {
     if (this.#phase !== "running" || !this.#isActive()) return;
     if (this.trades.isHolding) for (let at = 0; at < bars.length; at++) this.#positions.age(bars[at]);
-    if (this.#store === undefined && this.orders.isWaiting) this.#wakeOrders();
+    this.#mayBeWaiting &&= this.#store === undefined && this.orders.isWaiting;
+    if (this.#mayBeWaiting) this.#wakeOrders();
   }
 
   readonly #isExposed = (): boolean =>
@@ -250,28 +270,6 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     for (const event of ended) this.inTurn(() => this.#report(event));
   }
 
-  #wakeSoon(store: StrategyStore): void {
-    if (this.#phase !== "running") return;
-    const wake = (): void => {
-      this.#reconcile();
-      this.#wakeOrders();
-    };
-    const { dueMs } = this.orders.held;
-    if (dueMs < this.#heldDueMs) {
-      this.#heldDueMs = dueMs;
-      store.after(Math.max(0, dueMs - unixMsOf(this.agent.host)), () => {
-        if (this.#heldDueMs === dueMs) this.#heldDueMs = Infinity;
-        wake();
-      });
-    }
-    if (this.#isWakeDue || !this.orders.isWaiting) return;
-    this.#isWakeDue = true;
-    store.after(WAKE_EVERY_MS, () => {
-      this.#isWakeDue = false;
-      wake();
-    });
-  }
-
   #isActive(): boolean {
     return this.#phase !== "over" && this.#store?.isEnding !== true;
   }
@@ -288,7 +286,7 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
   }
 
   #conclude(handler: string, call: (() => void) | undefined, seen: StrategyChange["seen"]): void {
-    const guard = this.#guard;
+    const { guard } = this;
     const mode = this.#mode;
     let state: StrategyChange["state"];
     try {
@@ -306,9 +304,15 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
   #commit(state: StrategyChange["state"], seen: StrategyChange["seen"]): void {
     const { orders } = this;
     const store = this.#store;
+    this.#mayBeWaiting ||= orders.hasChanges;
+    if (store !== undefined) this.#saveAndSend(store, state, seen);
+    else if (orders.hasChanges) orders.send();
+  }
+
+  #saveAndSend(store: StrategyStore, state: StrategyChange["state"], seen: StrategyChange["seen"]): void {
+    const { orders } = this;
     const { closeMs, hasChanges } = orders;
-    if (store === undefined) return hasChanges ? orders.send() : undefined;
-    this.#wakeSoon(store);
+    if (this.#phase === "running") this.#alarms.set(store, unixMsOf(this.agent.host));
     const trades = this.trades.hasChanges ? this.trades.changes() : undefined;
     const learned = this.#forecasts?.commit();
     if (!hasChanges && (state ?? seen ?? learned ?? trades) === undefined && closeMs === this.#savedCloseMs) return;

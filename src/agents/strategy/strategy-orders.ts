@@ -69,6 +69,10 @@ export class StrategyOrders implements OrderOutlet {
     return this.dormant.ids.size + this.#expiry.orders.size > 0;
   }
 
+  get isPending(): boolean {
+    return this.isWaiting || !this.held.isEmpty;
+  }
+
   submit(market: Market, given: NewOrder | SizedOrder, source?: OrderSource): number {
     if (this.isOff) return 0;
     // It throws for an impossible order, which must leave no trace.

@@ -102,10 +102,18 @@ export interface Past {
   readonly calendarOf?: (market: Market) => BarCalendar;
 }
 
+/** The bars of an agent's only market, for as long as nothing happens to its account. */
+export interface QuietBars {
+  /** Moves the host to the next close. */
+  next(): Bar | undefined;
+}
+
 export interface BarListener {
   onPast(past: Past): void;
   /** Bars in any order. Those that closed before `closeMs` are late. */
   onBars(bars: readonly Bar[], closeMs: number): void;
+  /** Takes bars one close after the other, until there is none or the agent has done more than read. It may take none. */
+  onQuietBars?(bars: QuietBars): void;
   onAdjustment?(market: Market, adjustment: Adjustment): void;
 }
 

@@ -12,7 +12,7 @@ export class StrategyState {
   #value: unknown = {};
   #saved: Saved;
   /** A strategy that never looks at it pays nothing. */
-  #isUsed = false;
+  isUsed = false;
   readonly #version: number;
 
   /** @throws {Error} if the saved state has another version, and the strategy cannot convert it */
@@ -30,18 +30,18 @@ export class StrategyState {
   }
 
   get value(): unknown {
-    this.#isUsed = true;
+    this.isUsed = true;
     return this.#value;
   }
 
   set value(value: unknown) {
-    this.#isUsed = true;
+    this.isUsed = true;
     this.#value = value;
   }
 
   /** Makes the present value the one that counts. @returns it, if it has changed @throws {TypeError} */
   commit(): Saved | undefined {
-    if (!this.#isUsed) return undefined;
+    if (!this.isUsed) return undefined;
     const problem = findNotJson(this.#value);
     if (problem !== undefined)
       throw new TypeError(`state${problem.path && `.${problem.path}`}: expected JSON, found ${problem.found}`);

@@ -28,6 +28,8 @@ export interface TradeStep {
 /** A strategy's trades from flat to flat: the open ones for `holding`, and the last closed ones for `trades`. */
 export class TradeLog {
   readonly open = new Map<Market, OpenTrade>();
+  /** False only if `open` is empty. */
+  isHolding = false;
   hasChanges = false;
   readonly #closed = new Map<Market, ClosedTrade[]>();
   /** Undefined where nothing is saved. */
@@ -42,6 +44,7 @@ export class TradeLog {
       const market = marketSavedAs(name, markets);
       if (market !== undefined) this.#keep(market, trade);
     }
+    this.isHolding = this.open.size > 0;
     this.#unsaved = [];
     this.hasChanges = saved === undefined;
   }
@@ -51,10 +54,6 @@ export class TradeLog {
     const open = Array.from(this.open, ([{ venue, symbol }, trade]) => ({ venue, symbol, trade: { ...trade } }));
     this.hasChanges = false;
     return { open, closed: this.#unsaved?.splice(0) ?? [] };
-  }
-
-  get isHolding(): boolean {
-    return this.open.size > 0;
   }
 
   heldQty(market: Market): number {
@@ -92,10 +91,12 @@ export class TradeLog {
     trade.qty = heldQty;
     this.hasChanges = true;
     this.open.set(market, trade);
+    this.isHolding = true;
     if (heldQty !== 0) return;
     const { entryMs, profit, exitReason, tag } = trade;
     const side = beforeQty > 0 ? "long" : "short";
     this.open.delete(market);
+    this.isHolding = this.open.size > 0;
     this.#keep(market, { side, entryMs, exitMs: Math.max(entryMs, timeMs), profit, exitReason, tag });
   }
 

@@ -11,7 +11,7 @@ import type { Universe } from "./universe.ts";
 export function withStrategy(declared: DeclaredAgent, universe: Universe): AgentHandlers {
   const { handlers } = declared;
   if (!declared.isStrategy)
-    return { ...handlers, onStart: (agent) => new BarAgent(hosted(agent), handlers, universe).start() };
+    return { ...handlers, onStart: (agent) => new BarAgent(hosted(agent), declared, universe).start() };
   let strategy: RunningStrategy | undefined;
   const own = declared.forecasters.length > 0 ? ["onOrder", "onTimer"] : ["onOrder"];
   const names = HANDLER_NAMES.filter((name) => own.includes(name) || handlers[name] !== undefined);

@@ -41,19 +41,20 @@ export interface Casting {
 export function backtestAgents(casting: Casting): BacktestAgent[] {
   const { markets } = casting;
   for (const market of casting.readable) makeReadOnly(market);
-  const first = agentOf(casting, 0);
+  const stoppedPeers = new Set<string>();
+  const first = agentOf(casting, 0, stoppedPeers);
   if (first.handlers.onBars !== undefined) return [first];
-  return markets.map((_, at) => (at === 0 ? first : agentOf(casting, at)));
+  return markets.map((_, at) => (at === 0 ? first : agentOf(casting, at, stoppedPeers)));
 }
 
-function agentOf(casting: Casting, at: number): BacktestAgent {
+function agentOf(casting: Casting, at: number, stoppedPeers: Set<string>): BacktestAgent {
   const { create, name: file, settings, markets: all } = casting;
   const { timeoutMs, legacyBars = false } = settings;
   const market = all[at];
   let name = all.length === 1 ? file : `${file}-${at + 1}`;
   const markets = [market];
   const guard: AgentGuard = new AgentGuard(name, {
-    stoppedPeers: new Set(),
+    stoppedPeers,
     markets,
     isolation: BACKTEST_ISOLATION,
     timeoutNs: timeoutMs === undefined ? undefined : timeoutMs * 1e6,

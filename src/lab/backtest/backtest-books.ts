@@ -51,7 +51,9 @@ export class BacktestBooks {
 
   /** The time before which `accrue` has nothing to charge, as long as the position stays. */
   get nextChargeMs(): number {
-    const { funding, borrow, account } = this.#options;
+    const { funding, borrow, account, interest } = this.#options;
+    // Interest below 0 brings a liquidation nearer at every close.
+    if (interest?.isCharge === true && account.lots !== 0) return -Infinity;
     if (borrow > 0 && (account.lots !== 0 || account.dustLots !== 0)) return -Infinity;
     return funding !== undefined && this.#payments < funding.rate.length ? funding.timeMs[this.#payments] : Infinity;
   }

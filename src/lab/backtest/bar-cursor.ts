@@ -1,37 +1,80 @@
 import type { BarChunk, Bars } from "../data/bar-types.ts";
 
-/** A place in a series of bars. */
-export class BarCursor {
+/** One candle or trade of the data. */
+export interface Row {
+  readonly openMs: number;
+  readonly closeMs: number;
+  readonly open: number;
+  readonly high: number;
+  readonly low: number;
+  readonly close: number;
+  /** NaN if unknown. */
+  readonly volume: number;
+  /** Of a trade's taker: 1 for a purchase, -1 for a sale, and 0 if unknown. */
+  readonly side: number;
+}
+
+/** A place in a series of bars, and the row there. */
+export class BarCursor implements Row {
   chunk!: BarChunk;
   row = -1;
   /** Infinity at the end. */
   openMs = -Infinity;
   closeMs = -Infinity;
+  open = NaN;
+  high = NaN;
+  low = NaN;
+  close = NaN;
+  volume = NaN;
+  side = 0;
   readonly intervalMs: number;
+  readonly hasVolume: boolean;
   readonly #chunks: Iterator<BarChunk>;
   #rows = 0;
 
   constructor(bars: Bars, fromMs: number) {
     this.intervalMs = bars.intervalMs;
+    this.hasVolume = bars.hasVolume;
     this.#chunks = bars.chunks()[Symbol.iterator]();
     this.next();
-    while (this.openMs < fromMs) {
-      if (this.chunk.openMs[this.#rows - 1] < fromMs) this.row = this.#rows;
-      this.next();
-    }
+    while (this.openMs < fromMs) this.moveTo(firstRowFrom(this.chunk, fromMs));
   }
 
   next(): void {
-    for (this.row++; this.row >= this.#rows; this.row = 0) {
+    this.moveTo(this.row + 1);
+  }
+
+  /** @param row of the present chunk; one past its end is the first of the next chunk */
+  moveTo(row: number): void {
+    for (this.row = row; this.row >= this.#rows; this.row = 0) {
       const next = this.#chunks.next();
       this.openMs = this.closeMs = Infinity;
       if (next.done === true) return;
       this.chunk = next.value;
       this.#rows = this.chunk.openMs.length;
     }
-    this.openMs = this.chunk.openMs[this.row];
-    this.closeMs = closeOfRow(this.chunk, this.row, this.intervalMs);
+    const { chunk, row: at } = this;
+    this.openMs = chunk.openMs[at];
+    this.closeMs = closeOfRow(chunk, at, this.intervalMs);
+    this.open = chunk.open[at];
+    this.high = chunk.high[at];
+    this.low = chunk.low[at];
+    this.close = chunk.close[at];
+    this.volume = this.hasVolume ? chunk.volume[at] : NaN;
+    this.side = chunk.side === undefined ? 0 : chunk.side[at];
   }
+}
+
+/** The first that opens at or after a time; the number of rows if none does. */
+export function firstRowFrom({ openMs }: BarChunk, timeMs: number): number {
+  let low = 0;
+  let high = openMs.length;
+  while (low < high) {
+    const middle = (low + high) >>> 1;
+    if (openMs[middle] < timeMs) low = middle + 1;
+    else high = middle;
+  }
+  return low;
 }
 
 /** Months, and days on which the clocks change, can be shorter than the usual interval. */

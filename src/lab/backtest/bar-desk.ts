@@ -15,7 +15,6 @@ import { BarAlgorithms } from "./bar-algorithms.ts";
 import type { BarRisk } from "./bar-risk.ts";
 import type { IncidentKind } from "./incidents.ts";
 import type { Ticker } from "./ticker.ts";
-import type { BarChunk } from "../data/bar-types.ts";
 
 /** A target that lacks no more than this share of the buying power is only trimmed. */
 export const TRIM_MAX = 0.01;
@@ -86,12 +85,6 @@ export class BarDesk implements BarClient {
 
   get nowNs(): Nanos {
     return this.ticker.nowNs;
-  }
-
-  /** Whether a row stays well clear of a liquidation, on an account that has only this instrument. */
-  survives({ low, high }: BarChunk, row: number): boolean {
-    const { ticksPerUnit } = this.ticker;
-    return this.account.survives(low[row] * ticksPerUnit, high[row] * ticksPerUnit);
   }
 
   /** Whether anyone cares about its equity between orders. */

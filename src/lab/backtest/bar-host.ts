@@ -18,6 +18,7 @@ import { deskOf } from "./bar-features.ts";
 import type { BarMail } from "./bar-mail.ts";
 import { BarPort } from "./bar-port.ts";
 import type { BarPortOptions, Lane } from "./bar-port.ts";
+import { BarTimers } from "./bar-timers.ts";
 import { joined } from "./past-bars.ts";
 import type { Ticker } from "./ticker.ts";
 
@@ -50,11 +51,7 @@ export class BarHost implements AgentHost {
   /** Delaying the bars, and not the orders, keeps an agent that goes by its position from sending each order twice. */
   readonly #delayed: Bar[][] = [];
   readonly #streams = new Map<string, RandomStream>();
-  /** Latest first, once sorted. */
-  readonly #timers: { readonly id: number; readonly dueNs: Nanos; readonly tag: number }[] = [];
-  readonly #liveTimers = new Set<number>();
-  #areTimersSorted = true;
-  #timersSet = 0;
+  readonly #timers = new BarTimers();
   #bars = 0;
   /** Whether the agent has ever had an order for a close. */
   #hasHeld = false;
@@ -62,6 +59,7 @@ export class BarHost implements AgentHost {
   #hasFeatures = false;
   #hasFeeds = false;
   #isAlone = true;
+  #quietBar: Bar | undefined;
 
   constructor(handlers: AgentHandlers, first: Lane, options: BarHostOptions) {
     this.#clock = first.ticker;
@@ -86,7 +84,8 @@ export class BarHost implements AgentHost {
 
   /** Whether only bars would call the agent. */
   get isIdle(): boolean {
-    return this.#timers.length === 0 && !this.#hasFeeds;
+    const isDelayOver = this.#delayed.length === this.#delayBars;
+    return this.#timers.isEmpty && this.#reports.length === 0 && !this.#hasFeeds && isDelayOver;
   }
 
   /** Those that have closed, and that the agent is still to get. */
@@ -105,6 +104,22 @@ export class BarHost implements AgentHost {
     this.#clock = lane.ticker;
     if (this.#isAlone) this.#onClose([bar]);
     else this.#closed.push(bar);
+  }
+
+  /** Counts a bar that its agent takes by itself. @returns the bar that is due */
+  onQuietBar(closed: Bar): Bar {
+    const bar = this.#delayBars === 0 ? closed : (this.#delay([closed]) ?? [closed])[0];
+    this.#bars++;
+    this.handledMs = bar.closeMs;
+    this.#quietBar = bar;
+    this.port.lanes[0].volume += bar.volume;
+    return bar;
+  }
+
+  /** The agent may have set a timer or asked for a quote at the last of them. */
+  afterQuietBars(): void {
+    this.fireTimers();
+    if (this.#hasFeeds && this.#quietBar !== undefined) this.#deliverClose(this.port.lanes[0], this.#quietBar);
   }
 
   #onFeature(): void {
@@ -151,7 +166,7 @@ export class BarHost implements AgentHost {
     this.handledMs = bars[0].closeMs;
     if (port.listener === undefined) agent.handlers.onBar?.(agent, bars[0]);
     else port.listener.onBars(bars, bars[0].closeMs);
-    if (this.#timers.length > 0) this.fireTimers();
+    this.fireTimers();
     for (let at = 0; at < bars.length; at++) this.#afterBar(port.laneOf(bars[at].market), bars[at]);
   }
 
@@ -240,15 +255,11 @@ export class BarHost implements AgentHost {
   }
 
   setTimer(delayNs: Nanos, tag: number): number {
-    const timer = { id: ++this.#timersSet, dueNs: this.nowNs + delayNs, tag };
-    this.#areTimersSorted &&= timer.dueNs < (this.#timers.at(-1)?.dueNs ?? Infinity);
-    this.#timers.push(timer);
-    this.#liveTimers.add(timer.id);
-    return timer.id;
+    return this.#timers.set(this.nowNs + delayNs, tag);
   }
 
   cancelTimer(timer: number): void {
-    this.#liveTimers.delete(timer);
+    this.#timers.cancel(timer);
   }
 
   position(market: Market): number {
@@ -298,20 +309,14 @@ export class BarHost implements AgentHost {
   }
 
   protected get nextTimerNs(): Nanos {
-    const timers = this.#timers;
-    if (!this.#areTimersSorted) timers.sort((a, b) => b.dueNs - a.dueNs || b.id - a.id);
-    this.#areTimersSorted = true;
-    return timers.at(-1)?.dueNs ?? Infinity;
+    return this.#timers.nextNs;
   }
 
-  /** A timer that is set in `onTimer` waits for the next call, however short it is. */
   protected fireTimers(): void {
-    if (this.nextTimerNs > this.nowNs) return;
-    const timers = this.#timers;
-    const due = timers.splice(timers.findLastIndex(({ dueNs }) => dueNs > this.nowNs) + 1);
-    for (const { id, tag } of due.toReversed())
-      if (this.#liveTimers.delete(id)) this.agent.handlers.onTimer?.(this.agent, tag);
+    if (!this.#timers.isEmpty) this.#timers.fire(this.nowNs, this.#onTimer);
   }
+
+  readonly #onTimer = (tag: number): void => this.agent.handlers.onTimer?.(this.agent, tag);
 
   #deliverClose(lane: Lane, { market, close, volume }: Bar): void {
     const { agent } = this;

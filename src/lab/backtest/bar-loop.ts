@@ -5,13 +5,13 @@ import { stepsPerUnit } from "../../core/decimal.ts";
 import { TimeInForce } from "../../model/order-flags.ts";
 import type { Calendar } from "../../runs/performance/calendar.ts";
 import { barOrder, type TickBar } from "../../venues/bars/bar-order.ts";
-import { fitBand } from "../../venues/bars/quiet-band.ts";
-import type { BarChunk, BarFacts } from "../data/bar-types.ts";
+import { fitBand, keepClearOfLiquidation, type QuietBand } from "../../venues/bars/quiet-band.ts";
+import type { BarFacts } from "../data/bar-types.ts";
 import type { BacktestBooks } from "./backtest-books.ts";
 import type { BarDesk } from "./bar-desk.ts";
 import type { BarHost } from "./bar-host.ts";
 import type { Lane } from "./bar-port.ts";
-import { closeOfRow } from "./bar-cursor.ts";
+import type { Row } from "./bar-cursor.ts";
 import { STALE_MS, type Ticker } from "./ticker.ts";
 
 /** A pause of this length ends a session; in a shorter one there was only no trade. */
@@ -42,6 +42,8 @@ export class BarLoop {
   isRuined = false;
   /** Set while it trades at a close: the last millisecond before that, so that the fills belong to its bar and its day. */
   closingMs: number | undefined;
+  /** False in a portfolio, which looks after liquidations itself. */
+  isAlone = true;
   readonly ticker: Ticker;
   /** A sleeping market reads these two, and not its parts, which would cost a wide portfolio a further cache miss. */
   readonly #host: BarHost;
@@ -54,6 +56,7 @@ export class BarLoop {
   readonly #lotsPerUnit: number;
   readonly #ticks: TickBar = { openNs: NaN, open: 0, high: 0, low: 0, close: 0, lots: NaN, isAuction: false };
   readonly #forming = { startMs: NaN, endMs: Infinity, open: NaN, high: NaN, low: NaN, close: NaN, volume: NaN };
+  readonly #band: QuietBand = { lowTicks: NaN, highTicks: NaN, untilNs: NaN };
   #dayEndMs = -Infinity;
   /** The number of the last row that the venue has had. */
   #venueRows = 0;
@@ -74,38 +77,36 @@ export class BarLoop {
   }
 
   /** Plays a row on an account that has only this instrument. */
-  step(chunk: BarChunk, row: number): void {
-    const { desk, books, bars } = this.#parts;
+  step(row: Row): void {
+    const { desk, books } = this.#parts;
     const { ticker } = this;
-    const { isWatched } = desk;
-    const closeMs = closeOfRow(chunk, row, bars.intervalMs);
-    if (ticker.canSleep(chunk, row, closeMs) && desk.survives(chunk, row)) {
-      if (isWatched) this.enterDay(chunk.openMs[row]);
-      this.pass(chunk, row, closeMs);
+    if (ticker.canSleep(row)) {
+      if (desk.isWatched) this.enterDay(row.openMs);
+      this.pass(row);
     } else {
-      this.open(chunk, row);
-      this.finish(chunk, row);
+      this.open(row);
+      this.finish(row);
     }
-    ticker.onClose(ticker.ticksOf(chunk.close[row]));
-    if (isWatched) desk.mark(ticker.closeTicks);
-    this.isRuined = books.mark(ticker.nowMs, ticker.closeTicks, chunk.close[row]) <= 0;
+    ticker.onClose(ticker.ticksOf(row.close));
+    if (desk.isWatched) desk.mark(ticker.closeTicks);
+    this.isRuined = books.mark(ticker.nowMs, ticker.closeTicks, row.close) <= 0;
     this.closeIfDue(ticker.nowMs);
   }
 
   /** Takes a row past the sleeping venue. */
-  pass(chunk: BarChunk, row: number, closeMs: number): void {
-    if (this.ticker.widenRange(chunk, row)) {
+  pass(row: Row): void {
+    if (this.ticker.widenRange(row)) {
       const { books } = this.#parts;
-      books.extremes.leaveRow(chunk, row, books.pointValue);
+      books.extremes.leaveRow(row, books.pointValue);
     }
-    this.#closeRow(chunk, row, closeMs);
+    this.#closeRow(row);
   }
 
-  #closeRow(chunk: BarChunk, row: number, closeMs: number): void {
+  #closeRow(row: Row): void {
     const { ticker } = this;
-    ticker.onRow(chunk, row, closeMs);
-    if (this.#isRowABar) this.#whole = ticker.barOf(chunk, row, closeMs);
-    else this.gather(chunk, row, ticker.volume || 0, this.#ticks);
+    ticker.onRow(row);
+    if (this.#isRowABar) this.#whole = ticker.barOf(row);
+    else this.gather(row, this.#ticks);
   }
 
   /** Runs all that happens before a row opens. */
@@ -116,25 +117,23 @@ export class BarLoop {
   }
 
   /** Trades at a row's opening. */
-  open(chunk: BarChunk, row: number): void {
+  open(row: Row): void {
     const { bars, books, desk, lane } = this.#parts;
     const { ticker } = this;
-    this.advanceTo(chunk.openMs[row]);
+    this.advanceTo(row.openMs);
     const pauseMs = ticker.nowMs - ticker.closedMs;
     if (pauseMs > STALE_MS && desk.account.lots !== 0 && !this.#hasRested()) desk.note("stale");
-    const volume = ticker.volumeOf(chunk, row);
-    const ticks = this.#inTicks(chunk, row, volume);
+    const ticks = this.#inTicks(row);
     ticks.isAuction =
       lane.terms.hasSessions && (bars.intervalMs >= DAY_MS || pauseMs >= BREAK_MS) && bars.hasClosesOnly !== true;
     if (books.hasCarry) books.accrue(ticker.nowMs, ticks.open);
-    this.trade(ticks, volume, chunk.side?.[row] ?? 0);
+    this.trade(ticks, row.volume, row.side);
   }
 
   /** Stands for `open` in a row whose opening the market has slept through. `finish` must follow. */
-  wakeInRow(chunk: BarChunk, row: number): void {
-    const volume = this.ticker.volumeOf(chunk, row);
-    const ticks = this.#inTicks(chunk, row, volume);
-    if (isTraded(ticks, volume)) this.#parts.desk.venue.enter(ticks);
+  wakeInRow(row: Row): void {
+    const ticks = this.#inTicks(row);
+    if (isTraded(ticks, row.volume)) this.#parts.desk.venue.enter(ticks);
   }
 
   /** Whether the pause before the present row was one of holidays, such as the Spring Festival. */
@@ -144,15 +143,15 @@ export class BarLoop {
   }
 
   /** Trades through the rest of the row, and adds it to the agent's bar. */
-  finish(chunk: BarChunk, row: number, latestMs = Infinity): void {
-    const { bars, desk, books, lane } = this.#parts;
+  finish(row: Row): void {
+    const { desk, books, lane } = this.#parts;
     const { ticker } = this;
     const ticks = this.#ticks;
-    books.extremes.enterRow(chunk, row, books.pointValue);
+    books.extremes.enterRow(row, books.pointValue);
     desk.venue.finish(ticks);
-    books.extremes.leaveRow(chunk, row, books.pointValue);
+    books.extremes.leaveRow(row, books.pointValue);
     ticker.mayTrade = lane.hasOrders;
-    this.#closeRow(chunk, row, Math.min(closeOfRow(chunk, row, bars.intervalMs), latestMs));
+    this.#closeRow(row);
     this.#venueRows = ticker.rows;
     desk.expire();
     if (books.hasCarry) books.accrue(ticker.nowMs - 1, ticks.close);
@@ -162,12 +161,12 @@ export class BarLoop {
   /** Names the prices and the time within which the venue need not see the next rows. */
   #fallAsleep(): void {
     const { desk, books, lane, staysAwake } = this.#parts;
-    const { ticker } = this;
-    ticker.wakeMs = staysAwake || lane.features.isUsed ? -Infinity : books.nextChargeMs;
-    if (ticker.wakeMs === -Infinity) return;
-    ticker.forgetRange();
-    if (lane.outbox.length + desk.algorithms.parents.size > 0) ticker.wake();
-    else fitBand(ticker, desk.venue.orders);
+    const band = this.#band;
+    if (staysAwake || lane.features.isUsed || lane.outbox.length + desk.algorithms.parents.size > 0)
+      band.untilNs = -Infinity;
+    else fitBand(band, desk.venue.orders);
+    if (this.isAlone) keepClearOfLiquidation(band, desk.account);
+    this.ticker.fallAsleep(band, books.nextChargeMs, books.extremes.trade !== undefined);
   }
 
   /** Asks the strategy for the orders that have waited for this close, once. @returns whether there are any */
@@ -256,14 +255,14 @@ export class BarLoop {
     return Math.round((volume || 0) * this.#lotsPerUnit);
   }
 
-  #inTicks(chunk: BarChunk, row: number, volume: number): TickBar {
+  #inTicks(row: Row): TickBar {
     const ticks = this.#ticks;
     ticks.openNs = this.ticker.nowNs;
-    ticks.open = this.ticker.ticksOf(chunk.open[row]);
-    ticks.high = this.ticker.ticksOf(chunk.high[row]);
-    ticks.low = this.ticker.ticksOf(chunk.low[row]);
-    ticks.close = this.ticker.ticksOf(chunk.close[row]);
-    ticks.lots = this.#fillableLots(volume);
+    ticks.open = this.ticker.ticksOf(row.open);
+    ticks.high = this.ticker.ticksOf(row.high);
+    ticks.low = this.ticker.ticksOf(row.low);
+    ticks.close = this.ticker.ticksOf(row.close);
+    ticks.lots = this.#fillableLots(row.volume);
     return ticks;
   }
 
@@ -272,20 +271,20 @@ export class BarLoop {
     return lots > 0 ? Math.floor(lots + 1e-6) : Infinity;
   }
 
-  protected gather(chunk: BarChunk, row: number, volume: number, _ticks: TickBar): void {
+  protected gather(row: Row, _ticks: TickBar): void {
     const bar = this.#forming;
     if (bar.endMs === Infinity) {
       const { gatherMs, lane } = this.#parts;
-      const period = gatherMs === 0 ? undefined : lane.terms.periodOf(chunk.openMs[row], gatherMs);
-      bar.startMs = period === undefined ? chunk.openMs[row] : period.startMs;
+      const period = gatherMs === 0 ? undefined : lane.terms.periodOf(row.openMs, gatherMs);
+      bar.startMs = period === undefined ? row.openMs : period.startMs;
       bar.endMs = period === undefined ? this.ticker.nowMs : period.endMs;
-      bar.open = bar.high = bar.low = chunk.open[row];
+      bar.open = bar.high = bar.low = row.open;
       bar.volume = 0;
     }
-    bar.high = Math.max(bar.high, chunk.high[row]);
-    bar.low = Math.min(bar.low, chunk.low[row]);
-    bar.close = chunk.close[row];
-    bar.volume += volume;
+    bar.high = Math.max(bar.high, row.high);
+    bar.low = Math.min(bar.low, row.low);
+    bar.close = row.close;
+    bar.volume += row.volume || 0;
   }
 
   /** Hands the agent its bar, if that has ended by this time. */

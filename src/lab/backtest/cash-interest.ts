@@ -16,6 +16,10 @@ export class CashInterest {
     this.#idleCash = cash;
   }
 
+  get isCharge(): boolean {
+    return this.#yearlyRate < 0;
+  }
+
   startAt(timeMs: number): void {
     this.#paidUntilMs = timeMs;
   }

@@ -3,7 +3,7 @@ import type { Market } from "../../agents/market.ts";
 import { adjusted } from "../../agents/strategy/adjustment.ts";
 import { BarGatherer } from "../../agents/strategy/bar-series.ts";
 import { extendBar } from "../../core/extend-bar.ts";
-import { closeOfRow } from "./bar-cursor.ts";
+import { closeOfRow, firstRowFrom } from "./bar-cursor.ts";
 import { adjustmentOf, type MarketTerms } from "./instruments/market-terms.ts";
 
 interface Wanted {
@@ -27,8 +27,7 @@ export function pastBars(
   for (const chunk of bars.allChunks?.() ?? bars.chunks()) {
     const { openMs, open, high, low, close, volume } = chunk;
     if (openMs[0] >= startMs) break;
-    let end = openMs.length;
-    while (openMs[end - 1] >= startMs) end--;
+    const end = firstRowFrom(chunk, startMs);
     // Where each row is a bar by itself, only a chunk's last ones can be among the wanted.
     const first = gatherer === undefined && actions.length === 0 ? Math.max(0, end - count - 1) : 0;
     if (first > 0) past = [];

@@ -1,35 +1,43 @@
-import type { Asking, BarMail } from "./bar-mail.ts";
-import type { BarCursor } from "./bar-cursor.ts";
-import type { BarLoop } from "./bar-loop.ts";
+import { BarCursor } from "./bar-cursor.ts";
+import type { Asking } from "./bar-mail.ts";
+import type { Sleeve } from "./sleeve.ts";
+import type { Stage } from "./stage.ts";
+import { Stretch } from "./stretch.ts";
 
-export interface Playback {
-  readonly mail: BarMail;
-  readonly originMs: number;
-  readonly fromMs: number;
-  readonly toMs: number;
-  readonly onProgress: ((share: number, timeMs: number) => void) | undefined;
-}
+const ROWS_PER_PROGRESS = 2_048;
 
-/** Plays the rows of one instrument. @param count of all its rows */
-export function* play(loop: BarLoop, cursor: BarCursor, count: number, playback: Playback): Asking<void> {
-  while (playUntilMail(loop, cursor, count, playback)) {
+/** Plays the rows of one instrument. */
+export function* play(sleeve: Sleeve, stage: Stage): Asking<void> {
+  const { loop, terms, host } = sleeve;
+  const cursor = new BarCursor(terms.bars, stage.fromMs);
+  const stretch = new Stretch(sleeve, cursor, stage);
+  host.port.quietBars = (countMax) => stretch.ahead(countMax);
+  while (playUntilMail(sleeve, cursor, stretch, stage)) {
     loop.advanceTo(cursor.openMs);
-    yield* playback.mail.deliver((cursor.openMs + cursor.intervalMs - playback.originMs) * 1e6);
-    if (cursor.openMs >= playback.toMs) return;
-    loop.step(cursor.chunk, cursor.row);
+    yield* stage.mail.deliver((cursor.openMs + cursor.intervalMs - stage.originMs) * 1e6);
+    if (cursor.openMs >= stage.toMs) return;
+    loop.step(cursor);
     cursor.next();
   }
 }
 
 /** The hot loop, which is slower inside a generator. @returns false at the end */
-function playUntilMail(loop: BarLoop, cursor: BarCursor, count: number, { mail, toMs, onProgress }: Playback): boolean {
-  for (; cursor.openMs < Infinity && !loop.isRuined; cursor.next()) {
+function playUntilMail({ loop, terms }: Sleeve, cursor: BarCursor, stretch: Stretch, stage: Stage): boolean {
+  const { mail, toMs, onProgress } = stage;
+  const { ticker } = loop;
+  let progressRows = ticker.rows;
+  while (cursor.openMs < Infinity && !loop.isRuined) {
     const { openMs } = cursor;
-    if ((cursor.row & 255) === 0) onProgress?.(loop.ticker.rows / count, loop.ticker.nowMs);
+    if (ticker.rows >= progressRows) {
+      onProgress?.(ticker.rows / terms.bars.count, ticker.nowMs);
+      progressRows = ticker.rows + ROWS_PER_PROGRESS;
+    }
     loop.closeIfDue(Math.min(openMs, toMs));
     if (!mail.isEmpty) return openMs <= toMs;
     if (openMs >= toMs) break;
-    loop.step(cursor.chunk, cursor.row);
+    if (stretch.play()) continue;
+    loop.step(cursor);
+    cursor.next();
   }
   return false;
 }

@@ -12,12 +12,11 @@ import { DEFAULT_MODEL, layerAssumptions, planOf } from "./layers/market-layers.
 import { mendedRules } from "./mended-rules.ts";
 import { play } from "./play.ts";
 import { Portfolio } from "./portfolio/portfolio.ts";
-import { quietBars } from "./quiet-bars.ts";
 import { openSleeves, type Sleeve } from "./sleeve.ts";
 import { stageOf, type BacktestOptions as StageOptions, type Stage } from "./stage.ts";
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
 import type { OpenColumn } from "../../agents/strategy/own-column.ts";
-import { BarCursor } from "./bar-cursor.ts";
+import { BarCursor, type Row } from "./bar-cursor.ts";
 import { FairStart } from "./fair-start.ts";
 import { speltAsBars } from "./spellings.ts";
 
@@ -52,7 +51,7 @@ export function runBacktest(options: BacktestOptions): BacktestRecord {
 export interface OpenBacktest {
   /** By instrument. */
   readonly desks: readonly BarDesk[];
-  readonly cursors: readonly BarCursor[];
+  readonly cursors: readonly Row[];
   readonly originMs: number;
   /** The account's. */
   readonly currency: string;
@@ -90,7 +89,7 @@ export function openBacktest(options: BacktestOptions): OpenBacktest {
   const step = (): void => {
     loop.advanceTo(cursor.openMs);
     if (!mail.isEmpty) complete(mail.deliver((cursor.openMs + bars.intervalMs - originMs) * 1e6), answer);
-    loop.step(cursor.chunk, cursor.row);
+    loop.step(cursor);
     cursor.next();
   };
   const nextMs = (): number => (loop.isRuined || cursor.openMs >= stage.toMs ? Infinity : cursor.openMs);
@@ -130,18 +129,11 @@ export function* backtest(options: BacktestOptions): Asking<BacktestRecord> {
     const stage = stageOf(speltAsBars(options));
     const started = start(stage, options);
     const { sleeves, portfolio } = started;
-    yield* portfolio?.play() ?? playAlone(sleeves[0], stage);
+    yield* portfolio?.play() ?? play(sleeves[0], stage);
     return recordOf(stage, started);
   } finally {
     remoteOf(options.agent)?.close();
   }
-}
-
-function playAlone(sleeve: Sleeve, stage: Stage): Asking<void> {
-  const { loop, host, terms } = sleeve;
-  const cursor = new BarCursor(terms.bars, stage.fromMs);
-  host.port.quietBars = (countMax) => quietBars(sleeve, cursor, stage, countMax);
-  return play(loop, cursor, terms.bars.count, stage);
 }
 
 interface Started {

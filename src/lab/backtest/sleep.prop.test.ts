@@ -3,6 +3,7 @@ import type { Bar } from "../../agents/bar.ts";
 import type { HostedAgent } from "../../agents/hosted-agent.ts";
 import { extent } from "../../testing/extent.ts";
 import { randomBacktest } from "../../testing/random-backtest.ts";
+import { BarHost } from "./bar-host.ts";
 import { BarLoop } from "./bar-loop.ts";
 import { OrderTape, resultHash } from "./order-tape.ts";
 import { runBacktest } from "./run-backtest.ts";
@@ -19,18 +20,20 @@ function outcomeOf(seed: number, staysAwake: boolean) {
 }
 
 test("random strategies see, send and earn the same, whether or not their markets sleep", () => {
-  const passes = vi.spyOn(BarLoop.prototype, "pass");
+  const openings = vi.spyOn(BarLoop.prototype, "open");
+  const stretches = vi.spyOn(BarHost.prototype, "onQuietBar");
   const totals = { rows: 0, slept: 0, fills: 0 };
   for (const seed of SEEDS) {
     const awake = outcomeOf(seed, true);
-    expect(passes).not.toHaveBeenCalled();
+    const rows = awake.record.counts.bars;
+    openings.mockClear();
     expect(outcomeOf(seed, false)).toEqual(awake);
-    totals.rows += awake.record.counts.bars;
+    totals.rows += rows;
     totals.fills += awake.record.fills.length;
-    totals.slept += passes.mock.calls.length;
-    passes.mockClear();
+    totals.slept += rows - openings.mock.calls.length;
   }
   expect(totals.slept / totals.rows).toBeGreaterThan(0.4);
+  expect(stretches.mock.calls.length).toBeGreaterThan(500);
   expect(totals.fills / SEEDS.length).toBeGreaterThan(20);
 }, 120_000);
 

@@ -102,7 +102,7 @@ function openSleeve(stage: Stage, { name, handlers, markets }: BacktestAgent, ma
     terms.kind === "coin" && funding === undefined && settings.leverage <= 1 && !settings.legacyInstruments;
   const sales = isSpot && instrument.notionalUnitsMin > 0 ? saleRulesOf(instrument) : undefined;
   const rules = { ...fillRulesOf(terms, instrument, settings, options.feeScale), sales };
-  const ticker = new Ticker(market, { originMs, hasVolume: bars.hasVolume });
+  const ticker = new Ticker(market, originMs);
   const desk = new BarDesk({
     ticker,
     account,

@@ -30,7 +30,6 @@ import { accountDaysOf } from "./instruments/account-days.ts";
 import { termsOf, type MarketTerms } from "./instruments/market-terms.ts";
 import { accountCurrencyOf, Rates } from "./instruments/rates.ts";
 import type { RecordedBook } from "./layers/recorded-book.ts";
-import type { Playback } from "./play.ts";
 import { Benchmark, BENCHMARK_START } from "./portfolio/benchmark.ts";
 import { settingsOf, type BacktestSettings, type GivenSettings } from "./settings.ts";
 import { checkModelData } from "./model-findings.ts";
@@ -91,7 +90,12 @@ export interface BacktestOptions extends GivenSettings {
 }
 
 /** What the instruments of a backtest share. */
-export interface Stage extends Playback, Pick<BarPortOptions, "plots" | "notices" | "interest"> {
+export interface Stage extends Pick<BarPortOptions, "plots" | "notices" | "interest"> {
+  readonly mail: BarMail;
+  readonly originMs: number;
+  readonly fromMs: number;
+  readonly toMs: number;
+  readonly onProgress: BacktestOptions["onProgress"];
   /** Length of the agent's bars. */
   readonly barMs: number;
   readonly agents: readonly BacktestAgent[];

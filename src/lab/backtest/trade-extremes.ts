@@ -1,5 +1,5 @@
 import { gainAt, noteGain, type Position } from "../../runs/performance/round-trips.ts";
-import type { BarChunk } from "../data/bar-types.ts";
+import type { Row } from "./bar-cursor.ts";
 
 /**
  * Counts each row's prices toward the run-up and drawdown of an instrument's open trade. A row does not say whether an
@@ -19,10 +19,10 @@ export class TradeExtremes {
   #gainAtLow = NaN;
 
   /** The fills at a row's opening are done. */
-  enterRow(chunk: BarChunk, row: number, pointValue: number | undefined): void {
-    this.#open = chunk.open[row];
-    this.#high = chunk.high[row];
-    this.#low = chunk.low[row];
+  enterRow(row: Row, pointValue: number | undefined): void {
+    this.#open = row.open;
+    this.#high = row.high;
+    this.#low = row.low;
     const { trade } = this;
     if (trade === undefined) return;
     noteGain(trade, gainAt(trade, this.#open, pointValue));
@@ -41,15 +41,15 @@ export class TradeExtremes {
   }
 
   /** The price has arrived at the row's close. A row without orders needs no other call. */
-  leaveRow(chunk: BarChunk, row: number, pointValue: number | undefined): void {
+  leaveRow(row: Pick<Row, "high" | "low" | "close">, pointValue: number | undefined): void {
     const { trade } = this;
     if (trade !== undefined) {
       // An order fills when its price is first reached, so the extreme beyond it came later.
       const isHighInDoubt = this.#fillPrice <= this.#open;
       const isLowInDoubt = this.#fillPrice >= this.#open;
-      noteGain(trade, isHighInDoubt ? this.#gainAtHigh : gainAt(trade, chunk.high[row], pointValue));
-      noteGain(trade, isLowInDoubt ? this.#gainAtLow : gainAt(trade, chunk.low[row], pointValue));
-      if (isHighInDoubt || isLowInDoubt) noteGain(trade, gainAt(trade, chunk.close[row], pointValue));
+      noteGain(trade, isHighInDoubt ? this.#gainAtHigh : gainAt(trade, row.high, pointValue));
+      noteGain(trade, isLowInDoubt ? this.#gainAtLow : gainAt(trade, row.low, pointValue));
+      if (isHighInDoubt || isLowInDoubt) noteGain(trade, gainAt(trade, row.close, pointValue));
     }
     this.#open = NaN;
     this.#fillPrice = NaN;

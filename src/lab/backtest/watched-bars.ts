@@ -93,6 +93,7 @@ export function withSideData(
       }
       listener.onBars(bars, closeMs);
     },
+    onQuietBars: (bars) => listener.onQuietBars?.(bars),
   };
 }
 

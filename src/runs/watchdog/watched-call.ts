@@ -26,6 +26,7 @@ const meter = new MemoryMeter();
 let thread: Worker | undefined;
 let subjects = 0;
 let calls = 0;
+let toldTimeoutNs = NaN;
 let running: CodeOwner | undefined;
 state[Word.condemned] = -1;
 // The thread also ends a process whose supervisor is gone.
@@ -78,9 +79,12 @@ function enterAgentCode(code: AgentCode, self: unknown, first: unknown, second: 
 }
 
 export function beginCall(subject: number, timeoutNs: Nanos): void {
-  calls = (calls % INT32_MAX) + 1;
+  calls = calls === INT32_MAX ? 1 : calls + 1;
   state[Word.subject] = subject;
-  state[Word.timeoutMs] = Math.min(INT32_MAX, Math.ceil(timeoutNs / NS_PER_MILLISECOND));
+  if (timeoutNs !== toldTimeoutNs) {
+    toldTimeoutNs = timeoutNs;
+    state[Word.timeoutMs] = Math.min(INT32_MAX, Math.ceil(timeoutNs / NS_PER_MILLISECOND));
+  }
   state[Word.condemned] = -1;
   state[Word.shielded] = 0;
   state[Word.call] = calls;

@@ -1,6 +1,7 @@
 import { describe, expect, test } from "vitest";
 
 import type { MarginTerms } from "./margin-account.ts";
+import { keepClearOfLiquidation } from "./quiet-band.ts";
 import { MarginAccount } from "./margin-account.ts";
 
 const NO_FEES = { lotUnits: 0, orderUnits: 0, orderUnitsMin: 0 };
@@ -54,9 +55,10 @@ describe.each([
     const last = account.liquidationTicks;
     const isCovered = (ticks: number): boolean => account.equityAt(ticks) >= account.maintenanceAt(ticks) + 1_100;
     expect([last, last - sign].map(isCovered)).toEqual([true, false]);
-    const survives = (ticks: number): boolean => account.survives(Math.min(100, ticks), Math.max(100, ticks));
-    expect([last + 2 * sign, last + sign].map(survives)).toEqual([true, false]);
-    expect(holding(0, { cashUnits: 0 }).survives(1, 1e9)).toBe(true);
+    const band = { lowTicks: -Infinity, highTicks: Infinity, untilNs: Infinity };
+    keepClearOfLiquidation(band, holding(0, { cashUnits: 0 }));
+    keepClearOfLiquidation(band, account);
+    expect([band.lowTicks, band.highTicks]).toEqual(sign > 0 ? [last + 2, Infinity] : [-Infinity, last - 2]);
   });
 
   test.each([

@@ -115,12 +115,6 @@ export class MarginAccount {
     return lots > 0 ? Math.ceil(ticks) : Math.floor(ticks);
   }
 
-  /** Whether a range of prices stays well clear of that. */
-  survives(lowTicks: number, highTicks: number): boolean {
-    const { lots } = this;
-    return lots === 0 || (lots > 0 ? lowTicks - 1 > this.liquidationTicks : highTicks + 1 < this.liquidationTicks);
-  }
-
   /** @param lots negative for a sale */
   trade(lots: Lots, priceTicks: Ticks): void {
     const { tickLotUnits, converts, ownRateTicks } = this.terms;

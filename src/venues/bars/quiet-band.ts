@@ -6,6 +6,7 @@ import type { PositionPlan } from "../../desk/model/position-plan.ts";
 import { Side } from "../../model/side.ts";
 import type { BarOrder } from "./bar-order.ts";
 import type { BarOrders } from "./bar-orders.ts";
+import type { MarginAccount } from "./margin-account.ts";
 
 /** A bar that stays inside, edges included, and ends before `untilNs` fills no order, fires no stop and moves no trail. */
 export interface QuietBand {
@@ -24,6 +25,12 @@ export function fitBand(band: QuietBand, { all, exits }: BarOrders): void {
     if (band.untilNs === -Infinity) return;
     for (const leg of order.legs) narrowToLeg(band, order, leg, exits.plan);
   }
+}
+
+/** For an account that has only one instrument. */
+export function keepClearOfLiquidation(band: QuietBand, account: MarginAccount): void {
+  const against = account.lots > 0 ? -1 : 1;
+  if (account.lots !== 0) narrow(band, against, account.liquidationTicks - 2 * against);
 }
 
 function isResting({ state, change, isIntrabar }: BarOrder): boolean {

@@ -5,7 +5,7 @@ import type { TickBar } from "../../../venues/bars/bar-order.ts";
 import type { LevelEvent, Tape, TapeListener } from "../../../venues/ticks/book-tape.ts";
 import type { TickLiquidity } from "../../../venues/ticks/tick-liquidity.ts";
 import type { TickVenue } from "../../../venues/ticks/tick-venue.ts";
-import type { BarChunk } from "../../data/bar-types.ts";
+import type { Row } from "../bar-cursor.ts";
 import type { LoopParts } from "../bar-loop.ts";
 import { BarLoop } from "../bar-loop.ts";
 import type { RecordedBook } from "./recorded-book.ts";
@@ -26,15 +26,11 @@ export class TickLoop extends BarLoop implements TapeListener {
   readonly #parts: TickLoopParts;
   /** The recording's start on the agent's clock. */
   readonly #bookStartNs: Nanos;
-  /** The present trade, at the price to which the agent has pushed the market. */
-  readonly #moved: BarChunk;
 
   constructor(parts: TickLoopParts, startMs: number) {
     super(parts, startMs);
     const { book, tape, desk, originMs } = parts;
-    const [openMs, price] = [new Float64Array(1), new Float64Array(1)];
     this.#parts = parts;
-    this.#moved = { openMs, open: price, high: price, low: price, close: price, volume: new Float64Array(1) };
     this.#bookStartNs = book === undefined ? 0 : Number(book.startUnixNs - BigInt(originMs) * 1_000_000n);
     if (tape === undefined) return;
     while (this.#frameNs < desk.nowNs) tape.playFrame();
@@ -82,12 +78,13 @@ export class TickLoop extends BarLoop implements TapeListener {
     host.wake();
   }
 
-  protected override gather(chunk: BarChunk, row: number, volume: number, ticks: TickBar): void {
+  /** A trade counts at the price to which the agent has pushed the market. */
+  protected override gather(row: Row, ticks: TickBar): void {
     const { liquidity, desk } = this.#parts;
-    if (liquidity.shiftTicks === 0) return super.gather(chunk, row, volume, ticks);
-    this.#moved.openMs[0] = chunk.openMs[row];
-    this.#moved.close[0] = numberOnGrid(liquidity.shifted(ticks.close), desk.market.instrument.tick);
-    return super.gather(this.#moved, 0, volume, ticks);
+    if (liquidity.shiftTicks === 0) return super.gather(row, ticks);
+    const { openMs, closeMs, volume, side } = row;
+    const price = numberOnGrid(liquidity.shifted(ticks.close), desk.market.instrument.tick);
+    return super.gather({ openMs, closeMs, open: price, high: price, low: price, close: price, volume, side }, ticks);
   }
 
   get #frameNs(): Nanos {

@@ -4,6 +4,8 @@ import { BarCursor } from "../bar-cursor.ts";
 
 /** Where the index begins. */
 export const BENCHMARK_START = 100;
+/** Each instrument is followed this many rows ahead at a time, so that a wide portfolio seldom visits its data. */
+const ROWS_AHEAD = 64;
 
 /** The same money in each of its instruments from their first opening on, held without costs, with dividends reinvested. */
 export class Benchmark {
@@ -11,6 +13,12 @@ export class Benchmark {
   readonly #members: readonly MarketTerms[];
   #parts: readonly Part[] = [];
   #foreign: readonly Part[] = [];
+  /** By part: its growth at the last close. */
+  #growth = new Float64Array(0);
+  /** By part: the place of its next row in the two lists below, each of which has `ROWS_AHEAD` places for each part. */
+  #next = new Int32Array(0);
+  #closesAheadMs = new Float64Array(0);
+  #growthAhead = new Float64Array(0);
 
   constructor(name: string, members: readonly MarketTerms[], rates: Rates, startMs: number) {
     this.name = name;
@@ -24,6 +32,11 @@ export class Benchmark {
     const members = listed.length > 0 ? listed : this.#members;
     this.#parts = members.map((terms) => new Part(terms, isMargined(terms) ? undefined : rates.of(terms), startMs));
     this.#foreign = this.#parts.filter(({ rateAt }) => rateAt !== undefined);
+    this.#growth = new Float64Array(members.length).fill(1);
+    this.#next = new Int32Array(members.length);
+    this.#closesAheadMs = new Float64Array(ROWS_AHEAD * members.length);
+    this.#growthAhead = new Float64Array(ROWS_AHEAD * members.length);
+    for (const at of members.keys()) this.#readAhead(at);
   }
 
   onOpen(timeMs: number): void {
@@ -31,9 +44,32 @@ export class Benchmark {
   }
 
   at(closeMs: number): number {
+    const count = this.#parts.length;
+    // A rate is known only in its time, so these parts are not followed ahead.
+    if (this.#foreign.length > 0)
+      for (const [at, part] of this.#parts.entries())
+        if (part.rateAt !== undefined) this.#growth[at] = part.at(closeMs);
     let growth = 0;
-    for (const part of this.#parts) growth += part.at(closeMs);
-    return (BENCHMARK_START * growth) / this.#parts.length;
+    for (let at = 0; at < count; at++) {
+      while (this.#closesAheadMs[this.#next[at]] <= closeMs) {
+        this.#growth[at] = this.#growthAhead[this.#next[at]];
+        this.#next[at] += count;
+        if (this.#next[at] >= ROWS_AHEAD * count) this.#readAhead(at);
+      }
+      growth += this.#growth[at];
+    }
+    return (BENCHMARK_START * growth) / count;
+  }
+
+  #readAhead(at: number): void {
+    const part = this.#parts[at];
+    this.#next[at] = at;
+    for (let place = at; place < this.#closesAheadMs.length; place += this.#parts.length) {
+      const closeMs = part.rateAt === undefined ? part.nextCloseMs : Infinity;
+      this.#closesAheadMs[place] = closeMs;
+      if (closeMs === Infinity) return;
+      this.#growthAhead[place] = part.at(closeMs);
+    }
   }
 }
 
@@ -52,6 +88,11 @@ class Part {
     this.#terms = terms;
     this.rateAt = rateAt;
     this.#cursor = new BarCursor(terms.bars, startMs);
+  }
+
+  /** Infinity after its last row. */
+  get nextCloseMs(): number {
+    return this.#cursor.closeMs;
   }
 
   onOpen(timeMs: number): void {

@@ -25,7 +25,7 @@ export function applyActions(holding: Holding, openMs: number): void {
 function applyAction({ sleeve, cursor, ticksPerUnit }: Holding, action: CorporateAction): void {
   const { desk, host, lane, loop, books } = sleeve;
   const { split, dividend, rollGap } = action;
-  const open = cursor.chunk.open[cursor.row];
+  const { open } = cursor;
   const gapTicks = Math.round((rollGap ?? 0) * ticksPerUnit);
   // What the agent has not heard or the venue not received yet is in the old terms.
   host.deliverReports();

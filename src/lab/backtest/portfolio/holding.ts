@@ -5,7 +5,7 @@ import type { BarLoop } from "../bar-loop.ts";
 import type { Lane } from "../bar-port.ts";
 import type { Sleeve } from "../sleeve.ts";
 import type { Ticker } from "../ticker.ts";
-import { BarCursor } from "../bar-cursor.ts";
+import { TiledCursor } from "./tiled-cursor.ts";
 
 /** One instrument's part of a shared account. */
 export class Holding {
@@ -17,7 +17,7 @@ export class Holding {
   /** Whether it has days outside of the universe. */
   readonly hasMembership: boolean;
   readonly hasCarry: boolean;
-  readonly cursor: BarCursor;
+  readonly cursor: TiledCursor;
   readonly unitsPerMoney: number;
   readonly ticksPerUnit: number;
   /** When the row that has opened closes; Infinity between rows. */
@@ -48,7 +48,7 @@ export class Holding {
     this.ticker = desk.ticker;
     this.hasMembership = terms.membership !== undefined;
     this.hasCarry = sleeve.books.hasCarry;
-    this.cursor = new BarCursor(terms.bars, fromMs);
+    this.cursor = new TiledCursor(terms.bars, fromMs);
     this.unitsPerMoney = powerOfTen(desk.market.instrument.quoteDecimals);
     this.ticksPerUnit = stepsPerUnit(desk.market.instrument.tick);
     this.actions = terms.actions.filter(({ timeMs }) => timeMs < this.cursor.openMs).length;

@@ -47,6 +47,7 @@ export class Portfolio {
 
   constructor(sleeves: readonly Sleeve[], stage: Stage) {
     for (const { desk } of sleeves) desk.venue.holdsPurchases = stage.settings.legacyBars !== true;
+    for (const { loop } of sleeves) loop.isAlone = false;
     for (const { host } of sleeves) host.onClosing = (bars) => this.#tradeAtClose(bars);
     this.holdings = sleeves.map((sleeve) => new Holding(sleeve, stage.fromMs));
     this.#stage = stage;
@@ -143,13 +144,14 @@ export class Portfolio {
     }
     for (const each of flat) due.push(each);
     setCloses(due);
+    if (!settings.legacyInstruments) for (const each of due) each.cursor.closeMs = each.closeMs;
     this.#convert(openMs, "open");
     benchmark?.onOpen(openMs);
     for (const each of due) {
       if (each.actionMs <= openMs) applyActions(each, openMs);
       each.ticker.mayTrade ||= each.hasMembership;
       each.ticker.isInRow = true;
-      account.mark(each, each.cursor.chunk.open[each.cursor.row]);
+      account.mark(each, each.cursor.open);
       this.#opened.push(each);
     }
     const buyers: Holding[] = [];
@@ -161,7 +163,7 @@ export class Portfolio {
         loop.advanceTo(openMs);
         desk.setMember(isMemberAt(terms, openMs), each.markTicks);
       }
-      loop.open(each.cursor.chunk, each.cursor.row);
+      loop.open(each.cursor);
       this.#afterTrading(each);
       if (desk.venue.isHolding) buyers.push(each);
     }
@@ -173,7 +175,7 @@ export class Portfolio {
 
   #canSleep(holding: Holding): boolean {
     const { ticker, cursor } = holding;
-    return ticker.canSleep(cursor.chunk, cursor.row, holding.closeMs) && this.#account.survives(holding);
+    return ticker.canSleep(cursor) && this.#account.survives(holding);
   }
 
   /** Sets its state for the row that opens. */
@@ -190,15 +192,15 @@ export class Portfolio {
   }
 
   /** A market that rests may have been woken since its row opened, by another's close or loss. */
-  #finish(holding: Holding, closeMs: number): void {
+  #finish(holding: Holding): void {
     const { loop, cursor, ticker, state } = holding;
     if (state === "resting" && this.#canSleep(holding)) {
       if (holding.hasMembership) ticker.mayTrade = holding.lane.hasOrders;
-      loop.pass(cursor.chunk, cursor.row, closeMs);
+      loop.pass(cursor);
     } else {
-      if (state === "resting") loop.wakeInRow(cursor.chunk, cursor.row);
+      if (state === "resting") loop.wakeInRow(cursor);
       this.#account.share(holding);
-      loop.finish(cursor.chunk, cursor.row, this.#stage.settings.legacyInstruments ? Infinity : closeMs);
+      loop.finish(cursor);
     }
     this.#afterTrading(holding);
   }
@@ -208,11 +210,11 @@ export class Portfolio {
     const { settings, benchmark, interest, startMs, onProgress } = this.#stage;
     const due = this.#opened.filter((each) => each.closeMs === closeMs);
     this.#opened = due.length === this.#opened.length ? [] : this.#opened.filter((each) => each.closeMs !== closeMs);
-    for (const each of due) if (each.state !== "idle") this.#finish(each, closeMs);
+    for (const each of due) if (each.state !== "idle") this.#finish(each);
     this.#convert(closeMs, "close");
     for (const each of due) {
       const { cursor, ticker } = each;
-      if (each.state === "idle") each.loop.pass(cursor.chunk, cursor.row, closeMs);
+      if (each.state === "idle") each.loop.pass(cursor);
       ticker.markedMs = closeMs;
       ticker.isInRow = false;
       account.mark(each, ticker.lastClose);

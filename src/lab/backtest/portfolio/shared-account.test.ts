@@ -103,7 +103,7 @@ describe.each([
   ])("a bar from 10 to %d moves less than a tenth of the spare margin: %s", (high, survives) => {
     const { shared, add } = openAccount();
     const { holding } = add("A", { lots: sign * 100 });
-    Object.assign(holding, { cursor: { row: 0, chunk: { open: [10], high: [high], low: [10] } } });
+    Object.assign(holding, { cursor: { open: 10, high, low: 10 } });
     expect(shared.survives(holding)).toBe(survives);
   });
 });

@@ -33,10 +33,9 @@ export class SharedAccount {
   }
 
   /** Whether its open row is far too narrow to take the account below its margin. */
-  survives({ isFlat, value, cursor: { chunk, row } }: Holding): boolean {
+  survives({ isFlat, value, cursor }: Holding): boolean {
     return (
-      isFlat ||
-      10 * Math.abs((value * (chunk.high[row] - chunk.low[row])) / chunk.open[row]) < this.equity - this.#maintenance
+      isFlat || 10 * Math.abs((value * (cursor.high - cursor.low)) / cursor.open) < this.equity - this.#maintenance
     );
   }
 

@@ -110,13 +110,13 @@ export class BacktestFeed {
     else this.#onStep(step);
   }
 
-  addBar(market: number, { open, high, low, close }: BarChunk, row: number): void {
+  addBar(market: number, { open, high, low, close }: Row): void {
     const position = this.#positions[market];
     const scale = stepsPerUnit(position.desk.market.instrument.tick);
     position.seenTicks = position.closeTicks;
-    position.closeTicks = Math.round(close[row] * scale);
-    for (const prices of [open, high, low, close])
-      this.#tables.addPrice(market, Math.round(prices[row] * scale), 0, this.#run.barNs);
+    position.closeTicks = Math.round(close * scale);
+    for (const price of [open, high, low, close])
+      this.#tables.addPrice(market, Math.round(price * scale), 0, this.#run.barNs);
   }
 
   endRow(): void {

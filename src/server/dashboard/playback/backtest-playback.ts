@@ -42,8 +42,7 @@ export async function backtestPlayback(location: RunLocation): Promise<Playback>
       const timeNs = (openMs - originMs) * 1e6;
       yield timeNs;
       feed.beginRow(timeNs);
-      for (const [market, cursor] of cursors.entries())
-        if (cursor.openMs === openMs) feed.addBar(market, cursor.chunk, cursor.row);
+      for (const [market, cursor] of cursors.entries()) if (cursor.openMs === openMs) feed.addBar(market, cursor);
       step();
       feed.endRow();
     }

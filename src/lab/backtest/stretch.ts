@@ -1,0 +1,137 @@
+import type { Bar } from "../../agents/bar.ts";
+import { withFundingRate } from "../../agents/strategy/paid-rates.ts";
+import type { QuietBars } from "../../agents/strategy/strategy-port.ts";
+import type { Funding } from "../data/bar-types.ts";
+import { type BarCursor, closeOfRow } from "./bar-cursor.ts";
+import type { BarHost } from "./bar-host.ts";
+import type { Sleeve } from "./sleeve.ts";
+import type { Stage } from "./stage.ts";
+import type { Ticker } from "./ticker.ts";
+
+/**
+ * Rows of one chunk that an account's only instrument sleeps through. At each, only the clock and the price move, and the
+ * agent is called. What it cannot read, such as the equity curve, catches up when the stretch ends.
+ */
+export class Stretch implements QuietBars {
+  readonly #sleeve: Sleeve;
+  readonly #stage: Stage;
+  readonly #cursor: BarCursor;
+  readonly #ticker: Ticker;
+  readonly #host: BarHost;
+  readonly #rates: Funding | undefined;
+  /** Whether each row is a bar, and nobody needs the equity at each close. */
+  readonly #isPossible: boolean;
+  /** The row after the last one that has closed; -1 between stretches. */
+  #row = -1;
+
+  constructor(sleeve: Sleeve, cursor: BarCursor, stage: Stage) {
+    const { desk, host } = sleeve;
+    this.#sleeve = sleeve;
+    this.#stage = stage;
+    this.#cursor = cursor;
+    this.#ticker = desk.ticker;
+    this.#host = host;
+    this.#rates = host.port.ratesOf(desk.market);
+    this.#isPossible =
+      stage.barMs === cursor.intervalMs &&
+      stage.interest === undefined &&
+      stage.agents[0].universe?.watched.length === 0;
+  }
+
+  /** Plays rows from the cursor on, until one wakes the market or the agent acts. @returns whether there were any */
+  play(): boolean {
+    const cursor = this.#cursor;
+    const ticker = this.#ticker;
+    if (!this.#isPossible || !ticker.canSleep(cursor) || this.#sleeve.desk.isWatched || !this.#isCalm) return false;
+    const { closeTicks } = ticker;
+    this.#row = cursor.row;
+    this.#host.port.listener?.onQuietBars?.(this);
+    const end = this.#row;
+    this.#row = -1;
+    if (end === cursor.row) return false;
+    ticker.closeTicks = closeTicks;
+    this.#catchUp(end);
+    this.#host.afterQuietBars();
+    return true;
+  }
+
+  next(): Bar | undefined {
+    const ticker = this.#ticker;
+    const bar = this.#quietBarAt(this.#row, ticker.nowMs);
+    if (bar === undefined) return undefined;
+    this.#row++;
+    ticker.setClock(bar.closeMs);
+    ticker.closeTicks = ticker.ticksOf(bar.close);
+    const due = this.#host.onQuietBar(bar);
+    return this.#rates === undefined ? due : withFundingRate(due, this.#rates);
+  }
+
+  /** See `StrategyPort.quietBars`. */
+  ahead(countMax: number): Bar[] {
+    const { desk, host } = this.#sleeve;
+    const mayCancel = desk.isWatched && desk.ticker.mayTrade;
+    if (!this.#isPossible || mayCancel || !this.#isCalm) return [];
+    const { plan } = desk.venue.orders.exits;
+    const entryMs = host.agent.strategy?.trades.open.get(desk.market)?.entryMs ?? Infinity;
+    const first = this.#row < 0 ? this.#cursor.row + 1 : this.#row;
+    const bars = host.delayedBars;
+    let handledMs = host.handledMs;
+    let closedMs = desk.ticker.nowMs;
+    let count = 0;
+    // Exits that go by age change after the handler of a bar.
+    while (count < countMax && !plan.changesAt(handledMs - entryMs)) {
+      const bar = this.#quietBarAt(first + count, closedMs);
+      if (bar === undefined) break;
+      bars.push(bar);
+      closedMs = bar.closeMs;
+      handledMs = bars[count++].closeMs;
+    }
+    return bars.slice(0, count).map((bar) => withFundingRate(bar, this.#rates));
+  }
+
+  /** Whether nothing is pending that would call the agent or change its orders. */
+  get #isCalm(): boolean {
+    const host = this.#host;
+    return host.isIdle && this.#stage.mail.isEmpty && host.agent.strategy?.orders.isPending !== true;
+  }
+
+  /** @param closedMs the end of the row before it */
+  #quietBarAt(row: number, closedMs: number): Bar | undefined {
+    const { chunk, intervalMs, hasVolume } = this.#cursor;
+    if (row >= chunk.openMs.length) return undefined;
+    const bar = {
+      market: this.#ticker.market,
+      openMs: chunk.openMs[row],
+      closeMs: closeOfRow(chunk, row, intervalMs),
+      open: chunk.open[row],
+      high: chunk.high[row],
+      low: chunk.low[row],
+      close: chunk.close[row],
+      volume: hasVolume ? chunk.volume[row] || 0 : 0,
+    };
+    return bar.openMs < this.#stage.toMs && this.#ticker.canSleep(bar, closedMs) ? bar : undefined;
+  }
+
+  /** Gives the books the rows from the cursor up to this one, and moves the cursor there. */
+  #catchUp(end: number): void {
+    const { books, loop } = this.#sleeve;
+    const cursor = this.#cursor;
+    const ticker = this.#ticker;
+    const { chunk, intervalMs } = cursor;
+    let high = -Infinity;
+    let low = Infinity;
+    for (let row = cursor.row; row < end; row++) {
+      const close = chunk.close[row];
+      high = Math.max(high, chunk.high[row]);
+      low = Math.min(low, chunk.low[row]);
+      ticker.setClock(closeOfRow(chunk, row, intervalMs));
+      ticker.onClose(ticker.ticksOf(close));
+      if (books.mark(ticker.nowMs, ticker.closeTicks, close) <= 0) loop.isRuined = true;
+    }
+    ticker.rows += end - 1 - cursor.row;
+    cursor.moveTo(end - 1);
+    ticker.onRow(cursor);
+    books.extremes.leaveRow({ high, low, close: cursor.close }, books.pointValue);
+    cursor.next();
+  }
+}
