@@ -77,7 +77,7 @@ export default defineConfig({
       // An example is one agent in one file, and a scenario names it by its path: a default export is its only name.
       files: [
         "examples/**/*.ts",
-        "bench/backtest/{strategy,sma-cross,touch-quotes}.ts",
+        "bench/backtest/{strategy,sma-cross,touch-quotes,released-dip,trend-trail}.ts",
         "*.config.ts",
         "scripts/lint/*-plugin.ts",
       ],

@@ -1,6 +1,7 @@
 import { benchAuction } from "./auction.ts";
 import { benchBacktest } from "./backtest/backtest.ts";
 import { benchHftbacktest } from "./backtest/hftbacktest-speed.ts";
+import { benchCommands } from "./backtest/commands.ts";
 import { benchSameTrades } from "./backtest/same-trades.ts";
 import { benchVectorbt } from "./backtest/vectorbt-speed.ts";
 import { benchDeskJournal } from "./desk-journal.ts";
@@ -53,6 +54,7 @@ const BENCHES: Readonly<Record<string, (options: SuiteOptions) => BenchRow[] | P
   "same-trades": ({ say }) => benchSameTrades(say),
   vectorbt: ({ say }) => benchVectorbt(say),
   hftbacktest: ({ say }) => benchHftbacktest(say),
+  commands: ({ say }) => benchCommands(say),
   replay: ({ data }) => benchReplay(data === undefined ? {} : { data }),
 };
 

@@ -42,6 +42,43 @@ export function writeShares(folder: string, { count, days }: { count: number; da
   return folder;
 }
 
+/** The same as a vendor has it: shares list late, end early, miss days, split and pay dividends. @returns the folder */
+export function writeUniverse(folder: string, { count, days }: { count: number; days: number }): string {
+  const dates = sessionDays(days).map((ms) => new Date(ms).toISOString().slice(0, 10));
+  mkdirSync(folder);
+  for (let share = 0; share < count; share++) {
+    const random = RandomStream.named(share, "bench", "universe");
+    const moved = (cents: number, least: number, most: number): number =>
+      Math.round(cents * (1 + random.integer(least, most) / 10_000));
+    const first = share % 3 === 1 ? random.integer(1, days >> 1) : 0;
+    const end = share % 7 === 2 ? days - random.integer(1, days >> 2) : days;
+    const lines: string[] = [];
+    let close = random.integer(2_000, 20_000);
+    for (let day = first; day < end; day += random.integer(0, 200) === 0 ? 3 : 1) {
+      const split = close > 20_000 && day > first ? 2 : 1;
+      const dividend = share % 2 === 0 && day % 63 === 40 ? Math.round(close / 300) : 0;
+      const open = moved(close / split - dividend, -80, 80);
+      close = moved(open, -200, 210);
+      const prices = [open, moved(Math.max(open, close), 0, 100), moved(Math.min(open, close), -100, 0), close];
+      const cells = [...prices.map((cents) => cents / 100), random.integer(100_000, 9_000_000), split, dividend / 100];
+      lines.push(`${dates[day]},${cells.join(",")}\n`);
+    }
+    writeFileSync(join(folder, `S${share}.csv`), `date,open,high,low,close,volume,split,dividend\n${lines.join("")}`);
+  }
+  return folder;
+}
+
+/** Writes a funding rate for every eight hours of `writeCandles`. @returns the path */
+export function writeFunding(path: string, { count }: { count: number }): string {
+  const random = RandomStream.named(1, "bench", "funding");
+  const lines = Array.from(
+    { length: count },
+    (_, at) => `${Date.UTC(2018, 0) + at * 8 * 3_600_000},${random.integer(-100, 300) / 1e6}\n`,
+  );
+  writeFileSync(path, `time,funding_rate\n${lines.join("")}`);
+  return path;
+}
+
 /** The midnights of weekdays from 2014 on, of which every 29th is a holiday. */
 export function sessionDays(count: number): number[] {
   return Array.from({ length: count }, (_, session) => {

@@ -1,0 +1,185 @@
+import { deepStrictEqual } from "node:assert";
+import { spawnSync } from "node:child_process";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { HOUR_MS } from "../../src/lab/data/bar-time.ts";
+import type { Performance } from "../../src/runs/performance/performance.ts";
+import { type BenchRow, median } from "../row.ts";
+import { writeCandles, writeFunding, writeShares, writeUniverse } from "./candles.ts";
+import { CHECKOUT, type Cost, costOf } from "./command-cost.ts";
+
+const bench = "commands";
+const HOURS = 6 * 8_766;
+const DAYS = 2_520;
+const CASH = ["--cash", "1000000"];
+
+interface Job {
+  readonly name: string;
+  /** Writes its data into a folder. @returns the arguments of its command */
+  readonly prepare: (folder: string) => string[];
+  /** The most that it may take, as a multiple of release 2c63eb4. */
+  readonly timesBaselineMax?: number;
+  /** Set where that release has other results, which later ones have corrected. */
+  readonly wasCorrected?: boolean;
+}
+
+const strategy = (file: string): string => join(import.meta.dirname, file);
+const example = (file: string): string => join(CHECKOUT, "examples/strategies", file);
+const hoursIn = (folder: string): string =>
+  writeCandles(join(folder, "hours.csv"), { count: HOURS, intervalMs: HOUR_MS });
+
+const onHours = (file: string, count = HOURS): Job => ({
+  name: `${file}, ${count.toLocaleString("en-US")} hours`,
+  prepare: (folder) => {
+    const data = writeCandles(join(folder, "hours.csv"), { count, intervalMs: HOUR_MS });
+    return ["backtest", example(file), "--data", data];
+  },
+});
+
+const onMinutes = (count: number): Job => ({
+  name: `${count.toLocaleString("en-US")} minutes`,
+  prepare: (folder) => {
+    const data = writeCandles(join(folder, "minutes.csv"), { count, intervalMs: 60_000 });
+    return ["backtest", strategy("released-dip.ts"), "--interval", "1m", "--data", data];
+  },
+});
+
+const onShares = (count: number): Job => ({
+  name: `${count.toLocaleString("en-US")} files, --no-check`,
+  prepare: (folder) => {
+    const data = writeShares(join(folder, "shares"), { count, days: DAYS });
+    return ["backtest", strategy("sma-cross.ts"), "--no-check", ...CASH, "--data", data];
+  },
+});
+
+/** Each is compared with an earlier checkout. */
+const JOBS: readonly Job[] = [
+  {
+    name: "walk-forward of 100",
+    prepare: (folder) => {
+      const search = ["--vary", "oversold=10..59", "--vary", "share=0.25,0.5", "--walk-forward", "365:90"];
+      return ["sweep", strategy("released-dip.ts"), ...search, "--data", hoursIn(folder)];
+    },
+    timesBaselineMax: 0.55,
+  },
+  { ...onMinutes(3_000_000), timesBaselineMax: 0.55 },
+  {
+    name: "rotation, 20 of 500",
+    prepare: (folder) => {
+      const data = writeShares(join(folder, "shares"), { count: 500, days: DAYS });
+      return ["backtest", example("rotation.ts"), "--set", "top=20", ...CASH, "--data", data];
+    },
+    timesBaselineMax: 1,
+  },
+  {
+    name: "trailing stops in 100 shares with listings, gaps, splits and dividends",
+    prepare: (folder) => {
+      const data = writeUniverse(join(folder, "universe"), { count: 100, days: DAYS });
+      return ["backtest", strategy("trend-trail.ts"), ...CASH, "--data", data];
+    },
+    timesBaselineMax: 1,
+    wasCorrected: true,
+  },
+  {
+    name: "100 runs with trailing stops, funding and a daily trend",
+    prepare: (folder) => {
+      const funding = writeFunding(join(folder, "funding.csv"), { count: HOURS / 8 });
+      const search = ["--set", "longer=1d", "--vary", "value=2000..11900:100"];
+      return ["sweep", strategy("trend-trail.ts"), ...search, ...CASH, "--funding", funding, "--data", hoursIn(folder)];
+    },
+    timesBaselineMax: 1,
+    wasCorrected: true,
+  },
+];
+
+/** The first of each pair may take so many times the second. */
+const PAIRS: readonly (readonly [Job, Job, number])[] = [
+  [onMinutes(3_000_000), onMinutes(300_000), 12],
+  [onShares(5_000), onShares(500), 12],
+];
+
+interface Options {
+  /** A built checkout of an earlier release. */
+  readonly baseline?: string | undefined;
+  readonly turns?: number;
+}
+
+/** Whole commands with their default flags, as medians of CPU time in turns. */
+export function benchCommands(
+  say: (text: string) => void,
+  { baseline = process.env["TRADESWARM_BENCH_BASELINE"], turns = 3 }: Options = {},
+): BenchRow[] {
+  const hasPython = spawnSync("python3", ["--version"]).status === 0;
+  if (baseline === undefined) say("skipped the earlier release: name its checkout in TRADESWARM_BENCH_BASELINE");
+  if (!hasPython) say("skipped Python: it is not installed");
+  const pairs = hasPython ? [[onHours("dip.py"), onHours("dip.ts"), 5] as const, ...PAIRS] : PAIRS;
+  return [
+    ...againstBaseline(onHours("dip.ts", 100), undefined, turns),
+    ...JOBS.flatMap((job) => againstBaseline(job, baseline, turns)),
+    ...pairs.flatMap(([job, other, timesMax]) => againstJob(job, other, timesMax, turns)),
+  ];
+}
+
+function againstBaseline(job: Job, baseline: string | undefined, turns: number): BenchRow[] {
+  const checkouts = baseline === undefined ? [CHECKOUT] : [CHECKOUT, baseline];
+  const [ours, theirs] = inTurns(
+    checkouts.map((checkout) => ({ job, checkout })),
+    turns,
+  );
+  if (baseline === undefined) return rowsOf(job, ours);
+  if (job.wasCorrected !== true) deepStrictEqual(ours.trades, theirs.trades, `${job.name}: the trades differ`);
+  const target = `<= ${job.timesBaselineMax}`;
+  const times = { bench, case: job.name, value: ours.seconds / theirs.seconds, unit: "times the baseline", target };
+  return [...rowsOf(job, ours), times];
+}
+
+function againstJob(job: Job, other: Job, timesMax: number, turns: number): BenchRow[] {
+  const [one, another] = inTurns(
+    [job, other].map((each) => ({ job: each, checkout: CHECKOUT })),
+    turns,
+  );
+  const value = one.seconds / another.seconds;
+  const times = { bench, case: job.name, value, unit: `times ${other.name}`, target: `<= ${timesMax}` };
+  return [...rowsOf(job, one), ...rowsOf(other, another), times];
+}
+
+function rowsOf({ name }: Job, { seconds, mib }: Cost): BenchRow[] {
+  return [
+    { bench, case: name, value: seconds, unit: "CPU s" },
+    { bench, case: name, value: mib, unit: "MiB" },
+  ];
+}
+
+interface Measured extends Cost {
+  /** For each run: the number of its trades, their fees and its return. */
+  readonly trades: readonly string[];
+}
+
+function inTurns(entries: readonly { job: Job; checkout: string }[], turns: number): Measured[] {
+  const root = mkdtempSync(join(tmpdir(), "tradeswarm-bench-"));
+  try {
+    const commands = entries.map(({ job }) => job.prepare(mkdtempSync(join(root, "data-"))));
+    const rounds = Array.from({ length: turns }, () =>
+      entries.map(({ checkout }, at) => measure(commands[at], checkout, mkdtempSync(join(root, "runs-")))),
+    );
+    return entries.map((_, at) => ({
+      seconds: median(rounds.map((round) => round[at].seconds)),
+      mib: median(rounds.map((round) => round[at].mib)),
+      trades: rounds[0][at].trades,
+    }));
+  } finally {
+    rmSync(root, { recursive: true });
+  }
+}
+
+/** @param runs a new folder, which has no cached runs */
+function measure(args: readonly string[], checkout: string, runs: string): Measured {
+  const { output, ...cost } = costOf([...args, "--runs", runs, "--json", "-q"], checkout);
+  rmSync(runs, { recursive: true });
+  const json = JSON.parse(output) as { performance: Performance; variants?: { performance: Performance }[] };
+  const trades = (json.variants ?? [json]).map(({ performance: { trades: count, fees, totalReturn } }) =>
+    JSON.stringify([count, fees, totalReturn]),
+  );
+  return { ...cost, trades: trades.sort() };
+}
