@@ -13,9 +13,12 @@ export function randomBacktest(seed: number): { options: BacktestOptions; seen: 
   const happens = (chance: number): boolean => random.uniform() < chance;
   const intervalMs = pick(HOUR_MS, HOUR_MS, DAY_MS);
   const step = pick(0.002, 0.01, 0.03);
-  const count = pick(1, 1, 2, 4);
+  // Only an instrument that is alone on its account sleeps in stretches.
+  const isAlone = happens(0.5);
+  const count = isAlone ? 1 : pick(1, 2, 4);
+  const rarely = isAlone ? 0.1 : 0.3;
   const isStaggered = intervalMs === HOUR_MS && happens(0.2);
-  const hasActions = happens(0.3);
+  const hasActions = !isAlone && happens(0.4);
   const shapes = Array.from({ length: count }, (_, at) => ({
     symbol: `S${at}`,
     intervalMs,
@@ -26,13 +29,13 @@ export function randomBacktest(seed: number): { options: BacktestOptions; seen: 
     offsetMs: isStaggered ? (at % 2) * 0.5 * HOUR_MS : 0,
   }));
   const [bars, ...others] = shapes.map((shape) => randomBars(random, shape));
-  const barMs = intervalMs * (isStaggered ? 1 : pick(1, 1, 1, 2));
+  const barMs = intervalMs * (!isStaggered && happens(rarely) ? 2 : 1);
   const leverage = pick(1, 1, 3, 20);
   const { agent, seen } = randomStrategy({
     activity: pick(0.02, 0.08, 0.3),
     reach: step * pick(3, 10),
     size: leverage / pick(1, count),
-    isPortfolio: happens(0.5),
+    kind: isAlone ? pick("strategy", "strategy", "bare") : pick("strategy", "portfolio"),
     hours: barMs / HOUR_MS,
   });
   const dateOf = (row: number): string => new Date(HISTORY_START_MS + row * intervalMs).toISOString().slice(0, 10);
@@ -47,15 +50,17 @@ export function randomBacktest(seed: number): { options: BacktestOptions; seen: 
     intervalMs: barMs,
     delayBars: pick(0, 0, 0, 1, 2),
     borrow: pick(0, 0, 0.1),
-    cashRate: pick(undefined, undefined, 0.05),
+    cashRate: happens(rarely) ? 0.05 : undefined,
     slippage: pick(0, 0.0005),
     intrabar: pick("worst", "best"),
-    limits: pick<BacktestOptions["limits"]>({}, {}, {}, { dailyLossMax: "2%" }, { grossExposureMax: 150_000 }),
+    limits: happens(2 * rarely)
+      ? pick<BacktestOptions["limits"]>({ dailyLossMax: "2%" }, { grossExposureMax: 150_000 })
+      : {},
     funding: happens(0.3) ? randomFunding(random, shapes[0]) : undefined,
     fromMs: pick(undefined, HISTORY_START_MS + 40 * intervalMs),
     currency: "USD",
     fixedRates: { EUR: 1.1 },
-    instruments: [{ S0: stated }],
+    instruments: [{ S0: isAlone ? {} : stated }],
   };
   return { options, seen };
 }

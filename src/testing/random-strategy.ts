@@ -4,6 +4,7 @@ import type { Market } from "../agents/market.ts";
 import type { PlainExits } from "../agents/new-order.ts";
 import type { AgentFactory, RunningAgent } from "../agents/port.ts";
 import type { RandomStream } from "../core/random.ts";
+import { NS_PER_HOUR } from "../core/units.ts";
 
 export interface StrategyShape {
   /** The chance that it acts on a bar. */
@@ -12,8 +13,8 @@ export interface StrategyShape {
   readonly reach: number;
   /** The most that one order takes, as a multiple of equity. */
   readonly size: number;
-  /** Whether one instance trades all markets. */
-  readonly isPortfolio: boolean;
+  /** One instance for each market, one for all, or an agent that declares nothing and so has fewer calls. */
+  readonly kind: "strategy" | "portfolio" | "bare";
   /** The length of a bar, in hours. */
   readonly hours: number;
 }
@@ -23,7 +24,9 @@ export function randomStrategy(shape: StrategyShape): { agent: AgentFactory<neve
   const hash = createHash("sha256");
   const see = (...things: unknown[]): void => void hash.update(JSON.stringify(things));
   const agent = defineAgent(({ markets, market: own, indicators }) => {
-    const lines = (shape.isPortfolio ? markets : [own]).flatMap((market) => [
+    const read = { strategy: [own], portfolio: markets, bare: [] }[shape.kind];
+    const lines = read.flatMap((market) => [
+      indicators.series("range", ({ high, low }) => high - low, { market }),
       indicators.rsi(5, { market }),
       indicators.bollinger(7, 2, { market }),
       indicators.sma(2, { market, interval: `${4 * shape.hours}h` }),
@@ -31,12 +34,14 @@ export function randomStrategy(shape: StrategyShape): { agent: AgentFactory<neve
     const onBar = (self: RunningAgent, bar: { market: Market; close: number }): void => {
       const random = self.random("calls");
       see(named(bar), self.nowNs, self.holding(bar.market), self.equity, self.cash, self.orders.map(named), self.late);
-      if (random.uniform() < 0.1) see(lines, self.history(bar.market, 3).map(named));
+      self.plot("close", bar.close);
+      if (random.uniform() < 0.1) see(lines, lines.at(1)?.crossedAbove(50), self.history(bar.market, 3).map(named));
       while (random.uniform() < shape.activity) act(self, bar.market, { ...shape, price: bar.close, random });
     };
     const onReport = (_: RunningAgent, report: { market: Market }): void => see(named(report));
-    const reports = { onFill: onReport, onOrder: onReport };
-    if (!shape.isPortfolio) return { ...reports, onBar };
+    const onTimer = (self: RunningAgent): void => see("timer", self.nowNs);
+    const reports = { onFill: onReport, onOrder: onReport, onQuote: onReport, onTimer };
+    if (shape.kind !== "portfolio") return { ...reports, onBar };
     return {
       ...reports,
       onBars(self, bars) {
@@ -57,7 +62,7 @@ interface Moment extends StrategyShape {
 }
 
 function act(agent: RunningAgent, market: Market, moment: Moment): void {
-  const { random, price, reach, size, hours } = moment;
+  const { random, price, reach, size, hours, kind } = moment;
   const pick = <Item>(...items: Item[]): Item => items[random.integer(0, items.length - 1)];
   const side = pick("buy", "buy", "sell");
   const away = (sign: number): number => price * (1 + (side === "buy" ? sign : -sign) * reach * random.uniform());
@@ -67,12 +72,20 @@ function act(agent: RunningAgent, market: Market, moment: Moment): void {
   const exits = randomExits(moment);
   const reduceOnly = random.uniform() < 0.5;
   const working = agent.orders.filter((order) => order.market === market).at(0);
+  const ofStrategies = [
+    () => agent[side](market, { equity, exits, at: "close" }),
+    () => agent[side](market, { qty, price: away(-1), expireAfter }),
+    () => agent.close(market, { at: "close" }),
+    () => agent.target({ [market.symbol]: 0.9 * (random.uniform() - 0.3) }),
+    () => Object.assign(agent.state, { price }),
+  ];
   pick<() => unknown>(
+    ...(kind === "bare" ? [] : ofStrategies),
+    () => agent.setTimer(random.integer(0, 3) * hours * NS_PER_HOUR),
+    () => random.uniform() < 0.2 && agent.requestQuote(market),
     () => agent[side](market, { equity }),
     () => agent[side](market, { equity, exits }),
-    () => agent[side](market, { equity, exits, at: "close" }),
     () => agent[side](market, { equity, exits, price: away(-1) }),
-    () => agent[side](market, { qty, price: away(-1), expireAfter }),
     () => agent.submit(market, { side, qty, price: away(-1), timeInForce: "DAY", reduceOnly }),
     () => agent.submit(market, { side, qty, orderType: "stop", triggerPrice: away(1), reduceOnly }),
     () => agent.submit(market, { side, qty, orderType: "stop", triggerPrice: away(1), trail: price * reach + 0.01 }),
@@ -82,15 +95,13 @@ function act(agent: RunningAgent, market: Market, moment: Moment): void {
       agent.submit(market, { side, orderType: "market", size: { kind: "volatilityTarget", dailyVolatility: 0.002 } }),
     () => agent.setExits(market, exits),
     () => agent.close(market, { share: pick(1, 1, 0.5) }),
-    () => agent.close(market, { at: "close" }),
-    () => agent.target({ [market.symbol]: 0.9 * (random.uniform() - 0.3) }),
     () => agent.cancelAll(market),
     () => working && agent.cancel(market, working.id),
     () => working?.orderType === "limit" && agent.replace(market, working.id, { price: away(-1), qty }),
   )();
 }
 
-function randomExits({ random, reach, price, hours }: Moment): PlainExits {
+function randomExits({ random, reach, price, hours, kind }: Moment): PlainExits {
   const distance = (): `${number}%` => percent(reach * random.uniform());
   const age = `${hours * random.integer(1, 20)}h` as const;
   const choices: PlainExits[] = [
@@ -98,13 +109,13 @@ function randomExits({ random, reach, price, hours }: Moment): PlainExits {
     { trail: distance() },
     { trail: price * reach * random.uniform() + 0.01, stopLoss: distance() },
     { trail: distance(), trailAfter: distance(), afterFees: true },
-    { takeProfit: { "0m": distance(), [age]: "0.1%" } },
-    { holdMax: age, stopLoss: distance() },
     {
       stopLoss: distance(),
       targets: [{ at: percent(reach / 3), share: 0.5, thenStop: "entry" }, { at: percent(reach) }],
     },
   ];
+  if (kind !== "bare")
+    choices.push({ takeProfit: { "0m": distance(), [age]: "0.1%" } }, { holdMax: age, stopLoss: distance() });
   return choices[random.integer(0, choices.length - 1)];
 }
 

@@ -19,7 +19,6 @@ import type { BarMail } from "./bar-mail.ts";
 import { BarPort } from "./bar-port.ts";
 import type { BarPortOptions, Lane } from "./bar-port.ts";
 import { BarTimers } from "./bar-timers.ts";
-import { joined } from "./past-bars.ts";
 import type { Ticker } from "./ticker.ts";
 
 export type { BarCommand } from "./bar-command.ts";
@@ -100,7 +99,7 @@ export class BarHost implements AgentHost {
   }
 
   onBar(closed: Bar, lane: Lane): void {
-    const bar = (lane.fragment ?? lane.adjustment) === undefined ? closed : completed(closed, lane);
+    const bar = (lane.fragment ?? lane.adjustment) === undefined ? closed : lane.complete(closed);
     this.#clock = lane.ticker;
     if (this.#isAlone) this.#onClose([bar]);
     else this.#closed.push(bar);
@@ -339,13 +338,4 @@ export class BarHost implements AgentHost {
       lastSequence: this.#bars,
     });
   }
-}
-
-/** Adds what came before the start, and what has happened since the last bar. */
-function completed(closed: Bar, lane: Lane): Bar {
-  const { fragment, adjustment } = lane;
-  const bar = fragment === undefined ? closed : joined(fragment, closed);
-  lane.fragment = undefined;
-  lane.adjustment = undefined;
-  return adjustment === undefined ? bar : { ...bar, adjustment };
 }

@@ -15,7 +15,7 @@ import type { BarCommand } from "./bar-command.ts";
 import type { BarDesk } from "./bar-desk.ts";
 import type { BarFeatures } from "./bar-features.ts";
 import { isMemberAt, type MarketTerms } from "./instruments/market-terms.ts";
-import { pastBars } from "./past-bars.ts";
+import { joined, pastBars } from "./past-bars.ts";
 import type { Funding } from "../data/bar-types.ts";
 import { WatchedBars, withSideData } from "./watched-bars.ts";
 import { fundingOf } from "./funding-by-symbol.ts";
@@ -77,6 +77,15 @@ export class Lane {
       this.outbox.push({ kind: "submit", request: order.request });
       this.desk.note("postponed");
     }
+  }
+
+  /** Adds to a bar what came before the start, and what has happened since the last one. */
+  complete(closed: Bar): Bar {
+    const { fragment, adjustment } = this;
+    const bar = fragment === undefined ? closed : joined(fragment, closed);
+    this.fragment = undefined;
+    this.adjustment = undefined;
+    return adjustment === undefined ? bar : { ...bar, adjustment };
   }
 
   setExits(update: ExitUpdate): void {

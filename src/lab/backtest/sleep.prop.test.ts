@@ -33,7 +33,7 @@ test("random strategies see, send and earn the same, whether or not their market
     totals.slept += rows - openings.mock.calls.length;
   }
   expect(totals.slept / totals.rows).toBeGreaterThan(0.4);
-  expect(stretches.mock.calls.length).toBeGreaterThan(500);
+  expect(stretches.mock.calls.length).toBeGreaterThan(1_000);
   expect(totals.fills / SEEDS.length).toBeGreaterThan(20);
 }, 120_000);
 

@@ -6,7 +6,7 @@ import { accountCurrencyOf, Rates } from "./rates.ts";
 
 /** Day 10 goes from 2 to 3, day 11 from 4 to 5, and day 40 from 6 to 7. */
 function pair(base: string, currency: string, facts: object = {}, open = [2, 4, 6]): MarketTerms {
-  const chunk = { openMs: [10, 11, 40].map((day) => day * DAY_MS), open, close: [3, 5, 7] };
+  const chunk = { openMs: [10, 11, 40].map((day) => day * DAY_MS), open, high: [], low: [], close: [3, 5, 7] };
   const bars = { symbol: base + currency, intervalMs: DAY_MS, chunks: () => [chunk], ...facts };
   return { base, currency, bars } as unknown as MarketTerms;
 }
