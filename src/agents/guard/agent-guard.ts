@@ -53,6 +53,7 @@ export class AgentGuard implements Gate {
   readOnly: ReadOnlyMarkets | undefined;
   readonly #name: string;
   readonly #options: GuardOptions;
+  readonly #stoppedPeers: Set<string>;
   readonly #watch: Watch | undefined;
   readonly #timeoutNs: Nanos;
   readonly #clock: Isolation["clock"];
@@ -76,6 +77,7 @@ export class AgentGuard implements Gate {
     const { isolation } = options;
     this.#name = name;
     this.#options = options;
+    this.#stoppedPeers = options.stoppedPeers;
     this.#watch = isolation?.watchdog.watch(name, options.onSlow);
     this.#timeoutNs = options.timeoutNs ?? isolation?.timeoutNs ?? Infinity;
     // A group that asks for a longer timeout is slow on purpose.
@@ -94,12 +96,12 @@ export class AgentGuard implements Gate {
     } catch (error) {
       if (!(error instanceof AgentStopped)) throw error;
       this.#stopped = error;
-      this.#options.stoppedPeers.add(this.#name);
+      this.#stoppedPeers.add(this.#name);
       this.#handlers = {};
     }
     return Object.fromEntries(
       HANDLER_NAMES.map(
-        (name) => [name, (agent: ConnectedAgent, event: unknown) => this.#handle(name, agent, event)] as const,
+        (name) => [name, (agent: ConnectedAgent, event: unknown) => this.handle(name, agent, event)] as const,
       ).filter(([name]) => this.#wants(name)),
     );
   }
@@ -139,7 +141,7 @@ export class AgentGuard implements Gate {
     const handlers = this.#handlers;
     const code = (handlers as Partial<Record<string, AgentCode>> | undefined)?.["onBar"];
     if (code === undefined || this.#watch === undefined) {
-      this.#handle("onBar", agent, bar);
+      this.handle("onBar", agent, bar);
       return false;
     }
     const step = ++this.#step;
@@ -245,7 +247,8 @@ export class AgentGuard implements Gate {
     return ["onStart", "onAnswer", "onFill", "onInput"].includes(name) || this.#handlers?.[name] !== undefined;
   }
 
-  #handle(name: keyof AgentHandlers, agent: ConnectedAgent, event: unknown): void {
+  /** What the handlers of `create` do. */
+  handle(name: keyof AgentHandlers, agent: ConnectedAgent, event: unknown): void {
     const handlers = this.#handlers;
     if (handlers === undefined) return;
     if (name === "onAnswer") this.#openQuestions--;
@@ -296,7 +299,7 @@ export class AgentGuard implements Gate {
     const isStopped = error instanceof AgentStopped;
     if (isStopped) {
       this.#stopped = error;
-      this.#options.stoppedPeers.add(this.#name);
+      this.#stoppedPeers.add(this.#name);
       isolation?.onStop?.({ agent: this.#name, step: this.#step, message: messageOf(error) });
     }
     if ((isStopped || !isSupervised) && this.#overflow === undefined) onSetAside?.(this.#name, handler, error);
@@ -327,7 +330,7 @@ export class AgentGuard implements Gate {
   #advance(): void {
     if (this.#stopped === undefined) this.#step++;
     this.#throwIfStopped();
-    if (this.#options.stoppedPeers.size >= GROUP_STOPS_MAX)
+    if (this.#stoppedPeers.size >= GROUP_STOPS_MAX)
       this.#stop(`${GROUP_STOPS_MAX} agents of its group had to be stopped`);
   }
 

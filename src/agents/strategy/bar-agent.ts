@@ -25,6 +25,8 @@ export class BarAgent implements AgentLayer, BarListener {
   protected readonly agent: HostedAgent;
   protected readonly handlers: AgentHandlers;
   protected readonly guard: AgentGuard;
+  protected readonly hasOnBar: boolean;
+  protected readonly hasOnBars: boolean;
   readonly universe: Universe;
   /** The latest close that has had a bar. */
   protected closeMs = -Infinity;
@@ -32,6 +34,8 @@ export class BarAgent implements AgentLayer, BarListener {
   /** The traded markets, and then the watched ones. */
   readonly #followed: readonly Market[];
   readonly #past: LoadedPast;
+  /** Closes up to this one reach history and series, but no handler. */
+  #preloadedUntilMs = -Infinity;
   protected readonly port: StrategyPort;
   readonly #plots = new Set<string>();
   /** What it has plotted at this close, if anybody watches. */
@@ -42,6 +46,8 @@ export class BarAgent implements AgentLayer, BarListener {
     this.port = agent.host.port;
     this.handlers = handlers;
     this.guard = guard;
+    this.hasOnBar = handlers.onBar !== undefined;
+    this.hasOnBars = handlers.onBars !== undefined;
     this.universe = universe;
     this.#features = new FeaturesOnBars(agent.host, universe);
     this.desk = this.#features.desk;
@@ -127,11 +133,7 @@ export class BarAgent implements AgentLayer, BarListener {
 
   /** Whether the next close needs nothing but `onBar`. */
   protected get isSteady(): boolean {
-    return (
-      this.handlers.onBars === undefined &&
-      (this.turns ?? this.agent.onSight) === undefined &&
-      !this.universe.isPreloading
-    );
+    return !this.hasOnBars && (this.turns ?? this.agent.onSight) === undefined && !this.universe.isPreloading;
   }
 
   /** @returns whether the agent has only read */
@@ -140,7 +142,7 @@ export class BarAgent implements AgentLayer, BarListener {
   }
 
   protected takePast(past: Past, latestMs: number): void {
-    this.#past.onLoaded(past);
+    this.#preloadedUntilMs = this.#past.onLoaded(past);
     this.playedPast = past.bars;
     this.onBars(past.bars, latestMs);
     this.playedPast = [];
@@ -170,7 +172,7 @@ export class BarAgent implements AgentLayer, BarListener {
     const bars = universe.tradedAmong(all);
     // A close is handled once, with the bars that it had in time.
     const isNew = bars.length > 0 && bars[0].closeMs > this.closeMs;
-    universe.isPreloading = all[0].closeMs <= this.#past.preloadedUntilMs;
+    universe.isPreloading = all[0].closeMs <= this.#preloadedUntilMs;
     universe.close(isNew);
     if (!isNew) return;
     this.closeMs = bars[0].closeMs;

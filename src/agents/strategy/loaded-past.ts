@@ -4,8 +4,6 @@ import type { Universe } from "./universe.ts";
 
 /** Divides the bars before a start into the warm-up, which handlers get, and the older ones for history and series. */
 export class LoadedPast {
-  /** Closes up to this one are the older ones. */
-  preloadedUntilMs = -Infinity;
   readonly #universe: Universe;
   readonly #port: StrategyPort;
   /** By market: where its past begins, if more could have been loaded. */
@@ -25,7 +23,8 @@ export class LoadedPast {
     return this.#count;
   }
 
-  onLoaded({ bars, closeMs, isMadeUp }: Past): void {
+  /** @returns the close of the last of the older bars */
+  onLoaded({ bars, closeMs, isMadeUp }: Past): number {
     const { markets, watched, intervalMs } = this.#universe;
     const byMarket = Map.groupBy(bars, ({ market }) => market);
     // A made-up past may come later, with the first price.
@@ -37,7 +36,7 @@ export class LoadedPast {
       if (firstOfWarmUp !== undefined && !watched.includes(market))
         untilMs = Math.min(untilMs, firstOfWarmUp.closeMs - 1);
     }
-    if (this.#count > this.#warmUpBars) this.preloadedUntilMs = untilMs;
+    return this.#count > this.#warmUpBars ? untilMs : -Infinity;
   }
 
   /** Names a call that reaches further back than the bars that were loaded, unless there are no earlier ones. */

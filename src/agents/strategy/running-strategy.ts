@@ -26,6 +26,8 @@ import { RunningForecasts } from "../models/running-forecasts.ts";
 /** Orders are on only when `live`. What `warmUp` does to the state is undone. */
 type Mode = "warmUp" | "catchUp" | "live";
 
+type Call = (strategy: RunningStrategy) => void;
+
 /** One life of a strategy. Each call of a handler is a transaction: its state and orders count together, or not at all. */
 export class RunningStrategy extends BarAgent implements StrategyLayer {
   readonly orders: StrategyOrders;
@@ -154,7 +156,7 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
   }
 
   protected override onClose(bars: readonly Bar[], latestMs: number): void {
-    const { handlers, closeMs, universe, trades } = this;
+    const { closeMs, universe, trades } = this;
     this.#isWarm ||= closeMs > this.#warmUntilMs && universe.warmUp.isOver(this.#isExposed, universe.graph.timeline);
     const isWarm = this.#isWarm;
     const mode = closeMs < Math.max(latestMs, this.turns?.latestMs ?? latestMs) ? "catchUp" : "live";
@@ -165,7 +167,7 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     if (isWarm) this.orders.closeMs = closeMs;
     if (isWarm) this.port.onWarm?.(bars[0]);
     this.#bars = bars;
-    this.#transact(handlers.onBars === undefined ? "onBar" : "onBars", isWarm ? mode : "warmUp", this.#callOnBars);
+    this.#transact(this.hasOnBars ? "onBars" : "onBar", isWarm ? mode : "warmUp", RunningStrategy.#callOnBars);
     if (this.turns === undefined) this.#afterClose(bars);
     else this.turns.next(this.#afterClose.bind(this, bars));
   }
@@ -189,11 +191,12 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     return hasOnlyRead;
   }
 
-  readonly #callOnBars = (): void => {
-    const { agent, handlers } = this;
-    const bars = this.#bars;
-    if (handlers.onBar !== undefined) for (let at = 0; at < bars.length; at++) handlers.onBar(agent, bars[at]);
-    handlers.onBars?.(agent, bars);
+  /** Shared by all strategies, since a closure of its own would cost each instrument of a portfolio a cache miss. */
+  static readonly #callOnBars = (self: RunningStrategy): void => {
+    const { agent, guard } = self;
+    const bars = self.#bars;
+    if (self.hasOnBar) for (let at = 0; at < bars.length; at++) guard.handle("onBar", agent, bars[at]);
+    if (self.hasOnBars) guard.handle("onBars", agent, bars);
   };
 
   #afterClose(bars: readonly Bar[]): void {
@@ -274,7 +277,7 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     return this.#phase !== "over" && this.#store?.isEnding !== true;
   }
 
-  #transact(handler: string, mode: Mode, call: () => void, seen?: StrategyChange["seen"]): void {
+  #transact(handler: string, mode: Mode, call: Call, seen?: StrategyChange["seen"]): void {
     if (!this.#isActive()) return;
     if (this.#mode === "warmUp" && mode !== "warmUp") this.state.rollBack();
     this.#mode = mode;
@@ -285,12 +288,12 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     this.#conclude(handler, call, seen);
   }
 
-  #conclude(handler: string, call: (() => void) | undefined, seen: StrategyChange["seen"]): void {
+  #conclude(handler: string, call: Call | undefined, seen: StrategyChange["seen"]): void {
     const { guard } = this;
     const mode = this.#mode;
     let state: StrategyChange["state"];
     try {
-      call?.();
+      call?.(this);
       if (this.turns?.isPaused === true) return this.turns.next(this.#conclude.bind(this, handler, undefined, seen));
       if (mode !== "warmUp" && !guard.isOut) state = this.state.commit();
     } catch (error) {

@@ -19,6 +19,7 @@ import { PAST_BARS_MAX } from "./strategy-port.ts";
 import { ColumnIndicator, SampledSeries } from "./indicators/sampled-series.ts";
 import type { OpenColumn } from "./own-column.ts";
 import { type Placement, SeriesGraph } from "./indicators/series-graph.ts";
+import type { Timeline } from "./indicators/series-values.ts";
 import { WarmUp } from "./warm-up.ts";
 
 const HISTORY_BARS = 500;
@@ -68,6 +69,7 @@ export class Universe {
   readonly readsFunding: boolean;
   readonly graph: SeriesGraph;
   readonly warmUp: WarmUp;
+  readonly #timeline: Timeline;
   readonly #size: number;
   readonly #columns: readonly ColumnIndicator[];
   readonly #watchedGatherers: BarGatherer[] = [];
@@ -111,6 +113,7 @@ export class Universe {
     this.graph = new SeriesGraph(indicators, this.#size, (indicator) =>
       this.#place(indicator, read.has(indicator.market)),
     );
+    this.#timeline = this.graph.timeline;
 
     const lengthsMs = [...this.#byInterval.keys()];
     // Months differ in length.
@@ -130,7 +133,7 @@ export class Universe {
   add(bar: Bar): void {
     const series = this.#find(bar.market);
     if (series === undefined || bar.openMs <= series.lastOpenMs) return;
-    this.graph.timeline.advance(bar.closeMs);
+    this.#timeline.advance(bar.closeMs);
     series.add(bar);
   }
 
@@ -146,8 +149,8 @@ export class Universe {
     // A watched market may have shut before the end of its day, and the strategy must not wait for its next opening.
     if (isShown && this.#isWatching)
       for (const gatherer of this.#watchedGatherers) gatherer.closeForGood(this.graph.timeline.closeMs);
-    this.graph.settle();
-    if (isShown) this.graph.timeline.isShown = true;
+    if (this.#timeline.hasDueSeries) this.graph.settle();
+    if (isShown) this.#timeline.isShown = true;
   }
 
   adjust(market: Market, adjustment: Adjustment): void {

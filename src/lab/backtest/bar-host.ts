@@ -50,17 +50,19 @@ export class BarHost implements AgentHost {
   /** Delaying the bars, and not the orders, keeps an agent that goes by its position from sending each order twice. */
   readonly #delayed: Bar[][] = [];
   readonly #streams = new Map<string, RandomStream>();
-  readonly #timers = new BarTimers();
+  #timers: BarTimers | undefined;
   #bars = 0;
   /** Whether the agent has ever had an order for a close. */
   #hasHeld = false;
   /** Whether it has ever declared a feature, or asked for quotes or trades. */
   #hasFeatures = false;
   #hasFeeds = false;
-  #isAlone = true;
+  /** Undefined if it has several markets. */
+  #only: Lane | undefined;
   #quietBar: Bar | undefined;
 
   constructor(handlers: AgentHandlers, first: Lane, options: BarHostOptions) {
+    this.#only = first;
     this.#clock = first.ticker;
     this.#reports = first.desk.reports;
     this.#delayBars = options.delayBars;
@@ -84,7 +86,7 @@ export class BarHost implements AgentHost {
   /** Whether only bars would call the agent. */
   get isIdle(): boolean {
     const isDelayOver = this.#delayed.length === this.#delayBars;
-    return this.#timers.isEmpty && this.#reports.length === 0 && !this.#hasFeeds && isDelayOver;
+    return this.#timers?.isEmpty !== false && this.#reports.length === 0 && !this.#hasFeeds && isDelayOver;
   }
 
   /** Those that have closed, and that the agent is still to get. */
@@ -95,13 +97,13 @@ export class BarHost implements AgentHost {
   /** Gives the agent a further market. */
   add(lane: Lane): void {
     this.port.add(lane);
-    this.#isAlone = false;
+    this.#only = undefined;
   }
 
   onBar(closed: Bar, lane: Lane): void {
     const bar = (lane.fragment ?? lane.adjustment) === undefined ? closed : lane.complete(closed);
     this.#clock = lane.ticker;
-    if (this.#isAlone) this.#onClose([bar]);
+    if (this.#only !== undefined) this.#onClose([bar]);
     else this.#closed.push(bar);
   }
 
@@ -166,7 +168,7 @@ export class BarHost implements AgentHost {
     if (port.listener === undefined) agent.handlers.onBar?.(agent, bars[0]);
     else port.listener.onBars(bars, bars[0].closeMs);
     this.fireTimers();
-    for (let at = 0; at < bars.length; at++) this.#afterBar(port.laneOf(bars[at].market), bars[at]);
+    for (let at = 0; at < bars.length; at++) this.#afterBar(this.#only ?? port.laneOf(bars[at].market), bars[at]);
   }
 
   /** @returns the bars that are due instead, if any are */
@@ -254,11 +256,12 @@ export class BarHost implements AgentHost {
   }
 
   setTimer(delayNs: Nanos, tag: number): number {
+    this.#timers ??= new BarTimers();
     return this.#timers.set(this.nowNs + delayNs, tag);
   }
 
   cancelTimer(timer: number): void {
-    this.#timers.cancel(timer);
+    this.#timers?.cancel(timer);
   }
 
   position(market: Market): number {
@@ -308,11 +311,11 @@ export class BarHost implements AgentHost {
   }
 
   protected get nextTimerNs(): Nanos {
-    return this.#timers.nextNs;
+    return this.#timers?.nextNs ?? Infinity;
   }
 
   protected fireTimers(): void {
-    if (!this.#timers.isEmpty) this.#timers.fire(this.nowNs, this.#onTimer);
+    if (this.#timers?.isEmpty === false) this.#timers.fire(this.nowNs, this.#onTimer);
   }
 
   readonly #onTimer = (tag: number): void => this.agent.handlers.onTimer?.(this.agent, tag);

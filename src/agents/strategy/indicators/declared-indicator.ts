@@ -15,6 +15,8 @@ export interface Declaration {
   readonly isLegacy: boolean;
 }
 
+const NO_FOLLOWERS: readonly DeclaredIndicator[] = [];
+
 /** One series of a strategy. It has a value for each bar of one market and interval. */
 export abstract class DeclaredIndicator implements BarReader {
   readonly values: SeriesValues;
@@ -31,7 +33,7 @@ export abstract class DeclaredIndicator implements BarReader {
   /** The first of its chain, which alone gets bars from outside. */
   root: DeclaredIndicator = this;
   /** The indicators whose source it is. */
-  protected readonly followers: DeclaredIndicator[] = [];
+  #followers = NO_FOLLOWERS;
 
   constructor({ place, title, market, interval, timeline, isLegacy }: Declaration, lines: readonly string[]) {
     this.values = new SeriesValues(title, lines, timeline);
@@ -46,7 +48,7 @@ export abstract class DeclaredIndicator implements BarReader {
 
   /** Makes it the source of an indicator of the same bars. */
   feed(follower: DeclaredIndicator): void {
-    this.followers.push(follower);
+    this.#followers = [...this.#followers, follower];
     follower.root = this.root;
     follower.needs += this.needs - 1;
     follower.wants += this.wants - 1;
@@ -55,7 +57,7 @@ export abstract class DeclaredIndicator implements BarReader {
 
   /** It and all that follow it. */
   chain(): DeclaredIndicator[] {
-    return [this, ...this.followers.flatMap((follower) => follower.chain())];
+    return [this, ...this.#followers.flatMap((follower) => follower.chain())];
   }
 
   /** Computes the whole chain anew, from the bars that `replay` adds. */
@@ -77,7 +79,7 @@ export abstract class DeclaredIndicator implements BarReader {
   }
 
   protected record(bar: Bar, result: number | Readonly<Record<string, number>>): void {
-    const { followers } = this;
+    const followers = this.#followers;
     this.values.push(bar.closeMs, result);
     for (let at = 0; at < followers.length; at++) followers[at].add(bar);
   }

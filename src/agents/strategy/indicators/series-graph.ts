@@ -38,8 +38,6 @@ export class SeriesGraph {
   /** How far back bars are needed for every chain to forget where it began. */
   readonly spanMs: number;
   runner = AT_ONCE;
-  /** Whether anything ever waits for `settle`. */
-  #needsSettling = false;
   /** Hears that a value is missing which more past bars would give. */
   onShort: ((market: Market, call: string, spanMs: number) => void) | undefined;
   readonly #placements = new Map<DeclaredIndicator, Placement>();
@@ -77,10 +75,7 @@ export class SeriesGraph {
 
   /** Computes all that has waited for the bars added so far. */
   settle(): void {
-    if (this.#needsSettling && this.#due.length > 0) this.#runDue();
-  }
-
-  #runDue(): void {
+    this.timeline.hasDueSeries = false;
     const due = this.#due.splice(0).sort((a, b) => a.bar.closeMs - b.bar.closeMs || a.rank - b.rank);
     for (const { bar, run } of due) this.runner.inTurn(() => run(bar));
   }
@@ -105,8 +100,11 @@ export class SeriesGraph {
   }
 
   #followInTurn(bars: BarSeries, rank: number, run: Due["run"]): void {
-    this.#needsSettling = true;
-    bars.follow({ add: (bar) => void this.#due.push({ rank, bar, run }) });
+    const add = (bar: Bar): void => {
+      this.#due.push({ rank, bar, run });
+      this.timeline.hasDueSeries = true;
+    };
+    bars.follow({ add });
   }
 
   #addSampled(series: SampledSeries, rank: number): void {

@@ -11,6 +11,8 @@ export class Timeline {
   step = 0;
   /** Whether the strategy has had the present step, so that the next bar begins another. */
   isShown = true;
+  /** Whether a series waits for the other bars of its close. */
+  hasDueSeries = false;
   closeMs = -Infinity;
   reading: Reading | undefined;
   /** How many values each series keeps. */
