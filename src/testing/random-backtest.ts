@@ -36,6 +36,7 @@ export function randomBacktest(seed: number): { options: BacktestOptions; seen: 
     reach: step * pick(3, 10),
     size: leverage / pick(1, count),
     kind: isAlone ? pick("strategy", "strategy", "bare") : pick("strategy", "portfolio"),
+    series: pick("none", "none", "function", "chain"),
     hours: barMs / HOUR_MS,
   });
   const dateOf = (row: number): string => new Date(HISTORY_START_MS + row * intervalMs).toISOString().slice(0, 10);

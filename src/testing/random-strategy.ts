@@ -15,6 +15,8 @@ export interface StrategyShape {
   readonly size: number;
   /** One instance for each market, one for all, or an agent that declares nothing and so has fewer calls. */
   readonly kind: "strategy" | "portfolio" | "bare";
+  /** What it has beside plain formulas. */
+  readonly series: "none" | "function" | "chain";
   /** The length of a bar, in hours. */
   readonly hours: number;
 }
@@ -26,8 +28,9 @@ export function randomStrategy(shape: StrategyShape): { agent: AgentFactory<neve
   const agent = defineAgent(({ markets, market: own, indicators }) => {
     const read = { strategy: [own], portfolio: markets, bare: [] }[shape.kind];
     const lines = read.flatMap((market) => [
-      indicators.series("range", ({ high, low }) => high - low, { market }),
       indicators.rsi(5, { market }),
+      ...(shape.series === "function" ? [indicators.series("range", ({ high, low }) => high - low, { market })] : []),
+      ...(shape.series === "chain" ? [indicators.ema(3, { source: indicators.atr(4, { market }) })] : []),
       indicators.bollinger(7, 2, { market }),
       indicators.sma(2, { market, interval: `${4 * shape.hours}h` }),
     ]);
@@ -35,7 +38,13 @@ export function randomStrategy(shape: StrategyShape): { agent: AgentFactory<neve
       const random = self.random("calls");
       see(named(bar), self.nowNs, self.holding(bar.market), self.equity, self.cash, self.orders.map(named), self.late);
       self.plot("close", bar.close);
-      if (random.uniform() < 0.1) see(lines, lines.at(1)?.crossedAbove(50), self.history(bar.market, 3).map(named));
+      if (random.uniform() < 0.1)
+        see(
+          lines,
+          lines.at(0)?.crossedAbove(50),
+          lines.at(0)?.ago(random.integer(0, 400)),
+          self.history(bar.market, 3).map(named),
+        );
       while (random.uniform() < shape.activity) act(self, bar.market, { ...shape, price: bar.close, random });
     };
     const onReport = (_: RunningAgent, report: { market: Market }): void => see(named(report));

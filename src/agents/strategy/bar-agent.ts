@@ -59,6 +59,10 @@ export class BarAgent implements AgentLayer, BarListener {
     universe.graph.onShort = (market, call, spanMs) => {
       if (!this.isWarmingUp) this.#past.onShort(market, call, spanMs);
     };
+    for (const market of universe.markets) {
+      const ahead = this.port.barsAhead?.(market);
+      if (ahead !== undefined) universe.graph.computeAhead(market, universe.seriesOf(market), ahead);
+    }
     agent.host.port.prepare?.(universe);
   }
 

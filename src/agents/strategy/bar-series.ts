@@ -86,7 +86,7 @@ export class BarSeries {
   lastOpenMs = -Infinity;
   readonly isAdjusted: boolean;
   /** Indicators and longer intervals. */
-  readonly #readers: BarReader[] = [];
+  #readers: BarReader[] = [];
   #size: number;
   #ring = new Float64Array(8 * NUMBERS);
   #next = 0;
@@ -102,6 +102,11 @@ export class BarSeries {
   follow(reader: BarReader): void {
     this.#readers.push(reader);
     if (this.isAdjusted) this.keep(reader.rereads ?? 0);
+  }
+
+  /** Lets one reader stand for several, ahead of the others. */
+  replace(readers: readonly BarReader[], by: BarReader): void {
+    this.#readers = [by, ...this.#readers.filter((each) => !readers.includes(each))];
   }
 
   /** Makes room for at least so many bars, unless it has dropped one already. */

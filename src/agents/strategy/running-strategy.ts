@@ -26,7 +26,8 @@ import { RunningForecasts } from "../models/running-forecasts.ts";
 /** Orders are on only when `live`. What `warmUp` does to the state is undone. */
 type Mode = "warmUp" | "catchUp" | "live";
 
-type Call = (strategy: RunningStrategy) => void;
+/** What a transaction runs: some code, or the handlers for these bars, which so need no closure. */
+type Work = (() => void) | readonly Bar[];
 
 /** One life of a strategy. Each call of a handler is a transaction: its state and orders count together, or not at all. */
 export class RunningStrategy extends BarAgent implements StrategyLayer {
@@ -38,8 +39,6 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
   readonly #declared: DeclaredAgent;
   readonly #store: StrategyStore | undefined;
   readonly #forecasts: RunningForecasts | undefined;
-  /** Those of the close that is being handled. */
-  #bars: readonly Bar[] = [];
   /** The warm-up is over for good. */
   #isWarm = false;
   /** False only if no order has changed since none was waiting. */
@@ -166,8 +165,8 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     if (trades.isHolding) for (let at = 0; at < bars.length; at++) trades.onBar(bars[at]);
     if (isWarm) this.orders.closeMs = closeMs;
     if (isWarm) this.port.onWarm?.(bars[0]);
-    this.#bars = bars;
-    this.#transact(this.hasOnBars ? "onBars" : "onBar", isWarm ? mode : "warmUp", RunningStrategy.#callOnBars);
+    const handler = this.hasOnBars ? "onBars" : "onBar";
+    if (this.#enter(handler, isWarm ? mode : "warmUp")) this.#conclude(handler, bars, undefined);
     if (this.turns === undefined) this.#afterClose(bars);
     else this.turns.next(this.#afterClose.bind(this, bars));
   }
@@ -191,13 +190,11 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     return hasOnlyRead;
   }
 
-  /** Shared by all strategies, since a closure of its own would cost each instrument of a portfolio a cache miss. */
-  static readonly #callOnBars = (self: RunningStrategy): void => {
-    const { agent, guard } = self;
-    const bars = self.#bars;
-    if (self.hasOnBar) for (let at = 0; at < bars.length; at++) guard.handle("onBar", agent, bars[at]);
-    if (self.hasOnBars) guard.handle("onBars", agent, bars);
-  };
+  #callOnBars(bars: readonly Bar[]): void {
+    const { agent, guard } = this;
+    if (this.hasOnBar) for (let at = 0; at < bars.length; at++) guard.handle("onBar", agent, bars[at]);
+    if (this.hasOnBars) guard.handle("onBars", agent, bars);
+  }
 
   #afterClose(bars: readonly Bar[]): void {
     if (this.#phase !== "running" || !this.#isActive()) return;
@@ -277,23 +274,29 @@ export class RunningStrategy extends BarAgent implements StrategyLayer {
     return this.#phase !== "over" && this.#store?.isEnding !== true;
   }
 
-  #transact(handler: string, mode: Mode, call: Call, seen?: StrategyChange["seen"]): void {
-    if (!this.#isActive()) return;
+  #transact(handler: string, mode: Mode, call: () => void, seen?: StrategyChange["seen"]): void {
+    if (this.#enter(handler, mode)) this.#conclude(handler, call, seen);
+  }
+
+  /** Begins a transaction. @returns false if the strategy has ended */
+  #enter(handler: string, mode: Mode): boolean {
+    if (!this.#isActive()) return false;
     if (this.#mode === "warmUp" && mode !== "warmUp") this.state.rollBack();
     this.#mode = mode;
     this.isWarmingUp = this.orders.isOff = mode !== "live";
     this.equity = undefined;
     this.orders.isAtClose = handler === "onBar" || handler === "onBars";
     if (this.turns !== undefined) this.turns.handler = handler;
-    this.#conclude(handler, call, seen);
+    return true;
   }
 
-  #conclude(handler: string, call: Call | undefined, seen: StrategyChange["seen"]): void {
+  #conclude(handler: string, work: Work | undefined, seen: StrategyChange["seen"]): void {
     const { guard } = this;
     const mode = this.#mode;
     let state: StrategyChange["state"];
     try {
-      call?.(this);
+      if (typeof work === "function") work();
+      else if (work !== undefined) this.#callOnBars(work);
       if (this.turns?.isPaused === true) return this.turns.next(this.#conclude.bind(this, handler, undefined, seen));
       if (mode !== "warmUp" && !guard.isOut) state = this.state.commit();
     } catch (error) {

@@ -8,6 +8,7 @@ import type { Market } from "../market.ts";
 import type { Adjustment } from "./adjustment.ts";
 import type { BarCalendar } from "./bar-calendar.ts";
 import type { Learner } from "../../learning/learner.ts";
+import type { BarsAhead } from "./indicators/formula-feed.ts";
 import type { OpenColumn } from "./own-column.ts";
 
 /** All that the strategy layer needs of a host besides orders. Money is in the account's currency. */
@@ -56,6 +57,8 @@ export interface StrategyPort {
    * report, payment, moved stop or adjustment) unless the strategy sends a command. Empty if the host cannot tell.
    */
   readonly quietBars?: ((countMax: number) => readonly Bar[]) | undefined;
+  /** In a backtest, the bars that a market is still to have. Only the series may read them, which hide what comes of them. */
+  readonly barsAhead?: ((market: Market) => BarsAhead | undefined) | undefined;
   plot(name: string, timeMs: number, value: number): void;
   /** Hears that a model has new rows. */
   onForecasts?(forecaster: ModelInUse): void;

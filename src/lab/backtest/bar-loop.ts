@@ -49,7 +49,7 @@ export class BarLoop {
   readonly #host: BarHost;
   readonly #lane: Lane;
   /** Whether each row reaches the agent as it is. */
-  readonly #isRowABar: boolean;
+  readonly isRowABar: boolean;
   /** Such a row, until the agent has it. */
   #whole: Bar | undefined;
   readonly #parts: LoopParts;
@@ -71,7 +71,7 @@ export class BarLoop {
     this.ticker = ticker;
     this.#host = parts.host;
     this.#lane = parts.lane;
-    this.#isRowABar = parts.gatherMs === 0 && !isLayered;
+    this.isRowABar = parts.gatherMs === 0 && !isLayered;
     this.#lotsPerUnit = stepsPerUnit(market.instrument.lot);
     ticker.setClock(startMs);
   }
@@ -105,7 +105,7 @@ export class BarLoop {
   #closeRow(row: Row): void {
     const { ticker } = this;
     ticker.onRow(row);
-    if (this.#isRowABar) this.#whole = ticker.barOf(row);
+    if (this.isRowABar) this.#whole = ticker.barOf(row);
     else this.gather(row, this.#ticks);
   }
 
@@ -227,7 +227,7 @@ export class BarLoop {
   }
 
   get barEndMs(): number {
-    if (!this.#isRowABar) return this.#forming.endMs;
+    if (!this.isRowABar) return this.#forming.endMs;
     return this.#whole === undefined ? Infinity : this.ticker.closedMs;
   }
 

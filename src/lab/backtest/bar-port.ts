@@ -133,6 +133,7 @@ export class BarPort implements StrategyPort {
   isMember: StrategyPort["isMember"];
   openColumn: StrategyPort["openColumn"];
   onWarm: StrategyPort["onWarm"];
+  barsAhead: StrategyPort["barsAhead"];
   quietBars: StrategyPort["quietBars"];
   onHeld: HeldOrderListener["onHeld"];
   wantsPast = false;

@@ -6,6 +6,8 @@ import { extendBar } from "../../core/extend-bar.ts";
 import { closeOfRow, firstRowFrom } from "./bar-cursor.ts";
 import { adjustmentOf, type MarketTerms } from "./instruments/market-terms.ts";
 
+const SPAN_FACTOR = 6;
+
 interface Wanted {
   readonly intervalMs: number;
   readonly count: number;
@@ -13,7 +15,19 @@ interface Wanted {
 }
 
 /** At least the last `count` bars before a start, if the files have them. The last one may be unfinished. */
-export function pastBars(
+export function pastBars(terms: MarketTerms, market: Market, wanted: Wanted): Bar[] {
+  const { intervalMs, count, startMs } = wanted;
+  if (intervalMs === terms.bars.intervalMs || terms.actions.length > 0)
+    return barsSince(-Infinity, terms, market, wanted);
+  // Gathering takes every row, so it first tries a span that is enough unless the market is mostly shut.
+  const recent = barsSince(startMs - SPAN_FACTOR * (count + 2) * intervalMs, terms, market, wanted);
+  // The first of them may lack some of its rows.
+  return recent.length > count + 1 ? recent.slice(1) : barsSince(-Infinity, terms, market, wanted);
+}
+
+/** @param fromMs chunks that end before it are left out */
+function barsSince(
+  fromMs: number,
   { bars, actions, periodOf }: MarketTerms,
   market: Market,
   { intervalMs, count, startMs }: Wanted,
@@ -27,6 +41,7 @@ export function pastBars(
   for (const chunk of bars.allChunks?.() ?? bars.chunks()) {
     const { openMs, open, high, low, close, volume } = chunk;
     if (openMs[0] >= startMs) break;
+    if (openMs[openMs.length - 1] < fromMs) continue;
     const end = firstRowFrom(chunk, startMs);
     // Where each row is a bar by itself, only a chunk's last ones can be among the wanted.
     const first = gatherer === undefined && actions.length === 0 ? Math.max(0, end - count - 1) : 0;

@@ -12,6 +12,7 @@ import { DEFAULT_MODEL, layerAssumptions, planOf } from "./layers/market-layers.
 import { mendedRules } from "./mended-rules.ts";
 import { play } from "./play.ts";
 import { Portfolio } from "./portfolio/portfolio.ts";
+import { rowsAheadOf } from "./rows-ahead.ts";
 import { openSleeves, type Sleeve } from "./sleeve.ts";
 import { stageOf, type BacktestOptions as StageOptions, type Stage } from "./stage.ts";
 import { remoteOf } from "../../agents/strategy/remote/remote-protocol.ts";
@@ -145,7 +146,11 @@ interface Started {
 function start(stage: Stage, { accountOf, openColumn }: BacktestOptions): Started {
   if (openColumn === undefined) stage.columns.prepare(stage.agents.flatMap(({ columns = [] }) => columns));
   const sleeves = openSleeves(stage);
-  for (const { host } of sleeves) host.port.openColumn = openColumn ?? stage.columns.open;
+  const rowsAhead = new Map(sleeves.map((sleeve) => [sleeve.desk.market, rowsAheadOf(sleeve, stage)]));
+  for (const { host } of sleeves) {
+    host.port.openColumn = openColumn ?? stage.columns.open;
+    host.port.barsAhead = (market) => rowsAhead.get(market);
+  }
   const portfolio = sleeves.length === 1 && stage.benchmark === undefined ? undefined : new Portfolio(sleeves, stage);
   const account = accountOf?.(stage, sleeves);
   if (account !== undefined) sleeves[0].host.desk = { ...sleeves[0].host.desk, account };

@@ -61,7 +61,7 @@ export interface BacktestOptions extends GivenSettings {
   readonly dataFindings?: readonly Finding[] | undefined;
   /** Whether the record has the plotted values as `plots`, which is the default, as `plotColumns`, or not at all. */
   readonly plots?: "points" | "columns" | "none" | undefined;
-  /** Has the venue take every row, also those in which nothing can happen. It must change nothing but the speed. */
+  /** Has the venue take every row, and each series be computed at its bar. It must change nothing but the speed. */
   readonly staysAwake?: boolean | undefined;
   /** Multiplies all fees. */
   readonly feeScale?: number | undefined;

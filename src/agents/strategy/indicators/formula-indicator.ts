@@ -17,6 +17,8 @@ interface Recipe {
 
 /** One of the indicators in the table. */
 export class FormulaIndicator extends DeclaredIndicator {
+  /** Equal for formulas that make the same of the same bars, unless they follow another series. */
+  readonly key: string;
   readonly #create: () => ReturnType<IndicatorKind["create"]>;
   readonly #input: FormulaInput | undefined;
   readonly #inputsNeeded: number;
@@ -26,6 +28,7 @@ export class FormulaIndicator extends DeclaredIndicator {
   constructor(declaration: Declaration, { kind, parameters, input }: Recipe) {
     const { needs, lines } = probe(kind, parameters);
     super(declaration, lines);
+    this.key = `${declaration.title} ${parameters.join()} ${declaration.isLegacy}`;
     this.needs = needs;
     this.wants = kind.memory === "fading" ? Math.max(SETTLING_BARS_MIN, SETTLING_PERIODS * needs) : needs;
     this.rereads = kind.memory === "total" ? PAST_BARS_MAX : this.wants + 1;

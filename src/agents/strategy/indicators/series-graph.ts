@@ -1,6 +1,8 @@
 import type { Bar } from "../../bar.ts";
 import type { BarSeries } from "../bar-series.ts";
 import type { DeclaredIndicator } from "./declared-indicator.ts";
+import { type BarsAhead, FormulaFeed } from "./formula-feed.ts";
+import { FormulaIndicator } from "./formula-indicator.ts";
 import type { Market } from "../../market.ts";
 import { SampledSeries } from "./sampled-series.ts";
 import { type SeriesValues, Timeline } from "./series-values.ts";
@@ -43,10 +45,13 @@ export class SeriesGraph {
   readonly #placements = new Map<DeclaredIndicator, Placement>();
   readonly #byValues = new Map<SeriesValues, DeclaredIndicator>();
   readonly #byMarket: ReadonlyMap<Market, readonly DeclaredIndicator[]>;
+  readonly #hasSampled: boolean;
   readonly #functions: SampledSeries[] = [];
   /** Chains that an adjustment has left with their last values only, because nothing has asked for more. */
   readonly #shallow = new Set<DeclaredIndicator>();
   readonly #due: Due[] = [];
+  /** By the first series of a chain, if that is computed ahead. */
+  readonly #feeds = new Map<DeclaredIndicator, FormulaFeed>();
 
   constructor(
     indicators: readonly DeclaredIndicator[],
@@ -56,6 +61,7 @@ export class SeriesGraph {
     this.timeline = indicators.at(0)?.values.timeline ?? new Timeline();
     this.timeline.size = size;
     this.timeline.onMissing = (values, back) => this.#onMissing(values, back);
+    this.#hasSampled = indicators.some((each) => each instanceof SampledSeries);
     this.#byMarket = Map.groupBy(indicators, ({ market }) => market);
     for (const [rank, indicator] of indicators.entries()) {
       const placement = place(indicator);
@@ -66,6 +72,19 @@ export class SeriesGraph {
     }
     this.spanMs = this.#longestSpanMs();
     this.#keepForRebuilds();
+  }
+
+  /** Has the formulas on a market's own bars computed ahead. Call it before the first bar. */
+  computeAhead(market: Market, bars: BarSeries, ahead: BarsAhead): void {
+    // A sampled series looks the others up by their closing times, which are not known ahead.
+    if (this.#hasSampled) return;
+    const roots = this.seriesOf(market)
+      .filter((each) => each instanceof FormulaIndicator)
+      .filter((each) => each.root === each && this.#placeOf(each).bars === bars);
+    if (roots.length === 0) return;
+    const feed = new FormulaFeed(roots, ahead, this.timeline);
+    bars.replace(roots, feed);
+    for (const root of roots) this.#feeds.set(root, feed);
   }
 
   /** Calls back for each bar, once all series have their values for its close. */
@@ -154,7 +173,11 @@ export class SeriesGraph {
 
   #rebuild(root: DeclaredIndicator, isDeep: boolean): void {
     const count = isDeep ? Infinity : Math.max(...root.chain().map(({ rereads }) => rereads));
-    root.rebuild(() => this.#placeOf(root).bars.replay(root, count));
+    const { bars } = this.#placeOf(root);
+    const feed = this.#feeds.get(root);
+    const compute = (): void => root.rebuild(() => bars.replay(root, count));
+    if (feed === undefined) compute();
+    else feed.rebuild(root, bars.lastOpenMs, compute);
     if (isDeep) this.#shallow.delete(root);
     else this.#shallow.add(root);
   }

@@ -5,6 +5,21 @@ export interface Reading {
   onInput(input: SeriesValues, hasValue: boolean): void;
 }
 
+/** Hides the rows of a series that were computed before their bars closed. Such a series has a row for each bar. */
+export interface Curtain {
+  /** How many of the last rows. */
+  readonly hidden: number;
+  /** The timeline's step at the last bar that has closed, and how many closed in it. */
+  readonly step: number;
+  readonly barsInStep: number;
+}
+
+/** All rows of a series. */
+export interface Column {
+  readonly ring: Float64Array;
+  readonly count: number;
+}
+
 /** What the series of one strategy share. */
 export class Timeline {
   /** Counts the closes that the strategy is given; 0 before the first bar. A crossing lasts for one step. */
@@ -44,12 +59,15 @@ export class SeriesValues {
   readonly timeline: Timeline;
   /** The rows to keep, if more than the timeline's size. */
   depth = 0;
-  /** Changes whenever a value does. */
-  version = 0;
+  #version = 0;
+  #curtain: Curtain | undefined;
+  /** Room for the hidden rows. */
+  #spare = 0;
   readonly #width: number;
   #ring: Float64Array;
   /** The ring's rows less one. Their number is a power of two. */
   #mask = 1;
+  /** With the hidden ones. */
   #count = 0;
   #step = 0;
   #rowsInStep = 0;
@@ -63,19 +81,43 @@ export class SeriesValues {
   }
 
   get count(): number {
-    return this.#count;
+    return this.#curtain === undefined ? this.#count : Math.max(0, this.#count - this.#curtain.hidden);
+  }
+
+  /** Changes whenever a value does. */
+  get version(): number {
+    return this.#version - (this.#curtain?.hidden ?? 0);
+  }
+
+  get column(): Column {
+    return { ring: this.#ring, count: this.#count };
   }
 
   get isReady(): boolean {
     const { reading } = this.timeline;
-    return reading === undefined ? this.#count > 0 : this.#rowAt(reading.closeMs) >= 0;
+    return reading === undefined ? this.count > 0 : this.#rowAt(reading.closeMs) >= 0;
   }
 
   /** How many rows have come since the close before this one. */
   get newRows(): number {
     const { reading, step } = this.timeline;
     if (reading !== undefined) return this.#rowAt(reading.closeMs) - this.#rowAt(reading.closeMs - 1);
+    const curtain = this.#curtain;
+    if (curtain !== undefined) return curtain.step === step ? Math.min(curtain.barsInStep, this.count) : 0;
     return this.#step === step ? this.#rowsInStep : 0;
+  }
+
+  hideBehind(curtain: Curtain, rowsMax: number): void {
+    this.#curtain = curtain;
+    this.#spare = rowsMax;
+  }
+
+  /** Takes the place of all its rows. The column is shared, so none may be pushed afterwards. */
+  adopt({ ring, count }: Column): void {
+    this.#ring = ring;
+    this.#mask = ring.length / this.#width - 1;
+    this.#count = count;
+    this.#version = count;
   }
 
   push(closeMs: number, result: number | Readonly<Record<string, number>>): void {
@@ -89,13 +131,13 @@ export class SeriesValues {
     const { step } = this.timeline;
     this.#rowsInStep = this.#step === step ? this.#rowsInStep + 1 : 1;
     this.#step = step;
-    this.version++;
+    this.#version++;
   }
 
   /** @returns NaN if there is no such value */
   read(line: number, back: number): number {
     const { reading } = this.timeline;
-    const row = (reading === undefined ? this.#count - 1 : this.#rowAt(reading.closeMs)) - back;
+    const row = (reading === undefined ? this.count - 1 : this.#rowAt(reading.closeMs)) - back;
     const hasValue = row >= 0 && this.#count - 1 - row <= this.#mask;
     reading?.onInput(this, hasValue);
     return hasValue ? this.#ring[(row & this.#mask) * this.#width + 1 + line] : NaN;
@@ -106,7 +148,7 @@ export class SeriesValues {
     const step = this.#step;
     const rowsInStep = this.#rowsInStep;
     this.#count = 0;
-    this.version++;
+    this.#version++;
     return () => {
       this.#step = step;
       this.#rowsInStep = rowsInStep;
@@ -117,7 +159,7 @@ export class SeriesValues {
   #rowAt(closeMs: number): number {
     const oldest = Math.max(0, this.#count - 1 - this.#mask);
     let low = oldest - 1;
-    let high = this.#count - 1;
+    let high = this.count - 1;
     // The newest row is tried first, because it is nearly always the one.
     for (let middle = high; low < high; middle = Math.ceil((low + high) / 2)) {
       if (this.#ring[(middle & this.#mask) * this.#width] <= closeMs) low = middle;
@@ -127,7 +169,7 @@ export class SeriesValues {
   }
 
   #growIfWanted(): void {
-    if (this.#count > Math.max(this.depth, this.timeline.size)) return;
+    if (this.#count > Math.max(this.depth, this.timeline.size) + this.#spare) return;
     const factor = this.#count < 512 ? 16 : 2;
     const ring = new Float64Array(factor * this.#ring.length);
     ring.set(this.#ring);

@@ -1,0 +1,148 @@
+import { assert } from "../../../core/assert.ts";
+import type { Bar } from "../../bar.ts";
+import type { BarReader } from "../bar-series.ts";
+import type { FormulaIndicator } from "./formula-indicator.ts";
+import type { Column, Curtain, Timeline } from "./series-values.ts";
+
+/** Formulas are computed for this many bars at a time, so that a wide portfolio seldom visits their state. */
+const BLOCK_BARS = 32;
+/** Whole columns are computed in blocks of this many. */
+const COLUMN_BLOCK_BARS = 1_024;
+
+/** The bars of one market that a backtest is still to play. */
+export interface BarsAhead {
+  /** Up to `countMax` that follow the bar with this opening, as far as they are sure to come as they are. */
+  after(openMs: number, countMax: number): readonly Bar[];
+  /** Given where other runs have the same bars, from any first one to the end. */
+  readonly columns: ColumnStore | undefined;
+}
+
+export interface ColumnStore {
+  readonly hasRoom: boolean;
+  get(key: string): SharedColumn | undefined;
+  set(key: string, column: SharedColumn): void;
+}
+
+/** The bars after a first one for which formulas have been computed. */
+interface Block {
+  readonly count: number;
+  readonly sumOfCloses: number;
+}
+
+export interface SharedColumn extends Block {
+  readonly values: Column;
+}
+
+/**
+ * Computes one market's formulas ahead of its bars, or takes their columns from an earlier run. A strategy sees none of
+ * that before its time: each series hides its last `hidden` rows.
+ */
+export class FormulaFeed implements BarReader, Curtain {
+  hidden = 0;
+  step = 0;
+  barsInStep = 0;
+  readonly #timeline: Timeline;
+  /** The closes of the block's bars that have come, and of all of them. Both must meet. */
+  #sumOfCloses = 0;
+  #expectedSum = 0;
+  readonly #roots: readonly FormulaIndicator[];
+  readonly #ahead: BarsAhead;
+  #isFirst = true;
+
+  /** @param roots each has had no bar */
+  constructor(roots: readonly FormulaIndicator[], ahead: BarsAhead, timeline: Timeline) {
+    this.#roots = roots;
+    this.#ahead = ahead;
+    this.#timeline = timeline;
+    for (const root of roots) for (const { values } of root.chain()) values.hideBehind(this, BLOCK_BARS);
+  }
+
+  add(bar: Bar): void {
+    const { step } = this.#timeline;
+    this.barsInStep = this.step === step ? this.barsInStep + 1 : 1;
+    this.step = step;
+    if (this.hidden === 0) return this.#computeFrom(bar);
+    this.#sumOfCloses += bar.close;
+    if (--this.hidden === 0)
+      assert(this.#sumOfCloses === this.#expectedSum, "series were computed from the bars that came");
+    return undefined;
+  }
+
+  /** All formulas are about to be computed anew, from the bars that have closed. */
+  adjust(): void {
+    this.hidden = 0;
+  }
+
+  /** Has one formula computed anew from the bars that have closed, and brings it as far as the others. */
+  rebuild(root: BarReader, lastOpenMs: number, compute: () => void): void {
+    const { hidden } = this;
+    this.hidden = 0;
+    compute();
+    if (hidden > 0) for (const bar of this.#ahead.after(lastOpenMs, hidden)) root.add(bar);
+    this.hidden = hidden;
+  }
+
+  #computeFrom(bar: Bar): void {
+    const { columns } = this.#ahead;
+    const isFirst = this.#isFirst;
+    this.#isFirst = false;
+    if (columns === undefined) this.#hide(this.#computeBlock(bar));
+    else if (isFirst && this.#canShare(bar, columns)) this.#hide(this.#takeColumns(bar, columns));
+    else for (const root of this.#roots) root.add(bar);
+  }
+
+  #hide({ count, sumOfCloses }: Block): void {
+    this.hidden = count;
+    this.#sumOfCloses = 0;
+    this.#expectedSum = sumOfCloses;
+  }
+
+  #computeBlock(first: Bar): Block {
+    const bars = this.#ahead.after(first.openMs, BLOCK_BARS - 1);
+    for (const root of this.#roots) {
+      root.add(first);
+      for (const bar of bars) root.add(bar);
+    }
+    return { count: bars.length, sumOfCloses: bars.reduce((sum, { close }) => sum + close, 0) };
+  }
+
+  /** A chain is not shared, because its titles do not tell which line each link follows. */
+  #canShare(first: Bar, columns: ColumnStore): boolean {
+    return this.#roots.every(
+      (root) => root.chain().length === 1 && (columns.hasRoom || columns.get(keyOf(root, first)) !== undefined),
+    );
+  }
+
+  #takeColumns(first: Bar, columns: ColumnStore): Block {
+    const taken = this.#roots.map((root) => {
+      const key = keyOf(root, first);
+      const column = columns.get(key) ?? this.#computeColumn(root, first);
+      columns.set(key, column);
+      root.values.adopt(column.values);
+      return column;
+    });
+    return taken[0];
+  }
+
+  #computeColumn(root: FormulaIndicator, first: Bar): SharedColumn {
+    let count = 0;
+    let sumOfCloses = 0;
+    let bars = this.#ahead.after(first.openMs, COLUMN_BLOCK_BARS);
+    root.values.depth = Infinity;
+    root.add(first);
+    while (bars.length > 0) {
+      for (const bar of bars) {
+        root.add(bar);
+        sumOfCloses += bar.close;
+      }
+      count += bars.length;
+      bars = this.#ahead.after(bars[bars.length - 1].openMs, COLUMN_BLOCK_BARS);
+    }
+    return { count, sumOfCloses, values: root.values.column };
+  }
+}
+
+/** Smoothed series depend on where they begin. */
+function keyOf({ key }: FormulaIndicator, { openMs }: Bar): string {
+  return `${key} from ${openMs}`;
+}
