@@ -42,6 +42,8 @@ export class Portfolio {
   #benchmarkPrice = NaN;
   #leadPrice = NaN;
   #openedMs = NaN;
+  /** The close for which orders were last called, since rows last closed. */
+  #calledMs = NaN;
   #nextCloseMs = Infinity;
   #isOver = false;
 
@@ -233,6 +235,7 @@ export class Portfolio {
     }
 
     this.#closedMs = closeMs;
+    this.#calledMs = NaN;
     this.#leadPrice = holdings[0].price;
     this.#benchmarkPrice = benchmark?.at(closeMs) ?? this.#leadPrice;
     this.#mark();
@@ -253,6 +256,9 @@ export class Portfolio {
     const account = this.#account;
     const { interest, recorder } = this.#stage;
     const [{ closeMs }] = bars;
+    // The first agent of a close has traded for all, and to search them again for each would take quadratic time.
+    if (closeMs === this.#calledMs) return;
+    this.#calledMs = closeMs;
     const closed = new Set(bars.map(({ market }) => market));
     const due = holdings.filter(
       (each) => closed.has(each.sleeve.desk.market) || (each.closeMs === Infinity && each.loop.barEndMs <= closeMs),
