@@ -76,6 +76,20 @@ test("columns are not taken for another source, deviation, first bar or line", a
     expect(readings(declare, { bars, ...more })).toEqual(readings(declare, { bars, ...more, staysAwake: true }));
 });
 
+test("a late start gathers its past from the last rows alone, and gets the bars of a run from the beginning", () => {
+  const bars = candles("PAST");
+  const lastHistory = (fromMs?: number): unknown => {
+    let history: unknown;
+    const create = defineAgent(({ market }) => ({ onBar: (self) => void (history = self.history(market)) }));
+    const agent = Object.assign(create, { bars: { interval: "5h", history: 4 } });
+    runBacktest({ agent, bars, fromMs, toMs: HISTORY_START_MS + 1_010 * HOUR_MS });
+    return history;
+  };
+  const whole = lastHistory();
+  expect(whole).toHaveLength(4);
+  expect(lastHistory(HISTORY_START_MS + 1_003 * HOUR_MS)).toEqual(whole);
+});
+
 test("a portfolio computes series ahead, and shows none of it early, also across splits and dividends", () => {
   const declare = (all: Indicators): Indicator[] => [all.ema(5), all.obv(), all.rsi(3, { source: all.sma(4) })];
   const options = {
